@@ -93,7 +93,7 @@ func (r *Relay) page(ctx context.Context) bool {
 
 // next begins the turn of a log if one is due.
 func (r *Relay) next() (w position.Wanted, ok bool) {
-	wanted, now := r.tracker.Wanted(r.cfg.After), time.Now()
+	wanted, now := r.tracker.Look().LogsToRelay(r.cfg.After), time.Now()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, log := range r.turns.forget(wanted, now) {

@@ -84,7 +84,7 @@ func (k *keeper) logFailure(ctx context.Context, err error) {
 
 // compareTopologies logs when reachable regions begin or cease to have another topology.yaml.
 func (k *keeper) compareTopologies() {
-	was, now := k.found, k.node.tracker.Disagreement()
+	was, now := k.found, k.node.tracker.Look().Disagreement()
 	k.found = now
 	switch {
 	case now == k.differ || now != was:
@@ -134,7 +134,7 @@ func (k *keeper) moved() bool {
 }
 
 func (k *keeper) peers() (peers []store.Peer) {
-	for _, p := range k.node.tracker.Peers() {
+	for _, p := range k.node.tracker.Look().Peers() {
 		peers = append(peers, store.Peer{
 			Region: p.Region, Registered: p.Registered, Reported: p.Reported, Head: p.Head, Stored: p.Stored, Applied: p.Applied,
 		})
@@ -155,8 +155,9 @@ func (k *keeper) deleteOld(ctx context.Context) error {
 		repeat(func() (int64, error) { return store.Forget(ctx, limits.Idempotency, sweepRows) }),
 		repeat(func() (int64, error) { return store.Prune(ctx, limits.Conflicts, sweepRows) }),
 	}
-	for log, kept := range k.node.tracker.Kept() {
-		_, err := store.DropBelow(ctx, log, kept+1, k.node.tracker.Ended(log))
+	view := k.node.tracker.Look()
+	for log, kept := range view.AppliedByAll() {
+		_, err := store.DropBelow(ctx, log, kept+1, view.LogEnded(log))
 		errs = append(errs, err)
 	}
 	return errors.Join(errs...)

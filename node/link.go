@@ -67,7 +67,7 @@ func (n *Node) connect(r route) (*link, error) {
 		return l, nil
 	}
 	l.applier, err = applier.New(applier.Config{
-		Peer: r.name, Address: n.address, Head: n.tracker.Head, Dial: n.cfg.Dial, Logger: n.cfg.Logger,
+		Peer: r.name, Address: n.address, Head: positions{n.tracker}.PeerHead, Dial: n.cfg.Dial, Logger: n.cfg.Logger,
 	}, peer, n.writer, l.metrics)
 	if err != nil {
 		peer.Close()

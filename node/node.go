@@ -117,7 +117,7 @@ func (n *Node) waitOpen(ctx context.Context) bool {
 	for !n.loaded {
 		peers, err := n.store.Peers(ctx, n.topology.Load().Peers(n.cfg.Region))
 		for _, p := range peers {
-			n.tracker.Remember(p.Region, p.Registered, p.Reported, p.Stored, p.Applied)
+			n.tracker.RestorePeer(p.Region, p.Registered, p.Reported, p.Stored, p.Applied)
 		}
 		if n.loaded = err == nil; n.loaded {
 			break

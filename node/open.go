@@ -31,13 +31,13 @@ func (n *Node) openStore(ctx context.Context) (err error) {
 
 func (n *Node) openWriter() {
 	n.tracker = position.New(n.cfg.Region, n.instance, n.clock.now)
-	n.tracker.Believe(n.cfg.Topology.World())
+	n.tracker.SetWorld(n.cfg.Topology.World())
 	n.council = council.New(council.Config{
 		Region: n.cfg.Region, Process: n.instance, Logger: n.cfg.Logger,
 	}, n.store, n.tracker)
 	guards := n.cfg.Topology.Guards
 	if guards.ReadinessOff() {
-		n.tracker.Unguard()
+		n.tracker.AllowStale()
 	}
 	c := n.cfg.Writer
 	c.Region, c.Now, c.Clock = n.cfg.Region, n.clock.now, n.cfg.Clock
@@ -90,12 +90,12 @@ func (n *Node) address(name string) string {
 func (n *Node) openAPI() (err error) {
 	n.handles = handles.New(
 		handles.Config{Region: n.cfg.Region, Topology: n.topology.Load, Dial: n.cfg.Dial, Registerer: n.registry},
-		handles.Parts{Council: n.council, Writer: n.writer, Reader: n.store, Positions: n.tracker})
+		handles.Parts{Council: n.council, Writer: n.writer, Reader: n.store, Positions: positions{n.tracker}})
 	n.api = api.New(api.Config{
 		Region: n.cfg.Region, Topology: n.topology.Load, OnGap: n.shipper.Check,
 		Registerer: n.registry, Gatherer: n.registry, Logger: n.cfg.Logger,
 	}, api.Parts{
-		Writer: n.writer, Reader: n.store, Positions: n.tracker, Handles: n.handles, Books: n.store, Log: n.log,
+		Writer: n.writer, Reader: n.store, Positions: positions{n.tracker}, Handles: n.handles, Books: n.store, Log: n.log,
 		Snapshot: n.sendSnapshot, Status: n.Status, World: n.World,
 	})
 	if n.listener, err = n.cfg.Machine.Listen(n.here.HTTP); err != nil {
@@ -108,7 +108,7 @@ func (n *Node) openAPI() (err error) {
 // after the snapshot are kept for it (I4). One of a build that decides about handles by its topology.yaml gets
 // none once the regions have agreed (I10).
 func (n *Node) sendSnapshot(ctx context.Context, peer string, w io.Writer) error {
-	if n.council.Leads() && slices.Contains(n.tracker.Older(region.Votes), peer) {
+	if n.council.Leads() && slices.Contains(n.tracker.Look().PeersWithout(region.Votes), peer) {
 		return fmt.Errorf("%w: %s runs an older build, which would decide about handles by itself", region.ErrUnavailable, peer)
 	}
 	n.tracker.SetRegistered(peer, true)

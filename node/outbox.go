@@ -42,8 +42,8 @@ func (o outbox) Needs(ctx context.Context) (n shipper.Needs, err error) {
 		return n, err
 	}
 	head := o.node.tracker.Local().Head
-	n = shipper.Needs{Floor: max(floors[o.origin], o.node.tracker.Fetched()+1), Head: head.Seq, Checksum: head.Checksum}
-	for _, p := range o.node.tracker.Peers() {
+	n = shipper.Needs{Floor: max(floors[o.origin], o.node.tracker.Look().StoredByAll()+1), Head: head.Seq, Checksum: head.Checksum}
+	for _, p := range o.node.tracker.Look().Peers() {
 		n.Wanted = append(n.Wanted, p.Stored[o.origin]+1)
 	}
 	return n, nil

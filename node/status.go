@@ -14,17 +14,17 @@ import (
 
 // Status is the answer of GET /status. It does not use the database.
 func (n *Node) Status(context.Context) (region.Status, error) {
-	r := n.tracker.Readiness()
+	r, view := n.tracker.Readiness(), n.tracker.Look()
 	s := region.Status{
 		Region: n.cfg.Region, Ready: r.Ready, Reason: r.Reason, Isolated: r.Ready && r.Isolated, Since: n.started, Instance: n.instance,
 		Clock: region.Clock{
-			Mode: string(n.cfg.Clock), SkewSeconds: n.clock.skewed().Seconds(), LeadSeconds: n.tracker.Lead().Seconds(),
+			Mode: string(n.cfg.Clock), SkewSeconds: n.clock.skewed().Seconds(), LeadSeconds: view.ClockLead().Seconds(),
 		},
 		BlockedOn: map[string]string{}, Lag: map[string]region.LagStatus{},
 		Peers: []region.PeerStatus{}, Links: []region.LinkStatus{}, Space: []region.Space{}, // never null in JSON
 		Handles: n.handleStatus(), GuardsOff: n.cfg.Topology.Guards.Off(),
 	}
-	local := n.tracker.Local()
+	local := view.Local()
 	if local == nil {
 		return s, nil
 	}
@@ -33,7 +33,7 @@ func (n *Node) Status(context.Context) (region.Status, error) {
 	for origin, w := range local.Waiting {
 		s.BlockedOn[origin.String()] = fmt.Sprintf("%s=%d for %s", w.On.Origin, w.On.Seq, time.Since(w.Since).Round(time.Millisecond))
 	}
-	for origin, lag := range n.tracker.Lag() {
+	for origin, lag := range view.Lag() {
 		s.Lag[origin.String()] = region.LagStatus{
 			Entries: lag.Entries, Writes: lag.Writes, Seconds: lag.Age.Seconds(), SecondsLeft: lag.Left.Seconds(),
 		}
@@ -41,7 +41,7 @@ func (n *Node) Status(context.Context) (region.Status, error) {
 	s.Seed = n.seeder.Status()
 	space := n.keeper.space.Load()
 	s.Space = append(s.Space, space.stores...)
-	for _, p := range n.tracker.Peers() {
+	for _, p := range view.Peers() {
 		s.Peers = append(s.Peers, peerStatus(p, local.Origin, space.held[p.Region]))
 	}
 	slices.SortFunc(s.Peers, func(a, b region.PeerStatus) int { return cmp.Compare(a.Region, b.Region) })
@@ -53,7 +53,7 @@ func (n *Node) Status(context.Context) (region.Status, error) {
 
 // World is the answer of GET /world. It does not use the database.
 func (n *Node) World() region.WorldStatus {
-	world := n.tracker.World()
+	world := n.tracker.Look().World()
 	s := region.WorldStatus{
 		Region: n.cfg.Region, Members: world.Regions, Topology: world.Digest,
 		Reason: n.undecided(), Homes: n.council.Homes(),
@@ -84,7 +84,7 @@ func (n *Node) handleStatus() region.HandleStatus {
 		Shards: n.topology.Load().Handles.Shards, Owned: n.council.Owned(), Durability: "peer", Reason: n.undecided(),
 	}
 	s.Decides = s.Reason == ""
-	if n.tracker.Registered() == 0 && !n.council.Leads() {
+	if n.tracker.Look().NumRegistered() == 0 && !n.council.Leads() {
 		s.Durability = "local"
 	}
 	return s
@@ -95,7 +95,7 @@ func (n *Node) undecided() string {
 	if n.council.Leads() {
 		return n.council.Undecided()
 	}
-	if why := n.tracker.Undecided(); why != "" || !n.tracker.Alone() {
+	if why := n.tracker.WhyUndecided(); why != "" || !n.tracker.Look().Alone() {
 		return why
 	}
 	return "no other region is in reach to confirm a decision"

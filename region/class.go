@@ -17,7 +17,7 @@ func Classes() []Class { return []Class{Profile, Counter, Tags, Prefs, Handle, T
 
 // NewestFormat is that of entries and snapshots. This build reads it and all before it. The first byte of an entry's payload is
 // its format; a reader refuses newer ones. A new class, kind of event or rule of merging is a new format, and is written only
-// once every region reads it: see position.Tracker.Older.
+// once every region reads it: see position.View.PeersWithout.
 //
 //	1  the first release
 //	2  Text and Withheld

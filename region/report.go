@@ -44,7 +44,7 @@ type Report struct {
 }
 
 // Feature reports whether the build that sent a report has something that older ones lack. Regions
-// use it once all of them have it: see position.Tracker.Older.
+// use it once all of them have it: see position.View.PeersWithout.
 type Feature func(*Report) bool
 
 // Reads is that a build reads entries of a format.

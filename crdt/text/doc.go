@@ -53,10 +53,10 @@
 //
 // Delivery is causal (I6) and, per origin, in order and exactly once (I5).
 //
-// Whoever writes something that has yet to arrive has seen what Collect was told is stable. position.Tracker.Stable returns
+// Whoever writes something that has yet to arrive has seen what Collect was told is stable. position.View.Stable returns
 // what every region has applied, and a region only loses that if its database is put back from an older copy. So a region
 // that starts must not call Splice before it has applied what another one had, which was not put back itself. Readiness
-// (I13) waits for that, but only for 5 s if no peer is in reach: then position.Tracker.Unwritable has edits refused until
+// (I13) waits for that, but only for 5 s if no peer is in reach: then position.View.WhyUnwritable has edits refused until
 // one is, and the region has caught up with it.
 //
 // The package cannot make up for it. An edit of so old a text looks like any other to a region that still has all letters,

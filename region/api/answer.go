@@ -91,7 +91,7 @@ type spelled struct {
 func (c *call) at(v crdt.Vector) {
 	last := c.api.spelled.Load()
 	if last == nil || !maps.Equal(last.vector, v) {
-		last = &spelled{v, c.api.Positions.Brief(v).String()}
+		last = &spelled{v, c.api.Positions.Shorten(v).String()}
 		c.api.spelled.Store(last)
 	}
 	c.version = last

@@ -40,15 +40,15 @@ type Reader interface {
 // Positions knows what this region and its peers hold.
 type Positions interface {
 	Vector() crdt.Vector
-	// Replaced changes when the database is replaced by one that lacks something of Vector.
-	Replaced() uint64
-	// Brief shortens a vector that names very many logs to one that demands the same.
-	Brief(v crdt.Vector) crdt.Vector
+	// Replacements changes when the database is replaced by one that lacks something of Vector.
+	Replacements() uint64
+	// Shorten shortens a vector that names very many logs to one that demands the same.
+	Shorten(v crdt.Vector) crdt.Vector
 	WaitApplied(ctx context.Context, v crdt.Vector) error
 	WaitStored(ctx context.Context, v crdt.Vector, all bool) error
 	Reachable(region string) bool
-	// Exists is false if no region of that name is known.
-	Exists(region string) bool
+	// RegionExists is false if no region of that name is known.
+	RegionExists(region string) bool
 	Ready() (ok bool, reason string)
 }
 

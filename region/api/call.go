@@ -26,7 +26,7 @@ type call struct {
 	key      string
 	cond     conditions
 	version  *spelled // X-Version-Vector, once known
-	replaced uint64   // Positions.Replaced before the state was read
+	replaced uint64   // Positions.Replacements before the state was read
 	streams  bool     // the answer's body is a stream, which ends the call
 	release  func()   // called at the end, unless nil
 
@@ -121,7 +121,7 @@ func (c *call) run() error {
 
 // ready returns an error if the region does not serve what the operation touches.
 func (c *call) ready() error {
-	c.replaced = c.api.Positions.Replaced() // before Ready, which says no from then on
+	c.replaced = c.api.Positions.Replacements() // before Ready, which says no from then on
 	if c.op.touch >= readState {
 		if ok, reason := c.api.Positions.Ready(); !ok {
 			return notReady.because("Try another region, or this one later: %s.", reason)
@@ -152,7 +152,7 @@ func (c *call) upToDate(err error) error {
 }
 
 // outdated reports whether what was read may be older than the vector of the answer.
-func (c *call) outdated() bool { return c.api.Positions.Replaced() != c.replaced }
+func (c *call) outdated() bool { return c.api.Positions.Replacements() != c.replaced }
 
 // perform does the operation as far as the region has what the client wants to see.
 func (c *call) perform(op *operation) error {
@@ -209,7 +209,7 @@ func (c *call) catchUp() error {
 	defer cancel()
 	if err := c.api.Positions.WaitApplied(ctx, c.cond.min); err != nil {
 		for _, log := range c.cond.min.Origins() {
-			if c.cond.min[log] > 0 && !c.api.Positions.Exists(log.Region) {
+			if c.cond.min[log] > 0 && !c.api.Positions.RegionExists(log.Region) {
 				return badVector(fmt.Errorf("there is no region %.32q", log.Region))
 			}
 		}

@@ -24,7 +24,7 @@ func (c *call) getLog() error {
 	if err != nil {
 		return err
 	}
-	if !c.api.Positions.Exists(c.key) {
+	if !c.api.Positions.RegionExists(c.key) {
 		return noRoute.because("Ask for the log of a region: nobody has heard of %.32q, and topology.yaml has %v.", c.key, c.api.cfg.Topology().Names())
 	}
 	origin, from, err := logPosition(c.key, query.Get("from"))

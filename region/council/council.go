@@ -94,13 +94,14 @@ const (
 // Run follows the reports of the peers until ctx is cancelled.
 func (c *Council) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
-		seen, begun := c.tracker.Look(), time.Now()
-		if seen.Local != nil {
-			c.step(ctx, &view{Sight: seen, self: c.cfg.Region, process: c.cfg.Process})
+		v := &view{}
+		seen, begun := c.look(v), time.Now()
+		if v.Local != nil {
+			c.step(ctx, v)
 		}
-		changed, wait := seen.Changed, busyEvery
+		changed, wait := seen.Changed(), busyEvery
 		if !c.busy() {
-			changed, wait = seen.Stirred, c.due(seen)
+			changed, wait = seen.StatusChanged(), c.due(v)
 		}
 		select {
 		case <-ctx.Done():
@@ -125,9 +126,9 @@ func (c *Council) busy() bool {
 }
 
 // due is how long nothing is to be done unless something changes.
-func (c *Council) due(seen position.Sight) time.Duration {
+func (c *Council) due(v *view) time.Duration {
 	wait := idleEvery
-	for _, p := range seen.Peers {
+	for _, p := range v.Peers {
 		if p.Silent < position.Absent {
 			wait = min(wait, position.Absent-p.Silent)
 		}
@@ -144,7 +145,7 @@ func (c *Council) step(ctx context.Context, v *view) {
 		if next.Assignment != c.vote.Assignment {
 			// While it is saved, no leader may take this region for a follower, and none that was heard meanwhile is over.
 			c.report(v, false)
-			v.Sight = c.tracker.Look()
+			c.look(v)
 			next = c.follow(v)
 		}
 		if next = c.propose(v, next); next != c.vote {

@@ -101,7 +101,7 @@ func (c *Council) learn(v *view, vote *region.Vote) bool {
 	if c.learned == nil || !answers.hasAll(c.from) {
 		c.learned, c.from = v.stored(answers), answers
 	}
-	return v.self == region.Witness || v.Local.Stored.Covers(c.tracker.Extant(c.learned))
+	return v.self == region.Witness || v.Local.Stored.Covers(c.tracker.Look().WithoutLost(c.learned))
 }
 
 // meets reports whether each majority in which this region may have voted has one of some others. While members change, it

@@ -24,7 +24,7 @@ var (
 func (c *Council) Leads() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.vote.Assignment.Leads() || !c.votes && len(c.tracker.World().Voters()) >= fewest
+	return c.vote.Assignment.Leads() || !c.votes && len(c.tracker.Look().World().Voters()) >= fewest
 }
 
 // Assignment is the last one that this region has accepted; nil if there is none. It is read only.
@@ -89,7 +89,7 @@ func (c *Council) Enter(ctx context.Context, name string) (*Seat, error) {
 		if t != nil && t.leader == is && t.open && t.closing.IsZero() && !t.over.Load() {
 			t.inside++
 			c.mu.Unlock()
-			return &Seat{is.Term, t.doubtful, c, home, t, time.Now(), c.tracker.Replaced()}, nil
+			return &Seat{is.Term, t.doubtful, c, home, t, time.Now(), c.tracker.Replacements()}, nil
 		}
 		c.mu.Unlock()
 		if is.Region != "" && is.Region != c.cfg.Region {
@@ -135,7 +135,7 @@ func (s *Seat) Confirm(ctx context.Context, p region.Position) error {
 	if err := s.follow(ctx); err != nil {
 		return err
 	}
-	if c.tracker.Replaced() != s.replaced || !c.tracker.Sound() {
+	if now := c.tracker.Look(); now.Replacements() != s.replaced || !now.HasOwnDecisions() {
 		return errReplaced
 	}
 	return nil
@@ -207,7 +207,7 @@ func (c *Council) Leave(ctx context.Context, world region.World) {
 			_, cycle, err := c.store.Vote(ctx)
 			return err == nil && cycle == 0
 		}
-		listed := func(name string) bool { return slices.Contains(c.tracker.World().Voters(), name) }
+		listed := func(name string) bool { return slices.Contains(c.tracker.Look().World().Voters(), name) }
 		return !a.Leads() || world.Generation > a.Generation || !a.Most(listed) || !needed && !a.Changes() && c.spares(a, world)
 	})
 }
@@ -215,7 +215,8 @@ func (c *Council) Leave(ctx context.Context, world region.World) {
 // spares reports whether most members are in reach among those that stay, or cannot be. If the regions are about to agree on an
 // earlier change of topology.yaml, this one is still needed.
 func (c *Council) spares(a *region.Assignment, world region.World) bool {
-	v := &view{Sight: c.tracker.Look(), self: c.cfg.Region}
+	v := &view{}
+	c.look(v)
 	stays := func(name string) bool {
 		return slices.Contains(world.Regions, name) || name == region.Witness && world.Witness
 	}

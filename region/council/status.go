@@ -81,7 +81,7 @@ func (c *Council) Owned() string {
 // Homes says who decides about which handles.
 func (c *Council) Homes() []region.HomeStatus {
 	a := c.Assignment()
-	owners := c.tracker.World().Owners
+	owners := c.tracker.Look().World().Owners
 	if a.Leads() {
 		owners = a.Owners
 	}

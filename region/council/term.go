@@ -122,9 +122,9 @@ func (c *Council) begin(v *view, home string, is region.Leader, followers set) {
 	if t.inherits == nil || !followers.hasAll(t.from) {
 		t.inherits, t.from = v.stored(followers), followers
 	}
-	c.tracker.Seek(t.inherits)
-	if v.Local.Applied.Covers(t.inherits) || v.Local.Applied.Covers(c.tracker.Extant(t.inherits)) {
-		c.tracker.Seek(nil)
+	c.tracker.RelayEarly(t.inherits)
+	if v.Local.Applied.Covers(t.inherits) || v.Local.Applied.Covers(c.tracker.Look().WithoutLost(t.inherits)) {
+		c.tracker.RelayEarly(nil)
 		c.update(func() { t.open, t.doubtful = true, !followers.hasEach(v.vote.Assignment.Members) })
 	}
 }
@@ -157,5 +157,5 @@ func (c *Council) report(v *view, settled bool) {
 	if settled {
 		s.Vote = &vote
 	}
-	c.tracker.Stand(s)
+	c.tracker.SetStanding(s)
 }

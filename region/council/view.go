@@ -10,9 +10,26 @@ import (
 
 // view is what a region sees of all, itself included.
 type view struct {
-	position.Sight
+	Local    *position.Local // nil before the database is open
+	Able     bool            // the region serves, takes writes, and knows all that it has decided
+	Sound    bool            // its database has all that the region wrote
+	Replaced uint64          // as in position.View.Replacements
+	World    region.World
+	Peers    map[string]position.Heard
+
 	self, process string
 	vote          region.Vote
+}
+
+// look fills v with what the tracker knows now, which it returns.
+func (c *Council) look(v *view) position.View {
+	ready, _ := c.tracker.Ready()
+	seen := c.tracker.Look()
+	v.self, v.process = c.cfg.Region, c.cfg.Process
+	v.Local, v.World, v.Peers = seen.Local(), seen.World(), seen.Voters()
+	v.Sound, v.Replaced = seen.HasOwnDecisions(), seen.Replacements()
+	v.Able = ready && v.Sound && seen.CanCommit()
+	return seen
 }
 
 // set has names of regions.

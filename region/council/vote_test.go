@@ -19,9 +19,9 @@ func seen() *view {
 	}
 	return &view{
 		self: "us", process: "us1",
-		Sight: position.Sight{World: region.World{Regions: []string{"ap", "eu", "us"}}, Peers: map[string]position.Heard{
+		World: region.World{Regions: []string{"ap", "eu", "us"}}, Peers: map[string]position.Heard{
 			"ap": heard("ap1", "eu1", "us1"), "eu": heard("eu1", "ap1", "us1"),
-		}},
+		},
 	}
 }
 

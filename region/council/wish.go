@@ -114,7 +114,7 @@ func (c *Council) complete(v *view, latest region.Vote) bool {
 		done = !slices.ContainsFunc(v.World.Regions, func(name string) bool { return !informed(name) })
 	}
 	if !done {
-		c.tracker.Inquire() // or they would report it up to a second later
+		c.tracker.RequestReports() // or they would report it up to a second later
 	}
 	return done
 }

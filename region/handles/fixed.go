@@ -51,7 +51,7 @@ func (f fixed) confirmable(ctx context.Context, w region.Write) error {
 
 // mayDecide returns an error if this region must not decide about the handle now (I10).
 func (f fixed) mayDecide(name string) error {
-	if why := f.parts.Positions.Undecided(); why != "" {
+	if why := f.parts.Positions.WhyUndecided(); why != "" {
 		return &Undecided{why}
 	}
 	if f.owner(name) != f.cfg.Region {
@@ -79,7 +79,7 @@ func (f fixed) get(ctx context.Context, name string, peers Peers) (region.Result
 // waitConfirmed waits until peers store the entry at p, so that the loss of this region cannot undo
 // it. If no peer is registered, there is none to wait for.
 func (f fixed) waitConfirmed(ctx context.Context, p region.Position, peers Peers) error {
-	if p == (region.Position{}) || f.parts.Positions.Registered() == 0 {
+	if p == (region.Position{}) || f.parts.Positions.NumRegistered() == 0 {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, peers.Wait)

@@ -122,7 +122,7 @@ func (h *Handles) waitMoved(ctx context.Context, name, owner string) {
 
 // ways lists the regions that can bring a request to the owner. One that was forwarded goes to nobody else.
 func (h *Handles) ways(r Forwarded, owner string) []string {
-	ways := h.parts.Positions.Ways(owner)
+	ways := h.parts.Positions.RoutesTo(owner)
 	if r.Onward {
 		ways = slices.DeleteFunc(ways, func(way string) bool { return way != owner })
 	}

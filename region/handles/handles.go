@@ -46,13 +46,13 @@ type Positions interface {
 	WaitStored(ctx context.Context, v crdt.Vector, all bool) error
 	// WaitConfirmed returns once a peer that agrees who owns the handle has stored v, or all have.
 	WaitConfirmed(ctx context.Context, v crdt.Vector, all bool) error
-	Registered() int
-	// Ways lists the regions to which a request for another one can be sent, that one included.
-	Ways(region string) []string
-	// Undecided says why this region must not decide about handles now; "" if it may.
-	Undecided() string
-	// Older lists the regions whose build lacks a feature.
-	Older(than region.Feature) []string
+	NumRegistered() int
+	// RoutesTo lists the regions to which a request for another one can be sent, that one included.
+	RoutesTo(region string) []string
+	// WhyUndecided says why this region must not decide about handles now; "" if it may.
+	WhyUndecided() string
+	// PeersWithout lists the regions whose build lacks a feature.
+	PeersWithout(than region.Feature) []string
 	// Alone reports whether nobody is in reach who could confirm a decision.
 	Alone() bool
 	// Disagreement says which regions in reach have another view of who owns what; "" if none has.

@@ -7,7 +7,7 @@ import (
 )
 
 // folds reports whether all regions know that the spellings of a handle are one name.
-func (h *Handles) folds() bool { return len(h.parts.Positions.Older(region.FoldsNames)) == 0 }
+func (h *Handles) folds() bool { return len(h.parts.Positions.PeersWithout(region.FoldsNames)) == 0 }
 
 // Row returns the name of the row that says who holds a handle (I10). The handle's owner follows from it. It is the folded
 // name (region.Fold), unless an older build has stored the handle as its name was written: that row counts until the handle is

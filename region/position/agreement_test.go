@@ -36,7 +36,7 @@ func TestUndecided_InAnotherWorldThanBefore(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				tracker := track("us", 0, "eu", "ap", "sa")
-				tracker.Believe(world("new", "ap", "eu", "sa", "us"))
+				tracker.SetWorld(world("new", "ap", "eu", "sa", "us"))
 				l := has(us, 1, nil)
 				l.World, l.Doubt, l.Proven = c.before, c.doubt, true
 				tracker.Advance(l)
@@ -46,7 +46,7 @@ func TestUndecided_InAnotherWorldThanBefore(t *testing.T) {
 					r.Doubtful = c.lost && origin.Region == "sa"
 					tracker.Observe(r)
 				}
-				if why := tracker.Undecided(); (why == "") != c.decides {
+				if why := tracker.WhyUndecided(); (why == "") != c.decides {
 					t.Errorf("got %q", why)
 				}
 			})
@@ -59,7 +59,7 @@ func TestUndecided_InAnotherWorldThanBefore(t *testing.T) {
 func TestUndecided_UntilDecisionsFromBeforeAreApplied(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
-		tracker.Believe(world("new", "eu", "us"))
+		tracker.SetWorld(world("new", "eu", "us"))
 		local := func(eus uint64) {
 			l := has(us, 1, crdt.Vector{eu: eus})
 			l.World, l.Proven = world("old", "eu", "us"), true
@@ -68,11 +68,11 @@ func TestUndecided_UntilDecisionsFromBeforeAreApplied(t *testing.T) {
 		local(3)
 		tracker.Observe(report(eu, 5, nil))
 		tracker.Observe(report(eu, 9, nil))
-		if tracker.Undecided() == "" {
+		if tracker.WhyUndecided() == "" {
 			t.Error("us decides without entries 4 and 5 of eu")
 		}
 		local(5)
-		if why := tracker.Undecided(); why != "" {
+		if why := tracker.WhyUndecided(); why != "" {
 			t.Error(why)
 		}
 	})
@@ -83,27 +83,27 @@ func TestUndecided_UntilDecisionsFromBeforeAreApplied(t *testing.T) {
 func TestDisagreement(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
-		tracker.Believe(world("old", "ap", "eu", "us"))
+		tracker.SetWorld(world("old", "ap", "eu", "us"))
 		l := has(us, 7, nil)
 		l.World, l.Proven = world("old", "ap", "eu", "us"), true
 		tracker.Advance(l)
 		other := report(eu, 0, crdt.Vector{us: 7})
 		other.World, other.Sums = "new", map[crdt.Origin]region.Checksum{us: {}}
 		tracker.Observe(other)
-		if tracker.Undecided() == "" || tracker.Disagreement() == "" {
+		if tracker.WhyUndecided() == "" || tracker.Look().Disagreement() == "" {
 			t.Error("us decides beside another file")
 		}
 		confirmed := waitFor(func() error { return tracker.WaitConfirmed(t.Context(), crdt.Vector{us: 7}, false) })
 		confirmed.want(t, errWaiting)
 		waitFor(func() error { return tracker.WaitStored(t.Context(), crdt.Vector{us: 7}, false) }).want(t, nil)
-		if !tracker.Alone() || tracker.Undecided() != tracker.Disagreement() {
-			t.Errorf("nobody in reach agrees, and %s", tracker.Undecided())
+		if !tracker.Look().Alone() || tracker.WhyUndecided() != tracker.Look().Disagreement() {
+			t.Errorf("nobody in reach agrees, and %s", tracker.WhyUndecided())
 		}
 		tracker.Observe(report(ap, 0, crdt.Vector{us: 7})) // of the first release: it does not say
 		confirmed.want(t, nil)
 		time.Sleep(6 * time.Second)
 		tracker.Observe(report(ap, 0, crdt.Vector{us: 7}))
-		if why := tracker.Undecided(); why != "" {
+		if why := tracker.WhyUndecided(); why != "" {
 			t.Errorf("eu is out of reach, and %s", why)
 		}
 	})
@@ -129,11 +129,11 @@ func TestUndecided_WhileAndAfterARegionIsCutOff(t *testing.T) {
 			decides  bool
 		}{{"first", 0, true}, {"first", 3, true}, {"second", 5, false}} {
 			hear(step.instance, step.eus)
-			if why := tracker.Undecided(); (why == "") != step.decides {
+			if why := tracker.WhyUndecided(); (why == "") != step.decides {
 				t.Errorf("%+v: %q", step, why)
 			}
 			time.Sleep(6 * time.Second)
-			if tracker.Undecided() == "" {
+			if tracker.WhyUndecided() == "" {
 				t.Error("it decides while it is cut off")
 			}
 		}
@@ -141,7 +141,7 @@ func TestUndecided_WhileAndAfterARegionIsCutOff(t *testing.T) {
 		caught := has(us, 1, crdt.Vector{eu: 5})
 		caught.Proven = true
 		tracker.Advance(caught)
-		if why := tracker.Undecided(); why != "" {
+		if why := tracker.WhyUndecided(); why != "" {
 			t.Error(why)
 		}
 	})
@@ -152,7 +152,7 @@ func TestUndecided_WhileAndAfterARegionIsCutOff(t *testing.T) {
 func TestReadiness_WaitsUntilARegionKnowsThisOne(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
-		tracker.Believe(world("new", "ap", "eu", "us"))
+		tracker.SetWorld(world("new", "ap", "eu", "us"))
 		tracker.Advance(has(us, 0, nil))
 		hear := func(origin crdt.Origin, world string, knows bool) {
 			r := report(origin, 0, nil)

@@ -28,42 +28,51 @@ func (c *clock) observe(r region.Report, self string, received time.Time) {
 	}
 	rtt := received.Sub(echo.SentAt) - r.SentAt.Sub(echo.ReceivedAt)
 	theirs := r.SentAt.Round(0).Add(rtt / 2)
-	stepped := c.ahead(theirs).Abs() > (rtt+c.rtt)/2
+	stepped := c.ahead(theirs, time.Now()).Abs() > (rtt+c.rtt)/2
 	if rtt < 0 || !c.at.IsZero() && rtt > c.rtt && time.Since(c.at) < keepExchange && !stepped {
 		return
 	}
 	c.theirs, c.at, c.rtt = theirs, time.Now(), rtt
 }
 
-// ahead is how far the peer's clock is ahead of one that shows now; 0 if unknown.
-func (c *clock) ahead(now time.Time) time.Duration {
+// ahead is how far the peer's clock is ahead of one that shows now at the moment at; 0 if unknown.
+func (c *clock) ahead(now, at time.Time) time.Duration {
 	if c.at.IsZero() {
 		return 0
 	}
-	return c.theirs.Add(time.Since(c.at)).Sub(now)
+	return c.theirs.Add(at.Sub(c.at)).Sub(now)
 }
 
-// Offset estimates how far a peer's clock is ahead of this region's; 0 if unknown.
-func (t *Tracker) Offset(name string) time.Duration {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if p := t.peer(name); p != nil {
-		return p.clock.ahead(t.now())
+func (v View) offset(p *peer) time.Duration { return p.clock.ahead(v.clock, v.at) }
+
+// ClockOffset estimates how far a peer's clock is ahead of this region's; 0 if unknown.
+func (v View) ClockOffset(name string) time.Duration {
+	if p := v.peer(name); p != nil {
+		return v.offset(p)
 	}
 	return 0
 }
 
-// Lead is how far this region's clock is ahead of the median of all regions' clocks, of two of
+// ClockLead is how far this region's clock is ahead of the median of all regions' clocks, of two of
 // the earlier one. It is 0 while no peer's clock is known.
-func (t *Tracker) Lead() time.Duration {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	now, clocks := t.now(), []time.Duration{0}
-	for _, p := range t.peers {
+func (v View) ClockLead() time.Duration {
+	clocks := []time.Duration{0}
+	for _, p := range v.peers {
 		if !p.clock.at.IsZero() {
-			clocks = append(clocks, p.clock.ahead(now))
+			clocks = append(clocks, v.offset(p))
 		}
 	}
 	slices.Sort(clocks)
 	return -clocks[(len(clocks)-1)/2]
+}
+
+// EarliestClock is a time that has passed by the clock of every region.
+func (v View) EarliestClock() time.Time {
+	past := v.clock
+	for _, p := range v.peers {
+		if p.report.SentAt.Before(past) {
+			past = p.report.SentAt
+		}
+	}
+	return past
 }

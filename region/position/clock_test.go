@@ -22,10 +22,10 @@ func TestOffset_AcrossAnAsymmetricPath(t *testing.T) {
 				there.Advance(has(eu, 0, nil))
 				connect(t, here, there, 10*time.Millisecond, 90*time.Millisecond)
 				time.Sleep(3 * time.Second)
-				if got, want := here.Offset("eu"), ahead-40*time.Millisecond; got != want {
+				if got, want := here.Look().ClockOffset("eu"), ahead-40*time.Millisecond; got != want {
 					t.Errorf("us takes eu for %s ahead, want %s", got, want)
 				}
-				if got, want := there.Offset("us"), 40*time.Millisecond-ahead; got != want {
+				if got, want := there.Look().ClockOffset("us"), 40*time.Millisecond-ahead; got != want {
 					t.Errorf("eu takes us for %s ahead, want %s", got, want)
 				}
 			})
@@ -41,7 +41,7 @@ func TestOffset_KeepsTheBestExchange(t *testing.T) {
 			r := report(eu, 0, nil)
 			time.Sleep(back)
 			tracker.Observe(r)
-			return tracker.Offset("eu")
+			return tracker.Look().ClockOffset("eu")
 		}
 		if got := exchange(time.Second); got != -500*time.Millisecond {
 			t.Errorf("offset %s at first", got)
@@ -65,11 +65,11 @@ func TestOffset_FollowsAStep(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var ours, theirs time.Duration
 		tracker := position.New("us", "us", func() time.Time { return time.Now().Add(ours) })
-		tracker.Believe(region.World{Regions: []string{"eu"}})
+		tracker.SetWorld(region.World{Regions: []string{"eu"}})
 		tracker.Observe(saying(eu, theirs, ours))
 		check := func(when string) {
 			t.Helper()
-			if got, want := tracker.Offset("eu"), theirs-ours; (got - want).Abs() > 10*time.Millisecond {
+			if got, want := tracker.Look().ClockOffset("eu"), theirs-ours; (got - want).Abs() > 10*time.Millisecond {
 				t.Errorf("%s: eu is taken for %v ahead, and is %v", when, got, want)
 			}
 		}
@@ -119,7 +119,7 @@ func TestLead_IsAheadOfTheMedian(t *testing.T) {
 			for i, name := range names {
 				tracker.Observe(saying(crdt.Origin{Region: name, Epoch: 1}, tt.peers[i], tt.us))
 			}
-			if got, past := tracker.Lead(), time.Until(tracker.Past()); got != tt.lead || past != tt.past {
+			if got, past := tracker.Look().ClockLead(), time.Until(tracker.Look().EarliestClock()); got != tt.lead || past != tt.past {
 				t.Errorf("us is %v ahead and its peers %v: it leads by %v, and what is %v ahead has passed", tt.us, tt.peers, got, past)
 			}
 		})

@@ -1,10 +1,14 @@
-// Package position tracks which log entries each region has stored and applied. The
-// region's writer and the reports of its peers update it; everyone else asks it:
+// Package position tracks which log entries each region has stored and applied.
 //
-//	writer  ── Advance ──▶ ┌─────────┐ ◀── Observe ── peers' reports
-//	                       │ Tracker │
-//	api, handles ◀─ waits ─┤         ├─▶ Report ──▶ peers
-//	retention, lag, status ◀─────────┘
+//	writer ── Advance ──▶ ┌─────────┐ ── Look ──▶ View ──▶ writer, council, relay, retention, status
+//	                      │ Tracker │ ── Wait… ──▶ api, handles
+//	peers ─── Observe ──▶ └─────────┘ ── Report ─▶ peers
+//
+// A Tracker records facts under a lock. A View is an immutable copy of them, and answers questions. A Tracker
+// uses views; a View has no access to its Tracker. No file has methods of both.
+//
+// Four questions are methods of Tracker, because asking them advances a state machine: Readiness,
+// SnapshotNeed, MayNeedSnapshot and WhyUndecided.
 //
 // An entry is stored when it is in a region's database, and applied when readers there see it.
 //
@@ -15,7 +19,7 @@
 //   - I13: Ready is false until the region has applied what its reachable peers reported when
 //     it started, and again after its writer was blocked.
 //   - Stable, by which tombstones are deleted, never includes what a peer might not have.
-//   - I6: Remains treats an entry as lost only after all regions have reported for 10 s that
+//   - I6: LastRecoverable treats an entry as lost only after all regions have reported for 10 s that
 //     they do not have it. A database copy that is restored later may still contain it.
 //
 // # Failure handling

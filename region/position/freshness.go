@@ -48,37 +48,29 @@ func (f *freshness) beat(now time.Time) {
 	f.beaten, f.failure = now, ""
 }
 
-// Fail records why the writer has no database.
-func (t *Tracker) Fail(err error) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.fresh.failure = ": " + strings.Join(strings.Fields(err.Error()), " ") // on one line
-	t.stir()
-}
-
-// Unguard switches I13 off: the region serves from a database that may be behind, though never
+// AllowStale switches I13 off: the region serves from a database that may be behind, though never
 // from one that is not the newest copy (I14).
-func (t *Tracker) Unguard() {
-	t.mu.Lock()
+func (t *Tracker) AllowStale() {
+	t.lock()
 	defer t.mu.Unlock()
 	t.fresh.off = true
 }
 
 // Readiness evaluates I13 now.
 func (t *Tracker) Readiness() Readiness {
-	t.mu.Lock()
+	t.lock()
 	defer t.mu.Unlock()
-	now, f := time.Now(), &t.fresh
-	r := &Readiness{at: now, Silent: names(t.which(func(p *peer) bool { return !t.reachable(p) }))}
-	switch blocked := now.Sub(f.beaten); {
+	v, f := t.view(), &t.fresh
+	r := &Readiness{at: v.at, Silent: names(t.which(func(p *peer) bool { return !v.reachable(p) }))}
+	switch blocked := v.at.Sub(f.beaten); {
 	case t.local == nil:
 		r.Reason = "the database is not open" + f.failure
 	case blocked > Silence:
 		r.Reason = fmt.Sprintf("the writer has stood still for %s%s", blocked.Round(time.Second), f.failure)
 	default:
-		r.Reason = cmp.Or(t.left(), t.incomplete(), t.unknownToPeers())
+		r.Reason = cmp.Or(v.WhyLeaving(), t.incomplete(v), v.unknownToPeers())
 		if r.Reason == "" && !f.fresh && !f.off {
-			r.Reason = t.catchUp(now)
+			r.Reason = t.catchUp(v)
 		}
 	}
 	r.Ready = r.Reason == ""
@@ -100,67 +92,51 @@ func (t *Tracker) Ready() (ok bool, reason string) {
 	return r.Ready, r.Reason
 }
 
+// incomplete says why the region must not serve its state, fresh or not: a peer knows more of its log, or
+// it needs a snapshot.
+func (t *Tracker) incomplete(v View) string {
+	if t.seeding.donor != "" {
+		return fmt.Sprintf("it joins the snapshot of %s", t.seeding.donor)
+	}
+	if t.local.Contradicted {
+		return "the database is not the newest copy: its log will go on under a new epoch"
+	}
+	if v.salvaging() && t.salvage.before != t.local.Origin {
+		return "it reads back what its own stream has and its database lacks"
+	}
+	for _, p := range t.peers {
+		if seq := p.report.Stored[t.local.Origin]; seq > t.local.Head.Seq {
+			return fmt.Sprintf("%s stores our log up to %d but this database ends at %d: it is not the newest copy, and its log will go on under a new epoch",
+				p.name, seq, t.local.Head.Seq)
+		}
+	}
+	if why := t.need(v); why != "" && !v.serves() {
+		return "it needs a peer's snapshot: " + why
+	}
+	return ""
+}
+
 // catchUp says what is missing until the region is fresh.
-func (t *Tracker) catchUp(now time.Time) string {
+func (t *Tracker) catchUp(v View) string {
 	f := &t.fresh
 	if f.target == nil {
-		if missing := t.unheard(); len(missing) > 0 && now.Sub(f.started) < Silence {
+		if missing := v.unheard(); len(missing) > 0 && v.at.Sub(f.started) < Silence {
 			return fmt.Sprintf("%s: waiting to hear from %s", f.reason, strings.Join(missing, ", "))
 		}
-		f.target = t.former(t.local.Stored) // the region's own stream may have had more
+		f.target = v.formerLogs(t.local.Stored) // the region's own stream may have had more
 		for _, p := range t.peers {
-			if t.reachable(p) { // registered or not, and even if it does not hear this region
+			if v.reachable(p) { // registered or not, and even if it does not hear this region
 				f.target.Join(p.report.Applied)
-				f.target.Join(t.former(p.report.Stored))
+				f.target.Join(v.formerLogs(p.report.Stored))
 			}
 		}
 	}
-	target := t.available(f.target)
+	target := v.available(f.target)
 	for _, origin := range target.Origins() {
 		if seq, have := target[origin], t.local.Applied[origin]; have < seq {
-			return fmt.Sprintf("catching up: %d entries of %s to apply%s%s", seq-have, origin, t.within(origin, seq-have), t.newer(origin.Region))
+			return fmt.Sprintf("catching up: %d entries of %s to apply%s%s", seq-have, origin, v.timeLeft(origin, seq-have), v.newerBuild(origin.Region))
 		}
 	}
 	f.fresh = true
 	return ""
-}
-
-// answers reports whether the peer made its last report after the wait began: it echoes a
-// report that this process has sent since. Old reports may have queued up while this process
-// was blocked, and another process may use this region's name.
-func (t *Tracker) answers(p *peer) bool {
-	echo := p.report.Echoes[t.self]
-	return echo.Instance == t.instance && echo.Round >= t.fresh.round
-}
-
-// unheard lists the registered peers that have not answered since the wait began. If none is registered, this region was
-// the one that was cut off, and any may be back.
-func (t *Tracker) unheard() []string {
-	none := len(t.registered()) == 0
-	return names(t.which(func(p *peer) bool { return (p.registered || none) && !t.answers(p) }))
-}
-
-// available lowers target to what this or a reachable region stores, without entries whose
-// dependencies none of them has.
-func (t *Tracker) available(target crdt.Vector) crdt.Vector {
-	can := t.known()
-	can.Join(t.local.Stored)
-	for lowered := true; lowered; {
-		lowered = false
-		for origin, w := range t.local.Waiting {
-			if w.On.Seq > can[w.On.Origin] && can[origin] > t.local.Applied[origin] {
-				can[origin], lowered = t.local.Applied[origin], true
-			}
-		}
-	}
-	return lower(target, can)
-}
-
-// lower returns the elementwise minimum of v and to.
-func lower(v, to crdt.Vector) crdt.Vector {
-	low := make(crdt.Vector, len(v))
-	for log, seq := range v {
-		low[log] = min(seq, to[log])
-	}
-	return low
 }

@@ -104,14 +104,14 @@ func TestReadiness_AClockThatIsSetBackChangesNothing(t *testing.T) {
 		var ahead atomic.Int64
 		ahead.Store(int64(time.Hour))
 		here, there := position.New("us", "us", func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }), track("eu", 0, "us")
-		here.Believe(region.World{Regions: []string{"eu"}})
+		here.SetWorld(region.World{Regions: []string{"eu"}})
 		here.Advance(has(us, 0, nil))
 		there.Advance(has(eu, 0, nil))
 		ahead.Store(0)
 		connect(t, here, there, 50*time.Millisecond, 50*time.Millisecond)
 		time.Sleep(500 * time.Millisecond)
 		wantReady(t, here)
-		if here.Undecided() != "" {
+		if here.WhyUndecided() != "" {
 			t.Error("us decides about no handle")
 		}
 	})
@@ -202,12 +202,12 @@ func TestReadiness_ContradictionOfTheOwnLog(t *testing.T) {
 func TestReadiness_NamesWhatTheWriterFailedOf(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0)
-		tracker.Fail(errors.New("no such\n\tdatabase"))
+		tracker.SetFailure(errors.New("no such\n\tdatabase"))
 		wantUnready(t, tracker, "the database is not open: no such database")
 		tracker.Advance(has(us, 0, nil))
 		wantReady(t, tracker)
 		time.Sleep(position.Silence + time.Second)
-		tracker.Fail(errors.New("it went away"))
+		tracker.SetFailure(errors.New("it went away"))
 		wantUnready(t, tracker, "the writer has stood still for 6s: it went away")
 	})
 }
@@ -235,7 +235,7 @@ func TestReadiness_DoesNotWaitForUnregisteredPeers(t *testing.T) {
 func TestReadiness_WithoutTheGuardStaleIsReady(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
-		tracker.Unguard()
+		tracker.AllowStale()
 		wantUnready(t, tracker, "the database is not open")
 		tracker.Advance(has(us, 3, nil))
 		wantReady(t, tracker)

@@ -18,7 +18,7 @@ const relayAfter = 2 * time.Second
 // wantWanted checks which logs are to be read from whom, with the relay on or off.
 func wantWanted(t *testing.T, tracker *position.Tracker, after time.Duration, want ...position.Wanted) {
 	t.Helper()
-	if got := tracker.Wanted(after); len(got)+len(want) > 0 && !reflect.DeepEqual(got, want) {
+	if got := tracker.Look().LogsToRelay(after); len(got)+len(want) > 0 && !reflect.DeepEqual(got, want) {
 		t.Errorf("relay after %s: %v, want %v", after, got, want)
 	}
 }

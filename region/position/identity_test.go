@@ -23,7 +23,7 @@ func TestClaims(t *testing.T) {
 		tracker, sum := track("us", 0, "eu", "ap"), region.Checksum{7}
 		want := func(answers int, all, settled bool) {
 			t.Helper()
-			claims, gotAll, gotSettled := tracker.Claims()
+			claims, gotAll, gotSettled := tracker.Look().Claims()
 			claims = slices.DeleteFunc(claims, func(c position.Claim) bool { return !c.Answers })
 			if len(claims) != answers || gotAll != all || gotSettled != settled {
 				t.Errorf("%d answers, all %t, settled %t; want %d, %t, %t", len(claims), gotAll, gotSettled, answers, all, settled)
@@ -36,7 +36,7 @@ func TestClaims(t *testing.T) {
 		r.Sums = map[crdt.Origin]region.Checksum{us: sum}
 		tracker.Observe(r)
 		want(1, false, false)
-		if claims, _, _ := tracker.Claims(); claims[0].Peer != "eu" || claims[0].Stored != 2 || claims[0].Epoch != 2 ||
+		if claims, _, _ := tracker.Look().Claims(); claims[0].Peer != "eu" || claims[0].Stored != 2 || claims[0].Epoch != 2 ||
 			!claims[0].Said || claims[0].Sum != sum {
 			t.Errorf("%+v", claims[0])
 		}
@@ -59,11 +59,11 @@ func TestClaims_WaitForWhatAPeerReadsBack(t *testing.T) {
 	restored := report(eu2, 0, nil)
 	restored.Salvaging = true
 	tracker.Observe(restored)
-	if _, all, settled := tracker.Claims(); all || !settled {
+	if _, all, settled := tracker.Look().Claims(); all || !settled {
 		t.Errorf("all %t, settled %t, want false, true", all, settled)
 	}
 	tracker.Observe(report(eu2, 0, nil))
-	if _, all, _ := tracker.Claims(); !all {
+	if _, all, _ := tracker.Look().Claims(); !all {
 		t.Error("eu has read it back, and does not count")
 	}
 }
@@ -75,13 +75,13 @@ func TestObserve_ANewProcessMayKnowLess(t *testing.T) {
 		tracker.Advance(has(us, 9, nil))
 		tracker.Observe(report(eu, 3, crdt.Vector{us: 9}))
 		tracker.Observe(report(eu, 3, crdt.Vector{us: 8})) // late
-		wantVector(t, "kept is", tracker.Kept(), crdt.Vector{us: 9})
+		wantVector(t, "kept is", tracker.Look().AppliedByAll(), crdt.Vector{us: 9})
 		restored := report(eu, 2, crdt.Vector{us: 4})
 		restored.Instance = "the next"
 		tracker.Observe(restored)
-		wantVector(t, "kept is", tracker.Kept(), crdt.Vector{us: 4})
+		wantVector(t, "kept is", tracker.Look().AppliedByAll(), crdt.Vector{us: 4})
 		wantFetched(t, tracker, 4)
-		wantVector(t, "stable is", tracker.Stable(), nil)
+		wantVector(t, "stable is", tracker.Look().Stable(), nil)
 	})
 }
 
@@ -118,13 +118,13 @@ func TestReadiness_WaitsForItsOwnStream(t *testing.T) {
 		wantUnready(t, tracker, "its own stream")
 		tracker.Advance(local(8, 5))
 		tracker.Salvaged(us2, true)
-		if tracker.Recovered() {
+		if tracker.Look().HasOwnWrites() {
 			t.Error("what the stream had is not applied")
 		}
 		wantUnready(t, tracker, "3 entries of us to apply")
 		tracker.Advance(local(8, 8))
 		wantReady(t, tracker)
-		if !tracker.Recovered() {
+		if !tracker.Look().HasOwnWrites() {
 			t.Error("the stream is read back, and eu knows no more")
 		}
 		next := func(epoch uint32) *position.Local {
@@ -157,14 +157,14 @@ func TestReadiness_DoesNotWaitForWhatOnlyItsStreamHas(t *testing.T) {
 		time.Sleep(3 * time.Second)
 		tracker.Beat()
 		wantReady(t, tracker)
-		if tracker.Undecided() == "" || tracker.Recovered() {
+		if tracker.WhyUndecided() == "" || tracker.Look().HasOwnWrites() {
 			t.Error("us decides about handles")
 		}
-		wantVector(t, "at eu, stable is", peer.Stable(), nil)
+		wantVector(t, "at eu, stable is", peer.Look().Stable(), nil)
 		tracker.Salvaged(us2, true)
 		time.Sleep(3 * time.Second)
-		wantVector(t, "at eu, stable is", peer.Stable(), crdt.Vector{us: 5, eu: 1})
-		if tracker.Undecided() != "" || !tracker.Recovered() {
+		wantVector(t, "at eu, stable is", peer.Look().Stable(), crdt.Vector{us: 5, eu: 1})
+		if tracker.WhyUndecided() != "" || !tracker.Look().HasOwnWrites() {
 			t.Error("us decides about no handle")
 		}
 	})
@@ -241,7 +241,7 @@ func TestSound(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				tracker := track("us", 0, "eu", "ap")
-				if tracker.Undecided() == "" {
+				if tracker.WhyUndecided() == "" {
 					t.Error("sound without a database")
 				}
 				tracker.Advance(c.local)
@@ -249,7 +249,7 @@ func TestSound(t *testing.T) {
 					tracker.Observe(r)
 				}
 				tracker.Salvaged(us2, c.stream)
-				if (tracker.Undecided() == "") != c.sound {
+				if (tracker.WhyUndecided() == "") != c.sound {
 					t.Errorf("sound is %t", !c.sound)
 				}
 			})
@@ -280,7 +280,7 @@ func TestReadiness_APeerThatDoesNotHearUsCounts(t *testing.T) {
 		deaf.Stored = crdt.Vector{us: 6}
 		tracker.Observe(deaf)
 		wantUnready(t, tracker, "eu stores our log up to 6 but this database ends at 4")
-		if claims, all, _ := tracker.Claims(); all || len(claims) != 1 || claims[0].Stored != 6 {
+		if claims, all, _ := tracker.Look().Claims(); all || len(claims) != 1 || claims[0].Stored != 6 {
 			t.Errorf("claims %+v, all %t", claims, all)
 		}
 	})
@@ -294,19 +294,19 @@ func TestClaims_AskAnewWhenTheProofIsLost(t *testing.T) {
 		proven.Proven = true
 		tracker.Advance(proven)
 		tracker.Observe(early(report(eu, 0, nil)))
-		if _, all, _ := tracker.Claims(); !all {
+		if _, all, _ := tracker.Look().Claims(); !all {
 			t.Error("eu does not answer")
 		}
 		tracker.Advance(has(us, 4, nil))
-		if _, all, _ := tracker.Claims(); all {
+		if _, all, _ := tracker.Look().Claims(); all {
 			t.Error("what eu said before counts")
 		}
 		tracker.Observe(report(eu, 0, nil))
-		if _, all, _ := tracker.Claims(); !all {
+		if _, all, _ := tracker.Look().Claims(); !all {
 			t.Error("eu does not answer")
 		}
 		tracker.Observe(report(eu, 0, crdt.Vector{us: 4})) // without a checksum
-		if _, all, _ := tracker.Claims(); all {
+		if _, all, _ := tracker.Look().Claims(); all {
 			t.Error("eu stores the log and does not say which")
 		}
 	})
@@ -393,7 +393,7 @@ func TestClaims_OfALogThatWasKnownBefore(t *testing.T) {
 		echo.Former = former
 		r.Echoes["us"] = echo
 		tracker.Observe(r)
-		if claims, _, _ := tracker.Claims(); claims[0].Older != want {
+		if claims, _, _ := tracker.Look().Claims(); claims[0].Older != want {
 			t.Errorf("former epoch %d: %+v", former, claims[0])
 		}
 	}

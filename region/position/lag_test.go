@@ -21,7 +21,7 @@ func TestLag_AgeWhateverTheClocks(t *testing.T) {
 				time.Sleep(3 * time.Second)
 				there.Advance(has(eu, 7, nil))
 				time.Sleep(10 * time.Second)
-				lag := here.Lag()[eu]
+				lag := here.Look().Lag()[eu]
 				if lag.Entries != 7 || lag.Writes != 70 {
 					t.Errorf("behind by %d entries, %d writes", lag.Entries, lag.Writes)
 				}
@@ -43,7 +43,7 @@ func TestLag_AgeIsOfTheOldestMissingEntry(t *testing.T) {
 		}
 		for applied := uint64(0); applied <= 10; applied++ {
 			tracker.Advance(has(us, 0, crdt.Vector{eu: applied}))
-			lag, want := tracker.Lag()[eu], region.Lag{}
+			lag, want := tracker.Look().Lag()[eu], region.Lag{}
 			if applied < 10 {
 				want = region.Lag{Entries: 10 - applied, Writes: 10 * (10 - applied), Age: time.Duration(9-applied) * time.Second, Left: -time.Second}
 			}
@@ -61,13 +61,13 @@ func TestLag_AnotherPeerKnowsMore(t *testing.T) {
 		tracker.Advance(has(us, 0, crdt.Vector{eu: 2}))
 		tracker.Observe(report(eu, 2, nil))
 		tracker.Observe(report(ap, 0, crdt.Vector{eu: 5}))
-		if lag := tracker.Lag()[eu]; lag.Entries != 3 || lag.Writes != 30 {
+		if lag := tracker.Look().Lag()[eu]; lag.Entries != 3 || lag.Writes != 30 {
 			t.Errorf("ap has applied 5: %+v", lag)
 		}
 		stored := report(ap, 0, crdt.Vector{eu: 2})
 		stored.Stored = crdt.Vector{eu: 6}
 		tracker.Observe(stored)
-		if lag := tracker.Lag()[eu]; lag.Entries != 4 || lag.Writes != 4 {
+		if lag := tracker.Look().Lag()[eu]; lag.Entries != 4 || lag.Writes != 4 {
 			t.Errorf("ap stores 6, nobody says how many events: %+v, want one for each entry", lag)
 		}
 	})
@@ -80,11 +80,11 @@ func TestLag_SilenceCountsAsAge(t *testing.T) {
 		tracker.Advance(has(us, 0, crdt.Vector{eu: 2}))
 		tracker.Observe(report(eu, 2, nil))
 		time.Sleep(2 * time.Second)
-		if lag := tracker.Lag()[eu]; lag != (region.Lag{}) {
+		if lag := tracker.Look().Lag()[eu]; lag != (region.Lag{}) {
 			t.Errorf("after 2 s of silence: %+v", lag)
 		}
 		time.Sleep(time.Minute)
-		if lag := tracker.Lag()[eu]; lag != (region.Lag{Age: 62 * time.Second}) {
+		if lag := tracker.Look().Lag()[eu]; lag != (region.Lag{Age: 62 * time.Second}) {
 			t.Errorf("after 62 s of silence: %+v", lag)
 		}
 	})
@@ -101,16 +101,16 @@ func TestLag_AgeInANewEpoch(t *testing.T) {
 		again := crdt.Origin{Region: "eu", Epoch: 2}
 		tracker.Observe(report(again, 1, nil))
 		time.Sleep(time.Second)
-		if lag := tracker.Lag()[again]; lag != (region.Lag{Entries: 1, Writes: 10, Age: time.Second, Left: -time.Second}) {
+		if lag := tracker.Look().Lag()[again]; lag != (region.Lag{Entries: 1, Writes: 10, Age: time.Second, Left: -time.Second}) {
 			t.Errorf("an entry of a second ago: %+v", lag)
 		}
-		if lag := tracker.Lag()[eu]; lag != (region.Lag{}) {
+		if lag := tracker.Look().Lag()[eu]; lag != (region.Lag{}) {
 			t.Errorf("of the former log, which nobody has more of: %+v", lag)
 		}
 		former := crdt.Origin{Region: "us", Epoch: 9}
 		tracker.Observe(report(again, 1, crdt.Vector{eu: 8, former: 2, us: 4}))
 		time.Sleep(time.Second)
-		lags := tracker.Lag()
+		lags := tracker.Look().Lag()
 		if lag := lags[eu]; lag != (region.Lag{Entries: 3, Writes: 30, Age: 3 * time.Second, Left: -time.Second}) {
 			t.Errorf("of the former log, once eu has more of it: %+v", lag)
 		}

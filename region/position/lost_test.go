@@ -55,7 +55,7 @@ func TestRemains(t *testing.T) {
 						time.Sleep(time.Second)
 					}
 				}
-				if got := tracker.Remains(ap, 7); got != c.want {
+				if got := tracker.Look().LastRecoverable(ap, 7); got != c.want {
 					t.Errorf("of 7 entries of ap %d remain, want %d", got, c.want)
 				}
 			})
@@ -75,7 +75,7 @@ func TestRemains_BeginsAnewAfterASilence(t *testing.T) {
 			time.Sleep(time.Second)
 			tracker.Observe(report(eu2, 1, nil))
 		}
-		if got := tracker.Remains(eu, 7); got != 7 {
+		if got := tracker.Look().LastRecoverable(eu, 7); got != 7 {
 			t.Errorf("of 7 entries of eu %d remain", got)
 		}
 	})

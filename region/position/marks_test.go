@@ -21,15 +21,12 @@ func TestMarks_AreBounded(t *testing.T) {
 	if len(m.points) > maxMarks {
 		t.Errorf("%d marks", len(m.points))
 	}
-	for applied, want := range []time.Time{0: at(1), 1: at(last - maxMarks + 2)} {
-		if got := m.since(eu, uint64(applied)); !got.Equal(want) {
+	for _, applied := range []uint64{0, last - maxMarks*9/10, last - 1} {
+		if got, want := m.since(eu, applied), at(applied+1); !got.Equal(want) {
 			t.Errorf("beyond %d since %s, want %s", applied, got, want)
 		}
 	}
-	if got := m.since(eu, last-1); !got.Equal(at(last)) {
-		t.Errorf("the last entry is missing since %s", got)
-	}
-	if got := m.since(eu, last); !got.IsZero() || len(m.points) != 0 {
+	if got := m.since(eu, last); !got.IsZero() || len(m.after(eu, last).points) != 0 {
 		t.Errorf("nothing is missing since %s, by %d marks", got, len(m.points))
 	}
 }

@@ -17,10 +17,10 @@ var sa = crdt.Origin{Region: "sa", Epoch: 1}
 func TestExists(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
-		tracker.Remember("sa", true, time.Now(), nil, nil) // in topology.yaml once
+		tracker.RestorePeer("sa", true, time.Now(), nil, nil) // in topology.yaml once
 		want := func(name string, exists bool) {
 			t.Helper()
-			if tracker.Exists(name) != exists {
+			if tracker.Look().RegionExists(name) != exists {
 				t.Errorf("%s exists: %t, want %t", name, !exists, exists)
 			}
 		}
@@ -101,7 +101,7 @@ func TestWaitApplied_DoesNotWaitForARegionThatIsGone(t *testing.T) {
 				}
 				waitFor(func() error { return tracker.WaitApplied(t.Context(), c.seen) }).want(t, c.want)
 				for log := range c.seen {
-					if ended := tracker.Ended(log); ended != (c.want == nil) {
+					if ended := tracker.Look().LogEnded(log); ended != (c.want == nil) {
 						t.Errorf("the log of %s has ended: %t", log.Region, ended)
 					}
 				}
@@ -138,7 +138,7 @@ func TestRemains_OfARemovedRegion(t *testing.T) {
 			tracker.Observe(r)
 			time.Sleep(time.Second)
 		}
-		if got := tracker.Remains(ap, 7); got != 6 {
+		if got := tracker.Look().LastRecoverable(ap, 7); got != 6 {
 			t.Errorf("of 7 entries of ap %d remain, want 6", got)
 		}
 	})
@@ -150,7 +150,7 @@ func TestStable_WaitsForTheLogsOfARemovedRegion(t *testing.T) {
 	tracker := track("us", 0, "eu")
 	tracker.Advance(has(us, 5, crdt.Vector{eu: 3, ap: 1}))
 	tracker.Observe(report(eu, 3, crdt.Vector{us: 5, ap: 2}))
-	wantVector(t, "stable is", tracker.Stable(), nil)
+	wantVector(t, "stable is", tracker.Look().Stable(), nil)
 	tracker.Advance(has(us, 5, crdt.Vector{eu: 3, ap: 2}))
-	wantVector(t, "stable is", tracker.Stable(), crdt.Vector{us: 5, eu: 3, ap: 2})
+	wantVector(t, "stable is", tracker.Look().Stable(), crdt.Vector{us: 5, eu: 3, ap: 2})
 }

@@ -1,7 +1,6 @@
 package position
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -30,109 +29,20 @@ type peer struct {
 	marks      marks
 }
 
-// add adds a peer. Its progress holds back retention from now on.
-func (t *Tracker) add(name string) {
+// observe takes over what the peer reports of itself.
+func (p *peer) observe(r region.Report) {
 	now := time.Now()
-	last := t.removed[name].Clone() // a region of that name must not use it again
-	t.peers = append(t.peers, &peer{
-		name: name, registered: true, added: now, reported: now, former: lastEpoch(name, last), stored: last, applied: crdt.Vector{},
-	})
-	slices.SortFunc(t.peers, func(a, b *peer) int { return cmp.Compare(a.name, b.name) })
-	delete(t.removed, name)
-}
-
-// remove forgets a peer but for its last log, which vectors may name. The others are asked again: what they have said may
-// lack what they are storing of that peer's writes.
-func (t *Tracker) remove(name string) {
-	t.removed[name] = lastLog(name, t.peer(name).stored)
-	t.peers = slices.DeleteFunc(t.peers, func(p *peer) bool { return p.name == name })
-	t.fresh.round++
-	for _, p := range t.peers {
-		p.stable = stability{}
+	p.lastSeen, p.reported, p.report = now, now, r
+	p.stored, p.applied = joined(p.stored, r.Stored), joined(p.applied, r.Applied)
+	p.marks.add(r)
+	if r.Vote != nil && r.Vote.Promised.Compare(p.promised) > 0 {
+		p.promised = r.Vote.Promised
 	}
 }
-
-func (t *Tracker) wasPeer(name string) bool {
-	_, was := t.removed[name]
-	return was
-}
-
-// Remember adds what the database has recorded of a peer. Of a region that is no longer in
-// topology.yaml only the last log is kept.
-func (t *Tracker) Remember(name string, registered bool, reported time.Time, stored, applied crdt.Vector) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	p := t.peer(name)
-	if p == nil {
-		t.removed[name] = lastLog(name, stored)
-		return
-	}
-	p.registered = registered || t.distrusted
-	p.stored.Join(lastLog(name, stored))
-	p.former = max(p.former, lastEpoch(name, stored))
-	if p.lastSeen.IsZero() { // otherwise its own report is newer
-		p.reported = reported
-		p.stored.Join(stored)
-		p.applied.Join(applied)
-	}
-	t.broadcast()
-}
-
-// Distrust registers every peer again, whatever the database says: it is an older copy, and a
-// de-registered peer may have been registered again since (I10).
-func (t *Tracker) Distrust() {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.distrusted = true
-	for _, p := range t.peers {
-		p.registered = true
-	}
-	t.broadcast()
-}
-
-// Registered counts the peers whose progress holds back retention.
-func (t *Tracker) Registered() int {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return len(t.registered())
-}
-
-// SetRegistered changes whether a peer's progress holds back retention (I4). Its silence is
-// counted from now on.
-func (t *Tracker) SetRegistered(name string, registered bool) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if p := t.peer(name); p != nil {
-		p.registered, p.reported = registered, time.Now()
-	}
-	t.broadcast()
-}
-
-// Reachable reports whether a peer was heard of within Silence.
-func (t *Tracker) Reachable(name string) bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	p := t.peer(name)
-	return p == nil || t.reachable(p)
-}
-
-func (t *Tracker) reachable(p *peer) bool { return t.silent(p) < Silence }
-
-// silent is the time since a peer's last report or, if it never sent one, since the region
-// began to wait for it.
-func (t *Tracker) silent(p *peer) time.Duration {
-	if p.lastSeen.IsZero() {
-		return min(time.Since(t.fresh.started), time.Since(p.added))
-	}
-	return time.Since(p.lastSeen)
-}
-
-// hears reports whether a peer has sent a report, and lately.
-func (t *Tracker) hears(p *peer) bool { return !p.lastSeen.IsZero() && t.reachable(p) }
 
 // peer is nil for a region that is not in topology.yaml.
-func (t *Tracker) peer(name string) *peer {
-	for _, p := range t.peers {
+func (f *facts) peer(name string) *peer {
+	for _, p := range f.peers {
 		if p.name == name {
 			return p
 		}
@@ -141,8 +51,8 @@ func (t *Tracker) peer(name string) *peer {
 }
 
 // which returns the peers that match, by name.
-func (t *Tracker) which(match func(*peer) bool) (peers []*peer) {
-	for _, p := range t.peers {
+func (f *facts) which(match func(*peer) bool) (peers []*peer) {
+	for _, p := range f.peers {
 		if match(p) {
 			peers = append(peers, p)
 		}
@@ -150,7 +60,20 @@ func (t *Tracker) which(match func(*peer) bool) (peers []*peer) {
 	return peers
 }
 
-func (t *Tracker) registered() []*peer { return t.which(func(p *peer) bool { return p.registered }) }
+func (f *facts) registered() []*peer { return f.which(func(p *peer) bool { return p.registered }) }
+
+// voters are the peers, and the witness if there is one.
+func (f *facts) voters() []*peer {
+	if f.witness == nil {
+		return f.peers
+	}
+	return append(slices.Clone(f.peers), f.witness)
+}
+
+func (f *facts) wasPeer(name string) bool {
+	_, was := f.removed[name]
+	return was
+}
 
 func names(peers []*peer) (names []string) {
 	for _, p := range peers {
@@ -159,23 +82,60 @@ func names(peers []*peer) (names []string) {
 	return names
 }
 
-// observe takes over what the peer reports of itself.
-func (p *peer) observe(r region.Report) {
-	now := time.Now()
-	p.lastSeen, p.reported, p.report = now, now, r
-	p.stored.Join(r.Stored)
-	p.applied.Join(r.Applied)
-	p.marks.add(r)
-	if r.Vote != nil && r.Vote.Promised.Compare(p.promised) > 0 {
-		p.promised = r.Vote.Promised
-	}
+// PeerState is a peer as the tracker knows it.
+type PeerState struct {
+	Region     string
+	Registered bool
+	Reachable  bool
+	Ready      bool
+	Heard      bool          // since this process started
+	Silent     time.Duration // since its last report
+	Reported   time.Time
+	Head       region.Position
+	Stored     crdt.Vector
+	Applied    crdt.Vector
 }
 
-// lastLog is the last log of a region that v names, at 0 entries. A peer that has lost its database must
-// learn of it, so that it does not use the name again (I14).
-func lastLog(name string, v crdt.Vector) crdt.Vector {
-	if epoch := lastEpoch(name, v); epoch > 0 {
-		return crdt.Vector{{Region: name, Epoch: epoch}: 0}
+// Peers lists the states of all peers by name.
+func (v View) Peers() []PeerState {
+	var states []PeerState
+	for _, p := range v.peers {
+		states = append(states, PeerState{
+			Region: p.name, Registered: p.registered, Reachable: v.reachable(p), Ready: p.report.Ready,
+			Heard: !p.lastSeen.IsZero(), Silent: v.silent(p), Reported: p.reported,
+			Head:   region.Position{Origin: p.report.Origin, Seq: p.report.Head.Seq},
+			Stored: p.stored.Clone(), Applied: p.applied.Clone(),
+		})
 	}
-	return crdt.Vector{}
+	return states
+}
+
+// NumRegistered counts the peers whose progress holds back retention.
+func (v View) NumRegistered() int {
+	return len(v.registered())
+}
+
+// PeerHead is the end of a peer's current log by its last report; zero if it never reported.
+func (v View) PeerHead(name string) region.Position {
+	p := v.peer(name)
+	if p == nil {
+		return region.Position{}
+	}
+	return region.Position{Origin: p.report.Origin, Seq: p.report.Head.Seq}
+}
+
+// Heard is a peer by its last report.
+type Heard struct {
+	region.Report
+	Silent  time.Duration // since then, or since this process started
+	Answers bool          // it has answered this process
+}
+
+// Voters returns the last report of each peer and of the witness.
+func (v View) Voters() map[string]Heard {
+	heard := make(map[string]Heard, len(v.peers))
+	for _, p := range v.voters() {
+		heard[p.name] = Heard{Report: p.report, Silent: v.silent(p), Answers: !p.lastSeen.IsZero() && v.answers(p)}
+	}
+	return heard
 }

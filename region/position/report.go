@@ -33,7 +33,7 @@ func (t *Tracker) Report(ctx context.Context, to Publisher) error {
 	sent, every := time.Now(), time.Duration(0)
 	for ctx.Err() == nil {
 		t.mu.Lock()
-		changed, local, owes := t.changed, t.local, t.urgent || t.owes()
+		changed, local, owes := t.changed, t.local, t.urgent || t.view().owesAnswer()
 		t.mu.Unlock()
 		if local != latest {
 			latest, since = local, time.Now()
@@ -83,14 +83,14 @@ func progressed(from, to *Local) bool {
 
 func (t *Tracker) report() region.Report {
 	ready, _ := t.Ready()
-	t.mu.Lock()
+	t.lock()
 	defer t.mu.Unlock()
-	l := t.local
+	v, l := t.view(), t.local
 	r := region.Report{
 		Origin: l.Origin, Instance: t.instance, Head: l.Head, Stored: l.Stored, Applied: l.Applied, Ordinals: l.Ordinals, Rests: l.Rests, Floors: t.floors,
-		Ready: ready && t.incomplete() == "", Needs: t.need() != "" && !t.yields(), Unproven: !l.Proven, Salvaging: t.salvaging(), Doubtful: !t.sound(),
+		Ready: ready && t.incomplete(v) == "", Needs: t.need(v) != "" && !v.yields(), Unproven: !l.Proven, Salvaging: v.salvaging(), Doubtful: !v.HasOwnDecisions(),
 		Round: t.fresh.round, SentAt: t.now(), Echoes: map[string]region.Echo{}, Sums: map[crdt.Origin]region.Checksum{},
-		Format: region.NewestFormat, World: t.believed().Digest,
+		Format: region.NewestFormat, World: v.reportedWorld().Digest,
 		Vote: t.standing.Vote, Proposes: t.standing.Proposes, Able: t.standing.Able, Resigned: t.standing.Resigned, Folds: true, Ask: t.question.N,
 		Withheld: t.standing.Vote == nil && !t.standing.Blank,
 	}
@@ -116,39 +116,9 @@ func (t *Tracker) echo(p *peer, now time.Time) region.Echo {
 	if v := p.report.Vote; v == nil || p.promised.Compare(v.Promised) > 0 {
 		e.Promised = p.promised
 	}
-	if t.vouches(p) {
+	if t.view().vouches(p) {
 		p.answered = asked(p.report)
 		e.Instance, e.Round = p.answered.instance, p.answered.round
 	}
 	return e
-}
-
-// PeerState is a peer as the tracker knows it.
-type PeerState struct {
-	Region     string
-	Registered bool
-	Reachable  bool
-	Ready      bool
-	Heard      bool          // since this process started
-	Silent     time.Duration // since its last report
-	Reported   time.Time
-	Head       region.Position
-	Stored     crdt.Vector
-	Applied    crdt.Vector
-}
-
-// Peers lists the states of all peers by name.
-func (t *Tracker) Peers() []PeerState {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	var states []PeerState
-	for _, p := range t.peers {
-		states = append(states, PeerState{
-			Region: p.name, Registered: p.registered, Reachable: t.reachable(p), Ready: p.report.Ready,
-			Heard: !p.lastSeen.IsZero(), Silent: t.silent(p), Reported: p.reported,
-			Head:   region.Position{Origin: p.report.Origin, Seq: p.report.Head.Seq},
-			Stored: p.stored.Clone(), Applied: p.applied.Clone(),
-		})
-	}
-	return states
 }

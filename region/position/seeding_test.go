@@ -16,7 +16,7 @@ import (
 // wantNeed checks why a snapshot is needed, "" for not at all, and who can give one.
 func wantNeed(t *testing.T, tracker *position.Tracker, why string, donors ...string) {
 	t.Helper()
-	got, from := tracker.Need()
+	got, from := tracker.SnapshotNeed()
 	if (got == "") != (why == "") || !strings.Contains(got, why) || !slices.Equal(from, donors) {
 		t.Errorf("needs %q from %v; want %q from %v", got, from, why, donors)
 	}
@@ -34,14 +34,14 @@ func TestNeed_ALostDatabase(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
 		tracker.Advance(has(us2, 0, nil))
 		wantNeed(t, tracker, "")
-		if !tracker.Hold() {
+		if !tracker.MayNeedSnapshot() {
 			t.Error("it merges before it knows")
 		}
 		tracker.Observe(report(eu, 4, crdt.Vector{us: 5}))
 		tracker.Observe(early(report(ap, 0, nil)))
 		wantNeed(t, tracker, "this database is empty, and the region had written us=5", "eu")
 		wantUnready(t, tracker, "it needs a peer's snapshot")
-		if !tracker.Hold() {
+		if !tracker.MayNeedSnapshot() {
 			t.Error("it merges before it has joined")
 		}
 		beat(tracker, 6*time.Second)
@@ -49,16 +49,16 @@ func TestNeed_ALostDatabase(t *testing.T) {
 		wantUnready(t, tracker, "it needs a peer's snapshot")
 
 		tracker.Observe(early(report(eu, 4, crdt.Vector{us: 5})))
-		tracker.Join("eu")
+		tracker.SetDonor("eu")
 		wantUnready(t, tracker, "it joins the snapshot of eu")
 		tracker.Advance(has(us2, 0, crdt.Vector{us: 5, eu: 4}))
-		tracker.Joined()
+		tracker.SnapshotJoined()
 		wantNeed(t, tracker, "")
 		wantUnready(t, tracker, "joined a snapshot: waiting to hear from ap, eu")
 		tracker.Observe(report(eu, 6, crdt.Vector{us: 5}))
 		tracker.Observe(report(ap, 0, nil))
 		wantUnready(t, tracker, "2 entries of eu")
-		if tracker.Hold() {
+		if tracker.MayNeedSnapshot() {
 			t.Error("it does not merge after it has joined")
 		}
 	})
@@ -73,12 +73,12 @@ func TestNeed_TheLostDoNotWaitForTheDeregistered(t *testing.T) {
 		tracker.Advance(lost)
 		beat(tracker, 6*time.Second)
 		wantNeed(t, tracker, "this database is empty")
-		if !tracker.Hold() {
+		if !tracker.MayNeedSnapshot() {
 			t.Error("it merges before it has joined")
 		}
 		tracker.SetRegistered("eu", false)
 		wantNeed(t, tracker, "")
-		if tracker.Hold() {
+		if tracker.MayNeedSnapshot() {
 			t.Error("it does not merge what its stream has")
 		}
 	})
@@ -91,7 +91,7 @@ func TestNeed_ANewRegionReadsLogs(t *testing.T) {
 		tracker.Advance(has(us, 0, nil))
 		tracker.Observe(keeps(report(eu, 4, nil), crdt.Vector{eu: 1}))
 		wantNeed(t, tracker, "")
-		if tracker.Hold() {
+		if tracker.MayNeedSnapshot() {
 			t.Error("it does not merge")
 		}
 	})
@@ -116,7 +116,7 @@ func TestNeed_BelowRetention(t *testing.T) {
 func TestNeed_Donors(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := position.New("us", "us", time.Now)
-		tracker.Believe(region.World{Regions: []string{"eu", "ap", "af", "sa"}})
+		tracker.SetWorld(region.World{Regions: []string{"eu", "ap", "af", "sa"}})
 		tracker.Advance(has(us, 0, crdt.Vector{eu: 1}))
 		far, near, unready, behind := report(eu, 9, nil), report(ap, 0, crdt.Vector{eu: 9}),
 			report(crdt.Origin{Region: "af", Epoch: 1}, 0, crdt.Vector{eu: 9}), report(crdt.Origin{Region: "sa", Epoch: 1}, 0, crdt.Vector{eu: 1})
@@ -160,10 +160,10 @@ func TestNeed_OneAfterTheOther(t *testing.T) {
 		} {
 			for range 6 {
 				hear(c.apReady, c.apNeeds, c.euReady)
-				tracker.Need() // as the seeder asks, all the time
+				tracker.SnapshotNeed() // as the seeder asks, all the time
 				time.Sleep(time.Second)
 			}
-			if _, donors := tracker.Need(); !slices.Equal(donors, c.donors) {
+			if _, donors := tracker.SnapshotNeed(); !slices.Equal(donors, c.donors) {
 				t.Errorf("%s: it asks %v, want %v", name, donors, c.donors)
 			}
 			wantReady(t, tracker)
@@ -183,7 +183,7 @@ func TestNeed_OneThatCannotBeginLetsOthersGoFirst(t *testing.T) {
 				z.Needs = zaNeeds
 				tracker.Observe(z)
 				tracker.Observe(e)
-				tracker.Need()
+				tracker.SnapshotNeed()
 				beat(tracker, time.Second)
 			}
 		}
@@ -202,7 +202,7 @@ func TestNeed_OneThatCannotBeginLetsOthersGoFirst(t *testing.T) {
 		}
 		hear(6, true)
 		want(true, "eu") // before za
-		tracker.Yield()
+		tracker.PostponeSnapshot()
 		hear(2, true)
 		want(false)
 		hear(2, false)
@@ -238,7 +238,7 @@ func TestNeed_IsAnnouncedFirst(t *testing.T) {
 		tracker.Observe(keeps(report(eu, 9, crdt.Vector{us: 3}), crdt.Vector{eu: 7}))
 		wantNeed(t, tracker, "no reachable region keeps entry 5 of eu", "eu")
 		wantReady(t, tracker)
-		tracker.Join("eu")
+		tracker.SetDonor("eu")
 		wantUnready(t, tracker, "it joins the snapshot of eu")
 	})
 }

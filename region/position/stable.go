@@ -25,92 +25,59 @@ func (s *stability) observe(r region.Report) {
 	}
 }
 
-// settle evaluates the claims of all peers.
-func (t *Tracker) settle() {
-	if t.local == nil || !t.conclusive() {
-		return
-	}
-	for _, p := range t.peers {
-		if s := &p.stable; s.claimed != nil && t.local.Applied[s.upTo.Origin] >= s.upTo.Seq {
-			s.settled, s.claimed = s.claimed, nil
-		}
-	}
-}
-
 // conclusive reports whether the claims of all peers together exclude that something unknown arrives: of each log, what
 // any region stores is applied here, or its own region has said that it will come. A region whose database was lost, or
 // put back from a copy, may say less than others store.
-func (t *Tracker) conclusive() bool {
-	if !t.united(t.peers) || t.salvaging() {
+func (v View) conclusive() bool {
+	if !v.united(v.peers) || v.salvaging() {
 		return false
 	}
-	coming := t.local.Applied.Clone()
-	for _, p := range t.peers {
+	coming := v.local.Applied.Clone()
+	for _, p := range v.peers {
 		coming[p.report.Origin] = max(coming[p.report.Origin], p.report.Head.Seq)
 	}
-	return !slices.ContainsFunc(t.peers, func(p *peer) bool { return !coming.Covers(p.report.Stored) })
+	return !slices.ContainsFunc(v.peers, func(p *peer) bool { return !coming.Covers(p.report.Stored) })
 }
 
 // Stable is the vector of causally stable events (Baquero et al., 2014): every peer has applied them, and
 // nothing concurrent can arrive any more. De-registered peers count too, since they may come back with
 // earlier writes. It is empty until every peer was heard.
-func (t *Tracker) Stable() crdt.Vector {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return t.lowest(t.peers, func(p *peer) crdt.Vector { return p.stable.settled })
+func (v View) Stable() crdt.Vector {
+	return v.lowest(v.peers, func(p *peer) crdt.Vector { return p.stable.settled })
 }
 
-// Past is a time that has passed by the clock of every region.
-func (t *Tracker) Past() time.Time {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	past := t.now()
-	for _, p := range t.peers {
-		if p.report.SentAt.Before(past) {
-			past = p.report.SentAt
-		}
-	}
-	return past
-}
-
-// Unsettled is the peer that keeps v from being stable: of several, the one that was silent for
-// longest. It is empty if v is stable.
-func (t *Tracker) Unsettled(v crdt.Vector) (name string) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
+// PeerDelaying is the peer that keeps vec from being stable: of several, the one that was silent for
+// longest. It is empty if vec is stable.
+func (v View) PeerDelaying(vec crdt.Vector) (name string) {
 	longest := time.Duration(-1)
-	for _, p := range t.peers {
-		if silent := t.silent(p); silent > longest && !p.stable.settled.Covers(v) {
+	for _, p := range v.peers {
+		if silent := v.silent(p); silent > longest && !p.stable.settled.Covers(vec) {
 			name, longest = p.name, silent
 		}
 	}
 	return name
 }
 
-// Kept is, for each log, the last entry that every registered peer has applied. Later ones must be
+// AppliedByAll is, for each log, the last entry that every registered peer has applied. Later ones must be
 // kept (I4).
-func (t *Tracker) Kept() crdt.Vector {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return t.lowest(t.registered(), func(p *peer) crdt.Vector { return p.applied })
+func (v View) AppliedByAll() crdt.Vector {
+	return v.lowest(v.registered(), func(p *peer) crdt.Vector { return p.applied })
 }
 
-// Fetched is the last entry of the own log that every registered peer has stored.
-func (t *Tracker) Fetched() uint64 {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if t.local == nil {
+// StoredByAll is the last entry of the own log that every registered peer has stored.
+func (v View) StoredByAll() uint64 {
+	if v.local == nil {
 		return 0
 	}
-	return t.lowest(t.registered(), func(p *peer) crdt.Vector { return p.stored })[t.local.Origin]
+	return v.lowest(v.registered(), func(p *peer) crdt.Vector { return p.stored })[v.local.Origin]
 }
 
 // lowest is the elementwise minimum of what this region has applied and the peers' vectors.
-func (t *Tracker) lowest(peers []*peer, of func(*peer) crdt.Vector) crdt.Vector {
-	if t.local == nil {
+func (v View) lowest(peers []*peer, of func(*peer) crdt.Vector) crdt.Vector {
+	if v.local == nil {
 		return crdt.Vector{}
 	}
-	low := t.local.Applied
+	low := v.local.Applied
 	for _, p := range peers {
 		low = lower(low, of(p))
 	}

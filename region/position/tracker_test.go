@@ -96,13 +96,13 @@ func TestWaitStored(t *testing.T) {
 // An older copy of the database says nothing of who is registered now.
 func TestDistrust(t *testing.T) {
 	tracker := track("us", 0, "eu", "ap")
-	tracker.Remember("eu", false, time.Now(), nil, nil)
-	if n := tracker.Registered(); n != 1 {
+	tracker.RestorePeer("eu", false, time.Now(), nil, nil)
+	if n := tracker.Look().NumRegistered(); n != 1 {
 		t.Errorf("%d peers are registered, want 1", n)
 	}
-	tracker.Distrust()
-	tracker.Remember("ap", false, time.Now(), nil, nil)
-	if n := tracker.Registered(); n != 2 {
+	tracker.RegisterAll()
+	tracker.RestorePeer("ap", false, time.Now(), nil, nil)
+	if n := tracker.Look().NumRegistered(); n != 2 {
 		t.Errorf("%d peers are registered, want 2", n)
 	}
 }
@@ -112,17 +112,17 @@ func TestRemember(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker, earlier := track("us", 0, "eu"), time.Now().Add(-time.Hour)
 		tracker.Advance(has(us, 9, nil))
-		tracker.Remember("eu", true, earlier, crdt.Vector{us: 7}, crdt.Vector{us: 6})
-		tracker.Remember("xx", true, earlier, nil, nil)
+		tracker.RestorePeer("eu", true, earlier, crdt.Vector{us: 7}, crdt.Vector{us: 6})
+		tracker.RestorePeer("xx", true, earlier, nil, nil)
 		wantFetched(t, tracker, 7)
-		wantVector(t, "kept is", tracker.Kept(), crdt.Vector{us: 6})
-		wantVector(t, "stable is", tracker.Stable(), nil) // it says nothing of eu's own log
-		if p := tracker.Peers()[0]; p.Heard || !p.Reported.Equal(earlier) {
+		wantVector(t, "kept is", tracker.Look().AppliedByAll(), crdt.Vector{us: 6})
+		wantVector(t, "stable is", tracker.Look().Stable(), nil) // it says nothing of eu's own log
+		if p := tracker.Look().Peers()[0]; p.Heard || !p.Reported.Equal(earlier) {
 			t.Errorf("%+v", p)
 		}
 		tracker.Observe(report(eu, 0, crdt.Vector{us: 8}))
-		tracker.Remember("eu", false, earlier, crdt.Vector{us: 7}, crdt.Vector{us: 6})
-		if p := tracker.Peers()[0]; !p.Heard || p.Registered || !p.Reported.Equal(time.Now()) || p.Stored[us] != 8 {
+		tracker.RestorePeer("eu", false, earlier, crdt.Vector{us: 7}, crdt.Vector{us: 6})
+		if p := tracker.Look().Peers()[0]; !p.Heard || p.Registered || !p.Reported.Equal(time.Now()) || p.Stored[us] != 8 {
 			t.Errorf("%+v", p)
 		}
 	})

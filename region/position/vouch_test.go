@@ -18,7 +18,7 @@ func TestReport_AnswersWhenWhatCameBeforeIsStored(t *testing.T) {
 		there.Advance(has(us, 2, nil))
 		answered := func() bool {
 			synctest.Wait()
-			_, all, _ := there.Claims()
+			_, all, _ := there.Look().Claims()
 			return all
 		}
 		before := here.Receive()
@@ -43,15 +43,15 @@ func TestReport_DoesNotAnswerWhileAMergeIsUnsure(t *testing.T) {
 		here, there := track("eu", 0, "us"), track("us", 0, "eu")
 		here.Advance(has(eu, 1, nil))
 		there.Advance(has(us, 2, nil))
-		here.Unsure()
+		here.CommitInDoubt()
 		connect(t, here, there, 0, 0)
 		time.Sleep(3 * time.Second)
-		if _, all, _ := there.Claims(); all {
+		if _, all, _ := there.Look().Claims(); all {
 			t.Error("eu answers and does not know what it stores")
 		}
 		here.Advance(has(eu, 1, nil))
 		time.Sleep(time.Second)
-		if _, all, _ := there.Claims(); !all {
+		if _, all, _ := there.Look().Claims(); !all {
 			t.Error("eu does not answer")
 		}
 	})

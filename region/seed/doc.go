@@ -1,8 +1,8 @@
 // Package seed fetches a peer's snapshot for a region that cannot catch up from the logs,
 // and has the writer join it.
 //
-//	Tracker.Need ──why, donors──▶ Seeder ──GET /snapshot──▶ donor
-//	                                 └──snapshot.Reader──▶ Writer.Join ──▶ Tracker.Joined
+//	Tracker.SnapshotNeed ──why, donors──▶ Seeder ──GET /snapshot──▶ donor
+//	                                 └──snapshot.Reader──▶ Writer.Join ──▶ Tracker.SnapshotJoined
 //
 // # Guarantees
 //

@@ -55,7 +55,7 @@ func (s *Seeder) Run(ctx context.Context) error {
 	pause := s.cfg.RetryMin
 	for {
 		wait := s.cfg.Every
-		why, donors := s.tracker.Need()
+		why, donors := s.tracker.SnapshotNeed()
 		s.need(why, donors)
 		if why == "" {
 			pause = s.cfg.RetryMin
@@ -98,7 +98,7 @@ func (s *Seeder) round(ctx context.Context, donors []string, pause time.Duration
 		s.cfg.Logger.Log(ctx, level, "a snapshot was not joined, nothing of it is here", "peer", donor, "err", err, "next", next)
 		s.logged[donor] = err.Error()
 	}
-	s.tracker.Yield()
+	s.tracker.PostponeSnapshot()
 }
 
 // try joins one donor's snapshot.
@@ -122,12 +122,12 @@ func (s *Seeder) fetch(ctx context.Context, donor string) error {
 		return fmt.Errorf("it is %s's: check the addresses of %s in topology.yaml", snap.Header.Donor, donor)
 	}
 	defer s.tracker.Receive()() // the snapshot has entries of peers
-	s.tracker.Join(donor)
+	s.tracker.SetDonor(donor)
 	if err := s.join(ctx, s.begin(donor, snap)); err != nil {
-		s.tracker.Join("")
+		s.tracker.SetDonor("")
 		return err
 	}
-	s.tracker.Joined()
+	s.tracker.SnapshotJoined()
 	return nil
 }
 

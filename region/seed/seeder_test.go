@@ -23,7 +23,7 @@ import (
 func TestSeeder_JoinsTheFirstDonor(t *testing.T) {
 	w := begin(t, seed.Config{}, whole("eu"), whole("ap"))
 	w.waitJoined(t, "eu")
-	if why, _ := w.tracker.Need(); why != "" {
+	if why, _ := w.tracker.SnapshotNeed(); why != "" {
 		t.Errorf("a snapshot is still needed: %s", why)
 	}
 	eventually(t, func() string {

@@ -71,7 +71,7 @@ func (texts) plan(p *Plan, w *region.Write) (region.Result, error) {
 }
 
 // isVersion reports whether seen, which is applied here, names exactly what a client has seen of a text. The vector of a header
-// may lack former logs that others in it imply (position.Tracker.Brief). A version of a pinned text names the present log, if
+// may lack former logs that others in it imply (position.View.Shorten). A version of a pinned text names the present log, if
 // only at 0: an older one may have edits that were lost when the database was replaced, as no other region has them.
 func (p *Plan) isVersion(seen crdt.Vector, key string) bool {
 	if _, present := seen[p.Entry.Origin]; !present && p.Pins.Keep(region.Text, key) {

@@ -9,6 +9,7 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/crdt/text"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/position"
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/store"
 )
@@ -132,9 +133,9 @@ func (w *Writer) plan(ctx context.Context, g *group) (*store.Commit, error) {
 		Origin: head.Origin, Seq: head.Seq + 1, Deps: w.appliedWith(c.Positions),
 		FirstOrdinal: head.Ordinal + 1, CommittedAt: w.cfg.Now().Truncate(time.Microsecond),
 	}, head.Floor, w.cfg.Clock)
-	pins := w.tracker.Pins()
+	view := w.tracker.Look()
 	for i := range g.members {
-		w.planWrite(p, pins, &g.members[i])
+		w.planWrite(p, view, &g.members[i])
 	}
 	remembered := g.complete(p)
 	if len(p.Entry.Events) > 0 {
@@ -158,36 +159,36 @@ func (w *Writer) appliedWith(moved map[crdt.Origin]region.Progress) crdt.Vector 
 	return applied
 }
 
-func (w *Writer) planWrite(p *state.Plan, pins region.Pins, m *member) {
-	if why := w.refuses(m.write); why != "" { // since the request was accepted
+func (w *Writer) planWrite(p *state.Plan, view position.View, m *member) {
+	if why := w.refuses(view, m.write); why != "" { // since the request was accepted
 		m.err = fmt.Errorf("%w: %s", region.ErrUnavailable, why)
 		return
 	}
-	if m.err = w.stays(pins, m.write); m.err != nil {
+	if m.err = w.stays(view.Pins(), m.write); m.err != nil {
 		return
 	}
-	if why := w.tracker.Unwritable(m.write.Op.Class()); why != "" {
+	if why := view.WhyUnwritable(m.write.Op.Class()); why != "" {
 		m.err = &region.NotYet{Why: why}
 		return
 	}
 	m.result, m.err = p.Do(m.write)
-	if later := (*region.NotYet)(nil); errors.As(m.err, &later) && p.Entry.Deps.Covers(w.tracker.Extant(m.write.Seen)) {
-		m.err = text.ErrSeen // the rest of that version is lost for good
+	if later := (*region.NotYet)(nil); errors.As(m.err, &later) && p.Entry.Deps.Covers(view.WithoutLost(m.write.Seen)) {
+		m.err = text.ErrSeen // the rest of that version is permanently lost
 	}
 }
 
 // refuses says why the region must not make a write now; "" if it may. For handles see I10.
-func (w *Writer) refuses(write *region.Write) string {
-	why := w.tracker.Left()
+func (w *Writer) refuses(view position.View, write *region.Write) string {
+	why := view.WhyLeaving()
 	switch {
 	case why != "" || write.Op.Class() != region.Handle:
 		return why
-	case write.World == "" && !w.tracker.Sound():
+	case write.World == "" && !view.HasOwnDecisions():
 		return "the database may lack decisions of this region"
 	case write.World == "":
 		return ""
-	case write.World != w.tracker.World().Digest:
+	case write.World != view.World().Digest:
 		return "topology.yaml has changed"
 	}
-	return w.tracker.Undecided()
+	return w.tracker.WhyUndecided()
 }

@@ -47,7 +47,7 @@ func (w *Writer) admit() arrivals {
 // answer tells the callers of Deliver how the commit ended.
 func (w *Writer) answer(a arrivals, err error) {
 	if errors.Is(err, store.ErrUnknownOutcome) {
-		w.tracker.Unsure()
+		w.tracker.CommitInDoubt()
 	}
 	for _, d := range a.deliveries {
 		d.answer(err)

@@ -71,7 +71,7 @@ func (w *Writer) advance(stores ...*region.Entry) {
 }
 
 // learn records, for each region, the first applied entry of its latest log. The region had applied all
-// its earlier logs when it wrote that entry (position.Brief).
+// its earlier logs when it wrote that entry (position.View.Shorten).
 func (w *Writer) learn(applied ...*region.Entry) {
 	for _, e := range applied {
 		if w.cfg.IgnoreDeps || e.Origin.Epoch <= w.causes[e.Origin.Region].At.Origin.Epoch {

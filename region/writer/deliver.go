@@ -89,7 +89,7 @@ func (w *Writer) Deliver(ctx context.Context, entries []*region.Entry) error {
 }
 
 // turnAway refuses all deliveries. The callers will read the entries again. If they were kept
-// here, this region could not answer their origin (position.Receive).
+// here, this region could not answer their origin (position.Tracker.Receive).
 func (w *Writer) turnAway() {
 	w.drain()
 	for _, d := range w.arrived {

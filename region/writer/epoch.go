@@ -64,7 +64,7 @@ func (w *Writer) wake() {
 // identify decides whether the log is proven or ends, as far as the peers have answered. With mustWrite
 // a log that is neither ends, unless more answers are expected.
 func (w *Writer) identify(ctx context.Context, mustWrite bool) error {
-	claims, all, settled := w.tracker.Claims()
+	claims, all, settled := w.tracker.Look().Claims()
 	p := &w.proof
 	before := p.evidence
 	if err := w.examine(ctx, claims); err != nil {
@@ -96,7 +96,7 @@ func (w *Writer) identify(ctx context.Context, mustWrite bool) error {
 // setDoubt stores the doubt, or its end, before anyone acts on it.
 func (w *Writer) setDoubt(ctx context.Context, d region.Doubt) error {
 	if w.proof.doubt = d; d == region.Older {
-		w.tracker.Distrust()
+		w.tracker.RegisterAll()
 	}
 	if err := w.session.SetDoubt(ctx, d); err != nil {
 		return err

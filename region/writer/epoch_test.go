@@ -30,7 +30,7 @@ func rigWithPeer(t *testing.T, dsn string) *rig {
 	t.Helper()
 	r := &rig{dsn: dsn, wire: newWire(t, dsn)}
 	r.store, r.tracker, r.writer = r.open(t, r.wire.dsn, nil)
-	r.tracker.Believe(region.World{Regions: []string{"eu"}})
+	r.tracker.SetWorld(region.World{Regions: []string{"eu"}})
 	return r
 }
 
@@ -199,7 +199,7 @@ func TestEpoch_GoesOnAfterABrokenConnection(t *testing.T) {
 	r.claim(0, region.Checksum{})
 	r.waitProven(t)
 	r.write(t)
-	r.tracker.Believe(region.World{Regions: []string{"eu", "ap"}})
+	r.tracker.SetWorld(region.World{Regions: []string{"eu", "ap"}})
 	r.wire.kill(t)
 	regiontest.Eventually(t, regiontest.Patience, func() string {
 		if _, err := r.writer.Do(t.Context(), incr("a")); err != nil {
@@ -293,7 +293,7 @@ func TestEpoch_DoubtOutlivesTheProcess(t *testing.T) {
 	second := rigWithPeer(t, r.dsn)
 	stop = second.start(t, second.writer)
 	waitDoubt(t, second, region.Older)
-	if second.tracker.Undecided() == "" {
+	if second.tracker.WhyUndecided() == "" {
 		t.Error("the next process decides about handles")
 	}
 	second.claim(1, region.Checksum{1}) // the peer has lost the rest
@@ -384,7 +384,7 @@ func TestEpoch_EndsWhenWhatIsStoredRestsOnMore(t *testing.T) {
 			if restart {
 				stop()
 				r.store, r.tracker, r.writer = r.open(t, r.wire.dsn, nil)
-				r.tracker.Believe(region.World{Regions: []string{"eu"}})
+				r.tracker.SetWorld(region.World{Regions: []string{"eu"}})
 				stop = r.start(t, r.writer)
 				r.claim(0, region.Checksum{})
 			}

@@ -30,7 +30,7 @@ func (h *housekeeper) forgetFields(ctx context.Context) (more bool, err error) {
 	if w.cfg.Clock == state.WallClock || now.Before(r.next) {
 		return false, nil
 	}
-	stable := w.tracker.Stable()
+	stable := w.tracker.Look().Stable()
 	if r.after == (state.Member{}) {
 		if r.next = now.Add(fieldsEvery); r.stable != nil && maps.Equal(stable, r.stable) {
 			return false, nil
@@ -44,7 +44,7 @@ func (h *housekeeper) forgetFields(ctx context.Context) (more bool, err error) {
 		return false, err
 	}
 	r.after = page[len(page)-1].Field
-	past := crdt.StampAt(w.tracker.Past())
+	past := crdt.StampAt(w.tracker.Look().EarliestClock())
 	dead := slices.DeleteFunc(page, func(t store.Tombstone) bool {
 		if t.Stamp > past {
 			r.stable = nil

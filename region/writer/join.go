@@ -51,7 +51,7 @@ func (w *Writer) join(ctx context.Context, j *joining) error {
 			broken = err // the next session reads the outcome
 		}
 		if broken != nil {
-			w.tracker.Unsure()
+			w.tracker.CommitInDoubt()
 		}
 		j.done <- err
 		return broken

@@ -91,7 +91,7 @@ func (w *Writer) merged(a arrivals, start time.Time) {
 	now := w.cfg.Now()
 	for _, e := range a.run {
 		region.Follow(w.cfg.Logger, region.Merged, e.Origin, e.Seq, e.Seq)
-		w.metrics.applied(e, now, w.tracker.Offset(e.Origin.Region))
+		w.metrics.applied(e, now, w.tracker.Look().ClockOffset(e.Origin.Region))
 	}
 	w.metrics.observe(w.metrics.merge, len(a.run), time.Since(start))
 	w.paceMerges(max(events(a.run), events(a.fresh)), start)

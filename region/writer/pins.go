@@ -35,7 +35,7 @@ const pinProbes = 5
 // pin makes keys stay here that topology.yaml wants to, as soon as no other region can have any: some prefixes at once.
 func (h *housekeeper) pin(ctx context.Context) (more bool, err error) {
 	w := h.writer
-	if len(h.wanted) == 0 && len(w.tracker.Pins()) > 0 {
+	if len(h.wanted) == 0 && len(w.tracker.Look().Pins()) > 0 {
 		err = h.turn(ctx, func(context.Context) (int, error) { h.wanted = w.toPin(); return 0, nil })
 	}
 	if len(h.wanted) == 0 || err != nil {
@@ -49,7 +49,7 @@ func (h *housekeeper) pin(ctx context.Context) (more bool, err error) {
 // toPin are the prefixes that topology.yaml wants to stay here, and do not yet. There are none while another region may have such
 // keys.
 func (w *Writer) toPin() (wanted []string) {
-	for prefix, home := range w.tracker.Pins() {
+	for prefix, home := range w.tracker.Look().Pins() {
 		if _, kept := w.session.Pins().Find(prefix); home == w.cfg.Region && kept == "" {
 			wanted = append(wanted, prefix)
 		}
@@ -57,7 +57,7 @@ func (w *Writer) toPin() (wanted []string) {
 	if len(wanted) == 0 {
 		return nil
 	}
-	why := w.tracker.Unpinnable()
+	why := w.tracker.Look().WhyUnpinnable()
 	if why != "" && w.unpinnable != why {
 		w.cfg.Logger.Warn("keys cannot be pinned to this region yet", "prefixes", len(wanted), "why", why)
 	}
@@ -69,9 +69,9 @@ func (w *Writer) toPin() (wanted []string) {
 
 // pin pins those of these prefixes that no key has. topology.yaml may have changed since they were chosen.
 func (w *Writer) pin(ctx context.Context, prefixes []string) error {
-	pins := w.tracker.Pins()
+	pins := w.tracker.Look().Pins()
 	prefixes = slices.DeleteFunc(prefixes, func(prefix string) bool { return pins[prefix] != w.cfg.Region })
-	if len(prefixes) == 0 || w.tracker.Unpinnable() != "" {
+	if len(prefixes) == 0 || w.tracker.Look().WhyUnpinnable() != "" {
 		return nil
 	}
 	shared, err := w.session.Pin(ctx, prefixes)

@@ -11,7 +11,7 @@ const cycleTimeout = 30 * time.Second
 // step runs the cycle that is due, or waits for one.
 func (w *Writer) step(ctx context.Context) error {
 	w.drain()
-	w.setMerging(!w.tracker.Sealed() && (w.merges || !w.tracker.Hold()))
+	w.setMerging(!w.tracker.Look().Sealed() && (w.merges || !w.tracker.MayNeedSnapshot()))
 	if !w.merges {
 		w.turnAway()
 	}

@@ -38,7 +38,7 @@ func (h *housekeeper) collectEdited(ctx context.Context) (more bool, err error) 
 	if key == "" {
 		return false, nil
 	}
-	finished, err := h.collect(ctx, h.writer.tracker.Stable(), key)
+	finished, err := h.collect(ctx, h.writer.tracker.Look().Stable(), key)
 	if finished == 1 {
 		h.writer.edited.remove(key)
 	}
@@ -50,7 +50,7 @@ func (h *housekeeper) collectEdited(ctx context.Context) (more bool, err error) 
 func (h *housekeeper) collectTexts(ctx context.Context) (more bool, err error) {
 	w, r := h.writer, &h.texts
 	if now := time.Now(); r.began.IsZero() || r.done && now.Sub(r.began) >= w.cfg.Editable {
-		next := w.tracker.Stable()
+		next := w.tracker.Look().Stable()
 		// What was stable in the last round too is collected.
 		*r = textRound{began: now, next: next, stable: r.next, done: r.next == nil || r.stable != nil && maps.Equal(r.next, r.stable)}
 	}

@@ -108,7 +108,7 @@ func (w *Writer) met(needs, applied crdt.Vector) bool {
 		if have >= seq {
 			continue
 		}
-		if have < w.tracker.Remains(log, seq) {
+		if have < w.tracker.Look().LastRecoverable(log, seq) {
 			return false
 		}
 		lost = region.Position{Origin: log, Seq: seq}

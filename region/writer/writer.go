@@ -95,7 +95,7 @@ func (w *Writer) Run(ctx context.Context) error {
 		if errors.Is(err, region.ErrFenced) || errors.Is(err, store.ErrOtherRegion) || errors.Is(err, store.ErrAddress) {
 			return err
 		}
-		w.tracker.Fail(err)
+		w.tracker.SetFailure(err)
 		if !down || w.session != nil {
 			w.cfg.Logger.Warn("the database is not available; writes are refused until it is back", "err", err)
 			pause = minPause

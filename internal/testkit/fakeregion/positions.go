@@ -16,8 +16,8 @@ func (r *Region) Vector() crdt.Vector {
 	return r.vector
 }
 
-// Brief is v: r has one log.
-func (r *Region) Brief(v crdt.Vector) crdt.Vector { return v }
+// Shorten is v: r has one log.
+func (r *Region) Shorten(v crdt.Vector) crdt.Vector { return v }
 
 // WaitApplied waits until r has applied v.
 func (r *Region) WaitApplied(ctx context.Context, v crdt.Vector) error {
@@ -66,8 +66,8 @@ func (r *Region) wait(ctx context.Context, until func() bool) error {
 	}
 }
 
-// Older lists ap if a peer is older.
-func (r *Region) Older(region.Feature) []string {
+// PeersWithout lists ap if a peer is older.
+func (r *Region) PeersWithout(region.Feature) []string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.trouble.Older {
@@ -76,8 +76,8 @@ func (r *Region) Older(region.Feature) []string {
 	return nil
 }
 
-// Undecided is never: nothing was lost, and nobody disagrees.
-func (r *Region) Undecided() string { return "" }
+// WhyUndecided is never: nothing was lost, and nobody disagrees.
+func (r *Region) WhyUndecided() string { return "" }
 
 // Alone is never.
 func (r *Region) Alone() bool { return false }
@@ -85,15 +85,15 @@ func (r *Region) Alone() bool { return false }
 // Disagreement is never.
 func (r *Region) Disagreement() string { return "" }
 
-// Registered is the number of peers.
-func (r *Region) Registered() int {
+// NumRegistered is the number of peers.
+func (r *Region) NumRegistered() int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.trouble.Registered
 }
 
-// Ways lists the region itself, if it is heard of, and those between.
-func (r *Region) Ways(name string) (ways []string) {
+// RoutesTo lists the region itself, if it is heard of, and those between.
+func (r *Region) RoutesTo(name string) (ways []string) {
 	if r.Reachable(name) {
 		ways = []string{name}
 	}
@@ -109,13 +109,13 @@ func (r *Region) Reachable(name string) bool {
 	return !slices.Contains(r.trouble.Unreachable, name)
 }
 
-// Exists reports whether a region is one of the usual three, or r has heard of it.
-func (r *Region) Exists(name string) bool {
+// RegionExists reports whether a region is one of the usual three, or r has heard of it.
+func (r *Region) RegionExists(name string) bool {
 	return slices.Contains([]string{"us", "eu", "ap"}, name) || r.Vector()[crdt.Origin{Region: name, Epoch: 1}] > 0
 }
 
-// Replaced is 0: r has the same state for ever.
-func (r *Region) Replaced() uint64 { return 0 }
+// Replacements is 0: r has the same state for ever.
+func (r *Region) Replacements() uint64 { return 0 }
 
 // Ready reports whether r serves clients.
 func (r *Region) Ready() (bool, string) {

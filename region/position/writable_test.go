@@ -13,7 +13,7 @@ import (
 
 func wantUneditable(t *testing.T, tracker *position.Tracker, want string) {
 	t.Helper()
-	if why := tracker.Unwritable(region.Text); (why == "") != (want == "") || !strings.Contains(why, want) {
+	if why := tracker.Look().WhyUnwritable(region.Text); (why == "") != (want == "") || !strings.Contains(why, want) {
 		t.Errorf("got %q, want %q", why, want)
 	}
 }

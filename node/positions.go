@@ -1,0 +1,20 @@
+package node
+
+import (
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/position"
+)
+
+// positions implements api.Positions and handles.Positions. It answers each question from a new view.
+type positions struct{ *position.Tracker }
+
+func (p positions) Shorten(v crdt.Vector) crdt.Vector      { return p.Look().Shorten(v) }
+func (p positions) Reachable(name string) bool             { return p.Look().Reachable(name) }
+func (p positions) RegionExists(name string) bool          { return p.Look().RegionExists(name) }
+func (p positions) RoutesTo(name string) []string          { return p.Look().RoutesTo(name) }
+func (p positions) PeersWithout(f region.Feature) []string { return p.Look().PeersWithout(f) }
+func (p positions) NumRegistered() int                     { return p.Look().NumRegistered() }
+func (p positions) Alone() bool                            { return p.Look().Alone() }
+func (p positions) Disagreement() string                   { return p.Look().Disagreement() }
+func (p positions) PeerHead(name string) region.Position   { return p.Look().PeerHead(name) }

@@ -1,0 +1,110 @@
+package position
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/pangea-db/pangea/crdt"
+)
+
+// Advance records what the writer has committed.
+func (t *Tracker) Advance(l *Local) {
+	t.lock()
+	defer t.mu.Unlock()
+	if t.local != nil {
+		t.compare(t.local, l)
+	}
+	if w := l.World.Digest; w != "" && w != t.agreement.world.Digest && (t.local == nil || t.local.Origin != l.Origin) {
+		t.agreement.behind = true // a database of the first release has no world, and counts as one of this world
+	}
+	t.urgent = t.urgent || !l.Quiet && (t.local == nil || progressed(t.local, l))
+	lacks := t.local != nil && !(l.Applied.Covers(t.local.Applied) && l.Stored.Covers(t.local.Stored))
+	if lacks || t.local == nil || t.fresh.failure != "" || t.local.Origin != l.Origin || t.local.Proven != l.Proven || t.local.Full != l.Full {
+		defer t.stir()
+	}
+	t.local, t.receipts.unsure = l, false
+	t.recent.add(l.Origin, l.Head)
+	t.fresh.beat(time.Now())
+	t.update()
+	if lacks {
+		t.replaced++
+	}
+}
+
+// compare handles a change of the database. If it has less than before, or may have, the region
+// asks its peers again, and they discard what it reported before.
+func (t *Tracker) compare(was, is *Local) {
+	if !is.Stored.Covers(was.Stored) || was.Proven && !is.Proven || was.Contradicted && was.Origin != is.Origin {
+		t.fresh.reset(time.Now(), "the database has changed")
+		t.meeting = meeting{}
+		for _, p := range t.peers {
+			p.stable = stability{} // it was settled by what the former database had applied
+		}
+	}
+	if was.Origin == is.Origin {
+		return
+	}
+	for _, p := range t.peers {
+		p.confirmed = 0
+	}
+	if t.salvage.before == was.Origin && is.Origin.Epoch > was.Origin.Epoch && !was.Contradicted {
+		t.salvage.before = is.Origin // the stream has nothing of the ended log that the database lacks
+	}
+}
+
+// Beat records that the writer and its database are alive.
+func (t *Tracker) Beat() {
+	t.lock()
+	defer t.mu.Unlock()
+	t.fresh.beat(time.Now())
+}
+
+// SetFailure records why the writer has no database.
+func (t *Tracker) SetFailure(err error) {
+	t.lock()
+	defer t.mu.Unlock()
+	t.fresh.failure = ": " + strings.Join(strings.Fields(err.Error()), " ") // on one line
+	t.stir()
+}
+
+// SetFloors sets the first entry of each log that this region can serve to peers.
+func (t *Tracker) SetFloors(floors crdt.Vector) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.floors = floors
+}
+
+// Salvaged records that the database has what the stream had of the logs before own: all of it, or all
+// that is available now, so that clients need not wait for the rest.
+func (t *Tracker) Salvaged(own crdt.Origin, whole bool) {
+	t.lock()
+	defer t.mu.Unlock()
+	t.salvage = salvage{own, whole}
+	t.gather(t.view())
+	t.broadcast()
+}
+
+// Receive announces entries of peers that may be stored until done is called.
+func (t *Tracker) Receive() (done func()) {
+	t.lock()
+	defer t.mu.Unlock()
+	t.receipts.begun++
+	receipt := t.receipts.begun
+	t.receipts.open = append(t.receipts.open, receipt)
+	return func() {
+		t.lock()
+		defer t.mu.Unlock()
+		t.receipts.open = slices.DeleteFunc(t.receipts.open, func(open uint64) bool { return open == receipt })
+		if t.view().owesAnswer() {
+			t.broadcast()
+		}
+	}
+}
+
+// CommitInDoubt records that a commit of peers' entries has an unknown outcome. The next Advance ends that.
+func (t *Tracker) CommitInDoubt() {
+	t.lock()
+	defer t.mu.Unlock()
+	t.receipts.unsure = true
+}

@@ -1,0 +1,89 @@
+package position
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/pangea-db/pangea/region"
+)
+
+// seeding is whether the region needs a peer's snapshot, because the logs that are left do not lead
+// from its state to the present.
+type seeding struct {
+	why   string          // it needs one; kept until it has joined one, even if no peer is reachable
+	lacks region.Position // an entry that no region keeps any more; zero if the database was lost
+	since time.Time       // it is known; in the future while the region lets others go first
+	donor string          // whose snapshot it is joining
+}
+
+// serves reports whether the region serves though it needs a snapshot: it served before, and what it
+// lacks would also be missing if a link were cut.
+func (v View) serves() bool { return (v.fresh.fresh || v.fresh.off) && !v.empty() }
+
+func (v View) yields() bool { return v.at.Before(v.seeding.since) }
+
+// mayStopServing reports whether the region may stop serving: another one serves, and will go on to. Of several that
+// need a snapshot the first by name joins first, once all can know that it needs one.
+func (v View) mayStopServing() bool {
+	serves := false
+	for _, p := range v.peers {
+		if !v.reachable(p) || !p.report.Ready {
+			continue
+		}
+		if p.report.Needs && (p.name < v.self || v.yields()) {
+			return false
+		}
+		serves = true
+	}
+	return serves && (v.yields() || v.at.Sub(v.seeding.since) >= Silence)
+}
+
+// gap finds an entry that is missing here and that no reachable peer keeps.
+func (v View) gap() (why string, lacks region.Position) {
+	unstored := v.unstored()
+	if len(unstored) == 0 {
+		return "", lacks
+	}
+	if former := v.formerLogs(unstored); v.empty() && len(former) > 0 {
+		return fmt.Sprintf("this database is empty, and the region had written %s", former), lacks
+	}
+	for _, log := range unstored.Origins() {
+		next := v.local.Stored[log] + 1
+		if log != v.local.Origin && !slices.ContainsFunc(v.peers, func(p *peer) bool { return v.has(p, log, next) }) {
+			return fmt.Sprintf("no reachable region keeps entry %d of %s", next, log), region.Position{Origin: log, Seq: next}
+		}
+	}
+	return "", lacks
+}
+
+// donors lists the reachable peers whose snapshots have what is missing here. One that needs a snapshot
+// itself can still give one: two regions without each other's logs join each other's state.
+func (v View) donors() []string {
+	able := v.which(func(p *peer) bool { return v.reachable(p) && v.helps(p) })
+	slices.SortStableFunc(able, func(a, b *peer) int {
+		switch {
+		case a.report.Ready == b.report.Ready:
+			return cmp.Compare(a.clock.rtt, b.clock.rtt)
+		case a.report.Ready:
+			return -1
+		default:
+			return 1
+		}
+	})
+	return names(able)
+}
+
+// helps reports whether a peer's snapshot has what is missing here.
+func (v View) helps(p *peer) bool {
+	if at := v.seeding.lacks; at.Seq > 0 {
+		return p.report.Stored[at.Origin] >= at.Seq
+	}
+	for log, seq := range p.report.Stored {
+		if log != v.local.Origin && seq > v.local.Stored[log] {
+			return true
+		}
+	}
+	return false
+}

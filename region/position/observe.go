@@ -1,0 +1,93 @@
+package position
+
+import (
+	"maps"
+	"time"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
+)
+
+// Observe records a peer's report. One from an unknown region is ignored.
+func (t *Tracker) Observe(r region.Report) {
+	t.lock()
+	defer t.mu.Unlock()
+	v := t.view()
+	if t.witness != nil && r.Origin.Region == region.Witness {
+		t.witness.observe(r)
+		t.stir()
+		return
+	}
+	p := t.peer(r.Origin.Region)
+	if p == nil {
+		return
+	}
+	restarted := r.Instance != p.report.Instance
+	if restarted || !v.reachable(p) {
+		t.gathered = time.Time{}
+	}
+	if restarted && !p.lastSeen.IsZero() && v.cutOff() {
+		t.agreement.behind = true // the others may have had another topology.yaml meanwhile
+	}
+	if t.stirs(&p.report, &r) {
+		defer t.stir()
+	}
+	if asked(r) != asked(p.report) || p.lastSeen.IsZero() {
+		p.received = t.receipts.begun
+	}
+	if restarted {
+		p.former = lastEpoch(p.name, p.stored)
+	}
+	if restarted || r.Round > p.report.Round && !r.Stored.Covers(p.report.Stored) { // its database may have less than before
+		p.stored, p.applied, p.confirmed, p.stable = lastLog(p.name, p.stored), crdt.Vector{}, 0, stability{}
+	}
+	p.observe(r)
+	if t.local != nil {
+		p.confirmed = max(p.confirmed, t.confirms(r))
+		p.marks = p.marks.after(r.Origin, t.local.Applied[r.Origin])
+	}
+	p.clock.observe(r, t.self, t.now())
+	if v.agrees(p) {
+		p.stable.observe(r)
+	}
+	t.update()
+}
+
+// stirs reports whether anything but positions has changed between two reports of a peer.
+func (t *Tracker) stirs(was, is *region.Report) bool {
+	before, now := was.Echoes[t.self], is.Echoes[t.self]
+	heard := before.Instance == now.Instance && before.Round == now.Round && before.Ask == now.Ask && before.Promised == now.Promised
+	return !heard || was.Instance != is.Instance || was.World != is.World || was.Able != is.Able || was.Ready != is.Ready ||
+		ballots(was) != ballots(is) || !maps.Equal(was.Resigned, is.Resigned)
+}
+
+// ballots are those that a report names: promised, accepted and proposed.
+func ballots(r *region.Report) (named [3]region.Ballot) {
+	if r.Vote != nil {
+		named[0], named[1] = r.Vote.Promised, r.Vote.Accepted
+	}
+	if r.Proposes != nil {
+		named[2] = r.Proposes.Ballot
+	}
+	return named
+}
+
+// confirms is the entry of the own log up to which a peer's report acknowledges it; 0 if the peer stores
+// another history. A region of the first release sends no checksum: its number has to do.
+func (t *Tracker) confirms(r region.Report) uint64 {
+	own := t.local.Origin
+	seq := r.Stored[own]
+	sum, said := r.Sums[own]
+	if !said && r.World == "" {
+		return seq
+	}
+	entry := t.recent.entries[seq%recentLength]
+	same := entry.Checksum == sum
+	if entry.Seq != seq { // too old for another copy of this region to differ in it, unless the database is in doubt
+		same = seq < t.local.Head.Seq && !t.local.Contradicted
+	}
+	if said && same {
+		return seq
+	}
+	return 0
+}

@@ -1,0 +1,47 @@
+package position
+
+import (
+	"slices"
+
+	"github.com/pangea-db/pangea/crdt"
+)
+
+// joined returns the elementwise maximum of a and b, and changes neither.
+func joined(a, b crdt.Vector) crdt.Vector {
+	a = a.Clone()
+	a.Join(b)
+	return a
+}
+
+// lower returns the elementwise minimum of v and to.
+func lower(v, to crdt.Vector) crdt.Vector {
+	low := make(crdt.Vector, len(v))
+	for log, seq := range v {
+		low[log] = min(seq, to[log])
+	}
+	return low
+}
+
+// lastEpoch is the highest epoch of a region in v; 0 if v has none of its logs.
+func lastEpoch(name string, v crdt.Vector) (epoch uint32) {
+	for log := range v {
+		if log.Region == name {
+			epoch = max(epoch, log.Epoch)
+		}
+	}
+	return epoch
+}
+
+// lastLog is the last log of a region that v names, at 0 entries. A peer that has lost its database must
+// learn of it, so that it does not use the name again (I14).
+func lastLog(name string, v crdt.Vector) crdt.Vector {
+	if epoch := lastEpoch(name, v); epoch > 0 {
+		return crdt.Vector{{Region: name, Epoch: epoch}: 0}
+	}
+	return crdt.Vector{}
+}
+
+// mentions reports whether one of the vectors has a log of a region.
+func mentions(name string, vectors ...crdt.Vector) bool {
+	return slices.ContainsFunc(vectors, func(v crdt.Vector) bool { return lastEpoch(name, v) > 0 })
+}

@@ -1,0 +1,50 @@
+package position_test
+
+import (
+	"fmt"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/position"
+)
+
+func answers(v position.View) string {
+	return fmt.Sprint(v.Local(), v.Peers(), v.Voters(), v.Lag(), v.World(), v.Stable(), v.AppliedByAll(), v.LogsToRelay(time.Second),
+		v.ClockLead(), v.CanCommit(), v.WhyLeaving(), v.RegionExists("sa"), v.WhyUnwritable(region.Text))
+}
+
+// After each change a new view shows it, and all earlier views answer as before.
+func TestView_IsImmutable(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		tracker := track("us", 0, "eu", "ap")
+		earlier := map[string]position.View{}
+		for i, change := range []func(){
+			func() { tracker.Advance(has(us, 1, crdt.Vector{})) },
+			func() { tracker.RestorePeer("ap", true, time.Now(), crdt.Vector{ap: 2}, crdt.Vector{ap: 2}) },
+			func() { tracker.Observe(report(eu, 5, crdt.Vector{us: 1})) },
+			func() { tracker.Observe(report(ap, 3, crdt.Vector{us: 1, eu: 5})) },
+			func() { tracker.RestorePeer("sa", true, time.Now(), nil, nil) },
+			func() { time.Sleep(3 * time.Second) },
+			func() { tracker.Beat() },
+			func() { tracker.Advance(has(us, 2, crdt.Vector{eu: 5, ap: 3})) },
+			func() { tracker.SetRegistered("eu", false) },
+			func() { tracker.SetWorld(region.World{Regions: []string{"eu", "us"}, Witness: true}) },
+			func() { tracker.Observe(report(crdt.Origin{Region: region.Witness, Epoch: 1}, 0, crdt.Vector{})) },
+			func() { tracker.Leave(region.World{}) },
+		} {
+			change()
+			for was, view := range earlier {
+				if is := answers(view); is != was {
+					t.Fatalf("change %d altered a view from\n%s\nto\n%s", i, was, is)
+				}
+			}
+			view := tracker.Look()
+			if earlier[answers(view)] = view; len(earlier) != i+1 {
+				t.Fatalf("a new view does not show change %d", i)
+			}
+		}
+	})
+}

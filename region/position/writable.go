@@ -1,0 +1,70 @@
+package position
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
+)
+
+// stalls is how long the writer may stand still before its region is not able to decide. It shows that it is
+// alive each second.
+const stalls = 2500 * time.Millisecond
+
+// CanCommit reports whether the writer is alive, and has a database that takes writes.
+func (v View) CanCommit() bool {
+	return v.local != nil && !v.local.Full && v.fresh.failure == "" && v.at.Sub(v.fresh.beaten) < stalls
+}
+
+// WhyLeaving says why the region accepts no more writes; "" if it does.
+func (v View) WhyLeaving() string {
+	if v.leaving.IsZero() {
+		return ""
+	}
+	return "topology.yaml does not have this region any more"
+}
+
+// Sealed reports whether the region stores no more of what others write, so that these do not count on it.
+func (v View) Sealed() bool {
+	return !v.sealed.IsZero()
+}
+
+// PeersWithout lists the regions whose build lacks a feature, as far as is known.
+func (v View) PeersWithout(than region.Feature) []string {
+	return names(v.which(func(p *peer) bool { return !p.lastSeen.IsZero() && !than(&p.report) }))
+}
+
+// newerBuild warns of a peer that may write entries which this build cannot read.
+func (v View) newerBuild(name string) string {
+	if p := v.peer(name); p != nil && p.report.Format > region.NewestFormat {
+		return fmt.Sprintf("; %s runs a newer build: if this goes on, start that build here too", name)
+	}
+	return ""
+}
+
+// meeting is whether the region has applied, since its database was opened, what another region had then. One that
+// was put back from an older copy may lack letters that all others have seen removed, and forgotten: it must make no edit
+// of such a text (package text).
+type meeting struct {
+	had  map[string]crdt.Vector // by peer, what it had applied when it first answered; later, if it has lost some of that
+	done bool
+}
+
+// WhyUnwritable says why the region must not write to a class now; "" if it may.
+func (v View) WhyUnwritable(class region.Class) string {
+	if class.Format() == 1 { // every build knows it
+		return ""
+	}
+	older := v.PeersWithout(region.Reads(class.Format()))
+	switch {
+	case len(older) > 0:
+		return fmt.Sprintf("an older build, which lacks the class %s, runs in %s", class, strings.Join(older, " and "))
+	case class != region.Text || len(v.peers) == 0 || v.meeting.done:
+		return ""
+	case len(v.meeting.had) == 0:
+		return "no other region has been in reach since this one started"
+	}
+	return "what other regions had when this one started is still being applied"
+}
