@@ -59,7 +59,7 @@ func TestEvent_RoundTrip(t *testing.T) {
 }
 
 // TestEntry_WireFormat holds the bytes: they are stored in every outbox and
-// inbox, so a change of them is a new formatVersion.
+// inbox, so a change of them is a new format.
 func TestEntry_WireFormat(t *testing.T) {
 	us, eu := crdt.Origin{Region: "us", Epoch: 1}, crdt.Origin{Region: "eu", Epoch: 2}
 	e := &region.Entry{
