@@ -64,22 +64,22 @@ func TestUpgrade_TextsBeginWithTheLastRegion(t *testing.T) {
 // formerBuild is a region of a build that reads one format of entries less.
 func formerBuild(t *testing.T) string {
 	t.Helper()
-	codec, err := filepath.Abs("../region/codec.go")
+	original, err := filepath.Abs("../region/class.go")
 	if err != nil {
 		t.Fatal(err)
 	}
-	source, err := os.ReadFile(codec)
+	source, err := os.ReadFile(original)
 	if err != nil {
 		t.Fatal(err)
 	}
-	const line = "const formatVersion = %d\n"
+	const line = "const NewestFormat = %d\n"
 	changed := strings.Replace(string(source), fmt.Sprintf(line, region.NewestFormat), fmt.Sprintf(line, region.NewestFormat-1), 1)
 	if changed == string(source) {
-		t.Fatalf("%s has no line to change", codec)
+		t.Fatalf("%s has no line to change", original)
 	}
 	dir := t.TempDir()
-	program, file, overlay := filepath.Join(dir, "region"), filepath.Join(dir, "codec.go"), filepath.Join(dir, "overlay.json")
-	replace, err := json.Marshal(map[string]any{"Replace": map[string]string{codec: file}})
+	program, file, overlay := filepath.Join(dir, "region"), filepath.Join(dir, "class.go"), filepath.Join(dir, "overlay.json")
+	replace, err := json.Marshal(map[string]any{"Replace": map[string]string{original: file}})
 	if err != nil {
 		t.Fatal(err)
 	}
