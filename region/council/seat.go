@@ -3,7 +3,6 @@ package council
 import (
 	"context"
 	"errors"
-	"slices"
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
@@ -184,76 +183,4 @@ func (c *Council) ask() {
 	}
 	at := sinceBoot()
 	c.asked = append(c.asked, question{c.tracker.Ask(), at})
-}
-
-// Resign hands this region's part in decisions about handles to others, and returns when it has none, or nobody can take it,
-// or ctx ends.
-func (c *Council) Resign(ctx context.Context) {
-	c.resignUntil(ctx, func() bool {
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		return !c.needed() || !c.relief
-	})
-}
-
-// Leave is Resign for a region that does not come back. It waits until the world that stays can decide without it, unless too few of
-// its voters are left for that, or a new generation lets it decide anyway.
-func (c *Council) Leave(ctx context.Context, world region.World) {
-	c.resignUntil(ctx, func() bool {
-		c.mu.Lock()
-		votes, a, needed := c.votes, c.vote.Assignment, c.needed()
-		c.mu.Unlock()
-		if !votes { // what it has agreed to is not known yet, unless that is nothing
-			_, cycle, err := c.store.Vote(ctx)
-			return err == nil && cycle == 0
-		}
-		listed := func(name string) bool { return slices.Contains(c.tracker.Look().World().Voters(), name) }
-		return !a.Leads() || world.Generation > a.Generation || !a.Most(listed) || !needed && !a.Changes() && c.spares(a, world)
-	})
-}
-
-// spares reports whether most members are in reach among those that stay, or cannot be. If the regions are about to agree on an
-// earlier change of topology.yaml, this one is still needed.
-func (c *Council) spares(a *region.Assignment, world region.World) bool {
-	v := &view{}
-	c.look(v)
-	stays := func(name string) bool {
-		return slices.Contains(world.Regions, name) || name == region.Witness && world.Witness
-	}
-	if a.World != v.World.Digest && v.unanimous() {
-		return false
-	}
-	return !a.Most(stays) || a.Most(func(name string) bool { return stays(name) && v.present(name) })
-}
-
-func (c *Council) resignUntil(ctx context.Context, done func() bool) {
-	c.update(func() { c.leaving = true })
-	c.rouse()
-	for ctx.Err() == nil {
-		c.mu.Lock()
-		changed := c.changed
-		c.mu.Unlock()
-		if done() {
-			return
-		}
-		select {
-		case <-changed:
-		case <-time.After(idleEvery):
-		case <-ctx.Done():
-		}
-	}
-}
-
-// needed reports whether this region leads, or has to store each decision. The caller has locked mu.
-func (c *Council) needed() bool {
-	a := c.vote.Assignment
-	if !c.valid || a != nil && slices.Contains(a.Holders, c.cfg.Region) {
-		return true
-	}
-	for _, is := range leaders(a) {
-		if is.Region == c.cfg.Region && is.Process == c.cfg.Process {
-			return true
-		}
-	}
-	return false
 }

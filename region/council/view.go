@@ -87,9 +87,13 @@ func (v *view) present(name string) bool {
 
 // unanimous reports whether all regions of topology.yaml are present, vote, and have the same file.
 func (v *view) unanimous() bool {
+	return v.sameWorld() && !slices.ContainsFunc(v.World.Voters(), func(name string) bool { return name != v.self && v.Peers[name].Vote == nil })
+}
+
+// sameWorld reports whether all regions of topology.yaml are present, and have the same file.
+func (v *view) sameWorld() bool {
 	return !slices.ContainsFunc(v.World.Voters(), func(name string) bool {
-		p := v.Peers[name]
-		return name != v.self && (!v.present(name) || p.Vote == nil || p.World != v.World.Digest)
+		return name != v.self && (!v.present(name) || v.Peers[name].World != v.World.Digest)
 	})
 }
 

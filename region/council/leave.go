@@ -1,0 +1,98 @@
+package council
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/position"
+)
+
+// Resign hands this region's part in decisions about handles to others, and returns when it has none, or nobody can take it,
+// or ctx ends.
+func (c *Council) Resign(ctx context.Context) {
+	c.resignUntil(ctx, func() bool {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		return !c.needed() || !c.relief
+	})
+}
+
+// Leave is Resign for a region that does not come back. It waits until the world that stays can decide without it, unless too few of
+// its voters are left for that, or a new generation lets it decide anyway.
+func (c *Council) Leave(ctx context.Context, world region.World) {
+	begun := time.Now()
+	c.resignUntil(ctx, func() bool {
+		c.mu.Lock()
+		votes, vote, needed := c.votes, c.vote, c.needed()
+		c.mu.Unlock()
+		if !votes { // what it has agreed to is not known yet, unless that is nothing
+			_, cycle, err := c.store.Vote(ctx)
+			return err == nil && cycle == 0
+		}
+		v := &view{vote: vote}
+		c.look(v)
+		a := vote.Assignment
+		if !a.Leads() || world.Generation > a.Generation || v.lacksMajority() {
+			return true
+		}
+		// The regions may be about to agree on an earlier change of topology.yaml. They report their file up to 2 s late.
+		pending := a.World != v.World.Digest && (v.sameWorld() || time.Since(begun) < position.Silence)
+		return !needed && !pending && !a.Changes() && v.spares(a, world)
+	})
+}
+
+// lacksMajority reports whether topology.yaml lists too few members of the accepted assignment to replace it, or of a
+// later one that a peer has accepted.
+func (v *view) lacksMajority() bool {
+	lacks := func(a *region.Assignment) bool {
+		return a.Leads() && !a.Most(func(name string) bool { return slices.Contains(v.World.Voters(), name) })
+	}
+	for _, p := range v.Peers {
+		if p.Vote != nil && p.Vote.Accepted.Compare(v.vote.Accepted) > 0 && p.World == v.World.Digest && lacks(p.Vote.Assignment) {
+			return true
+		}
+	}
+	return lacks(v.vote.Assignment)
+}
+
+// spares reports whether most members are in reach among those that stay, or cannot be.
+func (v *view) spares(a *region.Assignment, world region.World) bool {
+	stays := func(name string) bool {
+		return slices.Contains(world.Regions, name) || name == region.Witness && world.Witness
+	}
+	return !a.Most(stays) || a.Most(func(name string) bool { return stays(name) && v.present(name) })
+}
+
+func (c *Council) resignUntil(ctx context.Context, done func() bool) {
+	c.update(func() { c.leaving = true })
+	c.rouse()
+	for ctx.Err() == nil {
+		c.mu.Lock()
+		changed := c.changed
+		c.mu.Unlock()
+		if done() {
+			return
+		}
+		select {
+		case <-changed:
+		case <-time.After(idleEvery):
+		case <-ctx.Done():
+		}
+	}
+}
+
+// needed reports whether this region leads, or has to store each decision. The caller has locked mu.
+func (c *Council) needed() bool {
+	a := c.vote.Assignment
+	if !c.valid || a != nil && slices.Contains(a.Holders, c.cfg.Region) {
+		return true
+	}
+	for _, is := range leaders(a) {
+		if is.Region == c.cfg.Region && is.Process == c.cfg.Process {
+			return true
+		}
+	}
+	return false
+}
