@@ -12,34 +12,6 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// A log that has ended is read as before, and trimmed as any other; the new one begins
-// with entry 1, in partitions of its own.
-func TestEpoch_LeavesTheEntriesWhereTheyAre(t *testing.T) {
-	dsn := database(t)
-	s, session := openAt(t, dsn, 4)
-	old, next := entries(us, make([]int, 10)...), entries(us2, make([]int, 6)...)
-	save(t, session, old)
-	if err := session.BeginEpoch(t.Context(), 2, region.NoDoubt); err != nil {
-		t.Fatal(err)
-	}
-	wantLog(t, s, us2, 1, nil)
-	save(t, session, next)
-	session.Close()
-	s, session = openAt(t, dsn, 4)
-	wantLog(t, s, us, 1, old)
-	wantLog(t, s, us2, 1, next)
-	if p := session.Positions()[us]; p != (region.Progress{Stored: 10, Checksum: old[9].Checksum, Applied: 10, Ordinal: 10}) {
-		t.Errorf("the old log is at %+v", p)
-	}
-	if h := session.Head(); h.Origin != us2 || h.Seq != 6 || h.Checksum != next[5].Checksum {
-		t.Errorf("the new log is at %+v", h)
-	}
-	wantDropped(t, s, us, 9, true, 2)
-	wantLog(t, s, us, 8, old[7:])
-	wantLog(t, s, us2, 1, next)
-	wantFloors(t, s, "us=8,us=2.1")
-}
-
 // A dump that runs for hours holds up neither a new epoch, nor the first entry of a new
 // log, nor a join.
 func TestEpoch_BeginsWhileADumpReads(t *testing.T) {

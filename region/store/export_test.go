@@ -10,15 +10,6 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// FillFromDatabase is Fill by a session with an empty cache.
-func (w *Session) FillFromDatabase(ctx context.Context, rows *state.Rows) error {
-	shared := w.store
-	defer func() { w.store = shared }()
-	w.store = &Store{}
-	w.store.classes = newClasses(w.store)
-	return w.Fill(ctx, rows)
-}
-
 // DuringCommit calls f between a commit of rows and its answer.
 func (w *Session) DuringCommit(rows *state.Rows, f func()) {
 	f()
@@ -48,9 +39,6 @@ func (w *Session) Setting(ctx context.Context, name string) (value string, err e
 	err = w.conn.QueryRow(ctx, "select current_setting($1)", name).Scan(&value)
 	return value, err
 }
-
-// Backend is the process that serves the writer's connection.
-func (w *Session) Backend() int { return int(w.conn.PgConn().PID()) }
 
 // PlanOfPage is how the server would read a page of a log for the writer.
 func (w *Session) PlanOfPage(ctx context.Context, log crdt.Origin) (plan string, err error) {

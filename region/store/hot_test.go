@@ -6,12 +6,8 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"testing"
 	"time"
-
-	"github.com/google/go-cmp/cmp"
-	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/crdt/text"
@@ -19,37 +15,6 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/store"
 )
-
-// What a session remembers of rows is what the database has, after commits and after
-// commits that the database refused, of writes that were planned on it.
-func TestSession_RemembersWhatTheDatabaseHas(t *testing.T) {
-	s, session := open(t, 1<<16)
-	r := rand.New(rand.NewPCG(1, 1))
-	refused := 0
-	for cycle := range 150 {
-		rows, group := state.NewRows(), randomGroup(r)
-		for i := range group {
-			rows.Want(&group[i])
-		}
-		if err := session.Fill(t.Context(), rows); err != nil {
-			t.Fatal(err)
-		}
-		c := plan(t, session, rows, group)
-		if cycle%3 == 2 {
-			rows.Profile["no key: \x00"] = &state.Cell[crdt.Register]{Now: crdt.Register{Meta: crdt.Meta{Origin: us, Seq: 1}}}
-		}
-		switch err := session.Commit(t.Context(), c); {
-		case store.Refused(err):
-			refused++
-		case err != nil:
-			t.Fatal(err)
-		}
-		compare(t, s, session)
-	}
-	if refused != 50 {
-		t.Errorf("%d commits were refused, want 50", refused)
-	}
-}
 
 // Who finds in the database what a commit did, since a set is too large to be remembered, hears of it
 // when the other rows have changed in memory too (I6).
@@ -137,23 +102,6 @@ func TestSession_FindsATagOfALargeSet(t *testing.T) {
 	}
 }
 
-// names are few, so that most groups meet rows of groups before.
-func name(r *rand.Rand) string { return fmt.Sprint("k", r.IntN(5)) }
-
-func randomGroup(r *rand.Rand) []region.Write {
-	var group []region.Write
-	for range 1 + r.IntN(6) {
-		w := region.Write{Op: region.Op(1 + r.IntN(int(region.SpliceText))), Key: name(r), Member: name(r), Value: fmt.Sprint(r.IntN(3)), By: 1}
-		w.At, w.Remove = r.IntN(3)+region.End, r.IntN(2)
-		w.Fields = []region.Field{{Name: name(r), Value: w.Value}}
-		if r.IntN(3) == 0 {
-			w.Fields = []region.Field{{Name: name(r), Null: true}}
-		}
-		group = append(group, w)
-	}
-	return group
-}
-
 func plan(t *testing.T, session *store.Session, rows *state.Rows, group []region.Write) *store.Commit {
 	t.Helper()
 	head := session.Head()
@@ -174,67 +122,6 @@ func plan(t *testing.T, session *store.Session, rows *state.Rows, group []region
 		c.Entry = &p.Entry
 	}
 	return c
-}
-
-// compare fails the test if a session remembers another row than the database has, or a
-// reader is told of another.
-func compare(t *testing.T, s *store.Store, session *store.Session) {
-	t.Helper()
-	remembered, stored := everyRow(), everyRow()
-	if err := session.Fill(t.Context(), remembered); err != nil {
-		t.Fatal(err)
-	}
-	if err := session.FillFromDatabase(t.Context(), stored); err != nil {
-		t.Fatal(err)
-	}
-	byOrigin := cmpopts.SortSlices(func(a, b crdt.Dot) bool { return a.Origin.Compare(b.Origin) < 0 })
-	byRuns := cmp.Transformer("runs", func(doc *text.Document) []text.Run { return slices.Collect(doc.Runs()) })
-	if diff := cmp.Diff(stored, remembered, cmpopts.EquateEmpty(), byOrigin, byRuns); diff != "" {
-		t.Fatalf("the session remembers other rows (+) than the database has (-):\n%s", diff)
-	}
-	for key, cell := range stored.Profile {
-		if value, ok, err := s.Profile(t.Context(), key); err != nil || value != cell.Now.Value || ok == cell.Now.Empty() {
-			t.Fatalf("profile %s: a reader has %q, %t, %v, the database %+v", key, value, ok, err, cell.Now)
-		}
-	}
-	for key, cell := range stored.Counter {
-		if value, err := s.Counter(t.Context(), key); err != nil || value != cell.Now.Value().String() {
-			t.Fatalf("counter %s: a reader has %q, %v, the database %s", key, value, err, cell.Now.Value())
-		}
-	}
-	for key, doc := range stored.Text {
-		if value, _, err := s.Text(t.Context(), key); err != nil || value != doc.String() {
-			t.Fatalf("text %s: a reader has %q, %v, the database %q", key, value, err, doc)
-		}
-	}
-	compareMembers(t, s, stored)
-}
-
-// compareMembers does so for sets and objects.
-func compareMembers(t *testing.T, s *store.Store, stored *state.Rows) {
-	t.Helper()
-	tags, prefs, fields := map[string][]string{}, map[string][]region.Field{}, map[string]bool{}
-	for m, cell := range stored.Tags {
-		if len(cell.Now) > 0 {
-			tags[m.Key] = append(tags[m.Key], m.Name)
-		}
-	}
-	for m, cell := range stored.Prefs {
-		fields[m.Key] = fields[m.Key] || !cell.Now.Empty()
-		if !cell.Now.Empty() && !cell.Now.Null {
-			prefs[m.Key] = append(prefs[m.Key], region.Field{Name: m.Name, Value: cell.Now.Value})
-		}
-	}
-	for key := range fields {
-		slices.Sort(tags[key])
-		slices.SortFunc(prefs[key], func(a, b region.Field) int { return strings.Compare(a.Name, b.Name) })
-		if got, err := s.Tags(t.Context(), key); err != nil || !slices.Equal(got, tags[key]) {
-			t.Fatalf("tags %s: a reader has %v, %v, the database %v", key, got, err, tags[key])
-		}
-		if got, ok, err := s.Prefs(t.Context(), key); err != nil || !slices.Equal(got, prefs[key]) || ok != fields[key] {
-			t.Fatalf("prefs %s: a reader has %v, %t, %v, the database %v", key, got, ok, err, prefs[key])
-		}
-	}
 }
 
 // Nobody reads from memory what another process may have changed since.
@@ -262,20 +149,6 @@ func TestSession_ClosedLeavesNothingToReaders(t *testing.T) {
 	read("1", "1") // from memory, or the next line shows nothing
 	session.Close()
 	read("2", "2")
-}
-
-func everyRow() *state.Rows {
-	rows := state.NewRows()
-	for op := range region.SpliceText {
-		for key := range 5 {
-			for member := range 5 {
-				w := region.Write{Op: op + 1, Key: fmt.Sprint("k", key), Member: fmt.Sprint("k", member)}
-				w.Fields = []region.Field{{Name: w.Member}}
-				rows.Want(&w)
-			}
-		}
-	}
-	return rows
 }
 
 // remembered puts a profile and has a reader see that it comes from memory.

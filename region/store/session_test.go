@@ -1,8 +1,6 @@
 package store_test
 
 import (
-	"errors"
-	"syscall"
 	"testing"
 	"time"
 
@@ -40,36 +38,4 @@ func wantCounter(t *testing.T, s *store.Store, want string) {
 	if got, err := s.Counter(t.Context(), "k"); err != nil || got != want {
 		t.Errorf("a reader has %s, %v, want %s", got, err, want)
 	}
-}
-
-// A backend that waits for its disk keeps the lock, whatever its client does. The process that
-// it worked for waits for it; to any other it is a stranger's (I12).
-func TestAcquire_WaitsForItsOwnLastBackend(t *testing.T) {
-	dsn := database(t)
-	s, session := openAt(t, dsn, 1<<16)
-	other, err := store.Open(t.Context(), store.Config{DSN: dsn, Region: "us"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer other.Close()
-	backend := session.Backend()
-	if err := syscall.Kill(backend, syscall.SIGSTOP); err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = syscall.Kill(backend, syscall.SIGCONT) }()
-	session.Close()
-	if _, err := s.Acquire(t.Context(), 100*time.Millisecond); !errors.Is(err, region.ErrUnavailable) || errors.Is(err, region.ErrFenced) {
-		t.Errorf("the same process is told %v, want %v", err, region.ErrUnavailable)
-	}
-	if _, err := other.Acquire(t.Context(), 100*time.Millisecond); !errors.Is(err, region.ErrFenced) {
-		t.Errorf("another process is told %v, want %v", err, region.ErrFenced)
-	}
-	if err := syscall.Kill(backend, syscall.SIGCONT); err != nil {
-		t.Fatal(err)
-	}
-	next, err := s.Acquire(t.Context(), 10*time.Second)
-	if err != nil {
-		t.Fatal(err)
-	}
-	next.Close()
 }

@@ -7,59 +7,8 @@ import (
 
 	_ "github.com/lib/pq"
 
-	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/store"
 )
-
-// A log's floor is what can be read first: after its partitions went, and when there is
-// nothing yet.
-func TestFloors_AreWhatCanBeRead(t *testing.T) {
-	s, session := open(t, 2)
-	wantFloors(t, s, "us=1")
-	save(t, session, entries(us, make([]int, 7)...))
-	save(t, session, entries(eu, make([]int, 5)...))
-	wantFloors(t, s, "eu=1,us=1")
-	if _, err := s.DropBelow(t.Context(), us, 7, false); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := s.DropBelow(t.Context(), eu, 4, false); err != nil {
-		t.Fatal(err)
-	}
-	wantFloors(t, s, "eu=4,us=6")
-}
-
-// After a snapshot that goes on beyond what was stored, a log can be read from where it
-// has no gap.
-func TestFloors_AfterAJoin(t *testing.T) {
-	log := entries(eu, make([]int, 9)...)
-	for _, c := range []struct {
-		applied uint64 // of eu's log in the snapshot, which has 9 entries
-		waiting []*region.Entry
-		want    string
-	}{
-		{9, nil, "eu=10,us=1"},
-		{7, log[7:], "eu=8,us=1"},
-		{3, log[3:], "eu=1,us=1"},
-	} {
-		s, session := open(t, 4)
-		save(t, session, log[:3])
-		join, err := session.BeginJoin(t.Context())
-		if err != nil {
-			t.Fatal(err)
-		}
-		if err := join.Inbox(t.Context(), c.waiting); err != nil {
-			t.Fatal(err)
-		}
-		end := region.Progress{Stored: 9, Checksum: log[8].Checksum, Applied: c.applied}
-		if err := join.Commit(t.Context(), map[crdt.Origin]region.Progress{eu: end}, 0); err != nil {
-			t.Fatal(err)
-		}
-		if floors, err := s.Floors(t.Context()); err != nil || floors.String() != c.want {
-			t.Errorf("applied to %d: floors are %s, %v; want %s", c.applied, floors, err, c.want)
-		}
-	}
-}
 
 // Few rows are counted, many estimated.
 func TestCounts_AreExactWhileFew(t *testing.T) {

@@ -103,32 +103,6 @@ func TestTexts_InMemoryWaitForNoOthers(t *testing.T) {
 	}
 }
 
-// Removed fields are found in order, and which of them says that its object is empty.
-func TestTombstones_AreFoundInPages(t *testing.T) {
-	dsn := database(t)
-	s, _ := openAt(t, dsn, 1<<16)
-	exec(t, dsn, `insert into prefs (key, field, value, stamp, origin, seq, ordinal) select key, field, value, 1, 'us', 1, 1 from (values
-		('a', '1', null), ('a', '2', null), ('b', '1', 'set'), ('b', '2', null), ('c', '1', 'set'), ('d', '1', null), ('d', '2', 'set')) as t(key, field, value)`)
-	var found []string
-	after := state.Member{}
-	for {
-		page, err := s.Tombstones(t.Context(), after, 2)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if len(page) == 0 {
-			break
-		}
-		for _, f := range page {
-			found = append(found, fmt.Sprint(f.Field.Key, f.Field.Name, f.Last))
-		}
-		after = page[len(page)-1].Field
-	}
-	if want := []string{"a1false", "a2true", "b2false", "d1false"}; !slices.Equal(found, want) {
-		t.Errorf("found %v, want %v", found, want)
-	}
-}
-
 // Whoever reads texts in a long transaction, or indexes their table, does not keep a region from opening its database.
 func TestTexts_AreReadWhileTheRegionStarts(t *testing.T) {
 	dsn := database(t)

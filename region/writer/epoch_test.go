@@ -28,8 +28,8 @@ func newRigWithPeer(t *testing.T) *rig {
 
 func rigWithPeer(t *testing.T, dsn string) *rig {
 	t.Helper()
-	r := &rig{dsn: dsn, wire: newWire(t, dsn)}
-	r.store, r.tracker, r.writer = r.open(t, r.wire.dsn, nil)
+	r := &rig{dsn: dsn, wire: regiontest.NewWire(t, dsn)}
+	r.store, r.tracker, r.writer = r.open(t, r.wire.DSN, nil)
 	r.tracker.SetWorld(region.World{Regions: []string{"eu"}})
 	return r
 }
@@ -162,11 +162,11 @@ func TestEpoch_EndsWhenTheDatabaseIsPutBack(t *testing.T) {
 			}
 			head := r.tracker.Local().Head
 			r.claim(head.Seq, head.Checksum)
-			r.wire.limit(0, 0)
-			r.wire.cut()
+			r.wire.Limit(0, 0)
+			r.wire.Cut()
 			r.mustExec(t, put)
-			r.wire.limit(-1, -1)
-			r.wire.cut()
+			r.wire.Limit(-1, -1)
+			r.wire.Cut()
 			regiontest.Eventually(t, regiontest.Patience, func() string {
 				r.claim(head.Seq, head.Checksum)
 				if _, err := r.writer.Do(t.Context(), incr("a")); err != nil {
@@ -200,7 +200,7 @@ func TestEpoch_GoesOnAfterABrokenConnection(t *testing.T) {
 	r.waitProven(t)
 	r.write(t)
 	r.tracker.SetWorld(region.World{Regions: []string{"eu", "ap"}})
-	r.wire.kill(t)
+	r.wire.Kill(t)
 	regiontest.Eventually(t, regiontest.Patience, func() string {
 		if _, err := r.writer.Do(t.Context(), incr("a")); err != nil {
 			return err.Error()
@@ -383,7 +383,7 @@ func TestEpoch_EndsWhenWhatIsStoredRestsOnMore(t *testing.T) {
 			}
 			if restart {
 				stop()
-				r.store, r.tracker, r.writer = r.open(t, r.wire.dsn, nil)
+				r.store, r.tracker, r.writer = r.open(t, r.wire.DSN, nil)
 				r.tracker.SetWorld(region.World{Regions: []string{"eu"}})
 				stop = r.start(t, r.writer)
 				r.claim(0, region.Checksum{})

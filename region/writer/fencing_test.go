@@ -81,7 +81,7 @@ func TestFence_ACommitThatFinishesAfterItsClientDied(t *testing.T) {
 				answer <- err
 			}()
 			backend := r.waitBlocked(t)
-			r.wire.kill(t)
+			r.wire.Kill(t)
 			if !wins {
 				number(t, r.sql(t), "select pg_terminate_backend($1)::int", backend)
 			}
@@ -106,19 +106,6 @@ func TestFence_ACommitThatFinishesAfterItsClientDied(t *testing.T) {
 				t.Errorf("answer %v, counter %d, %d entries; the commit was aborted", err, value, entries)
 			}
 		})
-	}
-}
-
-// I12: a second process waits for the lock, and gives up with the name of who has it.
-func TestFence_ASecondProcessDoesNotStart(t *testing.T) {
-	r := newRig(t, nil)
-	s, err := store.Open(t.Context(), store.Config{DSN: r.dsn, Region: "us"})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer s.Close()
-	if _, err := s.Acquire(t.Context(), 200*time.Millisecond); !errors.Is(err, region.ErrFenced) {
-		t.Errorf("got %v, want %v", err, region.ErrFenced)
 	}
 }
 

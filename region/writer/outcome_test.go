@@ -19,7 +19,7 @@ import (
 func TestOutcome_IsNoSuccessWithoutTheStandby(t *testing.T) {
 	t.Parallel()
 	pair := newPair(t)
-	cut := func(_ *testing.T, r *rig) { r.wire.cut() }
+	cut := func(_ *testing.T, r *rig) { r.wire.Cut() }
 	cancel := func(t *testing.T, r *rig) {
 		number(t, r.sql(t), "select count(pg_cancel_backend(pid)) from pg_stat_activity where wait_event = 'SyncRep'")
 	}
@@ -34,8 +34,8 @@ func TestOutcome_IsNoSuccessWithoutTheStandby(t *testing.T) {
 	} {
 		passed := t.Run(c.name, func(t *testing.T) {
 			r := &rig{dsn: newDatabaseAt(t, pair.primary)}
-			r.wire = newWire(t, r.dsn)
-			r.store, r.tracker, r.writer = r.open(t, r.wire.dsn, nil)
+			r.wire = regiontest.NewWire(t, r.dsn)
+			r.store, r.tracker, r.writer = r.open(t, r.wire.DSN, nil)
 			r.run(t, r.writer)
 			r.write(t)
 			if err := pair.standby.Stop(t.Context()); err != nil {
@@ -51,7 +51,7 @@ func TestOutcome_IsNoSuccessWithoutTheStandby(t *testing.T) {
 			want := "2"
 			if c.failOver {
 				pair.failOver(t)
-				r.wire.lead(pgconn.NetworkAddress(r.address(t, pair.standby.DSN("postgres"))))
+				r.wire.Lead(pgconn.NetworkAddress(r.address(t, pair.standby.DSN("postgres"))))
 				want = "1"
 			} else {
 				pair.startStandby(t)
@@ -102,7 +102,7 @@ func TestOutcome_IsUnknownToAnOlderDatabase(t *testing.T) {
 			}
 			answer := r.begin(t)
 			r.waitBlocked(t)
-			r.wire.limit(-1, 0) // the commit has arrived, its answer will not
+			r.wire.Limit(-1, 0) // the commit has arrived, its answer will not
 			if err := tx.Rollback(t.Context()); err != nil {
 				t.Fatal(err)
 			}
@@ -113,7 +113,7 @@ func TestOutcome_IsUnknownToAnOlderDatabase(t *testing.T) {
 				return ""
 			})
 			r.mustExec(t, c.put)
-			r.wire.limit(-1, -1)
+			r.wire.Limit(-1, -1)
 			if err := <-answer; !errors.Is(err, c.want) {
 				t.Errorf("the answer is %v, want %v", err, c.want)
 			}

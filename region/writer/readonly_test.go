@@ -24,8 +24,8 @@ func TestWriter_AReadOnlyDatabaseHasNoRoom(t *testing.T) {
 		}
 	})
 	r := &rig{dsn: newDatabaseAt(t, cluster)}
-	r.wire = newWire(t, r.dsn)
-	r.store, r.tracker, r.writer = r.open(t, r.wire.dsn, nil)
+	r.wire = regiontest.NewWire(t, r.dsn)
+	r.store, r.tracker, r.writer = r.open(t, r.wire.DSN, nil)
 	r.run(t, r.writer)
 	r.write(t)
 	conn := r.sql(t)
@@ -50,7 +50,7 @@ func TestWriter_AReadOnlyDatabaseHasNoRoom(t *testing.T) {
 		}
 		return ""
 	})
-	r.wire.cut()
+	r.wire.Cut()
 	for _, key := range []string{"b", "c", "d"} {
 		time.Sleep(2 * time.Second) // after 5 s without a session the region would not be ready
 		if n, err := r.store.Counter(t.Context(), key); err != nil {

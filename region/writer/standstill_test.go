@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region/writer"
 )
 
@@ -16,8 +17,8 @@ import (
 // until somebody repairs it; other logs and local writes go on, and a metric says so.
 func TestInbox_AnUnreadableEntryStopsItsLogOnly(t *testing.T) {
 	r := &rig{dsn: newDatabase(t)}
-	r.wire = newWire(t, r.dsn)
-	r.store, r.tracker, r.writer = r.open(t, r.wire.dsn, nil)
+	r.wire = regiontest.NewWire(t, r.dsn)
+	r.store, r.tracker, r.writer = r.open(t, r.wire.DSN, nil)
 	stop := r.start(t, r.writer)
 	eu, ap := newRemote("eu"), newRemote("ap")
 	first := ap.entry(nil)
@@ -29,7 +30,7 @@ func TestInbox_AnUnreadableEntryStopsItsLogOnly(t *testing.T) {
 	r.spoil(t, []byte{0})
 
 	reg := prometheus.NewRegistry()
-	r.store, r.tracker, r.writer = r.open(t, r.wire.dsn, func(c *writer.Config) { c.Registerer = reg })
+	r.store, r.tracker, r.writer = r.open(t, r.wire.DSN, func(c *writer.Config) { c.Registerer = reg })
 	r.run(t, r.writer)
 	deliver(t, r.writer, first)
 	deliver(t, r.writer, eu.log[3]) // stored behind the bad one
@@ -46,7 +47,7 @@ func TestInbox_AnUnreadableEntryStopsItsLogOnly(t *testing.T) {
 	}
 
 	r.spoil(t, eu.log[1].Payload)
-	r.wire.cut() // the next session reads it again
+	r.wire.Cut() // the next session reads it again
 	r.waitApplied(t, crdt.Vector{ap.origin: 2, eu.origin: 4})
 	if got := stopped(t, reg); len(got) != 0 {
 		t.Errorf("after the repair the metric says %v", got)

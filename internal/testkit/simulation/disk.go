@@ -99,9 +99,12 @@ func (d *disk) Snapshot(ctx context.Context, use func(writer.Snapshot) error) er
 	if err != nil {
 		return err
 	}
-	head := region.SnapshotHeader{Donor: d.name, Logs: copied(t.positions), Floor: t.head.Floor, Rows: int64(len(t.rows))}
+	head := region.SnapshotHeader{Donor: d.name, Logs: copied(t.positions), Floor: t.head.Floor, Rows: int64(len(t.rows)), Format: 1}
 	own := t.head
 	head.Logs[own.Origin] = region.Progress{Stored: own.Seq, Checksum: own.Checksum, Applied: own.Seq, Ordinal: own.Ordinal}
+	for at := range t.rows {
+		head.Format = max(head.Format, at.class.Format())
+	}
 	return use(writer.Snapshot{Header: head, Rows: sequence(t.sorted()), Waiting: sequence(t.waiting())})
 }
 
@@ -119,16 +122,18 @@ func sequence[T any](all []T) iter.Seq2[T, error] {
 func (t *tables) waiting() (records []region.Record) {
 	for _, log := range t.applied().Origins() {
 		if p, other := t.positions[log]; other {
-			records = append(records, page(t.after(log, p.Applied+1), 1<<30)...)
+			for _, e := range t.after(log, p.Applied+1) {
+				records = append(records, region.Record{Seq: e.Seq, Payload: e.Payload})
+			}
 		}
 	}
 	return records
 }
 
-// page are as many entries as fit, and at least one if there is any.
+// page are entries until they take maxBytes, and at least one if there is any.
 func page(entries []*region.Entry, maxBytes int) (records []region.Record) {
-	for _, e := range entries {
-		if len(records) > 0 && maxBytes < len(e.Payload) {
+	for _, e := range entries[:min(len(entries), 1000)] {
+		if len(records) > 0 && maxBytes <= 0 {
 			break
 		}
 		maxBytes -= len(e.Payload)
@@ -191,6 +196,7 @@ func (d *disk) Peers(_ context.Context, names []string) (peers []store.Peer, err
 			}
 		}
 		for _, p := range t.peers {
+			p.Head = region.Position{} // nobody reads it
 			peers = append(peers, p)
 		}
 	})
@@ -235,7 +241,7 @@ func (d *disk) SaveVote(ctx context.Context, v region.Vote, cycle int64) error {
 		time.Sleep(commitTime)
 		done <- d.transact(run, func(t *tables) error {
 			if t.votes != cycle {
-				return region.ErrFenced
+				return fmt.Errorf("%w: %w", region.ErrUnavailable, region.ErrFenced)
 			}
 			t.vote, t.votes = v, cycle+1
 			return nil
@@ -259,11 +265,12 @@ func (d *disk) DropBelow(_ context.Context, log crdt.Origin, keep uint64, ended 
 		defer func() { has = t.entries[log] }()
 		if ended && t.positions[log].Stored < keep && log != t.head.Origin {
 			delete(t.entries, log)
+			delete(t.room, log)
 			return
 		}
 		for len(kept) > 0 {
 			next := (kept[0].Seq/d.partition + 1) * d.partition
-			if next > keep || kept[len(kept)-1].Seq < next {
+			if next > keep || t.room[log] < next {
 				break
 			}
 			kept = t.after(log, next)

@@ -8,6 +8,9 @@
 // Each region is the real node.Node; a process implements node.Machine for it. All of a world lives in a
 // synctest bubble, so an hour of waiting takes no time.
 //
+// The simulated database answers as region/store does on Postgres. TestStore makes the same calls to both, so it also
+// tests region/store.
+//
 // # Schedules
 //
 // A schedule has a step a line, in the words of `pangea chaos` where that has them: see verbs. A step may wait

@@ -55,11 +55,11 @@ func (j *join) Commit(ctx context.Context, logs map[crdt.Origin]region.Progress,
 				delete(t.entries, log)
 			}
 		}
+		t.head, t.writer = next, s.id
+		maps.Copy(t.positions, logs)
 		for _, change := range changes {
 			change(t)
 		}
-		t.head, t.writer = next, s.id
-		maps.Copy(t.positions, logs)
 		t.balance(s.head.Origin.Region)
 		s.latest = t
 		return nil

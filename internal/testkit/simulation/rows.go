@@ -42,12 +42,17 @@ func (d *disk) Tags(ctx context.Context, key string) (tags []string, err error) 
 	return tags, nil
 }
 
+// Text returns the oldest vector that names what the text shows, as a region does that has it in memory.
 func (d *disk) Text(ctx context.Context, key string) (string, crdt.Vector, error) {
 	t, err := d.remembered(ctx)
 	if err != nil {
 		return "", nil, err
 	}
-	return text.New(t.rows[rowKey{region.Text, key, ""}].Runs).String(), t.applied(), nil
+	at := t.edited[key]
+	if at == nil {
+		at = t.applied()
+	}
+	return text.New(t.rows[rowKey{region.Text, key, ""}].Runs).String(), at.Clone(), nil
 }
 
 func (d *disk) Prefs(ctx context.Context, key string) (fields []region.Field, ok bool, err error) {
@@ -103,13 +108,15 @@ func (d *disk) OpenTexts(ctx context.Context, after string, limit int) (keys []s
 	if err != nil {
 		return nil, err
 	}
-	for at := range t.rows {
-		if at.class == region.Text && at.key > after {
-			keys = append(keys, at.key)
+	for at, row := range t.rows {
+		for _, r := range row.Runs {
+			if at.key > after && r.N > 0 && (r.Seen != nil || r.Removed != nil && r.Text != " ") {
+				keys = append(keys, at.key)
+			}
 		}
 	}
 	slices.Sort(keys)
-	return keys[:min(len(keys), limit)], nil
+	return slices.Compact(keys[:min(len(keys), limit)]), nil
 }
 
 func (d *disk) LoadTexts(context.Context, ...string) (size int, err error) { return 0, nil }

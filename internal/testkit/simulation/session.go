@@ -90,17 +90,27 @@ func (s *session) broken() bool {
 	return s.closed || s.disk.dead || s.disk.run != s.run || s.disk.cuts != s.cuts
 }
 
+var errLost = fmt.Errorf("%w: the connection to the database broke", store.ErrUnknownOutcome)
+
 // write runs a transaction. The server finishes it, even if the connection breaks or ctx ends before.
 func (s *session) write(ctx context.Context, c *store.Commit, change func(*tables) error) error {
 	d := s.disk.database
 	broken, ended, result := false, false, error(nil)
 	d.change(func() {
-		if broken = s.broken(); !broken {
-			s.writes++
+		if broken = s.broken(); broken {
+			return
+		}
+		s.writes++
+		if c != nil { // whatever becomes of it, partitions are made before
+			d.tables = d.tables.clone()
+			d.tables.extend(c.Inbox)
+			if c.Entry != nil {
+				d.tables.extend([]*region.Entry{c.Entry})
+			}
 		}
 	})
 	if broken {
-		return fmt.Errorf("%w: %w", store.ErrUnknownOutcome, errDown)
+		return errLost
 	}
 	go func() {
 		err := d.write(s.run, c, change)
@@ -109,7 +119,7 @@ func (s *session) write(ctx context.Context, c *store.Commit, change func(*table
 	err := d.wait(ctx, func() bool { broken = s.broken(); return ended || broken })
 	if err != nil || broken || errors.Is(result, errDown) {
 		s.Close()
-		return fmt.Errorf("%w: %w", store.ErrUnknownOutcome, errors.Join(err, errDown))
+		return errLost
 	}
 	return result
 }
@@ -135,12 +145,12 @@ func (s *session) Commit(ctx context.Context, c *store.Commit) error {
 			return err
 		}
 		t.head, t.writer = next, s.id
+		maps.Copy(t.positions, c.Positions)
 		change(t)
 		t.append(c.Inbox...)
 		if c.Entry != nil {
 			t.append(c.Entry)
 		}
-		maps.Copy(t.positions, c.Positions)
 		s.latest = t
 		return nil
 	})
@@ -224,9 +234,14 @@ func (s *session) read() (*tables, error) {
 	return t, err
 }
 
-// Fill implements writer.Session.
-func (s *session) Fill(_ context.Context, rows *state.Rows) error {
-	t, err := s.read()
+// Fill implements writer.Session. It needs the database for what the region does not keep in memory.
+func (s *session) Fill(_ context.Context, rows *state.Rows) (err error) {
+	s.disk.mu.Lock()
+	t := s.latest
+	s.disk.mu.Unlock()
+	if s.nth == 0 || len(rows.Handle)+len(rows.Once) > 0 {
+		t, err = s.read()
+	}
 	if err == nil {
 		t.fill(rows)
 	}

@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"cmp"
 	"fmt"
 	"hash/maphash"
 	"maps"
@@ -25,7 +26,9 @@ type tables struct {
 	world     region.World
 	positions map[crdt.Origin]region.Progress
 	entries   map[crdt.Origin][]*region.Entry
+	room      map[crdt.Origin]uint64 // the last entry of a log for which there is a partition
 	rows      map[rowKey]state.Row
+	edited    map[string]crdt.Vector // what had been applied with the last change of a text
 	once      map[string]state.Answer
 	ledger    map[state.Book]state.Tally
 	peers     map[string]store.Peer
@@ -50,6 +53,7 @@ func (t *tables) clone() *tables {
 	c := *t
 	c.positions, c.entries, c.rows = copied(t.positions), copied(t.entries), copied(t.rows)
 	c.once, c.ledger, c.peers = copied(t.once), copied(t.ledger), copied(t.peers)
+	c.edited, c.room = copied(t.edited), copied(t.room)
 	return &c
 }
 
@@ -60,8 +64,16 @@ func copied[K comparable, V any](m map[K]V) map[K]V {
 	return maps.Clone(m)
 }
 
+// extend makes the partitions that entries need.
+func (t *tables) extend(entries []*region.Entry) {
+	for _, e := range entries {
+		t.room[e.Origin] = max(t.room[e.Origin], e.Seq)
+	}
+}
+
 // append adds entries to their logs.
 func (t *tables) append(entries ...*region.Entry) {
+	t.extend(entries)
 	for _, e := range entries {
 		t.entries[e.Origin] = append(slices.Clip(t.entries[e.Origin]), e)
 	}
@@ -124,26 +136,40 @@ func fillRegisters[K comparable](t *tables, class region.Class, cells map[K]*sta
 	}
 }
 
-// changes are those of a commit, taken when they are sent: the writer goes on to use its rows while the disk is slow.
+// change is what a commit does to a row.
+type change struct {
+	row  rowKey
+	make func(*state.Row)
+}
+
+// changes are those of a commit that has set the positions, taken when they are sent: the writer goes on to use its rows while
+// the disk is slow. As in Postgres a commit writes the difference to what the writer had read.
 func changes(rows *state.Rows, account *state.Account) func(*tables) {
-	var sent []state.Row
+	var sent []change
+	register := func(class region.Class, key, name string, cell *state.Cell[crdt.Register]) {
+		if now := cell.Now; now.Meta != cell.Was.Meta {
+			sent = append(sent, change{rowKey{class, key, name}, func(r *state.Row) { r.Register = now }})
+		}
+	}
 	for key, cell := range rows.Profile {
-		sent = append(sent, state.Row{Class: region.Profile, Key: key, Register: cell.Now})
+		register(region.Profile, key, "", cell)
 	}
 	for key, cell := range rows.Handle {
-		sent = append(sent, state.Row{Class: region.Handle, Key: key, Register: cell.Now})
+		register(region.Handle, key, "", cell)
 	}
 	for m, cell := range rows.Prefs {
-		sent = append(sent, state.Row{Class: region.Prefs, Key: m.Key, Name: m.Name, Register: cell.Now})
+		register(region.Prefs, m.Key, m.Name, cell)
 	}
 	for key, cell := range rows.Counter {
-		sent = append(sent, state.Row{Class: region.Counter, Key: key, Counter: cell.Now})
+		sent = append(sent, change{rowKey{region.Counter, key, ""}, count(cell)})
 	}
 	for m, cell := range rows.Tags {
-		sent = append(sent, state.Row{Class: region.Tags, Key: m.Key, Name: m.Name, Dots: cell.Now})
+		sent = append(sent, change{rowKey{region.Tags, m.Key, m.Name}, tag(cell)})
 	}
 	for key, doc := range rows.Text {
-		sent = append(sent, state.Row{Class: region.Text, Key: key, Runs: slices.Collect(doc.Runs())})
+		if gone, now := doc.Changes(); len(gone)+len(now) > 0 {
+			sent = append(sent, change{rowKey{region.Text, key, ""}, edit(gone, now)})
+		}
 	}
 	once := map[string]state.Answer{}
 	for key, cell := range rows.Once {
@@ -156,8 +182,8 @@ func changes(rows *state.Rows, account *state.Account) func(*tables) {
 		tallies[book] = *tally
 	}
 	return func(t *tables) {
-		for _, row := range sent {
-			t.put(row)
+		for _, c := range sent {
+			t.change(c)
 		}
 		maps.Copy(t.once, once)
 		for book, tally := range tallies {
@@ -166,10 +192,48 @@ func changes(rows *state.Rows, account *state.Account) func(*tables) {
 	}
 }
 
-func (t *tables) put(row state.Row) {
-	key := rowKey{row.Class, row.Key, row.Name}
-	if delete(t.rows, key); !row.Register.Empty() || len(row.Counter) > 0 || len(row.Dots) > 0 || len(row.Runs) > 1 {
-		t.rows[key] = row
+func count(cell *state.Cell[crdt.Counter]) func(*state.Row) {
+	now := maps.Clone(cell.Now)
+	maps.DeleteFunc(now, func(log crdt.Origin, pn crdt.PN) bool { return pn == cell.Was[log] })
+	return func(r *state.Row) {
+		r.Counter = copied(r.Counter)
+		maps.Copy(r.Counter, now)
+	}
+}
+
+func tag(cell *state.Cell[crdt.Dots]) func(*state.Row) {
+	was, now := slices.Clone(cell.Was), slices.Clone(cell.Now)
+	return func(r *state.Row) {
+		r.Dots = slices.DeleteFunc(slices.Clone(r.Dots), func(d crdt.Dot) bool {
+			named := func(o crdt.Dot) bool { return o.Origin == d.Origin }
+			return slices.ContainsFunc(was, named) || slices.ContainsFunc(now, named)
+		})
+		r.Dots = append(r.Dots, now...)
+		slices.SortFunc(r.Dots, func(a, b crdt.Dot) int { return a.Origin.Compare(b.Origin) })
+	}
+}
+
+func edit(gone []text.ID, now []text.Run) func(*state.Row) {
+	return func(r *state.Row) {
+		r.Runs = slices.DeleteFunc(slices.Clone(r.Runs), func(old text.Run) bool {
+			return slices.Contains(gone, old.ID) || slices.ContainsFunc(now, func(n text.Run) bool { return n.ID == old.ID })
+		})
+		r.Runs = append(r.Runs, now...)
+		slices.SortFunc(r.Runs, func(a, b text.Run) int { return cmp.Compare(a.Place, b.Place) })
+	}
+}
+
+func (t *tables) change(c change) {
+	row, known := t.rows[c.row]
+	if !known {
+		row = state.Row{Class: c.row.class, Key: c.row.key, Name: c.row.name}
+	}
+	c.make(&row)
+	if delete(t.rows, c.row); !row.Register.Empty() || len(row.Counter) > 0 || len(row.Dots) > 0 || len(row.Runs) > 0 {
+		t.rows[c.row] = row
+	}
+	if c.row.class == region.Text {
+		t.edited[c.row.key] = t.applied()
 	}
 }
 
@@ -244,7 +308,7 @@ func show(row state.Row) string {
 	case region.Counter:
 		return fmt.Sprint(&row, row.Counter)
 	case region.Tags:
-		return fmt.Sprint(&row, slices.SortedFunc(slices.Values(row.Dots), func(a, b crdt.Dot) int { return a.Origin.Compare(b.Origin) }))
+		return fmt.Sprint(&row, row.Dots)
 	case region.Text:
 		return fmt.Sprint(&row, letters(row.Runs))
 	}

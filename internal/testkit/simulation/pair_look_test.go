@@ -1,0 +1,81 @@
+package simulation
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/pangea-db/pangea/crdt/text"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/store"
+	"github.com/pangea-db/pangea/region/writer"
+)
+
+// look reads all that a region has.
+func (w *pair) look(p *party) {
+	ctx, s := context.Background(), p.session
+	w.tell("head %+v, doubt %v, world %+v, positions %+v", s.Head(), s.Doubt(), s.World(), s.Positions())
+	must(w.t, p.store.Snapshot(ctx, func(all writer.Snapshot) error {
+		all.Header.Rows = 0
+		w.tell("snapshot %+v", all.Header)
+		for row, err := range all.Rows { // whose runs come in any order
+			row.Runs = slices.SortedFunc(slices.Values(row.Runs), func(a, b text.Run) int { return cmp.Compare(a.Place, b.Place) })
+			w.tell("%+v %v", row, err)
+		}
+		for r, err := range all.Waiting {
+			w.tell("entry %d %x waits %v", r.Seq, r.Payload, err)
+		}
+		return nil
+	}))
+	ledger, err := p.store.Ledger(ctx)
+	slices.SortFunc(ledger, func(a, b region.LedgerRow) int {
+		return cmp.Or(cmp.Compare(a.Origin, b.Origin), cmp.Compare(a.Class, b.Class))
+	})
+	for _, row := range ledger {
+		w.tell("ledger %+v", row)
+	}
+	floors, errFloors := p.store.Floors(ctx)
+	w.tell("%v, floors %s, %v", failure(err), floors, failure(errFloors))
+	for _, log := range floors.Origins() {
+		from := max(1, floors[log]-uint64(w.chance.IntN(2)))
+		records, err := p.store.Log(ctx, log, from, w.chance.IntN(1000))
+		w.tell("%s from %d: %x, %v", log, from, records, failure(err))
+		sum, known, err := s.Sum(ctx, log, from)
+		w.tell("its sum there: %s, %t, %v", sum, known, failure(err))
+	}
+	w.lookAside(p)
+	for _, key := range []string{"a", "B", "é", "a b", "none"} {
+		w.read(p, key)
+	}
+}
+
+// lookAside reads what others than the writer's commits store.
+func (w *pair) lookAside(p *party) {
+	peers, err := p.store.Peers(context.Background(), []string{"ap"})
+	slices.SortFunc(peers, func(a, b store.Peer) int { return cmp.Compare(a.Region, b.Region) })
+	for _, peer := range peers {
+		if peer.Region == "ap" {
+			peer.Reported = w.now // or whenever it was first expected
+		}
+		w.tell("peer %s %t %d %+v %s %s", peer.Region, peer.Registered, peer.Reported.Unix(), peer.Head, peer.Stored, peer.Applied)
+	}
+	vote, cycle, errVote := p.store.Vote(context.Background())
+	w.tell("%v, vote %d %+v %+v, %v", failure(err), cycle, vote.Promised, vote.Assignment, failure(errVote))
+}
+
+// read reads a key as clients do, and its rows as the writer does.
+func (w *pair) read(p *party, key string) {
+	ctx := context.Background()
+	profile, ok, err := p.store.Profile(ctx, key)
+	w.tell("profile %s: %s, %t, %v", key, profile, ok, failure(err))
+	counter, err := p.store.Counter(ctx, key)
+	w.tell("counter %s: %s, %v", key, counter, failure(err))
+	tags, err := p.store.Tags(ctx, key)
+	w.tell("tags %s: %q, %v", key, tags, failure(err))
+	prefs, ok, err := p.store.Prefs(ctx, key)
+	w.tell("prefs %s: %+v, %t, %v", key, prefs, ok, failure(err))
+	claimant, at, ok, err := p.store.Handle(ctx, key)
+	w.tell("handle %s: %s, %+v, %t, %v", key, claimant, at, ok, failure(err))
+	letters, vector, err := p.store.Text(ctx, key)
+	w.tell("text %s: %s, known to the region %t, %v", key, letters, p.applied().Covers(vector), failure(err))
+}

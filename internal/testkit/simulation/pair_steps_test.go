@@ -1,0 +1,220 @@
+package simulation
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/state"
+	"github.com/pangea-db/pangea/region/store"
+	"github.com/pangea-db/pangea/region/writer"
+)
+
+// merge stores some entries of the other region's logs, and applies some that are stored.
+func (w *pair) merge(p, other *party) {
+	ctx, c := context.Background(), &store.Commit{Positions: map[crdt.Origin]region.Progress{}}
+	var run []*region.Entry
+	applied := p.applied()
+	for _, log := range other.applied().Origins() {
+		at := p.session.Positions()[log]
+		if log.Region == p.name {
+			continue
+		}
+		records, err := other.store.Log(ctx, log, at.Stored+1, w.chance.IntN(400))
+		w.tell("%s from %d: %d entries, %v", log, at.Stored+1, len(records), failure(err))
+		fresh := w.decode(records)
+		waiting, err := p.session.Inbox(ctx, log, at.Applied+1, w.chance.IntN(400))
+		w.tell("%d wait, %v", len(waiting), failure(err))
+		if len(waiting) == 0 {
+			waiting = records
+		}
+		if len(fresh) > 0 {
+			last := fresh[len(fresh)-1]
+			at.Stored, at.Checksum = last.Seq, last.Checksum
+		}
+		for _, e := range w.decode(waiting) {
+			if !applied.Covers(e.Deps) || w.chance.IntN(4) == 0 {
+				break
+			}
+			run = append(run, e)
+			at.Applied, at.Ordinal, applied[log] = e.Seq, e.LastOrdinal(), e.Seq
+		}
+		c.Inbox, c.Positions[log] = append(c.Inbox, fresh...), at
+	}
+	c.Rows = state.NewRows()
+	for _, e := range run {
+		for i := range e.Events {
+			c.Rows.WantEvent(&e.Events[i])
+		}
+	}
+	must(w.t, p.session.Fill(ctx, c.Rows))
+	cycle := state.NewCycle(p.name, c.Rows)
+	for _, e := range run {
+		cycle.ApplyEntry(e)
+	}
+	c.Account = &cycle.Account
+	w.commit(p, c)
+}
+
+func (w *pair) decode(records []region.Record) (entries []*region.Entry) {
+	for _, r := range records {
+		e, err := region.Decode(r.Payload)
+		must(w.t, err)
+		entries = append(entries, e)
+	}
+	return entries
+}
+
+// meet has both regions apply all that there is. Then they hold the same (I7).
+func (w *pair) meet(p, other *party) {
+	for range 50 {
+		if p.applied().Covers(other.applied()) && other.applied().Covers(p.applied()) {
+			ours, err := p.store.Digest(context.Background(), 0, -1)
+			theirs, errTheirs := other.store.Digest(context.Background(), 0, -1)
+			w.tell("equal at %s: %t, %v %v", ours.Vector, maps.EqualFunc(ours.Classes, theirs.Classes, func(a, b region.ClassDigest) bool { return a.Digest == b.Digest }), err, errTheirs)
+			return
+		}
+		w.merge(p, other)
+		w.merge(other, p)
+	}
+	w.tell("they do not meet")
+}
+
+// join merges a snapshot of the other region, or begins to.
+func (w *pair) join(p, other *party) {
+	ctx := context.Background()
+	end := w.chance.IntN(6)
+	err := p.store.Snapshot(ctx, func(ours writer.Snapshot) error {
+		return other.store.Snapshot(ctx, func(theirs writer.Snapshot) error {
+			logs := map[crdt.Origin]region.Progress{}
+			for log, at := range theirs.Header.Logs {
+				if log.Region != p.name {
+					joined, err := store.Joined(log, ours.Header.Logs[log], at)
+					must(w.t, err)
+					logs[log] = joined
+				}
+			}
+			tx, err := p.session.BeginJoin(ctx)
+			must(w.t, err)
+			defer tx.Rollback(ctx)
+			must(w.t, state.Join(p.name, state.Side{Vector: ours.Header.Vector(), Rows: ours.Rows}, state.Side{Vector: theirs.Header.Vector(), Rows: theirs.Rows}, 3,
+				func(rows *state.Rows, account *state.Account) error { return tx.Rows(ctx, rows, account) }))
+			var waiting []region.Record
+			for r, err := range theirs.Waiting {
+				must(w.t, err)
+				waiting = append(waiting, r)
+			}
+			must(w.t, tx.Inbox(ctx, slices.DeleteFunc(w.decode(waiting), func(e *region.Entry) bool {
+				return e.Origin.Region == p.name || e.Seq <= p.session.Positions()[e.Origin].Stored
+			})))
+			switch end {
+			case 0:
+				return nil
+			case 1:
+				p.server.crash()
+			}
+			return tx.Commit(ctx, logs, max(p.session.Head().Floor, theirs.Header.Floor))
+		})
+	})
+	w.tell("joined %d: %v", end, failure(err))
+	if end == 1 {
+		w.settle(p, &store.Commit{}, store.Head{})
+	}
+}
+
+// collectFields deletes removed fields that both regions have.
+func (w *pair) collectFields(p, other *party) {
+	page, err := p.store.Tombstones(context.Background(), state.Member{}, 1+w.chance.IntN(5))
+	w.tell("%+v, %v", page, failure(err))
+	rows, c := state.NewRows(), &store.Commit{}
+	cycle := state.NewCycle(p.name, rows)
+	for _, dead := range page {
+		if !dead.Last && other.applied()[dead.Origin] >= dead.Seq {
+			rows.Prefs[dead.Field] = &state.Cell[crdt.Register]{Was: dead.Register}
+			cycle.Collect(region.Prefs, dead.Register)
+			c.Floor = max(c.Floor, dead.Stamp)
+		}
+	}
+	c.Rows, c.Account = rows, &cycle.Account
+	w.commit(p, c)
+}
+
+func (w *pair) collectTexts(p, other *party) {
+	keys, err := p.store.OpenTexts(context.Background(), "", 100)
+	w.tell("%q, %v", keys, failure(err))
+	c := &store.Commit{Rows: state.NewRows(), Account: &state.Account{}}
+	for _, key := range keys {
+		c.Rows.WantText(key)
+	}
+	must(w.t, p.session.Fill(context.Background(), c.Rows))
+	both, theirs := p.applied(), other.applied()
+	for log := range both {
+		both[log] = min(both[log], theirs[log])
+	}
+	for _, key := range keys {
+		w.tell("more %t", c.Rows.Text[key].Collect(both, 3))
+	}
+	w.commit(p, c)
+}
+
+// trim drops what both regions have applied.
+func (w *pair) trim(p, other *party) {
+	for _, log := range p.applied().Origins() {
+		keep, ended := min(p.applied()[log], other.applied()[log])+1, log.Epoch < 2 && w.chance.IntN(2) == 0
+		_, err := p.store.DropBelow(context.Background(), log, keep, ended)
+		w.tell("%s below %d, ended %t: %v", log, keep, ended, failure(err))
+	}
+}
+
+func (w *pair) epoch(p, _ *party) {
+	for _, epoch := range []uint32{1, p.session.Head().Origin.Epoch + 1} {
+		w.tell("epoch %d: %v", epoch, failure(p.session.BeginEpoch(context.Background(), epoch, region.Unheard)))
+	}
+}
+
+// keep stores what others than the writer's commits do.
+func (w *pair) keep(p, other *party) {
+	ctx := context.Background()
+	doubts := []region.Doubt{region.NoDoubt, region.Unheard, region.Older}
+	w.tell("doubt: %v", failure(p.session.SetDoubt(ctx, doubts[w.chance.IntN(3)])))
+	w.tell("world: %v", failure(p.session.SetWorld(ctx, region.World{Digest: w.name(), Regions: []string{"eu", "us"}})))
+	peers := []store.Peer{{Region: w.name(), Registered: w.chance.IntN(2) == 0, Reported: w.now, Stored: other.applied(), Applied: other.applied()}}
+	if w.chance.IntN(2) == 0 {
+		peers[0].Head = region.Position{Origin: other.session.Head().Origin, Seq: 1}
+	}
+	w.tell("peers: %v", failure(p.store.SavePeers(ctx, peers)))
+	_, cycle, err := p.store.Vote(ctx)
+	w.tell("vote: %d, %v", cycle, failure(err))
+	vote := region.Vote{Promised: region.Ballot{N: uint64(w.chance.IntN(9)), By: "me"}, Assignment: &region.Assignment{Version: 3, Members: []string{"eu", "us"}}}
+	for _, at := range []int64{cycle + 1, cycle} {
+		w.tell("vote at %d: %v", at, failure(p.store.SaveVote(ctx, vote, at)))
+	}
+}
+
+// fail has a fault while a commit is under way.
+func (w *pair) fail(p, _ *party) {
+	c, kind := w.plan(p), w.chance.IntN(3)
+	if kind == 0 {
+		p.server.fill(true)
+		w.commit(p, c)
+		p.server.fill(false)
+		w.write(p, nil)
+		return
+	}
+	head, ended, resume := p.session.Head(), make(chan error), p.server.stall()
+	go func() { ended <- p.session.Commit(context.Background(), c) }()
+	p.server.waits()
+	if kind == 1 {
+		p.server.crash()
+	} else {
+		p.kill()
+	}
+	w.tell("fault %d: %v", kind, failure(<-ended))
+	resume()
+	if kind > 1 {
+		p.store, p.kill = p.server.start()
+	}
+	w.settle(p, c, head)
+}

@@ -1,0 +1,200 @@
+package simulation
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/node"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/state"
+	"github.com/pangea-db/pangea/region/store"
+	"github.com/pangea-db/pangea/region/writer"
+)
+
+// pair is two regions that write, merge what the other wrote, and have faults.
+type pair struct {
+	t       testing.TB
+	chance  *rand.Rand
+	now     time.Time
+	writers map[uuid.UUID]int
+	regions []*party
+	told    strings.Builder // of one step
+}
+
+// party is one of the regions.
+type party struct {
+	name    string
+	server  server
+	store   node.Store
+	kill    func()
+	session writer.Session
+}
+
+// play draws a history and returns what each step was told.
+func play(t testing.TB, seed uint64, create func(testing.TB, string) server) (told []string) {
+	w := &pair{t: t, chance: rand.New(rand.NewPCG(seed, 0)), now: time.Unix(1000, 0).UTC(), writers: map[uuid.UUID]int{}}
+	for _, name := range []string{"us", "eu"} {
+		p := &party{name: name, server: create(t, name)}
+		w.regions = append(w.regions, p)
+		w.restart(p, p)
+	}
+	steps := []struct {
+		name string
+		do   func(p, other *party)
+		odds int
+	}{
+		{"write", w.write, 20},
+		{"merge", w.merge, 20},
+		{"join", w.join, 3},
+		{"collect fields", w.collectFields, 3},
+		{"collect texts", w.collectTexts, 3},
+		{"trim", w.trim, 3},
+		{"keep", w.keep, 3},
+		{"epoch", w.epoch, 1},
+		{"restart", w.restart, 1},
+		{"copy", w.copy, 1},
+		{"fail", w.fail, 4},
+		{"meet", w.meet, 3},
+	}
+	var drawn []int
+	for i, step := range steps {
+		drawn = append(drawn, slices.Repeat([]int{i}, step.odds)...)
+	}
+	for n := range 100 {
+		i, step := w.chance.IntN(2), steps[drawn[w.chance.IntN(len(drawn))]]
+		w.told.Reset()
+		w.tell("%d %s in %s", n, step.name, w.regions[i].name)
+		w.now = w.now.Add(time.Second)
+		step.do(w.regions[i], w.regions[1-i])
+		w.look(w.regions[i])
+		told = append(told, w.told.String())
+	}
+	for _, p := range w.regions {
+		p.session.Close()
+	}
+	return told
+}
+
+func (w *pair) tell(format string, args ...any) { fmt.Fprintf(&w.told, format+"\n", args...) }
+
+// failure is what callers tell errors apart by.
+func failure(err error) (kinds []string) {
+	for _, kind := range []error{region.ErrFenced, region.ErrUnavailable, region.ErrTrimmed, store.ErrUnknownOutcome} {
+		if errors.Is(err, kind) {
+			kinds = append(kinds, kind.Error())
+		}
+	}
+	if err != nil {
+		kinds = append(kinds, fmt.Sprintf("refused %t, busy %t, no room %t", store.Refused(err), store.Busy(err), store.NoRoom(err)))
+	}
+	return kinds
+}
+
+// restart begins a new process.
+func (w *pair) restart(p, _ *party) {
+	if p.kill != nil {
+		p.kill()
+	}
+	p.store, p.kill = p.server.start()
+	w.acquire(p)
+}
+
+// copy has the region go on with a copy of its database.
+func (w *pair) copy(p, _ *party) {
+	p.session.Close()
+	p.kill()
+	p.server.copy()
+	p.kill = nil
+	w.restart(p, nil)
+}
+
+func (w *pair) acquire(p *party) {
+	s, err := p.store.Acquire(context.Background(), 10*time.Second)
+	if err != nil {
+		w.t.Fatalf("%s: %v", p.name, err)
+	}
+	w.writers[s.ID()] = len(w.writers) + 1
+	w.tell("the last writer was %d, moved %t", w.writers[s.LastWriter()], s.Moved() != "")
+	must(w.t, s.Confirm(context.Background()))
+	s.Share()
+	p.session = s
+}
+
+func (p *party) applied() crdt.Vector {
+	v := crdt.Vector{p.session.Head().Origin: p.session.Head().Seq}
+	for log, at := range p.session.Positions() {
+		v[log] = at.Applied
+	}
+	return v
+}
+
+// commit commits, and looks for the outcome if that is unknown.
+func (w *pair) commit(p *party, c *store.Commit) {
+	head, err := p.session.Head(), p.session.Commit(context.Background(), c)
+	w.tell("committed: %v", failure(err))
+	if errors.Is(err, store.ErrUnknownOutcome) {
+		w.settle(p, c, head)
+	}
+}
+
+func (w *pair) settle(p *party, c *store.Commit, head store.Head) {
+	p.session.Close()
+	w.acquire(p)
+	if c.Entry != nil {
+		wrote, err := p.session.Wrote(c.Entry, head)
+		w.tell("wrote %t: %v", wrote, failure(err))
+	}
+}
+
+func (w *pair) write(p, _ *party) { w.commit(p, w.plan(p)) }
+
+// plan makes writes of all classes, as the writer does.
+func (w *pair) plan(p *party) *store.Commit {
+	rows, group := state.NewRows(), make([]region.Write, 1+w.chance.IntN(5))
+	for i := range group {
+		group[i] = w.draw()
+		rows.Want(&group[i])
+	}
+	must(w.t, p.session.Fill(context.Background(), rows))
+	head := p.session.Head()
+	plan := state.NewPlan(state.NewCycle(p.name, rows), region.Entry{
+		Origin: head.Origin, Seq: head.Seq + 1, Deps: p.applied(), FirstOrdinal: head.Ordinal + 1, CommittedAt: w.now,
+	}, head.Floor, state.HLC)
+	for i := range group {
+		result, err := plan.Do(&group[i])
+		w.tell("%+v: %+v, %v", group[i], result, err)
+	}
+	for _, cell := range rows.Once {
+		if !cell.Was.Used() && cell.Now.Used() {
+			cell.Now.Result.Vector = plan.Vector()
+		}
+	}
+	c := &store.Commit{Rows: rows, Account: &plan.Account}
+	if len(plan.Entry.Events) > 0 {
+		plan.Entry.Encode(nil, head.Checksum)
+		c.Entry = &plan.Entry
+	}
+	return c
+}
+
+// name is one of few, so that most writes meet others.
+func (w *pair) name() string { return []string{"a", "B", "é", "a b"}[w.chance.IntN(4)] }
+
+func (w *pair) draw() region.Write {
+	op := region.Write{Op: region.Op(1 + w.chance.IntN(int(region.SpliceText))), Key: w.name(), Member: w.name(), Value: fmt.Sprint(w.chance.IntN(3)), By: int64(w.chance.IntN(9) - 4)}
+	op.At, op.Remove = w.chance.IntN(3)+region.End, w.chance.IntN(2)
+	op.Fields = []region.Field{{Name: w.name(), Value: op.Value}, {Name: w.name(), Null: true}}
+	if w.chance.IntN(3) == 0 {
+		op.Once = region.Idempotency{Key: fmt.Sprint(w.chance.IntN(20)), Hash: region.Checksum{1}}
+	}
+	return op
+}
