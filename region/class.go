@@ -1,5 +1,14 @@
 package region
 
+import (
+	"cmp"
+	"encoding/binary"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/crdt/text"
+	"github.com/pangea-db/pangea/crdt/wire"
+)
+
 // Class is a data class: a consistency model with a table of its own.
 type Class uint8
 
@@ -23,33 +32,39 @@ func Classes() []Class { return []Class{Profile, Counter, Tags, Prefs, Handle, T
 //	2  Text and Withheld
 const NewestFormat = 2
 
-// Format is the oldest format that has the class.
-func (c Class) Format() byte {
-	if c == Text {
-		return 2
+// about returns zeros for a class that this build does not know.
+func (c Class) about() (name string, format byte) {
+	switch c {
+	case Profile:
+		return "profile", 1
+	case Counter:
+		return "counter", 1
+	case Tags:
+		return "tags", 1
+	case Prefs:
+		return "prefs", 1
+	case Handle:
+		return "handle", 1
+	case Text:
+		return "text", 2
 	}
-	return 1
+	return "", 0
 }
 
 // String is the name of the class in routes, metrics and tables.
 func (c Class) String() string {
-	switch c {
-	case Profile:
-		return "profile"
-	case Counter:
-		return "counter"
-	case Tags:
-		return "tags"
-	case Prefs:
-		return "prefs"
-	case Handle:
-		return "handle"
-	case Text:
-		return "text"
-	default:
-		return "unknown"
-	}
+	name, _ := c.about()
+	return cmp.Or(name, "unknown")
 }
+
+// Format is the oldest format that has the class; 0 if there is none.
+func (c Class) Format() byte {
+	_, format := c.about()
+	return format
+}
+
+// Pinnable reports whether a key of the class may stay in one region: see Pins.
+func (c Class) Pinnable() bool { return c != Handle }
 
 // Op is what a client asks a region to do.
 type Op uint8
@@ -80,5 +95,104 @@ func (op Op) Class() Class {
 		return Text
 	default:
 		return Handle
+	}
+}
+
+// Kind says what an event does. The numbers are part of the wire format.
+type Kind uint8
+
+const (
+	ProfilePut Kind = 1 // Key, Value, Stamp
+	CounterSet Kind = 2 // Key, PN: the origin's whole share, not the difference
+	TagAdd     Kind = 3 // Key, Member, Dots: the adds that this one replaces
+	TagRemove  Kind = 4 // Key, Member, Dots: the adds that are taken away
+	PrefSet    Kind = 5 // Key, Member, Value or Null, Stamp
+	HandleSet  Kind = 6 // Key, Value (the claimant) or Null (released), Stamp
+	TextSplice Kind = 7 // Key, Splice
+	Withheld   Kind = 8 // Of: an event of a key that stays in its region (I11)
+)
+
+// Class is the data class that events of kind k change; 0 if they are withheld.
+func (k Kind) Class() Class {
+	switch k {
+	case ProfilePut:
+		return Profile
+	case CounterSet:
+		return Counter
+	case TagAdd, TagRemove:
+		return Tags
+	case PrefSet:
+		return Prefs
+	case HandleSet:
+		return Handle
+	case TextSplice:
+		return Text
+	}
+	return 0
+}
+
+// Event is one committed change: the unit of accounting (I9). Which fields are
+// set depends on Kind.
+type Event struct {
+	Kind   Kind
+	Key    string
+	Member string     // a tag, or a field of prefs
+	Value  string     // JSON text as it was sent, compacted; of a handle, the claimant
+	Null   bool       // the field or the handle is given up
+	Stamp  crdt.Stamp // of last-writer-wins kinds
+	PN     crdt.PN
+	Dots   []crdt.Dot
+	Splice *text.Op
+	Of     Class // of an event that is withheld
+}
+
+// Class is the data class that an event changes.
+func (ev *Event) Class() Class {
+	if ev.Kind == Withheld {
+		return ev.Of
+	}
+	return ev.Kind.Class()
+}
+
+// appendFields appends what follows the kind and the key in an entry.
+func (ev *Event) appendFields(b []byte, table []crdt.Origin) []byte {
+	switch ev.Kind {
+	case ProfilePut:
+		b = binary.AppendVarint(b, int64(ev.Stamp))
+		b = wire.AppendString(b, ev.Value)
+	case CounterSet:
+		b = binary.AppendUvarint(b, uint64(ev.PN.P))
+		b = binary.AppendUvarint(b, uint64(ev.PN.N))
+	case TagAdd, TagRemove:
+		b = wire.AppendString(b, ev.Member)
+		b = appendDots(b, ev.Dots, table)
+	case PrefSet:
+		b = wire.AppendString(b, ev.Member)
+		b = ev.appendNullable(b)
+	case HandleSet:
+		b = ev.appendNullable(b)
+	case TextSplice:
+		b = appendSplice(b, ev.Splice, table)
+	}
+	return b
+}
+
+func (ev *Event) decodeFields(r *wire.Reader, table []crdt.Origin) {
+	switch ev.Kind {
+	case ProfilePut:
+		ev.Stamp, ev.Value = r.Stamp(), r.Text()
+	case CounterSet:
+		ev.PN = crdt.PN{P: r.Part(), N: r.Part()}
+	case TagAdd, TagRemove:
+		ev.Member, ev.Dots = r.Text(), r.Dots(table)
+	case PrefSet:
+		ev.Member = r.Text()
+		ev.decodeNullable(r)
+	case HandleSet:
+		ev.decodeNullable(r)
+	case TextSplice:
+		ev.Splice = decodeSplice(r, table)
+	default:
+		r.Expect(false)
 	}
 }

@@ -126,3 +126,53 @@ func (e *Entry) decode(r *wire.Reader) {
 	}
 	r.Expect(e.Format >= e.format())
 }
+
+// format is the oldest format that can have the event.
+func (ev *Event) format() byte {
+	if ev.Kind == Withheld {
+		return max(2, ev.Of.Format())
+	}
+	return ev.Class().Format()
+}
+
+func (ev *Event) append(b []byte, table []crdt.Origin, last string) []byte {
+	b = append(b, byte(ev.Kind))
+	if ev.Kind == Withheld {
+		return append(b, byte(ev.Of), 0, 0) // no event is shorter: see Entry.decode
+	}
+	if ev.Key == last {
+		b = append(b, 0)
+	} else {
+		b = wire.AppendString(b, ev.Key)
+	}
+	return ev.appendFields(b, table)
+}
+
+func (ev *Event) appendNullable(b []byte) []byte {
+	b = binary.AppendVarint(b, int64(ev.Stamp))
+	if ev.Null {
+		return append(b, 1)
+	}
+	return wire.AppendString(append(b, 0), ev.Value)
+}
+
+func (ev *Event) decode(r *wire.Reader, table []crdt.Origin, last string) {
+	if ev.Kind = Kind(r.Byte()); ev.Kind == Withheld {
+		ev.Of = Class(r.Byte())
+		r.Expect(slices.Contains(Classes(), ev.Of) && r.Byte() == 0 && r.Byte() == 0)
+		return
+	}
+	ev.Key = r.Text()
+	if ev.Key == "" {
+		ev.Key = last
+	}
+	r.Expect(ev.Key != "")
+	ev.decodeFields(r, table)
+}
+
+func (ev *Event) decodeNullable(r *wire.Reader) {
+	ev.Stamp = r.Stamp()
+	if ev.Null = r.Bool(); !ev.Null {
+		ev.Value = r.Text()
+	}
+}

@@ -1,7 +1,8 @@
 // Package region has the types that all other packages share.
 //
+//	Class     how concurrent writes merge        (class.go)
 //	Write     what a client asked for            (write.go)
-//	Event     what a committed write did         (event.go)
+//	Event     what a committed write did         (class.go)
 //	Entry     one group commit, one log message  (entry.go, codec.go)
 //	Report    what a region tells its peers      (report.go)
 //

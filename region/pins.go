@@ -50,7 +50,7 @@ func Spellings(prefix string) []string {
 // Keep reports whether the record of a class under a key stays in one region.
 func (p Pins) Keep(class Class, key string) bool {
 	_, home := p.Find(key)
-	return home != "" && class != Handle
+	return home != "" && class.Pinnable()
 }
 
 // ErrKept: peers were to store a write to a key that stays in one region. Nothing happened.

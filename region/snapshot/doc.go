@@ -9,18 +9,7 @@
 //	end     how many rows and entries there were; the last frame, and nothing follows
 //
 // Numbers in a body are varints, strings follow their length, and an origin is its
-// index among the logs of the header, in order. A row is
-//
-//	class · key, empty if it is the one of the row before in the frame ·
-//	profile, handle   register
-//	counter           number of shares, then origin, P and N of each
-//	tags              tag · number of dots, then origin, ordinal and seq of each
-//	prefs             field · register
-//	text              number of runs, then letter, place, text, seq, removed, after and seen of each
-//
-// A register is stamp · origin · seq · ordinal · 1 if null, or 0 and the value. A text may be several rows, and makes the
-// stream one of version 2. Its letters are a number and, unless that is 0, an origin; its vectors 0, or 1 · number of logs ·
-// origin and seq of each.
+// index among the logs of the header, in order. row.go has the layout of a row of each class.
 //
 // # Guarantees
 //

@@ -10,7 +10,18 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// encoder appends rows to the body of a frame.
+// encoder appends rows to the body of a frame. A row is
+//
+//	class · key, empty if it is the one of the row before in the frame ·
+//	profile, handle   register
+//	counter           number of shares, then origin, P and N of each
+//	tags              tag · number of dots, then origin, ordinal and seq of each
+//	prefs             field · register
+//	text              number of runs, then letter, place, text, seq, removed, after and seen of each
+//
+// A register is stamp · origin · seq · ordinal · 1 if null, or 0 and the value. A text may be several rows, and makes the
+// stream one of version 2. Its letters are a number and, unless that is 0, an origin; its vectors 0, or 1 · number of logs ·
+// origin and seq of each.
 type encoder struct {
 	index map[crdt.Origin]uint64 // in the header
 	body  []byte

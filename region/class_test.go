@@ -1,6 +1,7 @@
 package region_test
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/pangea-db/pangea/region"
@@ -38,10 +39,22 @@ func TestOp_ClassIsThatOfItsRoute(t *testing.T) {
 }
 
 func TestClass_Names(t *testing.T) {
-	want := []string{"profile", "counter", "tags", "prefs", "handle", "text"}
-	for i, c := range region.Classes() {
-		if c.String() != want[i] {
-			t.Errorf("class %d is %q, want %q", c, c, want[i])
+	for i, want := range []string{"profile", "counter", "tags", "prefs", "handle", "text"} {
+		if c := region.Class(i + 1); c.String() != want {
+			t.Errorf("class %d is %q, want %q", c, c, want)
+		}
+	}
+}
+
+func TestClasses_AreThoseWithAFormatAndAnOp(t *testing.T) {
+	written := map[region.Class]bool{}
+	for op := range region.Op(255) {
+		written[op.Class()] = true
+	}
+	for c := range region.Class(255) {
+		listed := slices.Contains(region.Classes(), c)
+		if listed != (c.Format() > 0) || listed != written[c] || c.Format() > region.NewestFormat {
+			t.Errorf("class %d: listed %t, has an op %t, format %d of %d", c, listed, written[c], c.Format(), region.NewestFormat)
 		}
 	}
 }

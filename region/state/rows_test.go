@@ -1,0 +1,26 @@
+package state
+
+import (
+	"testing"
+
+	"github.com/pangea-db/pangea/region"
+)
+
+func TestRules_EveryClassHasThem(t *testing.T) {
+	for _, c := range region.Classes() {
+		if rulesOf(c) == nil {
+			t.Errorf("rulesOf lacks %s", c)
+		}
+	}
+}
+
+// A join writes nothing if Len is 0.
+func TestRows_LenCountsEveryClass(t *testing.T) {
+	for op := range region.Op(255) {
+		rows := NewRows()
+		rows.Want(&region.Write{Op: op, Key: "k", Fields: []region.Field{{Name: "f"}}})
+		if rows.Len() == 0 {
+			t.Errorf("Len lacks the rows of %s", op.Class())
+		}
+	}
+}
