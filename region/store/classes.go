@@ -47,13 +47,21 @@ type class interface {
 // layout is what queries over all classes know of one.
 type layout struct {
 	class  region.Class
-	table  string
-	create string // makes the table, if none of schema does: older builds can still use the database
-	pinned bool   // a key may stay in one region; its column is called key
+	table  string // has a column key, if the class is pinnable
+	create string // makes the table, if no migration does: older builds can still use the database
+	schema int32  // of such a table: the version of the schema from its first row on, which snapshots of older builds would lack
 	events bool   // a row is an event that has not ended (I9)
 }
 
 func (l *layout) about() *layout { return l }
+
+// schema is the newest version of the schema that a class has.
+func (c *classes) schema() (version int32) {
+	for _, class := range c.all() {
+		version = max(version, class.about().schema)
+	}
+	return version
+}
 
 // sql joins what write returns for each class, unless that is "".
 func (c *classes) sql(between string, write func(*layout) string) string {

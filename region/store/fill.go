@@ -24,7 +24,11 @@ func (w *Session) Fill(ctx context.Context, rows *state.Rows) error {
 // queueRows writes the rows that have changed: one statement for each class.
 func (s *Store) queueRows(b *pgx.Batch, rows *state.Rows) {
 	for _, class := range s.classes.all() {
+		before := b.Len()
 		class.write(b, rows)
+		if b.Len() > before && class.about().schema > 0 {
+			b.Queue(refuseOlderBuilds, class.about().schema)
+		}
 	}
 	queueNewAnswers(b, rows.Once)
 	s.spellings.addAll(rows.Handle)

@@ -64,7 +64,7 @@ func (w *Session) Pin(ctx context.Context, prefixes []string) (shared map[string
 	}
 	batch := &pgx.Batch{}
 	batch.Queue("insert into pin (prefix) select unnest($1::text[]) on conflict do nothing", free)
-	batch.Queue(refuseOlderBuilds) // whose snapshots would have such keys
+	batch.Queue(refuseOlderBuilds, textSchema) // whose snapshots would have such keys
 	if err := w.conn.SendBatch(ctx, batch).Close(); err != nil {
 		return nil, unavailable("pin keys", err)
 	}
@@ -79,7 +79,7 @@ func (w *Session) Pin(ctx context.Context, prefixes []string) (shared map[string
 func (c *classes) sharedPrefixes() string {
 	return "select prefix, name from unnest($1::text[], $2::text[]) as wanted(prefix, spelled) cross join lateral (" +
 		c.sql(" union all ", func(l *layout) string {
-			if !l.pinned {
+			if !l.class.Pinnable() {
 				return ""
 			}
 			return fmt.Sprintf("select '%[1]s', (select key from %[1]s where key >= spelled order by key limit 1)", l.table)

@@ -93,7 +93,7 @@ func (w *Session) open(ctx context.Context, patience time.Duration) error {
 	if err := w.lock(ctx, patience); err != nil {
 		return err
 	}
-	if err := migrateSchema(ctx, w.conn); err != nil {
+	if err := w.store.migrateSchema(ctx, w.conn); err != nil {
 		return err
 	}
 	// After the migrations, each of which ends with RESET ALL.

@@ -85,9 +85,12 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 // Close ends the readers' connections, but no Session.
 func (s *Store) Close() { s.pool.Close() }
 
+// refuseOlderBuilds raises the version of the schema. A build that does not know that version refuses the database.
+const refuseOlderBuilds = "update schema_version set version = $1 where version < $1"
+
 // migrateSchema brings the database to this build's schema. The caller holds the
 // region's lock, so that one process does it at a time.
-func migrateSchema(ctx context.Context, conn *pgx.Conn) error {
+func (s *Store) migrateSchema(ctx context.Context, conn *pgx.Conn) error {
 	m, err := migrate.NewMigrator(ctx, conn, "schema_version")
 	if err != nil {
 		return fmt.Errorf("read the schema's version: %w", err)
@@ -103,12 +106,14 @@ func migrateSchema(ctx context.Context, conn *pgx.Conn) error {
 	if err != nil {
 		return fmt.Errorf("read the schema's version: %w", err)
 	}
-	if known := len(m.Migrations); int(version) > known {
+	if known := max(agreedSchema, s.classes.schema()); version > known {
 		return fmt.Errorf("the database's schema is version %d of a newer build; this build knows %d: start that build again, "+
 			"or give this one an empty database, and it joins a peer's snapshot", version, known)
 	}
-	// The last version is not reached by migration: see SaveVote.
-	if err := m.MigrateTo(ctx, max(version, agreedSchema-1)); err != nil {
+	if version >= agreedSchema { // reached by refuseOlderBuilds, not by migration
+		return nil
+	}
+	if err := m.MigrateTo(ctx, agreedSchema-1); err != nil {
 		return fmt.Errorf("migrate: %w", err)
 	}
 	return nil

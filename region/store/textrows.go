@@ -141,6 +141,5 @@ func (t *texts) write(b *pgx.Batch, rows *state.Rows) {
 	}
 	if len(put.keys) > 0 {
 		intoText.insert(b, put.keys, put.places, put.origins, put.letters, put.values, put.seqs, put.removed, put.after, put.seen)
-		b.Queue(refuseOlderBuilds)
 	}
 }

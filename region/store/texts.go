@@ -41,9 +41,8 @@ end if; end $$`
 // open are the rows that text.Document.Collect may still change.
 const open = `letter > 0 and (seen is not null or removed is not null and value <> ' ')`
 
-// refuseOlderBuilds sets the version of the schema from which a database may have texts and pinned keys. Older builds do not
-// know them, and refuse the database: their snapshots would lack the texts.
-const refuseOlderBuilds = "update schema_version set version = 7 where version < 7"
+// textSchema is the version of the schema from which a database may have texts and pinned keys.
+const textSchema = 7
 
 const textColumns = "key, place, origin, letter, value, seq, removed, after, seen"
 
@@ -54,7 +53,7 @@ type texts struct {
 }
 
 func newTexts(s *Store) *texts {
-	return &texts{layout{class: region.Text, table: "text_run", create: textTable, pinned: true}, rowcache.NewTexts(&s.cache)}
+	return &texts{layout{class: region.Text, table: "text_run", create: textTable, schema: textSchema}, rowcache.NewTexts(&s.cache)}
 }
 
 func (t *texts) fill(b *pgx.Batch, rows *state.Rows) {

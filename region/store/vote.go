@@ -52,7 +52,7 @@ func (s *Store) SaveVote(ctx context.Context, v region.Vote, cycle int64) error 
 		case saved.RowsAffected() == 0:
 			return fmt.Errorf("%w: the vote is no longer at cycle %d", region.ErrFenced, cycle)
 		case v.Assignment.Leads():
-			_, err = tx.Exec(ctx, "update schema_version set version = $1 where version < $1", agreedSchema)
+			_, err = tx.Exec(ctx, refuseOlderBuilds, agreedSchema)
 		}
 		return err
 	}))

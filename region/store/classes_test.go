@@ -1,0 +1,30 @@
+package store
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/pangea-db/pangea/region"
+)
+
+func TestClasses_AreThoseOfTheRegion(t *testing.T) {
+	var listed []region.Class
+	classes := newClasses(&Store{})
+	for _, c := range classes.all() {
+		listed = append(listed, c.about().class)
+	}
+	if !slices.Equal(listed, region.Classes()) {
+		t.Errorf("the store has %v, want %v", listed, region.Classes())
+	}
+}
+
+func TestClasses_ANewFormatIsANewSchema(t *testing.T) {
+	classes := newClasses(&Store{})
+	for _, a := range classes.all() {
+		for _, b := range classes.all() {
+			if older, newer := a.about(), b.about(); older.class.Format() < newer.class.Format() && older.schema >= newer.schema {
+				t.Errorf("%s has schema %d: a build that knows %s, and not it, would use its database", newer.class, newer.schema, older.class)
+			}
+		}
+	}
+}
