@@ -27,16 +27,6 @@ type Writer interface {
 	DoAll(ctx context.Context, ws []region.Write) ([]region.Result, []error)
 }
 
-// Reader reads committed state. ok is false if nothing was ever written.
-type Reader interface {
-	Profile(ctx context.Context, key string) (value string, ok bool, err error)
-	Counter(ctx context.Context, key string) (value string, err error)
-	Tags(ctx context.Context, key string) ([]string, error)
-	Prefs(ctx context.Context, key string) (fields []region.Field, ok bool, err error)
-	// Text reads a text, and a vector that names what it shows: later entries are not edits of it.
-	Text(ctx context.Context, key string) (value string, at crdt.Vector, err error)
-}
-
 // Positions knows what this region and its peers hold.
 type Positions interface {
 	Vector() crdt.Vector

@@ -12,7 +12,13 @@ import (
 
 // values are those of an object's members, raw, in the order of the names that were asked for;
 // nil if there is no such member.
-type values [10][]byte
+type values [lineMembers][]byte
+
+// take returns a value and removes it.
+func (v *values) take(at int) (raw []byte) {
+	raw, v[at] = v[at], nil
+	return raw
+}
 
 // read returns the values of these members of doc, a compact JSON text, which must be an object
 // that has no others.

@@ -25,10 +25,10 @@ func (b *batch) parse(raw []byte) (l line) {
 		return l
 	}
 	in, err := readLine(b.doc)
-	if err == nil && in[0] != nil {
-		l.id, err = named("id", in[0])
+	if err == nil && in[lineID] != nil {
+		l.id, err = named("id", in[lineID])
 	}
-	if most := limit(string(in[2]) == `"text.splice"`); err == nil && len(raw) > most {
+	if most := limit(string(in[lineOp]) == `"text.splice"`); err == nil && len(raw) > most {
 		err = tooLarge.because("Send at most %d bytes in such a line.", most)
 	}
 	if err == nil {
@@ -41,10 +41,6 @@ func (b *batch) parse(raw []byte) (l line) {
 	return l
 }
 
-func readLine(doc []byte) (values, error) {
-	return read(doc, "id", "key", "op", "by", "tag", "value", "at", "delete", "insert", "seen")
-}
-
 // KeyIn returns the key in a line of a batch; false if a region refuses the line before it looks for one.
 func KeyIn(text []byte) (key string, ok bool) {
 	doc, err := document(nil, text)
@@ -55,7 +51,7 @@ func KeyIn(text []byte) (key string, ok bool) {
 	if err != nil {
 		return "", false
 	}
-	return nameIn(in[1])
+	return nameIn(in[lineKey])
 }
 
 // once is the idempotency of a line in a batch that has a key: the batch's key with
@@ -70,38 +66,14 @@ func (b *batch) once(id string, raw []byte) region.Idempotency {
 	return region.Idempotency{Key: b.cond.once.Key + "/" + id, Hash: region.Checksum{}.Next(raw)}
 }
 
-// lineWrite makes a write of a line's members. Handles have no op: their owner may be elsewhere.
-func lineWrite(in values) (w region.Write, err error) {
-	key, op, by, tag, value := in[1], in[2], in[3], in[4], in[5]
-	switch string(op) {
-	case `"counter.incr"`, `"counter.decr"`:
-		w.Op = region.IncrCounter
-		if w.By, err = step(by); string(op) == `"counter.decr"` {
-			w.By = -w.By
-		}
-		by = nil
-	case `"profile.put"`:
-		if w.Op, w.Value = region.PutProfile, string(value); w.Value == "" {
-			err = impossible.because(`Send "value": any JSON value.`)
-		}
-		value = nil
-	case `"prefs.patch"`:
-		w.Op = region.PatchPrefs
-		w.Fields, err = patch(value)
-		value = nil
-	case `"tags.add"`, `"tags.remove"`:
-		if w.Op = region.AddTag; string(op) == `"tags.remove"` {
-			w.Op = region.RemoveTag
-		}
-		w.Member, err = named("tag", tag)
-		tag = nil
-	case `"text.splice"`:
-		w, err = splice(in[6], in[7], in[8], in[9])
-		clear(in[6:])
-	default:
-		return w, impossible.because(`Send "op" as counter.incr, counter.decr, profile.put, tags.add, tags.remove, prefs.patch or text.splice.`)
+// lineWrite makes a write of a line's members.
+func lineWrite(in values) (region.Write, error) {
+	key, op := in[lineKey], in[lineOp]
+	w, err := opWrite(op, &in)
+	if w.Op == 0 {
+		return w, err
 	}
-	if by != nil || tag != nil || value != nil || slices.ContainsFunc(in[6:], func(raw []byte) bool { return raw != nil }) {
+	if slices.ContainsFunc(in[lineOp+1:], func(raw []byte) bool { return raw != nil }) {
 		return w, impossible.because("Leave out the members that %s has no use for.", op)
 	}
 	w.Key, _ = nameIn(key)

@@ -10,7 +10,6 @@ import (
 	"github.com/valyala/fasthttp/fasthttpadaptor"
 
 	"github.com/pangea-db/pangea/internal/httpserver"
-	"github.com/pangea-db/pangea/region"
 )
 
 // shape identifies a route: /root, /root/{key} or /root/{key}/action.
@@ -54,28 +53,16 @@ const (
 // maxBody bounds a body, and a line of a batch, but for an edit of a text (region.MaxEdit).
 const maxBody = 64 << 10
 
-func (a *API) table() map[shape]*resource {
-	routes := map[shape]*resource{}
-	for _, o := range []struct {
-		method, path string
-		touch        touch
-		handle       func(*call) error
-	}{
-		{"GET", "/profile/{key}", readState, (*call).getProfile},
-		{"PUT", "/profile/{key}", writeState, (*call).putProfile},
-		{"GET", "/counter/{key}", readState, (*call).getCounter},
-		{"POST", "/counter/{key}/incr", writeState, func(c *call) error { return c.addToCounter(1) }},
-		{"POST", "/counter/{key}/decr", writeState, func(c *call) error { return c.addToCounter(-1) }},
-		{"GET", "/tags/{key}", readState, (*call).getTags},
-		{"POST", "/tags/{key}/add", writeState, func(c *call) error { return c.changeTags(region.AddTag) }},
-		{"POST", "/tags/{key}/remove", writeState, func(c *call) error { return c.changeTags(region.RemoveTag) }},
-		{"GET", "/prefs/{key}", readState, (*call).getPrefs},
-		{"PATCH", "/prefs/{key}", writeState, (*call).patchPrefs},
-		{"GET", "/text/{key}", readState, (*call).getText},
-		{"POST", "/text/{key}/splice", writeText, (*call).spliceText},
-		{"GET", "/handle/{name}", readState, (*call).getHandle},
-		{"PUT", "/handle/{name}", writeState, (*call).putHandle},
-		{"DELETE", "/handle/{name}", writeState, (*call).deleteHandle},
+// route is an operation as the manual lists it.
+type route struct {
+	method, path string
+	touch        touch
+	handle       func(*call) error
+}
+
+// otherRoutes are those of no class.
+func (a *API) otherRoutes() []route {
+	return []route{
 		{"POST", "/batch", writeBatch, (*call).batch},
 		{"GET", "/digest", accounts, (*call).getDigest},
 		{"GET", "/ledger", accounts, (*call).getLedger},
@@ -89,7 +76,12 @@ func (a *API) table() map[shape]*resource {
 		{"GET", "/readyz", nothing, (*call).getReady},
 		{"GET", "/metrics", nothing, a.metricsPage()},
 		{"GET", "/openapi.json", nothing, (*call).getDescription},
-	} {
+	}
+}
+
+func (a *API) table() map[shape]*resource {
+	routes := map[shape]*resource{}
+	for _, o := range append(classRoutes(), a.otherRoutes()...) {
 		s, _ := split(o.path)
 		if routes[s] == nil {
 			routes[s] = &resource{holdsKeys: strings.Contains(o.path, "{key}"), answered: a.metrics.answered(strings.TrimSuffix(s.root+"."+s.action, "."))}

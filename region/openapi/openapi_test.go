@@ -2,6 +2,7 @@ package openapi_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -37,6 +38,18 @@ func TestTypes(t *testing.T) {
 	f.Type(t, "Digest", region.Digest{})
 	f.Type(t, "LedgerRow", region.LedgerRow{})
 	f.Type(t, "Conflict", region.Conflict{})
+}
+
+func TestClasses(t *testing.T) {
+	var named any
+	eachObject(t, func(at string, o map[string]any) {
+		if at == "/components/schemas/Class" {
+			named = o["enum"]
+		}
+	})
+	if got, want := fmt.Sprint(named), fmt.Sprint(region.Classes()); got != want {
+		t.Errorf("the schema Class has %s, want %s", got, want)
+	}
 }
 
 // TestProblems: the names of problems in the code are those of the file, and each is of a

@@ -1,0 +1,89 @@
+package api
+
+import (
+	"context"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
+)
+
+// Reader reads committed state. ok is false if nothing was ever written.
+type Reader interface {
+	Profile(ctx context.Context, key string) (value string, ok bool, err error)
+	Counter(ctx context.Context, key string) (value string, err error)
+	Tags(ctx context.Context, key string) ([]string, error)
+	Prefs(ctx context.Context, key string) (fields []region.Field, ok bool, err error)
+	// Text reads a text, and a vector that names what it shows: later entries are not edits of it.
+	Text(ctx context.Context, key string) (value string, at crdt.Vector, err error)
+}
+
+// classRoutes read and write the data classes.
+func classRoutes() []route {
+	return []route{
+		{"GET", "/profile/{key}", readState, (*call).getProfile},
+		{"PUT", "/profile/{key}", writeState, (*call).putProfile},
+		{"GET", "/counter/{key}", readState, (*call).getCounter},
+		{"POST", "/counter/{key}/incr", writeState, func(c *call) error { return c.addToCounter(1) }},
+		{"POST", "/counter/{key}/decr", writeState, func(c *call) error { return c.addToCounter(-1) }},
+		{"GET", "/tags/{key}", readState, (*call).getTags},
+		{"POST", "/tags/{key}/add", writeState, func(c *call) error { return c.changeTags(region.AddTag) }},
+		{"POST", "/tags/{key}/remove", writeState, func(c *call) error { return c.changeTags(region.RemoveTag) }},
+		{"GET", "/prefs/{key}", readState, (*call).getPrefs},
+		{"PATCH", "/prefs/{key}", writeState, (*call).patchPrefs},
+		{"GET", "/text/{key}", readState, (*call).getText},
+		{"POST", "/text/{key}/splice", writeText, (*call).spliceText},
+		{"GET", "/handle/{name}", readState, (*call).getHandle},
+		{"PUT", "/handle/{name}", writeState, (*call).putHandle},
+		{"DELETE", "/handle/{name}", writeState, (*call).deleteHandle},
+	}
+}
+
+// The members of a line of a batch, in the order of readLine. No other object has more.
+const (
+	lineID = iota
+	lineKey
+	lineOp
+	lineBy
+	lineTag
+	lineValue
+	lineAt
+	lineDelete
+	lineInsert
+	lineSeen
+	lineMembers
+)
+
+func readLine(doc []byte) (values, error) {
+	return read(doc, "id", "key", "op", "by", "tag", "value", "at", "delete", "insert", "seen")
+}
+
+// lineOps are those of opWrite. Handles have none: their owner may be elsewhere.
+const lineOps = "counter.incr, counter.decr, profile.put, tags.add, tags.remove, prefs.patch or text.splice"
+
+// opWrite makes a write of the members that a line's op has use for, and takes them. w.Op is 0 if there is no such op.
+func opWrite(op []byte, in *values) (w region.Write, err error) {
+	switch string(op) {
+	case `"counter.incr"`, `"counter.decr"`:
+		w.Op = region.IncrCounter
+		if w.By, err = step(in.take(lineBy)); string(op) == `"counter.decr"` {
+			w.By = -w.By
+		}
+	case `"profile.put"`:
+		if w.Op, w.Value = region.PutProfile, string(in.take(lineValue)); w.Value == "" {
+			err = impossible.because(`Send "value": any JSON value.`)
+		}
+	case `"prefs.patch"`:
+		w.Op = region.PatchPrefs
+		w.Fields, err = patch(in.take(lineValue))
+	case `"tags.add"`, `"tags.remove"`:
+		if w.Op = region.AddTag; string(op) == `"tags.remove"` {
+			w.Op = region.RemoveTag
+		}
+		w.Member, err = named("tag", in.take(lineTag))
+	case `"text.splice"`:
+		w, err = splice(in.take(lineAt), in.take(lineDelete), in.take(lineInsert), in.take(lineSeen))
+	default:
+		err = impossible.because(`Send "op" as %s.`, lineOps)
+	}
+	return w, err
+}

@@ -1,0 +1,41 @@
+package api
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/pangea-db/pangea/region"
+)
+
+func TestClasses_HaveRoutes(t *testing.T) {
+	reads, writes := map[string]bool{}, map[string]bool{}
+	for _, r := range classRoutes() {
+		if s, _ := split(r.path); r.touch == readState {
+			reads[s.root] = true
+		} else {
+			writes[s.root] = true
+		}
+	}
+	for _, c := range region.Classes() {
+		if name := c.String(); !reads[name] || !writes[name] {
+			t.Errorf("%s has a route that reads: %t, that writes: %t", c, reads[name], writes[name])
+		}
+	}
+}
+
+func TestClasses_HaveLinesInABatch(t *testing.T) {
+	has := map[region.Class]bool{region.Handle: true}
+	for _, op := range regexp.MustCompile(`\w+\.\w+`).FindAllString(lineOps, -1) {
+		w, _ := opWrite([]byte(strconv.Quote(op)), &values{})
+		if has[w.Op.Class()] = true; !strings.HasPrefix(op, w.Op.Class().String()+".") {
+			t.Errorf("%s makes a write with op %d", op, w.Op)
+		}
+	}
+	for _, c := range region.Classes() {
+		if !has[c] {
+			t.Errorf("no line writes %s", c)
+		}
+	}
+}
