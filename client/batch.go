@@ -24,54 +24,6 @@ type Batch struct {
 // Len returns the number of writes.
 func (b *Batch) Len() int { return b.count }
 
-// Add adds to a counter, or subtracts if by is negative. 0 is refused.
-func (b *Batch) Add(key string, by int64) {
-	op := "counter.incr"
-	if by < 0 {
-		op, by = "counter.decr", -by
-	}
-	b.write(line{Op: op, Key: key, By: &by})
-}
-
-// PutProfile replaces a profile.
-func (b *Batch) PutProfile(key string, value any) {
-	b.write(line{Op: "profile.put", Key: key, Value: b.encode(value)})
-}
-
-// AddTag puts a tag into a set.
-func (b *Batch) AddTag(key, tag string) { b.write(line{Op: "tags.add", Key: key, Tag: tag}) }
-
-// RemoveTag takes a tag out of a set.
-func (b *Batch) RemoveTag(key, tag string) { b.write(line{Op: "tags.remove", Key: key, Tag: tag}) }
-
-// PatchPrefs sets fields, and removes those that are nil or null.
-func (b *Batch) PatchPrefs(key string, fields any) {
-	b.check(checkFields(fields))
-	b.write(line{Op: "prefs.patch", Key: key, Value: b.encode(fields)})
-}
-
-// Splice edits a text.
-func (b *Batch) Splice(key string, e Edit) {
-	l := line{Op: "text.splice", Key: key, At: &e.At, Delete: e.Delete, Insert: e.Insert, Seen: e.Seen}
-	if e.At == End {
-		l.At = nil
-	}
-	b.write(l)
-}
-
-type line struct {
-	Op    string          `json:"op"`
-	Key   string          `json:"key"`
-	By    *int64          `json:"by,omitempty"`
-	Tag   string          `json:"tag,omitempty"`
-	Value json.RawMessage `json:"value,omitempty"`
-
-	At     *int   `json:"at,omitempty"`
-	Delete int    `json:"delete,omitempty"`
-	Insert string `json:"insert,omitempty"`
-	Seen   string `json:"seen,omitempty"`
-}
-
 func (b *Batch) encode(value any) json.RawMessage {
 	text, err := json.Marshal(value)
 	b.check(err)

@@ -47,7 +47,7 @@ const (
 type Attempt struct {
 	Address string
 	Method  string
-	Class   string // profile, counter, tags, prefs, handle or batch
+	Class   string // a data class, such as counter, or batch
 	Region  string // that served it, if any did
 	Status  int    // 0 without an answer
 	Err     error  // nil for a success
