@@ -147,23 +147,3 @@ func (g *generator) writes(n int) {
 		g.pause(5, 40)
 	}
 }
-
-func (g *generator) question() string {
-	ack := g.one("", "", "peer")
-	switch g.IntN(10) {
-	case 0, 1, 2: // nothing hides the loss of one
-		return fmt.Sprintf("incr a 1 %s", ack)
-	case 3:
-		return fmt.Sprintf("patch q %s %s %s", g.one("f", "h"), g.one("null", fmt.Sprint("v", g.next)), ack)
-	case 4:
-		return fmt.Sprintf("claim h%d u%d", g.IntN(3), g.next)
-	case 5:
-		return fmt.Sprintf("%s s t %s", g.one("add", "remove"), ack)
-	case 6:
-		return fmt.Sprintf("put p v%d %s", g.next, ack)
-	case 7, 8:
-		return fmt.Sprintf("splice t %d %s é %s", g.IntN(4), g.one("0", "0", "1", "2"), ack)
-	default:
-		return "read " + g.one("counter a", "profile p", "tags s", "prefs q", "handle h1", "text t")
-	}
-}
