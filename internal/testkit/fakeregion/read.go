@@ -6,81 +6,33 @@ import (
 	"io"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/crdt/text"
+	"github.com/pangea-db/pangea/internal/testkit/memrows"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/snapshot"
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// row is what is stored under a key, or the zero value.
-func row[T any](rows map[string]*state.Cell[T], key string) (now T) {
-	if cell := rows[key]; cell != nil {
-		now = cell.Now
-	}
-	return now
-}
-
-// Profile reads a profile.
-func (r *Region) Profile(_ context.Context, key string) (string, bool, error) {
+func (r *Region) read(_ context.Context, class region.Class, key string) ([]state.Row, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	profile := row(r.rows.Profile, key)
-	return profile.Value, !profile.Empty(), r.trouble.ReadError
-}
-
-// Counter reads a counter.
-func (r *Region) Counter(_ context.Context, key string) (string, error) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return row(r.rows.Counter, key).Value().String(), r.trouble.ReadError
-}
-
-// Tags reads a set.
-func (r *Region) Tags(_ context.Context, key string) (tags []string, err error) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for member, cell := range r.rows.Tags {
-		if member.Key == key && len(cell.Now) > 0 {
-			tags = append(tags, member.Name)
-		}
-	}
-	slices.Sort(tags)
-	return tags, r.trouble.ReadError
+	return r.rows.Of(class, key), r.trouble.ReadError
 }
 
 // Text reads a text.
 func (r *Region) Text(_ context.Context, key string) (value string, at crdt.Vector, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if doc := r.rows.Text[key]; doc != nil {
-		value = doc.String()
-	}
-	return value, r.vector.Clone(), r.trouble.ReadError
-}
-
-// Prefs reads an object's live fields.
-func (r *Region) Prefs(_ context.Context, key string) (fields []region.Field, ok bool, err error) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for member, cell := range r.rows.Prefs {
-		if member.Key != key || cell.Now.Empty() {
-			continue
-		}
-		if ok = true; !cell.Now.Null {
-			fields = append(fields, region.Field{Name: member.Name, Value: cell.Now.Value})
-		}
-	}
-	slices.SortFunc(fields, func(a, b region.Field) int { return strings.Compare(a.Name, b.Name) })
-	return fields, ok, r.trouble.ReadError
+	return text.New(r.rows[memrows.ID{Class: region.Text, Key: key}].Runs).String(), r.vector.Clone(), r.trouble.ReadError
 }
 
 // Handle reads a handle.
 func (r *Region) Handle(_ context.Context, name string) (string, region.Position, bool, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	handle := row(r.rows.Handle, name)
+	handle := r.rows[memrows.ID{Class: region.Handle, Key: name}].Register
 	return handle.Value, region.Position{Origin: handle.Origin, Seq: handle.Seq}, !handle.Empty(), r.trouble.ReadError
 }
 
@@ -146,8 +98,8 @@ func (r *Region) Status(context.Context) (region.Status, error) {
 func (r *Region) Spellings(folded string) (names []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for name := range r.rows.Handle {
-		if name != folded && region.Fold(name) == folded {
+	for id := range r.rows {
+		if name := id.Key; id.Class == region.Handle && name != folded && region.Fold(name) == folded {
 			names = append(names, name)
 		}
 	}

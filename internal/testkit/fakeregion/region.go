@@ -8,17 +8,19 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/crdt/text"
+	"github.com/pangea-db/pangea/internal/testkit/memrows"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
 )
 
 // Region is the writer, the reader, the positions and the books of an API.
 type Region struct {
+	memrows.Reader
 	self crdt.Origin
 
 	mu      sync.Mutex
-	rows    *state.Rows
+	rows    memrows.Rows
+	once    map[string]*state.Cell[state.Answer]
 	vector  crdt.Vector
 	events  uint64 // in this region's log
 	stored  uint64 // of this region's log, at storing peers
@@ -40,7 +42,9 @@ type Trouble struct {
 
 // New returns an empty region with no peers.
 func New(name string) *Region {
-	return &Region{self: crdt.Origin{Region: name, Epoch: 1}, rows: state.NewRows(), vector: crdt.Vector{}}
+	r := &Region{self: crdt.Origin{Region: name, Epoch: 1}, rows: memrows.Rows{}, once: state.NewRows().Once, vector: crdt.Vector{}}
+	r.Reader = r.read
+	return r
 }
 
 // Suffer replaces the trouble that r is in.
@@ -72,20 +76,23 @@ func (r *Region) Do(_ context.Context, w region.Write) (region.Result, error) {
 	if r.trouble.WriteError != nil {
 		return region.Result{}, r.trouble.WriteError
 	}
-	r.rows.Want(&w)
-	if doc, wanted := r.rows.Text[w.Key]; wanted && doc == nil {
-		r.rows.Text[w.Key] = text.New(nil)
-	}
-	plan := state.NewPlan(state.NewCycle(r.self.Region, r.rows), region.Entry{
+	rows := state.NewRows()
+	rows.Once = r.once
+	rows.Want(&w)
+	r.rows.Fill(rows)
+	plan := state.NewPlan(state.NewCycle(r.self.Region, rows), region.Entry{
 		Origin: r.self, Seq: r.vector[r.self] + 1, Deps: r.vector, FirstOrdinal: r.events + 1, CommittedAt: time.Now(),
 	}, 0, state.HLC)
 	result, err := plan.Do(&w)
 	if err != nil || result.Replayed {
 		return result, err
 	}
+	for _, c := range memrows.Changes(rows) {
+		r.rows.Apply(c)
+	}
 	r.vector, r.events = plan.Vector(), r.events+uint64(len(plan.Entry.Events))
 	result.Vector = r.vector
-	if once := r.rows.Once[w.Once.Key]; once != nil {
+	if once := r.once[w.Once.Key]; once != nil {
 		once.Now.Result.Vector = r.vector
 	}
 	return result, nil

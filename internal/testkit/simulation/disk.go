@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/testkit/memrows"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/store"
 	"github.com/pangea-db/pangea/region/writer"
@@ -17,6 +18,7 @@ import (
 // disk is the database as one process of the region uses it. It implements node.Store.
 type disk struct {
 	*database
+	memrows.Reader
 	partition uint64 // entries
 
 	dead     bool // the process; with the database locked, as what follows
@@ -67,6 +69,8 @@ func (d *disk) remembered(ctx context.Context) (*tables, error) {
 	return d.durable(ctx)
 }
 
+// Digest, Ledger and Conflicts implement api.Books.
+
 func (d *disk) Digest(ctx context.Context, _ region.Class, _ int) (region.Digest, error) {
 	t, err := d.durable(ctx)
 	if err != nil {
@@ -81,7 +85,7 @@ func (d *disk) Ledger(ctx context.Context) (rows []region.LedgerRow, err error) 
 	if err != nil {
 		return nil, err
 	}
-	live := t.live()
+	live := t.rows.Live()
 	for book, sum := range t.ledger {
 		rows = append(rows, region.LedgerRow{
 			Class: book.Class.String(), Origin: book.Origin.String(), Committed: sum.Committed, Live: live[book], Merged: sum.Merged,
@@ -103,9 +107,9 @@ func (d *disk) Snapshot(ctx context.Context, use func(writer.Snapshot) error) er
 	own := t.head
 	head.Logs[own.Origin] = region.Progress{Stored: own.Seq, Checksum: own.Checksum, Applied: own.Seq, Ordinal: own.Ordinal}
 	for at := range t.rows {
-		head.Format = max(head.Format, at.class.Format())
+		head.Format = max(head.Format, at.Class.Format())
 	}
-	return use(writer.Snapshot{Header: head, Rows: sequence(t.sorted()), Waiting: sequence(t.waiting())})
+	return use(writer.Snapshot{Header: head, Rows: sequence(t.rows.Sorted()), Waiting: sequence(t.waiting())})
 }
 
 func sequence[T any](all []T) iter.Seq2[T, error] {

@@ -190,11 +190,20 @@ func (w *pair) plan(p *party) *store.Commit {
 func (w *pair) name() string { return []string{"a", "B", "é", "a b"}[w.chance.IntN(4)] }
 
 func (w *pair) draw() region.Write {
-	op := region.Write{Op: region.Op(1 + w.chance.IntN(int(region.SpliceText))), Key: w.name(), Member: w.name(), Value: fmt.Sprint(w.chance.IntN(3)), By: int64(w.chance.IntN(9) - 4)}
+	op := region.Write{Op: region.Op(1 + w.chance.IntN(int(lastOp()))), Key: w.name(), Member: w.name(), Value: fmt.Sprint(w.chance.IntN(3)), By: int64(w.chance.IntN(9) - 4)}
 	op.At, op.Remove = w.chance.IntN(3)+region.End, w.chance.IntN(2)
 	op.Fields = []region.Field{{Name: w.name(), Value: op.Value}, {Name: w.name(), Null: true}}
 	if w.chance.IntN(3) == 0 {
 		op.Once = region.Idempotency{Key: fmt.Sprint(w.chance.IntN(20)), Hash: region.Checksum{1}}
+	}
+	return op
+}
+
+// lastOp is the highest op. Those that do not exist count as ops of handles.
+func lastOp() region.Op {
+	op := region.Op(255)
+	for op.Class() == region.Handle {
+		op--
 	}
 	return op
 }

@@ -7,39 +7,23 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/crdt/text"
+	"github.com/pangea-db/pangea/internal/testkit/memrows"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// Profile, Counter, Tags, Text, Prefs and Handle implement api.Reader and handles.Reader.
-
-func (d *disk) Profile(ctx context.Context, key string) (value string, ok bool, err error) {
-	t, err := d.remembered(ctx)
-	if err != nil {
-		return "", false, err
+// newDisk returns a process's access to a database.
+func newDisk(db *database, partition uint64) *disk {
+	d := &disk{database: db, partition: partition}
+	d.Reader = func(ctx context.Context, class region.Class, key string) ([]state.Row, error) {
+		t, err := d.remembered(ctx)
+		if err != nil {
+			return nil, err
+		}
+		return t.rows.Of(class, key), nil
 	}
-	row, ok := t.rows[rowKey{region.Profile, key, ""}]
-	return row.Register.Value, ok, nil
-}
-
-func (d *disk) Counter(ctx context.Context, key string) (string, error) {
-	t, err := d.remembered(ctx)
-	if err != nil {
-		return "", err
-	}
-	return t.rows[rowKey{region.Counter, key, ""}].Counter.Value().String(), nil
-}
-
-func (d *disk) Tags(ctx context.Context, key string) (tags []string, err error) {
-	t, err := d.remembered(ctx)
-	if err != nil {
-		return nil, err
-	}
-	for _, row := range t.of(region.Tags, key) {
-		tags = append(tags, row.Name)
-	}
-	return tags, nil
+	return d
 }
 
 // Text returns the oldest vector that names what the text shows, as a region does that has it in memory.
@@ -52,29 +36,16 @@ func (d *disk) Text(ctx context.Context, key string) (string, crdt.Vector, error
 	if at == nil {
 		at = t.applied()
 	}
-	return text.New(t.rows[rowKey{region.Text, key, ""}].Runs).String(), at.Clone(), nil
+	return text.New(t.rows[memrows.ID{Class: region.Text, Key: key}].Runs).String(), at.Clone(), nil
 }
 
-func (d *disk) Prefs(ctx context.Context, key string) (fields []region.Field, ok bool, err error) {
-	t, err := d.remembered(ctx)
-	if err != nil {
-		return nil, false, err
-	}
-	rows := t.of(region.Prefs, key)
-	for _, row := range rows {
-		if !row.Register.Null {
-			fields = append(fields, region.Field{Name: row.Name, Value: row.Register.Value})
-		}
-	}
-	return fields, len(rows) > 0, nil
-}
-
+// Handle implements handles.Reader.
 func (d *disk) Handle(ctx context.Context, name string) (claimant string, at region.Position, ok bool, err error) {
 	t, err := d.durable(ctx)
 	if err != nil {
 		return "", at, false, err
 	}
-	row, ok := t.rows[rowKey{region.Handle, name, ""}]
+	row, ok := t.rows[memrows.ID{Class: region.Handle, Key: name}]
 	return row.Register.Value, region.Position{Origin: row.Register.Origin, Seq: row.Register.Seq}, ok, nil
 }
 
@@ -88,7 +59,7 @@ func (d *disk) Tombstones(ctx context.Context, after state.Member, limit int) (p
 	if err != nil {
 		return nil, err
 	}
-	prefs := slices.DeleteFunc(t.sorted(), func(row state.Row) bool { return row.Class != region.Prefs })
+	prefs := slices.DeleteFunc(t.rows.Sorted(), func(row state.Row) bool { return row.Class != region.Prefs })
 	set, last := map[string]bool{}, map[string]string{}
 	for _, row := range prefs {
 		set[row.Key], last[row.Key] = set[row.Key] || !row.Register.Null, row.Name
@@ -110,8 +81,8 @@ func (d *disk) OpenTexts(ctx context.Context, after string, limit int) (keys []s
 	}
 	for at, row := range t.rows {
 		for _, r := range row.Runs {
-			if at.key > after && r.N > 0 && (r.Seen != nil || r.Removed != nil && r.Text != " ") {
-				keys = append(keys, at.key)
+			if at.Key > after && r.N > 0 && (r.Seen != nil || r.Removed != nil && r.Text != " ") {
+				keys = append(keys, at.Key)
 			}
 		}
 	}
@@ -120,10 +91,3 @@ func (d *disk) OpenTexts(ctx context.Context, after string, limit int) (keys []s
 }
 
 func (d *disk) LoadTexts(context.Context, ...string) (size int, err error) { return 0, nil }
-
-// of are the rows of a key, by name.
-func (t *tables) of(class region.Class, key string) []state.Row {
-	return slices.DeleteFunc(t.sorted(), func(row state.Row) bool { return row.Class != class || row.Key != key })
-}
-
-// Digest, Ledger and Conflicts implement api.Books.

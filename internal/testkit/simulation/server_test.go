@@ -40,7 +40,7 @@ func newSimulated(_ testing.TB, name string) server {
 }
 
 func (s simulated) start() (node.Store, func()) {
-	d := &disk{database: s.database, partition: partition}
+	d := newDisk(s.database, partition)
 	s.drops = func([]*region.Entry) {}
 	return d, func() { s.change(func() { d.dead = true }) }
 }

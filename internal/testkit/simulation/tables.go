@@ -1,8 +1,6 @@
 package simulation
 
 import (
-	"cmp"
-	"fmt"
 	"hash/maphash"
 	"maps"
 	"slices"
@@ -10,7 +8,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/crdt/text"
+	"github.com/pangea-db/pangea/internal/testkit/memrows"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/store"
@@ -27,19 +25,13 @@ type tables struct {
 	positions map[crdt.Origin]region.Progress
 	entries   map[crdt.Origin][]*region.Entry
 	room      map[crdt.Origin]uint64 // the last entry of a log for which there is a partition
-	rows      map[rowKey]state.Row
+	rows      memrows.Rows
 	edited    map[string]crdt.Vector // what had been applied with the last change of a text
 	once      map[string]state.Answer
 	ledger    map[state.Book]state.Tally
 	peers     map[string]store.Peer
 	vote      region.Vote
 	votes     int64 // its cycle
-}
-
-// rowKey is that of state.Row.
-type rowKey struct {
-	class     region.Class
-	key, name string
 }
 
 // created is a new database of a region, as its first session leaves it.
@@ -109,68 +101,16 @@ func (t *tables) stored() crdt.Vector {
 
 // fill sets the rows that a cycle wants.
 func (t *tables) fill(rows *state.Rows) {
-	fillRegisters(t, region.Profile, rows.Profile, func(key string) (string, string) { return key, "" })
-	fillRegisters(t, region.Handle, rows.Handle, func(key string) (string, string) { return key, "" })
-	fillRegisters(t, region.Prefs, rows.Prefs, func(m state.Member) (string, string) { return m.Key, m.Name })
-	for key, cell := range rows.Counter {
-		kept := t.rows[rowKey{region.Counter, key, ""}].Counter
-		cell.Was, cell.Now = kept, maps.Clone(kept)
-	}
-	for m, cell := range rows.Tags {
-		kept := t.rows[rowKey{region.Tags, m.Key, m.Name}].Dots
-		cell.Was, cell.Now = kept, slices.Clone(kept)
-	}
-	for key := range rows.Text {
-		rows.Text[key] = text.New(t.rows[rowKey{region.Text, key, ""}].Runs)
-	}
+	t.rows.Fill(rows)
 	for key, cell := range rows.Once {
 		cell.Was, cell.Now = t.once[key], t.once[key]
 	}
 }
 
-func fillRegisters[K comparable](t *tables, class region.Class, cells map[K]*state.Cell[crdt.Register], of func(K) (key, name string)) {
-	for k, cell := range cells {
-		key, name := of(k)
-		kept := t.rows[rowKey{class, key, name}].Register
-		cell.Was, cell.Now = kept, kept
-	}
-}
-
-// change is what a commit does to a row.
-type change struct {
-	row  rowKey
-	make func(*state.Row)
-}
-
 // changes are those of a commit that has set the positions, taken when they are sent: the writer goes on to use its rows while
-// the disk is slow. As in Postgres a commit writes the difference to what the writer had read.
+// the disk is slow.
 func changes(rows *state.Rows, account *state.Account) func(*tables) {
-	var sent []change
-	register := func(class region.Class, key, name string, cell *state.Cell[crdt.Register]) {
-		if now := cell.Now; now.Meta != cell.Was.Meta {
-			sent = append(sent, change{rowKey{class, key, name}, func(r *state.Row) { r.Register = now }})
-		}
-	}
-	for key, cell := range rows.Profile {
-		register(region.Profile, key, "", cell)
-	}
-	for key, cell := range rows.Handle {
-		register(region.Handle, key, "", cell)
-	}
-	for m, cell := range rows.Prefs {
-		register(region.Prefs, m.Key, m.Name, cell)
-	}
-	for key, cell := range rows.Counter {
-		sent = append(sent, change{rowKey{region.Counter, key, ""}, count(cell)})
-	}
-	for m, cell := range rows.Tags {
-		sent = append(sent, change{rowKey{region.Tags, m.Key, m.Name}, tag(cell)})
-	}
-	for key, doc := range rows.Text {
-		if gone, now := doc.Changes(); len(gone)+len(now) > 0 {
-			sent = append(sent, change{rowKey{region.Text, key, ""}, edit(gone, now)})
-		}
-	}
+	sent := memrows.Changes(rows)
 	once := map[string]state.Answer{}
 	for key, cell := range rows.Once {
 		if cell.Now.Used() {
@@ -183,57 +123,14 @@ func changes(rows *state.Rows, account *state.Account) func(*tables) {
 	}
 	return func(t *tables) {
 		for _, c := range sent {
-			t.change(c)
+			if t.rows.Apply(c); c.Class == region.Text {
+				t.edited[c.Key] = t.applied()
+			}
 		}
 		maps.Copy(t.once, once)
 		for book, tally := range tallies {
 			t.book(book, tally)
 		}
-	}
-}
-
-func count(cell *state.Cell[crdt.Counter]) func(*state.Row) {
-	now := maps.Clone(cell.Now)
-	maps.DeleteFunc(now, func(log crdt.Origin, pn crdt.PN) bool { return pn == cell.Was[log] })
-	return func(r *state.Row) {
-		r.Counter = copied(r.Counter)
-		maps.Copy(r.Counter, now)
-	}
-}
-
-func tag(cell *state.Cell[crdt.Dots]) func(*state.Row) {
-	was, now := slices.Clone(cell.Was), slices.Clone(cell.Now)
-	return func(r *state.Row) {
-		r.Dots = slices.DeleteFunc(slices.Clone(r.Dots), func(d crdt.Dot) bool {
-			named := func(o crdt.Dot) bool { return o.Origin == d.Origin }
-			return slices.ContainsFunc(was, named) || slices.ContainsFunc(now, named)
-		})
-		r.Dots = append(r.Dots, now...)
-		slices.SortFunc(r.Dots, func(a, b crdt.Dot) int { return a.Origin.Compare(b.Origin) })
-	}
-}
-
-func edit(gone []text.ID, now []text.Run) func(*state.Row) {
-	return func(r *state.Row) {
-		r.Runs = slices.DeleteFunc(slices.Clone(r.Runs), func(old text.Run) bool {
-			return slices.Contains(gone, old.ID) || slices.ContainsFunc(now, func(n text.Run) bool { return n.ID == old.ID })
-		})
-		r.Runs = append(r.Runs, now...)
-		slices.SortFunc(r.Runs, func(a, b text.Run) int { return cmp.Compare(a.Place, b.Place) })
-	}
-}
-
-func (t *tables) change(c change) {
-	row, known := t.rows[c.row]
-	if !known {
-		row = state.Row{Class: c.row.class, Key: c.row.key, Name: c.row.name}
-	}
-	c.make(&row)
-	if delete(t.rows, c.row); !row.Register.Empty() || len(row.Counter) > 0 || len(row.Dots) > 0 || len(row.Runs) > 0 {
-		t.rows[c.row] = row
-	}
-	if c.row.class == region.Text {
-		t.edited[c.row.key] = t.applied()
 	}
 }
 
@@ -246,30 +143,9 @@ func (t *tables) book(book state.Book, tally state.Tally) {
 	t.ledger[book] = sum
 }
 
-// sorted are the rows in the order of a snapshot.
-func (t *tables) sorted() []state.Row {
-	return slices.SortedFunc(maps.Values(t.rows), func(a, b state.Row) int { return a.Compare(&b) })
-}
-
-// live counts the rows by the log and class of the events that they are.
-func (t *tables) live() map[state.Book]int64 {
-	n := map[state.Book]int64{}
-	for _, row := range t.rows {
-		switch row.Class {
-		case region.Tags:
-			for _, dot := range row.Dots {
-				n[state.Book{Origin: dot.Origin, Class: region.Tags}]++
-			}
-		case region.Profile, region.Prefs, region.Handle:
-			n[state.Book{Origin: row.Register.Origin, Class: row.Class}]++
-		}
-	}
-	return n
-}
-
 // balance makes the books of a region's logs agree with the rows after a join, as store.Join does.
 func (t *tables) balance(name string) {
-	live := t.live()
+	live := t.rows.Live()
 	for book := range t.ledger {
 		live[book] += 0
 	}
@@ -297,32 +173,7 @@ func (t *tables) digest() (sum uint64) {
 		if row.Class == region.Prefs && row.Register.Null {
 			continue
 		}
-		sum += maphash.String(digests, show(row))
+		sum += maphash.String(digests, memrows.Show(row))
 	}
 	return sum
-}
-
-// show is a row for comparison and for people.
-func show(row state.Row) string {
-	switch row.Class {
-	case region.Counter:
-		return fmt.Sprint(&row, row.Counter)
-	case region.Tags:
-		return fmt.Sprint(&row, row.Dots)
-	case region.Text:
-		return fmt.Sprint(&row, letters(row.Runs))
-	}
-	return fmt.Sprint(&row, row.Register)
-}
-
-// letters are those of a text, each with its name. Places and the borders of runs differ by region.
-func letters(runs []text.Run) (named []string) {
-	for r := range text.New(runs).Runs() {
-		for i, letter := range []rune(r.Text) {
-			if len(r.Removed) == 0 {
-				named = append(named, fmt.Sprintf("%c of %v %d", letter, r.Origin, int(r.N)+i))
-			}
-		}
-	}
-	return named
 }

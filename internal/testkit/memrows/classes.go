@@ -1,0 +1,206 @@
+package memrows
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/crdt/text"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/state"
+)
+
+func classOf(c region.Class) class {
+	switch c {
+	case region.Profile:
+		return registers(func(r *state.Rows) map[string]*state.Cell[crdt.Register] { return r.Profile })
+	case region.Counter:
+		return counters{}
+	case region.Tags:
+		return tags{}
+	case region.Prefs:
+		return prefs{}
+	case region.Handle:
+		return registers(func(r *state.Rows) map[string]*state.Cell[crdt.Register] { return r.Handle })
+	case region.Text:
+		return texts{}
+	}
+	panic(fmt.Sprintf("memrows lacks the class %s", c))
+}
+
+// registers is a class with one register for each key.
+type registers func(*state.Rows) map[string]*state.Cell[crdt.Register]
+
+func (registers) common(row state.Row) any         { return row.Register }
+func (registers) live(row state.Row) []crdt.Origin { return []crdt.Origin{row.Register.Origin} }
+
+func (cells registers) fill(rows *state.Rows, get getter) {
+	for key, cell := range cells(rows) {
+		cell.Was = get(key, "").Register
+		cell.Now = cell.Was
+	}
+}
+
+func (cells registers) changes(rows *state.Rows, put putter) {
+	for key, cell := range cells(rows) {
+		put.register(key, "", cell)
+	}
+}
+
+func (put putter) register(key, name string, cell *state.Cell[crdt.Register]) {
+	if now := cell.Now; now.Meta != cell.Was.Meta {
+		put(key, name, func(r *state.Row) bool {
+			r.Register = now
+			return !now.Empty()
+		})
+	}
+}
+
+// Profile reads a profile.
+func (read Reader) Profile(ctx context.Context, key string) (string, bool, error) {
+	row, ok, err := read.one(ctx, region.Profile, key)
+	return row.Register.Value, ok, err
+}
+
+type counters struct{}
+
+func (counters) common(row state.Row) any     { return row.Counter }
+func (counters) live(state.Row) []crdt.Origin { return nil }
+
+func (counters) fill(rows *state.Rows, get getter) {
+	for key, cell := range rows.Counter {
+		cell.Was = get(key, "").Counter
+		cell.Now = maps.Clone(cell.Was)
+	}
+}
+
+func (counters) changes(rows *state.Rows, put putter) {
+	for key, cell := range rows.Counter {
+		now := maps.Clone(cell.Now)
+		maps.DeleteFunc(now, func(log crdt.Origin, pn crdt.PN) bool { return pn == cell.Was[log] })
+		put(key, "", func(r *state.Row) bool {
+			r.Counter = maps.Collect(maps.All(r.Counter))
+			maps.Copy(r.Counter, now)
+			return len(r.Counter) > 0
+		})
+	}
+}
+
+// Counter reads a counter.
+func (read Reader) Counter(ctx context.Context, key string) (string, error) {
+	row, _, err := read.one(ctx, region.Counter, key)
+	return row.Counter.Value().String(), err
+}
+
+type tags struct{}
+
+func (tags) common(row state.Row) any { return row.Dots }
+
+func (tags) live(row state.Row) (logs []crdt.Origin) {
+	for _, dot := range row.Dots {
+		logs = append(logs, dot.Origin)
+	}
+	return logs
+}
+
+func (tags) fill(rows *state.Rows, get getter) {
+	for m, cell := range rows.Tags {
+		cell.Was = get(m.Key, m.Name).Dots
+		cell.Now = slices.Clone(cell.Was)
+	}
+}
+
+func (tags) changes(rows *state.Rows, put putter) {
+	for m, cell := range rows.Tags {
+		named, now := slices.Concat(cell.Was, cell.Now), slices.Clone(cell.Now)
+		put(m.Key, m.Name, func(r *state.Row) bool {
+			r.Dots = slices.DeleteFunc(slices.Clone(r.Dots), func(d crdt.Dot) bool {
+				return slices.ContainsFunc(named, func(n crdt.Dot) bool { return n.Origin == d.Origin })
+			})
+			r.Dots = append(r.Dots, now...)
+			slices.SortFunc(r.Dots, func(a, b crdt.Dot) int { return a.Origin.Compare(b.Origin) })
+			return len(r.Dots) > 0
+		})
+	}
+}
+
+// Tags reads a set.
+func (read Reader) Tags(ctx context.Context, key string) (tags []string, err error) {
+	rows, err := read(ctx, region.Tags, key)
+	for _, row := range rows {
+		tags = append(tags, row.Name)
+	}
+	return tags, err
+}
+
+type prefs struct{}
+
+func (prefs) common(row state.Row) any         { return row.Register }
+func (prefs) live(row state.Row) []crdt.Origin { return []crdt.Origin{row.Register.Origin} }
+
+func (prefs) fill(rows *state.Rows, get getter) {
+	for m, cell := range rows.Prefs {
+		cell.Was = get(m.Key, m.Name).Register
+		cell.Now = cell.Was
+	}
+}
+
+func (prefs) changes(rows *state.Rows, put putter) {
+	for m, cell := range rows.Prefs {
+		put.register(m.Key, m.Name, cell)
+	}
+}
+
+// Prefs reads the fields of an object that are set.
+func (read Reader) Prefs(ctx context.Context, key string) (fields []region.Field, ok bool, err error) {
+	rows, err := read(ctx, region.Prefs, key)
+	for _, row := range rows {
+		if !row.Register.Null {
+			fields = append(fields, region.Field{Name: row.Name, Value: row.Register.Value})
+		}
+	}
+	return fields, len(rows) > 0, err
+}
+
+type texts struct{}
+
+func (texts) common(row state.Row) any     { return letters(row.Runs) }
+func (texts) live(state.Row) []crdt.Origin { return nil }
+
+func (texts) fill(rows *state.Rows, get getter) {
+	for key := range rows.Text {
+		rows.Text[key] = text.New(get(key, "").Runs)
+	}
+}
+
+func (texts) changes(rows *state.Rows, put putter) {
+	for key, doc := range rows.Text {
+		gone, now := doc.Changes()
+		if len(gone)+len(now) == 0 {
+			continue
+		}
+		put(key, "", func(r *state.Row) bool {
+			r.Runs = slices.DeleteFunc(slices.Clone(r.Runs), func(old text.Run) bool {
+				return slices.Contains(gone, old.ID) || slices.ContainsFunc(now, func(n text.Run) bool { return n.ID == old.ID })
+			})
+			r.Runs = append(r.Runs, now...)
+			slices.SortFunc(r.Runs, func(a, b text.Run) int { return cmp.Compare(a.Place, b.Place) })
+			return len(r.Runs) > 0
+		})
+	}
+}
+
+// letters are those of a text, each with its name. Places and the borders of runs differ by region.
+func letters(runs []text.Run) (named []string) {
+	for r := range text.New(runs).Runs() {
+		for i, letter := range []rune(r.Text) {
+			if len(r.Removed) == 0 {
+				named = append(named, fmt.Sprintf("%c of %v %d", letter, r.Origin, int(r.N)+i))
+			}
+		}
+	}
+	return named
+}

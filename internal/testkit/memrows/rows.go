@@ -1,0 +1,115 @@
+// Package memrows keeps the rows of all data classes in memory, as region/store does in Postgres. The simulated database and
+// the fake region are built on it, and TestStore of package simulation compares it with Postgres.
+package memrows
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/state"
+)
+
+// Rows are those of one database. No row is changed in place, so maps.Clone makes a copy.
+type Rows map[ID]state.Row
+
+// ID names a row.
+type ID struct {
+	Class     region.Class
+	Key, Name string
+}
+
+// Change is what a commit does to a row.
+type Change struct {
+	ID
+	edit edit
+}
+
+// edit changes a row, and reports whether anything is left of it.
+type edit func(*state.Row) (left bool)
+
+// class is what differs between data classes.
+type class interface {
+	// fill sets the rows that a cycle wants, and changes reports what it has made of them.
+	fill(rows *state.Rows, get getter)
+	changes(rows *state.Rows, put putter)
+	// common is what regions have in common of a row (I7).
+	common(row state.Row) any
+	// live has the log of each event that a row names (I9).
+	live(row state.Row) []crdt.Origin
+}
+
+// A getter reads a row of a class, and a putter notes a change of one.
+type (
+	getter func(key, name string) state.Row
+	putter func(key, name string, e edit)
+)
+
+// Fill sets the rows that a cycle wants, except the answers under idempotency keys.
+func (r Rows) Fill(rows *state.Rows) {
+	for _, c := range region.Classes() {
+		classOf(c).fill(rows, func(key, name string) state.Row { return r[ID{c, key, name}] })
+	}
+}
+
+// Changes are the difference between rows as they were read and as they are now. The caller may go on to use rows.
+func Changes(rows *state.Rows) (changes []Change) {
+	for _, c := range region.Classes() {
+		classOf(c).changes(rows, func(key, name string, e edit) { changes = append(changes, Change{ID{c, key, name}, e}) })
+	}
+	return changes
+}
+
+// Apply makes a change.
+func (r Rows) Apply(c Change) {
+	row := r[c.ID]
+	row.Class, row.Key, row.Name = c.Class, c.Key, c.Name
+	if delete(r, c.ID); c.edit(&row) {
+		r[c.ID] = row
+	}
+}
+
+// Sorted are the rows in the order of a snapshot.
+func (r Rows) Sorted() []state.Row { return slices.SortedFunc(maps.Values(r), compare) }
+
+// Of are the rows of a key, by name.
+func (r Rows) Of(class region.Class, key string) (rows []state.Row) {
+	for id := range r {
+		if id.Class == class && id.Key == key {
+			rows = append(rows, r[id])
+		}
+	}
+	slices.SortFunc(rows, compare)
+	return rows
+}
+
+func compare(a, b state.Row) int { return a.Compare(&b) }
+
+// Live counts the events that rows name, by log and class.
+func (r Rows) Live() map[state.Book]int64 {
+	n := map[state.Book]int64{}
+	for _, row := range r {
+		for _, log := range classOf(row.Class).live(row) {
+			n[state.Book{Origin: log, Class: row.Class}]++
+		}
+	}
+	return n
+}
+
+// Show is a row for comparison and for people.
+func Show(row state.Row) string { return fmt.Sprint(&row, classOf(row.Class).common(row)) }
+
+// Reader returns the rows of a key, by name. Its methods are those of api.Reader that need nothing but rows.
+type Reader func(ctx context.Context, class region.Class, key string) ([]state.Row, error)
+
+// one reads a key that has at most one row.
+func (read Reader) one(ctx context.Context, class region.Class, key string) (row state.Row, ok bool, err error) {
+	rows, err := read(ctx, class, key)
+	if len(rows) == 0 {
+		return row, false, err
+	}
+	return rows[0], true, err
+}
