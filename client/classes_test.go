@@ -6,12 +6,15 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"reflect"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/pangea-db/pangea/client"
 	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+	"github.com/pangea-db/pangea/region"
 )
 
 type person struct {
@@ -186,6 +189,15 @@ func TestSession_RefusesNamesThatAreNotUTF8(t *testing.T) {
 	} {
 		if err := write(); err == nil || len(region.asked()) > 0 {
 			t.Errorf("%s: it was sent", what)
+		}
+	}
+}
+
+func TestSession_ReadsEveryClass(t *testing.T) {
+	for _, c := range region.Classes() {
+		name := strings.ToUpper(c.String()[:1]) + c.String()[1:]
+		if _, ok := reflect.TypeFor[*client.Session]().MethodByName(name); !ok {
+			t.Errorf("Session has no method %s", name)
 		}
 	}
 }
