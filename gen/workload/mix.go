@@ -7,45 +7,6 @@ import (
 	"strings"
 )
 
-// Class is a data class: a consistency model with its own key namespace.
-type Class uint8
-
-const (
-	Counter Class = iota
-	Profile
-	Tags
-	Prefs
-	Handle
-	Text
-	classes // how many there are
-)
-
-var classNames = [classes]string{"counter", "profile", "tags", "prefs", "handle", "text"}
-
-func (c Class) String() string { return classNames[c] }
-
-// MarshalText writes the class as String does.
-func (c Class) MarshalText() ([]byte, error) { return []byte(c.String()), nil }
-
-// UnmarshalText reads what MarshalText wrote.
-func (c *Class) UnmarshalText(text []byte) error {
-	i := slices.Index(classNames[:], string(text))
-	if i < 0 {
-		return fmt.Errorf("unknown class %q: the classes are %s", text, strings.Join(classNames[:], ", "))
-	}
-	*c = Class(i)
-	return nil
-}
-
-// Classes lists every class in the order of reports.
-func Classes() []Class { return []Class{Counter, Profile, Tags, Prefs, Handle, Text} }
-
-// Mergeable lists those that every region may write by itself, in the order of experiments.
-func Mergeable() []Class { return append(Usual(), Text) }
-
-// Usual lists those of DefaultMix, in the order of experiments.
-func Usual() []Class { return []Class{Profile, Counter, Tags, Prefs} }
-
 // Mix is the relative share of each class among the operations.
 type Mix [classes]int
 
@@ -62,11 +23,11 @@ func ParseMix(text string) (Mix, error) {
 	var mix Mix
 	for part := range strings.SplitSeq(text, ",") {
 		name, number, _ := strings.Cut(strings.TrimSpace(part), "=")
-		class := slices.Index(classNames[:], name)
+		class := slices.Index(Names(Classes()), name)
 		share, err := strconv.ParseUint(number, 10, 31)
 		if class < 0 || err != nil {
 			return Mix{}, fmt.Errorf("mix: %q is not a share: write CLASS=NUMBER with a class of %s",
-				part, strings.Join(classNames[:], ", "))
+				part, List(Classes()))
 		}
 		mix[class] = int(share)
 	}

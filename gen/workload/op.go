@@ -1,46 +1,6 @@
 package workload
 
-import (
-	"fmt"
-	"slices"
-	"strconv"
-
-	"github.com/pangea-db/pangea/internal/request"
-)
-
-// Kind is what an operation does to its key.
-type Kind uint8
-
-const (
-	Read Kind = iota
-	Incr
-	Decr
-	Put
-	Add
-	Remove
-	Patch
-	Claim
-	Splice
-	Release
-	kinds // how many there are
-)
-
-var kindNames = [kinds]string{"read", "incr", "decr", "put", "add", "remove", "patch", "claim", "splice", "release"}
-
-func (k Kind) String() string { return kindNames[k] }
-
-// MarshalText writes the kind as String does.
-func (k Kind) MarshalText() ([]byte, error) { return []byte(k.String()), nil }
-
-// UnmarshalText reads what MarshalText wrote.
-func (k *Kind) UnmarshalText(text []byte) error {
-	i := slices.Index(kindNames[:], string(text))
-	if i < 0 {
-		return fmt.Errorf("there is no operation %q", text)
-	}
-	*k = Kind(i)
-	return nil
-}
+import "github.com/pangea-db/pangea/internal/request"
 
 // Op is one request, ready to be sent to any region.
 type Op struct {
@@ -59,70 +19,23 @@ type Op struct {
 	Request request.Request
 }
 
-const (
-	maxBy      = 10 // counters move by 1 to 10
-	vocabulary = 32 // tags and prefs fields are drawn from as many names
-	claimants  = 100
-	releasers  = 3 // claimants that release too
-)
-
-// write completes op as a write of its class.
-func (w *Workload) write(op *Op) {
-	switch op.Class {
-	case Counter:
-		w.counter(op)
-	case Profile:
-		op.Kind, op.Request = Put, request.PutProfile(op.Key, fmt.Appendf(nil, `{"name":"user %d","bio":"%016x%016x","revision":%d}`,
-			w.rand.IntN(1_000_000), w.rand.Uint64(), w.rand.Uint64(), op.Index))
-	case Tags:
-		w.tags(op)
-	case Prefs:
-		op.Kind, op.Request = Patch, request.PatchPrefs(op.Key, w.patch(op.Index))
-	case Handle:
-		w.handle(op)
-	case Text:
-		w.splice(op)
-	}
+// Mark is a write that a reader can recognise, in any class of Mergeable. Each class takes what it can store.
+type Mark struct {
+	Token string // a value, a tag, or letters to insert
+	Field string // of an object
+	By    int64  // the step of a counter, above 0
 }
 
-func (w *Workload) handle(op *Op) {
-	among := claimants
-	if w.cfg.Releases {
-		among = releasers
-	}
-	op.Claimant = "user:" + strconv.Itoa(w.rand.IntN(among))
-	op.Kind, op.Request = Claim, request.Claim(op.Key, op.Claimant)
-	if w.cfg.Releases && w.rand.IntN(4) == 0 {
-		op.Kind, op.Request = Release, request.Release(op.Key, op.Claimant)
-	}
-}
+// Write returns the request that leaves a mark under a key.
+func (c Class) Write(key string, m Mark) (Kind, request.Request) { return c.rules().mark(key, m) }
 
-// counter makes four increments to one decrement.
-func (w *Workload) counter(op *Op) {
-	op.Kind = Incr
-	sign := int64(1)
-	if w.rand.IntN(5) == 0 {
-		op.Kind, sign = Decr, -1
-	}
-	op.By = 1 + w.rand.Int64N(maxBy)
-	op.Request = request.Add(op.Key, sign*op.By)
-}
+// Holds reports whether a read shows exactly what the marks leave under a new key, if they are written in this order.
+// The zero Answer stands for an absent key.
+func (c Class) Holds(a request.Answer, marks ...Mark) bool { return c.rules().holds(a, marks) }
 
-// tags makes three adds to one remove, which often finds nothing to remove.
-func (w *Workload) tags(op *Op) {
-	remove := w.rand.IntN(4) == 0
-	tag := "tag-" + strconv.Itoa(w.rand.IntN(vocabulary))
-	op.Kind, op.Request = Add, request.AddTag(op.Key, tag)
-	if remove {
-		op.Kind, op.Request = Remove, request.RemoveTag(op.Key, tag)
+func tokens(marks []Mark) (all []string) {
+	for _, m := range marks {
+		all = append(all, m.Token)
 	}
-}
-
-// patch sets one field to a value of its own, or removes it one time in eight.
-func (w *Workload) patch(i uint64) []byte {
-	field := w.rand.IntN(vocabulary)
-	if w.rand.IntN(8) == 0 {
-		return fmt.Appendf(nil, `{"field-%d":null}`, field)
-	}
-	return fmt.Appendf(nil, `{"field-%d":"value-%d"}`, field, i)
+	return all
 }

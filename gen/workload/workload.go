@@ -29,6 +29,7 @@ type Workload struct {
 	source *rand.PCG // seeded anew for each operation
 	rand   *rand.Rand
 	zipf   *rand.Zipf
+	op     Op // that is being drawn: a variable of At would be allocated each time
 }
 
 // New validates the Config.
@@ -68,8 +69,9 @@ func (w *Workload) At(i uint64) Op {
 		op.Kind, op.Request = Read, request.Read(class.String(), op.Key)
 		return op
 	}
-	w.write(&op)
-	return op
+	w.op = op
+	class.rules().draw(w, &w.op)
+	return w.op
 }
 
 // scramble is the finaliser of SplitMix64. PCG's first outputs are alike for

@@ -6,9 +6,12 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/pangea-db/pangea/region"
 )
 
 func newWorkload(t *testing.T, change func(*Config)) *Workload {
@@ -195,6 +198,24 @@ func TestMix_TextReadsBack(t *testing.T) {
 	var got Mix
 	if err := got.UnmarshalText([]byte(want.String())); err != nil || got != want {
 		t.Errorf("got %v, %v; want %v", got, err, want)
+	}
+}
+
+func TestClasses_AreThoseOfRegions(t *testing.T) {
+	for _, of := range region.Classes() {
+		var c Class
+		if err := c.UnmarshalText([]byte(of.String())); err != nil {
+			t.Fatalf("%v: add it to classes.go", err)
+		}
+		if c != Handle && !slices.Contains(Mergeable(), c) {
+			t.Errorf("%v has no marks: experiments would leave it out", c)
+		}
+		w := newWorkload(t, func(cfg *Config) { cfg.Mix, cfg.Reads = Mix{}, 0; cfg.Mix[c] = 1 })
+		for i := range uint64(100) {
+			if op := w.At(i); op.Kind.String() == "read" || !strings.HasPrefix(op.Request.Path, "/"+of.String()+"/") {
+				t.Fatalf("%v draws %+v, want a write to it", c, op)
+			}
+		}
 	}
 }
 

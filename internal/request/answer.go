@@ -10,21 +10,6 @@ import (
 	"time"
 )
 
-// Answer is the answer to a successful request. Which members it has depends on the class.
-type Answer struct {
-	Value    json.RawMessage `json:"value"` // of a profile, a counter or prefs
-	Tags     []string        `json:"tags"`
-	Text     string          `json:"text"`
-	Claimant string          `json:"claimant"` // who holds a handle
-	Owner    string          `json:"owner"`    // the region that decides about it
-	Vector   string          `json:"version_vector"`
-
-	Shown      string        `json:"-"` // X-Version-Vector: what the answer shows, shorter than Vector if there are very many logs
-	Lines      []byte        `json:"-"` // of a batch: one for each write
-	Region     string        `json:"-"` // that answered, if any did
-	RetryAfter time.Duration `json:"-"` // for how long not to ask again
-}
-
 // Problem is an error as a region or router answers it (RFC 9457).
 type Problem struct {
 	Status   int    `json:"status"`

@@ -1,0 +1,173 @@
+package workload
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/pangea-db/pangea/internal/request"
+	"github.com/pangea-db/pangea/region"
+)
+
+// Class is one of region.Classes. Their order here decides what a seed draws: a new one comes last.
+type Class uint8
+
+const (
+	Counter Class = iota
+	Profile
+	Tags
+	Prefs
+	Handle
+	Text
+	classes // how many there are
+)
+
+// Kind is what an operation does to its key.
+type Kind uint8
+
+const (
+	Read Kind = iota
+	Incr
+	Decr
+	Put
+	Add
+	Remove
+	Patch
+	Claim
+	Splice
+	Release
+)
+
+func kindNames() []string {
+	return []string{"read", "incr", "decr", "put", "add", "remove", "patch", "claim", "splice", "release"}
+}
+
+// rules are what differs between classes. Those that only an owner writes have no marks.
+type rules struct {
+	of    region.Class
+	draw  func(*Workload, *Op)                             // completes an operation as a random write
+	mark  func(key string, m Mark) (Kind, request.Request) // see Class.Write
+	holds func(a request.Answer, marks []Mark) bool        // see Class.Holds
+}
+
+func (c Class) rules() rules {
+	return [classes]rules{
+		Counter: {region.Counter, (*Workload).counter, markCounter, counterHolds},
+		Profile: {region.Profile, (*Workload).profile, markProfile, profileHolds},
+		Tags:    {region.Tags, (*Workload).tags, markTags, tagsHold},
+		Prefs:   {region.Prefs, (*Workload).prefs, markPrefs, prefsHold},
+		Handle:  {region.Handle, (*Workload).handle, nil, nil},
+		Text:    {region.Text, (*Workload).splice, markText, textHolds},
+	}[c]
+}
+
+const (
+	maxBy      = 10 // counters move by 1 to 10
+	vocabulary = 32 // tags and prefs fields are drawn from as many names
+	claimants  = 100
+	releasers  = 3 // claimants that release too
+)
+
+func (w *Workload) handle(op *Op) {
+	among := claimants
+	if w.cfg.Releases {
+		among = releasers
+	}
+	op.Claimant = "user:" + strconv.Itoa(w.rand.IntN(among))
+	op.Kind, op.Request = Claim, request.Claim(op.Key, op.Claimant)
+	if w.cfg.Releases && w.rand.IntN(4) == 0 {
+		op.Kind, op.Request = Release, request.Release(op.Key, op.Claimant)
+	}
+}
+
+// counter makes four increments to one decrement.
+func (w *Workload) counter(op *Op) {
+	op.Kind = Incr
+	sign := int64(1)
+	if w.rand.IntN(5) == 0 {
+		op.Kind, sign = Decr, -1
+	}
+	op.By = 1 + w.rand.Int64N(maxBy)
+	op.Request = request.Add(op.Key, sign*op.By)
+}
+
+func markCounter(key string, m Mark) (Kind, request.Request) { return Incr, request.Add(key, m.By) }
+
+func counterHolds(a request.Answer, marks []Mark) bool {
+	var sum int64
+	for _, m := range marks {
+		sum += m.By
+	}
+	return cmp.Or(string(a.Value), "0") == strconv.FormatInt(sum, 10)
+}
+
+func (w *Workload) profile(op *Op) {
+	op.Kind, op.Request = Put, request.PutProfile(op.Key, fmt.Appendf(nil, `{"name":"user %d","bio":"%016x%016x","revision":%d}`,
+		w.rand.IntN(1_000_000), w.rand.Uint64(), w.rand.Uint64(), op.Index))
+}
+
+func markProfile(key string, m Mark) (Kind, request.Request) {
+	return Put, request.PutProfile(key, strconv.AppendQuote(nil, m.Token))
+}
+
+func profileHolds(a request.Answer, marks []Mark) bool {
+	if len(marks) == 0 {
+		return a.Value == nil
+	}
+	return string(a.Value) == strconv.Quote(marks[len(marks)-1].Token)
+}
+
+// tags makes three adds to one remove, which often finds nothing to remove.
+func (w *Workload) tags(op *Op) {
+	remove := w.rand.IntN(4) == 0
+	tag := "tag-" + strconv.Itoa(w.rand.IntN(vocabulary))
+	op.Kind, op.Request = Add, request.AddTag(op.Key, tag)
+	if remove {
+		op.Kind, op.Request = Remove, request.RemoveTag(op.Key, tag)
+	}
+}
+
+func markTags(key string, m Mark) (Kind, request.Request) { return Add, request.AddTag(key, m.Token) }
+
+func tagsHold(a request.Answer, marks []Mark) bool {
+	want := tokens(marks)
+	slices.Sort(want)
+	return slices.Equal(slices.Sorted(slices.Values(a.Tags)), want)
+}
+
+// prefs sets one field to a value of its own, or removes it one time in eight.
+func (w *Workload) prefs(op *Op) {
+	field := w.rand.IntN(vocabulary)
+	patch := fmt.Appendf(nil, `{"field-%d":"value-%d"}`, field, op.Index)
+	if w.rand.IntN(8) == 0 {
+		patch = fmt.Appendf(patch[:0], `{"field-%d":null}`, field)
+	}
+	op.Kind, op.Request = Patch, request.PatchPrefs(op.Key, patch)
+}
+
+func markPrefs(key string, m Mark) (Kind, request.Request) {
+	return Patch, request.PatchPrefs(key, fmt.Appendf(nil, `{%q:%q}`, m.Field, m.Token))
+}
+
+func prefsHold(a request.Answer, marks []Mark) bool {
+	got, want := map[string]string{}, map[string]string{}
+	for _, m := range marks {
+		want[m.Field] = m.Token
+	}
+	return (a.Value == nil || json.Unmarshal(a.Value, &got) == nil) && maps.Equal(got, want)
+}
+
+// markText inserts at the start.
+func markText(key string, m Mark) (Kind, request.Request) {
+	return Splice, request.Splice(key, request.Edit{Insert: m.Token})
+}
+
+func textHolds(a request.Answer, marks []Mark) bool {
+	want := tokens(marks)
+	slices.Reverse(want)
+	return a.Text == strings.Join(want, "")
+}

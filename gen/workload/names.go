@@ -1,0 +1,68 @@
+package workload
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// Classes lists every class in the order of reports.
+func Classes() (all []Class) {
+	for c := range classes {
+		all = append(all, c)
+	}
+	return all
+}
+
+// Mergeable lists those that every region may write by itself, in the order of experiments.
+func Mergeable() []Class {
+	some := slices.DeleteFunc(Classes(), func(c Class) bool { return c.rules().mark == nil })
+	slices.SortFunc(some, func(a, b Class) int { return cmp.Compare(a.rules().of, b.rules().of) })
+	return some
+}
+
+// Usual lists those of DefaultMix, in the order of experiments.
+func Usual() []Class { return []Class{Profile, Counter, Tags, Prefs} }
+
+// Names returns the name of each class.
+func Names(some []Class) (names []string) {
+	for _, c := range some {
+		names = append(names, c.String())
+	}
+	return names
+}
+
+// List is Names with commas, for help texts and errors.
+func List(some []Class) string { return strings.Join(Names(some), ", ") }
+
+func (c Class) String() string { return c.rules().of.String() }
+
+// MarshalText writes the class as String does.
+func (c Class) MarshalText() ([]byte, error) { return []byte(c.String()), nil }
+
+// UnmarshalText reads what MarshalText wrote.
+func (c *Class) UnmarshalText(text []byte) error {
+	for class := range classes {
+		if class.String() == string(text) {
+			*c = class
+			return nil
+		}
+	}
+	return fmt.Errorf("unknown class %q: the classes are %s", text, List(Classes()))
+}
+
+func (k Kind) String() string { return kindNames()[k] }
+
+// MarshalText writes the kind as String does.
+func (k Kind) MarshalText() ([]byte, error) { return []byte(k.String()), nil }
+
+// UnmarshalText reads what MarshalText wrote.
+func (k *Kind) UnmarshalText(text []byte) error {
+	i := slices.Index(kindNames(), string(text))
+	if i < 0 {
+		return fmt.Errorf("there is no operation %q", text)
+	}
+	*k = Kind(i)
+	return nil
+}
