@@ -2,7 +2,6 @@ package conflict
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -64,8 +63,8 @@ type Conflict struct {
 func New(cfg Config) (*Conflict, error) {
 	cfg.Rate = cmp.Or(cfg.Rate, 500)
 	switch {
-	case cfg.Class == workload.Handle:
-		return nil, errors.New("class: a handle has one owner, who refuses the second of two claims: there is no conflict to make")
+	case !slices.Contains(workload.Mergeable(), cfg.Class):
+		return nil, fmt.Errorf("class: a %v has one owner, who refuses the second of two claims: there is no conflict to make", cfg.Class)
 	case cfg.Pairs < 1:
 		return nil, fmt.Errorf("pairs: %d: want at least 1", cfg.Pairs)
 	case cfg.Rate <= 0:

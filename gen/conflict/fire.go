@@ -11,7 +11,6 @@ import (
 
 	"github.com/pangea-db/pangea/gen"
 	"github.com/pangea-db/pangea/gen/measure"
-	"github.com/pangea-db/pangea/gen/workload"
 	"github.com/pangea-db/pangea/internal/progress"
 )
 
@@ -75,13 +74,13 @@ func (c *Conflict) fire(s *Shot) {
 // write makes one write, once its region shows at least seen. It returns what the region
 // shows then.
 func (c *Conflict) write(s *Shot, side int, seen string) (vector string) {
-	request := s.Pair.request(c.cfg.Class, side)
+	kind, request := c.cfg.Class.Write(s.Pair.Key, s.Pair.mark(side))
 	request.MinVector = seen
 	var body bytes.Buffer
 	s.Sent[side] = time.Now()
 	answer, err := c.clients[s.Pair.Sides[side].Region].Do(request, &body)
 	s.Done[side] = time.Now()
-	s.Outcome[side] = measure.OutcomeOf(workload.Put, answer.Status, err)
+	s.Outcome[side] = measure.OutcomeOf(kind, answer.Status, err)
 	var told struct {
 		Vector string `json:"version_vector"`
 	}

@@ -2,9 +2,9 @@ package conflict
 
 import (
 	"encoding/binary"
+	"encoding/json"
 	"fmt"
 	"math/rand/v2"
-	"strconv"
 
 	"github.com/pangea-db/pangea/gen/workload"
 	"github.com/pangea-db/pangea/internal/request"
@@ -40,25 +40,42 @@ func (c *Conflict) At(i int) Pair {
 	return p
 }
 
-// request is the write of a side in a class.
-func (p *Pair) request(class workload.Class, side int) request.Request {
+// mark is the write of a side.
+func (p *Pair) mark(side int) workload.Mark {
 	s := p.Sides[side]
-	switch class {
-	case workload.Counter:
-		return request.Add(p.Key, s.By)
-	case workload.Tags:
-		return request.AddTag(p.Key, s.Token)
-	case workload.Text:
-		return request.Splice(p.Key, request.Edit{Insert: s.Token})
-	case workload.Prefs:
-		return request.PatchPrefs(p.Key, fmt.Appendf(nil, `{%q:%q}`, field(side), s.Token))
-	default:
-		return request.PutProfile(p.Key, strconv.AppendQuote(nil, s.Token))
-	}
+	return workload.Mark{Token: s.Token, By: s.By, Field: [2]string{"first", "second"}[side]}
 }
 
-// field is what a side sets of an object.
-func field(side int) string { return [2]string{"first", "second"}[side] }
+// content is what a region has of a key.
+type content struct {
+	Survived [2]bool // which of the two writes show
+	Text     string  // the value, for a reader
+}
+
+// decode finds the fewest writes of p that explain the answer to a read. It fails if none do.
+func (p *Pair) decode(class workload.Class, body []byte) (content, error) {
+	var a request.Answer
+	if len(body) > 0 { // nothing: the key is absent
+		if err := json.Unmarshal(body, &a); err != nil {
+			return content{}, fmt.Errorf("decode %s: %w", body, err)
+		}
+	}
+	c, first, second := content{Text: a.Content()}, p.mark(0), p.mark(1)
+	switch {
+	case class.Holds(a):
+	case class.Holds(a, first):
+		c.Survived[0] = true
+	case class.Holds(a, second):
+		c.Survived[1] = true
+	case class.Holds(a, first, second), class.Holds(a, second, first):
+		c.Survived = [2]bool{true, true}
+	default:
+		_, one := class.Write(p.Key, first)
+		_, two := class.Write(p.Key, second)
+		return c, fmt.Errorf("%s and %s were written, and %s is there", one.Body, two.Body, c.Text)
+	}
+	return c, nil
+}
 
 // keeps reports whether a class promises that both writes of a pair survive.
 func keeps(class workload.Class) bool { return class != workload.Profile }

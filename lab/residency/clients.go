@@ -8,6 +8,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/pangea-db/pangea/gen/client"
+	"github.com/pangea-db/pangea/gen/workload"
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/lab/experiment"
 )
@@ -20,21 +21,18 @@ type route struct {
 }
 
 // routes are those that have keys, and requests with a mistake.
-func routes() []route {
-	return []route{
-		{"PUT /profile", true, func(key string, mark func() string) request.Request {
-			r := request.PutProfile(key, quoted(mark()))
-			r.Once = mark()
+func routes() (all []route) {
+	for _, class := range workload.Mergeable() {
+		_, example := class.Write("", workload.Mark{})
+		all = append(all, route{example.Method + " /" + class.String(), true, func(key string, mark func() string) request.Request {
+			_, r := marked(class, key, mark)
+			if class == workload.Profile {
+				r.Once = mark()
+			}
 			return r
-		}},
-		{"POST /counter", true, func(key string, _ func() string) request.Request { return request.Add(key, 1) }},
-		{"POST /tags", true, func(key string, mark func() string) request.Request { return request.AddTag(key, mark()) }},
-		{"PATCH /prefs", true, func(key string, mark func() string) request.Request {
-			return request.PatchPrefs(key, fmt.Appendf(nil, `{%q:%q}`, mark(), mark()))
-		}},
-		{"POST /text", true, func(key string, mark func() string) request.Request {
-			return request.Splice(key, request.Edit{At: request.End, Insert: mark()})
-		}},
+		}})
+	}
+	return append(all, []route{
 		{"POST /batch", true, batch},
 		{"GET /profile", false, func(key string, _ func() string) request.Request { return request.Read("profile", key) }},
 		{"removal of no tag", false, func(key string, mark func() string) request.Request { return request.RemoveTag(key, mark()) }},
@@ -49,17 +47,29 @@ func routes() []route {
 		{"no such action", false, func(key string, mark func() string) request.Request {
 			return request.Request{Method: http.MethodPost, Path: request.Read("counter", key).Path + "/" + mark(), Body: quoted(mark())}
 		}},
+	}...)
+}
+
+// marked is a write with a new mark wherever its class stores a string.
+func marked(class workload.Class, key string, mark func() string) (workload.Kind, request.Request) {
+	const blank = "BLANK"
+	op, r := class.Write(key, workload.Mark{Token: blank, Field: blank, By: 1})
+	for range bytes.Count(r.Body, []byte(blank)) {
+		r.Body = bytes.Replace(r.Body, []byte(blank), []byte(mark()), 1)
 	}
+	return op, r
 }
 
 // batch has a line of each class, and between them lines for a key that no region keeps to itself.
 func batch(key string, mark func() string) request.Request {
 	var lines []byte
-	for i, line := range []string{`"op":"counter.incr"`, `"op":"profile.put","value":"%s"`, `"op":"tags.add","tag":"%s"`, `"op":"prefs.patch","value":{"a":"%s"}`, `"op":"text.splice","insert":"%s"`} {
-		if i > 0 {
-			line = fmt.Sprintf(line, mark())
+	for _, class := range workload.Mergeable() {
+		op, r := marked(class, key, mark)
+		members := `"value":` + string(r.Body)
+		if r.Method == http.MethodPost { // the body has arguments, and is no value
+			members = string(r.Body[1 : len(r.Body)-1])
 		}
-		lines = fmt.Appendf(lines, "{\"key\":%q,%s}\n{\"key\":\"common\",\"op\":\"counter.incr\"}\n", key, line)
+		lines = fmt.Appendf(lines, `{"key":%q,"op":"%v.%v",%s}`+"\n"+`{"key":"common","op":"counter.incr"}`+"\n", key, class, op, members)
 	}
 	return request.Batch(lines) // with no Idempotency-Key: a region rightly keeps that of a line which it takes
 }

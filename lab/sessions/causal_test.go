@@ -74,16 +74,16 @@ func TestItem_In(t *testing.T) {
 		body  string
 		want  bool
 	}{
-		{workload.Profile, `{"value":1}`, false},
-		{workload.Profile, `{"value":2}`, true},
-		{workload.Prefs, `{"value":{"field":1}}`, false},
-		{workload.Prefs, `{"value":{"field":2}}`, true},
+		{workload.Profile, `{"value":"1"}`, false},
+		{workload.Profile, `{"value":"2"}`, true},
+		{workload.Prefs, `{"value":{"field":"1"}}`, false},
+		{workload.Prefs, `{"value":{"field":"2"}}`, true},
 		{workload.Counter, `{"value":1}`, false},
 		{workload.Counter, `{"value":2}`, true},
 		{workload.Tags, `{"tags":["1"]}`, false},
 		{workload.Tags, `{"tags":["1","2"]}`, true},
 		{workload.Text, `{"text":""}`, false},
-		{workload.Text, `{"text":"only"}`, true},
+		{workload.Text, `{"text":"21"}`, true},
 	} {
 		answer, err := request.Request{}.Parse(200, []byte(test.body))
 		if got := (item{test.class, "k", 2}).in(answer); got != test.want || err != nil {

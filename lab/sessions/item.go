@@ -12,8 +12,6 @@ package sessions
 import (
 	"context"
 	"errors"
-	"fmt"
-	"slices"
 	"strconv"
 	"time"
 
@@ -30,39 +28,23 @@ type item struct {
 	n     int
 }
 
-func (i item) tag() string { return strconv.Itoa(i.n) }
-
-func (i item) object() string { return fmt.Sprintf(`{"field":%d}`, i.n) }
+// mark is what write n leaves.
+func mark(n int) workload.Mark { return workload.Mark{Token: strconv.Itoa(n), Field: "field", By: 1} }
 
 func (i item) write() request.Request {
-	switch i.class {
-	case workload.Counter:
-		return request.Add(i.key, 1)
-	case workload.Tags:
-		return request.AddTag(i.key, i.tag())
-	case workload.Text:
-		return request.Splice(i.key, request.Edit{Insert: i.tag()})
-	case workload.Prefs:
-		return request.PatchPrefs(i.key, []byte(i.object()))
-	default:
-		return request.PutProfile(i.key, []byte(i.tag()))
-	}
+	_, write := i.class.Write(i.key, mark(i.n))
+	return write
 }
 
 func (i item) read() request.Request { return request.Read(i.class.String(), i.key) }
 
-// in reports whether an answer has the item.
+// in reports whether an answer shows what the writes up to the item leave.
 func (i item) in(a request.Answer) bool {
-	switch i.class {
-	case workload.Tags:
-		return slices.Contains(a.Tags, i.tag())
-	case workload.Text:
-		return a.Text != ""
-	case workload.Prefs:
-		return string(a.Value) == i.object()
-	default: // a counter has moved by 1 each time
-		return string(a.Value) == i.tag()
+	marks := make([]workload.Mark, i.n)
+	for n := range marks {
+		marks[n] = mark(n + 1)
 	}
+	return i.class.Holds(a, marks...)
 }
 
 // shown reports whether a region shows the item now.

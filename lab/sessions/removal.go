@@ -29,7 +29,7 @@ func (p places) remove(ctx context.Context, i item) removal {
 	if err != nil || !i.arrives(ctx, p.second) {
 		return r
 	}
-	removed, err := p.second.Ask(request.RemoveTag(i.key, i.tag()))
+	removed, err := p.second.Ask(request.RemoveTag(i.key, mark(i.n).Token))
 	if err == nil {
 		r.acknowledged, r.early = true, p.hearsFirst(ctx, own(removed, second), own(added, first))
 	}
@@ -77,8 +77,8 @@ func (f *Finding) check(p places, removals []removal) error {
 
 func (p places) anyShows(i item) (bool, error) {
 	for _, at := range []*client.Client{p.first, p.second, p.third} {
-		if there, err := i.shown(at); there || err != nil {
-			return there, err
+		if a, err := at.Ask(i.read()); len(a.Tags) > 0 || err != nil {
+			return err == nil, err
 		}
 	}
 	return false, nil
