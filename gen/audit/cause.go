@@ -19,7 +19,7 @@ type log struct {
 func newLogs(ops []*operation) map[crdt.Origin]*log {
 	logs := map[crdt.Origin]*log{}
 	for _, o := range ops {
-		if o.ok() && o.Class != workload.Handle && o.Class != workload.Text && o.certain() {
+		if o.ok() && o.Class != workload.Handle && !rulesOf(o.Class).ahead && o.certain() {
 			if logs[o.at.origin] == nil {
 				logs[o.at.origin] = &log{}
 			}

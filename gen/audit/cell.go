@@ -39,6 +39,7 @@ func (p place) String() string {
 type write struct {
 	*operation
 	sets  bool   // rather than takes away
+	saw   bool   // it has seen what it takes away, whatever its vector says
 	value string // of a register
 	by    int64  // of a counter
 	upTo  sum    // of the acknowledged ones of its log, itself included
@@ -54,37 +55,13 @@ func newCells(ops []*operation) *cells {
 	all := &cells{at: map[place]*cell{}, members: map[place][]*cell{}}
 	for _, o := range ops {
 		if o.write() && o.Class != workload.Handle {
-			all.add(o)
+			rulesOf(o.Class).split(all, o)
 		}
 	}
 	for _, c := range all.at {
 		c.index()
 	}
 	return all
-}
-
-func (all *cells) add(o *operation) {
-	switch o.Class {
-	case workload.Counter:
-		by := o.arg.By
-		if o.Kind == workload.Decr {
-			by = -by
-		}
-		all.of(o, "").append(&write{operation: o, sets: true, by: by})
-	case workload.Profile:
-		all.of(o, "").append(&write{operation: o, sets: true, value: string(o.arg.raw)})
-	case workload.Tags:
-		all.of(o, o.arg.Tag).append(&write{operation: o, sets: o.Kind == workload.Add})
-	case workload.Text:
-		all.of(o, o.arg.Insert).append(&write{operation: o, sets: true})
-		for _, word := range workload.Words(o.Taken) {
-			all.of(o, word).append(&write{operation: o})
-		}
-	case workload.Prefs:
-		for field, value := range fields(o.arg.raw) {
-			all.of(o, field).append(&write{operation: o, sets: string(value) != "null", value: string(value)})
-		}
-	}
 }
 
 func (all *cells) of(o *operation, member string) *cell {
@@ -149,7 +126,7 @@ func reached(log []*write, seq uint64) int {
 // nobody can tell which came first.
 func (w *write) mustHaveSeen(x *write) bool { return w.at != x.at && w.mayHaveSeen(x) }
 
-// mayHaveSeen is mustHaveSeen, or both are of one entry. Who takes a word away has seen it.
+// mayHaveSeen is mustHaveSeen, or both are of one entry.
 func (w *write) mayHaveSeen(x *write) bool {
-	return w.Class == workload.Text || w.seen[x.at.origin] >= x.at.seq
+	return w.saw || w.seen[x.at.origin] >= x.at.seq
 }

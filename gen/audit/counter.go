@@ -1,8 +1,11 @@
 package audit
 
 import (
+	"encoding/json"
 	"fmt"
 	"sort"
+
+	"github.com/pangea-db/pangea/gen/workload"
 )
 
 // sum is of the steps of writes to a counter, up and down apart.
@@ -10,6 +13,22 @@ type sum struct{ up, down int64 }
 
 func (s sum) plus(by int64) sum {
 	return sum{s.up + max(by, 0), s.down + max(-by, 0)}
+}
+
+func splitStep(all *cells, o *operation) {
+	by := o.arg.By
+	if o.Kind == workload.Decr {
+		by = -by
+	}
+	all.of(o, "").append(&write{operation: o, sets: true, by: by})
+}
+
+func counterViews(a *answer) (map[string]view, error) {
+	var n int64
+	if err := json.Unmarshal(a.Value, &n); err != nil {
+		return nil, fmt.Errorf("shows %s, which is no number", a.Value)
+	}
+	return map[string]view{"": {count: n}}, nil
 }
 
 // judgeCounter: every acknowledged write that the vector claims counts once, any other that

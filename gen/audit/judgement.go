@@ -26,9 +26,9 @@ type judgement struct {
 
 	bar *progress.Bar
 
-	counters, tags, registers, texts Property // what is left at the end
-	answers, own, back               Property // what was shown meanwhile
-	causes, handles, books           Property
+	finals                 []Property // what is left at the end
+	answers, own, back     Property   // what was shown meanwhile
+	causes, handles, books Property
 }
 
 // Judge compares a history with what the regions hold. A progress bar goes to out. Its
@@ -79,45 +79,35 @@ const passes = 3
 
 // name says what is decided.
 func (j *judgement) name() {
+	j.finals = finals()
 	for p, words := range map[*Property][3]string{
-		&j.counters:  {"counters", "writes", "each acknowledged increment counts, once"},
-		&j.tags:      {"tags", "writes", "no added tag is lost, no removed one is back, none is made up"},
-		&j.registers: {"registers", "writes", "no profile or field is back or made up, or lost but to concurrent writes"},
-		&j.texts:     {"texts", "writes", "inserted words stay whole and in their order until somebody who saw them takes them away"},
-		&j.answers:   {"answers", "reads", "a read shows all that its version vector claims"},
-		&j.own:       {"own writes", "reads", "clients read what they wrote"},
-		&j.back:      {"reads go on", "answers", "clients are never shown less than before"},
-		&j.causes:    {"causes", "answers", "no effect is seen before its cause"},
-		&j.handles:   {"handles", "operations", "the operations on a handle are linearizable"},
-		&j.books:     {"books", "writes", "the events committed are those acknowledged, and accounted for"},
+		&j.answers: {"answers", "reads", "a read shows all that its version vector claims"},
+		&j.own:     {"own writes", "reads", "clients read what they wrote"},
+		&j.back:    {"reads go on", "answers", "clients are never shown less than before"},
+		&j.causes:  {"causes", "answers", "no effect is seen before its cause"},
+		&j.handles: {"handles", "operations", "the operations on a handle are linearizable"},
+		&j.books:   {"books", "writes", "the events committed are those acknowledged, and accounted for"},
 	} {
 		p.Name, p.Unit, p.Promise = words[0], words[1], words[2]
 	}
 }
 
 func (j *judgement) report() *Report {
-	r := &Report{Run: j.header.Run, Operations: len(j.ops), Gone: j.gone, Properties: []Property{
-		j.counters, j.tags, j.registers, j.answers, j.own, j.back, j.causes, j.handles, j.books,
-	}}
-	if j.texts.Checked > 0 { // few runs have some
-		r.Properties = append(r.Properties, j.texts)
+	all := slices.Concat(j.finals[:usualFinals], []Property{j.answers, j.own, j.back, j.causes, j.handles, j.books})
+	for _, p := range j.finals[usualFinals:] {
+		if p.Checked > 0 || p.Violated > 0 {
+			all = append(all, p)
+		}
 	}
-	return r
+	return &Report{Run: j.header.Run, Operations: len(j.ops), Gone: j.gone, Properties: all}
 }
 
 // final is the property of what a class holds at the end; nil of handles.
 func (j *judgement) final(class workload.Class) *Property {
-	switch class {
-	case workload.Counter:
-		return &j.counters
-	case workload.Tags:
-		return &j.tags
-	case workload.Text:
-		return &j.texts
-	case workload.Profile, workload.Prefs:
-		return &j.registers
+	if class == workload.Handle {
+		return nil
 	}
-	return nil
+	return &j.finals[slices.IndexFunc(j.finals, func(p Property) bool { return p.Name == PropertyOf(class) })]
 }
 
 // judgeEnd judges the regions' state as answers that claim everything, and compares the
@@ -141,7 +131,11 @@ func (j *judgement) judgeEnd() {
 		}
 	}
 	j.judgeEqual(wrong)
-	j.judgeVersions(wrong)
+	for _, class := range workload.Classes() {
+		if across := rulesOf(class).across; across != nil {
+			across(j, wrong)
+		}
+	}
 }
 
 // judgeEqual finds keys that the regions show differently.
@@ -160,10 +154,6 @@ func (j *judgement) judgeEqual(wrong map[place]bool) {
 			p.violate(fmt.Sprintf("%v: the regions differ: %s", at, j.state.shown(a.Class, a.Key)))
 		}
 	}
-}
-
-func (a *Answer) same(b *Answer) bool {
-	return a.Status == b.Status && string(a.got.Value) == string(b.got.Value) && a.got.Text == b.got.Text && slices.Equal(a.got.Tags, b.got.Tags)
 }
 
 // judgeAnswers judges every read by the vector of its answer.

@@ -153,7 +153,7 @@ func (j *judgement) judgeGone() {
 		end, lost := j.lost[o.at.origin]
 		switch {
 		case !lost || o.at.seq <= end || !o.write():
-		case o.Class == workload.Handle || o.Class == workload.Text || cmp.Or(o.Ack, "local") == "local":
+		case o.Class == workload.Handle || rulesOf(o.Class).ahead || cmp.Or(o.Ack, "local") == "local":
 			if o.certain() {
 				j.gone = append(j.gone, Gone{Record: *o.Record, Age: time.Duration(last[o.at.origin] - o.End)})
 			}

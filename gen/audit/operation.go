@@ -26,24 +26,6 @@ type dot struct {
 	seq    uint64
 }
 
-// argument is what any operation sends.
-type argument struct {
-	By       int64
-	Tag      string
-	Insert   string // a word
-	Claimant string
-	raw      json.RawMessage // a profile, or the fields of prefs
-}
-
-// answer is what any answer shows.
-type answer struct {
-	Value    json.RawMessage
-	Tags     []string
-	Text     string
-	Claimant *string
-	Vector   string `json:"version_vector"`
-}
-
 func (o *operation) ok() bool    { return o.Outcome == measure.OK }
 func (o *operation) read() bool  { return o.Kind == workload.Read }
 func (o *operation) open() bool  { return o.Outcome == measure.Unanswered }
@@ -64,7 +46,7 @@ func understand(records []history.Record) ([]*operation, error) {
 }
 
 func (o *operation) parse() error {
-	if o.arg.raw = o.Arg; len(o.Arg) > 0 && o.Class != workload.Profile && o.Class != workload.Prefs {
+	if len(o.Arg) > 0 && !rulesOf(o.Class).opaque {
 		if err := json.Unmarshal(o.Arg, &o.arg); err != nil {
 			return fmt.Errorf("its argument: %w", err)
 		}
@@ -96,27 +78,6 @@ func (o *operation) parse() error {
 // certain reports whether a write made an event if it was acknowledged: a removal of what is
 // not there makes none.
 func (o *operation) certain() bool {
-	switch o.Kind {
-	case workload.Remove:
-		return false
-	case workload.Patch:
-		_, removes := o.arg.removal()
-		return !removes
-	}
-	return !o.read()
-}
-
-// removal is the field of a patch that takes one away. The workload patches one at a time.
-func (a *argument) removal() (field string, is bool) {
-	for name, value := range fields(a.raw) {
-		return name, string(value) == "null"
-	}
-	return "", false
-}
-
-// fields are the members of an object. One that is none has none.
-func fields(object json.RawMessage) map[string]json.RawMessage {
-	var m map[string]json.RawMessage
-	_ = json.Unmarshal(object, &m)
-	return m
+	idle := rulesOf(o.Class).idle
+	return !o.read() && (idle == nil || !idle(o))
 }

@@ -21,31 +21,6 @@ type plant struct {
 	arg   func(shown *answer) string // empty if it would change nothing that is shown
 }
 
-func plants() []plant {
-	always := func(arg string) func(*answer) string { return func(*answer) string { return arg } }
-	return []plant{
-		{"a lost increment", workload.Counter, workload.Incr, always(`{"by":1}`)},
-		{"a doubled increment", workload.Counter, workload.Decr, always(`{"by":1}`)},
-		{"a lost profile", workload.Profile, workload.Put, always(`"planted"`)},
-		{"a lost tag", workload.Tags, workload.Add, always(`{"tag":"planted"}`)},
-		{"a tag that is back", workload.Tags, workload.Remove, func(shown *answer) string {
-			if len(shown.Tags) == 0 {
-				return ""
-			}
-			return fmt.Sprintf(`{"tag":%q}`, shown.Tags[0])
-		}},
-		{"a lost word", workload.Text, workload.Splice, always(`{"insert":"planted "}`)},
-		{"a lost field", workload.Prefs, workload.Patch, always(`{"planted":1}`)},
-		{"a field that is back", workload.Prefs, workload.Patch, func(shown *answer) string {
-			for field := range fields(shown.Value) {
-				return fmt.Sprintf(`{%q:null}`, field)
-			}
-			return ""
-		}},
-		{"a lost claim", workload.Handle, workload.Claim, always(`{"claimant":"planted"}`)},
-	}
-}
-
 // FindsPlanted fails unless the judge finds faults that are planted in this very history: lost
 // writes of every class that it has, a doubled increment, a removed tag and a field that are back.
 func FindsPlanted(h *history.History, s *State) error {
@@ -111,5 +86,5 @@ func violates(records []history.Record, s *State) bool {
 	}
 	j.judgeEnd()
 	j.judgeHandles()
-	return j.counters.Violated+j.tags.Violated+j.registers.Violated+j.texts.Violated+j.handles.Violated > 0
+	return j.report().Violated() > 0
 }

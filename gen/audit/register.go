@@ -1,6 +1,46 @@
 package audit
 
-import "fmt"
+import (
+	"encoding/json"
+	"fmt"
+)
+
+func splitPut(all *cells, o *operation) {
+	all.of(o, "").append(&write{operation: o, sets: true, value: string(o.Arg)})
+}
+
+func profileViews(a *answer) (map[string]view, error) {
+	return map[string]view{"": {set: len(a.Value) > 0, value: string(a.Value)}}, nil
+}
+
+func splitPatch(all *cells, o *operation) {
+	for field, value := range fields(o.Arg) {
+		all.of(o, field).append(&write{operation: o, sets: string(value) != "null", value: string(value)})
+	}
+}
+
+// removesField reports whether a patch takes its field away. The workload patches one at a time.
+func removesField(o *operation) bool {
+	for _, value := range fields(o.Arg) {
+		return string(value) == "null"
+	}
+	return false
+}
+
+func fieldViews(a *answer) (map[string]view, error) {
+	views := map[string]view{}
+	for field, value := range fields(a.Value) {
+		views[field] = view{set: true, value: string(value)}
+	}
+	return views, nil
+}
+
+// fields are the members of an object. One that is none has none.
+func fields(object json.RawMessage) map[string]json.RawMessage {
+	var m map[string]json.RawMessage
+	_ = json.Unmarshal(object, &m)
+	return m
+}
 
 // judgeRegister: what is shown is a write, or nothing, that no write which the vector claims
 // had seen. Writes that had not seen each other may win or lose: that is for the stamps.

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/pangea-db/pangea/gen/workload"
+	"github.com/pangea-db/pangea/region"
 )
 
 // A judge that overlooks a fault is no use, nor one that accuses more than that.
@@ -17,6 +18,15 @@ func TestJudge_FindsEachPlantedFault(t *testing.T) {
 	for _, f := range r.Findings {
 		if err := (&SelfTestReport{Findings: []Finding{f}}).Err(); err != nil {
 			t.Error(err)
+		}
+	}
+}
+
+// Each class of the regions has a written history in which its final state is wrong.
+func TestWritten_HasAFaultOfEveryClass(t *testing.T) {
+	for _, class := range region.Classes() {
+		if !slices.ContainsFunc(trials(written), func(t trial) bool { return t.fault != "" && t.story[t.changed].asked == "end "+class.String() }) {
+			t.Errorf("no fault of %v: add one to written.txt, and its rules to classes.go", class)
 		}
 	}
 }

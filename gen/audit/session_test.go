@@ -87,7 +87,7 @@ func TestJudge_ExcusesWhatACopyHasUndone(t *testing.T) {
 			}
 			j := read(t, strings.Replace(lines, "%s", ack, 1), state)
 			j.judgeEnd()
-			if accused := j.counters.Violated > 0; accused != (!lost || ack == "peer") {
+			if accused := j.final(workload.Counter).Violated > 0; accused != (!lost || ack == "peer") {
 				t.Errorf("disks lost %t, acknowledged by %s: accused %t", lost, ack, accused)
 			}
 		}

@@ -3,6 +3,7 @@ package audit
 import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/gen/history"
+	"github.com/pangea-db/pangea/gen/workload"
 )
 
 // Stale returns the reads, of those wanted, that show less than there was up to a vector, whatever
@@ -14,7 +15,7 @@ func Stale(h *history.History, there crdt.Vector, wanted func(*history.Record) b
 	}
 	j := &judgement{cells: newCells(ops)}
 	for _, o := range ops {
-		if o.read() && o.ok() && wanted(o.Record) {
+		if o.read() && o.ok() && o.Class != workload.Handle && wanted(o.Record) {
 			if f := j.judgeAnswer(o, there); f != nil && !f.early {
 				stale = append(stale, o.Record)
 			}

@@ -3,7 +3,7 @@ package audit
 import (
 	"encoding/json"
 	"fmt"
-	"strconv"
+	"net/http"
 	"strings"
 
 	"github.com/pangea-db/pangea/crdt"
@@ -65,15 +65,8 @@ func (s *State) shown(class workload.Class, key string) string {
 }
 
 func (a *Answer) text() string {
-	switch {
-	case a.Status == 404:
+	if a.Status == http.StatusNotFound {
 		return "nothing"
-	case a.Class == workload.Tags:
-		return fmt.Sprint(a.got.Tags)
-	case a.Class == workload.Text:
-		return strconv.Quote(a.got.Text)
-	case a.Class == workload.Handle:
-		return a.got.holder()
 	}
-	return string(a.got.Value)
+	return rulesOf(a.Class).show(&a.got)
 }

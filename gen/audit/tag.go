@@ -1,5 +1,30 @@
 package audit
 
+import (
+	"fmt"
+	"slices"
+
+	"github.com/pangea-db/pangea/gen/workload"
+)
+
+func splitTag(all *cells, o *operation) {
+	all.of(o, o.arg.Tag).append(&write{operation: o, sets: o.Kind == workload.Add})
+}
+
+func removesTag(o *operation) bool { return o.Kind == workload.Remove }
+
+// memberViews are the tags of a set, or the words of a text.
+func memberViews(a *answer) (map[string]view, error) {
+	views := map[string]view{}
+	for _, member := range slices.Concat(a.Tags, workload.Words(a.Text)) {
+		if views[member].set {
+			return nil, fmt.Errorf("shows %q twice", member)
+		}
+		views[member] = view{set: true}
+	}
+	return views, nil
+}
+
 // judgeTag: a tag, or a word of a text, is shown if some add is left that no removal had seen, and only then.
 func (c *cell) judgeTag(v view) *fault {
 	if v.set {

@@ -6,6 +6,13 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
+func splitEdit(all *cells, o *operation) {
+	all.of(o, o.arg.Insert).append(&write{operation: o, sets: true})
+	for _, word := range workload.Words(o.Taken) {
+		all.of(o, word).append(&write{operation: o, saw: true})
+	}
+}
+
 // judgeVersions: who names the same version of a text shows the same, and no two words ever
 // change places. Texts that are wrong anyway are left out.
 func (j *judgement) judgeVersions(wrong map[place]bool) {
@@ -21,7 +28,7 @@ func (j *judgement) judgeVersions(wrong map[place]bool) {
 			versions[version] = o
 		case other.got.Text != o.got.Text:
 			wrong[o.place()] = true
-			j.texts.violate(fmt.Sprintf("%v: the version %s was shown as %q and as %q", o.place(), o.got.Vector, other.got.Text, o.got.Text), other, o)
+			j.final(o.Class).violate(fmt.Sprintf("%v: the version %s was shown as %q and as %q", o.place(), o.got.Vector, other.got.Text, o.got.Text), other, o)
 			continue
 		}
 		last := 0
@@ -29,7 +36,7 @@ func (j *judgement) judgeVersions(wrong map[place]bool) {
 			now := order[place{o.Class, o.Key, word}]
 			if now > 0 && now < last {
 				wrong[o.place()] = true
-				j.texts.violate(fmt.Sprintf("%v: %s has changed places: %s", o.place(), word, j.state.shown(o.Class, o.Key)), o)
+				j.final(o.Class).violate(fmt.Sprintf("%v: %s has changed places: %s", o.place(), word, j.state.shown(o.Class, o.Key)), o)
 				break
 			}
 			last = max(last, now)

@@ -186,7 +186,6 @@ func (f *Losses) claimKind(of report.Subject, k Kind) {
 		of.ClaimOfSpeed(a.Given > 0 && a.Age < recent, text, "%s, in %d rounds", a, len(f.Rounds))
 		return
 	}
-	property := map[workload.Class]string{workload.Counter: "counters", workload.Tags: "tags", workload.Profile: "registers", workload.Prefs: "registers", workload.Handle: "handles"}[k.Class]
-	wrong := f.Told.Of(property).Violated
+	wrong := f.Told.Of(audit.PropertyOf(k.Class)).Violated
 	of.Claim(a.Given > 0 && wrong == 0, text, "%s, in %d rounds; %d violations", a, len(f.Rounds), wrong)
 }
