@@ -21,7 +21,7 @@ func generate(seed uint64, world *topology.Topology, other string) plan {
 	g.victim = pick(g, g.regions)
 	p := plan{
 		title: fmt.Sprintf("pangea nemesis -seed %d", seed),
-		load:  load{seed: seed, rate: float64(pick(g, []int{40, 100, 200})), keys: uint64(pick(g, []int{3, 12, 60})), mix: wholeMix, ack: pick(g, []string{"peer", "peer", "local"})},
+		load:  load{seed: seed, rate: float64(pick(g, []int{40, 100, 200})), keys: uint64(pick(g, []int{3, 12, 60})), mix: wholeMix(), ack: pick(g, []string{"peer", "peer", "local"})},
 	}
 	if other != "" {
 		p.title += " -other " + other

@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"io"
@@ -32,7 +33,7 @@ func parseLoad(text string) (l load, err error) {
 	flags.Uint64Var(&l.seed, "seed", 1, "")
 	flags.Float64Var(&l.rate, "rate", 60, "")
 	flags.Uint64Var(&l.keys, "keys", 12, "")
-	flags.StringVar(&l.mix, "mix", wholeMix, "")
+	flags.StringVar(&l.mix, "mix", wholeMix(), "")
 	flags.StringVar(&l.ack, "ack", "peer", "")
 	if err = flags.Parse(strings.Fields(text)); err == nil && flags.NArg() > 0 {
 		err = fmt.Errorf("unknown word %q", flags.Arg(0))
@@ -46,8 +47,14 @@ func parseLoad(text string) (l load, err error) {
 	return l, nil
 }
 
-// wholeMix has more handles than people claim: their promise is the strictest.
-const wholeMix = "counter=30,profile=15,tags=20,prefs=20,handle=15,text=10"
+// wholeMix has every class, and more handles than people claim: their promise is the strictest.
+func wholeMix() string {
+	mix := workload.Mix{workload.Counter: 30, workload.Profile: 15, workload.Tags: 20, workload.Prefs: 20, workload.Handle: 15}
+	for class, share := range mix {
+		mix[class] = cmp.Or(share, 10)
+	}
+	return mix.String()
+}
 
 // clientTimeout is longer than any region takes to say that an outcome is unknown.
 const clientTimeout = 14 * time.Second

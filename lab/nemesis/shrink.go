@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/pangea-db/pangea/gen/workload"
 	"github.com/pangea-db/pangea/internal/shrink"
 )
 
@@ -78,9 +79,9 @@ func (s *search) faults(ctx context.Context) {
 
 // load leaves out classes, and writes.
 func (s *search) load(ctx context.Context) {
-	for _, class := range []string{"counter=1", "tags=1", "prefs=1", "profile=1", "handle=1"} {
+	for _, class := range workload.Classes() {
 		p := s.best
-		if p.load.mix = class; s.breaks(ctx, p) {
+		if p.load.mix = class.String() + "=1"; s.breaks(ctx, p) {
 			break
 		}
 	}

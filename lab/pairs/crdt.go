@@ -17,7 +17,7 @@ import (
 )
 
 const crdtHelp = `Starts a fresh stack below .pangea/bench (yours must be down; its data stays), fires the
-same pairs of conflicting writes at profiles, counters, tags, prefs and texts, waits
+same pairs of conflicting writes at each of %s, waits
 until the regions agree, and counts what is left of each pair. It exits with 1 if another
 class than profiles lost a write or has one twice, if a text mixes the letters of two, if
 regions differ, or if profiles lost none: then there was no conflict.
@@ -29,7 +29,7 @@ func CRDT() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "crdt",
 		Usage: "fire the conflicting writes of lww at every class, and show what each keeps",
-		Help:  crdtHelp,
+		Help:  fmt.Sprintf(crdtHelp, workload.List(workload.Mergeable())),
 		Flags: []cli.Flag{
 			&cli.IntFlag{Name: "pairs", Value: 10_000, Usage: "of writes, for each class"},
 			&cli.FloatFlag{Name: "rate", Value: 500, Usage: "pairs per second"},
@@ -55,7 +55,7 @@ func CRDT() experiment.Experiment {
 func crdtRecord(f *Finding) *report.Record {
 	r := &report.Record{
 		Title: "What every class keeps of conflicting writes",
-		About: "The same pairs of writes to one key, from two regions at once, each pair on a key of its own: " +
+		About: "The same pairs of writes to one key, from two regions at once, each pair on a key of its own, such as " +
 			"two values of a profile, two steps of a counter, two tags, two fields of prefs, two insertions at one place of a text. " +
 			"Lost: pairs of which an acknowledged write is gone when all regions agree.",
 		Figures: f,
@@ -79,7 +79,7 @@ const samples = 10
 func (f *Finding) sample() report.Table {
 	t := report.Table{
 		Caption: fmt.Sprintf("The first %d pairs: who wrote what, what is left in every region, and what the profile, the last writer of which wins, lost of it.", samples),
-		Header:  []string{"key", "first", "second", "profile lost", "profile", "counter", "tags", "prefs", "text"},
+		Header:  append([]string{"key", "first", "second", "profile lost"}, workload.Names(workload.Mergeable())...),
 	}
 	verdicts := f.Pairs[0].Verdicts
 	for i := range verdicts[:min(samples, len(verdicts))] {

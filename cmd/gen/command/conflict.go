@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
-	"slices"
 	"strings"
 	"time"
 
@@ -22,8 +21,8 @@ way between the two, neither region has heard of the other's write. With -seen t
 second waits until its region shows the first, and is no conflict but an overwrite.
 
 Then every key is read from every region. A profile keeps one write of each pair and
-loses the other; a counter, a set of tags, an object of prefs and a text keep both. It exits
-with 1 if the regions differ, hold what nobody wrote, or lose what the class keeps.
+loses the other; every other class keeps both. It exits with 1 if the regions differ,
+hold what nobody wrote, or lose what the class keeps.
 
 The same -seed gives the same keys, regions and moments in each class. Pairs that were
 fired before on the same stack are still there: take another -seed, or -prefix.
@@ -39,7 +38,7 @@ func conflictCommand() *cli.Command {
 		Usage:       "fire pairs of writes at one key from two regions, and see what is left of them",
 		Description: conflictHelp,
 		Flags: []cli.Flag{
-			&cli.StringFlag{Name: "class", Value: "profile", Usage: "profile, counter, tags, prefs or text"},
+			&cli.StringFlag{Name: "class", Value: "profile", Usage: "one of " + workload.List(workload.Mergeable())},
 			&cli.IntFlag{Name: "pairs", Value: 1000, Usage: "how many"},
 			&cli.FloatFlag{Name: "rate", Value: 500, Usage: "pairs per second"},
 			&cli.DurationFlag{Name: "gap", Usage: "how long after the first write the second is sent"},
@@ -84,12 +83,12 @@ func conflictConfig(cmd *cli.Command) (cfg conflict.Config, err error) {
 	if err != nil {
 		return cfg, err
 	}
-	class := slices.IndexFunc(workload.Classes(), func(c workload.Class) bool { return c.String() == cmd.String("class") })
-	if class < 0 {
-		return cfg, fmt.Errorf("class: there is no class %q: use profile, counter, tags, prefs or text", cmd.String("class"))
+	var class workload.Class
+	if class.UnmarshalText([]byte(cmd.String("class"))) != nil {
+		return cfg, fmt.Errorf("class: there is no class %q: use one of %s", cmd.String("class"), workload.List(workload.Mergeable()))
 	}
 	cfg = conflict.Config{
-		Class: workload.Classes()[class], Regions: gen.Regions(top), Pairs: cmd.Int("pairs"), Rate: cmd.Float("rate"),
+		Class: class, Regions: gen.Regions(top), Pairs: cmd.Int("pairs"), Rate: cmd.Float("rate"),
 		Gap: cmd.Duration("gap"), Seen: cmd.Bool("seen"), Seed: cmd.Uint64("seed"), Prefix: cmd.String("prefix"),
 		Wait: cmd.Duration("wait"), Progress: os.Stderr,
 	}

@@ -67,7 +67,7 @@ func runCommand() *cli.Command {
 			&cli.Uint64Flag{Name: "seed", Value: 1, Usage: "what the operations follow from"},
 			&cli.Uint64Flag{Name: "keys", Value: 10_000_000, Usage: "keys per class"},
 			&cli.FloatFlag{Name: "zipf", Value: 1.1, Usage: "exponent of the keys' popularity, above 1"},
-			&cli.StringFlag{Name: "mix", Value: workload.DefaultMix, Usage: "shares of counter, profile, tags, prefs, handle and text"},
+			&cli.StringFlag{Name: "mix", Value: workload.DefaultMix, Usage: "shares of " + workload.List(workload.Classes())},
 			&cli.IntFlag{Name: "reads", Usage: "percentage of the operations that read"},
 			&cli.StringFlag{Name: "prefix", Usage: "what every key starts with", DefaultText: "g<seed>-; r<seed>- with -record"},
 			&cli.StringFlag{Name: "record", Usage: "`FOLDER` to leave every operation in, for gen check"},

@@ -1,0 +1,16 @@
+package report
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/pangea-db/pangea/region"
+)
+
+func TestClasses_AreThoseOfRegions(t *testing.T) {
+	for _, want := range region.Classes() {
+		if !slices.ContainsFunc(classes(), func(c class) bool { return c.name.String() == want.String() }) {
+			t.Errorf("the ledger says nothing of %v: add it to classes.go", want)
+		}
+	}
+}
