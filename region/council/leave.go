@@ -27,12 +27,12 @@ func (c *Council) Leave(ctx context.Context, world region.World) {
 		c.mu.Lock()
 		votes, vote, needed := c.votes, c.vote, c.needed()
 		c.mu.Unlock()
-		if !votes { // what it has agreed to is not known yet, unless that is nothing
-			_, cycle, err := c.store.Vote(ctx)
-			return err == nil && cycle == 0
-		}
 		v := &view{vote: vote}
 		c.look(v)
+		if !votes { // it does not know what it has agreed to, unless that is nothing
+			_, cycle, err := c.store.Vote(ctx)
+			return err == nil && cycle == 0 || v.othersDecide(world)
+		}
 		a := vote.Assignment
 		if !a.Leads() || world.Generation > a.Generation || v.lacksMajority() {
 			return true
@@ -41,6 +41,28 @@ func (c *Council) Leave(ctx context.Context, world region.World) {
 		pending := a.World != v.World.Digest && (v.sameWorld() || time.Since(begun) < position.Silence)
 		return !needed && !pending && !a.Changes() && v.spares(a, world)
 	})
+}
+
+// othersDecide reports whether enough peers have accepted an assignment in which this region has no task.
+func (v *view) othersDecide(world region.World) bool {
+	latest := region.Vote{}
+	for name, p := range v.Peers {
+		if p.Vote != nil && v.present(name) && p.Vote.Accepted.Compare(latest.Accepted) > 0 {
+			latest = *p.Vote
+		}
+	}
+	a := latest.Assignment
+	if !a.Leads() || a.Changes() || slices.Contains(a.Holders, v.self) {
+		return false
+	}
+	for _, is := range a.Leaders {
+		if is.Region == v.self {
+			return false
+		}
+	}
+	accepted := v.backing(func(o *region.Vote) bool { return o.Accepted == latest.Accepted })
+	delete(accepted, v.self)
+	return a.Enough(accepted.has) && v.spares(a, world)
 }
 
 // lacksMajority reports whether topology.yaml lists too few members of the accepted assignment to replace it, or of a
