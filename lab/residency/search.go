@@ -72,6 +72,11 @@ func (s *search) look(ctx context.Context) error {
 	return nil
 }
 
+// dropped reports whether a table no longer exists: regions drop partitions of their logs at any time.
+func dropped(ctx context.Context, db *sql.DB, table string) (is bool) {
+	return db.QueryRowContext(ctx, "select to_regclass($1) is null", table).Scan(&is) == nil && is
+}
+
 // database searches by value, which may be stored compressed, and the files, which have old values too. The writes are
 // so short that Postgres compresses none.
 func (s *search) database(ctx context.Context, region string) error {
@@ -92,7 +97,7 @@ func (s *search) database(ctx context.Context, region string) error {
 	}
 	for _, table := range names {
 		texts, err := column(ctx, db, fmt.Sprintf("select distinct m[1] from %s t, regexp_matches(t::text, $1, 'g') m", table), s.marks.pattern())
-		if err != nil {
+		if err != nil && !dropped(ctx, db, table) {
 			return fmt.Errorf("search the table %s: %w", table, err)
 		}
 		for _, text := range texts {

@@ -63,6 +63,15 @@ func (t *trial) kill(ctx context.Context) error {
 }
 
 func (t *trial) join(ctx context.Context) error {
+	for range 8 { // ap asks the peer that answers first, which may be us
+		if err := t.joinOnce(ctx); err != nil || slices.Contains(t.Donors, home) {
+			return err
+		}
+	}
+	return nil
+}
+
+func (t *trial) joinOnce(ctx context.Context) error {
 	fault, err := t.Chaos().Destroy([]string{"ap"})
 	err = t.during(ctx, fault, err, nil, "ap", "router ap") // that one would send what its clients should not to eu
 	if err != nil {
