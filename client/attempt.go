@@ -33,7 +33,8 @@ func (c *Client) attempt(ctx context.Context, e *endpoint, r request.Request) (r
 		GotConn: func(httptrace.GotConnInfo) { connected = true },
 	}
 	resp, body, err := r.Send(httptrace.WithClientTrace(ctx, trace), c.cfg.HTTP, e.address)
-	class, _, _ := strings.Cut(r.Path[1:], "/")
+	path, _, _ := strings.Cut(r.Path[1:], "?")
+	class, _, _ := strings.Cut(path, "/")
 	seen := Attempt{Address: e.address, Method: r.Method, Class: class, Took: time.Since(begun)}
 	if err != nil {
 		if ctx.Err() == nil || !errors.Is(ctx.Err(), context.Canceled) && seen.Took >= slow {

@@ -10,6 +10,19 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
+// Class is a data class, for List and Read.
+type Class string
+
+// The data classes.
+const (
+	ClassProfile Class = "profile"
+	ClassCounter Class = "counter"
+	ClassTags    Class = "tags"
+	ClassPrefs   Class = "prefs"
+	ClassHandle  Class = "handle"
+	ClassText    Class = "text"
+)
+
 // Profile reads a profile into a value, as encoding/json does.
 func (s *Session) Profile(ctx context.Context, key string, into any) error {
 	return s.read(ctx, request.Read("profile", key), into)

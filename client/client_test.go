@@ -235,7 +235,7 @@ func TestClient_ReadsFromWhoAnswers(t *testing.T) {
 	})
 }
 
-func session(t *testing.T, addresses ...string) *client.Session {
+func session(t testing.TB, addresses ...string) *client.Session {
 	t.Helper()
 	c, err := client.New(client.Config{Addresses: addresses, Timeout: 3 * time.Second})
 	if err != nil {

@@ -47,7 +47,7 @@ const (
 type Attempt struct {
 	Address string
 	Method  string
-	Class   string // a data class, such as counter, or batch
+	Class   string // a data class, such as counter, or batch or read
 	Region  string // that served it, if any did
 	Status  int    // 0 without an answer
 	Err     error  // nil for a success

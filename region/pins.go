@@ -32,6 +32,19 @@ func (p Pins) Find(key string) (prefix, home string) {
 	return "", ""
 }
 
+// Overlapping returns the pins that hold for some key with a prefix.
+func (p Pins) Overlapping(prefix string) Pins {
+	found := Pins{}
+	for pinned, home := range p {
+		for _, spelled := range append(Spellings(pinned), pinned) {
+			if strings.HasPrefix(spelled, prefix) || strings.HasPrefix(prefix, spelled) {
+				found[spelled] = home
+			}
+		}
+	}
+	return found
+}
+
 // begin looks up each beginning of a key: there may be thousands of prefixes.
 func (p Pins) begin(key string) (prefix, home string) {
 	for end := 1; end <= len(key) && len(p) > 0; end++ {

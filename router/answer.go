@@ -26,9 +26,9 @@ type answer struct {
 }
 
 // fetch sends req with body, and reads the answer as far as it fits the buffer.
-func (a *answer) fetch(req *fasthttp.RequestHeader, body []byte, deadline time.Time) (err error) {
+func (a *answer) fetch(req *fasthttp.RequestHeader, body []byte, deadline time.Time, safe bool) (err error) {
 	a.request = append(appendHead(a.request[:0], req, len(body), a.ticket), body...)
-	if a.conn, err = a.upstream.ask(a.request, deadline, isSafe(req.Method())); err != nil {
+	if a.conn, err = a.upstream.ask(a.request, deadline, safe); err != nil {
 		return err
 	}
 	a.resp.StreamBody, a.resp.SkipBody = true, req.IsHead()

@@ -129,6 +129,7 @@ func TestRepeat_ByOutcome(t *testing.T) {
 			s := newStage(t)
 			s.region["us"].set(func(a *actor) { a.handler = c.us })
 			s.servedBy(s.do("GET", "/counter/a", ""), c.reads)
+			s.servedBy(s.do("POST", "/read", `{"class":"counter","key":"a"}`), c.reads)
 			for _, header := range []string{"Prefer", "Idempotency-Key"} { // a key is good for one region
 				asked := s.region["eu"].served.Load()
 				got := s.do("POST", "/counter/a/incr", "", header, "1")

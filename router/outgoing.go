@@ -35,7 +35,7 @@ func appendHead(b []byte, r *fasthttp.RequestHeader, length int, t ticket) []byt
 	if raised != "" {
 		b = appendField(b, minVersionVector, raised)
 	}
-	if length > 0 || !isSafe(r.Method()) {
+	if length > 0 || !r.IsGet() && !r.IsHead() {
 		b = append(strconv.AppendInt(append(b, "Content-Length: "...), int64(length), 10), "\r\n"...)
 	}
 	return append(b, "\r\n"...)

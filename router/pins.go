@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/pangea-db/pangea/internal/httpserver"
@@ -82,12 +83,39 @@ func (f *flight) stay() {
 	}
 }
 
-// hasPinned reports whether a line of a batch is, or may be, for a key that stays in one region. Such a batch goes to no region
-// but this router's, which refuses the lines of others: one that stands in for it would be sent them, or answer with their values.
+// hasPinned reports whether a request for several records is, or may be, for one that stays in a region. Such a request goes to no
+// region but this router's: another one would be sent the key, or answer with the value.
 func (f *flight) hasPinned() bool {
-	if len(f.pins) == 0 {
+	switch {
+	case len(f.pins) == 0:
+		return false
+	case f.path == "/batch":
+		return f.anyLine(func(text []byte) bool {
+			key, ok := api.KeyIn(text)
+			prefix, _ := f.pins.Find(key)
+			return prefix != "" || !ok
+		})
+	case f.path == "/read":
+		return f.anyLine(func(text []byte) bool {
+			ref, ok := api.RefIn(text)
+			return !ok || f.pins.Keep(ref.Class, ref.Key)
+		})
+	}
+	return slices.ContainsFunc(data.Classes(), f.listsPinned)
+}
+
+// listsPinned reports whether the request lists a class, and its query names or includes a key that stays in a region.
+func (f *flight) listsPinned(class data.Class) bool {
+	if !class.Pinnable() || f.path != "/"+class.String() {
 		return false
 	}
+	_, query, _ := strings.Cut(string(f.req.Request.Header.RequestURI()), "?")
+	r, err := api.ParseRange(class, query)
+	return err != nil || len(f.pins.Overlapping(r.Prefix)) > 0 || f.pins.Keep(class, r.After)
+}
+
+// anyLine reports whether a line of the body matches, or the body cannot be unpacked.
+func (f *flight) anyLine(matches func(text []byte) bool) bool {
 	body := f.body
 	if len(f.req.Request.Header.ContentEncoding()) > 0 {
 		var err error
@@ -96,11 +124,7 @@ func (f *flight) hasPinned() bool {
 		}
 	}
 	for text := range bytes.Lines(body) {
-		if len(bytes.TrimSpace(text)) == 0 {
-			continue
-		}
-		key, ok := api.KeyIn(text)
-		if prefix, _ := f.pins.Find(key); prefix != "" || !ok {
+		if len(bytes.TrimSpace(text)) > 0 && matches(text) {
 			return true
 		}
 	}

@@ -69,7 +69,7 @@ func TestPins_AreFoundInABatch(t *testing.T) {
 		"": false, `{"key":"a"}`: false, `{"key":"a","value":"own:a"}` + "\r\n\n": false,
 		`{"key":"own:a"}`: true, `{"key":"a"}` + "\n" + `{"value":1,"key":"\u006fwn:a"}`: true, `{"key":"own:a"`: true,
 	} {
-		f := &flight{Router: &Router{pins: data.Pins{"own:": "us"}}, req: incoming(), body: []byte(body)}
+		f := &flight{path: "/batch", Router: &Router{pins: data.Pins{"own:": "us"}}, req: incoming(), body: []byte(body)}
 		if got := f.hasPinned(); got != want {
 			t.Errorf("%q: %v", body, got)
 		}
@@ -112,6 +112,16 @@ func TestPins_NothingIsSentElsewhere(t *testing.T) {
 		{"POST", "/batch", `{"op":"counter.incr","key":["gdpr:marie"]}`, false},
 		{"POST", "/batch", `{"op":"counter.incr","key":"b"} {"key":"gdpr:marie"}`, false},
 		{"POST", "/batch", `{"op":"counter.incr","key":"marie"}`, true},
+		{"POST", "/read", `{"class":"tags","key":"marie"}` + "\n" + `{"class":"tags","key":"gdpr:marie"}`, false},
+		{"POST", "/read", `{"class":"tag","key":"gdpr:marie"}`, false},
+		{"POST", "/read", `{"class":"tags","key":"marie"}`, true},
+		{"GET", "/tags", "", false},
+		{"GET", "/tags?prefix=gd", "", false},
+		{"GET", "/tags?prefix=gdpr%3Amarie", "", false},
+		{"GET", "/tags?prefix=m&after=gdpr:marie", "", false},
+		{"GET", "/tags?prefix=m&prefix=gdpr:marie", "", false},
+		{"GET", "/tags?prefix=marie", "", true},
+		{"GET", "/handle", "", true},
 		{"POST", "http://h/text/marie/splice?gdpr:", `{"insert":"gdpr:marie"}`, true},
 		{"POST", "/conflicts/us-1/restore", "", true},
 		{"GET", "/digest?class=text", "", true},

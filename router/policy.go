@@ -106,6 +106,6 @@ func mayRepeat(o outcome, safe bool, asked int) bool {
 
 // isSafe reports whether sending a request twice is the same as sending it once.
 // An Idempotency-Key does not make it so: each region remembers its own.
-func isSafe(method []byte) bool {
-	return string(method) == http.MethodGet || string(method) == http.MethodHead
+func isSafe(method []byte, path string) bool {
+	return string(method) == http.MethodGet || string(method) == http.MethodHead || path == "/read"
 }

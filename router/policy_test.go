@@ -70,7 +70,7 @@ func TestMayRepeat(t *testing.T) {
 		}
 	}
 	for method, want := range map[string]bool{"GET": true, "HEAD": true, "POST": false, "PUT": false, "DELETE": false, "PATCH": false} {
-		if got := isSafe([]byte(method)); got != want {
+		if got := isSafe([]byte(method), "/batch"); got != want {
 			t.Errorf("isSafe(%s) = %v", method, got)
 		}
 	}

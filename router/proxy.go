@@ -35,7 +35,7 @@ func (f *flight) proxy() {
 		return
 	}
 	limit := maxBody
-	if f.path == "/batch" {
+	if f.path == "/batch" || f.path == "/read" {
 		limit = maxBatch
 	}
 	body, refusal := readBody(f.req, limit)
@@ -43,7 +43,7 @@ func (f *flight) proxy() {
 		refuse(f.req, *refusal)
 		return
 	}
-	f.body, f.safe = body, isSafe(f.req.Method())
+	f.body, f.safe = body, isSafe(f.req.Method(), f.path)
 	wait, _ := httpserver.PreferredWait(f.req.Request.Header.PeekAll("Prefer"))
 	f.begun = time.Now() // a slow client's time to send the body is its own
 	f.deadline, f.pause = f.begun.Add(f.cfg.Timeout+wait), 3*f.cfg.Timeout+wait
@@ -76,7 +76,7 @@ func (f *flight) fly() *answer {
 		if !ok {
 			return best
 		}
-		if t.name != f.cfg.Region && f.path == "/batch" && f.hasPinned() {
+		if t.name != f.cfg.Region && f.hasPinned() {
 			f.stay()
 			continue
 		}
@@ -111,7 +111,7 @@ func (f *flight) attempt(t ticket) *answer {
 	begun := time.Now()
 	a := f.answers.Get().(*answer)
 	a.ticket = t
-	err := a.fetch(&f.req.Request.Header, f.body, f.deadline)
+	err := a.fetch(&f.req.Request.Header, f.body, f.deadline, f.safe)
 	if err != nil {
 		a.outcome = lost(err)
 	} else {

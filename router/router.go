@@ -122,6 +122,6 @@ func (r *Router) rescue(req *fasthttp.RequestCtx) {
 	if p := recover(); p != nil {
 		r.cfg.Log.Error("request", "method", string(req.Method()), "uri", string(req.Request.Header.RequestURI()),
 			"err", fmt.Sprintf("panic: %v\n%s", p, debug.Stack()))
-		refuse(req, refusal{500, "internal", "The router has a fault: look into its log. " + effect(isSafe(req.Method()))})
+		refuse(req, refusal{500, "internal", "The router has a fault: look into its log. " + effect(req.IsGet() || req.IsHead())})
 	}
 }

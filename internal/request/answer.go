@@ -74,7 +74,7 @@ func (r Request) Parse(status int, body []byte) (a Answer, err error) {
 		}
 	case r.Minimal && status == http.StatusNoContent:
 		return a, nil
-	case r.Path == batchPath:
+	case r.Path == batchPath, r.Path == readPath:
 		return Answer{Lines: body}, nil
 	default:
 		if err = json.Unmarshal(body, &a); err == nil {

@@ -24,7 +24,7 @@ type Request struct {
 }
 
 // Reads reports whether the request changes nothing.
-func (r Request) Reads() bool { return r.Method == http.MethodGet }
+func (r Request) Reads() bool { return r.Method == http.MethodGet || r.Path == readPath }
 
 func path(class, key string) string { return "/" + class + "/" + url.PathEscape(key) }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/httpserver"
+	"github.com/pangea-db/pangea/region"
 )
 
 // Content types of answers.
@@ -24,6 +25,29 @@ const (
 func appendString(b []byte, s string) []byte {
 	b, _ = jsontext.AppendQuote(b, s) // the error is invalid UTF-8, which it replaces
 	return b
+}
+
+func appendTags(b []byte, tags []string) []byte {
+	b = append(b, '[')
+	for i, tag := range tags {
+		if i > 0 {
+			b = append(b, ',')
+		}
+		b = appendString(b, tag)
+	}
+	return append(b, ']')
+}
+
+// appendFields appends an object. The values of fields are JSON.
+func appendFields(b []byte, fields []region.Field) []byte {
+	b = append(b, '{')
+	for i, f := range fields {
+		if i > 0 {
+			b = append(b, ',')
+		}
+		b = append(append(appendString(b, f.Name), ':'), f.Value...)
+	}
+	return append(b, '}')
 }
 
 // open begins an answer with its name: {"key":"…","member":

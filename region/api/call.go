@@ -95,8 +95,8 @@ func (c *call) run() error {
 	if op.touch == nothing {
 		return op.handle(c)
 	}
-	if op.touch >= writeBatch {
-		if err := c.mayWrite(); err != nil {
+	if op.touch >= readLines {
+		if err := c.mayPost(); err != nil {
 			return err
 		}
 	}
@@ -106,7 +106,7 @@ func (c *call) run() error {
 	if err := c.parseConditions(op.touch >= writeBatch); err != nil {
 		return err
 	}
-	if op.touch >= writeBatch {
+	if op.touch >= readLines {
 		if err := c.receive(); err != nil {
 			return err
 		}
@@ -133,7 +133,7 @@ func (c *call) ready() error {
 // receive reads the body. That may take a slow client long: the time for the answer begins after it.
 func (c *call) receive() error {
 	most := limit(c.op.touch == writeText)
-	if c.op.touch == writeBatch {
+	if c.op.touch == writeBatch || c.op.touch == readLines {
 		most = maxBatch
 	}
 	if err := c.readBody(most); err != nil {
@@ -170,8 +170,8 @@ func (c *call) perform(op *operation) error {
 	return op.handle(c)
 }
 
-// mayWrite refuses requests from pages of other sites, and content types other than JSON.
-func (c *call) mayWrite() error {
+// mayPost refuses requests from pages of other sites, and content types other than JSON.
+func (c *call) mayPost() error {
 	if err := c.api.origins().Check(c.req); err != nil {
 		return crossOrigin.because("Send the request from a page of this host or from a program, or add the page's origin to origins in topology.yaml: %v.", err)
 	}

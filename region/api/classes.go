@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/pangea-db/pangea/crdt"
@@ -15,6 +16,9 @@ type Reader interface {
 	Prefs(ctx context.Context, key string) (fields []region.Field, ok bool, err error)
 	// Text reads a text, and a vector that names what it shows: later entries are not edits of it.
 	Text(ctx context.Context, key string) (value string, at crdt.Vector, err error)
+	// List and Read read several records at one moment, up to about maxBytes.
+	List(ctx context.Context, r region.Range, maxBytes int) (region.Page, error)
+	Read(ctx context.Context, refs []region.Ref, maxBytes int) (region.Page, error)
 }
 
 // classRoutes read and write the data classes.
@@ -86,4 +90,40 @@ func opWrite(op []byte, in *values) (w region.Write, err error) {
 		err = impossible.because(`Send "op" as %s.`, lineOps)
 	}
 	return w, err
+}
+
+// appendItem appends the members that a read of the record has, except key and version_vector.
+func (c *call) appendItem(b []byte, item *region.Item) []byte {
+	switch item.Class {
+	case region.Profile:
+		return append(append(b, `,"value":`...), item.Value()...)
+	case region.Counter:
+		return appendCount(append(b, `,"value":`...), cmp.Or(item.Value(), "0"))
+	case region.Tags:
+		return appendTags(append(b, `,"tags":`...), item.Names())
+	case region.Prefs:
+		return appendFields(append(b, `,"value":`...), item.Parts)
+	case region.Text:
+		return appendString(append(b, `,"text":`...), item.Value())
+	case region.Handle:
+		b = appendString(append(b, `,"name":`...), item.Key)
+		b = appendString(append(b, `,"claimant":`...), item.Value())
+		return appendString(append(b, `,"owner":`...), c.api.Handles.Owner(item.Key))
+	}
+	panic("appendItem lacks the class " + item.Class.String())
+}
+
+// missing returns the answer to a read of a record that does not exist; nil if its class reads as empty then.
+func (c *call) missing(ref region.Ref) error {
+	switch ref.Class {
+	case region.Profile:
+		return absent.because("PUT a value first, or wait for the region that did with X-Min-Version-Vector.")
+	case region.Prefs:
+		return absent.because("PATCH a field first, or wait for the region that did with X-Min-Version-Vector.")
+	case region.Handle:
+		p := absent.because("PUT a claimant to claim the handle.")
+		p.owner = c.api.Handles.Owner(ref.Key)
+		return p
+	}
+	return nil
 }

@@ -2,7 +2,7 @@ package api_test
 
 func routeCases() (cases []contractCase) {
 	for _, path := range []string{
-		"/", "//", "/profile", "/nothing", "/nothing/a", "/counter/a/reset", "/counter/a/incr/", "/counter/a/incr/b", "/profile/a/", "//profile/a",
+		"/", "//", "/profiles", "/nothing", "/nothing/a", "/counter/a/reset", "/counter/a/incr/", "/counter/a/incr/b", "/profile/a/", "//profile/a",
 		"/Profile/a", "/batch/", "/handle/a/b", "/../profile/a", "/console",
 	} {
 		cases = append(cases, contractCase{"routes: none at " + path, []step{

@@ -58,6 +58,10 @@ func (c *call) deleteHandle() error {
 
 func (c *call) query() (url.Values, error) {
 	_, raw, _ := strings.Cut(c.uri, "?")
+	return parseQuery(raw)
+}
+
+func parseQuery(raw string) (url.Values, error) {
 	query, err := url.ParseQuery(raw)
 	if err != nil {
 		return nil, malformed.because("Percent-encode the query: %v.", err)
@@ -157,9 +161,7 @@ func (c *call) handle(r region.Result, err error) error {
 		p.owner, p.claimant = owner, r.Value
 		return p
 	case region.Free:
-		p := absent.because("PUT a claimant to claim the handle.")
-		p.owner = owner
-		return p
+		return c.missing(region.Ref{Class: region.Handle, Key: c.key})
 	}
 	c.open("name", "claimant")
 	if r.Value == "" {

@@ -18,10 +18,7 @@ type line struct {
 
 // parse reads one line.
 func (b *batch) parse(raw []byte) (l line) {
-	if b.doc, l.err = document(b.doc[:0], raw); l.err != nil {
-		if bytes.Contains(raw, []byte("}{")) {
-			l.err = malformed.because("Send one JSON object a line. curl -d removes the line ends: use --data-binary.")
-		}
+	if b.doc, l.err = lineDocument(b.doc[:0], raw); l.err != nil {
 		return l
 	}
 	in, err := readLine(b.doc)
@@ -39,6 +36,15 @@ func (b *batch) parse(raw []byte) (l line) {
 	}
 	l.w.Once, l.err = b.once(l.id, raw), err
 	return l
+}
+
+// lineDocument is document for a line of NDJSON.
+func lineDocument(dst, raw []byte) ([]byte, error) {
+	dst, err := document(dst, raw)
+	if err != nil && bytes.Contains(raw, []byte("}{")) {
+		err = malformed.because("Send one JSON object a line. curl -d removes the line ends: use --data-binary.")
+	}
+	return dst, err
 }
 
 // KeyIn returns the key in a line of a batch; false if a region refuses the line before it looks for one.

@@ -27,7 +27,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 	m := &metrics{
 		latency: with.NewHistogramVec(prometheus.HistogramOpts{
 			Name: "pangea_request_seconds",
-			Help: "Time to answer requests that touch state, by class of data (or batch).",
+			Help: "Time to answer requests that touch state, by class of data (or batch, or read) and kind: read, write, or page for several records.",
 			Buckets: []float64{
 				.0005, .001, .002, .003, .004, .006, .008, .01, .015, .02, .03, .04, .06, .08,
 				.1, .15, .2, .3, .5, 1, 2, 5,
@@ -76,6 +76,8 @@ func (m *metrics) latencyOf(class string, t touch) prometheus.Observer {
 	switch t {
 	case readState:
 		return m.latency.WithLabelValues(class, "read")
+	case readPage, readLines:
+		return m.latency.WithLabelValues(class, "page")
 	case writeBatch, writeState, writeText:
 		return m.latency.WithLabelValues(class, "write")
 	}

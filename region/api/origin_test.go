@@ -112,7 +112,7 @@ func TestOrigins_Preflight(t *testing.T) {
 // Who has not written a / as %2F is told.
 func TestRoute_HintsAtASlashInAKey(t *testing.T) {
 	base, _ := shared(t)
-	for do, want := range map[string]bool{"PUT /profile/a/b": true, "GET /tags/a/b/c": true, "POST /counter/a/b/incr": true, "GET /nowhere/a/b": false, "GET /status/a": false, "GET /profile": false} {
+	for do, want := range map[string]bool{"PUT /profile/a/b": true, "GET /tags/a/b/c": true, "POST /counter/a/b/incr": true, "GET /nowhere/a/b": false, "GET /status/a": false, "GET /log": false} {
 		resp, body := ask(t, base, do, "")
 		if resp.StatusCode != 404 || strings.Contains(body, "write a / within a key as %2F") != want {
 			t.Errorf("%s: got %s", do, body)

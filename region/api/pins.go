@@ -14,6 +14,14 @@ func (a *API) stays(key string) error {
 	return nil
 }
 
+// refStays is stays for a record of any class.
+func (a *API) refStays(ref region.Ref) error {
+	if !ref.Class.Pinnable() {
+		return nil
+	}
+	return a.stays(ref.Key)
+}
+
 func pinnedTo(prefix, home string) *problem {
 	p := pinned.because("Send the request to %s, where keys with the prefix %s stay.", home, prefix)
 	p.prefix, p.home = prefix, home

@@ -108,7 +108,7 @@ func (c *call) unexpected(err error) *problem {
 		c.api.cfg.Logger.Error("request", "method", c.method(), "uri", c.uri, "err", err)
 	}
 	switch {
-	case !c.req.IsGet() && !c.req.IsHead():
+	case c.op != nil && c.op.touch >= writeBatch:
 		return unknown.because("The write may stand: read the key, or repeat the request if it is safe to repeat.")
 	case interrupted:
 		return unavailable.because("The answer took too long: try again in a second, here or in another region.")

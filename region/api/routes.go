@@ -3,6 +3,7 @@ package api
 import (
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -45,7 +46,9 @@ const (
 	nothing    touch = iota // always answered
 	accounts                // waits for the client's vector
 	readState               // needs a ready region
-	writeBatch              // needs a request that may write, and reads the body
+	readPage                // is measured apart from reads of one record
+	readLines               // needs a request of an allowed origin, and reads the body
+	writeBatch              // may have an effect
 	writeState              // knows a repeated request by its body
 	writeText               // which may be longer
 )
@@ -63,6 +66,7 @@ type route struct {
 // otherRoutes are those of no class.
 func (a *API) otherRoutes() []route {
 	return []route{
+		{"POST", "/read", readLines, (*call).readTogether},
 		{"POST", "/batch", writeBatch, (*call).batch},
 		{"GET", "/digest", accounts, (*call).getDigest},
 		{"GET", "/ledger", accounts, (*call).getLedger},
@@ -81,12 +85,12 @@ func (a *API) otherRoutes() []route {
 
 func (a *API) table() map[shape]*resource {
 	routes := map[shape]*resource{}
-	for _, o := range append(classRoutes(), a.otherRoutes()...) {
+	for _, o := range slices.Concat(classRoutes(), listRoutes(), a.otherRoutes()) {
 		s, _ := split(o.path)
 		if routes[s] == nil {
 			routes[s] = &resource{holdsKeys: strings.Contains(o.path, "{key}"), answered: a.metrics.answered(strings.TrimSuffix(s.root+"."+s.action, "."))}
 		}
-		routes[s].add(&operation{o.method, o.touch, o.handle, a.metrics.latencyOf(s.root, o.touch), s.root == "handle"})
+		routes[s].add(&operation{o.method, o.touch, o.handle, a.metrics.latencyOf(s.root, o.touch), o.path == "/handle/{name}"})
 	}
 	return routes
 }

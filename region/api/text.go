@@ -31,6 +31,14 @@ func (c *call) appendWholeVersion(b []byte) []byte {
 	return append(append(append(b, `,"version_vector":"`...), c.version.vector.String()...), '"')
 }
 
+// appendVersionOf appends the member version_vector as a read of the class has it.
+func (c *call) appendVersionOf(b []byte, class region.Class) []byte {
+	if class == region.Text {
+		return c.appendWholeVersion(b)
+	}
+	return c.appendVersion(b)
+}
+
 // readText sets c.version to a vector that names exactly what the text shows.
 func (c *call) readText() (string, error) {
 	value, at, err := c.api.Reader.Text(c.ctx, c.key)

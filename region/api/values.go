@@ -14,7 +14,7 @@ func (c *call) getProfile() error {
 		return err
 	}
 	if !ok {
-		return absent.because("PUT a value first, or wait for the region that did with X-Min-Version-Vector.")
+		return c.missing(region.Ref{Class: region.Profile, Key: c.key})
 	}
 	return c.value(value)
 }
@@ -90,14 +90,7 @@ func (c *call) getTags() error {
 		return err
 	}
 	c.open("key", "tags")
-	c.out = append(c.out, '[')
-	for i, tag := range tags {
-		if i > 0 {
-			c.out = append(c.out, ',')
-		}
-		c.out = appendString(c.out, tag)
-	}
-	c.out = append(c.out, ']')
+	c.out = appendTags(c.out, tags)
 	return c.finish(http.StatusOK)
 }
 
@@ -137,17 +130,10 @@ func (c *call) prefs(mustExist bool) error {
 		return err
 	}
 	if !ok && mustExist {
-		return absent.because("PATCH a field first, or wait for the region that did with X-Min-Version-Vector.")
+		return c.missing(region.Ref{Class: region.Prefs, Key: c.key})
 	}
 	c.open("key", "value")
-	c.out = append(c.out, '{')
-	for i, f := range fields {
-		if i > 0 {
-			c.out = append(c.out, ',')
-		}
-		c.out = append(append(appendString(c.out, f.Name), ':'), f.Value...)
-	}
-	c.out = append(c.out, '}')
+	c.out = appendFields(c.out, fields)
 	return c.finish(http.StatusOK)
 }
 

@@ -436,6 +436,176 @@ paths:
         '503': {$ref: '#/components/responses/Unavailable'}
         '504': {$ref: '#/components/responses/Unknown'}
 
+  /profile:
+    get:
+      operationId: listProfiles
+      tags: [data]
+      summary: List profiles.
+      parameters:
+        - $ref: '#/components/parameters/Prefix'
+        - $ref: '#/components/parameters/After'
+        - $ref: '#/components/parameters/Limit'
+        - $ref: '#/components/parameters/Order'
+        - $ref: '#/components/parameters/MinVersionVector'
+        - $ref: '#/components/parameters/Prefer'
+      responses:
+        '200': {$ref: '#/components/responses/Page'}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '500': {$ref: '#/components/responses/Fault'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+        '504': {$ref: '#/components/responses/Unknown'}
+
+  /counter:
+    get:
+      operationId: listCounters
+      tags: [data]
+      summary: List the counters that were written.
+      parameters:
+        - $ref: '#/components/parameters/Prefix'
+        - $ref: '#/components/parameters/After'
+        - $ref: '#/components/parameters/Limit'
+        - $ref: '#/components/parameters/Order'
+        - $ref: '#/components/parameters/MinVersionVector'
+        - $ref: '#/components/parameters/Prefer'
+      responses:
+        '200': {$ref: '#/components/responses/Page'}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '500': {$ref: '#/components/responses/Fault'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+        '504': {$ref: '#/components/responses/Unknown'}
+
+  /tags:
+    get:
+      operationId: listTags
+      tags: [data]
+      summary: List the sets that are not empty.
+      parameters:
+        - $ref: '#/components/parameters/Prefix'
+        - $ref: '#/components/parameters/After'
+        - $ref: '#/components/parameters/Limit'
+        - $ref: '#/components/parameters/Order'
+        - $ref: '#/components/parameters/MinVersionVector'
+        - $ref: '#/components/parameters/Prefer'
+      responses:
+        '200': {$ref: '#/components/responses/Page'}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '500': {$ref: '#/components/responses/Fault'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+        '504': {$ref: '#/components/responses/Unknown'}
+
+  /prefs:
+    get:
+      operationId: listPrefs
+      tags: [data]
+      summary: List objects.
+      parameters:
+        - $ref: '#/components/parameters/Prefix'
+        - $ref: '#/components/parameters/After'
+        - $ref: '#/components/parameters/Limit'
+        - $ref: '#/components/parameters/Order'
+        - $ref: '#/components/parameters/MinVersionVector'
+        - $ref: '#/components/parameters/Prefer'
+      responses:
+        '200': {$ref: '#/components/responses/Page'}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '500': {$ref: '#/components/responses/Fault'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+        '504': {$ref: '#/components/responses/Unknown'}
+
+  /text:
+    get:
+      operationId: listTexts
+      tags: [data]
+      summary: List the texts that are not empty.
+      parameters:
+        - $ref: '#/components/parameters/Prefix'
+        - $ref: '#/components/parameters/After'
+        - $ref: '#/components/parameters/Limit'
+        - $ref: '#/components/parameters/Order'
+        - $ref: '#/components/parameters/MinVersionVector'
+        - $ref: '#/components/parameters/Prefer'
+      responses:
+        '200': {$ref: '#/components/responses/Page'}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '500': {$ref: '#/components/responses/Fault'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+        '504': {$ref: '#/components/responses/Unknown'}
+
+  /handle:
+    get:
+      operationId: listHandles
+      tags: [data]
+      summary: List the handles that are held, by this region's copy.
+      parameters:
+        - $ref: '#/components/parameters/Prefix'
+        - $ref: '#/components/parameters/After'
+        - $ref: '#/components/parameters/Limit'
+        - $ref: '#/components/parameters/Order'
+        - $ref: '#/components/parameters/MinVersionVector'
+        - $ref: '#/components/parameters/Prefer'
+      responses:
+        '200': {$ref: '#/components/responses/Page'}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '500': {$ref: '#/components/responses/Fault'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+        '504': {$ref: '#/components/responses/Unknown'}
+
+  /read:
+    post:
+      operationId: read
+      tags: [data]
+      summary: Read records of any classes at one moment. Handles are read from this region's copy.
+      parameters:
+        - $ref: '#/components/parameters/MinVersionVector'
+        - $ref: '#/components/parameters/Prefer'
+      requestBody:
+        required: true
+        description: One JSON object a line. The schema is of the list of lines.
+        content:
+          application/x-ndjson:
+            schema:
+              type: array
+              minItems: 1
+              maxItems: 1000
+              items: {$ref: '#/components/schemas/ReadLine'}
+      responses:
+        '200':
+          description: One JSON object a line, in the order of the request, and at most 8 MiB. The schema is of the list of lines.
+          headers:
+            X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
+            X-Served-By: {$ref: '#/components/headers/ServedBy'}
+            X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
+          content:
+            application/x-ndjson:
+              schema:
+                type: array
+                minItems: 1
+                items:
+                  oneOf:
+                    - $ref: '#/components/schemas/ReadDone'
+                    - $ref: '#/components/schemas/Problem'
+        '400': {$ref: '#/components/responses/Malformed'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/WrongType'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '500': {$ref: '#/components/responses/Fault'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+        '504': {$ref: '#/components/responses/Unknown'}
+
   /batch:
     post:
       operationId: batch
@@ -1072,6 +1242,26 @@ components:
       required: true
       description: The key, percent-encoded. A `/` in it is `%2F`; `.` and `..` are no keys.
       schema: {$ref: '#/components/schemas/Name'}
+    Prefix:
+      name: prefix
+      in: query
+      description: Only keys that begin with this.
+      schema: {type: string, maxLength: 256}
+    After:
+      name: after
+      in: query
+      description: Only keys after this one, in the order of the list. Send the `next` of the previous page.
+      schema: {type: string, maxLength: 256}
+    Limit:
+      name: limit
+      in: query
+      description: The most records in the page.
+      schema: {type: integer, minimum: 1, maximum: 1000, default: 100}
+    Order:
+      name: order
+      in: query
+      description: By the bytes of the keys.
+      schema: {type: string, enum: [asc, desc], default: asc}
     MinVersionVector:
       name: X-Min-Version-Vector
       in: header
@@ -1210,6 +1400,15 @@ components:
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Handle'}
+    Page:
+      description: A page of records.
+      headers:
+        X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
+        X-Served-By: {$ref: '#/components/headers/ServedBy'}
+        X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/Page'}
     Done:
       description: The write was made, and the client prefers an answer without a body.
       headers:
@@ -1584,6 +1783,8 @@ components:
         owner: {$ref: '#/components/schemas/Region', description: The region that decides about the handle.}
         claimant: {type: string, description: Who holds the handle.}
         id: {type: string, description: The id of the line of a batch.}
+        class: {$ref: '#/components/schemas/Class', description: The class in the line of /read.}
+        key: {type: string, description: The key in the line of /read.}
         version_vector: {$ref: '#/components/schemas/VersionVector', description: 'In a batch, what the lines up to this one show.'}
 
     Profile:
@@ -1660,6 +1861,59 @@ components:
         claimant: {type: [string, 'null'], description: Who holds it. Null means nobody.}
         owner: {$ref: '#/components/schemas/Region', description: The region that decides about it.}
         version_vector: {$ref: '#/components/schemas/VersionVector'}
+
+    Page:
+      description: Records at one moment. A page ends after 1 MiB.
+      type: object
+      additionalProperties: false
+      required: [items, version_vector]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/Item'}}
+        next: {type: string, description: The `after` of the next page. The last page has none.}
+        pinned:
+          type: object
+          description: The prefixes whose keys are not listed here, each with the region in which they stay.
+          additionalProperties: {$ref: '#/components/schemas/Region'}
+        version_vector: {$ref: '#/components/schemas/VersionVector', description: What the region had applied at the moment of the read.}
+    Item:
+      description: A record, with the members that a read of its class has.
+      type: object
+      additionalProperties: false
+      required: [key]
+      properties:
+        key: {type: string}
+        value: {$ref: '#/components/schemas/Value', description: 'Of a profile, a counter or prefs.'}
+        exact: {$ref: '#/components/schemas/Exact'}
+        tags: {type: array, description: Sorted., uniqueItems: true, items: {type: string}}
+        text: {type: string}
+        name: {type: string, description: 'Of a handle, as are claimant and owner.'}
+        claimant: {type: string}
+        owner: {$ref: '#/components/schemas/Region'}
+    ReadLine:
+      description: A record to read.
+      type: object
+      additionalProperties: false
+      required: [class, key]
+      properties:
+        class: {$ref: '#/components/schemas/Class'}
+        key: {$ref: '#/components/schemas/Name'}
+    ReadDone:
+      description: The answer to a line whose record was read.
+      type: object
+      additionalProperties: false
+      required: [status, class, key, version_vector]
+      properties:
+        status: {const: 200}
+        class: {$ref: '#/components/schemas/Class'}
+        key: {type: string}
+        value: {$ref: '#/components/schemas/Value', description: 'Of a profile, a counter or prefs.'}
+        exact: {$ref: '#/components/schemas/Exact'}
+        tags: {type: array, description: Sorted., uniqueItems: true, items: {type: string}}
+        text: {type: string}
+        name: {type: string, description: 'Of a handle, as are claimant and owner.'}
+        claimant: {type: string}
+        owner: {$ref: '#/components/schemas/Region'}
+        version_vector: {$ref: '#/components/schemas/VersionVector', description: What the region had applied at the moment of the read.}
 
     BatchLine:
       description: One write.

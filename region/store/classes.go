@@ -3,6 +3,7 @@ package store
 import (
 	"context"
 	"iter"
+	"slices"
 	"strings"
 
 	"github.com/jackc/pgx/v5"
@@ -31,6 +32,10 @@ func (c *classes) all() []class {
 	return []class{c.profile, c.counter, c.tags, c.prefs, c.handle, c.text}
 }
 
+func (c *classes) of(class region.Class) *layout {
+	return c.all()[slices.Index(region.Classes(), class)].about()
+}
+
 // class is what the store does for a data class.
 type class interface {
 	about() *layout
@@ -51,6 +56,8 @@ type layout struct {
 	create string // makes the table, if no migration does: older builds can still use the database
 	schema int32  // of such a table: the version of the schema from its first row on, which snapshots of older builds would lack
 	events bool   // a row is an event that has not ended (I9)
+	keys   string // selects the keys of the records that exist, once or more each
+	parts  string // selects name and value of each part of the record with the key wanted (region.Item); a null value is no part
 }
 
 func (l *layout) about() *layout { return l }

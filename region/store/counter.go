@@ -20,7 +20,11 @@ func newCounters(s *Store) *table[string, crdt.Counter] {
 		Edit:    maps.Clone[crdt.Counter],
 	})
 	return &table[string, crdt.Counter]{
-		layout:  layout{class: region.Counter, table: "counter"},
+		layout: layout{
+			class: region.Counter, table: "counter",
+			keys:  "select key from counter",
+			parts: "select '', sum(p - n)::text from counter where key = wanted group by key",
+		},
 		batcher: batcher[string, crdt.Counter]{store: s, cache: cache, sql: rows + " where key = any($1) order by key", scan: scanCounters},
 		cells:   cells, put: putCounters, row: func(c crdt.Counter) state.Row { return state.Row{Counter: c} },
 		all:    rows + " order by key, origin",

@@ -18,7 +18,11 @@ type handles struct{ *table[string, crdt.Register] }
 func newHandles(s *Store) handles {
 	const rows = "select name, '', claimant, stamp, origin, seq, ordinal from handle"
 	return handles{&table[string, crdt.Register]{
-		layout:  layout{class: region.Handle, table: "handle", events: true},
+		layout: layout{
+			class: region.Handle, table: "handle", events: true,
+			keys:  "select name as key from handle where claimant is not null",
+			parts: "select '', claimant from handle where name = wanted and claimant is not null",
+		},
 		batcher: batcher[string, crdt.Register]{store: s, sql: rows + " where name = any($1)", scan: scanRegisters},
 		cells:   func(r *state.Rows) map[string]*state.Cell[crdt.Register] { return r.Handle },
 		put:     putRegisters("handle", "name", "claimant"), row: registerRow,

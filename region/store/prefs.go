@@ -15,7 +15,11 @@ func newPrefs(s *Store) *table[state.Member, crdt.Register] {
 	const rows = "select key, field, value, stamp, origin, seq, ordinal from prefs"
 	cells := func(r *state.Rows) map[state.Member]*state.Cell[crdt.Register] { return r.Prefs }
 	return &table[state.Member, crdt.Register]{
-		layout:  layout{class: region.Prefs, table: "prefs", events: true},
+		layout: layout{
+			class: region.Prefs, table: "prefs", events: true,
+			keys:  "select key from prefs",
+			parts: "select field, value from prefs where key = wanted",
+		},
 		batcher: batcher[state.Member, crdt.Register]{store: s, cache: rowcache.Members(&s.cache, cells, registerValues()), sql: rows + " where key = any($1) order by key, field", scan: scanRegisters},
 		cells:   cells, put: putPrefs, row: registerRow,
 		some: someMembers("prefs", "field", "key, field, value, stamp, origin, seq, ordinal"),

@@ -13,7 +13,11 @@ func newProfiles(s *Store) *table[string, crdt.Register] {
 	const rows = "select key, '', value, stamp, origin, seq, ordinal from profile"
 	cells := func(r *state.Rows) map[string]*state.Cell[crdt.Register] { return r.Profile }
 	return &table[string, crdt.Register]{
-		layout:  layout{class: region.Profile, table: "profile", events: true},
+		layout: layout{
+			class: region.Profile, table: "profile", events: true,
+			keys:  "select key from profile",
+			parts: "select '', value from profile where key = wanted",
+		},
 		batcher: batcher[string, crdt.Register]{store: s, cache: rowcache.Single(&s.cache, cells, registerValues()), sql: rows + " where key = any($1)", scan: scanRegisters},
 		cells:   cells, put: putRegisters("profile", "key", "value"), row: registerRow,
 		all:    rows + " order by key",

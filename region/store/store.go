@@ -51,6 +51,7 @@ type Store struct {
 	classes   classes
 	spellings spellings
 	loads     chan struct{} // one for each call of LoadTexts that may read
+	pages     chan struct{} // one for each page that is being read
 	durable   atomic.Pointer[durable]
 	backend   atomic.Uint32 // the database's process for the last session
 
@@ -72,7 +73,7 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 	pool.HealthCheckPeriod = 5 * time.Second
 	pool.BeforeConnect = cfg.renew
 	pool.AfterConnect = func(ctx context.Context, conn *pgx.Conn) error { useColumns(conn.TypeMap()); return insist(ctx, conn) }
-	s := &Store{cfg: cfg, conn: pool.ConnConfig, loads: make(chan struct{}, queriesPerClass)}
+	s := &Store{cfg: cfg, conn: pool.ConnConfig, loads: make(chan struct{}, queriesPerClass), pages: make(chan struct{}, pageConnections)}
 	if s.pool, err = pgxpool.NewWithConfig(ctx, pool); err != nil {
 		return nil, fmt.Errorf("open the readers' pool: %w", err)
 	}

@@ -19,7 +19,11 @@ func newTags(s *Store) *table[state.Member, crdt.Dots] {
 		Measure: func(ds crdt.Dots) (rows, bytes int) { return len(ds), 24 + 48*len(ds) },
 	})
 	return &table[state.Member, crdt.Dots]{
-		layout:  layout{class: region.Tags, table: "tags", events: true},
+		layout: layout{
+			class: region.Tags, table: "tags", events: true,
+			keys:  "select key from tags",
+			parts: "select distinct tag, '' from tags where key = wanted",
+		},
 		batcher: batcher[state.Member, crdt.Dots]{store: s, cache: cache, sql: rows + " where key = any($1) order by key, tag", scan: scanTags},
 		cells:   cells, put: putTags, row: func(dots crdt.Dots) state.Row { return state.Row{Dots: dots} },
 		some:   someMembers("tags", "tag", "key, tag, origin, ordinal, seq"),

@@ -53,7 +53,11 @@ type texts struct {
 }
 
 func newTexts(s *Store) *texts {
-	return &texts{layout{class: region.Text, table: "text_run", create: textTable, schema: textSchema}, rowcache.NewTexts(&s.cache)}
+	return &texts{layout{
+		class: region.Text, table: "text_run", create: textTable, schema: textSchema,
+		keys:  "select key from text_run where removed is null and value <> ''",
+		parts: "select '', string_agg(value, '' order by place) from text_run where key = wanted and removed is null and value <> '' group by key",
+	}, rowcache.NewTexts(&s.cache)}
 }
 
 func (t *texts) fill(b *pgx.Batch, rows *state.Rows) {

@@ -28,6 +28,20 @@ func (r *Region) Text(_ context.Context, key string) (value string, at crdt.Vect
 	return text.New(r.rows[memrows.ID{Class: region.Text, Key: key}].Runs).String(), r.vector.Clone(), r.trouble.ReadError
 }
 
+// List implements api.Reader.
+func (r *Region) List(_ context.Context, of region.Range, maxBytes int) (region.Page, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.rows.List(of, maxBytes, r.vector), r.trouble.ReadError
+}
+
+// Read implements api.Reader.
+func (r *Region) Read(_ context.Context, refs []region.Ref, maxBytes int) (region.Page, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.rows.Read(refs, maxBytes, r.vector), r.trouble.ReadError
+}
+
 // Handle reads a handle.
 func (r *Region) Handle(_ context.Context, name string) (string, region.Position, bool, error) {
 	r.mu.Lock()

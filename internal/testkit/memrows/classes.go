@@ -37,6 +37,10 @@ type registers func(*state.Rows) map[string]*state.Cell[crdt.Register]
 func (registers) common(row state.Row) any         { return row.Register }
 func (registers) live(row state.Row) []crdt.Origin { return []crdt.Origin{row.Register.Origin} }
 
+func (registers) part(row state.Row) (region.Field, bool) {
+	return region.Field{Value: row.Register.Value}, !row.Register.Null
+}
+
 func (cells registers) fill(rows *state.Rows, get getter) {
 	for key, cell := range cells(rows) {
 		cell.Was = get(key, "").Register
@@ -69,6 +73,10 @@ type counters struct{}
 
 func (counters) common(row state.Row) any     { return row.Counter }
 func (counters) live(state.Row) []crdt.Origin { return nil }
+
+func (counters) part(row state.Row) (region.Field, bool) {
+	return region.Field{Value: row.Counter.Value().String()}, true
+}
 
 func (counters) fill(rows *state.Rows, get getter) {
 	for key, cell := range rows.Counter {
@@ -106,6 +114,10 @@ func (tags) live(row state.Row) (logs []crdt.Origin) {
 	return logs
 }
 
+func (tags) part(row state.Row) (region.Field, bool) {
+	return region.Field{Name: row.Name}, true
+}
+
 func (tags) fill(rows *state.Rows, get getter) {
 	for m, cell := range rows.Tags {
 		cell.Was = get(m.Key, m.Name).Dots
@@ -141,6 +153,10 @@ type prefs struct{}
 func (prefs) common(row state.Row) any         { return row.Register }
 func (prefs) live(row state.Row) []crdt.Origin { return []crdt.Origin{row.Register.Origin} }
 
+func (prefs) part(row state.Row) (region.Field, bool) {
+	return region.Field{Name: row.Name, Value: row.Register.Value, Null: row.Register.Null}, true
+}
+
 func (prefs) fill(rows *state.Rows, get getter) {
 	for m, cell := range rows.Prefs {
 		cell.Was = get(m.Key, m.Name).Register
@@ -169,6 +185,11 @@ type texts struct{}
 
 func (texts) common(row state.Row) any     { return letters(row.Runs) }
 func (texts) live(state.Row) []crdt.Origin { return nil }
+
+func (texts) part(row state.Row) (region.Field, bool) {
+	value := text.New(row.Runs).String()
+	return region.Field{Value: value}, value != ""
+}
 
 func (texts) fill(rows *state.Rows, get getter) {
 	for key := range rows.Text {

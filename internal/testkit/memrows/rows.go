@@ -38,6 +38,8 @@ type class interface {
 	changes(rows *state.Rows, put putter)
 	// common is what regions have in common of a row (I7).
 	common(row state.Row) any
+	// part is what a row adds to its region.Item, unless it is Null, and whether the row makes the record exist.
+	part(row state.Row) (part region.Field, exists bool)
 	// live has the log of each event that a row names (I9).
 	live(row state.Row) []crdt.Origin
 }

@@ -98,7 +98,7 @@ func described(sent *http.Request) (*http.Request, error) {
 	req.GetBody = func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(body)), nil }
 	req.Body, req.ContentLength = io.NopCloser(bytes.NewReader(body)), int64(len(body))
 	switch said := req.Header.Get("Content-Type"); {
-	case req.URL.Path == "/batch":
+	case req.URL.Path == "/batch", req.URL.Path == "/read":
 		req.Header.Set("Content-Type", ndjson)
 	case said == "" || said == "application/x-www-form-urlencoded": // as curl has it
 		req.Header.Set("Content-Type", "application/json")

@@ -44,6 +44,7 @@ func (w *pair) look(p *party) {
 		w.tell("its sum there: %s, %t, %v", sum, known, failure(err))
 	}
 	w.lookAside(p)
+	w.readPages(p)
 	for _, key := range []string{"a", "B", "é", "a b", "none"} {
 		w.read(p, key)
 	}
@@ -78,4 +79,20 @@ func (w *pair) read(p *party, key string) {
 	w.tell("handle %s: %s, %+v, %t, %v", key, claimant, at, ok, failure(err))
 	letters, vector, err := p.store.Text(ctx, key)
 	w.tell("text %s: %s, known to the region %t, %v", key, letters, p.applied().Covers(vector), failure(err))
+}
+
+// readPages lists each class, and reads records of all together.
+func (w *pair) readPages(p *party) {
+	one := func(of ...string) string { return of[w.chance.IntN(len(of))] }
+	var refs []region.Ref
+	for _, class := range region.Classes() {
+		r := region.Range{
+			Class: class, Prefix: one("", "", "a", "é"), After: one("", "", "B", "a", "z"), Descending: w.chance.IntN(2) == 0, Limit: 1 + w.chance.IntN(4),
+		}
+		page, err := p.store.List(context.Background(), r, w.chance.IntN(40))
+		w.tell("list %+v: %+v, %v", r, page, failure(err))
+		refs = append(refs, region.Ref{Class: class, Key: one("a", "B", "none")}, region.Ref{Class: region.Tags, Key: one("é", "a b")})
+	}
+	page, err := p.store.Read(context.Background(), refs, w.chance.IntN(200))
+	w.tell("read %+v: %+v, %v", refs, page, failure(err))
 }

@@ -39,6 +39,24 @@ func (d *disk) Text(ctx context.Context, key string) (string, crdt.Vector, error
 	return text.New(t.rows[memrows.ID{Class: region.Text, Key: key}].Runs).String(), at.Clone(), nil
 }
 
+// List implements api.Reader.
+func (d *disk) List(ctx context.Context, of region.Range, maxBytes int) (region.Page, error) {
+	t, err := d.durable(ctx)
+	if err != nil {
+		return region.Page{}, err
+	}
+	return t.rows.List(of, maxBytes, t.applied()), nil
+}
+
+// Read implements api.Reader.
+func (d *disk) Read(ctx context.Context, refs []region.Ref, maxBytes int) (region.Page, error) {
+	t, err := d.durable(ctx)
+	if err != nil {
+		return region.Page{}, err
+	}
+	return t.rows.Read(refs, maxBytes, t.applied()), nil
+}
+
 // Handle implements handles.Reader.
 func (d *disk) Handle(ctx context.Context, name string) (claimant string, at region.Position, ok bool, err error) {
 	t, err := d.durable(ctx)

@@ -1,0 +1,76 @@
+package client
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"iter"
+	"maps"
+	"strings"
+
+	"github.com/pangea-db/pangea/internal/request"
+)
+
+// Range selects records of a class. The zero value selects all, in ascending order.
+type Range = request.Range
+
+// page is the answer to a list.
+type page struct {
+	request.Answer
+	records []Record
+}
+
+// List yields the records of a range in the order of their keys' bytes. It reads a page at a time, each at a moment of its own,
+// and yields a record that exists all the time exactly once. An error ends the iteration.
+//
+// A pinned prefix is listed in its region if the client has an address there. If a part of the range was left out because it
+// stays in another region, List yields ErrPinned after the last record.
+func (s *Session) List(ctx context.Context, class Class, of Range) iter.Seq2[Record, error] {
+	return func(yield func(Record, error) bool) {
+		elsewhere := map[string]string{}
+		for rest, more := of, true; more; {
+			p, err := s.page(ctx, class, rest)
+			if err != nil {
+				yield(Record{}, err)
+				return
+			}
+			for _, record := range p.records {
+				if record.Version = p.Vector; !yield(record, nil) {
+					return
+				}
+			}
+			maps.Copy(elsewhere, p.Pinned)
+			rest.After, more = p.Next, p.Next != ""
+		}
+		if len(elsewhere) > 0 {
+			yield(Record{}, fmt.Errorf("%w: the list lacks keys that stay in other regions: %q", ErrPinned, elsewhere))
+		}
+	}
+}
+
+// page reads one page, in the region to which the whole prefix is pinned if there is one.
+func (s *Session) page(ctx context.Context, class Class, of Range) (page, error) {
+	r, prefix := request.List(string(class), of), []Ref{{class, of.Prefix}}
+	r.Region = s.client.homeOfAny(prefix)
+	p, err := s.readPage(ctx, r)
+	for pinned, home := range p.Pinned {
+		if strings.HasPrefix(of.Prefix, pinned) {
+			s.client.pins.learn(prefix[0].path(), &Problem{Prefix: pinned, Home: home})
+		}
+	}
+	if home := s.client.homeOfAny(prefix); err == nil && home != r.Region {
+		r.Region = home
+		return s.readPage(ctx, r)
+	}
+	return p, err
+}
+
+func (s *Session) readPage(ctx context.Context, r request.Request) (p page, err error) {
+	if p.Answer, err = s.do(ctx, r); err != nil {
+		return p, err
+	}
+	if err := json.Unmarshal(p.Items, &p.records); err != nil {
+		return p, fmt.Errorf("read the items of the answer: %w", err)
+	}
+	return p, nil
+}

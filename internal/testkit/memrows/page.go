@@ -1,0 +1,62 @@
+package memrows
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
+)
+
+// List is store.Store.List, of a database that has applied at.
+func (r Rows) List(of region.Range, maxBytes int, at crdt.Vector) region.Page {
+	page := region.Page{Vector: at}
+	for _, key := range r.keys(of) {
+		item, size := r.item(region.Ref{Class: of.Class, Key: key})
+		if !item.Exists {
+			continue
+		}
+		if page.More = len(page.Items) == of.Limit || maxBytes < 0; page.More {
+			break
+		}
+		page.Items, maxBytes = append(page.Items, item), maxBytes-size
+	}
+	return page
+}
+
+// keys returns the keys of a range that have rows, in its order. It does not use Bounds, which is tested against it.
+func (r Rows) keys(of region.Range) (keys []string) {
+	for id := range r {
+		beyond := of.After == "" || id.Key != of.After && (id.Key < of.After) == of.Descending
+		if id.Class == of.Class && strings.HasPrefix(id.Key, of.Prefix) && beyond {
+			keys = append(keys, id.Key)
+		}
+	}
+	if slices.Sort(keys); of.Descending {
+		slices.Reverse(keys)
+	}
+	return slices.Compact(keys)
+}
+
+// Read is store.Store.Read, of a database that has applied at.
+func (r Rows) Read(refs []region.Ref, maxBytes int, at crdt.Vector) region.Page {
+	page := region.Page{Vector: at}
+	for _, ref := range refs {
+		item, size := r.item(ref)
+		if page.Items, maxBytes = append(page.Items, item), maxBytes-size; maxBytes < 0 {
+			return region.Page{More: true, Vector: at}
+		}
+	}
+	return page
+}
+
+func (r Rows) item(ref region.Ref) (item region.Item, size int) {
+	item.Ref = ref
+	for _, row := range r.Of(ref.Class, ref.Key) {
+		part, exists := classOf(ref.Class).part(row)
+		if item.Exists = item.Exists || exists; exists && !part.Null {
+			item.Parts, size = append(item.Parts, part), size+len(part.Name)+len(part.Value)
+		}
+	}
+	return item, size
+}

@@ -1,0 +1,134 @@
+package api
+
+import (
+	"bytes"
+	"cmp"
+	"net/http"
+
+	"github.com/pangea-db/pangea/region"
+)
+
+// maxRead bounds the answer of POST /read.
+const maxRead = 8 << 20
+
+// asked is a line of POST /read: a record, or the reason why it is not read.
+type asked struct {
+	region.Ref
+	err error
+}
+
+// readTogether answers each line of NDJSON with a record. All are from one moment.
+func (c *call) readTogether() error {
+	lines, err := c.askedLines()
+	if err != nil {
+		return err
+	}
+	refs, err := c.rowsOf(lines)
+	if err != nil {
+		return err
+	}
+	page, err := c.api.Reader.Read(c.ctx, refs, maxRead)
+	if err != nil {
+		return err
+	}
+	c.at(page.Vector)
+	if page.More || !c.answerLines(lines, page.Items) {
+		c.version = nil // the refusal shows nothing
+		return tooLarge.because("Read fewer records at once: the answer would have more than %d bytes.", maxRead)
+	}
+	c.send(http.StatusOK, lineJSON)
+	return nil
+}
+
+// askedLines parses the lines of the body that are not blank.
+func (c *call) askedLines() (lines []asked, err error) {
+	for text := range bytes.Lines(c.raw) {
+		if text = bytes.TrimSpace(text); len(text) == 0 {
+			continue
+		}
+		if len(lines) == maxRecords {
+			return nil, tooLarge.because("Read at most %d records at once.", maxRecords)
+		}
+		ref, err := parseRef(text)
+		lines = append(lines, asked{ref, cmp.Or(err, c.api.refStays(ref))})
+	}
+	if lines == nil {
+		return nil, malformed.because(`Send one JSON object a line, such as {"class":"prefs","key":"cart:42"}.`)
+	}
+	return lines, nil
+}
+
+// RefIn returns the record that a line of POST /read names; false if a region refuses the line.
+func RefIn(text []byte) (ref region.Ref, ok bool) {
+	ref, err := parseRef(text)
+	return ref, err == nil
+}
+
+func parseRef(text []byte) (ref region.Ref, err error) {
+	doc, err := lineDocument(nil, text)
+	if err != nil {
+		return ref, err
+	}
+	in, err := read(doc, "class", "key")
+	if err != nil {
+		return ref, err
+	}
+	class, _ := nameIn(in[0])
+	if classNamed(class) == 0 {
+		return ref, impossible.because(`Send "class" as one of %v.`, region.Classes())
+	}
+	key, _ := nameIn(in[1])
+	if err := checkKey(key); err != nil {
+		return ref, err
+	}
+	return region.Ref{Class: classNamed(class), Key: key}, nil
+}
+
+// rowsOf returns the names under which the records of the valid lines are stored.
+func (c *call) rowsOf(lines []asked) (refs []region.Ref, err error) {
+	for _, l := range lines {
+		if l.err != nil {
+			continue
+		}
+		if l.Class == region.Handle {
+			if l.Key, err = c.api.Handles.Row(c.ctx, l.Key); err != nil {
+				return nil, err
+			}
+		}
+		refs = append(refs, l.Ref)
+	}
+	return refs, nil
+}
+
+// answerLines writes the answer to c.out, and reports whether it fits. items has one for each valid line.
+func (c *call) answerLines(lines []asked, items []region.Item) bool {
+	c.out = c.out[:0]
+	for _, l := range lines {
+		var item *region.Item
+		if l.err == nil {
+			if item, items = &items[0], items[1:]; !item.Exists {
+				l.err = c.missing(item.Ref)
+			}
+		}
+		if c.out = c.appendLine(c.out, l, item); len(c.out) > maxRead {
+			return false
+		}
+	}
+	return true
+}
+
+func (c *call) appendLine(b []byte, l asked, item *region.Item) []byte {
+	if b = append(b, '{'); l.err != nil {
+		b = c.appendProblem(b, c.asProblem(l.err))
+	} else {
+		b = append(b, `"status":200`...)
+	}
+	if l.Key != "" {
+		b = appendString(append(b, `,"class":`...), l.Class.String())
+		b = appendString(append(b, `,"key":`...), l.Key)
+	}
+	if l.err == nil {
+		b = c.appendItem(b, item)
+	}
+	return append(c.appendVersionOf(b, l.Class), '}', '\n')
+}
