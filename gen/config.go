@@ -36,6 +36,9 @@ type Config struct {
 	// less.
 	Vector bool `json:"vector,omitempty"`
 
+	// Pages sends one read in three as a list, and one by POST /read.
+	Pages bool `json:"pages,omitempty"`
+
 	// Regions is who is asked for the lag while the run lasts. Defaults to nobody.
 	Regions []Endpoint `json:"regions"`
 

@@ -145,6 +145,18 @@ func (l *Load) read(o *order) {
 	}
 }
 
+// readByTurns sends a read by one of the routes, and returns its answer as that of a single read.
+func (l *Load) readByTurns(o order, body *bytes.Buffer) (client.Answer, error) {
+	route := workload.RouteOf(o.op.Index/uint64(len(l.clients)), o.op.Class, o.op.Kind) // places take turns too
+	var whole bytes.Buffer
+	answer, err := l.clients[o.place].Do(route.Request(o.op.Request, o.op.Class, o.op.Key), &whole)
+	status, single := route.Answer(answer.Status, whole.Bytes(), o.op.Class, o.op.Key)
+	if answer.Status = status; body != nil {
+		body.Write(single)
+	}
+	return answer, err
+}
+
 func names(endpoints []Endpoint) []string {
 	var list []string
 	for _, e := range endpoints {

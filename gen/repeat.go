@@ -18,6 +18,9 @@ const repeatAfter = 200 * time.Millisecond
 // does not know the key, and says that the claimant has the handle already, or no more.
 func (l *Load) ask(o order, body *bytes.Buffer) (client.Answer, error) {
 	request, c := o.op.Request, l.clients[o.place]
+	if l.cfg.Pages && o.op.Kind == workload.Read {
+		return l.readByTurns(o, body)
+	}
 	if l.cfg.Repeat == 0 || o.op.Kind == workload.Read || o.op.Class == workload.Handle {
 		return c.Do(request, body)
 	}

@@ -25,7 +25,7 @@ func splitStep(all *cells, o *operation) {
 
 func counterViews(a *answer) (map[string]view, error) {
 	var n int64
-	if err := json.Unmarshal(a.Value, &n); err != nil {
+	if err := json.Unmarshal(a.Value, &n); err != nil && a.Value != nil { // a counter that is not listed is 0
 		return nil, fmt.Errorf("shows %s, which is no number", a.Value)
 	}
 	return map[string]view{"": {count: n}}, nil

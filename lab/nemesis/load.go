@@ -70,7 +70,7 @@ func (l load) on(world *topology.Topology, lost map[string]bool) ([]gen.Config, 
 	routed := gen.Config{
 		Workload: workload.Config{Seed: l.seed, Keys: l.keys, Zipf: 1.1, Mix: mix, Reads: 35, Prefix: "nemesis-"},
 		Rate:     l.rate / 2, Duration: time.Hour, Timeout: clientTimeout, // it is stopped before
-		Places: gen.Routers(world), Regions: gen.Regions(world), Hop: 0.2, Vector: true, Ack: l.ack, Sessions: 4,
+		Places: gen.Routers(world), Regions: gen.Regions(world), Hop: 0.2, Vector: true, Pages: true, Ack: l.ack, Sessions: 4,
 	}
 	loads := []gen.Config{routed}
 	for i, region := range gen.Regions(world) {
