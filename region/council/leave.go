@@ -19,6 +19,9 @@ func (c *Council) Resign(ctx context.Context) {
 	})
 }
 
+// removedPatience is how long a region that leaves waits for the vote of another one that is removed.
+const removedPatience = 30 * time.Second
+
 // Leave is Resign for a region that does not come back. It waits until the world that stays can decide without it, unless too few of
 // its voters are left for that, or a new generation lets it decide anyway.
 func (c *Council) Leave(ctx context.Context, world region.World) {
@@ -29,9 +32,12 @@ func (c *Council) Leave(ctx context.Context, world region.World) {
 		c.mu.Unlock()
 		v := &view{vote: vote}
 		c.look(v)
+		if time.Since(begun) >= removedPatience && v.awaitsRemoved(world, votes) {
+			return true
+		}
 		if !votes { // it does not know what it has agreed to, unless that is nothing
 			_, cycle, err := c.store.Vote(ctx)
-			return err == nil && cycle == 0 || v.othersDecide(world)
+			return err == nil && cycle == 0
 		}
 		a := vote.Assignment
 		if !a.Leads() || world.Generation > a.Generation || v.lacksMajority() {
@@ -43,26 +49,20 @@ func (c *Council) Leave(ctx context.Context, world region.World) {
 	})
 }
 
-// othersDecide reports whether enough peers have accepted an assignment in which this region has no task.
-func (v *view) othersDecide(world region.World) bool {
-	latest := region.Vote{}
-	for name, p := range v.Peers {
-		if p.Vote != nil && v.present(name) && p.Vote.Accepted.Compare(latest.Accepted) > 0 {
-			latest = *p.Vote
-		}
+// awaitsRemoved reports whether a vote needs a peer that is removed too, and that takes no part. A region that does
+// not know its own vote may need the answer of any peer.
+func (v *view) awaitsRemoved(world region.World, votes bool) bool {
+	gone := func(name string) bool {
+		return name != v.self && !staysIn(world, name) && (!v.present(name) || v.Peers[name].Vote == nil)
 	}
-	a := latest.Assignment
-	if !a.Leads() || a.Changes() || slices.Contains(a.Holders, v.self) {
-		return false
+	if a := v.vote.Assignment; votes {
+		return a.Leads() && !a.Enough(func(name string) bool { return !gone(name) })
 	}
-	for _, is := range a.Leaders {
-		if is.Region == v.self {
-			return false
-		}
-	}
-	accepted := v.backing(func(o *region.Vote) bool { return o.Accepted == latest.Accepted })
-	delete(accepted, v.self)
-	return a.Enough(accepted.has) && v.spares(a, world)
+	return slices.ContainsFunc(v.World.Voters(), gone)
+}
+
+func staysIn(world region.World, name string) bool {
+	return slices.Contains(world.Regions, name) || name == region.Witness && world.Witness
 }
 
 // lacksMajority reports whether topology.yaml lists too few members of the accepted assignment to replace it, or of a
@@ -81,9 +81,7 @@ func (v *view) lacksMajority() bool {
 
 // spares reports whether most members are in reach among those that stay, or cannot be.
 func (v *view) spares(a *region.Assignment, world region.World) bool {
-	stays := func(name string) bool {
-		return slices.Contains(world.Regions, name) || name == region.Witness && world.Witness
-	}
+	stays := func(name string) bool { return staysIn(world, name) }
 	return !a.Most(stays) || a.Most(func(name string) bool { return stays(name) && v.present(name) })
 }
 
