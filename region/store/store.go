@@ -103,6 +103,9 @@ func (s *Store) migrateSchema(ctx context.Context, conn *pgx.Conn) error {
 	if err := m.LoadMigrations(files); err != nil {
 		return fmt.Errorf("load migrations: %w", err)
 	}
+	if len(m.Migrations) >= agreedSchema {
+		return fmt.Errorf("migration %d would not run: databases reach that version without it, so use layout.create", agreedSchema)
+	}
 	version, err := m.GetCurrentVersion(ctx)
 	if err != nil {
 		return fmt.Errorf("read the schema's version: %w", err)
