@@ -28,8 +28,8 @@ type page struct {
 func (s *Session) List(ctx context.Context, class Class, of Range) iter.Seq2[Record, error] {
 	return func(yield func(Record, error) bool) {
 		elsewhere := map[string]string{}
-		for rest, more := of, true; more; {
-			p, err := s.page(ctx, class, rest)
+		for rest, region, more := of, "", true; more; {
+			p, err := s.page(ctx, class, rest, region)
 			if err != nil {
 				yield(Record{}, err)
 				return
@@ -40,7 +40,7 @@ func (s *Session) List(ctx context.Context, class Class, of Range) iter.Seq2[Rec
 				}
 			}
 			maps.Copy(elsewhere, p.Pinned)
-			rest.After, more = p.Next, p.Next != ""
+			rest.After, region, more = p.Next, p.NextRegion, p.Next != ""
 		}
 		if len(elsewhere) > 0 {
 			yield(Record{}, fmt.Errorf("%w: the list lacks keys that stay in other regions: %q", ErrPinned, elsewhere))
@@ -48,9 +48,12 @@ func (s *Session) List(ctx context.Context, class Class, of Range) iter.Seq2[Rec
 	}
 }
 
-// page reads one page, in the region to which the whole prefix is pinned if there is one.
-func (s *Session) page(ctx context.Context, class Class, of Range) (page, error) {
+// page reads one page in a region or, if that is "", in the one to which the whole prefix is pinned, or else in any.
+func (s *Session) page(ctx context.Context, class Class, of Range, region string) (page, error) {
 	r, prefix := request.List(string(class), of), []Ref{{class, of.Prefix}}
+	if r.Region = region; region != "" {
+		return s.readPage(ctx, r)
+	}
 	r.Region = s.client.homeOfAny(prefix)
 	p, err := s.readPage(ctx, r)
 	for pinned, home := range p.Pinned {

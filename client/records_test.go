@@ -2,11 +2,13 @@ package client_test
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/pangea-db/pangea/client"
 	"github.com/pangea-db/pangea/crdt"
@@ -22,6 +24,7 @@ func TestRecords(t *testing.T) {
 	t.Run("each once", func(t *testing.T) { listEachOnce(t, session(t, w.URL("us", ""))) })
 	t.Run("each class", func(t *testing.T) { readEachClass(t, session(t, w.URL("us", ""))) })
 	t.Run("pinned", func(t *testing.T) { followPins(t, w) })
+	t.Run("pinned next", func(t *testing.T) { keepNextAtHome(t, w) })
 }
 
 func keysOf(t *testing.T, s *client.Session, class client.Class, of client.Range) (keys []string, err error) {
@@ -135,5 +138,25 @@ func followPins(t *testing.T, w *regiontest.World) {
 	}
 	if got, err := us.Read(t.Context(), refs...); err != nil || string(got[0].Value) != "2" || !errors.Is(got[1].Err, client.ErrPinned) {
 		t.Errorf("without one: %+v, %v", got, err)
+	}
+}
+
+// keepNextAtHome stops eu after a page that ends with a pinned key. us would answer, but must not be sent that key.
+func keepNextAtHome(t *testing.T, w *regiontest.World) {
+	s := session(t, w.URL("eu", ""), w.URL("us", ""))
+	if err := cmp.Or(s.AddTag(t.Context(), "gdpr:ada", "x"), s.AddTag(t.Context(), "guest", "x", client.With(client.All))); err != nil {
+		t.Fatal(err)
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	var got []string
+	for r, err := range s.List(ctx, client.ClassTags, client.Range{Prefix: "g", PageSize: 1}) {
+		if got = append(got, r.Key); len(got) == 1 && err == nil {
+			w.Stop(t, "eu")
+			time.AfterFunc(time.Second, cancel)
+		}
+	}
+	if !slices.Equal(got, []string{"gdpr:ada", ""}) {
+		t.Errorf("got %q, want one record and an error", got)
 	}
 }

@@ -36,7 +36,7 @@ type Config struct {
 	// less.
 	Vector bool `json:"vector,omitempty"`
 
-	// Pages sends one read in three as a list, and one by POST /read.
+	// Pages sends half of the reads as lists, and a quarter by POST /read.
 	Pages bool `json:"pages,omitempty"`
 
 	// Regions is who is asked for the lag while the run lasts. Defaults to nobody.

@@ -3,6 +3,7 @@ package router
 import (
 	"bytes"
 	"encoding/json"
+	"maps"
 	"net/http"
 	"net/url"
 	"slices"
@@ -83,7 +84,7 @@ func (f *flight) stay() {
 	}
 }
 
-// hasPinned reports whether a request for several records is, or may be, for one that stays in a region. Such a request goes to no
+// hasPinned reports whether a line of the body is, or may be, for a key that stays in a region. Such a request goes to no
 // region but this router's: another one would be sent the key, or answer with the value.
 func (f *flight) hasPinned() bool {
 	switch {
@@ -101,17 +102,20 @@ func (f *flight) hasPinned() bool {
 			return !ok || f.pins.Keep(ref.Class, ref.Key)
 		})
 	}
-	return slices.ContainsFunc(data.Classes(), f.listsPinned)
+	return false
 }
 
-// listsPinned reports whether the request lists a class, and its query names or includes a key that stays in a region.
-func (f *flight) listsPinned(class data.Class) bool {
-	if !class.Pinnable() || f.path != "/"+class.String() {
-		return false
+// listsPinned reports whether the request is a list whose query names a pinned key, or that the region would answer with one.
+func (f *flight) listsPinned(region string) bool {
+	for _, class := range data.Classes() {
+		if class.Pinnable() && f.path == "/"+class.String() {
+			_, query, _ := strings.Cut(string(f.req.Request.Header.RequestURI()), "?")
+			r, err := api.ParseRange(class, query)
+			homes := slices.Collect(maps.Values(f.pins.Overlapping(r.Prefix)))
+			return err != nil || f.pins.Keep(class, r.Prefix) || f.pins.Keep(class, r.After) || slices.Contains(homes, region)
+		}
 	}
-	_, query, _ := strings.Cut(string(f.req.Request.Header.RequestURI()), "?")
-	r, err := api.ParseRange(class, query)
-	return err != nil || len(f.pins.Overlapping(r.Prefix)) > 0 || f.pins.Keep(class, r.After)
+	return false
 }
 
 // anyLine reports whether a line of the body matches, or the body cannot be unpacked.
@@ -123,7 +127,7 @@ func (f *flight) anyLine(matches func(text []byte) bool) bool {
 			return true
 		}
 	}
-	for text := range bytes.Lines(body) {
+	for text := range bytes.Lines(bytes.TrimPrefix(body, []byte("\ufeff"))) {
 		if len(bytes.TrimSpace(text)) > 0 && matches(text) {
 			return true
 		}

@@ -91,7 +91,7 @@ func TestPins_AreFoundInABatch(t *testing.T) {
 // batch, however that is written.
 func TestPins_NothingIsSentElsewhere(t *testing.T) {
 	s := newStage(t)
-	s.top.Pins = data.Pins{"gdpr:": "us"}
+	s.top.Pins = data.Pins{"gdpr:": "us", "there:": "eu"}
 	s.change("us", "eu")
 	s.region["us"].set(func(a *actor) { a.ready = false })
 	s.until("eu is current", func() bool { return s.current() == "eu" })
@@ -116,7 +116,9 @@ func TestPins_NothingIsSentElsewhere(t *testing.T) {
 		{"POST", "/read", `{"class":"tag","key":"gdpr:marie"}`, false},
 		{"POST", "/read", `{"class":"tags","key":"marie"}`, true},
 		{"GET", "/tags", "", false},
-		{"GET", "/tags?prefix=gd", "", false},
+		{"GET", "/tags?prefix=gd", "", true},
+		{"GET", "/tags?prefix=the", "", false},
+		{"POST", "/read", "\ufeff" + `{"class":"tags","key":"marie"}`, true},
 		{"GET", "/tags?prefix=gdpr%3Amarie", "", false},
 		{"GET", "/tags?prefix=m&after=gdpr:marie", "", false},
 		{"GET", "/tags?prefix=m&prefix=gdpr:marie", "", false},

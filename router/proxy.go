@@ -80,6 +80,10 @@ func (f *flight) fly() *answer {
 			f.stay()
 			continue
 		}
+		if t.name != f.cfg.Region && len(f.pins) > 0 && f.listsPinned(t.name) {
+			f.tried = append(f.tried, t.index)
+			continue
+		}
 		a := f.attempt(t)
 		best = better(best, a)
 		if !mayRepeat(a.outcome, f.safe, f.asked) || time.Now().After(f.deadline) {

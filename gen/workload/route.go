@@ -17,6 +17,7 @@ const (
 	Single   Route = iota // GET /{class}/{key}
 	Together              // POST /read, with the records of all classes under the key
 	Listed                // GET /{class}, with the key as the prefix
+	Resumed               // GET /{class}, in descending order from just after the key
 	routes
 )
 
@@ -34,6 +35,8 @@ func (r Route) Request(single request.Request, class Class, key string) request.
 	switch r {
 	case Listed:
 		other = request.List(class.String(), request.Range{Prefix: key, PageSize: 3})
+	case Resumed:
+		other = request.List(class.String(), request.Range{After: key + " ", Descending: true, PageSize: 3})
 	case Together:
 		var lines bytes.Buffer
 		for each := range classes {
@@ -52,7 +55,7 @@ func (r Route) Answer(status int, body []byte, class Class, key string) (int, []
 		return http.StatusServiceUnavailable, body
 	case r == Single || status != http.StatusOK:
 		return status, body
-	case r == Listed:
+	case r != Together:
 		return firstItem(body, key)
 	}
 	var line struct{ Status int }

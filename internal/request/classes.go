@@ -19,9 +19,10 @@ type Answer struct {
 	Owner    string          `json:"owner"`    // the region that decides about it
 	Vector   string          `json:"version_vector"`
 
-	Items  json.RawMessage   `json:"items"` // of a list, as are Next and Pinned
-	Next   string            `json:"next"`
-	Pinned map[string]string `json:"pinned"`
+	Items      json.RawMessage   `json:"items"` // of a list, as are the next three
+	Next       string            `json:"next"`
+	NextRegion string            `json:"next_region"`
+	Pinned     map[string]string `json:"pinned"`
 
 	Shown      string        `json:"-"` // X-Version-Vector: what the answer shows, shorter than Vector if there are very many logs
 	Lines      []byte        `json:"-"` // of a batch or of /read: one for each line of the request

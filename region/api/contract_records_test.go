@@ -48,7 +48,7 @@ func large() string { return `"` + strings.Repeat("x", 60_000) + `"` }
 
 func listCases() []contractCase {
 	var refusals []step
-	for _, query := range []string{"limit=0", "limit=1001", "limit=x", "order=up", "prefix=%00", "after=%FF", "prefix=%zz", "prefix=a&prefix=b"} {
+	for _, query := range []string{"limit=0", "limit=1001", "limit=x", "order=up", "next=a", "prefix=%00", "after=%FF", "prefix=%zz", "prefix=a&prefix=b"} {
 		refusals = append(refusals, step{Do: "GET /profile?" + query, Status: 400, Problem: "malformed"})
 	}
 	return []contractCase{

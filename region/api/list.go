@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"net/http"
+	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -49,13 +50,8 @@ func (c *call) list(class region.Class) error {
 // ParseRange reads the query of a list. An empty parameter has its default.
 func ParseRange(class region.Class, raw string) (r region.Range, err error) {
 	query, err := parseQuery(raw)
-	if err != nil {
+	if err = cmp.Or(err, checkParameters(query)); err != nil {
 		return r, err
-	}
-	for _, name := range []string{"prefix", "after"} {
-		if text := query.Get(name); text != "" && !isText(text) || len(query[name]) > 1 {
-			return r, malformed.because("Send ?%s= once, with up to %d bytes of UTF-8 without control characters.", name, maxText)
-		}
 	}
 	order := strings.ToLower(cmp.Or(query.Get("order"), "asc"))
 	if order != "asc" && order != "desc" {
@@ -72,23 +68,41 @@ func ParseRange(class region.Class, raw string) (r region.Range, err error) {
 	return r, nil
 }
 
-// appendItems appends the members items and next. It leaves out rows whose keys were pinned to another region after they
+// checkParameters refuses what a list would otherwise ignore: with ?next= a client would get the first page for ever. Scripts
+// send ?_= against caches.
+func checkParameters(query url.Values) error {
+	for name, values := range query {
+		switch {
+		case !slices.Contains([]string{"prefix", "after", "limit", "order", "_"}, name):
+			return malformed.because("A list has the parameters prefix, after, limit and order, not %.32q.", name)
+		case len(values) > 1 || values[0] != "" && !isText(values[0]):
+			return malformed.because("Send ?%s= once, with up to %d bytes of UTF-8 without control characters.", name, maxText)
+		}
+	}
+	return nil
+}
+
+// appendItems appends the members items, next and next_region. It leaves out rows whose keys were pinned to another region after they
 // were written: a read refuses them too.
 func (c *call) appendItems(b []byte, page region.Page) []byte {
 	b = append(b, `"items":[`...)
-	last, comma := "", ""
+	last, comma := region.Ref{}, ""
 	for _, item := range page.Items {
 		if len(b) > maxListed {
 			page.More = true
 			break
 		}
-		if last = item.Key; c.api.refStays(item.Ref) == nil {
+		if last = item.Ref; c.api.refStays(item.Ref) == nil {
 			b = appendString(append(append(b, comma...), `{"key":`...), item.Key)
 			b, comma = append(c.appendItem(b, &item), '}'), ","
 		}
 	}
-	if b = append(b, ']'); page.More {
-		b = appendString(append(b, `,"next":`...), last)
+	if b = append(b, ']'); !page.More {
+		return b
+	}
+	b = appendString(append(b, `,"next":`...), last.Key)
+	if c.api.cfg.Topology().Pins.Keep(last.Class, last.Key) {
+		b = appendString(append(b, `,"next_region":`...), c.api.cfg.Region)
 	}
 	return b
 }

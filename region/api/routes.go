@@ -149,6 +149,9 @@ func (c *call) find() (err error) {
 	if c.key, err = url.PathUnescape(key); err != nil {
 		return malformed.because("The path is not percent-encoded: write %% as %%25.")
 	}
+	if c.key == "" && s.segments == 2 && c.req.IsGet() && classNamed(s.root) != 0 {
+		return badKey.because("Name a key, or list records with GET /%s, without the last slash.", s.root)
+	}
 	if err = checkKey(c.key); err == nil && found.holdsKeys {
 		err = c.api.stays(c.key)
 	}

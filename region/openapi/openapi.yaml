@@ -1870,6 +1870,7 @@ components:
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/Item'}}
         next: {type: string, description: The `after` of the next page. The last page has none.}
+        next_region: {$ref: '#/components/schemas/Region', description: '`next` is a pinned key: send it to this region only.'}
         pinned:
           type: object
           description: The prefixes whose keys are not listed here, each with the region in which they stay.

@@ -69,7 +69,7 @@ func runCommand() *cli.Command {
 			&cli.FloatFlag{Name: "zipf", Value: 1.1, Usage: "exponent of the keys' popularity, above 1"},
 			&cli.StringFlag{Name: "mix", Value: workload.DefaultMix, Usage: "shares of " + workload.List(workload.Classes())},
 			&cli.IntFlag{Name: "reads", Usage: "percentage of the operations that read"},
-			&cli.BoolFlag{Name: "pages", Usage: "send one read in three as a list, and one by POST /read"},
+			&cli.BoolFlag{Name: "pages", Usage: "send half of the reads as lists, and a quarter by POST /read"},
 			&cli.StringFlag{Name: "prefix", Usage: "what every key starts with", DefaultText: "g<seed>-; r<seed>- with -record"},
 			&cli.StringFlag{Name: "record", Usage: "`FOLDER` to leave every operation in, for gen check"},
 			&cli.IntFlag{Name: "sessions", Value: 10, Usage: "clients near each region, who take turns"},
