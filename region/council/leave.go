@@ -19,8 +19,8 @@ func (c *Council) Resign(ctx context.Context) {
 	})
 }
 
-// removedPatience is how long a region that leaves waits for the vote of another one that is removed.
-const removedPatience = 30 * time.Second
+// leavePatience is how long a region that leaves waits for an agreement that may never come.
+const leavePatience = 30 * time.Second
 
 // Leave is Resign for a region that does not come back. It waits until the world that stays can decide without it, unless too few of
 // its voters are left for that, or a new generation lets it decide anyway.
@@ -32,7 +32,8 @@ func (c *Council) Leave(ctx context.Context, world region.World) {
 		c.mu.Unlock()
 		v := &view{vote: vote}
 		c.look(v)
-		if time.Since(begun) >= removedPatience && v.awaitsRemoved(world, votes) {
+		waited := time.Since(begun)
+		if waited >= leavePatience && v.awaitsRemoved(world, votes) {
 			return true
 		}
 		if !votes { // it does not know what it has agreed to, unless that is nothing
@@ -44,7 +45,7 @@ func (c *Council) Leave(ctx context.Context, world region.World) {
 			return true
 		}
 		// The regions may be about to agree on an earlier change of topology.yaml. They report their file up to 2 s late.
-		pending := a.World != v.World.Digest && (v.sameWorld() || time.Since(begun) < position.Silence)
+		pending := a.World != v.World.Digest && (waited < position.Silence || waited < leavePatience && v.sameWorld() && v.informed(a))
 		return !needed && !pending && !a.Changes() && v.spares(a, world)
 	})
 }
