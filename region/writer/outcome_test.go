@@ -38,6 +38,7 @@ func TestOutcome_IsNoSuccessWithoutTheStandby(t *testing.T) {
 			r.store, r.tracker, r.writer = r.open(t, r.wire.DSN, nil)
 			r.run(t, r.writer)
 			r.write(t)
+			waitDoubt(t, r, region.NoDoubt) // or that commit may be the one that waits for the standby
 			if err := pair.standby.Stop(t.Context()); err != nil {
 				t.Fatal(err)
 			}
