@@ -108,13 +108,28 @@ func undo(ops []*operation, state *State) {
 		if log.Epoch == state.Epochs[log.Region] {
 			stands = state.Vector[log]
 		}
+		shown := shownByOthers(ops, log)
 		later := slices.SortedFunc(slices.Values(answers), func(a, b *operation) int { return cmp.Compare(b.Start, a.Start) })
 		for _, o := range slices.SortedFunc(slices.Values(answers), func(a, b *operation) int { return cmp.Compare(b.End, a.End) }) {
 			for ; later[0].Start > o.End; later = later[1:] { // o itself is never later
-				stands = min(stands, later[0].before())
+				stands = min(stands, max(later[0].before(), shown(later[0].Start)))
 			}
 			o.undo(log, stands)
 		}
+	}
+}
+
+// shownByOthers returns a function that tells the last entry of a log that other regions had shown before a time.
+func shownByOthers(ops []*operation, log crdt.Origin) func(before int64) uint64 {
+	ends, seqs := []int64{}, []uint64{0}
+	for _, o := range slices.SortedFunc(slices.Values(ops), func(a, b *operation) int { return cmp.Compare(a.End, b.End) }) {
+		if o.By != log.Region && o.Class != workload.Handle && o.seen[log] > seqs[len(ends)] { // a handle has its owner's vector
+			ends, seqs = append(ends, o.End), append(seqs, o.seen[log])
+		}
+	}
+	return func(before int64) uint64 {
+		n, _ := slices.BinarySearch(ends, before)
+		return seqs[n]
 	}
 }
 

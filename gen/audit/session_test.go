@@ -38,6 +38,21 @@ func TestJudge_ExcusesAnEmptyLog(t *testing.T) {
 	}
 }
 
+// An empty database undoes no entry that another region has shown: what depends on that entry still has its cause.
+func TestJudge_UndoesNothingThatOthersHaveShown(t *testing.T) {
+	const lines = `{"i":1,"session":1,"class":"counter","key":"a","op":"incr","arg":{"by":1},"start":1,"end":2,"outcome":"ok","by":"eu","status":200,"answer":{"value":1,"version_vector":"eu=1,us=1"}}
+{"i":2,"session":2,"class":"counter","key":"a","op":"read","start":3,"end":4,"outcome":"ok","by":"us","status":200,"answer":{"value":1,"version_vector":"eu=1,us=2"}}
+{"i":3,"session":2,"class":"counter","key":"a","op":"read","start":5,"end":6,"outcome":"ok","by":"us","status":200,"answer":{"value":0,"version_vector":"us=0"}}`
+	us := crdt.Origin{Region: "us", Epoch: 1}
+	j := read(t, lines, &State{Vector: crdt.Vector{us: 2}, Epochs: map[string]uint32{"us": 5}, Lost: func(log crdt.Origin) bool { return log == us }})
+	j.bar = progress.Start(io.Discard, "operations", len(j.ops))
+	defer j.bar.End()
+	j.judgeSessions()
+	if j.judgeCauses(); j.causes.Violated+j.back.Violated > 0 {
+		t.Errorf("accused of %d effects before their causes, and of %d reads that go back", j.causes.Violated, j.back.Violated)
+	}
+}
+
 // A region that lost its disks may begin a log, and go on with one that it had begun before.
 func TestUnderstand_AWriteIsInALogThatHasEntries(t *testing.T) {
 	records := []history.Record{{Class: workload.Counter, Kind: workload.Incr, Outcome: measure.OK, By: "us", Answer: json.RawMessage(`{"version_vector":"us=5.2,us=7.0,eu=9.1"}`)}}
