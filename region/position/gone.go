@@ -2,6 +2,7 @@ package position
 
 import (
 	"slices"
+	"time"
 
 	"github.com/pangea-db/pangea/crdt"
 )
@@ -89,12 +90,20 @@ const lostAfter = 2 * Silence
 
 // LastRecoverable lowers seq to the last entry of a log that is not permanently lost. An entry is lost if its
 // log has ended and, for lostAfter, all regions were reachable and ready, de-registered ones too, and
-// none had it or was reading back its own stream.
-func (v View) LastRecoverable(log crdt.Origin, seq uint64) uint64 {
-	if v.local == nil || !v.LogEnded(log) || !v.together() {
+// none had it or was reading back its own stream. The caller learned of the entry at since.
+func (v View) LastRecoverable(log crdt.Origin, seq uint64, since time.Time) uint64 {
+	if !v.LogEnded(log) || !v.together() || v.mayBeNew(crdt.Vector{log: seq}, since) {
 		return seq
 	}
 	return min(seq, max(v.local.Stored[log], v.known()[log]))
+}
+
+// mayBeNew reports whether a region may have begun a log of vec after its last report. Only a report that was made after
+// vec was seen, at since, shows that a later epoch than the reported one is lost.
+func (v View) mayBeNew(vec crdt.Vector, since time.Time) bool {
+	return slices.ContainsFunc(v.peers, func(p *peer) bool {
+		return v.hears(p) && lastEpoch(p.name, vec) > p.report.Origin.Epoch && p.madeAfter.Before(since)
+	})
 }
 
 // together reports whether all regions have been reachable and ready for lostAfter.

@@ -12,7 +12,7 @@ import (
 
 // An entry is lost for good once its log has ended, and every region, whole and ready, has
 // said for ten seconds that it does not have it.
-func TestRemains(t *testing.T) {
+func TestLastRecoverable(t *testing.T) {
 	ap2 := crdt.Origin{Region: "ap", Epoch: 2}
 	for name, c := range map[string]struct {
 		eu, ap  func(*region.Report)
@@ -55,7 +55,7 @@ func TestRemains(t *testing.T) {
 						time.Sleep(time.Second)
 					}
 				}
-				if got := tracker.Look().LastRecoverable(ap, 7); got != c.want {
+				if got := tracker.Look().LastRecoverable(ap, 7, time.Now()); got != c.want {
 					t.Errorf("of 7 entries of ap %d remain, want %d", got, c.want)
 				}
 			})
@@ -64,7 +64,7 @@ func TestRemains(t *testing.T) {
 }
 
 // A region that was silent in between may have got it meanwhile.
-func TestRemains_BeginsAnewAfterASilence(t *testing.T) {
+func TestLastRecoverable_BeginsAnewAfterASilence(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
 		tracker.Advance(has(us, 1, crdt.Vector{eu: 5}))
@@ -75,8 +75,32 @@ func TestRemains_BeginsAnewAfterASilence(t *testing.T) {
 			time.Sleep(time.Second)
 			tracker.Observe(report(eu2, 1, nil))
 		}
-		if got := tracker.Look().LastRecoverable(eu, 7); got != 7 {
+		if got := tracker.Look().LastRecoverable(eu, 7, time.Now()); got != 7 {
 			t.Errorf("of 7 entries of eu %d remain", got)
+		}
+	})
+}
+
+// eu may have begun a log since its last report. Neither an entry nor a client goes on without it before eu has reported again.
+func TestLost_IsNoLogThatMayHaveJustBegun(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		tracker := track("us", 0, "eu")
+		tracker.Advance(has(us, 1, crdt.Vector{}))
+		for range 12 {
+			tracker.Observe(report(eu, 0, nil))
+			time.Sleep(time.Second)
+		}
+		delayed := report(eu, 0, nil)
+		time.Sleep(time.Second)
+		since, served := time.Now(), make(chan error, 1)
+		go func() { served <- tracker.WaitApplied(t.Context(), crdt.Vector{eu2: 1}) }()
+		time.Sleep(time.Second)
+		for lost, r := range []region.Report{delayed, report(eu, 0, nil)} {
+			tracker.Observe(r)
+			synctest.Wait()
+			if left := tracker.Look().LastRecoverable(eu2, 1, since); int(left) != 1-lost || len(served) != lost {
+				t.Errorf("after report %d: %d entries are recoverable, %d clients are served", lost+1, left, len(served))
+			}
 		}
 	})
 }

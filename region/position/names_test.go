@@ -128,7 +128,7 @@ func TestWaitApplied_WaitsForRegionsThatOnlyAPeerKnows(t *testing.T) {
 
 // What rests on an entry that was lost with a region that is not in topology.yaml any more does not
 // wait for it for ever.
-func TestRemains_OfARemovedRegion(t *testing.T) {
+func TestLastRecoverable_OfARemovedRegion(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
 		tracker.Advance(has(us, 1, crdt.Vector{ap: 5}))
@@ -138,7 +138,7 @@ func TestRemains_OfARemovedRegion(t *testing.T) {
 			tracker.Observe(r)
 			time.Sleep(time.Second)
 		}
-		if got := tracker.Look().LastRecoverable(ap, 7); got != 6 {
+		if got := tracker.Look().LastRecoverable(ap, 7, time.Now()); got != 6 {
 			t.Errorf("of 7 entries of ap %d remain, want 6", got)
 		}
 	})

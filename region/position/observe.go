@@ -42,6 +42,9 @@ func (t *Tracker) Observe(r region.Report) {
 		p.stored, p.applied, p.confirmed, p.stable = lastLog(p.name, p.stored), crdt.Vector{}, 0, stability{}
 	}
 	p.observe(r)
+	if sent := r.Echoes[t.self].SentAt; !sent.IsZero() && !sent.After(v.clock) { // else this region's clock was set back
+		p.madeAfter = v.at.Add(sent.Sub(v.clock))
+	}
 	if t.local != nil {
 		p.confirmed = max(p.confirmed, t.confirms(r))
 		p.marks = p.marks.after(r.Origin, t.local.Applied[r.Origin])

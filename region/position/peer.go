@@ -22,6 +22,7 @@ type peer struct {
 	lastSeen   time.Time     // zero if it never reported to this process
 	reported   time.Time     // lastSeen, or an earlier time from the database
 	report     region.Report // the last one
+	madeAfter  time.Time     // that report was made after this: it echoes one that this region sent then
 	stored     crdt.Vector   // highest it ever reported
 	applied    crdt.Vector
 	stable     stability

@@ -11,8 +11,16 @@ import (
 // WaitApplied returns once the region has applied v, or ctx's error. It does not wait
 // for entries that were lost with the region that wrote them.
 func (t *Tracker) WaitApplied(ctx context.Context, v crdt.Vector) error {
-	return t.wait(ctx, func() bool {
-		return t.local != nil && (t.local.Applied.Covers(v) || t.local.Applied.Covers(t.view().WithoutLost(v)))
+	since, wait := time.Now(), t.wait
+	if t.Look().mayBeNew(v, since) {
+		wait = t.waitPeers
+	}
+	return wait(ctx, func() bool {
+		if t.local == nil || t.local.Applied.Covers(v) {
+			return t.local != nil
+		}
+		view := t.view()
+		return t.local.Applied.Covers(view.WithoutLost(v)) && !view.mayBeNew(v, since)
 	})
 }
 

@@ -14,6 +14,7 @@ import (
 type waitingLog struct {
 	entries []*region.Entry
 	bytes   int
+	added   time.Time // when the last of entries was
 	since   time.Time // when entries[0] was first found blocked
 	stopped bool      // the inbox has an entry that cannot be read
 }
@@ -26,7 +27,7 @@ func (w *Writer) log(o crdt.Origin) *waitingLog {
 }
 
 func (l *waitingLog) add(e *region.Entry) {
-	l.entries = append(l.entries, e)
+	l.entries, l.added = append(l.entries, e), time.Now()
 	l.bytes += len(e.Payload)
 }
 
@@ -72,7 +73,7 @@ func (w *Writer) schedule(most int) []*region.Entry {
 		before := len(run)
 		for origin, log := range w.logs {
 			for _, e := range log.entries[applied[origin]-w.applied[origin]:] {
-				if events >= most || e.Seq != applied[origin]+1 || !w.met(w.needs(e), applied) {
+				if events >= most || e.Seq != applied[origin]+1 || !w.met(w.needs(e), applied, log.added) {
 					break
 				}
 				run = append(run, e)
@@ -100,15 +101,15 @@ func (w *Writer) needs(e *region.Entry) crdt.Vector {
 	return e.Deps
 }
 
-// met reports whether all dependencies are applied, except for permanently lost ones.
-func (w *Writer) met(needs, applied crdt.Vector) bool {
+// met reports whether all dependencies are applied, except for permanently lost ones. They were known at since.
+func (w *Writer) met(needs, applied crdt.Vector, since time.Time) bool {
 	var lost region.Position
 	for log, seq := range needs {
 		have := applied[log]
 		if have >= seq {
 			continue
 		}
-		if have < w.tracker.Look().LastRecoverable(log, seq) {
+		if have < w.tracker.Look().LastRecoverable(log, seq, since) {
 			return false
 		}
 		lost = region.Position{Origin: log, Seq: seq}
