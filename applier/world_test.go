@@ -138,7 +138,7 @@ func (w *world) read(t testing.TB, change func(*applier.Config)) (stop func()) {
 		Address:      func(name string) string { return w.topo.Address("eu", name, topology.HTTP) },
 	}
 	tracker := position.New("eu", "eu", time.Now)
-	tracker.SetWorld(region.World{Regions: []string{"us"}})
+	tracker.Believe(region.World{Regions: []string{"us"}})
 	cfg.Head = func(name string) region.Position { return tracker.Look().PeerHead(name) }
 	if change != nil {
 		change(&cfg)

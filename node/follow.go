@@ -66,7 +66,7 @@ func (n *Node) takeUp(next *topology.Topology) error {
 		links, added = append(links, l), append(added, l)
 	}
 	n.links.Store(&links)
-	n.tracker.SetWorld(next.World()) // before a request may see who owns a handle in it
+	n.tracker.Believe(next.World()) // before a request may see who owns a handle in it
 	n.topology.Store(next)
 	n.drop(slices.DeleteFunc(slices.Clone(was), func(l *link) bool { return slices.Contains(links, l) }), next)
 	for _, l := range added {

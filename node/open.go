@@ -31,7 +31,7 @@ func (n *Node) openStore(ctx context.Context) (err error) {
 
 func (n *Node) openWriter() {
 	n.tracker = position.New(n.cfg.Region, n.instance, n.clock.now)
-	n.tracker.SetWorld(n.cfg.Topology.World())
+	n.tracker.Believe(n.cfg.Topology.World())
 	n.council = council.New(council.Config{
 		Region: n.cfg.Region, Process: n.instance, Logger: n.cfg.Logger,
 	}, n.store, n.tracker)

@@ -143,7 +143,7 @@ func (w *world) start(name string, d *disk) {
 	process := fmt.Sprint(name, "-", rand.Uint64())
 	m := &member{world: w, name: name, disk: d, tracker: position.New(name, process, time.Now), last: map[string]time.Time{}}
 	m.ctx, m.kill = context.WithCancel(context.Background())
-	m.tracker.SetWorld(w.topology.World())
+	m.tracker.Believe(w.topology.World())
 	m.store(nil)
 	m.council = council.New(council.Config{Region: name, Process: process}, d, m.tracker)
 	w.mu.Lock()

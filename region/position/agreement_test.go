@@ -36,7 +36,7 @@ func TestUndecided_InAnotherWorldThanBefore(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				tracker := track("us", 0, "eu", "ap", "sa")
-				tracker.SetWorld(world("new", "ap", "eu", "sa", "us"))
+				tracker.Believe(world("new", "ap", "eu", "sa", "us"))
 				l := has(us, 1, nil)
 				l.World, l.Doubt, l.Proven = c.before, c.doubt, true
 				tracker.Advance(l)
@@ -59,7 +59,7 @@ func TestUndecided_InAnotherWorldThanBefore(t *testing.T) {
 func TestUndecided_UntilDecisionsFromBeforeAreApplied(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
-		tracker.SetWorld(world("new", "eu", "us"))
+		tracker.Believe(world("new", "eu", "us"))
 		local := func(eus uint64) {
 			l := has(us, 1, crdt.Vector{eu: eus})
 			l.World, l.Proven = world("old", "eu", "us"), true
@@ -83,7 +83,7 @@ func TestUndecided_UntilDecisionsFromBeforeAreApplied(t *testing.T) {
 func TestDisagreement(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
-		tracker.SetWorld(world("old", "ap", "eu", "us"))
+		tracker.Believe(world("old", "ap", "eu", "us"))
 		l := has(us, 7, nil)
 		l.World, l.Proven = world("old", "ap", "eu", "us"), true
 		tracker.Advance(l)
@@ -152,7 +152,7 @@ func TestUndecided_WhileAndAfterARegionIsCutOff(t *testing.T) {
 func TestReadiness_WaitsUntilARegionKnowsThisOne(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
-		tracker.SetWorld(world("new", "ap", "eu", "us"))
+		tracker.Believe(world("new", "ap", "eu", "us"))
 		tracker.Advance(has(us, 0, nil))
 		hear := func(origin crdt.Origin, world string, knows bool) {
 			r := report(origin, 0, nil)

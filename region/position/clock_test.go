@@ -65,7 +65,7 @@ func TestOffset_FollowsAStep(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var ours, theirs time.Duration
 		tracker := position.New("us", "us", func() time.Time { return time.Now().Add(ours) })
-		tracker.SetWorld(region.World{Regions: []string{"eu"}})
+		tracker.Believe(region.World{Regions: []string{"eu"}})
 		tracker.Observe(saying(eu, theirs, ours))
 		check := func(when string) {
 			t.Helper()

@@ -104,7 +104,7 @@ func TestReadiness_AClockThatIsSetBackChangesNothing(t *testing.T) {
 		var ahead atomic.Int64
 		ahead.Store(int64(time.Hour))
 		here, there := position.New("us", "us", func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }), track("eu", 0, "us")
-		here.SetWorld(region.World{Regions: []string{"eu"}})
+		here.Believe(region.World{Regions: []string{"eu"}})
 		here.Advance(has(us, 0, nil))
 		there.Advance(has(eu, 0, nil))
 		ahead.Store(0)

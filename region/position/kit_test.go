@@ -20,7 +20,7 @@ var (
 // track is the tracker of a region that knows peers and whose clock is ahead.
 func track(self string, ahead time.Duration, peers ...string) *position.Tracker {
 	t := position.New(self, self, func() time.Time { return time.Now().Add(ahead) })
-	t.SetWorld(region.World{Regions: append(peers, self)})
+	t.Believe(region.World{Regions: append(peers, self)})
 	return t
 }
 

@@ -68,7 +68,7 @@ func TestLeave_IsConfirmedByARegionThatHasJustStarted(t *testing.T) {
 		leaver.Advance(ours)
 		theirs := has(eu, 0, crdt.Vector{us: 5})
 		theirs.Sums = map[crdt.Origin]region.Checksum{us: {7}}
-		fresh.SetWorld(region.World{Digest: "without us", Regions: []string{"eu"}})
+		fresh.Believe(region.World{Digest: "without us", Regions: []string{"eu"}})
 		fresh.Advance(theirs)
 		if err := waitLeft(t, leaver, []string{"eu"}); err != nil {
 			t.Errorf("it cannot leave: %v", err)
@@ -158,7 +158,7 @@ func TestStable_PeersAreAskedAgainWhenOneIsRemoved(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
 		tracker.Advance(has(us, 1, crdt.Vector{eu: 1, ap: 0}))
 		tracker.Observe(early(report(eu, 1, crdt.Vector{us: 1, ap: 0})))
-		tracker.SetWorld(region.World{Regions: []string{"eu", "us"}})
+		tracker.Believe(region.World{Regions: []string{"eu", "us"}})
 		tracker.Observe(early(report(eu, 1, crdt.Vector{us: 1, ap: 0})))
 		if v := tracker.Look().Stable(); v[us] > 0 {
 			t.Errorf("%s is stable, though eu has not answered yet", v)

@@ -10,8 +10,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// SetWorld sets the world of this region's topology.yaml. Its other regions are the peers.
-func (t *Tracker) SetWorld(w region.World) {
+// Believe sets the world of this region's topology.yaml. Its other regions are the peers.
+func (t *Tracker) Believe(w region.World) {
 	t.lock()
 	defer t.mu.Unlock()
 	for _, gone := range names(t.which(func(p *peer) bool { return !slices.Contains(w.Regions, p.name) })) {

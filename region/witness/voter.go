@@ -71,7 +71,7 @@ func (v *Voter) Follow(t *topology.Topology) error {
 		v.peers[name] = p
 	}
 	v.topology = t
-	v.tracker.SetWorld(t.World())
+	v.tracker.Believe(t.World())
 	return nil
 }
 
