@@ -65,7 +65,7 @@ func (j *judgement) judgeCauses() {
 				continue
 			}
 			last, latest := logs[origin].upTo(seq)
-			if last != nil && !o.seen.Covers(last.seen) && !o.seen.Covers(j.left(last.seen.Clone())) { // what is lost is not waited for
+			if last != nil && !o.seen.Covers(last.seen) && !o.undone.Covers(last.seen) && !o.seen.Covers(j.left(last.seen.Clone())) { // what is lost is not waited for
 				j.causes.violate(fmt.Sprintf("%v is answered with the vector %v, in which is entry %d of %v, but not all that had been seen by its writer: %v",
 					o.place(), o.seen, last.at.seq, origin, last.seen), last, o)
 			}

@@ -146,6 +146,7 @@ func (o *operation) undo(log crdt.Origin, stands uint64) {
 	if o.at.seq <= stands {
 		return
 	}
+	o.undone = o.seen.Clone()
 	o.seen[log] = stands
 	if sent := o.sent(); sent[log] > stands { // the answer had that too
 		sent[log] = stands

@@ -14,10 +14,11 @@ import (
 // operation is a line of the history, understood.
 type operation struct {
 	*history.Record
-	seen crdt.Vector // what the answer claims to show; nil unless it is good
-	at   dot         // where the log of the region was that answered; of an edit of a text, maybe later than its own entry
-	arg  argument
-	got  answer
+	seen   crdt.Vector // what the answer claims to show; nil unless it is good
+	undone crdt.Vector // seen as it was answered, if undo has lowered it
+	at     dot         // where the log of the region was that answered; of an edit of a text, maybe later than its own entry
+	arg    argument
+	got    answer
 }
 
 // dot is a place in a log: an entry, which several writes may share.

@@ -40,16 +40,18 @@ func TestJudge_ExcusesAnEmptyLog(t *testing.T) {
 
 // An empty database undoes no entry that another region has shown: what depends on that entry still has its cause.
 func TestJudge_UndoesNothingThatOthersHaveShown(t *testing.T) {
-	const lines = `{"i":1,"session":1,"class":"counter","key":"a","op":"incr","arg":{"by":1},"start":1,"end":2,"outcome":"ok","by":"eu","status":200,"answer":{"value":1,"version_vector":"eu=1,us=1"}}
+	const lines = `{"i":1,"session":1,"class":"counter","key":"a","op":"incr","arg":{"by":1},"start":1,"end":%s,"outcome":"ok","by":"eu","status":200,"answer":{"value":1,"version_vector":"eu=1,us=1"}}
 {"i":2,"session":2,"class":"counter","key":"a","op":"read","start":3,"end":4,"outcome":"ok","by":"us","status":200,"answer":{"value":1,"version_vector":"eu=1,us=2"}}
 {"i":3,"session":2,"class":"counter","key":"a","op":"read","start":5,"end":6,"outcome":"ok","by":"us","status":200,"answer":{"value":0,"version_vector":"us=0"}}`
 	us := crdt.Origin{Region: "us", Epoch: 1}
-	j := read(t, lines, &State{Vector: crdt.Vector{us: 2}, Epochs: map[string]uint32{"us": 5}, Lost: func(log crdt.Origin) bool { return log == us }})
-	j.bar = progress.Start(io.Discard, "operations", len(j.ops))
-	defer j.bar.End()
-	j.judgeSessions()
-	if j.judgeCauses(); j.causes.Violated+j.back.Violated > 0 {
-		t.Errorf("accused of %d effects before their causes, and of %d reads that go back", j.causes.Violated, j.back.Violated)
+	for _, end := range []string{"2", "9"} { // eu may answer its write only after the loss
+		j := read(t, strings.Replace(lines, "%s", end, 1), &State{Vector: crdt.Vector{us: 2}, Epochs: map[string]uint32{"us": 5}, Lost: func(log crdt.Origin) bool { return log == us }})
+		j.bar = progress.Start(io.Discard, "operations", len(j.ops))
+		defer j.bar.End()
+		j.judgeSessions()
+		if j.judgeCauses(); j.causes.Violated+j.back.Violated > 0 {
+			t.Errorf("accused of %d effects before their causes, and of %d reads that go back", j.causes.Violated, j.back.Violated)
+		}
 	}
 }
 
