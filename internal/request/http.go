@@ -26,6 +26,12 @@ func (r Request) Send(ctx context.Context, via *http.Client, base string) (*http
 			req.Header[name] = []string{value}
 		}
 	}
+	if r.Expires != "" {
+		req.Header.Set("X-Expires", r.Expires)
+	}
+	if r.IfMatch {
+		req.Header.Set("If-Match", "*")
+	}
 	if r.Wait > 0 {
 		req.Header.Add("Prefer", "wait="+strconv.Itoa(r.Wait))
 	}

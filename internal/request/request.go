@@ -21,6 +21,8 @@ type Request struct {
 	Region    string // X-Only-Region: any other region refuses the write
 	Wait      int    // Prefer: wait: the seconds that both may take
 	Minimal   bool   // Prefer: return=minimal: the answer to a write need not have a body
+	Expires   string // X-Expires: when the record ends, in RFC 3339, or never
+	IfMatch   bool   // If-Match: *: the write is refused unless the record exists
 }
 
 // Reads reports whether the request changes nothing.
@@ -36,6 +38,11 @@ func member(name, text string) []byte {
 
 // Read reads what is stored under a key of a class.
 func Read(class, key string) Request { return Request{Method: http.MethodGet, Path: path(class, key)} }
+
+// Delete deletes what is stored under a key of a class. Handles have Release.
+func Delete(class, key string) Request {
+	return Request{Method: http.MethodDelete, Path: path(class, key)}
+}
 
 // Batch makes many writes: a line of JSON each.
 func Batch(lines []byte) Request {
