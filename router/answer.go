@@ -10,7 +10,7 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// answer is the result of one attempt: an outcome, and a response unless it is refused or broken. A
+// answer is the result of one attempt: an outcome, and a response unless it is refused, older or broken. A
 // response that fits the buffer is read whole before any of it is passed on. Answers are reused.
 type answer struct {
 	ticket
@@ -25,10 +25,11 @@ type answer struct {
 	pool    *sync.Pool
 }
 
-// fetch sends req with body, and reads the answer as far as it fits the buffer.
-func (a *answer) fetch(req *fasthttp.RequestHeader, body []byte, deadline time.Time, safe bool) (err error) {
-	a.request = append(appendHead(a.request[:0], req, len(body), a.ticket), body...)
-	if a.conn, err = a.upstream.ask(a.request, deadline, safe); err != nil {
+// fetch sends the request of f, and reads the answer as far as it fits the buffer.
+func (a *answer) fetch(f *flight) (err error) {
+	req := &f.req.Request.Header
+	a.request = append(appendHead(a.request[:0], req, len(f.body), a.ticket), f.body...)
+	if a.conn, err = a.upstream.ask(a.request, f.deadline, f.safe, f); err != nil {
 		return err
 	}
 	a.resp.StreamBody, a.resp.SkipBody = true, req.IsHead()
@@ -123,7 +124,10 @@ func (a *answer) end(whole bool) {
 
 // lost names the outcome of an attempt without a response.
 func lost(err error) outcome {
-	if errors.As(err, new(unsent)) {
+	switch {
+	case errors.Is(err, errOlder):
+		return older
+	case errors.As(err, new(unsent)):
 		return refused
 	}
 	return broken

@@ -48,7 +48,7 @@ func BenchmarkRegion(b *testing.B) {
 	var resp fasthttp.Response
 	request := []byte("GET /counter/a HTTP/1.1\r\nHost: h\r\n\r\n")
 	for b.Loop() {
-		c, err := u.ask(request, time.Now().Add(time.Minute), true)
+		c, err := u.ask(request, time.Now().Add(time.Minute), true, nil)
 		if err == nil {
 			err = c.receive(&resp)
 		}

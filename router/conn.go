@@ -23,6 +23,7 @@ type conn struct {
 	expired   bool  // the round trip was ended before its time
 	cut       error // why the request was not written to its end
 	ended     bool  // the region will send no more
+	format    int   // that the region has told on this connection; 0 if none
 	idleSince time.Time
 }
 

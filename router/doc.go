@@ -25,6 +25,9 @@
 //
 // Pinned keys (I11): a request for one goes to the region of this router, and to no other one if that is away (pins.go).
 //
+// A deletion, or a write with X-Expires or If-Match, is sent to no region of an older build, which would ignore the headers and
+// write all the same (format.go).
+//
 // # Drain
 //
 // A drained region gets new requests only if no other region can answer them; those under way
@@ -58,6 +61,7 @@
 //
 //	region refuses the connection  next region, at once
 //	region answers not-ready       next region, at once
+//	region is too old for a write  next region, at once; if there is none, 503 that names it
 //	region does not answer         next region after two unanswered checks, two to three seconds, and
 //	                               later if the router itself is late; reads under way are repeated there
 //	idle connection was closed     another is taken or made, before a byte is sent

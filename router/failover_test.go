@@ -217,7 +217,7 @@ func TestRepeat_ARegionThatClosesEachConnectionIsLeft(t *testing.T) {
 	}()
 	u := newUpstream(ln.Addr().String(), time.Second)
 	for range 20 {
-		if c, err := u.ask([]byte("GET / HTTP/1.1\r\n\r\n"), time.Now().Add(time.Second), true); err == nil {
+		if c, err := u.ask([]byte("GET / HTTP/1.1\r\n\r\n"), time.Now().Add(time.Second), true, nil); err == nil {
 			u.give(c, false)
 		} else if lost(err) != refused {
 			t.Errorf("got %v, want that nothing was sent", err)

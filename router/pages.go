@@ -3,6 +3,7 @@ package router
 import (
 	"net/http"
 	"net/url"
+	"strconv"
 	"strings"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -10,12 +11,14 @@ import (
 	"github.com/valyala/fasthttp"
 	"github.com/valyala/fasthttp/fasthttpadaptor"
 
+	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/region/openapi"
 )
 
 func (r *Router) ownPages(reg *prometheus.Registry) map[string]fasthttp.RequestHandler {
 	return map[string]fasthttp.RequestHandler{
-		"/healthz": func(req *fasthttp.RequestCtx) {
+		request.HealthPath: func(req *fasthttp.RequestCtx) {
+			req.Response.Header.Set(request.FormatHeader, strconv.Itoa(request.DeletionFormat)) // the newest that admit knows
 			writeJSON(req, map[string]string{"status": "alive", "router": r.cfg.Region})
 		},
 		"/metrics": r.adapt(promhttp.HandlerFor(reg, promhttp.HandlerOpts{})),

@@ -73,6 +73,7 @@ type outcome int
 const (
 	refused     outcome = iota // nothing of the request was sent: no effect
 	notReady                   // 503 not-ready: no effect
+	older                      // not sent, as the region's build would misread it: no effect
 	behind                     // 503 not-caught-up: no effect
 	unavailable                // any other 503 of a region: no effect
 	uncertain                  // 504: it may have had its effect
@@ -81,7 +82,7 @@ const (
 )
 
 var outcomeNames = [...]string{
-	refused: "refused", notReady: "not_ready", behind: "not_caught_up", unavailable: "unavailable",
+	refused: "refused", notReady: "not_ready", older: "older_build", behind: "not_caught_up", unavailable: "unavailable",
 	uncertain: "uncertain", broken: "broken", answered: "answered",
 }
 
@@ -92,7 +93,7 @@ func (o outcome) String() string { return outcomeNames[o] }
 // everywhere.
 func mayRepeat(o outcome, safe bool, asked int) bool {
 	switch o {
-	case refused, notReady:
+	case refused, notReady, older:
 		return true
 	case behind, unavailable:
 		return asked == 0

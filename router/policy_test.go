@@ -50,6 +50,7 @@ func TestMayRepeat(t *testing.T) {
 	}{
 		{refused, always, always},
 		{notReady, always, always},
+		{older, always, always},
 		{behind, once, once},
 		{unavailable, once, once},
 		{uncertain, once, never},

@@ -115,7 +115,7 @@ func (f *flight) attempt(t ticket) *answer {
 	begun := time.Now()
 	a := f.answers.Get().(*answer)
 	a.ticket = t
-	err := a.fetch(&f.req.Request.Header, f.body, f.deadline, f.safe)
+	err := a.fetch(f)
 	if err != nil {
 		a.outcome = lost(err)
 	} else {
@@ -149,6 +149,8 @@ func (f *flight) show(a *answer) {
 	switch a.outcome {
 	case refused, notReady:
 		refuse(f.req, f.noRegion())
+	case older:
+		refuse(f.req, olderBuild(a.name))
 	case broken:
 		refuse(f.req, outcomeUnknown(a.name, f.safe))
 	default:

@@ -28,11 +28,13 @@ type actor struct {
 	name   string
 	server *httptest.Server
 	served atomic.Int64 // requests, checks not counted
+	probed atomic.Int64 // requests for /healthz
 
 	mu      sync.Mutex
 	ready   bool
 	silent  bool          // takes requests and never answers
 	cut     bool          // takes requests and hangs up, like a link whose far end is gone
+	older   bool          // is a build that tells no format
 	late    time.Duration // takes so long to answer a check
 	handler http.HandlerFunc
 }
@@ -46,6 +48,9 @@ func (a *actor) set(change func(*actor)) {
 func (a *actor) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	a.mu.Lock()
 	ready, silent, cut, late, handler := a.ready, a.silent, a.cut, a.late, a.handler
+	if !a.older && (r.URL.Path == "/readyz" || r.URL.Path == "/healthz") {
+		w.Header().Set("X-Format", "3")
+	}
 	a.mu.Unlock()
 	_, _ = io.Copy(io.Discard, r.Body)
 	w.Header().Set("X-Served-By", a.name)
@@ -58,6 +63,8 @@ func (a *actor) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		sendProblem(w, 503, "not-ready", "Waiting for eu.")
 	case r.URL.Path == "/readyz":
 		<-time.After(late)
+	case r.RequestURI == "/healthz":
+		a.probed.Add(1)
 	default:
 		a.served.Add(1)
 		handler(w, r)

@@ -7,6 +7,7 @@ import (
 	"os"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/pangea-db/pangea/internal/dial"
@@ -25,11 +26,20 @@ func (u unsent) Unwrap() error { return u.error }
 // errSilent says that a region is not asked, as it does not answer.
 var errSilent = errors.New("does not answer in time")
 
+// errEnded says that the region has ended a connection before a request was written to it.
+var errEnded = io.EOF
+
+// gate decides whether a request may be written to a connection.
+type gate interface {
+	admit(*upstream, *conn) error
+}
+
 // upstream is a pool of connections to one region. A request is written at most once.
 type upstream struct {
 	addr   string
 	dialer *dial.Dialer  // checks have it too, so that they find the addresses of a name
 	slots  chan struct{} // one per request under way; there are never more connections
+	older  atomic.Bool   // by its last good check, the region lacks request.DeletionFormat
 
 	mu     sync.Mutex
 	silent bool
@@ -42,26 +52,38 @@ func newUpstream(addr string, timeout time.Duration) *upstream {
 }
 
 // ask sends a request, and returns the connection on which the answer begins. The round trip ends at
-// the deadline, or earlier by fallSilent.
-func (u *upstream) ask(request []byte, deadline time.Time, safe bool) (*conn, error) {
+// the deadline, or earlier by fallSilent. A nil gate admits every connection.
+func (u *upstream) ask(request []byte, deadline time.Time, safe bool, g gate) (*conn, error) {
 	if err := u.enter(deadline); err != nil {
 		return nil, unsent{err}
 	}
 	for {
 		c, err := u.connect(deadline, safe)
 		if err == nil {
-			if c.ask(request) {
+			if err = u.send(c, request, g); err == nil {
 				return c, nil
 			}
-			u.leave(c, false)
-			if !c.idleSince.IsZero() {
+			u.leave(c, errors.Is(err, errOlder))
+			if errors.Is(err, errEnded) && !c.idleSince.IsZero() {
 				continue // it had ended since its last use
 			}
-			err = io.EOF
 		}
 		<-u.slots
 		return nil, unsent{err}
 	}
+}
+
+// send writes a request to c. After an error, nothing of it was written.
+func (u *upstream) send(c *conn, request []byte, g gate) error {
+	if g != nil {
+		if err := g.admit(u, c); err != nil {
+			return err
+		}
+	}
+	if !c.ask(request) {
+		return errEnded
+	}
+	return nil
 }
 
 // enter waits for a slot.

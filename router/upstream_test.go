@@ -195,7 +195,7 @@ func TestUpstream_AnswerCountsThoughTheBodyWasNotRead(t *testing.T) {
 	u := newUpstream(refusing(t), time.Second)
 	defer u.closeIdle(0)
 	head := "POST /batch HTTP/1.1\r\nHost: h\r\nContent-Length: 67108864\r\n\r\n"
-	c, err := u.ask(append([]byte(head), make([]byte, 64<<20)...), time.Now().Add(time.Minute), false)
+	c, err := u.ask(append([]byte(head), make([]byte, 64<<20)...), time.Now().Add(time.Minute), false, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -256,7 +256,7 @@ func TestUpstream_Bounds(t *testing.T) {
 	u := newUpstream(s.region["us"].server.Listener.Addr().String(), time.Second)
 	u.slots = make(chan struct{}, 1)
 	ask := func(limit time.Duration) (*conn, error) {
-		c, err := u.ask([]byte("GET / HTTP/1.1\r\nHost: h\r\n\r\n"), time.Now().Add(limit), false)
+		c, err := u.ask([]byte("GET / HTTP/1.1\r\nHost: h\r\n\r\n"), time.Now().Add(limit), false, nil)
 		if err == nil {
 			err = c.receive(&fasthttp.Response{})
 		}

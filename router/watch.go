@@ -88,6 +88,8 @@ func (p *watcher) ask(ctx context.Context) (verdict, string) {
 	case err != nil:
 		return failure(err)
 	case resp.StatusCode == http.StatusOK:
+		format := request.ParseFormat(resp.Header.Get(request.FormatHeader))
+		p.world.regions[p.index].upstream.older.Store(format < request.DeletionFormat)
 		return good, ""
 	}
 	return denied, fmt.Sprintf("answers %d: %s", resp.StatusCode, explain(body))

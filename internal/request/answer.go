@@ -48,6 +48,7 @@ func (r Request) Read(resp *http.Response, body []byte) (Answer, error) {
 	answer, err := r.Parse(resp.StatusCode, body)
 	answer.Region, answer.RetryAfter = resp.Header.Get("X-Served-By"), retryAfter(resp.Header.Get("Retry-After"))
 	answer.Shown = resp.Header.Get("X-Version-Vector")
+	answer.Expires, _ = time.Parse(time.RFC3339, resp.Header.Get("X-Expires")) // zero without the header
 	answer.Vector = cmp.Or(answer.Vector, answer.Shown)
 	return answer, err
 }

@@ -28,6 +28,7 @@ type Answer struct {
 	Lines      []byte        `json:"-"` // of a batch or of /read: one for each line of the request
 	Region     string        `json:"-"` // that answered, if any did
 	RetryAfter time.Duration `json:"-"` // for how long not to ask again
+	Expires    time.Time     `json:"-"` // when the record ends; zero if it does not
 }
 
 // Content is what the key holds, for a person to read.

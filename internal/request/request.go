@@ -13,6 +13,8 @@ type Request struct {
 	Path   string // escaped, and with its query
 	Body   []byte
 
+	LineFormat int // the oldest format that has all lines of a batch; 0 if every one does
+
 	// What follows is sent as a header unless it is zero.
 
 	Ack       string // X-Ack: who must have stored a write: local, peer or all

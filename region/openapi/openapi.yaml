@@ -886,6 +886,7 @@ paths:
         '200':
           description: It is alive.
           headers:
+            X-Format: {$ref: '#/components/headers/Format'}
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
             X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
           content:
@@ -1311,6 +1312,9 @@ components:
     PreferenceApplied:
       description: The preference that was followed.
       schema: {type: string, const: return=minimal}
+    Format:
+      description: The newest format that the build knows. From 3 on it has deletions, `X-Expires` and `If-Match`. Older builds send none.
+      schema: {type: integer, minimum: 3}
     RetryAfter:
       description: After how many seconds to try again.
       required: true

@@ -1,0 +1,37 @@
+package request
+
+import (
+	"net/http"
+	"strconv"
+	"strings"
+)
+
+// Older builds ignore the headers X-Expires and If-Match, and write all the same. So a request that needs a format is sent only
+// to a region or router that has told it, in the header FormatHeader of the answer to HealthPath. A router answers that path
+// itself: on any other, it may pass on the header of a region that is newer than itself.
+const (
+	FormatHeader = "X-Format"
+	HealthPath   = "/healthz"
+)
+
+// DeletionFormat is the first format that has deletions, X-Expires and If-Match.
+const DeletionFormat = 3
+
+// ParseFormat reads the value of FormatHeader. It returns 0 for a build that sends none.
+func ParseFormat(header string) int {
+	format, _ := strconv.Atoi(header)
+	return format
+}
+
+// Deletes reports whether a request deletes a record. Every build releases handles.
+func Deletes(method, path string) bool {
+	return method == http.MethodDelete && !strings.HasPrefix(path, "/handle/")
+}
+
+// Needs returns the oldest format whose regions and routers understand r, or 0 if all do.
+func (r Request) Needs() int {
+	if r.Expires != "" || r.IfMatch || Deletes(r.Method, r.Path) {
+		return max(r.LineFormat, DeletionFormat)
+	}
+	return r.LineFormat
+}
