@@ -25,34 +25,46 @@ const (
 // caller's context had ended by then: it may have been short.
 const slow = time.Second
 
-// attempt sends a request to one endpoint.
+// attempt sends a request to one endpoint, if that understands it.
 func (c *Client) attempt(ctx context.Context, e *endpoint, r request.Request) (request.Answer, outcome, error) {
+	path, _, _ := strings.Cut(r.Path[1:], "?")
+	class, _, _ := strings.Cut(path, "/")
+	begun, seen, o := time.Now(), Attempt{Address: e.address, Method: r.Method, Class: class}, refused
+	answer, err := c.checkFormat(ctx, e, r)
+	if err == nil {
+		answer, seen.Status, o, err = c.send(ctx, e, r)
+	}
+	seen.Region, seen.Err, seen.Took = answer.Region, err, time.Since(begun)
+	c.cfg.Observe(ctx, seen)
+	return answer, o, err
+}
+
+// send sends a request once. The status is 0 without an answer.
+func (c *Client) send(ctx context.Context, e *endpoint, r request.Request) (answer request.Answer, status int, o outcome, err error) {
 	begun, dialed, connected := time.Now(), false, false
 	trace := &httptrace.ClientTrace{
 		GetConn: func(string) { dialed = true }, // unless the transport is one that tells nothing
 		GotConn: func(httptrace.GotConnInfo) { connected = true },
 	}
 	resp, body, err := r.Send(httptrace.WithClientTrace(ctx, trace), c.cfg.HTTP, e.address)
-	path, _, _ := strings.Cut(r.Path[1:], "?")
-	class, _, _ := strings.Cut(path, "/")
-	seen := Attempt{Address: e.address, Method: r.Method, Class: class, Took: time.Since(begun)}
 	if err != nil {
-		if ctx.Err() == nil || !errors.Is(ctx.Err(), context.Canceled) && seen.Took >= slow {
-			e.setAvailable(false)
+		if err = e.unanswered(ctx, time.Since(begun), err); dialed && !connected {
+			return answer, 0, refused, err
 		}
-		seen.Err = fmt.Errorf("%s does not answer: %w", e.address, err)
-		c.cfg.Observe(ctx, seen)
-		if dialed && !connected {
-			return request.Answer{}, refused, seen.Err
-		}
-		return request.Answer{}, uncertain, seen.Err
+		return answer, 0, uncertain, err
 	}
 	e.answeredBy(resp.Header.Get("X-Served-By"), resp.Header.Get("X-Routed-By"))
-	answer, err := r.Read(resp, body)
+	answer, err = r.Read(resp, body)
 	e.setAvailable(!errors.Is(err, notReady))
-	seen.Region, seen.Status, seen.Err = resp.Header.Get("X-Served-By"), resp.StatusCode, err
-	c.cfg.Observe(ctx, seen)
-	return answer, outcomeOf(err), err
+	return answer, resp.StatusCode, outcomeOf(err), err
+}
+
+// unanswered notes that a request has failed without an answer, and returns the error for the caller.
+func (e *endpoint) unanswered(ctx context.Context, took time.Duration, err error) error {
+	if ctx.Err() == nil || !errors.Is(ctx.Err(), context.Canceled) && took >= slow {
+		e.setAvailable(false)
+	}
+	return fmt.Errorf("%s does not answer: %w", e.address, err)
 }
 
 // Answers of regions that do nothing.

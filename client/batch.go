@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/request"
@@ -18,11 +19,24 @@ import (
 type Batch struct {
 	lines bytes.Buffer
 	count int
-	err   error // the first of a write that cannot be sent
+	err   error   // the first of a write that cannot be sent
+	next  options // of the next write
+	newer []int   // the places of the writes that need request.DeletionFormat, ascending
 }
 
 // Len returns the number of writes.
 func (b *Batch) Len() int { return b.count }
+
+// Next gives the next write that is added to b the options Until, Forever or IfExists, and returns b. Those given to Do hold for
+// each write that has none of its own.
+//
+//	b.Next(client.Until(end)).PutProfile("session:17", user)
+func (b *Batch) Next(changes ...Option) *Batch {
+	if b.next = b.next.changed(changes); b.next.once != "" || b.next.ack != "" {
+		b.check(errors.New("the options Once and With are for the whole batch: give them to Do"))
+	}
+	return b
+}
 
 func (b *Batch) encode(value any) json.RawMessage {
 	text, err := json.Marshal(value)
@@ -39,7 +53,13 @@ func (b *Batch) check(err error) {
 
 func (b *Batch) write(l line) {
 	b.check(checkNames(l.Key, l.Tag))
-	b.count++
+	if l.Expires = b.next.expires; b.next.ifExists {
+		l.IfMatch = "*"
+	}
+	if b.next.aboutRecord() || strings.HasSuffix(l.Op, deleteOp) {
+		b.newer = append(b.newer, b.count)
+	}
+	b.count, b.next = b.count+1, options{}
 	_ = json.NewEncoder(&b.lines).Encode(l) // a line fails by its value only, which is noted
 }
 
@@ -55,7 +75,11 @@ func (s *Session) Do(ctx context.Context, b *Batch, changes ...Option) ([]Result
 	if b.err != nil || b.count == 0 {
 		return nil, b.err
 	}
-	results, err := s.send(ctx, request.Batch(b.lines.Bytes()), b.count, changes)
+	r := request.Batch(b.lines.Bytes())
+	if len(b.newer) > 0 {
+		r.LineFormat = request.DeletionFormat
+	}
+	results, err := s.send(ctx, r, b.count, changes)
 	if err == nil {
 		s.sendHome(ctx, b, results, changes)
 	}
@@ -78,11 +102,7 @@ func (s *Session) sendHome(ctx context.Context, b *Batch, results []Result, chan
 		if !s.client.knows(home) {
 			continue
 		}
-		var body []byte
-		for _, i := range places { // an id, so that a named line keeps its name if others are pinned next time
-			body = append(fmt.Appendf(body, `{"id":"%d",`, i), lines[i][1:]...)
-		}
-		r := request.Batch(body)
+		r := b.part(lines, places)
 		r.Region = home
 		there, err := s.send(ctx, r, len(places), changes)
 		for n, i := range places {
@@ -91,6 +111,18 @@ func (s *Session) sendHome(ctx context.Context, b *Batch, results []Result, chan
 			}
 		}
 	}
+}
+
+// part returns the request for some of b's lines.
+func (b *Batch) part(lines [][]byte, places []int) request.Request {
+	r := request.Batch(nil)
+	for _, i := range places { // an id, so that a named line keeps its name if others are pinned next time
+		r.Body = append(fmt.Appendf(r.Body, `{"id":"%d",`, i), lines[i][1:]...)
+		if _, newer := slices.BinarySearch(b.newer, i); newer {
+			r.LineFormat = request.DeletionFormat
+		}
+	}
+	return r
 }
 
 // send sends count writes, and returns their results.

@@ -10,7 +10,7 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// Class is a data class, for List and Read.
+// Class is a data class, for List, Read and Delete.
 type Class string
 
 // The data classes.
@@ -42,9 +42,10 @@ func (s *Session) Counter(ctx context.Context, key string) (int64, error) {
 	return count(s.do(ctx, request.Read("counter", key)))
 }
 
-// Add adds to a counter, or subtracts if by is negative, and returns its new value.
+// Add adds to a counter, or subtracts if by is negative, and returns its new value. 0 only reads, and is refused
+// with Until, Forever or IfExists.
 func (s *Session) Add(ctx context.Context, key string, by int64, changes ...Option) (int64, error) {
-	if by == 0 {
+	if by == 0 && !(options{}).changed(changes).aboutRecord() {
 		return s.Counter(ctx, key)
 	}
 	return count(s.do(ctx, request.Add(key, by), changes...))
@@ -175,4 +176,7 @@ type line struct {
 	Delete int    `json:"delete,omitempty"`
 	Insert string `json:"insert,omitempty"`
 	Seen   string `json:"seen,omitempty"`
+
+	Expires string `json:"expires,omitempty"`
+	IfMatch string `json:"if_match,omitempty"`
 }

@@ -17,6 +17,9 @@
 //	                                                behind a router nowhere: ErrUnknown
 //	any other problem            never              never
 //
+// Deletions, and writes with Until, Forever or IfExists, cost one more round trip: an older build would ignore the options and
+// write all the same, so the client first asks the address which build it runs.
+//
 // A call ends with its context, or after Config.Timeout if the context has no deadline.
 //
 // This package and crdt are Pangea's Go API. They need nothing but the standard library.

@@ -17,6 +17,11 @@ const (
 	// ErrOutdated: others have changed the text, and the version that the edit is for is forgotten. Make the edit of the
 	// present one, which Splice returns with this error.
 	ErrOutdated = request.Reason("outdated")
+	// ErrGone says that a write with IfExists was not made: the record was deleted, has ended, or never was.
+	ErrGone = request.Reason("gone")
+	// ErrOlderBuild says that a deletion, or a write with Until, Forever or IfExists, was not sent: the region or router at the
+	// address in the error runs a build that does not know them.
+	ErrOlderBuild = request.Reason("older-build")
 	// ErrBehind says that no reachable region has all that the session has seen. Wait until the
 	// region that has it is back, or call Session.Forget to read older data.
 	ErrBehind = request.Reason("not-caught-up")

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/pangea-db/pangea/internal/request"
 )
@@ -23,9 +24,10 @@ type Record struct {
 	Value    json.RawMessage `json:"value"` // of a profile, a counter or prefs: see Decode
 	Tags     []string        `json:"tags"`
 	Text     string          `json:"text"`
-	Claimant string          `json:"claimant"`       // who holds a handle, by the copy of the region that answered
-	Version  string          `json:"version_vector"` // the moment of the read; of a text, for Edit.Seen
-	Err      error           `json:"-"`              // why Read did not read this record, such as ErrNotFound
+	Claimant string          `json:"claimant"`         // who holds a handle, by the copy of the region that answered
+	Expires  time.Time       `json:"expires,omitzero"` // when the record ends; zero if it does not
+	Version  string          `json:"version_vector"`   // the moment of the read; of a text, for Edit.Seen
+	Err      error           `json:"-"`                // why Read did not read this record, such as ErrNotFound
 }
 
 // Decode stores r.Value in a value, as encoding/json does, or returns r.Err.

@@ -5,9 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"strings"
 	"sync"
-	"unicode"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/request"
@@ -46,33 +44,12 @@ func (s *Session) Forget() {
 	s.seen = crdt.Vector{}
 }
 
-// Option changes a single write.
-type Option func(*options)
-
-type options struct {
-	once string
-	ack  Ack
-}
-
-// Once names a write with 1 to 256 bytes, so that a repeat of it has no effect for 24 h. Only the
-// region that made it knows the name: a client sends repeats of its last 10,000 named writes there.
-// Without a name, each call is a new write.
-func Once(name string) Option { return func(o *options) { o.once = name } }
-
-// With sets who must have stored this write, in place of Config.Ack.
-func With(ack Ack) Option { return func(o *options) { o.ack = ack } }
-
 // do sends a request, and notes what its answer shows.
 func (s *Session) do(ctx context.Context, r request.Request, changes ...Option) (request.Answer, error) {
 	if !r.Reads() {
-		o := options{ack: s.client.cfg.Ack}
-		for _, change := range changes {
-			change(&o)
+		if err := (options{ack: s.client.cfg.Ack}).changed(changes).apply(&r); err != nil {
+			return request.Answer{}, err
 		}
-		if len(o.once) > 256 || strings.ContainsFunc(o.once, unicode.IsControl) || !o.ack.valid() {
-			return request.Answer{}, fmt.Errorf("client: the name %.40q of a write has control characters or over 256 bytes, or %q is not local, peer or all", o.once, o.ack)
-		}
-		r.Once, r.Ack = o.once, string(o.ack)
 	}
 	r.MinVector = s.Seen()
 	answer, err := s.client.do(ctx, r)

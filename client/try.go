@@ -29,6 +29,7 @@ type try struct {
 
 // round asks each endpoint once, and reports whether the answer is final.
 func (t *try) round(ctx context.Context) (answer request.Answer, final bool, err error) {
+	older := 0 // endpoints whose build does not know the request
 	for i, e := range t.endpoints {
 		if ctx.Err() != nil {
 			return answer, false, nil
@@ -48,6 +49,10 @@ func (t *try) round(ctx context.Context) (answer request.Answer, final bool, err
 		case errors.As(err, &told) && errors.Is(err, ErrPinned):
 			t.client.pins.learn(t.request.Path, told)
 			if last && !t.goHome(e, told.Home) {
+				return answer, true, err
+			}
+		case errors.Is(err, ErrOlderBuild):
+			if older, t.last = older+1, cmp.Or(t.last, err); older == len(t.endpoints) && t.unknown == nil {
 				return answer, true, err
 			}
 		case outcome == answered:

@@ -1,0 +1,35 @@
+package client
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/pangea-db/pangea/internal/request"
+)
+
+// checkFormat returns an error unless the endpoint says that it understands r. It asks each time: a region or router can go back
+// to an older build at the same address, and behind a proxy no connection of the client tells.
+func (c *Client) checkFormat(ctx context.Context, e *endpoint, r request.Request) (answer request.Answer, err error) {
+	if r.Needs() == 0 {
+		return answer, nil
+	}
+	begun, health := time.Now(), request.Request{Method: http.MethodGet, Path: request.HealthPath}
+	patient, cancel := context.WithTimeout(ctx, readPatience)
+	defer cancel()
+	resp, body, err := health.Send(patient, c.cfg.HTTP, e.address)
+	if err != nil {
+		return answer, e.unanswered(patient, time.Since(begun), err)
+	}
+	e.answeredBy(resp.Header.Get("X-Served-By"), resp.Header.Get("X-Routed-By"))
+	if resp.StatusCode != http.StatusOK {
+		answer, _ = health.Read(resp, body) // for its Retry-After
+		return answer, fmt.Errorf("%s answers %s with %d: %.200q", e.address, health.Path, resp.StatusCode, body)
+	}
+	if request.ParseFormat(resp.Header.Get(request.FormatHeader)) < r.Needs() {
+		return answer, fmt.Errorf("%w: nothing was sent to %s, which knows no deletions, Until or IfExists: its %s has no %s of %d or more",
+			ErrOlderBuild, e.address, health.Path, request.FormatHeader, r.Needs())
+	}
+	return answer, nil
+}
