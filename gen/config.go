@@ -62,10 +62,17 @@ type Config struct {
 	Progress io.Writer `json:"-"`
 }
 
+// generation is for how long a record that is deleted or ends keeps its key. After an unanswered deletion, or an end, the
+// judge can say little about it.
+const generation = 15 * time.Second
+
 func (c Config) withDefaults() Config {
 	c.Sessions = cmp.Or(c.Sessions, 10)
 	c.InFlight = cmp.Or(c.InFlight, 10_000)
 	c.Timeout = cmp.Or(c.Timeout, 5*time.Second)
+	if w := &c.Workload; w.Deletions+w.Expiries > 0 {
+		w.Generation = cmp.Or(w.Generation, uint64(c.Rate*generation.Seconds()))
+	}
 	return c
 }
 

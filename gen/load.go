@@ -111,6 +111,7 @@ func (l *Load) send(o order) {
 	if o.op.Revises() {
 		l.read(&o)
 	}
+	o.op.Stipulate(time.Now())
 	request := &o.op.Request
 	request.Ack = l.cfg.Ack
 	session := &l.sessions[o.session]

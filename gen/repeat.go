@@ -3,6 +3,7 @@ package gen
 import (
 	"bytes"
 	"fmt"
+	"net/http"
 	"time"
 
 	"github.com/pangea-db/pangea/gen/client"
@@ -35,6 +36,9 @@ func (l *Load) ask(o order, body *bytes.Buffer) (client.Answer, error) {
 			body.Reset()
 		}
 		again, err := c.Do(request, body)
+		if again.Status == http.StatusPreconditionFailed { // the first request may arrive when the record is there again
+			break
+		}
 		switch measure.OutcomeOf(o.op.Kind, again.Status, err) {
 		case measure.OK, measure.Refused: // a repeat that had no effect says nothing of the first request
 			return again, nil

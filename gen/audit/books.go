@@ -24,6 +24,7 @@ func (j *judgement) judgeBooks() {
 	}
 	for _, class := range workload.Classes() {
 		low, high := j.events(class)
+		high += j.unsent(class)
 		got := j.committed(j.state.Ledgers, class) - j.committed(j.header.Ledgers, class)
 		if got < low {
 			j.books.violate(fmt.Sprintf("class %v: the regions have committed %d events, and at least %d were acknowledged", class, got, low))
@@ -57,6 +58,17 @@ func (j *judgement) events(class workload.Class) (low, high int64) {
 		}
 	}
 	return low, high
+}
+
+// unsent is how many events ends and deletions may have made in a class, beyond one for each write.
+func (j *judgement) unsent(class workload.Class) (n int64) {
+	logs := int64(len(j.state.Vector) + len(j.state.Regions))
+	for key, m := range j.cells.mortals {
+		if key.class == class {
+			n += m.unsent(logs)
+		}
+	}
+	return n
 }
 
 // bookless reports whether the books of a log are gone: with the disks of its region, or because that has left the world.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/gen/workload"
@@ -38,6 +39,7 @@ func (p place) String() string {
 // write is one that may stand: acknowledged, or of unknown outcome.
 type write struct {
 	*operation
+	doubt bool   // a deletion may have taken it: it counts as unanswered
 	sets  bool   // rather than takes away
 	saw   bool   // it has seen what it takes away, whatever its vector says
 	value string // of a register
@@ -45,16 +47,21 @@ type write struct {
 	upTo  sum    // of the acknowledged ones of its log, itself included
 }
 
+func (w *write) ok() bool   { return w.operation.ok() && !w.doubt }
+func (w *write) open() bool { return w.operation.open() || w.doubt }
+
 // cells are all that the history wrote, by place; members are those of one key.
 type cells struct {
 	at      map[place]*cell
 	members map[place][]*cell // by the place without its member
+	mortals map[place]*mortal // the same
 }
 
-func newCells(ops []*operation) *cells {
-	all := &cells{at: map[place]*cell{}, members: map[place][]*cell{}}
+// newCells sorts the writes. Skew is State.Skew.
+func newCells(ops []*operation, skew time.Duration) *cells {
+	all := &cells{at: map[place]*cell{}, members: map[place][]*cell{}, mortals: newMortals(ops, skew)}
 	for _, o := range ops {
-		if o.write() && o.Class != workload.Handle {
+		if o.write() && o.Class != workload.Handle && o.Kind != workload.Delete {
 			rulesOf(o.Class).split(all, o)
 		}
 	}
@@ -76,6 +83,20 @@ func (all *cells) of(o *operation, member string) *cell {
 }
 
 func (c *cell) append(w *write) { c.writes = append(c.writes, w) }
+
+// after returns the cell as deletions leave it.
+func (c *cell) after(f fate) *cell {
+	left := &cell{place: c.place, logs: map[crdt.Origin][]*write{}}
+	for _, w := range c.writes {
+		if is := f(w.operation); is != taken {
+			kept := *w
+			kept.doubt = is == doubtful
+			left.append(&kept)
+		}
+	}
+	left.index()
+	return left
+}
 
 // index sorts the acknowledged writes by their logs.
 func (c *cell) index() {

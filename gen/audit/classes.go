@@ -22,6 +22,7 @@ type rules struct {
 	idle   func(*operation) bool                    // reports whether an acknowledged write may have made no event
 	across func(j *judgement, wrong map[place]bool) // judges what no single cell shows, of keys that are not wrong yet
 	opaque bool                                     // the body of a write is the client's own JSON, and no argument
+	lives  bool                                     // a deletion takes the writes that had not seen it, and not those that it had seen
 	ahead  bool                                     // the answer to a write may show later entries than its own
 }
 
@@ -30,20 +31,20 @@ func rulesOf(class workload.Class) rules {
 	case workload.Counter:
 		return rules{property: "counters", split: splitStep, views: counterViews, judge: (*cell).judgeCounter, show: showValue}
 	case workload.Profile:
-		return rules{property: "registers", split: splitPut, views: profileViews, judge: (*cell).judgeRegister, show: showValue, opaque: true}
+		return rules{property: "registers", split: splitPut, views: profileViews, judge: (*cell).judgeRegister, show: showValue, opaque: true, lives: true}
 	case workload.Tags:
 		return rules{property: "tags", split: splitTag, views: memberViews, judge: (*cell).judgeTag, show: showTags, idle: removesTag}
 	case workload.Prefs:
 		return rules{
 			property: "registers", split: splitPatch, views: fieldViews, judge: (*cell).judgeRegister, show: showValue,
-			idle: removesField, opaque: true,
+			idle: removesField, opaque: true, lives: true,
 		}
 	case workload.Handle:
 		return rules{property: "handles", show: (*answer).holder}
 	case workload.Text:
 		return rules{
 			property: "texts", split: splitEdit, views: memberViews, judge: (*cell).judgeTag, show: showText,
-			across: (*judgement).judgeVersions, ahead: true,
+			across: (*judgement).judgeVersions, ahead: true, lives: true,
 		}
 	}
 	panic("audit: no rules for class " + class.String())

@@ -3,6 +3,7 @@
 //
 //	history ─▶ operations ─▶ cells: all that was written to one counter, value, tag, field or word
 //	                  │         └▶ what an answer may show that claims a version vector
+//	                  ├─ mortals: which writes of a record its deletions and ends have left
 //	                  ├─ sessions: own writes, reads that go back (what a client was promised)
 //	                  ├─ causes: vectors that claim a write without what it had seen (I6)
 //	                  └─ handles: linearizable (I10)
@@ -14,6 +15,9 @@
 // told. A write of unknown outcome may have happened at any time from when it was sent, or
 // never. What it calls a violation is one, whatever the clocks of the regions did: of two
 // writes that had not seen each other either may stay, of two that had the later must.
+//
+// A record that is deleted is judged by the writes that are left. If it is not known which of its deletions is the latest, one of
+// them must explain the whole answer. Only what is said of its end rests on clocks: see State.Skew.
 //
 // A region that lost its disks may have lost what it alone had stored: X-Ack: local permits that. Such
 // writes are counted, and nobody is promised them any more. The books of the region, which begin

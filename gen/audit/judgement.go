@@ -29,6 +29,7 @@ type judgement struct {
 	finals                 []Property // what is left at the end
 	answers, own, back     Property   // what was shown meanwhile
 	causes, handles, books Property
+	conditions             Property
 }
 
 // Judge compares a history with what the regions hold. A progress bar goes to out. Its
@@ -52,18 +53,19 @@ func Judge(h *history.History, state *State, out io.Writer) (*Report, error) {
 	j.judgeCauses()
 	j.judgeHandles()
 	j.judgeBooks()
+	j.judgeConditions()
 	return j.report(), nil
 }
 
 func newJudgement(h *history.History, state *State) (*judgement, error) {
-	ops, err := understand(h.Records)
+	ops, err := understand(h)
 	if err != nil {
 		return nil, err
 	}
 	if state.Lost != nil {
 		undo(ops, state)
 	}
-	j := &judgement{header: &h.Header, ops: ops, cells: newCells(ops), state: state, within: handleWithin}
+	j := &judgement{header: &h.Header, ops: ops, cells: newCells(ops, state.Skew), state: state, within: handleWithin}
 	if state.Lost == nil {
 		j.lost = j.lostBooks()
 	} else {
@@ -81,12 +83,13 @@ const passes = 3
 func (j *judgement) name() {
 	j.finals = finals()
 	for p, words := range map[*Property][3]string{
-		&j.answers: {"answers", "reads", "a read shows all that its version vector claims"},
-		&j.own:     {"own writes", "reads", "clients read what they wrote"},
-		&j.back:    {"reads go on", "answers", "clients are never shown less than before"},
-		&j.causes:  {"causes", "answers", "no effect is seen before its cause"},
-		&j.handles: {"handles", "operations", "the operations on a handle are linearizable"},
-		&j.books:   {"books", "writes", "the events committed are those acknowledged, and accounted for"},
+		&j.answers:    {"answers", "reads", "a read shows all that its version vector claims"},
+		&j.own:        {"own writes", "reads", "clients read what they wrote"},
+		&j.back:       {"reads go on", "answers", "clients are never shown less than before"},
+		&j.causes:     {"causes", "answers", "no effect is seen before its cause"},
+		&j.handles:    {"handles", "operations", "the operations on a handle are linearizable"},
+		&j.books:      {"books", "writes", "the events committed are those acknowledged, and accounted for"},
+		&j.conditions: {"conditions", "writes", "a write with If-Match is refused if its record is gone"},
 	} {
 		p.Name, p.Unit, p.Promise = words[0], words[1], words[2]
 	}
@@ -94,7 +97,7 @@ func (j *judgement) name() {
 
 func (j *judgement) report() *Report {
 	all := slices.Concat(j.finals[:usualFinals], []Property{j.answers, j.own, j.back, j.causes, j.handles, j.books})
-	for _, p := range j.finals[usualFinals:] {
+	for _, p := range slices.Concat(j.finals[usualFinals:], []Property{j.conditions}) {
 		if p.Checked > 0 || p.Violated > 0 {
 			all = append(all, p)
 		}
@@ -117,7 +120,7 @@ func (j *judgement) judgeEnd() {
 	for _, o := range j.ops {
 		all.Join(o.seen) // what was claimed to be there must be there, or it is lost
 	}
-	all = j.left(all)
+	last := j.lastSight(j.left(all))
 	wrong := map[place]bool{} // once is enough
 	for i := range j.state.Answers {
 		a := &j.state.Answers[i]
@@ -125,12 +128,12 @@ func (j *judgement) judgeEnd() {
 		if p == nil || wrong[at] {
 			continue
 		}
-		if f := j.cells.judge(a.Class, a.Key, &a.got, all, math.MaxInt64); f != nil {
+		if f := j.cells.judge(at, &a.got, last); f != nil {
 			wrong[at] = true
 			p.violate(fmt.Sprintf("%v: %s %s; all show %s", at, a.Region, f.text, j.state.shown(a.Class, a.Key)), f.proof...)
 		}
 	}
-	j.judgeEqual(wrong)
+	j.judgeEqual(wrong, last)
 	for _, class := range workload.Classes() {
 		if across := rulesOf(class).across; across != nil {
 			across(j, wrong)
@@ -138,15 +141,21 @@ func (j *judgement) judgeEnd() {
 	}
 }
 
-// judgeEqual finds keys that the regions show differently.
-func (j *judgement) judgeEqual(wrong map[place]bool) {
+// lastSight is that of the regions' state.
+func (j *judgement) lastSight(claim crdt.Vector) sight {
+	since := func(t time.Time) int64 { return int64(t.Sub(j.header.Started)) }
+	return sight{claim: claim, until: math.MaxInt64, from: since(j.state.From), to: since(j.state.To)}
+}
+
+// judgeEqual finds keys that the regions show differently, unless they may have ended while they were read.
+func (j *judgement) judgeEqual(wrong map[place]bool, last sight) {
 	first := map[place]*Answer{}
 	for i := range j.state.Answers {
 		a := &j.state.Answers[i]
 		at := place{a.Class, a.Key, ""}
 		p := j.final(a.Class)
 		switch {
-		case p == nil || wrong[at]:
+		case p == nil || wrong[at] || j.cells.mortals[at].endsDuring(last):
 		case first[at] == nil:
 			first[at] = a
 		case !first[at].same(a):
@@ -172,5 +181,5 @@ func (j *judgement) judgeAnswers() {
 
 // judgeAnswer is of a read, for a vector that it claims.
 func (j *judgement) judgeAnswer(o *operation, claim crdt.Vector) *fault {
-	return j.cells.judge(o.Class, o.Key, &o.got, claim, o.End)
+	return j.cells.judge(o.place(), &o.got, sight{claim: claim, until: o.End, from: o.Start, to: o.End})
 }

@@ -2,6 +2,7 @@ package audit
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -17,6 +18,7 @@ type operation struct {
 	seen   crdt.Vector // what the answer claims to show; nil unless it is good
 	undone crdt.Vector // seen as it was answered, if undo has lowered it
 	at     dot         // where the log of the region was that answered; of an edit of a text, maybe later than its own entry
+	ends   int64       // when it has the record end, in the time of the history; never if it does not
 	arg    argument
 	got    answer
 }
@@ -33,11 +35,11 @@ func (o *operation) open() bool  { return o.Outcome == measure.Unanswered }
 func (o *operation) write() bool { return !o.read() && (o.ok() || o.open()) }
 
 // understand reads the records, in the order in which they were sent.
-func understand(records []history.Record) ([]*operation, error) {
-	ops := make([]*operation, len(records))
-	for i := range records {
-		o := &operation{Record: &records[i]}
-		if err := o.parse(); err != nil {
+func understand(h *history.History) ([]*operation, error) {
+	ops := make([]*operation, len(h.Records))
+	for i := range h.Records {
+		o := &operation{Record: &h.Records[i]}
+		if err := errors.Join(o.parse(), o.parseEnd(h.Started)); err != nil {
 			return nil, fmt.Errorf("operation %d of the history: %w", o.Index, err)
 		}
 		ops[i] = o
@@ -81,4 +83,29 @@ func (o *operation) parse() error {
 func (o *operation) certain() bool {
 	idle := rulesOf(o.Class).idle
 	return !o.read() && (idle == nil || !idle(o))
+}
+
+// ahead reports whether the answer may show later entries than that of the write.
+func (o *operation) ahead() bool { return rulesOf(o.Class).ahead && o.Kind != workload.Delete }
+
+// placed reports whether the write is known to be in an entry up to o.at.
+func (o *operation) placed() bool { return o.ok() && o.certain() }
+
+// knew reports whether o was certainly made where x had been applied. Of two writes in one entry, nobody can tell which came first.
+func (o *operation) knew(x *operation) bool {
+	if !o.ok() || o.at == x.at || o.seen[x.at.origin] < x.at.seq || !x.placed() {
+		return false
+	}
+	return !o.ahead() || o.at.origin == x.at.origin && x.End < o.Start || o.sent()[x.at.origin] >= x.at.seq
+}
+
+// mayKnow reports whether o may have been made where x had been applied.
+func (o *operation) mayKnow(x *operation) bool {
+	switch {
+	case o.open():
+		return true
+	case x.Start >= o.End:
+		return false
+	}
+	return !x.placed() || x.ahead() || max(o.seen[x.at.origin], o.undone[x.at.origin]) >= x.at.seq
 }

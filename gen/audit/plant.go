@@ -50,7 +50,8 @@ func (p plant) isFound(writes map[place][]history.Record, s *State) error {
 		records := writes[place{shown.Class, shown.Key, ""}]
 		acknowledged := slices.IndexFunc(records, func(r history.Record) bool { return r.Outcome == measure.OK && slices.Contains(s.Regions, r.By) })
 		unanswered := slices.ContainsFunc(records, func(r history.Record) bool { return r.Outcome == measure.Unanswered })
-		if shown.Class != p.class || shown.Status != http.StatusOK || acknowledged < 0 || unanswered || p.arg(&shown.got) == "" || violates(records, s) {
+		mortal := slices.ContainsFunc(records, endangers)
+		if shown.Class != p.class || shown.Status != http.StatusOK || acknowledged < 0 || unanswered || mortal || p.arg(&shown.got) == "" || violates(records, s) {
 			continue
 		}
 		if planted := p.after(records[acknowledged], shown, s.Vector.Clone()); !violates(append(records, planted), s) {

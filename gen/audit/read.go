@@ -42,7 +42,7 @@ func (a *reader) look(ctx context.Context, begun time.Time) (*State, error) {
 	if err := a.recognise(); err != nil {
 		return nil, err
 	}
-	state := &State{Vector: before, Ledgers: history.Ledgers{}, Epochs: map[string]uint32{}}
+	state := &State{Vector: before, Ledgers: history.Ledgers{}, Epochs: map[string]uint32{}, From: time.Now(), Skew: UsualSkew}
 	for _, r := range a.regions {
 		var now region.Status
 		if err := r.Get("/status", &now); err != nil {
@@ -56,6 +56,7 @@ func (a *reader) look(ctx context.Context, begun time.Time) (*State, error) {
 	if state.Answers, err = a.readKeys(ctx); err != nil {
 		return nil, err
 	}
+	state.To = time.Now()
 	after, err := a.equal()
 	switch {
 	case errors.Is(err, ErrNotEqual):

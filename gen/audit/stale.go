@@ -9,11 +9,11 @@ import (
 // Stale returns the reads, of those wanted, that show less than there was up to a vector, whatever
 // they claim to show.
 func Stale(h *history.History, there crdt.Vector, wanted func(*history.Record) bool) (stale []*history.Record, err error) {
-	ops, err := understand(h.Records)
+	ops, err := understand(h)
 	if err != nil {
 		return nil, err
 	}
-	j := &judgement{cells: newCells(ops)}
+	j := &judgement{cells: newCells(ops, UsualSkew)}
 	for _, o := range ops {
 		if o.read() && o.ok() && o.Class != workload.Handle && wanted(o.Record) {
 			if f := j.judgeAnswer(o, there); f != nil && !f.early {

@@ -5,11 +5,15 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"time"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/gen/history"
 	"github.com/pangea-db/pangea/gen/workload"
 )
+
+// UsualSkew is State.Skew if no clock is wrong: what regions know of each other's clocks is less exact over slow links.
+const UsualSkew = time.Second
 
 // State is what the regions hold, once they are equal.
 type State struct {
@@ -25,6 +29,12 @@ type State struct {
 
 	// Witness: one of two regions may decide about handles alone.
 	Witness bool
+
+	// From and To are when the answers were read.
+	From, To time.Time
+
+	// Skew is by how much the time by which a region ends records may have differed from that of the history.
+	Skew time.Duration
 
 	byKey map[place][]*Answer
 }

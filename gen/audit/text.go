@@ -18,7 +18,7 @@ func splitEdit(all *cells, o *operation) {
 func (j *judgement) judgeVersions(wrong map[place]bool) {
 	versions, order := map[place]*operation{}, j.state.order()
 	for _, o := range j.ops {
-		if o.Class != workload.Text || !o.ok() || wrong[o.place()] || o.seen.String() != o.got.Vector { // a part was undone
+		if o.Class != workload.Text || !o.ok() || wrong[o.place()] || !j.showsVersion(o) {
 			continue
 		}
 		version := place{o.Class, o.Key, o.got.Vector}
@@ -42,6 +42,12 @@ func (j *judgement) judgeVersions(wrong map[place]bool) {
 			last = max(last, now)
 		}
 	}
+}
+
+// showsVersion reports whether an answer has the text that its vector names: nothing of it was undone, or hidden by an end.
+func (j *judgement) showsVersion(o *operation) bool {
+	m := j.cells.mortals[o.place()]
+	return o.Kind != workload.Delete && o.seen.String() == o.got.Vector && (m == nil || len(m.setters) == 0)
 }
 
 // order numbers the words that are left of each text, from 1 on.

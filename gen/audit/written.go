@@ -7,7 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strconv"
 	"strings"
+	"time"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/gen/history"
@@ -78,6 +80,7 @@ type scene struct {
 // play has the history happen.
 func (t trial) play() (*scene, error) {
 	sc := &scene{state: State{Regions: []string{"us", "eu", "ap"}, Vector: crdt.Vector{}, Ledgers: history.Ledgers{}}}
+	sc.state.From, sc.state.To = time.Time{}.Add(underWay), time.Time{}.Add(underWay)
 	for i, l := range t.story {
 		answer := l.answers[0].answer
 		if i == t.changed {
@@ -107,7 +110,7 @@ func (sc *scene) operate(words []string, answer string) error {
 	r := history.Record{
 		Index: uint64(n), Session: int(words[0][0]), By: words[1], Key: "a", Start: int64(10 * n), End: int64(10*n + 5), Outcome: measure.Unanswered,
 	}
-	if err := errors.Join(r.Class.UnmarshalText([]byte(words[2])), r.Kind.UnmarshalText([]byte(words[3]))); err != nil {
+	if err := errors.Join(r.Class.UnmarshalText([]byte(words[2])), stipulate(&r, words[3])); err != nil {
 		return err
 	}
 	if strings.HasSuffix(words[0], "~") {
@@ -130,6 +133,17 @@ func (sc *scene) operate(words []string, answer string) error {
 	return nil
 }
 
+// stipulate reads an operation and its headers, such as "put/if/until=3".
+func stipulate(r *history.Record, text string) error {
+	text, until, _ := strings.Cut(text, "/until=")
+	text, r.IfMatch = strings.CutSuffix(text, "/if")
+	if n, err := strconv.Atoi(until); err == nil {
+		until = time.Time{}.Add(time.Duration(10*n - 2)).Format(time.RFC3339Nano)
+	}
+	r.Expires = until
+	return r.Kind.UnmarshalText([]byte(text))
+}
+
 // tell adds what the client was told, and the event of a write to the books.
 func (sc *scene) tell(r *history.Record, text string) error {
 	vector, body, _ := strings.Cut(text, " ")
@@ -141,7 +155,7 @@ func (sc *scene) tell(r *history.Record, text string) error {
 	r.Answer = fmt.Appendf(nil, `{"version_vector":%q,%s`, vector, cmp.Or(body, `{"key":"a"}`)[1:])
 	r.Status = statusOf(r.Answer)
 	r.Outcome = measure.OutcomeOf(r.Kind, r.Status, nil)
-	if r.Kind != workload.Read && seen[crdt.Origin{Region: r.By, Epoch: 1}] > 0 {
+	if r.Kind != workload.Read && r.Outcome == measure.OK && seen[crdt.Origin{Region: r.By, Epoch: 1}] > 0 {
 		sc.state.Ledgers[r.By] = append(sc.state.Ledgers[r.By], region.LedgerRow{Class: r.Class.String(), Origin: r.By, Committed: 1, Live: 1})
 	}
 	return nil

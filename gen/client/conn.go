@@ -72,6 +72,12 @@ func appendRequest(b []byte, host string, req Request) []byte {
 	if req.Once != "" {
 		b = append(append(b, "\r\nIdempotency-Key: "...), req.Once...)
 	}
+	if req.Expires != "" {
+		b = append(append(b, "\r\nX-Expires: "...), req.Expires...)
+	}
+	if req.IfMatch {
+		b = append(b, "\r\nIf-Match: *"...)
+	}
 	if req.Wait > 0 {
 		b = strconv.AppendInt(append(b, "\r\nPrefer: wait="...), int64(req.Wait), 10)
 	}

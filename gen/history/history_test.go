@@ -70,6 +70,7 @@ func TestHistory_ReadsBackWhatWasRecorded(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "run")
 	lost := call(2, "")
 	lost.Answer, lost.Err = client.Answer{}, errors.New(`read "answer": timeout`)
+	lost.Op.Request.Expires, lost.Op.Request.IfMatch = "never", true
 	page := call(3, "<html>\nno JSON")
 	page.Answer.Status = 502
 	release := call(4, "")
@@ -85,7 +86,7 @@ func TestHistory_ReadsBackWhatWasRecorded(t *testing.T) {
 		Start: 2 * ms, End: 4 * ms, Outcome: measure.OK, By: "us", Status: 200, Answer: json.RawMessage(`{"key":"g7-1","value":5,"version_vector":"us=3"}`),
 	}
 	two, three := one, one
-	two.Index, two.Start, two.End = 2, 3*ms, 5*ms
+	two.Index, two.Start, two.End, two.Expires, two.IfMatch = 2, 3*ms, 5*ms, "never", true
 	two.Outcome, two.By, two.Status, two.Answer, two.Error = measure.Unanswered, "", 0, nil, `read "answer": timeout`
 	three.Index, three.Start, three.End = 3, 4*ms, 6*ms
 	three.Outcome, three.Status, three.Answer = measure.Unanswered, 502, json.RawMessage(`"<html>\nno JSON"`)

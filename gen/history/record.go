@@ -27,10 +27,12 @@ type Record struct {
 	Class   workload.Class  `json:"class"`
 	Key     string          `json:"key"`
 	Kind    workload.Kind   `json:"op"`
-	Arg     json.RawMessage `json:"arg,omitempty"`   // the body sent, or who releases a handle
-	Taken   string          `json:"taken,omitempty"` // the words that an edit of a text took away
-	Min     string          `json:"min,omitempty"`   // the version vector sent along
-	Ack     string          `json:"ack,omitempty"`   // X-Ack; empty if the region decided who has to store the write
+	Arg     json.RawMessage `json:"arg,omitempty"`     // the body sent, or who releases a handle
+	Taken   string          `json:"taken,omitempty"`   // the words that an edit of a text took away
+	Min     string          `json:"min,omitempty"`     // the version vector sent along
+	Ack     string          `json:"ack,omitempty"`     // X-Ack; empty if the region decided who has to store the write
+	Expires string          `json:"expires,omitempty"` // X-Expires
+	IfMatch bool            `json:"if_match,omitempty"`
 
 	Start   int64           `json:"start"` // when it was sent, in ns from the start of the run
 	End     int64           `json:"end"`
@@ -59,16 +61,27 @@ func appendCall(b []byte, c *Call, start, end int64) []byte {
 	if c.Op.Taken != "" {
 		b = appendText(append(b, `,"taken":`...), c.Op.Taken)
 	}
-	if min := c.Op.Request.MinVector; min != "" {
-		b = appendText(append(b, `,"min":`...), min)
-	}
-	if ack := c.Op.Request.Ack; ack != "" && c.Op.Kind != workload.Read {
-		b = appendText(append(b, `,"ack":`...), ack)
-	}
+	b = appendHeaders(b, &c.Op)
 	b = strconv.AppendInt(append(b, `,"start":`...), start, 10)
 	b = strconv.AppendInt(append(b, `,"end":`...), end, 10)
 	b = appendText(append(b, `,"outcome":`...), measure.OutcomeOf(c.Op.Kind, c.Answer.Status, c.Err).String())
 	return append(appendAnswer(b, c), '}', '\n')
+}
+
+func appendHeaders(b []byte, op *workload.Op) []byte {
+	if min := op.Request.MinVector; min != "" {
+		b = appendText(append(b, `,"min":`...), min)
+	}
+	if ack := op.Request.Ack; ack != "" && op.Kind != workload.Read {
+		b = appendText(append(b, `,"ack":`...), ack)
+	}
+	if end := op.Request.Expires; end != "" {
+		b = appendText(append(b, `,"expires":`...), end)
+	}
+	if op.Request.IfMatch {
+		b = append(b, `,"if_match":true`...)
+	}
+	return b
 }
 
 func appendAnswer(b []byte, c *Call) []byte {

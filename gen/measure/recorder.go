@@ -95,6 +95,8 @@ func (r *Recorder) row(op workload.Op) *row {
 func (r *Recorder) count(op workload.Op, outcome Outcome) {
 	by := op.By
 	switch {
+	case op.Mortal: // its sum says nothing
+		return
 	case op.Kind == workload.Decr:
 		by = -by
 	case op.Kind != workload.Incr:

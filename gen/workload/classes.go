@@ -40,10 +40,11 @@ const (
 	Claim
 	Splice
 	Release
+	Delete
 )
 
 func kindNames() []string {
-	return []string{"read", "incr", "decr", "put", "add", "remove", "patch", "claim", "splice", "release"}
+	return []string{"read", "incr", "decr", "put", "add", "remove", "patch", "claim", "splice", "release", "delete"}
 }
 
 // rules are what differs between classes. Those that only an owner writes have no marks.

@@ -1,6 +1,10 @@
 package workload
 
-import "github.com/pangea-db/pangea/internal/request"
+import (
+	"time"
+
+	"github.com/pangea-db/pangea/internal/request"
+)
 
 // Op is one request, ready to be sent to any region.
 type Op struct {
@@ -15,6 +19,10 @@ type Op struct {
 	Word    string // what a Splice inserts
 	Taken   string // the words that it takes away: see Revise
 	revises uint64 // where, if that is not 0
+
+	Mortal  bool          // its record may be deleted, or end
+	ifMatch bool          // see Stipulate
+	lasts   time.Duration // the same: for how long the record does, if that is not 0
 
 	Request request.Request
 }

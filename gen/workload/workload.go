@@ -21,6 +21,14 @@ type Config struct {
 	Prefix string  `json:"prefix"` // what every key starts with, so that a run has its own
 
 	Releases bool `json:"releases,omitempty"` // one for three claims, of few claimants: of a handle that another has they are refused
+
+	// Deletions and Expiries are the percentages of operations on records that are deleted now and then, and on those that
+	// get an end too. Both have keys of their own, and no handles.
+	Deletions int `json:"deletions,omitempty"`
+	Expiries  int `json:"expiries,omitempty"`
+
+	// Generation is after how many operations most of these keys are replaced by new ones. Defaults to never.
+	Generation uint64 `json:"generation,omitempty"`
 }
 
 // Workload makes the operations of one run. It is used by one goroutine.
@@ -43,6 +51,8 @@ func New(cfg Config) (*Workload, error) {
 		return nil, errors.New("mix: give at least one class a share")
 	case cfg.Reads < 0 || cfg.Reads > 100:
 		return nil, fmt.Errorf("reads: %d is no percentage: want 0 to 100", cfg.Reads)
+	case cfg.Deletions < 0 || cfg.Expiries < 0 || cfg.Deletions+cfg.Expiries > 100:
+		return nil, fmt.Errorf("deletions and expiries: %d and %d are no percentages: want 0 to 100 together", cfg.Deletions, cfg.Expiries)
 	case len(cfg.Prefix) > 128 || !utf8.ValidString(cfg.Prefix) || strings.ContainsFunc(cfg.Prefix, unicode.IsControl):
 		return nil, fmt.Errorf("prefix: %q must be at most 128 bytes of UTF-8 without control characters", cfg.Prefix)
 	}
@@ -64,13 +74,15 @@ func (w *Workload) At(i uint64) Op {
 	rank := w.zipf.Uint64() + 1
 	class := w.cfg.Mix.pick(w.rand.IntN(w.cfg.Mix.total()))
 	read := w.rand.IntN(100) < w.cfg.Reads
-	op := Op{Index: i, Class: class, Key: fmt.Sprintf("%s%d", w.cfg.Prefix, rank)}
+	family := w.family(class)
+	op := Op{Index: i, Class: class, Key: fmt.Sprintf("%s%s%d", w.cfg.Prefix, w.infix(family, i), rank), Mortal: family != lasting}
 	if read {
 		op.Kind, op.Request = Read, request.Read(class.String(), op.Key)
 		return op
 	}
 	w.op = op
 	class.rules().draw(w, &w.op)
+	w.endanger(family, &w.op)
 	return w.op
 }
 

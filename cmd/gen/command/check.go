@@ -12,6 +12,7 @@ import (
 	"github.com/urfave/cli/v3"
 
 	"github.com/pangea-db/pangea/gen"
+	"github.com/pangea-db/pangea/gen/audit"
 	"github.com/pangea-db/pangea/gen/check"
 	"github.com/pangea-db/pangea/gen/measure"
 	"github.com/pangea-db/pangea/internal/program"
@@ -27,6 +28,10 @@ before its cause, handles linearizable, and the books of the regions balanced. F
 these it says how many operations it rests on, and shows the first that contradict it.
 Handles with too many operations at once may stay undecided: it says so, and exits with 1
 too. "gen self-test" shows that it finds what it is to find.
+
+Of a record that was deleted, exactly what its class keeps must be left. One with an end must
+be there until then, or until the later end that it got in time, and gone afterwards. That
+rests on the clocks: -skew says by how much the regions' time may have differed from gen's.
 
 A region that lost its disks meanwhile (chaos destroy) has lost what only it had stored.
 X-Ack: local permits that: such writes are counted, and the age of the oldest is shown.
@@ -51,6 +56,7 @@ func checkCommand() *cli.Command {
 		ArgsUsage:   "[RUN…]",
 		Flags: []cli.Flag{
 			&cli.DurationFlag{Name: "wait", Value: 15 * time.Second, Usage: "how long the regions may take to become equal, and right"},
+			&cli.DurationFlag{Name: "skew", Value: audit.UsualSkew, Usage: "how wrong the time may have been by which a region ends records"},
 			&cli.IntFlag{Name: "concurrency", Value: 16, Usage: "keys read at once"},
 			&cli.StringSliceFlag{Name: "target", Usage: "base URL to read from instead of the regions; repeatable"},
 			program.JSONFlag(),

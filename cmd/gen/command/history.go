@@ -32,6 +32,7 @@ func checkHistory(ctx context.Context, cmd *cli.Command, regions []gen.Endpoint)
 	if err != nil {
 		return err
 	}
+	state.Skew = cmd.Duration("skew").Abs()
 	report, err := audit.Judge(h, state, os.Stderr)
 	if err != nil {
 		return err

@@ -33,6 +33,11 @@ Each edit of a text inserts a word of its own. For one in four the client reads 
 first, and takes some of its words away: that read counts into the latency, and not into
 -rate. There are none unless -mix asks for them.
 
+With -deletions that percentage of the operations is on records that are deleted now and
+then, and written again. With -expiries it is on those that also get an end, some seconds
+away or a year, and that some writes need to exist (If-Match). Both have keys of their own,
+most of which are new every 15 s. Send -expiries -straight only to regions that know them.
+
 A write is answered when its region has committed it; with -ack peer or all, when
 one peer or all store it too. One that is not confirmed in time (504) counts as
 unanswered: it may stand, and the lower bound of "gen check" leaves it out.
@@ -54,6 +59,7 @@ Examples:
    gen run -rate 500 -mix counter=1 -keys 100 -seed 7
    gen run -rate 6000 -reads 50 -straight
    gen run -rate 1000 -reads 40 -keys 500 -hop 0.2 -vector -record /tmp/run && gen check /tmp/run
+   gen run -rate 500 -reads 40 -keys 100 -deletions 20 -expiries 20 -record /tmp/ends
    gen run -rate 1000 -reads 80 -target http://127.0.0.1:8082`
 
 func runCommand() *cli.Command {
@@ -69,6 +75,8 @@ func runCommand() *cli.Command {
 			&cli.FloatFlag{Name: "zipf", Value: 1.1, Usage: "exponent of the keys' popularity, above 1"},
 			&cli.StringFlag{Name: "mix", Value: workload.DefaultMix, Usage: "shares of " + workload.List(workload.Classes())},
 			&cli.IntFlag{Name: "reads", Usage: "percentage of the operations that read"},
+			&cli.IntFlag{Name: "deletions", Usage: "percentage of the operations on records that are deleted"},
+			&cli.IntFlag{Name: "expiries", Usage: "percentage of the operations on records that end, too"},
 			&cli.BoolFlag{Name: "pages", Usage: "send half of the reads as lists, and a quarter by POST /read"},
 			&cli.StringFlag{Name: "prefix", Usage: "what every key starts with", DefaultText: "g<seed>-; r<seed>- with -record"},
 			&cli.StringFlag{Name: "record", Usage: "`FOLDER` to leave every operation in, for gen check"},
@@ -150,6 +158,7 @@ func config(cmd *cli.Command) (gen.Config, error) {
 		Workload: workload.Config{
 			Seed: cmd.Uint64("seed"), Keys: cmd.Uint64("keys"), Zipf: cmd.Float("zipf"),
 			Mix: mix, Reads: cmd.Int("reads"), Prefix: cmd.String("prefix"),
+			Deletions: cmd.Int("deletions"), Expiries: cmd.Int("expiries"),
 		},
 		Rate: cmd.Float("rate"), Duration: cmd.Duration("duration"), Ack: cmd.String("ack"),
 		Sessions: cmd.Int("sessions"), Hop: cmd.Float("hop"), Vector: cmd.Bool("vector"), Pages: cmd.Bool("pages"),

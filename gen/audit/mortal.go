@@ -1,0 +1,170 @@
+package audit
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/pangea-db/pangea/gen/history"
+	"github.com/pangea-db/pangea/gen/workload"
+)
+
+// mortal is a record that is deleted, or given an end, at some time. It has the operations that may stand, in the order of
+// their start.
+type mortal struct {
+	rules     rules
+	skew      int64        // State.Skew
+	writes    []*operation // deletions aside
+	setters   []*operation // those of the writes that have X-Expires
+	deletions []*operation
+}
+
+// standing is what deletions have made of a write.
+type standing uint8
+
+const (
+	stands standing = iota
+	doubtful
+	taken
+)
+
+// fate is one way in which the deletions of a record may have met its writes.
+type fate func(*operation) standing
+
+// endangers reports whether an operation makes its record mortal.
+func endangers(r history.Record) bool { return r.Kind == workload.Delete || r.Expires != "" }
+
+func newMortals(ops []*operation, skew time.Duration) map[place]*mortal {
+	all := map[place]*mortal{}
+	for _, o := range ops {
+		if o.write() && endangers(*o.Record) && all[o.place()] == nil {
+			all[o.place()] = &mortal{rules: rulesOf(o.Class), skew: int64(skew)}
+		}
+	}
+	for _, o := range ops {
+		if m := all[o.place()]; m != nil && o.write() {
+			m.add(o)
+		}
+	}
+	return all
+}
+
+func (m *mortal) add(o *operation) {
+	if o.Kind == workload.Delete {
+		m.deletions = append(m.deletions, o)
+		return
+	}
+	m.writes = append(m.writes, o)
+	if o.Expires != "" {
+		m.setters = append(m.setters, o)
+	}
+}
+
+// judge returns nil if one fate explains all that an answer shows of the record.
+func (m *mortal) judge(members []*cell, a *answer, s sight) (first *fault) {
+	for _, f := range m.fates(s) {
+		wrong := m.judgeFate(f, members, a, s)
+		if wrong == nil {
+			return nil
+		}
+		if first == nil {
+			first = wrong
+		}
+	}
+	first.text = "by what its deletions and ends have left, " + first.text
+	first.proof = slices.Concat(first.proof, m.latest(s), m.ends(s))
+	return first
+}
+
+func (m *mortal) judgeFate(f fate, members []*cell, a *answer, s sight) *fault {
+	left, written := make([]*cell, len(members)), false
+	for i, c := range members {
+		left[i] = c.after(f)
+		written = written || len(left[i].writes) > 0
+	}
+	wrong := judgeCells(m.rules, left, a, s)
+	if wrong == nil && m.rules.lives && !written && len(a.Value) > 0 {
+		return &fault{text: fmt.Sprintf("shows %s, and nobody wrote it", a.Value)}
+	}
+	return wrong
+}
+
+// fates are those that a sight allows: at least one.
+func (m *mortal) fates(s sight) []fate {
+	if m.rules.lives {
+		return m.lives(s)
+	}
+	return []fate{m.observed(s)}
+}
+
+// latest are the deletions that may be in a sight, without those that one had seen which must be in it.
+func (m *mortal) latest(s sight) (some []*operation) {
+	var sure []*operation
+	overtaken := func(d *operation) bool {
+		return slices.ContainsFunc(sure, func(later *operation) bool { return later.knew(d) })
+	}
+	for _, d := range slices.Backward(m.deletions) {
+		if d.Start >= s.until || overtaken(d) {
+			continue
+		}
+		if some = append(some, d); s.has(d) {
+			sure = append(sure, d)
+		}
+	}
+	return slices.DeleteFunc(some, overtaken)
+}
+
+// observed is the fate of a counter or of tags: a deletion takes what its region had applied, and nothing else.
+func (m *mortal) observed(s sight) fate {
+	sure := slices.DeleteFunc(m.latest(s), func(d *operation) bool { return !s.has(d) })
+	ends := m.ends(s)
+	if len(ends) == 1 && m.isOver(ends[0], s, m.deletions, func(*operation) standing { return stands }) {
+		sure = append(sure, ends[0])
+	}
+	return func(w *operation) standing {
+		switch {
+		case w.Kind == workload.Remove || w.Start >= s.until: // what a removal took stays away
+			return stands
+		case slices.ContainsFunc(sure, func(d *operation) bool { return d == w || d.knew(w) }):
+			return taken
+		case len(ends) > 0 && !m.follows(w, ends),
+			slices.ContainsFunc(m.deletions, func(d *operation) bool { return d.Start < s.until && d.mayKnow(w) }):
+			return doubtful
+		}
+		return stands
+	}
+}
+
+// unsent is how many events the record may have cost beyond one for each write, if there were so many logs.
+func (m *mortal) unsent(logs int64) (n int64) {
+	if len(m.setters) > 0 { // the ends, a deletion and its end in each log, and the same by who finds the record hidden
+		n = int64(len(m.setters))*(1+2*logs) + 2*int64(len(m.writes)+len(m.deletions))
+	}
+	for _, w := range m.writes {
+		if m.rules.lives && (w.open() || unmet(w)) { // it is committed again if it outlives what had replaced it
+			n += int64(len(m.deletions) + len(m.setters))
+		}
+	}
+	return n
+}
+
+// judgeConditions: a write with If-Match is acknowledged only if an earlier one may be left.
+func (j *judgement) judgeConditions() {
+	for _, o := range j.ops {
+		m := j.cells.mortals[o.place()]
+		if m == nil || !o.IfMatch || !o.placed() || o.ahead() {
+			continue
+		}
+		j.conditions.Checked++
+		before := sight{claim: o.seen.Clone(), until: o.End, from: o.Start, to: o.End}
+		before.claim[o.at.origin]--
+		if !slices.ContainsFunc(m.fates(before), func(f fate) bool { return m.leaves(f, o) }) {
+			j.conditions.violate(fmt.Sprintf("%v: a write with If-Match is acknowledged, though the record was gone", o.place()), append(m.latest(before), o)...)
+		}
+	}
+}
+
+// leaves reports whether a fate may leave a write that o had seen.
+func (m *mortal) leaves(f fate, o *operation) bool {
+	return slices.ContainsFunc(m.writes, func(w *operation) bool { return w != o && o.mayKnow(w) && f(w) != taken })
+}

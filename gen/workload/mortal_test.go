@@ -1,0 +1,37 @@
+package workload
+
+import (
+	"strings"
+	"testing"
+	"time"
+)
+
+// Each class but handles is deleted, ends and is written with a condition, and only under keys that nothing else writes.
+func TestAt_KeepsDeletionsAndEndsToKeysOfTheirOwn(t *testing.T) {
+	w, err := New(Config{Seed: 1, Keys: 5, Zipf: 1.1, Mix: Mix{1, 1, 1, 1, 1, 1}, Deletions: 20, Expiries: 20, Generation: 1000})
+	if err != nil {
+		t.Fatal(err)
+	}
+	seen, keys := map[string]bool{}, map[string]bool{}
+	for i := range uint64(5000) {
+		op := w.At(i)
+		op.Stipulate(time.Now())
+		keys[op.Key] = true
+		for what, is := range map[string]bool{"deleted": op.Kind == Delete, "ends": op.Request.Expires != "", "conditional": op.Request.IfMatch} {
+			if is && (!op.Mortal || !strings.Contains(op.Key, "-")) {
+				t.Fatalf("%v %s is %s", op.Class, op.Key, what)
+			}
+			if is {
+				seen[op.Class.String()+" "+what] = true
+			}
+		}
+	}
+	if len(seen) != 3*len(Mergeable()) || seen["handle deleted"] {
+		t.Errorf("it draws %v", seen)
+	}
+	for _, key := range []string{"1", "d-1", "d0-1", "d4-1", "e0-1", "e4-1"} {
+		if !keys[key] {
+			t.Errorf("no operation has the key %s", key)
+		}
+	}
+}
