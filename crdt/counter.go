@@ -17,7 +17,7 @@ type Counter map[Origin]PN
 // and a repeat changes nothing. It reports whether it changed the counter.
 func (c Counter) Put(o Origin, pn PN) bool {
 	old := c[o]
-	c[o] = PN{P: max(old.P, pn.P), N: max(old.N, pn.N)}
+	c[o] = old.max(pn)
 	return c[o] != old
 }
 
@@ -30,8 +30,9 @@ func (c Counter) Join(d Counter) {
 
 // Add returns o's share after adding by (which may be negative), or false if a
 // part would pass MaxPN. It does not change c.
-func (c Counter) Add(o Origin, by int64) (PN, bool) {
-	pn := c[o]
+func (c Counter) Add(o Origin, by int64) (PN, bool) { return c[o].add(by) }
+
+func (pn PN) add(by int64) (PN, bool) {
 	part := &pn.P
 	amount := uint64(by)
 	if by < 0 {

@@ -6,6 +6,8 @@
 //	Stamp, Meta      when a write happened, as a total order over all writes
 //	Register         last writer wins (profile; one per field of prefs; handle)
 //	Counter          PN-Counter: one (p, n) per origin
+//	Shares           a Counter that can be deleted
+//	Life             which writes of a record its deletions have left
 //	Dots             a tag of an OR-Set: add wins, without tombstones
 //	Join…            two states, where no log leads from one to the other
 //	text.Document    a text that people edit at the same time

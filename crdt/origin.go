@@ -23,6 +23,14 @@ func (o Origin) String() string {
 	return o.Region + "." + strconv.FormatUint(uint64(o.Epoch), 10)
 }
 
+// FirstUnmet is the lowest epoch that is unmet.
+const FirstUnmet = 1 << 16
+
+// Unmet reports whether the region wrote this log before it had met another region: its database may have been an older copy,
+// which lacked deletions that all others had forgotten. See Life.Spares. These are the even epochs from FirstUnmet on, so
+// that builds without deletions read such a log too.
+func (o Origin) Unmet() bool { return o.Epoch >= FirstUnmet && o.Epoch%2 == 0 }
+
 // ParseOrigin reads what String wrote.
 func ParseOrigin(s string) (Origin, error) {
 	region, epoch, later := strings.Cut(s, ".")

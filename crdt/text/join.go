@@ -56,3 +56,28 @@ func (r *Run) entries(v crdt.Vector) (n uint64) {
 	}
 	return n
 }
+
+// Replace makes d the text that e is, of which it may have another life: the same IDs may name other letters. e must not be
+// used any more.
+func (d *Document) Replace(e *Document) {
+	gone, edits := d.gone, d.edits+1
+	if len(e.runs) > 0 {
+		e.replace(d)
+	} else {
+		for r := range d.Runs() {
+			e.gone = append(e.gone, r.ID)
+		}
+	}
+	*d = *e
+	d.gone, d.edits = append(gone, d.gone...), d.edits+edits
+}
+
+// AppliedIn reports whether v covers all edits of which d shows a trace.
+func (d *Document) AppliedIn(v crdt.Vector) bool {
+	for r := range d.Runs() {
+		if v[r.Origin] < r.Seq || !v.Covers(r.Removed) {
+			return false
+		}
+	}
+	return v.Covers(d.start.Seen)
+}
