@@ -113,6 +113,9 @@ func (n *Node) sendSnapshot(ctx context.Context, peer string, w io.Writer) error
 	}
 	n.tracker.SetRegistered(peer, true)
 	return n.store.Snapshot(ctx, func(s writer.Snapshot) error {
+		if n.tracker.Look().Voters()[peer].Format >= region.DeletionFormat { // older formats lack the shadows of state.Life
+			s.Header.Format = max(s.Header.Format, region.DeletionFormat)
+		}
 		return snapshot.Write(w, s.Header, s.Rows, s.Waiting)
 	})
 }

@@ -1,6 +1,8 @@
 package node
 
 import (
+	"time"
+
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
@@ -15,6 +17,7 @@ func (p positions) RegionExists(name string) bool          { return p.Look().Reg
 func (p positions) RoutesTo(name string) []string          { return p.Look().RoutesTo(name) }
 func (p positions) PeersWithout(f region.Feature) []string { return p.Look().PeersWithout(f) }
 func (p positions) NumRegistered() int                     { return p.Look().NumRegistered() }
+func (p positions) WorldClock() time.Time                  { return p.Look().WorldClock() }
 func (p positions) Alone() bool                            { return p.Look().Alone() }
 func (p positions) Disagreement() string                   { return p.Look().Disagreement() }
 func (p positions) PeerHead(name string) region.Position   { return p.Look().PeerHead(name) }

@@ -101,7 +101,7 @@ func (k *keeper) describe(m *measurement) ([]region.Space, error) {
 		},
 		{
 			Name: "tombstones", Size: m.rows.Tombstones, Unit: "rows", BlockedBy: unsettled,
-			BoundedBy: "deleting those that every region has, de-registered ones too; the last of an object stays",
+			BoundedBy: "deleting those that every region has, de-registered ones too; the last field of an object stays",
 		},
 		{
 			Name: "database", Size: m.sizes.Database, Unit: "bytes",

@@ -30,7 +30,11 @@ func Classes() []Class { return []Class{Profile, Counter, Tags, Prefs, Handle, T
 //
 //	1  the first release
 //	2  Text and Withheld
-const NewestFormat = 2
+//	3  RecordDelete and ExpirySet
+const NewestFormat = 3
+
+// DeletionFormat is the oldest format that has deletions and expiries.
+const DeletionFormat = 3
 
 // about returns zeros for a class that this build does not know.
 func (c Class) about() (name string, format byte) {
@@ -57,6 +61,16 @@ func (c Class) String() string {
 	return cmp.Or(name, "unknown")
 }
 
+// ClassNamed returns the class of that name; 0 if there is none.
+func ClassNamed(name string) Class {
+	for _, c := range Classes() {
+		if c.String() == name {
+			return c
+		}
+	}
+	return 0
+}
+
 // Format is the oldest format that has the class; 0 if there is none.
 func (c Class) Format() byte {
 	_, format := c.about()
@@ -65,6 +79,9 @@ func (c Class) Format() byte {
 
 // Pinnable reports whether a key of the class may stay in one region: see Pins.
 func (c Class) Pinnable() bool { return c != Handle }
+
+// Deletable reports whether a record of the class may be deleted, and have an Expiry. A handle is released by its owner instead.
+func (c Class) Deletable() bool { return c != Handle && c.Format() > 0 }
 
 // Op is what a client asks a region to do.
 type Op uint8
@@ -78,9 +95,11 @@ const (
 	ClaimHandle                 // Key, Value: the claimant
 	ReleaseHandle               // Key, Value: the claimant
 	SpliceText                  // Key, Value: the letters to insert, At, Remove, Seen
+	DeleteRecord                // Of, Key
+	ExpireRecord                // Of, Key, Value: the Expiry that has passed. A region deletes the record by itself, if it still has that one
 )
 
-// Class is the data class that op changes.
+// Class is the data class that op changes; 0 if the write says which.
 func (op Op) Class() Class {
 	switch op {
 	case PutProfile:
@@ -93,6 +112,8 @@ func (op Op) Class() Class {
 		return Prefs
 	case SpliceText:
 		return Text
+	case DeleteRecord, ExpireRecord:
+		return 0
 	default:
 		return Handle
 	}
@@ -110,9 +131,12 @@ const (
 	HandleSet  Kind = 6 // Key, Value (the claimant) or Null (released), Stamp
 	TextSplice Kind = 7 // Key, Splice
 	Withheld   Kind = 8 // Of: an event of a key that stays in its region (I11)
+
+	RecordDelete Kind = 9  // Of, Key, Stamp, Expired, Taken
+	ExpirySet    Kind = 10 // Of, Key, Value (an Expiry) or Null, Stamp
 )
 
-// Class is the data class that events of kind k change; 0 if they are withheld.
+// Class is the data class that events of kind k change; 0 if the event says which.
 func (k Kind) Class() Class {
 	switch k {
 	case ProfilePut:
@@ -143,16 +167,14 @@ type Event struct {
 	PN     crdt.PN
 	Dots   []crdt.Dot
 	Splice *text.Op
-	Of     Class // of an event that is withheld
+	Of     Class // of a kind that all classes have
+
+	Expired bool         // of a deletion, as in crdt.Deletion
+	Taken   crdt.Counter // of the deletion of a counter: the shares that its region had seen
 }
 
 // Class is the data class that an event changes.
-func (ev *Event) Class() Class {
-	if ev.Kind == Withheld {
-		return ev.Of
-	}
-	return ev.Kind.Class()
-}
+func (ev *Event) Class() Class { return cmp.Or(ev.Kind.Class(), ev.Of) }
 
 // appendFields appends what follows the kind and the key in an entry.
 func (ev *Event) appendFields(b []byte, table []crdt.Origin) []byte {
@@ -173,6 +195,10 @@ func (ev *Event) appendFields(b []byte, table []crdt.Origin) []byte {
 		b = ev.appendNullable(b)
 	case TextSplice:
 		b = appendSplice(b, ev.Splice, table)
+	case RecordDelete:
+		b = ev.appendDeletion(b, table)
+	case ExpirySet:
+		b = ev.appendNullable(append(b, byte(ev.Of)))
 	}
 	return b
 }
@@ -192,6 +218,10 @@ func (ev *Event) decodeFields(r *wire.Reader, table []crdt.Origin) {
 		ev.decodeNullable(r)
 	case TextSplice:
 		ev.Splice = decodeSplice(r, table)
+	case RecordDelete:
+		ev.decodeDeletion(r, table)
+	case ExpirySet:
+		ev.decodeExpiry(r)
 	default:
 		r.Expect(false)
 	}

@@ -49,7 +49,7 @@ func TestClass_Names(t *testing.T) {
 func TestClasses_AreThoseWithAFormatAndAnOp(t *testing.T) {
 	written := map[region.Class]bool{}
 	for op := range region.Op(255) {
-		written[op.Class()] = true
+		written[op.Class()] = op.Class() != 0
 	}
 	for c := range region.Class(255) {
 		listed := slices.Contains(region.Classes(), c)

@@ -129,8 +129,11 @@ func (e *Entry) decode(r *wire.Reader) {
 
 // format is the oldest format that can have the event.
 func (ev *Event) format() byte {
-	if ev.Kind == Withheld {
+	switch ev.Kind {
+	case Withheld:
 		return max(2, ev.Of.Format())
+	case RecordDelete, ExpirySet:
+		return max(DeletionFormat, ev.Of.Format())
 	}
 	return ev.Class().Format()
 }

@@ -68,11 +68,11 @@ func (e *Entry) LastOrdinal() uint64 { return e.FirstOrdinal + uint64(len(e.Even
 
 // Removals is the part of Deps that must be applied before e: the adds of other logs that e
 // replaces or removes. Sets have no tombstones, so an add that arrived after its removal would
-// stay (I7). An edit of a text needs all that its writer had seen.
+// stay (I7). An edit of a text, a deletion and an expiry need all that their writer had seen.
 func (e *Entry) Removals() crdt.Vector {
 	v := crdt.Vector{}
 	for i := range e.Events {
-		if e.Events[i].Kind == TextSplice {
+		if kind := e.Events[i].Kind; kind == TextSplice || kind == RecordDelete || kind == ExpirySet {
 			return e.Deps
 		}
 		for _, d := range e.Events[i].Dots {

@@ -9,6 +9,7 @@ var (
 	ErrUnknown     = errors.New("the outcome of the write is unknown")
 	ErrOverflow    = errors.New("the counter would pass 2^60")
 	ErrTooLong     = errors.New("the edit is too large")
+	ErrGone        = errors.New("the record does not exist")
 	ErrReused      = errors.New("the idempotency key was used for another request")
 	ErrRejected    = errors.New("the database refused the write")
 	ErrTrimmed     = errors.New("the log no longer goes back that far")
@@ -16,7 +17,7 @@ var (
 	ErrFenced      = errors.New("another process writes this region's database")
 )
 
-// NotYet says why a region that serves does not make a write now: an edit of a text, or one to a key that is not pinned yet.
+// NotYet says why a region that serves does not make a write now: an edit of a text, a deletion, or a write to a key that is not pinned yet.
 // It wraps ErrUnavailable.
 type NotYet struct{ Why string }
 

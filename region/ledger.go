@@ -29,7 +29,7 @@ type Conflict struct {
 	At     time.Time  `json:"at"` // when this region merged the two
 	Class  string     `json:"class"`
 	Key    string     `json:"key"`
-	Field  string     `json:"field,omitempty"` // of prefs
+	Field  string     `json:"field,omitempty"` // of prefs, unless they lost to a deletion
 	Reason string     `json:"reason"`          // a crdt.Verdict
 	Lost   Side       `json:"lost"`
 	Won    Side       `json:"won"`
@@ -37,7 +37,7 @@ type Conflict struct {
 
 // Side is one of the two writes of a conflict.
 type Side struct {
-	Value   json.RawMessage `json:"value"`        // null too if the write removed the field
+	Value   json.RawMessage `json:"value"`        // null too if the write removed the field, or deleted the record
 	Stamp   int64           `json:"stamp,string"` // text, as it does not fit a double
 	Origin  string          `json:"origin"`
 	Seq     uint64          `json:"seq"`

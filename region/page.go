@@ -1,6 +1,7 @@
 package region
 
 import (
+	"time"
 	"unicode/utf8"
 
 	"github.com/pangea-db/pangea/crdt"
@@ -20,6 +21,8 @@ type Item struct {
 	Exists bool
 	// Parts are the fields of prefs, or tags, sorted by name. Other classes have one part without a name.
 	Parts []Field
+	// Expires is when the record ends. The other fields do not depend on whether it has.
+	Expires Expiry
 }
 
 // Value returns the value of an item with one part, or "" if it has none.
@@ -53,6 +56,7 @@ type Range struct {
 	After      string // the range begins after this key, in its direction; "" at its start
 	Descending bool
 	Limit      int
+	Now        time.Time // records that have ended by then are left out
 }
 
 // Bounds returns the keys of r as an interval: from <= key < below. below is "" if there is no upper bound.

@@ -19,7 +19,10 @@ type SnapshotHeader struct {
 	Rows  int64                    `json:"rows"`            // an estimate
 	Texts bool                     `json:"texts,omitempty"` // Format is above 1
 
-	// Format is the oldest one that has all classes of the rows.
+	// Deletions: the donor has applied a deletion or an expiry, so a record that it lacks may have been deleted.
+	Deletions bool `json:"deletions,omitempty"`
+
+	// Format is one that has all classes of the rows, and with Deletions at least DeletionFormat.
 	Format byte `json:"-"`
 }
 

@@ -1,6 +1,8 @@
 package region
 
 import (
+	"cmp"
+
 	"github.com/pangea-db/pangea/crdt"
 )
 
@@ -14,6 +16,7 @@ type Field struct {
 // Write is one validated request to change state. The writer makes events of it.
 type Write struct {
 	Op     Op
+	Of     Class // of an op that all classes have
 	Key    string
 	Member string
 	Value  string
@@ -27,11 +30,23 @@ type Write struct {
 	Keep   bool        // of a handle: whoever holds it by a decision of an earlier term holds it by this one
 	World  string      // the digest of the topology.yaml that says who decides; "" if a leader does
 
+	// Expires is when the record ends from now on; "" leaves that as it is.
+	Expires Expiry
+	// MustExist refuses the write with ErrGone unless the record exists in this region.
+	MustExist bool
 	// Awaited: somebody waits until other regions store the write, as always if it is of a handle.
 	Awaited bool
 
 	// Once, if its Key is set, makes the write happen at most once in this region.
 	Once Idempotency
+}
+
+// Class is the data class that w changes.
+func (w *Write) Class() Class { return cmp.Or(w.Op.Class(), w.Of) }
+
+// Deletes reports whether w deletes a record, now or later, or takes that back: see DeletionFormat.
+func (w *Write) Deletes() bool {
+	return w.Op == DeleteRecord || w.Op == ExpireRecord || w.Expires != ""
 }
 
 // End is the place behind the last letter of a text.
@@ -59,6 +74,7 @@ const (
 type Result struct {
 	Outcome Outcome
 	Value   string // of a counter: its value after the write; of a handle: who holds it
+	Expires Expiry // when the record ends; "" if it does not
 	// Vector is what the region had applied once this was committed.
 	Vector crdt.Vector
 	// Position is the entry that this answer rests on: the write's own, or that of

@@ -39,6 +39,8 @@ type Positions interface {
 	Reachable(region string) bool
 	// RegionExists is false if no region of that name is known.
 	RegionExists(region string) bool
+	// WorldClock is the time by which records end.
+	WorldClock() time.Time
 	Ready() (ok bool, reason string)
 }
 

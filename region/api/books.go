@@ -33,7 +33,7 @@ func (c *call) getDigest() error {
 
 func digestScope(query url.Values) (class region.Class, bucket int, err error) {
 	if name := query.Get("class"); name != "" {
-		if class = classNamed(name); class == 0 {
+		if class = region.ClassNamed(name); class == 0 {
 			return 0, 0, malformed.because("Use a ?class= of %v, not %.32q.", region.Classes(), name)
 		}
 	}
@@ -45,15 +45,6 @@ func digestScope(query url.Values) (class region.Class, bucket int, err error) {
 		return 0, 0, malformed.because("Use ?class=…&bucket=N with N from 0 to %d.", region.DigestBuckets-1)
 	}
 	return class, bucket, nil
-}
-
-func classNamed(name string) region.Class {
-	for _, class := range region.Classes() {
-		if class.String() == name {
-			return class
-		}
-	}
-	return 0
 }
 
 func (c *call) getLedger() error {
@@ -70,6 +61,7 @@ func (c *call) getLedger() error {
 }
 
 func (c *call) getStatus() error {
+	c.tellFormat()
 	status, err := c.api.Status(c.ctx)
 	if err != nil {
 		return err
@@ -85,7 +77,11 @@ func (c *call) accounts(vector string) {
 	}
 }
 
+// tellFormat lets routers and clients know which requests this build understands: older ones ignore headers that they lack.
+func (c *call) tellFormat() { c.req.Response.Header.Set("X-Format", strconv.Itoa(region.NewestFormat)) }
+
 func (c *call) getHealth() error {
+	c.tellFormat()
 	c.out = append(appendString(append(c.out, `{"region":`...), c.api.cfg.Region), `,"alive":true}`...)
 	c.send(http.StatusOK, plainJSON)
 	return nil
@@ -100,6 +96,7 @@ func (c *call) getDescription() error {
 // getReady says whether the region serves clients. It does so without its peers (I13), and
 // lists those that are silent.
 func (c *call) getReady() error {
+	c.tellFormat()
 	silent := []string{}
 	for _, peer := range c.api.peers() {
 		if !c.api.Positions.Reachable(peer) {

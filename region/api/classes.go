@@ -8,7 +8,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Reader reads committed state. ok is false if nothing was ever written.
+// Reader reads committed state. ok is false if there is no such record. Only List leaves out records that have ended.
 type Reader interface {
 	Profile(ctx context.Context, key string) (value string, ok bool, err error)
 	Counter(ctx context.Context, key string) (value string, err error)
@@ -16,6 +16,7 @@ type Reader interface {
 	Prefs(ctx context.Context, key string) (fields []region.Field, ok bool, err error)
 	// Text reads a text, and a vector that names what it shows: later entries are not edits of it.
 	Text(ctx context.Context, key string) (value string, at crdt.Vector, err error)
+	Expires(ctx context.Context, ref region.Ref) (region.Expiry, error)
 	// List and Read read several records at one moment, up to about maxBytes.
 	List(ctx context.Context, r region.Range, maxBytes int) (region.Page, error)
 	Read(ctx context.Context, refs []region.Ref, maxBytes int) (region.Page, error)
@@ -54,15 +55,17 @@ const (
 	lineDelete
 	lineInsert
 	lineSeen
+	lineExpires
+	lineIfMatch
 	lineMembers
 )
 
 func readLine(doc []byte) (values, error) {
-	return read(doc, "id", "key", "op", "by", "tag", "value", "at", "delete", "insert", "seen")
+	return read(doc, "id", "key", "op", "by", "tag", "value", "at", "delete", "insert", "seen", "expires", "if_match")
 }
 
 // lineOps are those of opWrite. Handles have none: their owner may be elsewhere.
-const lineOps = "counter.incr, counter.decr, profile.put, tags.add, tags.remove, prefs.patch or text.splice"
+const lineOps = "counter.incr, counter.decr, profile.put, tags.add, tags.remove, prefs.patch, text.splice, or the class and .delete"
 
 // opWrite makes a write of the members that a line's op has use for, and takes them. w.Op is 0 if there is no such op.
 func opWrite(op []byte, in *values) (w region.Write, err error) {
@@ -87,13 +90,19 @@ func opWrite(op []byte, in *values) (w region.Write, err error) {
 	case `"text.splice"`:
 		w, err = splice(in.take(lineAt), in.take(lineDelete), in.take(lineInsert), in.take(lineSeen))
 	default:
-		err = impossible.because(`Send "op" as %s.`, lineOps)
+		if w.Of = deletionOf(op); w.Of == 0 {
+			return w, impossible.because(`Send "op" as %s.`, lineOps)
+		}
+		w.Op = region.DeleteRecord
 	}
 	return w, err
 }
 
 // appendItem appends the members that a read of the record has, except key and version_vector.
 func (c *call) appendItem(b []byte, item *region.Item) []byte {
+	if item.Expires != "" {
+		b = appendString(append(b, `,"expires":`...), shown(item.Expires))
+	}
 	switch item.Class {
 	case region.Profile:
 		return append(append(b, `,"value":`...), item.Value()...)

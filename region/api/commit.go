@@ -10,11 +10,13 @@ import (
 // commit performs w, and waits for the acknowledgements that the client asked for.
 func (c *call) commit(w region.Write) (region.Result, error) {
 	w.Key, w.Once, w.Awaited = c.key, c.cond.once, c.cond.ack.byPeers()
+	w.Expires, w.MustExist = c.cond.expires, c.cond.mustExist
 	result, err := c.api.Writer.Do(c.ctx, w)
 	if err != nil {
 		return result, err
 	}
 	c.committed(result.Vector, result.Replayed)
+	c.tellExpiry(result.Expires)
 	if !c.cond.ack.byPeers() {
 		return result, nil
 	}

@@ -15,6 +15,9 @@ type conditions struct {
 	ack  ack
 	once region.Idempotency
 
+	expires   region.Expiry
+	mustExist bool
+
 	minimal bool // a write is answered without a body
 
 	vectorWait, ackWait time.Duration
@@ -65,12 +68,15 @@ func (c *call) parseConditions(write bool) (err error) {
 		c.cond.vectorWait, c.cond.ackWait = wait, wait
 	}
 	c.cond.minimal = httpserver.PrefersMinimal(preferences)
-	if values := head.PeekAll("Idempotency-Key"); len(values) > 0 && write {
+	if !write {
+		return nil
+	}
+	if values := head.PeekAll("Idempotency-Key"); len(values) > 0 {
 		if c.cond.once.Key = string(values[0]); !isText(c.cond.once.Key) {
 			return malformed.because("Send an Idempotency-Key of 1 to %d bytes of UTF-8 without control characters.", maxText)
 		}
 	}
-	return nil
+	return c.parseLife()
 }
 
 // joined is a list that may be sent in several headers.

@@ -64,13 +64,30 @@ func (c *call) restoreConflict() error {
 	case region.Profile.String():
 		return c.replaceProfile(string(lost.Lost.Value))
 	case region.Prefs.String():
-		field := region.Field{Name: lost.Field, Value: string(lost.Lost.Value)}
-		if field.Null = field.Value == "null"; field.Null {
-			field.Value = ""
+		return c.changePrefs(lostFields(lost))
+	case region.Text.String():
+		if len(lost.Lost.Value) > region.MaxEdit {
+			return tooLarge.because("The text is too long for one edit: read it from GET /conflicts, and insert it in parts.")
 		}
-		return c.changePrefs([]region.Field{field})
+		w, err := splice(nil, nil, lost.Lost.Value, nil)
+		if err != nil {
+			return err
+		}
+		return c.editText(w)
 	}
 	return impossible.because("A lost claim of a %s is not made again: send the claim itself.", lost.Class)
+}
+
+// lostFields returns the field of a conflict or, if the write lost to a deletion, all of its fields.
+func lostFields(lost region.Conflict) (fields []region.Field) {
+	if lost.Field != "" {
+		return []region.Field{fieldOf(lost.Field, lost.Lost.Value)}
+	}
+	for raw, value := range members(lost.Lost.Value) {
+		name, _ := nameIn(raw)
+		fields = append(fields, fieldOf(name, value))
+	}
+	return fields
 }
 
 // conflict returns the one in the path.

@@ -99,13 +99,17 @@ func patch(object []byte) ([]region.Field, error) {
 		if len(fields) == maxFields {
 			return nil, impossible.because("Change at most %d fields at once.", maxFields)
 		}
-		f := region.Field{Name: name, Null: bytes.Equal(value, []byte("null"))}
-		if !f.Null {
-			f.Value = string(value)
-		}
-		fields = append(fields, f)
+		fields = append(fields, fieldOf(name, value))
 	}
 	return fields, nil
+}
+
+// fieldOf returns the member of a merge patch that has this JSON value.
+func fieldOf(name string, value []byte) region.Field {
+	if string(value) == "null" {
+		return region.Field{Name: name, Null: true}
+	}
+	return region.Field{Name: name, Value: string(value)}
 }
 
 // isMergePatch reports whether a body of that content type is to be merged as RFC 7396 says.

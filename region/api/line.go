@@ -29,7 +29,10 @@ func (b *batch) parse(raw []byte) (l line) {
 		err = tooLarge.because("Send at most %d bytes in such a line.", most)
 	}
 	if err == nil {
-		l.w, err = lineWrite(in)
+		expires, match := in.take(lineExpires), in.take(lineIfMatch)
+		if l.w, err = lineWrite(in); err == nil {
+			err = b.lineLife(&l.w, expires, match)
+		}
 	}
 	if err == nil {
 		err = b.api.stays(l.w.Key)

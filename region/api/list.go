@@ -33,6 +33,7 @@ func (c *call) list(class region.Class) error {
 	if err != nil {
 		return err
 	}
+	r.Now = c.api.Positions.WorldClock()
 	page, err := c.api.Reader.List(c.ctx, r, maxListed)
 	if err != nil {
 		return err

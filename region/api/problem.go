@@ -31,6 +31,7 @@ var (
 	trimmed      = kind{410, "trimmed", "The log no longer reaches back so far"}
 	tooSlow      = kind{408, "too-slow", "The request did not come in time"}
 	otherRegion  = kind{412, "other-region", "The request is for another region"}
+	gone         = kind{412, "gone", "The record does not exist"}
 	tooLarge     = kind{413, "too-large", "The request is too large"}
 	wrongType    = kind{415, "wrong-type", "The content type is not JSON"}
 	badEncoding  = kind{415, "wrong-encoding", "The body is compressed in a way that is not supported"}
@@ -92,6 +93,8 @@ func (c *call) asProblem(err error) *problem {
 		return notOwner.because("Send the request to the handle's owner, %s, or check that all regions have the same topology.yaml.", c.api.Handles.Owner(c.key))
 	case errors.Is(err, region.ErrUnavailable), errors.Is(err, region.ErrFenced):
 		return unavailable.because("Nothing was written: try again in a second, here or in another region.")
+	case errors.Is(err, region.ErrGone):
+		return gone.because("Nothing was written: the record was deleted, has ended, or has not reached this region. Leave out If-Match to write a new one.")
 	case errors.Is(err, region.ErrOverflow):
 		return overflow.because("This region has added, or taken away, 2^60 in total and can do no more: use another key.")
 	case errors.Is(err, region.ErrReused):

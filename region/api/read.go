@@ -74,14 +74,14 @@ func parseRef(text []byte) (ref region.Ref, err error) {
 		return ref, err
 	}
 	class, _ := nameIn(in[0])
-	if classNamed(class) == 0 {
+	if region.ClassNamed(class) == 0 {
 		return ref, impossible.because(`Send "class" as one of %v.`, region.Classes())
 	}
 	key, _ := nameIn(in[1])
 	if err := checkKey(key); err != nil {
 		return ref, err
 	}
-	return region.Ref{Class: classNamed(class), Key: key}, nil
+	return region.Ref{Class: region.ClassNamed(class), Key: key}, nil
 }
 
 // rowsOf returns the names under which the records of the valid lines are stored.
@@ -103,6 +103,12 @@ func (c *call) rowsOf(lines []asked) (refs []region.Ref, err error) {
 // answerLines writes the answer to c.out, and reports whether it fits. items has one for each valid line.
 func (c *call) answerLines(lines []asked, items []region.Item) bool {
 	c.out = c.out[:0]
+	now := c.api.Positions.WorldClock()
+	for i := range items {
+		if items[i].Expires.Passed(now) {
+			items[i] = region.Item{Ref: items[i].Ref}
+		}
+	}
 	for _, l := range lines {
 		var item *region.Item
 		if l.err == nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/valyala/fasthttp/fasthttpadaptor"
 
 	"github.com/pangea-db/pangea/internal/httpserver"
+	"github.com/pangea-db/pangea/region"
 )
 
 // shape identifies a route: /root, /root/{key} or /root/{key}/action.
@@ -85,7 +86,7 @@ func (a *API) otherRoutes() []route {
 
 func (a *API) table() map[shape]*resource {
 	routes := map[shape]*resource{}
-	for _, o := range slices.Concat(classRoutes(), listRoutes(), a.otherRoutes()) {
+	for _, o := range slices.Concat(classRoutes(), lifeRoutes(), listRoutes(), a.otherRoutes()) {
 		s, _ := split(o.path)
 		if routes[s] == nil {
 			routes[s] = &resource{holdsKeys: strings.Contains(o.path, "{key}"), answered: a.metrics.answered(strings.TrimSuffix(s.root+"."+s.action, "."))}
@@ -149,7 +150,7 @@ func (c *call) find() (err error) {
 	if c.key, err = url.PathUnescape(key); err != nil {
 		return malformed.because("The path is not percent-encoded: write %% as %%25.")
 	}
-	if c.key == "" && s.segments == 2 && c.req.IsGet() && classNamed(s.root) != 0 {
+	if c.key == "" && s.segments == 2 && c.req.IsGet() && region.ClassNamed(s.root) != 0 {
 		return badKey.because("Name a key, or list records with GET /%s, without the last slash.", s.root)
 	}
 	if err = checkKey(c.key); err == nil && found.holdsKeys {

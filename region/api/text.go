@@ -41,15 +41,13 @@ func (c *call) appendVersionOf(b []byte, class region.Class) []byte {
 
 // readText sets c.version to a vector that names exactly what the text shows.
 func (c *call) readText() (string, error) {
-	value, at, err := c.api.Reader.Text(c.ctx, c.key)
-	if err != nil {
-		return "", err
-	}
-	if c.version.vector.Covers(at) { // later entries are not edits of this text
-		at = c.version.vector
-	}
-	c.at(at)
-	return value, nil
+	return unlessEnded(c, region.Text, func() (string, error) {
+		value, at, err := c.api.Reader.Text(c.ctx, c.key)
+		if err == nil && !c.version.vector.Covers(at) { // otherwise later entries are not edits of this text
+			c.at(at)
+		}
+		return value, err
+	})
 }
 
 func (c *call) spliceText() (err error) {
@@ -64,6 +62,10 @@ func (c *call) spliceText() (err error) {
 	if err != nil {
 		return err
 	}
+	return c.editText(w)
+}
+
+func (c *call) editText(w region.Write) error {
 	c.cond.min = w.Seen
 	if err := c.catchUp(); err != nil {
 		return err

@@ -2,6 +2,7 @@ package api
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"net/http"
 
@@ -9,11 +10,14 @@ import (
 )
 
 func (c *call) getProfile() error {
-	value, ok, err := c.api.Reader.Profile(c.ctx, c.key)
+	value, err := unlessEnded(c, region.Profile, func() (string, error) {
+		value, _, err := c.api.Reader.Profile(c.ctx, c.key)
+		return value, err
+	})
 	if err != nil {
 		return err
 	}
-	if !ok {
+	if value == "" { // no JSON text is empty
 		return c.missing(region.Ref{Class: region.Profile, Key: c.key})
 	}
 	return c.value(value)
@@ -37,11 +41,11 @@ func (c *call) replaceProfile(value string) error {
 }
 
 func (c *call) getCounter() error {
-	value, err := c.api.Reader.Counter(c.ctx, c.key)
+	value, err := unlessEnded(c, region.Counter, func() (string, error) { return c.api.Reader.Counter(c.ctx, c.key) })
 	if err != nil {
 		return err
 	}
-	return c.count(value)
+	return c.count(cmp.Or(value, "0"))
 }
 
 // addToCounter adds the body's amount, times sign.
@@ -85,7 +89,7 @@ func (c *call) changeTags(op region.Op) error {
 
 // getTags answers with what the set holds now, which is at least what c.version says.
 func (c *call) getTags() error {
-	tags, err := c.api.Reader.Tags(c.ctx, c.key)
+	tags, err := unlessEnded(c, region.Tags, func() ([]string, error) { return c.api.Reader.Tags(c.ctx, c.key) })
 	if err != nil {
 		return err
 	}
@@ -125,15 +129,18 @@ func (c *call) changePrefs(fields []region.Field) error {
 // prefs answers with the object as it is now, which is at least what c.version says.
 // A patch may leave nothing behind, which is an empty object.
 func (c *call) prefs(mustExist bool) error {
-	fields, ok, err := c.api.Reader.Prefs(c.ctx, c.key)
+	item, err := unlessEnded(c, region.Prefs, func() (item region.Item, err error) {
+		item.Parts, item.Exists, err = c.api.Reader.Prefs(c.ctx, c.key)
+		return item, err
+	})
 	if err != nil {
 		return err
 	}
-	if !ok && mustExist {
+	if !item.Exists && mustExist {
 		return c.missing(region.Ref{Class: region.Prefs, Key: c.key})
 	}
 	c.open("key", "value")
-	c.out = appendFields(c.out, fields)
+	c.out = appendFields(c.out, item.Parts)
 	return c.finish(http.StatusOK)
 }
 

@@ -66,6 +66,9 @@ func (v View) ClockLead() time.Duration {
 	return -clocks[(len(clocks)-1)/2]
 }
 
+// WorldClock is the median of all regions' clocks, as in ClockLead. Records end by it.
+func (v View) WorldClock() time.Time { return v.clock.Add(-v.ClockLead()) }
+
 // EarliestClock is a time that has passed by the clock of every region.
 func (v View) EarliestClock() time.Time {
 	past := v.clock

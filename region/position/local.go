@@ -22,6 +22,7 @@ type Local struct {
 	Quiet        bool            // no peer waits for the positions that this commit has changed
 	Awaited      region.Position // the last entry of the own log that peers report at once
 	World        region.World    // in which this database last decided about handles
+	Deletions    bool            // the database has applied a deletion or an expiry
 	Full         bool            // the database has no room, and takes no writes
 	Unexamined   bool            // nobody has looked yet for evidence outside the database that this is an older copy
 	Proven       bool            // this process may append to the own log (I14)

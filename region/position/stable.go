@@ -16,12 +16,15 @@ type stability struct {
 	claimed crdt.Vector     // what the peer reported as applied; nil if nothing is pending
 	upTo    region.Position // end of its log at that moment
 	settled crdt.Vector     // the last claim that counts
+
+	claimedAfter, settledAfter time.Time // these were made later, by this region's monotonic clock
 }
 
 // observe keeps one claim at a time, so that claims settle however fast they arrive.
-func (s *stability) observe(r region.Report) {
+func (s *stability) observe(r region.Report, madeAfter time.Time) {
 	if s.claimed == nil && r.Ready && !r.Salvaging {
 		s.claimed, s.upTo = r.Applied, region.Position{Origin: r.Origin, Seq: r.Head.Seq}
+		s.claimedAfter = madeAfter
 	}
 }
 
@@ -44,6 +47,19 @@ func (v View) conclusive() bool {
 // earlier writes. It is empty until every peer was heard.
 func (v View) Stable() crdt.Vector {
 	return v.lowest(v.peers, func(p *peer) crdt.Vector { return p.stable.settled })
+}
+
+// CompleteUntil is a time by WorldClock up to which all that any region has written is applied here. It is the zero time until
+// every peer was heard.
+func (v View) CompleteUntil() time.Time {
+	var age time.Duration
+	for _, p := range v.peers {
+		if p.stable.settledAfter.IsZero() {
+			return time.Time{}
+		}
+		age = max(age, v.at.Sub(p.stable.settledAfter))
+	}
+	return v.WorldClock().Add(-age)
 }
 
 // PeerDelaying is the peer that keeps vec from being stable: of several, the one that was silent for

@@ -1,6 +1,7 @@
 package position
 
 import (
+	"slices"
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
@@ -14,6 +15,7 @@ func (t *Tracker) update() {
 	t.settle(v)
 	t.measure(v)
 	t.meet(v)
+	t.meetAll(v)
 	t.broadcast()
 }
 
@@ -56,7 +58,7 @@ func (t *Tracker) settle(v View) {
 	}
 	for _, p := range t.peers {
 		if s := &p.stable; s.claimed != nil && t.local.Applied[s.upTo.Origin] >= s.upTo.Seq {
-			s.settled, s.claimed = s.claimed, nil
+			s.settled, s.settledAfter, s.claimed = s.claimed, s.claimedAfter, nil
 		}
 	}
 }
@@ -98,4 +100,20 @@ func (t *Tracker) meet(v View) {
 	if m.done {
 		m.had = nil
 	}
+}
+
+// meetAll is meet for regions that start together, of which none may be ready yet: it compares this one with all of them.
+func (t *Tracker) meetAll(v View) {
+	m := &t.meeting
+	if m.done || m.all || t.local == nil || slices.ContainsFunc(t.peers, func(p *peer) bool { return !v.hears(p) || !v.answers(p) }) {
+		return
+	}
+	have := crdt.Vector{}
+	for _, p := range t.peers {
+		have.Join(p.report.Applied)
+	}
+	if m.allHad == nil || !have.Covers(m.allHad) {
+		m.allHad = have
+	}
+	m.all = len(t.peers) > 0 && t.local.Applied.Covers(m.allHad)
 }

@@ -50,6 +50,27 @@ func (v View) newerBuild(name string) string {
 type meeting struct {
 	had  map[string]crdt.Vector // by peer, what it had applied when it first answered; later, if it has lost some of that
 	done bool
+
+	allHad crdt.Vector // the same of all peers together, ready or not
+	all    bool        // that is applied
+}
+
+// Met reports whether the region has applied every deletion that others may have forgotten. Until then it writes an unmet epoch
+// (crdt.Origin.Unmet).
+func (v View) Met() bool { return len(v.peers) == 0 || v.meeting.done || v.meeting.all }
+
+// WhyUndeletable says why the region must not write a deletion or an expiry now; "" if it may.
+func (v View) WhyUndeletable() string {
+	switch older := v.PeersWithout(region.Reads(region.DeletionFormat)); {
+	case len(older) > 0:
+		return fmt.Sprintf("an older build, which lacks deletions and expiries, runs in %s", strings.Join(older, " and "))
+	case v.local != nil && v.local.Deletions:
+		return ""
+	}
+	if unheard := names(v.which(func(p *peer) bool { return p.registered && p.lastSeen.IsZero() })); len(unheard) > 0 {
+		return fmt.Sprintf("the first deletion waits for %s, which may run an older build", strings.Join(unheard, " and "))
+	}
+	return ""
 }
 
 // WhyUnwritable says why the region must not write to a class now; "" if it may.

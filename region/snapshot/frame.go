@@ -64,10 +64,11 @@ func (s *frameWriter) send(k kind, body []byte) error {
 
 // frameReader reads one frame at a time.
 type frameReader struct {
-	r     *bufio.Reader
-	sum   region.Checksum // of the last frame
-	buf   []byte
-	bytes atomic.Int64 // read so far
+	r       *bufio.Reader
+	sum     region.Checksum // of the last frame
+	buf     []byte
+	bytes   atomic.Int64 // read so far
+	version byte
 
 	// The last frame. The body is valid until the next.
 	kind kind
@@ -82,8 +83,8 @@ func (s *frameReader) open() error {
 	if string(start[:len(magic)]) != magic || start[len(magic)] == 0 {
 		return fmt.Errorf("%w: wrong magic", ErrDamaged)
 	}
-	if v := start[len(magic)]; v > region.NewestFormat {
-		return fmt.Errorf("%w: version %d, this build reads %d", ErrNewer, v, region.NewestFormat)
+	if s.version = start[len(magic)]; s.version > region.NewestFormat {
+		return fmt.Errorf("%w: version %d, this build reads %d", ErrNewer, s.version, region.NewestFormat)
 	}
 	return nil
 }

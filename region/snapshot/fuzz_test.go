@@ -25,11 +25,12 @@ func FuzzReader(f *testing.F) {
 	if err != nil {
 		f.Fatal(err)
 	}
-	e := newEncoder(h.Vector().Origins())
+	e := newEncoder(h.Vector().Origins(), region.NewestFormat)
 	meta := crdt.Meta{Stamp: 1, Origin: us, Seq: 1, Ordinal: 1}
 	for _, row := range []state.Row{
 		{Class: region.Profile, Key: "k", Register: crdt.Register{Meta: meta, Value: "1"}},
-		{Class: region.Counter, Key: "k", Counter: crdt.Counter{us: {P: 2, N: 1}}},
+		{Class: region.Counter, Key: "k", Counter: crdt.Shares{us: {PN: crdt.PN{P: 2, N: 1}}}},
+		{Class: region.Counter, Key: "l", Part: "deleted:us", Register: crdt.Register{Meta: meta, Null: true}},
 		{Class: region.Tags, Key: "k", Name: "go", Dots: crdt.Dots{{Origin: us, Ordinal: 1, Seq: 1}}},
 		{Class: region.Prefs, Key: "k", Name: "f", Register: crdt.Register{Meta: meta, Null: true}},
 		{Class: region.Text, Key: "k", Runs: []text.Run{{Seen: crdt.Vector{}}, {ID: text.ID{Origin: us, N: 1}, Text: "a", Seq: 1}}},
@@ -52,7 +53,7 @@ func FuzzReader(f *testing.F) {
 		if len(rows) == 0 {
 			return
 		}
-		again := newEncoder(h.Vector().Origins())
+		again := newEncoder(h.Vector().Origins(), region.NewestFormat)
 		for i := range rows {
 			if err := again.add(&rows[i]); err != nil {
 				t.Fatalf("accepted, and not encoded again: %v", err)

@@ -75,7 +75,7 @@ func sample(n int) content {
 		c.rows = append(c.rows, state.Row{Class: region.Profile, Key: fmt.Sprintf("user:%07d", i), Register: register})
 	}
 	c.rows = append(c.rows,
-		state.Row{Class: region.Counter, Key: "k", Counter: crdt.Counter{us: {P: 1}, eu: {N: crdt.MaxPN}}},
+		state.Row{Class: region.Counter, Key: "k", Counter: crdt.Shares{us: {PN: crdt.PN{P: 1}}, eu: {PN: crdt.PN{N: crdt.MaxPN}}}},
 		state.Row{Class: region.Tags, Key: "k", Name: "go", Dots: crdt.Dots{{Origin: us, Ordinal: 9, Seq: 1}, {Origin: eu9, Ordinal: 8, Seq: 2}}},
 		state.Row{Class: region.Tags, Key: "k", Name: "sql", Dots: crdt.Dots{{Origin: us, Ordinal: 10, Seq: 1}}},
 		state.Row{Class: region.Prefs, Key: "k", Name: "theme", Register: crdt.Register{Meta: meta, Null: true}},

@@ -79,7 +79,7 @@ func (s *Reader) sent() iter.Seq2[state.Row, error] {
 
 // frameRows yields the rows of one frame, and returns false if no more are wanted.
 func (s *Reader) frameRows(last *state.Row, yield func(state.Row, error) bool) bool {
-	d := decoder{Reader: wire.NewReader(string(s.frames.body)), table: s.table}
+	d := decoder{Reader: wire.NewReader(string(s.frames.body)), table: s.table, format: s.frames.version}
 	for !d.Done() {
 		row := d.row()
 		n := s.rows.Add(1)

@@ -19,18 +19,26 @@ import (
 //	prefs             field · register
 //	text              number of runs, then letter, place, text, seq, removed, after and seen of each
 //
+// From version 3 on, a share has also P and N that are taken, its first entry, and the vector of its end; and a part of a life is
+//
+//	class + 128 · key · its name · register
+//
 // A register is stamp · origin · seq · ordinal · 1 if null, or 0 and the value. A text may be several rows, and makes the
 // stream one of version 2. Its letters are a number and, unless that is 0, an origin; its vectors 0, or 1 · number of logs ·
 // origin and seq of each.
 type encoder struct {
-	index map[crdt.Origin]uint64 // in the header
-	body  []byte
-	last  string // key of the row before in the body
-	err   error
+	index  map[crdt.Origin]uint64 // in the header
+	body   []byte
+	last   string // key of the row before in the body
+	err    error
+	format byte
 }
 
-func newEncoder(table []crdt.Origin) *encoder {
-	e := &encoder{index: make(map[crdt.Origin]uint64, len(table))}
+// ofLife marks the class of a part of a life.
+const ofLife = 128
+
+func newEncoder(table []crdt.Origin, format byte) *encoder {
+	e := &encoder{index: make(map[crdt.Origin]uint64, len(table)), format: format}
 	for i, o := range table {
 		e.index[o] = uint64(i)
 	}
@@ -39,7 +47,9 @@ func newEncoder(table []crdt.Origin) *encoder {
 
 // add appends a row. An error means that no region can have such a row (I7).
 func (e *encoder) add(row *state.Row) error {
-	e.body = append(e.body, byte(row.Class))
+	if e.body = append(e.body, byte(row.Class)); row.Part != "" {
+		e.body[len(e.body)-1] += ofLife
+	}
 	switch row.Key {
 	case "":
 		e.err = fmt.Errorf("no key")
@@ -49,6 +59,18 @@ func (e *encoder) add(row *state.Row) error {
 		e.string(row.Key)
 	}
 	e.last = row.Key
+	if e.value(row); e.err != nil {
+		return fmt.Errorf("row %q of %s: %w", row.Key, row.Class, e.err)
+	}
+	return nil
+}
+
+func (e *encoder) value(row *state.Row) {
+	if row.Part != "" {
+		e.string(row.Part)
+		e.register(&row.Register)
+		return
+	}
 	switch row.Class {
 	case region.Profile, region.Handle:
 		e.register(&row.Register)
@@ -65,10 +87,6 @@ func (e *encoder) add(row *state.Row) error {
 	default:
 		e.err = fmt.Errorf("no class")
 	}
-	if e.err != nil {
-		return fmt.Errorf("row %q of %s: %w", row.Key, row.Class, e.err)
-	}
-	return nil
 }
 
 func (e *encoder) register(r *crdt.Register) {
@@ -84,12 +102,18 @@ func (e *encoder) register(r *crdt.Register) {
 	e.string(r.Value)
 }
 
-func (e *encoder) counter(c crdt.Counter) {
+func (e *encoder) counter(c crdt.Shares) {
 	e.uint(uint64(len(c)))
-	for o, pn := range c {
+	for o, s := range c {
 		e.origin(o)
-		e.uint(uint64(pn.P))
-		e.uint(uint64(pn.N))
+		e.uint(uint64(s.P))
+		e.uint(uint64(s.N))
+		if e.format >= region.DeletionFormat {
+			e.uint(uint64(s.Taken.P))
+			e.uint(uint64(s.Taken.N))
+			e.uint(s.Born)
+			e.vector(s.Ended)
+		}
 	}
 }
 
@@ -116,8 +140,9 @@ func (e *encoder) string(s string) { e.body = wire.AppendString(e.body, s) }
 // decoder reads rows from the body of a frame.
 type decoder struct {
 	wire.Reader
-	table []crdt.Origin
-	last  string // key of the row before in the body
+	table  []crdt.Origin
+	last   string // key of the row before in the body
+	format byte
 }
 
 func (d *decoder) row() (row state.Row) {
@@ -127,6 +152,11 @@ func (d *decoder) row() (row state.Row) {
 	}
 	d.Expect(row.Key != "")
 	d.last = row.Key
+	if row.Class > ofLife {
+		row.Class, row.Part, row.Register = row.Class-ofLife, d.Text(), d.register()
+		d.Expect(row.Class.Deletable() && row.Part != "" && d.format >= region.DeletionFormat)
+		return row
+	}
 	switch row.Class {
 	case region.Profile, region.Handle:
 		row.Register = d.register()
@@ -154,12 +184,17 @@ func (d *decoder) register() (r crdt.Register) {
 	return r
 }
 
-func (d *decoder) counter() crdt.Counter {
+func (d *decoder) counter() crdt.Shares {
 	n := d.Count(3)
-	c := make(crdt.Counter, n)
+	c := make(crdt.Shares, n)
 	for range n {
 		o := d.OriginIn(d.table)
-		c[o] = crdt.PN{P: d.Part(), N: d.Part()}
+		s := crdt.Share{PN: crdt.PN{P: d.Part(), N: d.Part()}}
+		if d.format >= region.DeletionFormat {
+			s.Taken, s.Born, s.Ended = crdt.PN{P: d.Part(), N: d.Part()}, d.Uint(), d.vector()
+		}
+		d.Expect(s.Left().P >= 0 && s.Left().N >= 0)
+		c[o] = s
 	}
 	d.Expect(len(c) == n)
 	return c

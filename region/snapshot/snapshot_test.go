@@ -66,8 +66,10 @@ func aRow(origins []crdt.Origin, text *rapid.Generator[string]) *rapid.Generator
 		switch row.Class {
 		case region.Counter:
 			part := rapid.Int64Range(0, crdt.MaxPN)
-			share := rapid.Custom(func(t *rapid.T) crdt.PN { return crdt.PN{P: part.Draw(t, "p"), N: part.Draw(t, "n")} })
-			row.Counter = crdt.Counter(rapid.MapOf(origin, share).Draw(t, "counter"))
+			share := rapid.Custom(func(t *rapid.T) crdt.Share {
+				return crdt.Share{PN: crdt.PN{P: part.Draw(t, "p"), N: part.Draw(t, "n")}}
+			})
+			row.Counter = crdt.Shares(rapid.MapOf(origin, share).Draw(t, "counter"))
 			return row
 		case region.Tags:
 			row.Name = text.Draw(t, "tag")

@@ -15,10 +15,12 @@ import (
 // partRuns is how many runs of a text are sent as one row: a text may be larger than a frame.
 const partRuns = 100
 
+func isText(row state.Row) bool { return row.Class == region.Text && row.Part == "" }
+
 // parts yields the rows that are sent for one.
 func parts(row state.Row) iter.Seq[state.Row] {
 	return func(yield func(state.Row) bool) {
-		if row.Class != region.Text {
+		if !isText(row) {
 			yield(row)
 			return
 		}
@@ -39,13 +41,13 @@ func whole(rows iter.Seq2[state.Row, error]) iter.Seq2[state.Row, error] {
 			case err != nil:
 				yield(row, err)
 				return
-			case text.Key != "" && row.Class == region.Text && row.Key == text.Key:
+			case text.Key != "" && isText(row) && row.Key == text.Key:
 				text.Runs = append(text.Runs, row.Runs...)
 				continue
 			case text.Key != "" && !yield(text, nil):
 				return
 			}
-			if text = (state.Row{}); row.Class == region.Text {
+			if text = (state.Row{}); isText(row) {
 				text = row
 			} else if !yield(row, nil) {
 				return

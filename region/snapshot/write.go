@@ -27,7 +27,7 @@ func Write(w io.Writer, h region.SnapshotHeader, rows iter.Seq2[state.Row, error
 	if err := out.send(headFrame, about); err != nil {
 		return fmt.Errorf("send the header: %w", err)
 	}
-	sent, err := writeRows(out, newEncoder(h.Vector().Origins()), rows)
+	sent, err := writeRows(out, newEncoder(h.Vector().Origins(), h.Format), rows)
 	if err != nil {
 		return fmt.Errorf("send row %d: %w", sent, err)
 	}
@@ -46,6 +46,9 @@ func writeRows(out *frameWriter, e *encoder, from iter.Seq2[state.Row, error]) (
 	for row, err := range from {
 		if err != nil {
 			return n, err
+		}
+		if row.Part != "" && e.format < region.DeletionFormat { // a shadow: there was no deletion yet
+			continue
 		}
 		for part := range parts(row) {
 			if err := e.add(&part); err != nil {

@@ -24,20 +24,30 @@ func (counter) plan(p *Plan, w *region.Write) (region.Result, error) {
 	return result, nil
 }
 
-func (counter) apply(c *Cycle, ev *region.Event, at crdt.Meta, _ crdt.Vector) bool {
+func (counter) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
 	cell := c.Rows.Counter[ev.Key]
 	if cell.Now == nil {
-		cell.Now = crdt.Counter{}
+		cell.Now = crdt.Shares{}
 	}
-	cell.Now.Put(at.Origin, ev.PN)
+	cell.Now.Put(at, ev.PN, deps)
 	return false
 }
 
 func (counter) join(j *joint, ours, theirs *Row) {
-	now := crdt.Counter{}
-	now.Join(ours.Counter)
-	now.Join(theirs.Counter)
-	if !maps.Equal(now, ours.Counter) {
-		j.Rows.Counter[ours.Key] = &Cell[crdt.Counter]{Was: ours.Counter, Now: now}
+	now := crdt.JoinShares(ours.Counter, theirs.Counter, j.ours, j.theirs)
+	if !j.deletions { // no share has ended
+		now = ours.Counter.Union(theirs.Counter)
 	}
+	if !maps.EqualFunc(now, ours.Counter, crdt.Share.Equal) {
+		j.Rows.Counter[ours.Key] = &Cell[crdt.Shares]{Was: ours.Counter, Now: now}
+	}
+}
+
+func (counter) wantRecord(r *Rows, key string, _ bool) { want(r.Counter, key) }
+func (counter) exists(c *Cycle, key string) bool       { return c.Rows.Counter[key].Now.Exists() }
+func (counter) describe(p *Plan, ev *region.Event)     { ev.Taken = p.Rows.Counter[ev.Key].Now.Live() }
+
+func (counter) delete(c *Cycle, d *deletion) {
+	c.Rows.Counter[d.Key].Now.Take(d.Meta, d.taken, d.deps)
+	d.life.Begun = d.life.Begun.Join(crdt.Life{d.Deletion})
 }

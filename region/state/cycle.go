@@ -14,6 +14,9 @@ type Cycle struct {
 	Pins region.Pins
 
 	self string // the region whose events the account has
+
+	members map[region.Ref][]string // the names in Rows.Tags and Rows.Prefs, sorted; nil until they are needed
+	listed  map[entryOfKey]int      // indices of Account.Conflicts
 }
 
 // NewCycle works on rows for the region of that name.
@@ -37,7 +40,7 @@ func (c *Cycle) apply(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 		return // a region that has, or had, another topology.yaml began a record of its own
 	}
 	at.Stamp = ev.Stamp
-	named := ev.Kind != region.Withheld && rulesOf(class).apply(c, ev, at, deps)
+	named := c.change(ev, at, deps)
 	if !own {
 		return
 	}
@@ -51,14 +54,43 @@ func (c *Cycle) apply(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	}
 }
 
-// put merges the event of a register.
-func (c *Cycle) put(class region.Class, cell *Cell[crdt.Register], ev *region.Event, at crdt.Meta, deps crdt.Vector) {
-	arriving := crdt.Register{Meta: at, Value: ev.Value, Null: ev.Null}
+// change is rules.apply for an event of any kind.
+func (c *Cycle) change(ev *region.Event, at crdt.Meta, deps crdt.Vector) (named bool) {
+	switch ev.Kind {
+	case region.Withheld:
+		return false
+	case region.RecordDelete:
+		c.delete(ev, at, deps)
+	case region.ExpirySet:
+		c.setExpiry(ev, at, deps)
+	default:
+		return rulesOf(ev.Class()).apply(c, ev, at, deps)
+	}
+	c.Rows.Deletions = true
+	return false
+}
+
+// put merges the event of a register into a record with that life.
+func (c *Cycle) put(life *Life, cell *Cell[crdt.Register], ev *region.Event, at crdt.Meta, deps crdt.Vector) {
+	arriving, m := crdt.Register{Meta: at, Value: ev.Value, Null: ev.Null}, Member{ev.Key, ev.Member}
+	if !life.Begun.Admits(at, deps) {
+		c.loseToDeletion(ev.Class(), m, arriving, life.Begun[0].Meta)
+		return
+	}
 	winner, loss, lost := crdt.Put(cell.Now, arriving, deps)
 	cell.Now = winner
 	if lost {
-		c.lose(class, Member{ev.Key, ev.Member}, loss)
+		life.lost(m.Name, loss)
+		c.lose(ev.Class(), m, loss)
 	}
+}
+
+// membersOf returns the tags or fields of a record that the cycle has.
+func (c *Cycle) membersOf(class region.Class, key string) []string {
+	if c.members == nil {
+		c.members = c.Rows.members()
+	}
+	return c.members[region.Ref{Class: class, Key: key}]
 }
 
 // lose records a lost write, if it is this region's. What others may not have is only counted: consoles list conflicts elsewhere.
@@ -72,7 +104,7 @@ func (c *Cycle) lose(class region.Class, m Member, loss crdt.Loss) {
 	}
 }
 
-// Collect records a tombstone that is deleted because every region has it.
+// Collect records a write that a deletion has taken, or a tombstone that is deleted because every region has it.
 func (c *Cycle) Collect(class region.Class, tombstone crdt.Register) {
 	if tombstone.Origin.Region == c.self {
 		c.Account.tally(tombstone.Origin, class).End(crdt.Removed, 1)

@@ -23,14 +23,16 @@ func (handle) plan(p *Plan, w *region.Write) (region.Result, error) {
 }
 
 func (handle) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
-	c.put(region.Handle, c.Rows.Handle[ev.Key], ev, at, deps)
+	c.put(&Life{}, c.Rows.Handle[ev.Key], ev, at, deps)
 	return true
 }
 
 func (handle) join(j *joint, ours, theirs *Row) {
-	if cell := j.register(crdt.JoinRegister, ours, theirs); cell != nil {
-		j.Rows.Handle[ours.Key] = cell
+	now, loss, lost := crdt.JoinRegister(ours.Register, theirs.Register, j.ours, j.theirs)
+	if lost {
+		j.lose(region.Handle, ours.member(), loss)
 	}
+	change(j.Rows.Handle, ours.Key, ours.Register, now)
 }
 
 func (p *Plan) claim(w *region.Write) (region.Result, error) {

@@ -9,8 +9,9 @@ import (
 
 // Side is one of two states to join: what it has applied, without gaps (I6), and its rows in order.
 type Side struct {
-	Vector crdt.Vector
-	Rows   iter.Seq2[Row, error]
+	Vector    crdt.Vector
+	Rows      iter.Seq2[Row, error]
+	Deletions bool // as in Rows
 }
 
 // Join merges theirs into ours row by row. It calls write with those of our rows that change, about size
@@ -19,8 +20,7 @@ type Side struct {
 //
 // An error ends the join. What was written until then is incomplete and must be rolled back.
 //
-// A row of ours is never deleted, but may become a tombstone. So an object that either side has exists
-// afterwards, whichever joins the other.
+// An object that either side has exists afterwards, whichever joins the other, unless a side has deleted it.
 //
 // The caller must take over the other side's floor if it is higher: the next write to a field whose
 // tombstone was collected must have a higher stamp.
@@ -29,12 +29,13 @@ type Side struct {
 // applied and the join drops, and those of own former logs that only the other side knows. Correct the
 // ledger by the rows afterwards.
 func Join(self string, ours, theirs Side, size int, write func(*Rows, *Account) error) error {
-	j := &joint{Cycle: NewCycle(self, NewRows()), ours: ours.Vector, theirs: theirs.Vector}
+	j := &joint{Cycle: NewCycle(self, NewRows()), ours: ours.Vector, theirs: theirs.Vector, deletions: ours.Deletions || theirs.Deletions}
+	j.Rows.Deletions = theirs.Deletions
 	for p, err := range pairs(ours.Rows, theirs.Rows) {
 		if err != nil {
 			return err
 		}
-		if err := j.join(&p.ours, &p.theirs); err != nil {
+		if err := j.join(&p); err != nil {
 			return err
 		}
 		if j.size() < size {
@@ -45,7 +46,7 @@ func Join(self string, ours, theirs Side, size int, write func(*Rows, *Account) 
 		}
 		j.Cycle, j.letters = NewCycle(self, NewRows()), 0
 	}
-	if j.size() == 0 {
+	if j.finish(); j.size() == 0 && !j.Rows.Deletions {
 		return nil
 	}
 	return write(j.Rows, &j.Account)
@@ -55,42 +56,41 @@ func Join(self string, ours, theirs Side, size int, write func(*Rows, *Account) 
 type joint struct {
 	*Cycle
 	ours, theirs crdt.Vector
-	letters      int // in texts
+	deletions    bool // a side has applied one
+	letters      int  // in texts
+	record       record
 }
 
 // size is how much there is to write. A loss does not always change a row.
 func (j *joint) size() int { return j.Rows.Len() + len(j.Account.Conflicts) + j.letters/10 }
 
-func (j *joint) join(ours, theirs *Row) error {
-	rules := rulesOf(ours.Class)
+func (j *joint) join(p *pair) error {
+	rules := rulesOf(p.ours.Class)
 	if rules == nil {
-		return fmt.Errorf("join %s: this region does not know the class: upgrade it", ours)
+		return fmt.Errorf("join %s: this region does not know the class: upgrade it", &p.ours)
 	}
-	rules.join(j, ours, theirs)
+	r := &j.record
+	if r.Ref != p.ours.ref() {
+		j.finish()
+		*r = record{Ref: p.ours.ref()}
+	}
+	r.theyHave = r.theyHave || p.theyHave
+	if p.ours.Part == "" {
+		j.mergeLives()
+		rules.join(j, &p.ours, &p.theirs)
+		return nil
+	}
+	for life, row := range map[*Life]*Row{&r.ours: &p.ours, &r.theirs: &p.theirs} {
+		if !row.Register.Empty() {
+			life.Add(row.Part, row.Register)
+		}
+	}
 	return nil
 }
 
-// register merges two registers. It returns nil if ours does not change.
-func (j *joint) register(merge func(a, b crdt.Register, sawA, sawB crdt.Vector) (crdt.Register, crdt.Loss, bool), ours, theirs *Row) *Cell[crdt.Register] {
-	now, loss, lost := merge(ours.Register, theirs.Register, j.ours, j.theirs)
-	if lost {
-		j.lose(ours.Class, ours.member(), loss)
+// change adds a register to the rows if it has changed.
+func change[K comparable](cells map[K]*Cell[crdt.Register], key K, was, now crdt.Register) {
+	if now != was {
+		cells[key] = &Cell[crdt.Register]{Was: was, Now: now}
 	}
-	if now.Empty() {
-		now = removed(ours.Register)
-	}
-	if now == ours.Register {
-		return nil
-	}
-	return &Cell[crdt.Register]{Was: ours.Register, Now: now}
-}
-
-// removed returns a tombstone for r, in place of the one that the other side has collected. Its stamp is
-// above r's, and not above that one's.
-func removed(r crdt.Register) crdt.Register {
-	if r.Empty() || r.Null {
-		return r
-	}
-	r.Stamp, r.Value, r.Null = r.Stamp+1, "", true
-	return r
 }

@@ -39,7 +39,7 @@ func TestJoin_Rows(t *testing.T) {
 	tags := func(d ...crdt.Dot) []state.Row {
 		return []state.Row{{Class: region.Tags, Key: "k", Name: "n", Dots: d}}
 	}
-	counter := func(c crdt.Counter) []state.Row {
+	counter := func(c crdt.Shares) []state.Row {
 		return []state.Row{{Class: region.Counter, Key: "k", Counter: c}}
 	}
 	us1, eu1 := register(us, 1, 1), register(eu, 2, 1)
@@ -69,12 +69,12 @@ func TestJoin_Rows(t *testing.T) {
 		{"a dot the donor never had", tags(dot), nil, seen, unseen, nil},
 		{"a dot removed here", nil, tags(dot), seen, seen, nil},
 		{
-			"shares of a counter", counter(crdt.Counter{us: {P: 3}, eu: {P: 1, N: 2}}), counter(crdt.Counter{us: {P: 2}, eu: {P: 2, N: 2}}), seen, seen,
+			"shares of a counter", counter(crdt.Shares{us: {PN: crdt.PN{P: 3}}, eu: {PN: crdt.PN{P: 1, N: 2}}}), counter(crdt.Shares{us: {PN: crdt.PN{P: 2}}, eu: {PN: crdt.PN{P: 2, N: 2}}}), seen, seen,
 			func(r *state.Rows) {
-				r.Counter["k"] = &state.Cell[crdt.Counter]{Was: crdt.Counter{us: {P: 3}, eu: {P: 1, N: 2}}, Now: crdt.Counter{us: {P: 3}, eu: {P: 2, N: 2}}}
+				r.Counter["k"] = &state.Cell[crdt.Shares]{Was: crdt.Shares{us: {PN: crdt.PN{P: 3}}, eu: {PN: crdt.PN{P: 1, N: 2}}}, Now: crdt.Shares{us: {PN: crdt.PN{P: 3}}, eu: {PN: crdt.PN{P: 2, N: 2}}}}
 			},
 		},
-		{"a counter only here", counter(crdt.Counter{us: {P: 3}}), nil, seen, seen, nil},
+		{"a counter only here", counter(crdt.Shares{us: {PN: crdt.PN{P: 3}}}), nil, seen, seen, nil},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			want, got := state.NewRows(), state.NewRows()
@@ -88,7 +88,7 @@ func TestJoin_Rows(t *testing.T) {
 				writes++
 				return nil
 			})
-			if diff := cmp.Diff(want, got, cmpopts.EquateEmpty()); err != nil || diff != "" {
+			if diff := cmp.Diff(want, got, cmpopts.EquateEmpty(), cmpopts.IgnoreUnexported(state.Rows{})); err != nil || diff != "" {
 				t.Errorf("%v\n%s", err, diff)
 			}
 			if writes != want.Len() {

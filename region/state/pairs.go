@@ -7,7 +7,10 @@ import (
 )
 
 // pair is the rows of one key in two states. A missing one has the key only.
-type pair struct{ ours, theirs Row }
+type pair struct {
+	ours, theirs Row
+	theyHave     bool // this row of theirs, or a later one, is of the same record and no part of its life
+}
 
 // pairs is the full outer join of two ordered sequences of rows. It ends with an error of either, or if
 // one is out of order: then a row of both states would look like a row of one, and might be dropped.
@@ -34,12 +37,13 @@ func match(a, b *cursor) pair {
 	switch order := a.compare(b); {
 	case order < 0:
 		row := a.take()
-		return pair{row, row.blank()}
+		return pair{row, row.blank(), b.row != nil && b.row.ref() == row.ref() && b.row.Part == ""}
 	case order > 0:
 		row := b.take()
-		return pair{row.blank(), row}
+		return pair{row.blank(), row, row.Part == ""}
 	default:
-		return pair{a.take(), b.take()}
+		row := b.take()
+		return pair{a.take(), row, row.Part == ""}
 	}
 }
 

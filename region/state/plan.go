@@ -2,6 +2,7 @@ package state
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
@@ -23,6 +24,7 @@ const (
 type Plan struct {
 	*Cycle
 	Entry region.Entry // grows by events
+	Now   time.Time    // by which records end
 
 	floor crdt.Stamp
 	mode  ClockMode
@@ -31,7 +33,7 @@ type Plan struct {
 // NewPlan starts a group with an entry without events, whose CommittedAt is the physical time. No
 // collected tombstone has a stamp above floor.
 func NewPlan(c *Cycle, entry region.Entry, floor crdt.Stamp, mode ClockMode) *Plan {
-	return &Plan{Cycle: c, Entry: entry, floor: floor, mode: mode}
+	return &Plan{Cycle: c, Entry: entry, Now: entry.CommittedAt, floor: floor, mode: mode}
 }
 
 // Vector is what the region will have applied once the entry is committed.
@@ -43,9 +45,19 @@ func (p *Plan) Vector() crdt.Vector {
 	return v
 }
 
-// Do plans one write. After an error nothing has changed. Once the group is complete, the caller sets
+// Do plans one write. After an error nothing has changed that a reader can see. Once the group is complete, the caller sets
 // the vector of each result that is no replay to Vector.
 func (p *Plan) Do(w *region.Write) (region.Result, error) {
+	if !w.Class().Deletable() {
+		return p.once(w, rulesOf(w.Class()).plan)
+	}
+	result, err := p.once(w, (*Plan).writeRecord)
+	result.Expires = p.Rows.life(region.Ref{Class: w.Class(), Key: w.Key}).Expires()
+	return result, err
+}
+
+// once plans a write, unless its idempotency key has an answer.
+func (p *Plan) once(w *region.Write, plan func(*Plan, *region.Write) (region.Result, error)) (region.Result, error) {
 	once := p.Rows.Once[w.Once.Key]
 	if once != nil && once.Now.Used() {
 		if once.Now.Hash != w.Once.Hash {
@@ -53,7 +65,7 @@ func (p *Plan) Do(w *region.Write) (region.Result, error) {
 		}
 		return p.replay(w, once.Now.Result), nil
 	}
-	result, err := rulesOf(w.Op.Class()).plan(p, w)
+	result, err := plan(p, w)
 	if err == nil && once != nil {
 		once.Now = Answer{Hash: w.Once.Hash, Result: result}
 		once.Now.Result.Replayed = true
@@ -79,8 +91,8 @@ func (p *Plan) emit(ev region.Event) region.Result {
 	e.Events = append(e.Events, ev)
 	last := &e.Events[len(e.Events)-1]
 	p.apply(last, at, e.Deps)
-	if p.Pins.Keep(ev.Kind.Class(), ev.Key) {
-		*last = region.Event{Kind: region.Withheld, Of: ev.Kind.Class()}
+	if p.Pins.Keep(ev.Class(), ev.Key) {
+		*last = region.Event{Kind: region.Withheld, Of: ev.Class()}
 	}
 	return region.Result{Outcome: region.Done, Position: region.Position{Origin: e.Origin, Seq: e.Seq}}
 }

@@ -43,7 +43,7 @@ func TestPlan_OverflowChangesNothing(t *testing.T) {
 	if errs[0] != nil || !errors.Is(errs[1], region.ErrOverflow) || errs[2] != nil {
 		t.Fatalf("errors %v", errs)
 	}
-	if got, want := r.rows.Counter["a"].Now[r.origin], (crdt.PN{P: crdt.MaxPN, N: 1}); got != want {
+	if got, want := r.rows.Counter["a"].Now[r.origin].PN, (crdt.PN{P: crdt.MaxPN, N: 1}); got != want {
 		t.Errorf("the counter is %+v, want %+v", got, want)
 	}
 }

@@ -1,6 +1,8 @@
 package state
 
 import (
+	"slices"
+
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 )
@@ -36,12 +38,53 @@ func (prefs) plan(p *Plan, w *region.Write) (region.Result, error) {
 }
 
 func (prefs) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
-	c.put(region.Prefs, c.Rows.Prefs[Member{ev.Key, ev.Member}], ev, at, deps)
+	c.put(c.Rows.life(region.Ref{Class: region.Prefs, Key: ev.Key}), c.Rows.Prefs[Member{ev.Key, ev.Member}], ev, at, deps)
 	return true
 }
 
+// join keeps a tombstone in place of one that the other side has collected, unless that has deleted the object: the two sides
+// may have kept different ones to say that it exists.
 func (prefs) join(j *joint, ours, theirs *Row) {
-	if cell := j.register(crdt.JoinField, ours, theirs); cell != nil {
-		j.Rows.Prefs[ours.member()] = cell
+	now := j.field(ours, theirs)
+	behind, _ := j.behind()
+	if now.Empty() && !ours.Register.Empty() && !behind && (j.record.theyHave || !j.deletions) {
+		now = j.removed(ours.Register)
+	}
+	change(j.Rows.Prefs, ours.member(), ours.Register, now)
+}
+
+// removed returns a tombstone for r. Its stamp is not above that of the collected one. If r may be of a life that has ended, the
+// floor says nothing about its stamp, so the tombstone gets the lowest.
+func (j *joint) removed(r crdt.Register) crdt.Register {
+	switch {
+	case j.deletions:
+		r.Stamp = 0
+	case !r.Null:
+		r.Stamp++
+	}
+	r.Value, r.Null = "", true
+	return r
+}
+
+func (prefs) wantRecord(r *Rows, key string, all bool) {
+	r.wantMembers(region.Ref{Class: region.Prefs, Key: key}, all)
+}
+
+func (prefs) exists(c *Cycle, key string) bool {
+	return slices.ContainsFunc(c.membersOf(region.Prefs, key), func(field string) bool { return !c.Rows.Prefs[Member{key, field}].Now.Empty() })
+}
+
+func (prefs) describe(p *Plan, ev *region.Event) {
+	for _, field := range p.membersOf(region.Prefs, ev.Key) {
+		exceed(ev, p.Rows.Prefs[Member{ev.Key, field}].Now)
+	}
+}
+
+func (prefs) delete(c *Cycle, d *deletion) {
+	if !d.begin() {
+		return
+	}
+	for _, field := range c.membersOf(region.Prefs, d.Key) {
+		c.clear(d, field, c.Rows.Prefs[Member{d.Key, field}])
 	}
 }

@@ -16,12 +16,20 @@ func (profile) plan(p *Plan, w *region.Write) (region.Result, error) {
 }
 
 func (profile) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
-	c.put(region.Profile, c.Rows.Profile[ev.Key], ev, at, deps)
+	c.put(c.Rows.life(region.Ref{Class: region.Profile, Key: ev.Key}), c.Rows.Profile[ev.Key], ev, at, deps)
 	return true
 }
 
 func (profile) join(j *joint, ours, theirs *Row) {
-	if cell := j.register(crdt.JoinRegister, ours, theirs); cell != nil {
-		j.Rows.Profile[ours.Key] = cell
+	change(j.Rows.Profile, ours.Key, ours.Register, j.field(ours, theirs))
+}
+
+func (profile) wantRecord(r *Rows, key string, _ bool) { want(r.Profile, key) }
+func (profile) exists(c *Cycle, key string) bool       { return !c.Rows.Profile[key].Now.Empty() }
+func (profile) describe(p *Plan, ev *region.Event)     { exceed(ev, p.Rows.Profile[ev.Key].Now) }
+
+func (profile) delete(c *Cycle, d *deletion) {
+	if d.begin() {
+		c.clear(d, "", c.Rows.Profile[d.Key])
 	}
 }

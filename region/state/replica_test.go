@@ -42,7 +42,7 @@ func (r *replica) fill(rows *state.Rows) {
 	fill(rows.Profile, r.rows.Profile, same)
 	fill(rows.Handle, r.rows.Handle, same)
 	fill(rows.Prefs, r.rows.Prefs, same)
-	fill(rows.Counter, r.rows.Counter, func(c crdt.Counter) crdt.Counter { return maps.Clone(c) })
+	fill(rows.Counter, r.rows.Counter, func(c crdt.Shares) crdt.Shares { return maps.Clone(c) })
 	fill(rows.Tags, r.rows.Tags, func(d crdt.Dots) crdt.Dots { return append(crdt.Dots(nil), d...) })
 	fill(rows.Once, r.rows.Once, same)
 	for key := range rows.Text {

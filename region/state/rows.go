@@ -42,22 +42,32 @@ func rulesOf(c region.Class) rules {
 	return nil
 }
 
+// recordsOf returns the rules of a class that is region.Class.Deletable.
+func recordsOf(c region.Class) records { return rulesOf(c).(records) }
+
 // Rows are those that a cycle reads and changes. A zero Cell is a row that does not exist.
 type Rows struct {
 	Profile map[string]*Cell[crdt.Register]
-	Counter map[string]*Cell[crdt.Counter]
+	Counter map[string]*Cell[crdt.Shares]
 	Tags    map[Member]*Cell[crdt.Dots]
 	Prefs   map[Member]*Cell[crdt.Register]
 	Handle  map[string]*Cell[crdt.Register]
 	Text    map[string]*text.Document // which know themselves what has changed
 	Once    map[string]*Cell[Answer]
+	Lives   map[region.Class]map[string]*Cell[Life]
+
+	// Deletions: a deletion or an expiry was applied. The database has needed region.DeletionFormat ever since.
+	Deletions bool
+
+	unlisted map[region.Ref]bool          // records whose members are wanted: true if all of them
+	ends     map[region.Ref]region.Expiry // the earliest that a wanted write or event sets
 }
 
 // NewRows returns an empty set.
 func NewRows() *Rows {
 	return &Rows{
 		Profile: map[string]*Cell[crdt.Register]{},
-		Counter: map[string]*Cell[crdt.Counter]{},
+		Counter: map[string]*Cell[crdt.Shares]{},
 		Tags:    map[Member]*Cell[crdt.Dots]{},
 		Prefs:   map[Member]*Cell[crdt.Register]{},
 		Handle:  map[string]*Cell[crdt.Register]{},
@@ -67,30 +77,40 @@ func NewRows() *Rows {
 }
 
 // Len is the number of rows. A text counts as one.
-func (r *Rows) Len() int {
-	return len(r.Profile) + len(r.Counter) + len(r.Tags) + len(r.Prefs) + len(r.Handle) + len(r.Text) + len(r.Once)
+func (r *Rows) Len() (n int) {
+	for _, lives := range r.Lives {
+		n += len(lives)
+	}
+	return n + len(r.Profile) + len(r.Counter) + len(r.Tags) + len(r.Prefs) + len(r.Handle) + len(r.Text) + len(r.Once)
 }
 
-// Row is one row of a snapshot: a counter with every share, a tag with every dot, or a whole text.
+// Row is one row of a snapshot: a counter with every share, a tag with every dot, a whole text, or a part of a Life.
 type Row struct {
 	Class    region.Class
 	Key      string
 	Name     string        // a tag, or a field of prefs
-	Register crdt.Register // of profile, prefs and handle
-	Counter  crdt.Counter
+	Part     string        // as in Life.Parts; "" if the row is none
+	Register crdt.Register // of profile, prefs, handle and a part
+	Counter  crdt.Shares
 	Dots     crdt.Dots
 	Runs     []text.Run // of a text, all of them
 }
 
-// Compare orders rows by class, key and name, bytewise.
+// Compare orders rows by class, key and name, bytewise. The parts of a life come before the other rows of its key.
 func (r *Row) Compare(s *Row) int {
-	return cmp.Or(cmp.Compare(r.Class, s.Class), strings.Compare(r.Key, s.Key), strings.Compare(r.Name, s.Name))
+	parts := strings.Compare(r.Part, s.Part)
+	if r.Part == "" || s.Part == "" {
+		parts = -parts
+	}
+	return cmp.Or(cmp.Compare(r.Class, s.Class), strings.Compare(r.Key, s.Key), parts, strings.Compare(r.Name, s.Name))
 }
 
 // String names the row in errors.
-func (r *Row) String() string { return fmt.Sprintf("%s %q %q", r.Class, r.Key, r.Name) }
+func (r *Row) String() string { return fmt.Sprintf("%s %q %q", r.Class, r.Key, r.Part+r.Name) }
+
+func (r *Row) ref() region.Ref { return region.Ref{Class: r.Class, Key: r.Key} }
 
 func (r *Row) member() Member { return Member{r.Key, r.Name} }
 
 // blank is an empty row of the same key.
-func (r *Row) blank() Row { return Row{Class: r.Class, Key: r.Key, Name: r.Name} }
+func (r *Row) blank() Row { return Row{Class: r.Class, Key: r.Key, Name: r.Name, Part: r.Part} }

@@ -13,6 +13,7 @@ func (tags) want(r *Rows, w *region.Write)       { want(r.Tags, Member{w.Key, w.
 func (tags) wantEvent(r *Rows, ev *region.Event) { want(r.Tags, Member{ev.Key, ev.Member}) }
 
 func (tags) plan(p *Plan, w *region.Write) (region.Result, error) {
+	p.Purge(Member{w.Key, w.Member})
 	ev := region.Event{Kind: region.TagAdd, Key: w.Key, Member: w.Member, Dots: p.Rows.Tags[Member{w.Key, w.Member}].Now}
 	if w.Op == region.RemoveTag {
 		if ev.Kind = region.TagRemove; len(ev.Dots) == 0 {
@@ -23,6 +24,7 @@ func (tags) plan(p *Plan, w *region.Write) (region.Result, error) {
 }
 
 func (tags) apply(c *Cycle, ev *region.Event, at crdt.Meta, _ crdt.Vector) (named bool) {
+	c.Purge(Member{ev.Key, ev.Member})
 	var (
 		cell    = c.Rows.Tags[Member{ev.Key, ev.Member}]
 		gone    crdt.Dots
@@ -34,17 +36,52 @@ func (tags) apply(c *Cycle, ev *region.Event, at crdt.Meta, _ crdt.Vector) (name
 	} else {
 		cell.Now, gone = cell.Now.Remove(ev.Dots)
 	}
+	c.endAdds(gone, verdict)
+	return named
+}
+
+// endAdds records how adds of this region have ended.
+func (c *Cycle) endAdds(gone crdt.Dots, verdict crdt.Verdict) {
 	for _, d := range gone {
 		if d.Origin.Region == c.self {
 			c.Account.tally(d.Origin, region.Tags).End(verdict, 1)
 		}
 	}
-	return named
+}
+
+// dropAdds removes the adds of a tag that are deleted.
+func (c *Cycle) dropAdds(cell *Cell[crdt.Dots], deleted func(crdt.Dot) bool) {
+	gone := slices.DeleteFunc(slices.Clone(cell.Now), func(d crdt.Dot) bool { return !deleted(d) })
+	cell.Now, gone = cell.Now.Remove(gone)
+	c.endAdds(gone, crdt.Removed)
 }
 
 func (tags) join(j *joint, ours, theirs *Row) {
 	now := crdt.JoinDots(ours.Dots, theirs.Dots, j.ours, j.theirs)
 	if !slices.Equal(now, ours.Dots) {
 		j.Rows.Tags[ours.member()] = &Cell[crdt.Dots]{Was: ours.Dots, Now: now}
+	}
+}
+
+func (tags) wantRecord(r *Rows, key string, all bool) {
+	if !all {
+		r.wantMembers(region.Ref{Class: region.Tags, Key: key}, false)
+	}
+}
+
+func (tags) exists(c *Cycle, key string) bool {
+	return slices.ContainsFunc(c.membersOf(region.Tags, key), func(tag string) bool {
+		c.Purge(Member{key, tag})
+		return len(c.Rows.Tags[Member{key, tag}].Now) > 0
+	})
+}
+
+func (tags) describe(*Plan, *region.Event) {}
+
+// delete hides the adds of earlier entries, whose rows Purge drops later. Those of its own entry are among the cycle's rows.
+func (tags) delete(c *Cycle, d *deletion) {
+	d.life.clear(d.deps)
+	for _, tag := range c.membersOf(region.Tags, d.Key) {
+		c.dropAdds(c.Rows.Tags[Member{d.Key, tag}], func(add crdt.Dot) bool { return d.saw(crdt.Meta{Origin: add.Origin, Seq: add.Seq}) })
 	}
 }

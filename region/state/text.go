@@ -29,12 +29,51 @@ func (r *Rows) WantText(key string) {
 }
 
 func (texts) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
+	if life := c.Rows.life(region.Ref{Class: region.Text, Key: ev.Key}); !life.Begun.Admits(at, deps) {
+		if at.Origin.Region == c.self && ev.Splice.Insert != "" {
+			c.listDeleted(region.Text, Member{Key: ev.Key}, crdt.Register{Meta: at, Value: jsonString(ev.Splice.Insert)}, life.Begun[0].Meta)
+		}
+		return false
+	}
 	c.Rows.Text[ev.Key].Apply(*ev.Splice, crdt.Dot{Origin: at.Origin, Ordinal: at.Ordinal, Seq: at.Seq}, deps)
 	return false
 }
 
+func (texts) wantRecord(r *Rows, key string, _ bool) { r.WantText(key) }
+func (texts) exists(c *Cycle, key string) bool       { return c.Rows.Text[key].Len() > 0 }
+func (texts) describe(*Plan, *region.Event)          {}
+
+func (texts) delete(c *Cycle, d *deletion) {
+	if doc := c.Rows.Text[d.Key]; d.begin() {
+		c.loseText(d.Key, doc, d.saw, d.Meta)
+		doc.Replace(text.New(nil))
+	}
+}
+
+// loseText lists a whole text as a conflict if it has letters of this region that its deletion had not seen.
+func (c *Cycle) loseText(key string, doc *text.Document, saw func(crdt.Meta) bool, by crdt.Meta) {
+	for r := range doc.Runs() {
+		if at := (crdt.Meta{Origin: r.Origin, Seq: r.Seq}); r.Origin.Region == c.self && len(r.Removed) == 0 && !saw(at) {
+			c.listDeleted(region.Text, Member{Key: key}, crdt.Register{Meta: at, Value: jsonString(doc.String())}, by)
+			return
+		}
+	}
+}
+
+// join merges two texts of one life, and otherwise takes that of the later life. If a side has forgotten the deletion, it has
+// applied all of the earlier life, and has nothing or something new.
 func (texts) join(j *joint, ours, theirs *Row) {
-	now := text.Join(text.New(ours.Runs), text.New(theirs.Runs), j.ours, j.theirs)
+	now, other := text.New(ours.Runs), text.New(theirs.Runs)
+	switch we, they := j.behind(); {
+	case we:
+		j.loseText(ours.Key, now, func(m crdt.Meta) bool { return j.theirs[m.Origin] >= m.Seq }, j.record.now.Begun[0].Meta)
+		now.Replace(other)
+	case they || j.deletions && len(ours.Runs) == 0 && other.AppliedIn(j.ours):
+	case j.deletions && now.AppliedIn(j.theirs) && (len(theirs.Runs) == 0 || !other.AppliedIn(j.ours)):
+		now.Replace(other)
+	default:
+		now = text.Join(now, other, j.ours, j.theirs)
+	}
 	if now.Edits() > 0 {
 		j.Rows.Text[ours.Key] = now
 		j.letters += now.Len()
@@ -50,7 +89,7 @@ func (texts) plan(p *Plan, w *region.Write) (region.Result, error) {
 		seen[p.Entry.Origin] = p.Entry.Seq // with the edits before it in this group
 	case !p.Entry.Deps.Covers(seen):
 		return region.Result{}, &region.NotYet{Why: "this region has not applied the version that the edit is for"}
-	case !p.isVersion(seen, w.Key):
+	case !p.isVersion(seen, w.Key) || !p.Rows.life(region.Ref{Class: region.Text, Key: w.Key}).Begun.BegunIn(seen):
 		return region.Result{}, text.ErrSeen
 	}
 	if at == region.End {

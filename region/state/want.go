@@ -1,6 +1,15 @@
 package state
 
-import "github.com/pangea-db/pangea/region"
+import (
+	"cmp"
+	"iter"
+	"maps"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/pangea-db/pangea/region"
+)
 
 // Member names a tag of a set, or a field of prefs.
 type Member struct{ Key, Name string }
@@ -19,7 +28,17 @@ func (a Answer) Used() bool { return a.Result.Outcome != 0 }
 
 // Want adds the rows that planning w needs.
 func (r *Rows) Want(w *region.Write) {
-	rulesOf(w.Op.Class()).want(r, w)
+	ref, deletes := region.Ref{Class: w.Class(), Key: w.Key}, w.Op == region.DeleteRecord || w.Op == region.ExpireRecord
+	r.WantLife(ref)
+	r.mayEnd(ref, w.Expires)
+	if deletes {
+		recordsOf(ref.Class).wantRecord(r, w.Key, true)
+	} else {
+		rulesOf(ref.Class).want(r, w)
+	}
+	if w.MustExist {
+		recordsOf(ref.Class).wantRecord(r, w.Key, false)
+	}
 	if w.Once.Key != "" {
 		want(r.Once, w.Once.Key)
 	}
@@ -27,9 +46,102 @@ func (r *Rows) Want(w *region.Write) {
 
 // WantEvent adds the rows that applying ev needs.
 func (r *Rows) WantEvent(ev *region.Event) {
-	if ev.Kind != region.Withheld {
-		rulesOf(ev.Kind.Class()).wantEvent(r, ev)
+	ref := region.Ref{Class: ev.Class(), Key: ev.Key}
+	switch ev.Kind {
+	case region.Withheld:
+		return
+	case region.RecordDelete:
+		recordsOf(ref.Class).wantRecord(r, ev.Key, true)
+	case region.ExpirySet:
+		r.mayEnd(ref, region.Expiry(ev.Value))
+	default:
+		rulesOf(ref.Class).wantEvent(r, ev)
 	}
+	r.WantLife(ref)
+}
+
+// WantEnded adds the rows that w needs to delete its record first, if that may have ended by now. Call it when the rows are
+// filled. It reports whether they must be filled again.
+func (r *Rows) WantEnded(w *region.Write, now time.Time) bool {
+	ref := region.Ref{Class: w.Class(), Key: w.Key}
+	if ref.Class.Deletable() && (r.life(ref).Expires().Passed(now) || r.ends[ref].Passed(now)) {
+		recordsOf(ref.Class).wantRecord(r, w.Key, true)
+	}
+	return len(r.unlisted) > 0
+}
+
+func (r *Rows) mayEnd(ref region.Ref, end region.Expiry) {
+	if end == "" {
+		return
+	}
+	if r.ends == nil {
+		r.ends = map[region.Ref]region.Expiry{}
+	}
+	r.ends[ref] = min(end, cmp.Or(r.ends[ref], end))
+}
+
+// WantLife adds the life of a record, if its class has any.
+func (r *Rows) WantLife(ref region.Ref) {
+	if !ref.Class.Deletable() {
+		return
+	}
+	if r.Lives == nil {
+		r.Lives = map[region.Class]map[string]*Cell[Life]{}
+	}
+	if r.Lives[ref.Class] == nil {
+		r.Lives[ref.Class] = map[string]*Cell[Life]{}
+	}
+	want(r.Lives[ref.Class], ref.Key)
+}
+
+func (r *Rows) life(ref region.Ref) *Life { return &r.Lives[ref.Class][ref.Key].Now }
+
+// WantMember adds a tag or a field, and the life of its record.
+func (r *Rows) WantMember(class region.Class, m Member) {
+	r.WantLife(region.Ref{Class: class, Key: m.Key})
+	if class == region.Tags {
+		want(r.Tags, m)
+	} else {
+		want(r.Prefs, m)
+	}
+}
+
+func (r *Rows) wantMembers(ref region.Ref, all bool) {
+	if r.unlisted == nil {
+		r.unlisted = map[region.Ref]bool{}
+	}
+	r.unlisted[ref] = r.unlisted[ref] || all
+}
+
+// Unlisted returns, once, the records whose tags or fields are wanted, and how many of each. The store adds them by WantMember
+// before it fills the rows. To tell whether a record exists, one is enough that the cycle does not change.
+func (r *Rows) Unlisted() map[region.Ref]int {
+	if len(r.unlisted) == 0 {
+		return nil
+	}
+	most, changed := map[region.Ref]int{}, r.members()
+	for ref, all := range r.unlisted {
+		if most[ref] = len(changed[ref]) + 1; all {
+			most[ref] = math.MaxInt32
+		}
+	}
+	r.unlisted = nil
+	return most
+}
+
+// members returns the names in Tags and Prefs, sorted.
+func (r *Rows) members() map[region.Ref][]string {
+	names := map[region.Ref][]string{}
+	for class, members := range map[region.Class]iter.Seq[Member]{region.Tags: maps.Keys(r.Tags), region.Prefs: maps.Keys(r.Prefs)} {
+		for m := range members {
+			ref := region.Ref{Class: class, Key: m.Key}
+			names[ref] = append(names[ref], m.Name)
+		}
+	}
+	for _, some := range names {
+		slices.Sort(some)
+	}
+	return names
 }
 
 func want[K comparable, T any](cells map[K]*Cell[T], key K) {

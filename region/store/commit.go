@@ -46,14 +46,14 @@ func (w *Session) Commit(ctx context.Context, c *Commit) error {
 	}
 	next := w.head
 	next.Floor = max(next.Floor, c.Floor)
-	next.Cycle++
+	next.Cycle, next.Deletions = next.Cycle+1, next.Deletions || c.Rows.Deletions
 	if c.Entry != nil {
 		next.Head = region.Head{Seq: c.Entry.Seq, Ordinal: c.Entry.LastOrdinal(), Checksum: c.Entry.Checksum}
 	}
 	// A pipeline up to its Sync is one transaction, without BEGIN and COMMIT.
 	batch := &pgx.Batch{}
 	w.queueHead(batch, next)
-	w.store.queueRows(batch, c.Rows)
+	w.queueRows(batch, c.Rows)
 	queueAccount(batch, c.Account)
 	queueEntries(batch, c.entries())
 	queuePositions(batch, c.Positions)

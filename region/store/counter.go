@@ -5,6 +5,7 @@ import (
 	"maps"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
@@ -12,72 +13,101 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-func newCounters(s *Store) *table[string, crdt.Counter] {
-	const rows = "select key, origin, p, n from counter"
-	cells := func(r *state.Rows) map[string]*state.Cell[crdt.Counter] { return r.Counter }
-	cache := rowcache.Single(&s.cache, cells, rowcache.Values[crdt.Counter]{
-		Measure: func(c crdt.Counter) (rows, bytes int) { return min(len(c), 1), 64 + 96*len(c) },
-		Edit:    maps.Clone[crdt.Counter],
+func newCounters(s *Store) *table[string, crdt.Shares] {
+	const rows = "select key, origin, p + taken_p, n + taken_n, taken_p, taken_n, born, ended from counter"
+	cells := func(r *state.Rows) map[string]*state.Cell[crdt.Shares] { return r.Counter }
+	cache := rowcache.Single(&s.cache, cells, rowcache.Values[crdt.Shares]{
+		Measure: func(c crdt.Shares) (rows, bytes int) { return min(len(c), 1), 64 + 128*len(c) },
+		Edit:    maps.Clone[crdt.Shares],
 	})
-	return &table[string, crdt.Counter]{
+	return &table[string, crdt.Shares]{
 		layout: layout{
 			class: region.Counter, table: "counter",
-			keys:  "select key from counter",
-			parts: "select '', sum(p - n)::text from counter where key = wanted group by key",
+			keys:  "select key from counter where ended is null",
+			parts: "select '', sum(p - n)::text from counter where key = wanted and ended is null group by key",
 		},
-		batcher: batcher[string, crdt.Counter]{store: s, cache: cache, sql: rows + " where key = any($1) order by key", scan: scanCounters},
-		cells:   cells, put: putCounters, row: func(c crdt.Counter) state.Row { return state.Row{Counter: c} },
-		all:    rows + " order by key, origin",
-		common: "select key, concat_ws('|', origin, p, n) from counter",
+		batcher: batcher[string, crdt.Shares]{store: s, cache: cache, sql: rows + " where key = any($1) order by key", scan: scanCounters},
+		cells:   cells, put: putCounters, row: func(c crdt.Shares) state.Row { return state.Row{Counter: c} },
+		all:    rows + within("key") + " order by key, origin",
+		common: "select key, concat_ws('|', origin, p, n) from counter where ended is null",
 	}
 }
 
 // Counter reads a counter's value as a decimal number; one never changed is 0.
 func (s *Store) Counter(ctx context.Context, key string) (value string, err error) {
 	value = "0"
-	err = s.classes.counter.each(ctx, key, func(_ string, c crdt.Counter) {
+	err = s.classes.counter.each(ctx, key, func(_ string, c crdt.Shares) {
 		value = c.Value().String()
 	})
 	return value, err
 }
 
-var intoCounter = into("counter", "key text, origin text, p bigint, n bigint", "on conflict (key, origin) do update set p = excluded.p, n = excluded.n")
+var (
+	intoCounter = into("counter", "key text, origin text, p bigint, n bigint, taken_p bigint, taken_n bigint, born bigint, ended text",
+		`on conflict (key, origin) do update set p = excluded.p, n = excluded.n,
+			taken_p = excluded.taken_p, taken_n = excluded.taken_n, born = excluded.born, ended = excluded.ended`)
+	withoutCounter = without("counter", "key text, origin text")
+)
 
-func putCounters(b *pgx.Batch, cells map[string]*state.Cell[crdt.Counter]) {
-	var (
-		keys, origins []string
-		ps, ns        []int64
-	)
+// shareRows collects rows of counter as columns.
+type shareRows struct {
+	keys, origins          []string
+	ps, ns, takenP, takenN []int64
+	born                   []uint64
+	ended                  []*string
+}
+
+func (c *shareRows) add(key string, origin crdt.Origin, s crdt.Share) {
+	c.keys, c.origins = append(c.keys, key), append(c.origins, origin.String())
+	c.ps, c.ns = append(c.ps, s.Left().P), append(c.ns, s.Left().N)
+	c.takenP, c.takenN = append(c.takenP, s.Taken.P), append(c.takenN, s.Taken.N)
+	c.born, c.ended = append(c.born, s.Born), append(c.ended, vectorColumn(s.Ended))
+}
+
+func putCounters(b *pgx.Batch, cells map[string]*state.Cell[crdt.Shares]) {
+	var put, gone shareRows
 	for key, cell := range cells {
-		for origin, pn := range cell.Now {
-			if pn == cell.Was[origin] {
-				continue
+		for origin, share := range cell.Was {
+			if _, stays := cell.Now[origin]; !stays {
+				gone.add(key, origin, share)
 			}
-			keys, origins = append(keys, key), append(origins, origin.String())
-			ps, ns = append(ps, pn.P), append(ns, pn.N)
+		}
+		for origin, share := range cell.Now {
+			if !share.Equal(cell.Was[origin]) {
+				put.add(key, origin, share)
+			}
 		}
 	}
-	if len(keys) > 0 {
-		intoCounter.insert(b, keys, origins, ps, ns)
+	if len(gone.keys) > 0 {
+		b.Queue(withoutCounter, gone.keys, gone.origins)
+	}
+	if len(put.keys) > 0 {
+		intoCounter.insert(b, put.keys, put.origins, put.ps, put.ns, put.takenP, put.takenN, put.born, put.ended)
 	}
 }
 
-// scanCounters takes the columns key, origin, p and n.
-func scanCounters(rows pgx.Rows, each func(key, name string, c crdt.Counter) error) error {
+// scanCounters takes key, origin, and the fields of a crdt.Share.
+func scanCounters(rows pgx.Rows, each func(key, name string, c crdt.Shares) error) error {
 	var (
 		key, last string
 		origin    crdt.Origin
-		pn        crdt.PN
-		c         crdt.Counter
+		share     crdt.Share
+		ended     pgtype.Text
+		parsed    = vectors{}
+		c         crdt.Shares
 	)
-	_, err := pgx.ForEachRow(rows, []any{&key, scanOrigin(&origin), &pn.P, &pn.N}, func() (err error) {
+	columns := []any{&key, scanOrigin(&origin), &share.P, &share.N, &share.Taken.P, &share.Taken.N, &share.Born, &ended}
+	_, err := pgx.ForEachRow(rows, columns, func() (err error) {
+		if share.Ended, err = parsed.of(ended); err != nil {
+			return err
+		}
 		if c != nil && key != last {
 			err, c = each(last, "", c), nil
 		}
 		if c == nil {
-			last, c = key, crdt.Counter{}
+			last, c = key, crdt.Shares{}
 		}
-		c[origin] = pn
+		c[origin] = share
 		return err
 	})
 	if err != nil || c == nil {

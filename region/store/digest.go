@@ -53,7 +53,7 @@ func (s *Store) Digest(ctx context.Context, class region.Class, bucket int) (reg
 			if class != 0 && of != class {
 				continue
 			}
-			sum, err := digestClass(ctx, tx, c, pins, class == of, bucket)
+			sum, err := s.digestClass(ctx, tx, c, pins, class == of, bucket)
 			if err != nil {
 				return err
 			}
@@ -66,14 +66,14 @@ func (s *Store) Digest(ctx context.Context, class region.Class, bucket int) (reg
 	return d, unavailable("compute the digest", err)
 }
 
-func digestClass(ctx context.Context, tx pgx.Tx, c class, pins region.Pins, detail bool, bucket int) (region.ClassDigest, error) {
+func (s *Store) digestClass(ctx context.Context, tx pgx.Tx, c class, pins region.Pins, detail bool, bucket int) (region.ClassDigest, error) {
 	var (
 		out     region.ClassDigest
 		total   sum
 		buckets [region.DigestBuckets]sum
 		keys    = map[string]sum{}
 	)
-	err := c.digest(ctx, tx, func(key, row string) {
+	see := func(key, row string) {
 		if pins.Keep(c.about().class, key) {
 			return
 		}
@@ -85,7 +85,11 @@ func digestClass(ctx context.Context, tx pgx.Tx, c class, pins region.Pins, deta
 				keys[key] = keys[key].plus(h)
 			}
 		}
-	})
+	}
+	err := c.digest(ctx, tx, see)
+	if lives := s.classes.lives[c.about().class]; lives != nil && err == nil {
+		err = lives.digest(ctx, tx, see)
+	}
 	out.Digest = total.String()
 	if detail {
 		for _, b := range buckets {

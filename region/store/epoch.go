@@ -84,7 +84,7 @@ func (w *Session) BeginEpoch(ctx context.Context, epoch uint32, doubt region.Dou
 	if old.Seq > 0 {
 		ended[old.Origin] = region.Progress{Stored: old.Seq, Checksum: old.Checksum, Applied: old.Seq, Ordinal: old.Ordinal}
 	}
-	next := Head{Origin: crdt.Origin{Region: old.Origin.Region, Epoch: epoch}, Floor: old.Floor, Cycle: old.Cycle + 1}
+	next := Head{Origin: crdt.Origin{Region: old.Origin.Region, Epoch: epoch}, Floor: old.Floor, Cycle: old.Cycle + 1, Deletions: old.Deletions}
 	batch := &pgx.Batch{}
 	w.queueHead(batch, old)
 	queuePositions(batch, ended)

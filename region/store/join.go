@@ -14,8 +14,9 @@ import (
 
 // Join is the transaction that merges another region's snapshot, with its positions.
 type Join struct {
-	session *Session
-	tx      pgx.Tx
+	session   *Session
+	tx        pgx.Tx
+	deletions bool // as in state.Rows
 }
 
 // BeginJoin starts a join. End it with Commit or Rollback before using the session further.
@@ -50,7 +51,8 @@ func (j *Join) Rollback(ctx context.Context) {
 // Rows writes rows and their account.
 func (j *Join) Rows(ctx context.Context, rows *state.Rows, account *state.Account) error {
 	batch := &pgx.Batch{}
-	j.session.store.queueRows(batch, rows)
+	j.session.queueRows(batch, rows)
+	j.deletions = j.deletions || rows.Deletions
 	queueAccount(batch, account)
 	return j.send(ctx, batch)
 }
@@ -94,7 +96,7 @@ func (j *Join) Commit(ctx context.Context, logs map[crdt.Origin]region.Progress,
 		return err
 	}
 	w.head.Cycle++
-	w.head.Floor = floor
+	w.head.Floor, w.head.Deletions = floor, w.head.Deletions || j.deletions
 	for log, p := range logs {
 		w.positions[log] = p
 	}

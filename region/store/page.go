@@ -67,9 +67,9 @@ func (s *Store) page(ctx context.Context, fill func(pgx.Tx, *region.Page) error)
 // listKeys returns up to r.Limit+1 keys. It looks each one up in the index: a scan would read all rows of a large set.
 func (l *layout) listKeys(ctx context.Context, tx pgx.Tx, r region.Range) ([]string, error) {
 	from, below := r.Bounds()
-	within, args := "key >= $2", []any{r.Limit, from}
+	within, args := "key >= $2 and "+l.unended(), []any{r.Limit, from, string(region.ExpiryAt(r.Now))}
 	if below != "" {
-		within, args = within+" and key < $3", append(args, below)
+		within, args = within+" and key < $4", append(args, below)
 	}
 	order, beyond := "asc", ">"
 	if r.Descending {
@@ -85,6 +85,14 @@ func (l *layout) listKeys(ctx context.Context, tx pgx.Tx, r region.Range) ([]str
 	return pgx.CollectRows(rows, pgx.RowTo[string])
 }
 
+// expiry selects when the record with a key ends.
+func (l *layout) expiry(key string) string {
+	return fmt.Sprintf("select value from life where class = '%s' and life.key = %s and part = 'expires'", l.class, key)
+}
+
+// unended is true of the keys whose records have not ended by $3.
+func (l *layout) unended() string { return "coalesce((" + l.expiry("keys.key") + ") > $3, true)" }
+
 // readItems reads one record after the other until their parts exceed maxBytes, and returns what is left of maxBytes. The
 // server counts the bytes: a thousand texts may have gigabytes.
 func (l *layout) readItems(ctx context.Context, tx pgx.Tx, keys []string, maxBytes int) (items []region.Item, left int, err error) {
@@ -98,13 +106,14 @@ func (l *layout) readItems(ctx context.Context, tx pgx.Tx, keys []string, maxByt
 					array_agg(content order by name) filter (where content is not null) as contents
 					from (`+l.parts+`) part(name, content)) item
 			where n < cardinality($1) and room >= 0
-		) select room, present, names, contents from page where n > 0 order by n`, keys, maxBytes)
+		) select room, present, names, contents, coalesce((`+l.expiry("($1::text[])[n]")+`), '') from page where n > 0 order by n`, keys, maxBytes)
 	var (
 		exists          bool
+		expires         region.Expiry
 		names, contents []string
 	)
-	_, err = pgx.ForEachRow(rows, []any{&maxBytes, &exists, &names, &contents}, func() error {
-		item := region.Item{Ref: region.Ref{Class: l.class, Key: keys[len(items)]}, Exists: exists, Parts: make([]region.Field, len(names))}
+	_, err = pgx.ForEachRow(rows, []any{&maxBytes, &exists, &names, &contents, &expires}, func() error {
+		item := region.Item{Ref: region.Ref{Class: l.class, Key: keys[len(items)]}, Exists: exists, Expires: expires, Parts: make([]region.Field, len(names))}
 		for i := range names {
 			item.Parts[i] = region.Field{Name: names[i], Value: contents[i]}
 		}

@@ -17,19 +17,20 @@ func newPrefs(s *Store) *table[state.Member, crdt.Register] {
 	return &table[state.Member, crdt.Register]{
 		layout: layout{
 			class: region.Prefs, table: "prefs", events: true,
-			keys:  "select key from prefs",
-			parts: "select field, value from prefs where key = wanted",
+			keys:    "select key from prefs",
+			parts:   "select field, value from prefs where key = wanted",
+			members: "select field from prefs where key = wanted order by field",
 		},
 		batcher: batcher[state.Member, crdt.Register]{store: s, cache: rowcache.Members(&s.cache, cells, registerValues()), sql: rows + " where key = any($1) order by key, field", scan: scanRegisters},
 		cells:   cells, put: putPrefs, row: registerRow,
 		some: someMembers("prefs", "field", "key, field, value, stamp, origin, seq, ordinal"),
-		all:  rows + " order by key, field",
+		all:  rows + within("key") + " order by key, field",
 		// Regions collect tombstones at different times.
 		common: "select key, concat_ws('|', stamp, origin, seq, ordinal, octet_length(field), field, value) from prefs where value is not null",
 	}
 }
 
-// Prefs reads the fields of an object, sorted by name. ok is false if none was ever set.
+// Prefs reads the fields of an object, sorted by name. ok is false if it does not exist.
 func (s *Store) Prefs(ctx context.Context, key string) (fields []region.Field, ok bool, err error) {
 	err = s.classes.prefs.each(ctx, key, func(name string, r crdt.Register) {
 		ok = true

@@ -20,12 +20,12 @@ func newProfiles(s *Store) *table[string, crdt.Register] {
 		},
 		batcher: batcher[string, crdt.Register]{store: s, cache: rowcache.Single(&s.cache, cells, registerValues()), sql: rows + " where key = any($1)", scan: scanRegisters},
 		cells:   cells, put: putRegisters("profile", "key", "value"), row: registerRow,
-		all:    rows + " order by key",
+		all:    rows + within("key") + " order by key",
 		common: "select key, concat_ws('|', stamp, origin, seq, ordinal, value) from profile",
 	}
 }
 
-// Profile reads a register; ok is false if it was never written.
+// Profile reads a register; ok is false if there is none.
 func (s *Store) Profile(ctx context.Context, key string) (value string, ok bool, err error) {
 	err = s.classes.profile.each(ctx, key, func(_ string, r crdt.Register) {
 		value, ok = r.Value, true

@@ -19,10 +19,18 @@ const (
 // putRegisters writes a table of registers, of which each has one value.
 func putRegisters(table, key, value string) func(*pgx.Batch, map[string]*state.Cell[crdt.Register]) {
 	t := into(table, key+" text, "+value+" text, "+version, "on conflict ("+key+") do update set "+value+" = excluded."+value+", "+setVersion)
+	drop := without(table, key+" text")
 	return func(b *pgx.Batch, cells map[string]*state.Cell[crdt.Register]) {
-		var c registers
+		var c, gone registers
 		for key, cell := range cells {
-			c.add(key, "", cell)
+			if cell.Now.Empty() {
+				gone.add(key, "", cell)
+			} else {
+				c.add(key, "", cell)
+			}
+		}
+		if len(gone.keys) > 0 {
+			b.Queue(drop, gone.keys)
 		}
 		if len(c.keys) > 0 {
 			t.insert(b, c.keys, c.values, c.stamps, c.origins, c.seqs, c.ordinals)

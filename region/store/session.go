@@ -26,6 +26,8 @@ type Head struct {
 	region.Head
 	Floor crdt.Stamp // no collected tombstone has a higher stamp
 	Cycle int64      // transactions of the writer so far
+
+	Deletions bool // as in state.Rows, of any transaction so far
 }
 
 // Session is the writer's connection, which holds the region's lock. It is not safe for
@@ -105,7 +107,7 @@ func (w *Session) open(ctx context.Context, patience time.Duration) error {
 		return unavailable("set synchronous_commit", err)
 	}
 	for _, step := range []func(context.Context) error{
-		w.loadWorld, w.loadHead, w.loadSpellings, w.numberConflicts, w.identify, w.loadPositions, w.loadPins,
+		w.loadWorld, w.loadHead, w.loadSpellings, w.numberConflicts, w.identify, w.loadPositions, w.loadPins, w.loadDeletions,
 	} {
 		if err := step(ctx); err != nil {
 			return err

@@ -56,13 +56,19 @@ func (s *Snapshot) readHeader(donor string) error {
 	if s.Header.Logs, err = scanProgress(rows); err != nil {
 		return err
 	}
-	return s.tx.QueryRow(s.ctx, "select clock, "+s.classes.estimate()+", "+s.classes.format()+" from log_head").Scan(&s.Header.Floor, &s.Header.Rows, &s.Header.Format)
+	h := &s.Header
+	err = s.tx.QueryRow(s.ctx, "select clock, "+s.classes.estimate()+", "+s.classes.format()+", ("+hasDeletions()+") from log_head").
+		Scan(&h.Floor, &h.Rows, &h.Format, &h.Deletions)
+	if h.Deletions {
+		h.Format = max(h.Format, region.DeletionFormat)
+	}
+	return err
 }
 
 // estimate is about how many rows there are.
 func (c *classes) estimate() string {
 	tables := c.sql(", ", func(l *layout) string { return "'" + l.table + "'" })
-	return "(select coalesce(sum(n_live_tup), 0)::bigint from pg_stat_user_tables where relname in (" + tables + "))"
+	return "(select coalesce(sum(n_live_tup), 0)::bigint from pg_stat_user_tables where relname in ('life', " + tables + "))"
 }
 
 // format is the oldest one that has all classes with rows.
@@ -79,7 +85,7 @@ func (c *classes) format() string {
 func (s *Snapshot) Rows() iter.Seq2[state.Row, error] {
 	return func(yield func(state.Row, error) bool) {
 		for _, class := range s.classes.all() {
-			for row, err := range class.snapshot(s) {
+			for row, err := range s.classRows(class) {
 				if !yield(row, err) || err != nil {
 					return
 				}
@@ -89,9 +95,9 @@ func (s *Snapshot) Rows() iter.Seq2[state.Row, error] {
 }
 
 // snapshotRows yields the rows of a class. toRow makes one of its value.
-func snapshotRows[R any](s *Snapshot, class region.Class, sql string, scan scanner[R], toRow func(R) state.Row) iter.Seq2[state.Row, error] {
+func snapshotRows[R any](s *Snapshot, class region.Class, keys span, sql string, scan scanner[R], toRow func(R) state.Row) iter.Seq2[state.Row, error] {
 	return func(yield func(state.Row, error) bool) {
-		rows, _ := s.tx.Query(s.ctx, sql)
+		rows, _ := s.tx.Query(s.ctx, sql, keys.after, keys.last)
 		err := scan(rows, func(key, name string, value R) error {
 			row := toRow(value)
 			row.Class, row.Key, row.Name = class, key, name

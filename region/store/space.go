@@ -95,7 +95,8 @@ func (s *Store) Counts(ctx context.Context) (c Counts, err error) {
 	}
 	query := conflictSpans + " select (select n from counted), " +
 		about("idempotency_at", "from idempotency order by at") + ", " +
-		about("prefs_tombstones", "from prefs where removed order by key")
+		about("prefs_tombstones", "from prefs where removed order by key") + " + " +
+		about("life_tombstones", "from life where "+transient+" order by class")
 	err = s.pool.QueryRow(ctx, query).Scan(&c.Conflicts, &c.Idempotency, &c.Tombstones)
 	return c, unavailable("count rows", err)
 }

@@ -55,9 +55,10 @@ type Store struct {
 	durable   atomic.Pointer[durable]
 	backend   atomic.Uint32 // the database's process for the last session
 
-	changes atomic.Int64 // of partitions and entries, but for commits and what DropBelow drops from a log's front
-	begins  atomic.Pointer[beginnings]
-	hidden  atomic.Bool // the server does not tell the position of its write-ahead log
+	deletions atomic.Bool  // the database may have applied a deletion
+	changes   atomic.Int64 // of partitions and entries, but for commits and what DropBelow drops from a log's front
+	begins    atomic.Pointer[beginnings]
+	hidden    atomic.Bool // the server does not tell the position of its write-ahead log
 }
 
 // Open connects the readers. It does not wait for the database: one that is not
@@ -110,7 +111,7 @@ func (s *Store) migrateSchema(ctx context.Context, conn *pgx.Conn) error {
 	if err != nil {
 		return fmt.Errorf("read the schema's version: %w", err)
 	}
-	if known := max(agreedSchema, s.classes.schema()); version > known {
+	if known := s.classes.schema(); version > known {
 		return fmt.Errorf("the database's schema is version %d of a newer build; this build knows %d: start that build again, "+
 			"or give this one an empty database, and it joins a peer's snapshot", version, known)
 	}

@@ -20,7 +20,7 @@ type table[K comparable, R any] struct {
 	row   func(R) state.Row
 
 	some   string // reads the first rows of whole keys, and single rows; "" if a key has one row
-	all    string // reads all rows in the order of state.Row
+	all    string // reads the rows of a span in the order of state.Row
 	common string // reads what regions have in common of each row: the key, and all else as text
 }
 
@@ -69,8 +69,8 @@ func (t *table[K, R]) queueKeys(b *pgx.Batch) {
 	})
 }
 
-func (t *table[K, R]) snapshot(s *Snapshot) iter.Seq2[state.Row, error] {
-	return snapshotRows(s, t.class, t.all, t.scan, t.row)
+func (t *table[K, R]) snapshot(s *Snapshot, keys span) iter.Seq2[state.Row, error] {
+	return snapshotRows(s, t.class, keys, t.all, t.scan, t.row)
 }
 
 func (t *table[K, R]) digest(ctx context.Context, tx pgx.Tx, see func(key, row string)) error {

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -21,21 +22,48 @@ func newTags(s *Store) *table[state.Member, crdt.Dots] {
 	return &table[state.Member, crdt.Dots]{
 		layout: layout{
 			class: region.Tags, table: "tags", events: true,
-			keys:  "select key from tags",
-			parts: "select distinct tag, '' from tags where key = wanted",
+			keys:    "select key from tags where " + uncleared,
+			parts:   "select distinct tag, '' from tags where key = wanted and " + uncleared,
+			members: "select distinct tag from tags where key = wanted and " + uncleared + " order by tag",
 		},
 		batcher: batcher[state.Member, crdt.Dots]{store: s, cache: cache, sql: rows + " where key = any($1) order by key, tag", scan: scanTags},
 		cells:   cells, put: putTags, row: func(dots crdt.Dots) state.Row { return state.Row{Dots: dots} },
 		some:   someMembers("tags", "tag", "key, tag, origin, ordinal, seq"),
-		all:    rows + " order by key, tag, origin",
-		common: "select key, concat_ws('|', origin, seq, ordinal, tag) from tags",
+		all:    rows + within("key") + " and " + uncleared + " order by key, tag, origin",
+		common: "select key, concat_ws('|', origin, seq, ordinal, tag) from tags where " + uncleared,
 	}
 }
 
-// Tags reads a set, sorted bytewise.
+// Tags reads a set, sorted bytewise. Its life is read before the rows, in case the last deleted ones are dropped meanwhile, and
+// after them, in case the first ones are.
 func (s *Store) Tags(ctx context.Context, key string) (tags []string, err error) {
-	err = s.classes.tags.each(ctx, key, func(tag string, _ crdt.Dots) { tags = append(tags, tag) })
-	return tags, err
+	ref := region.Ref{Class: region.Tags, Key: key}
+	before, err := s.life(ctx, ref)
+	if err != nil {
+		return nil, err
+	}
+	for {
+		tags = tags[:0]
+		err = s.classes.tags.each(ctx, key, func(tag string, adds crdt.Dots) {
+			if slices.ContainsFunc(adds, func(add crdt.Dot) bool { return !before.Hides(add) }) {
+				tags = append(tags, tag)
+			}
+		})
+		after, failed := s.life(ctx, ref)
+		if err = cmp.Or(err, failed); err != nil || before.Cleared.Covers(after.Cleared) {
+			return tags, err
+		}
+		before = after
+	}
+}
+
+// TagsOf lists the next tags of some sets, deleted ones too. keys are sorted, and none is before after.
+func (s *Store) TagsOf(ctx context.Context, keys []string, after state.Member, limit int) ([]state.Member, error) {
+	rows, _ := s.pool.Query(ctx, `select wanted, tag from unnest($1::text[]) wanted cross join lateral (
+		select tag from tags where key = wanted and tag > case when wanted = $2 then $3 else '' end order by tag limit $4) t limit $4`,
+		keys, after.Key, after.Name, limit)
+	tags, err := pgx.CollectRows(rows, pgx.RowToStructByPos[state.Member])
+	return tags, unavailable("list the tags of deleted sets", err)
 }
 
 var (

@@ -72,8 +72,9 @@ func (t *texts) fill(b *pgx.Batch, rows *state.Rows) {
 	}
 }
 
-func (t *texts) snapshot(s *Snapshot) iter.Seq2[state.Row, error] {
-	return snapshotRows(s, t.class, "select "+textColumns+" from text_run order by key", scanTexts, func(runs []text.Run) state.Row { return state.Row{Runs: runs} })
+func (t *texts) snapshot(s *Snapshot, keys span) iter.Seq2[state.Row, error] {
+	return snapshotRows(s, t.class, keys, "select "+textColumns+" from text_run"+within("key")+" order by key", scanTexts,
+		func(runs []text.Run) state.Row { return state.Row{Runs: runs} })
 }
 
 // digest has each text once. Places and the borders of runs differ by region, letters do not.

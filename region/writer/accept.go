@@ -24,7 +24,7 @@ type request struct {
 
 // Do makes one write and returns when it is committed, or refused. Its errors wrap
 // region.ErrUnavailable (certainly no effect), region.ErrUnknown (it may stand),
-// region.ErrOverflow, region.ErrReused or region.ErrRejected.
+// region.ErrOverflow, region.ErrGone, region.ErrReused or region.ErrRejected.
 func (w *Writer) Do(ctx context.Context, write region.Write) (region.Result, error) {
 	results, errs := w.DoAll(ctx, []region.Write{write})
 	return results[0], errs[0]
@@ -39,7 +39,7 @@ func (w *Writer) DoAll(ctx context.Context, ws []region.Write) ([]region.Result,
 	}
 	w.loadTexts(ctx, func(yield func(string) bool) {
 		for i := range ws {
-			if ws[i].Op == region.SpliceText && !yield(ws[i].Key) {
+			if ws[i].Class() == region.Text && !yield(ws[i].Key) {
 				return
 			}
 		}

@@ -1,6 +1,7 @@
 package writer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,6 +26,9 @@ func (w *Writer) appendWrites(ctx context.Context, merges bool) (writes int, err
 	if !w.proof.proven {
 		w.refuse()
 		return 0, nil
+	}
+	if err := w.fitEpoch(ctx); err != nil {
+		return 0, err
 	}
 	g := w.gather()
 	if len(g.members) == 0 {
@@ -120,20 +124,19 @@ func (w *Writer) retryEach(ctx context.Context, g *group) error {
 // plan applies what goes along with the group, and then its writes, to the rows that they touch, and makes an entry
 // of the writes' events. It returns nil if there is nothing to commit.
 func (w *Writer) plan(ctx context.Context, g *group) (*store.Commit, error) {
-	rows := state.NewRows()
-	for i := range g.members {
-		rows.Want(g.members[i].write)
-	}
-	cycle, c, err := w.apply(ctx, rows, g.with)
+	view := w.tracker.Look()
+	now := view.WorldClock()
+	rows, err := w.fill(ctx, g, now)
 	if err != nil {
 		return nil, err
 	}
+	cycle, c := w.apply(rows, g.with)
 	head := w.session.Head()
 	p := state.NewPlan(cycle, region.Entry{
 		Origin: head.Origin, Seq: head.Seq + 1, Deps: w.appliedWith(c.Positions),
 		FirstOrdinal: head.Ordinal + 1, CommittedAt: w.cfg.Now().Truncate(time.Microsecond),
 	}, head.Floor, w.cfg.Clock)
-	view := w.tracker.Look()
+	p.Now, view = now, w.tracker.Look()
 	for i := range g.members {
 		w.planWrite(p, view, &g.members[i])
 	}
@@ -145,6 +148,24 @@ func (w *Writer) plan(ctx context.Context, g *group) (*store.Commit, error) {
 		return nil, nil
 	}
 	return c, nil
+}
+
+// fill reads the rows that a group touches. Records that have ended by now are deleted first, which may take more rows.
+func (w *Writer) fill(ctx context.Context, g *group, now time.Time) (*state.Rows, error) {
+	rows, again := g.with.rows(), false
+	for i := range g.members {
+		rows.Want(g.members[i].write)
+	}
+	if err := w.session.Fill(ctx, rows); err != nil {
+		return nil, err
+	}
+	for i := range g.members {
+		again = rows.WantEnded(g.members[i].write, now)
+	}
+	if !again {
+		return rows, nil
+	}
+	return rows, w.session.Fill(ctx, rows)
 }
 
 // appliedWith is what the region will have applied once the logs have moved.
@@ -167,7 +188,7 @@ func (w *Writer) planWrite(p *state.Plan, view position.View, m *member) {
 	if m.err = w.stays(view.Pins(), m.write); m.err != nil {
 		return
 	}
-	if why := view.WhyUnwritable(m.write.Op.Class()); why != "" {
+	if why := w.notYet(view, m.write); why != "" {
 		m.err = &region.NotYet{Why: why}
 		return
 	}
@@ -177,11 +198,22 @@ func (w *Writer) planWrite(p *state.Plan, view position.View, m *member) {
 	}
 }
 
+// notYet says why the region must not make a write of that kind yet; "" if it may.
+func (w *Writer) notYet(view position.View, write *region.Write) string {
+	switch {
+	case !write.Deletes():
+		return view.WhyUnwritable(write.Class())
+	case w.cfg.IgnoreDeps:
+		return "deletions and expiries need the guard causal_wait, which topology.yaml switches off"
+	}
+	return cmp.Or(view.WhyUndeletable(), view.WhyUnwritable(write.Class()))
+}
+
 // refuses says why the region must not make a write now; "" if it may. For handles see I10.
 func (w *Writer) refuses(view position.View, write *region.Write) string {
 	why := view.WhyLeaving()
 	switch {
-	case why != "" || write.Op.Class() != region.Handle:
+	case why != "" || write.Class() != region.Handle:
 		return why
 	case write.World == "" && !view.HasOwnDecisions():
 		return "the database may lack decisions of this region"

@@ -67,7 +67,7 @@ func (w *Writer) Deliver(ctx context.Context, entries []*region.Entry) error {
 	w.loadTexts(ctx, func(yield func(string) bool) {
 		for _, e := range entries {
 			for i := range e.Events {
-				if e.Events[i].Kind == region.TextSplice && !yield(e.Events[i].Key) {
+				if ev := &e.Events[i]; ev.Class() == region.Text && ev.Kind != region.Withheld && !yield(ev.Key) {
 					return
 				}
 			}

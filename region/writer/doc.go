@@ -4,7 +4,8 @@
 //
 //	a client's write              accept.go ─▶ append.go ─▶ commit.go
 //	entries that peers shipped    deliver.go ─▶ arrivals.go ─▶ merge.go ─▶ commit.go
-//	what no client waits for      housekeeping.go ─▶ fields.go, texts.go or pins.go ─▶ commit.go
+//	what no client waits for      housekeeping.go ─▶ fields.go, texts.go, lives.go or pins.go ─▶ commit.go
+//	records that have ended       housekeeping.go ─▶ expire.go ─▶ accept.go
 //
 // The verbs, here and in the packages around:
 //

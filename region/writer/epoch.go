@@ -83,12 +83,12 @@ func (w *Writer) identify(ctx context.Context, mustWrite bool) error {
 		w.advance()
 	case !settled:
 	case p.evidence != "" && !mustWrite: // a write was made without knowing the evidence: the next tick ends the log
-		return w.beginEpoch(ctx, claims, all, p.evidence)
+		return w.beginEpoch(ctx, claims, all, false, p.evidence)
 	case p.evidence == "" && mustWrite:
 		if !slices.ContainsFunc(claims, func(c position.Claim) bool { return c.Answers }) {
 			p.doubt = max(p.doubt, region.Unheard)
 		}
-		return w.beginEpoch(ctx, claims, all, "not every peer could confirm that the database is the newest copy")
+		return w.beginEpoch(ctx, claims, all, !w.tracker.Look().Met(), "not every peer could confirm that the database is the newest copy")
 	}
 	return nil
 }
@@ -170,9 +170,23 @@ func (w *Writer) sumAt(ctx context.Context, log crdt.Origin, seq uint64) (sum re
 	return w.session.Sum(ctx, log, seq)
 }
 
+// fitEpoch sees to it that the log is unmet exactly if the region is.
+func (w *Writer) fitEpoch(ctx context.Context) error {
+	view := w.tracker.Look()
+	if view.Met() != w.session.Head().Origin.Unmet() {
+		return nil
+	}
+	why := "the region has met another one"
+	if !view.Met() {
+		why = "the region has met no other one since it started"
+	}
+	claims, all, _ := view.Claims()
+	return w.beginEpoch(ctx, claims, all, !view.Met(), why)
+}
+
 // beginEpoch ends the log, and begins the next one. If not all peers have answered, a higher epoch may
 // exist, and another copy of the database may choose a number at the same time: so it is random.
-func (w *Writer) beginEpoch(ctx context.Context, claims []position.Claim, all bool, why string) error {
+func (w *Writer) beginEpoch(ctx context.Context, claims []position.Claim, all, unmet bool, why string) error {
 	from := w.session.Head()
 	epoch := max(from.Origin.Epoch, w.proof.outside)
 	for origin := range w.session.Positions() {
@@ -183,10 +197,7 @@ func (w *Writer) beginEpoch(ctx context.Context, claims []position.Claim, all bo
 	for _, c := range claims {
 		epoch = max(epoch, c.Epoch)
 	}
-	epoch++
-	if !all {
-		epoch += 1 + rand.Uint32N(1<<16)
-	}
+	epoch = nextEpoch(epoch, all, unmet)
 	if err := w.session.BeginEpoch(ctx, epoch, w.proof.doubt); err != nil {
 		return err
 	}
@@ -194,4 +205,19 @@ func (w *Writer) beginEpoch(ctx context.Context, claims []position.Claim, all bo
 	w.cfg.Logger.Warn("the log ends here and goes on under a new epoch",
 		region.EntryAttr(from.Origin, from.Seq), "next_epoch", epoch, "because", why)
 	return w.load(ctx)
+}
+
+// nextEpoch returns an epoch after last that is unmet, or one that is not.
+func nextEpoch(last uint32, all, unmet bool) uint32 {
+	next := crdt.Origin{Epoch: last + 1}
+	if unmet {
+		next.Epoch = max(next.Epoch, crdt.FirstUnmet)
+	}
+	if !all {
+		next.Epoch += 1 + rand.Uint32N(1<<17)
+	}
+	if next.Unmet() != unmet {
+		next.Epoch++
+	}
+	return next.Epoch
 }

@@ -64,22 +64,16 @@ func (h *housekeeper) forgetFields(ctx context.Context) (more bool, err error) {
 // forgetFields deletes tombstones, but for those of fields that were written since they were found. Peers may keep them for
 // longer, so the floor rises to their stamps: the next write to such a field must have a later one.
 func (w *Writer) forgetFields(ctx context.Context, dead []store.Tombstone) error {
-	rows, floor := state.NewRows(), crdt.Stamp(0)
+	rows := state.NewRows()
 	for _, t := range dead {
-		rows.Prefs[t.Field] = &state.Cell[crdt.Register]{}
+		rows.WantMember(region.Prefs, t.Field)
 	}
-	if err := w.session.Fill(ctx, rows); err != nil {
-		return err
-	}
-	cycle := state.NewCycle(w.cfg.Region, rows)
-	for _, t := range dead {
-		cell := rows.Prefs[t.Field]
-		if cell.Was.Meta != t.Meta {
-			continue
+	return w.tidy(ctx, rows, func(cycle *state.Cycle) (floor crdt.Stamp) {
+		for _, t := range dead {
+			if cycle.ForgetField(t.Field, t.Meta) {
+				floor = max(floor, t.Stamp)
+			}
 		}
-		cell.Now = crdt.Register{}
-		cycle.Collect(region.Prefs, t.Register)
-		floor = max(floor, t.Stamp)
-	}
-	return w.commit(ctx, &store.Commit{Rows: rows, Account: &cycle.Account, Floor: floor, Yields: true})
+		return floor
+	})
 }

@@ -12,6 +12,7 @@ import (
 type group struct {
 	members []member
 	bytes   int
+	logs    int      // that the region has applied
 	with    arrivals // entries of peers, merged in the same transaction
 
 	entry *region.Entry // and the head before it, for settle
@@ -29,14 +30,14 @@ type member struct {
 
 // gather takes accepted writes, in order, until the group is full.
 func (w *Writer) gather() *group {
-	g := &group{}
+	g := &group{logs: len(w.applied)}
 	for w.current != nil {
 		r := w.current
 		i, ok, more := r.take(g.fits)
 		switch {
 		case ok:
 			g.members = append(g.members, member{write: &r.writes[i], to: r, index: i})
-			g.bytes += size(&r.writes[i])
+			g.bytes += g.size(&r.writes[i])
 		case more:
 			return g
 		default:
@@ -52,18 +53,21 @@ func (w *Writer) gather() *group {
 const maxGroup = region.MaxEntry - 8<<10
 
 func (g *group) fits(w *region.Write) bool {
-	return len(g.members) == 0 || g.bytes+size(w) <= maxGroup
+	return len(g.members) == 0 || g.bytes+g.size(w) <= maxGroup
 }
 
 // quiet reports whether nobody waits until peers store a write of the group.
 func (g *group) quiet() bool {
-	return !slices.ContainsFunc(g.members, func(m member) bool { return m.write.Awaited || m.write.Op.Class() == region.Handle })
+	return !slices.ContainsFunc(g.members, func(m member) bool { return m.write.Awaited || m.write.Class() == region.Handle })
 }
 
 // size is an upper bound of what a write adds to an entry, in bytes.
-func size(w *region.Write) int {
+func (g *group) size(w *region.Write) int {
 	const perEvent = 64 // kind, lengths, stamps, and the dots of a few origins
 	n := 4*perEvent + len(w.Key) + len(w.Member) + len(w.Value)
+	if w.Class() == region.Counter { // its deletion lists each share
+		n += 24 * max(0, g.logs-4)
+	}
 	n += 12 * min(w.Remove, state.MaxRemoved)
 	for i := range w.Fields {
 		n += 24 + len(w.Fields[i].Name) + len(w.Fields[i].Value)

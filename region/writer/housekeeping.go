@@ -5,6 +5,8 @@ import (
 	"errors"
 	"time"
 
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/store"
 )
 
@@ -17,7 +19,7 @@ const (
 	searchTimeout = 30 * time.Second
 )
 
-// housekeeper does what no client waits for: it pins keys, and forgets removed fields and letters. It looks for work on
+// housekeeper does what no client waits for: it pins keys, deletes ended records, and forgets tombstones. It looks for work on
 // the readers' connections, and has the writer do it in short turns. So no write waits for long, however large the tables are.
 type housekeeper struct {
 	writer *Writer
@@ -28,6 +30,8 @@ type housekeeper struct {
 	wanted []string // prefixes to pin
 	fields fieldRound
 	texts  textRound
+	lives  lifeRound
+	ends   endRound
 }
 
 // turn is a short task of the writer's goroutine.
@@ -39,10 +43,11 @@ type turn struct {
 // keepHouse works until ctx ends.
 func (w *Writer) keepHouse(ctx context.Context) {
 	h := &housekeeper{writer: w, rows: fewRows}
+	jobs := []func(context.Context) (more bool, err error){h.pin, h.deleteEnded, h.forgetLives, h.forgetFields, h.collectEdited, h.collectTexts}
 	for ctx.Err() == nil {
 		begun, turns, busy := time.Now(), h.turns, false
 		var failures error
-		for _, job := range []func(context.Context) (more bool, err error){h.pin, h.forgetFields, h.collectEdited, h.collectTexts} {
+		for _, job := range jobs {
 			limited, cancel := context.WithTimeout(ctx, searchTimeout)
 			more, err := job(limited)
 			cancel()
@@ -63,7 +68,7 @@ func (w *Writer) keepHouse(ctx context.Context) {
 // note logs the first of consecutive failures.
 func (h *housekeeper) note(ctx context.Context, err error) {
 	if err != nil && !h.failed && ctx.Err() == nil {
-		h.writer.cfg.Logger.Warn("removed fields and letters cannot be deleted, or keys not be pinned; trying again every second", "err", err)
+		h.writer.cfg.Logger.Warn("ended records or tombstones cannot be deleted, or keys not be pinned; trying again every second", "err", err)
 	}
 	h.failed = err != nil
 }
@@ -95,6 +100,16 @@ func (h *housekeeper) turn(ctx context.Context, do func(ctx context.Context) (ch
 	}
 	h.turns += time.Since(begun)
 	return err
+}
+
+// tidy fills rows, has forget drop some of them, and commits that. forget returns the highest stamp of a tombstone among them.
+func (w *Writer) tidy(ctx context.Context, rows *state.Rows, forget func(*state.Cycle) crdt.Stamp) error {
+	if err := w.session.Fill(ctx, rows); err != nil {
+		return err
+	}
+	cycle := state.NewCycle(w.cfg.Region, rows)
+	floor := forget(cycle)
+	return w.commit(ctx, &store.Commit{Rows: rows, Account: &cycle.Account, Floor: floor, Yields: true})
 }
 
 // take runs a turn. An error means that the session cannot go on.

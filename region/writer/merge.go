@@ -45,13 +45,13 @@ func (w *Writer) mergeRun(ctx context.Context, a arrivals) error {
 	if a.empty() {
 		return nil
 	}
-	cycle, c, err := w.apply(ctx, state.NewRows(), a)
+	cycle, c, err := w.fillAndApply(ctx, a)
 	if err == nil && len(cycle.Account.Conflicts) > 0 && !w.proof.proven {
 		// Conflicts are numbered in the own log: another copy of this region may have used the numbers.
 		if err = w.identify(ctx, true); err == nil && !w.proof.proven {
 			w.more, w.mergeAt = true, start.Add(w.tickEvery())
 			a.run = nil
-			_, c, err = w.apply(ctx, state.NewRows(), a)
+			_, c, err = w.fillAndApply(ctx, a)
 		}
 	}
 	if err != nil || a.empty() {
@@ -64,16 +64,28 @@ func (w *Writer) mergeRun(ctx context.Context, a arrivals) error {
 	return nil
 }
 
-// apply fills rows, and those that a.run touches, from the database, and applies the run to them.
-func (w *Writer) apply(ctx context.Context, rows *state.Rows, a arrivals) (*state.Cycle, *store.Commit, error) {
+// rows are those that a.run touches, not filled.
+func (a arrivals) rows() *state.Rows {
+	rows := state.NewRows()
 	for _, e := range a.run {
 		for i := range e.Events {
 			rows.WantEvent(&e.Events[i])
 		}
 	}
+	return rows
+}
+
+func (w *Writer) fillAndApply(ctx context.Context, a arrivals) (*state.Cycle, *store.Commit, error) {
+	rows := a.rows()
 	if err := w.session.Fill(ctx, rows); err != nil {
 		return nil, nil, err
 	}
+	cycle, c := w.apply(rows, a)
+	return cycle, c, nil
+}
+
+// apply applies a.run to rows that are filled.
+func (w *Writer) apply(rows *state.Rows, a arrivals) (*state.Cycle, *store.Commit) {
 	moved := maps.Clone(a.moved)
 	cycle := state.NewCycle(w.cfg.Region, rows)
 	cycle.Pins = w.session.Pins()
@@ -83,7 +95,7 @@ func (w *Writer) apply(ctx context.Context, rows *state.Rows, a arrivals) (*stat
 		p.Applied, p.Ordinal = e.Seq, e.LastOrdinal()
 		moved[e.Origin] = p
 	}
-	return cycle, &store.Commit{Inbox: a.fresh, Positions: moved, Rows: rows, Account: &cycle.Account}, nil
+	return cycle, &store.Commit{Inbox: a.fresh, Positions: moved, Rows: rows, Account: &cycle.Account}
 }
 
 // merged records that a is committed.

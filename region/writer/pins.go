@@ -15,9 +15,9 @@ import (
 // here until now; nil if it may.
 func (w *Writer) stays(pins region.Pins, write *region.Write) error {
 	prefix, home := pins.Find(write.Key)
-	kept := w.session.Pins().Keep(write.Op.Class(), write.Key)
+	kept := w.session.Pins().Keep(write.Class(), write.Key)
 	switch {
-	case write.Op.Class() == region.Handle:
+	case write.Class() == region.Handle:
 		return nil
 	case home != "" && home != w.cfg.Region:
 		return &region.Pinned{Prefix: prefix, Home: home}

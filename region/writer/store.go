@@ -23,6 +23,9 @@ type Store interface {
 	OpenTexts(ctx context.Context, after string, limit int) ([]string, error)
 	LoadTexts(ctx context.Context, keys ...string) (size int, err error)
 	Tombstones(ctx context.Context, after state.Member, limit int) ([]store.Tombstone, error)
+	Transients(ctx context.Context, after region.Ref, limit int) ([]store.Part, error)
+	Ends(ctx context.Context, after store.Part, by region.Expiry, limit int) ([]store.Part, error)
+	TagsOf(ctx context.Context, keys []string, after state.Member, limit int) ([]state.Member, error)
 }
 
 // Snapshot is a store.Snapshot.

@@ -123,3 +123,6 @@ func (r *Region) Ready() (bool, string) {
 	defer r.mu.Unlock()
 	return r.trouble.NotReady == "", r.trouble.NotReady
 }
+
+// WorldClock is the clock of this machine.
+func (*Region) WorldClock() time.Time { return time.Now() }

@@ -79,7 +79,9 @@ func (r *Region) Do(_ context.Context, w region.Write) (region.Result, error) {
 	rows := state.NewRows()
 	rows.Once = r.once
 	rows.Want(&w)
-	r.rows.Fill(rows)
+	if r.rows.Fill(rows); rows.WantEnded(&w, time.Now()) {
+		r.rows.Fill(rows)
+	}
 	plan := state.NewPlan(state.NewCycle(r.self.Region, rows), region.Entry{
 		Origin: r.self, Seq: r.vector[r.self] + 1, Deps: r.vector, FirstOrdinal: r.events + 1, CommittedAt: time.Now(),
 	}, 0, state.HLC)

@@ -71,11 +71,18 @@ func (read Reader) Profile(ctx context.Context, key string) (string, bool, error
 
 type counters struct{}
 
-func (counters) common(row state.Row) any     { return row.Counter }
+func (counters) common(row state.Row) any {
+	left := crdt.Counter{}
+	for log := range row.Counter.Live() {
+		left[log] = row.Counter[log].Left()
+	}
+	return left
+}
+
 func (counters) live(state.Row) []crdt.Origin { return nil }
 
 func (counters) part(row state.Row) (region.Field, bool) {
-	return region.Field{Value: row.Counter.Value().String()}, true
+	return region.Field{Value: row.Counter.Value().String()}, row.Counter.Exists()
 }
 
 func (counters) fill(rows *state.Rows, get getter) {
@@ -87,10 +94,12 @@ func (counters) fill(rows *state.Rows, get getter) {
 
 func (counters) changes(rows *state.Rows, put putter) {
 	for key, cell := range rows.Counter {
-		now := maps.Clone(cell.Now)
-		maps.DeleteFunc(now, func(log crdt.Origin, pn crdt.PN) bool { return pn == cell.Was[log] })
+		was, now := cell.Was, maps.Clone(cell.Now)
 		put(key, "", func(r *state.Row) bool {
 			r.Counter = maps.Collect(maps.All(r.Counter))
+			for log := range was {
+				delete(r.Counter, log)
+			}
 			maps.Copy(r.Counter, now)
 			return len(r.Counter) > 0
 		})
@@ -141,7 +150,7 @@ func (tags) changes(rows *state.Rows, put putter) {
 
 // Tags reads a set.
 func (read Reader) Tags(ctx context.Context, key string) (tags []string, err error) {
-	rows, err := read(ctx, region.Tags, key)
+	rows, err := read.content(ctx, region.Tags, key)
 	for _, row := range rows {
 		tags = append(tags, row.Name)
 	}
@@ -172,7 +181,7 @@ func (prefs) changes(rows *state.Rows, put putter) {
 
 // Prefs reads the fields of an object that are set.
 func (read Reader) Prefs(ctx context.Context, key string) (fields []region.Field, ok bool, err error) {
-	rows, err := read(ctx, region.Prefs, key)
+	rows, err := read.content(ctx, region.Prefs, key)
 	for _, row := range rows {
 		if !row.Register.Null {
 			fields = append(fields, region.Field{Name: row.Name, Value: row.Register.Value})

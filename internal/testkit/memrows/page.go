@@ -13,7 +13,7 @@ func (r Rows) List(of region.Range, maxBytes int, at crdt.Vector) region.Page {
 	page := region.Page{Vector: at}
 	for _, key := range r.keys(of) {
 		item, size := r.item(region.Ref{Class: of.Class, Key: key})
-		if !item.Exists {
+		if !item.Exists || item.Expires.Passed(of.Now) {
 			continue
 		}
 		if page.More = len(page.Items) == of.Limit || maxBytes < 0; page.More {
@@ -51,8 +51,12 @@ func (r Rows) Read(refs []region.Ref, maxBytes int, at crdt.Vector) region.Page 
 }
 
 func (r Rows) item(ref region.Ref) (item region.Item, size int) {
-	item.Ref = ref
+	life := r.Life(ref)
+	item.Ref, item.Expires = ref, life.Expires()
 	for _, row := range r.Of(ref.Class, ref.Key) {
+		if row.Part != "" {
+			continue
+		}
 		part, exists := classOf(ref.Class).part(row)
 		if item.Exists = item.Exists || exists; exists && !part.Null {
 			item.Parts, size = append(item.Parts, part), size+len(part.Name)+len(part.Value)

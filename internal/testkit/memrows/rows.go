@@ -5,7 +5,6 @@ package memrows
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/pangea-db/pangea/crdt"
@@ -20,6 +19,7 @@ type Rows map[ID]state.Row
 type ID struct {
 	Class     region.Class
 	Key, Name string
+	Part      string // as in state.Row
 }
 
 // Change is what a commit does to a row.
@@ -52,40 +52,70 @@ type (
 
 // Fill sets the rows that a cycle wants, except the answers under idempotency keys.
 func (r Rows) Fill(rows *state.Rows) {
+	r.fillLives(rows)
 	for _, c := range region.Classes() {
-		classOf(c).fill(rows, func(key, name string) state.Row { return r[ID{c, key, name}] })
+		classOf(c).fill(rows, func(key, name string) state.Row { return r[ID{Class: c, Key: key, Name: name}] })
 	}
 }
 
 // Changes are the difference between rows as they were read and as they are now. The caller may go on to use rows.
 func Changes(rows *state.Rows) (changes []Change) {
 	for _, c := range region.Classes() {
-		classOf(c).changes(rows, func(key, name string, e edit) { changes = append(changes, Change{ID{c, key, name}, e}) })
+		classOf(c).changes(rows, func(key, name string, e edit) {
+			changes = append(changes, Change{ID{Class: c, Key: key, Name: name}, e})
+		})
 	}
-	return changes
+	return append(changes, lifeChanges(rows)...)
 }
 
 // Apply makes a change.
 func (r Rows) Apply(c Change) {
 	row := r[c.ID]
-	row.Class, row.Key, row.Name = c.Class, c.Key, c.Name
+	row.Class, row.Key, row.Name, row.Part = c.Class, c.Key, c.Name, c.Part
 	if delete(r, c.ID); c.edit(&row) {
 		r[c.ID] = row
 	}
 }
 
-// Sorted are the rows in the order of a snapshot.
-func (r Rows) Sorted() []state.Row { return slices.SortedFunc(maps.Values(r), compare) }
+// Sorted are the rows of a snapshot, in its order.
+func (r Rows) Sorted() []state.Row { return r.where(func(ID) bool { return true }) }
 
-// Of are the rows of a key, by name.
-func (r Rows) Of(class region.Class, key string) (rows []state.Row) {
+// Of are those of a key.
+func (r Rows) Of(class region.Class, key string) []state.Row {
+	return r.where(func(id ID) bool { return id.Class == class && id.Key == key })
+}
+
+func (r Rows) where(match func(ID) bool) (rows []state.Row) {
 	for id := range r {
-		if id.Class == class && id.Key == key {
-			rows = append(rows, r[id])
+		if !match(id) {
+			continue
+		}
+		if row, left := r.visible(r[id]); left {
+			rows = append(rows, row)
 		}
 	}
 	slices.SortFunc(rows, compare)
 	return rows
+}
+
+// Common shows what regions with the same vector have in common (I7), in order. Of tombstones that is only that an object exists.
+func (r Rows) Common() (shown []string) {
+	for _, row := range r.Sorted() {
+		if object := "prefs " + row.Key; row.Class == region.Prefs && row.Part == "" && !slices.Contains(shown, object) {
+			shown = append(shown, object)
+		}
+		if !isTombstone(row) {
+			shown = append(shown, Show(row))
+		}
+	}
+	return shown
+}
+
+func isTombstone(row state.Row) bool {
+	if row.Part != "" {
+		return !IsEnd(row)
+	}
+	return row.Class == region.Prefs && row.Register.Null || row.Class == region.Counter && !row.Counter.Exists()
 }
 
 func compare(a, b state.Row) int { return a.Compare(&b) }
@@ -94,6 +124,9 @@ func compare(a, b state.Row) int { return a.Compare(&b) }
 func (r Rows) Live() map[state.Book]int64 {
 	n := map[state.Book]int64{}
 	for _, row := range r {
+		if row.Part != "" {
+			continue
+		}
 		for _, log := range classOf(row.Class).live(row) {
 			n[state.Book{Origin: log, Class: row.Class}]++
 		}
@@ -102,14 +135,19 @@ func (r Rows) Live() map[state.Book]int64 {
 }
 
 // Show is a row for comparison and for people.
-func Show(row state.Row) string { return fmt.Sprint(&row, classOf(row.Class).common(row)) }
+func Show(row state.Row) string {
+	if row.Part != "" {
+		return fmt.Sprint(&row, row.Register)
+	}
+	return fmt.Sprint(&row, classOf(row.Class).common(row))
+}
 
-// Reader returns the rows of a key, by name. Its methods are those of api.Reader that need nothing but rows.
+// Reader returns the rows of a key, as Rows.Of does. Its methods are those of api.Reader that need nothing but rows.
 type Reader func(ctx context.Context, class region.Class, key string) ([]state.Row, error)
 
 // one reads a key that has at most one row.
 func (read Reader) one(ctx context.Context, class region.Class, key string) (row state.Row, ok bool, err error) {
-	rows, err := read(ctx, class, key)
+	rows, err := read.content(ctx, class, key)
 	if len(rows) == 0 {
 		return row, false, err
 	}

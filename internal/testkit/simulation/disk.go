@@ -107,7 +107,12 @@ func (d *disk) Snapshot(ctx context.Context, use func(writer.Snapshot) error) er
 	own := t.head
 	head.Logs[own.Origin] = region.Progress{Stored: own.Seq, Checksum: own.Checksum, Applied: own.Seq, Ordinal: own.Ordinal}
 	for at := range t.rows {
-		head.Format = max(head.Format, at.Class.Format())
+		if at.Part == "" {
+			head.Format = max(head.Format, at.Class.Format())
+		}
+	}
+	if head.Deletions = own.Deletions; head.Deletions {
+		head.Format = max(head.Format, region.DeletionFormat)
 	}
 	return use(writer.Snapshot{Header: head, Rows: sequence(t.rows.Sorted()), Waiting: sequence(t.waiting())})
 }

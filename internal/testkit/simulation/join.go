@@ -61,7 +61,7 @@ func (j *join) Commit(ctx context.Context, logs map[crdt.Origin]region.Progress,
 			change(t)
 		}
 		t.balance(s.head.Origin.Region)
-		s.latest = t
+		s.latest, next.Deletions = t, t.head.Deletions
 		return nil
 	})
 	if err == nil {

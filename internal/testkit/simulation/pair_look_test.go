@@ -75,6 +75,8 @@ func (w *pair) read(p *party, key string) {
 	w.tell("tags %s: %q, %v", key, tags, failure(err))
 	prefs, ok, err := p.store.Prefs(ctx, key)
 	w.tell("prefs %s: %+v, %t, %v", key, prefs, ok, failure(err))
+	ends, err := p.store.Expires(ctx, region.Ref{Class: region.Prefs, Key: key})
+	w.tell("they end %s, %v", ends, failure(err))
 	claimant, at, ok, err := p.store.Handle(ctx, key)
 	w.tell("handle %s: %s, %+v, %t, %v", key, claimant, at, ok, failure(err))
 	letters, vector, err := p.store.Text(ctx, key)
@@ -88,6 +90,7 @@ func (w *pair) readPages(p *party) {
 	for _, class := range region.Classes() {
 		r := region.Range{
 			Class: class, Prefix: one("", "", "a", "é"), After: one("", "", "B", "a", "z"), Descending: w.chance.IntN(2) == 0, Limit: 1 + w.chance.IntN(4),
+			Now: w.now,
 		}
 		page, err := p.store.List(context.Background(), r, w.chance.IntN(40))
 		w.tell("list %+v: %+v, %v", r, page, failure(err))

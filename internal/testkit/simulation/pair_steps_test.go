@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -99,7 +100,8 @@ func (w *pair) join(p, other *party) {
 			tx, err := p.session.BeginJoin(ctx)
 			must(w.t, err)
 			defer tx.Rollback(ctx)
-			must(w.t, state.Join(p.name, state.Side{Vector: ours.Header.Vector(), Rows: ours.Rows}, state.Side{Vector: theirs.Header.Vector(), Rows: theirs.Rows}, 3,
+			must(w.t, state.Join(p.name, state.Side{Vector: ours.Header.Vector(), Rows: ours.Rows, Deletions: ours.Header.Deletions},
+				state.Side{Vector: theirs.Header.Vector(), Rows: theirs.Rows, Deletions: theirs.Header.Deletions}, 3,
 				func(rows *state.Rows, account *state.Account) error { return tx.Rows(ctx, rows, account) }))
 			var waiting []region.Record
 			for r, err := range theirs.Waiting {
@@ -138,6 +140,36 @@ func (w *pair) collectFields(p, other *party) {
 		}
 	}
 	c.Rows, c.Account = rows, &cycle.Account
+	w.commit(p, c)
+}
+
+// forgetLives purges some tags of deleted sets, and forgets the tombstones that both regions have.
+func (w *pair) forgetLives(p, other *party) {
+	ctx, rows, sets := context.Background(), state.NewRows(), []string{"B", "a", "a b", "é"}
+	page, err := p.store.Transients(ctx, region.Ref{Class: region.Class(w.chance.IntN(4)), Key: w.name()}, 100)
+	slices.SortFunc(page, func(a, b store.Part) int {
+		return cmp.Or(cmp.Compare(a.Class, b.Class), cmp.Compare(a.Key, b.Key), cmp.Compare(a.Name, b.Name))
+	})
+	ends, errEnds := p.store.Ends(ctx, store.Part{}, region.ExpiryAt(w.now), 1+w.chance.IntN(5))
+	tags, errTags := p.store.TagsOf(ctx, sets[1:], state.Member{Key: "a", Name: w.name()}, 1+w.chance.IntN(5))
+	w.tell("%+v, ends %+v, tags %q, %v", page, ends, tags, failure(cmp.Or(err, errEnds, errTags)))
+	for _, part := range page {
+		rows.WantForget(part.Ref)
+	}
+	for _, tag := range tags {
+		rows.WantMember(region.Tags, tag)
+	}
+	must(w.t, p.session.Fill(ctx, rows))
+	cycle := state.NewCycle(p.name, rows)
+	c := &store.Commit{Rows: rows, Account: &cycle.Account}
+	for _, part := range page {
+		if p.applied().Covers(other.applied()) {
+			c.Floor = max(c.Floor, cycle.Forget(part.Ref, state.Horizon{Stable: other.applied(), Past: crdt.StampAt(w.now)}))
+		}
+	}
+	for _, tag := range tags {
+		cycle.Purge(tag)
+	}
 	w.commit(p, c)
 }
 

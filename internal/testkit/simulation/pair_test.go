@@ -57,6 +57,7 @@ func play(t testing.TB, seed uint64, create func(testing.TB, string) server) (to
 		{"join", w.join, 3},
 		{"collect fields", w.collectFields, 3},
 		{"collect texts", w.collectTexts, 3},
+		{"forget lives", w.forgetLives, 4},
 		{"trim", w.trim, 3},
 		{"keep", w.keep, 3},
 		{"epoch", w.epoch, 1},
@@ -165,6 +166,10 @@ func (w *pair) plan(p *party) *store.Commit {
 		rows.Want(&group[i])
 	}
 	must(w.t, p.session.Fill(context.Background(), rows))
+	for i := range group {
+		rows.WantEnded(&group[i], w.now)
+	}
+	must(w.t, p.session.Fill(context.Background(), rows))
 	head := p.session.Head()
 	plan := state.NewPlan(state.NewCycle(p.name, rows), region.Entry{
 		Origin: head.Origin, Seq: head.Seq + 1, Deps: p.applied(), FirstOrdinal: head.Ordinal + 1, CommittedAt: w.now,
@@ -193,6 +198,20 @@ func (w *pair) draw() region.Write {
 	op := region.Write{Op: region.Op(1 + w.chance.IntN(int(lastOp()))), Key: w.name(), Member: w.name(), Value: fmt.Sprint(w.chance.IntN(3)), By: int64(w.chance.IntN(9) - 4)}
 	op.At, op.Remove = w.chance.IntN(3)+region.End, w.chance.IntN(2)
 	op.Fields = []region.Field{{Name: w.name(), Value: op.Value}, {Name: w.name(), Null: true}}
+	if w.chance.IntN(8) == 0 {
+		op.Op, op.Of = region.DeleteRecord, region.Classes()[w.chance.IntN(len(region.Classes()))]
+	}
+	switch n := w.chance.IntN(12); {
+	case op.Class() == 0 || op.Of == region.Handle:
+		op.Op, op.Of = region.DeleteRecord, region.Tags
+	case op.Class() == region.Handle:
+	case n < 2:
+		op.MustExist = true
+	case n < 4:
+		op.Expires = region.ExpiryAt(w.now.Add(time.Duration(w.chance.IntN(30)) * time.Second))
+	case n == 4:
+		op.Expires = region.Never
+	}
 	if w.chance.IntN(3) == 0 {
 		op.Once = region.Idempotency{Key: fmt.Sprint(w.chance.IntN(20)), Hash: region.Checksum{1}}
 	}

@@ -77,7 +77,7 @@ func (d *disk) Tombstones(ctx context.Context, after state.Member, limit int) (p
 	if err != nil {
 		return nil, err
 	}
-	prefs := slices.DeleteFunc(t.rows.Sorted(), func(row state.Row) bool { return row.Class != region.Prefs })
+	prefs := slices.DeleteFunc(t.rows.Sorted(), func(row state.Row) bool { return row.Class != region.Prefs || row.Part != "" })
 	set, last := map[string]bool{}, map[string]string{}
 	for _, row := range prefs {
 		set[row.Key], last[row.Key] = set[row.Key] || !row.Register.Null, row.Name

@@ -136,6 +136,7 @@ func (s *session) fence(t *tables) error {
 func (s *session) Commit(ctx context.Context, c *store.Commit) error {
 	next := s.head
 	next.Floor, next.Cycle = max(next.Floor, c.Floor), next.Cycle+1
+	next.Deletions = next.Deletions || c.Rows.Deletions
 	if c.Entry != nil {
 		next.Head = region.Head{Seq: c.Entry.Seq, Ordinal: c.Entry.LastOrdinal(), Checksum: c.Entry.Checksum}
 	}
@@ -172,7 +173,7 @@ func (s *session) BeginEpoch(ctx context.Context, epoch uint32, doubt region.Dou
 	if epoch <= old.Origin.Epoch {
 		return fmt.Errorf("begin epoch %d: the log is at %d", epoch, old.Origin.Epoch)
 	}
-	next := store.Head{Origin: crdt.Origin{Region: old.Origin.Region, Epoch: epoch}, Floor: old.Floor, Cycle: old.Cycle + 1}
+	next := store.Head{Origin: crdt.Origin{Region: old.Origin.Region, Epoch: epoch}, Floor: old.Floor, Cycle: old.Cycle + 1, Deletions: old.Deletions}
 	ended := map[crdt.Origin]region.Progress{}
 	if old.Seq > 0 {
 		ended[old.Origin] = region.Progress{Stored: old.Seq, Checksum: old.Checksum, Applied: old.Seq, Ordinal: old.Ordinal}

@@ -110,7 +110,7 @@ func (t *tables) fill(rows *state.Rows) {
 // changes are those of a commit that has set the positions, taken when they are sent: the writer goes on to use its rows while
 // the disk is slow.
 func changes(rows *state.Rows, account *state.Account) func(*tables) {
-	sent := memrows.Changes(rows)
+	sent, deletions := memrows.Changes(rows), rows.Deletions
 	once := map[string]state.Answer{}
 	for key, cell := range rows.Once {
 		if cell.Now.Used() {
@@ -127,6 +127,7 @@ func changes(rows *state.Rows, account *state.Account) func(*tables) {
 				t.edited[c.Key] = t.applied()
 			}
 		}
+		t.head.Deletions = t.head.Deletions || deletions
 		maps.Copy(t.once, once)
 		for book, tally := range tallies {
 			t.book(book, tally)
@@ -162,18 +163,10 @@ func (t *tables) balance(name string) {
 
 var digests = maphash.MakeSeed()
 
-// digest sums up all that regions with the same vector must share (I7). Of removed fields that is only their object.
+// digest sums up all that regions with the same vector must share (I7).
 func (t *tables) digest() (sum uint64) {
-	objects := map[string]bool{}
-	for _, row := range t.rows {
-		if row.Class == region.Prefs && !objects[row.Key] {
-			objects[row.Key] = true
-			sum += maphash.String(digests, row.Key)
-		}
-		if row.Class == region.Prefs && row.Register.Null {
-			continue
-		}
-		sum += maphash.String(digests, memrows.Show(row))
+	for _, row := range t.rows.Common() {
+		sum += maphash.String(digests, row)
 	}
 	return sum
 }

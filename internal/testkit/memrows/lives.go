@@ -1,0 +1,89 @@
+package memrows
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/state"
+)
+
+// Life returns the life of a record.
+func (r Rows) Life(ref region.Ref) (life state.Life) {
+	for id, row := range r {
+		if id.Part != "" && id.Class == ref.Class && id.Key == ref.Key {
+			life.Add(id.Part, row.Register)
+		}
+	}
+	return life
+}
+
+// Parts returns the parts of all lives, by record.
+func (r Rows) Parts() (parts []state.Row) {
+	for id, row := range r {
+		if id.Part != "" {
+			parts = append(parts, row)
+		}
+	}
+	slices.SortFunc(parts, compare)
+	return parts
+}
+
+// IsEnd reports whether a row says when a record ends. The other parts of a life are tombstones.
+func IsEnd(row state.Row) bool { return row.Part == state.ExpiresPart && !row.Register.Null }
+
+// visible returns a row without the adds that are deleted, and whether a snapshot has it.
+func (r Rows) visible(row state.Row) (state.Row, bool) {
+	if row.Class != region.Tags || row.Part != "" {
+		return row, !strings.HasPrefix(row.Part, state.ClearedPart)
+	}
+	life := r.Life(region.Ref{Class: row.Class, Key: row.Key})
+	row.Dots = slices.DeleteFunc(slices.Clone(row.Dots), life.Hides)
+	return row, len(row.Dots) > 0
+}
+
+// fillLives sets the lives that a cycle wants, and adds the members that it cannot name.
+func (r Rows) fillLives(rows *state.Rows) {
+	for ref, most := range rows.Unlisted() {
+		members := slices.DeleteFunc(r.Of(ref.Class, ref.Key), func(row state.Row) bool { return row.Part != "" })
+		for _, row := range members[:min(len(members), most)] {
+			rows.WantMember(ref.Class, state.Member{Key: row.Key, Name: row.Name})
+		}
+	}
+	for class, cells := range rows.Lives {
+		for key, cell := range cells {
+			cell.Was = r.Life(region.Ref{Class: class, Key: key})
+			cell.Now = cell.Was.Clone()
+		}
+	}
+}
+
+func lifeChanges(rows *state.Rows) (changes []Change) {
+	for class, cells := range rows.Lives {
+		for key, cell := range cells {
+			for part, now := range state.ChangedParts(&cell.Was, &cell.Now) {
+				changes = append(changes, Change{ID{Class: class, Key: key, Part: part}, func(r *state.Row) bool {
+					r.Register = now
+					return !now.Empty()
+				}})
+			}
+		}
+	}
+	return changes
+}
+
+// Expires reads when a record ends.
+func (read Reader) Expires(ctx context.Context, ref region.Ref) (region.Expiry, error) {
+	rows, err := read(ctx, ref.Class, ref.Key)
+	if at := slices.IndexFunc(rows, IsEnd); at >= 0 {
+		return region.Expiry(rows[at].Register.Value), err
+	}
+	return "", err
+}
+
+// content reads the rows of a key, without the parts of its life.
+func (read Reader) content(ctx context.Context, class region.Class, key string) ([]state.Row, error) {
+	rows, err := read(ctx, class, key)
+	return slices.DeleteFunc(rows, func(row state.Row) bool { return row.Part != "" }), err
+}

@@ -1,0 +1,64 @@
+package simulation
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/pangea-db/pangea/internal/testkit/memrows"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/state"
+	"github.com/pangea-db/pangea/region/store"
+)
+
+// Transients implements writer.Store.
+func (d *disk) Transients(ctx context.Context, after region.Ref, limit int) ([]store.Part, error) {
+	parts, err := d.parts(ctx, false)
+	slices.SortStableFunc(parts, func(a, b store.Part) int { return byName(a.Ref, b.Ref) })
+	parts = slices.DeleteFunc(parts, func(p store.Part) bool { return after.Class != 0 && byName(p.Ref, after) <= 0 })
+	return parts[:min(len(parts), limit)], err
+}
+
+// Ends implements writer.Store.
+func (d *disk) Ends(ctx context.Context, after store.Part, by region.Expiry, limit int) ([]store.Part, error) {
+	order := func(a, b store.Part) int { return cmp.Or(cmp.Compare(a.Value, b.Value), byName(a.Ref, b.Ref)) }
+	parts, err := d.parts(ctx, true)
+	slices.SortFunc(parts, order)
+	parts = slices.DeleteFunc(parts, func(p store.Part) bool { return order(p, after) <= 0 || p.Value > string(by) })
+	return parts[:min(len(parts), limit)], err
+}
+
+// byName orders records as Postgres does, by the name of their class.
+func byName(a, b region.Ref) int {
+	return cmp.Or(cmp.Compare(a.Class.String(), b.Class.String()), cmp.Compare(a.Key, b.Key))
+}
+
+// parts returns the parts of lives that are ends, or those that are not.
+func (d *disk) parts(ctx context.Context, ends bool) (parts []store.Part, err error) {
+	t, err := d.durable(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, row := range t.rows.Parts() {
+		if memrows.IsEnd(row) == ends {
+			parts = append(parts, store.Part{Ref: region.Ref{Class: row.Class, Key: row.Key}, Name: row.Part, Register: row.Register})
+		}
+	}
+	return parts, nil
+}
+
+// TagsOf implements writer.Store.
+func (d *disk) TagsOf(ctx context.Context, keys []string, after state.Member, limit int) (tags []state.Member, err error) {
+	t, err := d.durable(ctx)
+	if err != nil {
+		return nil, err
+	}
+	order := func(a, b state.Member) int { return cmp.Or(cmp.Compare(a.Key, b.Key), cmp.Compare(a.Name, b.Name)) }
+	for id, row := range t.rows {
+		if tag := (state.Member{Key: id.Key, Name: id.Name}); slices.Contains(keys, id.Key) && order(tag, after) > 0 {
+			tags = append(tags, slices.Repeat([]state.Member{tag}, len(row.Dots))...)
+		}
+	}
+	slices.SortFunc(tags, order)
+	return tags[:min(len(tags), limit)], nil
+}

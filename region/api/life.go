@@ -1,0 +1,146 @@
+package api
+
+import (
+	"bytes"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/pangea-db/pangea/region"
+)
+
+// lifeRoutes has a deletion for each class that has one.
+func lifeRoutes() (routes []route) {
+	for _, class := range region.Classes() {
+		if class.Deletable() {
+			routes = append(routes, route{"DELETE", "/" + class.String() + "/{key}", writeState, func(c *call) error { return c.deleteRecord(class) }})
+		}
+	}
+	return routes
+}
+
+func (c *call) deleteRecord(class region.Class) error {
+	if c.cond.expires != "" {
+		return malformed.because("Leave out X-Expires: a deletion ends the record at once.")
+	}
+	if doc := bytes.TrimSpace(c.raw); len(doc) > 0 && string(doc) != "{}" {
+		return malformed.because("Send no body: DELETE deletes the whole record.")
+	}
+	if query, err := c.query(); err != nil || len(query) > 0 {
+		return malformed.because("Send no query: DELETE deletes the whole record. Write a ? within a key as %%3F.")
+	}
+	if _, err := c.commit(region.Write{Op: region.DeleteRecord, Of: class}); err != nil {
+		return err
+	}
+	if c.cond.minimal {
+		return c.done()
+	}
+	c.out = appendString(append(c.out[:0], `{"key":`...), c.key)
+	return c.finish(http.StatusOK)
+}
+
+// deletionOf returns the class that the op of a line deletes a record of; 0 if it is another op.
+func deletionOf(op []byte) region.Class {
+	name, _ := nameIn(op)
+	if name, deletes := strings.CutSuffix(name, ".delete"); deletes && region.ClassNamed(name).Deletable() {
+		return region.ClassNamed(name)
+	}
+	return 0
+}
+
+// parseLife reads what the headers of a write say about its record.
+func (c *call) parseLife() (err error) {
+	head := &c.req.Request.Header
+	if values := head.PeekAll("X-Expires"); len(values) > 0 {
+		if c.cond.expires, err = parseExpiry("X-Expires", joined(values)); err != nil {
+			return err
+		}
+	}
+	if values := head.PeekAll("If-Match"); len(values) > 0 {
+		if c.cond.mustExist, err = true, checkMatch("If-Match", joined(values)); err != nil {
+			return err
+		}
+	}
+	if c.op.atOwner && (c.cond.expires != "" || c.cond.mustExist) {
+		return malformed.because("Leave out X-Expires and If-Match: a handle is held until its claimant releases it.")
+	}
+	return nil
+}
+
+// lineLife adds to a write what its line says about the record, or else the headers of the batch.
+func (c *call) lineLife(w *region.Write, expires, match []byte) (err error) {
+	if w.MustExist = c.cond.mustExist; w.Op != region.DeleteRecord {
+		w.Expires = c.cond.expires
+	}
+	if given(match) {
+		text, _ := nameIn(match)
+		if w.MustExist, err = true, checkMatch(`"if_match"`, text); err != nil {
+			return err
+		}
+	}
+	switch text, _ := nameIn(expires); {
+	case !given(expires):
+	case w.Op == region.DeleteRecord:
+		err = malformed.because(`Leave out "expires": a deletion ends the record at once.`)
+	default:
+		w.Expires, err = parseExpiry(`"expires"`, text)
+	}
+	return err
+}
+
+// given reports whether an optional member has a value.
+func given(raw []byte) bool { return raw != nil && string(raw) != "null" }
+
+func checkMatch(name, value string) error {
+	if value != "*" {
+		return malformed.because("Send %s as *, which means that the record exists, not %.32q: records have no entity tags.", name, value)
+	}
+	return nil
+}
+
+// parseExpiry reads never, or a time as RFC 3339 or HTTP write it.
+func parseExpiry(name, value string) (region.Expiry, error) {
+	if strings.EqualFold(value, string(region.Never)) {
+		return region.Never, nil
+	}
+	t, err := time.Parse(time.RFC3339, strings.Replace(strings.ToUpper(value), " ", "T", 1))
+	if err != nil {
+		t, err = time.Parse(http.TimeFormat, value)
+	}
+	if _, fits := region.ExpiryAt(t).Time(); err != nil || !fits {
+		return "", malformed.because("Send %s as a time with its zone, such as 2026-12-24T00:00:00Z, or as never, not %.40q.", name, value)
+	}
+	return region.ExpiryAt(t), nil
+}
+
+// shown is an expiry as answers have it: without a fraction if that is 0.
+func shown(e region.Expiry) string { return strings.Replace(string(e), ".000Z", "Z", 1) }
+
+// tellExpiry sets the header of a record that ends.
+func (c *call) tellExpiry(e region.Expiry) {
+	if e != "" {
+		c.req.Response.Header.Set("X-Expires", shown(e))
+	}
+}
+
+// ended reports whether a record with that expiry is hidden.
+func (c *call) ended(e region.Expiry) bool { return e != "" && e.Passed(c.api.Positions.WorldClock()) }
+
+// unlessEnded returns what read finds of a record, or the zero value if that has ended. It looks at the expiry before and
+// after: a write meanwhile may set one, or replace an ended record.
+func unlessEnded[T any](c *call, class region.Class, read func() (T, error)) (none T, err error) {
+	ref := region.Ref{Class: class, Key: c.key}
+	if before, err := c.api.Reader.Expires(c.ctx, ref); err != nil || c.ended(before) {
+		return none, err
+	}
+	found, err := read()
+	if err != nil {
+		return none, err
+	}
+	after, err := c.api.Reader.Expires(c.ctx, ref)
+	if err != nil || c.ended(after) {
+		return none, err
+	}
+	c.tellExpiry(after)
+	return found, nil
+}

@@ -1,0 +1,49 @@
+package region
+
+import (
+	"encoding/binary"
+	"maps"
+	"slices"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/crdt/wire"
+)
+
+// A deletion is
+//
+//	class · stamp · 1 if the record has expired, or 0 · shares that it takes (how many; origin, P and N of each)
+//
+// An expiry is its class, and then as a field of prefs without a name.
+
+func (ev *Event) appendDeletion(b []byte, table []crdt.Origin) []byte {
+	b = binary.AppendVarint(append(b, byte(ev.Of)), int64(ev.Stamp))
+	if b = append(b, 0); ev.Expired {
+		b[len(b)-1] = 1
+	}
+	b = binary.AppendUvarint(b, uint64(len(ev.Taken)))
+	for _, o := range slices.SortedFunc(maps.Keys(ev.Taken), crdt.Origin.Compare) {
+		b = binary.AppendUvarint(appendIndex(b, o, table), uint64(ev.Taken[o].P))
+		b = binary.AppendUvarint(b, uint64(ev.Taken[o].N))
+	}
+	return b
+}
+
+func (ev *Event) decodeDeletion(r *wire.Reader, table []crdt.Origin) {
+	ev.Of, ev.Stamp, ev.Expired = Class(r.Byte()), r.Stamp(), r.Bool()
+	n := r.Count(3)
+	if n > 0 {
+		ev.Taken = make(crdt.Counter, n)
+	}
+	for range n {
+		o := r.OriginIn(table)
+		ev.Taken[o] = crdt.PN{P: r.Part(), N: r.Part()}
+	}
+	r.Expect(ev.Of.Deletable() && len(ev.Taken) == n && (n == 0 || ev.Of == Counter))
+}
+
+func (ev *Event) decodeExpiry(r *wire.Reader) {
+	ev.Of = Class(r.Byte())
+	ev.decodeNullable(r)
+	_, isTime := Expiry(ev.Value).Time()
+	r.Expect(ev.Of.Deletable() && (ev.Null || isTime))
+}

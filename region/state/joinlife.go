@@ -1,0 +1,91 @@
+package state
+
+import (
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
+)
+
+// record is the one whose rows are being joined. The parts of its lives come first.
+type record struct {
+	region.Ref
+	ours, theirs Life
+	now          Life
+	merged       bool // now is set
+	theyHave     bool // the other side has a row of it, beside its life
+}
+
+// mergeLives sets the record's life once both sides of it are complete. What one side has forgotten is kept, and forgotten in its turn.
+func (j *joint) mergeLives() {
+	r := &j.record
+	if r.merged {
+		return
+	}
+	r.merged, r.now = true, Life{Begun: r.ours.Begun.Join(r.theirs.Begun)}
+	for _, side := range []struct {
+		life *Life
+		at   crdt.Vector
+	}{{&r.ours, j.ours}, {&r.theirs, j.theirs}} {
+		for field, shadow := range side.life.Shadows {
+			if r.now.Begun.BegunIn(side.at) {
+				r.now.shade(field, shadow)
+			}
+		}
+	}
+	ours, theirs := j.alive(expiryField, r.ours.Expiry, r.theirs.Expiry)
+	winner, loss, lost := crdt.JoinField(ours, theirs, j.ours, j.theirs)
+	if r.now.Expiry = winner; lost && hasLives(r.Class) {
+		r.now.lost(expiryField, loss)
+	}
+}
+
+// behind reports which side has not applied the deletion that begins the record's life. Its rows are those of an earlier one.
+func (j *joint) behind() (ours, theirs bool) {
+	if !hasLives(j.record.Class) {
+		return false, false
+	}
+	return !j.record.now.Begun.BegunIn(j.ours), !j.record.now.Begun.BegunIn(j.theirs)
+}
+
+// alive returns the two sides of a field as they would be with that deletion.
+func (j *joint) alive(field string, ours, theirs crdt.Register) (crdt.Register, crdt.Register) {
+	r := &j.record
+	we, they := j.behind()
+	if we {
+		ours = r.ours.survivor(field, ours, r.now.Begun)
+	}
+	if they {
+		theirs = r.theirs.survivor(field, theirs, r.now.Begun)
+	}
+	return ours, theirs
+}
+
+// finish writes the life of the record whose rows have ended.
+func (j *joint) finish() {
+	r := &j.record
+	j.mergeLives()
+	for range ChangedParts(&r.ours, &r.now) {
+		j.Rows.WantLife(r.Ref)
+		*j.Rows.Lives[r.Class][r.Key] = Cell[Life]{Was: r.ours, Now: r.now}
+		break
+	}
+}
+
+// field merges two registers of a profile or prefs. The result is empty if nothing is left.
+func (j *joint) field(ours, theirs *Row) crdt.Register {
+	a, b := j.alive(ours.Name, ours.Register, theirs.Register)
+	if was := ours.Register; a != was && j.theirs[was.Origin] < was.Seq {
+		j.loseToDeletion(ours.Class, ours.member(), was, j.record.now.Begun[0].Meta)
+	}
+	merge := crdt.JoinField
+	if ours.Class == region.Profile && !j.deletions {
+		merge = crdt.JoinRegister
+	}
+	now, loss, lost := merge(a, b, j.ours, j.theirs)
+	if lost {
+		j.record.now.lost(ours.Name, loss)
+		if loss.Loser != a || a == ours.Register { // a shadow has its verdict already
+			j.lose(ours.Class, ours.member(), loss)
+		}
+	}
+	return now
+}

@@ -1,0 +1,305 @@
+package state_test
+
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/testkit/memrows"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/state"
+)
+
+// I7 and I9 hold for deletions and expiries, in whatever order regions apply entries, forget tombstones, join each other's
+// snapshots and are restored. In the end nothing is left of deleted records.
+func TestLives_ConvergeAndLeaveNothing(t *testing.T) {
+	for seed := range uint64(histories) {
+		w := newLivesWorld(t, seed)
+		steps := []func(*keeper){w.write, w.write, w.write, w.receive, w.receive, w.receive, w.catchUp, w.forget, w.forget, w.join, w.backUp, w.restore}
+		for range 120 {
+			w.now = w.now.Add(time.Duration(w.IntN(3)) * time.Second / 2)
+			k := w.keepers[w.IntN(3)]
+			steps[w.IntN(len(steps))](k)
+			w.check(k)
+		}
+		w.deleteAll()
+	}
+}
+
+const histories = 150
+
+// keeper is a region whose rows are in memory.
+type keeper struct {
+	origin  crdt.Origin
+	rows    memrows.Rows
+	applied crdt.Vector
+	floor   crdt.Stamp
+	deletes bool
+	open    map[state.Book]int64 // own events without a verdict
+	skew    time.Duration
+	meets   crdt.Vector // what an unmet region has to apply
+	claim   struct{ applied, heads crdt.Vector }
+	backup  *keeper
+}
+
+type livesWorld struct {
+	*rand.Rand
+	t       *testing.T
+	now     time.Time
+	keepers []*keeper
+	logs    map[crdt.Origin][]*region.Entry
+	shown   map[string][]string // by vector
+	class   region.Class
+	story   []string
+}
+
+func newLivesWorld(t *testing.T, seed uint64) *livesWorld {
+	w := &livesWorld{Rand: rand.New(rand.NewPCG(seed, 1)), t: t, now: time.Unix(1000, 0), logs: map[crdt.Origin][]*region.Entry{}, shown: map[string][]string{}}
+	w.class = []region.Class{region.Profile, region.Prefs, region.Counter, region.Tags, region.Text}[seed%5]
+	w.tell("seed %d, %s", seed, w.class)
+	for _, name := range []string{"ap", "eu", "us"} {
+		w.keepers = append(w.keepers, &keeper{
+			origin: crdt.Origin{Region: name, Epoch: 1}, rows: memrows.Rows{}, applied: crdt.Vector{}, open: map[state.Book]int64{},
+			skew: time.Duration(w.IntN(3)*w.IntN(3)) * time.Second,
+		})
+	}
+	return w
+}
+
+func (w *livesWorld) tell(format string, args ...any) {
+	w.story = append(w.story, fmt.Sprintf("%s ", w.now.UTC().Format("04:05.0"))+fmt.Sprintf(format, args...))
+}
+
+func (w *livesWorld) fail(format string, args ...any) {
+	w.t.Fatalf("%s\n%s", strings.Join(w.story, "\n"), fmt.Sprintf(format, args...))
+}
+
+func (k *keeper) commit(rows *state.Rows, account *state.Account) {
+	for _, c := range memrows.Changes(rows) {
+		k.rows.Apply(c)
+	}
+	k.deletes = k.deletes || rows.Deletions
+	for book, t := range account.Tallies {
+		k.open[book] += t.Committed - t.Merged - t.Superseded - t.Concurrent - t.ClockSkew - t.Removed
+	}
+}
+
+func (w *livesWorld) draw(k *keeper) region.Write {
+	write := region.Write{Key: "k", Value: fmt.Sprint(len(w.story)), Member: fmt.Sprint(w.IntN(2)), By: int64(w.IntN(5) - 1), MustExist: w.IntN(8) == 0}
+	write.Fields = []region.Field{{Name: write.Member, Value: write.Value}, {Name: "x", Null: w.IntN(2) == 0}}[:1+w.IntN(2)]
+	write.Op = map[region.Class]region.Op{
+		region.Profile: region.PutProfile, region.Prefs: region.PatchPrefs, region.Counter: region.IncrCounter,
+		region.Tags: []region.Op{region.AddTag, region.AddTag, region.RemoveTag}[w.IntN(3)], region.Text: region.SpliceText,
+	}[w.class]
+	write.By, write.Remove = max(write.By, 1)*int64(1-2*w.IntN(2)), w.IntN(2)
+	life := k.rows.Life(region.Ref{Class: w.class, Key: "k"})
+	switch n := w.IntN(12); {
+	case n < 3:
+		write.Op, write.Of = region.DeleteRecord, w.class
+	case n < 5:
+		write.Expires = region.ExpiryAt(w.now.Add(time.Duration(w.IntN(8)-1) * time.Second))
+	case n == 5:
+		write.Expires = region.Never
+	case n == 6 && life.Expires().Passed(w.now) && k.meets == nil:
+		write = region.Write{Op: region.ExpireRecord, Of: w.class, Key: "k", Value: life.Expiry.Value}
+	}
+	return write
+}
+
+func (w *livesWorld) write(k *keeper) {
+	if k.meets != nil && k.applied.Covers(k.meets) {
+		k.meets, k.origin.Epoch = nil, k.origin.Epoch+1
+	}
+	if k.meets == nil || w.class != region.Text {
+		w.do(k, []region.Write{w.draw(k), w.draw(k), w.draw(k)}[:1+w.IntN(2)*w.IntN(3)]...)
+	}
+}
+
+// do commits a group as the writer does.
+func (w *livesWorld) do(k *keeper, writes ...region.Write) {
+	rows := state.NewRows()
+	for i := range writes {
+		rows.Want(&writes[i])
+	}
+	k.rows.Fill(rows)
+	for i := range writes {
+		rows.WantEnded(&writes[i], w.now)
+	}
+	k.rows.Fill(rows)
+	log, deps := w.logs[k.origin], k.applied.Clone()
+	entry := region.Entry{Origin: k.origin, Seq: uint64(len(log)) + 1, Deps: deps, FirstOrdinal: uint64(len(log))*100 + 1, CommittedAt: w.now.Add(k.skew)}
+	p := state.NewPlan(state.NewCycle(k.origin.Region, rows), entry, k.floor, state.HLC)
+	p.Now = w.now
+	for i := range writes {
+		_, _ = p.Do(&writes[i])
+	}
+	if len(p.Entry.Events) == 0 {
+		return
+	}
+	k.commit(rows, &p.Account)
+	p.Entry.Encode(nil, region.Checksum{})
+	sent, err := region.Decode(p.Entry.Payload)
+	if err != nil {
+		w.fail("%v", err)
+	}
+	w.logs[k.origin], k.applied[k.origin] = append(log, sent), sent.Seq
+	w.tell("%s writes %d at %s: %+v", k.origin, sent.Seq, deps, sent.Events)
+}
+
+func (w *livesWorld) heads() crdt.Vector {
+	v := crdt.Vector{}
+	for log, entries := range w.logs {
+		v[log] = uint64(len(entries))
+	}
+	return v
+}
+
+// receive applies one entry, if there is one whose dependencies are applied.
+func (w *livesWorld) receive(k *keeper) {
+	logs := w.heads().Origins()
+	for _, i := range w.Perm(len(logs)) {
+		if next := w.logs[logs[i]][k.applied[logs[i]]:]; len(next) > 0 && k.applied.Covers(next[0].Deps) {
+			e, rows := next[0], state.NewRows()
+			for i := range e.Events {
+				rows.WantEvent(&e.Events[i])
+			}
+			k.rows.Fill(rows)
+			c := state.NewCycle(k.origin.Region, rows)
+			c.ApplyEntry(e)
+			k.commit(rows, &c.Account)
+			k.applied[e.Origin] = e.Seq
+			w.tell("%s applies %d of %s", k.origin, e.Seq, e.Origin)
+			return
+		}
+	}
+}
+
+func (w *livesWorld) catchUp(k *keeper) {
+	for !k.applied.Covers(w.heads()) {
+		w.receive(k)
+		w.check(k)
+	}
+}
+
+// forget forgets what is stable, as package position finds that out: all had applied it, and what they had written by then is here.
+func (w *livesWorld) forget(k *keeper) {
+	if k.claim.applied == nil {
+		k.claim.applied, k.claim.heads = w.heads(), w.heads()
+		for _, other := range w.keepers {
+			for log, seq := range k.claim.applied {
+				k.claim.applied[log] = min(seq, other.applied[log])
+			}
+		}
+	}
+	if k.meets == nil && k.applied.Covers(k.claim.heads) {
+		w.tell("%s forgets %s", k.origin, k.claim.applied)
+		k.forget(region.Ref{Class: w.class, Key: "k"}, state.Horizon{Stable: k.claim.applied, Past: crdt.StampAt(w.now) - 1})
+		k.claim.applied = nil
+	}
+}
+
+func (k *keeper) forget(ref region.Ref, h state.Horizon) {
+	rows := state.NewRows()
+	rows.WantForget(ref)
+	for id := range k.rows {
+		if id.Name != "" {
+			rows.WantMember(id.Class, state.Member{Key: id.Key, Name: id.Name})
+		} else if id.Class == region.Text && id.Part == "" {
+			rows.WantText(id.Key)
+		}
+	}
+	k.rows.Fill(rows)
+	c := state.NewCycle(k.origin.Region, rows)
+	k.floor = max(k.floor, c.Forget(ref, h))
+	for tag := range rows.Tags {
+		c.Purge(tag)
+	}
+	if ref.Class == region.Tags {
+		c.Purged(ref.Key, k.applied)
+	}
+	x := state.Member{Key: ref.Key, Name: "x"}
+	if cell := rows.Prefs[x]; cell != nil && len(rows.Prefs) > 1 && cell.Now.Null && h.Covers(cell.Now.Meta) && c.ForgetField(x, cell.Now.Meta) {
+		k.floor = max(k.floor, cell.Was.Stamp)
+	}
+	for _, doc := range rows.Text {
+		doc.Collect(h.Stable, 100)
+	}
+	k.commit(rows, &c.Account)
+}
+
+func (k *keeper) side() state.Side {
+	return state.Side{Vector: k.applied.Clone(), Rows: sequence(k.rows.Sorted()), Deletions: k.deletes}
+}
+
+func (w *livesWorld) join(k *keeper) {
+	donor := w.keepers[w.IntN(3)]
+	w.tell("%s at %s joins %s at %s", k.origin, k.applied, donor.origin, donor.applied)
+	err := state.Join(k.origin.Region, k.side(), donor.side(), 1+w.IntN(3), func(rows *state.Rows, account *state.Account) error {
+		k.commit(rows, account)
+		return nil
+	})
+	if err != nil {
+		w.fail("%v", err)
+	}
+	k.applied.Join(donor.applied)
+	k.floor, k.open = max(k.floor, donor.floor), k.rows.Live()
+}
+
+func (w *livesWorld) backUp(k *keeper) {
+	if k.backup == nil {
+		k.backup = &keeper{rows: maps.Clone(k.rows), applied: k.applied.Clone(), floor: k.floor, deletes: k.deletes, open: maps.Clone(k.open)}
+	}
+}
+
+// restore puts a backup in place, unless a region that was restored has not caught up. Others have what the backup lacks.
+func (w *livesWorld) restore(k *keeper) {
+	if k.backup == nil || slices.ContainsFunc(w.keepers, func(k *keeper) bool { return k.meets != nil }) {
+		return
+	}
+	b := k.backup
+	b.origin, b.skew = crdt.Origin{Region: k.origin.Region, Epoch: max(k.origin.Epoch+1, crdt.FirstUnmet)}, k.skew
+	b.meets = w.keepers[(slices.Index(w.keepers, k)+1+w.IntN(2))%3].applied.Clone()
+	*k = *b
+	w.tell("%s is restored to %s", k.origin, k.applied)
+}
+
+func (w *livesWorld) check(k *keeper) {
+	at, is := k.applied.Canonical(), k.rows.Common()
+	if was, known := w.shown[at]; known && !slices.Equal(was, is) {
+		w.fail("at %s a region had\n%q, and %s has\n%q\n%+v", at, was, k.origin, is, k.rows.Sorted())
+	}
+	w.shown[at] = is
+	live := k.rows.Live()
+	for book, open := range k.open {
+		if book.Origin.Region == k.origin.Region && open != live[book] {
+			w.fail("%s has %d rows of %v, and %d events without a verdict", k.origin, live[book], book, open)
+		}
+	}
+}
+
+// deleteAll deletes the record when all is applied.
+func (w *livesWorld) deleteAll() {
+	w.now = w.now.Add(time.Minute)
+	for round := range 4 {
+		for _, k := range w.keepers {
+			if w.catchUp(k); round > 1 {
+				k.meets = nil
+				w.forget(k)
+			}
+		}
+		if round == 0 {
+			w.do(w.keepers[0], region.Write{Op: region.DeleteRecord, Of: w.class, Key: "k"})
+			w.now = w.now.Add(24 * time.Hour)
+		}
+	}
+	for _, k := range w.keepers {
+		if len(k.rows) > 0 {
+			w.fail("%s is left with %+v", k.origin, k.rows)
+		}
+	}
+}

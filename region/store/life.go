@@ -1,0 +1,161 @@
+package store
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/rowcache"
+	"github.com/pangea-db/pangea/region/state"
+)
+
+// lives are those of the records of one class.
+type lives = table[string, state.Life]
+
+const partColumns = "key, part, value, stamp, origin, seq, ordinal"
+
+func newLives(s *Store, class region.Class) *lives {
+	rows := fmt.Sprintf("(select %s from life where class = '%s') life", partColumns, class)
+	cells := func(r *state.Rows) map[string]*state.Cell[state.Life] { return r.Lives[class] }
+	cache := rowcache.Single(&s.cache, cells, rowcache.Values[state.Life]{Measure: measureLife, Keep: keepLife, Edit: state.Life.Clone})
+	return &lives{
+		layout:  layout{class: class, table: rows},
+		batcher: batcher[string, state.Life]{store: s, cache: cache, sql: "select * from " + rows + " where key = any($1) order by key", scan: scanLives},
+		cells:   cells, put: func(b *pgx.Batch, cells map[string]*state.Cell[state.Life]) { putLives(b, class, cells) },
+		common: "select key, concat_ws('|', part, value, stamp, origin, seq, ordinal) from " + rows + " where " + ends,
+	}
+}
+
+func measureLife(l state.Life) (rows, bytes int) {
+	if l.Empty() {
+		return 0, 0
+	}
+	bytes = 160 + 64*(len(l.Begun)+len(l.Cleared))
+	for field, r := range l.Shadows {
+		bytes += 96 + len(field) + len(r.Value)
+	}
+	return 1, bytes
+}
+
+func keepLife(l state.Life) (kept state.Life) {
+	for part, r := range l.Parts() {
+		kept.Add(part, registerValues().Keep(r))
+	}
+	return kept
+}
+
+// scanLives takes partColumns, ordered by key.
+func scanLives(rows pgx.Rows, each func(key, name string, l state.Life) error) error {
+	var (
+		last string
+		life state.Life
+	)
+	err := scanRegisters(rows, func(key, part string, r crdt.Register) (err error) {
+		if key != last && last != "" {
+			err, life = each(last, "", life), state.Life{}
+		}
+		last = key
+		life.Add(part, r)
+		return err
+	})
+	if err != nil || last == "" {
+		return err
+	}
+	return each(last, "", life)
+}
+
+var (
+	intoLife    = into("life", "class text, key text, part text, value text, "+version, "on conflict (class, key, part) do update set value = excluded.value, "+setVersion)
+	withoutLife = without("life", "class text, key text, part text")
+)
+
+func putLives(b *pgx.Batch, class region.Class, cells map[string]*state.Cell[state.Life]) {
+	var put, gone struct {
+		registers
+		classes []string
+	}
+	for key, cell := range cells {
+		for part, r := range state.ChangedParts(&cell.Was, &cell.Now) {
+			to := &put
+			if r.Empty() {
+				to = &gone
+			}
+			to.classes, to.keys, to.fields = append(to.classes, class.String()), append(to.keys, key), append(to.fields, part)
+			to.put(r)
+		}
+	}
+	if len(gone.keys) > 0 {
+		b.Queue(withoutLife, gone.classes, gone.keys, gone.fields)
+	}
+	if len(put.keys) > 0 {
+		intoLife.insert(b, put.classes, put.keys, put.fields, put.values, put.stamps, put.origins, put.seqs, put.ordinals)
+	}
+}
+
+// life reads the life of a record, which the caller must not change. It returns the zero Life while there was no deletion.
+func (s *Store) life(ctx context.Context, ref region.Ref) (life state.Life, err error) {
+	if s.deletions.Load() {
+		err = s.classes.lives[ref.Class].each(ctx, ref.Key, func(_ string, l state.Life) { life = l })
+	}
+	return life, err
+}
+
+// Expires reads when a record ends; "" if it does not. The other readers of single records do not look at that.
+func (s *Store) Expires(ctx context.Context, ref region.Ref) (region.Expiry, error) {
+	life, err := s.life(ctx, ref)
+	return life.Expires(), err
+}
+
+// Part is a register of a state.Life.
+type Part struct {
+	region.Ref
+	Name string
+	crdt.Register
+}
+
+// Transients reads the next parts of lives, after those of a record, that are to be forgotten in time.
+func (s *Store) Transients(ctx context.Context, after region.Ref, limit int) ([]Part, error) {
+	return s.parts(ctx, transient+" and (class, key) > ($1, $2) order by class, key limit $3", className(after.Class), after.Key, limit)
+}
+
+// Ends reads the next expiries, after one, that have passed by a time.
+func (s *Store) Ends(ctx context.Context, after Part, by region.Expiry, limit int) ([]Part, error) {
+	return s.parts(ctx, ends+" and (value, class, key) > ($1, $2, $3) and value <= $4 order by value, class, key limit $5",
+		after.Value, className(after.Class), after.Key, string(by), limit)
+}
+
+// className is "" for no class.
+func className(class region.Class) string {
+	if class == 0 {
+		return ""
+	}
+	return class.String()
+}
+
+func (s *Store) parts(ctx context.Context, where string, args ...any) (page []Part, err error) {
+	rows, _ := s.pool.Query(ctx, "select key, class || ' ' || part, value, stamp, origin, seq, ordinal from life where "+where, args...)
+	err = scanRegisters(rows, func(key, name string, r crdt.Register) error {
+		class, part, _ := strings.Cut(name, " ")
+		page = append(page, Part{region.Ref{Class: region.ClassNamed(class), Key: key}, part, r})
+		return nil
+	})
+	return page, unavailable("read the lives of records", err)
+}
+
+// loadDeletions reads whether the database has applied a deletion.
+func (w *Session) loadDeletions(ctx context.Context) error {
+	err := w.conn.QueryRow(ctx, hasDeletions()).Scan(&w.head.Deletions)
+	if w.head.Deletions {
+		w.store.deletions.Store(true)
+	}
+	return unavailable("read the schema's version", err)
+}
+
+// hasDeletions selects whether the schema has reached deletionSchema.
+func hasDeletions() string {
+	return fmt.Sprintf("select version >= %d from schema_version", deletionSchema)
+}

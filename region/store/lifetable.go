@@ -1,0 +1,40 @@
+package store
+
+// deletionSchema is the version of the schema from which a database has applied deletions or expiries.
+const deletionSchema = 8
+
+// lifeTable has the parts of each state.Life, and adds to counter what a crdt.Share has beside its amounts. Like textTable it is
+// no new version of the schema: that begins with the first deletion. The columns p and n of counter are what is left of a share.
+const lifeTable = `do $$ begin if to_regclass('life') is null then
+create table life (
+	class   text collate "C" not null,
+	key     text collate "C" not null,
+	part    text collate "C" not null,  -- 'expires', 'deleted:' or 'cleared:' and a log, or 'shadow:' and a field
+	value   text collate "C",
+	stamp   bigint not null,
+	origin  text   not null,
+	seq     bigint not null,
+	ordinal bigint not null,
+	primary key (class, key, part)
+);
+create index life_ends on life (value, class, key) where ` + ends + `;
+create index life_tombstones on life (class, key) where ` + transient + `;
+alter table counter
+	add column born    bigint not null default 0,  -- entry of the share's first write
+	add column taken_p bigint not null default 0,  -- what deletions have taken of it
+	add column taken_n bigint not null default 0,
+	add column ended   text;                       -- entries that took all of it
+create or replace view counter_value as
+	select key, sum(p - n) as value from counter where ended is null group by key;
+create or replace view tag_members as
+	select key, array_agg(distinct tag order by tag) as tags from tags where ` + uncleared + ` group by key;
+end if; end $$`
+
+const (
+	// ends are the rows of life that say when a record ends, and transient all others.
+	ends      = "part = 'expires' and value is not null"
+	transient = "(part <> 'expires' or value is null)"
+	// uncleared are the rows of tags that are not deleted.
+	uncleared = `not exists (select from life
+		where life.class = 'tags' and life.key = tags.key and life.part = 'cleared:' || tags.origin and life.seq >= tags.seq offset 0)`
+)
