@@ -61,7 +61,7 @@ func TestUpgrade_TextsBeginWithTheLastRegion(t *testing.T) {
 	w.WaitConverged(t)
 }
 
-// formerBuild is a region of a build that reads one format of entries less.
+// formerBuild is a region of a build that reads no texts.
 func formerBuild(t *testing.T) string {
 	t.Helper()
 	original, err := filepath.Abs("../region/class.go")
@@ -73,7 +73,7 @@ func formerBuild(t *testing.T) string {
 		t.Fatal(err)
 	}
 	const line = "const NewestFormat = %d\n"
-	changed := strings.Replace(string(source), fmt.Sprintf(line, region.NewestFormat), fmt.Sprintf(line, region.NewestFormat-1), 1)
+	changed := strings.Replace(string(source), fmt.Sprintf(line, region.NewestFormat), fmt.Sprintf(line, region.Text.Format()-1), 1)
 	if changed == string(source) {
 		t.Fatalf("%s has no line to change", original)
 	}

@@ -12,8 +12,8 @@ func routeCases() (cases []contractCase) {
 	}
 	allow := func(methods string) map[string]string { return map[string]string{"Allow": methods} }
 	return append(cases, contractCase{"routes: wrong methods", []step{
-		{Do: "POST /profile/{key}", Status: 405, Problem: "wrong-method", Headers: allow("GET, HEAD, PUT")},
-		{Do: "DELETE /profile/{key}", Status: 405, Problem: "wrong-method", Headers: allow("GET, HEAD, PUT")},
+		{Do: "POST /profile/{key}", Status: 405, Problem: "wrong-method", Headers: allow("GET, HEAD, PUT, DELETE")},
+		{Do: "PATCH /profile/{key}", Status: 405, Problem: "wrong-method", Headers: allow("GET, HEAD, PUT, DELETE")},
 		{Do: "GET /counter/{key}/incr", Status: 405, Problem: "wrong-method", Headers: allow("POST")},
 		{Do: "HEAD /counter/{key}/incr", Status: 405},
 		{Do: "PUT /counter/{key}", Status: 405, Problem: "wrong-method", Headers: allow("GET, HEAD")},
@@ -21,7 +21,7 @@ func routeCases() (cases []contractCase) {
 		{Do: "POST /handle/{key}", Status: 405, Problem: "wrong-method", Headers: allow("GET, HEAD, PUT, DELETE")},
 		{Do: "GET /batch", Status: 405, Problem: "wrong-method", Headers: allow("POST")},
 		{Do: "POST /metrics", Status: 405, Problem: "wrong-method", Headers: allow("GET, HEAD")},
-		{Do: "OPTIONS /profile/{key}", Status: 405, Problem: "wrong-method", Headers: allow("GET, HEAD, PUT")},
+		{Do: "OPTIONS /profile/{key}", Status: 405, Problem: "wrong-method", Headers: allow("GET, HEAD, PUT, DELETE")},
 		{Do: "BREW /profile/{key}", Status: 405, Problem: "wrong-method"},
 	}})
 }

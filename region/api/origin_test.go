@@ -47,7 +47,7 @@ func TestOrigins_PagesMayWriteAndReadAnswers(t *testing.T) {
 		{"GET /metrics", "", 200},
 		{"GET /profile/none", "", 404},
 		{"GET /nowhere", "", 404},
-		{"DELETE /profile/a", "", 405},
+		{"PATCH /profile/a", "", 405},
 		{"PUT /profile/a", "{", 400},
 	} {
 		resp, body := ask(t, base, c.do, c.body, "Origin", site, "Sec-Fetch-Site", "cross-site")
@@ -80,8 +80,8 @@ func TestOrigins_OtherPagesMayNot(t *testing.T) {
 func TestOrigins_Preflight(t *testing.T) {
 	base, _ := shared(t)
 	for path, methods := range map[string]string{
-		"/profile/a": "GET, HEAD, PUT", "/counter/a/incr": "POST", "/batch": "POST", "/handle/a": "GET, HEAD, PUT, DELETE",
-		"/profile/a/b": "PUT", "/profile/%2e%2e": "GET, HEAD, PUT", // the request itself then tells why not
+		"/profile/a": "GET, HEAD, PUT, DELETE", "/counter/a/incr": "POST", "/batch": "POST", "/handle/a": "GET, HEAD, PUT, DELETE",
+		"/profile/a/b": "PUT", "/profile/%2e%2e": "GET, HEAD, PUT, DELETE", // the request itself then tells why not
 	} {
 		resp, body, err := try(t.Context(), base, "OPTIONS "+path, "", "Origin", site, "Access-Control-Request-Method", "PUT", "Access-Control-Request-Headers", "content-type")
 		if err != nil || resp.StatusCode != 204 || body != "" || !slices.Equal(sharing(resp), open) {

@@ -187,7 +187,7 @@ func readsRelease(t *testing.T, commit string, rows []string, waiting int) {
 
 func TestReader_NewerVersion(t *testing.T) {
 	stream := sample(1).encode(t)
-	stream[len("pangea snapshot")]++
+	stream[len("pangea snapshot")] = region.NewestFormat + 1
 	if _, err := decode(stream); !errors.Is(err, snapshot.ErrNewer) {
 		t.Errorf("got %v", err)
 	}
