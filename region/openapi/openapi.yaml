@@ -61,6 +61,8 @@ paths:
         - $ref: '#/components/parameters/Ack'
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/OnlyRegion'
+        - $ref: '#/components/parameters/IfMatch'
+        - $ref: '#/components/parameters/Expires'
       requestBody:
         required: true
         description: Any JSON value. It comes back as the bytes that were sent, white space aside.
@@ -73,7 +75,30 @@ paths:
         '400': {$ref: '#/components/responses/Malformed'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
-        '412': {$ref: '#/components/responses/OtherRegion'}
+        '412': {$ref: '#/components/responses/Unmet'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/WrongType'}
+        '421': {$ref: '#/components/responses/Pinned'}
+        '422': {$ref: '#/components/responses/Impossible'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+        '504': {$ref: '#/components/responses/Unknown'}
+    delete:
+      operationId: deleteProfile
+      tags: [data]
+      summary: Delete a profile. It wins over a write that has not seen it.
+      parameters:
+        - $ref: '#/components/parameters/Ack'
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/OnlyRegion'
+        - $ref: '#/components/parameters/IfMatch'
+      responses:
+        '200': {$ref: '#/components/responses/Deleted'}
+        '204': {$ref: '#/components/responses/Done'}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '412': {$ref: '#/components/responses/Unmet'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/WrongType'}
         '421': {$ref: '#/components/responses/Pinned'}
@@ -100,6 +125,29 @@ paths:
         '500': {$ref: '#/components/responses/Fault'}
         '503': {$ref: '#/components/responses/Unavailable'}
         '504': {$ref: '#/components/responses/Unknown'}
+    delete:
+      operationId: deleteCounter
+      tags: [data]
+      summary: Delete a counter. What this region has not seen stays counted.
+      parameters:
+        - $ref: '#/components/parameters/Ack'
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/OnlyRegion'
+        - $ref: '#/components/parameters/IfMatch'
+      responses:
+        '200': {$ref: '#/components/responses/Deleted'}
+        '204': {$ref: '#/components/responses/Done'}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '412': {$ref: '#/components/responses/Unmet'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/WrongType'}
+        '421': {$ref: '#/components/responses/Pinned'}
+        '422': {$ref: '#/components/responses/Impossible'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+        '504': {$ref: '#/components/responses/Unknown'}
 
   /counter/{key}/incr:
     parameters:
@@ -109,6 +157,8 @@ paths:
       - $ref: '#/components/parameters/Ack'
       - $ref: '#/components/parameters/IdempotencyKey'
       - $ref: '#/components/parameters/OnlyRegion'
+      - $ref: '#/components/parameters/IfMatch'
+      - $ref: '#/components/parameters/Expires'
     post:
       operationId: incrementCounter
       tags: [data]
@@ -120,7 +170,7 @@ paths:
         '400': {$ref: '#/components/responses/Malformed'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
-        '412': {$ref: '#/components/responses/OtherRegion'}
+        '412': {$ref: '#/components/responses/Unmet'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/WrongType'}
         '421': {$ref: '#/components/responses/Pinned'}
@@ -137,6 +187,8 @@ paths:
       - $ref: '#/components/parameters/Ack'
       - $ref: '#/components/parameters/IdempotencyKey'
       - $ref: '#/components/parameters/OnlyRegion'
+      - $ref: '#/components/parameters/IfMatch'
+      - $ref: '#/components/parameters/Expires'
     post:
       operationId: decrementCounter
       tags: [data]
@@ -148,7 +200,7 @@ paths:
         '400': {$ref: '#/components/responses/Malformed'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
-        '412': {$ref: '#/components/responses/OtherRegion'}
+        '412': {$ref: '#/components/responses/Unmet'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/WrongType'}
         '421': {$ref: '#/components/responses/Pinned'}
@@ -175,6 +227,29 @@ paths:
         '500': {$ref: '#/components/responses/Fault'}
         '503': {$ref: '#/components/responses/Unavailable'}
         '504': {$ref: '#/components/responses/Unknown'}
+    delete:
+      operationId: deleteTags
+      tags: [data]
+      summary: Delete a set of tags. Those that this region has not seen stay.
+      parameters:
+        - $ref: '#/components/parameters/Ack'
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/OnlyRegion'
+        - $ref: '#/components/parameters/IfMatch'
+      responses:
+        '200': {$ref: '#/components/responses/Deleted'}
+        '204': {$ref: '#/components/responses/Done'}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '412': {$ref: '#/components/responses/Unmet'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/WrongType'}
+        '421': {$ref: '#/components/responses/Pinned'}
+        '422': {$ref: '#/components/responses/Impossible'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+        '504': {$ref: '#/components/responses/Unknown'}
 
   /tags/{key}/add:
     parameters:
@@ -184,6 +259,8 @@ paths:
       - $ref: '#/components/parameters/Ack'
       - $ref: '#/components/parameters/IdempotencyKey'
       - $ref: '#/components/parameters/OnlyRegion'
+      - $ref: '#/components/parameters/IfMatch'
+      - $ref: '#/components/parameters/Expires'
     post:
       operationId: addTag
       tags: [data]
@@ -195,7 +272,7 @@ paths:
         '400': {$ref: '#/components/responses/Malformed'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
-        '412': {$ref: '#/components/responses/OtherRegion'}
+        '412': {$ref: '#/components/responses/Unmet'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/WrongType'}
         '421': {$ref: '#/components/responses/Pinned'}
@@ -212,6 +289,8 @@ paths:
       - $ref: '#/components/parameters/Ack'
       - $ref: '#/components/parameters/IdempotencyKey'
       - $ref: '#/components/parameters/OnlyRegion'
+      - $ref: '#/components/parameters/IfMatch'
+      - $ref: '#/components/parameters/Expires'
     post:
       operationId: removeTag
       tags: [data]
@@ -223,7 +302,7 @@ paths:
         '400': {$ref: '#/components/responses/Malformed'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
-        '412': {$ref: '#/components/responses/OtherRegion'}
+        '412': {$ref: '#/components/responses/Unmet'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/WrongType'}
         '421': {$ref: '#/components/responses/Pinned'}
@@ -259,6 +338,8 @@ paths:
         - $ref: '#/components/parameters/Ack'
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/OnlyRegion'
+        - $ref: '#/components/parameters/IfMatch'
+        - $ref: '#/components/parameters/Expires'
       requestBody:
         required: true
         description: |
@@ -275,7 +356,30 @@ paths:
         '400': {$ref: '#/components/responses/Malformed'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
-        '412': {$ref: '#/components/responses/OtherRegion'}
+        '412': {$ref: '#/components/responses/Unmet'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/WrongType'}
+        '421': {$ref: '#/components/responses/Pinned'}
+        '422': {$ref: '#/components/responses/Impossible'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+        '504': {$ref: '#/components/responses/Unknown'}
+    delete:
+      operationId: deletePrefs
+      tags: [data]
+      summary: Delete prefs. It wins over a write that has not seen it.
+      parameters:
+        - $ref: '#/components/parameters/Ack'
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/OnlyRegion'
+        - $ref: '#/components/parameters/IfMatch'
+      responses:
+        '200': {$ref: '#/components/responses/Deleted'}
+        '204': {$ref: '#/components/responses/Done'}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '412': {$ref: '#/components/responses/Unmet'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/WrongType'}
         '421': {$ref: '#/components/responses/Pinned'}
@@ -302,6 +406,29 @@ paths:
         '500': {$ref: '#/components/responses/Fault'}
         '503': {$ref: '#/components/responses/Unavailable'}
         '504': {$ref: '#/components/responses/Unknown'}
+    delete:
+      operationId: deleteText
+      tags: [data]
+      summary: Delete a text. It wins over an edit that has not seen it.
+      parameters:
+        - $ref: '#/components/parameters/Ack'
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/OnlyRegion'
+        - $ref: '#/components/parameters/IfMatch'
+      responses:
+        '200': {$ref: '#/components/responses/Deleted'}
+        '204': {$ref: '#/components/responses/Done'}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '412': {$ref: '#/components/responses/Unmet'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/WrongType'}
+        '421': {$ref: '#/components/responses/Pinned'}
+        '422': {$ref: '#/components/responses/Impossible'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+        '504': {$ref: '#/components/responses/Unknown'}
 
   /text/{key}/splice:
     parameters:
@@ -311,6 +438,8 @@ paths:
       - $ref: '#/components/parameters/Ack'
       - $ref: '#/components/parameters/IdempotencyKey'
       - $ref: '#/components/parameters/OnlyRegion'
+      - $ref: '#/components/parameters/IfMatch'
+      - $ref: '#/components/parameters/Expires'
     post:
       operationId: spliceText
       tags: [data]
@@ -328,7 +457,7 @@ paths:
         '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
         '409': {$ref: '#/components/responses/Outdated'}
-        '412': {$ref: '#/components/responses/OtherRegion'}
+        '412': {$ref: '#/components/responses/Unmet'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/WrongType'}
         '421': {$ref: '#/components/responses/Pinned'}
@@ -617,6 +746,8 @@ paths:
         - $ref: '#/components/parameters/Ack'
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/OnlyRegion'
+        - $ref: '#/components/parameters/IfMatch'
+        - $ref: '#/components/parameters/Expires'
       requestBody:
         required: true
         description: One JSON object a line, at most 100,000 lines of at most 64 KiB, or 256 KiB to edit a text, and 8 MiB in all. The schema is of the list of lines.
@@ -772,30 +903,36 @@ paths:
         - name: id
           in: path
           required: true
-          description: The id of a lost write of a profile, or of a field of prefs.
+          description: The id of a lost write of a profile, of prefs or one of their fields, or of a text, which is appended.
           schema: {$ref: '#/components/schemas/ConflictID'}
         - $ref: '#/components/parameters/MinVersionVector'
         - $ref: '#/components/parameters/Prefer'
         - $ref: '#/components/parameters/Ack'
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/OnlyRegion'
+        - $ref: '#/components/parameters/IfMatch'
+        - $ref: '#/components/parameters/Expires'
       responses:
         '200':
-          description: The profile, or the prefs, as they are now.
+          description: The profile, the prefs or the text, as they are now.
           headers:
             X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
+            X-Expires: {$ref: '#/components/headers/Expires'}
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
             X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
             Idempotency-Replayed: {$ref: '#/components/headers/IdempotencyReplayed'}
           content:
             application/json:
-              schema: {$ref: '#/components/schemas/Profile'}
+              schema:
+                oneOf:
+                  - $ref: '#/components/schemas/Profile'
+                  - $ref: '#/components/schemas/Text'
         '204': {$ref: '#/components/responses/Done'}
         '400': {$ref: '#/components/responses/Malformed'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/Absent'}
         '408': {$ref: '#/components/responses/TooSlow'}
-        '412': {$ref: '#/components/responses/OtherRegion'}
+        '412': {$ref: '#/components/responses/Unmet'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/WrongType'}
         '422': {$ref: '#/components/responses/Impossible'}
@@ -813,6 +950,7 @@ paths:
           description: The region's status.
           headers:
             X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
+            X-Format: {$ref: '#/components/headers/Format'}
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
             X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
           content:
@@ -855,6 +993,7 @@ paths:
         '200':
           description: The region serves.
           headers:
+            X-Format: {$ref: '#/components/headers/Format'}
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
             X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
           content:
@@ -1290,6 +1429,20 @@ components:
       in: header
       description: The region that is to answer, as `X-Served-By` names it. Any other refuses the request with 412 `other-region`, and does nothing.
       schema: {$ref: '#/components/schemas/Region'}
+    IfMatch:
+      name: If-Match
+      in: header
+      description: |
+        The write is refused with 412 `gone` unless the record exists in this region. Of a batch, it is the default of each line.
+        Builds that send no `X-Format` ignore it.
+      schema: {$ref: '#/components/schemas/IfMatch'}
+    Expires:
+      name: X-Expires
+      in: header
+      description: |
+        When the record ends. Without it the time stays as it is. Of a batch, it is the default of each line.
+        Builds that send no `X-Format` ignore it.
+      schema: {$ref: '#/components/schemas/Expiry'}
     File:
       name: file
       in: path
@@ -1312,6 +1465,9 @@ components:
     PreferenceApplied:
       description: The preference that was followed.
       schema: {type: string, const: return=minimal}
+    Expires:
+      description: When the record ends, if it does.
+      schema: {$ref: '#/components/schemas/End'}
     Format:
       description: The newest format that the build knows. From 3 on it has deletions, `X-Expires` and `If-Match`. Older builds send none.
       schema: {type: integer, minimum: 3}
@@ -1348,6 +1504,7 @@ components:
       description: The profile as it is now.
       headers:
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
+        X-Expires: {$ref: '#/components/headers/Expires'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
         X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
         Idempotency-Replayed: {$ref: '#/components/headers/IdempotencyReplayed'}
@@ -1358,6 +1515,7 @@ components:
       description: The counter as it is now.
       headers:
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
+        X-Expires: {$ref: '#/components/headers/Expires'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
         X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
         Idempotency-Replayed: {$ref: '#/components/headers/IdempotencyReplayed'}
@@ -1368,6 +1526,7 @@ components:
       description: The tags as they are now.
       headers:
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
+        X-Expires: {$ref: '#/components/headers/Expires'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
         X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
         Idempotency-Replayed: {$ref: '#/components/headers/IdempotencyReplayed'}
@@ -1378,6 +1537,7 @@ components:
       description: The text as it is now.
       headers:
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
+        X-Expires: {$ref: '#/components/headers/Expires'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
         X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
         Idempotency-Replayed: {$ref: '#/components/headers/IdempotencyReplayed'}
@@ -1388,6 +1548,7 @@ components:
       description: The prefs as they are now.
       headers:
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
+        X-Expires: {$ref: '#/components/headers/Expires'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
         X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
         Idempotency-Replayed: {$ref: '#/components/headers/IdempotencyReplayed'}
@@ -1404,6 +1565,16 @@ components:
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Handle'}
+    Deleted:
+      description: The record is deleted, or there was none.
+      headers:
+        X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
+        X-Served-By: {$ref: '#/components/headers/ServedBy'}
+        X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
+        Idempotency-Replayed: {$ref: '#/components/headers/IdempotencyReplayed'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/Deleted'}
     Page:
       description: A page of records.
       headers:
@@ -1418,6 +1589,7 @@ components:
       headers:
         Preference-Applied: {$ref: '#/components/headers/PreferenceApplied'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
+        X-Expires: {$ref: '#/components/headers/Expires'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
         X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
         Idempotency-Replayed: {$ref: '#/components/headers/IdempotencyReplayed'}
@@ -1614,6 +1786,19 @@ components:
             allOf:
               - $ref: '#/components/schemas/Problem'
               - properties: {type: {type: string, enum: [/problems/other-region]}}
+    Unmet:
+      description: This is not the region that X-Only-Region names, or the record that If-Match asks for is gone. Nothing was done.
+      headers:
+        X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
+        X-Served-By: {$ref: '#/components/headers/ServedBy'}
+        X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
+        Idempotency-Replayed: {$ref: '#/components/headers/IdempotencyReplayed'}
+      content:
+        application/problem+json:
+          schema:
+            allOf:
+              - $ref: '#/components/schemas/Problem'
+              - properties: {type: {type: string, enum: [/problems/other-region, /problems/gone]}}
     Impossible:
       description: The request can be read, and cannot be done.
       headers:
@@ -1662,6 +1847,7 @@ components:
       headers:
         Retry-After: {$ref: '#/components/headers/RetryAfter'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
+        X-Format: {$ref: '#/components/headers/Format'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
         X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
       content:
@@ -1732,6 +1918,18 @@ components:
       format: int64
       description: An integer; beyond 2^53 without fraction or exponent.
       minimum: 1
+    IfMatch:
+      type: string
+      description: The record must exist.
+      enum: ['*']
+    Expiry:
+      type: string
+      description: A time as in RFC 3339 or an HTTP date, which is kept to the millisecond and may be past. `never` takes the time back.
+      examples: ['2026-12-24T00:00:00Z', never]
+    End:
+      type: string
+      format: date-time
+      description: When the record ends, in UTC. From then on it reads as deleted.
 
     Problem:
       type: object
@@ -1758,6 +1956,7 @@ components:
             - /problems/last-region
             - /problems/trimmed
             - /problems/other-region
+            - /problems/gone
             - /problems/too-large
             - /problems/wrong-type
             - /problems/wrong-encoding
@@ -1856,6 +2055,13 @@ components:
           type: object
           additionalProperties: {$ref: '#/components/schemas/Value'}
         version_vector: {$ref: '#/components/schemas/VersionVector'}
+    Deleted:
+      type: object
+      additionalProperties: false
+      required: [key, version_vector]
+      properties:
+        key: {type: string}
+        version_vector: {$ref: '#/components/schemas/VersionVector'}
     Handle:
       type: object
       additionalProperties: false
@@ -1891,6 +2097,7 @@ components:
         exact: {$ref: '#/components/schemas/Exact'}
         tags: {type: array, description: Sorted., uniqueItems: true, items: {type: string}}
         text: {type: string}
+        expires: {$ref: '#/components/schemas/End'}
         name: {type: string, description: 'Of a handle, as are claimant and owner.'}
         claimant: {type: string}
         owner: {$ref: '#/components/schemas/Region'}
@@ -1915,6 +2122,7 @@ components:
         exact: {$ref: '#/components/schemas/Exact'}
         tags: {type: array, description: Sorted., uniqueItems: true, items: {type: string}}
         text: {type: string}
+        expires: {$ref: '#/components/schemas/End'}
         name: {type: string, description: 'Of a handle, as are claimant and owner.'}
         claimant: {type: string}
         owner: {$ref: '#/components/schemas/Region'}
@@ -1930,6 +2138,8 @@ components:
             op: {type: string, enum: [counter.incr, counter.decr]}
             key: {$ref: '#/components/schemas/Name'}
             by: {$ref: '#/components/schemas/Amount'}
+            if_match: {$ref: '#/components/schemas/IfMatch'}
+            expires: {$ref: '#/components/schemas/Expiry'}
             id: {$ref: '#/components/schemas/Name'}
         - type: object
           additionalProperties: false
@@ -1938,6 +2148,8 @@ components:
             op: {type: string, enum: [profile.put]}
             key: {$ref: '#/components/schemas/Name'}
             value: {$ref: '#/components/schemas/Value'}
+            if_match: {$ref: '#/components/schemas/IfMatch'}
+            expires: {$ref: '#/components/schemas/Expiry'}
             id: {$ref: '#/components/schemas/Name'}
         - type: object
           additionalProperties: false
@@ -1946,6 +2158,8 @@ components:
             op: {type: string, enum: [tags.add, tags.remove]}
             key: {$ref: '#/components/schemas/Name'}
             tag: {$ref: '#/components/schemas/Name'}
+            if_match: {$ref: '#/components/schemas/IfMatch'}
+            expires: {$ref: '#/components/schemas/Expiry'}
             id: {$ref: '#/components/schemas/Name'}
         - type: object
           additionalProperties: false
@@ -1954,6 +2168,8 @@ components:
             op: {type: string, enum: [prefs.patch]}
             key: {$ref: '#/components/schemas/Name'}
             value: {$ref: '#/components/schemas/Patch'}
+            if_match: {$ref: '#/components/schemas/IfMatch'}
+            expires: {$ref: '#/components/schemas/Expiry'}
             id: {$ref: '#/components/schemas/Name'}
         - type: object
           additionalProperties: false
@@ -1965,6 +2181,16 @@ components:
             delete: {type: integer, minimum: 0, maximum: 2147483647}
             insert: {type: string}
             seen: {$ref: '#/components/schemas/VersionVector'}
+            if_match: {$ref: '#/components/schemas/IfMatch'}
+            expires: {$ref: '#/components/schemas/Expiry'}
+            id: {$ref: '#/components/schemas/Name'}
+        - type: object
+          additionalProperties: false
+          required: [op, key]
+          properties:
+            op: {type: string, enum: [profile.delete, counter.delete, tags.delete, prefs.delete, text.delete]}
+            key: {$ref: '#/components/schemas/Name'}
+            if_match: {$ref: '#/components/schemas/IfMatch'}
             id: {$ref: '#/components/schemas/Name'}
     BatchDone:
       description: The answer to a line whose write was made.
@@ -2022,7 +2248,9 @@ components:
       examples: [us-17, us.2-17]
     Conflict:
       type: object
-      description: A write that was lost, and the one that it lost to.
+      description: |
+        A write that was lost, and the one that it lost to. If that is a deletion, `won.value` is null, and `lost.value` is of prefs
+        the object of the write's fields, and of a text the whole text.
       additionalProperties: false
       required: [id, at, class, key, reason, lost, won]
       properties:
@@ -2030,7 +2258,7 @@ components:
         at: {type: string, format: date-time, description: When this region merged the two.}
         class: {$ref: '#/components/schemas/Class'}
         key: {type: string}
-        field: {type: string, description: The field of prefs.}
+        field: {type: string, description: The field of prefs. A write that lost to a deletion has none.}
         reason: {type: string, enum: [concurrent, clock-skew]}
         lost: {$ref: '#/components/schemas/ConflictSide'}
         won: {$ref: '#/components/schemas/ConflictSide'}
