@@ -121,6 +121,7 @@ func (w *World) judge(ctx context.Context, dir string) (*Judgement, error) {
 		return nil, err
 	}
 	state.Witness = w.Topology.Witness != nil && len(w.Topology.Regions) <= 2
+	state.Skew += w.Skew
 	if w.Lost != nil {
 		state.Lost = func(log crdt.Origin) bool { return w.Lost[log.Region] }
 	}

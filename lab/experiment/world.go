@@ -28,6 +28,7 @@ type World struct {
 	Regions   map[string]*client.Client // each asked itself, with no router and no link between
 	Databases Databases                 // nil with -running: those are somebody's
 	Lost      map[string]bool           // regions that lose what is on their disks; nil if their books have to tell
+	Skew      time.Duration             // by how much faults may falsify when a record ends, beyond audit.UsualSkew
 	History   string                    // folder of what Judged records; a temporary one if empty
 }
 

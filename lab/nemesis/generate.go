@@ -41,6 +41,9 @@ func generate(seed uint64, world *topology.Topology, other string) plan {
 	}
 	p.steps = g.steps
 	p.sort()
+	if !p.has("skew") || len(p.lost()) == 0 { // else a region may write with a clock behind a deletion that the others have forgotten
+		p.load.deletions, p.load.expiries = 20, 20
+	}
 	return p
 }
 

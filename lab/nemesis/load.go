@@ -20,10 +20,12 @@ type load struct {
 	keys uint64  // of each class: few, so that regions collide
 	mix  string
 	ack  string // X-Ack
+
+	deletions, expiries int // as in workload.Config
 }
 
 func (l load) String() string {
-	return fmt.Sprintf("-seed %d -rate %g -keys %d -mix %s -ack %s", l.seed, l.rate, l.keys, l.mix, l.ack)
+	return fmt.Sprintf("-seed %d -rate %g -keys %d -mix %s -ack %s -deletions %d -expiries %d", l.seed, l.rate, l.keys, l.mix, l.ack, l.deletions, l.expiries)
 }
 
 // parseLoad reads what String writes. What is left out has a default.
@@ -35,6 +37,8 @@ func parseLoad(text string) (l load, err error) {
 	flags.Uint64Var(&l.keys, "keys", 12, "")
 	flags.StringVar(&l.mix, "mix", wholeMix(), "")
 	flags.StringVar(&l.ack, "ack", "peer", "")
+	flags.IntVar(&l.deletions, "deletions", 0, "")
+	flags.IntVar(&l.expiries, "expiries", 0, "")
 	if err = flags.Parse(strings.Fields(text)); err == nil && flags.NArg() > 0 {
 		err = fmt.Errorf("unknown word %q", flags.Arg(0))
 	}
@@ -61,14 +65,14 @@ const clientTimeout = 14 * time.Second
 
 // on are the loads on a world: by the routers, with clients that move and carry their vectors along, and
 // straight to each region. The latter repeat writes of unknown outcome with their Idempotency-Key, except at a region that
-// loses its database: the keys are lost with it.
-func (l load) on(world *topology.Topology, lost map[string]bool) ([]gen.Config, error) {
+// loses its database: the keys are lost with it. If builds are mixed they send no expiries, which an older one would ignore.
+func (l load) on(world *topology.Topology, lost map[string]bool, mixed bool) ([]gen.Config, error) {
 	mix, err := workload.ParseMix(l.mix)
 	if err != nil {
 		return nil, err
 	}
 	routed := gen.Config{
-		Workload: workload.Config{Seed: l.seed, Keys: l.keys, Zipf: 1.1, Mix: mix, Reads: 35, Prefix: "nemesis-"},
+		Workload: workload.Config{Seed: l.seed, Keys: l.keys, Zipf: 1.1, Mix: mix, Reads: 35, Prefix: "nemesis-", Deletions: l.deletions, Expiries: l.expiries},
 		Rate:     l.rate / 2, Duration: time.Hour, Timeout: clientTimeout, // it is stopped before
 		Places: gen.Routers(world), Regions: gen.Regions(world), Hop: 0.2, Vector: true, Pages: true, Ack: l.ack, Sessions: 4,
 	}
@@ -80,6 +84,9 @@ func (l load) on(world *topology.Topology, lost map[string]bool) ([]gen.Config, 
 		straight.Rate /= float64(len(world.Regions))
 		if !lost[region.Name] {
 			straight.Repeat = repeatFor
+		}
+		if mixed {
+			straight.Workload.Expiries = 0
 		}
 		loads = append(loads, straight)
 	}

@@ -30,10 +30,11 @@ import (
 )
 
 const help = `Starts fresh worlds below .pangea/bench, one after the other (yours must be down; its data
-stays). In each, clients write all classes of data while regions are killed, suspended, cut off,
-restored and lost, or leave the world and come back, as a seed says. With two regions and witness: {}
-in topology.yaml the witness suffers too. Then all is mended, and it looks whether everyone serves
-again, whether all regions hold the same, and whether that and every answer agree.
+stays). In each, clients write all classes of data, delete records and give them ends, while regions
+are killed, suspended, cut off, restored and lost, or leave the world and come back, as a seed says.
+With two regions and witness: {} in topology.yaml the witness suffers too. Then all is mended, and it
+looks whether everyone serves again, whether all regions hold the same, and whether that and every
+answer agree.
 
 If a promise is broken it exits with 1, after it has looked for a shorter sequence that still breaks
 it. That is left in a file, which plays it again, with what led to it beside it.

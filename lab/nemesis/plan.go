@@ -92,3 +92,26 @@ func (p plan) lost() map[string]bool {
 	}
 	return regions
 }
+
+// has reports whether a step begins with a verb.
+func (p plan) has(verb string) bool {
+	return slices.ContainsFunc(p.steps, func(s step) bool { return strings.HasPrefix(s.command, verb+" ") })
+}
+
+// skew is by how much the plan may falsify the time at which a record ends. A region may be wrong about its own clock, and about
+// two that it has compared. One that is not part of the world is not waited for, so its extension may be late by any time.
+func (p plan) skew() (most time.Duration) {
+	for _, s := range p.steps {
+		words := strings.Fields(s.command)
+		by, _ := time.ParseDuration(words[len(words)-1]) // 0 if it is no time
+		switch {
+		case strings.HasPrefix(s.command, ofWorld):
+			return 24 * time.Hour
+		case words[0] == "skew":
+			most = max(most, 3*by.Abs())
+		case words[0] == "latency":
+			most = max(most, by)
+		}
+	}
+	return most
+}

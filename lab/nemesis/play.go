@@ -58,7 +58,7 @@ func (h *hunt) play(ctx context.Context, p plan, name string) (*outcome, error) 
 	world, begun := *h.stack.Topology(), time.Now()
 	lab := experiment.Open(h.command, h.stack, log)
 	err = lab.In(ctx, &world, func(w *experiment.World) error {
-		w.Lost, w.History = p.lost(), filepath.Join(o.folder, "history")
+		w.Lost, w.Skew, w.History = p.lost(), p.skew(), filepath.Join(o.folder, "history")
 		err := o.suffer(ctx, w, p)
 		if o.broken != "" {
 			return o.keep(h, p)
@@ -81,7 +81,7 @@ func (o *outcome) suffer(ctx context.Context, w *experiment.World, p plan) error
 	}
 	scenario.GoOn = true
 	m := &members{world: w, steps: changes}
-	loads, err := p.load.on(w.Topology, w.Lost)
+	loads, err := p.load.on(w.Topology, w.Lost, p.has("swap"))
 	if err != nil {
 		return err
 	}

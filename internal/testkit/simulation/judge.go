@@ -68,7 +68,7 @@ func (w *World) served(who, region, words string) error {
 
 // hold reads what the regions hold.
 func (w *World) hold() (*audit.State, error) {
-	state := &audit.State{Regions: w.regions(), Ledgers: history.Ledgers{}, Epochs: map[string]uint32{}, Lost: w.isLost}
+	state := &audit.State{Regions: w.regions(), Ledgers: history.Ledgers{}, Epochs: map[string]uint32{}, Lost: w.isLost, Skew: w.uncertainty(), From: time.Now()}
 	for _, name := range state.Regions {
 		m := w.machines[name]
 		t, err := m.database.read()
@@ -83,6 +83,7 @@ func (w *World) hold() (*audit.State, error) {
 			return nil, err
 		}
 	}
+	state.To = time.Now()
 	return state, nil
 }
 

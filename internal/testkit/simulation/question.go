@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/pangea-db/pangea/gen/workload"
 	"github.com/pangea-db/pangea/internal/request"
@@ -18,27 +19,53 @@ type question struct {
 	splice  []string // AT DELETE TEXT: the request follows from what the client has seen
 	taken   string
 	arg     []byte // what it says in place of a body
+	ack     string
+	ifMatch bool
+	until   string // the time of the schedule at which the record ends, or "never"
 }
 
-// parse reads "read CLASS KEY", "incr KEY N", "decr KEY N", "put KEY TEXT", "add KEY TAG", "remove KEY TAG",
+// options reads the last words of a write, and returns the others.
+func (q *question) options(words []string) []string {
+	for ; ; words = words[:len(words)-1] {
+		switch last := words[len(words)-1]; {
+		case last == "peer" || last == "all":
+			q.ack = last
+		case last == "if":
+			q.ifMatch = true
+		case strings.HasPrefix(last, "until="):
+			q.until = strings.TrimPrefix(last, "until=")
+		default:
+			return words
+		}
+	}
+}
+
+// stipulate gives the request its headers, in a world that has begun at a time.
+func (q *question) stipulate(begun time.Time) {
+	q.request.Ack, q.request.IfMatch, q.request.Expires = q.ack, q.ifMatch, q.until
+	if q.until != "" && q.until != "never" {
+		q.request.Expires = begun.Add(duration(q.until)).UTC().Format(time.RFC3339Nano)
+	}
+}
+
+// parse reads "read CLASS KEY", "delete CLASS KEY", "incr KEY N", "decr KEY N", "put KEY TEXT", "add KEY TAG", "remove KEY TAG",
 // "patch KEY FIELD TEXT|null", "claim KEY WHO", "release KEY WHO" and "splice KEY AT DELETE TEXT", where AT and DELETE count words; writes may
-// end in peer or all.
+// end in "peer" or "all", in "if" for If-Match, and in "until=TIME|never".
 func parse(words []string) (q question) {
 	if err := q.kind.UnmarshalText([]byte(words[0])); err != nil {
 		panic(err)
 	}
-	ack := ""
-	if last := words[len(words)-1]; last == "peer" || last == "all" {
-		ack, words = last, words[:len(words)-1]
-	}
+	words = q.options(words)
 	q.key = words[1]
 	switch q.kind {
-	case workload.Read:
+	case workload.Read, workload.Delete:
 		if err := q.class.UnmarshalText([]byte(words[1])); err != nil {
 			panic(err)
 		}
 		q.key = words[2]
-		q.request = request.Read(words[1], q.key)
+		if q.request = request.Read(words[1], q.key); q.kind == workload.Delete {
+			q.request = request.Delete(words[1], q.key)
+		}
 	case workload.Incr, workload.Decr:
 		by, err := strconv.ParseInt(words[2], 10, 64)
 		if err != nil {
@@ -64,7 +91,6 @@ func parse(words []string) (q question) {
 	case workload.Release:
 		q.class, q.request, q.arg = workload.Handle, request.Release(q.key, words[2]), fmt.Appendf(nil, `{"claimant":%q}`, words[2])
 	}
-	q.request.Ack = ack
 	return q
 }
 

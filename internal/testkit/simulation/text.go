@@ -20,7 +20,6 @@ func (c *client) edit(q *question, now int64) {
 	}
 	op := workload.Op{Key: q.key, Word: fmt.Sprintf("%s-%d-%d ", q.splice[2], c.session, now)}
 	op.Replace(c.texts[q.key].Text, c.texts[q.key].Vector, at, taken)
-	op.Request.Ack = q.request.Ack
 	q.request, q.taken = op.Request, op.Taken
 }
 

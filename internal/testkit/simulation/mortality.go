@@ -1,0 +1,191 @@
+package simulation
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"time"
+
+	"github.com/pangea-db/pangea/gen/workload"
+)
+
+// living draws schedules in which records are deleted, written again, and end.
+type living struct {
+	*generator
+	key     string   // of the records of a scene
+	classes []string // that have one
+	skews   bool     // clocks may be wrong; if not, the victim may lose its disks. Both together are not promised to converge
+}
+
+// Lives draws the schedule of a seed in which deletions and ends meet writes, each other, and regions that have missed them.
+func Lives(seed uint64) []Step {
+	g := &living{generator: &generator{Rand: rand.New(rand.NewPCG(seed, 4)), regions: []string{"us", "eu", "ap"}}}
+	g.Shuffle(len(g.regions), func(i, j int) { g.regions[i], g.regions[j] = g.regions[j], g.regions[i] })
+	g.victim, g.witness, g.skews = g.regions[0], g.regions[1], g.maybe(3)
+	all := strings.Join(g.regions, ",")
+	g.file = []string{all, all, "6", g.one(never, never, never, "12s")}
+	for _, name := range g.regions {
+		g.add("configure %s %s", name, strings.Join(g.file, " "))
+		g.pause(10, 500)
+	}
+	g.now += 2 * time.Second
+	for range 1 + g.IntN(2) {
+		g.scene()
+	}
+	return g.steps
+}
+
+// scene writes some records, has something happen to them, and writes them again when all is whole.
+func (g *living) scene() {
+	if g.key == "" || g.maybe(6) {
+		g.next++
+		g.key, g.classes = fmt.Sprint("m", g.next), workload.Names(workload.Mergeable())
+		g.Shuffle(len(g.classes), func(i, j int) { g.classes[i], g.classes[j] = g.classes[j], g.classes[i] })
+		g.classes = g.classes[:2+g.IntN(3)]
+	}
+	for range 1 + g.IntN(3) {
+		g.write(g.anywhere(), "")
+	}
+	g.pause(500)
+	scenes := []func(){g.race, g.race, g.lapse, g.lapse, g.relapse}
+	if g.file[3] != never {
+		scenes = append(scenes, g.rejoin, g.rejoin, g.rejoin, g.rejoin)
+	}
+	scenes[g.IntN(len(scenes))]()
+	g.add("heal")
+	g.relieve()
+	g.pause(300, 3000, 30000)
+	g.look(g.anywhere())
+	if g.maybe(5) {
+		g.write(g.anywhere(), g.one("", "if"))
+	}
+	g.pause(1000)
+}
+
+// race has regions delete and write, some of which do not hear each other, maybe for longer than a deletion is kept.
+func (g *living) race() {
+	if g.maybe(5) {
+		g.add("partition %s %s", g.victim, g.one("", string(blackhole)))
+	} else {
+		g.isolate()
+	}
+	g.falsify()
+	g.mingle()
+	if g.maybe(4) {
+		g.trap()
+		g.add("heal %s %s", g.victim, g.witness)
+	}
+	g.pause(300, 3000, 40000)
+	g.mingle()
+	if g.maybe(4) {
+		g.hurt()
+		g.mingle()
+	}
+	g.rectify()
+}
+
+// relapse restores the victim from before a deletion, which the others may have forgotten. It writes while it hears nobody.
+func (g *living) relapse() {
+	if g.skews {
+		g.race()
+		return
+	}
+	g.add("copy %s", g.victim)
+	g.refill(g.anywhere())
+	g.now += []time.Duration{time.Second, 35 * time.Second, 35 * time.Second}[g.IntN(3)]
+	g.add("partition %s", g.victim)
+	g.add("restore %s %s", g.victim, g.one("database", "dump", "machine", "machine"))
+	g.now += 7 * time.Second
+	g.write(g.victim, "")
+	if g.maybe(6) {
+		g.mingle()
+	}
+	if g.maybe(3) {
+		g.add("heal %s %s", g.victim, g.witness)
+		g.pause(300, 3000)
+		g.mingle()
+	}
+}
+
+// rejoin keeps the victim away until both sides join each other's snapshot. Either may have deletions, or have forgotten them.
+func (g *living) rejoin() {
+	if g.maybe(3) {
+		g.refill(g.anywhere())
+		g.pause(300, 15000)
+	}
+	g.add("partition %s", g.victim)
+	g.mingle()
+	for range 20 {
+		g.add("ask w%s %s incr a 1", g.witness, g.witness)
+		g.add("ask w%s %s incr a 1", g.victim, g.victim)
+		g.now += 20 * time.Millisecond
+	}
+	g.now += 25 * time.Second
+	if g.maybe(5) {
+		g.mingle()
+	}
+	g.pause(300, 30000)
+}
+
+// lapse gives the records an end. The region that has set it may not hear of an extension before that.
+func (g *living) lapse() {
+	end := g.now + time.Duration(4+g.IntN(4))*time.Second
+	setter := g.anywhere()
+	g.write(setter, fmt.Sprint("until=", end))
+	if g.maybe(1) {
+		g.write(g.anywhere(), fmt.Sprint("until=", end+time.Duration(g.IntN(2))*time.Second))
+	}
+	g.now += 500 * time.Millisecond
+	if g.maybe(8) {
+		g.add("partition %s", g.one(setter, g.anywhere()))
+	}
+	g.falsify()
+	if g.maybe(7) {
+		g.pause(500, 500, 6000)
+		g.write(g.anywhere(), g.one("", "if ")+g.one("until=never", "until=9000h", fmt.Sprint("until=", end+20*time.Second)))
+	}
+	g.look(g.anywhere())
+	g.now = max(g.now, end+time.Duration(g.IntN(3000)-500)*time.Millisecond)
+	g.outlive()
+	g.rectify()
+}
+
+// outlive is what happens after an end.
+func (g *living) outlive() {
+	for range g.IntN(3) {
+		g.write(g.anywhere(), g.one("", "", "if"))
+		g.pause(100, 2000)
+	}
+	if g.maybe(2) {
+		g.hurt()
+	}
+	g.pause(3000, 10000, 40000)
+	g.look(g.anywhere())
+}
+
+// hurt restarts the victim, or has it lose its disks.
+func (g *living) hurt() {
+	if g.skews || g.maybe(5) {
+		g.add("kill %s", g.victim)
+	} else {
+		g.add("destroy %s", g.victim)
+	}
+	g.pause(50, 1500)
+	g.add("start %s", g.victim)
+	g.pause(1500, 8000, 8000)
+}
+
+// falsify may set the clock of a region wrong, and rectify sets all right.
+func (g *living) falsify() {
+	if g.skews {
+		g.add("skew %s %s", g.anywhere(), g.one("1h", "-1h", "3s", "-3s", "200ms"))
+	}
+}
+
+func (g *living) rectify() {
+	for _, name := range g.regions {
+		if g.skews {
+			g.add("skew %s 0s", name)
+		}
+	}
+}
