@@ -59,8 +59,12 @@ func (m *mortal) isOver(setter *operation, s sight, deletions []*operation, f fa
 }
 
 // follows reports whether there is one end, and the region of a write knew that it had come: it has deleted the record before.
+// A region that has met no other makes a deletion of its own, which may take that write.
 func (m *mortal) follows(w *operation, ends []*operation) bool {
 	if len(ends) != 1 || !w.knew(ends[0]) || w.Start-m.skew <= ends[0].ends {
+		return false
+	}
+	if m.rules.lives && slices.ContainsFunc(m.writes, func(x *operation) bool { return x.open() || unmet(x) }) {
 		return false
 	}
 	return !slices.ContainsFunc(slices.Concat(m.setters, m.deletions), func(rival *operation) bool {

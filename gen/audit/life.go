@@ -60,4 +60,4 @@ func (o *operation) outlived(d *operation) bool {
 
 // unmet reports whether a write was made by a region that had met no other since its start. If its stamp is the later one, it
 // survives a deletion that had not seen it.
-func unmet(w *operation) bool { return w.at.origin.Epoch >= 1<<16 && w.at.origin.Epoch%2 == 0 }
+func unmet(w *operation) bool { return w.at.origin.Unmet() }

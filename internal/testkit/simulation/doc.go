@@ -15,7 +15,7 @@
 //
 // A schedule has a step a line, in the words of `pangea chaos` where that has them: see verbs. A step may wait
 // for an event: "at 2s when eu commits of us stall eu 20s". Generate draws schedules, Vary changes known ones,
-// and Shrink makes one that fails small enough to be read.
+// Lives those with deletions and ends, and Shrink makes one that fails small enough to be read.
 //
 // A person changes topology.yaml: regions get it by a restart ("configure") or while they run ("change"). One that it
 // lacks leaves first, and the others get the file when it has. With a higher generation it is given up instead.
@@ -25,7 +25,7 @@
 // gen/audit judges what clients were told. Beyond that regions with equal vectors must hold equal rows at any
 // moment (I7), no entry may be applied before what its writer had seen (I6), no name may be given to two entries
 // that a region knows (I14), no stamp may be ahead of all clocks, and once all faults have ended all regions serve
-// everybody again. What docs/guarantees.md does not promise is excused: see excuses.
+// everybody again, and forget what was deleted. What docs/guarantees.md does not promise is excused: see excuses.
 // A region that has left excuses nothing: the others have all that it had.
 //
 // The seed decides how long messages take. What happens at one instant happens in any order, so a failure may
