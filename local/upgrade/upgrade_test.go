@@ -35,6 +35,7 @@ const stay = 20 * time.Second
 
 // A world of a release is upgraded region after region, under load; before the last one, another goes
 // back, and forth again. Nothing that clients were told is contradicted, and then the regions agree.
+// Deletions and expiries wait for the last region.
 func TestUpgrade_FromARelease(t *testing.T) {
 	for _, from := range []release{{commit: "be7cf63"}, {commit: "210faf3", texts: true}} {
 		t.Run(from.commit, func(t *testing.T) { upgrade(t, from) })
@@ -62,6 +63,7 @@ func upgrade(t *testing.T, from release) {
 	to("eu", w.new, "this build")
 	to("us", w.old, from.commit)
 	to("us", w.new, "this build")
+	w.waitForOlder(t)
 	to("ap", w.new, "this build")
 	w.lab(t, "world", "show")
 	if world := w.read(t, w.Topology().Regions[0], "/world"); !strings.Contains(world, `"agreed":true`) {
@@ -73,6 +75,7 @@ func upgrade(t *testing.T, from release) {
 	if got := w.read(t, w.Topology().Regions[0], "/profile/both"); strings.TrimSpace(got) != `{"key":"both","value":"lost"}` {
 		t.Errorf("the lost write is restored as %s", got)
 	}
+	w.deletes(t)
 	w.lab(t, "verify")
 	w.say(t, "done")
 }
