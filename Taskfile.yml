@@ -172,6 +172,11 @@ tasks:
     deps: [build]
     cmds: ['"{{.BIN}}/pangea" exp members {{.CLI_ARGS}}']
 
+  exp:records:
+    desc: 'List, delete and expire many records under load, and check that nothing is left: `task exp:records -- -short`'
+    deps: [build]
+    cmds: ['"{{.BIN}}/pangea" exp records {{.CLI_ARGS}}']
+
   exp:loss:
     desc: 'Kill and destroy regions under load, and measure what is lost of each class: `task exp:loss -- -rounds 2`'
     aliases: [loss]

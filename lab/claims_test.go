@@ -22,6 +22,7 @@ func TestExperiments_HoldTheirClaims(t *testing.T) {
 		{{"failback", "-away", "3s", "-subjects", "60", "-rate", "60"}},
 		{{"causal", "-pairs", "40"}},
 		{{"members", "-short"}},
+		{{"records", "-short"}},
 		{{"residency", "-short"}},
 	} {
 		t.Run(some[0][0], func(t *testing.T) {

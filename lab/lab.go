@@ -16,6 +16,7 @@ import (
 	"github.com/pangea-db/pangea/lab/members"
 	"github.com/pangea-db/pangea/lab/pairs"
 	"github.com/pangea-db/pangea/lab/pglogical"
+	"github.com/pangea-db/pangea/lab/records"
 	"github.com/pangea-db/pangea/lab/residency"
 	"github.com/pangea-db/pangea/lab/scale"
 	"github.com/pangea-db/pangea/lab/sessions"
@@ -27,7 +28,8 @@ import (
 func Experiments() experiment.Table {
 	return experiment.Table{
 		latency.Experiment(), pairs.LWW(), pairs.CRDT(), pairs.Partition(), sessions.RYW(), sessions.Causal(),
-		away.Failback(), away.Failover(), away.Ownership(), members.Experiment(), away.Loss(), residency.Experiment(), lag.Experiment(), soak.Experiment(),
+		away.Failback(), away.Failover(), away.Ownership(), members.Experiment(), away.Loss(), residency.Experiment(), records.Experiment(),
+		lag.Experiment(), soak.Experiment(),
 		catchup.Experiment(), scale.Experiment(), pglogical.Experiment(),
 	}
 }

@@ -1,0 +1,48 @@
+package records
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+
+	"github.com/pangea-db/pangea/internal/request"
+)
+
+func (t *trial) ask(r request.Request) (request.Answer, error) {
+	return t.Regions[t.Topology.Names()[0]].Ask(r)
+}
+
+// send writes n lines, in batches of a size.
+func (t *trial) send(ctx context.Context, n, size int, line func(i int) string) error {
+	for from := 0; from < n && ctx.Err() == nil; from += size {
+		var body []byte
+		lines := min(size, n-from)
+		for i := range lines {
+			body = append(append(body, line(from+i)...), '\n')
+		}
+		a, err := t.ask(request.Batch(body))
+		if err != nil {
+			return fmt.Errorf("write a batch: %w", err)
+		}
+		if done := bytes.Count(a.Lines, []byte(`{"status":200`)); done != lines {
+			return fmt.Errorf("write a batch: %d of %d lines were refused: %.300s", lines-done, lines, a.Lines)
+		}
+		t.Written += uint64(lines)
+	}
+	return nil
+}
+
+// fill writes n lines, and waits until all regions have them.
+func (t *trial) fill(ctx context.Context, n int, line func(i int) string) error {
+	const part = 100_000 // the others keep up
+	for from := 0; from < n; from += part {
+		t.Say("writing %d of %d", from, n)
+		if err := t.send(ctx, min(part, n-from), 1000, func(i int) string { return line(from + i) }); err != nil {
+			return err
+		}
+		if _, err := t.Settle(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}

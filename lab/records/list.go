@@ -1,0 +1,87 @@
+package records
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/pangea-db/pangea/internal/request"
+)
+
+// listing is one pass through all records.
+type listing struct {
+	Keys   int           `json:"keys"`
+	Listed int           `json:"listed"`   // in their place
+	Wrong  int           `json:"wrong"`    // elsewhere
+	First  time.Duration `json:"first_ns"` // median of the first hundred pages
+	Last   time.Duration `json:"last_ns"`
+}
+
+func listedKey(i int) string { return fmt.Sprintf("listed:%09d", i) }
+
+// list writes the records, and lists them.
+func (t *trial) list(ctx context.Context) error {
+	l := &t.Listing
+	l.Keys = t.Int("keys")
+	err := t.fill(ctx, l.Keys, func(i int) string {
+		return fmt.Sprintf(`{"op":"profile.put","key":%q,"value":{"n":%d}}`, listedKey(i), i)
+	})
+	if err != nil {
+		return err
+	}
+	t.Say("listing %d records", l.Keys)
+	var starts []string
+	for after, more := "", true; more && ctx.Err() == nil; more = after != "" {
+		starts = append(starts, after)
+		if after, err = t.countPage(after); err != nil {
+			return err
+		}
+	}
+	return t.timePages(starts[:min(len(starts), 100)], starts[max(0, len(starts)-100):])
+}
+
+func (t *trial) page(after string) (request.Answer, error) {
+	return t.ask(request.List("profile", request.Range{Prefix: "listed:", After: after, PageSize: 100}))
+}
+
+func (t *trial) countPage(after string) (next string, err error) {
+	a, err := t.page(after)
+	if err != nil {
+		return "", err
+	}
+	var items []struct{ Key string }
+	err = json.Unmarshal(a.Items, &items)
+	for _, item := range items {
+		if l := &t.Listing; item.Key == listedKey(l.Listed) {
+			l.Listed++
+		} else {
+			l.Wrong++
+		}
+	}
+	return a.Next, err
+}
+
+// timePages reads the first and the last pages by turns, so that a busy moment slows both.
+func (t *trial) timePages(first, last []string) error {
+	var took [2][]time.Duration
+	for i := range first {
+		for end, after := range []string{first[i], last[i]} {
+			begun := time.Now()
+			if _, err := t.page(after); err != nil {
+				return err
+			}
+			took[end] = append(took[end], time.Since(begun))
+		}
+	}
+	t.Listing.First, t.Listing.Last = median(took[0]), median(took[1])
+	return nil
+}
+
+func median(times []time.Duration) time.Duration {
+	if len(times) == 0 {
+		return 0
+	}
+	return slices.Sorted(slices.Values(times))[len(times)/2]
+}

@@ -1,0 +1,78 @@
+// Package records measures what lists, deletions and expiries cost, and checks that nothing is left of deleted records.
+package records
+
+import (
+	"context"
+	"time"
+
+	"github.com/urfave/cli/v3"
+
+	"github.com/pangea-db/pangea/lab/experiment"
+)
+
+const help = `Starts a fresh stack below .pangea/bench (yours must be down; its data stays), writes -keys
+profiles, and lists them in pages of 100. Then it measures writes at -rate, by turns alone,
+beside such a reader, and beside a client that deletes records in batches of 100.
+
+Then -sessions records of all classes end, as many are deleted, and so is a set of -tags
+tags, each while the writes go on. Last it deletes the stack.
+
+It exits with 1 unless all of this holds: each key is listed once; the last hundred pages take
+at most 1.5 times as long as the first hundred; no write is refused; within ten minutes no
+table of any region has a row of what has ended or was deleted; all regions hold the same.
+
+For example: pangea exp records -short`
+
+// Experiment is the one of lists, deletions and expiries.
+func Experiment() experiment.Experiment {
+	return experiment.Experiment{
+		Name:  "records",
+		Usage: "list a million records, delete many, let many end, and check that nothing is left",
+		Help:  help,
+		Flags: []cli.Flag{
+			&cli.IntFlag{Name: "keys", Value: 1_000_000, Usage: "records to list", Validator: experiment.AtLeast(20_000)},
+			&cli.IntFlag{Name: "sessions", Value: 100_000, Usage: "records that end, and records that are deleted", Validator: experiment.AtLeast(5)},
+			&cli.IntFlag{Name: "tags", Value: 1_000_000, Usage: "tags of the set that is deleted", Validator: experiment.AtLeast(1)},
+			&cli.FloatFlag{Name: "rate", Value: 500, Usage: "writes per second on all regions together", Validator: experiment.AtLeast(1.0)},
+			&cli.DurationFlag{Name: "duration", Value: 10 * time.Second, Usage: "how long one turn lasts", Validator: experiment.AtLeast(time.Second)},
+			&cli.IntFlag{Name: "rounds", Value: 3, Usage: "how often each turn is measured", Validator: experiment.AtLeast(1)},
+		},
+		Short: map[string]string{"keys": "20000", "sessions": "2000", "tags": "5000", "rate": "100", "duration": "2s", "rounds": "1"},
+		Takes: 12 * time.Minute, TakesShort: time.Minute,
+		Run: run,
+	}
+}
+
+// findings are what a run has measured.
+type findings struct {
+	Listing  listing   `json:"listing"`
+	Turns    []turn    `json:"turns"`
+	Removals []removal `json:"removals"`
+	Written  uint64    `json:"written"` // in batches
+	Differs  string    `json:"difference"`
+}
+
+// trial is a run in one world. Its client uses the first region.
+type trial struct {
+	*experiment.World
+	findings
+	deleted int // of the listed records
+}
+
+func run(ctx context.Context, l *experiment.Lab) error {
+	t := &trial{}
+	err := l.In(ctx, l.Base(), func(w *experiment.World) error {
+		t.World = w
+		for _, step := range []func(context.Context) error{t.list, t.takeTurns, t.endSessions, t.deleteSessions, t.deleteSet} {
+			if err := step(ctx); err != nil {
+				return err
+			}
+		}
+		t.Differs = w.Difference(ctx)
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return l.Record(t.record())
+}

@@ -1,0 +1,87 @@
+package records
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/pangea-db/pangea/gen"
+	"github.com/pangea-db/pangea/gen/measure"
+	"github.com/pangea-db/pangea/gen/workload"
+)
+
+// turn is the writes of the load while something else was done.
+type turn struct {
+	Beside string      `json:"beside"`
+	Rate   float64     `json:"rate"` // of records that were listed or deleted, per second
+	Writes measure.Row `json:"writes"`
+}
+
+// What is done beside the writes.
+const alone, reading, deleting = "alone", "beside a reader of pages", "beside deletions"
+
+func (t *trial) takeTurns(ctx context.Context) error {
+	after := ""
+	steps := map[string]func() error{
+		alone: func() error { time.Sleep(100 * time.Millisecond); return nil },
+		reading: func() error {
+			a, err := t.page(after)
+			after = a.Next
+			return err
+		},
+		deleting: func() error {
+			t.deleted += 100
+			return t.send(ctx, 100, 100, func(i int) string {
+				return fmt.Sprintf(`{"op":"profile.delete","key":%q}`, listedKey(t.Listing.Keys-t.deleted+i))
+			})
+		},
+	}
+	for round := range t.Int("rounds") {
+		for _, beside := range []string{alone, reading, deleting} {
+			t.Say("round %d: writes %s", round+1, beside)
+			if err := t.takeTurn(ctx, beside, steps[beside]); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// takeTurn repeats a step of 100 records beside the writes. Then it waits until the regions have forgotten what was deleted.
+func (t *trial) takeTurn(ctx context.Context, beside string, step func() error) error {
+	records, lasts := 0, t.Duration("duration")
+	writes, err := t.underLoad(ctx, func() (err error) {
+		for begun := time.Now(); time.Since(begun) < lasts && err == nil && ctx.Err() == nil; records += 100 {
+			err = step()
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	if beside == alone {
+		records = 0
+	}
+	t.Turns = append(t.Turns, turn{beside, float64(records) / lasts.Seconds(), writes})
+	if _, err := t.Settle(ctx); err != nil {
+		return err
+	}
+	_, err = t.awaitNoRows(ctx, "listed", "life")
+	return err
+}
+
+// underLoad does something while writes go straight to all regions, and returns how these fared.
+func (t *trial) underLoad(ctx context.Context, do func() error) (measure.Row, error) {
+	cfg := t.Load("load", workload.DefaultMix)
+	cfg.Workload.Reads, cfg.Places, cfg.Regions = 0, gen.Regions(t.Topology), nil
+	load, err := gen.New(cfg)
+	if err != nil {
+		return measure.Row{}, err
+	}
+	ctx, stop := context.WithCancel(ctx)
+	result := make(chan *gen.Result)
+	go func() { result <- load.Run(ctx) }()
+	err = do()
+	stop()
+	return (<-result).Report.Writes, err
+}
