@@ -9,6 +9,9 @@
 //
 //	Join(us, ours, theirs, …)    merges a peer's whole state, when its logs are no longer kept
 //
+// Each class has a file with its rules. What all share is the Life of a record: deletion.go and expiry.go apply its events,
+// joinlife.go joins it, and forget.go drops its tombstones.
+//
 // Local and remote events are applied by the same code, so every region treats a write in the same
 // way (I7). Package crdt decides each merge.
 //

@@ -51,16 +51,22 @@ func (p *Plan) writeRecord(w *region.Write) (region.Result, error) {
 	return result, err
 }
 
-// writeAnew deletes a record that has ended, and then plans a write to it. The deletion stays if the write is refused: readers
-// see no difference.
+// writeAnew deletes a record that has ended, and then plans a write to it. A write that is refused deletes nothing, as an
+// extension may be on its way: so it is tried on an empty record first.
 func (p *Plan) writeAnew(w *region.Write) (region.Result, error) {
-	deleted := p.deleteRecord(region.Ref{Class: w.Class(), Key: w.Key}, true)
-	anew := *w
+	anew, rules := *w, rulesOf(w.Class())
 	anew.Seen = nil
-	result, err := rulesOf(w.Class()).plan(p, &anew)
-	if errors.Is(err, text.ErrPlace) && w.Seen != nil {
-		err = text.ErrSeen
+	empty := NewRows()
+	empty.Want(&anew)
+	empty.Text[w.Key] = text.New(nil)
+	trial := NewPlan(NewCycle(p.self, empty), region.Entry{Origin: p.Entry.Origin, Seq: p.Entry.Seq}, p.floor, p.mode)
+	if _, err := rules.plan(trial, &anew); errors.Is(err, text.ErrPlace) && w.Seen != nil {
+		return region.Result{}, text.ErrSeen
+	} else if err != nil {
+		return region.Result{}, err
 	}
+	deleted := p.deleteRecord(region.Ref{Class: w.Class(), Key: w.Key}, true)
+	result, err := rules.plan(p, &anew)
 	result.Position = deleted.Position
 	return result, err
 }

@@ -136,7 +136,10 @@ func (w *livesWorld) do(k *keeper, writes ...region.Write) {
 	p := state.NewPlan(state.NewCycle(k.origin.Region, rows), entry, k.floor, state.HLC)
 	p.Now = w.now
 	for i := range writes {
-		_, _ = p.Do(&writes[i])
+		before := len(p.Entry.Events)
+		if _, err := p.Do(&writes[i]); err != nil && len(p.Entry.Events) > before {
+			w.fail("%+v is refused with %v, and has made %+v", writes[i], err, p.Entry.Events[before:])
+		}
 	}
 	if len(p.Entry.Events) == 0 {
 		return

@@ -45,7 +45,7 @@ func (p *Plan) Vector() crdt.Vector {
 	return v
 }
 
-// Do plans one write. After an error nothing has changed that a reader can see. Once the group is complete, the caller sets
+// Do plans one write. After an error nothing has changed. Once the group is complete, the caller sets
 // the vector of each result that is no replay to Vector.
 func (p *Plan) Do(w *region.Write) (region.Result, error) {
 	if !w.Class().Deletable() {
