@@ -28,7 +28,7 @@ func newCounters(s *Store) *table[string, crdt.Shares] {
 		},
 		batcher: batcher[string, crdt.Shares]{store: s, cache: cache, sql: rows + " where key = any($1) order by key", scan: scanCounters},
 		cells:   cells, put: putCounters, row: func(c crdt.Shares) state.Row { return state.Row{Counter: c} },
-		all:    rows + within("key") + " order by key, origin",
+		all:    rows + within("counter", "key") + " order by key, origin",
 		common: "select key, concat_ws('|', origin, p, n) from counter where ended is null",
 	}
 }

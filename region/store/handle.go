@@ -26,7 +26,7 @@ func newHandles(s *Store) handles {
 		batcher: batcher[string, crdt.Register]{store: s, sql: rows + " where name = any($1)", scan: scanRegisters},
 		cells:   func(r *state.Rows) map[string]*state.Cell[crdt.Register] { return r.Handle },
 		put:     putRegisters("handle", "name", "claimant"), row: registerRow,
-		all:    rows + within("name") + " order by name",
+		all:    rows + within("handle", "name") + " order by name",
 		common: "select name, concat_ws('|', stamp, origin, seq, ordinal, claimant is null, claimant) from handle",
 	}}
 }

@@ -24,7 +24,7 @@ func newPrefs(s *Store) *table[state.Member, crdt.Register] {
 		batcher: batcher[state.Member, crdt.Register]{store: s, cache: rowcache.Members(&s.cache, cells, registerValues()), sql: rows + " where key = any($1) order by key, field", scan: scanRegisters},
 		cells:   cells, put: putPrefs, row: registerRow,
 		some: someMembers("prefs", "field", "key, field, value, stamp, origin, seq, ordinal"),
-		all:  rows + within("key") + " order by key, field",
+		all:  rows + within("prefs", "key") + " order by key, field",
 		// Regions collect tombstones at different times.
 		common: "select key, concat_ws('|', stamp, origin, seq, ordinal, octet_length(field), field, value) from prefs where value is not null",
 	}

@@ -20,7 +20,7 @@ func newProfiles(s *Store) *table[string, crdt.Register] {
 		},
 		batcher: batcher[string, crdt.Register]{store: s, cache: rowcache.Single(&s.cache, cells, registerValues()), sql: rows + " where key = any($1)", scan: scanRegisters},
 		cells:   cells, put: putRegisters("profile", "key", "value"), row: registerRow,
-		all:    rows + within("key") + " order by key",
+		all:    rows + within("profile", "key") + " order by key",
 		common: "select key, concat_ws('|', stamp, origin, seq, ordinal, value) from profile",
 	}
 }

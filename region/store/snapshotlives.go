@@ -1,9 +1,9 @@
 package store
 
 import (
+	"fmt"
 	"iter"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
@@ -13,26 +13,25 @@ import (
 // lifePage is about how many parts of lives a snapshot reads at once.
 const lifePage = 1000
 
-// span is the keys after one, up to and including another.
+// span is the keys after one, up to and including another; to the end if that is "".
 type span struct{ after, last string }
 
-// within selects the keys of a span, in a column.
-func within(column string) string { return " where " + column + " > $1 and " + column + " <= $2" }
-
-// lastKey is not below any key: these are UTF-8 of at most 256 bytes.
-func lastKey() string { return strings.Repeat(string(utf8.MaxRune), 64) }
+// within selects the keys of a span, in a column of a table.
+func within(table, column string) string {
+	return fmt.Sprintf(" where %[2]s > $1 and %[2]s <= coalesce(nullif($2, ''), (select max(%[2]s) from %[1]s))", table, column)
+}
 
 // classRows yields the rows of a class, and among them the parts of its lives. A connection has one query at a time, so it
 // reads a page of these, and then the rows of the keys that the page spans.
 func (s *Snapshot) classRows(c class) iter.Seq2[state.Row, error] {
 	return func(yield func(state.Row, error) bool) {
-		for keys := (span{}); keys.last != lastKey(); {
+		for keys := (span{}); ; {
 			parts, next, err := s.parts(c.about().class, keys.last)
 			if err != nil {
 				yield(state.Row{}, unavailable("read the snapshot", err))
 				return
 			}
-			if keys = next; !s.interleave(parts, c.snapshot(s, keys), yield) {
+			if keys = next; !s.interleave(parts, c.snapshot(s, keys), yield) || keys.last == "" {
 				return
 			}
 		}
@@ -62,12 +61,12 @@ func (s *Snapshot) interleave(parts []state.Row, rows iter.Seq2[state.Row, error
 // parts reads all parts of the lives of the next keys, and the span of these. It leaves out what is cleared, as the rows of tags do.
 func (s *Snapshot) parts(class region.Class, after string) (parts []state.Row, keys span, err error) {
 	keys.after = after
-	err = s.tx.QueryRow(s.ctx, "select coalesce((select key from life where class = $1 and key > $2 order by key offset $3 limit 1), $4)",
-		class.String(), after, lifePage, lastKey()).Scan(&keys.last)
+	err = s.tx.QueryRow(s.ctx, "select coalesce((select key from life where class = $1 and key > $2 order by key offset $3 limit 1), '')",
+		class.String(), after, lifePage).Scan(&keys.last)
 	if err != nil {
 		return nil, keys, err
 	}
-	rows, _ := s.tx.Query(s.ctx, "select "+partColumns+" from life"+within("key")+" and class = $3 order by key, part", keys.after, keys.last, class.String())
+	rows, _ := s.tx.Query(s.ctx, "select "+partColumns+" from life"+within("life where class = $3", "key")+" and class = $3 order by key, part", keys.after, keys.last, class.String())
 	err = scanRegisters(rows, func(key, part string, r crdt.Register) error {
 		if !s.pins.Keep(class, key) && !strings.HasPrefix(part, state.ClearedPart) {
 			parts = append(parts, state.Row{Class: class, Key: key, Part: part, Register: r})

@@ -29,7 +29,7 @@ func newTags(s *Store) *table[state.Member, crdt.Dots] {
 		batcher: batcher[state.Member, crdt.Dots]{store: s, cache: cache, sql: rows + " where key = any($1) order by key, tag", scan: scanTags},
 		cells:   cells, put: putTags, row: func(dots crdt.Dots) state.Row { return state.Row{Dots: dots} },
 		some:   someMembers("tags", "tag", "key, tag, origin, ordinal, seq"),
-		all:    rows + within("key") + " and " + uncleared + " order by key, tag, origin",
+		all:    rows + within("tags", "key") + " and " + uncleared + " order by key, tag, origin",
 		common: "select key, concat_ws('|', origin, seq, ordinal, tag) from tags where " + uncleared,
 	}
 }

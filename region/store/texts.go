@@ -73,7 +73,7 @@ func (t *texts) fill(b *pgx.Batch, rows *state.Rows) {
 }
 
 func (t *texts) snapshot(s *Snapshot, keys span) iter.Seq2[state.Row, error] {
-	return snapshotRows(s, t.class, keys, "select "+textColumns+" from text_run"+within("key")+" order by key", scanTexts,
+	return snapshotRows(s, t.class, keys, "select "+textColumns+" from text_run"+within("text_run", "key")+" order by key", scanTexts,
 		func(runs []text.Run) state.Row { return state.Row{Runs: runs} })
 }
 
