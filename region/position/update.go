@@ -115,5 +115,5 @@ func (t *Tracker) meetAll(v View) {
 	if m.allHad == nil || !have.Covers(m.allHad) {
 		m.allHad = have
 	}
-	m.all = len(t.peers) > 0 && t.local.Applied.Covers(m.allHad)
+	m.all = t.local.Applied.Covers(m.allHad)
 }

@@ -136,7 +136,11 @@ func TestEpoch_EndsWhenAPeerContradicts(t *testing.T) {
 			if n := number(t, r.sql(t), "select count(*) from inbox where origin = 'us'"); n != 3 {
 				t.Errorf("%d entries of the old log are kept, want 3", n)
 			}
-			if p := second.write(t).Position; p.Origin.Epoch != 2 || p.Seq != 1 {
+			want := uint32(2)
+			if name == "with more entries" { // which the peer has applied, and this region not yet
+				want = crdt.FirstUnmet
+			}
+			if p := second.write(t).Position; p.Origin.Epoch != want || p.Seq != 1 {
 				t.Errorf("the next write is %v", p)
 			}
 		})
@@ -174,7 +178,11 @@ func TestEpoch_EndsWhenTheDatabaseIsPutBack(t *testing.T) {
 				}
 				return ""
 			})
-			if o := r.tracker.Local().Origin; o.Epoch != 2 {
+			want := uint32(2)
+			if put == older { // it lacks what the peer has applied
+				want = crdt.FirstUnmet
+			}
+			if o := r.tracker.Local().Origin; o.Epoch != want {
 				t.Errorf("the log goes on as %s", o)
 			}
 		})
@@ -401,5 +409,26 @@ func TestEpoch_EndsWhenWhatIsStoredRestsOnMore(t *testing.T) {
 				t.Errorf("the first write is %v", result.Position)
 			}
 		})
+	}
+}
+
+// What a region writes before it has applied what a peer had is an epoch of its own.
+func TestEpoch_IsUnmetUntilAPeerIsMet(t *testing.T) {
+	r := newRigWithPeer(t)
+	now := time.Now()
+	report := region.Report{
+		Origin: eu, Ready: true, Applied: crdt.Vector{eu: 1}, SentAt: now,
+		Echoes: map[string]region.Echo{"us": {Instance: "us", Round: math.MaxUint64, SentAt: now, ReceivedAt: now}},
+	}
+	r.tracker.Observe(report)
+	r.waitProven(t)
+	first := r.write(t).Position
+	if second := r.write(t).Position; !first.Origin.Unmet() || second.Origin != first.Origin {
+		t.Errorf("behind its peer the region writes %v and %v, want one unmet epoch", first, second)
+	}
+	report.Applied = crdt.Vector{} // its entry is lost
+	r.tracker.Observe(report)
+	if next := r.write(t).Position; next.Origin.Unmet() || next.Origin.Epoch <= first.Origin.Epoch {
+		t.Errorf("after it has met its peer the region writes %v, want a later epoch than %v that is not unmet", next, first)
 	}
 }
