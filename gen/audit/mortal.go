@@ -75,7 +75,7 @@ func (m *mortal) judge(members []*cell, a *answer, s sight) (first *fault) {
 			first = wrong
 		}
 	}
-	first.text = "by what its deletions and ends have left, " + first.text
+	first.text = "(without the writes that its deletions and ends have taken) " + first.text
 	first.proof = slices.Concat(first.proof, m.latest(s), m.ends(s))
 	return first
 }

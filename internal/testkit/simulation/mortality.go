@@ -64,11 +64,7 @@ func (g *living) scene() {
 
 // race has regions delete and write, some of which do not hear each other, maybe for longer than a deletion is kept.
 func (g *living) race() {
-	if g.maybe(5) {
-		g.add("partition %s %s", g.victim, g.one("", string(blackhole)))
-	} else {
-		g.isolate()
-	}
+	g.separate()
 	g.falsify()
 	g.mingle()
 	if g.maybe(4) {
@@ -82,6 +78,20 @@ func (g *living) race() {
 		g.mingle()
 	}
 	g.rectify()
+}
+
+// separate cuts the victim off, has it hear nobody while the others hear it, or hinders it in another way.
+func (g *living) separate() {
+	switch g.IntN(4) {
+	case 0, 1:
+		g.add("partition %s %s", g.victim, g.one("", string(blackhole)))
+	case 2:
+		for _, name := range g.regions[1:] {
+			g.add("partition %s>%s", name, g.victim)
+		}
+	default:
+		g.isolate()
+	}
 }
 
 // relapse restores the victim from before a deletion, which the others may have forgotten. It writes while it hears nobody.
