@@ -13,7 +13,7 @@ const (
 	formerLogs = `insert into positions (origin, stored, checksum, applied, ordinal)
 		select 'us.' || 40000 * n, 7, decode(repeat('00', 16), 'hex'), 7, 7 from generate_series(1, 999) n`
 	lastEpoch = `insert into positions (origin, stored, checksum, applied, ordinal) select 'us', seq, checksum, seq, ordinal from log_head;
-		update log_head set epoch = 40000000, seq = 0, ordinal = 0, checksum = decode(repeat('00', 16), 'hex')`
+		update log_head set epoch = 40000001, seq = 0, ordinal = 0, checksum = decode(repeat('00', 16), 'hex')`
 )
 
 // After a thousand restarts while a peer was away, an answer's vector still fits a header, and a
@@ -31,7 +31,7 @@ func TestVector_IsShortAfterAThousandRestarts(t *testing.T) {
 	w.StartAll(t)
 	for range 2 {
 		written := w.OK(t, "us", "PUT", "/profile/a", "2")
-		if v := written.Header.Get("X-Version-Vector"); len(v) > 100 || !strings.Contains(v, "us=40000000.") || v != written.Field("version_vector") {
+		if v := written.Header.Get("X-Version-Vector"); len(v) > 100 || !strings.Contains(v, "us=40000001.") || v != written.Field("version_vector") {
 			t.Errorf("a write at us is answered with a vector of %d bytes: %.200s", len(v), v)
 		}
 		read := w.OK(t, "eu", "GET", "/profile/a", "", "X-Min-Version-Vector", written.Header.Get("X-Version-Vector"), "Prefer", "wait=30")

@@ -126,7 +126,7 @@ func TestUpgrade_PutBackAfterAMigration(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}})
 	w.Stop(t, "us")
 	was := w.Number(t, "us", "select version from schema_version")
-	newer := w.Number(t, "us", "update schema_version set version = 8 returning version")
+	newer := w.Number(t, "us", "update schema_version set version = 9 returning version")
 	w.Launch(t, "us")
 	want := fmt.Sprintf("version %d of a newer build; this build knows %d", newer, newer-1)
 	regiontest.Eventually(t, regiontest.Patience, func() string {
