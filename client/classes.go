@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"strconv"
 
 	"github.com/pangea-db/pangea/internal/request"
@@ -179,4 +180,13 @@ type line struct {
 
 	Expires string `json:"expires,omitempty"`
 	IfMatch string `json:"if_match,omitempty"`
+}
+
+// checkRecordClass refuses a class whose records are not deleted and do not end.
+func checkRecordClass(class Class) error {
+	switch class {
+	case ClassProfile, ClassPrefs, ClassCounter, ClassTags, ClassText:
+		return nil
+	}
+	return fmt.Errorf("the class is %.40q, want profile, prefs, counter, tags or text", class)
 }

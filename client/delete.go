@@ -34,12 +34,3 @@ func (s *Session) Expires(ctx context.Context, class Class, key string) (time.Ti
 	a, err := s.do(ctx, request.Read(string(class), key))
 	return a.Expires, err
 }
-
-// checkRecordClass refuses a class whose records are not deleted and do not end.
-func checkRecordClass(class Class) error {
-	switch class {
-	case ClassProfile, ClassPrefs, ClassCounter, ClassTags, ClassText:
-		return nil
-	}
-	return fmt.Errorf("the class is %.40q, want profile, prefs, counter, tags or text", class)
-}

@@ -136,3 +136,16 @@ func (c *call) missing(ref region.Ref) error {
 	}
 	return nil
 }
+
+// rewrite repeats a write that lost. A text is appended.
+func (c *call) rewrite(lost region.Conflict) error {
+	switch region.ClassNamed(lost.Class) {
+	case region.Profile:
+		return c.replaceProfile(string(lost.Lost.Value))
+	case region.Prefs:
+		return c.changePrefs(lostFields(lost))
+	case region.Text:
+		return c.appendText(lost.Lost.Value)
+	}
+	return impossible.because("A lost claim of a %s is not made again: send the claim itself.", lost.Class)
+}

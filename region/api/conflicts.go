@@ -60,22 +60,7 @@ func (c *call) restoreConflict() error {
 		return err
 	}
 	c.key = lost.Key
-	switch lost.Class {
-	case region.Profile.String():
-		return c.replaceProfile(string(lost.Lost.Value))
-	case region.Prefs.String():
-		return c.changePrefs(lostFields(lost))
-	case region.Text.String():
-		if len(lost.Lost.Value) > region.MaxEdit {
-			return tooLarge.because("The text is too long for one edit: read it from GET /conflicts, and insert it in parts.")
-		}
-		w, err := splice(nil, nil, lost.Lost.Value, nil)
-		if err != nil {
-			return err
-		}
-		return c.editText(w)
-	}
-	return impossible.because("A lost claim of a %s is not made again: send the claim itself.", lost.Class)
+	return c.rewrite(lost)
 }
 
 // lostFields returns the field of a conflict or, if the write lost to a deletion, all of its fields.

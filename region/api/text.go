@@ -65,6 +65,18 @@ func (c *call) spliceText() (err error) {
 	return c.editText(w)
 }
 
+// appendText appends the letters of a JSON string.
+func (c *call) appendText(letters []byte) error {
+	if len(letters) > region.MaxEdit {
+		return tooLarge.because("The text is too long for one edit: read it from GET /conflicts, and insert it in parts.")
+	}
+	w, err := splice(nil, nil, letters, nil)
+	if err != nil {
+		return err
+	}
+	return c.editText(w)
+}
+
 func (c *call) editText(w region.Write) error {
 	c.cond.min = w.Seen
 	if err := c.catchUp(); err != nil {

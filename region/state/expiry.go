@@ -8,11 +8,6 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// hasLives reports whether a deletion wins against concurrent writes of a class. Otherwise it takes what its region had seen.
-func hasLives(class region.Class) bool {
-	return class == region.Profile || class == region.Prefs || class == region.Text
-}
-
 // setExpiry applies an event of the kind region.ExpirySet.
 func (c *Cycle) setExpiry(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	life, lives := c.Rows.life(region.Ref{Class: ev.Of, Key: ev.Key}), hasLives(ev.Of)

@@ -114,3 +114,8 @@ func (r *Row) member() Member { return Member{r.Key, r.Name} }
 
 // blank is an empty row of the same key.
 func (r *Row) blank() Row { return Row{Class: r.Class, Key: r.Key, Name: r.Name, Part: r.Part} }
+
+// hasLives reports whether a deletion wins against concurrent writes of a class. Otherwise it takes what its region had seen.
+func hasLives(class region.Class) bool {
+	return class == region.Profile || class == region.Prefs || class == region.Text
+}
