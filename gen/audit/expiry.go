@@ -40,9 +40,6 @@ func (m *mortal) isAverted(setter *operation, s sight) bool {
 	if unmet(setter) || !slices.ContainsFunc(replacing, func(x *operation) bool { return s.has(x) && !m.mayBeLate(x, setter) }) {
 		return false
 	}
-	if slices.ContainsFunc(m.refused, func(w *operation) bool { return w.Start < s.until && m.mayBeLate(w, setter) }) {
-		return false
-	}
 	return !slices.ContainsFunc(slices.Concat(m.writes, m.deletions), func(w *operation) bool {
 		return w != setter && !w.IfMatch && w.Start < s.until && m.mayBeLate(w, setter) && w.mayKnow(setter) && !slices.ContainsFunc(replacing, w.knew)
 	})

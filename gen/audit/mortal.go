@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/gen/history"
-	"github.com/pangea-db/pangea/gen/measure"
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
@@ -18,7 +17,6 @@ type mortal struct {
 	writes    []*operation // deletions aside
 	setters   []*operation // those of the writes that have X-Expires
 	deletions []*operation
-	refused   []*operation // writes that may have deleted the hidden record before they were refused
 }
 
 // standing is what deletions have made of a write.
@@ -46,8 +44,6 @@ func newMortals(ops []*operation, skew time.Duration) map[place]*mortal {
 	for _, o := range ops {
 		if m := all[o.place()]; m != nil && o.write() {
 			m.add(o)
-		} else if m != nil && o.Outcome == measure.Refused && !o.read() && !o.IfMatch {
-			m.refused = append(m.refused, o)
 		}
 	}
 	return all
@@ -142,7 +138,7 @@ func (m *mortal) observed(s sight) fate {
 // unsent is how many events the record may have cost beyond one for each write, if there were so many logs.
 func (m *mortal) unsent(logs int64) (n int64) {
 	if len(m.setters) > 0 { // the ends, a deletion and its end in each log, and the same by who finds the record hidden
-		n = int64(len(m.setters))*(1+2*logs) + 2*int64(len(m.writes)+len(m.deletions)+len(m.refused))
+		n = int64(len(m.setters))*(1+2*logs) + 2*int64(len(m.writes)+len(m.deletions))
 	}
 	for _, w := range m.writes {
 		if m.rules.lives && (w.open() || unmet(w)) { // it is committed again if it outlives what had replaced it

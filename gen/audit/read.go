@@ -23,12 +23,28 @@ import (
 // read reads regions again that moved while they were read, as a late write moves them, until Wait
 // is over.
 func (a *reader) read(ctx context.Context) (*State, error) {
+	select {
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	case <-time.After(a.untilQuiet()):
+	}
 	for begun := time.Now(); ; {
 		state, err := a.look(ctx, begun)
 		if !errors.Is(err, errMoved) || time.Since(begun) >= a.Wait {
 			return state, err
 		}
 	}
+}
+
+// untilQuiet is how long the regions may still delete records that end soon after the run.
+func (a *reader) untilQuiet() (wait time.Duration) {
+	const soon, deletedWithin = time.Minute, 3 * time.Second
+	for i := range a.History.Records {
+		if end, err := time.Parse(time.RFC3339, a.History.Records[i].Expires); err == nil && time.Until(end) < soon {
+			wait = max(wait, time.Until(end.Add(deletedWithin)))
+		}
+	}
+	return wait
 }
 
 // errMoved is of regions that were not the same before and after they were read.
