@@ -23,6 +23,7 @@ type Report struct {
 	Unproven  bool        // it asks what peers store of its log, to know whether it may continue it (I14)
 	Salvaging bool        // its stream may have entries of its former logs that no region stores
 	Doubtful  bool        // its database may lack decisions about handles that a peer knows
+	Unmet     bool        // it may lack deletions that others have forgotten
 	Round     uint64      // how often the process has started to ask its peers (I13)
 	Format    byte        // the newest format of entries that it reads; older builds send 0, which means 1
 	SentAt    time.Time   // its physical clock

@@ -49,6 +49,9 @@ func (v View) Stable() crdt.Vector {
 	return v.lowest(v.peers, func(p *peer) crdt.Vector { return p.stable.settled })
 }
 
+// HearsAll reports whether every peer has reported lately. One that has not may have been restored since, and lack what is Stable.
+func (v View) HearsAll() bool { return len(v.which(v.hears)) == len(v.peers) }
+
 // CompleteUntil is a time by WorldClock up to which all that any region has written is applied here. It is the zero time until
 // every peer was heard.
 func (v View) CompleteUntil() time.Time {

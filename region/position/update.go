@@ -1,7 +1,6 @@
 package position
 
 import (
-	"slices"
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
@@ -15,7 +14,6 @@ func (t *Tracker) update() {
 	t.settle(v)
 	t.measure(v)
 	t.meet(v)
-	t.meetAll(v)
 	t.broadcast()
 }
 
@@ -78,42 +76,22 @@ func (t *Tracker) measure(v View) {
 	}
 }
 
-// meet compares this region with the peers until it has applied what one of them had.
+// meet compares this region with each peer, and with all together: of regions that start at once none has met another.
 func (t *Tracker) meet(v View) {
 	m := &t.meeting
-	if m.done || t.local == nil {
+	if m.ready.done && m.met.done || t.local == nil {
 		return
 	}
-	for _, p := range t.which(v.hears) {
-		if !v.answers(p) || !p.report.Ready {
-			continue
+	answering, all := t.which(func(p *peer) bool { return v.hears(p) && v.answers(p) }), crdt.Vector{}
+	for _, p := range answering {
+		if all.Join(p.report.Applied); p.report.Ready {
+			m.ready.compare(p.name, p.report.Applied, t.local.Applied)
 		}
-		had := m.had[p.name]
-		if had == nil || !p.report.Applied.Covers(had) {
-			had = p.report.Applied
+		if p.report.Ready && !p.report.Unmet {
+			m.met.compare(p.name, p.report.Applied, t.local.Applied)
 		}
-		if m.had == nil {
-			m.had = map[string]crdt.Vector{}
-		}
-		m.had[p.name], m.done = had, m.done || t.local.Applied.Covers(had)
 	}
-	if m.done {
-		m.had = nil
+	if len(answering) == len(t.peers) {
+		m.met.compare("", all, t.local.Applied)
 	}
-}
-
-// meetAll is meet for regions that start together, of which none may be ready yet: it compares this one with all of them.
-func (t *Tracker) meetAll(v View) {
-	m := &t.meeting
-	if m.done || m.all || t.local == nil || slices.ContainsFunc(t.peers, func(p *peer) bool { return !v.hears(p) || !v.answers(p) }) {
-		return
-	}
-	have := crdt.Vector{}
-	for _, p := range t.peers {
-		have.Join(p.report.Applied)
-	}
-	if m.allHad == nil || !have.Covers(m.allHad) {
-		m.allHad = have
-	}
-	m.all = t.local.Applied.Covers(m.allHad)
 }

@@ -56,7 +56,7 @@ func (f *facts) clone() *facts {
 	if f.witness != nil {
 		c.witness = new(*f.witness)
 	}
-	c.removed, c.flows, c.meeting.had = maps.Clone(f.removed), maps.Clone(f.flows), maps.Clone(f.meeting.had)
+	c.removed, c.flows, c.meeting = maps.Clone(f.removed), maps.Clone(f.flows), f.meeting.clone()
 	c.receipts.open = slices.Clone(f.receipts.open)
 	return &c
 }

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -44,21 +43,6 @@ func (v View) newerBuild(name string) string {
 	return ""
 }
 
-// meeting is whether the region has applied, since its database was opened, what another region had then. One that
-// was put back from an older copy may lack letters that all others have seen removed, and forgotten: it must make no edit
-// of such a text (package text).
-type meeting struct {
-	had  map[string]crdt.Vector // by peer, what it had applied when it first answered; later, if it has lost some of that
-	done bool
-
-	allHad crdt.Vector // the same of all peers together, ready or not
-	all    bool        // that is applied
-}
-
-// Met reports whether the region has applied every deletion that others may have forgotten. Until then it writes an unmet epoch
-// (crdt.Origin.Unmet).
-func (v View) Met() bool { return len(v.peers) == 0 || v.meeting.done || v.meeting.all }
-
 // WhyUndeletable says why the region must not write a deletion or an expiry now; "" if it may.
 func (v View) WhyUndeletable() string {
 	switch older := v.PeersWithout(region.Reads(region.DeletionFormat)); {
@@ -82,9 +66,9 @@ func (v View) WhyUnwritable(class region.Class) string {
 	switch {
 	case len(older) > 0:
 		return fmt.Sprintf("an older build, which lacks the class %s, runs in %s", class, strings.Join(older, " and "))
-	case class != region.Text || len(v.peers) == 0 || v.meeting.done:
+	case class != region.Text || len(v.peers) == 0 || v.meeting.ready.done:
 		return ""
-	case len(v.meeting.had) == 0:
+	case len(v.meeting.ready.had) == 0:
 		return "no other region has been in reach since this one started"
 	}
 	return "what other regions had when this one started is still being applied"

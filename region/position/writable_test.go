@@ -75,3 +75,18 @@ func TestUneditable_WhatTheOtherHadIsLost(t *testing.T) {
 	tracker.Advance(has(us, 3, crdt.Vector{eu: 4, again: 1}))
 	wantUneditable(t, tracker, "")
 }
+
+// Two regions that were restored at once lack the same deletions.
+func TestMet_NotByAPeerThatIsUnmet(t *testing.T) {
+	tracker := track("us", 0, "ap", "eu")
+	tracker.Advance(has(us, 0, nil))
+	r := report(eu, 0, nil)
+	r.Ready, r.Unmet = true, true
+	if tracker.Observe(r); tracker.Look().Met() {
+		t.Error("the region is met by a peer that is unmet")
+	}
+	r.Unmet = false
+	if tracker.Observe(r); !tracker.Look().Met() {
+		t.Error("the region is not met by a peer that is met")
+	}
+}

@@ -24,6 +24,7 @@ type report struct {
 	Unproven  bool            `json:"unproven,omitempty"`
 	Salvaging bool            `json:"salvaging,omitempty"`
 	Doubtful  bool            `json:"doubtful,omitempty"`
+	Unmet     bool            `json:"unmet,omitempty"`
 	Round     uint64          `json:"round"`
 	Format    byte            `json:"format,omitempty"`
 	SentAt    time.Time       `json:"sent_at"`
@@ -74,7 +75,7 @@ func encodeReport(r region.Report, since time.Time) ([]byte, error) {
 		Origin: r.Origin, Instance: r.Instance, Head: head(r.Head),
 		Stored: vector(r.Stored), Applied: vector(r.Applied), Ordinals: vector(r.Ordinals),
 		Rests: vector(r.Rests), Floors: vector(r.Floors),
-		Ready: r.Ready, Needs: r.Needs, Unproven: r.Unproven, Salvaging: r.Salvaging, Doubtful: r.Doubtful,
+		Ready: r.Ready, Needs: r.Needs, Unproven: r.Unproven, Salvaging: r.Salvaging, Doubtful: r.Doubtful, Unmet: r.Unmet,
 		Round: r.Round, Format: r.Format, SentAt: r.SentAt, Since: since,
 		Echoes: make(map[string]echo, len(r.Echoes)), Sums: r.Sums, World: r.World,
 		Vote: r.Vote, Proposes: r.Proposes, Able: r.Able, Resigned: r.Resigned, Folds: r.Folds, Ask: r.Ask,
@@ -97,7 +98,7 @@ func decodeReport(payload []byte) (region.Report, error) {
 		Origin: w.Origin, Instance: w.Instance, Head: region.Head(w.Head),
 		Stored: crdt.Vector(w.Stored), Applied: crdt.Vector(w.Applied), Ordinals: crdt.Vector(w.Ordinals),
 		Rests: crdt.Vector(w.Rests), Floors: crdt.Vector(w.Floors),
-		Ready: w.Ready, Needs: w.Needs, Unproven: w.Unproven, Salvaging: w.Salvaging, Doubtful: w.Doubtful,
+		Ready: w.Ready, Needs: w.Needs, Unproven: w.Unproven, Salvaging: w.Salvaging, Doubtful: w.Doubtful, Unmet: w.Unmet,
 		Round: w.Round, Format: w.Format, SentAt: w.SentAt,
 		Echoes: make(map[string]region.Echo, len(w.Echoes)), Sums: w.Sums, World: w.World,
 		Vote: w.Vote, Proposes: w.Proposes, Able: w.Able, Resigned: w.Resigned, Folds: w.Folds, Ask: w.Ask,

@@ -40,6 +40,9 @@ func (h *housekeeper) forgetLives(ctx context.Context) (more bool, err error) {
 	}
 	view := w.tracker.Look()
 	horizon := state.Horizon{Stable: view.Stable(), Past: crdt.StampAt(view.EarliestClock())}
+	if !view.HearsAll() {
+		horizon.Stable = nil
+	}
 	due := r.sort(page, horizon)
 	if len(due) == 0 {
 		return true, nil

@@ -1,0 +1,45 @@
+package position
+
+import (
+	"maps"
+
+	"github.com/pangea-db/pangea/crdt"
+)
+
+// meeting is whether the region has applied, since its database was opened, what other regions had then. One that was put back
+// from an older copy may lack removed letters and deletions that all others have forgotten.
+type meeting struct {
+	ready encounter // with a peer that is ready: until then the region must make no edit of a text (package text)
+	met   encounter // with a peer that is ready and has met others itself, or with all peers: see View.Met
+}
+
+func (m meeting) clone() meeting {
+	m.ready.had, m.met.had = maps.Clone(m.ready.had), maps.Clone(m.met.had)
+	return m
+}
+
+// encounter is whether the region has applied what one of some peers had.
+type encounter struct {
+	had  map[string]crdt.Vector // by peer, what it had applied when it first counted; later, if it has lost some of that
+	done bool
+}
+
+// compare takes up what a peer has applied, and what this region has.
+func (e *encounter) compare(peer string, theirs, ours crdt.Vector) {
+	if e.done {
+		return
+	}
+	if e.had == nil {
+		e.had = map[string]crdt.Vector{}
+	}
+	if had := e.had[peer]; had == nil || !theirs.Covers(had) {
+		e.had[peer] = theirs
+	}
+	if e.done = ours.Covers(e.had[peer]); e.done {
+		e.had = nil
+	}
+}
+
+// Met reports whether the region has applied the deletions that others may have forgotten. Until then it writes an unmet epoch
+// (crdt.Origin.Unmet).
+func (v View) Met() bool { return len(v.peers) == 0 || v.meeting.met.done }
