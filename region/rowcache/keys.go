@@ -13,10 +13,11 @@ const (
 // others. It is a scalable Bloom filter (Almeida et al., 2007), 10 bits for each key: each
 // filter has room for twice as many keys as the one before.
 type keySet struct {
-	filters  []*bloom.BloomFilter
-	room     int    // for keys in the last filter
-	read     string // the table's keys up to here are in it
-	complete bool   // and so are all others
+	filters        []*bloom.BloomFilter
+	room           int    // for keys in the last filter
+	read           string // the table's keys up to here are in it
+	complete       bool   // and so are all others
+	added, deleted int    // keys, and rows
 }
 
 func (s *keySet) add(key string) {
@@ -27,8 +28,15 @@ func (s *keySet) add(key string) {
 		s.room = firstKeys << len(s.filters)
 		s.filters = append(s.filters, bloom.NewWithEstimates(uint(s.room), falsePositives))
 	}
-	s.room--
+	s.room, s.added = s.room-1, s.added+1
 	s.filters[len(s.filters)-1].AddString(key)
+}
+
+// drop notes that a row was deleted. A filter cannot forget a key, so the set begins anew when most of its keys may be gone.
+func (s *keySet) drop() {
+	if s.deleted++; s.complete && s.deleted > max(firstKeys, s.added/2) {
+		*s = keySet{}
+	}
 }
 
 // has may be wrong about a key that was never added, but not about one that was.

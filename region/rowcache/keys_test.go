@@ -29,3 +29,15 @@ func TestKeySet(t *testing.T) {
 		t.Errorf("%d filters, want 4", len(k.filters))
 	}
 }
+
+// Keys that come and go, as those of sessions do, take no more memory in time.
+func TestKeySet_BeginsAnewWhenMostAreDeleted(t *testing.T) {
+	k := keySet{}
+	for i := range 20 * firstKeys {
+		k.complete = true // as after the table's keys were read
+		k.add(fmt.Sprint(i))
+		if k.drop(); len(k.filters) > 2 {
+			t.Fatalf("%d filters after %d keys, of which none is left", len(k.filters), i)
+		}
+	}
+}

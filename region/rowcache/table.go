@@ -113,6 +113,8 @@ func (t *Table[K, R]) update(rows *state.Rows, _ crdt.Vector) {
 		o, known := t.get(m.Key)
 		if n, _ := t.values.Measure(cell.Now); n > 0 && len(o.rows) == 0 {
 			t.keys.add(m.Key)
+		} else if was, _ := t.values.Measure(cell.Was); n == 0 && was > 0 {
+			t.keys.drop()
 		}
 		if known || t.single {
 			t.put(m.Key, t.with(o, m.Name, cell.Now))
