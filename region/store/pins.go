@@ -82,6 +82,7 @@ func (c *classes) sharedPrefixes() string {
 			if !l.class.Pinnable() {
 				return ""
 			}
-			return fmt.Sprintf("select '%[1]s', (select key from %[1]s where key >= spelled order by key limit 1)", l.table)
+			return fmt.Sprintf(`select '%[1]s', (select key from %[1]s where key >= spelled order by key limit 1)
+				union all select 'life', (select key from life where class = '%[2]s' and key >= spelled order by key limit 1)`, l.table, l.class)
 		}) + ") next(name, key) where starts_with(key, spelled)"
 }
