@@ -110,6 +110,9 @@ func parseExpiry(name, value string) (region.Expiry, error) {
 	if _, fits := region.ExpiryAt(t).Time(); err != nil || !fits {
 		return "", malformed.because("Send %s as a time with its zone, such as 2026-12-24T00:00:00Z, or as never, not %.40q.", name, value)
 	}
+	if t.Unix() < 0 { // such as the zero time of Go
+		return "", malformed.because("Send %s as a time from 1970 on, or as never, not %.40q.", name, value)
+	}
 	return region.ExpiryAt(t), nil
 }
 
