@@ -10,7 +10,12 @@ type Deletion struct {
 	Meta
 	// Expired: the record had reached its end. Such deletions with one stamp are the same deletion, whoever made them.
 	Expired bool
+	// Deps is what its region had applied.
+	Deps Vector
 }
+
+// Saw reports whether the region of d had seen a write.
+func (d Deletion) Saw(write Meta) bool { return write.SeenBy(d.Origin, d.Deps) }
 
 // Life names the present life of a record by the latest deletion: the record consists of the writes that had seen it. There are
 // several only if they are the same one, sorted by origin. The zero Life is that of a record that was never deleted, or whose
@@ -63,6 +68,11 @@ func (l Life) Admits(write Meta, deps Vector) bool {
 // Spares reports whether a write belongs to the life although it had not seen the deletion: it is later, and of an unmet epoch.
 // Its region may have been restored from before deletions that others have forgotten, and those regions cannot refuse the write.
 func (l Life) Spares(write Meta) bool { return write.Origin.Unmet() && write.Stamp > l.Stamp() }
+
+// Saw reports whether a write was seen by the deletion, or by one that is the same.
+func (l Life) Saw(write Meta) bool {
+	return slices.ContainsFunc(l, func(d Deletion) bool { return d.Saw(write) })
+}
 
 // BegunIn reports whether the life has begun in a state that has applied v.
 func (l Life) BegunIn(v Vector) bool {

@@ -2,6 +2,7 @@ package crdt_test
 
 import (
 	"maps"
+	"reflect"
 	"slices"
 	"testing"
 
@@ -29,7 +30,7 @@ func TestLife_JoinLaws(t *testing.T) {
 		for law, sides := range map[string][2]crdt.Life{
 			"order": {a.Join(b), b.Join(a)}, "repetition": {a.Join(a), a}, "grouping": {a.Join(b).Join(c), a.Join(b.Join(c))},
 		} {
-			if !slices.Equal(sides[0], sides[1]) {
+			if !reflect.DeepEqual(sides[0], sides[1]) {
 				t.Fatalf("%s: %v and %v", law, sides[0], sides[1])
 			}
 		}

@@ -44,10 +44,13 @@ func (counter) join(j *joint, ours, theirs *Row) {
 }
 
 func (counter) wantRecord(r *Rows, key string, _ bool) { want(r.Counter, key) }
-func (counter) exists(c *Cycle, key string) bool       { return c.Rows.Counter[key].Now.Exists() }
-func (counter) describe(p *Plan, ev *region.Event)     { ev.Taken = p.Rows.Counter[ev.Key].Now.Live() }
+func (counter) missing(c *Cycle, key string) error {
+	return goneUnless(c.Rows.Counter[key].Now.Exists())
+}
+
+func (counter) describe(p *Plan, ev *region.Event) { ev.Taken = p.Rows.Counter[ev.Key].Now.Live() }
 
 func (counter) delete(c *Cycle, d *deletion) {
-	c.Rows.Counter[d.Key].Now.Take(d.Meta, d.taken, d.deps)
+	c.Rows.Counter[d.Key].Now.Take(d.Meta, d.taken, d.Deps)
 	d.life.Begun = d.life.Begun.Join(crdt.Life{d.Deletion})
 }

@@ -11,12 +11,19 @@ import (
 type records interface {
 	// wantRecord adds the rows that a deletion needs or, unless all is set, those that tell whether the record exists.
 	wantRecord(r *Rows, key string, all bool)
-	// exists reports whether a record exists, as region.Item.Exists does.
-	exists(c *Cycle, key string) bool
+	// missing returns nil if a record exists as in region.Item, and otherwise region.ErrGone; a region.NotYet if that is not known.
+	missing(c *Cycle, key string) error
 	// describe adds what the deletion of a record in its present state has to say.
 	describe(p *Plan, ev *region.Event)
 	// delete applies a deletion.
 	delete(c *Cycle, d *deletion)
+}
+
+func goneUnless(exists bool) error {
+	if exists {
+		return nil
+	}
+	return region.ErrGone
 }
 
 // deletion is an event of the kind region.RecordDelete that is being applied.
@@ -24,7 +31,6 @@ type deletion struct {
 	region.Ref
 	crdt.Deletion
 	taken crdt.Counter
-	deps  crdt.Vector
 	life  *Life // of the record
 	ended Life  // the life that it has ended; set by begin
 }
@@ -32,7 +38,7 @@ type deletion struct {
 func (c *Cycle) delete(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	ref := region.Ref{Class: ev.Of, Key: ev.Key}
 	recordsOf(ev.Of).delete(c, &deletion{
-		Ref: ref, Deletion: crdt.Deletion{Meta: at, Expired: ev.Expired}, taken: ev.Taken, deps: deps, life: c.Rows.life(ref),
+		Ref: ref, Deletion: crdt.Deletion{Meta: at, Expired: ev.Expired, Deps: deps}, taken: ev.Taken, life: c.Rows.life(ref),
 	})
 }
 
@@ -48,11 +54,9 @@ func (d *deletion) begin() bool {
 	return true
 }
 
-func (d *deletion) saw(write crdt.Meta) bool { return write.SeenBy(d.Origin, d.deps) }
-
 // survivor returns what the new life keeps of a field that had r.
 func (d *deletion) survivor(field string, r crdt.Register) crdt.Register {
-	if kept := d.ended.survivor(field, r, d.life.Begun); !d.saw(kept.Meta) {
+	if kept := d.ended.survivor(field, r, d.life.Begun); !d.Saw(kept.Meta) {
 		return kept
 	}
 	return crdt.Register{}
@@ -62,7 +66,7 @@ func (d *deletion) survivor(field string, r crdt.Register) crdt.Register {
 // set the end wrote it after the end.
 func (d *deletion) meant(write crdt.Meta) bool {
 	late := d.Expired && write.Stamp.Time().After(d.Stamp.Time()) && write.Origin.Region != d.ended.Expiry.Origin.Region
-	return d.saw(write) && !late
+	return d.Saw(write) && !late
 }
 
 // clear applies a deletion that has begun a life to a register.

@@ -25,9 +25,10 @@ func (p *Plan) writeRecord(w *region.Write) (region.Result, error) {
 	ref := region.Ref{Class: w.Class(), Key: w.Key}
 	life := p.Rows.life(ref)
 	ended := life.Expires().Passed(p.Now)
+	if err := p.checkExists(w, ended); err != nil {
+		return region.Result{}, err
+	}
 	switch {
-	case w.MustExist && (ended || !recordsOf(ref.Class).exists(p.Cycle, w.Key)):
-		return region.Result{}, region.ErrGone
 	case w.Op == region.DeleteRecord:
 		return p.deleteRecord(ref, false), nil
 	case w.Op == region.ExpireRecord && life.Expiry.Value == w.Value:
@@ -46,8 +47,18 @@ func (p *Plan) writeRecord(w *region.Write) (region.Result, error) {
 	return result, err
 }
 
-// writeAnew deletes a record that has ended, and then plans a write to it. A write that is refused deletes nothing, as an
-// extension may be on its way: so it is tried on an empty record first.
+func (p *Plan) checkExists(w *region.Write, ended bool) error {
+	switch {
+	case !w.MustExist:
+		return nil
+	case ended:
+		return region.ErrGone
+	}
+	return recordsOf(w.Class()).missing(p.Cycle, w.Key)
+}
+
+// writeAnew deletes a record that has ended, and then plans a write to it. A write that is refused or changes nothing deletes
+// nothing, as an extension may be on its way: so it is tried on an empty record first.
 func (p *Plan) writeAnew(w *region.Write) (region.Result, error) {
 	anew, rules := *w, rulesOf(w.Class())
 	anew.Seen = nil
@@ -55,10 +66,11 @@ func (p *Plan) writeAnew(w *region.Write) (region.Result, error) {
 	empty.Want(&anew)
 	empty.Text[w.Key] = text.New(nil)
 	trial := NewPlan(NewCycle(p.self, empty), region.Entry{Origin: p.Entry.Origin, Seq: p.Entry.Seq}, p.floor, p.mode)
-	if _, err := rules.plan(trial, &anew); errors.Is(err, text.ErrPlace) && w.Seen != nil {
-		return region.Result{}, text.ErrSeen
-	} else if err != nil {
-		return region.Result{}, err
+	switch result, err := rules.plan(trial, &anew); {
+	case errors.Is(err, text.ErrPlace) && w.Seen != nil:
+		return result, text.ErrSeen
+	case err != nil || len(trial.Entry.Events) == 0 && w.Expires == "":
+		return result, err
 	}
 	deleted := p.deleteRecord(region.Ref{Class: w.Class(), Key: w.Key}, true)
 	result, err := rules.plan(p, &anew)
@@ -82,7 +94,7 @@ func (p *Plan) deleteRecord(ref region.Ref, ended bool) region.Result {
 		ev.Stamp = max(ev.Stamp, p.floor).Next(p.Entry.CommittedAt)
 	}
 	result := p.emit(ev)
-	if life.Expires() != "" { // by the least stamp that does it: a concurrent write stays, and so does its expiry
+	if life.Expires() != "" { // of a counter or tags. By the least stamp, so that an expiry which was written later stays
 		p.emit(region.Event{Kind: region.ExpirySet, Of: ref.Class, Key: ref.Key, Null: true, Stamp: life.Expiry.Stamp + 1})
 	}
 	return result

@@ -73,7 +73,7 @@ func (j *joint) finish() {
 // field merges two registers of a profile or prefs. The result is empty if nothing is left.
 func (j *joint) field(ours, theirs *Row) crdt.Register {
 	a, b := j.alive(ours.Name, ours.Register, theirs.Register)
-	if was := ours.Register; a != was && j.theirs[was.Origin] < was.Seq {
+	if was := ours.Register; a != was && !j.record.now.Begun.Saw(was.Meta) {
 		j.loseToDeletion(ours.Class, ours.member(), was, j.record.now.Begun[0].Meta)
 	}
 	merge := crdt.JoinField

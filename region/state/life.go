@@ -32,8 +32,8 @@ const (
 )
 
 const (
-	expiryField = "\t"      // the expiry among Shadows: no field has such a name
-	expired     = "expired" // the value of a deletion's register, unless that is null
+	expiryField = "\t"       // the expiry among Shadows: no field has such a name
+	expired     = "expired " // may begin the value of a deletion's register, which is its dependencies
 )
 
 // Expires is when the record ends; "" if it does not.
@@ -57,9 +57,9 @@ func (l *Life) Parts() map[string]crdt.Register {
 	}
 	parts := map[string]crdt.Register{}
 	for _, d := range l.Begun {
-		r := crdt.Register{Meta: d.Meta, Null: true}
+		r := crdt.Register{Meta: d.Meta, Value: d.Deps.Canonical()}
 		if d.Expired {
-			r.Value, r.Null = expired, false
+			r.Value = expired + r.Value
 		}
 		parts[deletedPart+d.Origin.String()] = r
 	}
@@ -79,7 +79,9 @@ func (l *Life) Parts() map[string]crdt.Register {
 func (l *Life) Add(part string, r crdt.Register) {
 	switch kind, field, _ := strings.Cut(part, ":"); kind + ":" {
 	case deletedPart:
-		l.Begun = l.Begun.Join(crdt.Life{{Meta: r.Meta, Expired: !r.Null}})
+		seen, ended := strings.CutPrefix(r.Value, expired)
+		deps, _ := crdt.ParseVector(seen) // without them, writes that it had seen are listed as conflicts
+		l.Begun = l.Begun.Join(crdt.Life{{Meta: r.Meta, Expired: ended, Deps: deps}})
 	case ExpiresPart + ":":
 		l.Expiry = r
 	case shadowPart:

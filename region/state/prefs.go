@@ -1,6 +1,7 @@
 package state
 
 import (
+	"math"
 	"slices"
 
 	"github.com/pangea-db/pangea/crdt"
@@ -67,11 +68,15 @@ func (j *joint) removed(r crdt.Register) crdt.Register {
 }
 
 func (prefs) wantRecord(r *Rows, key string, all bool) {
-	r.wantMembers(region.Ref{Class: region.Prefs, Key: key}, all)
+	n := 1
+	if all {
+		n = math.MaxInt32
+	}
+	r.wantMembers(region.Ref{Class: region.Prefs, Key: key}, n)
 }
 
-func (prefs) exists(c *Cycle, key string) bool {
-	return slices.ContainsFunc(c.membersOf(region.Prefs, key), func(field string) bool { return !c.Rows.Prefs[Member{key, field}].Now.Empty() })
+func (prefs) missing(c *Cycle, key string) error {
+	return goneUnless(slices.ContainsFunc(c.membersOf(region.Prefs, key), func(field string) bool { return !c.Rows.Prefs[Member{key, field}].Now.Empty() }))
 }
 
 func (prefs) describe(p *Plan, ev *region.Event) {

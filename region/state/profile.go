@@ -25,8 +25,11 @@ func (profile) join(j *joint, ours, theirs *Row) {
 }
 
 func (profile) wantRecord(r *Rows, key string, _ bool) { want(r.Profile, key) }
-func (profile) exists(c *Cycle, key string) bool       { return !c.Rows.Profile[key].Now.Empty() }
-func (profile) describe(p *Plan, ev *region.Event)     { exceed(ev, p.Rows.Profile[ev.Key].Now) }
+func (profile) missing(c *Cycle, key string) error {
+	return goneUnless(!c.Rows.Profile[key].Now.Empty())
+}
+
+func (profile) describe(p *Plan, ev *region.Event) { exceed(ev, p.Rows.Profile[ev.Key].Now) }
 
 func (profile) delete(c *Cycle, d *deletion) {
 	if d.begin() {

@@ -59,7 +59,8 @@ type Rows struct {
 	// Deletions: a deletion or an expiry was applied. The database has needed region.DeletionFormat ever since.
 	Deletions bool
 
-	unlisted map[region.Ref]bool          // records whose members are wanted: true if all of them
+	unlisted map[region.Ref]int           // how many members of records are wanted
+	clearing map[string]bool              // sets that the cycle may delete
 	ends     map[region.Ref]region.Expiry // the earliest that a wanted write or event sets
 }
 

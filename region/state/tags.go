@@ -64,24 +64,40 @@ func (tags) join(j *joint, ours, theirs *Row) {
 }
 
 func (tags) wantRecord(r *Rows, key string, all bool) {
-	if !all {
-		r.wantMembers(region.Ref{Class: region.Tags, Key: key}, false)
+	switch {
+	case !all:
+		r.wantMembers(region.Ref{Class: region.Tags, Key: key}, 1)
+	case r.clearing == nil:
+		r.clearing = map[string]bool{key: true}
+	default:
+		r.clearing[key] = true
 	}
 }
 
-func (tags) exists(c *Cycle, key string) bool {
-	return slices.ContainsFunc(c.membersOf(region.Tags, key), func(tag string) bool {
-		c.Purge(Member{key, tag})
-		return len(c.Rows.Tags[Member{key, tag}].Now) > 0
-	})
+// maxHidden is how many deleted tags the writer reads to find one that is not.
+const maxHidden = 1000
+
+func (tags) missing(c *Cycle, key string) error {
+	rows := 0
+	for _, tag := range c.membersOf(region.Tags, key) {
+		cell := c.Rows.Tags[Member{key, tag}]
+		if c.Purge(Member{key, tag}); len(cell.Now) > 0 {
+			return nil
+		}
+		rows += min(len(cell.Was), 1)
+	}
+	if rows >= maxHidden && len(c.Rows.life(region.Ref{Class: region.Tags, Key: key}).Cleared) > 0 {
+		return &region.NotYet{Why: "the rows of the deleted set are still being dropped, and may hide newer tags"}
+	}
+	return region.ErrGone
 }
 
 func (tags) describe(*Plan, *region.Event) {}
 
 // delete hides the adds of earlier entries, whose rows Purge drops later. Those of its own entry are among the cycle's rows.
 func (tags) delete(c *Cycle, d *deletion) {
-	d.life.clear(d.deps)
+	d.life.clear(d.Deps)
 	for _, tag := range c.membersOf(region.Tags, d.Key) {
-		c.dropAdds(c.Rows.Tags[Member{d.Key, tag}], func(add crdt.Dot) bool { return d.saw(crdt.Meta{Origin: add.Origin, Seq: add.Seq}) })
+		c.dropAdds(c.Rows.Tags[Member{d.Key, tag}], func(add crdt.Dot) bool { return d.Saw(crdt.Meta{Origin: add.Origin, Seq: add.Seq}) })
 	}
 }

@@ -40,12 +40,15 @@ func (texts) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) b
 }
 
 func (texts) wantRecord(r *Rows, key string, _ bool) { r.WantText(key) }
-func (texts) exists(c *Cycle, key string) bool       { return c.Rows.Text[key].Len() > 0 }
-func (texts) describe(*Plan, *region.Event)          {}
+func (texts) missing(c *Cycle, key string) error {
+	return goneUnless(c.Rows.Text[key].Len() > 0)
+}
+
+func (texts) describe(*Plan, *region.Event) {}
 
 func (texts) delete(c *Cycle, d *deletion) {
 	if doc := c.Rows.Text[d.Key]; d.begin() {
-		c.loseText(d.Key, doc, d.saw, d.Meta)
+		c.loseText(d.Key, doc, d.Saw, d.Meta)
 		doc.Replace(text.New(nil))
 	}
 }
@@ -66,7 +69,7 @@ func (texts) join(j *joint, ours, theirs *Row) {
 	now, other := text.New(ours.Runs), text.New(theirs.Runs)
 	switch we, they := j.behind(); {
 	case we:
-		j.loseText(ours.Key, now, func(m crdt.Meta) bool { return j.theirs[m.Origin] >= m.Seq }, j.record.now.Begun[0].Meta)
+		j.loseText(ours.Key, now, j.record.now.Begun.Saw, j.record.now.Begun[0].Meta)
 		now.Replace(other)
 	case they || j.deletions && len(ours.Runs) == 0 && other.AppliedIn(j.ours):
 	case j.deletions && now.AppliedIn(j.theirs) && (len(theirs.Runs) == 0 || !other.AppliedIn(j.ours)):

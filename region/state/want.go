@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"iter"
 	"maps"
-	"math"
 	"slices"
 	"time"
 
@@ -60,12 +59,15 @@ func (r *Rows) WantEvent(ev *region.Event) {
 	r.WantLife(ref)
 }
 
-// WantEnded adds the rows that w needs to delete its record first, if that may have ended by now. Call it when the rows are
+// WantEnded adds the rows that w needs if its record may have ended by now, or is a set with deleted rows. Call it when the rows are
 // filled. It reports whether they must be filled again.
 func (r *Rows) WantEnded(w *region.Write, now time.Time) bool {
 	ref := region.Ref{Class: w.Class(), Key: w.Key}
 	if ref.Class.Deletable() && (r.life(ref).Expires().Passed(now) || r.ends[ref].Passed(now)) {
 		recordsOf(ref.Class).wantRecord(r, w.Key, true)
+	}
+	if w.MustExist && ref.Class == region.Tags && (len(r.life(ref).Cleared) > 0 || r.clearing[w.Key]) {
+		r.wantMembers(ref, maxHidden)
 	}
 	return len(r.unlisted) > 0
 }
@@ -106,24 +108,23 @@ func (r *Rows) WantMember(class region.Class, m Member) {
 	}
 }
 
-func (r *Rows) wantMembers(ref region.Ref, all bool) {
+// wantMembers adds up to n tags or fields of a record, beside those that the cycle changes.
+func (r *Rows) wantMembers(ref region.Ref, n int) {
 	if r.unlisted == nil {
-		r.unlisted = map[region.Ref]bool{}
+		r.unlisted = map[region.Ref]int{}
 	}
-	r.unlisted[ref] = r.unlisted[ref] || all
+	r.unlisted[ref] = max(r.unlisted[ref], n)
 }
 
 // Unlisted returns, once, the records whose tags or fields are wanted, and how many of each. The store adds them by WantMember
-// before it fills the rows. To tell whether a record exists, one is enough that the cycle does not change.
+// before it fills the rows.
 func (r *Rows) Unlisted() map[region.Ref]int {
 	if len(r.unlisted) == 0 {
 		return nil
 	}
-	most, changed := map[region.Ref]int{}, r.members()
-	for ref, all := range r.unlisted {
-		if most[ref] = len(changed[ref]) + 1; all {
-			most[ref] = math.MaxInt32
-		}
+	most, changed := r.unlisted, r.members()
+	for ref := range most {
+		most[ref] += len(changed[ref])
 	}
 	r.unlisted = nil
 	return most

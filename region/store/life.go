@@ -34,18 +34,23 @@ func measureLife(l state.Life) (rows, bytes int) {
 	if l.Empty() {
 		return 0, 0
 	}
-	bytes = 160 + 64*(len(l.Begun)+len(l.Cleared))
+	bytes = 160 + 320*len(l.Begun) + 64*len(l.Cleared)
 	for field, r := range l.Shadows {
 		bytes += 96 + len(field) + len(r.Value)
 	}
 	return 1, bytes
 }
 
-func keepLife(l state.Life) (kept state.Life) {
-	for part, r := range l.Parts() {
-		kept.Add(part, registerValues().Keep(r))
+// keepLife copies the texts that a life shares with an entry.
+func keepLife(l state.Life) state.Life {
+	keep, shadows := registerValues().Keep, l.Shadows
+	if l.Expiry = keep(l.Expiry); len(shadows) > 0 {
+		l.Shadows = map[string]crdt.Register{}
 	}
-	return kept
+	for field, r := range shadows {
+		l.Shadows[strings.Clone(field)] = keep(r)
+	}
+	return l
 }
 
 // scanLives takes partColumns, ordered by key.

@@ -24,7 +24,7 @@ func newTags(s *Store) *table[state.Member, crdt.Dots] {
 			class: region.Tags, table: "tags", events: true,
 			keys:    "select key from tags where " + uncleared,
 			parts:   "select distinct tag, '' from tags where key = wanted and " + uncleared,
-			members: "select distinct tag from tags where key = wanted and " + uncleared + " order by tag",
+			members: "select distinct tag from tags where key = wanted order by tag",
 		},
 		batcher: batcher[state.Member, crdt.Dots]{store: s, cache: cache, sql: rows + " where key = any($1) order by key, tag", scan: scanTags},
 		cells:   cells, put: putTags, row: func(dots crdt.Dots) state.Row { return state.Row{Dots: dots} },

@@ -2,6 +2,7 @@ package memrows
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"strings"
 
@@ -46,7 +47,9 @@ func (r Rows) visible(row state.Row) (state.Row, bool) {
 // fillLives sets the lives that a cycle wants, and adds the members that it cannot name.
 func (r Rows) fillLives(rows *state.Rows) {
 	for ref, most := range rows.Unlisted() {
-		members := slices.DeleteFunc(r.Of(ref.Class, ref.Key), func(row state.Row) bool { return row.Part != "" })
+		members := slices.DeleteFunc(slices.SortedFunc(maps.Values(r), compare), func(row state.Row) bool {
+			return row.Part != "" || row.Class != ref.Class || row.Key != ref.Key
+		})
 		for _, row := range members[:min(len(members), most)] {
 			rows.WantMember(ref.Class, state.Member{Key: row.Key, Name: row.Name})
 		}
