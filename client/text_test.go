@@ -1,6 +1,7 @@
 package client_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -19,7 +20,9 @@ import (
 // present one.
 func TestSession_Splice(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us"}})
-	s, ctx := session(t, w.URL("us", "")), t.Context()
+	s := session(t, w.URL("us", ""))
+	ctx, cancel := context.WithTimeout(t.Context(), 2*regiontest.Patience) // on a busy machine the last edit outlasts the session's Timeout
+	defer cancel()
 	edit := func(e client.Edit, want string) client.Text {
 		t.Helper()
 		now, err := s.Splice(ctx, "note", e)
