@@ -37,14 +37,14 @@ func TestJoin_ListsWhatADeletionHadNotSeen(t *testing.T) {
 	}
 }
 
-// An extension may be on its way.
-func TestEnded_IsKeptByAWriteThatChangesNothing(t *testing.T) {
+// Otherwise an extension that is on its way would bring the tag back.
+func TestEnded_IsDeletedByARemoval(t *testing.T) {
 	w := newLivesWorld(t, 0)
 	ap := w.keepers[0]
 	w.do(ap, region.Write{Op: region.AddTag, Key: "k", Member: "a", Expires: region.ExpiryAt(w.now)})
 	w.now = w.now.Add(time.Second)
-	if w.do(ap, region.Write{Op: region.RemoveTag, Key: "k", Member: "a"}); ap.applied[ap.origin] != 1 {
-		t.Errorf("the removal has made %+v", w.logs[ap.origin][1].Events)
+	if w.do(ap, region.Write{Op: region.RemoveTag, Key: "k", Member: "a"}); len(ap.rows.Common()) > 0 {
+		t.Errorf("the removal has left %q", ap.rows.Common())
 	}
 }
 

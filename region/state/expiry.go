@@ -57,8 +57,9 @@ func (p *Plan) checkExists(w *region.Write, ended bool) error {
 	return recordsOf(w.Class()).missing(p.Cycle, w.Key)
 }
 
-// writeAnew deletes a record that has ended, and then plans a write to it. A write that is refused or changes nothing deletes
-// nothing, as an extension may be on its way: so it is tried on an empty record first.
+// writeAnew deletes a record that has ended, and then plans a write to it. A write that is refused deletes nothing, as an
+// extension may be on its way: so it is tried on an empty record first. One that changes nothing does delete, or an extension
+// would bring back what it was to remove.
 func (p *Plan) writeAnew(w *region.Write) (region.Result, error) {
 	anew, rules := *w, rulesOf(w.Class())
 	anew.Seen = nil
@@ -69,7 +70,7 @@ func (p *Plan) writeAnew(w *region.Write) (region.Result, error) {
 	switch result, err := rules.plan(trial, &anew); {
 	case errors.Is(err, text.ErrPlace) && w.Seen != nil:
 		return result, text.ErrSeen
-	case err != nil || len(trial.Entry.Events) == 0 && w.Expires == "":
+	case err != nil:
 		return result, err
 	}
 	deleted := p.deleteRecord(region.Ref{Class: w.Class(), Key: w.Key}, true)
