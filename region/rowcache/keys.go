@@ -49,6 +49,9 @@ func (s *keySet) has(key string) bool {
 	return false
 }
 
+// none reports whether the table is known to be empty, as that of lives mostly is.
+func (s *keySet) none() bool { return s.complete && s.added == 0 }
+
 func (s *keySet) lacks(key string) bool { return s.complete && !s.has(key) }
 
 // NextKeys returns the key after which the table's keys are not known yet, and false if all are.

@@ -71,6 +71,9 @@ type Missing[R any] struct {
 func (t *Table[K, R]) Fill(cells map[K]*state.Cell[R]) (missing Missing[R]) {
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
+	if t.keys.none() {
+		return missing
+	}
 	for name, cell := range cells {
 		m := t.member(name)
 		o, known := t.get(m.Key)
@@ -108,13 +111,17 @@ func (t *Table[K, R]) FillMissing(missing Missing[R], found Rows[R]) {
 
 func (t *Table[K, R]) update(rows *state.Rows, _ crdt.Vector) {
 	for name, cell := range t.cells(rows) {
+		n, _ := t.values.Measure(cell.Now)
+		if n == 0 && t.keys.none() {
+			continue
+		}
 		m := t.member(name)
 		t.leases.revoke(m.Key)
 		o, known := t.get(m.Key)
-		if n, _ := t.values.Measure(cell.Now); n > 0 && len(o.rows) == 0 {
-			t.keys.add(m.Key)
-		} else if was, _ := t.values.Measure(cell.Was); n == 0 && was > 0 {
+		if was, _ := t.values.Measure(cell.Was); n == 0 && was > 0 {
 			t.keys.drop()
+		} else if n > 0 && len(o.rows) == 0 {
+			t.keys.add(m.Key)
 		}
 		if known || t.single {
 			t.put(m.Key, t.with(o, m.Name, cell.Now))
