@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/pangea-db/pangea/internal/request"
 )
@@ -16,18 +15,6 @@ import (
 type Ref struct {
 	Class Class  `json:"class"`
 	Key   string `json:"key"`
-}
-
-// Record is a record that List or Read has returned. Its class determines which fields are set.
-type Record struct {
-	Key      string          `json:"key"`
-	Value    json.RawMessage `json:"value"` // of a profile, a counter or prefs: see Decode
-	Tags     []string        `json:"tags"`
-	Text     string          `json:"text"`
-	Claimant string          `json:"claimant"`         // who holds a handle, by the copy of the region that answered
-	Expires  time.Time       `json:"expires,omitzero"` // when the record ends; zero if it does not
-	Version  string          `json:"version_vector"`   // the moment of the read; of a text, for Edit.Seen
-	Err      error           `json:"-"`                // why Read did not read this record, such as ErrNotFound
 }
 
 // Decode stores r.Value in a value, as encoding/json does, or returns r.Err.

@@ -114,3 +114,21 @@ func (g *generator) question() string {
 		return "read " + g.one("counter a", "profile p", "tags s", "prefs q", "handle h1", "text t")
 	}
 }
+
+// change draws a write to the record of a class.
+func (g *living) change(class string) string {
+	switch class {
+	case "counter":
+		return fmt.Sprintf("%s %s %d", g.one("incr", "incr", "incr", "decr"), g.key, 1+g.IntN(99))
+	case "profile":
+		return fmt.Sprintf("put %s v%d", g.key, g.next)
+	case "tags":
+		return fmt.Sprintf("%s %s t%d", g.one("add", "add", "add", "add", "remove"), g.key, g.IntN(5))
+	case "prefs":
+		value := fmt.Sprint("v", g.next)
+		return fmt.Sprintf("patch %s f%d %s", g.key, g.IntN(4), g.one(value, value, value, value, "null"))
+	case "text":
+		return fmt.Sprintf("splice %s %d %s x", g.key, g.IntN(3), g.one("0", "0", "1"))
+	}
+	panic("no write is drawn for the class " + class)
+}
