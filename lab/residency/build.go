@@ -14,8 +14,8 @@ import (
 
 // The rule that keeps pinned events at home, and what replaces it: a condition that never holds.
 const (
-	rule    = `if p.Pins.Keep(ev.Kind.Class(), ev.Key) {`
-	without = `if ev.Key == "" && p.Pins.Keep(ev.Kind.Class(), ev.Key) {`
+	rule    = `if p.Pins.Keep(ev.Class(), ev.Key) {`
+	without = `if ev.Key == "" && p.Pins.Keep(ev.Class(), ev.Key) {`
 )
 
 // build is a region's program in a folder of its own.
