@@ -109,6 +109,8 @@ func (m *members) change(ctx context.Context, words []string) error {
 		return fmt.Errorf("%s runs: %v", name, runs)
 	case verb == "recover":
 		return m.follow(ctx, func(root string) error { return stack.Recover(root, []string{name}) })
+	case slices.ContainsFunc(m.world.Topology.Names(), func(other string) bool { return !m.world.Parts.Alive("region-" + other) }):
+		return errors.New("a region does not run") // it would start without the one that leaves, and not read the rest of its log
 	case verb == "remove":
 		return m.leave(ctx, remove, add)
 	}
