@@ -12,7 +12,7 @@ import (
 func TestSnapshot_EndsWithWhoTakesIt(t *testing.T) {
 	dsn := database(t)
 	s, _ := openAt(t, dsn, 1<<16)
-	exec(t, dsn, `insert into profile select key, repeat('x', 100000), 1, 'us', 1, 1 from unnest(array['a', 'b', 'c']) key`)
+	exec(t, dsn, `insert into profile select key, repeat('x', 100000), 1, 'us', 1, 1 from unnest(array['a', 'b', 'c', 'd']) key`)
 	exec(t, dsn, `create function slow(key text) returns bool language plpgsql as
 		$$ begin perform pg_sleep(case key when 'c' then 3600 else 0 end); return true; end $$`)
 	exec(t, dsn, "alter table profile rename to fast")
