@@ -38,7 +38,7 @@ func Experiment() experiment.Experiment {
 			&cli.IntFlag{Name: "rounds", Value: 3, Usage: "how often each turn is measured", Validator: experiment.AtLeast(1)},
 		},
 		Short: map[string]string{"keys": "20000", "sessions": "2000", "tags": "5000", "rate": "100", "duration": "2s", "rounds": "1"},
-		Takes: 12 * time.Minute, TakesShort: time.Minute,
+		Takes: 20 * time.Minute, TakesShort: 100 * time.Second,
 		Run: run,
 	}
 }
