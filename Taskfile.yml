@@ -60,7 +60,7 @@ tasks:
   # --- the same in containers
 
   compose:up:
-    desc: Build and start everything in containers, on the same ports; docs/deploy.md
+    desc: Build and start everything in containers, on the same ports; docs/reference.md
     deps: [build]
     cmds: ['"{{.BIN}}/pangea" compose up {{.CLI_ARGS}}']
 
@@ -85,6 +85,12 @@ tasks:
     desc: 'Before maintenance, send the clients of a region elsewhere: `task drain -- eu`, `task drain -- -undo eu`'
     deps: [build]
     cmds: ['"{{.BIN}}/pangea" drain {{.CLI_ARGS}}']
+
+  erase:
+    desc: 'Erase a person in all regions: `task erase -- person/42/ cart:42 --wait`, `task erase -- --id ID`'
+    deps: [build]
+    interactive: true
+    cmds: ['"{{.BIN}}/pangea" erase {{.CLI_ARGS}}']
 
   verify:
     desc: Wait until all regions have seen all writes, and compare their state
@@ -177,6 +183,16 @@ tasks:
     deps: [build]
     cmds: ['"{{.BIN}}/pangea" exp records {{.CLI_ARGS}}']
 
+  exp:once:
+    desc: 'Place orders while regions fail, with and without atomic batches, and count each: `task exp:once -- -short`'
+    deps: [build]
+    cmds: ['"{{.BIN}}/pangea" exp once {{.CLI_ARGS}}']
+
+  exp:feed:
+    desc: 'Write with and without 10,000 watchers of the feed, and cut off a slow one: `task exp:feed -- -short`'
+    deps: [build]
+    cmds: ['"{{.BIN}}/pangea" exp feed {{.CLI_ARGS}}']
+
   exp:loss:
     desc: 'Kill and destroy regions under load, and measure what is lost of each class: `task exp:loss -- -rounds 2`'
     aliases: [loss]
@@ -187,6 +203,16 @@ tasks:
     desc: 'Write records that have to stay in eu, break things, and search the others for them: `task exp:residency -- -short`'
     deps: [build]
     cmds: ['"{{.BIN}}/pangea" exp residency {{.CLI_ARGS}}']
+
+  exp:stock:
+    desc: 'Sell a stock while a region is cut off, beside a counter and handles: `task exp:stock -- -short`'
+    deps: [build]
+    cmds: ['"{{.BIN}}/pangea" exp stock {{.CLI_ARGS}}']
+
+  exp:erasure:
+    desc: 'Erase people while regions fail, and search every region for what is left: `task exp:erasure -- -short`'
+    deps: [build]
+    cmds: ['"{{.BIN}}/pangea" exp erasure {{.CLI_ARGS}}']
 
   exp:partition:
     desc: 'Cut us and eu apart under conflicting writes, heal, and measure: `task exp:partition -- -short`'
@@ -239,7 +265,7 @@ tasks:
     cmds: [packaging/build]
 
   test:
-    desc: Run the tests, with the race detector except in node; installs what they need
+    desc: Run the tests, most of them with the race detector; installs what they need
     cmds: ['./test {{.CLI_ARGS}}']
 
   test:race:
@@ -261,7 +287,7 @@ tasks:
       - task: board-types
       - '"{{.BIN}}/pangea" postgres'
       - go test -tags boards -count 1 -timeout 10m ./local/prometheus
-      - go test -tags boards -count 1 -timeout 10m ./dashboards {{.CLI_ARGS}}
+      - go test -tags boards -count 1 -timeout 20m ./dashboards {{.CLI_ARGS}}
 
   test:upgrade:
     desc: Upgrade a running stack of each release to this build, region after region, under load; 5 to 15 minutes
@@ -269,6 +295,20 @@ tasks:
     cmds:
       - '"{{.BIN}}/pangea" postgres'
       - go test -tags upgrade -count 1 -timeout 20m -v ./local/upgrade
+
+  test:erase:
+    desc: Follow `pangea erase --wait` to its end, in a world whose third region is away at first; 1 minute
+    deps: [build]
+    cmds:
+      - '"{{.BIN}}/pangea" postgres'
+      - go test -tags erase -count 1 -timeout 10m -run WaitsUntilDone ./local {{.CLI_ARGS}}
+
+  test:overload:
+    desc: Give a region and a router ten times the usual connections, sizes and rate, with and without TLS; 3 minutes, on an idle machine with Linux
+    deps: [build]
+    cmds:
+      - '"{{.BIN}}/pangea" postgres'
+      - go test -tags overload -count 1 -timeout 15m -v ./local/overload {{.CLI_ARGS}}
 
   test:versions:
     desc: Run the tests of databases with Postgres 16 to 18, and those of clusters with older servers of NATS; fetches all; 8 minutes; needs micromamba
@@ -279,6 +319,10 @@ tasks:
     cmds:
       - go run ./local/postgres/ensure
       - go test -tags install -count 1 -timeout 15m -v ./packaging {{.CLI_ARGS}}
+
+  test:guide:
+    desc: Type the commands of docs/deploy.md and docs/operations.md on hosts made of namespaces; fetches Debian once; 15 minutes, as root on Debian
+    cmds: ['go test -tags guide -count 1 -timeout 40m -v ./packaging/guide {{.CLI_ARGS}}']
 
   test:compose:
     desc: Run the containers on stand-ins of their images, break and mend them; fetches Docker on Debian
@@ -296,7 +340,20 @@ tasks:
           exit 1
         fi
       - task: build
-      - go test -tags browser -count 1 -timeout 10m ./dashboards/console/browser {{.CLI_ARGS}}
+      - go test -tags browser -count 1 -timeout 30m ./dashboards/console/browser {{.CLI_ARGS}}
+
+  test:shop:
+    desc: Type the steps of docs/tutorial.md, and drive examples/shop in Chromium; after --, -pictures "$PWD/docs/images" takes the tutorial's picture
+    cmds:
+      - go test -tags shop -count 1 -timeout 20m ./examples/shoptest {{.CLI_ARGS}}
+
+  fuzz:
+    desc: Run each fuzz target for ten minutes, or for the time after --
+    cmds:
+      - |
+        git grep -o '^func Fuzz[A-Za-z]*' -- '*_test.go' | while IFS=: read -r file target; do
+          go test "./$(dirname "$file")" -run '^$' -fuzz "^${target#func }\$" -fuzztime {{.CLI_ARGS | default "10m"}} || exit 1
+        done
 
   test:typescript:
     desc: Generate a client in TypeScript and run the first five minutes with it; fetches Node

@@ -18,7 +18,7 @@ var owners = map[string][]string{
 	"github.com/Shopify/toxiproxy/":              {"github.com/pangea-db/pangea/chaos/links", "github.com/pangea-db/pangea/cmd/toxiproxy"},
 	"github.com/valyala/fasthttp":                {"github.com/pangea-db/pangea/internal/httpserver", "github.com/pangea-db/pangea/region/api", "github.com/pangea-db/pangea/router", "github.com/pangea-db/pangea/gen/client", "github.com/pangea-db/pangea/internal/testkit/simulation"},
 	"github.com/compose-spec/compose-go":         {}, // tests of package compose: docker runs the files
-	"github.com/lib/pq":                          {"github.com/pangea-db/pangea/local/postgres"},
+	"github.com/lib/pq":                          {"github.com/pangea-db/pangea/local/postgres", "github.com/pangea-db/pangea/examples/shop"},
 	"github.com/getkin/":                         {"github.com/pangea-db/pangea/internal/testkit/openapitest"},
 	"github.com/prometheus/common/":              {"github.com/pangea-db/pangea/internal/scrape"},
 	"github.com/chromedp/":                       {"github.com/pangea-db/pangea/dashboards/console/browser"},
@@ -31,7 +31,7 @@ var layers = [][]string{
 	{"crdt"},
 	{
 		"internal/build", "internal/dial", "internal/httpserver", "internal/loopback", "internal/poll", "internal/progress",
-		"internal/request", "internal/scrape", "internal/shrink", "internal/textfile",
+		"internal/request", "internal/scrape", "internal/shrink", "internal/textfile", "internal/traceparent",
 	},
 	{"region", "internal/probe"},
 	{"shipper", "applier", "router", "gen", "chaos", "dashboards", "client", "compose", "internal/program"},
@@ -67,6 +67,17 @@ func TestImportsPointDown(t *testing.T) {
 				t.Errorf("%s imports %s, which is for tests", p.ImportPath, imported)
 			case layer >= 0 && at >= 0 && below != folder && at >= layer:
 				t.Errorf("%s imports %s, which is not below it", p.ImportPath, imported)
+			}
+		}
+	}
+}
+
+// TestExamplesUseOnlyTheClient: a reader can copy an example into a module of their own.
+func TestExamplesUseOnlyTheClient(t *testing.T) {
+	for _, p := range packages(t) {
+		for _, imported := range p.Imports {
+			if strings.HasPrefix(p.ImportPath, module+"examples/") && strings.HasPrefix(imported, module) && imported != module+"client" {
+				t.Errorf("%s imports %s, which is not Pangea's API", p.ImportPath, imported)
 			}
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/trace"
 )
 
 var (
@@ -45,7 +46,7 @@ func (b *batch) add(r region.Record) error {
 	if err != nil {
 		return fmt.Errorf("entry after %d of %s: %w", b.end.seq, b.origin, err)
 	}
-	e.Quiet = r.Quiet
+	e.Quiet, e.Traced = r.Quiet, r.Traced
 	if e.Origin != b.origin {
 		return fmt.Errorf("%w: got one of %s in the log of %s", errForeign, e.Origin, b.origin)
 	}
@@ -69,7 +70,9 @@ func (b *batch) add(r region.Record) error {
 // deliver hands the entries to the writer, which stores them. There must be one.
 func (b *batch) deliver(ctx context.Context, sink Sink, log *slog.Logger, peer string) error {
 	first := b.entries[0].Seq
-	region.Follow(log, region.Received, b.origin, first, b.end.seq, slog.String("peer", peer))
+	for _, e := range b.entries {
+		trace.Follow(log, e.Traced, region.Received, b.origin, e.Seq, slog.String("peer", peer))
+	}
 	if err := sink.Deliver(ctx, b.entries); err != nil {
 		return fmt.Errorf("%w %d to %d of %s: %w", errDeliver, first, b.end.seq, b.origin, err)
 	}

@@ -65,7 +65,7 @@ func (w *World) await(ctx context.Context, name string, want state, within time.
 	limited, cancel := context.WithTimeout(ctx, within)
 	defer cancel()
 	for {
-		is, err := ask(limited, r)
+		is, err := w.ask(limited, r)
 		if limited.Err() == nil && (err == nil && want.holds(is) || err != nil && want.name == "unready") {
 			return nil
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/region/trust"
 )
 
 // RegionStatus is one region, as it says itself.
@@ -36,15 +37,15 @@ type RegionStatus struct {
 // askTimeout is for a process that was paused: it accepts connections.
 const askTimeout = 2 * time.Second
 
-func ask(ctx context.Context, r topology.Region) (answer region.Status, err error) {
+func (w *World) ask(ctx context.Context, r topology.Region) (answer region.Status, err error) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
-	err = request.Page(ctx, request.Direct(), "http://"+r.HTTP, "/status", &answer)
+	err = request.Page(ctx, trust.Direct(w.Topology), "http://"+r.HTTP, "/status", &answer)
 	return answer, err
 }
 
-func askRegion(ctx context.Context, r topology.Region) RegionStatus {
-	answer, err := ask(ctx, r)
+func (w *World) askRegion(ctx context.Context, r topology.Region) RegionStatus {
+	answer, err := w.ask(ctx, r)
 	if err != nil {
 		return RegionStatus{Name: r.Name, Error: rootCause(err).Error()}
 	}

@@ -59,7 +59,7 @@ func (w *World) awaitSkew(ctx context.Context, region string, want time.Duration
 		if w.Processes.Paused(regionPart(region)) {
 			return nil
 		}
-		s := askRegion(ctx, r)
+		s := w.askRegion(ctx, r)
 		if s.Error != "" && ctx.Err() == nil || s.Error == "" && s.Skew == want {
 			return nil
 		}

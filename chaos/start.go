@@ -63,7 +63,7 @@ func (w *World) startOne(ctx context.Context, part string) error {
 // unready is why a region is not ready, in its own words; other parts say nothing.
 func (w *World) unready(ctx context.Context, part string) string {
 	if r, ok := w.regionOf(part); ok {
-		if s := askRegion(ctx, r); s.Reason != "" {
+		if s := w.askRegion(ctx, r); s.Reason != "" {
 			return ": " + s.Reason
 		}
 	}

@@ -71,7 +71,7 @@ func (w *World) look(ctx context.Context, r topology.Region) RegionStatus {
 	s := RegionStatus{Name: r.Name, Error: "paused: resume it with start"}
 	process := w.stateOf(regionPart(r.Name))
 	if process != Paused {
-		s = askRegion(ctx, r)
+		s = w.askRegion(ctx, r)
 	}
 	s.Process, s.Postgres, s.Router = process, w.stateOf("postgres-"+r.Name), w.stateOf("router-"+r.Name)
 	if r.External() {

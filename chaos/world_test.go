@@ -36,11 +36,11 @@ func worldWith(t *testing.T, witness *topology.Witness) *chaos.World {
 		})
 	}
 	for _, l := range topo.AllLinks() {
-		topo.Links.Listeners[l.Name()] = "127.0.0.1:0"
+		topo.Links.Listeners[l.Name()] = porttest.Address(t) // a link listens anew when it is healed
 	}
 	if witness != nil {
 		for _, name := range topo.Names() {
-			topo.Links.Listeners[name+"_witness_nats"], topo.Links.Listeners["witness_"+name+"_nats"] = "127.0.0.1:0", "127.0.0.1:0"
+			topo.Links.Listeners[name+"_witness_nats"], topo.Links.Listeners["witness_"+name+"_nats"] = porttest.Address(t), porttest.Address(t)
 		}
 	}
 	server, err := links.Serve(t.Context(), topo)

@@ -46,15 +46,23 @@ func (c *Client) send(ctx context.Context, e *endpoint, r request.Request) (answ
 		GetConn: func(string) { dialed = true }, // unless the transport is one that tells nothing
 		GotConn: func(httptrace.GotConnInfo) { connected = true },
 	}
+	r.TraceParent, r.TraceState = traceOf(ctx)
 	resp, body, err := r.Send(httptrace.WithClientTrace(ctx, trace), c.cfg.HTTP, e.address)
 	if err != nil {
-		if err = e.unanswered(ctx, time.Since(begun), err); dialed && !connected {
+		if err = e.unanswered(ctx, time.Since(begun), err); dialed && !connected || certificateRefused(err) {
 			return answer, 0, refused, err
 		}
 		return answer, 0, uncertain, err
 	}
 	e.answeredBy(resp.Header.Get("X-Served-By"), resp.Header.Get("X-Routed-By"))
-	answer, err = r.Read(resp, body)
+	read := r.Read
+	switch {
+	case r.Path == atomicPath:
+		read = readAtomic
+	case request.AboutErasure(r.Path):
+		read = e.readErasure
+	}
+	answer, err = read(resp, body)
 	e.setAvailable(!errors.Is(err, notReady))
 	return answer, resp.StatusCode, outcomeOf(err), err
 }

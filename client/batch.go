@@ -2,6 +2,7 @@ package client
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -14,26 +15,29 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// Batch is many writes in one request: up to 100,000, of 8 MiB together. Each succeeds or fails by
-// itself. The zero Batch is empty.
+// Batch is many writes in one request: up to 100,000, of 8 MiB together. With Do each succeeds or fails by
+// itself, with Atomic all do together. The zero Batch is empty.
 type Batch struct {
 	lines bytes.Buffer
 	count int
 	err   error   // the first of a write that cannot be sent
 	next  options // of the next write
 	newer []int   // the places of the writes that need request.DeletionFormat, ascending
+
+	keys    []string // of each write; "" of a handle, which is never pinned
+	handles []handleLine
 }
 
 // Len returns the number of writes.
 func (b *Batch) Len() int { return b.count }
 
-// Next gives the next write that is added to b the options Until, Forever or IfExists, and returns b. Those given to Do hold for
-// each write that has none of its own.
+// Next gives the next write that is added to b the options Until, Forever or IfExists, and returns b. Those given to Do or
+// Atomic hold for each write that has none of its own.
 //
 //	b.Next(client.Until(end)).PutProfile("session:17", user)
 func (b *Batch) Next(changes ...Option) *Batch {
 	if b.next = b.next.changed(changes); b.next.once != "" || b.next.ack != "" {
-		b.check(errors.New("the options Once and With are for the whole batch: give them to Do"))
+		b.check(errors.New("the options Once and With are for the whole batch: give them to Do or Atomic"))
 	}
 	return b
 }
@@ -59,14 +63,20 @@ func (b *Batch) write(l line) {
 	if b.next.aboutRecord() || strings.HasSuffix(l.Op, deleteOp) {
 		b.newer = append(b.newer, b.count)
 	}
+	if b.keys = append(b.keys, l.Key); l.Op == claimOp || l.Op == releaseOp {
+		b.keys[b.count] = ""
+	}
 	b.count, b.next = b.count+1, options{}
 	_ = json.NewEncoder(&b.lines).Encode(l) // a line fails by its value only, which is noted
 }
 
 // Result is the result of one write of a batch.
 type Result struct {
-	Count int64 // the new value of a counter
+	Count int64 // the new value of a counter, or the pieces that are left of a stock
 	Err   error // nil if the write stands; see the errors of this package
+
+	// Repeated says that Atomic has found the batch made by an attempt whose answer was lost. Count is then unknown, and 0.
+	Repeated bool
 }
 
 // Do makes the writes of a batch, and returns their results in order. An error is about all of
@@ -74,6 +84,9 @@ type Result struct {
 func (s *Session) Do(ctx context.Context, b *Batch, changes ...Option) ([]Result, error) {
 	if b.err != nil || b.count == 0 {
 		return nil, b.err
+	}
+	if len(b.handles) > 0 {
+		return nil, errors.New("client: a batch with Claim or Release is for Atomic, not for Do")
 	}
 	r := request.Batch(b.lines.Bytes())
 	if len(b.newer) > 0 {
@@ -131,6 +144,11 @@ func (s *Session) send(ctx context.Context, r request.Request, count int, change
 	if err != nil {
 		return nil, err
 	}
+	return s.results(answer, count)
+}
+
+// results reads the answer to count writes.
+func (s *Session) results(answer request.Answer, count int) ([]Result, error) {
 	results := make([]Result, 0, count)
 	for text := range bytes.Lines(answer.Lines) {
 		result, err := s.result(text)
@@ -159,8 +177,8 @@ func (s *Session) result(text []byte) (r Result, err error) {
 		s.saw(shown)
 	}
 	if line.Status >= 400 {
-		r.Err = &line.Problem
+		return Result{Err: &line.Problem}, nil
 	}
-	r.Count, _ = strconv.ParseInt(string(line.Value), 10, 64) // other classes have none
-	return r, nil
+	value, _ := strconv.ParseInt(string(line.Value), 10, 64) // other classes have none
+	return Result{Count: cmp.Or(value, line.Left)}, nil
 }

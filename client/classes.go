@@ -23,6 +23,7 @@ const (
 	ClassPrefs   Class = "prefs"
 	ClassHandle  Class = "handle"
 	ClassText    Class = "text"
+	ClassStock   Class = "stock"
 )
 
 // Profile reads a profile into a value, as encoding/json does.
@@ -179,6 +180,8 @@ type line struct {
 	Insert string `json:"insert,omitempty"`
 	Seen   string `json:"seen,omitempty"`
 
+	Claimant string `json:"claimant,omitempty"`
+
 	Expires string `json:"expires,omitempty"`
 	IfMatch string `json:"if_match,omitempty"`
 }
@@ -202,4 +205,6 @@ type Record struct {
 	Expires  time.Time       `json:"expires,omitzero"` // when the record ends; zero if it does not
 	Version  string          `json:"version_vector"`   // the moment of the read; of a text, for Edit.Seen
 	Err      error           `json:"-"`                // why Read did not read this record, such as ErrNotFound
+
+	Stock
 }

@@ -28,7 +28,14 @@ func New(cfg Config) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
+	token, err := newToken(cfg)
+	if err != nil {
+		return nil, err
+	}
 	c := &Client{cfg: cfg, probes: fresh(*cfg.HTTP)}
+	if token != nil {
+		c.cfg.HTTP, c.probes = token.sentBy(*cfg.HTTP), token.sentBy(*c.probes)
+	}
 	for _, address := range cfg.Addresses {
 		c.endpoints = append(c.endpoints, newEndpoint(address))
 	}
@@ -46,16 +53,17 @@ const firstPause, longestPause = 50 * time.Millisecond, time.Second
 const readPatience = 2 * time.Second
 
 // do repeats a request until an answer is final or ctx ends.
-func (c *Client) do(ctx context.Context, r request.Request) (request.Answer, error) {
+func (c *Client) do(ctx context.Context, t *try) (request.Answer, error) {
 	if _, bounded := ctx.Deadline(); !bounded {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, c.cfg.Timeout)
 		defer cancel()
 	}
-	t := &try{client: c, request: r, region: r.Region}
-	t.endpoints = at(cmp.Or(r.Region, c.pins.home(r.Path)), c.order())
+	r := t.request
+	t.client, t.region = c, r.Region
+	t.endpoints = at(cmp.Or(r.Region, c.pins.home(t.keys...)), c.order())
 	switch {
-	case r.Reads():
+	case r.Reads(), t.erases(): // an erasure would wait until its own Idempotency-Key is forgotten
 	case r.Once == "":
 		t.request.Once = rand.Text()
 	default:

@@ -37,6 +37,9 @@ const (
 	unacked = "504, the write stands"
 	behind  = "503, it has not what the user has seen"
 	silent  = "nothing for as long as the client waits"
+
+	soldOut  = "409, too few pieces are left"
+	noRights = "503, another region has them"
 )
 
 func serve(t *testing.T, answers ...string) *server {
@@ -92,6 +95,10 @@ func (s *server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		<-r.Context().Done()
 	case refusal:
 		problem(w, 409, "taken")
+	case soldOut:
+		problem(w, 409, "sold-out")
+	case noRights:
+		problem(w, 503, "rights-away")
 	case broken:
 		conn, _, _ := w.(http.Hijacker).Hijack()
 		conn.Close()

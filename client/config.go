@@ -1,11 +1,15 @@
 package client
 
 import (
+	"cmp"
 	"context"
+	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
+	"os"
 	"strings"
 	"time"
 
@@ -20,12 +24,22 @@ type Config struct {
 	Addresses []string
 	// Ack is who must have stored a write before it is answered. With changes it for one write.
 	//
-	// Defaults to Local. Handles always wait for a peer.
+	// Defaults to Local. Handles always wait for a peer, and so does Erase unless With says otherwise.
 	Ack Ack
 	// Timeout bounds a call with all its repeats whose context has no deadline.
 	//
 	// Defaults to 10 s.
 	Timeout time.Duration
+	// Token is sent with each request, as Authorization: Bearer. All addresses must then be https, or of this machine.
+	Token string
+	// TokenFile is a file whose first token is used in place of Token. It is read again each second while the client is used.
+	TokenFile string
+	// CAFile is a file with the authorities that are trusted, in PEM: the world's ca.pem.
+	//
+	// Defaults to those of TLS, or else of the system.
+	CAFile string
+	// TLS configures https, such as for a client certificate. With HTTP, configure its transport instead of TLS and CAFile.
+	TLS *tls.Config
 	// HTTP sends the requests. Its own Timeout should be 0. Redirections of writes are not followed.
 	//
 	// Defaults to a client that keeps 100 unused connections to each address.
@@ -47,7 +61,7 @@ const (
 type Attempt struct {
 	Address string
 	Method  string
-	Class   string // a data class, such as counter, or batch or read
+	Class   string // a data class, such as counter, or batch, read, changes or erasures
 	Region  string // that served it, if any did
 	Status  int    // 0 without an answer
 	Err     error  // nil for a success
@@ -75,14 +89,37 @@ func (c Config) withDefaults() (Config, error) {
 	if c.Timeout == 0 {
 		c.Timeout = 10 * time.Second
 	}
+	secure, err := c.tlsConfig()
+	if err != nil {
+		return c, err
+	}
 	if c.HTTP == nil {
-		c.HTTP = &http.Client{Transport: transport(), CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+		c.HTTP = &http.Client{Transport: transport(secure), CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	}
 	c.HTTP = direct(*c.HTTP)
 	if c.Observe == nil {
 		c.Observe = func(context.Context, Attempt) {}
 	}
 	return c, nil
+}
+
+// tlsConfig returns a copy of TLS with the authorities of CAFile; nil if there is neither.
+func (c Config) tlsConfig() (*tls.Config, error) {
+	if c.HTTP != nil && (c.TLS != nil || c.CAFile != "") {
+		return nil, errors.New("client: TLS and CAFile have no effect on HTTP: set TLSClientConfig of its transport")
+	}
+	if c.CAFile == "" {
+		return c.TLS.Clone(), nil
+	}
+	authorities, err := os.ReadFile(c.CAFile)
+	if err != nil {
+		return nil, fmt.Errorf("client: CAFile: %w", err)
+	}
+	config := cmp.Or(c.TLS.Clone(), &tls.Config{})
+	if config.RootCAs = x509.NewCertPool(); !config.RootCAs.AppendCertsFromPEM(authorities) {
+		return nil, fmt.Errorf("client: CAFile: %s has no certificate in PEM", c.CAFile)
+	}
+	return config, nil
 }
 
 // direct returns a client that follows no redirection of a write: it would be repeated elsewhere, or become a read.
@@ -113,8 +150,9 @@ func fresh(via http.Client) *http.Client {
 	return &via
 }
 
-func transport() *http.Transport {
+func transport(secure *tls.Config) *http.Transport {
 	return &http.Transport{
+		TLSClientConfig:     secure,
 		Proxy:               http.ProxyFromEnvironment,
 		DialContext:         (&dial.Dialer{Timeout: 1500 * time.Millisecond}).DialContext,
 		TLSHandshakeTimeout: 2 * time.Second,

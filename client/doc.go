@@ -17,8 +17,13 @@
 //	                                                behind a router nowhere: ErrUnknown
 //	any other problem            never              never
 //
-// Deletions, and writes with Until, Forever or IfExists, cost one more round trip: an older build would ignore the options and
-// write all the same, so the client first asks the address which build it runs.
+// An atomic batch that claims a handle is repeated anywhere: see Session.Atomic. So is an order to erase: see Client.Erase.
+// After ErrRightsAway each other address is asked once.
+//
+// Atomic batches, deletions, and writes with Until, Forever or IfExists, cost one more round trip: an older build would ignore what
+// is new and write all the same, so the client first asks the address which build it runs.
+//
+// Session.Watch tells which records change, and resumes at any address by itself.
 //
 // A call ends with its context, or after Config.Timeout if the context has no deadline.
 //

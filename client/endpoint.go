@@ -38,6 +38,12 @@ func (e *endpoint) setAvailable(yes bool) {
 	e.nextProbe = time.Now().Add(e.pause)
 }
 
+func (e *endpoint) isAvailable() bool {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return e.pause == 0
+}
+
 // answeredBy notes which region has answered, and through which router, if any.
 func (e *endpoint) answeredBy(region, router string) {
 	e.mu.Lock()

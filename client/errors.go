@@ -8,10 +8,15 @@ import (
 
 // Reasons why a call fails, for errors.Is. Other refusals are a *Problem with another name.
 const (
-	// ErrNotFound says that nothing is stored under the key, or that nobody holds the handle.
+	// ErrNotFound says that nothing is stored under the key, that nobody holds the handle, or that no region knows the erasure.
 	ErrNotFound = request.Reason("absent")
 	// ErrTaken says that another claimant holds the handle. The *Problem names it.
 	ErrTaken = request.Reason("taken")
+	// ErrSoldOut says that fewer pieces of a stock are left than a take wants. The *Problem has Left.
+	ErrSoldOut = request.SoldOut
+	// ErrRightsAway says that enough pieces are left, but that no region in reach can sell them: the Region of the *Problem has
+	// the rest, or they are Frozen. Nothing was written.
+	ErrRightsAway = request.RightsAway
 	// ErrPinned says that the key stays in a region of which the client has no address.
 	ErrPinned = request.Reason("pinned")
 	// ErrOutdated: others have changed the text, and the version that the edit is for is forgotten. Make the edit of the
@@ -19,12 +24,19 @@ const (
 	ErrOutdated = request.Reason("outdated")
 	// ErrGone says that a write with IfExists was not made: the record was deleted, has ended, or never was.
 	ErrGone = request.Reason("gone")
-	// ErrOlderBuild says that a deletion, or a write with Until, Forever or IfExists, was not sent: the region or router at the
-	// address in the error runs a build that does not know them.
+	// ErrErased says that an erasure takes the key, or the name or claimant of a handle. Nothing was written. Writes are accepted
+	// again when every region has deleted the subject.
+	ErrErased = request.Reason("erased")
+	// ErrOlderBuild says that an erasure, an atomic batch, a deletion, or a write with Until, Forever or IfExists, was not made: the
+	// region or router at the address in the error runs a build that does not know them.
 	ErrOlderBuild = request.Reason("older-build")
 	// ErrBehind says that no reachable region has all that the session has seen. Wait until the
 	// region that has it is back, or call Session.Forget to read older data.
 	ErrBehind = request.Reason("not-caught-up")
+	// ErrUnauthorized says that the world wants https and a token or certificate, and got none that is valid. Nothing was written.
+	ErrUnauthorized = request.Reason("unauthorized")
+	// ErrForbidden says that the role of the token or certificate does not allow the call. Nothing was written.
+	ErrForbidden = request.Reason("forbidden")
 	// ErrNotAcknowledged says that the write stands in the region that answered, and that too few
 	// others have stored it in time.
 	ErrNotAcknowledged = request.Reason("not-acknowledged")

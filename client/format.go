@@ -28,8 +28,16 @@ func (c *Client) checkFormat(ctx context.Context, e *endpoint, r request.Request
 		return answer, fmt.Errorf("%s answers %s with %d: %.200q", e.address, health.Path, resp.StatusCode, body)
 	}
 	if request.ParseFormat(resp.Header.Get(request.FormatHeader)) < r.Needs() {
-		return answer, fmt.Errorf("%w: nothing was sent to %s, which knows no deletions, Until or IfExists: its %s has no %s of %d or more",
-			ErrOlderBuild, e.address, health.Path, request.FormatHeader, r.Needs())
+		return answer, fmt.Errorf("%w: nothing was sent to %s, which knows no %s: its %s has no %s of %d or more",
+			ErrOlderBuild, e.address, news(r.Needs()), health.Path, request.FormatHeader, r.Needs())
 	}
 	return answer, nil
+}
+
+// news names what came with a format.
+func news(format int) string {
+	if format == atomicFormat {
+		return "atomic batches"
+	}
+	return "deletions, Until or IfExists"
 }

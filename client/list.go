@@ -58,7 +58,7 @@ func (s *Session) page(ctx context.Context, class Class, of Range, region string
 	p, err := s.readPage(ctx, r)
 	for pinned, home := range p.Pinned {
 		if strings.HasPrefix(of.Prefix, pinned) {
-			s.client.pins.learn(prefix[0].path(), &Problem{Prefix: pinned, Home: home})
+			s.client.pins.learn(&Problem{Prefix: pinned, Home: home}, prefix[0].pinnable())
 		}
 	}
 	if home := s.client.homeOfAny(prefix); err == nil && home != r.Region {

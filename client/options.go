@@ -28,7 +28,7 @@ func Once(name string) Option { return func(o *options) { o.once = name } }
 func With(ack Ack) Option { return func(o *options) { o.ack = ack } }
 
 // Until sets when the record ends, to the millisecond: from then on it reads as deleted. A write without it leaves the time as
-// it is. The zero time means Forever. It is not for Delete or handles.
+// it is. The zero time means Forever. It is not for Delete, handles or stock.
 func Until(end time.Time) Option {
 	if end.IsZero() {
 		return Forever()
@@ -39,7 +39,7 @@ func Until(end time.Time) Option {
 // Forever takes back the time at which the record ends.
 func Forever() Option { return func(o *options) { o.expires = "never" } }
 
-// IfExists makes the write fail with ErrGone unless the record exists in the region that answers. It is not for handles.
+// IfExists makes the write fail with ErrGone unless the record exists in the region that answers. It is not for handles or stock.
 func IfExists() Option { return func(o *options) { o.ifExists = true } }
 
 // changed returns o after the changes.

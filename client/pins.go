@@ -14,29 +14,31 @@ type pins struct {
 	homes map[string]string // by prefix, the region
 }
 
-// learn notes that the key in a path stays in the region that a problem names, by the prefix that it names. Longer ones no
+// learn notes that a key of a request stays in the region that a problem names, by the prefix that it names. Longer ones no
 // longer hold.
-func (p *pins) learn(path string, told *Problem) {
-	key := keyIn(path)
+func (p *pins) learn(told *Problem, keys ...string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.homes == nil {
 		p.homes = map[string]string{}
 	}
-	for n := len(key); n > len(told.Prefix); n-- {
-		delete(p.homes, key[:n])
+	for _, key := range keys {
+		for n := len(key); n > len(told.Prefix) && strings.HasPrefix(key, told.Prefix); n-- {
+			delete(p.homes, key[:n])
+		}
 	}
 	p.homes[told.Prefix] = told.Home
 }
 
-// home is the region of the key in a path, by the longest prefix that fits; "" if that is not known to stay in one.
-func (p *pins) home(path string) string {
-	key := keyIn(path)
+// home is the region of the first key that is known to stay in one, by the longest prefix that fits; "" if there is none.
+func (p *pins) home(keys ...string) string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for n := len(key); n > 0; n-- {
-		if home, ok := p.homes[key[:n]]; ok {
-			return home
+	for _, key := range keys {
+		for n := len(key); n > 0; n-- {
+			if home, ok := p.homes[key[:n]]; ok {
+				return home
+			}
 		}
 	}
 	return ""

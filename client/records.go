@@ -65,19 +65,20 @@ func (s *Session) readLines(ctx context.Context, r request.Request, refs []Ref) 
 			records[i].Err = p
 		}
 		if errors.Is(p, ErrPinned) {
-			s.client.pins.learn(ref.path(), p)
+			s.client.pins.learn(p, ref.pinnable())
 		}
 	}
 	return records, nil
 }
 
-func (r Ref) path() string { return request.Read(string(r.Class), r.Key).Path }
+// pinnable is the key; "" of a handle, which stays nowhere.
+func (r Ref) pinnable() string { return keyIn(request.Read(string(r.Class), r.Key).Path) }
 
 // homeOfAny returns the region of the first record that is known to be pinned where the client has an address, or "".
 func (c *Client) homeOfAny(refs []Ref) string {
 	tried := map[string]bool{"": true}
 	for _, ref := range refs {
-		home := c.pins.home(ref.path())
+		home := c.pins.home(ref.pinnable())
 		if !tried[home] && c.knows(home) {
 			return home
 		}

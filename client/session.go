@@ -46,13 +46,19 @@ func (s *Session) Forget() {
 
 // do sends a request, and notes what its answer shows.
 func (s *Session) do(ctx context.Context, r request.Request, changes ...Option) (request.Answer, error) {
+	return s.run(ctx, &try{request: r, keys: []string{keyIn(r.Path)}}, changes)
+}
+
+// run is do for a caller that says more about the request, or asks what became of its attempts.
+func (s *Session) run(ctx context.Context, t *try, changes []Option) (request.Answer, error) {
+	r := &t.request
 	if !r.Reads() {
-		if err := (options{ack: s.client.cfg.Ack}).changed(changes).apply(&r); err != nil {
+		if err := (options{ack: s.client.cfg.Ack}).changed(changes).apply(r); err != nil {
 			return request.Answer{}, err
 		}
 	}
 	r.MinVector = s.Seen()
-	answer, err := s.client.do(ctx, r)
+	answer, err := s.client.do(ctx, t)
 	if shown, failed := crdt.ParseVector(cmp.Or(answer.Shown, answer.Vector)); failed == nil {
 		s.saw(shown)
 	}

@@ -14,10 +14,12 @@ import (
 // try is a request that is sent to one endpoint after the other.
 //
 // Regions do not know each other's idempotency keys. So a write that may be repeated names the one region that is to make it, and
-// another only after an answer that it had no effect.
+// another only after an answer that it had no effect. A batch with a claim needs no such key (claims.go).
 type try struct {
 	client    *Client
 	request   request.Request
+	keys      []string    // that may be pinned
+	anywhere  bool        // it is a write that may be sent to several regions: it happens once, or does no harm twice
 	endpoints []*endpoint // in the order to ask them
 	last      error       // why no endpoint has served the request; ErrBehind takes precedence
 	write     *write      // if the application has named it, and so may repeat it
@@ -25,11 +27,13 @@ type try struct {
 	region    string      // the only one that may make the write; "" while any may, or if no answer tells
 
 	retryAfter time.Duration // the shortest that an endpoint asked for in the last round; 0 if one asked for none
+	patience   time.Duration // of an attempt that may be repeated anywhere
 }
 
 // round asks each endpoint once, and reports whether the answer is final.
 func (t *try) round(ctx context.Context) (answer request.Answer, final bool, err error) {
-	older := 0 // endpoints whose build does not know the request
+	older := 0        // endpoints whose build does not know the request
+	var lacking error // of a region that has not what another one may have: an erasure, or the rights to a stock
 	for i, e := range t.endpoints {
 		if ctx.Err() != nil {
 			return answer, false, nil
@@ -44,10 +48,13 @@ func (t *try) round(ctx context.Context) (answer request.Answer, final bool, err
 			t.write.at = at
 		}
 		switch {
-		case t.unknown != nil && outcome == answered && !settles(err):
+		case t.anywhere && outcome == uncertain: // on to the next one
+		case t.unknown != nil && (errors.Is(err, ErrUnauthorized) || errors.Is(err, ErrForbidden)): // of this attempt only
+			return answer, true, &unknownError{opaque(err)}
+		case t.unknown != nil && !t.anywhere && outcome == answered && !settles(err):
 			return answer, true, &unknownError{err}
 		case errors.As(err, &told) && errors.Is(err, ErrPinned):
-			t.client.pins.learn(t.request.Path, told)
+			t.client.pins.learn(told, t.keys...)
 			if last && !t.goHome(e, told.Home) {
 				return answer, true, err
 			}
@@ -55,6 +62,10 @@ func (t *try) round(ctx context.Context) (answer request.Answer, final bool, err
 			if older, t.last = older+1, cmp.Or(t.last, err); older == len(t.endpoints) && t.unknown == nil {
 				return answer, true, err
 			}
+		case t.erases() && errors.Is(err, ErrNotFound):
+			lacking = err
+		case errors.Is(err, ErrRightsAway):
+			lacking, t.last = cmp.Or(lacking, err), err
 		case outcome == answered:
 			return answer, true, err
 		case outcome == uncertain && !t.request.Reads() && (at.region == "" || e.isShared()):
@@ -66,17 +77,24 @@ func (t *try) round(ctx context.Context) (answer request.Answer, final bool, err
 			t.last = err
 		}
 	}
-	return answer, false, nil
+	if t.unknown != nil && errors.Is(lacking, ErrRightsAway) { // the earlier attempt may still get them
+		return answer, false, nil
+	}
+	return answer, lacking != nil, lacking
 }
 
-// settles reports whether an answer tells what became of an earlier attempt: it does if the region has looked for it.
+// settles reports whether an answer tells what became of an earlier attempt: it does if the region has looked for it. A take that
+// finds nothing leaves no trace, so the earlier attempt may still get pieces that are added later.
 func settles(err error) bool {
 	p := (*Problem)(nil)
-	return !errors.As(err, &p) || !p.Foreign() && !errors.Is(err, ErrPinned)
+	return !errors.As(err, &p) || !p.Foreign() && !errors.Is(err, ErrPinned) && !errors.Is(err, ErrSoldOut)
 }
 
 // ask asks one endpoint. A read waits for readPatience only, unless it is the last one.
 func (t *try) ask(ctx context.Context, e *endpoint, last bool) (request.Answer, outcome, error) {
+	if t.anywhere {
+		return t.askToClaim(ctx, e)
+	}
 	if !t.request.Reads() {
 		return t.askToWrite(ctx, e)
 	}
@@ -113,12 +131,14 @@ func (t *try) askToWrite(ctx context.Context, e *endpoint) (answer request.Answe
 	return answer, o, err
 }
 
-// stay sends all repeats of a write that may have happened to the region that knows its name.
+// stay sends all repeats of a write that may have happened to the region that knows its name, unless any region can tell.
 func (t *try) stay(at place, why error) {
 	if t.unknown == nil {
 		t.unknown = why
 	}
-	t.endpoints, t.region = []*endpoint{at.endpoint}, at.region
+	if !t.anywhere {
+		t.endpoints, t.region = []*endpoint{at.endpoint}, at.region
+	}
 }
 
 // goHome sends all repeats to the home of the key, which is not e. It returns false if the client has no address there.

@@ -1,4 +1,4 @@
-# All of Pangea in containers: `pangea compose up`. See docs/deploy.md.
+# All of Pangea in containers: `pangea compose up`. See docs/reference.md.
 name: pangea
 
 include:

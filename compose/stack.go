@@ -2,6 +2,7 @@ package compose
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"path/filepath"
@@ -33,6 +34,9 @@ func (s *Stack) Topology() *topology.Topology { return s.topo }
 
 // Up builds Pangea's image, starts what does not run, and waits until every container is healthy.
 func (s *Stack) Up(ctx context.Context, out, errs io.Writer) error {
+	if s.topo.Trust != "" {
+		return errors.New("topology.yaml has the key trust, and the containers have no certificates: take the key out, or run this world with `pangea up`")
+	}
 	for _, prepare := range []func() error{s.CheckMounts, s.MakeSecrets, s.makeClock} {
 		if err := prepare(); err != nil {
 			return err

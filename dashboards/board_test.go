@@ -39,7 +39,7 @@ func TestBoards_AnswerFiveQuestions(t *testing.T) {
 var source = datasource{Type: "prometheus", UID: "pangea"}
 
 // description says what is shown, what to do, and which invariants are watched.
-var description = regexp.MustCompile(`(?s)^.+\.\n\nIf it looks bad: .+\.\n\nWatches I(1[0-4]|[1-9])(, I(1[0-4]|[1-9]))*\.$`)
+var description = regexp.MustCompile(`(?s)^.+\.\n\nIf it looks bad: .+\.\n\nWatches I(1[0-6]|[1-9])(, I(1[0-6]|[1-9]))*\.$`)
 
 func TestBoards_PanelsSayWhatTheyShow(t *testing.T) {
 	for _, b := range boards(t) {

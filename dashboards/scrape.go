@@ -9,6 +9,7 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/region/trust"
 )
 
 //go:embed prometheus/prometheus.yml
@@ -50,6 +51,20 @@ func scrapeConfig(t *topology.Topology) ([]byte, error) {
 			targets = append(targets, map[string]any{"targets": []string{address}, "labels": map[string]string{"region": r.Name}})
 		}
 		job["static_configs"] = targets
+		if t.Trust != "" {
+			secure(job, t)
+		}
 	}
 	return yaml.Marshal(config)
+}
+
+// secure has a job scrape by TLS, as a reader.
+func secure(job map[string]any, t *topology.Topology) {
+	dir, err := filepath.Abs(t.TrustDir()) // Prometheus would look beside its configuration
+	if err != nil {
+		dir = t.TrustDir()
+	}
+	job["scheme"] = t.Scheme()
+	job["tls_config"] = map[string]string{"ca_file": trust.AuthorityFile(dir)}
+	job["authorization"] = map[string]string{"credentials_file": trust.TokenFile(dir, trust.Reader)}
 }

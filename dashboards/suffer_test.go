@@ -18,6 +18,7 @@ import (
 	"github.com/pangea-db/pangea/internal/testkit/stacktest"
 	"github.com/pangea-db/pangea/local/stack"
 	"github.com/pangea-db/pangea/local/verify"
+	"github.com/pangea-db/pangea/region/trust"
 )
 
 // world is a stack of its own, with what is done to it.
@@ -29,7 +30,11 @@ type world struct {
 // live starts it; it ends with the test.
 func live(t *testing.T) *world {
 	t.Helper()
-	root := stacktest.BuiltRoot(t, "us", "eu", "ap")
+	return liveIn(t, stacktest.BuiltRoot(t, "us", "eu", "ap"))
+}
+
+func liveIn(t *testing.T, root string) *world {
+	t.Helper()
 	s, err := stack.Open(root)
 	if err != nil {
 		t.Fatal(err)
@@ -147,7 +152,7 @@ func (w *world) verify(t *testing.T) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	report, err := verify.Compare(ctx, w.Topology.URLs(), t.Output())
+	report, err := verify.Compare(ctx, trust.ToolFor(w.Topology), w.Topology.URLs(), t.Output())
 	if err := cmp.Or(err, report.Err()); err != nil {
 		t.Fatalf("verify: %v", err)
 	}

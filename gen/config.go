@@ -63,14 +63,14 @@ type Config struct {
 }
 
 // generation is for how long a record that is deleted or ends keeps its key. After an unanswered deletion, or an end, the
-// judge can say little about it.
+// judge can say little about it. Records of atomic batches grow for as long.
 const generation = 15 * time.Second
 
 func (c Config) withDefaults() Config {
 	c.Sessions = cmp.Or(c.Sessions, 10)
 	c.InFlight = cmp.Or(c.InFlight, 10_000)
 	c.Timeout = cmp.Or(c.Timeout, 5*time.Second)
-	if w := &c.Workload; w.Deletions+w.Expiries > 0 {
+	if w := &c.Workload; w.Deletions+w.Expiries+w.Atomic > 0 {
 		w.Generation = cmp.Or(w.Generation, uint64(c.Rate*generation.Seconds()))
 	}
 	return c

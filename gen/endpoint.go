@@ -1,11 +1,27 @@
 package gen
 
-import "github.com/pangea-db/pangea/region/topology"
+import (
+	"time"
+
+	"github.com/pangea-db/pangea/gen/client"
+	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/region/trust"
+)
 
 // Endpoint is a name and the base URL behind it, such as http://127.0.0.1:8081.
 type Endpoint struct {
 	Name string `json:"name"`
 	URL  string `json:"url"`
+
+	Tool *trust.Tool `json:"-"` // the credentials for https; nil for none
+}
+
+// Client returns a client of the endpoint, whose requests take at most the timeout.
+func (e Endpoint) Client(timeout time.Duration) (*client.Client, error) {
+	if e.Tool == nil {
+		return client.New(e.URL, timeout)
+	}
+	return client.NewWith(e.URL, timeout, *e.Tool)
 }
 
 // Regions are the regions' own addresses, for whoever asks them with no router between.
@@ -19,9 +35,13 @@ func Routers(world *topology.Topology) []Endpoint {
 }
 
 func endpoints(world *topology.Topology, address func(topology.Region) string) []Endpoint {
+	var tool *trust.Tool
+	if world.Trust != "" {
+		tool = new(trust.ToolFor(world))
+	}
 	list := make([]Endpoint, len(world.Regions))
 	for i, r := range world.Regions {
-		list[i] = Endpoint{Name: r.Name, URL: "http://" + address(r)}
+		list[i] = Endpoint{Name: r.Name, URL: world.Scheme() + "://" + address(r), Tool: tool}
 	}
 	return list
 }

@@ -54,7 +54,7 @@ type sampler struct {
 func newSampler(regions []Endpoint) (*sampler, error) {
 	s := &sampler{regions: map[string]*client.Client{}, samples: map[[2]string][]Behind{}}
 	for _, r := range regions {
-		c, err := client.New(r.URL, 900*time.Millisecond) // an answer later than the next question is worthless
+		c, err := r.Client(900 * time.Millisecond) // an answer later than the next question is worthless
 		if err != nil {
 			return nil, fmt.Errorf("regions: %w", err)
 		}

@@ -18,7 +18,7 @@ func TestSampler_TellsRisingFromFlat(t *testing.T) {
 			"us":{"entries":0,"writes":0,"seconds":0}}}`, asked, 10*asked, 0.1*float64(asked))
 	}))
 	defer us.Close()
-	s, err := newSampler([]Endpoint{{"us", us.URL}, {"dead", "http://127.0.0.1:1"}})
+	s, err := newSampler([]Endpoint{{Name: "us", URL: us.URL}, {Name: "dead", URL: "http://127.0.0.1:1"}})
 	if err != nil {
 		t.Fatal(err)
 	}

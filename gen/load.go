@@ -3,6 +3,7 @@ package gen
 import (
 	"bytes"
 	"context"
+	"net/http"
 	"sync"
 	"syscall"
 	"time"
@@ -47,7 +48,7 @@ func New(cfg Config) (*Load, error) {
 		return nil, err
 	}
 	for _, p := range cfg.Places {
-		c, err := client.New(p.URL, cfg.Timeout)
+		c, err := p.Client(cfg.Timeout)
 		if err != nil {
 			return nil, err
 		}
@@ -60,6 +61,7 @@ func New(cfg Config) (*Load, error) {
 // Run sends the load and returns what came of it. Cancelling ctx ends the run
 // early; the result is then of what was sent.
 func (l *Load) Run(ctx context.Context) *Result {
+	l.connect()
 	start, before := time.Now(), cpuTime()
 	l.recorder = measure.NewRecorder(start, names(l.cfg.Places))
 	stopWatching := l.watch(ctx, start)
@@ -78,6 +80,16 @@ func (l *Load) Run(ctx context.Context) *Result {
 		Config: l.cfg, Started: start, Elapsed: elapsed, CPU: cpuTime() - before, Machine: ThisMachine(),
 		Report: report, Lag: l.lag.report(), Tally: l.recorder.Tally(),
 	}
+}
+
+// connect opens connections with TLS before the clock runs, as an application that is running has them.
+func (l *Load) connect() {
+	const each, within = 32, time.Second
+	var places sync.WaitGroup
+	for _, c := range l.clients {
+		places.Go(func() { c.Open(min(each, l.cfg.InFlight), time.Now().Add(within)) })
+	}
+	places.Wait()
 }
 
 // watch runs the progress bar and the lag sampler until the returned function
@@ -106,8 +118,19 @@ func (l *Load) dispatch(ctx context.Context, op workload.Op, due time.Time) {
 	l.blocked += time.Since(waiting)
 }
 
-// send sends one operation and records what came of it.
+// send sends an operation. A batch that claims names and is not answered is sent once more, from the next place.
 func (l *Load) send(o order) {
+	if l.attempt(o) != measure.Unanswered {
+		return
+	}
+	if again, is := o.op.Again(); is {
+		o.op, o.place = again, (o.place+1)%len(l.clients)
+		l.attempt(o)
+	}
+}
+
+// attempt sends one operation and records what came of it.
+func (l *Load) attempt(o order) measure.Outcome {
 	if o.op.Revises() {
 		l.read(&o)
 	}
@@ -136,6 +159,7 @@ func (l *Load) send(o order) {
 			Sample: s, Session: l.firstSession + o.session, At: l.cfg.Places[o.place].Name, Body: body.Bytes(),
 		})
 	}
+	return measure.OutcomeOf(o.op.Kind, s.Answer.Status, s.Err)
 }
 
 // read has a client look at the text that it is to revise. This counts into the latency.
@@ -154,6 +178,23 @@ func (l *Load) readByTurns(o order, body *bytes.Buffer) (client.Answer, error) {
 	status, single := route.Answer(answer.Status, whole.Bytes(), o.op.Class, o.op.Key)
 	if answer.Status = status; body != nil {
 		body.Write(single)
+	}
+	return answer, err
+}
+
+// do sends the request of an operation once.
+func (l *Load) do(o *order, body *bytes.Buffer) (client.Answer, error) {
+	if o.op.Lines == nil {
+		return l.clients[o.place].Do(o.op.Request, body)
+	}
+	var lines bytes.Buffer
+	answer, err := l.clients[o.place].Do(o.op.Request, &lines)
+	if answer.Repeated && answer.Status == http.StatusConflict { // it may be the router's first attempt that holds the name
+		answer.Status = http.StatusGatewayTimeout
+	}
+	status, whole := workload.JointAnswer(o.op.Kind, answer.Status, lines.Bytes())
+	if answer.Status = status; body != nil {
+		body.Write(whole)
 	}
 	return answer, err
 }

@@ -224,7 +224,7 @@ func TestNew_RefusesBadConfig(t *testing.T) {
 		"timeout":   func(c *Config) { c.Timeout = -1 },
 		"zipf":      func(c *Config) { c.Workload.Zipf = 0.5 },
 		"repeat":    func(c *Config) { c.Repeat = -1 },
-		"regions":   func(c *Config) { c.Regions = []Endpoint{{"us", "us"}} },
+		"regions":   func(c *Config) { c.Regions = []Endpoint{{Name: "us", URL: "us"}} },
 	} {
 		cfg := counters(t, 1, time.Minute, "http://127.0.0.1:1")
 		change(&cfg)

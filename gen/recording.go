@@ -8,7 +8,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/pangea-db/pangea/gen/client"
 	"github.com/pangea-db/pangea/gen/history"
 )
 
@@ -76,7 +75,7 @@ func newHeader(cfg Config) (h history.Header, err error) {
 	}
 	var regions []history.Region
 	for _, r := range cfg.Regions {
-		c, err := client.New(r.URL, cfg.Timeout)
+		c, err := r.Client(cfg.Timeout)
 		if err != nil {
 			return h, err
 		}

@@ -119,6 +119,8 @@ func TestRecord_CancelledRunIsWhole(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	if len(h.Records) == 0 || len(h.Records) != r.requests {
 		t.Errorf("recorded %d operations, the server saw %d", len(h.Records), r.requests)
 	}

@@ -18,15 +18,14 @@ const repeatAfter = 200 * time.Millisecond
 // Idempotency-Key until a region says what came of it. Those to handles are not: another region may decide by then, which
 // does not know the key, and says that the claimant has the handle already, or no more.
 func (l *Load) ask(o order, body *bytes.Buffer) (client.Answer, error) {
-	request, c := o.op.Request, l.clients[o.place]
-	if l.cfg.Pages && o.op.Kind == workload.Read {
+	if l.cfg.Pages && o.op.Kind == workload.Read && o.op.Lines == nil {
 		return l.readByTurns(o, body)
 	}
-	if l.cfg.Repeat == 0 || o.op.Kind == workload.Read || o.op.Class == workload.Handle {
-		return c.Do(request, body)
+	if l.cfg.Repeat == 0 || o.op.Kind == workload.Read || o.op.Names() {
+		return l.do(&o, body)
 	}
-	request.Once = fmt.Sprintf("%d-%d", l.cfg.Workload.Seed, o.op.Index)
-	answer, err := c.Do(request, body)
+	o.op.Request.Once = fmt.Sprintf("%d-%d", l.cfg.Workload.Seed, o.op.Index)
+	answer, err := l.do(&o, body)
 	if measure.OutcomeOf(o.op.Kind, answer.Status, err) != measure.Unanswered {
 		return answer, err
 	}
@@ -35,7 +34,7 @@ func (l *Load) ask(o order, body *bytes.Buffer) (client.Answer, error) {
 		if body != nil {
 			body.Reset()
 		}
-		again, err := c.Do(request, body)
+		again, err := l.do(&o, body)
 		if again.Status == http.StatusPreconditionFailed { // the first request may arrive when the record is there again
 			break
 		}

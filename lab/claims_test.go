@@ -23,7 +23,11 @@ func TestExperiments_HoldTheirClaims(t *testing.T) {
 		{{"causal", "-pairs", "40"}},
 		{{"members", "-short"}},
 		{{"records", "-short"}},
+		{{"once", "-short"}},
+		{{"stock", "-short"}},
+		{{"feed", "-short"}},
 		{{"residency", "-short"}},
+		{{"erasure", "-short"}},
 	} {
 		t.Run(some[0][0], func(t *testing.T) {
 			t.Parallel()
@@ -57,6 +61,12 @@ func controlOf(experiment string) string {
 	switch experiment {
 	case "failback":
 		return "some that it answers are stale"
+	case "erasure":
+		return "finds markers in conflicts"
+	case "once":
+		return "without atomic batches"
+	case "stock":
+		return "a counter sells more"
 	case "ryw":
 		return "one that hops does not, in any class"
 	}

@@ -10,17 +10,21 @@ import (
 	"github.com/pangea-db/pangea/lab/away"
 	"github.com/pangea-db/pangea/lab/bench"
 	"github.com/pangea-db/pangea/lab/catchup"
+	"github.com/pangea-db/pangea/lab/erasure"
 	"github.com/pangea-db/pangea/lab/experiment"
 	"github.com/pangea-db/pangea/lab/lag"
 	"github.com/pangea-db/pangea/lab/latency"
 	"github.com/pangea-db/pangea/lab/members"
+	"github.com/pangea-db/pangea/lab/once"
 	"github.com/pangea-db/pangea/lab/pairs"
 	"github.com/pangea-db/pangea/lab/pglogical"
 	"github.com/pangea-db/pangea/lab/records"
 	"github.com/pangea-db/pangea/lab/residency"
+	"github.com/pangea-db/pangea/lab/sale"
 	"github.com/pangea-db/pangea/lab/scale"
 	"github.com/pangea-db/pangea/lab/sessions"
 	"github.com/pangea-db/pangea/lab/soak"
+	"github.com/pangea-db/pangea/lab/watchers"
 	"github.com/pangea-db/pangea/local"
 )
 
@@ -29,7 +33,7 @@ func Experiments() experiment.Table {
 	return experiment.Table{
 		latency.Experiment(), pairs.LWW(), pairs.CRDT(), pairs.Partition(), sessions.RYW(), sessions.Causal(),
 		away.Failback(), away.Failover(), away.Ownership(), members.Experiment(), away.Loss(), residency.Experiment(), records.Experiment(),
-		lag.Experiment(), soak.Experiment(),
+		once.Experiment(), sale.Experiment(), erasure.Experiment(), watchers.Experiment(), lag.Experiment(), soak.Experiment(),
 		catchup.Experiment(), scale.Experiment(), pglogical.Experiment(),
 	}
 }
@@ -41,11 +45,13 @@ func Command() *cli.Command {
 	for _, c := range inContainers {
 		c.Name = "compose-" + c.Name
 	}
+	// Here stock is the experiment. The other command of that name is `pangea stock`.
+	ofWorld := slices.DeleteFunc(local.Commands(), func(c *cli.Command) bool { return c.Name == sale.Experiment().Name })
 	return program.Strict(&cli.Command{
 		Name:            "lab",
 		Usage:           "run Pangea on this machine, look at it, and check it",
 		HideHelpCommand: true,
 		Flags:           []cli.Flag{local.RootFlag()},
-		Commands:        slices.Concat(local.Commands(), []*cli.Command{bench.Command()}, inContainers, Experiments().Commands()),
+		Commands:        slices.Concat(ofWorld, []*cli.Command{bench.Command()}, inContainers, Experiments().Commands()),
 	})
 }

@@ -1,9 +1,10 @@
-// Package local runs a world on this machine, and looks at it: the commands up, down, status,
-// logs, psql, verify, world, drain and boards, and the same world in containers.
+// Package local runs a world on this machine, and looks at it: the commands up, demo, down, status,
+// logs, psql, verify, world, cert, drain, erase, stock and boards, and the same world in containers.
 package local
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -16,7 +17,7 @@ import (
 
 // Commands are those for every day, in the order of their use.
 func Commands() []*cli.Command {
-	return slices.Concat(stackCommands(), lookCommands(), []*cli.Command{verifyCommand(), worldCommand(), drainCommand(), boardsCommand()})
+	return slices.Concat(stackCommands(), lookCommands(), []*cli.Command{verifyCommand(), worldCommand(), certCommand(), drainCommand(), eraseCommand(), stockCommand(), boardsCommand()})
 }
 
 func RootFlag() cli.Flag {
@@ -36,6 +37,11 @@ func WithStack(do func(context.Context, *cli.Command, *stack.Stack) error) cli.A
 		}
 		return do(ctx, c, s)
 	}
+}
+
+// deployed is the error of a command that is for the processes of `pangea up`, in a world that has none.
+func deployed(instead string) error {
+	return errors.New("this world runs on the machines that topology.yaml names, and not by `pangea up`: " + instead)
 }
 
 // Founding is WithStack for commands that start one: it writes the topology.yaml that is missing.

@@ -15,6 +15,7 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/local/stack"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/region/trust"
 )
 
 // drainedWithin bounds the wait for requests under way: a router's own bound of them.
@@ -42,13 +43,13 @@ func drain(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	}
 	out := c.Root().Writer
 	if c.Bool("undo") {
-		if _, err := askRouters(ctx, s.Topology().Regions, http.MethodDelete, "/router/drain/"+region.Name); err != nil {
+		if _, err := askRouters(ctx, trust.Direct(s.Topology()), s.Topology().Regions, http.MethodDelete, "/router/drain/"+region.Name); err != nil {
 			return err
 		}
 		fmt.Fprintf(out, "%s is no longer drained: clients near it return as soon as it has what they have seen\n", region.Name)
 		return nil
 	}
-	if err := drainEverywhere(ctx, s.Topology().Regions, region.Name); err != nil {
+	if err := drainEverywhere(ctx, trust.Direct(s.Topology()), s.Topology().Regions, region.Name); err != nil {
 		return err
 	}
 	if err := awaitDrained(ctx, c, s.Topology(), region.Name); err != nil {
@@ -59,8 +60,8 @@ func drain(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 }
 
 // drainEverywhere drains the region in all routers. If one refuses, it undoes what it has done.
-func drainEverywhere(ctx context.Context, routers []topology.Region, region string) error {
-	before, err := askRouters(ctx, routers, http.MethodGet, "/router/status")
+func drainEverywhere(ctx context.Context, via *http.Client, routers []topology.Region, region string) error {
+	before, err := askRouters(ctx, via, routers, http.MethodGet, "/router/status")
 	if err != nil {
 		return fmt.Errorf("the drain of %s was not begun: %w", region, err)
 	}
@@ -70,11 +71,11 @@ func drainEverywhere(ctx context.Context, routers []topology.Region, region stri
 			others = append(others, r)
 		}
 	}
-	drained, err := askRouters(ctx, others, http.MethodPost, "/router/drain/"+region)
+	drained, err := askRouters(ctx, via, others, http.MethodPost, "/router/drain/"+region)
 	if err == nil {
 		return nil
 	}
-	if _, undone := askRouters(ctx, others[:len(drained)], http.MethodDelete, "/router/drain/"+region); undone != nil {
+	if _, undone := askRouters(ctx, via, others[:len(drained)], http.MethodDelete, "/router/drain/"+region); undone != nil {
 		return errors.Join(fmt.Errorf("some routers have drained %s and some have not, repeat it or undo it: %w", region, err), undone)
 	}
 	return fmt.Errorf("the drain of %s is undone: %w", region, err)
@@ -105,7 +106,7 @@ func awaitDrained(ctx context.Context, c *cli.Command, topo *topology.Topology, 
 // underWay counts the requests of all routers to a region, and the routers that still send clients
 // there because no other region has what they have seen.
 func underWay(ctx context.Context, topo *topology.Topology, region string) (n int, err error) {
-	answers, err := askRouters(ctx, topo.Regions, http.MethodGet, "/router/status")
+	answers, err := askRouters(ctx, trust.Direct(topo), topo.Regions, http.MethodGet, "/router/status")
 	for _, status := range answers {
 		if status.Current == region {
 			n++
@@ -137,9 +138,9 @@ func (s routerStatus) of(region string) (found regionStatus) {
 }
 
 // askRouters asks routers one by one until one fails.
-func askRouters(ctx context.Context, routers []topology.Region, method, path string) (answers []routerStatus, err error) {
+func askRouters(ctx context.Context, via *http.Client, routers []topology.Region, method, path string) (answers []routerStatus, err error) {
 	for _, r := range routers {
-		status, err := askRouter(ctx, r, method, path)
+		status, err := askRouter(ctx, via, r, method, path)
 		if err != nil {
 			return answers, err
 		}
@@ -148,14 +149,14 @@ func askRouters(ctx context.Context, routers []topology.Region, method, path str
 	return answers, nil
 }
 
-func askRouter(ctx context.Context, r topology.Region, method, path string) (status routerStatus, err error) {
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+func askRouter(ctx context.Context, via *http.Client, r topology.Region, method, path string) (status routerStatus, err error) {
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
-	err = request.Tell(ctx, request.Direct(), method, "http://"+r.Router, path, &status)
+	err = request.Tell(ctx, via, method, "http://"+r.Router, path, &status)
 	transport, problem := (*url.Error)(nil), (*request.Problem)(nil)
 	switch {
 	case errors.As(err, &transport):
-		err = fmt.Errorf("router-%s does not answer, start it with `pangea up`: %w", r.Name, err)
+		err = fmt.Errorf("router-%s does not answer, start it with `pangea up`, or with systemctl on its machine: %w", r.Name, err)
 	case errors.As(err, &problem):
 		err = fmt.Errorf("router-%s: %s", r.Name, problem.Detail)
 	case err != nil:

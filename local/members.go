@@ -16,7 +16,7 @@ func addRegion(ctx context.Context, c *cli.Command) error {
 	if c.NArg() != 1 {
 		return errors.New("name one new region, such as sa: pangea world add sa")
 	}
-	s, err := stack.Open(c.String("root"))
+	s, err := openMembers(c)
 	if err != nil {
 		return err
 	}
@@ -82,7 +82,7 @@ func recoverWorld(ctx context.Context, c *cli.Command) error {
 	if len(lost) == 0 {
 		return errors.New("name the regions that are lost for good: pangea world recover eu ap")
 	}
-	s, err := stack.Open(c.String("root"))
+	s, err := openMembers(c)
 	if err != nil {
 		return err
 	}
@@ -100,9 +100,18 @@ func recoverWorld(ctx context.Context, c *cli.Command) error {
 	return WithStack(up)(ctx, c)
 }
 
+// openMembers opens a stack whose regions can be started and ended from here.
+func openMembers(c *cli.Command) (*stack.Stack, error) {
+	s, err := stack.Open(c.String("root"))
+	if err == nil && s.Deployed() {
+		return nil, deployed("change that file by hand, copy it to them, and reload their services, as docs/reference.md says")
+	}
+	return s, err
+}
+
 // existing is the region that the command names.
 func existing(c *cli.Command) (s *stack.Stack, name string, err error) {
-	if s, err = stack.Open(c.String("root")); err != nil {
+	if s, err = openMembers(c); err != nil {
 		return nil, "", err
 	}
 	names := s.Topology().Names()

@@ -4,19 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
-	"os/exec"
 	"time"
 
-	"github.com/jedib0t/go-pretty/v6/table"
 	"github.com/urfave/cli/v3"
 
 	"github.com/pangea-db/pangea/internal/program"
 	"github.com/pangea-db/pangea/internal/progress"
 	"github.com/pangea-db/pangea/local/postgres"
 	"github.com/pangea-db/pangea/local/stack"
-	"github.com/pangea-db/pangea/region/topology"
 )
 
 func stackCommands() []*cli.Command {
@@ -27,17 +23,48 @@ func stackCommands() []*cli.Command {
 			Description: "Starts Postgres (installed first where it is missing), toxiproxy, the regions and the routers,\n" +
 				"in the background. Without a topology.yaml it writes one for three regions. May be repeated:\n" +
 				"a part that died is brought back with its data, one that topology.yaml has changed for starts\n" +
-				"again, and the others are left alone. The folder may be moved; before you copy it: pangea down.",
-			Flags:  []cli.Flag{&cli.IntFlag{Name: "ports", Usage: "add `N` to every port, in topology.yaml too: +10000 is a second world beside the first"}, program.JSONFlag()},
-			Action: Founding(up),
+				"again, and the others are left alone. The folder may be moved; before you copy it: pangea down.\n\n" +
+				"--secure writes trust: .pangea into topology.yaml, and takes insecure: true out. The world then speaks\n" +
+				"HTTPS on the same ports, with the authority .pangea/ca.pem, and wants a token from .pangea/tokens.\n" +
+				"One that runs without starts again, with its data. It stays secure until pangea clean.",
+			Flags: []cli.Flag{
+				&cli.IntFlag{Name: "ports", Usage: "add `N` to every port, in topology.yaml too: +10000 is a second world beside the first"},
+				&cli.BoolFlag{Name: "secure", Usage: "use TLS and tokens, from now on"},
+				program.JSONFlag(),
+			},
+			Action: Founding(upAsAsked),
 		},
+		demoCommand(),
 		{Name: "postgres", Usage: "find PostgreSQL, or install it, and print where its programs are", Action: findPostgres},
 		{Name: "down", Usage: "stop everything in order; data and logs stay", Action: WithStack(down)},
-		{Name: "clean", Usage: "stop everything and delete all data and logs", Action: WithStack(clean)},
+		{Name: "clean", Usage: "stop everything and delete all data and logs, and the credentials of up --secure", Action: WithStack(clean)},
 	}
 }
 
+// upAsAsked is up, of a world that is secured first if the flag says so.
+func upAsAsked(ctx context.Context, c *cli.Command, s *stack.Stack) error {
+	if !c.Bool("secure") {
+		return up(ctx, c, s)
+	}
+	if err := stack.Secure(c.String("root")); err != nil {
+		return err
+	}
+	return WithStack(up)(ctx, c)
+}
+
 func up(ctx context.Context, c *cli.Command, s *stack.Stack) error {
+	if err := start(ctx, c, s); err != nil {
+		return err
+	}
+	if c.Bool("json") {
+		return status(ctx, c, s)
+	}
+	welcome(c.Root().Writer, s)
+	return nil
+}
+
+// start starts what does not run, and says how that went.
+func start(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	begun := time.Now()
 	if warning := s.PortsAtRisk(); warning != "" {
 		fmt.Fprintln(program.Notes(c), warning)
@@ -52,6 +79,9 @@ func up(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if ctx.Err() != nil {
 		return errors.New("interrupted: what was started runs on, `pangea down` stops it")
 	}
+	if err != nil && s.Deployed() {
+		return fmt.Errorf("%w. If the regions are on other machines, systemctl starts them there, and `pangea status` shows them", err)
+	}
 	if err != nil {
 		return err
 	}
@@ -64,10 +94,6 @@ func up(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if undecided != nil {
 		fmt.Fprintln(program.Notes(c), "Warning:", undecided)
 	}
-	if c.Bool("json") {
-		return status(ctx, c, s)
-	}
-	welcome(c.Root().Writer, s)
 	return nil
 }
 
@@ -90,6 +116,9 @@ func down(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 
 // stop runs Down or Clean of a stack with a progress bar.
 func stop(ctx context.Context, c *cli.Command, s *stack.Stack, end func(context.Context, stack.Report) error) error {
+	if s.Deployed() {
+		return deployed("nothing was stopped or deleted; `systemctl stop 'pangea-*'` on each of them stops it")
+	}
 	p := progress.StartParts(c.Root().Writer, len(s.PartNames()), stack.Stopping, stack.Stopped)
 	defer p.End()
 	return end(ctx, p.Report)
@@ -106,36 +135,4 @@ func clean(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		}
 	}
 	return nil
-}
-
-// addresses is a table of all addresses that clients and operators use.
-func addresses(topo *topology.Topology) string {
-	t := table.NewWriter()
-	t.SetStyle(table.StyleLight)
-	t.AppendHeader(table.Row{"", "router", "region", "nats", "nats monitor", "postgres"})
-	for _, r := range topo.Regions {
-		t.AppendRow(table.Row{r.Name, "http://" + r.Router, "http://" + r.HTTP, r.NATS, "http://" + r.Monitor, r.Postgres})
-	}
-	return t.Render()
-}
-
-// welcome lists the endpoints and some commands to try.
-func welcome(out io.Writer, s *stack.Stack) {
-	regions := s.Topology().Regions
-	first, last := regions[0], regions[len(regions)-1]
-	fmt.Fprintf(out, `%s
-Watch: http://%s/console
-Try:
-  curl -X POST http://%s/counter/a/incr
-  curl http://%s/counter/a
-  curl -X PUT http://%s/profile/ada -d '{"name":"Ada"}'
-  pangea psql %s -c "select * from counter_value"
-`, addresses(s.Topology()), first.Router, first.Router, last.Router, first.Router, last.Name)
-	if first != last {
-		fmt.Fprintf(out, "  pangea chaos partition %s %s\n", first.Name, last.Name)
-	}
-	fmt.Fprintln(out, "  pangea help")
-	if _, err := exec.LookPath("pangea"); err != nil {
-		fmt.Fprintf(out, "pangea is not on your path yet: alias pangea=%s\n", s.Executable())
-	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/pangea-db/pangea/internal/program"
 	"github.com/pangea-db/pangea/local/stack"
 	"github.com/pangea-db/pangea/local/verify"
+	"github.com/pangea-db/pangea/region/trust"
 )
 
 func verifyCommand() *cli.Command {
@@ -30,7 +31,7 @@ func verifyCommand() *cli.Command {
 func verifyRegions(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	ctx, cancel := context.WithTimeout(ctx, c.Duration("timeout"))
 	defer cancel()
-	report, err := verify.Compare(ctx, s.Topology().URLs(), program.Notes(c))
+	report, err := verify.Compare(ctx, trust.ToolFor(s.Topology()), s.Topology().URLs(), program.Notes(c))
 	if err != nil {
 		return err
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/local/stack"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/trust"
 )
 
 func worldCommand() *cli.Command {
@@ -71,7 +72,7 @@ func showWorld(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	var troubles []error
 	for _, r := range s.Topology().Regions {
 		var w region.WorldStatus
-		switch err := request.Page(ctx, request.Direct(), "http://"+r.HTTP, "/world", &w); {
+		switch err := request.Page(ctx, trust.Direct(s.Topology()), "http://"+r.HTTP, "/world", &w); {
 		case err != nil:
 			troubles = append(troubles, fmt.Errorf("%s does not answer: %w", r.Name, err))
 			continue

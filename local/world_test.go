@@ -18,12 +18,14 @@ import (
 	"github.com/pangea-db/pangea/local/stack"
 )
 
+// The ports of these worlds are clear of those that other tests draw, 10000 to 20000.
+
 // A world of two gets a third region, and the three agree on who decides about handles. One that is removed leaves
 // its writes to the others, and may come back. When two of three are lost, the last one goes on by a person's word.
 func TestWorld_MembersComeAndGo(t *testing.T) {
 	root := stacktest.BuiltRoot(t, "us", "eu")
 	file := filepath.Join(root, "topology.yaml")
-	if err := os.WriteFile(file, []byte("regions: [{name: us}, {name: eu}]\nports: 11000\n"), 0o644); err != nil {
+	if err := os.WriteFile(file, []byte("regions: [{name: us}, {name: eu}]\nports: 1300\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
@@ -31,7 +33,7 @@ func TestWorld_MembersComeAndGo(t *testing.T) {
 			t.Error(err)
 		}
 	})
-	const us, eu, ap = "http://127.0.0.1:19081", "http://127.0.0.1:19082", "http://127.0.0.1:19083"
+	const us, eu, ap = "http://127.0.0.1:9381", "http://127.0.0.1:9382", "http://127.0.0.1:9383"
 	pangea := func(words ...string) {
 		t.Helper()
 		if err := run(t.Context(), t.Output(), root, words...); err != nil {
@@ -139,11 +141,11 @@ func counterOf(t *testing.T, router string) (by, answer string) {
 	return response.Header.Get("X-Served-By"), string(body)
 }
 
-// Of two regions one is lost. The other decides about its handles too, by the vote of the witness.
+// Of two regions one is lost. The other decides about its handles too, by the vote of the witness. Then the world gets TLS.
 func TestWorld_OneOfTwoGoesOnByTheVoteOfAWitness(t *testing.T) {
 	root := stacktest.BuiltRoot(t, "us", "eu")
 	file := filepath.Join(root, "topology.yaml")
-	if err := os.WriteFile(file, []byte("regions: [{name: us}, {name: eu}]\nwitness: {}\nports: 9000\n"), 0o644); err != nil {
+	if err := os.WriteFile(file, []byte("regions: [{name: us}, {name: eu}]\nwitness: {}\nports: 1500\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
@@ -154,14 +156,14 @@ func TestWorld_OneOfTwoGoesOnByTheVoteOfAWitness(t *testing.T) {
 	if err := run(t.Context(), t.Output(), root, "up"); err != nil {
 		t.Fatal(err)
 	}
-	shows(t, root, "http://127.0.0.1:17081", "us", 0, "agreed on by eu, us, witness")
+	shows(t, root, "http://127.0.0.1:9581", "us", 0, "agreed on by eu, us, witness")
 	s, err := stack.Open(root)
 	if err := errors.Join(err, s.Kill("region-eu")); err != nil {
 		t.Fatal(err)
 	}
 	begun := time.Now()
 	for i := range 8 { // one of them is most likely of eu
-		handle := fmt.Sprintf("http://127.0.0.1:17081/handle/h%d", i)
+		handle := fmt.Sprintf("http://127.0.0.1:9581/handle/h%d", i)
 		for status, answer := claim(t, handle); status >= 300; status, answer = claim(t, handle) {
 			if time.Since(begun) > 20*time.Second {
 				t.Fatalf("%s: %d %s", handle, status, answer)
@@ -170,6 +172,7 @@ func TestWorld_OneOfTwoGoesOnByTheVoteOfAWitness(t *testing.T) {
 		}
 	}
 	t.Logf("us decides about all handles after %s", time.Since(begun))
+	becomesSecure(t, root, "http://127.0.0.1:9581")
 }
 
 // claim asks for a handle once.

@@ -30,6 +30,7 @@ type Config struct {
 
 	Writer           writer.Config // New sets what is no pace or limit
 	KeepEvery        time.Duration // between two rounds of the keeper. Defaults to 1 s
+	Heartbeat        time.Duration // of the feed. Defaults to 5 s
 	PartitionEntries uint64        // defaults to that of package store
 	Machine          Machine       // defaults to Postgres, JetStream, and the network and clock of the system
 	Dial             applier.Dial  // connects to other regions. Defaults to that of package net

@@ -13,7 +13,7 @@ import (
 // confirm returns a function that asks a peer, at its own address, whether it runs as the process
 // instance. Peers of older versions do not say, and are trusted.
 func (n *Node) confirm(peer string) func(ctx context.Context, instance string) error {
-	via := &http.Client{Transport: &http.Transport{DisableKeepAlives: true, DialContext: (&dial.Dialer{}).DialContext}} // ctx is the limit
+	via := &http.Client{Transport: &http.Transport{DisableKeepAlives: true, DialContext: n.trust.Dialer((&dial.Dialer{}).DialContext, n.topology.Load)}} // ctx is the limit
 	return func(ctx context.Context, instance string) error {
 		var s region.Status
 		if err := request.Page(ctx, via, "http://"+n.address(peer), "/status", &s); err != nil {

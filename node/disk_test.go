@@ -40,6 +40,9 @@ func TestDisk_AFullDatabaseRefusesWritesOnly(t *testing.T) {
 				serves(t, w, "us", "/counter/a"), serves(t, w, "us", "/tags/a"), serves(t, w, "us", "/readyz"), serves(t, w, "us", "/healthz"))
 		})
 		regiontest.Eventually(t, regiontest.Patience, func() string { return claimed(t, w, "eu", "/handle/"+handleOf(w, "us", round), "user:1") })
+		signUp := claimLine(handleOf(w, "eu", round), "ada") + accountLine("ada")
+		wantRefusal(t, w.Do(t, "us", "POST", atomicBatch, signUp), 503, "unavailable", 0)
+		w.OK(t, "eu", "POST", atomicBatch, signUp, "Prefer", "wait=30") // us could not have given a reservation up
 		disk.free(t)
 		regiontest.Eventually(t, regiontest.Patience, func() string {
 			if a := w.Do(t, "us", "PUT", "/profile/b", large); a.Status != 200 {

@@ -53,7 +53,12 @@ func drain(t *testing.T, topo *topology.Topology) {
 // route runs the router of us until the test ends, and returns its URL.
 func route(t *testing.T, topo *topology.Topology) string {
 	t.Helper()
-	r, err := router.New(router.Config{Region: "us", Log: slog.New(slog.DiscardHandler)}, topo, prometheus.NewRegistry())
+	return routeWith(t, topo, slog.New(slog.DiscardHandler))
+}
+
+func routeWith(t *testing.T, topo *topology.Topology, log *slog.Logger) string {
+	t.Helper()
+	r, err := router.New(router.Config{Region: "us", Log: log}, topo, prometheus.NewRegistry())
 	if err != nil {
 		t.Fatal(err)
 	}

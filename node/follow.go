@@ -100,6 +100,7 @@ func (n *Node) part(over func(*link) bool) {
 	n.parting = slices.DeleteFunc(n.parting, func(l *link) bool {
 		if over(l) {
 			n.closeLinks([]*link{l})
+			n.tracker.Parted(l.route.name)
 			return true
 		}
 		return false

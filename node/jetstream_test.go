@@ -51,18 +51,46 @@ func deleteStream(t testing.TB, w *regiontest.World, name string) {
 	})
 }
 
-// purgeStream asks JetStream to empty a region's stream, and returns its answer.
-func purgeStream(t testing.TB, w *regiontest.World, name string) (answer error) {
+// purgeStream empties a region's stream.
+func purgeStream(t testing.TB, w *regiontest.World, name string) {
 	t.Helper()
 	onStream(t, w, name, func(ctx context.Context, js jetstream.JetStream) error {
 		s, err := js.Stream(ctx, "LOG_"+name)
 		if err != nil {
 			return err
 		}
-		answer = s.Purge(ctx)
-		return nil
+		return s.Purge(ctx)
 	})
-	return answer
+}
+
+// denyPurge makes a region's stream as builds up to 210faf3 have made it.
+func denyPurge(t testing.TB, w *regiontest.World, name string) {
+	t.Helper()
+	onStream(t, w, name, func(ctx context.Context, js jetstream.JetStream) error {
+		s, err := js.Stream(ctx, "LOG_"+name)
+		if err == nil {
+			cfg := s.CachedInfo().Config
+			cfg.DenyPurge = true
+			_, err = js.UpdateStream(ctx, cfg)
+		}
+		return err
+	})
+}
+
+// streamed is how many entries a region's stream has.
+func streamed(t testing.TB, w *regiontest.World, name string) (n uint64) {
+	t.Helper()
+	onStream(t, w, name, func(ctx context.Context, js jetstream.JetStream) error {
+		s, err := js.Stream(ctx, "LOG_"+name)
+		if err == nil {
+			n = s.CachedInfo().State.Msgs
+		}
+		if errors.Is(err, jetstream.ErrStreamNotFound) { // it is being replaced
+			n, err = 1, nil
+		}
+		return err
+	})
+	return n
 }
 
 // unread is how many entries of a region's stream a reader has not acknowledged; false if it has no

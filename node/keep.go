@@ -23,6 +23,8 @@ type keeper struct {
 	behind map[string]backlog // by peer
 	then   crdt.Vector        // what was applied here at the last measurement
 	space  atomic.Pointer[space]
+	marks  marks
+	floors crdt.Vector // as last read
 
 	saved   []store.Peer    // as last saved
 	local   *position.Local // what was committed here at that time
@@ -98,10 +100,10 @@ func (k *keeper) compareTopologies() {
 	k.differ = now
 }
 
-// round continues after an error: on a full disk, deletions make room. While nothing is written anywhere there is
-// nothing to save, and Postgres sleeps.
+// round continues after an error: on a full disk, deletions make room. While nothing is written anywhere, it saves only
+// the times of report.complete.
 func (k *keeper) round(ctx context.Context, sweep bool) error {
-	var errs []error
+	errs := []error{k.saveCompleteness(ctx)}
 	if sweep {
 		errs = append(errs, k.measure(ctx))
 	}
@@ -110,16 +112,30 @@ func (k *keeper) round(ctx context.Context, sweep bool) error {
 		errs = append(errs, k.node.store.SavePeers(ctx, k.saved)) // before the logs of a de-registered one are deleted
 	}
 	if sweep {
-		errs = append(errs, k.deleteOld(ctx))
+		errs = append(errs, k.deleteOld(ctx), k.unreserve(ctx))
 	}
-	if moved || sweep {
+	trim := sweep || k.node.cfg.Topology.Retention.Age() < shortAge
+	if trim {
+		errs = append(errs, k.trimLogs(ctx))
+	}
+	if moved || trim {
 		floors, err := k.node.store.Floors(ctx)
 		if err == nil {
+			k.floors = floors
 			k.node.tracker.SetFloors(floors)
 		}
 		errs = append(errs, err)
 	}
 	return errors.Join(errs...)
+}
+
+// saveCompleteness raises the times of report.complete, unless the database takes no writes.
+func (k *keeper) saveCompleteness(ctx context.Context) error {
+	view := k.node.tracker.Look()
+	if view.Local().Full {
+		return nil
+	}
+	return k.node.store.SaveCompleteness(ctx, view.Completeness())
 }
 
 // moved updates what is to be saved. It returns false if no log has grown and no peer has reported progress, except
@@ -148,25 +164,28 @@ func samePosition(now, saved store.Peer) bool {
 		maps.Equal(now.Stored, saved.Stored) && maps.Equal(now.Applied, saved.Applied)
 }
 
-// deleteOld deletes what nobody needs.
+// deleteOld deletes old idempotency keys and conflicts.
 func (k *keeper) deleteOld(ctx context.Context) error {
 	limits, store := k.node.cfg.Topology.Retention, k.node.store
-	errs := []error{
-		repeat(func() (int64, error) { return store.Forget(ctx, limits.Idempotency, sweepRows) }),
-		repeat(func() (int64, error) { return store.Prune(ctx, limits.Conflicts, sweepRows) }),
-	}
-	view := k.node.tracker.Look()
-	for log, kept := range view.AppliedByAll() {
-		_, err := store.DropBelow(ctx, log, kept+1, view.LogEnded(log))
-		errs = append(errs, err)
-	}
-	return errors.Join(errs...)
+	return errors.Join(
+		repeat(sweepRows, func() (int64, error) { return store.Forget(ctx, limits.Idempotency, sweepRows) }),
+		repeat(sweepRows, func() (int64, error) { return store.Prune(ctx, limits.Conflicts, sweepRows) }))
 }
 
-// repeat calls step until it deletes fewer than sweepRows, or sweepSteps times.
-func repeat(step func() (int64, error)) error {
+// unreserve gives up the reservations that are left behind. It waits for all peers: if this machine was restored, one of them may
+// have the batch.
+func (k *keeper) unreserve(ctx context.Context) error {
+	view := k.node.tracker.Look()
+	if ready, _ := k.node.tracker.Ready(); !ready || view.Local().Format < region.AtomicFormat || !view.HearsRegistered() {
+		return nil
+	}
+	return k.node.handles.Sweep(ctx)
+}
+
+// repeat calls step until it deletes fewer than rows, or sweepSteps times.
+func repeat(rows int64, step func() (int64, error)) error {
 	for range sweepSteps {
-		if n, err := step(); err != nil || n < sweepRows {
+		if n, err := step(); err != nil || n < rows {
 			return err
 		}
 	}

@@ -57,6 +57,8 @@ func (n *Node) connect(r route) (*link, error) {
 	}
 	if r.clustered {
 		c.Confirm = n.confirm(r.name)
+	} else {
+		c.Trust = n.trust
 	}
 	peer, err := n.cfg.Machine.Peer(c)
 	if err != nil {
@@ -67,7 +69,7 @@ func (n *Node) connect(r route) (*link, error) {
 		return l, nil
 	}
 	l.applier, err = applier.New(applier.Config{
-		Peer: r.name, Address: n.address, Head: positions{n.tracker}.PeerHead, Dial: n.cfg.Dial, Logger: n.cfg.Logger,
+		Peer: r.name, Address: n.address, Head: positions{n.tracker}.PeerHead, Dial: n.dial(), Logger: n.cfg.Logger,
 	}, peer, n.writer, l.metrics)
 	if err != nil {
 		peer.Close()

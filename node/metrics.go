@@ -53,7 +53,7 @@ func (c collector) logs(gauge gaugeFunc) {
 		origin := prometheus.Labels{"origin": log.String()}
 		gauge("lag_entries", "Entries of another log that are not applied here.", float64(lag.Entries), origin)
 		gauge("lag_writes", "Events of another log that are not applied here.", float64(lag.Writes), origin)
-		gauge("lag_seconds", "Age of the oldest entry of another log that is not applied here, corrected for the clocks' difference; at least the time since the peer was heard of, if that is over 2 s.", lag.Age.Seconds(), origin)
+		gauge("lag_seconds", "Age of the oldest entry of another log that is not applied here, corrected for the clocks' difference. If no region in reach has heard its origin for 2 s, at least the time since the last contact.", lag.Age.Seconds(), origin)
 		gauge("lag_seconds_left", "Time until nothing of another log is missing here, as fast as it was applied and written of late; -1 if that cannot be told, as when the lag does not shrink.", lag.Left.Seconds(), origin)
 	}
 	local := c.node.tracker.Local()

@@ -14,10 +14,14 @@ import (
 	"github.com/pangea-db/pangea/applier"
 	"github.com/pangea-db/pangea/region/api"
 	"github.com/pangea-db/pangea/region/council"
+	"github.com/pangea-db/pangea/region/eraser"
+	"github.com/pangea-db/pangea/region/feed"
 	"github.com/pangea-db/pangea/region/handles"
 	"github.com/pangea-db/pangea/region/position"
 	"github.com/pangea-db/pangea/region/seed"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/region/trace"
+	"github.com/pangea-db/pangea/region/trust"
 	"github.com/pangea-db/pangea/region/writer"
 	"github.com/pangea-db/pangea/shipper"
 )
@@ -33,16 +37,19 @@ type Node struct {
 	topology atomic.Pointer[topology.Topology] // what counts of topology.yaml while the region runs
 	links    atomic.Pointer[[]*link]
 	parting  []*link // to regions that were removed; for follow only
+	trust    *trust.Trust
 	store    Store
 	tracker  *position.Tracker
 	council  *council.Council
 	writer   *writer.Writer
+	feed     *feed.Feed
 	stream   Stream
 	relay    *applier.Relay
 	seeder   *seed.Seeder
 	shipper  *shipper.Shipper
 	keeper   *keeper
 	handles  *handles.Handles
+	eraser   *eraser.Eraser
 	listener net.Listener
 	api      *api.API
 
@@ -57,6 +64,7 @@ func New(ctx context.Context, cfg Config) (_ *Node, err error) {
 	if err := cfg.validate(); err != nil {
 		return nil, err
 	}
+	cfg.Logger = trace.Limited(cfg.Logger)
 	self, _ := cfg.Topology.Region(cfg.Region) // validate has checked it
 	n := &Node{cfg: cfg, here: self.Here(), started: time.Now(), instance: uuid.NewString(), clock: newClock(cfg), registry: prometheus.NewRegistry(), loading: make(chan struct{}, 1)}
 	n.topology.Store(cfg.Topology)
@@ -66,6 +74,9 @@ func New(ctx context.Context, cfg Config) (_ *Node, err error) {
 			n.Close()
 		}
 	}()
+	if err := n.openTrust(); err != nil {
+		return nil, err
+	}
 	if err := n.openStore(ctx); err != nil {
 		return nil, err
 	}
@@ -90,9 +101,10 @@ func (n *Node) Run(ctx context.Context) error {
 		func(ctx context.Context) error { return n.api.Run(ctx, n.listener) },
 		n.writer.Run, n.ship, n.relay.Run, n.seeder.Run,
 		func(ctx context.Context) error { return n.tracker.Report(ctx, n.stream) },
-		n.keeper.run,
+		n.keeper.run, n.eraser.Run,
 		n.council.Run,
 		n.follow,
+		n.trust.Watch,
 	}
 	var g run.Group
 	for _, loop := range loops {

@@ -5,21 +5,43 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"time"
 
 	"github.com/pangea-db/pangea/applier"
+	"github.com/pangea-db/pangea/internal/dial"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/api"
 	"github.com/pangea-db/pangea/region/council"
+	"github.com/pangea-db/pangea/region/eraser"
+	"github.com/pangea-db/pangea/region/feed"
 	"github.com/pangea-db/pangea/region/handles"
 	"github.com/pangea-db/pangea/region/position"
+	"github.com/pangea-db/pangea/region/rights"
 	"github.com/pangea-db/pangea/region/seed"
 	"github.com/pangea-db/pangea/region/snapshot"
 	"github.com/pangea-db/pangea/region/store"
 	"github.com/pangea-db/pangea/region/stream"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/region/trust"
 	"github.com/pangea-db/pangea/region/writer"
 	"github.com/pangea-db/pangea/shipper"
 )
+
+func (n *Node) openTrust() (err error) {
+	c := trust.In(n.cfg.Topology, trust.Holder{Kind: trust.Region, Name: n.cfg.Region})
+	c.Registerer, c.Logger = n.registry, n.cfg.Logger
+	n.trust, err = trust.Open(c)
+	return err
+}
+
+// dial returns how a part connects to the HTTP interface of other regions. nil leaves that to the part.
+func (n *Node) dial() trust.Dial {
+	base := n.cfg.Dial
+	if base == nil && n.trust.Secures() {
+		base = (&dial.Dialer{Timeout: 2 * time.Second}).DialContext
+	}
+	return n.trust.Dialer(base, n.topology.Load)
+}
 
 func (n *Node) openStore(ctx context.Context) (err error) {
 	n.store, err = n.cfg.Machine.Store(ctx, store.Config{
@@ -43,6 +65,8 @@ func (n *Node) openWriter() {
 	c.Region, c.Now, c.Clock = n.cfg.Region, n.clock.now, n.cfg.Clock
 	c.Logger, c.Registerer, c.Evidence = n.cfg.Logger, n.registry, n.evidence
 	c.IgnoreDeps = guards.CausalWaitOff()
+	n.feed = feed.New(feed.Config{Log: n.store.Log, Positions: positions{n.tracker}, Heartbeat: n.cfg.Heartbeat, Registerer: n.registry})
+	c.Publish = n.feed.Publish
 	n.writer = writer.New(c, n.store, n.tracker)
 }
 
@@ -57,19 +81,19 @@ func (n *Node) openStream() (err error) {
 	} else {
 		n.stream, err = n.cfg.Machine.Serve(stream.Config{
 			Region: n.cfg.Region, Listen: n.here.NATS, Monitor: n.here.Monitor, StoreDir: n.cfg.StoreDir,
-			StreamBytes: streamBytes, Logger: n.cfg.Logger,
+			StreamBytes: streamBytes, Trust: n.trust, Logger: n.cfg.Logger,
 		})
 	}
 	if err != nil {
 		return err
 	}
-	n.shipper, err = shipper.New(shipper.Config{Logger: n.cfg.Logger}, n.writer.Commits(), n.registry)
+	n.shipper, err = shipper.New(shipper.Config{CheckEvery: min(5*time.Second, n.cfg.Topology.Retention.Age()/5), Logger: n.cfg.Logger}, n.writer.Commits(), n.registry)
 	return err
 }
 
 // openRelay prepares to read what no peer's own stream brings: logs from others, or a snapshot.
 func (n *Node) openRelay() (err error) {
-	c := applier.RelayConfig{Address: n.address, Peers: n.cfg.Topology.Peers(n.cfg.Region), Dial: n.cfg.Dial, Logger: n.cfg.Logger}
+	c := applier.RelayConfig{Address: n.address, Peers: n.cfg.Topology.Peers(n.cfg.Region), Dial: n.dial(), Logger: n.cfg.Logger}
 	if relay := n.cfg.Topology.Relay; relay.Enabled {
 		c.After = relay.After
 	}
@@ -77,7 +101,7 @@ func (n *Node) openRelay() (err error) {
 		return err
 	}
 	n.seeder, err = seed.New(seed.Config{
-		Region: n.cfg.Region, Address: n.address, Dial: n.cfg.Dial, Registerer: n.registry, Logger: n.cfg.Logger,
+		Region: n.cfg.Region, Address: n.address, Dial: n.dial(), Registerer: n.registry, Logger: n.cfg.Logger,
 	}, n.tracker, n.writer)
 	return err
 }
@@ -89,14 +113,20 @@ func (n *Node) address(name string) string {
 
 func (n *Node) openAPI() (err error) {
 	n.handles = handles.New(
-		handles.Config{Region: n.cfg.Region, Topology: n.topology.Load, Dial: n.cfg.Dial, Registerer: n.registry},
+		handles.Config{Region: n.cfg.Region, Topology: n.topology.Load, Dial: n.dial(), Registerer: n.registry},
 		handles.Parts{Council: n.council, Writer: n.writer, Reader: n.store, Positions: positions{n.tracker}})
+	n.eraser = eraser.New(eraser.Parts{
+		Store: n.store, Writer: n.writer, Handles: n.handles, Tracker: n.tracker,
+		Expunge: n.shipper.Expunge, Forgotten: n.writer.Forgotten, Logger: n.cfg.Logger,
+	})
+	stock := rights.New(rights.Parts{Reader: n.store, Positions: positions{n.tracker}, Call: n.handles.Call}, n.registry)
 	n.api = api.New(api.Config{
-		Region: n.cfg.Region, Topology: n.topology.Load, OnGap: n.shipper.Check,
+		Region: n.cfg.Region, Topology: n.topology.Load, Trust: n.trust, OnGap: n.shipper.Check,
 		Registerer: n.registry, Gatherer: n.registry, Logger: n.cfg.Logger,
 	}, api.Parts{
-		Writer: n.writer, Reader: n.store, Positions: positions{n.tracker}, Handles: n.handles, Books: n.store, Log: n.log,
-		Snapshot: n.sendSnapshot, Status: n.Status, World: n.World,
+		Writer: n.writer, Reader: n.store, Positions: positions{n.tracker}, Handles: n.handles, Books: n.store, Log: n.log, Feed: n.feed,
+		Snapshot: n.sendSnapshot, Status: n.Status, World: n.World, Erasure: n.eraser.Status, Erasures: n.eraser.UnderWay,
+		Rights: stock, Releaser: func() string { return n.tracker.Look().Releaser() }, Freeze: n.freeze,
 	})
 	if n.listener, err = n.cfg.Machine.Listen(n.here.HTTP); err != nil {
 		return fmt.Errorf("listen for HTTP: %w", err)

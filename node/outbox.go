@@ -33,7 +33,11 @@ type outbox struct {
 }
 
 func (o outbox) After(ctx context.Context, seq uint64, maxBytes int) ([]region.Record, error) {
-	return o.node.log(ctx, o.origin, seq+1, maxBytes)
+	records, err := o.node.log(ctx, o.origin, seq+1, maxBytes)
+	for i, r := range records {
+		records[i].Traced = o.node.writer.Traced(region.Position{Origin: o.origin, Seq: r.Seq})
+	}
+	return records, err
 }
 
 func (o outbox) Needs(ctx context.Context) (n shipper.Needs, err error) {
@@ -42,7 +46,8 @@ func (o outbox) Needs(ctx context.Context) (n shipper.Needs, err error) {
 		return n, err
 	}
 	head := o.node.tracker.Local().Head
-	n = shipper.Needs{Floor: max(floors[o.origin], o.node.tracker.Look().StoredByAll()+1), Head: head.Seq, Checksum: head.Checksum}
+	n = shipper.Needs{Kept: floors[o.origin], Head: head.Seq, Checksum: head.Checksum}
+	n.Floor = max(n.Kept, o.node.tracker.Look().StoredByAll()+1)
 	for _, p := range o.node.tracker.Look().Peers() {
 		n.Wanted = append(n.Wanted, p.Stored[o.origin]+1)
 	}

@@ -12,6 +12,8 @@ import (
 type positions struct{ *position.Tracker }
 
 func (p positions) Shorten(v crdt.Vector) crdt.Vector      { return p.Look().Shorten(v) }
+func (p positions) Lengthen(v crdt.Vector) crdt.Vector     { return p.Look().Lengthen(v) }
+func (p positions) WithoutLost(v crdt.Vector) crdt.Vector  { return p.Look().WithoutLost(v) }
 func (p positions) Reachable(name string) bool             { return p.Look().Reachable(name) }
 func (p positions) RegionExists(name string) bool          { return p.Look().RegionExists(name) }
 func (p positions) RoutesTo(name string) []string          { return p.Look().RoutesTo(name) }
@@ -21,3 +23,6 @@ func (p positions) WorldClock() time.Time                  { return p.Look().Wor
 func (p positions) Alone() bool                            { return p.Look().Alone() }
 func (p positions) Disagreement() string                   { return p.Look().Disagreement() }
 func (p positions) PeerHead(name string) region.Position   { return p.Look().PeerHead(name) }
+func (p positions) Departed(name string) bool              { return p.Look().Departed(name) }
+func (p positions) CanSettle() bool                        { return p.Look().CanSettle() }
+func (p positions) Tills() region.Tills                    { return p.Look().Tills() }

@@ -140,18 +140,30 @@ type claims struct {
 // be granted, once the regions have agreed on who decides.
 func claimAt(t *testing.T, w *regiontest.World, owner string) *claims {
 	t.Helper()
-	regiontest.Eventually(t, regiontest.Patience, func() string { return w.Status(t, owner).Handles.Reason })
+	claimOnceDecided(t, w, owner, "/handle/"+handleOf(w, owner, 0), "user")
+	waitAgreed(t, w, w.Topology.Handles)
 	n := 0
 	stop := background(t, func(ctx context.Context) {
 		every(ctx, 50*time.Millisecond, func() {
 			n++
-			a, err := w.Try(t, owner, "PUT", "/handle/"+handleOf(w, owner, n), `{"claimant":"user"}`)
+			a, err := w.Try(t, owner, "PUT", "/handle/"+handleOf(w, owner, n), `{"claimant":"user"}`, "Prefer", "wait=25")
 			if err != nil || a.Status != 201 {
 				t.Errorf("claim %d at %s: %d %s %v", n, owner, a.Status, a.Body, err)
 			}
 		})
 	})
 	return &claims{world: w, owner: owner, stop: stop}
+}
+
+// claimOnceDecided repeats a claim until it is granted: a term may end while it waits.
+func claimOnceDecided(t *testing.T, w *regiontest.World, at, path, claimant string) {
+	t.Helper()
+	regiontest.Eventually(t, regiontest.Patience, func() string {
+		if a := w.Do(t, at, "PUT", path, `{"claimant":"`+claimant+`"}`); a.Status/100 != 2 {
+			return a.Body
+		}
+		return ""
+	})
 }
 
 func (c *claims) count(t *testing.T) int64 {

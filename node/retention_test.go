@@ -16,6 +16,7 @@ const partitionEntries = 10
 
 func smallPartitions(c *node.Config) {
 	c.PartitionEntries, c.KeepEvery = partitionEntries, 100*time.Millisecond
+	limit(c, func(r *topology.Retention) { r.LogAge = 5 * time.Second })
 }
 
 // Logs are dropped once every peer has applied them, and kept while one is away, by
@@ -50,9 +51,9 @@ func TestRetention_KeepsWhatAPeerNeeds(t *testing.T) {
 func TestRetention_DeregistersALostPeer(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Change: forgetful})
+	release := w.Hold(t, "us", "peer", "not new.registered") // first: the writes may take longer than ap may be away
 	w.Stop(t, "ap")
 	writeEntries(t, w, 5*partitionEntries)
-	release := w.Hold(t, "us", "peer", "not new.registered")
 	for _, name := range []string{"us", "eu"} {
 		regiontest.Eventually(t, regiontest.Patience, func() string {
 			if metric(t, w, name, `pangea_peer_registered{peer="ap"}`) != 0 {
@@ -137,4 +138,54 @@ func held(t *testing.T, w *regiontest.World, n int64) string {
 		}
 	}
 	return ""
+}
+
+// A quiet world keeps no entry for longer than log_age, except for a peer that is away. That holds for a stream of an older build too,
+// which refuses to delete entries.
+func TestRetention_ByAge(t *testing.T) {
+	t.Parallel()
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: hasty})
+	w.OK(t, "eu", "POST", "/counter/a/incr", "", "X-Ack", "peer", "Prefer", "wait=30")
+	denyPurge(t, w, "eu")
+	w.Stop(t, "eu")
+	writeEntries(t, w, 3)
+	regiontest.Throughout(t, 6*time.Second, func() string {
+		if n := w.Number(t, "us", "select count(*) from outbox"); n != 3 {
+			return fmt.Sprintf("us keeps %d entries for eu", n)
+		}
+		return ""
+	})
+	w.Start(t, "eu")
+	w.WaitConverged(t)
+	regiontest.Eventually(t, regiontest.Patience, func() string {
+		if us, eu := streamed(t, w, "us"), streamed(t, w, "eu"); us+eu > 0 {
+			return fmt.Sprintf("the streams have %d and %d entries", us, eu)
+		}
+		return held(t, w, 0)
+	})
+	writeEntries(t, w, 1)
+	w.WaitConverged(t)
+	if n := metric(t, w, "us", `pangea_shipper_rebuilds_total{cause="emptied"}`); n > 0 {
+		t.Errorf("us has rebuilt its stream %v times", n)
+	}
+}
+
+// A stream whose entries are all deleted by age still shows that the database is an older copy, though no peer can (I14).
+func TestRetention_AnEmptyStreamIsEvidence(t *testing.T) {
+	t.Parallel()
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us"}, Change: hasty})
+	writeEntries(t, w, 3)
+	regiontest.Eventually(t, regiontest.Patience, func() string {
+		if n := streamed(t, w, "us") + uint64(w.Number(t, "us", "select count(*) from outbox")); n > 0 {
+			return fmt.Sprintf("%d entries are left", n)
+		}
+		return ""
+	})
+	w.Stop(t, "us")
+	w.Exec(t, "us", w.Database("us"), "update log_head set seq = 1") // as in a copy of its files
+	w.Start(t, "us")
+	writeEntries(t, w, 1)
+	if epoch := w.Status(t, "us").Epoch; epoch == 1 {
+		t.Error("us uses the numbers of its log again")
+	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/stream"
+	"github.com/pangea-db/pangea/region/writer"
 	"github.com/pangea-db/pangea/shipper"
 )
 
@@ -21,6 +22,10 @@ func (n *Node) ship(ctx context.Context) error {
 	var unused crdt.Origin // the log that was empty when its stream was first looked for
 	for ctx.Err() == nil {
 		local := n.tracker.Local()
+		if local.Unexamined { // a stream that is rebuilt first would vouch for the database (I18)
+			pause(ctx, examinePause)
+			continue
+		}
 		if local.Head.Seq == 0 {
 			unused = local.Origin
 		}
@@ -82,21 +87,39 @@ func (g guarded) Recreate(ctx context.Context, first uint64) error {
 // still (I13).
 const evidencePatience = 3 * time.Second
 
+// examinePause is how often the shipper looks whether the writer has asked for evidence.
+const examinePause = 20 * time.Millisecond
+
 // evidence returns the epoch in the stream that the last process left, and why the database is an
 // older copy, "" if it is not (I14). If the stream cannot be read in time, the database counts as
-// one: the new epoch that follows does no harm.
-func (n *Node) evidence(ctx context.Context, origin crdt.Origin, head region.Head) (epoch uint32, why string) {
+// one: a new epoch follows, and its stock is frozen.
+func (n *Node) evidence(ctx context.Context, origin crdt.Origin, head region.Head) writer.Finding {
 	ctx, cancel := context.WithTimeout(ctx, evidencePatience)
 	defer cancel()
 	for {
 		tail, err := n.tail(ctx, origin)
 		if err == nil {
-			return tail.Origin.Epoch, contradiction(tail, origin, head)
+			why := contradiction(tail, origin, head)
+			return writer.Finding{Epoch: tail.Origin.Epoch, Why: why, Whole: why == "" && tail.Origin == origin && tail.Damage == ""}
 		}
 		if !pause(ctx, salvagePause) {
 			n.cfg.Logger.Warn("cannot read the stream to check whether the database is an older copy; assuming that it is",
 				region.EntryAttr(origin, head.Seq), "err", err)
-			return 0, fmt.Sprintf("it may have more than the database: %v", err)
+			return writer.Finding{Why: fmt.Sprintf("it may have more than the database: %v", err)}
+		}
+	}
+}
+
+// freeze has the region treat its database as an older copy, so that it opens a new till. It returns the former one.
+func (n *Node) freeze(ctx context.Context) (crdt.Origin, error) {
+	for till := n.tracker.Local().Till; ; {
+		local := n.tracker.Local()
+		if local.Till != till {
+			return till, nil
+		}
+		n.writer.Contradict(local.Origin, 0, "an operator has frozen its stock")
+		if err := n.tracker.WaitEnd(ctx, local.Origin); err != nil {
+			return till, err
 		}
 	}
 }
@@ -112,7 +135,11 @@ func (n *Node) tail(ctx context.Context, origin crdt.Origin) (stream.Tail, error
 // contradiction returns what in a stream shows that the database, which ends at head, is an older
 // copy.
 func contradiction(tail stream.Tail, origin crdt.Origin, head region.Head) string {
-	switch last := tail.Last.Seq; {
+	last := tail.Last.Seq
+	if last == 0 && tail.Damage == "" { // its entries were deleted by age
+		last = max(tail.Next, 1) - 1
+	}
+	switch {
 	case tail.Origin.Epoch > origin.Epoch:
 		return fmt.Sprintf("the stream holds epoch %d, the database has %d", tail.Origin.Epoch, origin.Epoch)
 	case tail.Origin != origin:

@@ -31,9 +31,7 @@ func losesItsOwner(t *testing.T, writer string) {
 	w.Cut(t, "eu", "ap", links.BothWays, links.Refuse)
 	w.Cut(t, "us", "ap", links.BothWays, links.Refuse)
 	handle := "/handle/" + handleOf(w, "eu", 1)
-	if a := w.Do(t, "eu", "PUT", handle, `{"claimant":"user:1"}`); a.Status != 201 {
-		t.Fatalf("%d %s", a.Status, a.Body)
-	}
+	claimOnceDecided(t, w, "eu", handle, "user:1")
 	w.Destroy(t, "eu")
 	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
 	w.Heal(t, "eu", "ap")

@@ -35,7 +35,7 @@ func (n *Node) Status(context.Context) (region.Status, error) {
 	}
 	for origin, lag := range view.Lag() {
 		s.Lag[origin.String()] = region.LagStatus{
-			Entries: lag.Entries, Writes: lag.Writes, Seconds: lag.Age.Seconds(), SecondsLeft: lag.Left.Seconds(),
+			Entries: lag.Entries, Writes: lag.Writes, Seconds: lag.Age.Seconds(), SecondsLeft: lag.Left.Seconds(), Silent: lag.Silent, Via: lag.Via,
 		}
 	}
 	s.Seed = n.seeder.Status()

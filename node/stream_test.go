@@ -30,7 +30,7 @@ const bigWrites, bigEntries = 180, bigWrites * 60 << 10 / region.MaxEntry
 // the log each 500 ms, by way of the stream or without.
 const standstill = 5 * time.Second
 
-// harm is done to the stream of us, and the cause is what us calls it.
+// harm is done to the stream of us, and the cause is what us calls it; "" if the stream goes on, and peers read from /log what it lacks.
 type harm struct {
 	name  string
 	do    func(*testing.T, *regiontest.World)
@@ -66,6 +66,7 @@ func TestStream_HarmedWhileRunning(t *testing.T) {
 	t.Parallel()
 	s := newStreamWorld(t, mediumStream)
 	for _, h := range []harm{
+		{"purged", func(t *testing.T, w *regiontest.World) { purgeStream(t, w, "us") }, ""},
 		{"deleted", func(t *testing.T, w *regiontest.World) { deleteStream(t, w, "us") }, "absent"},
 		{"directory deleted", deleteDirectory, "damaged"},
 		{"bit flipped within", harmBlock(within, flip), "damaged"},
@@ -97,15 +98,6 @@ func TestStream_FullWhileAPeerIsAway(t *testing.T) {
 	}
 	if lines := ownLines(s.journal); len(lines) > 0 {
 		t.Errorf("us says:\n%s", strings.Join(lines, "\n"))
-	}
-}
-
-// A purge would show no lag of a reader that lacks what was purged.
-func TestStream_CannotBePurged(t *testing.T) {
-	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}})
-	if err := purgeStream(t, w, "us"); err == nil {
-		t.Error("the stream of us was purged")
 	}
 }
 
@@ -173,6 +165,9 @@ func (s *streamWorld) suffer(t *testing.T, h harm, through func(*testing.T)) {
 		stop()
 		s.w.WaitConverged(t)
 		s.books.check(t, s.w)
+		if h.cause == "" {
+			return
+		}
 		if s.w.Status(t, "us").Since != since {
 			before = 0 // it counts from its start
 		}

@@ -126,7 +126,7 @@ func TestUpgrade_PutBackAfterAMigration(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}})
 	w.Stop(t, "us")
 	was := w.Number(t, "us", "select version from schema_version")
-	newer := w.Number(t, "us", "update schema_version set version = 9 returning version")
+	newer := w.Number(t, "us", "update schema_version set version = $1 returning version", region.NewestFormat+6) // that of the next format
 	w.Launch(t, "us")
 	want := fmt.Sprintf("version %d of a newer build; this build knows %d", newer, newer-1)
 	regiontest.Eventually(t, regiontest.Patience, func() string {
@@ -185,5 +185,6 @@ func readsRelease(t *testing.T, commit string, kinds int, reads map[string]strin
 			t.Errorf("%s: %s: %d %s, want %s", commit, path, a.Status, a.Body, want)
 		}
 	}
+	reportsAsLists(t, w, "us")
 	w.OK(t, "us", "POST", "/counter/kept/incr", "")
 }

@@ -28,6 +28,10 @@ contents:
   - {src: systemd/pangea-region@.service, dst: /usr/lib/systemd/system/pangea-region@.service}
   - {src: systemd/pangea-router@.service, dst: /usr/lib/systemd/system/pangea-router@.service}
   - {src: systemd/pangea-witness.service, dst: /usr/lib/systemd/system/pangea-witness.service}
+  - {src: systemd/pangea-backup.service, dst: /usr/lib/systemd/system/pangea-backup.service}
+  - {src: systemd/pangea-backup.timer, dst: /usr/lib/systemd/system/pangea-backup.timer}
+  - {src: pangea-postgresql.conf, dst: /usr/share/pangea/pangea-postgresql.conf}
+  - {src: alerts.yml, dst: /usr/share/pangea/alerts.yml}
   - {src: systemd/pangea.conf, dst: /usr/lib/sysusers.d/pangea.conf}
   - {src: LICENSES, dst: /usr/share/doc/pangea/copyright}
   - {src: changelog.gz, dst: /usr/share/doc/pangea/changelog.gz}

@@ -52,7 +52,7 @@ func TestClasses_AreThoseWithAFormatAndAnOp(t *testing.T) {
 		written[op.Class()] = op.Class() != 0
 	}
 	for c := range region.Class(255) {
-		listed := slices.Contains(region.Classes(), c)
+		listed := slices.Contains(region.Classes(), c) || c == region.Erasures
 		if listed != (c.Format() > 0) || listed != written[c] || c.Format() > region.NewestFormat {
 			t.Errorf("class %d: listed %t, has an op %t, format %d of %d", c, listed, written[c], c.Format(), region.NewestFormat)
 		}

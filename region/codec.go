@@ -55,7 +55,7 @@ func (e *Entry) Encode(buf []byte, prev Checksum) {
 func (e *Entry) format() byte {
 	oldest := byte(1)
 	for i := range e.Events {
-		oldest = max(oldest, e.Events[i].format())
+		oldest = max(oldest, e.Events[i].Format())
 	}
 	return oldest
 }
@@ -127,13 +127,15 @@ func (e *Entry) decode(r *wire.Reader) {
 	r.Expect(e.Format >= e.format())
 }
 
-// format is the oldest format that can have the event.
-func (ev *Event) format() byte {
+// Format is the oldest format that can have the event.
+func (ev *Event) Format() byte {
 	switch ev.Kind {
 	case Withheld:
 		return max(2, ev.Of.Format())
 	case RecordDelete, ExpirySet:
 		return max(DeletionFormat, ev.Of.Format())
+	case HandleReserve:
+		return AtomicFormat
 	}
 	return ev.Class().Format()
 }

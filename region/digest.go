@@ -1,5 +1,7 @@
 package region
 
+import "hash/fnv"
+
 // Digest is the answer of GET /digest: what the replicated state of a region is,
 // in few enough bytes to compare regions by. All of it is of one snapshot (I7).
 type Digest struct {
@@ -19,3 +21,10 @@ type ClassDigest struct {
 
 // DigestBuckets is the number of parts that the keys of a class are hashed into.
 const DigestBuckets = 256
+
+// DigestBucket is the part that a key is in.
+func DigestBucket(key string) int {
+	h := fnv.New32a()
+	h.Write([]byte(key))
+	return int(h.Sum32() % DigestBuckets)
+}

@@ -2,7 +2,7 @@
 //
 //	Class     how concurrent writes merge        (class.go)
 //	Write     what a client asked for            (write.go)
-//	Event     what a committed write did         (class.go)
+//	Event     what a committed write did         (event.go)
 //	Entry     one group commit, one log message  (entry.go, codec.go)
 //	Report    what a region tells its peers      (report.go)
 //
@@ -23,6 +23,6 @@
 //	applier         peers' streams to writer
 //	node            one region, put together
 //
-// This package does no I/O and keeps no state. The invariants I1 to I14, which the
+// This package does no I/O and keeps no state. The invariants I1 to I17, which the
 // code cites by number, are listed in docs/guarantees.md.
 package region

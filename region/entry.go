@@ -61,6 +61,10 @@ type Entry struct {
 
 	// Quiet: nobody waits until other regions store the entry. It is not in the payload.
 	Quiet bool
+	// Traced: the entry has a write of a request that is logged with its trace. It is not in the payload.
+	Traced bool
+	// Pinned are the records that the events of the kind Withheld have changed. Only the writer of the entry has them.
+	Pinned []Ref
 }
 
 // LastOrdinal is the number of the entry's last event.
@@ -68,11 +72,11 @@ func (e *Entry) LastOrdinal() uint64 { return e.FirstOrdinal + uint64(len(e.Even
 
 // Removals is the part of Deps that must be applied before e: the adds of other logs that e
 // replaces or removes. Sets have no tombstones, so an add that arrived after its removal would
-// stay (I7). An edit of a text, a deletion and an expiry need all that their writer had seen.
+// stay (I7). An edit of a text, a deletion, an expiry and an erasure need all that their writer had seen.
 func (e *Entry) Removals() crdt.Vector {
 	v := crdt.Vector{}
 	for i := range e.Events {
-		if kind := e.Events[i].Kind; kind == TextSplice || kind == RecordDelete || kind == ExpirySet {
+		if kind := e.Events[i].Kind; kind == TextSplice || kind == RecordDelete || kind == ExpirySet || kind == ErasureStep {
 			return e.Deps
 		}
 		for _, d := range e.Events[i].Dots {
@@ -101,4 +105,5 @@ type Record struct {
 	Seq     uint64
 	Payload []byte
 	Quiet   bool // as in Entry, as far as is known
+	Traced  bool // the same
 }

@@ -9,6 +9,7 @@ var (
 	ErrUnknown     = errors.New("the outcome of the write is unknown")
 	ErrOverflow    = errors.New("the counter would pass 2^60")
 	ErrTooLong     = errors.New("the edit is too large")
+	ErrLargeBatch  = errors.New("the batch does not fit into one entry")
 	ErrGone        = errors.New("the record does not exist")
 	ErrReused      = errors.New("the idempotency key was used for another request")
 	ErrRejected    = errors.New("the database refused the write")

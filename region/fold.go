@@ -12,6 +12,13 @@ import (
 // characters, but for those that shape emoji and letters beside them. Upper and lower case differ, and so do letters of two
 // alphabets that look alike.
 func Fold(name string) string {
+	for folded := foldOnce(name); folded != name; folded = foldOnce(name) { // form C may change which letter an invisible character follows
+		name = folded
+	}
+	return name
+}
+
+func foldOnce(name string) string {
 	if !strings.ContainsFunc(name, func(r rune) bool { return r >= utf8.RuneSelf }) {
 		return name
 	}

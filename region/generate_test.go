@@ -20,6 +20,7 @@ var origins = []crdt.Origin{
 
 var kinds = []region.Kind{
 	region.ProfilePut, region.CounterSet, region.TagAdd, region.TagRemove, region.PrefSet, region.HandleSet, region.TextSplice, region.Withheld,
+	region.HandleReserve, region.StockSet,
 }
 
 // anEntry draws an entry that a writer could have made: its own part of deps is
@@ -60,6 +61,9 @@ func anEvent(k region.Kind) *rapid.Generator[region.Event] {
 		case region.TagAdd, region.TagRemove:
 			ev.Member = value.Draw(t, "tag")
 			ev.Dots = rapid.SliceOfN(aDot(), 0, 4).Draw(t, "dots")
+			return ev
+		case region.StockSet:
+			ev.Stock = crdt.Stock{{Till: origins[3], Move: crdt.Given, Other: origins[0], Log: origins[3]}: rapid.Int64Range(1, crdt.MaxTotal).Draw(t, "total")}
 			return ev
 		case region.TextSplice:
 			ev.Splice = aSplice().Draw(t, "splice")

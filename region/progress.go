@@ -22,7 +22,7 @@ type SnapshotHeader struct {
 	// Deletions: the donor has applied a deletion or an expiry, so a record that it lacks may have been deleted.
 	Deletions bool `json:"deletions,omitempty"`
 
-	// Format is one that has all classes of the rows, and with Deletions at least DeletionFormat.
+	// Format is one that has all classes of the rows, and with Deletions all events that the donor has applied.
 	Format byte `json:"-"`
 }
 
@@ -33,4 +33,12 @@ func (h SnapshotHeader) Vector() crdt.Vector {
 		v[log] = p.Applied
 	}
 	return v
+}
+
+// Applied is a format that has all events that the donor has applied; 0 if those before DeletionFormat do.
+func (h SnapshotHeader) Applied() byte {
+	if !h.Deletions {
+		return 0
+	}
+	return h.Format
 }

@@ -24,10 +24,12 @@ type Report struct {
 	Salvaging bool        // its stream may have entries of its former logs that no region stores
 	Doubtful  bool        // its database may lack decisions about handles that a peer knows
 	Unmet     bool        // it may lack deletions that others have forgotten
+	Till      uint32      // the epoch that names the till from which it sells stock; older builds send 0
 	Round     uint64      // how often the process has started to ask its peers (I13)
 	Format    byte        // the newest format of entries that it reads; older builds send 0, which means 1
 	SentAt    time.Time   // its physical clock
 	Echoes    map[string]Echo
+	Parting   []string // regions that are no longer in its topology.yaml, and whose entries it may still store
 
 	// Sums are the checksums of the peers' present logs, up to Stored.
 	Sums map[crdt.Origin]Checksum
@@ -85,6 +87,10 @@ type Lag struct {
 	// Age of the oldest entry not applied, corrected for the clocks' difference.
 	// Zero when nothing is missing.
 	Age time.Duration
+	// Silent means that no region in reach hears the log's origin, and that Age is the time since one last did.
+	Silent bool
+	// Via is the peer that says where the log ends, while its origin is silent here.
+	Via string
 	// Left is the time until nothing is missing, at the recent rates of writes and of applied
 	// entries. It is negative while unknown: in the first second, and when the lag does not
 	// shrink.

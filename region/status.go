@@ -64,7 +64,9 @@ type LagStatus struct {
 	Entries     uint64  `json:"entries"`
 	Writes      uint64  `json:"writes"`
 	Seconds     float64 `json:"seconds"`
-	SecondsLeft float64 `json:"seconds_left"` // until nothing is missing; -1 when it does not shrink, or is not known yet
+	SecondsLeft float64 `json:"seconds_left"`     // until nothing is missing; -1 when it does not shrink, or is not known yet
+	Silent      bool    `json:"silent,omitempty"` // Seconds is the time since the last contact
+	Via         string  `json:"via,omitempty"`    // the peer that hears the origin, while this region does not
 }
 
 // HandleStatus says what this region decides (I10), and how safe its answers are.

@@ -30,6 +30,17 @@ type Write struct {
 	Keep   bool        // of a handle: whoever holds it by a decision of an earlier term holds it by this one
 	World  string      // the digest of the topology.yaml that says who decides; "" if a leader does
 
+	Lines    []Write  // of an atomic batch: all of them are written, or none
+	For      Batch    // of a handle: its owner only reserves it for that batch. A claim then needs a free handle
+	Reserved Position // of a handle: the reservation by which this region decides about it
+
+	To   crdt.Origin // of a gift: the till
+	Had  int64       // how many pieces it has had from this one
+	Most int64       // and how many it needs at most, if that is above 0
+
+	Erasure *Erasure // a step of one
+	Obeys   string   // of a deletion or a release: the id of the erasure that demands it
+
 	// Expires is when the record ends from now on; "" leaves that as it is.
 	Expires Expiry
 	// MustExist refuses the write with ErrGone unless the record exists in this region.
@@ -73,7 +84,7 @@ const (
 // Result is the answer to a write.
 type Result struct {
 	Outcome Outcome
-	Value   string // of a counter: its value after the write; of a handle: who holds it
+	Value   string // of a counter: its value after the write; of a stock: its Level; of a handle: who holds it; of a batch: see Values
 	Expires Expiry // when the record ends; "" if it does not
 	// Vector is what the region had applied once this was committed.
 	Vector crdt.Vector
@@ -85,6 +96,14 @@ type Result struct {
 
 // Position is a place in a log.
 type Position struct {
-	Origin crdt.Origin
-	Seq    uint64
+	Origin crdt.Origin `json:"origin"`
+	Seq    uint64      `json:"seq"`
+}
+
+// Vector is what has to be applied to have the entry.
+func (p Position) Vector() crdt.Vector {
+	if p.Seq == 0 {
+		return crdt.Vector{}
+	}
+	return crdt.Vector{p.Origin: p.Seq}
 }

@@ -8,13 +8,16 @@ import (
 	"time"
 
 	"github.com/valyala/fasthttp"
+
+	"github.com/pangea-db/pangea/region/trust"
 )
 
 // answer is the result of one attempt: an outcome, and a response unless it is refused, older or broken. A
 // response that fits the buffer is read whole before any of it is passed on. Answers are reused.
 type answer struct {
 	ticket
-	outcome outcome
+	upstream *upstream // of the ticket's region: that for requests, or that for feeds
+	outcome  outcome
 
 	request []byte
 	resp    fasthttp.Response
@@ -27,15 +30,23 @@ type answer struct {
 
 // fetch sends the request of f, and reads the answer as far as it fits the buffer.
 func (a *answer) fetch(f *flight) (err error) {
+	if err := a.upstream.carry(len(f.body)); err != nil {
+		return err
+	}
+	defer a.upstream.carried(len(f.body))
 	req := &f.req.Request.Header
-	a.request = append(appendHead(a.request[:0], req, len(f.body), a.ticket), f.body...)
-	if a.conn, err = a.upstream.ask(a.request, f.deadline, f.safe, f); err != nil {
+	if len(f.lastID) > 0 {
+		a.request = f.appendResume(a.request[:0], a.ticket)
+	} else {
+		a.request = append(appendHead(a.request[:0], req, len(f.body), a.ticket), f.body...)
+	}
+	if a.conn, err = a.upstream.ask(a.request, f.deadline, f.safe || f.once, f); err != nil {
 		return err
 	}
 	a.resp.StreamBody, a.resp.SkipBody = true, req.IsHead()
 	a.resp.Header.SetNoDefaultContentType(true)
 	err = a.conn.receive(&a.resp)
-	for err == nil && len(a.head) < len(a.buffer) {
+	for err == nil && len(a.head) < len(a.buffer) && !(f.feed && a.isFeed()) {
 		err = a.more()
 	}
 	if err == io.EOF && a.conn == nil {
@@ -80,12 +91,21 @@ func (a *answer) classify() outcome {
 		if string(a.resp.Header.ContentType()) != "application/problem+json" {
 			return broken
 		}
-		switch readProblem(a.head).Name() {
+		switch p := readProblem(a.head); p.Name() {
 		case "not-ready":
 			return notReady
 		case "not-caught-up":
 			return behind
+		case "reserved": // the region is healthy, and each other one would say the same
+			return answered
+		case "rights-away":
+			if p.Frozen == p.Left { // no region has a piece to sell
+				return answered
+			}
+			return noRights
 		}
+		return unavailable
+	case http.StatusUnauthorized: // it is about this router, whose client was admitted
 		return unavailable
 	case http.StatusGatewayTimeout:
 		return uncertain
@@ -107,7 +127,7 @@ func (a *answer) vector() []byte {
 func (a *answer) release() {
 	a.end(false)
 	a.resp.Reset()
-	a.ticket, a.head = ticket{}, nil
+	a.ticket, a.upstream, a.head = ticket{}, nil, nil
 	if cap(a.request) > 128<<10 {
 		a.request = nil
 	}
@@ -127,7 +147,7 @@ func lost(err error) outcome {
 	switch {
 	case errors.Is(err, errOlder):
 		return older
-	case errors.As(err, new(unsent)):
+	case errors.As(err, new(unsent)), trust.Rejected(err):
 		return refused
 	}
 	return broken

@@ -23,7 +23,9 @@ func readBody(req *fasthttp.RequestCtx, limit int) ([]byte, *refusal) {
 	if err == nil {
 		return body, nil
 	}
-	req.SetConnectionClose() // the rest of the body is not read
+	if httpserver.Unread(req) {
+		req.SetConnectionClose()
+	}
 	r := unreadable(err)
 	switch {
 	case errors.Is(err, httpserver.ErrNoRoom):
@@ -40,6 +42,8 @@ func unreadable(err error) refusal {
 	switch {
 	case errors.As(err, &small):
 		return refusal{431, "head-too-large", fmt.Sprintf("Send at most %d bytes of request line and headers.", httpserver.MaxHead)}
+	case errors.Is(err, httpserver.ErrCrowded):
+		return refusal{503, "busy", "Nothing was done: the router has too many connections. Try again in a second, or another router."}
 	case errors.Is(err, os.ErrDeadlineExceeded):
 		return refusal{408, "too-slow", "The client sent too little for too long. Send the request again, without pauses and at 1 KiB/s at least."}
 	}

@@ -15,6 +15,9 @@
 // had no effect: a 503, or a connection that was never made. Any other request whose connection
 // breaks is answered 504, as its outcome is unknown.
 //
+// One write is repeated like a read after a broken connection or silence: an atomic batch that claims a handle, which happens once
+// in the world. If the repeat succeeds, or finds a handle taken, the answer has X-Repeated. Otherwise it is 504 (atomic.go).
+//
 // Fresh moves (I13): while a region that clients have read from is ready, a request to another one
 // carries everything they have seen as X-Min-Version-Vector. If the other region does not catch up
 // in time, the move is called off. After an unplanned failover nothing is demanded of the lost
@@ -26,7 +29,13 @@
 // Pinned keys (I11): a request for one goes to the region of this router, and to no other one if that is away (pins.go).
 //
 // A deletion, or a write with X-Expires or If-Match, is sent to no region of an older build, which would ignore the headers and
-// write all the same (format.go).
+// write all the same; nor is an atomic batch, which it would write line by line (format.go).
+//
+// # Feeds
+//
+// GET /changes has no time limit, and connections of its own. The router passes whole events on. When the region ends the feed, is
+// lost, or is no longer the one of this router's clients, the router asks again with the last id (feed.go). If no region goes on
+// from there, or pinned keys are told, the answer ends.
 //
 // # Drain
 //
@@ -56,6 +65,7 @@
 //	proxy.go     one request             outgoing.go  what a region is sent
 //	pages.go     the router's own pages  answer.go    what it answers
 //	problem.go   their refusals          passing.go   what the client gets of that
+//	ready.go     /readyz, from checks    show.go      or why it gets none
 //
 // # Failure handling
 //
@@ -66,6 +76,8 @@
 //	                               later if the router itself is late; reads under way are repeated there
 //	idle connection was closed     another is taken or made, before a byte is sent
 //	connection breaks              the region is checked at once; reads are repeated
+//	region answers reserved        passed on: any region would say so
+//	region answers rights-away     repeated once, in the region that it names if that is ready
 //	region answers another 503     repeated once elsewhere, and the region is checked at once
 //	answer breaks off half-way     the client's connection is closed too, so that it can tell;
 //	                               answers that fit one buffer are sent whole or not at all

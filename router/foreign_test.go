@@ -4,6 +4,7 @@ import (
 	"context"
 	"net"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 
@@ -59,5 +60,30 @@ func TestRouter_ThatOthersCanReachHasAnyName(t *testing.T) {
 	cancel()
 	if err := <-done; err != nil {
 		t.Error(err)
+	}
+}
+
+// TestRoot_IsTheConsoleForBrowsers: programs get the answer of a region.
+func TestRoot_IsTheConsoleForBrowsers(t *testing.T) {
+	const browser = "text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8"
+	s := newStage(t, func(c *Config) {
+		c.Console = page(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte("page")) })
+	})
+	for _, c := range []struct {
+		method, host, accept string
+		console              bool
+	}{
+		{"GET", "localhost", browser, true},
+		{"GET", "localhost", "text/html", true},
+		{"GET", "localhost", "*/*", false},
+		{"GET", "localhost", "application/json", false},
+		{"GET", "localhost", "text/html, image/gif, image/jpeg, *; q=.2, */*; q=.2", false},
+		{"DELETE", "localhost", browser, false},
+		{"GET", "evil.example", browser, false},
+	} {
+		resp, body := s.raw(c.method + " / HTTP/1.1\r\nHost: " + c.host + "\r\nAccept: " + c.accept + "\r\nConnection: close\r\n\r\n")
+		if got := string(body) == "page"; got != c.console || !slices.Contains(resp.Header.Values("Vary"), "Accept") {
+			t.Errorf("%+v: got %d %.40q, Vary %q", c, resp.StatusCode, body, resp.Header.Values("Vary"))
+		}
 	}
 }

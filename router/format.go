@@ -12,14 +12,33 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/pangea-db/pangea/internal/request"
+	data "github.com/pangea-db/pangea/region"
 )
 
 // errOlder says that a region is not asked, as its build would misread the request.
 var errOlder = errors.New("runs an older build")
 
-func olderBuild(region string) refusal {
-	return refusal{503, "unavailable", "Nothing was done: region " + region + " runs an older build, which knows no deletions, " +
-		"X-Expires or If-Match, and no other region can take the request. Repeat it when that region is upgraded."}
+func (f *flight) olderBuild(region string) refusal {
+	_, unknown := f.novelty()
+	if f.feed {
+		unknown = "feed of changes"
+	}
+	return refusal{503, "unavailable", "Nothing was done: region " + region + " runs an older build, which knows no " + unknown +
+		", and no other region can take the request. Repeat it when that region is upgraded."}
+}
+
+// novelty returns the format that the request may need, and what came with it. An older region would answer a request about an
+// erasure with 404, as if there were no such erasure, and one about stock likewise.
+func (f *flight) novelty() (format int, what string) {
+	switch {
+	case request.AboutErasure(f.path):
+		return data.ErasureFormat, "erasures"
+	case f.path == "/stock", strings.HasPrefix(f.path, "/stock/"), strings.HasPrefix(f.path, "/release/"):
+		return data.StockFormat, "stock"
+	case f.atomic != lineByLine:
+		return data.AtomicFormat, "atomic batches"
+	}
+	return request.DeletionFormat, "deletions, X-Expires or If-Match"
 }
 
 // admit returns errOlder if the region at the other end of c does not understand the request.
@@ -27,17 +46,18 @@ func olderBuild(region string) refusal {
 // A region can go back to an older build between two checks, but not without closing its connections. So each connection is asked
 // for the format before its first such request. A proxy before the region may keep them open: then the checks tell.
 func (f *flight) admit(u *upstream, c *conn) error {
-	if f.safe || c.format >= request.DeletionFormat && !u.older.Load() {
+	needs, _ := f.novelty()
+	if f.safe && needs < data.ErasureFormat || min(c.format, int(u.format.Load())) >= needs {
 		return nil
 	}
-	byHead := f.headIsNew()
+	byHead := needs > request.DeletionFormat || f.headIsNew()
 	if !byHead && !f.linesMayBeNew() {
 		return nil
 	}
 	if err := u.askFormat(c, f.deadline); err != nil {
 		return err
 	}
-	if c.format < request.DeletionFormat && (byHead || f.anyLine(lineIsNew)) {
+	if c.format < needs && (byHead || f.anyLine(lineIsNew)) {
 		return errOlder
 	}
 	return nil
@@ -70,6 +90,7 @@ func lineIsNew(text []byte) bool {
 
 // askFormat sets c.format by a round trip of its own, before that of a write.
 func (u *upstream) askFormat(c *conn, deadline time.Time) error {
+	safe := c.safe
 	if _, err := u.begin(c, deadline, true); err != nil {
 		return err
 	}
@@ -86,6 +107,6 @@ func (u *upstream) askFormat(c *conn, deadline time.Time) error {
 		return errEnded
 	}
 	c.format = request.ParseFormat(string(resp.Header.Peek(request.FormatHeader)))
-	_, err := u.begin(c, deadline, false)
+	_, err := u.begin(c, deadline, safe)
 	return err
 }

@@ -134,9 +134,7 @@ func TestFormat_IsAskedOnceOnAConnection(t *testing.T) {
 
 func TestFormat_APinnedKeyWaitsForItsHome(t *testing.T) {
 	s := newStage(t, rarelyChecked)
-	s.top.Pins = data.Pins{"own:": "us", "gdpr:": "eu"}
-	s.change("us", "eu", "ap")
-	s.until("the file is taken up", func() bool { return s.do("GET", "/profile/gdpr:a", "").status == 421 })
+	s.pin(data.Pins{"own:": "us", "gdpr:": "eu"}, "gdpr:a")
 	s.problem(s.do("DELETE", "/profile/gdpr:a", ""), 421, "pinned")
 	s.goBack("us")
 	s.problem(s.do("DELETE", "/profile/own:a", ""), 503, "unavailable")
@@ -160,7 +158,7 @@ func TestFormat_OnlyWhatWasNotSentIsRepeated(t *testing.T) {
 func TestFormat_OfARouterIsItsOwn(t *testing.T) {
 	s := newStage(t)
 	s.goBack("us", "eu", "ap")
-	if got := s.do("GET", "/healthz", "").header.Get("X-Format"); got != "3" {
+	if got := s.do("GET", "/healthz", "").header.Get("X-Format"); got != "6" {
 		t.Errorf("X-Format is %q", got)
 	}
 }

@@ -44,6 +44,7 @@ type metrics struct {
 	detection prometheus.Histogram
 	reroute   prometheus.Histogram
 	comeback  prometheus.Histogram
+	watchers  prometheus.Gauge
 	moves     map[string]prometheus.Counter
 }
 
@@ -61,7 +62,8 @@ func newMetrics(reg prometheus.Registerer, regions []*region) *metrics {
 			"Time from the moment the router stopped sending to the region of its clients to the first of them that another region answered. It includes waiting for a client."),
 		comeback: histogram("pangea_router_return_seconds", 0.001,
 			"Time from a lost region's first good check to the one that brought it back: what hysteresis costs."),
-		moves: map[string]prometheus.Counter{},
+		watchers: factory.NewGauge(prometheus.GaugeOpts{Name: "pangea_router_watchers", Help: "Clients that are connected to GET /changes."}),
+		moves:    map[string]prometheus.Counter{},
 	}
 	moves := factory.NewCounterVec(prometheus.CounterOpts{
 		Name: "pangea_router_moves_total", Help: "Moves of all clients to another region, or to none.",

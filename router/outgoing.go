@@ -28,6 +28,7 @@ func appendHead(b []byte, r *fasthttp.RequestHeader, length int, t ticket) []byt
 		switch {
 		case hop.has(name), string(name) == "Content-Length", string(name) == "Expect": // the body is here already
 		case string(name) == minVersionVector && raised != "":
+		case string(name) == "Authorization" && r.Peek("Authorization") == nil: // admit has deleted it, which AllInOrder does not know
 		default:
 			b = appendField(b, name, value)
 		}

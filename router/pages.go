@@ -12,13 +12,14 @@ import (
 	"github.com/valyala/fasthttp/fasthttpadaptor"
 
 	"github.com/pangea-db/pangea/internal/request"
+	data "github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/openapi"
 )
 
 func (r *Router) ownPages(reg *prometheus.Registry) map[string]fasthttp.RequestHandler {
 	return map[string]fasthttp.RequestHandler{
 		request.HealthPath: func(req *fasthttp.RequestCtx) {
-			req.Response.Header.Set(request.FormatHeader, strconv.Itoa(request.DeletionFormat)) // the newest that admit knows
+			req.Response.Header.Set(request.FormatHeader, strconv.Itoa(data.StockFormat)) // the newest that admit knows
 			writeJSON(req, map[string]string{"status": "alive", "router": r.cfg.Region})
 		},
 		"/metrics": r.adapt(promhttp.HandlerFor(reg, promhttp.HandlerOpts{})),
@@ -38,20 +39,26 @@ func (r *Router) own(req *fasthttp.RequestCtx, path string) {
 	}
 	refuse(req, refusal{
 		404, "no-route",
-		"The router itself has /healthz, /metrics, /openapi.json, /router/status and /router/drain/{region}; /log and /snapshot are for regions, from each other.",
+		"The router itself has /healthz, /metrics, /openapi.json, /router/status and /router/drain/{region}; /log, /snapshot, /reserve, /settle and /give are for regions, from each other. Send /freeze to the region itself, as pangea stock freeze does.",
 	})
 }
 
-// forPeers reports whether a route of the regions is for each other only: who is sent a
-// snapshot holds back the logs, and a transaction.
-func forPeers(path string) bool { return path == "/snapshot" || strings.HasPrefix(path, "/log/") }
+// unrouted reports whether a route of the regions is not passed on. Who is sent a snapshot holds back the logs, and a transaction;
+// who reserves a handle, or is given stock, keeps it from everybody; and /freeze is for one region, not for the nearest.
+func unrouted(path string) bool {
+	switch path {
+	case "/snapshot", "/reserve", "/settle", "/give", request.FreezePath:
+		return true
+	}
+	return strings.HasPrefix(path, "/log/")
+}
 
 // adapt has a handler of net/http answer. It may stream: then it is told that the client has gone when
 // it next writes.
 func (r *Router) adapt(h http.Handler) fasthttp.RequestHandler {
 	adapted := fasthttpadaptor.NewFastHTTPHandler(h)
 	return func(req *fasthttp.RequestCtx) {
-		defer r.rescue(req)
+		defer r.rescue(req, nil)
 		body, refusal := readBody(req, maxBody) // the adapter would read all of it
 		if refusal != nil {
 			refuse(req, *refusal)

@@ -23,6 +23,10 @@ func (f *flight) pass(a *answer) {
 		}
 	}
 	out.SetStatusCode(a.resp.StatusCode())
+	if f.feed && a.isFeed() {
+		f.follow(a)
+		return
+	}
 	a.pause = f.pause
 	whole := a.conn == nil && len(a.resp.Header.PeekTrailerKeys()) == 0
 	if whole || !f.req.Request.Header.IsHTTP11() { // HTTP/1.0 has neither chunks nor trailers

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/google/uuid"
+
 	"github.com/pangea-db/pangea/internal/httpserver"
 	"github.com/pangea-db/pangea/internal/request"
 	data "github.com/pangea-db/pangea/region"
@@ -20,7 +22,7 @@ import (
 // about a key that cannot be read.
 func home(pins data.Pins, path string) (prefix, name string, err error) {
 	class, rest, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/")
-	if class == data.Handle.String() || class == "conflicts" {
+	if class == data.Handle.String() || class == "conflicts" || class == "erasures" && uuid.Validate(rest) == nil {
 		return "", "", nil // any other class is one, or a mistake for one
 	}
 	escaped, _, _ := strings.Cut(rest, "/")
@@ -29,13 +31,13 @@ func home(pins data.Pins, path string) (prefix, name string, err error) {
 	return prefix, name, err
 }
 
-// routes are the paths of regions, with {} in place of keys.
-func routes() map[string]bool {
+// routes are the paths of regions as the manual lists them, by their shapes, which have {} in place of keys.
+func routes() map[string]string {
 	var description struct{ Paths map[string]json.RawMessage }
 	_ = json.Unmarshal([]byte(openapi.JSON()), &description) // it is part of the program
-	known := map[string]bool{}
+	known := map[string]string{}
 	for path := range description.Paths {
-		known[shape(path)] = true
+		known[shape(path)] = path
 	}
 	return known
 }
@@ -57,7 +59,7 @@ func (f *flight) keep() bool {
 	prefix, home, err := home(f.pins, f.path)
 	switch home {
 	case "":
-		if err != nil || !f.routes[shape(f.path)] {
+		if err != nil || f.routes[shape(f.path)] == "" {
 			f.stay()
 		}
 		return true
@@ -65,14 +67,15 @@ func (f *flight) keep() bool {
 		f.stay()
 		return true
 	}
-	writeJSON(f.req, request.Problem{
+	refuseWith(f.req, http.StatusMisdirectedRequest, pinned(prefix, home))
+	return false
+}
+
+func pinned(prefix, home string) request.Problem {
+	return request.Problem{
 		Status: http.StatusMisdirectedRequest, Type: "/problems/pinned", Title: "The key stays in another region",
 		Detail: "Send the request to " + home + ", where keys with the prefix " + prefix + " stay.", Home: home, Prefix: prefix,
-	})
-	f.req.SetContentType("application/problem+json")
-	f.req.SetStatusCode(http.StatusMisdirectedRequest)
-	httpserver.Refused(f.req)
-	return false
+	}
 }
 
 // stay leaves the request to the region of this router.
@@ -84,7 +87,7 @@ func (f *flight) stay() {
 	}
 }
 
-// hasPinned reports whether a line of the body is, or may be, for a key that stays in a region. Such a request goes to no
+// hasPinned reports whether the body names, or may name, a key that stays in a region. Such a request goes to no
 // region but this router's: another one would be sent the key, or answer with the value.
 func (f *flight) hasPinned() bool {
 	switch {
@@ -94,15 +97,42 @@ func (f *flight) hasPinned() bool {
 		return f.anyLine(func(text []byte) bool {
 			key, ok := api.KeyIn(text)
 			prefix, _ := f.pins.Find(key)
-			return prefix != "" || !ok
+			return !ok || prefix != "" && (f.atomic != allOrNone || handleOp(text) == "")
 		})
 	case f.path == "/read":
 		return f.anyLine(func(text []byte) bool {
 			ref, ok := api.RefIn(text)
 			return !ok || f.pins.Keep(ref.Class, ref.Key)
 		})
+	case request.AboutErasure(f.path) && (!f.safe || len(f.body) > 0):
+		return f.erasesPinned()
 	}
 	return false
+}
+
+func (f *flight) erasesPinned() bool {
+	body, err := f.unpacked()
+	subject, ok := api.SubjectIn(body)
+	return err != nil || !ok || slices.ContainsFunc(slices.Concat(subject.Prefixes, subject.Keys), func(key string) bool {
+		return f.pins.Keep(data.Profile, key)
+	})
+}
+
+// avoids reports whether a region must not get the request for what it lists or watches.
+func (f *flight) avoids(region string) bool {
+	return region != f.cfg.Region && len(f.pins) > 0 && (f.listsPinned(region) || f.watchesPinned(region))
+}
+
+// watchesPinned is listsPinned for the feed.
+func (f *flight) watchesPinned(region string) bool {
+	if f.path != request.ChangesPath {
+		return false
+	}
+	_, query, _ := strings.Cut(string(f.req.Request.Header.RequestURI()), "?")
+	prefixes, _, err := api.ParseChanges(query)
+	return err != nil || slices.ContainsFunc(prefixes, func(prefix string) bool {
+		return f.pins.Keep(data.Profile, prefix) || slices.Contains(slices.Collect(maps.Values(f.pins.Overlapping(prefix))), region)
+	})
 }
 
 // listsPinned reports whether the request is a list whose query names a pinned key, or that the region would answer with one.
@@ -120,12 +150,9 @@ func (f *flight) listsPinned(region string) bool {
 
 // anyLine reports whether a line of the body matches, or the body cannot be unpacked.
 func (f *flight) anyLine(matches func(text []byte) bool) bool {
-	body := f.body
-	if len(f.req.Request.Header.ContentEncoding()) > 0 {
-		var err error
-		if body, err = httpserver.Gunzip(f.req, nil, body, maxBatch); err != nil {
-			return true
-		}
+	body, err := f.unpacked()
+	if err != nil {
+		return true
 	}
 	for text := range bytes.Lines(bytes.TrimPrefix(body, []byte("\ufeff"))) {
 		if len(bytes.TrimSpace(text)) > 0 && matches(text) {
@@ -133,4 +160,11 @@ func (f *flight) anyLine(matches func(text []byte) bool) bool {
 		}
 	}
 	return false
+}
+
+func (f *flight) unpacked() ([]byte, error) {
+	if len(f.req.Request.Header.ContentEncoding()) == 0 {
+		return f.body, nil
+	}
+	return httpserver.Gunzip(f.req, nil, f.body, maxBatch)
 }

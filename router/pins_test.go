@@ -10,12 +10,21 @@ import (
 	data "github.com/pangea-db/pangea/region"
 )
 
+// pin has the router take up pins, by which a key stays in another region. What regions have served until then does not count.
+func (s *stage) pin(pins data.Pins, elsewhere string) {
+	s.t.Helper()
+	s.top.Pins = pins
+	s.change("us", "eu", "ap")
+	s.until("the file is taken up", func() bool { return s.do("GET", "/profile/"+elsewhere, "").status == 421 })
+	for _, a := range s.region {
+		a.served.Store(0)
+	}
+}
+
 // A key that stays in a region is asked for there or nowhere, by its router or by none.
 func TestPins_OnlyTheHomeIsAsked(t *testing.T) {
 	s := newStage(t)
-	s.top.Pins = data.Pins{"own:": "us", "gdpr:": "eu"}
-	s.change("us", "eu", "ap")
-	s.until("the file is taken up", func() bool { return s.do("GET", "/profile/gdpr:a", "").status == 421 })
+	s.pin(data.Pins{"own:": "us", "gdpr:": "eu"}, "gdpr:a")
 	for _, a := range s.region {
 		a.set(func(a *actor) {
 			a.handler = func(w http.ResponseWriter, r *http.Request) { w.WriteHeader(200) }
@@ -23,6 +32,7 @@ func TestPins_OnlyTheHomeIsAsked(t *testing.T) {
 	}
 	for do, status := range map[[3]string]int{
 		{"PUT", "/profile/gdpr:a", "1"}: 421, {"POST", "/tags/gdpr%3Aa/add", `{"tag":"a"}`}: 421, {"GET", "/text/%67dpr:a"}: 421, {"GET", "/counter/gdpr:"}: 421,
+		{"GET", "/stock/gdpr:a"}: 421, {"POST", "/stock/gdpr:a/add"}: 421, {"POST", "/stock/gdpr%3Aa/take"}: 421, {"POST", "/release/gdpr:a", `{"by":0}`}: 421,
 		{"GET", "/handle/gdpr:a"}: 200, {"GET", "/profile/a:gdpr:"}: 200, {"PUT", "/profile/own:a", "1"}: 200,
 	} {
 		got := s.do(do[0], do[1], do[2])
@@ -44,9 +54,7 @@ func TestPins_OnlyTheHomeIsAsked(t *testing.T) {
 // A batch with a line for such a key waits for the region of its router, whatever the line looks like. Others go on.
 func TestPins_ABatchDoesNotCarryThemElsewhere(t *testing.T) {
 	s := newStage(t)
-	s.top.Pins = data.Pins{"own:": "us", "gdpr:": "eu"}
-	s.change("us", "eu", "ap")
-	s.until("the file is taken up", func() bool { return s.do("GET", "/profile/gdpr:a", "").status == 421 })
+	s.pin(data.Pins{"own:": "us", "gdpr:": "eu"}, "gdpr:a")
 	s.region["us"].set(func(a *actor) { a.ready = false })
 	s.until("us is not ready", func() bool { return s.current() == "eu" })
 	const own = `{"op":"counter.incr","key":"own:a"}`

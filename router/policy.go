@@ -75,7 +75,8 @@ const (
 	notReady                   // 503 not-ready: no effect
 	older                      // not sent, as the region's build would misread it: no effect
 	behind                     // 503 not-caught-up: no effect
-	unavailable                // any other 503 of a region: no effect
+	unavailable                // any other 503 of a region, but reserved: no effect
+	noRights                   // 503 rights-away: no effect, and the region is well
 	uncertain                  // 504: it may have had its effect
 	broken                     // connection lost, or no answer in time: likewise
 	answered
@@ -83,7 +84,7 @@ const (
 
 var outcomeNames = [...]string{
 	refused: "refused", notReady: "not_ready", older: "older_build", behind: "not_caught_up", unavailable: "unavailable",
-	uncertain: "uncertain", broken: "broken", answered: "answered",
+	noRights: "rights_away", uncertain: "uncertain", broken: "broken", answered: "answered",
 }
 
 func (o outcome) String() string { return outcomeNames[o] }
@@ -95,7 +96,7 @@ func mayRepeat(o outcome, safe bool, asked int) bool {
 	switch o {
 	case refused, notReady, older:
 		return true
-	case behind, unavailable:
+	case behind, unavailable, noRights:
 		return asked == 0
 	case uncertain:
 		return safe && asked == 0

@@ -53,6 +53,7 @@ func TestMayRepeat(t *testing.T) {
 		{older, always, always},
 		{behind, once, once},
 		{unavailable, once, once},
+		{noRights, once, once},
 		{uncertain, once, never},
 		{broken, always, never},
 		{answered, never, never},

@@ -18,10 +18,15 @@ type refusal struct {
 
 // refuse answers with a problem (RFC 9457).
 func refuse(req *fasthttp.RequestCtx, r refusal) {
-	writeJSON(req, request.Problem{Status: r.status, Type: "/problems/" + r.name, Title: http.StatusText(r.status), Detail: r.detail})
+	refuseWith(req, r.status, request.Problem{Status: r.status, Type: "/problems/" + r.name, Title: http.StatusText(r.status), Detail: r.detail})
+}
+
+// refuseWith is refuse for a problem with more members.
+func refuseWith(req *fasthttp.RequestCtx, status int, problem any) {
+	writeJSON(req, problem)
 	req.SetContentType("application/problem+json")
-	req.SetStatusCode(r.status)
-	if r.status == http.StatusServiceUnavailable {
+	req.SetStatusCode(status)
+	if status == http.StatusServiceUnavailable {
 		req.Response.Header.Set("Retry-After", "1")
 	}
 	httpserver.Refused(req)

@@ -277,6 +277,9 @@ func TestOwnRoutes(t *testing.T) {
 	for _, path := range []string{"/router/else", "/snapshot?for=us", "/log/us?from=1.1"} {
 		s.problem(s.do("GET", path, ""), 404, "no-route")
 	}
+	for _, path := range []string{"/reserve", "/settle", "/give", "/freeze"} {
+		s.problem(s.do("POST", path, "{}"), 404, "no-route")
+	}
 	s.problem(s.do("POST", "/metrics", ""), 405, "wrong-method")
 	if n := s.region["us"].served.Load(); n != 0 {
 		t.Errorf("the region saw %d requests for the router's own routes", n)

@@ -59,9 +59,11 @@ func (s *server) use(ctx, open context.Context, r *Router) {
 	r.checkEach(ctx)
 	open, r.retire = context.WithCancel(open)
 	ctx, r.hide = context.WithCancel(ctx)
+	r.endFeeds(ctx)
 	r.local = s.local
 	r.users.Store(1)
 	s.group.Go(func() error { r.watch(open); return nil })
+	s.group.Go(func() error { return r.cfg.Trust.Watch(ctx) })
 	if r.cfg.Console != nil {
 		s.group.Go(func() error { return r.cfg.Console.Run(ctx) })
 	}
@@ -81,6 +83,12 @@ func (s *server) answer(req *fasthttp.RequestCtx) {
 	s.mu.RUnlock()
 	defer r.leave()
 	r.Answer(req)
+}
+
+func (s *server) accept(c net.Conn) net.Conn {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.present.cfg.Trust.Accept(c)
 }
 
 // busy reports whether requests are under way.
@@ -118,7 +126,7 @@ func (r *Router) watch(ctx context.Context) {
 // serve answers until ctx ends, and then gives the requests under way drainTimeout.
 func (s *server) serve(ctx context.Context, ln net.Listener, cfg Config, end func()) error {
 	server := httpserver.Server{
-		Answer: s.answer, MaxHead: httpserver.MaxHead,
+		Answer: s.answer, Accept: s.accept, MaxHead: httpserver.MaxHead,
 		Refuse: func(req *fasthttp.RequestCtx, err error) {
 			req.Response.Header.Set("X-Routed-By", cfg.Region)
 			refuse(req, unreadable(err))

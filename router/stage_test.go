@@ -1,6 +1,7 @@
 package router
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -35,6 +36,7 @@ type actor struct {
 	silent  bool          // takes requests and never answers
 	cut     bool          // takes requests and hangs up, like a link whose far end is gone
 	older   bool          // is a build that tells no format
+	format  string        // that it tells otherwise; by default the newest
 	late    time.Duration // takes so long to answer a check
 	handler http.HandlerFunc
 }
@@ -49,7 +51,7 @@ func (a *actor) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	a.mu.Lock()
 	ready, silent, cut, late, handler := a.ready, a.silent, a.cut, a.late, a.handler
 	if !a.older && (r.URL.Path == "/readyz" || r.URL.Path == "/healthz") {
-		w.Header().Set("X-Format", "3")
+		w.Header().Set("X-Format", cmp.Or(a.format, "6"))
 	}
 	a.mu.Unlock()
 	_, _ = io.Copy(io.Discard, r.Body)
@@ -143,14 +145,24 @@ func (p page) ServeHTTP(w http.ResponseWriter, r *http.Request) { p(w, r) }
 func (p page) Run(context.Context) error { return nil }
 
 type reply struct {
+	resp            *http.Response
 	status          int
 	header, trailer http.Header
 	body            string
 	err             error
 }
 
-// do sends one request on a connection of its own.
+// do sends one request on a connection of its own. If the router answers by itself, both must be as in openapi.yaml.
 func (s *stage) do(method, path, body string, header ...string) reply {
+	r := s.exchange(method, path, body, header...)
+	if r.err == nil && r.header.Get("X-Served-By") == "" && !strings.HasPrefix(path, "/console") {
+		openapitest.Read(s.t).Check(s.t, r.resp.Request, r.resp, []byte(r.body))
+	}
+	return r
+}
+
+// exchange is do for a request that is wrong on purpose, and that nobody gets to refuse.
+func (s *stage) exchange(method, path, body string, header ...string) reply {
 	req, err := http.NewRequestWithContext(s.t.Context(), method, s.url+path, strings.NewReader(body))
 	if err != nil {
 		return reply{err: err}
@@ -165,10 +177,7 @@ func (s *stage) do(method, path, body string, header ...string) reply {
 	}
 	defer resp.Body.Close()
 	text, err := io.ReadAll(resp.Body)
-	if err == nil && resp.Header.Get("X-Served-By") == "" && !strings.HasPrefix(path, "/console") { // the router's own words
-		openapitest.Read(s.t).Check(s.t, resp.Request, resp, text)
-	}
-	return reply{status: resp.StatusCode, header: resp.Header, trailer: resp.Trailer, body: string(text), err: err}
+	return reply{resp: resp, status: resp.StatusCode, header: resp.Header, trailer: resp.Trailer, body: string(text), err: err}
 }
 
 // servedBy fails the test unless the answer is a 200 of that region.

@@ -3,18 +3,27 @@ package router
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
+	"net"
 	"os"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/sync/semaphore"
+
 	"github.com/pangea-db/pangea/internal/dial"
+	"github.com/pangea-db/pangea/internal/httpserver"
+	"github.com/pangea-db/pangea/internal/socket"
+	"github.com/pangea-db/pangea/region/trust"
 )
 
 const (
 	maxConns  = 4096             // 3,000 requests/s at 150 ms of round trip need 450
+	maxBytes  = 64 << 20         // of small bodies that a region has not begun to answer: it would not get to more in time
+	turnLimit = time.Second      // for a request to wait until it is within both
 	idleLimit = 30 * time.Second // regions keep an idle connection for longer
 )
 
@@ -25,6 +34,9 @@ func (u unsent) Unwrap() error { return u.error }
 
 // errSilent says that a region is not asked, as it does not answer.
 var errSilent = errors.New("does not answer in time")
+
+// errCrowded says that a region is not asked, as too much is under way to it.
+var errCrowded = fmt.Errorf("too much is under way: %w", os.ErrDeadlineExceeded)
 
 // errEnded says that the region has ended a connection before a request was written to it.
 var errEnded = io.EOF
@@ -37,9 +49,13 @@ type gate interface {
 // upstream is a pool of connections to one region. A request is written at most once.
 type upstream struct {
 	addr   string
-	dialer *dial.Dialer  // checks have it too, so that they find the addresses of a name
-	slots  chan struct{} // one per request under way; there are never more connections
-	older  atomic.Bool   // by its last good check, the region lacks request.DeletionFormat
+	dial   trust.Dial          // checks have it too, so that they find the addresses of a name
+	slots  chan struct{}       // one per request under way; there are never more connections
+	dials  chan struct{}       // one per connection that is being opened
+	pause  time.Duration       // the longest one after that
+	freed  chan struct{}       // tells a request that waits to dial of an idle connection
+	bytes  *semaphore.Weighted // of maxBytes
+	format atomic.Int64        // of the region, by its last good check
 
 	mu     sync.Mutex
 	silent bool
@@ -48,7 +64,14 @@ type upstream struct {
 }
 
 func newUpstream(addr string, timeout time.Duration) *upstream {
-	return &upstream{addr: addr, dialer: &dial.Dialer{Timeout: timeout}, slots: make(chan struct{}, maxConns), conns: map[*conn]struct{}{}}
+	dialer := &dial.Dialer{Timeout: timeout}
+	connect := func(ctx context.Context, network, address string) (net.Conn, error) {
+		return socket.Dial(ctx, dialer, network, address)
+	}
+	return &upstream{
+		addr: addr, dial: connect, slots: make(chan struct{}, maxConns), dials: make(chan struct{}, maxConns), freed: make(chan struct{}),
+		bytes: semaphore.NewWeighted(maxBytes), conns: map[*conn]struct{}{},
+	}
 }
 
 // ask sends a request, and returns the connection on which the answer begins. The round trip ends at
@@ -93,52 +116,34 @@ func (u *upstream) enter(deadline time.Time) error {
 		return nil
 	default:
 	}
-	late := time.NewTimer(time.Until(deadline))
+	late := time.NewTimer(min(turnLimit, time.Until(deadline)))
 	defer late.Stop()
 	select {
 	case u.slots <- struct{}{}:
 		return nil
 	case <-late.C:
-		return os.ErrDeadlineExceeded
+		return errCrowded
 	}
 }
 
-// connect returns a connection for one round trip, which is the one used last if there is any.
-func (u *upstream) connect(deadline time.Time, safe bool) (*conn, error) {
-	if c, err := u.begin(nil, deadline, safe); c != nil || err != nil {
-		return c, err
+// carry waits until a body of n bytes may be sent. Only small ones count: a region has large batches take turns.
+func (u *upstream) carry(n int) error {
+	if !httpserver.Small(n) || u.bytes.TryAcquire(int64(n)) {
+		return nil
 	}
-	ctx, cancel := context.WithDeadline(context.Background(), deadline)
+	ctx, cancel := context.WithTimeout(context.Background(), turnLimit)
 	defer cancel()
-	dialed, err := u.dialer.DialContext(ctx, "tcp", u.addr)
-	if err != nil {
-		return nil, err
+	if u.bytes.Acquire(ctx, int64(n)) != nil {
+		return unsent{errCrowded}
 	}
-	c, err := u.begin(newConn(dialed), deadline, safe)
-	if err != nil {
-		dialed.Close()
-	}
-	return c, err
+	return nil
 }
 
-// begin starts a round trip on c, or on an idle connection if that is nil.
-func (u *upstream) begin(c *conn, deadline time.Time, safe bool) (*conn, error) {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	if u.silent {
-		return nil, errSilent
+// carried is called after carry, when the answer has begun or failed.
+func (u *upstream) carried(n int) {
+	if httpserver.Small(n) {
+		u.bytes.Release(int64(n))
 	}
-	if last := len(u.idle) - 1; c != nil {
-		u.conns[c] = struct{}{}
-	} else if last >= 0 {
-		c = u.idle[last]
-		u.idle = slices.Delete(u.idle, last, last+1)
-	}
-	if c != nil {
-		c.safe, c.expired = safe, false
-		_ = c.SetDeadline(deadline) // fails if c has ended, which the write tells
-	}
-	return c, nil
 }
 
 // goOn gives the region until deadline for the next part of an answer that a client gets: that can no longer be
@@ -168,6 +173,10 @@ func (u *upstream) leave(c *conn, keep bool) {
 	}
 	c.idleSince = time.Now()
 	u.idle = append(u.idle, c)
+	select {
+	case u.freed <- struct{}{}:
+	default:
+	}
 }
 
 // fallSilent ends the round trips that are safe to repeat, or all of them, and lets none begin until

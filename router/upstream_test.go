@@ -1,6 +1,8 @@
 package router
 
 import (
+	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -10,10 +12,14 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	"github.com/valyala/fasthttp"
+
+	"github.com/pangea-db/pangea/internal/httpserver"
+	"github.com/pangea-db/pangea/internal/request"
 )
 
 // idle is how many connections to a region are kept for later.
@@ -281,4 +287,95 @@ func TestUpstream_Bounds(t *testing.T) {
 		t.Fatalf("got %v (%v), want a new connection", again, err)
 	}
 	u.give(again, false)
+}
+
+// A region gets only so many bytes at once. A request beyond them goes to the next region, or is refused; a tiny one is not kept waiting.
+func TestUpstream_ShedsBytes(t *testing.T) {
+	s := newStage(t, func(c *Config) { c.CheckInterval = time.Hour })
+	for _, r := range s.router.world.regions {
+		if err := r.upstream.bytes.Acquire(t.Context(), maxBytes-2*httpserver.Tiny); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, c := range []struct{ size, status int }{{2 * httpserver.Tiny, 200}, {2 * httpserver.Tiny, 200}, {3 * httpserver.Tiny, 503}} {
+		var req fasthttp.RequestCtx
+		req.Request.Header.SetMethod("PUT")
+		req.Request.SetRequestURI("/profile/a")
+		req.Request.SetBodyStream(bytes.NewReader(make([]byte, c.size)), c.size)
+		s.router.Answer(&req)
+		if got := &req.Response; got.StatusCode() != c.status || c.status == 503 && readProblem(got.Body()).Name() != "busy" {
+			t.Errorf("a body of %d bytes gets %s", c.size, got)
+		}
+	}
+}
+
+// The next region may be as busy, and the client would get 504 in place of the refusal.
+func TestProxy_AWriteThatIsRefusedLateIsNotRepeated(t *testing.T) {
+	t.Parallel()
+	s := newStage(t, func(c *Config) { c.Timeout = 3 * time.Second })
+	s.region["us"].set(func(a *actor) {
+		a.handler = func(w http.ResponseWriter, _ *http.Request) {
+			time.Sleep(1100 * time.Millisecond)
+			sendProblem(w, 503, "unavailable", "Too many writes are waiting.")
+		}
+	})
+	resp, _, err := request.Request{Method: "POST", Path: "/counter/a/incr"}.Send(t.Context(), request.Direct(), s.url)
+	if err != nil || resp.StatusCode != 503 || s.region["eu"].served.Load() > 0 {
+		t.Errorf("got %v, %v", resp, err)
+	}
+}
+
+func TestProxy_AWriteThatHasWaitedLongIsNotRepeated(t *testing.T) {
+	t.Parallel()
+	s := newStage(t, func(c *Config) { c.Timeout = 2 * turnLimit })
+	slots := s.router.world.regions[0].upstream.slots
+	for range cap(slots) {
+		slots <- struct{}{}
+	}
+	s.problem(s.do("POST", "/counter/a/incr", ""), 503, "busy")
+	s.asked(0, 0, 0)
+}
+
+func TestUpstream_PausesAfterAHandshake(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for took, pause := range map[time.Duration]time.Duration{time.Millisecond: 4 * time.Millisecond, time.Second: maxPause} {
+			u := newUpstream("127.0.0.1:1", time.Minute)
+			u.secure(func(context.Context, string, string) (net.Conn, error) {
+				time.Sleep(took)
+				return nil, io.EOF
+			}, 0)
+			_, _ = u.connect(time.Now().Add(time.Minute), false)
+			for _, step := range []struct {
+				after time.Duration
+				taken int
+			}{{pause - 1, 1}, {1, 0}} {
+				time.Sleep(step.after)
+				if synctest.Wait(); len(u.dials) != step.taken {
+					t.Errorf("after a handshake of %v: %d places are taken, want %d", took, len(u.dials), step.taken)
+				}
+			}
+		}
+	})
+}
+
+// While as many connections are being opened as may be, a request takes one that another has finished with.
+func TestUpstream_WaitsForAConnectionInsteadOfAHandshake(t *testing.T) {
+	s := newStage(t, func(c *Config) { c.CheckInterval = time.Hour })
+	u := newUpstream(s.region["us"].server.Listener.Addr().String(), time.Minute)
+	u.secure(u.dial, 0)
+	first, err := u.connect(time.Now().Add(time.Minute), false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for range cap(u.dials) {
+		u.dials <- struct{}{}
+	}
+	if _, err := u.connect(time.Now().Add(10*time.Millisecond), false); !errors.Is(err, errCrowded) {
+		t.Errorf("a handshake beyond the bound: %v", err)
+	}
+	time.AfterFunc(20*time.Millisecond, func() { u.leave(first, true) })
+	if c, err := u.connect(time.Now().Add(time.Minute), false); c != first {
+		t.Errorf("got %v (%v), want the connection that became idle", c, err)
+	}
+	u.leave(first, false)
 }

@@ -28,7 +28,7 @@ func newWatcher(w *world, i int) *watcher {
 	return &watcher{
 		world: w, index: i, wake: make(chan struct{}, 1), limit: w.regions[i].distance + w.cfg.CheckSlack,
 		client: http.Client{
-			Transport:     &http.Transport{DialContext: w.regions[i].upstream.dialer.DialContext}, // its own connection, so that checks do not queue behind requests
+			Transport:     &http.Transport{DialContext: w.regions[i].upstream.dial}, // its own connection, so that checks do not queue behind requests
 			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 		},
 	}
@@ -48,6 +48,7 @@ func (p *watcher) run(ctx context.Context) {
 			return
 		case now := <-time.After(time.Until(due)):
 			p.world.regions[p.index].upstream.closeIdle(idleLimit)
+			p.world.regions[p.index].feeds.closeIdle(idleLimit)
 			if due = now.Add(interval); p.world.calm(p.index) {
 				due = now.Add(calm * interval)
 			}
@@ -83,13 +84,14 @@ func (p *watcher) check(ctx context.Context) (doubt bool) {
 func (p *watcher) ask(ctx context.Context) (verdict, string) {
 	ctx, cancel := dial.Within(ctx, p.limit)
 	defer cancel()
-	resp, body, err := request.Request{Method: http.MethodGet, Path: "/readyz"}.Send(ctx, &p.client, "http://"+p.world.regions[p.index].addr)
+	resp, body, err := request.Request{Method: http.MethodGet, Path: readyPath}.Send(ctx, &p.client, "http://"+p.world.regions[p.index].addr)
 	switch {
 	case err != nil:
 		return failure(err)
 	case resp.StatusCode == http.StatusOK:
 		format := request.ParseFormat(resp.Header.Get(request.FormatHeader))
-		p.world.regions[p.index].upstream.older.Store(format < request.DeletionFormat)
+		p.world.regions[p.index].upstream.format.Store(int64(format))
+		p.world.regions[p.index].readiness.Store(&readiness{resp.Header, body})
 		return good, ""
 	}
 	return denied, fmt.Sprintf("answers %d: %s", resp.StatusCode, explain(body))

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/httpserver"
 	"github.com/pangea-db/pangea/region/topology"
 )
 
@@ -16,7 +17,10 @@ type region struct {
 	addr     string        // its own address, or the link to it
 	distance time.Duration // round trip, by the topology
 	upstream *upstream
+	feeds    *upstream    // watchers take no place of other requests
 	lastGood atomic.Int64 // its last good answer to anyone, in nanoseconds after world.begun
+
+	readiness atomic.Pointer[readiness] // of its last good check
 
 	// world.mu guards the rest.
 	record
@@ -56,7 +60,13 @@ func newWorld(cfg Config, top *topology.Topology) *world {
 			distance: top.Distance(cfg.Region, name),
 			record:   record{health: health{reason: "not checked yet"}},
 		}
-		r.upstream = newUpstream(r.addr, r.distance+cfg.CheckSlack)
+		r.upstream, r.feeds = newUpstream(r.addr, r.distance+cfg.CheckSlack), newUpstream(r.addr, r.distance+cfg.CheckSlack)
+		r.feeds.slots = make(chan struct{}, httpserver.MaxLasting)
+		if cfg.Trust.Secures() {
+			dial := cfg.Trust.Dialer(r.upstream.dial, func() *topology.Topology { return top })
+			r.upstream.secure(dial, r.distance)
+			r.feeds.secure(dial, r.distance)
+		}
 		w.regions = append(w.regions, r)
 	}
 	slices.SortStableFunc(w.regions, func(a, b *region) int { return cmp.Compare(a.distance, b.distance) })
@@ -71,11 +81,14 @@ type ticket struct {
 	demand crdt.Vector // what the answer must cover; nil if nothing
 }
 
-// pick chooses a region for a request, other than those it has tried.
-func (w *world) pick(tried []int) (ticket, bool) {
+// pick chooses a region for a request, other than those it has tried: the wanted one if that is ready.
+func (w *world) pick(wanted string, tried []int) (ticket, bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	i := w.current
+	if j := w.index(wanted); j >= 0 && w.regions[j].ready {
+		i = j
+	}
 	if i < 0 || slices.Contains(tried, i) {
 		i = choose(w.views(time.Now()), tried)
 	}
@@ -151,6 +164,7 @@ func (w *world) check(i int, v verdict, reason string, start time.Time) (doubt b
 func (w *world) turned(r *region, i int, v verdict, now time.Time) {
 	if r.ready {
 		r.upstream.heard()
+		r.feeds.heard()
 		w.endOutage(r, now)
 		w.cfg.Log.Info("region is ready", "peer", r.name)
 		return
@@ -158,6 +172,7 @@ func (w *world) turned(r *region, i int, v verdict, now time.Time) {
 	w.beginOutage(i, now)
 	w.cfg.Log.Warn("region is not ready", "peer", r.name, "reason", r.reason)
 	w.forget(r.name)
+	r.feeds.fallSilent(true)
 	if v == unanswered {
 		r.upstream.fallSilent(false)
 	}

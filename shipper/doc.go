@@ -3,7 +3,7 @@
 //	writer ─commits─▶ Shipper ──publish──▶ stream
 //	outbox ───────────────┘ at the start, and after a missed commit
 //
-// The stream is a cache of the outbox. Its last readable message is the only cursor.
+// The stream is a cache of the outbox. Its last readable message is the only cursor. It loses the entries that the outbox has lost.
 //
 // Guarantees: each entry is in the stream once, in order, at the sequence that is its seq (I2,
 // I3), because a publish states what it must follow. The shipper stores nothing, so it may be

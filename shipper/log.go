@@ -28,6 +28,7 @@ type Outbox interface {
 // Needs are the entries that the stream should hold.
 type Needs struct {
 	Floor    uint64          // the lowest one that a registered peer may need; Head+1 if there is none
+	Kept     uint64          // the first one in the outbox; Head+1 if there is none
 	Head     uint64          // the last one
 	Checksum region.Checksum // of the last one, which may be gone from the outbox
 	Wanted   []uint64        // the first one that each peer has not stored
@@ -38,6 +39,7 @@ type Stream interface {
 	Tail(ctx context.Context) (stream.Tail, error)
 	Read(ctx context.Context, seq uint64) (region.Record, error)
 	Publish(ctx context.Context, records []region.Record) error
+	Trim(ctx context.Context, first uint64) error
 	Recreate(ctx context.Context, first uint64) error
 	Offer(ctx context.Context) error
 }

@@ -97,7 +97,7 @@ func (o *outbox) After(_ context.Context, seq uint64, maxBytes int) (out []regio
 func (o *outbox) Needs(context.Context) (shipper.Needs, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	n := shipper.Needs{Floor: o.floor, Head: uint64(len(o.entries)), Wanted: o.wanted}
+	n := shipper.Needs{Floor: o.floor, Kept: o.floor, Head: uint64(len(o.entries)), Wanted: o.wanted}
 	if n.Head > 0 {
 		n.Checksum = o.entries[n.Head-1].Checksum
 	}

@@ -23,6 +23,12 @@ func (s *Shipper) resume(ctx context.Context, suspect uint64) (uint64, error) {
 	if err != nil {
 		return 0, err
 	}
+	if s.outlived(tail, needs) {
+		return s.renew(ctx, needs)
+	}
+	if tail, err = s.trim(ctx, tail, needs); err != nil {
+		return 0, err
+	}
 	f, err := s.inspect(ctx, tail, needs, suspect)
 	if err != nil {
 		return 0, err
@@ -35,6 +41,7 @@ func (s *Shipper) resume(ctx context.Context, suspect uint64) (uint64, error) {
 	if f != nil {
 		return s.rebuild(ctx, needs, f)
 	}
+	s.files.begin(s.log.Origin, tail.Begun)
 	s.rebuilt(tail.Next, needs.Head) // if the answer to the last attempt was lost
 	return tail.Next, nil
 }
@@ -77,7 +84,7 @@ func (s *Shipper) inspect(ctx context.Context, tail stream.Tail, needs Needs, su
 // checkEmpty accepts an empty stream if it is new, or if no peer needs what it held.
 func checkEmpty(tail stream.Tail, needs Needs) *flaw {
 	within := needs.Floor <= tail.Next && tail.Next <= needs.Head+1
-	if tail.Next == 1 || tail.Next == needs.Floor || tail.Refill && within {
+	if tail.Next == 1 || needs.Kept <= tail.Next && tail.Next <= needs.Floor || tail.Refill && within {
 		return nil
 	}
 	return &flaw{emptied, fmt.Sprintf("it is empty and waits for entry %d, the outbox has %d to %d", tail.Next, needs.Floor, needs.Head)}
@@ -156,11 +163,17 @@ func (s *Shipper) rebuild(ctx context.Context, needs Needs, f *flaw) (uint64, er
 	if s.flaw == nil { // an attempt that failed leaves another one
 		s.flaw = f
 	}
+	return s.renew(ctx, needs)
+}
+
+// renew is rebuild for a stream that may have no flaw.
+func (s *Shipper) renew(ctx context.Context, needs Needs) (uint64, error) {
 	first := max(needs.Floor, needs.Head+1-min(needs.Head, s.cfg.RefillEntries))
 	if err := s.log.Stream.Recreate(ctx, first); err != nil {
 		return 0, err
 	}
 	s.refusals, s.next = 0, first
+	s.files.begin(s.log.Origin, first)
 	s.rebuilt(first, needs.Head)
 	return first, nil
 }

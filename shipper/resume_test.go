@@ -24,7 +24,7 @@ func TestShipper_OutboxBeginsAfterTheStream(t *testing.T) {
 	for _, floor := range []uint64{21, 61, 101} { // goes on, begins at 61, has all
 		o.trim(floor)
 		s := start(t, o, l, us)
-		awaitStream(t, l, o, min(floor, 100), 100)
+		awaitStream(t, l, o, floor, 100)
 		s.stop()
 		if floor == 21 {
 			check(t, l.Recreate(t.Context(), 1))

@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/trace"
 )
 
 // Shipper publishes a region's log to its stream.
@@ -17,6 +18,7 @@ type Shipper struct {
 	commits  <-chan region.Record
 	suspects chan uint64
 	metrics  *metrics
+	files    files
 
 	// What follows belongs to Run.
 
@@ -28,6 +30,8 @@ type Shipper struct {
 	refusals int    // how often, in a row
 	failures int    // in a row
 	pause    time.Duration
+
+	untrimmed bool // the last attempt to delete old entries has failed
 }
 
 // New returns a shipper that is not running. The writer sends each committed entry to commits, or
@@ -188,9 +192,9 @@ func (s *Shipper) publish(ctx context.Context, next uint64, records []region.Rec
 	}
 	for _, r := range records {
 		s.metrics.bytes.Add(float64(len(r.Payload)))
+		trace.Follow(s.cfg.Logger, r.Traced, region.Shipped, s.log.Origin, r.Seq)
 	}
 	s.metrics.entries.Add(float64(len(records)))
-	region.Follow(s.cfg.Logger, region.Shipped, s.log.Origin, next, next+uint64(len(records))-1)
 	next += uint64(len(records))
 	s.setNext(next)
 	return next, nil

@@ -25,7 +25,7 @@ func TestServices_ListenBehindAnotherAddress(t *testing.T) {
 	own := porttest.Address(t)
 	outside := strings.Replace(own, "127.0.0.1", "eu.invalid", 1) // nobody dials it here
 	for service, world := range map[string]string{
-		"region":  fmt.Sprintf("regions: [{name: eu, listen: 127.0.0.1, http: %q, nats: %q, monitor: %q}]", outside, porttest.Address(t), porttest.Address(t)),
+		"region":  fmt.Sprintf("{insecure: true, regions: [{name: eu, listen: 127.0.0.1, http: %q, nats: %q, monitor: %q}]}", outside, porttest.Address(t), porttest.Address(t)),
 		"router":  fmt.Sprintf("regions: [{name: eu, listen: 127.0.0.1, router: %q, http: %q}]", outside, porttest.Address(t)),
 		"witness": fmt.Sprintf("{regions: [{name: eu, http: %q, nats: %q}], witness: {listen: 127.0.0.1, http: %q, nats: %q}}", porttest.Address(t), porttest.Address(t), outside, porttest.Address(t)),
 	} {

@@ -20,6 +20,7 @@ import (
 )
 
 const description = `In an empty folder:
+  pangea demo                        start three regions, and take a tour in the browser
   pangea up                          start three regions, their routers and databases
   curl -X POST localhost:8081/counter/a/incr
   pangea chaos partition us eu       pull a plug
@@ -27,7 +28,8 @@ const description = `In an empty folder:
   pangea verify                      are all regions equal?
   pangea clean                       stop it all, and delete it
 
-What runs is described by topology.yaml, which up writes if there is none.`
+What runs is described by topology.yaml, which up writes if there is none. If it names other machines,
+status, verify, drain, world show and cert are for the world that runs there.`
 
 // called is the command of a name by which the program can be called: up makes links of these
 // names in .pangea/bin, and starts the parts of the stack by them.

@@ -48,6 +48,7 @@ func run(ctx context.Context, c *cli.Command, log *slog.Logger, changes <-chan *
 	if err := program.CheckReachable(ctx, world, here.HTTP, here.NATS); err != nil {
 		return err
 	}
+	program.WarnIfExposed(log, world)
 	w, err := witness.New(witness.Config{Topology: world, Changes: changes, Dir: c.String("data"), Logger: log})
 	if err != nil {
 		return err

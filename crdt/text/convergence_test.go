@@ -29,7 +29,10 @@ func TestDocument_EqualsTheModel(t *testing.T) {
 			"rebuild": func(t *rapid.T) {
 				r := w.pick(t)
 				r.save()
-				r.doc = text.New(rapid.Permutation(slices.Collect(maps.Values(r.table))).Draw(t, "rows"))
+				rows := rapid.Permutation(slices.Collect(maps.Values(r.table))).Draw(t, "rows")
+				if r.doc = text.New(rows); !text.Valid(rows) {
+					t.Fatalf("a snapshot with these rows would be refused: %v", rows)
+				}
 			},
 			"join": w.join,
 			"":     w.check,

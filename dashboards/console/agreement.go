@@ -2,7 +2,7 @@ package console
 
 import (
 	"context"
-	"maps"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -15,85 +15,108 @@ type Agreement struct {
 	Verdict string          `json:"verdict"`
 	At      time.Time       `json:"at"`      // when the digests were asked for
 	Digests []region.Digest `json:"digests"` // of the regions that answered: only they are compared
+	// Compared is the share of the keys that were compared, from 0 to 1. The others hash alike with one that was being written.
+	Compared    float64      `json:"compared"`
+	Differences []Difference `json:"differences"`
+	Skipped     []string     `json:"skipped,omitempty"` // classes that could not be compared
+}
+
+// Difference is a record that regions hold differently, although each has applied all writes to it.
+type Difference struct {
+	Class string `json:"class"`
+	Key   string `json:"key,omitempty"` // empty if it was not found
+}
+
+func (d Difference) String() string {
+	if d.Key == "" {
+		return d.Class
+	}
+	return fmt.Sprintf("%s %q", d.Class, d.Key)
 }
 
 // The verdicts of a comparison.
 const (
 	Unknown = "unknown" // fewer than two regions answered
-	Equal   = "equal"   // all answered: equal vectors and equal digests
+	Equal   = "equal"   // all answered, and hold the same at their common vector
 	Partly  = "partly"  // the same of those that answered, and not all did
-	Behind  = "behind"  // vectors differ, so digests may
-	Broken  = "broken"  // equal vectors, and digests differ: I7 does not hold
+	Behind  = "behind"  // no difference was found, but a region has lacked writes for long, or a class could not be compared
+	Broken  = "broken"  // they differ at their common vector: I7 does not hold
 )
 
-// judge compares the digests of one moment, in a world of so many regions.
-func judge(at time.Time, regions int, digests []region.Digest) Agreement {
-	a := Agreement{Verdict: Unknown, At: at, Digests: digests}
+// verdict sums a comparison up, in a world of so many regions. late means that one has lacked writes for long.
+func (a Agreement) verdict(regions int, late bool) string {
 	switch {
-	case len(digests) < 2:
-	case len(digests) < regions:
-		a.Verdict = Partly
-	default:
-		a.Verdict = Equal
+	case len(a.Digests) < 2:
+		return Unknown
+	case len(a.Differences) > 0:
+		return Broken
+	case late || a.Compared == 0 || len(a.Skipped) > 0:
+		return Behind
+	case len(a.Digests) < regions:
+		return Partly
 	}
-	for i, d := range digests {
-		for _, e := range digests[:i] {
-			switch {
-			case d.Vector != e.Vector && a.Verdict != Broken:
-				a.Verdict = Behind
-			case d.Vector == e.Vector && !sameState(d, e):
-				a.Verdict = Broken
-			}
-		}
-	}
-	return a
-}
-
-func sameState(a, b region.Digest) bool {
-	return maps.EqualFunc(a.Classes, b.Classes, func(c, d region.ClassDigest) bool {
-		return c.Rows == d.Rows && c.Digest == d.Digest
-	})
+	return Equal
 }
 
 // comparer asks for digests in the background, one comparison at a time.
 type comparer struct {
-	every   time.Duration
-	sources []*source
+	every, atMost time.Duration
+	sources       []*source
 
 	running sync.WaitGroup
 	done    chan compared // nil unless a comparison is running
 	due     time.Time     // of the next one
+	round   int
 	latest  Agreement
 }
 
 type compared struct {
 	agreement Agreement
-	took      time.Duration // by the slowest region that answered
+	took      time.Duration // without the wait for regions that did not answer
 }
 
-const (
-	digestTimeout = time.Minute     // of the scan of one region
-	maxWait       = 5 * time.Minute // between two comparisons
-)
+// digestTimeout bounds the first scan, and all that follows it.
+const digestTimeout = time.Minute
 
 // poll returns the last result. When the next comparison is due, it starts it for those sources
 // that are answering.
-func (c *comparer) poll(ctx context.Context, answering []bool) Agreement {
+func (c *comparer) poll(ctx context.Context, answering []bool, late bool) Agreement {
 	select {
 	case last := <-c.done:
 		c.latest, c.done = last.agreement, nil
-		c.due = last.agreement.At.Add(max(c.every, min(10*last.took, maxWait))) // it costs the regions a scan
+		c.due = last.agreement.At.Add(max(c.every, min(10*last.took, c.atMost))) // it costs the regions a scan
 	default:
 	}
 	if c.done == nil && !time.Now().Before(c.due) {
 		c.done = make(chan compared, 1)
-		c.running.Go(func() { c.done <- c.compare(ctx, answering) })
+		c.round++
+		run := comparison{round: c.round, suspects: c.latest.Differences}
+		c.running.Go(func() { c.done <- c.compare(ctx, run, answering, late) })
 	}
 	return c.latest
 }
 
-// compare ignores how long a region took that did not answer: it must not delay the next comparison.
-func (c *comparer) compare(ctx context.Context, answering []bool) compared {
+// compare asks for the digests of all classes, and looks closer at those that differ.
+func (c *comparer) compare(ctx context.Context, run comparison, answering []bool, late bool) compared {
+	a := Agreement{At: time.Now(), Digests: []region.Digest{}, Differences: []Difference{}} // never null in JSON
+	digests, took := c.scan(ctx, answering)
+	for i, d := range digests {
+		if d != nil {
+			a.Digests, run.sources = append(a.Digests, *d), append(run.sources, c.sources[i])
+		}
+	}
+	ctx, cancel := context.WithTimeout(ctx, digestTimeout)
+	defer cancel()
+	if begun := time.Now(); len(a.Digests) > 1 {
+		run.all(ctx, &a)
+		took += time.Since(begun)
+	}
+	a.Verdict = a.verdict(len(c.sources), late)
+	return compared{a, took}
+}
+
+// scan ignores how long a region took that did not answer: it must not delay the next comparison.
+func (c *comparer) scan(ctx context.Context, answering []bool) ([]*region.Digest, time.Duration) {
 	ctx, cancel := context.WithTimeout(ctx, digestTimeout)
 	defer cancel()
 	at, digests, took := time.Now(), make([]*region.Digest, len(c.sources)), make([]time.Duration, len(c.sources))
@@ -101,18 +124,12 @@ func (c *comparer) compare(ctx context.Context, answering []bool) compared {
 	for i, s := range c.sources {
 		if answering[i] {
 			asking.Go(func() {
-				if digests[i] = s.digest(ctx); digests[i] != nil {
+				if digests[i] = s.digest(ctx, ""); digests[i] != nil {
 					took[i] = time.Since(at)
 				}
 			})
 		}
 	}
 	asking.Wait()
-	answered := []region.Digest{} // never null in JSON
-	for _, d := range digests {
-		if d != nil {
-			answered = append(answered, *d)
-		}
-	}
-	return compared{judge(at, len(c.sources), answered), slices.Max(took)}
+	return digests, slices.Max(took)
 }

@@ -14,7 +14,7 @@ const (
 	Back   = "back"   // it does again
 	Moved  = "moved"  // a router sends its clients elsewhere
 	Agreed = "agreed" // all regions hold the same again
-	Wrong  = "wrong"  // regions differ at equal vectors
+	Wrong  = "wrong"  // regions differ at a common vector
 )
 
 // last is the last known state. What is unknown for a while is compared when it is known again.
@@ -43,7 +43,7 @@ func (l *last) changes(now *Snapshot) []Event {
 	}
 	l.regions, l.routers = now.Regions, now.Routers
 	if is := now.Agreement.Verdict; is == Equal || is == Behind || is == Broken {
-		verdictChange(l.verdict, is, say)
+		verdictChange(l.verdict, now.Agreement, say)
 		l.verdict = is
 	}
 	return events
@@ -73,12 +73,12 @@ func linkChanges(before, after []Link, say func(kind, format string, args ...any
 	}
 }
 
-func verdictChange(was, is string, say func(kind, format string, args ...any)) {
-	switch {
+func verdictChange(was string, now Agreement, say func(kind, format string, args ...any)) {
+	switch is := now.Verdict; {
 	case is == Equal && (was == Behind || was == Broken):
-		say(Agreed, "all regions hold the same: their vectors and digests are equal")
+		say(Agreed, "all regions hold the same again")
 	case is == Broken && was != Broken:
-		say(Wrong, "regions differ at equal vectors: run pangea verify")
+		say(Wrong, "regions differ in %s: run pangea verify", now.Differences[0])
 	}
 }
 

@@ -3,10 +3,12 @@ package console
 import (
 	"context"
 	"encoding/json"
+	"maps"
 	"net/http"
 	"time"
 
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/region/trust"
 )
 
 // Console serves the page and what it shows.
@@ -16,6 +18,9 @@ type Console struct {
 	hub    *hub
 	routes http.Handler
 	doing  chan struct{} // holds one value for each fault that is being done
+	asking chan struct{} // the same for requests that wait for regions
+	client *http.Client  // for those
+	load   *loader
 }
 
 // New validates the configuration.
@@ -24,13 +29,16 @@ func New(cfg Config, top *topology.Topology) (*Console, error) {
 	if err := cfg.validate(); err != nil {
 		return nil, err
 	}
-	c := &Console{cfg: cfg, top: top, hub: newHub(), doing: make(chan struct{}, maxFaults)}
+	c := &Console{cfg: cfg, top: top, hub: newHub(), doing: make(chan struct{}, maxFaults), asking: make(chan struct{}, maxAsking)}
+	c.client = &http.Client{Transport: limited{&http.Transport{DialContext: cfg.dial(top), DisableKeepAlives: true}}}
+	c.load = &loader{send: cfg.Load, lasts: cfg.LoadFor}
 	c.routes = c.mux()
 	return c, nil
 }
 
-// Run gathers snapshots while anybody watches. It ends all streams when ctx ends.
+// Run gathers snapshots while anybody watches. It ends all streams, and the load, when ctx ends.
 func (c *Console) Run(ctx context.Context) error {
+	defer c.load.close()
 	defer c.hub.close()
 	g := newGatherer(c.cfg, c.top)
 	defer g.close()
@@ -54,6 +62,7 @@ func (c *Console) Run(ctx context.Context) error {
 }
 
 func (c *Console) publish(s *Snapshot) {
+	s.Load = c.load.state()
 	data, err := json.Marshal(s)
 	if err != nil {
 		c.cfg.Log.Error("encode snapshot of the console", "err", err)
@@ -62,8 +71,13 @@ func (c *Console) publish(s *Snapshot) {
 	c.hub.publish(message{id: s.At.UnixMilli(), data: data})
 }
 
-func (c *Console) world() World {
-	w := World{Title: c.cfg.Title, Regions: c.top.Names(), Pairs: []Pair{}, Faults: c.cfg.Chaos != ""}
+func (c *Console) world(role trust.Role) World {
+	w := World{Title: c.cfg.Title, Regions: c.top.Names(), Pairs: []Pair{}, Faults: c.cfg.Chaos != "", Load: c.cfg.Load != nil}
+	w.Role, w.Pins = role.String(), map[string]string{}
+	maps.Copy(w.Pins, c.top.Pins)
+	if c.top.Relay.Enabled {
+		w.Relay = c.top.Relay.After.Seconds()
+	}
 	for i, a := range w.Regions {
 		for _, b := range w.Regions[i+1:] {
 			w.Pairs = append(w.Pairs, Pair{A: a, B: b, RTT: c.top.Distance(a, b).Seconds()})

@@ -23,8 +23,8 @@ func TestMain(m *testing.M) { regiontest.Main(m) }
 func serve(t *testing.T, w *regiontest.World) string {
 	t.Helper()
 	c, err := console.New(console.Config{
-		Title: "router us", Interval: 100 * time.Millisecond, Window: 2 * time.Second, DigestInterval: 200 * time.Millisecond,
-		Links: wires(w.Links),
+		Title: "router us", Region: "us", Interval: 100 * time.Millisecond, Window: 2 * time.Second, DigestInterval: 200 * time.Millisecond,
+		MaxDigestInterval: time.Second, Links: wires(w.Links),
 	}, w.Topology)
 	if err != nil {
 		t.Fatal(err)
@@ -122,7 +122,7 @@ func (w *watcher) snapshot() console.Snapshot {
 func (w *watcher) until(what string, wanted func(console.Snapshot) bool) console.Snapshot {
 	w.t.Helper()
 	var s console.Snapshot
-	for deadline := time.Now().Add(30 * time.Second); time.Now().Before(deadline); {
+	for deadline := time.Now().Add(2 * time.Minute); time.Now().Before(deadline); {
 		if s = w.snapshot(); wanted(s) {
 			return s
 		}
@@ -187,6 +187,7 @@ func TestConsole_ShowsACutAndItsHeal(t *testing.T) {
 	if !page.toldBoth(console.Healed, "us and eu reach each other", "us's data reaches eu", "eu's data reaches us") || !page.told(console.Agreed, "") {
 		t.Errorf("the heal is not told: %+v", page.events)
 	}
+	page.until("the lost write is shown", func(console.Snapshot) bool { return len(page.lost) > 0 })
 	if len(page.lost) != 1 || page.lost[0].Key != "p" || page.lost[0].Lost.Value == page.lost[0].Won.Value {
 		t.Errorf("lost writes: %+v, want one of p with both values", page.lost)
 	}

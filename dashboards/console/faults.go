@@ -15,6 +15,7 @@ import (
 
 	"github.com/pangea-db/pangea/internal/loopback"
 	"github.com/pangea-db/pangea/internal/problem"
+	"github.com/pangea-db/pangea/region/trust"
 )
 
 // press is a click on a button.
@@ -34,7 +35,8 @@ const (
 	misuse        = 2                // exit code of chaos for a request that makes no sense
 )
 
-// guard refuses requests of other sites and, on a loopback address, of other machines.
+// guard refuses requests of other sites and, on a loopback address, of other machines. It checks the role again, by
+// the decoded path: regions take the console for an operator.
 func (c *Console) guard(next http.HandlerFunc) http.Handler {
 	origin := http.NewCrossOriginProtection()
 	origin.SetDenyHandler(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -43,6 +45,10 @@ func (c *Console) guard(next http.HandlerFunc) http.Handler {
 	return origin.Handler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if loopback.Address(c.cfg.Listener) && !loopback.Host(r.Host) {
 			problem.Write(w, http.StatusForbidden, "foreign-host", "This console is for this machine: use it at http://localhost or http://127.0.0.1.")
+			return
+		}
+		if need, _, _ := trust.Needs(r.Method, r.URL.Path); c.cfg.Trust.RoleIn(r.Context()) < need {
+			problem.Write(w, http.StatusForbidden, "forbidden", fmt.Sprintf("Use the credentials of the role %s.", need))
 			return
 		}
 		next(w, r)
@@ -73,8 +79,7 @@ func (c *Console) fault(w http.ResponseWriter, r *http.Request) {
 		problem.Write(w, status, "not-done", said)
 		return
 	}
-	w.Header().Set("Content-Type", "application/json")
-	_ = json.NewEncoder(w).Encode(map[string]string{"said": said}) // who is gone needs no answer
+	send(w, map[string]string{"said": said})
 }
 
 // wrong checks the form of a request. Chaos checks the words.

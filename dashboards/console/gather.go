@@ -1,7 +1,6 @@
 package console
 
 import (
-	"cmp"
 	"context"
 	"net/http"
 	"slices"
@@ -26,11 +25,11 @@ type gatherer struct {
 
 func newGatherer(cfg Config, top *topology.Topology) *gatherer {
 	g := &gatherer{cfg: cfg, top: top, heads: make([]heads, len(top.Regions))}
-	g.client = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 4, IdleConnTimeout: 30 * time.Second}}
+	g.client = &http.Client{Transport: &http.Transport{DialContext: cfg.dial(top), MaxIdleConnsPerHost: 4, IdleConnTimeout: 30 * time.Second}}
 	for _, r := range top.Regions {
 		g.sources = append(g.sources, &source{region: r, client: g.client, window: cfg.Window, lost: -1})
 	}
-	g.comparer = &comparer{every: cfg.DigestInterval, sources: g.sources, latest: judge(time.Time{}, len(g.sources), []region.Digest{})}
+	g.comparer = &comparer{every: cfg.DigestInterval, atMost: cfg.MaxDigestInterval, sources: g.sources, latest: Agreement{Verdict: Unknown, Digests: []region.Digest{}, Differences: []Difference{}}}
 	return g
 }
 
@@ -47,7 +46,7 @@ const askTimeout = time.Second
 func (g *gatherer) gather(ctx context.Context) *Snapshot {
 	asked, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
-	s := &Snapshot{At: time.Now(), Conflicts: []Conflict{}}
+	s := &Snapshot{At: time.Now()}
 	answers := make([]answer, len(g.sources))
 	var wires []Wire
 	var asking sync.WaitGroup
@@ -63,11 +62,11 @@ func (g *gatherer) gather(ctx context.Context) *Snapshot {
 		s.Conflicts = append(s.Conflicts, a.conflicts...)
 		answering[i] = a.err == nil
 	}
-	slices.SortFunc(s.Conflicts, func(a, b Conflict) int { return cmp.Or(b.At.Compare(a.At), cmp.Compare(a.Region, b.Region)) })
-	s.Conflicts = s.Conflicts[:min(len(s.Conflicts), maxConflicts)]
-	s.Agreement = g.comparer.poll(ctx, answering)
+	s.Conflicts = newest(s.Conflicts)
 	s.Links = g.links(answers, wires)
+	s.Agreement = g.comparer.poll(ctx, answering, slices.ContainsFunc(s.Links, Link.overdue))
 	s.Events = g.last.changes(s)
+	s.Links = markDown(s.Links, s.Regions) // after the events: a region that dies cuts no link
 	return s
 }
 
@@ -118,6 +117,9 @@ func (g *gatherer) links(answers []answer, wires []Wire) []Link {
 				l := Link{From: from, To: to, State: "unknown"}
 				l.wired(wires)
 				l.late(ends, &g.heads[i], answers[i], answers[j])
+				if answers[j].err == nil {
+					l.aged(answers[j].status, g.top.Relay)
+				}
 				all = append(all, l)
 			}
 		}
@@ -140,7 +142,7 @@ func (l *Link) wired(wires []Wire) {
 	}
 }
 
-// late fills in the lag. If the reader does not answer, it uses the reader's last report to the writer.
+// late fills in what is missing. If the reader does not answer, it uses the reader's last report to the writer.
 func (l *Link) late(ends crdt.Vector, written *heads, from, to answer) {
 	switch {
 	case to.err == nil:
@@ -148,7 +150,6 @@ func (l *Link) late(ends crdt.Vector, written *heads, from, to answer) {
 			l.Up = l.Up || up.Region == l.From && up.Up
 		}
 		l.Entries = lacks(ends, to.vector, l.From)
-		l.Seconds = lagSeconds(to.status, l.From)
 		l.Writes = max(l.Entries, written.writesAfter(to.vector[written.origin]))
 	case from.err == nil:
 		for _, p := range from.status.Peers {

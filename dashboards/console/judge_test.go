@@ -8,37 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/region"
 )
-
-// digest is of any region: three of them are the world.
-func digest(vector, counters string) region.Digest {
-	return region.Digest{Vector: vector, Classes: map[string]region.ClassDigest{"counter": {Rows: 1, Digest: counters}}}
-}
-
-// TestJudge_ComparesAtEqualVectorsOnly: a region that is behind is not called wrong, and
-// one that is wrong is not excused by another that is behind (I7).
-func TestJudge_ComparesAtEqualVectorsOnly(t *testing.T) {
-	cases := []struct {
-		want    string
-		digests []region.Digest
-	}{
-		{Unknown, nil},
-		{Unknown, []region.Digest{digest("us=1", "a")}},
-		{Equal, []region.Digest{digest("us=1", "a"), digest("us=1", "a"), digest("us=1", "a")}},
-		{Partly, []region.Digest{digest("us=1", "a"), digest("us=1", "a")}},
-		{Behind, []region.Digest{digest("us=1", "a"), digest("us=2", "b"), digest("us=2", "b")}},
-		{Behind, []region.Digest{digest("us=1", "a"), digest("us=2", "a")}},
-		{Broken, []region.Digest{digest("us=1", "a"), digest("us=1", "b")}},
-		{Broken, []region.Digest{digest("us=1", "a"), digest("us=2", "b"), digest("us=1", "c")}},
-		{Broken, []region.Digest{digest("us=1", "a"), digest("us=1", "c"), digest("us=2", "b")}},
-	}
-	for i, c := range cases {
-		if got := judge(time.Now(), 3, c.digests).Verdict; got != c.want {
-			t.Errorf("case %d: got %s, want %s", i, got, c.want)
-		}
-	}
-}
 
 func TestChanges_TellEachChangeOnce(t *testing.T) {
 	world := func(change func(*Snapshot)) *Snapshot {
@@ -71,8 +41,10 @@ func TestChanges_TellEachChangeOnce(t *testing.T) {
 		{func(s *Snapshot) { s.Regions[1] = Region{Name: "eu", Error: "refused"} }, whole, "back: eu serves"},
 		{whole, func(s *Snapshot) { s.Routers[1].Current = "us" }, "moved: clients near eu go to us, before to eu"},
 		{cut, func(s *Snapshot) { s.LinksError = "toxiproxy is gone" }, ""},
-		{whole, func(s *Snapshot) { s.Agreement.Verdict = Broken }, "wrong: regions differ at equal vectors: run pangea verify"},
-		{func(s *Snapshot) { s.Agreement.Verdict = Behind }, whole, "agreed: all regions hold the same: their vectors and digests are equal"},
+		{whole, func(s *Snapshot) {
+			s.Agreement = Agreement{Verdict: Broken, Differences: []Difference{{Class: "tags", Key: "a"}}}
+		}, `wrong: regions differ in tags "a": run pangea verify`},
+		{func(s *Snapshot) { s.Agreement.Verdict = Behind }, whole, "agreed: all regions hold the same again"},
 	}
 	for i, c := range cases {
 		var known last
@@ -106,7 +78,7 @@ func TestChanges_WhileNothingWasKnown(t *testing.T) {
 		{Snapshot{Links: links(Healthy), Agreement: Agreement{Verdict: Behind}}, ""},
 		{Snapshot{Links: links("unknown"), LinksError: "toxiproxy is gone", Agreement: Agreement{Verdict: Partly}}, ""},
 		{Snapshot{Links: links("refused"), Agreement: Agreement{Verdict: Unknown}}, "cut: us and eu cannot reach each other (refused)"},
-		{Snapshot{Links: links("refused"), Agreement: Agreement{Verdict: Equal}}, "agreed: all regions hold the same: their vectors and digests are equal"},
+		{Snapshot{Links: links("refused"), Agreement: Agreement{Verdict: Equal}}, "agreed: all regions hold the same again"},
 		{Snapshot{Links: links("refused"), Agreement: Agreement{Verdict: Partly}}, ""},
 		{Snapshot{Links: links("refused"), Agreement: Agreement{Verdict: Equal}}, ""},
 	}

@@ -1,10 +1,13 @@
 package console
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/topology"
 )
 
 // head is the end of a log at some moment.
@@ -62,13 +65,40 @@ func lacks(ends, applied crdt.Vector, from string) (entries uint64) {
 	return entries
 }
 
-// lagSeconds is the age of the oldest entry of from's logs that a region lacks, by its own status.
-func lagSeconds(s region.Status, from string) *float64 {
-	age := 0.0
-	for origin, lag := range s.Lag {
-		if name, _, _ := strings.Cut(origin, "."); name == from {
-			age = max(age, lag.Seconds)
+// aged fills in the age of the oldest write that To lacks, and by which way it comes, from To's status. The
+// age is that of pangea_lag_seconds.
+func (l *Link) aged(to region.Status, relay topology.Relay) {
+	l.Seconds = new(0.0)
+	for origin, lag := range to.Lag {
+		if name, _, _ := strings.Cut(origin, "."); name != l.From {
+			continue
+		}
+		l.Via = cmp.Or(l.Via, lag.Via)
+		if lag.Seconds > *l.Seconds {
+			*l.Seconds, l.Silent = lag.Seconds, lag.Silent
 		}
 	}
-	return &age
+	for _, p := range to.Peers {
+		if p.Region == l.From && l.Via != "" {
+			l.Relayed = relay.Enabled && p.LastReportSeconds >= relay.After.Seconds()
+		}
+	}
+}
+
+// lateAfter is the lag, in seconds, from which writes are no longer just on their way.
+const lateAfter = 2
+
+// overdue reports whether To has lacked writes for long.
+func (l Link) overdue() bool { return l.Entries > 0 && l.Seconds != nil && *l.Seconds > lateAfter }
+
+// markDown gives the state Down to the links of regions that do not answer, unless they are cut too.
+func markDown(links []Link, regions []Region) []Link {
+	marked := slices.Clone(links)
+	for i, l := range marked {
+		down := slices.ContainsFunc(regions, func(r Region) bool { return r.Error != "" && (r.Name == l.From || r.Name == l.To) })
+		if down && (l.State == Healthy || l.State == "unknown") {
+			marked[i].State = Down
+		}
+	}
+	return marked
 }

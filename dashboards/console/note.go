@@ -43,7 +43,7 @@ func (c *Console) askForNote(w http.ResponseWriter, r *http.Request, asked reque
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), noteTimeout)
 	defer cancel()
-	resp, body, err := asked.Send(ctx, request.Direct(), "http://"+region.HTTP)
+	resp, body, err := asked.Send(ctx, &http.Client{Transport: &http.Transport{DialContext: c.cfg.dial(c.top), DisableKeepAlives: true}}, "http://"+region.HTTP)
 	if err != nil {
 		problem.Write(w, http.StatusGatewayTimeout, "unknown-outcome",
 			fmt.Sprintf("%s does not answer (%s). An edit may stand: repeat it with the same Idempotency-Key.", region.Name, reason(err)))

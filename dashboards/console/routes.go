@@ -28,6 +28,7 @@ func (c *Console) mux() http.Handler {
 	for pattern, handler := range c.table() {
 		mux.Handle(pattern, handler)
 	}
+	mux.HandleFunc("GET /{$}", front) // routers send only browsers here
 	mux.HandleFunc("/console", c.other)
 	mux.HandleFunc("/console/", c.other)
 	return mux
@@ -37,18 +38,34 @@ func (c *Console) mux() http.Handler {
 func (c *Console) table() map[string]http.Handler {
 	file := http.StripPrefix("/console", http.FileServerFS(onlyFiles{files}))
 	routes := map[string]http.Handler{
-		"GET /console":             http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { http.ServeFileFS(w, r, files, "page/console.html") }),
+		"GET /console":             http.HandlerFunc(front),
 		"GET /console/page/{file}": file,
 		"GET /console/dist/{file}": file,
 		"GET /console/events":      http.HandlerFunc(c.watch),
 
 		"GET /console/note/{region}":  c.guard(c.readNote),
 		"POST /console/note/{region}": c.guard(c.editNote),
+
+		"GET /console/records":          c.bounded(c.list),
+		"GET /console/record":           c.bounded(c.read),
+		"POST /console/record/{region}": c.bounded(c.write),
+		"GET /console/lost":             c.bounded(c.lost),
+		"POST /console/restore/{id}":    c.bounded(c.restore),
+		"GET /console/owners":           c.bounded(c.fromEach("/world")),
+		"GET /console/erasures":         c.bounded(c.fromEach("/erasures")),
+	}
+	if c.cfg.Load != nil {
+		routes["POST /console/load"] = c.guard(c.load.after(c.load.start))
+		routes["DELETE /console/load"] = c.guard(c.load.after(c.load.stop))
 	}
 	if c.cfg.Chaos != "" {
 		routes["POST /console/faults"] = c.guard(c.fault)
 	}
 	return routes
+}
+
+func front(w http.ResponseWriter, r *http.Request) {
+	http.ServeFileFS(w, r, files, "page/console.html")
 }
 
 // other answers requests that match no route.
@@ -57,7 +74,11 @@ func (c *Console) other(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case r.URL.Path == "/console/faults" && c.cfg.Chaos != "":
 		allowed = []string{"POST"}
-	case r.URL.Path == "/console/faults":
+	case r.URL.Path == "/console/load" && c.cfg.Load != nil:
+		allowed = []string{"POST", "DELETE"}
+	case strings.HasPrefix(r.URL.Path, "/console/record/"), strings.HasPrefix(r.URL.Path, "/console/restore/"):
+		allowed = []string{"POST"}
+	case r.URL.Path == "/console/faults", r.URL.Path == "/console/load":
 		allowed = []string{r.Method} // there is no such route
 	case strings.HasPrefix(r.URL.Path, "/console/note/"):
 		allowed = append(allowed, "POST")
@@ -67,7 +88,7 @@ func (c *Console) other(w http.ResponseWriter, r *http.Request) {
 		problem.Write(w, http.StatusMethodNotAllowed, "wrong-method", fmt.Sprintf("Use %s here.", strings.Join(allowed, " or ")))
 		return
 	}
-	problem.Write(w, http.StatusNotFound, "no-route", "The console has /console, /console/events and /console/note/{region}, and on a local stack POST /console/faults.")
+	problem.Write(w, http.StatusNotFound, "no-route", "The console is at /console, and /openapi.json lists its routes. Only a local stack has faults and load.")
 }
 
 // onlyFiles has no lists of directories.
@@ -99,25 +120,25 @@ func (c *Console) watch(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer c.hub.leave(next)
-	world, err := json.Marshal(c.world())
+	world, err := json.Marshal(c.world(c.cfg.Trust.RoleIn(r.Context())))
 	if err != nil {
 		panic(err) // a struct of strings and numbers
 	}
 	w.Header().Set("Content-Type", "text/event-stream")
 	out := http.NewResponseController(w)
-	send := func(format string, args ...any) bool {
+	emit := func(format string, args ...any) bool {
 		_ = out.SetWriteDeadline(time.Now().Add(sendTimeout)) // not every writer has deadlines
 		_, err := fmt.Fprintf(w, format, args...)
 		return err == nil && out.Flush() == nil
 	}
-	ok = send("event: world\ndata: %s\n\n", world)
+	ok = emit("event: world\ndata: %s\n\n", world)
 	for _, m := range missed {
-		ok = ok && send("id: %d\nevent: snapshot\ndata: %s\n\n", m.id, m.data)
+		ok = ok && emit("id: %d\nevent: snapshot\ndata: %s\n\n", m.id, m.data)
 	}
 	for ok {
 		select {
 		case m, more := <-next:
-			ok = more && send("id: %d\nevent: snapshot\ndata: %s\n\n", m.id, m.data)
+			ok = more && emit("id: %d\nevent: snapshot\ndata: %s\n\n", m.id, m.data)
 		case <-r.Context().Done():
 			return
 		}

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"testing"
@@ -13,8 +14,8 @@ import (
 // TestRoutes_AreThoseOfTheDescription: every one, and no other, and what they send.
 func TestRoutes_AreThoseOfTheDescription(t *testing.T) {
 	var own []string
-	for pattern := range (&Console{cfg: Config{Chaos: "chaos"}}).table() {
-		own = append(own, strings.NewReplacer("{file}", "{}", "{region}", "{}").Replace(pattern))
+	for pattern := range (&Console{cfg: Config{Chaos: "chaos", Load: context.Cause}}).table() {
+		own = append(own, strings.NewReplacer("{file}", "{}", "{region}", "{}", "{id}", "{}").Replace(pattern))
 	}
 	slices.Sort(own)
 	file := openapitest.Read(t)
@@ -24,4 +25,5 @@ func TestRoutes_AreThoseOfTheDescription(t *testing.T) {
 	}
 	file.Type(t, "ConsoleWorld", World{})
 	file.Type(t, "ConsoleSnapshot", Snapshot{})
+	file.Type(t, "ConsoleReply", Reply{})
 }

@@ -2,13 +2,10 @@ package console
 
 import (
 	"context"
-	"encoding/json"
 	"strings"
 	"testing"
 	"time"
 	"unicode/utf8"
-
-	"github.com/pangea-db/pangea/region"
 )
 
 // TestSamples_AreNotAveragedOverAGap: after a pause, or a restart, rates begin anew.
@@ -52,7 +49,7 @@ func show(v *float64) any {
 // TestSide_IsBounded: a value is cut between runes, a short one is whole.
 func TestSide_IsBounded(t *testing.T) {
 	for _, value := range []string{`"short"`, `"` + strings.Repeat("ü", 1000) + `"`, `"a` + strings.Repeat("ü", 1000) + `"`, `"` + strings.Repeat("语", 90) + `"`} {
-		got := side(region.Side{Value: json.RawMessage(value)}).Value
+		got := beginning(value)
 		if len(value) <= maxValue && got != value {
 			t.Errorf("%s became %s", value, got)
 		}
@@ -65,17 +62,17 @@ func TestSide_IsBounded(t *testing.T) {
 // TestComparer_WaitsForTheAnsweringOnly: a region that took a scan's whole time, and did not
 // answer, does not make the next comparison late, and a slow one not for ever.
 func TestComparer_WaitsForTheAnsweringOnly(t *testing.T) {
-	for took, want := range map[time.Duration]time.Duration{0: 3 * time.Second, time.Second: 10 * time.Second, time.Minute: maxWait} {
+	for took, want := range map[time.Duration]time.Duration{0: 3 * time.Second, time.Second: 10 * time.Second, time.Minute: 5 * time.Minute} {
 		at := time.Now()
-		c := &comparer{every: 3 * time.Second, done: make(chan compared, 1)}
+		c := &comparer{every: 3 * time.Second, atMost: 5 * time.Minute, done: make(chan compared, 1)}
 		c.done <- compared{Agreement{At: at}, took}
-		c.poll(context.Background(), nil)
+		c.poll(context.Background(), nil, false)
 		if got := c.due.Sub(at); got != want {
 			t.Errorf("after %v: due in %v, want %v", took, got, want)
 		}
 	}
 	c := &comparer{sources: []*source{{}, {}}} // to ask one of them would panic
-	got := c.compare(context.Background(), []bool{false, false})
+	got := c.compare(context.Background(), comparison{}, []bool{false, false}, false)
 	if got.took != 0 || got.agreement.Verdict != Unknown {
 		t.Errorf("nobody answers: got %v after %v, want unknown after no time", got.agreement.Verdict, got.took)
 	}

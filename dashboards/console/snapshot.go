@@ -4,10 +4,14 @@ import "time"
 
 // World is what does not change while the console runs: the page is laid out by it.
 type World struct {
-	Title   string   `json:"title"`   // whose console this is
-	Regions []string `json:"regions"` // in the order of the topology
-	Pairs   []Pair   `json:"pairs"`
-	Faults  bool     `json:"faults"` // there are buttons
+	Title   string            `json:"title"`   // whose console this is
+	Regions []string          `json:"regions"` // in the order of the topology
+	Pairs   []Pair            `json:"pairs"`
+	Faults  bool              `json:"faults"`        // there are buttons
+	Load    bool              `json:"load"`          // the page can start load
+	Role    string            `json:"role"`          // of who watches
+	Relay   float64           `json:"relay_seconds"` // the silence after which a third region passes writes on; 0 if none does
+	Pins    map[string]string `json:"pins"`          // the home of each prefix that stays in one region
 }
 
 // Pair is two regions and the round trip between them, by the topology.
@@ -27,6 +31,7 @@ type Snapshot struct {
 	Agreement  Agreement  `json:"agreement"`
 	Conflicts  []Conflict `json:"conflicts"` // found since the snapshot before, the newest first
 	Events     []Event    `json:"events"`    // since the snapshot before
+	Load       Load       `json:"load"`
 }
 
 // Region is one region, as it says itself.
@@ -65,14 +70,20 @@ type Traffic struct {
 type Link struct {
 	From    string   `json:"from"`
 	To      string   `json:"to"`
-	State   string   `json:"state"`          // of its Wire; "unknown" without one
+	State   string   `json:"state"`          // of its Wire; "unknown" without one; Down if that is whole and a region is silent
 	RTT     *float64 `json:"rtt_seconds"`    // null while the state is unknown
 	Jitter  *float64 `json:"jitter_seconds"` // likewise
 	Up      bool     `json:"up"`             // To reads From's log by it
 	Entries uint64   `json:"entries"`        // of From's logs that To has not applied
 	Writes  uint64   `json:"writes"`         // in them, about
 	Seconds *float64 `json:"lag_seconds"`    // age of the oldest of them, as To sees it; null if To is silent
+	Silent  bool     `json:"silent"`         // nobody in To's reach hears From: Seconds is the time since the last contact
+	Via     string   `json:"via,omitempty"`  // the region that tells To what it lacks, while it does not hear From
+	Relayed bool     `json:"relayed"`        // that region passes the data on
 }
+
+// Down is the State of a link from or to a region that does not answer.
+const Down = "down"
 
 // Router is one router, and where it sends its clients.
 type Router struct {
@@ -83,6 +94,7 @@ type Router struct {
 
 // Conflict is a lost write, and the region whose write it was.
 type Conflict struct {
+	ID     string    `json:"id"`
 	Region string    `json:"region"`
 	At     time.Time `json:"at"`
 	Class  string    `json:"class"`
@@ -91,6 +103,14 @@ type Conflict struct {
 	Reason string    `json:"reason"`
 	Lost   Side      `json:"lost"`
 	Won    Side      `json:"won"`
+	Fields []Field   `json:"fields,omitempty"` // that differ, if both values are objects
+}
+
+// Field is a member in which the two values of a conflict differ. A value is as in Side, and empty if the member is missing.
+type Field struct {
+	Name string `json:"name"`
+	Lost string `json:"lost"`
+	Won  string `json:"won"`
 }
 
 // Side is one of the two writes of a conflict.

@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"sync"
 	"time"
-	"unicode/utf8"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/request"
@@ -36,12 +35,6 @@ type answer struct {
 	conflicts []Conflict
 	router    Router
 }
-
-// What is shown of lost writes. More may be lost in a second.
-const (
-	maxConflicts = 8   // of the newest, in a snapshot
-	maxValue     = 200 // bytes of a value, which may have 64 KiB
-)
 
 // ask asks for everything but the digest. Metrics and conflicts are left out if they take too long.
 func (s *source) ask(ctx context.Context) answer {
@@ -93,39 +86,27 @@ func (s *source) newConflicts(ctx context.Context) []Conflict {
 		return nil // the next time asks again
 	}
 	s.lost = lost
-	newest := int64(0)
+	latest := int64(0)
 	if len(page.Conflicts) > 0 {
-		newest = page.Conflicts[0].ID.Number
+		latest = page.Conflicts[0].ID.Number
 	}
-	if newest < s.conflict {
+	if latest < s.conflict {
 		s.conflict = 0 // another database
 	}
 	var found []Conflict
 	for _, c := range page.Conflicts {
 		if c.ID.Number > s.conflict {
-			found = append(found, Conflict{s.region.Name, c.At, c.Class, c.Key, c.Field, c.Reason, side(c.Lost), side(c.Won)})
+			found = append(found, shown(s.region.Name, c))
 		}
 	}
-	s.conflict = newest
+	s.conflict = latest
 	return found
 }
 
-func side(of region.Side) Side {
-	value := string(of.Value)
-	if len(value) > maxValue {
-		end := maxValue
-		for !utf8.RuneStart(value[end]) {
-			end--
-		}
-		value = value[:end] + "…"
-	}
-	return Side{Origin: of.Origin, Value: value}
-}
-
 // digest is nil if the region does not give it in time. Equal vectors are written alike.
-func (s *source) digest(ctx context.Context) *region.Digest {
+func (s *source) digest(ctx context.Context, query string) *region.Digest {
 	var d region.Digest
-	if s.get(ctx, s.region.HTTP, "/digest", &d) != nil {
+	if s.get(ctx, s.region.HTTP, "/digest"+query, &d) != nil {
 		return nil
 	}
 	vector, err := crdt.ParseVector(d.Vector)

@@ -167,3 +167,10 @@ groups:
         annotations:
           summary: "{{ $labels.region }} no longer keeps its logs for {{ $labels.peer }}, which must join a snapshot."
           runbook: docs/runbook.md#pangeapeerderegistered
+      - alert: PangeaCertificateExpires
+        expr: (pangea_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 86400
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: The certificate of the {{ $labels.job }} of {{ $labels.region }} expires in {{ $value | humanizeDuration }}.
+          runbook: docs/runbook.md#pangeacertificateexpires

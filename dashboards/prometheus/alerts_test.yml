@@ -326,3 +326,16 @@ tests:
             exp_annotations:
               summary: 'us no longer keeps its logs for eu, which must join a snapshot.'
               runbook: docs/runbook.md#pangeapeerderegistered
+  - interval: 15s
+    input_series:
+      - {series: 'pangea_certificate_expiry_timestamp_seconds{job="region",region="us"}', values: '86520x20'}
+      - {series: 'pangea_certificate_expiry_timestamp_seconds{job="router",region="us"}', values: '8640000x20'}
+      - {series: 'pangea_certificate_expiry_timestamp_seconds{job="region",region="eu"}', values: '0x20'}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: PangeaCertificateExpires
+        exp_alerts:
+          - exp_labels: {severity: warning, job: region, region: us}
+            exp_annotations:
+              summary: 'The certificate of the region of us expires in 1d 0h 0m 0s.'
+              runbook: docs/runbook.md#pangeacertificateexpires

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/gen"
-	"github.com/pangea-db/pangea/gen/client"
 	"github.com/pangea-db/pangea/gen/history"
 )
 
@@ -58,7 +57,7 @@ func Read(ctx context.Context, cfg Config) (*State, error) {
 	r := &reader{Config: cfg}
 	var names []string
 	for _, at := range cfg.Regions {
-		c, err := client.New(at.URL, timeout)
+		c, err := at.Client(timeout)
 		if err != nil {
 			return nil, err
 		}

@@ -23,13 +23,16 @@ func (j *judgement) judgeBooks() {
 		}
 	}
 	for _, class := range workload.Classes() {
+		if class == workload.Handle && j.state.Unowned {
+			continue
+		}
 		low, high := j.events(class)
 		high += j.unsent(class)
 		got := j.committed(j.state.Ledgers, class) - j.committed(j.header.Ledgers, class)
 		if got < low {
 			j.books.violate(fmt.Sprintf("class %v: the regions have committed %d events, and at least %d were acknowledged", class, got, low))
 		}
-		if got > high {
+		if got > high && !j.state.Shared {
 			j.books.violate(fmt.Sprintf("class %v: the regions have committed %d events, and at most %d were sent: something counted twice, or somebody else wrote too", class, got, high))
 		}
 	}
@@ -60,12 +63,20 @@ func (j *judgement) events(class workload.Class) (low, high int64) {
 	return low, high
 }
 
-// unsent is how many events ends and deletions may have made in a class, beyond one for each write.
+// reservations is how often a batch may reserve a name and give it up, whatever its answer: it tries again until its time is over.
+const reservations = 32
+
+// unsent is how many events ends, deletions and reservations may have made in a class, beyond one for each write.
 func (j *judgement) unsent(class workload.Class) (n int64) {
 	logs := int64(len(j.state.Vector) + len(j.state.Regions))
 	for key, m := range j.cells.mortals {
 		if key.class == class {
 			n += m.unsent(logs)
+		}
+	}
+	for _, o := range j.ops {
+		if class == workload.Handle && o.Class == class && o.batched() {
+			n += 2 * reservations
 		}
 	}
 	return n

@@ -9,6 +9,7 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/gen/linear"
+	"github.com/pangea-db/pangea/gen/measure"
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
@@ -19,18 +20,18 @@ const handleWithin = 20 * time.Second
 // have answered them, one after the other, and that the regions' state is the end of.
 // A search that takes too long decides nothing.
 func (j *judgement) judgeHandles() {
+	if j.state.Unowned {
+		return
+	}
 	histories := map[string][]porcupine.Operation{}
 	proof := map[string][]*operation{}
 	for _, o := range j.ops {
 		if o.Class != workload.Handle || !o.write() && !(o.read() && o.ok()) {
 			continue
 		}
-		op := o.handle()
-		if j.alone(o) {
-			if o.read() || o.Status == http.StatusConflict {
-				continue
-			}
-			op.Output, op.Return = linear.Answer{}, linear.Never // as if it were unanswered
+		op, counts := j.question(o)
+		if !counts {
+			continue
 		}
 		j.handles.count(o)
 		histories[o.Key] = append(histories[o.Key], op)
@@ -49,6 +50,28 @@ func (j *judgement) judgeHandles() {
 			j.handles.leave(fmt.Sprintf("handle %s: %v are too short to try the orders of its %d operations", key, j.within, len(proof[key])))
 		}
 	}
+}
+
+// question returns an operation as a part of the history of its handle; false if it is none.
+func (j *judgement) question(o *operation) (porcupine.Operation, bool) {
+	op, alone := o.handle(), j.alone(o)
+	switch {
+	case o.batched() && o.of.whole.Outcome == measure.Refused:
+		if o.Kind == workload.Claim && o.Status == http.StatusConflict { // also of its own claimant
+			op.Input, op.Output = linear.Question{}, linear.Answer{Status: http.StatusOK, Holder: o.got.holder()}
+		}
+		return op, !alone
+	case o.batched() && (alone || o.open()): // its receipt tells: it has had its whole effect, or none
+		op.Output, op.Return = linear.Answer{Status: http.StatusOK}, afterwards-1
+		if o.Kind == workload.Claim {
+			op.Output = linear.Answer{Status: http.StatusCreated, Holder: o.arg.Claimant}
+		}
+		return op, j.stands[o.of]
+	case alone:
+		op.Output, op.Return = linear.Answer{}, linear.Never // as if it were unanswered
+		return op, !o.read() && o.Status != http.StatusConflict
+	}
+	return op, true
 }
 
 // alone reports whether an answer about a handle rests on what a region has lost with its disks. By the vote of a witness it

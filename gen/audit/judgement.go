@@ -23,13 +23,14 @@ type judgement struct {
 	lost   crdt.Vector   // the logs of regions that lost their disks, up to where they end
 	absent crdt.Vector   // the same logs, up to where they ended until a copy of the disks came back
 	gone   []Gone
+	stands map[*joint]bool // the batches that the regions hold
 
 	bar *progress.Bar
 
 	finals                 []Property // what is left at the end
 	answers, own, back     Property   // what was shown meanwhile
 	causes, handles, books Property
-	conditions             Property
+	conditions, batches    Property
 }
 
 // Judge compares a history with what the regions hold. A progress bar goes to out. Its
@@ -51,10 +52,13 @@ func Judge(h *history.History, state *State, out io.Writer) (*Report, error) {
 	j.judgeAnswers()
 	j.judgeSessions()
 	j.judgeCauses()
+	j.judgeBatches()
 	j.judgeHandles()
 	j.judgeBooks()
 	j.judgeConditions()
-	return j.report(), nil
+	report := j.report()
+	report.Operations = len(h.Records) // a batch is one
+	return report, nil
 }
 
 func newJudgement(h *history.History, state *State) (*judgement, error) {
@@ -90,6 +94,7 @@ func (j *judgement) name() {
 		&j.handles:    {"handles", "operations", "the operations on a handle are linearizable"},
 		&j.books:      {"books", "writes", "the events committed are those acknowledged, and accounted for"},
 		&j.conditions: {"conditions", "writes", "a write with If-Match is refused if its record is gone"},
+		&j.batches:    {"batches", "batches", "all lines of a batch are shown or none, names and their accounts too"},
 	} {
 		p.Name, p.Unit, p.Promise = words[0], words[1], words[2]
 	}
@@ -97,12 +102,12 @@ func (j *judgement) name() {
 
 func (j *judgement) report() *Report {
 	all := slices.Concat(j.finals[:usualFinals], []Property{j.answers, j.own, j.back, j.causes, j.handles, j.books})
-	for _, p := range slices.Concat(j.finals[usualFinals:], []Property{j.conditions}) {
+	for _, p := range slices.Concat(j.finals[usualFinals:], []Property{j.conditions, j.batches}) {
 		if p.Checked > 0 || p.Violated > 0 {
 			all = append(all, p)
 		}
 	}
-	return &Report{Run: j.header.Run, Operations: len(j.ops), Gone: j.gone, Properties: all}
+	return &Report{Run: j.header.Run, Gone: j.gone, Properties: all}
 }
 
 // final is the property of what a class holds at the end; nil of handles.

@@ -21,6 +21,7 @@ type operation struct {
 	ends   int64       // when it has the record end, in the time of the history; never if it does not
 	arg    argument
 	got    answer
+	of     *joint // that it is a line of; nil if it was sent alone
 }
 
 // dot is a place in a log: an entry, which several writes may share.
@@ -36,16 +37,22 @@ func (o *operation) write() bool { return !o.read() && (o.ok() || o.open()) }
 
 // understand reads the records, in the order in which they were sent.
 func understand(h *history.History) ([]*operation, error) {
-	ops := make([]*operation, len(h.Records))
+	ops := make([]*operation, 0, len(h.Records))
 	for i := range h.Records {
-		o := &operation{Record: &h.Records[i]}
-		if err := errors.Join(o.parse(), o.parseEnd(h.Started)); err != nil {
-			return nil, fmt.Errorf("operation %d of the history: %w", o.Index, err)
+		r := &h.Records[i]
+		some, err := understandAll(r, h)
+		if err != nil {
+			return nil, fmt.Errorf("operation %d of the history: %w", r.Index, err)
 		}
-		ops[i] = o
+		ops = append(ops, some...)
 	}
 	slices.SortStableFunc(ops, func(a, b *operation) int { return int(a.Start - b.Start) })
 	return ops, nil
+}
+
+func understandOne(r *history.Record, h *history.History) (*operation, error) {
+	o := &operation{Record: r}
+	return o, errors.Join(o.parse(), o.parseEnd(h.Started))
 }
 
 func (o *operation) parse() error {

@@ -26,8 +26,14 @@ type plant struct {
 func FindsPlanted(h *history.History, s *State) error {
 	writes := map[place][]history.Record{}
 	classes := map[workload.Class]bool{}
+	ofCircle := map[string]bool{} // no single record explains what these keys hold
 	for _, r := range h.Records {
-		if r.Kind != workload.Read {
+		for _, l := range r.Lines {
+			ofCircle[l.Key] = true
+		}
+	}
+	for _, r := range h.Records {
+		if r.Kind != workload.Read && !ofCircle[r.Key] {
 			writes[place{r.Class, r.Key, ""}] = append(writes[place{r.Class, r.Key, ""}], r)
 			classes[r.Class] = true
 		}

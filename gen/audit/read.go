@@ -28,8 +28,15 @@ func (a *reader) read(ctx context.Context) (*State, error) {
 		return nil, ctx.Err()
 	case <-time.After(a.untilQuiet()):
 	}
+	reserved, err := a.reserved(ctx)
+	if err != nil {
+		return nil, err
+	}
 	for begun := time.Now(); ; {
 		state, err := a.look(ctx, begun)
+		if err == nil {
+			state.Reserved = reserved
+		}
 		if !errors.Is(err, errMoved) || time.Since(begun) >= a.Wait {
 			return state, err
 		}
@@ -147,7 +154,10 @@ func (a *reader) recognise() error {
 
 // readKeys asks every region for every key of the history.
 func (a *reader) readKeys(ctx context.Context) ([]Answer, error) {
-	keys := a.keys()
+	keys, err := a.keys()
+	if err != nil {
+		return nil, err
+	}
 	answers := make([]Answer, len(keys)*len(a.regions))
 	bar := progress.Start(a.Progress, "keys read", len(keys))
 	defer bar.End()
@@ -171,13 +181,18 @@ func (a *reader) readKeys(ctx context.Context) ([]Answer, error) {
 }
 
 // keys are those that the history names, in order.
-func (a *reader) keys() []place {
+func (a *reader) keys() ([]place, error) {
 	named := map[place]bool{}
 	for i := range a.History.Records {
-		r := &a.History.Records[i]
-		named[place{r.Class, r.Key, ""}] = true
+		parts, err := a.History.Records[i].Split()
+		if err != nil {
+			return nil, fmt.Errorf("operation %d of the history: %w", a.History.Records[i].Index, err)
+		}
+		for _, r := range parts {
+			named[place{r.Class, r.Key, ""}] = true
+		}
 	}
-	return slices.SortedFunc(maps.Keys(named), place.compare)
+	return slices.SortedFunc(maps.Keys(named), place.compare), nil
 }
 
 // readKey asks for a handle's local copy: once the regions are equal it is the owner's.

@@ -25,6 +25,9 @@ func TestJudge_FindsEachPlantedFault(t *testing.T) {
 // Each class of the regions has a written history in which its final state is wrong.
 func TestWritten_HasAFaultOfEveryClass(t *testing.T) {
 	for _, class := range region.Classes() {
+		if class == region.Stock { // no history has it: see workload.Class
+			continue
+		}
 		if !slices.ContainsFunc(trials(written), func(t trial) bool { return t.fault != "" && t.story[t.changed].asked == "end "+class.String() }) {
 			t.Errorf("no fault of %v: add one to written.txt, and its rules to classes.go", class)
 		}

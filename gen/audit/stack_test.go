@@ -100,7 +100,13 @@ func refuses(t *testing.T, s *stack.Stack, world *chaos.World, h *history.Histor
 func findsOneMore(t *testing.T, s *stack.Stack, h *history.History) {
 	t.Helper()
 	i := slices.IndexFunc(h.Records, func(r history.Record) bool { return r.Kind == workload.Incr && r.Outcome == measure.OK })
-	for range 200 { // more than those that were not answered
+	more := 200 // than the writes that were not answered
+	for _, r := range h.Records {
+		if r.Kind != workload.Read && r.Outcome == measure.Unanswered {
+			more += max(1, len(r.Lines))
+		}
+	}
+	for range more {
 		increment(t, s, h.Records[i].Key)
 	}
 	report, err := judge(t, s, h, time.Minute)
@@ -153,7 +159,7 @@ func loadOf(t *testing.T, s *stack.Stack) gen.Config {
 		t.Fatal(err)
 	}
 	return gen.Config{
-		Workload: workload.Config{Seed: 1, Keys: 100, Zipf: 1.1, Mix: mix, Reads: 40, Prefix: "audit-"},
+		Workload: workload.Config{Seed: 1, Keys: 100, Zipf: 1.1, Mix: mix, Reads: 40, Prefix: "audit-", Atomic: 15},
 		Rate:     400, Duration: 12 * time.Second, Hop: 0.3, Vector: true,
 		Regions: gen.Regions(s.Topology()), Places: gen.Routers(s.Topology()),
 	}

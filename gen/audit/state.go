@@ -30,6 +30,14 @@ type State struct {
 	// Witness: one of two regions may decide about handles alone.
 	Witness bool
 
+	// Unowned: nothing was promised of handles at some time. Their operations and books are not judged.
+	Unowned bool
+	// Shared: others have written to other keys, or erased them, so the ledgers count more than the history has.
+	Shared bool
+
+	// Reserved are the names that their owners still say are reserved for a batch.
+	Reserved []string
+
 	// From and To are when the answers were read.
 	From, To time.Time
 

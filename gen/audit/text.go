@@ -47,7 +47,7 @@ func (j *judgement) judgeVersions(wrong map[place]bool) {
 // showsVersion reports whether an answer has the text that its vector names: nothing of it was undone, or hidden by an end.
 func (j *judgement) showsVersion(o *operation) bool {
 	m := j.cells.mortals[o.place()]
-	return o.Kind != workload.Delete && o.seen.String() == o.got.Vector && (m == nil || len(m.setters) == 0)
+	return o.Kind != workload.Delete && !o.batched() && o.seen.String() == o.got.Vector && (m == nil || len(m.setters) == 0)
 }
 
 // order numbers the words that are left of each text, from 1 on.

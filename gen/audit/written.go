@@ -93,6 +93,8 @@ func (t trial) play() (*scene, error) {
 			do = sc.show
 		case "books":
 			do = sc.book
+		case "reserved":
+			do = func(_ []string, names string) error { sc.state.Reserved = strings.Fields(names); return nil }
 		}
 		if err := do(words, answer); err != nil {
 			return nil, fmt.Errorf("%s -> %s: %w", l.asked, answer, err)
@@ -116,7 +118,9 @@ func (sc *scene) operate(words []string, answer string) error {
 	if strings.HasSuffix(words[0], "~") {
 		r.End = underWay
 	}
-	if r.Kind == workload.Read {
+	if words[2] == workload.Tags.String() && strings.HasPrefix(words[4], "[") {
+		r.Lines = linesOf(r.Kind, words[4])
+	} else if r.Kind == workload.Read {
 		r.Min = words[4]
 	} else {
 		r.Arg = json.RawMessage(words[4])
@@ -131,6 +135,34 @@ func (sc *scene) operate(words []string, answer string) error {
 	}
 	sc.history.Records = append(sc.history.Records, r)
 	return nil
+}
+
+// linesOf reads those of a batch, such as "[tags.add:x handle.put:ann profile.put/if:x]", or of a read, such as "[tags handle]".
+func linesOf(kind workload.Kind, text string) (lines []workload.Line) {
+	for _, word := range strings.Fields(strings.Trim(text, "[]")) {
+		op, arg, _ := strings.Cut(word, ":")
+		l := workload.Line{Op: strings.TrimSuffix(op, "/if"), Key: "a"}
+		if l.Op != op {
+			l.IfMatch = "*"
+		}
+		switch l.Op {
+		case "counter.incr":
+			l.By, _ = strconv.ParseInt(arg, 10, 64) // else it adds nothing
+		case "tags.add":
+			l.Tag = arg
+		case "profile.put":
+			l.Value = strconv.AppendQuote(nil, arg)
+		case "prefs.patch":
+			l.Value = fmt.Appendf(nil, `{%q:1}`, arg)
+		default:
+			l.Claimant = arg
+		}
+		if kind == workload.Read {
+			l = workload.Line{Class: word, Key: l.Key}
+		}
+		lines = append(lines, l)
+	}
+	return lines
 }
 
 // stipulate reads an operation and its headers, such as "put/if/until=3".
@@ -153,12 +185,20 @@ func (sc *scene) tell(r *history.Record, text string) error {
 	}
 	sc.state.Vector.Join(seen)
 	r.Answer = fmt.Appendf(nil, `{"version_vector":%q,%s`, vector, cmp.Or(body, `{"key":"a"}`)[1:])
+	if r.Kind == workload.Read && r.Lines != nil { // each line has the vector
+		lines := strings.ReplaceAll(" "+body, " {", fmt.Sprintf(`,{"version_vector":%q,`, vector))
+		r.Answer = fmt.Appendf(nil, `{"lines":[%s]}`, lines[1:])
+	}
 	r.Status = statusOf(r.Answer)
 	r.Outcome = measure.OutcomeOf(r.Kind, r.Status, nil)
-	if r.Kind != workload.Read && r.Outcome == measure.OK && seen[crdt.Origin{Region: r.By, Epoch: 1}] > 0 {
-		sc.state.Ledgers[r.By] = append(sc.state.Ledgers[r.By], region.LedgerRow{Class: r.Class.String(), Origin: r.By, Committed: 1, Live: 1})
+	if r.Kind == workload.Read || r.Outcome != measure.OK || seen[crdt.Origin{Region: r.By, Epoch: 1}] == 0 {
+		return nil
 	}
-	return nil
+	parts, err := r.Split()
+	for _, p := range parts {
+		sc.state.Ledgers[r.By] = append(sc.state.Ledgers[r.By], region.LedgerRow{Class: p.Class.String(), Origin: r.By, Committed: 1, Live: 1})
+	}
+	return err
 }
 
 // statusOf is 200, unless an answer says something else.

@@ -54,7 +54,7 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	}
 	clients := make([]*client.Client, len(cfg.Regions))
 	for i, r := range cfg.Regions {
-		c, err := client.New(r.URL, 10*time.Second)
+		c, err := r.Client(10 * time.Second)
 		if err != nil {
 			return nil, err
 		}

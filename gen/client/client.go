@@ -2,6 +2,8 @@ package client
 
 import (
 	"bytes"
+	"cmp"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -12,13 +14,11 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/internal/request"
+	"github.com/pangea-db/pangea/region/trust"
 )
 
 // ErrNotSent marks a request that never left: no connection could be made.
 var ErrNotSent = errors.New("not sent")
-
-// idleLimit keeps clear of servers that close connections they think unused.
-const idleLimit = 15 * time.Second
 
 // Request is one HTTP request.
 type Request = request.Request
@@ -27,30 +27,44 @@ type Request = request.Request
 type Answer struct {
 	Status   int
 	ServedBy string // the X-Served-By header: which region it was
+	Repeated bool   // a router has sent the request before, and that attempt may stand
 }
 
 // Client talks to one host over as many connections as there are requests in
-// flight. It is safe for concurrent use.
+// flight; with TLS it opens them by turns. It is safe for concurrent use.
 type Client struct {
 	host    string
+	tool    trust.Tool
 	timeout time.Duration
 
-	mu   sync.Mutex
-	idle []*conn // the latest used last, and used first
+	handshakes chan struct{} // has a value during a turn; nil without TLS
+	freed      chan *conn    // to requests that wait for a handshake
+
+	mu            sync.Mutex
+	idle          []*conn       // the latest used last, and used first
+	last, fastest time.Duration // of the handshakes
 }
 
 // New returns a client for a base URL such as http://127.0.0.1:8081. A request,
 // with making its connection, takes at most the timeout.
 func New(base string, timeout time.Duration) (*Client, error) {
+	return NewWith(base, timeout, trust.Tool{})
+}
+
+// NewWith is New with the credentials that an https URL is reached by. Without a Dial the system's authorities are trusted.
+func NewWith(base string, timeout time.Duration, tool trust.Tool) (*Client, error) {
 	u, err := url.Parse(base)
-	if err != nil || u.Scheme != "http" || u.Host == "" || (u.Path != "" && u.Path != "/") {
+	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || (u.Path != "" && u.Path != "/") {
 		return nil, fmt.Errorf("target %q: want a base URL such as http://127.0.0.1:8081", base)
 	}
-	host := u.Host
-	if u.Port() == "" {
-		host = net.JoinHostPort(u.Hostname(), "80")
+	port, handshakes := "443", make(chan struct{}, 1)
+	if u.Scheme == "http" {
+		port, handshakes, tool = "80", nil, trust.Tool{Dial: new(net.Dialer).DialContext}
+	} else if tool.Dial == nil {
+		tool.Dial = new(tls.Dialer).DialContext
 	}
-	return &Client{host: host, timeout: timeout}, nil
+	host := net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), port))
+	return &Client{host: host, tool: tool, timeout: timeout, handshakes: handshakes, freed: make(chan *conn)}, nil
 }
 
 // Do sends a request and waits for the answer. It copies the answer's body to
@@ -116,38 +130,4 @@ func (c *Client) Close() {
 	for _, conn := range idle {
 		conn.Close()
 	}
-}
-
-func (c *Client) put(conn *conn) {
-	conn.idleSince = time.Now()
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.idle = append(c.idle, conn)
-}
-
-// take returns an idle connection or makes one.
-func (c *Client) take(deadline time.Time) (*conn, error) {
-	for {
-		conn := c.pop()
-		if conn == nil {
-			return dial(c.host, deadline)
-		}
-		if time.Since(conn.idleSince) < idleLimit {
-			return conn, nil
-		}
-		conn.Close()
-	}
-}
-
-func (c *Client) pop() *conn {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	last := len(c.idle) - 1
-	if last < 0 {
-		return nil
-	}
-	conn := c.idle[last]
-	c.idle[last] = nil
-	c.idle = c.idle[:last]
-	return conn
 }

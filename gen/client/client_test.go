@@ -195,7 +195,7 @@ func TestClient_RefusedConnectionIsNotSent(t *testing.T) {
 }
 
 func TestNew_RefusesBadTargets(t *testing.T) {
-	for _, base := range []string{"", "127.0.0.1:8081", "https://127.0.0.1", "http://", "http://a/b", "://"} {
+	for _, base := range []string{"", "127.0.0.1:8081", "ftp://127.0.0.1", "http://", "http://a/b", "://"} {
 		if _, err := New(base, time.Second); err == nil {
 			t.Errorf("New(%q) succeeded, want an error", base)
 		}

@@ -3,6 +3,8 @@ package client
 import (
 	"bufio"
 	"bytes"
+	"context"
+	"crypto/tls"
 	"fmt"
 	"net"
 	"net/http"
@@ -10,6 +12,8 @@ import (
 	"time"
 
 	"github.com/valyala/fasthttp"
+
+	"github.com/pangea-db/pangea/region/trust"
 )
 
 // maxAnswerHead is the size of an answer's status line and headers, of which a version vector may be long.
@@ -18,6 +22,7 @@ const maxAnswerHead = 16 << 10
 // conn is one connection, used by one request at a time.
 type conn struct {
 	net.Conn
+	token     string // the header Authorization; "" without TLS
 	in        *bufio.Reader
 	out       []byte            // the request being written, reused
 	answer    fasthttp.Response // the last one, reused
@@ -25,12 +30,17 @@ type conn struct {
 	idleSince time.Time
 }
 
-func dial(host string, deadline time.Time) (*conn, error) {
-	c, err := (&net.Dialer{Deadline: deadline}).Dial("tcp", host)
+func dial(tool trust.Tool, host string, deadline time.Time) (*conn, error) {
+	ctx, cancel := context.WithDeadline(context.Background(), deadline)
+	defer cancel()
+	c, err := tool.Dial(ctx, "tcp", host)
 	if err != nil {
 		return nil, err
 	}
-	return &conn{Conn: c, in: bufio.NewReaderSize(c, maxAnswerHead)}, nil
+	if _, secured := c.(*tls.Conn); !secured { // a part of a world that is changing to TLS
+		tool.Authorization = ""
+	}
+	return &conn{Conn: c, token: tool.Authorization, in: bufio.NewReaderSize(c, maxAnswerHead)}, nil
 }
 
 // roundTrip sends the request in one write and reads the answer. It reports
@@ -39,7 +49,7 @@ func (c *conn) roundTrip(host string, req Request, body *bytes.Buffer, deadline 
 	if err := c.SetDeadline(deadline); err != nil {
 		return Answer{}, false, fmt.Errorf("set deadline: %w", err)
 	}
-	c.out = appendRequest(c.out[:0], host, req)
+	c.out = appendRequest(c.out[:0], host, c.token, req)
 	if _, err := c.Write(c.out); err != nil {
 		return Answer{}, false, fmt.Errorf("write request: %w", err)
 	}
@@ -52,13 +62,16 @@ func (c *conn) roundTrip(host string, req Request, body *bytes.Buffer, deadline 
 	if by := c.answer.Header.Peek("X-Served-By"); string(by) != c.servedBy {
 		c.servedBy = string(by)
 	}
-	return Answer{Status: c.answer.StatusCode(), ServedBy: c.servedBy}, !c.answer.ConnectionClose(), nil
+	return Answer{Status: c.answer.StatusCode(), ServedBy: c.servedBy, Repeated: c.answer.Header.Peek("X-Repeated") != nil}, !c.answer.ConnectionClose(), nil
 }
 
-func appendRequest(b []byte, host string, req Request) []byte {
+func appendRequest(b []byte, host, authorization string, req Request) []byte {
 	b = append(append(b, req.Method...), ' ')
 	b = append(append(b, req.Path...), " HTTP/1.1\r\nHost: "...)
 	b = append(b, host...)
+	if authorization != "" {
+		b = append(append(b, "\r\nAuthorization: "...), authorization...)
+	}
 	if req.Method != http.MethodGet {
 		b = append(b, "\r\nContent-Type: application/json\r\nContent-Length: "...)
 		b = strconv.AppendInt(b, int64(len(req.Body)), 10)

@@ -77,7 +77,7 @@ func New(cfg Config) (*Conflict, error) {
 		return nil, err
 	}
 	for _, r := range cfg.Regions {
-		client, err := client.New(r.URL, timeout)
+		client, err := r.Client(timeout)
 		if err != nil {
 			return nil, err
 		}

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pangea-db/pangea/chaos/links"
 	"github.com/pangea-db/pangea/gen"
 	"github.com/pangea-db/pangea/gen/conflict"
 	"github.com/pangea-db/pangea/gen/workload"
@@ -19,7 +20,8 @@ func TestMain(m *testing.M) { regiontest.Main(m) }
 
 func regions(w *regiontest.World) []gen.Endpoint { return gen.Regions(w.Topology) }
 
-func fire(t *testing.T, cfg conflict.Config) (*conflict.Conflict, []conflict.Shot, *conflict.Report) {
+// fire fires pairs, does what comes between, and judges them.
+func fire(t *testing.T, cfg conflict.Config, between ...func()) (*conflict.Conflict, []conflict.Shot, *conflict.Report) {
 	t.Helper()
 	c, err := conflict.New(cfg)
 	if err != nil {
@@ -27,6 +29,9 @@ func fire(t *testing.T, cfg conflict.Config) (*conflict.Conflict, []conflict.Sho
 	}
 	t.Cleanup(c.Close)
 	shots := c.Fire(t.Context())
+	for _, do := range between {
+		do()
+	}
 	report, err := c.Judge(t.Context(), shots)
 	if err != nil {
 		t.Fatal(err)
@@ -68,33 +73,36 @@ func TestConflict_ClockSkew(t *testing.T) {
 		seen bool
 		want bool // older writes win
 	}{{state.HLC, false, true}, {state.WallClock, false, true}, {state.HLC, true, false}, {state.WallClock, true, true}} {
-		w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, RTT: 200 * time.Millisecond, Change: func(c *node.Config) {
-			c.Clock = test.mode
-			if c.Region == "eu" {
-				c.ClockSkew = -time.Second
+		t.Run(fmt.Sprint(test.mode, ", seen ", test.seen), func(t *testing.T) {
+			t.Parallel()
+			w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: func(c *node.Config) {
+				c.Clock = test.mode
+				if c.Region == "eu" {
+					c.ClockSkew = -time.Minute
+				}
+			}})
+			cfg := conflict.Config{Seed: 5, Prefix: "s-", Class: workload.Profile, Pairs: 60, Rate: 40, Regions: regions(w), Wait: regiontest.Patience, Seen: test.seen}
+			if !test.seen { // the first write is answered, and does not arrive
+				cfg.Gap = 500 * time.Millisecond
+				w.Cut(t, "us", "eu", links.BothWays, links.Blackhole)
 			}
-		}})
-		cfg := conflict.Config{Seed: 5, Prefix: "s-", Class: workload.Profile, Pairs: 60, Rate: 100, Regions: regions(w), Wait: 30 * time.Second, Seen: test.seen}
-		if !test.seen {
-			cfg.Gap = 50 * time.Millisecond
-		}
-		_, shots, report := fire(t, cfg)
-		late := 0 // second writes of the region that is behind
-		for i := range shots {
-			if shots[i].Pair.Sides[1].Region == 1 && shots[i].Ordered() {
-				late++
+			_, shots, report := fire(t, cfg, func() { w.HealAll(t) })
+			late := 0 // second writes of the region that is behind
+			for i := range shots {
+				if shots[i].Pair.Sides[1].Region == 1 && shots[i].Ordered() && shots[i].Acknowledged() {
+					late++
+				}
 			}
-		}
-		if !test.want {
-			late = 0
-		}
-		least := late // a commit may be so late that the second client's region has heard of the first
-		if !test.seen {
-			least = late * 8 / 10
-		}
-		if len(report.Wrong) > 0 || report.OlderWon < least || report.OlderWon > late || report.Ordered == 0 {
-			t.Errorf("%s, seen %t: the older write won %d times of %d, want up to %d; wrong: %v", test.mode, test.seen, report.OlderWon, report.Ordered, late, report.Wrong)
-		}
+			if late == 0 {
+				t.Fatal("eu has made no second write")
+			}
+			if !test.want {
+				late = 0
+			}
+			if len(report.Wrong) > 0 || report.OlderWon != late {
+				t.Errorf("the older write won %d times of %d, want %d; wrong: %v", report.OlderWon, report.Ordered, late, report.Wrong)
+			}
+		})
 	}
 }
 

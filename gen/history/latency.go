@@ -35,10 +35,14 @@ func newLatencies() *latencies {
 }
 
 func tag(op *workload.Op) string {
-	if op.Kind == workload.Read {
-		return op.Class.String() + "-read"
+	name := op.Class.String()
+	if op.Lines != nil {
+		name = workload.Batch.String()
 	}
-	return op.Class.String()
+	if op.Kind == workload.Read {
+		return name + "-read"
+	}
+	return name
 }
 
 func (l *latencies) add(c *Call) {

@@ -28,19 +28,21 @@ type Record struct {
 	Key     string          `json:"key"`
 	Kind    workload.Kind   `json:"op"`
 	Arg     json.RawMessage `json:"arg,omitempty"`     // the body sent, or who releases a handle
+	Lines   []workload.Line `json:"lines,omitempty"`   // of an atomic batch, or of a read of several records: see Split
 	Taken   string          `json:"taken,omitempty"`   // the words that an edit of a text took away
 	Min     string          `json:"min,omitempty"`     // the version vector sent along
 	Ack     string          `json:"ack,omitempty"`     // X-Ack; empty if the region decided who has to store the write
 	Expires string          `json:"expires,omitempty"` // X-Expires
 	IfMatch bool            `json:"if_match,omitempty"`
 
-	Start   int64           `json:"start"` // when it was sent, in ns from the start of the run
-	End     int64           `json:"end"`
-	Outcome measure.Outcome `json:"outcome"`
-	By      string          `json:"by,omitempty"` // the region that served it
-	Status  int             `json:"status,omitempty"`
-	Answer  json.RawMessage `json:"answer,omitempty"` // the body: the value read, and the version vector
-	Error   string          `json:"error,omitempty"`  // instead of an answer
+	Start    int64           `json:"start"` // when it was sent, in ns from the start of the run
+	End      int64           `json:"end"`
+	Outcome  measure.Outcome `json:"outcome"`
+	By       string          `json:"by,omitempty"` // the region that served it
+	Status   int             `json:"status,omitempty"`
+	Repeated bool            `json:"repeated,omitempty"` // a router had sent it to another region before
+	Answer   json.RawMessage `json:"answer,omitempty"`   // the body: the value read, and the version vector
+	Error    string          `json:"error,omitempty"`    // instead of an answer
 }
 
 // appendCall appends the line of a call whose times are start and end. It is what a run
@@ -53,6 +55,9 @@ func appendCall(b []byte, c *Call, start, end int64) []byte {
 	b = appendText(append(b, `,"key":`...), c.Op.Key)
 	b = appendText(append(b, `,"op":`...), c.Op.Kind.String())
 	switch {
+	case c.Op.Lines != nil:
+		lines := bytes.ReplaceAll(bytes.TrimSpace(c.Op.Request.Body), []byte{'\n'}, []byte{','})
+		b = append(append(append(b, `,"lines":[`...), lines...), ']')
 	case len(c.Op.Request.Body) > 0:
 		b = append(append(b, `,"arg":`...), c.Op.Request.Body...)
 	case c.Op.Kind == workload.Release: // which has no body
@@ -90,6 +95,9 @@ func appendAnswer(b []byte, c *Call) []byte {
 	}
 	b = appendText(append(b, `,"by":`...), c.Answer.ServedBy)
 	b = strconv.AppendInt(append(b, `,"status":`...), int64(c.Answer.Status), 10)
+	if c.Answer.Repeated {
+		b = append(b, `,"repeated":true`...)
+	}
 	body := bytes.TrimSpace(c.Body)
 	switch {
 	case len(body) == 0:

@@ -37,6 +37,7 @@ type Recorder struct {
 type rowKey struct {
 	class workload.Class
 	read  bool
+	joint bool // of several lines, whatever their classes
 }
 
 // row is the outcomes of one kind of operation.
@@ -84,7 +85,10 @@ func (r *Recorder) side(op workload.Op) *row {
 }
 
 func (r *Recorder) row(op workload.Op) *row {
-	key := rowKey{op.Class, op.Kind == workload.Read}
+	key := rowKey{class: op.Class, read: op.Kind == workload.Read}
+	if op.Lines != nil {
+		key = rowKey{read: key.read, joint: true}
+	}
 	if r.rows[key] == nil {
 		r.rows[key] = &row{latency: newHistogram()}
 	}

@@ -81,11 +81,9 @@ func (r *Recorder) Report(offered float64, start time.Time, elapsed time.Duratio
 		Offered: offered, Elapsed: elapsed,
 		Writes: r.writes.report("writes", elapsed), Reads: r.reads.report("reads", elapsed), Total: r.all.report("all", elapsed),
 	}
-	for _, class := range workload.Classes() {
-		for _, read := range []bool{false, true} {
-			if row := r.rows[rowKey{class, read}]; row != nil {
-				report.Rows = append(report.Rows, row.report(rowName(class, read), elapsed))
-			}
+	for _, key := range rowKeys() {
+		if row := r.rows[key]; row != nil {
+			report.Rows = append(report.Rows, row.report(key.name(), elapsed))
 		}
 	}
 	for _, p := range r.places {
@@ -95,11 +93,23 @@ func (r *Recorder) Report(offered float64, start time.Time, elapsed time.Duratio
 	return report
 }
 
-func rowName(class workload.Class, read bool) string {
-	if read {
-		return class.String() + " read"
+// rowKeys are all that there may be, in the order of a report.
+func rowKeys() (keys []rowKey) {
+	for _, class := range workload.Classes() {
+		keys = append(keys, rowKey{class: class}, rowKey{class: class, read: true})
 	}
-	return class.String()
+	return append(keys, rowKey{joint: true}, rowKey{joint: true, read: true})
+}
+
+func (k rowKey) name() string {
+	name := k.class.String()
+	if k.joint {
+		name = workload.Batch.String()
+	}
+	if k.read {
+		return name + " read"
+	}
+	return name
 }
 
 func (w *row) report(name string, elapsed time.Duration) Row {

@@ -13,7 +13,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Class is one of region.Classes. Their order here decides what a seed draws: a new one comes last.
+// Class is one of region.Classes. Their order here decides what a seed draws: a new one comes last. Stock is not among
+// them: what its buyers send depends on what they were told, so lab/nemesis and lab/sale have their own.
 type Class uint8
 
 const (
@@ -41,10 +42,11 @@ const (
 	Splice
 	Release
 	Delete
+	Batch // an atomic one: see Op.Lines
 )
 
 func kindNames() []string {
-	return []string{"read", "incr", "decr", "put", "add", "remove", "patch", "claim", "splice", "release", "delete"}
+	return []string{"read", "incr", "decr", "put", "add", "remove", "patch", "claim", "splice", "release", "delete", "batch"}
 }
 
 // rules are what differs between classes. Those that only an owner writes have no marks.

@@ -37,20 +37,23 @@ func (w *Workload) family(class Class) family {
 
 // infix is what keeps the keys of a family, and of the generation of operation i, apart.
 func (w *Workload) infix(f family, i uint64) string {
-	switch {
-	case f == lasting:
+	switch f {
+	case lasting:
 		return ""
-	case f == reborn:
+	case reborn:
 		return "d-"
-	case w.cfg.Generation == 0:
-		i = 0
-	default:
-		i /= w.cfg.Generation
+	case brief:
+		return fmt.Sprintf("d%d-", w.generation(i))
 	}
-	if f == brief {
-		return fmt.Sprintf("d%d-", i)
+	return fmt.Sprintf("e%d-", w.generation(i))
+}
+
+// generation is that of operation i.
+func (w *Workload) generation(i uint64) uint64 {
+	if w.cfg.Generation == 0 {
+		return 0
 	}
-	return fmt.Sprintf("e%d-", i)
+	return i / w.cfg.Generation
 }
 
 // endanger turns some writes of a family into deletions, and gives others an end or a condition.

@@ -24,6 +24,10 @@ type Op struct {
 	ifMatch bool          // see Stipulate
 	lasts   time.Duration // the same: for how long the record does, if that is not 0
 
+	// Lines are those of a Batch, or of a Read of several records at one moment. Class and Key are then those of the receipts: see Circle.
+	Lines []Line
+	deed  *Deed // of a Batch
+
 	Request request.Request
 }
 

@@ -27,6 +27,10 @@ type Config struct {
 	Deletions int `json:"deletions,omitempty"`
 	Expiries  int `json:"expiries,omitempty"`
 
+	// Atomic is the percentage of operations on records that atomic batches write, and on their names: see Circle. These have keys of
+	// their own, whatever Mix says. Deletions and Expiries are percentages of the rest.
+	Atomic int `json:"atomic,omitempty"`
+
 	// Generation is after how many operations most of these keys are replaced by new ones. Defaults to never.
 	Generation uint64 `json:"generation,omitempty"`
 }
@@ -53,6 +57,8 @@ func New(cfg Config) (*Workload, error) {
 		return nil, fmt.Errorf("reads: %d is no percentage: want 0 to 100", cfg.Reads)
 	case cfg.Deletions < 0 || cfg.Expiries < 0 || cfg.Deletions+cfg.Expiries > 100:
 		return nil, fmt.Errorf("deletions and expiries: %d and %d are no percentages: want 0 to 100 together", cfg.Deletions, cfg.Expiries)
+	case cfg.Atomic < 0 || cfg.Atomic > 100:
+		return nil, fmt.Errorf("atomic: %d is no percentage: want 0 to 100", cfg.Atomic)
 	case len(cfg.Prefix) > 128 || !utf8.ValidString(cfg.Prefix) || strings.ContainsFunc(cfg.Prefix, unicode.IsControl):
 		return nil, fmt.Errorf("prefix: %q must be at most 128 bytes of UTF-8 without control characters", cfg.Prefix)
 	}
@@ -74,6 +80,11 @@ func (w *Workload) At(i uint64) Op {
 	rank := w.zipf.Uint64() + 1
 	class := w.cfg.Mix.pick(w.rand.IntN(w.cfg.Mix.total()))
 	read := w.rand.IntN(100) < w.cfg.Reads
+	if w.cfg.Atomic > 0 && w.rand.IntN(100) < w.cfg.Atomic {
+		op := w.atomic(Circle(fmt.Sprintf("%sb%d-%d", w.cfg.Prefix, w.generation(i), rank)), read)
+		op.Index = i
+		return op
+	}
 	family := w.family(class)
 	op := Op{Index: i, Class: class, Key: fmt.Sprintf("%s%s%d", w.cfg.Prefix, w.infix(family, i), rank), Mortal: family != lasting}
 	if read {

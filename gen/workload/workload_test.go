@@ -203,6 +203,9 @@ func TestMix_TextReadsBack(t *testing.T) {
 
 func TestClasses_AreThoseOfRegions(t *testing.T) {
 	for _, of := range region.Classes() {
+		if of == region.Stock { // see Class
+			continue
+		}
 		var c Class
 		if err := c.UnmarshalText([]byte(of.String())); err != nil {
 			t.Fatalf("%v: add it to classes.go", err)

@@ -1,6 +1,7 @@
 package httpserver
 
 import (
+	"cmp"
 	"errors"
 	"io"
 
@@ -20,11 +21,11 @@ func ReadBody(req *fasthttp.RequestCtx, b []byte, limit int) ([]byte, error) {
 	if body == nil {
 		return b, nil
 	}
+	c, _ := req.Conn().(*conn)
 	need := 512
 	if length >= 0 {
 		need = min(length+1, small)
 	}
-	c, _ := req.Conn().(*conn)
 	b, err := c.grow(b, need)
 	for sent := 0; err == nil; {
 		n := 0
@@ -34,7 +35,7 @@ func ReadBody(req *fasthttp.RequestCtx, b []byte, limit int) ([]byte, error) {
 		case len(b) > limit:
 			return b, ErrTooLarge
 		case err == io.EOF:
-			return b, whole(req)
+			return b, cmp.Or(whole(req), c.holdSmall(len(b)))
 		case err != nil:
 			return b, err
 		}
@@ -43,6 +44,12 @@ func ReadBody(req *fasthttp.RequestCtx, b []byte, limit int) ([]byte, error) {
 		}
 	}
 	return b, err
+}
+
+// Unread reports whether the body of req was not read to its end.
+func Unread(req *fasthttp.RequestCtx) bool {
+	c, ok := req.Conn().(*conn)
+	return !ok || req.RequestBodyStream() != nil && c.read != req.ConnRequestNum()
 }
 
 // whole notes that the body of req was read to its end, unless the client has hung up before that:
@@ -89,6 +96,6 @@ func (b *bounded) Write(p []byte) (n int, err error) {
 // client may still be sending, and gets time to read the answer before the connection is closed.
 func Refused(req *fasthttp.RequestCtx) {
 	if c, ok := req.Conn().(*conn); ok {
-		c.sending.Store(req.RequestBodyStream() != nil && c.read != req.ConnRequestNum())
+		c.sending.Store(Unread(req))
 	}
 }

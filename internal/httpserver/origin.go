@@ -15,9 +15,9 @@ type Origins []string
 
 const (
 	// exposed are the headers of answers that a page may read.
-	exposed = "X-Version-Vector, X-Served-By, X-Routed-By, Idempotency-Replayed, Preference-Applied, Retry-After, X-Expires, X-Format"
+	exposed = "X-Version-Vector, X-Served-By, X-Routed-By, Idempotency-Replayed, Preference-Applied, Retry-After, X-Expires, X-Format, X-Repeated, X-Pinned-To"
 	// accepted are the headers that a page may send.
-	accepted = "Content-Type, Content-Encoding, Prefer, X-Min-Version-Vector, X-Ack, Idempotency-Key, X-Only-Region, X-Expires, If-Match"
+	accepted = "Authorization, Content-Type, Content-Encoding, Prefer, X-Min-Version-Vector, X-Ack, Idempotency-Key, X-Only-Region, X-Expires, If-Match, Last-Event-ID, traceparent, tracestate"
 	// remembered is for how many seconds a browser need not ask again. Chromium takes no more.
 	remembered = "7200"
 )

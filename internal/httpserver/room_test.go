@@ -148,6 +148,26 @@ func TestReadBody_RoomIsShared(t *testing.T) {
 	}
 }
 
+// Small bodies have a quarter of the room. One too many is refused on a connection that stays, and a tiny one is not.
+func TestReadBody_SmallBodiesShareRoomToo(t *testing.T) {
+	const little = 60 << 10
+	reads, answer := make(chan struct{}, 10), make(chan struct{})
+	address := serve(t, 4*(little+100), 10*time.Second, func() { reads <- struct{}{}; <-answer })
+	first := send(t, address, little, little)
+	<-reads
+	second := send(t, address, little, little)
+	second.wants(503)
+	second.send(fmt.Sprintf("POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n%x\r\n%s\r\n0\r\n\r\n", little, strings.Repeat("a", little)))
+	second.wants(503)
+	tiny := send(t, address, httpserver.Tiny, httpserver.Tiny)
+	<-reads
+	close(answer)
+	tiny.wants(200)
+	first.wants(200)
+	first.send(fmt.Sprintf("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: %d\r\n\r\n%s", little, strings.Repeat("a", little)))
+	first.wants(200)
+}
+
 // Who takes long leaves half of the room to others.
 func TestReadBody_SlowClientsGetHalfOfTheRoom(t *testing.T) {
 	const large = 3 << 20

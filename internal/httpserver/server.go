@@ -32,12 +32,16 @@ const (
 // for such workers, each of which wakes an idle process.
 const lingering = 5 * time.Second
 
-// Server has a time limit for everything that a client does. All fields are required.
+// Server has a time limit for everything that a client does. All fields but Accept, MaxConns and MaxLasting are required.
 type Server struct {
 	Answer func(*fasthttp.RequestCtx)
 	// Refuse answers what is not a request.
 	Refuse func(*fasthttp.RequestCtx, error)
+	// Accept returns what is read and written in place of a client's connection, such as one with TLS.
+	Accept func(net.Conn) net.Conn
 
+	MaxConns     int           // defaults to the constant
+	MaxLasting   int           // defaults to the constant
 	MaxHead      int           // bytes of a request line and its headers; a buffer of each connection
 	HeadTimeout  time.Duration // for them, and for the first request on a connection
 	BodyTimeout  time.Duration // for each share of a body
@@ -63,6 +67,7 @@ func (s *Server) Run(ctx context.Context, l net.Listener, end func()) error {
 	}
 	drain, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.DrainTimeout)
 	defer cancel()
+	defer time.AfterFunc(lastWords, conns.closeLasting).Stop()
 	_ = server.ShutdownWithContext(drain) // what is left of it, the next two lines end
 	end()
 	conns.close()
@@ -71,10 +76,10 @@ func (s *Server) Run(ctx context.Context, l net.Listener, end func()) error {
 
 func (s *Server) server() *fasthttp.Server {
 	return &fasthttp.Server{
-		Handler:        s.Answer,
+		Handler:        s.answer,
 		ErrorHandler:   s.refuse,
 		HeaderReceived: s.bodyTime,
-		ConnState:      func(c net.Conn, state fasthttp.ConnState) { c.(*conn).leave(state) },
+		ConnState:      func(c net.Conn, state fasthttp.ConnState) { c.(*conn).enter(state) },
 		// Answer reads the body itself, if at all, and bounds it.
 		StreamRequestBody:            true,
 		MaxRequestBodySize:           1, // that are read before
@@ -88,7 +93,7 @@ func (s *Server) server() *fasthttp.Server {
 		NoDefaultServerHeader:        true,
 		NoDefaultContentType:         true,
 		SecureErrorLogMessage:        true,
-		Logger:                       slog.NewLogLogger(s.Log.Handler(), slog.LevelDebug),
+		Logger:                       debugLog{s.Log},
 	}
 }
 
@@ -105,9 +110,9 @@ func (s *Server) bodyTime(head *fasthttp.RequestHeader) (c fasthttp.RequestConfi
 func (s *Server) refuse(req *fasthttp.RequestCtx, err error) {
 	c := req.Conn().(*conn)
 	if !c.heard {
-		_ = c.Conn.Close()
+		_ = c.plain.Close()
 		return
 	}
-	s.Refuse(req, err)
+	s.Refuse(req, unquoted{err})
 	c.sending.Store(true)
 }

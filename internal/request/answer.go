@@ -21,7 +21,10 @@ type Problem struct {
 	Home     string `json:"home,omitempty"`           // the region that a pinned key stays in
 	Prefix   string `json:"prefix,omitempty"`         // of such keys
 	Text     string `json:"text,omitempty"`           // the present one, after an edit of an outdated version
+	ID       string `json:"id,omitempty"`             // of an erasure that was not acknowledged, or of a line of a batch
 	Vector   string `json:"version_vector,omitempty"` // what the answer shows
+	Region   string `json:"region,omitempty"`         // that has the rights to a stock, or has reserved a handle
+	Level           // of a stock that lacks pieces
 }
 
 // Name is the stable name of the problem, such as "taken".
@@ -64,7 +67,7 @@ func retryAfter(header string) time.Duration {
 	return 0
 }
 
-// Parse reads the body of an answer with a status: a *Problem from 400 on.
+// Parse reads the body of an answer with a status: a *Problem unless that is a success.
 func (r Request) Parse(status int, body []byte) (a Answer, err error) {
 	p := &Problem{}
 	switch {
@@ -73,9 +76,10 @@ func (r Request) Parse(status int, body []byte) (a Answer, err error) {
 			p.Status = status
 			return a, p
 		}
+	case status/100 != 2: // a redirection: neither regions nor routers send one
 	case r.Minimal && status == http.StatusNoContent:
 		return a, nil
-	case r.Path == batchPath, r.Path == readPath:
+	case r.Path == batchPath, r.Path == atomicPath, r.Path == readPath:
 		return Answer{Lines: body}, nil
 	default:
 		if err = json.Unmarshal(body, &a); err == nil {

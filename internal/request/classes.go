@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"strconv"
 	"time"
 )
 
@@ -18,6 +17,10 @@ type Answer struct {
 	Claimant string          `json:"claimant"` // who holds a handle
 	Owner    string          `json:"owner"`    // the region that decides about it
 	Vector   string          `json:"version_vector"`
+
+	Level                     // of a stock
+	Shares   map[string]int64 `json:"shares"`    // of a stock that is read: what each region can sell
+	FrozenIn map[string]int64 `json:"frozen_in"` // and whose the frozen pieces were
 
 	Items      json.RawMessage   `json:"items"` // of a list, as are the next three
 	Next       string            `json:"next"`
@@ -35,6 +38,9 @@ type Answer struct {
 func (a Answer) Content() string {
 	if a.Tags != nil {
 		return fmt.Sprint(a.Tags)
+	}
+	if a.Shares != nil {
+		return fmt.Sprint(a.Left)
 	}
 	return cmp.Or(string(a.Value), a.Text, a.Claimant)
 }
@@ -55,8 +61,7 @@ func Add(key string, by int64) Request {
 	if by < 0 {
 		action, by = "/decr", -by
 	}
-	body := append(strconv.AppendInt([]byte(`{"by":`), by, 10), '}')
-	return Request{Method: http.MethodPost, Path: path("counter", key) + action, Body: body}
+	return postBy(path("counter", key)+action, by)
 }
 
 // AddTag puts a tag into a set.

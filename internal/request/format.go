@@ -17,6 +17,9 @@ const (
 // DeletionFormat is the first format that has deletions, X-Expires and If-Match.
 const DeletionFormat = 3
 
+// AtomicFormat is the first format that has atomic batches. Older builds write their lines one by one.
+const AtomicFormat = 4
+
 // ParseFormat reads the value of FormatHeader. It returns 0 for a build that sends none.
 func ParseFormat(header string) int {
 	format, _ := strconv.Atoi(header)

@@ -25,6 +25,8 @@ type Request struct {
 	Minimal   bool   // Prefer: return=minimal: the answer to a write need not have a body
 	Expires   string // X-Expires: when the record ends, in RFC 3339, or never
 	IfMatch   bool   // If-Match: *: the write is refused unless the record exists
+
+	TraceParent, TraceState string // traceparent and tracestate of W3C Trace Context
 }
 
 // Reads reports whether the request changes nothing.
@@ -51,4 +53,12 @@ func Batch(lines []byte) Request {
 	return Request{Method: http.MethodPost, Path: batchPath, Body: lines}
 }
 
-const batchPath = "/batch"
+// Atomic is Batch for all lines or none. It may have lines of handles.
+func Atomic(lines []byte) Request {
+	return Request{Method: http.MethodPost, Path: atomicPath, Body: lines, LineFormat: AtomicFormat}
+}
+
+const (
+	batchPath  = "/batch"
+	atomicPath = batchPath + "?atomic=true"
+)

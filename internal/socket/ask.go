@@ -48,3 +48,12 @@ func (c *Conn) Ended() (ended bool) {
 	})
 	return ended || err != nil
 }
+
+// Quiet reports whether there is nothing to read, not even the end of the connection.
+func (c *Conn) Quiet() (quiet bool) {
+	err := c.raw.Control(func(fd uintptr) {
+		_, _, err := syscall.Recvfrom(int(fd), c.asking.first[:], syscall.MSG_PEEK|syscall.MSG_DONTWAIT)
+		quiet = err == syscall.EAGAIN
+	})
+	return quiet && err == nil
+}

@@ -10,12 +10,10 @@ import (
 
 	"github.com/urfave/cli/v3"
 
-	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/gen"
 	"github.com/pangea-db/pangea/gen/workload"
 	"github.com/pangea-db/pangea/internal/progress"
 	"github.com/pangea-db/pangea/lab/experiment"
-	"github.com/pangea-db/pangea/lab/meter"
 )
 
 const lossHelp = `Starts a fresh stack below .pangea/bench (yours must be down; its data stays). Then, in
@@ -108,10 +106,11 @@ type Losses struct {
 // Round is one loss.
 type Round struct {
 	Absence
-	Whole      time.Duration `json:"whole_ns"`        // from its return until all regions hold the same, the load having ended meanwhile
-	Difference string        `json:"difference"`      // between them
-	Missing    uint64        `json:"missing_entries"` // that a survivor had stored
-	Acks       Acks          `json:"own_acks"`        // that the region had given before its loss
+	Whole      time.Duration `json:"whole_ns"`   // from its return until all regions hold the same, the load having ended meanwhile
+	Difference string        `json:"difference"` // between them
+	Entries    Entries       `json:"entries"`
+	Planted    Entries       `json:"planted"`  // the same comparison with entries that are made up
+	Acks       Acks          `json:"own_acks"` // that the region had given before its loss
 }
 
 func measureLosses(ctx context.Context, w *experiment.World, fault string) (f *Losses, err error) {
@@ -164,28 +163,18 @@ func lossLoads(w *experiment.World, fault string) []gen.Config {
 func (r *Round) play(ctx context.Context, w *experiment.World, told experiment.Recording, i int, loads []gen.Config) error {
 	ctx, cancel := context.WithTimeout(ctx, w.Duration("limit"))
 	defer cancel()
-	had := crdt.Vector{}
-	err := r.under(ctx, w, told, i, func() error {
-		for _, name := range w.Topology.Peers(r.Region) {
-			stored, err := meter.Stored(w.Regions[name])
-			if err != nil {
-				return fmt.Errorf("ask %s: %w", name, err)
-			}
-			had.Join(stored)
+	var had survivors
+	err := r.under(ctx, w, told, i, func() (err error) {
+		if had, err = survivorsOf(w, r.Region); err == nil { // while the region is away, nobody trims its log
+			r.Planted, err = had.planted().compare(w, w.Topology.Peers(r.Region))
 		}
-		return nil
+		return err
 	}, loads...)
 	if err != nil {
 		return err
 	}
 	r.Difference = w.Difference(ctx)
 	r.Whole = time.Since(r.Back)
-	for _, name := range w.Topology.Names() {
-		applied, err := w.Applied(name)
-		if err != nil {
-			return err
-		}
-		r.Missing += applied.Missing(had)
-	}
-	return nil
+	r.Entries, err = had.compare(w, w.Topology.Names())
+	return err
 }

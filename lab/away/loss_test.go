@@ -14,7 +14,7 @@ import (
 
 // losses are an experiment of which every claim holds.
 func losses() *Losses {
-	f := &Losses{Fault: destroyed, Rounds: make([]Round, 1), Told: flawless(), Acks: map[Kind]Acks{}}
+	f := &Losses{Fault: destroyed, Rounds: []Round{{Planted: Entries{3, 2, 2}}}, Told: flawless(), Acks: map[Kind]Acks{}}
 	for _, k := range kinds() {
 		f.Acks[k] = Acks{Given: 2}
 	}
@@ -25,12 +25,17 @@ func losses() *Losses {
 func TestLoss_Claims(t *testing.T) {
 	reporttest.Breaks(t, lossRecord([]*Losses{losses()}))
 	const planted = "destroyed: what there is not is missed: a write of each class, and an increment"
+	const entries, madeUp = "destroyed: no entry is missing that a survivor had stored", "destroyed: an entry that there is not is missed, and so is another content of one"
 	for _, test := range []struct {
 		spoil func(*Losses)
 		want  []string
 	}{
 		{func(f *Losses) { f.Told.Properties[1].Violated = 1 }, []string{"destroyed: no write is missing that was acknowledged to stay", "destroyed: RPO of tags, `X-Ack: peer`"}},
-		{func(f *Losses) { f.Rounds[0].Missing = 1 }, []string{"destroyed: no entry is missing that a survivor had stored"}},
+		{func(f *Losses) { f.Rounds[0].Entries.Missing = 1 }, []string{entries}},
+		{func(f *Losses) { f.Rounds[0].Entries.Changed = 1 }, []string{entries}},
+		{func(f *Losses) { f.Rounds[0].Planted.Missing = 0 }, []string{madeUp}},
+		{func(f *Losses) { f.Rounds[0].Planted.Changed = 1 }, []string{madeUp}},
+		{func(f *Losses) { f.Rounds[0].Planted = Entries{Missing: 3} }, []string{madeUp}},
 		{func(f *Losses) { f.Rounds[0].Difference = "they differ" }, []string{"destroyed: all regions hold the same after each round"}},
 		{func(f *Losses) { f.Told.Difference = "they differ" }, []string{"destroyed: all regions hold the same after each round"}},
 		{func(f *Losses) { f.Unchecked = 1 }, []string{"destroyed: each round had some of every class to miss, from every region"}},

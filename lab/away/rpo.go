@@ -119,7 +119,7 @@ func lossRecord(findings []*Losses) *report.Record {
 	gone := report.Chart{Title: "Age of the oldest acknowledged write that is gone", X: axis, Y: report.Axis{Label: "ms"}}
 	for _, f := range findings {
 		for i, x := range f.Rounds {
-			rounds.Add(f.Fault, i+1, x.Region, seconds(x.At.Seconds(), x.Away.Seconds(), x.Ready.Seconds(), x.Whole.Seconds()), x.Acks.Gone, fmt.Sprintf("%.0f", x.Acks.ms()), x.Missing)
+			rounds.Add(f.Fault, i+1, x.Region, seconds(x.At.Seconds(), x.Away.Seconds(), x.Ready.Seconds(), x.Whole.Seconds()), x.Acks.Gone, fmt.Sprintf("%.0f", x.Acks.ms()), x.Entries.Missing)
 		}
 		for _, k := range kinds() {
 			a := f.Acks[k]
@@ -150,16 +150,15 @@ func (f *Losses) curve(what string, of func(Round) float64) report.Curve {
 }
 
 func (f *Losses) claim(of report.Subject) {
-	missing, equal, n, difference := uint64(0), 0, len(f.Rounds), f.Told.Difference
+	equal, n, difference := 0, len(f.Rounds), f.Told.Difference
 	for _, r := range f.Rounds {
-		missing += r.Missing
 		if difference = cmp.Or(difference, r.Difference); r.Difference == "" {
 			equal++
 		}
 	}
 	left := f.Told.Of("counters", "tags", "registers", "handles")
 	of.Headline().Claim(left.Violated == 0 && left.Checked > left.Unanswered, "no write is missing that was acknowledged to stay", "%d violations in %d writes, %d of them unanswered", left.Violated, left.Checked, left.Unanswered)
-	of.Claim(missing == 0 && n > 0, "no entry is missing that a survivor had stored", "%d in %d rounds", missing, n)
+	f.claimEntries(of)
 	of.Claim(difference == "" && n > 0, "all regions hold the same after each round", "%d of %d; %s", equal, n, cmp.Or(difference, "and in the end"))
 	of.Claim(f.Unchecked == 0 && n > 0, "each round had some of every class to miss, from every region", "%d kinds were not there", f.Unchecked)
 	of.Claim(f.Told.Unfound == "", "what there is not is missed: a write of each class, and an increment", "%s", cmp.Or(f.Told.Unfound, "true"))
@@ -173,6 +172,18 @@ func (f *Losses) claim(of report.Subject) {
 	for _, k := range kinds() {
 		f.claimKind(of.Class(k.Class), k)
 	}
+}
+
+// claimEntries adds that the regions have the survivors' entries, and that the comparison finds those that are made up.
+func (f *Losses) claimEntries(of report.Subject) {
+	var found, planted Entries
+	for _, r := range f.Rounds {
+		found, planted = found.join(r.Entries), planted.join(r.Planted)
+	}
+	n := len(f.Rounds)
+	of.Claim(found.Missing == 0 && found.Changed == 0 && n > 0, "no entry is missing that a survivor had stored", "%s, in %d rounds", found, n)
+	of.Claim(planted.Missing > 0 && planted.Changed > 0 && planted.Changed == planted.Compared,
+		"an entry that there is not is missed, and so is another content of one", "%s", planted)
 }
 
 // recent is what may be gone of the writes that only a lost region knew: those that it had

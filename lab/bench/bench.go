@@ -35,6 +35,8 @@ import (
 	"github.com/pangea-db/pangea/lab/report"
 	"github.com/pangea-db/pangea/local"
 	"github.com/pangea-db/pangea/local/stack"
+	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/region/trust"
 )
 
 const help = `Starts a fresh stack in .pangea/bench, with the latency matrix on, and loads it from one
@@ -48,10 +50,14 @@ Reads count into -rate: the default is 3,000 writes/s with 3,000 reads/s.
 It takes a minute, and two runs of -duration each round. Ctrl-C ends it with a report of
 the runs so far. Let nothing else run on the machine meanwhile.
 
+The fresh stack has TLS and tokens if topology.yaml has trust; -secure and -secure=false say
+otherwise for one bench. With TLS the time of a bare message over each link is not measured.
+
 Examples:
    pangea bench -json bench.json
    pangea bench -rate 10000 -rounds 5
-   pangea bench -reads 0 -mix counter=1 -duration 60s`
+   pangea bench -reads 0 -mix counter=1 -duration 60s
+   pangea bench -rounds 1 -secure && pangea bench -rounds 1 -secure=false`
 
 // Command is the one that measures a load.
 func Command() *cli.Command {
@@ -67,6 +73,7 @@ func Command() *cli.Command {
 			&cli.DurationFlag{Name: "duration", Value: 20 * time.Second, Usage: "how long one run lasts", DefaultText: "20s", Validator: experiment.AtLeast(3 * time.Second)},
 			&cli.IntFlag{Name: "rounds", Value: 3, Usage: "how often each way is measured", Validator: experiment.AtLeast(1)},
 			&cli.Uint64Flag{Name: "seed", Value: 1, Usage: "what the operations follow from"},
+			&cli.BoolFlag{Name: "secure", Usage: "measure with TLS and tokens", DefaultText: "as in topology.yaml"},
 			&cli.StringFlag{Name: "json", Usage: "`FILE` to leave all figures in, - for stdout"},
 		},
 		Action: local.Founding(run),
@@ -105,6 +112,7 @@ type Config struct {
 	Duration time.Duration `json:"duration_ns"`
 	Rounds   int           `json:"rounds"`
 	Seed     uint64        `json:"seed"`
+	Secure   bool          `json:"secure"`
 }
 
 // Run is what one load led to.
@@ -129,22 +137,41 @@ func run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		return err
 	}
 	defer file.Close()
-	l := experiment.Open(c, s, nil)
+	if err := os.Unsetenv(trust.TokenVariable); err != nil { // the fresh world has tokens of its own
+		return err
+	}
+	l, world := experiment.Open(c, s, nil), asked(c, *s.Topology())
 	r := &Report{
 		Command: strings.Join(append([]string{filepath.Base(os.Args[0])}, os.Args[1:]...), " "),
 		Config: Config{
 			Rate: c.Float("rate"), Reads: c.Int("reads"), Mix: c.String("mix"), Keys: c.Uint64("keys"),
-			Duration: c.Duration("duration"), Rounds: c.Int("rounds"), Seed: c.Uint64("seed"),
+			Duration: c.Duration("duration"), Rounds: c.Int("rounds"), Seed: c.Uint64("seed"), Secure: world.Trust != "",
 		},
 		Started: time.Now(), Machine: gen.ThisMachine(), Network: report.NetworkOf(l.Base()),
 	}
 	r.Machine.Commit = cmp.Or(r.Machine.Commit, experiment.Commit(ctx, c.String("root")))
-	err = l.In(ctx, l.Base(), func(w *experiment.World) error { return r.measure(ctx, w) })
+	err = l.In(ctx, world, func(w *experiment.World) error {
+		if err := r.measure(ctx, w); err != nil {
+			return err
+		}
+		return w.Verify(ctx) // once the meter has stopped writing
+	})
 	if len(r.Runs) == 0 {
 		return err
 	}
 	r.print(l.Out())
 	return errors.Join(err, json.NewEncoder(file).Encode(r))
+}
+
+// asked is the world with or without TLS, if the flag says which.
+func asked(c *cli.Command, world topology.Topology) *topology.Topology {
+	switch {
+	case c.Bool("secure"):
+		world.Trust, world.Insecure = ".pangea", false
+	case c.IsSet("secure"):
+		world.Trust = ""
+	}
+	return &world
 }
 
 // figures opens the file for them. With those on stdout, all else goes to stderr.
@@ -172,8 +199,8 @@ func (r *Report) measure(ctx context.Context, w *experiment.World) (err error) {
 		stop()
 		err = errors.Join(metering.Wait(), err)
 	}()
-	w.Say("warming up") // fills caches and connections
-	if _, err := r.load(ctx, w, m, straight, 0, 5*time.Second); err != nil {
+	w.Say("warming up") // fills caches, and the routers' pools of connections
+	if _, err := r.load(ctx, w, m, routed, 0, 5*time.Second); err != nil {
 		return err
 	}
 	for round := 1; round <= r.Rounds; round++ {
@@ -188,7 +215,7 @@ func (r *Report) measure(ctx context.Context, w *experiment.World) (err error) {
 				one.Load.Total.PerSecond, report.Milliseconds(one.Load.Writes.P99), report.Seconds(one.Drain))
 		}
 	}
-	return w.Verify(ctx)
+	return nil
 }
 
 func (r *Report) run(ctx context.Context, w *experiment.World, m *meter.Meter, way string, round int) (*Run, error) {

@@ -29,7 +29,8 @@ func (r *Report) load(ctx context.Context, w *experiment.World, m *meter.Meter, 
 	defer os.RemoveAll(out)
 	cmd, err := w.Program(ctx, "gen", "run", "-rate", fmt.Sprint(r.Rate), "-reads", fmt.Sprint(r.Reads), "-duration", duration.String(),
 		"-mix", r.Mix, "-keys", fmt.Sprint(r.Keys), "-seed", fmt.Sprint(r.Seed+uint64(round)),
-		"-in-flight", fmt.Sprint(inFlight), "-prefix", "bench-", "-out", out, fmt.Sprintf("-straight=%t", way == straight))
+		"-in-flight", fmt.Sprint(inFlight), "-prefix", "bench-", "-topology", experiment.FreshTopology, "-out", out,
+		fmt.Sprintf("-straight=%t", way == straight))
 	if err != nil {
 		return nil, err
 	}

@@ -45,9 +45,9 @@ func (r *Report) print(out io.Writer) {
 	fmt.Fprintf(out, `Each is the median of all rounds of %v, with the lowest and the highest. Two figures are p50 / p99.
 Visible: from the acknowledgement at the origin until another region shows it. Message: over the same link's proxy.
 The generator %s.
-%g operations/s, %d%% reads, %s, %d keys; seed %d; %s
+%g operations/s, %d%% reads, %s, %d keys, %s; seed %d; %s
 %s at %s; %d cores, %s, %s
-`, r.Duration, priority, r.Rate, r.Reads, r.Mix, r.Keys, r.Seed, r.Command, cmp.Or(r.Machine.Commit, "unknown commit"), r.Started.UTC().Format(time.RFC3339),
+`, r.Duration, priority, r.Rate, r.Reads, r.Mix, r.Keys, map[bool]string{true: "with TLS", false: "without TLS"}[r.Secure], r.Seed, r.Command, cmp.Or(r.Machine.Commit, "unknown commit"), r.Started.UTC().Format(time.RFC3339),
 		r.Machine.Cores, r.Machine.Platform, r.Machine.Go)
 }
 

@@ -4,10 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 
-	"github.com/pangea-db/pangea/gen/client"
+	"github.com/pangea-db/pangea/gen"
 	"github.com/pangea-db/pangea/local/stack"
 )
+
+// FreshTopology is the topology.yaml of a fresh world, for a Program.
+const FreshTopology = ".pangea/bench/topology.yaml"
 
 // freshRoot is where the stack of a fresh world is.
 func (l *Lab) freshRoot() string { return below(l.Command, ".pangea/bench") }
@@ -48,15 +52,15 @@ func (w *World) connect() error {
 			delete(w.Regions, name)
 		}
 	}
-	for name, url := range urls {
-		if w.Regions[name] != nil {
+	for _, r := range gen.Regions(w.Topology) {
+		if w.Regions[r.Name] != nil {
 			continue
 		}
-		c, err := client.New(url, timeout)
+		c, err := r.Client(timeout)
 		if err != nil {
 			return err
 		}
-		w.Regions[name] = c
+		w.Regions[r.Name] = c
 	}
 	return nil
 }
@@ -66,3 +70,6 @@ func (w *World) disconnect() {
 		c.Close()
 	}
 }
+
+// State is the folder in which a fresh world has the streams of its regions, and the logs of its processes.
+func (w *World) State() string { return filepath.Join(w.freshRoot(), ".pangea") }

@@ -36,8 +36,8 @@ func (w *World) Load(name, mix string) gen.Config {
 }
 
 // Judged has something done to the world, with loads like this one, and compares all that clients
-// were told with what the regions hold then. Nobody else may write meanwhile. The folder of the
-// history stays if anything is wrong.
+// were told with what the regions hold then. Nobody else may write meanwhile, unless the world is
+// Shared. The folder of the history stays if anything is wrong.
 func (w *World) Judged(ctx context.Context, load gen.Config, do func(Recording) error) (j *Judgement, err error) {
 	dir := w.History
 	if dir == "" {
@@ -121,7 +121,7 @@ func (w *World) judge(ctx context.Context, dir string) (*Judgement, error) {
 		return nil, err
 	}
 	state.Witness = w.Topology.Witness != nil && len(w.Topology.Regions) <= 2
-	state.Skew += w.Skew
+	state.Skew, state.Shared = state.Skew+w.Skew, w.Shared
 	if w.Lost != nil {
 		state.Lost = func(log crdt.Origin) bool { return w.Lost[log.Region] }
 	}

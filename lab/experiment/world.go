@@ -18,6 +18,7 @@ import (
 	"github.com/pangea-db/pangea/local/stack"
 	"github.com/pangea-db/pangea/local/verify"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/region/trust"
 )
 
 // World is one that is measured: a fresh one, or with -running what runs.
@@ -29,6 +30,7 @@ type World struct {
 	Databases Databases                 // nil with -running: those are somebody's
 	Lost      map[string]bool           // regions that lose what is on their disks; nil if their books have to tell
 	Skew      time.Duration             // by how much faults may falsify when a record ends, beyond audit.UsualSkew
+	Shared    bool                      // others write or erase beside the loads that Judged records
 	History   string                    // folder of what Judged records; a temporary one if empty
 }
 
@@ -135,7 +137,7 @@ func (w *World) Settle(ctx context.Context) (time.Duration, error) {
 func (w *World) Verify(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, equalWithin)
 	defer cancel()
-	found, err := verify.Compare(ctx, w.Topology.URLs(), w.Out())
+	found, err := verify.Compare(ctx, trust.ToolFor(w.Topology), w.Topology.URLs(), w.Out())
 	if err != nil {
 		return err
 	}

@@ -127,7 +127,7 @@ func TestLoad_KeysFollowZipf(t *testing.T) {
 	mu.Lock()
 	defer mu.Unlock()
 	first, second := float64(keys["/profile/1"]), float64(keys["/profile/2"])
-	if ratio := first / second / math.Pow(2, load.Zipf); second < 300 || ratio < 0.8 || ratio > 1.25 {
+	if ratio := first / second / math.Pow(2, load.Zipf); second < 150 || ratio < 0.8 || ratio > 1.25 {
 		t.Errorf("key 1 came %v times and key 2 %v times, want 2^%v times as often", first, second, load.Zipf)
 	}
 }

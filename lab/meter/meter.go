@@ -84,15 +84,18 @@ func (m *Meter) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	for _, r := range m.world.Regions {
+		witness := newWitness(m.world, r.Name, &m.visible)
+		defer witness.http.CloseIdleConnections()
+		probes.Go(func() { onTime(ctx, witness.look) })
+		if m.world.Trust != "" && !m.world.Insecure {
+			continue // its NATS takes nobody's messages
+		}
 		sender, err := newMessenger(m.world, r.Name, &m.messages)
 		if err != nil {
 			return err
 		}
 		defer sender.close()
-		witness := newWitness(m.world, r.Name, &m.visible)
-		defer witness.http.CloseIdleConnections()
 		probes.Go(func() { onTime(ctx, sender.send) })
-		probes.Go(func() { onTime(ctx, witness.look) })
 	}
 	tick := time.NewTicker(m.every)
 	defer tick.Stop()

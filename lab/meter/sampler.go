@@ -14,6 +14,7 @@ import (
 	"github.com/shirou/gopsutil/v4/process"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/gen"
 	"github.com/pangea-db/pangea/gen/client"
 	"github.com/pangea-db/pangea/internal/scrape"
 )
@@ -59,15 +60,15 @@ const askWithin = 900 * time.Millisecond
 
 func newSampler(m *Meter) (*sampler, error) {
 	s := &sampler{parts: m.parts, account: newAccount(), regions: map[string]*client.Client{}, databases: map[string]*sql.DB{}}
-	for name, url := range m.world.URLs() {
+	for _, r := range gen.Regions(m.world) {
 		var err error
-		if s.regions[name], err = client.New(url, askWithin); err != nil {
+		if s.regions[r.Name], err = r.Client(askWithin); err != nil {
 			return nil, err
 		}
 		if m.database == nil {
 			continue
 		}
-		if s.databases[name], err = m.database(name); err != nil {
+		if s.databases[r.Name], err = m.database(r.Name); err != nil {
 			return nil, err
 		}
 	}

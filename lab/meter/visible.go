@@ -11,6 +11,7 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/region/trust"
 )
 
 // patience is how long a write may take to become visible elsewhere. It is whole
@@ -28,10 +29,12 @@ type witness struct {
 }
 
 func newWitness(world *topology.Topology, origin string, t *trips) *witness {
+	via := trust.ToolFor(world).Client(&http.Transport{MaxIdleConnsPerHost: 1000})
+	via.Timeout = patience + time.Second
 	return &witness{
 		world: world, origin: origin, trips: t,
 		prefix: fmt.Sprintf("meter-%s-%x", origin, time.Now().UnixMilli()),
-		http:   &http.Client{Timeout: patience + time.Second, Transport: &http.Transport{MaxIdleConnsPerHost: 1000}},
+		http:   via,
 	}
 }
 

@@ -41,6 +41,10 @@ func generate(seed uint64, world *topology.Topology, other string) plan {
 	}
 	p.steps = g.steps
 	p.sort()
+	p.load.atomic = 25
+	if other == "" { // an older build has no stock and no feed
+		p.load.buyers, p.load.watchers = 2, 4
+	}
 	if !p.has("skew") || len(p.lost()) == 0 { // else a region may write with a clock behind a deletion that the others have forgotten
 		p.load.deletions, p.load.expiries = 20, 20
 	}

@@ -21,11 +21,16 @@ type load struct {
 	mix  string
 	ack  string // X-Ack
 
-	deletions, expiries int // as in workload.Config
+	deletions, expiries, atomic int // as in workload.Config
+
+	buyers   int // of stock, in each region
+	watchers int // of the feed
+	erasing  erasing
 }
 
 func (l load) String() string {
-	return fmt.Sprintf("-seed %d -rate %g -keys %d -mix %s -ack %s -deletions %d -expiries %d", l.seed, l.rate, l.keys, l.mix, l.ack, l.deletions, l.expiries)
+	return fmt.Sprintf("-seed %d -rate %g -keys %d -mix %s -ack %s -deletions %d -expiries %d -atomic %d -buyers %d -watchers %d",
+		l.seed, l.rate, l.keys, l.mix, l.ack, l.deletions, l.expiries, l.atomic, l.buyers, l.watchers) + l.erasing.String()
 }
 
 // parseLoad reads what String writes. What is left out has a default.
@@ -39,11 +44,22 @@ func parseLoad(text string) (l load, err error) {
 	flags.StringVar(&l.ack, "ack", "peer", "")
 	flags.IntVar(&l.deletions, "deletions", 0, "")
 	flags.IntVar(&l.expiries, "expiries", 0, "")
+	flags.IntVar(&l.atomic, "atomic", 0, "")
+	flags.IntVar(&l.buyers, "buyers", 0, "")
+	flags.IntVar(&l.watchers, "watchers", 0, "")
+	l.erasing.define(flags)
 	if err = flags.Parse(strings.Fields(text)); err == nil && flags.NArg() > 0 {
 		err = fmt.Errorf("unknown word %q", flags.Arg(0))
 	}
+	if err == nil && (l.buyers < 0 || l.buyers > maxBuyers) {
+		err = fmt.Errorf("give 0 to %d -buyers", maxBuyers)
+	}
+	if err == nil && (l.watchers < 0 || l.watchers > maxWatchers) {
+		err = fmt.Errorf("give 0 to %d -watchers", maxWatchers)
+	}
 	if err == nil {
 		_, err = workload.ParseMix(l.mix)
+		err = cmp.Or(err, l.erasing.check())
 	}
 	if err != nil {
 		return l, fmt.Errorf("load %s: %w", text, err)
@@ -60,20 +76,26 @@ func wholeMix() string {
 	return mix.String()
 }
 
+// keyPrefix begins the keys of the loads.
+const keyPrefix = "nemesis-"
+
 // clientTimeout is longer than any region takes to say that an outcome is unknown.
 const clientTimeout = 14 * time.Second
 
 // on are the loads on a world: by the routers, with clients that move and carry their vectors along, and
 // straight to each region. The latter repeat writes of unknown outcome with their Idempotency-Key, except at a region that
-// loses its database: the keys are lost with it. If builds are mixed they send no expiries, which an older one would ignore.
+// loses its database: the keys are lost with it. Nor do they in a world that erases, which forgets keys within seconds.
+// If builds are mixed they send no expiries and no atomic batches, which an older one would take for plain writes.
 func (l load) on(world *topology.Topology, lost map[string]bool, mixed bool) ([]gen.Config, error) {
 	mix, err := workload.ParseMix(l.mix)
 	if err != nil {
 		return nil, err
 	}
 	routed := gen.Config{
-		Workload: workload.Config{Seed: l.seed, Keys: l.keys, Zipf: 1.1, Mix: mix, Reads: 35, Prefix: "nemesis-", Deletions: l.deletions, Expiries: l.expiries},
-		Rate:     l.rate / 2, Duration: time.Hour, Timeout: clientTimeout, // it is stopped before
+		Workload: workload.Config{
+			Seed: l.seed, Keys: l.keys, Zipf: 1.1, Mix: mix, Reads: 35, Prefix: keyPrefix, Deletions: l.deletions, Expiries: l.expiries, Atomic: l.atomic,
+		},
+		Rate: l.rate / 2, Duration: time.Hour, Timeout: clientTimeout, // it is stopped before
 		Places: gen.Routers(world), Regions: gen.Regions(world), Hop: 0.2, Vector: true, Pages: true, Ack: l.ack, Sessions: 4,
 	}
 	loads := []gen.Config{routed}
@@ -82,11 +104,11 @@ func (l load) on(world *topology.Topology, lost map[string]bool, mixed bool) ([]
 		straight.Places, straight.Regions = []gen.Endpoint{region}, nil
 		straight.Workload.Seed, straight.Hop, straight.Vector = l.seed+uint64(i)+1, 0, false
 		straight.Rate /= float64(len(world.Regions))
-		if !lost[region.Name] {
+		if !lost[region.Name] && l.erasing.people == 0 {
 			straight.Repeat = repeatFor
 		}
 		if mixed {
-			straight.Workload.Expiries = 0
+			straight.Workload.Expiries, straight.Workload.Atomic = 0, 0
 		}
 		loads = append(loads, straight)
 	}

@@ -30,11 +30,23 @@ import (
 )
 
 const help = `Starts fresh worlds below .pangea/bench, one after the other (yours must be down; its data
-stays). In each, clients write all classes of data, delete records and give them ends, while regions
-are killed, suspended, cut off, restored and lost, or leave the world and come back, as a seed says.
+stays). In each, clients write all classes of data, delete records and give them ends, and send atomic
+batches with and without names, while regions are killed, suspended, cut off, restored and lost, or
+leave the world and come back, as a seed says.
 With two regions and witness: {} in topology.yaml the witness suffers too. Then all is mended, and it
 looks whether everyone serves again, whether all regions hold the same, and whether that and every
 answer agree.
+
+Buyers in every region take pieces of four stocks, and add more when these run out. No more may be
+sold than was added, and no piece may appear or vanish. After a restore of a whole machine nothing is
+sold until the region has had a sign of it, or the hunt has done what pangea stock freeze does. In the
+end it releases the frozen pieces that it can account for, and sells out. With --other nothing is sold.
+
+Watchers follow GET /changes, and move between regions and routers every few seconds. Each must be
+told of every acknowledged write under its prefixes, but for those of a region that loses its disks.
+
+A third of the worlds keep their logs for seconds only, and erase some people meanwhile. Each erasure
+has to end, and then no region may have a trace of its person.
 
 If a promise is broken it exits with 1, after it has looked for a shorter sequence that still breaks
 it. That is left in a file, which plays it again, with what led to it beside it.
@@ -53,6 +65,7 @@ func Command() *cli.Command {
 			&cli.StringSliceFlag{Name: "sum", Usage: "hunt nothing, and add up such `FILES`"},
 			&cli.IntFlag{Name: "ports", Usage: "add `N` to every port, in topology.yaml too: hunts with another --root and other ports run side by side"},
 			&cli.StringFlag{Name: "other", Usage: "another build of the `PROGRAM` region, to which regions are upgraded and put back"},
+			&cli.BoolFlag{Name: "erase", Usage: "erase people in every world, or with --erase=false in none", DefaultText: "in a third"},
 			&cli.IntFlag{Name: "times", Value: 1, Usage: "play FILE so often, or until a promise is broken"},
 		},
 		Action: local.Founding(run),
@@ -64,6 +77,9 @@ func run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		return fmt.Errorf("nemesis plays one file, and got %q too", c.Args().Get(1))
 	}
 	if other := c.String("other"); other != "" {
+		if c.Bool("erase") {
+			return errors.New("leave out --erase or --other: an older build cannot erase")
+		}
 		if _, err := exec.LookPath(other); err != nil {
 			return fmt.Errorf("other: %w", err)
 		}
@@ -107,6 +123,9 @@ func (h *hunt) worlds(ctx context.Context) error {
 	}
 	for ; time.Since(h.begun) < h.command.Duration("duration"); seed++ {
 		p := generate(seed, h.stack.Topology(), h.command.String("other"))
+		if h.erases(seed) {
+			p = p.withErasures()
+		}
 		o, err := h.play(ctx, p, fmt.Sprintf("seed-%d", seed))
 		if ctx.Err() != nil {
 			return errors.New("interrupted: nothing is known of the last world")
@@ -122,6 +141,14 @@ func (h *hunt) worlds(ctx context.Context) error {
 	}
 	h.say("nothing was broken in %d worlds", h.tally.Worlds)
 	return nil
+}
+
+// erases reports whether people are erased in the world of a seed.
+func (h *hunt) erases(seed uint64) bool {
+	if h.command.IsSet("erase") {
+		return h.command.Bool("erase")
+	}
+	return seed%3 == 0 && h.command.String("other") == ""
 }
 
 // replay plays a file.

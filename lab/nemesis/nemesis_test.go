@@ -35,8 +35,15 @@ func TestNemesis_FindsNothing(t *testing.T) {
 	t.Parallel()
 	for _, names := range [][]string{{"us", "eu", "ap"}, {"us", "eu", region.Witness}} {
 		root := stacktest.BuiltRoot(t, names...)
-		if err := hunted(t.Context(), t.Output(), root, "-duration", "50s", "-shrink", "1s"); err != nil {
+		var out strings.Builder
+		if err := hunted(t.Context(), io.MultiWriter(&out, t.Output()), root, "-duration", "45s", "-shrink", "1s"); err != nil {
 			t.Fatalf("%v; play it again with `pangea nemesis -seed`, and the seed above, in a world of %v", err, names)
+		}
+		if !strings.Contains(out.String(), "pieces sold") {
+			t.Errorf("nothing was sold in a world of %v", names)
+		}
+		if names[2] != region.Witness && !strings.Contains(out.String(), "changes told") {
+			t.Errorf("no watcher was told of anything in a world of %v", names)
 		}
 	}
 }

@@ -24,6 +24,9 @@ func TestGenerate_MakesPlansThatCanBePlayed(t *testing.T) {
 	for seed := range uint64(500) {
 		s := worlds[seed/2%2]
 		p := generate(seed, s.Topology(), []string{"", "/old/region"}[seed%2])
+		if seed%6 == 0 {
+			p = p.withErasures()
+		}
 		again, err := parse("plan", p.String(), s)
 		if err != nil {
 			t.Fatalf("seed %d: %v\n%s", seed, err, p)
@@ -67,6 +70,8 @@ func TestParse_OfAWrongLoad(t *testing.T) {
 	for text, want := range map[string]string{
 		"-rate fast":     `"fast"`,
 		"-mix counter":   "CLASS=NUMBER",
+		"-buyers 99":     "0 to 16",
+		"-people 4":      "-log-age",
 		"-keys 3 please": `"please"`,
 	} {
 		if _, err := parseLoad(text); err == nil || !strings.Contains(err.Error(), want) {

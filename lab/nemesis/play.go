@@ -23,6 +23,9 @@ type outcome struct {
 	proof      string // what shows it
 	folder     string // of the history and the logs, if a promise is broken
 	operations int
+	erased     int // people of whom no trace was left
+	sales      sales
+	watched    watched
 	undecided  int            // handles whose history was too long to judge
 	faults     map[string]int // that happened, by their kind
 	back       time.Duration  // from the last fault until all regions had all
@@ -34,6 +37,15 @@ func (o *outcome) String() string {
 		return fmt.Sprintf("BROKEN: %s: %s\n  all of it is in %s", o.broken, o.proof, o.folder)
 	}
 	text := fmt.Sprintf("%.0f s, %d operations, whole again after %.1f s", o.lasted.Seconds(), o.operations, o.back.Seconds())
+	if o.sales.Sold > 0 {
+		text += ", " + o.sales.String()
+	}
+	if o.watched.changes > 0 {
+		text += ", " + o.watched.String()
+	}
+	if o.erased > 0 {
+		text += fmt.Sprintf(", %d people erased", o.erased)
+	}
 	if o.undecided > 0 {
 		text += fmt.Sprintf("; %d handles are not decided", o.undecided)
 	}
@@ -56,9 +68,13 @@ func (h *hunt) play(ctx context.Context, p plan, name string) (*outcome, error) 
 	defer log.Close()
 	fmt.Fprint(log, p)
 	world, begun := *h.stack.Topology(), time.Now()
+	if e := p.load.erasing; e.people > 0 {
+		world.Retention.LogAge, world.Retention.Idempotency = e.logAge, e.idempotency
+	}
 	lab := experiment.Open(h.command, h.stack, log)
 	err = lab.In(ctx, &world, func(w *experiment.World) error {
 		w.Lost, w.Skew, w.History = p.lost(), p.skew(), filepath.Join(o.folder, "history")
+		w.Shared = p.load.erasing.people > 0
 		err := o.suffer(ctx, w, p)
 		if o.broken != "" {
 			return o.keep(h, p)
@@ -75,7 +91,14 @@ func (h *hunt) play(ctx context.Context, p plan, name string) (*outcome, error) 
 // suffer plays the faults under load, and judges.
 func (o *outcome) suffer(ctx context.Context, w *experiment.World, p plan) error {
 	changes, faults := p.split()
-	scenario, err := script.Parse(p.title, faults.String(), w.Chaos())
+	shop, closeShop, err := openShop(w, p, o.folder)
+	if err != nil {
+		return err
+	}
+	defer closeShop()
+	op, broken := newOperator(w.Parts.(*stack.Stack), shop), w.Chaos() // a fresh world is a stack
+	broken.Processes = op
+	scenario, err := script.Parse(p.title, faults.String(), broken)
 	if err != nil {
 		return err
 	}
@@ -85,9 +108,15 @@ func (o *outcome) suffer(ctx context.Context, w *experiment.World, p plan) error
 	if err != nil {
 		return err
 	}
-	told, err := w.Judged(ctx, loads[0], func(told experiment.Recording) error {
-		_, err := told.During(ctx, func(ctx context.Context) error { return o.endure(ctx, m, scenario) }, loads...)
-		return err
+	told, err := o.watch(ctx, w, p, func() (*experiment.Judgement, error) {
+		return w.Judged(ctx, loads[0], func(told experiment.Recording) error {
+			return o.erase(ctx, w, p, func() error {
+				return o.sell(ctx, w, op, func() error {
+					_, err := told.During(ctx, func(ctx context.Context) error { return o.endure(ctx, m, scenario) }, loads...)
+					return err
+				})
+			})
+		})
 	})
 	switch {
 	case o.broken != "": // the rest cannot be judged

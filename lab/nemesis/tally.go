@@ -23,17 +23,19 @@ import (
 
 // tally is what a hunt did, and a line of the file that all hunts add to.
 type tally struct {
-	Code       string         `json:"code"` // the last commit that changed a region or a router, "+" if anything is changed since
-	Begun      time.Time      `json:"begun"`
-	Worlds     int            `json:"worlds"`
-	Seconds    float64        `json:"seconds"`
-	Operations int            `json:"operations"`
-	Faults     map[string]int `json:"faults"`
-	Broken     []string       `json:"broken"`
+	Code       string    `json:"code"` // the last commit that changed a region or a router, "+" if anything is changed since
+	Begun      time.Time `json:"begun"`
+	Worlds     int       `json:"worlds"`
+	Seconds    float64   `json:"seconds"`
+	Operations int       `json:"operations"`
+	Erased     int       `json:"erased,omitempty"` // people
+	sales
+	Faults map[string]int `json:"faults"`
+	Broken []string       `json:"broken"`
 }
 
 func (t *tally) add(p plan, o *outcome) {
-	world := tally{Worlds: 1, Seconds: o.lasted.Seconds(), Operations: o.operations, Faults: o.faults}
+	world := tally{Worlds: 1, Seconds: o.lasted.Seconds(), Operations: o.operations, Erased: o.erased, sales: o.sales, Faults: o.faults}
 	if o.broken != "" {
 		world.Broken = []string{fmt.Sprintf("seed %d: %s", p.load.seed, o.broken)}
 	}
@@ -84,6 +86,11 @@ func sum(out io.Writer, files []string) error {
 	table.Add("hours", fmt.Sprintf("%.1f", all.Seconds/3600), fmt.Sprintf("%.1f", last.Seconds/3600))
 	table.Add("worlds", all.Worlds, last.Worlds)
 	table.Add("operations", all.Operations, last.Operations)
+	table.Add("people erased", all.Erased, last.Erased)
+	table.Add("pieces sold under faults", all.Sold, last.Sold)
+	table.Add("pieces frozen", all.Frozen, last.Frozen)
+	table.Add("pieces released", all.Released, last.Released)
+	table.Add("stocks excused", all.Excused, last.Excused)
 	for _, kind := range slices.Sorted(maps.Keys(all.Faults)) {
 		table.Add(kind, all.Faults[kind], last.Faults[kind])
 	}
@@ -97,6 +104,8 @@ func (t *tally) join(other tally) {
 		t.Faults = map[string]int{}
 	}
 	t.Worlds, t.Seconds, t.Operations = t.Worlds+other.Worlds, t.Seconds+other.Seconds, t.Operations+other.Operations
+	t.Erased += other.Erased
+	t.sales.add(other.sales)
 	for kind, n := range other.Faults {
 		t.Faults[kind] += n
 	}

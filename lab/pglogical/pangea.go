@@ -11,6 +11,7 @@ import (
 	"github.com/pangea-db/pangea/lab/load"
 	"github.com/pangea-db/pangea/lab/meter"
 	"github.com/pangea-db/pangea/local/verify"
+	"github.com/pangea-db/pangea/region/trust"
 )
 
 // pangea is a fresh world, loaded by wrk straight at the regions.
@@ -57,6 +58,6 @@ func (w world) get(ctx context.Context, region, key string) (string, error) {
 func (w world) differing(ctx context.Context) (int, error) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
 	defer cancel()
-	found, err := verify.Compare(ctx, w.Topology.URLs(), w.Out())
+	found, err := verify.Compare(ctx, trust.ToolFor(w.Topology), w.Topology.URLs(), w.Out())
 	return len(found.Differences), err
 }

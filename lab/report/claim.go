@@ -3,8 +3,6 @@ package report
 import (
 	"cmp"
 	"fmt"
-
-	"github.com/pangea-db/pangea/gen/workload"
 )
 
 // Claim is a sentence that the run was to prove.
@@ -28,7 +26,7 @@ type Subject struct {
 func (r *Record) Of(prefix string) Subject { return Subject{r, Claim{Text: prefix}} }
 
 // Class has the ledger show the claims with a data class.
-func (s Subject) Class(class workload.Class) Subject {
+func (s Subject) Class(class fmt.Stringer) Subject {
 	s.common.Class = class.String()
 	return s
 }

@@ -1,12 +1,12 @@
 package report
 
 import (
-	"github.com/pangea-db/pangea/gen/workload"
+	"github.com/pangea-db/pangea/region"
 )
 
 // class is the choice that was made for one data class.
 type class struct {
-	name                           workload.Class
+	name                           region.Class
 	model, promises, concedes, why string
 }
 
@@ -14,33 +14,33 @@ type class struct {
 func classes() []class {
 	return []class{
 		{
-			name: workload.Profile, model: "last writer wins, by a hybrid logical clock",
+			name: region.Profile, model: "last writer wins, by a hybrid logical clock",
 			promises: "a client reads its own writes in its region; all regions converge to one value; a write beats those that its writer had seen, whatever the clocks say",
 			concedes: "of concurrent writes all but one, which stay in `/conflicts` and can be restored; for a moment, other regions show the old value",
 			why: "One person writes a name or a bio, mostly in one place. Concurrent writes are rare, and the lost one is on record. " +
 				"Waiting for another region at every save would cost more.",
 		},
 		{
-			name: workload.Counter, model: "PN-Counter, one pair of sums per region",
+			name: region.Counter, model: "PN-Counter, one pair of sums per region",
 			promises: "every acknowledged increment counts once in every region, through any partition",
 			concedes: "for a moment, other regions lack new increments; no bound such as \"never below 0\" can be kept",
 			why: "Increments commute, so no region has to decide anything, and a write stays local. Last writer wins " +
 				"would lose one of two concurrent increments; an owner would add a round trip and gain nothing.",
 		},
 		{
-			name: workload.Tags, model: "OR-Set, add wins",
+			name: region.Tags, model: "OR-Set, add wins",
 			promises: "concurrent adds all stay; a removal removes only adds that its client's region had seen",
 			concedes: "a tag that is added and removed concurrently stays, and has to be removed again",
 			why:      "A user sees an unwanted tag and removes it; a tag that vanished is not noticed until it matters. So the add wins.",
 		},
 		{
-			name: workload.Prefs, model: "last writer wins, field by field",
+			name: region.Prefs, model: "last writer wins, field by field",
 			promises: "concurrent changes of different fields both stay; the rest as for profiles",
 			concedes: "one of two concurrent writes to the same field, as for profiles",
 			why:      "Two devices change two settings: a single value would lose one of them. By field, only a race for the same setting is left to the clock.",
 		},
 		{
-			name: workload.Text, model: "sequence CRDT (FugueMax), letter by letter",
+			name: region.Text, model: "sequence CRDT (FugueMax), letter by letter",
 			promises: "concurrent insertions all stay, each in one piece; a deletion removes only letters that its writer had seen",
 			concedes: "if two people rewrite one sentence concurrently, both versions stay side by side; each edit is answered with the whole text; a region that has started alone " +
 				"takes no edits until it has caught up with another one",
@@ -48,11 +48,20 @@ func classes() []class {
 				"that was typed separately, and deleted letters that are kept until every region has seen the deletion. For texts of one author, a profile is cheaper.",
 		},
 		{
-			name: workload.Handle, model: "linearizable: one region owns each shard and decides",
+			name: region.Handle, model: "linearizable: one region owns each shard and decides",
 			promises: "two clients never hold one name, and the loss of one region cannot undo an answer",
 			concedes: "the round trip to the owner, and one more until a peer stores the write; when the owner is lost, claims wait for 2 to 3 s; without a majority of the regions they get 503",
 			why: "Two users of one name cannot be merged: one would lose it after being told that it is theirs. Names are claimed once and read " +
 				"often, so the price is rarely paid.",
+		},
+		{
+			name: region.Stock, model: "bounded counter: each region sells from its share",
+			promises: "no more is taken than was added, through any partition; a take is a local commit while its region has rights",
+			concedes: "a region that is cut off sells only its share, and the others cannot sell that; a take that finds no rights waits for another region; " +
+				"after lost disks or a restore the region's share is frozen until a person has counted; a machine that is put back whole needs `pangea stock freeze`",
+			why: "A counter sells the last piece once in each region. A handle for each piece never does, but each sale waits for two other regions. " +
+				"Shares move before they run out, so nearly all takes are local. They wait at the end of a fast sale, when a gift of half a share is sold " +
+				"before the next one arrives, and after a cut, until the share of the region that is back has moved.",
 		},
 	}
 }

@@ -1,12 +1,10 @@
 package residency
 
 import (
-	"bytes"
-	"encoding/hex"
 	"fmt"
-	"math/rand/v2"
-	"strconv"
 	"sync"
+
+	"github.com/pangea-db/pangea/lab/search"
 )
 
 // Mark is what became of a text that no other text in the world contains.
@@ -29,24 +27,12 @@ const (
 	planted kind = "planted" // everywhere: the home does not withhold it
 )
 
-// marks are all that were sent. The text of one is a token, and its number.
+// marks are all that were sent.
 type marks struct {
-	token string
+	search.Token
 
 	mu   sync.Mutex
 	sent []Mark
-}
-
-// digits is how many the number of a mark has.
-const digits = 5
-
-func newMarks(seed uint64) *marks {
-	r := rand.New(rand.NewPCG(seed, 0))
-	token := make([]byte, 12)
-	for i := range token {
-		token[i] = byte('a' + r.IntN(26))
-	}
-	return &marks{token: string(token)}
 }
 
 // next is the text of a new mark.
@@ -55,10 +41,8 @@ func (m *marks) next(mark Mark) (text string, number int) {
 	defer m.mu.Unlock()
 	number = len(m.sent)
 	m.sent = append(m.sent, mark)
-	return m.text(number), number
+	return m.Marker(number), number
 }
-
-func (m *marks) text(number int) string { return fmt.Sprintf("%s%0*d", m.token, digits, number) }
 
 // keep notes that the home has acknowledged some.
 func (m *marks) keep(numbers []int, kept bool) {
@@ -83,34 +67,4 @@ func (m *marks) lose(from int) {
 	for i := range m.sent[from:] {
 		m.sent[from+i].Kept = false
 	}
-}
-
-// size is how many bytes the text of a mark has.
-func (m *marks) size() int { return len(m.token) + digits }
-
-// find adds the marks that a text contains.
-func (m *marks) find(text []byte, found map[int]bool) {
-	for {
-		i := bytes.Index(text, []byte(m.token))
-		if i < 0 || len(text) < i+m.size() {
-			return
-		}
-		if number, err := strconv.Atoi(string(text[i+len(m.token) : i+m.size()])); err == nil {
-			found[number] = true
-		}
-		text = text[i+len(m.token):]
-	}
-}
-
-// pattern is a regular expression for a mark in a row that Postgres shows: in hexadecimal if it is binary.
-func (m *marks) pattern() string {
-	return fmt.Sprintf(`(%s\d{%d}|%s(?:3\d){%[2]d})`, m.token, digits, hex.EncodeToString([]byte(m.token)))
-}
-
-// findShown adds the mark that the pattern has found.
-func (m *marks) findShown(text string, found map[int]bool) {
-	if raw, err := hex.DecodeString(text); err == nil {
-		text = string(raw)
-	}
-	m.find([]byte(text), found)
 }

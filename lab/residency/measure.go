@@ -9,13 +9,13 @@ import (
 
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/lab/experiment"
-	"github.com/pangea-db/pangea/local/stack"
+	"github.com/pangea-db/pangea/lab/search"
 	"github.com/pangea-db/pangea/region"
 )
 
 // measure goes through the stages, and then through one with a build that lacks the rule.
 func (f *Finding) measure(ctx context.Context, w *experiment.World, broken string) error {
-	m := newMarks(w.Seed())
+	m := &marks{Token: search.NewToken(w.Seed())}
 	tap, err := listen(ctx, w.Topology, m)
 	if err != nil {
 		return err
@@ -26,8 +26,7 @@ func (f *Finding) measure(ctx context.Context, w *experiment.World, broken strin
 		return err
 	}
 	defer c.close()
-	s := &search{World: w, marks: m, found: map[place]map[int]bool{}}
-	s.state = filepath.Dir(filepath.Dir(w.Parts.(*stack.Stack).LogFile("region-" + home)))
+	s := &findings{World: w, marks: m, found: map[place]map[int]bool{}}
 	t := &trial{World: w, Finding: f, clients: c}
 	if err := w.Change(ctx, pin); err != nil {
 		return err
@@ -67,7 +66,7 @@ func pin(root string) error {
 }
 
 // plant has eu write pinned keys with a build that does not withhold them.
-func (t *trial) plant(ctx context.Context, s *search, program string) error {
+func (t *trial) plant(ctx context.Context, s *findings, program string) error {
 	fault, err := t.Chaos().Swap([]string{home, program})
 	if err != nil {
 		return err
@@ -134,7 +133,7 @@ func (t *trial) miss(there map[int]bool) error {
 		if m.Route != "POST /counter" {
 			continue
 		}
-		answer, err := t.Regions[home].Ask(request.Read("counter", prefix+t.clients.marks.text(i)))
+		answer, err := t.Regions[home].Ask(request.Read("counter", prefix+t.clients.marks.Marker(i)))
 		if err != nil {
 			return err
 		}

@@ -178,7 +178,7 @@ func (t *trial) write(without ...string) {
 }
 
 // pass goes through one stage, and searches after it.
-func (t *trial) pass(ctx context.Context, s *search, of step) error {
+func (t *trial) pass(ctx context.Context, s *findings, of step) error {
 	begun, sent := time.Now(), t.clients.marks.count()
 	t.begin(of.name)
 	err := of.do(t, ctx)

@@ -67,7 +67,7 @@ func (t *tap) carry(link string, a, b net.Conn) {
 	var both sync.WaitGroup
 	for _, way := range [][2]net.Conn{{a, b}, {b, a}} {
 		both.Go(func() {
-			_, _ = io.Copy(way[0], &reader{Reader: way[1], look: func(text []byte) { t.look(link, text) }, overlap: t.marks.size() - 1}) // its end is that of the connection
+			_, _ = io.Copy(way[0], t.marks.Watch(way[1], func(text []byte) { t.look(link, text) })) // its end is that of the connection
 			a.Close()
 			b.Close()
 		})
@@ -116,5 +116,5 @@ func (t *tap) seen() map[string]map[int]bool {
 func (t *tap) look(link string, text []byte) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.marks.find(text, t.found[link])
+	t.marks.Find(text, t.found[link])
 }

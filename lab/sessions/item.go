@@ -48,10 +48,9 @@ func (i item) in(a request.Answer) bool {
 }
 
 // shown reports whether a region shows the item now.
-func (i item) shown(at *client.Client) (bool, error) { return i.answered(at, i.read()) }
+func (i item) shown(at *client.Client) (bool, error) { return i.answered(at.Ask(i.read())) }
 
-func (i item) answered(at *client.Client, read request.Request) (bool, error) {
-	a, err := at.Ask(read)
+func (i item) answered(a request.Answer, err error) (bool, error) {
 	if errors.Is(err, request.Reason("absent")) {
 		return false, nil
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strconv"
 	"sync"
 	"time"
 
@@ -68,6 +69,7 @@ type Count struct {
 	Mode    Mode   `json:"mode"`
 	Reads   int    `json:"reads"`
 	Stale   [4]int `json:"stale"`   // did not show the client's own write: of profiles, counters, tags, prefs
+	Back    int    `json:"back"`    // showed a counter at less than the same client had read
 	Refused int    `json:"refused"` // the region was not there yet, and said so
 	Failed  int    `json:"failed"`  // writes or reads without a good answer
 
@@ -95,7 +97,8 @@ func (c *Count) measure(ctx context.Context, w *experiment.World, keys string) {
 				at = w.Regions[home]
 			}
 			running.Go(func() {
-				for i := 0; i < writes && ctx.Err() == nil && c.writeAndRead(i, key, w.Regions[home], at); i++ {
+				var highest int64
+				for i := 0; i < writes && ctx.Err() == nil && c.writeAndRead(i, key, w.Regions[home], at, &highest); i++ {
 					bar.Step()
 				}
 			})
@@ -106,7 +109,7 @@ func (c *Count) measure(ctx context.Context, w *experiment.World, keys string) {
 
 // writeAndRead makes write i of a client, of the classes in turn, and reads it. It reports false when a write had no good
 // answer: what the client ought to read from then on, nobody knows.
-func (c *Count) writeAndRead(i int, key string, home, at *client.Client) bool {
+func (c *Count) writeAndRead(i int, key string, home, at *client.Client, highest *int64) bool {
 	classes := workload.Usual()
 	own := item{classes[i%len(classes)], key, i/len(classes) + 1}
 	told, err := home.Ask(own.write())
@@ -118,7 +121,11 @@ func (c *Count) writeAndRead(i int, key string, home, at *client.Client) bool {
 	if c.Mode == Vector {
 		read.MinVector = told.Vector
 	}
-	shown, err := own.answered(at, read)
+	answer, err := at.Ask(read)
+	if err == nil && own.class == workload.Counter {
+		c.noteCounter(answer, highest)
+	}
+	shown, err := own.answered(answer, err)
 	problem := (*request.Problem)(nil)
 	switch {
 	case errors.As(err, &problem) && problem.Status == http.StatusServiceUnavailable:
@@ -134,6 +141,15 @@ func (c *Count) writeAndRead(i int, key string, home, at *client.Client) bool {
 	return true
 }
 
+// noteCounter compares a counter with the highest value that its client has read.
+func (c *Count) noteCounter(a request.Answer, highest *int64) {
+	n, _ := strconv.ParseInt(string(a.Value), 10, 64) // what is no number shows nothing
+	if n < *highest {
+		c.add(&c.Back)
+	}
+	*highest = max(*highest, n)
+}
+
 func (c *Count) add(to *int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -145,13 +161,13 @@ func rywRecord(counts []*Count) *report.Record {
 		Title: "Reading one's own writes, in one region and across two",
 		About: "Each client writes a profile, a counter, a tag and a field in turn, on keys of its own, and reads each at once: " +
 			"one for every ordered pair of regions. Stale: the read does not show the write that was answered just before. " +
-			"Refused: the region says that it has not caught up (503), instead of answering.",
+			"Back: a counter shows less than the same client had read. Refused: the region says that it has not caught up (503), instead of answering.",
 		Figures: counts,
 	}
-	t := report.Table{Header: []string{"client", "reads", "stale", "refused", "failed"}}
+	t := report.Table{Header: []string{"client", "reads", "stale", "back", "refused", "failed"}}
 	for _, c := range counts {
 		r.Writes += uint64(c.Reads + c.Refused)
-		t.Add(string(c.Mode), c.Reads, fmt.Sprintf("%d (%.1f %%)", c.stale(), 100*float64(c.stale())/float64(max(c.Reads, 1))), c.Refused, c.Failed)
+		t.Add(string(c.Mode), c.Reads, fmt.Sprintf("%d (%.1f %%)", c.stale(), 100*float64(c.stale())/float64(max(c.Reads, 1))), c.Back, c.Refused, c.Failed)
 		c.claim(r.Of("").Headline())
 	}
 	r.Tables, r.Charts = []report.Table{t}, []report.Chart{rywChart(counts)}

@@ -7,4 +7,6 @@
 //
 // Lines that are added later are printed as they come, in the order of each file. The program tail
 // reads them, as it waits for files that do not exist yet or are replaced.
+//
+// ShowTrace shows the lines of one trace instead (package trace), from logs that were collected anywhere.
 package logview

@@ -106,7 +106,9 @@ func parsePostgres(text string) (l line, ok bool) {
 // parseJSON reads what zerolog, and so toxiproxy, writes.
 func parseJSON(text string) (l line, ok bool) {
 	var fields map[string]any
-	if err := json.Unmarshal([]byte(text), &fields); err != nil {
+	decoder := json.NewDecoder(strings.NewReader(text))
+	decoder.UseNumber() // or seq 1000000 would be 1e+06
+	if err := decoder.Decode(&fields); err != nil {
 		return l, false
 	}
 	for _, key := range slices.Sorted(maps.Keys(fields)) {

@@ -58,7 +58,7 @@ func routerSettings(r topology.Region, world topology.Topology) settings {
 	for _, other := range world.Regions {
 		needed.Regions = append(needed.Regions, topology.Region{Name: other.Name, Router: other.Router, HTTP: other.HTTP})
 	}
-	return settings{r.Here().Router, whole(needed)}
+	return settings{withSecurity(r.Here().Router, &world), whole(needed)}
 }
 
 // whole are settings that a part applies together.
@@ -73,6 +73,7 @@ func whole(world topology.Topology) map[string]string {
 // change is how the settings of a live part differ from those that it was started with, or has applied since.
 type change struct {
 	restart bool
+	alone   bool              // it and the parts that have restarted cannot talk, as only one side has TLS
 	follow  bool              // without a restart
 	was     map[string]string // what it follows
 }
@@ -91,7 +92,10 @@ func (s *Stack) changed(p part) (c change, err error) {
 	}
 	fixed, follows, able := strings.Cut(string(then), apart)
 	if same, _ := p.settings.fixedText(); !able || fixed != same {
-		return change{restart: true}, nil
+		var was security
+		_ = yaml.Unmarshal([]byte(fixed), &was) // settings that are no mapping have none
+		now := securityOf(s.topo)
+		return change{restart: true, alone: strings.HasPrefix(p.name, "region-") && (was.excludes(now) || now.excludes(was))}, nil
 	}
 	c.follow = true
 	return c, yaml.Unmarshal([]byte(follows), &c.was)

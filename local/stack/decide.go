@@ -11,6 +11,7 @@ import (
 	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/trust"
 )
 
 // decideWithin bounds the wait until the regions, which all serve, have agreed on who decides about handles.
@@ -41,7 +42,7 @@ func (s *Stack) undecided(ctx context.Context) error {
 	var said []region.WorldStatus
 	for _, r := range s.topo.Regions {
 		var w region.WorldStatus
-		err := request.Page(ctx, request.Direct(), "http://"+r.HTTP, "/world", &w)
+		err := request.Page(ctx, trust.Direct(s.topo), "http://"+r.HTTP, "/world", &w)
 		if problem := (*request.Problem)(nil); errors.As(err, &problem) && problem.Status == http.StatusNotFound {
 			return nil
 		}

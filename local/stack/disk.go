@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"syscall"
 
 	"github.com/pangea-db/pangea/local/process"
@@ -36,13 +37,15 @@ func (s *Stack) mountDisks(ctx context.Context) error {
 	return nil
 }
 
-// unmountDisks ends what mountDisks has made.
+// unmountDisks ends what mountDisks has made, also for regions that were removed since.
 func (s *Stack) unmountDisks(ctx context.Context) error {
-	for _, region := range s.topo.Names() {
-		dir := s.diskOf(region)
-		if _, err := os.Stat(dir); errors.Is(err, os.ErrNotExist) {
+	files, _ := os.ReadDir(s.clusters()) // there is none before the first start
+	for _, file := range files {
+		region, isDisk := strings.CutPrefix(file.Name(), "disk-")
+		if !isDisk {
 			continue
 		}
+		dir := s.diskOf(region)
 		unmounted := process.Run(exec.CommandContext(ctx, "umount", "-l", dir)) // fails after a restart of the machine too
 		if err := os.RemoveAll(dir); err != nil {
 			return errors.Join(fmt.Errorf("remove a small disk: %w", err), unmounted)

@@ -86,7 +86,7 @@ func (s *Stack) end(ctx context.Context, name string, report Report) error {
 	return nil
 }
 
-// Clean is Down, and deletes all data and logs. The built programs, and what a hunt has found, stay.
+// Clean is Down, and deletes all data and logs, and what Secure has begun. The built programs, and what a hunt has found, stay.
 func (s *Stack) Clean(ctx context.Context, report Report) error {
 	lock, err := s.lock(ctx, report)
 	if err != nil {
@@ -99,7 +99,10 @@ func (s *Stack) Clean(ctx context.Context, report Report) error {
 	if err := s.cleanFresh(ctx, report); err != nil {
 		return err
 	}
-	return s.removeState()
+	if err := s.removeState(); err != nil {
+		return err
+	}
+	return s.forgetTrust()
 }
 
 // removeState deletes all below .pangea but the programs and the lock, which is held.

@@ -13,6 +13,7 @@ import (
 	"github.com/pangea-db/pangea/local/process"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/region/trust"
 )
 
 // followWithin bounds how long a live part may take to apply a changed topology.yaml.
@@ -38,7 +39,7 @@ func reload[Page any](s *Stack, part, address, path string, read func(Page) bool
 		}
 		return poll.Until(ctx, 50*time.Millisecond, func() (bool, error) {
 			var page Page
-			err := request.Page(ctx, request.Direct(), "http://"+address, path, &page)
+			err := request.Page(ctx, trust.Direct(s.topo), "http://"+address, path, &page)
 			return err == nil && read(page), nil
 		})
 	}

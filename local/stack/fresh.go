@@ -61,12 +61,15 @@ func (s *Stack) Idle() error {
 	return nil
 }
 
-// separate is a world without external databases: each such region gets one of the stack's own.
+// separate is a world without external databases: each such region gets one of the stack's own. So it is with credentials.
 func separate(world *topology.Topology) (*topology.Topology, error) {
 	if len(world.NATS.URL) > 0 {
 		return nil, errors.New("a fresh stack has no NATS cluster, and takes nobody's: leave nats.url out of topology.yaml")
 	}
 	own := *world
+	if own.Trust != "" {
+		own.Trust = ownTrust
+	}
 	own.Regions = slices.Clone(world.Regions)
 	for i, r := range own.Regions {
 		if !r.External() {

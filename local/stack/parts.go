@@ -27,6 +27,8 @@ type part struct {
 	ready func(ctx context.Context) error
 	// settle, unless nil, completes the start of a part that is ready. It may be repeated.
 	settle func(ctx context.Context) error
+	// awaited, unless nil, reports whether the part is of no use before it has settled.
+	awaited func() bool
 	// follow, unless nil, has the live part apply a change of what it follows. was is what it followed before.
 	follow func(ctx context.Context, was map[string]string) error
 }
@@ -51,6 +53,7 @@ func (s *Stack) layOut() [][]part {
 }
 
 func (s *Stack) postgresPart(r topology.Region) part {
+	cluster := func() *postgres.Cluster { return s.cluster(r, postgres.Binaries{}) } // the first start places its data
 	return part{
 		name:      "postgres-" + r.Name,
 		addresses: []string{r.Postgres},
@@ -58,7 +61,9 @@ func (s *Stack) postgresPart(r topology.Region) part {
 		command: func(ctx context.Context, report func(string)) (*exec.Cmd, error) {
 			return s.postmaster(ctx, r, report)
 		},
-		ready: func(ctx context.Context) error { return s.cluster(r, postgres.Binaries{}).Ready(ctx) },
+		ready:   func(ctx context.Context) error { return cluster().Ready(ctx) },
+		settle:  func(ctx context.Context) error { return cluster().AllowReports(ctx) },
+		awaited: func() bool { return !cluster().Exists() },
 	}
 }
 
@@ -117,9 +122,10 @@ func (s *Stack) toxiproxyPart() part {
 			}
 			return cmd, err
 		},
-		ready:  answers("http://" + api + "/version"),
-		settle: links.Open(s.topo).Lay,
-		follow: s.layChanged,
+		ready:   answers("http://" + api + "/version"),
+		settle:  links.Open(s.topo).Lay,
+		awaited: func() bool { return true },
+		follow:  s.layChanged,
 	}
 }
 
@@ -149,7 +155,7 @@ func (s *Stack) witnessPart() part {
 	return part{
 		name:      region.Witness,
 		addresses: []string{at.HTTP, at.NATS},
-		settings:  settings{at, whole(others(*s.topo))},
+		settings:  settings{withSecurity(at, s.topo), whole(others(*s.topo))},
 		command: func(ctx context.Context, _ func(string)) (*exec.Cmd, error) {
 			return s.Program(ctx, "witness", "-topology", s.topologyFile(), "-data", s.state(region.Witness))
 		},

@@ -154,6 +154,8 @@ func TestDestroyTakesTheData(t *testing.T) {
 	if got := ask(t, http.MethodGet, "http://"+eu.HTTP+"/counter/kept"); !strings.Contains(got, `"value":2`) {
 		t.Fatalf("after the start: %s, want the value 2", got)
 	}
+	readsOnlyReports(t, us)
+	readsOnlyReports(t, eu)
 }
 
 func words(s string) []string { return strings.Fields(s) }

@@ -18,8 +18,8 @@ type PartStatus struct {
 	Address string `json:"address"`       // the first that it listens on
 	Pid     int    `json:"pid,omitempty"` // zero unless it is alive
 	State   State  `json:"state"`
-	Reason  string `json:"reason,omitempty"` // why it is not ready
-	Log     string `json:"log"`
+	Reason  string `json:"reason,omitempty"` // why it is not ready, or where a router sends its clients instead
+	Log     string `json:"log"`              // a file, or in a deployed world the command that shows it
 }
 
 type State string
@@ -30,11 +30,15 @@ const (
 	StatePaused   State = "paused"
 	StateDied     State = "died" // it was started, and nobody stopped it
 	StateDown     State = "down"
+	StateDegraded State = "degraded" // a deployed region serves, but lacks peers, their writes, or decisions about handles
 )
 
 // Status asks all parts at once. It answers within a few seconds, whatever state
 // they are in.
 func (s *Stack) Status(ctx context.Context) ([]PartStatus, error) {
+	if s.Deployed() {
+		return s.deployedStatus(ctx), nil
+	}
 	parts := slices.Concat(s.rows...)
 	all := make([]PartStatus, len(parts))
 	g, ctx := errgroup.WithContext(ctx)

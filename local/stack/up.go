@@ -3,6 +3,7 @@ package stack
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 
@@ -81,7 +82,7 @@ func (s *Stack) raise(ctx context.Context, row []part, changes map[string]change
 }
 
 // prepare returns the parts to start, and how topology.yaml has changed for those that run. It ends these only if
-// another part needs an address of theirs, and nothing unless the ports of all are free.
+// another part needs an address of theirs, or TLS comes or goes at once, and nothing unless the ports of all are free.
 func (s *Stack) prepare(ctx context.Context, report Report) (parts []part, changes map[string]change, err error) {
 	if err := s.link(); err != nil {
 		return nil, nil, err
@@ -100,6 +101,9 @@ func (s *Stack) prepare(ctx context.Context, report Report) (parts []part, chang
 		if err := s.checkCopy(); err != nil {
 			return nil, nil, err
 		}
+	}
+	if _, err := MakeCredentials(s.topo); err != nil {
+		return nil, nil, err
 	}
 	var outdated []string
 	changes = map[string]change{}
@@ -122,7 +126,11 @@ func (s *Stack) prepare(ctx context.Context, report Report) (parts []part, chang
 	if err := s.dismiss(ctx, s.abandoned(pids), report); err != nil {
 		return nil, nil, err
 	}
-	if inEachOthersWay(ctx, parts, pids) {
+	alone := slices.ContainsFunc(outdated, func(name string) bool { return changes[name].alone })
+	if alone { // one after the other, each would wait for its peers in vain
+		maps.DeleteFunc(changes, func(_ string, c change) bool { return c.restart })
+	}
+	if alone || inEachOthersWay(ctx, parts, pids) {
 		slices.Reverse(outdated) // the last that was started ends first
 		err = s.endAll(ctx, outdated, report)
 	}
@@ -134,11 +142,11 @@ func (s *Stack) Start(ctx context.Context, name string) error {
 	return s.alone(ctx, name, func(s *Stack, p part) error { return s.bring(ctx, p, silent) })
 }
 
-// Launch is Start, and returns once the part's process runs. toxiproxy has no links before it is ready, so
-// that one is waited for.
+// Launch is Start, and returns once the part's process runs. toxiproxy has no links before it is ready, and
+// a new database no role for reports, so these are waited for.
 func (s *Stack) Launch(ctx context.Context, name string) error {
 	return s.alone(ctx, name, func(s *Stack, p part) error {
-		if p.settle != nil {
+		if p.awaited != nil && p.awaited() {
 			return s.bring(ctx, p, silent)
 		}
 		return s.run(ctx, p, silent)

@@ -28,10 +28,12 @@ func (w *world) waitForOlder(t *testing.T) {
 	t.Helper()
 	regions := w.Topology().Regions
 	us, older := regions[0], regions[len(regions)-1]
-	w.say(t, "deletions and expiries wait for %s", older.Name)
+	w.say(t, "deletions, expiries and batches with handles wait for %s", older.Name)
 	w.write(t, older, `PUT /profile/stays "as it was"`, "X-Ack", "all", "Prefer", "wait=30")
-	w.clientSendsNothing(t, "http://"+older.HTTP)
-	w.clientSendsNothing(t, "http://"+older.Router)
+	for _, address := range []string{"http://" + older.HTTP, "http://" + older.Router} {
+		w.clientSendsNothing(t, address)
+		w.clientSendsNoAtomic(t, address)
+	}
 	install(t, w.bin(), w.new, "router")
 	if err := w.Kill("router-" + older.Name); err != nil {
 		t.Fatal(err)
@@ -39,6 +41,7 @@ func (w *world) waitForOlder(t *testing.T) {
 	w.lab(t, "up")
 	for _, at := range []topology.Region{us, routerOf(us), routerOf(older)} {
 		w.refusedFor(t, at, older.Name)
+		w.atomicBesideOlder(t, at)
 	}
 	w.write(t, routerOf(older), "POST /counter/goes-on/incr")
 	w.check(t, data{once: w.once(t), rows: map[string]string{"/profile/stays": `{"key":"stays","value":"as it was"}` + "\n"}})

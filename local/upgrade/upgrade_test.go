@@ -21,6 +21,7 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/internal/testkit/stacktest"
+	"github.com/pangea-db/pangea/region"
 )
 
 func TestMain(m *testing.M) {
@@ -35,7 +36,7 @@ const stay = 20 * time.Second
 
 // A world of a release is upgraded region after region, under load; before the last one, another goes
 // back, and forth again. Nothing that clients were told is contradicted, and then the regions agree.
-// Deletions and expiries wait for the last region.
+// Deletions, expiries and atomic batches with handles wait for the last region. Then the world changes to TLS.
 func TestUpgrade_FromARelease(t *testing.T) {
 	for _, from := range []release{{commit: "be7cf63"}, {commit: "210faf3", texts: true}} {
 		t.Run(from.commit, func(t *testing.T) { upgrade(t, from) })
@@ -45,11 +46,11 @@ func TestUpgrade_FromARelease(t *testing.T) {
 func upgrade(t *testing.T, from release) {
 	ctx, stop := signal.NotifyContext(t.Context(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	ctx, cancel := context.WithTimeout(ctx, 8*time.Minute)
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Minute)
 	defer cancel()
 	w := start(t, ctx, from)
 	data := w.fill(t, from.texts)
-	end := w.load(t)
+	end := w.load(t, "load-")
 	to := func(name, build, what string) {
 		t.Helper()
 		w.say(t, "%s goes on as %s", name, what)
@@ -70,26 +71,34 @@ func upgrade(t *testing.T, from release) {
 		t.Errorf("the regions have not agreed: %s", world)
 	}
 	w.say(t, "judging what clients were told")
-	w.judge(t, end())
+	h := end()
+	h.Header.Ledgers["us"] = append(h.Header.Ledgers["us"], // what waitForOlder has written beside the load
+		region.LedgerRow{Origin: "us", Class: "counter", Committed: 7}, region.LedgerRow{Origin: "us", Class: "profile", Committed: 1})
+	w.judge(t, h)
 	w.write(t, w.Topology().Regions[0], "POST /conflicts/"+data.lost+"/restore")
 	if got := w.read(t, w.Topology().Regions[0], "/profile/both"); strings.TrimSpace(got) != `{"key":"both","value":"lost"}` {
 		t.Errorf("the lost write is restored as %s", got)
 	}
 	w.deletes(t)
+	w.claimsOnce(t)
 	w.lab(t, "verify")
+	if from.commit == "210faf3" {
+		w.write(t, w.Topology().Regions[0], "DELETE /profile/stays") // or a region would, while its books are compared with the next load
+		w.changesToTLS(t)
+	}
 	w.say(t, "done")
 }
 
 // load begins to write and read every class, by clients that move between the regions. The function
 // that it returns ends that.
-func (w *world) load(t *testing.T) func() *history.History {
+func (w *world) load(t *testing.T, prefix string) func() *history.History {
 	t.Helper()
 	mix, err := workload.ParseMix("counter=30,profile=20,tags=20,prefs=20,handle=30")
 	if err != nil {
 		t.Fatal(err)
 	}
 	load, err := gen.New(gen.Config{
-		Workload: workload.Config{Seed: 1, Keys: 1000, Zipf: 1.1, Mix: mix, Reads: 30, Prefix: "load-"},
+		Workload: workload.Config{Seed: 1, Keys: 1000, Zipf: 1.1, Mix: mix, Reads: 30, Prefix: prefix},
 		Rate:     150, Duration: time.Hour, Hop: 0.2, Vector: true, // it is stopped before
 		Places: gen.Routers(w.Topology()), Regions: gen.Regions(w.Topology()),
 	})

@@ -109,5 +109,5 @@ func (g growth) advice(now time.Time) string {
 	if len(growing) > 0 {
 		return "writers are still active in " + strings.Join(growing, " and ") + ": stop them and repeat"
 	}
-	return "nobody writes any more: look for dead regions and cut links with `pangea chaos status`"
+	return "nobody writes any more: look for dead regions and cut links with `pangea status`, and on one machine with `pangea chaos status`"
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/trust"
 )
 
 // ErrDiverged means that regions with equal vectors hold different state, which violates I7.
@@ -23,13 +24,13 @@ var ErrDiverged = errors.New("the regions have diverged")
 // Compare waits until the regions, given by name and base URL, have equal vectors, and
 // compares the digests of every class. The report says whether they differ, and in which
 // keys. An error means that they could not be compared before ctx ended. Progress goes to out.
-func Compare(ctx context.Context, regions map[string]string, out io.Writer) (Report, error) {
+func Compare(ctx context.Context, tool trust.Tool, regions map[string]string, out io.Writer) (Report, error) {
 	transport := &http.Transport{}
 	defer transport.CloseIdleConnections()
 	v := &verifier{
 		regions: regions,
 		names:   slices.Sorted(maps.Keys(regions)),
-		client:  &http.Client{Transport: transport},
+		client:  tool.Client(transport),
 		out:     out,
 	}
 	digests, err := v.settledDigests(ctx)

@@ -20,6 +20,7 @@ import (
 	"github.com/pangea-db/pangea/internal/testkit/leaktest"
 	"github.com/pangea-db/pangea/internal/testkit/stacktest"
 	"github.com/pangea-db/pangea/local/verify"
+	"github.com/pangea-db/pangea/region/trust"
 )
 
 // answers is what a region says: its vector, asked for the n-th time, and the
@@ -98,7 +99,7 @@ func run(t *testing.T, timeout time.Duration, us, eu, ap answers) (verify.Report
 
 // compare writes what the command prints.
 func compare(ctx context.Context, regions map[string]string, out io.Writer) (verify.Report, error) {
-	report, err := verify.Compare(ctx, regions, out)
+	report, err := verify.Compare(ctx, trust.Tool{}, regions, out)
 	if err != nil {
 		return report, err
 	}

@@ -19,6 +19,7 @@ const (
 	plainJSON   = "application/json"
 	problemJSON = "application/problem+json"
 	lineJSON    = "application/x-ndjson"
+	eventStream = "text/event-stream"
 	binary      = "application/octet-stream"
 )
 

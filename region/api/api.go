@@ -15,8 +15,12 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/httpserver"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/feed"
 	"github.com/pangea-db/pangea/region/handles"
+	"github.com/pangea-db/pangea/region/rights"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/region/trace"
+	"github.com/pangea-db/pangea/region/trust"
 )
 
 // Writer commits writes. An error that wraps region.ErrUnavailable had no effect,
@@ -57,6 +61,8 @@ type Books interface {
 type Config struct {
 	Region   string
 	Topology func() *topology.Topology // the present one
+	// Trust says who is admitted. Defaults to everybody.
+	Trust *trust.Trust
 	// Timeout bounds a request for state, besides the waits that the client asked for.
 	// Defaults to 10s.
 	Timeout time.Duration
@@ -82,7 +88,7 @@ type Config struct {
 	// default to none and to nothing.
 	Registerer prometheus.Registerer
 	Gatherer   prometheus.Gatherer
-	// Logger hears of errors that no client can be blamed for. Defaults to silence.
+	// Logger hears of errors that no client can be blamed for, and of traced requests. Defaults to silence.
 	Logger *slog.Logger
 }
 
@@ -112,7 +118,9 @@ type Parts struct {
 	Reader    Reader
 	Positions Positions
 	Handles   *handles.Handles
+	Rights    *rights.Rights
 	Books     Books
+	Feed      *feed.Feed
 	// Log reads entries of any log that the region holds, from one on, up to about
 	// maxBytes of them. region.ErrTrimmed says that the first one is no longer kept.
 	Log func(ctx context.Context, origin crdt.Origin, from uint64, maxBytes int) ([]region.Record, error)
@@ -122,6 +130,13 @@ type Parts struct {
 	Snapshot func(ctx context.Context, peer string, w io.Writer) error
 	Status   func(context.Context) (region.Status, error)
 	World    func() region.WorldStatus
+	// Erasure says how far one has come, if the region knows it.
+	Erasure func(ctx context.Context, id string) (status region.ErasureStatus, known bool, err error)
+	// Erasures lists some that are not done, and reports whether there are more.
+	Erasures func(context.Context) (list []region.ErasureStatus, more bool, err error)
+	// Releaser names the region that releases frozen stock. Freeze has this one give up its till, which it returns.
+	Releaser func() string
+	Freeze   func(context.Context) (crdt.Origin, error)
 }
 
 // API answers the requests to a region.
@@ -132,8 +147,10 @@ type API struct {
 	nowhere   *resource // counts requests that match no route
 	calls     sync.Pool
 	deadlines *deadlines
+	serving   context.Context         // ends when the region begins to stop
 	spelled   atomic.Pointer[spelled] // the last vector in an answer
 	metrics   *metrics
+	tracer    *trace.Tracer
 	batches   chan struct{} // holds a value per part that is being committed
 	donations chan struct{} // holds a value per snapshot being sent
 }
@@ -144,7 +161,9 @@ func New(cfg Config, parts Parts) *API {
 	a := &API{
 		Parts: parts, cfg: cfg,
 		deadlines: newDeadlines(context.Background()),
+		serving:   context.Background(),
 		metrics:   newMetrics(cfg.Registerer),
+		tracer:    trace.New(cfg.Logger),
 		batches:   make(chan struct{}, cfg.Batches),
 		donations: make(chan struct{}, maxDonations),
 	}

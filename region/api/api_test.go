@@ -50,7 +50,8 @@ func build(t testing.TB, m *fakeregion.Region, cfg api.Config, change func(*api.
 		cfg.Topology = world
 	}
 	parts := api.Parts{
-		Writer: m, Reader: m, Positions: m, Handles: h, Books: m, Log: m.Log, Snapshot: m.Snapshot, Status: m.Status,
+		Writer: m, Reader: m, Positions: m, Handles: h, Books: m, Log: m.Log, Snapshot: m.Snapshot, Status: m.Status, Erasure: m.Erasure, Erasures: m.Erasures,
+		Rights: m.Rights(), Releaser: m.Releaser, Freeze: m.Freeze,
 	}
 	change(&parts)
 	return api.New(cfg, parts)

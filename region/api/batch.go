@@ -2,6 +2,7 @@ package api
 
 import (
 	"bytes"
+	"cmp"
 	"io"
 	"net/http"
 	"time"
@@ -22,15 +23,19 @@ const (
 // many clients send all of it before they read any answer, and a server that does
 // otherwise would stand still with them.
 func (c *call) batch() error {
-	if err := c.checkBatch(); err != nil {
+	atomic, err := c.isAtomic()
+	if err := cmp.Or(err, c.checkBatch()); err != nil {
 		return err
 	}
-	b := batch{call: c, rest: bytes.TrimSpace(c.raw)}
+	b := batch{call: c, atomic: atomic, rest: bytes.TrimSpace(c.raw)}
+	if atomic {
+		return b.atomically()
+	}
 	if err := b.turn(); err != nil {
 		return err
 	}
 	c.version = &spelled{}
-	b.next()
+	b.next(batchPart)
 	b.part()
 	c.head(http.StatusOK, lineJSON)
 	if len(b.rest) > 0 {
@@ -52,15 +57,16 @@ func (c *call) checkBatch() error {
 // batch is a batch under way.
 type batch struct {
 	*call
-	rest  []byte // lines not taken yet
-	taken int    // lines taken
-	lines []line // of this part
+	atomic bool   // all lines are written, or none
+	rest   []byte // lines not taken yet
+	taken  int    // lines taken
+	lines  []line // of this part
 }
 
-// next takes the lines of one part, leaving out blank ones.
-func (b *batch) next() bool {
+// next takes up to n lines, leaving out blank ones.
+func (b *batch) next(n int) bool {
 	b.lines = b.lines[:0]
-	for len(b.rest) > 0 && len(b.lines) < batchPart {
+	for len(b.rest) > 0 && len(b.lines) < n {
 		var text []byte
 		text, b.rest, _ = bytes.Cut(b.rest, []byte{'\n'})
 		if text = bytes.TrimSpace(text); len(text) > 0 {
@@ -73,7 +79,11 @@ func (b *batch) next() bool {
 
 // turn waits until few enough batches commit a part. A slow client takes its answers between two turns.
 func (b *batch) turn() error {
-	ctx := b.api.deadlines.after(b.api.cfg.Timeout, time.Now())
+	wait := b.api.cfg.Timeout
+	if !b.streams { // a router waits no longer than that for the turn and the commit together
+		wait /= 5
+	}
+	ctx := b.api.deadlines.after(wait, time.Now())
 	select {
 	case b.api.batches <- struct{}{}:
 		return nil
@@ -90,7 +100,7 @@ func (b *batch) send(w io.Writer) error {
 		if _, err := w.Write(b.out); err != nil {
 			return err
 		}
-		if !b.next() {
+		if !b.next(batchPart) {
 			return b.trail()
 		}
 		if err := b.turn(); err != nil {
@@ -146,8 +156,8 @@ func (b *batch) answers() {
 }
 
 func (b *batch) commit(writes []region.Write) {
-	ctx := b.api.deadlines.after(b.api.cfg.Timeout+b.cond.ackWait, time.Now())
-	results, errs := b.api.Writer.DoAll(ctx, writes)
+	ctx := b.trace.Into(b.api.deadlines.after(b.api.cfg.Timeout+b.cond.ackWait, time.Now()))
+	results, errs := b.api.Rights.SellEach(ctx, writes, time.Now().Add(b.cond.ackWait), b.api.Writer.DoAll)
 	entries, i := crdt.Vector{}, 0
 	for n := range b.lines {
 		if l := &b.lines[n]; l.err == nil {
@@ -177,6 +187,9 @@ func (b *batch) answer(l *line) {
 	if l.err == nil {
 		if l.w.Op == region.IncrCounter {
 			out = appendCount(append(out, `,"value":`...), l.res.Value)
+		}
+		if l.w.Class() == region.Stock {
+			out = appendLevel(out, region.LevelOf(l.res.Value))
 		}
 		if l.res.Replayed {
 			out = append(out, `,"replayed":true`...)

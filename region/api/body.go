@@ -88,6 +88,13 @@ func (c *call) noRoomToAnswer() error {
 // identify binds the idempotency key to this very request.
 func (c *call) identify() {
 	if c.cond.once.Key != "" {
-		c.cond.once.Hash = region.Checksum{}.Next([]byte(c.method() + " " + c.uri)).Next(c.raw)
+		c.identifyAs(c.method() + " " + c.uri)
+	}
+}
+
+// identifyAs binds the idempotency key to the body and a request line.
+func (c *call) identifyAs(request string) {
+	if c.cond.once.Key != "" {
+		c.cond.once.Hash = region.Checksum{}.Next([]byte(request)).Next(c.raw)
 	}
 }

@@ -9,6 +9,9 @@ import (
 	"time"
 
 	"github.com/valyala/fasthttp"
+
+	"github.com/pangea-db/pangea/region/trace"
+	"github.com/pangea-db/pangea/region/trust"
 )
 
 // call is one request. Calls and requests are reused with their buffers: what outlives a
@@ -21,6 +24,9 @@ type call struct {
 
 	resource *resource
 	op       *operation // nil if it has none
+	caller   trust.Caller
+	trace    *trace.Request // nil if it has none
+	problem  string         // the name of the one that it has failed with
 
 	uri      string // path and query, as sent
 	key      string
@@ -56,6 +62,7 @@ func (c *call) end(panicked bool) {
 	if c.release != nil {
 		c.release()
 	}
+	c.endTrace()
 	if c.op != nil && c.op.latency != nil {
 		c.op.latency.Observe(time.Since(c.start).Seconds())
 	}
@@ -111,7 +118,7 @@ func (c *call) run() error {
 			return err
 		}
 	}
-	c.ctx = c.api.deadlines.after(c.api.timeout(op)+c.cond.patience(), c.start)
+	c.ctx = c.trace.Into(c.api.deadlines.after(c.api.timeout(op)+c.cond.patience(), c.start))
 	err := c.perform(op)
 	if op.touch < writeBatch && !op.atOwner {
 		return c.upToDate(err)
@@ -133,7 +140,7 @@ func (c *call) ready() error {
 // receive reads the body. That may take a slow client long: the time for the answer begins after it.
 func (c *call) receive() error {
 	most := limit(c.op.touch == writeText)
-	if c.op.touch == writeBatch || c.op.touch == readLines {
+	if c.op.touch <= writeBatch {
 		most = maxBatch
 	}
 	if err := c.readBody(most); err != nil {

@@ -16,6 +16,7 @@ type Reader interface {
 	Prefs(ctx context.Context, key string) (fields []region.Field, ok bool, err error)
 	// Text reads a text, and a vector that names what it shows: later entries are not edits of it.
 	Text(ctx context.Context, key string) (value string, at crdt.Vector, err error)
+	Stock(ctx context.Context, key string) (crdt.Stock, error)
 	Expires(ctx context.Context, ref region.Ref) (region.Expiry, error)
 	// List and Read read several records at one moment, up to about maxBytes.
 	List(ctx context.Context, r region.Range, maxBytes int) (region.Page, error)
@@ -40,6 +41,9 @@ func classRoutes() []route {
 		{"GET", "/handle/{name}", readState, (*call).getHandle},
 		{"PUT", "/handle/{name}", writeState, (*call).putHandle},
 		{"DELETE", "/handle/{name}", writeState, (*call).deleteHandle},
+		{"GET", "/stock/{key}", readState, (*call).getStock},
+		{"POST", "/stock/{key}/add", writeState, func(c *call) error { return c.changeStock(region.AddStock) }},
+		{"POST", "/stock/{key}/take", writeState, func(c *call) error { return c.changeStock(region.TakeStock) }},
 	}
 }
 
@@ -55,17 +59,18 @@ const (
 	lineDelete
 	lineInsert
 	lineSeen
+	lineClaimant
 	lineExpires
 	lineIfMatch
 	lineMembers
 )
 
 func readLine(doc []byte) (values, error) {
-	return read(doc, "id", "key", "op", "by", "tag", "value", "at", "delete", "insert", "seen", "expires", "if_match")
+	return read(doc, "id", "key", "op", "by", "tag", "value", "at", "delete", "insert", "seen", "claimant", "expires", "if_match")
 }
 
-// lineOps are those of opWrite. Handles have none: their owner may be elsewhere.
-const lineOps = "counter.incr, counter.decr, profile.put, tags.add, tags.remove, prefs.patch, text.splice, or the class and .delete"
+// lineOps are those of opWrite.
+const lineOps = "counter.incr, counter.decr, profile.put, tags.add, tags.remove, prefs.patch, text.splice, handle.put, stock.add, stock.take, or the class and .delete"
 
 // opWrite makes a write of the members that a line's op has use for, and takes them. w.Op is 0 if there is no such op.
 func opWrite(op []byte, in *values) (w region.Write, err error) {
@@ -89,6 +94,16 @@ func opWrite(op []byte, in *values) (w region.Write, err error) {
 		w.Member, err = named("tag", in.take(lineTag))
 	case `"text.splice"`:
 		w, err = splice(in.take(lineAt), in.take(lineDelete), in.take(lineInsert), in.take(lineSeen))
+	case `"stock.add"`, `"stock.take"`:
+		if w.Op = region.AddStock; string(op) == `"stock.take"` {
+			w.Op = region.TakeStock
+		}
+		w.By, err = pieces(in.take(lineBy))
+	case `"handle.put"`, `"handle.delete"`:
+		if w.Op = region.ClaimHandle; string(op) == `"handle.delete"` {
+			w.Op = region.ReleaseHandle
+		}
+		w.Value, err = named("claimant", in.take(lineClaimant))
 	default:
 		if w.Of = deletionOf(op); w.Of == 0 {
 			return w, impossible.because(`Send "op" as %s.`, lineOps)
@@ -114,6 +129,9 @@ func (c *call) appendItem(b []byte, item *region.Item) []byte {
 		return appendFields(append(b, `,"value":`...), item.Parts)
 	case region.Text:
 		return appendString(append(b, `,"text":`...), item.Value())
+	case region.Stock:
+		stock, _ := crdt.ParseStock(item.Value()) // none if it was never added to
+		return c.appendStock(b, stock)
 	case region.Handle:
 		b = appendString(append(b, `,"name":`...), item.Key)
 		b = appendString(append(b, `,"claimant":`...), item.Value())

@@ -17,12 +17,17 @@ func (c *call) commit(w region.Write) (region.Result, error) {
 	}
 	c.committed(result.Vector, result.Replayed)
 	c.tellExpiry(result.Expires)
+	return result, c.waitFor(&result)
+}
+
+// waitFor waits until the peers that the client asked for store a write.
+func (c *call) waitFor(result *region.Result) error {
 	if !c.cond.ack.byPeers() {
-		return result, nil
+		return nil
 	}
 	entries := crdt.Vector{}
-	c.dependsOn(entries, &result)
-	return result, c.waitStored(entries)
+	c.dependsOn(entries, result)
+	return c.waitStored(entries)
 }
 
 func (c *call) committed(v crdt.Vector, replayed bool) {

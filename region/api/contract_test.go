@@ -53,7 +53,7 @@ type step struct {
 // keepsContract runs every case against the region at base, and holds what is sent and
 // answered against the interface's description.
 func keepsContract(t *testing.T, base string) {
-	cases := slices.Concat(valueCases(), handleCases(), keyCases(), bodyCases(), routeCases(), headerCases(), onceCases(), batchCases(), listCases(), readCases(), accountCases())
+	cases := slices.Concat(valueCases(), handleCases(), keyCases(), bodyCases(), routeCases(), headerCases(), onceCases(), batchCases(), listCases(), readCases(), accountCases(), erasureCases(), stockCases())
 	for i, c := range cases {
 		t.Run(c.Name, func(t *testing.T) {
 			fill := strings.NewReplacer("{key}", "contract-"+strconv.Itoa(i))

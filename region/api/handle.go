@@ -2,6 +2,7 @@ package api
 
 import (
 	"bytes"
+	"errors"
 	"net/http"
 	"net/url"
 	"strings"
@@ -77,7 +78,7 @@ func (c *call) decide(op region.Op, claimant string) error {
 
 // askOwner has the owner of the handle answer. While that changes, it tries again.
 func (c *call) askOwner(answer func(handles.Peers) (region.Result, error)) error {
-	forwarded := c.req.Request.Header.Peek(handles.ForwardedHeader) != nil
+	forwarded := c.isForwarded()
 	for asked := c.key; ; {
 		err := c.rename(asked)
 		if err == nil {
@@ -122,28 +123,38 @@ func (c *call) answerOrForward(forwarded bool, answer func(handles.Peers) (regio
 }
 
 func (c *call) forward(onward bool) error {
+	reply, err := c.api.Handles.Forward(c.ctx, c.forwarded(onward), c.key, c.cond.patience())
+	if err != nil {
+		return err
+	}
+	passed := []string{"Content-Type", "X-Version-Vector", "Idempotency-Replayed", "Retry-After"}
+	if onward {
+		passed = append(passed, handles.PositionHeader)
+	}
+	c.relay(reply, passed...)
+	return nil
+}
+
+// forwarded is the request as another region gets it.
+func (c *call) forwarded(onward bool) handles.Forwarded {
 	request := handles.Forwarded{Method: c.method(), URI: c.uri, Header: http.Header{}, Body: bytes.Clone(c.raw), Onward: onward}
 	for _, name := range handles.ForwardedHeaders() {
 		for _, value := range c.req.Request.Header.PeekAll(name) {
 			request.Header.Add(name, string(value))
 		}
 	}
-	reply, err := c.api.Handles.Forward(c.ctx, request, c.key, c.cond.patience())
-	if err != nil {
-		return err
-	}
+	return request
+}
+
+// relay answers with the reply of another region, and some of its headers.
+func (c *call) relay(reply handles.Reply, headers ...string) {
 	c.req.SetStatusCode(reply.Status)
-	passed := []string{"Content-Type", "X-Version-Vector", "Idempotency-Replayed", "Retry-After"}
-	if onward {
-		passed = append(passed, handles.PositionHeader)
-	}
-	for _, name := range passed {
+	for _, name := range headers {
 		if values := reply.Header[name]; values != nil {
 			c.req.Response.Header.Set(name, values[0])
 		}
 	}
 	c.req.Response.SetBodyRaw(reply.Body)
-	return nil
 }
 
 // handle answers with the result of an owner, or of the local copy.
@@ -154,14 +165,8 @@ func (c *call) handle(r region.Result, err error) error {
 	if err != nil {
 		return err
 	}
-	owner := c.api.Handles.Owner(c.key)
-	switch r.Outcome {
-	case region.Taken:
-		p := taken.because("Choose another handle, or let its holder release it.")
-		p.owner, p.claimant = owner, r.Value
-		return p
-	case region.Free:
-		return c.missing(region.Ref{Class: region.Handle, Key: c.key})
+	if err := c.denial(c.key, r); err != nil {
+		return err
 	}
 	c.open("name", "claimant")
 	if r.Value == "" {
@@ -169,9 +174,42 @@ func (c *call) handle(r region.Result, err error) error {
 	} else {
 		c.out = appendString(c.out, r.Value)
 	}
-	c.out = appendString(append(c.out, `,"owner":`...), owner)
+	c.out = appendString(append(c.out, `,"owner":`...), c.api.Handles.Owner(c.key))
 	if r.Outcome == region.Created {
 		return c.finish(http.StatusCreated)
 	}
 	return c.finish(http.StatusOK)
+}
+
+// denial returns the problem of a handle that is taken, or free; nil for other outcomes.
+func (c *call) denial(name string, r region.Result) error {
+	switch r.Outcome {
+	case region.Taken:
+		p := taken.because("Choose another handle, or let its holder release it.")
+		p.owner, p.claimant = c.api.Handles.Owner(name), r.Value
+		return p
+	case region.Free:
+		return c.missing(region.Ref{Class: region.Handle, Key: name})
+	}
+	return nil
+}
+
+// handleProblem is the answer to a handle about which nobody decides now; nil if err is another one.
+func handleProblem(err error) *problem {
+	if e, ok := errors.AsType[*handles.Undecided](err); ok {
+		return undecided.because("Nothing was written: %s. Try again later, or read the local copy with ?consistency=eventual.", e.Why)
+	}
+	if r, ok := errors.AsType[*region.Reservation](err); ok {
+		p := reserved.because("Nothing was written: only %s knows whether its batch has the handle, and does not say so now. "+
+			"Try again when that region is back, or removed from the world.", r.For.Region())
+		p.region = r.For.Region()
+		return p
+	}
+	if errors.Is(err, region.ErrContradicts) {
+		return impossible.because("Claim a handle only after a line that releases it, and release it only as the claimant that holds it by then.")
+	}
+	if errors.Is(err, region.ErrContended) {
+		return busy.because("Nothing was written: too many want a handle at once, try again in a second.")
+	}
+	return nil
 }

@@ -69,6 +69,12 @@ func (c *call) parseLife() (err error) {
 
 // lineLife adds to a write what its line says about the record, or else the headers of the batch.
 func (c *call) lineLife(w *region.Write, expires, match []byte) (err error) {
+	if !w.Class().Deletable() {
+		if given(expires) || given(match) {
+			return malformed.because(`Leave out "expires" and "if_match": a handle is held until its claimant releases it, and a stock does not end.`)
+		}
+		return nil
+	}
 	if w.MustExist = c.cond.mustExist; w.Op != region.DeleteRecord {
 		w.Expires = c.cond.expires
 	}

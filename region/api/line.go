@@ -2,6 +2,7 @@ package api
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 	"strconv"
 
@@ -34,10 +35,13 @@ func (b *batch) parse(raw []byte) (l line) {
 			err = b.lineLife(&l.w, expires, match)
 		}
 	}
-	if err == nil {
-		err = b.api.stays(l.w.Key)
+	switch l.err = err; {
+	case b.atomic: // it has one home, and one idempotency key
+	case l.w.Op == region.ClaimHandle || l.w.Op == region.ReleaseHandle:
+		l.err = impossible.because("Send a batch with handles as POST /batch?atomic=true.")
+	case err == nil:
+		l.w.Once, l.err = b.once(l.id, raw), b.api.stays(l.w.Key)
 	}
-	l.w.Once, l.err = b.once(l.id, raw), err
 	return l
 }
 
@@ -86,8 +90,8 @@ func lineWrite(in values) (region.Write, error) {
 		return w, impossible.because("Leave out the members that %s has no use for.", op)
 	}
 	w.Key, _ = nameIn(key)
-	if err := checkKey(w.Key); err != nil {
-		return w, err
+	if w.Class() == region.Handle { // form C may be longer
+		err = cmp.Or(checkKey(region.Fold(w.Key)), err)
 	}
-	return w, err
+	return w, cmp.Or(checkKey(w.Key), err)
 }

@@ -41,7 +41,7 @@ func (c *call) list(class region.Class) error {
 	c.at(page.Vector)
 	c.out = c.appendItems(append(c.out[:0], '{'), page)
 	if class.Pinnable() {
-		c.out = c.appendPinned(c.out, r.Prefix)
+		c.out = c.appendElsewhere(c.out, c.api.cfg.Topology().Pins.Overlapping(r.Prefix))
 	}
 	c.out = append(c.appendVersionOf(c.out, class), '}')
 	c.send(http.StatusOK, plainJSON)
@@ -108,9 +108,8 @@ func (c *call) appendItems(b []byte, page region.Page) []byte {
 	return b
 }
 
-// appendPinned appends the member pinned if keys with the prefix stay in other regions.
-func (c *call) appendPinned(b []byte, prefix string) []byte {
-	pins := c.api.cfg.Topology().Pins.Overlapping(prefix)
+// appendElsewhere appends the member pinned if some of the pins are to other regions.
+func (c *call) appendElsewhere(b []byte, pins region.Pins) []byte {
 	var homes []region.Field
 	for _, pinned := range slices.Sorted(maps.Keys(pins)) {
 		if home := pins[pinned]; home != c.api.cfg.Region {

@@ -57,7 +57,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 	if reg != nil {
 		reg.MustRegister(m.compared)
 	}
-	for _, k := range []kind{internal, busy, unavailable, notReady, notCaughtUp, ownerAway, unknown, notConfirmed} {
+	for _, k := range []kind{internal, busy, unavailable, notReady, notCaughtUp, ownerAway, reserved, rightsAway, unknown, notConfirmed} {
 		m.problems.WithLabelValues(k.name)
 	}
 	return m

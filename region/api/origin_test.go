@@ -33,7 +33,7 @@ func sharing(resp *http.Response) []string {
 	return slices.Concat(resp.Header["Access-Control-Allow-Origin"], vary, resp.Header["Access-Control-Expose-Headers"])
 }
 
-var open = []string{site, "Origin", "X-Version-Vector, X-Served-By, X-Routed-By, Idempotency-Replayed, Preference-Applied, Retry-After, X-Expires, X-Format"}
+var open = []string{site, "Origin", "X-Version-Vector, X-Served-By, X-Routed-By, Idempotency-Replayed, Preference-Applied, Retry-After, X-Expires, X-Format, X-Repeated, X-Pinned-To"}
 
 func TestOrigins_PagesMayWriteAndReadAnswers(t *testing.T) {
 	base, _ := shared(t)
@@ -88,7 +88,7 @@ func TestOrigins_Preflight(t *testing.T) {
 			t.Errorf("%s: got %+v %s, %v", path, resp, body, err)
 		}
 		for name, want := range map[string]string{
-			"Methods": methods, "Headers": "Content-Type, Content-Encoding, Prefer, X-Min-Version-Vector, X-Ack, Idempotency-Key, X-Only-Region, X-Expires, If-Match", "Max-Age": "7200",
+			"Methods": methods, "Headers": "Authorization, Content-Type, Content-Encoding, Prefer, X-Min-Version-Vector, X-Ack, Idempotency-Key, X-Only-Region, X-Expires, If-Match, Last-Event-ID, traceparent, tracestate", "Max-Age": "7200",
 		} {
 			if name != "Max-Age" {
 				name = "Allow-" + name

@@ -20,38 +20,45 @@ type kind struct {
 }
 
 var (
-	malformed    = kind{400, "malformed", "The request cannot be read"}
-	badKey       = kind{400, "bad-key", "The key is not usable"}
-	crossOrigin  = kind{403, "cross-origin", "The request comes from another site"}
-	noRoute      = kind{404, "no-route", "There is no such route"}
-	absent       = kind{404, "absent", "Nothing is stored under this key"}
-	wrongMethod  = kind{405, "wrong-method", "The route has no such method"}
-	taken        = kind{409, "taken", "Another claimant holds the handle"}
-	outdated     = kind{409, "outdated", "The text has changed too much since that version"}
-	trimmed      = kind{410, "trimmed", "The log no longer reaches back so far"}
-	tooSlow      = kind{408, "too-slow", "The request did not come in time"}
-	otherRegion  = kind{412, "other-region", "The request is for another region"}
-	gone         = kind{412, "gone", "The record does not exist"}
-	tooLarge     = kind{413, "too-large", "The request is too large"}
-	wrongType    = kind{415, "wrong-type", "The content type is not JSON"}
-	badEncoding  = kind{415, "wrong-encoding", "The body is compressed in a way that is not supported"}
-	notOwner     = kind{421, "not-owner", "This region does not own the handle"}
-	pinned       = kind{421, "pinned", "The key stays in another region"}
-	impossible   = kind{422, "impossible", "The request makes no sense"}
-	overflow     = kind{422, "overflow", "The counter would overflow"}
-	reused       = kind{422, "idempotency-key-reused", "The idempotency key belongs to another request"}
-	rejected     = kind{422, "rejected", "The database refused the write"}
-	headTooLarge = kind{431, "head-too-large", "The request line and headers are too large"}
-	internal     = kind{500, "internal", "The region has a fault"}
-	busy         = kind{503, "busy", "The region does this for others already"}
-	unavailable  = kind{503, "unavailable", "The region's database is not available"}
-	undecided    = kind{503, "unavailable", "The region decides about no handle now"}
-	notReady     = kind{503, "not-ready", "The region is not ready"}
-	notYet       = kind{503, "unavailable", "The region does not make this write yet"} // not-ready would have routers leave it
-	notCaughtUp  = kind{503, "not-caught-up", "The region has not applied what the client has seen"}
-	ownerAway    = kind{503, "owner-away", "The region that owns the handle cannot be asked now"}
-	unknown      = kind{504, "unknown-outcome", "The outcome is unknown"}
-	notConfirmed = kind{504, "not-acknowledged", "The write was not acknowledged in time"}
+	malformed     = kind{400, "malformed", "The request cannot be read"}
+	badKey        = kind{400, "bad-key", "The key is not usable"}
+	unauthorized  = kind{401, "unauthorized", "The request has no valid credentials"}
+	forbidden     = kind{403, "forbidden", "The role does not permit the request"}
+	crossOrigin   = kind{403, "cross-origin", "The request comes from another site"}
+	noRoute       = kind{404, "no-route", "There is no such route"}
+	absent        = kind{404, "absent", "Nothing is stored under this key"}
+	wrongMethod   = kind{405, "wrong-method", "The route has no such method"}
+	taken         = kind{409, "taken", "Another claimant holds the handle"}
+	erased        = kind{409, "erased", "The key is being erased"}
+	soldOut       = kind{409, "sold-out", "Too few pieces are left"}
+	outdated      = kind{409, "outdated", "The text has changed too much since that version"}
+	trimmed       = kind{410, "trimmed", "The log no longer reaches back so far"}
+	tooSlow       = kind{408, "too-slow", "The request did not come in time"}
+	otherRegion   = kind{412, "other-region", "The request is for another region"}
+	gone          = kind{412, "gone", "The record does not exist"}
+	tooLarge      = kind{413, "too-large", "The request is too large"}
+	wrongType     = kind{415, "wrong-type", "The content type is not JSON"}
+	badEncoding   = kind{415, "wrong-encoding", "The body is compressed in a way that is not supported"}
+	notOwner      = kind{421, "not-owner", "This region does not own the handle"}
+	otherReleaser = kind{421, "not-owner", "Another region releases stock"}
+	pinned        = kind{421, "pinned", "The key stays in another region"}
+	impossible    = kind{422, "impossible", "The request makes no sense"}
+	overflow      = kind{422, "overflow", "The counter would overflow"}
+	reused        = kind{422, "idempotency-key-reused", "The idempotency key belongs to another request"}
+	rejected      = kind{422, "rejected", "The database refused the write"}
+	headTooLarge  = kind{431, "head-too-large", "The request line and headers are too large"}
+	internal      = kind{500, "internal", "The region has a fault"}
+	busy          = kind{503, "busy", "The region does this for others already"}
+	unavailable   = kind{503, "unavailable", "The region's database is not available"}
+	undecided     = kind{503, "unavailable", "The region decides about no handle now"}
+	notReady      = kind{503, "not-ready", "The region is not ready"}
+	notYet        = kind{503, "unavailable", "The region does not make this write yet"} // not-ready would have routers leave it
+	notCaughtUp   = kind{503, "not-caught-up", "The region has not applied what the client has seen"}
+	ownerAway     = kind{503, "owner-away", "The region that owns the handle cannot be asked now"}
+	reserved      = kind{503, "reserved", "The handle is reserved for a batch of a region that cannot be asked now"}
+	rightsAway    = kind{503, "rights-away", "Another region has the rights to the pieces that are left"}
+	unknown       = kind{504, "unknown-outcome", "The outcome is unknown"}
+	notConfirmed  = kind{504, "not-acknowledged", "The write was not acknowledged in time"}
 )
 
 // because returns a problem of kind k. Its detail is a sentence that says what to do.
@@ -65,6 +72,10 @@ type problem struct {
 	detail string
 	// of a handle: the region that decided, and who holds it
 	owner, claimant string
+	region          string        // of a reserved handle: that of the batch; of a stock: that which has the rest
+	level           *region.Level // of a stock
+	line            int           // of an atomic batch: the one that was refused, from 1, and its id
+	id              string
 	prefix, home    string  // of a pinned key
 	text            *string // of an outdated edit: the present one
 }
@@ -76,10 +87,7 @@ func (c *call) asProblem(err error) *problem {
 	if p := (*problem)(nil); errors.As(err, &p) {
 		return p
 	}
-	if e := (*handles.Undecided)(nil); errors.As(err, &e) {
-		return undecided.because("Nothing was written: %s. Try again later, or read the local copy with ?consistency=eventual.", e.Why)
-	}
-	if p := cmp.Or(editProblem(err), pinProblem(err)); p != nil {
+	if p := cmp.Or(handleProblem(err), editProblem(err), pinProblem(err), stockProblem(err)); p != nil {
 		return p
 	}
 	switch {
@@ -93,10 +101,14 @@ func (c *call) asProblem(err error) *problem {
 		return notOwner.because("Send the request to the handle's owner, %s, or check that all regions have the same topology.yaml.", c.api.Handles.Owner(c.key))
 	case errors.Is(err, region.ErrUnavailable), errors.Is(err, region.ErrFenced):
 		return unavailable.because("Nothing was written: try again in a second, here or in another region.")
+	case errors.Is(err, region.ErrLargeBatch):
+		return tooLarge.because("Nothing was written: keys and values of an atomic batch may take about %d KiB. Send fewer lines, or smaller values.", region.MaxEntry>>10-12)
 	case errors.Is(err, region.ErrGone):
 		return gone.because("Nothing was written: the record was deleted, has ended, or has not reached this region. Leave out If-Match to write a new one.")
+	case errors.Is(err, region.ErrErased):
+		return erased.because("Nothing was written: an erasure takes this key or claimant. Writes are accepted again when every region has deleted it.")
 	case errors.Is(err, region.ErrOverflow):
-		return overflow.because("This region has added, or taken away, 2^60 in total and can do no more: use another key.")
+		return overflow.because("This region has added, or taken away, 2^60 in total, or 2^53 of a stock, and can do no more: use another key.")
 	case errors.Is(err, region.ErrReused):
 		return reused.because("Use a new Idempotency-Key for each request, and the same one only to repeat it unchanged.")
 	case errors.Is(err, region.ErrRejected):
@@ -108,7 +120,7 @@ func (c *call) asProblem(err error) *problem {
 func (c *call) unexpected(err error) *problem {
 	interrupted := errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled)
 	if !interrupted {
-		c.api.cfg.Logger.Error("request", "method", c.method(), "uri", c.uri, "err", err)
+		c.api.cfg.Logger.Error("request", c.trace.Attr(), c.routeAttr(), "err", err)
 	}
 	switch {
 	case c.op != nil && c.op.touch >= writeBatch:
@@ -123,6 +135,7 @@ func (c *call) unexpected(err error) *problem {
 // fail answers with a problem.
 func (c *call) fail(err error) {
 	p := c.asProblem(err)
+	c.problem = p.name
 	c.api.metrics.problems.WithLabelValues(p.name).Inc()
 	c.out = c.appendProblem(append(c.out[:0], '{'), p)
 	switch {
@@ -145,15 +158,18 @@ func (c *call) appendProblem(b []byte, p *problem) []byte {
 	b = append(append(append(b, `,"type":"/problems/`...), p.name...), `","title":`...)
 	b = appendString(b, p.title)
 	b = appendString(append(b, `,"detail":`...), p.detail)
-	if p.owner != "" {
-		b = appendString(append(b, `,"owner":`...), p.owner)
+	for _, m := range [...]struct{ name, value string }{
+		{"owner", p.owner}, {"claimant", p.claimant}, {"region", p.region}, {"home", p.home}, {"prefix", p.prefix}, {"id", p.id},
+	} {
+		if m.value != "" {
+			b = appendString(append(append(append(b, `,"`...), m.name...), `":`...), m.value)
+		}
 	}
-	if p.claimant != "" {
-		b = appendString(append(b, `,"claimant":`...), p.claimant)
+	if p.level != nil {
+		b = appendLevel(b, *p.level)
 	}
-	if p.home != "" {
-		b = appendString(append(b, `,"home":`...), p.home)
-		b = appendString(append(b, `,"prefix":`...), p.prefix)
+	if p.line > 0 {
+		b = strconv.AppendInt(append(b, `,"line":`...), int64(p.line), 10)
 	}
 	if p.text != nil {
 		b = appendString(append(b, `,"text":`...), *p.text)

@@ -24,6 +24,7 @@ type shape struct {
 
 // resource is a path's operations, by method.
 type resource struct {
+	pattern    string // as the manual lists it
 	operations []*operation
 	holdsKeys  bool                  // that may stay in one region
 	allow      string                // the methods, for a 405
@@ -48,7 +49,9 @@ const (
 	accounts                // waits for the client's vector
 	readState               // needs a ready region
 	readPage                // is measured apart from reads of one record
+	readFeed                // has no end, and is not measured
 	readLines               // needs a request of an allowed origin, and reads the body
+	askPeer                 // is sent by another region, and not measured
 	writeBatch              // may have an effect
 	writeState              // knows a repeated request by its body
 	writeText               // which may be longer
@@ -68,13 +71,22 @@ type route struct {
 func (a *API) otherRoutes() []route {
 	return []route{
 		{"POST", "/read", readLines, (*call).readTogether},
+		{"GET", "/changes", readFeed, (*call).getChanges},
 		{"POST", "/batch", writeBatch, (*call).batch},
 		{"GET", "/digest", accounts, (*call).getDigest},
 		{"GET", "/ledger", accounts, (*call).getLedger},
 		{"GET", "/conflicts", accounts, (*call).getConflicts},
 		{"POST", "/conflicts/{id}/restore", writeState, (*call).restoreConflict},
+		{"POST", "/erasures", writeState, (*call).orderErasure},
+		{"GET", "/erasures", readState, (*call).listErasures},
+		{"GET", "/erasures/{id}", readState, (*call).getErasure},
+		{"POST", "/release/{key}", writeState, (*call).releaseStock},
+		{"POST", "/freeze", writeState, (*call).freeze},
 		{"GET", "/log/{region}", nothing, (*call).getLog},
 		{"GET", "/snapshot", nothing, (*call).getSnapshot},
+		{"POST", "/reserve", askPeer, (*call).reserve},
+		{"POST", "/settle", askPeer, (*call).settle},
+		{"POST", "/give", askPeer, (*call).give},
 		{"GET", "/status", nothing, (*call).getStatus},
 		{"GET", "/world", nothing, func(c *call) error { return c.encode(c.api.World()) }},
 		{"GET", "/healthz", nothing, (*call).getHealth},
@@ -89,7 +101,7 @@ func (a *API) table() map[shape]*resource {
 	for _, o := range slices.Concat(classRoutes(), lifeRoutes(), listRoutes(), a.otherRoutes()) {
 		s, _ := split(o.path)
 		if routes[s] == nil {
-			routes[s] = &resource{holdsKeys: strings.Contains(o.path, "{key}"), answered: a.metrics.answered(strings.TrimSuffix(s.root+"."+s.action, "."))}
+			routes[s] = &resource{pattern: o.path, holdsKeys: strings.Contains(o.path, "{key}"), answered: a.metrics.answered(strings.TrimSuffix(s.root+"."+s.action, "."))}
 		}
 		routes[s].add(&operation{o.method, o.touch, o.handle, a.metrics.latencyOf(s.root, o.touch), o.path == "/handle/{name}"})
 	}
@@ -121,19 +133,24 @@ func (a *API) metricsPage() func(*call) error {
 // origins are the sites whose pages may write.
 func (a *API) origins() httpserver.Origins { return a.cfg.Topology().Origins }
 
-// route finds the operation and the key.
+// route admits the caller, and finds the operation and the key. Browsers send no credentials with a preflight.
 func (c *call) route() error {
-	err := c.find()
+	var path string
+	c.uri, path = httpserver.Target(string(c.req.Request.Header.RequestURI()))
 	if c.api.origins().Preflight(c.req) {
+		_ = c.find(path) // for the header Allow
 		c.op = &operation{handle: func(c *call) error { httpserver.Permit(c.req); return nil }}
 		return nil
 	}
+	if err := c.admit(path); err != nil {
+		return err
+	}
+	err := c.find(path)
+	c.beginTrace()
 	return err
 }
 
-func (c *call) find() (err error) {
-	var path string
-	c.uri, path = httpserver.Target(string(c.req.Request.Header.RequestURI()))
+func (c *call) find(path string) (err error) {
 	s, key := split(path)
 	found, ok := c.api.routes[s]
 	if !ok {

@@ -21,9 +21,9 @@ const drainTime = 2 * time.Second
 func (a *API) Run(ctx context.Context, l net.Listener) error {
 	calls, end := context.WithCancel(context.WithoutCancel(ctx))
 	defer end()
-	a.deadlines = newDeadlines(calls)
+	a.deadlines, a.serving = newDeadlines(calls), ctx
 	server := httpserver.Server{
-		Answer: a.Answer, Refuse: a.refuse, MaxHead: httpserver.MaxPassedHead,
+		Answer: a.Answer, Refuse: a.refuse, Accept: a.cfg.Trust.Accept, MaxHead: httpserver.MaxPassedHead,
 		HeadTimeout: a.cfg.HeadTimeout, BodyTimeout: a.cfg.BodyTimeout, WriteTimeout: a.cfg.WriteTimeout,
 		IdleTimeout: a.cfg.IdleTimeout, DrainTimeout: drainTime, Room: httpserver.RoomForBodies, Log: a.cfg.Logger,
 	}
@@ -41,6 +41,9 @@ func (a *API) refuse(req *fasthttp.RequestCtx, err error) {
 func unreadable(err error) *problem {
 	if small := (*fasthttp.ErrSmallBuffer)(nil); errors.As(err, &small) {
 		return headTooLarge.because("Send at most %d bytes of request line and headers.", httpserver.MaxHead)
+	}
+	if errors.Is(err, httpserver.ErrCrowded) {
+		return busy.because("Nothing was done: the region has too many connections. Try again in a second, here or in another region.")
 	}
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		return tooSlow.because("Send the request again on a new connection, without pauses and at 1 KiB/s at least.")

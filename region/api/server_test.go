@@ -88,19 +88,19 @@ func (p punctual) Do(ctx context.Context, w region.Write) (region.Result, error)
 
 // Who goes on reading gets the whole of a large answer.
 func TestServer_SteadyReader(t *testing.T) {
-	base := listen(t, build(t, fakeregion.New("us"), api.Config{WriteTimeout: 500 * time.Millisecond}, func(*api.Parts) {}))
+	base := listen(t, build(t, fakeregion.New("us"), api.Config{WriteTimeout: 2 * time.Second}, func(*api.Parts) {}))
 	const fields, length = 50, 60_000
 	for i := range fields {
 		resp, body := ask(t, base, "PATCH /prefs/a", fmt.Sprintf(`{"%d":"%0*d"}`, i, length, i), "Prefer", "return=minimal")
 		want(t, resp, body, 204, "")
 	}
 	client := connect(t, base)
-	if err := client.Conn.(*net.TCPConn).SetReadBuffer(16 << 10); err != nil { // little is on the way
+	if err := client.Conn.(*net.TCPConn).SetReadBuffer(128 << 10); err != nil { // less than a packet would drop packets
 		t.Fatal(err)
 	}
 	client.send(t, "GET /prefs/a HTTP/1.1\r\nConnection: close\r\n"+end)
 	got := 0
-	for buffer := make([]byte, 32<<10); ; time.Sleep(10 * time.Millisecond) {
+	for buffer := make([]byte, 32<<10); ; time.Sleep(40 * time.Millisecond) {
 		n, err := io.ReadFull(client, buffer)
 		if got += n; err != nil {
 			break

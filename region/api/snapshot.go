@@ -25,6 +25,9 @@ func (c *call) getSnapshot() error {
 	if peers := c.api.peers(); !slices.Contains(peers, peer) {
 		return malformed.because("Use a ?for= of %v, the region that is to join this one's snapshot, not %.32q.", peers, peer)
 	}
+	if c.caller.Region != "" && !c.caller.Is(peer) {
+		return c.turnAway(c.api.cfg.Trust.Forbid("Ask for the snapshot of the region that the certificate is of."))
+	}
 	if c.req.IsHead() {
 		c.head(http.StatusOK, binary)
 		return nil

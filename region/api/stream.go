@@ -43,7 +43,7 @@ func (s *stream) WriteTo(w io.Writer) (n int64, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			s.panicked, err = true, fmt.Errorf("panic: %v\n%s", p, debug.Stack())
-			s.api.cfg.Logger.Error("answer aborted", "method", s.method(), "uri", s.uri, "err", err)
+			s.api.cfg.Logger.Error("answer aborted", s.trace.Attr(), s.routeAttr(), "err", err)
 		}
 	}()
 	return 0, s.write(w)

@@ -1,6 +1,7 @@
 package council
 
 import (
+	"context"
 	"slices"
 
 	"github.com/pangea-db/pangea/region"
@@ -58,4 +59,13 @@ func (v *view) informed(a *region.Assignment) bool {
 func (c *Council) stuck(v *view) bool {
 	a := v.vote.Assignment
 	return !a.Founding && slices.ContainsFunc(a.Holders, func(name string) bool { return name != v.self && !c.isAble(name) })
+}
+
+// WaitDurable returns once as many regions store the entry at p as a decision needs, or with ctx's error.
+func (c *Council) WaitDurable(ctx context.Context, p region.Position) error {
+	anyone := func(*region.Report) bool { return true }
+	return c.tracker.WaitAmong(ctx, p.Vector(), anyone, func(stores func(string) bool) bool {
+		rule := c.durable.Load()
+		return rule.accepted != nil && rule.met(stores)
+	})
 }

@@ -11,6 +11,12 @@
 //
 // Spellings of a name that differ only in how accents are encoded, or in invisible characters, are one handle (spelling.go).
 //
+// An atomic batch with handles is written where its client is:
+//
+//	batch.go     the batch's region has all handles reserved, commits all lines in one entry, or gives the reservations up
+//	reserve.go   an owner reserves a handle as it would claim it, and so lends the next decision about it to that region
+//	settle.go    an owner that meets a reservation asks that region, applies what it has decided, and goes on
+//
 // # Guarantees
 //
 // Claims and releases of one handle form one linear history. No answer rests on an
@@ -25,6 +31,8 @@
 //	link breaks after the request was sent         region.ErrUnknown for a write,
 //	                                               ErrOwnerAway for a read
 //	no peer stores the entry in time               ErrNotAcknowledged; the claim may stand
+//	the handle is reserved for a batch of a
+//	region that cannot be asked                    *region.Reservation, no effect
 //	a forwarded request reaches a region that
 //	does not own the handle                        ErrNotOwner, unless it is to forward it once more
 //

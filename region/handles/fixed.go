@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -30,7 +29,7 @@ func (f fixed) decide(ctx context.Context, w region.Write, peers Peers) (region.
 	if err != nil {
 		return region.Result{}, err
 	}
-	return result, f.waitConfirmed(ctx, result.Position, peers)
+	return result, f.waitDurable(ctx, result.Position, peers)
 }
 
 // confirmable refuses a decision that no peer could confirm now: the loss of this region would undo
@@ -66,25 +65,25 @@ func (f fixed) get(ctx context.Context, name string, peers Peers) (region.Result
 	if err := f.mayDecide(name); err != nil {
 		return region.Result{}, err
 	}
-	held, err := f.Peek(ctx, name)
+	held, err := f.read(ctx, name)
 	if err == nil {
 		err = f.mayDecide(name)
 	}
 	if err != nil {
 		return region.Result{}, err
 	}
-	return held, f.waitConfirmed(ctx, held.Position, peers)
+	return held, f.waitDurable(ctx, held.Position, peers)
 }
 
-// waitConfirmed waits until peers store the entry at p, so that the loss of this region cannot undo
+// waitDurable waits until peers store the entry at p, so that the loss of this region cannot undo
 // it. If no peer is registered, there is none to wait for.
-func (f fixed) waitConfirmed(ctx context.Context, p region.Position, peers Peers) error {
+func (f fixed) waitDurable(ctx context.Context, p region.Position, peers Peers) error {
 	if p == (region.Position{}) || f.parts.Positions.NumRegistered() == 0 {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, peers.Wait)
 	defer cancel()
-	if err := f.parts.Positions.WaitConfirmed(ctx, crdt.Vector{p.Origin: p.Seq}, peers.All); err != nil {
+	if err := f.parts.Positions.WaitConfirmed(ctx, p.Vector(), peers.All); err != nil {
 		return fmt.Errorf("%w: %w", ErrNotAcknowledged, err)
 	}
 	return nil

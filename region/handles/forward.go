@@ -15,6 +15,8 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/region/trace"
+	"github.com/pangea-db/pangea/region/trust"
 )
 
 // Headers of a forwarded request and of its answer.
@@ -28,8 +30,8 @@ const (
 	PositionHeader = "X-Position"
 )
 
-// maxReply bounds what an owner may answer, in bytes.
-const maxReply = 64 << 10
+// maxReply bounds what an owner may answer, in bytes: a claimant for each line of a batch.
+const maxReply = 4 << 20
 
 // ForwardedHeaders are passed on with a request.
 func ForwardedHeaders() []string {
@@ -54,15 +56,18 @@ type Reply struct {
 
 // outcome interprets a 503. If the owner cannot decide now, its answer must not be relayed: the
 // client would take this region for unavailable. A condition of the client that the owner does not
-// meet is relayed. Any other 503 is from a proxy, which may have passed the request on.
+// meet is relayed, and so is a reservation. Any other 503 is from a proxy, which may have passed the request on.
 func (r Reply) outcome() string {
+	if r.Status == http.StatusUnauthorized { // it is about this region, whose client was admitted
+		return away
+	}
 	if r.Status != http.StatusServiceUnavailable {
 		return relayed
 	}
 	var problem struct{ Type string }
 	_ = json.Unmarshal(r.Body, &problem)
 	switch problem.Type {
-	case "/problems/not-caught-up":
+	case "/problems/not-caught-up", "/problems/reserved":
 		return relayed
 	case "/problems/not-ready", "/problems/unavailable", "/problems/busy", "/problems/owner-away":
 		return away
@@ -92,32 +97,33 @@ func (h *Handles) Forward(ctx context.Context, r Forwarded, name string, wait ti
 		return Reply{}, &Undecided{why}
 	}
 	owner := rule.owner(name)
-	asking, cancel := context.WithTimeout(ctx, wait+h.cfg.Patience)
+	asking, cancel := h.untilMoved(ctx, name, owner, wait)
 	defer cancel()
-	if _, moves := rule.(led); moves {
-		go func() {
-			defer cancel()
-			h.waitMoved(asking, name, owner)
-		}()
-	}
 	reply, outcome, err := h.askBy(asking, r, h.ways(r, owner), owner)
 	h.forwards.WithLabelValues(owner, outcome).Inc()
 	if err != nil {
 		return Reply{}, forwardError(owner, outcome, r.Method, err)
 	}
-	if !r.Onward {
-		h.catchUp(ctx, reply)
+	if v, err := crdt.ParseVector(reply.Header.Get(PositionHeader)); err == nil && !r.Onward {
+		h.catchUp(ctx, v)
 	}
 	return reply, nil
 }
 
-// waitMoved returns when an owner will not answer any more: it may be lost.
-func (h *Handles) waitMoved(ctx context.Context, name, owner string) {
-	h.parts.Council.WaitMoved(ctx, name, owner)
-	select {
-	case <-time.After(lateAnswer):
-	case <-ctx.Done():
+// untilMoved returns a context that ends when the owner of a handle will not answer any more: it may be lost.
+func (h *Handles) untilMoved(ctx context.Context, name, owner string, wait time.Duration) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithTimeout(ctx, wait+h.cfg.Patience)
+	if _, moves := h.rule().(led); moves {
+		go func() {
+			defer cancel()
+			h.parts.Council.WaitMoved(ctx, name, owner)
+			select {
+			case <-time.After(lateAnswer):
+			case <-ctx.Done():
+			}
+		}()
 	}
+	return ctx, cancel
 }
 
 // ways lists the regions that can bring a request to the owner. One that was forwarded goes to nobody else.
@@ -163,7 +169,7 @@ func (h *Handles) ask(ctx context.Context, r Forwarded, way, owner string) (Repl
 	}
 	resp, err := h.client.Do(out)
 	if err != nil {
-		if op := (*net.OpError)(nil); errors.As(err, &op) && op.Op == "dial" {
+		if op := (*net.OpError)(nil); errors.As(err, &op) && op.Op == "dial" || trust.Rejected(err) {
 			return Reply{}, away, err
 		}
 		return Reply{}, broken, err
@@ -207,15 +213,15 @@ func (h *Handles) outgoing(ctx context.Context, r Forwarded, to string) (*http.R
 		out.Header["idempotency-key"] = key
 	}
 	out.Header.Set(ForwardedHeader, h.cfg.Region)
+	trace.From(ctx).PassOn(out.Header)
 	return out, nil
 }
 
 // catchUp waits until this region has applied the entry that the owner's answer depends on, so
 // that the client can read it here too. It gives up after Catchup, as the answer is correct
 // without it.
-func (h *Handles) catchUp(ctx context.Context, reply Reply) {
-	v, err := crdt.ParseVector(reply.Header.Get(PositionHeader))
-	if err != nil || len(v) == 0 {
+func (h *Handles) catchUp(ctx context.Context, v crdt.Vector) {
+	if len(v) == 0 {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, h.cfg.Catchup)

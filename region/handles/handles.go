@@ -28,12 +28,14 @@ var (
 // Writer commits claims and releases.
 type Writer interface {
 	Do(ctx context.Context, w region.Write) (region.Result, error)
+	DoAll(ctx context.Context, ws []region.Write) ([]region.Result, []error)
 }
 
-// Reader reads the local copy of a handle. ok tells that a row exists; an empty
-// claimant, that it was released by the entry at.
+// Reader reads the local copy of handles.
 type Reader interface {
-	Handle(ctx context.Context, name string) (claimant string, at region.Position, ok bool, err error)
+	Handle(ctx context.Context, name string) (region.Holding, error)
+	// Reservations lists up to limit handles that are reserved.
+	Reservations(ctx context.Context, limit int) ([]region.Reservation, error)
 	// Spellings lists the names of rows that fold to this one and differ from it.
 	Spellings(folded string) []string
 }
@@ -46,6 +48,12 @@ type Positions interface {
 	WaitStored(ctx context.Context, v crdt.Vector, all bool) error
 	// WaitConfirmed returns once a peer that agrees who owns the handle has stored v, or all have.
 	WaitConfirmed(ctx context.Context, v crdt.Vector, all bool) error
+	// WaitAppliedBy returns once those of the regions that are in reach have applied v.
+	WaitAppliedBy(ctx context.Context, v crdt.Vector, regions []string) error
+	// CanSettle reports whether the writer would commit a batch with handles, or give it up.
+	CanSettle() bool
+	// Departed reports whether a region has left the world, and all that any other one has of its logs is applied here.
+	Departed(region string) bool
 	NumRegistered() int
 	// RoutesTo lists the regions to which a request for another one can be sent, that one included.
 	RoutesTo(region string) []string
@@ -84,6 +92,7 @@ type Council interface {
 	Leader(name string) string
 	WaitMoved(ctx context.Context, name, from string)
 	Enter(ctx context.Context, name string) (*council.Seat, error)
+	WaitDurable(ctx context.Context, p region.Position) error
 }
 
 // Parts are what Handles works with.
@@ -101,6 +110,7 @@ type Handles struct {
 	parts    Parts
 	client   *http.Client
 	forwards *prometheus.CounterVec
+	running  running
 }
 
 // New registers the metrics. It starts nothing.
@@ -119,6 +129,8 @@ type rule interface {
 	disagreement() string // why nobody is to be asked; "" if somebody may be
 	decide(ctx context.Context, w region.Write, peers Peers) (region.Result, error)
 	get(ctx context.Context, name string, peers Peers) (region.Result, error)
+	// waitDurable waits until the loss of this region cannot undo an entry. Its error is ErrNotAcknowledged.
+	waitDurable(ctx context.Context, p region.Position, peers Peers) error
 }
 
 func (h *Handles) rule() rule {
@@ -145,17 +157,13 @@ type Peers struct {
 
 // Decide claims or releases a handle. The result's value is who holds it then.
 func (h *Handles) Decide(ctx context.Context, w region.Write, peers Peers) (region.Result, error) {
-	rule, begun := h.rule(), time.Now()
 	w.Held = w.Key != region.Fold(w.Key) && h.folds()
-	result, err := rule.decide(ctx, w, peers)
-	return result, cmp.Or(err, h.outdated(rule, begun))
+	return h.unreserved(ctx, w.For, func(r rule) (region.Result, error) { return r.decide(ctx, w, peers) })
 }
 
 // Get reads the handle at its owner.
 func (h *Handles) Get(ctx context.Context, name string, peers Peers) (region.Result, error) {
-	rule, begun := h.rule(), time.Now()
-	result, err := rule.get(ctx, name, peers)
-	return result, cmp.Or(err, h.outdated(rule, begun))
+	return h.unreserved(ctx, "", func(r rule) (region.Result, error) { return r.get(ctx, name, peers) })
 }
 
 // outdated is the error of a request that began when topology.yaml said who owns a handle, and took so long that
@@ -179,25 +187,37 @@ func (e *Undecided) Unwrap() error { return region.ErrUnavailable }
 // Peek reads the local copy, which may be stale if another region owns the handle. The outcome is
 // Same if it is held, and Free if not.
 func (h *Handles) Peek(ctx context.Context, name string) (region.Result, error) {
-	held := region.Result{Outcome: region.Free, Vector: h.parts.Positions.Vector()}
-	claimant, at, ok, err := h.parts.Reader.Handle(ctx, name)
+	result, _, err := h.peek(ctx, name)
+	return result, err
+}
+
+func (h *Handles) peek(ctx context.Context, name string) (region.Result, *region.Reservation, error) {
+	result := region.Result{Outcome: region.Free, Vector: h.parts.Positions.Vector()}
+	held, err := h.parts.Reader.Handle(ctx, name)
 	if err != nil {
-		return region.Result{}, fmt.Errorf("read handle %q: %w", name, err)
+		return region.Result{}, nil, fmt.Errorf("read handle %q: %w", name, err)
 	}
-	if ok {
-		held.Value, held.Position = claimant, at
+	if result.Value, result.Position = held.Claimant, held.At; held.Claimant != "" {
+		result.Outcome = region.Same
 	}
-	if claimant != "" {
-		held.Outcome = region.Same
+	return result, held.Reservation(name), nil
+}
+
+// read is Peek for an owner: a reservation is an error, as its batch may be committed.
+func (h *Handles) read(ctx context.Context, name string) (region.Result, error) {
+	result, reserved, err := h.peek(ctx, name)
+	if reserved != nil {
+		return region.Result{}, reserved
 	}
-	return held, nil
+	return result, err
 }
 
 // Again reports, after a short pause, whether a request that failed is worth another try: it had no effect, and
 // another region is about to own the handle, or does by now. since is when the request came.
 func (h *Handles) Again(ctx context.Context, err error, since time.Time) bool {
 	_, moves := h.rule().(led)
-	if !moves || !h.parts.Council.Elects() || time.Since(since) > h.cfg.Patience ||
+	_, reserved := errors.AsType[*region.Reservation](err)
+	if !moves || reserved || !h.parts.Council.Elects() || time.Since(since) > h.cfg.Patience ||
 		!errors.Is(err, ErrOwnerAway) && !errors.Is(err, ErrNotOwner) && !errors.Is(err, region.ErrUnavailable) {
 		return false
 	}

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/council"
 )
@@ -33,7 +32,7 @@ func (l led) decide(ctx context.Context, w region.Write, peers Peers) (region.Re
 
 func (l led) get(ctx context.Context, name string, peers Peers) (region.Result, error) {
 	return l.answer(ctx, name, peers, func(seat *council.Seat) (region.Result, error) {
-		held, err := l.Peek(ctx, name)
+		held, err := l.read(ctx, name)
 		if err == nil && seat.Doubtful && held.Value != "" { // its holder claims it once more
 			held, err = l.parts.Writer.Do(ctx, region.Write{Op: region.ClaimHandle, Key: name, Value: held.Value, Term: seat.Term, Held: true, Keep: true})
 			held.Outcome = region.Same
@@ -63,9 +62,8 @@ func (l led) answer(ctx context.Context, name string, peers Peers, ask func(*cou
 	}
 	ctx, cancel = context.WithTimeout(ctx, peers.Wait)
 	defer cancel()
-	err = seat.Confirm(ctx, result.Position)
-	if p := result.Position; err == nil && peers.All && p.Seq > 0 {
-		err = l.parts.Positions.WaitStored(ctx, crdt.Vector{p.Origin: p.Seq}, true)
+	if err = seat.Confirm(ctx, result.Position); err == nil {
+		err = l.waitAll(ctx, result.Position, peers)
 	}
 	switch {
 	case err == nil:
@@ -75,4 +73,21 @@ func (l led) answer(ctx context.Context, name string, peers Peers, ask func(*cou
 	default: // nothing was written
 		return region.Result{}, fmt.Errorf("%w: %w", ErrOwnerAway, err)
 	}
+}
+
+func (l led) waitDurable(ctx context.Context, p region.Position, peers Peers) error {
+	ctx, cancel := context.WithTimeout(ctx, peers.Wait)
+	defer cancel()
+	if err := cmp.Or(l.parts.Council.WaitDurable(ctx, p), l.waitAll(ctx, p, peers)); err != nil {
+		return fmt.Errorf("%w: %w", ErrNotAcknowledged, err)
+	}
+	return nil
+}
+
+// waitAll waits until all peers store an entry, if the client has asked for that.
+func (l led) waitAll(ctx context.Context, p region.Position, peers Peers) error {
+	if !peers.All || p.Seq == 0 {
+		return nil
+	}
+	return l.parts.Positions.WaitStored(ctx, p.Vector(), true)
 }

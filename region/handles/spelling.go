@@ -21,10 +21,10 @@ func (h *Handles) Row(ctx context.Context, name string) (string, error) {
 		return name, nil
 	}
 	for _, row := range append([]string{name, folded}, others...) {
-		switch claimant, _, _, err := h.parts.Reader.Handle(ctx, row); {
+		switch held, err := h.parts.Reader.Handle(ctx, row); {
 		case err != nil:
 			return "", err
-		case claimant != "":
+		case held.Claimant != "":
 			return row, nil
 		}
 	}

@@ -18,6 +18,9 @@ info:
     not have gets 405 `wrong-method`, with the header `Allow`. What cannot be read as a request at all is a
     problem too.
 
+    A world with TLS answers 401 `unauthorized` without credentials, and 403 `forbidden` beyond their role, for every route but
+    `/healthz` and `/readyz`. A world without TLS asks for none.
+
     Pages of other sites may use this if `origins` in `topology.yaml` has their site: answers then have the headers
     of CORS, and a preflight gets 204.
 servers:
@@ -29,7 +32,7 @@ tags:
   - name: accounts
     description: What a region knows of itself. Regions and routers serve it.
   - name: peers
-    description: What regions ask of each other. A router answers 404.
+    description: What regions ask of each other, and operators of one certain region. A router answers 404.
   - name: router
     description: What a router answers itself.
 
@@ -39,6 +42,8 @@ paths:
       - $ref: '#/components/parameters/Key'
       - $ref: '#/components/parameters/MinVersionVector'
       - $ref: '#/components/parameters/Prefer'
+      - $ref: '#/components/parameters/TraceParent'
+      - $ref: '#/components/parameters/TraceState'
     get:
       operationId: getProfile
       tags: [data]
@@ -46,6 +51,8 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/Profile'}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/Absent'}
         '408': {$ref: '#/components/responses/TooSlow'}
         '421': {$ref: '#/components/responses/Pinned'}
@@ -73,8 +80,10 @@ paths:
         '200': {$ref: '#/components/responses/Profile'}
         '204': {$ref: '#/components/responses/Done'}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
+        '409': {$ref: '#/components/responses/Erased'}
         '412': {$ref: '#/components/responses/Unmet'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/WrongType'}
@@ -96,6 +105,7 @@ paths:
         '200': {$ref: '#/components/responses/Deleted'}
         '204': {$ref: '#/components/responses/Done'}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
         '412': {$ref: '#/components/responses/Unmet'}
@@ -112,6 +122,8 @@ paths:
       - $ref: '#/components/parameters/Key'
       - $ref: '#/components/parameters/MinVersionVector'
       - $ref: '#/components/parameters/Prefer'
+      - $ref: '#/components/parameters/TraceParent'
+      - $ref: '#/components/parameters/TraceState'
     get:
       operationId: getCounter
       tags: [data]
@@ -119,6 +131,8 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/Counter'}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
         '421': {$ref: '#/components/responses/Pinned'}
         '431': {$ref: '#/components/responses/HeadTooLarge'}
@@ -138,6 +152,7 @@ paths:
         '200': {$ref: '#/components/responses/Deleted'}
         '204': {$ref: '#/components/responses/Done'}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
         '412': {$ref: '#/components/responses/Unmet'}
@@ -154,6 +169,8 @@ paths:
       - $ref: '#/components/parameters/Key'
       - $ref: '#/components/parameters/MinVersionVector'
       - $ref: '#/components/parameters/Prefer'
+      - $ref: '#/components/parameters/TraceParent'
+      - $ref: '#/components/parameters/TraceState'
       - $ref: '#/components/parameters/Ack'
       - $ref: '#/components/parameters/IdempotencyKey'
       - $ref: '#/components/parameters/OnlyRegion'
@@ -168,8 +185,10 @@ paths:
         '200': {$ref: '#/components/responses/Counter'}
         '204': {$ref: '#/components/responses/Done'}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
+        '409': {$ref: '#/components/responses/Erased'}
         '412': {$ref: '#/components/responses/Unmet'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/WrongType'}
@@ -184,6 +203,8 @@ paths:
       - $ref: '#/components/parameters/Key'
       - $ref: '#/components/parameters/MinVersionVector'
       - $ref: '#/components/parameters/Prefer'
+      - $ref: '#/components/parameters/TraceParent'
+      - $ref: '#/components/parameters/TraceState'
       - $ref: '#/components/parameters/Ack'
       - $ref: '#/components/parameters/IdempotencyKey'
       - $ref: '#/components/parameters/OnlyRegion'
@@ -198,8 +219,10 @@ paths:
         '200': {$ref: '#/components/responses/Counter'}
         '204': {$ref: '#/components/responses/Done'}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
+        '409': {$ref: '#/components/responses/Erased'}
         '412': {$ref: '#/components/responses/Unmet'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/WrongType'}
@@ -214,6 +237,8 @@ paths:
       - $ref: '#/components/parameters/Key'
       - $ref: '#/components/parameters/MinVersionVector'
       - $ref: '#/components/parameters/Prefer'
+      - $ref: '#/components/parameters/TraceParent'
+      - $ref: '#/components/parameters/TraceState'
     get:
       operationId: getTags
       tags: [data]
@@ -221,6 +246,8 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/Tags'}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
         '421': {$ref: '#/components/responses/Pinned'}
         '431': {$ref: '#/components/responses/HeadTooLarge'}
@@ -240,6 +267,7 @@ paths:
         '200': {$ref: '#/components/responses/Deleted'}
         '204': {$ref: '#/components/responses/Done'}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
         '412': {$ref: '#/components/responses/Unmet'}
@@ -256,6 +284,8 @@ paths:
       - $ref: '#/components/parameters/Key'
       - $ref: '#/components/parameters/MinVersionVector'
       - $ref: '#/components/parameters/Prefer'
+      - $ref: '#/components/parameters/TraceParent'
+      - $ref: '#/components/parameters/TraceState'
       - $ref: '#/components/parameters/Ack'
       - $ref: '#/components/parameters/IdempotencyKey'
       - $ref: '#/components/parameters/OnlyRegion'
@@ -270,8 +300,10 @@ paths:
         '200': {$ref: '#/components/responses/Tags'}
         '204': {$ref: '#/components/responses/Done'}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
+        '409': {$ref: '#/components/responses/Erased'}
         '412': {$ref: '#/components/responses/Unmet'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/WrongType'}
@@ -286,6 +318,8 @@ paths:
       - $ref: '#/components/parameters/Key'
       - $ref: '#/components/parameters/MinVersionVector'
       - $ref: '#/components/parameters/Prefer'
+      - $ref: '#/components/parameters/TraceParent'
+      - $ref: '#/components/parameters/TraceState'
       - $ref: '#/components/parameters/Ack'
       - $ref: '#/components/parameters/IdempotencyKey'
       - $ref: '#/components/parameters/OnlyRegion'
@@ -300,8 +334,10 @@ paths:
         '200': {$ref: '#/components/responses/Tags'}
         '204': {$ref: '#/components/responses/Done'}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
+        '409': {$ref: '#/components/responses/Erased'}
         '412': {$ref: '#/components/responses/Unmet'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/WrongType'}
@@ -316,6 +352,8 @@ paths:
       - $ref: '#/components/parameters/Key'
       - $ref: '#/components/parameters/MinVersionVector'
       - $ref: '#/components/parameters/Prefer'
+      - $ref: '#/components/parameters/TraceParent'
+      - $ref: '#/components/parameters/TraceState'
     get:
       operationId: getPrefs
       tags: [data]
@@ -323,6 +361,8 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/Prefs'}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/Absent'}
         '408': {$ref: '#/components/responses/TooSlow'}
         '421': {$ref: '#/components/responses/Pinned'}
@@ -354,8 +394,10 @@ paths:
         '200': {$ref: '#/components/responses/Prefs'}
         '204': {$ref: '#/components/responses/Done'}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
+        '409': {$ref: '#/components/responses/Erased'}
         '412': {$ref: '#/components/responses/Unmet'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/WrongType'}
@@ -377,6 +419,7 @@ paths:
         '200': {$ref: '#/components/responses/Deleted'}
         '204': {$ref: '#/components/responses/Done'}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
         '412': {$ref: '#/components/responses/Unmet'}
@@ -393,6 +436,8 @@ paths:
       - $ref: '#/components/parameters/Key'
       - $ref: '#/components/parameters/MinVersionVector'
       - $ref: '#/components/parameters/Prefer'
+      - $ref: '#/components/parameters/TraceParent'
+      - $ref: '#/components/parameters/TraceState'
     get:
       operationId: getText
       tags: [data]
@@ -400,6 +445,8 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/Text'}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
         '421': {$ref: '#/components/responses/Pinned'}
         '431': {$ref: '#/components/responses/HeadTooLarge'}
@@ -419,6 +466,7 @@ paths:
         '200': {$ref: '#/components/responses/Deleted'}
         '204': {$ref: '#/components/responses/Done'}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
         '412': {$ref: '#/components/responses/Unmet'}
@@ -435,6 +483,8 @@ paths:
       - $ref: '#/components/parameters/Key'
       - $ref: '#/components/parameters/MinVersionVector'
       - $ref: '#/components/parameters/Prefer'
+      - $ref: '#/components/parameters/TraceParent'
+      - $ref: '#/components/parameters/TraceState'
       - $ref: '#/components/parameters/Ack'
       - $ref: '#/components/parameters/IdempotencyKey'
       - $ref: '#/components/parameters/OnlyRegion'
@@ -454,6 +504,7 @@ paths:
         '200': {$ref: '#/components/responses/Text'}
         '204': {$ref: '#/components/responses/Done'}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
         '409': {$ref: '#/components/responses/Outdated'}
@@ -475,6 +526,8 @@ paths:
         schema: {$ref: '#/components/schemas/Name'}
       - $ref: '#/components/parameters/MinVersionVector'
       - $ref: '#/components/parameters/Prefer'
+      - $ref: '#/components/parameters/TraceParent'
+      - $ref: '#/components/parameters/TraceState'
       - $ref: '#/components/parameters/Ack'
     get:
       operationId: getHandle
@@ -488,6 +541,8 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/Handle'}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/Absent'}
         '408': {$ref: '#/components/responses/TooSlow'}
         '421': {$ref: '#/components/responses/NotOwner'}
@@ -526,9 +581,10 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Handle'}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
-        '409': {$ref: '#/components/responses/Taken'}
+        '409': {$ref: '#/components/responses/TakenOrErased'}
         '412': {$ref: '#/components/responses/OtherRegion'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/WrongType'}
@@ -552,6 +608,7 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/Handle'}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/Absent'}
         '408': {$ref: '#/components/responses/TooSlow'}
@@ -560,6 +617,139 @@ paths:
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/WrongType'}
         '421': {$ref: '#/components/responses/NotOwner'}
+        '422': {$ref: '#/components/responses/Impossible'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+        '504': {$ref: '#/components/responses/Unknown'}
+
+  /stock/{key}:
+    parameters:
+      - $ref: '#/components/parameters/Key'
+      - $ref: '#/components/parameters/MinVersionVector'
+      - $ref: '#/components/parameters/Prefer'
+      - $ref: '#/components/parameters/TraceParent'
+      - $ref: '#/components/parameters/TraceState'
+    get:
+      operationId: getStock
+      tags: [data]
+      summary: Read a stock. One that nobody has added to has no pieces.
+      responses:
+        '200': {$ref: '#/components/responses/Stock'}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '421': {$ref: '#/components/responses/Pinned'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '500': {$ref: '#/components/responses/Fault'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+        '504': {$ref: '#/components/responses/Unknown'}
+
+  /stock/{key}/add:
+    parameters:
+      - $ref: '#/components/parameters/Key'
+      - $ref: '#/components/parameters/MinVersionVector'
+      - $ref: '#/components/parameters/Prefer'
+      - $ref: '#/components/parameters/TraceParent'
+      - $ref: '#/components/parameters/TraceState'
+      - $ref: '#/components/parameters/Ack'
+      - $ref: '#/components/parameters/IdempotencyKey'
+      - $ref: '#/components/parameters/OnlyRegion'
+    post:
+      operationId: addStock
+      tags: [data]
+      summary: Put pieces on sale. Each region in reach gets an equal share.
+      requestBody: {$ref: '#/components/requestBodies/Pieces'}
+      responses:
+        '200': {$ref: '#/components/responses/Level'}
+        '204': {$ref: '#/components/responses/Done'}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '412': {$ref: '#/components/responses/OtherRegion'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/WrongType'}
+        '421': {$ref: '#/components/responses/Pinned'}
+        '422': {$ref: '#/components/responses/Impossible'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+        '504': {$ref: '#/components/responses/Unknown'}
+
+  /stock/{key}/take:
+    parameters:
+      - $ref: '#/components/parameters/Key'
+      - $ref: '#/components/parameters/MinVersionVector'
+      - $ref: '#/components/parameters/Prefer'
+      - $ref: '#/components/parameters/TraceParent'
+      - $ref: '#/components/parameters/TraceState'
+      - $ref: '#/components/parameters/Ack'
+      - $ref: '#/components/parameters/IdempotencyKey'
+      - $ref: '#/components/parameters/OnlyRegion'
+    post:
+      operationId: takeStock
+      tags: [data]
+      summary: Take all of the pieces, or none. No piece is taken twice in the world.
+      description: |
+        A region whose share is too small asks the others, for as long as `Prefer: wait` allows. Then it answers 409 `sold-out`, or
+        503 `rights-away` with the `region` that has the rest. Both have `left`, `here` and `frozen`.
+      requestBody: {$ref: '#/components/requestBodies/Pieces'}
+      responses:
+        '200': {$ref: '#/components/responses/Level'}
+        '204': {$ref: '#/components/responses/Done'}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '409': {$ref: '#/components/responses/SoldOut'}
+        '412': {$ref: '#/components/responses/OtherRegion'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/WrongType'}
+        '421': {$ref: '#/components/responses/Pinned'}
+        '422': {$ref: '#/components/responses/Impossible'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+        '504': {$ref: '#/components/responses/Unknown'}
+
+  /release/{key}:
+    parameters:
+      - $ref: '#/components/parameters/Key'
+      - $ref: '#/components/parameters/MinVersionVector'
+      - $ref: '#/components/parameters/Prefer'
+      - $ref: '#/components/parameters/TraceParent'
+      - $ref: '#/components/parameters/TraceState'
+      - $ref: '#/components/parameters/Ack'
+      - $ref: '#/components/parameters/IdempotencyKey'
+      - $ref: '#/components/parameters/OnlyRegion'
+    post:
+      operationId: releaseStock
+      tags: [data]
+      summary: Put frozen pieces of a stock on sale, and drop the other frozen ones. It needs the role operator.
+      description: |
+        The region whose name sorts first does it, and only while no region is away. A pinned key is released by its home.
+        A router sends the request to its own region only.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [by]
+              properties:
+                by: {type: integer, format: int64, minimum: 0, maximum: 1000000000000, description: How many of the frozen pieces are really there.}
+              examples: [{by: 0}]
+      responses:
+        '200': {$ref: '#/components/responses/Level'}
+        '204': {$ref: '#/components/responses/Done'}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '412': {$ref: '#/components/responses/OtherRegion'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/WrongType'}
+        '421': {$ref: '#/components/responses/OtherReleaser'}
         '422': {$ref: '#/components/responses/Impossible'}
         '431': {$ref: '#/components/responses/HeadTooLarge'}
         '503': {$ref: '#/components/responses/Unavailable'}
@@ -577,9 +767,13 @@ paths:
         - $ref: '#/components/parameters/Order'
         - $ref: '#/components/parameters/MinVersionVector'
         - $ref: '#/components/parameters/Prefer'
+        - $ref: '#/components/parameters/TraceParent'
+        - $ref: '#/components/parameters/TraceState'
       responses:
         '200': {$ref: '#/components/responses/Page'}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
         '431': {$ref: '#/components/responses/HeadTooLarge'}
         '500': {$ref: '#/components/responses/Fault'}
@@ -598,9 +792,13 @@ paths:
         - $ref: '#/components/parameters/Order'
         - $ref: '#/components/parameters/MinVersionVector'
         - $ref: '#/components/parameters/Prefer'
+        - $ref: '#/components/parameters/TraceParent'
+        - $ref: '#/components/parameters/TraceState'
       responses:
         '200': {$ref: '#/components/responses/Page'}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
         '431': {$ref: '#/components/responses/HeadTooLarge'}
         '500': {$ref: '#/components/responses/Fault'}
@@ -619,9 +817,13 @@ paths:
         - $ref: '#/components/parameters/Order'
         - $ref: '#/components/parameters/MinVersionVector'
         - $ref: '#/components/parameters/Prefer'
+        - $ref: '#/components/parameters/TraceParent'
+        - $ref: '#/components/parameters/TraceState'
       responses:
         '200': {$ref: '#/components/responses/Page'}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
         '431': {$ref: '#/components/responses/HeadTooLarge'}
         '500': {$ref: '#/components/responses/Fault'}
@@ -640,9 +842,13 @@ paths:
         - $ref: '#/components/parameters/Order'
         - $ref: '#/components/parameters/MinVersionVector'
         - $ref: '#/components/parameters/Prefer'
+        - $ref: '#/components/parameters/TraceParent'
+        - $ref: '#/components/parameters/TraceState'
       responses:
         '200': {$ref: '#/components/responses/Page'}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
         '431': {$ref: '#/components/responses/HeadTooLarge'}
         '500': {$ref: '#/components/responses/Fault'}
@@ -661,9 +867,13 @@ paths:
         - $ref: '#/components/parameters/Order'
         - $ref: '#/components/parameters/MinVersionVector'
         - $ref: '#/components/parameters/Prefer'
+        - $ref: '#/components/parameters/TraceParent'
+        - $ref: '#/components/parameters/TraceState'
       responses:
         '200': {$ref: '#/components/responses/Page'}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
         '431': {$ref: '#/components/responses/HeadTooLarge'}
         '500': {$ref: '#/components/responses/Fault'}
@@ -682,9 +892,38 @@ paths:
         - $ref: '#/components/parameters/Order'
         - $ref: '#/components/parameters/MinVersionVector'
         - $ref: '#/components/parameters/Prefer'
+        - $ref: '#/components/parameters/TraceParent'
+        - $ref: '#/components/parameters/TraceState'
       responses:
         '200': {$ref: '#/components/responses/Page'}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '500': {$ref: '#/components/responses/Fault'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+        '504': {$ref: '#/components/responses/Unknown'}
+
+  /stock:
+    get:
+      operationId: listStocks
+      tags: [data]
+      summary: List the stocks that were added to, also those that are sold out.
+      parameters:
+        - $ref: '#/components/parameters/Prefix'
+        - $ref: '#/components/parameters/After'
+        - $ref: '#/components/parameters/Limit'
+        - $ref: '#/components/parameters/Order'
+        - $ref: '#/components/parameters/MinVersionVector'
+        - $ref: '#/components/parameters/Prefer'
+        - $ref: '#/components/parameters/TraceParent'
+        - $ref: '#/components/parameters/TraceState'
+      responses:
+        '200': {$ref: '#/components/responses/Page'}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
         '431': {$ref: '#/components/responses/HeadTooLarge'}
         '500': {$ref: '#/components/responses/Fault'}
@@ -699,6 +938,8 @@ paths:
       parameters:
         - $ref: '#/components/parameters/MinVersionVector'
         - $ref: '#/components/parameters/Prefer'
+        - $ref: '#/components/parameters/TraceParent'
+        - $ref: '#/components/parameters/TraceState'
       requestBody:
         required: true
         description: One JSON object a line. The schema is of the list of lines.
@@ -726,6 +967,7 @@ paths:
                     - $ref: '#/components/schemas/ReadDone'
                     - $ref: '#/components/schemas/Problem'
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
         '413': {$ref: '#/components/responses/TooLarge'}
@@ -735,14 +977,122 @@ paths:
         '503': {$ref: '#/components/responses/Unavailable'}
         '504': {$ref: '#/components/responses/Unknown'}
 
+  /changes:
+    get:
+      operationId: watchChanges
+      tags: [data]
+      summary: Watch which records change.
+      description: |
+        No change is left out, and one may come twice. Read a record with the id of its event as `X-Min-Version-Vector`.
+        The feed may end at any time: go on with the last id, in any region. Pinned keys are told only by their home,
+        and only while the watcher is connected.
+      parameters:
+        - name: prefix
+          in: query
+          description: Only keys that begin with one of these. Without it, all keys.
+          explode: true
+          schema: {type: array, maxItems: 100, items: {type: string, maxLength: 256}}
+        - name: after
+          in: query
+          description: An event's id as it was sent, or a version vector. Without it the feed begins now, with the event `start`.
+          schema: {type: string}
+        - name: Last-Event-ID
+          in: header
+          description: The same as `after`, and counts before it.
+          schema: {type: string}
+        - $ref: '#/components/parameters/MinVersionVector'
+        - $ref: '#/components/parameters/Prefer'
+        - $ref: '#/components/parameters/TraceParent'
+        - $ref: '#/components/parameters/TraceState'
+      responses:
+        '200':
+          description: Server-sent events. Every 5 seconds there is a heartbeat, which has an id and no data. The schema is of the list of events.
+          headers:
+            X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
+            X-Served-By: {$ref: '#/components/headers/ServedBy'}
+            X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
+            X-Pinned-To:
+              description: The homes of the pinned keys under the prefixes, if there are any.
+              schema: {type: string, examples: ['eu,us']}
+            X-Accel-Buffering:
+              description: Tells nginx to pass each event on at once.
+              schema: {type: string, enum: ['no']}
+          content:
+            text/event-stream:
+              schema:
+                type: array
+                items:
+                  oneOf:
+                    - type: object
+                      additionalProperties: false
+                      required: [id, event, data]
+                      properties:
+                        id: {$ref: '#/components/schemas/VersionVector'}
+                        event: {const: start}
+                        data:
+                          type: string
+                          contentMediaType: application/json
+                          contentSchema:
+                            type: object
+                            additionalProperties: false
+                            required: [version_vector]
+                            properties:
+                              version_vector: {$ref: '#/components/schemas/VersionVector'}
+                              pinned:
+                                description: The prefixes that are not told, as they stay in other regions, and those regions.
+                                type: object
+                                additionalProperties: {$ref: '#/components/schemas/Region'}
+                    - type: object
+                      additionalProperties: false
+                      required: [id]
+                      properties:
+                        id: {$ref: '#/components/schemas/VersionVector'}
+                        data:
+                          type: string
+                          contentMediaType: application/json
+                          contentSchema:
+                            type: object
+                            additionalProperties: false
+                            required: [class, key]
+                            properties:
+                              class: {$ref: '#/components/schemas/Class'}
+                              key: {type: string}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '410':
+          description: The logs no longer reach back to that vector. List the records, and go on from the list's vector.
+          headers:
+            X-Served-By: {$ref: '#/components/headers/ServedBy'}
+            X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
+          content:
+            application/problem+json:
+              schema:
+                allOf:
+                  - $ref: '#/components/schemas/Problem'
+                  - properties: {type: {type: string, enum: [/problems/trimmed]}}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '500': {$ref: '#/components/responses/Fault'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+        '504': {$ref: '#/components/responses/Unknown'}
+
   /batch:
     post:
       operationId: batch
       tags: [data]
-      summary: Make many writes. Each line is done, or refused, by itself.
+      summary: Make many writes. Each line is done, or refused, by itself, unless the batch is atomic.
       parameters:
+        - name: atomic
+          in: query
+          description: |
+            All lines are written, or none, and every region shows them at one moment. There may be 2,000 lines of about 500 KiB in all, also
+            of handles. The answer to a refused line is that of the batch, with `line`. Builds whose `X-Format` is below 4 ignore it.
+          schema: {type: boolean, default: false}
         - $ref: '#/components/parameters/MinVersionVector'
         - $ref: '#/components/parameters/Prefer'
+        - $ref: '#/components/parameters/TraceParent'
+        - $ref: '#/components/parameters/TraceState'
         - $ref: '#/components/parameters/Ack'
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/OnlyRegion'
@@ -764,6 +1114,8 @@ paths:
             X-Version-Vector:
               description: What all lines show. Longer batches, of over 1,000 lines, have it in the trailer of the same name. The last line of the body always does.
               schema: {$ref: '#/components/schemas/VersionVector'}
+            X-Repeated: {$ref: '#/components/headers/Repeated'}
+            Idempotency-Replayed: {$ref: '#/components/headers/IdempotencyReplayed'}
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
             X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
           content:
@@ -776,12 +1128,137 @@ paths:
                     - $ref: '#/components/schemas/BatchDone'
                     - $ref: '#/components/schemas/Problem'
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/Absent'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '409': {$ref: '#/components/responses/TakenOrOutdated'}
+        '412': {$ref: '#/components/responses/Unmet'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/WrongType'}
+        '421': {$ref: '#/components/responses/Pinned'}
+        '422': {$ref: '#/components/responses/Impossible'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+        '504': {$ref: '#/components/responses/Unknown'}
+
+  /erasures:
+    get:
+      operationId: listErasures
+      tags: [data]
+      summary: List up to 20 erasures that are not done. It needs the role operator.
+      parameters:
+        - $ref: '#/components/parameters/MinVersionVector'
+        - $ref: '#/components/parameters/Prefer'
+        - $ref: '#/components/parameters/TraceParent'
+        - $ref: '#/components/parameters/TraceState'
+      responses:
+        '200':
+          description: Those that delete, and then those that age, the oldest first.
+          headers:
+            X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
+            X-Served-By: {$ref: '#/components/headers/ServedBy'}
+            X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [erasures, more]
+                properties:
+                  erasures: {type: array, items: {$ref: '#/components/schemas/ErasureStatus'}}
+                  more: {type: boolean, description: Some are left out.}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '500': {$ref: '#/components/responses/Fault'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+        '504': {$ref: '#/components/responses/Unknown'}
+    post:
+      operationId: orderErasure
+      tags: [data]
+      summary: Order all regions to erase records, with their handles, conflicts and log entries. It needs the role operator.
+      description: |
+        To order the same twice is harmless. An Idempotency-Key is not needed, and holds the erasure up for as long as it is kept.
+        The problem `not-acknowledged` has the `id` of the order, which stands.
+      parameters:
+        - $ref: '#/components/parameters/MinVersionVector'
+        - $ref: '#/components/parameters/Prefer'
+        - $ref: '#/components/parameters/TraceParent'
+        - $ref: '#/components/parameters/TraceState'
+        - $ref: '#/components/parameters/Ack'
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/OnlyRegion'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Subject'}
+      responses:
+        '202':
+          description: The order is written, and regions begin to follow it.
+          headers:
+            Location: {required: true, description: The path of its status., schema: {type: string}}
+            X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
+            X-Served-By: {$ref: '#/components/headers/ServedBy'}
+            X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
+            Idempotency-Replayed: {$ref: '#/components/headers/IdempotencyReplayed'}
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [id, version_vector]
+                properties:
+                  id: {$ref: '#/components/schemas/ErasureID'}
+                  version_vector: {$ref: '#/components/schemas/VersionVector'}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
         '412': {$ref: '#/components/responses/OtherRegion'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/WrongType'}
+        '421': {$ref: '#/components/responses/Pinned'}
+        '422': {$ref: '#/components/responses/Impossible'}
         '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+        '504': {$ref: '#/components/responses/Unknown'}
+
+  /erasures/{id}:
+    get:
+      operationId: getErasure
+      tags: [data]
+      summary: Say whether an erasure is done, or what it waits for. It needs the role operator.
+      parameters:
+        - name: id
+          in: path
+          required: true
+          description: As the order was answered. A region that has not heard of it answers 404.
+          schema: {$ref: '#/components/schemas/ErasureID'}
+        - $ref: '#/components/parameters/MinVersionVector'
+        - $ref: '#/components/parameters/Prefer'
+        - $ref: '#/components/parameters/TraceParent'
+        - $ref: '#/components/parameters/TraceState'
+      responses:
+        '200':
+          description: How far it has come, as far as this region knows.
+          headers:
+            X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
+            X-Served-By: {$ref: '#/components/headers/ServedBy'}
+            X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ErasureStatus'}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/Absent'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '500': {$ref: '#/components/responses/Fault'}
         '503': {$ref: '#/components/responses/Unavailable'}
         '504': {$ref: '#/components/responses/Unknown'}
 
@@ -793,6 +1270,8 @@ paths:
       parameters:
         - $ref: '#/components/parameters/MinVersionVector'
         - $ref: '#/components/parameters/Prefer'
+        - $ref: '#/components/parameters/TraceParent'
+        - $ref: '#/components/parameters/TraceState'
         - name: class
           in: query
           description: Sum up this class by bucket, too.
@@ -812,6 +1291,8 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Digest'}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
         '431': {$ref: '#/components/responses/HeadTooLarge'}
         '500': {$ref: '#/components/responses/Fault'}
@@ -826,6 +1307,8 @@ paths:
       parameters:
         - $ref: '#/components/parameters/MinVersionVector'
         - $ref: '#/components/parameters/Prefer'
+        - $ref: '#/components/parameters/TraceParent'
+        - $ref: '#/components/parameters/TraceState'
       responses:
         '200':
           description: A row for each class and each log.
@@ -846,6 +1329,8 @@ paths:
                     type: array
                     items: {$ref: '#/components/schemas/LedgerRow'}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
         '431': {$ref: '#/components/responses/HeadTooLarge'}
         '500': {$ref: '#/components/responses/Fault'}
@@ -860,6 +1345,8 @@ paths:
       parameters:
         - $ref: '#/components/parameters/MinVersionVector'
         - $ref: '#/components/parameters/Prefer'
+        - $ref: '#/components/parameters/TraceParent'
+        - $ref: '#/components/parameters/TraceState'
         - name: limit
           in: query
           description: How many to list.
@@ -888,6 +1375,8 @@ paths:
                     type: array
                     items: {$ref: '#/components/schemas/Conflict'}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
         '431': {$ref: '#/components/responses/HeadTooLarge'}
         '500': {$ref: '#/components/responses/Fault'}
@@ -907,6 +1396,8 @@ paths:
           schema: {$ref: '#/components/schemas/ConflictID'}
         - $ref: '#/components/parameters/MinVersionVector'
         - $ref: '#/components/parameters/Prefer'
+        - $ref: '#/components/parameters/TraceParent'
+        - $ref: '#/components/parameters/TraceState'
         - $ref: '#/components/parameters/Ack'
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/OnlyRegion'
@@ -929,9 +1420,11 @@ paths:
                   - $ref: '#/components/schemas/Text'
         '204': {$ref: '#/components/responses/Done'}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/Absent'}
         '408': {$ref: '#/components/responses/TooSlow'}
+        '409': {$ref: '#/components/responses/Erased'}
         '412': {$ref: '#/components/responses/Unmet'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '415': {$ref: '#/components/responses/WrongType'}
@@ -957,6 +1450,8 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Status'}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
         '431': {$ref: '#/components/responses/HeadTooLarge'}
         '500': {$ref: '#/components/responses/Fault'}
@@ -978,6 +1473,8 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/World'}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
         '431': {$ref: '#/components/responses/HeadTooLarge'}
         '500': {$ref: '#/components/responses/Fault'}
@@ -1065,6 +1562,8 @@ paths:
             text/plain:
               schema: {type: string}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
         '431': {$ref: '#/components/responses/HeadTooLarge'}
 
@@ -1086,6 +1585,8 @@ paths:
                 description: OpenAPI 3.1.
                 additionalProperties: true
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
         '431': {$ref: '#/components/responses/HeadTooLarge'}
 
@@ -1120,6 +1621,8 @@ paths:
           content:
             application/octet-stream: {}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/NoRoute'}
         '408': {$ref: '#/components/responses/TooSlow'}
         '410':
@@ -1155,11 +1658,157 @@ paths:
           content:
             application/octet-stream: {}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/NoRoute'}
         '408': {$ref: '#/components/responses/TooSlow'}
         '431': {$ref: '#/components/responses/HeadTooLarge'}
         '500': {$ref: '#/components/responses/Fault'}
         '503': {$ref: '#/components/responses/Unavailable'}
+
+  /reserve:
+    post:
+      operationId: reserveHandles
+      tags: [peers]
+      summary: Have the owner of handles reserve them for an atomic batch.
+      parameters:
+        - name: to
+          in: query
+          description: The region that is asked. Another one passes the request on.
+          schema: {$ref: '#/components/schemas/Region'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object}
+      responses:
+        '200':
+          description: The answer. Package region/handles has its members, and those of the request.
+          headers:
+            X-Served-By: {$ref: '#/components/headers/ServedBy'}
+          content:
+            application/json:
+              schema: {type: object, additionalProperties: true}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NoRoute'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '412': {$ref: '#/components/responses/OtherRegion'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/WrongType'}
+        '422': {$ref: '#/components/responses/Impossible'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '500': {$ref: '#/components/responses/Fault'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
+  /settle:
+    post:
+      operationId: settleReservation
+      tags: [peers]
+      summary: Have the region of an atomic batch end a reservation.
+      parameters:
+        - name: to
+          in: query
+          description: The region that is asked. Another one passes the request on.
+          schema: {$ref: '#/components/schemas/Region'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object}
+      responses:
+        '200':
+          description: The answer. Package region/handles has its members, and those of the request.
+          headers:
+            X-Served-By: {$ref: '#/components/headers/ServedBy'}
+          content:
+            application/json:
+              schema: {type: object, additionalProperties: true}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NoRoute'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '412': {$ref: '#/components/responses/OtherRegion'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/WrongType'}
+        '422': {$ref: '#/components/responses/Impossible'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '500': {$ref: '#/components/responses/Fault'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
+  /give:
+    post:
+      operationId: giveStock
+      tags: [peers]
+      summary: Have a region give rights to a stock to another one.
+      parameters:
+        - name: to
+          in: query
+          description: The region that is asked. Another one passes the request on.
+          schema: {$ref: '#/components/schemas/Region'}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object}
+      responses:
+        '200':
+          description: The answer. Package region/rights has its members, and those of the request.
+          headers:
+            X-Served-By: {$ref: '#/components/headers/ServedBy'}
+          content:
+            application/json:
+              schema: {type: object, additionalProperties: true}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NoRoute'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '412': {$ref: '#/components/responses/OtherRegion'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/WrongType'}
+        '422': {$ref: '#/components/responses/Impossible'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '500': {$ref: '#/components/responses/Fault'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+        '504': {$ref: '#/components/responses/Unknown'}
+
+  /freeze:
+    post:
+      operationId: freezeStock
+      tags: [peers]
+      summary: Freeze this region's share of every stock, as its database may lack sales. It needs the role operator.
+      parameters:
+        - $ref: '#/components/parameters/OnlyRegion'
+        - $ref: '#/components/parameters/TraceParent'
+        - $ref: '#/components/parameters/TraceState'
+      responses:
+        '200':
+          description: The region sells from a new till, which is empty.
+          headers:
+            X-Served-By: {$ref: '#/components/headers/ServedBy'}
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [region, frozen_till]
+                properties:
+                  region: {$ref: '#/components/schemas/Region'}
+                  frozen_till: {type: string, description: 'The former till, by the log in which it was opened, such as us or us.2.'}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NoRoute'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '412': {$ref: '#/components/responses/OtherRegion'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/WrongType'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+        '504': {$ref: '#/components/responses/Unknown'}
 
   /router/status:
     get:
@@ -1168,6 +1817,7 @@ paths:
       summary: Say where the router sends its clients, and how each region is.
       responses:
         '200': {$ref: '#/components/responses/RouterStatus'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
 
   /router/drain/{region}:
@@ -1182,6 +1832,7 @@ paths:
       summary: Send the clients of a region elsewhere, until the DELETE or the router's end.
       responses:
         '200': {$ref: '#/components/responses/RouterStatus'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/NoRegion'}
         '409':
@@ -1200,6 +1851,7 @@ paths:
       summary: Let the region have clients again.
       responses:
         '200': {$ref: '#/components/responses/RouterStatus'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/NoRegion'}
 
@@ -1215,6 +1867,7 @@ paths:
             X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
           content:
             text/html: {}
+        '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/NoRoute'}
 
@@ -1227,6 +1880,7 @@ paths:
         - $ref: '#/components/parameters/File'
       responses:
         '200': {$ref: '#/components/responses/File'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/NoFile'}
 
@@ -1239,6 +1893,7 @@ paths:
         - $ref: '#/components/parameters/File'
       responses:
         '200': {$ref: '#/components/responses/File'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/NoFile'}
 
@@ -1282,6 +1937,7 @@ paths:
                           type: string
                           contentMediaType: application/json
                           contentSchema: {$ref: '#/components/schemas/ConsoleSnapshot'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/NoRoute'}
         '503': {$ref: '#/components/responses/Unavailable'}
@@ -1298,6 +1954,7 @@ paths:
       summary: Read the note of the live page, as a region has it.
       responses:
         '200': {$ref: '#/components/responses/Text'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/NoRegion'}
         '503': {$ref: '#/components/responses/Unavailable'}
@@ -1316,6 +1973,7 @@ paths:
       responses:
         '200': {$ref: '#/components/responses/Text'}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/NoRegion'}
         '409': {$ref: '#/components/responses/Outdated'}
@@ -1323,6 +1981,195 @@ paths:
         '422': {$ref: '#/components/responses/Impossible'}
         '503': {$ref: '#/components/responses/Unavailable'}
         '504': {$ref: '#/components/responses/Unknown'}
+
+  /console/records:
+    get:
+      operationId: listConsoleRecords
+      tags: [router]
+      summary: List 12 records of a class, for the live page.
+      parameters:
+        - {name: class, in: query, required: true, schema: {$ref: '#/components/schemas/Class'}}
+        - {name: prefix, in: query, schema: {type: string}}
+        - {name: after, in: query, schema: {type: string}}
+      responses:
+        '200':
+          description: The reply of the nearest region that gives one.
+          headers:
+            X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ConsoleReply'}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NoRoute'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
+  /console/record:
+    get:
+      operationId: getConsoleRecord
+      tags: [router]
+      summary: Read a record in each region.
+      parameters:
+        - {name: class, in: query, required: true, schema: {$ref: '#/components/schemas/Class'}}
+        - {name: key, in: query, required: true, schema: {type: string}}
+      responses:
+        '200':
+          description: The reply of each.
+          headers:
+            X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/ConsoleReply'}}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NoRoute'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
+  /console/record/{region}:
+    post:
+      operationId: writeConsoleRecord
+      tags: [router]
+      summary: Make one write in a region. It needs the role writer.
+      parameters:
+        - {name: region, in: path, required: true, schema: {type: string}}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              description: A line of an atomic batch.
+              required: [op, key]
+              properties:
+                op: {type: string}
+                key: {type: string}
+              examples: [{op: counter.incr, key: a}]
+      responses:
+        '200':
+          description: The region's reply.
+          headers:
+            X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ConsoleReply'}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NoRegion'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
+  /console/lost:
+    get:
+      operationId: getConsoleLost
+      tags: [router]
+      summary: Find lost writes of a record among the newest 500 of each region.
+      parameters:
+        - {name: class, in: query, required: true, schema: {$ref: '#/components/schemas/Class'}}
+        - {name: key, in: query, required: true, schema: {type: string}}
+      responses:
+        '200':
+          description: Up to 8, the newest first.
+          headers:
+            X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/ConsoleConflict'}}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NoRoute'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
+  /console/restore/{id}:
+    post:
+      operationId: restoreConsoleLost
+      tags: [router]
+      summary: Have its region repeat a lost write. It needs the role operator.
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string}}
+      responses:
+        '200':
+          description: The region's reply.
+          headers:
+            X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ConsoleReply'}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NoRegion'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
+  /console/owners:
+    get:
+      operationId: getConsoleOwners
+      tags: [router]
+      summary: Ask each region for `/world`.
+      responses:
+        '200':
+          description: The reply of each.
+          headers:
+            X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/ConsoleReply'}}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NoRoute'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
+  /console/erasures:
+    get:
+      operationId: getConsoleErasures
+      tags: [router]
+      summary: Ask each region for `/erasures`. It needs the role operator.
+      responses:
+        '200':
+          description: The reply of each.
+          headers:
+            X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/ConsoleReply'}}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NoRoute'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+
+  /console/load:
+    post:
+      operationId: startLoad
+      tags: [router]
+      summary: Start five minutes of load, unless it runs. Only a router that was started with `-console-faults` does so.
+      responses:
+        '200':
+          description: It runs.
+          headers:
+            X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ConsoleLoad'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NoRoute'}
+    delete:
+      operationId: stopLoad
+      tags: [router]
+      summary: Stop that load.
+      responses:
+        '200':
+          description: It has ended.
+          headers:
+            X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ConsoleLoad'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404': {$ref: '#/components/responses/NoRoute'}
 
   /console/faults:
     post:
@@ -1358,6 +2205,7 @@ paths:
                 properties:
                   said: {type: string, description: What is true now.}
         '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/NoRoute'}
         '422': {$ref: '#/components/responses/Impossible'}
@@ -1375,6 +2223,9 @@ paths:
         '504': {$ref: '#/components/responses/Unknown'}
 
 components:
+  securitySchemes:
+    token: {type: http, scheme: bearer}
+    password: {type: http, scheme: basic, description: 'The token is the password, with any name.'}
   parameters:
     Key:
       name: key
@@ -1411,9 +2262,21 @@ components:
       name: Prefer
       in: header
       description: |
-        With `wait=N`, how many seconds each wait may take, at most 30. The default is 1 for a version vector and 2 for an acknowledgement.
+        With `wait=N`, how many seconds each wait may take, at most 30. The default is 1 for a version vector and 2 for an acknowledgement or for rights to a stock.
         With `return=minimal`, a write answers 204 without a body. Handles and batches ignore that.
       schema: {type: string, examples: [wait=5, return=minimal]}
+    TraceParent:
+      name: traceparent
+      in: header
+      description: |
+        As in W3C Trace Context. It is passed on unchanged. If it is sampled, routers and regions log the request with its trace id,
+        for `pangea logs -trace`. An invalid one is ignored.
+      schema: {type: string, examples: [00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01]}
+    TraceState:
+      name: tracestate
+      in: header
+      description: As in W3C Trace Context. It is passed on with a valid `traceparent`, and never logged.
+      schema: {type: string, examples: [vendor=1]}
     Ack:
       name: X-Ack
       in: header
@@ -1462,6 +2325,9 @@ components:
     IdempotencyReplayed:
       description: The write was made before, under the same Idempotency-Key.
       schema: {type: string, const: 'true'}
+    Repeated:
+      description: A router has sent the batch to another region before. If a 409 has the claimant of its line, the batch has happened.
+      schema: {type: boolean}
     PreferenceApplied:
       description: The preference that was followed.
       schema: {type: string, const: return=minimal}
@@ -1469,7 +2335,7 @@ components:
       description: When the record ends, if it does.
       schema: {$ref: '#/components/schemas/End'}
     Format:
-      description: The newest format that the build knows. From 3 on it has deletions, `X-Expires` and `If-Match`. Older builds send none.
+      description: The newest format that the build knows. From 3 on it has deletions, `X-Expires` and `If-Match`, from 4 on atomic batches, from 5 on erasures, and from 6 on stock. Older builds send none.
       schema: {type: integer, minimum: 3}
     RetryAfter:
       description: After how many seconds to try again.
@@ -1486,6 +2352,16 @@ components:
             additionalProperties: false
             properties:
               by: {$ref: '#/components/schemas/Amount'}
+            examples: [{by: 5}]
+    Pieces:
+      description: How many pieces. Without a body that is 1.
+      content:
+        application/json:
+          schema:
+            type: object
+            additionalProperties: false
+            properties:
+              by: {$ref: '#/components/schemas/Pieces'}
             examples: [{by: 5}]
     Tag:
       required: true
@@ -1522,6 +2398,25 @@ components:
       content:
         application/json:
           schema: {$ref: '#/components/schemas/Counter'}
+    Stock:
+      description: The stock as it is now.
+      headers:
+        X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
+        X-Served-By: {$ref: '#/components/headers/ServedBy'}
+        X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/Stock'}
+    Level:
+      description: The stock after the write.
+      headers:
+        X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
+        X-Served-By: {$ref: '#/components/headers/ServedBy'}
+        X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
+        Idempotency-Replayed: {$ref: '#/components/headers/IdempotencyReplayed'}
+      content:
+        application/json:
+          schema: {$ref: '#/components/schemas/Level'}
     Tags:
       description: The tags as they are now.
       headers:
@@ -1631,8 +2526,20 @@ components:
             allOf:
               - $ref: '#/components/schemas/Problem'
               - properties: {type: {type: string, enum: [/problems/malformed, /problems/bad-key]}}
+    Unauthorized:
+      description: The world has TLS, and the request has no valid credentials.
+      headers:
+        WWW-Authenticate: {schema: {type: string}}
+        X-Served-By: {$ref: '#/components/headers/ServedBy'}
+        X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
+      content:
+        application/problem+json:
+          schema:
+            allOf:
+              - $ref: '#/components/schemas/Problem'
+              - properties: {type: {type: string, enum: [/problems/unauthorized]}}
     Forbidden:
-      description: The request comes from a page of another site that `origins` in topology.yaml does not have, or asks a router of one machine by another name.
+      description: The caller's role does not permit the request. Or it comes from a page of another site that `origins` in topology.yaml does not have, or asks a router of one machine by another name.
       headers:
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
         X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -1641,7 +2548,7 @@ components:
           schema:
             allOf:
               - $ref: '#/components/schemas/Problem'
-              - properties: {type: {type: string, enum: [/problems/cross-origin, /problems/foreign-host]}}
+              - properties: {type: {type: string, enum: [/problems/forbidden, /problems/cross-origin, /problems/foreign-host]}}
     Absent:
       description: Nothing is stored under this name.
       headers:
@@ -1713,10 +2620,8 @@ components:
               - $ref: '#/components/schemas/Problem'
               - required: [claimant, owner]
                 properties: {type: {type: string, enum: [/problems/taken]}}
-    Outdated:
-      description: |
-        Others have changed the text, and its version `seen` is forgotten. The members `text` and `version_vector` are the
-        present one.
+    Erased:
+      description: An erasure takes the key. Nothing was written. Writes are accepted again when every region has deleted it.
       headers:
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -1726,8 +2631,66 @@ components:
           schema:
             allOf:
               - $ref: '#/components/schemas/Problem'
-              - required: [text, version_vector]
-                properties: {type: {type: string, enum: [/problems/outdated]}}
+              - properties: {type: {type: string, enum: [/problems/erased]}}
+    SoldOut:
+      description: Fewer pieces are left, as far as this region knows. Nothing was taken.
+      headers:
+        X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
+        X-Served-By: {$ref: '#/components/headers/ServedBy'}
+        X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
+      content:
+        application/problem+json:
+          schema:
+            allOf:
+              - $ref: '#/components/schemas/Problem'
+              - required: [left, here, frozen]
+                properties: {type: {type: string, enum: [/problems/sold-out]}}
+    TakenOrErased:
+      description: Another claimant holds the handle, as `claimant` and `owner` say. Or an erasure takes the name or the claimant.
+      headers:
+        X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
+        X-Served-By: {$ref: '#/components/headers/ServedBy'}
+        X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
+        Idempotency-Replayed: {$ref: '#/components/headers/IdempotencyReplayed'}
+      content:
+        application/problem+json:
+          schema:
+            allOf:
+              - $ref: '#/components/schemas/Problem'
+              - oneOf:
+                  - required: [claimant, owner]
+                    properties: {type: {type: string, enum: [/problems/taken]}}
+                  - properties: {type: {type: string, enum: [/problems/erased]}}
+    Outdated:
+      description: |
+        Others have changed the text, and its version `seen` is forgotten. The members `text` and `version_vector` are the
+        present one. Or an erasure takes the key.
+      headers:
+        X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
+        X-Served-By: {$ref: '#/components/headers/ServedBy'}
+        X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
+      content:
+        application/problem+json:
+          schema:
+            allOf:
+              - $ref: '#/components/schemas/Problem'
+              - oneOf:
+                  - required: [text, version_vector]
+                    properties: {type: {type: string, enum: [/problems/outdated]}}
+                  - properties: {type: {type: string, enum: [/problems/erased]}}
+    TakenOrOutdated:
+      description: A line of an atomic batch claims a handle that is not free, releases that of another claimant, edits an outdated text, takes what is sold out, or writes what is being erased.
+      headers:
+        X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
+        X-Served-By: {$ref: '#/components/headers/ServedBy'}
+        X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
+        X-Repeated: {$ref: '#/components/headers/Repeated'}
+      content:
+        application/problem+json:
+          schema:
+            allOf:
+              - $ref: '#/components/schemas/Problem'
+              - properties: {type: {type: string, enum: [/problems/taken, /problems/outdated, /problems/sold-out, /problems/erased]}}
     TooLarge:
       description: The request is too large. A body is at most 64 KiB, an edit of a text 256 KiB, a batch 8 MiB, and a text a million letters.
       headers:
@@ -1775,6 +2738,22 @@ components:
               - $ref: '#/components/schemas/Problem'
               - required: [home, prefix]
                 properties: {type: {type: string, enum: [/problems/pinned]}}
+    OtherReleaser:
+      description: Another region releases this stock. The member `owner` names it, or of a pinned key `home`.
+      headers:
+        X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
+        X-Served-By: {$ref: '#/components/headers/ServedBy'}
+        X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
+      content:
+        application/problem+json:
+          schema:
+            allOf:
+              - $ref: '#/components/schemas/Problem'
+              - oneOf:
+                  - required: [owner]
+                    properties: {type: {type: string, enum: [/problems/not-owner]}}
+                  - required: [home, prefix]
+                    properties: {type: {type: string, enum: [/problems/pinned]}}
     OtherRegion:
       description: This is not the region that X-Only-Region names. Nothing was done.
       headers:
@@ -1864,6 +2843,8 @@ components:
                       - /problems/not-ready
                       - /problems/not-caught-up
                       - /problems/owner-away
+                      - /problems/reserved
+                      - /problems/rights-away
                       - /problems/no-region-ready
                       - /problems/too-many-watchers
     Unknown:
@@ -1899,7 +2880,7 @@ components:
       examples: [us]
     Class:
       type: string
-      enum: [profile, counter, tags, prefs, handle, text]
+      enum: [profile, counter, tags, prefs, handle, text, stock]
     VersionVector:
       type: string
       description: How far each region's log is applied. Entry 17 of a region's second log is `eu=2.17`.
@@ -1918,6 +2899,28 @@ components:
       format: int64
       description: An integer; beyond 2^53 without fraction or exponent.
       minimum: 1
+    Pieces:
+      type: integer
+      format: int64
+      description: How many pieces of a stock.
+      minimum: 1
+      maximum: 1000000000000
+    Left:
+      type: integer
+      description: The pieces of a stock that are left in the world, with the frozen ones, as far as this region knows.
+      minimum: 0
+    Here:
+      type: integer
+      description: Those that this region can sell without asking another.
+      minimum: 0
+    Frozen:
+      type: integer
+      description: Those that no region sells until an operator has released them.
+      minimum: 0
+    Shares:
+      type: object
+      description: Pieces by region. A region without any is left out.
+      additionalProperties: {type: integer, minimum: 1}
     IfMatch:
       type: string
       description: The record must exist.
@@ -1944,6 +2947,8 @@ components:
           enum:
             - /problems/malformed
             - /problems/bad-key
+            - /problems/unauthorized
+            - /problems/forbidden
             - /problems/cross-origin
             - /problems/foreign-host
             - /problems/no-route
@@ -1953,6 +2958,8 @@ components:
             - /problems/too-slow
             - /problems/taken
             - /problems/outdated
+            - /problems/erased
+            - /problems/sold-out
             - /problems/last-region
             - /problems/trimmed
             - /problems/other-region
@@ -1973,6 +2980,8 @@ components:
             - /problems/not-ready
             - /problems/not-caught-up
             - /problems/owner-away
+            - /problems/reserved
+            - /problems/rights-away
             - /problems/no-region-ready
             - /problems/too-many-watchers
             - /problems/unknown-outcome
@@ -1983,9 +2992,14 @@ components:
         home: {$ref: '#/components/schemas/Region', description: The region that the key stays in.}
         prefix: {type: string, description: The prefix of the keys that stay there.}
         text: {type: string, description: The present text.}
-        owner: {$ref: '#/components/schemas/Region', description: The region that decides about the handle.}
+        owner: {$ref: '#/components/schemas/Region', description: 'The region that decides about the handle, or releases stock.'}
         claimant: {type: string, description: Who holds the handle.}
-        id: {type: string, description: The id of the line of a batch.}
+        region: {$ref: '#/components/schemas/Region', description: 'The region for whose batch the handle is reserved, or that has the rest of a stock.'}
+        left: {$ref: '#/components/schemas/Left'}
+        here: {$ref: '#/components/schemas/Here'}
+        frozen: {$ref: '#/components/schemas/Frozen'}
+        line: {type: integer, minimum: 1, description: 'The line of an atomic batch that was refused, from 1. Blank lines do not count.'}
+        id: {type: string, description: 'The id of the line of a batch, or of an erasure that was not acknowledged.'}
         class: {$ref: '#/components/schemas/Class', description: The class in the line of /read.}
         key: {type: string, description: The key in the line of /read.}
         version_vector: {$ref: '#/components/schemas/VersionVector', description: 'In a batch, what the lines up to this one show.'}
@@ -2006,6 +3020,28 @@ components:
         key: {type: string}
         value: {type: integer, description: The sum of all regions. It may be beyond 2^53.}
         exact: {$ref: '#/components/schemas/Exact'}
+        version_vector: {$ref: '#/components/schemas/VersionVector'}
+    Stock:
+      type: object
+      additionalProperties: false
+      required: [key, left, here, frozen, shares, frozen_in, version_vector]
+      properties:
+        key: {type: string}
+        left: {$ref: '#/components/schemas/Left'}
+        here: {$ref: '#/components/schemas/Here'}
+        frozen: {$ref: '#/components/schemas/Frozen'}
+        shares: {$ref: '#/components/schemas/Shares', description: What each region can sell of a stock.}
+        frozen_in: {$ref: '#/components/schemas/Shares', description: Whose the frozen pieces were.}
+        version_vector: {$ref: '#/components/schemas/VersionVector'}
+    Level:
+      type: object
+      additionalProperties: false
+      required: [key, left, here, frozen, version_vector]
+      properties:
+        key: {type: string}
+        left: {$ref: '#/components/schemas/Left'}
+        here: {$ref: '#/components/schemas/Here'}
+        frozen: {$ref: '#/components/schemas/Frozen'}
         version_vector: {$ref: '#/components/schemas/VersionVector'}
     Tags:
       type: object
@@ -2101,6 +3137,11 @@ components:
         name: {type: string, description: 'Of a handle, as are claimant and owner.'}
         claimant: {type: string}
         owner: {$ref: '#/components/schemas/Region'}
+        left: {$ref: '#/components/schemas/Left'}
+        here: {$ref: '#/components/schemas/Here'}
+        frozen: {$ref: '#/components/schemas/Frozen'}
+        shares: {$ref: '#/components/schemas/Shares', description: What each region can sell of a stock.}
+        frozen_in: {$ref: '#/components/schemas/Shares', description: Whose the frozen pieces were.}
     ReadLine:
       description: A record to read.
       type: object
@@ -2126,6 +3167,11 @@ components:
         name: {type: string, description: 'Of a handle, as are claimant and owner.'}
         claimant: {type: string}
         owner: {$ref: '#/components/schemas/Region'}
+        left: {$ref: '#/components/schemas/Left'}
+        here: {$ref: '#/components/schemas/Here'}
+        frozen: {$ref: '#/components/schemas/Frozen'}
+        shares: {$ref: '#/components/schemas/Shares', description: What each region can sell of a stock.}
+        frozen_in: {$ref: '#/components/schemas/Shares', description: Whose the frozen pieces were.}
         version_vector: {$ref: '#/components/schemas/VersionVector', description: What the region had applied at the moment of the read.}
 
     BatchLine:
@@ -2192,6 +3238,23 @@ components:
             key: {$ref: '#/components/schemas/Name'}
             if_match: {$ref: '#/components/schemas/IfMatch'}
             id: {$ref: '#/components/schemas/Name'}
+        - type: object
+          additionalProperties: false
+          required: [op, key]
+          properties:
+            op: {type: string, enum: [stock.add, stock.take]}
+            key: {$ref: '#/components/schemas/Name'}
+            by: {$ref: '#/components/schemas/Pieces'}
+            id: {$ref: '#/components/schemas/Name'}
+        - type: object
+          description: Only in an atomic batch. A handle that is put must be free.
+          additionalProperties: false
+          required: [op, key, claimant]
+          properties:
+            op: {type: string, enum: [handle.put, handle.delete]}
+            key: {$ref: '#/components/schemas/Name'}
+            claimant: {$ref: '#/components/schemas/Name'}
+            id: {$ref: '#/components/schemas/Name'}
     BatchDone:
       description: The answer to a line whose write was made.
       type: object
@@ -2202,8 +3265,48 @@ components:
         id: {type: string, description: The line's id.}
         value: {type: integer, description: The counter as it is now.}
         exact: {$ref: '#/components/schemas/Exact'}
+        left: {$ref: '#/components/schemas/Left'}
+        here: {$ref: '#/components/schemas/Here'}
+        frozen: {$ref: '#/components/schemas/Frozen'}
         replayed: {const: true, description: The line was done before.}
         version_vector: {$ref: '#/components/schemas/VersionVector', description: What this line and those before it show.}
+
+    Subject:
+      description: What an erasure takes. It has 1 to 1,000 prefixes and keys, in at most 64 KiB. Those that are pinned have one home.
+      type: object
+      additionalProperties: false
+      properties:
+        prefixes:
+          description: The records under them, and the handles whose name or claimant is under one, or whose claimant is one without its slash.
+          type: [array, 'null']
+          maxItems: 1000
+          items:
+            allOf:
+              - $ref: '#/components/schemas/Name'
+              - {type: string, minLength: 2, pattern: '/$'}
+        keys:
+          description: The records with these keys, of all classes but handles and stock.
+          type: [array, 'null']
+          maxItems: 1000
+          items: {$ref: '#/components/schemas/Name'}
+      examples: [{prefixes: [person/42/], keys: ['cart:42']}]
+    ErasureID:
+      type: string
+      description: The name of an erasure. It says nothing about the subject.
+      examples: [0b1f6c1e-52a7-4d0c-9a53-7c2f0e8d41b6]
+    ErasureStatus:
+      type: object
+      additionalProperties: false
+      required: [id, status]
+      properties:
+        id: {$ref: '#/components/schemas/ErasureID'}
+        status: {type: string, enum: [waiting, done], description: 'At `done` no table, log, stream or conflict of any region has the subject.'}
+        stage:
+          type: string
+          enum: [deleting, aging]
+          description: While it waits. Regions delete the subject and refuse writes to it, and then wait until their older logs and idempotency keys are gone.
+        waits_for: {type: array, description: The regions that hold it up., items: {$ref: '#/components/schemas/Region'}}
+        detail: {type: string, description: The same for people.}
 
     Digest:
       type: object
@@ -2231,11 +3334,16 @@ components:
       additionalProperties: false
       required: [class, origin, committed, live, merged, superseded, concurrent, clock_skew, removed, lost]
       properties:
-        class: {$ref: '#/components/schemas/Class'}
+        class:
+          description: A data class, or `erasure` for the orders to erase and their steps.
+          type: string
+          anyOf:
+            - $ref: '#/components/schemas/Class'
+            - {type: string, enum: [erasure]}
         origin: {type: string, description: 'The log, such as us or us.2.'}
         committed: {type: integer}
         live: {type: integer, description: Still stored.}
-        merged: {type: integer, description: In the sum of a counter.}
+        merged: {type: integer, description: In the sum of a counter or a stock.}
         superseded: {type: integer, description: Overwritten by a write that had seen it.}
         concurrent: {type: integer, description: Lost to a write that had not seen it.}
         clock_skew: {type: integer, description: Lost to a write that it had seen itself.}
@@ -2367,6 +3475,8 @@ components:
         writes: {type: integer}
         seconds: {type: number, description: The age of the oldest entry that is missing.}
         seconds_left: {type: number, description: Until nothing is missing. It is -1 while that cannot be told.}
+        silent: {type: boolean, description: 'No region in reach hears the origin, and seconds is the time since the last contact.'}
+        via: {type: string, description: 'The peer that hears the origin, while this region does not.'}
     HandleStatus:
       type: object
       additionalProperties: false
@@ -2490,12 +3600,33 @@ components:
       type: object
       description: What does not change while the console runs.
       additionalProperties: false
-      required: [title, regions, pairs, faults]
+      required: [title, regions, pairs, faults, load, role, relay_seconds, pins]
       properties:
         title: {type: string}
         regions: {type: array, items: {$ref: '#/components/schemas/Region'}}
         pairs: {type: array, items: {$ref: '#/components/schemas/ConsolePair'}}
         faults: {type: boolean, description: The page has buttons.}
+        load: {type: boolean, description: The page can start load.}
+        role: {type: string, enum: [reader, writer, operator], description: Of who watches.}
+        relay_seconds: {type: number, description: The silence after which a third region passes writes on. It is 0 if none does.}
+        pins: {type: object, description: The home of each prefix that stays in one region., additionalProperties: {$ref: '#/components/schemas/Region'}}
+    ConsoleLoad:
+      type: object
+      additionalProperties: false
+      required: [seconds_left]
+      properties:
+        seconds_left: {type: number, description: It is 0 if no load runs.}
+        error: {type: string, description: Why the last one could not run.}
+    ConsoleReply:
+      type: object
+      description: What a region has answered. Status 421 is for a pinned record of another region than the router's, 504 for a region that is silent.
+      additionalProperties: false
+      required: [region, status, seconds, answer]
+      properties:
+        region: {$ref: '#/components/schemas/Region'}
+        status: {type: integer}
+        seconds: {type: number, description: How long it took.}
+        answer: {description: 'The JSON of the answer, or a problem with its detail.'}
     ConsolePair:
       type: object
       additionalProperties: false
@@ -2508,7 +3639,7 @@ components:
       type: object
       description: All regions, links and routers at one moment, as far as they answered.
       additionalProperties: false
-      required: [at, regions, links, routers, agreement, conflicts, events]
+      required: [at, regions, links, routers, agreement, conflicts, events, load]
       properties:
         at: {type: string, format: date-time}
         regions: {type: array, items: {$ref: '#/components/schemas/ConsoleRegion'}}
@@ -2518,6 +3649,7 @@ components:
         agreement: {$ref: '#/components/schemas/ConsoleAgreement'}
         conflicts: {type: array, description: Found since the snapshot before., items: {$ref: '#/components/schemas/ConsoleConflict'}}
         events: {type: array, description: Since the snapshot before., items: {$ref: '#/components/schemas/ConsoleEvent'}}
+        load: {$ref: '#/components/schemas/ConsoleLoad'}
     ConsoleRegion:
       type: object
       additionalProperties: false
@@ -2557,17 +3689,20 @@ components:
       type: object
       description: How the data of one region travels to another.
       additionalProperties: false
-      required: [from, to, state, rtt_seconds, jitter_seconds, up, entries, writes, lag_seconds]
+      required: [from, to, state, rtt_seconds, jitter_seconds, up, entries, writes, lag_seconds, silent, relayed]
       properties:
         from: {$ref: '#/components/schemas/Region'}
         to: {$ref: '#/components/schemas/Region'}
-        state: {type: string, description: 'Healthy, or how the link fails, or unknown.'}
+        state: {type: string, description: 'Healthy, or how the link fails, or down if one of its regions does not answer, or unknown.'}
         rtt_seconds: {type: [number, 'null']}
         jitter_seconds: {type: [number, 'null']}
         up: {type: boolean}
         entries: {type: integer, description: Entries that have not arrived.}
         writes: {type: integer, description: About how many writes are in them.}
         lag_seconds: {type: [number, 'null'], description: The age of the oldest of them.}
+        silent: {type: boolean, description: 'No region in reach hears the writer, and lag_seconds is the time since the last contact.'}
+        via: {type: string, description: 'The region that hears the writer, while the reader does not.'}
+        relayed: {type: boolean, description: That region passes the data on.}
     ConsoleRouter:
       type: object
       additionalProperties: false
@@ -2579,16 +3714,28 @@ components:
     ConsoleAgreement:
       type: object
       additionalProperties: false
-      required: [verdict, at, digests]
+      required: [verdict, at, digests, compared, differences]
       properties:
-        verdict: {type: string, enum: [unknown, equal, partly, behind, broken], description: Whether the regions hold the same.}
+        verdict: {type: string, enum: [unknown, equal, partly, behind, broken], description: Whether the regions hold the same at their common vector.}
         at: {type: string, format: date-time}
         digests: {type: array, items: {$ref: '#/components/schemas/Digest'}}
+        compared: {type: number, description: 'The share of the keys that were compared, from 0 to 1.'}
+        differences: {type: array, items: {$ref: '#/components/schemas/ConsoleDifference'}}
+        skipped: {type: array, items: {type: string}, description: Classes that could not be compared.}
+    ConsoleDifference:
+      type: object
+      description: A record that regions hold differently, although each has applied all writes to it.
+      additionalProperties: false
+      required: [class]
+      properties:
+        class: {$ref: '#/components/schemas/Class'}
+        key: {type: string, description: Missing if it was not found.}
     ConsoleConflict:
       type: object
       additionalProperties: false
-      required: [region, at, class, key, reason, lost, won]
+      required: [id, region, at, class, key, reason, lost, won]
       properties:
+        id: {type: string}
         region: {$ref: '#/components/schemas/Region'}
         at: {type: string, format: date-time}
         class: {$ref: '#/components/schemas/Class'}
@@ -2597,6 +3744,16 @@ components:
         reason: {type: string, enum: [concurrent, clock-skew]}
         lost: {$ref: '#/components/schemas/ConsoleSide'}
         won: {$ref: '#/components/schemas/ConsoleSide'}
+        fields: {type: array, description: 'Up to 8 members that differ, if both values are objects.', items: {$ref: '#/components/schemas/ConsoleField'}}
+    ConsoleField:
+      type: object
+      description: The beginning of the JSON of a member in both values. It is empty where the member is missing.
+      additionalProperties: false
+      required: [name, lost, won]
+      properties:
+        name: {type: string}
+        lost: {type: string}
+        won: {type: string}
     ConsoleSide:
       type: object
       additionalProperties: false

@@ -38,6 +38,7 @@ func TestTypes(t *testing.T) {
 	f.Type(t, "Digest", region.Digest{})
 	f.Type(t, "LedgerRow", region.LedgerRow{})
 	f.Type(t, "Conflict", region.Conflict{})
+	f.Type(t, "ErasureStatus", region.ErasureStatus{})
 }
 
 func TestClasses(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// marks records when a peer's log had reached which entry, by its own clock. They tell the
-// age of a missing entry. Views share the points, so none is overwritten.
+// marks records when a log was known to have reached which entry. They tell the age of a missing
+// entry. Views share the points, so none is overwritten.
 type marks struct{ points []mark }
 
 type mark struct {
@@ -22,15 +22,15 @@ type mark struct {
 // maxMarks bounds the memory: at ten reports a second it is several minutes.
 const maxMarks = 4096
 
-func (m *marks) add(r region.Report) {
+func (m *marks) add(origin crdt.Origin, seq uint64, at time.Time) {
 	last := len(m.points) - 1
-	if last >= 0 && m.points[last].origin == r.Origin && m.points[last].seq >= r.Head.Seq {
+	if last >= 0 && m.points[last].origin == origin && m.points[last].seq >= seq {
 		return
 	}
 	if len(m.points) == maxMarks {
 		m.points = slices.Concat(m.points[:1], m.points[maxMarks/16:]) // the oldest missing one matters most
 	}
-	m.points = append(m.points, mark{r.Origin, r.Head.Seq, r.SentAt})
+	m.points = append(m.points, mark{origin, seq, at})
 }
 
 // after returns the marks of a log beyond seq.
@@ -49,33 +49,62 @@ func (m marks) since(origin crdt.Origin, seq uint64) time.Time {
 	return time.Time{}
 }
 
-// Lag is how far this region is behind each log of the others. A silent peer may have written
-// anything since its last report, so its silence counts as age.
+// Lag is how far this region is behind each log of the others. If a peer is silent, those that hear it
+// say how much of its log they store. If none does, it may have written anything, and the time since the last contact counts as age.
 func (v View) Lag() map[crdt.Origin]region.Lag {
 	lags := map[crdt.Origin]region.Lag{}
 	for o, head := range v.heads() {
 		lags[o] = v.lag(o, head)
 	}
+	for _, p := range v.peers {
+		if p.lastSeen.IsZero() && v.local != nil && v.silent(p) > Absent { // it has been away since this process began
+			o := crdt.Origin{Region: p.name, Epoch: max(1, lastEpoch(p.name, v.local.Stored), lastEpoch(p.name, v.known()))}
+			lags[o] = v.silenced(lags[o], p)
+		}
+	}
 	return lags
 }
 
 func (v View) lag(o crdt.Origin, head region.Head) region.Lag {
-	lag, now := v.missing(o, head), v.at
+	lag := v.missing(o, head)
 	if f, measured := v.flows[o]; lag.Entries > 0 && measured {
-		lag.Left = f.left(lag.Writes, now)
-		lag.Age = now.Sub(f.behind)
+		lag.Left = f.left(lag.Writes, v.at)
+		if since := f.missing.since(o, v.local.Applied[o]); !since.IsZero() {
+			lag.Age = v.at.Sub(since)
+		}
 	}
 	p := v.peer(o.Region)
 	if p == nil || p.report.Origin != o {
 		return lag
 	}
 	if since := p.marks.since(o, v.local.Applied[o]); !since.IsZero() {
-		lag.Age = max(0, v.clock.Sub(since)+v.offset(p))
+		lag.Age = max(lag.Age, v.clock.Sub(since)+v.offset(p))
 	}
-	if silent := v.silent(p); silent > 2*time.Second {
-		lag.Age = max(lag.Age, silent)
+	if v.silent(p) <= Absent {
+		return lag
+	}
+	return v.silenced(lag, p)
+}
+
+// silenced completes the lag behind a peer that does not report to this region.
+func (v View) silenced(lag region.Lag, p *peer) region.Lag {
+	if near := v.between(p.name); len(near) > 0 {
+		lag.Via = near[0]
+	} else if unheard := v.sinceContact(p); unheard > lag.Age {
+		lag.Age, lag.Silent = unheard, true
 	}
 	return lag
+}
+
+// sinceContact is the time since this region, or a peer as far as it has reported, last heard a region.
+func (v View) sinceContact(p *peer) time.Duration {
+	least := v.silent(p)
+	for _, other := range v.peers {
+		if echo, heard := other.report.Echoes[p.name]; heard && other != p {
+			least = min(least, v.silent(other)+max(0, other.report.SentAt.Sub(echo.ReceivedAt)))
+		}
+	}
+	return least
 }
 
 // missing is what of a log is not applied. An entry whose events are not known counts as one.

@@ -84,7 +84,7 @@ func TestLag_SilenceCountsAsAge(t *testing.T) {
 			t.Errorf("after 2 s of silence: %+v", lag)
 		}
 		time.Sleep(time.Minute)
-		if lag := tracker.Look().Lag()[eu]; lag != (region.Lag{Age: 62 * time.Second}) {
+		if lag := tracker.Look().Lag()[eu]; lag != (region.Lag{Age: 62 * time.Second, Silent: true}) {
 			t.Errorf("after 62 s of silence: %+v", lag)
 		}
 	})
@@ -119,6 +119,54 @@ func TestLag_AgeInANewEpoch(t *testing.T) {
 		}
 		if lag, ok := lags[us]; ok {
 			t.Errorf("of the own log: %+v", lag)
+		}
+	})
+}
+
+// While a third region hears the origin, the silence of the link is no lag: what is missing is.
+func TestLag_BehindACutIsWhatAThirdRegionKnows(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		tracker := track("us", 0, "eu", "ap")
+		tracker.Advance(has(us, 0, nil))
+		tracker.Observe(report(eu, 0, nil))
+		for seq := range uint64(30) { // eu writes an entry a second, and ap says so
+			time.Sleep(time.Second)
+			tracker.Observe(report(ap, 0, crdt.Vector{eu: seq + 1}))
+		}
+		for applied, want := range []time.Duration{29 * time.Second, 28 * time.Second} {
+			tracker.Advance(has(us, 0, crdt.Vector{eu: uint64(applied)}))
+			if lag := tracker.Look().Lag()[eu]; lag.Age != want || lag.Via != "ap" || lag.Silent {
+				t.Errorf("%d of 30 applied: %+v, want %s by way of ap", applied, lag, want)
+			}
+		}
+		tracker.Advance(has(us, 0, crdt.Vector{eu: 30}))
+		if lag := tracker.Look().Lag()[eu]; lag != (region.Lag{Via: "ap"}) {
+			t.Errorf("all is relayed: %+v", lag)
+		}
+
+		last := report(ap, 0, crdt.Vector{eu: 30}).Echoes["eu"]
+		time.Sleep(7 * time.Second)
+		deaf := report(ap, 0, crdt.Vector{eu: 30})
+		deaf.Echoes["eu"] = last
+		tracker.Observe(deaf)
+		if lag := tracker.Look().Lag()[eu]; lag != (region.Lag{Age: 7 * time.Second, Silent: true}) {
+			t.Errorf("ap has not heard eu for 7 s: %+v", lag)
+		}
+	})
+}
+
+// A region that starts during a cut has no report to go by.
+func TestLag_BehindAPeerThatWasNeverHeard(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		tracker := track("us", 0, "eu", "ap")
+		tracker.Advance(has(us, 0, crdt.Vector{eu: 2}))
+		time.Sleep(time.Minute)
+		if lag := tracker.Look().Lag()[eu]; lag != (region.Lag{Age: time.Minute, Silent: true}) {
+			t.Errorf("after a minute alone: %+v", lag)
+		}
+		tracker.Observe(report(ap, 0, crdt.Vector{eu: 2}))
+		if lag := tracker.Look().Lag()[eu]; lag != (region.Lag{Via: "ap"}) {
+			t.Errorf("when ap hears eu: %+v", lag)
 		}
 	})
 }

@@ -10,6 +10,7 @@ import (
 // Local is what this region's writer last committed. It is immutable.
 type Local struct {
 	Origin   crdt.Origin // the own log
+	Till     crdt.Origin // from which the region sells stock (I18)
 	Head     region.Head
 	Stored   crdt.Vector // includes the own log, as do Applied and Ordinals
 	Applied  crdt.Vector
@@ -22,7 +23,7 @@ type Local struct {
 	Quiet        bool            // no peer waits for the positions that this commit has changed
 	Awaited      region.Position // the last entry of the own log that peers report at once
 	World        region.World    // in which this database last decided about handles
-	Deletions    bool            // the database has applied a deletion or an expiry
+	Format       byte            // the newest one that an applied event needs, from region.DeletionFormat on; else 0
 	Full         bool            // the database has no room, and takes no writes
 	Unexamined   bool            // nobody has looked yet for evidence outside the database that this is an older copy
 	Proven       bool            // this process may append to the own log (I14)

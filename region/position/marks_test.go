@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/region"
 )
 
 // Marks are bounded, and forget neither the oldest nor the newest.
@@ -15,8 +14,8 @@ func TestMarks_AreBounded(t *testing.T) {
 	var m marks
 	const last = 3 * maxMarks
 	for seq := uint64(1); seq <= last; seq++ {
-		m.add(region.Report{Origin: eu, Head: region.Head{Seq: seq}, SentAt: at(seq)})
-		m.add(region.Report{Origin: eu, Head: region.Head{Seq: seq}, SentAt: at(seq + 1)}) // says nothing new
+		m.add(eu, seq, at(seq))
+		m.add(eu, seq, at(seq+1)) // says nothing new
 	}
 	if len(m.points) > maxMarks {
 		t.Errorf("%d marks", len(m.points))

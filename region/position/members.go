@@ -46,12 +46,13 @@ func (t *Tracker) add(name string) {
 	})
 	slices.SortFunc(t.peers, func(a, b *peer) int { return cmp.Compare(a.name, b.name) })
 	delete(t.removed, name)
+	delete(t.parting, name)
 }
 
 // remove forgets a peer but for its last log, which vectors may name. The others are asked again: what they have said may
 // lack what they are storing of that peer's writes.
 func (t *Tracker) remove(name string) {
-	t.removed[name] = lastLog(name, t.peer(name).stored)
+	t.removed[name], t.parting[name] = lastLog(name, t.peer(name).stored), stillRead
 	t.peers = slices.DeleteFunc(t.peers, func(p *peer) bool { return p.name == name })
 	t.fresh.round++
 	for _, p := range t.peers {

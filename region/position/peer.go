@@ -27,7 +27,7 @@ type peer struct {
 	applied    crdt.Vector
 	stable     stability
 	clock      clock
-	marks      marks
+	marks      marks // of its own log, by its clock
 }
 
 // observe takes over what the peer reports of itself.
@@ -35,7 +35,7 @@ func (p *peer) observe(r region.Report) {
 	now := time.Now()
 	p.lastSeen, p.reported, p.report = now, now, r
 	p.stored, p.applied = joined(p.stored, r.Stored), joined(p.applied, r.Applied)
-	p.marks.add(r)
+	p.marks.add(r.Origin, r.Head.Seq, r.SentAt)
 	if r.Vote != nil && r.Vote.Promised.Compare(p.promised) > 0 {
 		p.promised = r.Vote.Promised
 	}

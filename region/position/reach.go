@@ -33,6 +33,11 @@ func (v View) silent(p *peer) time.Duration {
 // hears reports whether a peer has sent a report, and lately.
 func (v View) hears(p *peer) bool { return !p.lastSeen.IsZero() && v.reachable(p) }
 
+// HearsRegistered reports whether each registered peer has answered this process, and is in reach.
+func (v View) HearsRegistered() bool {
+	return !v.missesPeer() && !slices.ContainsFunc(v.registered(), func(p *peer) bool { return !v.answers(p) })
+}
+
 // missesPeer reports whether a registered peer is unreachable, or has not reported yet.
 func (v View) missesPeer() bool {
 	return slices.ContainsFunc(v.peers, func(p *peer) bool { return p.registered && !v.hears(p) })

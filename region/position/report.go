@@ -90,9 +90,9 @@ func (t *Tracker) report() region.Report {
 		Origin: l.Origin, Instance: t.instance, Head: l.Head, Stored: l.Stored, Applied: l.Applied, Ordinals: l.Ordinals, Rests: l.Rests, Floors: t.floors,
 		Ready: ready && t.incomplete(v) == "", Needs: t.need(v) != "" && !v.yields(), Unproven: !l.Proven, Salvaging: v.salvaging(), Doubtful: !v.HasOwnDecisions(),
 		Round: t.fresh.round, SentAt: t.now(), Echoes: map[string]region.Echo{}, Sums: map[crdt.Origin]region.Checksum{},
-		Format: region.NewestFormat, World: v.reportedWorld().Digest,
+		Format: region.NewestFormat, Till: l.Till.Epoch, World: v.reportedWorld().Digest,
 		Vote: t.standing.Vote, Proposes: t.standing.Proposes, Able: t.standing.Able, Resigned: t.standing.Resigned, Folds: true, Ask: t.question.N,
-		Withheld: t.standing.Vote == nil && !t.standing.Blank, Unmet: !v.Met(),
+		Withheld: t.standing.Vote == nil && !t.standing.Blank, Unmet: !v.Met(), Parting: v.partingFrom(),
 	}
 	t.urgent = false
 	for _, p := range t.voters() {

@@ -39,3 +39,19 @@ func (v View) Shorten(vec crdt.Vector) crdt.Vector {
 	}
 	return brief
 }
+
+// Lengthen adds to vec what Shorten may have omitted, as far as this region can tell. It does not change vec.
+func (v View) Lengthen(vec crdt.Vector) crdt.Vector {
+	if v.local == nil {
+		return vec
+	}
+	whole := vec.Clone()
+	for _, c := range v.local.Causes {
+		for log, seq := range c.Deps {
+			if _, named := vec[log]; !named && vec[c.At.Origin] >= c.At.Seq && log.Epoch < lastEpoch(log.Region, vec) {
+				whole[log] = max(whole[log], seq)
+			}
+		}
+	}
+	return whole
+}

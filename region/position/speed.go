@@ -54,7 +54,7 @@ func (s speed) perSecond(now time.Time) float64 {
 // flow is how fast a log grows and is applied here, in events.
 type flow struct {
 	head, applied speed
-	behind        time.Time // since when entries are missing here; zero if none is
+	missing       marks // when this region learned of the entries that it lacks, by the monotonic clock
 }
 
 func (f *flow) observe(head, applied uint64, now time.Time) {

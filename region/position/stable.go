@@ -18,13 +18,14 @@ type stability struct {
 	settled crdt.Vector     // the last claim that counts
 
 	claimedAfter, settledAfter time.Time // these were made later, by this region's monotonic clock
+	claimedUntil, settledUntil time.Time // they count all that the peer wrote before these, as in writtenUntil
 }
 
 // observe keeps one claim at a time, so that claims settle however fast they arrive.
-func (s *stability) observe(r region.Report, madeAfter time.Time) {
+func (s *stability) observe(r region.Report, madeAfter, until time.Time) {
 	if s.claimed == nil && r.Ready && !r.Salvaging {
 		s.claimed, s.upTo = r.Applied, region.Position{Origin: r.Origin, Seq: r.Head.Seq}
-		s.claimedAfter = madeAfter
+		s.claimedAfter, s.claimedUntil = madeAfter, until
 	}
 }
 

@@ -31,7 +31,7 @@ type Tracker struct {
 func New(self, instance string, now func() time.Time) *Tracker {
 	t := &Tracker{now: now, question: Question{N: uint64(rand.Uint32())<<32 | 1}} // the number tells processes apart
 	t.facts = facts{
-		self: self, instance: instance, removed: map[string]crdt.Vector{}, flows: map[crdt.Origin]flow{},
+		self: self, instance: instance, removed: map[string]crdt.Vector{}, parting: map[string]uint64{}, flows: map[crdt.Origin]flow{},
 		changed: make(chan struct{}), stirred: make(chan struct{}),
 	}
 	t.fresh.reset(time.Now(), "starting")

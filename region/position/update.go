@@ -56,7 +56,7 @@ func (t *Tracker) settle(v View) {
 	}
 	for _, p := range t.peers {
 		if s := &p.stable; s.claimed != nil && t.local.Applied[s.upTo.Origin] >= s.upTo.Seq {
-			s.settled, s.settledAfter, s.claimed = s.claimed, s.claimedAfter, nil
+			s.settled, s.settledAfter, s.settledUntil, s.claimed = s.claimed, s.claimedAfter, s.claimedUntil, nil
 		}
 	}
 }
@@ -66,11 +66,11 @@ func (t *Tracker) measure(v View) {
 	for o, head := range v.heads() {
 		f := t.flows[o]
 		f.observe(head.Ordinal, t.local.Ordinals[o], v.at)
-		switch {
-		case head.Seq <= t.local.Applied[o]:
-			f.behind = time.Time{}
-		case f.behind.IsZero():
-			f.behind = v.at
+		if applied := t.local.Applied[o]; head.Seq <= applied {
+			f.missing = marks{}
+		} else {
+			f.missing = f.missing.after(o, applied)
+			f.missing.add(o, head.Seq, v.at)
 		}
 		t.flows[o] = f
 	}

@@ -27,6 +27,7 @@ type facts struct {
 	peers    []*peer                // by name
 	witness  *peer                  // it has no part in the data; nil if there is none
 	removed  map[string]crdt.Vector // regions that are no longer in topology.yaml, and the last log of each
+	parting  map[string]uint64      // of those, the receipts that were begun when their link was closed, or stillRead
 	flows    map[crdt.Origin]flow
 	sought   crdt.Vector // as in Tracker.RelayEarly
 
@@ -57,7 +58,7 @@ func (f *facts) clone() *facts {
 		c.witness = new(*f.witness)
 	}
 	c.removed, c.flows, c.meeting = maps.Clone(f.removed), maps.Clone(f.flows), f.meeting.clone()
-	c.receipts.open = slices.Clone(f.receipts.open)
+	c.parting, c.receipts.open = maps.Clone(f.parting), slices.Clone(f.receipts.open)
 	return &c
 }
 

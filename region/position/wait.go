@@ -2,6 +2,7 @@ package position
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
@@ -68,6 +69,15 @@ func (t *Tracker) WaitAmong(ctx context.Context, v crdt.Vector, counts func(*reg
 			}
 			p := t.peer(name)
 			return p != nil && counts(&p.report) && t.view().stores(p, v)
+		})
+	})
+}
+
+// WaitAppliedBy returns once the peers among regions have applied v or are Absent, or ctx's error.
+func (t *Tracker) WaitAppliedBy(ctx context.Context, v crdt.Vector, regions []string) error {
+	return t.wait(ctx, func() bool {
+		return !slices.ContainsFunc(t.peers, func(p *peer) bool {
+			return slices.Contains(regions, p.name) && !p.applied.Covers(v) && t.view().silent(p) < Absent
 		})
 	})
 }

@@ -17,6 +17,9 @@ func (v View) CanCommit() bool {
 	return v.local != nil && !v.local.Full && v.fresh.failure == "" && v.at.Sub(v.fresh.beaten) < stalls
 }
 
+// CanSettle reports whether the writer would end a reservation for a batch of this region (I15).
+func (v View) CanSettle() bool { return v.CanCommit() && v.WhyLeaving() == "" && v.HasOwnDecisions() }
+
 // WhyLeaving says why the region accepts no more writes; "" if it does.
 func (v View) WhyLeaving() string {
 	if v.leaving.IsZero() {
@@ -43,16 +46,17 @@ func (v View) newerBuild(name string) string {
 	return ""
 }
 
-// WhyUndeletable says why the region must not write a deletion or an expiry now; "" if it may.
-func (v View) WhyUndeletable() string {
-	switch older := v.PeersWithout(region.Reads(region.DeletionFormat)); {
+// WhyUnread says why the region must not write an event of a format now, from region.DeletionFormat on; "" if it may. what names
+// such events.
+func (v View) WhyUnread(format byte, what string) string {
+	switch older := v.PeersWithout(region.Reads(format)); {
 	case len(older) > 0:
-		return fmt.Sprintf("an older build, which lacks deletions and expiries, runs in %s", strings.Join(older, " and "))
-	case v.local != nil && v.local.Deletions:
+		return fmt.Sprintf("an older build, which lacks %s, runs in %s", what, strings.Join(older, " and "))
+	case v.local != nil && v.local.Format >= format:
 		return ""
 	}
 	if unheard := names(v.which(func(p *peer) bool { return p.registered && p.lastSeen.IsZero() })); len(unheard) > 0 {
-		return fmt.Sprintf("the first deletion waits for %s, which may run an older build", strings.Join(unheard, " and "))
+		return fmt.Sprintf("the first %s wait for %s, which may run an older build", what, strings.Join(unheard, " and "))
 	}
 	return ""
 }

@@ -33,7 +33,7 @@ func FuzzReader(f *testing.F) {
 		{Class: region.Counter, Key: "l", Part: "deleted:us", Register: crdt.Register{Meta: meta, Null: true}},
 		{Class: region.Tags, Key: "k", Name: "go", Dots: crdt.Dots{{Origin: us, Ordinal: 1, Seq: 1}}},
 		{Class: region.Prefs, Key: "k", Name: "f", Register: crdt.Register{Meta: meta, Null: true}},
-		{Class: region.Text, Key: "k", Runs: []text.Run{{Seen: crdt.Vector{}}, {ID: text.ID{Origin: us, N: 1}, Text: "a", Seq: 1}}},
+		{Class: region.Text, Key: "k", Runs: []text.Run{{Seen: crdt.Vector{}}, {ID: text.ID{Origin: us, N: 1}, Place: 1, Text: "a", Seq: 1}}},
 	} {
 		if err := e.add(&row); err != nil {
 			f.Fatal(err)

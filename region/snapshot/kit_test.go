@@ -88,7 +88,7 @@ func sample(n int) content {
 
 // manyRuns has the start of a text, and n runs with all that one can have.
 func manyRuns(n int) []text.Run {
-	runs := []text.Run{{Seen: crdt.Vector{}}}
+	runs := []text.Run{{Place: -10, Seen: crdt.Vector{}}}
 	for i := range n {
 		runs = append(runs, text.Run{
 			ID: text.ID{Origin: eu9, N: uint64(i) + 1}, Place: int64(i) - 9, Text: "é", Seq: 3,

@@ -47,7 +47,7 @@ func NewReader(r io.Reader) (*Reader, error) {
 			return nil, fmt.Errorf("%w: entry %d of %s was applied, and %d is the last stored", ErrDamaged, p.Applied, log, p.Stored)
 		}
 	}
-	s.table = s.Header.Vector().Origins()
+	s.Header.Format, s.table = s.frames.version, s.Header.Vector().Origins()
 	return s, nil
 }
 
@@ -55,7 +55,7 @@ func NewReader(r io.Reader) (*Reader, error) {
 func (s *Reader) Progress() (rows, bytes int64) { return s.rows.Load(), s.frames.bytes.Load() }
 
 // Rows yields the donor's rows in the order of state.Row. It ends with the first error.
-func (s *Reader) Rows() iter.Seq2[state.Row, error] { return whole(s.sent()) }
+func (s *Reader) Rows() iter.Seq2[state.Row, error] { return checked(whole(s.sent())) }
 
 // sent yields the rows as they were sent.
 func (s *Reader) sent() iter.Seq2[state.Row, error] {

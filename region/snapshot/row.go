@@ -18,6 +18,8 @@ import (
 //	tags              tag · number of dots, then origin, ordinal and seq of each
 //	prefs             field · register
 //	text              number of runs, then letter, place, text, seq, removed, after and seen of each
+//	stock             its totals as text, from version 6 on
+//	erasure           its state as JSON, from version 5 on
 //
 // From version 3 on, a share has also P and N that are taken, its first entry, and the vector of its end; and a part of a life is
 //
@@ -84,6 +86,10 @@ func (e *encoder) value(row *state.Row) {
 		e.register(&row.Register)
 	case region.Text:
 		e.runs(row.Runs)
+	case region.Stock:
+		e.string(row.Stock.String())
+	case region.Erasures:
+		e.string(row.Erasure.String())
 	default:
 		e.err = fmt.Errorf("no class")
 	}
@@ -170,6 +176,12 @@ func (d *decoder) row() (row state.Row) {
 		row.Register = d.register()
 	case region.Text:
 		row.Runs = d.runs()
+	case region.Stock:
+		row.Stock, _ = crdt.ParseStock(d.Text())
+		d.Expect(row.Stock != nil && d.format >= region.StockFormat)
+	case region.Erasures:
+		row.Erasure, _ = region.ParseErasure(d.Text())
+		d.Expect(row.Erasure != nil && d.format >= region.ErasureFormat)
 	default:
 		d.Expect(false)
 	}

@@ -45,7 +45,7 @@ func aContent() *rapid.Generator[content] {
 	origins := []crdt.Origin{us, eu, eu9}
 	text := rapid.OneOf(rapid.String(), rapid.SampledFrom([]string{"", "\x00", "\xff"}))
 	return rapid.Custom(func(t *rapid.T) content {
-		c := content{header: region.SnapshotHeader{Donor: "us", Rows: rapid.Int64().Draw(t, "about"), Logs: map[crdt.Origin]region.Progress{}}}
+		c := content{header: region.SnapshotHeader{Donor: "us", Format: 1, Rows: rapid.Int64().Draw(t, "about"), Logs: map[crdt.Origin]region.Progress{}}}
 		for _, o := range origins {
 			p := region.Progress{Applied: rapid.Uint64Range(0, 1<<62).Draw(t, "applied"), Ordinal: rapid.Uint64().Draw(t, "ordinal")}
 			p.Stored = p.Applied + rapid.Uint64Range(0, 3).Draw(t, "waiting")
@@ -55,6 +55,9 @@ func aContent() *rapid.Generator[content] {
 		rows := rapid.SliceOfN(aRow(origins, text), 0, 50).Draw(t, "rows")
 		slices.SortFunc(rows, func(a, b state.Row) int { return a.Compare(&b) })
 		c.rows = slices.CompactFunc(rows, func(a, b state.Row) bool { return a.Compare(&b) == 0 })
+		if slices.ContainsFunc(c.rows, func(r state.Row) bool { return r.Class == region.Stock }) {
+			c.header.Format, c.header.Texts = region.StockFormat, true
+		}
 		return c
 	})
 }
@@ -76,6 +79,9 @@ func aRow(origins []crdt.Origin, text *rapid.Generator[string]) *rapid.Generator
 			row.Dots = rapid.SliceOfN(rapid.Custom(func(t *rapid.T) crdt.Dot {
 				return crdt.Dot{Origin: origin.Draw(t, "origin"), Ordinal: number.Draw(t, "ordinal"), Seq: number.Draw(t, "seq")}
 			}), 0, 4).Draw(t, "dots")
+			return row
+		case region.Stock:
+			row.Stock = crdt.Stock{{Till: origin.Draw(t, "till"), Move: crdt.Taken, Log: origin.Draw(t, "log")}: rapid.Int64Range(1, crdt.MaxTotal).Draw(t, "total")}
 			return row
 		case region.Text:
 			row.Runs = manyRuns(rapid.IntRange(0, 300).Draw(t, "runs"))

@@ -2,6 +2,7 @@ package snapshot
 
 import (
 	"encoding/binary"
+	"fmt"
 	"iter"
 	"maps"
 	"slices"
@@ -55,6 +56,20 @@ func whole(rows iter.Seq2[state.Row, error]) iter.Seq2[state.Row, error] {
 		}
 		if text.Key != "" {
 			yield(text, nil)
+		}
+	}
+}
+
+// checked ends with an error at a text that is none: the region would store it, and fail whenever it reads it.
+func checked(rows iter.Seq2[state.Row, error]) iter.Seq2[state.Row, error] {
+	return func(yield func(state.Row, error) bool) {
+		for row, err := range rows {
+			if err == nil && !text.Valid(row.Runs) {
+				row, err = state.Row{}, fmt.Errorf("%w: the runs of the text %q do not fit together", ErrDamaged, row.Key)
+			}
+			if !yield(row, err) || err != nil {
+				return
+			}
 		}
 	}
 }

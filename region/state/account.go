@@ -39,6 +39,8 @@ func (t *Tally) sum(v crdt.Verdict) *int64 {
 type Account struct {
 	Tallies   map[Book]*Tally
 	Conflicts []Conflict
+	// DropConflicts deletes all that are listed, these too: the database has missed an erasure.
+	DropConflicts bool
 }
 
 // Book names a row of the ledger.

@@ -13,10 +13,12 @@ type Cycle struct {
 	// Pins are the keys that stay in this region. Others get no event of them, and change none (I11).
 	Pins region.Pins
 
-	self string // the region whose events the account has
+	self string      // the region whose events the account has
+	log  crdt.Origin // that a Plan appends to
 
-	members map[region.Ref][]string // the names in Rows.Tags and Rows.Prefs, sorted; nil until they are needed
-	listed  map[entryOfKey]int      // indices of Account.Conflicts
+	members  map[region.Ref][]string // the names in Rows.Tags and Rows.Prefs, sorted; nil until they are needed
+	borrowed map[string]bool         // texts of another cycle, which this one must not change
+	listed   map[entryOfKey]int      // indices of Account.Conflicts
 }
 
 // NewCycle works on rows for the region of that name.
@@ -56,6 +58,9 @@ func (c *Cycle) apply(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 
 // change is rules.apply for an event of any kind.
 func (c *Cycle) change(ev *region.Event, at crdt.Meta, deps crdt.Vector) (named bool) {
+	if format := ev.Format(); format >= region.DeletionFormat {
+		c.Rows.Format = max(c.Rows.Format, format)
+	}
 	switch ev.Kind {
 	case region.Withheld:
 		return false
@@ -66,7 +71,6 @@ func (c *Cycle) change(ev *region.Event, at crdt.Meta, deps crdt.Vector) (named 
 	default:
 		return rulesOf(ev.Class()).apply(c, ev, at, deps)
 	}
-	c.Rows.Deletions = true
 	return false
 }
 
@@ -97,6 +101,9 @@ func (c *Cycle) membersOf(class region.Class, key string) []string {
 func (c *Cycle) lose(class region.Class, m Member, loss crdt.Loss) {
 	if loss.Loser.Origin.Region != c.self {
 		return
+	}
+	if class == region.Handle {
+		loss = lostClaim(loss)
 	}
 	c.Account.tally(loss.Loser.Origin, class).End(loss.Verdict, 1)
 	if loss.Verdict != crdt.Superseded && !c.Pins.Keep(class, m.Key) {

@@ -12,6 +12,8 @@
 // Each class has a file with its rules. What all share is the Life of a record: deletion.go and expiry.go apply its events,
 // joinlife.go joins it, and forget.go drops its tombstones.
 //
+// erasure.go keeps the orders to erase, and refuses writes to their subjects.
+//
 // Local and remote events are applied by the same code, so every region treats a write in the same
 // way (I7). Package crdt decides each merge.
 //

@@ -13,22 +13,44 @@ func (handle) want(r *Rows, w *region.Write)       { want(r.Handle, w.Key) }
 func (handle) wantEvent(r *Rows, ev *region.Event) { want(r.Handle, ev.Key) }
 
 func (handle) plan(p *Plan, w *region.Write) (region.Result, error) {
-	switch w.Op {
-	case region.ClaimHandle:
+	switch reserved := region.HoldingOf(p.Rows.Handle[w.Key].Now).Reservation(w.Key); {
+	case w.Op == region.UnreserveHandle:
+		return p.unreserve(w), nil
+	case w.Reserved != region.Position{}:
+		return p.give(w), nil
+	case reserved != nil:
+		return region.Result{}, reserved
+	case w.Op == region.ClaimHandle:
 		return p.claim(w)
-	case region.ReleaseHandle:
+	case w.Op == region.ReleaseHandle:
 		return p.release(w)
 	}
 	return region.Result{}, fmt.Errorf("unknown op %d", w.Op)
 }
 
 func (handle) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
-	c.put(&Life{}, c.Rows.Handle[ev.Key], ev, at, deps)
+	cell := c.Rows.Handle[ev.Key]
+	if was := cell.Now; was.Null && was.SeenBy(at.Origin, deps) && was.Compare(at) > 0 { // the owner has forgotten the release, and its stamp
+		c.ForgetName(ev.Key, was.Meta)
+	}
+	c.put(&Life{}, cell, ev, at, deps)
 	return true
 }
 
+// ForgetName drops the row of a released handle, unless it has changed since.
+func (c *Cycle) ForgetName(name string, release crdt.Meta) {
+	if cell := c.Rows.Handle[name]; cell.Now.Meta == release {
+		c.Collect(region.Handle, cell.Now)
+		cell.Now = crdt.Register{}
+	}
+}
+
 func (handle) join(j *joint, ours, theirs *Row) {
-	now, loss, lost := crdt.JoinRegister(ours.Register, theirs.Register, j.ours, j.theirs)
+	merge := crdt.JoinRegister
+	if j.erasures { // a side may have forgotten a release
+		merge = crdt.JoinField
+	}
+	now, loss, lost := merge(ours.Register, theirs.Register, j.ours, j.theirs)
 	if lost {
 		j.lose(region.Handle, ours.member(), loss)
 	}
@@ -44,7 +66,7 @@ func (p *Plan) claim(w *region.Write) (region.Result, error) {
 		result, err := p.decide(w, held, region.Event{Value: w.Value})
 		result.Outcome, result.Value = region.Created, w.Value
 		return result, err
-	case held.Value == w.Value:
+	case held.Value == w.Value && w.For == "":
 		return decided(region.Same, p.keep(w, held)), nil
 	default:
 		return decided(region.Taken, p.keep(w, held)), nil
@@ -76,9 +98,12 @@ func (p *Plan) release(w *region.Write) (region.Result, error) {
 	}
 }
 
-// decide gives a handle to somebody else, or to nobody.
+// decide gives a handle to somebody else, or to nobody, or reserves it for the batch that wants that.
 func (p *Plan) decide(w *region.Write, held crdt.Register, ev region.Event) (region.Result, error) {
-	ev.Kind, ev.Key, ev.Stamp = region.HandleSet, w.Key, p.stamp(held)
+	if ev.Kind = region.HandleSet; w.For != "" {
+		ev = region.Event{Kind: region.HandleReserve, Value: region.Holding{Claimant: held.Value, Reserved: w.For}.Value()}
+	}
+	ev.Key, ev.Stamp = w.Key, p.stamp(held)
 	if w.Term > 0 {
 		if held.Stamp.After(w.Term) {
 			return region.Result{}, fmt.Errorf("%w: another region decides about handle %q by now", region.ErrUnavailable, w.Key)

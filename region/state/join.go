@@ -5,13 +5,14 @@ import (
 	"iter"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
 )
 
 // Side is one of two states to join: what it has applied, without gaps (I6), and its rows in order.
 type Side struct {
-	Vector    crdt.Vector
-	Rows      iter.Seq2[Row, error]
-	Deletions bool // as in Rows
+	Vector crdt.Vector
+	Rows   iter.Seq2[Row, error]
+	Format byte // as in Rows
 }
 
 // Join merges theirs into ours row by row. It calls write with those of our rows that change, about size
@@ -29,8 +30,8 @@ type Side struct {
 // applied and the join drops, and those of own former logs that only the other side knows. Correct the
 // ledger by the rows afterwards.
 func Join(self string, ours, theirs Side, size int, write func(*Rows, *Account) error) error {
-	j := &joint{Cycle: NewCycle(self, NewRows()), ours: ours.Vector, theirs: theirs.Vector, deletions: ours.Deletions || theirs.Deletions}
-	j.Rows.Deletions = theirs.Deletions
+	j := &joint{Cycle: NewCycle(self, NewRows()), ours: ours.Vector, theirs: theirs.Vector, deletions: max(ours.Format, theirs.Format) > 0}
+	j.Rows.Format, j.erasures = theirs.Format, max(ours.Format, theirs.Format) >= region.ErasureFormat
 	for p, err := range pairs(ours.Rows, theirs.Rows) {
 		if err != nil {
 			return err
@@ -46,7 +47,7 @@ func Join(self string, ours, theirs Side, size int, write func(*Rows, *Account) 
 		}
 		j.Cycle, j.letters = NewCycle(self, NewRows()), 0
 	}
-	if j.finish(); j.size() == 0 && !j.Rows.Deletions {
+	if j.finish(); j.size() == 0 && j.Rows.Format == 0 {
 		return nil
 	}
 	return write(j.Rows, &j.Account)
@@ -56,7 +57,8 @@ func Join(self string, ours, theirs Side, size int, write func(*Rows, *Account) 
 type joint struct {
 	*Cycle
 	ours, theirs crdt.Vector
-	deletions    bool // a side has applied one
+	deletions    bool // a side may have applied one
+	erasures     bool // the same
 	letters      int  // in texts
 	record       record
 }

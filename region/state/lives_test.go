@@ -39,7 +39,7 @@ type keeper struct {
 	rows    memrows.Rows
 	applied crdt.Vector
 	floor   crdt.Stamp
-	deletes bool
+	deletes byte
 	open    map[state.Book]int64 // own events without a verdict
 	skew    time.Duration
 	meets   crdt.Vector // what an unmet region has to apply
@@ -83,7 +83,7 @@ func (k *keeper) commit(rows *state.Rows, account *state.Account) {
 	for _, c := range memrows.Changes(rows) {
 		k.rows.Apply(c)
 	}
-	k.deletes = k.deletes || rows.Deletions
+	k.deletes = max(k.deletes, rows.Format)
 	for book, t := range account.Tallies {
 		k.open[book] += t.Committed - t.Merged - t.Superseded - t.Concurrent - t.ClockSkew - t.Removed
 	}
@@ -236,7 +236,7 @@ func (k *keeper) forget(ref region.Ref, h state.Horizon) {
 }
 
 func (k *keeper) side() state.Side {
-	return state.Side{Vector: k.applied.Clone(), Rows: sequence(k.rows.Sorted()), Deletions: k.deletes}
+	return state.Side{Vector: k.applied.Clone(), Rows: sequence(k.rows.Sorted()), Format: k.deletes}
 }
 
 func (w *livesWorld) join(k *keeper) {

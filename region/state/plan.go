@@ -23,16 +23,20 @@ const (
 // next write sees it.
 type Plan struct {
 	*Cycle
-	Entry region.Entry // grows by events
-	Now   time.Time    // by which records end
+	Entry   region.Entry    // grows by events
+	Now     time.Time       // by which records end
+	Erasing region.Subjects // to which nothing may be written
+	Tills   region.Tills
 
-	floor crdt.Stamp
-	mode  ClockMode
+	floor   crdt.Stamp
+	mode    ClockMode
+	inBatch bool // the lines of an atomic batch are being planned
 }
 
 // NewPlan starts a group with an entry without events, whose CommittedAt is the physical time. No
 // collected tombstone has a stamp above floor.
 func NewPlan(c *Cycle, entry region.Entry, floor crdt.Stamp, mode ClockMode) *Plan {
+	c.log = entry.Origin
 	return &Plan{Cycle: c, Entry: entry, Now: entry.CommittedAt, floor: floor, mode: mode}
 }
 
@@ -45,9 +49,12 @@ func (p *Plan) Vector() crdt.Vector {
 	return v
 }
 
-// Do plans one write. After an error nothing has changed. Once the group is complete, the caller sets
+// Do plans one write. After an error but ErrTorn nothing has changed. Once the group is complete, the caller sets
 // the vector of each result that is no replay to Vector.
 func (p *Plan) Do(w *region.Write) (region.Result, error) {
+	if w.Op == region.Atomic {
+		return p.once(w, (*Plan).atomic)
+	}
 	if !w.Class().Deletable() {
 		return p.once(w, rulesOf(w.Class()).plan)
 	}
@@ -65,6 +72,9 @@ func (p *Plan) once(w *region.Write, plan func(*Plan, *region.Write) (region.Res
 		}
 		return p.replay(w, once.Now.Result), nil
 	}
+	if err := p.checkErasures(w); err != nil {
+		return region.Result{}, err
+	}
 	result, err := plan(p, w)
 	if err == nil && once != nil {
 		once.Now = Answer{Hash: w.Once.Hash, Result: result}
@@ -77,8 +87,8 @@ func (p *Plan) once(w *region.Write, plan func(*Plan, *region.Write) (region.Res
 // have lost to that of another claimant, who was told so.
 func (p *Plan) replay(w *region.Write, first region.Result) region.Result {
 	if w.Term > 0 && first.Outcome == region.Created {
-		if held := p.Rows.Handle[w.Key].Now; !held.Null && held.Value != w.Value {
-			return decided(region.Taken, held)
+		if held := region.HoldingOf(p.Rows.Handle[w.Key].Now); held.Claimant != "" && held.Claimant != w.Value {
+			return region.Result{Outcome: region.Taken, Value: held.Claimant, Position: held.At}
 		}
 	}
 	return first
@@ -93,6 +103,9 @@ func (p *Plan) emit(ev region.Event) region.Result {
 	p.apply(last, at, e.Deps)
 	if p.Pins.Keep(ev.Class(), ev.Key) {
 		*last = region.Event{Kind: region.Withheld, Of: ev.Class()}
+		e.Pinned = append(e.Pinned, region.Ref{Class: ev.Class(), Key: ev.Key})
+	} else if ev.Erasure != nil {
+		last.Erasure = ev.Erasure.Shared(p.Pins)
 	}
 	return region.Result{Outcome: region.Done, Position: region.Position{Origin: e.Origin, Seq: e.Seq}}
 }

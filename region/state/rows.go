@@ -38,6 +38,10 @@ func rulesOf(c region.Class) rules {
 		return handle{}
 	case region.Text:
 		return texts{}
+	case region.Stock:
+		return stocks{}
+	case region.Erasures:
+		return erasures{}
 	}
 	return nil
 }
@@ -47,17 +51,19 @@ func recordsOf(c region.Class) records { return rulesOf(c).(records) }
 
 // Rows are those that a cycle reads and changes. A zero Cell is a row that does not exist.
 type Rows struct {
-	Profile map[string]*Cell[crdt.Register]
-	Counter map[string]*Cell[crdt.Shares]
-	Tags    map[Member]*Cell[crdt.Dots]
-	Prefs   map[Member]*Cell[crdt.Register]
-	Handle  map[string]*Cell[crdt.Register]
-	Text    map[string]*text.Document // which know themselves what has changed
-	Once    map[string]*Cell[Answer]
-	Lives   map[region.Class]map[string]*Cell[Life]
+	Profile  map[string]*Cell[crdt.Register]
+	Counter  map[string]*Cell[crdt.Shares]
+	Tags     map[Member]*Cell[crdt.Dots]
+	Prefs    map[Member]*Cell[crdt.Register]
+	Handle   map[string]*Cell[crdt.Register]
+	Text     map[string]*text.Document    // which know themselves what has changed
+	Stock    map[string]*Cell[crdt.Stock] // never changed in place
+	Once     map[string]*Cell[Answer]
+	Lives    map[region.Class]map[string]*Cell[Life]
+	Erasures map[string]*Cell[*region.Erasure]
 
-	// Deletions: a deletion or an expiry was applied. The database has needed region.DeletionFormat ever since.
-	Deletions bool
+	// Format is the newest one that an applied event needs, from region.DeletionFormat on; else 0. The database has needed it ever since.
+	Format byte
 
 	unlisted map[region.Ref]int           // how many members of records are wanted
 	clearing map[string]bool              // sets that the cycle may delete
@@ -82,7 +88,7 @@ func (r *Rows) Len() (n int) {
 	for _, lives := range r.Lives {
 		n += len(lives)
 	}
-	return n + len(r.Profile) + len(r.Counter) + len(r.Tags) + len(r.Prefs) + len(r.Handle) + len(r.Text) + len(r.Once)
+	return n + len(r.Profile) + len(r.Counter) + len(r.Tags) + len(r.Prefs) + len(r.Handle) + len(r.Text) + len(r.Stock) + len(r.Once) + len(r.Erasures)
 }
 
 // Row is one row of a snapshot: a counter with every share, a tag with every dot, a whole text, or a part of a Life.
@@ -95,6 +101,8 @@ type Row struct {
 	Counter  crdt.Shares
 	Dots     crdt.Dots
 	Runs     []text.Run // of a text, all of them
+	Stock    crdt.Stock
+	Erasure  *region.Erasure
 }
 
 // Compare orders rows by class, key and name, bytewise. The parts of a life come before the other rows of its key.

@@ -18,7 +18,7 @@ func TestRules_EveryClassHasThem(t *testing.T) {
 func TestRows_LenCountsEveryClass(t *testing.T) {
 	for op := range region.Op(255) {
 		rows := NewRows()
-		rows.Want(&region.Write{Op: op, Of: region.Profile, Key: "k", Fields: []region.Field{{Name: "f"}}})
+		rows.Want(&region.Write{Op: op, Of: region.Profile, Key: "k", Fields: []region.Field{{Name: "f"}}, Lines: []region.Write{{Op: region.PutProfile}}})
 		if rows.Lives = nil; rows.Len() == 0 {
 			t.Errorf("Len lacks the rows of %s", op.Class())
 		}

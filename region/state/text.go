@@ -35,7 +35,9 @@ func (texts) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) b
 		}
 		return false
 	}
-	c.Rows.Text[ev.Key].Apply(*ev.Splice, crdt.Dot{Origin: at.Origin, Ordinal: at.Ordinal, Seq: at.Seq}, deps)
+	if !c.borrowed[ev.Key] {
+		c.Rows.Text[ev.Key].Apply(*ev.Splice, crdt.Dot{Origin: at.Origin, Ordinal: at.Ordinal, Seq: at.Seq}, deps)
+	}
 	return false
 }
 
@@ -47,6 +49,9 @@ func (texts) missing(c *Cycle, key string) error {
 func (texts) describe(*Plan, *region.Event) {}
 
 func (texts) delete(c *Cycle, d *deletion) {
+	if c.borrowed[d.Key] {
+		c.Rows.Text[d.Key] = text.New(nil)
+	}
 	if doc := c.Rows.Text[d.Key]; d.begin() {
 		c.loseText(d.Key, doc, d.Saw, d.Meta)
 		doc.Replace(text.New(nil))

@@ -27,9 +27,21 @@ func (a Answer) Used() bool { return a.Result.Outcome != 0 }
 
 // Want adds the rows that planning w needs.
 func (r *Rows) Want(w *region.Write) {
+	for line := range w.Each() {
+		r.wantLine(line)
+	}
+	if w.Once.Key != "" {
+		want(r.Once, w.Once.Key)
+	}
+}
+
+func (r *Rows) wantLine(w *region.Write) {
 	ref, deletes := region.Ref{Class: w.Class(), Key: w.Key}, w.Op == region.DeleteRecord || w.Op == region.ExpireRecord
 	r.WantLife(ref)
 	r.mayEnd(ref, w.Expires)
+	if w.Obeys != "" {
+		r.wantErasure(w.Obeys)
+	}
 	if deletes {
 		recordsOf(ref.Class).wantRecord(r, w.Key, true)
 	} else {
@@ -37,9 +49,6 @@ func (r *Rows) Want(w *region.Write) {
 	}
 	if w.MustExist {
 		recordsOf(ref.Class).wantRecord(r, w.Key, false)
-	}
-	if w.Once.Key != "" {
-		want(r.Once, w.Once.Key)
 	}
 }
 
@@ -62,6 +71,13 @@ func (r *Rows) WantEvent(ev *region.Event) {
 // WantEnded adds the rows that w needs if its record may have ended by now, or is a set with deleted rows. Call it when the rows are
 // filled. It reports whether they must be filled again.
 func (r *Rows) WantEnded(w *region.Write, now time.Time) bool {
+	for line := range w.Each() {
+		r.wantEnded(line, now)
+	}
+	return len(r.unlisted) > 0
+}
+
+func (r *Rows) wantEnded(w *region.Write, now time.Time) {
 	ref := region.Ref{Class: w.Class(), Key: w.Key}
 	if ref.Class.Deletable() && (r.life(ref).Expires().Passed(now) || r.ends[ref].Passed(now)) {
 		recordsOf(ref.Class).wantRecord(r, w.Key, true)
@@ -69,7 +85,6 @@ func (r *Rows) WantEnded(w *region.Write, now time.Time) bool {
 	if w.MustExist && ref.Class == region.Tags && (len(r.life(ref).Cleared) > 0 || r.clearing[w.Key]) {
 		r.wantMembers(ref, maxHidden)
 	}
-	return len(r.unlisted) > 0
 }
 
 func (r *Rows) mayEnd(ref region.Ref, end region.Expiry) {

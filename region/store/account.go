@@ -22,6 +22,9 @@ var (
 func queueAccount(b *pgx.Batch, a *state.Account) {
 	queueTallies(b, a.Tallies)
 	queueConflicts(b, a.Conflicts)
+	if a.DropConflicts {
+		b.Queue("delete from conflicts")
+	}
 }
 
 func queueTallies(b *pgx.Batch, tallies map[state.Book]*state.Tally) {

@@ -86,3 +86,18 @@ func (s *Store) connect(ctx context.Context, onNotice pgconn.NoticeHandler) (*pg
 func (s *Store) Address() string {
 	return fmt.Sprintf("%s@%s:%d/%s", s.conn.User, s.conn.Host, s.conn.Port, s.conn.Database)
 }
+
+// Used reports whether a region has run on a database. It changes nothing.
+func Used(ctx context.Context, cfg Config) (used bool, err error) {
+	var address pgx.ConnConfig
+	if err := cfg.renew(ctx, &address); err != nil {
+		return false, err
+	}
+	conn, err := pgx.ConnectConfig(ctx, &address)
+	if err != nil {
+		return false, unavailable("connect", err)
+	}
+	defer conn.Close(ctx)
+	err = conn.QueryRow(ctx, "select to_regclass('log_head') is not null").Scan(&used)
+	return used, unavailable("look for the region's tables", err)
+}

@@ -21,12 +21,13 @@ type classes struct {
 	prefs   *table[state.Member, crdt.Register]
 	handle  handles
 	text    *texts
+	stock   *table[string, crdt.Stock]
 
 	lives map[region.Class]*lives // of the classes that are deletable
 }
 
 func newClasses(s *Store) classes {
-	c := classes{newProfiles(s), newCounters(s), newTags(s), newPrefs(s), newHandles(s), newTexts(s), map[region.Class]*lives{}}
+	c := classes{newProfiles(s), newCounters(s), newTags(s), newPrefs(s), newHandles(s), newTexts(s), newStocks(s), map[region.Class]*lives{}}
 	for _, class := range region.Classes() {
 		if class.Deletable() {
 			c.lives[class] = newLives(s, class)
@@ -37,7 +38,7 @@ func newClasses(s *Store) classes {
 
 // all are in the order of region.Classes.
 func (c *classes) all() []class {
-	return []class{c.profile, c.counter, c.tags, c.prefs, c.handle, c.text}
+	return []class{c.profile, c.counter, c.tags, c.prefs, c.handle, c.text, c.stock}
 }
 
 func (c *classes) of(class region.Class) *layout {
@@ -67,13 +68,14 @@ type layout struct {
 	keys    string // selects the keys of the records that exist, once or more each
 	parts   string // selects name and value of each part of the record with the key wanted (region.Item); a null value is no part
 	members string // selects the tags or fields of the key wanted, in order; "" if the class has none
+	report  string // selects key, value and more columns of the records that exist, for the view in the schema report
 }
 
 func (l *layout) about() *layout { return l }
 
 // schema is the newest version of the schema that this build knows.
 func (c *classes) schema() (version int32) {
-	version = deletionSchema
+	version = schemaOf(region.NewestFormat)
 	for _, class := range c.all() {
 		version = max(version, class.about().schema)
 	}

@@ -46,7 +46,7 @@ func (w *Session) Commit(ctx context.Context, c *Commit) error {
 	}
 	next := w.head
 	next.Floor = max(next.Floor, c.Floor)
-	next.Cycle, next.Deletions = next.Cycle+1, next.Deletions || c.Rows.Deletions
+	next.Cycle, next.Format = next.Cycle+1, max(next.Format, c.Rows.Format)
 	if c.Entry != nil {
 		next.Head = region.Head{Seq: c.Entry.Seq, Ordinal: c.Entry.LastOrdinal(), Checksum: c.Entry.Checksum}
 	}

@@ -23,8 +23,9 @@ func newCounters(s *Store) *table[string, crdt.Shares] {
 	return &table[string, crdt.Shares]{
 		layout: layout{
 			class: region.Counter, table: "counter",
-			keys:  "select key from counter where ended is null",
-			parts: "select '', sum(p - n)::text from counter where key = wanted and ended is null group by key",
+			keys:   "select key from counter where ended is null",
+			parts:  "select '', sum(p - n)::text from counter where key = wanted and ended is null group by key",
+			report: "select key, sum(p - n) as value from counter where ended is null group by key",
 		},
 		batcher: batcher[string, crdt.Shares]{store: s, cache: cache, sql: rows + " where key = any($1) order by key", scan: scanCounters},
 		cells:   cells, put: putCounters, row: func(c crdt.Shares) state.Row { return state.Row{Counter: c} },

@@ -36,6 +36,9 @@ func TestCut_BoundsWhatIsKeptByBytes(t *testing.T) {
 				session.Close()
 			}
 			s, session := openSmall(t, dsn)
+			if origin == eu {
+				apply(t, session, log, 150)
+			}
 			if _, err := s.DropBelow(t.Context(), origin, 151, false); err != nil {
 				t.Fatal(err)
 			}

@@ -5,7 +5,6 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"fmt"
-	"hash/fnv"
 	"math/bits"
 
 	"github.com/jackc/pgx/v5"
@@ -79,7 +78,7 @@ func (s *Store) digestClass(ctx context.Context, tx pgx.Tx, c class, pins region
 		}
 		h := hashRow(key, row)
 		out.Rows, total = out.Rows+1, total.plus(h)
-		if b := bucketOf(key); detail {
+		if b := region.DigestBucket(key); detail {
 			buckets[b] = buckets[b].plus(h)
 			if b == bucket {
 				keys[key] = keys[key].plus(h)
@@ -103,10 +102,4 @@ func (s *Store) digestClass(ctx context.Context, tx pgx.Tx, c class, pins region
 		}
 	}
 	return out, err
-}
-
-func bucketOf(key string) int {
-	h := fnv.New32a()
-	h.Write([]byte(key))
-	return int(h.Sum32() % region.DigestBuckets)
 }

@@ -13,7 +13,7 @@
 //   - I12: a Session holds the region's advisory lock, and each of its transactions first
 //     moves log_head on from the cycle that it knows. A process that lost the lock without
 //     noticing gets ErrFenced there.
-//   - I2, I4: the own log is dense. Entries are dropped only by DropBelow, in whole partitions.
+//   - I2, I4: the own log is dense. Entries go only from its front, by DropBelow and DeleteAged.
 //   - I14: log_head alone says which log is the own one. The entries of all logs are in one
 //     table, so a new epoch begins without moving any.
 //

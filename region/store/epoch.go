@@ -74,7 +74,7 @@ func (w *Session) SetDoubt(ctx context.Context, d region.Doubt) error {
 
 // BeginEpoch ends the own log and begins the region's next one, in one transaction. The old log is then
 // treated as another region's: it is kept (I4), and completed by whoever has more of it (I14). Its
-// entries do not move. Its errors are those of Commit.
+// entries do not move. The till stays if the database is sure of it. Its errors are those of Commit.
 func (w *Session) BeginEpoch(ctx context.Context, epoch uint32, doubt region.Doubt) error {
 	old := w.head
 	if epoch <= old.Origin.Epoch {
@@ -84,18 +84,20 @@ func (w *Session) BeginEpoch(ctx context.Context, epoch uint32, doubt region.Dou
 	if old.Seq > 0 {
 		ended[old.Origin] = region.Progress{Stored: old.Seq, Checksum: old.Checksum, Applied: old.Seq, Ordinal: old.Ordinal}
 	}
-	next := Head{Origin: crdt.Origin{Region: old.Origin.Region, Epoch: epoch}, Floor: old.Floor, Cycle: old.Cycle + 1, Deletions: old.Deletions}
+	next := Head{Origin: crdt.Origin{Region: old.Origin.Region, Epoch: epoch}, Floor: old.Floor, Cycle: old.Cycle + 1, Format: old.Format}
 	batch := &pgx.Batch{}
 	w.queueHead(batch, old)
 	queuePositions(batch, ended)
 	batch.Queue("update log_head set epoch = $1, seq = 0, ordinal = 0, checksum = $2, doubt = $3, identity = "+w.identity,
 		epoch, next.Checksum[:], doubt)
+	till := w.till.After(next.Origin)
+	batch.Queue(putTill, till.Name.Epoch, till.Sure, next.Cycle)
 	if err := w.outcome(w.conn.SendBatch(ctx, batch).Close()); err != nil {
 		return err
 	}
 	maps.Copy(w.positions, ended)
 	w.advance(next)
-	w.moved, w.doubt = "", doubt
+	w.moved, w.doubt, w.till = "", doubt, till
 	return w.numberConflicts(ctx)
 }
 

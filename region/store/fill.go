@@ -22,6 +22,7 @@ func (w *Session) Fill(ctx context.Context, rows *state.Rows) error {
 		class.fill(batch, rows)
 	}
 	queueAnswers(batch, rows.Once)
+	queueErasures(batch, rows.Erasures)
 	if batch.Len() == 0 {
 		return nil
 	}
@@ -48,9 +49,9 @@ func (w *Session) listMembers(ctx context.Context, rows *state.Rows) error {
 // queueRows writes the rows that have changed: one statement for each class.
 func (w *Session) queueRows(b *pgx.Batch, rows *state.Rows) {
 	s := w.store
-	if rows.Deletions && !w.head.Deletions {
+	if rows.Format > w.head.Format {
 		s.deletions.Store(true) // before readers can see it
-		b.Queue(refuseOlderBuilds, deletionSchema)
+		b.Queue(refuseOlderBuilds, schemaOf(rows.Format))
 	}
 	for class := range rows.Lives {
 		s.classes.lives[class].write(b, rows)
@@ -63,5 +64,6 @@ func (w *Session) queueRows(b *pgx.Batch, rows *state.Rows) {
 		}
 	}
 	queueNewAnswers(b, rows.Once)
+	putErasures(b, rows.Erasures)
 	s.spellings.addAll(rows.Handle)
 }

@@ -2,6 +2,7 @@ package store
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -12,22 +13,36 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
+// reservedColumn adds to handle the batch for which a name is reserved. Like textTable it is no new version of the schema: that
+// begins with the first reservation.
+const reservedColumn = `do $$ begin if to_regclass('handle_reserved') is null then
+alter table handle add column reserved text collate "C";
+create index handle_reserved on handle (reserved) where reserved is not null;
+end if; end $$`
+
+// released are the rows of handle that only say that a name is free.
+const released = "claimant is null and reserved is null"
+
+// handleRows selects registers, whose value is that of a region.Holding.
+const handleRows = "select name, '', nullif(concat(claimant, chr(9) || reserved), ''), stamp, origin, seq, ordinal from handle"
+
 // handles are not cached: who reads or decides one learns so whether this process still has the region's lock (I10).
 type handles struct{ *table[string, crdt.Register] }
 
 func newHandles(s *Store) handles {
-	const rows = "select name, '', claimant, stamp, origin, seq, ordinal from handle"
 	return handles{&table[string, crdt.Register]{
 		layout: layout{
-			class: region.Handle, table: "handle", events: true,
-			keys:  "select name as key from handle where claimant is not null",
-			parts: "select '', claimant from handle where name = wanted and claimant is not null",
+			class: region.Handle, table: "handle", create: reservedColumn, events: true,
+			keys:   "select name as key from handle where claimant is not null",
+			parts:  "select '', claimant from handle where name = wanted and claimant is not null",
+			report: "select name as key, claimant as value from handle where claimant is not null",
 		},
-		batcher: batcher[string, crdt.Register]{store: s, sql: rows + " where name = any($1)", scan: scanRegisters},
+		batcher: batcher[string, crdt.Register]{store: s, sql: handleRows + " where name = any($1)", scan: scanRegisters},
 		cells:   func(r *state.Rows) map[string]*state.Cell[crdt.Register] { return r.Handle },
-		put:     putRegisters("handle", "name", "claimant"), row: registerRow,
-		all:    rows + within("handle", "name") + " order by name",
-		common: "select name, concat_ws('|', stamp, origin, seq, ordinal, claimant is null, claimant) from handle",
+		put:     putHandles, row: registerRow,
+		all: handleRows + within("handle", "name") + " order by name",
+		common: "select name, concat_ws('|', stamp, origin, seq, ordinal, claimant is null, claimant, reserved) from handle " +
+			fmt.Sprintf("where not (%s) or (%s) < %d", released, appliedFormat(), region.ErasureFormat), // then each region forgets them in its time
 	}}
 }
 
@@ -44,11 +59,55 @@ func (h handles) fill(b *pgx.Batch, rows *state.Rows) {
 	})
 }
 
-// Handle reads who holds a handle, "" if it was released, and the entry that decided it. ok is false if it
-// was never claimed.
-func (s *Store) Handle(ctx context.Context, name string) (claimant string, at region.Position, ok bool, err error) {
-	err = s.classes.handle.each(ctx, name, func(_ string, r crdt.Register) {
-		claimant, at, ok = r.Value, region.Position{Origin: r.Origin, Seq: r.Seq}, true
+var intoHandle = into("handle", "name text, claimant text, reserved text, "+version,
+	"on conflict (name) do update set claimant = excluded.claimant, reserved = excluded.reserved, "+setVersion)
+
+func putHandles(b *pgx.Batch, cells map[string]*state.Cell[crdt.Register]) {
+	var (
+		c, gone             registers
+		claimants, reserved []*string
+	)
+	for name, cell := range cells {
+		switch held := region.HoldingOf(cell.Now); {
+		case cell.Now.Empty():
+			gone.add(name, "", cell)
+		case cell.Now.Meta != cell.Was.Meta:
+			c.add(name, "", cell)
+			claimants, reserved = append(claimants, nullIfEmpty(held.Claimant)), append(reserved, nullIfEmpty(string(held.Reserved)))
+		}
+	}
+	if len(gone.keys) > 0 {
+		b.Queue(without("handle", "name text"), gone.keys)
+	}
+	if len(c.keys) > 0 {
+		intoHandle.insert(b, c.keys, claimants, reserved, c.stamps, c.origins, c.seqs, c.ordinals)
+	}
+}
+
+func nullIfEmpty(s string) *string { return nullable(crdt.Register{Value: s, Null: s == ""}) }
+
+// Handle reads the row of a handle; zero if it was never claimed.
+func (s *Store) Handle(ctx context.Context, name string) (held region.Holding, err error) {
+	err = s.classes.handle.each(ctx, name, func(_ string, r crdt.Register) { held = region.HoldingOf(r) })
+	return held, err
+}
+
+// Reservations lists up to limit handles that are reserved, those of the oldest batches first.
+func (s *Store) Reservations(ctx context.Context, limit int) (found []region.Reservation, err error) {
+	rows, _ := s.pool.Query(ctx, handleRows+" where reserved is not null order by reserved, name limit $1", limit)
+	err = scanRegisters(rows, func(name, _ string, r crdt.Register) error {
+		found = append(found, *region.HoldingOf(r).Reservation(name))
+		return nil
 	})
-	return claimant, at, ok, err
+	return found, unavailable("list reserved handles", err)
+}
+
+// Released reads the next rows of released handles after a name.
+func (s *Store) Released(ctx context.Context, after string, limit int) (page []Part, err error) {
+	rows, _ := s.pool.Query(ctx, handleRows+" where "+released+" and name > $1 order by name limit $2", after, limit)
+	err = scanRegisters(rows, func(name, _ string, r crdt.Register) error {
+		page = append(page, Part{Ref: region.Ref{Class: region.Handle, Key: name}, Register: r})
+		return nil
+	})
+	return page, unavailable("list released handles", err)
 }

@@ -14,9 +14,9 @@ import (
 
 // Join is the transaction that merges another region's snapshot, with its positions.
 type Join struct {
-	session   *Session
-	tx        pgx.Tx
-	deletions bool // as in state.Rows
+	session *Session
+	tx      pgx.Tx
+	format  byte // as in state.Rows
 }
 
 // BeginJoin starts a join. End it with Commit or Rollback before using the session further.
@@ -52,7 +52,7 @@ func (j *Join) Rollback(ctx context.Context) {
 func (j *Join) Rows(ctx context.Context, rows *state.Rows, account *state.Account) error {
 	batch := &pgx.Batch{}
 	j.session.queueRows(batch, rows)
-	j.deletions = j.deletions || rows.Deletions
+	j.format = max(j.format, rows.Format)
 	queueAccount(batch, account)
 	return j.send(ctx, batch)
 }
@@ -96,7 +96,7 @@ func (j *Join) Commit(ctx context.Context, logs map[crdt.Origin]region.Progress,
 		return err
 	}
 	w.head.Cycle++
-	w.head.Floor, w.head.Deletions = floor, w.head.Deletions || j.deletions
+	w.head.Floor, w.head.Format = floor, max(w.head.Format, j.format)
 	for log, p := range logs {
 		w.positions[log] = p
 	}

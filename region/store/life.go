@@ -150,17 +150,3 @@ func (s *Store) parts(ctx context.Context, where string, args ...any) (page []Pa
 	})
 	return page, unavailable("read the lives of records", err)
 }
-
-// loadDeletions reads whether the database has applied a deletion.
-func (w *Session) loadDeletions(ctx context.Context) error {
-	err := w.conn.QueryRow(ctx, hasDeletions()).Scan(&w.head.Deletions)
-	if w.head.Deletions {
-		w.store.deletions.Store(true)
-	}
-	return unavailable("read the schema's version", err)
-}
-
-// hasDeletions selects whether the schema has reached deletionSchema.
-func hasDeletions() string {
-	return fmt.Sprintf("select version >= %d from schema_version", deletionSchema)
-}

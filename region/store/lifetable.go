@@ -1,8 +1,5 @@
 package store
 
-// deletionSchema is the version of the schema from which a database has applied deletions or expiries.
-const deletionSchema = 8
-
 // lifeTable has the parts of each state.Life, and adds to counter what a crdt.Share has beside its amounts. Like textTable it is
 // no new version of the schema: that begins with the first deletion. The columns p and n of counter are what is left of a share.
 const lifeTable = `do $$ begin if to_regclass('life') is null then

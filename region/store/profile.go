@@ -15,8 +15,9 @@ func newProfiles(s *Store) *table[string, crdt.Register] {
 	return &table[string, crdt.Register]{
 		layout: layout{
 			class: region.Profile, table: "profile", events: true,
-			keys:  "select key from profile",
-			parts: "select '', value from profile where key = wanted",
+			keys:   "select key from profile",
+			parts:  "select '', value from profile where key = wanted",
+			report: "select key, " + asJSONB + " as value, " + writtenAt("stamp") + " as written_at, split_part(origin, '.', 1) as written_in from profile",
 		},
 		batcher: batcher[string, crdt.Register]{store: s, cache: rowcache.Single(&s.cache, cells, registerValues()), sql: rows + " where key = any($1)", scan: scanRegisters},
 		cells:   cells, put: putRegisters("profile", "key", "value"), row: registerRow,

@@ -3,17 +3,34 @@ package store
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/pangea-db/pangea/crdt"
 )
 
+// keepFrom lowers $1 to the first entry of the log $2 that this database stores and has not applied. The caller's positions may be
+// those of a database that a restore has replaced.
+const keepFrom = "least($1::bigint, (select applied + 1 from positions where origin = $2 and applied < stored))"
+
 // DropBelow drops the partitions of a log that have only entries below keep, which every registered peer
 // has applied (I4). The last partition stays, unless the log has ended and keep is beyond its end. If a
 // reader holds a lock, it returns an error instead of blocking the writer; call it again later.
 func (s *Store) DropBelow(ctx context.Context, log crdt.Origin, keep uint64, ended bool) (dropped int, err error) {
-	parts, err := partitions(ctx, s.pool, logTable(log))
+	conn, err := s.pool.Acquire(ctx) // one connection has one database
+	if err == nil {
+		defer conn.Release()
+		err = conn.QueryRow(ctx, "select "+keepFrom, keep, log.String()).Scan(&keep)
+	}
+	if err != nil {
+		return 0, unavailable("read what is applied of a log", err)
+	}
+	return s.dropBelow(ctx, conn.Conn(), log, keep, ended)
+}
+
+func (s *Store) dropBelow(ctx context.Context, conn *pgx.Conn, log crdt.Origin, keep uint64, ended bool) (dropped int, err error) {
+	parts, err := partitions(ctx, conn, logTable(log))
 	if err != nil {
 		return 0, unavailable("list the logs' partitions", err)
 	}
@@ -24,7 +41,7 @@ func (s *Store) DropBelow(ctx context.Context, log crdt.Origin, keep uint64, end
 		if min(p.first+s.cfg.PartitionEntries, parts[i+1].first) > keep {
 			return dropped, nil
 		}
-		if err := s.drop(ctx, p.name); err != nil {
+		if err := drop(ctx, conn, p.name); err != nil {
 			return dropped, err
 		}
 		dropped++
@@ -32,7 +49,7 @@ func (s *Store) DropBelow(ctx context.Context, log crdt.Origin, keep uint64, end
 	if !ended {
 		return dropped, nil
 	}
-	gone, err := s.dropLog(ctx, log, keep)
+	gone, err := s.dropLog(ctx, conn, log, keep)
 	if gone {
 		dropped++
 	}
@@ -40,16 +57,16 @@ func (s *Store) DropBelow(ctx context.Context, log crdt.Origin, keep uint64, end
 }
 
 // dropLog drops all of a log that has ended, if it ends below keep.
-func (s *Store) dropLog(ctx context.Context, log crdt.Origin, keep uint64) (dropped bool, err error) {
+func (s *Store) dropLog(ctx context.Context, conn *pgx.Conn, log crdt.Origin, keep uint64) (dropped bool, err error) {
 	var done bool
-	err = s.pool.QueryRow(ctx, "select exists (select from positions where origin = $1 and stored < $2)", log.String(), keep).Scan(&done)
+	err = conn.QueryRow(ctx, "select exists (select from positions where origin = $1 and stored < $2 and applied = stored)", log.String(), keep).Scan(&done)
 	if err != nil {
 		return false, unavailable("read where a log has ended", err)
 	}
 	if !done {
 		return false, nil
 	}
-	if err := s.drop(ctx, logTable(log)); err != nil {
+	if err := drop(ctx, conn, logTable(log)); err != nil {
 		return false, err
 	}
 	// A returning region may still have more of the log. The writer then makes its partitions again.
@@ -57,9 +74,21 @@ func (s *Store) dropLog(ctx context.Context, log crdt.Origin, keep uint64) (drop
 	return true, nil
 }
 
-func (s *Store) drop(ctx context.Context, table string) error {
+// DeleteAged deletes up to limit entries from the front of a log that are below keep, and were committed before from or, by a wrong
+// clock, after until. It is for logs that take too long to fill a partition.
+func (s *Store) DeleteAged(ctx context.Context, log crdt.Origin, keep uint64, from, until time.Time, limit int64) (int64, error) {
+	tag, err := s.pool.Exec(ctx, `with front as (select seq, committed_at from `+entryOf(log)+` and seq < `+keepFrom+` order by seq limit $5)
+		delete from `+entryOf(log)+` and seq < (
+			select coalesce(min(seq) filter (where committed_at between $3 and $4), max(seq) + 1) from front)`, keep, log.String(), from, until, limit)
+	if err != nil || tag.RowsAffected() > 0 {
+		s.changes.Add(1)
+	}
+	return tag.RowsAffected(), unavailable("delete old entries", err)
+}
+
+func drop(ctx context.Context, conn *pgx.Conn, table string) error {
 	// The simple protocol runs both statements in one transaction.
-	if _, err := s.pool.Exec(ctx, "set local lock_timeout = '50ms'; drop table "+table, pgx.QueryExecModeSimpleProtocol); err != nil {
+	if _, err := conn.Exec(ctx, "set local lock_timeout = '50ms'; drop table "+table, pgx.QueryExecModeSimpleProtocol); err != nil {
 		return fmt.Errorf("drop %s: %w", table, err)
 	}
 	return nil

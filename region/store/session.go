@@ -27,7 +27,7 @@ type Head struct {
 	Floor crdt.Stamp // no collected tombstone has a higher stamp
 	Cycle int64      // transactions of the writer so far
 
-	Deletions bool // as in state.Rows, of any transaction so far
+	Format byte // as in state.Rows, of any transaction so far
 }
 
 // Session is the writer's connection, which holds the region's lock. It is not safe for
@@ -46,6 +46,7 @@ type Session struct {
 	identity  string    // the expression for which database this is
 	moved     string    // why this is not the database that the log was begun in
 	doubt     region.Doubt
+	till      region.Till
 	world     region.World
 	pins      region.Pins
 
@@ -107,7 +108,7 @@ func (w *Session) open(ctx context.Context, patience time.Duration) error {
 		return unavailable("set synchronous_commit", err)
 	}
 	for _, step := range []func(context.Context) error{
-		w.loadWorld, w.loadHead, w.loadSpellings, w.numberConflicts, w.identify, w.loadPositions, w.loadPins, w.loadDeletions,
+		w.loadWorld, w.loadHead, w.createReports, w.loadTill, w.loadSpellings, w.numberConflicts, w.identify, w.loadPositions, w.loadPins, w.loadFormat,
 	} {
 		if err := step(ctx); err != nil {
 			return err

@@ -56,12 +56,10 @@ func (s *Snapshot) readHeader(donor string) error {
 	if s.Header.Logs, err = scanProgress(rows); err != nil {
 		return err
 	}
-	h := &s.Header
-	err = s.tx.QueryRow(s.ctx, "select clock, "+s.classes.estimate()+", "+s.classes.format()+", ("+hasDeletions()+") from log_head").
-		Scan(&h.Floor, &h.Rows, &h.Format, &h.Deletions)
-	if h.Deletions {
-		h.Format = max(h.Format, region.DeletionFormat)
-	}
+	h, applied := &s.Header, byte(0)
+	err = s.tx.QueryRow(s.ctx, "select clock, "+s.classes.estimate()+", "+s.classes.format()+", ("+appliedFormat()+") from log_head").
+		Scan(&h.Floor, &h.Rows, &h.Format, &applied)
+	h.Format, h.Deletions = max(h.Format, applied), applied > 0
 	return err
 }
 
@@ -84,8 +82,12 @@ func (c *classes) format() string {
 // Rows yields the state in the order of state.Row, tombstones included, without the keys that stay in this region.
 func (s *Snapshot) Rows() iter.Seq2[state.Row, error] {
 	return func(yield func(state.Row, error) bool) {
+		var tables []iter.Seq2[state.Row, error]
 		for _, class := range s.classes.all() {
-			for row, err := range s.classRows(class) {
+			tables = append(tables, s.classRows(class))
+		}
+		for _, rows := range append(tables, s.erasures()) {
+			for row, err := range rows {
 				if !yield(row, err) || err != nil {
 					return
 				}

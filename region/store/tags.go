@@ -25,6 +25,7 @@ func newTags(s *Store) *table[state.Member, crdt.Dots] {
 			keys:    "select key from tags where " + uncleared,
 			parts:   "select distinct tag, '' from tags where key = wanted and " + uncleared,
 			members: "select distinct tag from tags where key = wanted order by tag",
+			report:  "select key, array_agg(distinct tag order by tag) as value from tags where " + uncleared + " group by key",
 		},
 		batcher: batcher[state.Member, crdt.Dots]{store: s, cache: cache, sql: rows + " where key = any($1) order by key, tag", scan: scanTags},
 		cells:   cells, put: putTags, row: func(dots crdt.Dots) state.Row { return state.Row{Dots: dots} },

@@ -55,8 +55,9 @@ type texts struct {
 func newTexts(s *Store) *texts {
 	return &texts{layout{
 		class: region.Text, table: "text_run", create: textTable, schema: textSchema,
-		keys:  "select key from text_run where removed is null and value <> ''",
-		parts: "select '', string_agg(value, '' order by place) from text_run where key = wanted and removed is null and value <> '' group by key",
+		keys:   "select key from text_run where removed is null and value <> ''",
+		parts:  "select '', string_agg(value, '' order by place) from text_run where key = wanted and removed is null and value <> '' group by key",
+		report: "select key, string_agg(value, '' order by place) as value from text_run where removed is null and value <> '' group by key",
 	}, rowcache.NewTexts(&s.cache)}
 }
 

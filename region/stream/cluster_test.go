@@ -139,7 +139,7 @@ func guarded(t *testing.T) (address, creds string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	may := jwt.NewUserClaims(public(t, user)) // as docs/deploy.md lists it
+	may := jwt.NewUserClaims(public(t, user)) // as docs/reference.md lists it
 	may.Pub.Allow = jwt.StringList{"log.us", "position.us", "$JS.API.STREAM.*.LOG_us", "$JS.API.STREAM.MSG.GET.LOG_us", "$JS.API.CONSUMER.*.LOG_us.>", "$JS.API.CONSUMER.MSG.NEXT.LOG_us.>"}
 	may.Sub.Allow = jwt.StringList{"position.us", "_INBOX.>"}
 	text, err := jwt.FormatUserConfig(signed(may, account), seed)

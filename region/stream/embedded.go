@@ -13,15 +13,17 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/trust"
 )
 
 // Config describes an embedded server.
 type Config struct {
 	Region      string
-	Listen      string // host:port for NATS; port 0 picks a free one
-	Monitor     string // host:port for the monitoring pages, if there are to be any
-	StoreDir    string // only one process at a time may use it
-	StreamBytes int64  // limit of the stream; its oldest entries are deleted first
+	Listen      string       // host:port for NATS; port 0 picks a free one
+	Monitor     string       // host:port for the monitoring pages, if there are to be any
+	StoreDir    string       // only one process at a time may use it
+	StreamBytes int64        // limit of the stream; its oldest entries are deleted first
+	Trust       *trust.Trust // defaults to none
 	Logger      *slog.Logger
 }
 
@@ -52,6 +54,7 @@ func (s *Server) start(opts *server.Options, log *logger) (err error) {
 	if s.embedded, err = server.NewServer(opts); err != nil {
 		return err
 	}
+	s.door, _ = opts.CustomClientAuthentication.(*door)
 	s.embedded.SetLoggerV2(log, false, false, false)
 	go s.embedded.Start()
 	if err := s.ready(log.fatal); err != nil {
@@ -112,6 +115,9 @@ func (c Config) options() (*server.Options, error) {
 		if opts.HTTPHost, opts.HTTPPort, err = splitAddress(c.Monitor); err != nil {
 			return nil, fmt.Errorf("monitor address: %w", err)
 		}
+	}
+	if c.Trust.Secures() {
+		secure(opts, names{region: c.Region}, c.Trust)
 	}
 	return opts, validateBytes(c.StreamBytes)
 }

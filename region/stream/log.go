@@ -25,6 +25,9 @@ const (
 // quietKey is the header of a message whose entry is quiet. Older builds ignore it.
 const quietKey = "Pangea-Quiet"
 
+// tracedKey is the header of a message whose entry is traced. Older builds ignore it.
+const tracedKey = "Pangea-Traced"
+
 // Log is a region's own stream, for its one writer.
 type Log struct {
 	origin crdt.Origin
@@ -40,9 +43,12 @@ func (l *Log) Publish(ctx context.Context, records []region.Record) error {
 	}
 	acks := make([]jetstream.PubAckFuture, 0, len(records))
 	for _, r := range records {
-		m := &nats.Msg{Subject: l.server.names.log(), Data: r.Payload}
+		m := &nats.Msg{Subject: l.server.names.log(), Data: r.Payload, Header: nats.Header{}}
 		if r.Quiet {
-			m.Header = nats.Header{quietKey: {"1"}}
+			m.Header.Set(quietKey, "1")
+		}
+		if r.Traced {
+			m.Header.Set(tracedKey, "1")
 		}
 		ack, err := l.server.js.PublishMsgAsync(m, jetstream.WithExpectLastSequence(r.Seq-1), jetstream.WithRetryAttempts(0),
 			jetstream.WithStallWait(l.server.ackTimeout)) // the default of 200 ms is too short for a full window
@@ -82,6 +88,18 @@ func (l *Log) Recreate(ctx context.Context, first uint64) error {
 	return nil
 }
 
+// Trim deletes the entries before first. JetStream leaves their bytes in a file that has later entries too: see Tail.Begun.
+func (l *Log) Trim(ctx context.Context, first uint64) error {
+	s, err := l.stream(ctx)
+	if err == nil {
+		err = s.Purge(ctx, jetstream.WithPurgeSequence(first))
+	}
+	if err != nil {
+		return fmt.Errorf("delete the stream's entries before %d: %w", first, err)
+	}
+	return nil
+}
+
 // remove deletes the stream and its files. JetStream deletes files in the background, and skips
 // those of a stream deleted meanwhile: the next stream would start with them.
 func (l *Log) remove(ctx context.Context) error {
@@ -112,7 +130,6 @@ func (l *Log) config(first uint64) jetstream.StreamConfig {
 		FirstSeq:    first,
 		Duplicates:  2 * time.Second, // unused: entries have no message id
 		DenyDelete:  true,
-		DenyPurge:   true,  // readers would see no lag where entries are missing
 		AllowDirect: false, // any replica could answer, with an old end
 		Metadata:    map[string]string{refillKey: l.epoch()},
 	}

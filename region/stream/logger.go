@@ -1,8 +1,10 @@
 package stream
 
 import (
+	"context"
 	"fmt"
 	"log/slog"
+	"strings"
 )
 
 // logger passes nats-server's log on. It keeps a fatal error for Serve, where nats-server's own
@@ -23,7 +25,15 @@ func (l *logger) Fatalf(format string, v ...any) {
 	}
 }
 
-func (l *logger) Errorf(format string, v ...any)  { l.slog.Error(fmt.Sprintf(format, v...)) }
+// Errorf leaves refused clients to the metric: any stranger could fill the log with them.
+func (l *logger) Errorf(format string, v ...any) {
+	text, level := fmt.Sprintf(format, v...), slog.LevelError
+	if strings.Contains(text, "TLS handshake error") || strings.Contains(strings.ToLower(text), "authentication") {
+		level = slog.LevelDebug
+	}
+	l.slog.Log(context.Background(), level, text)
+}
+
 func (l *logger) Warnf(format string, v ...any)   { l.slog.Warn(fmt.Sprintf(format, v...)) }
 func (l *logger) Noticef(format string, v ...any) { l.slog.Debug(fmt.Sprintf(format, v...)) }
 func (l *logger) Debugf(string, ...any)           {}

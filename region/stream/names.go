@@ -13,3 +13,9 @@ func (n names) within(separator string) string {
 	}
 	return n.world + separator + n.region
 }
+
+// consumerOf is the consumer by which a region reads a stream.
+func consumerOf(reader string) string { return reader + "-session" }
+
+// formerConsumersOf are those of older builds.
+func formerConsumersOf(reader string) []string { return []string{reader, reader + "-reader"} }

@@ -17,15 +17,17 @@ import (
 	"github.com/pangea-db/pangea/internal/dial"
 	"github.com/pangea-db/pangea/internal/socket"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/trust"
 )
 
 // PeerConfig describes the connection of one region to another's server.
 type PeerConfig struct {
-	Self        string // the reading region
-	Name        string // the region that is read
-	Address     string // host:port of its server or of the link to it, or the URL of a cluster
-	World       string // as in ClusterConfig
-	Credentials string // as in ClusterConfig
+	Self        string       // the reading region
+	Name        string       // the region that is read
+	Address     string       // host:port of its server or of the link to it, or the URL of a cluster
+	World       string       // as in ClusterConfig
+	Credentials string       // as in ClusterConfig
+	Trust       *trust.Trust // for an embedded server; nil for a cluster, and without TLS
 	// OnReport receives the peer's reports one at a time. Reports are dropped while it is slow.
 	OnReport func(region.Report)
 	// Confirm asks the peer whether it runs as the process instance. It is for a peer whose
@@ -103,7 +105,11 @@ func Dial(cfg PeerConfig) (*Peer, error) {
 
 func (p *Peer) options() []nats.Option {
 	d := &dialer{Dialer: dial.Dialer{Timeout: connectTimeout}, failures: strings.Count(p.cfg.Address, ",") + 1}
-	return append(reconnecting(p.cfg.Self, p.cfg.Credentials, d, p.cfg.Logger),
+	options := reconnecting(p.cfg.Self, p.cfg.Credentials, d, p.cfg.Logger)
+	if p.cfg.Trust.Secures() {
+		options = append(options, nats.SetCustomDialer(&securingDialer{dialer: d, cfg: p.cfg}), nats.CustomInboxPrefix(inbox(p.cfg.Self)))
+	}
+	return append(options,
 		nats.ReconnectJitter(100*time.Millisecond, 100*time.Millisecond),
 		nats.IgnoreDiscoveredServers(), // the link must not be bypassed
 		nats.FlusherTimeout(5*time.Second),
@@ -226,6 +232,9 @@ func (p *Peer) confirm(instance string) error {
 func (p *Peer) subscribe() error {
 	sub, err := p.conn.Subscribe(p.names.reports(), func(m *nats.Msg) {
 		r, err := decodeReport(m.Data)
+		if err == nil && r.Origin.Region != p.cfg.Name {
+			err = fmt.Errorf("it claims to be of %.32q", r.Origin.Region)
+		}
 		if err != nil {
 			p.cfg.Logger.Warn("dropped an unreadable report", "err", err)
 			return

@@ -22,6 +22,7 @@ type report struct {
 	Ready     bool            `json:"ready"`
 	Needs     bool            `json:"needs,omitempty"`
 	Unproven  bool            `json:"unproven,omitempty"`
+	Till      uint32          `json:"till,omitempty"`
 	Salvaging bool            `json:"salvaging,omitempty"`
 	Doubtful  bool            `json:"doubtful,omitempty"`
 	Unmet     bool            `json:"unmet,omitempty"`
@@ -30,6 +31,7 @@ type report struct {
 	SentAt    time.Time       `json:"sent_at"`
 	Since     time.Time       `json:"since,omitzero"` // the process has used its names in a cluster
 	Echoes    map[string]echo `json:"echoes,omitempty"`
+	Parting   []string        `json:"parting,omitempty"`
 
 	Sums  map[crdt.Origin]region.Checksum `json:"sums,omitempty"`
 	World string                          `json:"world,omitempty"`
@@ -75,9 +77,9 @@ func encodeReport(r region.Report, since time.Time) ([]byte, error) {
 		Origin: r.Origin, Instance: r.Instance, Head: head(r.Head),
 		Stored: vector(r.Stored), Applied: vector(r.Applied), Ordinals: vector(r.Ordinals),
 		Rests: vector(r.Rests), Floors: vector(r.Floors),
-		Ready: r.Ready, Needs: r.Needs, Unproven: r.Unproven, Salvaging: r.Salvaging, Doubtful: r.Doubtful, Unmet: r.Unmet,
+		Ready: r.Ready, Needs: r.Needs, Unproven: r.Unproven, Salvaging: r.Salvaging, Doubtful: r.Doubtful, Unmet: r.Unmet, Till: r.Till,
 		Round: r.Round, Format: r.Format, SentAt: r.SentAt, Since: since,
-		Echoes: make(map[string]echo, len(r.Echoes)), Sums: r.Sums, World: r.World,
+		Echoes: make(map[string]echo, len(r.Echoes)), Parting: r.Parting, Sums: r.Sums, World: r.World,
 		Vote: r.Vote, Proposes: r.Proposes, Able: r.Able, Resigned: r.Resigned, Folds: r.Folds, Ask: r.Ask,
 	}
 	for peer, e := range r.Echoes {
@@ -98,9 +100,9 @@ func decodeReport(payload []byte) (region.Report, error) {
 		Origin: w.Origin, Instance: w.Instance, Head: region.Head(w.Head),
 		Stored: crdt.Vector(w.Stored), Applied: crdt.Vector(w.Applied), Ordinals: crdt.Vector(w.Ordinals),
 		Rests: crdt.Vector(w.Rests), Floors: crdt.Vector(w.Floors),
-		Ready: w.Ready, Needs: w.Needs, Unproven: w.Unproven, Salvaging: w.Salvaging, Doubtful: w.Doubtful, Unmet: w.Unmet,
+		Ready: w.Ready, Needs: w.Needs, Unproven: w.Unproven, Salvaging: w.Salvaging, Doubtful: w.Doubtful, Unmet: w.Unmet, Till: w.Till,
 		Round: w.Round, Format: w.Format, SentAt: w.SentAt,
-		Echoes: make(map[string]region.Echo, len(w.Echoes)), Sums: w.Sums, World: w.World,
+		Echoes: make(map[string]region.Echo, len(w.Echoes)), Parting: w.Parting, Sums: w.Sums, World: w.World,
 		Vote: w.Vote, Proposes: w.Proposes, Able: w.Able, Resigned: w.Resigned, Folds: w.Folds, Ask: w.Ask,
 	}
 	for peer, e := range w.Echoes {

@@ -32,6 +32,7 @@ type Server struct {
 	// Only if embedded.
 
 	embedded  *server.Server
+	door      *door // nil without TLS
 	lock      *os.File
 	dir       string // everything the server stores
 	streamDir string // the stream's files
@@ -58,8 +59,11 @@ func (s *Server) keepLimits(refusal error) {
 	}
 }
 
-// PublishReport sends r to every connected peer.
+// PublishReport sends r to every connected peer. As that happens each second, it also disconnects those that are no longer trusted.
 func (s *Server) PublishReport(r region.Report) error {
+	if s.door != nil {
+		s.door.expel(s.embedded)
+	}
 	since, err := s.claim.use()
 	if err != nil {
 		return err

@@ -121,7 +121,7 @@ func (s *Session) receive() {
 
 // dropFormer deletes the consumers that older builds have created. If they run again, they create others.
 func (s *Session) dropFormer() {
-	for _, name := range []string{s.peer.cfg.Self, s.peer.cfg.Self + "-reader"} {
+	for _, name := range formerConsumersOf(s.peer.cfg.Self) {
 		if err := s.drop(name); err != nil {
 			s.peer.cfg.Logger.Debug("the consumer of an older build stays", "consumer", name, "err", err)
 		}
@@ -140,7 +140,7 @@ func (s *Session) drop(consumer string) error {
 // acknowledgements: that is in the reader's database.
 func (p *Peer) consumer(first uint64) jetstream.ConsumerConfig {
 	return jetstream.ConsumerConfig{
-		Durable:           p.cfg.Self + "-session",
+		Durable:           consumerOf(p.cfg.Self),
 		Description:       p.cfg.Self + " reads the log of " + p.cfg.Name,
 		DeliverPolicy:     jetstream.DeliverByStartSequencePolicy,
 		OptStartSeq:       first,
@@ -166,8 +166,9 @@ func (s *Session) Next(d time.Duration) (m Message, ok bool, err error) {
 	if err != nil {
 		return Message{}, false, fmt.Errorf("read a message's metadata: %w", err)
 	}
-	seq := meta.Sequence.Stream
-	return Message{Record: region.Record{Seq: seq, Payload: r.Data(), Quiet: r.Headers().Get(quietKey) != ""}, Last: seq + meta.NumPending}, true, nil
+	seq, header := meta.Sequence.Stream, r.Headers()
+	record := region.Record{Seq: seq, Payload: r.Data(), Quiet: header.Get(quietKey) != "", Traced: header.Get(tracedKey) != ""}
+	return Message{Record: record, Last: seq + meta.NumPending}, true, nil
 }
 
 func (s *Session) await(d time.Duration) (r received, ok bool) {

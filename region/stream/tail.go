@@ -19,7 +19,9 @@ import (
 type Tail struct {
 	Origin crdt.Origin   // the log in the stream, by its metadata; zero if they have none
 	Last   region.Record // the last readable message; Seq 0 if there is none
-	First  uint64        // the oldest sequence; earlier ones were deleted when the stream was full
+	First  uint64        // the oldest sequence; earlier ones were deleted
+	Begun  uint64        // the sequence with which the stream was created: its files have no earlier entry
+	Fixed  bool          // it refuses Trim, as do the streams that builds up to 210faf3 have created
 	Next   uint64        // the sequence of the next message; 0 if there is no stream
 	Refill bool          // peers do not see the stream yet
 	Damage string        // why the stream cannot be continued; "" if it can
@@ -39,7 +41,7 @@ func (l *Log) Tail(ctx context.Context) (Tail, error) {
 	if err := checkQuorum(info.Cluster, info.Config.Replicas); err != nil {
 		return Tail{}, err
 	}
-	tail := Tail{First: info.State.FirstSeq}
+	tail := Tail{First: info.State.FirstSeq, Begun: max(info.Config.FirstSeq, 1), Fixed: info.Config.DenyPurge}
 	tail.Origin, tail.Refill = originOf(l.origin.Region, info.Config.Metadata)
 	if tail.Last, err = record(s.GetLastMsgForSubject(ctx, l.server.names.log())); err != nil {
 		return Tail{}, err

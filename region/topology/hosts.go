@@ -10,6 +10,7 @@ import (
 func (t *Topology) OnNamedHosts() *Topology {
 	named := *t
 	named.Regions = slices.Clone(t.Regions)
+	named.Insecure = t.Insecure || t.Trust == "" // the networks are its own
 	for i := range named.Regions {
 		r := &named.Regions[i]
 		for _, p := range t.parts(r) {

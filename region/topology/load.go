@@ -3,6 +3,7 @@ package topology
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 
 	"github.com/goccy/go-yaml"
 
@@ -42,6 +43,9 @@ func Parse(path string, content []byte) (*Topology, error) {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	t.dropEmpty()
+	if t.Trust != "" && !filepath.IsAbs(t.Trust) {
+		t.Dir = filepath.Dir(path)
+	}
 	return t, nil
 }
 

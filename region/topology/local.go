@@ -50,6 +50,9 @@ func (t *Topology) fillAddresses() error {
 	return nil
 }
 
+// Spread reports whether regions dial each other by addresses that are not loopback.
+func (t *Topology) Spread() bool { return t.remote() != "" }
+
 // remote names an address that other regions dial and that is not on this machine, if there is one.
 // Such a region could not reach 127.0.0.1 here.
 func (t *Topology) remote() string {

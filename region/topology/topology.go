@@ -1,6 +1,7 @@
 package topology
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -27,6 +28,12 @@ type Topology struct {
 	// Ports is added to every port on this machine, so that two worlds run side by side. It is 0 once
 	// loaded.
 	Ports int `yaml:"ports,omitempty"`
+	// Trust is the directory of certificates and tokens (package trust); "" if the world has no TLS. See TrustDir.
+	Trust string `yaml:"trust,omitempty"`
+	// Insecure admits plain connections without credentials, beside TLS if there is any.
+	Insecure bool `yaml:"insecure,omitempty"`
+	// Dir is the directory of the file, if Trust is relative to it.
+	Dir string `yaml:"-"`
 	// Pins are the keys that stay in one region, by prefix.
 	Pins region.Pins `yaml:"pins,omitempty"`
 	// Origins are the sites whose pages may write, besides those of a region's or router's own host.
@@ -53,7 +60,13 @@ type Retention struct {
 	StreamBytes int64         `yaml:"stream_bytes"` // size of the stream
 	Conflicts   int64         `yaml:"conflicts"`    // lost writes that can be looked up
 	Idempotency time.Duration `yaml:"idempotency"`  // life of an Idempotency-Key
+
+	// LogAge is the age at which an entry that all registered peers have applied is gone. See Age for its default.
+	LogAge time.Duration `yaml:"log_age,omitempty"`
 }
+
+// Age is LogAge, or its default. That is not filled in, as builds up to 210faf3 refuse a file with the key.
+func (r Retention) Age() time.Duration { return cmp.Or(r.LogAge, time.Hour) }
 
 // Relay says whether, and after which silence of its origin, a log is read from other regions.
 type Relay struct {

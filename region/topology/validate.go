@@ -26,6 +26,7 @@ func (t *Topology) Validate() error {
 		t.Retention.validate(),
 		t.validateChoices(known),
 		t.validateOrigins(),
+		t.validateTrust(),
 		validatePins(t.Pins, known),
 	)
 }
@@ -87,12 +88,18 @@ func (t *Topology) validateRTT(known map[string]bool) error {
 // registered and de-registered in turn.
 const minPeerAge = 6 * time.Second
 
+// minLogAge leaves time for a few rounds of reports and deletions.
+const minLogAge = 5 * time.Second
+
 func (r Retention) validate() error {
 	if r.PeerAge <= 0 || r.PeerBytes <= 0 || r.StreamBytes <= 0 || r.Conflicts <= 0 || r.Idempotency <= 0 {
 		return errors.New("retention: peer_age, peer_bytes, stream_bytes, conflicts and idempotency must all be positive")
 	}
 	if r.PeerAge < minPeerAge {
 		return fmt.Errorf("retention: peer_age is %s, want at least %s: a peer that is silent for 5 s may only be slow", r.PeerAge, minPeerAge)
+	}
+	if r.Age() < minLogAge {
+		return fmt.Errorf("retention: log_age is %s, want at least %s", r.LogAge, minLogAge)
 	}
 	return nil
 }

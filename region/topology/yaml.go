@@ -11,7 +11,12 @@ import (
 )
 
 // decode changes only what text mentions.
-func decode(text []byte, t *Topology) error {
+func decode(text []byte, t *Topology) (err error) {
+	defer func() { // the library panics on some mistakes, and a running region reads the file at SIGHUP
+		if p := recover(); p != nil {
+			err = fmt.Errorf("the YAML cannot be read: remove tags, which begin with !, or put their text in quotes (%v)", p)
+		}
+	}()
 	file, err := parser.ParseBytes(text, 0)
 	if err != nil {
 		return err

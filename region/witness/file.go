@@ -29,6 +29,9 @@ func (f file) Vote(context.Context) (region.Vote, int64, error) {
 	if err == nil {
 		err = json.Unmarshal(text, &s)
 	}
+	if err == nil && s.Cycle < 1 {
+		err = errors.New("it is no file that the witness has written")
+	}
 	if err != nil {
 		return s.Vote, 0, fmt.Errorf("read the vote in %s: %w", string(f), err)
 	}

@@ -17,7 +17,7 @@ func (w *Witness) serve(ctx context.Context) error {
 	mux.HandleFunc("GET /world", func(out http.ResponseWriter, _ *http.Request) { answer(out, w.world()) })
 	server := &http.Server{Handler: mux, ReadTimeout: 5 * time.Second, WriteTimeout: 5 * time.Second, IdleTimeout: time.Minute}
 	defer context.AfterFunc(ctx, func() { _ = server.Close() })()
-	if err := server.Serve(w.listener); !errors.Is(err, http.ErrServerClosed) {
+	if err := w.trust.Serve(server, w.listener); !errors.Is(err, http.ErrServerClosed) {
 		return err
 	}
 	return nil

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -15,6 +16,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/stream"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/region/trust"
 )
 
 // Config describes a witness.
@@ -28,6 +30,7 @@ type Config struct {
 // Witness is one that may run once.
 type Witness struct {
 	cfg      Config
+	trust    *trust.Trust
 	voter    *Voter
 	server   *stream.Server // sends its reports
 	listener net.Listener
@@ -39,7 +42,12 @@ func New(cfg Config) (_ *Witness, err error) {
 	if cfg.Topology.Witness == nil {
 		return nil, errors.New("topology.yaml has no witness: write witness: {} for one on this machine")
 	}
-	w := &Witness{cfg: cfg, voter: NewVoter(Parts{Store: file(filepath.Join(cfg.Dir, "vote.json")), Now: time.Now, Dial: dial, Logger: cfg.Logger})}
+	w, credentials := &Witness{cfg: cfg}, trust.In(cfg.Topology, trust.Voter(region.Witness))
+	credentials.Logger = cfg.Logger
+	if w.trust, err = trust.Open(credentials); err != nil {
+		return nil, err
+	}
+	w.voter = NewVoter(Parts{Store: file(filepath.Join(cfg.Dir, "vote.json")), Now: time.Now, Dial: w.dial, Logger: cfg.Logger})
 	defer func() {
 		if err != nil {
 			w.close()
@@ -48,7 +56,7 @@ func New(cfg Config) (_ *Witness, err error) {
 	here := cfg.Topology.Witness.Here()
 	const reportsOnly = 2 << 20 // its stream stays empty
 	w.server, err = stream.Serve(stream.Config{
-		Region: region.Witness, Listen: here.NATS, StoreDir: cfg.Dir, StreamBytes: reportsOnly, Logger: cfg.Logger,
+		Region: region.Witness, Listen: here.NATS, StoreDir: cfg.Dir, StreamBytes: reportsOnly, Trust: w.trust, Logger: cfg.Logger,
 	})
 	if err != nil {
 		return nil, err
@@ -59,7 +67,12 @@ func New(cfg Config) (_ *Witness, err error) {
 	return w, w.voter.Follow(cfg.Topology)
 }
 
-func dial(cfg stream.PeerConfig) (Peer, error) { return stream.Dial(cfg) }
+func (w *Witness) dial(cfg stream.PeerConfig) (Peer, error) {
+	if !strings.Contains(cfg.Address, "://") { // a cluster has a URL, and credentials of its own
+		cfg.Trust = w.trust
+	}
+	return stream.Dial(cfg)
+}
 
 // Run votes until ctx is cancelled.
 func (w *Witness) Run(ctx context.Context) error {
@@ -67,6 +80,7 @@ func (w *Witness) Run(ctx context.Context) error {
 	g, ctx := errgroup.WithContext(ctx)
 	g.Go(func() error { return w.voter.Run(ctx, w.server, w.cfg.Changes) })
 	g.Go(func() error { return w.serve(ctx) })
+	g.Go(func() error { return w.trust.Watch(ctx) })
 	return g.Wait()
 }
 

@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/trace"
 )
 
 // request is a caller's writes. They are committed in order, in one group or in several.
@@ -14,7 +16,10 @@ type request struct {
 	writes  []region.Write
 	results []region.Result
 	errs    []error
+	trace   *trace.Request
 	done    chan struct{} // closed when every write is answered
+	queued  time.Time
+	after   uint64 // Writer.groups at that time
 
 	mu        sync.Mutex
 	taken     int  // writes that are in a group, or refused
@@ -24,7 +29,7 @@ type request struct {
 
 // Do makes one write and returns when it is committed, or refused. Its errors wrap
 // region.ErrUnavailable (certainly no effect), region.ErrUnknown (it may stand),
-// region.ErrOverflow, region.ErrGone, region.ErrReused or region.ErrRejected.
+// region.ErrOverflow, region.ErrGone, region.ErrReused, region.ErrLargeBatch or region.ErrRejected.
 func (w *Writer) Do(ctx context.Context, write region.Write) (region.Result, error) {
 	results, errs := w.DoAll(ctx, []region.Write{write})
 	return results[0], errs[0]
@@ -33,14 +38,16 @@ func (w *Writer) Do(ctx context.Context, write region.Write) (region.Result, err
 // DoAll makes several writes, in order. Each has its own result; they may be
 // committed in several groups.
 func (w *Writer) DoAll(ctx context.Context, ws []region.Write) ([]region.Result, []error) {
-	r := &request{writes: ws, results: make([]region.Result, len(ws)), errs: make([]error, len(ws)), done: make(chan struct{})}
+	r := &request{writes: ws, trace: trace.From(ctx), results: make([]region.Result, len(ws)), errs: make([]error, len(ws)), done: make(chan struct{})}
 	if len(ws) == 0 {
 		return r.results, r.errs
 	}
 	w.loadTexts(ctx, func(yield func(string) bool) {
 		for i := range ws {
-			if ws[i].Class() == region.Text && !yield(ws[i].Key) {
-				return
+			for line := range ws[i].Each() {
+				if line.Class() == region.Text && !yield(line.Key) {
+					return
+				}
 			}
 		}
 	})
@@ -62,12 +69,26 @@ func (w *Writer) accept(r *request) error {
 	if !w.open {
 		return region.ErrUnavailable
 	}
+	r.queued, r.after = time.Now(), w.groups.Load()
 	select {
 	case w.requests <- r:
 		return nil
 	default:
-		return fmt.Errorf("%w: too many writes are waiting", region.ErrUnavailable)
+		return errCrowded
 	}
+}
+
+var errCrowded = fmt.Errorf("%w: too many writes are waiting", region.ErrUnavailable)
+
+// A request is late once it has waited so long, and for so many groups: one slow commit is no overload.
+const maxWait, maxGroups = 3 * time.Second, 4
+
+// late reports whether r is to be refused for the sake of those behind it. In a full queue all would begin just before their callers
+// give up, who would then not know the outcome. A request that has begun goes on, however many groups it fills.
+func (w *Writer) late(r *request) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.taken == 0 && len(w.requests) > 0 && w.groups.Load()-r.after > maxGroups && time.Since(r.queued) > maxWait
 }
 
 // take returns the index of the next write, if fits accepts it. more is false once none is left.

@@ -1,7 +1,6 @@
 package writer
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -52,8 +51,11 @@ func (w *Writer) appendGroup(ctx context.Context, g *group) error {
 	if err == nil && c != nil {
 		if c.Entry != nil {
 			c.Entry.Quiet = g.quiet()
+			w.markTraced(g, c.Entry)
 		}
-		err = w.commit(ctx, c, g.with.run...)
+		if err = w.commit(ctx, c, g.with.run...); err == nil {
+			g.logCommitted(c.Entry)
+		}
 	}
 	if !g.with.empty() && (store.Refused(err) || store.Busy(err) || store.NoRoom(err)) {
 		return w.separate(ctx, g, err)
@@ -136,9 +138,13 @@ func (w *Writer) plan(ctx context.Context, g *group) (*store.Commit, error) {
 		Origin: head.Origin, Seq: head.Seq + 1, Deps: w.appliedWith(c.Positions),
 		FirstOrdinal: head.Ordinal + 1, CommittedAt: w.cfg.Now().Truncate(time.Microsecond),
 	}, head.Floor, w.cfg.Clock)
-	p.Now, view = now, w.tracker.Look()
+	p.Now, p.Erasing, view = now, w.erasing, w.tracker.Look()
+	p.Tills = view.Tills()
+	p.Tills.Own = w.session.Till().Name
 	for i := range g.members {
-		w.planWrite(p, view, &g.members[i])
+		if w.planWrite(p, view, &g.members[i]); errors.Is(g.members[i].err, state.ErrTorn) {
+			return nil, g.members[i].err
+		}
 	}
 	remembered := g.complete(p)
 	if len(p.Entry.Events) > 0 {
@@ -180,47 +186,17 @@ func (w *Writer) appliedWith(moved map[crdt.Origin]region.Progress) crdt.Vector 
 	return applied
 }
 
+// planWrite plans a write, unless the region must not make it now: that may have changed since it was accepted.
 func (w *Writer) planWrite(p *state.Plan, view position.View, m *member) {
-	if why := w.refuses(view, m.write); why != "" { // since the request was accepted
-		m.err = fmt.Errorf("%w: %s", region.ErrUnavailable, why)
-		return
-	}
-	if m.err = w.stays(view.Pins(), m.write); m.err != nil {
-		return
-	}
-	if why := w.notYet(view, m.write); why != "" {
-		m.err = &region.NotYet{Why: why}
+	if m.err = w.permit(view, m.write); m.err != nil {
 		return
 	}
 	m.result, m.err = p.Do(m.write)
-	if later := (*region.NotYet)(nil); errors.As(m.err, &later) && p.Entry.Deps.Covers(view.WithoutLost(m.write.Seen)) {
-		m.err = text.ErrSeen // the rest of that version is permanently lost
+	write, err := m.write, &m.err
+	if refusal, ok := errors.AsType[*region.Refusal](m.err); ok {
+		write, err = &m.write.Lines[refusal.Line], &refusal.Err
 	}
-}
-
-// notYet says why the region must not make a write of that kind yet; "" if it may.
-func (w *Writer) notYet(view position.View, write *region.Write) string {
-	switch {
-	case !write.Deletes():
-		return view.WhyUnwritable(write.Class())
-	case w.cfg.IgnoreDeps:
-		return "deletions and expiries need the guard causal_wait, which topology.yaml switches off"
+	if _, later := errors.AsType[*region.NotYet](*err); later && write.Class() == region.Text && p.Entry.Deps.Covers(view.WithoutLost(write.Seen)) {
+		*err = text.ErrSeen // the rest of that version is permanently lost
 	}
-	return cmp.Or(view.WhyUndeletable(), view.WhyUnwritable(write.Class()))
-}
-
-// refuses says why the region must not make a write now; "" if it may. For handles see I10.
-func (w *Writer) refuses(view position.View, write *region.Write) string {
-	why := view.WhyLeaving()
-	switch {
-	case why != "" || write.Class() != region.Handle:
-		return why
-	case write.World == "" && !view.HasOwnDecisions():
-		return "the database may lack decisions of this region"
-	case write.World == "":
-		return ""
-	case write.World != view.World().Digest:
-		return "topology.yaml has changed"
-	}
-	return w.tracker.WhyUndecided()
 }

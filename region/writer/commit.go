@@ -15,9 +15,11 @@ import (
 // commit writes c, which applies the merged entries, in one transaction. Then it tells the tracker and, if c
 // has an entry of the own log, the shipper.
 func (w *Writer) commit(ctx context.Context, c *store.Commit, merged ...*region.Entry) error {
+	c.Account.Unlist(&w.erasing)
 	if err := w.session.Commit(ctx, c); err != nil {
 		return err
 	}
+	w.noteErasures(c)
 	w.hasRoom()
 	w.metrics.book(c.Account)
 	w.edited.add(c.Rows)
@@ -30,9 +32,12 @@ func (w *Writer) commit(ctx context.Context, c *store.Commit, merged ...*region.
 		w.awaited = region.Position{Origin: e.Origin, Seq: e.Seq}
 	}
 	w.advance(c.Inbox...)
+	w.cfg.Publish(w.applied, merged)
 	if e := c.Entry; e != nil { // after advance: no peer may report the entry before this region does
-		region.Follow(w.cfg.Logger, region.Committed, e.Origin, e.Seq, e.Seq)
-		w.ship(region.Record{Seq: e.Seq, Payload: e.Payload, Quiet: e.Quiet})
+		if !e.Traced { // else its group logs it
+			region.Follow(w.cfg.Logger, region.Committed, e.Origin, e.Seq, e.Seq)
+		}
+		w.ship(region.Record{Seq: e.Seq, Payload: e.Payload, Quiet: e.Quiet, Traced: e.Traced})
 	}
 	return nil
 }
@@ -61,10 +66,10 @@ func (w *Writer) advance(stores ...*region.Entry) {
 	rests := w.rests(waiting, stored)
 	w.proof.proven = w.proof.proven && rests[head.Origin] <= head.Seq
 	w.tracker.Advance(&position.Local{
-		Origin: head.Origin, Head: head.Head, Stored: stored, Applied: w.applied, Ordinals: ordinals, Sums: sums,
+		Origin: head.Origin, Till: w.session.Till().Name, Head: head.Head, Stored: stored, Applied: w.applied, Ordinals: ordinals, Sums: sums,
 		Waiting: waiting, Rests: rests, Causes: w.causes, World: w.session.World(),
 		Unexamined: !w.proof.examined, Proven: w.proof.proven, Contradicted: w.proof.evidence != "", Doubt: w.proof.doubt,
-		Full: !w.disk.since.IsZero(), Deletions: head.Deletions,
+		Full: !w.disk.since.IsZero(), Format: head.Format,
 		Quiet:   len(stores) > 0 && !slices.ContainsFunc(stores, func(e *region.Entry) bool { return !e.Quiet }),
 		Awaited: w.awaited,
 	})
@@ -123,6 +128,7 @@ func (w *Writer) settle() {
 	case err != nil:
 		g.fail(fmt.Errorf("%w: %w", region.ErrUnknown, err))
 	case wrote:
+		g.logCommitted(g.entry)
 		g.answer()
 	default:
 		g.fail(fmt.Errorf("%w: the connection broke before the commit", region.ErrUnavailable))

@@ -42,13 +42,15 @@ type Config struct {
 	Now func() time.Time
 	// Clock is where stamps come from. Defaults to state.HLC.
 	Clock state.ClockMode
-	// Evidence returns what is known of the region's logs outside the database: the last epoch, 0 if
-	// there is none, and why a log that ends in head cannot be the newest copy of origin; "" if it may
-	// be. It is called once for each database that is opened. Defaults to none.
-	Evidence func(ctx context.Context, origin crdt.Origin, head region.Head) (epoch uint32, why string)
+	// Evidence returns what is known outside a database whose log ends in head. It is called once for each database that is
+	// opened. Defaults to nothing.
+	Evidence func(ctx context.Context, origin crdt.Origin, head region.Head) Finding
 	// IgnoreDeps switches I6 off: a remote entry waits only for the adds of tags that it removes or
 	// replaces.
 	IgnoreDeps bool
+	// Publish is called after each commit and whenever the positions are read anew, once readers can see them. It gets the applied
+	// entries in their order, and must not wait. Defaults to nothing.
+	Publish func(applied crdt.Vector, entries []*region.Entry)
 	// Logger and Registerer may be nil.
 	Logger     *slog.Logger
 	Registerer prometheus.Registerer
@@ -66,6 +68,9 @@ func (c Config) withDefaults() Config {
 	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
 	if c.Now == nil {
 		c.Now = time.Now
+	}
+	if c.Publish == nil {
+		c.Publish = func(crdt.Vector, []*region.Entry) {}
 	}
 	return c
 }

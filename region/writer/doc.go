@@ -4,7 +4,7 @@
 //
 //	a client's write              accept.go ─▶ append.go ─▶ commit.go
 //	entries that peers shipped    deliver.go ─▶ arrivals.go ─▶ merge.go ─▶ commit.go
-//	what no client waits for      housekeeping.go ─▶ fields.go, texts.go, lives.go or pins.go ─▶ commit.go
+//	what no client waits for      housekeeping.go ─▶ fields.go, texts.go, lives.go, erasures.go or pins.go ─▶ commit.go
 //	records that have ended       housekeeping.go ─▶ expire.go ─▶ accept.go
 //
 // The verbs, here and in the packages around:
@@ -24,6 +24,7 @@
 //     counted in the position in one transaction, each once and in order. I6: an entry
 //     is applied after its dependencies; until then it waits in the inbox.
 //   - I11: a key is pinned once no other region can have it, and no peer acknowledges a write to it (pins.go).
+//   - I18: a new epoch keeps the till only if the database is sure to have all its sales (till.go).
 //   - I12: every cycle advances log_head from the cycle before, or writes nothing.
 //   - A local write never waits for a long merge: merges are bounded by MaxRun events,
 //     and take two thirds of the time while local writes wait.

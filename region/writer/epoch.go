@@ -64,7 +64,8 @@ func (w *Writer) wake() {
 // identify decides whether the log is proven or ends, as far as the peers have answered. With mustWrite
 // a log that is neither ends, unless more answers are expected.
 func (w *Writer) identify(ctx context.Context, mustWrite bool) error {
-	claims, all, settled := w.tracker.Look().Claims()
+	view := w.tracker.Look()
+	claims, all, settled := view.Claims()
 	p := &w.proof
 	before := p.evidence
 	if err := w.examine(ctx, claims); err != nil {
@@ -76,9 +77,13 @@ func (w *Writer) identify(ctx context.Context, mustWrite bool) error {
 			return err
 		}
 	}
+	confirmed := p.evidence == "" && all && !slices.ContainsFunc(claims, func(c position.Claim) bool { return c.Older })
+	if err := w.setSure(ctx, p.evidence == "" && view.WhyLeaving() == "" && (w.session.Till().Sure || confirmed)); err != nil {
+		return err
+	}
 	switch {
 	case p.proven:
-	case p.evidence == "" && all && !slices.ContainsFunc(claims, func(c position.Claim) bool { return c.Older }):
+	case confirmed:
 		p.prove(w.session.LastWriter(), w.session.ID())
 		w.advance()
 	case !settled:
@@ -109,7 +114,11 @@ func (w *Writer) setDoubt(ctx context.Context, d region.Doubt) error {
 func (w *Writer) examine(ctx context.Context, claims []position.Claim) (err error) {
 	p, head := &w.proof, w.session.Head()
 	if !p.proven && !p.examined && w.cfg.Evidence != nil {
-		p.contradict(w.cfg.Evidence(ctx, head.Origin, head.Head))
+		found := w.cfg.Evidence(ctx, head.Origin, head.Head)
+		p.contradict(found.Epoch, found.Why)
+		if err := w.setSure(ctx, w.session.Till().Sure && found.Whole); err != nil {
+			return err
+		}
 	}
 	if !p.examined {
 		defer w.advance()
@@ -187,7 +196,7 @@ func (w *Writer) fitEpoch(ctx context.Context) error {
 // beginEpoch ends the log, and begins the next one. If not all peers have answered, a higher epoch may
 // exist, and another copy of the database may choose a number at the same time: so it is random.
 func (w *Writer) beginEpoch(ctx context.Context, claims []position.Claim, all, unmet bool, why string) error {
-	from := w.session.Head()
+	from, till := w.session.Head(), w.session.Till().Name
 	epoch := max(from.Origin.Epoch, w.proof.outside)
 	for origin := range w.session.Positions() {
 		if origin.Region == w.cfg.Region {
@@ -204,6 +213,7 @@ func (w *Writer) beginEpoch(ctx context.Context, claims []position.Claim, all, u
 	w.proof.prove(w.session.ID())
 	w.cfg.Logger.Warn("the log ends here and goes on under a new epoch",
 		region.EntryAttr(from.Origin, from.Seq), "next_epoch", epoch, "because", why)
+	w.warnOfFrozen(till)
 	return w.load(ctx)
 }
 

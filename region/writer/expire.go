@@ -30,7 +30,7 @@ type endRound struct {
 // deleteEnded deletes the next records that have ended. These are writes of this region, like those of a client.
 func (h *housekeeper) deleteEnded(ctx context.Context) (more bool, err error) {
 	r, w, now, view := &h.ends, h.writer, time.Now(), h.writer.tracker.Look()
-	if now.Before(r.next) || view.Local() == nil || !view.Local().Deletions || !view.Met() {
+	if now.Before(r.next) || view.Local() == nil || view.Local().Format < region.DeletionFormat || !view.Met() {
 		return false, nil
 	}
 	page, err := w.store.Ends(ctx, r.after, region.ExpiryAt(searchUntil(view)), endedRecords)

@@ -31,8 +31,12 @@ type member struct {
 // gather takes accepted writes, in order, until the group is full.
 func (w *Writer) gather() *group {
 	g := &group{logs: len(w.applied)}
+	w.groups.Add(1)
 	for w.current != nil {
 		r := w.current
+		if w.late(r) {
+			r.refuse(errCrowded)
+		}
 		i, ok, more := r.take(g.fits)
 		switch {
 		case ok:
@@ -48,25 +52,35 @@ func (w *Writer) gather() *group {
 	return g
 }
 
-// maxGroup bounds the events of a group, in bytes. With its header the entry stays within
-// region.MaxEntry.
-const maxGroup = region.MaxEntry - 8<<10
-
+// fits reports whether a write may join the group. An atomic batch whose bound is too high is alone, and the plan measures it.
 func (g *group) fits(w *region.Write) bool {
-	return len(g.members) == 0 || g.bytes+g.size(w) <= maxGroup
+	return len(g.members) == 0 || g.bytes+g.size(w) <= state.MaxEvents
 }
 
 // quiet reports whether nobody waits until peers store a write of the group.
 func (g *group) quiet() bool {
-	return !slices.ContainsFunc(g.members, func(m member) bool { return m.write.Awaited || m.write.Class() == region.Handle })
+	return !slices.ContainsFunc(g.members, func(m member) bool { return m.write.Awaited || m.write.HasHandles() })
 }
 
 // size is an upper bound of what a write adds to an entry, in bytes.
 func (g *group) size(w *region.Write) int {
+	if w.Op == region.Atomic && w.ReeditedTexts() != nil { // to plan it may take as long as a whole group
+		return state.MaxEvents
+	}
 	const perEvent = 64 // kind, lengths, stamps, and the dots of a few origins
 	n := 4*perEvent + len(w.Key) + len(w.Member) + len(w.Value)
-	if w.Class() == region.Counter { // its deletion lists each share
+	switch w.Class() {
+	case region.Counter: // its deletion lists each share
 		n += 24 * max(0, g.logs-4)
+	case region.Handle: // the event may have the present claimant
+		n += 256 + len(w.For)
+	case region.Stock: // a total for each till
+		n += 128 * (8 + g.logs)
+	case region.Erasures:
+		n += len(w.Erasure.String())
+	}
+	for i := range w.Lines {
+		n += g.size(&w.Lines[i])
 	}
 	n += 12 * min(w.Remove, state.MaxRemoved)
 	for i := range w.Fields {

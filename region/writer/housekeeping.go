@@ -32,6 +32,7 @@ type housekeeper struct {
 	texts  textRound
 	lives  lifeRound
 	ends   endRound
+	names  nameRound
 }
 
 // turn is a short task of the writer's goroutine.
@@ -43,7 +44,7 @@ type turn struct {
 // keepHouse works until ctx ends.
 func (w *Writer) keepHouse(ctx context.Context) {
 	h := &housekeeper{writer: w, rows: fewRows}
-	jobs := []func(context.Context) (more bool, err error){h.pin, h.deleteEnded, h.forgetLives, h.forgetFields, h.collectEdited, h.collectTexts}
+	jobs := []func(context.Context) (more bool, err error){h.pin, h.deleteEnded, h.forgetLives, h.forgetFields, h.forgetNames, h.collectEdited, h.collectTexts}
 	for ctx.Err() == nil {
 		begun, turns, busy := time.Now(), h.turns, false
 		var failures error

@@ -76,9 +76,12 @@ func (w *Writer) joinInto(ctx context.Context, ours Snapshot, theirs *snapshot.R
 		tx.Rollback(ctx)
 	}()
 	err = state.Join(w.cfg.Region,
-		state.Side{Vector: ours.Header.Vector(), Rows: ours.Rows, Deletions: ours.Header.Deletions},
-		state.Side{Vector: theirs.Header.Vector(), Rows: w.shared(theirs.Rows()), Deletions: theirs.Header.Deletions},
-		joinRows, func(rows *state.Rows, account *state.Account) error { return tx.Rows(ctx, rows, account) })
+		state.Side{Vector: ours.Header.Vector(), Rows: ours.Rows, Format: ours.Header.Applied()},
+		state.Side{Vector: theirs.Header.Vector(), Rows: w.shared(theirs.Rows()), Format: theirs.Header.Applied()},
+		joinRows, func(rows *state.Rows, account *state.Account) error {
+			account.Unlist(&w.erasing)
+			return tx.Rows(ctx, rows, account)
+		})
 	if err != nil {
 		return err
 	}

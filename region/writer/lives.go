@@ -18,9 +18,31 @@ type lifeRound struct {
 	next  time.Time     // when it begins
 	read  time.Duration // that its searches took
 	after region.Ref    // the last record
+	swept *sweep        // so far; nil before the first page
 
 	sets map[string]crdt.Vector // deleted sets of the last page that may still have rows, and what is deleted of each
 	tag  state.Member           // the last one of these that was purged
+}
+
+// sweep is what a round through the lives has achieved: the tombstones of the entries that a vector covers are forgotten.
+type sweep struct {
+	upTo     crdt.Vector
+	replaced uint64 // position.View.Replacements when the round began
+}
+
+// narrow leaves of the sweep what is within a vector.
+func (s *sweep) narrow(within crdt.Vector) {
+	for log, seq := range s.upTo {
+		s.upTo[log] = min(seq, within[log])
+	}
+}
+
+// Forgotten covers entries whose tombstones of records this database no longer has, except those that are stamped ahead of a clock.
+func (w *Writer) Forgotten() crdt.Vector {
+	if s := w.swept.Load(); s != nil && s.replaced == w.tracker.Replacements() {
+		return s.upTo
+	}
+	return nil
 }
 
 // forgetLives deletes the next tombstones of records that every region has, or the next rows of deleted sets. Tombstones pile up while
@@ -30,24 +52,39 @@ func (h *housekeeper) forgetLives(ctx context.Context) (more bool, err error) {
 	if len(r.sets) > 0 {
 		return true, h.purgeSets(ctx)
 	}
-	if now.Before(r.next) {
+	view := w.tracker.Look()
+	if now.Before(r.next) || view.Local() == nil {
 		return false, nil
+	}
+	if r.swept == nil {
+		r.swept = &sweep{view.Local().Applied.Clone(), view.Replacements()}
 	}
 	page, err := w.store.Transients(ctx, r.after, h.rows)
 	if r.read += time.Since(now); err != nil || len(page) == 0 {
+		if err == nil {
+			w.swept.Store(r.swept)
+		}
 		*r = lifeRound{next: now.Add(max(fieldsEvery, 20*r.read))}
 		return false, err
 	}
-	view := w.tracker.Look()
+	return true, h.forgetPage(ctx, page)
+}
+
+// forgetPage deletes the tombstones of a page that every region has.
+func (h *housekeeper) forgetPage(ctx context.Context, page []store.Part) (err error) {
+	r, view := &h.lives, h.writer.tracker.Look()
 	horizon := state.Horizon{Stable: view.Stable(), Past: crdt.StampAt(view.EarliestClock())}
 	if !view.HearsAll() {
 		horizon.Stable = nil
 	}
-	due := r.sort(page, horizon)
-	if len(due) == 0 {
-		return true, nil
+	if due := r.sort(page, horizon); len(due) > 0 {
+		err = h.turn(ctx, func(ctx context.Context) (int, error) { return len(due), h.writer.forgetLives(ctx, due, horizon) })
 	}
-	return true, h.turn(ctx, func(ctx context.Context) (int, error) { return len(due), w.forgetLives(ctx, due, horizon) })
+	if err != nil {
+		horizon.Stable = nil
+	}
+	r.swept.narrow(horizon.Stable)
+	return err
 }
 
 // sort notes the deleted sets of a page, and returns the records with a tombstone that is within the horizon.

@@ -8,6 +8,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/store"
+	"github.com/pangea-db/pangea/region/trace"
 )
 
 // merge stores what was delivered, and applies stored entries whose dependencies are applied, in one
@@ -49,7 +50,7 @@ func (w *Writer) mergeRun(ctx context.Context, a arrivals) error {
 	if err == nil && len(cycle.Account.Conflicts) > 0 && !w.proof.proven {
 		// Conflicts are numbered in the own log: another copy of this region may have used the numbers.
 		if err = w.identify(ctx, true); err == nil && !w.proof.proven {
-			w.more, w.mergeAt = true, start.Add(w.tickEvery())
+			w.more, w.mergeAt = true, time.Now().Add(w.tickEvery()) // the tick, which may end the log, comes first
 			a.run = nil
 			_, c, err = w.fillAndApply(ctx, a)
 		}
@@ -102,7 +103,7 @@ func (w *Writer) apply(rows *state.Rows, a arrivals) (*state.Cycle, *store.Commi
 func (w *Writer) merged(a arrivals, start time.Time) {
 	now := w.cfg.Now()
 	for _, e := range a.run {
-		region.Follow(w.cfg.Logger, region.Merged, e.Origin, e.Seq, e.Seq)
+		trace.Follow(w.cfg.Logger, e.Traced, region.Merged, e.Origin, e.Seq)
 		w.metrics.applied(e, now, w.tracker.Look().ClockOffset(e.Origin.Region))
 	}
 	w.metrics.observe(w.metrics.merge, len(a.run), time.Since(start))

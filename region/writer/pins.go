@@ -17,7 +17,7 @@ func (w *Writer) stays(pins region.Pins, write *region.Write) error {
 	prefix, home := pins.Find(write.Key)
 	kept := w.session.Pins().Keep(write.Class(), write.Key)
 	switch {
-	case write.Class() == region.Handle:
+	case !write.Class().Pinnable() || write.Obeys != "": // an erasure takes what a region has, wherever it belongs
 		return nil
 	case home != "" && home != w.cfg.Region:
 		return &region.Pinned{Prefix: prefix, Home: home}

@@ -25,6 +25,8 @@ type Store interface {
 	Tombstones(ctx context.Context, after state.Member, limit int) ([]store.Tombstone, error)
 	Transients(ctx context.Context, after region.Ref, limit int) ([]store.Part, error)
 	Ends(ctx context.Context, after store.Part, by region.Expiry, limit int) ([]store.Part, error)
+	Released(ctx context.Context, after string, limit int) ([]store.Part, error)
+	Erasures(ctx context.Context, stage region.Stage, after store.Erasure, limit int) ([]store.Erasure, error)
 	TagsOf(ctx context.Context, keys []string, after state.Member, limit int) ([]state.Member, error)
 }
 
@@ -58,6 +60,8 @@ type Session interface {
 	BeginJoin(ctx context.Context) (Join, error)
 	BeginEpoch(ctx context.Context, epoch uint32, doubt region.Doubt) error
 	SetDoubt(ctx context.Context, d region.Doubt) error
+	Till() region.Till
+	SetSure(ctx context.Context, sure bool) error
 	SetWorld(ctx context.Context, world region.World) error
 	Ping(ctx context.Context) error
 	Share()

@@ -2,6 +2,7 @@ package writer
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
@@ -50,16 +51,26 @@ func (w *Writer) refill(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		for _, r := range records {
-			e, err := region.Decode(r.Payload)
-			if err != nil { // the entry is never skipped (I5)
-				log.stopped = true
-				w.metrics.stopped.WithLabelValues(origin.Region).Set(1)
-				w.cfg.Logger.Error("a log has stopped: an entry in the inbox cannot be read", region.EntryAttr(origin, r.Seq), "err", err)
-				break
-			}
-			log.add(e)
+		if err := log.fill(records, p.Applied+1); err != nil { // the entry is never skipped (I5)
+			log.stopped = true
+			w.metrics.stopped.WithLabelValues(origin.Region).Set(1)
+			w.cfg.Logger.Error("a log has stopped: an entry in the inbox cannot be read", region.EntryAttr(origin, p.Applied+1+uint64(len(log.entries))), "err", err)
 		}
+	}
+	return nil
+}
+
+// fill adds the records of the inbox, which have to begin with the entry first.
+func (l *waitingLog) fill(records []region.Record, first uint64) error {
+	if len(records) == 0 || records[0].Seq != first {
+		return errors.New("it is missing")
+	}
+	for _, r := range records {
+		e, err := region.Decode(r.Payload)
+		if err != nil {
+			return err
+		}
+		l.add(e)
 	}
 	return nil
 }

@@ -5,12 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
 	"github.com/pangea-db/pangea/region/store"
+	"github.com/pangea-db/pangea/region/trace"
 )
 
 // Writer is the one goroutine that changes a region's state. Create it with New,
@@ -27,6 +29,9 @@ type Writer struct {
 	turns      chan *turn
 	commits    chan region.Record
 	edited     editedTexts
+	groups     atomic.Uint64         // how many were gathered
+	traced     trace.Recent          // entries of the own log
+	swept      atomic.Pointer[sweep] // by the last round through the lives
 
 	mu      sync.Mutex
 	open    bool          // writes are accepted
@@ -51,8 +56,9 @@ type Writer struct {
 	unpinned   map[string]string // by prefix, why its keys cannot be pinned, as logged
 	unsettled  *group            // whose commit has an unknown outcome
 	disk       disk
-	localAt    time.Time // earliest start of the next group
-	mergeAt    time.Time // earliest start of the next merge
+	erasing    region.Subjects // of the erasures that are deleting
+	localAt    time.Time       // earliest start of the next group
+	mergeAt    time.Time       // earliest start of the next merge
 	tickAt     time.Time
 	probeAt    time.Time // when a full disk is tried again
 	awakeAt    time.Time // start of the last step
@@ -162,12 +168,16 @@ func (w *Writer) load(ctx context.Context) error {
 	if w.causes == nil {
 		w.relearn(ctx)
 	}
+	if err := w.loadErasures(ctx); err != nil {
+		return err
+	}
 	w.more = true
 	w.setMerging(false)
 	if err := w.refill(ctx); err != nil && !store.Busy(err) { // the next merge tries again
 		return err
 	}
 	w.advance()
+	w.cfg.Publish(w.applied, nil)
 	w.ship(region.Record{})
 	return nil
 }

@@ -59,6 +59,7 @@ func checkCommand() *cli.Command {
 			&cli.DurationFlag{Name: "skew", Value: audit.UsualSkew, Usage: "how wrong the time may have been by which a region ends records"},
 			&cli.IntFlag{Name: "concurrency", Value: 16, Usage: "keys read at once"},
 			&cli.StringSliceFlag{Name: "target", Usage: "base URL to read from instead of the regions; repeatable"},
+			caFlag(),
 			program.JSONFlag(),
 			outFlag(),
 			topologyFlag(),
@@ -71,7 +72,10 @@ func runCheck(ctx context.Context, cmd *cli.Command) error {
 	if cmd.IsSet("out") && cmd.Args().Present() {
 		return errors.New("-out is where results are looked for if no RUN is named: leave out one of the two")
 	}
-	regions := targetEndpoints(cmd.StringSlice("target"))
+	regions, err := targets(cmd)
+	if err != nil {
+		return err
+	}
 	if len(regions) == 0 {
 		top, err := world(cmd)
 		if err != nil {

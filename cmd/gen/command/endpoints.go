@@ -1,10 +1,19 @@
 package command
 
 import (
+	"cmp"
+	"crypto/tls"
+	"crypto/x509"
+	"fmt"
+	"os"
+	"strings"
+	"unicode"
+
 	"github.com/urfave/cli/v3"
 
 	"github.com/pangea-db/pangea/gen"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/region/trust"
 )
 
 func topologyFlag() cli.Flag {
@@ -20,11 +29,48 @@ func world(cmd *cli.Command) (*topology.Topology, error) {
 	return topology.Load(cmd.String("topology"))
 }
 
-// targetEndpoints lists URLs that were given, under their own names.
-func targetEndpoints(urls []string) []gen.Endpoint {
-	var list []gen.Endpoint
-	for _, url := range urls {
-		list = append(list, gen.Endpoint{Name: url, URL: url})
+func caFlag() cli.Flag {
+	return &cli.StringFlag{
+		Name: "ca", Usage: "`FILE` of the authority of an https -target; the token is in " + trust.TokenVariable,
+		DefaultText: "the authority and a token of -topology if it has trust, else the system's authorities",
 	}
-	return list
+}
+
+// targets lists the URLs of -target, under their own names.
+func targets(cmd *cli.Command) (list []gen.Endpoint, err error) {
+	for _, url := range cmd.StringSlice("target") {
+		e := gen.Endpoint{Name: url, URL: url}
+		if strings.HasPrefix(strings.ToLower(url), "https:") {
+			if e.Tool, err = credentials(cmd); err != nil {
+				return nil, err
+			}
+		}
+		list = append(list, e)
+	}
+	return list, nil
+}
+
+// credentials are those for an https target. A token of the world's directory goes only to whom its authority vouches for.
+func credentials(cmd *cli.Command) (*trust.Tool, error) {
+	file, token := cmd.String("ca"), strings.TrimSpace(os.Getenv(trust.TokenVariable))
+	if top, err := world(cmd); file == "" && err == nil && top.Trust != "" {
+		file, token = trust.AuthorityFile(top.TrustDir()), cmp.Or(token, trust.Token(top.TrustDir()))
+	}
+	config := &tls.Config{}
+	if file != "" {
+		authorities, err := os.ReadFile(file)
+		if err != nil {
+			return nil, fmt.Errorf("ca: %w", err)
+		}
+		if config.RootCAs = x509.NewCertPool(); !config.RootCAs.AppendCertsFromPEM(authorities) {
+			return nil, fmt.Errorf("ca: %s has no certificate in PEM", file)
+		}
+	}
+	tool := &trust.Tool{Dial: (&tls.Dialer{Config: config}).DialContext}
+	if strings.ContainsFunc(token, unicode.IsSpace) {
+		return nil, fmt.Errorf("%s has several words: want one token", trust.TokenVariable)
+	} else if token != "" {
+		tool.Authorization = "Bearer " + token
+	}
+	return tool, nil
 }

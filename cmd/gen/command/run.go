@@ -38,6 +38,12 @@ then, and written again. With -expiries it is on those that also get an end, som
 away or a year, and that some writes need to exist (If-Match). Both have keys of their own,
 most of which are new every 15 s. Send -expiries -straight only to regions that know them.
 
+With -atomic that percentage of the operations is on records that only atomic batches write,
+whatever -mix says. Some batches are refused by their last line. Most claim or release up to
+three of four names, with an account; one that claims and is not answered is sent again from
+the next place. Plain requests go to the same names, and readers use POST /read. These keys
+are new every 15 s too. Send -atomic -straight only to regions that know atomic batches.
+
 A write is answered when its region has committed it; with -ack peer or all, when
 one peer or all store it too. One that is not confirmed in time (504) counts as
 unanswered: it may stand, and the lower bound of "gen check" leaves it out.
@@ -60,7 +66,9 @@ Examples:
    gen run -rate 6000 -reads 50 -straight
    gen run -rate 1000 -reads 40 -keys 500 -hop 0.2 -vector -record /tmp/run && gen check /tmp/run
    gen run -rate 500 -reads 40 -keys 100 -deletions 20 -expiries 20 -record /tmp/ends
-   gen run -rate 1000 -reads 80 -target http://127.0.0.1:8082`
+   gen run -rate 200 -reads 40 -keys 100 -atomic 25 -record /tmp/batches
+   gen run -rate 1000 -reads 80 -target http://127.0.0.1:8082
+   PANGEA_TOKEN=$(cat writer) gen run -target https://eu.example.com:8082 -ca ca.pem`
 
 func runCommand() *cli.Command {
 	return &cli.Command{
@@ -77,6 +85,7 @@ func runCommand() *cli.Command {
 			&cli.IntFlag{Name: "reads", Usage: "percentage of the operations that read"},
 			&cli.IntFlag{Name: "deletions", Usage: "percentage of the operations on records that are deleted"},
 			&cli.IntFlag{Name: "expiries", Usage: "percentage of the operations on records that end, too"},
+			&cli.IntFlag{Name: "atomic", Usage: "percentage of the operations on records and names of atomic batches"},
 			&cli.BoolFlag{Name: "pages", Usage: "send half of the reads as lists, and a quarter by POST /read"},
 			&cli.StringFlag{Name: "prefix", Usage: "what every key starts with", DefaultText: "g<seed>-; r<seed>- with -record"},
 			&cli.StringFlag{Name: "record", Usage: "`FOLDER` to leave every operation in, for gen check"},
@@ -88,6 +97,7 @@ func runCommand() *cli.Command {
 			&cli.IntFlag{Name: "in-flight", Value: 10_000, Usage: "most operations sent and not answered"},
 			&cli.BoolFlag{Name: "straight", Usage: "send to the regions themselves instead of the routers"},
 			&cli.StringSliceFlag{Name: "target", Usage: "base URL to send to instead of the routers; repeatable"},
+			caFlag(),
 			program.JSONFlag(),
 			outFlag(),
 			topologyFlag(),
@@ -158,7 +168,7 @@ func config(cmd *cli.Command) (gen.Config, error) {
 		Workload: workload.Config{
 			Seed: cmd.Uint64("seed"), Keys: cmd.Uint64("keys"), Zipf: cmd.Float("zipf"),
 			Mix: mix, Reads: cmd.Int("reads"), Prefix: cmd.String("prefix"),
-			Deletions: cmd.Int("deletions"), Expiries: cmd.Int("expiries"),
+			Deletions: cmd.Int("deletions"), Expiries: cmd.Int("expiries"), Atomic: cmd.Int("atomic"),
 		},
 		Rate: cmd.Float("rate"), Duration: cmd.Duration("duration"), Ack: cmd.String("ack"),
 		Sessions: cmd.Int("sessions"), Hop: cmd.Float("hop"), Vector: cmd.Bool("vector"), Pages: cmd.Bool("pages"),
@@ -182,9 +192,9 @@ func defaultPrefix(seed uint64, recorded bool) string {
 
 // aim says where the operations go, and who is asked for the lag.
 func aim(cfg *gen.Config, cmd *cli.Command) error {
-	if targets := cmd.StringSlice("target"); len(targets) > 0 {
-		cfg.Places = targetEndpoints(targets)
-		return nil
+	if named, err := targets(cmd); err != nil || len(named) > 0 {
+		cfg.Places = named
+		return err
 	}
 	top, err := world(cmd)
 	if err != nil {

@@ -71,14 +71,22 @@ func serve(ctx context.Context, c *cli.Command, log *slog.Logger, changes <-chan
 		return err
 	}
 	data := cmp.Or(c.String("data"), filepath.Join(".pangea", self.Name))
-	n, err := node.New(ctx, node.Config{
+	cfg := node.Config{
 		Region: self.Name, Topology: topo, Changes: changes, StoreDir: filepath.Join(data, "stream"),
 		DSN: cmp.Or(c.String("postgres"), self.DSN()), PasswordFile: c.String("postgres-password-file"),
 		Clock:         state.ClockMode(cmp.Or(c.String("clock"), topo.Clock.Mode, string(state.HLC))),
 		ClockSkew:     cmp.Or(c.Duration("clock-skew"), topo.Clock.Skew[self.Name]),
 		ClockSkewFile: c.String("clock-skew-file"), Logger: log,
-	})
+	}
+	if err := checkExposure(ctx, cfg, data); err != nil {
+		return err
+	}
+	n, err := node.New(ctx, cfg)
 	if err != nil {
+		return err
+	}
+	if err := markSecure(topo, data); err != nil {
+		n.Close()
 		return err
 	}
 	log.Info("listening", "http", here.HTTP, "nats", topo.Address(self.Name, self.Name, topology.NATS), "postgres", n.Database())

@@ -32,7 +32,7 @@ func New() *cli.Command {
 			&cli.StringFlag{Name: "topology", Usage: "`FILE` that describes the world", Value: "topology.yaml"},
 			&cli.BoolFlag{Name: "named-hosts", Usage: "every part is on the host of its name, router-us or links-us, as in containers", Sources: cli.EnvVars("PANGEA_NAMED_HOSTS")},
 			&cli.StringFlag{Name: "policy", Usage: "which region is the nearest: static, by the topology, or measured, by the checks (default: as in topology.yaml, or static)"},
-			&cli.StringFlag{Name: "console-faults", Usage: "give the console buttons that run this chaos `PROGRAM`; for a stack on this machine, and a loopback address only"},
+			&cli.StringFlag{Name: "console-faults", Usage: "give the console buttons that start load, and run this chaos `PROGRAM`; for a stack on this machine, and a loopback address only"},
 			&cli.StringFlag{Name: "console-only", Usage: "serve the console on this `ADDRESS`, and no clients; for a place from which all regions can be reached"},
 			&cli.StringFlag{Name: "log-level", Usage: "debug, info, warn or error", Value: "info"},
 			&cli.BoolFlag{Name: "check", Usage: "ask the running router whether a request gets through to a region, or the console of -console-only whether it serves, and exit"},

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +14,8 @@ import (
 
 	"github.com/pangea-db/pangea/dashboards/console"
 	"github.com/pangea-db/pangea/internal/program"
+	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/region/trust"
 )
 
 // watch serves the console alone: in containers a router reaches its own region only, and this
@@ -25,6 +28,10 @@ func watch(ctx context.Context, c *cli.Command, address string, log *slog.Logger
 	if err != nil {
 		return err
 	}
+	own, err := consoleTrust(c, top, log)
+	if err != nil {
+		return err
+	}
 	if err := program.WaitAddresses(ctx, log, address); err != nil {
 		return err
 	}
@@ -33,21 +40,28 @@ func watch(ctx context.Context, c *cli.Command, address string, log *slog.Logger
 		return fmt.Errorf("listen for browsers: %w", err)
 	}
 	defer ln.Close()
-	page, err := console.New(console.Config{Links: wires(top), Listener: ln.Addr(), Log: log}, top)
+	page, err := console.New(console.Config{Links: wires(top), Listener: ln.Addr(), Trust: own, Log: log}, top)
 	if err != nil {
 		return err
 	}
 	server := &http.Server{Handler: onlyConsole(page), ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute}
 	log.Info("serving the console", "address", ln.Addr())
 	program.Ready(log)
-	return together(ctx, page.Run,
-		func(context.Context) error { return server.Serve(ln) },
+	return together(ctx, page.Run, own.Watch,
+		func(context.Context) error { return own.Serve(server, ln) },
 		func(ctx context.Context) error {
 			<-ctx.Done() // then the page ends its streams
 			closing, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
 			defer cancel()
 			return server.Shutdown(closing)
 		})
+}
+
+// consoleTrust has the credentials of the router that -region names, or of the first one.
+func consoleTrust(c *cli.Command, top *topology.Topology, log *slog.Logger) (*trust.Trust, error) {
+	credentials := trust.In(top, trust.Holder{Kind: trust.Router, Name: cmp.Or(c.String("region"), top.Regions[0].Name)})
+	credentials.Logger = log
+	return trust.Open(credentials)
 }
 
 // onlyConsole also redirects the root to the page, and answers health checks.

@@ -13,7 +13,9 @@ import (
 	"github.com/urfave/cli/v3"
 
 	"github.com/pangea-db/pangea/dashboards/console"
+	"github.com/pangea-db/pangea/internal/program"
 	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/region/trust"
 	"github.com/pangea-db/pangea/router"
 )
 
@@ -23,6 +25,7 @@ type place struct {
 	region  topology.Region // as it was at the start
 	address net.Addr        // of the listener
 	log     *slog.Logger
+	secured bool // it has admitted nobody without credentials
 }
 
 // reload sends next a router of each changed topology.yaml.
@@ -57,21 +60,36 @@ func (p *place) changed(top *topology.Topology) (*router.Router, error) {
 		return nil, fmt.Errorf("the router address of %s is %s in %s, and this router listens on %s: to move it, restart it",
 			region.Name, next, p.c.String("topology"), now)
 	}
+	if exposed := top.Exposed(); exposed != "" && p.secured {
+		return nil, fmt.Errorf("anybody could use %s: write the key trust again, or insecure: true", exposed)
+	}
 	return p.router(top)
 }
 
 // router returns the router of this place in the world of top, with a console.
 func (p *place) router(top *topology.Topology) (*router.Router, error) {
-	page, err := console.New(console.Config{
-		Title: "router " + p.region.Name, Links: wires(top), Listener: p.address,
-		Chaos: p.c.String("console-faults"), Root: filepath.Dir(p.c.String("topology")), Log: p.log,
-	}, top)
+	reg := prometheus.NewRegistry()
+	reg.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	credentials := trust.In(top, trust.Holder{Kind: trust.Router, Name: p.region.Name})
+	credentials.Registerer, credentials.Logger = reg, p.log
+	own, err := trust.Open(credentials)
 	if err != nil {
 		return nil, err
 	}
-	reg := prometheus.NewRegistry()
-	reg.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	program.WarnIfExposed(p.log, top)
+	p.secured = p.secured || own.Strict()
+	shown := console.Config{
+		Title: "router " + p.region.Name, Region: p.region.Name, Links: wires(top), Listener: p.address, Trust: own,
+		Chaos: p.c.String("console-faults"), Root: filepath.Dir(p.c.String("topology")), Log: p.log,
+	}
+	if shown.Chaos != "" {
+		shown.Load = demoLoad(top)
+	}
+	page, err := console.New(shown, top)
+	if err != nil {
+		return nil, err
+	}
 	return router.New(router.Config{
-		Region: p.region.Name, Policy: router.Policy(cmp.Or(p.c.String("policy"), top.Router.Policy)), Console: page, Log: p.log,
+		Region: p.region.Name, Policy: router.Policy(cmp.Or(p.c.String("policy"), top.Router.Policy)), Console: page, Trust: own, Log: p.log,
 	}, top, reg)
 }

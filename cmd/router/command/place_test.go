@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -220,4 +221,20 @@ func (l *load) since(start time.Time) []string {
 		}
 	}
 	return texts
+}
+
+// Nobody dials the address that other machines would reach.
+func TestRouter_WarnsOfAWorldWithoutTLS(t *testing.T) {
+	exposed := world("shop.invalid:8081", map[string]string{"us": "127.0.0.1:8101"}, "us")
+	for text, warns := range map[string]bool{exposed: true, exposed + "insecure: true\n": false} {
+		top, err := topology.Parse("topology.yaml", []byte(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		var said strings.Builder
+		p := &place{c: New(), region: top.Regions[0], address: &net.TCPAddr{}, log: slog.New(slog.NewTextHandler(&said, nil))}
+		if _, err := p.router(top); err != nil || strings.Contains(said.String(), "no TLS") != warns {
+			t.Errorf("%s: the log says %q: %v", text, &said, err)
+		}
+	}
 }

@@ -26,40 +26,36 @@ const images = "../../../docs/images/"
 // lag is the expression for the lag of one way of the data, as the table of links shows
 // it, in seconds.
 func lag(from, to string) string {
-	return fmt.Sprintf(`parseFloat([...document.querySelectorAll('#links tr')].find(r => r.cells[0].innerText === '%s → %s').querySelector('[data-label=Lag]').innerText)`, from, to)
+	return fmt.Sprintf(`parseFloat([...document.querySelectorAll('#links tr')].find(r => r.cells[0].innerText === '%s → %s').querySelector('[data-label=Behind]').innerText)`, from, to)
 }
 
-// TestConsole_ShowsACutAndItsHeal is the demonstration: somebody opens the console under
-// load, cuts us from eu with a click, sees the lag climb and the sides differ, heals it
-// with another, and sees both end.
+// TestConsole_ShowsACutAndItsHeal: somebody opens the console of a world without relay under load, cuts
+// us from eu with a click, sees the lag climb and writes missing, heals it with another, and sees both end.
 func TestConsole_ShowsACutAndItsHeal(t *testing.T) {
-	s := world(t)
-	stopLoad := load(t, s)
-	defer stopLoad()
+	root := apart(t)
+	stacktest.Change(t, root, func(top *topology.Topology) { top.Relay.Enabled = false })
+	s := start(t, root)
+	defer load(t, s)()
 	p := open(t, "http://"+s.Topology().Regions[0].Router+"/console")
 	p.look(1440, 900, "light")
 	p.until("three regions serve", `document.querySelectorAll('.card[data-state=ready]').length === 3`, 20*time.Second)
 	p.until("writes are counted in every region", `[...document.querySelectorAll('.card tbody td:nth-child(2)')].every(e => parseFloat(e.innerText) > 5)`, 20*time.Second)
 	p.until("the charts are drawn", `document.querySelectorAll('#charts canvas').length === 6`, 5*time.Second)
-	p.until("there is something to see in them", `performance.now() > 25000`, time.Minute)
-	p.accessible()
-	p.picture(images + "console.png")
 
 	p.click(`[data-fault="partition us eu"]`)
 	p.until("both ways are cut", `document.querySelectorAll('.way[data-state=cut]').length === 2`, 10*time.Second)
 	p.until("the lag climbs to 10 s on both ways", lag("us", "eu")+` > 10 && `+lag("eu", "us")+` > 10`, 30*time.Second)
 	p.until("the cut is told", `[['us and eu cannot reach each other'], ["us's data does not reach eu", "eu's data does not reach us"]].some(all => all.every(what => document.querySelector('#events ol').innerText.includes(what)))`, time.Second)
-	p.until("the digests differ", `document.querySelectorAll('#agreement .differs').length > 0`, 10*time.Second)
+	p.says("#links", "cut, not relayed")
+	p.says(`[aria-label="Region eu"]`, "writes of us")
+	p.says("#agreement", "Some lack writes")
 	p.accessible()
-	p.picture(images + "console-partition.png")
 
 	p.click(`[data-fault="heal us eu"]`)
 	p.until("no way is cut", `document.querySelectorAll('.way[data-state=cut]').length === 0`, 10*time.Second)
 	p.until("the lag falls below 1 s on both ways", lag("us", "eu")+` < 1 && `+lag("eu", "us")+` < 1`, 30*time.Second)
-	p.until("what the cut cost is listed", `document.querySelectorAll('#conflicts tbody tr').length > 0`, 10*time.Second)
-	stopLoad()
-	p.until("vectors and digests agree", `document.querySelector('[data-verdict]').dataset.verdict === 'equal' && document.querySelectorAll('#agreement .differs').length === 0`, 30*time.Second)
-	p.picture(images + "console-healed.png")
+	p.says("#conflicts", "lost to")
+	p.says("#verdict", "all regions hold the same") // the load still runs
 	p.quiet()
 }
 
@@ -121,6 +117,7 @@ func TestConsole_KillsAndStartsARegion(t *testing.T) {
 	p.click(`[data-fault="kill eu"]`)
 	p.until("eu is silent", `document.querySelector('[aria-label="Region eu"]').dataset.state === 'silent'`, 10*time.Second)
 	p.until("its clients are moved", `document.querySelector('#events ol').innerText.includes('clients near eu go to us')`, 20*time.Second)
+	p.says("#links", "eu is down")
 	p.picture(filepath.Join(t.ArtifactDir(), "phone.png"))
 
 	p.click(`[data-fault="start eu"]`)
@@ -148,7 +145,7 @@ func TestConsole_TellsWhoIsSilent(t *testing.T) {
 	p := open(t, "http://"+top.Regions[0].Router+"/console")
 	p.until("two regions are said to be silent", `document.querySelectorAll('.card[data-state=silent]').length === 2`, 10*time.Second)
 	p.until("the links are listed", `document.querySelectorAll('#links tbody tr').length === 2`, time.Second)
-	p.until("there are no buttons for faults", `[...document.querySelectorAll('button')].filter(b => b.checkVisibility()).length === 1`, time.Second)
+	p.until("there are no buttons for faults", `![...document.querySelectorAll('[data-fault], [data-verb], #load, #tour')].some(b => b.checkVisibility())`, time.Second)
 	p.accessible()
 	p.picture(filepath.Join(t.ArtifactDir(), "silent.png"))
 

@@ -4,6 +4,7 @@ package browser
 
 import (
 	"context"
+	"fmt"
 	"iter"
 	"os"
 	"os/exec"
@@ -98,6 +99,12 @@ func (p *page) until(what, expression string, limit time.Duration) {
 	}
 }
 
+// says waits until an element shows a text.
+func (p *page) says(selector, text string) {
+	p.t.Helper()
+	p.until(selector+" says "+text, fmt.Sprintf(`document.querySelector(%q)?.innerText.includes(%q)`, selector, text), patience)
+}
+
 // look sets how the page is looked at.
 func (p *page) look(width, height int64, scheme string, options ...chromedp.EmulateViewportOption) {
 	p.t.Helper()
@@ -113,9 +120,20 @@ func (p *page) look(width, height int64, scheme string, options ...chromedp.Emul
 // picture writes the whole page to a file.
 func (p *page) picture(file string) {
 	p.t.Helper()
+	p.shoot(file, chromedp.FullScreenshot(100))
+}
+
+// view writes what is in the window to a file.
+func (p *page) view(file string) {
+	p.t.Helper()
+	p.shoot(file, chromedp.CaptureScreenshot())
+}
+
+func (p *page) shoot(file string, shot chromedp.Action[[]byte]) {
+	p.t.Helper()
 	ctx, cancel := context.WithTimeout(p.ctx, patience)
 	defer cancel()
-	full, err := chromedp.Run(ctx, chromedp.FullScreenshot(100))
+	full, err := chromedp.Run(ctx, shot)
 	if err != nil {
 		p.t.Fatal(err)
 	}
@@ -131,16 +149,23 @@ func (p *page) picture(file string) {
 	}
 }
 
-// accessible fails the test for each serious violation that axe finds.
+// accessible fails the test for each violation that axe finds.
 func (p *page) accessible() {
+	p.t.Helper()
+	p.accessibleIn("html")
+}
+
+// accessibleIn is accessible for a part of the page, which takes less time.
+func (p *page) accessibleIn(selector string) {
 	p.t.Helper()
 	axe, err := os.ReadFile("../charts/node_modules/axe-core/axe.min.js")
 	if err != nil {
 		p.t.Fatalf("axe is not installed, `go tool task test:browser` does so: %v", err)
 	}
-	evaluate[bool](p, string(axe)+"; true")
-	found := evaluate[[]string](p, `axe.run().then(r => r.violations
-		.filter(v => v.impact === 'serious' || v.impact === 'critical')
+	if !evaluate[bool](p, `"axe" in window`) {
+		evaluate[bool](p, string(axe)+"; true")
+	}
+	found := evaluate[[]string](p, `axe.run('`+selector+`', {resultTypes: ['violations']}).then(r => r.violations
 		.flatMap(v => v.nodes.map(n => v.id + ': ' + n.html.slice(0, 160) + ' ' + n.failureSummary)))`)
 	if len(found) > 0 {
 		p.t.Errorf("axe finds:\n%s", strings.Join(found, "\n"))

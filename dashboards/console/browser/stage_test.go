@@ -5,8 +5,6 @@ package browser
 import (
 	"context"
 	"os"
-	"path/filepath"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -15,6 +13,7 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 	"github.com/pangea-db/pangea/internal/testkit/stacktest"
 	"github.com/pangea-db/pangea/local/stack"
+	"github.com/pangea-db/pangea/region/topology"
 )
 
 func TestMain(m *testing.M) {
@@ -23,22 +22,21 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// world is a stack that is as far apart as a real one. Relay is off: it would close the
-// gap of a cut within seconds.
+// world is a stack that is as far apart as a real one.
 func world(t *testing.T) *stack.Stack {
 	t.Helper()
+	return start(t, apart(t))
+}
+
+// apart is the root of such a stack.
+func apart(t *testing.T) string {
+	t.Helper()
+	const ms = time.Millisecond
 	root := stacktest.BuiltRoot(t, "us", "eu", "ap")
-	file := filepath.Join(root, "topology.yaml")
-	text, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	apart := strings.NewReplacer("us-eu: 20ms", "us-eu: 80ms", "us-ap: 20ms", "us-ap: 150ms", "eu-ap: 20ms", "eu-ap: 120ms",
-		"jitter: 2ms", "jitter: 10ms", "relay: {enabled: true", "relay: {enabled: false").Replace(string(text))
-	if err := os.WriteFile(file, []byte(apart), 0o644); err != nil {
-		t.Fatal(err)
-	}
-	return start(t, root)
+	stacktest.Change(t, root, func(top *topology.Topology) {
+		top.RTT, top.Jitter = map[string]time.Duration{"us-eu": 80 * ms, "us-ap": 150 * ms, "eu-ap": 120 * ms}, 10*ms
+	})
+	return root
 }
 
 // start starts the stack of root, until the test ends.

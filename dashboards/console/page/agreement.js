@@ -1,55 +1,48 @@
-// Vectors and digests beside each other. Digests mean something only at equal vectors.
+// Whether the regions hold the same at their common vector, and which records differ.
 import { element, find, text } from './dom.js'
-import { clock, count } from './format.js'
+import { clock, count, and } from './format.js'
 
 const sentences = {
   unknown: 'Not compared yet: two regions must answer.',
-  partly: '= Their vectors are equal, and so are their digests, as far as they answered.',
-  equal: '= Their vectors are equal, and so are their digests.',
-  behind: '≠ Their vectors differ: some are behind, so digests may differ too.',
-  broken: '✕ Equal vectors and different digests. This must not be: run pangea verify.',
+  partly: '= Yes, as far as they answer.',
+  equal: '= Yes.',
+  behind: '… Some lack writes. No difference was found in what all of them have.',
+  broken: '✕ No. These records differ although all writes to them have arrived: run pangea verify.',
 }
 
 export class Agreement {
   constructor(world) {
     this.world = world
     this.shown = ''
+    find('#agreement thead').append(element('tr', {}, element('th', { scope: 'col' }, 'Class'),
+      ...world.regions.map(r => element('th', { scope: 'col', class: 'n' }, `Rows in ${r}`)), element('th', { scope: 'col' }, 'Difference')))
   }
 
   show({ agreement }) {
     if (agreement.at === this.shown) return
     this.shown = agreement.at
-    const by = Object.fromEntries((agreement.digests ?? []).map(d => [d.region, d]))
-    const asked = agreement.digests?.length > 1 ? ` Compared at ${clock(agreement.at)}: ${compared(agreement)}.` : ''
-    text(find('#agreement > p'), sentences[agreement.verdict || 'unknown'] + asked)
-    find('#agreement > p').dataset.verdict = agreement.verdict
-    const classes = [...new Set(Object.values(by).flatMap(d => Object.keys(d.classes)))].sort()
-    find('#agreement thead').replaceChildren(element('tr', {}, element('th', { scope: 'col' }, ''),
-      ...this.world.regions.map(r => element('th', { scope: 'col' }, r))))
-    find('#agreement tbody').replaceChildren(
-      this.row('vector', r => by[r]?.version_vector),
-      ...classes.map(c => this.row(c, r => by[r]?.classes[c]?.digest, r => by[r]?.classes[c]?.rows)))
+    const skipped = agreement.verdict === 'behind' && (!agreement.compared || agreement.skipped)
+    text(find('#agreement .answer'), skipped ? '… They are too far apart, or too busy, to be compared in every class.' : sentences[agreement.verdict])
+    find('#agreement .answer').dataset.verdict = agreement.verdict
+    text(find('#agreement .note'), agreement.digests.length > 1 && !skipped ? extent(agreement) : '')
+    const classes = [...new Set(agreement.digests.flatMap(d => Object.keys(d.classes)))].sort()
+    find('#agreement tbody').replaceChildren(...classes.map(c => this.row(c, agreement)))
   }
 
-  // row marks what most do not have.
-  row(name, value, rows = () => null) {
-    const values = this.world.regions.map(value)
-    const usual = mode(values.filter(v => v != null))
-    return element('tr', {}, element('th', { scope: 'row' }, name), ...values.map((v, i) => {
-      if (v == null) return element('td', {}, '–')
-      const n = rows(this.world.regions[i])
-      const equal = v === usual && values.every(w => w == null || w === v)
-      const cell = element('td', { class: equal ? 'equal' : 'differs', title: v }, element('span', { class: 'mark' }, equal ? '= ' : '≠ '),
-        element('code', {}, n == null ? v.replaceAll(',', ' ') || 'nothing yet' : v.slice(0, 8)))
-      if (n != null) cell.append(element('small', {}, ` ${count(n)} rows`))
-      return cell
-    }))
+  row(name, { digests, differences, verdict, compared, skipped }) {
+    const rows = this.world.regions.map(r => digests.find(d => d.region === r)).map(d => count(d && (d.classes[name]?.rows ?? 0)))
+    const keys = differences.filter(d => d.class === name).map(d => element('code', {}, d.key ?? 'key not found'))
+    const found = keys.length ? element('td', { class: 'differs' }, '≠ ', ...keys.flatMap(k => [k, ' ']))
+      : verdict === 'unknown' || !compared || skipped?.includes(name) ? element('td', {}, '–') : element('td', { class: 'equal' }, '= none')
+    return element('tr', {}, element('th', { scope: 'row' }, name), ...rows.map(n => element('td', { class: 'n' }, n)), found)
   }
+}
+
+function extent(agreement) {
+  const share = Math.floor(100 * agreement.compared)
+  const rest = share < 100 ? ` Writes under way hid ${100 - share} % of the keys this time.` : ''
+  return `Compared ${compared(agreement)} at ${clock(agreement.at)}, as of the writes that each had applied.${rest}`
 }
 
 // compared names who was.
-export const compared = agreement => agreement.digests.map(d => d.region).join(', ').replace(/, ([^,]*)$/, ' and $1')
-
-function mode(values) {
-  return values.toSorted((a, b) => values.filter(v => v === b).length - values.filter(v => v === a).length)[0]
-}
+export const compared = agreement => and(agreement.digests.map(d => d.region))

@@ -1,33 +1,50 @@
-// Writes that lost to a concurrent one, with both values, the newest first.
-import { element, find, colour } from './dom.js'
+// Writes that lost to a concurrent one, with what differs, the newest first.
+import { busy, chip, element, find } from './dom.js'
 import { clock, shorten } from './format.js'
+import * as api from './api.js'
 
-const most = 8
+const most = 4
 
 export class Conflicts {
-  constructor(world) {
+  // open shows a record.
+  constructor(world, open) {
     this.world = world
+    this.open = open
+    this.list = find('#conflicts .losses')
+    this.waiting = []
   }
 
+  // show leaves the list alone while it is pointed at: a button must not move under a click.
   show(snapshot) {
-    const body = find('#conflicts tbody')
-    for (const c of snapshot.conflicts.toReversed()) body.prepend(this.row(c))
-    while (body.children.length > most) body.lastChild.remove()
-    const any = body.children.length > 0
-    find('#conflicts table').hidden = !any
-    find('#conflicts .note').hidden = any
+    this.waiting = [...snapshot.conflicts, ...this.waiting].slice(0, most)
+    if (this.list.matches(':hover, :focus-within')) return
+    this.list.prepend(...this.waiting.splice(0).map(c => lostWrite(this.world, c, find('#conflicts .said'), this.open)))
+    while (this.list.children.length > most) this.list.lastChild.remove()
+    find('#conflicts .none').hidden = this.list.children.length > 0
   }
+}
 
-  row(c) {
-    const key = c.field ? `${c.key} . ${c.field}` : c.key
-    return element('tr', {}, element('td', {}, element('time', { datetime: c.at }, clock(c.at))),
-      element('td', {}, element('small', {}, c.class + ' '), element('code', { title: key }, shorten(key, 28))),
-      this.side(c.lost, 'lost'), this.side(c.won, 'won'), element('td', {}, c.reason))
+// lostWrite is an item of a list. With open it names its record.
+export function lostWrite(world, c, said, open) {
+  const head = element('p', { class: 'what' }, element('time', { datetime: c.at }, clock(c.at)))
+  if (open) {
+    const key = element('button', { type: 'button', class: 'link' }, `${c.class} ${shorten(c.key, 28)}`)
+    key.addEventListener('click', () => { open(c.class, c.key); find('#record').scrollIntoView({ block: 'center' }) })
+    head.append(key)
   }
+  head.append(element('span', {}, chip(world, c.lost.origin), ' lost to ', chip(world, c.won.origin), c.reason === 'clock-skew' ? ', by its clock' : ''))
+  const restore = element('button', { type: 'button', class: 'operates', 'data-restore': c.id, 'aria-label': `Restore lost write ${c.id}` }, 'Restore')
+  restore.addEventListener('click', () => busy(restore, said, async () => {
+    const reply = await api.restore(c.id)
+    return api.succeeded(reply) ? `${reply.region} has written it again, as a new write.` : reply.answer.detail
+  }))
+  return element('li', {}, head, differences(c), ...['profile', 'prefs', 'text'].includes(c.class) ? [restore] : [])
+}
 
-  side(side, kind) {
-    const region = side.origin.split('.')[0]
-    return element('td', { class: kind }, element('span', { class: `chip c${colour(this.world, region)}` }, side.origin), ' ',
-      element('code', { title: side.value }, shorten(side.value)))
-  }
+// differences lists the fields that differ, or else both values.
+export function differences(c) {
+  const value = json => element('code', { title: json }, json === '' ? 'none' : json === 'null' ? 'removed' : shorten(json, 30))
+  const fields = c.fields ?? [{ name: c.field ?? 'value', lost: c.lost.value, won: c.won.value }]
+  return element('dl', { class: 'fields' }, ...fields.map(f => element('div', {}, element('dt', {}, shorten(f.name, 20)),
+    element('dd', {}, element('del', {}, value(f.lost)), ' → ', element('ins', {}, value(f.won))))))
 }

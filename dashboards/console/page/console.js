@@ -1,26 +1,36 @@
 // The page: it follows the router's stream and hands each snapshot to its parts.
 import { find, text, attribute } from './dom.js'
 import { clock } from './format.js'
-import { Picture } from './map.js'
+import { Picture, stateOf } from './map.js'
 import { Links } from './links.js'
 import { Regions } from './regions.js'
 import { Events } from './events.js'
 import { Agreement, compared } from './agreement.js'
 import { Conflicts } from './conflicts.js'
 import { Note } from './note.js'
-import { Faults } from './faults.js'
+import { Faults, Load } from './faults.js'
+import { Records } from './records.js'
+import { watchAccounts } from './accounts.js'
+import { Tour } from './tour.js'
 import { Charts } from '../dist/charts.js'
 
-const state = { world: null, parts: null, paused: false, waiting: [], newest: 0, heard: Date.now() }
+const state = { world: null, parts: null, tour: null, paused: false, waiting: [], newest: 0, heard: Date.now() }
 const mostWaiting = 300 // five minutes
 const patience = 5000 // ms without news
 
+// layOut offers what the role permits. The router refuses the rest anyway.
 function layOut(world) {
-  text(find('#title'), `console of ${world.title}`)
-  document.documentElement.classList.toggle('faults-on', world.faults)
-  const faults = world.faults ? new Faults() : null
-  return [new Picture(world), new Links(world, faults), new Regions(world, faults), new Note(world, faults),
-    new Events(), new Agreement(world), new Conflicts(world), new Charts(world, find('#charts .grid'), find('#span'))]
+  const operates = world.role === 'operator', root = document.documentElement
+  text(find('#title'), `console of ${world.title}${operates ? '' : `, for a ${world.role}`}`)
+  root.classList.toggle('faults-on', world.faults && operates)
+  root.classList.toggle('may-operate', operates)
+  root.classList.toggle('may-write', world.role !== 'reader')
+  const faults = world.faults ? new Faults() : null, records = new Records(world), open = (kind, key) => records.open(kind, key)
+  if (operates && world.faults && world.load && world.regions.length > 2) state.tour = new Tour(world, open)
+  watchAccounts(world)
+  return [new Picture(world), new Links(world, faults), new Regions(world, faults), new Note(world, faults), records,
+    new Events(), new Agreement(world), new Conflicts(world, open), new Charts(world, find('#charts .grid'), find('#span')),
+    ...operates && world.load ? [new Load()] : []]
 }
 
 // receive drops what was shown before: a stream that is opened anew begins with the last
@@ -31,6 +41,7 @@ function receive(snapshot) {
   state.newest = at
   state.heard = Date.now()
   if (!state.parts) return
+  state.tour?.show(snapshot) // it goes on while the page is paused
   if (!state.paused) return show(snapshot)
   state.waiting = [...state.waiting, snapshot].slice(-mostWaiting)
   tell({ state: 'unknown', text: 'paused' })
@@ -61,10 +72,11 @@ function attempt(step) {
 function judge(snapshot) {
   const silent = snapshot.regions.filter(r => r.error).map(r => r.name)
   const waiting = snapshot.regions.filter(r => !r.error && !r.ready).map(r => r.name)
-  const cut = snapshot.links.filter(l => l.state !== 'healthy' && l.state !== 'unknown')
+  const cut = snapshot.links.filter(l => stateOf(l) === 'cut')
   const late = snapshot.links.filter(l => l.lag_seconds > 2)
-  if (snapshot.agreement.verdict === 'broken') return { state: 'bad', text: 'regions differ at equal vectors' }
+  if (snapshot.agreement.verdict === 'broken') return { state: 'bad', text: 'regions hold different data' }
   if (silent.length) return { state: 'bad', text: `${silent.join(' and ')} silent` }
+  if (cut.length && cut.every(l => l.relayed)) return { state: 'warn', text: `${cut.length} of ${snapshot.links.length} links cut, and relayed` }
   if (cut.length) return { state: 'bad', text: `${cut.length} of ${snapshot.links.length} links cut` }
   if (waiting.length) return { state: 'warn', text: `${waiting.join(' and ')} not ready` }
   if (late.length) return { state: 'warn', text: `catching up on ${late.length} links` }

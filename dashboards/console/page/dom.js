@@ -29,3 +29,33 @@ export const find = selector => document.querySelector(selector)
 
 // colour is the number of a region's colour, 1 to 6.
 export const colour = (world, region) => 1 + Math.max(0, world.regions.indexOf(region)) % 6
+
+export const chip = (world, origin) => element('span', { class: `chip c${colour(world, origin.split('.')[0])}` }, origin)
+
+// table makes one whose rows begin with their heading.
+export function table(headings, rows) {
+  return element('table', {}, element('thead', {}, element('tr', {}, ...headings.map(h => element('th', { scope: 'col' }, h)))),
+    element('tbody', {}, ...rows.map(([first, ...cells]) =>
+      element('tr', {}, element('th', { scope: 'row' }, first), ...cells.map(c => element('td', {}, ...[c].flat()))))))
+}
+
+// redraw replaces the children of e only if their data has changed, so that focus and selection stay.
+export function redraw(e, data, children) {
+  const drawn = JSON.stringify(data)
+  if (e.drawn === drawn) return
+  e.drawn = drawn
+  e.replaceChildren(...[children()].flat())
+}
+
+// busy runs the action of a button, unless that still runs, and has said show its sentence or its failure.
+export async function busy(button, said, action) {
+  if (button.getAttribute('aria-busy') === 'true') return
+  button.setAttribute('aria-busy', 'true')
+  try {
+    text(said, await action() ?? '')
+  } catch (error) {
+    text(said, error instanceof TypeError ? `The router does not answer: ${error.message}` : error.message)
+  } finally {
+    button.removeAttribute('aria-busy')
+  }
+}

@@ -1,23 +1,30 @@
-// The buttons that break and mend, by way of the router.
-import { text, find } from './dom.js'
+// The buttons that break and mend, and the one that starts load.
+import { busy, text, find } from './dom.js'
+import * as api from './api.js'
 
 export class Faults {
   // do asks for one fault, and shows chaos's own sentence, in the button's section if that has a place for it.
-  async do(button, verb, ...words) {
-    if (button.getAttribute('aria-busy') === 'true') return
-    button.setAttribute('aria-busy', 'true')
+  do(button, verb, ...words) {
     const said = button.closest('section').querySelector('.said') ?? find('#said')
-    text(said, `${verb} ${words.join(' ')} …`)
-    try {
-      const response = await fetch('/console/faults', {
-        method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify({ verb, words }),
-      })
-      const answer = await response.json()
-      text(said, answer.said ?? answer.detail)
-    } catch (error) {
-      text(said, `The router does not answer: ${error.message}`)
-    } finally {
-      button.removeAttribute('aria-busy')
-    }
+    return busy(button, said, async () => {
+      text(said, `${verb} ${words.join(' ')} …`)
+      return (await api.fault(verb, ...words)).said
+    })
+  }
+}
+
+export class Load {
+  constructor() {
+    this.button = find('#load')
+    this.button.hidden = false
+    this.button.addEventListener('click', () => busy(this.button, find('#said'), async () => this.show({ load: await api.load(!this.runs) })))
+  }
+
+  show({ load }) {
+    const left = Math.ceil(load.seconds_left)
+    this.runs = left > 0
+    text(this.button, this.runs ? `Stop load · ${Math.floor(left / 60)}:${String(left % 60).padStart(2, '0')}` : 'Start load')
+    if (load.error && load.error !== this.error) text(find('#said'), `The load has ended: ${load.error}`)
+    this.error = load.error
   }
 }

@@ -18,10 +18,15 @@ export function milliseconds(s) {
 export function seconds(s) {
   if (s == null) return dash
   if (s === 0) return '0 s'
-  return s < 10 ? s.toFixed(2) + ' s' : s < 120 ? s.toFixed(0) + ' s' : (s / 60).toFixed(0) + ' min'
+  return s < 10 ? s.toFixed(s < 0.1 ? 2 : 1) + ' s' : s < 120 ? s.toFixed(0) + ' s' : (s / 60).toFixed(0) + ' min'
 }
 
 export const clock = at => new Date(at).toLocaleTimeString('en-GB')
 
 // shorten keeps long values from taking the page.
 export const shorten = (text, n = 40) => text.length > n ? text.slice(0, n - 1) + '…' : text
+
+// and lists names as a sentence does.
+export const and = names => names.join(', ').replace(/, ([^,]*)$/, ' and $1')
+
+export const plural = (n, noun) => `${count(n)} ${noun}${n === 1 ? '' : 's'}`

@@ -1,6 +1,6 @@
 // The table of links: the same as the picture, in numbers, and what can be done to them.
 import { element, text, attribute, find } from './dom.js'
-import { seconds, milliseconds, count } from './format.js'
+import { seconds, milliseconds, count, and } from './format.js'
 import { stateOf } from './map.js'
 
 const slow = '500ms'
@@ -21,7 +21,7 @@ export class Links {
   }
 
   row(from, to, actions) {
-    const cells = ['State', 'Round trip', 'Lag', 'Writes', 'Entries'].map((label, i) => element('td', { 'data-label': label, class: i ? 'n' : 'state' }))
+    const cells = ['State', 'Round trip', 'Behind', 'Missing writes'].map((label, i) => element('td', { 'data-label': label, class: i ? 'n' : 'state' }))
     this.rows[`${from}>${to}`] = cells
     const row = element('tr', {}, element('th', { scope: 'row' }, `${from} → ${to}`), ...cells)
     if (actions) row.append(actions)
@@ -30,13 +30,12 @@ export class Links {
 
   show(snapshot) {
     for (const l of snapshot.links) {
-      const [state, rtt, lag, writes, entries] = this.rows[`${l.from}>${l.to}`]
+      const [state, rtt, lag, writes] = this.rows[`${l.from}>${l.to}`]
       attribute(state, 'data-state', stateOf(l))
       text(state, describe(l, snapshot))
       text(rtt, milliseconds(l.rtt_seconds))
-      text(lag, seconds(l.lag_seconds))
+      text(lag, l.silent ? `no contact for ${seconds(l.lag_seconds)}` : seconds(l.lag_seconds))
       text(writes, count(l.writes))
-      text(entries, count(l.entries))
     }
     for (const p of this.pairs) this.offer(p, snapshot.links.filter(l => [p.a, p.b].includes(l.from) && [p.a, p.b].includes(l.to)))
     text(find('#links-error'), snapshot.links_error ?? '')
@@ -54,12 +53,15 @@ export class Links {
   }
 }
 
-// describe is a link's state, and what its data waits for: an entry that depends on
-// another log's is not applied before that (I6).
+// describe is a link's state, the way that its data takes, and what that waits for: an entry that
+// depends on another log's is not applied before that (I6).
 function describe(link, snapshot) {
-  const state = link.state === 'unknown' ? (link.up ? 'connected' : 'not connected') : link.state
-  const waits = snapshot.regions.find(r => r.name === link.to).blocked_on?.[link.from]
-  return waits ? `${state}, waits for ${waits}` : state
+  const down = snapshot.regions.filter(r => r.error && [link.from, link.to].includes(r.name)).map(r => r.name)
+  const wire = { unknown: link.up ? 'connected' : 'not connected', healthy: 'healthy', down: '' }[link.state] ?? 'cut'
+  const waits = link.lag_seconds > 1 && !link.silent && snapshot.regions.find(r => r.name === link.to).blocked_on?.[link.from]
+  return [wire, down.length && `${and(down)} ${down.length > 1 ? 'are' : 'is'} down`,
+    link.via && (link.relayed ? `relayed by ${link.via}` : 'not relayed'),
+    waits && `waits for writes of ${waits.split(/[.=]/)[0]}`].filter(Boolean).join(', ')
 }
 
 const button = () => element('button', { type: 'button' })

@@ -21,37 +21,35 @@ export class Picture {
     root.append(svg('use', { href: '/console/dist/land.svg#land', class: 'land' }))
     this.ways = {}
     this.nodes = {}
-    this.distances = world.pairs.map(p => ({ ...p, label: svg('text', { class: 'distance' }) }))
-    for (const { a, b } of world.pairs) {
-      this.draw(root, at, a, b)
-      this.draw(root, at, b, a)
-    }
-    for (const p of this.distances) {
-      const [x, y] = middle(at[p.a], at[p.b], 0)
-      attribute(p.label, 'x', x)
-      attribute(p.label, 'y', y + 5)
-      root.append(p.label)
-    }
-    for (const r of world.regions) this.node(root, r, at[r], colour(world, r))
+    const centre = [0, 1].map(i => world.regions.reduce((sum, r) => sum + at[r][i], 0) / world.regions.length)
+    this.distances = world.pairs.map(({ a, b }) => {
+      const bend = outwards(at[a], at[b], centre), [x, y] = middle(at[a], at[b], bend)
+      this.draw(root, at, a, b, bend)
+      this.draw(root, at, b, a, -bend)
+      return { a, b, label: root.appendChild(svg('text', { class: 'distance', x, y: y + 5 })) }
+    })
+    for (const r of world.regions) this.node(root, r, at[r], colour(world, r), centre)
   }
 
-  // draw bows each way to its own side of the straight line, which is its left.
-  draw(root, at, from, to) {
-    const bow = 44
+  // draw bows each way to its own side of the pair's curve, which is its left.
+  draw(root, at, from, to, bend) {
+    const bow = bend + 19
     const [cx, cy] = middle(at[from], at[to], 2 * bow)
-    const [lx, ly] = middle(at[from], at[to], bow + 15)
+    const [lx, ly] = middle(at[from], at[to], bow + 23)
     const path = `M${at[from]} Q${cx},${cy} ${at[to]}`
     const group = svg('g', { class: 'way', 'data-way': `${from}>${to}` })
     const label = svg('text', { class: 'lag', x: lx, y: ly + 5 })
     const [mx, my] = middle(at[from], at[to], bow)
+    if (Math.abs(lx - mx) > 9) label.style.textAnchor = lx > mx ? 'start' : 'end' // beside a steep way
     group.append(svg('path', { d: path, class: 'rail' }), svg('path', { d: path, class: 'flow' }),
-      svg('path', { class: 'cross', d: `M${mx - 9},${my - 9} l18,18 m0,-18 l-18,18` }), label)
+      svg('path', { class: 'cross', d: `M${mx - 7},${my - 7} l14,14 m0,-14 l-14,14` }), label)
     root.append(group)
     this.ways[`${from}>${to}`] = { group, label }
   }
 
-  node(root, name, [x, y], number) {
-    const under = svg('text', { x, y: y + 48, class: 'under' })
+  // node has its caption on the side that no way leaves by.
+  node(root, name, [x, y], number, [cx, cy]) {
+    const under = svg('text', { x: x + Math.round((x - cx) / 10), y: y < cy ? y - 38 : y + 50, class: 'under' })
     const group = svg('g', { class: `node c${number}` }, svg('circle', { cx: x, cy: y, r: 27, class: 'ring' }),
       svg('circle', { cx: x, cy: y, r: 21, class: 'disc' }), svg('text', { x, y: y + 6, class: 'name' }, name), under)
     root.append(group)
@@ -62,11 +60,11 @@ export class Picture {
     for (const l of snapshot.links) {
       const way = this.ways[`${l.from}>${l.to}`]
       attribute(way.group, 'data-state', stateOf(l))
-      text(way.label, l.lag_seconds == null ? '' : seconds(l.lag_seconds))
+      text(way.label, label(l))
     }
     for (const p of this.distances) {
-      const l = snapshot.links.find(l => l.from === p.a && l.to === p.b)
-      text(p.label, milliseconds(l.rtt_seconds))
+      const ways = snapshot.links.filter(l => [p.a, p.b].includes(l.from) && [p.a, p.b].includes(l.to))
+      text(p.label, ways.some(l => stateOf(l) === 'cut') ? '' : milliseconds(ways[0].rtt_seconds))
     }
     for (const r of snapshot.regions) {
       const node = this.nodes[r.name]
@@ -76,12 +74,28 @@ export class Picture {
   }
 }
 
-// stateOf is how a way is drawn: cut, idle (nobody reads by it), late (what it carries is
+// label says how far behind a way is, unless that is too little to matter.
+function label(link) {
+  if (link.lag_seconds == null || link.state === 'down') return ''
+  if (link.silent) return `no contact for ${seconds(link.lag_seconds)}`
+  if (link.relayed) return `by ${link.via}, ${seconds(link.lag_seconds)} behind`
+  return link.lag_seconds < 1 && stateOf(link) !== 'cut' ? '' : `${seconds(link.lag_seconds)} behind`
+}
+
+// stateOf is how a way is drawn: down, cut, idle (nobody reads by it), late (what it carries is
 // over 2 s old), or fine.
 export function stateOf(link) {
+  if (link.state === 'down') return 'down'
   if (link.state !== 'healthy' && link.state !== 'unknown') return 'cut'
   if (!link.up) return 'idle'
   return link.lag_seconds > 2 ? 'late' : 'fine'
+}
+
+// outwards is how far to its left a pair's curve bends: away from the centre, so that pairs do not cross.
+function outwards(a, b, centre) {
+  const from = ([x, y]) => Math.hypot(x - centre[0], y - centre[1])
+  const length = Math.hypot(b[0] - a[0], b[1] - a[1])
+  return (from(middle(a, b, 9)) > from(middle(a, b, -9)) ? 1 : -1) * length * length / 5500
 }
 
 // middle is the point beside the middle of a line, so far to its left.

@@ -9,6 +9,7 @@ export class Note {
     this.pairs = world.pairs
     this.editors = Object.fromEntries(world.regions.map(r => [r, new Editor(r, colour(world, r))]))
     find('#note .editors').append(...Object.values(this.editors).map(e => e.root))
+    for (const editor of Object.values(this.editors)) editor.area.readOnly = world.role === 'reader'
     this.choice = find('#note select')
     this.choice.append(...world.pairs.map(({ a, b }, i) => element('option', { value: i }, `${a} and ${b}`)))
     this.choice.parentElement.hidden = world.pairs.length < 2
@@ -47,6 +48,8 @@ export class Note {
   // judge compares what the regions have, not what is on its way to them.
   judge(a, b) {
     const [one, other] = [a, b].map(region => this.editors[region].draft)
+    const down = this.snapshot.regions.find(r => r.error && [a, b].includes(r.name))
+    if (down) return ['down', `${down.name} is down.`]
     if (this.apart) return ['cut', `${a} and ${b} are cut apart, and each goes on by itself.`]
     if (one.version === undefined || other.version === undefined) return ['unknown', '']
     if (one.text === other.text) return ['same', `= ${a} and ${b} have the same text.`]

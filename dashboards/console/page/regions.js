@@ -1,6 +1,6 @@
-// A card for each region: does it serve, how fast, and who is behind it.
+// A card for each region: does it serve, how fast, and whose writes it lacks.
 import { element, text, attribute, find, colour } from './dom.js'
-import { milliseconds, rate, count } from './format.js'
+import { milliseconds, rate, plural, and } from './format.js'
 
 export class Regions {
   constructor(world, faults) {
@@ -9,7 +9,7 @@ export class Regions {
   }
 
   show(snapshot) {
-    snapshot.regions.forEach((r, i) => this.cards[r.name].show(r, snapshot.routers[i]))
+    snapshot.regions.forEach((r, i) => this.cards[r.name].show(r, snapshot.routers[i], snapshot.links.filter(l => l.to === r.name)))
   }
 }
 
@@ -34,7 +34,7 @@ class Card {
 
   list() {
     const list = element('dl')
-    for (const term of ['clients go to', 'behind it', 'lost · failed', 'vector']) {
+    for (const term of ['clients go to', 'lacks', 'lost · failed']) {
       list.append(element('div', {}, element('dt', {}, term), this.value(term, element('dd'))))
     }
     return list
@@ -45,7 +45,7 @@ class Card {
     return e
   }
 
-  show(region, router) {
+  show(region, router, links) {
     this.alive = !region.error
     const state = region.error ? 'silent' : region.ready ? 'ready' : 'waiting'
     attribute(this.root, 'data-state', state)
@@ -57,9 +57,8 @@ class Card {
       text(this.values[kind + 'p99'], milliseconds(region[kind].p99_seconds))
     }
     text(this.values['clients go to'], router.error ? `✕ its router: ${router.error}` : router.current)
-    text(this.values['behind it'], region.peers.map(p => `${p.region} ${count(p.entries)}${p.reachable ? '' : ' (silent)'}`).join(' · ') || '–')
+    text(this.values.lacks, and(links.filter(l => l.writes).map(l => `${plural(l.writes, 'write')} of ${l.from}`)) || (this.alive ? 'nothing' : '–'))
     text(this.values['lost · failed'], this.alive ? `${rate(region.conflicts_per_second)}/s · ${rate(region.failed_per_second)}/s` : '–')
-    text(this.values.vector, region.version_vector || '–')
   }
 
   offer() {

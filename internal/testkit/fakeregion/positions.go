@@ -40,6 +40,15 @@ func (r *Region) WaitConfirmed(ctx context.Context, v crdt.Vector, all bool) err
 	return r.WaitStored(ctx, v, all)
 }
 
+// WaitAppliedBy does not wait: no peer reports to r.
+func (*Region) WaitAppliedBy(context.Context, crdt.Vector, []string) error { return nil }
+
+// CanSettle is always.
+func (*Region) CanSettle() bool { return true }
+
+// Departed is never.
+func (*Region) Departed(string) bool { return false }
+
 // Waits is how many waits have begun.
 func (r *Region) Waits() int {
 	r.mu.Lock()

@@ -43,11 +43,17 @@ func (r *Region) Read(_ context.Context, refs []region.Ref, maxBytes int) (regio
 }
 
 // Handle reads a handle.
-func (r *Region) Handle(_ context.Context, name string) (string, region.Position, bool, error) {
+func (r *Region) Handle(_ context.Context, name string) (region.Holding, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	handle := r.rows[memrows.ID{Class: region.Handle, Key: name}].Register
-	return handle.Value, region.Position{Origin: handle.Origin, Seq: handle.Seq}, !handle.Empty(), r.trouble.ReadError
+	return region.HoldingOf(r.rows[memrows.ID{Class: region.Handle, Key: name}].Register), r.trouble.ReadError
+}
+
+// Reservations implements handles.Reader.
+func (r *Region) Reservations(_ context.Context, limit int) ([]region.Reservation, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.rows.Reservations(limit), r.trouble.ReadError
 }
 
 // Digest is of no rows.
@@ -73,6 +79,21 @@ func (r *Region) Ledger(context.Context) ([]region.LedgerRow, error) { return ni
 // Conflicts are none: r has no peers.
 func (r *Region) Conflicts(context.Context, int64, int) ([]region.Conflict, error) {
 	return nil, r.trouble.ReadError
+}
+
+// Erasure says of each that was ordered that it waits for r.
+func (r *Region) Erasure(_ context.Context, id string) (s region.ErasureStatus, known bool, err error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	s = region.ErasureStatus{ID: id, Status: "waiting", Stage: "deleting", WaitsFor: []string{r.self.Region}}
+	return s, r.rows.Erasure(id) != nil, r.trouble.ReadError
+}
+
+// Erasures lists none.
+func (r *Region) Erasures(context.Context) (list []region.ErasureStatus, more bool, err error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return nil, false, r.trouble.ReadError
 }
 
 // Log makes up entries of r's own log: their payload is their number.

@@ -19,8 +19,10 @@ type Region struct {
 	self crdt.Origin
 
 	mu      sync.Mutex
+	frozen  uint32 // tills
 	rows    memrows.Rows
 	once    map[string]*state.Cell[state.Answer]
+	erasing region.Subjects // for ever: r deletes nothing
 	vector  crdt.Vector
 	events  uint64 // in this region's log
 	stored  uint64 // of this region's log, at storing peers
@@ -38,6 +40,7 @@ type Trouble struct {
 	Unreachable []string // regions not heard of
 	Between     []string // regions that can pass a request on
 	Older       bool     // a peer runs a build that stores names of handles as they are written
+	Sharing     []string // regions to which an add gives their share of a stock, and that never give it back
 }
 
 // New returns an empty region with no peers.
@@ -85,12 +88,16 @@ func (r *Region) Do(_ context.Context, w region.Write) (region.Result, error) {
 	plan := state.NewPlan(state.NewCycle(r.self.Region, rows), region.Entry{
 		Origin: r.self, Seq: r.vector[r.self] + 1, Deps: r.vector, FirstOrdinal: r.events + 1, CommittedAt: time.Now(),
 	}, 0, state.HLC)
+	plan.Erasing, plan.Tills = r.erasing, r.tills()
 	result, err := plan.Do(&w)
 	if err != nil || result.Replayed {
 		return result, err
 	}
 	for _, c := range memrows.Changes(rows) {
 		r.rows.Apply(c)
+	}
+	if w.Op == region.OrderErasure {
+		r.erasing.Add(w.Key, w.Erasure.Subject)
 	}
 	r.vector, r.events = plan.Vector(), r.events+uint64(len(plan.Entry.Events))
 	result.Vector = r.vector

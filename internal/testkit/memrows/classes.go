@@ -24,9 +24,13 @@ func classOf(c region.Class) class {
 	case region.Prefs:
 		return prefs{}
 	case region.Handle:
-		return registers(func(r *state.Rows) map[string]*state.Cell[crdt.Register] { return r.Handle })
+		return handles{func(r *state.Rows) map[string]*state.Cell[crdt.Register] { return r.Handle }}
 	case region.Text:
 		return texts{}
+	case region.Stock:
+		return stocks{}
+	case region.Erasures:
+		return erasures{}
 	}
 	panic(fmt.Sprintf("memrows lacks the class %s", c))
 }
@@ -67,6 +71,24 @@ func (put putter) register(key, name string, cell *state.Cell[crdt.Register]) {
 func (read Reader) Profile(ctx context.Context, key string) (string, bool, error) {
 	row, ok, err := read.one(ctx, region.Profile, key)
 	return row.Register.Value, ok, err
+}
+
+type handles struct{ registers }
+
+func (handles) part(row state.Row) (region.Field, bool) {
+	claimant := region.HoldingOf(row.Register).Claimant
+	return region.Field{Value: claimant}, claimant != ""
+}
+
+// Reservations is store.Store.Reservations.
+func (r Rows) Reservations(limit int) (found []region.Reservation) {
+	for _, row := range r.where(func(id ID) bool { return id.Class == region.Handle }) {
+		if reserved := region.HoldingOf(row.Register).Reservation(row.Key); reserved != nil {
+			found = append(found, *reserved)
+		}
+	}
+	slices.SortStableFunc(found, func(a, b region.Reservation) int { return cmp.Compare(a.For, b.For) })
+	return found[:min(len(found), limit)]
 }
 
 type counters struct{}

@@ -53,14 +53,14 @@ type (
 // Fill sets the rows that a cycle wants, except the answers under idempotency keys.
 func (r Rows) Fill(rows *state.Rows) {
 	r.fillLives(rows)
-	for _, c := range region.Classes() {
+	for _, c := range append(region.Classes(), region.Erasures) {
 		classOf(c).fill(rows, func(key, name string) state.Row { return r[ID{Class: c, Key: key, Name: name}] })
 	}
 }
 
 // Changes are the difference between rows as they were read and as they are now. The caller may go on to use rows.
 func Changes(rows *state.Rows) (changes []Change) {
-	for _, c := range region.Classes() {
+	for _, c := range append(region.Classes(), region.Erasures) {
 		classOf(c).changes(rows, func(key, name string, e edit) {
 			changes = append(changes, Change{ID{Class: c, Key: key, Name: name}, e})
 		})
@@ -100,7 +100,12 @@ func (r Rows) where(match func(ID) bool) (rows []state.Row) {
 
 // Common shows what regions with the same vector have in common (I7), in order. Of tombstones that is only that an object exists.
 func (r Rows) Common() (shown []string) {
-	for _, row := range r.Sorted() {
+	rows := r.Sorted()
+	forgets := len(rows) > 0 && rows[len(rows)-1].Class.Format() >= region.ErasureFormat
+	for _, row := range rows {
+		if forgets && IsRelease(row) {
+			continue
+		}
 		if object := "prefs " + row.Key; row.Class == region.Prefs && row.Part == "" && !slices.Contains(shown, object) {
 			shown = append(shown, object)
 		}

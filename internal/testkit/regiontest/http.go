@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/trust"
 )
 
 type Answer struct {
@@ -52,7 +53,8 @@ func (w *World) Try(t testing.TB, name, method, path, body string, header ...str
 	for i := 0; i+1 < len(header); i += 2 {
 		req.Header.Set(header[i], header[i+1])
 	}
-	client := http.Client{Timeout: 2 * time.Minute, Transport: &http.Transport{DisableKeepAlives: true}}
+	client := trust.Direct(w.Topology)
+	client.Timeout = 2 * time.Minute
 	resp, err := client.Do(req)
 	if err != nil {
 		return Answer{}, err

@@ -8,6 +8,7 @@ import (
 
 	"github.com/pangea-db/pangea/internal/probe"
 	"github.com/pangea-db/pangea/local/verify"
+	"github.com/pangea-db/pangea/region/trust"
 )
 
 // Patience bounds waits without a bound of their own. The machine may be busy with other tests.
@@ -81,7 +82,7 @@ func (w *World) WaitConverged(t testing.TB) {
 	for name := range w.running {
 		regions[name] = w.URL(name, "")
 	}
-	report, err := verify.Compare(ctx, regions, t.Output())
+	report, err := verify.Compare(ctx, trust.ToolFor(w.Topology), regions, t.Output())
 	if err == nil {
 		err = report.Err()
 	}

@@ -30,6 +30,8 @@ type database struct {
 	holder   *session        // has the region's lock
 	dropped  map[string]bool // peers that were de-registered at some time
 	alone    bool            // no peer was registered at some time
+
+	claims []region.Completeness // all that report.complete has shown
 }
 
 func newDatabase(name string, event func(string, *store.Commit)) *database {

@@ -111,9 +111,7 @@ func (d *disk) Snapshot(ctx context.Context, use func(writer.Snapshot) error) er
 			head.Format = max(head.Format, at.Class.Format())
 		}
 	}
-	if head.Deletions = own.Deletions; head.Deletions {
-		head.Format = max(head.Format, region.DeletionFormat)
-	}
+	head.Format, head.Deletions = max(head.Format, own.Format), own.Format > 0
 	return use(writer.Snapshot{Header: head, Rows: sequence(t.rows.Sorted()), Waiting: sequence(t.waiting())})
 }
 
@@ -269,7 +267,7 @@ func (d *disk) SaveVote(ctx context.Context, v region.Vote, cycle int64) error {
 func (d *disk) DropBelow(_ context.Context, log crdt.Origin, keep uint64, ended bool) (dropped int, err error) {
 	var had, has []*region.Entry
 	err = d.edit(func(t *tables) {
-		kept := t.entries[log]
+		kept, keep := t.entries[log], t.keepFrom(log, keep)
 		had = kept
 		defer func() { has = t.entries[log] }()
 		if ended && t.positions[log].Stored < keep && log != t.head.Origin {
@@ -288,6 +286,32 @@ func (d *disk) DropBelow(_ context.Context, log crdt.Origin, keep uint64, ended 
 	})
 	d.drops(had[:len(had)-len(has)])
 	return 0, err
+}
+
+// keepFrom lowers keep to the first entry of a log that is stored and not applied.
+func (t *tables) keepFrom(log crdt.Origin, keep uint64) uint64 {
+	if p := t.positions[log]; p.Applied < p.Stored {
+		return min(keep, p.Applied+1)
+	}
+	return keep
+}
+
+// DeleteAged implements node.Store.
+func (d *disk) DeleteAged(_ context.Context, log crdt.Origin, keep uint64, from, until time.Time, limit int64) (int64, error) {
+	var aged []*region.Entry
+	err := d.edit(func(t *tables) {
+		for _, e := range t.entries[log] {
+			if e.Seq >= t.keepFrom(log, keep) || int64(len(aged)) == limit || !e.CommittedAt.Before(from) && !e.CommittedAt.After(until) {
+				break
+			}
+			aged = append(aged, e)
+		}
+		if len(aged) > 0 {
+			t.entries[log] = t.entries[log][len(aged):]
+		}
+	})
+	d.drops(aged)
+	return int64(len(aged)), err
 }
 
 // edit changes what belongs to others than the writer, without a wait for the disk.

@@ -61,7 +61,7 @@ func (j *join) Commit(ctx context.Context, logs map[crdt.Origin]region.Progress,
 			change(t)
 		}
 		t.balance(s.head.Origin.Region)
-		s.latest, next.Deletions = t, t.head.Deletions
+		s.latest, next.Format = t, t.head.Format
 		return nil
 	})
 	if err == nil {

@@ -52,7 +52,7 @@ func (w *World) serveAll() error {
 			}
 		}
 	}
-	return nil
+	return w.settled()
 }
 
 // served repeats a request until it is answered.
@@ -68,7 +68,7 @@ func (w *World) served(who, region, words string) error {
 
 // hold reads what the regions hold.
 func (w *World) hold() (*audit.State, error) {
-	state := &audit.State{Regions: w.regions(), Ledgers: history.Ledgers{}, Epochs: map[string]uint32{}, Lost: w.isLost, Skew: w.uncertainty(), From: time.Now()}
+	state := &audit.State{Regions: w.regions(), Ledgers: history.Ledgers{}, Epochs: map[string]uint32{}, Lost: w.isLost, Skew: w.uncertainty(), From: time.Now(), Shared: len(w.people)+len(w.shelves) > 0}
 	for _, name := range state.Regions {
 		m := w.machines[name]
 		t, err := m.database.read()
@@ -124,8 +124,15 @@ func logOf(r *history.Record) (log crdt.Origin) {
 // read asks a region for every key of the history.
 func (w *World) read(state *audit.State, region string) error {
 	asked := map[string]bool{}
+	var records []history.Record
 	for i := range w.record.records {
-		r := &w.record.records[i]
+		parts, err := w.record.records[i].Split()
+		if err != nil {
+			return err
+		}
+		records = append(records, parts...)
+	}
+	for _, r := range records {
 		ask := request.Read(r.Class.String(), r.Key)
 		if r.Class == workload.Handle {
 			ask = request.Local(r.Key)

@@ -14,7 +14,7 @@ import (
 // look reads all that a region has.
 func (w *pair) look(p *party) {
 	ctx, s := context.Background(), p.session
-	w.tell("head %+v, doubt %v, world %+v, positions %+v", s.Head(), s.Doubt(), s.World(), s.Positions())
+	w.tell("head %+v, doubt %v, world %+v, positions %+v, till %+v", s.Head(), s.Doubt(), s.World(), s.Positions(), s.Till())
 	must(w.t, p.store.Snapshot(ctx, func(all writer.Snapshot) error {
 		all.Header.Rows = 0
 		w.tell("snapshot %+v", all.Header)
@@ -71,14 +71,18 @@ func (w *pair) read(p *party, key string) {
 	w.tell("profile %s: %s, %t, %v", key, profile, ok, failure(err))
 	counter, err := p.store.Counter(ctx, key)
 	w.tell("counter %s: %s, %v", key, counter, failure(err))
+	stock, err := p.store.Stock(ctx, key)
+	w.tell("stock %s: %s, %v", key, stock, failure(err))
 	tags, err := p.store.Tags(ctx, key)
 	w.tell("tags %s: %q, %v", key, tags, failure(err))
 	prefs, ok, err := p.store.Prefs(ctx, key)
 	w.tell("prefs %s: %+v, %t, %v", key, prefs, ok, failure(err))
 	ends, err := p.store.Expires(ctx, region.Ref{Class: region.Prefs, Key: key})
 	w.tell("they end %s, %v", ends, failure(err))
-	claimant, at, ok, err := p.store.Handle(ctx, key)
-	w.tell("handle %s: %s, %+v, %t, %v", key, claimant, at, ok, failure(err))
+	held, err := p.store.Handle(ctx, key)
+	w.tell("handle %s: %+v, %v", key, held, failure(err))
+	reserved, err := p.store.Reservations(ctx, 2)
+	w.tell("reserved: %+v, %v", reserved, failure(err))
 	letters, vector, err := p.store.Text(ctx, key)
 	w.tell("text %s: %s, known to the region %t, %v", key, letters, p.applied().Covers(vector), failure(err))
 }

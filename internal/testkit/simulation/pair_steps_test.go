@@ -3,8 +3,10 @@ package simulation
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
@@ -100,8 +102,8 @@ func (w *pair) join(p, other *party) {
 			tx, err := p.session.BeginJoin(ctx)
 			must(w.t, err)
 			defer tx.Rollback(ctx)
-			must(w.t, state.Join(p.name, state.Side{Vector: ours.Header.Vector(), Rows: ours.Rows, Deletions: ours.Header.Deletions},
-				state.Side{Vector: theirs.Header.Vector(), Rows: theirs.Rows, Deletions: theirs.Header.Deletions}, 3,
+			must(w.t, state.Join(p.name, state.Side{Vector: ours.Header.Vector(), Rows: ours.Rows, Format: ours.Header.Applied()},
+				state.Side{Vector: theirs.Header.Vector(), Rows: theirs.Rows, Format: theirs.Header.Applied()}, 3,
 				func(rows *state.Rows, account *state.Account) error { return tx.Rows(ctx, rows, account) }))
 			var waiting []region.Record
 			for r, err := range theirs.Waiting {
@@ -197,7 +199,31 @@ func (w *pair) trim(p, other *party) {
 		keep, ended := min(p.applied()[log], other.applied()[log])+1, log.Epoch < 2 && w.chance.IntN(2) == 0
 		_, err := p.store.DropBelow(context.Background(), log, keep, ended)
 		w.tell("%s below %d, ended %t: %v", log, keep, ended, failure(err))
+		from := w.now.Add(-time.Duration(w.chance.IntN(60)) * time.Second)
+		n, err := p.store.DeleteAged(context.Background(), log, keep, from, from.Add(30*time.Second), 1+w.chance.Int64N(4))
+		w.tell("%d by age, %v", n, failure(err))
 	}
+}
+
+// erase searches for a subject, erases its conflicts, and takes a step of an erasure.
+func (w *pair) erase(p, _ *party) {
+	ctx, id, subject := context.Background(), fmt.Sprint(w.chance.IntN(3)), region.Subject{Prefixes: []string{"a/", "1/"}, Keys: []string{w.name(), w.name()}}
+	for _, class := range slices.DeleteFunc(region.Classes(), func(c region.Class) bool { return c == region.Stock }) {
+		found, err := p.store.Remnants(ctx, class, subject.Spans(), []string{"", "a"}[w.chance.IntN(2)], 1+w.chance.IntN(4))
+		w.tell("%s: %+v, %v", class, found, failure(err))
+	}
+	n, err := p.store.EraseConflicts(ctx, []string{id}, subject.Spans(), 1000)
+	released, errReleased := p.store.Released(ctx, "B", 2)
+	left, errLeft := p.store.Leftovers(ctx)
+	known, errKnown := p.store.Erasure(ctx, id)
+	open, errOpen := p.store.Erasures(ctx, region.Deleting, store.Erasure{}, 10)
+	w.tell("%d conflicts, released %+v from %s, erasure %v of %d, %v", n, released, left.Released, known.Erasure, len(open),
+		failure(cmp.Or(err, errReleased, errLeft, errKnown, errOpen)))
+	step := region.Write{Op: region.OrderErasure, Key: id, Erasure: &region.Erasure{Stage: region.Deleting, Subject: subject}}
+	if known.Erasure != nil {
+		step.Op, step.Erasure = region.FinishStage, &region.Erasure{Stage: min(known.Stage+region.Stage(w.chance.IntN(2)), region.Erased)}
+	}
+	w.commit(p, w.plan(p, step))
 }
 
 func (w *pair) epoch(p, _ *party) {
@@ -211,6 +237,7 @@ func (w *pair) keep(p, other *party) {
 	ctx := context.Background()
 	doubts := []region.Doubt{region.NoDoubt, region.Unheard, region.Older}
 	w.tell("doubt: %v", failure(p.session.SetDoubt(ctx, doubts[w.chance.IntN(3)])))
+	w.tell("sure: %v", failure(p.session.SetSure(ctx, w.chance.IntN(2) == 0)))
 	w.tell("world: %v", failure(p.session.SetWorld(ctx, region.World{Digest: w.name(), Regions: []string{"eu", "us"}})))
 	peers := []store.Peer{{Region: w.name(), Registered: w.chance.IntN(2) == 0, Reported: w.now, Stored: other.applied(), Applied: other.applied()}}
 	if w.chance.IntN(2) == 0 {

@@ -59,6 +59,7 @@ func play(t testing.TB, seed uint64, create func(testing.TB, string) server) (to
 		{"collect texts", w.collectTexts, 3},
 		{"forget lives", w.forgetLives, 4},
 		{"trim", w.trim, 3},
+		{"erase", w.erase, 5},
 		{"keep", w.keep, 3},
 		{"epoch", w.epoch, 1},
 		{"restart", w.restart, 1},
@@ -159,10 +160,12 @@ func (w *pair) settle(p *party, c *store.Commit, head store.Head) {
 func (w *pair) write(p, _ *party) { w.commit(p, w.plan(p)) }
 
 // plan makes writes of all classes, as the writer does.
-func (w *pair) plan(p *party) *store.Commit {
-	rows, group := state.NewRows(), make([]region.Write, 1+w.chance.IntN(5))
+func (w *pair) plan(p *party, group ...region.Write) *store.Commit {
+	rows := state.NewRows()
+	for range 1 + w.chance.IntN(5) {
+		group = append(group, w.draw())
+	}
 	for i := range group {
-		group[i] = w.draw()
 		rows.Want(&group[i])
 	}
 	must(w.t, p.session.Fill(context.Background(), rows))
@@ -174,8 +177,17 @@ func (w *pair) plan(p *party) *store.Commit {
 	plan := state.NewPlan(state.NewCycle(p.name, rows), region.Entry{
 		Origin: head.Origin, Seq: head.Seq + 1, Deps: p.applied(), FirstOrdinal: head.Ordinal + 1, CommittedAt: w.now,
 	}, head.Floor, state.HLC)
+	plan.Tills = region.Tills{Own: p.session.Till().Name, Peers: []region.PeerTill{{Name: crdt.Origin{Region: "ap", Epoch: 1}, Log: 1, Near: true, Proven: true}}}
 	for i := range group {
+		for line := range group[i].Each() {
+			if line.Op == region.UnreserveHandle || line.Class() == region.Handle && group[i].Op == region.Atomic {
+				line.Reserved = region.HoldingOf(rows.Handle[line.Key].Now).At
+			}
+		}
 		result, err := plan.Do(&group[i])
+		if errors.Is(err, state.ErrTorn) {
+			w.t.Fatalf("%+v: %v", group[i], err)
+		}
 		w.tell("%+v: %+v, %v", group[i], result, err)
 	}
 	for _, cell := range rows.Once {
@@ -192,25 +204,15 @@ func (w *pair) plan(p *party) *store.Commit {
 }
 
 // name is one of few, so that most writes meet others.
-func (w *pair) name() string { return []string{"a", "B", "é", "a b"}[w.chance.IntN(4)] }
+func (w *pair) name() string { return []string{"a", "B", "é", "a b", "a/é"}[w.chance.IntN(5)] }
 
 func (w *pair) draw() region.Write {
-	op := region.Write{Op: region.Op(1 + w.chance.IntN(int(lastOp()))), Key: w.name(), Member: w.name(), Value: fmt.Sprint(w.chance.IntN(3)), By: int64(w.chance.IntN(9) - 4)}
-	op.At, op.Remove = w.chance.IntN(3)+region.End, w.chance.IntN(2)
-	op.Fields = []region.Field{{Name: w.name(), Value: op.Value}, {Name: w.name(), Null: true}}
-	if w.chance.IntN(8) == 0 {
-		op.Op, op.Of = region.DeleteRecord, region.Classes()[w.chance.IntN(len(region.Classes()))]
-	}
-	switch n := w.chance.IntN(12); {
-	case op.Class() == 0 || op.Of == region.Handle:
-		op.Op, op.Of = region.DeleteRecord, region.Tags
-	case op.Class() == region.Handle:
-	case n < 2:
-		op.MustExist = true
-	case n < 4:
-		op.Expires = region.ExpiryAt(w.now.Add(time.Duration(w.chance.IntN(30)) * time.Second))
-	case n == 4:
-		op.Expires = region.Never
+	op := w.drawLine()
+	if w.chance.IntN(6) == 0 {
+		op = region.Write{Op: region.Atomic}
+		for range 1 + w.chance.IntN(5) {
+			op.Lines = append(op.Lines, w.drawLine())
+		}
 	}
 	if w.chance.IntN(3) == 0 {
 		op.Once = region.Idempotency{Key: fmt.Sprint(w.chance.IntN(20)), Hash: region.Checksum{1}}
@@ -218,11 +220,27 @@ func (w *pair) draw() region.Write {
 	return op
 }
 
-// lastOp is the highest op. Those that do not exist count as ops of handles.
-func lastOp() region.Op {
-	op := region.Op(255)
-	for op.Class() == region.Handle {
-		op--
+func (w *pair) drawLine() region.Write {
+	op := region.Write{Op: region.Op(1 + w.chance.IntN(int(region.Atomic))), Key: w.name(), Member: w.name(), Value: fmt.Sprint(w.chance.IntN(3)), By: int64(w.chance.IntN(9) - 4)}
+	op.At, op.Remove = w.chance.IntN(3)+region.End, w.chance.IntN(2)
+	op.Fields = []region.Field{{Name: w.name(), Value: op.Value}, {Name: w.name(), Null: true}}
+	if w.chance.IntN(8) == 0 {
+		return region.Write{Op: region.AddStock + region.Op(w.chance.IntN(4)), Key: op.Key, By: 1 + w.chance.Int64N(9), To: crdt.Origin{Region: "ap", Epoch: 2}, Had: 3}
+	}
+	if w.chance.IntN(8) == 0 {
+		op.Op, op.Of = region.DeleteRecord, region.Classes()[w.chance.IntN(len(region.Classes()))]
+	}
+	switch n := w.chance.IntN(12); {
+	case op.Class() == 0 || op.Of != 0 && !op.Of.Deletable():
+		op.Op, op.Of = region.DeleteRecord, region.Tags
+	case op.Class() == region.Handle:
+		op.For = []region.Batch{"", "", region.Batch(op.Key + "@us"), region.Batch(op.Key + "@eu")}[n%4]
+	case n < 2:
+		op.MustExist = true
+	case n < 4:
+		op.Expires = region.ExpiryAt(w.now.Add(time.Duration(w.chance.IntN(30)) * time.Second))
+	case n == 4:
+		op.Expires = region.Never
 	}
 	return op
 }

@@ -22,6 +22,9 @@ type question struct {
 	ack     string
 	ifMatch bool
 	until   string // the time of the schedule at which the record ends, or "never"
+
+	joint    workload.Op   // if it has Lines
+	patience time.Duration // after which the client hangs up
 }
 
 // options reads the last words of a write, and returns the others.
@@ -34,6 +37,8 @@ func (q *question) options(words []string) []string {
 			q.ifMatch = true
 		case strings.HasPrefix(last, "until="):
 			q.until = strings.TrimPrefix(last, "until=")
+		case strings.HasPrefix(last, "patience="):
+			q.patience = duration(strings.TrimPrefix(last, "patience="))
 		default:
 			return words
 		}
@@ -50,8 +55,14 @@ func (q *question) stipulate(begun time.Time) {
 
 // parse reads "read CLASS KEY", "delete CLASS KEY", "incr KEY N", "decr KEY N", "put KEY TEXT", "add KEY TAG", "remove KEY TAG",
 // "patch KEY FIELD TEXT|null", "claim KEY WHO", "release KEY WHO" and "splice KEY AT DELETE TEXT", where AT and DELETE count words; writes may
-// end in "peer" or "all", in "if" for If-Match, and in "until=TIME|never".
+// end in "peer" or "all", in "if" for If-Match, in "until=TIME|never" and in "patience=TIME". "batch CIRCLE RECEIPT …" is an atomic batch,
+// and "look CIRCLE" reads all of its records at one moment.
 func parse(words []string) (q question) {
+	q.patience = patience
+	if words[0] == "look" {
+		q.join(workload.Circle(words[1]).Look())
+		return q
+	}
 	if err := q.kind.UnmarshalText([]byte(words[0])); err != nil {
 		panic(err)
 	}
@@ -86,6 +97,8 @@ func parse(words []string) (q question) {
 		q.class, q.request = workload.Prefs, request.PatchPrefs(q.key, fmt.Appendf(nil, `{%q:%s}`, words[2], value))
 	case workload.Splice:
 		q.class, q.splice = workload.Text, words[2:]
+	case workload.Batch:
+		q.join(parseDeed(words[1:]))
 	case workload.Claim:
 		q.class, q.request = workload.Handle, request.Claim(q.key, words[2])
 	case workload.Release:

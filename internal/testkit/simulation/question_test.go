@@ -20,7 +20,7 @@ func TestQuestions_ReadAndWriteEveryClass(t *testing.T) {
 		}
 	}
 	for _, c := range region.Classes() {
-		if name := c.String(); !reads[name] || !writes[name] {
+		if name := c.String(); c != region.Stock && (!reads[name] || !writes[name]) { // that has the verb stock
 			t.Errorf("schedules read %s: %t, and write it: %t", c, reads[name], writes[name])
 		}
 	}

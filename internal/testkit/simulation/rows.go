@@ -57,14 +57,21 @@ func (d *disk) Read(ctx context.Context, refs []region.Ref, maxBytes int) (regio
 	return t.rows.Read(refs, maxBytes, t.applied()), nil
 }
 
-// Handle implements handles.Reader.
-func (d *disk) Handle(ctx context.Context, name string) (claimant string, at region.Position, ok bool, err error) {
+// Handle and Reservations implement handles.Reader.
+func (d *disk) Handle(ctx context.Context, name string) (region.Holding, error) {
 	t, err := d.durable(ctx)
 	if err != nil {
-		return "", at, false, err
+		return region.Holding{}, err
 	}
-	row, ok := t.rows[memrows.ID{Class: region.Handle, Key: name}]
-	return row.Register.Value, region.Position{Origin: row.Register.Origin, Seq: row.Register.Seq}, ok, nil
+	return region.HoldingOf(t.rows[memrows.ID{Class: region.Handle, Key: name}].Register), nil
+}
+
+func (d *disk) Reservations(ctx context.Context, limit int) ([]region.Reservation, error) {
+	t, err := d.durable(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return t.rows.Reservations(limit), nil
 }
 
 // Spellings lists none: simulated clients write names in ASCII.

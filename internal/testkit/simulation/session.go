@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -29,6 +30,7 @@ type session struct {
 	last      uuid.UUID
 	moved     string
 	doubt     region.Doubt
+	till      region.Till
 	world     region.World
 
 	// With the database locked:
@@ -80,6 +82,7 @@ func (s *session) load() {
 	t := d.tables
 	s.latest = t
 	s.head, s.begun, s.positions, s.last, s.doubt, s.world = t.head, t.head.Cycle, maps.Clone(t.positions), t.writer, t.doubt, t.world
+	s.till = cmp.Or(t.till, region.Till{Name: t.head.Origin})
 	if t.identity != d.identity {
 		s.moved = fmt.Sprintf("the log was begun in database %d and this is %d", t.identity, d.identity)
 	}
@@ -136,7 +139,7 @@ func (s *session) fence(t *tables) error {
 func (s *session) Commit(ctx context.Context, c *store.Commit) error {
 	next := s.head
 	next.Floor, next.Cycle = max(next.Floor, c.Floor), next.Cycle+1
-	next.Deletions = next.Deletions || c.Rows.Deletions
+	next.Format = max(next.Format, c.Rows.Format)
 	if c.Entry != nil {
 		next.Head = region.Head{Seq: c.Entry.Seq, Ordinal: c.Entry.LastOrdinal(), Checksum: c.Entry.Checksum}
 	}
@@ -173,22 +176,23 @@ func (s *session) BeginEpoch(ctx context.Context, epoch uint32, doubt region.Dou
 	if epoch <= old.Origin.Epoch {
 		return fmt.Errorf("begin epoch %d: the log is at %d", epoch, old.Origin.Epoch)
 	}
-	next := store.Head{Origin: crdt.Origin{Region: old.Origin.Region, Epoch: epoch}, Floor: old.Floor, Cycle: old.Cycle + 1, Deletions: old.Deletions}
+	next := store.Head{Origin: crdt.Origin{Region: old.Origin.Region, Epoch: epoch}, Floor: old.Floor, Cycle: old.Cycle + 1, Format: old.Format}
 	ended := map[crdt.Origin]region.Progress{}
 	if old.Seq > 0 {
 		ended[old.Origin] = region.Progress{Stored: old.Seq, Checksum: old.Checksum, Applied: old.Seq, Ordinal: old.Ordinal}
 	}
+	till := s.till.After(next.Origin)
 	err := s.write(ctx, nil, func(t *tables) error {
 		if err := s.fence(t); err != nil {
 			return err
 		}
-		t.head, t.writer, t.doubt, t.identity = next, s.id, doubt, s.disk.identity
+		t.head, t.writer, t.doubt, t.identity, t.till = next, s.id, doubt, s.disk.identity, till
 		maps.Copy(t.positions, ended)
 		return nil
 	})
 	if err == nil {
 		maps.Copy(s.positions, ended)
-		s.moved, s.doubt = "", doubt
+		s.moved, s.doubt, s.till = "", doubt, till
 		s.advance(next)
 	}
 	return err
@@ -209,6 +213,19 @@ func (s *session) SetDoubt(ctx context.Context, doubt region.Doubt) error {
 	})
 	if err == nil {
 		s.doubt = doubt
+	}
+	return err
+}
+
+// Till implements writer.Session.
+func (s *session) Till() region.Till { return s.till }
+
+// SetSure implements writer.Session.
+func (s *session) SetSure(ctx context.Context, sure bool) error {
+	till := region.Till{Name: s.till.Name, Sure: sure}
+	err := s.write(ctx, nil, func(t *tables) error { t.till = till; return s.fence(t) })
+	if err == nil {
+		s.till = till
 	}
 	return err
 }

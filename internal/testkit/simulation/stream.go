@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -28,8 +29,10 @@ type held struct {
 	exists  bool
 	refill  bool   // peers do not see it yet
 	first   uint64 // the oldest sequence
+	begun   uint64 // the one that it was created with
 	records []region.Record
-	made    int // changes with each Recreate
+	residue []byte // the entries about people that it has ever had, as its files may
+	made    int    // changes with each Recreate
 }
 
 // capacity is how many entries a stream keeps. It drops the oldest.
@@ -87,7 +90,7 @@ func (l log) Tail(context.Context) (stream.Tail, error) {
 	if !h.exists {
 		return stream.Tail{Damage: "there is no stream"}, l.alive()
 	}
-	t := stream.Tail{Origin: h.origin, First: h.first, Next: h.next(), Refill: h.refill}
+	t := stream.Tail{Origin: h.origin, First: h.first, Begun: h.begun, Next: h.next(), Refill: h.refill}
 	if len(h.records) > 0 {
 		t.Last = h.records[len(h.records)-1]
 	}
@@ -115,6 +118,9 @@ func (l log) Publish(_ context.Context, records []region.Record) error {
 				return fmt.Errorf("publish entry %d: the stream waits for %d", r.Seq, h.next())
 			}
 			h.records = append(slices.Clip(h.records), r)
+			if bytes.Contains(r.Payload, []byte("secret")) {
+				h.residue = slices.Concat(h.residue, r.Payload)
+			}
 		}
 		if more := len(h.records) - capacity; more > 0 {
 			h.records, h.first = h.records[more:], h.first+uint64(more)
@@ -123,10 +129,18 @@ func (l log) Publish(_ context.Context, records []region.Record) error {
 	})
 }
 
+// Trim implements node.Log.
+func (l log) Trim(_ context.Context, first uint64) error {
+	return l.change(func(h *held) error {
+		h.records, h.first = h.from(first), min(max(first, h.first), h.next())
+		return nil
+	})
+}
+
 // Recreate implements node.Log.
 func (l log) Recreate(_ context.Context, first uint64) error {
 	return l.change(func(h *held) error {
-		*h = held{origin: l.origin, exists: true, refill: true, first: first, made: h.made + 1}
+		*h = held{origin: l.origin, exists: true, refill: true, first: first, begun: first, made: h.made + 1}
 		return nil
 	})
 }

@@ -21,6 +21,7 @@ type tables struct {
 	writer    uuid.UUID // who wrote last
 	identity  int       // of the database that the log was begun in
 	doubt     region.Doubt
+	till      region.Till // zero until it is stored
 	world     region.World
 	positions map[crdt.Origin]region.Progress
 	entries   map[crdt.Origin][]*region.Entry
@@ -29,6 +30,7 @@ type tables struct {
 	edited    map[string]crdt.Vector // what had been applied with the last change of a text
 	once      map[string]state.Answer
 	ledger    map[state.Book]state.Tally
+	conflicts []state.Conflict
 	peers     map[string]store.Peer
 	vote      region.Vote
 	votes     int64 // its cycle
@@ -110,7 +112,7 @@ func (t *tables) fill(rows *state.Rows) {
 // changes are those of a commit that has set the positions, taken when they are sent: the writer goes on to use its rows while
 // the disk is slow.
 func changes(rows *state.Rows, account *state.Account) func(*tables) {
-	sent, deletions := memrows.Changes(rows), rows.Deletions
+	sent, format := memrows.Changes(rows), rows.Format
 	once := map[string]state.Answer{}
 	for key, cell := range rows.Once {
 		if cell.Now.Used() {
@@ -121,13 +123,17 @@ func changes(rows *state.Rows, account *state.Account) func(*tables) {
 	for book, tally := range account.Tallies {
 		tallies[book] = *tally
 	}
+	conflicts, drop := slices.Clone(account.Conflicts), account.DropConflicts
 	return func(t *tables) {
+		if t.conflicts = slices.Concat(t.conflicts, conflicts); drop {
+			t.conflicts = nil
+		}
 		for _, c := range sent {
 			if t.rows.Apply(c); c.Class == region.Text {
 				t.edited[c.Key] = t.applied()
 			}
 		}
-		t.head.Deletions = t.head.Deletions || deletions
+		t.head.Format = max(t.head.Format, format)
 		maps.Copy(t.once, once)
 		for book, tally := range tallies {
 			t.book(book, tally)

@@ -24,10 +24,11 @@ func Vary(seed uint64, from []Step) []Step {
 	extra = extra[len(names)+1:]
 	var steps []Step
 	var now, last time.Duration
-	for _, s := range from {
+	for at, s := range from {
 		now += time.Duration(float64(s.At-last) * []float64{0.3, 0.7, 1.5, 4, 1}[min(4, chance.IntN(8*near))])
 		last = s.At
-		if s.At > 0 && chance.IntN(12*near) == 0 {
+		founds := at < len(names) && s.Words[0] == "configure" // a world decides nothing until each of its regions has run
+		if s.At > 0 && !founds && chance.IntN(12*near) == 0 {
 			continue
 		}
 		words := slices.Clone(s.Words)

@@ -10,6 +10,7 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/pangea-db/pangea/internal/testkit/porttest"
+	"github.com/pangea-db/pangea/region/topology"
 )
 
 // Root is a directory with a world of its own, but no programs.
@@ -26,4 +27,19 @@ func Root(t testing.TB, regions ...string) string {
 		t.Fatal(err)
 	}
 	return root
+}
+
+// Change edits the topology.yaml of a root.
+func Change(t testing.TB, root string, change func(*topology.Topology)) {
+	t.Helper()
+	file := filepath.Join(root, "topology.yaml")
+	top, err := topology.Load(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	change(top)
+	text, err := yaml.Marshal(top)
+	if err := errors.Join(err, os.WriteFile(file, text, 0o644)); err != nil {
+		t.Fatal(err)
+	}
 }

@@ -1,0 +1,103 @@
+package client_test
+
+import (
+	"bytes"
+	"io"
+	"net"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+)
+
+// mishap is what a wire does to an atomic batch.
+type mishap int32
+
+const (
+	none        mishap = iota
+	requestLost        // the connection ends before the region gets it
+	answerLost         // it ends when the answer begins
+	answerLate         // the answer never comes, and the connection stays
+	requestLate        // the connection ends, and the region gets it by deliver
+)
+
+// wire carries TCP connections to an address, and has a mishap with the next atomic batch.
+type wire struct {
+	address, to string
+	next        atomic.Int32
+	late        chan []byte
+}
+
+func newWire(t *testing.T, url string) *wire {
+	ln, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	w := &wire{address: ln.Addr().String(), to: strings.TrimPrefix(url, "http://"), late: make(chan []byte, 1)}
+	var carrying sync.WaitGroup
+	carrying.Go(func() {
+		for near, err := ln.Accept(); err == nil; near, err = ln.Accept() {
+			carrying.Go(func() { w.carry(near) })
+		}
+	})
+	t.Cleanup(func() { ln.Close(); carrying.Wait() })
+	return w
+}
+
+func (w *wire) url() string { return "http://" + w.address }
+
+func (w *wire) have(m mishap) { w.next.Store(int32(m)) }
+
+// carry passes requests on until either end hangs up. Those of the tests fit one read.
+func (w *wire) carry(near net.Conn) {
+	defer near.Close()
+	far, err := net.Dial("tcp", w.to)
+	if err != nil {
+		return
+	}
+	var had atomic.Int32
+	var back sync.WaitGroup
+	defer back.Wait()
+	defer far.Close()
+	back.Go(func() { carryAnswers(near, far, &had) })
+	buffer := make([]byte, 64<<10)
+	for n, err := near.Read(buffer); err == nil; n, err = near.Read(buffer) {
+		if bytes.Contains(buffer[:n], []byte("atomic=true")) {
+			had.Store(w.next.Swap(int32(none)))
+		}
+		switch mishap(had.Load()) {
+		case requestLate:
+			w.late <- buffer[:n]
+			return
+		case requestLost:
+			return
+		}
+		_, _ = far.Write(buffer[:n]) // the other direction notices
+	}
+}
+
+func carryAnswers(near, far net.Conn, had *atomic.Int32) {
+	defer near.Close()
+	buffer := make([]byte, 64<<10)
+	for n, err := far.Read(buffer); err == nil && mishap(had.Load()) != answerLost; n, err = far.Read(buffer) {
+		if mishap(had.Load()) != answerLate {
+			_, _ = near.Write(buffer[:n])
+		}
+	}
+}
+
+// deliver gives the region the request that is late, and returns the status of its answer.
+func (w *wire) deliver(t *testing.T) string {
+	t.Helper()
+	far, err := net.Dial("tcp", w.to)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer far.Close()
+	_, _ = far.Write(<-w.late)
+	head := make([]byte, len("HTTP/1.1 200"))
+	if _, err := io.ReadFull(far, head); err != nil {
+		t.Fatal(err)
+	}
+	return string(head[len("HTTP/1.1 "):])
+}

@@ -1,0 +1,96 @@
+package command
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/pangea-db/pangea/internal/probe"
+	"github.com/pangea-db/pangea/internal/program"
+	"github.com/pangea-db/pangea/internal/request"
+	"github.com/pangea-db/pangea/node"
+	"github.com/pangea-db/pangea/region/store"
+	"github.com/pangea-db/pangea/region/topology"
+)
+
+// checkExposure refuses to begin a world that other machines reach without TLS and credentials, or to take these from one that had
+// them, unless topology.yaml says so. A world that was founded without them goes on, and takes new regions (I16).
+func checkExposure(ctx context.Context, cfg node.Config, data string) error {
+	exposed := cfg.Topology.Exposed()
+	if exposed == "" {
+		return nil
+	}
+	if _, err := os.Stat(filepath.Join(data, secureMark)); err == nil {
+		return fmt.Errorf("this region had TLS, and now anybody could use %s: %s", exposed, program.Remedy)
+	}
+	if founded, err := isFounded(ctx, cfg); err != nil {
+		return err
+	} else if !founded {
+		return fmt.Errorf("anybody could use %s of this new world: %s. To join a world that has neither, start one of its regions first", exposed, program.Remedy)
+	}
+	program.WarnIfExposed(cfg.Logger, cfg.Topology)
+	return nil
+}
+
+// secureMark is a file in the directory of a region that has run with TLS only.
+const secureMark = "secure"
+
+func markSecure(world *topology.Topology, data string) error {
+	if world.Trust == "" || world.Insecure {
+		return nil
+	}
+	if err := os.MkdirAll(data, 0o700); err != nil {
+		return err
+	}
+	return os.WriteFile(filepath.Join(data, secureMark), []byte("This region has run with TLS. It needs insecure: true in topology.yaml to run without.\n"), 0o600)
+}
+
+// isFounded reports whether this region or another one has run before. It waits for the database, if only that can tell.
+func isFounded(ctx context.Context, cfg node.Config) (bool, error) {
+	if _, err := os.Stat(cfg.StoreDir); err == nil {
+		return true, nil
+	}
+	for waits := false; ; waits = true {
+		if open, err := hasOpenPeer(ctx, cfg); open || err != nil {
+			return open, err
+		}
+		used, err := store.Used(ctx, store.Config{DSN: cfg.DSN, PasswordFile: cfg.PasswordFile, Region: cfg.Region})
+		if err == nil {
+			return used, nil
+		}
+		if !waits {
+			waitForDatabase(cfg.Logger, err)
+		}
+		select {
+		case <-time.After(time.Second):
+		case <-ctx.Done():
+			return false, ctx.Err()
+		}
+	}
+}
+
+// hasOpenPeer reports whether another region answers without credentials. One that demands them is an error.
+func hasOpenPeer(ctx context.Context, cfg node.Config) (bool, error) {
+	for _, peer := range cfg.Topology.Peers(cfg.Region) {
+		asking, cancel := context.WithTimeout(ctx, probe.Within)
+		resp, _, err := request.Request{Method: http.MethodGet, Path: "/openapi.json"}.Send(asking, request.Direct(), "http://"+cfg.Topology.Address(cfg.Region, peer, topology.HTTP))
+		cancel()
+		switch {
+		case err != nil:
+		case resp.StatusCode == http.StatusUnauthorized:
+			return false, fmt.Errorf("%s has TLS and credentials: give this region the same topology.yaml, with the key trust", peer)
+		case resp.Header.Get("X-Served-By") == peer:
+			return true, nil
+		}
+	}
+	return false, nil
+}
+
+func waitForDatabase(log *slog.Logger, why error) {
+	log.Warn("waiting for the database, which tells whether the world is new: a new one needs TLS", "remedy", program.Remedy, "err", why)
+	program.Ready(log)
+}

@@ -1,0 +1,32 @@
+package command
+
+import (
+	"context"
+	"math/rand/v2"
+	"time"
+
+	"github.com/pangea-db/pangea/gen"
+	"github.com/pangea-db/pangea/gen/workload"
+	"github.com/pangea-db/pangea/region/topology"
+)
+
+// demoLoad returns what the console's button starts: a light load on all routers, with few keys, so that the two
+// sides of a cut meet on some.
+func demoLoad(top *topology.Topology) func(context.Context) error {
+	return func(ctx context.Context) error {
+		mix, err := workload.ParseMix(workload.DefaultMix)
+		if err != nil {
+			return err
+		}
+		load, err := gen.New(gen.Config{
+			Workload: workload.Config{Seed: rand.Uint64(), Keys: 2000, Zipf: 1.1, Mix: mix, Reads: 40, Prefix: "demo:"},
+			Rate:     240, InFlight: 500, Places: gen.Routers(top),
+			Duration: time.Hour, // the console ends it before
+		})
+		if err != nil {
+			return err
+		}
+		load.Run(ctx)
+		return nil
+	}
+}

@@ -1,0 +1,76 @@
+package console_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pangea-db/pangea/chaos/links"
+	"github.com/pangea-db/pangea/dashboards/console"
+	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+	"github.com/pangea-db/pangea/region"
+)
+
+// TestAgreement_IsOfTheCommonVector: us is ahead of eu all the time, in every class. That is no difference. A
+// row that was changed by hand is one, also beside a key that is being written.
+func TestAgreement_IsOfTheCommonVector(t *testing.T) {
+	t.Parallel()
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}})
+	const calm, neighbour = "calm", "near223"
+	if region.DigestBucket(neighbour) != region.DigestBucket("hot") {
+		t.Fatal("the neighbour is in another bucket")
+	}
+	for _, key := range []string{calm, neighbour, "gone"} {
+		w.OK(t, "us", "PUT", "/profile/"+key, `1`)
+	}
+	w.WaitConverged(t)
+	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
+	w.OK(t, "us", "POST", "/batch", strings.Join([]string{
+		`{"op":"profile.put","key":"hot","value":1}`, `{"op":"profile.delete","key":"gone"}`, `{"op":"counter.incr","key":"hot"}`,
+		`{"op":"tags.add","key":"hot","tag":"a"}`, `{"op":"prefs.patch","key":"hot","value":{"a":1}}`, `{"op":"text.splice","key":"hot","insert":"a"}`,
+	}, "\n"))
+	page := watch(t, serve(t, w))
+	page.until("they are compared at different vectors", func(s console.Snapshot) bool {
+		a := s.Agreement
+		if len(a.Differences) > 0 {
+			t.Fatalf("they differ in %v", a.Differences)
+		}
+		return a.Compared > 0.99 && a.Digests[0].Vector != a.Digests[1].Vector
+	})
+
+	w.Exec(t, "eu", w.Database("eu"), "update profile set value = '2' where key <> 'gone'")
+	want := []console.Difference{{Class: "profile", Key: calm}, {Class: "profile", Key: neighbour}}
+	page.until("both rows are named", func(s console.Snapshot) bool {
+		return s.Agreement.Verdict == console.Broken && slices.Equal(s.Agreement.Differences, want)
+	})
+	if !page.told(console.Wrong, `profile "`) {
+		t.Errorf("the difference is not told: %+v", page.events)
+	}
+
+	w.Exec(t, "us", w.Database("us"), "delete from entry")
+	page.until("without the log that is not known", func(s console.Snapshot) bool {
+		return s.Agreement.Verdict == console.Behind && slices.Contains(s.Agreement.Skipped, "profile")
+	})
+}
+
+// TestLinks_SayWhoRelays: behind a cut the lag is that of the writes, and not of the silence.
+func TestLinks_SayWhoRelays(t *testing.T) {
+	t.Parallel()
+	w := regiontest.New(t, regiontest.Options{RelayAfter: time.Second})
+	page := watch(t, serve(t, w))
+	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
+	w.OK(t, "us", "POST", "/counter/a/incr", "")
+	page.until("ap has passed the write on", func(s console.Snapshot) bool {
+		l := link(s, "us", "eu")
+		return l.Via == "ap" && l.Relayed && !l.Silent && l.Writes == 0 && is(l.Seconds, 0) && s.Agreement.Verdict == console.Equal
+	})
+	w.Stop(t, "us")
+	page.until("nobody hears us", func(s console.Snapshot) bool {
+		l := link(s, "us", "eu")
+		return l.Silent && !l.Relayed && *l.Seconds > 0 && link(s, "us", "ap").State == console.Down && link(s, "ap", "us").State == console.Down
+	})
+	if page.told(console.Cut, "ap") {
+		t.Errorf("a region that stops is told as a cut: %+v", page.events)
+	}
+}

@@ -1,0 +1,151 @@
+package console
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/pangea-db/pangea/region"
+)
+
+// comparison compares regions at their common vector. Under load they are never at one vector: each is ahead
+// in its own log. But a record that no entry beyond the common vector names is, in each region, as it was there.
+// So buckets without such a record must be equal, and in the other buckets all other keys.
+type comparison struct {
+	sources  []*source    // that answer
+	round    int          // chooses the bucket that is compared by key although it is being written
+	suspects []Difference // of the comparison before
+}
+
+const (
+	maxCloser      = 4  // buckets of a class that are compared by key: each costs a scan of the class
+	maxDifferences = 20 // that are listed
+)
+
+// all fills in what was compared, and what differs.
+func (c comparison) all(ctx context.Context, a *Agreement) {
+	var rows, compared float64
+	for _, class := range region.Classes() {
+		name, share := class.String(), 1.0
+		if !alike(a.Digests, func(d region.Digest) string { return d.Classes[name].Digest }) {
+			var found []Difference
+			share, found = c.class(ctx, class)
+			switch {
+			case share > 0:
+			case alike(a.Digests, func(d region.Digest) string { return d.Vector }): // no write explains it
+				found = []Difference{{Class: name}}
+			default:
+				a.Skipped = append(a.Skipped, name)
+			}
+			a.Differences = append(a.Differences, found...)
+		}
+		most := 0.0
+		for _, d := range a.Digests {
+			most = max(most, float64(d.Classes[name].Rows))
+		}
+		rows, compared = rows+most, compared+share*most
+	}
+	a.Differences = a.Differences[:min(len(a.Differences), maxDifferences)]
+	if a.Compared = 1; rows > 0 {
+		a.Compared = compared / rows
+	}
+}
+
+// class compares the buckets of a class, and returns the share of them that it could.
+func (c comparison) class(ctx context.Context, class region.Class) (share float64, found []Difference) {
+	differing, busy, ok := c.buckets(ctx, class)
+	if !ok {
+		return 0, nil
+	}
+	closer := slices.Concat(differing, c.choose(class, busy))
+	skipped := len(busy)
+	for _, bucket := range closer[:min(len(closer), maxCloser)] {
+		keys, ok := c.keys(ctx, class, bucket)
+		if ok && slices.Contains(busy, bucket) {
+			skipped--
+		}
+		found = append(found, keys...)
+	}
+	if len(differing) > 0 && len(found) == 0 {
+		found = []Difference{{Class: class.String()}}
+	}
+	return 1 - float64(skipped)/region.DigestBuckets, found
+}
+
+// buckets returns those that differ although nobody writes to them, and those that differ and are being written.
+func (c comparison) buckets(ctx context.Context, class region.Class) (differing, busy []int, ok bool) {
+	name := class.String()
+	digests, written, ok := c.look(ctx, class, "?class="+name)
+	if !ok || slices.ContainsFunc(digests, func(d region.Digest) bool { return len(d.Classes[name].Buckets) != region.DigestBuckets }) {
+		return nil, nil, false
+	}
+	var touched [region.DigestBuckets]bool
+	for key := range written {
+		touched[region.DigestBucket(key)] = true
+	}
+	for b := range region.DigestBuckets {
+		switch {
+		case alike(digests, func(d region.Digest) string { return d.Classes[name].Buckets[b] }):
+		case touched[b]:
+			busy = append(busy, b)
+		default:
+			differing = append(differing, b)
+		}
+	}
+	return differing, busy, true
+}
+
+// choose returns the busy buckets that had a difference, and another one in each round: a key that is
+// written all the time must not hide its neighbours.
+func (c comparison) choose(class region.Class, busy []int) (chosen []int) {
+	for i, b := range busy {
+		suspect := slices.ContainsFunc(c.suspects, func(d Difference) bool { return d.Class == class.String() && region.DigestBucket(d.Key) == b })
+		if suspect || i == c.round%len(busy) {
+			chosen = append(chosen, b)
+		}
+	}
+	return chosen
+}
+
+// keys returns the records of a bucket that differ although nobody writes to them.
+func (c comparison) keys(ctx context.Context, class region.Class, bucket int) (found []Difference, ok bool) {
+	name := class.String()
+	digests, written, ok := c.look(ctx, class, fmt.Sprintf("?class=%s&bucket=%d", name, bucket))
+	if !ok {
+		return nil, false
+	}
+	keys := map[string]string{}
+	for _, d := range digests {
+		maps.Copy(keys, d.Classes[name].Keys)
+	}
+	for _, key := range slices.Sorted(maps.Keys(keys)) {
+		if !written[key] && !alike(digests, func(d region.Digest) string { return d.Classes[name].Keys[key] }) {
+			found = append(found, Difference{name, key})
+		}
+	}
+	return found, true
+}
+
+// look asks all regions for a digest at once, and finds the keys that are written beyond their common vector.
+func (c comparison) look(ctx context.Context, class region.Class, query string) (digests []region.Digest, written map[string]bool, ok bool) {
+	answers := make([]*region.Digest, len(c.sources))
+	var asking sync.WaitGroup
+	for i, s := range c.sources {
+		asking.Go(func() { answers[i] = s.digest(ctx, query) })
+	}
+	asking.Wait()
+	if slices.Contains(answers, nil) {
+		return nil, nil, false
+	}
+	for _, d := range answers {
+		digests = append(digests, *d)
+	}
+	written, err := writtenBetween(ctx, c.sources, digests, class)
+	return digests, written, err == nil
+}
+
+func alike(digests []region.Digest, part func(region.Digest) string) bool {
+	return !slices.ContainsFunc(digests, func(d region.Digest) bool { return part(d) != part(digests[0]) })
+}

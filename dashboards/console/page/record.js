@@ -1,0 +1,88 @@
+// One record as each region has it at this moment, its lost writes, and a form that edits it in a region.
+import { attribute, busy, colour, element, find, redraw, text } from './dom.js'
+import { milliseconds, shorten } from './format.js'
+import { classes, shown } from './classes.js'
+import { lostWrite } from './conflicts.js'
+import * as api from './api.js'
+
+const longest = 4000 // letters of a value that are shown
+const mostTold = 8 // lost writes in a snapshot: with so many, others may be left out
+
+export class Record {
+  constructor(world, changed) {
+    this.world = world
+    this.changed = changed
+    this.root = find('#record')
+    this.said = find('#record .said')
+    this.input = find('#record textarea')
+    this.where = find('#record select')
+    this.where.append(...world.regions.map(r => element('option', {}, r)))
+    this.copies = world.regions.map(() => element('pre', { tabindex: 0 }))
+    find('#record .copies').append(...world.regions.map((r, i) => element('div', { class: `copy c${colour(world, r)}` }, element('b', {}, r), this.copies[i])))
+    this.refresh = api.poll(this.root, 1000, () => this.read(), error => text(this.said, error.message))
+  }
+
+  open(kind, key) {
+    const of = classes[kind]
+    this.opened = { kind, key, unfilled: of.filled, unsearched: true }
+    this.root.hidden = false
+    find('#records .invitation').hidden = true
+    find('#record h3').replaceChildren(element('small', {}, `${kind} `), element('code', {}, key))
+    text(find('#record .rule'), `Of concurrent writes, ${of.rule}.`)
+    text(find('#record .input span'), of.input)
+    for (const e of [this.said, find('#record .state'), ...this.copies]) text(e, '')
+    redraw(find('#record .losses'), null, () => [])
+    this.input.value = of.example ?? ''
+    this.input.rows = of.filled ? 4 : 1
+    find('#record .edits').replaceChildren(...of.edits.map(edit => this.button(kind, key, ...edit)))
+    this.refresh()
+  }
+
+  // button makes an edit. One that deletes wants a second click.
+  button(kind, key, label, op, members) {
+    const button = element('button', { type: 'button', 'data-op': op }, label)
+    button.addEventListener('blur', () => text(button, label))
+    button.addEventListener('click', () => {
+      if (!members && button.textContent === label) return text(button, `${label} in all regions?`)
+      text(button, label)
+      busy(button, this.said, async () => {
+        const reply = await api.write(this.where.value, { op: `${kind}.${op}`, key, ...members?.(this.input.value) })
+        this.refresh()
+        this.changed()
+        return api.succeeded(reply) ? `${reply.region} has committed it in ${milliseconds(reply.seconds)}.` : reply.answer.detail
+      })
+    })
+    return button
+  }
+
+  async read() {
+    const opened = this.opened
+    if (!opened) return
+    const replies = await api.read(opened.kind, opened.key)
+    if (opened !== this.opened) return
+    const values = replies.map(r => shown(opened.kind, r, 1))
+    values.forEach((value, i) => text(this.copies[i], shorten(value, longest)))
+    this.compare(values.filter((_, i) => [200, 404].includes(replies[i].status)), values.length)
+    const first = replies.findIndex(api.succeeded)
+    if (opened.unfilled && !this.input.value && first >= 0) this.input.value = values[first]
+    opened.unfilled = false
+    if (opened.unsearched) await this.search(opened)
+  }
+
+  compare(values, regions) {
+    const same = new Set(values).size === 1, who = values.length === regions ? 'all regions' : 'those that answer'
+    text(find('#record .state'), values.length < 2 ? '' : same ? `= the same in ${who}` : '≠ regions differ at this moment')
+    attribute(find('#record .state'), 'data-state', same ? 'same' : 'late')
+  }
+
+  async search(opened) {
+    opened.unsearched = false
+    const lost = (await api.lost(opened.kind, opened.key)).slice(0, 3)
+    if (opened === this.opened) redraw(find('#record .losses'), lost, () => lost.map(c => lostWrite(this.world, c, this.said)))
+  }
+
+  show({ conflicts }) {
+    const opened = this.opened
+    if (opened && (conflicts.length >= mostTold || conflicts.some(c => c.class === opened.kind && c.key === opened.key))) opened.unsearched = true
+  }
+}

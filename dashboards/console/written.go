@@ -1,0 +1,91 @@
+package console
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/request"
+	"github.com/pangea-db/pangea/region"
+)
+
+// maxBetween is the most entries of a log by which regions may differ, and still be compared.
+const maxBetween = 5000
+
+// writtenBetween returns the keys of a class in the entries that some of the digests include, and not all. It reads each
+// log from the source that has applied most of it.
+func writtenBetween(ctx context.Context, sources []*source, digests []region.Digest, class region.Class) (map[string]bool, error) {
+	vectors, all := make([]crdt.Vector, len(digests)), crdt.Vector{}
+	for i, d := range digests {
+		var err error
+		if vectors[i], err = crdt.ParseVector(d.Vector); err != nil {
+			return nil, err
+		}
+		all.Join(vectors[i])
+	}
+	keys := map[string]bool{}
+	for log, last := range all {
+		common := last
+		for _, v := range vectors {
+			common = min(common, v[log])
+		}
+		ahead := sources[slices.IndexFunc(vectors, func(v crdt.Vector) bool { return v[log] == last })]
+		entries, err := ahead.entries(ctx, log, common, last)
+		if err != nil {
+			return nil, err
+		}
+		if err := addKeys(keys, entries, class); err != nil {
+			return nil, err
+		}
+	}
+	return keys, nil
+}
+
+func addKeys(keys map[string]bool, entries []*region.Entry, class region.Class) error {
+	for _, e := range entries {
+		for _, event := range e.Events {
+			switch event.Class() {
+			case class:
+				keys[event.Key] = true
+			case region.Erasures:
+				return errors.New("the step of an erasure does not name its records")
+			}
+		}
+	}
+	return nil
+}
+
+// entries reads the entries of a log after one, up to last. It fails unless one page has them all.
+func (s *source) entries(ctx context.Context, log crdt.Origin, after, last uint64) (entries []*region.Entry, err error) {
+	if after == last {
+		return nil, nil
+	}
+	if last-after > maxBetween {
+		return nil, fmt.Errorf("regions differ by %d entries of %s", last-after, log)
+	}
+	path := fmt.Sprintf("/log/%s?from=%d.%d", log.Region, log.Epoch, after+1)
+	resp, body, err := request.Request{Method: http.MethodGet, Path: path}.Send(ctx, s.client, "http://"+s.region.HTTP)
+	if err != nil {
+		return nil, err
+	}
+	if resp.StatusCode != http.StatusOK {
+		return nil, fmt.Errorf("%s answered %s", path, resp.Status)
+	}
+	for page := bufio.NewReader(bytes.NewReader(body)); after < last; after++ {
+		payload, err := region.ReadFrame(page)
+		if err != nil {
+			return nil, err
+		}
+		e, err := region.Decode(payload)
+		if err != nil {
+			return nil, err
+		}
+		entries = append(entries, e)
+	}
+	return entries, nil
+}

@@ -1,0 +1,147 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"crypto/pbkdf2"
+	"crypto/rand"
+	"crypto/sha256"
+	"crypto/subtle"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/pangea-db/pangea/client"
+)
+
+var (
+	validName  = regexp.MustCompile(`^[a-z0-9]{2,20}$`)
+	validEmail = regexp.MustCompile(`^[!-?A-~]{1,64}@[a-z0-9.-]{1,100}$`)
+	validLogin = regexp.MustCompile(`^(person/[A-Z2-7]{26}/)[A-Z2-7]{26}$`)
+	errNobody  = refusal("Nobody has that name.")
+)
+
+func signUp(ctx context.Context, v *visit) (any, error) {
+	name, email := strings.ToLower(v.form("name")), strings.ToLower(v.form("email"))
+	if !validName.MatchString(name) || !validEmail.MatchString(email) || len(v.form("password")) < 8 {
+		return nil, refusal("Give a name of 2 to 20 letters or digits, an e-mail address, and a password of 8 or more characters.")
+	}
+	me := "person/" + rand.Text() + "/"
+	var b client.Batch
+	b.Claim("name/"+name, me)
+	b.Claim("email/"+email, me)
+	b.PatchPrefs("account/"+me, object{"name": name, "email": email})
+	b.PutProfile(me+"password", hash(v.form("password"), me))
+	_, err := v.Atomic(ctx, &b)
+	if line, ok := errors.AsType[*client.LineError](err); ok && errors.Is(err, client.ErrTaken) {
+		return nil, refusal(fmt.Sprintf("That %s is taken.", []string{"name", "e-mail address"}[line.Line-1]))
+	} else if ok {
+		return nil, line.Err // without its key: a log would keep the address
+	} else if err != nil {
+		return nil, err
+	}
+	return say("Welcome, %s.", name), v.beginLogin(ctx, me)
+}
+
+func hash(password, salt string) []byte {
+	key, _ := pbkdf2.Key(sha256.New, password, []byte(salt), 600_000, 32) // it fails only for other sizes
+	return key
+}
+
+func logIn(ctx context.Context, v *visit) (any, error) {
+	var stored []byte
+	me, err := v.find(ctx, strings.ToLower(v.form("name")))
+	if err == nil {
+		err = v.Profile(ctx, me+"password", &stored)
+	}
+	if errors.Is(err, errNobody) || err == nil && subtle.ConstantTimeCompare(stored, hash(v.form("password"), me)) == 0 {
+		return nil, refusal("The name or the password is wrong.")
+	} else if err != nil {
+		return nil, err
+	}
+	return say("Welcome back."), v.beginLogin(ctx, me)
+}
+
+// loginKey names the record of a login. Who reads the database does not learn the cookie.
+func loginKey(me, cookie string) string {
+	return fmt.Sprintf("%slogin/%x", me, sha256.Sum256([]byte(cookie)))
+}
+
+func (v *visit) beginLogin(ctx context.Context, me string) error {
+	cookie := me + rand.Text()
+	v.setCookie("login", cookie)
+	return v.PutProfile(ctx, loginKey(me, cookie), v.Name, client.Until(time.Now().Add(v.login)))
+}
+
+func logOut(ctx context.Context, v *visit) (any, error) {
+	v.setCookie("login", "") // a region that is cut off still has the record
+	return say("Goodbye."), v.Delete(ctx, client.ClassProfile, loginKey(v.me, v.cookie("login")))
+}
+
+// admit goes on with what the visitor has seen, in whichever region, and finds out who is logged in.
+func (s *shop) admit(ctx context.Context, w http.ResponseWriter, r *http.Request) (v *visit, err error) {
+	v = &visit{shop: s, w: w, r: r}
+	login := validLogin.FindStringSubmatch(v.cookie("login"))
+	if v.Session, err = s.db.Session(v.cookie("seen")); err != nil || login == nil {
+		v.Session, err = s.db.Session("")
+		return v, err
+	}
+	key := loginKey(login[1], login[0])
+	brief, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	if err = v.Profile(brief, key, new(string)); err != nil && !errors.Is(err, client.ErrNotFound) {
+		v.Forget() // this region lacks what the visitor has seen elsewhere: show less, and say so
+		w.Header().Set("Shop-Behind", "true")
+		err = v.Profile(ctx, key, new(string))
+	}
+	if err == nil {
+		v.me = login[1]
+	}
+	return v, unless(err, client.ErrNotFound)
+}
+
+// customer admits only those who are logged in.
+func customer(do action) action {
+	return func(ctx context.Context, v *visit) (any, error) {
+		if v.me == "" {
+			return nil, refusal("Please log in.")
+		}
+		return do(ctx, v)
+	}
+}
+
+func edit(ctx context.Context, v *visit) (any, error) {
+	return say("Saved."), v.PatchPrefs(ctx, "account/"+v.me, object{"about": fmt.Sprintf("%.100s", v.form("about"))}, client.IfExists())
+}
+
+// erase takes the account and all under the person's prefix, logins too, and frees both names. Sales stay: they name nobody.
+func erase(ctx context.Context, v *visit) (any, error) {
+	_, err := logOut(ctx, v)
+	id, failed := v.db.Erase(ctx, client.Subject{Prefixes: []string{v.me}, Keys: []string{"account/" + v.me}})
+	return object{"message": "We are erasing your data.", "erasure": id}, cmp.Or(err, unless(failed, client.ErrNotAcknowledged))
+}
+
+func showErasure(ctx context.Context, v *visit) (any, error) { return v.db.Erasure(ctx, v.form("id")) }
+
+func (v *visit) cookie(name string) (value string) {
+	if c, err := v.r.Cookie(name); err == nil {
+		value, _ = url.QueryUnescape(c.Value)
+	}
+	return value
+}
+
+func (v *visit) setCookie(name, value string) {
+	http.SetCookie(v.w, &http.Cookie{Name: name, Value: url.QueryEscape(value), Path: "/", HttpOnly: true, SameSite: http.SameSiteLaxMode})
+}
+
+// unless returns err, unless that is harmless.
+func unless(err, harmless error) error {
+	if errors.Is(err, harmless) {
+		return nil
+	}
+	return err
+}

@@ -1,0 +1,128 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/pangea-db/pangea/client"
+)
+
+// catalog has the price of each item in dollars, and how many pieces each region gets.
+var catalog = map[string]struct{ price, pieces int64 }{"bike": {640, 1}, "lamp": {45, 10}, "teapot": {28, 20}}
+
+// cart has the pieces of each item, and under "number" the time of its last change, which names the order.
+type cart map[string]int64
+
+type line struct {
+	Item   string `json:"item"`
+	Pieces int64  `json:"pieces"`
+	Amount int64  `json:"amount"`
+}
+
+func (c cart) lines() (lines []line) {
+	for _, item := range slices.Sorted(maps.Keys(catalog)) {
+		if n := c[item]; n > 0 {
+			lines = append(lines, line{item, n, n * catalog[item].price})
+		}
+	}
+	return lines
+}
+
+// fillShelf adds this region's pieces. The claim lets that happen once, however often the shop starts.
+func (s *shop) fillShelf(ctx context.Context) error {
+	var b client.Batch
+	b.Claim("shelf/"+s.Name, rand.Text())
+	for item, c := range catalog {
+		b.AddStock("item/"+item, c.pieces)
+	}
+	_, err := s.db.Atomic(ctx, &b)
+	return unless(err, client.ErrTaken)
+}
+
+func showShelf(ctx context.Context, v *visit) (any, error) {
+	shelf := object{}
+	for r, err := range v.List(ctx, client.ClassStock, client.Range{Prefix: "item/"}) {
+		if err != nil {
+			return nil, err
+		}
+		item := strings.TrimPrefix(r.Key, "item/")
+		shelf[item] = object{"price": catalog[item].price, "left": r.Left, "here": r.Here}
+	}
+	return shelf, nil
+}
+
+func fillCart(ctx context.Context, v *visit) (any, error) {
+	item := v.form("item")
+	pieces, err := strconv.ParseUint(v.form("pieces"), 10, 8)
+	if _, sold := catalog[item]; !sold || err != nil {
+		return nil, refusal("Choose 0 to 255 pieces of an item on the shelf.")
+	}
+	return say("Your cart is saved."), v.PatchPrefs(ctx, v.me+"cart", cart{item: int64(pieces), "number": time.Now().UnixMilli()})
+}
+
+func checkOut(ctx context.Context, v *visit) (any, error) {
+	var c cart
+	if err := unless(v.Prefs(ctx, v.me+"cart", &c), client.ErrNotFound); err != nil || c.lines() == nil {
+		return nil, cmp.Or[error](err, refusal("Your cart is empty."))
+	}
+	order := fmt.Sprint(v.me, "order/", c["number"])
+	b := v.orderOf(c, order)
+	b.Claim(order, rand.Text()) // once in the world, also if the button is pressed in two regions
+	brief, cancel := context.WithTimeout(ctx, 3*time.Second)
+	defer cancel()
+	_, err := v.Atomic(brief, b)
+	if err != nil && !errors.Is(err, client.ErrTaken) && !errors.Is(err, client.ErrSoldOut) {
+		if now := (cart{}); v.Prefs(ctx, v.me+"cart", &now) == nil && !maps.Equal(now, c) {
+			return nil, refusal("Your cart has changed meanwhile. Please look at it again.")
+		}
+		_, err = v.Atomic(ctx, v.orderOf(c, order)) // cut off, a region can claim nothing, but sells its own pieces
+	}
+	switch {
+	case errors.Is(err, client.ErrSoldOut):
+		return nil, refusal("Sorry, too few are left.")
+	case errors.Is(err, client.ErrRightsAway):
+		return nil, refusal("The rest is in a region that we cannot reach. Please try later.")
+	}
+	return say("Your order is placed."), unless(unless(err, client.ErrTaken), client.ErrGone) // by this press or another
+}
+
+// orderOf is all that an order writes. It needs the cart and deletes it, so it happens once in a region.
+func (v *visit) orderOf(c cart, order string) *client.Batch {
+	var b client.Batch
+	b.Next(client.IfExists()).Delete(client.ClassPrefs, v.me+"cart")
+	for _, l := range c.lines() {
+		b.TakeStock("item/"+l.Item, l.Pieces)
+	}
+	b.PutProfile(order+"/"+v.Name, c.lines())
+	b.PutProfile("sale/"+rand.Text(), c.lines())
+	return &b
+}
+
+// monthly sums the sales of a month, and names the regions of which some may be missing. One statement is of one moment.
+const monthly = `
+with month as (select day at time zone 'UTC' as begins, (day + interval '1 month') at time zone 'UTC' as ends
+               from cast($1 || '-01' as timestamp) day),
+sold as (select item, sum(pieces) as pieces, sum(amount) as amount
+         from month, report.profile, jsonb_to_recordset(value) as line(item text, pieces int, amount int)
+         where key like 'sale/%' and not hidden and written_at >= begins and written_at < ends group by item)
+select json_build_object(
+  'sold', array(select to_json(sold) from sold order by item),
+  'missing', array(select to_json(complete) from month, report.complete where until < least(ends, now() - interval '15 s') order by region))`
+
+func report(_ context.Context, v *visit) (any, error) {
+	if month, err := time.Parse("2006-01", v.form("month")); err != nil || month.Year() < 1970 {
+		return nil, refusal("Give a month such as 2026-12.")
+	}
+	var answer []byte
+	err := v.reports.QueryRowContext(v.r.Context(), monthly, v.form("month")).Scan(&answer)
+	return json.RawMessage(answer), err
+}

@@ -1,0 +1,121 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"embed"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log"
+	"net/http"
+	"time"
+
+	_ "github.com/lib/pq"
+
+	"github.com/pangea-db/pangea/client"
+)
+
+//go:embed index.html shop.css shop.js
+var page embed.FS
+
+// shop is the application in one region. All that it knows is in Pangea.
+type shop struct {
+	region
+	world   *world
+	db      *client.Client
+	reports *sql.DB
+	login   time.Duration
+}
+
+func open(ctx context.Context, w *world, r region, login time.Duration) (*shop, error) {
+	db, err := client.New(client.Config{Addresses: []string{"http://" + r.pangea}})
+	reports, failed := sql.Open("postgres", "postgres://report@"+r.postgres+"/pangea?sslmode=disable")
+	if err = cmp.Or(err, failed); err != nil {
+		return nil, err
+	}
+	reports.SetMaxOpenConns(4)
+	s := &shop{r, w, db, reports, login}
+	return s, s.fillShelf(ctx)
+}
+
+func (s *shop) routes() http.Handler {
+	mux := http.NewServeMux()
+	mux.Handle("GET /", http.FileServerFS(page))
+	mux.HandleFunc("GET /live", s.live)
+	for pattern, do := range map[string]action{
+		"POST /signup": signUp, "POST /login": logIn, "POST /logout": customer(logOut), "POST /account": customer(edit),
+		"GET /shelf": showShelf, "POST /cart": customer(fillCart), "POST /checkout": customer(checkOut),
+		"GET /me": showMe, "GET /people": showPeople, "POST /follow": customer(relate), "POST /block": customer(relate),
+		"GET /admin/report": report, "GET /admin/accounts": showPeople, // a real shop admits only its staff here
+		"POST /erase": customer(erase), "GET /erasure": showErasure, "GET /world": showWorld, "POST /world": flip,
+	} {
+		mux.Handle(pattern, s.serve(do))
+	}
+	return http.MaxBytesHandler(http.NewCrossOriginProtection().Handler(mux), 4<<10)
+}
+
+// An action returns what is answered as JSON. An error of the type refusal is for the visitor to read.
+type (
+	action  func(context.Context, *visit) (any, error)
+	object  = map[string]any
+	refusal string
+)
+
+func (r refusal) Error() string { return string(r) }
+
+func say(format string, args ...any) object { return object{"message": fmt.Sprintf(format, args...)} }
+
+// visit is one request, with the visitor's session of Pangea.
+type visit struct {
+	*shop
+	*client.Session
+	w  http.ResponseWriter
+	r  *http.Request
+	me string // the prefix of the visitor's keys, "person/ID/"; "" unless logged in
+}
+
+func (v *visit) form(name string) string { return v.r.FormValue(name) }
+
+func (v *visit) own(class client.Class, name string) client.Ref {
+	return client.Ref{Class: class, Key: v.me + name}
+}
+
+func (s *shop) serve(do action) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		ctx := context.WithoutCancel(r.Context()) // who closes the page stops no action half-way; each call ends after 10 s
+		var answer any
+		v, err := s.admit(ctx, w, r)
+		if err == nil {
+			answer, err = do(ctx, v)
+			v.setCookie("seen", v.Seen())
+		}
+		w.Header().Set("Content-Type", "application/json")
+		if why, ok := errors.AsType[refusal](err); ok {
+			w.WriteHeader(http.StatusConflict)
+			answer = say("%s", why)
+		} else if err != nil {
+			log.Printf("%s in %s: %q", r.Pattern, s.Name, err)
+			w.WriteHeader(http.StatusServiceUnavailable)
+			answer = say("We cannot confirm that right now. Please look again in a moment.")
+		}
+		_ = json.NewEncoder(w).Encode(answer)
+	}
+}
+
+// live tells a page when to read again: at the start, and when the shelf, an account or the visitor's own records change.
+func (s *shop) live(w http.ResponseWriter, r *http.Request) {
+	w.Header().Set("Content-Type", "text/event-stream") // after any other answer a browser does not connect again
+	v, err := s.admit(r.Context(), w, r)
+	if err != nil {
+		return
+	}
+	for change, err := range v.Watch(r.Context(), "item/", "account/", cmp.Or(v.me, "nobody/")) {
+		if err != nil {
+			return // the browser connects again
+		}
+		fmt.Fprintf(w, "data: %q\n\n", change.Key)
+		_ = http.NewResponseController(w).Flush()
+	}
+}

@@ -1,0 +1,30 @@
+package audit
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/pangea-db/pangea/crdt"
+)
+
+// X-Ack: local lets a batch go with the disks of its region, unless it has names and a majority had to store it.
+func TestJudge_ABatchWithNamesSurvivesTheDisks(t *testing.T) {
+	for _, c := range []struct {
+		lines         string
+		witness, lost bool
+	}{
+		{"[tags.add:x]", false, false},
+		{"[tags.add:x handle.put:ann]", false, true},
+		{"[tags.add:x handle.put:ann]", true, false},
+	} {
+		sc, err := trials(strings.Join([]string{"ann us tags batch " + c.lines + " -> us=1", `end tags -> {"tags":[]}`, "books us"}, "\n"))[0].play()
+		if err != nil {
+			t.Fatal(err)
+		}
+		sc.state.Vector, sc.state.Epochs, sc.state.Witness = crdt.Vector{}, map[string]uint32{"us": 2}, c.witness
+		sc.state.Lost = func(crdt.Origin) bool { return true }
+		if report, err := Judge(&sc.history, &sc.state, nil); err != nil || (report.Violated() > 0) != c.lost {
+			t.Errorf("%+v: %v, %+v", c, err, report)
+		}
+	}
+}

@@ -1,0 +1,47 @@
+package audit
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/pangea-db/pangea/gen/history"
+)
+
+// A history's file is refused, or each of its operations is judged.
+func FuzzHistory(f *testing.F) {
+	var states []*State
+	for _, t := range trials(written) {
+		if t.changed > 0 || t.answer != t.story[0].answers[0].answer {
+			continue
+		}
+		sc, err := t.play()
+		if err != nil {
+			f.Fatal(err)
+		}
+		var lines bytes.Buffer
+		for _, r := range sc.history.Records {
+			_ = json.NewEncoder(&lines).Encode(r) // the target would show it
+		}
+		f.Add(uint8(len(states)), lines.Bytes())
+		states = append(states, &sc.state)
+	}
+	head, _ := json.Marshal(history.Header{Format: history.Format})
+	name := filepath.Join(f.TempDir(), history.HistoryFile)
+	f.Fuzz(func(t *testing.T, state uint8, lines []byte) {
+		count := bytes.Count(lines, []byte{'\n'})
+		if err := os.WriteFile(name, fmt.Appendf(nil, "%s\n%s{\"operations\":%d}\n", head, lines, count), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		h, err := history.Read(name)
+		if err != nil {
+			return
+		}
+		if report, err := Judge(h, states[int(state)%len(states)], nil); err == nil && report.Operations != len(h.Records) {
+			t.Errorf("%d of %d operations are judged", report.Operations, len(h.Records))
+		}
+	})
+}

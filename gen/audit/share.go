@@ -1,0 +1,128 @@
+package audit
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+
+	"github.com/pangea-db/pangea/gen/workload"
+)
+
+// share is the lines that batches have for one record, and which batches a region has applied.
+type share struct {
+	lines   []*operation
+	applied map[*joint]bool
+}
+
+// restsOnNames reports whether the record is a name, or an account that batches with names put and delete in turn.
+func (s share) restsOnNames() bool {
+	return slices.ContainsFunc(s.lines, func(o *operation) bool { return o.Class == workload.Handle || o.Kind == workload.Delete })
+}
+
+// judge returns nil if the record shows the lines of the applied batches, and no others.
+func (s share) judge(a *answer) *fault {
+	switch s.lines[0].Class {
+	case workload.Counter:
+		return s.judgeSum(a)
+	case workload.Profile:
+		return s.judgeAccount(a)
+	case workload.Handle:
+		return s.judgeName(a)
+	}
+	return s.judgeMembers(a)
+}
+
+// fault has the applied batches as its proof, the last ones first.
+func (s share) fault(format string, args ...any) *fault {
+	f := &fault{text: fmt.Sprintf(format, args...)}
+	for _, o := range slices.Backward(s.lines) {
+		if s.applied[o.of] {
+			f.proof = append(f.proof, o.of.whole)
+		}
+	}
+	return f
+}
+
+func (s share) judgeSum(a *answer) *fault {
+	var sum int64
+	for _, o := range s.lines {
+		if s.applied[o.of] {
+			sum += o.arg.By
+		}
+	}
+	if got := cmp.Or(string(a.Value), "0"); got != strconv.FormatInt(sum, 10) {
+		return s.fault("%s, and the receipts of batches that add %d", got, sum)
+	}
+	return nil
+}
+
+// judgeMembers is of tags, prefs and texts: each line adds a member of its own.
+func (s share) judgeMembers(a *answer) *fault {
+	views, err := rulesOf(s.lines[0].Class).views(a)
+	if err != nil {
+		return &fault{text: err.Error()}
+	}
+	for _, o := range s.lines {
+		member := cmp.Or(o.arg.Tag, o.arg.Insert)
+		if member == "" {
+			for member = range fields(o.Arg) {
+				break
+			}
+		}
+		switch shown := views[member].set; {
+		case shown && !s.applied[o.of]:
+			return &fault{text: fmt.Sprintf("%q, and not the receipt of its batch", member), proof: []*operation{o.of.whole}}
+		case !shown && s.applied[o.of]:
+			return &fault{text: fmt.Sprintf("no %q, and the receipt of its batch", member), proof: []*operation{o.of.whole}}
+		}
+	}
+	return nil
+}
+
+// judgeAccount: a profile exists if it was put more often than deleted, as names have these take turns. A put with If-Match begins none.
+func (s share) judgeAccount(a *answer) *fault {
+	puts, deletions, changes, written := 0, 0, 0, false
+	for _, o := range s.lines {
+		switch {
+		case !s.applied[o.of]:
+			continue
+		case o.Kind == workload.Delete:
+			deletions++
+		case o.IfMatch:
+			changes++
+		default:
+			puts++
+		}
+		written = written || string(o.Arg) == string(a.Value)
+	}
+	switch exists := len(a.Value) > 0; {
+	case changes > 0 && puts == 0:
+		return s.fault("%s, and the receipt of a batch with If-Match, though there was no such record", a.Value)
+	case exists != (puts > deletions):
+		return s.fault("%s, and the receipts of %d batches that put it and %d that delete it", cmp.Or(string(a.Value), "nothing"), puts, deletions)
+	case exists && !written:
+		return s.fault("%s, and not the receipt of its batch", a.Value)
+	}
+	return nil
+}
+
+// judgeName: batches have given the name to its holder once more than they took it away, and to any other claimant as often. Plain
+// claims have claimants of their own.
+func (s share) judgeName(a *answer) *fault {
+	given := map[string]int{}
+	for _, o := range s.lines {
+		step := 0
+		if s.applied[o.of] {
+			step = map[workload.Kind]int{workload.Claim: 1, workload.Release: -1}[o.Kind]
+		}
+		given[o.arg.Claimant] += step
+	}
+	for _, claimant := range slices.Sorted(maps.Keys(given)) {
+		if n, holds := given[claimant], claimant == a.holder(); holds && n != 1 || !holds && n != 0 {
+			return s.fault("%s, and the receipts of batches that give it to %s %d times more than they take it away", cmp.Or(a.holder(), "nobody"), claimant, n)
+		}
+	}
+	return nil
+}

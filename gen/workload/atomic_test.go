@@ -1,0 +1,53 @@
+package workload
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// Batches have every class, and up to three names. A look shows all that they write, and nothing else writes that, names aside.
+func TestAt_KeepsAtomicBatchesToKeysOfTheirOwn(t *testing.T) {
+	w, err := New(Config{Seed: 1, Keys: 5, Zipf: 1.1, Mix: Mix{1, 1, 1, 1, 1, 1}, Reads: 30, Atomic: 50, Generation: 1000})
+	if err != nil {
+		t.Fatal(err)
+	}
+	ops, claims := map[string]bool{}, map[int]bool{}
+	for i := range uint64(5000) {
+		op := w.At(i)
+		if op.Lines == nil && op.Class != Handle && strings.HasPrefix(op.Key, "b") {
+			t.Fatalf("%v %s is written alone", op.Class, op.Key)
+		}
+		if op.Kind != Batch {
+			continue
+		}
+		claims[bytes.Count(op.Request.Body, []byte("handle.put"))] = true
+		if bytes.Contains(op.Request.Body, []byte("handle.put")) && !op.deed.Orders {
+			t.Fatalf("a router may repeat %s after its names are released", op.Request.Body)
+		}
+		look := Circle(op.Key).Look().Lines
+		for _, l := range op.Lines {
+			class, _, _, err := l.Single()
+			shown := slices.ContainsFunc(look, func(read Line) bool { return read.Class == class.String() && read.Key == l.Key })
+			order := l.Key == op.Key+"-"+l.Claimant
+			if ops[l.Op] = true; err != nil || !shown && !order && l.IfMatch == "" {
+				t.Fatalf("no look shows %+v: %v", l, err)
+			}
+		}
+	}
+	if len(ops) != len(Classes())+2 || len(claims) != 4 { // profiles and names are deleted too
+		t.Errorf("batches have %v, and so many claims: %v", ops, claims)
+	}
+}
+
+func TestAgain_IsOfBatchesThatClaim(t *testing.T) {
+	closes, opens := Deed{Circle: "b", Receipt: "r", By: 1, Closes: "ab"}.Op(), Deed{Circle: "b", Receipt: "r", By: 1, Opens: "ab"}.Op()
+	if _, is := closes.Again(); is {
+		t.Error("a batch that claims nothing is repeated")
+	}
+	again, _ := opens.Again()
+	if want := strings.NewReplacer(`"r"`, `"r-again"`).Replace(string(opens.Request.Body)); string(again.Request.Body) != want {
+		t.Errorf("the repeat is\n%swant\n%s", again.Request.Body, want)
+	}
+}

@@ -1,0 +1,81 @@
+package workload
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"strconv"
+	"strings"
+
+	"github.com/pangea-db/pangea/internal/request"
+)
+
+// Line is a line of an atomic batch, which has an Op, or of POST /read, which has a Class.
+type Line struct {
+	Op       string          `json:"op,omitempty"`
+	Class    string          `json:"class,omitempty"`
+	Key      string          `json:"key"`
+	By       int64           `json:"by,omitempty"`
+	Tag      string          `json:"tag,omitempty"`
+	Value    json.RawMessage `json:"value,omitempty"`
+	Insert   string          `json:"insert,omitempty"`
+	Claimant string          `json:"claimant,omitempty"`
+	IfMatch  string          `json:"if_match,omitempty"`
+}
+
+// Single returns the operation that does alone what the line does, and the body of its request.
+func (l Line) Single() (class Class, kind Kind, arg []byte, err error) {
+	if l.Op == "" {
+		err = class.UnmarshalText([]byte(l.Class))
+		return class, Read, nil, err
+	}
+	name, verb, _ := strings.Cut(l.Op, ".")
+	if err := class.UnmarshalText([]byte(name)); err != nil {
+		return class, kind, nil, err
+	}
+	if class == Handle {
+		verb = map[string]string{"put": "claim", "delete": "release"}[verb]
+	}
+	if err := kind.UnmarshalText([]byte(verb)); err != nil || l.Value != nil {
+		return class, kind, l.Value, err
+	}
+	arg, err = json.Marshal(l)
+	return class, kind, arg, err
+}
+
+// Names reports whether the line claims or releases a name.
+func (l Line) Names() bool { return l.Claimant != "" }
+
+func quoted(text string) json.RawMessage { return strconv.AppendQuote(nil, text) }
+
+// joint returns the operation that sends lines in one request, as a Batch or as a Read.
+func joint(kind Kind, c Circle, lines []Line) Op {
+	var body bytes.Buffer
+	for _, l := range lines {
+		_ = json.NewEncoder(&body).Encode(l) // its Value is JSON
+	}
+	op := Op{Class: Tags, Kind: kind, Key: string(c), Lines: lines, Request: request.Atomic(body.Bytes())}
+	if kind == Read {
+		op.Request = request.ReadTogether(body.Bytes())
+	}
+	return op
+}
+
+// JointAnswer returns the answer to an operation with Lines as one JSON object. That of a batch is its last line, whose vector
+// covers all. That of a read has the member "lines".
+func JointAnswer(kind Kind, status int, body []byte) (int, []byte) {
+	switch {
+	case kind == Read && status == http.StatusNotFound: // an older build lacks the route
+		return http.StatusServiceUnavailable, body
+	case status != http.StatusOK:
+		return status, body
+	}
+	lines := bytes.Split(bytes.TrimSpace(body), []byte{'\n'})
+	if kind == Batch {
+		return status, lines[len(lines)-1]
+	}
+	var first request.Answer
+	_ = json.Unmarshal(lines[0], &first) // the judge reports that it cannot read this
+	return status, fmt.Appendf(nil, `{"lines":[%s],"version_vector":%q}`, bytes.Join(lines, []byte{','}), first.Vector)
+}

@@ -1,0 +1,31 @@
+package httpserver
+
+import (
+	"fmt"
+	"log/slog"
+	"strings"
+)
+
+// withoutQuotes cuts a message of fasthttp before what it quotes of a request: that may have a token.
+func withoutQuotes(message string) string {
+	before, _, _ := strings.Cut(message, `"`)
+	return strings.TrimRight(before, " :=,")
+}
+
+// unquoted is an error of fasthttp for clients and logs.
+type unquoted struct{ error }
+
+func (e unquoted) Error() string { return withoutQuotes(e.error.Error()) }
+func (e unquoted) Unwrap() error { return e.error }
+
+// debugLog implements fasthttp.Logger.
+type debugLog struct{ *slog.Logger }
+
+func (l debugLog) Printf(format string, args ...any) {
+	for i, arg := range args {
+		if err, ok := arg.(error); ok {
+			args[i] = unquoted{err}
+		}
+	}
+	l.Debug(fmt.Sprintf(format, args...))
+}

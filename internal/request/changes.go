@@ -1,0 +1,49 @@
+package request
+
+import (
+	"bufio"
+	"cmp"
+	"io"
+	"iter"
+	"net/http"
+	"net/url"
+	"strings"
+)
+
+// ChangesPath is the route of the feed.
+const ChangesPath = "/changes"
+
+// Changes watches the keys with some prefixes: from an event's id on or, if that is "", from now on.
+func Changes(prefixes []string, after string) Request {
+	query := url.Values{"prefix": prefixes}
+	if after != "" {
+		query.Set("after", after)
+	}
+	return Request{Method: http.MethodGet, Path: ChangesPath + "?" + query.Encode()}
+}
+
+// Event is a server-sent event. A heartbeat has only an ID.
+type Event struct{ Name, ID, Data string }
+
+// Events yields the whole events in r, and then the error that has ended it, which may be io.EOF. A line has up to 64 KiB.
+func Events(r io.Reader) iter.Seq2[Event, error] {
+	return func(yield func(Event, error) bool) {
+		lines, e := bufio.NewScanner(r), Event{}
+		for lines.Scan() {
+			switch field, value, _ := strings.Cut(lines.Text(), ":"); {
+			case len(lines.Bytes()) == 0 && e != Event{}:
+				if !yield(e, nil) {
+					return
+				}
+				e = Event{}
+			case field == "event":
+				e.Name = strings.TrimPrefix(value, " ")
+			case field == "id":
+				e.ID = strings.TrimPrefix(value, " ")
+			case field == "data":
+				e.Data = strings.TrimPrefix(value, " ")
+			}
+		}
+		yield(Event{}, cmp.Or(lines.Err(), io.EOF))
+	}
+}

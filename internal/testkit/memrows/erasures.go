@@ -1,0 +1,77 @@
+package memrows
+
+import (
+	"slices"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/state"
+)
+
+type erasures struct{}
+
+// common leaves out who has finished: a restored region does not count its own word. It sorts the subject, as a join does.
+func (erasures) common(row state.Row) any {
+	return region.Erasure{Stage: row.Erasure.Stage, Subject: row.Erasure.Subject.Join(region.Subject{}), Traces: row.Erasure.Traces}
+}
+
+func (erasures) live(state.Row) []crdt.Origin        { return nil }
+func (erasures) part(state.Row) (region.Field, bool) { return region.Field{}, false }
+
+func (erasures) fill(rows *state.Rows, get getter) {
+	for id, cell := range rows.Erasures {
+		cell.Was = get(id, "").Erasure
+		cell.Now = cell.Was
+	}
+}
+
+func (erasures) changes(rows *state.Rows, put putter) {
+	for id, cell := range rows.Erasures {
+		if now := cell.Now; now != cell.Was {
+			put(id, "", func(r *state.Row) bool { r.Erasure = now; return true })
+		}
+	}
+}
+
+// Erasure returns one; nil if it is not known.
+func (r Rows) Erasure(id string) *region.Erasure {
+	return r[ID{Class: region.Erasures, Key: id}].Erasure
+}
+
+// Class returns the rows of a class in order, hidden ones too.
+func (r Rows) Class(class region.Class) (rows []state.Row) {
+	for id, row := range r {
+		if id.Class == class {
+			rows = append(rows, row)
+		}
+	}
+	slices.SortFunc(rows, compare)
+	return rows
+}
+
+// IsRelease reports whether a row only says that a handle is free.
+func IsRelease(row state.Row) bool { return row.Class == region.Handle && row.Register.Null }
+
+// Within reports whether a text is in one of the spans.
+func Within(spans []region.Span, text string) bool {
+	return slices.ContainsFunc(spans, func(s region.Span) bool { return s.From <= text && text < s.Below })
+}
+
+// Remnants returns all records of a class that are within the spans and have any row, in order.
+func (r Rows) Remnants(class region.Class, spans region.Spans) (found []region.Remnant) {
+	for _, row := range r.Class(class) {
+		claimant := region.HoldingOf(row.Register).Claimant
+		switch {
+		case class == region.Handle && (Within(spans.Names, row.Key) || Within(spans.Claimants, claimant)):
+			found = append(found, region.Remnant{Key: row.Key, Claimant: claimant, Due: !IsRelease(row)})
+		case class != region.Handle && Within(spans.Keys, row.Key):
+			found = append(found, region.Remnant{Key: row.Key, Due: r.due(region.Ref{Class: class, Key: row.Key})})
+		}
+	}
+	return slices.Compact(found)
+}
+
+func (r Rows) due(ref region.Ref) bool {
+	life := r.Life(ref)
+	return life.Empty() || life.Expires() != "" || r.Read([]region.Ref{ref}, 1<<30, nil).Items[0].Exists
+}

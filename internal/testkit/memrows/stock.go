@@ -1,0 +1,43 @@
+package memrows
+
+import (
+	"context"
+	"maps"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/state"
+)
+
+type stocks struct{}
+
+func (stocks) common(row state.Row) any     { return row.Stock }
+func (stocks) live(state.Row) []crdt.Origin { return nil }
+
+func (stocks) part(row state.Row) (region.Field, bool) {
+	return region.Field{Value: row.Stock.String()}, true
+}
+
+func (stocks) fill(rows *state.Rows, get getter) {
+	for key, cell := range rows.Stock {
+		cell.Was = get(key, "").Stock
+		cell.Now = cell.Was
+	}
+}
+
+func (stocks) changes(rows *state.Rows, put putter) {
+	for key, cell := range rows.Stock {
+		if now := cell.Now; !maps.Equal(now, cell.Was) {
+			put(key, "", func(r *state.Row) bool { r.Stock = now; return true })
+		}
+	}
+}
+
+// Stock reads a stock.
+func (read Reader) Stock(ctx context.Context, key string) (crdt.Stock, error) {
+	row, _, err := read.one(ctx, region.Stock, key)
+	return row.Stock, err
+}
+
+// Stock returns a stock.
+func (r Rows) Stock(key string) crdt.Stock { return r[ID{Class: region.Stock, Key: key}].Stock }

@@ -1,0 +1,59 @@
+package simulation
+
+import (
+	"context"
+	"maps"
+	"time"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
+)
+
+// SaveCompleteness implements node.Store. It records the claim for the judge.
+func (d *disk) SaveCompleteness(_ context.Context, c region.Completeness) error {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.down || d.dead || d.tables == nil {
+		return errDown
+	}
+	if d.tables.applied().Covers(c.Applied) {
+		d.claims = append(d.claims, c)
+	}
+	return nil
+}
+
+// complete judges what regions have claimed in report.complete: each claim covers the entries that were stamped before its time, but for
+// those that were lost. A clock that was wrong excuses as much.
+func (w *World) complete() error {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	kept := crdt.Vector{}
+	for _, name := range w.regions() {
+		if t := w.machine(name).database.now(); t != nil {
+			kept.Join(t.applied())
+		}
+	}
+	for m := range maps.Values(w.machines) {
+		m.database.mu.Lock()
+		claims := m.database.claims
+		m.database.mu.Unlock()
+		for _, c := range claims {
+			if missing, at, found := w.uncovered(c, kept); found {
+				return broken("report.complete", "%s has claimed the writes of %s until %s without entry %d of %s, which is of %s",
+					m.name, missing.Origin.Region, c.Until[missing.Origin.Region].Sub(w.begun), missing.Seq, missing.Origin, at.Sub(w.begun))
+			}
+		}
+	}
+	return nil
+}
+
+// uncovered finds an entry that is kept, and that a claim should have had.
+func (w *World) uncovered(c region.Completeness, kept crdt.Vector) (next region.Position, at time.Time, found bool) {
+	for log, last := range kept {
+		next = region.Position{Origin: log, Seq: c.Applied[log] + 1}
+		if at = w.stamped[next]; next.Seq <= last && at.Add(2*w.skewed).Before(c.Until[log.Region]) {
+			return next, at, true
+		}
+	}
+	return next, at, false
+}

@@ -1,0 +1,101 @@
+package simulation
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/gen/history"
+	"github.com/pangea-db/pangea/gen/measure"
+	"github.com/pangea-db/pangea/gen/workload"
+	"github.com/pangea-db/pangea/region"
+)
+
+// parseDeed reads "CIRCLE RECEIPT [opens=USER] [closes=USER] [edits] [doomed]": see workload.Deed.
+func parseDeed(words []string) workload.Op {
+	d := workload.Deed{Circle: workload.Circle(words[0]), Receipt: words[1]}
+	for _, letter := range []byte(d.Receipt) {
+		d.By = 1 + (d.By*31+int64(letter))%1000
+	}
+	for _, word := range words[2:] {
+		switch option, user, _ := strings.Cut(word, "="); option {
+		case "opens":
+			d.Opens = user
+		case "closes":
+			d.Closes = user
+		case "edits":
+			d.Edits = true
+		case "doomed":
+			d.Doomed = true
+		default:
+			panic("a batch has no option " + word)
+		}
+	}
+	return d.Op()
+}
+
+// join makes the question one of several lines.
+func (q *question) join(op workload.Op) {
+	q.class, q.kind, q.key, q.request, q.joint = op.Class, op.Kind, op.Key, op.Request, op
+}
+
+// repeat has a client send a batch that claims names to the next region, if it was not answered.
+func (w *World) repeat(c *client, r *history.Record, q question) {
+	again, is := q.joint.Again()
+	if !is || r.Outcome != measure.Unanswered {
+		return
+	}
+	var regions []string
+	w.do(func() { regions = w.regions() })
+	q.join(again)
+	q.patience = patience
+	w.send(c, regions[(slices.Index(regions, r.At)+1)%len(regions)], q)
+}
+
+// hasNames reports whether a record is of a batch that claims or releases names.
+func hasNames(r *history.Record) bool { return slices.ContainsFunc(r.Lines, workload.Line.Names) }
+
+// settled reads the names of all batches from their owners: none stays reserved, unless a region is lost for good and not given up.
+func (w *World) settled() error {
+	at := w.regions()[0]
+	if len(w.regions()) < len(topologyOf(w.last).Regions) || w.tooFew(at) {
+		return nil
+	}
+	asked := map[string]bool{}
+	for _, r := range slices.Clone(w.record.records) {
+		for _, l := range r.Lines {
+			if !l.Names() || asked[l.Key] {
+				continue
+			}
+			asked[l.Key] = true
+			if err := w.served("last", at, "read handle "+l.Key); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// decision names one about a handle.
+type decision struct {
+	name  string
+	stamp crdt.Stamp
+}
+
+// stepsOf returns which steps of batches with names a region's own entry takes: "reserves" as an owner, and as the region of a batch
+// "gives" for its commit and "yields" for a reservation that it gives up.
+func (w *World) stepsOf(e *region.Entry) (taken []string) {
+	settles := "yields"
+	if slices.ContainsFunc(e.Events, func(ev region.Event) bool { return ev.Kind == region.TagAdd }) {
+		settles = "gives"
+	}
+	for _, ev := range e.Events {
+		switch {
+		case ev.Kind == region.HandleReserve:
+			taken, w.lent[decision{ev.Key, ev.Stamp + 1}] = append(taken, "reserves"), true
+		case ev.Kind == region.HandleSet && w.lent[decision{ev.Key, ev.Stamp}]:
+			taken = append(taken, settles)
+		}
+	}
+	return taken
+}

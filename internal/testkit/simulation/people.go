@@ -1,0 +1,230 @@
+package simulation
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/pangea-db/pangea/internal/request"
+	"github.com/pangea-db/pangea/internal/testkit/memrows"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/state"
+	"github.com/pangea-db/pangea/region/store"
+)
+
+// person has records and names under a prefix, and may be erased once. They are in no history: the simulation searches the disks.
+type person struct {
+	name    string
+	ordered bool
+	id      string          // of the erasure, once a region has committed it
+	writes  int             // so far
+	closing bool            // a region has finished deleting: what is written from now on may stay
+	aged    map[string]bool // regions that have finished aging, and whether they still have the disks with which they did
+	anew    []string        // fields that were acknowledged after the deletion
+}
+
+// secret is in all that must go.
+func (p *person) secret() string { return p.name + "-secret" }
+
+func (w *World) person(name string) *person {
+	if w.people[name] == nil {
+		w.people[name] = &person{name: name, aged: map[string]bool{}}
+	}
+	return w.people[name]
+}
+
+// tell has a region write something about a person: to a record of a class, or a name that it claims, releases, or claims in a batch.
+func (w *World) tell(words []string) {
+	at, p, what := words[0], w.person(words[1]), words[2]
+	p.writes++
+	if p.closing {
+		w.resume(at, p)
+		return
+	}
+	key, value := p.name+"/"+p.secret(), fmt.Sprint(p.secret(), p.writes)
+	name := fmt.Sprint(p.secret(), p.writes%3)
+	ask := map[string]request.Request{
+		"profile": request.PutProfile(key, fmt.Appendf(nil, "%q", value)),
+		"prefs":   request.PatchPrefs(p.name+"/plain", fmt.Appendf(nil, `{"f":%q,%[1]q:1}`, value)),
+		"unset":   request.PatchPrefs(key, fmt.Appendf(nil, `{"f":1,%q:null}`, value)),
+		"counter": request.Add(key, 1),
+		"tags":    request.AddTag(key, value),
+		"text":    {Method: "POST", Path: "/text/" + url.PathEscape(key) + "/splice", Body: fmt.Appendf(nil, `{"insert":%q}`, value)},
+		"delete":  request.Delete([]string{"profile", "counter", "tags", "text"}[p.writes%4], key),
+		"cart":    request.PutProfile("cart:"+p.secret(), []byte("1")),
+		"claim":   request.Claim(name, p.name),
+		"release": request.Release(name, p.name),
+		"batch":   {Method: "POST", Path: "/batch?atomic=true", Body: fmt.Appendf(nil, `{"op":"handle.put","key":%q,"claimant":"x"}`, key)},
+	}[what]
+	if p.writes%4 == 0 && (what == "profile" || what == "tags") {
+		ask.Expires = w.begun.Add(9000 * time.Hour).UTC().Format(time.RFC3339)
+	}
+	w.record.running.Go(func() { w.call(at, ask) })
+}
+
+// resume writes to a person's record again. If the region knows that the deletion is over, the write must stay.
+func (w *World) resume(at string, p *person) {
+	t, field := w.machine(at).database.now(), fmt.Sprint("anew", p.writes)
+	if t == nil || t.rows.Erasure(p.id) == nil || t.rows.Erasure(p.id).In(region.Deleting) {
+		return
+	}
+	ask := request.PatchPrefs(p.name+"/plain", fmt.Appendf(nil, `{%q:1}`, field))
+	ask.Ack = "peer"
+	w.record.running.Go(func() {
+		if w.call(at, ask) == 200 {
+			w.do(func() { p.anew = append(p.anew, field) })
+		}
+	})
+}
+
+// erase has a region order the erasure of a person.
+func (w *World) erase(words []string) {
+	p := w.person(words[1])
+	if p.ordered {
+		return
+	}
+	p.ordered = true
+	body, _ := json.Marshal(region.Subject{Prefixes: []string{p.name + "/"}, Keys: []string{"cart:" + p.secret()}})
+	w.record.running.Go(func() {
+		for begun := time.Now(); time.Since(begun) < patience; time.Sleep(time.Second) {
+			if status := w.call(words[0], request.Request{Method: "POST", Path: "/erasures", Body: body}); status != 503 {
+				return
+			}
+		}
+	})
+}
+
+// call sends a request that is in no history, and returns the status of its answer; 0 if there is none.
+func (w *World) call(at string, ask request.Request) (status int) {
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	defer cancel()
+	resp, body, err := ask.Send(ctx, w.via(at), "http://"+at)
+	if err == nil {
+		status = resp.StatusCode
+	}
+	w.logger.Info("answer", "region", at, "ask", ask.Method+" "+ask.Path+" "+string(ask.Body), "status", status, "answer", string(body), "err", err)
+	return status
+}
+
+// follow notes the steps of erasures in a region's entry, and returns them as events for traps. At the last step no region may have
+// the person (I17), unless it got older disks after it had finished.
+func (w *World) follow(name string, c *store.Commit) (events []string) {
+	for _, ev := range c.Entry.Events {
+		if ev.Erasure == nil {
+			continue
+		}
+		if len(ev.Erasure.Prefixes) > 0 {
+			w.person(strings.TrimSuffix(ev.Erasure.Prefixes[0], "/")).id = ev.Key
+		}
+		events = append(events, "erases")
+		for _, p := range w.people {
+			if p.id == ev.Key {
+				w.stepOf(p, name, ev.Erasure)
+			}
+		}
+	}
+	return events
+}
+
+func (w *World) stepOf(p *person, name string, step *region.Erasure) {
+	p.closing = p.closing || len(step.Finished) > 0
+	if step.In(region.Aging) && len(step.Finished) > 0 {
+		p.aged[name] = true
+	}
+	if !step.In(region.Erased) {
+		return
+	}
+	for _, other := range w.machines[name].topology.Names() {
+		same, finished := p.aged[other]
+		if where := w.machine(other).has(p); where != "" && (same || !finished) && !w.givenUp(other) && w.broken == nil {
+			w.broken = broken("I17", "%s says that %s is erased, and %s has %s", name, p.name, other, where)
+		}
+	}
+}
+
+// has says where the disks of a machine have a person; "" if they do not.
+func (m *machine) has(p *person) string {
+	h, _ := m.stream.look()
+	if bytes.Contains(h.residue, []byte(p.secret())) {
+		return "it in the files of its stream"
+	}
+	t := m.database.now()
+	if t == nil {
+		return ""
+	}
+	var all []string
+	for _, row := range t.rows {
+		all = append(all, memrows.Show(row))
+	}
+	for _, c := range t.conflicts {
+		all = append(all, fmt.Sprint("the conflict ", c))
+	}
+	for _, e := range slices.Concat(slices.Collect(maps.Values(t.entries))...) {
+		all = append(all, fmt.Sprintf("entry %d of %s, %q", e.Seq, e.Origin, e.Payload))
+	}
+	if at := slices.IndexFunc(all, func(text string) bool { return strings.Contains(text, p.secret()) }); at >= 0 {
+		return all[at]
+	}
+	return ""
+}
+
+// erased waits until each erasure that a region knows is done everywhere, and nothing is left of its person but what was written anew.
+// A region that is lost for good holds erasures up.
+func (w *World) erased() error {
+	if len(w.regions()) < len(topologyOf(w.last).Regions) {
+		return nil
+	}
+	for begun := time.Now(); ; time.Sleep(time.Second) {
+		why := ""
+		w.do(func() {
+			for _, name := range slices.Sorted(maps.Keys(w.people)) {
+				why += w.unerased(w.people[name])
+			}
+		})
+		if why == "" {
+			return nil
+		}
+		if time.Since(begun) > 3*whole {
+			return broken("erased", "%s after all faults have ended: %s", 3*whole, why)
+		}
+	}
+}
+
+func (w *World) unerased(p *person) string {
+	if slices.ContainsFunc(w.regions(), func(name string) bool { _, given := w.given[name]; return given }) {
+		return "" // it was added again with its data, which is not promised
+	}
+	for _, name := range w.regions() {
+		m := w.machines[name]
+		rows := m.database.now().rows
+		switch e := rows.Erasure(p.id); {
+		case e == nil: // it was lost with a region's disks, or the regions are not equal
+			continue
+		case !e.In(region.Erased) && (w.tooFew(name) || w.skewedAhead(rows, p)):
+			return ""
+		case !e.In(region.Erased):
+			return fmt.Sprintf("%s has the erasure of %s as %s, and %s. ", name, p.name, e, m.has(p))
+		case m.has(p) != "":
+			return fmt.Sprintf("%s has %s. ", name, m.has(p))
+		}
+		for _, field := range p.anew {
+			if rows[memrows.ID{Class: region.Prefs, Key: p.name + "/plain", Name: field}].Register.Empty() && len(w.given) == 0 {
+				return fmt.Sprintf("%s lacks %s of %s, which was written after the deletion. ", name, field, p.name)
+			}
+		}
+	}
+	return ""
+}
+
+// skewedAhead reports whether a tombstone of a person has the stamp of a clock that was far ahead. It stays until that time.
+func (w *World) skewedAhead(rows memrows.Rows, p *person) bool {
+	return slices.ContainsFunc(rows.Parts(), func(part state.Row) bool {
+		return strings.Contains(part.Key, p.name) && !memrows.IsEnd(part) && part.Register.Stamp.Time().After(time.Now().Add(distant))
+	})
+}

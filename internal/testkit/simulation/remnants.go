@@ -1,0 +1,99 @@
+package simulation
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/testkit/memrows"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/state"
+	"github.com/pangea-db/pangea/region/store"
+)
+
+// Erasure implements eraser.Store, as the next methods do. Simulated databases keep no times, so erasures are in the order of their ids.
+func (d *disk) Erasure(_ context.Context, id string) (store.Erasure, error) {
+	t, err := d.reached()
+	if err != nil {
+		return store.Erasure{}, err
+	}
+	return store.Erasure{ID: id, Erasure: t.rows.Erasure(id)}, nil
+}
+
+func (d *disk) Erasures(_ context.Context, stage region.Stage, after store.Erasure, limit int) (page []store.Erasure, err error) {
+	t, err := d.reached()
+	if err != nil {
+		return nil, err
+	}
+	for _, row := range t.rows.Class(region.Erasures) {
+		if row.Erasure.In(stage) && row.Key > after.ID && len(page) < limit {
+			page = append(page, store.Erasure{ID: row.Key, Erasure: row.Erasure})
+		}
+	}
+	return page, nil
+}
+
+func (d *disk) Remnants(_ context.Context, class region.Class, spans region.Spans, after string, limit int) ([]region.Remnant, error) {
+	t, err := d.reached()
+	if err != nil {
+		return nil, err
+	}
+	found := slices.DeleteFunc(t.rows.Remnants(class, spans), func(r region.Remnant) bool { return r.Key <= after })
+	return found[:min(len(found), limit)], nil
+}
+
+func (d *disk) EraseConflicts(_ context.Context, ids []string, spans region.Spans, limit int64) (erased int64, err error) {
+	var movedOn error
+	err = d.edit(func(t *tables) {
+		if slices.ContainsFunc(ids, func(id string) bool { e := t.rows.Erasure(id); return e != nil && e.Stage > region.Deleting }) {
+			movedOn = region.ErrMovedOn
+			return
+		}
+		t.conflicts = slices.DeleteFunc(slices.Clone(t.conflicts), func(c state.Conflict) bool {
+			gone := erased < limit && takes(spans, c)
+			if gone {
+				erased++
+			}
+			return gone
+		})
+	})
+	return erased, cmp.Or(err, movedOn)
+}
+
+// Resample has nothing to do: simulated databases have no planner.
+func (d *disk) Resample(context.Context) error { return nil }
+
+func takes(spans region.Spans, c state.Conflict) bool {
+	if c.Class != region.Handle {
+		return memrows.Within(spans.Keys, c.Key)
+	}
+	lost, won := c.Claimants()
+	return lost+won == "" || memrows.Within(spans.Names, c.Key) || memrows.Within(spans.Claimants, lost) || memrows.Within(spans.Claimants, won)
+}
+
+// Leftovers has no answers: simulated clients send no idempotency keys.
+func (d *disk) Leftovers(ctx context.Context) (store.Leftovers, error) {
+	released, err := d.Released(ctx, "", 1<<30)
+	first := crdt.Vector{}
+	for _, r := range released {
+		if seq, known := first[r.Origin]; !known || r.Seq < seq {
+			first[r.Origin] = r.Seq
+		}
+	}
+	return store.Leftovers{Released: first}, err
+}
+
+// Released implements writer.Store.
+func (d *disk) Released(_ context.Context, after string, limit int) (page []store.Part, err error) {
+	t, err := d.reached()
+	if err != nil {
+		return nil, err
+	}
+	for _, row := range t.rows.Class(region.Handle) {
+		if memrows.IsRelease(row) && row.Key > after && len(page) < limit {
+			page = append(page, store.Part{Ref: region.Ref{Class: region.Handle, Key: row.Key}, Register: row.Register})
+		}
+	}
+	return page, nil
+}

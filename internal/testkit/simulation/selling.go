@@ -1,0 +1,52 @@
+package simulation
+
+import (
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"time"
+)
+
+// Selling adds a shop to a schedule. Its regions add and take a few pieces at any time, often just before or after another step, so
+// that stocks run out and rights move.
+func Selling(seed uint64, base []Step) []Step {
+	g := &generator{Rand: rand.New(rand.NewPCG(seed, 7)), regions: strings.Split(base[0].Words[2], ",")}
+	keys := []string{"lamp", "desk"}[:1+g.IntN(2)]
+	g.now = base[0].At + time.Second
+	for _, key := range keys {
+		g.add("stock %s add %s %d", g.one(g.regions...), key, 1+g.IntN(60))
+	}
+	for range 4 + g.IntN(12) {
+		g.now = g.near(base)
+		g.sell(g.one(keys...))
+	}
+	for _, s := range base {
+		if at := s.Words[len(s.Words)-1]; s.Words[0] == "copy" && slices.Contains(g.regions, at) { // sales that the copy lacks
+			g.now = s.At + 10*time.Millisecond
+			g.add("stock %s take %s 1", at, g.one(keys...))
+		}
+	}
+	return merged(base, g.steps)
+}
+
+// sell has regions write to a stock, some of them at once.
+func (g *generator) sell(key string) {
+	for range 1 + g.IntN(5) {
+		at := g.one(g.regions...)
+		switch n := g.IntN(40); {
+		case n == 0 && g.maybe(5):
+			g.add("stock %s freeze", at)
+		case n < 3:
+			g.add("stock %s drop %s 0", slices.Min(g.regions), key)
+		case n < 8:
+			g.add("stock %s add %s %d", at, key, 1+g.IntN(12))
+		case n < 10:
+			g.add("when %s donates %s %s", at, g.one("sever", "partition", "kill"), at)
+		default:
+			g.add("stock %s %s %s %d", at, g.one("take", "take", "take", "order"), key, 1+g.IntN(1+g.IntN(12)))
+		}
+		if g.maybe(2) {
+			g.pause(5, 300)
+		}
+	}
+}

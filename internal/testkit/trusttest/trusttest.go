@@ -1,0 +1,106 @@
+// Package trusttest makes the credentials of a world, and clients that show some of them.
+package trusttest
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/region/trust"
+)
+
+// Secure returns a copy of a world with TLS, whose credentials are in a new directory.
+func Secure(t testing.TB, world *topology.Topology) *topology.Topology {
+	t.Helper()
+	secure := *world
+	secure.Trust = t.TempDir()
+	if _, err := trust.Complete(&secure); err != nil {
+		t.Fatal(err)
+	}
+	return &secure
+}
+
+// Open returns the credentials of a part.
+func Open(t testing.TB, world *topology.Topology, self trust.Holder) *trust.Trust {
+	t.Helper()
+	own, err := trust.Open(trust.In(world, self))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return own
+}
+
+// Watch is Open for credentials that follow their files until the test ends.
+func Watch(t testing.TB, world *topology.Topology, self trust.Holder) *trust.Trust {
+	t.Helper()
+	own, ended := Open(t, world, self), make(chan error)
+	go func() { ended <- own.Watch(t.Context()) }()
+	t.Cleanup(func() { <-ended })
+	return own
+}
+
+// Copy returns the world as another machine has it, with a copy of the credentials.
+func Copy(t testing.TB, world *topology.Topology) *topology.Topology {
+	t.Helper()
+	other := *world
+	other.Trust = t.TempDir()
+	if err := os.CopyFS(other.Trust, os.DirFS(world.Trust)); err != nil {
+		t.Fatal(err)
+	}
+	return &other
+}
+
+// Revoke makes the certificate of a holder the only one in the file revoked.
+func Revoke(t testing.TB, world *topology.Topology, h trust.Holder) {
+	t.Helper()
+	own, _ := As(t, world, world.Trust, h).GetClientCertificate(nil)
+	if err := os.WriteFile(trust.RevokedFile(world.Trust), []byte(trust.Serial(own.Leaf)), 0o600); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// Token returns that of a role.
+func Token(t testing.TB, world *topology.Topology, role trust.Role) string {
+	t.Helper()
+	return strings.TrimSpace(string(read(t, trust.TokenFile(world.Trust, role))))
+}
+
+// TLS is the configuration of an ordinary client that trusts the world's authority.
+func TLS(t testing.TB, world *topology.Topology) *tls.Config {
+	t.Helper()
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM(read(t, trust.AuthorityFile(world.Trust)))
+	return &tls.Config{RootCAs: roots, ServerName: "localhost"}
+}
+
+// As is TLS with the certificate of a holder from the directory issuer, where it is made if it is missing. The client shows it,
+// whichever authorities the server asks for.
+func As(t testing.TB, world *topology.Topology, issuer string, h trust.Holder) *tls.Config {
+	t.Helper()
+	file := trust.CertificateFile(issuer, h)
+	if _, err := os.Stat(file); err != nil {
+		if err := trust.Issue(issuer, h, nil, time.Hour); err != nil {
+			t.Fatal(err)
+		}
+	}
+	own, err := tls.LoadX509KeyPair(file, file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	config := TLS(t, world)
+	config.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &own, nil }
+	return config
+}
+
+func read(t testing.TB, file string) []byte {
+	t.Helper()
+	content, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return content
+}

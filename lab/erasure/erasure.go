@@ -1,0 +1,155 @@
+// Package erasure erases people from a world under load and faults, and searches every region for what is left of them.
+//
+//	all are written ─▶ eu is saved ─▶ half are erased without faults ─▶ half while regions fail ─▶ the others are looked for
+//	each half: written again ─▶ search, which must find them ─▶ orders ─▶ search as soon as an order is done
+//	two more worlds: a steady load, with the default log_age and with a short one ─▶ the second is left quiet
+//
+// Failure handling: an erasure that does not end, or a region that does not come back, ends the experiment with an error. A
+// trace of an erased person is a result.
+package erasure
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/urfave/cli/v3"
+
+	"github.com/pangea-db/pangea/lab/experiment"
+	"github.com/pangea-db/pangea/lab/load"
+	"github.com/pangea-db/pangea/lab/people"
+)
+
+const help = `Starts a fresh stack below .pangea/bench (yours must be down; its data stays), whose log_age and
+idempotency are -age. Under load it writes -people with records of every class, names, conflicts and
+kept answers, each with a marker that occurs nowhere else, and makes a backup of eu. It erases every
+tenth person: half of them without faults, and half while ap is cut off and takes more writes for
+them, us is killed, and eu is restored from the backup.
+
+Before the orders, and as soon as one is done, it searches all tables, logs, stream files, snapshots
+and log lines of every region. It exits with 1 if it finds no markers before, or any of an erased
+person after; if a record, name or conflict of another person is missing; or if regions differ.
+
+Then it sends -log-rate to two more stacks, with the default log_age and with -age, and measures what
+their logs take on disk. It exits with 1 if the second keeps an entry for longer than -age, under load
+or when it is quiet.
+
+For example: pangea exp erasure, or pangea exp erasure -short`
+
+// Experiment is the one of erasures.
+func Experiment() experiment.Experiment {
+	return experiment.Experiment{
+		Name:  "erasure",
+		Usage: "erase people while regions fail, and search every region for what is left of them",
+		Help:  help,
+		Flags: []cli.Flag{
+			&cli.IntFlag{Name: "people", Value: 1000, Usage: "how many are written; a tenth is erased", Validator: arePeople},
+			&cli.DurationFlag{Name: "age", Value: time.Minute, Usage: "log_age and idempotency of the world", Validator: isAge},
+			&cli.FloatFlag{Name: "rate", Value: 100, Usage: "other operations per second on all regions together", Validator: experiment.AtLeast(1.0)},
+			&cli.FloatFlag{Name: "log-rate", Value: 8000, Usage: "writes per second on all regions together while the logs are measured", Validator: experiment.AtLeast(1.0)},
+			&cli.DurationFlag{Name: "log-duration", Value: 3 * time.Minute, Usage: "how long each stack gets them, in whole seconds", Validator: isLogDuration},
+		},
+		Short: map[string]string{"people": "40", "age": "20s", "rate": "30", "log-rate": "300", "log-duration": "5s"},
+		Takes: 12 * time.Minute, TakesShort: 2 * time.Minute,
+		Run: run,
+	}
+}
+
+func arePeople(n int) error {
+	if n < 20 || n > people.Most {
+		return errors.New("want 20 to 5000")
+	}
+	return nil
+}
+
+func isAge(age time.Duration) error {
+	if age < 20*time.Second || age > 10*time.Minute {
+		return errors.New("want 20s to 10m: the experiment waits for it several times")
+	}
+	return nil
+}
+
+// isLogDuration refuses a load so long that a world with the default log_age deletes entries.
+func isLogDuration(d time.Duration) error {
+	if d > 5*time.Minute {
+		return errors.New("want 5m at most")
+	}
+	return load.Lasts(d)
+}
+
+// The regions, by what happens to them.
+const cutOff, killed, restored = "ap", "us", "eu"
+
+// findings are what a run has found.
+type findings struct {
+	Rounds    []*round              `json:"rounds"`
+	Others    map[string]int        `json:"others"`    // markers of those who are not erased, by place, in the end
+	Left      []string              `json:"left"`      // traces of any erased person in the end
+	Sought    int                   `json:"sought"`    // records and names of the others, in each table and snapshot
+	Missing   []string              `json:"missing"`   // those of them that were not found
+	Conflicts [2]int                `json:"conflicts"` // of the others, before and after, in the regions that were not restored
+	Told      *experiment.Judgement `json:"told"`
+	Logs      []*filling            `json:"logs"`
+}
+
+// trial is a run in one world.
+type trial struct {
+	*experiment.World
+	findings
+	people       *people.People
+	others       []int
+	calm, faulty *round
+}
+
+func run(ctx context.Context, l *experiment.Lab) error {
+	for _, name := range []string{cutOff, killed, restored} {
+		if _, err := l.Base().Region(name); err != nil {
+			return err
+		}
+	}
+	if err := load.Install(ctx, func(note string) { l.Say("%s", note) }); err != nil {
+		return err
+	}
+	t := newTrial(l)
+	err := t.run(ctx, l)
+	if err != nil {
+		return err
+	}
+	steady := load.Load{Rate: l.Float("log-rate"), Duration: l.Duration("log-duration"), Write: load.Put, Rows: 1, Connections: 256, Seed: l.Int("seed")}
+	if t.Logs, err = fillLogs(ctx, l, steady); err != nil {
+		return err
+	}
+	r := t.record()
+	recordLogs(r, steady, t.Logs[0], t.Logs[1])
+	return l.Record(r)
+}
+
+// run erases the people in a world of their own, beside a load that is judged.
+func (t *trial) run(ctx context.Context, l *experiment.Lab) error {
+	world := *l.Base()
+	world.Retention.LogAge, world.Retention.Idempotency = l.Duration("age"), l.Duration("age")
+	return l.In(ctx, &world, func(w *experiment.World) (err error) {
+		t.World, w.Shared, w.Lost[restored] = w, true, true
+		others := w.Load("erasure", "counter=3,profile=2,tags=2,prefs=2,handle=1,text=1")
+		others.Workload.Keys, others.Ack = 1000, "peer"
+		t.Told, err = w.Judged(ctx, others, func(told experiment.Recording) error {
+			_, err := told.During(ctx, t.measure, others)
+			return err
+		})
+		return err
+	})
+}
+
+// newTrial decides who is erased when.
+func newTrial(l *experiment.Lab) *trial {
+	t := &trial{people: people.New(l.Seed()), calm: &round{Name: "without faults"}, faulty: &round{Name: "under faults"}}
+	t.Rounds = []*round{t.calm, t.faulty}
+	for person := range l.Int("people") {
+		if r := t.Rounds[person/10%2]; person%10 == 0 {
+			r.persons = append(r.persons, person)
+		} else {
+			t.others = append(t.others, person)
+		}
+	}
+	return t
+}

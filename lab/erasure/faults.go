@@ -1,0 +1,66 @@
+package erasure
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/pangea-db/pangea/chaos"
+	"github.com/pangea-db/pangea/lab/experiment"
+	"github.com/pangea-db/pangea/lab/people"
+)
+
+// orderUnderFaults orders the erasures while one region is cut off, which lasts for log_age at least. Meanwhile the others are killed and restored.
+func (t *trial) orderUnderFaults(ctx context.Context, r *round) error {
+	cut, err := t.Chaos().Partition([]string{cutOff}, "refuse")
+	kill, err2 := t.Chaos().Kill([]string{killed})
+	restore, err3 := t.Chaos().Restore([]string{restored}, true)
+	if err := errors.Join(err, err2, err3); err != nil {
+		return err
+	}
+	if err := experiment.Break(ctx, cut); err != nil {
+		return err
+	}
+	begun := time.Now()
+	if err := t.order(r, killed, restored); err != nil {
+		return err
+	}
+	for _, fault := range []chaos.Fault{kill, restore} {
+		if err := suffer(ctx, fault); err != nil {
+			return err
+		}
+	}
+	if err := chaos.Wait(ctx, t.Duration("age")-time.Since(begun)); err != nil {
+		return err
+	}
+	if err := t.writeLate(r); err != nil {
+		return err
+	}
+	_, err = experiment.Mend(ctx, cut)
+	r.Faults = time.Since(begun)
+	return err
+}
+
+func suffer(ctx context.Context, fault chaos.Fault) error {
+	if err := experiment.Break(ctx, fault); err != nil {
+		return err
+	}
+	_, err := experiment.Mend(ctx, fault)
+	return err
+}
+
+// writeLate writes each person to the region that is cut off, and asks another one whether the erasure waits for it.
+func (t *trial) writeLate(r *round) error {
+	for _, o := range r.orders {
+		if s, err := o.Status(t.Regions[cutOff]); !errors.Is(err, people.Unheard) {
+			return fmt.Errorf("%s is cut off, and should not know the erasure %s: %+v, %w", cutOff, o.ID, s, err)
+		}
+		r.Late += t.people.WriteLate(o.Person, t.Regions[cutOff])
+		if s, err := o.Status(t.Regions[killed]); err == nil && s.Stage == "deleting" && slices.Contains(s.WaitsFor, cutOff) {
+			r.Held++
+		}
+	}
+	return nil
+}

@@ -1,0 +1,156 @@
+package erasure
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path/filepath"
+	"time"
+
+	"github.com/pangea-db/pangea/chaos"
+	"github.com/pangea-db/pangea/gen/client"
+	"github.com/pangea-db/pangea/lab/experiment"
+	"github.com/pangea-db/pangea/lab/load"
+	"github.com/pangea-db/pangea/lab/people"
+	"github.com/pangea-db/pangea/region/topology"
+)
+
+// filling is what the logs of a world hold under a steady load, and after it.
+type filling struct {
+	Age     time.Duration `json:"log_age_ns"`
+	Answers load.Answers  `json:"answers"`
+	Samples []sample      `json:"samples"`
+	Loaded  sample        `json:"loaded"` // when all regions had applied the load
+	Quiet   *quiet        `json:"quiet"`  // nil if log_age is too long to wait for
+}
+
+// sample is what the logs hold at one time. Each figure is the highest of all regions.
+type sample struct {
+	At      float64 `json:"at"`     // seconds since the load began
+	Tables  int64   `json:"tables"` // bytes of outbox and inbox, with their indexes
+	Stream  int64   `json:"stream"` // bytes of its files
+	Entries int64   `json:"entries"`
+	Oldest  float64 `json:"oldest"` // the age of an entry in seconds
+}
+
+// quiet is what is left of the last writes of a world, which are those of one person.
+type quiet struct {
+	Before map[string]int `json:"before"` // markers by place
+	After  map[string]int `json:"after"`  // the same, log_age after the writes
+	End    sample         `json:"end"`
+	Writes uint64         `json:"writes"`
+}
+
+// sampleEvery is the pause between two samples. Each reads all entries.
+const sampleEvery = 2 * time.Second
+
+// fillLogs sends the same load to a world with the default log_age, and to one with -age.
+func fillLogs(ctx context.Context, l *experiment.Lab, steady load.Load) ([]*filling, error) {
+	long, short := *l.Base(), *l.Base()
+	long.Retention.LogAge, short.Retention.LogAge = 0, l.Duration("age")
+	return experiment.Measure(ctx, l, []*topology.Topology{&long, &short}, func(ctx context.Context, w *experiment.World) (*filling, error) {
+		f, begun := &filling{Age: w.Topology.Retention.Age()}, time.Now()
+		w.Say("%s for %v, with a log_age of %v", steady.Pace(), steady.Duration, f.Age)
+		var failed error
+		end := experiment.Every(sampleEvery, func() {
+			s, err := takeSample(ctx, w, begun)
+			f.Samples, failed = append(f.Samples, s), errors.Join(failed, err)
+		})
+		err := f.fill(ctx, w, steady, begun)
+		end()
+		return f, errors.Join(err, failed)
+	})
+}
+
+func (f *filling) fill(ctx context.Context, w *experiment.World, steady load.Load, begun time.Time) (err error) {
+	if f.Answers, err = steady.Send(ctx, w.Topology.Regions...); err != nil {
+		return err
+	}
+	if _, err := w.Settle(ctx); err != nil {
+		return err
+	}
+	if f.Loaded, err = takeSample(ctx, w, begun); err != nil || f.Age != w.Duration("age") {
+		return err
+	}
+	f.Quiet = &quiet{}
+	return f.Quiet.wait(ctx, w, begun)
+}
+
+// wait writes a person, and then nothing for log_age. It searches before and after that.
+func (q *quiet) wait(ctx context.Context, w *experiment.World, begun time.Time) error {
+	age, last := w.Topology.Retention.Age(), people.New(w.Seed())
+	if err := last.WriteAll(ctx, clientsOf(w, w.Topology.Names()...), []int{0}); err != nil {
+		return err
+	}
+	written := time.Now()
+	w.Say("writing nothing for %v", age)
+	before, err := last.Search(ctx, w)
+	if err != nil {
+		return err
+	}
+	if err := chaos.Wait(ctx, age-time.Since(written)); err != nil {
+		return err
+	}
+	if q.End, err = takeSample(ctx, w, begun); err != nil {
+		return err
+	}
+	after, err := last.Search(ctx, w)
+	q.Before, q.After, q.Writes = count(map[string]int{}, before), count(map[string]int{}, after), last.Writes()
+	return err
+}
+
+func clientsOf(w *experiment.World, names ...string) (clients []*client.Client) {
+	for _, name := range names {
+		clients = append(clients, w.Regions[name])
+	}
+	return clients
+}
+
+func takeSample(ctx context.Context, w *experiment.World, begun time.Time) (sample, error) {
+	most := sample{At: time.Since(begun).Seconds()}
+	for _, name := range w.Topology.Names() {
+		s, err := sampleOf(ctx, w, name)
+		if err != nil {
+			return most, fmt.Errorf("measure the logs of %s: %w", name, err)
+		}
+		most = most.join(s)
+	}
+	return most, nil
+}
+
+func (s sample) join(o sample) sample {
+	return sample{s.At, max(s.Tables, o.Tables), max(s.Stream, o.Stream), max(s.Entries, o.Entries), max(s.Oldest, o.Oldest)}
+}
+
+func sampleOf(ctx context.Context, w *experiment.World, region string) (s sample, err error) {
+	db, err := w.Databases.Database(region)
+	if err != nil {
+		return s, err
+	}
+	defer db.Close()
+	err = db.QueryRowContext(ctx, `select count(*), coalesce(extract(epoch from now() - min(committed_at)), 0)::float8,
+		(select coalesce(sum(pg_total_relation_size(relid)), 0)::bigint from pg_partition_tree('entry') where isleaf)
+		from entry`).Scan(&s.Entries, &s.Oldest, &s.Tables)
+	if err == nil {
+		s.Stream, err = bytesBelow(filepath.Join(w.State(), region))
+	}
+	return s, err
+}
+
+// bytesBelow adds up the files below a folder. Some may be removed meanwhile.
+func bytesBelow(dir string) (sum int64, err error) {
+	err = filepath.WalkDir(dir, func(_ string, d fs.DirEntry, err error) error {
+		if err == nil && d.Type().IsRegular() {
+			var info fs.FileInfo
+			if info, err = d.Info(); err == nil {
+				sum += info.Size()
+			}
+		}
+		if errors.Is(err, fs.ErrNotExist) {
+			return nil
+		}
+		return err
+	})
+	return sum, err
+}

@@ -1,0 +1,86 @@
+package erasure
+
+import (
+	"fmt"
+
+	"github.com/pangea-db/pangea/lab/load"
+	"github.com/pangea-db/pangea/lab/people"
+	"github.com/pangea-db/pangea/lab/report"
+)
+
+// recordLogs adds what was found of the logs, with the default log_age and with a short one.
+func recordLogs(r *report.Record, steady load.Load, long, short *filling) {
+	r.About += fmt.Sprintf(" Then two more worlds are offered %s for %v, each of a profile with a short value. Their log_age is %v and %v. The second then gets one person, and no more writes.",
+		steady.Pace(), steady.Duration, long.Age, short.Age)
+	r.Tables = append(r.Tables, sizesTable(long, short), calculatedTable(steady.Rate, long, short))
+	r.Charts = append(r.Charts, sizesChart(long, short))
+	r.Writes += long.Answers.Writes + short.Answers.Writes + short.Quiet.Writes
+	short.Quiet.claim(r.Of(""))
+	oldest := short.peak().Oldest
+	r.ClaimOfSpeed(oldest > 0 && oldest <= short.Age.Seconds(), "no entry gets older than log_age, under load or after it",
+		"%.1f s at most, in %d samples; %.1f s with a log_age of %v", oldest, len(short.Samples), long.peak().Oldest, long.Age)
+}
+
+func (q *quiet) claim(of report.Subject) {
+	places, before, after := 0, 0, 0
+	logs := []string{people.Entries, people.Log, people.Stream}
+	for _, place := range logs {
+		places, before, after = places+min(q.Before[place], 1), before+q.Before[place], after+q.After[place]
+	}
+	of.ClaimOfSpeed(places == len(logs), "the search finds the last writes of a quiet world in its logs and streams", "%d markers, in %d of %d places", before, places, len(logs))
+	of.Headline().ClaimOfSpeed(after == 0 && q.End.Entries == 0, "a quiet world keeps no entry for longer than log_age", "%d entries and %d markers are left", q.End.Entries, after)
+}
+
+// peak has the highest of each figure.
+func (f *filling) peak() sample {
+	most := f.Loaded
+	for _, s := range f.Samples {
+		most = most.join(s)
+	}
+	return most
+}
+
+func sizesTable(long, short *filling) report.Table {
+	table := report.Table{
+		Caption: "What the logs take on disk, in the region where that is most, at the rate that was reached. Tables: outbox and inbox, with their indexes. " +
+			"A deleted entry keeps its room there until autovacuum has run.",
+		Header: []string{"log_age", "writes/s", "when", "entries", "tables MB", "stream MB"},
+	}
+	add := func(f *filling, when string, s sample) {
+		table.Add(f.Age, fmt.Sprintf("%.0f", f.Answers.Rate()), when, s.Entries, megabytes(float64(s.Tables)), megabytes(float64(s.Stream)))
+	}
+	add(long, "after the load", long.Loaded)
+	add(short, "at most", short.peak())
+	add(short, "after the load", short.Loaded)
+	add(short, "quiet for log_age", short.Quiet.End)
+	return table
+}
+
+// calculatedTable scales what a world that has deleted nothing keeps of each write.
+func calculatedTable(rate float64, long, short *filling) report.Table {
+	writes := float64(max(long.Answers.Writes, 1))
+	tables, stream := float64(long.Loaded.Tables)/writes, float64(long.Loaded.Stream)/writes
+	table := report.Table{
+		Caption: fmt.Sprintf("Calculated for %.0f writes/s, without deleted entries. With a log_age of %v a region took %.0f bytes of tables and %.0f of its stream for each write of the world. "+
+			"An entry had %.1f writes: a faster machine commits smaller ones, which take more for each write. A region deletes an entry at half of log_age at the latest, if all have applied it.",
+			rate, long.Age, tables, stream, writes/float64(max(long.Loaded.Entries, 1))),
+		Header: []string{"log_age", "writes of", "tables MB", "stream MB"},
+	}
+	for _, f := range []*filling{long, short} {
+		kept := rate * f.Age.Seconds() / 2
+		table.Add(f.Age, f.Age/2, megabytes(kept*tables), megabytes(kept*stream))
+	}
+	return table
+}
+
+func megabytes(bytes float64) string { return fmt.Sprintf("%.1f", bytes/1e6) }
+
+func sizesChart(fillings ...*filling) report.Chart {
+	chart := report.Chart{Title: "Logs on the disk of a region", X: report.Axis{Label: "seconds"}, Y: report.Axis{Label: "MB"}}
+	for _, f := range fillings {
+		chart.Curves = append(chart.Curves,
+			report.CurveOf(fmt.Sprintf("tables, %v", f.Age), f.Samples, func(s sample) (x, y float64) { return s.At, float64(s.Tables) / 1e6 }),
+			report.CurveOf(fmt.Sprintf("stream, %v", f.Age), f.Samples, func(s sample) (x, y float64) { return s.At, float64(s.Stream) / 1e6 }))
+	}
+	return chart
+}

@@ -1,0 +1,183 @@
+package nemesis
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/pangea-db/pangea/chaos"
+	"github.com/pangea-db/pangea/gen"
+	"github.com/pangea-db/pangea/gen/client"
+	"github.com/pangea-db/pangea/lab/experiment"
+	"github.com/pangea-db/pangea/lab/people"
+)
+
+// doneWithin is how long erasures may take once all is mended, and how long a region with old disks may have traces after that.
+const doneWithin = 2 * time.Minute
+
+// town is the people of a world.
+type town struct {
+	*people.People
+	plan    plan
+	out     io.Writer
+	begun   time.Time
+	names   []string
+	regions []*client.Client // its own: those of a world change with its regions
+	orders  []*people.Order  // by person; nil if none was acknowledged
+}
+
+// spared reports whether a person is never erased.
+func spared(person int) bool { return person%3 == 0 }
+
+// erase writes and erases the people of a plan while its faults are played, and then judges what is left of them.
+func (o *outcome) erase(ctx context.Context, w *experiment.World, p plan, play func() error) error {
+	if p.load.erasing.people == 0 {
+		return play()
+	}
+	t := &town{People: people.New(p.load.seed), plan: p, out: w.Out(), begun: time.Now(), orders: make([]*people.Order, p.load.erasing.people)}
+	for _, r := range gen.Regions(w.Topology) {
+		c, err := r.Client(clientTimeout)
+		if err != nil {
+			return err
+		}
+		defer c.Close()
+		t.names, t.regions = append(t.names, r.Name), append(t.regions, c)
+	}
+	living, stop := context.WithCancel(ctx)
+	var lives sync.WaitGroup
+	for person := range t.orders {
+		lives.Go(func() { t.live(living, person) })
+	}
+	err := play()
+	stop()
+	lives.Wait()
+	if err != nil {
+		return err
+	}
+	return o.judgeErasures(ctx, w, t)
+}
+
+func (t *town) say(format string, args ...any) {
+	fmt.Fprintf(t.out, "%.1fs  %s\n", time.Since(t.begun).Seconds(), fmt.Sprintf(format, args...))
+}
+
+// live writes a person at one moment, and orders the erasure at a later one, at any region that takes it.
+func (t *town) live(ctx context.Context, person int) {
+	r, over := rand.New(rand.NewPCG(t.plan.load.seed, 2+uint64(person))), float64(t.plan.load.erasing.over)
+	written := over * r.Float64() * r.Float64()
+	ordered := written + (over-written)*r.Float64()*r.Float64()
+	if chaos.Wait(ctx, time.Duration(written)) != nil {
+		return
+	}
+	ack := t.plan.load.ack
+	if spared(person) {
+		ack = "peer"
+	}
+	err := t.Write(person, t.regions, ack)
+	t.say("person %d is written, wholly: %v", person, err == nil)
+	for wait := time.Duration(ordered) - time.Since(t.begun); !spared(person) && chaos.Wait(ctx, wait) == nil; wait = time.Second {
+		at := r.IntN(len(t.regions))
+		if order, err := t.Erase(person, t.regions[at], ack); err == nil {
+			t.say("%s takes the erasure %s of person %d", t.names[at], order.ID, person)
+			t.orders[person] = order
+			t.writeLate(order)
+			return
+		}
+	}
+}
+
+// writeLate writes to the regions that have not heard of an order. One with old disks may have forgotten it: what it takes is new.
+func (t *town) writeLate(order *people.Order) {
+	var writing sync.WaitGroup
+	for i, c := range t.regions {
+		writing.Go(func() {
+			if _, err := order.Status(c); errors.Is(err, people.Unheard) && !t.plan.oldDisks(t.names[i]) {
+				t.say("%s takes %d late writes of person %d", t.names[i], t.WriteLate(order.Person, c), order.Person)
+			}
+		})
+	}
+	writing.Wait()
+}
+
+const noTrace = "nothing is left of an erased person"
+
+// judgeErasures searches the regions as soon as an erasure is done.
+func (o *outcome) judgeErasures(ctx context.Context, w *experiment.World, t *town) error {
+	regions := slices.Collect(maps.Values(w.Regions))
+	orders, err := o.survivors(ctx, w, t)
+	if err != nil {
+		return err
+	}
+	var erased []int
+	err = people.Follow(ctx, regions, orders, doneWithin, func(persons []int) error {
+		t.say("the erasures of persons %v are done", persons)
+		erased = append(erased, persons...)
+		traces, err := t.Search(ctx, w)
+		maps.DeleteFunc(traces, func(region string, _ map[string]map[int]bool) bool { return t.plan.oldDisks(region) })
+		if left := t.List(traces.Of(erased)); err == nil && len(left) > 0 {
+			return o.found(noTrace, people.Some(left))
+		}
+		return err
+	})
+	if errors.Is(err, people.ErrWaits) {
+		return o.found("each erasure ends", err.Error())
+	}
+	if err != nil {
+		return err
+	}
+	return o.judgeRest(ctx, w, t, erased)
+}
+
+// survivors returns the orders that were not lost with the disks of the only region that had them.
+func (o *outcome) survivors(ctx context.Context, w *experiment.World, t *town) (orders []*people.Order, err error) {
+	if _, err := w.Settle(ctx); err != nil {
+		return nil, err
+	}
+	for _, order := range t.orders {
+		if order == nil {
+			continue
+		}
+		_, err := order.Status(w.Regions[w.Topology.Names()[0]])
+		switch {
+		case !errors.Is(err, people.Unheard):
+			orders = append(orders, order)
+		case t.plan.load.ack != "local" || len(t.plan.lost()) == 0:
+			return nil, o.found("an acknowledged erasure is not lost", order.ID)
+		}
+	}
+	return orders, nil
+}
+
+// judgeRest waits until regions with old disks have lost the erased persons again, and looks for those who were spared.
+func (o *outcome) judgeRest(ctx context.Context, w *experiment.World, t *town, erased []int) error {
+	var traces people.Traces
+	var left []string
+	err := experiment.Until(ctx, doneWithin, 2*time.Second, func() (_ bool, err error) {
+		traces, err = t.Search(ctx, w)
+		left = t.List(traces.Of(erased))
+		return len(left) == 0, err
+	})
+	if errors.Is(err, context.DeadlineExceeded) && len(left) > 0 {
+		return o.found(noTrace+", also after a restore", people.Some(left))
+	}
+	if err != nil {
+		return err
+	}
+	var others []int
+	for person := range t.orders {
+		if spared(person) {
+			others = append(others, person)
+		}
+	}
+	if missing, _ := t.Missing(traces, people.Records, others); len(missing) > 0 {
+		return o.found("an erasure takes nothing of others", people.Some(missing))
+	}
+	o.erased = len(erased)
+	return nil
+}

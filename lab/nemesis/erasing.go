@@ -1,0 +1,66 @@
+package nemesis
+
+import (
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/pangea-db/pangea/lab/people"
+)
+
+// erasing is the part of a load that writes people, and erases two of three.
+type erasing struct {
+	people              int           // 0 if the world erases nothing
+	over                time.Duration // the time in which they are written and erased
+	logAge, idempotency time.Duration // the world's retention
+}
+
+func (e erasing) String() string {
+	if e.people == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" -people %d -over %v -log-age %v -idempotency %v", e.people, e.over, e.logAge, e.idempotency)
+}
+
+func (e *erasing) define(flags *flag.FlagSet) {
+	flags.IntVar(&e.people, "people", 0, "")
+	flags.DurationVar(&e.over, "over", 0, "")
+	flags.DurationVar(&e.logAge, "log-age", 0, "")
+	flags.DurationVar(&e.idempotency, "idempotency", 0, "")
+}
+
+func (e erasing) check() error {
+	if e != (erasing{}) && (e.people < 1 || e.people > people.Most || min(e.over, e.logAge, e.idempotency) <= 0) {
+		return fmt.Errorf("give 1 to %d -people, and times for -over, -log-age and -idempotency", people.Most)
+	}
+	return nil
+}
+
+// withErasures returns the plan with people who are erased while its faults go on.
+func (p plan) withErasures() plan {
+	r := rand.New(rand.NewPCG(p.load.seed, 1))
+	p.title += " -erase"
+	p.load.erasing = erasing{
+		people: 12, over: 5 * time.Second,
+		logAge: time.Duration(10+r.IntN(11)) * time.Second, idempotency: time.Duration(1+r.IntN(15)) * time.Second,
+	}
+	p.steps = slices.Clone(p.steps)
+	for i, s := range p.steps {
+		p.load.erasing.over = max(p.load.erasing.over, s.at)
+		if strings.HasPrefix(s.command, "skew ") { // an erasure waits until the stamps of a clock that was ahead have passed
+			p.steps[i].command = strings.Replace(s.command, " 1h0m0s", " 20s", 1)
+		}
+	}
+	return p
+}
+
+// oldDisks reports whether a region may get back what was on its disks earlier, or comes back to the world with them.
+func (p plan) oldDisks(region string) bool {
+	return slices.ContainsFunc(p.steps, func(s step) bool {
+		old := strings.HasPrefix(s.command, "restore ") || strings.HasPrefix(s.command, "world remove ") || strings.HasSuffix(s.command, "-mode old")
+		return old && slices.Contains(strings.Fields(s.command), region)
+	})
+}

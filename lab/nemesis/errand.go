@@ -1,0 +1,109 @@
+package nemesis
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/pangea-db/pangea/chaos"
+	"github.com/pangea-db/pangea/gen/client"
+	"github.com/pangea-db/pangea/internal/request"
+	"github.com/pangea-db/pangea/region"
+)
+
+// errand is a write to a stock, or an atomic batch of some.
+type errand struct {
+	at, ack string
+	lines   []line
+}
+
+type line struct {
+	*account
+	verb string // add or take
+	by   int64
+}
+
+func (e *errand) request() request.Request {
+	var lines []byte
+	for _, l := range e.lines {
+		lines = fmt.Appendf(lines, "{\"op\":\"stock.%s\",\"key\":%q,\"by\":%d}\n", l.verb, l.key, l.by)
+	}
+	r := request.Atomic(lines)
+	if l := e.lines[0]; len(e.lines) == 1 {
+		if r = request.TakeStock(l.key, l.by); l.verb == "add" {
+			r = request.AddStock(l.key, l.by)
+		}
+	}
+	r.Ack = e.ack
+	return r
+}
+
+// reply is what came of a request.
+type reply struct {
+	region.Level
+	fate    fate
+	short   bool // it was refused for a lack of pieces
+	soldOut bool // in the whole world
+}
+
+// send books an errand and makes it, unless the shop is closed. It repeats one of unknown outcome as the other loads do.
+func (s *shop) send(ctx context.Context, e *errand) (told reply) {
+	if !s.enter(e) {
+		return told
+	}
+	defer s.leave(e)
+	for _, l := range e.lines {
+		end := l.begin(l.verb == "add", l.by)
+		defer func() { end(told.fate) }()
+	}
+	r, loses := e.request(), s.plan.lost()[e.at]
+	if !loses && s.plan.load.erasing.people == 0 {
+		r.Once = fmt.Sprintf("stock-%x", rand.Uint64())
+	}
+	told = s.ask(e.at, r)
+	for until := time.Now().Add(repeatFor); told.fate == unknown && r.Once != "" && time.Now().Before(until); {
+		if chaos.Wait(ctx, 300*time.Millisecond) != nil || s.closed.Load() > 0 {
+			break
+		}
+		if again := s.ask(e.at, r); again.fate == firm {
+			told.fate = firm
+		} else if again.short { // the first may still arrive
+			break
+		}
+	}
+	if told.fate == firm && loses && e.ack == "local" {
+		told.fate = fragile
+	}
+	return told
+}
+
+// ask sends a request once.
+func (s *shop) ask(at string, r request.Request) (told reply) {
+	var body bytes.Buffer
+	begun := time.Now()
+	answer, err := s.regions[at].Do(r, &body)
+	if err == nil {
+		_, err = r.Parse(answer.Status, body.Bytes())
+		_ = json.Unmarshal(body.Bytes(), &told.Level) // a batch has one in each line, and most problems have none
+	}
+	told.soldOut = errors.Is(err, request.SoldOut)
+	told.short = told.soldOut || errors.Is(err, request.RightsAway)
+	text := fmt.Sprintf("%s: %s %q, X-Ack: %s %s: after %d ms %d %q: %v", at, r.Path, r.Body, r.Ack, r.Once, time.Since(begun).Milliseconds(), answer.Status, body.Bytes(), err)
+	switch {
+	case err == nil:
+		told.fate = firm
+	case told.short, errors.Is(err, client.ErrNotSent), answer.Status == http.StatusServiceUnavailable:
+	case slices.Contains([]int{0, http.StatusRequestTimeout, http.StatusGatewayTimeout}, answer.Status):
+		told.fate = unknown
+	default:
+		s.odd.CompareAndSwap(nil, &text)
+	}
+	s.log.Print(text)
+	return told
+}

@@ -1,0 +1,100 @@
+package nemesis
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/pangea-db/pangea/chaos"
+	"github.com/pangea-db/pangea/gen"
+	"github.com/pangea-db/pangea/gen/client"
+	"github.com/pangea-db/pangea/lab/experiment"
+)
+
+// maxBuyers bounds -buyers. Each may leave a write without an answer, which widens what the judge has to accept.
+const maxBuyers = 16
+
+// shop is the stocks of a world, and their buyers.
+type shop struct {
+	plan     plan
+	log      *log.Logger
+	regions  map[string]*client.Client // its own: those of a world change with its regions
+	accounts []*account
+	closed   atomic.Int32           // by how many operators
+	odd      atomic.Pointer[string] // the first answer that no fault explains
+
+	mu      sync.Mutex
+	pending map[*errand]bool
+}
+
+// openShop has a stock that is mostly sold out, two that run out often, and one of which each region has some at any time.
+func openShop(w *experiment.World, p plan, folder string) (s *shop, end func(), err error) {
+	file, err := os.Create(filepath.Join(folder, "stock.log"))
+	if err != nil {
+		return nil, nil, err
+	}
+	s = &shop{
+		plan: p, log: log.New(file, "", log.Lmicroseconds|log.LUTC), regions: map[string]*client.Client{},
+		pending: map[*errand]bool{},
+	}
+	for _, lot := range []int64{4, 30, 150, 2000} {
+		s.accounts = append(s.accounts, &account{key: fmt.Sprintf("nemesis-lot-%d", lot), lot: lot})
+	}
+	for _, r := range gen.Regions(w.Topology) {
+		if s.regions[r.Name], err = r.Client(clientTimeout); err != nil {
+			return nil, nil, errors.Join(err, file.Close())
+		}
+	}
+	return s, func() {
+		for _, c := range s.regions {
+			c.Close()
+		}
+		file.Close()
+	}, nil
+}
+
+// sell has buyers in every region while the faults are played, and then takes stock.
+func (o *outcome) sell(ctx context.Context, w *experiment.World, op *operator, play func() error) error {
+	s, regions := op.shop, w.Topology.Names()
+	if s.plan.load.buyers == 0 {
+		return play()
+	}
+	var worker, buyers sync.WaitGroup
+	defer worker.Wait()
+	ctx, end := context.WithCancel(ctx)
+	defer end()
+	worker.Go(func() { op.work(ctx) })
+	buying, stop := context.WithCancel(ctx)
+	for i := range s.plan.load.buyers * len(regions) {
+		r := rand.New(rand.NewPCG(s.plan.load.seed, 1<<32+uint64(i)))
+		buyers.Go(func() { s.buy(buying, regions[i%len(regions)], r) })
+	}
+	err := play()
+	stop()
+	if buyers.Wait(); err != nil {
+		return err
+	}
+	return o.takeStock(ctx, w, s)
+}
+
+// buy takes pieces at one region, alone and of two stocks at once. It may add to a stock that it finds empty.
+func (s *shop) buy(ctx context.Context, at string, r *rand.Rand) {
+	for chaos.Wait(ctx, time.Duration(r.Int64N(int64(300*time.Millisecond)))) == nil {
+		e := &errand{at: at, ack: []string{"local", "local", s.plan.load.ack}[r.IntN(3)]}
+		for _, i := range r.Perm(len(s.accounts))[:1+r.IntN(4)/3] {
+			e.lines = append(e.lines, line{s.accounts[i], "take", 1 + r.Int64N(3)})
+		}
+		told := s.send(ctx, e)
+		if first := e.lines[0]; len(e.lines) == 1 && told.short && told.Left-told.Frozen < first.by && r.IntN(2) == 0 {
+			add := line{first.account, "add", first.lot/2 + r.Int64N(first.lot/2)}
+			s.send(ctx, &errand{at: at, ack: s.plan.load.ack, lines: []line{add}})
+		}
+	}
+}

@@ -1,0 +1,145 @@
+package nemesis
+
+import (
+	"context"
+	"fmt"
+	"log"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/pangea-db/pangea/chaos"
+	"github.com/pangea-db/pangea/client"
+	"github.com/pangea-db/pangea/gen"
+	"github.com/pangea-db/pangea/lab/experiment"
+	"github.com/pangea-db/pangea/region/trust"
+)
+
+// maxWatchers bounds -watchers.
+const maxWatchers = 16
+
+// toldAll is the promise of the feed.
+const toldAll = "a watcher is told of every change"
+
+// audience is the watchers of a world.
+type audience struct {
+	world    *experiment.World
+	log      *log.Logger
+	regions  []string // addresses, which change in a world with its regions
+	routers  []string
+	watchers []*watcher
+}
+
+// watched is what the watchers of a world were told.
+type watched struct{ changes, moves, restarts int }
+
+func (w watched) String() string {
+	return fmt.Sprintf("%d changes told over %d moves and %d restarts of watchers", w.changes, w.moves, w.restarts)
+}
+
+// watch has watchers move through the world while it is played, and then compares what they were told with its history.
+func (o *outcome) watch(ctx context.Context, w *experiment.World, p plan, play func() (*experiment.Judgement, error)) (*experiment.Judgement, error) {
+	if p.load.watchers == 0 {
+		return play()
+	}
+	file, err := os.Create(filepath.Join(o.folder, "feed.log"))
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	a := &audience{world: w, log: log.New(file, "", log.Lmicroseconds|log.LUTC), regions: urls(gen.Regions(w.Topology)), routers: urls(gen.Routers(w.Topology))}
+	var watching sync.WaitGroup
+	defer watching.Wait()
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	base := client.Config{HTTP: trust.Direct(w.Topology)}
+	for i := range p.load.watchers {
+		one, r := newWatcher(i), rand.New(rand.NewPCG(p.load.seed, 2<<32+uint64(i)))
+		a.watchers = append(a.watchers, one)
+		watching.Go(func() { a.roam(ctx, base, one, r) })
+	}
+	told, err := play()
+	if err != nil || told.Difference != "" || told.Err() != nil {
+		return told, err
+	}
+	return told, o.judgeWatchers(ctx, a, p, told)
+}
+
+func urls(endpoints []gen.Endpoint) (all []string) {
+	for _, e := range endpoints {
+		all = append(all, e.URL)
+	}
+	return all
+}
+
+// roam watches at one place after the other: at a router, or at the regions in some order. It stays for up to 8 s, so that it
+// meets faults, or leaves after some changes, which may be within an entry. It may then pause, so that the logs have to tell.
+func (a *audience) roam(ctx context.Context, cfg client.Config, w *watcher, r *rand.Rand) {
+	for ctx.Err() == nil {
+		cfg.Addresses = slices.Clone(a.regions)
+		r.Shuffle(len(cfg.Addresses), func(i, j int) { cfg.Addresses[i], cfg.Addresses[j] = cfg.Addresses[j], cfg.Addresses[i] })
+		if r.IntN(3) == 0 {
+			cfg.Addresses = []string{a.routers[r.IntN(len(a.routers))]}
+		}
+		visit, leave := context.WithTimeout(ctx, time.Second+time.Duration(r.Int64N(int64(7*time.Second))))
+		err := a.visit(visit, cfg, w, 1<<r.IntN(12)+r.IntN(4))
+		leave()
+		if err != nil {
+			a.log.Printf("%s: %v", w.name, err)
+		}
+		_ = chaos.Wait(ctx, 10*time.Millisecond+time.Duration(r.Float64()*r.Float64()*float64(time.Second))) // the loop ends with ctx
+	}
+}
+
+// visit notes up to so many changes.
+func (a *audience) visit(ctx context.Context, cfg client.Config, w *watcher, most int) error {
+	cfg.Observe = func(_ context.Context, at client.Attempt) {
+		a.log.Printf("%s: asks %s: %d %s: %v", w.name, at.Address, at.Status, at.Region, at.Err)
+		w.asked(at)
+	}
+	c, err := client.New(cfg)
+	if err != nil {
+		return err
+	}
+	s, _ := c.Session("") // which is a vector
+	for change, err := range s.WatchAfter(ctx, w.version(), w.prefixes...) {
+		if err != nil {
+			return err
+		}
+		a.log.Printf("%s: %+v at %s", w.name, change.Ref, change.Version)
+		if most--; w.note(change) != nil || most == 0 {
+			break
+		}
+	}
+	return nil
+}
+
+// judgeWatchers waits until each watcher has been told of each write, or has gone beyond one.
+func (o *outcome) judgeWatchers(ctx context.Context, a *audience, p plan, told *experiment.Judgement) error {
+	all, err := a.world.Everything(a.world.Topology.Names()...)
+	if err != nil {
+		return err
+	}
+	writes, err := certainWrites(told.History, all, func(region string) bool { return p.lost()[region] || p.oldDisks(region) })
+	if err != nil {
+		return err
+	}
+	deadline := time.Now().Add(backWithin)
+	for _, w := range a.watchers {
+		v := w.judge(writes)
+		for ; v.missed == "" && v.awaited != "" && time.Now().Before(deadline); v = w.judge(writes) {
+			if err := chaos.Wait(ctx, 100*time.Millisecond); err != nil {
+				return err
+			}
+		}
+		if proof := strings.TrimSpace(v.missed + " " + v.awaited); proof != "" {
+			return o.found(toldAll, proof+" See feed.log.")
+		}
+		o.watched = watched{o.watched.changes + v.changes, o.watched.moves + v.moves, o.watched.restarts + v.restarts}
+	}
+	return nil
+}

@@ -1,0 +1,149 @@
+package once
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"math/bits"
+	"slices"
+	"strings"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/pangea-db/pangea/internal/request"
+	"github.com/pangea-db/pangea/lab/experiment"
+	"github.com/pangea-db/pangea/lab/meter"
+	"github.com/pangea-db/pangea/lab/trend"
+)
+
+// timings are the milliseconds that requests took.
+type timings []float64
+
+func (t timings) median() float64 { return trend.Summarise(t).Median }
+
+// send sends a request straight to a region, and adds how long it took.
+func (t *timings) send(w *experiment.World, region string, r request.Request) error {
+	begun := time.Now()
+	a, err := w.Regions[region].Ask(r)
+	*t = append(*t, 1000*time.Since(begun).Seconds())
+	if err == nil && bytes.Count(a.Lines, []byte(`"status":`)) != bytes.Count(a.Lines, []byte(`"status":200`)) {
+		err = fmt.Errorf("lines were refused: %.300s", a.Lines)
+	}
+	if err != nil {
+		return fmt.Errorf("%s %s in %s: %w", r.Method, r.Path, region, err)
+	}
+	return nil
+}
+
+// batch has n lines of four classes, on keys that begin with a prefix, and a line for each name.
+func batch(atomic bool, prefix string, n int, names ...string) request.Request {
+	writes := []string{`"op":"profile.put","value":{"pieces":1}`, `"op":"counter.incr"`, `"op":"tags.add","tag":"a"`, `"op":"prefs.patch","value":{"a":1}`}
+	var body []byte
+	for i := range n {
+		body = fmt.Appendf(body, `{"key":"%s:%d",%s}`+"\n", prefix, i, writes[i%len(writes)])
+	}
+	for _, name := range names {
+		body = fmt.Appendf(body, `{"op":"handle.put","key":%q,"claimant":"user:1"}`+"\n", name)
+	}
+	if atomic {
+		return request.Atomic(body)
+	}
+	return request.Batch(body)
+}
+
+// sizeCost is what batches of one size cost: plain ones first, then atomic ones.
+type sizeCost struct {
+	Lines int              `json:"lines"`
+	Took  [2]timings       `json:"-"`
+	CPU   [2]time.Duration `json:"cpu_ns"` // of all regions and their databases, for all batches
+}
+
+// timeSizes sends batches without names to the first region, one after the other. Which kind begins a turn alternates.
+func timeSizes(ctx context.Context, w *experiment.World) ([]*sizeCost, error) {
+	costs := []*sizeCost{{Lines: 4}, {Lines: 100}}
+	for _, c := range costs {
+		w.Say("timing batches of %d lines", c.Lines)
+		for i := range 2 * w.Int("turns") {
+			if err := c.takeTurn(ctx, w, (i+i/2)%2); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return costs, nil
+}
+
+// takeTurn sends batches of one kind, and counts the processor time until all regions have applied them.
+func (c *sizeCost) takeTurn(ctx context.Context, w *experiment.World, kind int) error {
+	cpu, err := meter.Cost(ctx, w.Parts, []string{"region", "postgres"}, func() error {
+		for range 5 + 80/c.Lines {
+			prefix := fmt.Sprintf("cost:%d:%d:%d", c.Lines, len(c.Took[kind]), kind)
+			if err := c.Took[kind].send(w, w.Topology.Names()[0], batch(kind == 1, prefix, c.Lines)); err != nil {
+				return err
+			}
+		}
+		_, err := w.Settle(ctx)
+		return err
+	})
+	c.CPU[kind] += cpu
+	return err
+}
+
+// nameCost is how long a client in one region waits for a name of each of some owners.
+type nameCost struct {
+	Region string   `json:"region"`
+	Owners []string `json:"owners"`
+	Claim  float64  `json:"claim_ms"` // median of the owner that is slowest
+	Batch  float64  `json:"batch_ms"` // median
+}
+
+// timeNames has a client in each region for each set of up to three owners, side by side.
+func timeNames(ctx context.Context, w *experiment.World) (costs []*nameCost, err error) {
+	regions := w.Topology.Names()
+	if err := w.AwaitOwners(ctx, regions...); err != nil {
+		return nil, err
+	}
+	w.Say("timing claims, and batches with names")
+	clients, ctx := errgroup.WithContext(ctx)
+	for _, region := range regions {
+		for set := uint(1); set < 1<<len(regions); set++ {
+			if bits.OnesCount(set) > 3 {
+				continue
+			}
+			c := &nameCost{Region: region}
+			c.Owners = slices.DeleteFunc(slices.Clone(regions), func(r string) bool { return set>>slices.Index(regions, r)&1 == 0 })
+			costs = append(costs, c)
+			clients.Go(func() error { return c.takeTurns(ctx, w) })
+		}
+	}
+	return costs, clients.Wait()
+}
+
+// takeTurns claims a name of each owner by itself, and then as many others in a batch of four more lines.
+func (c *nameCost) takeTurns(ctx context.Context, w *experiment.World) error {
+	claims, batches := make([]timings, len(c.Owners)), timings{}
+	for turn := 0; turn < w.Int("turns") && ctx.Err() == nil; turn++ {
+		prefix := fmt.Sprintf("cost:%s:%s:%d", c.Region, strings.Join(c.Owners, "-"), turn)
+		var names []string
+		for i, owner := range c.Owners {
+			names = append(names, nameOf(w, owner, prefix+":batch"))
+			if err := claims[i].send(w, c.Region, request.Claim(nameOf(w, owner, prefix+":claim"), "user:1")); err != nil {
+				return err
+			}
+		}
+		if err := batches.send(w, c.Region, batch(true, prefix, 4, names...)); err != nil {
+			return err
+		}
+	}
+	c.Claim, c.Batch = trend.Of(claims, timings.median).High, batches.median()
+	return ctx.Err()
+}
+
+// nameOf returns a name with a prefix about which an owner decides.
+func nameOf(w *experiment.World, owner, prefix string) string {
+	for i := 0; ; i++ {
+		if name := fmt.Sprintf("%s:%d", prefix, i); w.Topology.Handles.Owner(name) == owner {
+			return name
+		}
+	}
+}

@@ -1,0 +1,167 @@
+package once
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/pangea-db/pangea/client"
+	"github.com/pangea-db/pangea/lab/trend"
+)
+
+// outcome is what came of one run.
+type outcome struct {
+	Orders    int           `json:"orders"`
+	Confirmed int           `json:"confirmed"`
+	Left      int           `json:"left"`       // by their visitors, unconfirmed
+	Failure   string        `json:"failure"`    // why one of the others was not confirmed
+	Repeated  int           `json:"repeated"`   // by another call, beside the repeats of package client
+	Took      trend.Summary `json:"took_s"`     // until an order was confirmed
+	Reserved  trend.Summary `json:"reserved_s"` // the same of those that met a reservation
+	Faults    []absence     `json:"faults"`
+	Regions   []tally       `json:"regions"`
+}
+
+// absence is one fault, and how long orders waited for the names that its region had reserved.
+type absence struct {
+	Fault    string        `json:"fault"`
+	Lasted   time.Duration `json:"lasted_ns"`
+	Reserved trend.Summary `json:"reserved_s"`
+}
+
+// tally counts orders by what one region holds of them.
+type tally struct {
+	Region  string   `json:"region"`
+	Once    int      `json:"once"`
+	Absent  int      `json:"absent"` // and not confirmed
+	Lost    int      `json:"lost"`   // absent, but confirmed
+	Doubled int      `json:"doubled"`
+	Torn    int      `json:"torn"`
+	Sold    int64    `json:"sold"`  // the counter that all orders share
+	Wrong   []string `json:"wrong"` // the first few
+}
+
+// remains is what a region holds of one order.
+type remains struct {
+	Named, Written, Listed, Emptied bool
+	Pieces                          int64
+}
+
+func (t *tally) add(o order, r remains) {
+	whole := remains{true, true, true, true, 1}
+	switch {
+	case r == whole:
+		t.Once++
+		return
+	case r == remains{} && !o.confirmed:
+		t.Absent++
+		return
+	case r == remains{}:
+		t.Lost++
+	case r.Pieces > 1:
+		t.Doubled++
+	default:
+		t.Torn++
+	}
+	if len(t.Wrong) < 3 {
+		t.Wrong = append(t.Wrong, fmt.Sprintf("order %d: %+v", o.n, r))
+	}
+}
+
+// judge sums up what visitors saw, and what each region holds once it has all that the others have.
+func (s *shop) judge(ctx context.Context) (outcome, error) {
+	found := told(s.orders)
+	found.Faults = s.faults
+	if _, err := s.Settle(ctx); err != nil {
+		return found, err
+	}
+	for _, region := range s.Topology.Names() {
+		held, err := s.list(ctx, region)
+		if err != nil {
+			return found, fmt.Errorf("list the orders of %s: %w", region, err)
+		}
+		t := tally{Region: region, Sold: held.count(s.key("sold", 0))}
+		for _, o := range s.orders {
+			t.add(o, s.remainsOf(o.n, held))
+		}
+		found.Regions = append(found.Regions, t)
+	}
+	return found, nil
+}
+
+func told(orders []order) outcome {
+	found := outcome{Orders: len(orders)}
+	var took, reserved []float64
+	for _, o := range orders {
+		switch {
+		case o.left:
+			found.Left++
+		case !o.confirmed:
+			found.Failure = fmt.Sprintf("order %d: %v", o.n, o.err)
+		case o.reserved:
+			reserved = append(reserved, o.took.Seconds())
+			fallthrough
+		default:
+			took = append(took, o.took.Seconds())
+		}
+		if o.calls > 1 {
+			found.Repeated++
+		}
+	}
+	found.Confirmed, found.Took, found.Reserved = len(took), trend.Summarise(took), trend.Summarise(reserved)
+	return found
+}
+
+// records are those of one region.
+type records map[client.Ref]client.Record
+
+func (r records) get(class client.Class, key string) (client.Record, bool) {
+	record, exists := r[client.Ref{Class: class, Key: key}]
+	return record, exists
+}
+
+func (r records) count(key string) (n int64) {
+	counter, _ := r.get(client.ClassCounter, key)
+	_ = counter.Decode(&n) // one that is absent is 0
+	return n
+}
+
+func (s *shop) remainsOf(n int, held records) remains {
+	name := s.key("order", n)
+	handle, _ := held.get(client.ClassHandle, name)
+	_, written := held.get(client.ClassProfile, name)
+	list, _ := held.get(client.ClassTags, s.key("buyer", n%buyers))
+	_, full := held.get(client.ClassPrefs, s.key("cart", n))
+	return remains{handle.Claimant != "", written, slices.Contains(list.Tags, name), !full, held.count(s.key("pieces", n))}
+}
+
+// list reads the shop's records in one region, and in no other.
+func (s *shop) list(ctx context.Context, region string) (records, error) {
+	c, err := client.New(client.Config{Addresses: []string{s.Topology.URLs()[region]}, Timeout: time.Minute})
+	if err != nil {
+		return nil, err
+	}
+	defer c.Close()
+	session, err := c.Session("")
+	if err != nil {
+		return nil, err
+	}
+	held := records{}
+	for _, of := range []client.Ref{
+		{Class: client.ClassHandle, Key: "order"},
+		{Class: client.ClassProfile, Key: "order"},
+		{Class: client.ClassCounter, Key: "pieces"},
+		{Class: client.ClassCounter, Key: "sold"},
+		{Class: client.ClassTags, Key: "buyer"},
+		{Class: client.ClassPrefs, Key: "cart"},
+	} {
+		for record, err := range session.List(ctx, of.Class, client.Range{Prefix: s.prefix + of.Key + ":", PageSize: 1000}) {
+			if err != nil {
+				return nil, err
+			}
+			held[client.Ref{Class: of.Class, Key: record.Key}] = record
+		}
+	}
+	return held, nil
+}

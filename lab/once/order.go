@@ -1,0 +1,103 @@
+package once
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"time"
+
+	"github.com/pangea-db/pangea/chaos"
+	"github.com/pangea-db/pangea/client"
+)
+
+const (
+	buyers      = 1000
+	oneLeavesIn = 20
+	leaveWithin = 300 * time.Millisecond
+	patience    = 3 * time.Second // with a region; Atomic has as much, and goes on to the next by itself
+	giveUpAfter = time.Minute
+)
+
+// order is one order, and what its visitor saw.
+type order struct {
+	n         int
+	confirmed bool
+	left      bool // before it was confirmed
+	calls     int
+	took      time.Duration
+	reserved  bool  // an attempt was refused because the name was reserved for a region that is away
+	err       error // of the last call
+}
+
+func (s *shop) key(what string, n int) string { return fmt.Sprintf("%s%s:%d", s.prefix, what, n) }
+
+// place repeats an order in one region after the other until it is confirmed, or its visitor leaves.
+func (s *shop) place(ctx context.Context, o *order) {
+	begun, stay := time.Now(), giveUpAfter
+	chance := rand.New(rand.NewPCG(s.Seed(), uint64(o.n)))
+	leaves := chance.IntN(oneLeavesIn) == 0
+	if leaves {
+		stay = time.Duration(chance.Int64N(int64(leaveWithin)))
+	}
+	ctx, cancel := context.WithCancel(context.WithValue(ctx, orderKey{}, o))
+	defer cancel()
+	defer time.AfterFunc(stay, cancel).Stop()
+	for ctx.Err() == nil {
+		o.err = s.call(ctx, s.clients[(o.n+o.calls)%len(s.clients)], o.n)
+		if o.calls++; o.err == nil {
+			o.confirmed = true
+			break
+		}
+		_ = chaos.Wait(ctx, 100*time.Millisecond) // the loop looks at ctx
+	}
+	o.left, o.took = leaves && !o.confirmed, time.Since(begun)
+}
+
+// call places order n, and returns nil if it stands.
+func (s *shop) call(ctx context.Context, c *client.Client, n int) error {
+	session, err := c.Session("")
+	if err != nil {
+		return err
+	}
+	name, claimant := s.key("order", n), s.key("cart", n)
+	var b client.Batch
+	b.PutProfile(name, map[string]int{"buyer": n % buyers, "pieces": 1})
+	b.Add(s.key("pieces", n), 1)
+	b.Add(s.key("sold", 0), 1)
+	b.AddTag(s.key("buyer", n%buyers), name)
+	b.Delete(client.ClassPrefs, s.key("cart", n))
+	if !s.atomic {
+		ctx, cancel := context.WithTimeout(ctx, patience)
+		defer cancel()
+		if _, err := session.Claim(ctx, name, claimant); err != nil {
+			return err
+		}
+		return firstError(session.Do(ctx, &b))
+	}
+	b.Claim(name, claimant)
+	_, err = session.Atomic(ctx, &b)
+	if p := (*client.Problem)(nil); errors.As(err, &p) && errors.Is(err, client.ErrTaken) && p.Claimant == claimant {
+		return nil // by an earlier call
+	}
+	return err
+}
+
+// firstError returns the error of a batch, or of its first line that has one.
+func firstError(results []client.Result, err error) error {
+	for i := 0; err == nil && i < len(results); i++ {
+		err = results[i].Err
+	}
+	return err
+}
+
+// orderKey is the key of the order in the context of its calls.
+type orderKey struct{}
+
+// observe notes the orders that meet a reservation.
+func observe(ctx context.Context, a client.Attempt) {
+	o, placing := ctx.Value(orderKey{}).(*order)
+	if p := (*client.Problem)(nil); placing && errors.As(a.Err, &p) && p.Name() == "reserved" {
+		o.reserved = true
+	}
+}

@@ -1,0 +1,148 @@
+package once
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/pangea-db/pangea/chaos"
+	"github.com/pangea-db/pangea/chaos/links"
+	"github.com/pangea-db/pangea/client"
+	"github.com/pangea-db/pangea/internal/progress"
+	"github.com/pangea-db/pangea/lab/experiment"
+)
+
+// shop is one run of all orders.
+type shop struct {
+	*experiment.World
+	atomic  bool
+	prefix  string           // of its keys
+	clients []*client.Client // one in each region, with the addresses of all
+	orders  []order
+	faults  []absence
+	bar     *progress.Bar
+}
+
+// sell places all orders, an equal part of them around each fault, and judges them.
+func sell(ctx context.Context, w *experiment.World, atomic bool) (outcome, error) {
+	s := &shop{World: w, atomic: atomic, orders: make([]order, w.Int("orders"))}
+	if !atomic {
+		s.prefix = "plain-"
+	}
+	defer s.close()
+	if err := s.open(ctx); err != nil {
+		return outcome{}, err
+	}
+	s.bar = progress.Start(w.Out(), s.prefix+"orders", len(s.orders))
+	defer s.bar.End()
+	for i, faults := 0, 4*w.Int("rounds"); i < faults; i++ {
+		if err := s.sellThrough(ctx, i, s.orders[i*len(s.orders)/faults:(i+1)*len(s.orders)/faults]); err != nil {
+			return outcome{}, err
+		}
+	}
+	return s.judge(ctx)
+}
+
+// open makes the clients, fills a cart for each order, and waits until all regions have the carts.
+func (s *shop) open(ctx context.Context) error {
+	var addresses []string
+	for _, name := range s.Topology.Names() {
+		addresses = append(addresses, s.Topology.URLs()[name])
+	}
+	for i := range addresses {
+		c, err := client.New(client.Config{Addresses: slices.Concat(addresses[i:], addresses[:i]), Ack: client.Peer, Timeout: time.Minute, Observe: observe})
+		if err != nil {
+			return err
+		}
+		s.clients = append(s.clients, c)
+	}
+	session, err := s.clients[0].Session("")
+	for from := 0; from < len(s.orders) && err == nil; from += 1000 {
+		var carts client.Batch
+		for n := from; n < min(from+1000, len(s.orders)); n++ {
+			s.orders[n].n = n
+			carts.PatchPrefs(s.key("cart", n), map[string]int{"pieces": 1})
+		}
+		err = firstError(session.Do(ctx, &carts))
+	}
+	if err != nil {
+		return fmt.Errorf("fill the carts: %w", err)
+	}
+	_, err = s.Settle(ctx)
+	return err
+}
+
+func (s *shop) close() {
+	for _, c := range s.clients {
+		c.Close()
+	}
+}
+
+// sellThrough places some orders, has fault i begin after a quarter of them, and waits for the end of all. Visitors are
+// bounded: otherwise their repeats keep a small machine overloaded long after the fault.
+func (s *shop) sellThrough(ctx context.Context, i int, orders []order) error {
+	fault, err := s.prepare(ctx, i)
+	if err != nil {
+		return err
+	}
+	away := absence{Fault: fault.Name}
+	all, ctx := errgroup.WithContext(ctx)
+	all.SetLimit(s.Int("visitors") + 1) // and the fault
+	tick := time.NewTicker(max(time.Microsecond, time.Duration(float64(time.Second)/s.Float("rate"))))
+	defer tick.Stop()
+	for k := 0; k < len(orders) && ctx.Err() == nil; k++ {
+		if <-tick.C; k == len(orders)/4 {
+			all.Go(func() (err error) {
+				away.Lasted, err = s.breakAndMend(ctx, fault)
+				return err
+			})
+		}
+		all.Go(func() error {
+			s.place(ctx, &orders[k])
+			s.bar.Step()
+			return ctx.Err()
+		})
+	}
+	err = all.Wait()
+	away.Reserved = told(orders).Reserved
+	s.faults = append(s.faults, away)
+	return err
+}
+
+// prepare returns fault i. Faults and regions take turns. Every other restore is of the whole machine, the others of the database.
+func (s *shop) prepare(ctx context.Context, i int) (chaos.Fault, error) {
+	names := s.Topology.Names()
+	region := []string{names[(i+int(s.Seed()))%len(names)]}
+	switch i % 4 {
+	case 0:
+		return s.Chaos().Kill(region)
+	case 1:
+		return s.Chaos().Pause(region)
+	case 2:
+		return s.Chaos().Partition(region, string(links.Blackhole))
+	}
+	save, err := s.Chaos().Save(region)
+	if err != nil {
+		return chaos.Fault{}, err
+	}
+	restore, err := s.Chaos().Restore(region, i%8 == 3)
+	return restore, errors.Join(err, save.Do(ctx))
+}
+
+// breakAndMend returns how long it took until the region served again.
+func (s *shop) breakAndMend(ctx context.Context, fault chaos.Fault) (time.Duration, error) {
+	begun := time.Now()
+	s.bar.Say("%sorders: %s", s.prefix, fault.Name)
+	if err := experiment.Break(ctx, fault); err != nil {
+		return 0, err
+	}
+	if err := chaos.Wait(ctx, s.Duration("away")); err != nil {
+		return 0, err
+	}
+	_, err := experiment.Mend(ctx, fault)
+	return time.Since(begun), err
+}

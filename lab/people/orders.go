@@ -1,0 +1,130 @@
+package people
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/pangea-db/pangea/gen/client"
+	"github.com/pangea-db/pangea/internal/request"
+	"github.com/pangea-db/pangea/lab/experiment"
+	"github.com/pangea-db/pangea/region"
+)
+
+// Order is an erasure that a region has acknowledged.
+type Order struct {
+	Person      int
+	ID          string
+	Sent        time.Time
+	Aging, Done time.Time // when Follow first saw these stages
+}
+
+// Erase orders the erasure of a person, with that X-Ack.
+func (p *People) Erase(person int, at *client.Client, ack string) (*Order, error) {
+	subject, _ := json.Marshal(region.Subject{Prefixes: []string{p.prefix(person)}, Keys: []string{cart(p.marker(person, ofKey))}}) // it has only strings
+	o := &Order{Person: person, Sent: time.Now()}
+	var answer struct {
+		ID string `json:"id"`
+	}
+	err := ask(at, request.Request{Method: http.MethodPost, Path: "/erasures", Body: subject, Ack: ack}, &answer)
+	o.ID = answer.ID
+	return o, err
+}
+
+// Unheard is the error of Status at a region that has not heard of the order.
+const Unheard = request.Reason("absent")
+
+// Status asks a region how far the erasure has come.
+func (o *Order) Status(at *client.Client) (s region.ErasureStatus, err error) {
+	err = ask(at, request.Request{Method: http.MethodGet, Path: "/erasures/" + o.ID}, &s)
+	return s, err
+}
+
+func ask(at *client.Client, r request.Request, into any) error {
+	var body bytes.Buffer
+	answer, err := at.Do(r, &body)
+	if err == nil {
+		_, err = r.Parse(answer.Status, body.Bytes())
+	}
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(body.Bytes(), into)
+}
+
+// ErrWaits is the error of an erasure that is not done in time.
+var ErrWaits = errors.New("an erasure is not done")
+
+// askEvery is the pause between two questions about an order.
+const askEvery = 300 * time.Millisecond
+
+// Follow asks the regions by turns until all orders are done. It calls done with the persons of those that have just become so.
+func Follow(ctx context.Context, regions []*client.Client, orders []*Order, within time.Duration, done func(persons []int) error) error {
+	ended := make(chan int, len(orders))
+	both, ctx := errgroup.WithContext(ctx)
+	both.Go(func() error {
+		defer close(ended)
+		return watch(ctx, regions, slices.Clone(orders), within, ended)
+	})
+	both.Go(func() error {
+		for first := range ended {
+			persons := []int{first}
+			for len(ended) > 0 {
+				persons = append(persons, <-ended)
+			}
+			if err := done(persons); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	return both.Wait()
+}
+
+func watch(ctx context.Context, regions []*client.Client, open []*Order, within time.Duration, ended chan<- int) error {
+	turn, why := 0, ""
+	err := experiment.Until(ctx, within, askEvery, func() (bool, error) {
+		turn++
+		var persons []int
+		open = slices.DeleteFunc(open, func(o *Order) bool {
+			if waits := o.look(regions[turn%len(regions)]); waits != "" {
+				why = waits
+				return false
+			}
+			persons = append(persons, o.Person)
+			return true
+		})
+		for _, person := range persons {
+			ended <- person
+		}
+		return len(open) == 0, nil
+	})
+	if err != nil && ctx.Err() == nil {
+		return fmt.Errorf("%w after %v: %s", ErrWaits, within, why)
+	}
+	return err
+}
+
+// look notes the stage that a region reports, and says what the order waits for; "" if it is done.
+func (o *Order) look(at *client.Client) string {
+	s, err := o.Status(at)
+	if s.Stage == "aging" || s.Status == "done" {
+		o.Aging = cmp.Or(o.Aging, time.Now())
+	}
+	switch {
+	case err != nil:
+		return fmt.Sprintf("%s: %v", o.ID, err)
+	case s.Status != "done":
+		return fmt.Sprintf("%s is %s and waits for %v: %s", o.ID, s.Stage, s.WaitsFor, s.Detail)
+	}
+	o.Done = time.Now()
+	return ""
+}

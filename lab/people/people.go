@@ -1,0 +1,171 @@
+// Package people writes the data of persons, erases some of them, and searches the regions for what is left.
+//
+// A person has records of every class, names, conflicts and kept answers. Each of these things has a marker of its own,
+// so a search tells what was found of whom.
+package people
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/pangea-db/pangea/chaos"
+	"github.com/pangea-db/pangea/gen/client"
+	"github.com/pangea-db/pangea/internal/request"
+	"github.com/pangea-db/pangea/lab/search"
+)
+
+// Most is how many persons markers can tell apart. They are numbered from 0.
+const Most = 5000
+
+// perPerson is how many markers are reserved for each.
+const perPerson = 20
+
+// People are the persons of one world. It is safe for concurrent use.
+type People struct {
+	token  search.Token
+	things []thing
+	writes atomic.Uint64 // acknowledged
+
+	mu           sync.Mutex
+	acknowledged search.Found // markers that must stay unless their person is erased
+}
+
+// New returns people of whom nothing is written yet.
+func New(seed uint64) *People {
+	return &People{token: search.NewToken(seed), things: things(), acknowledged: search.Found{}}
+}
+
+// thing is something that a person has.
+type thing struct {
+	name   string
+	stays  bool                                          // every region keeps its marker in the tables of records
+	writes func(prefix, marker string) []request.Request // in order; nil if others write its marker
+}
+
+// The first things have a part of their own to play.
+const (
+	ofPrefix = iota
+	ofKey
+	ofLate
+)
+
+// conflict is the name of the things that regions write to one key at once.
+const conflict = "a conflicting profile"
+
+func things() []thing {
+	type all = []request.Request
+	rival := thing{conflict, false, func(p, m string) all { return all{request.PutProfile(p+"address", quoted(m))} }}
+	return []thing{
+		ofPrefix: {"the prefix", false, nil},
+		ofKey:    {"a key outside of the prefix", true, func(_, m string) all { return all{request.AddTag(cart(m), "book")} }},
+		ofLate:   {"a late write", false, nil},
+		rival, rival, rival,
+		{"a profile", true, func(p, m string) all { return all{request.PutProfile(p+"profile", quoted(m))} }},
+		{"a counter", true, func(p, m string) all { return all{request.Add(p+m, 1)} }},
+		{"a tag", true, func(p, m string) all { return all{request.AddTag(p+"tags", m)} }},
+		{"a field of prefs", true, func(p, m string) all { return all{request.PatchPrefs(p+"prefs", field(m))} }},
+		{"a text", true, func(p, m string) all { return all{request.Splice(p+"text", request.Edit{At: request.End, Insert: m})} }},
+		{"a name that the person holds", true, func(p, m string) all { return all{request.Claim("name-"+m, claimant(p))} }},
+		{"a name under the prefix", true, func(p, m string) all { return all{request.Claim(p+m, "shop")} }},
+		{"a released name", false, func(p, m string) all {
+			return all{request.Claim("name-"+m, claimant(p)), request.Release("name-"+m, claimant(p))}
+		}},
+		{"a removed tag", false, func(p, m string) all { return all{request.AddTag(p+"tags", m), request.RemoveTag(p+"tags", m)} }},
+		{"a deleted part of a text", false, func(p, m string) all {
+			return all{request.Splice(p+"draft", request.Edit{Insert: m}), request.Splice(p+"draft", request.Edit{Delete: len(m)})}
+		}},
+		{"a kept answer", false, func(p, m string) all {
+			r := request.Add(p+"visits", 1)
+			r.Once = m
+			return all{r}
+		}},
+	}
+}
+
+func quoted(text string) []byte     { return fmt.Appendf(nil, "%q", text) }
+func field(name string) []byte      { return fmt.Appendf(nil, "{%q:%[1]q}", name) }
+func cart(marker string) string     { return "cart:" + marker }
+func claimant(prefix string) string { return prefix[:len(prefix)-1] }
+
+func (p *People) marker(person, thing int) string { return p.token.Marker(person*perPerson + thing) }
+
+func (p *People) prefix(person int) string { return "person/" + p.marker(person, ofPrefix) + "/" }
+
+// Write writes all things of a person at once, spread over the regions, with that X-Ack. It returns the errors of those
+// that were not acknowledged.
+func (p *People) Write(person int, regions []*client.Client, ack string) error {
+	var writing sync.WaitGroup
+	errs := make([]error, len(p.things))
+	for i, t := range p.things {
+		if t.writes == nil {
+			continue
+		}
+		writing.Go(func() {
+			errs[i] = p.send(regions[(person+i)%len(regions)], ack, t.writes(p.prefix(person), p.marker(person, i)))
+			if errs[i] == nil && t.stays {
+				p.mu.Lock()
+				defer p.mu.Unlock()
+				p.acknowledged[person*perPerson+i] = true
+			}
+		})
+	}
+	writing.Wait()
+	return errors.Join(errs...)
+}
+
+// WriteAll writes some persons with X-Ack: peer. It tries each three times, as a busy region may refuse a write.
+func (p *People) WriteAll(ctx context.Context, regions []*client.Client, persons []int) error {
+	all, ctx := errgroup.WithContext(ctx)
+	all.SetLimit(25)
+	for _, person := range persons {
+		all.Go(func() (err error) {
+			for try := range 3 {
+				if err := chaos.Wait(ctx, time.Duration(try)*time.Second); err != nil {
+					return err
+				}
+				if err = p.Write(person, regions, "peer"); err == nil {
+					break
+				}
+			}
+			return err
+		})
+	}
+	return all.Wait()
+}
+
+// Writes returns how many writes Write and WriteAll have had acknowledged.
+func (p *People) Writes() uint64 { return p.writes.Load() }
+
+// send ends at the first request that is not acknowledged.
+func (p *People) send(to *client.Client, ack string, requests []request.Request) error {
+	for _, r := range requests {
+		r.Ack = ack
+		if _, err := to.Ask(r); err != nil {
+			return fmt.Errorf("%s %s: %w", r.Method, r.Path, err)
+		}
+		p.writes.Add(1)
+	}
+	return nil
+}
+
+// WriteLate writes to old and new records of a person, as a device does that knows nothing of an erasure. It returns how
+// many writes the region has acknowledged.
+func (p *People) WriteLate(person int, to *client.Client) (taken int) {
+	prefix, m := p.prefix(person), p.marker(person, ofLate)
+	for _, r := range []request.Request{
+		request.PutProfile(prefix+"address", quoted(m)), request.PatchPrefs(prefix+"prefs", field(m)), request.Add(prefix+m, 1),
+		request.AddTag(cart(p.marker(person, ofKey)), m), request.Splice(prefix+"text", request.Edit{At: request.End, Insert: m}),
+	} {
+		if _, err := to.Ask(r); err != nil {
+			break
+		}
+		taken++
+	}
+	return taken
+}

@@ -1,0 +1,156 @@
+package people
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/pangea-db/pangea/lab/experiment"
+	"github.com/pangea-db/pangea/lab/search"
+)
+
+// The places of a region that are searched. The first four are all its tables.
+const (
+	Records   = "tables of records"
+	Conflicts = "table of conflicts"
+	Answers   = "table of answers"
+	Entries   = "tables of logs"
+	Log       = "GET /log"
+	Stream    = "files of the stream"
+	Snapshot  = "GET /snapshot"
+	Lines     = "lines of processes"
+)
+
+// Places lists them.
+func Places() []string {
+	return []string{Records, Conflicts, Answers, Entries, Log, Stream, Snapshot, Lines}
+}
+
+// Traces are the markers that one search has found, by region and place.
+type Traces map[string]map[string]search.Found
+
+// Search searches all regions of a fresh world at once.
+func (p *People) Search(ctx context.Context, w *experiment.World) (Traces, error) {
+	traces := Traces{}
+	var all errgroup.Group
+	for _, name := range w.Topology.Names() {
+		in := map[string]search.Found{}
+		for _, place := range Places() {
+			in[place] = search.Found{}
+		}
+		traces[name] = in
+		all.Go(func() error {
+			if err := errors.Join(p.stored(ctx, w, name, in), p.served(w, name, in)); err != nil {
+				return fmt.Errorf("search %s: %w", name, err)
+			}
+			return nil
+		})
+	}
+	return traces, all.Wait()
+}
+
+func (p *People) stored(ctx context.Context, w *experiment.World, region string, in map[string]search.Found) error {
+	db, err := w.Databases.Database(region)
+	if err != nil {
+		return err
+	}
+	defer db.Close()
+	return errors.Join(
+		p.token.Files(filepath.Join(w.State(), region), in[Stream]),
+		p.token.Tables(ctx, db, func(table string) search.Found { return in[placeOf(table)] }),
+		p.token.Lines(w.State(), region, in[Lines]))
+}
+
+func placeOf(table string) string {
+	switch {
+	case table == "conflicts":
+		return Conflicts
+	case table == "idempotency":
+		return Answers
+	case strings.HasPrefix(table, "entry"):
+		return Entries
+	}
+	return Records
+}
+
+// served searches what a region hands to its peers.
+func (p *People) served(w *experiment.World, region string, in map[string]search.Found) error {
+	peers := slices.DeleteFunc(w.Topology.Names(), func(name string) bool { return name == region })
+	if len(peers) == 0 {
+		return nil
+	}
+	return errors.Join(p.token.Logs(w.Regions[region], in[Log]), p.token.Pages(w.Regions[region], in[Snapshot], "/snapshot?for="+peers[0]))
+}
+
+// Of returns the traces of some persons.
+func (t Traces) Of(persons []int) Traces {
+	some := Traces{}
+	for region, places := range t {
+		some[region] = map[string]search.Found{}
+		for place, found := range places {
+			some[region][place] = search.Found{}
+			for number := range found {
+				if slices.Contains(persons, number/perPerson) {
+					some[region][place][number] = true
+				}
+			}
+		}
+	}
+	return some
+}
+
+// Count returns how many markers are in a place. One that two regions have counts twice.
+func (t Traces) Count(place string) (n int) {
+	for _, places := range t {
+		n += len(places[place])
+	}
+	return n
+}
+
+// List describes each trace, in order.
+func (p *People) List(t Traces) (list []string) {
+	for region, places := range t {
+		for place, found := range places {
+			for number := range found {
+				list = append(list, p.describe(region, place, number))
+			}
+		}
+	}
+	slices.Sort(list)
+	return list
+}
+
+// Missing describes the acknowledged records and names of some persons that a region lacks in a place. It also returns how
+// many it has looked for.
+func (p *People) Missing(t Traces, place string, persons []int) (missing []string, sought int) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for region, places := range t {
+		for _, person := range persons {
+			for number := person * perPerson; number < (person+1)*perPerson; number++ {
+				if !p.acknowledged[number] {
+					continue
+				}
+				if sought++; !places[place][number] {
+					missing = append(missing, p.describe(region, place, number))
+				}
+			}
+		}
+	}
+	slices.Sort(missing)
+	return missing, sought
+}
+
+func (p *People) describe(region, place string, number int) string {
+	return fmt.Sprintf("%s, %s: %s of person %d (%s)", region, place, p.things[number%perPerson].name, number/perPerson, p.token.Marker(number))
+}
+
+// Some counts a list of traces, and names the first ones.
+func Some(list []string) string {
+	return strings.Join(append([]string{fmt.Sprintf("%d markers", len(list))}, list[:min(len(list), 6)]...), "; ")
+}

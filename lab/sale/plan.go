@@ -1,0 +1,164 @@
+package sale
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"sync"
+	"time"
+
+	"github.com/pangea-db/pangea/chaos"
+	"github.com/pangea-db/pangea/chaos/links"
+	"github.com/pangea-db/pangea/gen/client"
+	"github.com/pangea-db/pangea/internal/scrape"
+	"github.com/pangea-db/pangea/lab/experiment"
+	"github.com/pangea-db/pangea/lab/report"
+)
+
+// plan is the course of a sale.
+type plan struct {
+	pieces int
+	rate   float64
+	cut    time.Duration // 0 if there is none
+}
+
+// demand is how long it takes until as many buyers have come as there are pieces.
+func (p plan) demand() time.Duration {
+	return time.Duration(float64(p.pieces) / p.rate * float64(time.Second))
+}
+
+// cutBegins so that it lasts a little longer than the pieces would. That is when it does most harm.
+func (p plan) cutBegins() time.Duration { return p.demand() + p.cut/12 - p.cut }
+
+// scaled has the same times for another number of pieces.
+func (p plan) scaled(pieces int) plan {
+	return plan{pieces, p.rate * float64(pieces) / float64(p.pieces), p.cut}
+}
+
+// The phases of a sale.
+const (
+	before = iota
+	during
+	after
+	phases
+)
+
+// result is what came of a sale.
+type result struct {
+	Way     string           `json:"way"`
+	Pieces  int              `json:"pieces"`
+	All     tally            `json:"all"`
+	Phases  [phases]tally    `json:"phases"` // by when a buyer was answered
+	Regions map[string]tally `json:"regions"`
+	Waited  [phases]uint64   `json:"waited"` // takes that waited for another region
+
+	ends  [phases]time.Duration
+	curve report.Curve
+}
+
+// sell holds a sale.
+func (p plan) sell(ctx context.Context, w *experiment.World, by way) (*result, error) {
+	w.Say("%s: selling %d pieces", by.name, p.pieces)
+	if err := by.fill(ctx, w, p.pieces); err != nil {
+		return nil, err
+	}
+	r, c := &result{Way: by.name, Pieces: p.pieces, Regions: map[string]tally{}}, &crowd{begun: time.Now()}
+	open, closeShop := context.WithTimeout(ctx, 3*p.demand())
+	var buyers sync.WaitGroup
+	buyers.Go(func() { c.come(open, w, by, p.rate, 3*p.pieces) })
+	end := func() { closeShop(); buyers.Wait() }
+	defer end()
+	err := r.pass(w, c, [phases]func() error{
+		before: func() error { return chaos.Wait(ctx, p.cutBegins()) },
+		during: func() error { return p.cutOff(ctx, w) },
+		after: func() error {
+			for chaos.Wait(open, time.Second) == nil && c.soldOutFor() < 3*time.Second {
+			}
+			end()
+			_, err := w.Settle(ctx)
+			return err
+		},
+	})
+	if err != nil {
+		return nil, err
+	}
+	r.count(c.visits)
+	return r, nil
+}
+
+// cutOff drops all that the region sends and is sent, and returns when the links are whole again.
+func (p plan) cutOff(ctx context.Context, w *experiment.World) error {
+	if p.cut == 0 {
+		return nil
+	}
+	cut, err := w.Chaos().Partition([]string{cutOff}, string(links.Blackhole))
+	if err != nil {
+		return err
+	}
+	return errors.Join(experiment.Break(ctx, cut), chaos.Wait(ctx, p.cut), cut.Heal(context.WithoutCancel(ctx)))
+}
+
+// pass goes through the phases, and notes when each ends and how many takes have waited in it.
+func (r *result) pass(w *experiment.World, c *crowd, steps [phases]func() error) error {
+	earlier, err := waits(w)
+	if err != nil {
+		return err
+	}
+	for phase, step := range steps {
+		if err := step(); err != nil {
+			return err
+		}
+		r.ends[phase] = time.Since(c.begun)
+		now, err := waits(w)
+		if err != nil {
+			return err
+		}
+		r.Waited[phase], earlier = now-earlier, now
+	}
+	return nil
+}
+
+func (r *result) count(visits []visit) {
+	r.All = sum(visits, r.Pieces, everyone)
+	for _, name := range regions() {
+		r.Regions[name] = sum(visits, r.Pieces, func(v visit) bool { return v.region == name })
+	}
+	begins := time.Duration(0)
+	for phase, ends := range r.ends {
+		r.Phases[phase] = sum(visits, r.Pieces, func(v visit) bool { return begins <= v.answered && v.answered < ends })
+		begins = ends
+	}
+	r.curve.Name = r.Way
+	n, next := 0, time.Duration(0)
+	for _, v := range visits {
+		if v.outcome == sold {
+			n++
+		}
+		if v.answered >= next {
+			r.curve.Points = append(r.curve.Points, report.XY{X: next.Seconds(), Y: 100 * float64(n) / float64(r.Pieces)})
+			next = v.answered.Truncate(time.Second) + time.Second
+		}
+	}
+}
+
+// waits is how many takes have waited for another region so far, by the metrics of all regions.
+func waits(w *experiment.World) (n uint64, err error) {
+	for name, c := range w.Regions {
+		var body bytes.Buffer
+		if _, err := c.Do(client.Request{Method: http.MethodGet, Path: "/metrics"}, &body); err != nil {
+			return 0, fmt.Errorf("ask %s: %w", name, err)
+		}
+		metrics, err := scrape.Read(&body)
+		if err != nil {
+			return 0, err
+		}
+		series := metrics["pangea_stock_wait_seconds"].GetMetric()
+		if len(series) == 0 {
+			return 0, fmt.Errorf("%s has no metric pangea_stock_wait_seconds", name)
+		}
+		n += series[0].GetHistogram().GetSampleCount()
+	}
+	return n, nil
+}

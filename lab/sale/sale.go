@@ -1,0 +1,114 @@
+// Package sale sells pieces in three regions, from a stock, from a counter and by a handle for each, and compares the three.
+//
+//	takes and increments by turns ─▶ for each way: buyers come at a steady rate ─▶ eu is cut off, and comes back ─▶ all is sold
+//
+// Failure handling: a buyer asks once, and leaves if refused. A sale that does not end is stopped after three times its demand.
+package sale
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/urfave/cli/v3"
+
+	"github.com/pangea-db/pangea/lab/experiment"
+)
+
+const help = `Starts a fresh stack below .pangea/bench (yours must be down; its data stays). Buyers come at
+-rate and want a piece each: 90 % in us, 9 % in eu and 1 % in ap. First it times takes from a
+large stock and increments of a counter, by turns.
+
+Then it sells -pieces from a stock, as many from a counter, and -handles pieces with a handle
+for each, at a rate that is lower in proportion. Each time eu is cut off for -cut, over the
+moment at which as many buyers have come as there are pieces. One more stock is sold without a cut.
+
+It exits with 1 unless all of this holds: the stock sells each piece, and none twice; the
+counter sells more than it has; outside the cut at most 1 % of the takes wait for another
+region; the p99 of a take is at most 1.2 times that of an increment.
+
+For example: pangea exp stock, or pangea exp stock -short`
+
+// Experiment is the one of the class stock.
+func Experiment() experiment.Experiment {
+	return experiment.Experiment{
+		Name:  "stock",
+		Usage: "sell a stock while a region is cut off, beside a counter and a handle for each piece",
+		Help:  help,
+		Flags: []cli.Flag{
+			&cli.IntFlag{Name: "pieces", Value: 100_000, Usage: "of the stock, and of the counter", Validator: arePieces},
+			&cli.IntFlag{Name: "handles", Value: 1000, Usage: "pieces that are sold by a handle each", Validator: arePieces},
+			&cli.FloatFlag{Name: "rate", Value: 1000, Usage: "buyers per second in all regions together", Validator: experiment.AtLeast(1.0)},
+			&cli.DurationFlag{Name: "cut", Value: time.Minute, Usage: "how long eu is cut off", Validator: experiment.AtLeast(time.Second)},
+			&cli.IntFlag{Name: "turns", Value: 20, Usage: "how often takes and increments are timed, for two seconds each", Validator: experiment.AtLeast(1)},
+		},
+		Short: map[string]string{"pieces": "1500", "handles": "60", "rate": "100", "cut": "8s", "turns": "2"},
+		Takes: 10 * time.Minute, TakesShort: 2 * time.Minute,
+		Run: run,
+	}
+}
+
+func arePieces(n int) error {
+	if n < 10 || n > 1_000_000 {
+		return errors.New("want 10 to 1000000")
+	}
+	return nil
+}
+
+// The regions, by their demand. The second is cut off.
+const busy, cutOff, quiet = "us", "eu", "ap"
+
+func regions() []string { return []string{busy, cutOff, quiet} }
+
+// findings are what a run has measured.
+type findings struct {
+	Turns   turns   `json:"turns"`
+	Calm    *result `json:"stock_without_a_cut"`
+	Stock   *result `json:"stock"`
+	Counter *result `json:"counter"`
+	Handles *result `json:"handles"`
+	Left    int64   `json:"left"` // of the stock, in the end
+	Differs string  `json:"difference"`
+}
+
+func run(ctx context.Context, l *experiment.Lab) error {
+	for _, name := range regions() {
+		if _, err := l.Base().Region(name); err != nil {
+			return err
+		}
+	}
+	p := plan{pieces: l.Int("pieces"), rate: l.Float("rate"), cut: l.Duration("cut")}
+	if p.cutBegins() <= 0 {
+		return errors.New("the cut is longer than the sale: give a shorter -cut, more -pieces or a lower -rate")
+	}
+	f := &findings{}
+	if err := l.In(ctx, l.Base(), func(w *experiment.World) error { return f.measure(ctx, w, p) }); err != nil {
+		return err
+	}
+	return l.Record(f.record(p))
+}
+
+func (f *findings) measure(ctx context.Context, w *experiment.World, p plan) (err error) {
+	if err = f.Turns.take(ctx, w, p.rate); err != nil {
+		return err
+	}
+	calm := fromStock("calm")
+	calm.name += " without a cut"
+	if f.Calm, err = (plan{pieces: p.pieces, rate: p.rate}).sell(ctx, w, calm); err != nil {
+		return err
+	}
+	if f.Stock, err = p.sell(ctx, w, fromStock("sale")); err != nil {
+		return err
+	}
+	if f.Left, err = left(w, "sale"); err != nil {
+		return err
+	}
+	if f.Counter, err = p.sell(ctx, w, fromCounter("sale")); err != nil {
+		return err
+	}
+	if f.Handles, err = p.scaled(w.Int("handles")).sell(ctx, w, byHandles("sale")); err != nil {
+		return err
+	}
+	f.Differs = w.Difference(ctx)
+	return nil
+}

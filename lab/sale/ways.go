@@ -1,0 +1,123 @@
+package sale
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"strconv"
+
+	"github.com/pangea-db/pangea/gen/client"
+	"github.com/pangea-db/pangea/internal/request"
+	"github.com/pangea-db/pangea/lab/experiment"
+	"github.com/pangea-db/pangea/region"
+)
+
+// outcome is what a buyer is told.
+type outcome int
+
+const (
+	sold       outcome = iota
+	soldOut            // refused, as nothing seems to be left
+	turnedAway         // refused for another reason
+	unanswered         // the piece may be sold
+)
+
+func outcomeOf(err error) outcome {
+	p, answered := errors.AsType[*request.Problem](err)
+	switch {
+	case err == nil:
+		return sold
+	case errors.Is(err, request.SoldOut):
+		return soldOut
+	case errors.Is(err, client.ErrNotSent), answered && (p.Status < 500 || p.Status == http.StatusServiceUnavailable):
+		return turnedAway
+	}
+	return unanswered
+}
+
+// way is how a shop sells.
+type way struct {
+	name string
+	fill func(ctx context.Context, w *experiment.World, pieces int) error
+	buy  func(at *client.Client, buyer int) outcome
+}
+
+// written makes a write in the busy region, and waits until all have it.
+func written(ctx context.Context, w *experiment.World, r request.Request) error {
+	if _, err := w.Regions[busy].Ask(r); err != nil {
+		return fmt.Errorf("%s %s: %w", r.Method, r.Path, err)
+	}
+	_, err := w.Settle(ctx)
+	return err
+}
+
+func fromStock(key string) way {
+	return way{
+		name: "stock",
+		fill: func(ctx context.Context, w *experiment.World, pieces int) error {
+			return written(ctx, w, request.AddStock(key, int64(pieces)))
+		},
+		buy: func(at *client.Client, _ int) outcome {
+			_, err := at.Ask(request.TakeStock(key, 1))
+			return outcomeOf(err)
+		},
+	}
+}
+
+// left is the most that any region says is left of a stock.
+func left(w *experiment.World, key string) (most int64, err error) {
+	for _, c := range w.Regions {
+		a, err := c.Ask(request.Read(region.Stock.String(), key))
+		if err != nil {
+			return 0, err
+		}
+		most = max(most, a.Left)
+	}
+	return most, nil
+}
+
+// fromCounter subtracts a piece, and puts it back if the answer is below 0. In a single database that sells none twice.
+func fromCounter(key string) way {
+	return way{
+		name: "counter",
+		fill: func(ctx context.Context, w *experiment.World, pieces int) error {
+			return written(ctx, w, request.Add(key, int64(pieces)))
+		},
+		buy: func(at *client.Client, _ int) outcome {
+			a, err := at.Ask(request.Add(key, -1))
+			if err != nil || a.Value[0] != '-' {
+				return outcomeOf(err)
+			}
+			_, _ = at.Ask(request.Add(key, 1)) // if that fails, the counter sells less
+			return soldOut
+		},
+	}
+}
+
+// byHandles claims the name of a piece. Each buyer is told a free one, so a sale takes one claim: a real shop has to search.
+func byHandles(prefix string) way {
+	var free chan string
+	return way{
+		name: "handles",
+		fill: func(ctx context.Context, w *experiment.World, pieces int) error {
+			free = make(chan string, pieces)
+			for piece := range pieces {
+				free <- prefix + ":" + strconv.Itoa(piece)
+			}
+			return w.AwaitOwners(ctx, w.Topology.Names()...)
+		},
+		buy: func(at *client.Client, buyer int) outcome {
+			select {
+			case name := <-free:
+				_, err := at.Ask(request.Claim(name, "buyer:"+strconv.Itoa(buyer)))
+				if outcomeOf(err) == turnedAway {
+					free <- name
+				}
+				return outcomeOf(err)
+			default:
+				return soldOut
+			}
+		},
+	}
+}

@@ -1,0 +1,23 @@
+package search
+
+import "io"
+
+// Watch shows all that is read to a function, which sees each marker in one piece.
+func (t Token) Watch(from io.Reader, look func(text []byte)) io.Reader {
+	return &reader{Reader: from, look: look, overlap: t.size() - 1}
+}
+
+type reader struct {
+	io.Reader
+	look    func(text []byte)
+	overlap int
+	seen    []byte
+}
+
+func (r *reader) Read(into []byte) (int, error) {
+	n, err := r.Reader.Read(into)
+	r.seen = append(r.seen, into[:n]...)
+	r.look(r.seen)
+	r.seen = append(r.seen[:0], r.seen[max(0, len(r.seen)-r.overlap):]...)
+	return n, err
+}

@@ -1,0 +1,95 @@
+package search
+
+import (
+	"bufio"
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/gen/client"
+	"github.com/pangea-db/pangea/region"
+)
+
+// Pages searches the answers to GET requests.
+func (t Token) Pages(c *client.Client, found Found, paths ...string) error {
+	for _, path := range paths {
+		body, err := page(c, path)
+		if err != nil {
+			return err
+		}
+		t.Find(body, found)
+	}
+	return nil
+}
+
+// errGone is the error of a page of a log that is no longer kept.
+var errGone = errors.New("answered 410")
+
+func page(c *client.Client, path string) ([]byte, error) {
+	var body bytes.Buffer
+	answer, err := c.Do(client.Request{Method: http.MethodGet, Path: path}, &body)
+	switch {
+	case err != nil:
+		return nil, err
+	case answer.Status == http.StatusGone:
+		return nil, fmt.Errorf("GET %s is %w", path, errGone)
+	case answer.Status != http.StatusOK:
+		return nil, fmt.Errorf("GET %s is answered %d: %.200s", path, answer.Status, body.Bytes())
+	}
+	return body.Bytes(), nil
+}
+
+// Logs searches all entries that a region hands out at /log, of any origin.
+func (t Token) Logs(c *client.Client, found Found) error {
+	var status region.Status
+	if err := c.Get("/status", &status); err != nil {
+		return err
+	}
+	stored, err := crdt.ParseVector(status.Stored)
+	for log, last := range stored {
+		err = errors.Join(err, t.log(c, log, 1, last, found))
+	}
+	return err
+}
+
+// log searches the entries between two numbers. It finds the first one that is kept by bisection.
+func (t Token) log(c *client.Client, log crdt.Origin, from, last uint64, found Found) error {
+	for from <= last {
+		n, err := t.entries(c, log, from, found)
+		if errors.Is(err, errGone) {
+			middle := from + (last-from+1)/2
+			if n, err = t.entries(c, log, middle, found); errors.Is(err, errGone) {
+				from = middle + 1
+				continue
+			}
+			if err == nil {
+				err = t.log(c, log, from+1, middle-1, found)
+			}
+			from = middle
+		}
+		if err != nil || n == 0 {
+			return err
+		}
+		from += n
+	}
+	return nil
+}
+
+// entries searches one page of a log, and returns how many entries it has.
+func (t Token) entries(c *client.Client, log crdt.Origin, from uint64, found Found) (n uint64, err error) {
+	body, err := page(c, fmt.Sprintf("/log/%s?from=%d.%d", log.Region, log.Epoch, from))
+	if err != nil {
+		return 0, err
+	}
+	t.Find(body, found)
+	for frames := bufio.NewReader(bytes.NewReader(body)); ; n++ {
+		if _, err := region.ReadFrame(frames); errors.Is(err, io.EOF) {
+			return n, nil
+		} else if err != nil {
+			return n, fmt.Errorf("read the log %s from %d: %w", log, from, err)
+		}
+	}
+}

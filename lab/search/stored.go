@@ -1,0 +1,85 @@
+package search
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+)
+
+// Tables searches all rows of a database as text, which is how pg_dump writes them. It adds the markers of each table to
+// the set that in returns for it.
+func (t Token) Tables(ctx context.Context, db *sql.DB, in func(table string) Found) error {
+	names, err := column(ctx, db, `select c.oid::regclass::text from pg_class c join pg_namespace n on n.oid = relnamespace
+		where relkind in ('r', 'm') and nspname !~ '^(pg_|information_schema)'`)
+	if err != nil {
+		return fmt.Errorf("list the tables: %w", err)
+	}
+	for _, table := range names {
+		texts, err := column(ctx, db, fmt.Sprintf("select distinct m[1] from %s t, regexp_matches(t::text, $1, 'g') m", table), t.pattern())
+		if err != nil && !dropped(ctx, db, table) {
+			return fmt.Errorf("search the table %s: %w", table, err)
+		}
+		for _, text := range texts {
+			t.findShown(text, in(table))
+		}
+	}
+	return nil
+}
+
+// dropped reports whether a table no longer exists: regions drop partitions of their logs at any time.
+func dropped(ctx context.Context, db *sql.DB, table string) (is bool) {
+	return db.QueryRowContext(ctx, "select to_regclass($1) is null", table).Scan(&is) == nil && is
+}
+
+func column(ctx context.Context, db *sql.DB, query string, args ...any) (values []string, err error) {
+	rows, err := db.QueryContext(ctx, query, args...)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	for rows.Next() {
+		var value string
+		if err := rows.Scan(&value); err != nil {
+			return nil, err
+		}
+		values = append(values, value)
+	}
+	return values, rows.Err()
+}
+
+// Lines searches what the processes of a region have logged. State is the folder of a stack.
+func (t Token) Lines(state, region string, found Found) error {
+	files, err := filepath.Glob(filepath.Join(state, "log", "*-"+region+".log"))
+	for _, file := range files {
+		err = errors.Join(err, t.Files(file, found))
+	}
+	return err
+}
+
+// Files searches all below a folder. Some may be removed meanwhile.
+func (t Token) Files(dir string, found Found) error {
+	return filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
+		if err == nil && d.Type().IsRegular() {
+			err = t.file(path, found)
+		}
+		if errors.Is(err, fs.ErrNotExist) {
+			return nil
+		}
+		return err
+	})
+}
+
+func (t Token) file(path string, found Found) error {
+	f, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	_, err = io.Copy(io.Discard, t.Watch(f, func(text []byte) { t.Find(text, found) }))
+	return err
+}

@@ -1,0 +1,75 @@
+package watchers
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/pangea-db/pangea/lab/report"
+)
+
+func (t *trial) record() *report.Record {
+	r := &report.Record{
+		Title: "Watchers of the feed",
+		About: fmt.Sprintf("%.0f writes a second go straight to %s, each to a new counter, by turns without and with %d watchers there. "+
+			"Each watcher has a prefix of its own, and each write is under one of them. Times count from when a write was due. "+
+			"Cores and memory are those of the region's process, without its Postgres and without the system's buffers of connections. "+
+			"Writers, watchers and all regions share the machine.", t.Float("rate"), t.region, t.Int("watchers")),
+		Figures: t.findings,
+		Writes:  uint64(t.Resumed.Writes + t.Slow.Written),
+	}
+	turns := report.Table{
+		Caption: "The turns, in their order. Times are in ms. A process keeps memory for a while after its watchers have left.",
+		Header:  []string{"watchers", "writes", "failed", "answered p50", "answered p99", "told p50", "told p99", "cores", "MB"},
+	}
+	for _, turn := range t.Turns {
+		r.Writes += uint64(turn.Writes)
+		watchers, p50, p99 := 0, "–", "–"
+		if turn.Watched {
+			watchers, p50, p99 = t.Int("watchers"), report.Milliseconds(turn.Told.P50), report.Milliseconds(turn.Told.P99)
+		}
+		turns.Add(watchers, turn.Writes, turn.Failed, report.Milliseconds(turn.Answer.P50), report.Milliseconds(turn.Answer.P99), p50, p99,
+			fmt.Sprintf("%.2f", turn.Cores), fmt.Sprintf("%.0f", turn.Memory/1e6))
+	}
+	r.Tables = []report.Table{turns, t.costs()}
+	t.claim(r.Of("").Headline())
+	return r
+}
+
+// median is that of a figure over the turns with watchers, or over those without.
+func (t *trial) median(watched bool, of func(turn) float64) float64 {
+	var all []float64
+	for _, turn := range t.Turns {
+		if turn.Watched == watched {
+			all = append(all, of(turn))
+		}
+	}
+	slices.Sort(all)
+	return (all[(len(all)-1)/2] + all[len(all)/2]) / 2
+}
+
+func (t *trial) costs() report.Table {
+	n, cores := float64(t.Int("watchers")), func(u turn) float64 { return u.Cores }
+	costs := report.Table{Caption: "What a watcher costs the region's process.", Header: []string{"figure", "found", "how"}}
+	costs.Add("processor time under load", fmt.Sprintf("%.1f µs/s", 1e6*(t.median(true, cores)-t.median(false, cores))/n),
+		fmt.Sprintf("median of the turns with watchers, less that of those without; each is told of %.2f changes a second", t.Float("rate")/n))
+	costs.Add("processor time without writes", fmt.Sprintf("%.1f µs/s", 1e6*(t.Idle-t.Empty)/n), "heartbeats")
+	costs.Add("memory", fmt.Sprintf("%.1f KB", (t.median(true, func(u turn) float64 { return u.Memory })-t.Turns[0].Memory)/n/1e3),
+		"median of the turns with watchers, less the first turn")
+	return costs
+}
+
+func (t *trial) claim(r report.Subject) {
+	r.Claim(t.Written > 0 && t.Missed == 0, "each watcher is told of every write under its prefix, also after it was away", "%d of %d writes were not told", t.Missed, t.Written)
+	s := t.Slow
+	r.Claim(s.CutOff && s.After > 0 && s.Before+s.After == s.Written, "a reader that stalls is cut off, resumes, and misses nothing",
+		"of %d changes it got %d before it was cut off, and %d after", s.Written, s.Before, s.After)
+	p99 := func(u turn) float64 { return u.Answer.P99.Seconds() }
+	with, without := t.median(true, p99), t.median(false, p99)
+	failed := slices.ContainsFunc(t.Turns, func(u turn) bool { return u.Failed > 0 })
+	r.ClaimOfSpeed(!failed && with <= 2*without, "with the watchers the p99 of writes is at most twice as long",
+		"%.1f ms with %d watchers, %.1f ms without", 1000*with, t.Int("watchers"), 1000*without)
+	r.ClaimOfSpeed(t.Back < 10*time.Second && t.Resumed.Failed == 0, "all watchers resume within 10 s, while the writes go on",
+		"in %s s with %.2f cores, after %s s away; writes took %s ms (p99), and %d failed",
+		report.Seconds(t.Back), t.Busy, report.Seconds(t.Away), report.Milliseconds(t.Resumed.Answer.P99), t.Resumed.Failed)
+}

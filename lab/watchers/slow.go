@@ -1,0 +1,83 @@
+package watchers
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"time"
+
+	"github.com/pangea-db/pangea/internal/request"
+)
+
+// While the reader stalls, up to stalledKeys are written in batches of batchLines.
+const stalledKeys, batchLines = 500_000, 2000
+
+// slowReader is what came of the reader that stalls.
+type slowReader struct {
+	Written int  `json:"written"` // keys, until the region had cut it off
+	CutOff  bool `json:"cut_off"`
+	Before  int  `json:"before"` // keys that it got on its first connection
+	After   int  `json:"after"`  // others that it got when it had resumed
+}
+
+// stall writes until the region cuts off a watcher that does not read. The watcher then reads what it can, and resumes.
+func (t *trial) stall(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, 3*time.Minute)
+	defer cancel()
+	first, err := t.crowd.open(ctx, "slow:", "")
+	if err != nil {
+		return err
+	}
+	defer first.Body.Close()
+	if err := t.flood(); err != nil || !t.Slow.CutOff {
+		return err
+	}
+	told := map[string]bool{}
+	id := collect(first.Body, told, t.Slow.Written)
+	t.Slow.Before = len(told)
+	second, err := t.crowd.open(ctx, "slow:", id)
+	if err != nil {
+		return err
+	}
+	defer second.Body.Close()
+	collect(second.Body, told, t.Slow.Written)
+	t.Slow.After = len(told) - t.Slow.Before
+	return nil
+}
+
+func (t *trial) flood() error {
+	before, err := t.use()
+	for s := &t.Slow; err == nil && !s.CutOff && s.Written < stalledKeys; s.Written += batchLines {
+		var lines bytes.Buffer
+		for i := range batchLines {
+			fmt.Fprintf(&lines, "{\"op\":\"counter.incr\",\"key\":\"slow:%d\"}\n", s.Written+i)
+		}
+		if a, err := t.crowd.region.Do(request.Atomic(lines.Bytes()), nil); err != nil || a.Status != http.StatusOK {
+			return fmt.Errorf("write for the slow reader: status %d, error %v", a.Status, err)
+		}
+		var now use
+		now, err = t.use()
+		s.CutOff = now.slow > before.slow
+	}
+	return err
+}
+
+// collect adds the keys of a feed to told, until that has so many or the feed ends. It returns the last id.
+func collect(feed io.Reader, told map[string]bool, most int) (id string) {
+	for e, err := range request.Events(feed) {
+		if err != nil {
+			break
+		}
+		var change struct{ Key string }
+		if id = e.ID; json.Unmarshal([]byte(e.Data), &change) == nil && change.Key != "" {
+			told[change.Key] = true
+		}
+		if len(told) == most {
+			break
+		}
+	}
+	return id
+}

@@ -1,0 +1,133 @@
+package watchers
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"sync"
+	"time"
+
+	dto "github.com/prometheus/client_model/go"
+
+	"github.com/pangea-db/pangea/chaos"
+	"github.com/pangea-db/pangea/internal/request"
+	"github.com/pangea-db/pangea/internal/scrape"
+)
+
+// turn is what came of some seconds of writes.
+type turn struct {
+	Watched bool    `json:"watched"`
+	Writes  int     `json:"writes"` // that were acknowledged
+	Failed  int     `json:"failed"`
+	Answer  times   `json:"answer"` // from when a write was due
+	Told    times   `json:"told"`   // the same until its watcher had the event
+	Cores   float64 `json:"cores"`  // that the region's process took
+	Memory  float64 `json:"memory"` // its resident bytes in the end
+}
+
+// times are percentiles.
+type times struct {
+	P50 time.Duration `json:"p50_ns"`
+	P99 time.Duration `json:"p99_ns"`
+}
+
+// samples is safe for concurrent use.
+type samples struct {
+	mu  sync.Mutex
+	all []time.Duration
+}
+
+func (s *samples) add(d time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.all = append(s.all, d)
+}
+
+// take empties s.
+func (s *samples) take() (t times, n int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if slices.Sort(s.all); len(s.all) > 0 {
+		t = times{s.all[len(s.all)/2], s.all[len(s.all)*99/100]}
+	}
+	n, s.all = len(s.all), nil
+	return t, n
+}
+
+// senders bounds the writes under way.
+const senders = 256
+
+// write increments the counter of one watcher after the other, each when it is due.
+func (c *crowd) write(ctx context.Context, lasts time.Duration) turn {
+	var answers samples
+	var sending sync.WaitGroup
+	begun, places, sent := time.Now(), make(chan struct{}, senders), 0
+	for c.delays.take(); ; sent++ {
+		due := begun.Add(time.Duration(float64(sent) / c.rate * float64(time.Second)))
+		if due.Sub(begun) >= lasts || chaos.Wait(ctx, time.Until(due)) != nil {
+			break
+		}
+		places <- struct{}{}
+		w := &c.watchers[sent%len(c.watchers)]
+		sending.Go(func() {
+			defer func() { <-places }()
+			key := w.begin(due)
+			if a, err := c.region.Do(request.Request{Method: http.MethodPost, Path: "/counter/" + key + "/incr"}, nil); err == nil && a.Status == http.StatusOK {
+				answers.add(time.Since(due))
+				w.acknowledged(key)
+			}
+		})
+	}
+	sending.Wait()
+	var t turn
+	t.Answer, t.Writes = answers.take()
+	t.Told, _ = c.delays.take()
+	t.Failed = sent - t.Writes
+	return t
+}
+
+func (t *trial) turn(ctx context.Context, watched bool) error {
+	before, err := t.use()
+	found := t.crowd.write(ctx, t.Duration("duration"))
+	after, failed := t.use()
+	found.Watched, found.Cores, found.Memory = watched, after.cores(before), after.memory
+	t.Turns = append(t.Turns, found)
+	return errors.Join(err, failed, ctx.Err())
+}
+
+// rest returns the cores that the region takes without writes, over two heartbeats.
+func (t *trial) rest(ctx context.Context) (float64, error) {
+	before, err := t.use()
+	waited := chaos.Wait(ctx, min(10*time.Second, t.Duration("duration")))
+	after, failed := t.use()
+	return after.cores(before), errors.Join(err, waited, failed)
+}
+
+// use is what the region's metrics say at one time.
+type use struct {
+	at                          time.Time
+	cpu, memory, watchers, slow float64
+}
+
+func (u use) cores(before use) float64 { return (u.cpu - before.cpu) / u.at.Sub(before.at).Seconds() }
+
+func (t *trial) use() (use, error) {
+	var page bytes.Buffer
+	if _, err := t.Regions[t.region].Do(request.Request{Method: http.MethodGet, Path: "/metrics"}, &page); err != nil {
+		return use{}, fmt.Errorf("read the metrics of %s: %w", t.region, err)
+	}
+	m, err := scrape.Read(&page)
+	gauge := func(name string) (value float64) {
+		for _, metric := range m[name].GetMetric() {
+			value += metric.GetGauge().GetValue()
+		}
+		return value
+	}
+	return use{
+		at: time.Now(), cpu: m.Sum("process_cpu_seconds_total", nil), memory: gauge("process_resident_memory_bytes"), watchers: gauge("pangea_feed_watchers"),
+		slow: m.Sum("pangea_feed_ended_total", func(m *dto.Metric) bool { return scrape.Label(m, "reason") == "slow" }),
+	}, err
+}

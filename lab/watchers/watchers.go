@@ -1,0 +1,160 @@
+// Package watchers measures what watchers of the feed cost a region and its writers.
+//
+//	by turns: writes without watchers ─▶ all connect ─▶ writes, each for one of them ─▶ all leave
+//	then once: the watchers idle ─▶ they leave under load, and resume at once ─▶ a reader stalls, is cut off, and resumes
+//
+// Failure handling: a watcher that cannot connect ends the experiment with an error. A change that is not told is a result.
+package watchers
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/urfave/cli/v3"
+
+	"github.com/pangea-db/pangea/chaos"
+	"github.com/pangea-db/pangea/lab/experiment"
+)
+
+const help = `Starts a fresh stack below .pangea/bench (yours must be down; its data stays), and sends -rate writes
+a second to its first region, by turns without and with -watchers of GET /changes there. Each has
+a prefix of its own, and each write is for one of them. It measures how long writes take, how long until
+they are told, and the processor time and memory of the region's process.
+
+Then all watchers leave while the writes go on, and resume at the same moment. In the end a reader
+stops reading until the region has cut it off, and resumes. It exits with 1 if a change is not told.
+
+This process and the region each need a file for each watcher: see ulimit -Hn.
+
+For example: pangea exp feed, or pangea exp feed -short`
+
+// Experiment is the one of the feed.
+func Experiment() experiment.Experiment {
+	return experiment.Experiment{
+		Name:  "feed",
+		Usage: "write with and without thousands of watchers, and cut off a slow one",
+		Help:  help,
+		Flags: []cli.Flag{
+			&cli.IntFlag{Name: "watchers", Value: 10_000, Usage: "of the first region", Validator: experiment.AtLeast(1)},
+			&cli.FloatFlag{Name: "rate", Value: 2000, Usage: "writes per second", Validator: experiment.AtLeast(1.0)},
+			&cli.IntFlag{Name: "rounds", Value: 3, Usage: "of a turn without watchers and one with them", Validator: experiment.AtLeast(1)},
+			&cli.DurationFlag{Name: "duration", Value: 20 * time.Second, Usage: "of a turn", Validator: experiment.AtLeast(time.Second)},
+		},
+		Short: map[string]string{"watchers": "200", "rate": "100", "rounds": "1", "duration": "3s"},
+		Takes: 4 * time.Minute, TakesShort: time.Minute,
+		Run: func(ctx context.Context, l *experiment.Lab) error {
+			return l.In(ctx, l.Base(), func(w *experiment.World) error {
+				t := newTrial(w)
+				if err := t.run(ctx); err != nil {
+					return err
+				}
+				return l.Record(t.record())
+			})
+		},
+	}
+}
+
+// findings are what a run has found.
+type findings struct {
+	Turns   []turn        `json:"turns"`
+	Idle    float64       `json:"idle_cores"`    // of the region with watchers and without writes
+	Empty   float64       `json:"empty_cores"`   // the same without watchers
+	Away    time.Duration `json:"away_ns"`       // how long the watchers were, under load
+	Back    time.Duration `json:"back_ns"`       // until all had caught up
+	Busy    float64       `json:"back_cores"`    // of the region meanwhile
+	Resumed turn          `json:"while_resumed"` // the writes meanwhile
+	Written int64         `json:"written"`       // acknowledged writes that a watcher was to be told of
+	Missed  int64         `json:"missed"`
+	Slow    slowReader    `json:"slow_reader"`
+}
+
+// trial is a run in one world.
+type trial struct {
+	*experiment.World
+	findings
+	region string
+	crowd  *crowd
+}
+
+func newTrial(w *experiment.World) *trial {
+	region := w.Topology.Names()[0]
+	return &trial{World: w, region: region, crowd: newCrowd(w, region)}
+}
+
+func (t *trial) run(ctx context.Context) error {
+	defer t.crowd.leave()
+	t.Say("warming up")
+	t.crowd.write(ctx, 5*time.Second)
+	for round := range t.Int("rounds") {
+		t.Say("round %d of %d", round+1, t.Int("rounds"))
+		if err := t.round(ctx, round == t.Int("rounds")-1); err != nil {
+			return err
+		}
+	}
+	t.Say("a reader stalls")
+	return t.stall(ctx)
+}
+
+// round has a turn without watchers and one with them. The last one also has them idle, and resume.
+func (t *trial) round(ctx context.Context, last bool) (err error) {
+	if err := t.turn(ctx, false); err != nil {
+		return err
+	}
+	if last {
+		if t.Empty, err = t.rest(ctx); err != nil {
+			return err
+		}
+	}
+	if err := t.crowd.connect(ctx, false); err != nil {
+		return err
+	}
+	if err := t.turn(ctx, true); err != nil {
+		return err
+	}
+	if last {
+		if t.Idle, err = t.rest(ctx); err != nil {
+			return err
+		}
+		if err := t.resume(ctx); err != nil {
+			return err
+		}
+	}
+	written, missed := t.crowd.settle(ctx)
+	t.Written, t.Missed = t.Written+written, t.Missed+missed
+	return t.dismiss(ctx)
+}
+
+// dismiss has the watchers leave, and waits until the region has noticed.
+func (t *trial) dismiss(ctx context.Context) error {
+	t.crowd.leave()
+	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); {
+		if u, err := t.use(); err != nil || u.watchers == 0 {
+			return err
+		}
+		if err := chaos.Wait(ctx, 200*time.Millisecond); err != nil {
+			return err
+		}
+	}
+	return fmt.Errorf("%s still counts watchers a minute after they have left", t.region)
+}
+
+// resume has the watchers leave under load, and then connect with their last ids.
+func (t *trial) resume(ctx context.Context) error {
+	t.Say("the watchers leave, and resume")
+	writing, stop := context.WithCancel(ctx)
+	done := make(chan turn)
+	go func() { done <- t.crowd.write(writing, time.Hour) }()
+	defer func() { stop(); t.Resumed = <-done }()
+	begun := time.Now()
+	if err := t.dismiss(ctx); err != nil {
+		return err
+	}
+	t.Away = time.Since(begun)
+	before, err := t.use()
+	resumed := t.crowd.connect(ctx, true)
+	after, failed := t.use()
+	t.Back, t.Busy = after.at.Sub(before.at), after.cores(before)
+	return errors.Join(err, resumed, failed)
+}

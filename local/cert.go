@@ -1,0 +1,193 @@
+package local
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jedib0t/go-pretty/v6/table"
+	"github.com/urfave/cli/v3"
+
+	"github.com/pangea-db/pangea/internal/program"
+	"github.com/pangea-db/pangea/local/cert"
+	"github.com/pangea-db/pangea/local/stack"
+	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/region/trust"
+)
+
+const certHelp = `Without a command it makes what is missing in the directory that the key trust of
+topology.yaml names: an authority, a certificate for each region, router and witness, and a
+token for each role. It replaces nothing, and says which files go to which machine.
+
+To use an authority of your own, put its certificate there as ca.pem, and its key as ca.key
+(PEM, without a passphrase). With ca.pem alone it says what to ask that authority for.
+
+Parts read the directory again each second: no change of it needs a restart.`
+
+func certCommand() *cli.Command {
+	command := program.Strict(&cli.Command{
+		Name: "cert", Usage: "make, show, renew and revoke the certificates of a world with TLS", Description: certHelp, HideHelpCommand: true,
+		Commands: []*cli.Command{
+			{
+				Name: "show", Usage: "show each certificate: its holder, serial number, hosts, expiry and state",
+				Description: "A certificate is due 30 days before it expires, or for the last third of a shorter life.",
+				Flags:       []cli.Flag{program.JSONFlag()},
+				Action:      withCerts(showCerts),
+			},
+			{
+				Name: "renew", Usage: "replace the certificates that are due or expired, or those named", ArgsUsage: "[NAME]...",
+				Description: "NAME is a holder of `pangea cert show`, such as region-us. The new certificate has a new key, and keeps\n" +
+					"the hosts. The former one is valid until it expires: if its key was lost, revoke it first.",
+				Flags:  []cli.Flag{daysFlag(), &cli.StringSliceFlag{Name: "host", Usage: "one more `NAME` or address by which clients reach those named; repeatable"}},
+				Action: withCerts(renewCerts),
+			},
+			{
+				Name: "issue", Usage: "make a client certificate for a person or an application", ArgsUsage: "ROLE NAME",
+				Description: "ROLE is reader, writer or operator. The file has the key too, and is used in place of a token.",
+				Flags:       []cli.Flag{daysFlag()},
+				Action:      withCerts(issueCert),
+			},
+			{
+				Name: "revoke", Usage: "have a certificate refused", ArgsUsage: "NAME",
+				Description: "NAME is a holder of `pangea cert show`. Its serial number is added to the file revoked.\n" +
+					"To revoke a token, take it out of its file in tokens.",
+				Action: withCerts(revokeCert),
+			},
+		},
+	})
+	unknown := command.Action
+	command.Action = func(ctx context.Context, c *cli.Command) error {
+		if c.Args().Present() {
+			return unknown(ctx, c)
+		}
+		return withCerts(completeCerts)(ctx, c)
+	}
+	return command
+}
+
+func daysFlag() cli.Flag {
+	return &cli.IntFlag{Name: "days", Usage: "how long it is valid", Value: int(trust.CertificateLife / day), Validator: func(days int) error {
+		if most := int(trust.AuthorityLife / day); days < 1 || days > most {
+			return fmt.Errorf("want 1 to %d", most)
+		}
+		return nil
+	}}
+}
+
+const day = 24 * time.Hour
+
+func life(c *cli.Command) time.Duration { return time.Duration(c.Int("days")) * day }
+
+// withCerts opens the directory of the key trust for an action.
+func withCerts(do func(*cli.Command, *topology.Topology, cert.Directory) error) cli.ActionFunc {
+	return WithStack(func(_ context.Context, c *cli.Command, s *stack.Stack) error {
+		d, err := cert.Open(s.Topology())
+		if err != nil {
+			return err
+		}
+		return do(c, s.Topology(), d)
+	})
+}
+
+func showCerts(c *cli.Command, _ *topology.Topology, d cert.Directory) error {
+	list, err := d.List()
+	if err != nil {
+		return err
+	}
+	return program.Show(c, list, func(out io.Writer) {
+		t := table.NewWriter()
+		t.SetOutputMirror(out)
+		t.SetStyle(table.StyleLight)
+		t.AppendHeader(table.Row{"holder", "serial", "hosts", "expires", "state"})
+		for _, one := range list {
+			t.AppendRow(table.Row{one.Name, one.Serial, strings.Join(one.Hosts, " "), date(one.Expires), strings.TrimSuffix(string(one.State)+": "+one.Reason, ": ")})
+		}
+		t.Render()
+	})
+}
+
+func date(t time.Time) string {
+	if t.IsZero() {
+		return ""
+	}
+	return t.Format(time.DateOnly)
+}
+
+func renewCerts(c *cli.Command, world *topology.Topology, d cert.Directory) error {
+	chosen, err := toRenew(c, d)
+	if err != nil {
+		return err
+	}
+	out := c.Root().Writer
+	for _, former := range chosen {
+		next, err := d.Renew(former, c.StringSlice("host"), life(c))
+		if err != nil {
+			return err
+		}
+		fmt.Fprintf(out, "%s is valid until %s: copy %s to its holder.\n", next.Name, date(next.Expires), typed(next.File))
+		if former.State == cert.Valid || former.State == cert.Due {
+			fmt.Fprintf(out, "  The former one, with the serial number %s, is valid until %s. If others may have its key, add that number to %s.\n",
+				former.Serial, date(former.Expires), typed(trust.RevokedFile(world.TrustDir())))
+		}
+	}
+	if len(chosen) == 0 {
+		fmt.Fprintln(out, "No certificate of a holder is due. To renew one all the same, name it.")
+	}
+	return nil
+}
+
+// toRenew returns the certificates that are named, or else those that are due. A revoked one has to be named.
+func toRenew(c *cli.Command, d cert.Directory) (chosen []cert.Certificate, err error) {
+	for _, name := range c.Args().Slice() {
+		one, err := d.Find(name)
+		if err != nil {
+			return nil, err
+		}
+		chosen = append(chosen, one)
+	}
+	if len(chosen) > 0 {
+		return chosen, nil
+	}
+	if c.IsSet("host") {
+		return nil, errors.New("name the certificates that get the host: pangea cert renew --host db.example.com router-us")
+	}
+	chosen, err = d.List()
+	return slices.DeleteFunc(chosen, func(one cert.Certificate) bool {
+		return one.Holder == trust.Holder{} || one.State != cert.Due && one.State != cert.Expired
+	}), err
+}
+
+func issueCert(c *cli.Command, world *topology.Topology, d cert.Directory) error {
+	if c.NArg() != 2 {
+		return errors.New("name a role and a person: pangea cert issue writer ada")
+	}
+	made, err := d.Issue(c.Args().Get(0), c.Args().Get(1), life(c))
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(c.Root().Writer, "%s is valid until %s. Its file has its key too:\n  curl --cacert %s --cert %s https://%s/status\n",
+		made.Name, date(made.Expires), typed(trust.AuthorityFile(world.TrustDir())), typed(made.File), world.Regions[0].Router)
+	return nil
+}
+
+func revokeCert(c *cli.Command, world *topology.Topology, d cert.Directory) error {
+	if c.NArg() != 1 {
+		return errors.New("name one holder of `pangea cert show`: pangea cert revoke writer-ada")
+	}
+	one, err := d.Find(c.Args().First())
+	if err != nil {
+		return err
+	}
+	if err := d.Revoke(one); err != nil {
+		return err
+	}
+	fmt.Fprintf(c.Root().Writer, "%s, with the serial number %s, is revoked: copy %s to every machine.\n", one.Name, one.Serial, typed(trust.RevokedFile(world.TrustDir())))
+	if _, runs := trust.Parts(world)[one.Holder]; runs {
+		fmt.Fprintf(c.Root().Writer, "The other parts refuse %s until it has a new one: pangea cert renew %[1]s\n", one.Name)
+	}
+	return nil
+}

@@ -1,0 +1,116 @@
+package cert
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"net"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/pangea-db/pangea/internal/textfile"
+	"github.com/pangea-db/pangea/region/trust"
+)
+
+// Subject is that of a holder's certificate.
+func Subject(h trust.Holder) string { return fmt.Sprintf("/OU=pangea-%s/CN=%s", h.Kind, h.Name) }
+
+// Signs reports whether the authority's key is in the directory.
+func (d Directory) Signs() bool {
+	_, err := os.Stat(trust.AuthorityKeyFile(d.path))
+	return !errors.Is(err, fs.ErrNotExist)
+}
+
+// Request says what to ask another authority for.
+func (d Directory) Request(h trust.Holder, hosts []string) string {
+	usages := "clientAuth"
+	if h.Serves() {
+		usages = "serverAuth and clientAuth, alternative names " + strings.Join(hosts, ", ")
+	}
+	return fmt.Sprintf("%s: subject %s, extended key usage %s", trust.CertificateFile(d.path, h), Subject(h), usages)
+}
+
+// Find returns the certificate that List has under a name.
+func (d Directory) Find(name string) (Certificate, error) {
+	list, err := d.List()
+	if err != nil {
+		return Certificate{}, err
+	}
+	var names []string
+	for _, c := range list {
+		if c.Holder != (trust.Holder{}) {
+			if c.Name == name {
+				return c, nil
+			}
+			names = append(names, c.Name)
+		}
+	}
+	return Certificate{}, fmt.Errorf("there is no certificate %q: name one of %s", name, strings.Join(names, ", "))
+}
+
+var (
+	personName = regexp.MustCompile(`^\w[\w.@-]{0,63}$`)
+	hostName   = regexp.MustCompile(`^(\*\.)?[\w-]+(\.[\w-]+)*$`)
+)
+
+// Issue makes the first certificate of a person.
+func (d Directory) Issue(role, name string, life time.Duration) (Certificate, error) {
+	h := trust.Holder{Kind: trust.Kind(role), Name: name}
+	if h.Serves() || h.Role() == trust.Nobody {
+		return Certificate{}, fmt.Errorf("there is no role %q: use reader, writer or operator", role)
+	}
+	if !personName.MatchString(name) {
+		return Certificate{}, fmt.Errorf("name %q: want up to 64 letters, digits and _ . @ -", name)
+	}
+	if _, err := os.Stat(trust.CertificateFile(d.path, h)); err == nil {
+		return Certificate{}, fmt.Errorf("%s has a certificate: `pangea cert renew %[1]s` makes a new one", h)
+	}
+	return d.Renew(Certificate{Holder: h}, nil, life)
+}
+
+// Renew replaces a certificate and its key. The new one has the hosts of the former, those of topology.yaml, and more.
+func (d Directory) Renew(former Certificate, more []string, life time.Duration) (Certificate, error) {
+	for _, host := range more {
+		if net.ParseIP(host) == nil && !hostName.MatchString(host) {
+			return former, fmt.Errorf("host %q: want a name or an IP address, without a scheme or a port", host)
+		}
+	}
+	hosts := slices.Compact(slices.Sorted(slices.Values(slices.Concat(former.Hosts, trust.Parts(d.world)[former.Holder], more))))
+	if _, err := d.List(); err != nil {
+		return former, err
+	}
+	if !d.Signs() {
+		return former, fmt.Errorf("there is no %s: run this where it is, or ask your authority for %s", trust.AuthorityKeyFile(d.path), d.Request(former.Holder, hosts))
+	}
+	if err := trust.Issue(d.path, former.Holder, hosts, life); err != nil {
+		return former, err
+	}
+	return d.Find(former.Holder.String())
+}
+
+// Revoke adds a certificate to those that are refused, unless it is among them.
+func (d Directory) Revoke(c Certificate) error {
+	if c.State == Revoked {
+		return nil
+	}
+	if c.Serial == "" {
+		return fmt.Errorf("%s is %s: write the serial number into %s by hand", c.File, c.State, trust.RevokedFile(d.path))
+	}
+	file := trust.RevokedFile(d.path)
+	lines, err := textfile.Read(file)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if len(lines) > 0 && lines[len(lines)-1] != '\n' {
+		lines = append(lines, '\n')
+	}
+	lines = fmt.Appendf(lines, "%s # %s, expires %s\n", c.Serial, c.Name, c.Expires.Format(time.DateOnly))
+	// Parts read it meanwhile, perhaps as another user.
+	if err := errors.Join(os.WriteFile(file+".next", lines, 0o644), os.Chmod(file+".next", 0o644)); err != nil {
+		return err
+	}
+	return os.Rename(file+".next", file)
+}

@@ -1,0 +1,94 @@
+package local
+
+import (
+	"fmt"
+	"io"
+	"maps"
+	"net"
+	"slices"
+	"strings"
+
+	"github.com/urfave/cli/v3"
+
+	"github.com/pangea-db/pangea/internal/loopback"
+	"github.com/pangea-db/pangea/local/cert"
+	"github.com/pangea-db/pangea/local/stack"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/region/trust"
+)
+
+// completeCerts makes what the directory lacks, and says where its files belong.
+func completeCerts(c *cli.Command, world *topology.Topology, d cert.Directory) error {
+	made, err := stack.MakeCredentials(world)
+	if err == nil {
+		err = checkParts(world, d)
+	}
+	if err == nil && !d.Signs() { // the certificates are there, and tokens need no authority
+		made, err = trust.Complete(world)
+	}
+	out := c.Root().Writer
+	for _, file := range made {
+		fmt.Fprintln(out, "made", typed(file))
+	}
+	if err != nil {
+		return err
+	}
+	if len(made) == 0 {
+		fmt.Fprintln(out, "Nothing is missing.")
+	}
+	distribute(out, world)
+	return nil
+}
+
+// checkParts returns an error that says what to do, if a part has no certificate that it can use.
+func checkParts(world *topology.Topology, d cert.Directory) error {
+	list, err := d.List()
+	if err != nil {
+		return err
+	}
+	var bad, requests []string
+	for _, c := range list {
+		if hosts, needed := trust.Parts(world)[c.Holder]; needed && c.State != cert.Valid && c.State != cert.Due {
+			bad = append(bad, strings.TrimSuffix(fmt.Sprintf("%s is %s: %s", c.Name, c.State, c.Reason), ": "))
+			requests = append(requests, d.Request(c.Holder, hosts))
+		}
+	}
+	switch {
+	case len(bad) == 0:
+		return nil
+	case d.Signs():
+		return fmt.Errorf("%s. `pangea cert renew NAME` makes a new certificate", strings.Join(bad, "; "))
+	}
+	return fmt.Errorf("%s. There is no ca.key here: run this where it is, or ask the authority of ca.pem for these, "+
+		"put each into its file with its chain and key (PEM), and repeat this:\n  %s", strings.Join(bad, "; "), strings.Join(requests, "\n  "))
+}
+
+// distribute says which files go to which machine.
+func distribute(out io.Writer, world *topology.Topology) {
+	fmt.Fprintf(out, "From %s, every machine gets ca.pem, tokens, and revoked if there is one, and its own certificates:\n", typed(world.TrustDir()))
+	files := filesByMachine(world)
+	for _, machine := range slices.Sorted(maps.Keys(files)) {
+		fmt.Fprintf(out, "  %s: %s\n", machine, strings.Join(files[machine], " "))
+	}
+	fmt.Fprintln(out, "Clients get ca.pem and one token. ca.key goes to no machine: whoever has it can make any certificate.")
+}
+
+func filesByMachine(world *topology.Topology) map[string][]string {
+	files := map[string][]string{}
+	add := func(address string, h trust.Holder) {
+		machine, _, _ := net.SplitHostPort(address)
+		if loopback.Host(address) {
+			machine = "this machine"
+		}
+		files[machine] = append(files[machine], trust.CertificateFile("", h))
+	}
+	for _, r := range world.Regions {
+		add(r.HTTP, trust.Holder{Kind: trust.Region, Name: r.Name})
+		add(r.Router, trust.Holder{Kind: trust.Router, Name: r.Name})
+	}
+	if world.Witness != nil {
+		add(world.Witness.HTTP, trust.Voter(region.Witness))
+	}
+	return files
+}

@@ -1,0 +1,68 @@
+package local
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"runtime"
+	"syscall"
+
+	"github.com/urfave/cli/v3"
+
+	"github.com/pangea-db/pangea/internal/program"
+	"github.com/pangea-db/pangea/local/stack"
+)
+
+func demoCommand() *cli.Command {
+	return &cli.Command{
+		Name:  "demo",
+		Usage: "start a world, and open its console with a tour of cuts, conflicts and failures",
+		Description: "Does what up does, prints the address of the console, and opens it where there is a browser: by the\n" +
+			"program in $BROWSER, or else the desktop's. The world runs on until pangea down or pangea clean.",
+		Flags: []cli.Flag{
+			&cli.IntFlag{Name: "ports", Usage: "add `N` to every port, in topology.yaml too"},
+			&cli.BoolFlag{Name: "no-browser", Usage: "only print the address"},
+		},
+		Action: Founding(demo),
+	}
+}
+
+func demo(ctx context.Context, c *cli.Command, s *stack.Stack) error {
+	if err := start(ctx, c, s); err != nil {
+		return err
+	}
+	world, out := s.Topology(), c.Root().Writer
+	address := world.Scheme() + "://" + world.Regions[0].Router + "/"
+	fmt.Fprintf(out, "The console and its tour: %s\n", address)
+	logIn(out, world)
+	fmt.Fprintln(out, "`pangea down` stops the world, and `pangea clean` deletes it too.")
+	if opener := browser(); opener != "" && !c.Bool("no-browser") {
+		if err := detach(exec.Command(opener, address)); err != nil {
+			fmt.Fprintf(program.Notes(c), "Open the address yourself: %v\n", err)
+		}
+	}
+	return nil
+}
+
+// browser returns the program that opens an address; "" on a machine without a screen.
+func browser() string {
+	switch {
+	case os.Getenv("BROWSER") != "":
+		return os.Getenv("BROWSER")
+	case runtime.GOOS == "darwin":
+		return "open"
+	case os.Getenv("DISPLAY") != "", os.Getenv("WAYLAND_DISPLAY") != "":
+		return "xdg-open"
+	}
+	return ""
+}
+
+// detach starts a program that may outlive this one, and its terminal.
+func detach(cmd *exec.Cmd) error {
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
+	if err := cmd.Start(); err != nil {
+		return err
+	}
+	return cmd.Process.Release()
+}

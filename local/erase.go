@@ -1,0 +1,148 @@
+package local
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/urfave/cli/v3"
+
+	"github.com/pangea-db/pangea/client"
+	"github.com/pangea-db/pangea/internal/program"
+	"github.com/pangea-db/pangea/local/stack"
+	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/region/trust"
+)
+
+func eraseCommand() *cli.Command {
+	return &cli.Command{
+		Name: "erase", Usage: "erase a person's records in all regions, with their handles, conflicts and log entries", ArgsUsage: "PREFIX/... KEY...",
+		Description: "What ends with / is a prefix, and takes all records under it. An erasure cannot be undone.\n" +
+			"It goes on without this command. Records are gone within seconds if all regions are in reach; it is\n" +
+			"done when logs and idempotency keys from before are gone too, which may take a day.\n\n" +
+			"  pangea erase person/42/ cart:42 --wait\n" +
+			"  pangea erase --id ID              how far has it come?\n" +
+			"  pangea erase --from erased.txt    after a restore, once more",
+		Flags: []cli.Flag{
+			&cli.BoolFlag{Name: "wait", Usage: "show what is waited for, and end when the erasure is done"},
+			&cli.StringSliceFlag{Name: "id", Usage: "order nothing, and show the erasure with this `ID`"},
+			&cli.StringFlag{Name: "from", Usage: "read prefixes and keys from `FILE`, one a line; - is standard input", OnlyOnce: true},
+			program.JSONFlag(),
+		},
+		HideHelpCommand: true, // help is a key
+		Action:          WithStack(erase),
+	}
+}
+
+func erase(ctx context.Context, c *cli.Command, s *stack.Stack) error {
+	ids := c.StringSlice("id")
+	if orders := c.Args().Present() || c.IsSet("from"); orders == (len(ids) > 0) {
+		return errors.New("name what to erase, as in `pangea erase person/42/ cart:42`, or ask about an erasure with --id ID, but not both")
+	}
+	all, err := terms(c)
+	if err != nil {
+		return fmt.Errorf("nothing was ordered: %w", err)
+	}
+	if len(ids)+len(all) == 0 {
+		fmt.Fprintln(program.Notes(c), "the list is empty: nothing was ordered")
+	}
+	ordered, err := orderAll(ctx, program.Notes(c), s.Topology(), orders(all, s.Topology().Pins))
+	switch {
+	case errors.Is(err, client.ErrNotAcknowledged) && c.Bool("wait"): // done says more
+		fmt.Fprintln(program.Notes(c), err)
+	case err != nil:
+		return err
+	}
+	return showErasures(ctx, c, s.Topology(), append(ids, ordered...))
+}
+
+// regionsOf returns a client of one region, or of all if home is "".
+func regionsOf(topo *topology.Topology, home string) (*client.Client, error) {
+	cfg := client.Config{HTTP: trust.Direct(topo)}
+	for _, r := range topo.Regions {
+		if home == "" || r.Name == home {
+			cfg.Addresses = append(cfg.Addresses, "http://"+r.HTTP)
+		}
+	}
+	return client.New(cfg)
+}
+
+// orderAll prints the id of each order. It sends pinned terms to their home only (I11). The error is ErrNotAcknowledged if all
+// orders stand, and one of them in a single region.
+func orderAll(ctx context.Context, out io.Writer, topo *topology.Topology, all []order) (ids []string, lonely error) {
+	for i, o := range all {
+		regions, err := regionsOf(topo, o.home)
+		if err != nil {
+			return nil, err
+		}
+		id, err := regions.Erase(ctx, o.Subject)
+		if id == "" {
+			return nil, fmt.Errorf("order %d of %d has failed; repeat the command, which does no harm: %w", i+1, len(all), err)
+		}
+		fmt.Fprintf(out, "erasure %s is ordered: %s\n", id, o)
+		if ids = append(ids, id); err != nil {
+			lonely = fmt.Errorf("erasure %s: %w", id, err)
+		}
+	}
+	return ids, lonely
+}
+
+// showErasures shows the status of each erasure, and with --wait each change until it is done.
+func showErasures(ctx context.Context, c *cli.Command, topo *topology.Topology, ids []string) error {
+	regions, err := regionsOf(topo, "")
+	if err != nil {
+		return err
+	}
+	found := make([]client.Erasure, len(ids))
+	for i, id := range ids {
+		show := func(e client.Erasure) {
+			if line := describe(e); line != describe(found[i]) {
+				fmt.Fprintln(program.Notes(c), line)
+			}
+			found[i] = e
+		}
+		if err := follow(ctx, regions, id, c.Bool("wait"), show); err != nil {
+			return whyNotShown(ctx, c, ids[i:], err)
+		}
+	}
+	return program.Show(c, found, func(io.Writer) {})
+}
+
+// follow fails if no region answers at first, and outlasts that later.
+func follow(ctx context.Context, regions *client.Client, id string, wait bool, show func(client.Erasure)) error {
+	e, err := regions.Erasure(ctx, id)
+	if err != nil {
+		return err
+	}
+	if show(e); !wait || e.Done {
+		return nil
+	}
+	return regions.AwaitErasure(ctx, id, show)
+}
+
+func describe(e client.Erasure) string {
+	switch {
+	case e.Done:
+		return fmt.Sprintf("erasure %s is done", e.ID)
+	case len(e.WaitsFor) == 0:
+		return fmt.Sprintf("erasure %s: %s", e.ID, e.Detail)
+	}
+	return fmt.Sprintf("erasure %s waits for %s: %s", e.ID, strings.Join(e.WaitsFor, ", "), e.Detail)
+}
+
+// whyNotShown is the error of a question about the first of the ids that are left.
+func whyNotShown(ctx context.Context, c *cli.Command, left []string, err error) error {
+	again := "pangea erase --wait --id " + strings.Join(left, ",")
+	if root := c.String("root"); root != "." {
+		again += fmt.Sprintf(" --root %q", root)
+	}
+	switch {
+	case ctx.Err() != nil:
+		return fmt.Errorf("the erasure goes on without this command; to follow it: %s", again)
+	case errors.Is(err, client.ErrNotFound):
+		return fmt.Errorf("no region that answers knows the erasure %q: check the id, or order it again", left[0])
+	}
+	return fmt.Errorf("ask about erasure %q: %w", left[0], err)
+}

@@ -1,0 +1,114 @@
+package local
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/urfave/cli/v3"
+
+	"github.com/pangea-db/pangea/internal/program"
+	"github.com/pangea-db/pangea/internal/request"
+	"github.com/pangea-db/pangea/local/stack"
+	"github.com/pangea-db/pangea/region"
+)
+
+const stockHelp = `Shows how many pieces are left, how many of them each region can sell, and how many are
+frozen. Without a key it lists the stocks that have frozen pieces.
+
+Pieces are frozen if a region may have sold them and lost the record of it, as after a
+restore. Nobody sells them until you have counted and released them.
+
+  pangea stock                      what is frozen?
+  pangea stock lamp chair
+  pangea stock release lamp 7       7 of the frozen lamps are really there`
+
+func stockCommand() *cli.Command {
+	command := program.Strict(&cli.Command{
+		Name: "stock", Usage: "show stocks, and release their frozen pieces", ArgsUsage: "[KEY]...", Description: stockHelp,
+		Flags:           []cli.Flag{program.JSONFlag()},
+		HideHelpCommand: true, // help is a key
+		Commands: []*cli.Command{
+			{
+				Name: "show", Usage: "the same as without a command, also for the keys show, release and freeze", ArgsUsage: "[KEY]...",
+				HideHelpCommand: true, Action: WithStack(showStocks),
+			},
+			{
+				Name: "release", Usage: "put N of the frozen pieces on sale, and drop the other frozen ones", ArgsUsage: "KEY N",
+				Description: "N is the frozen pieces less the sales that were lost, and may be 0. If you count the shelf instead,\n" +
+					"subtract the pieces that are sold or on sale. No region may be away. A release cannot be undone.",
+				HideHelpCommand: true, Action: WithStack(releaseStock),
+			},
+			{
+				Name: "freeze", Usage: "freeze a region's share of every stock", ArgsUsage: "REGION",
+				Description: "For a region whose files or machine were put back from a copy, and which has not noticed that.\n" +
+					"It then sells only what others give it. Each stock of which it had pieces needs a release.",
+				Action: WithStack(freezeStock), ShellComplete: stack.Complete,
+			},
+		},
+	})
+	command.Action = WithStack(showStocks)
+	return command
+}
+
+func releaseStock(ctx context.Context, c *cli.Command, s *stack.Stack) error {
+	key := c.Args().First()
+	n, err := strconv.ParseInt(c.Args().Get(1), 10, 64)
+	if c.NArg() != 2 || err != nil || n < 0 || n > region.MaxPieces {
+		return errors.New("name a key, and how many of its frozen pieces are really there, as in `pangea stock release lamp 7`; that may be 0")
+	}
+	shop := newShop(s.Topology(), program.Notes(c))
+	releaser := shop.regionsOf(key)[:1]
+	before, err := shop.read(ctx, releaser, key)
+	switch {
+	case err != nil:
+		return fmt.Errorf("nothing was released: %w", err)
+	case before.Frozen == 0:
+		return fmt.Errorf("no piece of %q is frozen: `pangea stock` lists the stocks that have some", key)
+	}
+	answer, err := shop.ask(ctx, releaser, request.ReleaseStock(key, n))
+	if err != nil {
+		return whyNotChanged(err, "released")
+	}
+	done := struct {
+		Key      string `json:"key"`
+		Released int64  `json:"released"`
+		Dropped  int64  `json:"dropped"`
+		Left     int64  `json:"left"`
+	}{key, n, max(0, before.Frozen-n), answer.Left}
+	return program.Show(c, done, func(w io.Writer) {
+		fmt.Fprintf(w, "%q: %d released, %d dropped, %d on sale\n", key, n, done.Dropped, done.Left)
+	})
+}
+
+func freezeStock(ctx context.Context, c *cli.Command, s *stack.Stack) error {
+	if c.NArg() != 1 {
+		return fmt.Errorf("name one region: %s", strings.Join(s.Topology().Names(), ", "))
+	}
+	r, err := s.Topology().Region(c.Args().First())
+	if err != nil {
+		return err
+	}
+	if _, err := newShop(s.Topology(), program.Notes(c)).ask(ctx, []string{r.Name}, request.Freeze(r.Name)); err != nil {
+		return whyNotChanged(err, "frozen")
+	}
+	return program.Show(c, map[string]string{"frozen": r.Name}, func(w io.Writer) {
+		fmt.Fprintf(w, "the pieces that %s had are frozen: `pangea stock` lists them in a few seconds, when the others have heard of it\n", r.Name)
+	})
+}
+
+// whyNotChanged tells a write that was refused from one that may stand.
+func whyNotChanged(err error, what string) error {
+	p, answered := errors.AsType[*request.Problem](err)
+	refused := answered && !p.Foreign() && !slices.Contains([]int{http.StatusInternalServerError, http.StatusGatewayTimeout}, p.Status)
+	if dial, ok := errors.AsType[*net.OpError](err); refused || ok && dial.Op == "dial" {
+		return fmt.Errorf("nothing was %s: %w", what, err)
+	}
+	return fmt.Errorf("the pieces may have been %s, see `pangea stock`: %w", what, err)
+}

@@ -1,0 +1,54 @@
+package local
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/pangea-db/pangea/internal/request"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/api"
+)
+
+func TestReadTerms(t *testing.T) {
+	got, err := readTerms(strings.NewReader("\ufeffperson/4/\r\n\n \t\n# no comment\n-1\n\ufeffcart:4"))
+	if want := []string{"person/4/", "# no comment", "-1", "cart:4"}; err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %q, %v, want %q", got, err, want)
+	}
+	for _, bad := range []string{"person/4/ ", " cart:4", "a\tb", "/", "\xff", strings.Repeat("a", 257), strings.Repeat("a", 1<<20)} {
+		if got, err := readTerms(strings.NewReader("a\n\n" + bad + "\nb\n")); err == nil || !strings.HasPrefix(err.Error(), "line 3: ") {
+			t.Errorf("%.20q: got %d terms, %v", bad, len(got), err)
+		}
+	}
+	if _, err := readTerms(strings.NewReader(strings.Repeat("a\n", maxTerms+1))); err == nil {
+		t.Error("a list has no limit")
+	}
+}
+
+// Each term is in one order, which a region accepts and which has only terms of its home.
+func TestOrders_KeepToTheLimitsAndToOneHome(t *testing.T) {
+	pins := region.Pins{"eu/": "eu", "ap/": "ap"}
+	terms := []string{"ap/1"}
+	for i := range 1500 {
+		terms = append(terms, fmt.Sprintf("person/%d/", i), fmt.Sprintf("eu/%s%d", strings.Repeat("<", 240), i))
+	}
+	var sent []string
+	for _, o := range orders(append(terms, terms[:10]...), pins) {
+		body := request.Erase(o.Prefixes, o.Keys).Body
+		subject, ok := api.SubjectIn(body)
+		if !ok || len(body) > 64<<10 || slices.ContainsFunc(subject.Keys, region.IsPrefix) {
+			t.Fatalf("an order of %s and %d bytes is wrong", o, len(body))
+		}
+		for _, term := range slices.Concat(subject.Prefixes, subject.Keys) {
+			if _, home := pins.Find(term); home != o.home {
+				t.Fatalf("%s is sent to %q", term, o.home)
+			}
+			sent = append(sent, term)
+		}
+	}
+	slices.Sort(sent)
+	if slices.Sort(terms); !slices.Equal(sent, terms) {
+		t.Errorf("%d of %d terms are sent", len(sent), len(terms))
+	}
+}

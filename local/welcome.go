@@ -1,0 +1,86 @@
+package local
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"github.com/jedib0t/go-pretty/v6/table"
+
+	"github.com/pangea-db/pangea/local/stack"
+	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/region/trust"
+)
+
+// addresses is a table of all addresses that clients and operators use.
+func addresses(topo *topology.Topology) string {
+	t := table.NewWriter()
+	t.SetStyle(table.StyleLight)
+	t.AppendHeader(table.Row{"", "router", "region", "nats", "nats monitor", "postgres"})
+	for _, r := range topo.Regions {
+		monitor := "http://" + r.Monitor
+		if topo.Trust != "" && !topo.Insecure {
+			monitor = "off"
+		}
+		t.AppendRow(table.Row{r.Name, topo.Scheme() + "://" + r.Router, topo.Scheme() + "://" + r.HTTP, r.NATS, monitor, r.Postgres})
+	}
+	return t.Render()
+}
+
+// welcome lists the endpoints and some commands to try.
+func welcome(out io.Writer, s *stack.Stack) {
+	world := s.Topology()
+	first, last := world.Regions[0], world.Regions[len(world.Regions)-1]
+	near, far := world.Scheme()+"://"+first.Router, world.Scheme()+"://"+last.Router
+	fmt.Fprintf(out, "%s\nWatch: %s/console\n", addresses(world), near)
+	logIn(out, world)
+	fmt.Fprintf(out, `Try:
+  %[1]s -X POST %[3]s/counter/a/incr
+  %[2]s %[4]s/counter/a
+  %[1]s -X PUT %[3]s/profile/ada -d '{"name":"Ada"}'
+  pangea psql %[5]s -c "select * from counter_value"
+`, curl(world, trust.Writer), curl(world, trust.Reader), near, far, last.Name)
+	if first != last {
+		fmt.Fprintf(out, "  pangea chaos partition %s %s\n", first.Name, last.Name)
+	}
+	fmt.Fprintln(out, "  pangea help")
+	if _, err := exec.LookPath("pangea"); err != nil {
+		fmt.Fprintf(out, "pangea is not on your path yet: alias pangea=%s\n", s.Executable())
+	}
+}
+
+// logIn says how a browser gets into a world with TLS.
+func logIn(out io.Writer, world *topology.Topology) {
+	if dir := world.TrustDir(); dir != "" {
+		fmt.Fprintf(out, "  The browser must trust %s. Log in with any name, and a token from %s as the password.\n",
+			typed(trust.AuthorityFile(dir)), typed(filepath.Dir(trust.TokenFile(dir, trust.Reader))))
+	}
+}
+
+// curl begins a command that has the credentials of a role.
+func curl(world *topology.Topology, role trust.Role) string {
+	dir := world.TrustDir()
+	if dir == "" {
+		return "curl"
+	}
+	return fmt.Sprintf(`curl --cacert %s -H "Authorization: Bearer $(cat %s)"`, typed(trust.AuthorityFile(dir)), typed(trust.TokenFile(dir, role)))
+}
+
+var plainPath = regexp.MustCompile(`^[\w./][\w./-]*$`)
+
+// typed is a path as it is typed into a shell in the working directory.
+func typed(path string) string {
+	if here, err := os.Getwd(); err == nil {
+		if below, err := filepath.Rel(here, path); err == nil && filepath.IsLocal(below) {
+			path = below
+		}
+	}
+	if plainPath.MatchString(path) {
+		return path
+	}
+	return "'" + strings.ReplaceAll(path, "'", `'\''`) + "'"
+}

@@ -1,0 +1,109 @@
+//go:build guide
+
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"syscall"
+)
+
+const (
+	generated = "/run/systemd/generator"
+	state     = "/run/units" // a file for each that was started, with its main process if it has one
+	journal   = "/var/log/units"
+)
+
+type unit struct {
+	name string
+	keys map[string][]string // of all sections
+}
+
+func load(name string) (unit, error) {
+	file, instance := name, ""
+	if template, rest, ok := strings.Cut(name, "@"); ok {
+		file, instance = template+"@"+filepath.Ext(rest), strings.TrimSuffix(rest, filepath.Ext(rest))
+	}
+	text, err := os.ReadFile(filepath.Join("/etc/systemd/system", file))
+	if errors.Is(err, os.ErrNotExist) {
+		text, err = os.ReadFile(filepath.Join("/lib/systemd/system", file))
+	}
+	u := unit{name, map[string][]string{}}
+	specifiers := strings.NewReplacer("%i", instance, "%S", "/var/lib", "%%", "%", "$$", "$")
+	for line := range strings.Lines(string(text)) {
+		if key, value, ok := strings.Cut(strings.TrimSpace(line), "="); ok {
+			u.keys[key] = append(u.keys[key], specifiers.Replace(value))
+		}
+	}
+	return u, errors.Join(err, os.MkdirAll(state, 0o755), os.MkdirAll(journal, 0o755))
+}
+
+func (u unit) get(key string) string {
+	if values := u.keys[key]; len(values) > 0 {
+		return values[len(values)-1]
+	}
+	return ""
+}
+
+// parts are the units that a generator has added to this one.
+func (u unit) parts() []string {
+	return expand(filepath.Join(generated, u.name+".wants"), []string{"*"})
+}
+
+// pid is that of the main process, or 0 if there is none, or it has ended.
+func (u unit) pid() int {
+	text, _ := os.ReadFile(cmp.Or(u.get("PIDFile"), filepath.Join(state, u.name)))
+	pid, _ := strconv.Atoi(strings.TrimSpace(string(text)))
+	if pid <= 0 || syscall.Kill(pid, 0) != nil {
+		return 0
+	}
+	return pid
+}
+
+func (u unit) active() bool {
+	text, err := os.ReadFile(filepath.Join(state, u.name))
+	return err == nil && (u.pid() != 0 || len(text) == 0 && u.get("PIDFile") == "")
+}
+
+// command runs a line of the unit by a shell, which reads its quotes and variables nearly as systemd does.
+func (u unit) command(line string) (*exec.Cmd, error) {
+	owner := cmp.Or(u.get("User"), "root")
+	script := append([]string{"set -a"}, u.keys["Environment"]...)
+	for _, file := range u.keys["EnvironmentFile"] {
+		if optional, ok := strings.CutPrefix(file, "-"); ok {
+			script = append(script, fmt.Sprintf("[ ! -e %s ] || . %[1]s", optional))
+		} else {
+			script = append(script, ". "+file)
+		}
+	}
+	if dir := u.get("StateDirectory"); dir != "" {
+		script = append(script, fmt.Sprintf("install -d -o %s -g %[1]s -m %s /var/lib/%s", owner, cmp.Or(u.get("StateDirectoryMode"), "755"), dir))
+	}
+	script = append(script, "cd "+cmp.Or(u.get("WorkingDirectory"), "/"), "umask "+cmp.Or(u.get("UMask"), "022"),
+		fmt.Sprintf("exec setpriv --reuid=%s --regid=%[1]s --init-groups %s", owner, strings.TrimPrefix(line, "-")))
+	log, err := os.OpenFile(filepath.Join(journal, u.name), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
+	c := exec.Command("sh", "-ec", strings.Join(script, "\n"))
+	c.Env = []string{"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin", "MAINPID=" + strconv.Itoa(u.pid())}
+	c.Stdout, c.Stderr, c.SysProcAttr = log, log, &syscall.SysProcAttr{Setsid: true}
+	return c, err
+}
+
+// run runs the lines of a key, each to its end.
+func (u unit) run(key string) error {
+	for _, line := range u.keys[key] {
+		c, err := u.command(line)
+		if err != nil {
+			return err
+		}
+		if err := c.Run(); err != nil && !strings.HasPrefix(line, "-") {
+			return fmt.Errorf("%s: %w", line, err)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,117 @@
+//go:build guide
+
+package main
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+)
+
+// within is systemd's limit of a start, and of a stop.
+const within = 90 * time.Second
+
+func (u unit) start() error {
+	if err := each("start", u.parts()); err != nil || u.active() {
+		return err
+	}
+	if err := u.run("ExecStartPre"); err != nil {
+		return err
+	}
+	kind := u.get("Type")
+	if kind != "oneshot" && kind != "forking" && u.get("ExecStart") != "" {
+		return u.spawn()
+	}
+	if err := u.run("ExecStart"); err != nil || kind == "oneshot" && u.get("RemainAfterExit") == "" {
+		return err
+	}
+	return os.WriteFile(filepath.Join(state, u.name), nil, 0o644)
+}
+
+// spawn starts the main process. With Type=notify it waits until that says that it is ready.
+func (u unit) spawn() error {
+	c, err := u.command(u.get("ExecStart"))
+	if err != nil {
+		return err
+	}
+	socket, err := net.ListenUnixgram("unixgram", &net.UnixAddr{Name: fmt.Sprintf("@notify-%d-%s", os.Getpid(), u.name)})
+	if err != nil {
+		return err
+	}
+	defer socket.Close()
+	c.Env = append(c.Env, "NOTIFY_SOCKET="+socket.LocalAddr().String())
+	if err := c.Start(); err != nil {
+		return err
+	}
+	if err := os.WriteFile(filepath.Join(state, u.name), []byte(strconv.Itoa(c.Process.Pid)), 0o644); err != nil || u.get("Type") != "notify" {
+		return err
+	}
+	result := make(chan error, 2)
+	go func() { result <- fmt.Errorf("it has ended (%v): see journalctl -u %s", c.Wait(), u.name) }()
+	go func() { result <- awaitReady(socket) }()
+	return <-result
+}
+
+func awaitReady(socket *net.UnixConn) error {
+	err := socket.SetReadDeadline(time.Now().Add(within))
+	for message := make([]byte, 4096); err == nil; {
+		var n int
+		if n, err = socket.Read(message); strings.Contains(string(message[:n]), "READY=1") {
+			return nil
+		}
+	}
+	return err
+}
+
+// stop fails where systemd would kill.
+func (u unit) stop() error {
+	if err := each("stop", u.parts()); err != nil || !u.active() {
+		return err
+	}
+	if err := u.run("ExecStop"); err != nil {
+		return err
+	}
+	if pid := u.pid(); pid != 0 {
+		_ = syscall.Kill(pid, syscall.SIGTERM) // it may have ended just now
+	}
+	for begun := time.Now(); u.pid() != 0; time.Sleep(20 * time.Millisecond) {
+		if time.Since(begun) > within {
+			return fmt.Errorf("it has not ended within %v", within)
+		}
+	}
+	return os.Remove(filepath.Join(state, u.name))
+}
+
+func (u unit) restart() error {
+	if err := u.stop(); err != nil {
+		return err
+	}
+	return u.start()
+}
+
+func (u unit) tryRestart() error {
+	if !u.active() {
+		return nil
+	}
+	return u.restart()
+}
+
+func (u unit) reload() error {
+	if err := u.isActive(); err != nil {
+		return err
+	}
+	return u.run("ExecReload")
+}
+
+func (u unit) isActive() error {
+	if !u.active() {
+		return errors.New("inactive")
+	}
+	return nil
+}

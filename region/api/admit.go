@@ -1,0 +1,40 @@
+package api
+
+import (
+	"net/http"
+
+	"github.com/pangea-db/pangea/internal/httpserver"
+	"github.com/pangea-db/pangea/region/handles"
+	"github.com/pangea-db/pangea/region/trust"
+)
+
+// admit finds out who has sent the request, and refuses it unless that one may use the path (I16).
+func (c *call) admit(path string) error {
+	head := &c.req.Request.Header
+	caller, refusal := c.api.cfg.Trust.Admit(trust.Request{
+		Conn: httpserver.Accepted(c.req), Method: c.method(), Path: path, Authorization: head.Peek("Authorization"),
+	})
+	if trust.Aged(httpserver.Accepted(c.req)) {
+		c.req.SetConnectionClose()
+	}
+	if c.caller = caller; refusal != nil {
+		return c.turnAway(refusal)
+	}
+	return nil
+}
+
+func (c *call) turnAway(r *trust.Refusal) error {
+	if r.Status == http.StatusForbidden {
+		return forbidden.because("%s", r.Detail)
+	}
+	for _, challenge := range trust.Challenges() {
+		c.req.Response.Header.Add("WWW-Authenticate", challenge)
+	}
+	return unauthorized.because("%s", r.Detail)
+}
+
+// isForwarded reports whether another region has forwarded the request. From anybody else the header means nothing.
+func (c *call) isForwarded() bool {
+	by := c.req.Request.Header.Peek(handles.ForwardedHeader)
+	return by != nil && c.caller.Is(string(by))
+}

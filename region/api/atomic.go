@@ -1,0 +1,137 @@
+package api
+
+import (
+	"bytes"
+	"errors"
+	"net/http"
+	"strconv"
+	"time"
+
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/handles"
+)
+
+// smallBatch is the size in bytes up to which an atomic batch does not wait for a turn. Its lines take twenty times as much memory.
+const smallBatch = 4 << 10
+
+// isAtomic reports whether the query of a batch asks for all lines or none.
+func (c *call) isAtomic() (bool, error) {
+	if !bytes.Contains(bytes.ToLower(c.req.URI().QueryString()), []byte("atomic")) && !c.req.QueryArgs().Has("atomic") {
+		return false, nil
+	}
+	values := c.req.QueryArgs().PeekMulti("atomic")
+	atomic, err := strconv.ParseBool(joined(values))
+	if err != nil { // to ignore it would tear the batch apart
+		return false, malformed.because("Send ?atomic=true for all lines or none, or ?atomic=false, once and in lower case.")
+	}
+	return atomic, nil
+}
+
+// atomically writes all lines in one entry, or refuses all (I15).
+func (b *batch) atomically() error {
+	if len(b.rest) > smallBatch {
+		if err := b.turn(); err != nil {
+			return err
+		}
+		defer func() { <-b.api.batches }()
+	}
+	if b.next(region.MaxLines); len(b.rest) > 0 {
+		return tooLarge.because("Send at most %d lines in an atomic batch.", region.MaxLines)
+	}
+	all, err := b.asOne()
+	if err != nil {
+		return err
+	}
+	var result region.Result
+	err = b.api.Rights.Sell(b.ctx, all.Lines, time.Now().Add(b.cond.ackWait), func() (err error) {
+		result, err = b.commitAsOne(all)
+		return err
+	})
+	if refusal, ok := errors.AsType[*region.Refusal](err); ok {
+		return b.refusal(refusal.Line, refusal.Err)
+	}
+	if result.Vector != nil {
+		b.committed(result.Vector, result.Replayed)
+	}
+	if err != nil {
+		return err
+	}
+	for i, value := range result.Values() {
+		b.lines[i].res = region.Result{Value: value, Replayed: result.Replayed}
+	}
+	b.answers()
+	b.call.send(http.StatusOK, lineJSON)
+	return nil
+}
+
+// asOne makes one write of the lines, unless one of them cannot be written here.
+func (b *batch) asOne() (region.Write, error) {
+	b.identifyAs("POST /batch?atomic=true")
+	all := region.Write{Op: region.Atomic, Lines: make([]region.Write, len(b.lines)), Once: b.cond.once, Awaited: b.cond.ack.byPeers()}
+	size := 0
+	for i := range b.lines {
+		if err := b.lines[i].err; err != nil {
+			return all, b.refusal(i, err)
+		}
+		w := &all.Lines[i]
+		*w = b.lines[i].w
+		w.Awaited, size = all.Awaited, size+leastSize(w)
+	}
+	if size > region.MaxEntry { // before the writer reads their rows
+		return all, region.ErrLargeBatch
+	}
+	return all, b.checkHome()
+}
+
+// leastSize is about the least that a write takes of an entry, in bytes.
+func leastSize(w *region.Write) int {
+	const perField = 10
+	n := len(w.Member) + len(w.Value)
+	for _, f := range w.Fields {
+		n += perField + len(f.Name) + len(f.Value)
+	}
+	return n
+}
+
+// checkHome refuses a batch whose pinned keys stay in another region, or in two.
+func (b *batch) checkHome() error {
+	pins, first, home := b.api.cfg.Topology().Pins, 0, ""
+	for i := range b.lines {
+		w := &b.lines[i].w
+		switch _, at := pins.Find(w.Key); {
+		case at == "" || at == home || !w.Class().Pinnable():
+		case home == "":
+			first, home = i, at
+		default:
+			return b.refusal(i, impossible.because("Send two batches: this key stays in %s, and that of line %d in %s.", at, first+1, home))
+		}
+	}
+	if home == "" || home == b.api.cfg.Region {
+		return nil
+	}
+	return b.refusal(first, b.api.stays(b.lines[first].w.Key))
+}
+
+func (b *batch) commitAsOne(all region.Write) (region.Result, error) {
+	if all.HasHandles() {
+		return b.api.Handles.Commit(b.ctx, all, handles.Peers{All: b.cond.ack == ackAll, Wait: b.cond.ackWait})
+	}
+	result, err := b.api.Writer.Do(b.ctx, all)
+	if err != nil {
+		return result, err
+	}
+	return result, b.waitFor(&result)
+}
+
+// refusal is the answer to a batch whose line i, from 0, was refused.
+func (b *batch) refusal(i int, err error) *problem {
+	if denied, ok := errors.AsType[*region.Denied](err); ok {
+		shown := b.api.Positions.Vector().Clone()
+		shown.Join(denied.Result.Position.Vector())
+		b.at(shown)
+		err = b.denial(denied.Name, denied.Result)
+	}
+	p := b.asProblem(err)
+	p.line, p.id = i+1, b.lines[i].id
+	return p
+}

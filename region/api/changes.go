@@ -1,0 +1,134 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/httpserver"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/feed"
+)
+
+// maxPrefixes bounds the prefixes of one watcher.
+const maxPrefixes = 100
+
+// ParseChanges reads the query of GET /changes. Without a prefix it returns the empty one.
+func ParseChanges(raw string) (prefixes []string, after string, err error) {
+	query, err := parseQuery(raw)
+	if err != nil {
+		return nil, "", err
+	}
+	for name := range query {
+		if name != "prefix" && name != "after" && name != "_" {
+			return nil, "", malformed.because("The feed has the parameters prefix and after, not %.32q.", name)
+		}
+	}
+	prefixes = query["prefix"]
+	switch {
+	case len(query["after"]) > 1:
+		return nil, "", malformed.because("Send ?after= once.")
+	case len(prefixes) > maxPrefixes || slices.ContainsFunc(prefixes, func(p string) bool { return p != "" && !isText(p) }):
+		return nil, "", malformed.because("Send up to %d prefixes, each of up to %d bytes of UTF-8 without control characters.", maxPrefixes, maxText)
+	case len(prefixes) == 0:
+		prefixes = []string{""}
+	}
+	return prefixes, query.Get("after"), nil
+}
+
+// getChanges answers with the feed, until the client leaves or the region ends it.
+func (c *call) getChanges() error {
+	prefixes, told, err := c.parseWatch()
+	if err != nil {
+		return err
+	}
+	if c.req.IsHead() {
+		c.head(http.StatusOK, eventStream)
+		return nil
+	}
+	if !httpserver.Last(c.req, 1) {
+		return busy.because("The region has too many watchers. Try again in a second, here or in another region.")
+	}
+	c.awaitTold(told)
+	w := c.api.Feed.Watch(prefixes)
+	c.release = w.Close
+	if err := c.resume(w, told); err != nil {
+		return err
+	}
+	c.at(w.Began())
+	c.head(http.StatusOK, eventStream)
+	c.req.Response.Header.Set("X-Accel-Buffering", "no")
+	pins := c.pinsUnder(prefixes)
+	start, check := c.describeFeed(pins), func() error { return c.mayWatch(prefixes, pins) }
+	c.stream(func(to io.Writer) error { return w.Send(c.api.serving, to, start, check) })
+	return nil
+}
+
+// parseWatch returns a nil vector if the feed begins now. A browser that connects again sends its first URL, so the header counts
+// before the query.
+func (c *call) parseWatch() (prefixes []string, told crdt.Vector, err error) {
+	head := &c.req.Request.Header
+	if !head.IsHTTP11() {
+		return nil, nil, malformed.because("Use HTTP/1.1 for the feed. nginx needs proxy_http_version 1.1.")
+	}
+	_, query, _ := strings.Cut(c.uri, "?")
+	prefixes, after, err := ParseChanges(query)
+	if after = cmp.Or(string(head.Peek("Last-Event-ID")), after); err != nil || after == "" {
+		return prefixes, nil, err
+	}
+	if told, err = feed.ParseID(after); err != nil {
+		return nil, nil, malformed.because("Send an event's id, or a version vector, as ?after= or Last-Event-ID: %v.", err)
+	}
+	return prefixes, told, nil
+}
+
+// awaitTold gives entries that the watcher knows the time to arrive. The feed would tell them again.
+func (c *call) awaitTold(told crdt.Vector) {
+	if !c.api.Positions.Vector().Covers(told) {
+		ctx, cancel := context.WithTimeout(c.api.serving, c.cond.vectorWait)
+		defer cancel()
+		_ = c.api.Positions.WaitApplied(ctx, told) // the feed goes on without them
+	}
+}
+
+func (c *call) resume(w *feed.Watcher, told crdt.Vector) error {
+	if told == nil {
+		return nil
+	}
+	err := w.Resume(c.ctx, told)
+	if errors.Is(err, region.ErrTrimmed) {
+		return trimmed.because("This region no longer keeps all entries after that vector. List the records, and go on from the list's vector.")
+	}
+	return err
+}
+
+func (c *call) pinsUnder(prefixes []string) region.Pins {
+	pins := region.Pins{}
+	for _, prefix := range prefixes {
+		maps.Copy(pins, c.api.cfg.Topology().Pins.Overlapping(prefix))
+	}
+	return pins
+}
+
+// describeFeed names the homes of pinned keys in a header, and returns the data of the event start.
+func (c *call) describeFeed(pins region.Pins) []byte {
+	if homes := slices.Compact(slices.Sorted(maps.Values(pins))); len(homes) > 0 {
+		c.req.Response.Header.Set("X-Pinned-To", strings.Join(homes, ","))
+	}
+	start := appendString([]byte(`{"version_vector":`), c.version.value)
+	return append(c.appendElsewhere(start, pins), '}')
+}
+
+// mayWatch returns an error if a new watcher would be refused, or told of other pins.
+func (c *call) mayWatch(prefixes []string, pins region.Pins) error {
+	if !maps.Equal(pins, c.pinsUnder(prefixes)) {
+		return errors.New("the pins have changed")
+	}
+	return cmp.Or(c.admit("/changes"), c.ready())
+}

@@ -1,0 +1,127 @@
+package api
+
+import (
+	"encoding/json"
+	"errors"
+	"net/http"
+	"slices"
+
+	"github.com/google/uuid"
+
+	"github.com/pangea-db/pangea/region"
+)
+
+// orderErasure writes the order, which all regions then follow (I17).
+func (c *call) orderErasure() error {
+	if c.cond.expires != "" || c.cond.mustExist {
+		return impossible.because("Leave out X-Expires and If-Match: an erasure begins at once, whatever exists.")
+	}
+	subject, err := c.readSubject()
+	if err != nil {
+		return err
+	}
+	c.key = uuid.NewString()
+	result, err := c.commit(region.Write{Op: region.OrderErasure, Erasure: &region.Erasure{Stage: region.Deleting, Subject: subject}})
+	if p := (*problem)(nil); errors.As(err, &p) && p.kind == notConfirmed {
+		p.id, p.detail = result.Value, "The order stands here, but too few peers have stored it in time: it is lost if this region is. Ask for it by its id, or order it again."
+	}
+	if err != nil {
+		return err
+	}
+	c.req.Response.Header.Set("Location", "/erasures/"+result.Value)
+	c.out = append(c.appendVersion(appendString(append(c.out[:0], `{"id":`...), result.Value)), '}')
+	c.send(http.StatusAccepted, plainJSON)
+	return nil
+}
+
+func (c *call) readSubject() (s region.Subject, err error) {
+	if c.doc, err = document(c.doc, c.raw); err != nil {
+		return s, err
+	}
+	if s, err = subjectOf(c.doc); err != nil {
+		return s, err
+	}
+	return s, c.checkHomeOf(slices.Concat(s.Prefixes, s.Keys))
+}
+
+// SubjectIn reads the body of an order as a region does. ok is false if a region would refuse it.
+func SubjectIn(body []byte) (s region.Subject, ok bool) {
+	doc, err := document(nil, body)
+	if err == nil {
+		s, err = subjectOf(doc)
+	}
+	return s, err == nil
+}
+
+func subjectOf(doc []byte) (s region.Subject, err error) {
+	found, err := read(doc, "prefixes", "keys")
+	if err != nil {
+		return s, err
+	}
+	if s.Prefixes, err = namesIn("prefixes", found[0]); err != nil {
+		return s, err
+	}
+	if s.Keys, err = namesIn("keys", found[1]); err != nil {
+		return s, err
+	}
+	if n := len(s.Prefixes) + len(s.Keys); n == 0 || n > region.MaxSubject {
+		return s, impossible.because(`Send 1 to %d prefixes and keys, such as {"prefixes":["person/42/"],"keys":["cart:42"]}.`, region.MaxSubject)
+	}
+	if at := slices.IndexFunc(s.Prefixes, func(p string) bool { return !region.IsPrefix(p) }); at >= 0 {
+		return s, impossible.because("Send prefixes that end with a / after something else, unlike %.64q: person/4 would also take person/42.", s.Prefixes[at])
+	}
+	return s, nil
+}
+
+// namesIn reads a member that must be an array of names, null, or missing.
+func namesIn(what string, raw []byte) (names []string, err error) {
+	var items []json.RawMessage
+	if raw != nil && json.Unmarshal(raw, &items) != nil {
+		return nil, impossible.because("Send %q as an array of strings.", what)
+	}
+	for _, item := range items {
+		name, ok := nameIn(item)
+		if !ok {
+			return nil, impossible.because("Send %q as strings of 1 to %d bytes of UTF-8 without control characters.", what, maxText)
+		}
+		names = append(names, name)
+	}
+	return names, nil
+}
+
+// checkHomeOf refuses an erasure whose pinned prefixes and keys stay in another region, or in two.
+func (c *call) checkHomeOf(keys []string) error {
+	pins, first, home := c.api.cfg.Topology().Pins, "", ""
+	for _, key := range keys {
+		switch _, at := pins.Find(key); {
+		case at == "" || at == home:
+		case home == "":
+			first, home = key, at
+		default:
+			return impossible.because("Send two erasures: some of these keys stay in %s, and some in %s.", home, at)
+		}
+	}
+	return c.api.stays(first)
+}
+
+func (c *call) getErasure() error {
+	status, known, err := c.api.Erasure(c.ctx, c.key)
+	if err != nil {
+		return err
+	}
+	if !known {
+		return absent.because("This region knows no such erasure. If it was just ordered elsewhere, send the X-Version-Vector of that answer as X-Min-Version-Vector.")
+	}
+	return c.encode(status)
+}
+
+func (c *call) listErasures() error {
+	list, more, err := c.api.Erasures(c.ctx)
+	if err != nil {
+		return err
+	}
+	return c.encode(struct {
+		Erasures []region.ErasureStatus `json:"erasures"`
+		More     bool                   `json:"more"`
+	}{append([]region.ErasureStatus{}, list...), more})
+}

@@ -1,0 +1,169 @@
+package api
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"strconv"
+	"time"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/rights"
+)
+
+func (c *call) getStock() error {
+	stock, err := c.api.Reader.Stock(c.ctx, c.key)
+	if err != nil {
+		return err
+	}
+	c.out = c.appendStock(appendString(append(c.out[:0], `{"key":`...), c.key), stock)
+	return c.finish(http.StatusOK)
+}
+
+// appendStock appends the level of a stock, and what each region can sell of it.
+func (c *call) appendStock(b []byte, stock crdt.Stock) []byte {
+	tills, pieces := c.api.Rights.Positions.Tills(), stock.Pieces()
+	shares, frozen := map[string]int64{}, map[string]int64{}
+	for till, n := range pieces {
+		if tills.Frozen(till) {
+			frozen[till.Region] += n
+		} else {
+			shares[till.Region] += n
+		}
+	}
+	b = appendSums(append(appendLevel(b, tills.Level(pieces)), `,"shares":`...), shares)
+	return appendSums(append(b, `,"frozen_in":`...), frozen)
+}
+
+func appendSums(b []byte, sums map[string]int64) []byte {
+	text, _ := json.Marshal(sums) // it has only strings and numbers
+	return append(b, text...)
+}
+
+func appendLevel(b []byte, l region.Level) []byte {
+	b = strconv.AppendInt(append(b, `,"left":`...), l.Left, 10)
+	b = strconv.AppendInt(append(b, `,"here":`...), l.Here, 10)
+	return strconv.AppendInt(append(b, `,"frozen":`...), l.Frozen, 10)
+}
+
+// changeStock adds, takes or releases the pieces that the body names.
+func (c *call) changeStock(op region.Op) (err error) {
+	if c.cond.expires != "" || c.cond.mustExist {
+		return malformed.because("Leave out X-Expires and If-Match: a stock does not end.")
+	}
+	w := region.Write{Op: op, Key: c.key}
+	if w.By, err = c.readPieces(op); err != nil {
+		return err
+	}
+	var result region.Result
+	err = c.api.Rights.Sell(c.ctx, []region.Write{w}, time.Now().Add(c.cond.ackWait), func() (err error) {
+		result, err = c.commit(w)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	if c.cond.minimal {
+		return c.done()
+	}
+	c.out = appendLevel(appendString(append(c.out[:0], `{"key":`...), c.key), region.LevelOf(result.Value))
+	return c.finish(http.StatusOK)
+}
+
+func (c *call) readPieces(op region.Op) (n int64, err error) {
+	var in values
+	if len(bytes.TrimSpace(c.raw)) > 0 {
+		if c.doc, err = document(c.doc, c.raw); err != nil {
+			return 0, err
+		}
+		if in, err = read(c.doc, "by"); err != nil {
+			return 0, err
+		}
+	}
+	switch {
+	case op != region.ReleaseStock:
+	case !given(in[0]):
+		return 0, impossible.because(`Send "by": how many of the frozen pieces you have counted. It may be 0.`)
+	case string(in[0]) == "0":
+		return 0, nil
+	}
+	if n, err = pieces(in[0]); err != nil && op == region.ReleaseStock {
+		return 0, impossible.because(`Send "by" as a whole number from 0 to the number of frozen pieces.`)
+	}
+	return n, err
+}
+
+// pieces reads the member "by" of a write to a stock.
+func pieces(raw []byte) (int64, error) {
+	n, err := step(raw)
+	if err != nil || n < 1 || n > region.MaxPieces {
+		return 0, impossible.because(`Send "by" as a whole number from 1 to %d, or leave it out for 1.`, int64(region.MaxPieces))
+	}
+	return n, nil
+}
+
+// releaseStock puts frozen pieces on sale. One region does that for all others, and the home for a pinned key.
+func (c *call) releaseStock() error {
+	if by := c.api.Releaser(); by != c.api.cfg.Region && !c.api.cfg.Topology().Pins.Keep(region.Stock, c.key) {
+		p := otherReleaser.because("Send the request to %s, or use pangea stock release.", by)
+		p.owner = by
+		return p
+	}
+	err := c.changeStock(region.ReleaseStock)
+	if later, ok := errors.AsType[*region.NotYet](err); ok {
+		return notYet.because("Nothing was released: %s. Repeat it here later.", later.Why)
+	}
+	return err
+}
+
+// freeze has the region give up its till.
+func (c *call) freeze() error {
+	till, err := c.api.Freeze(c.ctx)
+	if err != nil {
+		return err
+	}
+	return c.encode(map[string]string{"region": c.api.cfg.Region, "frozen_till": till.String()})
+}
+
+// give answers a region that runs short of a stock.
+func (c *call) give() error {
+	return answerPeer(c, func(q rights.Request) (any, error) {
+		if err := checkKey(q.Key); err != nil {
+			return nil, err
+		}
+		if q.Till.Epoch == 0 || c.api.cfg.Topology().Pins.Keep(region.Stock, q.Key) || c.caller.Region != "" && c.caller.Region != q.Till.Region {
+			return nil, impossible.because("Only regions use this route, for their own till and a key that is not pinned.")
+		}
+		result, err := c.api.Writer.Do(c.ctx, q.Write())
+		if err != nil {
+			return nil, err
+		}
+		return c.api.Rights.Answer(c.ctx, q, result), nil
+	})
+}
+
+// stockProblem is the answer to a write to a stock that lacks pieces; nil if err is another one.
+func stockProblem(err error) *problem {
+	if errors.Is(err, region.ErrNotFrozen) {
+		return impossible.because("Nothing was written, as %v. Release at most these, and add any others.", err)
+	}
+	s, ok := errors.AsType[*region.Shortage](err)
+	if !ok {
+		return nil
+	}
+	var p *problem
+	switch {
+	case s.SoldOut():
+		p = soldOut.because("Nothing was taken: %d pieces are left, as far as this region knows.", s.Left)
+	case s.NeedsFrozen():
+		p = rightsAway.because("Nothing was taken: %d of %d pieces are frozen, as %s may have sold them. Count them, and use pangea stock release.", s.Frozen, s.Left, s.Region)
+	default:
+		p = rightsAway.because("Nothing was taken: this region can sell %d pieces, and %s has not given more. Try again, there or with a longer Prefer: wait.", s.Here, s.Region)
+	}
+	if p.level = &s.Level; !s.SoldOut() {
+		p.region = s.Region
+	}
+	return p
+}

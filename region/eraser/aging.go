@@ -1,0 +1,87 @@
+package eraser
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/position"
+	"github.com/pangea-db/pangea/region/store"
+)
+
+// age finishes the stage for the erasures of which the region keeps no trace. It wants no more once one has traces: those after it are younger.
+func (r *round) age(ctx context.Context, page []store.Erasure) (more bool, err error) {
+	if r.kept == nil {
+		k, err := within(ctx, r.oldest)
+		if err != nil {
+			return false, err
+		}
+		r.kept = &k
+	}
+	var writes []region.Write
+	view := r.Tracker.Look()
+	more, own := true, view.Local().Origin
+	for _, e := range page {
+		if r.kept.trace(view, e) != "" || !r.Expunge(region.Position{Origin: own, Seq: e.Traces[own]}) {
+			more = false
+			continue
+		}
+		writes = append(writes, steps(view, e, view.Local().Applied)...)
+	}
+	if slices.ContainsFunc(writes, func(w region.Write) bool { return w.Op == region.FinishStage }) {
+		if done, err := r.resample(ctx); !done {
+			return false, err
+		}
+	}
+	return more, r.write(ctx, writes)
+}
+
+// resample has the database renew its samples of rows, once in a round and for a twentieth of the time at most.
+func (r *round) resample(ctx context.Context) (done bool, err error) {
+	if begun := time.Now(); !r.resampled && !begun.Before(r.rested) {
+		ctx, cancel := context.WithTimeout(ctx, resampleTimeout)
+		defer cancel()
+		err = r.Store.Resample(ctx)
+		r.resampled, r.rested = err == nil, begun.Add(20*time.Since(begun))
+	}
+	return r.resampled, err
+}
+
+// kept is the oldest of what a region keeps for a time.
+type kept struct {
+	store.Leftovers
+	floors, forgotten crdt.Vector
+}
+
+func (e *Eraser) oldest(ctx context.Context) (k kept, err error) {
+	k.forgotten = e.Forgotten()
+	if k.floors, err = e.Store.Floors(ctx); err == nil {
+		k.Leftovers, err = e.Store.Leftovers(ctx)
+	}
+	return k, err
+}
+
+// trace names what the database keeps that may have the subject of an erasure; "" if there is nothing.
+func (k kept) trace(view position.View, e store.Erasure) string {
+	if !k.Answer.IsZero() && !k.Answer.After(e.Since) {
+		return "idempotency keys, until they are as old as retention.idempotency"
+	}
+	for log, last := range e.Traces {
+		if last = min(last, view.Local().Stored[log]); last > 0 && k.floors[log] <= last { // the rest is permanently lost
+			return "log entries, for up to retention.log_age"
+		}
+	}
+	for log, last := range e.Traces { // a database that was restored may have tombstones of the subject again
+		if k.forgotten[log] < min(last, view.Local().Stored[log]) {
+			return "tombstones, until every region has applied the deletion"
+		}
+	}
+	for log, first := range k.Released {
+		if first <= e.Traces[log] {
+			return "rows of released handles, until every region has applied the release"
+		}
+	}
+	return ""
+}

@@ -1,0 +1,82 @@
+package eraser
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/position"
+	"github.com/pangea-db/pangea/region/store"
+)
+
+// Status says how far an erasure has come, as far as this region knows. known is false if it has not heard of it.
+func (e *Eraser) Status(ctx context.Context, id string) (s region.ErasureStatus, known bool, err error) {
+	row, err := e.Store.Erasure(ctx, id)
+	switch {
+	case err != nil || row.Erasure == nil:
+		return s, false, err
+	case row.Stage == region.Erased:
+		return region.ErasureStatus{ID: id, Status: "done"}, true, nil
+	}
+	view := e.Tracker.Look()
+	s = region.ErasureStatus{ID: id, Status: "waiting", Stage: "deleting", WaitsFor: waitsFor(view, row)}
+	s.Detail = "Regions delete the records, and refuse writes to them."
+	if row.Stage == region.Aging {
+		k, err := e.oldest(ctx)
+		if err != nil {
+			return s, false, err
+		}
+		s.Stage = "aging"
+		s.Detail = fmt.Sprintf("The records are deleted in all regions, which still keep older %s.", cmp.Or(k.trace(view, row), "entries or idempotency keys"))
+	}
+	if away := view.Away(); len(away) > 0 {
+		s.Detail += fmt.Sprintf(" The erasure cannot end until %s is back, or removed from topology.yaml.", strings.Join(away, " and "))
+	} else if row.Stage == region.Deleting && time.Since(row.Since) > time.Minute {
+		s.Detail += " This takes long if there are many, if a name is reserved, or if a record was written by a clock that was ahead: its tombstone stays until that time."
+	}
+	return s, true, nil
+}
+
+// waitsFor lists the regions that hold an erasure up. No region can finish deleting while one is away, so then it is only that one.
+func waitsFor(view position.View, e store.Erasure) []string {
+	names := view.Away()
+	if len(names) == 0 || e.Stage == region.Aging {
+		names = append(names, view.Without(e.Finished)...)
+	}
+	if len(names) == 0 { // it is about to begin the next stage
+		return []string{view.Local().Origin.Region}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// maxListed is the most erasures that UnderWay lists.
+const maxListed = 20
+
+// UnderWay lists the erasures that are not done: those that delete, and then those that age, the oldest first. more
+// is true if some are left out.
+func (e *Eraser) UnderWay(ctx context.Context) (list []region.ErasureStatus, more bool, err error) {
+	var rows []store.Erasure
+	for _, stage := range []region.Stage{region.Deleting, region.Aging} {
+		page, err := e.Store.Erasures(ctx, stage, store.Erasure{}, maxListed+1)
+		if err != nil {
+			return nil, false, err
+		}
+		rows = append(rows, page...)
+	}
+	for _, row := range rows[:min(len(rows), maxListed)] {
+		s, _, err := e.Status(ctx, row.ID)
+		if err != nil {
+			return nil, false, err
+		}
+		again := slices.ContainsFunc(list, func(l region.ErasureStatus) bool { return l.ID == s.ID })
+		if s.Status == "waiting" && !again { // it may have gone on meanwhile
+			list = append(list, s)
+		}
+	}
+	return list, len(rows) > maxListed, nil
+}

@@ -1,0 +1,122 @@
+package feed
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
+)
+
+const (
+	pageBytes   = 256 << 10        // of a log, read at once
+	pageTimeout = 10 * time.Second // for that, with the wait for the turn
+	// Watchers resume by the thousand when a region is lost, and need the same entries. They share maxPages pages for pageLife.
+	maxPages, pageLife = 32, 2 * time.Second
+	// smallPage is the number of changes below which a page grows by the next entries.
+	smallPage = 2048
+)
+
+// history reads the logs for watchers that resume. It uses one connection of the database at a time, so reads keep the others.
+type history struct {
+	log  func(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.Record, error)
+	turn chan struct{}
+
+	mu    sync.Mutex
+	pages []*page // the oldest first
+}
+
+// page has the changes by consecutive entries of a log. It is never changed.
+type page struct {
+	log      crdt.Origin
+	from, to uint64
+	keys     keys
+	expires  time.Time
+}
+
+func newHistory(log func(context.Context, crdt.Origin, uint64, int) ([]region.Record, error)) *history {
+	return &history{log: log, turn: make(chan struct{}, 1)}
+}
+
+// page returns a page with entry seq of a log, which the region has applied, or region.ErrTrimmed.
+func (h *history) page(ctx context.Context, log crdt.Origin, seq uint64) (*page, error) {
+	if p := h.find(log, seq); p != nil {
+		return p, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, pageTimeout)
+	defer cancel()
+	select {
+	case h.turn <- struct{}{}:
+		defer func() { <-h.turn }()
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+	if p := h.find(log, seq); p != nil {
+		return p, nil
+	}
+	entries, err := h.read(ctx, log, seq)
+	if err != nil {
+		return nil, err
+	}
+	return h.keep(entries), nil
+}
+
+// find returns the page with an entry that reaches furthest; nil if there is none.
+func (h *history) find(log crdt.Origin, seq uint64) (found *page) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for _, p := range h.pages {
+		if p.log == log && p.from <= seq && seq <= p.to && (found == nil || p.to > found.to) {
+			found = p
+		}
+	}
+	return found
+}
+
+// read returns at least one entry. It stops before a hole, which a snapshot leaves in a log, and before an entry that is stored
+// but that this build cannot read.
+func (h *history) read(ctx context.Context, log crdt.Origin, from uint64) (entries []*region.Entry, err error) {
+	records, err := h.log(ctx, log, from, pageBytes)
+	for i := 0; err == nil && i < len(records) && records[i].Seq == from+uint64(i); i++ {
+		var e *region.Entry
+		if e, err = region.Decode(records[i].Payload); err == nil {
+			entries = append(entries, e)
+		}
+	}
+	if len(entries) > 0 {
+		return entries, nil
+	}
+	return nil, cmp.Or(err, fmt.Errorf("%w: it lacks entry %d of %s", region.ErrUnavailable, from, log))
+}
+
+// keep makes a page of entries, together with a small one that ends before them.
+func (h *history) keep(entries []*region.Entry) *page {
+	first, last := entries[0], entries[len(entries)-1]
+	p := &page{log: first.Origin, from: first.Seq, to: last.Seq, expires: time.Now().Add(pageLife)}
+	if before := h.find(p.log, p.from-1); before != nil && len(before.keys) < smallPage {
+		p.from, p.keys, p.expires = before.from, before.keys, before.expires
+		h.drop(before)
+	}
+	p.keys = p.keys.with(entries...)
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.pages = append(slices.Delete(h.pages, 0, max(0, len(h.pages)+1-maxPages)), p)
+	time.AfterFunc(time.Until(p.expires), h.dropExpired)
+	return p
+}
+
+func (h *history) drop(p *page) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.pages = slices.DeleteFunc(h.pages, func(q *page) bool { return q == p })
+}
+
+func (h *history) dropExpired() {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.pages = slices.DeleteFunc(h.pages, func(p *page) bool { return !time.Now().Before(p.expires) })
+}

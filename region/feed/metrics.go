@@ -1,0 +1,34 @@
+package feed
+
+import (
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
+)
+
+type metrics struct {
+	watchers prometheus.Gauge
+	told     prometheus.Counter
+	ended    *prometheus.CounterVec
+}
+
+func newMetrics(reg prometheus.Registerer) *metrics {
+	with := promauto.With(reg)
+	m := &metrics{
+		watchers: with.NewGauge(prometheus.GaugeOpts{
+			Name: "pangea_feed_watchers",
+			Help: "Clients that are connected to GET /changes.",
+		}),
+		told: with.NewCounter(prometheus.CounterOpts{
+			Name: "pangea_feed_changes_total",
+			Help: "Changes sent to watchers.",
+		}),
+		ended: with.NewCounterVec(prometheus.CounterOpts{
+			Name: "pangea_feed_ended_total",
+			Help: "Feeds that have ended, by reason: the client has left, was too slow, positions have skipped entries, a log could not be read, or the region has refused to go on.",
+		}, []string{"reason"}),
+	}
+	for _, why := range []reason{left, slow, skipped, unread, refused} {
+		m.ended.WithLabelValues(string(why))
+	}
+	return m
+}

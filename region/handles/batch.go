@@ -1,0 +1,117 @@
+package handles
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/pangea-db/pangea/region"
+)
+
+// Commit writes an atomic batch that claims or releases handles (I15). Their owners reserve them, and then this region commits all
+// lines in one entry. A line that is refused is told by a region.Refusal. Commit changes the lines of batch.
+func (h *Handles) Commit(ctx context.Context, batch region.Write, peers Peers) (region.Result, error) {
+	if older := h.parts.Positions.PeersWithout(region.Reads(region.AtomicFormat)); len(older) > 0 {
+		return region.Result{}, &region.NotYet{Why: "an older build, which lacks batches with handles, runs in " + strings.Join(older, " and ")}
+	}
+	if !h.parts.Positions.CanSettle() { // its reservations would keep the handles from all other regions
+		return region.Result{}, &Undecided{"this region cannot commit decisions now"}
+	}
+	for id, since := h.running.newID(h.cfg.Region), time.Now(); ; {
+		names, err := h.namesOf(ctx, batch.Lines)
+		if err != nil {
+			return region.Result{}, err
+		}
+		result, err := h.attempt(ctx, id, batch, names, peers)
+		if err == nil {
+			return result, h.waitKnown(ctx, result.Position, names, peers)
+		}
+		if !errors.Is(err, region.ErrContended) || time.Since(since) > h.cfg.Patience {
+			return region.Result{}, err
+		}
+	}
+}
+
+// attempt reserves the handles and commits the batch, or gives the reservations up.
+func (h *Handles) attempt(ctx context.Context, id region.Batch, batch region.Write, names []*name, peers Peers) (result region.Result, err error) {
+	defer h.running.begin(id)()
+	if err = h.reserveAll(ctx, id, names, peers.Wait); err == nil {
+		lend(batch.Lines, names)
+		result, err = h.parts.Writer.Do(ctx, batch)
+	} else if batch.Once.Key != "" { // without reservations the writer can only repeat an earlier answer
+		if earlier, why := h.parts.Writer.Do(ctx, batch); why == nil || errors.Is(why, region.ErrReused) {
+			result, err = earlier, why
+		}
+	}
+	if err != nil || result.Replayed {
+		h.giveUp(ctx, names)
+	}
+	return result, err
+}
+
+// reserveAll returns nil once all handles are reserved, and the reservations are applied here. While owners change, it asks again.
+func (h *Handles) reserveAll(ctx context.Context, id region.Batch, names []*name, wait time.Duration) error {
+	for missing, since := names, time.Now(); ; {
+		h.askOwners(ctx, id, missing, wait)
+		missing = slices.DeleteFunc(slices.Clone(missing), (*name).reserved)
+		if len(missing) == 0 {
+			break
+		}
+		first := slices.MinFunc(missing, func(a, b *name) int { return a.rank() - b.rank() })
+		if first.denied() {
+			return h.denial(ctx, first)
+		}
+		if !h.Again(ctx, first.err, since) {
+			return &region.Refusal{Line: first.line(), Err: first.err}
+		}
+	}
+	applying, cancel := context.WithTimeout(ctx, h.cfg.Patience)
+	defer cancel()
+	if err := h.parts.Positions.WaitApplied(applying, reservations(names)); err != nil {
+		return fmt.Errorf("%w: its log does not arrive: %w", ErrOwnerAway, err)
+	}
+	return nil
+}
+
+// denial is the error of a batch whose handle is taken, or not held. Like an owner's answer it waits until this region shows why.
+func (h *Handles) denial(ctx context.Context, n *name) error {
+	h.catchUp(ctx, n.At.Vector())
+	result := region.Result{Outcome: region.Taken, Value: n.Holder, Position: n.At}
+	if n.Outcome == Free {
+		result.Outcome = region.Free
+	}
+	return &region.Refusal{Line: n.line(), Err: &region.Denied{Name: n.Name, Result: result}}
+}
+
+// giveUp gives up the reservations of a batch, unless it is committed. Sweep finds those that it fails on, or does not know of.
+func (h *Handles) giveUp(ctx context.Context, names []*name) {
+	var writes []region.Write
+	for _, n := range names {
+		if n.reserved() {
+			writes = append(writes, unreserving(n.Name, n.At))
+		}
+	}
+	h.catchUp(ctx, reservations(names))
+	h.parts.Writer.DoAll(ctx, writes)
+}
+
+// waitKnown waits until the loss of a region cannot undo the entry of a batch, and then briefly until the owners have applied it.
+// One that has not asks this region when it meets the reservation.
+func (h *Handles) waitKnown(ctx context.Context, entry region.Position, names []*name, peers Peers) error {
+	if err := h.rule().waitDurable(ctx, entry, peers); err != nil {
+		return err
+	}
+	var owners []string
+	for _, n := range names {
+		if n.reserved() && !slices.Contains(owners, n.owner) {
+			owners = append(owners, n.owner)
+		}
+	}
+	ctx, cancel := context.WithTimeout(ctx, h.cfg.Catchup)
+	defer cancel()
+	_ = h.parts.Positions.WaitAppliedBy(ctx, entry.Vector(), owners)
+	return nil
+}

@@ -1,0 +1,51 @@
+package position
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
+)
+
+// Tills returns the present tills of all regions (I18).
+func (v View) Tills() region.Tills {
+	t := region.Tills{Peers: make([]region.PeerTill, len(v.peers))}
+	if v.local != nil {
+		t.Own, t.Proven = v.local.Till, v.local.Proven
+	}
+	for i, p := range v.peers {
+		t.Peers[i] = region.PeerTill{
+			Name: crdt.Origin{Region: p.name, Epoch: p.report.Till}, Log: p.report.Origin.Epoch, Proven: !p.report.Unproven,
+			Near: v.reachable(p) && p.report.Ready && p.report.Till > 0,
+		}
+	}
+	return t
+}
+
+// Releaser is the one region that releases frozen stock: two might both put it on sale.
+func (v View) Releaser() string {
+	if len(v.peers) == 0 {
+		return v.self
+	}
+	return min(v.self, v.peers[0].name)
+}
+
+// WhyUnreleased says why the region must not release frozen stock now; "" if it may. Any region may have sales or a release that
+// this one lacks.
+func (v View) WhyUnreleased() string {
+	if away := v.Away(); len(away) > 0 {
+		return fmt.Sprintf("a release of stock waits until %s is back, or removed from topology.yaml", strings.Join(away, " and "))
+	}
+	if v.Releaser() != v.self {
+		return v.Releaser() + " releases stock"
+	}
+	for _, p := range v.peers {
+		for log, seq := range p.report.Stored {
+			if at := v.peer(log.Region); v.local.Applied[log] < seq && (at == nil || at.report.Origin != log) {
+				return fmt.Sprintf("a release of stock waits for entries of %s", log)
+			}
+		}
+	}
+	return ""
+}

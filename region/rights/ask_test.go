@@ -1,0 +1,63 @@
+package rights
+
+import (
+	"context"
+	"encoding/json"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
+)
+
+// healed is us just after a cut: it has no pieces and believes that eu has 1,000. eu answers, but its log does not arrive.
+type healed struct{}
+
+func (healed) Stock(context.Context, string) (crdt.Stock, error) {
+	return crdt.Stock{{Till: eu, Move: crdt.Added, Log: eu}: 1005, {Till: eu, Move: crdt.Given, Other: us, Log: eu}: 5, {Till: us, Move: crdt.Taken, Log: us}: 5}, nil
+}
+
+func (healed) Tills() region.Tills {
+	return region.Tills{Own: us, Proven: true, Peers: []region.PeerTill{{Name: eu, Log: 1, Proven: true, Near: true}}}
+}
+
+func (healed) WaitApplied(ctx context.Context, _ crdt.Vector) error {
+	<-ctx.Done()
+	return ctx.Err()
+}
+
+func TestSell_OnlyTakesThatMayGetPiecesWait(t *testing.T) {
+	for answer, want := range map[string]int{
+		`{"given":false,"limit":5}`:  spareTakes,
+		`{"given":true,"limit":105}`: spareTakes + 100,
+		`{"given":true}`:             spareTakes + 1000, // an older build
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			call := func(_ context.Context, _, _ string, _ time.Duration, _, out any) error {
+				return json.Unmarshal([]byte(answer), out)
+			}
+			r := New(Parts{Reader: healed{}, Positions: healed{}, Call: call}, nil)
+			var takes sync.WaitGroup
+			for range 1200 {
+				takes.Go(func() {
+					_ = r.Sell(t.Context(), []region.Write{{Op: region.TakeStock, Key: "lamp", By: 1}}, time.Now().Add(time.Second), func() error {
+						return &region.Shortage{Key: "lamp", Want: 1}
+					})
+				})
+				synctest.Wait()
+			}
+			r.mu.Lock()
+			if got := r.queues["lamp"].takes; got != int64(want) || r.asking != 1 {
+				t.Errorf("after %s: %d takes wait for %d requests, want %d for one", answer, got, r.asking, want)
+			}
+			r.mu.Unlock()
+			takes.Wait()
+			time.Sleep(2 * askTimeout)
+			if synctest.Wait(); len(r.queues) > 0 || r.asking > 0 {
+				t.Errorf("%d queues and %d requests are left", len(r.queues), r.asking)
+			}
+		})
+	}
+}

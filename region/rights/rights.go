@@ -1,0 +1,199 @@
+package rights
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
+)
+
+// Reader reads committed stock.
+type Reader interface {
+	Stock(ctx context.Context, key string) (crdt.Stock, error)
+}
+
+// Positions knows what this region and its peers hold.
+type Positions interface {
+	Tills() region.Tills
+	WaitApplied(ctx context.Context, v crdt.Vector) error
+}
+
+// Parts are what Rights work with.
+type Parts struct {
+	Reader    Reader
+	Positions Positions
+	// Call sends a request to another region, and decodes the answer.
+	Call func(ctx context.Context, to, path string, wait time.Duration, in, out any) error
+}
+
+// Rights are those of one region.
+type Rights struct {
+	Parts
+	waits prometheus.Histogram
+	asked *prometheus.CounterVec
+
+	demand demand
+
+	mu     sync.Mutex
+	queues map[string]*queue // by key
+	asking int               // requests under way
+}
+
+// New registers the metrics. It starts nothing.
+func New(parts Parts, metrics prometheus.Registerer) *Rights {
+	return &Rights{
+		Parts: parts, queues: map[string]*queue{},
+		waits: promauto.With(metrics).NewHistogram(prometheus.HistogramOpts{
+			Name: "pangea_stock_wait_seconds", Help: "How long requests with takes have waited for rights of other regions. Those that did not wait are left out.",
+			Buckets: prometheus.ExponentialBuckets(0.025, 2, 9),
+		}),
+		asked: promauto.With(metrics).NewCounterVec(prometheus.CounterOpts{
+			Name: "pangea_stock_requests_total", Help: "Requests for rights to sell stock, by the region that was asked, and by outcome: given, empty or failed.",
+		}, []string{"peer", "outcome"}),
+	}
+}
+
+// Sell gathers the rights for the takes among writes, and calls commit. Rights are not reserved: it does both again while commit
+// returns a *region.Shortage that other regions can end, until the deadline.
+func (r *Rights) Sell(ctx context.Context, writes []region.Write, deadline time.Time, commit func() error) error {
+	wants := takes(writes)
+	if len(wants) == 0 {
+		return commit()
+	}
+	for waited := time.Duration(0); ; {
+		took, crowded := r.gather(ctx, wants, deadline)
+		waited += took
+		if err := commit(); crowded || !r.mayEnd(ctx, err, wants, deadline) {
+			r.widen(ctx, err, wants)
+			r.sold(ctx, wants, waited)
+			return err
+		}
+	}
+}
+
+// SellEach is Sell for writes that are committed each by itself. It repeats only the takes that lacked rights.
+func (r *Rights) SellEach(ctx context.Context, writes []region.Write, deadline time.Time,
+	commit func(context.Context, []region.Write) ([]region.Result, []error),
+) ([]region.Result, []error) {
+	wants := r.possible(ctx, writes)
+	waited, crowded := r.gather(ctx, wants, deadline)
+	results, errs := commit(ctx, writes)
+	r.sold(ctx, wants, waited)
+	var again []region.Write
+	var places []int
+	for i, err := range errs {
+		if !crowded && r.mayEnd(ctx, err, nil, deadline) {
+			again, places = append(again, writes[i]), append(places, i)
+		}
+	}
+	if len(again) > 0 {
+		later, laterErrs := r.SellEach(ctx, again, deadline, commit)
+		for n, i := range places {
+			results[i], errs[i] = later[n], laterErrs[n]
+		}
+	}
+	return results, errs
+}
+
+// takes sums up the pieces that writes take of each key.
+func takes(writes []region.Write) (wants map[string]int64) {
+	for i := range writes {
+		if w := &writes[i]; w.Op == region.TakeStock {
+			if wants == nil {
+				wants = map[string]int64{}
+			}
+			wants[w.Key] += w.By
+		}
+	}
+	return wants
+}
+
+// possible sums up the takes of each key, and skips each take for which the regions in reach have too few pieces.
+func (r *Rights) possible(ctx context.Context, writes []region.Write) map[string]int64 {
+	wants, all := takes(writes), map[string]int64{}
+	for key := range wants {
+		wants[key], all[key] = 0, r.look(ctx, key).all
+	}
+	for i := range writes {
+		if w := &writes[i]; w.Op == region.TakeStock && wants[w.Key]+w.By <= all[w.Key] {
+			wants[w.Key] += w.By
+		}
+	}
+	return wants
+}
+
+// widen recomputes a shortage for the sum of the batch's takes of that key, since a refused batch writes no line.
+func (r *Rights) widen(ctx context.Context, err error, wants map[string]int64) {
+	if short, ok := errors.AsType[*region.Shortage](err); ok && wants[short.Key] > short.Want {
+		if stock, err := r.Reader.Stock(ctx, short.Key); err == nil {
+			*short = *r.Positions.Tills().Shortage(short.Key, wants[short.Key], stock.Pieces())
+		}
+	}
+}
+
+// gather returns when the till has what is wanted of each key, or cannot get it by the deadline. It returns how long it has waited, and
+// whether it has left out a key because earlier takes wait for all its pieces.
+func (r *Rights) gather(ctx context.Context, wants map[string]int64, deadline time.Time) (waited time.Duration, crowded bool) {
+	var joined map[string]int64
+	for key, want := range wants {
+		switch s := r.look(ctx, key); {
+		case !s.lacks(want):
+		case r.join(key, want, s):
+			defer r.leave(key, want)
+			if joined == nil {
+				joined = map[string]int64{}
+			}
+			joined[key] = want
+		default:
+			crowded = true
+		}
+	}
+	for len(joined) > 0 && ctx.Err() == nil && time.Now().Before(deadline) {
+		var changes []<-chan struct{}
+		for key, want := range joined {
+			if s := r.look(ctx, key); s.lacks(want) {
+				changes = append(changes, r.urge(key, want, s))
+			}
+		}
+		if len(changes) == 0 {
+			break
+		}
+		waited += await(ctx, changes, deadline)
+	}
+	return waited, crowded
+}
+
+func await(ctx context.Context, changes []<-chan struct{}, deadline time.Time) time.Duration {
+	begun := time.Now()
+	ctx, cancel := context.WithDeadline(ctx, deadline)
+	defer cancel()
+	for _, changed := range changes {
+		select {
+		case <-changed:
+		case <-ctx.Done():
+		}
+	}
+	return time.Since(begun)
+}
+
+// mayEnd reports whether err is a shortage that may end before the deadline: the till has the pieces by now, or regions in reach have the rest.
+func (r *Rights) mayEnd(ctx context.Context, err error, wants map[string]int64, deadline time.Time) bool {
+	short, ok := errors.AsType[*region.Shortage](err)
+	return ok && ctx.Err() == nil && time.Now().Before(deadline) && r.look(ctx, short.Key).all >= max(short.Want, wants[short.Key])
+}
+
+// sold asks for more of the stocks that run low, before anybody has to wait.
+func (r *Rights) sold(ctx context.Context, wants map[string]int64, waited time.Duration) {
+	if waited > 0 {
+		r.waits.Observe(waited.Seconds())
+	}
+	for key, want := range wants {
+		r.refill(key, max(1, want), r.look(ctx, key))
+	}
+}

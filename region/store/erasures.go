@@ -1,0 +1,120 @@
+package store
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"iter"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/state"
+)
+
+// erasureTable also adds the indexes by which a subject is found. Like textTable it is no new version of the schema: that begins with
+// the first erasure.
+const erasureTable = `do $$ begin if to_regclass('erasure') is null then
+create table erasure (
+	id    text collate "C" primary key,
+	stage smallint not null,                               -- 1 deleting, 2 aging, 3 erased
+	since timestamptz not null default clock_timestamp(),  -- when this database learned of the stage
+	state text not null                                    -- JSON; it has the subject in stage 1 only
+);
+create index erasure_waiting on erasure (stage, since, id) where stage < 3;
+create index handle_claimant on handle (claimant collate "C") where claimant is not null;
+create index handle_released on handle (name) where ` + released + `;
+create index conflicts_key on conflicts (key collate "C");
+create index conflicts_handles on conflicts (id) where class = 'handle';
+end if; end $$`
+
+// Erasure is a row of the table erasure.
+type Erasure struct {
+	ID    string
+	Since time.Time // by the database's clock
+	*region.Erasure
+}
+
+const erasureRows = "select id, since, state from erasure"
+
+func scanErasure(row pgx.CollectableRow) (e Erasure, err error) {
+	var text string
+	if err := row.Scan(&e.ID, &e.Since, &text); err != nil {
+		return e, err
+	}
+	if e.Erasure, err = region.ParseErasure(text); err != nil {
+		return e, fmt.Errorf("erasure %s: %w", e.ID, err)
+	}
+	return e, nil
+}
+
+// Erasure reads one; its state is nil if it is not known.
+func (s *Store) Erasure(ctx context.Context, id string) (Erasure, error) {
+	rows, _ := s.pool.Query(ctx, erasureRows+" where id = $1", id)
+	e, err := pgx.CollectOneRow(rows, scanErasure)
+	if errors.Is(err, pgx.ErrNoRows) {
+		return Erasure{ID: id}, nil
+	}
+	return e, unavailable("read an erasure", err)
+}
+
+// Erasures reads the next ones after one that are in a stage before region.Erased, the oldest first.
+func (s *Store) Erasures(ctx context.Context, stage region.Stage, after Erasure, limit int) ([]Erasure, error) {
+	rows, _ := s.pool.Query(ctx, erasureRows+" where stage < 3 and stage = $1 and (since, id) > ($2, $3) order by since, id limit $4",
+		int16(stage), after.Since, after.ID, limit)
+	page, err := pgx.CollectRows(rows, scanErasure)
+	return page, unavailable("read erasures", err)
+}
+
+func queueErasures(b *pgx.Batch, cells map[string]*state.Cell[*region.Erasure]) {
+	if len(cells) == 0 {
+		return
+	}
+	b.Queue(erasureRows+" where id = any($1)", slices.Collect(maps.Keys(cells))).Query(func(rows pgx.Rows) error {
+		found, err := pgx.CollectRows(rows, scanErasure)
+		for _, e := range found {
+			cells[e.ID].Was, cells[e.ID].Now = e.Erasure, e.Erasure
+		}
+		return err
+	})
+}
+
+var intoErasure = into("erasure", "id text, stage smallint, state text", `on conflict (id) do update set stage = excluded.stage, state = excluded.state,
+	since = case when erasure.stage = excluded.stage then erasure.since else clock_timestamp() end`)
+
+func putErasures(b *pgx.Batch, cells map[string]*state.Cell[*region.Erasure]) {
+	var (
+		ids, states []string
+		stages      []int16
+	)
+	for id, cell := range cells {
+		if cell.Now != cell.Was {
+			ids, stages, states = append(ids, id), append(stages, int16(cell.Now.Stage)), append(states, cell.Now.String())
+		}
+	}
+	if len(ids) > 0 {
+		intoErasure.insert(b, ids, stages, states)
+	}
+}
+
+// erasures yields the last rows of a snapshot.
+func (s *Snapshot) erasures() iter.Seq2[state.Row, error] {
+	scan := func(rows pgx.Rows, each func(key, name string, e *region.Erasure) error) error {
+		defer rows.Close()
+		for rows.Next() {
+			e, err := scanErasure(rows)
+			if err == nil {
+				err = each(e.ID, "", e.Shared(s.pins))
+			}
+			if err != nil {
+				return err
+			}
+		}
+		return rows.Err()
+	}
+	return snapshotRows(s, region.Erasures, span{}, erasureRows+within("erasure", "id")+" order by id", scan,
+		func(e *region.Erasure) state.Row { return state.Row{Erasure: e} })
+}

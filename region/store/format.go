@@ -1,0 +1,24 @@
+package store
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/pangea-db/pangea/region"
+)
+
+// schemaOf is the version of the schema from which a database has applied an event of a format, from region.DeletionFormat on.
+func schemaOf(format byte) int32 { return int32(format) + 5 }
+
+// appliedFormat selects Head.Format.
+func appliedFormat() string {
+	return fmt.Sprintf("select case when version >= %d then version - %d else 0 end from schema_version", schemaOf(region.DeletionFormat), schemaOf(0))
+}
+
+func (w *Session) loadFormat(ctx context.Context) error {
+	err := w.conn.QueryRow(ctx, appliedFormat()).Scan(&w.head.Format)
+	if w.head.Format > 0 {
+		w.store.deletions.Store(true)
+	}
+	return unavailable("read the schema's version", err)
+}

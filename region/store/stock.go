@@ -1,0 +1,101 @@
+package store
+
+import (
+	"context"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/rowcache"
+	"github.com/pangea-db/pangea/region/state"
+)
+
+// stockTables are no new version of the schema: that begins with the first event of a stock.
+const stockTables = `create table if not exists stock (
+	key   text collate "C",
+	till  text collate "C",
+	move  text collate "C", -- added, taken, given or counted
+	other text collate "C", -- a till, or ''
+	log   text collate "C", -- that has the moves
+	total bigint not null,
+	primary key (key, till, move, other, log)
+);
+create table if not exists till (
+	only_row boolean primary key default true check (only_row),
+	epoch    bigint not null, -- of the own log. The row is void once that has another one
+	opened   bigint not null, -- the epoch that names the till
+	sure     boolean not null
+)`
+
+// piecesLeft sums crdt.Stock.Pieces for each key.
+const piecesLeft = `select key, sum(greatest(pieces, 0)) as value from (
+	select key, sum(change) as pieces from stock, lateral (values
+		(till, case move when 'added' then total when 'counted' then 0 else -total end),
+		(other, case move when 'given' then total when 'counted' then -total else 0 end)) moved(holder, change)
+	group by key, holder) tills group by key`
+
+func newStocks(s *Store) *table[string, crdt.Stock] {
+	const (
+		line   = "concat_ws(' ', till, move, nullif(other, ''), log, total)"
+		totals = "string_agg(" + line + ", ',' order by " + line + ")" // as crdt.Stock.String
+	)
+	cells := func(r *state.Rows) map[string]*state.Cell[crdt.Stock] { return r.Stock }
+	cache := rowcache.Single(&s.cache, cells, rowcache.Values[crdt.Stock]{
+		Measure: func(s crdt.Stock) (rows, bytes int) { return min(len(s), 1), 64 + 128*len(s) },
+	})
+	return &table[string, crdt.Stock]{
+		layout: layout{
+			class: region.Stock, table: "stock", create: stockTables,
+			keys:   "select key from stock",
+			parts:  "select '', " + totals + ` collate "default" from stock where key = wanted group by key`, // as readItems has it
+			report: piecesLeft,
+		},
+		batcher: batcher[string, crdt.Stock]{store: s, cache: cache, sql: "select key, " + totals + " from stock where key = any($1) group by key order by key", scan: scanStocks},
+		cells:   cells, put: putStocks, row: func(s crdt.Stock) state.Row { return state.Row{Stock: s} },
+		all:    "select key, " + totals + " from stock" + within("stock", "key") + " group by key order by key",
+		common: "select key, " + line + " from stock",
+	}
+}
+
+// Stock reads the totals of a stock, which the caller must not change. One that was never added to has none.
+func (s *Store) Stock(ctx context.Context, key string) (stock crdt.Stock, err error) {
+	err = s.classes.stock.each(ctx, key, func(_ string, found crdt.Stock) { stock = found })
+	return stock, err
+}
+
+func putStocks(b *pgx.Batch, cells map[string]*state.Cell[crdt.Stock]) {
+	var (
+		keys, tills, moves, others, logs []string
+		totals                           []int64
+	)
+	for key, cell := range cells {
+		for line, total := range cell.Now {
+			if total == cell.Was[line] {
+				continue
+			}
+			other := ""
+			if line.Other != (crdt.Origin{}) {
+				other = line.Other.String()
+			}
+			keys, tills, moves = append(keys, key), append(tills, line.Till.String()), append(moves, string(line.Move))
+			others, logs, totals = append(others, other), append(logs, line.Log.String()), append(totals, total)
+		}
+	}
+	if len(keys) > 0 {
+		into("stock", "key text, till text, move text, other text, log text, total bigint",
+			"on conflict (key, till, move, other, log) do update set total = excluded.total").insert(b, keys, tills, moves, others, logs, totals)
+	}
+}
+
+func scanStocks(rows pgx.Rows, each func(key, name string, s crdt.Stock) error) error {
+	var key, totals string
+	_, err := pgx.ForEachRow(rows, []any{&key, &totals}, func() error {
+		s, err := crdt.ParseStock(totals)
+		if err != nil {
+			return err
+		}
+		return each(key, "", s)
+	})
+	return err
+}

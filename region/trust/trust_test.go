@@ -1,0 +1,187 @@
+package trust_test
+
+import (
+	"crypto/tls"
+	"io"
+	"net"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pangea-db/pangea/internal/testkit/trusttest"
+	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/region/trust"
+)
+
+// rig is the region us, in a world with TLS only.
+type rig struct {
+	*testing.T
+	world *topology.Topology
+	us    *trust.Trust
+}
+
+func newRig(t *testing.T) rig {
+	world := trusttest.Secure(t, &topology.Topology{Regions: []topology.Region{{Name: "us", HTTP: "a:1", Router: "a:2"}, {Name: "eu", HTTP: "b:1", Router: "b:2"}}})
+	return rig{t, world, trusttest.Open(t, world, trust.Voter("us"))}
+}
+
+func (r rig) must(err error) {
+	r.Helper()
+	if err != nil {
+		r.Fatal(err)
+	}
+}
+
+func (r rig) write(file, content string) { r.must(os.WriteFile(file, []byte(content), 0o600)) }
+
+// settle lets a process take up changed files.
+func settle(own *trust.Trust) error {
+	_ = own.Read()
+	return own.Read()
+}
+
+// connect returns both ends of a connection to us, over which a byte has passed, or the client's error.
+func (r rig) connect(secure func(net.Conn) (*tls.Conn, error)) (client, accepted net.Conn, err error) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	r.must(err)
+	defer l.Close()
+	dialed, err := net.Dial("tcp", l.Addr().String())
+	r.must(err)
+	plain, err := l.Accept()
+	r.must(err)
+	r.Cleanup(func() { dialed.Close(); plain.Close() })
+	accepted, read := r.us.Accept(plain), make(chan error, 1)
+	go func() { _, err := accepted.Read(make([]byte, 1)); read <- err }()
+	if client, err = secure(dialed); err != nil {
+		return nil, nil, err
+	}
+	_, _ = io.WriteString(client, "a") // the read tells
+	return client, accepted, <-read
+}
+
+// visit returns the server's end of a connection of an ordinary client.
+func (r rig) visit(config *tls.Config) net.Conn {
+	r.Helper()
+	_, accepted, err := r.connect(func(c net.Conn) (*tls.Conn, error) { return tls.Client(c, config), nil })
+	r.must(err)
+	return accepted
+}
+
+// status is that of the refusal of a write, or 200.
+func (r rig) status(accepted net.Conn, authorization string) int {
+	if _, refusal := r.us.Admit(trust.Request{Conn: accepted, Method: "PUT", Path: "/handle/a", Authorization: []byte(authorization)}); refusal != nil {
+		return refusal.Status
+	}
+	return 200
+}
+
+func TestAdmit_FollowsTheTokens(t *testing.T) {
+	r := newRig(t)
+	c, token := r.visit(trusttest.TLS(t, r.world)), trusttest.Token(t, r.world, trust.Writer)
+	want := func(status int, when string) {
+		t.Helper()
+		if got := r.status(c, "Bearer "+token); got != status {
+			t.Errorf("%s: got %d, want %d", when, got, status)
+		}
+	}
+	r.write(trust.TokenFile(r.world.Trust, trust.Writer), "")
+	r.must(r.us.Read())
+	want(200, "while the file is being written")
+	r.must(r.us.Read())
+	want(401, "without the token")
+	r.write(trust.TokenFile(r.world.Trust, trust.Writer), "short\n"+token)
+	if settle(r.us) == nil {
+		t.Error("a short token is no error")
+	}
+	want(200, "beside a bad token")
+	r.write(trust.TokenFile(r.world.Trust, trust.Reader), token)
+	_ = settle(r.us)
+	want(403, "in the files of two roles")
+}
+
+// A certificate ends on the connections that are open too.
+func TestAdmit_UntilACertificateIsRevokedOrExpires(t *testing.T) {
+	t.Parallel()
+	r, ada, bob := newRig(t), trust.Holder{Kind: "writer", Name: "ada"}, trust.Holder{Kind: "writer", Name: "bob"}
+	ends := time.Now().Add(6 * time.Second)
+	r.must(trust.Issue(r.world.Trust, bob, nil, time.Until(ends)))
+	ofBob, ofAda := r.visit(trusttest.As(t, r.world, r.world.Trust, bob)), r.visit(trusttest.As(t, r.world, r.world.Trust, ada))
+	want := func(c net.Conn, status int, when string) {
+		t.Helper()
+		if got := r.status(c, ""); got != status || trust.Aged(c) != (status == 401) {
+			t.Errorf("%s: got %d, want %d; the connection is closed: %t", when, got, status, trust.Aged(c))
+		}
+	}
+	want(ofAda, 200, "at first")
+	trusttest.Revoke(t, r.world, ada)
+	r.must(settle(r.us))
+	want(ofAda, 401, "revoked")
+	r.write(trust.RevokedFile(r.world.Trust), "<<<")
+	_ = settle(r.us)
+	want(ofAda, 401, "while the file is damaged")
+	time.Sleep(time.Until(ends) + time.Second)
+	want(ofBob, 401, "expired")
+}
+
+func TestCaller_SpeaksForItsOwnRegionOnly(t *testing.T) {
+	r := newRig(t)
+	for h, want := range map[trust.Holder]bool{trust.Voter("eu"): true, trust.Voter("ap"): false, {Kind: trust.Router, Name: "eu"}: false, {Kind: "operator", Name: "eu"}: false} {
+		caller, refusal := r.us.Admit(trust.Request{Conn: r.visit(trusttest.As(t, r.world, r.world.Trust, h)), Method: "GET", Path: "/handle/a"})
+		if refusal != nil || caller.Is("eu") != want || caller.Is("") {
+			t.Errorf("%s is taken for %+v: %v", h, caller, refusal)
+		}
+	}
+}
+
+func TestSecure_ChecksTheServer(t *testing.T) {
+	r := newRig(t)
+	ofEU := trusttest.Copy(t, r.world)
+	eu, stranger := trusttest.Open(t, ofEU, trust.Voter("eu")), trusttest.Open(t, trusttest.Secure(t, r.world), trust.Holder{})
+	dial := func(own *trust.Trust, want trust.Holder) (client, accepted net.Conn, err error) {
+		return r.connect(func(c net.Conn) (*tls.Conn, error) { return own.Secure(t.Context(), c, want) })
+	}
+	refuses := func(own *trust.Trust, want trust.Holder, why string) {
+		if _, _, err := dial(own, want); err == nil {
+			t.Errorf("connected, although %s", why)
+		}
+	}
+	refuses(eu, trust.Voter("ap"), "it is another region")
+	refuses(eu, trust.Holder{Kind: trust.Router, Name: "us"}, "it is no router")
+	refuses(stranger, trust.Voter("us"), "it has another authority")
+	var clients [2]net.Conn
+	for i := range clients {
+		client, accepted, err := dial(eu, trust.Voter("us"))
+		r.must(err)
+		_, err = io.WriteString(accepted, "a")
+		r.must(err)
+		clients[i] = client
+	}
+	trusttest.Revoke(t, ofEU, trust.Voter("us"))
+	r.must(settle(eu))
+	if _, _, err := dial(eu, trust.Voter("us")); err == nil || !strings.Contains(err.Error(), "TLS with region-us: its certificate is revoked") {
+		t.Errorf("a handshake with a revoked server: %v", err)
+	}
+	if _, err := clients[0].Read(make([]byte, 1)); err == nil {
+		t.Error("a revoked server is heard")
+	}
+	if _, err := io.WriteString(clients[1], "a"); err == nil {
+		t.Error("a revoked server gets a request")
+	}
+}
+
+func TestRead_TakesUpOnlyACertificateThatIsValid(t *testing.T) {
+	r := newRig(t)
+	config, us := trusttest.TLS(t, r.world), trust.Voter("us")
+	config.ServerName = "renewed.example"
+	r.must(trust.Issue(r.world.Trust, us, []string{config.ServerName}, time.Hour))
+	r.must(r.us.Read())
+	r.visit(config)
+	r.must(trust.Issue(r.world.Trust, us, nil, -time.Minute))
+	expired := r.us.Read()
+	r.must(os.Rename(trust.CertificateFile(r.world.Trust, trust.Voter("eu")), trust.CertificateFile(r.world.Trust, us)))
+	if foreign := r.us.Read(); expired == nil || foreign == nil {
+		t.Errorf("an expired certificate: %v; that of another region: %v", expired, foreign)
+	}
+	r.visit(config)
+}

@@ -1,0 +1,66 @@
+package writer
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/position"
+)
+
+// permit returns an error if the region must not make a write now, or one of its lines.
+func (w *Writer) permit(view position.View, write *region.Write) error {
+	if write.Op == region.Atomic {
+		for i := range write.Lines {
+			if err := w.permit(view, &write.Lines[i]); err != nil {
+				return &region.Refusal{Line: i, Err: err}
+			}
+		}
+		return nil
+	}
+	if why := w.refuses(view, write); why != "" {
+		return fmt.Errorf("%w: %s", region.ErrUnavailable, why)
+	}
+	if err := w.stays(view.Pins(), write); err != nil {
+		return err
+	}
+	if why := w.notYet(view, write); why != "" {
+		return &region.NotYet{Why: why}
+	}
+	return nil
+}
+
+// notYet says why the region must not make a write of that kind yet; "" if it may.
+func (w *Writer) notYet(view position.View, write *region.Write) string {
+	switch {
+	case write.For != "":
+		return view.WhyUnread(region.AtomicFormat, "batches with handles")
+	case write.Op == region.ReleaseStock && !w.session.Pins().Keep(region.Stock, write.Key):
+		return cmp.Or(view.WhyUnread(region.StockFormat, "writes to stock"), view.WhyUnreleased())
+	case write.Class() == region.Stock:
+		return view.WhyUnread(region.StockFormat, "writes to stock")
+	case !write.Deletes() && write.Erasure == nil:
+		return view.WhyUnwritable(write.Class())
+	case w.cfg.IgnoreDeps:
+		return "deletions and expiries need the guard causal_wait, which topology.yaml switches off"
+	case write.Erasure != nil:
+		return view.WhyUnread(region.ErasureFormat, "erasures")
+	}
+	return cmp.Or(view.WhyUnread(region.DeletionFormat, "deletions and expiries"), view.WhyUnwritable(write.Class()))
+}
+
+// refuses says why the region must not make a write now; "" if it may. For handles see I10.
+func (w *Writer) refuses(view position.View, write *region.Write) string {
+	why := view.WhyLeaving()
+	switch {
+	case why != "" || write.Class() != region.Handle:
+		return why
+	case write.World == "" && !view.HasOwnDecisions():
+		return "the database may lack decisions of this region"
+	case write.World == "":
+		return ""
+	case write.World != view.World().Digest:
+		return "topology.yaml has changed"
+	}
+	return w.tracker.WhyUndecided()
+}
