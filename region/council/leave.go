@@ -51,15 +51,17 @@ func (c *Council) Leave(ctx context.Context, world region.World) {
 }
 
 // awaitsRemoved reports whether a vote needs a peer that is removed too, and that takes no part. A region that does
-// not know its own vote may need the answer of any peer.
+// not know its own vote, this one or one that stays, may need the answer of any peer.
 func (v *view) awaitsRemoved(world region.World, votes bool) bool {
 	gone := func(name string) bool {
 		return name != v.self && !staysIn(world, name) && (!v.present(name) || v.Peers[name].Vote == nil)
 	}
-	if a := v.vote.Assignment; votes {
-		return a.Leads() && !a.Enough(func(name string) bool { return !gone(name) })
+	if someGone := slices.ContainsFunc(v.World.Voters(), gone); !someGone || !votes {
+		return someGone
 	}
-	return slices.ContainsFunc(v.World.Voters(), gone)
+	knowsVote := func(name string) bool { return name == v.self || !v.present(name) || v.Peers[name].Vote != nil }
+	a := v.vote.Assignment
+	return a.Leads() && !a.Enough(func(name string) bool { return !gone(name) && knowsVote(name) })
 }
 
 func staysIn(world region.World, name string) bool {
