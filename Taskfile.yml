@@ -153,6 +153,11 @@ tasks:
     deps: [build]
     cmds: ['"{{.BIN}}/pangea" exp latency {{.CLI_ARGS}}']
 
+  exp:alone:
+    desc: 'Time local reads and writes of a region that has the machine to itself: `task exp:alone -- -short`'
+    deps: [build]
+    cmds: ['"{{.BIN}}/pangea" exp alone {{.CLI_ARGS}}']
+
   exp:lww:
     desc: 'Fire conflicting writes at profiles, and count what last-writer-wins loses: `task exp:lww -- -short`'
     deps: [build]

@@ -21,6 +21,7 @@ func TestExperiments_HoldTheirClaims(t *testing.T) {
 		{{"failover", "-kills", "1", "-rate", "200"}, {"ryw", "-writes", "40"}},
 		{{"failback", "-away", "3s", "-subjects", "60", "-rate", "60"}},
 		{{"causal", "-pairs", "40"}},
+		{{"alone", "-short"}},
 		{{"members", "-short"}},
 		{{"records", "-short"}},
 		{{"once", "-short"}},

@@ -7,6 +7,7 @@ import (
 	"github.com/urfave/cli/v3"
 
 	"github.com/pangea-db/pangea/internal/program"
+	"github.com/pangea-db/pangea/lab/alone"
 	"github.com/pangea-db/pangea/lab/away"
 	"github.com/pangea-db/pangea/lab/bench"
 	"github.com/pangea-db/pangea/lab/catchup"
@@ -31,7 +32,7 @@ import (
 // Experiments are all, in the order in which `exp all` runs them.
 func Experiments() experiment.Table {
 	return experiment.Table{
-		latency.Experiment(), pairs.LWW(), pairs.CRDT(), pairs.Partition(), sessions.RYW(), sessions.Causal(),
+		latency.Experiment(), alone.Experiment(), pairs.LWW(), pairs.CRDT(), pairs.Partition(), sessions.RYW(), sessions.Causal(),
 		away.Failback(), away.Failover(), away.Ownership(), members.Experiment(), away.Loss(), residency.Experiment(), records.Experiment(),
 		once.Experiment(), sale.Experiment(), erasure.Experiment(), watchers.Experiment(), lag.Experiment(), soak.Experiment(),
 		catchup.Experiment(), scale.Experiment(), pglogical.Experiment(),

@@ -230,3 +230,14 @@ func (r *Report) run(ctx context.Context, w *experiment.World, m *meter.Meter, w
 		Cost: m.Report(result.Started, result.Started.Add(result.Elapsed)),
 	}, err
 }
+
+// load runs the generator. The runs of a bench have the same keys, and different operations.
+func (r *Report) load(ctx context.Context, w *experiment.World, m *meter.Meter, way string, round int, duration time.Duration) (*gen.Result, error) {
+	started := func(pid int, first bool) {
+		r.First = first
+		m.Watch("gen", pid)
+	}
+	return w.Generate(ctx, started, "-rate", fmt.Sprint(r.Rate), "-reads", fmt.Sprint(r.Reads), "-duration", duration.String(),
+		"-mix", r.Mix, "-keys", fmt.Sprint(r.Keys), "-seed", fmt.Sprint(r.Seed+uint64(round)), "-prefix", "bench-",
+		fmt.Sprintf("-straight=%t", way == straight))
+}

@@ -3,31 +3,39 @@ package meter
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"time"
 )
 
 // Cost is the processor time that some parts take, with all their descendants, while something is done. The kinds are the
 // names of parts up to the "-".
-func Cost(ctx context.Context, parts Parts, kinds []string, do func() error) (time.Duration, error) {
+func Cost(ctx context.Context, parts Parts, kinds []string, do func() error) (sum time.Duration, err error) {
 	pids, err := parts.Pids()
 	if err != nil {
 		return 0, err
 	}
-	counted := map[int32]string{}
-	for name, pid := range pids {
-		for _, kind := range kinds {
-			if strings.HasPrefix(name, kind+"-") {
-				counted[int32(pid)] = "all" //nolint:gosec // a pid
-			}
+	costs, err := Costs(ctx, pids, do)
+	for name, cost := range costs {
+		if kind, _, _ := strings.Cut(name, "-"); slices.Contains(kinds, kind) {
+			sum += cost
 		}
 	}
+	return sum, err
+}
+
+// Costs is the processor time of each named process while something is done. It includes descendants that have no name and
+// still run in the end.
+func Costs(ctx context.Context, pids map[string]int, do func() error) (map[string]time.Duration, error) {
+	names := map[int32]string{}
+	for name, pid := range pids {
+		names[int32(pid)] = name //nolint:gosec // a pid
+	}
 	a := newAccount()
-	before, err := a.look(ctx, counted)
-	if err != nil {
-		return 0, err
+	if _, err := a.look(ctx, names); err != nil {
+		return nil, err
 	}
 	done := do()
-	after, err := a.look(ctx, counted)
-	return after["all"].cpu - before["all"].cpu, errors.Join(done, err)
+	_, err := a.look(ctx, names)
+	return a.cpu, errors.Join(done, err)
 }

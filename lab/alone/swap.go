@@ -1,0 +1,165 @@
+package alone
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/request"
+	"github.com/pangea-db/pangea/lab/experiment"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/stream"
+	"github.com/pangea-db/pangea/region/topology"
+)
+
+// withPlayers replaces the peers by players, and does something once the region takes them for its peers. The peers start as real
+// ones, because a new world needs their votes.
+func withPlayers(ctx context.Context, w *experiment.World, do func(context.Context, []*player) error) error {
+	dir, err := os.MkdirTemp("", "pangea-alone-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(dir)
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	all, ctx := errgroup.WithContext(ctx)
+	var players []*player
+	for _, peer := range w.Topology.Regions[1:] {
+		p, err := replace(ctx, w, peer, filepath.Join(dir, peer.Name))
+		if err != nil {
+			stop()
+			return errors.Join(fmt.Errorf("replace %s by a player: %w", peer.Name, err), all.Wait())
+		}
+		defer p.server.Close()
+		players = append(players, p)
+		all.Go(func() error { return p.sendReports(ctx) })
+		all.Go(func() error { return p.listen(ctx, w.Topology) })
+	}
+	all.Go(func() error {
+		defer stop()
+		if why := whyNoPeers(ctx, w); why != "" {
+			return errors.New("the region does not take the players for its peers: " + why)
+		}
+		return do(ctx, players)
+	})
+	return all.Wait()
+}
+
+// replace kills a peer right after a report, and starts a player that continues from that report. The region must not miss the
+// peer for position.Absent: it would call a vote.
+func replace(ctx context.Context, w *experiment.World, peer topology.Region, dir string) (*player, error) {
+	last, err := nextReport(ctx, peer)
+	if err != nil {
+		return nil, err
+	}
+	if err := w.Parts.Kill("region-" + peer.Name); err != nil {
+		return nil, err
+	}
+	server, err := stream.Serve(stream.Config{
+		Region: peer.Name, Listen: peer.NATS, StoreDir: dir, StreamBytes: 1 << 30, Logger: slog.New(slog.DiscardHandler),
+	})
+	if err != nil {
+		return nil, err
+	}
+	log := server.Log(last.Origin)
+	if err := errors.Join(log.Recreate(ctx, 1), log.Offer(ctx), w.Parts.Kill("router-"+peer.Name), w.Parts.Kill("postgres-"+peer.Name)); err != nil {
+		return nil, errors.Join(err, server.Close())
+	}
+	last.Sums = map[crdt.Origin]region.Checksum{}
+	own := crdt.Origin{Region: measured(w.Topology).Name, Epoch: last.Origin.Epoch}
+	return &player{name: peer.Name, server: server, urgent: make(chan struct{}, 1), report: last, read: region.Position{Origin: own}}, nil
+}
+
+func nextReport(ctx context.Context, of topology.Region) (region.Report, error) {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	reports := make(chan region.Report)
+	link, err := dial(ctx, stream.PeerConfig{Self: "tape", Name: of.Name, Address: of.NATS, OnReport: func(r region.Report) {
+		select {
+		case reports <- r:
+		default:
+		}
+	}})
+	if err != nil {
+		return region.Report{}, err
+	}
+	defer link.Close()
+	select {
+	case r := <-reports:
+		return r, nil
+	case <-ctx.Done():
+		return region.Report{}, fmt.Errorf("wait for a report: %w", ctx.Err())
+	}
+}
+
+// listen receives the region's reports and its log through the link, until ctx ends.
+func (p *player) listen(ctx context.Context, world *topology.Topology) error {
+	name := measured(world).Name
+	link, err := dial(ctx, stream.PeerConfig{Self: p.name, Name: name, Address: world.Address(p.name, name, topology.NATS), OnReport: p.hear})
+	if err != nil {
+		return err
+	}
+	defer link.Close()
+	state, err := link.State(ctx)
+	if err != nil {
+		return err
+	}
+	session, err := link.Open(ctx, state, 0)
+	if err != nil {
+		return err
+	}
+	defer session.Close()
+	if err := p.follow(session); ctx.Err() == nil {
+		return err
+	}
+	return nil
+}
+
+// whyNoPeers says what shows that the region does not treat the players as healthy peers; "" if nothing does.
+func whyNoPeers(ctx context.Context, w *experiment.World) string {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	base, write := "http://"+measured(w.Topology).HTTP, request.Add("alone", 1)
+	write.Ack, write.Wait = "all", 10
+	if _, err := request.Ask(ctx, request.Direct(), base, write); err != nil {
+		return "a write with X-Ack: all fails: " + err.Error()
+	}
+	var world region.WorldStatus
+	if err := request.Page(ctx, request.Direct(), base, "/world", &world); err != nil {
+		return err.Error()
+	}
+	if !world.Decides {
+		return "it decides about no handle: " + world.Reason
+	}
+	for _, h := range world.Homes {
+		if h.Owner != h.Home {
+			return fmt.Sprintf("%s has taken over the handles of %s", h.Owner, h.Home)
+		}
+	}
+	return ""
+}
+
+// awaitApplied waits until the region has applied all that was played.
+func awaitApplied(ctx context.Context, w *experiment.World, players []*player) error {
+	played := crdt.Vector{}
+	for _, p := range players {
+		r := p.snapshot()
+		played[r.Origin] = r.Head.Seq
+	}
+	var applied crdt.Vector
+	err := experiment.Until(ctx, patience, 10*time.Millisecond, func() (done bool, err error) {
+		applied, err = w.Applied(measured(w.Topology).Name)
+		return applied.Covers(played), err
+	})
+	if err != nil {
+		return fmt.Errorf("%s was played, and the region has applied %s: %w", played, applied, err)
+	}
+	return nil
+}

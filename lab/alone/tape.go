@@ -1,0 +1,126 @@
+package alone
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/lab/experiment"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/stream"
+	"github.com/pangea-db/pangea/region/topology"
+)
+
+// tape is what a peer has added to its log during a step.
+type tape struct {
+	begun   time.Time // when the load began
+	entries []*region.Entry
+}
+
+func (t tape) writes() (n int) {
+	for _, e := range t.entries {
+		n += len(e.Events)
+	}
+	return n
+}
+
+// patience bounds each wait for a stream, a report or the region.
+const patience = 30 * time.Second
+
+// recordTapes sends the load of each step to the peers, and reads what they have logged.
+func recordTapes(ctx context.Context, w *experiment.World, steps []*step) error {
+	peers := w.Topology.Regions[1:]
+	var addresses []string
+	for _, peer := range peers {
+		addresses = append(addresses, peer.HTTP)
+	}
+	read := crdt.Vector{}
+	for i, s := range steps {
+		w.Say("recording the logs of the peers: step %d of %d", i+1, len(steps))
+		result, err := s.generate(ctx, w, s.seed, 0, addresses...)
+		if err != nil {
+			return err
+		}
+		if _, err := w.Settle(ctx); err != nil {
+			return err
+		}
+		s.recorded = map[string]tape{}
+		for _, peer := range peers {
+			entries, err := readLog(ctx, peer, read)
+			if err != nil {
+				return fmt.Errorf("read the log of %s: %w", peer.Name, err)
+			}
+			s.recorded[peer.Name] = tape{result.Started, entries}
+		}
+	}
+	return nil
+}
+
+// readLog returns the entries of a region's stream that follow read, and advances read.
+func readLog(ctx context.Context, of topology.Region, read crdt.Vector) (entries []*region.Entry, err error) {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	link, err := dial(ctx, stream.PeerConfig{Self: "tape", Name: of.Name, Address: of.NATS})
+	if err != nil {
+		return nil, err
+	}
+	defer link.Close()
+	state, err := link.State(ctx)
+	if err != nil {
+		return nil, err
+	}
+	session, err := link.Open(ctx, state, read[state.Origin])
+	if err != nil {
+		return nil, err
+	}
+	defer session.Close()
+	for ; read[state.Origin] < state.Last; read[state.Origin]++ {
+		e, err := next(session, read[state.Origin]+1)
+		if err != nil {
+			return nil, err
+		}
+		entries = append(entries, e)
+	}
+	return entries, nil
+}
+
+// next waits for the next entry of a session, which must have the number seq.
+func next(session *stream.Session, seq uint64) (*region.Entry, error) {
+	for {
+		m, ok, err := session.Next(patience)
+		switch {
+		case err != nil:
+			return nil, err
+		case !ok:
+			continue
+		case m.Seq != seq:
+			return nil, fmt.Errorf("got entry %d, want %d", m.Seq, seq)
+		}
+		e, err := region.Decode(m.Payload)
+		if err == nil {
+			e.Quiet = m.Quiet
+		}
+		return e, err
+	}
+}
+
+// dial connects to a region's stream, and waits for the connection.
+func dial(ctx context.Context, cfg stream.PeerConfig) (*stream.Peer, error) {
+	cfg.Logger = slog.New(slog.DiscardHandler)
+	link, err := stream.Dial(cfg)
+	if err != nil {
+		return nil, err
+	}
+	select {
+	case <-link.Up():
+		return link, nil
+	case <-time.After(patience):
+		err = fmt.Errorf("no connection to %s at %s within %v", cfg.Name, cfg.Address, patience)
+	case <-ctx.Done():
+		err = ctx.Err()
+	}
+	link.Close()
+	return nil, err
+}

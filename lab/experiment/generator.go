@@ -1,0 +1,53 @@
+package experiment
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/pangea-db/pangea/gen"
+)
+
+// inFlight bounds the generator's connections, as a client's pool does. Without a bound, a region that is busy for a
+// moment gets a connection for each waiting operation, and accepting them keeps it busy for seconds.
+const inFlight = "600"
+
+// Generate runs `gen run` with some flags on a fresh world. The generator is a process of its own, so that its processor
+// time is measured apart. started is told its pid, and whether it has priority over the other processes.
+func (w *World) Generate(ctx context.Context, started func(pid int, first bool), flags ...string) (*gen.Result, error) {
+	out, err := os.MkdirTemp("", "pangea-gen-")
+	if err != nil {
+		return nil, fmt.Errorf("make a folder for the load's result: %w", err)
+	}
+	defer os.RemoveAll(out)
+	cmd, err := w.Program(ctx, "gen", append([]string{"run", "-in-flight", inFlight, "-topology", FreshTopology, "-out", out}, flags...)...)
+	if err != nil {
+		return nil, err
+	}
+	var said strings.Builder
+	cmd.Stdout, cmd.Stderr = &said, &said
+	first, err := startFirst(cmd)
+	if err != nil {
+		return nil, fmt.Errorf("start gen: %w", err)
+	}
+	started(cmd.Process.Pid, first)
+	defer context.AfterFunc(ctx, func() { _ = cmd.Process.Signal(os.Interrupt) })()
+	if err := cmd.Wait(); err != nil {
+		return nil, fmt.Errorf("gen: %w: %s", err, strings.TrimSpace(said.String()))
+	}
+	if ctx.Err() != nil {
+		return nil, ctx.Err()
+	}
+	return resultIn(out)
+}
+
+func resultIn(folder string) (*gen.Result, error) {
+	files, err := filepath.Glob(filepath.Join(folder, "run-*.json"))
+	if err != nil || len(files) != 1 {
+		return nil, errors.Join(err, fmt.Errorf("gen left %d results", len(files)))
+	}
+	return gen.ReadResult(files[0])
+}
