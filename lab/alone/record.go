@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pangea-db/pangea/lab/meter"
 	"github.com/pangea-db/pangea/lab/report"
 	"github.com/pangea-db/pangea/lab/trend"
 	"github.com/pangea-db/pangea/region/topology"
@@ -41,7 +42,8 @@ func record(world *topology.Topology, steps []*step, doubt string) *report.Recor
 		About: fmt.Sprintf("%s runs with its database and its router. The logs of its peers, recorded before, are played to it through the links. "+
 			"Each of the %d regions takes an equal share of the world's writes, of all classes but handles, texts and stock; the clients of %[1]s send "+
 			"as many reads as writes. Each step lasts %[3]v, and times count from when an operation was due. Clients, players and links "+
-			"still share the machine.", name, len(world.Regions), steps[0].Duration),
+			"still share the machine. The region and its clients had priority over the others: %[4]s.",
+			name, len(world.Regions), steps[0].Duration, report.Yes(steps[0].First)),
 		Tables:  []report.Table{latencies(cases), costs(name, cases)},
 		Figures: steps,
 	}
@@ -79,7 +81,7 @@ func byCase(steps []*step) (cases [][]*step) {
 func latencies(cases [][]*step) report.Table {
 	t := report.Table{
 		Caption: "Time to answer in ms: the median of the rounds (and their spread).",
-		Header:  []string{"writes/s of the world", "way", "own writes/s", "played writes/s", "read p50", "read p99", "write p50", "write p99"},
+		Header:  []string{"writes/s of the world", "way", "own writes/s", "played events/s", "read p50", "read p99", "write p50", "write p99"},
 	}
 	own := func(s *step) float64 { return s.Load.Writes.PerSecond }
 	played := func(s *step) float64 { return float64(s.Played) / s.Duration.Seconds() }
@@ -95,9 +97,9 @@ func latencies(cases [][]*step) report.Table {
 }
 
 func costs(region string, cases [][]*step) report.Table {
-	parts := []string{"region-" + region, "postgres-" + region, "router-" + region, "toxiproxy", playing, clients}
+	parts := append(partsOf(region), clients, playing, "toxiproxy", meter.Stolen)
 	t := report.Table{
-		Caption: "Processors that each process keeps busy: the median of the rounds.",
+		Caption: "Processors that each process keeps busy: the median of the rounds. Stolen: by other virtual machines of the host.",
 		Header:  append([]string{"writes/s of the world", "way"}, parts...),
 	}
 	for _, rounds := range cases {

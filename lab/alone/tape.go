@@ -19,7 +19,7 @@ type tape struct {
 	entries []*region.Entry
 }
 
-func (t tape) writes() (n int) {
+func (t tape) events() (n int) {
 	for _, e := range t.entries {
 		n += len(e.Events)
 	}

@@ -6,18 +6,13 @@ import (
 	"os/exec"
 	"strings"
 	"syscall"
+
+	"github.com/shirou/gopsutil/v4/process"
 )
 
-// startFirst starts the generator before everything else that wants the processor: it
-// stands for clients that have machines of their own. One that waits its turn behind the
-// regions sends late, and what it measures is its own waiting.
-//
-// Linux shares the processor out by sessions first (autogroup), where the generator would
-// get as much as each Postgres does. So it gets a session of its own, and that the
-// priority. It reports whether that was granted: where there is no such thing, or no
-// permission, the generator runs like the others.
+// startFirst starts the generator with priority, and reports whether that was granted. It stands for clients that have machines
+// of their own: if it waited for a processor behind the regions, it would measure its own waiting.
 func startFirst(cmd *exec.Cmd) (bool, error) {
-	const priority = "-15"
 	if cmd.SysProcAttr == nil {
 		cmd.SysProcAttr = &syscall.SysProcAttr{}
 	}
@@ -25,8 +20,20 @@ func startFirst(cmd *exec.Cmd) (bool, error) {
 	if err := cmd.Start(); err != nil {
 		return false, err
 	}
-	group := fmt.Sprintf("/proc/%d/autogroup", cmd.Process.Pid)
-	_ = os.WriteFile(group, []byte(priority), 0) // what came of it, the next line reads
+	return Prefer(cmd.Process.Pid), nil
+}
+
+// Prefer gives priority to a process that has a session of its own, and to its children. Linux shares the processors
+// out by sessions first (autogroup), and each backend of Postgres has one. Prefer reports whether the priority was granted: that
+// needs Linux and root.
+func Prefer(pid int) bool {
+	const priority = "-15"
+	children, _ := (&process.Process{Pid: int32(pid)}).Children() //nolint:gosec // a pid
+	for _, child := range children {
+		Prefer(int(child.Pid)) // it may have ended
+	}
+	group := fmt.Sprintf("/proc/%d/autogroup", pid)
+	_ = os.WriteFile(group, []byte(priority), 0) // the next line reads the result
 	granted, err := os.ReadFile(group)
-	return err == nil && strings.HasSuffix(strings.TrimSpace(string(granted)), " nice "+priority), nil
+	return err == nil && strings.HasSuffix(strings.TrimSpace(string(granted)), " nice "+priority)
 }
