@@ -65,6 +65,6 @@ services:
   router:
     extends: {service: program}
     command: [/router]
-    environment: {GOGC: "300", GOMEMLIMIT: 1700MiB}
+    environment: {PANGEA_LOG_LEVEL: "${PANGEA_LOG_LEVEL:-info}", GOGC: "300", GOMEMLIMIT: 1700MiB}
     healthcheck: {test: [CMD, /router, -check]}
     deploy: {resources: {limits: {cpus: "2", memory: 2g, pids: 200}}}
