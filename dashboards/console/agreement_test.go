@@ -10,6 +10,8 @@ import (
 	"github.com/pangea-db/pangea/dashboards/console"
 	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/gen"
+	"github.com/pangea-db/pangea/gen/workload"
 )
 
 // TestAgreement_IsOfTheCommonVector: us is ahead of eu all the time, in every class. That is no difference. A
@@ -52,6 +54,39 @@ func TestAgreement_IsOfTheCommonVector(t *testing.T) {
 	page.until("without the log that is not known", func(s console.Snapshot) bool {
 		return s.Agreement.Verdict == console.Behind && slices.Contains(s.Agreement.Skipped, "profile")
 	})
+}
+
+// TestAgreement_FindsNoDifferenceWhileRecordsEnd: regions delete ended records by themselves, and batches write several classes at once.
+func TestAgreement_FindsNoDifferenceWhileRecordsEnd(t *testing.T) {
+	t.Parallel()
+	w := regiontest.New(t, regiontest.Options{})
+	mix, err := workload.ParseMix(workload.DefaultMix)
+	if err != nil {
+		t.Fatal(err)
+	}
+	load, err := gen.New(gen.Config{
+		Workload: workload.Config{Seed: 1, Keys: 20, Zipf: 1.1, Mix: mix, Deletions: 30, Expiries: 30, Atomic: 20},
+		Rate:     30, Duration: 12 * time.Second, Places: gen.Regions(w.Topology),
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	page, ended := watch(t, serve(t, w)), make(chan *gen.Result, 1)
+	go func() { ended <- load.Run(t.Context()) }()
+	apart := 0 // snapshots with a comparison at different vectors
+	page.until("the load has ended, and all are equal", func(s console.Snapshot) bool {
+		a := s.Agreement
+		if len(a.Differences) > 0 {
+			t.Fatalf("they differ in %v", a.Differences)
+		}
+		if a.Compared > 0 && len(a.Digests) > 1 && a.Digests[0].Vector != a.Digests[1].Vector {
+			apart++
+		}
+		return len(ended) > 0 && a.Verdict == console.Equal
+	})
+	if apart == 0 {
+		t.Error("the regions were never compared at different vectors")
+	}
 }
 
 // TestLinks_SayWhoRelays: behind a cut the lag is that of the writes, and not of the silence.
