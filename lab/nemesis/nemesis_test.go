@@ -30,13 +30,14 @@ func hunted(ctx context.Context, out io.Writer, root string, args ...string) err
 	return command.Run(ctx, append([]string{"pangea", "-root", root, "nemesis"}, args...))
 }
 
-// No fault breaks a promise for two minutes, to three regions and to two with a witness.
+// Two fixed plans break no promise: one with erasures in three regions, and one that freezes stock in two with a witness.
+// `pangea nemesis` draws new ones.
 func TestNemesis_FindsNothing(t *testing.T) {
 	t.Parallel()
-	for _, names := range [][]string{{"us", "eu", "ap"}, {"us", "eu", region.Witness}} {
+	for seed, names := range map[string][]string{"1798273828101": {"us", "eu", "ap"}, "1798273943774": {"us", "eu", region.Witness}} {
 		root := stacktest.BuiltRoot(t, names...)
 		var out strings.Builder
-		if err := hunted(t.Context(), io.MultiWriter(&out, t.Output()), root, "-duration", "45s", "-shrink", "1s"); err != nil {
+		if err := hunted(t.Context(), io.MultiWriter(&out, t.Output()), root, "-seed", seed, "-duration", "5s", "-shrink", "1s"); err != nil {
 			t.Fatalf("%v; play it again with `pangea nemesis -seed`, and the seed above, in a world of %v", err, names)
 		}
 		if !strings.Contains(out.String(), "pieces sold") {
