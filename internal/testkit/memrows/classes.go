@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/crdt/text"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
 )
@@ -210,49 +209,4 @@ func (read Reader) Prefs(ctx context.Context, key string) (fields []region.Field
 		}
 	}
 	return fields, len(rows) > 0, err
-}
-
-type texts struct{}
-
-func (texts) common(row state.Row) any     { return letters(row.Runs) }
-func (texts) live(state.Row) []crdt.Origin { return nil }
-
-func (texts) part(row state.Row) (region.Field, bool) {
-	value := text.New(row.Runs).String()
-	return region.Field{Value: value}, value != ""
-}
-
-func (texts) fill(rows *state.Rows, get getter) {
-	for key := range rows.Text {
-		rows.Text[key] = text.New(get(key, "").Runs)
-	}
-}
-
-func (texts) changes(rows *state.Rows, put putter) {
-	for key, doc := range rows.Text {
-		gone, now := doc.Changes()
-		if len(gone)+len(now) == 0 {
-			continue
-		}
-		put(key, "", func(r *state.Row) bool {
-			r.Runs = slices.DeleteFunc(slices.Clone(r.Runs), func(old text.Run) bool {
-				return slices.Contains(gone, old.ID) || slices.ContainsFunc(now, func(n text.Run) bool { return n.ID == old.ID })
-			})
-			r.Runs = append(r.Runs, now...)
-			slices.SortFunc(r.Runs, func(a, b text.Run) int { return cmp.Compare(a.Place, b.Place) })
-			return len(r.Runs) > 0
-		})
-	}
-}
-
-// letters are those of a text, each with its name. Places and the borders of runs differ by region.
-func letters(runs []text.Run) (named []string) {
-	for r := range text.New(runs).Runs() {
-		for i, letter := range []rune(r.Text) {
-			if len(r.Removed) == 0 {
-				named = append(named, fmt.Sprintf("%c of %v %d", letter, r.Origin, int(r.N)+i))
-			}
-		}
-	}
-	return named
 }

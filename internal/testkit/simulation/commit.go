@@ -1,0 +1,154 @@
+package simulation
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/state"
+	"github.com/pangea-db/pangea/region/store"
+)
+
+// write runs a transaction. The server finishes it, even if the connection breaks or ctx ends before.
+func (s *session) write(ctx context.Context, c *store.Commit, change func(*tables) error) error {
+	d := s.disk.database
+	broken, ended, result := false, false, error(nil)
+	d.change(func() {
+		if broken = s.broken(); broken {
+			return
+		}
+		s.writes++
+		if c != nil { // whatever becomes of it, partitions are made before
+			d.tables = d.tables.clone()
+			d.tables.extend(c.Inbox)
+			if c.Entry != nil {
+				d.tables.extend([]*region.Entry{c.Entry})
+			}
+		}
+	})
+	if broken {
+		return errLost
+	}
+	go func() {
+		err := d.write(s.run, c, change)
+		d.change(func() { s.writes, ended, result = s.writes-1, true, err })
+	}()
+	err := d.wait(ctx, func() bool { broken = s.broken(); return ended || broken })
+	if err != nil || broken || errors.Is(result, errDown) {
+		s.Close()
+		return errLost
+	}
+	return result
+}
+
+// fence lets only the session write that wrote last, or began after it (I12).
+func (s *session) fence(t *tables) error {
+	if t.head.Origin != s.head.Origin || t.head.Cycle != s.head.Cycle {
+		return region.ErrFenced
+	}
+	return nil
+}
+
+// Commit implements writer.Session.
+func (s *session) Commit(ctx context.Context, c *store.Commit) error {
+	next := s.head
+	next.Floor, next.Cycle = max(next.Floor, c.Floor), next.Cycle+1
+	next.Format = max(next.Format, c.Rows.Format)
+	if c.Entry != nil {
+		next.Head = region.Head{Seq: c.Entry.Seq, Ordinal: c.Entry.LastOrdinal(), Checksum: c.Entry.Checksum}
+	}
+	change := changes(c.Rows, c.Account)
+	err := s.write(ctx, c, func(t *tables) error {
+		if err := s.fence(t); err != nil {
+			return err
+		}
+		t.head, t.writer = next, s.id
+		maps.Copy(t.positions, c.Positions)
+		change(t)
+		t.append(c.Inbox...)
+		if c.Entry != nil {
+			t.append(c.Entry)
+		}
+		s.latest = t
+		return nil
+	})
+	if err == nil {
+		maps.Copy(s.positions, c.Positions)
+		s.advance(next)
+	}
+	return err
+}
+
+// Confirm implements writer.Session.
+func (s *session) Confirm(ctx context.Context) error {
+	return s.Commit(ctx, &store.Commit{Rows: state.NewRows(), Account: &state.Account{}})
+}
+
+// BeginEpoch implements writer.Session.
+func (s *session) BeginEpoch(ctx context.Context, epoch uint32, doubt region.Doubt) error {
+	old := s.head
+	if epoch <= old.Origin.Epoch {
+		return fmt.Errorf("begin epoch %d: the log is at %d", epoch, old.Origin.Epoch)
+	}
+	next := store.Head{Origin: crdt.Origin{Region: old.Origin.Region, Epoch: epoch}, Floor: old.Floor, Cycle: old.Cycle + 1, Format: old.Format}
+	ended := map[crdt.Origin]region.Progress{}
+	if old.Seq > 0 {
+		ended[old.Origin] = region.Progress{Stored: old.Seq, Checksum: old.Checksum, Applied: old.Seq, Ordinal: old.Ordinal}
+	}
+	till := s.till.After(next.Origin)
+	err := s.write(ctx, nil, func(t *tables) error {
+		if err := s.fence(t); err != nil {
+			return err
+		}
+		t.head, t.writer, t.doubt, t.identity, t.till = next, s.id, doubt, s.disk.identity, till
+		maps.Copy(t.positions, ended)
+		return nil
+	})
+	if err == nil {
+		maps.Copy(s.positions, ended)
+		s.moved, s.doubt, s.till = "", doubt, till
+		s.advance(next)
+	}
+	return err
+}
+
+// SetDoubt implements writer.Session.
+func (s *session) SetDoubt(ctx context.Context, doubt region.Doubt) error {
+	err := s.write(ctx, nil, func(t *tables) error {
+		t.doubt = doubt
+		if doubt == region.Older {
+			t.vote, t.votes = region.Vote{}, 0
+		}
+		for name, p := range t.peers {
+			p.Registered = p.Registered || doubt == region.Older
+			t.peers[name] = p
+		}
+		return s.fence(t)
+	})
+	if err == nil {
+		s.doubt = doubt
+	}
+	return err
+}
+
+// SetSure implements writer.Session.
+func (s *session) SetSure(ctx context.Context, sure bool) error {
+	till := region.Till{Name: s.till.Name, Sure: sure}
+	err := s.write(ctx, nil, func(t *tables) error { t.till = till; return s.fence(t) })
+	if err == nil {
+		s.till = till
+	}
+	return err
+}
+
+// SetWorld implements writer.Session.
+func (s *session) SetWorld(ctx context.Context, world region.World) error {
+	err := s.write(ctx, nil, func(t *tables) error { t.world = world; return nil })
+	if err == nil {
+		s.world = world
+	}
+	return err
+}

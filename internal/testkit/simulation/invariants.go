@@ -1,0 +1,91 @@
+package simulation
+
+import (
+	"slices"
+	"time"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
+)
+
+// name notes the entry that a region has written. Only a name that no region knows may be given twice (I14).
+func (w *World) name(e *region.Entry) {
+	w.stamped[region.Position{Origin: e.Origin, Seq: e.Seq}] = e.CommittedAt
+	at := region.Position{Origin: e.Origin, Seq: e.Seq}
+	was, used := w.names[at]
+	w.names[at] = e.Checksum
+	if t := w.machines[e.Origin.Region].topology; t != nil && len(t.Regions) == 1 {
+		w.solo[e.Origin] = e.Seq
+	}
+	if !used || was == e.Checksum {
+		return
+	}
+	for _, m := range w.machines {
+		if known := m.database.entry(at); known != nil && known.Checksum == was && !w.givenUp(m.name) && w.broken == nil {
+			w.broken = broken("I14", "%s has written two entries %d of %s, and %s stores the first one", e.Origin.Region, e.Seq, e.Origin, m.name)
+		}
+	}
+	if slices.ContainsFunc(w.destroyed[e.Origin], func(p *process) bool { return p.machine.runs == p }) && w.broken == nil {
+		w.broken = broken("I14", "%s was lost, and has given a name again that peers had heard of: entry %d of %s", e.Origin.Region, e.Seq, e.Origin)
+	}
+	clear(w.shown) // vectors of before mean something else
+	w.reused[e.Origin] = append(w.reused[e.Origin], reuse{e.Seq, w.now()})
+}
+
+// stamp looks for a write that wins over later ones though no clock was ahead when its cell was written.
+func (w *World) stamp(e *region.Entry) {
+	soon := time.Now().Add(time.Second)
+	for _, ev := range e.Events {
+		if ev.Kind.Class() == region.Handle {
+			continue // its stamp is of a term
+		}
+		cell := ev.Key + "/" + ev.Member
+		if ev.Kind == region.RecordDelete || ev.Kind == region.ExpirySet { // it may follow an end, or any forgotten deletion
+			w.ahead[ev.Key] = w.ahead[ev.Key] || ev.Stamp > crdt.StampAt(soon)
+			continue
+		}
+		w.ahead[cell] = w.ahead[cell] || w.ahead[ev.Key] || e.CommittedAt.After(soon)
+		if ev.Stamp > crdt.StampAt(soon) && !w.ahead[cell] && w.broken == nil {
+			w.broken = broken("time", "entry %d of %s writes %s with the stamp %v, though no clock was ahead", e.Seq, e.Origin, cell, ev.Stamp)
+		}
+	}
+}
+
+func (d *database) entry(at region.Position) *region.Entry {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.tables == nil {
+		return nil
+	}
+	if found := d.tables.after(at.Origin, at.Seq); len(found) > 0 && found[0].Seq == at.Seq {
+		return found[0]
+	}
+	return nil
+}
+
+// expect notes what a region that starts must show, once it serves: all that its registered peers in reach have (I13).
+func (w *World) expect(p *process) {
+	p.must = crdt.Vector{}
+	for _, name := range p.topology.Names() {
+		if own := p.database.now(); own != nil && !own.peers[name].Registered && own.peers[name].Region != "" {
+			continue
+		}
+		m := w.machine(name)
+		near := w.net.near(w.link(p.name, name)) && w.net.near(w.link(name, p.name))
+		d := m.database
+		d.mu.Lock()
+		if near && m.runs != nil && !d.down && !d.full && time.Now().After(d.stalled) && d.tables != nil {
+			p.must.Join(d.tables.applied())
+		}
+		d.mu.Unlock()
+	}
+}
+
+// fresh compares an answer with that.
+func (w *World) fresh(name string, answer []byte) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if p := w.machines[name].runs; p != nil && !vectorOf(answer).Covers(p.must) && w.broken == nil {
+		w.broken = broken("I13", "%s serves with %s: when it started, regions in reach had %s", name, vectorOf(answer), p.must)
+	}
+}

@@ -1,0 +1,119 @@
+package simulation
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
+)
+
+// waiting are the entries that are stored and not applied, those of a log in order.
+func (t *tables) waiting() (records []region.Record) {
+	for _, log := range t.applied().Origins() {
+		if p, other := t.positions[log]; other {
+			for _, e := range t.after(log, p.Applied+1) {
+				records = append(records, region.Record{Seq: e.Seq, Payload: e.Payload})
+			}
+		}
+	}
+	return records
+}
+
+// page are entries until they take maxBytes, and at least one if there is any.
+func page(entries []*region.Entry, maxBytes int) (records []region.Record) {
+	for _, e := range entries[:min(len(entries), 1000)] {
+		if len(records) > 0 && maxBytes <= 0 {
+			break
+		}
+		maxBytes -= len(e.Payload)
+		records = append(records, region.Record{Seq: e.Seq, Payload: e.Payload})
+	}
+	return records
+}
+
+// Log implements node.Store.
+func (d *disk) Log(_ context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.Record, error) {
+	t, err := d.reached()
+	if err != nil {
+		return nil, err
+	}
+	records, stored := page(t.after(log, from), maxBytes), t.positions[log].Stored
+	if log == t.head.Origin {
+		stored = t.head.Seq
+	}
+	if len(records) > 0 && records[0].Seq != from || len(records) == 0 && from <= stored {
+		return nil, fmt.Errorf("%w: %s from %d", region.ErrTrimmed, log, from)
+	}
+	return records, nil
+}
+
+// Floors implements node.Store.
+func (d *disk) Floors(context.Context) (crdt.Vector, error) {
+	t, err := d.reached()
+	if err != nil {
+		return nil, err
+	}
+	floors := crdt.Vector{t.head.Origin: t.head.Seq + 1}
+	for log, p := range t.positions {
+		floors[log] = p.Stored + 1
+	}
+	for log, kept := range t.entries {
+		if len(kept) > 0 {
+			floors[log] = kept[0].Seq
+		}
+	}
+	return floors, nil
+}
+
+// DropBelow implements node.Store. A log is dropped by partitions.
+func (d *disk) DropBelow(_ context.Context, log crdt.Origin, keep uint64, ended bool) (dropped int, err error) {
+	var had, has []*region.Entry
+	err = d.edit(func(t *tables) {
+		kept, keep := t.entries[log], t.keepFrom(log, keep)
+		had = kept
+		defer func() { has = t.entries[log] }()
+		if ended && t.positions[log].Stored < keep && log != t.head.Origin {
+			delete(t.entries, log)
+			delete(t.room, log)
+			return
+		}
+		for len(kept) > 0 {
+			next := (kept[0].Seq/d.partition + 1) * d.partition
+			if next > keep || t.room[log] < next {
+				break
+			}
+			kept = t.after(log, next)
+			t.entries[log] = kept
+		}
+	})
+	d.drops(had[:len(had)-len(has)])
+	return 0, err
+}
+
+// keepFrom lowers keep to the first entry of a log that is stored and not applied.
+func (t *tables) keepFrom(log crdt.Origin, keep uint64) uint64 {
+	if p := t.positions[log]; p.Applied < p.Stored {
+		return min(keep, p.Applied+1)
+	}
+	return keep
+}
+
+// DeleteAged implements node.Store.
+func (d *disk) DeleteAged(_ context.Context, log crdt.Origin, keep uint64, from, until time.Time, limit int64) (int64, error) {
+	var aged []*region.Entry
+	err := d.edit(func(t *tables) {
+		for _, e := range t.entries[log] {
+			if e.Seq >= t.keepFrom(log, keep) || int64(len(aged)) == limit || !e.CommittedAt.Before(from) && !e.CommittedAt.After(until) {
+				break
+			}
+			aged = append(aged, e)
+		}
+		if len(aged) > 0 {
+			t.entries[log] = t.entries[log][len(aged):]
+		}
+	})
+	d.drops(aged)
+	return int64(len(aged)), err
+}

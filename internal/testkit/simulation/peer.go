@@ -1,0 +1,143 @@
+package simulation
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/stream"
+)
+
+// peer implements node.Peer: the connection of a process to a peer's stream.
+type peer struct {
+	*process
+	link  *link
+	cfg   stream.PeerConfig
+	ctx   context.Context
+	close context.CancelFunc
+
+	mu   sync.Mutex
+	up   chan struct{} // closed while connected
+	conn context.Context
+	to   *process // nil while disconnected
+	last time.Time
+}
+
+// connect keeps the connection until the peer is closed.
+func (p *peer) connect() {
+	for p.ctx.Err() == nil {
+		cut, at, changed := p.net.state(p.link)
+		if cut == "" && at != nil {
+			time.Sleep(2*p.net.late(p.link) + reconnectEvery/2)
+			p.hold(at)
+			continue
+		}
+		select {
+		case <-changed:
+		case <-p.ctx.Done():
+		}
+	}
+}
+
+// hold is connected to a process until the link, or the process, breaks.
+func (p *peer) hold(at *process) {
+	conn, cut := context.WithCancel(p.ctx)
+	defer cut()
+	for connected := false; ; connected = true {
+		how, now, changed := p.net.state(p.link)
+		if how == refuse || now != at || conn.Err() != nil {
+			break
+		}
+		if !connected {
+			p.mu.Lock()
+			p.conn, p.to = conn, at
+			close(p.up)
+			p.mu.Unlock()
+			at.listen(p, conn)
+		}
+		var patience <-chan time.Time
+		if how == blackhole {
+			patience = time.After(10 * time.Second) // that two pings are not answered
+		}
+		select {
+		case <-changed:
+			continue
+		case <-patience:
+		case <-conn.Done():
+		}
+		break
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.to != nil {
+		p.to, p.up = nil, make(chan struct{})
+	}
+}
+
+// receive brings a report after the link's delay, in the order in which they were sent.
+func (p *peer) receive(conn context.Context, r region.Report) {
+	p.mu.Lock()
+	at := time.Now().Add(p.net.late(p.link))
+	if !at.After(p.last) {
+		at = p.last.Add(time.Microsecond)
+	}
+	p.last = at
+	p.mu.Unlock()
+	time.AfterFunc(time.Until(at), func() {
+		if cut, _, _ := p.net.state(p.link); cut == "" && conn.Err() == nil {
+			p.heard.Store(r.Origin, true)
+			p.cfg.OnReport(r)
+		}
+	})
+}
+
+func (p *peer) Name() string { return p.cfg.Name }
+
+func (p *peer) Up() <-chan struct{} {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.up
+}
+
+func (p *peer) Connected() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.to != nil
+}
+
+func (p *peer) Close() { p.close() }
+
+// State implements node.Peer.
+func (p *peer) State(ctx context.Context) (stream.State, error) {
+	p.mu.Lock()
+	conn, to := p.conn, p.to
+	p.mu.Unlock()
+	if to == nil {
+		return stream.State{}, stream.ErrLinkLost
+	}
+	if err := p.pass(ctx, conn, 2*p.net.late(p.link)); err != nil {
+		return stream.State{}, err
+	}
+	h, _ := to.machine.stream.look()
+	if !h.exists || h.refill {
+		return stream.State{}, stream.ErrNoLog
+	}
+	return stream.State{Origin: h.origin, First: h.first, Last: h.next() - 1}, nil
+}
+
+// pass waits, as for a message on its way.
+func (p *peer) pass(ctx, conn context.Context, d time.Duration) error {
+	select {
+	case <-time.After(d):
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-conn.Done():
+		return stream.ErrLinkLost
+	}
+	if cut, _, _ := p.net.state(p.link); cut == blackhole {
+		return errors.New("timeout")
+	}
+	return nil
+}
