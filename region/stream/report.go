@@ -37,6 +37,7 @@ type report struct {
 	World string                          `json:"world,omitempty"`
 
 	Vote     *region.Vote      `json:"vote,omitempty"`
+	Withheld bool              `json:"withheld,omitempty"`
 	Proposes *region.Proposal  `json:"proposes,omitempty"`
 	Able     bool              `json:"able,omitempty"`
 	Resigned map[string]uint64 `json:"resigned,omitempty"`
@@ -80,7 +81,7 @@ func encodeReport(r region.Report, since time.Time) ([]byte, error) {
 		Ready: r.Ready, Needs: r.Needs, Unproven: r.Unproven, Salvaging: r.Salvaging, Doubtful: r.Doubtful, Unmet: r.Unmet, Till: r.Till,
 		Round: r.Round, Format: r.Format, SentAt: r.SentAt, Since: since,
 		Echoes: make(map[string]echo, len(r.Echoes)), Parting: r.Parting, Sums: r.Sums, World: r.World,
-		Vote: r.Vote, Proposes: r.Proposes, Able: r.Able, Resigned: r.Resigned, Folds: r.Folds, Ask: r.Ask,
+		Vote: r.Vote, Withheld: r.Withheld, Proposes: r.Proposes, Able: r.Able, Resigned: r.Resigned, Folds: r.Folds, Ask: r.Ask,
 	}
 	for peer, e := range r.Echoes {
 		w.Echoes[peer] = echo(e)
@@ -103,7 +104,7 @@ func decodeReport(payload []byte) (region.Report, error) {
 		Ready: w.Ready, Needs: w.Needs, Unproven: w.Unproven, Salvaging: w.Salvaging, Doubtful: w.Doubtful, Unmet: w.Unmet, Till: w.Till,
 		Round: w.Round, Format: w.Format, SentAt: w.SentAt,
 		Echoes: make(map[string]region.Echo, len(w.Echoes)), Parting: w.Parting, Sums: w.Sums, World: w.World,
-		Vote: w.Vote, Proposes: w.Proposes, Able: w.Able, Resigned: w.Resigned, Folds: w.Folds, Ask: w.Ask,
+		Vote: w.Vote, Withheld: w.Withheld, Proposes: w.Proposes, Able: w.Able, Resigned: w.Resigned, Folds: w.Folds, Ask: w.Ask,
 	}
 	for peer, e := range w.Echoes {
 		r.Echoes[peer] = region.Echo(e)
