@@ -59,9 +59,12 @@ func (v *view) awaitsRemoved(world region.World, votes bool) bool {
 	if someGone := slices.ContainsFunc(v.World.Voters(), gone); !someGone || !votes {
 		return someGone
 	}
-	knowsVote := func(name string) bool { return name == v.self || !v.present(name) || v.Peers[name].Vote != nil }
+	forgot := func(name string) bool {
+		p := v.Peers[name]
+		return name != v.self && v.present(name) && p.Vote == nil && !p.Withheld
+	}
 	a := v.vote.Assignment
-	return a.Leads() && !a.Enough(func(name string) bool { return !gone(name) && knowsVote(name) })
+	return a.Leads() && !a.Enough(func(name string) bool { return !gone(name) && !forgot(name) })
 }
 
 func staysIn(world region.World, name string) bool {

@@ -86,7 +86,7 @@ func (p *page) beside(step int) {
 		p.says("#links", "cut, relayed by ap")
 		p.until("the lag is that of the writes", lag("us", "eu")+` < 2`, patience)
 	case 3:
-		p.says("#links", "no contact for")
+		p.until("us and ap miss eu", `document.querySelector('#links').innerText.split('no contact for').length > 2`, patience)
 		p.says("#record", "regions differ")
 	case 6:
 		p.says("#links", "is down")
