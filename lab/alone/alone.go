@@ -5,6 +5,7 @@
 //
 // A player has a peer's address and a real stream, but no database and no HTTP. It publishes the entries of its tape at their
 // recorded pace, reads the region's log, and reports as a peer does. It neither votes nor decides, so the load has no handles.
+// Its writes never remove a tag that the region has added.
 package alone
 
 import (
@@ -28,10 +29,10 @@ links. Meanwhile its own clients send their share of the writes, and as many rea
 As root on Linux, the region, its database, its router and its clients have priority over
 players and links, which stand for other machines.
 
-It exits with 1 if the p99 of reads is not below 10 ms or that of writes below 15 ms, if an
-operation fails, or if the region does not apply all that was played.
+It exits with 1 if, in the median of the rounds, the p99 of reads reaches 10 ms or that of
+writes 15 ms; if an operation fails; or if the players or the region fall behind.
 
-For example: pangea exp alone, or pangea exp alone -rates 5000,10000 -rounds 1`
+For example: pangea exp alone, or pangea exp alone -rates 1000,5000 -rounds 1`
 
 // Experiment is the one of a region with a machine of its own.
 func Experiment() experiment.Experiment {
@@ -51,14 +52,14 @@ func Experiment() experiment.Experiment {
 }
 
 func run(ctx context.Context, l *experiment.Lab) error {
-	if err := suits(l.Base()); err != nil {
+	if err := checkWorld(l.Base()); err != nil {
 		return err
 	}
 	steps := plan(l)
 	if err := l.In(ctx, l.Base(), func(w *experiment.World) error { return recordTapes(ctx, w, steps) }); err != nil {
 		return fmt.Errorf("record the logs of the peers: %w", err)
 	}
-	var doubt string
+	var trouble string
 	err := l.In(ctx, l.Base(), func(w *experiment.World) error {
 		return withPlayers(ctx, w, func(ctx context.Context, players []*player) error {
 			for _, s := range steps {
@@ -67,22 +68,24 @@ func run(ctx context.Context, l *experiment.Lab) error {
 				}
 				l.Say("%s", s)
 			}
-			doubt = whyNoPeers(ctx, w)
+			trouble = peerTrouble(ctx, w)
 			return nil
 		})
 	})
 	if err != nil {
 		return err
 	}
-	return l.Record(record(l.Base(), steps[1:], doubt))
+	return l.Record(record(l.Base(), steps[1:], trouble))
 }
 
-func suits(world *topology.Topology) error {
+func checkWorld(world *topology.Topology) error {
 	switch {
 	case len(world.Regions) < 2:
 		return errors.New("there is one region: `pangea bench` measures it alone")
 	case world.Trust != "":
 		return errors.New("players have no certificates: leave trust out of topology.yaml")
+	case len(world.Clock.Skew) > 0:
+		return errors.New("players use the machine's clock: leave clock.skew out of topology.yaml")
 	}
 	return nil
 }
@@ -93,7 +96,7 @@ func measured(world *topology.Topology) topology.Region { return world.Regions[0
 // plan lists the steps in their order. The first one fills caches and pools of connections.
 func plan(l *experiment.Lab) []*step {
 	rates := l.FloatSlice("rates")
-	steps := []*step{{Rate: rates[0], Routed: true, Duration: min(5*time.Second, l.Duration("step"))}}
+	steps := []*step{{Rate: rates[len(rates)-1], Routed: true, Duration: min(5*time.Second, l.Duration("step"))}}
 	for round := range l.Int("rounds") {
 		for _, rate := range rates {
 			for _, routed := range []bool{false, true} {

@@ -20,26 +20,27 @@ type player struct {
 
 	mu     sync.Mutex
 	report region.Report // begins as the last one of the real peer
-	read   region.Position
+	read   crdt.Vector   // of the region's log
 }
 
-// play publishes the entries of a tape at the pace at which they were committed.
-func (p *player) play(ctx context.Context, t tape) error {
+// play publishes the entries of a tape at the pace at which they were committed. It returns by how much each was late.
+func (p *player) play(ctx context.Context, t tape) (late []time.Duration, err error) {
 	shift := time.Since(t.begun)
 	for _, e := range t.entries {
 		select {
 		case <-ctx.Done():
-			return ctx.Err()
+			return nil, ctx.Err()
 		case <-time.After(time.Until(e.CommittedAt.Add(shift))):
 		}
 		if err := p.append(e, shift); err != nil {
-			return err
+			return nil, err
 		}
 		if err := p.server.Log(e.Origin).Publish(ctx, []region.Record{{Seq: e.Seq, Payload: e.Payload, Quiet: e.Quiet}}); err != nil {
-			return fmt.Errorf("play the log of %s: %w", p.name, err)
+			return nil, fmt.Errorf("play the log of %s: %w", p.name, err)
 		}
+		late = append(late, time.Since(e.CommittedAt))
 	}
-	return nil
+	return late, nil
 }
 
 // append rewrites e as if the peer had committed it now, and makes it the head of the log. As recorded it would be older than all
@@ -51,7 +52,8 @@ func (p *player) append(e *region.Entry, shift time.Duration) error {
 	if e.Origin != r.Origin || e.Seq != r.Head.Seq+1 {
 		return fmt.Errorf("entry %d of %s does not continue the log %s, which ends at %d", e.Seq, e.Origin, r.Origin, r.Head.Seq)
 	}
-	e.Deps[p.read.Origin], e.CommittedAt = p.read.Seq, e.CommittedAt.Add(shift)
+	e.Deps.Join(p.read)
+	e.CommittedAt = e.CommittedAt.Add(shift)
 	for i := range e.Events {
 		if ev := &e.Events[i]; ev.Stamp != 0 {
 			ev.Stamp += crdt.StampAt(time.UnixMilli(shift.Milliseconds()))
@@ -69,20 +71,35 @@ func (p *player) apply(e *region.Entry) {
 	p.report.Applied[e.Origin], p.report.Ordinals[e.Origin] = e.Seq, e.LastOrdinal()
 }
 
-// follow reads the region's log until the session ends.
-func (p *player) follow(session *stream.Session) error {
-	for seq := uint64(1); ; seq++ {
-		e, err := next(session, seq)
+// follow reads the region's log from where it was last read, until the session ends.
+func (p *player) follow(ctx context.Context, link *stream.Peer) error {
+	state, err := link.State(ctx)
+	if err != nil {
+		return err
+	}
+	seq := p.snapshot().Applied[state.Origin]
+	session, err := link.Open(ctx, state, seq)
+	if err != nil {
+		return err
+	}
+	defer session.Close()
+	for ; ; seq++ {
+		e, err := next(session, seq+1)
 		if err != nil {
-			return fmt.Errorf("%s reads the region's log: %w", p.name, err)
+			return err
 		}
-		p.mu.Lock()
-		p.apply(e)
-		p.read.Seq, p.report.Sums[e.Origin] = e.Seq, e.Checksum
-		p.mu.Unlock()
-		if !e.Quiet {
-			p.hurry()
-		}
+		p.receive(e)
+	}
+}
+
+// receive acknowledges an entry of the region.
+func (p *player) receive(e *region.Entry) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.apply(e)
+	p.read, p.report.Sums[e.Origin] = crdt.Vector{e.Origin: e.Seq}, e.Checksum
+	if !e.Quiet {
+		p.hurry()
 	}
 }
 

@@ -34,24 +34,19 @@ func (s *step) readP99() float64  { return 1000 * s.Load.Reads.P99.Seconds() }
 func (s *step) writeP50() float64 { return 1000 * s.Load.Writes.P50.Seconds() }
 func (s *step) writeP99() float64 { return 1000 * s.Load.Writes.P99.Seconds() }
 
-// record sums up the steps. doubt is what whyNoPeers said after them.
-func record(world *topology.Topology, steps []*step, doubt string) *report.Record {
+// record sums up the steps. trouble is what peerTrouble returned after them.
+func record(world *topology.Topology, steps []*step, trouble string) *report.Record {
 	name, cases := measured(world).Name, byCase(steps)
 	r := &report.Record{
 		Title: "A region with a machine of its own",
-		About: fmt.Sprintf("%s runs with its database and its router. The logs of its peers, recorded before, are played to it through the links. "+
+		About: fmt.Sprintf("%s runs with its database and its router. The logs of its peers, recorded before, are played to it. "+
 			"Each of the %d regions takes an equal share of the world's writes, of all classes but handles, texts and stock; the clients of %[1]s send "+
-			"as many reads as writes. Each step lasts %[3]v, and times count from when an operation was due. Clients, players and links "+
-			"still share the machine. The region and its clients had priority over the others: %[4]s.",
-			name, len(world.Regions), steps[0].Duration, report.Yes(steps[0].First)),
-		Tables:  []report.Table{latencies(cases), costs(name, cases)},
+			"as many reads as writes. Each step lasts %[3]v, and times count from when an operation was due. The database is new: no checkpoint "+
+			"and no trimming of logs falls into a short run. Clients, players and links share the machine. "+
+			"The region and its clients had scheduling priority: %[4]s.",
+			name, len(world.Regions), steps[0].Duration, report.Yes(!slices.ContainsFunc(steps, func(s *step) bool { return !s.Priority }))),
+		Tables:  []report.Table{latencies(cases), work(cases), costs(name, cases)},
 		Figures: steps,
-	}
-	var failed, all uint64
-	var drain time.Duration
-	for _, s := range steps {
-		r.Writes += s.Load.Writes.OK
-		failed, all, drain = failed+s.Load.Total.Count-s.Load.Total.OK, all+s.Load.Total.Count, max(drain, s.Drain)
 	}
 	for _, rounds := range cases {
 		reads, writes := trend.Of(rounds, (*step).readP99), trend.Of(rounds, (*step).writeP99)
@@ -60,10 +55,26 @@ func record(world *topology.Topology, steps []*step, doubt string) *report.Recor
 			fmt.Sprintf("the p99 of local reads is below %g ms, and that of local writes below %g ms", readTarget, writeTarget),
 			"%.1f and %.1f ms", reads.Median, writes.Median)
 	}
-	r.Claim(failed == 0 && all > 0, "every operation succeeds", "%d of %d did not", failed, all)
-	r.ClaimOfSpeed(drain < time.Second, "the region keeps up with the played logs", "it had applied all %s s after a step, at most", report.Seconds(drain))
-	r.Claim(doubt == "", "the region takes the players for its peers", "%s", cmp.Or(doubt, "they acknowledge a write with X-Ack: all, and no handles have moved"))
+	claimLoad(r, steps)
+	r.Claim(trouble == "", "the region accepts the players as its peers", "%s", cmp.Or(trouble, "they acknowledge a write with X-Ack: all, and no handles have moved"))
 	return r
+}
+
+// claimLoad adds that the region did all the work that the rate stands for, and on time.
+func claimLoad(r *report.Record, steps []*step) {
+	var failed, all uint64
+	var late time.Duration
+	share, visible := 1.0, 0.0
+	for _, s := range steps {
+		r.Writes += s.Load.Writes.OK
+		failed, all = failed+s.Load.Total.Count-s.Load.Total.OK, all+s.Load.Total.Count
+		share = min(share, (float64(s.Load.Writes.OK)+float64(s.Played.Events))/(s.Rate*s.Duration.Seconds()))
+		late, visible = max(late, s.Played.Late), max(visible, s.Seen.Visible)
+	}
+	r.Claim(failed == 0 && all > 0, "every operation succeeds", "%d of %d failed", failed, all)
+	r.Claim(share > 0.9, "own writes and played events add up to the rate", "to %.0f %% at least; a write that changes nothing has no event", 100*share)
+	r.ClaimOfSpeed(late < 100*time.Millisecond, "the players keep the recorded pace", "the p99 of their delay is %s ms at most", report.Milliseconds(late))
+	r.ClaimOfSpeed(visible < 1, "the region shows played writes within 1 s (p99)", "%.2f s at most", visible)
 }
 
 // byCase groups the rounds of each rate and way.
@@ -78,37 +89,54 @@ func byCase(steps []*step) (cases [][]*step) {
 	return cases
 }
 
-func latencies(cases [][]*step) report.Table {
-	t := report.Table{
-		Caption: "Time to answer in ms: the median of the rounds (and their spread).",
-		Header:  []string{"writes/s of the world", "way", "own writes/s", "played events/s", "read p50", "read p99", "write p50", "write p99"},
+// column is a figure of a step, as a table shows it.
+type column struct {
+	name, format string
+	of           func(*step) float64
+	spread       bool
+}
+
+// table has a row for each case, with the medians of its rounds.
+func table(caption string, cases [][]*step, columns ...column) report.Table {
+	t := report.Table{Caption: caption, Header: []string{"writes/s of the world", "way"}}
+	for _, c := range columns {
+		t.Header = append(t.Header, c.name)
 	}
-	own := func(s *step) float64 { return s.Load.Writes.PerSecond }
-	played := func(s *step) float64 { return float64(s.Played) / s.Duration.Seconds() }
 	for _, rounds := range cases {
-		median := func(format string, figure func(*step) float64) string {
-			return fmt.Sprintf(format, trend.Of(rounds, figure).Median)
+		var cells []string
+		for _, c := range columns {
+			if figure := trend.Of(rounds, c.of); c.spread {
+				cells = append(cells, figure.Spread(c.format))
+			} else {
+				cells = append(cells, fmt.Sprintf(c.format, figure.Median))
+			}
 		}
-		t.Add(fmt.Sprintf("%.0f", rounds[0].Rate), rounds[0].way(), median("%.0f", own), median("%.0f", played),
-			median("%.1f", (*step).readP50), trend.Of(rounds, (*step).readP99).Spread("%.1f"),
-			median("%.1f", (*step).writeP50), trend.Of(rounds, (*step).writeP99).Spread("%.1f"))
+		t.Add(fmt.Sprintf("%.0f", rounds[0].Rate), rounds[0].way(), cells)
 	}
 	return t
 }
 
+func latencies(cases [][]*step) report.Table {
+	return table("Time to answer in ms: the median of the rounds (and their spread).", cases,
+		column{"read p50", "%.1f", (*step).readP50, false}, column{"read p99", "%.1f", (*step).readP99, true},
+		column{"write p50", "%.1f", (*step).writeP50, false}, column{"write p99", "%.1f", (*step).writeP99, true})
+}
+
+func work(cases [][]*step) report.Table {
+	rate := func(name string, count func(*step) float64) column {
+		return column{name, "%.0f", func(s *step) float64 { return count(s) / s.Duration.Seconds() }, false}
+	}
+	return table("What the region commits and merges in a second. An entry is a group of writes.", cases,
+		rate("own writes", func(s *step) float64 { return float64(s.Load.Writes.OK) }),
+		rate("own entries", func(s *step) float64 { return s.Seen.Entries }),
+		rate("played events", func(s *step) float64 { return float64(s.Played.Events) }),
+		rate("played entries", func(s *step) float64 { return float64(s.Played.Entries) }))
+}
+
 func costs(region string, cases [][]*step) report.Table {
-	parts := append(partsOf(region), clients, playing, "toxiproxy", meter.Stolen)
-	t := report.Table{
-		Caption: "Processors that each process keeps busy: the median of the rounds. Stolen: by other virtual machines of the host.",
-		Header:  append([]string{"writes/s of the world", "way"}, parts...),
+	var columns []column
+	for _, part := range append(partsOf(region), clients, playing, "toxiproxy", meter.Stolen) {
+		columns = append(columns, column{part, "%.2f", func(s *step) float64 { return s.CPU[part].Seconds() / s.Took.Seconds() }, false})
 	}
-	for _, rounds := range cases {
-		var cores []string
-		for _, part := range parts {
-			used := trend.Of(rounds, func(s *step) float64 { return s.CPU[part].Seconds() / s.Took.Seconds() })
-			cores = append(cores, fmt.Sprintf("%.2f", used.Median))
-		}
-		t.Add(fmt.Sprintf("%.0f", rounds[0].Rate), rounds[0].way(), cores)
-	}
-	return t
+	return table("Processors that each process keeps busy, without children that end within a step. Stolen: by other virtual machines of the host.", cases, columns...)
 }

@@ -4,12 +4,14 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"github.com/pangea-db/pangea/gen"
 	"github.com/pangea-db/pangea/gen/measure"
+	"github.com/pangea-db/pangea/internal/scrape"
 	"github.com/pangea-db/pangea/lab/experiment"
 	"github.com/pangea-db/pangea/lab/meter"
 )
@@ -22,13 +24,27 @@ type step struct {
 	Duration time.Duration `json:"duration_ns"`
 
 	Load     *measure.Report          `json:"load"`
-	Played   int                      `json:"played"` // events of the peers
-	First    bool                     `json:"first"`  // the region's processes had priority
+	Priority bool                     `json:"priority"` // the region's processes and its clients had it
 	CPU      map[string]time.Duration `json:"cpu_ns"`
-	Took     time.Duration            `json:"took_ns"`  // the time in which CPU was used
-	Drain    time.Duration            `json:"drain_ns"` // from then until the region had applied all
+	Took     time.Duration            `json:"took_ns"` // the time in which CPU was used
+	Played   played                   `json:"played"`
+	Seen     seen                     `json:"seen"`
+
 	seed     uint64
 	recorded map[string]tape // by peer
+}
+
+// played is what all players have published.
+type played struct {
+	Events  int           `json:"events"`
+	Entries int           `json:"entries"`
+	Late    time.Duration `json:"late_p99_ns"`
+}
+
+// seen is what the region's metrics say.
+type seen struct {
+	Entries float64 `json:"entries"`             // of its own log
+	Visible float64 `json:"visible_p99_seconds"` // from a played commit to its merge, the link included
 }
 
 // generate sends a region's share of the step's writes to each address. All loads have the same keys.
@@ -41,18 +57,47 @@ func (s *step) generate(ctx context.Context, w *experiment.World, seed uint64, r
 	for _, address := range addresses {
 		flags = append(flags, "-target", "http://"+address)
 	}
-	return w.Generate(ctx, func(int, bool) {}, flags...)
+	return w.Generate(ctx, func(_ int, first bool) { s.Priority = s.Priority && first }, flags...)
 }
 
 // measure runs the step, and waits until the region has applied what was played.
 func (s *step) measure(ctx context.Context, w *experiment.World, players []*player) error {
+	region := w.Regions[measured(w.Topology).Name]
+	before, err := meter.Metrics(region)
+	if err != nil {
+		return err
+	}
+	if err := s.cost(ctx, w, players); err != nil {
+		return err
+	}
+	if err := awaitApplied(ctx, w, players); err != nil {
+		return err
+	}
+	after, err := meter.Metrics(region)
+	const entries = "pangea_shipper_entries_total"
+	s.Seen = seen{after.Sum(entries, nil) - before.Sum(entries, nil), visibility(after).Since(visibility(before)).Quantile(0.99)}
+	return err
+}
+
+func visibility(metrics scrape.Metrics) (h scrape.Histogram) {
+	for _, m := range metrics["pangea_visibility_lag_seconds"].GetMetric() {
+		h.Add(m.GetHistogram())
+	}
+	return h
+}
+
+// cost runs the load, and notes the processor time of all processes.
+func (s *step) cost(ctx context.Context, w *experiment.World, players []*player) error {
 	pids, err := w.Parts.Pids()
 	if err != nil {
 		return err
 	}
-	pids[playing], s.First = os.Getpid(), true
+	pids[playing], s.Priority = os.Getpid(), true
 	for _, part := range partsOf(measured(w.Topology).Name) {
-		s.First = experiment.Prefer(pids[part]) && s.First
+		if pids[part] == 0 {
+			return fmt.Errorf("%s has ended", part)
+		}
+		s.Priority = experiment.Prefer(pids[part]) && s.Priority
 	}
 	var result *gen.Result
 	begun := time.Now()
@@ -60,12 +105,9 @@ func (s *step) measure(ctx context.Context, w *experiment.World, players []*play
 		result, err = s.load(ctx, w, players)
 		return err
 	})
-	if err != nil {
-		return err
+	if err == nil {
+		s.Took, s.Load, s.CPU[clients] = time.Since(begun), result.Report, result.CPU
 	}
-	s.Took, s.Load, s.CPU[clients] = time.Since(begun), result.Report, result.CPU
-	err = awaitApplied(ctx, w, players)
-	s.Drain = time.Since(begun) - s.Took
 	return err
 }
 
@@ -80,9 +122,13 @@ const playing, clients = "players", "clients"
 // load plays the tapes while the region's clients send their operations.
 func (s *step) load(ctx context.Context, w *experiment.World, players []*player) (result *gen.Result, err error) {
 	all, ctx := errgroup.WithContext(ctx)
-	for _, p := range players {
-		s.Played += s.recorded[p.name].events()
-		all.Go(func() error { return p.play(ctx, s.recorded[p.name]) })
+	late := make([][]time.Duration, len(players))
+	for i, p := range players {
+		s.Played.Events += s.recorded[p.name].events()
+		all.Go(func() (err error) {
+			late[i], err = p.play(ctx, s.recorded[p.name])
+			return err
+		})
 	}
 	address := measured(w.Topology).HTTP
 	if s.Routed {
@@ -93,5 +139,8 @@ func (s *step) load(ctx context.Context, w *experiment.World, players []*player)
 		return err
 	})
 	err = all.Wait()
+	if each := slices.Sorted(slices.Values(slices.Concat(late...))); len(each) > 0 {
+		s.Played.Entries, s.Played.Late = len(each), each[len(each)*99/100]
+	}
 	return result, err
 }

@@ -44,12 +44,25 @@ func withPlayers(ctx context.Context, w *experiment.World, do func(context.Conte
 	}
 	all.Go(func() error {
 		defer stop()
-		if why := whyNoPeers(ctx, w); why != "" {
-			return errors.New("the region does not take the players for its peers: " + why)
+		if err := finishSwap(ctx, w); err != nil {
+			return err
 		}
 		return do(ctx, players)
 	})
 	return all.Wait()
+}
+
+// finishSwap kills the routers and databases of the peers, and checks that the region has accepted the players.
+func finishSwap(ctx context.Context, w *experiment.World) error {
+	for _, peer := range w.Topology.Regions[1:] {
+		if err := errors.Join(w.Parts.Kill("router-"+peer.Name), w.Parts.Kill("postgres-"+peer.Name)); err != nil {
+			return err
+		}
+	}
+	if why := peerTrouble(ctx, w); why != "" {
+		return errors.New("the region does not accept the players as its peers: " + why)
+	}
+	return nil
 }
 
 // replace kills a peer right after a report, and starts a player that continues from that report. The region must not miss the
@@ -69,12 +82,11 @@ func replace(ctx context.Context, w *experiment.World, peer topology.Region, dir
 		return nil, err
 	}
 	log := server.Log(last.Origin)
-	if err := errors.Join(log.Recreate(ctx, 1), log.Offer(ctx), w.Parts.Kill("router-"+peer.Name), w.Parts.Kill("postgres-"+peer.Name)); err != nil {
+	if err := errors.Join(log.Recreate(ctx, 1), log.Offer(ctx)); err != nil {
 		return nil, errors.Join(err, server.Close())
 	}
 	last.Sums = map[crdt.Origin]region.Checksum{}
-	own := crdt.Origin{Region: measured(w.Topology).Name, Epoch: last.Origin.Epoch}
-	return &player{name: peer.Name, server: server, urgent: make(chan struct{}, 1), report: last, read: region.Position{Origin: own}}, nil
+	return &player{name: peer.Name, server: server, urgent: make(chan struct{}, 1), report: last}, nil
 }
 
 func nextReport(ctx context.Context, of topology.Region) (region.Report, error) {
@@ -107,23 +119,21 @@ func (p *player) listen(ctx context.Context, world *topology.Topology) error {
 		return err
 	}
 	defer link.Close()
-	state, err := link.State(ctx)
-	if err != nil {
-		return err
+	for {
+		if err := p.follow(ctx, link); ctx.Err() != nil {
+			return nil
+		} else if !errors.Is(err, stream.ErrHeartbeat) && !errors.Is(err, stream.ErrLinkLost) {
+			return fmt.Errorf("%s reads the region's log: %w", p.name, err)
+		}
+		select {
+		case <-link.Up():
+		case <-ctx.Done():
+		}
 	}
-	session, err := link.Open(ctx, state, 0)
-	if err != nil {
-		return err
-	}
-	defer session.Close()
-	if err := p.follow(session); ctx.Err() == nil {
-		return err
-	}
-	return nil
 }
 
-// whyNoPeers says what shows that the region does not treat the players as healthy peers; "" if nothing does.
-func whyNoPeers(ctx context.Context, w *experiment.World) string {
+// peerTrouble returns a sign that the region does not treat the players as healthy peers, or "".
+func peerTrouble(ctx context.Context, w *experiment.World) string {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	base, write := "http://"+measured(w.Topology).HTTP, request.Add("alone", 1)
@@ -136,7 +146,7 @@ func whyNoPeers(ctx context.Context, w *experiment.World) string {
 		return err.Error()
 	}
 	if !world.Decides {
-		return "it decides about no handle: " + world.Reason
+		return "it refuses claims of handles: " + world.Reason
 	}
 	for _, h := range world.Homes {
 		if h.Owner != h.Home {
@@ -159,7 +169,7 @@ func awaitApplied(ctx context.Context, w *experiment.World, players []*player) e
 		return applied.Covers(played), err
 	})
 	if err != nil {
-		return fmt.Errorf("%s was played, and the region has applied %s: %w", played, applied, err)
+		return fmt.Errorf("the region lacks %d played entries: %w", applied.Missing(played), err)
 	}
 	return nil
 }

@@ -43,6 +43,9 @@ func recordTapes(ctx context.Context, w *experiment.World, steps []*step) error 
 		if err != nil {
 			return err
 		}
+		if all := result.Report.Total; all.OK != all.Count {
+			return fmt.Errorf("%d of %d writes failed at %.0f writes/s: try lower -rates", all.Count-all.OK, all.Count, s.Rate)
+		}
 		if _, err := w.Settle(ctx); err != nil {
 			return err
 		}

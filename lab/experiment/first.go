@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"strings"
 	"syscall"
 
 	"github.com/shirou/gopsutil/v4/process"
@@ -23,17 +22,17 @@ func startFirst(cmd *exec.Cmd) (bool, error) {
 	return Prefer(cmd.Process.Pid), nil
 }
 
-// Prefer gives priority to a process that has a session of its own, and to its children. Linux shares the processors
-// out by sessions first (autogroup), and each backend of Postgres has one. Prefer reports whether the priority was granted: that
-// needs Linux and root.
+// Prefer raises the scheduling priority of a process that has a session of its own, and of its present children. It sets the
+// nice value of their autogroups: Linux schedules sessions as groups, and each backend of Postgres has its own. It reports whether
+// the priority was granted, which needs root and autogroups.
 func Prefer(pid int) bool {
 	const priority = "-15"
+	if enabled, _ := os.ReadFile("/proc/sys/kernel/sched_autogroup_enabled"); pid <= 1 || string(enabled) != "1\n" {
+		return false
+	}
 	children, _ := (&process.Process{Pid: int32(pid)}).Children() //nolint:gosec // a pid
 	for _, child := range children {
 		Prefer(int(child.Pid)) // it may have ended
 	}
-	group := fmt.Sprintf("/proc/%d/autogroup", pid)
-	_ = os.WriteFile(group, []byte(priority), 0) // the next line reads the result
-	granted, err := os.ReadFile(group)
-	return err == nil && strings.HasSuffix(strings.TrimSpace(string(granted)), " nice "+priority)
+	return os.WriteFile(fmt.Sprintf("/proc/%d/autogroup", pid), []byte(priority), 0) == nil
 }

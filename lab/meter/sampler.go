@@ -146,17 +146,22 @@ func (s *sampler) find(ctx context.Context) (err error) {
 	return err
 }
 
-// region reads what a region says about itself.
-func (one *sample) region(name string, c *client.Client) error {
+// Metrics reads those of a region.
+func Metrics(c *client.Client) (scrape.Metrics, error) {
 	var body bytes.Buffer
 	answer, err := c.Do(client.Request{Method: http.MethodGet, Path: "/metrics"}, &body)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if answer.Status != http.StatusOK {
-		return fmt.Errorf("/metrics answered %d", answer.Status)
+		return nil, fmt.Errorf("/metrics answered %d", answer.Status)
 	}
-	metrics, err := scrape.Read(&body)
+	return scrape.Read(&body)
+}
+
+// region reads what a region says about itself.
+func (one *sample) region(name string, c *client.Client) error {
+	metrics, err := Metrics(c)
 	if err != nil {
 		return err
 	}
