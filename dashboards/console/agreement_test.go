@@ -59,7 +59,7 @@ func TestAgreement_IsOfTheCommonVector(t *testing.T) {
 // TestAgreement_FindsNoDifferenceWhileRecordsEnd: regions delete ended records by themselves, and batches write several classes at once.
 func TestAgreement_FindsNoDifferenceWhileRecordsEnd(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{})
+	w := regiontest.New(t, regiontest.Options{RTT: 600 * time.Millisecond})
 	mix, err := workload.ParseMix(workload.DefaultMix)
 	if err != nil {
 		t.Fatal(err)
