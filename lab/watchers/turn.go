@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"runtime"
 	"slices"
 	"sync"
 	"time"
@@ -90,6 +91,7 @@ func (c *crowd) write(ctx context.Context, lasts time.Duration) turn {
 }
 
 func (t *trial) turn(ctx context.Context, watched bool) error {
+	runtime.GC() // a collection of the watchers in this process takes 0.2 s, and would count into the time of the writes
 	before, err := t.use()
 	found := t.crowd.write(ctx, t.Duration("duration"))
 	after, failed := t.use()
