@@ -10,7 +10,6 @@ import (
 
 	"github.com/pangea-db/pangea/client"
 	"github.com/pangea-db/pangea/internal/testkit/regiontest"
-	"github.com/pangea-db/pangea/node"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -19,7 +18,7 @@ type shop struct{ *regiontest.World }
 
 func TestAtomic(t *testing.T) {
 	t.Parallel()
-	w := shop{regiontest.New(t, regiontest.Options{Change: func(c *node.Config) { c.Topology.Pins = region.Pins{"gdpr:": "eu", "ccpa:": "us"} }})}
+	w := shop{regiontest.New(t, regiontest.Options{Pins: region.Pins{"gdpr:": "eu", "ccpa:": "us"}})}
 	for _, name := range w.Names() {
 		w.Puts(t, name, `{"op":"text.delete","key":"first"}`)
 	}

@@ -12,7 +12,6 @@ import (
 
 	"github.com/pangea-db/pangea/client"
 	"github.com/pangea-db/pangea/internal/testkit/regiontest"
-	"github.com/pangea-db/pangea/node"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/router"
 )
@@ -20,7 +19,7 @@ import (
 // The client's first address is a router.
 func TestDeleteAndUntil(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: func(c *node.Config) { c.Topology.Pins = region.Pins{"gdpr:": "eu"} }})
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Pins: region.Pins{"gdpr:": "eu"}})
 	for _, name := range w.Names() {
 		w.Puts(t, name, `{"op":"text.delete","key":"first"}`)
 	}

@@ -13,7 +13,6 @@ import (
 
 	"github.com/pangea-db/pangea/client"
 	"github.com/pangea-db/pangea/internal/testkit/regiontest"
-	"github.com/pangea-db/pangea/node"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -35,7 +34,7 @@ func subjectOf(n string) client.Subject {
 // The client's first address is a router, whose region is not the home of the pinned keys.
 func TestErase_InAWorldOfTwo(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: func(c *node.Config) { c.Topology.Pins = region.Pins{"gdpr/": "eu"} }})
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Pins: region.Pins{"gdpr/": "eu"}})
 	us, eu, ctx := w.URL("us", ""), w.URL("eu", ""), t.Context()
 	c, pinned := clientOf(t, client.Config{}, routerOfUS(t, w), eu), client.Subject{Keys: []string{"gdpr/4"}}
 	if id, err := c.Erase(ctx, pinned); err != nil || id == "" {

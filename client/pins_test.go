@@ -13,13 +13,12 @@ import (
 
 	"github.com/pangea-db/pangea/client"
 	"github.com/pangea-db/pangea/internal/testkit/regiontest"
-	"github.com/pangea-db/pangea/node"
 	"github.com/pangea-db/pangea/region"
 )
 
 // Who writes a key that stays in eu is sent there once, and then goes there by himself.
 func TestSession_GoesToTheHomeOfAKey(t *testing.T) {
-	w := regiontest.New(t, regiontest.Options{Change: func(c *node.Config) { c.Topology.Pins = region.Pins{"gdpr:": "eu"} }})
+	w := regiontest.New(t, regiontest.Options{Pins: region.Pins{"gdpr:": "eu"}})
 	var asked []string
 	c, err := client.New(client.Config{
 		Addresses: []string{w.URL("us", ""), w.URL("ap", ""), w.URL("eu", "")},

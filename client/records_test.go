@@ -13,13 +13,12 @@ import (
 	"github.com/pangea-db/pangea/client"
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/testkit/regiontest"
-	"github.com/pangea-db/pangea/node"
 	"github.com/pangea-db/pangea/region"
 )
 
 func TestRecords(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Change: func(c *node.Config) { c.Topology.Pins = region.Pins{"gdpr:": "eu"} }})
+	w := regiontest.New(t, regiontest.Options{Pins: region.Pins{"gdpr:": "eu"}})
 	t.Run("one moment", func(t *testing.T) { showOneMoment(t, w) })
 	t.Run("each once", func(t *testing.T) { listEachOnce(t, session(t, w.URL("us", ""))) })
 	t.Run("each class", func(t *testing.T) { readEachClass(t, session(t, w.URL("us", ""))) })

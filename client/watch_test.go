@@ -12,13 +12,12 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/testkit/porttest"
 	"github.com/pangea-db/pangea/internal/testkit/regiontest"
-	"github.com/pangea-db/pangea/node"
 	"github.com/pangea-db/pangea/region"
 )
 
 func TestWatch(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Change: func(c *node.Config) { c.Topology.Pins = region.Pins{"gdpr:": "eu"} }})
+	w := regiontest.New(t, regiontest.Options{Pins: region.Pins{"gdpr:": "eu"}})
 	t.Run("reads follow", func(t *testing.T) { readWhatIsTold(t, w) })
 	t.Run("within a batch", func(t *testing.T) { resumeWithinABatch(t, w) })
 	t.Run("refused", func(t *testing.T) { endAtARefusal(t, w) })

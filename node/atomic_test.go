@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/pangea-db/pangea/internal/testkit/regiontest"
-	"github.com/pangea-db/pangea/node"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -15,7 +14,7 @@ const atomicBatch = "/batch?atomic=true"
 
 func TestAtomic_AllLinesOrNone(t *testing.T) {
 	t.Parallel()
-	w := deletingWorld(t, regiontest.Options{Change: func(c *node.Config) { c.Topology.Pins = region.Pins{"gdpr:": "eu", "pipl:": "ap"} }})
+	w := deletingWorld(t, regiontest.Options{Pins: region.Pins{"gdpr:": "eu", "pipl:": "ap"}})
 	waitAgreed(t, w, w.Topology.Handles)
 	for name, test := range map[string]func(*testing.T, *regiontest.World){
 		"of each class": writeAllOrNone, "beside other writes": refuseBesideOthers, "limits": keepLimits, "once": replayBatch,

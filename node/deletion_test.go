@@ -7,15 +7,14 @@ import (
 
 	"github.com/pangea-db/pangea/chaos/links"
 	"github.com/pangea-db/pangea/internal/testkit/regiontest"
-	"github.com/pangea-db/pangea/node"
 	"github.com/pangea-db/pangea/region"
 )
 
-func pinnedToEU(c *node.Config) { c.Topology.Pins = region.Pins{"gdpr:": "eu"} }
+func pinnedToEU() region.Pins { return region.Pins{"gdpr:": "eu"} }
 
 func TestDeletion_OfEachClass(t *testing.T) {
 	t.Parallel()
-	w := deletingWorld(t, regiontest.Options{Change: pinnedToEU})
+	w := deletingWorld(t, regiontest.Options{Pins: pinnedToEU()})
 	t.Run("deleted and made anew", func(t *testing.T) { deleteAndMakeAnew(t, w) })
 	t.Run("in a batch", func(t *testing.T) { deleteInABatch(t, w) })
 	t.Run("once", func(t *testing.T) { deleteOnce(t, w) })

@@ -161,10 +161,9 @@ func wantOthers(t *testing.T, w *regiontest.World) {
 // A pinned prefix is erased at its home, and does not leave it with the order (I11). An answer that is kept holds the erasure up.
 func TestErasure_OfPinnedKeys(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: func(c *node.Config) {
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Pins: pinnedToEU(), Change: func(c *node.Config) {
 		hasty(c)
 		limit(c, func(r *topology.Retention) { r.Idempotency = time.Hour })
-		c.Topology.Pins = region.Pins{"gdpr:": "eu"}
 	}})
 	regiontest.Eventually(t, regiontest.Patience, func() string {
 		if a := w.Do(t, "eu", "POST", "/counter/gdpr:a/incr", "", "Idempotency-Key", "k"); a.Status != 200 {

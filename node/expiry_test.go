@@ -41,8 +41,8 @@ func (r record) waitEnded() {
 // The clock of ap is an hour ahead throughout.
 func TestExpiry_OfEachClass(t *testing.T) {
 	t.Parallel()
-	w := deletingWorld(t, regiontest.Options{Change: func(c *node.Config) {
-		if pinnedToEU(c); c.Region == "ap" {
+	w := deletingWorld(t, regiontest.Options{Pins: pinnedToEU(), Change: func(c *node.Config) {
+		if c.Region == "ap" {
 			c.ClockSkew = time.Hour
 		}
 	}})

@@ -93,8 +93,7 @@ func (w *watcher) until(want string) {
 // A watcher is told of every change, in whichever region it resumes (I19).
 func TestFeed_TellsEveryChange(t *testing.T) {
 	t.Parallel()
-	w := deletingWorld(t, regiontest.Options{RelayAfter: 500 * time.Millisecond, Change: func(c *node.Config) {
-		pinnedToEU(c)
+	w := deletingWorld(t, regiontest.Options{RelayAfter: 500 * time.Millisecond, Pins: pinnedToEU(), Change: func(c *node.Config) {
 		c.Heartbeat = 200 * time.Millisecond
 	}})
 	router := route(t, w.Topology)
@@ -179,7 +178,7 @@ func tellDeletions(t *testing.T, w *regiontest.World) {
 	w.OK(t, "us", "PUT", "/profile/mortal:deleted", "1")
 	w.OK(t, "us", "DELETE", "/profile/mortal:deleted", "")
 	gone("mortal:deleted")
-	w.OK(t, "us", "PUT", "/profile/mortal:ended", "1", "X-Expires", "2000-01-01T00:00:00Z")
+	w.OK(t, "us", "PUT", "/profile/mortal:ended", "1", "X-Expires", time.Now().Format(time.RFC3339)) // long after it, each region may delete the record
 	gone("mortal:ended")
 	w.OK(t, "us", "PUT", "/profile/mortal%2Ferased", "1")
 	erase(t, w, "us", `{"prefixes":["mortal/"]}`)

@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/pangea-db/pangea/internal/testkit/regiontest"
-	"github.com/pangea-db/pangea/node"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -13,10 +12,7 @@ import (
 // from: they are not removed, and stay booked.
 func TestPins_StayWhenTheHomeJoinsASnapshot(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Change: func(c *node.Config) {
-		forgetful(c)
-		c.Topology.Pins = region.Pins{"gdpr:": "eu"}
-	}})
+	w := regiontest.New(t, regiontest.Options{Pins: pinnedToEU(), Change: forgetful})
 	regiontest.Eventually(t, regiontest.Patience, func() string {
 		if a := w.Do(t, "eu", "POST", "/counter/gdpr:a/incr", ""); a.Status != 200 {
 			return a.Body
@@ -48,7 +44,7 @@ func TestPins_StayWhenTheHomeJoinsASnapshot(t *testing.T) {
 // A prefix that is taken out of topology.yaml stays pinned, so no peer ever has such a key: nobody is told that one has.
 func TestPins_NoPeerAcknowledgesThemLater(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Change: func(c *node.Config) { c.Topology.Pins = region.Pins{"gdpr:": "eu"} }})
+	w := regiontest.New(t, regiontest.Options{Pins: region.Pins{"gdpr:": "eu"}})
 	regiontest.Eventually(t, regiontest.Patience, func() string {
 		if a := w.Do(t, "eu", "POST", "/counter/gdpr:a/incr", ""); a.Status != 200 {
 			return a.Body

@@ -11,7 +11,6 @@ import (
 	"testing"
 
 	"github.com/pangea-db/pangea/internal/testkit/regiontest"
-	"github.com/pangea-db/pangea/node"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -21,7 +20,7 @@ const mark = "MARIE-CURIE"
 // not even after a region has joined eu's snapshot (I11). The same search finds them in eu.
 func TestPins_NothingLeavesTheHome(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Change: func(c *node.Config) { c.Topology.Pins = region.Pins{"gdpr:": "eu"} }})
+	w := regiontest.New(t, regiontest.Options{Pins: region.Pins{"gdpr:": "eu"}})
 	key := "gdpr:" + mark
 	writes := map[string]string{
 		"PUT /profile/" + key:            `"` + mark + `"`,
@@ -94,7 +93,7 @@ func marks(t *testing.T, w *regiontest.World, name string) (n int) {
 // removes nothing from the one that is back.
 func TestPins_ARestoredHomeBooksWhatIsLost(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Change: func(c *node.Config) { c.Topology.Pins = region.Pins{"gdpr:": "eu"} }})
+	w := regiontest.New(t, regiontest.Options{Pins: region.Pins{"gdpr:": "eu"}})
 	add := func(want string) string {
 		if a := w.Do(t, "eu", "POST", "/counter/gdpr:a/incr", ""); a.Status != 200 || a.Field("value") != want {
 			return a.Body

@@ -11,7 +11,6 @@ import (
 
 	"github.com/pangea-db/pangea/chaos/links"
 	"github.com/pangea-db/pangea/internal/testkit/regiontest"
-	"github.com/pangea-db/pangea/node"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -188,7 +187,7 @@ func TestStock_IsFrozenAfterALoss(t *testing.T) {
 // All pieces of a pinned stock stay at its home, and so does its key (I11).
 func TestStock_OfAPinnedKey(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: func(c *node.Config) { c.Topology.Pins = region.Pins{"gdpr:": "us"} }})
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Pins: region.Pins{"gdpr:": "us"}})
 	openShop(t, w, 1)
 	const key = "/stock/gdpr:" + mark
 	regiontest.Eventually(t, regiontest.Patience, func() string {

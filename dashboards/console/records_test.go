@@ -11,7 +11,6 @@ import (
 	"github.com/pangea-db/pangea/chaos/links"
 	"github.com/pangea-db/pangea/dashboards/console"
 	"github.com/pangea-db/pangea/internal/testkit/regiontest"
-	"github.com/pangea-db/pangea/node"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -34,7 +33,7 @@ func replied(t *testing.T, r console.Reply, status int, text string) {
 
 func TestRecords_AreShownAsEachRegionHasThem(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: func(c *node.Config) { c.Topology.Pins = region.Pins{"eu/": "eu", "us/": "us"} }})
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Pins: region.Pins{"eu/": "eu", "us/": "us"}})
 	c, err := console.New(console.Config{Region: "us", Listener: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}}, w.Topology)
 	if err != nil {
 		t.Fatal(err)

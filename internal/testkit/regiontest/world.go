@@ -14,6 +14,7 @@ import (
 	"github.com/pangea-db/pangea/internal/testkit/porttest"
 	"github.com/pangea-db/pangea/local/postgres"
 	"github.com/pangea-db/pangea/node"
+	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/topology"
 )
 
@@ -22,7 +23,8 @@ type Options struct {
 	Regions     []string           // default us, eu and ap
 	RTT         time.Duration      // between any two, default 20 ms
 	RelayAfter  time.Duration      // silence after which a log is read from another holder, default never
-	Change      func(*node.Config) // adjusts a region's configuration before it starts
+	Pins        region.Pins        // of topology.yaml
+	Change      func(*node.Config) // adjusts a region's configuration before it starts; running regions share its Topology
 	Cold        bool               // the test starts the regions
 	OwnPostgres string             // region whose database is in a cluster of its own, which the test may stop
 	OwnDisk     string             // directory of that cluster, default the system's temporary one
@@ -88,6 +90,7 @@ func (w *World) layout(t testing.TB) *topology.Topology {
 	t.Helper()
 	topo := porttest.Topology(t, w.opts.RTT, w.opts.Regions...)
 	topo.Relay = topology.Relay{Enabled: w.opts.RelayAfter > 0, After: w.opts.RelayAfter}
+	topo.Pins = w.opts.Pins
 	name := w.opts.Clustered
 	if name == "" {
 		return topo
