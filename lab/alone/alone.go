@@ -59,8 +59,12 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	if err := l.In(ctx, l.Base(), func(w *experiment.World) error { return recordTapes(ctx, w, steps) }); err != nil {
 		return fmt.Errorf("record the logs of the peers: %w", err)
 	}
+	l.AllProcessors() // with one, the region's garbage collector delays its writer
 	var trouble string
 	err := l.In(ctx, l.Base(), func(w *experiment.World) error {
+		if err := recycleWAL(ctx, w, steps); err != nil {
+			return err
+		}
 		return withPlayers(ctx, w, func(ctx context.Context, players []*player) error {
 			for _, s := range steps {
 				if err := s.measure(ctx, w, players); err != nil {

@@ -41,8 +41,8 @@ func record(world *topology.Topology, steps []*step, trouble string) *report.Rec
 		Title: "A region with a machine of its own",
 		About: fmt.Sprintf("%s runs with its database and its router. The logs of its peers, recorded before, are played to it. "+
 			"Each of the %d regions takes an equal share of the world's writes, of all classes but handles, texts and stock; the clients of %[1]s send "+
-			"as many reads as writes. Each step lasts %[3]v, and times count from when an operation was due. The database is new: no checkpoint "+
-			"and no trimming of logs falls into a short run. Clients, players and links share the machine. "+
+			"as many reads as writes. Each step lasts %[3]v, and times count from when an operation was due. The database begins empty, with recycled "+
+			"WAL segments; logs are not trimmed before retention.log_age. Clients, players and links share the machine. "+
 			"The region and its clients had scheduling priority: %[4]s.",
 			name, len(world.Regions), steps[0].Duration, report.Yes(!slices.ContainsFunc(steps, func(s *step) bool { return !s.Priority }))),
 		Tables:  []report.Table{latencies(cases), work(cases), costs(name, cases)},

@@ -77,6 +77,9 @@ func (l *Lab) shorten(values map[string]string) error {
 // SmallDisks gives the databases of fresh worlds disks that can be filled, where the system permits that.
 func (l *Lab) SmallDisks() { l.stack.SmallDisks = true }
 
+// AllProcessors lets the programs of fresh worlds use all processors.
+func (l *Lab) AllProcessors() { l.stack.AllProcessors = true }
+
 // Base is the world of topology.yaml.
 func (l *Lab) Base() *topology.Topology { return l.stack.Topology() }
 

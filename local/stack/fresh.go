@@ -38,7 +38,7 @@ func (s *Stack) Fresh(ctx context.Context, world *topology.Topology, report Repo
 	if err != nil {
 		return nil, err
 	}
-	if fresh.Template = s.Template; s.SmallDisks {
+	if fresh.Template, fresh.AllProcessors = s.Template, s.AllProcessors; s.SmallDisks {
 		err = fresh.mountDisks(ctx)
 	}
 	if err == nil {

@@ -139,7 +139,7 @@ func (s *Stack) regionPart(r topology.Region) part {
 			if r.External() { // topology.yaml says where it is, and its password stays out of the list of processes
 				cmd, err := s.regionProgram(ctx, r.Name, args...)
 				if err == nil {
-					cmd.Env = shared(os.Environ())
+					cmd.Env = s.shared(os.Environ())
 				}
 				return cmd, err
 			}

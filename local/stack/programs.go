@@ -82,13 +82,16 @@ func (s *Stack) Program(_ context.Context, name string, args ...string) (*exec.C
 		return nil, fmt.Errorf("there is no %s: `pangea up` makes it", filepath.Join(".pangea", "bin", name))
 	}
 	cmd := exec.Command(program, args...)
-	cmd.Dir, cmd.Env = s.root, shared(postgres.Environment())
+	cmd.Dir, cmd.Env = s.root, s.shared(postgres.Environment())
 	return cmd, nil
 }
 
 // shared adds settings to env for programs that share a machine with nine others: fewer threads,
 // and fewer garbage collections of small heaps. What env sets already stands.
-func shared(env []string) []string {
-	defaults := []string{"GOGC=300", fmt.Sprint("GOMAXPROCS=", max(1, runtime.NumCPU()/2))}
+func (s *Stack) shared(env []string) []string {
+	defaults := []string{"GOGC=300"}
+	if !s.AllProcessors {
+		defaults = append(defaults, fmt.Sprint("GOMAXPROCS=", max(1, runtime.NumCPU()/2)))
+	}
 	return append(defaults, env...) // of two values the later counts
 }

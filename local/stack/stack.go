@@ -29,6 +29,8 @@ type Stack struct {
 	// SmallDisks gives each of them a disk of its own, which Fill may fill.
 	Template   string
 	SmallDisks bool
+	// AllProcessors lets each program use all processors, as on a machine of its own, instead of half of them.
+	AllProcessors bool
 
 	installing sync.Mutex // one search for Postgres at a time: it may install it
 }
@@ -62,7 +64,7 @@ func (s *Stack) again() (*Stack, error) {
 	if bytes.Equal(now.file, s.file) {
 		return s, nil
 	}
-	now.Template, now.SmallDisks = s.Template, s.SmallDisks
+	now.Template, now.SmallDisks, now.AllProcessors = s.Template, s.SmallDisks, s.AllProcessors
 	return now, nil
 }
 

@@ -1,0 +1,38 @@
+package alone
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/pangea-db/pangea/lab/experiment"
+)
+
+// A segment of the WAL holds about writesPerSegment writes. Postgres keeps about maxSegments, by max_wal_size.
+const writesPerSegment, maxSegments = 10_000, 120
+
+// recycleWAL gives the region's database the spare WAL segments of one that has run for half an hour. Until its first checkpoint
+// has ended, a database creates each segment within a commit, which then takes 15 to 20 ms.
+func recycleWAL(ctx context.Context, w *experiment.World, steps []*step) error {
+	db, err := w.Databases.Database(measured(w.Topology).Name)
+	if err != nil {
+		return err
+	}
+	defer db.Close()
+	writes := 0.0
+	for _, s := range steps {
+		writes += s.Rate * s.Duration.Seconds()
+	}
+	segments := min(maxSegments, 1+int(writes/writesPerSegment))
+	w.Say("preparing %d segments of WAL", segments)
+	for _, statement := range slices.Concat(
+		[]string{"alter system set min_wal_size = '2GB'", "select pg_reload_conf()"},
+		slices.Repeat([]string{"select pg_logical_emit_message(false, '', ''), pg_switch_wal()"}, segments),
+		[]string{"checkpoint"},
+	) {
+		if _, err := db.ExecContext(ctx, statement); err != nil {
+			return fmt.Errorf("prepare the WAL: %w", err)
+		}
+	}
+	return nil
+}
