@@ -201,3 +201,19 @@ func TestStock_OfAPinnedKey(t *testing.T) {
 	w.WaitConverged(t)
 	wantMarks(t, w, "us")
 }
+
+// A freeze deletes the region's vote. It has to learn it again at once: after the loss of a peer it no longer can.
+func TestStock_AFrozenRegionVotesAgain(t *testing.T) {
+	t.Parallel()
+	w := regiontest.New(t, regiontest.Options{})
+	claimOnceDecided(t, w, "ap", "/handle/"+handleOf(w, "ap", 0), "ada")
+	w.OK(t, "ap", "POST", "/freeze", "")
+	regiontest.Eventually(t, regiontest.Patience, func() string {
+		if w.Number(t, "ap", "select count(*) from vote") == 0 {
+			return "ap has no vote"
+		}
+		return ""
+	})
+	w.Stop(t, "us")
+	claimOnceDecided(t, w, "ap", "/handle/"+handleOf(w, "us", 0), "ada")
+}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
 )
 
 // Advance records what the writer has committed.
@@ -19,7 +20,7 @@ func (t *Tracker) Advance(l *Local) {
 		t.agreement.behind = true // a database of the first release has no world, and counts as one of this world
 	}
 	t.urgent = t.urgent || !l.Quiet && (t.local == nil || progressed(t.local, l))
-	lacks := t.local != nil && !(l.Applied.Covers(t.local.Applied) && l.Stored.Covers(t.local.Stored))
+	lacks := t.local != nil && hasLost(t.local, l)
 	if lacks || t.local == nil || t.fresh.failure != "" || t.local.Origin != l.Origin || t.local.Proven != l.Proven || t.local.Full != l.Full {
 		defer t.stir()
 	}
@@ -30,6 +31,12 @@ func (t *Tracker) Advance(l *Local) {
 	if lacks {
 		t.replaced++
 	}
+}
+
+// hasLost reports whether the database lacks something that it had: entries, or the vote, which is deleted from an older copy.
+func hasLost(was, is *Local) bool {
+	older := is.Doubt == region.Older && (was.Doubt != region.Older || was.Origin != is.Origin)
+	return older || !is.Applied.Covers(was.Applied) || !is.Stored.Covers(was.Stored)
 }
 
 // compare handles a change of the database. If it has less than before, or may have, the region

@@ -36,7 +36,7 @@ func (w *World) shelf(key string) *shelf {
 func (w *World) stock(words []string) {
 	at, what := words[0], words[1]
 	if what == "freeze" {
-		w.mayFreeze, w.machine(at).frozen = true, true
+		w.mayFreeze, w.machine(at).frozen = true, time.Now()
 		w.record.running.Go(func() { w.call(at, request.Request{Method: "POST", Path: "/freeze"}) })
 		return
 	}
