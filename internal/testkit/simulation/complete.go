@@ -3,6 +3,7 @@ package simulation
 import (
 	"context"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
@@ -51,9 +52,27 @@ func (w *World) complete() error {
 func (w *World) uncovered(c region.Completeness, kept crdt.Vector) (next region.Position, at time.Time, found bool) {
 	for log, last := range kept {
 		next = region.Position{Origin: log, Seq: c.Applied[log] + 1}
-		if at = w.stamped[next]; next.Seq <= last && at.Add(2*w.skewed).Before(c.Until[log.Region]) {
+		if at = w.stamped[next]; next.Seq <= last && !w.wasLost(next) && at.Add(2*w.skewed).Before(c.Until[log.Region]) {
 			return next, at, true
 		}
 	}
 	return next, at, false
+}
+
+// revive notes the entries of a backup that no database has any more.
+func (w *World) revive(backup crdt.Vector) {
+	known := crdt.Vector{}
+	for _, m := range w.machines {
+		known.Join(m.database.now().stored())
+	}
+	for log, seq := range backup {
+		if seq > known[log] {
+			w.revived = append(w.revived, region.Position{Origin: log, Seq: known[log]})
+		}
+	}
+}
+
+// wasLost reports whether only a backup had an entry at some time.
+func (w *World) wasLost(entry region.Position) bool {
+	return slices.ContainsFunc(w.revived, func(end region.Position) bool { return end.Origin == entry.Origin && end.Seq < entry.Seq })
 }
