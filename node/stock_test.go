@@ -206,7 +206,7 @@ func TestStock_OfAPinnedKey(t *testing.T) {
 func TestStock_AFrozenRegionVotesAgain(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{})
-	claimOnceDecided(t, w, "ap", "/handle/"+handleOf(w, "ap", 0), "ada")
+	waitAgreed(t, w, w.Topology.Handles)
 	w.OK(t, "ap", "POST", "/freeze", "")
 	regiontest.Eventually(t, regiontest.Patience, func() string {
 		if w.Number(t, "ap", "select count(*) from vote") == 0 {
