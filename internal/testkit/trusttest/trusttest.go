@@ -1,4 +1,3 @@
-// Package trusttest makes the credentials of a world, and clients that show some of them.
 package trusttest
 
 import (

@@ -1,0 +1,2 @@
+// Package cert keeps the certificates in the directory of a world with TLS: it lists, issues, renews and revokes them.
+package cert
