@@ -6,11 +6,9 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"runtime"
 	"time"
 
 	"github.com/pangea-db/pangea/gen/measure"
-	"github.com/pangea-db/pangea/internal/build"
 )
 
 // Result is everything a run leaves behind, and the content of its file.
@@ -23,19 +21,6 @@ type Result struct {
 	Report  *measure.Report `json:"report"`
 	Lag     *Lag            `json:"lag"`
 	Tally   *measure.Tally  `json:"tally"`
-}
-
-// Machine is what a figure must be read with.
-type Machine struct {
-	Cores    int    `json:"cores"`
-	Platform string `json:"platform"`
-	Go       string `json:"go"`
-	Commit   string `json:"commit,omitempty"` // of this program, "+" if the tree was changed
-}
-
-// ThisMachine is the one that this program runs on.
-func ThisMachine() Machine {
-	return Machine{Cores: runtime.NumCPU(), Platform: runtime.GOOS + "/" + runtime.GOARCH, Go: runtime.Version(), Commit: build.Commit()}
 }
 
 // Print writes the result for a person.

@@ -46,9 +46,9 @@ func (r *Report) print(out io.Writer) {
 Visible: from the acknowledgement at the origin until another region shows it. Message: over the same link's proxy.
 The generator %s.
 %g operations/s, %d%% reads, %s, %d keys, %s; seed %d; %s
-%s at %s; %d cores, %s, %s
+%s at %s; %s, %s
 `, r.Duration, priority, r.Rate, r.Reads, r.Mix, r.Keys, map[bool]string{true: "with TLS", false: "without TLS"}[r.Secure], r.Seed, r.Command, cmp.Or(r.Machine.Commit, "unknown commit"), r.Started.UTC().Format(time.RFC3339),
-		r.Machine.Cores, r.Machine.Platform, r.Machine.Go)
+		r.Machine.Hardware(), r.Machine.Go)
 }
 
 // cell is what the runs of one way yielded.

@@ -37,7 +37,7 @@ func index(records []*Record) []byte {
 			grouped(r.Writes),
 			r.Score(),
 			r.Commit(),
-			r.machine(),
+			r.Machine.Hardware(),
 			"`"+r.Command+"`, seed "+fmt.Sprint(r.Seed),
 		)
 	}
@@ -66,8 +66,4 @@ func (r *Record) Commit() string {
 		return commit[:digits] + "+"
 	}
 	return commit[:digits]
-}
-
-func (r *Record) machine() string {
-	return fmt.Sprintf("%d cores, %s", r.Machine.Cores, r.Machine.Platform)
 }

@@ -61,7 +61,7 @@ func (r *Record) made() []string {
 	return []string{
 		fmt.Sprintf("seed %d, commit %s", r.Seed, r.Machine.Commit),
 		fmt.Sprintf("started %s, took %v", r.Started.UTC().Format(time.RFC3339), r.Elapsed.Round(time.Second)),
-		r.machine() + ", " + r.Machine.Go,
+		r.Machine.Hardware() + ", " + r.Machine.Go,
 		fmt.Sprintf("round trips %s, jitter ±%v", strings.Join(distances, ", "), r.Network.Jitter),
 		fmt.Sprintf("%s writes acknowledged", grouped(r.Writes)),
 	}
