@@ -23,6 +23,7 @@ func (w *Writer) commit(ctx context.Context, c *store.Commit, merged ...*region.
 	w.hasRoom()
 	w.metrics.book(c.Account)
 	w.edited.add(c.Rows)
+	w.noteLaterTills(c.Rows)
 	w.readApplied()
 	if c.Entry != nil {
 		merged = append(merged, c.Entry)

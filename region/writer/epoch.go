@@ -148,7 +148,9 @@ type finding struct {
 func (w *Writer) Contradict(own crdt.Origin, epoch uint32, why string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.found = finding{own, epoch, why}
+	if w.found.own != own || w.found.epoch <= epoch {
+		w.found = finding{own, epoch, why}
+	}
 }
 
 // contradiction says how a peer's claim contradicts the database; "" if it does not.

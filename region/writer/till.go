@@ -2,9 +2,11 @@ package writer
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/store"
 )
 
@@ -26,6 +28,19 @@ func (w *Writer) setSure(ctx context.Context, sure bool) error {
 		return nil
 	}
 	return err
+}
+
+// noteLaterTills ends the log if a stock has a gift to a till of this region that a later log has opened. The database of that log
+// was lost before any peer heard of it. Until the region has a higher epoch, peers take that till for a new one, and do not release it.
+func (w *Writer) noteLaterTills(rows *state.Rows) {
+	own := w.session.Head().Origin
+	for _, cell := range rows.Stock {
+		for line := range cell.Now {
+			if till := line.Other; till.Region == own.Region && till.Epoch > own.Epoch {
+				w.Contradict(own, till.Epoch, fmt.Sprintf("stock was given to epoch %d of this region, the database has %d", till.Epoch, own.Epoch))
+			}
+		}
+	}
 }
 
 // warnOfFrozen logs that the region has given up a till.
