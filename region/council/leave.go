@@ -62,9 +62,9 @@ func (v *view) awaitsRemoved(world region.World, votes bool) bool {
 	if someGone := slices.ContainsFunc(v.World.Voters(), gone); !someGone || !votes {
 		return someGone
 	}
-	forgot := func(name string) bool {
+	forgot := func(name string) bool { // an able region withholds its vote only while it saves it
 		p := v.Peers[name]
-		return name != v.self && v.present(name) && p.Vote == nil && !p.Withheld
+		return name != v.self && v.present(name) && p.Vote == nil && !(p.Withheld && p.Able)
 	}
 	a := v.vote.Assignment
 	return a.Leads() && !a.Enough(func(name string) bool { return !gone(name) && !forgot(name) })
