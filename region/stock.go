@@ -50,6 +50,12 @@ func (t Tills) Frozen(till crdt.Origin) bool {
 	return till != t.Own && !slices.ContainsFunc(t.Peers, func(p PeerTill) bool { return p.Name == till || p.Name.Region == till.Region && p.Log < till.Epoch })
 }
 
+// Reported reports whether a till is the present one of a peer, by its last report. Only such a till gets gifts: no peer would keep
+// a lost region from using the name of another one again, and from selling its pieces a second time.
+func (t Tills) Reported(till crdt.Origin) bool {
+	return slices.ContainsFunc(t.Peers, func(p PeerTill) bool { return p.Name == till })
+}
+
 // Level sums up the pieces of each till.
 func (t Tills) Level(pieces map[crdt.Origin]int64) Level {
 	l := Level{Here: pieces[t.Own]}

@@ -127,7 +127,7 @@ func (w *Writer) examine(ctx context.Context, claims []position.Claim) (err erro
 	w.mu.Lock()
 	found := w.found
 	w.mu.Unlock()
-	if found.own == head.Origin {
+	if found.own == head.Origin || found.epoch > head.Origin.Epoch {
 		p.contradict(found.epoch, found.why)
 	}
 	for i := 0; i < len(claims) && p.evidence == "" && err == nil; i++ {

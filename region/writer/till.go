@@ -30,13 +30,13 @@ func (w *Writer) setSure(ctx context.Context, sure bool) error {
 	return err
 }
 
-// noteLaterTills ends the log if a stock has a gift to a till of this region that a later log has opened. The database of that log
-// was lost before any peer heard of it. Until the region has a higher epoch, peers take that till for a new one, and do not release it.
+// noteLaterTills ends the log if a stock has pieces in a till of this region that a later log has opened. That log was lost, and
+// no peer remembers it. Until the region has a higher epoch, peers take that till for a new one, and do not release it.
 func (w *Writer) noteLaterTills(rows *state.Rows) {
 	own := w.session.Head().Origin
 	for _, cell := range rows.Stock {
-		for line := range cell.Now {
-			if till := line.Other; till.Region == own.Region && till.Epoch > own.Epoch {
+		for till := range cell.Now.Pieces() {
+			if till.Region == own.Region && till.Epoch > own.Epoch {
 				w.Contradict(own, till.Epoch, fmt.Sprintf("stock was given to epoch %d of this region, the database has %d", till.Epoch, own.Epoch))
 			}
 		}
