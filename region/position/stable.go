@@ -31,9 +31,9 @@ func (s *stability) observe(r region.Report, madeAfter, until time.Time) {
 
 // conclusive reports whether the claims of all peers together exclude that something unknown arrives: of each log, what
 // any region stores is applied here, or its own region has said that it will come. A region whose database was lost, or
-// put back from a copy, may say less than others store, and a peer that was never heard may store anything.
+// put back from a copy, may say less than others store.
 func (v View) conclusive() bool {
-	if !v.united(v.peers) || v.salvaging() || slices.ContainsFunc(v.peers, func(p *peer) bool { return p.lastSeen.IsZero() }) {
+	if !v.acquainted() || !v.united(v.peers) || v.salvaging() {
 		return false
 	}
 	coming := v.local.Applied.Clone()
