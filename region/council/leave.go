@@ -26,6 +26,7 @@ const leavePatience = 30 * time.Second
 // its voters are left for that, or a new generation lets it decide anyway.
 func (c *Council) Leave(ctx context.Context, world region.World) {
 	begun := time.Now()
+	hopeful := begun // when an agreement was last possible
 	c.resignUntil(ctx, func() bool {
 		c.mu.Lock()
 		votes, vote, needed := c.votes, c.vote, c.needed()
@@ -33,7 +34,9 @@ func (c *Council) Leave(ctx context.Context, world region.World) {
 		v := &view{vote: vote}
 		sealed := c.look(v).Sealed()
 		waited := time.Since(begun)
-		if waited >= leavePatience && v.awaitsRemoved(world, votes) {
+		if !v.awaitsRemoved(world, votes) {
+			hopeful = time.Now()
+		} else if time.Since(hopeful) >= leavePatience {
 			return true
 		}
 		if !votes { // it does not know what it has agreed to, unless that is nothing
@@ -62,10 +65,7 @@ func (v *view) awaitsRemoved(world region.World, votes bool) bool {
 	if someGone := slices.ContainsFunc(v.World.Voters(), gone); !someGone || !votes {
 		return someGone
 	}
-	forgot := func(name string) bool { // an able region withholds its vote only while it saves it
-		p := v.Peers[name]
-		return name != v.self && v.present(name) && p.Vote == nil && !(p.Withheld && p.Able)
-	}
+	forgot := func(name string) bool { return name != v.self && v.present(name) && v.Peers[name].Vote == nil }
 	a := v.vote.Assignment
 	return a.Leads() && !a.Enough(func(name string) bool { return !gone(name) && !forgot(name) })
 }
