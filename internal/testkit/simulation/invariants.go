@@ -14,14 +14,16 @@ func (w *World) name(e *region.Entry) {
 	at := region.Position{Origin: e.Origin, Seq: e.Seq}
 	was, used := w.names[at]
 	w.names[at] = e.Checksum
-	if t := w.machines[e.Origin.Region].topology; t != nil && len(t.Regions) == 1 {
+	t := w.machines[e.Origin.Region].topology
+	solo := t != nil && len(t.Regions) == 1 // it has nobody to ask
+	if solo {
 		w.solo[e.Origin] = e.Seq
 	}
 	if !used || was == e.Checksum {
 		return
 	}
 	for _, m := range w.machines {
-		if known := m.database.entry(at); known != nil && known.Checksum == was && !w.givenUp(m.name) && w.broken == nil {
+		if known := m.database.entry(at); known != nil && known.Checksum == was && !solo && !w.givenUp(m.name) && w.broken == nil {
 			w.broken = broken("I14", "%s has written two entries %d of %s, and %s stores the first one", e.Origin.Region, e.Seq, e.Origin, m.name)
 		}
 	}
