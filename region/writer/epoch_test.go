@@ -275,7 +275,7 @@ func TestEpoch_EndsWhenItsNameIsFoundTaken(t *testing.T) {
 	}
 	r.writer.Contradict(us, 7, "it is planted")
 	goesOn(8)
-	r.writer.Contradict(us, 9, "it is planted")
+	r.writer.Contradict(us, 8, "it is about a log that has ended")
 	regiontest.Throughout(t, 2*time.Second, func() string {
 		if l := r.tracker.Local(); l.Origin.Epoch != 8 {
 			return "the log is " + l.Origin.String()
@@ -285,6 +285,8 @@ func TestEpoch_EndsWhenItsNameIsFoundTaken(t *testing.T) {
 	if l := r.tracker.Local(); l.Stored[us] != 1 || l.Doubt != region.Older {
 		t.Errorf("the former log is at %d, the doubt is %d", l.Stored[us], l.Doubt)
 	}
+	r.writer.Contradict(us, 9, "it knows a later epoch than the present one")
+	goesOn(10)
 }
 
 // What speaks against the database is not forgotten with the process, until all that peers
