@@ -27,7 +27,7 @@ func (w *World) name(e *region.Entry) {
 			w.broken = broken("I14", "%s has written two entries %d of %s, and %s stores the first one", e.Origin.Region, e.Seq, e.Origin, m.name)
 		}
 	}
-	if slices.ContainsFunc(w.destroyed[e.Origin], func(p *process) bool { return p.machine.runs == p }) && w.broken == nil {
+	if slices.ContainsFunc(w.destroyed[e.Origin], func(p *process) bool { return p.machine.runs == p }) && !solo && w.broken == nil {
 		w.broken = broken("I14", "%s was lost, and has given a name again that peers had heard of: entry %d of %s", e.Origin.Region, e.Seq, e.Origin)
 	}
 	clear(w.shown) // vectors of before mean something else
