@@ -132,8 +132,9 @@ func (c *call) unexpected(err error) *problem {
 	}
 }
 
-// fail answers with a problem.
+// fail answers with a problem, also in place of a stream that has not begun.
 func (c *call) fail(err error) {
+	c.streams = false
 	p := c.asProblem(err)
 	c.problem = p.name
 	c.api.metrics.problems.WithLabelValues(p.name).Inc()

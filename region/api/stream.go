@@ -54,8 +54,10 @@ func (s *stream) SupportsBodyWriteTo() bool { return true }
 
 func (s *stream) Read([]byte) (int, error) { return 0, errors.ErrUnsupported }
 
-// Close implements io.Closer. The server calls it when the body was sent, or cannot be.
+// Close implements io.Closer. The server calls it when the body was sent, or cannot be, and when a problem takes its place.
 func (s *stream) Close() error {
-	s.end(s.panicked)
+	if s.streams {
+		s.end(s.panicked)
+	}
 	return nil
 }
