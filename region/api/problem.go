@@ -134,7 +134,11 @@ func (c *call) unexpected(err error) *problem {
 
 // fail answers with a problem, also in place of a stream that has not begun.
 func (c *call) fail(err error) {
-	c.streams = false
+	if c.streams {
+		c.streams = false
+		c.req.Response.Header.Del("X-Accel-Buffering")
+		c.req.Response.Header.Del("X-Pinned-To")
+	}
 	p := c.asProblem(err)
 	c.problem = p.name
 	c.api.metrics.problems.WithLabelValues(p.name).Inc()
