@@ -77,7 +77,8 @@ func (w *Writer) identify(ctx context.Context, mustWrite bool) error {
 			return err
 		}
 	}
-	confirmed := p.evidence == "" && all && !slices.ContainsFunc(claims, func(c position.Claim) bool { return c.Older })
+	returned := w.returned()
+	confirmed := p.evidence == "" && all && !returned && !slices.ContainsFunc(claims, func(c position.Claim) bool { return c.Older })
 	if err := w.setSure(ctx, p.evidence == "" && view.WhyLeaving() == "" && (w.session.Till().Sure || confirmed)); err != nil {
 		return err
 	}
@@ -89,6 +90,8 @@ func (w *Writer) identify(ctx context.Context, mustWrite bool) error {
 	case !settled:
 	case p.evidence != "" && !mustWrite: // a write was made without knowing the evidence: the next tick ends the log
 		return w.beginEpoch(ctx, claims, all, false, p.evidence)
+	case p.evidence == "" && returned:
+		return w.beginEpoch(ctx, claims, all, !view.Met(), "the region has left the world, and was added again")
 	case p.evidence == "" && mustWrite:
 		if !slices.ContainsFunc(claims, func(c position.Claim) bool { return c.Answers }) {
 			p.doubt = max(p.doubt, region.Unheard)

@@ -80,7 +80,7 @@ func (w *Writer) joinInto(ctx context.Context, ours Snapshot, theirs *snapshot.R
 		state.Side{Vector: theirs.Header.Vector(), Rows: w.shared(theirs.Rows()), Format: theirs.Header.Applied()},
 		joinRows, func(rows *state.Rows, account *state.Account) error {
 			account.Unlist(&w.erasing)
-			w.noteLaterTills(rows)
+			w.noteLostTills(rows)
 			return tx.Rows(ctx, rows, account)
 		})
 	if err != nil {

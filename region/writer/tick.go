@@ -25,12 +25,13 @@ func (w *Writer) tick(ctx context.Context, now time.Time) error {
 	if err := w.identify(ctx, false); err != nil {
 		return err
 	}
+	w.noteOffer()
 	if w.proof.doubt != region.NoDoubt && w.proof.proven && w.tracker.Look().HasOwnWrites() {
 		if err := w.setDoubt(ctx, region.NoDoubt); err != nil {
 			return err
 		}
 	}
-	if world := w.tracker.Look().SettledWorld(); world.Digest != "" && world.Digest != w.session.World().Digest {
+	if world := w.tracker.Look().SettledWorld(); world.Digest != "" && world.Digest != w.session.World().Digest && !w.returned() {
 		if err := w.session.SetWorld(ctx, world); err != nil {
 			return err
 		}

@@ -3,6 +3,7 @@ package writer
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
@@ -30,17 +31,34 @@ func (w *Writer) setSure(ctx context.Context, sure bool) error {
 	return err
 }
 
-// noteLaterTills ends the log if a stock has pieces in a till of this region that a later log has opened. That log was lost, and
-// no peer remembers it. Until the region has a higher epoch, peers take that till for a new one, and do not release it.
-func (w *Writer) noteLaterTills(rows *state.Rows) {
-	own := w.session.Head().Origin
+// noteOffer records that the region serves with its present till: from then on it may get pieces.
+func (w *Writer) noteOffer() {
+	if till := w.session.Till().Name; till != w.offered {
+		if ready, _ := w.tracker.Ready(); ready {
+			w.offered = till
+		}
+	}
+}
+
+// noteLostTills ends the log if a stock has pieces in a till that a lost database of this region has opened, and that no peer remembers.
+// If the present till has the same name, it would sell them again. If it has an earlier one, peers would never release them.
+func (w *Writer) noteLostTills(rows *state.Rows) {
+	w.noteOffer()
+	own, present := w.session.Head().Origin, w.session.Till().Name
 	for _, cell := range rows.Stock {
 		for till := range cell.Now.Pieces() {
-			if till.Region == own.Region && till.Epoch > own.Epoch {
-				w.Contradict(own, till.Epoch, fmt.Sprintf("stock was given to epoch %d of this region, the database has %d", till.Epoch, own.Epoch))
+			if till.Region == own.Region && till.Epoch > own.Epoch || till == present && till != w.offered {
+				w.Contradict(own, till.Epoch, fmt.Sprintf("stock was given to the till %s before this database opened one", till))
+				w.proof.proven = false
 			}
 		}
 	}
+}
+
+// returned reports whether the region has left the world and was added again, and still has its till. Its pieces may have been released.
+func (w *Writer) returned() bool {
+	recorded := w.session.World().Regions
+	return !w.session.Till().Sure && len(recorded) > 0 && !slices.Contains(recorded, w.cfg.Region) && w.tracker.Look().WhyLeaving() == ""
 }
 
 // warnOfFrozen logs that the region has given up a till.

@@ -41,6 +41,7 @@ type Writer struct {
 	// The rest belongs to Run's goroutine.
 	session    Session
 	proof      proof
+	offered    crdt.Origin               // the till that may have got pieces while this database had it
 	applied    crdt.Vector               // the own log included; shared, so it is replaced and never changed
 	causes     map[string]position.Cause // as in position.Local
 	awaited    region.Position           // as in position.Local
@@ -131,6 +132,9 @@ func (w *Writer) serve(ctx context.Context, again bool) error {
 		return err
 	}
 	w.session, w.causes = session, nil
+	if till := session.Till(); till.Sure {
+		w.offered = till.Name
+	}
 	if err := w.load(ctx); err != nil {
 		return err
 	}

@@ -32,7 +32,7 @@ func (w *World) shelf(key string) *shelf {
 	return w.shelves[key]
 }
 
-// stock has a region add or take pieces, or take them in a batch with a name. It may also drop what is frozen, or freeze all that it has.
+// stock has a region add or take pieces, or take them in a batch with a name. It may also release what is frozen, or freeze all that it has.
 func (w *World) stock(words []string) {
 	at, what := words[0], words[1]
 	if what == "freeze" {
@@ -51,9 +51,23 @@ func (w *World) stock(words []string) {
 		ask = request.Request{Method: "POST", Path: "/batch?atomic=true", Body: fmt.Appendf(nil,
 			`{"op":"stock.take","key":%q,"by":%d}`+"\n"+`{"op":"handle.put","key":"order:%s:%d","claimant":"x"}`, key, n, key, w.now())}
 	case "drop":
-		ask, n = stockWrite("/release/"+key, 0), 0
+		whole := len(w.lost)+len(w.given) == 0 && w.restored.IsZero()
+		w.record.running.Go(func() { w.thaw(at, key, whole) })
+		return
 	}
 	w.record.running.Go(func() { w.count(count, n, w.call(at, ask)) })
+}
+
+// thaw releases all frozen pieces if no write was lost, and else drops them.
+func (w *World) thaw(at, key string, whole bool) {
+	var l level
+	if whole {
+		ctx, cancel := context.WithTimeout(context.Background(), patience)
+		defer cancel()
+		_, body, _ := request.Read("stock", key).Send(ctx, w.via(at), "http://"+at)
+		_ = json.Unmarshal(body, &l) // without an answer the pieces are dropped
+	}
+	w.call(at, stockWrite("/release/"+key, l.Frozen))
 }
 
 func stockWrite(path string, n int64) request.Request {
