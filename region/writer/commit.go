@@ -23,9 +23,7 @@ func (w *Writer) commit(ctx context.Context, c *store.Commit, merged ...*region.
 	w.hasRoom()
 	w.metrics.book(c.Account)
 	w.edited.add(c.Rows)
-	if c.Entry != nil && len(c.Rows.Stock) > 0 { // the region may have stopped serving since it took the write
-		w.offered = w.session.Till().Name
-	}
+	w.noteOffer(c.Entry)
 	w.noteLostTills(c.Rows)
 	w.readApplied()
 	if c.Entry != nil {

@@ -25,17 +25,14 @@ func (w *Writer) tick(ctx context.Context, now time.Time) error {
 	if err := w.identify(ctx, false); err != nil {
 		return err
 	}
-	w.noteOffer()
+	w.noteOffer(nil)
 	if w.proof.doubt != region.NoDoubt && w.proof.proven && w.tracker.Look().HasOwnWrites() {
 		if err := w.setDoubt(ctx, region.NoDoubt); err != nil {
 			return err
 		}
 	}
-	if world := w.tracker.Look().SettledWorld(); world.Digest != "" && world.Digest != w.session.World().Digest && !w.returned() {
-		if err := w.session.SetWorld(ctx, world); err != nil {
-			return err
-		}
-		w.advance()
+	if err := w.storeWorld(ctx); err != nil {
+		return err
 	}
 	w.more = w.more || len(w.tracker.Local().Waiting) > 0 // dependencies may be permanently lost by now
 	if !w.disk.since.IsZero() && !now.Before(w.probeAt) {

@@ -31,19 +31,21 @@ func (w *Writer) setSure(ctx context.Context, sure bool) error {
 	return err
 }
 
-// noteOffer records that the region serves with its present till: from then on it may get pieces.
-func (w *Writer) noteOffer() {
-	if till := w.session.Till().Name; till != w.offered {
-		if ready, _ := w.tracker.Ready(); ready {
-			w.offered = till
-		}
+// noteOffer records that the region serves with its present till: from then on it may get pieces. written is its own entry, or nil.
+func (w *Writer) noteOffer(written *region.Entry) {
+	till := w.session.Till().Name
+	if till == w.offered {
+		return
+	}
+	ready, _ := w.tracker.Ready()
+	if ready || written != nil && slices.ContainsFunc(written.Events, func(ev region.Event) bool { return ev.Class() == region.Stock }) {
+		w.offered = till
 	}
 }
 
 // noteLostTills ends the log if a stock has pieces in a till that a lost database of this region has opened, and that no peer remembers.
 // If the present till has the same name, it would sell them again. If it has an earlier one, peers would never release them.
 func (w *Writer) noteLostTills(rows *state.Rows) {
-	w.noteOffer()
 	own, present := w.session.Head().Origin, w.session.Till().Name
 	for _, cell := range rows.Stock {
 		for till := range cell.Now.Pieces() {
@@ -53,6 +55,22 @@ func (w *Writer) noteLostTills(rows *state.Rows) {
 			}
 		}
 	}
+}
+
+// storeWorld records the world that the region has settled on. One that goes on without the region ends its till first.
+func (w *Writer) storeWorld(ctx context.Context) error {
+	world := w.tracker.Look().SettledWorld()
+	if world.Digest == "" || world.Digest == w.session.World().Digest || w.returned() {
+		return nil
+	}
+	if err := w.setSure(ctx, w.session.Till().Sure && slices.Contains(world.Regions, w.cfg.Region)); err != nil {
+		return err
+	}
+	if err := w.session.SetWorld(ctx, world); err != nil {
+		return err
+	}
+	w.advance()
+	return nil
 }
 
 // returned reports whether the region has left the world and was added again, and still has its till. Its pieces may have been released.

@@ -42,6 +42,7 @@ type Writer struct {
 	session    Session
 	proof      proof
 	offered    crdt.Origin               // the till that may have got pieces while this database had it
+	opened     bool                      // this process has had a session
 	applied    crdt.Vector               // the own log included; shared, so it is replaced and never changed
 	causes     map[string]position.Cause // as in position.Local
 	awaited    region.Position           // as in position.Local
@@ -131,10 +132,10 @@ func (w *Writer) serve(ctx context.Context, again bool) error {
 	if err != nil {
 		return err
 	}
-	w.session, w.causes = session, nil
-	if till := session.Till(); till.Sure {
+	if till := session.Till(); till.Sure && !w.opened { // a former process may have served with it
 		w.offered = till.Name
 	}
+	w.session, w.causes, w.opened = session, nil, true
 	if err := w.load(ctx); err != nil {
 		return err
 	}
