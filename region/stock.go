@@ -50,8 +50,8 @@ func (t Tills) Frozen(till crdt.Origin) bool {
 	return till != t.Own && !slices.ContainsFunc(t.Peers, func(p PeerTill) bool { return p.Name == till || p.Name.Region == till.Region && p.Log < till.Epoch })
 }
 
-// Reported reports whether a till is the present one of a peer, by its last report. Only such a till gets gifts: no peer would keep
-// a lost region from using the name of another one again, and from selling its pieces a second time.
+// Reported reports whether a till is the present one of a peer, by its last report. Only such a till gets gifts (I18).
+// After a loss, a region could reuse the name of an unreported till, and sell its pieces again.
 func (t Tills) Reported(till crdt.Origin) bool {
 	return slices.ContainsFunc(t.Peers, func(p PeerTill) bool { return p.Name == till })
 }

@@ -68,8 +68,8 @@ func (v View) answered(p, q *peer) bool {
 	return echo.Instance == q.report.Instance && echo.Round >= q.report.Round
 }
 
-// acquainted reports whether every peer was heard, and has heard all others. One that has not may store writes of another that no
-// report shows.
+// acquainted reports whether every peer was heard, and has heard all others. Otherwise a peer may store writes that appear in
+// no report.
 func (v View) acquainted() bool {
 	return !slices.ContainsFunc(v.peers, func(p *peer) bool {
 		return p.lastSeen.IsZero() || slices.ContainsFunc(v.peers, func(q *peer) bool {

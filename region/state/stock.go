@@ -53,7 +53,7 @@ func (p *Plan) moves(w *region.Write, stock crdt.Stock) (crdt.Stock, error) {
 		}
 		return crdt.Stock{{Move: crdt.Taken}: w.By}, nil
 	case region.GiveStock:
-		if !p.Tills.Reported(w.To) || stock.Gifts(own, w.To) > w.Had { // or the last gift has not arrived
+		if !p.Tills.Reported(w.To) || stock.Gifts(own, w.To) > w.Had { // the till is unknown, or the last gift has not arrived
 			return crdt.Stock{}, nil
 		}
 		return crdt.Stock{{Move: crdt.Given, Other: w.To}: gift(w, pieces[own])}, nil

@@ -2,6 +2,7 @@ package writer
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/pangea-db/pangea/region"
@@ -46,5 +47,21 @@ func (w *Writer) tick(ctx context.Context, now time.Time) error {
 		return err
 	}
 	w.tracker.Beat()
+	return nil
+}
+
+// storeWorld records the world that the region has settled on. If that world lacks the region, it first gives up the till (I18).
+func (w *Writer) storeWorld(ctx context.Context) error {
+	world := w.tracker.Look().SettledWorld()
+	if world.Digest == "" || world.Digest == w.session.World().Digest || w.returned() {
+		return nil
+	}
+	if err := w.setSure(ctx, w.session.Till().Sure && slices.Contains(world.Regions, w.cfg.Region)); err != nil {
+		return err
+	}
+	if err := w.session.SetWorld(ctx, world); err != nil {
+		return err
+	}
+	w.advance()
 	return nil
 }

@@ -31,7 +31,8 @@ func (w *Writer) setSure(ctx context.Context, sure bool) error {
 	return err
 }
 
-// noteOffer records that the region serves with its present till: from then on it may get pieces. written is its own entry, or nil.
+// noteOffer records the present till as offered once the region is ready or has written to a stock. Only then can the till get
+// pieces. written is the entry that the region has just committed, or nil.
 func (w *Writer) noteOffer(written *region.Entry) {
 	till := w.session.Till().Name
 	if till == w.offered {
@@ -43,34 +44,18 @@ func (w *Writer) noteOffer(written *region.Entry) {
 	}
 }
 
-// noteLostTills ends the log if a stock has pieces in a till that a lost database of this region has opened, and that no peer remembers.
-// If the present till has the same name, it would sell them again. If it has an earlier one, peers would never release them.
+// noteLostTills ends the log if a stock has pieces in a till of a lost database of this region (I18). If that till has the name of the
+// present one, the region would sell the pieces again. If it has a later epoch, peers would never treat them as frozen.
 func (w *Writer) noteLostTills(rows *state.Rows) {
 	own, present := w.session.Head().Origin, w.session.Till().Name
 	for _, cell := range rows.Stock {
 		for till := range cell.Now.Pieces() {
 			if till.Region == own.Region && till.Epoch > own.Epoch || till == present && till != w.offered {
-				w.Contradict(own, till.Epoch, fmt.Sprintf("stock was given to the till %s before this database opened one", till))
+				w.Contradict(own, till.Epoch, fmt.Sprintf("a stock has pieces in the till %s, which a former database of this region opened", till))
 				w.proof.proven = false
 			}
 		}
 	}
-}
-
-// storeWorld records the world that the region has settled on. One that goes on without the region ends its till first.
-func (w *Writer) storeWorld(ctx context.Context) error {
-	world := w.tracker.Look().SettledWorld()
-	if world.Digest == "" || world.Digest == w.session.World().Digest || w.returned() {
-		return nil
-	}
-	if err := w.setSure(ctx, w.session.Till().Sure && slices.Contains(world.Regions, w.cfg.Region)); err != nil {
-		return err
-	}
-	if err := w.session.SetWorld(ctx, world); err != nil {
-		return err
-	}
-	w.advance()
-	return nil
 }
 
 // returned reports whether the region has left the world and was added again, and still has its till. Its pieces may have been released.

@@ -41,7 +41,7 @@ type Writer struct {
 	// The rest belongs to Run's goroutine.
 	session    Session
 	proof      proof
-	offered    crdt.Origin               // the till that may have got pieces while this database had it
+	offered    crdt.Origin               // the last till with which the region has served
 	opened     bool                      // this process has had a session
 	applied    crdt.Vector               // the own log included; shared, so it is replaced and never changed
 	causes     map[string]position.Cause // as in position.Local
