@@ -63,7 +63,7 @@ func (c *Client) send(ctx context.Context, e *endpoint, r request.Request) (answ
 		read = e.readErasure
 	}
 	answer, err = read(resp, body)
-	e.setAvailable(!errors.Is(err, notReady))
+	e.setAvailable(!errors.Is(err, request.NotReady))
 	return answer, resp.StatusCode, outcomeOf(err), err
 }
 
@@ -75,11 +75,8 @@ func (e *endpoint) unanswered(ctx context.Context, took time.Duration, err error
 	return fmt.Errorf("%s does not answer: %w", e.address, err)
 }
 
-// Answers of regions that do nothing.
-const (
-	notReady    = request.Reason("not-ready")    // yet
-	otherRegion = request.Reason("other-region") // the write names another one
-)
+// otherRegion says that the write names another region, and was not made.
+const otherRegion = request.Reason("other-region")
 
 // outcomeOf interprets an answer as docs/api.md describes. A proxy may answer with an error after a
 // region has written, unless the error is about the request itself, or says that there were too many.

@@ -130,7 +130,7 @@ func (w *watch) accept(f *feed, r request.Request, resp *http.Response) error {
 	if resp.StatusCode != http.StatusOK || !strings.HasPrefix(resp.Header.Get("Content-Type"), "text/event-stream") {
 		body, err := io.ReadAll(io.LimitReader(resp.Body, 64<<10))
 		_, refusal := r.Parse(max(resp.StatusCode, http.StatusMultipleChoices), body)
-		f.from.setAvailable(!errors.Is(refusal, notReady))
+		f.from.setAvailable(!errors.Is(refusal, request.NotReady))
 		return cmp.Or(err, refusal)
 	}
 	f.from.setAvailable(true)

@@ -44,6 +44,9 @@ type Reason string
 
 func (r Reason) Error() string { return string(r) }
 
+// NotReady says that the region does not serve yet.
+const NotReady Reason = "not-ready"
+
 func (p *Problem) Error() string { return fmt.Sprintf("%d %s: %s", p.Status, p.Title, p.Detail) }
 
 // Read reads an answer with its header, which has the region, and the vector also if the body has none.

@@ -7,11 +7,15 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io"
+	"math"
 	"net/http"
 	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"os"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -169,6 +173,31 @@ func TestVerify_WaitsForEqualVectors(t *testing.T) {
 	if report, _, err := run(t, time.Minute, done, late, done); err != nil || report.Vector != "us=3" {
 		t.Errorf("got %q, %v, want us=3 after a while", report.Vector, err)
 	}
+}
+
+func TestVerify_WaitsForARegionThatIsNotReady(t *testing.T) {
+	behind, _ := url.Parse(answers{always("us=3"), nil}.serve(t))
+	var refusals atomic.Int64
+	front := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/digest" && refusals.Add(-1) >= 0 {
+			http.Error(w, `{"status":503,"type":"/problems/not-ready","title":"The region is not ready"}`, http.StatusServiceUnavailable)
+			return
+		}
+		httputil.NewSingleHostReverseProxy(behind).ServeHTTP(w, r)
+	}))
+	defer front.Close()
+	regions := map[string]string{"us": front.URL}
+
+	refusals.Store(2)
+	if report, err := compare(t.Context(), regions, io.Discard); err != nil || report.Vector != "us=3" {
+		t.Errorf("got %q, %v, want us=3 after two refusals", report.Vector, err)
+	}
+
+	refusals.Store(math.MaxInt64)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+	defer cancel()
+	_, err := compare(ctx, regions, io.Discard)
+	wantAll(t, fmt.Sprint(err), "ask us for /digest", "not ready")
 }
 
 func TestVerify_SaysWhoIsBehindAndWhoWrites(t *testing.T) {

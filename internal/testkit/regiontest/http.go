@@ -68,6 +68,14 @@ func (w *World) Try(t testing.TB, name, method, path, body string, header ...str
 func (w *World) OK(t testing.TB, name, method, path, body string, header ...string) Answer {
 	t.Helper()
 	a := w.Do(t, name, method, path, body, header...)
+	if method == http.MethodGet && strings.Contains(a.Body, "An older copy has taken the place") { // a restore was noticed during the read
+		Eventually(t, Patience, func() string {
+			if a = w.Do(t, name, method, path, body, header...); a.Status == http.StatusServiceUnavailable {
+				return a.Body
+			}
+			return ""
+		})
+	}
 	if a.Status/100 != 2 {
 		t.Fatalf("%s %s at %s: %d %s", method, path, name, a.Status, a.Body)
 	}
