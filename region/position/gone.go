@@ -38,7 +38,7 @@ func (v View) gone(name string) bool {
 		return false
 	}
 	others := v.which(v.hears)
-	return (p == nil || len(others) > 0) && !slices.ContainsFunc(others, func(q *peer) bool {
+	return (len(v.peers) == 0 || len(others) > 0) && !slices.ContainsFunc(others, func(q *peer) bool {
 		echo, ever := q.report.Echoes[name]
 		lately := ever && q.report.SentAt.Sub(echo.ReceivedAt) < Silence
 		return !q.report.Ready || lately || p == nil && (ever || !v.agrees(q))
