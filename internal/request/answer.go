@@ -44,7 +44,7 @@ type Reason string
 
 func (r Reason) Error() string { return string(r) }
 
-// NotReady says that the region does not serve yet.
+// NotReady says that the region does not serve at present.
 const NotReady Reason = "not-ready"
 
 func (p *Problem) Error() string { return fmt.Sprintf("%d %s: %s", p.Status, p.Title, p.Detail) }

@@ -13,7 +13,6 @@ import (
 	"sync"
 
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/internal/poll"
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/trust"
@@ -60,23 +59,23 @@ type verifier struct {
 	out     io.Writer
 }
 
-// settledDigests returns the digests of all regions at one vector. It waits for a region that is not ready.
-func (v *verifier) settledDigests(ctx context.Context) (digests []region.Digest, err error) {
-	var refusal error
-	err = poll.Until(ctx, pollEvery, func() (bool, error) {
+// settledDigests are those of all regions at one vector.
+func (v *verifier) settledDigests(ctx context.Context) ([]region.Digest, error) {
+	for {
 		if err := v.settle(ctx); err != nil {
-			return false, err
+			return nil, err
 		}
-		if digests, err = v.digests(ctx, "/digest"); errors.Is(err, request.NotReady) {
-			refusal = err
-			return false, nil
+		digests, err := v.digests(ctx, "/digest")
+		if errors.Is(err, request.NotReady) { // a region noticed a restore while it read
+			continue
 		}
-		return err == nil && moved(digests, digests[0].Vector) < 0, err
-	})
-	if err != nil && refusal != nil && ctx.Err() != nil {
-		return nil, refusal
+		if err != nil {
+			return nil, err
+		}
+		if moved(digests, digests[0].Vector) < 0 {
+			return digests, nil
+		}
 	}
-	return digests, err
 }
 
 // moved is the index of the first digest that is not of the vector, or -1.

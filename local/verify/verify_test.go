@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io"
-	"math"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
@@ -175,7 +174,7 @@ func TestVerify_WaitsForEqualVectors(t *testing.T) {
 	}
 }
 
-func TestVerify_WaitsForARegionThatIsNotReady(t *testing.T) {
+func TestVerify_AsksAgainAfterARestore(t *testing.T) {
 	behind, _ := url.Parse(answers{always("us=3"), nil}.serve(t))
 	var refusals atomic.Int64
 	front := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -186,18 +185,10 @@ func TestVerify_WaitsForARegionThatIsNotReady(t *testing.T) {
 		httputil.NewSingleHostReverseProxy(behind).ServeHTTP(w, r)
 	}))
 	defer front.Close()
-	regions := map[string]string{"us": front.URL}
-
 	refusals.Store(2)
-	if report, err := compare(t.Context(), regions, io.Discard); err != nil || report.Vector != "us=3" {
+	if report, err := compare(t.Context(), map[string]string{"us": front.URL}, io.Discard); err != nil || report.Vector != "us=3" {
 		t.Errorf("got %q, %v, want us=3 after two refusals", report.Vector, err)
 	}
-
-	refusals.Store(math.MaxInt64)
-	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
-	defer cancel()
-	_, err := compare(ctx, regions, io.Discard)
-	wantAll(t, fmt.Sprint(err), "ask us for /digest", "not ready")
 }
 
 func TestVerify_SaysWhoIsBehindAndWhoWrites(t *testing.T) {

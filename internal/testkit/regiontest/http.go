@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/trust"
 )
@@ -68,7 +69,7 @@ func (w *World) Try(t testing.TB, name, method, path, body string, header ...str
 func (w *World) OK(t testing.TB, name, method, path, body string, header ...string) Answer {
 	t.Helper()
 	a := w.Do(t, name, method, path, body, header...)
-	if method == http.MethodGet && strings.Contains(a.Body, "An older copy has taken the place") { // a restore was noticed during the read
+	if _, restored := w.restored.Load(name); restored && method == http.MethodGet && strings.Contains(a.Body, request.NotReady.Error()) { // it may notice the restore during a read
 		Eventually(t, Patience, func() string {
 			if a = w.Do(t, name, method, path, body, header...); a.Status == http.StatusServiceUnavailable {
 				return a.Body

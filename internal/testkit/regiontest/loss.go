@@ -49,6 +49,7 @@ func (w *World) Dump(t testing.TB, name string) {
 // stays as it is.
 func (w *World) Restore(t testing.TB, name string) {
 	t.Helper()
+	w.restored.Store(name, true)
 	w.dropDatabase(t, name, w.Database(name))
 	w.createDatabase(t, name, w.Database(name), w.Database(name)+dumped)
 }

@@ -7,6 +7,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -46,6 +47,8 @@ type World struct {
 	id      string
 	suffix  string // of the databases' names
 	running map[string]*running
+
+	restored sync.Map // the names of regions whose database was restored
 }
 
 type running struct {
