@@ -111,7 +111,7 @@ func (s *Session) HandleNearby(ctx context.Context, name string) (claimant strin
 }
 
 // Claim gives a handle to a claimant, and succeeds if the claimant holds it already. With ErrTaken
-// it returns who holds it.
+// it returns who holds it. With ErrNotAcknowledged or ErrUnknown the claimant may or may not hold it: call Claim again.
 func (s *Session) Claim(ctx context.Context, name, claimant string, changes ...Option) (holder string, err error) {
 	if err := checkNames(claimant); err != nil {
 		return "", err
@@ -123,7 +123,7 @@ func (s *Session) Claim(ctx context.Context, name, claimant string, changes ...O
 	return a.Claimant, err
 }
 
-// Release frees a handle.
+// Release frees a handle. With ErrNotAcknowledged or ErrUnknown it may still be held: call Release again.
 func (s *Session) Release(ctx context.Context, name, claimant string, changes ...Option) error {
 	if err := checkNames(claimant); err != nil {
 		return err

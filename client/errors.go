@@ -38,7 +38,7 @@ const (
 	// ErrForbidden says that the role of the token or certificate does not allow the call. Nothing was written.
 	ErrForbidden = request.Reason("forbidden")
 	// ErrNotAcknowledged says that the write stands in the region that answered, and that too few
-	// others have stored it in time.
+	// others have stored it in time. A Claim or Release may still be undone: repeat it.
 	ErrNotAcknowledged = request.Reason("not-acknowledged")
 	// ErrUnknown says that a write may have happened, or may still happen. To repeat a write
 	// safely, name it with Once in the first call.

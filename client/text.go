@@ -28,7 +28,7 @@ func (s *Session) Text(ctx context.Context, key string) (Text, error) {
 
 // Splice edits a text, and returns it as it is now. What others have written meanwhile stays. With ErrOutdated nothing was
 // written: others have changed the text, and the version that the edit is for is forgotten. A long edit is made in several parts:
-// to repeat one by its name, give it the same Seen.
+// to repeat one by its name, give it the same Seen. With ErrNotAcknowledged the result lacks the text: read it.
 func (s *Session) Splice(ctx context.Context, key string, e Edit, changes ...Option) (Text, error) {
 	size := len(request.Splice(key, e).Body)
 	if size <= maxEdit {
