@@ -30,8 +30,8 @@ func (v View) heardOf(name string) bool {
 // topology.yaml, or it is de-registered, and no region hears it.
 //
 // All registered peers must be reachable, and at least one must confirm it. If a region is only missing in
-// this topology.yaml, every peer must have the same file and never have heard it: it may be new. A
-// region that has de-registered all others may be the one that is cut off.
+// this topology.yaml, every peer that is heard must have the same file and never have heard it: it may be new.
+// A region that has de-registered all others may be the one that is cut off.
 func (v View) gone(name string) bool {
 	p := v.peer(name)
 	if name == v.self || !v.heardOf(name) || v.missesPeer() || p != nil && (p.registered || v.reachable(p)) {

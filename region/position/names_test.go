@@ -77,6 +77,7 @@ func TestWaitApplied_DoesNotWaitForARegionThatIsGone(t *testing.T) {
 		"de-registered, as is eu: we are alone":   {[]string{"eu", "ap"}, lost, forget("ap", "eu"), nil, errWaiting},
 		"de-registered, as is af, which heard it": {[]string{"eu", "ap", "af"}, lost, forget("ap", "af"), hears("ap", time.Hour), nil},
 		"removed, and eu is silent":               {[]string{"eu"}, lost, forget(), nil, errWaiting},
+		"removed, and eu is de-registered":        {[]string{"eu"}, lost, forget("eu"), nil, errWaiting},
 		"removed":                                 {[]string{"eu"}, lost, forget(), neverHeard, nil},
 		"removed, and eu has the old file still":  {[]string{"eu"}, lost, forget(), hears("ap", time.Hour), errWaiting},
 		"removed, and eu has another file":        {[]string{"eu"}, lost, forget(), func(r *region.Report) { neverHeard(r); r.World = "another" }, errWaiting},
