@@ -18,6 +18,8 @@ type question struct {
 // Ask writes a request, and waits until there is something to read. It writes nothing, and returns
 // false, if there was something before, were it the end of the connection.
 func (c *Conn) Ask(request []byte) (sent bool, err error) {
+	c.in.mu.Lock()
+	defer c.in.mu.Unlock()
 	q := &c.asking
 	q.request, q.sent, q.early, q.err = request, false, false, nil
 	err = c.raw.Read(q.try)

@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"sync"
 	"syscall"
 )
 
@@ -18,7 +19,7 @@ type Stream interface {
 	CloseWrite() error
 }
 
-// Conn is a Stream with one reader and one writer at a time.
+// Conn is a Stream. As with any net.Conn, several goroutines may read and write it.
 type Conn struct {
 	Stream
 	raw     syscall.RawConn
@@ -38,6 +39,8 @@ func New(c Stream) *Conn {
 
 // Read implements io.Reader.
 func (c *Conn) Read(p []byte) (int, error) {
+	c.in.mu.Lock()
+	defer c.in.mu.Unlock()
 	n, err := c.in.move(p)
 	if n == 0 && err == nil && len(p) > 0 {
 		err = io.EOF
@@ -47,6 +50,8 @@ func (c *Conn) Read(p []byte) (int, error) {
 
 // Write implements io.Writer.
 func (c *Conn) Write(p []byte) (written int, err error) {
+	c.out.mu.Lock()
+	defer c.out.mu.Unlock()
 	for written < len(p) && err == nil {
 		var n int
 		n, err = c.out.move(p[written:])
@@ -62,6 +67,7 @@ type transfer struct {
 	wait func(ready func(fd uintptr) bool) error
 	try  func(fd uintptr) bool // is do
 
+	mu     sync.Mutex // held for a whole Read, Write or Ask
 	p      []byte
 	n      int
 	failed error

@@ -6,6 +6,8 @@ import (
 	"io"
 	"net"
 	"os"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -98,5 +100,33 @@ func TestAsk_WritesNothingToWhoHasGone(t *testing.T) {
 	near.Close()
 	if got, err := io.ReadAll(far); len(got) > 0 || err != nil {
 		t.Errorf("got %q, %v, want nothing", got, err)
+	}
+}
+
+// pgx drains a connection that it closes while another of its goroutines still reads it.
+func TestConn_SeveralReadersAndWriters(t *testing.T) {
+	const callers, size = 4, 1 << 21
+	near, far := pair(t)
+	var reading, writing sync.WaitGroup
+	var read atomic.Int64
+	for i := range byte(callers) {
+		writing.Go(func() { _, _ = near.Write(bytes.Repeat([]byte{i}, size)) })
+		reading.Go(func() {
+			n, _ := io.Copy(io.Discard, near)
+			read.Add(n)
+		})
+	}
+	message := make([]byte, size)
+	_ = far.SetDeadline(time.Now().Add(time.Minute))
+	for range callers {
+		if _, err := io.ReadFull(far, message); err != nil || bytes.Count(message, message[:1]) != size {
+			t.Fatalf("a write did not arrive in one piece: %v", err)
+		}
+		_, _ = far.Write(message)
+	}
+	far.Close()
+	writing.Wait()
+	if reading.Wait(); read.Load() != callers*size {
+		t.Errorf("read %d bytes, want %d", read.Load(), callers*size)
 	}
 }
