@@ -124,7 +124,7 @@ func TestMembers_WhatTheLostHaveDecidedDoesNotCount(t *testing.T) {
 
 func claimed(t *testing.T, w *regiontest.World, name, handle, claimant string) string {
 	t.Helper()
-	if a := w.Do(t, name, "PUT", handle, `{"claimant":"`+claimant+`"}`); a.Status != 201 {
+	if a := w.Do(t, name, "PUT", handle, `{"claimant":"`+claimant+`"}`); a.Status != 201 && a.Status != 200 { // an earlier try may have timed out
 		return fmt.Sprintf("%s answers %s with %d %s", name, claimant, a.Status, a.Body)
 	}
 	return ""

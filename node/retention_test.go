@@ -184,7 +184,7 @@ func TestRetention_AnEmptyStreamIsEvidence(t *testing.T) {
 	w.Stop(t, "us")
 	w.Exec(t, "us", w.Database("us"), "update log_head set seq = 1") // as in a copy of its files
 	w.Start(t, "us")
-	writeEntries(t, w, 1)
+	w.Puts(t, "us", accountLine("ada")) // us refuses it while it ends its log
 	if epoch := w.Status(t, "us").Epoch; epoch == 1 {
 		t.Error("us uses the numbers of its log again")
 	}
