@@ -214,7 +214,7 @@ func (w *World) unerased(p *person) string {
 			return fmt.Sprintf("%s has %s. ", name, m.has(p))
 		}
 		for _, field := range p.anew {
-			if rows[memrows.ID{Class: region.Prefs, Key: p.name + "/plain", Name: field}].Register.Empty() && len(w.given) == 0 {
+			if rows[memrows.ID{Class: region.Prefs, Key: p.name + "/plain", Name: field}].Register.Empty() && len(w.given) == 0 && !w.lostSolo() {
 				return fmt.Sprintf("%s lacks %s of %s, which was written after the deletion. ", name, field, p.name)
 			}
 		}
