@@ -125,7 +125,7 @@ func (w *Writer) serve(ctx context.Context, again bool) error {
 	}
 	defer session.Close()
 	w.proof.resume(session)
-	defer func() { w.proof.cycle = session.Head().Cycle }()
+	defer func() { w.proof.suspend(session.Head()) }()
 	confirming, cancel := context.WithTimeout(ctx, cycleTimeout)
 	err = session.Confirm(confirming) // no client or peer may learn of what is not durable
 	cancel()
