@@ -51,7 +51,7 @@ func (w *World) stock(words []string) {
 		ask = request.Request{Method: "POST", Path: "/batch?atomic=true", Body: fmt.Appendf(nil,
 			`{"op":"stock.take","key":%q,"by":%d}`+"\n"+`{"op":"handle.put","key":"order:%s:%d","claimant":"x"}`, key, n, key, w.now())}
 	case "drop":
-		whole := len(w.lost)+len(w.given) == 0 && w.restored.IsZero()
+		whole := len(w.lost)+len(w.given) == 0 && w.restored.IsZero() && !w.missing()
 		w.record.running.Go(func() { w.thaw(at, key, whole) })
 		return
 	}
@@ -68,6 +68,17 @@ func (w *World) thaw(at, key string, whole bool) {
 		_ = json.Unmarshal(body, &l) // without an answer the pieces are dropped
 	}
 	w.call(at, stockWrite("/release/"+key, l.Frozen))
+}
+
+// missing reports whether topology.yaml lacks a region that has not left: only its disks may have its last sales.
+func (w *World) missing() bool {
+	names := topologyOf(w.last).Names()
+	for name, m := range w.machines {
+		if m.slip == nil && !m.left && !slices.Contains(names, name) {
+			return true
+		}
+	}
+	return false
 }
 
 func stockWrite(path string, n int64) request.Request {
