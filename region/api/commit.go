@@ -60,6 +60,9 @@ func (c *call) waitStored(v crdt.Vector) error {
 	ctx, cancel := context.WithTimeout(c.ctx, c.cond.ackWait)
 	defer cancel()
 	if err := c.api.Positions.WaitStored(ctx, v, c.cond.ack == ackAll); err != nil {
+		if c.outdated() {
+			return unknown.because("The region's database was replaced by an older copy, which may lack the write: read the key later.")
+		}
 		who := "no peer has"
 		if c.cond.ack == ackAll {
 			who = "not every peer has"
