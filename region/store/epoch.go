@@ -23,6 +23,9 @@ var identities = []string{
 
 const objects = "(select oid from pg_database where datname = current_database()) || '/' || 'log_head'::regclass::oid"
 
+// markedOlder is the identity of no database. It marks an older copy, whose log must end.
+const markedOlder = "x/x/x/x"
+
 // identify compares the database with the one in which its log was begun.
 func (w *Session) identify(ctx context.Context) (err error) {
 	var was, is string
@@ -34,6 +37,8 @@ func (w *Session) identify(ctx context.Context) (err error) {
 	switch {
 	case err == nil && was == "":
 		_, err = w.conn.Exec(ctx, "update log_head set identity = $1", is)
+	case err == nil && was == markedOlder:
+		w.moved = "the database is marked as an older copy"
 	case err == nil && !sameDatabase(was, is):
 		w.moved = fmt.Sprintf("the log was begun in database %s and this is %s", was, is)
 	}
@@ -58,10 +63,12 @@ func (w *Session) Moved() string { return w.moved }
 func (w *Session) Doubt() region.Doubt { return w.doubt }
 
 // SetDoubt stores a doubt. In an older copy all peers become registered again, as those that are not may
-// have been taken back since, and the region's vote is forgotten. It returns region.ErrFenced if another process has written.
+// have been taken back since, and the region's vote is forgotten. Later sessions count as Moved until an epoch begins.
+// It returns region.ErrFenced if another process has written.
 func (w *Session) SetDoubt(ctx context.Context, d region.Doubt) error {
 	tag, err := w.conn.Exec(ctx, `with peers as (update peer set registered = true where $4), votes as (delete from vote where $4)
-		update log_head set doubt = $1 where epoch = $2 and cycle = $3`, d, w.head.Origin.Epoch, w.head.Cycle, d == region.Older)
+		update log_head set doubt = $1, identity = case when $4 then $5 else identity end where epoch = $2 and cycle = $3`,
+		d, w.head.Origin.Epoch, w.head.Cycle, d == region.Older, markedOlder)
 	switch {
 	case err != nil:
 		return unavailable("save the doubt", err)

@@ -1,6 +1,7 @@
 package store_test
 
 import (
+	"cmp"
 	"testing"
 	"time"
 
@@ -31,6 +32,26 @@ func TestAcquire_ReadersFollowTheWriterToAnotherDatabase(t *testing.T) {
 	defer session.Close()
 	session.Share()
 	wantCounter(t, s, "0")
+}
+
+// A process that finds an older copy may die before it ends the log. The next one must end it (I14, I18).
+func TestSetDoubt_MarksAnOlderCopyUntilAnEpochBegins(t *testing.T) {
+	s, session := openAt(t, database(t), 1<<16)
+	wantMoved := func(after error, want bool) {
+		t.Helper()
+		session.Close()
+		next, err := s.Acquire(t.Context(), 3*time.Second)
+		if err = cmp.Or(after, err); err != nil {
+			t.Fatal(err)
+		}
+		if session = next; (session.Moved() != "") != want {
+			t.Errorf("Moved is %q, want a reason: %t", session.Moved(), want)
+		}
+	}
+	wantMoved(session.SetDoubt(t.Context(), region.Unheard), false)
+	wantMoved(session.SetDoubt(t.Context(), region.Older), true)
+	wantMoved(session.BeginEpoch(t.Context(), 2, region.Older), false)
+	session.Close()
 }
 
 func wantCounter(t *testing.T, s *store.Store, want string) {

@@ -16,7 +16,7 @@ import (
 func (w *Writer) wake() {
 	now := time.Now()
 	if now.Sub(w.awakeAt) > position.Silence && !w.awakeAt.IsZero() && w.proof.proven {
-		w.proof = proof{doubt: w.proof.doubt, examined: true, outside: w.proof.outside, written: w.proof.written}
+		w.proof = proof{doubt: w.proof.doubt, examined: true, outside: w.proof.outside, last: w.proof.last}
 		w.advance()
 	}
 	w.awakeAt = now

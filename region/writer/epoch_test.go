@@ -154,8 +154,9 @@ func TestEpoch_EndsWhenTheDatabaseIsPutBack(t *testing.T) {
 		update log_head set cycle = cycle - 2, seq = 1, ordinal = 1;
 		delete from outbox where seq > 1`
 	for name, put := range map[string]string{
-		"older files": older,
-		"a dump":      "update log_head set identity = 'another'",
+		"older files":                         older,
+		"older files with all of its entries": "update log_head set cycle = cycle - 1",
+		"a dump":                              "update log_head set identity = 'another'",
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newRigWithPeer(t)

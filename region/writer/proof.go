@@ -17,42 +17,36 @@ import (
 // may append. Evidence against the log begins one at once, so that the region can fetch what the log lacks.
 type proof struct {
 	proven   bool
-	evidence string          // why the log must end; "" if nothing contradicts it
-	examined bool            // Config.Evidence was asked
-	outside  uint32          // the last epoch known outside the database
-	doubt    region.Doubt    // about a former log; stored in the database too
-	trusted  []uuid.UUID     // sessions whose writes this process knows to be in the log
-	cycle    int64           // of the last session's last commit
-	written  region.Position // the furthest head that this process has seen; the shipper may still publish up to it
+	evidence string       // why the log must end; "" if nothing contradicts it
+	examined bool         // Config.Evidence was asked
+	outside  uint32       // the last epoch known outside the database
+	doubt    region.Doubt // about a former log; stored in the database too
+	trusted  []uuid.UUID  // sessions whose writes this process knows to be in the log
+	last     store.Head   // the last durable head that this process had
 }
 
 // resume keeps the proof for a new session only if the database is the same and no older, and no other
-// process has written to it.
+// process has written to it. An older one ends the log even if no peer or stream has more: the shipper
+// may still publish the entries that it lacks, and the region may have voted or sold since.
 func (p *proof) resume(s Session) {
-	if slices.Contains(p.trusted, s.LastWriter()) && s.Moved() == "" && s.Head().Cycle >= p.cycle {
+	if slices.Contains(p.trusted, s.LastWriter()) && s.Moved() == "" && s.Head().Cycle >= p.last.Cycle {
 		p.trusted = append(p.trusted, s.ID())
 		return
 	}
-	*p = proof{doubt: max(p.doubt, s.Doubt()), evidence: s.Moved(), written: p.written}
-	if head := s.Head(); p.beyond(head) {
-		p.contradict(p.written.Origin.Epoch, fmt.Sprintf("this process had entry %d of epoch %d, the database ends at %d of epoch %d",
-			p.written.Seq, p.written.Origin.Epoch, head.Seq, head.Origin.Epoch))
+	*p = proof{doubt: max(p.doubt, s.Doubt()), evidence: s.Moved(), last: p.last}
+	if cycle := s.Head().Cycle; cycle < p.last.Cycle {
+		p.contradict(p.last.Origin.Epoch, fmt.Sprintf("the database has %d commits, and had %d", cycle, p.last.Cycle))
 	}
 	if p.evidence != "" {
 		p.doubt = region.Older
 	}
 }
 
-// suspend notes the head at the end of a session.
+// suspend notes the head at the end of a session, unless the log has yet to end.
 func (p *proof) suspend(head store.Head) {
-	if p.cycle = head.Cycle; !p.beyond(head) {
-		p.written = region.Position{Origin: head.Origin, Seq: head.Seq}
+	if p.evidence == "" {
+		p.last = head
 	}
-}
-
-// beyond reports whether this process has seen a later head.
-func (p *proof) beyond(head store.Head) bool {
-	return cmp.Or(cmp.Compare(p.written.Origin.Epoch, head.Origin.Epoch), cmp.Compare(p.written.Seq, head.Seq)) > 0
 }
 
 func (p *proof) prove(sessions ...uuid.UUID) {

@@ -125,13 +125,13 @@ func (w *Writer) serve(ctx context.Context, again bool) error {
 	}
 	defer session.Close()
 	w.proof.resume(session)
-	defer func() { w.proof.suspend(session.Head()) }()
 	confirming, cancel := context.WithTimeout(ctx, cycleTimeout)
 	err = session.Confirm(confirming) // no client or peer may learn of what is not durable
 	cancel()
 	if err != nil {
 		return err
 	}
+	defer func() { w.proof.suspend(session.Head()) }()
 	if till := session.Till(); till.Sure && !w.opened { // a former process may have served with it
 		w.offered = till.Name
 	}

@@ -120,7 +120,7 @@ func (s *session) SetDoubt(ctx context.Context, doubt region.Doubt) error {
 	err := s.write(ctx, nil, func(t *tables) error {
 		t.doubt = doubt
 		if doubt == region.Older {
-			t.vote, t.votes = region.Vote{}, 0
+			t.vote, t.votes, t.identity = region.Vote{}, 0, -1
 		}
 		for name, p := range t.peers {
 			p.Registered = p.Registered || doubt == region.Older
