@@ -48,6 +48,8 @@ func TestWitness_OneOfTwoRegionsThatAreCutApartDecides(t *testing.T) {
 			t.Error(why)
 		}
 	}
+	w.OK(t, decider, "POST", atomicBatch, accountLine("ada")+claimLine("ada", "ada"))
+	wantRefusal(t, w.Do(t, decider, "POST", atomicBatch, accountLine("bob")+claimLine("bob", "bob"), "X-Ack", "peer"), 504, "not-acknowledged", 0)
 	for _, name := range w.Names() {
 		if name != decider && claimed(t, w, name, "/handle/other", "user:1") == "" {
 			t.Errorf("%s decides, and %s too", decider, name)

@@ -112,11 +112,13 @@ func (b *batch) checkHome() error {
 	return b.refusal(first, b.api.stays(b.lines[first].w.Key))
 }
 
-func (b *batch) commitAsOne(all region.Write) (region.Result, error) {
+// commitAsOne also waits for X-Ack after handles are confirmed: with a witness, a majority may include no peer.
+func (b *batch) commitAsOne(all region.Write) (result region.Result, err error) {
 	if all.HasHandles() {
-		return b.api.Handles.Commit(b.ctx, all, handles.Peers{All: b.cond.ack == ackAll, Wait: b.cond.ackWait})
+		result, err = b.api.Handles.Commit(b.ctx, all, handles.Peers{All: b.cond.ack == ackAll, Wait: b.cond.ackWait})
+	} else {
+		result, err = b.api.Writer.Do(b.ctx, all)
 	}
-	result, err := b.api.Writer.Do(b.ctx, all)
 	if err != nil {
 		return result, err
 	}
