@@ -49,6 +49,9 @@ func (s Stamp) Decided(term uint64) Stamp { return max(s+1, termStamp(term)) }
 // After reports whether s is of a later term.
 func (s Stamp) After(term uint64) bool { return s >= termStamp(term+1) }
 
+// Term returns the term of a stamp that Decided has made.
+func (s Stamp) Term() uint64 { return uint64(s-termStamp(0)) >> 32 }
+
 // termStamp is the first stamp of a term, which has room for 2^32 decisions about one key.
 func termStamp(term uint64) Stamp { return 1<<62 + Stamp(term)<<32 }
 

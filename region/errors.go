@@ -1,6 +1,9 @@
 package region
 
-import "errors"
+import (
+	"errors"
+	"fmt"
+)
 
 // Errors that callers tell apart. Of a write, ErrUnavailable promises that nothing
 // happened; ErrUnknown promises nothing: it may stand.
@@ -25,3 +28,15 @@ type NotYet struct{ Why string }
 func (e *NotYet) Error() string { return e.Why }
 
 func (e *NotYet) Unwrap() error { return ErrUnavailable }
+
+// LaterTerm refuses a decision about a handle whose last one is of a later term. It wraps ErrUnavailable.
+type LaterTerm struct {
+	Name string
+	Term uint64
+}
+
+func (e *LaterTerm) Error() string {
+	return fmt.Sprintf("%v: another region decides about handle %q by now", ErrUnavailable, e.Name)
+}
+
+func (e *LaterTerm) Unwrap() error { return ErrUnavailable }

@@ -53,6 +53,7 @@ type Council struct {
 	unable   bool                 // it has not been for a while
 
 	durable atomic.Pointer[rule]
+	later   atomic.Pointer[laterTerm]
 
 	mu      sync.Mutex
 	vote    region.Vote

@@ -30,7 +30,7 @@ func (c *Council) wish(v *view, latest region.Vote) *region.Assignment {
 			next.Former, next.Founding, next.Joining = nil, false, ""
 			return next
 		}
-	case a.World != v.World.Digest && v.unanimous() && v.informed(a):
+	case (a.World != v.World.Digest || c.termAbove(a) > 0) && v.unanimous() && v.informed(a):
 		return c.assign(v, a)
 	}
 	return c.succeed(v, a)
@@ -75,7 +75,7 @@ func (c *Council) assign(v *view, a *region.Assignment) *region.Assignment {
 		Version: 1, World: v.World.Digest, Generation: v.World.Generation, Members: v.World.Voters(), Shards: v.World.Shards, Owners: v.World.Owners,
 	}
 	if a != nil {
-		next.Version = a.Version + 1
+		next.Version = max(a.Version, c.termAbove(a)) + 1
 	}
 	next.Founding = !a.Leads() || v.recovers(a)
 	switch {

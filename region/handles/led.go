@@ -57,6 +57,9 @@ func (l led) answer(ctx context.Context, name string, peers Peers, ask func(*cou
 	}
 	defer seat.Leave()
 	result, err := ask(seat)
+	if later, ok := errors.AsType[*region.LaterTerm](err); ok {
+		seat.Overtaken(later.Term)
+	}
 	if err != nil {
 		return region.Result{}, err
 	}

@@ -106,7 +106,7 @@ func (p *Plan) decide(w *region.Write, held crdt.Register, ev region.Event) (reg
 	ev.Key, ev.Stamp = w.Key, p.stamp(held)
 	if w.Term > 0 {
 		if held.Stamp.After(w.Term) {
-			return region.Result{}, fmt.Errorf("%w: another region decides about handle %q by now", region.ErrUnavailable, w.Key)
+			return region.Result{}, &region.LaterTerm{Name: w.Key, Term: held.Stamp.Term()}
 		}
 		ev.Stamp = held.Stamp.Decided(w.Term)
 	}
