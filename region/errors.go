@@ -29,14 +29,14 @@ func (e *NotYet) Error() string { return e.Why }
 
 func (e *NotYet) Unwrap() error { return ErrUnavailable }
 
-// LaterTerm refuses a decision about a handle whose last one is of a later term. It wraps ErrUnavailable.
+// LaterTerm refuses a decision about a handle whose last one is of a later term. It wraps ErrUnavailable: nothing was written.
 type LaterTerm struct {
 	Name string
 	Term uint64
 }
 
 func (e *LaterTerm) Error() string {
-	return fmt.Sprintf("%v: another region decides about handle %q by now", ErrUnavailable, e.Name)
+	return fmt.Sprintf("the last decision about handle %q is of a later term than this region's", e.Name)
 }
 
 func (e *LaterTerm) Unwrap() error { return ErrUnavailable }

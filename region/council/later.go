@@ -9,7 +9,7 @@ type laterTerm struct {
 }
 
 // Overtaken reports that a handle's last decision is of a later term. Usually another leader has taken over. But if all votes
-// were lost, terms have begun again below those in the data, and only a new assignment lets anybody decide about the handle.
+// were lost, terms have begun again below those in the data, and only a new assignment lets anybody decide about the handle (I10).
 func (s *Seat) Overtaken(term uint64) {
 	s.council.later.Store(&laterTerm{s.home, term})
 	s.council.rouse()

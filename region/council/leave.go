@@ -32,7 +32,7 @@ func (c *Council) Leave(ctx context.Context, world region.World) {
 		votes, vote, needed := c.votes, c.vote, c.needed()
 		c.mu.Unlock()
 		v := &view{vote: vote}
-		sealed := c.look(v).Sealed()
+		c.look(v)
 		waited := time.Since(begun)
 		if !v.awaitsRemoved(world, votes) {
 			hopeful = time.Now()
@@ -45,9 +45,6 @@ func (c *Council) Leave(ctx context.Context, world region.World) {
 		}
 		a := vote.Assignment
 		if !a.Leads() || world.Generation > a.Generation || v.lacksMajority() {
-			return true
-		}
-		if sealed && a.Founding { // topology.yaml was read again; the assignment would wait for entries that this region no longer stores
 			return true
 		}
 		// The regions may be about to agree on an earlier change of topology.yaml. They report their file up to 2 s late.

@@ -122,9 +122,10 @@ func (t *Tracker) Leave(without region.World) {
 }
 
 // WaitLeft seals the region, and returns when the peers that stay, but for de-registered ones, store all that it does, or
-// with ctx's error. That includes its former logs, and entries of others that it may have alone.
+// with ctx's error. That includes its former logs, and entries of others that it may have alone. After an error the region is
+// not sealed: a change of members may need it to store more before it tries again.
 func (t *Tracker) WaitLeft(ctx context.Context, stay []string) error {
-	return t.waitPeers(ctx, func() bool {
+	err := t.waitPeers(ctx, func() bool {
 		t.copied.Store(nil) // unlike other waits, this one changes facts
 		switch {
 		case t.local == nil:
@@ -141,4 +142,11 @@ func (t *Tracker) WaitLeft(ctx context.Context, stay []string) error {
 		heirs := t.which(func(p *peer) bool { return p.registered && slices.Contains(stay, p.name) })
 		return len(heirs) > 0 && !slices.ContainsFunc(heirs, func(p *peer) bool { return p.lastSeen.IsZero() || !t.view().stores(p, t.local.Stored) })
 	})
+	if err != nil {
+		t.lock()
+		defer t.mu.Unlock()
+		t.sealed = time.Time{}
+		t.broadcast()
+	}
+	return err
 }
