@@ -53,7 +53,6 @@ type Council struct {
 	unable   bool                 // it has not been for a while
 
 	durable atomic.Pointer[rule]
-	later   atomic.Pointer[laterTerm]
 
 	mu      sync.Mutex
 	vote    region.Vote
@@ -65,6 +64,7 @@ type Council struct {
 	leaving bool
 	terms   map[string]*term  // by home: those of this process
 	ended   map[string]uint64 // by home, the last of those that has ended
+	met     map[string]uint64 // by home, the latest term that Overtaken has reported
 	asked   []question
 	changed chan struct{} // closed and replaced when anything after mu changes
 	wake    chan struct{} // a step is due
@@ -75,8 +75,8 @@ func New(cfg Config, s Store, t *position.Tracker) *Council {
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	c := &Council{
 		cfg: cfg, store: s, tracker: t, started: time.Now(),
-		able: map[string]time.Time{}, listed: map[string]time.Time{}, dropped: set{}, terms: map[string]*term{}, ended: map[string]uint64{}, changed: make(chan struct{}),
-		wake: make(chan struct{}, 1), elects: true,
+		able: map[string]time.Time{}, listed: map[string]time.Time{}, dropped: set{}, terms: map[string]*term{}, ended: map[string]uint64{},
+		met: map[string]uint64{}, changed: make(chan struct{}), wake: make(chan struct{}, 1), elects: true,
 	}
 	c.durable.Store(&rule{})
 	return c

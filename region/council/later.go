@@ -2,25 +2,39 @@ package council
 
 import "github.com/pangea-db/pangea/region"
 
-// laterTerm is the term of a stored decision that was later than the term of its home's leader.
-type laterTerm struct {
-	home string
-	term uint64
-}
-
 // Overtaken reports that a handle's last decision is of a later term. Usually another leader has taken over. But if all votes
-// were lost, terms have begun again below those in the data, and only a new assignment lets anybody decide about the handle (I10).
+// were lost, terms have begun again below those in the data, and the home needs a new term before anybody can decide (I10).
 func (s *Seat) Overtaken(term uint64) {
-	s.council.later.Store(&laterTerm{s.home, term})
-	s.council.rouse()
+	c := s.council
+	c.update(func() { c.met[s.home] = max(c.met[s.home], term) })
+	c.rouse()
 }
 
-// termAbove returns the term that Overtaken has reported, if the leader of that home in a has an earlier one, and otherwise 0.
-func (c *Council) termAbove(a *region.Assignment) uint64 {
-	if later := c.later.Load(); later != nil {
-		if leader, ok := a.Leaders[later.home]; ok && leader.Term < later.term {
-			return later.term
+// overtaken reports whether a handle of the home has a decision of a later term than its leader's.
+func (c *Council) overtaken(home string, is region.Leader) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.met[home] > is.Term
+}
+
+// versionAfter returns a version above that of a, which may be nil, and above each term that is known to have been used.
+// These differ only after all votes were lost.
+func (c *Council) versionAfter(v *view, a *region.Assignment) uint64 {
+	var last uint64
+	if a != nil {
+		last = a.Version
+	}
+	include := func(terms map[string]uint64) {
+		for _, term := range terms {
+			last = max(last, term)
 		}
 	}
-	return 0
+	for _, p := range v.Peers {
+		include(p.Resigned)
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	include(c.ended)
+	include(c.met)
+	return last + 1
 }

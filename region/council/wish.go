@@ -30,7 +30,7 @@ func (c *Council) wish(v *view, latest region.Vote) *region.Assignment {
 			next.Former, next.Founding, next.Joining = nil, false, ""
 			return next
 		}
-	case (a.World != v.World.Digest || c.termAbove(a) > 0) && v.unanimous() && v.informed(a):
+	case a.World != v.World.Digest && v.unanimous() && v.informed(a):
 		return c.assign(v, a)
 	}
 	return c.succeed(v, a)
@@ -72,10 +72,8 @@ func (v *view) strands(latest region.Vote) bool {
 // assign returns the assignment that topology.yaml describes, after another one.
 func (c *Council) assign(v *view, a *region.Assignment) *region.Assignment {
 	next := &region.Assignment{
-		Version: 1, World: v.World.Digest, Generation: v.World.Generation, Members: v.World.Voters(), Shards: v.World.Shards, Owners: v.World.Owners,
-	}
-	if a != nil {
-		next.Version = max(a.Version, c.termAbove(a)) + 1
+		Version: c.versionAfter(v, a), World: v.World.Digest, Generation: v.World.Generation,
+		Members: v.World.Voters(), Shards: v.World.Shards, Owners: v.World.Owners,
 	}
 	next.Founding = !a.Leads() || v.recovers(a)
 	switch {
@@ -144,13 +142,14 @@ func (v *view) stored(by set) crdt.Vector {
 // succeed returns an assignment with other leaders where that is due; nil if it is not.
 func (c *Council) succeed(v *view, a *region.Assignment) *region.Assignment {
 	next := a.Next()
+	next.Version = c.versionAfter(v, a)
 	c.hold(v, next)
 	for home, is := range a.Leaders {
 		to := c.successor(v, next, home, is.Region)
 		if a.Founding && to != is.Region {
 			continue // that one may still decide by its topology.yaml
 		}
-		if c.isAble(to) && (to != is.Region || v.processOf(to) != is.Process || c.hasResigned(v, home, is)) {
+		if c.isAble(to) && (to != is.Region || v.processOf(to) != is.Process || c.hasResigned(v, home, is) || c.overtaken(home, is)) {
 			next.Leaders[home] = region.Leader{Region: to, Process: v.processOf(to), Term: next.Version}
 		}
 	}

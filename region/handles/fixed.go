@@ -2,6 +2,7 @@ package handles
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/pangea-db/pangea/region"
@@ -26,6 +27,10 @@ func (f fixed) decide(ctx context.Context, w region.Write, peers Peers) (region.
 		return region.Result{}, err
 	}
 	result, err := f.parts.Writer.Do(ctx, w)
+	if later, ok := errors.AsType[*region.LaterTerm](err); ok && !f.parts.Council.Leads() { // all votes were lost since that term
+		w.Term = later.Term
+		result, err = f.parts.Writer.Do(ctx, w)
+	}
 	if err != nil {
 		return region.Result{}, err
 	}

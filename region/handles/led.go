@@ -59,6 +59,7 @@ func (l led) answer(ctx context.Context, name string, peers Peers, ask func(*cou
 	result, err := ask(seat)
 	if later, ok := errors.AsType[*region.LaterTerm](err); ok {
 		seat.Overtaken(later.Term)
+		return region.Result{}, &Undecided{later.Error()}
 	}
 	if err != nil {
 		return region.Result{}, err

@@ -23,6 +23,7 @@ type proof struct {
 	doubt    region.Doubt // about a former log; stored in the database too
 	trusted  []uuid.UUID  // sessions whose writes this process knows to be in the log
 	last     store.Head   // the last durable head that this process had
+	older    string       // how the database was behind last; kept until the log ends, since each session commits
 }
 
 // resume keeps the proof for a new session only if the database is the same and no older, and no other
@@ -33,9 +34,12 @@ func (p *proof) resume(s Session) {
 		p.trusted = append(p.trusted, s.ID())
 		return
 	}
-	*p = proof{doubt: max(p.doubt, s.Doubt()), evidence: s.Moved(), last: p.last}
+	*p = proof{doubt: max(p.doubt, s.Doubt()), evidence: s.Moved(), last: p.last, older: p.older}
 	if cycle := s.Head().Cycle; cycle < p.last.Cycle {
-		p.contradict(p.last.Origin.Epoch, fmt.Sprintf("the database has %d commits, and had %d", cycle, p.last.Cycle))
+		p.older = fmt.Sprintf("the database has %d commits, and had %d", cycle, p.last.Cycle)
+	}
+	if p.older != "" {
+		p.contradict(p.last.Origin.Epoch, p.older)
 	}
 	if p.evidence != "" {
 		p.doubt = region.Older
@@ -50,7 +54,7 @@ func (p *proof) suspend(head store.Head) {
 }
 
 func (p *proof) prove(sessions ...uuid.UUID) {
-	p.proven, p.evidence, p.trusted = true, "", sessions
+	p.proven, p.evidence, p.older, p.trusted = true, "", "", sessions
 }
 
 // contradict records an epoch known outside the database, and why the log must end, if it must.
