@@ -157,6 +157,10 @@ func TestEpoch_EndsWhenTheDatabaseIsPutBack(t *testing.T) {
 		"older files":                         older,
 		"older files with all of its entries": "update log_head set cycle = cycle - 1",
 		"a dump":                              "update log_head set identity = 'another'",
+		"older files, and the first attempt to record that fails": `
+			update log_head set cycle = cycle - 1;
+			create sequence attempts;
+			alter table log_head add check (identity <> 'x/x/x/x' or nextval('attempts') > 1)`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newRigWithPeer(t)

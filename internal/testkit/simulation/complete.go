@@ -78,12 +78,13 @@ func (w *World) wasLost(entry region.Position) bool {
 	return slices.ContainsFunc(w.revived, func(end region.Position) bool { return end.Origin == entry.Origin && end.Seq < entry.Seq })
 }
 
-// differByRevived reports whether two regions differ only in rows that a backup has brought back. One of them may have forgotten
+// differByRevived reports whether two regions differ only in fields and handles that a backup has brought back. One of them may have forgotten
 // a later removal.
 func (w *World) differByRevived(a, b *tables) bool {
 	revived := map[string]bool{}
 	for _, row := range slices.Concat(a.rows.Sorted(), b.rows.Sorted()) {
-		revived[memrows.Show(row)] = w.wasLost(region.Position{Origin: row.Register.Origin, Seq: row.Register.Seq})
+		removable := row.Class == region.Prefs || row.Class == region.Handle
+		revived[memrows.Show(row)] = removable && w.wasLost(region.Position{Origin: row.Register.Origin, Seq: row.Register.Seq})
 	}
 	rest := func(t *tables) []string {
 		return slices.DeleteFunc(t.rows.Common(), func(row string) bool { return revived[row] })
