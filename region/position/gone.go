@@ -89,10 +89,10 @@ func (v View) WithoutLost(vec crdt.Vector) crdt.Vector {
 const lostAfter = 2 * Silence
 
 // LastRecoverable lowers seq to the last entry of a log that is not permanently lost. An entry is lost if its
-// log has ended and, for lostAfter, all regions were reachable and ready, de-registered ones too, and
+// log has ended, no region still reads it, and, for lostAfter, all regions were reachable and ready, de-registered ones too, and
 // none had it or was reading back its own stream. The caller learned of the entry at since.
 func (v View) LastRecoverable(log crdt.Origin, seq uint64, since time.Time) uint64 {
-	if !v.LogEnded(log) || !v.together() || v.mayBeNew(crdt.Vector{log: seq}, since) {
+	if !v.LogEnded(log) || v.stillRead(log.Region) || !v.together() || v.mayBeNew(crdt.Vector{log: seq}, since) {
 		return seq
 	}
 	return min(seq, max(v.local.Stored[log], v.known()[log]))

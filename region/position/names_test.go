@@ -128,21 +128,24 @@ func TestWaitApplied_WaitsForRegionsThatOnlyAPeerKnows(t *testing.T) {
 }
 
 // What rests on an entry that was lost with a region that is not in topology.yaml any more does not
-// wait for it for ever.
+// wait for it for ever, but for as long as a peer reads that region's log.
 func TestLastRecoverable_OfARemovedRegion(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		tracker := track("us", 0, "eu")
-		tracker.Advance(has(us, 1, crdt.Vector{ap: 5}))
-		for range 11 {
-			r := report(eu, 1, crdt.Vector{ap: 6})
-			delete(r.Echoes, "ap")
-			tracker.Observe(r)
-			time.Sleep(time.Second)
-		}
-		if got := tracker.Look().LastRecoverable(ap, 7, time.Now()); got != 6 {
-			t.Errorf("of 7 entries of ap %d remain, want 6", got)
-		}
-	})
+	for want, parting := range map[uint64][]string{6: nil, 7: {"ap"}} {
+		synctest.Test(t, func(t *testing.T) {
+			tracker := track("us", 0, "eu")
+			tracker.Advance(has(us, 1, crdt.Vector{ap: 5}))
+			for range 11 {
+				r := report(eu, 1, crdt.Vector{ap: 6})
+				delete(r.Echoes, "ap")
+				r.Parting = parting
+				tracker.Observe(r)
+				time.Sleep(time.Second)
+			}
+			if got := tracker.Look().LastRecoverable(ap, 7, time.Now()); got != want {
+				t.Errorf("eu still reads %v: of 7 entries of ap %d remain, want %d", parting, got, want)
+			}
+		})
+	}
 }
 
 // A region that was removed may have written something concurrent, which eu has and us has not:

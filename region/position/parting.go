@@ -31,18 +31,24 @@ func (v View) partingFrom() (names []string) {
 	return names
 }
 
+// stillRead reports whether this region, or a peer that it hears, may store more entries of a removed region.
+func (v View) stillRead(name string) bool {
+	reads := func(p *peer) bool { return v.hears(p) && slices.Contains(p.report.Parting, name) }
+	return slices.Contains(v.partingFrom(), name) || slices.ContainsFunc(v.peers, reads)
+}
+
 // Departed reports whether no region has one of that name in its topology.yaml or reads its log, and all is applied here that
 // any of them stores of its logs.
 func (v View) Departed(name string) bool {
-	if v.local == nil || name == v.self || v.peer(name) != nil || slices.Contains(v.partingFrom(), name) || v.missesPeer() {
+	if v.local == nil || name == v.self || v.peer(name) != nil || v.stillRead(name) || v.missesPeer() {
 		return false
 	}
-	peers, stored := v.which(v.hears), v.known()
+	stored := v.known()
 	stored.Join(v.local.Stored)
 	for log, seq := range stored {
 		if log.Region == name && v.local.Applied[log] < seq {
 			return false
 		}
 	}
-	return v.united(peers) && !slices.ContainsFunc(peers, func(p *peer) bool { return slices.Contains(p.report.Parting, name) })
+	return v.united(v.which(v.hears))
 }
