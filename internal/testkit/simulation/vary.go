@@ -2,6 +2,7 @@ package simulation
 
 import (
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -13,13 +14,7 @@ func Vary(seed uint64, from []Step) []Step {
 	chance := rand.New(rand.NewPCG(seed, 2))
 	near := 1 + chance.IntN(5) // the more, the less is changed
 	names := strings.Split(from[0].Words[2], ",")
-	others := slices.Clone(names)
-	chance.Shuffle(len(others), func(i, j int) { others[i], others[j] = others[j], others[i] })
-	var pairs []string
-	for i, name := range names {
-		pairs = append(pairs, name, others[i])
-	}
-	swap := strings.NewReplacer(pairs...)
+	swap := shuffled(chance, names)
 	extra := Generate(seed)
 	extra = extra[len(names)+1:]
 	var steps []Step
@@ -33,7 +28,7 @@ func Vary(seed uint64, from []Step) []Step {
 		}
 		words := slices.Clone(s.Words)
 		for i := range words[1:] {
-			words[i+1] = swap.Replace(words[i+1])
+			words[i+1] = swap(words[i+1])
 		}
 		if words[0] == "must" { // with another schedule that region may have to refuse it
 			words = append([]string{"ask", "must"}, words[1:]...)
@@ -47,4 +42,14 @@ func Vary(seed uint64, from []Step) []Step {
 		}
 	}
 	return steps
+}
+
+// shuffled returns a function that makes the regions in an argument change places. It leaves "freeze" alone if one is called "fr".
+func shuffled(chance *rand.Rand, names []string) func(string) string {
+	others := slices.Clone(names)
+	chance.Shuffle(len(others), func(i, j int) { others[i], others[j] = others[j], others[i] })
+	name := regexp.MustCompile(`\b(` + strings.Join(names, "|") + `)\b`)
+	return func(argument string) string {
+		return name.ReplaceAllStringFunc(argument, func(found string) string { return others[slices.Index(names, found)] })
+	}
 }
