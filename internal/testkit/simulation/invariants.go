@@ -67,7 +67,7 @@ func (d *database) entry(at region.Position) *region.Entry {
 
 // expect notes what a region that starts must show, once it serves: all that its registered peers in reach have (I13).
 func (w *World) expect(p *process) {
-	p.must = crdt.Vector{}
+	p.must = map[string]crdt.Vector{}
 	for _, name := range p.topology.Names() {
 		if own := p.database.now(); own != nil && !own.peers[name].Registered && own.peers[name].Region != "" {
 			continue
@@ -77,7 +77,7 @@ func (w *World) expect(p *process) {
 		d := m.database
 		d.mu.Lock()
 		if near && m.runs != nil && !d.down && !d.full && time.Now().After(d.stalled) && d.tables != nil {
-			p.must.Join(d.tables.applied())
+			p.must[name] = d.tables.applied()
 		}
 		d.mu.Unlock()
 	}
@@ -87,7 +87,14 @@ func (w *World) expect(p *process) {
 func (w *World) fresh(name string, answer []byte) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if p := w.machines[name].runs; p != nil && !vectorOf(answer).Covers(p.must) && w.broken == nil {
-		w.broken = broken("I13", "%s serves with %s: when it started, regions in reach had %s", name, vectorOf(answer), p.must)
+	p := w.machines[name].runs
+	if p == nil {
+		return
+	}
+	for peer, had := range p.must {
+		dropped := !slices.Contains(w.regions(), peer) && !w.machines[peer].left // from topology.yaml, without a hand-over
+		if !dropped && !vectorOf(answer).Covers(had) && w.broken == nil {
+			w.broken = broken("I13", "%s serves with %s: when it started, %s was in reach and had %s", name, vectorOf(answer), peer, had)
+		}
 	}
 }
