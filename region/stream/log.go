@@ -78,7 +78,7 @@ func (l *Log) Recreate(ctx context.Context, first uint64) error {
 	if err := l.remove(ctx); err != nil {
 		return err
 	}
-	s, err := l.server.js.CreateStream(ctx, l.config(first))
+	s, err := l.create(ctx, first)
 	if err != nil {
 		return fmt.Errorf("create the stream from entry %d: %w", first, err)
 	}
@@ -86,6 +86,19 @@ func (l *Log) Recreate(ctx context.Context, first uint64) error {
 		return fmt.Errorf("create the stream from entry %d: it already ends with entry %d", first, last)
 	}
 	return nil
+}
+
+// create tries three times if the stream's files cannot be made. After it has deleted a stream, the server removes two
+// directories in the background, which it may just have made for the new one.
+func (l *Log) create(ctx context.Context, first uint64) (s jetstream.Stream, err error) {
+	const createFailed jetstream.ErrorCode = 10049
+	for range 3 {
+		s, err = l.server.js.CreateStream(ctx, l.config(first))
+		if api, ok := errors.AsType[*jetstream.APIError](err); !ok || api.ErrorCode != createFailed {
+			break
+		}
+	}
+	return s, err
 }
 
 // Trim deletes the entries before first. JetStream leaves their bytes in a file that has later entries too: see Tail.Begun.

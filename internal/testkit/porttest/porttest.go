@@ -20,12 +20,13 @@ func Address(t testing.TB) string {
 		if err != nil {
 			continue
 		}
-		l, err := net.Listen("tcp", address)
-		if err != nil { // what a killed test has left running
+		// A killed test may have left a server running. Listening would tell too, but a child process that is just being started
+		// would keep that socket open for a moment.
+		if conn, err := net.Dial("tcp", address); err == nil {
+			conn.Close()
 			reserved.Close()
 			continue
 		}
-		l.Close()
 		t.Cleanup(func() { reserved.Close() })
 		return address
 	}
