@@ -13,7 +13,7 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// handleWithin bounds the search for an order of the operations of one handle.
+// handleWithin bounds each search for an order of the operations of one handle.
 const handleWithin = 20 * time.Second
 
 // judgeHandles looks for an order of the operations of each handle in which one owner could
@@ -43,11 +43,11 @@ func (j *judgement) judgeHandles() {
 		}
 	}
 	for key, h := range histories {
-		switch porcupine.CheckOperationsTimeout(linear.Model, h, j.within) {
+		switch linear.Check(h, j.within) {
 		case porcupine.Illegal:
 			j.handles.violate(fmt.Sprintf("handle %s: no order of its %d operations explains their answers, and what the regions show: %s", key, len(proof[key]), j.state.shown(workload.Handle, key)), proof[key]...)
 		case porcupine.Unknown:
-			j.handles.leave(fmt.Sprintf("handle %s: %v are too short to try the orders of its %d operations", key, j.within, len(proof[key])))
+			j.handles.leave(fmt.Sprintf("handle %s: two searches of %v found no order of its %d operations", key, j.within, len(proof[key])))
 		}
 	}
 }

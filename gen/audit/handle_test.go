@@ -66,3 +66,20 @@ func TestJudge_WhatARegionDecidedAlone(t *testing.T) {
 		}
 	}
 }
+
+// The holder is one of forty claimants who got no answer. Porcupine alone times out.
+func TestJudge_DecidesAHandleWithManyUnansweredClaims(t *testing.T) {
+	t.Parallel()
+	j := &judgement{header: &history.Header{}, state: &State{}, within: 500 * time.Millisecond}
+	j.name()
+	for i := range int64(40) {
+		claim := history.Record{Class: workload.Handle, Key: "h", Kind: workload.Claim, Start: i, End: i + 1, Outcome: measure.Unanswered}
+		j.ops = append(j.ops, &operation{Record: &claim, arg: argument{Claimant: fmt.Sprint("user:", i)}})
+	}
+	holder, read := "user:7", history.Record{Class: workload.Handle, Key: "h", Start: 50, End: 51, Outcome: measure.OK, Status: 200}
+	j.ops = append(j.ops, &operation{Record: &read, got: answer{Claimant: &holder}})
+	j.judgeHandles()
+	if report := j.report(); report.Violated() != 0 || report.Undecided() != 0 {
+		t.Errorf("%d violations, %d undecided, want none", report.Violated(), report.Undecided())
+	}
+}
