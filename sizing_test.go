@@ -32,7 +32,7 @@ func TestSizing_TheComparisonFollowsFromTheRecords(t *testing.T) {
 		fmt.Fprintf(&table, "| [%[1]s](results/%[1]s.md) | %s | %s | %s | %+.0f %% |\n",
 			record, what, rounded(predicted), rounded(measured), 100*(predicted/measured-1))
 	}
-	for _, name := range []string{"soak-12000", "soak-batch"} {
+	for _, name := range []string{"soak-12000", "soak-4000", "soak-batch"} {
 		r := readRecord(t, name)
 		rate, _, _ := strings.Cut(strings.SplitAfter(r.Command, "-rate ")[1], " ")
 		p := calculate(t, map[string]float64{"writes": parseNumber(t, rate), "regions": 3, "bytes": 16, "routed": 0})
