@@ -199,7 +199,9 @@ func TestErasure_OfManyRecords(t *testing.T) {
 		select 'handle', name, 'concurrent', lost, 1, 'us', 1, 0, 2, 'eu', 1, 0
 		from (values ('`+mark+`', null), ('`+mark+`', E'\t1@us'), ('`+mark+`', E'person/4\t1@us'), ('other', E'person/42\t1@us')) c(name, lost)`)
 	w.Exec(t, "us", w.Database("us"), "analyze profile")
-	const samples = `select count(*) from pg_stats where concat(histogram_bounds, most_common_vals) similar to '%(person/4/|` + mark + `)%'`
+	// ANALYZE keeps the samples of an empty table, which autovacuum may have analyzed while it had rows: see docs/residency.md.
+	const samples = `select count(*) from pg_stats join pg_class on relname = tablename
+		where reltuples > 0 and concat(histogram_bounds, most_common_vals) similar to '%(person/4/|` + mark + `)%'`
 	if w.Number(t, "us", samples) == 0 {
 		t.Fatal("Postgres has no samples of the person")
 	}
