@@ -111,7 +111,7 @@ func (h *history) check(t *testing.T) {
 		t.Error("too little happened to show anything")
 	}
 	for _, part := range h.ops {
-		result := porcupine.CheckOperationsTimeout(linear.Model, part, 30*time.Second)
+		result := linear.Check(part, 30*time.Second)
 		if result == porcupine.Ok {
 			continue
 		}

@@ -1,5 +1,3 @@
-// Package linear says which histories of one handle are linearizable (I10): those that one owner could have
-// answered, one question after the other. Porcupine looks for the order.
 package linear
 
 import (

@@ -22,7 +22,7 @@ func Check(history []porcupine.Operation, within time.Duration) porcupine.CheckR
 
 const (
 	slack        = 2      // how many more unanswered questions an order may use than the best one: a release and a claim
-	maxPositions = 10_000 // how many a sweep considers at one return
+	maxPositions = 10_000 // how many positions a sweep considers when an operation returns
 )
 
 // A sweep follows a history in time, and keeps some of the orders that explain it so far.
@@ -118,7 +118,7 @@ func (o orders) add(p position, used []Question) bool {
 	return true
 }
 
-// settle places each running operation that fits and changes nothing. No order is lost by that.
+// settle places each running operation that is valid here and leaves the holder unchanged. This excludes no valid order.
 func (s *sweep) settle(p position) position {
 	for i, op := range s.running {
 		if op == nil {

@@ -39,7 +39,7 @@ func answerOf(holder string, q Question, after string) Answer {
 	return Answer{409, after}
 }
 
-// Porcupine places the first claim first, and then tries each set of the other 39 before it takes that back.
+// Porcupine places the first claim first, and tries each subset of the other 39 before it backtracks.
 func TestCheck_DecidesAHistoryWithManyUnansweredQuestions(t *testing.T) {
 	t.Parallel()
 	var history []porcupine.Operation
@@ -78,7 +78,7 @@ func alter(chance *rand.Rand, op *porcupine.Operation) {
 	}
 }
 
-// A sweep may miss an order, but must never accept a history that has none.
+// A sweep may miss an order, but must never accept a history that has none: that would hide a violation of I10.
 func TestFindOrder_AgreesWithPorcupine(t *testing.T) {
 	t.Parallel()
 	chance, legal, found, illegal := rand.New(rand.NewPCG(2, 2)), 0, 0, 0
