@@ -47,6 +47,9 @@ func (b *batch) atomically() error {
 		result, err = b.commitAsOne(all)
 		return err
 	})
+	if err == nil {
+		err = b.waitFor(&result) // also after handles are confirmed: with a witness, a majority may include no peer
+	}
 	if refusal, ok := errors.AsType[*region.Refusal](err); ok {
 		return b.refusal(refusal.Line, refusal.Err)
 	}
@@ -112,17 +115,11 @@ func (b *batch) checkHome() error {
 	return b.refusal(first, b.api.stays(b.lines[first].w.Key))
 }
 
-// commitAsOne also waits for X-Ack after handles are confirmed: with a witness, a majority may include no peer.
-func (b *batch) commitAsOne(all region.Write) (result region.Result, err error) {
+func (b *batch) commitAsOne(all region.Write) (region.Result, error) {
 	if all.HasHandles() {
-		result, err = b.api.Handles.Commit(b.ctx, all, handles.Peers{All: b.cond.ack == ackAll, Wait: b.cond.ackWait})
-	} else {
-		result, err = b.api.Writer.Do(b.ctx, all)
+		return b.api.Handles.Commit(b.ctx, all, handles.Peers{All: b.cond.ack == ackAll, Wait: b.cond.ackWait})
 	}
-	if err != nil {
-		return result, err
-	}
-	return result, b.waitFor(&result)
+	return b.api.Writer.Do(b.ctx, all)
 }
 
 // refusal is the answer to a batch whose line i, from 0, was refused.

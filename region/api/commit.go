@@ -9,6 +9,15 @@ import (
 
 // commit performs w, and waits for the acknowledgements that the client asked for.
 func (c *call) commit(w region.Write) (region.Result, error) {
+	result, err := c.commitLocally(w)
+	if err != nil {
+		return result, err
+	}
+	return result, c.waitFor(&result)
+}
+
+// commitLocally performs w, and waits for no peer.
+func (c *call) commitLocally(w region.Write) (region.Result, error) {
 	w.Key, w.Once, w.Awaited = c.key, c.cond.once, c.cond.ack.byPeers()
 	w.Expires, w.MustExist = c.cond.expires, c.cond.mustExist
 	result, err := c.api.Writer.Do(c.ctx, w)
@@ -17,7 +26,7 @@ func (c *call) commit(w region.Write) (region.Result, error) {
 	}
 	c.committed(result.Vector, result.Replayed)
 	c.tellExpiry(result.Expires)
-	return result, c.waitFor(&result)
+	return result, nil
 }
 
 // waitFor waits until the peers that the client asked for store a write.

@@ -59,9 +59,12 @@ func (c *call) changeStock(op region.Op) (err error) {
 	}
 	var result region.Result
 	err = c.api.Rights.Sell(c.ctx, []region.Write{w}, time.Now().Add(c.cond.ackWait), func() (err error) {
-		result, err = c.commit(w)
+		result, err = c.commitLocally(w)
 		return err
 	})
+	if err == nil {
+		err = c.waitFor(&result)
+	}
 	if err != nil {
 		return err
 	}
@@ -136,11 +139,7 @@ func (c *call) give() error {
 		if q.Till.Epoch == 0 || c.api.cfg.Topology().Pins.Keep(region.Stock, q.Key) || c.caller.Region != "" && c.caller.Region != q.Till.Region {
 			return nil, impossible.because("Only regions use this route, for their own till and a key that is not pinned.")
 		}
-		result, err := c.api.Writer.Do(c.ctx, q.Write())
-		if err != nil {
-			return nil, err
-		}
-		return c.api.Rights.Answer(c.ctx, q, result), nil
+		return c.api.Rights.Give(c.ctx, q, c.api.Writer.Do)
 	})
 }
 

@@ -19,19 +19,31 @@ const (
 	spareTakes = 64
 )
 
-// queue is the takes that wait for pieces of one stock, and the requests for them. It exists while there are any. Rights.mu guards it.
+// queue is the takes of one stock that wait for pieces or for the commit after that, and the requests for the pieces. It exists while
+// there are any. Rights.mu guards it.
 type queue struct {
 	key           string
 	takes, pieces int64
-	asking        map[crdt.Origin]*int64 // the tills that are asked, each with its Gift.Limit once that is known
-	changed       chan struct{}          // closed and renewed when a request ends
+	asking        map[crdt.Origin]*pending // by the till that is asked
+	changed       chan struct{}            // closed and renewed when a request fails or ends
+}
+
+// pending is a request under way. Both numbers are totals of what the asked till has ever given to the own one.
+type pending struct {
+	expected int64  // once the gift has arrived; 0 if the request has brought nothing
+	limit    *int64 // Gift.Limit, once that is known
+}
+
+func (q *queue) notify() {
+	close(q.changed)
+	q.changed = make(chan struct{})
 }
 
 // queue returns that of a key. The caller holds mu, and calls tidy.
 func (r *Rights) queue(key string) *queue {
 	q := r.queues[key]
 	if q == nil {
-		q = &queue{key: strings.Clone(key), asking: map[crdt.Origin]*int64{}, changed: make(chan struct{})}
+		q = &queue{key: strings.Clone(key), asking: map[crdt.Origin]*pending{}, changed: make(chan struct{})}
 		r.queues[q.key] = q
 	}
 	return q
@@ -59,8 +71,8 @@ func (r *Rights) join(key string, want int64, s shares) bool {
 func (q *queue) reach(s shares) int64 {
 	n := s.own.pieces
 	for _, d := range s.near {
-		if limit := q.asking[d.till]; limit != nil {
-			d.pieces = max(0, *limit-s.stock.Gifts(d.till, s.own.till))
+		if p := q.asking[d.till]; p != nil && p.limit != nil {
+			d.pieces = max(0, *p.limit-s.stock.Gifts(d.till, s.own.till))
 		}
 		n += d.pieces
 	}
@@ -75,14 +87,35 @@ func (r *Rights) leave(key string, want int64) {
 	r.tidy(q)
 }
 
-// urge asks for what the queue of a key lacks. It returns a channel that is closed when a request has ended.
+// hasTakes reports whether the queue of a key has takes.
+func (r *Rights) hasTakes(key string) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	q := r.queues[key]
+	return q != nil && q.takes > 0
+}
+
+// lacking returns how many pieces the takes will lack when the requests under way have ended, and the shares that are not being asked for.
+func (q *queue) lacking(s shares) (pieces int64, unasked []share) {
+	pieces = q.pieces - s.own.pieces
+	for _, d := range s.near {
+		if p := q.asking[d.till]; p != nil {
+			pieces -= max(0, p.expected-s.stock.Gifts(d.till, s.own.till))
+		} else {
+			unasked = append(unasked, d)
+		}
+	}
+	return pieces, unasked
+}
+
+// urge asks for what the queue of a key lacks. It returns a channel that is closed when a request has failed or ended.
 func (r *Rights) urge(key string, want int64, s shares) <-chan struct{} {
 	r.demand.weigh(key, &s, time.Now())
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	q := r.queue(key)
-	for _, d := range s.donors(q.pieces) {
-		r.begin(q, s, d, Request{Most: max(d.surplus(s.own, want), 2*q.pieces), Urgent: true, Takes: q.takes})
+	for d, part := range donors(q.lacking(s)) {
+		r.begin(q, s, d, Request{Most: max(d.surplus(s.own, want), 2*q.pieces), Urgent: true, Least: max(part, q.takes)})
 	}
 	if len(q.asking) == 0 {
 		rested := make(chan struct{})
@@ -117,25 +150,29 @@ func (r *Rights) begin(q *queue, s shares, donor share, request Request) {
 		return
 	}
 	request.Key, request.Till, request.Had = q.key, s.own.till, s.stock.Gifts(donor.till, s.own.till)
-	q.asking[donor.till] = nil
+	p := &pending{expected: request.Had + min(donor.pieces, max(request.Least, min(request.Most, donor.pieces/2)))}
+	q.asking[donor.till] = p
 	r.asking++
 	go func() {
-		outcome := r.ask(q, donor.till, request)
+		outcome := r.ask(p, donor.till, request)
 		if r.asked.WithLabelValues(donor.till.Region, outcome).Inc(); outcome != "given" {
+			r.mu.Lock()
+			p.expected = 0
+			q.notify() // the takes ask other regions meanwhile
+			r.mu.Unlock()
 			time.Sleep(rest)
 		}
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		r.asking--
 		delete(q.asking, donor.till)
-		close(q.changed)
-		q.changed = make(chan struct{})
+		q.notify()
 		r.tidy(q)
 	}()
 }
 
 // ask returns when the gift has been applied. It belongs to no client's request, as all takes of the key wait for it.
-func (r *Rights) ask(q *queue, donor crdt.Origin, request Request) (outcome string) {
+func (r *Rights) ask(p *pending, donor crdt.Origin, request Request) (outcome string) {
 	ctx, cancel := context.WithTimeout(context.Background(), askTimeout)
 	defer cancel()
 	var gift Gift
@@ -143,7 +180,7 @@ func (r *Rights) ask(q *queue, donor crdt.Origin, request Request) (outcome stri
 		return "failed"
 	}
 	r.mu.Lock()
-	q.asking[donor] = gift.Limit
+	p.limit = gift.Limit
 	r.mu.Unlock()
 	switch {
 	case r.Positions.WaitApplied(ctx, gift.At.Vector()) != nil:

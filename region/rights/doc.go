@@ -1,7 +1,7 @@
 // Package rights moves the rights to sell a stock to the regions that sell it (I18).
 //
 //	take ─▶ the own till has enough ─▶ a local commit ─▶ if another share will last longer, ask in the background
-//	     └▶ it has not ─▶ ask the regions that have most ─▶ each commits a gift ─▶ apply that entry ─▶ take
+//	     └▶ it has not ─▶ ask for what it lacks ─▶ each commits a gift ─▶ apply that entry ─▶ take
 //
 // Shares follow the sales of the last seconds, so that all run out together. Each region reads those of the others from the stock's totals.
 //

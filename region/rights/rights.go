@@ -3,6 +3,7 @@ package rights
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
@@ -59,18 +60,22 @@ func New(parts Parts, metrics prometheus.Registerer) *Rights {
 	}
 }
 
-// Sell gathers the rights for the takes among writes, and calls commit. Rights are not reserved: it does both again while commit
-// returns a *region.Shortage that other regions can end, until the deadline.
+// Sell gathers the rights for the takes among writes, which are atomic, and calls commit. Rights are not reserved: it does both again while
+// commit returns a *region.Shortage that other regions can end, until the deadline. Peers are refused pieces while commit runs, so it
+// should not wait for their acknowledgements.
 func (r *Rights) Sell(ctx context.Context, writes []region.Write, deadline time.Time, commit func() error) error {
 	wants := takes(writes)
 	if len(wants) == 0 {
 		return commit()
 	}
 	for waited := time.Duration(0); ; {
-		took, crowded := r.gather(ctx, wants, deadline)
+		var err error
+		took, crowded := r.gather(ctx, wants, deadline, func() { err = commit() })
 		waited += took
-		if err := commit(); crowded || !r.mayEnd(ctx, err, wants, deadline) {
+		if len(writes) > 1 {
 			r.widen(ctx, err, wants)
+		}
+		if crowded || !r.mayEnd(ctx, err, deadline) {
 			r.sold(ctx, wants, waited)
 			return err
 		}
@@ -80,15 +85,14 @@ func (r *Rights) Sell(ctx context.Context, writes []region.Write, deadline time.
 // SellEach is Sell for writes that are committed each by itself. It repeats only the takes that lacked rights.
 func (r *Rights) SellEach(ctx context.Context, writes []region.Write, deadline time.Time,
 	commit func(context.Context, []region.Write) ([]region.Result, []error),
-) ([]region.Result, []error) {
+) (results []region.Result, errs []error) {
 	wants := r.possible(ctx, writes)
-	waited, crowded := r.gather(ctx, wants, deadline)
-	results, errs := commit(ctx, writes)
+	waited, crowded := r.gather(ctx, wants, deadline, func() { results, errs = commit(ctx, writes) })
 	r.sold(ctx, wants, waited)
 	var again []region.Write
 	var places []int
 	for i, err := range errs {
-		if !crowded && r.mayEnd(ctx, err, nil, deadline) {
+		if !crowded && r.mayEnd(ctx, err, deadline) {
 			again, places = append(again, writes[i]), append(places, i)
 		}
 	}
@@ -101,14 +105,20 @@ func (r *Rights) SellEach(ctx context.Context, writes []region.Write, deadline t
 	return results, errs
 }
 
-// takes sums up the pieces that writes take of each key.
+// takes returns, for each key that writes take from, how many pieces the till needs beforehand if they are made in order.
+// An add counts for the takes after it.
 func takes(writes []region.Write) (wants map[string]int64) {
+	if !slices.ContainsFunc(writes, func(w region.Write) bool { return w.Op == region.TakeStock }) {
+		return nil
+	}
+	wants, taken := map[string]int64{}, map[string]int64{}
 	for i := range writes {
-		if w := &writes[i]; w.Op == region.TakeStock {
-			if wants == nil {
-				wants = map[string]int64{}
-			}
-			wants[w.Key] += w.By
+		switch w := &writes[i]; w.Op {
+		case region.AddStock:
+			taken[w.Key] -= w.By
+		case region.TakeStock:
+			taken[w.Key] += w.By
+			wants[w.Key] = max(wants[w.Key], taken[w.Key])
 		}
 	}
 	return wants
@@ -128,18 +138,18 @@ func (r *Rights) possible(ctx context.Context, writes []region.Write) map[string
 	return wants
 }
 
-// widen recomputes a shortage for the sum of the batch's takes of that key, since a refused batch writes no line.
+// widen recomputes a shortage for what the whole batch needs of that key, since a refused batch writes no line.
 func (r *Rights) widen(ctx context.Context, err error, wants map[string]int64) {
-	if short, ok := errors.AsType[*region.Shortage](err); ok && wants[short.Key] > short.Want {
+	if short, ok := errors.AsType[*region.Shortage](err); ok {
 		if stock, err := r.Reader.Stock(ctx, short.Key); err == nil {
 			*short = *r.Positions.Tills().Shortage(short.Key, wants[short.Key], stock.Pieces())
 		}
 	}
 }
 
-// gather returns when the till has what is wanted of each key, or cannot get it by the deadline. It returns how long it has waited, and
-// whether it has left out a key because earlier takes wait for all its pieces.
-func (r *Rights) gather(ctx context.Context, wants map[string]int64, deadline time.Time) (waited time.Duration, crowded bool) {
+// gather calls commit when the till has what is wanted of each key, or cannot get it by the deadline. It returns how long it has waited, and
+// whether it has left out a key because earlier takes wait for all its pieces. The takes stay in their queues until commit has returned.
+func (r *Rights) gather(ctx context.Context, wants map[string]int64, deadline time.Time, commit func()) (waited time.Duration, crowded bool) {
 	var joined map[string]int64
 	for key, want := range wants {
 		switch s := r.look(ctx, key); {
@@ -166,6 +176,7 @@ func (r *Rights) gather(ctx context.Context, wants map[string]int64, deadline ti
 		}
 		waited += await(ctx, changes, deadline)
 	}
+	commit()
 	return waited, crowded
 }
 
@@ -183,9 +194,9 @@ func await(ctx context.Context, changes []<-chan struct{}, deadline time.Time) t
 }
 
 // mayEnd reports whether err is a shortage that may end before the deadline: the till has the pieces by now, or regions in reach have the rest.
-func (r *Rights) mayEnd(ctx context.Context, err error, wants map[string]int64, deadline time.Time) bool {
+func (r *Rights) mayEnd(ctx context.Context, err error, deadline time.Time) bool {
 	short, ok := errors.AsType[*region.Shortage](err)
-	return ok && ctx.Err() == nil && time.Now().Before(deadline) && r.look(ctx, short.Key).all >= max(short.Want, wants[short.Key])
+	return ok && ctx.Err() == nil && time.Now().Before(deadline) && r.look(ctx, short.Key).all >= short.Want
 }
 
 // sold asks for more of the stocks that run low, before anybody has to wait.

@@ -3,6 +3,7 @@ package rights
 import (
 	"cmp"
 	"context"
+	"iter"
 	"math"
 	"slices"
 
@@ -41,13 +42,21 @@ func (r *Rights) look(ctx context.Context, key string) shares {
 // lacks reports whether the till has too few pieces for a take, and the regions in reach have the rest.
 func (s shares) lacks(want int64) bool { return s.own.pieces < want && want <= s.all }
 
-// donors returns the regions to ask for takes that wait, supposing that each gives half.
-func (s shares) donors(want int64) []share {
-	n := 0
-	for lacking := want - s.own.pieces; lacking > 0 && n < len(s.near); n++ {
-		lacking -= max(1, s.near[n].pieces/2)
+// donors yields the regions to ask for pieces that are lacking, each with its part of them, which is in proportion to its share.
+// It asks as few as can keep half of their shares, or else all.
+func donors(lacking int64, near []share) iter.Seq2[share, int64] {
+	var n int
+	var halves, all int64
+	for ; halves < lacking && n < len(near); n++ {
+		halves, all = halves+max(1, near[n].pieces/2), all+near[n].pieces
 	}
-	return s.near[:n]
+	return func(yield func(share, int64) bool) {
+		for _, d := range near[:n] {
+			if !yield(d, int64(math.Ceil(float64(d.pieces)*min(1, float64(lacking)/float64(all))))) {
+				return
+			}
+		}
+	}
 }
 
 // A few sales say little about the next ones. So each till counts as having sold assumedTakes more than it has, each of the size of the present take.

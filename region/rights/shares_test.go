@@ -1,6 +1,7 @@
 package rights
 
 import (
+	"slices"
 	"strconv"
 	"testing"
 	"time"
@@ -61,6 +62,18 @@ func TestDemand_KeepsTheStocksInUse(t *testing.T) {
 		s := soldSoFar(n)
 		if d.weigh("lamp", s, time.Time{}); s.own.sold != n || len(d.young)+len(d.old) > 2*generationKeys {
 			t.Fatalf("after %d stocks: %d sold, and %d are remembered", n, s.own.sold, len(d.young)+len(d.old))
+		}
+	}
+}
+
+func TestDonors_AreAsFewAsKeepHalf(t *testing.T) {
+	for lacking, want := range map[int64][]int64{0: nil, 1: {1}, 300: {300}, 400: {300, 100}, 601: {451, 151}, 800: {600, 200}, 1 << 60: {600, 200}} {
+		var parts []int64
+		for _, part := range donors(lacking, []share{{pieces: 600}, {pieces: 200}}) {
+			parts = append(parts, part)
+		}
+		if !slices.Equal(parts, want) {
+			t.Errorf("for %d pieces the regions are asked for %v, want %v", lacking, parts, want)
 		}
 	}
 }
