@@ -21,7 +21,8 @@ type page struct {
 }
 
 // List yields the records of a range in the order of their keys' bytes. It reads a page at a time, each at a moment of its own,
-// and yields a record that exists all the time exactly once. An error ends the iteration.
+// and yields a record that exists all the time exactly once. It goes on after pages that are empty because the region has only
+// skipped expired or deleted records. An error ends the iteration.
 //
 // A pinned prefix is listed in its region if the client has an address there. If a part of the range was left out because it
 // stays in another region, List yields ErrPinned after the last record.

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -24,6 +25,7 @@ func TestRecords(t *testing.T) {
 	t.Run("each class", func(t *testing.T) { readEachClass(t, session(t, w.URL("us", ""))) })
 	t.Run("pinned", func(t *testing.T) { followPins(t, w) })
 	t.Run("pinned next", func(t *testing.T) { keepNextAtHome(t, w) })
+	t.Run("empty pages", func(t *testing.T) { listPastExpired(t, w) })
 }
 
 func keysOf(t *testing.T, s *client.Session, class client.Class, of client.Range) (keys []string, err error) {
@@ -157,5 +159,21 @@ func keepNextAtHome(t *testing.T, w *regiontest.World) {
 	}
 	if !slices.Equal(got, []string{"gdpr:ada", ""}) {
 		t.Errorf("got %q, want one record and an error", got)
+	}
+}
+
+// listPastExpired lists the records around more expired ones than two pages skip. These keep their rows, as eu is stopped.
+func listPastExpired(t *testing.T, w *regiontest.World) {
+	w.Exec(t, "us", w.Database("us"), fmt.Sprintf(`
+		insert into profile select 's:' || n, '1', 1, 'eu', 1, n from generate_series(10000, 31000) n;
+		insert into life select 'profile', 's:' || n, 'expires', '%s', 1, 'eu', 1, n from generate_series(10001, 30999) n`, region.ExpiryAt(time.Now())))
+	regiontest.Eventually(t, regiontest.Patience, func() string {
+		if a := w.OK(t, "us", "GET", "/profile?prefix=s:&after=s:10000", ""); a.Field("next") != "s:20000" || !strings.Contains(a.Body, `"items":[]`) {
+			return fmt.Sprintf("want an empty page with a next, got %.100s", a.Body)
+		}
+		return ""
+	})
+	if got, err := keysOf(t, session(t, w.URL("us", "")), client.ClassProfile, client.Range{Prefix: "s:"}); err != nil || !slices.Equal(got, []string{"s:10000", "s:31000"}) {
+		t.Errorf("got %d keys, want the first and the last: %v", len(got), err)
 	}
 }

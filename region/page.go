@@ -45,7 +45,8 @@ func (i *Item) Names() []string {
 // Page is several records at one moment.
 type Page struct {
 	Items  []Item
-	More   bool        // a limit has left records out
+	More   bool        // a limit has ended the page early
+	Next   string      // of a list with More: the last key that the page covers. Its record need not be visible
 	Vector crdt.Vector // exactly what the region had applied at that moment
 }
 
@@ -57,6 +58,9 @@ type Range struct {
 	Descending bool
 	Limit      int
 	Now        time.Time // records that have ended by then are left out
+	// MaxSkipped bounds the rows that a page reads of records that it leaves out, such as expired or deleted ones that await garbage
+	// collection. The page ends with the record that reaches it, even if it has no items. It is at least 1.
+	MaxSkipped int
 }
 
 // Bounds returns the keys of r as an interval: from <= key < below. below is "" if there is no upper bound.

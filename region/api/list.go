@@ -16,6 +16,7 @@ const (
 	defaultLimit = "100"
 	maxRecords   = 1000    // of a page, and of POST /read
 	maxListed    = 1 << 20 // bytes after which a page ends
+	maxSkipped   = 10_000  // rows of expired and deleted records after which a page ends
 )
 
 // listRoutes has a list for each class.
@@ -33,13 +34,13 @@ func (c *call) list(class region.Class) error {
 	if err != nil {
 		return err
 	}
-	r.Now = c.api.Positions.WorldClock()
+	r.Now, r.MaxSkipped = c.api.Positions.WorldClock(), maxSkipped
 	page, err := c.api.Reader.List(c.ctx, r, maxListed)
 	if err != nil {
 		return err
 	}
 	c.at(page.Vector)
-	c.out = c.appendItems(append(c.out[:0], '{'), page)
+	c.out = c.appendItems(append(c.out[:0], '{'), r, page)
 	if class.Pinnable() {
 		c.out = c.appendElsewhere(c.out, c.api.cfg.Topology().Pins.Overlapping(r.Prefix))
 	}
@@ -85,27 +86,46 @@ func checkParameters(query url.Values) error {
 
 // appendItems appends the members items, next and next_region. It leaves out rows whose keys were pinned to another region after they
 // were written: a read refuses them too.
-func (c *call) appendItems(b []byte, page region.Page) []byte {
+func (c *call) appendItems(b []byte, r region.Range, page region.Page) []byte {
 	b = append(b, `"items":[`...)
-	last, comma := region.Ref{}, ""
-	for _, item := range page.Items {
+	comma := ""
+	for i, item := range page.Items {
 		if len(b) > maxListed {
-			page.More = true
+			page.Next = page.Items[i-1].Key
 			break
 		}
-		if last = item.Ref; c.api.refStays(item.Ref) == nil {
+		if c.api.refStays(item.Ref) == nil {
 			b = appendString(append(append(b, comma...), `{"key":`...), item.Key)
 			b, comma = append(c.appendItem(b, &item), '}'), ","
 		}
 	}
-	if b = append(b, ']'); !page.More {
+	if b = append(b, ']'); page.Next == "" {
 		return b
 	}
-	b = appendString(append(b, `,"next":`...), last.Key)
-	if c.api.cfg.Topology().Pins.Keep(last.Class, last.Key) {
-		b = appendString(append(b, `,"next_region":`...), c.api.cfg.Region)
+	return c.appendNext(b, r, page.Next)
+}
+
+// appendNext appends the members next and next_region of a page that ends with a key. If that key is pinned to another region, next
+// does not reveal it, and skips the rest of its prefix.
+func (c *call) appendNext(b []byte, r region.Range, key string) []byte {
+	prefix, home := c.api.cfg.Topology().Pins.Find(key)
+	switch {
+	case home == "" || !r.Class.Pinnable():
+		return appendString(append(b, `,"next":`...), key)
+	case home == c.api.cfg.Region:
+	case r.Descending:
+		key = prefix
+	default:
+		key = lastKey(prefix)
 	}
-	return b
+	b = appendString(append(b, `,"next":`...), key)
+	return appendString(append(b, `,"next_region":`...), c.api.cfg.Region)
+}
+
+// lastKey returns the greatest valid key with a prefix: it fills the key up with the greatest characters of 4, 3, 2 and 1 bytes.
+func lastKey(prefix string) string {
+	room := max(0, maxText-len(prefix))
+	return prefix + strings.Repeat("\U0010ffff", room/4) + [...]string{"", "~", "\u07ff", "\uffff"}[room%4]
 }
 
 // appendElsewhere appends the member pinned if some of the pins are to other regions.

@@ -3115,7 +3115,7 @@ components:
       required: [items, version_vector]
       properties:
         items: {type: array, items: {$ref: '#/components/schemas/Item'}}
-        next: {type: string, description: The `after` of the next page. The last page has none.}
+        next: {type: string, description: 'The `after` of the next page, which need not be the key of an item. Only the last page has none: a short or empty page may have one.'}
         next_region: {$ref: '#/components/schemas/Region', description: '`next` is a pinned key: send it to this region only.'}
         pinned:
           type: object

@@ -62,6 +62,7 @@ type class interface {
 type layout struct {
 	class   region.Class
 	table   string // has a column key, if the class is pinnable
+	key     string // the column of the table that has the keys, if it is not called key
 	create  string // makes the table, if no migration does: older builds can still use the database
 	schema  int32  // of such a table: the version of the schema from its first row on, which snapshots of older builds would lack
 	events  bool   // a row is an event that has not ended (I9)

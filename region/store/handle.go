@@ -32,7 +32,7 @@ type handles struct{ *table[string, crdt.Register] }
 func newHandles(s *Store) handles {
 	return handles{&table[string, crdt.Register]{
 		layout: layout{
-			class: region.Handle, table: "handle", create: reservedColumn, events: true,
+			class: region.Handle, table: "handle", key: "name", create: reservedColumn, events: true,
 			keys:   "select name as key from handle where claimant is not null",
 			parts:  "select '', claimant from handle where name = wanted and claimant is not null",
 			report: "select name as key, claimant as value from handle where claimant is not null",

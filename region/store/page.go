@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -12,16 +13,20 @@ import (
 // pageConnections is how many of the readers' connections may read pages. The others stay free for single records and votes.
 const pageConnections = 3
 
-// List reads the first records of a range. It stops after the record with which their parts exceed maxBytes.
+// List reads the first records of a range. It stops after the record with which their parts exceed maxBytes, or with which
+// it has skipped r.MaxSkipped rows.
 func (s *Store) List(ctx context.Context, r region.Range, maxBytes int) (region.Page, error) {
 	return s.page(ctx, func(tx pgx.Tx, p *region.Page) error {
 		l := s.classes.of(r.Class)
-		keys, err := l.listKeys(ctx, tx, r)
+		keys, stoppedAt, err := l.listKeys(ctx, tx, r)
 		if err != nil {
 			return err
 		}
 		p.Items, _, err = l.readItems(ctx, tx, keys[:min(len(keys), r.Limit)], maxBytes)
-		p.More = len(p.Items) < len(keys)
+		if p.Next = stoppedAt; err == nil && len(p.Items) < len(keys) {
+			p.Next = keys[len(p.Items)-1]
+		}
+		p.More = p.Next != ""
 		return err
 	})
 }
@@ -64,34 +69,59 @@ func (s *Store) page(ctx context.Context, fill func(pgx.Tx, *region.Page) error)
 	return p, err
 }
 
-// listKeys returns up to r.Limit+1 keys. It looks each one up in the index: a scan would read all rows of a large set.
-func (l *layout) listKeys(ctx context.Context, tx pgx.Tx, r region.Range) ([]string, error) {
+// listKeys returns the keys of up to r.Limit+1 visible records. If it has skipped r.MaxSkipped rows before that, stoppedAt is the
+// last key that it has examined. It looks each key up in the index: a scan would read all rows of a large set.
+func (l *layout) listKeys(ctx context.Context, tx pgx.Tx, r region.Range) (keys []string, stoppedAt string, err error) {
 	from, below := r.Bounds()
-	within, args := "key >= $2 and "+l.unended(), []any{r.Limit, from, string(region.ExpiryAt(r.Now))}
+	within, args := "key >= $3", []any{r.Limit, r.MaxSkipped, from, string(region.ExpiryAt(r.Now))}
 	if below != "" {
-		within, args = within+" and key < $4", append(args, below)
+		within, args = within+" and key < $5", append(args, below)
 	}
-	order, beyond := "asc", ">"
+	order, beyond := "asc", " and key > found"
 	if r.Descending {
-		order, beyond = "desc", "<"
+		order, beyond = "desc", " and key < found"
 	}
-	rows, _ := tx.Query(ctx, fmt.Sprintf(`with recursive page(n, found) as (
-			(select 1, key from (%[1]s) keys where %[2]s order by key %[3]s limit 1)
+	rows, _ := tx.Query(ctx, fmt.Sprintf(`with recursive page(found, visible, listed, skipped) as (
+			select key, hidden = 0, (hidden = 0)::int, hidden from (%s) step
 			union all
-			select n + 1, key from page,
-				lateral (select key from (%[1]s) keys where %[2]s and key %[4]s found order by key %[3]s limit 1) next
-			where n <= $1
-		) select found from page order by n`, l.keys, within, order, beyond), args...)
-	return pgx.CollectRows(rows, pgx.RowTo[string])
+			select key, hidden = 0, listed + (hidden = 0)::int, skipped + hidden from page, lateral (%s) step
+			where listed <= $1 and skipped < $2
+		) select found, visible from page where visible or skipped >= $2 order by listed, skipped`,
+		l.nextKey(within, order), l.nextKey(within+beyond, order)), args...)
+	var key string
+	var visible bool
+	_, err = pgx.ForEachRow(rows, []any{&key, &visible}, func() error {
+		if visible {
+			keys = append(keys, key)
+		} else {
+			stoppedAt = key
+		}
+		return nil
+	})
+	return keys, stoppedAt, err
+}
+
+// nextKey selects the first key of the class's table that meets a condition, and as hidden how many rows it costs to skip its record:
+// 0 if the record is visible, 1 if it has expired by $4, and else all its rows, counted up to $2. The offset keeps Postgres from
+// evaluating hidden once for each use.
+//
+// l.keys may look into the table life for each row of a record. The common table expression of the same name reads the record's
+// part of that table once, which is several times faster for a large deleted record.
+func (l *layout) nextKey(where, order string) string {
+	rows := fmt.Sprintf("(select %s as key from %s) stored", cmp.Or(l.key, "key"), l.table)
+	return fmt.Sprintf(`select key, case
+			when (%[1]s) <= $4 then 1
+			when (with life as materialized (select * from life where class = '%[6]s' and key = next.key)
+				select true from (%[2]s) keys where key = next.key limit 1) then 0
+			else (select count(*) from (select from %[3]s where key = next.key limit $2) counted)
+		end as hidden from (select key from %[3]s where %[4]s order by key %[5]s limit 1) next offset 0`,
+		l.expiry("next.key"), l.keys, rows, where, order, l.class)
 }
 
 // expiry selects when the record with a key ends.
 func (l *layout) expiry(key string) string {
 	return fmt.Sprintf("select value from life where class = '%s' and life.key = %s and part = 'expires'", l.class, key)
 }
-
-// unended is true of the keys whose records have not ended by $3.
-func (l *layout) unended() string { return "coalesce((" + l.expiry("keys.key") + ") > $3, true)" }
 
 // readItems reads one record after the other until their parts exceed maxBytes, and returns what is left of maxBytes. The
 // server counts the bytes: a thousand texts may have gigabytes.

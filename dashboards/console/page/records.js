@@ -34,9 +34,15 @@ export class Records {
     this.refresh()
   }
 
+  // asked names the page that is wanted now.
+  asked() {
+    return [this.kind, this.input.value, this.after].join('\n')
+  }
+
   async list() {
-    const kind = this.kind, reply = await api.list(kind, this.input.value, this.after)
+    const kind = this.kind, asked = this.asked(), reply = await api.list(kind, this.input.value, this.after)
     const { items = [], next, pinned = {}, detail } = reply.answer
+    if (!items.length && next && asked === this.asked()) return this.turn(next) // the page has only skipped records that are gone
     const rows = items.map(item => [item.key ?? item.name, shorten(classes[kind].show(item), 60)])
     redraw(find('#records .keys'), [kind, rows.map(([key]) => key)], () => rows.map(([key]) => this.item(kind, key)))
     find('#records .keys').querySelectorAll('small').forEach((e, i) => text(e, rows[i][1]))

@@ -10,25 +10,43 @@ import (
 
 // List is store.Store.List, of a database that has applied at.
 func (r Rows) List(of region.Range, maxBytes int, at crdt.Vector) region.Page {
-	page := region.Page{Vector: at}
+	page, skipped := region.Page{Vector: at}, 0
 	for _, key := range r.keys(of) {
 		item, size := r.item(region.Ref{Class: of.Class, Key: key})
-		if !item.Exists || item.Expires.Passed(of.Now) {
-			continue
+		switch {
+		case item.Expires.Passed(of.Now):
+			skipped++
+		case !item.Exists:
+			skipped += r.stored(item.Ref)
+		case len(page.Items) == of.Limit || maxBytes < 0:
+			page.More, page.Next = true, page.Items[len(page.Items)-1].Key
+			return page
+		default:
+			page.Items, maxBytes = append(page.Items, item), maxBytes-size
 		}
-		if page.More = len(page.Items) == of.Limit || maxBytes < 0; page.More {
-			break
+		if skipped >= of.MaxSkipped {
+			page.More, page.Next = true, key
+			return page
 		}
-		page.Items, maxBytes = append(page.Items, item), maxBytes-size
 	}
 	return page
+}
+
+// stored returns how many rows a record has in the table of its class in Postgres, hidden ones too.
+func (r Rows) stored(ref region.Ref) (n int) {
+	for id, row := range r {
+		if id.Class == ref.Class && id.Key == ref.Key && id.Part == "" {
+			n += max(1, len(row.Counter), len(row.Dots), len(row.Runs))
+		}
+	}
+	return n
 }
 
 // keys returns the keys of a range that have rows, in its order. It does not use Bounds, which is tested against it.
 func (r Rows) keys(of region.Range) (keys []string) {
 	for id := range r {
 		beyond := of.After == "" || id.Key != of.After && (id.Key < of.After) == of.Descending
-		if id.Class == of.Class && strings.HasPrefix(id.Key, of.Prefix) && beyond {
+		if id.Class == of.Class && id.Part == "" && strings.HasPrefix(id.Key, of.Prefix) && beyond {
 			keys = append(keys, id.Key)
 		}
 	}

@@ -94,7 +94,7 @@ func (w *pair) readPages(p *party) {
 	for _, class := range region.Classes() {
 		r := region.Range{
 			Class: class, Prefix: one("", "", "a", "é"), After: one("", "", "B", "a", "z"), Descending: w.chance.IntN(2) == 0, Limit: 1 + w.chance.IntN(4),
-			Now: w.now,
+			Now: w.now, MaxSkipped: 1 + w.chance.IntN(6),
 		}
 		page, err := p.store.List(context.Background(), r, w.chance.IntN(40))
 		w.tell("list %+v: %+v, %v", r, page, failure(err))
