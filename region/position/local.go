@@ -28,6 +28,7 @@ type Local struct {
 	Unexamined   bool            // nobody has looked yet for evidence outside the database that this is an older copy
 	Proven       bool            // this process may append to the own log (I14)
 	Contradicted bool            // the database is not the newest copy: a new epoch is about to begin
+	Synced       bool            // the database has caught up with other regions once, and nothing suggests a restore since
 	Doubt        region.Doubt    // whether a former log may be longer than any reachable region knows
 }
 

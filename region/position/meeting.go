@@ -10,7 +10,7 @@ import (
 // from an older copy may lack removed letters and deletions that all others have forgotten.
 type meeting struct {
 	ready encounter // with a peer that is ready: until then the region must make no edit of a text (package text)
-	met   encounter // with a peer that is ready and has met others itself, or with all peers: see View.Met
+	met   encounter // with a peer that is ready and has met others itself, or with all peers: see View.caughtUp
 }
 
 func (m meeting) clone() meeting {
@@ -40,6 +40,10 @@ func (e *encounter) compare(peer string, theirs, ours crdt.Vector) {
 	}
 }
 
-// Met reports whether the region has applied the deletions that others may have forgotten. Until then it writes an unmet epoch
-// (crdt.Origin.Unmet).
-func (v View) Met() bool { return len(v.peers) == 0 || v.meeting.met.done }
+// Met reports whether the region has applied every deletion that others may have garbage-collected. Until then it writes an
+// unmet epoch (crdt.Origin.Unmet).
+func (v View) Met() bool { return v.caughtUp() || v.local != nil && v.local.Synced }
+
+// caughtUp is Met without the database's own record, which is wrong after an undetected restore. Only this is reported to
+// peers, so that the error does not spread to a region that catches up with this one.
+func (v View) caughtUp() bool { return len(v.peers) == 0 || v.meeting.met.done }

@@ -92,7 +92,7 @@ func (t *Tracker) report() region.Report {
 		Round: t.fresh.round, SentAt: t.now(), Echoes: map[string]region.Echo{}, Sums: map[crdt.Origin]region.Checksum{},
 		Format: region.NewestFormat, Till: l.Till.Epoch, World: v.reportedWorld().Digest,
 		Vote: t.standing.Vote, Proposes: t.standing.Proposes, Able: t.standing.Able, Resigned: t.standing.Resigned, Folds: true, Ask: t.question.N,
-		Withheld: t.standing.Vote == nil && !t.standing.Blank, Unmet: !v.Met(), Parting: v.partingFrom(),
+		Withheld: t.standing.Vote == nil && !t.standing.Blank, Unmet: !v.caughtUp(), Parting: v.partingFrom(),
 	}
 	t.urgent = false
 	for _, p := range t.voters() {

@@ -99,6 +99,7 @@ func (w *Session) BeginEpoch(ctx context.Context, epoch uint32, doubt region.Dou
 		epoch, next.Checksum[:], doubt)
 	till := w.till.After(next.Origin)
 	batch.Queue(putTill, till.Name.Epoch, till.Sure, next.Cycle)
+	batch.Queue(putSynced, w.synced, next.Cycle)
 	if err := w.outcome(w.conn.SendBatch(ctx, batch).Close()); err != nil {
 		return err
 	}

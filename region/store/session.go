@@ -47,6 +47,7 @@ type Session struct {
 	moved     string    // why this is not the database that the log was begun in
 	doubt     region.Doubt
 	till      region.Till
+	synced    bool
 	world     region.World
 	pins      region.Pins
 
@@ -108,7 +109,7 @@ func (w *Session) open(ctx context.Context, patience time.Duration) error {
 		return unavailable("set synchronous_commit", err)
 	}
 	for _, step := range []func(context.Context) error{
-		w.loadWorld, w.loadHead, w.createReports, w.loadTill, w.loadSpellings, w.numberConflicts, w.identify, w.loadPositions, w.loadPins, w.loadFormat,
+		w.loadWorld, w.loadHead, w.createReports, w.loadTill, w.loadSynced, w.loadSpellings, w.numberConflicts, w.identify, w.loadPositions, w.loadPins, w.loadFormat,
 	} {
 		if err := step(ctx); err != nil {
 			return err

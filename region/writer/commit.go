@@ -71,7 +71,7 @@ func (w *Writer) advance(stores ...*region.Entry) {
 		Origin: head.Origin, Till: w.session.Till().Name, Head: head.Head, Stored: stored, Applied: w.applied, Ordinals: ordinals, Sums: sums,
 		Waiting: waiting, Rests: rests, Causes: w.causes, World: w.session.World(),
 		Unexamined: !w.proof.examined, Proven: w.proof.proven, Contradicted: w.proof.evidence != "", Doubt: w.proof.doubt,
-		Full: !w.disk.since.IsZero(), Format: head.Format,
+		Full: !w.disk.since.IsZero(), Format: head.Format, Synced: w.synced(),
 		Quiet:   len(stores) > 0 && !slices.ContainsFunc(stores, func(e *region.Entry) bool { return !e.Quiet }),
 		Awaited: w.awaited,
 	})

@@ -43,6 +43,9 @@ func (w *Writer) identify(ctx context.Context, mustWrite bool) error {
 	if err := w.setSure(ctx, p.evidence == "" && view.WhyLeaving() == "" && (w.session.Till().Sure || confirmed)); err != nil {
 		return err
 	}
+	if err := w.storeSynced(ctx); err != nil {
+		return err
+	}
 	switch {
 	case p.proven:
 	case confirmed:
@@ -52,7 +55,7 @@ func (w *Writer) identify(ctx context.Context, mustWrite bool) error {
 	case p.evidence != "" && !mustWrite: // a write was made without knowing the evidence: the next tick ends the log
 		return w.beginEpoch(ctx, claims, all, false, p.evidence)
 	case p.evidence == "" && returned:
-		return w.beginEpoch(ctx, claims, all, !view.Met(), "the region has left the world, and was added again")
+		return w.beginEpoch(ctx, claims, all, !w.tracker.Look().Met(), "the region has left the world, and was added again")
 	case p.evidence == "" && mustWrite:
 		if !slices.ContainsFunc(claims, func(c position.Claim) bool { return c.Answers }) {
 			p.doubt = max(p.doubt, region.Unheard)
@@ -81,6 +84,9 @@ func (w *Writer) examine(ctx context.Context, claims []position.Claim) (err erro
 		found := w.cfg.Evidence(ctx, head.Origin, head.Head)
 		p.contradict(found.Epoch, found.Why)
 		if err := w.setSure(ctx, w.session.Till().Sure && found.Whole); err != nil {
+			return err
+		}
+		if err := w.setSynced(ctx, w.session.Synced() && (found.Whole || found.Behind)); err != nil {
 			return err
 		}
 	}
@@ -147,13 +153,18 @@ func (w *Writer) sumAt(ctx context.Context, log crdt.Origin, seq uint64) (sum re
 
 // fitEpoch sees to it that the log is unmet exactly if the region is.
 func (w *Writer) fitEpoch(ctx context.Context) error {
+	if !w.session.Synced() && w.disk.since.IsZero() { // a restart right after this write must find the flag
+		if err := w.storeSynced(ctx); err != nil {
+			return err
+		}
+	}
 	view := w.tracker.Look()
 	if view.Met() != w.session.Head().Origin.Unmet() {
 		return nil
 	}
-	why := "the region has met another one"
+	why := "the region has caught up with another one"
 	if !view.Met() {
-		why = "the region has met no other one since it started"
+		why = "the database may have been restored, and has not caught up with another region"
 	}
 	claims, all, _ := view.Claims()
 	return w.beginEpoch(ctx, claims, all, !view.Met(), why)

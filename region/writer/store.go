@@ -62,6 +62,8 @@ type Session interface {
 	SetDoubt(ctx context.Context, d region.Doubt) error
 	Till() region.Till
 	SetSure(ctx context.Context, sure bool) error
+	Synced() bool
+	SetSynced(ctx context.Context, synced bool) error
 	SetWorld(ctx context.Context, world region.World) error
 	Ping(ctx context.Context) error
 	Share()

@@ -13,9 +13,10 @@ import (
 
 // Finding is what is known of a region's logs outside its database.
 type Finding struct {
-	Epoch uint32 // the last one; 0 if there is none
-	Why   string // the database cannot be the newest copy; "" if it may be
-	Whole bool   // the region's stream has the present log, and no more of it than the database
+	Epoch  uint32 // the last one; 0 if there is none
+	Why    string // the database cannot be the newest copy; "" if it may be
+	Whole  bool   // the region's stream has the present log, and no more of it than the database
+	Behind bool   // the stream has an earlier log: the last process ended right after it had begun an epoch
 }
 
 // setSure stores whether the database has all that its till has sold (I18). That holds when all peers have confirmed the log, and

@@ -120,7 +120,7 @@ func (s *session) SetDoubt(ctx context.Context, doubt region.Doubt) error {
 	err := s.write(ctx, nil, func(t *tables) error {
 		t.doubt = doubt
 		if doubt == region.Older {
-			t.vote, t.votes, t.identity = region.Vote{}, 0, -1
+			t.vote, t.votes, t.identity, t.rolledBack = region.Vote{}, 0, -1, nil
 		}
 		for name, p := range t.peers {
 			p.Registered = p.Registered || doubt == region.Older
@@ -140,6 +140,15 @@ func (s *session) SetSure(ctx context.Context, sure bool) error {
 	err := s.write(ctx, nil, func(t *tables) error { t.till = till; return s.fence(t) })
 	if err == nil {
 		s.till = till
+	}
+	return err
+}
+
+// SetSynced implements writer.Session.
+func (s *session) SetSynced(ctx context.Context, synced bool) error {
+	err := s.write(ctx, nil, func(t *tables) error { t.synced = synced; return s.fence(t) })
+	if err == nil {
+		s.synced = synced
 	}
 	return err
 }

@@ -79,12 +79,13 @@ func (w *World) wasLost(entry region.Position) bool {
 }
 
 // differByRevived reports whether two regions differ only in fields and handles that a backup has brought back. One of them may have forgotten
-// a later removal.
+// a later removal. Excused records are not compared either.
 func (w *World) differByRevived(a, b *tables) bool {
 	revived := map[string]bool{}
 	for _, row := range slices.Concat(a.rows.Sorted(), b.rows.Sorted()) {
 		removable := row.Class == region.Prefs || row.Class == region.Handle
-		revived[memrows.Show(row)] = removable && w.wasLost(region.Position{Origin: row.Register.Origin, Seq: row.Register.Seq})
+		revived[memrows.Show(row)] = removable && w.wasLost(region.Position{Origin: row.Register.Origin, Seq: row.Register.Seq}) ||
+			w.excused(row.Class.String(), row.Key)
 	}
 	rest := func(t *tables) []string {
 		return slices.DeleteFunc(t.rows.Common(), func(row string) bool { return revived[row] })

@@ -30,6 +30,7 @@ type session struct {
 	moved     string
 	doubt     region.Doubt
 	till      region.Till
+	synced    bool
 	world     region.World
 
 	// With the database locked:
@@ -81,7 +82,7 @@ func (s *session) load() {
 	t := d.tables
 	s.latest = t
 	s.head, s.begun, s.positions, s.last, s.doubt, s.world = t.head, t.head.Cycle, maps.Clone(t.positions), t.writer, t.doubt, t.world
-	s.till = cmp.Or(t.till, region.Till{Name: t.head.Origin})
+	s.till, s.synced = cmp.Or(t.till, region.Till{Name: t.head.Origin}), t.synced
 	if t.identity != d.identity {
 		s.moved = fmt.Sprintf("the log was begun in database %d and this is %d", t.identity, d.identity)
 	}
@@ -96,6 +97,9 @@ var errLost = fmt.Errorf("%w: the connection to the database broke", store.ErrUn
 
 // Till implements writer.Session.
 func (s *session) Till() region.Till { return s.till }
+
+// Synced implements writer.Session.
+func (s *session) Synced() bool { return s.synced }
 
 // Ping implements writer.Session.
 func (s *session) Ping(context.Context) error { _, err := s.read(); return err }

@@ -97,14 +97,12 @@ func (w *World) count(p *pieces, n int64, status int) {
 	})
 }
 
-// putBack notes the stocks of which a restore leaves no sign: the copy is one of files, and the stream shows nothing that it lacks.
+// putBack notes the stocks of which a restore leaves no sign.
 func (w *World) putBack(m *machine, how string) {
-	h, _ := m.stream.look()
-	was, is := m.backup.tables, m.database.now()
-	shows := h.origin.Epoch > was.head.Origin.Epoch || h.origin == was.head.Origin && h.next() > was.head.Seq+1
-	if how == "dump" || how == "database" && shows {
+	if m.detects(how) {
 		return
 	}
+	was, is := m.backup.tables, m.database.now()
 	for key, s := range w.shelves {
 		s.silent = s.silent || is == nil || is.till != was.till || !maps.Equal(is.totalsOf(m.name, key), was.totalsOf(m.name, key))
 	}

@@ -1,0 +1,45 @@
+package store
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/pangea-db/pangea/region"
+)
+
+// syncedTable needs no new version of the schema. An older build does not update the row, but it begins an epoch when it
+// detects a restore, which makes the row invalid.
+const syncedTable = `create table if not exists synced (
+	only_row boolean primary key default true check (only_row),
+	epoch    bigint not null, -- of the own log. The row is invalid in any other epoch
+	synced   boolean not null
+)`
+
+// putSynced stores the flag for the present epoch, unless another process has written since the cycle $2.
+const putSynced = `insert into synced (epoch, synced) select epoch, $1 from log_head where cycle = $2
+	on conflict (only_row) do update set epoch = excluded.epoch, synced = excluded.synced`
+
+func (w *Session) loadSynced(ctx context.Context) error {
+	_, err := w.conn.Exec(ctx, syncedTable)
+	if err == nil {
+		err = w.conn.QueryRow(ctx, "select exists (select from synced where synced and epoch = $1)", w.head.Origin.Epoch).Scan(&w.synced)
+	}
+	return unavailable("read whether the database is synced", err)
+}
+
+// Synced reports whether this database has caught up with other regions once, and has shown no sign of a restore since. It
+// then has every deletion that they may have garbage-collected.
+func (w *Session) Synced() bool { return w.synced }
+
+// SetSynced stores what Synced reports. It returns region.ErrFenced if another process has written.
+func (w *Session) SetSynced(ctx context.Context, synced bool) error {
+	tag, err := w.conn.Exec(ctx, putSynced, synced, w.head.Cycle)
+	switch {
+	case err != nil:
+		return unavailable("save whether the database is synced", err)
+	case tag.RowsAffected() == 0:
+		return fmt.Errorf("save whether the database is synced: %w", region.ErrFenced)
+	}
+	w.synced = synced
+	return nil
+}
