@@ -5,8 +5,8 @@
 //	peers   ───▶ │ applier ─▶ writer        position ◀─▶ peers' reports  │ ◀───
 //	             └──────────────────────────────────────────────────────┘
 //
-// New binds the addresses, Run starts one goroutine for each loop. The keeper deletes what is no
-// longer needed: logs, idempotency keys and conflicts.
+// New binds the addresses, Run starts one goroutine for each loop. The keeper measures the stores,
+// and saves what is known of the peers. Package gc deletes what is no longer needed.
 //
 // When one loop ends, all end. Only a defect, another process that uses the database, or the region's removal ends
 // one: each loop waits out failures of the database, a peer or a link by itself.

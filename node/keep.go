@@ -14,17 +14,15 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// keeper deletes what every registered peer has applied (I4) and what has become too old or too
-// much, de-registers peers that hold back too much, and measures the rest. Except for tombstones,
-// nothing else is deleted elsewhere.
+// keeper measures the stores, de-registers peers that hold back too much, saves what is known of the peers, and cancels abandoned
+// reservations.
 type keeper struct {
-	node   *Node
-	growth map[string]growth  // by store
-	behind map[string]backlog // by peer
-	then   crdt.Vector        // what was applied here at the last measurement
-	space  atomic.Pointer[space]
-	marks  marks
-	floors crdt.Vector // as last read
+	node    *Node
+	growth  map[string]growth  // by store
+	behind  map[string]backlog // by peer
+	then    crdt.Vector        // what was applied here at the last measurement
+	space   atomic.Pointer[space]
+	applied atomic.Pointer[crdt.Vector] // by all registered peers, when they were last saved
 
 	saved   []store.Peer    // as last saved
 	local   *position.Local // what was committed here at that time
@@ -45,16 +43,12 @@ type space struct {
 func newKeeper(n *Node) *keeper {
 	k := &keeper{node: n, growth: map[string]growth{}, behind: map[string]backlog{}}
 	k.space.Store(&space{})
+	k.applied.Store(&crdt.Vector{})
 	return k
 }
 
-const (
-	// sweepEvery is the number of rounds between two measurements and deletions.
-	sweepEvery = 10
-	// A sweep deletes at most sweepSteps times sweepRows rows of a table, to leave time for readers
-	// and the writer.
-	sweepRows, sweepSteps = 10_000, 20
-)
+// sweepEvery is the number of rounds between two measurements.
+const sweepEvery = 10
 
 func (k *keeper) run(ctx context.Context) error {
 	if !k.node.waitOpen(ctx) {
@@ -76,10 +70,10 @@ func (k *keeper) run(ctx context.Context) error {
 // logFailure logs the first of consecutive failures, and their end.
 func (k *keeper) logFailure(ctx context.Context, err error) {
 	if err != nil && !k.failed && ctx.Err() == nil {
-		k.node.cfg.Logger.Warn("cleanup failed; retrying every second", "err", err)
+		k.node.cfg.Logger.Warn("stores cannot be measured, peers not be saved, or reservations not be cancelled; retrying every second", "err", err)
 	}
 	if err == nil && k.failed {
-		k.node.cfg.Logger.Info("cleanup works again")
+		k.node.cfg.Logger.Info("stores are measured and peers are saved again")
 	}
 	k.failed = err != nil
 }
@@ -100,33 +94,33 @@ func (k *keeper) compareTopologies() {
 	k.differ = now
 }
 
-// round continues after an error: on a full disk, deletions make room. While nothing is written anywhere, it saves only
+// round continues after an error. While nothing is written anywhere, it saves only
 // the times of report.complete.
 func (k *keeper) round(ctx context.Context, sweep bool) error {
 	errs := []error{k.saveCompleteness(ctx)}
 	if sweep {
 		errs = append(errs, k.measure(ctx))
 	}
-	moved := k.moved()
-	if moved {
-		errs = append(errs, k.node.store.SavePeers(ctx, k.saved)) // before the logs of a de-registered one are deleted
+	applied := k.node.tracker.Look().AppliedByAll()
+	if k.moved() {
+		errs = append(errs, k.node.store.SavePeers(ctx, k.saved))
 	}
+	k.applied.Store(&applied) // also after an error: on a full disk, deletions make room
 	if sweep {
-		errs = append(errs, k.deleteOld(ctx), k.unreserve(ctx))
-	}
-	trim := sweep || k.node.cfg.Topology.Retention.Age() < shortAge
-	if trim {
-		errs = append(errs, k.trimLogs(ctx))
-	}
-	if moved || trim {
-		floors, err := k.node.store.Floors(ctx)
-		if err == nil {
-			k.floors = floors
-			k.node.tracker.SetFloors(floors)
-		}
-		errs = append(errs, err)
+		errs = append(errs, k.unreserve(ctx))
 	}
 	return errors.Join(errs...)
+}
+
+// deletable implements gc.Retention.Deletable. A peer is saved as de-registered before the logs that it needs are deleted.
+func (k *keeper) deletable() (entries crdt.Vector, full bool) {
+	var size, limit int64
+	for _, store := range k.space.Load().stores {
+		if store.Name == "outbox" || store.Name == "inbox" {
+			size, limit = size+store.Size, store.Limit
+		}
+	}
+	return *k.applied.Load(), size > limit
 }
 
 // saveCompleteness raises the times of report.complete, unless the database takes no writes.
@@ -164,14 +158,6 @@ func samePosition(now, saved store.Peer) bool {
 		maps.Equal(now.Stored, saved.Stored) && maps.Equal(now.Applied, saved.Applied)
 }
 
-// deleteOld deletes old idempotency keys and conflicts.
-func (k *keeper) deleteOld(ctx context.Context) error {
-	limits, store := k.node.cfg.Topology.Retention, k.node.store
-	return errors.Join(
-		repeat(sweepRows, func() (int64, error) { return store.Forget(ctx, limits.Idempotency, sweepRows) }),
-		repeat(sweepRows, func() (int64, error) { return store.Prune(ctx, limits.Conflicts, sweepRows) }))
-}
-
 // unreserve gives up the reservations that are left behind. It waits for all peers: if this machine was restored, one of them may
 // have the batch.
 func (k *keeper) unreserve(ctx context.Context) error {
@@ -180,14 +166,4 @@ func (k *keeper) unreserve(ctx context.Context) error {
 		return nil
 	}
 	return k.node.handles.Sweep(ctx)
-}
-
-// repeat calls step until it deletes fewer than rows, or sweepSteps times.
-func repeat(rows int64, step func() (int64, error)) error {
-	for range sweepSteps {
-		if n, err := step(); err != nil || n < rows {
-			return err
-		}
-	}
-	return nil
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/pangea-db/pangea/region/api"
 	"github.com/pangea-db/pangea/region/council"
 	"github.com/pangea-db/pangea/region/eraser"
+	"github.com/pangea-db/pangea/region/gc"
 	"github.com/pangea-db/pangea/region/handles"
 	"github.com/pangea-db/pangea/region/store"
 	"github.com/pangea-db/pangea/region/stream"
@@ -37,14 +38,11 @@ type Store interface {
 	api.Books
 	council.Store
 	eraser.Store
+	gc.Store
 	Log(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.Record, error)
 	Peers(ctx context.Context, names []string) ([]store.Peer, error)
 	SavePeers(ctx context.Context, peers []store.Peer) error
 	SaveCompleteness(ctx context.Context, c region.Completeness) error
-	DropBelow(ctx context.Context, log crdt.Origin, keep uint64, ended bool) (dropped int, err error)
-	DeleteAged(ctx context.Context, log crdt.Origin, keep uint64, from, until time.Time, limit int64) (int64, error)
-	Forget(ctx context.Context, age time.Duration, limit int64) (int64, error)
-	Prune(ctx context.Context, keep, limit int64) (int64, error)
 	LogSize(ctx context.Context, log crdt.Origin) (int64, error)
 	Counts(ctx context.Context) (store.Counts, error)
 	Sizes(ctx context.Context) (store.Sizes, error)

@@ -16,6 +16,7 @@ import (
 	"github.com/pangea-db/pangea/region/council"
 	"github.com/pangea-db/pangea/region/eraser"
 	"github.com/pangea-db/pangea/region/feed"
+	"github.com/pangea-db/pangea/region/gc"
 	"github.com/pangea-db/pangea/region/handles"
 	"github.com/pangea-db/pangea/region/position"
 	"github.com/pangea-db/pangea/region/seed"
@@ -48,6 +49,7 @@ type Node struct {
 	seeder   *seed.Seeder
 	shipper  *shipper.Shipper
 	keeper   *keeper
+	gc       *gc.Collector
 	handles  *handles.Handles
 	eraser   *eraser.Eraser
 	listener net.Listener
@@ -80,13 +82,13 @@ func New(ctx context.Context, cfg Config) (_ *Node, err error) {
 	if err := n.openStore(ctx); err != nil {
 		return nil, err
 	}
+	n.keeper = newKeeper(n)
 	n.openWriter()
 	for _, open := range []func() error{n.openStream, func() error { return n.takeUp(cfg.Topology) }, n.openRelay, n.openAPI} {
 		if err := open(); err != nil {
 			return nil, err
 		}
 	}
-	n.keeper = newKeeper(n)
 	n.registry.MustRegister(collector{n})
 	return n, nil
 }
@@ -101,7 +103,7 @@ func (n *Node) Run(ctx context.Context) error {
 		func(ctx context.Context) error { return n.api.Run(ctx, n.listener) },
 		n.writer.Run, n.ship, n.relay.Run, n.seeder.Run,
 		func(ctx context.Context) error { return n.tracker.Report(ctx, n.stream) },
-		n.keeper.run, n.eraser.Run,
+		n.keeper.run,
 		n.council.Run,
 		n.follow,
 		n.trust.Watch,
@@ -124,8 +126,12 @@ func (n *Node) waitOpen(ctx context.Context) bool {
 	if n.tracker.WaitApplied(ctx, nil) != nil {
 		return false
 	}
-	n.loading <- struct{}{}
-	defer func() { <-n.loading }()
+	select {
+	case n.loading <- struct{}{}:
+		defer func() { <-n.loading }()
+	case <-ctx.Done():
+		return false
+	}
 	for !n.loaded {
 		peers, err := n.store.Peers(ctx, n.topology.Load().Peers(n.cfg.Region))
 		for _, p := range peers {

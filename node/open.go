@@ -14,11 +14,13 @@ import (
 	"github.com/pangea-db/pangea/region/council"
 	"github.com/pangea-db/pangea/region/eraser"
 	"github.com/pangea-db/pangea/region/feed"
+	"github.com/pangea-db/pangea/region/gc"
 	"github.com/pangea-db/pangea/region/handles"
 	"github.com/pangea-db/pangea/region/position"
 	"github.com/pangea-db/pangea/region/rights"
 	"github.com/pangea-db/pangea/region/seed"
 	"github.com/pangea-db/pangea/region/snapshot"
+	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/store"
 	"github.com/pangea-db/pangea/region/stream"
 	"github.com/pangea-db/pangea/region/topology"
@@ -67,7 +69,21 @@ func (n *Node) openWriter() {
 	c.IgnoreDeps = guards.CausalWaitOff()
 	n.feed = feed.New(feed.Config{Log: n.store.Log, Positions: positions{n.tracker}, Heartbeat: n.cfg.Heartbeat, Registerer: n.registry})
 	c.Publish = n.feed.Publish
+	n.openCollector(c)
+}
+
+// openCollector creates the writer, and the garbage collector that runs during its sessions.
+func (n *Node) openCollector(c writer.Config) {
+	var retention []gc.Job
+	c.Committed = func(rows *state.Rows) { n.gc.Committed(rows) }
+	c.Background = func(ctx context.Context) {
+		if n.waitOpen(ctx) {
+			n.gc.Run(ctx, append(n.eraser.Jobs(), retention...)...)
+		}
+	}
 	n.writer = writer.New(c, n.store, n.tracker)
+	n.gc = gc.New(gc.Config{Region: n.cfg.Region, Store: n.store, Writer: n.writer, Tracker: n.tracker, Clock: n.cfg.Clock, Logger: n.cfg.Logger})
+	retention = n.gc.RetentionJobs(gc.Retention{Retention: n.cfg.Topology.Retention, Every: n.cfg.KeepEvery, Deletable: n.keeper.deletable})
 }
 
 // openStream opens the region's own stream and prepares to ship to it.
@@ -117,7 +133,7 @@ func (n *Node) openAPI() (err error) {
 		handles.Parts{Council: n.council, Writer: n.writer, Reader: n.store, Positions: positions{n.tracker}})
 	n.eraser = eraser.New(eraser.Parts{
 		Store: n.store, Writer: n.writer, Handles: n.handles, Tracker: n.tracker,
-		Expunge: n.shipper.Expunge, Forgotten: n.writer.Forgotten, Logger: n.cfg.Logger,
+		Expunge: n.shipper.Expunge, Collected: n.gc.Collected,
 	})
 	stock := rights.New(rights.Parts{Reader: n.store, Positions: positions{n.tracker}, Call: n.handles.Call}, n.registry)
 	n.api = api.New(api.Config{

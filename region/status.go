@@ -24,6 +24,7 @@ type Status struct {
 	Handles   HandleStatus         `json:"handles"`
 	GuardsOff []string             `json:"guards_off,omitempty"` // guards that topology.yaml switches off, for experiments
 	Space     []Space              `json:"space"`
+	GC        []JobStatus          `json:"gc"`
 	Seed      *SeedStatus          `json:"seed,omitempty"` // nil if no snapshot was needed since the start
 }
 
@@ -90,4 +91,12 @@ type Space struct {
 
 	GrowthPerSecond float64 `json:"growth_per_second"` // over the last five minutes; negative if it shrinks
 	RunsOutSeconds  float64 `json:"runs_out_seconds"`  // until the limit at this growth; -1 if it is not coming
+}
+
+// JobStatus is a job of the garbage collector, as its last step left it.
+type JobStatus struct {
+	Name          string  `json:"name"`
+	Backlog       int     `json:"backlog"`             // items that the job has found and not deleted; there may be more
+	OldestSeconds float64 `json:"oldest_seconds"`      // for how long the oldest of them has been garbage; 0 if there is none
+	WaitsFor      string  `json:"waits_for,omitempty"` // in words
 }

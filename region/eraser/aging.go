@@ -7,18 +7,40 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/gc"
 	"github.com/pangea-db/pangea/region/position"
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// age finishes the stage for the erasures of which the region keeps no trace. It wants no more once one has traces: those after it are younger.
-func (r *round) age(ctx context.Context, page []store.Erasure) (more bool, err error) {
+// agingJob finishes the stage for the erasures of which the region keeps no trace.
+type agingJob struct {
+	round
+	kept      *kept // as it was in this round before the samples were renewed
+	resampled bool  // in this round
+}
+
+// step works on the next page. The round ends at an erasure that has traces: those after it are younger.
+func (r *agingJob) step(ctx context.Context) (gc.Progress, error) {
+	page, err := r.next(ctx)
+	more := len(page) > 0
+	if more {
+		more, err = r.age(ctx, page)
+	}
+	if !more || err != nil {
+		r.after, r.kept, r.resampled = store.Erasure{}, nil, false
+	}
+	return r.progress(more), err
+}
+
+func (r *agingJob) age(ctx context.Context, page []store.Erasure) (more bool, err error) {
 	if r.kept == nil {
-		k, err := within(ctx, r.oldest)
+		k, err := r.oldest(ctx)
 		if err != nil {
 			return false, err
 		}
-		r.kept = &k
+		if r.kept = &k; k.trace(r.Tracker.Look(), page[0]) != "" {
+			r.left.WaitsFor = "older " + k.trace(r.Tracker.Look(), page[0])
+		}
 	}
 	var writes []region.Write
 	view := r.Tracker.Look()
@@ -38,13 +60,11 @@ func (r *round) age(ctx context.Context, page []store.Erasure) (more bool, err e
 	return more, r.write(ctx, writes)
 }
 
-// resample has the database renew its samples of rows, once in a round and for a twentieth of the time at most.
-func (r *round) resample(ctx context.Context) (done bool, err error) {
+// resample has the database renew its samples of rows, once in a round. It then pauses for 20 times as long, up to resampleEvery.
+func (r *agingJob) resample(ctx context.Context) (done bool, err error) {
 	if begun := time.Now(); !r.resampled && !begun.Before(r.rested) {
-		ctx, cancel := context.WithTimeout(ctx, resampleTimeout)
-		defer cancel()
 		err = r.Store.Resample(ctx)
-		r.resampled, r.rested = err == nil, begun.Add(20*time.Since(begun))
+		r.resampled, r.rested = err == nil, time.Now().Add(min(20*time.Since(begun), resampleEvery))
 	}
 	return r.resampled, err
 }
@@ -52,11 +72,11 @@ func (r *round) resample(ctx context.Context) (done bool, err error) {
 // kept is the oldest of what a region keeps for a time.
 type kept struct {
 	store.Leftovers
-	floors, forgotten crdt.Vector
+	floors, collected crdt.Vector
 }
 
 func (e *Eraser) oldest(ctx context.Context) (k kept, err error) {
-	k.forgotten = e.Forgotten()
+	k.collected = e.Collected()
 	if k.floors, err = e.Store.Floors(ctx); err == nil {
 		k.Leftovers, err = e.Store.Leftovers(ctx)
 	}
@@ -74,7 +94,7 @@ func (k kept) trace(view position.View, e store.Erasure) string {
 		}
 	}
 	for log, last := range e.Traces { // a database that was restored may have tombstones of the subject again
-		if k.forgotten[log] < min(last, view.Local().Stored[log]) {
+		if k.collected[log] < min(last, view.Local().Stored[log]) {
 			return "tombstones, until every region has applied the deletion"
 		}
 	}

@@ -3,12 +3,15 @@ package eraser
 import (
 	"context"
 	"errors"
+	"maps"
+	"slices"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/gc"
 	"github.com/pangea-db/pangea/region/handles"
 	"github.com/pangea-db/pangea/region/position"
 	"github.com/pangea-db/pangea/region/store"
@@ -43,79 +46,114 @@ func (c clearance) next(before, after position.View) clearance {
 
 func (c clearance) final() bool { return c.stable >= 2 }
 
-// delete deletes what the region has of some subjects, and finishes the stage for those of which nothing more can come.
-func (r *round) delete(ctx context.Context, page []store.Erasure) (more bool, err error) {
-	before, s := r.Tracker.Look(), r.search(page)
-	for _, class := range region.Classes() {
-		if err := s.records(ctx, class); err != nil {
-			return false, err
+// deletingJob deletes what the region has of the subjects, and finishes the stage for those of which nothing more can come.
+type deletingJob struct {
+	round
+	search *search         // that is under way
+	seen   map[string]bool // the erasures of this round
+	began  position.View   // when this round began
+	at     time.Time
+}
+
+// step goes on with the search, or begins one for the next erasures.
+func (r *deletingJob) step(ctx context.Context) (gc.Progress, error) {
+	if r.search != nil && r.blocked(r.Tracker.Look()) == "" {
+		done, err := r.search.step(ctx)
+		if done {
+			r.search = nil
 		}
+		return r.progress(true), err
 	}
-	err = s.conflicts(ctx)
-	movedOn := errors.Is(err, region.ErrMovedOn) // then this search proves nothing
-	if err != nil && !movedOn {
-		return false, err
+	if r.search = nil; r.after.ID == "" && !r.begin() {
+		return r.progress(false), nil
 	}
-	after := r.Tracker.Look()
-	var writes []region.Write
-	for _, e := range page {
-		if s.found[e.ID] || after.Replacements() != before.Replacements() {
-			continue
-		}
-		if movedOn {
-			r.cleared[e.ID] = r.clear[e.ID]
-		} else if r.cleared[e.ID] = r.clear[e.ID].next(before, after); r.cleared[e.ID].final() {
-			writes = append(writes, steps(after, e, after.Local().Applied)...)
-		}
+	page, err := r.next(ctx)
+	if len(page) > 0 {
+		r.search = r.newSearch(page)
+	} else if err == nil {
+		maps.DeleteFunc(r.clear, func(id string, _ clearance) bool { return !r.seen[id] })
 	}
-	return true, r.write(ctx, writes)
+	return r.progress(len(page) > 0), err
+}
+
+// begin begins a round, unless it would probably repeat the last one.
+func (r *deletingJob) begin() bool {
+	view := r.Tracker.Look()
+	if time.Since(r.at) < awayEvery && view.Local() == r.began.Local() && len(view.Away()) > 0 && r.left.WaitsFor == gc.Away(view) {
+		return false
+	}
+	r.seen, r.began, r.at = map[string]bool{}, view, time.Now()
+	return true
 }
 
 // search is one for the subjects of some erasures.
 type search struct {
-	*round
+	*Eraser
+	page     []store.Erasure
 	ids      []string
 	subjects region.Subjects
 	spans    region.Spans
-	found    map[string]bool // the erasures of which something is left
+	before   position.View // when it began
+
+	classes []region.Class  // that are left to search
+	after   region.Remnant  // the last one of the first of these
+	found   map[string]bool // the erasures of which something is left
 }
 
-func (r *round) search(page []store.Erasure) *search {
-	s, all := &search{round: r, found: map[string]bool{}}, region.Subject{}
+func (r *deletingJob) newSearch(page []store.Erasure) *search {
+	s, all := &search{Eraser: r.Eraser, page: page, before: r.Tracker.Look(), found: map[string]bool{}}, region.Subject{}
 	for _, e := range page {
-		s.ids = append(s.ids, e.ID)
+		s.ids, r.seen[e.ID] = append(s.ids, e.ID), true
 		s.subjects.Add(e.ID, e.Subject)
 		all.Prefixes, all.Keys = append(all.Prefixes, e.Prefixes...), append(all.Keys, e.Keys...)
 	}
 	s.spans = all.Spans()
+	s.classes = slices.DeleteFunc(slices.Clone(region.Classes()), func(class region.Class) bool { return class == region.Stock }) // it stays
 	return s
 }
 
-// records deletes those of a class, page by page. It leaves the writer to others for as long as it has used it.
+// step deletes the next page of records, or of conflicts. After the last one it evaluates the search.
+func (s *search) step(ctx context.Context) (done bool, err error) {
+	if len(s.classes) > 0 {
+		return false, s.records(ctx, s.classes[0])
+	}
+	switch n, err := s.Store.EraseConflicts(ctx, s.ids, s.spans, pageConflicts); {
+	case errors.Is(err, region.ErrMovedOn): // then this search proves nothing
+		return true, nil
+	case err != nil || n == pageConflicts:
+		return false, err
+	}
+	after := s.Tracker.Look()
+	var writes []region.Write
+	for _, e := range s.page {
+		if s.found[e.ID] || after.Replacements() != s.before.Replacements() {
+			delete(s.clear, e.ID)
+		} else if s.clear[e.ID] = s.clear[e.ID].next(s.before, after); s.clear[e.ID].final() {
+			writes = append(writes, steps(after, e, after.Local().Applied)...)
+		}
+	}
+	return true, s.write(ctx, writes)
+}
+
+// records deletes the next page of a class. What it fails to delete is found again in the next round.
 func (s *search) records(ctx context.Context, class region.Class) error {
 	limit, remove := pageRecords, s.write
 	switch class {
-	case region.Stock: // it stays
-		return nil
 	case region.Text:
 		limit = pageTexts
 	case region.Handle:
 		remove = s.release
 	}
-	for after := ""; ; {
-		page, err := within(ctx, func(ctx context.Context) ([]region.Remnant, error) {
-			return s.Store.Remnants(ctx, class, s.spans, after, limit)
-		})
-		begun := time.Now()
-		if err == nil {
-			err = remove(ctx, s.removals(class, page))
-		}
-		if err != nil || len(page) < limit {
-			return err
-		}
-		after = page[len(page)-1].Key
-		pause(ctx, time.Since(begun))
+	page, err := s.Store.Remnants(ctx, class, s.spans, s.after.Key, limit)
+	if err != nil {
+		return err
 	}
+	if len(page) < limit {
+		s.classes, s.after = s.classes[1:], region.Remnant{}
+	} else {
+		s.after = page[len(page)-1]
+	}
+	return remove(ctx, s.removals(class, page))
 }
 
 // removals notes what is left, and returns the writes that remove what is due.
@@ -124,6 +162,7 @@ func (s *search) removals(class region.Class, page []region.Remnant) (writes []r
 		ids := s.subjects.Of(class, left.Key, left.Claimant)
 		for _, id := range ids {
 			s.found[id] = true
+			delete(s.clear, id)
 		}
 		switch {
 		case !left.Due || len(ids) == 0:
@@ -139,8 +178,6 @@ func (s *search) removals(class region.Class, page []region.Remnant) (writes []r
 // release releases the handles that this region owns. It also asks the owners of those that only it knows to be erased, as
 // their prefix is pinned. What is refused is found again.
 func (s *search) release(ctx context.Context, writes []region.Write) error {
-	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
-	defer cancel()
 	pins, peers := s.Tracker.Look().Pins(), handles.Peers{Wait: releaseWait}
 	var all errgroup.Group
 	all.SetLimit(releaseAtOnce)
@@ -156,15 +193,4 @@ func (s *search) release(ctx context.Context, writes []region.Write) error {
 		})
 	}
 	return all.Wait()
-}
-
-func (s *search) conflicts(ctx context.Context) error {
-	for {
-		n, err := within(ctx, func(ctx context.Context) (int64, error) {
-			return s.Store.EraseConflicts(ctx, s.ids, s.spans, pageConflicts)
-		})
-		if err != nil || n < pageConflicts {
-			return err
-		}
-	}
 }

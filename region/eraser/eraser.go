@@ -1,14 +1,15 @@
 package eraser
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"log/slog"
 	"slices"
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/gc"
 	"github.com/pangea-db/pangea/region/handles"
 	"github.com/pangea-db/pangea/region/position"
 	"github.com/pangea-db/pangea/region/store"
@@ -33,15 +34,14 @@ type Parts struct {
 	Tracker *position.Tracker
 	// Expunge reports whether the files of the region's stream are free of the entries up to one, and otherwise asks for that.
 	Expunge func(last region.Position) bool
-	// Forgotten covers entries of which the database has no tombstones.
-	Forgotten func() crdt.Vector
-	Logger    *slog.Logger
+	// Collected covers entries of which the database has no tombstones.
+	Collected func() crdt.Vector
 }
 
 // Eraser is that of one region.
 type Eraser struct {
 	Parts
-	// These belong to Run.
+	// These belong to the jobs.
 	clear  map[string]clearance // by erasure
 	rested time.Time            // when the database may renew its samples again
 }
@@ -52,64 +52,76 @@ func New(parts Parts) *Eraser { return &Eraser{Parts: parts, clear: map[string]c
 const (
 	// pageErasures is how many erasures are worked on at once.
 	pageErasures = 100
-	// stepTimeout bounds a search, or the writes that follow from it.
-	stepTimeout = 30 * time.Second
-	// resampleTimeout bounds the analysis of all tables.
-	resampleTimeout = 5 * time.Minute
+	// resampleTimeout bounds the analysis of all tables, and resampleEvery the pause between two.
+	resampleTimeout, resampleEvery = 5 * time.Minute, 20 * time.Second
+	// awayEvery is the pause between two searches for the same subjects while a region is away and nothing is applied.
+	awayEvery = 10 * time.Second
 )
 
-// Run works until ctx is cancelled. While erasures only wait, it takes a tenth of the time at most.
-func (e *Eraser) Run(ctx context.Context) error {
-	for failed := false; ctx.Err() == nil; {
-		begun := time.Now()
-		wrote, err := e.round(ctx)
-		if err != nil && !failed && ctx.Err() == nil {
-			e.Logger.Warn("erasures cannot go on; trying again every second", "err", err)
-		}
-		failed = err != nil
-		if wrote || failed {
-			begun = time.Now()
-		}
-		pause(ctx, max(time.Second, min(10*time.Since(begun), time.Minute)))
+// Jobs returns a job for each stage, for one call of gc.Collector.Run.
+func (e *Eraser) Jobs() []gc.Job {
+	deleting, aging := &deletingJob{round: round{Eraser: e, stage: region.Deleting}}, &agingJob{round: round{Eraser: e, stage: region.Aging}}
+	return []gc.Job{
+		{Name: "erasures", Every: time.Second, Step: deleting.step},
+		{Name: "erasures_aging", Every: time.Second, Step: aging.step, Timeout: resampleTimeout},
 	}
-	return nil
 }
 
-// round takes each erasure as far as it can go now. A region that has met no other one may not know that the erasure is over.
-func (e *Eraser) round(ctx context.Context) (wrote bool, err error) {
-	view := e.Tracker.Look()
-	if ready, _ := e.Tracker.Ready(); !ready || view.Local().Format < region.ErasureFormat || !view.Met() || view.WhyLeaving() != "" {
-		return false, nil
+// blocked says what the region waits for before it can work on erasures; "" if nothing. A region that has not synchronized with
+// another one since it started may not know that an erasure is over.
+func (e *Eraser) blocked(view position.View) string {
+	switch ready, why := e.Tracker.Ready(); {
+	case !ready:
+		return "this region to be ready: " + why
+	case !view.Met():
+		return "this region to synchronize with one that has kept running, or with all, as it may have been restored"
 	}
-	r := &round{Eraser: e, cleared: map[string]clearance{}}
-	err = errors.Join(r.each(ctx, region.Deleting, r.delete), r.each(ctx, region.Aging, r.age))
-	e.clear = r.cleared
-	return r.wrote, err
+	return ""
 }
 
-// round is one pass through the erasures.
+// round is a pass through the erasures of one stage.
 type round struct {
 	*Eraser
-	cleared   map[string]clearance // for the next one
-	kept      *kept                // as it was before the samples were renewed; nil until it is needed
-	resampled bool
-	wrote     bool
+	stage region.Stage
+	after store.Erasure   // the last one that was read
+	left  gc.Progress     // those that were read
+	empty *position.Local // what was committed when the stage was last found to be empty
 }
 
-// each calls work with the erasures in a stage, page by page, as long as it wants more.
-func (r *round) each(ctx context.Context, stage region.Stage, work func(context.Context, []store.Erasure) (more bool, err error)) error {
-	for after := (store.Erasure{}); ; {
-		page, err := within(ctx, func(ctx context.Context) ([]store.Erasure, error) {
-			return r.Store.Erasures(ctx, stage, after, pageErasures)
-		})
-		if err != nil || len(page) == 0 {
-			return err
-		}
-		if more, err := work(ctx, page); err != nil || !more || len(page) < pageErasures {
-			return err
-		}
-		after = page[len(page)-1]
+// next reads the next erasures to work on. If there are none, the round is over.
+func (r *round) next(ctx context.Context) ([]store.Erasure, error) {
+	view := r.Tracker.Look()
+	if r.after.ID == "" {
+		r.left = gc.Progress{}
 	}
+	if view.Local().Format < region.ErasureFormat || view.Local() == r.empty {
+		return nil, nil
+	}
+	page, err := r.Store.Erasures(ctx, r.stage, r.after, pageErasures)
+	if err != nil {
+		return nil, err
+	}
+	if len(page) == 0 && r.after.ID == "" {
+		r.empty = view.Local()
+	}
+	blocked := r.blocked(view)
+	for _, r.after = range page {
+		if r.left.Add(r.after.Since); r.left.Backlog == 1 {
+			r.left.WaitsFor = cmp.Or(blocked, gc.Regions(waitsFor(view, r.after)))
+		}
+	}
+	if len(page) == 0 || blocked != "" {
+		r.after = store.Erasure{}
+		return nil, nil
+	}
+	return page, nil
+}
+
+// progress returns the result of a step.
+func (r *round) progress(more bool) gc.Progress {
+	p := r.left
+	p.More = more
+	return p
 }
 
 // steps returns what follows when this region has finished the stage of an erasure, as of a vector: that it says so or, if all
@@ -130,28 +142,12 @@ func steps(view position.View, e store.Erasure, finished crdt.Vector) []region.W
 }
 
 // write makes writes. Those that the region cannot make now are found again.
-func (r *round) write(ctx context.Context, writes []region.Write) error {
-	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
-	defer cancel()
-	_, errs := r.Writer.DoAll(ctx, writes)
+func (e *Eraser) write(ctx context.Context, writes []region.Write) error {
+	_, errs := e.Writer.DoAll(ctx, writes)
 	for _, err := range errs {
-		if r.wrote = r.wrote || err == nil; err != nil && !errors.Is(err, region.ErrUnavailable) {
+		if err != nil && !errors.Is(err, region.ErrUnavailable) {
 			return err
 		}
 	}
 	return nil
-}
-
-// within calls read with a timeout.
-func within[T any](ctx context.Context, read func(context.Context) (T, error)) (T, error) {
-	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
-	defer cancel()
-	return read(ctx)
-}
-
-func pause(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
 }

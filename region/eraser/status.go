@@ -33,6 +33,9 @@ func (e *Eraser) Status(ctx context.Context, id string) (s region.ErasureStatus,
 		s.Stage = "aging"
 		s.Detail = fmt.Sprintf("The records are deleted in all regions, which still keep older %s.", cmp.Or(k.trace(view, row), "entries or idempotency keys"))
 	}
+	if blocked := e.blocked(view); blocked != "" {
+		s.Detail += fmt.Sprintf(" This region does none of that yet: the erasure waits for %s.", blocked)
+	}
 	if away := view.Away(); len(away) > 0 {
 		s.Detail += fmt.Sprintf(" The erasure cannot end until %s is back, or removed from topology.yaml.", strings.Join(away, " and "))
 	} else if row.Stage == region.Deleting && time.Since(row.Since) > time.Minute {

@@ -3426,6 +3426,7 @@ components:
         handles: {$ref: '#/components/schemas/HandleStatus'}
         guards_off: {type: array, description: What an experiment has switched off., items: {type: string}}
         space: {type: array, description: What grows., items: {$ref: '#/components/schemas/Space'}}
+        gc: {type: array, items: {$ref: '#/components/schemas/Job'}, description: The jobs of the garbage collector. Older builds omit it.}
         seed: {$ref: '#/components/schemas/Seed'}
     Clock:
       type: object
@@ -3522,6 +3523,15 @@ components:
         blocked_by: {type: string, description: The region that it is kept for. It is empty if there is none.}
         growth_per_second: {type: number}
         runs_out_seconds: {type: number, description: Until the limit is reached. It is -1 if that is not coming.}
+    Job:
+      type: object
+      additionalProperties: false
+      required: [name, backlog, oldest_seconds]
+      properties:
+        name: {type: string, description: 'Such as expired or tombstones.'}
+        backlog: {type: integer, description: Items that the job has found and not deleted. There may be more.}
+        oldest_seconds: {type: number, description: For how long the oldest of them has been garbage. It is 0 if there is none.}
+        waits_for: {type: string, description: 'What keeps the job from deleting them, in words.'}
     Seed:
       type: object
       description: How the region takes over another's snapshot, if it needed one since it started.

@@ -6,6 +6,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
 )
 
@@ -33,4 +34,20 @@ func (s *Store) Tombstones(ctx context.Context, after state.Member, limit int) (
 		return nil
 	})
 	return page, unavailable("find tombstones", err)
+}
+
+// hiding are the rows of life that hide rows of a deleted record.
+const hiding = "part like '" + state.ClearedPart + "%'"
+
+// hidingIndex lets Hidden skip all other tombstones. It is no new version of the schema.
+const hidingIndex = `do $$ begin if to_regclass('life_hiding') is null then
+create index life_hiding on life (class, key) where ` + hiding + `;
+end if; end $$`
+
+// Hidden reads the next parts of lives, after those of a record, that hide rows. It exceeds limit to return all of the last record.
+func (s *Store) Hidden(ctx context.Context, after region.Ref, limit int) ([]Part, error) {
+	const next = hiding + " and (class, key) > ($1, $2)"
+	return s.parts(ctx, next+` and (class, key) <= (
+		select class, key from (select class, key from life where `+next+` order by class, key limit $3) page order by class desc, key desc limit 1)
+		order by class, key`, className(after.Class), after.Key, limit)
 }

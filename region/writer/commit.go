@@ -22,7 +22,7 @@ func (w *Writer) commit(ctx context.Context, c *store.Commit, merged ...*region.
 	w.noteErasures(c)
 	w.hasRoom()
 	w.metrics.book(c.Account)
-	w.edited.add(c.Rows)
+	w.cfg.Committed(c.Rows)
 	w.noteOffer(c.Entry)
 	w.noteLostTills(c.Rows)
 	w.readApplied()

@@ -33,9 +33,6 @@ type Config struct {
 	// MaxBlocked bounds the memory, in bytes of payload by origin, for entries that wait for
 	// their dependencies. More stay in the inbox. Defaults to 8 MiB.
 	MaxBlocked int
-	// Editable is how long a client has at least to edit the version of a text that it has read, while others
-	// edit it too. Removed letters are kept for so long. Defaults to 1m.
-	Editable time.Duration
 	// LockPatience is how long a new session waits for the region's lock. Defaults to 15s.
 	LockPatience time.Duration
 	// Now is the physical clock, including a skew. Defaults to time.Now.
@@ -51,6 +48,11 @@ type Config struct {
 	// Publish is called after each commit and whenever the positions are read anew, once readers can see them. It gets the applied
 	// entries in their order, and must not wait. Defaults to nothing.
 	Publish func(applied crdt.Vector, entries []*region.Entry)
+	// Committed is called with the rows of each commit before the tracker learns of it, and with nil whenever the positions are read
+	// anew. It must not wait. Defaults to nothing.
+	Committed func(rows *state.Rows)
+	// Background runs during each session, and must return when ctx is cancelled. Defaults to nothing.
+	Background func(ctx context.Context)
 	// Logger and Registerer may be nil.
 	Logger     *slog.Logger
 	Registerer prometheus.Registerer
@@ -62,7 +64,6 @@ func (c Config) withDefaults() Config {
 	c.MaxRun = cmp.Or(c.MaxRun, 2000)
 	c.MaxQueue = cmp.Or(c.MaxQueue, 4096)
 	c.MaxBlocked = cmp.Or(c.MaxBlocked, 8<<20)
-	c.Editable = cmp.Or(c.Editable, time.Minute)
 	c.LockPatience = cmp.Or(c.LockPatience, 15*time.Second)
 	c.Clock = cmp.Or(c.Clock, state.HLC)
 	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
@@ -71,6 +72,12 @@ func (c Config) withDefaults() Config {
 	}
 	if c.Publish == nil {
 		c.Publish = func(crdt.Vector, []*region.Entry) {}
+	}
+	if c.Committed == nil {
+		c.Committed = func(*state.Rows) {}
+	}
+	if c.Background == nil {
+		c.Background = func(context.Context) {}
 	}
 	return c
 }

@@ -4,8 +4,7 @@
 //
 //	a client's write              accept.go ─▶ append.go ─▶ commit.go
 //	entries that peers shipped    deliver.go ─▶ arrivals.go ─▶ merge.go ─▶ commit.go
-//	what no client waits for      housekeeping.go ─▶ fields.go, texts.go, lives.go, erasures.go or pins.go ─▶ commit.go
-//	records that have ended       housekeeping.go ─▶ expire.go ─▶ accept.go
+//	garbage collection            transact.go ─▶ commit.go
 //
 // The verbs, here and in the packages around:
 //
@@ -28,7 +27,7 @@
 //   - I12: every cycle advances log_head from the cycle before, or writes nothing.
 //   - A local write never waits for a long merge: merges are bounded by MaxRun events,
 //     and take two thirds of the time while local writes wait.
-//   - Nor does it wait long for the housekeeping, which has the writer for a third of the time at most, a few hundred rows at once.
+//   - Nor does it wait long for garbage collection: package gc calls Transact for a third of the time at most, about 10 ms at once.
 //
 // # Failure handling
 //

@@ -7,16 +7,15 @@ import (
 
 	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region"
-	"github.com/pangea-db/pangea/region/writer"
 )
 
 // A region starts with removed fields, long texts and prefixes to pin, as after a peer was away for a day. Postgres has no
 // statistics of the tables. All of it is done, and meanwhile no write waits for it.
 func TestHousekeeping_HoldsUpNobody(t *testing.T) {
 	const fields, pieces, prefixes = 60_000, 60_000, 2000
-	r := &rig{dsn: newDatabase(t)}
+	r := &rig{dsn: newDatabase(t), editable: time.Second}
 	open := func() (stop func()) {
-		r.store, r.tracker, r.writer = r.open(t, r.dsn, func(c *writer.Config) { c.Editable = time.Second })
+		r.store, r.tracker, r.writer = r.open(t, r.dsn, nil)
 		return r.start(t, r.writer)
 	}
 	stop := open()

@@ -11,7 +11,9 @@ import (
 	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/local/postgres"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/gc"
 	"github.com/pangea-db/pangea/region/position"
+	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/store"
 	"github.com/pangea-db/pangea/region/writer"
 )
@@ -25,12 +27,25 @@ type rig struct {
 	store   *store.Store
 	tracker *position.Tracker
 	writer  *writer.Writer
+
+	editable time.Duration // as in gc.Config
 }
 
 // newRig starts a writer for region us. change may adjust its configuration.
 func newRig(t testing.TB, change func(*writer.Config)) *rig {
 	t.Helper()
-	r := &rig{dsn: newDatabase(t)}
+	return (&rig{}).begin(t, change)
+}
+
+// newTextRig starts a writer whose removed characters are kept for editable.
+func newTextRig(t testing.TB, editable time.Duration) *rig {
+	t.Helper()
+	return (&rig{editable: editable}).begin(t, nil)
+}
+
+func (r *rig) begin(t testing.TB, change func(*writer.Config)) *rig {
+	t.Helper()
+	r.dsn = newDatabase(t)
 	r.wire = regiontest.NewWire(t, r.dsn)
 	r.store, r.tracker, r.writer = r.open(t, r.wire.DSN, change)
 	r.run(t, r.writer)
@@ -67,7 +82,11 @@ func (r *rig) open(t testing.TB, dsn string, change func(*writer.Config)) (*stor
 		change(&c)
 	}
 	tracker := position.New("us", "us", time.Now)
-	return s, tracker, writer.New(c, writer.Postgres{Store: s}, tracker)
+	var collector *gc.Collector
+	c.Committed, c.Background = func(rows *state.Rows) { collector.Committed(rows) }, func(ctx context.Context) { collector.Run(ctx) }
+	w := writer.New(c, writer.Postgres{Store: s}, tracker)
+	collector = gc.New(gc.Config{Region: c.Region, Store: s, Writer: w, Tracker: tracker, Clock: c.Clock, Editable: r.editable})
+	return s, tracker, w
 }
 
 // run starts w until the test ends, and waits until it has the database.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"iter"
 	"slices"
+	"time"
 
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
@@ -29,21 +30,29 @@ func (w *Writer) stays(pins region.Pins, write *region.Write) error {
 	return nil
 }
 
-// pinProbes is about how many changed rows take as long as to pin a prefix.
-const pinProbes = 5
+// pinPrefixes bounds the prefixes that one transaction pins.
+const pinPrefixes = 100
 
-// pin makes keys stay here that topology.yaml wants to, as soon as no other region can have any: some prefixes at once.
-func (h *housekeeper) pin(ctx context.Context) (more bool, err error) {
-	w := h.writer
-	if len(h.wanted) == 0 && len(w.tracker.Look().Pins()) > 0 {
-		err = h.turn(ctx, func(context.Context) (int, error) { h.wanted = w.toPin(); return 0, nil })
+// pinSome makes keys stay here that topology.yaml wants to, as soon as no other region can have any. It takes a third of the
+// writer's time at most. An error means that the session cannot go on.
+func (w *Writer) pinSome(ctx context.Context) error {
+	begun := time.Now()
+	if len(w.wanted) == 0 {
+		w.wanted = w.toPin()
 	}
-	if len(h.wanted) == 0 || err != nil {
-		return false, err
+	some := w.wanted[:min(len(w.wanted), pinPrefixes)]
+	w.wanted, w.pinAt = w.wanted[len(some):], begun.Add(w.tickEvery()/2) // so that each tick finds it due
+	if len(some) == 0 {
+		return nil
 	}
-	some := h.wanted[:min(len(h.wanted), h.rows/pinProbes)]
-	h.wanted = h.wanted[len(some):]
-	return len(h.wanted) > 0, h.turn(ctx, func(ctx context.Context) (int, error) { return len(some) * pinProbes, w.pin(ctx, some) })
+	t := &task{do: func(ctx context.Context) error { return w.pin(ctx, some) }, done: make(chan error, 1)}
+	err := w.take(ctx, t)
+	if failure := <-t.done; failure != nil {
+		w.wanted, w.unpinnable = nil, failure.Error()
+	} else if len(w.wanted) > 0 {
+		w.pinAt = time.Now().Add(min(2*time.Since(begun), time.Second))
+	}
+	return err
 }
 
 // toPin are the prefixes that topology.yaml wants to stay here, and do not yet. There are none while another region may have such

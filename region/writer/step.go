@@ -19,12 +19,14 @@ func (w *Writer) step(ctx context.Context) error {
 	select {
 	case j := <-w.joins:
 		return w.join(ctx, j)
-	case t := <-w.turns:
+	case t := <-w.tasks:
 		return w.take(ctx, t)
 	default:
 	}
 	now := time.Now()
 	switch {
+	case !now.Before(w.pinAt):
+		return w.pinSome(ctx)
 	case w.current != nil && !now.Before(w.localAt) && !(w.mergeable() && w.mergeAt.Before(w.localAt)):
 		return cycle(ctx, func(ctx context.Context) error {
 			writes, err := w.appendWrites(ctx, w.light())
@@ -110,6 +112,9 @@ func (w *Writer) idle(ctx context.Context, now time.Time) error {
 	if w.mergeable() && w.mergeAt.Before(due) {
 		due = w.mergeAt
 	}
+	if len(w.wanted) > 0 && w.pinAt.Before(due) {
+		due = w.pinAt
+	}
 	select {
 	case <-ctx.Done():
 	case <-time.After(due.Sub(now)):
@@ -119,7 +124,7 @@ func (w *Writer) idle(ctx context.Context, now time.Time) error {
 		w.arrived = append(w.arrived, d)
 	case j := <-w.joins:
 		return w.join(ctx, j)
-	case t := <-w.turns:
+	case t := <-w.tasks:
 		return w.take(ctx, t)
 	}
 	return nil

@@ -20,14 +20,8 @@ type Store interface {
 	// Snapshot calls use with the region's state at one moment.
 	Snapshot(ctx context.Context, use func(Snapshot) error) error
 
-	OpenTexts(ctx context.Context, after string, limit int) ([]string, error)
 	LoadTexts(ctx context.Context, keys ...string) (size int, err error)
-	Tombstones(ctx context.Context, after state.Member, limit int) ([]store.Tombstone, error)
-	Transients(ctx context.Context, after region.Ref, limit int) ([]store.Part, error)
-	Ends(ctx context.Context, after store.Part, by region.Expiry, limit int) ([]store.Part, error)
-	Released(ctx context.Context, after string, limit int) ([]store.Part, error)
 	Erasures(ctx context.Context, stage region.Stage, after store.Erasure, limit int) ([]store.Erasure, error)
-	TagsOf(ctx context.Context, keys []string, after state.Member, limit int) ([]state.Member, error)
 }
 
 // Snapshot is a store.Snapshot.

@@ -7,13 +7,12 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/region"
-	"github.com/pangea-db/pangea/region/writer"
 )
 
 // BenchmarkWriter_EditALongText edits a text of 100,000 letters that has seen a million edits, and reports by how much an edit
 // takes longer than an increment of a counter, its rows, and how long the first edit takes that finds no text in memory.
 func BenchmarkWriter_EditALongText(b *testing.B) {
-	r := newRig(b, func(c *writer.Config) { c.Editable = time.Second })
+	r := newTextRig(b, time.Second)
 	chance := rand.New(rand.NewPCG(1, 2))
 	at, letters := 0, 0
 	next := func() region.Write {

@@ -9,14 +9,13 @@ import (
 	"github.com/pangea-db/pangea/crdt/text"
 	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region"
-	"github.com/pangea-db/pangea/region/writer"
 )
 
 // What was removed of a text is deleted after a while, also of texts that nobody edits any more, and letters that were typed
 // one by one become one row.
 func TestTexts_AreCollected(t *testing.T) {
 	t.Parallel()
-	r := newRig(t, func(c *writer.Config) { c.Editable = 500 * time.Millisecond })
+	r := newTextRig(t, 500*time.Millisecond)
 	edit := func(key string, at, remove int, insert string) {
 		t.Helper()
 		if _, err := r.writer.Do(t.Context(), region.Write{Op: region.SpliceText, Key: key, At: at, Remove: remove, Value: insert}); err != nil {
@@ -51,7 +50,7 @@ func TestTexts_AreCollected(t *testing.T) {
 func TestTexts_AreNotCollectedWhileTheyAreLocked(t *testing.T) {
 	t.Parallel()
 	const round = time.Second
-	r := newRig(t, func(c *writer.Config) { c.Editable = round })
+	r := newTextRig(t, round)
 	if _, err := r.writer.Do(t.Context(), region.Write{Op: region.SpliceText, Key: "a", At: region.End, Value: "x"}); err != nil {
 		t.Fatal(err)
 	}
@@ -105,7 +104,7 @@ func TestTexts_ADeliveryDoesNotWaitForEverForThem(t *testing.T) {
 // Texts that are edited all the time do not keep the writer from collecting others.
 func TestTexts_AreAllCollected(t *testing.T) {
 	t.Parallel()
-	r := newRig(t, func(c *writer.Config) { c.Editable = time.Second })
+	r := newTextRig(t, time.Second)
 	typed := func(key string) {
 		t.Helper()
 		if _, err := r.writer.Do(t.Context(), region.Write{Op: region.SpliceText, Key: key, At: region.End, Value: "x"}); err != nil {
@@ -130,7 +129,7 @@ func TestTexts_AreAllCollected(t *testing.T) {
 // A space that was removed from an old text goes like any other letter, though it looks like what is left of a log's last one.
 func TestTexts_SpacesAreCollected(t *testing.T) {
 	t.Parallel()
-	r := newRig(t, func(c *writer.Config) { c.Editable = 500 * time.Millisecond })
+	r := newTextRig(t, 500*time.Millisecond)
 	db := r.sql(t)
 	for _, w := range []region.Write{{Value: "a b"}, {At: 1, Remove: 1}} {
 		w.Op, w.Key = region.SpliceText, "k"

@@ -26,12 +26,10 @@ type Writer struct {
 	requests   chan *request
 	deliveries chan *delivery
 	joins      chan *joining
-	turns      chan *turn
+	tasks      chan *task
 	commits    chan region.Record
-	edited     editedTexts
-	groups     atomic.Uint64         // how many were gathered
-	traced     trace.Recent          // entries of the own log
-	swept      atomic.Pointer[sweep] // by the last round through the lives
+	groups     atomic.Uint64 // how many were gathered
+	traced     trace.Recent  // entries of the own log
 
 	mu      sync.Mutex
 	open    bool          // writes are accepted
@@ -56,12 +54,14 @@ type Writer struct {
 	lost       region.Position   // the last permanently lost dependency, as logged
 	unpinnable string            // why no keys can be pinned yet, as logged
 	unpinned   map[string]string // by prefix, why its keys cannot be pinned, as logged
+	wanted     []string          // prefixes that are yet to be pinned
 	unsettled  *group            // whose commit has an unknown outcome
 	disk       disk
 	erasing    region.Subjects // of the erasures that are deleting
 	localAt    time.Time       // earliest start of the next group
 	mergeAt    time.Time       // earliest start of the next merge
 	tickAt     time.Time
+	pinAt      time.Time
 	probeAt    time.Time // when a full disk is tried again
 	awakeAt    time.Time // start of the last step
 }
@@ -74,8 +74,7 @@ func New(cfg Config, s Store, t *position.Tracker) *Writer {
 		requests:   make(chan *request, cfg.MaxQueue),
 		deliveries: make(chan *delivery, 16),
 		joins:      make(chan *joining),
-		turns:      make(chan *turn),
-		edited:     editedTexts{keys: map[string]bool{}},
+		tasks:      make(chan *task),
 		commits:    make(chan region.Record, 256),
 		merging:    make(chan struct{}),
 	}
@@ -152,10 +151,10 @@ func (w *Writer) serve(ctx context.Context, again bool) error {
 	w.setOpen(true)
 	defer w.close()
 	ctx, stop := context.WithCancel(ctx)
-	var house sync.WaitGroup
-	defer house.Wait()
+	var background sync.WaitGroup
+	defer background.Wait()
 	defer stop()
-	house.Go(func() { w.keepHouse(ctx) })
+	background.Go(func() { w.cfg.Background(ctx) })
 	for ctx.Err() == nil {
 		if err := w.step(ctx); err != nil {
 			return err
@@ -169,6 +168,7 @@ func (w *Writer) serve(ctx context.Context, again bool) error {
 func (w *Writer) load(ctx context.Context) error {
 	w.logs = map[crdt.Origin]*waitingLog{}
 	w.metrics.stopped.Reset()
+	w.cfg.Committed(nil)
 	w.readApplied()
 	if w.causes == nil {
 		w.relearn(ctx)

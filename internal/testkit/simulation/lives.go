@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/pangea-db/pangea/internal/testkit/memrows"
 	"github.com/pangea-db/pangea/region"
@@ -11,7 +12,7 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// Transients implements writer.Store.
+// Transients implements gc.Store.
 func (d *disk) Transients(ctx context.Context, after region.Ref, limit int) ([]store.Part, error) {
 	parts, err := d.parts(ctx, false)
 	slices.SortStableFunc(parts, func(a, b store.Part) int { return byName(a.Ref, b.Ref) })
@@ -19,7 +20,17 @@ func (d *disk) Transients(ctx context.Context, after region.Ref, limit int) ([]s
 	return parts[:min(len(parts), limit)], err
 }
 
-// Ends implements writer.Store.
+// Hidden implements gc.Store.
+func (d *disk) Hidden(ctx context.Context, after region.Ref, limit int) ([]store.Part, error) {
+	parts, err := d.Transients(ctx, after, 1<<30)
+	parts = slices.DeleteFunc(parts, func(p store.Part) bool { return !strings.HasPrefix(p.Name, state.ClearedPart) })
+	for limit < len(parts) && parts[limit].Ref == parts[limit-1].Ref {
+		limit++
+	}
+	return parts[:min(len(parts), limit)], err
+}
+
+// Ends implements gc.Store.
 func (d *disk) Ends(ctx context.Context, after store.Part, by region.Expiry, limit int) ([]store.Part, error) {
 	order := func(a, b store.Part) int { return cmp.Or(cmp.Compare(a.Value, b.Value), byName(a.Ref, b.Ref)) }
 	parts, err := d.parts(ctx, true)
@@ -47,7 +58,7 @@ func (d *disk) parts(ctx context.Context, ends bool) (parts []store.Part, err er
 	return parts, nil
 }
 
-// TagsOf implements writer.Store.
+// TagsOf implements gc.Store.
 func (d *disk) TagsOf(ctx context.Context, keys []string, after state.Member, limit int) (tags []state.Member, err error) {
 	t, err := d.durable(ctx)
 	if err != nil {

@@ -84,7 +84,7 @@ func (d *disk) Leftovers(ctx context.Context) (store.Leftovers, error) {
 	return store.Leftovers{Released: first}, err
 }
 
-// Released implements writer.Store.
+// Released implements gc.Store.
 func (d *disk) Released(_ context.Context, after string, limit int) (page []store.Part, err error) {
 	t, err := d.reached()
 	if err != nil {

@@ -1,0 +1,77 @@
+package gc
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/state"
+	"github.com/pangea-db/pangea/region/store"
+)
+
+// fieldJob deletes the removed fields of prefs that every region has. Those with stamps ahead of any region's clock stay: one
+// wrong clock must not raise the floor.
+type fieldJob struct {
+	worker
+	after  state.Member // the last field of this round
+	stable crdt.Vector  // when the round began; nil if some fields have to be read again in any case
+	left   Progress     // what the round had to leave
+}
+
+// step works on the next page. If nothing has become stable since the last round, this one ends after a page.
+func (j *fieldJob) step(ctx context.Context) (Progress, error) {
+	if j.Clock == state.WallClock {
+		return Progress{}, nil
+	}
+	view, futile := j.Tracker.Look(), false
+	horizon := state.Horizon{Stable: view.Stable(), Past: crdt.StampAt(view.EarliestClock())}
+	if j.after == (state.Member{}) {
+		futile = j.stable != nil && maps.Equal(horizon.Stable, j.stable)
+		j.stable, j.left = horizon.Stable, Progress{}
+	}
+	page, err := j.Store.Tombstones(ctx, j.after, j.rows)
+	if err != nil {
+		j.stable = nil
+		return j.left, err
+	}
+	due := slices.DeleteFunc(slices.Clone(page), func(t store.Tombstone) bool {
+		if t.Stamp > horizon.Past {
+			j.stable = nil
+		}
+		if !t.Last && !horizon.Covers(t.Meta) {
+			j.left.keep(view, t.Meta)
+		}
+		return t.Last || !horizon.Covers(t.Meta)
+	})
+	if len(page) == 0 || futile {
+		j.after = state.Member{}
+		return j.left, nil
+	}
+	j.after = page[len(page)-1].Field
+	if err = j.drop(ctx, due); err != nil {
+		j.stable = nil
+	}
+	return j.more(j.left, len(due)), err
+}
+
+// drop deletes tombstones, except those of fields that were written since they were found. Peers may keep them for
+// longer, so the floor rises to their stamps: the next write to such a field must have a later one.
+func (j *fieldJob) drop(ctx context.Context, due []store.Tombstone) error {
+	if len(due) == 0 {
+		return nil
+	}
+	rows := state.NewRows()
+	for _, t := range due {
+		rows.WantMember(region.Prefs, t.Field)
+	}
+	return j.transact(ctx, rows, func(cycle *state.Cycle) (floor crdt.Stamp, changes int) {
+		for _, t := range due {
+			if cycle.ForgetField(t.Field, t.Meta) {
+				floor = max(floor, t.Stamp)
+			}
+		}
+		return floor, len(due)
+	})
+}

@@ -1,0 +1,121 @@
+package gc
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/position"
+	"github.com/pangea-db/pangea/region/state"
+	"github.com/pangea-db/pangea/region/store"
+)
+
+// Store is the region's database. Its methods are documented in package store.
+type Store interface {
+	Ends(ctx context.Context, after store.Part, by region.Expiry, limit int) ([]store.Part, error)
+	Hidden(ctx context.Context, after region.Ref, limit int) ([]store.Part, error)
+	TagsOf(ctx context.Context, keys []string, after state.Member, limit int) ([]state.Member, error)
+	Transients(ctx context.Context, after region.Ref, limit int) ([]store.Part, error)
+	Tombstones(ctx context.Context, after state.Member, limit int) ([]store.Tombstone, error)
+	Released(ctx context.Context, after string, limit int) ([]store.Part, error)
+	OpenTexts(ctx context.Context, after string, limit int) ([]string, error)
+	LoadTexts(ctx context.Context, keys ...string) (size int, err error)
+
+	Floors(ctx context.Context) (crdt.Vector, error)
+	DropBelow(ctx context.Context, log crdt.Origin, keep uint64, ended bool) (dropped int, err error)
+	DeleteAged(ctx context.Context, log crdt.Origin, keep uint64, from, until time.Time, limit int64) (int64, error)
+	Forget(ctx context.Context, age time.Duration, limit int64) (int64, error)
+	Prune(ctx context.Context, keep, limit int64) (int64, error)
+}
+
+// Writer is the region's writer. Its methods are documented in package writer.
+type Writer interface {
+	DoAll(ctx context.Context, writes []region.Write) ([]region.Result, []error)
+	Transact(ctx context.Context, rows *state.Rows, change func(*state.Cycle) (floor crdt.Stamp, commit bool)) (time.Duration, error)
+}
+
+// Config is fixed for the life of a Collector.
+type Config struct {
+	Region  string
+	Store   Store
+	Writer  Writer
+	Tracker *position.Tracker
+	// Clock is where the region's stamps come from.
+	Clock state.ClockMode
+	// Editable is how long a client has at least to edit the version of a text that it has read, while others
+	// edit it too. Removed characters are kept for so long. Defaults to 1m.
+	Editable time.Duration
+	// Logger may be nil.
+	Logger *slog.Logger
+}
+
+// Collector is the garbage collector of one region. The writer must call Committed, and Run during each of its sessions.
+type Collector struct {
+	Config
+	scheduler scheduler
+	budget    budget
+
+	expiries []*expiryJob
+	edited   editedTexts
+	hid      atomic.Bool // a commit has hidden rows since the last round through them began
+
+	tombstonesSwept, hiddenSwept atomic.Pointer[sweep] // by the last complete rounds
+}
+
+// New starts nothing.
+func New(cfg Config) *Collector {
+	cfg.Editable = cmp.Or(cfg.Editable, time.Minute)
+	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
+	c := &Collector{Config: cfg, scheduler: newScheduler(cfg.Logger), budget: budget{lock: make(chan struct{}, 1)}}
+	c.edited.keys, c.expiries = map[string]bool{}, c.expiryJobs()
+	return c
+}
+
+// slowEvery is the pause between two rounds of a job for which no client waits.
+const slowEvery = 10 * time.Second
+
+// Run runs the jobs that collect records and their tombstones, and some more, until ctx is cancelled.
+func (c *Collector) Run(ctx context.Context, more ...Job) {
+	var jobs []Job
+	for _, e := range c.expiries {
+		jobs = append(jobs, Job{Name: e.name, Every: e.every, Step: e.step})
+	}
+	c.scheduler.run(ctx, slices.Concat(jobs, []Job{
+		{Name: "hidden_rows", Every: time.Second, Step: (&hiddenJob{worker: c.worker()}).step},
+		{Name: "tombstones", Every: slowEvery, Step: (&tombstoneJob{worker: c.worker()}).step},
+		{Name: "removed_fields", Every: slowEvery, Step: (&fieldJob{worker: c.worker()}).step},
+		{Name: "released_handles", Every: slowEvery, Step: (&handleJob{worker: c.worker()}).step},
+		{Name: "texts", Every: time.Second, Step: (&textJob{worker: c.worker()}).step},
+		{Name: "edited_texts", Every: time.Second, Step: (&textJob{worker: c.worker()}).stepEdited},
+	}, more))
+}
+
+// Committed notes the garbage that a commit has left, so that no job has to poll for it. nil means that any row may have changed.
+func (c *Collector) Committed(rows *state.Rows) {
+	if rows == nil {
+		c.hid.Store(true)
+		for _, e := range c.expiries {
+			e.cursor.reset()
+		}
+		return
+	}
+	c.edited.add(rows)
+	for class, lives := range rows.Lives {
+		for key, cell := range lives {
+			if !cell.Was.Cleared.Covers(cell.Now.Cleared) {
+				c.hid.Store(true)
+			}
+			if expiry := cell.Now.Expiry; expiry.Value != "" && expiry != cell.Was.Expiry {
+				c.noteExpiry(store.Part{Ref: region.Ref{Class: region.Class(class), Key: key}, Register: expiry})
+			}
+		}
+	}
+}
+
+// Status reports on each job. It does not use the database.
+func (c *Collector) Status() []region.JobStatus { return c.scheduler.status() }

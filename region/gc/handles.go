@@ -1,0 +1,59 @@
+package gc
+
+import (
+	"context"
+	"slices"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/state"
+	"github.com/pangea-db/pangea/region/store"
+)
+
+// handleJob deletes the rows of released handles that every region has. It begins with the first erasure: older builds need
+// these rows.
+type handleJob struct {
+	worker
+	after string // the last name of this round
+	left  int    // how many the round had to leave
+}
+
+// step works on the next page. While a peer is unreachable none can be deleted, so the round ends after one page.
+func (j *handleJob) step(ctx context.Context) (Progress, error) {
+	if j.Tracker.Local().Format < region.ErasureFormat {
+		return Progress{}, nil
+	}
+	page, err := j.Store.Released(ctx, j.after, j.rows)
+	if err != nil {
+		return Progress{}, err
+	}
+	view := j.Tracker.Look()
+	if len(page) == 0 || !view.HearsAll() {
+		p := Progress{Backlog: j.left + len(page)}
+		if j.after, j.left = "", 0; p.Backlog > 0 {
+			p.WaitsFor = Away(view)
+		}
+		return p, nil
+	}
+	stable := view.Stable()
+	due := slices.DeleteFunc(slices.Clone(page), func(p store.Part) bool { return stable[p.Origin] < p.Seq })
+	j.after, j.left = page[len(page)-1].Key, j.left+len(page)-len(due)
+	err = j.drop(ctx, due)
+	return j.more(Progress{Backlog: j.left}, len(due)), err
+}
+
+func (j *handleJob) drop(ctx context.Context, due []store.Part) error {
+	if len(due) == 0 {
+		return nil
+	}
+	rows := state.NewRows()
+	for _, p := range due {
+		rows.Want(&region.Write{Op: region.ReleaseHandle, Key: p.Key})
+	}
+	return j.transact(ctx, rows, func(cycle *state.Cycle) (floor crdt.Stamp, changes int) {
+		for _, p := range due {
+			cycle.ForgetName(p.Key, p.Meta)
+		}
+		return 0, len(due)
+	})
+}

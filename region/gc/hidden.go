@@ -1,0 +1,108 @@
+package gc
+
+import (
+	"context"
+	"slices"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/state"
+)
+
+// hiddenJob drops the rows that a deletion has only hidden, because a record may have too many for one transaction. It
+// waits for no other region.
+type hiddenJob struct {
+	worker
+	swept *sweep     // what this round will have achieved; nil between rounds
+	after region.Ref // the last record that the round has found
+
+	records map[region.Ref]crdt.Vector // found and not finished, all of after's class, with what is deleted of each
+	member  state.Member               // the last row of these that was dropped
+}
+
+func (j *hiddenJob) step(ctx context.Context) (Progress, error) {
+	if j.swept == nil {
+		swept := newSweep(j.Tracker.Look()) // first: a commit sets hid before the tracker learns of it
+		if !j.hid.Swap(false) {
+			j.hiddenSwept.Store(swept)
+			return Progress{}, nil
+		}
+		j.swept, j.after = swept, region.Ref{}
+	}
+	if len(j.records) == 0 {
+		if err := j.find(ctx); err != nil {
+			return Progress{}, err
+		}
+	}
+	if len(j.records) == 0 {
+		j.hiddenSwept.Store(j.swept)
+		j.swept = nil
+		return Progress{}, nil
+	}
+	err := j.drop(ctx)
+	return j.more(Progress{}, len(j.records)), err
+}
+
+// find reads the next records of one class that have hidden rows.
+func (j *hiddenJob) find(ctx context.Context) error {
+	page, err := j.Store.Hidden(ctx, j.after, minRows)
+	if err != nil {
+		return err
+	}
+	j.records, j.member = map[region.Ref]crdt.Vector{}, state.Member{}
+	for _, part := range page {
+		if part.Class != page[0].Class {
+			break
+		}
+		j.after, j.records[part.Ref] = part.Ref, j.records[part.Ref].Clone()
+		j.records[part.Ref][part.Origin] = part.Seq
+	}
+	return nil
+}
+
+// drop drops the next hidden rows of the records that were found, and with the last ones what has hidden them.
+func (j *hiddenJob) drop(ctx context.Context) error {
+	var keys []string
+	for ref := range j.records {
+		if ref.Key >= j.member.Key {
+			keys = append(keys, ref.Key)
+		}
+	}
+	slices.Sort(keys)
+	members, err := j.Store.TagsOf(ctx, keys, j.member, j.rows)
+	if err != nil {
+		return err
+	}
+	var finished map[region.Ref]crdt.Vector
+	if len(members) < j.rows {
+		finished = j.records
+	}
+	if err := j.purge(ctx, j.after.Class, members, finished); err != nil {
+		return err
+	}
+	if finished != nil {
+		j.records = nil
+	} else {
+		j.member = members[len(members)-1]
+	}
+	return nil
+}
+
+func (j *hiddenJob) purge(ctx context.Context, class region.Class, members []state.Member, finished map[region.Ref]crdt.Vector) error {
+	rows := state.NewRows()
+	for _, member := range members {
+		rows.WantMember(class, member)
+	}
+	for ref := range finished {
+		rows.WantLife(ref)
+	}
+	return j.transact(ctx, rows, func(cycle *state.Cycle) (floor crdt.Stamp, changes int) {
+		for _, member := range members {
+			cycle.Purge(member)
+		}
+		for ref, cleared := range finished {
+			cycle.Purged(ref.Key, cleared)
+		}
+		return 0, len(members) + len(finished)
+	})
+}

@@ -1,0 +1,111 @@
+package gc
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region/position"
+)
+
+const (
+	// shortAge is the log_age below which logs are trimmed in each round.
+	shortAge = 100 * time.Second
+	// trimEntries bounds the entries that one statement deletes.
+	trimEntries = 1000
+)
+
+// logJob deletes entries that every registered peer has applied (I4), and tells the tracker where the logs begin.
+type logJob struct {
+	*Collector
+	retention Retention
+	marks     marks
+	rounds    int             // that were finished
+	floors    crdt.Vector     // the first entry of each log
+	local     *position.Local // what was committed when floors was read
+}
+
+// step goes on after an error: on a full disk, deletions make room.
+func (j *logJob) step(ctx context.Context) (Progress, error) {
+	view := j.Tracker.Look()
+	p, trim := heldBack(view), j.rounds%10 == 0 || j.retention.Age() < shortAge
+	var err error
+	if trim {
+		p.More, err = j.trim(ctx, view)
+	}
+	if p.More {
+		p.Backlog += trimEntries
+	} else if err == nil {
+		j.rounds++
+	}
+	if !trim && view.Local() == j.local {
+		return p, nil
+	}
+	floors, failure := j.Store.Floors(ctx)
+	if failure == nil {
+		j.floors, j.local = floors, view.Local()
+		j.Tracker.SetFloors(floors)
+	}
+	return p, errors.Join(err, failure)
+}
+
+// trim deletes the next entries of each log. They stay for a tenth of log_age, unless room is short.
+// Then whole partitions go. Entries whose partition is not full go one by one, at half of that age.
+func (j *logJob) trim(ctx context.Context, view position.View) (more bool, err error) {
+	deletable, full := j.retention.Deletable()
+	age, now, applied := j.retention.Age(), view.WorldClock(), lower(view.AppliedByAll(), deletable)
+	settled := j.marks.add(applied, time.Now(), age/10)
+	for log, seq := range applied {
+		if !full && !view.Local().Full {
+			seq = min(seq, settled[log])
+		}
+		if ended := view.LogEnded(log); ended || j.floors[log] <= seq {
+			_, failure := j.Store.DropBelow(ctx, log, seq+1, ended)
+			err = errors.Join(err, failure)
+		}
+		if j.floors[log] <= seq {
+			n, failure := j.Store.DeleteAged(ctx, log, seq+1, now.Add(-age/2), now.Add(age/4), trimEntries)
+			more, err = more || n >= trimEntries, errors.Join(err, failure)
+		}
+	}
+	return more, err
+}
+
+// heldBack reports the entries that are kept for registered peers which are unreachable.
+func heldBack(view position.View) (p Progress) {
+	var names []string
+	for _, peer := range view.Peers() {
+		lacks := 0
+		for log, seq := range view.Local().Applied {
+			lacks += int(seq - min(seq, peer.Applied[log]))
+		}
+		if peer.Registered && !peer.Reachable && lacks > 0 {
+			names, p.Backlog = append(names, peer.Region), max(p.Backlog, lacks)
+		}
+	}
+	p.WaitsFor = Regions(names)
+	return p
+}
+
+// marks are what all regions had applied at some times, the oldest first.
+type marks []mark
+
+type mark struct {
+	at      time.Time
+	applied crdt.Vector
+}
+
+// add records a vector, and returns the latest one that is at least as old as age; nil if there is none.
+func (m *marks) add(applied crdt.Vector, now time.Time, age time.Duration) crdt.Vector {
+	if last := len(*m) - 1; last < 0 || now.Sub((*m)[last].at) >= age/20 {
+		*m = append(*m, mark{now, applied})
+	}
+	for len(*m) > 1 && now.Sub((*m)[1].at) >= age {
+		*m = (*m)[1:]
+	}
+	if now.Sub((*m)[0].at) < age {
+		return nil
+	}
+	return (*m)[0].applied
+}

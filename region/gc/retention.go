@@ -1,0 +1,42 @@
+package gc
+
+import (
+	"context"
+	"time"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region/topology"
+)
+
+// retentionRows bounds the idempotency keys or conflicts that one statement deletes.
+const retentionRows = 10_000
+
+// Retention configures the jobs that delete what a region keeps for a time.
+type Retention struct {
+	topology.Retention
+	// Every is how often the region's logs are looked at. Old rows are deleted at every tenth time.
+	Every time.Duration
+	// Deletable returns the entries that no peer needs according to the table peer, and whether the logs take too much room.
+	Deletable func() (entries crdt.Vector, full bool)
+}
+
+// RetentionJobs returns the jobs that delete logs, idempotency keys and conflicts. They may be used for several calls of Run.
+func (c *Collector) RetentionJobs(r Retention) []Job {
+	return []Job{
+		{Name: "logs", Every: r.Every, Step: (&logJob{Collector: c, retention: r}).step},
+		{Name: "idempotency_keys", Every: 10 * r.Every, Step: func(ctx context.Context) (Progress, error) {
+			return deleted(c.Store.Forget(ctx, r.Idempotency, retentionRows))
+		}},
+		{Name: "conflicts", Every: 10 * r.Every, Step: func(ctx context.Context) (Progress, error) {
+			return deleted(c.Store.Prune(ctx, r.Conflicts, retentionRows))
+		}},
+	}
+}
+
+// deleted returns the result of a step that has deleted n rows. If that is the limit, the backlog is taken to be as many again.
+func deleted(n int64, err error) (Progress, error) {
+	if n < retentionRows {
+		return Progress{}, err
+	}
+	return Progress{More: true, Backlog: retentionRows}, err
+}

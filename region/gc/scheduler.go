@@ -1,0 +1,154 @@
+package gc
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/pangea-db/pangea/region"
+)
+
+const (
+	// stepTimeout is the default limit of a step.
+	stepTimeout = 30 * time.Second
+	// exclusiveTime is how long a step keeps other jobs from beginning one. So jobs normally share one connection to the
+	// database, and a step that hangs delays the others only once.
+	exclusiveTime = 50 * time.Millisecond
+	// maxPause bounds the pause between two steps of a round, and between two transactions.
+	maxPause = time.Second
+)
+
+// Job is one kind of background deletion. A round is a series of steps, of which all but the last report More.
+type Job struct {
+	Name string
+	// Step does a bounded amount of work. After an error it is called again within Every.
+	Step func(ctx context.Context) (Progress, error)
+	// Every is the longest pause between two rounds.
+	Every time.Duration
+	// Timeout bounds a step. Defaults to 30s.
+	Timeout time.Duration
+}
+
+// Progress is the result of a step.
+type Progress struct {
+	More     bool      // the round is not finished
+	Backlog  int       // items that are known to be left; there may be more
+	Oldest   time.Time // since when the oldest of them is garbage; zero if that is not known
+	WaitsFor string    // what keeps the job from deleting them; "" if nothing does
+
+	writing time.Duration // the part of the step that the writer's budget has paced already
+}
+
+// Add counts an item that is left. since may be zero.
+func (p *Progress) Add(since time.Time) {
+	p.Backlog++
+	if !since.IsZero() && (p.Oldest.IsZero() || since.Before(p.Oldest)) {
+		p.Oldest = since
+	}
+}
+
+// scheduler runs each job in a goroutine of its own, and keeps its last Progress.
+type scheduler struct {
+	logger *slog.Logger
+	slot   chan struct{} // holds a value for the first exclusiveTime of a step
+
+	mu   sync.Mutex
+	last map[string]Progress // by job
+}
+
+func newScheduler(logger *slog.Logger) scheduler {
+	return scheduler{logger: logger, slot: make(chan struct{}, 1), last: map[string]Progress{}}
+}
+
+// run returns when ctx is cancelled and all steps have returned.
+func (s *scheduler) run(ctx context.Context, jobs []Job) {
+	var all sync.WaitGroup
+	start := time.Now()
+	for _, job := range jobs {
+		all.Go(func() { s.repeat(ctx, job, start) })
+	}
+	all.Wait()
+}
+
+// repeat runs the steps of a job. Within a round it pauses for as long as a step took. Rounds begin at multiples of Every after
+// start, so that an idle region wakes up once for all jobs.
+func (s *scheduler) repeat(ctx context.Context, job Job, start time.Time) {
+	for failed := false; ctx.Err() == nil; {
+		p, took, err := s.step(ctx, job)
+		switch {
+		case ctx.Err() != nil:
+			return
+		case err != nil && !failed:
+			s.logger.Warn("a job of the garbage collector failed, and will be retried", "job", job.Name, "err", err)
+		case err == nil && failed:
+			s.logger.Info("a job of the garbage collector works again", "job", job.Name)
+		}
+		failed = err != nil
+		s.record(job.Name, p, err)
+		pause := job.Every - time.Since(start)%job.Every
+		if failed {
+			pause = min(job.Every, maxPause)
+		} else if p.More {
+			pause = min(took-p.writing, maxPause)
+		}
+		sleep(ctx, pause)
+	}
+}
+
+func (s *scheduler) step(ctx context.Context, job Job) (p Progress, took time.Duration, err error) {
+	select {
+	case s.slot <- struct{}{}:
+	case <-ctx.Done():
+		return p, 0, ctx.Err()
+	}
+	release := func() { <-s.slot }
+	timer, begun := time.AfterFunc(exclusiveTime, release), time.Now()
+	ctx, cancel := context.WithTimeout(ctx, cmp.Or(job.Timeout, stepTimeout))
+	defer cancel()
+	p, err = job.Step(ctx)
+	if timer.Stop() {
+		release()
+	}
+	return p, time.Since(begun), err
+}
+
+// record keeps the result of a step. A job that fails keeps its backlog. If the age of the items is not known, it counts from
+// when the job began to work, wait or fail without a break.
+func (s *scheduler) record(name string, p Progress, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	last := s.last[name]
+	if err != nil {
+		p = Progress{Backlog: max(p.Backlog, last.Backlog), WaitsFor: "the end of a failure: " + err.Error()}
+	}
+	if p.Oldest.IsZero() && (err != nil || p.Backlog > 0 && (p.More || p.WaitsFor != "")) {
+		p.Oldest = cmp.Or(last.Oldest, time.Now())
+	}
+	s.last[name] = p
+}
+
+func (s *scheduler) status() []region.JobStatus {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	jobs := []region.JobStatus{} // never null in JSON
+	for _, name := range slices.Sorted(maps.Keys(s.last)) {
+		p := s.last[name]
+		job := region.JobStatus{Name: name, Backlog: p.Backlog, WaitsFor: p.WaitsFor}
+		if !p.Oldest.IsZero() {
+			job.OldestSeconds = max(0, time.Since(p.Oldest).Seconds())
+		}
+		jobs = append(jobs, job)
+	}
+	return jobs
+}
+
+func sleep(ctx context.Context, d time.Duration) {
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
+	}
+}

@@ -1,0 +1,142 @@
+package gc
+
+import (
+	"context"
+	"maps"
+	"sync"
+	"time"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region/state"
+)
+
+const (
+	// manyEdits is after how many a text is collected at once, without regard to Config.Editable: its edits become slow.
+	manyEdits = 20_000
+	// transactionBytes bounds the texts of a transaction, in memory, except for the last one.
+	transactionBytes = 4 << 20
+)
+
+// textJob deletes the characters that every region has seen removed. A round goes through all texts in which something may be
+// left to collect, however long that takes: otherwise those that are edited all the time would keep it from the others.
+type textJob struct {
+	worker
+	began  time.Time   // when this round began
+	next   crdt.Vector // what was stable then, for the next round
+	stable crdt.Vector // what was stable when the round before began; nil if there was none
+	after  string      // the last text that was found
+	keys   []string    // texts that were found, and are not finished
+	done   bool
+	left   Progress // the texts that wait for a region, if the round was skipped
+}
+
+func (j *textJob) step(ctx context.Context) (_ Progress, err error) {
+	if j.began.IsZero() || j.done && time.Since(j.began) >= j.Editable {
+		if err := j.begin(ctx); err != nil {
+			return Progress{}, err
+		}
+	}
+	if j.done {
+		return j.left, nil
+	}
+	if len(j.keys) == 0 {
+		if j.keys, err = j.Store.OpenTexts(ctx, j.after, maxRows); err != nil || len(j.keys) == 0 {
+			j.done = err == nil
+			return Progress{}, err
+		}
+		j.after = j.keys[len(j.keys)-1]
+	}
+	n, err := j.collect(ctx, j.stable, j.keys...)
+	j.keys = j.keys[n:]
+	return j.more(Progress{}, len(j.keys)), err
+}
+
+// begin begins a round, which collects what was stable when the last one began. It is skipped if that has not changed.
+func (j *textJob) begin(ctx context.Context) error {
+	view := j.Tracker.Look()
+	next := view.Stable()
+	skip := j.next == nil || j.stable != nil && maps.Equal(j.next, j.stable)
+	*j = textJob{worker: j.worker, began: time.Now(), next: next, stable: j.next, done: skip}
+	if !skip || Away(view) == "" {
+		return nil
+	}
+	keys, err := j.Store.OpenTexts(ctx, "", minRows)
+	if len(keys) > 0 {
+		j.left = Progress{Backlog: len(keys), WaitsFor: Away(view)}
+	}
+	return err
+}
+
+// stepEdited collects in a text that had many edits.
+func (j *textJob) stepEdited(ctx context.Context) (Progress, error) {
+	key := j.edited.next()
+	if key == "" {
+		return Progress{}, nil
+	}
+	finished, err := j.collect(ctx, j.Tracker.Look().Stable(), key)
+	if finished == 1 {
+		j.edited.remove(key)
+	}
+	return j.more(Progress{}, 1-finished), err
+}
+
+// collect collects in the first of these texts, and returns how many are finished.
+func (j *textJob) collect(ctx context.Context, stable crdt.Vector, keys ...string) (finished int, err error) {
+	rows, n := state.NewRows(), 0
+	for size := 0; n < len(keys) && size < transactionBytes; n++ {
+		more, err := j.Store.LoadTexts(ctx, keys[n])
+		if err != nil {
+			return 0, err
+		}
+		rows.WantText(keys[n])
+		size += more
+	}
+	err = j.transact(ctx, rows, func(*state.Cycle) (floor crdt.Stamp, changes int) {
+		for more := false; !more && finished < n && changes < j.rows; {
+			doc := rows.Text[keys[finished]]
+			before := doc.Edits()
+			if more = doc.Collect(stable, j.rows-changes); !more {
+				finished++
+			}
+			changes += int(doc.Edits() - before)
+		}
+		return 0, changes
+	})
+	if err != nil {
+		return 0, err
+	}
+	return finished, nil
+}
+
+// editedTexts are texts that had many edits.
+type editedTexts struct {
+	mu   sync.Mutex
+	keys map[string]bool
+}
+
+// add adds the texts of a commit that Collect has not seen for long.
+func (e *editedTexts) add(rows *state.Rows) {
+	for key, doc := range rows.Text {
+		if doc.Uncollected() > manyEdits {
+			e.mu.Lock()
+			e.keys[key] = true
+			e.mu.Unlock()
+		}
+	}
+}
+
+// next returns one of them; "" if there is none.
+func (e *editedTexts) next() string {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	for key := range e.keys {
+		return key
+	}
+	return ""
+}
+
+func (e *editedTexts) remove(key string) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	delete(e.keys, key)
+}

@@ -1,0 +1,136 @@
+package gc
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/position"
+	"github.com/pangea-db/pangea/region/state"
+	"github.com/pangea-db/pangea/region/store"
+)
+
+// tombstoneJob deletes the tombstones of records that every region has.
+type tombstoneJob struct {
+	worker
+	after region.Ref // the last record of this round
+	swept *sweep     // so far; nil before the first page
+	left  Progress   // what this round had to leave
+}
+
+// step works on the next page. While a peer is unreachable none can be deleted, so the round ends after one page.
+func (j *tombstoneJob) step(ctx context.Context) (Progress, error) {
+	if j.swept == nil {
+		j.after, j.swept, j.left = region.Ref{}, newSweep(j.Tracker.Look()), Progress{}
+	}
+	page, err := j.Store.Transients(ctx, j.after, j.rows)
+	if err != nil {
+		return j.left, err
+	}
+	if len(page) == 0 {
+		j.tombstonesSwept.Store(j.swept)
+		j.swept = nil
+		return j.left, nil
+	}
+	view := j.Tracker.Look()
+	horizon := state.Horizon{Stable: view.Stable(), Past: crdt.StampAt(view.EarliestClock())}
+	if !view.HearsAll() {
+		horizon.Stable = nil
+	}
+	due := j.choose(page, view, horizon)
+	if horizon.Stable == nil {
+		j.swept = nil
+		return j.left, nil
+	}
+	if err = j.drop(ctx, due, horizon); err != nil {
+		horizon.Stable = nil
+	}
+	j.after, j.swept.upTo = page[len(page)-1].Ref, lower(j.swept.upTo, horizon.Stable)
+	return j.more(j.left, len(due)), err
+}
+
+// choose returns the records with a tombstone that is within the horizon.
+func (j *tombstoneJob) choose(page []store.Part, view position.View, horizon state.Horizon) (due []region.Ref) {
+	for _, part := range page {
+		switch {
+		case strings.HasPrefix(part.Name, state.ClearedPart): // hiddenJob deletes it
+		case horizon.Covers(part.Meta):
+			due = append(due, part.Ref)
+		default:
+			j.left.keep(view, part.Meta)
+		}
+	}
+	return slices.Compact(due)
+}
+
+func (j *tombstoneJob) drop(ctx context.Context, refs []region.Ref, horizon state.Horizon) error {
+	if len(refs) == 0 {
+		return nil
+	}
+	rows := state.NewRows()
+	for _, ref := range refs {
+		rows.WantForget(ref)
+	}
+	return j.transact(ctx, rows, func(cycle *state.Cycle) (floor crdt.Stamp, changes int) {
+		for _, ref := range refs {
+			floor = max(floor, cycle.Forget(ref, horizon))
+		}
+		return floor, len(refs)
+	})
+}
+
+// keep counts a tombstone that has to stay, and notes what the oldest one waits for.
+func (p *Progress) keep(view position.View, tombstone crdt.Meta) {
+	oldest := p.Oldest
+	if p.Add(tombstone.Stamp.Time()); p.Oldest.Equal(oldest) {
+		return
+	}
+	p.WaitsFor = Away(view)
+	switch peer := view.PeerDelaying(crdt.Vector{tombstone.Origin: tombstone.Seq}); {
+	case p.WaitsFor != "":
+	case peer != "":
+		p.WaitsFor = "region " + peer
+	default:
+		p.WaitsFor = "the clocks of all regions to pass the time of the deletion"
+	}
+}
+
+// Away names the peers that are away as Progress.WaitsFor does; "" if there are none.
+func Away(view position.View) string { return Regions(view.Away()) }
+
+// Regions names regions as Progress.WaitsFor does; "" if there are none.
+func Regions(names []string) string {
+	if len(names) == 0 {
+		return ""
+	}
+	return "region " + strings.Join(names, " and region ")
+}
+
+// sweep is what a round has achieved: the garbage of the entries that a vector covers is deleted.
+type sweep struct {
+	upTo     crdt.Vector
+	replaced uint64 // position.View.Replacements when the round began
+}
+
+func newSweep(view position.View) *sweep { return &sweep{view.Local().Applied, view.Replacements()} }
+
+// Collected covers entries whose tombstones and hidden rows of records this database no longer has, except for tombstones
+// that are stamped ahead of a clock.
+func (c *Collector) Collected() crdt.Vector {
+	tombstones, hidden, replaced := c.tombstonesSwept.Load(), c.hiddenSwept.Load(), c.Tracker.Replacements()
+	if tombstones == nil || hidden == nil || tombstones.replaced != replaced || hidden.replaced != replaced {
+		return nil
+	}
+	return lower(tombstones.upTo, hidden.upTo)
+}
+
+// lower returns the elementwise minimum of two vectors, with the logs of the first.
+func lower(a, b crdt.Vector) crdt.Vector {
+	low := make(crdt.Vector, len(a))
+	for log, seq := range a {
+		low[log] = min(seq, b[log])
+	}
+	return low
+}

@@ -1,0 +1,65 @@
+package gc
+
+import (
+	"context"
+	"time"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region/state"
+)
+
+const (
+	// transactionTime is how long a transaction of a job should take.
+	transactionTime = 10 * time.Millisecond
+	// A transaction changes from minRows to maxRows rows: as many as there is time for.
+	minRows, maxRows = 500, 4000
+)
+
+// budget limits the transactions of all jobs together to a third of the writer's time.
+type budget struct {
+	lock   chan struct{} // holds a value during a transaction; a Mutex would stop a simulated clock
+	freeAt time.Time     // the earliest start of the next one
+}
+
+// worker is what each job that makes transactions has.
+type worker struct {
+	*Collector
+	rows    int           // that the next transaction may change
+	writing time.Duration // that the transactions of this step took, with the waits for them
+}
+
+func (c *Collector) worker() worker { return worker{Collector: c, rows: minRows} }
+
+// transact has the writer read rows, call change, and commit. change returns the highest stamp of a tombstone that it has dropped,
+// and about how many rows it has changed.
+func (w *worker) transact(ctx context.Context, rows *state.Rows, change func(*state.Cycle) (floor crdt.Stamp, changes int)) error {
+	begun := time.Now()
+	select {
+	case w.budget.lock <- struct{}{}:
+		defer func() { <-w.budget.lock }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	sleep(ctx, time.Until(w.budget.freeAt))
+	changes := 0
+	took, err := w.Writer.Transact(ctx, rows, func(cycle *state.Cycle) (floor crdt.Stamp, commit bool) {
+		floor, changes = change(cycle)
+		return floor, changes > 0
+	})
+	w.budget.freeAt = time.Now().Add(min(2*took, maxPause))
+	w.writing += time.Since(begun)
+	switch {
+	case took > transactionTime:
+		w.rows = max(w.rows*3/4, minRows)
+	case took < transactionTime*3/4 && changes >= w.rows/2:
+		w.rows = min(w.rows*5/4, maxRows)
+	}
+	return err
+}
+
+// more returns the result of a step after which the round goes on. found is how many items the step has worked on.
+func (w *worker) more(left Progress, found int) Progress {
+	left.More, left.Backlog = true, left.Backlog+found
+	left.writing, w.writing = w.writing, 0
+	return left
+}

@@ -1,0 +1,58 @@
+package writer
+
+import (
+	"context"
+	"time"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region/state"
+	"github.com/pangea-db/pangea/region/store"
+)
+
+// task is a short piece of work for the writer's goroutine.
+type task struct {
+	do   func(ctx context.Context) error
+	done chan error // buffered
+}
+
+// Transact changes rows without an entry in the log, and returns for how long that occupied the writer. The writer reads rows, calls
+// change, and commits if that says so. floor is the highest stamp of a tombstone that change has dropped. Clients wait meanwhile, so
+// the caller must bound the rows, and pause between calls. Only Config.Background may call it.
+func (w *Writer) Transact(ctx context.Context, rows *state.Rows, change func(*state.Cycle) (floor crdt.Stamp, commit bool)) (time.Duration, error) {
+	t := &task{done: make(chan error, 1), do: func(ctx context.Context) error {
+		if err := w.session.Fill(ctx, rows); err != nil {
+			return err
+		}
+		cycle := state.NewCycle(w.cfg.Region, rows)
+		if floor, commit := change(cycle); commit {
+			return w.commit(ctx, &store.Commit{Rows: rows, Account: &cycle.Account, Floor: floor, Yields: true})
+		}
+		return nil
+	}}
+	select {
+	case w.tasks <- t:
+	case <-ctx.Done():
+		return 0, ctx.Err()
+	}
+	begun := time.Now()
+	err := <-t.done
+	return time.Since(begun), err
+}
+
+// take runs a task. An error means that the session cannot go on.
+func (w *Writer) take(ctx context.Context, t *task) error {
+	if !w.disk.since.IsZero() {
+		t.done <- errNoRoom
+		return nil
+	}
+	err := cycle(ctx, t.do)
+	t.done <- err
+	switch {
+	case store.NoRoom(err):
+		w.ranOut(err)
+		w.advance() // others are to decide about handles
+	case !store.Busy(err) && !store.Refused(err):
+		return err
+	}
+	return nil
+}
