@@ -103,7 +103,9 @@ func (n *Node) openStream() (err error) {
 	if err != nil {
 		return err
 	}
-	n.shipper, err = shipper.New(shipper.Config{CheckEvery: min(5*time.Second, n.cfg.Topology.Retention.Age()/5), Logger: n.cfg.Logger}, n.writer.Commits(), n.registry)
+	age := n.cfg.Topology.Retention.Age()
+	c := shipper.Config{CheckEvery: min(5*time.Second, age/5), RenewEvery: age / 10, Logger: n.cfg.Logger}
+	n.shipper, err = shipper.New(c, n.writer.Commits(), n.registry)
 	return err
 }
 

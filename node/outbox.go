@@ -46,7 +46,7 @@ func (o outbox) Needs(ctx context.Context) (n shipper.Needs, err error) {
 		return n, err
 	}
 	head := o.node.tracker.Local().Head
-	n = shipper.Needs{Kept: floors[o.origin], Head: head.Seq, Checksum: head.Checksum}
+	n = shipper.Needs{Kept: max(floors[o.origin], 1), Head: head.Seq, Checksum: head.Checksum}
 	n.Floor = max(n.Kept, o.node.tracker.Look().StoredByAll()+1)
 	for _, p := range o.node.tracker.Look().Peers() {
 		n.Wanted = append(n.Wanted, p.Stored[o.origin]+1)

@@ -100,10 +100,10 @@ func (n *Node) evidence(ctx context.Context, origin crdt.Origin, head region.Hea
 		tail, err := n.tail(ctx, origin)
 		if err == nil {
 			why := contradiction(tail, origin, head)
-			return writer.Finding{
-				Epoch: tail.Origin.Epoch, Why: why,
-				Whole: why == "" && tail.Origin == origin && tail.Damage == "", Behind: 0 < tail.Origin.Epoch && tail.Origin.Epoch < origin.Epoch,
-			}
+			// A stream that is being refilled may end long before the log did, and so would confirm an older database (I18).
+			whole := why == "" && tail.Origin == origin && tail.Damage == "" && !tail.Refill
+			behind := 0 < tail.Origin.Epoch && tail.Origin.Epoch < origin.Epoch
+			return writer.Finding{Epoch: tail.Origin.Epoch, Why: why, Whole: whole, Behind: behind}
 		}
 		if !pause(ctx, salvagePause) {
 			n.cfg.Logger.Warn("cannot read the stream to check whether the database is an older copy; assuming that it is",

@@ -11,7 +11,8 @@
 //
 // Failure handling: after an error, and every few seconds, it compares the end of the stream, and
 // the entries that peers read next, with the outbox. A stream that is missing, incomplete,
-// different or stuck is rebuilt from the lowest entry that a peer needs, but at most
-// RefillEntries before the end. Peers see it when it is refilled, and read older entries from
-// /log. Entries stay in the outbox while the stream is unavailable.
+// different or stuck is rebuilt, and so is one whose files have erased data. The new stream
+// gets all that the outbox keeps, also what every peer has: a restored database reads from it
+// what was written since the backup. Peers see it when it is refilled, and read /log until
+// then. Entries stay in the outbox while the stream is unavailable.
 package shipper

@@ -19,7 +19,8 @@ type outbox struct {
 
 	mu      sync.Mutex
 	entries []region.Entry // entry i has seq i+1
-	floor   uint64
+	floor   uint64         // the first entry that it keeps
+	stored  uint64         // the last entry that every peer has stored
 	wanted  []uint64
 }
 
@@ -97,7 +98,7 @@ func (o *outbox) After(_ context.Context, seq uint64, maxBytes int) (out []regio
 func (o *outbox) Needs(context.Context) (shipper.Needs, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	n := shipper.Needs{Floor: o.floor, Kept: o.floor, Head: uint64(len(o.entries)), Wanted: o.wanted}
+	n := shipper.Needs{Floor: max(o.floor, o.stored+1), Kept: o.floor, Head: uint64(len(o.entries)), Wanted: o.wanted}
 	if n.Head > 0 {
 		n.Checksum = o.entries[n.Head-1].Checksum
 	}

@@ -60,7 +60,7 @@ func TestShipper_DoesNotRebuildAStreamThatWasOutOfReach(t *testing.T) {
 	}
 }
 
-// A stream that takes no more entries is made anew, from the lowest that a peer needs;
+// A stream that takes no more entries is made anew, from the first that the outbox keeps;
 // one that refuses once is not.
 func TestShipper_RebuildsAStreamThatTakesNoMore(t *testing.T) {
 	for refusals, first := range map[int64]uint64{1: 1, 1000: 8} {

@@ -23,8 +23,8 @@ func (s *Shipper) resume(ctx context.Context, suspect uint64) (uint64, error) {
 	if err != nil {
 		return 0, err
 	}
-	if s.outlived(tail, needs) {
-		return s.renew(ctx, needs)
+	if s.outlived(tail, needs) && s.mayRenew() {
+		return s.rebuild(ctx, s.firstEntry(tail, needs, nil), needs.Head, nil)
 	}
 	if tail, err = s.trim(ctx, tail, needs); err != nil {
 		return 0, err
@@ -39,7 +39,10 @@ func (s *Shipper) resume(ctx context.Context, suspect uint64) (uint64, error) {
 		f = &flaw{stuck, "it accepts no entries; its disk may be full"}
 	}
 	if f != nil {
-		return s.rebuild(ctx, needs, f)
+		return s.rebuild(ctx, s.firstEntry(tail, needs, f), needs.Head, f)
+	}
+	if beginsLate(tail, needs) && s.mayRenew() {
+		return s.rebuild(ctx, needs.Kept, needs.Head, nil)
 	}
 	s.files.begin(s.log.Origin, tail.Begun)
 	s.rebuilt(tail.Next, needs.Head) // if the answer to the last attempt was lost
@@ -81,13 +84,22 @@ func (s *Shipper) inspect(ctx context.Context, tail stream.Tail, needs Needs, su
 	return nil, nil
 }
 
+// beginsLate reports whether a sound stream lacks the first entries of the outbox although it has room for them, as after a purge.
+// Peers read those from /log, but a restored database would find a gap.
+func beginsLate(tail stream.Tail, needs Needs) bool {
+	if tail.Last.Seq == 0 {
+		return tail.Next > needs.Kept
+	}
+	return tail.First > needs.Kept && !tail.Full
+}
+
 // checkEmpty accepts an empty stream if it is new, or if no peer needs what it held.
 func checkEmpty(tail stream.Tail, needs Needs) *flaw {
 	within := needs.Floor <= tail.Next && tail.Next <= needs.Head+1
 	if tail.Next == 1 || needs.Kept <= tail.Next && tail.Next <= needs.Floor || tail.Refill && within {
 		return nil
 	}
-	return &flaw{emptied, fmt.Sprintf("it is empty and waits for entry %d, the outbox has %d to %d", tail.Next, needs.Floor, needs.Head)}
+	return &flaw{emptied, fmt.Sprintf("it is empty and waits for entry %d, the outbox has %d to %d", tail.Next, needs.Kept, needs.Head)}
 }
 
 // checkLength finds a stream that has lost its end: a peer has stored later entries. Peers may
@@ -142,48 +154,4 @@ func (s *Shipper) checksum(ctx context.Context, needs Needs, seq uint64) (sum re
 		return sum, false, err
 	}
 	return e.Checksum, true, nil
-}
-
-// skip rebuilds a stream that waits for an entry which the outbox no longer has, because no peer
-// needs it.
-func (s *Shipper) skip(ctx context.Context, next uint64) (uint64, error) {
-	needs, err := s.log.Outbox.Needs(ctx)
-	if err != nil {
-		return next, err
-	}
-	if needs.Floor <= next {
-		return next, fmt.Errorf("entry %d is missing in the outbox, which should begin with %d (I4)", next, needs.Floor)
-	}
-	why := fmt.Sprintf("it waits for entry %d, the outbox begins with %d", next, needs.Floor)
-	return s.rebuild(ctx, needs, &flaw{contradicted, why})
-}
-
-// rebuild replaces the stream with an empty one and returns its first entry.
-func (s *Shipper) rebuild(ctx context.Context, needs Needs, f *flaw) (uint64, error) {
-	if s.flaw == nil { // an attempt that failed leaves another one
-		s.flaw = f
-	}
-	return s.renew(ctx, needs)
-}
-
-// renew is rebuild for a stream that may have no flaw.
-func (s *Shipper) renew(ctx context.Context, needs Needs) (uint64, error) {
-	first := max(needs.Floor, needs.Head+1-min(needs.Head, s.cfg.RefillEntries))
-	if err := s.log.Stream.Recreate(ctx, first); err != nil {
-		return 0, err
-	}
-	s.refusals, s.next = 0, first
-	s.files.begin(s.log.Origin, first)
-	s.rebuilt(first, needs.Head)
-	return first, nil
-}
-
-// rebuilt tells why the stream begins anew, if it does.
-func (s *Shipper) rebuilt(first, head uint64) {
-	f := s.flaw
-	if s.flaw = nil; f == nil || f.cause == absent && s.log.New {
-		return
-	}
-	s.metrics.rebuilds.WithLabelValues(f.cause).Inc()
-	s.cfg.Logger.Warn("rebuilding the stream from the outbox", region.LogAttr(s.log.Origin), "from", first, "to", head, "because", f.why)
 }

@@ -236,20 +236,6 @@ func TestShipper_LooksAtTheStreamAgainAndAgain(t *testing.T) {
 	}
 }
 
-// Readers of the last entries wait for a rebuilt stream: it does not begin with the
-// first that some peer lacks.
-func TestShipper_RefillIsBounded(t *testing.T) {
-	l := openLog(t, serve(t, t.TempDir()), us)
-	o := newOutbox(us)
-	o.commit(2*refill + 500)
-	s := start(t, o, l, us)
-	awaitStream(t, l, o, refill+501, o.head())
-	if tail, err := l.Tail(t.Context()); err != nil || tail.First != refill+501 || tail.Refill {
-		t.Errorf("the stream begins with %d, want %d (%v)", tail.First, refill+501, err)
-	}
-	s.stop()
-}
-
 // Peers do not see a stream that is not refilled yet, even if its shipper was killed.
 func TestShipper_OffersWhatItHasRefilled(t *testing.T) {
 	l := openLog(t, serve(t, t.TempDir()), us)

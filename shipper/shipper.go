@@ -31,7 +31,8 @@ type Shipper struct {
 	failures int    // in a row
 	pause    time.Duration
 
-	untrimmed bool // the last attempt to delete old entries has failed
+	untrimmed bool      // the last attempt to delete old entries has failed
+	renewed   time.Time // when the stream was last replaced
 }
 
 // New returns a shipper that is not running. The writer sends each committed entry to commits, or

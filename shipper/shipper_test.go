@@ -40,9 +40,6 @@ func openLog(t testing.TB, s *stream.Server, o crdt.Origin) *stream.Log {
 	return s.Log(o)
 }
 
-// refill is how many entries a rebuilt stream begins with.
-const refill = 2000
-
 // running is a shipper that runs until stop.
 type running struct {
 	*shipper.Shipper
@@ -65,7 +62,7 @@ func create(t testing.TB, checkEvery time.Duration) *running {
 	r := &running{commits: make(chan region.Record, 64), reg: prometheus.NewRegistry(), log: &bytes.Buffer{}}
 	var err error
 	r.Shipper, err = shipper.New(shipper.Config{
-		RefillEntries: refill, CheckEvery: checkEvery, RetryMin: time.Millisecond, RetryMax: 10 * time.Millisecond,
+		RenewEvery: time.Hour, CheckEvery: checkEvery, RetryMin: time.Millisecond, RetryMax: 10 * time.Millisecond,
 		Logger: slog.New(slog.NewTextHandler(r.log, nil)),
 	}, r.commits, r.reg)
 	if err != nil {

@@ -22,6 +22,7 @@ type Tail struct {
 	First  uint64        // the oldest sequence; earlier ones were deleted
 	Begun  uint64        // the sequence with which the stream was created: its files have no earlier entry
 	Fixed  bool          // it refuses Trim, as do the streams that builds up to 210faf3 have created
+	Full   bool          // it has over half of its size limit, and so may have dropped its oldest entries for lack of room
 	Next   uint64        // the sequence of the next message; 0 if there is no stream
 	Refill bool          // peers do not see the stream yet
 	Damage string        // why the stream cannot be continued; "" if it can
@@ -42,6 +43,7 @@ func (l *Log) Tail(ctx context.Context) (Tail, error) {
 		return Tail{}, err
 	}
 	tail := Tail{First: info.State.FirstSeq, Begun: max(info.Config.FirstSeq, 1), Fixed: info.Config.DenyPurge}
+	tail.Full = info.State.Bytes > uint64(max(info.Config.MaxBytes, 0))/2
 	tail.Origin, tail.Refill = originOf(l.origin.Region, info.Config.Metadata)
 	if tail.Last, err = record(s.GetLastMsgForSubject(ctx, l.server.names.log())); err != nil {
 		return Tail{}, err

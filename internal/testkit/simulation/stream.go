@@ -90,7 +90,7 @@ func (l log) Tail(context.Context) (stream.Tail, error) {
 	if !h.exists {
 		return stream.Tail{Damage: "there is no stream"}, l.alive()
 	}
-	t := stream.Tail{Origin: h.origin, First: h.first, Begun: h.begun, Next: h.next(), Refill: h.refill}
+	t := stream.Tail{Origin: h.origin, First: h.first, Begun: h.begun, Next: h.next(), Refill: h.refill, Full: len(h.records) > capacity/2}
 	if len(h.records) > 0 {
 		t.Last = h.records[len(h.records)-1]
 	}

@@ -1,0 +1,92 @@
+package shipper
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/stream"
+)
+
+// skip rebuilds a stream that waits for an entry which the outbox no longer has, because no peer
+// needs it.
+func (s *Shipper) skip(ctx context.Context, next uint64) (uint64, error) {
+	needs, err := s.log.Outbox.Needs(ctx)
+	if err != nil {
+		return next, err
+	}
+	if needs.Floor <= next {
+		return next, fmt.Errorf("entry %d is missing in the outbox, which should begin with %d (I4)", next, needs.Floor)
+	}
+	why := fmt.Sprintf("it waits for entry %d, the outbox begins with %d", next, needs.Kept)
+	return s.rebuild(ctx, needs.Kept, needs.Head, &flaw{contradicted, why})
+}
+
+// mayRenew reports whether a stream without a flaw may be replaced now. The pause keeps a series of erasures from leaving the
+// stream incomplete most of the time.
+func (s *Shipper) mayRenew() bool { return time.Since(s.renewed) >= s.cfg.RenewEvery }
+
+// firstEntry returns the entry with which the replacement of the stream that ends in tail begins. That is the first
+// entry of the outbox, unless the stream has shown that it has no room for all of them.
+func (s *Shipper) firstEntry(tail stream.Tail, needs Needs, f *flaw) uint64 {
+	switch {
+	case f == nil && tail.Full: // JetStream would drop the earlier ones again
+		return max(needs.Kept, tail.First)
+	case f != nil && tail.Refill && s.refusals > 0 && tail.Last.Seq > 0: // the refill has filled the disk
+		half := (tail.Last.Seq - tail.First) / 2
+		return max(needs.Kept, needs.Head-min(half, needs.Head))
+	}
+	return needs.Kept
+}
+
+// rebuild replaces the stream with one that begins at first, and returns the entry that the new stream waits for.
+// head is the last entry of the log. f is the flaw of the old stream, or nil if it has none.
+func (s *Shipper) rebuild(ctx context.Context, first, head uint64, f *flaw) (uint64, error) {
+	if s.flaw == nil { // an attempt that failed leaves another one
+		s.flaw = f
+	}
+	if err := s.checkHead(ctx, head); err != nil {
+		return 0, err
+	}
+	// These are read first, because retention may delete them from the outbox while the stream is being created.
+	records, err := s.log.Outbox.After(ctx, first-1, batchBytes)
+	if err != nil {
+		return 0, fmt.Errorf("read the outbox from %d: %w", first, err)
+	}
+	if err := s.log.Stream.Recreate(ctx, first); err != nil {
+		return 0, err
+	}
+	s.refusals, s.next, s.renewed = 0, first, time.Now()
+	s.files.begin(s.log.Origin, first)
+	s.rebuilt(first, head)
+	s.metrics.readBack.Add(float64(len(records)))
+	return s.publish(ctx, first, records)
+}
+
+// checkHead returns an error if the outbox ends before head. The database was then restored under the running process,
+// the writer has not noticed that yet, and the stream may have the only copy of the later entries.
+func (s *Shipper) checkHead(ctx context.Context, head uint64) error {
+	if head == 0 {
+		return nil
+	}
+	records, err := s.log.Outbox.After(ctx, head-1, 1)
+	switch {
+	case errors.Is(err, region.ErrTrimmed):
+		return nil
+	case err == nil && len(records) == 0:
+		return fmt.Errorf("the stream is kept because the database lacks entry %d, and may be an older copy", head)
+	}
+	return err
+}
+
+// rebuilt tells why the stream begins anew, if it does.
+func (s *Shipper) rebuilt(first, head uint64) {
+	f := s.flaw
+	if s.flaw = nil; f == nil || f.cause == absent && s.log.New {
+		return
+	}
+	s.metrics.rebuilds.WithLabelValues(f.cause).Inc()
+	s.cfg.Logger.Warn("rebuilding the stream from the outbox", region.LogAttr(s.log.Origin), "from", first, "to", head, "because", f.why)
+}
