@@ -80,7 +80,8 @@ type Result struct {
 }
 
 // Do makes the writes of a batch, and returns their results in order. An error is about all of
-// them: ErrUnknown says that some may have happened.
+// them: ErrUnknown says that some may have happened. If an attempt got no response, the error of each write
+// that its repeat refuses is also ErrUnknown.
 func (s *Session) Do(ctx context.Context, b *Batch, changes ...Option) ([]Result, error) {
 	if b.err != nil || b.count == 0 {
 		return nil, b.err
@@ -140,11 +141,16 @@ func (b *Batch) part(lines [][]byte, places []int) request.Request {
 
 // send sends count writes, and returns their results.
 func (s *Session) send(ctx context.Context, r request.Request, count int, changes []Option) ([]Result, error) {
-	answer, err := s.do(ctx, r, changes...)
+	t := &try{request: r, keys: []string{keyIn(r.Path)}}
+	answer, err := s.run(ctx, t, changes)
 	if err != nil {
 		return nil, err
 	}
-	return s.results(answer, count)
+	results, err := s.results(answer, count)
+	for i := range results {
+		results[i].Err = t.lineError(results[i].Err)
+	}
+	return results, err
 }
 
 // results reads the answer to count writes.

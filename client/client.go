@@ -77,6 +77,7 @@ func (c *Client) do(ctx context.Context, t *try) (request.Answer, error) {
 			return request.Answer{}, &unknownError{fmt.Errorf("another call with this name is under way: %w", ctx.Err())}
 		}
 		if at := t.write.at; at.endpoint != nil {
+			t.pending = t.write.pending
 			t.stay(at, fmt.Errorf("an earlier call with this name went to %s", at.endpoint.address))
 		}
 	}

@@ -57,6 +57,9 @@ func (c *Client) Erase(ctx context.Context, subject Subject, changes ...Option) 
 	if p := (*Problem)(nil); errors.Is(err, ErrNotAcknowledged) && errors.As(err, &p) {
 		return p.ID, err
 	}
+	if err != nil && t.unknown != nil && !errors.Is(err, ErrUnknown) { // only the repeat was refused
+		return "", &unknownError{err}
+	}
 	e, err := erasureIn(answer, err)
 	return e.ID, err
 }

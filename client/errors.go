@@ -7,6 +7,9 @@ import (
 )
 
 // Reasons why a call fails, for errors.Is. Other refusals are a *Problem with another name.
+//
+// A refusal means that nothing was written only if the error is not also ErrUnknown, so test for ErrUnknown first. An error is
+// both if an attempt got no response and its repeat was refused: the first attempt may still arrive, and succeed.
 const (
 	// ErrNotFound says that nothing is stored under the key, that nobody holds the handle, or that no region knows the erasure.
 	ErrNotFound = request.Reason("absent")
@@ -15,16 +18,16 @@ const (
 	// ErrSoldOut says that fewer pieces of a stock are left than a take wants. The *Problem has Left.
 	ErrSoldOut = request.SoldOut
 	// ErrRightsAway says that enough pieces are left, but that no region in reach can sell them: the Region of the *Problem has
-	// the rest, or they are Frozen. Nothing was written.
+	// the rest, or they are Frozen.
 	ErrRightsAway = request.RightsAway
 	// ErrPinned says that the key stays in a region of which the client has no address.
 	ErrPinned = request.Reason("pinned")
 	// ErrOutdated: others have changed the text, and the version that the edit is for is forgotten. Make the edit of the
 	// present one, which Splice returns with this error.
 	ErrOutdated = request.Reason("outdated")
-	// ErrGone says that a write with IfExists was not made: the record was deleted, has ended, or never was.
+	// ErrGone says that a write with IfExists was refused: the record was deleted, has expired, or never existed.
 	ErrGone = request.Reason("gone")
-	// ErrErased says that an erasure takes the key, or the name or claimant of a handle. Nothing was written. Writes are accepted
+	// ErrErased says that an erasure takes the key, or the name or claimant of a handle. Writes are accepted
 	// again when every region has deleted the subject.
 	ErrErased = request.Reason("erased")
 	// ErrOlderBuild says that an erasure, an atomic batch, a deletion, or a write with Until, Forever or IfExists, was not made: the
@@ -40,8 +43,8 @@ const (
 	// ErrNotAcknowledged says that the write stands in the region that answered, and that too few
 	// others have stored it in time. A Claim or Release may still be undone: repeat it.
 	ErrNotAcknowledged = request.Reason("not-acknowledged")
-	// ErrUnknown says that a write may have happened, or may still happen. To repeat a write
-	// safely, name it with Once in the first call.
+	// ErrUnknown says that a write may have happened, or may still happen. The error may also match the reason for
+	// which a repeat was refused. To repeat a write safely, name it with Once in the first call.
 	ErrUnknown = request.Reason("unknown-outcome")
 )
 

@@ -20,6 +20,8 @@ type write struct {
 	turn chan struct{} // holds a value while a call makes the write: two at once might do so in two regions
 	at   place         // where it was made, or may have been; zero if it was not
 
+	pending bool // an attempt got no response, and may still arrive
+
 	// named.mu guards the rest.
 	calls int           // that make it, or wait for their turn
 	ended *list.Element // nil while there are any

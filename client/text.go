@@ -27,12 +27,13 @@ func (s *Session) Text(ctx context.Context, key string) (Text, error) {
 }
 
 // Splice edits a text, and returns it as it is now. What others have written meanwhile stays. With ErrOutdated nothing was
-// written: others have changed the text, and the version that the edit is for is forgotten. A long edit is made in several parts:
-// to repeat one by its name, give it the same Seen. With ErrNotAcknowledged the result lacks the text: read it.
+// written, unless the error is also ErrUnknown: others have changed the text, and the region no longer has the version that the
+// edit is for. A long edit is made in several parts: to repeat one by its name, give it the same Seen.
+// With ErrNotAcknowledged the result lacks the text: read it.
 func (s *Session) Splice(ctx context.Context, key string, e Edit, changes ...Option) (Text, error) {
 	size := len(request.Splice(key, e).Body)
 	if size <= maxEdit {
-		if now, err := s.splice(ctx, key, e, changes); size <= maxPart || !errors.Is(err, tooLarge) {
+		if now, err := s.splice(ctx, key, e, changes); size <= maxPart || !errors.Is(err, tooLarge) || errors.Is(err, ErrUnknown) {
 			return now, err
 		}
 	}

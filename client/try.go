@@ -5,7 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/pangea-db/pangea/internal/request"
@@ -25,6 +27,7 @@ type try struct {
 	write     *write      // if the application has named it, and so may repeat it
 	unknown   error       // why the write may have happened; nil if it has not
 	region    string      // the only one that may make the write; "" while any may, or if no answer tells
+	pending   bool        // an attempt, also of an earlier call with the same name, got no response and may still arrive
 
 	retryAfter time.Duration // the shortest that an endpoint asked for in the last round; 0 if one asked for none
 	patience   time.Duration // of an attempt that may be repeated anywhere
@@ -44,14 +47,17 @@ func (t *try) round(ctx context.Context) (answer request.Answer, final bool, err
 			t.retryAfter = answer.RetryAfter
 		}
 		at := place{e, cmp.Or(answer.Region, t.request.Region)}
+		t.pending = t.pending || outcome == uncertain
 		if t.write != nil && (outcome == uncertain || err == nil || errors.Is(err, ErrNotAcknowledged)) {
-			t.write.at = at
+			t.write.at, t.write.pending = at, t.pending
 		}
 		switch {
 		case t.anywhere && outcome == uncertain: // on to the next one
 		case t.unknown != nil && (errors.Is(err, ErrUnauthorized) || errors.Is(err, ErrForbidden)): // of this attempt only
 			return answer, true, &unknownError{opaque(err)}
-		case t.unknown != nil && !t.anywhere && outcome == answered && !settles(err):
+		case !t.anywhere && errors.As(err, new(routersRepeat)): // the router's own first attempt got no response
+			return answer, true, &unknownError{err}
+		case t.unknown != nil && !t.anywhere && outcome == answered && !t.settles(err):
 			return answer, true, &unknownError{err}
 		case errors.As(err, &told) && errors.Is(err, ErrPinned):
 			t.client.pins.learn(told, t.keys...)
@@ -83,11 +89,27 @@ func (t *try) round(ctx context.Context) (answer request.Answer, final bool, err
 	return answer, lacking != nil, lacking
 }
 
-// settles reports whether an answer tells what became of an earlier attempt: it does if the region has looked for it. A take that
-// finds nothing leaves no trace, so the earlier attempt may still get pieces that are added later.
-func settles(err error) bool {
-	p := (*Problem)(nil)
-	return !errors.As(err, &p) || !p.Foreign() && !errors.Is(err, ErrPinned) && !errors.Is(err, ErrSoldOut)
+// keyReused says that the idempotency key belongs to another request.
+const keyReused = request.Reason("idempotency-key-reused")
+
+// settles reports whether the response to a repeat, whose error is err, also gives the outcome of the earlier attempts. It does
+// only if the region has stored something under the idempotency key, which an attempt that arrives later will find. A region stores
+// each write that it has made, and the refusal of a single claim or release. After any other refusal, a late attempt may succeed.
+func (t *try) settles(err error) bool {
+	if !errors.As(err, new(*Problem)) || errors.Is(err, ErrNotAcknowledged) || errors.Is(err, keyReused) {
+		return true
+	}
+	return strings.HasPrefix(t.request.Path, "/handle/") && (errors.Is(err, ErrTaken) || errors.Is(err, ErrNotFound))
+}
+
+// lineError returns the error for the caller of a line of a batch that the region has answered with err. After an earlier call
+// that got its response, only a 5xx leaves doubt: the region may then not have looked up the line's idempotency key.
+func (t *try) lineError(err error) error {
+	p, refused := errors.AsType[*Problem](err)
+	if !refused || t.settles(err) || !t.pending && (t.unknown == nil || p.Status < http.StatusInternalServerError) {
+		return err
+	}
+	return &unknownError{err}
 }
 
 // ask asks one endpoint. A read waits for readPatience only, unless it is the last one.

@@ -86,7 +86,10 @@ func TestAtomic_OnlyABatchWithAClaimIsRepeated(t *testing.T) {
 func TestAtomic_ARepeatDecidesOrIs504(t *testing.T) {
 	s := newStage(t, rarelyChecked)
 	s.play(hangUp, "us")
-	for name, status := range map[string]int{"reserved": 503, "unavailable": 503, "not-caught-up": 503, "gone": 412, "absent": 404, "outdated": 409} {
+	for name, status := range map[string]int{
+		"reserved": 503, "unavailable": 503, "not-caught-up": 503, "rights-away": 503,
+		"gone": 412, "absent": 404, "outdated": 409, "erased": 409, "sold-out": 409, "pinned": 421, "impossible": 422,
+	} {
 		s.play(answersProblem(status, name), "eu", "ap")
 		s.problem(s.do("POST", atomicPath, claimLine), 504, "unknown-outcome")
 	}
