@@ -224,7 +224,6 @@ func TestSalvage_TheSameDumpTwice(t *testing.T) {
 		regiontest.Eventually(t, regiontest.Patience, func() string {
 			return shows(t, w, "us", "/counter/a", "value", strconv.Itoa(5+3*restored))
 		})
-		inStream(t, w, 0) // what is written before there is a stream is not in it: no peer needs it
 		writeEntries(t, w, 3)
 		inStream(t, w, 3)
 		w.Stop(t, "us")

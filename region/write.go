@@ -66,8 +66,30 @@ const End = -1
 // Idempotency is a client's name for one write, and a hash of the request that
 // came with it: the same name with another request is an error.
 type Idempotency struct {
-	Key  string
-	Hash Checksum
+	Key   string
+	Hash  Checksum
+	Terms Terms
+}
+
+// Terms are the parts of a request that its Hash leaves out: whether the record must exist, and whether the request sets an
+// expiry, removes it, or leaves it unchanged. They omit the time of an expiry, because a retry may compute that anew from a TTL.
+// The values are stored. Zero means unknown: builds up to 528b526a stored none.
+type Terms uint8
+
+// TermsOf returns the terms of a request.
+func TermsOf(expires Expiry, mustExist bool) Terms {
+	const keepsExpiry, removesExpiry, setsExpiry, ifExists Terms = 1, 2, 3, 4
+	terms := setsExpiry
+	switch expires {
+	case "":
+		terms = keepsExpiry
+	case Never:
+		terms = removesExpiry
+	}
+	if mustExist {
+		terms |= ifExists
+	}
+	return terms
 }
 
 // Outcome is how a write ended. Only Done and Created changed anything.

@@ -92,9 +92,10 @@ func (c *call) identify() {
 	}
 }
 
-// identifyAs binds the idempotency key to the body and a request line.
+// identifyAs binds the idempotency key to the body, a request line, X-Expires and If-Match.
 func (c *call) identifyAs(request string) {
 	if c.cond.once.Key != "" {
 		c.cond.once.Hash = region.Checksum{}.Next([]byte(request)).Next(c.raw)
+		c.cond.once.Terms = region.TermsOf(c.cond.expires, c.cond.mustExist)
 	}
 }

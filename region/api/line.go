@@ -40,7 +40,7 @@ func (b *batch) parse(raw []byte) (l line) {
 	case l.w.Op == region.ClaimHandle || l.w.Op == region.ReleaseHandle:
 		l.err = impossible.because("Send a batch with handles as POST /batch?atomic=true.")
 	case err == nil:
-		l.w.Once, l.err = b.once(l.id, raw), b.api.stays(l.w.Key)
+		l.w.Once, l.err = b.once(l.id, raw, &l.w), b.api.stays(l.w.Key)
 	}
 	return l
 }
@@ -69,14 +69,14 @@ func KeyIn(text []byte) (key string, ok bool) {
 
 // once is the idempotency of a line in a batch that has a key: the batch's key with
 // the line's own id, or else its place. In one without a key an id is only echoed.
-func (b *batch) once(id string, raw []byte) region.Idempotency {
+func (b *batch) once(id string, raw []byte, w *region.Write) region.Idempotency {
 	if b.cond.once.Key == "" {
 		return region.Idempotency{}
 	}
 	if id == "" {
 		id = strconv.Itoa(b.taken)
 	}
-	return region.Idempotency{Key: b.cond.once.Key + "/" + id, Hash: region.Checksum{}.Next(raw)}
+	return region.Idempotency{Key: b.cond.once.Key + "/" + id, Hash: region.Checksum{}.Next(raw), Terms: region.TermsOf(w.Expires, w.MustExist)}
 }
 
 // lineWrite makes a write of a line's members.

@@ -67,7 +67,7 @@ func (p *Plan) Do(w *region.Write) (region.Result, error) {
 func (p *Plan) once(w *region.Write, plan func(*Plan, *region.Write) (region.Result, error)) (region.Result, error) {
 	once := p.Rows.Once[w.Once.Key]
 	if once != nil && once.Now.Used() {
-		if once.Now.Hash != w.Once.Hash {
+		if once.Now.Hash != w.Once.Hash || once.Now.Terms != 0 && once.Now.Terms != w.Once.Terms {
 			return region.Result{}, fmt.Errorf("%w: %q", region.ErrReused, w.Once.Key)
 		}
 		return p.replay(w, once.Now.Result), nil
@@ -77,7 +77,7 @@ func (p *Plan) once(w *region.Write, plan func(*Plan, *region.Write) (region.Res
 	}
 	result, err := plan(p, w)
 	if err == nil && once != nil {
-		once.Now = Answer{Hash: w.Once.Hash, Result: result}
+		once.Now = Answer{Hash: w.Once.Hash, Terms: w.Once.Terms, Result: result}
 		once.Now.Result.Replayed = true
 	}
 	return result, err

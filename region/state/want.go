@@ -19,6 +19,7 @@ type Cell[T any] struct{ Was, Now T }
 // Answer is stored under an idempotency key.
 type Answer struct {
 	Hash   region.Checksum
+	Terms  region.Terms
 	Result region.Result
 }
 

@@ -36,6 +36,9 @@ func queueAnswers(b *pgx.Batch, cells map[string]*state.Cell[state.Answer]) {
 				return fmt.Errorf("idempotency key %q: %w", key, err)
 			}
 			a := state.Answer{Hash: region.Checksum(hash), Result: r}
+			if len(hash) > len(a.Hash) {
+				a.Terms = region.Terms(hash[len(a.Hash)])
+			}
 			*cells[key] = state.Cell[state.Answer]{Was: a, Now: a}
 			return nil
 		})
@@ -43,7 +46,8 @@ func queueAnswers(b *pgx.Batch, cells map[string]*state.Cell[state.Answer]) {
 	})
 }
 
-// queueNewAnswers stores what was answered under new idempotency keys.
+// queueNewAnswers stores what was answered under new idempotency keys. The terms are one byte after the hash, which older
+// builds ignore.
 func queueNewAnswers(b *pgx.Batch, cells map[string]*state.Cell[state.Answer]) {
 	for key, cell := range cells {
 		if cell.Was.Used() || !cell.Now.Used() {
@@ -54,6 +58,6 @@ func queueNewAnswers(b *pgx.Batch, cells map[string]*state.Cell[state.Answer]) {
 			origin = r.Position.Origin.String()
 		}
 		b.Queue(`insert into idempotency (key, hash, outcome, value, vector, position, seq) values ($1, $2, $3, $4, $5, $6, $7)`,
-			key, cell.Now.Hash[:], int16(r.Outcome), r.Value, r.Vector.String(), origin, r.Position.Seq)
+			key, append(cell.Now.Hash[:], byte(cell.Now.Terms)), int16(r.Outcome), r.Value, r.Vector.String(), origin, r.Position.Seq)
 	}
 }
