@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -60,4 +61,38 @@ func TestSell_OnlyTakesThatMayGetPiecesWait(t *testing.T) {
 			}
 		})
 	}
+}
+
+// threeRegions is healed with a third region, ap, that has the largest share.
+type threeRegions struct{ healed }
+
+var ap = crdt.Origin{Region: "ap", Epoch: 1}
+
+func (threeRegions) Stock(context.Context, string) (crdt.Stock, error) {
+	return crdt.Stock{{Till: eu, Move: crdt.Added, Log: eu}: 100, {Till: ap, Move: crdt.Added, Log: ap}: 900}, nil
+}
+
+func (threeRegions) Tills() region.Tills {
+	return region.Tills{Own: us, Proven: true, Peers: []region.PeerTill{{Name: eu, Near: true}, {Name: ap, Near: true}}}
+}
+
+func TestSell_AsksAnotherRegionIfOneFails(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var askedOfEU atomic.Int64
+		call := func(_ context.Context, to, _ string, _ time.Duration, in, _ any) error {
+			if time.Sleep(time.Millisecond); to == "ap" {
+				return region.ErrUnavailable
+			}
+			askedOfEU.Store(in.(Request).Least)
+			return nil
+		}
+		r := New(Parts{Reader: threeRegions{}, Positions: threeRegions{}, Call: call}, nil)
+		_ = r.Sell(t.Context(), []region.Write{{Op: region.TakeStock, Key: "lamp", By: 80}}, time.Now().Add(time.Second), func() error {
+			if n := askedOfEU.Load(); n != 80 {
+				t.Errorf("eu was asked for %d pieces, want 80", n)
+			}
+			return nil
+		})
+		time.Sleep(2 * askTimeout)
+	})
 }
