@@ -66,8 +66,17 @@ func (v View) ClockLead() time.Duration {
 	return -clocks[(len(clocks)-1)/2]
 }
 
-// WorldClock is the median of all regions' clocks, as in ClockLead. Records end by it.
-func (v View) WorldClock() time.Time { return v.clock.Add(-v.ClockLead()) }
+// estimateError is by how much the estimate of a peer's clock may be off on a path whose two directions differ.
+const estimateError = 50 * time.Millisecond
+
+// WorldClock is the time by which records expire: the median of all regions' clocks, as in ClockLead. Within estimateError of that
+// it is this region's own clock. Otherwise a client that writes just after an expiry, by clocks that all agree, could extend the old record.
+func (v View) WorldClock() time.Time {
+	if lead := v.ClockLead(); lead.Abs() > estimateError {
+		return v.clock.Add(-lead)
+	}
+	return v.clock
+}
 
 // EarliestClock is a time that has passed by the clock of every region.
 func (v View) EarliestClock() time.Time {

@@ -25,6 +25,9 @@ func TestOffset_AcrossAnAsymmetricPath(t *testing.T) {
 				if got, want := here.Look().ClockOffset("eu"), ahead-40*time.Millisecond; got != want {
 					t.Errorf("us takes eu for %s ahead, want %s", got, want)
 				}
+				if off := time.Since(here.Look().WorldClock()); ahead == 0 && off != 0 {
+					t.Errorf("records expire %s late in us, although the clocks agree", off)
+				}
 				if got, want := there.Look().ClockOffset("us"), 40*time.Millisecond-ahead; got != want {
 					t.Errorf("eu takes us for %s ahead, want %s", got, want)
 				}
