@@ -8,6 +8,7 @@
 //	Counter          PN-Counter: one (p, n) per origin
 //	Shares           a Counter that can be deleted
 //	Life             which writes of a record its deletions have left
+//	Succession       which expiry deletions are the same one
 //	Dots             a tag of an OR-Set: add wins, without tombstones
 //	Join…            two states, where no log leads from one to the other
 //	text.Document    a text that people edit at the same time

@@ -31,7 +31,8 @@ func Classes() []Class { return []Class{Profile, Counter, Tags, Prefs, Handle, T
 //	4  HandleReserve
 //	5  ErasureStep; released handles are forgotten
 //	6  StockSet
-const NewestFormat = 6
+//	7  RecordDelete and ExpirySet with Event.Generational
+const NewestFormat = 7
 
 // DeletionFormat is the oldest format that has deletions and expiries.
 const DeletionFormat = 3
@@ -44,6 +45,9 @@ const ErasureFormat = 5
 
 // StockFormat is the oldest format that has the class Stock.
 const StockFormat = 6
+
+// GenerationFormat is the oldest format in which an expiry begins a new generation of a record in every class.
+const GenerationFormat = 7
 
 // about returns zeros for a class that this build does not know.
 func (c Class) about() (name string, format byte) {
@@ -109,7 +113,7 @@ const (
 	ReleaseHandle                 // Key, Value: the claimant
 	SpliceText                    // Key, Value: the letters to insert, At, Remove, Seen
 	DeleteRecord                  // Of, Key
-	ExpireRecord                  // Of, Key, Value: the Expiry that has passed. A region deletes the record by itself, if it still has that one
+	ExpireRecord                  // Of, Key, Value: an Expiry that has passed. The record is deleted if it still has that one, set by an entry that Seen covers
 	UnreserveHandle               // Key, Reserved
 	Atomic                        // Lines
 	OrderErasure                  // Key: its id, Erasure
@@ -119,6 +123,7 @@ const (
 	TakeStock                     // Key, By
 	GiveStock                     // Key, To, Had: that till gets half of the own one, but Most pieces at most, and By at least
 	ReleaseStock                  // Key, By: so many of the frozen pieces go on sale, and the others are dropped
+	ReclaimExpiry                 // Of, Key: the expiry of an absent record is removed, if Seen covers the write that emptied the record
 )
 
 // Class is the data class that op changes; 0 if the write says which.
@@ -138,9 +143,12 @@ func (op Op) Class() Class {
 		return Stock
 	case OrderErasure, FinishStage, BeginStage:
 		return Erasures
-	case DeleteRecord, ExpireRecord, Atomic:
+	case DeleteRecord, ExpireRecord, ReclaimExpiry, Atomic:
 		return 0
 	default:
 		return Handle
 	}
 }
+
+// Deletes reports whether op deletes a record.
+func (op Op) Deletes() bool { return op == DeleteRecord || op == ExpireRecord }

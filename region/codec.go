@@ -133,6 +133,9 @@ func (ev *Event) Format() byte {
 	case Withheld:
 		return max(2, ev.Of.Format())
 	case RecordDelete, ExpirySet:
+		if ev.Generational {
+			return GenerationFormat
+		}
 		return max(DeletionFormat, ev.Of.Format())
 	case HandleReserve:
 		return AtomicFormat
@@ -142,6 +145,9 @@ func (ev *Event) Format() byte {
 
 func (ev *Event) append(b []byte, table []crdt.Origin, last string) []byte {
 	b = append(b, byte(ev.Kind))
+	if ev.Generational {
+		b[len(b)-1] += generationalKinds
+	}
 	if ev.Kind == Withheld {
 		return append(b, byte(ev.Of), 0, 0) // no event is shorter: see Entry.decode
 	}
@@ -166,6 +172,9 @@ func (ev *Event) decode(r *wire.Reader, table []crdt.Origin, last string) {
 		ev.Of = Class(r.Byte())
 		r.Expect(slices.Contains(Classes(), ev.Of) && r.Byte() == 0 && r.Byte() == 0)
 		return
+	}
+	if kind := ev.Kind - generationalKinds; kind == RecordDelete || kind == ExpirySet {
+		ev.Kind, ev.Generational = kind, true
 	}
 	ev.Key = r.Text()
 	if ev.Key == "" {

@@ -13,6 +13,10 @@ import (
 //
 //	class · stamp · 1 if the record has expired, or 0 · shares that it takes (how many; origin, P and N of each)
 //
+// A generational one goes on with 0, or with 1 and its succession:
+//
+//	stamp of the expiry · entry of the deletion before, or 0 · the origin of that entry, unless it is 0
+//
 // An expiry is its class, and then as a field of prefs without a name.
 
 func (ev *Event) appendDeletion(b []byte, table []crdt.Origin) []byte {
@@ -25,7 +29,21 @@ func (ev *Event) appendDeletion(b []byte, table []crdt.Origin) []byte {
 		b = binary.AppendUvarint(appendIndex(b, o, table), uint64(ev.Taken[o].P))
 		b = binary.AppendUvarint(b, uint64(ev.Taken[o].N))
 	}
+	if ev.Generational {
+		return appendSuccession(b, ev.Succession, table)
+	}
 	return b
+}
+
+func appendSuccession(b []byte, s *crdt.Succession, table []crdt.Origin) []byte {
+	if s == nil {
+		return append(b, 0)
+	}
+	b = binary.AppendUvarint(binary.AppendVarint(append(b, 1), int64(s.Expiry)), s.After.Seq)
+	if s.After.Seq == 0 {
+		return b
+	}
+	return appendIndex(b, s.After.Origin, table)
 }
 
 func (ev *Event) decodeDeletion(r *wire.Reader, table []crdt.Origin) {
@@ -39,6 +57,15 @@ func (ev *Event) decodeDeletion(r *wire.Reader, table []crdt.Origin) {
 		ev.Taken[o] = crdt.PN{P: r.Part(), N: r.Part()}
 	}
 	r.Expect(ev.Of.Deletable() && len(ev.Taken) == n && (n == 0 || ev.Of == Counter))
+	if !ev.Generational || !r.Bool() {
+		return
+	}
+	s := &crdt.Succession{Expiry: r.Stamp(), After: crdt.Dot{Seq: r.Uint()}}
+	if s.After.Seq > 0 {
+		s.After.Origin = r.OriginIn(table)
+	}
+	ev.Succession = s
+	r.Expect(ev.Expired && s.Expiry > 0 && s.Expiry >= ev.Stamp)
 }
 
 func (ev *Event) decodeExpiry(r *wire.Reader) {

@@ -30,6 +30,9 @@ const (
 	StockSet      Kind = 13 // Key, Stock: the totals that have risen
 )
 
+// A RecordDelete or ExpirySet with Event.Generational is another kind on the wire, whose number is higher by generationalKinds.
+const generationalKinds = 5
+
 // Class is the data class that events of kind k change; 0 if the event says which.
 func (k Kind) Class() Class {
 	switch k {
@@ -69,8 +72,13 @@ type Event struct {
 	Stock   crdt.Stock
 	Of      Class // of a kind that all classes have
 
-	Expired bool         // of a deletion, as in crdt.Deletion
-	Taken   crdt.Counter // of the deletion of a counter: the shares that its region had seen
+	Expired    bool             // of a deletion, as in crdt.Deletion
+	Taken      crdt.Counter     // of the deletion of a counter: the shares that its region had seen
+	Succession *crdt.Succession // of a generational deletion that has one
+
+	// Generational marks a RecordDelete or an ExpirySet of GenerationFormat. Such a deletion may hide rows, and if it is Expired, it
+	// begins a new generation also of a counter or a set. Such an expiry only tells each database that this format is in use.
+	Generational bool
 }
 
 // Class is the data class that an event changes.

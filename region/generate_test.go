@@ -2,6 +2,7 @@ package region_test
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"pgregory.net/rapid"
@@ -39,7 +40,7 @@ func anEntry() *rapid.Generator[*region.Entry] {
 		}
 		e.Deps[e.Origin] = e.Seq - 1
 		for range rapid.IntRange(0, 5).Draw(t, "events") {
-			e.Events = append(e.Events, anEvent(rapid.SampledFrom(kinds).Draw(t, "kind")).Draw(t, "event"))
+			e.Events = append(e.Events, anEvent(rapid.SampledFrom(append(slices.Clone(kinds), region.RecordDelete, region.ExpirySet)).Draw(t, "kind")).Draw(t, "event"))
 		}
 		return e
 	})
@@ -67,6 +68,16 @@ func anEvent(k region.Kind) *rapid.Generator[region.Event] {
 			return ev
 		case region.TextSplice:
 			ev.Splice = aSplice().Draw(t, "splice")
+			return ev
+		case region.ExpirySet:
+			ev.Of, ev.Value, ev.Generational = region.Tags, "2026-12-24T00:00:00.000Z", rapid.Bool().Draw(t, "generational")
+			return ev
+		case region.RecordDelete:
+			ev.Of, ev.Expired, ev.Generational = region.Prefs, rapid.Bool().Draw(t, "expired"), rapid.Bool().Draw(t, "generational")
+			if ev.Expired && ev.Generational {
+				after := crdt.Dot{Origin: rapid.SampledFrom(origins).Draw(t, "origin"), Seq: rapid.Uint64Min(1).Filter(func(n uint64) bool { return n < 1<<63 }).Draw(t, "after")}
+				ev.Succession = rapid.SampledFrom([]*crdt.Succession{nil, {Expiry: 1 << 50}, {Expiry: 7, After: after}}).Draw(t, "succession")
+			}
 			return ev
 		case region.PrefSet:
 			ev.Member = value.Draw(t, "field")

@@ -57,7 +57,7 @@ func (w *Write) Class() Class { return cmp.Or(w.Op.Class(), w.Of) }
 
 // Deletes reports whether w deletes a record, now or later, or takes that back: see DeletionFormat.
 func (w *Write) Deletes() bool {
-	return w.Op == DeleteRecord || w.Op == ExpireRecord || w.Expires != ""
+	return w.Op.Deletes() || w.Op == ReclaimExpiry || w.Expires != ""
 }
 
 // End is the place behind the last letter of a text.

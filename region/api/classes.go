@@ -11,6 +11,7 @@ import (
 // Reader reads committed state. ok is false if there is no such record. Only List leaves out records that have ended.
 type Reader interface {
 	Profile(ctx context.Context, key string) (value string, ok bool, err error)
+	// Counter returns "" if there is no such counter.
 	Counter(ctx context.Context, key string) (value string, err error)
 	Tags(ctx context.Context, key string) ([]string, error)
 	Prefs(ctx context.Context, key string) (fields []region.Field, ok bool, err error)
@@ -115,7 +116,7 @@ func opWrite(op []byte, in *values) (w region.Write, err error) {
 
 // appendItem appends the members that a read of the record has, except key and version_vector.
 func (c *call) appendItem(b []byte, item *region.Item) []byte {
-	if item.Expires != "" {
+	if item.Exists && item.Expires != "" {
 		b = appendString(append(b, `,"expires":`...), shown(item.Expires))
 	}
 	switch item.Class {

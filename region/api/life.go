@@ -135,14 +135,14 @@ func (c *call) tellExpiry(e region.Expiry) {
 // ended reports whether a record with that expiry is hidden.
 func (c *call) ended(e region.Expiry) bool { return e != "" && e.Passed(c.api.Positions.WorldClock()) }
 
-// unlessEnded returns what read finds of a record, or the zero value if that has ended. It looks at the expiry before and
-// after: a write meanwhile may set one, or replace an ended record.
-func unlessEnded[T any](c *call, class region.Class, read func() (T, error)) (none T, err error) {
+// unlessEnded returns what read finds of a record, or the zero value if that has expired. It looks at the expiry before and
+// after, because a write meanwhile may set one, or replace an expired record. The response has the expiry only if the record exists.
+func unlessEnded[T any](c *call, class region.Class, read func() (found T, exists bool, err error)) (none T, err error) {
 	ref := region.Ref{Class: class, Key: c.key}
 	if before, err := c.api.Reader.Expires(c.ctx, ref); err != nil || c.ended(before) {
 		return none, err
 	}
-	found, err := read()
+	found, exists, err := read()
 	if err != nil {
 		return none, err
 	}
@@ -150,6 +150,8 @@ func unlessEnded[T any](c *call, class region.Class, read func() (T, error)) (no
 	if err != nil || c.ended(after) {
 		return none, err
 	}
-	c.tellExpiry(after)
+	if exists {
+		c.tellExpiry(after)
+	}
 	return found, nil
 }

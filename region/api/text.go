@@ -41,12 +41,12 @@ func (c *call) appendVersionOf(b []byte, class region.Class) []byte {
 
 // readText sets c.version to a vector that names exactly what the text shows.
 func (c *call) readText() (string, error) {
-	return unlessEnded(c, region.Text, func() (string, error) {
+	return unlessEnded(c, region.Text, func() (string, bool, error) {
 		value, at, err := c.api.Reader.Text(c.ctx, c.key)
 		if err == nil && !c.version.vector.Covers(at) { // otherwise later entries are not edits of this text
 			c.at(at)
 		}
-		return value, err
+		return value, value != "", err
 	})
 }
 

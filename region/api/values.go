@@ -10,10 +10,7 @@ import (
 )
 
 func (c *call) getProfile() error {
-	value, err := unlessEnded(c, region.Profile, func() (string, error) {
-		value, _, err := c.api.Reader.Profile(c.ctx, c.key)
-		return value, err
-	})
+	value, err := unlessEnded(c, region.Profile, func() (string, bool, error) { return c.api.Reader.Profile(c.ctx, c.key) })
 	if err != nil {
 		return err
 	}
@@ -41,7 +38,10 @@ func (c *call) replaceProfile(value string) error {
 }
 
 func (c *call) getCounter() error {
-	value, err := unlessEnded(c, region.Counter, func() (string, error) { return c.api.Reader.Counter(c.ctx, c.key) })
+	value, err := unlessEnded(c, region.Counter, func() (string, bool, error) {
+		value, err := c.api.Reader.Counter(c.ctx, c.key)
+		return value, value != "", err
+	})
 	if err != nil {
 		return err
 	}
@@ -89,7 +89,10 @@ func (c *call) changeTags(op region.Op) error {
 
 // getTags answers with what the set holds now, which is at least what c.version says.
 func (c *call) getTags() error {
-	tags, err := unlessEnded(c, region.Tags, func() ([]string, error) { return c.api.Reader.Tags(c.ctx, c.key) })
+	tags, err := unlessEnded(c, region.Tags, func() ([]string, bool, error) {
+		tags, err := c.api.Reader.Tags(c.ctx, c.key)
+		return tags, len(tags) > 0, err
+	})
 	if err != nil {
 		return err
 	}
@@ -129,9 +132,9 @@ func (c *call) changePrefs(fields []region.Field) error {
 // prefs answers with the object as it is now, which is at least what c.version says.
 // A patch may leave nothing behind, which is an empty object.
 func (c *call) prefs(mustExist bool) error {
-	item, err := unlessEnded(c, region.Prefs, func() (item region.Item, err error) {
+	item, err := unlessEnded(c, region.Prefs, func() (item region.Item, exists bool, err error) {
 		item.Parts, item.Exists, err = c.api.Reader.Prefs(c.ctx, c.key)
-		return item, err
+		return item, item.Exists, err
 	})
 	if err != nil {
 		return err

@@ -19,7 +19,7 @@ import (
 type Store interface {
 	Ends(ctx context.Context, after store.Part, by region.Expiry, limit int) ([]store.Part, error)
 	Hidden(ctx context.Context, after region.Ref, limit int) ([]store.Part, error)
-	TagsOf(ctx context.Context, keys []string, after state.Member, limit int) ([]state.Member, error)
+	MembersOf(ctx context.Context, class region.Class, keys []string, after state.Member, limit int) ([]state.Member, error)
 	Transients(ctx context.Context, after region.Ref, limit int) ([]store.Part, error)
 	Tombstones(ctx context.Context, after state.Member, limit int) ([]store.Tombstone, error)
 	Released(ctx context.Context, after string, limit int) ([]store.Part, error)

@@ -69,7 +69,7 @@ func (j *hiddenJob) drop(ctx context.Context) error {
 		}
 	}
 	slices.Sort(keys)
-	members, err := j.Store.TagsOf(ctx, keys, j.member, j.rows)
+	members, err := j.Store.MembersOf(ctx, j.after.Class, keys, j.member, j.rows)
 	if err != nil {
 		return err
 	}
@@ -98,10 +98,10 @@ func (j *hiddenJob) purge(ctx context.Context, class region.Class, members []sta
 	}
 	return j.transact(ctx, rows, func(cycle *state.Cycle) (floor crdt.Stamp, changes int) {
 		for _, member := range members {
-			cycle.Purge(member)
+			cycle.Purge(class, member)
 		}
 		for ref, cleared := range finished {
-			cycle.Purged(ref.Key, cleared)
+			cycle.Purged(ref, cleared)
 		}
 		return 0, len(members) + len(finished)
 	})

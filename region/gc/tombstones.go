@@ -1,7 +1,9 @@
 package gc
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"strings"
 
@@ -44,7 +46,7 @@ func (j *tombstoneJob) step(ctx context.Context) (Progress, error) {
 		j.swept = nil
 		return j.left, nil
 	}
-	if err = j.drop(ctx, due, horizon); err != nil {
+	if err = errors.Join(j.reclaim(ctx, page, horizon), j.drop(ctx, due, horizon)); err != nil {
 		horizon.Stable = nil
 	}
 	j.after, j.swept.upTo = page[len(page)-1].Ref, lower(j.swept.upTo, horizon.Stable)
@@ -54,17 +56,37 @@ func (j *tombstoneJob) step(ctx context.Context) (Progress, error) {
 // choose returns the records with a tombstone that is within the horizon.
 func (j *tombstoneJob) choose(page []store.Part, view position.View, horizon state.Horizon) (due []region.Ref) {
 	for _, part := range page {
-		switch {
+		switch tombstone := state.TombstoneOf(part.Name, part.Register); {
 		case strings.HasPrefix(part.Name, state.ClearedPart): // hiddenJob deletes it
-		case horizon.Covers(part.Meta):
+		case horizon.Covers(tombstone):
 			due = append(due, part.Ref)
+		case part.Name != state.ExpiresPart: // the stamp of a removed expiry does not say when it was removed
+			j.left.keep(view, tombstone)
 		default:
-			j.left.keep(view, part.Meta)
+			j.left.Backlog++
 		}
 	}
 	return slices.Compact(due)
 }
 
+// reclaim removes the expiries of the records that this region has emptied, once that is stable.
+func (j *tombstoneJob) reclaim(ctx context.Context, page []store.Part, horizon state.Horizon) error {
+	var writes []region.Write
+	for _, part := range page {
+		if part.Name == state.EmptiedPart && horizon.Covers(part.Meta) {
+			writes = append(writes, region.Write{Op: region.ReclaimExpiry, Of: part.Class, Key: part.Key, Seen: horizon.Stable})
+		}
+	}
+	for some := range slices.Chunk(writes, stepRecords) {
+		_, errs := j.Writer.DoAll(ctx, some)
+		if err := cmp.Or(errs...); err != nil && !errors.Is(err, region.ErrUnavailable) { // otherwise the next round finds them
+			return err
+		}
+	}
+	return nil
+}
+
+// drop drops the tombstones of records. That of prefs with hidden rows stays, so the sweep must not cover it.
 func (j *tombstoneJob) drop(ctx context.Context, refs []region.Ref, horizon state.Horizon) error {
 	if len(refs) == 0 {
 		return nil
@@ -76,6 +98,11 @@ func (j *tombstoneJob) drop(ctx context.Context, refs []region.Ref, horizon stat
 	return j.transact(ctx, rows, func(cycle *state.Cycle) (floor crdt.Stamp, changes int) {
 		for _, ref := range refs {
 			floor = max(floor, cycle.Forget(ref, horizon))
+			if life := rows.Lives[ref.Class][ref.Key].Now; ref.Class == region.Prefs && len(life.Cleared) > 0 && len(life.Begun) > 0 {
+				kept := life.Begun[0]
+				j.swept.upTo = j.swept.upTo.Clone()
+				j.swept.upTo[kept.Origin] = min(j.swept.upTo[kept.Origin], kept.Seq-1)
+			}
 		}
 		return floor, len(refs)
 	})

@@ -2335,7 +2335,7 @@ components:
       description: When the record ends, if it does.
       schema: {$ref: '#/components/schemas/End'}
     Format:
-      description: The newest format that the build knows. From 3 on it has deletions, `X-Expires` and `If-Match`, from 4 on atomic batches, from 5 on erasures, and from 6 on stock. Older builds send none.
+      description: The newest format that the build knows. From 3 on it has deletions, `X-Expires` and `If-Match`, from 4 on atomic batches, from 5 on erasures, from 6 on stock, and from 7 on the present rules of expiry. Older builds send none.
       schema: {type: integer, minimum: 3}
     RetryAfter:
       description: After how many seconds to try again.

@@ -2,6 +2,7 @@ package position
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -44,6 +45,17 @@ func (v View) newerBuild(name string) string {
 		return fmt.Sprintf("; %s runs a newer build: if this goes on, start that build here too", name)
 	}
 	return ""
+}
+
+// AllRead reports whether WhyUnread has no objection to a format. It is cheap enough for each commit.
+func (v View) AllRead(format byte) bool {
+	inUse := v.local != nil && v.local.Format >= format
+	return !slices.ContainsFunc(v.peers, func(p *peer) bool {
+		if p.lastSeen.IsZero() {
+			return p.registered && !inUse
+		}
+		return p.report.Format < format
+	})
 }
 
 // WhyUnread says why the region must not write an event of a format now, from region.DeletionFormat on; "" if it may. what names

@@ -96,6 +96,17 @@ func (t *Table[K, R]) Fill(cells map[K]*state.Cell[R]) (missing Missing[R]) {
 	return missing
 }
 
+// Names returns the names of all rows of a key in order, and true if they are cached. Only the writer calls it.
+func (t *Table[K, R]) Names(key string) (names []string, known bool) {
+	t.cache.mu.Lock()
+	defer t.cache.mu.Unlock()
+	o, known := t.get(key)
+	for _, r := range o.rows {
+		names = append(names, r.Name)
+	}
+	return names, known && !o.large
+}
+
 // FillMissing sets the missing cells from rows of the database, and caches the whole keys.
 func (t *Table[K, R]) FillMissing(missing Missing[R], found Rows[R]) {
 	for i, cell := range missing.cells {

@@ -57,6 +57,7 @@ func (p *Plan) lines(w *region.Write) (region.Result, error) {
 // trial returns a plan that goes on from p, on copies of the rows that a batch needs.
 func (p *Plan) trial(w *region.Write) *Plan {
 	rows := NewRows()
+	rows.Basis = p.Rows.Basis
 	rows.Want(w)
 	for class, lives := range rows.Lives {
 		copyCells(lives, p.Rows.Lives[class], Life.Clone)
@@ -83,11 +84,14 @@ func (c *Cycle) borrowTexts(from *Rows, changed map[string]bool) {
 
 // wantListed adds to rows the tags and fields that it wants and cannot name, as far as the cycle has them.
 func (c *Cycle) wantListed(rows *Rows) {
-	refs := slices.Collect(maps.Keys(rows.unlisted))
+	refs := slices.AppendSeq(slices.Collect(maps.Keys(rows.unlisted)), maps.Keys(rows.dropping))
 	for key := range rows.clearing {
 		refs = append(refs, region.Ref{Class: region.Tags, Key: key})
 	}
 	for _, ref := range refs {
+		if c.Rows.whole[ref] {
+			mark(&rows.whole, ref)
+		}
 		for _, name := range c.membersOf(ref.Class, ref.Key) {
 			rows.WantMember(ref.Class, Member{ref.Key, name})
 		}

@@ -67,9 +67,7 @@ func BenchmarkCycle_ApplyEntry(b *testing.B) {
 		for i, name := range []string{"eu", "ap"} {
 			log := bench.NewLog(crdt.Origin{Region: name, Epoch: 1}, group)
 			turns[i] = log.Next(b, n)
-			for at := range turns[i].Events {
-				rows.WantEvent(&turns[i].Events[at])
-			}
+			rows.WantEntry(turns[i])
 			state.NewCycle("us", rows).ApplyEntry(turns[i])
 			turns[i] = log.Next(b, n)
 		}

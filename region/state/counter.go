@@ -26,6 +26,9 @@ func (counter) plan(p *Plan, w *region.Write) (region.Result, error) {
 
 func (counter) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
 	cell := c.Rows.Counter[ev.Key]
+	if !c.admitsAdd(ev, at, deps) {
+		return false
+	}
 	if cell.Now == nil {
 		cell.Now = crdt.Shares{}
 	}
@@ -34,7 +37,8 @@ func (counter) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector)
 }
 
 func (counter) join(j *joint, ours, theirs *Row) {
-	now := crdt.JoinShares(ours.Counter, theirs.Counter, j.ours, j.theirs)
+	we, they := j.behind()
+	now := crdt.JoinShares(sharesLeft(ours.Counter, we), sharesLeft(theirs.Counter, they), j.ours, j.theirs)
 	if !j.deletions { // no share has ended
 		now = ours.Counter.Union(theirs.Counter)
 	}
@@ -43,14 +47,30 @@ func (counter) join(j *joint, ours, theirs *Row) {
 	}
 }
 
-func (counter) wantRecord(r *Rows, key string, _ bool) { want(r.Counter, key) }
+// sharesLeft returns the shares that stay if a counter has expired: those of unmet epochs, which a deletion takes only if it has seen them.
+func sharesLeft(shares crdt.Shares, expired bool) crdt.Shares {
+	if expired {
+		shares = maps.Clone(shares)
+		maps.DeleteFunc(shares, func(log crdt.Origin, _ crdt.Share) bool { return !log.Unmet() })
+	}
+	return shares
+}
+
+func (counter) wantDeletion(r *Rows, key string, _ bool) { want(r.Counter, key) }
+func (counter) wantExistence(r *Rows, key string)        { want(r.Counter, key) }
 func (counter) missing(c *Cycle, key string) error {
 	return goneUnless(c.Rows.Counter[key].Now.Exists())
 }
 
-func (counter) describe(p *Plan, ev *region.Event) { ev.Taken = p.Rows.Counter[ev.Key].Now.Live() }
+func (counter) describe(p *Plan, ev *region.Event, _ func(crdt.Register)) {
+	ev.Taken = sharesLeft(p.Rows.Counter[ev.Key].Now, ev.Expired && ev.Generational).Live()
+}
 
 func (counter) delete(c *Cycle, d *deletion) {
-	c.Rows.Counter[d.Key].Now.Take(d.Meta, d.taken, d.Deps)
-	d.life.Begun = d.life.Begun.Join(crdt.Life{d.Deletion})
+	cell := c.Rows.Counter[d.Key]
+	cell.Now = sharesLeft(cell.Now, d.endsGeneration() && d.begin())
+	cell.Now.Take(d.Meta, d.taken, d.Deps)
+	if len(d.taken) > 0 || !d.endsGeneration() {
+		d.life.Begun = d.life.Begun.Join(crdt.Life{{Meta: d.Meta, Expired: d.Expired, Deps: d.Deps}})
+	}
 }

@@ -18,6 +18,7 @@ type Cycle struct {
 
 	members  map[region.Ref][]string // the names in Rows.Tags and Rows.Prefs, sorted; nil until they are needed
 	borrowed map[string]bool         // texts of another cycle, which this one must not change
+	dropped  int                     // rows of deleted texts
 	listed   map[entryOfKey]int      // indices of Account.Conflicts
 }
 
@@ -69,6 +70,9 @@ func (c *Cycle) change(ev *region.Event, at crdt.Meta, deps crdt.Vector) (named 
 	case region.ExpirySet:
 		c.setExpiry(ev, at, deps)
 	default:
+		if ev.Class().Deletable() && ev.Kind != region.TagRemove {
+			c.Rows.life(region.Ref{Class: ev.Class(), Key: ev.Key}).Emptied = crdt.Meta{}
+		}
 		return rulesOf(ev.Class()).apply(c, ev, at, deps)
 	}
 	return false
@@ -87,14 +91,6 @@ func (c *Cycle) put(life *Life, cell *Cell[crdt.Register], ev *region.Event, at 
 		life.lost(m.Name, loss)
 		c.lose(ev.Class(), m, loss)
 	}
-}
-
-// membersOf returns the tags or fields of a record that the cycle has.
-func (c *Cycle) membersOf(class region.Class, key string) []string {
-	if c.members == nil {
-		c.members = c.Rows.members()
-	}
-	return c.members[region.Ref{Class: class, Key: key}]
 }
 
 // lose records a lost write, if it is this region's. What others may not have is only counted: consoles list conflicts elsewhere.

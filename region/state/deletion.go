@@ -1,6 +1,8 @@
 package state
 
 import (
+	"time"
+
 	"github.com/go-json-experiment/json/jsontext"
 
 	"github.com/pangea-db/pangea/crdt"
@@ -9,12 +11,14 @@ import (
 
 // records are the rules of a class whose records can be deleted.
 type records interface {
-	// wantRecord adds the rows that a deletion needs or, unless all is set, those that tell whether the record exists.
-	wantRecord(r *Rows, key string, all bool)
+	// wantDeletion adds the rows that a deletion needs. Unless mayHide is set, it has to drop all rows of the record at once.
+	wantDeletion(r *Rows, key string, mayHide bool)
+	// wantExistence adds the rows that tell whether the record exists.
+	wantExistence(r *Rows, key string)
 	// missing returns nil if a record exists as in region.Item, and otherwise region.ErrGone; a region.NotYet if that is not known.
 	missing(c *Cycle, key string) error
-	// describe adds what the deletion of a record in its present state has to say.
-	describe(p *Plan, ev *region.Event)
+	// describe adds to a deletion the shares that it takes, and calls spare with each stored write that it might spare.
+	describe(p *Plan, ev *region.Event, spare func(crdt.Register))
 	// delete applies a deletion.
 	delete(c *Cycle, d *deletion)
 }
@@ -26,64 +30,87 @@ func goneUnless(exists bool) error {
 	return region.ErrGone
 }
 
-// deletion is an event of the kind region.RecordDelete that is being applied.
+// deletion is an event that deletes a record, while it is being applied.
 type deletion struct {
 	region.Ref
 	crdt.Deletion
-	taken crdt.Counter
-	life  *Life // of the record
-	ended Life  // the life that it has ended; set by begin
+	generational bool // as in region.Event
+	taken        crdt.Counter
+	life         *Life // of the record
+	ended        Life  // as it was before the deletion; set by begin
 }
 
 func (c *Cycle) delete(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	ref := region.Ref{Class: ev.Of, Key: ev.Key}
-	recordsOf(ev.Of).delete(c, &deletion{
-		Ref: ref, Deletion: crdt.Deletion{Meta: at, Expired: ev.Expired, Deps: deps}, taken: ev.Taken, life: c.Rows.life(ref),
-	})
+	d := &deletion{Ref: ref, Deletion: crdt.Deletion{Meta: at, Expired: ev.Expired, Deps: deps}, generational: ev.Generational, taken: ev.Taken, life: c.Rows.life(ref)}
+	if ev.Succession != nil {
+		d.Succession = *ev.Succession
+	}
+	recordsOf(ev.Of).delete(c, d)
 }
 
-// begin makes d the start of the record's life, unless a later deletion or the same one is. It reports whether the life is new.
+// endsGeneration reports whether d also takes the writes that it had not seen.
+func (d *deletion) endsGeneration() bool {
+	return hasLives(d.Class) || d.Expired && d.generational
+}
+
+// begin makes d the start of the record's generation, unless a later deletion or the same one is. It reports whether the generation is new.
 func (d *deletion) begin() bool {
-	next := crdt.Life{d.Deletion}
-	if next.Compare(d.life.Begun) <= 0 {
-		d.life.Begun = d.life.Begun.Join(next)
+	present, next := d.life.generation(d.Class), crdt.Life{d.Deletion}
+	if next.Compare(*present) <= 0 {
+		*present = present.Join(next)
 		return false
 	}
-	d.ended, *d.life = *d.life, Life{Begun: next}
-	d.life.Expiry = d.survivor(expiryField, d.ended.Expiry)
+	d.ended, *present = *d.life, next
+	d.life.Expiry, d.life.Shadows, d.life.Emptied = d.survivor(expiryField, d.ended.Expiry), nil, crdt.Meta{}
 	return true
 }
 
-// survivor returns what the new life keeps of a field that had r.
+// survivor returns what the new generation keeps of a field that had r.
 func (d *deletion) survivor(field string, r crdt.Register) crdt.Register {
-	if kept := d.ended.survivor(field, r, d.life.Begun); !d.Saw(kept.Meta) {
+	if kept := d.ended.survivor(field, r, crdt.Life{d.Deletion}); !d.Saw(kept.Meta) {
 		return kept
 	}
 	return crdt.Register{}
 }
 
-// meant reports whether d was meant to take a write: its region had seen it, and no other region than the one that
-// set the end wrote it after the end.
-func (d *deletion) meant(write crdt.Meta) bool {
-	late := d.Expired && write.Stamp.Time().After(d.Stamp.Time()) && write.Origin.Region != d.ended.Expiry.Origin.Region
-	return d.Saw(write) && !late
+// late returns the stamp after which a region has written the record without knowing that it had expired. It returns 0 if the
+// record had not expired, or if that region had set the expiry.
+func (d *deletion) late(name string) crdt.Stamp {
+	if !d.Expired || d.ended.Expiry.Origin.Region == name {
+		return 0
+	}
+	return crdt.StampAt(d.Start().Time().Add(time.Millisecond)) - 1
 }
 
-// clear applies a deletion that has begun a life to a register.
+// hide hides the rows of all earlier cycles, after d has begun a generation. The caller has dropped the rows that the cycle has.
+func (c *Cycle) hide(d *deletion) {
+	d.life.clear(c.Rows.Basis.Applied)
+	if d.Class == region.Prefs {
+		d.life.Late = d.late(c.self)
+	}
+}
+
+// clear applies a deletion that has begun a generation to a register.
 func (c *Cycle) clear(d *deletion, field string, cell *Cell[crdt.Register]) {
 	was := cell.Now
 	if cell.Now = d.survivor(field, was); cell.Now == was {
 		return
 	}
-	switch {
-	case was.Empty():
-	case d.meant(was.Meta):
-		c.Collect(d.Class, was)
-	default:
-		c.loseToDeletion(d.Class, Member{d.Key, field}, was, d.Meta)
+	if !was.Empty() {
+		c.drop(d.Class, Member{d.Key, field}, was, d.life.Begun, d.late(c.self))
 	}
 	if back := cell.Now.Origin; back.Region == c.self { // a shadow, which has its verdict already
 		c.Account.tally(back, d.Class).Committed++
+	}
+}
+
+// drop records a write that a deletion has taken. It is a conflict if the deletion had not seen it, or if its stamp is after late.
+func (c *Cycle) drop(class region.Class, m Member, write crdt.Register, by crdt.Life, late crdt.Stamp) {
+	if len(by) == 0 || by.Saw(write.Meta) && (late == 0 || write.Stamp <= late) {
+		c.Collect(class, write)
+	} else {
+		c.loseToDeletion(class, m, write, by[0].Meta)
 	}
 }
 

@@ -2,49 +2,112 @@ package state
 
 import (
 	"errors"
+	"slices"
+	"time"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/crdt/text"
 	"github.com/pangea-db/pangea/region"
 )
 
+// This file keeps the four properties of expiry that docs/guarantees.md states, and that model_test.go checks.
+
+// nearExpiry is how soon an expiry passes that region.ReclaimExpiry leaves alone. A region that has yet to hear of its removal would
+// make an expiry deletion, which would end a record that another region has begun meanwhile.
+const nearExpiry = 5 * time.Second
+
 // setExpiry applies an event of the kind region.ExpirySet.
 func (c *Cycle) setExpiry(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
-	life, lives := c.Rows.life(region.Ref{Class: ev.Of, Key: ev.Key}), hasLives(ev.Of)
-	if lives && !life.Begun.Admits(at, deps) {
+	life := c.Rows.life(region.Ref{Class: ev.Of, Key: ev.Key})
+	if !life.generation(ev.Of).Admits(at, deps) {
 		return
 	}
 	winner, loss, lost := crdt.Put(life.Expiry, crdt.Register{Meta: at, Value: ev.Value, Null: ev.Null}, deps)
-	if life.Expiry = winner; lost && lives {
+	life.Expiry = winner
+	if lost {
 		life.lost(expiryField, loss)
 	}
 }
 
-// writeRecord plans a write to a record that may have ended, with its condition and its expiry.
-func (p *Plan) writeRecord(w *region.Write) (region.Result, error) {
+// admitsAdd reports whether a write to a counter or a set belongs to the record's generation. That of an unmet epoch always does,
+// because regions that have collected the tombstone could not refuse it.
+func (c *Cycle) admitsAdd(ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
+	return at.Origin.Unmet() || c.Rows.life(region.Ref{Class: ev.Class(), Key: ev.Key}).Expired.Admits(at, deps)
+}
+
+// writeRecord plans a write to a record that may have expired, with its condition and its expiry.
+func (p *Plan) writeRecord(w *region.Write) (result region.Result, err error) {
 	ref := region.Ref{Class: w.Class(), Key: w.Key}
 	life := p.Rows.life(ref)
-	ended := life.Expires().Passed(p.Now)
-	if err := p.checkExists(w, ended); err != nil {
-		return region.Result{}, err
+	expired := life.Expires().Passed(p.Now)
+	if err := p.checkExists(w, expired); err != nil {
+		return result, err
 	}
-	switch {
-	case w.Op == region.DeleteRecord:
-		return p.deleteRecord(ref, false), nil
-	case w.Op == region.ExpireRecord && life.Expiry.Value == w.Value:
-		return p.deleteRecord(ref, true), nil
-	case w.Op == region.ExpireRecord:
-		return region.Result{Outcome: region.Done}, nil
+	result.Outcome = region.Done
+	switch w.Op {
+	case region.ExpireRecord:
+		if life.Expiry.Value == w.Value && w.Seen[life.Expiry.Origin] >= life.Expiry.Seq {
+			result = p.deleteRecord(ref, true)
+		}
+		return result, nil
+	case region.ReclaimExpiry:
+		if life.Emptied.Seq > 0 && w.Seen[life.Emptied.Origin] >= life.Emptied.Seq && !life.Expires().Passed(p.Now.Add(nearExpiry)) {
+			p.removeExpiry(ref)
+			life.Emptied = crdt.Meta{}
+		}
+		return result, nil
+	case region.DeleteRecord:
+		result = p.deleteRecord(ref, false)
+		if w.Obeys != "" || !p.Rows.Basis.Generations { // an older build would let the next record inherit it
+			p.removeExpiry(ref)
+		}
+	default:
+		result, err = p.update(w, ref, expired)
 	}
-	plan := rulesOf(ref.Class).plan
-	if ended {
-		plan = (*Plan).writeAnew
-	}
-	result, err := plan(p, w)
-	if err == nil && w.Expires != "" {
-		result.Position = p.expireAt(ref, w.Expires).Position
+	marks := max(p.Rows.Basis.Format, p.Rows.Format) >= region.GenerationFormat // an older build would never drop the mark
+	if err == nil && result.Position.Seq > 0 && life.Expires() != "" && marks && !p.exists(ref, w) {
+		life.Emptied = crdt.Meta{Stamp: crdt.StampAt(p.Now), Origin: p.Entry.Origin, Seq: p.Entry.Seq}
 	}
 	return result, err
+}
+
+// update plans a write that is no deletion, and then its expiry. An absent record gets none, and a new record inherits none.
+func (p *Plan) update(w *region.Write, ref region.Ref, expired bool) (region.Result, error) {
+	plan := rulesOf(ref.Class).plan
+	if expired {
+		plan = (*Plan).writeAnew
+	}
+	inherits := !expired && w.Expires == "" && creates(w) && p.Rows.life(ref).Expires() != "" && !p.exists(ref, nil)
+	result, err := plan(p, w)
+	switch {
+	case err != nil:
+	case w.Expires == region.Never || w.Expires != "" && p.exists(ref, w):
+		result.Position = p.expireAt(ref, w.Expires).Position
+	case inherits:
+		p.removeExpiry(ref)
+	}
+	return result, err
+}
+
+// creates reports whether a record certainly exists after w.
+func creates(w *region.Write) bool {
+	switch w.Op {
+	case region.PutProfile, region.IncrCounter, region.AddTag:
+		return true
+	case region.PatchPrefs:
+		return slices.ContainsFunc(w.Fields, func(f region.Field) bool { return !f.Null })
+	}
+	return w.Op == region.SpliceText && w.Value != ""
+}
+
+// exists reports whether a record that has or gets an expiry exists. last is the write that was just made, or nil. If too many hidden
+// rows are in the way, the record counts as existing unless its expiry is from before the deletion that hides them.
+func (p *Plan) exists(ref region.Ref, last *region.Write) bool {
+	if last != nil && (creates(last) || last.Op.Deletes() || last.Op == region.ReclaimExpiry) {
+		return creates(last)
+	}
+	err, life := recordsOf(ref.Class).missing(p.Cycle, ref.Key), p.Rows.life(ref)
+	return err == nil || !errors.Is(err, region.ErrGone) && !life.HidesField(life.Expiry)
 }
 
 func (p *Plan) checkExists(w *region.Write, ended bool) error {
@@ -79,40 +142,71 @@ func (p *Plan) writeAnew(w *region.Write) (region.Result, error) {
 	return result, err
 }
 
-// deleteRecord deletes a record. If that is because it has ended, the stamp follows from the end, so that each region makes the same
-// deletion. An unmet region cannot know that this stamp is above those of forgotten deletions, and takes one of its clock.
-func (p *Plan) deleteRecord(ref region.Ref, ended bool) region.Result {
+// deleteRecord deletes a record. An unmet region makes an explicit deletion also of a record that has expired: it cannot know which
+// generation it ends, as it may lack deletions whose tombstones the others have collected.
+func (p *Plan) deleteRecord(ref region.Ref, expired bool) region.Result {
 	life := p.Rows.life(ref)
-	ev := region.Event{Kind: region.RecordDelete, Of: ref.Class, Key: ref.Key, Expired: ended && !p.Entry.Origin.Unmet()}
-	ev.Stamp = max(life.Begun.Stamp(), life.Expiry.Stamp) // the least that it must exceed
-	for _, shadow := range life.Shadows {
-		ev.Stamp = max(ev.Stamp, shadow.Stamp)
-	}
-	recordsOf(ref.Class).describe(p, &ev)
-	if end, _ := life.Expires().Time(); ev.Expired {
-		ev.Stamp = max(ev.Stamp+1, crdt.StampAt(end))
-	} else {
-		ev.Stamp = max(ev.Stamp, p.floor).Next(p.Entry.CommittedAt)
+	ev := region.Event{Kind: region.RecordDelete, Of: ref.Class, Key: ref.Key, Expired: expired && !p.Entry.Origin.Unmet()}
+	ev.Generational = p.Rows.Basis.Generations
+	spared := p.describe(&ev, life)
+	previous := *life.generation(ref.Class)
+	above := max(previous.Start(), life.Begun.Stamp(), spared)
+	switch {
+	case !ev.Expired:
+		ev.Stamp = max(above, life.Expiry.Stamp, p.floor).Next(p.Entry.CommittedAt)
+	case !ev.Generational:
+		ev.Stamp = max(above+1, life.nextStart())
+	case spared > 0: // its rank has to be a stamp, which must be above that of any collected deletion
+		ev.Stamp = max(above+1, life.nextStart(), p.floor+1)
+	default:
+		ev.Succession = &crdt.Succession{Expiry: max(life.nextStart(), previous.Start()+1)}
+		if latest := previous.Latest(); len(previous) > 0 {
+			ev.Stamp, ev.Succession.After = previous.Start()+1, crdt.Dot{Origin: latest.Origin, Seq: latest.Seq}
+		}
 	}
 	result := p.emit(ev)
-	if life.Expires() != "" { // of a counter or tags. By the least stamp, so that an expiry which was written later stays
-		p.emit(region.Event{Kind: region.ExpirySet, Of: ref.Class, Key: ref.Key, Null: true, Stamp: life.Expiry.Stamp + 1})
+	if expired { // the deletion has left the expiry if it begins no generation
+		p.removeExpiry(ref)
 	}
 	return result
 }
 
-// exceed has a deletion's stamp exceed that of a write which it would spare otherwise.
-func exceed(ev *region.Event, write crdt.Register) {
-	if write.Origin.Unmet() {
-		ev.Stamp = max(ev.Stamp, write.Stamp)
+// describe completes a deletion. It returns the highest stamp of a write that the deletion would spare unless its own is higher, or 0.
+// A write that is stable does not count for an expiry deletion of format 7, since every concurrent deletion has seen it too.
+func (p *Plan) describe(ev *region.Event, life *Life) (spared crdt.Stamp) {
+	spare := func(write crdt.Register) {
+		stable := ev.Expired && ev.Generational && p.Rows.Basis.Stable[write.Origin] >= write.Seq
+		if write.Origin.Unmet() && !stable {
+			spared = max(spared, write.Stamp)
+		}
+	}
+	spare(life.Expiry)
+	for _, shadow := range life.Shadows {
+		spare(shadow)
+	}
+	recordsOf(ev.Of).describe(p, ev, spare)
+	return spared
+}
+
+// nextStart is when the next generation starts, if the record expires. That is later than its expiry if this had passed when it was set.
+func (l *Life) nextStart() crdt.Stamp {
+	end, _ := l.Expires().Time()
+	return max(crdt.StampAt(end), l.Expiry.Stamp+1)
+}
+
+// removeExpiry removes a stored expiry. It takes the least stamp for that, so that it loses to an expiry that is written concurrently.
+func (p *Plan) removeExpiry(ref region.Ref) {
+	if life := p.Rows.life(ref); life.Expires() != "" {
+		p.emit(region.Event{Kind: region.ExpirySet, Of: ref.Class, Key: ref.Key, Null: true, Stamp: life.Expiry.Stamp + 1})
 	}
 }
 
-// expireAt sets the end of a record. Never is written also if there is none: one may be on its way.
+// expireAt sets the expiry of a record. Never is written also if there is none, because one may be on its way.
 func (p *Plan) expireAt(ref region.Ref, end region.Expiry) region.Result {
 	life := p.Rows.life(ref)
-	ev := region.Event{Kind: region.ExpirySet, Of: ref.Class, Key: ref.Key, Null: end == region.Never}
-	if ev.Stamp = max(life.Begun.Stamp(), life.Expiry.Stamp, p.floor).Next(p.Entry.CommittedAt); !ev.Null {
+	ev := region.Event{Kind: region.ExpirySet, Of: ref.Class, Key: ref.Key, Null: end == region.Never, Generational: p.Rows.Basis.Generations}
+	ev.Stamp = max(life.generation(ref.Class).Start(), life.Expiry.Stamp+1, p.floor).Next(p.Entry.CommittedAt)
+	if !ev.Null {
 		ev.Value = string(end)
 	}
 	return p.emit(ev)

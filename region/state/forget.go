@@ -3,6 +3,7 @@ package state
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
@@ -16,6 +17,14 @@ type Horizon struct {
 
 // Covers reports whether a tombstone may be forgotten.
 func (h Horizon) Covers(m crdt.Meta) bool { return h.Stable[m.Origin] >= m.Seq && m.Stamp <= h.Past }
+
+// TombstoneOf returns a part of a Life as Horizon.Covers takes it. A deletion has the stamp from which its generation counts.
+func TombstoneOf(part string, r crdt.Register) crdt.Meta {
+	if strings.HasPrefix(part, deletedPart) || strings.HasPrefix(part, expiredPart) {
+		r.Stamp = parseDeletion(r).Start()
+	}
+	return r.Meta
+}
 
 // WantForget adds the rows that Forget needs.
 func (r *Rows) WantForget(ref region.Ref) {
@@ -39,15 +48,31 @@ func (c *Cycle) Forget(ref region.Ref, h Horizon) (floor crdt.Stamp) {
 	if _, shaded := life.Shadows[expiryField]; life.Expiry.Null && !shaded && gone(life.Expiry.Meta) {
 		life.Expiry = crdt.Register{}
 	}
+	if life.Expires() == "" && h.Covers(life.Emptied) {
+		life.Emptied = crdt.Meta{}
+	}
 	shares := ref.Class == region.Counter && c.Rows.Counter[ref.Key].Now.Collect(h.Stable)
-	if !shares && !slices.ContainsFunc(life.Begun, func(d crdt.Deletion) bool { return !gone(d.Meta) }) {
-		life.Begun = nil
+	for _, deletions := range []*crdt.Life{&life.Begun, &life.Expired} {
+		needed := shares || life.needsTombstone(ref.Class, deletions)
+		if !needed && !slices.ContainsFunc(*deletions, func(d crdt.Deletion) bool { d.Stamp = d.Start(); return !gone(d.Meta) }) {
+			*deletions = nil
+		}
 	}
 	return floor
 }
 
+// needsTombstone reports whether deletions that are stable must stay. Hidden fields need them for their verdicts. And the next
+// generation must start after this one, which the expiry alone does not ensure if its writer had not seen all of them.
+func (l *Life) needsTombstone(class region.Class, deletions *crdt.Life) bool {
+	if deletions != l.generation(class) {
+		return false
+	}
+	return class == region.Prefs && len(l.Cleared) > 0 || l.Expires() != "" && l.nextStart() <= deletions.Start()
+}
+
 // ForgetField drops the tombstone of a field, unless the field was written since or has a shadow. It reports whether it did.
 func (c *Cycle) ForgetField(field Member, tombstone crdt.Meta) bool {
+	c.Purge(region.Prefs, field)
 	cell := c.Rows.Prefs[field]
 	if _, shaded := c.Rows.life(region.Ref{Class: region.Prefs, Key: field.Key}).Shadows[field.Name]; shaded || cell.Now.Meta != tombstone {
 		return false
@@ -55,16 +80,4 @@ func (c *Cycle) ForgetField(field Member, tombstone crdt.Meta) bool {
 	c.Collect(region.Prefs, cell.Now)
 	cell.Now = crdt.Register{}
 	return true
-}
-
-// Purge drops the deleted adds of a tag.
-func (c *Cycle) Purge(tag Member) {
-	if life := c.Rows.life(region.Ref{Class: region.Tags, Key: tag.Key}); len(life.Cleared) > 0 {
-		c.dropAdds(c.Rows.Tags[tag], life.Hides)
-	}
-}
-
-// Purged records that a set has no rows of the adds that cleared covers.
-func (c *Cycle) Purged(key string, cleared crdt.Vector) {
-	maps.DeleteFunc(c.Rows.life(region.Ref{Class: region.Tags, Key: key}).Cleared, func(log crdt.Origin, seq uint64) bool { return cleared[log] >= seq })
 }

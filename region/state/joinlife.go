@@ -14,36 +14,38 @@ type record struct {
 	theyHave     bool // the other side has a row of it, beside its life
 }
 
+// generation returns the deletions that begin the record's generation after the join.
+func (r *record) generation() crdt.Life { return *r.now.generation(r.Class) }
+
 // mergeLives sets the record's life once both sides of it are complete. What one side has forgotten is kept, and forgotten in its turn.
+// Life.Emptied is not kept, because the other side may have added something.
 func (j *joint) mergeLives() {
 	r := &j.record
 	if r.merged {
 		return
 	}
-	r.merged, r.now = true, Life{Begun: r.ours.Begun.Join(r.theirs.Begun)}
+	r.merged, r.now = true, Life{Begun: r.ours.Begun.Join(r.theirs.Begun), Expired: r.ours.Expired.Join(r.theirs.Expired)}
 	for _, side := range []struct {
 		life *Life
 		at   crdt.Vector
 	}{{&r.ours, j.ours}, {&r.theirs, j.theirs}} {
 		for field, shadow := range side.life.Shadows {
-			if r.now.Begun.BegunIn(side.at) {
+			if r.generation().BegunIn(side.at) {
 				r.now.shade(field, shadow)
 			}
 		}
 	}
 	ours, theirs := j.alive(expiryField, r.ours.Expiry, r.theirs.Expiry)
 	winner, loss, lost := crdt.JoinField(ours, theirs, j.ours, j.theirs)
-	if r.now.Expiry = winner; lost && hasLives(r.Class) {
+	r.now.Expiry = winner
+	if lost {
 		r.now.lost(expiryField, loss)
 	}
 }
 
 // behind reports which side has not applied the deletion that begins the record's life. Its rows are those of an earlier one.
 func (j *joint) behind() (ours, theirs bool) {
-	if !hasLives(j.record.Class) {
-		return false, false
-	}
-	return !j.record.now.Begun.BegunIn(j.ours), !j.record.now.Begun.BegunIn(j.theirs)
+	return !j.record.generation().BegunIn(j.ours), !j.record.generation().BegunIn(j.theirs)
 }
 
 // alive returns the two sides of a field as they would be with that deletion.
@@ -51,10 +53,10 @@ func (j *joint) alive(field string, ours, theirs crdt.Register) (crdt.Register, 
 	r := &j.record
 	we, they := j.behind()
 	if we {
-		ours = r.ours.survivor(field, ours, r.now.Begun)
+		ours = r.ours.survivor(field, ours, r.generation())
 	}
 	if they {
-		theirs = r.theirs.survivor(field, theirs, r.now.Begun)
+		theirs = r.theirs.survivor(field, theirs, r.generation())
 	}
 	return ours, theirs
 }

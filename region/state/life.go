@@ -1,8 +1,10 @@
 package state
 
 import (
+	"fmt"
 	"iter"
 	"maps"
+	"strconv"
 	"strings"
 
 	"github.com/pangea-db/pangea/crdt"
@@ -12,29 +14,45 @@ import (
 // Life is what a region keeps of a record beside its rows. Most records have the zero Life. All of it but an expiry that is set
 // is forgotten in time: see Cycle.Forget.
 type Life struct {
-	// Begun is the latest deletion. That of a counter only says that shares are left to collect.
+	// Begun is the latest deletion of a profile, prefs or text. That of a counter only says that shares are left to collect.
 	Begun crdt.Life
-	// Expiry has a region.Expiry. Of a profile, prefs or text it belongs to the life, as a field does.
+	// Expired is the latest expiry deletion of a counter or a set. Their other deletions begin no generation.
+	Expired crdt.Life
+	// Expiry has a region.Expiry. It belongs to the generation, as a field does.
 	Expiry crdt.Register
+	// Emptied is the write of this region that left the record absent with an expiry, unless something was added since. Once it is
+	// stable, no concurrent write can need the expiry any more, and region.ReclaimExpiry removes it.
+	Emptied crdt.Meta
 	// Shadows are, by field, writes of unmet epochs that have lost to other writes. A deletion may yet take the winner and spare
 	// the loser, which then stands in the regions that applied the deletion first.
 	Shadows map[string]crdt.Register
-	// Cleared covers the deleted adds of a set that may still have rows. A set may be too large to delete them at once.
+	// Cleared covers the deleted adds, fields or characters that may still have rows. A record may be too large to drop them at once.
 	Cleared crdt.Vector
+	// Late is the stamp after which the hidden fields of this region were written without knowing that the record had expired. It is 0
+	// if there can be none.
+	Late crdt.Stamp
 }
 
 // A Life is stored as registers. These are their names, or how these begin.
 const (
 	ExpiresPart = "expires"
+	EmptiedPart = "emptied"
 	ClearedPart = "cleared:" // and a log
+	expiredPart = "expired:" // and a log
 	deletedPart = "deleted:" // and a log
 	shadowPart  = "shadow:"  // and a field
 )
 
-const (
-	expiryField = "\t"       // the expiry among Shadows: no field has such a name
-	expired     = "expired " // may begin the value of a deletion's register, which is its dependencies
-)
+// expiryField names the expiry among Shadows. No field has such a name.
+const expiryField = "\t"
+
+// generation returns the deletions that begin the present generation of a record of that class.
+func (l *Life) generation(class region.Class) *crdt.Life {
+	if hasLives(class) {
+		return &l.Begun
+	}
+	return &l.Expired
+}
 
 // Expires is when the record ends; "" if it does not.
 func (l *Life) Expires() region.Expiry { return region.Expiry(l.Expiry.Value) }
@@ -47,7 +65,7 @@ func (l Life) Clone() Life {
 
 // Empty reports whether l is the zero Life.
 func (l *Life) Empty() bool {
-	return len(l.Begun)+len(l.Shadows)+len(l.Cleared) == 0 && l.Expiry.Empty()
+	return len(l.Begun)+len(l.Expired)+len(l.Shadows)+len(l.Cleared) == 0 && l.Expiry.Empty() && l.Emptied.Seq == 0
 }
 
 // Parts returns the registers of l by name.
@@ -57,11 +75,13 @@ func (l *Life) Parts() map[string]crdt.Register {
 	}
 	parts := map[string]crdt.Register{}
 	for _, d := range l.Begun {
-		r := crdt.Register{Meta: d.Meta, Value: d.Deps.Canonical()}
-		if d.Expired {
-			r.Value = expired + r.Value
-		}
-		parts[deletedPart+d.Origin.String()] = r
+		parts[deletedPart+d.Origin.String()] = deletionRegister(d)
+	}
+	for _, d := range l.Expired {
+		parts[expiredPart+d.Origin.String()] = deletionRegister(d)
+	}
+	if l.Emptied.Seq > 0 {
+		parts[EmptiedPart] = crdt.Register{Meta: l.Emptied, Null: true}
 	}
 	if !l.Expiry.Empty() {
 		parts[ExpiresPart] = l.Expiry
@@ -70,7 +90,7 @@ func (l *Life) Parts() map[string]crdt.Register {
 		parts[shadowPart+field] = r
 	}
 	for log, seq := range l.Cleared {
-		parts[ClearedPart+log.String()] = crdt.Register{Meta: crdt.Meta{Origin: log, Seq: seq}, Null: true}
+		parts[ClearedPart+log.String()] = crdt.Register{Meta: crdt.Meta{Stamp: l.Late, Origin: log, Seq: seq}, Null: true}
 	}
 	return parts
 }
@@ -79,16 +99,48 @@ func (l *Life) Parts() map[string]crdt.Register {
 func (l *Life) Add(part string, r crdt.Register) {
 	switch kind, field, _ := strings.Cut(part, ":"); kind + ":" {
 	case deletedPart:
-		seen, ended := strings.CutPrefix(r.Value, expired)
-		deps, _ := crdt.ParseVector(seen) // without them, writes that it had seen are listed as conflicts
-		l.Begun = l.Begun.Join(crdt.Life{{Meta: r.Meta, Expired: ended, Deps: deps}})
+		l.Begun = l.Begun.Join(crdt.Life{parseDeletion(r)})
+	case expiredPart:
+		l.Expired = l.Expired.Join(crdt.Life{parseDeletion(r)})
+	case EmptiedPart + ":":
+		l.Emptied = r.Meta
 	case ExpiresPart + ":":
 		l.Expiry = r
 	case shadowPart:
 		l.shade(field, r)
 	case ClearedPart:
 		l.clear(crdt.Vector{r.Origin: r.Seq})
+		l.Late = r.Stamp
 	}
+}
+
+// deletionRegister stores a deletion. The value is its dependencies, after "expired " if the record had expired. A succession comes
+// between the two, as the stamp of the expiry, a space, the entry before as a vector, and a space.
+func deletionRegister(d crdt.Deletion) crdt.Register {
+	r := crdt.Register{Meta: d.Meta, Value: d.Deps.Canonical()}
+	if d.Expiry != 0 {
+		r.Value = fmt.Sprintf("%d %s %s", d.Expiry, crdt.Vector{d.After.Origin: d.After.Seq}.Canonical(), r.Value)
+	}
+	if d.Expired {
+		r.Value = "expired " + r.Value
+	}
+	return r
+}
+
+// parseDeletion reads what deletionRegister returns. It ignores errors, because only that function writes such values.
+func parseDeletion(r crdt.Register) crdt.Deletion {
+	words := strings.Split(r.Value, " ")
+	d := crdt.Deletion{Meta: r.Meta, Expired: len(words) > 1}
+	d.Deps, _ = crdt.ParseVector(words[len(words)-1])
+	if len(words) == 4 {
+		expiry, _ := strconv.ParseInt(words[1], 10, 64)
+		after, _ := crdt.ParseVector(words[2])
+		d.Expiry = crdt.Stamp(expiry)
+		for log, seq := range after {
+			d.After = crdt.Dot{Origin: log, Seq: seq}
+		}
+	}
+	return d
 }
 
 // ChangedParts yields the registers that differ between two lives, as they are now: empty if they are gone.
@@ -145,5 +197,8 @@ func (l *Life) clear(v crdt.Vector) {
 	}
 }
 
-// Hides reports whether an add of a tag is deleted.
+// Hides reports whether the row of a write is deleted, and has yet to be dropped.
 func (l *Life) Hides(add crdt.Dot) bool { return l.Cleared[add.Origin] >= add.Seq }
+
+// HidesField is Hides for the row of a field, which may be empty.
+func (l *Life) HidesField(r crdt.Register) bool { return !r.Empty() && l.Cleared[r.Origin] >= r.Seq }

@@ -1,10 +1,13 @@
 package state_test
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -18,12 +21,20 @@ import (
 // I7 and I9 hold for deletions and expiries, in whatever order regions apply entries, forget tombstones, join each other's
 // snapshots and are restored. In the end nothing is left of deleted records.
 func TestLives_ConvergeAndLeaveNothing(t *testing.T) {
-	for seed := range uint64(histories) {
+	for seed := range histories(150) {
 		w := newLivesWorld(t, seed)
+		for _, k := range w.keepers {
+			if seed%4 == 0 { // the regions learn one after the other that all are upgraded
+				k.format = region.StockFormat
+			}
+		}
 		steps := []func(*keeper){w.write, w.write, w.write, w.receive, w.receive, w.receive, w.catchUp, w.forget, w.forget, w.join, w.backUp, w.restore}
 		for range 120 {
 			w.now = w.now.Add(time.Duration(w.IntN(3)) * time.Second / 2)
 			k := w.keepers[w.IntN(3)]
+			if w.IntN(20) == 0 {
+				k.format = region.NewestFormat
+			}
 			steps[w.IntN(len(steps))](k)
 			w.check(k)
 		}
@@ -31,7 +42,11 @@ func TestLives_ConvergeAndLeaveNothing(t *testing.T) {
 	}
 }
 
-const histories = 150
+// histories is the number of histories that a test plays: PANGEA_HISTORIES, or else usual.
+func histories(usual uint64) uint64 {
+	n, _ := strconv.ParseUint(os.Getenv("PANGEA_HISTORIES"), 10, 64)
+	return cmp.Or(n, usual)
+}
 
 // keeper is a region whose rows are in memory.
 type keeper struct {
@@ -45,6 +60,8 @@ type keeper struct {
 	meets   crdt.Vector // what an unmet region has to apply
 	claim   struct{ applied, heads crdt.Vector }
 	backup  *keeper
+	format  byte // that it takes all regions to read
+	stable  crdt.Vector
 }
 
 type livesWorld struct {
@@ -56,16 +73,18 @@ type livesWorld struct {
 	shown   map[string][]string // by vector
 	class   region.Class
 	story   []string
+	reclaim func(*keeper, ...region.Write)
 }
 
 func newLivesWorld(t *testing.T, seed uint64) *livesWorld {
 	w := &livesWorld{Rand: rand.New(rand.NewPCG(seed, 1)), t: t, now: time.Unix(1000, 0), logs: map[crdt.Origin][]*region.Entry{}, shown: map[string][]string{}}
 	w.class = []region.Class{region.Profile, region.Prefs, region.Counter, region.Tags, region.Text}[seed%5]
+	w.reclaim = w.do
 	w.tell("seed %d, %s", seed, w.class)
 	for _, name := range []string{"ap", "eu", "us"} {
 		w.keepers = append(w.keepers, &keeper{
 			origin: crdt.Origin{Region: name, Epoch: 1}, rows: memrows.Rows{}, applied: crdt.Vector{}, open: map[state.Book]int64{},
-			skew: time.Duration(w.IntN(3)*w.IntN(3)) * time.Second,
+			format: region.NewestFormat, skew: time.Duration(w.IntN(3)*w.IntN(3)) * time.Second,
 		})
 	}
 	return w
@@ -77,6 +96,13 @@ func (w *livesWorld) tell(format string, args ...any) {
 
 func (w *livesWorld) fail(format string, args ...any) {
 	w.t.Fatalf("%s\n%s", strings.Join(w.story, "\n"), fmt.Sprintf(format, args...))
+}
+
+// newRows has so low a limit that records of three rows are hidden when they are deleted.
+func (k *keeper) newRows() *state.Rows {
+	rows := state.NewRows()
+	rows.Basis = state.Basis{Applied: k.applied.Clone(), Stable: k.stable, Format: k.deletes, Generations: k.format >= region.GenerationFormat, MaxDropped: 2}
+	return rows
 }
 
 func (k *keeper) commit(rows *state.Rows, account *state.Account) {
@@ -106,7 +132,7 @@ func (w *livesWorld) draw(k *keeper) region.Write {
 	case n == 5:
 		write.Expires = region.Never
 	case n == 6 && life.Expires().Passed(w.now) && k.meets == nil:
-		write = region.Write{Op: region.ExpireRecord, Of: w.class, Key: "k", Value: life.Expiry.Value}
+		write = region.Write{Op: region.ExpireRecord, Of: w.class, Key: "k", Value: life.Expiry.Value, Seen: k.applied.Clone()}
 	}
 	return write
 }
@@ -122,7 +148,7 @@ func (w *livesWorld) write(k *keeper) {
 
 // do commits a group as the writer does.
 func (w *livesWorld) do(k *keeper, writes ...region.Write) {
-	rows := state.NewRows()
+	rows := k.newRows()
 	for i := range writes {
 		rows.Want(&writes[i])
 	}
@@ -167,10 +193,8 @@ func (w *livesWorld) receive(k *keeper) {
 	logs := w.heads().Origins()
 	for _, i := range w.Perm(len(logs)) {
 		if next := w.logs[logs[i]][k.applied[logs[i]]:]; len(next) > 0 && k.applied.Covers(next[0].Deps) {
-			e, rows := next[0], state.NewRows()
-			for i := range e.Events {
-				rows.WantEvent(&e.Events[i])
-			}
+			e, rows := next[0], k.newRows()
+			rows.WantEntry(e)
 			k.rows.Fill(rows)
 			c := state.NewCycle(k.origin.Region, rows)
 			c.ApplyEntry(e)
@@ -201,6 +225,10 @@ func (w *livesWorld) forget(k *keeper) {
 	}
 	if k.meets == nil && k.applied.Covers(k.claim.heads) {
 		w.tell("%s forgets %s", k.origin, k.claim.applied)
+		k.stable = k.claim.applied
+		if life := k.rows.Life(region.Ref{Class: w.class, Key: "k"}); life.Emptied.Seq > 0 && k.stable[life.Emptied.Origin] >= life.Emptied.Seq {
+			w.reclaim(k, region.Write{Op: region.ReclaimExpiry, Of: w.class, Key: "k", Seen: k.stable})
+		}
 		k.forget(region.Ref{Class: w.class, Key: "k"}, state.Horizon{Stable: k.claim.applied, Past: crdt.StampAt(w.now) - 1})
 		k.claim.applied = nil
 	}
@@ -219,14 +247,14 @@ func (k *keeper) forget(ref region.Ref, h state.Horizon) {
 	k.rows.Fill(rows)
 	c := state.NewCycle(k.origin.Region, rows)
 	k.floor = max(k.floor, c.Forget(ref, h))
-	for tag := range rows.Tags {
-		c.Purge(tag)
+	for _, name := range k.rows.Members(ref) {
+		if ref.Class != region.Profile && ref.Class != region.Counter {
+			c.Purge(ref.Class, state.Member{Key: ref.Key, Name: name})
+		}
 	}
-	if ref.Class == region.Tags {
-		c.Purged(ref.Key, k.applied)
-	}
+	c.Purged(ref, k.applied)
 	x := state.Member{Key: ref.Key, Name: "x"}
-	if cell := rows.Prefs[x]; cell != nil && len(rows.Prefs) > 1 && cell.Now.Null && h.Covers(cell.Now.Meta) && c.ForgetField(x, cell.Now.Meta) {
+	if cell := rows.Prefs[x]; cell != nil && len(slices.DeleteFunc(slices.Collect(maps.Values(rows.Prefs)), isDropped)) > 1 && cell.Now.Null && h.Covers(cell.Now.Meta) && c.ForgetField(x, cell.Now.Meta) {
 		k.floor = max(k.floor, cell.Was.Stamp)
 	}
 	for _, doc := range rows.Text {
@@ -234,6 +262,8 @@ func (k *keeper) forget(ref region.Ref, h state.Horizon) {
 	}
 	k.commit(rows, &c.Account)
 }
+
+func isDropped(field *state.Cell[crdt.Register]) bool { return field.Now.Empty() }
 
 func (k *keeper) side() state.Side {
 	return state.Side{Vector: k.applied.Clone(), Rows: sequence(k.rows.Sorted()), Format: k.deletes}
@@ -265,6 +295,7 @@ func (w *livesWorld) restore(k *keeper) {
 		return
 	}
 	b := k.backup
+	b.format = k.format
 	b.origin, b.skew = crdt.Origin{Region: k.origin.Region, Epoch: max(k.origin.Epoch+1, crdt.FirstUnmet)}, k.skew
 	b.meets = w.keepers[(slices.Index(w.keepers, k)+1+w.IntN(2))%3].applied.Clone()
 	*k = *b
@@ -288,7 +319,7 @@ func (w *livesWorld) check(k *keeper) {
 // deleteAll deletes the record when all is applied.
 func (w *livesWorld) deleteAll() {
 	w.now = w.now.Add(time.Minute)
-	for round := range 4 {
+	for round := range 7 {
 		for _, k := range w.keepers {
 			if w.catchUp(k); round > 1 {
 				k.meets = nil

@@ -23,10 +23,11 @@ const (
 // next write sees it.
 type Plan struct {
 	*Cycle
-	Entry   region.Entry    // grows by events
-	Now     time.Time       // by which records end
-	Erasing region.Subjects // to which nothing may be written
-	Tills   region.Tills
+	Entry     region.Entry    // grows by events
+	Now       time.Time       // by which records end
+	Erasing   region.Subjects // to which nothing may be written
+	Tills     region.Tills
+	Collected *CollectedTexts // may be nil
 
 	floor   crdt.Stamp
 	mode    ClockMode
@@ -59,7 +60,9 @@ func (p *Plan) Do(w *region.Write) (region.Result, error) {
 		return p.once(w, rulesOf(w.Class()).plan)
 	}
 	result, err := p.once(w, (*Plan).writeRecord)
-	result.Expires = p.Rows.life(region.Ref{Class: w.Class(), Key: w.Key}).Expires()
+	if ref := (region.Ref{Class: w.Class(), Key: w.Key}); p.Rows.life(ref).Expires() != "" && p.exists(ref, w) {
+		result.Expires = p.Rows.life(ref).Expires()
+	}
 	return result, err
 }
 

@@ -2,7 +2,6 @@ package state
 
 import (
 	"math"
-	"slices"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
@@ -23,6 +22,7 @@ func (prefs) wantEvent(r *Rows, ev *region.Event) { want(r.Prefs, Member{ev.Key,
 func (prefs) plan(p *Plan, w *region.Write) (region.Result, error) {
 	result := region.Result{Outcome: region.Done}
 	for _, f := range w.Fields {
+		p.Purge(region.Prefs, Member{w.Key, f.Name})
 		old := p.Rows.Prefs[Member{w.Key, f.Name}].Now
 		gone := old.Empty() || old.Null
 		if f.Null && gone {
@@ -39,6 +39,7 @@ func (prefs) plan(p *Plan, w *region.Write) (region.Result, error) {
 }
 
 func (prefs) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
+	c.Purge(region.Prefs, Member{ev.Key, ev.Member})
 	c.put(c.Rows.life(region.Ref{Class: region.Prefs, Key: ev.Key}), c.Rows.Prefs[Member{ev.Key, ev.Member}], ev, at, deps)
 	return true
 }
@@ -67,29 +68,43 @@ func (j *joint) removed(r crdt.Register) crdt.Register {
 	return r
 }
 
-func (prefs) wantRecord(r *Rows, key string, all bool) {
-	n := 1
-	if all {
-		n = math.MaxInt32
+func (prefs) wantDeletion(r *Rows, key string, mayHide bool) {
+	ref := region.Ref{Class: region.Prefs, Key: key}
+	if !mayHide {
+		r.wantMembers(ref, math.MaxInt32)
+	} else if !r.whole[ref] {
+		mark(&r.dropping, ref)
 	}
-	r.wantMembers(region.Ref{Class: region.Prefs, Key: key}, n)
+}
+
+func (prefs) wantExistence(r *Rows, key string) {
+	r.wantMembers(region.Ref{Class: region.Prefs, Key: key}, 1)
 }
 
 func (prefs) missing(c *Cycle, key string) error {
-	return goneUnless(slices.ContainsFunc(c.membersOf(region.Prefs, key), func(field string) bool { return !c.Rows.Prefs[Member{key, field}].Now.Empty() }))
+	return c.missingMembers(region.Ref{Class: region.Prefs, Key: key}, func(m Member) (stored, left bool) {
+		return !c.Rows.Prefs[m].Was.Empty(), !c.Rows.Prefs[m].Now.Empty()
+	})
 }
 
-func (prefs) describe(p *Plan, ev *region.Event) {
+func (prefs) describe(p *Plan, ev *region.Event, spare func(crdt.Register)) {
 	for _, field := range p.membersOf(region.Prefs, ev.Key) {
-		exceed(ev, p.Rows.Prefs[Member{ev.Key, field}].Now)
+		spare(p.Rows.Prefs[Member{ev.Key, field}].Now)
 	}
 }
 
 func (prefs) delete(c *Cycle, d *deletion) {
+	fields := c.membersOf(region.Prefs, d.Key)
+	for _, field := range fields { // by the deletion that has hidden them
+		c.Purge(region.Prefs, Member{d.Key, field})
+	}
 	if !d.begin() {
 		return
 	}
-	for _, field := range c.membersOf(region.Prefs, d.Key) {
+	for _, field := range fields {
 		c.clear(d, field, c.Rows.Prefs[Member{d.Key, field}])
+	}
+	if !c.Rows.whole[d.Ref] {
+		c.hide(d)
 	}
 }

@@ -24,12 +24,15 @@ func (profile) join(j *joint, ours, theirs *Row) {
 	change(j.Rows.Profile, ours.Key, ours.Register, j.field(ours, theirs))
 }
 
-func (profile) wantRecord(r *Rows, key string, _ bool) { want(r.Profile, key) }
+func (profile) wantDeletion(r *Rows, key string, _ bool) { want(r.Profile, key) }
+func (profile) wantExistence(r *Rows, key string)        { want(r.Profile, key) }
 func (profile) missing(c *Cycle, key string) error {
 	return goneUnless(!c.Rows.Profile[key].Now.Empty())
 }
 
-func (profile) describe(p *Plan, ev *region.Event) { exceed(ev, p.Rows.Profile[ev.Key].Now) }
+func (profile) describe(p *Plan, ev *region.Event, spare func(crdt.Register)) {
+	spare(p.Rows.Profile[ev.Key].Now)
+}
 
 func (profile) delete(c *Cycle, d *deletion) {
 	if d.begin() {

@@ -127,9 +127,7 @@ func (r *replica) receive(e *region.Entry) bool {
 		panic(err)
 	}
 	rows := state.NewRows()
-	for i := range e.Events {
-		rows.WantEvent(&e.Events[i])
-	}
+	rows.WantEntry(e)
 	r.fill(rows)
 	c := state.NewCycle(r.origin.Region, rows)
 	c.ApplyEntry(e)

@@ -49,6 +49,32 @@ func rulesOf(c region.Class) rules {
 // recordsOf returns the rules of a class that is region.Class.Deletable.
 func recordsOf(c region.Class) records { return rulesOf(c).(records) }
 
+// MaxDropped is about how many rows of deleted prefs and texts one transaction drops. The rows of wider records are hidden, and the
+// garbage collector drops them in steps.
+const MaxDropped = 500
+
+// Basis is what a region knows of itself and its peers when a cycle begins.
+type Basis struct {
+	// Applied is what the region has applied, and Stable the part of it that every region has. Only the unmet logs of Stable matter.
+	Applied, Stable crdt.Vector
+	// Format is the newest one that the database has applied, as in Rows.
+	Format byte
+	// Generations is set if every region reads region.GenerationFormat.
+	Generations bool
+	// MaxDropped replaces the constant of that name, unless it is 0.
+	MaxDropped int
+}
+
+// sawUnmet reports whether v covers all applied entries of unmet logs. A deletion with such dependencies spares no stored row.
+func (b *Basis) sawUnmet(v crdt.Vector) bool {
+	for log, seq := range b.Applied {
+		if log.Unmet() && v[log] < seq {
+			return false
+		}
+	}
+	return true
+}
+
 // Rows are those that a cycle reads and changes. A zero Cell is a row that does not exist.
 type Rows struct {
 	Profile  map[string]*Cell[crdt.Register]
@@ -62,10 +88,18 @@ type Rows struct {
 	Lives    map[region.Class]map[string]*Cell[Life]
 	Erasures map[string]*Cell[*region.Erasure]
 
+	// HiddenRuns are rows of deleted texts that the cycle drops.
+	HiddenRuns []HiddenRun
+
 	// Format is the newest one that an applied event needs, from region.DeletionFormat on; else 0. The database has needed it ever since.
 	Format byte
 
+	// Basis must be set before anything is wanted.
+	Basis Basis
+
 	unlisted map[region.Ref]int           // how many members of records are wanted
+	dropping map[region.Ref]bool          // records that the cycle may delete, whose members are wanted as far as MaxDropped allows
+	whole    map[region.Ref]bool          // records of which the cycle has all rows, or must drop all at once
 	clearing map[string]bool              // sets that the cycle may delete
 	ends     map[region.Ref]region.Expiry // the earliest that a wanted write or event sets
 }
@@ -124,7 +158,7 @@ func (r *Row) member() Member { return Member{r.Key, r.Name} }
 // blank is an empty row of the same key.
 func (r *Row) blank() Row { return Row{Class: r.Class, Key: r.Key, Name: r.Name, Part: r.Part} }
 
-// hasLives reports whether a deletion wins against concurrent writes of a class. Otherwise it takes what its region had seen.
+// hasLives reports whether an explicit deletion wins against concurrent writes of a class. Otherwise it takes what its region had seen.
 func hasLives(class region.Class) bool {
 	return class == region.Profile || class == region.Prefs || class == region.Text
 }

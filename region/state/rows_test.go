@@ -17,6 +17,9 @@ func TestRules_EveryClassHasThem(t *testing.T) {
 // A join writes nothing if Len is 0.
 func TestRows_LenCountsEveryClass(t *testing.T) {
 	for op := range region.Op(255) {
+		if op == region.ReclaimExpiry { // it needs only the life
+			continue
+		}
 		rows := NewRows()
 		rows.Want(&region.Write{Op: op, Of: region.Profile, Key: "k", Fields: []region.Field{{Name: "f"}}, Lines: []region.Write{{Op: region.PutProfile}}})
 		if rows.Lives = nil; rows.Len() == 0 {

@@ -13,7 +13,7 @@ func (tags) want(r *Rows, w *region.Write)       { want(r.Tags, Member{w.Key, w.
 func (tags) wantEvent(r *Rows, ev *region.Event) { want(r.Tags, Member{ev.Key, ev.Member}) }
 
 func (tags) plan(p *Plan, w *region.Write) (region.Result, error) {
-	p.Purge(Member{w.Key, w.Member})
+	p.Purge(region.Tags, Member{w.Key, w.Member})
 	ev := region.Event{Kind: region.TagAdd, Key: w.Key, Member: w.Member, Dots: p.Rows.Tags[Member{w.Key, w.Member}].Now}
 	if w.Op == region.RemoveTag {
 		if ev.Kind = region.TagRemove; len(ev.Dots) == 0 {
@@ -23,14 +23,14 @@ func (tags) plan(p *Plan, w *region.Write) (region.Result, error) {
 	return p.emit(ev), nil
 }
 
-func (tags) apply(c *Cycle, ev *region.Event, at crdt.Meta, _ crdt.Vector) (named bool) {
-	c.Purge(Member{ev.Key, ev.Member})
+func (tags) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) (named bool) {
+	c.Purge(region.Tags, Member{ev.Key, ev.Member})
 	var (
 		cell    = c.Rows.Tags[Member{ev.Key, ev.Member}]
 		gone    crdt.Dots
 		verdict = crdt.Removed
 	)
-	if named = ev.Kind == region.TagAdd; named {
+	if named = ev.Kind == region.TagAdd && c.admitsAdd(ev, at, deps); named {
 		verdict = crdt.Superseded
 		cell.Now, gone = cell.Now.Add(crdt.Dot{Origin: at.Origin, Ordinal: at.Ordinal, Seq: at.Seq}, ev.Dots)
 	} else {
@@ -57,47 +57,52 @@ func (c *Cycle) dropAdds(cell *Cell[crdt.Dots], deleted func(crdt.Dot) bool) {
 }
 
 func (tags) join(j *joint, ours, theirs *Row) {
-	now := crdt.JoinDots(ours.Dots, theirs.Dots, j.ours, j.theirs)
+	we, they := j.behind()
+	now := crdt.JoinDots(addsLeft(ours.Dots, we), addsLeft(theirs.Dots, they), j.ours, j.theirs)
 	if !slices.Equal(now, ours.Dots) {
 		j.Rows.Tags[ours.member()] = &Cell[crdt.Dots]{Was: ours.Dots, Now: now}
 	}
 }
 
-func (tags) wantRecord(r *Rows, key string, all bool) {
-	switch {
-	case !all:
-		r.wantMembers(region.Ref{Class: region.Tags, Key: key}, 1)
-	case r.clearing == nil:
-		r.clearing = map[string]bool{key: true}
-	default:
-		r.clearing[key] = true
+// addsLeft is sharesLeft for the adds of a tag.
+func addsLeft(adds crdt.Dots, expired bool) crdt.Dots {
+	if expired {
+		return slices.DeleteFunc(slices.Clone(adds), func(add crdt.Dot) bool { return !add.Origin.Unmet() })
 	}
+	return adds
 }
 
-// maxHidden is how many deleted tags the writer reads to find one that is not.
-const maxHidden = 1000
+func (tags) wantDeletion(r *Rows, key string, _ bool) {
+	if r.clearing == nil {
+		r.clearing = map[string]bool{}
+	}
+	r.clearing[key] = true
+}
+
+func (tags) wantExistence(r *Rows, key string) {
+	r.wantMembers(region.Ref{Class: region.Tags, Key: key}, 1)
+}
 
 func (tags) missing(c *Cycle, key string) error {
-	rows := 0
-	for _, tag := range c.membersOf(region.Tags, key) {
-		cell := c.Rows.Tags[Member{key, tag}]
-		if c.Purge(Member{key, tag}); len(cell.Now) > 0 {
-			return nil
-		}
-		rows += min(len(cell.Was), 1)
-	}
-	if rows >= maxHidden && len(c.Rows.life(region.Ref{Class: region.Tags, Key: key}).Cleared) > 0 {
-		return &region.NotYet{Why: "the rows of the deleted set are still being dropped, and may hide newer tags"}
-	}
-	return region.ErrGone
+	return c.missingMembers(region.Ref{Class: region.Tags, Key: key}, func(m Member) (stored, left bool) {
+		return len(c.Rows.Tags[m].Was) > 0, len(c.Rows.Tags[m].Now) > 0
+	})
 }
 
-func (tags) describe(*Plan, *region.Event) {}
+func (tags) describe(*Plan, *region.Event, func(crdt.Register)) {}
 
-// delete hides the adds of earlier entries, whose rows Purge drops later. Those of its own entry are among the cycle's rows.
+// delete drops the adds that are among the cycle's rows, and hides all others that it takes.
 func (tags) delete(c *Cycle, d *deletion) {
-	d.life.clear(d.Deps)
+	begins, taken := d.endsGeneration() && d.begin(), d.Deps.Clone()
+	for log, seq := range c.Rows.Basis.Applied {
+		if begins && !log.Unmet() {
+			taken[log] = seq
+		}
+	}
+	d.life.clear(taken)
 	for _, tag := range c.membersOf(region.Tags, d.Key) {
-		c.dropAdds(c.Rows.Tags[Member{d.Key, tag}], func(add crdt.Dot) bool { return d.Saw(crdt.Meta{Origin: add.Origin, Seq: add.Seq}) })
+		c.dropAdds(c.Rows.Tags[Member{d.Key, tag}], func(add crdt.Dot) bool {
+			return begins && !add.Origin.Unmet() || d.Saw(crdt.Meta{Origin: add.Origin, Seq: add.Seq})
+		})
 	}
 }

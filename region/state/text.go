@@ -41,21 +41,46 @@ func (texts) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) b
 	return false
 }
 
-func (texts) wantRecord(r *Rows, key string, _ bool) { r.WantText(key) }
+func (texts) wantDeletion(r *Rows, key string, mayHide bool) {
+	if r.WantText(key); !mayHide {
+		mark(&r.whole, region.Ref{Class: region.Text, Key: key})
+	}
+}
+
+func (texts) wantExistence(r *Rows, key string) { r.WantText(key) }
 func (texts) missing(c *Cycle, key string) error {
 	return goneUnless(c.Rows.Text[key].Len() > 0)
 }
 
-func (texts) describe(*Plan, *region.Event) {}
+func (texts) describe(*Plan, *region.Event, func(crdt.Register)) {}
 
 func (texts) delete(c *Cycle, d *deletion) {
 	if c.borrowed[d.Key] {
 		c.Rows.Text[d.Key] = text.New(nil)
 	}
-	if doc := c.Rows.Text[d.Key]; d.begin() {
-		c.loseText(d.Key, doc, d.Saw, d.Meta)
-		doc.Replace(text.New(nil))
+	if !d.begin() {
+		return
 	}
+	doc := c.Rows.Text[d.Key]
+	c.loseText(d.Key, doc, d.Saw, d.Meta)
+	if !c.Rows.whole[d.Ref] && c.isWide(doc) {
+		doc = text.New(nil) // of its rows, only the one that marks the start of the text is dropped now
+		c.Rows.Text[d.Key] = doc
+		c.hide(d)
+	}
+	doc.Replace(text.New(nil))
+}
+
+// isWide reports whether a text has more rows than the cycle may still drop. Otherwise it counts them as dropped.
+func (c *Cycle) isWide(doc *text.Document) bool {
+	rows, most := 0, max(c.Rows.maxDropped()-c.dropped, min(fewMembers, c.Rows.maxDropped()))
+	for range doc.Runs() {
+		if rows++; rows > most {
+			return true
+		}
+	}
+	c.dropped += rows
+	return false
 }
 
 // loseText lists a whole text as a conflict if it has letters of this region that its deletion had not seen.
@@ -97,7 +122,7 @@ func (texts) plan(p *Plan, w *region.Write) (region.Result, error) {
 		seen[p.Entry.Origin] = p.Entry.Seq // with the edits before it in this group
 	case !p.Entry.Deps.Covers(seen):
 		return region.Result{}, &region.NotYet{Why: "this region has not applied the version that the edit is for"}
-	case !p.isVersion(seen, w.Key) || !p.Rows.life(region.Ref{Class: region.Text, Key: w.Key}).Begun.BegunIn(seen):
+	case !p.isVersion(seen, w.Key) || p.mayPredateDeletion(seen, w.Key):
 		return region.Result{}, text.ErrSeen
 	}
 	if at == region.End {
@@ -115,6 +140,15 @@ func (texts) plan(p *Plan, w *region.Write) (region.Result, error) {
 		return region.Result{Outcome: region.Done}, nil
 	}
 	return p.emit(region.Event{Kind: region.TextSplice, Key: w.Key, Splice: &op}), nil
+}
+
+// mayPredateDeletion reports whether a version of a text may be from before its latest deletion. If the tombstone is collected, a
+// version in which the text has characters is certainly later.
+func (p *Plan) mayPredateDeletion(seen crdt.Vector, key string) bool {
+	if !p.Rows.life(region.Ref{Class: region.Text, Key: key}).Begun.BegunIn(seen) {
+		return true
+	}
+	return p.Rows.Text[key].LenAt(seen) == 0 && p.Collected.MayLack(seen, key)
 }
 
 // isVersion reports whether seen, which is applied here, names exactly what a client has seen of a text. The vector of a header

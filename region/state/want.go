@@ -2,9 +2,6 @@ package state
 
 import (
 	"cmp"
-	"iter"
-	"maps"
-	"slices"
 	"time"
 
 	"github.com/pangea-db/pangea/region"
@@ -37,53 +34,74 @@ func (r *Rows) Want(w *region.Write) {
 }
 
 func (r *Rows) wantLine(w *region.Write) {
-	ref, deletes := region.Ref{Class: w.Class(), Key: w.Key}, w.Op == region.DeleteRecord || w.Op == region.ExpireRecord
+	ref, deletes := region.Ref{Class: w.Class(), Key: w.Key}, w.Op.Deletes()
 	r.WantLife(ref)
 	r.mayEnd(ref, w.Expires)
 	if w.Obeys != "" {
 		r.wantErasure(w.Obeys)
 	}
 	if deletes {
-		recordsOf(ref.Class).wantRecord(r, w.Key, true)
-	} else {
+		r.wantOwnDeletion(ref)
+	} else if w.Op != region.ReclaimExpiry {
 		rulesOf(ref.Class).want(r, w)
 	}
 	if w.MustExist {
-		recordsOf(ref.Class).wantRecord(r, w.Key, false)
+		recordsOf(ref.Class).wantExistence(r, w.Key)
 	}
 }
 
-// WantEvent adds the rows that applying ev needs.
-func (r *Rows) WantEvent(ev *region.Event) {
-	ref := region.Ref{Class: ev.Class(), Key: ev.Key}
-	switch ev.Kind {
-	case region.Withheld:
-		return
-	case region.RecordDelete:
-		recordsOf(ref.Class).wantRecord(r, ev.Key, true)
-	case region.ExpirySet:
-		r.mayEnd(ref, region.Expiry(ev.Value))
-	default:
-		rulesOf(ref.Class).wantEvent(r, ev)
-	}
-	r.WantLife(ref)
+// wantOwnDeletion adds the rows that planning the deletion of a record needs.
+func (r *Rows) wantOwnDeletion(ref region.Ref) {
+	recordsOf(ref.Class).wantDeletion(r, ref.Key, r.Basis.Generations && r.Basis.sawUnmet(r.Basis.Stable))
 }
 
-// WantEnded adds the rows that w needs if its record may have ended by now, or is a set with deleted rows. Call it when the rows are
-// filled. It reports whether they must be filled again.
+// WantEntry adds the rows that applying e needs.
+func (r *Rows) WantEntry(e *region.Entry) {
+	for i := range e.Events {
+		ev := &e.Events[i]
+		ref := region.Ref{Class: ev.Class(), Key: ev.Key}
+		switch ev.Kind {
+		case region.Withheld:
+			continue
+		case region.RecordDelete:
+			recordsOf(ref.Class).wantDeletion(r, ev.Key, ev.Generational && r.Basis.sawUnmet(e.Deps))
+		case region.ExpirySet:
+			r.mayEnd(ref, region.Expiry(ev.Value))
+		default:
+			rulesOf(ref.Class).wantEvent(r, ev)
+		}
+		r.WantLife(ref)
+	}
+}
+
+// WantEnded adds the rows that w needs if its record has an expiry or hidden rows. Call it when the rows are filled. It reports
+// whether they must be filled again.
 func (r *Rows) WantEnded(w *region.Write, now time.Time) bool {
 	for line := range w.Each() {
-		r.wantEnded(line, now)
+		if line.Class().Deletable() {
+			r.wantEnded(line, now)
+		}
 	}
-	return len(r.unlisted) > 0
+	return len(r.unlisted)+len(r.dropping) > 0
 }
 
 func (r *Rows) wantEnded(w *region.Write, now time.Time) {
 	ref := region.Ref{Class: w.Class(), Key: w.Key}
-	if ref.Class.Deletable() && (r.life(ref).Expires().Passed(now) || r.ends[ref].Passed(now)) {
-		recordsOf(ref.Class).wantRecord(r, w.Key, true)
+	life, rules := r.life(ref), recordsOf(ref.Class)
+	if w.Op == region.ReclaimExpiry {
+		return
 	}
-	if w.MustExist && ref.Class == region.Tags && (len(r.life(ref).Cleared) > 0 || r.clearing[w.Key]) {
+	if !w.Op.Deletes() && (life.Expires().Passed(now) || r.ends[ref].Passed(now)) {
+		r.wantOwnDeletion(ref)
+	}
+	expires := life.Expires() != "" || r.ends[ref] != ""
+	if !w.MustExist && (!expires || w.Op.Deletes() || w.Expires != "" && creates(w)) {
+		return
+	}
+	if !w.MustExist {
+		rules.wantExistence(r, w.Key)
+	}
+	if len(life.Cleared) > 0 && ref.Class != region.Text || ref.Class == region.Tags && r.clearing[w.Key] {
 		r.wantMembers(ref, maxHidden)
 	}
 }
@@ -114,51 +132,15 @@ func (r *Rows) WantLife(ref region.Ref) {
 
 func (r *Rows) life(ref region.Ref) *Life { return &r.Lives[ref.Class][ref.Key].Now }
 
-// WantMember adds a tag or a field, and the life of its record.
+// WantMember adds a tag or a field, and the life of its record. Of a run of a text it adds only the life.
 func (r *Rows) WantMember(class region.Class, m Member) {
 	r.WantLife(region.Ref{Class: class, Key: m.Key})
-	if class == region.Tags {
+	switch class {
+	case region.Tags:
 		want(r.Tags, m)
-	} else {
+	case region.Prefs:
 		want(r.Prefs, m)
 	}
-}
-
-// wantMembers adds up to n tags or fields of a record, beside those that the cycle changes.
-func (r *Rows) wantMembers(ref region.Ref, n int) {
-	if r.unlisted == nil {
-		r.unlisted = map[region.Ref]int{}
-	}
-	r.unlisted[ref] = max(r.unlisted[ref], n)
-}
-
-// Unlisted returns, once, the records whose tags or fields are wanted, and how many of each. The store adds them by WantMember
-// before it fills the rows.
-func (r *Rows) Unlisted() map[region.Ref]int {
-	if len(r.unlisted) == 0 {
-		return nil
-	}
-	most, changed := r.unlisted, r.members()
-	for ref := range most {
-		most[ref] += len(changed[ref])
-	}
-	r.unlisted = nil
-	return most
-}
-
-// members returns the names in Tags and Prefs, sorted.
-func (r *Rows) members() map[region.Ref][]string {
-	names := map[region.Ref][]string{}
-	for class, members := range map[region.Class]iter.Seq[Member]{region.Tags: maps.Keys(r.Tags), region.Prefs: maps.Keys(r.Prefs)} {
-		for m := range members {
-			ref := region.Ref{Class: class, Key: m.Key}
-			names[ref] = append(names[ref], m.Name)
-		}
-	}
-	for _, some := range names {
-		slices.Sort(some)
-	}
-	return names
 }
 
 func want[K comparable, T any](cells map[K]*Cell[T], key K) {

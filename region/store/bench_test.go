@@ -107,9 +107,7 @@ func (r *stage) merge(b *testing.B, run []*region.Entry, took *parts) {
 	begin := time.Now()
 	rows := state.NewRows()
 	for _, e := range run {
-		for i := range e.Events {
-			rows.WantEvent(&e.Events[i])
-		}
+		rows.WantEntry(e)
 	}
 	read := r.fill(b, rows)
 	took.read += read.Sub(begin)

@@ -34,11 +34,12 @@ func newCounters(s *Store) *table[string, crdt.Shares] {
 	}
 }
 
-// Counter reads a counter's value as a decimal number; one never changed is 0.
+// Counter reads a counter's value as a decimal number, or "" if the counter does not exist.
 func (s *Store) Counter(ctx context.Context, key string) (value string, err error) {
-	value = "0"
 	err = s.classes.counter.each(ctx, key, func(_ string, c crdt.Shares) {
-		value = c.Value().String()
+		if c.Exists() {
+			value = c.Value().String()
+		}
 	})
 	return value, err
 }

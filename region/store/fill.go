@@ -9,9 +9,9 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// Fill sets every row that rows wants, from the cache or by one round trip to the database. Unlisted tags and fields take another.
+// Fill sets every row that rows wants, from the cache or by one round trip to the database. Tags and fields that it cannot name may take another.
 func (w *Session) Fill(ctx context.Context, rows *state.Rows) error {
-	if err := w.listMembers(ctx, rows); err != nil {
+	if err := rows.List(func(most map[region.Ref]int) (map[region.Ref][]string, error) { return w.listMembers(ctx, most) }); err != nil {
 		return err
 	}
 	batch := &pgx.Batch{}
@@ -29,21 +29,27 @@ func (w *Session) Fill(ctx context.Context, rows *state.Rows) error {
 	return unavailable("read the rows of a group", w.conn.SendBatch(ctx, batch).Close())
 }
 
-// listMembers adds the tags and fields that rows wants and cannot name.
-func (w *Session) listMembers(ctx context.Context, rows *state.Rows) error {
+// listMembers returns the first tags or fields of records, from the cache if that has them.
+func (w *Session) listMembers(ctx context.Context, wanted map[region.Ref]int) (map[region.Ref][]string, error) {
+	names, classes := map[region.Ref][]string{}, &w.store.classes
+	cached := map[region.Class]func(string) ([]string, bool){region.Tags: classes.tags.cache.Names, region.Prefs: classes.prefs.cache.Names}
 	keys, most := map[region.Class][]string{}, map[region.Class][]int64{}
-	for ref, n := range rows.Unlisted() {
-		keys[ref.Class], most[ref.Class] = append(keys[ref.Class], ref.Key), append(most[ref.Class], int64(n))
+	for ref, n := range wanted {
+		if all, known := cached[ref.Class](ref.Key); known {
+			names[ref] = all[:min(len(all), n)]
+		} else {
+			keys[ref.Class], most[ref.Class] = append(keys[ref.Class], ref.Key), append(most[ref.Class], int64(n))
+		}
 	}
 	for class := range keys {
 		found, _ := w.conn.Query(ctx, "select wanted, name from unnest($1::text[], $2::bigint[]) asked(wanted, most) cross join lateral ("+
-			w.store.classes.of(class).members+" limit most) member(name)", keys[class], most[class])
-		var m state.Member
-		if _, err := pgx.ForEachRow(found, []any{&m.Key, &m.Name}, func() error { rows.WantMember(class, m); return nil }); err != nil {
-			return unavailable("list the members of records", err)
+			classes.of(class).members+" limit most) member(name)", keys[class], most[class])
+		ref, name := region.Ref{Class: class}, ""
+		if _, err := pgx.ForEachRow(found, []any{&ref.Key, &name}, func() error { names[ref] = append(names[ref], name); return nil }); err != nil {
+			return nil, unavailable("list the members of records", err)
 		}
 	}
-	return nil
+	return names, nil
 }
 
 // queueRows writes the rows that have changed: one statement for each class.

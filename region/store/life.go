@@ -34,7 +34,7 @@ func measureLife(l state.Life) (rows, bytes int) {
 	if l.Empty() {
 		return 0, 0
 	}
-	bytes = 160 + 320*len(l.Begun) + 64*len(l.Cleared)
+	bytes = 256 + 320*(len(l.Begun)+len(l.Expired)) + 64*len(l.Cleared)
 	for field, r := range l.Shadows {
 		bytes += 96 + len(field) + len(r.Value)
 	}
@@ -107,6 +107,23 @@ func (s *Store) life(ctx context.Context, ref region.Ref) (life state.Life, err 
 		err = s.classes.lives[ref.Class].each(ctx, ref.Key, func(_ string, l state.Life) { life = l })
 	}
 	return life, err
+}
+
+// readMembers calls read with the life that says which rows of a set or of prefs are hidden. It reads the life before the rows, in
+// case the last hidden ones are dropped meanwhile. It calls read again if the record was deleted meanwhile.
+func (s *Store) readMembers(ctx context.Context, ref region.Ref, read func(*state.Life) error) error {
+	before, err := s.life(ctx, ref)
+	for err == nil {
+		if err = read(&before); err != nil {
+			break
+		}
+		var after state.Life
+		if after, err = s.life(ctx, ref); before.Cleared.Covers(after.Cleared) {
+			break
+		}
+		before = after
+	}
+	return err
 }
 
 // Expires reads when a record ends; "" if it does not. The other readers of single records do not look at that.

@@ -1,12 +1,18 @@
 package store
 
+import (
+	"fmt"
+
+	"github.com/pangea-db/pangea/region"
+)
+
 // lifeTable has the parts of each state.Life, and adds to counter what a crdt.Share has beside its amounts. Like textTable it is
 // no new version of the schema: that begins with the first deletion. The columns p and n of counter are what is left of a share.
 const lifeTable = `do $$ begin if to_regclass('life') is null then
 create table life (
 	class   text collate "C" not null,
 	key     text collate "C" not null,
-	part    text collate "C" not null,  -- 'expires', 'deleted:' or 'cleared:' and a log, or 'shadow:' and a field
+	part    text collate "C" not null,  -- 'expires', 'emptied', 'deleted:', 'expired:' or 'cleared:' and a log, or 'shadow:' and a field
 	value   text collate "C",
 	stamp   bigint not null,
 	origin  text   not null,
@@ -35,3 +41,10 @@ const (
 	uncleared = `not exists (select from life
 		where life.class = 'tags' and life.key = tags.key and life.part = 'cleared:' || tags.origin and life.seq >= tags.seq offset 0)`
 )
+
+// visible is uncleared for the rows of prefs or texts, in a table of that name. Their records are rarely so wide that they are hidden,
+// so it looks once whether any is, and only then at each row.
+func visible(class region.Class, table string) string {
+	return fmt.Sprintf(`(not exists (select from life where life.class = '%[1]s' and %[3]s) or not exists (select from life
+		where life.class = '%[1]s' and life.key = %[2]s.key and life.part = 'cleared:' || %[2]s.origin and life.seq >= %[2]s.seq offset 0))`, class, table, hiding)
+}

@@ -3,6 +3,7 @@ package store
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -53,14 +54,23 @@ func (l *layout) reportView() string {
 		l.report, l.class, ends)
 }
 
+// missingView creates a view. It replaces one that an older build has made without regard to hidden rows, unless somebody is using it:
+// until a later start succeeds, that view shows a wide record for some seconds after its deletion.
 func missingView(name, query string) string {
-	return fmt.Sprintf("if to_regclass('report.%s') is null then create view report.%[1]s as %s; end if;\n", name, query)
+	return fmt.Sprintf(`if to_regclass('%[1]s') is null then create view %[1]s as %[2]s;
+		elsif %[3]t and strpos(pg_get_viewdef(to_regclass('%[1]s')), 'cleared:') = 0 then
+			begin create or replace view %[1]s as %[2]s;
+			exception when lock_not_available then raise warning 'Pangea cannot update the view %[1]s, which is in use. It tries again at its next start';
+			end;
+		end if;
+`, name, query, strings.Contains(query, "cleared:"))
 }
 
 // createReports makes the views for reports. Their tables must exist.
 func (w *Session) createReports(ctx context.Context) error {
-	views := w.store.classes.sql("", func(l *layout) string { return missingView(l.class.String(), l.reportView()) })
-	_, err := w.conn.Exec(ctx, completeTable+";"+fmt.Sprintf(reportSchema, views+missingView("complete", completeView)), pgx.QueryExecModeSimpleProtocol)
+	views := w.store.classes.sql("", func(l *layout) string { return missingView("report."+l.class.String(), l.reportView()) })
+	texts := "do $texts$ begin " + missingView("text_value", textValues()) + "end $texts$"
+	_, err := w.conn.Exec(ctx, completeTable+";"+texts+";"+fmt.Sprintf(reportSchema, views+missingView("report.complete", completeView)), pgx.QueryExecModeSimpleProtocol)
 	return unavailable("create the schema report", err)
 }
 

@@ -31,7 +31,7 @@ func TestAcquire_ReadersFollowTheWriterToAnotherDatabase(t *testing.T) {
 	}
 	defer session.Close()
 	session.Share()
-	wantCounter(t, s, "0")
+	wantCounter(t, s, "")
 }
 
 // A process that finds an older copy may die before it ends the log. The next one must end it (I14, I18).

@@ -1,7 +1,6 @@
 package store
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -35,36 +34,17 @@ func newTags(s *Store) *table[state.Member, crdt.Dots] {
 	}
 }
 
-// Tags reads a set, sorted bytewise. Its life is read before the rows, in case the last deleted ones are dropped meanwhile, and
-// after them, in case the first ones are.
+// Tags reads a set, sorted bytewise.
 func (s *Store) Tags(ctx context.Context, key string) (tags []string, err error) {
-	ref := region.Ref{Class: region.Tags, Key: key}
-	before, err := s.life(ctx, ref)
-	if err != nil {
-		return nil, err
-	}
-	for {
+	err = s.readMembers(ctx, region.Ref{Class: region.Tags, Key: key}, func(life *state.Life) error {
 		tags = tags[:0]
-		err = s.classes.tags.each(ctx, key, func(tag string, adds crdt.Dots) {
-			if slices.ContainsFunc(adds, func(add crdt.Dot) bool { return !before.Hides(add) }) {
+		return s.classes.tags.each(ctx, key, func(tag string, adds crdt.Dots) {
+			if slices.ContainsFunc(adds, func(add crdt.Dot) bool { return !life.Hides(add) }) {
 				tags = append(tags, tag)
 			}
 		})
-		after, failed := s.life(ctx, ref)
-		if err = cmp.Or(err, failed); err != nil || before.Cleared.Covers(after.Cleared) {
-			return tags, err
-		}
-		before = after
-	}
-}
-
-// TagsOf lists the next tags of some sets, deleted ones too. keys are sorted, and none is before after.
-func (s *Store) TagsOf(ctx context.Context, keys []string, after state.Member, limit int) ([]state.Member, error) {
-	rows, _ := s.pool.Query(ctx, `select wanted, tag from unnest($1::text[]) wanted cross join lateral (
-		select tag from tags where key = wanted and tag > case when wanted = $2 then $3 else '' end order by tag limit $4) t limit $4`,
-		keys, after.Key, after.Name, limit)
-	tags, err := pgx.CollectRows(rows, pgx.RowToStructByPos[state.Member])
-	return tags, unavailable("list the tags of deleted sets", err)
+	})
+	return tags, err
 }
 
 var (

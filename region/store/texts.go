@@ -19,8 +19,8 @@ import (
 )
 
 // textTable has the runs of texts, as package text describes them. Like worldTable it is no new version of the schema:
-// that begins with the first text. To replace a view, or to look for an index, would wait for others who use them.
-const textTable = `do $$ begin if to_regclass('text_value') is null then
+// that begins with the first text. To look for an index would wait for others who use the table.
+const textTable = `do $$ begin if to_regclass('text_run') is null then
 create table text_run (
 	key     text collate "C" not null,
 	place   bigint not null,            -- orders the runs of a text
@@ -34,9 +34,17 @@ create table text_run (
 	primary key (key, origin, letter)
 ) with (fillfactor = 80);
 create index text_run_open on text_run (key) where ` + open + `;
-create view text_value as
-	select key, coalesce(string_agg(value, '' order by place) filter (where removed is null), '') as value from text_run group by key;
 end if; end $$`
+
+// visibleRuns is the table text_run without the hidden rows of deleted texts.
+func visibleRuns() string {
+	return "(select * from text_run where " + visible(region.Text, "text_run") + ") text_run"
+}
+
+// textValues selects key and value of all texts.
+func textValues() string {
+	return "select key, coalesce(string_agg(value, '' order by place) filter (where removed is null), '') as value from " + visibleRuns() + " group by key"
+}
 
 // open are the rows that text.Document.Collect may still change.
 const open = `letter > 0 and (seen is not null or removed is not null and value <> ' ')`
@@ -55,9 +63,9 @@ type texts struct {
 func newTexts(s *Store) *texts {
 	return &texts{layout{
 		class: region.Text, table: "text_run", create: textTable, schema: textSchema,
-		keys:   "select key from text_run where removed is null and value <> ''",
-		parts:  "select '', string_agg(value, '' order by place) from text_run where key = wanted and removed is null and value <> '' group by key",
-		report: "select key, string_agg(value, '' order by place) as value from text_run where removed is null and value <> '' group by key",
+		keys:   "select key from " + visibleRuns() + " where removed is null and value <> ''",
+		parts:  "select '', string_agg(value, '' order by place) from " + visibleRuns() + " where key = wanted and removed is null and value <> '' group by key",
+		report: "select key, string_agg(value, '' order by place) as value from " + visibleRuns() + " where removed is null and value <> '' group by key",
 	}, rowcache.NewTexts(&s.cache)}
 }
 
@@ -74,13 +82,13 @@ func (t *texts) fill(b *pgx.Batch, rows *state.Rows) {
 }
 
 func (t *texts) snapshot(s *Snapshot, keys span) iter.Seq2[state.Row, error] {
-	return snapshotRows(s, t.class, keys, "select "+textColumns+" from text_run"+within("text_run", "key")+" order by key", scanTexts,
+	return snapshotRows(s, t.class, keys, "select "+textColumns+" from "+visibleRuns()+within("text_run", "key")+" order by key", scanTexts,
 		func(runs []text.Run) state.Row { return state.Row{Runs: runs} })
 }
 
 // digest has each text once. Places and the borders of runs differ by region, letters do not.
 func (t *texts) digest(ctx context.Context, tx pgx.Tx, see func(key, row string)) error {
-	rows, _ := tx.Query(ctx, "select "+textColumns+" from text_run where removed is null order by key, place")
+	rows, _ := tx.Query(ctx, "select "+textColumns+" from "+visibleRuns()+" where removed is null order by key, place")
 	return scanTexts(rows, func(key, _ string, runs []text.Run) error {
 		var b strings.Builder
 		next := text.ID{}
@@ -98,7 +106,7 @@ func (t *texts) digest(ctx context.Context, tx pgx.Tx, see func(key, row string)
 
 // queueTexts reads documents. Those of texts without rows are new.
 func queueTexts(b *pgx.Batch, keys []string, texts map[string]*text.Document) {
-	b.Queue("select "+textColumns+" from text_run where key = any($1) order by key", keys).Query(func(rows pgx.Rows) error {
+	b.Queue("select "+textColumns+" from "+visibleRuns()+" where key = any($1) order by key", keys).Query(func(rows pgx.Rows) error {
 		err := scanTexts(rows, func(key, _ string, runs []text.Run) error {
 			texts[key] = text.New(runs)
 			return nil
@@ -119,7 +127,7 @@ func (s *Store) Text(ctx context.Context, key string) (value string, at crdt.Vec
 	}
 	err = s.readDurable(ctx, func() (session uuid.UUID, cycle int64, err error) {
 		var applied map[string]int64
-		err = s.pool.QueryRow(ctx, `select coalesce((select value from text_value where key = $1), ''),
+		err = s.pool.QueryRow(ctx, `select coalesce((select value from (`+textValues()+`) text where key = $1), ''),
 			(select jsonb_object_agg(origin, applied) from vector), writer, cycle from log_head`, key).Scan(&value, &applied, &session, &cycle)
 		at = crdt.Vector{}
 		for name, seq := range applied {

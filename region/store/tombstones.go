@@ -14,12 +14,14 @@ import (
 type Tombstone struct {
 	Field state.Member
 	crdt.Register
-	Last bool // the object has no later field, and none that is set: this says that it exists and is empty
+	// Last is set if the tombstone may be all that says that the object exists: it has no later field and none that is set, or it has hidden rows.
+	Last bool
 }
 
 // tombstonesAfter looks at no more rows than it returns, but for the fields of an object whose last one was removed.
 const tombstonesAfter = `
 	select key, field, stamp, origin, seq, ordinal,
+		exists (select from life where class = 'prefs' and life.key = p.key and ` + hiding + `) or
 		not exists (select from prefs q where q.key = p.key and q.field > p.field offset 0)
 		and not exists (select from prefs q where q.key = p.key and not q.removed offset 0)
 	from prefs p where removed and (key, field) > ($1, $2) order by key, field limit $3`

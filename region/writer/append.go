@@ -139,7 +139,7 @@ func (w *Writer) plan(ctx context.Context, g *group) (*store.Commit, error) {
 		FirstOrdinal: head.Ordinal + 1, CommittedAt: w.cfg.Now().Truncate(time.Microsecond),
 	}, head.Floor, w.cfg.Clock)
 	p.Now, p.Erasing, view = now, w.erasing, w.tracker.Look()
-	p.Tills = view.Tills()
+	p.Tills, p.Collected = view.Tills(), &w.collected
 	p.Tills.Own = w.session.Till().Name
 	for i := range g.members {
 		if w.planWrite(p, view, &g.members[i]); errors.Is(g.members[i].err, state.ErrTorn) {
@@ -156,9 +156,9 @@ func (w *Writer) plan(ctx context.Context, g *group) (*store.Commit, error) {
 	return c, nil
 }
 
-// fill reads the rows that a group touches. Records that have ended by now are deleted first, which may take more rows.
+// fill reads the rows that a group touches. A record with an expiry may take more: it is deleted first if it has expired.
 func (w *Writer) fill(ctx context.Context, g *group, now time.Time) (*state.Rows, error) {
-	rows, again := g.with.rows(), false
+	rows, again := w.rowsOf(g.with), false
 	for i := range g.members {
 		rows.Want(g.members[i].write)
 	}

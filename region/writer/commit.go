@@ -23,6 +23,7 @@ func (w *Writer) commit(ctx context.Context, c *store.Commit, merged ...*region.
 	w.hasRoom()
 	w.metrics.book(c.Account)
 	w.cfg.Committed(c.Rows)
+	w.collected.Add(c.Rows)
 	w.noteOffer(c.Entry)
 	w.noteLostTills(c.Rows)
 	w.readApplied()

@@ -27,6 +27,8 @@ type Config struct {
 	// local write may wait in a catch-up: 2,000 events take some 30 ms. Larger runs write a hot
 	// key less often. Defaults to 2000.
 	MaxRun int
+	// MaxDropped bounds the rows of deleted prefs and texts that one transaction drops. Defaults to state.MaxDropped.
+	MaxDropped int
 	// MaxQueue bounds the requests that wait for a group; more are refused with
 	// region.ErrUnavailable. Defaults to 4096.
 	MaxQueue int

@@ -65,19 +65,24 @@ func (w *Writer) mergeRun(ctx context.Context, a arrivals) error {
 	return nil
 }
 
-// rows are those that a.run touches, not filled.
-func (a arrivals) rows() *state.Rows {
-	rows := state.NewRows()
-	for _, e := range a.run {
-		for i := range e.Events {
-			rows.WantEvent(&e.Events[i])
+// rowsOf returns the rows that a.run touches, not filled.
+func (w *Writer) rowsOf(a arrivals) *state.Rows {
+	rows, view := state.NewRows(), w.tracker.Look()
+	rows.Basis = state.Basis{Applied: w.applied, Format: w.session.Head().Format, Generations: view.AllRead(region.GenerationFormat), MaxDropped: w.cfg.MaxDropped}
+	for log := range w.applied {
+		if log.Unmet() {
+			rows.Basis.Stable = view.Stable()
+			break
 		}
+	}
+	for _, e := range a.run {
+		rows.WantEntry(e)
 	}
 	return rows
 }
 
 func (w *Writer) fillAndApply(ctx context.Context, a arrivals) (*state.Cycle, *store.Commit, error) {
-	rows := a.rows()
+	rows := w.rowsOf(a)
 	if err := w.session.Fill(ctx, rows); err != nil {
 		return nil, nil, err
 	}

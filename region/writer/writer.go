@@ -11,6 +11,7 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
+	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/store"
 	"github.com/pangea-db/pangea/region/trace"
 )
@@ -57,6 +58,7 @@ type Writer struct {
 	wanted     []string          // prefixes that are yet to be pinned
 	unsettled  *group            // whose commit has an unknown outcome
 	disk       disk
+	collected  state.CollectedTexts
 	erasing    region.Subjects // of the erasures that are deleting
 	localAt    time.Time       // earliest start of the next group
 	mergeAt    time.Time       // earliest start of the next merge
@@ -170,6 +172,9 @@ func (w *Writer) load(ctx context.Context) error {
 	w.metrics.stopped.Reset()
 	w.cfg.Committed(nil)
 	w.readApplied()
+	if w.session.Head().Format >= region.DeletionFormat {
+		w.collected = state.CollectedTexts{Unknown: w.applied}
+	}
 	if w.causes == nil {
 		w.relearn(ctx)
 	}

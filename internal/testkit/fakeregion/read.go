@@ -8,7 +8,6 @@ import (
 	"strconv"
 
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/crdt/text"
 	"github.com/pangea-db/pangea/internal/testkit/memrows"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/snapshot"
@@ -25,7 +24,7 @@ func (r *Region) read(_ context.Context, class region.Class, key string) ([]stat
 func (r *Region) Text(_ context.Context, key string) (value string, at crdt.Vector, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return text.New(r.rows[memrows.ID{Class: region.Text, Key: key}].Runs).String(), r.vector.Clone(), r.trouble.ReadError
+	return r.rows.Text(key), r.vector.Clone(), r.trouble.ReadError
 }
 
 // List implements api.Reader.

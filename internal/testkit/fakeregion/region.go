@@ -80,7 +80,7 @@ func (r *Region) Do(_ context.Context, w region.Write) (region.Result, error) {
 		return region.Result{}, r.trouble.WriteError
 	}
 	rows := state.NewRows()
-	rows.Once = r.once
+	rows.Once, rows.Basis = r.once, state.Basis{Applied: r.vector, Generations: true}
 	rows.Want(&w)
 	if r.rows.Fill(rows); rows.WantEnded(&w, time.Now()) {
 		r.rows.Fill(rows)

@@ -130,6 +130,9 @@ func (counters) changes(rows *state.Rows, put putter) {
 // Counter reads a counter.
 func (read Reader) Counter(ctx context.Context, key string) (string, error) {
 	row, _, err := read.one(ctx, region.Counter, key)
+	if !row.Counter.Exists() {
+		return "", err
+	}
 	return row.Counter.Value().String(), err
 }
 

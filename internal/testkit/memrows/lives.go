@@ -2,10 +2,12 @@ package memrows
 
 import (
 	"context"
-	"maps"
+	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/crdt/text"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
 )
@@ -34,26 +36,56 @@ func (r Rows) Parts() (parts []state.Row) {
 // IsEnd reports whether a row says when a record ends. The other parts of a life are tombstones.
 func IsEnd(row state.Row) bool { return row.Part == state.ExpiresPart && !row.Register.Null }
 
-// visible returns a row without the adds that are deleted, and whether a snapshot has it.
+// visible returns a row without what is hidden, and whether a snapshot has it.
 func (r Rows) visible(row state.Row) (state.Row, bool) {
-	if row.Class != region.Tags || row.Part != "" {
+	if row.Part != "" || !row.Class.Deletable() {
 		return row, !strings.HasPrefix(row.Part, state.ClearedPart)
 	}
 	life := r.Life(region.Ref{Class: row.Class, Key: row.Key})
-	row.Dots = slices.DeleteFunc(slices.Clone(row.Dots), life.Hides)
-	return row, len(row.Dots) > 0
+	switch row.Class {
+	case region.Tags:
+		row.Dots = slices.DeleteFunc(slices.Clone(row.Dots), life.Hides)
+		return row, len(row.Dots) > 0
+	case region.Text:
+		row.Runs = slices.DeleteFunc(slices.Clone(row.Runs), func(run text.Run) bool { return hidesRun(&life, run) })
+		return row, len(row.Runs) > 0
+	}
+	return row, !life.HidesField(row.Register)
+}
+
+func hidesRun(life *state.Life, run text.Run) bool {
+	return run.N > 0 && life.Hides(crdt.Dot{Origin: run.Origin, Seq: run.Seq})
+}
+
+// Members returns the names of the rows of a record, hidden ones too, in the order of the database's index.
+func (r Rows) Members(ref region.Ref) (names []string) {
+	for _, row := range r.Class(ref.Class) {
+		if row.Key != ref.Key || row.Part != "" {
+			continue
+		}
+		if ref.Class != region.Text {
+			names = append(names, row.Name)
+		}
+		for _, run := range row.Runs {
+			if run.N > 0 {
+				names = append(names, fmt.Sprintf("%s %019d", run.Origin, run.N))
+			}
+		}
+	}
+	slices.Sort(names)
+	return names
 }
 
 // fillLives sets the lives that a cycle wants, and adds the members that it cannot name.
 func (r Rows) fillLives(rows *state.Rows) {
-	for ref, most := range rows.Unlisted() {
-		members := slices.DeleteFunc(slices.SortedFunc(maps.Values(r), compare), func(row state.Row) bool {
-			return row.Part != "" || row.Class != ref.Class || row.Key != ref.Key
-		})
-		for _, row := range members[:min(len(members), most)] {
-			rows.WantMember(ref.Class, state.Member{Key: row.Key, Name: row.Name})
+	_ = rows.List(func(most map[region.Ref]int) (map[region.Ref][]string, error) {
+		names := map[region.Ref][]string{}
+		for ref, n := range most {
+			all := r.Members(ref)
+			names[ref] = all[:min(len(all), n)]
 		}
-	}
+		return names, nil
+	})
 	for class, cells := range rows.Lives {
 		for key, cell := range cells {
 			cell.Was = r.Life(region.Ref{Class: class, Key: key})

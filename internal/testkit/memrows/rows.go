@@ -54,7 +54,13 @@ type (
 func (r Rows) Fill(rows *state.Rows) {
 	r.fillLives(rows)
 	for _, c := range append(region.Classes(), region.Erasures) {
-		classOf(c).fill(rows, func(key, name string) state.Row { return r[ID{Class: c, Key: key, Name: name}] })
+		classOf(c).fill(rows, func(key, name string) state.Row {
+			row := r[ID{Class: c, Key: key, Name: name}]
+			if c == region.Text { // hidden tags and fields are dropped by the cycle
+				row, _ = r.visible(row)
+			}
+			return row
+		})
 	}
 }
 

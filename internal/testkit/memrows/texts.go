@@ -28,6 +28,12 @@ func (texts) fill(rows *state.Rows, get getter) {
 }
 
 func (texts) changes(rows *state.Rows, put putter) {
+	for _, hidden := range rows.HiddenRuns {
+		put(hidden.Key, "", func(r *state.Row) bool {
+			r.Runs = slices.DeleteFunc(slices.Clone(r.Runs), func(run text.Run) bool { return run.ID == hidden.ID && run.Seq <= hidden.UpTo })
+			return len(r.Runs) > 0
+		})
+	}
 	for key, doc := range rows.Text {
 		gone, now := doc.Changes()
 		if len(gone)+len(now) == 0 {
@@ -42,6 +48,12 @@ func (texts) changes(rows *state.Rows, put putter) {
 			return len(r.Runs) > 0
 		})
 	}
+}
+
+// Text reads a text, without the hidden rows of a deleted one.
+func (r Rows) Text(key string) string {
+	row, _ := r.visible(r[ID{Class: region.Text, Key: key}])
+	return text.New(row.Runs).String()
 }
 
 // letters are those of a text, each with its name. Places and the borders of runs differ by region.

@@ -58,18 +58,19 @@ func (d *disk) parts(ctx context.Context, ends bool) (parts []store.Part, err er
 	return parts, nil
 }
 
-// TagsOf implements gc.Store.
-func (d *disk) TagsOf(ctx context.Context, keys []string, after state.Member, limit int) (tags []state.Member, err error) {
+// MembersOf implements gc.Store.
+func (d *disk) MembersOf(ctx context.Context, class region.Class, keys []string, after state.Member, limit int) (members []state.Member, err error) {
 	t, err := d.durable(ctx)
 	if err != nil {
 		return nil, err
 	}
-	order := func(a, b state.Member) int { return cmp.Or(cmp.Compare(a.Key, b.Key), cmp.Compare(a.Name, b.Name)) }
-	for id, row := range t.rows {
-		if tag := (state.Member{Key: id.Key, Name: id.Name}); slices.Contains(keys, id.Key) && order(tag, after) > 0 {
-			tags = append(tags, slices.Repeat([]state.Member{tag}, len(row.Dots))...)
+	for _, key := range keys {
+		for _, name := range t.rows.Members(region.Ref{Class: class, Key: key}) {
+			if key != after.Key || name > after.Name {
+				rows := max(1, len(t.rows[memrows.ID{Class: class, Key: key, Name: name}].Dots))
+				members = append(members, slices.Repeat([]state.Member{{Key: key, Name: name}}, rows)...)
+			}
 		}
 	}
-	slices.SortFunc(tags, order)
-	return tags[:min(len(tags), limit)], nil
+	return members[:min(len(members), limit)], nil
 }

@@ -46,11 +46,9 @@ func (w *pair) merge(p, other *party) {
 		}
 		c.Inbox, c.Positions[log] = append(c.Inbox, fresh...), at
 	}
-	c.Rows = state.NewRows()
+	c.Rows = p.newRows()
 	for _, e := range run {
-		for i := range e.Events {
-			c.Rows.WantEvent(&e.Events[i])
-		}
+		c.Rows.WantEntry(e)
 	}
 	must(w.t, p.session.Fill(ctx, c.Rows))
 	cycle := state.NewCycle(p.name, c.Rows)
@@ -153,13 +151,17 @@ func (w *pair) forgetLives(p, other *party) {
 		return cmp.Or(cmp.Compare(a.Class, b.Class), cmp.Compare(a.Key, b.Key), cmp.Compare(a.Name, b.Name))
 	})
 	ends, errEnds := p.store.Ends(ctx, store.Part{}, region.ExpiryAt(w.now), 1+w.chance.IntN(5))
-	tags, errTags := p.store.TagsOf(ctx, sets[1:], state.Member{Key: "a", Name: w.name()}, 1+w.chance.IntN(5))
+	class, after := []region.Class{region.Tags, region.Prefs, region.Text}[w.chance.IntN(3)], state.Member{Key: "a", Name: w.name()}
+	if class == region.Text {
+		after.Name = fmt.Sprintf("%s %019d", other.name, w.chance.IntN(5))
+	}
+	tags, errTags := p.store.MembersOf(ctx, class, sets[1:], after, 1+w.chance.IntN(5))
 	w.tell("%+v, ends %+v, tags %q, %v", page, ends, tags, failure(cmp.Or(err, errEnds, errTags)))
 	for _, part := range page {
 		rows.WantForget(part.Ref)
 	}
 	for _, tag := range tags {
-		rows.WantMember(region.Tags, tag)
+		rows.WantMember(class, tag)
 	}
 	must(w.t, p.session.Fill(ctx, rows))
 	cycle := state.NewCycle(p.name, rows)
@@ -170,7 +172,7 @@ func (w *pair) forgetLives(p, other *party) {
 		}
 	}
 	for _, tag := range tags {
-		cycle.Purge(tag)
+		cycle.Purge(class, tag)
 	}
 	w.commit(p, c)
 }

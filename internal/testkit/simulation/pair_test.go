@@ -159,9 +159,17 @@ func (w *pair) settle(p *party, c *store.Commit, head store.Head) {
 
 func (w *pair) write(p, _ *party) { w.commit(p, w.plan(p)) }
 
+// newRows has so low a limit that records of two rows are hidden when they are deleted.
+func (p *party) newRows() *state.Rows {
+	rows := state.NewRows()
+	rows.Basis = state.Basis{Applied: p.applied(), Format: p.session.Head().Format, MaxDropped: 1}
+	return rows
+}
+
 // plan makes writes of all classes, as the writer does.
 func (w *pair) plan(p *party, group ...region.Write) *store.Commit {
-	rows := state.NewRows()
+	rows := p.newRows()
+	rows.Basis.Generations = w.chance.IntN(4) > 0
 	for range 1 + w.chance.IntN(5) {
 		group = append(group, w.draw())
 	}

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/crdt/text"
 	"github.com/pangea-db/pangea/internal/testkit/memrows"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
@@ -36,7 +35,7 @@ func (d *disk) Text(ctx context.Context, key string) (string, crdt.Vector, error
 	if at == nil {
 		at = t.applied()
 	}
-	return text.New(t.rows[memrows.ID{Class: region.Text, Key: key}].Runs).String(), at.Clone(), nil
+	return t.rows.Text(key), at.Clone(), nil
 }
 
 // List implements api.Reader.

@@ -1,0 +1,157 @@
+package state
+
+import (
+	"cmp"
+	"iter"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/crdt/text"
+	"github.com/pangea-db/pangea/region"
+)
+
+// The rows of a set or of prefs are its members. A cycle names most of those that it needs. This file lists the others, and hides
+// those of a deleted record that are too many for one transaction.
+
+const (
+	// fewMembers is how many rows of each deleted record a cycle may drop, however many records it deletes.
+	fewMembers = 8
+	// maxHidden is how many hidden members the writer reads to find one that is not hidden.
+	maxHidden = 1000
+)
+
+// wantMembers adds up to n members of a record, beside those that the cycle changes.
+func (r *Rows) wantMembers(ref region.Ref, n int) {
+	if r.whole[ref] {
+		return
+	}
+	if r.unlisted == nil {
+		r.unlisted = map[region.Ref]int{}
+	}
+	r.unlisted[ref] = max(r.unlisted[ref], n)
+}
+
+// mark adds a record to a set, which may be nil.
+func mark(set *map[region.Ref]bool, ref region.Ref) {
+	if *set == nil {
+		*set = map[region.Ref]bool{}
+	}
+	(*set)[ref] = true
+}
+
+// maxDropped is the limit of this cycle.
+func (r *Rows) maxDropped() int { return cmp.Or(r.Basis.MaxDropped, MaxDropped) }
+
+// List adds the members that are wanted and have no name yet. The store calls it before it fills the rows. list must return the
+// first members of each record in order, hidden ones too: as many as it is asked for, or all.
+func (r *Rows) List(list func(most map[region.Ref]int) (map[region.Ref][]string, error)) error {
+	if len(r.unlisted)+len(r.dropping) == 0 {
+		return nil
+	}
+	needed, most, changed := r.unlisted, map[region.Ref]int{}, r.members()
+	for ref := range needed {
+		needed[ref] += len(changed[ref])
+		most[ref] = needed[ref]
+	}
+	for ref := range r.dropping {
+		most[ref] = max(most[ref], 1+max(r.maxDropped()/len(r.dropping), min(fewMembers, r.maxDropped())))
+	}
+	r.unlisted, r.dropping = nil, nil
+	found, err := list(most)
+	for ref := range most {
+		names := found[ref]
+		if len(names) < most[ref] {
+			mark(&r.whole, ref)
+		} else {
+			names = names[:needed[ref]]
+		}
+		for _, name := range names {
+			r.WantMember(ref.Class, Member{ref.Key, name})
+		}
+	}
+	return err
+}
+
+// members returns the names in Tags and Prefs, sorted.
+func (r *Rows) members() map[region.Ref][]string {
+	names := map[region.Ref][]string{}
+	for class, members := range map[region.Class]iter.Seq[Member]{region.Tags: maps.Keys(r.Tags), region.Prefs: maps.Keys(r.Prefs)} {
+		for m := range members {
+			ref := region.Ref{Class: class, Key: m.Key}
+			names[ref] = append(names[ref], m.Name)
+		}
+	}
+	for _, some := range names {
+		slices.Sort(some)
+	}
+	return names
+}
+
+// membersOf returns the tags or fields of a record that the cycle has.
+func (c *Cycle) membersOf(class region.Class, key string) []string {
+	if c.members == nil {
+		c.members = c.Rows.members()
+	}
+	return c.members[region.Ref{Class: class, Key: key}]
+}
+
+// missingMembers is records.missing for a set or prefs. row reports whether a member is stored, and whether it is left of the record.
+func (c *Cycle) missingMembers(ref region.Ref, row func(Member) (stored, left bool)) error {
+	rows := 0
+	for _, name := range c.membersOf(ref.Class, ref.Key) {
+		c.Purge(ref.Class, Member{ref.Key, name})
+		stored, left := row(Member{ref.Key, name})
+		if left {
+			return nil
+		}
+		if stored {
+			rows++
+		}
+	}
+	if rows >= maxHidden && !c.Rows.whole[ref] && len(c.Rows.life(ref).Cleared) > 0 {
+		return &region.NotYet{Why: "the rows of the deleted record are still being dropped, and may hide newer ones"}
+	}
+	return region.ErrGone
+}
+
+// HiddenRun names a row of a text, which is to be dropped if it was inserted by an entry up to UpTo.
+type HiddenRun struct {
+	Key string
+	text.ID
+	UpTo uint64
+}
+
+// Purge drops what is hidden of a tag, a field or a run of a text. The name of a run is its log, a space, and its first number.
+func (c *Cycle) Purge(class region.Class, m Member) {
+	life := c.Rows.life(region.Ref{Class: class, Key: m.Key})
+	switch {
+	case len(life.Cleared) == 0:
+	case class == region.Tags:
+		c.dropAdds(c.Rows.Tags[m], life.Hides)
+	case class == region.Text:
+		log, number, _ := strings.Cut(m.Name, " ")
+		run := HiddenRun{Key: m.Key}
+		run.Origin, _ = crdt.ParseOrigin(log) // the start of a text has none, and is never hidden
+		run.N, _ = strconv.ParseUint(number, 10, 64)
+		run.UpTo = life.Cleared[run.Origin]
+		if run.UpTo > 0 {
+			c.Rows.HiddenRuns = append(c.Rows.HiddenRuns, run)
+		}
+	case life.HidesField(c.Rows.Prefs[m].Now):
+		cell := c.Rows.Prefs[m]
+		c.drop(region.Prefs, m, cell.Now, life.Begun, life.Late)
+		cell.Now = crdt.Register{}
+	}
+}
+
+// Purged records that a record has no rows of the writes that cleared covers.
+func (c *Cycle) Purged(ref region.Ref, cleared crdt.Vector) {
+	life := c.Rows.life(ref)
+	maps.DeleteFunc(life.Cleared, func(log crdt.Origin, seq uint64) bool { return cleared[log] >= seq })
+	if len(life.Cleared) == 0 {
+		life.Late = 0
+	}
+}

@@ -1,0 +1,150 @@
+package state_test
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
+)
+
+// This file is the reference model of deletion and expiry. It has no rows, merges, tombstones or garbage collection. A record is the
+// list of all writes to it, each with its time and the writes that its region had applied, and every read evaluates that list anew.
+
+// modelWrite is one write of a client, or of the garbage collector.
+type modelWrite struct {
+	region.Write
+	at   region.Position
+	time crdt.Stamp
+	saw  map[*modelWrite]bool
+
+	// If rank is not 0, the write begins a generation at the time start. Of concurrent generations the highest rank wins, and those
+	// of equal rank are one.
+	rank, start crdt.Stamp
+	// If expiry is not empty, the write sets it, and counts as written at expiryTime.
+	expiry     region.Expiry
+	expiryTime crdt.Stamp
+}
+
+// modelRecord is what some writes amount to.
+type modelRecord struct {
+	parts  map[string]string // fields, tags or characters; a profile or a counter has one part without a name
+	start  crdt.Stamp        // of its generation
+	setter modelWrite        // of its expiry
+}
+
+func (r modelRecord) expiry() region.Expiry {
+	if r.setter.expiry == region.Never {
+		return ""
+	}
+	return r.setter.expiry
+}
+
+// shown is what a client reads. An absent record shows no expiry.
+func (r modelRecord) shown(now time.Time) string {
+	if len(r.parts) == 0 || r.expiry().Passed(now) {
+		return "absent"
+	}
+	return fmt.Sprint(r.parts, " ", r.expiry())
+}
+
+// newModelWrite works out what a write means, from the writes that its region had applied. It returns nil if the write is refused.
+func newModelWrite(w region.Write, at region.Position, now time.Time, applied []*modelWrite) *modelWrite {
+	m := &modelWrite{Write: w, at: at, time: crdt.StampAt(now), saw: map[*modelWrite]bool{}}
+	for _, earlier := range applied {
+		m.saw[earlier], m.time = true, max(m.time, earlier.time+100) // the writes of an entry have one time, and an order
+	}
+	before := evaluate(applied)
+	expired := before.expiry().Passed(now)
+	switch {
+	case w.MustExist && before.shown(now) == "absent":
+		return nil
+	case w.Op == region.DeleteRecord:
+		if w.Of != region.Counter && w.Of != region.Tags {
+			m.rank, m.start = m.time, m.time
+		}
+		return m
+	case w.Op == region.ReclaimExpiry && before.expiry().Passed(now.Add(5*time.Second)):
+		return nil
+	case w.Op == region.ReclaimExpiry:
+		m.expiry, m.expiryTime = region.Never, before.setter.expiryTime+1
+		return m
+	case expired:
+		end, _ := before.expiry().Time()
+		m.rank, m.start = before.start+1, max(crdt.StampAt(end), before.setter.expiryTime+1, before.start+1)
+	}
+	exists := len(evaluate(append(slices.Clone(applied), m)).parts) > 0
+	switch {
+	case w.Expires == region.Never || w.Expires != "" && exists:
+		m.expiry, m.expiryTime = w.Expires, m.time
+	case exists && !expired && len(before.parts) == 0 && before.expiry() != "": // a new record inherits no expiry
+		m.expiry, m.expiryTime = region.Never, before.setter.expiryTime+1
+	}
+	return m
+}
+
+// evaluate returns the record that consists of some writes, which are in the order of their times.
+func evaluate(writes []*modelWrite) modelRecord {
+	r, rank := modelRecord{parts: map[string]string{}}, crdt.Stamp(0)
+	for _, w := range writes {
+		rank = max(rank, w.rank)
+	}
+	beginners := slices.DeleteFunc(slices.Clone(writes), func(w *modelWrite) bool { return w.rank != rank || rank == 0 })
+	sum := int64(0)
+	for _, w := range writes {
+		if rank > 0 && !slices.ContainsFunc(beginners, func(b *modelWrite) bool { return b == w || w.saw[b] }) {
+			continue // it belongs to another generation
+		}
+		if w.rank == rank {
+			r.start = max(r.start, w.start)
+		}
+		if w.expiry != "" && w.expiryTime > r.setter.expiryTime {
+			r.setter = *w
+		}
+		if slices.ContainsFunc(writes, func(later *modelWrite) bool { return later.saw[w] && later.removes(w) }) {
+			continue
+		}
+		switch w.Op {
+		case region.PutProfile:
+			r.parts[""] = w.Value
+		case region.IncrCounter:
+			sum += w.By
+			r.parts[""] = fmt.Sprint(sum)
+		case region.AddTag:
+			r.parts[w.Member] = ""
+		case region.PatchPrefs:
+			for _, f := range w.Fields {
+				r.parts[f.Name] = f.Value
+			}
+		case region.SpliceText:
+			for _, character := range w.Value {
+				r.parts[string(character)] = ""
+			}
+		}
+	}
+	return r
+}
+
+// removes reports whether m removes a write that it has seen. An edit of a text removes all characters, or none.
+func (m *modelWrite) removes(w *modelWrite) bool {
+	return m.Op == region.DeleteRecord || m.Op == region.RemoveTag && m.Member == w.Member || m.Op == region.SpliceText && m.Remove > 0
+}
+
+// shownOf is modelRecord.shown for the rows of a region.
+func shownOf(item region.Item, now time.Time) string {
+	if !item.Exists || item.Expires.Passed(now) {
+		return "absent"
+	}
+	parts := map[string]string{}
+	for _, part := range item.Parts {
+		parts[part.Name] = part.Value
+	}
+	if item.Class == region.Text {
+		clear(parts)
+		for _, character := range item.Value() {
+			parts[string(character)] = ""
+		}
+	}
+	return fmt.Sprint(parts, " ", item.Expires)
+}

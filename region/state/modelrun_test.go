@@ -1,0 +1,155 @@
+package state_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
+)
+
+// Three regions show what the reference model shows, after each step of seeded histories. PANGEA_HISTORIES sets their number.
+func TestExpiry_AgreesWithTheModel(t *testing.T) {
+	n := histories(1000)
+	for seed := range n {
+		h := newModelRun(t, seed, region.NewestFormat)
+		if difference := h.play(); difference != "" {
+			h.fail("%s", difference)
+		}
+	}
+	t.Logf("the model agrees on %d histories", n)
+}
+
+// The rules of format 6, which regions follow until all are upgraded, break the model in every class.
+func TestExpiry_TheModelFindsTheRulesOfFormat6(t *testing.T) {
+	found := map[region.Class]bool{}
+	for seed := uint64(0); len(found) < 5; seed++ {
+		if seed == 1500 {
+			t.Fatalf("the model differs only for %v", found)
+		}
+		if h := newModelRun(t, seed, region.StockFormat); !found[h.class] && h.play() != "" {
+			found[h.class] = true
+		}
+	}
+}
+
+// modelRun plays the same writes on regions and on the model. Its clocks are exact, and no region is restored.
+type modelRun struct {
+	*livesWorld
+	writes     []*modelWrite
+	away       *keeper // it exchanges nothing with the others
+	difference string
+}
+
+func newModelRun(t *testing.T, seed uint64, format byte) *modelRun {
+	h := &modelRun{livesWorld: newLivesWorld(t, seed)}
+	for _, k := range h.keepers {
+		k.skew, k.format = 0, format
+	}
+	h.reclaim = func(k *keeper, writes ...region.Write) {
+		if record := evaluate(h.appliedIn(k.applied)); len(record.parts) > 0 {
+			h.difference = fmt.Sprintf("%s removes the expiry of a record that has %v", k.origin, record.parts)
+		}
+		h.commit(k, writes...)
+	}
+	return h
+}
+
+func (h *modelRun) appliedIn(v crdt.Vector) []*modelWrite {
+	return slices.DeleteFunc(slices.Clone(h.writes), func(w *modelWrite) bool { return v[w.at.Origin] < w.at.Seq })
+}
+
+// play returns the first difference between a region and the model, or "".
+func (h *modelRun) play() string {
+	steps := []func(*keeper){h.write, h.write, h.write, h.write, h.receive, h.receive, h.receive, h.catchUp, h.forget, h.forget, h.join, h.partition}
+	for i := range 60 {
+		h.now = h.now.Add(time.Duration(1+h.IntN(2)*h.IntN(600)) * time.Millisecond)
+		k, step := h.keepers[h.IntN(3)], h.IntN(len(steps))
+		if i >= 57 {
+			k, step, h.away = h.keepers[i-57], 7, nil
+		}
+		if k == h.away {
+			step = min(step, 3)
+		}
+		steps[step](k)
+		if h.compare(k); h.difference != "" {
+			return h.difference
+		}
+	}
+	return ""
+}
+
+func (h *modelRun) partition(k *keeper) { h.away = []*keeper{k, nil, nil}[h.IntN(3)] }
+
+func (h *modelRun) compare(k *keeper) {
+	h.check(k)
+	item := k.rows.Read([]region.Ref{{Class: h.class, Key: "k"}}, 1<<20, nil).Items[0]
+	if got, want := shownOf(item, h.now), evaluate(h.appliedIn(k.applied)).shown(h.now); got != want {
+		h.difference = fmt.Sprintf("%s shows %s, and the model %s", k.origin, got, want)
+	}
+}
+
+// write commits one write, or a group of two.
+func (h *modelRun) write(k *keeper) {
+	if first := h.drawWrite(k, 0); h.IntN(5) > 0 {
+		h.commit(k, first)
+	} else {
+		h.commit(k, first, h.drawWrite(k, 1))
+	}
+}
+
+// commit makes writes in a region and in the model. Those that make no entry must change nothing in the model either.
+func (h *modelRun) commit(k *keeper, writes ...region.Write) {
+	at, applied := region.Position{Origin: k.origin, Seq: k.applied[k.origin] + 1}, h.appliedIn(k.applied)
+	before := len(applied)
+	for _, w := range writes {
+		if m := newModelWrite(w, at, h.now, applied); m != nil {
+			applied = append(applied, m)
+		}
+	}
+	h.do(k, writes...)
+	if k.applied[k.origin] == at.Seq {
+		h.writes = append(h.writes, applied[before:]...)
+	} else if want := evaluate(applied).shown(h.now); want != evaluate(applied[:before]).shown(h.now) {
+		h.difference = fmt.Sprintf("%s has written nothing for %+v, and the model shows %s", k.origin, writes, want)
+	}
+}
+
+func (h *modelRun) drawWrite(k *keeper, nth int) region.Write {
+	record := evaluate(h.appliedIn(k.applied))
+	w := region.Write{Key: "k", Value: fmt.Sprint(len(h.story), nth), Member: fmt.Sprint(h.IntN(2)), By: 1 + h.Int64N(1000), At: region.End, MustExist: h.IntN(8) == 0}
+	removes := h.IntN(4) == 0
+	switch h.class {
+	case region.Profile:
+		w.Op = region.PutProfile
+	case region.Counter:
+		w.Op = region.IncrCounter
+	case region.Tags:
+		w.Op = map[bool]region.Op{false: region.AddTag, true: region.RemoveTag}[removes]
+	case region.Prefs:
+		w.Op = region.PatchPrefs
+		if !removes {
+			w.Fields = []region.Field{{Name: fmt.Sprint(h.IntN(4)), Value: w.Value}}
+		}
+	case region.Text:
+		w.Op, w.Value = region.SpliceText, string(rune(0x4e00+2*len(h.story)+nth))
+		if removes && nth == 0 && record.shown(h.now) != "absent" {
+			w.At, w.Remove, w.Value = 0, len(record.parts), ""
+		}
+	}
+	switch n := h.IntN(14); {
+	case n < 2:
+		w = region.Write{Op: region.DeleteRecord, Of: h.class, Key: "k"}
+	case n < 5: // a fixed window
+		w.Expires = region.ExpiryAt(h.now.Truncate(time.Second).Add(time.Second))
+	case n < 8: // a sliding one, which may have passed
+		w.Expires = region.ExpiryAt(h.now.Add(time.Duration(h.IntN(3000)-200) * time.Millisecond))
+	case n == 8:
+		w.Expires = []region.Expiry{region.Never, region.ExpiryAt(h.now.Add(time.Hour))}[h.IntN(2)]
+	case n == 9 && nth == 0 && record.expiry().Passed(h.now):
+		w = region.Write{Op: region.ExpireRecord, Of: h.class, Key: "k", Value: string(record.expiry()), Seen: k.applied.Clone()}
+	}
+	return w
+}
