@@ -308,6 +308,13 @@ tasks:
       - '"{{.BIN}}/pangea" postgres'
       - go test -tags erase -count 1 -timeout 10m -run WaitsUntilDone ./local {{.CLI_ARGS}}
 
+  test:expiry:
+    desc: Run a rate limiter in three regions for five minutes, and let 500,000 rows expire beside 500 writes/s; 15 minutes, on an idle machine
+    deps: [build]
+    cmds:
+      - '"{{.BIN}}/pangea" postgres'
+      - go test -tags expiry -count 1 -timeout 40m -v ./local/expiry {{.CLI_ARGS}}
+
   test:overload:
     desc: Give a region and a router ten times the usual connections, sizes and rate, with and without TLS; 3 minutes, on an idle machine with Linux
     deps: [build]

@@ -16,8 +16,8 @@ import (
 
 // release is a build that regions are upgraded from.
 type release struct {
-	commit string
-	texts  bool // it has them
+	commit           string
+	texts, deletions bool // it has them
 }
 
 // build takes the release out of the repository's history, and builds its programs.

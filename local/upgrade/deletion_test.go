@@ -95,7 +95,7 @@ func (w *world) deletes(t *testing.T) {
 			t.Fatalf("delete %s: %v", class, err)
 		}
 	}
-	if err := s.PutProfile(w.ctx, "stays", "for a second", client.IfExists(), client.Until(time.Now().Add(time.Second))); err != nil {
+	if err := s.PutProfile(w.ctx, "stays", "for a second", client.Until(time.Now().Add(time.Second))); err != nil {
 		t.Fatal(err)
 	}
 	for _, r := range regions {

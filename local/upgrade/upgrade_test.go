@@ -36,9 +36,9 @@ const stay = 20 * time.Second
 
 // A world of a release is upgraded region after region, under load; before the last one, another goes
 // back, and forth again. Nothing that clients were told is contradicted, and then the regions agree.
-// Deletions, expiries and atomic batches with handles wait for the last region. Then the world changes to TLS.
+// Features that the release lacks wait for the last region. Then the world changes to TLS.
 func TestUpgrade_FromARelease(t *testing.T) {
-	for _, from := range []release{{commit: "be7cf63"}, {commit: "210faf3", texts: true}} {
+	for _, from := range []release{{commit: "be7cf63"}, {commit: "210faf3", texts: true}, {commit: "528b526a", texts: true, deletions: true}} {
 		t.Run(from.commit, func(t *testing.T) { upgrade(t, from) })
 	}
 }
@@ -64,7 +64,9 @@ func upgrade(t *testing.T, from release) {
 	to("eu", w.new, "this build")
 	to("us", w.old, from.commit)
 	to("us", w.new, "this build")
-	w.waitForOlder(t)
+	if !from.deletions {
+		w.waitForOlder(t)
+	}
 	to("ap", w.new, "this build")
 	w.lab(t, "world", "show")
 	if world := w.read(t, w.Topology().Regions[0], "/world"); !strings.Contains(world, `"agreed":true`) {
@@ -72,8 +74,10 @@ func upgrade(t *testing.T, from release) {
 	}
 	w.say(t, "judging what clients were told")
 	h := end()
-	h.Header.Ledgers["us"] = append(h.Header.Ledgers["us"], // what waitForOlder has written beside the load
-		region.LedgerRow{Origin: "us", Class: "counter", Committed: 7}, region.LedgerRow{Origin: "us", Class: "profile", Committed: 1})
+	if !from.deletions {
+		h.Header.Ledgers["us"] = append(h.Header.Ledgers["us"], // what waitForOlder has written beside the load
+			region.LedgerRow{Origin: "us", Class: "counter", Committed: 7}, region.LedgerRow{Origin: "us", Class: "profile", Committed: 1})
+	}
 	w.judge(t, h)
 	w.write(t, w.Topology().Regions[0], "POST /conflicts/"+data.lost+"/restore")
 	if got := w.read(t, w.Topology().Regions[0], "/profile/both"); strings.TrimSpace(got) != `{"key":"both","value":"lost"}` {
