@@ -28,6 +28,7 @@ type Report struct {
 	Round     uint64      // how often the process has started to ask its peers (I13)
 	Format    byte        // the newest format of entries that it reads; older builds send 0, which means 1
 	SentAt    time.Time   // its physical clock
+	Beat      time.Time   // by that clock: Head has all writes that it had begun before. Older builds send none
 	Echoes    map[string]Echo
 	Parting   []string // regions that are no longer in its topology.yaml, and whose entries it may still store
 

@@ -18,6 +18,22 @@ func writtenUntil(r region.Report, self string) time.Time {
 	return earlier(asked, r.SentAt.Add(-Silence-readyFor))
 }
 
+// begunBefore is a moment by this region's monotonic clock: the last report of a ready peer counts every write that the peer began
+// before it. Unlike writtenUntil it uses only differences of the peer's clock, which may be wrong. It is zero if the peer has not heard
+// this region.
+func (v View) begunBefore(p *peer) time.Time {
+	r, echo := &p.report, p.report.Echoes[v.self]
+	if p.madeAfter.IsZero() || echo.SentAt.IsZero() {
+		return time.Time{}
+	}
+	sinceBeat := Silence + readyFor // the most of a ready region, for builds that do not report it
+	if !r.Beat.IsZero() {
+		sinceBeat = r.SentAt.Sub(r.Beat)
+	}
+	sinceMade := max(0, v.at.Sub(p.madeAfter)-r.SentAt.Sub(echo.ReceivedAt))
+	return v.at.Add(-sinceMade - sinceBeat)
+}
+
 func earlier(a, b time.Time) time.Time {
 	if b.Round(0).Before(a) { // by the wall clock
 		return b

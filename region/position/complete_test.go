@@ -60,3 +60,42 @@ func TestCompleteness_OfTheRegionItself(t *testing.T) {
 		wantUntil(t, "when a peer has more of its log", tracker, "us", time.Time{})
 	})
 }
+
+// An expired record is deleted only if its time is before CompleteUntil. So that must not pass the start of a commit which may be
+// under way in a peer, whatever that peer's clock shows.
+func TestCompleteUntil_StaysBeforeACommitUnderWay(t *testing.T) {
+	for _, ahead := range []time.Duration{0, time.Hour, -time.Hour} {
+		synctest.Test(t, func(t *testing.T) {
+			here, there := track("us", 0, "eu"), track("eu", ahead, "us")
+			here.Advance(has(us, 0, nil))
+			there.Advance(has(eu, 0, nil))
+			connect(t, here, there, 40*time.Millisecond, 40*time.Millisecond)
+			behind := func() time.Duration { view := here.Look(); return view.WorldClock().Sub(view.CompleteUntil()) }
+			for range 10 {
+				time.Sleep(time.Second)
+				here.Beat()
+				there.Beat()
+			}
+			if got := behind(); got > 2200*time.Millisecond {
+				t.Errorf("with a clock %s ahead, and no commit under way, it is %s behind", ahead, got)
+			}
+			for begun := time.Now(); time.Since(begun) < 3*position.Silence; time.Sleep(100 * time.Millisecond) {
+				if here.Beat(); behind() < time.Since(begun) {
+					t.Fatalf("with a clock %s ahead, it is only %s behind when a commit has taken %s", ahead, behind(), time.Since(begun))
+				}
+			}
+		})
+	}
+}
+
+// Older builds do not report when their writer was last between two commits.
+func TestCompleteUntil_OfAnOlderBuild(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		tracker := track("us", 0, "eu")
+		tracker.Advance(has(us, 5, nil))
+		tracker.Observe(report(eu, 0, nil))
+		if got, want := tracker.Look().CompleteUntil(), time.Now().Add(-underWay); !got.Equal(want) {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	})
+}

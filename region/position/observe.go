@@ -51,7 +51,7 @@ func (t *Tracker) Observe(r region.Report) {
 	}
 	p.clock.observe(r, t.self, t.now())
 	if v.agrees(p) {
-		p.stable.observe(r, p.madeAfter, writtenUntil(r, t.self))
+		p.stable.observe(r, v.begunBefore(p), writtenUntil(r, t.self))
 	}
 	t.update()
 }

@@ -94,7 +94,7 @@ func (t *Tracker) report() region.Report {
 		Vote: t.standing.Vote, Proposes: t.standing.Proposes, Able: t.standing.Able, Resigned: t.standing.Resigned, Folds: true, Ask: t.question.N,
 		Withheld: t.standing.Vote == nil && !t.standing.Blank, Unmet: !v.caughtUp(), Parting: v.partingFrom(),
 	}
-	t.urgent = false
+	r.Beat, t.urgent = r.SentAt.Add(-time.Since(t.fresh.beaten)), false
 	for _, p := range t.voters() {
 		if !p.lastSeen.IsZero() {
 			r.Echoes[p.name] = t.echo(p, r.SentAt)

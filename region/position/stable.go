@@ -17,15 +17,15 @@ type stability struct {
 	upTo    region.Position // end of its log at that moment
 	settled crdt.Vector     // the last claim that counts
 
-	claimedAfter, settledAfter time.Time // these were made later, by this region's monotonic clock
+	claimedBegun, settledBegun time.Time // they count all writes that the peer began before these, as in begunBefore
 	claimedUntil, settledUntil time.Time // they count all that the peer wrote before these, as in writtenUntil
 }
 
 // observe keeps one claim at a time, so that claims settle however fast they arrive.
-func (s *stability) observe(r region.Report, madeAfter, until time.Time) {
+func (s *stability) observe(r region.Report, begunBefore, until time.Time) {
 	if s.claimed == nil && r.Ready && !r.Salvaging {
 		s.claimed, s.upTo = r.Applied, region.Position{Origin: r.Origin, Seq: r.Head.Seq}
-		s.claimedAfter, s.claimedUntil = madeAfter, until
+		s.claimedBegun, s.claimedUntil = begunBefore, until
 	}
 }
 
@@ -53,15 +53,15 @@ func (v View) Stable() crdt.Vector {
 // HearsAll reports whether every peer has reported lately. One that has not may have been restored since, and lack what is Stable.
 func (v View) HearsAll() bool { return len(v.which(v.hears)) == len(v.peers) }
 
-// CompleteUntil is a time by WorldClock up to which all that any region has written is applied here. It is the zero time until
-// every peer was heard.
+// CompleteUntil is a time by WorldClock such that every write which a peer began before it is applied here, or has failed, however
+// long its commit took. It is the zero time until every peer was heard.
 func (v View) CompleteUntil() time.Time {
 	var age time.Duration
 	for _, p := range v.peers {
-		if p.stable.settledAfter.IsZero() {
+		if p.stable.settledBegun.IsZero() {
 			return time.Time{}
 		}
-		age = max(age, v.at.Sub(p.stable.settledAfter))
+		age = max(age, v.at.Sub(p.stable.settledBegun))
 	}
 	return v.WorldClock().Add(-age)
 }

@@ -56,7 +56,7 @@ func (t *Tracker) settle(v View) {
 	}
 	for _, p := range t.peers {
 		if s := &p.stable; s.claimed != nil && t.local.Applied[s.upTo.Origin] >= s.upTo.Seq {
-			s.settled, s.settledAfter, s.settledUntil, s.claimed = s.claimed, s.claimedAfter, s.claimedUntil, nil
+			s.settled, s.settledBegun, s.settledUntil, s.claimed = s.claimed, s.claimedBegun, s.claimedUntil, nil
 		}
 	}
 }
