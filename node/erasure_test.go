@@ -172,11 +172,16 @@ func TestErasure_OfPinnedKeys(t *testing.T) {
 		return ""
 	})
 	enrol(t, w, "eu", "gdpr:"+mark+"/", mark)
+	for _, name := range []string{"ada", "bea", "cleo", "dora"} { // so that each region owns some
+		w.OK(t, "us", "PUT", "/handle/"+name, `{"claimant":"gdpr:ada"}`, "Prefer", "wait=30")
+	}
 	subject := `{"prefixes":["gdpr:` + mark + `/"]}`
 	if a := w.Do(t, "us", "POST", "/erasures", subject); a.Status != 421 || a.Field("home") != "eu" {
 		t.Errorf("us answers %d %s", a.Status, a.Body)
 	}
-	path := erase(t, w, "eu", subject)
+	w.Exec(t, "us", w.Database("us"), `insert into conflicts (class, key, reason, lost_value, lost_stamp, lost_origin, lost_seq, lost_ordinal, won_stamp, won_origin, won_seq, won_ordinal)
+		select 'handle', name, 'concurrent', lost, 1, 'us', 1, 0, 2, 'eu', 1, 0 from (values ('a', 'gdpr:ada'), ('gdpr:ada/b', 'x'), ('c', 'other')) c(name, lost)`)
+	path := erase(t, w, "eu", `{"prefixes":["gdpr:ada/","gdpr:`+mark+`/"]}`)
 	w.WaitConverged(t)
 	wantMarks(t, w, "eu")
 	waitErasure(t, w, "us", path, "stage", "aging")
@@ -188,6 +193,12 @@ func TestErasure_OfPinnedKeys(t *testing.T) {
 	waitErasure(t, w, "eu", path, "status", "done")
 	wantMarks(t, w)
 	w.OK(t, "eu", "GET", "/counter/gdpr:a", "")
+	if n := w.Number(t, "us", "select count(*) from conflicts"); n != 1 {
+		t.Errorf("us has %d conflicts of handles, want only the one that names no pinned key", n)
+	}
+	if n := w.Number(t, "us", "select count(*) from handle"); n != 0 {
+		t.Errorf("us has %d handles of the person", n)
+	}
 }
 
 // More records than fit a page go, and so do the samples that Postgres has taken of them, and the conflicts of releases and reservations.

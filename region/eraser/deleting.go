@@ -2,27 +2,12 @@ package eraser
 
 import (
 	"context"
-	"errors"
 	"maps"
-	"slices"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/gc"
-	"github.com/pangea-db/pangea/region/handles"
 	"github.com/pangea-db/pangea/region/position"
-	"github.com/pangea-db/pangea/region/store"
-)
-
-const (
-	// pageRecords bounds the records that are deleted at once, and pageTexts the texts, which are read as a whole.
-	pageRecords, pageTexts = 250, 25
-	pageConflicts          = 10_000
-	// releaseAtOnce bounds the names that are being released at a time, and releaseWait how long each waits for peers.
-	releaseAtOnce, releaseWait = 64, 3 * time.Second
 )
 
 // clearance is that this region has had nothing of a subject since it had applied a vector. That does not suffice, as more may be on
@@ -84,113 +69,4 @@ func (r *deletingJob) begin() bool {
 	}
 	r.seen, r.began, r.at = map[string]bool{}, view, time.Now()
 	return true
-}
-
-// search is one for the subjects of some erasures.
-type search struct {
-	*Eraser
-	page     []store.Erasure
-	ids      []string
-	subjects region.Subjects
-	spans    region.Spans
-	before   position.View // when it began
-
-	classes []region.Class  // that are left to search
-	after   region.Remnant  // the last one of the first of these
-	found   map[string]bool // the erasures of which something is left
-}
-
-func (r *deletingJob) newSearch(page []store.Erasure) *search {
-	s, all := &search{Eraser: r.Eraser, page: page, before: r.Tracker.Look(), found: map[string]bool{}}, region.Subject{}
-	for _, e := range page {
-		s.ids, r.seen[e.ID] = append(s.ids, e.ID), true
-		s.subjects.Add(e.ID, e.Subject)
-		all.Prefixes, all.Keys = append(all.Prefixes, e.Prefixes...), append(all.Keys, e.Keys...)
-	}
-	s.spans = all.Spans()
-	s.classes = slices.DeleteFunc(slices.Clone(region.Classes()), func(class region.Class) bool { return class == region.Stock }) // it stays
-	return s
-}
-
-// step deletes the next page of records, or of conflicts. After the last one it evaluates the search.
-func (s *search) step(ctx context.Context) (done bool, err error) {
-	if len(s.classes) > 0 {
-		return false, s.records(ctx, s.classes[0])
-	}
-	switch n, err := s.Store.EraseConflicts(ctx, s.ids, s.spans, pageConflicts); {
-	case errors.Is(err, region.ErrMovedOn): // then this search proves nothing
-		return true, nil
-	case err != nil || n == pageConflicts:
-		return false, err
-	}
-	after := s.Tracker.Look()
-	var writes []region.Write
-	for _, e := range s.page {
-		if s.found[e.ID] || after.Replacements() != s.before.Replacements() {
-			delete(s.clear, e.ID)
-		} else if s.clear[e.ID] = s.clear[e.ID].next(s.before, after); s.clear[e.ID].final() {
-			writes = append(writes, steps(after, e, after.Local().Applied)...)
-		}
-	}
-	return true, s.write(ctx, writes)
-}
-
-// records deletes the next page of a class. What it fails to delete is found again in the next round.
-func (s *search) records(ctx context.Context, class region.Class) error {
-	limit, remove := pageRecords, s.write
-	switch class {
-	case region.Text:
-		limit = pageTexts
-	case region.Handle:
-		remove = s.release
-	}
-	page, err := s.Store.Remnants(ctx, class, s.spans, s.after.Key, limit)
-	if err != nil {
-		return err
-	}
-	if len(page) < limit {
-		s.classes, s.after = s.classes[1:], region.Remnant{}
-	} else {
-		s.after = page[len(page)-1]
-	}
-	return remove(ctx, s.removals(class, page))
-}
-
-// removals notes what is left, and returns the writes that remove what is due.
-func (s *search) removals(class region.Class, page []region.Remnant) (writes []region.Write) {
-	for _, left := range page {
-		ids := s.subjects.Of(class, left.Key, left.Claimant)
-		for _, id := range ids {
-			s.found[id] = true
-			delete(s.clear, id)
-		}
-		switch {
-		case !left.Due || len(ids) == 0:
-		case class == region.Handle:
-			writes = append(writes, region.Write{Op: region.ReleaseHandle, Key: left.Key, Value: left.Claimant, Obeys: ids[0]})
-		default:
-			writes = append(writes, region.Write{Op: region.DeleteRecord, Of: class, Key: left.Key, Obeys: ids[0]})
-		}
-	}
-	return writes
-}
-
-// release releases the handles that this region owns. It also asks the owners of those that only it knows to be erased, as
-// their prefix is pinned. What is refused is found again.
-func (s *search) release(ctx context.Context, writes []region.Write) error {
-	pins, peers := s.Tracker.Look().Pins(), handles.Peers{Wait: releaseWait}
-	var all errgroup.Group
-	all.SetLimit(releaseAtOnce)
-	for _, w := range writes {
-		all.Go(func() error {
-			switch {
-			case s.Handles.Owns(w.Key):
-				_, _ = s.Handles.Decide(ctx, w, peers)
-			case w.Value != "" && (pins.Keep(region.Profile, w.Key) || pins.Keep(region.Profile, w.Value+"/")):
-				_, _ = s.Handles.Commit(ctx, region.Write{Op: region.Atomic, Lines: []region.Write{w}}, peers)
-			}
-			return nil
-		})
-	}
-	return all.Wait()
 }

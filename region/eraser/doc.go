@@ -1,6 +1,6 @@
 // Package eraser does a region's part of each erasure (I17), and says what one waits for.
 //
-//	deleting   regions refuse writes to the subject; each deletes its records, names and conflicts     deleting.go
+//	deleting   regions refuse writes to the subject; each deletes its records, names and conflicts     deleting.go, search.go
 //	aging      the subject is forgotten; each waits until its logs, stream and answers are newer       aging.go
 //	erased     only the id is left
 //

@@ -25,7 +25,6 @@ create table erasure (
 	state text not null                                    -- JSON; it has the subject in stage 1 only
 );
 create index erasure_waiting on erasure (stage, since, id) where stage < 3;
-create index handle_claimant on handle (claimant collate "C") where claimant is not null;
 create index handle_released on handle (name) where ` + released + `;
 create index conflicts_key on conflicts (key collate "C");
 create index conflicts_handles on conflicts (id) where class = 'handle';

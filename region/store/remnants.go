@@ -24,16 +24,33 @@ func bounds(spans []region.Span) (from, below []string) {
 	return from, below
 }
 
-// Remnants reads the next records of a class, after a key, that are within the spans and have any row.
+// Remnants reads the next records of a class, after a key, that are within the spans and have any row. It finds handles
+// only by their names: see Claimed.
 func (s *Store) Remnants(ctx context.Context, class region.Class, spans region.Spans, after string, limit int) ([]region.Remnant, error) {
-	from, below := bounds(spans.Keys)
-	sql, args := s.classes.of(class).remnants(), []any{from, below, after, limit}
 	if class == region.Handle {
-		args[0], args[1] = bounds(spans.Names)
-		from, below = bounds(spans.Claimants)
-		sql, args = handleRemnants(), append(args, from, below)
+		return s.findRemnants(ctx, handleRemnants(), spans.Names, after, limit)
 	}
-	rows, _ := s.pool.Query(ctx, sql, args...)
+	return s.findRemnants(ctx, s.classes.of(class).remnants(), spans.Keys, after, limit)
+}
+
+// claimantIndex lets Claimed go on within the names of one claimant. It replaces an index of older builds, and serves them too.
+const claimantIndex = `do $$ begin if to_regclass('handle_claims') is null then
+create index handle_claims on handle (claimant collate "C", name) where claimant is not null;
+drop index if exists handle_claimant;
+end if; end $$`
+
+// Claimed reads the next handles whose claimant is within the spans, in the order of claimant and name.
+func (s *Store) Claimed(ctx context.Context, spans []region.Span, after region.Remnant, limit int) ([]region.Remnant, error) {
+	return s.findRemnants(ctx, `select name, claimant, true from unnest($1::text[], $2::text[]) span(low, high) cross join lateral (
+		select name, claimant from handle where claimant is not null and claimant collate "C" < high
+			and (claimant collate "C", name) > (greatest(low collate "C", $3), case when low collate "C" > $3 then '' else $4 end)
+		order by claimant collate "C", name limit $5) claimed limit $5`, spans, after.Claimant, after.Key, limit)
+}
+
+// findRemnants runs a query whose first two parameters are the bounds of spans.
+func (s *Store) findRemnants(ctx context.Context, sql string, spans []region.Span, args ...any) ([]region.Remnant, error) {
+	from, below := bounds(spans)
+	rows, _ := s.pool.Query(ctx, sql, append([]any{from, below}, args...)...)
 	page, err := pgx.CollectRows(rows, pgx.RowToStructByPos[region.Remnant])
 	return page, unavailable("search for what is to be erased", err)
 }
@@ -49,10 +66,7 @@ func (l *layout) remnants() string {
 
 func handleRemnants() string {
 	return `select name, coalesce(claimant, ''), not (` + released + `) from handle where name = any(array(` +
-		spanned("handle where true", "name", "$1", "$2") + `
-		union select name from unnest($5::text[], $6::text[]) span(low, high) cross join lateral (
-			select name from handle where claimant collate "C" >= low and claimant collate "C" < high offset 0) held where name > $3
-		order by 1 limit $4)) order by name`
+		spanned("handle where true", "name", "$1", "$2") + ` order by 1 limit $4)) order by name`
 }
 
 // EraseConflicts deletes up to limit conflicts that are within the spans, or about a handle without a claimant. It deletes none,

@@ -22,7 +22,7 @@ insert into world (digest, regions) select 'none', '{}' where not exists (select
 // database without a head is new.
 func (w *Session) loadWorld(ctx context.Context) error {
 	create := w.store.classes.sql(";", func(l *layout) string { return l.create })
-	if _, err := w.conn.Exec(ctx, worldTable+";"+voteTable+";"+create+";"+pinTable+";"+lifeTable+";"+hidingIndex+";"+erasureTable, pgx.QueryExecModeSimpleProtocol); err != nil {
+	if _, err := w.conn.Exec(ctx, worldTable+";"+voteTable+";"+create+";"+pinTable+";"+lifeTable+";"+hidingIndex+";"+erasureTable+";"+claimantIndex, pgx.QueryExecModeSimpleProtocol); err != nil {
 		return unavailable("create the tables that no version of the schema has", err)
 	}
 	err := w.conn.QueryRow(ctx, "select digest, regions from world").Scan(&w.world.Digest, &w.world.Regions)

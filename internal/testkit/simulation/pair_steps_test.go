@@ -150,6 +150,9 @@ func (w *pair) forgetLives(p, other *party) {
 	slices.SortFunc(page, func(a, b store.Part) int {
 		return cmp.Or(cmp.Compare(a.Class, b.Class), cmp.Compare(a.Key, b.Key), cmp.Compare(a.Name, b.Name))
 	})
+	hidden, errHidden := p.store.Hidden(ctx, region.Ref{Class: region.Tags, Key: "B"}, 1)
+	slices.SortFunc(hidden, func(a, b store.Part) int { return cmp.Compare(a.Name, b.Name) })
+	w.tell("hidden %+v, %v", hidden, failure(errHidden))
 	ends, errEnds := p.store.Ends(ctx, store.Part{}, region.ExpiryAt(w.now), 1+w.chance.IntN(5))
 	class, after := []region.Class{region.Tags, region.Prefs, region.Text}[w.chance.IntN(3)], state.Member{Key: "a", Name: w.name()}
 	if class == region.Text {
@@ -214,6 +217,8 @@ func (w *pair) erase(p, _ *party) {
 		found, err := p.store.Remnants(ctx, class, subject.Spans(), []string{"", "a"}[w.chance.IntN(2)], 1+w.chance.IntN(4))
 		w.tell("%s: %+v, %v", class, found, failure(err))
 	}
+	claimed, err := p.store.Claimed(ctx, subject.Spans().Claimants, region.Remnant{Claimant: "1", Key: "B"}, 2)
+	w.tell("claimed %+v, %v", claimed, failure(err))
 	n, err := p.store.EraseConflicts(ctx, []string{id}, subject.Spans(), 1000)
 	released, errReleased := p.store.Released(ctx, "B", 2)
 	left, errLeft := p.store.Leftovers(ctx)

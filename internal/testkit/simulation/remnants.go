@@ -39,7 +39,18 @@ func (d *disk) Remnants(_ context.Context, class region.Class, spans region.Span
 	if err != nil {
 		return nil, err
 	}
-	found := slices.DeleteFunc(t.rows.Remnants(class, spans), func(r region.Remnant) bool { return r.Key <= after })
+	found := slices.DeleteFunc(t.rows.Remnants(class, region.Spans{Keys: spans.Keys, Names: spans.Names}), func(r region.Remnant) bool { return r.Key <= after })
+	return found[:min(len(found), limit)], nil
+}
+
+func (d *disk) Claimed(_ context.Context, spans []region.Span, after region.Remnant, limit int) ([]region.Remnant, error) {
+	t, err := d.reached()
+	if err != nil {
+		return nil, err
+	}
+	order := func(a, b region.Remnant) int { return cmp.Or(cmp.Compare(a.Claimant, b.Claimant), cmp.Compare(a.Key, b.Key)) }
+	found := slices.DeleteFunc(t.rows.Remnants(region.Handle, region.Spans{Claimants: spans}), func(r region.Remnant) bool { return order(r, after) <= 0 })
+	slices.SortFunc(found, order)
 	return found[:min(len(found), limit)], nil
 }
 
