@@ -7,7 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// collector exports the state of the tracker and the keeper.
+// collector exports the state of the tracker, the keeper and the garbage collector.
 type collector struct{ node *Node }
 
 // Describe implements prometheus.Collector.
@@ -22,6 +22,12 @@ func (c collector) Collect(ch chan<- prometheus.Metric) {
 	c.peers(gauge)
 	c.logs(gauge)
 	c.space(gauge)
+	for _, job := range c.node.gc.Status() {
+		task := prometheus.Labels{"task": job.Name} // Prometheus sets the label job
+		gauge("gc_backlog", "Items that a job of the garbage collector has found and not deleted; there may be more.", float64(job.Backlog), task)
+		gauge("gc_oldest_seconds", "For how long the oldest item of that backlog has been garbage.", job.OldestSeconds, task)
+		gauge("gc_waiting", "1 if the job waits for a region, a clock or the end of a failure; /status says for what.", number(job.WaitsFor != ""), task)
+	}
 	if written := c.node.keeper.space.Load().written; written > 0 {
 		ch <- prometheus.MustNewConstMetric(prometheus.NewDesc("pangea_wal_written_bytes_total",
 			"What the database has written to its write-ahead log, since its cluster was made.", nil, nil), prometheus.CounterValue, float64(written))

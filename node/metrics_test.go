@@ -39,6 +39,7 @@ func TestRegion_MetricsAreCleanAndComplete(t *testing.T) {
 		`pangea_space_limit_bytes{store="disk"}`, `pangea_space_runs_out_seconds{store="outbox"} +Inf`, `pangea_space_blocked{peer="eu",store="inbox"} 0`,
 		`pangea_peer_held_bytes{peer="eu"}`, `pangea_writer_disk_full 0`, `pangea_peer_registered{peer="eu"}`,
 		`pangea_space_bytes{store="wal"}`, `pangea_space_bytes{store="database"}`, `pangea_wal_written_bytes_total `,
+		`pangea_gc_backlog{task="expired"} 0`, `pangea_gc_oldest_seconds{task="tombstones"} 0`, `pangea_gc_waiting{task="logs"} 0`,
 		`pangea_digest{class="counter"}`, `pangea_digest_vector `, `pangea_problems_total{problem="owner-away"}`,
 	} {
 		if !strings.Contains(text, want) {

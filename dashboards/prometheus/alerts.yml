@@ -160,6 +160,13 @@ groups:
         annotations:
           summary: In {{ $labels.region }}, {{ $labels.store }} reaches its limit in {{ $value | humanizeDuration }}.
           runbook: docs/runbook.md#pangeaspacerunsout
+      - alert: PangeaGarbageStays
+        expr: pangea_gc_oldest_seconds{task!="erasures_aging"} > 3600
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: In {{ $labels.region }}, garbage collection of {{ $labels.task }} is {{ $value | humanizeDuration }} behind.
+          runbook: docs/runbook.md#pangeagarbagestays
       - alert: PangeaPeerDeregistered
         expr: pangea_peer_registered == 0
         for: 1m

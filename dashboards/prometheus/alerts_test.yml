@@ -339,3 +339,17 @@ tests:
             exp_annotations:
               summary: 'The certificate of the region of us expires in 1d 0h 0m 0s.'
               runbook: docs/runbook.md#pangeacertificateexpires
+  - interval: 1m
+    input_series:
+      - {series: 'pangea_gc_oldest_seconds{region="us",task="expired"}', values: '7200x20'}
+      - {series: 'pangea_gc_oldest_seconds{region="us",task="tombstones"}', values: '20x20'}
+      - {series: 'pangea_gc_oldest_seconds{region="us",task="erasures_aging"}', values: '7200x20'}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: PangeaGarbageStays, exp_alerts: []}
+      - eval_time: 12m
+        alertname: PangeaGarbageStays
+        exp_alerts:
+          - exp_labels: {severity: warning, region: us, task: expired}
+            exp_annotations:
+              summary: 'In us, garbage collection of expired is 2h 0m 0s behind.'
+              runbook: docs/runbook.md#pangeagarbagestays

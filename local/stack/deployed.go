@@ -1,6 +1,7 @@
 package stack
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -26,6 +27,8 @@ const (
 	farWithin = 8 * time.Second
 	// maxLag is that of the alert PangeaBehind, in seconds.
 	maxLag = 10
+	// maxGarbageAge is that of the alert PangeaGarbageStays, in seconds.
+	maxGarbageAge = 3600
 )
 
 // Deployed reports whether the parts run on the machines that topology.yaml names: Up has started no region in this folder.
@@ -135,6 +138,11 @@ func lacking(status region.Status) (lacks []string) {
 	for _, log := range slices.Sorted(maps.Keys(status.Lag)) {
 		if lag := status.Lag[log].Seconds; lag > maxLag {
 			lacks = append(lacks, fmt.Sprintf("is %.0f s behind %s", lag, log))
+		}
+	}
+	for _, job := range status.GC {
+		if job.OldestSeconds > maxGarbageAge && job.Name != "erasures_aging" { // that stage takes a day by default
+			lacks = append(lacks, fmt.Sprintf("garbage collection of %s is %.0f min behind, and waits for %s", job.Name, job.OldestSeconds/60, cmp.Or(job.WaitsFor, "nothing")))
 		}
 	}
 	if !status.Handles.Decides {

@@ -47,8 +47,12 @@ func TestLacking(t *testing.T) {
 		},
 		Lag:     map[string]region.LagStatus{"us": {Seconds: 10}, "ap": {Seconds: 35}},
 		Handles: region.HandleStatus{Reason: "too few"},
+		GC: []region.JobStatus{
+			{Name: "expired", OldestSeconds: 7200, WaitsFor: "region ap"}, {Name: "logs", OldestSeconds: 60}, {Name: "erasures_aging", OldestSeconds: 7200},
+		},
 	}
-	want := "does not hear ap; keeps no logs for sa; af is not ready; is 35 s behind ap; claims of handles get 503: too few"
+	want := "does not hear ap; keeps no logs for sa; af is not ready; is 35 s behind ap; " +
+		"garbage collection of expired is 120 min behind, and waits for region ap; claims of handles get 503: too few"
 	if got := strings.Join(lacking(status), "; "); got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -68,6 +68,11 @@ func newScheduler(logger *slog.Logger) scheduler {
 func (s *scheduler) run(ctx context.Context, jobs []Job) {
 	var all sync.WaitGroup
 	start := time.Now()
+	s.mu.Lock()
+	for _, job := range jobs {
+		s.last[job.Name] = Progress{} // so that the job is listed before its first step ends
+	}
+	s.mu.Unlock()
 	for _, job := range jobs {
 		all.Go(func() { s.repeat(ctx, job, start) })
 	}

@@ -34,16 +34,16 @@ type rig struct {
 // newRig starts a writer for region us. change may adjust its configuration.
 func newRig(t testing.TB, change func(*writer.Config)) *rig {
 	t.Helper()
-	return (&rig{}).begin(t, change)
+	return (&rig{}).connect(t, change)
 }
 
 // newTextRig starts a writer whose removed characters are kept for editable.
 func newTextRig(t testing.TB, editable time.Duration) *rig {
 	t.Helper()
-	return (&rig{editable: editable}).begin(t, nil)
+	return (&rig{editable: editable}).connect(t, nil)
 }
 
-func (r *rig) begin(t testing.TB, change func(*writer.Config)) *rig {
+func (r *rig) connect(t testing.TB, change func(*writer.Config)) *rig {
 	t.Helper()
 	r.dsn = newDatabase(t)
 	r.wire = regiontest.NewWire(t, r.dsn)
