@@ -48,7 +48,9 @@ func (d *disk) Claimed(_ context.Context, spans []region.Span, after region.Remn
 	if err != nil {
 		return nil, err
 	}
-	order := func(a, b region.Remnant) int { return cmp.Or(cmp.Compare(a.Claimant, b.Claimant), cmp.Compare(a.Key, b.Key)) }
+	order := func(a, b region.Remnant) int {
+		return cmp.Or(cmp.Compare(a.Claimant, b.Claimant), cmp.Compare(a.Key, b.Key))
+	}
 	found := slices.DeleteFunc(t.rows.Remnants(region.Handle, region.Spans{Claimants: spans}), func(r region.Remnant) bool { return order(r, after) <= 0 })
 	slices.SortFunc(found, order)
 	return found[:min(len(found), limit)], nil
