@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/pangea-db/pangea/gen/workload"
 )
@@ -79,6 +80,7 @@ type answer struct {
 	Value    json.RawMessage
 	Tags     []string
 	Text     string
+	Expires  time.Time // in lists and at /read
 	Claimant *string
 	Vector   string `json:"version_vector"`
 }

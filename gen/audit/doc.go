@@ -3,7 +3,7 @@
 //
 //	history ─▶ operations ─▶ cells: all that was written to one counter, value, tag, field or word
 //	                  │         └▶ what an answer may show that claims a version vector
-//	                  ├─ mortals: which writes of a record its deletions and ends have left
+//	                  ├─ mortals: which writes of a record its deletions and expiries have left, in each generation
 //	                  ├─ sessions: own writes, reads that go back (what a client was promised)
 //	                  ├─ causes: vectors that claim a write without what it had seen (I6)
 //	                  ├─ circles: the receipts that an answer shows say which atomic batches all its records show

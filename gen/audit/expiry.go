@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 	"time"
+
+	"github.com/pangea-db/pangea/gen/workload"
 )
 
 // never is the end of a record that has none.
@@ -19,7 +21,7 @@ func (o *operation) parseEnd(started time.Time) error {
 	if err != nil {
 		return fmt.Errorf("its X-Expires: %w", err)
 	}
-	o.ends = int64(end.Sub(started))
+	o.expires, o.ends = end, int64(end.Sub(started))
 	return nil
 }
 
@@ -36,7 +38,7 @@ func (m *mortal) ends(s sight) (some []*operation) {
 // isAverted reports whether an end was replaced in time, and nobody who did not know that has written after it. The regions
 // wait for such a replacement wherever it was made.
 func (m *mortal) isAverted(setter *operation, s sight) bool {
-	replacing := slices.DeleteFunc(slices.Concat(m.setters, m.deletions), func(x *operation) bool { return !x.knew(setter) })
+	replacing := m.replacing(setter)
 	if unmet(setter) || !slices.ContainsFunc(replacing, func(x *operation) bool { return s.has(x) && !m.mayBeLate(x, setter) }) {
 		return false
 	}
@@ -45,31 +47,52 @@ func (m *mortal) isAverted(setter *operation, s sight) bool {
 	})
 }
 
+// replacing returns the writes that remove the expiry of a setter. For a counter or a set that is not the deletion, but the
+// write that begins the next record.
+func (m *mortal) replacing(setter *operation) []*operation {
+	others := m.deletions
+	if !m.rules.lives {
+		others = m.recreations
+	}
+	return slices.DeleteFunc(slices.Concat(m.setters, others), func(x *operation) bool { return !x.knew(setter) })
+}
+
+// recreates reports whether a write certainly found the record deleted.
+func (m *mortal) recreates(w *operation) bool {
+	return slices.ContainsFunc(m.deletions, func(d *operation) bool {
+		return w.knew(d) && !slices.ContainsFunc(m.writes, func(x *operation) bool { return x != w && w.mayKnow(x) && !d.saw(x) })
+	})
+}
+
 // mayBeLate reports whether the region of a write may have taken an end for past.
 func (m *mortal) mayBeLate(w, setter *operation) bool { return w.open() || w.End+m.skew >= setter.ends }
 
-// isOver reports whether a sight must be after an end that holds in a fate. Deletions take an end back, as later setters do.
-func (m *mortal) isOver(setter *operation, s sight, deletions []*operation, f fate) bool {
+// isOver reports whether a sight must be after an end that holds in a fate.
+func (m *mortal) isOver(setter *operation, s sight, f fate) bool {
 	if !s.has(setter) || setter.ends >= s.from-m.skew || f(setter) != stands {
 		return false
 	}
-	return !slices.ContainsFunc(slices.Concat(m.setters, deletions), func(rival *operation) bool {
+	return !slices.ContainsFunc(m.setters, func(rival *operation) bool {
 		return rival != setter && rival.Start < s.until && !setter.knew(rival) && f(rival) != taken
 	})
 }
 
-// follows reports whether there is one end, and the region of a write knew that it had come: it has deleted the record before.
-// A region that has met no other makes a deletion of its own, which may take that write.
-func (m *mortal) follows(w *operation, ends []*operation) bool {
-	if len(ends) != 1 || !w.knew(ends[0]) || w.Start-m.skew <= ends[0].ends {
-		return false
+// judgeExpiry judges the expiry that a response shows: an absent record has none, and the next record inherits none.
+func (m *mortal) judgeExpiry(f fate, a *answer, s sight) *fault {
+	if a.Expires.IsZero() || m.skew >= int64(AnySkew) {
+		return nil
 	}
-	if m.rules.lives && slices.ContainsFunc(m.writes, func(x *operation) bool { return x.open() || unmet(x) }) {
-		return false
+	left := func(w *operation) bool { return w.Kind != workload.Remove && w.Start < s.until && f(w) != taken }
+	if len(a.Value)+len(a.Tags)+len(a.Text) == 0 || !slices.ContainsFunc(m.writes, left) {
+		return &fault{text: fmt.Sprintf("shows the expiry %v of an absent record", a.Expires)}
 	}
-	return !slices.ContainsFunc(slices.Concat(m.setters, m.deletions), func(rival *operation) bool {
-		return rival != ends[0] && rival != w && w.mayKnow(rival) && !ends[0].knew(rival)
-	})
+	if !slices.ContainsFunc(m.setters, func(setter *operation) bool {
+		return setter.expires.Sub(a.Expires).Abs() < time.Millisecond && setter.ends >= s.from-m.skew &&
+			(unmet(setter) || !slices.ContainsFunc(m.replacing(setter), s.has))
+	}) {
+		return &fault{text: fmt.Sprintf("shows the expiry %v, which nobody wrote, or which was replaced or has passed", a.Expires)}
+	}
+	return nil
 }
 
 // endsDuring reports whether an end may fall into a sight. The record may be nil.

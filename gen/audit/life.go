@@ -6,7 +6,7 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// lives are the fates of a profile, prefs or a text: one for each deletion that may be the latest, the ends among them, and one
+// lives are the fates of a profile, prefs or a text: one for each deletion that may be the latest, one for an expiry, and one
 // for none at all. Only writes that had seen that deletion stand.
 func (m *mortal) lives(s sight) (fates []fate) {
 	latest := m.latest(s)
@@ -18,10 +18,10 @@ func (m *mortal) lives(s sight) (fates []fate) {
 	}
 	ends := m.ends(s)
 	fates = slices.DeleteFunc(fates, func(f fate) bool { // a life that is over shows what its end leaves
-		return slices.ContainsFunc(ends, func(setter *operation) bool { return m.isOver(setter, s, nil, f) })
+		return slices.ContainsFunc(ends, func(setter *operation) bool { return m.isOver(setter, s, f) })
 	})
-	for _, setter := range ends {
-		fates = append(fates, m.lifeAfterEnd(setter, ends))
+	if len(ends) > 0 {
+		fates = append(fates, m.lifeAfterEnd(ends, slices.DeleteFunc(latest, func(d *operation) bool { return !s.has(d) })))
 	}
 	return fates
 }
@@ -39,14 +39,16 @@ func lifeAfter(d *operation) fate {
 	}
 }
 
-// lifeAfterEnd is the fate in which the latest deletion is that for the end which setter has set. No client sent it.
-func (m *mortal) lifeAfterEnd(setter *operation, ends []*operation) fate {
+// lifeAfterEnd is the fate in which the latest deletion is that for one of some expiries. No client sent it. The deletions are
+// those that certainly took effect.
+func (m *mortal) lifeAfterEnd(ends, deletions []*operation) fate {
 	return func(w *operation) standing {
-		informed := func(other *operation) bool { return other.ends == setter.ends && other != w && w.mayKnow(other) }
 		switch {
-		case m.follows(w, ends):
+		case slices.ContainsFunc(deletions, func(d *operation) bool { return d.knew(w) }):
+			return taken
+		case m.survives(w, ends):
 			return stands
-		case w.open() || unmet(w) || m.mayBeLate(w, setter) && slices.ContainsFunc(m.setters, informed):
+		case w.open() || unmet(w) || slices.ContainsFunc(ends, func(setter *operation) bool { return m.mayFollow(w, setter) }):
 			return doubtful
 		}
 		return taken

@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -12,11 +13,14 @@ import (
 // mortal is a record that is deleted, or given an end, at some time. It has the operations that may stand, in the order of
 // their start.
 type mortal struct {
-	rules     rules
-	skew      int64        // State.Skew
-	writes    []*operation // deletions aside
-	setters   []*operation // those of the writes that have X-Expires
-	deletions []*operation
+	rules       rules
+	skew        int64        // State.Skew
+	writes      []*operation // deletions aside
+	setters     []*operation // those of the writes that have X-Expires
+	deletions   []*operation
+	removals    []*operation // the deletions, and the removals of tags, which may leave the record absent
+	recreations []*operation // the writes to a counter or a set with expiries that certainly found it deleted
+	generations
 }
 
 // standing is what deletions have made of a write.
@@ -46,10 +50,19 @@ func newMortals(ops []*operation, skew time.Duration) map[place]*mortal {
 			m.add(o)
 		}
 	}
+	for _, m := range all {
+		m.memoize()
+		if !m.rules.lives && len(m.setters) > 0 {
+			m.recreations = slices.DeleteFunc(slices.Clone(m.writes), func(w *operation) bool { return !m.recreates(w) })
+		}
+	}
 	return all
 }
 
 func (m *mortal) add(o *operation) {
+	if o.Kind == workload.Delete || o.Kind == workload.Remove {
+		m.removals = append(m.removals, o)
+	}
 	if o.Kind == workload.Delete {
 		m.deletions = append(m.deletions, o)
 		return
@@ -86,15 +99,22 @@ func (m *mortal) judgeFate(f fate, members []*cell, a *answer, s sight) *fault {
 	if wrong == nil && m.rules.lives && !written && len(a.Value) > 0 {
 		return &fault{text: fmt.Sprintf("shows %s, and nobody wrote it", a.Value)}
 	}
-	return wrong
+	return cmp.Or(wrong, m.judgeExpiry(f, a, s))
 }
 
 // fates are those that a sight allows: at least one.
 func (m *mortal) fates(s sight) []fate {
+	var fates []fate
 	if m.rules.lives {
-		return m.lives(s)
+		fates = m.lives(s)
+	} else {
+		fates = []fate{m.observed(s)}
 	}
-	return []fate{m.observed(s)}
+	expired := m.expired(s)
+	for i, f := range fates {
+		fates[i] = m.without(f, expired)
+	}
+	return fates
 }
 
 // latest are the deletions that may be in a sight, without those that one had seen which must be in it.
@@ -118,16 +138,13 @@ func (m *mortal) latest(s sight) (some []*operation) {
 func (m *mortal) observed(s sight) fate {
 	sure := slices.DeleteFunc(m.latest(s), func(d *operation) bool { return !s.has(d) })
 	ends := m.ends(s)
-	if len(ends) == 1 && m.isOver(ends[0], s, m.deletions, func(*operation) standing { return stands }) {
-		sure = append(sure, ends[0])
-	}
 	return func(w *operation) standing {
 		switch {
 		case w.Kind == workload.Remove || w.Start >= s.until: // what a removal took stays away
 			return stands
-		case slices.ContainsFunc(sure, func(d *operation) bool { return d == w || d.knew(w) }):
+		case slices.ContainsFunc(sure, func(d *operation) bool { return d.knew(w) }):
 			return taken
-		case len(ends) > 0 && !m.follows(w, ends),
+		case len(ends) > 0 && !m.survives(w, ends),
 			slices.ContainsFunc(m.deletions, func(d *operation) bool { return d.Start < s.until && d.mayKnow(w) }):
 			return doubtful
 		}
@@ -137,8 +154,8 @@ func (m *mortal) observed(s sight) fate {
 
 // unsent is how many events the record may have cost beyond one for each write, if there were so many logs.
 func (m *mortal) unsent(logs int64) (n int64) {
-	if len(m.setters) > 0 { // the ends, a deletion and its end in each log, and the same by who finds the record hidden
-		n = int64(len(m.setters))*(1+2*logs) + 2*int64(len(m.writes)+len(m.deletions))
+	if len(m.setters) > 0 { // the ends, a deletion and its end in each log, the same by who finds the record hidden, and leftover expiries
+		n = int64(len(m.setters))*(1+2*logs) + 2*int64(len(m.writes)+len(m.deletions)) + int64(len(m.removals))
 	}
 	for _, w := range m.writes {
 		if m.rules.lives && (w.open() || unmet(w)) { // it is committed again if it outlives what had replaced it

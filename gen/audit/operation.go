@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/gen/history"
@@ -15,13 +16,14 @@ import (
 // operation is a line of the history, understood.
 type operation struct {
 	*history.Record
-	seen   crdt.Vector // what the answer claims to show; nil unless it is good
-	undone crdt.Vector // seen as it was answered, if undo has lowered it
-	at     dot         // where the log of the region was that answered; of an edit of a text, maybe later than its own entry
-	ends   int64       // when it has the record end, in the time of the history; never if it does not
-	arg    argument
-	got    answer
-	of     *joint // that it is a line of; nil if it was sent alone
+	seen    crdt.Vector // what the answer claims to show; nil unless it is good
+	undone  crdt.Vector // seen as it was answered, if undo has lowered it
+	at      dot         // where the log of the region was that answered; of an edit of a text, maybe later than its own entry
+	ends    int64       // when it has the record end, in the time of the history; never if it does not
+	expires time.Time   // the same as it was sent; zero for never
+	arg     argument
+	got     answer
+	of      *joint // that it is a line of; nil if it was sent alone
 }
 
 // dot is a place in a log: an entry, which several writes may share.
@@ -104,6 +106,11 @@ func (o *operation) knew(x *operation) bool {
 		return false
 	}
 	return !o.ahead() || o.at.origin == x.at.origin && x.End < o.Start || o.sent()[x.at.origin] >= x.at.seq
+}
+
+// saw is knew, also of an x that may have made no event.
+func (o *operation) saw(x *operation) bool {
+	return o.knew(x) || o.ok() && x.ok() && !o.ahead() && x.End < o.Start && o.seen.Covers(x.seen)
 }
 
 // mayKnow reports whether o may have been made where x had been applied.

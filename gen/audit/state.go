@@ -15,6 +15,9 @@ import (
 // UsualSkew is State.Skew if no clock is wrong: what regions know of each other's clocks is less exact over slow links.
 const UsualSkew = time.Second
 
+// AnySkew is State.Skew if the rules of expiry are not promised, as while an older build runs or a region is not waited for.
+const AnySkew = 24 * time.Hour
+
 // State is what the regions hold, once they are equal.
 type State struct {
 	Regions []string
