@@ -56,6 +56,9 @@ func (j *judgement) events(class workload.Class) (low, high int64) {
 			continue
 		}
 		high++
+		if class == workload.Prefs {
+			high += int64(max(len(fields(o.Arg))-1, 0))
+		}
 		if o.ok() && o.certain() && !(class == workload.Handle && gone) { // nobody knows in whose books a claim is
 			low++
 		}

@@ -76,7 +76,7 @@ func (d *disk) Digest(ctx context.Context, _ region.Class, _ int) (region.Digest
 	if err != nil {
 		return region.Digest{}, err
 	}
-	all := region.ClassDigest{Rows: int64(len(t.rows)), Digest: strconv.FormatUint(t.digest(), 16)}
+	all := region.ClassDigest{Rows: int64(len(t.shared())), Digest: strconv.FormatUint(t.digest(), 16)}
 	return region.Digest{Region: d.name, Vector: t.applied().String(), Classes: map[string]region.ClassDigest{"all": all}}, nil
 }
 
@@ -112,7 +112,7 @@ func (d *disk) Snapshot(ctx context.Context, use func(writer.Snapshot) error) er
 		}
 	}
 	head.Format, head.Deletions = max(head.Format, own.Format), own.Format > 0
-	return use(writer.Snapshot{Header: head, Rows: sequence(t.rows.Sorted()), Waiting: sequence(t.waiting())})
+	return use(writer.Snapshot{Header: head, Rows: sequence(t.shared().Sorted()), Waiting: sequence(t.waiting())})
 }
 
 func sequence[T any](all []T) iter.Seq2[T, error] {
@@ -225,12 +225,28 @@ func (d *disk) edit(change func(*tables)) error {
 	return nil
 }
 
+// Forget implements gc.Store.
+func (d *disk) Forget(_ context.Context, age time.Duration, limit int64) (deleted int64, err error) {
+	if t, err := d.reached(); err != nil || len(t.answered) == 0 {
+		return 0, err
+	}
+	err = d.edit(func(t *tables) {
+		for key, at := range t.answered {
+			if time.Since(at) > age && deleted < limit {
+				delete(t.once, key)
+				delete(t.answered, key)
+				deleted++
+			}
+		}
+	})
+	return deleted, err
+}
+
 // What follows is measured only. It implements the rest of node.Store.
 
-func (d *disk) Forget(context.Context, time.Duration, int64) (int64, error) { return 0, nil }
-func (d *disk) Prune(context.Context, int64, int64) (int64, error)          { return 0, nil }
-func (d *disk) LogSize(context.Context, crdt.Origin) (int64, error)         { return 0, nil }
-func (d *disk) Counts(context.Context) (store.Counts, error)                { return store.Counts{}, nil }
+func (d *disk) Prune(context.Context, int64, int64) (int64, error)  { return 0, nil }
+func (d *disk) LogSize(context.Context, crdt.Origin) (int64, error) { return 0, nil }
+func (d *disk) Counts(context.Context) (store.Counts, error)        { return store.Counts{}, nil }
 
 func (d *disk) Sizes(context.Context) (store.Sizes, error) { return store.Sizes{WAL: -1}, nil }
 func (d *disk) Address() string                            { return d.name }

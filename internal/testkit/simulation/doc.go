@@ -15,7 +15,8 @@
 //
 // A schedule has a step a line, in the words of `pangea chaos` where that has them: see verbs. A step may wait
 // for an event: "at 2s when eu commits of us stall eu 20s". Generate draws schedules, Vary changes known ones,
-// Lives those with deletions and ends, Erasing adds people to erase, Selling a shop, and Shrink makes one that fails small enough to be read.
+// Lives those with deletions and expiries, Away those that check garbage collection while a region is away, Alone worlds of one region,
+// Erasing adds people to erase, Selling a shop, and Shrink makes one that fails small enough to be read.
 //
 // A person changes topology.yaml: regions get it by a restart ("configure") or while they run ("change"). One that it
 // lacks leaves first, and the others get the file when it has. With a higher generation it is given up instead.

@@ -137,7 +137,7 @@ func (w *World) read(state *audit.State, region string) error {
 		if r.Class == workload.Handle {
 			ask = request.Local(r.Key)
 		}
-		if asked[ask.Path] {
+		if home := homeOf(r.Key); asked[ask.Path] || home != "" && home != region {
 			continue
 		}
 		asked[ask.Path] = true

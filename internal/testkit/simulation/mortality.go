@@ -3,6 +3,7 @@ package simulation
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"time"
 
@@ -14,12 +15,13 @@ type living struct {
 	*generator
 	key     string   // of the records of a scene
 	classes []string // that have one
+	removal string   // "remove" if tags are removed
 	skews   bool     // clocks may be wrong; if not, the victim may lose its disks. Both together are not promised to converge
 }
 
 // Lives draws the schedule of a seed in which deletions and ends meet writes, each other, and regions that have missed them.
 func Lives(seed uint64) []Step {
-	g := &living{generator: &generator{Rand: rand.New(rand.NewPCG(seed, 4)), regions: []string{"us", "eu", "ap"}}}
+	g := &living{generator: &generator{Rand: rand.New(rand.NewPCG(seed, 4)), regions: []string{"us", "eu", "ap"}}, removal: "remove"}
 	g.Shuffle(len(g.regions), func(i, j int) { g.regions[i], g.regions[j] = g.regions[j], g.regions[i] })
 	g.victim, g.witness, g.skews = g.regions[0], g.regions[1], g.maybe(3)
 	all := strings.Join(g.regions, ",")
@@ -46,10 +48,13 @@ func (g *living) scene() {
 	for range 1 + g.IntN(3) {
 		g.write(g.anywhere(), "")
 	}
+	if g.maybe(3) {
+		g.widen(g.anywhere())
+	}
 	g.pause(500)
-	scenes := []func(){g.race, g.race, g.lapse, g.lapse, g.relapse}
+	scenes := []func(){g.race, g.race, g.lapse, g.lapse, g.relapse, g.brink, g.brink, g.windows, g.windows, g.survive}
 	if g.file[3] != never {
-		scenes = append(scenes, g.rejoin, g.rejoin, g.rejoin, g.rejoin)
+		scenes = append(scenes, slices.Repeat([]func(){g.rejoin}, 8)...)
 	}
 	scenes[g.IntN(len(scenes))]()
 	g.add("heal")

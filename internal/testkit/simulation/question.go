@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -21,6 +22,7 @@ type question struct {
 	arg     []byte // what it says in place of a body
 	ack     string
 	ifMatch bool
+	once    bool   // it has an idempotency key
 	until   string // the time of the schedule at which the record ends, or "never"
 
 	joint    workload.Op   // if it has Lines
@@ -35,6 +37,8 @@ func (q *question) options(words []string) []string {
 			q.ack = last
 		case last == "if":
 			q.ifMatch = true
+		case last == "once":
+			q.once = true
 		case strings.HasPrefix(last, "until="):
 			q.until = strings.TrimPrefix(last, "until=")
 		case strings.HasPrefix(last, "patience="):
@@ -54,8 +58,8 @@ func (q *question) stipulate(begun time.Time) {
 }
 
 // parse reads "read CLASS KEY", "delete CLASS KEY", "incr KEY N", "decr KEY N", "put KEY TEXT", "add KEY TAG", "remove KEY TAG",
-// "patch KEY FIELD TEXT|null", "claim KEY WHO", "release KEY WHO" and "splice KEY AT DELETE TEXT", where AT and DELETE count words; writes may
-// end in "peer" or "all", in "if" for If-Match, in "until=TIME|never" and in "patience=TIME". "batch CIRCLE RECEIPT …" is an atomic batch,
+// "patch KEY FIELD[,FIELD…] TEXT|null", "claim KEY WHO", "release KEY WHO" and "splice KEY AT DELETE TEXT", where AT and DELETE count words; writes may
+// end in "peer" or "all", in "if" for If-Match, in "once" for an idempotency key, in "until=TIME|never" and in "patience=TIME". "batch CIRCLE RECEIPT …" is an atomic batch,
 // and "look CIRCLE" reads all of its records at one moment.
 func parse(words []string) (q question) {
 	q.patience = patience
@@ -94,7 +98,7 @@ func parse(words []string) (q question) {
 		q.class, q.request = workload.Tags, request.RemoveTag(q.key, words[2])
 	case workload.Patch:
 		value := strings.ReplaceAll(strconv.Quote(words[3]), `"null"`, "null")
-		q.class, q.request = workload.Prefs, request.PatchPrefs(q.key, fmt.Appendf(nil, `{%q:%s}`, words[2], value))
+		q.class, q.request = workload.Prefs, request.PatchPrefs(q.key, fmt.Appendf(nil, `{"%s":%s}`, strings.ReplaceAll(words[2], ",", `":`+value+`,"`), value))
 	case workload.Splice:
 		q.class, q.splice = workload.Text, words[2:]
 	case workload.Batch:
@@ -136,7 +140,7 @@ func (g *living) change(class string) string {
 	case "profile":
 		return fmt.Sprintf("put %s v%d", g.key, g.next)
 	case "tags":
-		return fmt.Sprintf("%s %s t%d", g.one("add", "add", "add", "add", "remove"), g.key, g.IntN(5))
+		return fmt.Sprintf("%s %s t%d", g.one("add", "add", "add", "add", cmp.Or(g.removal, "add")), g.key, g.IntN(5))
 	case "prefs":
 		value := fmt.Sprint("v", g.next)
 		return fmt.Sprintf("patch %s f%d %s", g.key, g.IntN(4), g.one(value, value, value, value, "null"))

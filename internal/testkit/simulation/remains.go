@@ -16,7 +16,10 @@ import (
 // about two that it has compared. One that was de-registered or given up is not waited for, so its extension may be late by any time.
 func (w *World) uncertainty() time.Duration {
 	if len(w.given) > 0 || slices.ContainsFunc(w.regions(), w.dropped) {
-		return 24 * time.Hour
+		return audit.AnySkew
+	}
+	if w.skewed+w.slowest == 0 {
+		return 200 * time.Millisecond // a round trip, so that records which last a second can be judged
 	}
 	return audit.UsualSkew + 3*w.skewed + w.slowest
 }

@@ -32,6 +32,7 @@ type session struct {
 	till      region.Till
 	synced    bool
 	world     region.World
+	pins      region.Pins
 
 	// With the database locked:
 	writes int     // that the server has not finished
@@ -80,7 +81,7 @@ func (s *session) load() {
 		d.tables = created(d.name, s.id, d.identity)
 	}
 	t := d.tables
-	s.latest = t
+	s.latest, s.pins = t, t.pins
 	s.head, s.begun, s.positions, s.last, s.doubt, s.world = t.head, t.head.Cycle, maps.Clone(t.positions), t.writer, t.doubt, t.world
 	s.till, s.synced = cmp.Or(t.till, region.Till{Name: t.head.Origin}), t.synced
 	if t.identity != d.identity {
@@ -199,9 +200,3 @@ func (s *session) Doubt() region.Doubt                        { return s.doubt }
 func (s *session) World() region.World                        { return s.world }
 func (s *session) Head() store.Head                           { return s.head }
 func (s *session) Positions() map[crdt.Origin]region.Progress { return s.positions }
-
-// Pins and Pin implement writer.Session. Simulated worlds pin no keys.
-
-func (s *session) Pins() region.Pins { return nil }
-
-func (s *session) Pin(context.Context, []string) (map[string]string, error) { return nil, errDown }

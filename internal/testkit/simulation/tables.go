@@ -1,9 +1,11 @@
 package simulation
 
 import (
+	"cmp"
 	"hash/maphash"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -25,6 +27,8 @@ type tables struct {
 	synced     bool
 	rolledBack crdt.Vector // what the database had applied before restores that the region has not detected
 	world      region.World
+	pins       region.Pins
+	answered   map[string]time.Time // when each idempotency key was stored
 	positions  map[crdt.Origin]region.Progress
 	entries    map[crdt.Origin][]*region.Entry
 	room       map[crdt.Origin]uint64 // the last entry of a log for which there is a partition
@@ -49,7 +53,7 @@ func (t *tables) clone() *tables {
 	c := *t
 	c.positions, c.entries, c.rows = copied(t.positions), copied(t.entries), copied(t.rows)
 	c.once, c.ledger, c.peers = copied(t.once), copied(t.ledger), copied(t.peers)
-	c.edited, c.room = copied(t.edited), copied(t.room)
+	c.edited, c.room, c.answered = copied(t.edited), copied(t.room), copied(t.answered)
 	return &c
 }
 
@@ -136,7 +140,9 @@ func changes(rows *state.Rows, account *state.Account) func(*tables) {
 			}
 		}
 		t.head.Format = max(t.head.Format, format)
-		maps.Copy(t.once, once)
+		for key, answer := range once {
+			t.once[key], t.answered[key] = answer, cmp.Or(t.answered[key], time.Now())
+		}
 		for book, tally := range tallies {
 			t.book(book, tally)
 		}
@@ -173,7 +179,7 @@ var digests = maphash.MakeSeed()
 
 // digest sums up all that regions with the same vector must share (I7).
 func (t *tables) digest() (sum uint64) {
-	for _, row := range t.rows.Common() {
+	for _, row := range t.shared().Common() {
 		sum += maphash.String(digests, row)
 	}
 	return sum

@@ -1,0 +1,102 @@
+package simulation
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"time"
+
+	"github.com/pangea-db/pangea/gen/workload"
+)
+
+// Away draws the schedule of a seed in which a region is away for long. The others may restart or stall meanwhile, and must still delete
+// what they can. After its return all expired records must go.
+func Away(seed uint64) []Step {
+	g := &living{generator: &generator{Rand: rand.New(rand.NewPCG(seed, 8)), regions: []string{"us", "eu", "ap"}}, classes: workload.Names(workload.Mergeable())}
+	g.Shuffle(len(g.regions), func(i, j int) { g.regions[i], g.regions[j] = g.regions[j], g.regions[i] })
+	all, away := g.regions, g.regions[0]
+	g.found(withPins)
+	g.add("erase %s nobody", away) // the first erasure needs all regions
+	g.tell("person")
+	g.now += 2 * time.Second
+	g.add("%s %s", g.one("kill", "partition"), away)
+	g.regions = all[1:]
+	g.interrupt()
+	g.tell("person")
+	g.add("erase %s person", g.anywhere())
+	g.litter()
+	g.now += 5*time.Second + idempotency + collectedWithin
+	g.add("progress %s", strings.Join(g.regions, " "))
+	g.add("heal")
+	g.add("start %s", away)
+	g.now += expiredWithin
+	g.add("progress %s", strings.Join(all, " "))
+	return g.steps
+}
+
+// found starts all regions. More are the last words of topology.yaml.
+func (g *living) found(more ...string) {
+	all := strings.Join(g.regions, ",")
+	for _, name := range g.regions {
+		g.add("configure %s %s %s 6 %s %s", name, all, all, never, strings.Join(more, " "))
+	}
+	g.now += 4 * time.Second
+}
+
+// interrupt may restart or stall the regions, or their databases, and waits until they serve again.
+func (g *living) interrupt() {
+	how := g.IntN(5)
+	for _, name := range g.regions {
+		switch how {
+		case 0, 1:
+			g.add("kill %s", name)
+			g.add("start %s", name)
+		case 2:
+			g.add("kill postgres-%s", name)
+			g.add("start postgres-%s", name)
+		case 3:
+			g.add("stall %s 8s", name)
+		}
+	}
+	g.now += 15 * time.Second
+}
+
+// litter leaves garbage of each kind, in shared and in pinned records.
+func (g *living) litter() {
+	at := g.anywhere()
+	for _, g.key = range []string{"m", pinPrefix(at) + "m"} {
+		g.widen(at)
+		g.refill(at)
+		g.key += "e"
+		g.widen(at)
+		for range 1 + g.IntN(3) {
+			g.write(at, fmt.Sprint("once until=", g.now+time.Second))
+			g.pause(300, 1500)
+			g.look(at)
+		}
+	}
+}
+
+// Alone draws the schedule of a seed for a world of one region. It is written to while a person is erased, and is restored.
+func Alone(seed uint64) []Step {
+	g := &living{generator: &generator{Rand: rand.New(rand.NewPCG(seed, 9)), regions: []string{"us"}, victim: "us"}, classes: workload.Names(workload.Mergeable())[:2]}
+	g.found()
+	g.key = "m"
+	g.tell("person")
+	g.add("erase us person")
+	for range 1 + g.IntN(3) {
+		for range 20 + g.IntN(40) {
+			g.add("ask 0 us incr a 1")
+			g.pause(300, 2000)
+		}
+		g.add("copy us")
+		for range 1 + g.IntN(3) {
+			g.write("us", g.one("", fmt.Sprint("until=", g.now+time.Second)))
+			g.pause(300, 1500)
+		}
+		g.add("restore us %s", g.one("database", "dump", "dump"))
+		g.pause(3000)
+		g.look("us")
+	}
+	return g.steps
+}

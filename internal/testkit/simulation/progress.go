@@ -1,0 +1,83 @@
+package simulation
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/pangea-db/pangea/internal/testkit/memrows"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/state"
+)
+
+const (
+	// idempotency is how long idempotency keys are kept.
+	idempotency = 5 * time.Second
+	// collectedWithin is how long garbage collection may take for what needs no other region.
+	collectedWithin = 20 * time.Second
+	// expiredWithin is how long it may take for an expired record while all regions are up. A region leaves the record for 30 s
+	// to the one that has set the expiry.
+	expiredWithin = 30*time.Second + collectedWithin
+)
+
+// progress checks that the regions have deleted what they can. The schedule has left them alone for collectedWithin, or for
+// expiredWithin if they are all regions.
+func (w *World) progress(names []string) {
+	for _, name := range names {
+		t := w.machine(name).database.now()
+		if left := w.garbage(t, len(names) == len(w.regions())); left != "" && w.broken == nil {
+			w.broken = broken("progress", "at %s, with %s up, %s still has %s", time.Since(w.begun), names, name, left)
+		}
+	}
+}
+
+// garbage names something that a region should have deleted; "" if there is nothing.
+func (w *World) garbage(t *tables, allUp bool) string {
+	for key, at := range t.answered {
+		if time.Since(at) > idempotency+collectedWithin {
+			return "the idempotency key " + key
+		}
+	}
+	for _, row := range t.rows {
+		expiry := region.Expiry(row.Register.Value)
+		switch {
+		case memrows.IsEnd(row) && t.pins.Keep(row.Class, row.Key) && expiry.Passed(time.Now().Add(-collectedWithin)),
+			memrows.IsEnd(row) && allUp && expiry.Passed(time.Now().Add(-expiredWithin)):
+			return fmt.Sprintf("the expired record %s %s", row.Class, row.Key)
+		case row.Part != "" || !row.Class.Deletable():
+		case isHidden(t.rows, row):
+			return "the hidden row " + memrows.Show(row)
+		case w.isErasing(t.rows, row):
+			return "the erased row " + memrows.Show(row)
+		}
+	}
+	return ""
+}
+
+// isHidden reports whether a row belongs to a deleted set or to deleted prefs.
+func isHidden(rows memrows.Rows, row state.Row) bool {
+	life := rows.Life(region.Ref{Class: row.Class, Key: row.Key})
+	return row.Class == region.Tags && slices.ContainsFunc(row.Dots, life.Hides)
+}
+
+// isErasing reports whether a row is of a record that exists, although its erasure is in the stage deleting.
+func (w *World) isErasing(rows memrows.Rows, row state.Row) bool {
+	name, _, _ := strings.Cut(row.Key, "/")
+	p := w.people[name]
+	return p != nil && rows.Erasure(p.id) != nil && rows.Erasure(p.id).In(region.Deleting) &&
+		rows.Read([]region.Ref{{Class: row.Class, Key: row.Key}}, 1<<30, nil).Items[0].Exists
+}
+
+// checkStream looks for an entry that is younger than a tenth of log_age, and that the stream of a world of one region has dropped.
+// A restore of a backup of that age would lose it.
+func (w *World) checkStream(m *machine, t *tables) {
+	if len(w.machines) > 1 || w.skewed > 0 || w.broken != nil {
+		return
+	}
+	h, _ := m.stream.look()
+	at, written := w.stamped[region.Position{Origin: h.origin, Seq: h.first - 1}]
+	if written && h.origin == t.head.Origin && time.Since(at) < w.logAge()/10 {
+		w.broken = broken("stream", "the stream of %s begins with entry %d, and the one before is only %s old", m.name, h.first, time.Since(at))
+	}
+}
