@@ -57,7 +57,7 @@ func (w *Workload) generation(i uint64) uint64 {
 }
 
 // endanger turns some writes of a family into deletions, and gives others an end or a condition.
-func (w *Workload) endanger(f family, op *Op) {
+func (w *Workload) endanger(f family, rank uint64, op *Op) {
 	if f == lasting {
 		return
 	}
@@ -66,7 +66,13 @@ func (w *Workload) endanger(f family, op *Op) {
 		*op = Op{Index: op.Index, Class: op.Class, Key: op.Key, Kind: Delete, Mortal: true, Request: request.Delete(op.Class.String(), op.Key)}
 		return
 	}
+	if w.cfg.Wide > 0 && op.Class == Prefs && rank == 1 && n >= 17 {
+		op.Request = request.PatchPrefs(op.Key, w.widePatch(op.Index))
+	}
 	if f != expiring {
+		return
+	}
+	if op.window = [4]time.Duration{2: time.Second, 3: 4 * time.Second}[rank%4]; op.window > 0 {
 		return
 	}
 	op.ifMatch = w.rand.IntN(4) == 0
@@ -80,9 +86,25 @@ func (w *Workload) endanger(f family, op *Op) {
 	}
 }
 
+// patchFields is the most fields that a region accepts in one patch.
+const patchFields = 1000
+
+// widePatch sets a range of the fields of a wide record.
+func (w *Workload) widePatch(index uint64) []byte {
+	first, patch := w.rand.IntN(max(w.cfg.Wide-patchFields, 0)+1), []byte{'{'}
+	for field := range min(w.cfg.Wide, patchFields) {
+		patch = fmt.Appendf(patch, `"w%d":%d,`, first+field, index)
+	}
+	patch[len(patch)-1] = '}'
+	return patch
+}
+
 // Stipulate gives the request the end and the condition of the operation, which is sent now. It comes after Revise.
 func (op *Op) Stipulate(now time.Time) {
 	op.Request.IfMatch = op.ifMatch
+	if op.window > 0 { // as a rate limiter does, so that writes come close to the expiry
+		op.lasts = now.Truncate(op.window).Add(op.window).Sub(now)
+	}
 	switch op.lasts {
 	case 0:
 	case forever:

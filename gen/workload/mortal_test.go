@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"encoding/json"
 	"strings"
 	"testing"
 	"time"
@@ -33,5 +34,29 @@ func TestAt_KeepsDeletionsAndEndsToKeysOfTheirOwn(t *testing.T) {
 		if !keys[key] {
 			t.Errorf("no operation has the key %s", key)
 		}
+	}
+}
+
+// Some keys expire at the end of each second, and some prefs get thousands of fields.
+func TestAt_DrawsWindowsAndWideRecords(t *testing.T) {
+	w, err := New(Config{Seed: 1, Keys: 5, Zipf: 1.1, Mix: Mix{Prefs: 1}, Expiries: 100, Wide: 3000})
+	if err != nil {
+		t.Fatal(err)
+	}
+	now, fields := time.Date(2030, 1, 1, 0, 0, 0, 999e6, time.UTC), map[string]int{}
+	for i := range uint64(500) {
+		op := w.At(i)
+		op.Stipulate(now)
+		if op.Key == "e0-2" && op.Kind == Patch && op.Request.Expires != "2030-01-01T00:00:01Z" {
+			t.Fatalf("a write just before the end of its window expires at %q", op.Request.Expires)
+		}
+		if strings.HasPrefix(string(op.Request.Body), `{"w`) {
+			if err := json.Unmarshal(op.Request.Body, &fields); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	if len(fields) < 2000 || len(fields) > 3000 {
+		t.Errorf("the wide record has %d fields, want 2,000 to 3,000", len(fields))
 	}
 }

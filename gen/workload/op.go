@@ -22,6 +22,7 @@ type Op struct {
 
 	Mortal  bool          // its record may be deleted, or end
 	ifMatch bool          // see Stipulate
+	window  time.Duration // the same: the record expires at the next multiple of this, if it is not 0
 	lasts   time.Duration // the same: for how long the record does, if that is not 0
 
 	// Lines are those of a Batch, or of a Read of several records at one moment. Class and Key are then those of the receipts: see Circle.

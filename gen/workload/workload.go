@@ -27,6 +27,9 @@ type Config struct {
 	Deletions int `json:"deletions,omitempty"`
 	Expiries  int `json:"expiries,omitempty"`
 
+	// Wide is how many fields the most popular of these prefs can get, up to 1,000 in one patch. Defaults to a few.
+	Wide int `json:"wide,omitempty"`
+
 	// Atomic is the percentage of operations on records that atomic batches write, and on their names: see Circle. These have keys of
 	// their own, whatever Mix says. Deletions and Expiries are percentages of the rest.
 	Atomic int `json:"atomic,omitempty"`
@@ -93,7 +96,7 @@ func (w *Workload) At(i uint64) Op {
 	}
 	w.op = op
 	class.rules().draw(w, &w.op)
-	w.endanger(family, &w.op)
+	w.endanger(family, rank, &w.op)
 	return w.op
 }
 

@@ -45,8 +45,9 @@ func generate(seed uint64, world *topology.Topology, other string) plan {
 	if other == "" { // an older build has no stock and no feed
 		p.load.buyers, p.load.watchers = 2, 4
 	}
-	if !p.has("skew") || len(p.lost()) == 0 { // else a region may write with a clock behind a deletion that the others have forgotten
-		p.load.deletions, p.load.expiries = 20, 20
+	// A restored region may write against a deletion that the others have garbage-collected, if its clock is behind or it does not detect the restore.
+	if (!p.has("skew") || len(p.lost()) == 0) && !p.mayHideRestore(g.regions) {
+		p.load.deletions, p.load.expiries, p.load.wide = 20, 20, pick(g, []int{0, 3000})
 	}
 	return p
 }

@@ -21,7 +21,7 @@ type load struct {
 	mix  string
 	ack  string // X-Ack
 
-	deletions, expiries, atomic int // as in workload.Config
+	deletions, expiries, wide, atomic int // as in workload.Config
 
 	buyers   int // of stock, in each region
 	watchers int // of the feed
@@ -29,8 +29,8 @@ type load struct {
 }
 
 func (l load) String() string {
-	return fmt.Sprintf("-seed %d -rate %g -keys %d -mix %s -ack %s -deletions %d -expiries %d -atomic %d -buyers %d -watchers %d",
-		l.seed, l.rate, l.keys, l.mix, l.ack, l.deletions, l.expiries, l.atomic, l.buyers, l.watchers) + l.erasing.String()
+	return fmt.Sprintf("-seed %d -rate %g -keys %d -mix %s -ack %s -deletions %d -expiries %d -wide %d -atomic %d -buyers %d -watchers %d",
+		l.seed, l.rate, l.keys, l.mix, l.ack, l.deletions, l.expiries, l.wide, l.atomic, l.buyers, l.watchers) + l.erasing.String()
 }
 
 // parseLoad reads what String writes. What is left out has a default.
@@ -44,6 +44,7 @@ func parseLoad(text string) (l load, err error) {
 	flags.StringVar(&l.ack, "ack", "peer", "")
 	flags.IntVar(&l.deletions, "deletions", 0, "")
 	flags.IntVar(&l.expiries, "expiries", 0, "")
+	flags.IntVar(&l.wide, "wide", 0, "")
 	flags.IntVar(&l.atomic, "atomic", 0, "")
 	flags.IntVar(&l.buyers, "buyers", 0, "")
 	flags.IntVar(&l.watchers, "watchers", 0, "")
@@ -93,7 +94,8 @@ func (l load) on(world *topology.Topology, lost map[string]bool, mixed bool) ([]
 	}
 	routed := gen.Config{
 		Workload: workload.Config{
-			Seed: l.seed, Keys: l.keys, Zipf: 1.1, Mix: mix, Reads: 35, Prefix: keyPrefix, Deletions: l.deletions, Expiries: l.expiries, Atomic: l.atomic,
+			Seed: l.seed, Keys: l.keys, Zipf: 1.1, Mix: mix, Reads: 35, Prefix: keyPrefix, Deletions: l.deletions, Expiries: l.expiries,
+			Wide: l.wide, Atomic: l.atomic,
 		},
 		Rate: l.rate / 2, Duration: time.Hour, Timeout: clientTimeout, // it is stopped before
 		Places: gen.Routers(world), Regions: gen.Regions(world), Hop: 0.2, Vector: true, Pages: true, Ack: l.ack, Sessions: 4,

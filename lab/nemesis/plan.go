@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/chaos/script"
+	"github.com/pangea-db/pangea/gen/audit"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -98,15 +99,31 @@ func (p plan) has(verb string) bool {
 	return slices.ContainsFunc(p.steps, func(s step) bool { return strings.HasPrefix(s.command, verb+" ") })
 }
 
+// mayHideRestore reports whether a machine is restored, and may then serve without reaching a peer that would reveal the restore.
+// That takes a fault of each peer, or of its link, which is mended only after the region has stopped waiting.
+func (p plan) mayHideRestore(regions []string) bool {
+	return slices.ContainsFunc(p.steps, func(restore step) bool {
+		words := strings.Fields(restore.command)
+		return words[len(words)-1] == "-machine" && !slices.ContainsFunc(regions, func(peer string) bool {
+			return peer != words[1] && !slices.ContainsFunc(p.steps, func(s step) bool {
+				after := s.at - restore.at
+				return after > 4*time.Second && after < 15*time.Second && mends(strings.Fields(s.command)) &&
+					(strings.Contains(s.command, peer) || s.command == "heal "+words[1])
+			})
+		})
+	})
+}
+
 // skew is by how much the plan may falsify the time at which a record ends. A region may be wrong about its own clock, and about
 // two that it has compared. One that is not part of the world is not waited for, so its extension may be late by any time.
+// An older build has other rules of expiry.
 func (p plan) skew() (most time.Duration) {
 	for _, s := range p.steps {
 		words := strings.Fields(s.command)
 		by, _ := time.ParseDuration(words[len(words)-1]) // 0 if it is no time
 		switch {
-		case strings.HasPrefix(s.command, ofWorld):
-			return 24 * time.Hour
+		case strings.HasPrefix(s.command, ofWorld), words[0] == "swap":
+			return audit.AnySkew
 		case words[0] == "skew":
 			most = max(most, 3*by.Abs())
 		case words[0] == "latency":
