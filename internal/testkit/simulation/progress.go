@@ -46,19 +46,13 @@ func (w *World) garbage(t *tables, allUp bool) string {
 			memrows.IsEnd(row) && allUp && expiry.Passed(time.Now().Add(-expiredWithin)):
 			return fmt.Sprintf("the expired record %s %s", row.Class, row.Key)
 		case row.Part != "" || !row.Class.Deletable():
-		case isHidden(t.rows, row):
+		case !slices.ContainsFunc(t.rows.Of(row.Class, row.Key), func(r state.Row) bool { return memrows.Show(r) == memrows.Show(row) }):
 			return "the hidden row " + memrows.Show(row)
 		case w.isErasing(t.rows, row):
 			return "the erased row " + memrows.Show(row)
 		}
 	}
 	return ""
-}
-
-// isHidden reports whether a row belongs to a deleted set or to deleted prefs.
-func isHidden(rows memrows.Rows, row state.Row) bool {
-	life := rows.Life(region.Ref{Class: row.Class, Key: row.Key})
-	return row.Class == region.Tags && slices.ContainsFunc(row.Dots, life.Hides)
 }
 
 // isErasing reports whether a row is of a record that exists, although its erasure is in the stage deleting.
@@ -69,15 +63,15 @@ func (w *World) isErasing(rows memrows.Rows, row state.Row) bool {
 		rows.Read([]region.Ref{{Class: row.Class, Key: row.Key}}, 1<<30, nil).Items[0].Exists
 }
 
-// checkStream looks for an entry that is younger than a tenth of log_age, and that the stream of a world of one region has dropped.
-// A restore of a backup of that age would lose it.
+// checkStream looks for an entry that is younger than a tenth of log_age, and that the rebuilt stream of a world of one region lacks.
+// It has room for that entry, which a restore of a backup of that age would lose.
 func (w *World) checkStream(m *machine, t *tables) {
 	if len(w.machines) > 1 || w.skewed > 0 || w.broken != nil {
 		return
 	}
 	h, _ := m.stream.look()
-	at, written := w.stamped[region.Position{Origin: h.origin, Seq: h.first - 1}]
-	if written && h.origin == t.head.Origin && time.Since(at) < w.logAge()/10 {
-		w.broken = broken("stream", "the stream of %s begins with entry %d, and the one before is only %s old", m.name, h.first, time.Since(at))
+	at, written := w.stamped[region.Position{Origin: h.origin, Seq: h.begun - 1}]
+	if written && h.origin == t.head.Origin && t.head.Seq-(h.begun-1) <= capacity/2 && time.Since(at) < w.logAge()/10 {
+		w.broken = broken("stream", "the stream of %s begins with entry %d, and the one before is only %s old", m.name, h.begun, time.Since(at))
 	}
 }
