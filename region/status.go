@@ -24,7 +24,7 @@ type Status struct {
 	Handles   HandleStatus         `json:"handles"`
 	GuardsOff []string             `json:"guards_off,omitempty"` // guards that topology.yaml switches off, for experiments
 	Space     []Space              `json:"space"`
-	GC        []JobStatus          `json:"gc"`
+	GC        []JobStatus          `json:"gc,omitempty"`
 	Seed      *SeedStatus          `json:"seed,omitempty"` // nil if no snapshot was needed since the start
 }
 

@@ -139,7 +139,7 @@ func (s *scheduler) record(name string, p Progress, err error) {
 func (s *scheduler) status() []region.JobStatus {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	jobs := []region.JobStatus{} // never null in JSON
+	var jobs []region.JobStatus
 	for _, name := range slices.Sorted(maps.Keys(s.last)) {
 		p := s.last[name]
 		job := region.JobStatus{Name: name, Backlog: p.Backlog, WaitsFor: p.WaitsFor}
