@@ -90,18 +90,14 @@ func (j *hiddenJob) drop(ctx context.Context) error {
 
 func (j *hiddenJob) purge(ctx context.Context, class region.Class, members []state.Member, finished map[region.Ref]crdt.Vector) error {
 	rows := state.NewRows()
-	for _, member := range members {
-		rows.WantMember(class, member)
-	}
+	rows.WantSweep(class, members)
 	for ref := range finished {
 		rows.WantLife(ref)
 	}
 	return j.transact(ctx, rows, func(cycle *state.Cycle) (floor crdt.Stamp, changes int) {
-		for _, member := range members {
-			cycle.Purge(class, member)
-		}
+		cycle.Sweep()
 		for ref, cleared := range finished {
-			cycle.Purged(ref, cleared)
+			cycle.Swept(ref, cleared)
 		}
 		return 0, len(members) + len(finished)
 	})

@@ -10,7 +10,7 @@
 //	Join(us, ours, theirs, …)    merges a peer's whole state, when its logs are no longer kept
 //
 // Each class has a file with its rules. What all share is the Life of a record: deletion.go and expiry.go apply its events,
-// joinlife.go joins it, forget.go drops its tombstones, and members.go drops the rows that a deletion has only hidden.
+// joinlife.go joins it, forget.go drops its tombstones, and sweep.go drops the rows that a deletion has only hidden.
 //
 // erasure.go keeps the orders to erase, and refuses writes to their subjects.
 //

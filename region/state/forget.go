@@ -72,7 +72,7 @@ func (l *Life) needsTombstone(class region.Class, deletions *crdt.Life) bool {
 
 // ForgetField drops the tombstone of a field, unless the field was written since or has a shadow. It reports whether it did.
 func (c *Cycle) ForgetField(field Member, tombstone crdt.Meta) bool {
-	c.Purge(region.Prefs, field)
+	c.purge(region.Prefs, field)
 	cell := c.Rows.Prefs[field]
 	if _, shaded := c.Rows.life(region.Ref{Class: region.Prefs, Key: field.Key}).Shadows[field.Name]; shaded || cell.Now.Meta != tombstone {
 		return false

@@ -28,7 +28,7 @@ func TestLives_ConvergeAndLeaveNothing(t *testing.T) {
 				k.format = region.StockFormat
 			}
 		}
-		steps := []func(*keeper){w.write, w.write, w.write, w.receive, w.receive, w.receive, w.catchUp, w.forget, w.forget, w.join, w.backUp, w.restore}
+		steps := []func(*keeper){w.write, w.write, w.write, w.receive, w.receive, w.receive, w.catchUp, w.forget, w.forget, w.sweep, w.join, w.backUp, w.restore}
 		for range 120 {
 			w.now = w.now.Add(time.Duration(w.IntN(3)) * time.Second / 2)
 			k := w.keepers[w.IntN(3)]
@@ -247,14 +247,8 @@ func (k *keeper) forget(ref region.Ref, h state.Horizon) {
 	k.rows.Fill(rows)
 	c := state.NewCycle(k.origin.Region, rows)
 	k.floor = max(k.floor, c.Forget(ref, h))
-	for _, name := range k.rows.Members(ref) {
-		if ref.Class != region.Profile && ref.Class != region.Counter {
-			c.Purge(ref.Class, state.Member{Key: ref.Key, Name: name})
-		}
-	}
-	c.Purged(ref, k.applied)
 	x := state.Member{Key: ref.Key, Name: "x"}
-	if cell := rows.Prefs[x]; cell != nil && len(slices.DeleteFunc(slices.Collect(maps.Values(rows.Prefs)), isDropped)) > 1 && cell.Now.Null && h.Covers(cell.Now.Meta) && c.ForgetField(x, cell.Now.Meta) {
+	if cell := rows.Prefs[x]; cell != nil && len(rows.Prefs) > 1 && len(k.rows.Life(ref).Cleared) == 0 && cell.Now.Null && h.Covers(cell.Now.Meta) && c.ForgetField(x, cell.Now.Meta) {
 		k.floor = max(k.floor, cell.Was.Stamp)
 	}
 	for _, doc := range rows.Text {
@@ -263,7 +257,20 @@ func (k *keeper) forget(ref region.Ref, h state.Horizon) {
 	k.commit(rows, &c.Account)
 }
 
-func isDropped(field *state.Cell[crdt.Register]) bool { return field.Now.Empty() }
+// sweep drops all hidden rows of the record.
+func (w *livesWorld) sweep(k *keeper) {
+	ref := region.Ref{Class: w.class, Key: "k"}
+	if len(k.rows.Life(ref).Cleared) == 0 {
+		return
+	}
+	rows := state.NewRows()
+	rows.WantSweep(ref.Class, []state.Member{{Key: ref.Key}, {Key: ref.Key, Name: "~"}})
+	k.rows.Fill(rows)
+	c := state.NewCycle(k.origin.Region, rows)
+	c.Sweep()
+	c.Swept(ref, k.applied)
+	k.commit(rows, &c.Account)
+}
 
 func (k *keeper) side() state.Side {
 	return state.Side{Vector: k.applied.Clone(), Rows: sequence(k.rows.Sorted()), Format: k.deletes}
@@ -323,8 +330,13 @@ func (w *livesWorld) deleteAll() {
 		for _, k := range w.keepers {
 			if w.catchUp(k); round > 1 {
 				k.meets = nil
+				w.sweep(k)
 				w.forget(k)
 			}
+		}
+		if life := w.keepers[0].rows.Life(region.Ref{Class: w.class, Key: "k"}); round == 1 && life.Expires() != "" {
+			w.do(w.keepers[0], region.Write{Op: region.ExpireRecord, Of: w.class, Key: "k", Value: life.Expiry.Value, Seen: w.heads()})
+			w.now = w.now.Add(24 * time.Hour)
 		}
 		if round == 0 {
 			w.do(w.keepers[0], region.Write{Op: region.DeleteRecord, Of: w.class, Key: "k"})

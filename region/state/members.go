@@ -5,16 +5,13 @@ import (
 	"iter"
 	"maps"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/crdt/text"
 	"github.com/pangea-db/pangea/region"
 )
 
-// The rows of a set or of prefs are its members. A cycle names most of those that it needs. This file lists the others, and hides
-// those of a deleted record that are too many for one transaction.
+// The rows of a set or of prefs are its members. A cycle names most of those that it needs. This file lists the others, as far
+// as one transaction may read them.
 
 const (
 	// fewMembers is how many rows of each deleted record a cycle may drop, however many records it deletes.
@@ -102,7 +99,7 @@ func (c *Cycle) membersOf(class region.Class, key string) []string {
 func (c *Cycle) missingMembers(ref region.Ref, row func(Member) (stored, left bool)) error {
 	rows := 0
 	for _, name := range c.membersOf(ref.Class, ref.Key) {
-		c.Purge(ref.Class, Member{ref.Key, name})
+		c.purge(ref.Class, Member{ref.Key, name})
 		stored, left := row(Member{ref.Key, name})
 		if left {
 			return nil
@@ -117,41 +114,16 @@ func (c *Cycle) missingMembers(ref region.Ref, row func(Member) (stored, left bo
 	return region.ErrGone
 }
 
-// HiddenRun names a row of a text, which is to be dropped if it was inserted by an entry up to UpTo.
-type HiddenRun struct {
-	Key string
-	text.ID
-	UpTo uint64
-}
-
-// Purge drops what is hidden of a tag, a field or a run of a text. The name of a run is its log, a space, and its first number.
-func (c *Cycle) Purge(class region.Class, m Member) {
+// purge drops what is hidden of a tag or a field.
+func (c *Cycle) purge(class region.Class, m Member) {
 	life := c.Rows.life(region.Ref{Class: class, Key: m.Key})
 	switch {
 	case len(life.Cleared) == 0:
 	case class == region.Tags:
 		c.dropAdds(c.Rows.Tags[m], life.Hides)
-	case class == region.Text:
-		log, number, _ := strings.Cut(m.Name, " ")
-		run := HiddenRun{Key: m.Key}
-		run.Origin, _ = crdt.ParseOrigin(log) // the start of a text has none, and is never hidden
-		run.N, _ = strconv.ParseUint(number, 10, 64)
-		run.UpTo = life.Cleared[run.Origin]
-		if run.UpTo > 0 {
-			c.Rows.HiddenRuns = append(c.Rows.HiddenRuns, run)
-		}
 	case life.HidesField(c.Rows.Prefs[m].Now):
 		cell := c.Rows.Prefs[m]
 		c.drop(region.Prefs, m, cell.Now, life.Begun, life.Late)
 		cell.Now = crdt.Register{}
-	}
-}
-
-// Purged records that a record has no rows of the writes that cleared covers.
-func (c *Cycle) Purged(ref region.Ref, cleared crdt.Vector) {
-	life := c.Rows.life(ref)
-	maps.DeleteFunc(life.Cleared, func(log crdt.Origin, seq uint64) bool { return cleared[log] >= seq })
-	if len(life.Cleared) == 0 {
-		life.Late = 0
 	}
 }

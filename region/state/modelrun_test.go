@@ -63,7 +63,7 @@ func (h *modelRun) appliedIn(v crdt.Vector) []*modelWrite {
 
 // play returns the first difference between a region and the model, or "".
 func (h *modelRun) play() string {
-	steps := []func(*keeper){h.write, h.write, h.write, h.write, h.receive, h.receive, h.receive, h.catchUp, h.forget, h.forget, h.join, h.partition}
+	steps := []func(*keeper){h.write, h.write, h.write, h.write, h.receive, h.receive, h.receive, h.catchUp, h.forget, h.forget, h.sweep, h.join, h.partition}
 	for i := range 60 {
 		h.now = h.now.Add(time.Duration(1+h.IntN(2)*h.IntN(600)) * time.Millisecond)
 		k, step := h.keepers[h.IntN(3)], h.IntN(len(steps))

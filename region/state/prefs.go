@@ -22,7 +22,7 @@ func (prefs) wantEvent(r *Rows, ev *region.Event) { want(r.Prefs, Member{ev.Key,
 func (prefs) plan(p *Plan, w *region.Write) (region.Result, error) {
 	result := region.Result{Outcome: region.Done}
 	for _, f := range w.Fields {
-		p.Purge(region.Prefs, Member{w.Key, f.Name})
+		p.purge(region.Prefs, Member{w.Key, f.Name})
 		old := p.Rows.Prefs[Member{w.Key, f.Name}].Now
 		gone := old.Empty() || old.Null
 		if f.Null && gone {
@@ -39,7 +39,7 @@ func (prefs) plan(p *Plan, w *region.Write) (region.Result, error) {
 }
 
 func (prefs) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
-	c.Purge(region.Prefs, Member{ev.Key, ev.Member})
+	c.purge(region.Prefs, Member{ev.Key, ev.Member})
 	c.put(c.Rows.life(region.Ref{Class: region.Prefs, Key: ev.Key}), c.Rows.Prefs[Member{ev.Key, ev.Member}], ev, at, deps)
 	return true
 }
@@ -96,7 +96,7 @@ func (prefs) describe(p *Plan, ev *region.Event, spare func(crdt.Register)) {
 func (prefs) delete(c *Cycle, d *deletion) {
 	fields := c.membersOf(region.Prefs, d.Key)
 	for _, field := range fields { // by the deletion that has hidden them
-		c.Purge(region.Prefs, Member{d.Key, field})
+		c.purge(region.Prefs, Member{d.Key, field})
 	}
 	if !d.begin() {
 		return

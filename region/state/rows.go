@@ -88,8 +88,8 @@ type Rows struct {
 	Lives    map[region.Class]map[string]*Cell[Life]
 	Erasures map[string]*Cell[*region.Erasure]
 
-	// HiddenRuns are rows of deleted texts that the cycle drops.
-	HiddenRuns []HiddenRun
+	// Sweep has the ranges whose hidden rows the cycle drops. The cycle changes no other rows of that class.
+	Sweep Sweep
 
 	// Format is the newest one that an applied event needs, from region.DeletionFormat on; else 0. The database has needed it ever since.
 	Format byte

@@ -13,7 +13,7 @@ func (tags) want(r *Rows, w *region.Write)       { want(r.Tags, Member{w.Key, w.
 func (tags) wantEvent(r *Rows, ev *region.Event) { want(r.Tags, Member{ev.Key, ev.Member}) }
 
 func (tags) plan(p *Plan, w *region.Write) (region.Result, error) {
-	p.Purge(region.Tags, Member{w.Key, w.Member})
+	p.purge(region.Tags, Member{w.Key, w.Member})
 	ev := region.Event{Kind: region.TagAdd, Key: w.Key, Member: w.Member, Dots: p.Rows.Tags[Member{w.Key, w.Member}].Now}
 	if w.Op == region.RemoveTag {
 		if ev.Kind = region.TagRemove; len(ev.Dots) == 0 {
@@ -24,7 +24,7 @@ func (tags) plan(p *Plan, w *region.Write) (region.Result, error) {
 }
 
 func (tags) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) (named bool) {
-	c.Purge(region.Tags, Member{ev.Key, ev.Member})
+	c.purge(region.Tags, Member{ev.Key, ev.Member})
 	var (
 		cell    = c.Rows.Tags[Member{ev.Key, ev.Member}]
 		gone    crdt.Dots

@@ -132,13 +132,12 @@ func (r *Rows) WantLife(ref region.Ref) {
 
 func (r *Rows) life(ref region.Ref) *Life { return &r.Lives[ref.Class][ref.Key].Now }
 
-// WantMember adds a tag or a field, and the life of its record. Of a run of a text it adds only the life.
+// WantMember adds a tag or a field, and the life of its record.
 func (r *Rows) WantMember(class region.Class, m Member) {
 	r.WantLife(region.Ref{Class: class, Key: m.Key})
-	switch class {
-	case region.Tags:
+	if class == region.Tags {
 		want(r.Tags, m)
-	case region.Prefs:
+	} else {
 		want(r.Prefs, m)
 	}
 }

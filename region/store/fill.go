@@ -21,6 +21,7 @@ func (w *Session) Fill(ctx context.Context, rows *state.Rows) error {
 	for _, class := range w.store.classes.all() {
 		class.fill(batch, rows)
 	}
+	w.store.classes.fillSweep(batch, rows)
 	queueAnswers(batch, rows.Once)
 	queueErasures(batch, rows.Erasures)
 	if batch.Len() == 0 {
@@ -63,6 +64,10 @@ func (w *Session) queueRows(b *pgx.Batch, rows *state.Rows) {
 		s.classes.lives[class].write(b, rows)
 	}
 	for _, class := range s.classes.all() {
+		if class.about().class == rows.Sweep.Class {
+			s.classes.writeSweep(b, rows)
+			continue
+		}
 		before := b.Len()
 		class.write(b, rows)
 		if b.Len() > before && class.about().schema > 0 {

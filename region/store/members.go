@@ -2,6 +2,8 @@ package store
 
 import (
 	"context"
+	"encoding/json"
+	"fmt"
 
 	"github.com/jackc/pgx/v5"
 
@@ -9,17 +11,68 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// MembersOf lists the next rows of some records of a class, hidden ones too, by the names that state.Cycle.Purge takes. The class is
-// one whose rows can be hidden. keys are sorted, and none is before after.
+// memberColumns says how the rows of a record are named, in a class whose rows can be hidden.
+type memberColumns struct {
+	name  string                   // selects the name of a row, as in state.Range
+	order string                   // the columns of the primary key that the name stands for
+	parse func(name string) string // the values of these columns in a name; those of "" are below all
+}
+
+func membersOf(class region.Class) memberColumns {
+	if class == region.Text {
+		return memberColumns{"origin || ' ' || lpad(letter::text, 19, '0')", "origin, letter", func(name string) string {
+			return fmt.Sprintf("split_part(%[1]s, ' ', 1), ('0' || split_part(%[1]s, ' ', 2))::bigint", name)
+		}}
+	}
+	column := map[region.Class]string{region.Tags: "tag", region.Prefs: "field"}[class]
+	return memberColumns{column, column, func(name string) string { return name }}
+}
+
+// MembersOf lists the next rows of some records of a class, hidden ones too. keys are sorted, and none is before after.
 func (s *Store) MembersOf(ctx context.Context, class region.Class, keys []string, after state.Member, limit int) ([]state.Member, error) {
-	next := map[region.Class]string{
-		region.Tags:  "select tag from tags where key = wanted and tag > last order by tag",
-		region.Prefs: "select field from prefs where key = wanted and field > last order by field",
-		region.Text: `select origin || ' ' || lpad(letter::text, 19, '0') from text_run where key = wanted
-			and (origin, letter) > (split_part(last, ' ', 1), ('0' || split_part(last, ' ', 2))::bigint) order by origin, letter`,
-	}[class]
-	rows, _ := s.pool.Query(ctx, `select wanted, name from (select wanted, case when wanted = $2 then $3 else '' end from unnest($1::text[]) wanted) asked(wanted, last)
-		cross join lateral (`+next+` limit $4) member(name) limit $4`, keys, after.Key, after.Name, limit)
+	m := membersOf(class)
+	rows, _ := s.pool.Query(ctx, fmt.Sprintf(`select wanted, name from unnest($1::text[]) wanted cross join lateral (
+		select %s from %s where key = wanted and (%s) > (%s) order by %[3]s limit $4) member(name) limit $4`,
+		m.name, s.classes.of(class).table, m.order, m.parse("case when wanted = $2 then $3 else '' end")), keys, after.Key, after.Name, limit)
 	members, err := pgx.CollectRows(rows, pgx.RowToStructByPos[state.Member])
 	return members, unavailable("list the rows of deleted records", err)
+}
+
+// swept returns a query for some columns of the rows in the ranges of a sweep, and its arguments. A condition on them may use the
+// column hidden, which is the vector of the record's hidden rows as a JSON object.
+func (c *classes) swept(rows *state.Rows, columns, condition string) (sql string, args []any) {
+	var keys, firsts, lasts, hidden []string
+	for _, r := range rows.Sweep.Ranges {
+		vector, _ := json.Marshal(rows.Hidden(r)) // it has only names and numbers
+		keys, firsts, lasts, hidden = append(keys, r.Key), append(firsts, r.First), append(lasts, r.Last), append(hidden, string(vector))
+	}
+	m := membersOf(rows.Sweep.Class)
+	return fmt.Sprintf(`select t.* from unnest($1::text[], $2::text[], $3::text[], $4::text[]::jsonb[]) swept(wanted, first, last, hidden) cross join lateral (
+		select %s from %s where key = wanted and (%s) >= (%s) and (%[3]s) <= (%[5]s) and %s order by %[3]s offset 0) t`,
+		columns, c.of(rows.Sweep.Class).table, m.order, m.parse("first"), m.parse("last"), condition), []any{keys, firsts, lasts, hidden}
+}
+
+// fillSweep reads the tags or fields in the ranges of a sweep.
+func (c *classes) fillSweep(b *pgx.Batch, rows *state.Rows) {
+	switch rows.Sweep.Class {
+	case region.Tags:
+		sql, args := c.swept(rows, "key, tag, origin, ordinal, seq", "true")
+		b.Queue(sql, args...).Query(func(found pgx.Rows) error { return scanTags(found, addCells(rows.Tags)) })
+	case region.Prefs:
+		sql, args := c.swept(rows, "key, field, value, stamp, origin, seq, ordinal", "true")
+		b.Queue(sql, args...).Query(func(found pgx.Rows) error { return scanRegisters(found, addCells(rows.Prefs)) })
+	}
+}
+
+func addCells[R any](cells map[state.Member]*state.Cell[R]) func(key, name string, row R) error {
+	return func(key, name string, row R) error {
+		cells[state.Member{Key: key, Name: name}] = &state.Cell[R]{Was: row, Now: row}
+		return nil
+	}
+}
+
+// writeSweep drops the hidden rows in the ranges of a sweep.
+func (c *classes) writeSweep(b *pgx.Batch, rows *state.Rows) {
+	sql, args := c.swept(rows, "ctid", "seq <= (hidden ->> origin)::bigint")
+	b.Queue("delete from "+c.of(rows.Sweep.Class).table+" where ctid = any(array("+sql+"))", args...)
 }

@@ -136,26 +136,10 @@ func (t *texts) write(b *pgx.Batch, rows *state.Rows) {
 			put.add(key, &runs[i])
 		}
 	}
-	dropHidden(b, rows.HiddenRuns)
 	if len(gone.keys) > 0 {
 		b.Queue(withoutText, gone.keys, gone.origins, gone.letters)
 	}
 	if len(put.keys) > 0 {
 		intoText.insert(b, put.keys, put.places, put.origins, put.letters, put.values, put.seqs, put.removed, put.after, put.seen)
-	}
-}
-
-// dropHidden drops hidden runs. A later text may have written a row of the same name, which has a later entry.
-func dropHidden(b *pgx.Batch, runs []state.HiddenRun) {
-	var gone textRows
-	for _, r := range runs {
-		gone.name(r.Key, r.ID)
-		gone.seqs = append(gone.seqs, r.UpTo)
-	}
-	if len(runs) > 0 {
-		b.Queue(`delete from text_run where ctid = any(array(
-			select t.ctid from unnest($1::text[], $2::text[], $3::bigint[], $4::bigint[]) gone(key, origin, letter, seq) cross join lateral (
-				select ctid from text_run r where r.key = gone.key and r.origin = gone.origin and r.letter = gone.letter and r.seq <= gone.seq offset 0) t))`,
-			gone.keys, gone.origins, gone.letters, gone.seqs)
 	}
 }

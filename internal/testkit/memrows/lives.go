@@ -57,6 +57,10 @@ func hidesRun(life *state.Life, run text.Run) bool {
 	return run.N > 0 && life.Hides(crdt.Dot{Origin: run.Origin, Seq: run.Seq})
 }
 
+func runName(run text.Run) string { return fmt.Sprintf("%s %019d", run.Origin, run.N) }
+
+func within(r state.Range, name string) bool { return r.First <= name && name <= r.Last }
+
 // Members returns the names of the rows of a record, hidden ones too, in the order of the database's index.
 func (r Rows) Members(ref region.Ref) (names []string) {
 	for _, row := range r.Class(ref.Class) {
@@ -68,7 +72,7 @@ func (r Rows) Members(ref region.Ref) (names []string) {
 		}
 		for _, run := range row.Runs {
 			if run.N > 0 {
-				names = append(names, fmt.Sprintf("%s %019d", run.Origin, run.N))
+				names = append(names, runName(run))
 			}
 		}
 	}
@@ -86,6 +90,13 @@ func (r Rows) fillLives(rows *state.Rows) {
 		}
 		return names, nil
 	})
+	for _, swept := range rows.Sweep.Ranges {
+		for _, name := range r.Members(region.Ref{Class: rows.Sweep.Class, Key: swept.Key}) {
+			if within(swept, name) && rows.Sweep.Class != region.Text {
+				rows.WantMember(rows.Sweep.Class, state.Member{Key: swept.Key, Name: name})
+			}
+		}
+	}
 	for class, cells := range rows.Lives {
 		for key, cell := range cells {
 			cell.Was = r.Life(region.Ref{Class: class, Key: key})

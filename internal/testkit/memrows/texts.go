@@ -28,9 +28,13 @@ func (texts) fill(rows *state.Rows, get getter) {
 }
 
 func (texts) changes(rows *state.Rows, put putter) {
-	for _, hidden := range rows.HiddenRuns {
-		put(hidden.Key, "", func(r *state.Row) bool {
-			r.Runs = slices.DeleteFunc(slices.Clone(r.Runs), func(run text.Run) bool { return run.ID == hidden.ID && run.Seq <= hidden.UpTo })
+	for _, swept := range rows.Sweep.Ranges {
+		hidden := state.Life{Cleared: rows.Hidden(swept)}
+		if rows.Sweep.Class != region.Text {
+			break
+		}
+		put(swept.Key, "", func(r *state.Row) bool {
+			r.Runs = slices.DeleteFunc(slices.Clone(r.Runs), func(run text.Run) bool { return within(swept, runName(run)) && hidesRun(&hidden, run) })
 			return len(r.Runs) > 0
 		})
 	}

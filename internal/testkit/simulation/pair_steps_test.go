@@ -163,9 +163,7 @@ func (w *pair) forgetLives(p, other *party) {
 	for _, part := range page {
 		rows.WantForget(part.Ref)
 	}
-	for _, tag := range tags {
-		rows.WantMember(class, tag)
-	}
+	rows.WantSweep(class, tags)
 	must(w.t, p.session.Fill(ctx, rows))
 	cycle := state.NewCycle(p.name, rows)
 	c := &store.Commit{Rows: rows, Account: &cycle.Account}
@@ -174,9 +172,7 @@ func (w *pair) forgetLives(p, other *party) {
 			c.Floor = max(c.Floor, cycle.Forget(part.Ref, state.Horizon{Stable: other.applied(), Past: crdt.StampAt(w.now)}))
 		}
 	}
-	for _, tag := range tags {
-		cycle.Purge(class, tag)
-	}
+	cycle.Sweep()
 	w.commit(p, c)
 }
 
