@@ -15,17 +15,22 @@ func (g *living) brink() {
 		g.now += 500 * time.Millisecond
 		g.separate()
 	}
-	g.now = end - time.Duration(50+g.IntN(500))*time.Millisecond
-	for range 3 + g.IntN(4) {
-		if g.maybe(1) {
+	options := []string{"", same, same}
+	if g.maybe(4) {
+		options = append(options, "if", "until=never", fmt.Sprint("until=", end+time.Second), "delete")
+	}
+	for g.now = end - time.Duration(20+g.IntN(100))*time.Millisecond; g.now < end-10*time.Millisecond; g.pause(60) {
+		if option := g.one(options...); option == "delete" {
 			g.refill(g.anywhere())
 		} else {
-			g.write(g.anywhere(), g.one("", "", same, same, "if", "until=never", fmt.Sprint("until=", end+time.Second)))
+			g.write(g.anywhere(), option)
 		}
-		g.pause(60, 300)
 	}
-	g.now = max(g.now, end+300*time.Millisecond)
-	g.write(g.anywhere(), g.one("", "until=9000h"))
+	g.now = max(g.now, end+2*time.Millisecond)
+	for range 1 + g.IntN(3) {
+		g.write(g.anywhere(), g.one("", "", "until=9000h"))
+		g.pause(60)
+	}
 	g.outlive()
 }
 

@@ -19,7 +19,7 @@ func (w *World) uncertainty() time.Duration {
 		return audit.AnySkew
 	}
 	if w.skewed+w.slowest == 0 {
-		return 200 * time.Millisecond // a round trip, so that records which last a second can be judged
+		return time.Millisecond // each region uses its own clock, which is exact
 	}
 	return audit.UsualSkew + 3*w.skewed + w.slowest
 }
