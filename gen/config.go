@@ -62,8 +62,8 @@ type Config struct {
 	Progress io.Writer `json:"-"`
 }
 
-// generation is for how long a record that is deleted or ends keeps its key. After an unanswered deletion, or an end, the
-// judge can say little about it. Records of atomic batches grow for as long.
+// generation is for how long a record that is deleted or ends keeps its key. After an unanswered write the
+// checker can say little about it. Records of atomic batches grow for as long.
 const generation = 15 * time.Second
 
 func (c Config) withDefaults() Config {

@@ -30,7 +30,7 @@ import (
 )
 
 const help = `Starts fresh worlds below .pangea/bench, one after the other (yours must be down; its data
-stays). In each, clients write all classes of data, delete records and give them ends, and send atomic
+stays). In each, clients write all classes of data, delete records, let some expire every second, and send atomic
 batches with and without names, while regions are killed, suspended, cut off, restored and lost, or
 leave the world and come back, as a seed says.
 With two regions and witness: {} in topology.yaml the witness suffers too. Then all is mended, and it

@@ -88,7 +88,7 @@ func (w *World) differByRevived(a, b *tables) bool {
 			w.excused(row.Class.String(), row.Key)
 	}
 	rest := func(t *tables) []string {
-		return slices.DeleteFunc(t.shared().Common(), func(row string) bool { return revived[row] })
+		return slices.DeleteFunc(t.common(), func(row string) bool { return revived[row] })
 	}
 	return slices.Equal(rest(a), rest(b))
 }

@@ -71,7 +71,7 @@ func (w *World) checkStream(m *machine, t *tables) {
 	}
 	h, _ := m.stream.look()
 	at, written := w.stamped[region.Position{Origin: h.origin, Seq: h.begun - 1}]
-	if written && h.origin == t.head.Origin && t.head.Seq-(h.begun-1) <= capacity/2 && time.Since(at) < w.logAge()/10 {
+	if written && h.origin == t.head.Origin && max(t.head.Seq+1, h.next())-h.begun <= capacity/2 && time.Since(at) < w.logAge()/10 {
 		w.broken = broken("stream", "the stream of %s begins with entry %d, and the one before is only %s old", m.name, h.begun, time.Since(at))
 	}
 }

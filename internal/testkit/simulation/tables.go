@@ -177,9 +177,20 @@ func (t *tables) balance(name string) {
 
 var digests = maphash.MakeSeed()
 
+// common shows what regions with the same vector must share. From the format of erasures on, each region collects released handles
+// in its own time.
+func (t *tables) common() []string {
+	rows := t.shared()
+	if t.head.Format >= region.ErasureFormat {
+		rows = maps.Clone(rows)
+		maps.DeleteFunc(rows, func(_ memrows.ID, row state.Row) bool { return memrows.IsRelease(row) })
+	}
+	return rows.Common()
+}
+
 // digest sums up all that regions with the same vector must share (I7).
 func (t *tables) digest() (sum uint64) {
-	for _, row := range t.shared().Common() {
+	for _, row := range t.common() {
 		sum += maphash.String(digests, row)
 	}
 	return sum
