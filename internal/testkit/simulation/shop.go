@@ -119,7 +119,7 @@ func (t *tables) totalsOf(name, key string) crdt.Stock {
 func (w *World) sellOut() error {
 	for _, key := range slices.Sorted(maps.Keys(w.shelves)) {
 		s, at := w.shelves[key], w.regions()[0]
-		harmed := len(w.lost) > 0 || len(w.machines) > len(w.regions()) || len(w.given) > 0 || w.mayFreeze
+		harmed := len(w.lost) > 0 || len(w.machines) > len(w.regions()) || len(w.given) > 0 || w.mayFreeze || w.unconfirmed
 		l := w.level(at, key)
 		if l.Frozen > 0 && !harmed {
 			return broken("frozen", "%d pieces of %s are frozen, though nothing was lost", l.Frozen, key)

@@ -67,8 +67,17 @@ func (w *World) excused(class, key string) bool {
 // checkSynced looks for an unmet epoch of a region that was synced, and has had no reason to suspect a restore since.
 func (w *World) checkSynced(e *region.Entry) {
 	name := e.Origin.Region
-	suspects := w.replaced(name) || w.mayFreeze || len(w.given) > 0
+	suspects := w.replaced(name) || w.machines[name].refilling || w.mayFreeze || len(w.given) > 0
 	if e.Origin.Unmet() && w.machines[name].synced && !suspects && w.broken == nil {
 		w.broken = broken("synced", "%s writes the unmet epoch %d, although it was never restored", name, e.Origin.Epoch)
+	}
+}
+
+// noteStart records that a region starts with a stream that cannot confirm its database. One that is being refilled does not
+// show that the database is synced either.
+func (w *World) noteStart(m *machine) {
+	if h, _ := m.stream.look(); h.exists {
+		w.unconfirmed = w.unconfirmed || h.refill || h.origin != m.database.head().Origin
+		m.refilling = m.refilling || h.refill
 	}
 }
