@@ -36,7 +36,8 @@ func (s *Shipper) firstEntry(tail stream.Tail, needs Needs, f *flaw) uint64 {
 		return max(needs.Kept, tail.First)
 	case f != nil && tail.Refill && s.refusals > 0 && tail.Last.Seq > 0: // the refill has filled the disk
 		half := (tail.Last.Seq - tail.First) / 2
-		return max(needs.Kept, needs.Head-min(half, needs.Head))
+		s.fitsFrom = max(needs.Kept, needs.Head-min(half, needs.Head))
+		return s.fitsFrom
 	}
 	return needs.Kept
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -156,7 +157,20 @@ func TestRebuild_WaitsWhileTheStreamHasMoreThanTheDatabase(t *testing.T) {
 }
 
 // smallDisk is a stream that takes 40 entries.
-type smallDisk struct{ *stream.Log }
+type smallDisk struct {
+	*stream.Log
+	created, checks *atomic.Int64
+}
+
+func (d smallDisk) Recreate(ctx context.Context, first uint64) error {
+	d.created.Add(1)
+	return d.Log.Recreate(ctx, first)
+}
+
+func (d smallDisk) Tail(ctx context.Context) (stream.Tail, error) {
+	d.checks.Add(1)
+	return d.Log.Tail(ctx)
+}
 
 func (d smallDisk) Publish(ctx context.Context, records []region.Record) error {
 	tail, err := d.Tail(ctx)
@@ -174,8 +188,14 @@ func TestRebuild_OnASmallDisk(t *testing.T) {
 	t.Parallel()
 	l, o := openLog(t, serve(t, t.TempDir()), us), newOutbox(us)
 	o.commit(200)
-	start(t, o, smallDisk{l}, us)
+	s, disk := createRenewing(t, 10*time.Millisecond, time.Nanosecond), smallDisk{l, new(atomic.Int64), new(atomic.Int64)}
+	s.run(t, shipper.Log{Origin: us, Outbox: o, Stream: disk})
 	awaitStream(t, l, o, 181, 200)
+	created, checks := disk.created.Load(), disk.checks.Load()
+	eventually(t, "the stream is checked again", func() bool { return disk.checks.Load() > checks+10 })
+	if again := disk.created.Load() - created; again > 0 {
+		t.Errorf("the shorter stream was replaced %d times", again)
+	}
 }
 
 // A stream that has dropped entries at its size limit is not replaced for that, and an erasure does not publish them again.

@@ -41,7 +41,7 @@ func (s *Shipper) resume(ctx context.Context, suspect uint64) (uint64, error) {
 	if f != nil {
 		return s.rebuild(ctx, s.firstEntry(tail, needs, f), needs.Head, f)
 	}
-	if beginsLate(tail, needs) && s.mayRenew() {
+	if beginsLate(tail, needs) && needs.Kept >= s.fitsFrom && s.mayRenew() {
 		return s.rebuild(ctx, needs.Kept, needs.Head, nil)
 	}
 	s.files.begin(s.log.Origin, tail.Begun)

@@ -32,6 +32,7 @@ type Shipper struct {
 	pause    time.Duration
 
 	untrimmed bool      // the last attempt to delete old entries has failed
+	fitsFrom  uint64    // the disk has had no room for the entries before this one
 	renewed   time.Time // when the stream was last replaced
 }
 

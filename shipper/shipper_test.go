@@ -59,10 +59,15 @@ func start(t testing.TB, o shipper.Outbox, s shipper.Stream, origin crdt.Origin)
 // create makes a shipper that does not run yet.
 func create(t testing.TB, checkEvery time.Duration) *running {
 	t.Helper()
+	return createRenewing(t, checkEvery, time.Hour)
+}
+
+func createRenewing(t testing.TB, checkEvery, renewEvery time.Duration) *running {
+	t.Helper()
 	r := &running{commits: make(chan region.Record, 64), reg: prometheus.NewRegistry(), log: &bytes.Buffer{}}
 	var err error
 	r.Shipper, err = shipper.New(shipper.Config{
-		RenewEvery: time.Hour, CheckEvery: checkEvery, RetryMin: time.Millisecond, RetryMax: 10 * time.Millisecond,
+		RenewEvery: renewEvery, CheckEvery: checkEvery, RetryMin: time.Millisecond, RetryMax: 10 * time.Millisecond,
 		Logger: slog.New(slog.NewTextHandler(r.log, nil)),
 	}, r.commits, r.reg)
 	if err != nil {
