@@ -103,7 +103,7 @@ func (n *Node) Run(ctx context.Context) error {
 		func(ctx context.Context) error { return n.api.Run(ctx, n.listener) },
 		n.writer.Run, n.ship, n.relay.Run, n.seeder.Run,
 		func(ctx context.Context) error { return n.tracker.Report(ctx, n.stream) },
-		n.keeper.run,
+		n.keeper.run, n.retain,
 		n.council.Run,
 		n.follow,
 		n.trust.Watch,

@@ -74,16 +74,22 @@ func (n *Node) openWriter() {
 
 // openCollector creates the writer, and the garbage collector that runs during its sessions.
 func (n *Node) openCollector(c writer.Config) {
-	var retention []gc.Job
 	c.Committed = func(rows *state.Rows) { n.gc.Committed(rows) }
 	c.Background = func(ctx context.Context) {
 		if n.waitOpen(ctx) {
-			n.gc.Run(ctx, append(n.eraser.Jobs(), retention...)...)
+			n.gc.Run(ctx, n.eraser.Jobs()...)
 		}
 	}
 	n.writer = writer.New(c, n.store, n.tracker)
 	n.gc = gc.New(gc.Config{Region: n.cfg.Region, Store: n.store, Writer: n.writer, Tracker: n.tracker, Clock: n.cfg.Clock, Logger: n.cfg.Logger})
-	retention = n.gc.RetentionJobs(gc.Retention{Retention: n.cfg.Topology.Retention, Every: n.cfg.KeepEvery, Deletable: n.keeper.deletable})
+}
+
+// retain deletes logs and old rows. It does so also while the writer has no session, because that may be for want of room.
+func (n *Node) retain(ctx context.Context) error {
+	if n.waitOpen(ctx) {
+		n.gc.RunRetention(ctx, gc.Retention{Retention: n.cfg.Topology.Retention, Every: n.cfg.KeepEvery, Deletable: n.keeper.deletable})
+	}
+	return nil
 }
 
 // openStream opens the region's own stream and prepares to ship to it.

@@ -11,5 +11,5 @@
 //
 // A job works in steps, each of which reads and changes a bounded number of rows. It searches on the readers' connections.
 // It changes replicated tables through the writer, by an ordinary write or by a short transaction (transact.go).
-// The jobs run during one session of the writer, and begin anew with the next one, whose database may be another.
+// The jobs that use it run during one session of the writer, and begin anew with the next one, whose database may be another.
 package gc

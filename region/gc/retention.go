@@ -20,9 +20,9 @@ type Retention struct {
 	Deletable func() (entries crdt.Vector, full bool)
 }
 
-// RetentionJobs returns the jobs that delete logs, idempotency keys and conflicts. They may be used for several calls of Run.
-func (c *Collector) RetentionJobs(r Retention) []Job {
-	return []Job{
+// RunRetention runs the jobs that delete logs, idempotency keys and conflicts, until ctx is cancelled. They do not use the writer.
+func (c *Collector) RunRetention(ctx context.Context, r Retention) {
+	c.scheduler.run(ctx, []Job{
 		{Name: "logs", Every: r.Every, Step: (&logJob{Collector: c, retention: r}).step},
 		{Name: "idempotency_keys", Every: 10 * r.Every, Step: func(ctx context.Context) (Progress, error) {
 			return deleted(c.Store.Forget(ctx, r.Idempotency, retentionRows))
@@ -30,7 +30,7 @@ func (c *Collector) RetentionJobs(r Retention) []Job {
 		{Name: "conflicts", Every: 10 * r.Every, Step: func(ctx context.Context) (Progress, error) {
 			return deleted(c.Store.Prune(ctx, r.Conflicts, retentionRows))
 		}},
-	}
+	})
 }
 
 // deleted returns the result of a step that has deleted n rows. If that is the limit, the backlog is taken to be as many again.
