@@ -18,8 +18,8 @@ const (
 	clockMargin = time.Second
 	// remoteDelay is how long a region leaves an expired record to the region that set the expiry.
 	remoteDelay = 30 * time.Second
-	// stepRecords bounds the records that a step deletes, and stepTexts the texts among them, which are read as a whole.
-	stepRecords, stepTexts = 250, 25
+	// stepRecords bounds the records that a step deletes. Texts are read as a whole, so transactionBytes bounds them too.
+	stepRecords = 250
 )
 
 // expiryJob deletes expired records of one kind, by writes like those of a client. All regions must know of the expiry, and what they
@@ -97,7 +97,7 @@ func (j *expiryJob) step(ctx context.Context) (Progress, error) {
 	if err != nil {
 		return Progress{}, err
 	}
-	due, read, p := j.choose(view, page, seen)
+	due, read, p := j.choose(ctx, view, page, seen)
 	p.More = j.cursor.advance(page[:read], read == len(page) && read < j.limit)
 	j.limit = min(2*read, maxRows)
 	if err := j.delete(ctx, due, seen); errors.Is(err, region.ErrUnavailable) {
@@ -124,8 +124,8 @@ func isHome(view position.View, name string) bool {
 }
 
 // choose returns the first expiries of a page that are due, and how much of the page it has read for them.
-func (j *expiryJob) choose(view position.View, page []store.Part, seen crdt.Vector) (due []store.Part, read int, p Progress) {
-	for texts := 0; read < len(page) && len(due) < stepRecords && texts < stepTexts; read++ {
+func (j *expiryJob) choose(ctx context.Context, view position.View, page []store.Part, seen crdt.Vector) (due []store.Part, read int, p Progress) {
+	for texts := 0; read < len(page) && len(due) < stepRecords && texts < transactionBytes; read++ {
 		switch expiry := page[read]; {
 		case !j.selects(view, expiry):
 		case seen[expiry.Origin] < expiry.Seq:
@@ -134,7 +134,11 @@ func (j *expiryJob) choose(view position.View, page []store.Part, seen crdt.Vect
 			due = append(due, expiry)
 			p.Add(expiredSince(expiry))
 			if expiry.Class == region.Text {
-				texts++
+				size, err := j.Store.LoadTexts(ctx, expiry.Key)
+				if err != nil { // the writer tries again, and reports it
+					size = transactionBytes
+				}
+				texts += size
 			}
 		}
 	}

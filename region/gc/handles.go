@@ -10,8 +10,8 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// handleJob deletes the rows of released handles that every region has. It begins with the first erasure: older builds need
-// these rows.
+// handleJob deletes the rows of released handles that every region has. It begins with the first event of
+// region.ErasureFormat or later, because older builds need these rows.
 type handleJob struct {
 	worker
 	after string // the last name of this round

@@ -34,10 +34,12 @@ func (s *Store) Remnants(ctx context.Context, class region.Class, spans region.S
 }
 
 // claimantIndex lets Claimed go on within the names of one claimant. It replaces an index of older builds, and serves them too.
+// While a backup or a report reads the table, the old index is left to the next start.
 const claimantIndex = `do $$ begin if to_regclass('handle_claims') is null then
 create index handle_claims on handle (claimant collate "C", name) where claimant is not null;
-drop index if exists handle_claimant;
-end if; end $$`
+end if;
+begin drop index if exists handle_claimant; exception when lock_not_available then null; end;
+end $$`
 
 // Claimed reads the next handles whose claimant is within the spans, in the order of claimant and name.
 func (s *Store) Claimed(ctx context.Context, spans []region.Span, after region.Remnant, limit int) ([]region.Remnant, error) {
