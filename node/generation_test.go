@@ -93,6 +93,12 @@ func TestExpiry_AnAbsentRecordHasNone(t *testing.T) {
 			r.wantEnd("")
 		}
 	}
+	counter, once := recordsOf(t, w, "us", "replayed")[3], []string{"X-Expires", far, "Idempotency-Key", "once"}
+	counter.write(1, once...)
+	counter.delete()
+	if got := counter.write(1, once...).Header.Get("X-Expires"); got != "" {
+		t.Errorf("the replay of a write to a deleted counter shows the expiry %s", got)
+	}
 	for _, name := range w.Names() {
 		waitForRows(t, w, name, "life where part in ('expires', 'emptied') and value is not null")
 	}
@@ -158,6 +164,28 @@ func TestDeletion_HidesWideRecords(t *testing.T) {
 	if conflicts := w.OK(t, "eu", "GET", "/conflicts", "").Body; !strings.Contains(conflicts, `"value":{"7":true}`) {
 		t.Errorf("the write that lost to the deletion is not listed: %s", conflicts)
 	}
+}
+
+// An unmet epoch that has long been stable does not make a deletion drop all rows at once, also after a restart with a region away.
+func TestDeletion_HidesWideRecordsAfterAnUnmetEpoch(t *testing.T) {
+	t.Parallel()
+	w := deletingWorld(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: func(c *node.Config) { c.Writer.MaxDropped = 4 }})
+	w.WaitConverged(t)
+	w.Stop(t, "us")
+	w.Stop(t, "eu")
+	w.RemoveStream(t, "us")
+	w.Start(t, "us")
+	w.OK(t, "us", "PATCH", "/prefs/wide", `{"a":1,"b":1,"c":1,"d":1,"e":1,"f":1,"g":1,"h":1}`)
+	w.Start(t, "eu")
+	waitCount(t, w, "us", "select count(*) from synced where stable <> ''", 1)
+	w.Stop(t, "eu")
+	w.Stop(t, "us")
+	w.Exec(t, "us", w.Database("us"), `create function keep() returns trigger language plpgsql as $$ begin raise exception 'kept'; end $$;
+		create trigger keep before delete on prefs for each row execute function keep()`)
+	w.Start(t, "us")
+	prefs := recordsOf(t, w, "us", "wide")[1]
+	prefs.delete()
+	prefs.want("")
 }
 
 // An edit of a version from before a deletion gets 409, also when the tombstone is collected. Other empty texts can still be edited.

@@ -12,9 +12,10 @@ import (
 
 // This file keeps the four properties of expiry that docs/guarantees.md states, and that model_test.go checks.
 
-// nearExpiry is how soon an expiry passes that region.ReclaimExpiry leaves alone. A region that has yet to hear of its removal would
-// make an expiry deletion, which would end a record that another region has begun meanwhile.
-const nearExpiry = 5 * time.Second
+// nearExpiry is a little more than a write takes to reach all regions. A region that has yet to hear that the expiry of an absent
+// record was replaced or removed makes an expiry deletion when it passes, which ends a record that was begun meanwhile. So an expiry
+// that is this near is not removed, and a write that begins a record makes that same deletion first.
+const nearExpiry = 500 * time.Millisecond
 
 // setExpiry applies an event of the kind region.ExpirySet.
 func (c *Cycle) setExpiry(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
@@ -73,11 +74,12 @@ func (p *Plan) writeRecord(w *region.Write) (result region.Result, err error) {
 
 // update plans a write that is no deletion, and then its expiry. An absent record gets none, and a new record inherits none.
 func (p *Plan) update(w *region.Write, ref region.Ref, expired bool) (region.Result, error) {
-	plan := rulesOf(ref.Class).plan
-	if expired {
+	plan, stored := rulesOf(ref.Class).plan, p.Rows.life(ref).Expires()
+	near := p.Rows.Basis.Generations && stored.Passed(p.Now.Add(nearExpiry))
+	inherits := !expired && stored != "" && (near || w.Expires == "") && creates(w) && !p.exists(ref, nil)
+	if expired || inherits && near {
 		plan = (*Plan).writeAnew
 	}
-	inherits := !expired && w.Expires == "" && creates(w) && p.Rows.life(ref).Expires() != "" && !p.exists(ref, nil)
 	result, err := plan(p, w)
 	switch {
 	case err != nil:
@@ -159,7 +161,8 @@ func (p *Plan) deleteRecord(ref region.Ref, expired bool) region.Result {
 	case spared > 0: // its rank has to be a stamp, which must be above that of any collected deletion
 		ev.Stamp = max(above+1, life.nextStart(), p.floor+1)
 	default:
-		ev.Succession = &crdt.Succession{Expiry: max(life.nextStart(), previous.Start()+1)}
+		start := min(life.nextStart(), crdt.StampAt(p.Now)+1) // the expiry may only be near
+		ev.Succession = &crdt.Succession{Expiry: max(start, life.Expiry.Stamp+1, previous.Start()+1)}
 		if latest := previous.Latest(); len(previous) > 0 {
 			ev.Stamp, ev.Succession.After = previous.Start()+1, crdt.Dot{Origin: latest.Origin, Seq: latest.Seq}
 		}

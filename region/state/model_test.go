@@ -12,6 +12,9 @@ import (
 // This file is the reference model of deletion and expiry. It has no rows, merges, tombstones or garbage collection. A record is the
 // list of all writes to it, each with its time and the writes that its region had applied, and every read evaluates that list anew.
 
+// near is how soon the expiry of an absent record has to pass for the next write to treat it as passed.
+const near = 500 * time.Millisecond
+
 // modelWrite is one write of a client, or of the garbage collector.
 type modelWrite struct {
 	region.Write
@@ -57,6 +60,9 @@ func newModelWrite(w region.Write, at region.Position, now time.Time, applied []
 	}
 	before := evaluate(applied)
 	expired := before.expiry().Passed(now)
+	if len(before.parts) == 0 && before.expiry().Passed(now.Add(near)) && len(evaluate([]*modelWrite{m}).parts) > 0 {
+		expired = true
+	}
 	switch {
 	case w.MustExist && before.shown(now) == "absent":
 		return nil
@@ -65,14 +71,14 @@ func newModelWrite(w region.Write, at region.Position, now time.Time, applied []
 			m.rank, m.start = m.time, m.time
 		}
 		return m
-	case w.Op == region.ReclaimExpiry && before.expiry().Passed(now.Add(5*time.Second)):
+	case w.Op == region.ReclaimExpiry && before.expiry().Passed(now.Add(near)):
 		return nil
 	case w.Op == region.ReclaimExpiry:
 		m.expiry, m.expiryTime = region.Never, before.setter.expiryTime+1
 		return m
 	case expired:
 		end, _ := before.expiry().Time()
-		m.rank, m.start = before.start+1, max(crdt.StampAt(end), before.setter.expiryTime+1, before.start+1)
+		m.rank, m.start = before.start+1, max(min(crdt.StampAt(end), crdt.StampAt(now)+1), before.setter.expiryTime+1, before.start+1)
 	}
 	exists := len(evaluate(append(slices.Clone(applied), m)).parts) > 0
 	switch {

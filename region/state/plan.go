@@ -60,7 +60,11 @@ func (p *Plan) Do(w *region.Write) (region.Result, error) {
 		return p.once(w, rulesOf(w.Class()).plan)
 	}
 	result, err := p.once(w, (*Plan).writeRecord)
-	if ref := (region.Ref{Class: w.Class(), Key: w.Key}); p.Rows.life(ref).Expires() != "" && p.exists(ref, w) {
+	ref, made := region.Ref{Class: w.Class(), Key: w.Key}, w
+	if result.Replayed {
+		made = nil
+	}
+	if p.Rows.life(ref).Expires() != "" && p.exists(ref, made) {
 		result.Expires = p.Rows.life(ref).Expires()
 	}
 	return result, err

@@ -75,6 +75,9 @@ func (b *Basis) sawUnmet(v crdt.Vector) bool {
 	return true
 }
 
+// MayHide reports whether a deletion that the region plans may hide rows. Otherwise it drops all rows of its record at once.
+func (b *Basis) MayHide() bool { return b.Generations && b.sawUnmet(b.Stable) }
+
 // Rows are those that a cycle reads and changes. A zero Cell is a row that does not exist.
 type Rows struct {
 	Profile  map[string]*Cell[crdt.Register]

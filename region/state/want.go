@@ -52,7 +52,7 @@ func (r *Rows) wantLine(w *region.Write) {
 
 // wantOwnDeletion adds the rows that planning the deletion of a record needs.
 func (r *Rows) wantOwnDeletion(ref region.Ref) {
-	recordsOf(ref.Class).wantDeletion(r, ref.Key, r.Basis.Generations && r.Basis.sawUnmet(r.Basis.Stable))
+	recordsOf(ref.Class).wantDeletion(r, ref.Key, r.Basis.MayHide())
 }
 
 // WantEntry adds the rows that applying e needs.
@@ -91,11 +91,14 @@ func (r *Rows) wantEnded(w *region.Write, now time.Time) {
 	if w.Op == region.ReclaimExpiry {
 		return
 	}
-	if !w.Op.Deletes() && (life.Expires().Passed(now) || r.ends[ref].Passed(now)) {
+	soon := now.Add(nearExpiry)
+	near := life.Expires().Passed(soon) || r.ends[ref].Passed(soon)
+	if near && !w.Op.Deletes() {
 		r.wantOwnDeletion(ref)
 	}
+	replays := r.Once[w.Once.Key] != nil && r.Once[w.Once.Key].Now.Used()
 	expires := life.Expires() != "" || r.ends[ref] != ""
-	if !w.MustExist && (!expires || w.Op.Deletes() || w.Expires != "" && creates(w)) {
+	if !w.MustExist && (!expires || !replays && (w.Op.Deletes() || w.Expires != "" && creates(w) && !near)) {
 		return
 	}
 	if !w.MustExist {

@@ -38,18 +38,19 @@ type Session struct {
 	writer uuid.UUID // this session's name in log_head
 	alone  bool      // a commit may be on no standby
 
-	head      Head
-	begun     int64 // head.Cycle at the start
-	nth       int64 // of the sessions that were shared; 0 if it was not
-	positions map[crdt.Origin]region.Progress
-	last      uuid.UUID // the session that wrote before this one
-	identity  string    // the expression for which database this is
-	moved     string    // why this is not the database that the log was begun in
-	doubt     region.Doubt
-	till      region.Till
-	synced    bool
-	world     region.World
-	pins      region.Pins
+	head        Head
+	begun       int64 // head.Cycle at the start
+	nth         int64 // of the sessions that were shared; 0 if it was not
+	positions   map[crdt.Origin]region.Progress
+	last        uuid.UUID // the session that wrote before this one
+	identity    string    // the expression for which database this is
+	moved       string    // why this is not the database that the log was begun in
+	doubt       region.Doubt
+	till        region.Till
+	synced      bool
+	stableUnmet crdt.Vector
+	world       region.World
+	pins        region.Pins
 
 	partitions map[string]uint64     // end of the last partition, by table of a log
 	room       map[crdt.Origin]int64 // bytes left in the partition that is written to

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -12,7 +13,8 @@ import (
 const syncedTable = `create table if not exists synced (
 	only_row boolean primary key default true check (only_row),
 	epoch    bigint not null, -- of the own log. The row is invalid in any other epoch
-	synced   boolean not null
+	synced   boolean not null,
+	stable   text not null default '' -- as in Session.StableUnmet. It stays valid in later epochs
 )`
 
 // putSynced stores the flag for the present epoch, unless another process has written since the cycle $2.
@@ -21,8 +23,13 @@ const putSynced = `insert into synced (epoch, synced) select epoch, $1 from log_
 
 func (w *Session) loadSynced(ctx context.Context) error {
 	_, err := w.conn.Exec(ctx, syncedTable)
+	var stable string
 	if err == nil {
-		err = w.conn.QueryRow(ctx, "select exists (select from synced where synced and epoch = $1)", w.head.Origin.Epoch).Scan(&w.synced)
+		err = w.conn.QueryRow(ctx, "select exists (select from synced where synced and epoch = $1), coalesce((select stable from synced), '')",
+			w.head.Origin.Epoch).Scan(&w.synced, &stable)
+	}
+	if err == nil {
+		w.stableUnmet, err = crdt.ParseVector(stable)
 	}
 	return unavailable("read whether the database is synced", err)
 }
@@ -42,4 +49,17 @@ func (w *Session) SetSynced(ctx context.Context, synced bool) error {
 	}
 	w.synced = synced
 	return nil
+}
+
+// StableUnmet covers the entries of unmet logs that the region has ever known to be stable. The caller must not change it.
+func (w *Session) StableUnmet() crdt.Vector { return w.stableUnmet }
+
+// SetStableUnmet stores what StableUnmet returns.
+func (w *Session) SetStableUnmet(ctx context.Context, stable crdt.Vector) error {
+	_, err := w.conn.Exec(ctx, `insert into synced (epoch, synced, stable) values (0, false, $1)
+		on conflict (only_row) do update set stable = excluded.stable`, stable.String())
+	if err == nil {
+		w.stableUnmet = stable
+	}
+	return unavailable("save which unmet logs are stable", err)
 }

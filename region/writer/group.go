@@ -13,6 +13,7 @@ type group struct {
 	members []member
 	bytes   int
 	logs    int      // that the region has applied
+	mayHide bool     // as in state.Basis
 	with    arrivals // entries of peers, merged in the same transaction
 
 	entry *region.Entry // and the head before it, for settle
@@ -30,7 +31,8 @@ type member struct {
 
 // gather takes accepted writes, in order, until the group is full.
 func (w *Writer) gather() *group {
-	g := &group{logs: len(w.applied)}
+	basis := w.basis()
+	g := &group{logs: len(w.applied), mayHide: basis.MayHide()}
 	w.groups.Add(1)
 	for w.current != nil {
 		r := w.current
@@ -62,10 +64,13 @@ func (g *group) quiet() bool {
 	return !slices.ContainsFunc(g.members, func(m member) bool { return m.write.Awaited || m.write.HasHandles() })
 }
 
-// size is an upper bound of what a write adds to an entry, in bytes.
+// size is an upper bound of what a write adds to an entry, in bytes. It is higher for a write that may take long.
 func (g *group) size(w *region.Write) int {
 	if w.Op == region.Atomic && w.ReeditedTexts() != nil { // to plan it may take as long as a whole group
 		return state.MaxEvents
+	}
+	if w.Op.Deletes() && !g.mayHide && (w.Of == region.Prefs || w.Of == region.Text) { // it may drop any number of rows
+		return state.MaxEvents / 4
 	}
 	const perEvent = 64 // kind, lengths, stamps, and the dots of a few origins
 	n := 4*perEvent + len(w.Key) + len(w.Member) + len(w.Value)

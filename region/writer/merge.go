@@ -65,16 +65,18 @@ func (w *Writer) mergeRun(ctx context.Context, a arrivals) error {
 	return nil
 }
 
+// basis is that of the next cycle.
+func (w *Writer) basis() state.Basis {
+	return state.Basis{
+		Applied: w.applied, Stable: w.session.StableUnmet(), Format: w.session.Head().Format,
+		Generations: w.tracker.Look().AllRead(region.GenerationFormat), MaxDropped: w.cfg.MaxDropped,
+	}
+}
+
 // rowsOf returns the rows that a.run touches, not filled.
 func (w *Writer) rowsOf(a arrivals) *state.Rows {
-	rows, view := state.NewRows(), w.tracker.Look()
-	rows.Basis = state.Basis{Applied: w.applied, Format: w.session.Head().Format, Generations: view.AllRead(region.GenerationFormat), MaxDropped: w.cfg.MaxDropped}
-	for log := range w.applied {
-		if log.Unmet() {
-			rows.Basis.Stable = view.Stable()
-			break
-		}
-	}
+	rows := state.NewRows()
+	rows.Basis = w.basis()
 	for _, e := range a.run {
 		rows.WantEntry(e)
 	}

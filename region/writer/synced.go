@@ -2,7 +2,9 @@ package writer
 
 import (
 	"context"
+	"maps"
 
+	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region/store"
 )
 
@@ -31,4 +33,20 @@ func (w *Writer) setSynced(ctx context.Context, synced bool) error {
 		w.advance()
 	}
 	return err
+}
+
+// storeStableUnmet stores how far the unmet logs are stable. The tracker knows nothing to be stable after a start until it has heard
+// all regions, and a deletion that may have to spare an unmet write drops all rows of its record at once (state.Basis).
+func (w *Writer) storeStableUnmet(ctx context.Context) error {
+	stored := w.session.StableUnmet()
+	stable := w.tracker.Look().Stable().Clone()
+	maps.DeleteFunc(stable, func(log crdt.Origin, _ uint64) bool { return !log.Unmet() })
+	if stored.Covers(stable) || !w.disk.since.IsZero() {
+		return nil
+	}
+	stable.Join(stored)
+	if err := w.session.SetStableUnmet(ctx, stable); !store.NoRoom(err) { // otherwise the next tick tries again
+		return err
+	}
+	return nil
 }

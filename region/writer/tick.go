@@ -35,6 +35,9 @@ func (w *Writer) tick(ctx context.Context, now time.Time) error {
 	if err := w.storeWorld(ctx); err != nil {
 		return err
 	}
+	if err := w.storeStableUnmet(ctx); err != nil {
+		return err
+	}
 	w.more = w.more || len(w.tracker.Local().Waiting) > 0 // dependencies may be permanently lost by now
 	if !w.disk.since.IsZero() && !now.Before(w.probeAt) {
 		w.probeAt = now.Add(probeEvery)

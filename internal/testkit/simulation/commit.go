@@ -161,3 +161,12 @@ func (s *session) SetWorld(ctx context.Context, world region.World) error {
 	}
 	return err
 }
+
+// SetStableUnmet implements writer.Session.
+func (s *session) SetStableUnmet(ctx context.Context, stable crdt.Vector) error {
+	err := s.write(ctx, nil, func(t *tables) error { t.stableUnmet = stable; return nil })
+	if err == nil {
+		s.stableUnmet = stable
+	}
+	return err
+}

@@ -241,6 +241,7 @@ func (w *pair) keep(p, other *party) {
 	doubts := []region.Doubt{region.NoDoubt, region.Unheard, region.Older}
 	w.tell("doubt: %v", failure(p.session.SetDoubt(ctx, doubts[w.chance.IntN(3)])))
 	w.tell("sure: %v", failure(p.session.SetSure(ctx, w.chance.IntN(2) == 0)))
+	w.tell("stable: %v", failure(p.session.SetStableUnmet(ctx, p.applied())))
 	w.tell("synced: %v", failure(p.session.SetSynced(ctx, w.chance.IntN(2) == 0)))
 	w.tell("world: %v", failure(p.session.SetWorld(ctx, region.World{Digest: w.name(), Regions: []string{"eu", "us"}})))
 	peers := []store.Peer{{Region: w.name(), Registered: w.chance.IntN(2) == 0, Reported: w.now, Stored: other.applied(), Applied: other.applied()}}

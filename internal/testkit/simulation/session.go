@@ -23,16 +23,17 @@ type session struct {
 	run, cuts int // of the database, when this was connected
 	nth       int // of the sessions that were shared; 0 if it was not
 
-	head      store.Head
-	begun     int64 // head.Cycle at the start
-	positions map[crdt.Origin]region.Progress
-	last      uuid.UUID
-	moved     string
-	doubt     region.Doubt
-	till      region.Till
-	synced    bool
-	world     region.World
-	pins      region.Pins
+	head        store.Head
+	begun       int64 // head.Cycle at the start
+	positions   map[crdt.Origin]region.Progress
+	last        uuid.UUID
+	moved       string
+	doubt       region.Doubt
+	till        region.Till
+	synced      bool
+	stableUnmet crdt.Vector
+	world       region.World
+	pins        region.Pins
 
 	// With the database locked:
 	writes int     // that the server has not finished
@@ -84,6 +85,7 @@ func (s *session) load() {
 	s.latest, s.pins = t, t.pins
 	s.head, s.begun, s.positions, s.last, s.doubt, s.world = t.head, t.head.Cycle, maps.Clone(t.positions), t.writer, t.doubt, t.world
 	s.till, s.synced = cmp.Or(t.till, region.Till{Name: t.head.Origin}), t.synced
+	s.stableUnmet = t.stableUnmet
 	if t.identity != d.identity {
 		s.moved = fmt.Sprintf("the log was begun in database %d and this is %d", t.identity, d.identity)
 	}
@@ -98,6 +100,9 @@ var errLost = fmt.Errorf("%w: the connection to the database broke", store.ErrUn
 
 // Till implements writer.Session.
 func (s *session) Till() region.Till { return s.till }
+
+// StableUnmet implements writer.Session.
+func (s *session) StableUnmet() crdt.Vector { return s.stableUnmet }
 
 // Synced implements writer.Session.
 func (s *session) Synced() bool { return s.synced }

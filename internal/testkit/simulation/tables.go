@@ -19,27 +19,28 @@ import (
 // tables are the content of a region's database after a commit. They are never changed: a commit makes new
 // ones, so that a backup, a snapshot and a reader may keep them.
 type tables struct {
-	head       store.Head
-	writer     uuid.UUID // who wrote last
-	identity   int       // of the database that the log was begun in
-	doubt      region.Doubt
-	till       region.Till // zero until it is stored
-	synced     bool
-	rolledBack crdt.Vector // what the database had applied before restores that the region has not detected
-	world      region.World
-	pins       region.Pins
-	answered   map[string]time.Time // when each idempotency key was stored
-	positions  map[crdt.Origin]region.Progress
-	entries    map[crdt.Origin][]*region.Entry
-	room       map[crdt.Origin]uint64 // the last entry of a log for which there is a partition
-	rows       memrows.Rows
-	edited     map[string]crdt.Vector // what had been applied with the last change of a text
-	once       map[string]state.Answer
-	ledger     map[state.Book]state.Tally
-	conflicts  []state.Conflict
-	peers      map[string]store.Peer
-	vote       region.Vote
-	votes      int64 // its cycle
+	head        store.Head
+	writer      uuid.UUID // who wrote last
+	identity    int       // of the database that the log was begun in
+	doubt       region.Doubt
+	till        region.Till // zero until it is stored
+	synced      bool
+	stableUnmet crdt.Vector
+	rolledBack  crdt.Vector // what the database had applied before restores that the region has not detected
+	world       region.World
+	pins        region.Pins
+	answered    map[string]time.Time // when each idempotency key was stored
+	positions   map[crdt.Origin]region.Progress
+	entries     map[crdt.Origin][]*region.Entry
+	room        map[crdt.Origin]uint64 // the last entry of a log for which there is a partition
+	rows        memrows.Rows
+	edited      map[string]crdt.Vector // what had been applied with the last change of a text
+	once        map[string]state.Answer
+	ledger      map[state.Book]state.Tally
+	conflicts   []state.Conflict
+	peers       map[string]store.Peer
+	vote        region.Vote
+	votes       int64 // its cycle
 }
 
 // created is a new database of a region, as its first session leaves it.
