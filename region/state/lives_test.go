@@ -72,14 +72,15 @@ type livesWorld struct {
 	logs    map[crdt.Origin][]*region.Entry
 	shown   map[string][]string // by vector
 	class   region.Class
-	story   []string
+	story   []func() string // formatted only for a failure
+	applied func(*keeper)   // checks a region after each entry of a catch-up
 	reclaim func(*keeper, ...region.Write)
 }
 
 func newLivesWorld(t *testing.T, seed uint64) *livesWorld {
 	w := &livesWorld{Rand: rand.New(rand.NewPCG(seed, 1)), t: t, now: time.Unix(1000, 0), logs: map[crdt.Origin][]*region.Entry{}, shown: map[string][]string{}}
 	w.class = []region.Class{region.Profile, region.Prefs, region.Counter, region.Tags, region.Text}[seed%5]
-	w.reclaim = w.do
+	w.reclaim, w.applied = w.do, w.check
 	w.tell("seed %d, %s", seed, w.class)
 	for _, name := range []string{"ap", "eu", "us"} {
 		w.keepers = append(w.keepers, &keeper{
@@ -91,11 +92,21 @@ func newLivesWorld(t *testing.T, seed uint64) *livesWorld {
 }
 
 func (w *livesWorld) tell(format string, args ...any) {
-	w.story = append(w.story, fmt.Sprintf("%s ", w.now.UTC().Format("04:05.0"))+fmt.Sprintf(format, args...))
+	now := w.now
+	for i, arg := range args {
+		if v, ok := arg.(crdt.Vector); ok {
+			args[i] = v.Clone()
+		}
+	}
+	w.story = append(w.story, func() string { return now.UTC().Format("04:05.000 ") + fmt.Sprintf(format, args...) })
 }
 
 func (w *livesWorld) fail(format string, args ...any) {
-	w.t.Fatalf("%s\n%s", strings.Join(w.story, "\n"), fmt.Sprintf(format, args...))
+	var story strings.Builder
+	for _, line := range w.story {
+		story.WriteString(line() + "\n")
+	}
+	w.t.Fatalf("%s%s", &story, fmt.Sprintf(format, args...))
 }
 
 // newRows has so low a limit that records of three rows are hidden when they are deleted.
@@ -209,7 +220,7 @@ func (w *livesWorld) receive(k *keeper) {
 func (w *livesWorld) catchUp(k *keeper) {
 	for !k.applied.Covers(w.heads()) {
 		w.receive(k)
-		w.check(k)
+		w.applied(k)
 	}
 }
 
@@ -263,6 +274,7 @@ func (w *livesWorld) sweep(k *keeper) {
 	if len(k.rows.Life(ref).Cleared) == 0 {
 		return
 	}
+	w.tell("%s drops hidden rows", k.origin)
 	rows := state.NewRows()
 	rows.WantSweep(ref.Class, []state.Member{{Key: ref.Key}, {Key: ref.Key, Name: "~"}})
 	k.rows.Fill(rows)
