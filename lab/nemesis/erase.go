@@ -76,7 +76,7 @@ func (t *town) live(ctx context.Context, person int) {
 		return
 	}
 	ack := t.plan.load.ack
-	if spared(person) {
+	if spared(person) && !t.plan.load.alone {
 		ack = "peer"
 	}
 	err := t.Write(person, t.regions, ack)
@@ -171,7 +171,7 @@ func (o *outcome) judgeRest(ctx context.Context, w *experiment.World, t *town, e
 	}
 	var others []int
 	for person := range t.orders {
-		if spared(person) {
+		if spared(person) && !t.plan.load.alone { // without a peer, a restore may lose any write
 			others = append(others, person)
 		}
 	}

@@ -47,6 +47,9 @@ func (p plan) withErasures() plan {
 		people: 12, over: 5 * time.Second,
 		logAge: time.Duration(10+r.IntN(11)) * time.Second, idempotency: time.Duration(1+r.IntN(15)) * time.Second,
 	}
+	if p.load.alone { // the outbox must keep what was written since a backup
+		p.load.erasing.logAge = 20 * time.Second
+	}
 	p.steps = slices.Clone(p.steps)
 	for i, s := range p.steps {
 		p.load.erasing.over = max(p.load.erasing.over, s.at)

@@ -9,6 +9,19 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
+// draw returns the plan of a seed. Of five worlds one has a single region, and two have an absence, one of them with a pin.
+// An older build and a wrong clock set no bound on garbage collection, so their worlds have neither.
+func draw(seed uint64, world *topology.Topology, other string) plan {
+	if seed%5 == 0 && other == "" {
+		return generateAlone(seed, world.Names()[0])
+	}
+	p := generate(seed, world, other)
+	if (seed%5 == 2 || seed%5 == 3) && other == "" && !p.has("skew") {
+		return p.withAbsence(world.Names(), seed%5 == 2)
+	}
+	return p
+}
+
 // generate makes the plan of a seed for a world. It aims: single faults at random moments find nothing. What
 // broke promises was a region that lost its disks, or got older ones, while every other one was committing, coming
 // back or cut off. So an act opens windows, such as a commit that hangs, and strikes inside them.

@@ -2,6 +2,7 @@ package nemesis
 
 import (
 	"cmp"
+	"errors"
 	"flag"
 	"fmt"
 	"io"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/pangea-db/pangea/gen"
 	"github.com/pangea-db/pangea/gen/workload"
+	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/topology"
 )
 
@@ -26,11 +28,39 @@ type load struct {
 	buyers   int // of stock, in each region
 	watchers int // of the feed
 	erasing  erasing
+
+	alone bool   // the world has only its first region
+	pin   string // the home of pinPrefix, if any
+	away  string // the region that is away for a while after the faults, if any
 }
 
 func (l load) String() string {
-	return fmt.Sprintf("-seed %d -rate %g -keys %d -mix %s -ack %s -deletions %d -expiries %d -wide %d -atomic %d -buyers %d -watchers %d",
+	text := fmt.Sprintf("-seed %d -rate %g -keys %d -mix %s -ack %s -deletions %d -expiries %d -wide %d -atomic %d -buyers %d -watchers %d",
 		l.seed, l.rate, l.keys, l.mix, l.ack, l.deletions, l.expiries, l.wide, l.atomic, l.buyers, l.watchers) + l.erasing.String()
+	if l.alone {
+		text += " -alone"
+	}
+	if l.pin != "" {
+		text += " -pin " + l.pin
+	}
+	if l.away != "" {
+		text += " -away " + l.away
+	}
+	return text
+}
+
+// world returns the world for the load, given that of topology.yaml.
+func (l load) world(t topology.Topology) *topology.Topology {
+	if e := l.erasing; e.people > 0 {
+		t.Retention.LogAge, t.Retention.Idempotency = e.logAge, e.idempotency
+	}
+	if l.alone {
+		t.Regions, t.Witness, t.RTT, t.Links.Listeners, t.Handles.Owners, t.Clock.Skew, t.Pins = t.Regions[:1], nil, nil, nil, nil, nil, nil
+	}
+	if l.pin != "" {
+		t.Pins = region.Pins{pinPrefix: l.pin}
+	}
+	return &t
 }
 
 // parseLoad reads what String writes. What is left out has a default.
@@ -48,6 +78,9 @@ func parseLoad(text string) (l load, err error) {
 	flags.IntVar(&l.atomic, "atomic", 0, "")
 	flags.IntVar(&l.buyers, "buyers", 0, "")
 	flags.IntVar(&l.watchers, "watchers", 0, "")
+	flags.BoolVar(&l.alone, "alone", false, "")
+	flags.StringVar(&l.pin, "pin", "", "")
+	flags.StringVar(&l.away, "away", "", "")
 	l.erasing.define(flags)
 	if err = flags.Parse(strings.Fields(text)); err == nil && flags.NArg() > 0 {
 		err = fmt.Errorf("unknown word %q", flags.Arg(0))
@@ -57,6 +90,9 @@ func parseLoad(text string) (l load, err error) {
 	}
 	if err == nil && (l.watchers < 0 || l.watchers > maxWatchers) {
 		err = fmt.Errorf("give 0 to %d -watchers", maxWatchers)
+	}
+	if err == nil && l.pin != "" && l.pin == l.away {
+		err = errors.New("give different regions for -pin and -away")
 	}
 	if err == nil {
 		_, err = workload.ParseMix(l.mix)
@@ -99,6 +135,9 @@ func (l load) on(world *topology.Topology, lost map[string]bool, mixed bool) ([]
 		},
 		Rate: l.rate / 2, Duration: time.Hour, Timeout: clientTimeout, // it is stopped before
 		Places: gen.Routers(world), Regions: gen.Regions(world), Hop: 0.2, Vector: true, Pages: true, Ack: l.ack, Sessions: 4,
+	}
+	if l.alone {
+		routed.Hop = 0
 	}
 	loads := []gen.Config{routed}
 	for i, region := range gen.Regions(world) {

@@ -48,6 +48,10 @@ told of every acknowledged write under its prefixes, but for those of a region t
 A third of the worlds keep their logs for seconds only, and erase some people meanwhile. Each erasure
 has to end, and then no region may have a trace of its person.
 
+A fifth of the worlds have one region, which erases people and whose database is restored. In some
+others a region is killed after the faults, and the rest must delete an erased person, a deleted wide
+record and expired pinned records without it. In the end expired records must have lost their rows.
+
 If a promise is broken it exits with 1, after it has looked for a shorter sequence that still breaks
 it. That is left in a file, which plays it again, with what led to it beside it.
 
@@ -65,7 +69,7 @@ func Command() *cli.Command {
 			&cli.StringSliceFlag{Name: "sum", Usage: "hunt nothing, and add up such `FILES`"},
 			&cli.IntFlag{Name: "ports", Usage: "add `N` to every port, in topology.yaml too: hunts with another --root and other ports run side by side"},
 			&cli.StringFlag{Name: "other", Usage: "another build of the `PROGRAM` region, to which regions are upgraded and put back"},
-			&cli.BoolFlag{Name: "erase", Usage: "erase people in every world, or with --erase=false in none", DefaultText: "in a third"},
+			&cli.BoolFlag{Name: "erase", Usage: "erase people in every world, or with --erase=false in none", DefaultText: "in a third, and in those of one region"},
 			&cli.IntFlag{Name: "times", Value: 1, Usage: "play FILE so often, or until a promise is broken"},
 		},
 		Action: local.Founding(run),
@@ -122,8 +126,8 @@ func (h *hunt) worlds(ctx context.Context) error {
 		seed = uint64(h.begun.UnixMilli())
 	}
 	for ; time.Since(h.begun) < h.command.Duration("duration"); seed++ {
-		p := generate(seed, h.stack.Topology(), h.command.String("other"))
-		if h.erases(seed) {
+		p := draw(seed, h.stack.Topology(), h.command.String("other"))
+		if h.erases(p) {
 			p = p.withErasures()
 		}
 		o, err := h.play(ctx, p, fmt.Sprintf("seed-%d", seed))
@@ -143,12 +147,12 @@ func (h *hunt) worlds(ctx context.Context) error {
 	return nil
 }
 
-// erases reports whether people are erased in the world of a seed.
-func (h *hunt) erases(seed uint64) bool {
+// erases reports whether people are erased in the world of a plan.
+func (h *hunt) erases(p plan) bool {
 	if h.command.IsSet("erase") {
 		return h.command.Bool("erase")
 	}
-	return seed%3 == 0 && h.command.String("other") == ""
+	return (p.load.seed%3 == 0 || p.load.alone) && h.command.String("other") == ""
 }
 
 // replay plays a file.

@@ -22,6 +22,8 @@ type operator struct {
 	due              chan string // the regions to freeze
 	saved            map[string]bool
 	restored, harmed map[string]bool // the regions whose database, and whose stream, was replaced since they were saved
+	backup           backup          // the last one, in a world of one region
+	found            error           // the first promise that a restore has broken
 }
 
 func newOperator(parts *stack.Stack, s *shop) *operator {
@@ -30,7 +32,15 @@ func newOperator(parts *stack.Stack, s *shop) *operator {
 
 // Save is that of chaos.Machine, as are Restore and Harm.
 func (o *operator) Save(ctx context.Context, region string) error {
+	var b backup
+	if o.shop.plan.load.alone {
+		b.before = o.status(region)
+	}
 	err := o.Stack.Save(ctx, region)
+	if err == nil && b.before.Ready {
+		b.after = o.status(region)
+	}
+	o.backup = b
 	if err == nil {
 		o.saved[region], o.restored[region], o.harmed[region] = true, false, false
 	}
@@ -40,6 +50,9 @@ func (o *operator) Save(ctx context.Context, region string) error {
 func (o *operator) Restore(ctx context.Context, region string, machine bool) error {
 	if o.restored[region] = o.saved[region]; o.saved[region] && (machine || o.harmed[region]) {
 		defer o.closeShop(region)()
+	}
+	if o.shop.plan.load.alone && !machine {
+		return o.restoreAlone(ctx, region)
 	}
 	return o.Stack.Restore(ctx, region, machine)
 }

@@ -23,7 +23,7 @@ func TestGenerate_MakesPlansThatCanBePlayed(t *testing.T) {
 	kinds := map[string]int{}
 	for seed := range uint64(500) {
 		s := worlds[seed/2%2]
-		p := generate(seed, s.Topology(), []string{"", "/old/region"}[seed%2])
+		p := draw(seed, s.Topology(), []string{"", "/old/region"}[seed%2])
 		if seed%6 == 0 {
 			p = p.withErasures()
 		}
@@ -37,11 +37,14 @@ func TestGenerate_MakesPlansThatCanBePlayed(t *testing.T) {
 		if len(p.lost()) > 1 {
 			t.Errorf("seed %d: %v lose their disks: nothing is promised then", seed, p.lost())
 		}
+		for _, flag := range strings.Fields(p.load.String()) {
+			kinds[flag]++
+		}
 		for _, s := range p.steps {
 			kinds[kind(s.command)]++
 		}
 	}
-	for _, kind := range strings.Split("partition,latency,bandwidth,skew,stall,restore,destroy,harm,fill,swap,kill witness,pause witness,world add,world remove,world replace,world recover", ",") {
+	for _, kind := range strings.Split("partition,latency,bandwidth,skew,stall,restore,destroy,harm,fill,swap,kill witness,pause witness,world add,world remove,world replace,world recover,-alone,-pin,-away", ",") {
 		if kinds[kind] < 30 {
 			t.Errorf("%d faults of kind %s in 500 plans", kinds[kind], kind)
 		}
@@ -72,6 +75,7 @@ func TestParse_OfAWrongLoad(t *testing.T) {
 		"-mix counter":   "CLASS=NUMBER",
 		"-buyers 99":     "0 to 16",
 		"-people 4":      "-log-age",
+		"-pin a -away a": "different regions",
 		"-keys 3 please": `"please"`,
 	} {
 		if _, err := parseLoad(text); err == nil || !strings.Contains(err.Error(), want) {

@@ -67,14 +67,11 @@ func (h *hunt) play(ctx context.Context, p plan, name string) (*outcome, error) 
 	}
 	defer log.Close()
 	fmt.Fprint(log, p)
-	world, begun := *h.stack.Topology(), time.Now()
-	if e := p.load.erasing; e.people > 0 {
-		world.Retention.LogAge, world.Retention.Idempotency = e.logAge, e.idempotency
-	}
+	begun := time.Now()
 	lab := experiment.Open(h.command, h.stack, log)
-	err = lab.In(ctx, &world, func(w *experiment.World) error {
+	err = lab.In(ctx, p.load.world(*h.stack.Topology()), func(w *experiment.World) error {
 		w.Lost, w.Skew, w.History = p.lost(), p.skew(), filepath.Join(o.folder, "history")
-		w.Shared = p.load.erasing.people > 0
+		w.Shared = p.load.erasing.people > 0 || p.load.pin != "" || p.load.away != ""
 		err := o.suffer(ctx, w, p)
 		if o.broken != "" {
 			return o.keep(h, p)
@@ -112,8 +109,8 @@ func (o *outcome) suffer(ctx context.Context, w *experiment.World, p plan) error
 		return w.Judged(ctx, loads[0], func(told experiment.Recording) error {
 			return o.erase(ctx, w, p, func() error {
 				return o.sell(ctx, w, op, func() error {
-					_, err := told.During(ctx, func(ctx context.Context) error { return o.endure(ctx, m, scenario) }, loads...)
-					return err
+					_, err := told.During(ctx, func(ctx context.Context) error { return o.endure(ctx, m, op, scenario) }, loads...)
+					return o.note(err)
 				})
 			})
 		})
@@ -124,13 +121,18 @@ func (o *outcome) suffer(ctx context.Context, w *experiment.World, p plan) error
 	case err != nil:
 		return err
 	}
-	o.judge(told)
-	return nil
+	if o.judge(told); o.broken != "" {
+		return nil
+	}
+	return o.note(expiredGone(ctx, w, p, scenario.Ended))
 }
 
 // endure plays the scenario, and waits until the world is whole again.
-func (o *outcome) endure(ctx context.Context, m *members, s *script.Scenario) error {
-	w, end := m.world, m.begin(ctx)
+func (o *outcome) endure(ctx context.Context, m *members, op *operator, s *script.Scenario) error {
+	w, end, l := m.world, m.begin(ctx), op.shop.plan.load
+	if l.pin != "" {
+		go writePinned(ctx, op.shop.regions[l.pin]) // ctx ends with the loads
+	}
 	err := s.Play(ctx, w.Out(), 1)
 	if len(m.steps) > 0 {
 		if err = end(); err != nil {
@@ -142,6 +144,8 @@ func (o *outcome) endure(ctx context.Context, m *members, s *script.Scenario) er
 	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()
+	case op.found != nil:
+		return op.found
 	case errors.Is(err, script.ErrNotMended):
 		return o.found("a region serves again", err.Error())
 	case err != nil:
@@ -155,6 +159,9 @@ func (o *outcome) endure(ctx context.Context, m *members, s *script.Scenario) er
 	if o.back = time.Since(s.Ended); o.back > backWithin {
 		return o.found(fmt.Sprintf("all regions serve and have all again within %v", backWithin), fmt.Sprintf("it took %.0f s", o.back.Seconds()))
 	}
+	if err := absence(ctx, w, l); err != nil {
+		return err
+	}
 	return chaos.Wait(ctx, time.Second) // clients see what came back
 }
 
@@ -162,6 +169,14 @@ func (o *outcome) endure(ctx context.Context, m *members, s *script.Scenario) er
 func (o *outcome) found(promise, proof string) error {
 	o.broken, o.proof = promise, proof
 	return errors.New(promise)
+}
+
+// note returns err, and notes the broken promise if err is a finding.
+func (o *outcome) note(err error) error {
+	if f, ok := errors.AsType[*finding](err); ok {
+		return o.found(f.promise, f.proof)
+	}
+	return err
 }
 
 func (o *outcome) judge(told *experiment.Judgement) {

@@ -67,10 +67,7 @@ func (o *outcome) takeStock(ctx context.Context, w *experiment.World, s *shop) e
 	if odd := s.odd.Load(); odd != nil {
 		return o.found("a write to a stock gets an answer that faults explain", *odd)
 	}
-	if f, ok := errors.AsType[*finding](err); ok {
-		return o.found(f.promise, f.proof)
-	}
-	return err
+	return o.note(err)
 }
 
 // patiently repeats a step while it returns what it waits for. If that lasts, the promise is broken.

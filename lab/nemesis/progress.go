@@ -1,0 +1,148 @@
+package nemesis
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/pangea-db/pangea/chaos"
+	"github.com/pangea-db/pangea/gen/client"
+	"github.com/pangea-db/pangea/internal/request"
+	"github.com/pangea-db/pangea/lab/experiment"
+	"github.com/pangea-db/pangea/region"
+)
+
+// pinPrefix begins the keys that are pinned to the region of -pin. Each write to one sets an expiry.
+const pinPrefix = "pinned/"
+
+// withAbsence returns the plan with a region that is away after the faults. With pin, another one is the home of pinPrefix.
+func (p plan) withAbsence(regions []string, pin bool) plan {
+	r := rand.New(rand.NewPCG(p.load.seed, 3<<32))
+	p.load.away = regions[r.IntN(len(regions))]
+	for _, home := range regions {
+		leaves := func(s step) bool {
+			return strings.HasPrefix(s.command, ofWorld) && strings.HasSuffix(s.command, " "+home)
+		}
+		if pin && home != p.load.away && !slices.ContainsFunc(p.steps, leaves) { // a home cannot be removed
+			p.load.pin = home
+		}
+	}
+	return p
+}
+
+// expiring returns a write of some fields to prefs that expire after ttl.
+func expiring(key string, ttl time.Duration) request.Request {
+	r := request.PatchPrefs(key, fmt.Appendf(nil, `{"a":1,"f%d":1}`, rand.N(100)))
+	r.Expires = time.Now().Add(ttl).Format(time.RFC3339Nano)
+	return r
+}
+
+// writePinned writes pinned records that soon expire, until ctx ends.
+func writePinned(ctx context.Context, home *client.Client) {
+	for chaos.Wait(ctx, 100*time.Millisecond) == nil {
+		_, _ = home.Ask(expiring(fmt.Sprint(pinPrefix, rand.N(8)), rand.N(1500*time.Millisecond))) // faults may refuse it
+	}
+}
+
+// absence kills a region of a world without faults. The others must delete what needs no other region, and it is then started again.
+func absence(ctx context.Context, w *experiment.World, l load) error {
+	serving := w.Topology.Peers(l.away)
+	if w.Regions[l.away] == nil || len(serving) == 0 {
+		return nil // there is no such region, or the plan has removed it
+	}
+	at, expired := w.Regions[serving[0]], "absence/expired"
+	if l.pin != "" {
+		at, expired = w.Regions[l.pin], pinPrefix+"absence"
+	}
+	// A region's first erasure, deletion and expiry need all regions.
+	writes := []request.Request{
+		request.Erase(nil, []string{"absence/nobody"}), request.Delete("prefs", "absence/nothing"), expiring(expired, 0),
+		request.PatchPrefs("absence/person/prefs", []byte(`{"a":1}`)),
+	}
+	for patch := range 5 {
+		var fields []string
+		for i := range 1000 {
+			fields = append(fields, fmt.Sprintf(`"%d-%d":1`, patch, i))
+		}
+		writes = append(writes, request.PatchPrefs("absence/wide", []byte("{"+strings.Join(fields, ",")+"}")))
+	}
+	if err := insist(ctx, at, writes...); err != nil {
+		return err
+	}
+	if _, err := w.Settle(ctx); err != nil {
+		return err
+	}
+	kill, err := w.Chaos().Kill([]string{"region-" + l.away})
+	if err != nil {
+		return err
+	}
+	if err := kill.Inject(ctx); err != nil { // as in a scenario; what follows must hold either way
+		w.Say("left out: %s: %v", kill.Name, err)
+	}
+	err = insist(ctx, at, request.Erase([]string{"absence/person/"}, nil), request.Delete("prefs", "absence/wide"), expiring(expired, time.Second))
+	if err == nil {
+		err = collected(ctx, w, serving, "garbage collection goes on while a region is away",
+			"select key from prefs where key = any(array['absence/person/prefs', 'absence/wide', $1])", pinPrefix+"absence")
+	}
+	if err != nil {
+		return err
+	}
+	w.Say("%v have collected their garbage while %s was away", serving, l.away)
+	if err := kill.Heal(ctx); err != nil {
+		return &finding{"a region serves again", err.Error()}
+	}
+	_, err = w.Settle(ctx)
+	return err
+}
+
+// insist repeats each write until the region acknowledges it.
+func insist(ctx context.Context, at *client.Client, writes ...request.Request) error {
+	for _, r := range writes {
+		err := patiently(ctx, "a region that serves accepts writes", func() (string, error) {
+			if _, err := at.Ask(r); err != nil && !errors.Is(err, request.Reason("absent")) {
+				return fmt.Sprintf("%s %s: %v", r.Method, r.Path, err), nil
+			}
+			return "", nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// expiredGone waits until no region has a pinned record, or one that expired before a time. A wrong clock may delay that for as long as it was wrong.
+func expiredGone(ctx context.Context, w *experiment.World, p plan, before time.Time) error {
+	if p.has("skew") || p.has("swap") {
+		return nil
+	}
+	return collected(ctx, w, w.Topology.Names(), "an expired record loses its rows",
+		"select key from life where part = 'expires' and value <= $1 union all select key from prefs where starts_with(key, $2)",
+		string(region.ExpiryAt(before)), pinPrefix)
+}
+
+// collected waits until a query for keys finds none in any of some regions. If that takes longer than doneWithin, the promise is broken.
+func collected(ctx context.Context, w *experiment.World, regions []string, promise, query string, args ...any) error {
+	for _, name := range regions {
+		db, err := w.Databases.Database(name)
+		if err != nil {
+			return err
+		}
+		var left string
+		err = experiment.Until(ctx, doneWithin, 250*time.Millisecond, func() (bool, error) {
+			err := db.QueryRowContext(ctx, "select coalesce(string_agg(distinct key, ', '), '') from ("+query+") found", args...).Scan(&left)
+			return left == "", err
+		})
+		if db.Close(); errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
+			return &finding{promise, fmt.Sprintf("after %v %s has rows of %.300s", doneWithin, name, left)}
+		}
+		if err != nil {
+			return fmt.Errorf("search the tables of %s: %w", name, err)
+		}
+	}
+	return nil
+}
