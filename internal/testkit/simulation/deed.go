@@ -57,10 +57,10 @@ func hasNames(r *history.Record) bool { return slices.ContainsFunc(r.Lines, work
 
 // settled reads the names of all batches from their owners: none stays reserved, unless a region is lost for good and not given up.
 func (w *World) settled() error {
-	at := w.regions()[0]
-	if len(w.regions()) < len(topologyOf(w.last).Regions) || w.tooFew(at) {
+	if len(w.regions()) < max(1, len(topologyOf(w.last).Regions)) || w.tooFew(w.regions()[0]) {
 		return nil
 	}
+	at := w.regions()[0]
 	asked := map[string]bool{}
 	for _, r := range slices.Clone(w.record.records) {
 		for _, l := range r.Lines {
