@@ -23,7 +23,7 @@ func TestMain(m *testing.M) { regiontest.Main(m) }
 func serve(t *testing.T, w *regiontest.World) string {
 	t.Helper()
 	c, err := console.New(console.Config{
-		Title: "router us", Region: "us", Interval: 100 * time.Millisecond, Window: 2 * time.Second, DigestInterval: 200 * time.Millisecond,
+		Title: "router us", Region: "us", Interval: 250 * time.Millisecond, Window: 2 * time.Second, DigestInterval: 200 * time.Millisecond,
 		MaxDigestInterval: time.Second, Links: wires(w.Links),
 	}, w.Topology)
 	if err != nil {
