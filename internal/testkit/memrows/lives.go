@@ -38,7 +38,7 @@ func IsEnd(row state.Row) bool { return row.Part == state.ExpiresPart && !row.Re
 
 // visible returns a row without what is hidden, and whether a snapshot has it.
 func (r Rows) visible(row state.Row) (state.Row, bool) {
-	if row.Part != "" || !row.Class.Deletable() {
+	if row.Part != "" || row.Class != region.Tags && row.Class != region.Prefs && row.Class != region.Text {
 		return row, !strings.HasPrefix(row.Part, state.ClearedPart)
 	}
 	life := r.Life(region.Ref{Class: row.Class, Key: row.Key})
