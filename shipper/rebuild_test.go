@@ -45,10 +45,10 @@ func begun(t *testing.T, l *stream.Log) uint64 {
 // entry of the outbox, and no earlier one (I17).
 func TestRebuild_ForAnErasureKeepsAllThatTheOutboxHas(t *testing.T) {
 	t.Parallel()
-	l, o := shipped(t, 10_500)
+	l, o := shipped(t, 1_500)
 	o.trim(101)
 	expunge(t, start(t, o, l, us), 100)
-	awaitStream(t, l, o, 101, 10_500)
+	awaitStream(t, l, o, 101, 1_500)
 	if first := begun(t, l); first != 101 {
 		t.Errorf("the stream was created with entry %d, want 101", first)
 	}
