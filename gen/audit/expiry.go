@@ -67,9 +67,14 @@ func (m *mortal) recreates(w *operation) bool {
 // mayBeLate reports whether the region of a write may have taken an end for past.
 func (m *mortal) mayBeLate(w, setter *operation) bool { return w.open() || w.End+m.skew >= setter.ends }
 
+// mayBeVoid reports whether a write may have found its record expired after its own expiry had passed too. It then sets none.
+func (m *mortal) mayBeVoid(w *operation) bool {
+	return m.mayBeLate(w, w) && slices.ContainsFunc(m.setters, func(other *operation) bool { return other != w && m.mayBeLate(w, other) && w.mayKnow(other) })
+}
+
 // isOver reports whether a sight must be after an end that holds in a fate.
 func (m *mortal) isOver(setter *operation, s sight, f fate) bool {
-	if !s.has(setter) || setter.ends >= s.from-m.skew || f(setter) != stands {
+	if !s.has(setter) || setter.ends >= s.from-m.skew || f(setter) != stands || m.mayBeVoid(setter) {
 		return false
 	}
 	return !slices.ContainsFunc(m.setters, func(rival *operation) bool {

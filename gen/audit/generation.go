@@ -126,7 +126,7 @@ func (m *mortal) expired(s sight) (some []*operation) {
 		if len(m.writes) > maxWrites || setter.ends >= s.from-m.skew || !s.has(setter) || unmet(setter) {
 			continue
 		}
-		if m.horizon(setter, func(rival *operation) bool { return rival.Start < s.until }) < s.from-m.skew ||
+		if !m.mayBeVoid(setter) && m.horizon(setter, func(rival *operation) bool { return rival.Start < s.until }) < s.from-m.skew ||
 			slices.ContainsFunc(m.writes, func(w *operation) bool { return s.has(w) && m.beganAfter(w, setter) }) {
 			some = append(some, setter)
 		}

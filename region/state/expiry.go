@@ -79,6 +79,9 @@ func (p *Plan) update(w *region.Write, ref region.Ref, expired bool) (region.Res
 	inherits := !expired && stored != "" && (near || w.Expires == "") && creates(w) && !p.exists(ref, nil)
 	if expired || inherits && near {
 		plan = (*Plan).writeAnew
+		if p.expiresAtOnce(w) {
+			return plan(p, w)
+		}
 	}
 	result, err := plan(p, w)
 	switch {
@@ -89,6 +92,12 @@ func (p *Plan) update(w *region.Write, ref region.Ref, expired bool) (region.Res
 		p.removeExpiry(ref)
 	}
 	return result, err
+}
+
+// expiresAtOnce reports whether a write that would begin a new record carries an expiry that has passed, as when it was sent just
+// before the old one. It then begins none: that expiry would end the records that other regions have begun meanwhile.
+func (p *Plan) expiresAtOnce(w *region.Write) bool {
+	return p.Rows.Basis.Generations && w.Expires.Passed(p.Now)
 }
 
 // creates reports whether a record certainly exists after w.
@@ -132,14 +141,17 @@ func (p *Plan) writeAnew(w *region.Write) (region.Result, error) {
 	empty.Want(&anew)
 	empty.Text[w.Key] = text.New(nil)
 	trial := NewPlan(NewCycle(p.self, empty), region.Entry{Origin: p.Entry.Origin, Seq: p.Entry.Seq}, p.floor, p.mode)
-	switch result, err := rules.plan(trial, &anew); {
+	result, err := rules.plan(trial, &anew)
+	switch {
 	case errors.Is(err, text.ErrPlace) && w.Seen != nil:
 		return result, text.ErrSeen
 	case err != nil:
 		return result, err
 	}
 	deleted := p.deleteRecord(region.Ref{Class: w.Class(), Key: w.Key}, true)
-	result, err := rules.plan(p, &anew)
+	if !p.expiresAtOnce(w) {
+		result, err = rules.plan(p, &anew)
+	}
 	result.Position = deleted.Position
 	return result, err
 }

@@ -79,6 +79,10 @@ func newModelWrite(w region.Write, at region.Position, now time.Time, applied []
 	case expired:
 		end, _ := before.expiry().Time()
 		m.rank, m.start = before.start+1, max(min(crdt.StampAt(end), crdt.StampAt(now)+1), before.setter.expiryTime+1, before.start+1)
+		if w.Expires.Passed(now) { // it begins no record
+			m.Op = region.ExpireRecord
+			return m
+		}
 	}
 	exists := len(evaluate(append(slices.Clone(applied), m)).parts) > 0
 	switch {

@@ -17,6 +17,7 @@ func TestExpiry_Properties(t *testing.T) {
 		only        region.Class
 	}{
 		"1: an old expiry that was written again":      {story: "0 us +a@5, heal, 4 ap +b@5, 6 us +c, heal", want: "c"},
+		"1: an old expiry that arrives too late":       {story: "0 us +a@5, heal, 5.01 us +c, 5.02 ap +b@5, heal", want: "c"},
 		"1: an old expiry that was extended":           {story: "0 us +a@5, heal, 4 ap @7, 6 us +c, heal", want: "c"},
 		"1: an extended expiry that has passed too":    {story: "0 us +a@5, heal, 4 ap @7, 6 us +c, 8 ap +d, heal", want: "cd"},
 		"1: an old expiry that was shortened":          {story: "0 us +a@5, heal, 1 ap @2, 3 ap +c, 6 us +d, heal", want: "cd"},
