@@ -70,7 +70,7 @@ func (k *keeper) run(ctx context.Context) error {
 // logFailure logs the first of consecutive failures, and their end.
 func (k *keeper) logFailure(ctx context.Context, err error) {
 	if err != nil && !k.failed && ctx.Err() == nil {
-		k.node.cfg.Logger.Warn("stores cannot be measured, peers not be saved, or reservations not be cancelled; retrying every second", "err", err)
+		k.node.cfg.Logger.Warn("could not measure the stores, save the peers' state or cancel reservations; retrying every second", "err", err)
 	}
 	if err == nil && k.failed {
 		k.node.cfg.Logger.Info("stores are measured and peers are saved again")

@@ -26,7 +26,7 @@ func (c collector) Collect(ch chan<- prometheus.Metric) {
 		task := prometheus.Labels{"task": job.Name} // Prometheus sets the label job
 		gauge("gc_backlog", "Items that a job of the garbage collector has found and not deleted; there may be more.", float64(job.Backlog), task)
 		gauge("gc_oldest_seconds", "For how long the oldest item of that backlog has been garbage.", job.OldestSeconds, task)
-		gauge("gc_waiting", "1 if the job waits for a region, a clock or the end of a failure; /status says for what.", number(job.WaitsFor != ""), task)
+		gauge("gc_waiting", "1 if the job waits for a region, a clock or a retry after an error; /status says for what.", number(job.WaitsFor != ""), task)
 	}
 	if written := c.node.keeper.space.Load().written; written > 0 {
 		ch <- prometheus.MustNewConstMetric(prometheus.NewDesc("pangea_wal_written_bytes_total",

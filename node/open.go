@@ -84,7 +84,7 @@ func (n *Node) openCollector(c writer.Config) {
 	n.gc = gc.New(gc.Config{Region: n.cfg.Region, Store: n.store, Writer: n.writer, Tracker: n.tracker, Clock: n.cfg.Clock, Logger: n.cfg.Logger})
 }
 
-// retain deletes logs and old rows. It does so also while the writer has no session, because that may be for want of room.
+// retain deletes logs and old rows. It does so also while the writer has no session, because a full disk may be the cause.
 func (n *Node) retain(ctx context.Context) error {
 	if n.waitOpen(ctx) {
 		n.gc.RunRetention(ctx, gc.Retention{Retention: n.cfg.Topology.Retention, Every: n.cfg.KeepEvery, Deletable: n.keeper.deletable})

@@ -22,7 +22,7 @@ const (
 	releaseAtOnce, releaseWait = 64, 3 * time.Second
 )
 
-// search is one for the subjects of some erasures.
+// search finds and deletes the data of the subjects of some erasures.
 type search struct {
 	*Eraser
 	page     []store.Erasure

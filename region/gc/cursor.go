@@ -11,7 +11,7 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// cursor is the place of a job in the index of expiries, which is ordered by time. It moves forward with the time that is due, so
+// cursor is the position of a job in the index of expiries, which is ordered by time. It moves forward with the time that is due, so
 // a job reads the expiries of other jobs only once, however many there are. Expiries that it has passed and that are still to be
 // deleted, as when a client sets one in the past, are read again in the next round.
 type cursor struct {
@@ -30,7 +30,7 @@ type span struct {
 	until region.Expiry
 }
 
-// from returns a place just before the expiries at a time.
+// from returns the position in the index just before the expiries at a time.
 func from(at region.Expiry) store.Part { return store.Part{Register: crdt.Register{Value: string(at)}} }
 
 // reset has the job read all expiries again.

@@ -11,5 +11,11 @@
 //
 // A job works in steps, each of which reads and changes a bounded number of rows. It searches on the readers' connections.
 // It changes replicated tables through the writer, by an ordinary write or by a short transaction (transact.go).
-// The jobs that use it run during one session of the writer, and begin anew with the next one, whose database may be another.
+// The jobs that use the writer stop when its session ends. They restart with the next session, because the database may have been
+// restored in between.
+//
+// A log entry is deleted only after every registered peer has applied it (I4), and a tombstone only after every region has
+// applied it, so that regions still converge (I7). While a region is unreachable, tombstones and expired records that are not
+// pinned therefore accumulate; reads do not return them. A step that fails is retried. Collector.Status reports the backlog of
+// each job, and what the job is waiting for.
 package gc

@@ -22,8 +22,9 @@ const (
 	stepRecords = 250
 )
 
-// expiryJob deletes expired records of one kind, by writes like those of a client. All regions must know of the expiry, and what they
-// wrote until then must be applied here, or an extension might be on its way. Neither holds for a pinned record: only its home writes it.
+// expiryJob deletes expired records of one kind, by writes like those of a client. It waits until all regions have applied the expiry,
+// and until this region has applied all that they wrote before it passed. Otherwise it could delete a record whose extension is still
+// being replicated (expiry property 2). A pinned record needs no such wait, because only its home region writes it.
 type expiryJob struct {
 	*Collector
 	name   string
@@ -32,7 +33,7 @@ type expiryJob struct {
 	delay  time.Duration // if not zero, it deletes those whose expiry another region has set
 
 	cursor cursor
-	limit  int // of the next page
+	limit  int // the size of the next page
 }
 
 func (c *Collector) expiryJobs() []*expiryJob {

@@ -11,8 +11,8 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// fieldJob deletes the removed fields of prefs that every region has. Those with stamps ahead of any region's clock stay: one
-// wrong clock must not raise the floor.
+// fieldJob deletes the tombstones of prefs fields that every region has applied (I7). It keeps those whose stamp is ahead of any
+// region's clock. Deleting one raises the lower bound of this region's new stamps, which a single wrong clock must not do.
 type fieldJob struct {
 	worker
 	after  state.Member // the last field of this round
@@ -25,10 +25,10 @@ func (j *fieldJob) step(ctx context.Context) (Progress, error) {
 	if j.Clock == state.WallClock {
 		return Progress{}, nil
 	}
-	view, futile := j.Tracker.Look(), false
+	view, unchanged := j.Tracker.Look(), false
 	horizon := state.Horizon{Stable: view.Stable(), Past: crdt.StampAt(view.EarliestClock())}
 	if j.after == (state.Member{}) {
-		futile = j.stable != nil && maps.Equal(horizon.Stable, j.stable)
+		unchanged = j.stable != nil && maps.Equal(horizon.Stable, j.stable)
 		j.stable, j.left = horizon.Stable, Progress{}
 	}
 	page, err := j.Store.Tombstones(ctx, j.after, j.rows)
@@ -45,7 +45,7 @@ func (j *fieldJob) step(ctx context.Context) (Progress, error) {
 		}
 		return t.Last || !horizon.Covers(t.Meta)
 	})
-	if len(page) == 0 || futile {
+	if len(page) == 0 || unchanged {
 		j.after = state.Member{}
 		return j.left, nil
 	}

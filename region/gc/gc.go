@@ -47,8 +47,8 @@ type Config struct {
 	Tracker *position.Tracker
 	// Clock is where the region's stamps come from.
 	Clock state.ClockMode
-	// Editable is how long a client has at least to edit the version of a text that it has read, while others
-	// edit it too. Removed characters are kept for so long. Defaults to 1m.
+	// Editable is how long removed characters are kept at least. A client can edit the version of a text that it has read
+	// for this long, even if others edit the text too. Defaults to 1m.
 	Editable time.Duration
 	// Logger may be nil.
 	Logger *slog.Logger
@@ -76,10 +76,10 @@ func New(cfg Config) *Collector {
 	return c
 }
 
-// slowEvery is the pause between two rounds of a job for which no client waits.
+// slowEvery is the interval between two rounds of a job whose delay clients do not notice.
 const slowEvery = 10 * time.Second
 
-// Run runs the jobs that collect records and their tombstones, and some more, until ctx is cancelled.
+// Run runs the jobs that collect records and their tombstones, and the jobs in more, until ctx is cancelled.
 func (c *Collector) Run(ctx context.Context, more ...Job) {
 	var jobs []Job
 	for _, e := range c.expiries {

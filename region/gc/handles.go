@@ -10,7 +10,7 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// handleJob deletes the rows of released handles that every region has. It begins with the first event of
+// handleJob deletes the rows of handles whose release every region has applied. It begins with the first event of
 // region.ErasureFormat or later, because older builds need these rows.
 type handleJob struct {
 	worker

@@ -60,7 +60,7 @@ func (j *hiddenJob) find(ctx context.Context) error {
 	return nil
 }
 
-// drop drops the next hidden rows of the records that were found, and with the last ones what has hidden them.
+// drop deletes the next hidden rows of the records that were found. With the last rows it deletes the vectors that hide them.
 func (j *hiddenJob) drop(ctx context.Context) error {
 	var keys []string
 	for ref := range j.records {

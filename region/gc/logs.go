@@ -26,7 +26,7 @@ type logJob struct {
 	local     *position.Local // what was committed when floors was read
 }
 
-// step goes on after an error: on a full disk, deletions make room.
+// step continues after an error, because on a full disk the remaining deletions free space.
 func (j *logJob) step(ctx context.Context) (Progress, error) {
 	view := j.Tracker.Look()
 	p, trim := heldBack(view), j.rounds%10 == 0 || j.retention.Age() < shortAge
@@ -50,8 +50,8 @@ func (j *logJob) step(ctx context.Context) (Progress, error) {
 	return p, errors.Join(err, failure)
 }
 
-// trim deletes the next entries of each log. They stay for a tenth of log_age, unless room is short.
-// Then whole partitions go. Entries whose partition is not full go one by one, at half of that age.
+// trim deletes the next entries that all registered peers have applied. It drops whole partitions a tenth of log_age later, or at once
+// if disk space is short. Entries in a partition that is not full are deleted as rows, when they are half as old as log_age.
 func (j *logJob) trim(ctx context.Context, view position.View) (more bool, err error) {
 	deletable, full := j.retention.Deletable()
 	age, now, applied := j.retention.Age(), view.WorldClock(), lower(view.AppliedByAll(), deletable)

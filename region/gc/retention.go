@@ -14,9 +14,9 @@ const retentionRows = 10_000
 // Retention configures the jobs that delete what a region keeps for a time.
 type Retention struct {
 	topology.Retention
-	// Every is how often the region's logs are looked at. Old rows are deleted at every tenth time.
+	// Every is the interval of the job that trims logs. The jobs for idempotency keys and conflicts run at ten times that interval.
 	Every time.Duration
-	// Deletable returns the entries that no peer needs according to the table peer, and whether the logs take too much room.
+	// Deletable returns the entries that no peer needs according to the table peer, and whether the logs exceed their size limit.
 	Deletable func() (entries crdt.Vector, full bool)
 }
 

@@ -43,7 +43,7 @@ type Progress struct {
 	writing time.Duration // the part of the step that the writer's budget has paced already
 }
 
-// Add counts an item that is left. since may be zero.
+// Add counts an item of the backlog. since is when it became garbage, or zero if that is unknown.
 func (p *Progress) Add(since time.Time) {
 	p.Backlog++
 	if !since.IsZero() && (p.Oldest.IsZero() || since.Before(p.Oldest)) {
@@ -128,7 +128,7 @@ func (s *scheduler) record(name string, p Progress, err error) {
 	defer s.mu.Unlock()
 	last := s.last[name]
 	if err != nil {
-		p = Progress{Backlog: max(p.Backlog, last.Backlog), WaitsFor: "the end of a failure: " + err.Error()}
+		p = Progress{Backlog: max(p.Backlog, last.Backlog), WaitsFor: "a retry after an error: " + err.Error()}
 	}
 	if p.Oldest.IsZero() && (err != nil || p.Backlog > 0 && (p.More || p.WaitsFor != "")) {
 		p.Oldest = cmp.Or(last.Oldest, time.Now())

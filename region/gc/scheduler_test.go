@@ -63,8 +63,8 @@ func TestScheduler_NoJobStarvesAnother(t *testing.T) {
 		}
 		want := []region.JobStatus{
 			{Name: "busy", Backlog: 7, OldestSeconds: 40},
-			{Name: "fails", OldestSeconds: 40, WaitsFor: "the end of a failure: no room"},
-			{Name: "hangs", OldestSeconds: 10, WaitsFor: "the end of a failure: context deadline exceeded"},
+			{Name: "fails", OldestSeconds: 40, WaitsFor: "a retry after an error: no room"},
+			{Name: "hangs", OldestSeconds: 10, WaitsFor: "a retry after an error: context deadline exceeded"},
 			{Name: "idle"},
 		}
 		if !slices.Equal(got, want) {

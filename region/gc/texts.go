@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// manyEdits is after how many a text is collected at once, without regard to Config.Editable: its edits become slow.
+	// manyEdits is the number of edits after which a text is collected regardless of Config.Editable, because edits would become slow.
 	manyEdits = 20_000
 	// transactionBytes bounds the texts of a transaction, in memory, except for the last one.
 	transactionBytes = 4 << 20
@@ -67,7 +67,7 @@ func (j *textJob) begin(ctx context.Context) error {
 	return err
 }
 
-// stepEdited collects in a text that had many edits.
+// stepEdited deletes the removed characters of one text that has had more than manyEdits edits.
 func (j *textJob) stepEdited(ctx context.Context) (Progress, error) {
 	key := j.edited.next()
 	if key == "" {
@@ -80,7 +80,7 @@ func (j *textJob) stepEdited(ctx context.Context) (Progress, error) {
 	return j.more(Progress{}, 1-finished), err
 }
 
-// collect collects in the first of these texts, and returns how many are finished.
+// collect deletes removed characters from as many of the texts as fit in a transaction. It returns how many texts are finished.
 func (j *textJob) collect(ctx context.Context, stable crdt.Vector, keys ...string) (finished int, err error) {
 	rows, n := state.NewRows(), 0
 	for size := 0; n < len(keys) && size < transactionBytes; n++ {
@@ -114,7 +114,7 @@ type editedTexts struct {
 	keys map[string]bool
 }
 
-// add adds the texts of a commit that Collect has not seen for long.
+// add adds the texts of a commit that have had more than manyEdits edits since they were last collected.
 func (e *editedTexts) add(rows *state.Rows) {
 	for key, doc := range rows.Text {
 		if doc.Uncollected() > manyEdits {

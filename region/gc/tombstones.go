@@ -14,7 +14,7 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// tombstoneJob deletes the tombstones of records that every region has.
+// tombstoneJob deletes the tombstones of records whose deletion every region has applied (I7).
 type tombstoneJob struct {
 	worker
 	after region.Ref // the last record of this round
@@ -86,7 +86,7 @@ func (j *tombstoneJob) reclaim(ctx context.Context, page []store.Part, horizon s
 	return nil
 }
 
-// drop drops the tombstones of records. That of prefs with hidden rows stays, so the sweep must not cover it.
+// drop deletes the tombstones of records. A prefs record keeps its tombstone while it has hidden rows, so j.swept is lowered to exclude it.
 func (j *tombstoneJob) drop(ctx context.Context, refs []region.Ref, horizon state.Horizon) error {
 	if len(refs) == 0 {
 		return nil
@@ -143,8 +143,8 @@ type sweep struct {
 
 func newSweep(view position.View) *sweep { return &sweep{view.Local().Applied, view.Replacements()} }
 
-// Collected covers entries whose tombstones and hidden rows of records this database no longer has, except for tombstones
-// that are stamped ahead of a clock.
+// Collected returns a vector that covers the entries whose tombstones and hidden rows this database has deleted. An erasure waits for
+// it (I17). Tombstones that are stamped ahead of a region's clock may remain.
 func (c *Collector) Collected() crdt.Vector {
 	tombstones, hidden, replaced := c.tombstonesSwept.Load(), c.hiddenSwept.Load(), c.Tracker.Replacements()
 	if tombstones == nil || hidden == nil || tombstones.replaced != replaced || hidden.replaced != replaced {

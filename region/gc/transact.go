@@ -21,11 +21,11 @@ type budget struct {
 	freeAt time.Time     // the earliest start of the next one
 }
 
-// worker is what each job that makes transactions has.
+// worker is the part of a job that runs transactions. It adapts their size to transactionTime.
 type worker struct {
 	*Collector
-	rows    int           // that the next transaction may change
-	writing time.Duration // that the transactions of this step took, with the waits for them
+	rows    int           // how many rows the next transaction may change
+	writing time.Duration // how long the transactions of this step took, including the waits for the budget
 }
 
 func (c *Collector) worker() worker { return worker{Collector: c, rows: minRows} }

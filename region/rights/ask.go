@@ -108,8 +108,8 @@ func (q *queue) lacking(s shares) (pieces int64, unasked []share) {
 	return pieces, unasked
 }
 
-// urge asks for what the queue of a key lacks. It returns a channel that is closed when a request has failed or ended.
-func (r *Rights) urge(key string, want int64, s shares) <-chan struct{} {
+// askForTakes asks peers for the pieces that the waiting takes of a key lack. It returns a channel that is closed when a request has failed or ended.
+func (r *Rights) askForTakes(key string, want int64, s shares) <-chan struct{} {
 	r.demand.weigh(key, &s, time.Now())
 	r.mu.Lock()
 	defer r.mu.Unlock()

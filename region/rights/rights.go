@@ -73,7 +73,7 @@ func (r *Rights) Sell(ctx context.Context, writes []region.Write, deadline time.
 		took, crowded := r.gather(ctx, wants, deadline, func() { err = commit() })
 		waited += took
 		if len(writes) > 1 {
-			r.widen(ctx, err, wants)
+			r.recomputeShortage(ctx, err, wants)
 		}
 		if crowded || !r.mayEnd(ctx, err, deadline) {
 			r.sold(ctx, wants, waited)
@@ -138,8 +138,8 @@ func (r *Rights) possible(ctx context.Context, writes []region.Write) map[string
 	return wants
 }
 
-// widen recomputes a shortage for what the whole batch needs of that key, since a refused batch writes no line.
-func (r *Rights) widen(ctx context.Context, err error, wants map[string]int64) {
+// recomputeShortage updates a shortage to what the whole batch needs of that key, since a refused batch writes no line.
+func (r *Rights) recomputeShortage(ctx context.Context, err error, wants map[string]int64) {
 	if short, ok := errors.AsType[*region.Shortage](err); ok {
 		if stock, err := r.Reader.Stock(ctx, short.Key); err == nil {
 			*short = *r.Positions.Tills().Shortage(short.Key, wants[short.Key], stock.Pieces())
@@ -168,7 +168,7 @@ func (r *Rights) gather(ctx context.Context, wants map[string]int64, deadline ti
 		var changes []<-chan struct{}
 		for key, want := range joined {
 			if s := r.look(ctx, key); s.lacks(want) {
-				changes = append(changes, r.urge(key, want, s))
+				changes = append(changes, r.askForTakes(key, want, s))
 			}
 		}
 		if len(changes) == 0 {

@@ -10,14 +10,14 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// This file keeps the four properties of expiry that docs/guarantees.md states, and that model_test.go checks.
+// This file enforces the four properties of expiry. They are cited by their numbers in docs/guarantees.md, and model_test.go checks them.
 
 // nearExpiry is a little more than a write takes to reach all regions. A region that has yet to hear that the expiry of an absent
 // record was replaced or removed makes an expiry deletion when it passes, which ends a record that was begun meanwhile. So an expiry
 // that is this near is not removed, and a write that begins a record makes that same deletion first.
 const nearExpiry = 500 * time.Millisecond
 
-// setExpiry applies an event of the kind region.ExpirySet.
+// setExpiry applies an event of the kind region.ExpirySet. It ignores an expiry of an earlier generation (property 1).
 func (c *Cycle) setExpiry(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	life := c.Rows.life(region.Ref{Class: ev.Of, Key: ev.Key})
 	if !life.generation(ev.Of).Admits(at, deps) {
@@ -30,8 +30,8 @@ func (c *Cycle) setExpiry(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	}
 }
 
-// admitsAdd reports whether a write to a counter or a set belongs to the record's generation. That of an unmet epoch always does,
-// because regions that have collected the tombstone could not refuse it.
+// admitsAdd reports whether a write to a counter or a set belongs to the record's generation (property 2). A write by a region that
+// may have been restored always does, because regions that have collected the tombstone could not refuse it.
 func (c *Cycle) admitsAdd(ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
 	return at.Origin.Unmet() || c.Rows.life(region.Ref{Class: ev.Class(), Key: ev.Key}).Expired.Admits(at, deps)
 }
@@ -57,7 +57,7 @@ func (p *Plan) writeRecord(w *region.Write) (result region.Result, err error) {
 			life.Emptied = crdt.Meta{}
 		}
 		return result, nil
-	case region.DeleteRecord:
+	case region.DeleteRecord: // The expiry stays for concurrent writes that survive the deletion (property 3).
 		result = p.deleteRecord(ref, false)
 		if w.Obeys != "" || !p.Rows.Basis.Generations { // an older build would let the next record inherit it
 			p.removeExpiry(ref)
@@ -72,16 +72,17 @@ func (p *Plan) writeRecord(w *region.Write) (result region.Result, err error) {
 	return result, err
 }
 
-// update plans a write that is no deletion, and then its expiry. An absent record gets none, and a new record inherits none.
+// update plans a write other than a deletion, and then its expiry. An absent record gets no expiry, and a new record inherits
+// none (property 4).
 func (p *Plan) update(w *region.Write, ref region.Ref, expired bool) (region.Result, error) {
 	plan, stored := rulesOf(ref.Class).plan, p.Rows.life(ref).Expires()
 	near := p.Rows.Basis.Generations && stored.Passed(p.Now.Add(nearExpiry))
 	inherits := !expired && stored != "" && (near || w.Expires == "") && creates(w) && !p.exists(ref, nil)
 	if expired || inherits && near {
-		plan = (*Plan).writeAnew
 		if p.expiresAtOnce(w) {
-			return plan(p, w)
+			return p.writeAnew(w) // It only deletes the record, so there is no expiry to set.
 		}
+		plan = (*Plan).writeAnew
 	}
 	result, err := plan(p, w)
 	switch {
@@ -131,9 +132,9 @@ func (p *Plan) checkExists(w *region.Write, ended bool) error {
 	return recordsOf(w.Class()).missing(p.Cycle, w.Key)
 }
 
-// writeAnew deletes a record that has ended, and then plans a write to it. A write that is refused deletes nothing, as an
-// extension may be on its way: so it is tried on an empty record first. One that changes nothing does delete, or an extension
-// would bring back what it was to remove.
+// writeAnew deletes an expired record, and then plans the write unless expiresAtOnce holds. A refused write must delete nothing,
+// because an extension may still arrive, so the write is first tried on an empty record. A write that changes nothing does delete
+// the record, because an extension would otherwise restore what the write was meant to remove.
 func (p *Plan) writeAnew(w *region.Write) (region.Result, error) {
 	anew, rules := *w, rulesOf(w.Class())
 	anew.Seen = nil
