@@ -164,7 +164,7 @@ func (j *expiryJob) delete(ctx context.Context, due []store.Part, seen crdt.Vect
 
 // waiting reports the job's records among the oldest expired ones.
 func (j *expiryJob) waiting(ctx context.Context, view position.View, why string) (p Progress, err error) {
-	page, err := j.Store.Ends(ctx, store.Part{}, region.ExpiryAt(view.WorldClock()), minRows)
+	page, err := j.Store.Ends(ctx, store.Part{}, region.ExpiryAt(view.WorldClock()), pageRows)
 	for _, expiry := range slices.DeleteFunc(page, func(e store.Part) bool { return !j.selects(view, e) }) {
 		p.Add(expiredSince(expiry))
 		p.WaitsFor = why

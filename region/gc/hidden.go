@@ -45,7 +45,7 @@ func (j *hiddenJob) step(ctx context.Context) (Progress, error) {
 
 // find reads the next records of one class that have hidden rows.
 func (j *hiddenJob) find(ctx context.Context) error {
-	page, err := j.Store.Hidden(ctx, j.after, minRows)
+	page, err := j.Store.Hidden(ctx, j.after, pageRows)
 	if err != nil {
 		return err
 	}

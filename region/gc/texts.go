@@ -60,7 +60,7 @@ func (j *textJob) begin(ctx context.Context) error {
 	if !skip || Away(view) == "" {
 		return nil
 	}
-	keys, err := j.Store.OpenTexts(ctx, "", minRows)
+	keys, err := j.Store.OpenTexts(ctx, "", pageRows)
 	if len(keys) > 0 {
 		j.left = Progress{Backlog: len(keys), WaitsFor: Away(view)}
 	}

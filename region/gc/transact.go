@@ -10,12 +10,14 @@ import (
 
 const (
 	// transactionTime is how long a transaction of a job should take.
-	transactionTime = 10 * time.Millisecond
+	transactionTime = 4 * time.Millisecond
 	// A transaction changes from minRows to maxRows rows: as many as there is time for.
-	minRows, maxRows = 500, 4000
+	minRows, maxRows = 200, 4000
+	// pageRows is how many rows a job reads at once to find records or to count its backlog.
+	pageRows = 500
 )
 
-// budget limits the transactions of all jobs together to a third of the writer's time.
+// budget limits the transactions of all jobs together to a quarter of the writer's time.
 type budget struct {
 	lock   chan struct{} // holds a value during a transaction; a Mutex would stop a simulated clock
 	freeAt time.Time     // the earliest start of the next one
@@ -46,7 +48,7 @@ func (w *worker) transact(ctx context.Context, rows *state.Rows, change func(*st
 		floor, changes = change(cycle)
 		return floor, changes > 0
 	})
-	w.budget.freeAt = time.Now().Add(min(2*took, maxPause))
+	w.budget.freeAt = time.Now().Add(min(3*took, maxPause))
 	w.writing += time.Since(begun)
 	switch {
 	case took > transactionTime:
