@@ -138,6 +138,15 @@ func TestDeletion_HidesWideRecords(t *testing.T) {
 		r.wantProblem(r.try(1, "If-Match", "*"), 412, "gone")
 		r.write(2)
 	}
+	regiontest.Eventually(t, regiontest.Patience, func() string {
+		if status := w.OK(t, "us", "GET", "/status", "").Body; !strings.Contains(status, "ERROR: kept") {
+			return "the status does not name the error of the garbage collector: " + status
+		}
+		return ""
+	})
+	for range 50 { // The failures of the garbage collector refuse no write.
+		w.OK(t, "us", "POST", "/counter/other/incr", "")
+	}
 	w.HealAll(t)
 	w.WaitConverged(t)
 	for _, r := range records {

@@ -36,7 +36,7 @@ func (w *Session) cut(ctx context.Context, e *region.Entry) error {
 		return nil
 	}
 	if err := w.split(ctx, last, e); err != nil {
-		if w.room[e.Origin] = limit / 8; !aborted(err) {
+		if w.room[e.Origin] = limit / 8; !Failed(err) {
 			return fmt.Errorf("end partition %s before entry %d: %w", last.name, e.Seq, commitError(err))
 		}
 	}

@@ -32,16 +32,16 @@ func Refused(err error) bool {
 // committed, and the connection can be used further.
 func NoRoom(err error) bool {
 	code := postgres(err).Code
-	return aborted(err) && (code == "53100" || code == "25006")
+	return Failed(err) && (code == "53100" || code == "25006")
 }
 
 // Busy reports whether somebody else held the lock of a table for too long. Nothing was committed,
 // and the connection can be used further.
-func Busy(err error) bool { return aborted(err) && lockTimedOut(err) }
+func Busy(err error) bool { return Failed(err) && lockTimedOut(err) }
 
-// aborted tells a failed transaction from a broken connection, after which the outcome is unknown:
-// FATAL and PANIC end the connection, maybe after the commit was written.
-func aborted(err error) bool { return postgres(err).SeverityUnlocalized == "ERROR" }
+// Failed reports whether the database answered a statement with an error, of whatever class. Nothing was committed,
+// and the connection can be used further. FATAL and PANIC do not count: they end it, maybe after the commit was written.
+func Failed(err error) bool { return postgres(err).SeverityUnlocalized == "ERROR" }
 
 // withheld reports whether the server, or the role's privileges, keep something back: hosted servers do.
 func withheld(err error) bool {
@@ -69,7 +69,7 @@ func commitError(err error) error {
 		return nil
 	case postgres(err).Code == fencedCode:
 		return fmt.Errorf("%w: %s", region.ErrFenced, postgres(err).Message)
-	case aborted(err):
+	case Failed(err):
 		return fmt.Errorf("commit: %w", err)
 	default:
 		return fmt.Errorf("%w: %w", ErrUnknownOutcome, err)

@@ -39,7 +39,8 @@ func (w *Writer) Transact(ctx context.Context, rows *state.Rows, change func(*st
 	return time.Since(begun), err
 }
 
-// take runs a task. An error means that the session cannot go on.
+// take runs a task. An error means that the session cannot go on. A statement that fails is only the task's error, so that
+// clients can write while garbage collection is stalled.
 func (w *Writer) take(ctx context.Context, t *task) error {
 	if !w.disk.since.IsZero() {
 		t.done <- errNoRoom
@@ -51,7 +52,7 @@ func (w *Writer) take(ctx context.Context, t *task) error {
 	case store.NoRoom(err):
 		w.ranOut(err)
 		w.advance() // others are to decide about handles
-	case !store.Busy(err) && !store.Refused(err):
+	case !store.Failed(err):
 		return err
 	}
 	return nil
