@@ -20,6 +20,7 @@ type Report struct {
 	Floors    crdt.Vector // first entry that it can still serve of each log
 	Ready     bool        // it serves clients
 	Needs     bool        // it needs a snapshot and can take one, though it may serve
+	Leaving   bool        // it is not in its topology.yaml any more, and waits until its peers store all that it does
 	Unproven  bool        // it asks what peers store of its log, to know whether it may continue it (I14)
 	Salvaging bool        // its stream may have entries of its former logs that no region stores
 	Doubtful  bool        // its database may lack decisions about handles that a peer knows

@@ -25,11 +25,13 @@ func (v View) serves() bool { return (v.fresh.fresh || v.fresh.off) && !v.empty(
 func (v View) yields() bool { return v.at.Before(v.seeding.since) }
 
 // mayStopServing reports whether the region may stop serving: another one serves, and will go on to. Of several that
-// need a snapshot the first by name joins first, once all can know that it needs one.
+// need a snapshot the first by name joins first, once all can know that it needs one. If all reachable peers are leaving, none
+// will serve again, and they wait for this region to join.
 func (v View) mayStopServing() bool {
-	serves := false
-	for _, p := range v.peers {
-		if !v.reachable(p) || !p.report.Ready {
+	reachable := v.which(v.reachable)
+	serves := len(reachable) > 0 && !slices.ContainsFunc(reachable, func(p *peer) bool { return !p.report.Leaving })
+	for _, p := range reachable {
+		if !p.report.Ready {
 			continue
 		}
 		if p.report.Needs && (p.name < v.self || v.yields()) {

@@ -88,7 +88,8 @@ func (t *Tracker) report() region.Report {
 	v, l := t.view(), t.local
 	r := region.Report{
 		Origin: l.Origin, Instance: t.instance, Head: l.Head, Stored: l.Stored, Applied: l.Applied, Ordinals: l.Ordinals, Rests: l.Rests, Floors: t.floors,
-		Ready: ready && t.incomplete(v) == "", Needs: t.need(v) != "" && !v.yields(), Unproven: !l.Proven, Salvaging: v.salvaging(), Doubtful: !v.HasOwnDecisions(),
+		Ready: ready && t.incomplete(v) == "", Needs: t.need(v) != "" && !v.yields(), Leaving: !v.leaving.IsZero(),
+		Unproven: !l.Proven, Salvaging: v.salvaging(), Doubtful: !v.HasOwnDecisions(),
 		Round: t.fresh.round, SentAt: t.now(), Echoes: map[string]region.Echo{}, Sums: map[crdt.Origin]region.Checksum{},
 		Format: region.NewestFormat, Till: l.Till.Epoch, World: v.reportedWorld().Digest,
 		Vote: t.standing.Vote, Proposes: t.standing.Proposes, Able: t.standing.Able, Resigned: t.standing.Resigned, Folds: true, Ask: t.question.N,

@@ -23,6 +23,7 @@ type report struct {
 	Needs     bool            `json:"needs,omitempty"`
 	Unproven  bool            `json:"unproven,omitempty"`
 	Till      uint32          `json:"till,omitempty"`
+	Leaving   bool            `json:"leaving,omitempty"`
 	Salvaging bool            `json:"salvaging,omitempty"`
 	Doubtful  bool            `json:"doubtful,omitempty"`
 	Unmet     bool            `json:"unmet,omitempty"`
@@ -79,7 +80,7 @@ func encodeReport(r region.Report, since time.Time) ([]byte, error) {
 		Origin: r.Origin, Instance: r.Instance, Head: head(r.Head),
 		Stored: vector(r.Stored), Applied: vector(r.Applied), Ordinals: vector(r.Ordinals),
 		Rests: vector(r.Rests), Floors: vector(r.Floors),
-		Ready: r.Ready, Needs: r.Needs, Unproven: r.Unproven, Salvaging: r.Salvaging, Doubtful: r.Doubtful, Unmet: r.Unmet, Till: r.Till,
+		Ready: r.Ready, Needs: r.Needs, Leaving: r.Leaving, Unproven: r.Unproven, Salvaging: r.Salvaging, Doubtful: r.Doubtful, Unmet: r.Unmet, Till: r.Till,
 		Round: r.Round, Format: r.Format, SentAt: r.SentAt, Beat: r.Beat, Since: since,
 		Echoes: make(map[string]echo, len(r.Echoes)), Parting: r.Parting, Sums: r.Sums, World: r.World,
 		Vote: r.Vote, Withheld: r.Withheld, Proposes: r.Proposes, Able: r.Able, Resigned: r.Resigned, Folds: r.Folds, Ask: r.Ask,
@@ -102,7 +103,7 @@ func decodeReport(payload []byte) (region.Report, error) {
 		Origin: w.Origin, Instance: w.Instance, Head: region.Head(w.Head),
 		Stored: crdt.Vector(w.Stored), Applied: crdt.Vector(w.Applied), Ordinals: crdt.Vector(w.Ordinals),
 		Rests: crdt.Vector(w.Rests), Floors: crdt.Vector(w.Floors),
-		Ready: w.Ready, Needs: w.Needs, Unproven: w.Unproven, Salvaging: w.Salvaging, Doubtful: w.Doubtful, Unmet: w.Unmet, Till: w.Till,
+		Ready: w.Ready, Needs: w.Needs, Leaving: w.Leaving, Unproven: w.Unproven, Salvaging: w.Salvaging, Doubtful: w.Doubtful, Unmet: w.Unmet, Till: w.Till,
 		Round: w.Round, Format: w.Format, SentAt: w.SentAt, Beat: w.Beat,
 		Echoes: make(map[string]region.Echo, len(w.Echoes)), Parting: w.Parting, Sums: w.Sums, World: w.World,
 		Vote: w.Vote, Withheld: w.Withheld, Proposes: w.Proposes, Able: w.Able, Resigned: w.Resigned, Folds: w.Folds, Ask: w.Ask,
