@@ -225,11 +225,9 @@ func TestConsole_MeasuresOverTheWindow(t *testing.T) {
 	page.until("nothing is measured while nobody writes", func(s console.Snapshot) bool {
 		return s.Regions[0].Ready && s.Regions[0].Writes.P50 == nil && is(s.Regions[0].Writes.Rate, 0)
 	})
-	for range 20 {
-		w.OK(t, "us", "POST", "/counter/a/incr", "")
-		w.OK(t, "us", "GET", "/counter/a", "")
-	}
 	page.until("reads and writes of us", func(s console.Snapshot) bool {
+		w.OK(t, "us", "POST", "/counter/a/incr", "") // with each snapshot, as a scrape that is late empties the window
+		w.OK(t, "us", "GET", "/counter/a", "")
 		us, eu := s.Regions[0], s.Regions[1]
 		return us.Writes.Rate != nil && *us.Writes.Rate > 0 && *us.Reads.Rate > 0 && us.Writes.P50 != nil && us.Reads.P99 != nil &&
 			*us.Writes.P50 > 0 && *us.Writes.P50 <= *us.Writes.P99 && *us.Writes.P99 < 5 && is(eu.Writes.Rate, 0)

@@ -27,6 +27,9 @@ const (
 	verdicts        = "pangea_verdicts_total"
 )
 
+// samplePath asks for these metrics only.
+const samplePath = "/metrics?name[]=" + requestSeconds + "&name[]=" + requestsTotal + "&name[]=" + committedEvents + "&name[]=" + verdicts
+
 // readSample reads a region's /metrics, as scraped at some time.
 func readSample(at time.Time, text io.Reader) (sample, error) {
 	metrics, err := scrape.Read(text)

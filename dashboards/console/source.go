@@ -59,7 +59,7 @@ func (s *source) ask(ctx context.Context) answer {
 }
 
 func (s *source) scrape(ctx context.Context) error {
-	resp, text, err := request.Request{Method: http.MethodGet, Path: "/metrics"}.Send(ctx, s.client, "http://"+s.region.HTTP)
+	resp, text, err := request.Request{Method: http.MethodGet, Path: samplePath}.Send(ctx, s.client, "http://"+s.region.HTTP)
 	if err != nil {
 		return err
 	}
