@@ -22,9 +22,9 @@ func TestSalvage_AfterAnErasure(t *testing.T) {
 			exec := func(query string) { w.Exec(t, "us", w.Database("us"), query) }
 			w.OK(t, "us", "PUT", "/profile/person%2F4%2Fname", `"`+mark+`"`)
 			// The erasure waits for this idempotency key, and the trigger keeps the later entries as if they were young.
-			w.OK(t, "us", "POST", "/counter/b/incr", "", "Idempotency-Key", "k")
 			exec(`create function keep() returns trigger language plpgsql as $$ begin return null; end $$`)
 			exec("create trigger keep before delete on idempotency for each row execute function keep()")
+			w.OK(t, "us", "POST", "/counter/b/incr", "", "Idempotency-Key", "k")
 			path := erase(t, w, "us", `{"prefixes":["person/4/"]}`)
 			waitErasure(t, w, "us", path, "stage", "aging")
 			regiontest.Eventually(t, regiontest.Patience, func() string {

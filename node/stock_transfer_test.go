@@ -2,6 +2,7 @@ package node_test
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"sync"
@@ -67,6 +68,16 @@ func TestStock_OneBuyerTakesAllInOneExchange(t *testing.T) {
 		if eu, ap = transfers(t, w, "us", "eu")-eu, transfers(t, w, "us", "ap")-ap; max(eu, ap) > len(c.stocks) {
 			t.Errorf("%s needed %d transfers from eu and %d from ap, want one for each stock", c.body, eu, ap)
 		}
+	}
+	addEverywhere(t, w, "routed", 100_000)
+	eu, ap := transfers(t, w, "us", "eu"), transfers(t, w, "us", "ap")
+	resp, err := http.Post(route(t, w.Topology)+"/stock/routed/take", "application/json", strings.NewReader(by(300_000)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer resp.Body.Close()
+	if eu, ap = transfers(t, w, "us", "eu")-eu, transfers(t, w, "us", "ap")-ap; resp.StatusCode != 200 || max(eu, ap) > 1 {
+		t.Errorf("a take through the router got %s after %d transfers from eu and %d from ap, want 200 after one each", resp.Status, eu, ap)
 	}
 	// A refusal counts the pieces that exist, without those that the batch would have added.
 	wantProblem(t, w.Do(t, "us", "POST", atomicBatch, stockLines("add lamp 5", "take lamp 9")), 409, "sold-out", "left", "3")

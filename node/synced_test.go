@@ -30,7 +30,14 @@ func interruptions() []interruption {
 		{name: "two restarts", do: func(t *testing.T, w *regiontest.World) {
 			restart(t, w, nothing) // eu has never written
 			w.WaitReady(t, "eu")
-			w.OK(t, "eu", "POST", "/counter/a/incr", "") // begins an epoch
+			// The first write begins an epoch. Its stream confirms the database once the shipper has stopped reading the outbox.
+			regiontest.Eventually(t, regiontest.Patience, func() string {
+				w.OK(t, "eu", "POST", "/counter/a/incr", "")
+				if metric(t, w, "eu", "pangea_shipper_next_seq")-1 <= metric(t, w, "eu", "pangea_shipper_read_back_entries_total") {
+					return "eu is still replacing its stream"
+				}
+				return ""
+			})
 			restart(t, w, nothing)
 		}},
 		{name: "a stall, and a restart of Postgres", own: "eu", do: func(t *testing.T, w *regiontest.World) {
