@@ -22,9 +22,10 @@ const (
 
 // hit is an acknowledged increment.
 type hit struct {
-	window       int64 // the second in which it was sent
-	acknowledged time.Time
-	value        int64
+	window             int64 // the second in which it was sent
+	region             int
+	sent, acknowledged time.Time
+	value              int64
 }
 
 func digit(value, window int64) int {
@@ -37,7 +38,8 @@ func TestRateLimiter(t *testing.T) {
 	w, hits := start(t), make([][]hit, users)
 	var mu sync.Mutex
 	stop := w.load(600, func(n int, _ time.Time) {
-		user, h := rand.IntN(users), hit{window: time.Now().Unix()}
+		now := time.Now()
+		user, h := rand.IntN(users), hit{window: now.Unix(), region: n % 3, sent: now}
 		body, err := w.post(n, fmt.Sprintf("/counter/limit:%d/incr", user), fmt.Sprintf(`{"by":%d}`, 1<<(h.window%digits*digitBits)), time.Unix(h.window+1, 0))
 		var counter struct{ Value json.Number }
 		if err == nil {
@@ -66,6 +68,7 @@ func TestRateLimiter(t *testing.T) {
 		t.Errorf("%d rows, want at most 7 for each counter: a share and a tombstone of each region, and the expiry", most)
 	}
 	checkWindows(t, hits)
+	checkCounts(t, hits)
 	regiontest.Eventually(t, time.Minute, func() string {
 		if n := w.count(rows); n > 0 {
 			return fmt.Sprintf("%d rows are left", n)
@@ -99,4 +102,29 @@ func checkWindows(t *testing.T, hits [][]hit) {
 		}
 	}
 	t.Logf("%d increments; %d responses count one of an earlier window; a response counts %.1f of its own window on average", total, stale, float64(counted)/float64(total))
+}
+
+// checkCounts checks that a response within its window counts all increments of that window which its region had acknowledged.
+// The first window of a counter is left out, as no region knows an earlier expiry by which to recognize a delayed increment.
+func checkCounts(t *testing.T, hits [][]hit) {
+	short := 0
+	for user := range hits {
+		windows := map[int64][]hit{}
+		for _, h := range hits[user] {
+			windows[h.window] = append(windows[h.window], h)
+		}
+		for _, h := range hits[user] {
+			want := 1
+			for _, earlier := range windows[h.window] {
+				if earlier.region == h.region && earlier.acknowledged.Before(h.sent) {
+					want++
+				}
+			}
+			if h.window > hits[user][0].window+1 && h.acknowledged.Unix() == h.window && digit(h.value, h.window) < want {
+				short++
+				t.Errorf("user %d: a response in window %d counts %d increments, want at least %d", user, h.window, digit(h.value, h.window), want)
+			}
+		}
+	}
+	t.Logf("%d responses lack an increment that their region had acknowledged", short)
 }

@@ -86,7 +86,7 @@ func (j *tombstoneJob) reclaim(ctx context.Context, page []store.Part, horizon s
 	return nil
 }
 
-// drop deletes the tombstones of records. A prefs record keeps its tombstone while it has hidden rows, so j.swept is lowered to exclude it.
+// drop deletes the tombstones of records. Some stay for hidden rows or for delayed writes, so j.swept is lowered to exclude them.
 func (j *tombstoneJob) drop(ctx context.Context, refs []region.Ref, horizon state.Horizon) error {
 	if len(refs) == 0 {
 		return nil
@@ -98,10 +98,12 @@ func (j *tombstoneJob) drop(ctx context.Context, refs []region.Ref, horizon stat
 	return j.transact(ctx, rows, func(cycle *state.Cycle) (floor crdt.Stamp, changes int) {
 		for _, ref := range refs {
 			floor = max(floor, cycle.Forget(ref, horizon))
-			if life := rows.Lives[ref.Class][ref.Key].Now; ref.Class == region.Prefs && len(life.Cleared) > 0 && len(life.Begun) > 0 {
-				kept := life.Begun[0]
-				j.swept.upTo = j.swept.upTo.Clone()
-				j.swept.upTo[kept.Origin] = min(j.swept.upTo[kept.Origin], kept.Seq-1)
+			life := rows.Lives[ref.Class][ref.Key].Now
+			for _, kept := range slices.Concat(life.Begun, life.Expired) {
+				if ref.Class == region.Prefs && len(life.Cleared) > 0 || horizon.AwaitsLateWrites(kept) {
+					j.swept.upTo = j.swept.upTo.Clone()
+					j.swept.upTo[kept.Origin] = min(j.swept.upTo[kept.Origin], kept.Seq-1)
+				}
 			}
 		}
 		return floor, len(refs)

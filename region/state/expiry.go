@@ -17,6 +17,9 @@ import (
 // that is this near is not removed, and a write that begins a record makes that same deletion first.
 const nearExpiry = 500 * time.Millisecond
 
+// maxDelay is for how long after an expiry a write that carries it is recognized as a delayed write to the expired record.
+const maxDelay = 2 * time.Second
+
 // setExpiry applies an event of the kind region.ExpirySet. It ignores an expiry of an earlier generation (property 1).
 func (c *Cycle) setExpiry(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	life := c.Rows.life(region.Ref{Class: ev.Of, Key: ev.Key})
@@ -75,6 +78,9 @@ func (p *Plan) writeRecord(w *region.Write) (result region.Result, err error) {
 // update plans a write other than a deletion, and then its expiry. An absent record gets no expiry, and a new record inherits
 // none (property 4).
 func (p *Plan) update(w *region.Write, ref region.Ref, expired bool) (region.Result, error) {
+	if p.isOfExpired(w, ref) {
+		return p.tryOnEmpty(w)
+	}
 	plan, stored := rulesOf(ref.Class).plan, p.Rows.life(ref).Expires()
 	near := p.Rows.Basis.Generations && stored.Passed(p.Now.Add(nearExpiry))
 	inherits := !expired && stored != "" && (near || w.Expires == "") && creates(w) && !p.exists(ref, nil)
@@ -99,6 +105,16 @@ func (p *Plan) update(w *region.Write, ref region.Ref, expired bool) (region.Res
 // before the old one. It then begins none: that expiry would end the records that other regions have begun meanwhile.
 func (p *Plan) expiresAtOnce(w *region.Write) bool {
 	return p.Rows.Basis.Generations && w.Expires.Passed(p.Now)
+}
+
+// isOfExpired reports whether a write carries the very expiry that has ended the previous record, as when a later request has
+// overtaken it. It then ends with that record and changes nothing: its expiry would end the new one (property 1).
+func (p *Plan) isOfExpired(w *region.Write, ref region.Ref) bool {
+	if !p.expiresAtOnce(w) || w.Expires.Passed(p.Now.Add(-maxDelay)) {
+		return false
+	}
+	end, _ := w.Expires.Time()
+	return slices.ContainsFunc(*p.Rows.life(ref).generation(ref.Class), func(d crdt.Deletion) bool { return d.Expiry != 0 && d.Expiry == crdt.StampAt(end) })
 }
 
 // creates reports whether a record certainly exists after w.
@@ -136,24 +152,33 @@ func (p *Plan) checkExists(w *region.Write, ended bool) error {
 // because an extension may still arrive, so the write is first tried on an empty record. A write that changes nothing does delete
 // the record, because an extension would otherwise restore what the write was meant to remove.
 func (p *Plan) writeAnew(w *region.Write) (region.Result, error) {
-	anew, rules := *w, rulesOf(w.Class())
+	result, err := p.tryOnEmpty(w)
+	if err != nil {
+		return result, err
+	}
+	deleted := p.deleteRecord(region.Ref{Class: w.Class(), Key: w.Key}, true)
+	if !p.expiresAtOnce(w) {
+		anew := *w
+		anew.Seen = nil
+		result, err = rulesOf(w.Class()).plan(p, &anew)
+	}
+	result.Position = deleted.Position
+	return result, err
+}
+
+// tryOnEmpty returns the result that a write would have on an empty record. It changes nothing.
+func (p *Plan) tryOnEmpty(w *region.Write) (region.Result, error) {
+	anew := *w
 	anew.Seen = nil
 	empty := NewRows()
 	empty.Want(&anew)
 	empty.Text[w.Key] = text.New(nil)
 	trial := NewPlan(NewCycle(p.self, empty), region.Entry{Origin: p.Entry.Origin, Seq: p.Entry.Seq}, p.floor, p.mode)
-	result, err := rules.plan(trial, &anew)
-	switch {
-	case errors.Is(err, text.ErrPlace) && w.Seen != nil:
-		return result, text.ErrSeen
-	case err != nil:
-		return result, err
+	result, err := rulesOf(w.Class()).plan(trial, &anew)
+	if errors.Is(err, text.ErrPlace) && w.Seen != nil {
+		err = text.ErrSeen
 	}
-	deleted := p.deleteRecord(region.Ref{Class: w.Class(), Key: w.Key}, true)
-	if !p.expiresAtOnce(w) {
-		result, err = rules.plan(p, &anew)
-	}
-	result.Position = deleted.Position
+	result.Position = region.Position{}
 	return result, err
 }
 

@@ -18,6 +18,11 @@ type Horizon struct {
 // Covers reports whether a tombstone may be forgotten.
 func (h Horizon) Covers(m crdt.Meta) bool { return h.Stable[m.Origin] >= m.Seq && m.Stamp <= h.Past }
 
+// AwaitsLateWrites reports whether d must stay because it names an expiry that a delayed write may still carry.
+func (h Horizon) AwaitsLateWrites(d crdt.Deletion) bool {
+	return d.Expiry != 0 && d.Expiry > crdt.StampAt(h.Past.Time().Add(-maxDelay))
+}
+
 // TombstoneOf returns a part of a Life as Horizon.Covers takes it. A deletion has the stamp from which its generation counts.
 func TombstoneOf(part string, r crdt.Register) crdt.Meta {
 	if strings.HasPrefix(part, deletedPart) || strings.HasPrefix(part, expiredPart) {
@@ -53,7 +58,7 @@ func (c *Cycle) Forget(ref region.Ref, h Horizon) (floor crdt.Stamp) {
 	}
 	shares := ref.Class == region.Counter && c.Rows.Counter[ref.Key].Now.Collect(h.Stable)
 	for _, deletions := range []*crdt.Life{&life.Begun, &life.Expired} {
-		needed := shares || life.needsTombstone(ref.Class, deletions)
+		needed := shares || life.needsTombstone(ref.Class, deletions) || slices.ContainsFunc(*deletions, h.AwaitsLateWrites)
 		if !needed && !slices.ContainsFunc(*deletions, func(d crdt.Deletion) bool { d.Stamp = d.Start(); return !gone(d.Meta) }) {
 			*deletions = nil
 		}

@@ -15,6 +15,9 @@ import (
 // near is how soon the expiry of an absent record has to pass for the next write to treat it as passed.
 const near = 500 * time.Millisecond
 
+// delay is how long after an expiry a write that carries it still belongs to the expired record.
+const delay = 2 * time.Second
+
 // modelWrite is one write of a client, or of the garbage collector.
 type modelWrite struct {
 	region.Write
@@ -34,6 +37,7 @@ type modelWrite struct {
 type modelRecord struct {
 	parts  map[string]string // fields, tags or characters; a profile or a counter has one part without a name
 	start  crdt.Stamp        // of its generation
+	after  []crdt.Stamp      // the expiries that have begun its generation
 	setter modelWrite        // of its expiry
 }
 
@@ -52,7 +56,7 @@ func (r modelRecord) shown(now time.Time) string {
 	return fmt.Sprint(r.parts, " ", r.expiry())
 }
 
-// newModelWrite works out what a write means, from the writes that its region had applied. It returns nil if the write is refused.
+// newModelWrite works out what a write means, from the writes that its region had applied. It returns nil if the write is refused or has no effect.
 func newModelWrite(w region.Write, at region.Position, now time.Time, applied []*modelWrite) *modelWrite {
 	m := &modelWrite{Write: w, at: at, time: crdt.StampAt(now), saw: map[*modelWrite]bool{}}
 	for _, earlier := range applied {
@@ -76,6 +80,8 @@ func newModelWrite(w region.Write, at region.Position, now time.Time, applied []
 	case w.Op == region.ReclaimExpiry:
 		m.expiry, m.expiryTime = region.Never, before.setter.expiryTime+1
 		return m
+	case w.Op != region.ExpireRecord && w.Expires.Passed(now) && !w.Expires.Passed(now.Add(-delay)) && slices.Contains(before.after, stampOf(w.Expires)):
+		return nil // It ends with the previous record.
 	case expired:
 		end, _ := before.expiry().Time()
 		m.rank, m.start = before.start+1, max(min(crdt.StampAt(end), crdt.StampAt(now)+1), before.setter.expiryTime+1, before.start+1)
@@ -94,6 +100,11 @@ func newModelWrite(w region.Write, at region.Position, now time.Time, applied []
 	return m
 }
 
+func stampOf(e region.Expiry) crdt.Stamp {
+	at, _ := e.Time()
+	return crdt.StampAt(at)
+}
+
 // evaluate returns the record that consists of some writes, which are in the order of their times.
 func evaluate(writes []*modelWrite) modelRecord {
 	r, rank := modelRecord{parts: map[string]string{}}, crdt.Stamp(0)
@@ -108,6 +119,9 @@ func evaluate(writes []*modelWrite) modelRecord {
 		}
 		if w.rank == rank {
 			r.start = max(r.start, w.start)
+			if rank > 0 && w.Op != region.DeleteRecord {
+				r.after = append(r.after, w.start)
+			}
 		}
 		if w.expiry != "" && w.expiryTime > r.setter.expiryTime {
 			r.setter = *w

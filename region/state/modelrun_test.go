@@ -150,8 +150,8 @@ func (h *modelRun) drawWrite(k *keeper, nth int) region.Write {
 	switch n := h.IntN(14); {
 	case n < 2:
 		w = region.Write{Op: region.DeleteRecord, Of: h.class, Key: "k"}
-	case n < 5: // a fixed window
-		w.Expires = region.ExpiryAt(h.now.Truncate(time.Second).Add(time.Second))
+	case n < 5: // a fixed window, which may have ended while the request was under way
+		w.Expires = region.ExpiryAt(h.now.Truncate(time.Second).Add(time.Duration(min(1, h.IntN(4))) * time.Second))
 	case n < 8: // a sliding one, which may have passed
 		w.Expires = region.ExpiryAt(h.now.Add(time.Duration(h.IntN(3000)-200) * time.Millisecond))
 	case n == 8:

@@ -1,6 +1,7 @@
 package state_test
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -10,7 +11,8 @@ import (
 )
 
 // Each story is played on a set, on prefs and on a text, by three regions that exchange nothing until "heal". A step is a time in
-// seconds, a region, and what it does: "+a" writes a, "+a@5" also sets the expiry, "@5" only sets that, and "delete" deletes the record.
+// seconds, a region, and what it does: "+a" writes a, "+a@5" also sets the expiry, "@5" only sets that, "delete" deletes the record, and
+// "collect" runs garbage collection in all regions.
 func TestExpiry_Properties(t *testing.T) {
 	for name, c := range map[string]struct {
 		story, want string
@@ -18,6 +20,9 @@ func TestExpiry_Properties(t *testing.T) {
 	}{
 		"1: an old expiry that was written again":      {story: "0 us +a@5, heal, 4 ap +b@5, 6 us +c, heal", want: "c"},
 		"1: an old expiry that arrives too late":       {story: "0 us +a@5, heal, 5.01 us +c, 5.02 ap +b@5, heal", want: "c"},
+		"1: an old expiry that was overtaken":          {story: "0 us +a@5, 5.01 us +c@6, 5.02 us +b@5, heal", want: "c@6"},
+		"1: a delayed write after garbage collection":  {story: "0 us +a@5, 5.01 us +c@9, heal, 5.5 us collect, 6 us +b@5, heal", want: "c@9"},
+		"1: two old expiries that come too late":       {story: "0 us +a@5, heal, 5.01 eu +c@6, 5.02 us +b@5, 5.03 us +d@5, heal", want: "c@6"},
 		"1: an old expiry that was extended":           {story: "0 us +a@5, heal, 4 ap @7, 6 us +c, heal", want: "c"},
 		"1: an extended expiry that has passed too":    {story: "0 us +a@5, heal, 4 ap @7, 6 us +c, 8 ap +d, heal", want: "cd"},
 		"1: an old expiry that was shortened":          {story: "0 us +a@5, heal, 1 ap @2, 3 ap +c, 6 us +d, heal", want: "cd"},
@@ -70,6 +75,11 @@ func (h *modelRun) step(start time.Time, words []string) {
 	w.Op = map[region.Class]region.Op{region.Prefs: region.PatchPrefs, region.Tags: region.AddTag, region.Text: region.SpliceText}[h.class]
 	switch {
 	case name == "read":
+		return
+	case name == "collect":
+		for _, k := range slices.Repeat(h.keepers, 10) {
+			h.forget(k)
+		}
 		return
 	case name == "delete":
 		w = region.Write{Op: region.DeleteRecord, Of: h.class, Key: "k"}
