@@ -175,26 +175,48 @@ func TestDeletion_HidesWideRecords(t *testing.T) {
 	}
 }
 
-// An unmet epoch that has long been stable does not make a deletion drop all rows at once, also after a restart with a region away.
-func TestDeletion_HidesWideRecordsAfterAnUnmetEpoch(t *testing.T) {
+// A deletion that may have to spare writes of a restored region still hides all other rows, in its own region and in the peer. A trigger
+// refuses each transaction that would drop them.
+func TestDeletion_HidesWideRecordsBesideAnUnmetEpoch(t *testing.T) {
 	t.Parallel()
-	w := deletingWorld(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: func(c *node.Config) { c.Writer.MaxDropped = 4 }})
+	w := deletingWorld(t, regiontest.Options{Change: func(c *node.Config) { c.Writer.MaxDropped = 4 }})
+	for _, key := range []string{"wide", "own"} {
+		w.OK(t, "us", "PATCH", "/prefs/"+key, `{"a":0,"b":0,"c":0,"d":0,"e":0,"f":0,"g":0,"h":0}`, "X-Ack", "all")
+	}
 	w.WaitConverged(t)
-	w.Stop(t, "us")
+	for _, pair := range [][2]string{{"us", "eu"}, {"us", "ap"}, {"eu", "ap"}} {
+		w.Cut(t, pair[0], pair[1], links.BothWays, links.Refuse)
+	}
 	w.Stop(t, "eu")
-	w.RemoveStream(t, "us")
-	w.Start(t, "us")
-	w.OK(t, "us", "PATCH", "/prefs/wide", `{"a":1,"b":1,"c":1,"d":1,"e":1,"f":1,"g":1,"h":1}`)
+	w.RemoveStream(t, "eu")
+	for _, name := range w.Names() {
+		w.Exec(t, name, w.Database(name), `create function keep() returns trigger language plpgsql as $$ begin raise exception 'kept'; end $$;
+			create trigger keep before delete on prefs for each row when (old.field = 'h') execute function keep()`)
+	}
 	w.Start(t, "eu")
-	waitCount(t, w, "us", "select count(*) from synced where stable <> ''", 1)
-	w.Stop(t, "eu")
-	w.Stop(t, "us")
-	w.Exec(t, "us", w.Database("us"), `create function keep() returns trigger language plpgsql as $$ begin raise exception 'kept'; end $$;
-		create trigger keep before delete on prefs for each row execute function keep()`)
-	w.Start(t, "us")
-	prefs := recordsOf(t, w, "us", "wide")[1]
-	prefs.delete()
-	prefs.want("")
+	w.OK(t, "eu", "PATCH", "/prefs/wide", `{"before":1}`)
+	time.Sleep(2 * time.Millisecond) // Stamps count milliseconds, and these four writes need rising ones.
+	w.OK(t, "us", "DELETE", "/prefs/wide", "")
+	time.Sleep(2 * time.Millisecond)
+	w.OK(t, "eu", "PATCH", "/prefs/wide", `{"spared":true,"shadow":true}`)
+	time.Sleep(2 * time.Millisecond)
+	w.OK(t, "ap", "PATCH", "/prefs/wide", `{"shadow":false}`) // It wins until the deletion takes it.
+	w.Heal(t, "eu", "ap")
+	for _, name := range []string{"eu", "ap"} {
+		waitCount(t, w, name, "select count(*) from life where part = 'shadow:shadow'", 1)
+	}
+	w.HealAll(t)
+	w.WaitConverged(t)
+	w.OK(t, "eu", "DELETE", "/prefs/own", "")
+	w.WaitConverged(t)
+	for _, name := range w.Names() {
+		if body := w.OK(t, name, "GET", "/prefs/wide", "").Body; !strings.Contains(body, `"value":{"shadow":true,"spared":true}`) {
+			t.Errorf("%s shows %s, want only the later fields of eu", name, body)
+		}
+		w.Exec(t, name, w.Database(name), "drop function keep cascade")
+		waitForRows(t, w, name, "prefs where field not in ('shadow', 'spared') and value is not null")
+		balanced(t, w, name)
+	}
 }
 
 // An edit of a version from before a deletion gets 409, also when the tombstone is collected. Other empty texts can still be edited.

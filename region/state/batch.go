@@ -57,7 +57,7 @@ func (p *Plan) lines(w *region.Write) (region.Result, error) {
 // trial returns a plan that goes on from p, on copies of the rows that a batch needs.
 func (p *Plan) trial(w *region.Write) *Plan {
 	rows := NewRows()
-	rows.Basis = p.Rows.Basis
+	rows.Basis, rows.searched = p.Rows.Basis, p.Rows.searched
 	rows.Want(w)
 	for class, lives := range rows.Lives {
 		copyCells(lives, p.Rows.Lives[class], Life.Clone)

@@ -83,14 +83,6 @@ func (d *deletion) late(name string) crdt.Stamp {
 	return crdt.StampAt(d.Start().Time().Add(time.Millisecond)) - 1
 }
 
-// hide hides the rows of all earlier cycles, after d has begun a generation. The caller has dropped the rows that the cycle has.
-func (c *Cycle) hide(d *deletion) {
-	d.life.clear(c.Rows.Basis.Applied)
-	if d.Class == region.Prefs {
-		d.life.Late = d.late(c.self)
-	}
-}
-
 // clear applies a deletion that has begun a generation to a register.
 func (c *Cycle) clear(d *deletion, field string, cell *Cell[crdt.Register]) {
 	was := cell.Now

@@ -40,7 +40,7 @@ const (
 	ClearedPart = "cleared:" // and a log
 	expiredPart = "expired:" // and a log
 	deletedPart = "deleted:" // and a log
-	shadowPart  = "shadow:"  // and a field
+	ShadowPart  = "shadow:"  // and a field
 )
 
 // expiryField names the expiry among Shadows. No field has such a name.
@@ -87,7 +87,7 @@ func (l *Life) Parts() map[string]crdt.Register {
 		parts[ExpiresPart] = l.Expiry
 	}
 	for field, r := range l.Shadows {
-		parts[shadowPart+field] = r
+		parts[ShadowPart+field] = r
 	}
 	for log, seq := range l.Cleared {
 		parts[ClearedPart+log.String()] = crdt.Register{Meta: crdt.Meta{Stamp: l.Late, Origin: log, Seq: seq}, Null: true}
@@ -106,7 +106,7 @@ func (l *Life) Add(part string, r crdt.Register) {
 		l.Emptied = r.Meta
 	case ExpiresPart + ":":
 		l.Expiry = r
-	case shadowPart:
+	case ShadowPart:
 		l.shade(field, r)
 	case ClearedPart:
 		l.clear(crdt.Vector{r.Origin: r.Seq})

@@ -16,8 +16,8 @@ import (
 const (
 	// fewMembers is how many rows of each deleted record a cycle may drop, however many records it deletes.
 	fewMembers = 8
-	// maxHidden is how many hidden members the writer reads to find one that is not hidden.
-	maxHidden = 1000
+	// The writer reads up to maxHidden hidden members of a record to find one that is not hidden, and maxSearched in a cycle.
+	maxHidden, maxSearched = 1000, 10_000
 )
 
 // wantMembers adds up to n members of a record, beside those that the cycle changes.
@@ -42,14 +42,28 @@ func mark(set *map[region.Ref]bool, ref region.Ref) {
 // maxDropped is the limit of this cycle.
 func (r *Rows) maxDropped() int { return cmp.Or(r.Basis.MaxDropped, MaxDropped) }
 
-// List adds the members that are wanted and have no name yet. The store calls it before it fills the rows. list must return the
-// first members of each record in order, hidden ones too: as many as it is asked for, or all.
-func (r *Rows) List(list func(most map[region.Ref]int) (map[region.Ref][]string, error)) error {
+// Lister names the rows of records, hidden ones too.
+type Lister interface {
+	// FirstMembers returns the first members of each record in order: as many as it is asked for, or all.
+	FirstMembers(most map[region.Ref]int) (map[region.Ref][]string, error)
+	// FieldsAfter returns the fields of some prefs that a log has written after its entry in a vector, and those that have a shadow.
+	FieldsAfter(keys []string, after crdt.Vector) ([]Member, error)
+}
+
+// List adds the members that are wanted and have no name yet. The store calls it before it fills the rows.
+func (r *Rows) List(from Lister) error {
 	if len(r.unlisted)+len(r.dropping) == 0 {
 		return nil
 	}
+	if err := r.listUnseen(from); err != nil {
+		return err
+	}
 	needed, most, changed := r.unlisted, map[region.Ref]int{}, r.members()
 	for ref := range needed {
+		if r.searching[ref] {
+			r.searched = min(maxHidden, max(maxSearched/len(r.searching), fewMembers))
+			needed[ref] = max(needed[ref], r.searched)
+		}
 		needed[ref] += len(changed[ref])
 		most[ref] = needed[ref]
 	}
@@ -57,7 +71,7 @@ func (r *Rows) List(list func(most map[region.Ref]int) (map[region.Ref][]string,
 		most[ref] = max(most[ref], 1+max(r.maxDropped()/len(r.dropping), min(fewMembers, r.maxDropped())))
 	}
 	r.unlisted, r.dropping = nil, nil
-	found, err := list(most)
+	found, err := from.FirstMembers(most)
 	for ref := range most {
 		names := found[ref]
 		if len(names) < most[ref] {
@@ -67,6 +81,24 @@ func (r *Rows) List(list func(most map[region.Ref]int) (map[region.Ref][]string,
 		}
 		for _, name := range names {
 			r.WantMember(ref.Class, Member{ref.Key, name})
+		}
+	}
+	return err
+}
+
+// listUnseen adds the fields that a deletion may spare, or replace by their shadows.
+func (r *Rows) listUnseen(from Lister) error {
+	if len(r.unseen) == 0 || len(r.dropping) == 0 {
+		return nil
+	}
+	var keys []string
+	for ref := range r.dropping {
+		keys = append(keys, ref.Key)
+	}
+	fields, err := from.FieldsAfter(keys, r.unseen)
+	for _, field := range fields {
+		if field.Name != expiryField {
+			r.WantMember(region.Prefs, field)
 		}
 	}
 	return err
@@ -108,7 +140,7 @@ func (c *Cycle) missingMembers(ref region.Ref, row func(Member) (stored, left bo
 			rows++
 		}
 	}
-	if rows >= maxHidden && !c.Rows.whole[ref] && len(c.Rows.life(ref).Cleared) > 0 {
+	if rows >= cmp.Or(c.Rows.searched, maxHidden) && !c.Rows.whole[ref] && len(c.Rows.life(ref).Cleared) > 0 {
 		return &region.NotYet{Why: "the rows of the deleted record are still being dropped, and may hide newer ones"}
 	}
 	return region.ErrGone

@@ -105,6 +105,7 @@ func (prefs) delete(c *Cycle, d *deletion) {
 		c.clear(d, field, c.Rows.Prefs[Member{d.Key, field}])
 	}
 	if !c.Rows.whole[d.Ref] {
-		c.hide(d)
+		d.life.clear(c.Rows.Basis.hideable(d.Deletion))
+		d.life.Late = d.late(c.self)
 	}
 }

@@ -65,18 +65,16 @@ type Basis struct {
 	MaxDropped int
 }
 
-// sawUnmet reports whether v covers all applied entries of unmet logs. A deletion with such dependencies spares no stored row.
-func (b *Basis) sawUnmet(v crdt.Vector) bool {
-	for log, seq := range b.Applied {
-		if log.Unmet() && v[log] < seq {
-			return false
+// hideable returns the part of the applied writes whose rows a deletion may hide: all but those that it may spare.
+func (b *Basis) hideable(d crdt.Deletion) crdt.Vector {
+	v := b.Applied.Clone()
+	for log := range v {
+		if log.Unmet() && log != d.Origin {
+			v[log] = min(v[log], d.Deps[log])
 		}
 	}
-	return true
+	return v
 }
-
-// MayHide reports whether a deletion that the region plans may hide rows. Otherwise it drops all rows of its record at once.
-func (b *Basis) MayHide() bool { return b.Generations && b.sawUnmet(b.Stable) }
 
 // Rows are those that a cycle reads and changes. A zero Cell is a row that does not exist.
 type Rows struct {
@@ -100,11 +98,14 @@ type Rows struct {
 	// Basis must be set before anything is wanted.
 	Basis Basis
 
-	unlisted map[region.Ref]int           // how many members of records are wanted
-	dropping map[region.Ref]bool          // records that the cycle may delete, whose members are wanted as far as MaxDropped allows
-	whole    map[region.Ref]bool          // records of which the cycle has all rows, or must drop all at once
-	clearing map[string]bool              // sets that the cycle may delete
-	ends     map[region.Ref]region.Expiry // the earliest that a wanted write or event sets
+	unlisted  map[region.Ref]int           // how many members of records are wanted
+	dropping  map[region.Ref]bool          // records that the cycle may delete, whose members are wanted as far as MaxDropped allows
+	searching map[region.Ref]bool          // records whose hidden members the cycle reads, to find one that is not hidden
+	searched  int                          // how many members of each of these it reads
+	unseen    crdt.Vector                  // by unmet log, the entry after which the cycle needs all fields of the records that it may delete
+	whole     map[region.Ref]bool          // records of which the cycle has all rows, or must drop all at once
+	clearing  map[string]bool              // sets that the cycle may delete
+	ends      map[region.Ref]region.Expiry // the earliest that a wanted write or event sets
 }
 
 // NewRows returns an empty set.

@@ -1,8 +1,12 @@
 package state
 
 import (
+	"errors"
+	"strconv"
 	"testing"
+	"time"
 
+	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -26,4 +30,40 @@ func TestRows_LenCountsEveryClass(t *testing.T) {
 			t.Errorf("Len lacks the rows of %s", op.Class())
 		}
 	}
+}
+
+// endless lists as many members of each record as it is asked for.
+type endless struct{ Lister }
+
+func (endless) FirstMembers(most map[region.Ref]int) (map[region.Ref][]string, error) {
+	names := map[region.Ref][]string{}
+	for ref, n := range most {
+		for i := range n {
+			names[ref] = append(names[ref], strconv.Itoa(i))
+		}
+	}
+	return names, nil
+}
+
+// Conditional writes to many deleted records share the hidden rows that a cycle reads.
+func TestRows_ACycleSearchesBoundedHiddenRows(t *testing.T) {
+	for records, want := range map[int]int{1: maxHidden, 250: maxSearched} {
+		rows := NewRows()
+		for i := range records {
+			w := &region.Write{Op: region.PatchPrefs, Key: strconv.Itoa(i), MustExist: true}
+			rows.Want(w)
+			rows.life(region.Ref{Class: region.Prefs, Key: w.Key}).clear(crdt.Vector{{Region: "us"}: 1})
+			rows.WantEnded(w, time.Now())
+		}
+		if err := rows.List(endless{}); err != nil || len(rows.Prefs) != want {
+			t.Errorf("%d records: the cycle reads %d rows, want %d: %v", records, len(rows.Prefs), want, err)
+		}
+		if _, later := errors.AsType[*region.NotYet](hiddenOnly(rows)); !later {
+			t.Errorf("%d records: one whose rows were not all read does not get NotYet", records)
+		}
+	}
+}
+
+func hiddenOnly(rows *Rows) error {
+	return NewCycle("eu", rows).missingMembers(region.Ref{Class: region.Prefs, Key: "0"}, func(Member) (stored, left bool) { return true, false })
 }

@@ -66,7 +66,7 @@ func (texts) delete(c *Cycle, d *deletion) {
 	if !c.Rows.whole[d.Ref] && c.isWide(doc) {
 		doc = text.New(nil) // of its rows, only the one that marks the start of the text is dropped now
 		c.Rows.Text[d.Key] = doc
-		c.hide(d)
+		d.life.clear(c.Rows.Basis.Applied)
 	}
 	doc.Replace(text.New(nil))
 }

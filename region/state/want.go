@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"time"
 
+	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -52,7 +53,20 @@ func (r *Rows) wantLine(w *region.Write) {
 
 // wantOwnDeletion adds the rows that planning the deletion of a record needs.
 func (r *Rows) wantOwnDeletion(ref region.Ref) {
-	recordsOf(ref.Class).wantDeletion(r, ref.Key, r.Basis.MayHide())
+	r.wantDeletion(ref, r.Basis.Generations, r.Basis.Stable)
+}
+
+// wantDeletion adds the rows that a deletion needs. It may spare writes of unmet logs that seen does not cover, so it cannot hide those.
+func (r *Rows) wantDeletion(ref region.Ref, generational bool, seen crdt.Vector) {
+	recordsOf(ref.Class).wantDeletion(r, ref.Key, generational)
+	for log, applied := range r.Basis.Applied {
+		if last, listed := r.unseen[log]; log.Unmet() && seen[log] < applied && (!listed || seen[log] < last) {
+			if r.unseen == nil {
+				r.unseen = crdt.Vector{}
+			}
+			r.unseen[log] = seen[log]
+		}
+	}
 }
 
 // WantEntry adds the rows that applying e needs.
@@ -64,7 +78,7 @@ func (r *Rows) WantEntry(e *region.Entry) {
 		case region.Withheld:
 			continue
 		case region.RecordDelete:
-			recordsOf(ref.Class).wantDeletion(r, ev.Key, ev.Generational && r.Basis.sawUnmet(e.Deps))
+			r.wantDeletion(ref, ev.Generational, e.Deps)
 		case region.ExpirySet:
 			r.mayEnd(ref, region.Expiry(ev.Value))
 		default:
@@ -105,7 +119,8 @@ func (r *Rows) wantEnded(w *region.Write, now time.Time) {
 		rules.wantExistence(r, w.Key)
 	}
 	if len(life.Cleared) > 0 && ref.Class != region.Text || ref.Class == region.Tags && r.clearing[w.Key] {
-		r.wantMembers(ref, maxHidden)
+		r.wantMembers(ref, 0)
+		mark(&r.searching, ref)
 	}
 }
 

@@ -5,13 +5,14 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
 )
 
 // Fill sets every row that rows wants, from the cache or by one round trip to the database. Tags and fields that it cannot name may take another.
 func (w *Session) Fill(ctx context.Context, rows *state.Rows) error {
-	if err := rows.List(func(most map[region.Ref]int) (map[region.Ref][]string, error) { return w.listMembers(ctx, most) }); err != nil {
+	if err := rows.List(lister{w, ctx}); err != nil {
 		return err
 	}
 	batch := &pgx.Batch{}
@@ -30,8 +31,27 @@ func (w *Session) Fill(ctx context.Context, rows *state.Rows) error {
 	return unavailable("read the rows of a group", w.conn.SendBatch(ctx, batch).Close())
 }
 
-// listMembers returns the first tags or fields of records, from the cache if that has them.
-func (w *Session) listMembers(ctx context.Context, wanted map[region.Ref]int) (map[region.Ref][]string, error) {
+// lister is the state.Lister of one call of Fill.
+type lister struct {
+	*Session
+	ctx context.Context
+}
+
+// FieldsAfter scans the records' rows, and returns only those that match.
+func (w lister) FieldsAfter(keys []string, after crdt.Vector) ([]state.Member, error) {
+	logs, seqs := []string{}, []uint64{}
+	for log, seq := range after {
+		logs, seqs = append(logs, log.String()), append(seqs, seq)
+	}
+	found, _ := w.conn.Query(w.ctx, `select key, field from prefs join unnest($2::text[], $3::bigint[]) after(log, last) on origin = log and seq > last where key = any($1)
+		union all select key, substr(part, length($5) + 1) from life where class = $4 and key = any($1) and starts_with(part, $5)`,
+		keys, logs, seqs, region.Prefs.String(), state.ShadowPart)
+	fields, err := pgx.CollectRows(found, pgx.RowToStructByPos[state.Member])
+	return fields, unavailable("list the fields that a deletion may spare", err)
+}
+
+// FirstMembers reads the cache if that has the record.
+func (w lister) FirstMembers(wanted map[region.Ref]int) (map[region.Ref][]string, error) {
 	names, classes := map[region.Ref][]string{}, &w.store.classes
 	cached := map[region.Class]func(string) ([]string, bool){region.Tags: classes.tags.cache.Names, region.Prefs: classes.prefs.cache.Names}
 	keys, most := map[region.Class][]string{}, map[region.Class][]int64{}
@@ -43,7 +63,7 @@ func (w *Session) listMembers(ctx context.Context, wanted map[region.Ref]int) (m
 		}
 	}
 	for class := range keys {
-		found, _ := w.conn.Query(ctx, "select wanted, name from unnest($1::text[], $2::bigint[]) asked(wanted, most) cross join lateral ("+
+		found, _ := w.conn.Query(w.ctx, "select wanted, name from unnest($1::text[], $2::bigint[]) asked(wanted, most) cross join lateral ("+
 			classes.of(class).members+" limit most) member(name)", keys[class], most[class])
 		ref, name := region.Ref{Class: class}, ""
 		if _, err := pgx.ForEachRow(found, []any{&ref.Key, &name}, func() error { names[ref] = append(names[ref], name); return nil }); err != nil {

@@ -27,7 +27,7 @@
 //   - I12: every cycle advances log_head from the cycle before, or writes nothing.
 //   - A local write never waits for a long merge: merges are bounded by MaxRun events,
 //     and take two thirds of the time while local writes wait.
-//   - Nor does it wait long for garbage collection: package gc calls Transact for a third of the time at most, about 10 ms at once.
+//   - Nor does it wait long for garbage collection: package gc calls Transact for a quarter of the time at most, about 4 ms at once.
 //
 // # Failure handling
 //

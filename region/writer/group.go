@@ -13,7 +13,7 @@ type group struct {
 	members []member
 	bytes   int
 	logs    int      // that the region has applied
-	mayHide bool     // as in state.Basis
+	mayHide bool     // all regions read the format in which a deletion may hide rows
 	with    arrivals // entries of peers, merged in the same transaction
 
 	entry *region.Entry // and the head before it, for settle
@@ -31,8 +31,7 @@ type member struct {
 
 // gather takes accepted writes, in order, until the group is full.
 func (w *Writer) gather() *group {
-	basis := w.basis()
-	g := &group{logs: len(w.applied), mayHide: basis.MayHide()}
+	g := &group{logs: len(w.applied), mayHide: w.basis().Generations}
 	w.groups.Add(1)
 	for w.current != nil {
 		r := w.current

@@ -80,16 +80,36 @@ func (r Rows) Members(ref region.Ref) (names []string) {
 	return names
 }
 
+// FirstMembers is that of state.Lister.
+func (r Rows) FirstMembers(most map[region.Ref]int) (map[region.Ref][]string, error) {
+	names := map[region.Ref][]string{}
+	for ref, n := range most {
+		all := r.Members(ref)
+		names[ref] = all[:min(len(all), n)]
+	}
+	return names, nil
+}
+
+// FieldsAfter is that of state.Lister.
+func (r Rows) FieldsAfter(keys []string, after crdt.Vector) (fields []state.Member, _ error) {
+	for _, key := range keys {
+		ref := region.Ref{Class: region.Prefs, Key: key}
+		for name := range r.Life(ref).Shadows {
+			fields = append(fields, state.Member{Key: key, Name: name})
+		}
+		for _, name := range r.Members(ref) {
+			field := r[ID{Class: region.Prefs, Key: key, Name: name}].Register
+			if last, listed := after[field.Origin]; listed && field.Seq > last {
+				fields = append(fields, state.Member{Key: key, Name: name})
+			}
+		}
+	}
+	return fields, nil
+}
+
 // fillLives sets the lives that a cycle wants, and adds the members that it cannot name.
 func (r Rows) fillLives(rows *state.Rows) {
-	_ = rows.List(func(most map[region.Ref]int) (map[region.Ref][]string, error) {
-		names := map[region.Ref][]string{}
-		for ref, n := range most {
-			all := r.Members(ref)
-			names[ref] = all[:min(len(all), n)]
-		}
-		return names, nil
-	})
+	_ = rows.List(r) // It returns only the errors of r.
 	for _, swept := range rows.Sweep.Ranges {
 		for _, name := range r.Members(region.Ref{Class: rows.Sweep.Class, Key: swept.Key}) {
 			if within(swept, name) && rows.Sweep.Class != region.Text {
