@@ -1,6 +1,8 @@
 package state
 
 import (
+	"slices"
+
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 )
@@ -17,14 +19,17 @@ type record struct {
 // generation returns the deletions that begin the record's generation after the join.
 func (r *record) generation() crdt.Life { return *r.now.generation(r.Class) }
 
-// mergeLives sets the record's life once both sides of it are complete. What one side has forgotten is kept, and forgotten in its turn.
-// Life.Emptied is not kept, because the other side may have added something.
+// mergeLives sets the record's life once both sides of it are complete. Tombstones that one side has collected are kept and collected
+// in their turn, except those that begin the generation. Life.Emptied is not kept, because the other side may have added something.
 func (j *joint) mergeLives() {
 	r := &j.record
 	if r.merged {
 		return
 	}
 	r.merged, r.now = true, Life{Begun: r.ours.Begun.Join(r.theirs.Begun), Expired: r.ours.Expired.Join(r.theirs.Expired)}
+	if collected(r.generation(), *r.ours.generation(r.Class), j.ours) || collected(r.generation(), *r.theirs.generation(r.Class), j.theirs) {
+		*r.now.generation(r.Class) = nil
+	}
 	for _, side := range []struct {
 		life *Life
 		at   crdt.Vector
@@ -41,6 +46,12 @@ func (j *joint) mergeLives() {
 	if lost {
 		r.now.lost(expiryField, loss)
 	}
+}
+
+// collected reports whether a side that has applied a vector and stores these deletions has collected the tombstone of a generation.
+// The join must then drop it, because that side may have collected a later one too. The next deletion would rank below that one.
+func collected(generation, stored crdt.Life, applied crdt.Vector) bool {
+	return len(stored) == 0 && !slices.ContainsFunc(generation, func(d crdt.Deletion) bool { return applied[d.Origin] < d.Seq })
 }
 
 // behind reports which side has not applied the deletion that begins the record's life. Its rows are those of an earlier one.

@@ -21,7 +21,11 @@ import (
 // I7 and I9 hold for deletions and expiries, in whatever order regions apply entries, forget tombstones, join each other's
 // snapshots and are restored. In the end nothing is left of deleted records.
 func TestLives_ConvergeAndLeaveNothing(t *testing.T) {
+	seeds := []uint64{15443} // A snapshot is joined with a tombstone that is older than one which the donor has collected.
 	for seed := range histories(150) {
+		seeds = append(seeds, seed)
+	}
+	for _, seed := range seeds {
 		w := newLivesWorld(t, seed)
 		for _, k := range w.keepers {
 			if seed%4 == 0 { // the regions learn one after the other that all are upgraded
