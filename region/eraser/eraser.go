@@ -69,13 +69,16 @@ func (e *Eraser) Jobs() []gc.Job {
 }
 
 // blocked says what the region waits for before it can work on erasures; "" if nothing. A region that has not synchronized with
-// another one since it started may not know that an erasure is over.
+// another one since it started may not know that an erasure is over, and would delete what was written afterwards. Met does not
+// exclude that, because a restore may be undetected.
 func (e *Eraser) blocked(view position.View) string {
 	switch ready, why := e.Tracker.Ready(); {
 	case !ready:
 		return "this region to be ready: " + why
 	case !view.Met():
 		return "this region to synchronize with one that has kept running, or with all, as it may have been restored"
+	case !view.ReachedPeer():
+		return "this region to reach another one for the first time since it started"
 	}
 	return ""
 }

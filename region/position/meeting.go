@@ -44,6 +44,10 @@ func (e *encounter) compare(peer string, theirs, ours crdt.Vector) {
 // unmet epoch (crdt.Origin.Unmet).
 func (v View) Met() bool { return v.caughtUp() || v.local != nil && v.local.Synced }
 
+// ReachedPeer reports whether the region has applied what one ready peer had, since its database was opened. A world of one region
+// needs no peer.
+func (v View) ReachedPeer() bool { return v.caughtUp() || v.meeting.ready.done }
+
 // caughtUp is Met without the database's own record, which is wrong after an undetected restore. Only this is reported to
 // peers, so that the error does not spread to a region that catches up with this one.
 func (v View) caughtUp() bool { return len(v.peers) == 0 || v.meeting.met.done }
