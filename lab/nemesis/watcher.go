@@ -8,9 +8,11 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/pangea-db/pangea/client"
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/gen/audit"
 	"github.com/pangea-db/pangea/gen/history"
 	"github.com/pangea-db/pangea/gen/measure"
 	"github.com/pangea-db/pangea/gen/workload"
@@ -41,7 +43,7 @@ func certainWrites(h *history.History, applied crdt.Vector, forgetful func(regio
 		}
 		at := entryOf(r)
 		for _, l := range lines {
-			if alwaysChanges(l) && at.Seq > 0 && at.Seq <= applied[at.Origin] {
+			if alwaysChanges(l) && !mayBeDelayed(l, h.Started) && at.Seq > 0 && at.Seq <= applied[at.Origin] {
 				writes = append(writes, write{client.Ref{Class: client.Class(l.Class.String()), Key: l.Key}, at})
 			}
 		}
@@ -55,6 +57,12 @@ func alwaysChanges(r history.Record) bool {
 		return !bytes.Contains(r.Arg, []byte("null"))
 	}
 	return slices.Contains([]workload.Kind{workload.Incr, workload.Decr, workload.Put, workload.Add, workload.Delete}, r.Kind)
+}
+
+// mayBeDelayed reports whether the expiry of a write may have passed before its response. Such a write may change nothing.
+func mayBeDelayed(r history.Record, started time.Time) bool {
+	expiry, err := time.Parse(time.RFC3339, r.Expires)
+	return err == nil && expiry.Before(started.Add(time.Duration(r.End)+audit.UsualSkew))
 }
 
 // entryOf is the last entry of the answering region in the vector of an answer.
