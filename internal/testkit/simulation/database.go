@@ -26,16 +26,17 @@ type database struct {
 	cuts     int           // of connections, which leave the server's transactions alone
 	down     bool
 	full     bool
-	stalled  time.Time       // until when nothing is written
-	holder   *session        // has the region's lock
-	dropped  map[string]bool // peers that were de-registered at some time
-	alone    bool            // no peer was registered at some time
+	stalled  time.Time            // until when nothing is written
+	holder   *session             // has the region's lock
+	dropped  map[string]bool      // peers that were de-registered at some time
+	returned map[string]time.Time // when a peer was last saved as registered again
+	alone    bool                 // no peer was registered at some time
 
 	claims []region.Completeness // all that report.complete has shown
 }
 
 func newDatabase(name string, event func(string, *store.Commit)) *database {
-	return &database{name: name, event: event, changed: make(chan struct{}), dropped: map[string]bool{}}
+	return &database{name: name, event: event, changed: make(chan struct{}), dropped: map[string]bool{}, returned: map[string]time.Time{}}
 }
 
 // change changes the database, and wakes who waits for that.

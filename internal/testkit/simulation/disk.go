@@ -159,6 +159,9 @@ func (d *disk) SavePeers(_ context.Context, peers []store.Peer) error {
 			if p.Head.Origin == (crdt.Origin{}) {
 				p.Head = t.peers[p.Region].Head
 			}
+			if p.Registered && d.dropped[p.Region] && !t.peers[p.Region].Registered {
+				d.returned[p.Region] = time.Now()
+			}
 			t.peers[p.Region] = p
 			if !p.Registered {
 				d.dropped[p.Region] = true
