@@ -82,7 +82,7 @@ func (p *Plan) update(w *region.Write, ref region.Ref, expired bool) (region.Res
 		return p.tryOnEmpty(w)
 	}
 	plan, stored := rulesOf(ref.Class).plan, p.Rows.life(ref).Expires()
-	near := p.Rows.Basis.Generations && stored.Passed(p.Now.Add(nearExpiry))
+	near := p.Rows.Basis.Generations && stored.Passed(p.Now.Add(nearExpiry)) && !p.expiresBy(w, stored)
 	inherits := !expired && stored != "" && (near || w.Expires == "") && creates(w) && !p.exists(ref, nil)
 	if expired || inherits && near {
 		if p.expiresAtOnce(w) {
@@ -99,6 +99,12 @@ func (p *Plan) update(w *region.Write, ref region.Ref, expired bool) (region.Res
 		p.removeExpiry(ref)
 	}
 	return result, err
+}
+
+// expiresBy reports whether a write carries an expiry that is still to come, and is not later than the stored one. Such a write begins
+// no generation when the stored expiry is near: it would then show in the record that another region begins after it (property 2).
+func (p *Plan) expiresBy(w *region.Write, stored region.Expiry) bool {
+	return w.Expires != "" && w.Expires <= stored && !w.Expires.Passed(p.Now)
 }
 
 // expiresAtOnce reports whether a write that would begin a new record carries an expiry that has passed, as when it was sent just

@@ -64,7 +64,8 @@ func newModelWrite(w region.Write, at region.Position, now time.Time, applied []
 	}
 	before := evaluate(applied)
 	expired := before.expiry().Passed(now)
-	if len(before.parts) == 0 && before.expiry().Passed(now.Add(near)) && len(evaluate([]*modelWrite{m}).parts) > 0 {
+	endsFirst := w.Expires != "" && w.Expires <= before.expiry() && !w.Expires.Passed(now)
+	if len(before.parts) == 0 && before.expiry().Passed(now.Add(near)) && !endsFirst && len(evaluate([]*modelWrite{m}).parts) > 0 {
 		expired = true
 	}
 	switch {

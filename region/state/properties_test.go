@@ -30,6 +30,8 @@ func TestExpiry_Properties(t *testing.T) {
 		"1: a second generation with two expiries":     {story: "0 us +a@1, 2 us +b@5, heal, 4 ap @7, 6 us +c, 8 ap +d, heal", want: "cd"},
 		"2: a write from before the expiry":            {story: "0 us +a@5, heal, 4 eu +b, 6 us +c@99, heal", want: "c@99"},
 		"2: a generation that is one behind":           {story: "0 us +a@1, heal, 2 eu +b@3, 2.5 us +c@3, 4 us +d@99, heal", want: "d@99"},
+		"2: a deleted record's own expiry":             {story: "0 us +a@5, heal, 1 us delete, heal, 4.95 eu +b@5, 5.05 ap +c@99, heal", want: "c@99", only: region.Tags},
+		"2: an earlier one than that":                  {story: "0 us +a@5, heal, 1 us delete, heal, 4.8 eu +b@4.9, 5.05 ap +c@99, heal", want: "c@99", only: region.Tags},
 		"2: concurrent creations":                      {story: "0 us +a@1, heal, 2 eu +b@99, 3 us +c@50, heal", want: "bc@50"},
 		"2: a region that did not know the expiry":     {story: "0 us +a, heal, 1 us @2, 3 us +c, 4 eu +b, heal", want: "c"},
 		"2: an extension from a region that was cut":   {story: "0 us +a@5, heal, 4 eu @99, 20 us read, heal", want: "a@99"},
