@@ -83,7 +83,7 @@ func TestConflict_ClockSkew(t *testing.T) {
 			}})
 			cfg := conflict.Config{Seed: 5, Prefix: "s-", Class: workload.Profile, Pairs: 60, Rate: 40, Regions: regions(w), Wait: regiontest.Patience, Seen: test.seen}
 			if !test.seen { // the first write is answered, and does not arrive
-				cfg.Gap = 500 * time.Millisecond
+				cfg.Gap = 3 * time.Second
 				w.Cut(t, "us", "eu", links.BothWays, links.Blackhole)
 			}
 			_, shots, report := fire(t, cfg, func() { w.HealAll(t) })
