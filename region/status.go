@@ -26,6 +26,14 @@ type Status struct {
 	Space     []Space              `json:"space"`
 	GC        []JobStatus          `json:"gc,omitempty"`
 	Seed      *SeedStatus          `json:"seed,omitempty"` // nil if no snapshot was needed since the start
+	Problems  []Problem            `json:"problems,omitempty"`
+}
+
+// Problem is a condition of a region or router that lasts until an operator acts. `pangea status` prints it, and fails.
+type Problem struct {
+	Kind   string `json:"kind"`   // a fixed word for programs, such as "clock"
+	Detail string `json:"detail"` // what is wrong
+	Remedy string `json:"remedy"` // what the operator should do
 }
 
 // Clock is the region's source of stamps.
