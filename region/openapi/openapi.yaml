@@ -3428,6 +3428,16 @@ components:
         space: {type: array, description: What grows., items: {$ref: '#/components/schemas/Space'}}
         gc: {type: array, items: {$ref: '#/components/schemas/Job'}, description: The jobs of the garbage collector. Older builds omit it.}
         seed: {$ref: '#/components/schemas/Seed'}
+        problems: {type: array, description: What an operator has to act on. It is omitted if there is nothing., items: {$ref: '#/components/schemas/StatusProblem'}}
+    StatusProblem:
+      type: object
+      description: A condition of a region or router that lasts until an operator acts.
+      additionalProperties: false
+      required: [kind, detail, remedy]
+      properties:
+        kind: {type: string, description: 'A fixed word for programs, such as `clock`. Later builds may add kinds.'}
+        detail: {type: string, description: What is wrong.}
+        remedy: {type: string, description: What the operator should do.}
     Clock:
       type: object
       additionalProperties: false
@@ -3567,6 +3577,7 @@ components:
         current: {type: string, description: The region that its clients are sent to. It is none if there is none.}
         policy: {type: string, enum: [static, measured], description: What the nearest region is told by.}
         regions: {type: array, description: The nearest first., items: {$ref: '#/components/schemas/RoutedRegion'}}
+        problems: {type: array, description: What an operator has to act on. It is omitted if there is nothing., items: {$ref: '#/components/schemas/StatusProblem'}}
     RoutedRegion:
       type: object
       additionalProperties: false
