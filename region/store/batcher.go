@@ -11,7 +11,6 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/rowcache"
 )
 
@@ -112,7 +111,7 @@ func (r *batcher[K, R]) query(ctx context.Context, keys []string) (found rowcach
 		return session, cycle, r.store.pool.SendBatch(ctx, batch).Close()
 	})
 	if err != nil {
-		return nil, fmt.Errorf("read rows: %w: %w", region.ErrUnavailable, err)
+		return nil, fmt.Errorf("read rows: %w", NoEffect(err))
 	}
 	return found, nil
 }

@@ -16,6 +16,8 @@ var (
 	ErrUnknownOutcome = errors.New("the commit's outcome is unknown")
 	// ErrOtherRegion: the database belongs to another region.
 	ErrOtherRegion = errors.New("the database belongs to another region")
+	// ErrEncoding: the database cannot store all Unicode characters.
+	ErrEncoding = errors.New("the database must have the encoding UTF8")
 )
 
 // fencedCode is raised by advance_head.
@@ -98,6 +100,25 @@ func unavailable(what string, err error) error {
 	case errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded):
 		return fmt.Errorf("%s: %w", what, err)
 	default:
-		return fmt.Errorf("%s: %w: %w", what, region.ErrUnavailable, err)
+		return fmt.Errorf("%s: %w", what, NoEffect(err))
 	}
 }
+
+// NoEffect wraps err in region.ErrUnavailable, which tells callers that nothing was written. If Postgres has refused
+// a statement, the message says so instead of calling the database unavailable.
+func NoEffect(err error) error {
+	switch {
+	case errors.Is(err, region.ErrUnavailable):
+		return err
+	case Failed(err):
+		return statementError{err}
+	}
+	return fmt.Errorf("%w: %w", region.ErrUnavailable, err)
+}
+
+// statementError omits the error's detail, which may quote a user's row.
+type statementError struct{ cause error }
+
+func (e statementError) Error() string { return "the database refused a statement: " + e.cause.Error() }
+
+func (e statementError) Unwrap() []error { return []error{region.ErrUnavailable, e.cause} }
