@@ -12,6 +12,9 @@ import (
 // never is the end of a record that has none.
 const never = math.MaxInt64
 
+// nearExpiry is how long before its time the expiry of an absent record counts as passed, by property 4 of docs/guarantees.md.
+const nearExpiry = 500 * time.Millisecond
+
 // parseEnd reads X-Expires, for a history that was started at a time.
 func (o *operation) parseEnd(started time.Time) error {
 	if o.ends = never; o.Expires == "" || o.Expires == "never" {
@@ -66,6 +69,18 @@ func (m *mortal) recreates(w *operation) bool {
 
 // mayBeLate reports whether the region of a write may have taken an end for past.
 func (m *mortal) mayBeLate(w, setter *operation) bool { return w.open() || w.End+m.skew >= setter.ends }
+
+// earlyRecreations returns the writes that may have found a counter or set absent within nearExpiry of its stored expiry. Such a write
+// begins the next generation, unless it carries that expiry or an earlier one, and so ends the writes that are concurrent with it.
+func (m *mortal) earlyRecreations() []*operation {
+	return slices.DeleteFunc(slices.Clone(m.writes), func(w *operation) bool {
+		return w.IfMatch || w.Kind == workload.Remove || !slices.ContainsFunc(m.setters, func(setter *operation) bool {
+			near := !m.mayBeLate(w, setter) && w.End+m.skew+int64(nearExpiry) >= setter.ends
+			return near && w.mayKnow(setter) && (w.ends > setter.ends || m.mayBeLate(w, w)) &&
+				slices.ContainsFunc(m.removals, func(d *operation) bool { return w.mayKnow(d) && d.mayKnow(setter) })
+		})
+	})
+}
 
 // mayBeVoid reports whether a write may have found its record expired after its own expiry had passed too. It then sets none.
 func (m *mortal) mayBeVoid(w *operation) bool {

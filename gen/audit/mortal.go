@@ -20,6 +20,7 @@ type mortal struct {
 	deletions   []*operation
 	removals    []*operation // the deletions, and the removals of tags, which may leave the record absent
 	recreations []*operation // the writes to a counter or a set with expiries that certainly found it deleted
+	early       []*operation // see earlyRecreations
 	generations
 }
 
@@ -54,6 +55,7 @@ func newMortals(ops []*operation, skew time.Duration) map[place]*mortal {
 		m.memoize()
 		if !m.rules.lives && len(m.setters) > 0 {
 			m.recreations = slices.DeleteFunc(slices.Clone(m.writes), func(w *operation) bool { return !m.recreates(w) })
+			m.early = m.earlyRecreations()
 		}
 	}
 	return all
@@ -145,6 +147,7 @@ func (m *mortal) observed(s sight) fate {
 		case slices.ContainsFunc(sure, func(d *operation) bool { return d.knew(w) }):
 			return taken
 		case len(ends) > 0 && !m.survives(w, ends),
+			slices.ContainsFunc(m.early, func(x *operation) bool { return x != w && x.Start < s.until && !w.saw(x) && !x.knew(w) }),
 			slices.ContainsFunc(m.deletions, func(d *operation) bool { return d.Start < s.until && d.mayKnow(w) }):
 			return doubtful
 		}
