@@ -18,8 +18,9 @@ import (
 type Reply struct {
 	Region  string          `json:"region"`
 	Status  int             `json:"status"`
-	Seconds float64         `json:"seconds"` // that it took
-	Answer  json.RawMessage `json:"answer"`  // the region's, or {"detail"} if the console speaks for it
+	Seconds float64         `json:"seconds"`           // that it took
+	Answer  json.RawMessage `json:"answer"`            // the region's, or {"detail"} if the console speaks for it
+	Expires string          `json:"expires,omitempty"` // the header X-Expires
 }
 
 const (
@@ -50,7 +51,7 @@ func (c *Console) ask(ctx context.Context, to topology.Region, r request.Request
 	case !json.Valid(body):
 		return refused(to.Name, http.StatusBadGateway, "%s has answered %s, and no JSON.", to.Name, resp.Status)
 	}
-	return Reply{to.Name, resp.StatusCode, time.Since(begun).Seconds(), body}
+	return Reply{to.Name, resp.StatusCode, time.Since(begun).Seconds(), body, resp.Header.Get("X-Expires")}
 }
 
 func refused(region string, status int, format string, args ...any) Reply {

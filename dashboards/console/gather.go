@@ -19,12 +19,13 @@ type gatherer struct {
 	client   *http.Client
 	sources  []*source // in the order of the topology
 	heads    []heads   // of each region's current log
+	paces    []pace    // likewise
 	comparer *comparer
 	last     last
 }
 
 func newGatherer(cfg Config, top *topology.Topology) *gatherer {
-	g := &gatherer{cfg: cfg, top: top, heads: make([]heads, len(top.Regions))}
+	g := &gatherer{cfg: cfg, top: top, heads: make([]heads, len(top.Regions)), paces: make([]pace, len(top.Regions))}
 	g.client = &http.Client{Transport: &http.Transport{DialContext: cfg.dial(top), MaxIdleConnsPerHost: 4, IdleConnTimeout: 30 * time.Second}}
 	for _, r := range top.Regions {
 		g.sources = append(g.sources, &source{region: r, client: g.client, window: cfg.Window, lost: -1})
@@ -63,7 +64,7 @@ func (g *gatherer) gather(ctx context.Context) *Snapshot {
 		answering[i] = a.err == nil
 	}
 	s.Conflicts = newest(s.Conflicts)
-	s.Links = g.links(answers, wires)
+	s.Links = g.links(s.At, answers, wires)
 	s.Agreement = g.comparer.poll(ctx, answering, slices.ContainsFunc(s.Links, Link.overdue))
 	s.Events = g.last.changes(s)
 	s.Links = markDown(s.Links, s.Regions) // after the events: a region that dies cuts no link
@@ -88,7 +89,7 @@ func (s *source) show(a answer) Region {
 		return r
 	}
 	r.Ready, r.Reason, r.Isolated = a.status.Ready, a.status.Reason, a.status.Isolated
-	r.Vector, r.BlockedOn = a.status.Vector, a.status.BlockedOn
+	r.Vector, r.BlockedOn, r.Problems = a.status.Vector, a.status.BlockedOn, a.status.Problems
 	for _, p := range a.status.Peers {
 		behind := a.status.Head.Seq - min(p.Applied, a.status.Head.Seq)
 		r.Peers = append(r.Peers, Peer{Region: p.Region, Reachable: p.Reachable, Entries: behind, HeldBytes: p.HeldBytes})
@@ -100,13 +101,14 @@ func (s *source) show(a answer) Region {
 }
 
 // links compares where the logs end with what each region has applied of them.
-func (g *gatherer) links(answers []answer, wires []Wire) []Link {
+func (g *gatherer) links(at time.Time, answers []answer, wires []Wire) []Link {
 	ends := crdt.Vector{}
 	for i, a := range answers {
 		if a.err == nil {
 			o := crdt.Origin{Region: a.status.Region, Epoch: a.status.Epoch}
 			ends.Join(a.vector)
 			ends[o] = max(ends[o], a.status.Head.Seq)
+			g.paces[i].add(at, a.status.Head.Seq)
 			g.heads[i].add(o, head{a.status.Head.Seq, a.status.Head.Ordinal})
 		}
 	}
@@ -119,6 +121,7 @@ func (g *gatherer) links(answers []answer, wires []Wire) []Link {
 				l.late(ends, &g.heads[i], answers[i], answers[j])
 				if answers[j].err == nil {
 					l.aged(answers[j].status, g.top.Relay)
+					*l.Seconds = max(*l.Seconds, g.paces[i].age(l.Entries))
 				}
 				all = append(all, l)
 			}

@@ -3,6 +3,7 @@ package console
 import (
 	"slices"
 	"sync"
+	"time"
 )
 
 // message is an encoded snapshot. Its id is the time in ms, which rises across restarts: a browser
@@ -21,13 +22,15 @@ type hub struct {
 	recent   []message
 	held     int // bytes of recent
 	closed   bool
+	polled   time.Time // when a page last asked for messages
 }
 
 const (
 	maxWatchers    = 64
-	maxRecent      = 300     // five minutes
-	maxRecentBytes = 8 << 20 // the clients' data path shares the memory
-	maxUnread      = 8       // of one watcher
+	maxRecent      = 300              // five minutes
+	maxRecentBytes = 8 << 20          // the clients' data path shares the memory
+	maxUnread      = 8                // of one watcher
+	pollTimeout    = 70 * time.Second // browsers run the timers of a hidden tab as rarely as once a minute
 )
 
 func newHub() *hub {
@@ -71,7 +74,14 @@ func (h *hub) drop(next chan message) {
 func (h *hub) watched() bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return len(h.watchers) > 0
+	return len(h.watchers) > 0 || time.Since(h.polled) < pollTimeout
+}
+
+// notePoll makes the hub count as watched for pollTimeout.
+func (h *hub) notePoll() {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.polled = time.Now()
 }
 
 // publish drops watchers that do not keep up.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
@@ -53,6 +54,26 @@ func (h *heads) writesAfter(seq uint64) uint64 {
 		}
 	}
 	return last.ordinal
+}
+
+// pace is how much a log has grown between the last two snapshots.
+type pace struct {
+	at         time.Time
+	seq, grown uint64
+	seconds    float64
+}
+
+func (p *pace) add(at time.Time, seq uint64) {
+	*p = pace{at: at, seq: seq, grown: seq - min(seq, p.seq), seconds: at.Sub(p.at).Seconds()}
+}
+
+// age estimates the age in seconds of the oldest of the log's last n entries, as if they were evenly spaced. The reading region
+// reports no lag for entries in transit, because the reports that tell it of them travel no faster than they do.
+func (p pace) age(n uint64) float64 {
+	if p.seconds > lateAfter { // The snapshots are too far apart.
+		return 0
+	}
+	return p.seconds * min(1, float64(n)/float64(p.grown+1))
 }
 
 // lacks is how many entries of the logs of from are in ends and not in applied.

@@ -29,6 +29,7 @@ func (c *Console) mux() http.Handler {
 		mux.Handle(pattern, handler)
 	}
 	mux.HandleFunc("GET /{$}", front) // routers send only browsers here
+	mux.HandleFunc("GET /console/{$}", front)
 	mux.HandleFunc("/console", c.other)
 	mux.HandleFunc("/console/", c.other)
 	return mux
@@ -111,7 +112,8 @@ func (c *Console) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	c.routes.ServeHTTP(w, r)
 }
 
-// watch streams the world and then a snapshot each second, as server-sent events.
+// watch streams the world and then a snapshot each second, as server-sent events. With ?follow=false it ends after the
+// snapshots that it has. The page polls in this way, because all tabs of a browser share six connections to a host.
 func (c *Console) watch(w http.ResponseWriter, r *http.Request) {
 	last, _ := strconv.ParseInt(r.Header.Get("Last-Event-ID"), 10, 64)
 	missed, next, ok := c.hub.join(last)
@@ -134,6 +136,10 @@ func (c *Console) watch(w http.ResponseWriter, r *http.Request) {
 	ok = emit("event: world\ndata: %s\n\n", world)
 	for _, m := range missed {
 		ok = ok && emit("id: %d\nevent: snapshot\ndata: %s\n\n", m.id, m.data)
+	}
+	if r.URL.Query().Get("follow") == "false" {
+		c.hub.notePoll()
+		return
 	}
 	for ok {
 		select {

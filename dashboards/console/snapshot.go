@@ -1,6 +1,10 @@
 package console
 
-import "time"
+import (
+	"time"
+
+	"github.com/pangea-db/pangea/region"
+)
 
 // World is what does not change while the console runs: the page is laid out by it.
 type World struct {
@@ -43,6 +47,7 @@ type Region struct {
 	Isolated  bool              `json:"isolated"`
 	Vector    string            `json:"version_vector"`
 	BlockedOn map[string]string `json:"blocked_on,omitempty"`
+	Problems  []region.Problem  `json:"problems,omitempty"`
 	Peers     []Peer            `json:"peers"`
 	Reads     Traffic           `json:"reads"`
 	Writes    Traffic           `json:"writes"`
@@ -76,7 +81,7 @@ type Link struct {
 	Up      bool     `json:"up"`             // To reads From's log by it
 	Entries uint64   `json:"entries"`        // of From's logs that To has not applied
 	Writes  uint64   `json:"writes"`         // in them, about
-	Seconds *float64 `json:"lag_seconds"`    // age of the oldest of them, as To sees it; null if To is silent
+	Seconds *float64 `json:"lag_seconds"`    // age of the oldest of them; null if To is silent
 	Silent  bool     `json:"silent"`         // nobody in To's reach hears From: Seconds is the time since the last contact
 	Via     string   `json:"via,omitempty"`  // the region that tells To what it lacks, while it does not hear From
 	Relayed bool     `json:"relayed"`        // that region passes the data on
