@@ -7,6 +7,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/pangea-db/pangea/internal/httpserver"
+	"github.com/pangea-db/pangea/region/api"
 	"github.com/pangea-db/pangea/region/trust"
 )
 
@@ -21,9 +22,9 @@ func (r *Router) admit(req *fasthttp.RequestCtx, path string) bool {
 	if r.origins.Preflight(req) { // browsers send no credentials with it, and it has no effect
 		return true
 	}
-	caller, why := r.cfg.Trust.Admit(trust.Request{
+	caller, why := api.Admit(r.cfg.Trust, trust.Request{
 		Conn: httpserver.Accepted(req), Method: string(head.Method()), Path: path, Authorization: head.Peek("Authorization"),
-	})
+	}, head.RequestURI())
 	if need, _, _ := trust.Needs(string(head.Method()), path); why == nil && need != trust.Nobody && caller.Region != "" {
 		why = r.cfg.Trust.Forbid("Use a token: regions ask each other, and no router.")
 	}

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/internal/httpserver"
+	"github.com/pangea-db/pangea/internal/request"
+	"github.com/pangea-db/pangea/region/api"
 	"github.com/pangea-db/pangea/region/trust"
 )
 
@@ -37,9 +39,27 @@ func (f *flight) admitFeed() bool {
 	case !httpserver.Last(f.req, 2):
 		refuse(f.req, refusal{503, "busy", "The router has too many watchers. Repeat the request after Retry-After seconds, here or at another router."})
 	default:
-		f.feed = true
+		f.feed, f.uri = true, bytes.Clone(f.req.Request.Header.RequestURI())
+		f.simplifyQuery()
 	}
 	return f.feed
+}
+
+// simplifyQuery removes ticket from the request and turns lastEventId into after, because regions of build 528b526a refuse both.
+func (f *flight) simplifyQuery() {
+	_, query, _ := strings.Cut(string(f.uri), "?")
+	if prefixes, after, err := api.ParseChanges(query); err == nil && (strings.Contains(query, "ticket=") || strings.Contains(query, "lastEventId=")) {
+		f.req.Request.Header.SetRequestURI(request.Changes(prefixes, after).Path)
+	}
+}
+
+// serveTicket responds to GET /ticket. The router cannot forward it, because regions do not get the client's token.
+func (f *flight) serveTicket() {
+	if ticket, err := api.NewTicket(f.cfg.Trust, string(f.req.Request.Header.RequestURI()), f.credentials); err != nil {
+		refuse(f.req, refusal{400, "malformed", err.Error()})
+	} else {
+		writeJSON(f.req, ticket)
+	}
 }
 
 // feeding is the body of an answer to GET /changes. It passes whole events on. When they end in one region, it asks the next one for
@@ -107,9 +127,9 @@ func (p *feeding) review() error {
 		return err
 	}
 	p.reviewed = time.Now()
-	if _, why := p.cfg.Trust.Admit(trust.Request{
+	if _, why := api.Admit(p.cfg.Trust, trust.Request{
 		Conn: httpserver.Accepted(p.req), Method: http.MethodGet, Path: p.path, Authorization: p.credentials,
-	}); why != nil {
+	}, p.uri); why != nil {
 		return errRefused
 	}
 	if time.Since(p.begun) > p.cfg.Hold { // regions that have refused the feed get another chance
@@ -154,10 +174,11 @@ func (a *answer) tellsPinned() bool {
 	return slices.Contains(strings.Split(string(a.resp.Header.Peek("X-Pinned-To")), ","), a.name)
 }
 
-// appendResume appends a request for the feed after the last id. It has none of the client's headers: the router has admitted the
+// appendResume appends a request for the feed after the last id. Of the client's headers it has only Accept: the router has admitted the
 // client, and a minimum vector may name what was lost with the last region.
 func (f *flight) appendResume(b []byte, t ticket) []byte {
 	b = append(append(append(b, "GET "...), f.req.Request.Header.RequestURI()...), " HTTP/1.1\r\n"...)
+	b = appendField(b, "Accept", string(f.req.Request.Header.Peek("Accept")))
 	return append(appendField(appendField(b, "Host", t.addr), "Last-Event-ID", string(f.lastID)), "\r\n"...)
 }
 

@@ -36,12 +36,17 @@ type flight struct {
 	feed        bool   // it is a GET /changes
 	lastID      []byte // of the events that its client has got
 	credentials []byte // of that client
+	uri         []byte // as that client sent it, with its ticket
 }
 
 // proxy sends the request to the current region and passes its answer on.
 func (f *flight) proxy() {
 	if !strings.HasPrefix(f.path, "/") {
 		refuse(f.req, refusal{400, "malformed", "The request line must have a path, as in GET /counter/a."})
+		return
+	}
+	if f.path == "/ticket" && (f.req.IsGet() || f.req.IsHead()) {
+		f.serveTicket()
 		return
 	}
 	if !f.keep() || f.path == request.ChangesPath && f.req.IsGet() && !f.admitFeed() {

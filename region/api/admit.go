@@ -11,9 +11,9 @@ import (
 // admit finds out who has sent the request, and refuses it unless that one may use the path (I16).
 func (c *call) admit(path string) error {
 	head := &c.req.Request.Header
-	caller, refusal := c.api.cfg.Trust.Admit(trust.Request{
+	caller, refusal := Admit(c.api.cfg.Trust, trust.Request{
 		Conn: httpserver.Accepted(c.req), Method: c.method(), Path: path, Authorization: head.Peek("Authorization"),
-	})
+	}, head.RequestURI())
 	if trust.Aged(httpserver.Accepted(c.req)) {
 		c.req.SetConnectionClose()
 	}

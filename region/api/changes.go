@@ -19,27 +19,28 @@ import (
 // maxPrefixes bounds the prefixes of one watcher.
 const maxPrefixes = 100
 
-// ParseChanges reads the query of GET /changes. Without a prefix it returns the empty one.
+// ParseChanges reads the query of GET /changes. Without a prefix it returns the empty one. Polyfills of EventSource
+// append lastEventId to their first URL when they reconnect, so it takes precedence over after.
 func ParseChanges(raw string) (prefixes []string, after string, err error) {
 	query, err := parseQuery(raw)
 	if err != nil {
 		return nil, "", err
 	}
 	for name := range query {
-		if name != "prefix" && name != "after" && name != "_" {
-			return nil, "", malformed.because("The feed has the parameters prefix and after, not %.32q.", name)
+		if !slices.Contains([]string{"prefix", "after", "lastEventId", "ticket", "_"}, name) {
+			return nil, "", malformed.because("The feed has the parameters prefix, after, lastEventId and ticket, not %.32q.", name)
 		}
 	}
 	prefixes = query["prefix"]
 	switch {
-	case len(query["after"]) > 1:
-		return nil, "", malformed.because("Send ?after= once.")
+	case len(query["after"]) > 1 || len(query["lastEventId"]) > 1:
+		return nil, "", malformed.because("Send ?after= and ?lastEventId= at most once each.")
 	case len(prefixes) > maxPrefixes || slices.ContainsFunc(prefixes, func(p string) bool { return p != "" && !isText(p) }):
 		return nil, "", malformed.because("Send up to %d prefixes, each of up to %d bytes of UTF-8 without control characters.", maxPrefixes, maxText)
 	case len(prefixes) == 0:
 		prefixes = []string{""}
 	}
-	return prefixes, query.Get("after"), nil
+	return prefixes, cmp.Or(query.Get("lastEventId"), query.Get("after")), nil
 }
 
 // getChanges answers with the feed, until the client leaves or the region ends it.
@@ -57,7 +58,7 @@ func (c *call) getChanges() error {
 	}
 	c.awaitTold(told)
 	w := c.api.Feed.Watch(prefixes)
-	c.release = w.Close
+	c.release, w.NamedHeartbeats = w.Close, string(c.req.Request.Header.Peek("Accept")) == eventStream
 	if err := c.resume(w, told); err != nil {
 		return err
 	}

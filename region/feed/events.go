@@ -47,9 +47,10 @@ const sendAt = 16 << 10
 
 // events writes server-sent events. After an error it writes nothing.
 type events struct {
-	to   io.Writer
-	text []byte
-	err  error
+	to    io.Writer
+	text  []byte
+	err   error
+	named bool // see heartbeat
 }
 
 // begin tells a browser to connect again a second after the feed has ended.
@@ -60,9 +61,15 @@ func (e *events) start(id string, data []byte) {
 	e.text = append(append(append(e.text, "\ndata: "...), data...), "\n\n"...)
 }
 
-// heartbeat has an id and no data: a browser keeps the id, and shows no event.
+// heartbeat advances the reader's last id. Firefox and polyfills ignore the id of an event without a data field, so a named
+// heartbeat has one. The field is empty, because Go clients recognize a heartbeat by that. It has no colon, which the standard
+// allows, because simple readers parse each line that begins with "data:" as JSON.
 func (e *events) heartbeat(id string) {
-	e.text = append(append(append(e.text, ": heartbeat\nid: "...), id...), "\n\n"...)
+	e.text = append(append(e.text, ": heartbeat\nid: "...), id...)
+	if e.named {
+		e.text = append(e.text, "\nevent: heartbeat\ndata"...)
+	}
+	e.text = append(e.text, "\n\n"...)
 }
 
 // entry tells the changes by one entry.

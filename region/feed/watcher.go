@@ -31,6 +31,9 @@ func (r reason) Error() string { return "the feed has ended: " + string(r) }
 
 // Watcher is one client of the feed. Its methods are called by one goroutine.
 type Watcher struct {
+	// NamedHeartbeats makes each heartbeat an event of that name, as EventSource needs. Set it before Send.
+	NamedHeartbeats bool
+
 	feed   *Feed
 	wanted selection
 	began  crdt.Vector   // the backlog has what comes after it
@@ -109,7 +112,7 @@ func (w *Watcher) signal() {
 // Send writes events until ctx or the feed ends. Unless the watcher resumes, the first is the event start, with that data. Before
 // each heartbeat it calls check, whose error ends the feed. It returns an error only if a write has failed.
 func (w *Watcher) Send(ctx context.Context, to io.Writer, start []byte, check func() error) error {
-	w.out, w.check, w.beaten = events{to: to}, check, time.Now()
+	w.out, w.check, w.beaten = events{to: to, named: w.NamedHeartbeats}, check, time.Now()
 	err := w.open(ctx, start)
 	for timer := time.NewTimer(w.feed.cfg.Heartbeat); err == nil; {
 		select {

@@ -1,0 +1,55 @@
+package api
+
+import (
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/pangea-db/pangea/region/trust"
+)
+
+// ticketLifetime is how long a ticket opens the feed. EventSource reconnects with its first URL, so a ticket is not single-use.
+const ticketLifetime = time.Hour
+
+// Ticket is the response to GET /ticket.
+type Ticket struct {
+	URL     string    `json:"url"` // the path and query of the feed
+	Expires time.Time `json:"expires"`
+}
+
+// NewTicket responds to an admitted GET /ticket with that URI and Authorization header. Without TLS the URL needs no ticket.
+func NewTicket(t *trust.Trust, uri string, authorization []byte) (Ticket, error) {
+	_, raw, _ := strings.Cut(uri, "?")
+	prefixes, after, err := ParseChanges(raw)
+	query, expires := url.Values{"prefix": prefixes}, time.Now().Add(ticketLifetime).UTC().Truncate(time.Second)
+	switch {
+	case err != nil:
+		return Ticket{}, err
+	case after != "":
+		return Ticket{}, malformed.because("Send only ?prefix= here, and append &after= to the URL in the response.")
+	case t.Secures() && len(authorization) == 0:
+		return Ticket{}, malformed.because("Send a token in Authorization, because a ticket is signed with it.")
+	case t.Secures():
+		query.Set("ticket", trust.Ticket(authorization, prefixes, expires))
+	}
+	return Ticket{"/changes?" + query.Encode(), expires}, nil
+}
+
+func (c *call) getTicket() error {
+	ticket, err := NewTicket(c.api.cfg.Trust, c.uri, c.req.Request.Header.Peek("Authorization"))
+	if err != nil {
+		return err
+	}
+	return c.encode(ticket)
+}
+
+// Admit admits a request for the feed by the ticket in its URI, if it has one, and any other request by its credentials.
+func Admit(t *trust.Trust, r trust.Request, uri []byte) (trust.Caller, *trust.Refusal) {
+	if r.Path == "/changes" {
+		_, raw, _ := strings.Cut(string(uri), "?")
+		if query, err := parseQuery(raw); err == nil && query.Has("ticket") {
+			return t.AdmitTicket(r.Conn, query.Get("ticket"), query["prefix"])
+		}
+	}
+	return t.Admit(r)
+}

@@ -1,0 +1,44 @@
+package trust
+
+import (
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"net"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Ticket returns a credential that opens the feed of exactly these prefixes until it expires. It is signed with the token in
+// authorization, so each process that has this token can verify it, and removing the token revokes it.
+func Ticket(authorization []byte, prefixes []string, expires time.Time) string {
+	return signTicket(sha256.Sum256(tokenIn(authorization)), prefixes, expires.Unix())
+}
+
+// signTicket returns EXPIRY.KEY.SIGNATURE. KEY lets the verifier skip nearly all other tokens.
+func signTicket(tokenHash [sha256.Size]byte, prefixes []string, expires int64) string {
+	mac := hmac.New(sha256.New, tokenHash[:])
+	fmt.Fprintf(mac, "feed %d %+q", expires, slices.Sorted(slices.Values(prefixes)))
+	return fmt.Sprintf("%d.%x.%x", expires, tokenHash[:2], mac.Sum(nil))
+}
+
+// AdmitTicket is Admit for a request for the feed that has a ticket. A bad ticket gets 403, because a 401 makes a browser ask
+// its user for a password.
+func (t *Trust) AdmitTicket(accepted net.Conn, ticket string, prefixes []string) (Caller, *Refusal) {
+	if c, _ := accepted.(*conn); c == nil || c.secured.Load() == nil {
+		return t.Admit(Request{Conn: accepted, Method: "GET", Path: "/changes"}) // A ticket counts only over TLS.
+	}
+	expiry, rest, _ := strings.Cut(ticket, ".")
+	expires, err := strconv.ParseInt(expiry, 10, 64)
+	if err == nil && time.Now().Unix() < expires {
+		for hash := range t.access.Load().roles {
+			if strings.HasPrefix(rest, hex.EncodeToString(hash[:2])) && hmac.Equal([]byte(ticket), []byte(signTicket(hash, prefixes, expires))) {
+				return Caller{Role: Reader}, nil
+			}
+		}
+	}
+	return Caller{}, t.Forbid("Get a new ticket from GET /ticket. This one has expired, is for other prefixes, or was not made with a valid token.")
+}
