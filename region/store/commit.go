@@ -53,7 +53,7 @@ func (w *Session) Commit(ctx context.Context, c *Commit) error {
 	// A pipeline up to its Sync is one transaction, without BEGIN and COMMIT.
 	batch := &pgx.Batch{}
 	w.queueHead(batch, next)
-	w.queueRows(batch, c.Rows)
+	version := w.queueRows(batch, c.Rows)
 	queueAccount(batch, c.Account)
 	queueEntries(batch, c.entries())
 	queuePositions(batch, c.Positions)
@@ -63,6 +63,7 @@ func (w *Session) Commit(ctx context.Context, c *Commit) error {
 		}
 		return err
 	}
+	w.schema = version
 	w.store.cache.Update(c.Rows, w.appliedWith(c, next))
 	w.advance(next)
 	for origin, p := range c.Positions {

@@ -73,12 +73,12 @@ func (w lister) FirstMembers(wanted map[region.Ref]int) (map[region.Ref][]string
 	return names, nil
 }
 
-// queueRows writes the rows that have changed: one statement for each class.
-func (w *Session) queueRows(b *pgx.Batch, rows *state.Rows) {
-	s := w.store
+// queueRows writes the rows that have changed: one statement for each class. It returns the schema's version after the commit.
+func (w *Session) queueRows(b *pgx.Batch, rows *state.Rows) int32 {
+	s, version := w.store, w.schema
 	if rows.Format > w.head.Format {
 		s.deletions.Store(true) // before readers can see it
-		b.Queue(refuseOlderBuilds, schemaOf(rows.Format))
+		version = max(version, schemaOf(rows.Format))
 	}
 	for class := range rows.Lives {
 		s.classes.lives[class].write(b, rows)
@@ -90,11 +90,15 @@ func (w *Session) queueRows(b *pgx.Batch, rows *state.Rows) {
 		}
 		before := b.Len()
 		class.write(b, rows)
-		if b.Len() > before && class.about().schema > 0 {
-			b.Queue(refuseOlderBuilds, class.about().schema)
+		if b.Len() > before {
+			version = max(version, class.about().schema)
 		}
+	}
+	if version > w.schema {
+		b.Queue(refuseOlderBuilds, version)
 	}
 	queueNewAnswers(b, rows.Once)
 	putErasures(b, rows.Erasures)
 	s.spellings.addAll(rows.Handle)
+	return version
 }

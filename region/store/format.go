@@ -16,7 +16,7 @@ func appliedFormat() string {
 }
 
 func (w *Session) loadFormat(ctx context.Context) error {
-	err := w.conn.QueryRow(ctx, appliedFormat()).Scan(&w.head.Format)
+	err := w.conn.QueryRow(ctx, "select version, ("+appliedFormat()+") from schema_version").Scan(&w.schema, &w.head.Format)
 	if w.head.Format > 0 {
 		w.store.deletions.Store(true)
 	}

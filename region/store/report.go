@@ -21,22 +21,11 @@ const completeTable = `create table if not exists completeness (
 // dropped: a later build may only add columns at their ends, by "create or replace". A region serves also if it may not make them.
 const reportSchema = `do $report$ begin
 if to_regnamespace('report') is null then create schema report; end if;
-if to_regprocedure('report.lenient_jsonb(text)') is null then ` + lenientJSONB + `; end if;
+if not exists (select from pg_proc where oid = to_regprocedure('report.lenient_jsonb(text)') and prosrc ~ 'SQL_ASCII') then ` + lenientJSONB + `; end if;
 %s
 exception when insufficient_privilege then
 	raise warning 'Pangea cannot make the views of the schema report: %%. Let its role own that schema, and restart the region', sqlerrm;
 end $report$`
-
-// lenientJSONB converts JSON that jsonb may refuse, so that one user's value cannot fail a report. U+0000 becomes U+FFFD, and the result is
-// null if a number is out of range.
-const lenientJSONB = `create function report.lenient_jsonb(value text) returns jsonb language plpgsql immutable strict as $f$ begin
-	return replace(replace(value, E'\\\\', E'\\u005c'), E'\\u0000', E'\\ufffd')::jsonb;
-exception when data_exception then
-	return null;
-end $f$`
-
-// asJSONB converts the column value. Only values that may need it pay for the subtransaction of lenient_jsonb.
-const asJSONB = `case when octet_length(value) < 8192 and value !~ E'\\\\u0000|[0-9][eE][-+]?[0-9]{4}' then value::jsonb else report.lenient_jsonb(value) end`
 
 // writtenAt is the time of a crdt.Stamp.
 func writtenAt(stamp string) string {
@@ -54,16 +43,22 @@ func (l *layout) reportView() string {
 		l.report, l.class, ends)
 }
 
-// missingView creates a view. It replaces one that an older build has made without regard to hidden rows, unless somebody is using it:
-// until a later start succeeds, that view shows a wide record for some seconds after its deletion.
+// missingView creates a view. It replaces one that an older build has made without regard to hidden rows or to the encoding, unless
+// somebody is using it: a later start then tries again.
 func missingView(name, query string) string {
+	newest := "" // the part of the query that was added last
+	for _, part := range []string{"cleared:", "getdatabaseencoding"} {
+		if strings.Contains(query, part) {
+			newest = part
+		}
+	}
 	return fmt.Sprintf(`if to_regclass('%[1]s') is null then create view %[1]s as %[2]s;
-		elsif %[3]t and strpos(pg_get_viewdef(to_regclass('%[1]s')), 'cleared:') = 0 then
+		elsif '%[3]s' <> '' and strpos(pg_get_viewdef(to_regclass('%[1]s')), '%[3]s') = 0 then
 			begin create or replace view %[1]s as %[2]s;
 			exception when lock_not_available then raise warning 'Pangea cannot update the view %[1]s, which is in use. It tries again at its next start';
 			end;
 		end if;
-`, name, query, strings.Contains(query, "cleared:"))
+`, name, query, newest)
 }
 
 // createReports makes the views for reports. Their tables must exist.

@@ -39,6 +39,7 @@ type Session struct {
 	alone  bool      // a commit may be on no standby
 
 	head        Head
+	schema      int32 // the database has at least this version
 	begun       int64 // head.Cycle at the start
 	nth         int64 // of the sessions that were shared; 0 if it was not
 	positions   map[crdt.Origin]region.Progress
@@ -95,6 +96,12 @@ func (w *Session) Confirm(ctx context.Context) error {
 }
 
 func (w *Session) open(ctx context.Context, patience time.Duration) error {
+	if err := w.waitForLocks(ctx, fmt.Sprint(patience.Milliseconds())); err != nil {
+		return err
+	}
+	if err := w.checkDatabase(ctx); err != nil {
+		return err
+	}
 	if err := w.lock(ctx, patience); err != nil {
 		return err
 	}
@@ -120,9 +127,6 @@ func (w *Session) open(ctx context.Context, patience time.Duration) error {
 }
 
 func (w *Session) lock(ctx context.Context, patience time.Duration) error {
-	if _, err := w.conn.Exec(ctx, fmt.Sprintf("set lock_timeout = %d", patience.Milliseconds())); err != nil {
-		return unavailable("set lock_timeout", err)
-	}
 	var backend uint32
 	err := w.conn.QueryRow(ctx, "select pg_backend_pid() from pg_advisory_lock($1)", int64(lockKey)).Scan(&backend)
 	if lockTimedOut(err) {
@@ -231,11 +235,8 @@ func (w *Session) loadHead(ctx context.Context) error {
 	if err != nil {
 		return unavailable("read the log's head", err)
 	}
-	if h.Origin.Region != w.store.cfg.Region {
-		return fmt.Errorf("%w: it is %s's, this process is %s", ErrOtherRegion, h.Origin.Region, w.store.cfg.Region)
-	}
 	h.Checksum, w.begun = region.Checksum(sum), h.Cycle
-	return nil
+	return w.store.checkOwner(h.Origin.Region) // two regions may have found the database empty
 }
 
 func (w *Session) loadPositions(ctx context.Context) error {

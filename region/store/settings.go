@@ -27,9 +27,10 @@ const wholeTables = "set local enable_seqscan = on"
 
 // insist sets what cannot be a startup parameter: transaction_timeout, which older servers do not know, and
 // synchronous_commit, if commits would not wait for the disks of the server and its synchronous standby (I1). It also sets
-// the startup parameters that a pooler has dropped.
+// the startup parameters that a pooler has dropped, and the isolation level: under a stricter one, concurrent transactions
+// would fail each other. That is no startup parameter, because PgBouncer refuses those that its configuration does not list.
 func insist(ctx context.Context, conn *pgx.Conn) error {
-	var parameters []string
+	parameters := []string{"('default_transaction_isolation', 'read committed')"}
 	for name, value := range settings() {
 		parameters = append(parameters, fmt.Sprintf("('%s', '%s')", name, value))
 	}

@@ -53,6 +53,7 @@ type Store struct {
 	loads     chan struct{} // one for each call of LoadTexts that may read
 	pages     chan struct{} // one for each page that is being read
 	durable   atomic.Pointer[durable]
+	encoding  atomic.Pointer[string]
 	backend   atomic.Uint32 // the database's process for the last session
 
 	deletions atomic.Bool  // the database may have applied a deletion
@@ -96,6 +97,9 @@ func (s *Store) migrateSchema(ctx context.Context, conn *pgx.Conn) error {
 	m, err := migrate.NewMigrator(ctx, conn, "schema_version")
 	if err != nil {
 		return fmt.Errorf("read the schema's version: %w", err)
+	}
+	if err := s.ensureReplicaIdentities(ctx, conn); err != nil { // each migration updates schema_version
+		return err
 	}
 	files, err := fs.Sub(schema, "schema")
 	if err != nil {

@@ -1,0 +1,27 @@
+package store
+
+// asJSONB converts the column value. Only values that may need it pay for the subtransaction of lenient_jsonb.
+const asJSONB = `case when octet_length(value) < 8192 and value !~ E'\\\\u0000|[0-9][eE][-+]?[0-9]{4}'
+	and (getdatabaseencoding() = 'UTF8' or strpos(value, E'\\u') = 0) then value::jsonb else report.lenient_jsonb(value) end`
+
+// lenientJSONB converts JSON that jsonb may refuse, so that one user's value cannot fail a report. U+0000 becomes U+FFFD, and the result is
+// null if a number is out of range, or the database's encoding lacks a character.
+const lenientJSONB = `create or replace function report.lenient_jsonb(value text) returns jsonb language plpgsql immutable strict as $f$ begin
+	value := replace(replace(value, E'\\\\', E'\\u005c'), E'\\u0000', E'\\ufffd');
+	if getdatabaseencoding() = 'SQL_ASCII' then value := (` + unescapeUnicode + `); end if;
+	return value::jsonb;
+exception when data_exception or feature_not_supported then
+	return null;
+end $f$`
+
+// unescapeUnicode replaces the escapes above U+007F in value by their bytes in UTF-8. Under SQL_ASCII, jsonb accepts the
+// bytes but refuses the escapes. A token is a surrogate pair, another escape, or text that stays as it is.
+const unescapeUnicode = `select string_agg(case
+		when code is null or code < 128 or code between 55296 and 57343 then token[1]
+		when code < 2048 then chr(192 + code / 64) || chr(128 + (code & 63))
+		else case when code < 65536 then chr(224 + code / 4096) else chr(240 + code / 262144) || chr(128 + (code / 4096 & 63)) end
+			|| chr(128 + (code / 64 & 63)) || chr(128 + (code & 63))
+	end, '' order by n)
+	from regexp_matches(value, E'(\\\\u(d[89ab]..)\\\\u(d[c-f]..)|\\\\u(....)|[^\\\\]+|.)', 'gi') with ordinality tokens(token, n),
+	coalesce(('x' || token[4])::bit(16)::int,
+		65536 + (('x' || token[2])::bit(16)::int & 1023) * 1024 + (('x' || token[3])::bit(16)::int & 1023)) code`

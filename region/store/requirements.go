@@ -1,0 +1,82 @@
+package store
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/pangea-db/pangea/region"
+)
+
+// checkDatabase refuses the database of another region, and a new one that cannot store all characters. It changes
+// nothing, and does not need the region's lock. A database that already has data opens in any encoding: see Problems.
+func (w *Session) checkDatabase(ctx context.Context) error {
+	var encoding, owner string
+	var hasTables bool
+	err := w.conn.QueryRow(ctx, "select getdatabaseencoding(), to_regclass('log_head') is not null").Scan(&encoding, &hasTables)
+	if err == nil && hasTables {
+		err = w.conn.QueryRow(ctx, "select coalesce((select region from log_head), '')").Scan(&owner)
+	}
+	if err != nil {
+		return unavailable("check the database", err)
+	}
+	w.store.encoding.Store(&encoding)
+	switch {
+	case owner != "":
+		return w.store.checkOwner(owner)
+	case !storesUnicode(encoding):
+		return fmt.Errorf("%w, but %s has %s: create it again with `createdb -E UTF8 --locale=C.UTF-8 -T template0`", ErrEncoding, w.store.Address(), encoding)
+	}
+	return nil
+}
+
+func (s *Store) checkOwner(owner string) error {
+	if owner == s.cfg.Region {
+		return nil
+	}
+	return fmt.Errorf("%w: %s has the data of %s; give %s its own database with -postgres, or postgres in topology.yaml",
+		ErrOtherRegion, s.Address(), owner, s.cfg.Region)
+}
+
+// storesUnicode reports whether a server encoding accepts all of UTF-8. SQL_ASCII stores the bytes unchanged.
+func storesUnicode(encoding string) bool { return encoding == "UTF8" || encoding == "SQL_ASCII" }
+
+// Problems returns what the last session found wrong with the database. It does not use the database.
+func (s *Store) Problems() []region.Problem {
+	encoding := s.encoding.Load()
+	if encoding == nil || storesUnicode(*encoding) {
+		return nil
+	}
+	return []region.Problem{{
+		Kind:   "encoding",
+		Detail: fmt.Sprintf("The database has the encoding %s. Replication to this region stops at the first character that it cannot store.", *encoding),
+		Remedy: `Follow "Convert a database to UTF8" in docs/operations.md.`,
+	}}
+}
+
+// ownTables matches the names of Pangea's tables, except those of the classes. The database may have other people's too.
+const ownTables = "schema_version|log_head|positions|entry_[a-z0-9]+(_e[0-9]+)?_[0-9]+|ledger|conflicts|idempotency|peer|world|vote|pin|life|erasure|till|synced|completeness"
+
+// setReplicaIdentities skips a table that it cannot alter, so that a running backup does not delay the region's start.
+const setReplicaIdentities = `do $$ declare t record; begin
+set local lock_timeout = '100ms';
+for t in select c.oid::regclass as name, i.indrelid is not null as has_key
+	from pg_class c left join pg_index i on i.indrelid = c.oid and i.indisprimary
+	where relkind = 'r' and relname ~ '^(%s)$' and pg_table_is_visible(c.oid) and (relreplident = 'n' or relreplident = 'd' and i.indrelid is null)
+loop
+	begin
+		execute 'alter table ' || t.name || ' replica identity ' || case when t.has_key then 'default' else 'full' end;
+	exception when others then
+		raise warning 'Pangea cannot set the replica identity of %%: %%. It tries again when it reconnects', t.name, sqlerrm;
+	end;
+end loop;
+end $$`
+
+// ensureReplicaIdentities gives a replica identity to each table that lacks one: Postgres refuses updates and deletions
+// in such a table once it is in a publication. Only schema_version is created without a primary key.
+func (s *Store) ensureReplicaIdentities(ctx context.Context, conn *pgx.Conn) error {
+	tables := ownTables + "|" + s.classes.sql("|", func(l *layout) string { return l.table })
+	_, err := conn.Exec(ctx, fmt.Sprintf(setReplicaIdentities, tables))
+	return unavailable("set replica identities", err)
+}
