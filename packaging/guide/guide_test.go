@@ -27,6 +27,7 @@ func TestGuide(t *testing.T) {
 		{"restore the world", w.restoreWorld},
 		{"restore the world from one dump", w.restoreFromOne},
 		{"upgrade", w.upgrade},
+		{"convert", w.convert},
 		{"replace", w.replace},
 		{"move", w.move},
 		{"rotate tokens", w.rotateTokens},
@@ -76,6 +77,7 @@ func (w *world) setUp(t *testing.T, region string) {
 	says(t, h.run(t, "systemctl is-enabled nginx postgresql "+units), strings.TrimSpace(strings.Repeat("enabled\n", 5)))
 	says(t, h.run(t, "pg_restore --list /var/lib/pangea-backup/latest.dump"), "TABLE DATA public profile")
 	says(t, h.run(t, "sudo -iu postgres psql -tc 'show checkpoint_timeout'"), "15min")
+	says(t, h.run(t, "sudo -iu postgres psql -tc 'show server_encoding' pangea"), "UTF8")
 	want := fmt.Sprintf("./pgpass ./trust/certs/region-%s.pem ./trust/certs/router-%[1]s.pem ./trust/tokens/operator ./trust/tokens/reader ./trust/tokens/writer", region)
 	if got := h.run(t, `cd /etc/pangea; echo $(find . -type f ! -name topology.yaml ! -name ca.pem ! -name revoked | sort)`); got != want {
 		t.Errorf("%s has the secrets %s, want %s", region, got, want)
@@ -116,7 +118,10 @@ func (w *world) throughNginx(t *testing.T) {
 	operator.gets(t, 200, "GET", router("eu")+"/console", "")
 	operator.gets(t, 200, "PUT", nginx("eu")+"/profile/a%2F..%2F..%2Fb", "1")
 	w.want["profile/a/../../b"] = "1"
+	operator.gets(t, 200, "GET", nginx("eu")+"/counter/first?_="+strings.Repeat("1", 12<<10), "")
+	w.host("us").run(t, "chmod 0 /var/lib/nginx/body") // a request fails if nginx writes its body to disk
 	w.largeBatch(t)
+	w.host("us").run(t, "chmod 700 /var/lib/nginx/body")
 
 	nobody := w.caller(t, w.desk, "", "")
 	nobody.gets(t, 200, "GET", nginx("eu")+"/readyz", "")
@@ -125,6 +130,11 @@ func (w *world) throughNginx(t *testing.T) {
 	says(t, operator.gets(t, 503, "POST", nginx("eu")+"/counter/all/incr", "{}"), "/problems/not-ready")
 	w.host("eu").run(t, "systemctl start pangea-router@eu")
 	w.serves(t, "nginx")
+	for _, r := range regions() {
+		if logged := w.host(r).run(t, "grep -rE '/(profile|counter)/' /var/log/nginx || true"); logged != "" {
+			t.Errorf("nginx of %s has logged keys:\n%s", r, logged)
+		}
+	}
 }
 
 // largeBatch sends nearly the largest one through nginx. Its answer begins while lines are still to be written.

@@ -145,12 +145,13 @@ func (n *network) dialer(from *host) func(context.Context, string, string) (net.
 const typingWithin = 6 * time.Minute
 
 // shell runs a script by bash, as a user and in the home of that one, and returns all that it prints.
+// LANG is not set, as on a minimal Debian, where the default encoding of Postgres is then SQL_ASCII.
 func (h *host) shell(ctx context.Context, user, script string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, typingWithin)
 	defer cancel()
 	c := exec.CommandContext(ctx, "nsenter", "--target", h.pid, "--net", "--mount", "--pid", "--uts", "--ipc", "--root", "--wd",
 		"runuser", "-u", user, "--", "bash", "-c", "cd\n"+script)
-	c.Env = []string{"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "LANG=C.UTF-8", "DEBIAN_FRONTEND=noninteractive"}
+	c.Env = []string{"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "DEBIAN_FRONTEND=noninteractive"}
 	c.WaitDelay = time.Second
 	said, err := c.CombinedOutput()
 	return strings.TrimSpace(string(said)), err

@@ -7,6 +7,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 )
 
 // dump makes the dumps that the timers would, and copies them to the workstation.
@@ -175,4 +178,26 @@ func (w *world) move(t *testing.T) {
 	former.end()
 	w.serves(t, "moved")
 	w.watched(t)
+}
+
+// convert puts the data of eu into a LATIN1 database, and writes elsewhere what that cannot store. The conversion loses nothing.
+func (w *world) convert(t *testing.T) {
+	c := w.as(t, "writer")
+	c.gets(t, 200, "PUT", nginx("eu")+"/profile/gdpr:name", `"Zoë"`)
+	w.host("eu").run(t, `systemctl stop pangea-region@eu
+		sudo -iu postgres pg_dump -Fc pangea >/tmp/dump
+		sudo -iu postgres dropdb --force pangea
+		sudo -iu postgres createdb -E LATIN1 --locale=C -T template0 -O pangea pangea
+		sudo -iu postgres pg_restore --single-transaction -d pangea </tmp/dump
+		systemctl start pangea-region@eu`)
+	regiontest.Eventually(t, time.Minute, func() string {
+		if said, err := w.typeOn(t, w.desk, "pangea status"); err == nil || !strings.Contains(said, "LATIN1") {
+			return "pangea status does not fail for the encoding: " + said
+		}
+		return ""
+	})
+	c.gets(t, 200, "PUT", nginx("us")+"/profile/price", `"5 €"`)
+	w.want["profile/gdpr:name"], w.want["profile/price"] = `"Zoë"`, `"5 €"`
+	w.follow(t, "Convert a database to UTF8")
+	w.serves(t, "converted")
 }
