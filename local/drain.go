@@ -4,9 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/urfave/cli/v3"
@@ -26,7 +29,8 @@ func drainCommand() *cli.Command {
 		Name: "drain", Usage: "have all routers send the clients of a region elsewhere", ArgsUsage: "REGION",
 		Description: "Before maintenance: requests under way finish, new ones go to the next region, which shows\n" +
 			"clients no less than they have seen. It returns when nothing is under way any more.\n" +
-			"A router that starts anew has forgotten it. `drain -undo REGION` ends it.",
+			"A router that starts anew has forgotten it. `drain -undo REGION` ends it.\n" +
+			"Routers that do not respond are left out, and named in a warning.",
 		Flags:         []cli.Flag{&cli.BoolFlag{Name: "undo", Usage: "send them there again"}},
 		Action:        WithStack(drain),
 		ShellComplete: stack.Complete,
@@ -41,58 +45,91 @@ func drain(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if err != nil {
 		return err
 	}
-	out := c.Root().Writer
+	all := routers{trust.Direct(s.Topology()), s.Topology().Regions}
+	responding, err := all.responding(ctx, c.Root().ErrWriter)
+	if err != nil {
+		return err
+	}
 	if c.Bool("undo") {
-		if _, err := askRouters(ctx, trust.Direct(s.Topology()), s.Topology().Regions, http.MethodDelete, "/router/drain/"+region.Name); err != nil {
-			return err
+		if _, errs := responding.ask(ctx, http.MethodDelete, "/router/drain/"+region.Name); errors.Join(errs...) != nil {
+			return fmt.Errorf("%s is still drained in some routers, so repeat the command: %w", region.Name, errors.Join(errs...))
 		}
-		fmt.Fprintf(out, "%s is no longer drained: clients near it return as soon as it has what they have seen\n", region.Name)
+		fmt.Fprintf(c.Root().Writer, "%s is no longer drained: clients near it return as soon as it has what they have seen\n", region.Name)
 		return nil
 	}
-	if err := drainEverywhere(ctx, trust.Direct(s.Topology()), s.Topology().Regions, region.Name); err != nil {
+	if err := responding.drain(ctx, region.Name); err != nil {
 		return err
 	}
-	if err := awaitDrained(ctx, c, s.Topology(), region.Name); err != nil {
+	if err := responding.awaitDrained(ctx, c.Root().Writer, region.Name); err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "%s is drained: nothing is under way to it. Undo with: pangea drain -undo %s\n", region.Name, region.Name)
+	fmt.Fprintf(c.Root().Writer, "%s is drained: nothing is under way to it. Undo with: pangea drain -undo %s\n", region.Name, region.Name)
 	return nil
 }
 
-// drainEverywhere drains the region in all routers. If one refuses, it undoes what it has done.
-func drainEverywhere(ctx context.Context, via *http.Client, routers []topology.Region, region string) error {
-	before, err := askRouters(ctx, via, routers, http.MethodGet, "/router/status")
-	if err != nil {
-		return fmt.Errorf("the drain of %s was not begun: %w", region, err)
-	}
-	var others []topology.Region
-	for i, r := range routers {
-		if !before[i].of(region).Drained {
-			others = append(others, r)
-		}
-	}
-	drained, err := askRouters(ctx, via, others, http.MethodPost, "/router/drain/"+region)
-	if err == nil {
-		return nil
-	}
-	if _, undone := askRouters(ctx, via, others[:len(drained)], http.MethodDelete, "/router/drain/"+region); undone != nil {
-		return errors.Join(fmt.Errorf("some routers have drained %s and some have not, repeat it or undo it: %w", region, err), undone)
-	}
-	return fmt.Errorf("the drain of %s is undone: %w", region, err)
+// routers are the routers of some regions.
+type routers struct {
+	via     *http.Client
+	regions []topology.Region
 }
 
-func awaitDrained(ctx context.Context, c *cli.Command, topo *topology.Topology, region string) error {
+// where returns the routers at whose index keep is true.
+func (r routers) where(keep func(i int) bool) routers {
+	some := routers{via: r.via}
+	for i, region := range r.regions {
+		if keep(i) {
+			some.regions = append(some.regions, region)
+		}
+	}
+	return some
+}
+
+// responding returns the routers that respond, and warns of the others. It fails if none responds.
+func (r routers) responding(ctx context.Context, warnings io.Writer) (routers, error) {
+	_, errs := r.ask(ctx, http.MethodGet, "/router/status")
+	if !slices.Contains(errs, nil) {
+		return r, fmt.Errorf("no router was changed, and `pangea status` shows what runs: %w", errors.Join(errs...))
+	}
+	return r.where(func(i int) bool {
+		silent := errors.Is(errs[i], errNoResponse)
+		if silent {
+			fmt.Fprintf(warnings, "Warning: %v. It is not changed: repeat the command when it is back.\n", errs[i])
+		}
+		return !silent
+	}), nil
+}
+
+// drain drains a region in all routers. If one refuses, it undoes what it has done.
+func (r routers) drain(ctx context.Context, region string) error {
+	before, errs := r.ask(ctx, http.MethodGet, "/router/status")
+	if err := errors.Join(errs...); err != nil {
+		return fmt.Errorf("the drain of %s was not begun: %w", region, err)
+	}
+	others := r.where(func(i int) bool { return !before[i].of(region).Drained })
+	_, errs = others.ask(ctx, http.MethodPost, "/router/drain/"+region)
+	refused := errors.Join(errs...)
+	if refused == nil {
+		return nil
+	}
+	drained := others.where(func(i int) bool { return errs[i] == nil || errors.Is(errs[i], errNoResponse) })
+	if _, errs := drained.ask(ctx, http.MethodDelete, "/router/drain/"+region); errors.Join(errs...) != nil {
+		return errors.Join(fmt.Errorf("some routers have drained %s and some have not, repeat it or undo it: %w", region, refused), errors.Join(errs...))
+	}
+	return fmt.Errorf("the drain of %s is undone: %w", region, refused)
+}
+
+func (r routers) awaitDrained(ctx context.Context, out io.Writer, region string) error {
 	waiting, cancel := context.WithTimeout(ctx, drainedWithin)
 	defer cancel()
 	left, noted := 0, time.Now()
 	err := poll.Until(waiting, 100*time.Millisecond, func() (bool, error) {
-		n, err := underWay(waiting, topo, region)
+		n, err := r.underWay(waiting, region)
 		if err != nil || n == 0 {
 			return true, err
 		}
 		left = n
 		if time.Since(noted) > 2*time.Second {
-			fmt.Fprintf(c.Root().Writer, "%d requests are under way to %s\n", left, region)
+			fmt.Fprintf(out, "%d requests are under way to %s\n", left, region)
 			noted = time.Now()
 		}
 		return false, nil
@@ -105,15 +142,15 @@ func awaitDrained(ctx context.Context, c *cli.Command, topo *topology.Topology, 
 
 // underWay counts the requests of all routers to a region, and the routers that still send clients
 // there because no other region has what they have seen.
-func underWay(ctx context.Context, topo *topology.Topology, region string) (n int, err error) {
-	answers, err := askRouters(ctx, trust.Direct(topo), topo.Regions, http.MethodGet, "/router/status")
-	for _, status := range answers {
+func (r routers) underWay(ctx context.Context, region string) (n int, err error) {
+	responses, errs := r.ask(ctx, http.MethodGet, "/router/status")
+	for _, status := range responses {
 		if status.Current == region {
 			n++
 		}
 		n += status.of(region).UnderWay
 	}
-	return n, err
+	return n, errors.Join(errs...)
 }
 
 // routerStatus has the members of /router/status that matter here.
@@ -137,17 +174,18 @@ func (s routerStatus) of(region string) (found regionStatus) {
 	return found
 }
 
-// askRouters asks routers one by one until one fails.
-func askRouters(ctx context.Context, via *http.Client, routers []topology.Region, method, path string) (answers []routerStatus, err error) {
-	for _, r := range routers {
-		status, err := askRouter(ctx, via, r, method, path)
-		if err != nil {
-			return answers, err
-		}
-		answers = append(answers, status)
+// ask sends a request to all routers at once, and returns the response and the error of each.
+func (r routers) ask(ctx context.Context, method, path string) ([]routerStatus, []error) {
+	responses, errs := make([]routerStatus, len(r.regions)), make([]error, len(r.regions))
+	var asking sync.WaitGroup
+	for i, region := range r.regions {
+		asking.Go(func() { responses[i], errs[i] = askRouter(ctx, r.via, region, method, path) })
 	}
-	return answers, nil
+	asking.Wait()
+	return responses, errs
 }
+
+var errNoResponse = errors.New("does not respond")
 
 func askRouter(ctx context.Context, via *http.Client, r topology.Region, method, path string) (status routerStatus, err error) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
@@ -156,7 +194,7 @@ func askRouter(ctx context.Context, via *http.Client, r topology.Region, method,
 	transport, problem := (*url.Error)(nil), (*request.Problem)(nil)
 	switch {
 	case errors.As(err, &transport):
-		err = fmt.Errorf("router-%s does not answer, start it with `pangea up`, or with systemctl on its machine: %w", r.Name, err)
+		err = fmt.Errorf("router-%s %w: %w", r.Name, errNoResponse, transport.Err)
 	case errors.As(err, &problem):
 		err = fmt.Errorf("router-%s: %s", r.Name, problem.Detail)
 	case err != nil:

@@ -2,38 +2,25 @@ package local_test
 
 import (
 	"bytes"
-	"context"
 	"net/http"
 	"strings"
 	"testing"
 
-	"github.com/pangea-db/pangea/internal/testkit/stacktest"
 	"github.com/pangea-db/pangea/local/stack"
 )
 
 // All routers of a real stack pass a drained region over, and none of them is left without
 // any: the second drain is refused everywhere.
 func TestDrain_TellsAllRouters(t *testing.T) {
-	root := stacktest.BuiltRoot(t, "us", "eu")
-	t.Cleanup(func() {
-		if err := run(context.Background(), t.Output(), root, "clean"); err != nil {
-			t.Error(err)
-		}
-	})
-	if err := run(t.Context(), t.Output(), root, "up"); err != nil {
-		t.Fatal(err)
-	}
-	s, err := stack.Open(root)
-	if err != nil {
-		t.Fatal(err)
-	}
+	t.Parallel()
+	root, s := startWorld(t, t.Output())
 	var out bytes.Buffer
 	if err := run(t.Context(), &out, root, "drain", "eu"); err != nil || !strings.Contains(out.String(), "eu is drained: nothing is under way to it") {
 		t.Fatalf("drain: %v, it says %q", err, out.String())
 	}
 	wantServedBy(t, s, map[string]string{"us": "us", "eu": "us"})
 
-	err = run(t.Context(), &out, root, "drain", "us")
+	err := run(t.Context(), &out, root, "drain", "us")
 	if want := "the drain of us is undone: router-us: No other region can take the clients of us"; err == nil || !strings.Contains(err.Error(), want) {
 		t.Fatalf("drain of the last region: got %v, want %q", err, want)
 	}
@@ -46,12 +33,30 @@ func TestDrain_TellsAllRouters(t *testing.T) {
 	if want := "name one region: us, eu"; err == nil || err.Error() != want {
 		t.Errorf("got %v, want %q", err, want)
 	}
+
+	if err := s.Kill("router-us"); err != nil {
+		t.Fatal(err)
+	}
+	for _, step := range []struct{ command, servedBy string }{{"drain eu", "us"}, {"drain -undo eu", "eu"}} {
+		out.Reset()
+		if err := run(t.Context(), &out, root, strings.Fields(step.command)...); err != nil || !strings.Contains(out.String(), "router-us does not respond") {
+			t.Fatalf("%s with a router down: %v, it says %q", step.command, err, out.String())
+		}
+		wantServedBy(t, s, map[string]string{"eu": step.servedBy})
+	}
+	if err := s.Kill("router-eu"); err != nil {
+		t.Fatal(err)
+	}
+	if err := run(t.Context(), &out, root, "drain", "eu"); err == nil || !strings.Contains(err.Error(), "no router was changed") {
+		t.Errorf("drain without a router: %v", err)
+	}
 }
 
 // wantServedBy asks at each router, by its place.
 func wantServedBy(t *testing.T, s *stack.Stack, want map[string]string) {
 	t.Helper()
-	for _, r := range s.Topology().Regions {
+	for name := range want {
+		r, _ := s.Topology().Region(name)
 		resp, err := http.Get("http://" + r.Router + "/counter/a")
 		if err != nil {
 			t.Fatal(err)

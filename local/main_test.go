@@ -12,6 +12,7 @@ import (
 	"github.com/pangea-db/pangea/internal/program"
 	"github.com/pangea-db/pangea/internal/testkit/stacktest"
 	"github.com/pangea-db/pangea/local"
+	"github.com/pangea-db/pangea/local/stack"
 )
 
 func TestMain(m *testing.M) {
@@ -22,6 +23,24 @@ func TestMain(m *testing.M) {
 
 // run runs one of the package's commands on the stack of root.
 func run(ctx context.Context, out io.Writer, root string, args ...string) error {
-	command := program.Strict(&cli.Command{Name: "pangea", Writer: out, Flags: []cli.Flag{local.RootFlag()}, Commands: local.Commands()})
+	command := program.Strict(&cli.Command{Name: "pangea", Writer: out, ErrWriter: out, Flags: []cli.Flag{local.RootFlag()}, Commands: local.Commands()})
 	return command.Run(ctx, append([]string{"pangea", "-root", root}, args...))
+}
+
+// startWorld runs `pangea up` for the regions us and eu, and removes them at the end of the test.
+func startWorld(t *testing.T, out io.Writer) (string, *stack.Stack) {
+	root := stacktest.BuiltRoot(t, "us", "eu")
+	t.Cleanup(func() {
+		if err := run(context.Background(), t.Output(), root, "clean"); err != nil {
+			t.Error(err)
+		}
+	})
+	if err := run(t.Context(), out, root, "up"); err != nil {
+		t.Fatal(err)
+	}
+	s, err := stack.Open(root)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return root, s
 }
