@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"slices"
 
 	"github.com/urfave/cli/v3"
 
@@ -17,7 +16,8 @@ import (
 
 // Commands are those for every day, in the order of their use.
 func Commands() []*cli.Command {
-	return slices.Concat(stackCommands(), lookCommands(), []*cli.Command{verifyCommand(), worldCommand(), certCommand(), drainCommand(), eraseCommand(), stockCommand(), boardsCommand()})
+	return append(stackCommands(), statusCommand(), logsCommand(), psqlCommand(), verifyCommand(), worldCommand(), certCommand(), drainCommand(),
+		eraseCommand(), stockCommand(), boardsCommand())
 }
 
 func RootFlag() cli.Flag {

@@ -57,7 +57,7 @@ func up(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		return err
 	}
 	if c.Bool("json") {
-		return status(ctx, c, s)
+		return status(ctx, c, s, stack.StateReady, stack.StateDegraded)
 	}
 	welcome(c.Root().Writer, s)
 	return nil

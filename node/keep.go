@@ -28,9 +28,10 @@ type keeper struct {
 	local   *position.Local // what was committed here at that time
 	savedAt time.Time
 
-	failed bool   // in the last round
-	differ string // how topology.yaml differs from others', as logged
-	found  string // the same in the last round: while a file changes everywhere, regions differ for a moment
+	clockOff bool   // as logged
+	failed   bool   // in the last round
+	differ   string // how topology.yaml differs from others', as logged
+	found    string // the same in the last round: while a file changes everywhere, regions differ for a moment
 }
 
 // space is the result of a measurement.
@@ -59,6 +60,7 @@ func (k *keeper) run(ctx context.Context) error {
 	for round := 0; ; round++ {
 		k.logFailure(ctx, k.round(ctx, round%sweepEvery == 0))
 		k.compareTopologies()
+		k.logClock()
 		select {
 		case <-ctx.Done():
 			return nil

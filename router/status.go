@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/valyala/fasthttp"
+
+	data "github.com/pangea-db/pangea/region"
 )
 
 // status is the answer of /router/status.
@@ -14,6 +16,8 @@ type status struct {
 	Current string         `json:"current"` // where its clients are sent; "none"
 	Policy  Policy         `json:"policy"`  // what nearest means: static or measured
 	Regions []regionStatus `json:"regions"` // nearest first, by the topology
+
+	Problems []data.Problem `json:"problems,omitempty"`
 }
 
 type regionStatus struct {
@@ -36,7 +40,7 @@ type regionStatus struct {
 func (w *world) status() status {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	s := status{Region: w.cfg.Region, Current: w.name(w.current), Policy: w.cfg.Policy}
+	s := status{Region: w.cfg.Region, Current: w.name(w.current), Policy: w.cfg.Policy, Problems: w.cfg.Trust.Problems()}
 	for _, r := range w.regions {
 		status := regionStatus{
 			Region: r.name, Address: r.addr, Distance: r.distance.Seconds(), RTT: r.rtt.Seconds(), Smoothed: r.smoothed.Seconds(),

@@ -25,9 +25,11 @@ func (s *Stack) UntilDecided(ctx context.Context, report Report) error {
 	said := ""
 	err := poll.Until(waiting, 50*time.Millisecond, func() (bool, error) {
 		why := s.undecided(waiting)
-		if why != nil && why.Error() != said && waiting.Err() == nil {
+		if why != nil && waiting.Err() == nil {
+			if said == "" {
+				report("handles", "waiting for the regions to elect the owners of handles")
+			}
 			said = why.Error()
-			report("handles", said)
 		}
 		return why == nil, nil
 	})
@@ -57,7 +59,7 @@ func (s *Stack) undecided(ctx context.Context) error {
 	world := s.topo.World()
 	for _, w := range said {
 		if w.Topology != world.Digest || w.Version != said[0].Version || w.Agreed != (len(world.Voters()) > 2) || !maps.Equal(shards(w), world.Owners) {
-			return errors.New("the regions agree on who decides")
+			return errors.New("the regions have not yet agreed on the owners of handles")
 		}
 	}
 	return nil

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/topology"
 )
 
 // A world that Up has started on other addresses than loopback is still that of this folder.
@@ -37,11 +38,14 @@ func TestDeployed(t *testing.T) {
 	}
 }
 
-func TestLacking(t *testing.T) {
+func TestProblems(t *testing.T) {
+	topo := &topology.Topology{Regions: []topology.Region{{Name: "eu", HTTP: "eu.example.com:8101", NATS: "eu.example.com:4201"}}}
 	status := region.Status{
+		Ready: true,
 		Peers: []region.PeerStatus{
 			{Region: "us", Registered: true, Reachable: true, Ready: true},
 			{Region: "ap", Registered: true},
+			{Region: "eu", Registered: true},
 			{Region: "sa", Reachable: true, Ready: true},
 			{Region: "af", Registered: true, Reachable: true},
 		},
@@ -51,9 +55,18 @@ func TestLacking(t *testing.T) {
 			{Name: "expired", OldestSeconds: 7200, WaitsFor: "region ap"}, {Name: "logs", OldestSeconds: 60}, {Name: "erasures_aging", OldestSeconds: 7200},
 		},
 	}
-	want := "does not hear ap; keeps no logs for sa; af is not ready; is 35 s behind ap; " +
-		"garbage collection of expired is 120 min behind, and waits for region ap; claims of handles get 503: too few"
-	if got := strings.Join(lacking(status), "; "); got != want {
-		t.Errorf("got %q, want %q", got, want)
+	all := pages{"region-eu": {Status: region.Status{Ready: true}}, "region-ap": nil}
+	for p, want := range map[*page]string{
+		{Status: status}: "garbage collection of expired is 120 min behind, and waits for region ap; does not hear ap; " +
+			"cannot reach eu at eu.example.com:4201, although eu.example.com:8101 responds; " +
+			"keeps no logs for sa; af is not ready; is 35 s behind ap; claims of handles get 503: too few",
+		{Upstreams: []upstream{{"eu", "eu:8101", "is silent", 2}, {"ap", "ap:8101", "is silent", 2}}}: "cannot use eu at eu:8101, although that region is ready: it is silent",
+		{Upstreams: []upstream{{"eu", "eu:8101", "was silent", 0}}}:                                   "",
+	} {
+		got := PartStatus{State: StateReady}
+		got.degrade(append(p.ownProblems(), all.networkProblems(topo, p)...))
+		if got.Reason != want || (got.State == StateReady) != (want == "") {
+			t.Errorf("the part is %s: got %q, want %q", got.State, got.Reason, want)
+		}
 	}
 }

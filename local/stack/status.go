@@ -10,7 +10,10 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/pangea-db/pangea/internal/probe"
 	"github.com/pangea-db/pangea/local/process"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/trust"
 )
 
 type PartStatus struct {
@@ -20,6 +23,8 @@ type PartStatus struct {
 	State   State  `json:"state"`
 	Reason  string `json:"reason,omitempty"` // why it is not ready, or where a router sends its clients instead
 	Log     string `json:"log"`              // a file, or in a deployed world the command that shows it
+
+	Problems []region.Problem `json:"problems,omitempty"`
 }
 
 type State string
@@ -30,7 +35,7 @@ const (
 	StatePaused   State = "paused"
 	StateDied     State = "died" // it was started, and nobody stopped it
 	StateDown     State = "down"
-	StateDegraded State = "degraded" // a deployed region serves, but lacks peers, their writes, or decisions about handles
+	StateDegraded State = "degraded" // it serves, and has problems
 )
 
 // Status asks all parts at once. It answers within a few seconds, whatever state
@@ -45,6 +50,9 @@ func (s *Stack) Status(ctx context.Context) ([]PartStatus, error) {
 	for i, p := range parts {
 		g.Go(func() (err error) {
 			all[i], err = s.statusOf(ctx, p)
+			if all[i].State == StateReady || all[i].State == StateNotReady {
+				all[i].degrade(s.problemsOf(ctx, all[i]))
+			}
 			return err
 		})
 	}
@@ -70,6 +78,25 @@ func (s *Stack) statusOf(ctx context.Context, p part) (PartStatus, error) {
 		status.State, status.Reason = StateNotReady, err.Error()
 	}
 	return status, nil
+}
+
+// problemsOf returns the problems of a part on this machine. Its links are not judged, because only `pangea chaos` cuts them.
+func (s *Stack) problemsOf(ctx context.Context, p PartStatus) (found problems) {
+	ctx, cancel := context.WithTimeout(ctx, probe.Within)
+	defer cancel()
+	for _, server := range s.servers() {
+		if server.name != p.Name {
+			continue
+		}
+		read, err := server.read(ctx, trust.Direct(s.topo))
+		if err == nil {
+			return read.ownProblems()
+		}
+		if _, reason := failure(err); p.State == StateReady {
+			found.add("no-status", "See `pangea logs "+p.Name+"`, and in a world with TLS `pangea cert show`.", "cannot read %s: %s", server.page, reason)
+		}
+	}
+	return found
 }
 
 // Alive reports whether the part's process runs, ready or not.

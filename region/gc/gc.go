@@ -119,3 +119,6 @@ func (c *Collector) Committed(rows *state.Rows) {
 
 // Status reports on each job. It does not use the database.
 func (c *Collector) Status() []region.JobStatus { return c.scheduler.status() }
+
+// Problems reports the jobs that keep failing.
+func (c *Collector) Problems() []region.Problem { return c.scheduler.problems() }

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -20,6 +21,8 @@ const (
 	exclusiveTime = 50 * time.Millisecond
 	// maxPause bounds the pause between two steps of a round, and between two transactions.
 	maxPause = time.Second
+	// stalledAfter is how long each step of a job must have failed before that is reported as a problem.
+	stalledAfter = 30 * time.Second
 )
 
 // Job is one kind of background deletion. A round is a series of steps, of which all but the last report More.
@@ -41,6 +44,7 @@ type Progress struct {
 	WaitsFor string    // what keeps the job from deleting them; "" if nothing does
 
 	writing time.Duration // the part of the step that the writer's budget has paced already
+	failing time.Time     // since when each step has failed; zero if this one has not
 }
 
 // Add counts an item of the backlog. since is when it became garbage, or zero if that is unknown.
@@ -128,7 +132,7 @@ func (s *scheduler) record(name string, p Progress, err error) {
 	defer s.mu.Unlock()
 	last := s.last[name]
 	if err != nil {
-		p = Progress{Backlog: max(p.Backlog, last.Backlog), WaitsFor: "a retry after an error: " + err.Error()}
+		p = Progress{Backlog: max(p.Backlog, last.Backlog), WaitsFor: "a retry after an error: " + err.Error(), failing: cmp.Or(last.failing, time.Now())}
 	}
 	if p.Oldest.IsZero() && (err != nil || p.Backlog > 0 && (p.More || p.WaitsFor != "")) {
 		p.Oldest = cmp.Or(last.Oldest, time.Now())
@@ -149,6 +153,23 @@ func (s *scheduler) status() []region.JobStatus {
 		jobs = append(jobs, job)
 	}
 	return jobs
+}
+
+func (s *scheduler) problems() []region.Problem {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	stalled := slices.DeleteFunc(slices.Sorted(maps.Keys(s.last)), func(name string) bool {
+		since := s.last[name].failing
+		return since.IsZero() || time.Since(since) < stalledAfter
+	})
+	if len(stalled) == 0 {
+		return nil
+	}
+	return []region.Problem{{
+		Kind:   "gc-stalled",
+		Detail: "garbage collection of " + strings.Join(stalled, ", ") + " keeps failing, and waits for " + s.last[stalled[0]].WaitsFor,
+		Remedy: "Remove the cause of the error in the region's database. Garbage collection then resumes by itself.",
+	}}
 }
 
 func sleep(ctx context.Context, d time.Duration) {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"log/slog"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -69,6 +70,24 @@ func TestScheduler_NoJobStarvesAnother(t *testing.T) {
 		}
 		if !slices.Equal(got, want) {
 			t.Errorf("got %+v, want %+v", got, want)
+		}
+	})
+}
+
+func TestScheduler_ReportsAJobThatKeepsFailing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		repaired := time.Now().Add(50 * time.Second)
+		s := schedule(t, Job{Name: "logs", Every: time.Second, Step: func(context.Context) (Progress, error) {
+			if time.Now().Before(repaired) {
+				return Progress{}, errors.New("permission denied")
+			}
+			return Progress{}, nil
+		}})
+		for i, want := range []int{0, 1, 0} {
+			<-time.After(20 * time.Second)
+			if got := s.problems(); len(got) != want || want > 0 && !strings.HasSuffix(got[0].Detail, "permission denied") {
+				t.Errorf("after %d s the problems are %+v, want %d", 20*(i+1), got, want)
+			}
 		}
 	})
 }

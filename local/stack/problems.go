@@ -1,0 +1,119 @@
+package stack
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/topology"
+)
+
+const (
+	// maxLag is that of the alert PangeaBehind, in seconds.
+	maxLag = 10
+	// maxGarbageAge is that of the alert PangeaGarbageStays, in seconds.
+	maxGarbageAge = 3600
+)
+
+// page has the members of a region's /status, a router's /router/status and the witness's /world that Status evaluates.
+type page struct {
+	region.Status
+	Current   string     `json:"current"` // the region to which a router sends its clients
+	Upstreams []upstream `json:"regions"`
+}
+
+// upstream is a region as a router sees it.
+type upstream struct {
+	Region, Address, Reason string
+	Failures                int `json:"consecutive_failures"`
+}
+
+// pages holds the page of each part that has responded, by the name of the part.
+type pages map[string]*page
+
+// problems collects the problems of one part.
+type problems []region.Problem
+
+func (p *problems) add(kind, remedy, format string, args ...any) {
+	*p = append(*p, region.Problem{Kind: kind, Detail: fmt.Sprintf(format, args...), Remedy: remedy})
+}
+
+// degrade records the problems of a part. If there are any, a part that is ready becomes degraded.
+func (p *PartStatus) degrade(found problems) {
+	p.Problems = found
+	var reasons []string
+	if p.Reason != "" {
+		reasons = append(reasons, p.Reason)
+	}
+	for _, problem := range found {
+		if detail := strings.TrimSuffix(problem.Detail, "."); !strings.Contains(p.Reason, detail) {
+			reasons = append(reasons, detail)
+		}
+	}
+	p.Reason = strings.Join(reasons, "; ")
+	if len(found) > 0 && p.State == StateReady {
+		p.State = StateDegraded
+	}
+}
+
+// ownProblems returns the problems that a part reports, and the jobs of its garbage collector that are far behind.
+func (p *page) ownProblems() problems {
+	found := problems(p.Problems)
+	for _, job := range p.GC {
+		if job.OldestSeconds > maxGarbageAge && job.Name != "erasures_aging" { // That stage takes a day by default.
+			found.add("gc-behind", "Bring back what garbage collection waits for: see PangeaGarbageStays in the runbook.",
+				"garbage collection of %s is %.0f min behind, and waits for %s", job.Name, job.OldestSeconds/60, cmp.Or(job.WaitsFor, "nothing"))
+		}
+	}
+	return found
+}
+
+// networkProblems returns what a region or router lacks from the other regions.
+func (all pages) networkProblems(topo *topology.Topology, p *page) (found problems) {
+	for _, u := range p.Upstreams {
+		if other := all["region-"+u.Region]; other != nil && other.Ready && u.Reason != "" && u.Failures > 0 {
+			found.add("unreachable", checkFirewall(u.Address), "cannot use %s at %s, although that region is ready: it %s", u.Region, u.Address, u.Reason)
+		}
+	}
+	if !p.Ready {
+		return found
+	}
+	for _, peer := range p.Peers {
+		found.addPeer(topo, peer, all["region-"+peer.Region] != nil)
+	}
+	for _, log := range slices.Sorted(maps.Keys(p.Lag)) {
+		if lag := p.Lag[log].Seconds; lag > maxLag {
+			found.add("lag", "If the lag does not shrink once all regions are reachable, see PangeaBehind in the runbook.", "is %.0f s behind %s", lag, log)
+		}
+	}
+	if !p.Handles.Decides {
+		found.add("handles", "Run `pangea world show` to see which regions the handles wait for.", "claims of handles get 503: %s", p.Handles.Reason)
+	}
+	return found
+}
+
+// addPeer adds the problem with a peer, if there is one. responds says whether the peer's HTTP port has responded to this program.
+func (p *problems) addPeer(topo *topology.Topology, peer region.PeerStatus, responds bool) {
+	r, _ := topo.Region(peer.Region)
+	stream := r.NATS
+	if cluster, ok := topo.Cluster(peer.Region); ok {
+		stream = strings.Join(cluster.Servers, ", ")
+	}
+	switch {
+	case !peer.Reachable && responds:
+		p.add("unreachable", checkFirewall(stream), "cannot reach %s at %s, although %s responds", peer.Region, stream, r.HTTP)
+	case !peer.Reachable:
+		p.add("unreachable", "Start "+peer.Region+", or repair the network to its machine.", "does not hear %s", peer.Region)
+	case !peer.Registered:
+		p.add("deregistered", "Wait until "+peer.Region+" has joined a snapshot: see PangeaPeerDeregistered in the runbook.", "keeps no logs for %s", peer.Region)
+	case !peer.Ready:
+		p.add("peer-not-ready", "Wait until "+peer.Region+" is ready, or remove the cause that it names.", "%s is not ready", peer.Region)
+	}
+}
+
+func checkFirewall(address string) string {
+	return "Check that no firewall blocks " + address + ", and that its name resolves on the other machines."
+}

@@ -1,0 +1,117 @@
+package local
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"github.com/jedib0t/go-pretty/v6/table"
+	"github.com/jedib0t/go-pretty/v6/text"
+	"github.com/urfave/cli/v3"
+
+	"github.com/pangea-db/pangea/internal/poll"
+	"github.com/pangea-db/pangea/internal/program"
+	"github.com/pangea-db/pangea/local/stack"
+)
+
+func statusCommand() *cli.Command {
+	return &cli.Command{
+		Name:  "status",
+		Usage: "show whether each part serves, and what an operator has to do",
+		Description: "Exits with 1 if a part does not serve, or is degraded. A part is degraded by a topology.yaml that differs or is\n" +
+			"invalid, a wrong clock, a bad certificate or file of tokens, and merges or garbage collection that are stalled.\n" +
+			"Parts on other machines are asked at their addresses. They are also degraded if they cannot reach a region, are\n" +
+			"over 10 s behind it, or refuse claims of handles.",
+		Flags: []cli.Flag{
+			&cli.DurationFlag{Name: "wait", Usage: "wait up to `DURATION` until all parts are ready", HideDefault: true},
+			program.JSONFlag(),
+		},
+		Action: WithStack(func(ctx context.Context, c *cli.Command, s *stack.Stack) error {
+			return status(ctx, c, s, stack.StateReady)
+		}),
+	}
+}
+
+// status shows all parts, and fails unless each is in one of the accepted states.
+func status(ctx context.Context, c *cli.Command, s *stack.Stack, accepted ...stack.State) error {
+	var parts []stack.PartStatus
+	until := time.Now().Add(c.Duration("wait"))
+	err := poll.Until(ctx, 250*time.Millisecond, func() (_ bool, err error) {
+		parts, err = s.Status(ctx)
+		return countIn(parts, accepted...) == len(parts) || !time.Now().Before(until), err
+	})
+	if parts == nil || err != nil && ctx.Err() == nil { // An interrupted wait still shows the last result.
+		return err
+	}
+	err = program.Show(c, parts, func(out io.Writer) { tabulate(out, parts) })
+	ready, degraded := countIn(parts, stack.StateReady), countIn(parts, stack.StateDegraded)
+	switch {
+	case err != nil || countIn(parts, accepted...) == len(parts):
+		return err
+	case ready+degraded == len(parts):
+		return fmt.Errorf("all parts serve, but an operator has to act on %d of them", degraded)
+	case s.Deployed():
+		return fmt.Errorf("%d of %d parts are ready: on the machine of another one, `journalctl -u 'pangea-*'` shows why it is not", ready, len(parts))
+	}
+	return fmt.Errorf("%d of %d parts serve: `pangea up` starts the others, `pangea logs PART` shows why they do not run", ready+degraded, len(parts))
+}
+
+func countIn(parts []stack.PartStatus, states ...stack.State) (n int) {
+	for _, p := range parts {
+		if slices.Contains(states, p.State) {
+			n++
+		}
+	}
+	return n
+}
+
+func tabulate(out io.Writer, parts []stack.PartStatus) {
+	t := table.NewWriter()
+	t.SetOutputMirror(out)
+	t.SetStyle(table.StyleLight)
+	t.SetColumnConfigs([]table.ColumnConfig{{Name: "why", WidthMax: 60, WidthMaxEnforcer: text.WrapSoft}})
+	t.AppendHeader(table.Row{"part", "address", "pid", "state", "why"})
+	for _, p := range parts {
+		pid := ""
+		if p.Pid != 0 {
+			pid = fmt.Sprint(p.Pid)
+		}
+		t.AppendRow(table.Row{p.Name, p.Address, pid, p.State, withoutControls(p.Reason)})
+	}
+	t.Render()
+	advise(out, parts)
+}
+
+// advise prints each remedy once, with the parts that need it.
+func advise(out io.Writer, parts []stack.PartStatus) {
+	var remedies []string
+	needs := map[string][]string{}
+	for _, p := range parts {
+		for _, problem := range p.Problems {
+			if needs[problem.Remedy] == nil {
+				remedies = append(remedies, problem.Remedy)
+			}
+			needs[problem.Remedy] = append(needs[problem.Remedy], p.Name)
+		}
+	}
+	if len(remedies) > 0 {
+		fmt.Fprintln(out, "What to do:")
+	}
+	for _, remedy := range remedies {
+		fmt.Fprintf(out, "  %s: %s\n", strings.Join(slices.Compact(needs[remedy]), ", "), withoutControls(remedy))
+	}
+}
+
+// withoutControls replaces the characters that a terminal would interpret. An error of Postgres may quote a user's key.
+func withoutControls(s string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsGraphic(r) {
+			return r
+		}
+		return ' '
+	}, s)
+}

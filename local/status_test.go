@@ -1,0 +1,46 @@
+package local_test
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+)
+
+func TestStatus_FailsWhileAClockIsWrong(t *testing.T) {
+	t.Parallel()
+	var out bytes.Buffer
+	root, s := startWorld(t, &out)
+	if strings.Contains(out.String(), "get 503") {
+		t.Errorf("a normal start reports refusals:\n%s", &out)
+	}
+	if err := s.Skew("eu", time.Hour); err != nil {
+		t.Fatal(err)
+	}
+	const detail = "the clock of eu is 3600 s ahead"
+	regiontest.Eventually(t, regiontest.Patience, func() string {
+		out.Reset()
+		err := run(t.Context(), &out, root, "status")
+		if err == nil || !strings.Contains(out.String(), detail) || !strings.Contains(out.String(), "What to do:\n  region-eu: Remove the skew") {
+			return fmt.Sprintf("status returns %v, and prints\n%s", err, &out)
+		}
+		if log, _ := os.ReadFile(s.LogFile("region-eu")); !bytes.Contains(log, []byte(detail)) {
+			return "the region has logged no warning"
+		}
+		return ""
+	})
+	if err := run(t.Context(), io.Discard, root, "up", "--json"); err != nil {
+		t.Errorf("up fails although all parts serve: %v", err)
+	}
+	if err := s.Unskew("eu"); err != nil {
+		t.Fatal(err)
+	}
+	if err := run(t.Context(), t.Output(), root, "status", "--wait", "30s"); err != nil {
+		t.Errorf("after the clock is corrected: %v", err)
+	}
+}

@@ -1,0 +1,46 @@
+package node
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/pangea-db/pangea/region"
+)
+
+// maxClockLead is the threshold of the alert PangeaClockOff.
+const maxClockLead = time.Second
+
+// problems returns the conditions of this region that last until an operator acts.
+func (n *Node) problems() []region.Problem {
+	return slices.Concat(n.clockProblems(), n.gc.Problems(), n.trust.Problems())
+}
+
+// clockProblems reports a clock that differs from the median of all regions' clocks. Of two regions, the one that is ahead reports it.
+func (n *Node) clockProblems() []region.Problem {
+	lead, direction := n.tracker.Look().ClockLead(), "ahead of"
+	if lead.Abs() <= maxClockLead {
+		return nil
+	}
+	if lead < 0 {
+		direction = "behind"
+	}
+	remedy := "Check NTP on the machines of all regions with `timedatectl`. No restart is needed."
+	if n.clock.skewed() != 0 {
+		remedy = "Remove the skew that was set by --clock-skew, clock.skew in topology.yaml, or `pangea chaos`."
+	}
+	detail := fmt.Sprintf("the clock of %s is %.0f s %s the other regions", n.cfg.Region, lead.Abs().Seconds(), direction)
+	return []region.Problem{{Kind: "clock", Detail: detail, Remedy: remedy}}
+}
+
+// logClock logs when the region's clock begins or ceases to be wrong.
+func (k *keeper) logClock() {
+	problems := k.node.clockProblems()
+	switch {
+	case problems != nil && !k.clockOff:
+		k.node.cfg.Logger.Warn(problems[0].Detail, "remedy", problems[0].Remedy)
+	case problems == nil && k.clockOff:
+		k.node.cfg.Logger.Info("the clock agrees with those of the other regions again")
+	}
+	k.clockOff = problems != nil
+}
