@@ -342,7 +342,7 @@ tasks:
     cmds: [compose/test/run]
 
   test:browser:
-    desc: Test the live console in Chromium, and the API with clients of other languages; installs what is missing, and takes pictures
+    desc: Test the live console in Chromium, the feed also in Firefox, and the API with clients of other languages; installs what is missing, and takes pictures
     cmds:
       - task: node
       - task: console
@@ -351,6 +351,7 @@ tasks:
           echo "the console's charts were not current: commit them as they are now" >&2
           exit 1
         fi
+      - cd dashboards/console && {{.NPM_CI}}
       - task: build
       - go test -tags browser -count 1 -timeout 30m ./dashboards/console/browser {{.CLI_ARGS}}
 

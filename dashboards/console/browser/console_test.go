@@ -26,7 +26,7 @@ const images = "../../../docs/images/"
 // lag is the expression for the lag of one way of the data, as the table of links shows
 // it, in seconds.
 func lag(from, to string) string {
-	return fmt.Sprintf(`parseFloat([...document.querySelectorAll('#links tr')].find(r => r.cells[0].innerText === '%s → %s').querySelector('[data-label=Behind]').innerText)`, from, to)
+	return fmt.Sprintf(`(s => parseFloat(s) / (s.endsWith('ms') ? 1000 : 1))([...document.querySelectorAll('#links tr')].find(r => r.cells[0].innerText === '%s → %s').querySelector('[data-label=Behind]').innerText)`, from, to)
 }
 
 // TestConsole_ShowsACutAndItsHeal: somebody opens the console of a world without relay under load, cuts
@@ -41,6 +41,8 @@ func TestConsole_ShowsACutAndItsHeal(t *testing.T) {
 	p.until("three regions serve", `document.querySelectorAll('.card[data-state=ready]').length === 3`, 20*time.Second)
 	p.until("writes are counted in every region", `[...document.querySelectorAll('.card tbody td:nth-child(2)')].every(e => parseFloat(e.innerText) > 5)`, 20*time.Second)
 	p.until("the charts are drawn", `document.querySelectorAll('#charts canvas').length === 6`, 5*time.Second)
+	p.until("each link with writes in transit shows their age", `(rows => rows.length > 3 && rows.every(r => /^[1-9]\d* ms$/.test(r.cells[3].innerText)))(
+		[...document.querySelectorAll('#links tbody tr')].filter(r => r.cells[4].innerText !== '0'))`, patience)
 
 	p.click(`[data-fault="partition us eu"]`)
 	p.until("both ways are cut", `document.querySelectorAll('.way[data-state=cut]').length === 2`, 10*time.Second)

@@ -1,5 +1,6 @@
 // Package browser tests the live console in a real Chromium, on a real local stack under
-// load, and the API with pages of other sites and with the HTTP clients of Node, Python and Java. Its
+// load, the feed in Chromium and Firefox,
+// and the API with pages of other sites and with the HTTP clients of Node, Python and Java. Its
 // tests have the build tag browser, as these programs are not on every machine:
 // `go tool task test:browser` installs them where it may, and runs them.
 //

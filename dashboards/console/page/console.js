@@ -1,6 +1,6 @@
-// The page: it follows the router's stream and hands each snapshot to its parts.
+// The page: it polls the router and hands each snapshot to its parts.
 import { find, text, attribute } from './dom.js'
-import { clock } from './format.js'
+import { and, clock } from './format.js'
 import { Picture, stateOf } from './map.js'
 import { Links } from './links.js'
 import { Regions } from './regions.js'
@@ -12,9 +12,10 @@ import { Faults, Load } from './faults.js'
 import { Records } from './records.js'
 import { watchAccounts } from './accounts.js'
 import { Tour } from './tour.js'
+import { pollSnapshots } from './snapshots.js'
 import { Charts } from '../dist/charts.js'
 
-const state = { world: null, parts: null, tour: null, paused: false, waiting: [], newest: 0, heard: Date.now() }
+const state = { world: null, parts: null, tour: null, paused: false, waiting: [], heard: Date.now() }
 const mostWaiting = 300 // five minutes
 const patience = 5000 // ms without news
 
@@ -33,12 +34,7 @@ function layOut(world) {
     ...operates && world.load ? [new Load()] : []]
 }
 
-// receive drops what was shown before: a stream that is opened anew begins with the last
-// five minutes.
 function receive(snapshot) {
-  const at = Date.parse(snapshot.at)
-  if (at <= state.newest) return
-  state.newest = at
   state.heard = Date.now()
   if (!state.parts) return
   state.tour?.show(snapshot) // it goes on while the page is paused
@@ -72,12 +68,14 @@ function attempt(step) {
 function judge(snapshot) {
   const silent = snapshot.regions.filter(r => r.error).map(r => r.name)
   const waiting = snapshot.regions.filter(r => !r.error && !r.ready).map(r => r.name)
+  const troubled = snapshot.regions.filter(r => r.problems?.length).map(r => r.name)
   const cut = snapshot.links.filter(l => stateOf(l) === 'cut')
   const late = snapshot.links.filter(l => l.lag_seconds > 2)
   if (snapshot.agreement.verdict === 'broken') return { state: 'bad', text: 'regions hold different data' }
   if (silent.length) return { state: 'bad', text: `${silent.join(' and ')} silent` }
   if (cut.length && cut.every(l => l.relayed)) return { state: 'warn', text: `${cut.length} of ${snapshot.links.length} links cut, and relayed` }
   if (cut.length) return { state: 'bad', text: `${cut.length} of ${snapshot.links.length} links cut` }
+  if (troubled.length) return { state: 'bad', text: `action needed in ${and(troubled)}` }
   if (waiting.length) return { state: 'warn', text: `${waiting.join(' and ')} not ready` }
   if (late.length) return { state: 'warn', text: `catching up on ${late.length} links` }
   if (snapshot.agreement.verdict === 'partly') return { state: 'warn', text: `${compared(snapshot.agreement)} hold the same` }
@@ -85,21 +83,17 @@ function judge(snapshot) {
   return { state: 'good', text: 'all regions serve' }
 }
 
-// follow opens the stream, which comes back by itself, but for an answer that is an error.
-// A page of another world is none of this one.
-function follow() {
-  const stream = new EventSource('/console/events')
-  stream.addEventListener('world', event => {
-    if (state.world && state.world !== event.data) location.reload()
-    if (state.world) return
-    state.world = event.data
-    attempt(() => { state.parts = layOut(JSON.parse(event.data)) })
-  })
-  stream.addEventListener('snapshot', event => attempt(() => receive(JSON.parse(event.data))))
-  stream.onerror = () => {
-    tell({ state: 'bad', text: 'the router is silent' })
-    if (stream.readyState === EventSource.CLOSED) setTimeout(follow, 3000)
-  }
+/**
+ * Handles an event of the router. The page reloads if the world has changed, because its layout depends on the world.
+ * @param {string} name
+ * @param {string} data
+ */
+function handle(name, data) {
+  if (name === 'snapshot') return receive(JSON.parse(data))
+  if (state.world && state.world !== data) location.reload()
+  if (state.world) return
+  state.world = data
+  state.parts = layOut(JSON.parse(data))
 }
 
 // A router that hangs keeps its connections: only the time tells.
@@ -113,4 +107,4 @@ find('#pause').addEventListener('click', event => {
   attribute(event.target, 'aria-pressed', state.paused)
   if (!state.paused) attempt(() => state.waiting.splice(0).forEach(show))
 })
-follow()
+pollSnapshots((name, data) => attempt(() => handle(name, data)), reason => tell({ state: 'bad', text: reason }))

@@ -112,7 +112,7 @@ function follow(steps, theirs) {
 // letters is how many code points the region's text has before a place in a textarea, where \r\n is one unit.
 function letters(raw, place) {
   let n = 0
-  for (const [letter] of raw.matchAll(/\r\n|[^]/gu)) {
+  for (const [letter] of raw.matchAll(/\r\n|[\s\S]/gu)) {
     if (place <= 0) break
     place -= letter === '\r\n' ? 1 : letter.length
     n += letter === '\r\n' ? 2 : 1

@@ -1,6 +1,6 @@
 // The table of links: the same as the picture, in numbers, and what can be done to them.
 import { element, text, attribute, find } from './dom.js'
-import { seconds, milliseconds, count, and } from './format.js'
+import { lag, seconds, milliseconds, count, and } from './format.js'
 import { stateOf } from './map.js'
 
 const slow = '500ms'
@@ -30,11 +30,11 @@ export class Links {
 
   show(snapshot) {
     for (const l of snapshot.links) {
-      const [state, rtt, lag, writes] = this.rows[`${l.from}>${l.to}`]
+      const [state, rtt, behind, writes] = this.rows[`${l.from}>${l.to}`]
       attribute(state, 'data-state', stateOf(l))
       text(state, describe(l, snapshot))
       text(rtt, milliseconds(l.rtt_seconds))
-      text(lag, l.silent ? `no contact for ${seconds(l.lag_seconds)}` : seconds(l.lag_seconds))
+      text(behind, l.silent ? `no contact for ${seconds(l.lag_seconds)}` : lag(l.lag_seconds))
       text(writes, count(l.writes))
     }
     for (const p of this.pairs) this.offer(p, snapshot.links.filter(l => [p.a, p.b].includes(l.from) && [p.a, p.b].includes(l.to)))

@@ -1,6 +1,6 @@
 // The world as a picture: regions where they are, and a curve for each way of the data.
 import { svg, text, attribute, find, colour } from './dom.js'
-import { seconds, milliseconds, rate } from './format.js'
+import { seconds, milliseconds, rate, lag } from './format.js'
 
 const places = { us: [-77, 38], eu: [8.7, 50], ap: [103.8, 1.3] } // longitude, latitude
 
@@ -78,8 +78,8 @@ export class Picture {
 function label(link) {
   if (link.lag_seconds == null || link.state === 'down') return ''
   if (link.silent) return `no contact for ${seconds(link.lag_seconds)}`
-  if (link.relayed) return `by ${link.via}, ${seconds(link.lag_seconds)} behind`
-  return link.lag_seconds < 1 && stateOf(link) !== 'cut' ? '' : `${seconds(link.lag_seconds)} behind`
+  if (link.relayed) return `by ${link.via}, ${lag(link.lag_seconds)} behind`
+  return link.lag_seconds < 1 && stateOf(link) !== 'cut' ? '' : `${lag(link.lag_seconds)} behind`
 }
 
 // stateOf is how a way is drawn: down, cut, idle (nobody reads by it), late (what it carries is

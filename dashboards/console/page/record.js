@@ -1,6 +1,6 @@
 // One record as each region has it at this moment, its lost writes, and a form that edits it in a region.
 import { attribute, busy, colour, element, find, redraw, text } from './dom.js'
-import { milliseconds, shorten } from './format.js'
+import { expiry, milliseconds, shorten } from './format.js'
 import { classes, shown } from './classes.js'
 import { lostWrite } from './conflicts.js'
 import * as api from './api.js'
@@ -18,19 +18,20 @@ export class Record {
     this.where = find('#record select')
     this.where.append(...world.regions.map(r => element('option', {}, r)))
     this.copies = world.regions.map(() => element('pre', { tabindex: 0 }))
-    find('#record .copies').append(...world.regions.map((r, i) => element('div', { class: `copy c${colour(world, r)}` }, element('b', {}, r), this.copies[i])))
+    this.expiries = world.regions.map(() => element('small'))
+    find('#record .copies').append(...world.regions.map((r, i) => element('div', { class: `copy c${colour(world, r)}` }, element('b', {}, r), this.copies[i], this.expiries[i])))
     this.refresh = api.poll(this.root, 1000, () => this.read(), error => text(this.said, error.message))
   }
 
   open(kind, key) {
     const of = classes[kind]
-    this.opened = { kind, key, unfilled: of.filled, unsearched: true }
+    this.opened = { kind, key, unfilled: of.filled, unsearched: true, expires: false }
     this.root.hidden = false
     find('#records .invitation').hidden = true
     find('#record h3').replaceChildren(element('small', {}, `${kind} `), element('code', {}, key))
     text(find('#record .rule'), `Of concurrent writes, ${of.rule}.`)
     text(find('#record .input span'), of.input)
-    for (const e of [this.said, find('#record .state'), ...this.copies]) text(e, '')
+    for (const e of [this.said, find('#record .state'), ...this.copies, ...this.expiries]) text(e, '')
     redraw(find('#record .losses'), null, () => [])
     this.input.value = of.example ?? ''
     this.input.rows = of.filled ? 4 : 1
@@ -45,14 +46,24 @@ export class Record {
     button.addEventListener('click', () => {
       if (!members && button.textContent === label) return text(button, `${label} in all regions?`)
       text(button, label)
-      busy(button, this.said, async () => {
-        const reply = await api.write(this.where.value, { op: `${kind}.${op}`, key, ...members?.(this.input.value) })
-        this.refresh()
-        this.changed()
-        return api.succeeded(reply) ? `${reply.region} has committed it in ${milliseconds(reply.seconds)}.` : reply.answer.detail
-      })
+      busy(button, this.said, () => this.write({ op: `${kind}.${op}`, key, ...members?.(this.input.value) }))
     })
     return button
+  }
+
+  /**
+   * Writes the open record. A write keeps the expiry of an existing record, but would recreate an expired one without any.
+   * So a record that was seen with an expiry is edited only if it still exists.
+   * @param {{op: string, key: string}} line a line of a batch
+   * @returns {Promise<string>} the outcome, as a sentence
+   */
+  async write(line) {
+    const conditional = this.opened.expires && !line.op.endsWith('.delete')
+    const reply = await api.write(this.where.value, conditional ? { ...line, if_match: '*' } : line)
+    this.refresh()
+    this.changed()
+    if (reply.status === 412) return `Not saved: the record has expired, or ${reply.region} does not have it. Open the key again to create a record without an expiry.`
+    return api.succeeded(reply) ? `${reply.region} has committed it in ${milliseconds(reply.seconds)}.` : reply.answer.detail
   }
 
   async read() {
@@ -62,7 +73,9 @@ export class Record {
     if (opened !== this.opened) return
     const values = replies.map(r => shown(opened.kind, r, 1))
     values.forEach((value, i) => text(this.copies[i], shorten(value, longest)))
-    this.compare(values.filter((_, i) => [200, 404].includes(replies[i].status)), values.length)
+    replies.forEach((r, i) => text(this.expiries[i], expiry(r.expires)))
+    opened.expires ||= replies.some(r => r.expires)
+    this.compare(values.map((value, i) => `${value}\n${replies[i].expires}`).filter((_, i) => [200, 404].includes(replies[i].status)), values.length)
     const first = replies.findIndex(api.succeeded)
     if (opened.unfilled && !this.input.value && first >= 0) this.input.value = values[first]
     opened.unfilled = false

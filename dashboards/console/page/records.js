@@ -1,6 +1,6 @@
 // The records of a class, a page at a time. One of them is open beside the list.
 import { attribute, element, find, redraw, text } from './dom.js'
-import { and, shorten } from './format.js'
+import { and, expiry, shorten } from './format.js'
 import { classes } from './classes.js'
 import { Record } from './record.js'
 import * as api from './api.js'
@@ -45,6 +45,10 @@ export class Records {
     if (!items.length && next && asked === this.asked()) return this.turn(next) // the page has only skipped records that are gone
     const rows = items.map(item => [item.key ?? item.name, shorten(classes[kind].show(item), 60)])
     redraw(find('#records .keys'), [kind, rows.map(([key]) => key)], () => rows.map(([key]) => this.item(kind, key)))
+    find('#records .keys').querySelectorAll('.expiring').forEach((e, i) => {
+      text(e, items[i].expires ? 'expires' : '')
+      attribute(e, 'title', expiry(items[i].expires))
+    })
     find('#records .keys').querySelectorAll('small').forEach((e, i) => text(e, rows[i][1]))
     this.next = next
     find('#next-page').hidden = !next
@@ -54,7 +58,7 @@ export class Records {
   }
 
   item(kind, key) {
-    const button = element('button', { type: 'button', 'data-key': key }, element('code', {}, key), element('small'))
+    const button = element('button', { type: 'button', 'data-key': key }, element('code', {}, key), element('small'), element('span', { class: 'expiring' }))
     button.addEventListener('click', () => this.record.open(kind, key))
     return element('li', {}, button)
   }

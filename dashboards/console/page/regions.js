@@ -1,5 +1,5 @@
 // A card for each region: does it serve, how fast, and whose writes it lacks.
-import { element, text, attribute, find, colour } from './dom.js'
+import { element, text, attribute, find, colour, redraw } from './dom.js'
 import { milliseconds, rate, plural, and } from './format.js'
 
 export class Regions {
@@ -13,6 +13,9 @@ export class Regions {
   }
 }
 
+/** @param {{detail: string, remedy: string}} problem as /status has it */
+const problemItem = problem => element('li', {}, element('b', {}, problem.detail), problem.remedy)
+
 class Card {
   constructor(name, number, faults) {
     this.name = name
@@ -20,8 +23,9 @@ class Card {
     this.button = element('button', { type: 'button', class: 'faults' })
     this.button.addEventListener('click', () => faults.do(this.button, this.alive ? 'kill' : 'start', name))
     this.values = {}
+    this.problems = element('ul', { class: 'problems' })
     const head = element('div', { class: 'head' }, element('h3', {}, name), this.state, this.button)
-    this.root = element('article', { class: `card c${number}`, 'aria-label': `Region ${name}` }, head, this.speed(), this.list())
+    this.root = element('article', { class: `card c${number}`, 'aria-label': `Region ${name}` }, head, this.problems, this.speed(), this.list())
   }
 
   // speed is the table behind the charts.
@@ -50,6 +54,7 @@ class Card {
     const state = region.error ? 'silent' : region.ready ? 'ready' : 'waiting'
     attribute(this.root, 'data-state', state)
     text(this.state, region.error ? `✕ ${region.error}` : region.ready ? (region.isolated ? '✓ serves, isolated' : '✓ serves') : `… ${region.reason}`)
+    redraw(this.problems, region.problems, () => (region.problems ?? []).map(problemItem))
     this.offer()
     for (const kind of ['writes', 'reads']) {
       text(this.values[kind + 'rate'], this.alive ? rate(region[kind].per_second) : '–')
