@@ -11,8 +11,10 @@ import (
 	"github.com/valyala/fasthttp"
 	"github.com/valyala/fasthttp/fasthttpadaptor"
 
+	"github.com/pangea-db/pangea/internal/httpserver"
 	"github.com/pangea-db/pangea/internal/request"
 	data "github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/api"
 	"github.com/pangea-db/pangea/region/openapi"
 )
 
@@ -41,6 +43,17 @@ func (r *Router) own(req *fasthttp.RequestCtx, path string) {
 		404, "no-route",
 		"The router itself has /healthz, /metrics, /openapi.json, /router/status and /router/drain/{region}; /log, /snapshot, /reserve, /settle and /give are for regions, from each other. Send /freeze to the region itself, as pangea stock freeze does.",
 	})
+}
+
+// understood refuses a request for one of the router's own routes, and returns false, if the route would ignore a part of it that
+// matters. Regions check the requests that are forwarded, since a newer one may know more parameters.
+func understood(req *fasthttp.RequestCtx) bool {
+	uri, _ := httpserver.Target(string(req.Request.Header.RequestURI()))
+	err := api.CheckRouterRequest(&req.Request.Header, uri)
+	if err != nil {
+		refuse(req, refusal{400, "malformed", err.Error()})
+	}
+	return err == nil
 }
 
 // unrouted reports whether a route of the regions is not passed on. Who is sent a snapshot holds back the logs, and a transaction;

@@ -78,7 +78,7 @@ func (r *Router) Answer(req *fasthttp.RequestCtx) {
 		defer req.SetConnectionClose() // after the headers of a region
 	}
 	var credentials []byte
-	if path == request.ChangesPath {
+	if path == request.ChangesPath || path == "/ticket" {
 		credentials = bytes.Clone(req.Request.Header.Peek("Authorization")) // admit deletes them
 	}
 	if !r.admit(req, path) {
@@ -95,7 +95,9 @@ func (r *Router) Answer(req *fasthttp.RequestCtx) {
 		return
 	}
 	if console && r.cfg.Console != nil {
-		r.console(req) // not counted: a page may be watched for hours
+		if understood(req) {
+			r.console(req) // not counted: a page may be watched for hours
+		}
 		return
 	}
 	f := &flight{Router: r, req: req, path: path, begun: time.Now(), target: -1, credentials: credentials, trace: r.tracer.Begin(&req.Request.Header)}
@@ -122,6 +124,7 @@ func (f *flight) route(console bool) {
 	path := f.path
 	own := console || f.pages[path] != nil || strings.HasPrefix(path, "/router/") || unrouted(path)
 	switch {
+	case (own && !unrouted(path) || path == readyPath) && !understood(f.req):
 	case !own:
 		if stale := f.wake(); stale || !f.tellReady() {
 			f.proxy()

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"net/http"
+	"slices"
 	"strconv"
 	"time"
 
@@ -80,6 +81,9 @@ func (b *batch) asOne() (region.Write, error) {
 		*w = b.lines[i].w
 		w.Awaited, size = all.Awaited, size+leastSize(w)
 	}
+	if b.cond.mustExist && !slices.ContainsFunc(all.Lines, func(w region.Write) bool { return w.MustExist }) {
+		return all, malformed.because("Leave out If-Match: it does not apply to handles and stock, and the batch has no other line.")
+	}
 	if size > region.MaxEntry { // before the writer reads their rows
 		return all, region.ErrLargeBatch
 	}
@@ -128,7 +132,7 @@ func (b *batch) refusal(i int, err error) *problem {
 		shown := b.api.Positions.Vector().Clone()
 		shown.Join(denied.Result.Position.Vector())
 		b.at(shown)
-		err = b.denial(denied.Name, denied.Result)
+		err = b.denial(denied.Name, denied.Result, claim{b.lines[i].w.Op, b.lines[i].w.Value})
 	}
 	p := b.asProblem(err)
 	p.line, p.id = i+1, b.lines[i].id

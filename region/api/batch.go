@@ -45,7 +45,7 @@ func (c *call) batch() error {
 }
 
 func (c *call) checkBatch() error {
-	if bytes.Count(c.raw, []byte{'\n'}) > maxBatchLines {
+	if bytes.Count(bytes.TrimSuffix(c.raw, []byte{'\n'}), []byte{'\n'}) >= maxBatchLines {
 		return tooLarge.because("Send at most %d lines in a batch.", maxBatchLines)
 	}
 	if len(bytes.TrimSpace(c.raw)) == 0 {

@@ -30,6 +30,7 @@ type call struct {
 
 	uri      string // path and query, as sent
 	key      string
+	claim    claim
 	cond     conditions
 	version  *spelled // X-Version-Vector, once known
 	replaced uint64   // Positions.Replacements before the state was read

@@ -2,6 +2,8 @@ package api
 
 import (
 	"bytes"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
@@ -50,7 +52,7 @@ func (c *conditions) patience() time.Duration {
 func (c *call) parseConditions(write bool) (err error) {
 	c.cond = defaults()
 	head := &c.req.Request.Header
-	if only := head.Peek("X-Only-Region"); write && len(only) > 0 && string(only) != c.api.cfg.Region {
+	if only := head.Peek("X-Only-Region"); write && len(only) > 0 && !strings.EqualFold(string(only), c.api.cfg.Region) {
 		return otherRegion.because("Nothing was done, as X-Only-Region is %.64q and this is %s. Send the request there, or without that header.", only, c.api.cfg.Region)
 	}
 	if values := head.PeekAll("X-Min-Version-Vector"); len(values) > 0 {
@@ -58,10 +60,12 @@ func (c *call) parseConditions(write bool) (err error) {
 			return badVector(err)
 		}
 	}
-	if values := head.PeekAll("X-Ack"); len(values) > 0 {
-		if c.cond.ack, err = parseAck(string(values[0])); err != nil {
+	for i, value := range head.PeekAll("X-Ack") {
+		asked, err := parseAck(string(value))
+		if err != nil && i == 0 { // released builds accept anything in further headers
 			return err
 		}
+		c.cond.ack = max(c.cond.ack, asked)
 	}
 	preferences := head.PeekAll("Prefer")
 	if wait, ok := httpserver.PreferredWait(preferences); ok {
@@ -86,14 +90,14 @@ func badVector(err error) *problem {
 	return malformed.because("Send X-Min-Version-Vector as an earlier X-Version-Vector read: %v.", err)
 }
 
-func parseAck(s string) (ack, error) {
-	switch s {
-	case "local":
-		return ackLocal, nil
-	case "peer":
-		return ackPeer, nil
-	case "all":
-		return ackAll, nil
+// parseAck returns the strongest value in a header X-Ack.
+func parseAck(list string) (strongest ack, err error) {
+	for value := range strings.SplitSeq(strings.ToLower(list), ",") {
+		at := slices.Index([]string{ackLocal: "local", ackPeer: "peer", ackAll: "all"}, strings.Trim(value, ` "`))
+		if at < int(ackLocal) {
+			return 0, malformed.because("Send X-Ack as local, peer or all, not %.32q.", value)
+		}
+		strongest = max(strongest, ack(at))
 	}
-	return 0, malformed.because("Send X-Ack as local, peer or all, not %.32q.", s)
+	return strongest, nil
 }

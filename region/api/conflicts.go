@@ -38,7 +38,7 @@ func (c *call) getConflicts() error {
 
 func (c *call) conflictsPage(query url.Values) (before int64, limit int, err error) {
 	before, limit = math.MaxInt64, defaultConflicts
-	if query.Has("limit") {
+	if query.Get("limit") != "" {
 		if limit, err = strconv.Atoi(query.Get("limit")); err != nil || limit < 1 || limit > maxConflicts {
 			return 0, 0, malformed.because("Use a ?limit= from 1 to %d.", maxConflicts)
 		}

@@ -7,6 +7,8 @@
 //	call.go        one request: what is checked, in which order
 //	deadlines.go   how long it may take
 //	conditions.go  the headers that set conditions: vector, acknowledgement, waits
+//	parameters.go  the query: what is refused, and what is ignored
+//	dates.go       the spellings of an expiry
 //	body.go        the body: its size and compression
 //	document.go    JSON in, as it was sent
 //	input.go       the members of a body

@@ -17,7 +17,7 @@ func (c *call) getHandle() error {
 	if err != nil {
 		return err
 	}
-	switch query.Get("consistency") {
+	switch strings.ToLower(query.Get("consistency")) {
 	case "eventual":
 		if err := c.catchUp(); err != nil {
 			return err
@@ -71,6 +71,7 @@ func parseQuery(raw string) (url.Values, error) {
 }
 
 func (c *call) decide(op region.Op, claimant string) error {
+	c.claim = claim{op, claimant}
 	return c.askOwner(func(peers handles.Peers) (region.Result, error) {
 		return c.api.Handles.Decide(c.ctx, region.Write{Op: op, Key: c.key, Value: claimant, Once: c.cond.once}, peers)
 	})
@@ -165,7 +166,7 @@ func (c *call) handle(r region.Result, err error) error {
 	if err != nil {
 		return err
 	}
-	if err := c.denial(c.key, r); err != nil {
+	if err := c.denial(c.key, r, c.claim); err != nil {
 		return err
 	}
 	c.open("name", "claimant")
@@ -181,11 +182,22 @@ func (c *call) handle(r region.Result, err error) error {
 	return c.finish(http.StatusOK)
 }
 
+// claim is a request to claim or release a handle.
+type claim struct {
+	op       region.Op
+	claimant string
+}
+
 // denial returns the problem of a handle that is taken, or free; nil for other outcomes.
-func (c *call) denial(name string, r region.Result) error {
+func (c *call) denial(name string, r region.Result, asked claim) error {
 	switch r.Outcome {
 	case region.Taken:
 		p := taken.because("Choose another handle, or let its holder release it.")
+		if asked.op == region.ReleaseHandle {
+			p = taken.because("Only its holder can release the handle, and this request names the claimant %q. In a query, write + as %%2B.", asked.claimant)
+		} else if asked.claimant == r.Value {
+			p = taken.because("This claimant holds the handle already, so this batch wrote nothing. If it is a repeat, an earlier attempt was written; otherwise leave out the line.")
+		}
 		p.owner, p.claimant = c.api.Handles.Owner(name), r.Value
 		return p
 	case region.Free:

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"net/http"
 	"strings"
-	"time"
 
 	"github.com/pangea-db/pangea/region"
 )
@@ -23,7 +22,7 @@ func (c *call) deleteRecord(class region.Class) error {
 	if c.cond.expires != "" {
 		return malformed.because("Leave out X-Expires: a deletion ends the record at once.")
 	}
-	if doc := bytes.TrimSpace(c.raw); len(doc) > 0 && string(doc) != "{}" {
+	if c.hasBody() {
 		return malformed.because("Send no body: DELETE deletes the whole record.")
 	}
 	if query, err := c.query(); err != nil || len(query) > 0 {
@@ -39,6 +38,12 @@ func (c *call) deleteRecord(class region.Class) error {
 	return c.finish(http.StatusOK)
 }
 
+// hasBody reports whether the body is more than an empty object.
+func (c *call) hasBody() bool {
+	doc := bytes.TrimSpace(c.raw)
+	return len(doc) > 0 && string(doc) != "{}"
+}
+
 // deletionOf returns the class that the op of a line deletes a record of; 0 if it is another op.
 func deletionOf(op []byte) region.Class {
 	name, _ := nameIn(op)
@@ -48,16 +53,19 @@ func deletionOf(op []byte) region.Class {
 	return 0
 }
 
-// parseLife reads what the headers of a write say about its record.
+// parseLife reads what the headers of a write say about its record. It refuses the conditions that are not evaluated.
 func (c *call) parseLife() (err error) {
 	head := &c.req.Request.Header
-	if values := head.PeekAll("X-Expires"); len(values) > 0 {
-		if c.cond.expires, err = parseExpiry("X-Expires", joined(values)); err != nil {
-			return err
+	for name, value := range head.All() {
+		switch {
+		case string(name) == "X-Expires":
+			c.cond.expires, err = parseExpiry("X-Expires", joined(head.PeekAll("X-Expires")))
+		case string(name) == "If-Match":
+			c.cond.mustExist, err = true, checkMatch("If-Match", string(value))
+		case isCondition(name, value):
+			err = malformed.because("Leave out %.32s: the only condition of a write is If-Match: *. To create something only once, claim a handle in an atomic batch.", name)
 		}
-	}
-	if values := head.PeekAll("If-Match"); len(values) > 0 {
-		if c.cond.mustExist, err = true, checkMatch("If-Match", joined(values)); err != nil {
+		if err != nil {
 			return err
 		}
 	}
@@ -102,24 +110,6 @@ func checkMatch(name, value string) error {
 		return malformed.because("Send %s as *, which means that the record exists, not %.32q: records have no entity tags.", name, value)
 	}
 	return nil
-}
-
-// parseExpiry reads never, or a time as RFC 3339 or HTTP write it.
-func parseExpiry(name, value string) (region.Expiry, error) {
-	if strings.EqualFold(value, string(region.Never)) {
-		return region.Never, nil
-	}
-	t, err := time.Parse(time.RFC3339, strings.Replace(strings.ToUpper(value), " ", "T", 1))
-	if err != nil {
-		t, err = time.Parse(http.TimeFormat, value)
-	}
-	if _, fits := region.ExpiryAt(t).Time(); err != nil || !fits {
-		return "", malformed.because("Send %s as a time with its zone, such as 2026-12-24T00:00:00Z, or as never, not %.40q.", name, value)
-	}
-	if t.Unix() < 0 { // such as the zero time of Go
-		return "", malformed.because("Send %s as a time from 1970 on, or as never, not %.40q.", name, value)
-	}
-	return region.ExpiryAt(t), nil
 }
 
 // shown is an expiry as answers have it: without a fraction if that is 0.

@@ -39,6 +39,8 @@ func (b *batch) parse(raw []byte) (l line) {
 	case b.atomic: // it has one home, and one idempotency key
 	case l.w.Op == region.ClaimHandle || l.w.Op == region.ReleaseHandle:
 		l.err = impossible.because("Send a batch with handles as POST /batch?atomic=true.")
+	case err == nil && b.cond.mustExist && !l.w.MustExist:
+		l.err = malformed.because(`Leave out If-Match, which does not apply to stock, and send "if_match" in the lines that need it.`)
 	case err == nil:
 		l.w.Once, l.err = b.once(l.id, raw, &l.w), b.api.stays(l.w.Key)
 	}

@@ -28,7 +28,7 @@ var (
 	noRoute       = kind{404, "no-route", "There is no such route"}
 	absent        = kind{404, "absent", "Nothing is stored under this key"}
 	wrongMethod   = kind{405, "wrong-method", "The route has no such method"}
-	taken         = kind{409, "taken", "Another claimant holds the handle"}
+	taken         = kind{409, "taken", "The handle is already claimed"}
 	erased        = kind{409, "erased", "The key is being erased"}
 	soldOut       = kind{409, "sold-out", "Too few pieces are left"}
 	outdated      = kind{409, "outdated", "The text has changed too much since that version"}

@@ -72,6 +72,7 @@ func (a *API) otherRoutes() []route {
 	return []route{
 		{"POST", "/read", readLines, (*call).readTogether},
 		{"GET", "/changes", readFeed, (*call).getChanges},
+		{"GET", "/ticket", nothing, (*call).getTicket},
 		{"POST", "/batch", writeBatch, (*call).batch},
 		{"GET", "/digest", accounts, (*call).getDigest},
 		{"GET", "/ledger", accounts, (*call).getLedger},
@@ -147,6 +148,9 @@ func (c *call) route() error {
 	}
 	err := c.find(path)
 	c.beginTrace()
+	if err == nil && len(c.uri) > len(path) {
+		err = checkQuery(c.op.method, c.uri, c.op.touch >= writeBatch)
+	}
 	return err
 }
 

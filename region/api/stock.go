@@ -123,6 +123,9 @@ func (c *call) releaseStock() error {
 
 // freeze has the region give up its till.
 func (c *call) freeze() error {
+	if c.cond.expires != "" || c.cond.mustExist || c.hasBody() {
+		return malformed.because("Send no body, X-Expires or If-Match: this route freezes the region's share of every stock.")
+	}
 	till, err := c.api.Freeze(c.ctx)
 	if err != nil {
 		return err

@@ -14,6 +14,9 @@ info:
 
     With status 4xx and 503 nothing was written. With 504 the outcome is unknown: the write may stand.
 
+    A query parameter that a route does not take gets 400 if it resembles a name of this interface or `dry_run`, or if a write has it
+    without a value. Most routes ignore others, such as cache busters. A write with a condition other than `If-Match: *` gets 400.
+
     HEAD works wherever GET does. A path that is no route gets 404 `no-route`, and a method that a route does
     not have gets 405 `wrong-method`, with the header `Allow`. What cannot be read as a request at all is a
     problem too.
@@ -996,9 +999,17 @@ paths:
           in: query
           description: An event's id as it was sent, or a version vector. Without it the feed begins now, with the event `start`.
           schema: {type: string}
+        - name: lastEventId
+          in: query
+          description: The same as `after`, and takes precedence over it. Polyfills of EventSource send it.
+          schema: {type: string}
+        - name: ticket
+          in: query
+          description: A credential from `/ticket`.
+          schema: {type: string}
         - name: Last-Event-ID
           in: header
-          description: The same as `after`, and counts before it.
+          description: The same as `after` and `lastEventId`, and takes precedence over both.
           schema: {type: string}
         - $ref: '#/components/parameters/MinVersionVector'
         - $ref: '#/components/parameters/Prefer'
@@ -1006,7 +1017,9 @@ paths:
         - $ref: '#/components/parameters/TraceState'
       responses:
         '200':
-          description: Server-sent events. Every 5 seconds there is a heartbeat, which has an id and no data. The schema is of the list of events.
+          description: |
+            Server-sent events. Every 5 seconds there is a heartbeat with an id. With `Accept: text/event-stream` it is the event
+            `heartbeat`, with empty data. The schema is of the list of events.
           headers:
             X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -1057,6 +1070,13 @@ paths:
                             properties:
                               class: {$ref: '#/components/schemas/Class'}
                               key: {type: string}
+                    - type: object
+                      additionalProperties: false
+                      required: [id, event]
+                      properties:
+                        id: {$ref: '#/components/schemas/VersionVector'}
+                        event: {const: heartbeat}
+                        data: {const: ''}
         '400': {$ref: '#/components/responses/Malformed'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
@@ -1076,6 +1096,37 @@ paths:
         '500': {$ref: '#/components/responses/Fault'}
         '503': {$ref: '#/components/responses/Unavailable'}
         '504': {$ref: '#/components/responses/Unknown'}
+
+  /ticket:
+    get:
+      operationId: getTicket
+      tags: [data]
+      summary: Get a URL that opens the feed without a token.
+      parameters:
+        - name: prefix
+          in: query
+          description: The feed has only keys that begin with one of these. Without it, all keys.
+          explode: true
+          schema: {type: array, maxItems: 100, items: {type: string, maxLength: 256}}
+      responses:
+        '200':
+          description: The URL, which is valid for an hour.
+          headers:
+            X-Served-By: {$ref: '#/components/headers/ServedBy'}
+            X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [url, expires]
+                properties:
+                  url: {type: string, description: The path and query of the feed.}
+                  expires: {type: string, format: date-time}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
 
   /batch:
     post:
@@ -1817,6 +1868,7 @@ paths:
       summary: Say where the router sends its clients, and how each region is.
       responses:
         '200': {$ref: '#/components/responses/RouterStatus'}
+        '400': {$ref: '#/components/responses/Malformed'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
 
@@ -1832,6 +1884,7 @@ paths:
       summary: Send the clients of a region elsewhere, until the DELETE or the router's end.
       responses:
         '200': {$ref: '#/components/responses/RouterStatus'}
+        '400': {$ref: '#/components/responses/Malformed'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/NoRegion'}
@@ -1851,6 +1904,7 @@ paths:
       summary: Let the region have clients again.
       responses:
         '200': {$ref: '#/components/responses/RouterStatus'}
+        '400': {$ref: '#/components/responses/Malformed'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/NoRegion'}
@@ -1867,6 +1921,7 @@ paths:
             X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
           content:
             text/html: {}
+        '400': {$ref: '#/components/responses/Malformed'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/NoRoute'}
@@ -1880,6 +1935,7 @@ paths:
         - $ref: '#/components/parameters/File'
       responses:
         '200': {$ref: '#/components/responses/File'}
+        '400': {$ref: '#/components/responses/Malformed'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/NoFile'}
@@ -1893,6 +1949,7 @@ paths:
         - $ref: '#/components/parameters/File'
       responses:
         '200': {$ref: '#/components/responses/File'}
+        '400': {$ref: '#/components/responses/Malformed'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/NoFile'}
@@ -1907,6 +1964,10 @@ paths:
           in: header
           description: The id of the last event that was seen. The stream goes on after it.
           schema: {type: string, pattern: '^[0-9]*$'}
+        - name: follow
+          in: query
+          description: With false the response ends after the snapshots that the router has.
+          schema: {type: boolean, default: true}
       responses:
         '200':
           description: Server-sent events, `world` once and then a `snapshot` each second. The schema is of the list of events.
@@ -1937,6 +1998,7 @@ paths:
                           type: string
                           contentMediaType: application/json
                           contentSchema: {$ref: '#/components/schemas/ConsoleSnapshot'}
+        '400': {$ref: '#/components/responses/Malformed'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/NoRoute'}
@@ -1954,6 +2016,7 @@ paths:
       summary: Read the note of the live page, as a region has it.
       responses:
         '200': {$ref: '#/components/responses/Text'}
+        '400': {$ref: '#/components/responses/Malformed'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/NoRegion'}
@@ -2116,6 +2179,7 @@ paths:
           content:
             application/json:
               schema: {type: array, items: {$ref: '#/components/schemas/ConsoleReply'}}
+        '400': {$ref: '#/components/responses/Malformed'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/NoRoute'}
@@ -2134,6 +2198,7 @@ paths:
           content:
             application/json:
               schema: {type: array, items: {$ref: '#/components/schemas/ConsoleReply'}}
+        '400': {$ref: '#/components/responses/Malformed'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/NoRoute'}
@@ -2152,6 +2217,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/ConsoleLoad'}
+        '400': {$ref: '#/components/responses/Malformed'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/NoRoute'}
@@ -2167,6 +2233,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/ConsoleLoad'}
+        '400': {$ref: '#/components/responses/Malformed'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/NoRoute'}
@@ -2515,7 +2582,7 @@ components:
           schema: {$ref: '#/components/schemas/Problem'}
 
     Malformed:
-      description: The request cannot be read, or its key is not usable.
+      description: The request cannot be read, has a parameter or condition that the route does not take, or its key is not usable.
       headers:
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -2607,7 +2674,7 @@ components:
               - $ref: '#/components/schemas/Problem'
               - properties: {type: {type: string, enum: [/problems/too-slow]}}
     Taken:
-      description: Another claimant holds the handle. The members `claimant` and `owner` say who, and which region decided.
+      description: The handle is already claimed. The members `claimant` and `owner` say by whom, and which region decided.
       headers:
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -2927,7 +2994,7 @@ components:
       enum: ['*']
     Expiry:
       type: string
-      description: A time as in RFC 3339 or an HTTP date, which is kept to the millisecond and may be past. `never` takes the time back.
+      description: A time with UTC or a numeric offset, as in RFC 3339, ISO 8601 or HTTP, which is kept to the millisecond and may be past. `never` takes the time back.
       examples: ['2026-12-24T00:00:00Z', never]
     End:
       type: string
@@ -3648,6 +3715,7 @@ components:
         status: {type: integer}
         seconds: {type: number, description: How long it took.}
         answer: {description: 'The JSON of the answer, or a problem with its detail.'}
+        expires: {type: string, format: date-time, description: When the record expires.}
     ConsolePair:
       type: object
       additionalProperties: false
@@ -3688,6 +3756,7 @@ components:
         writes: {$ref: '#/components/schemas/ConsoleTraffic'}
         failed_per_second: {type: [number, 'null'], description: Answers with status 5xx.}
         conflicts_per_second: {type: [number, 'null'], description: The region's own writes that were lost.}
+        problems: {type: array, items: {$ref: '#/components/schemas/StatusProblem'}}
     ConsolePeer:
       type: object
       additionalProperties: false

@@ -1,0 +1,51 @@
+package api
+
+import (
+	"strings"
+	"time"
+
+	"github.com/pangea-db/pangea/region"
+)
+
+// parseExpiry reads never, or a time with its zone.
+func parseExpiry(name, value string) (region.Expiry, error) {
+	if strings.EqualFold(value, string(region.Never)) {
+		return region.Never, nil
+	}
+	t, ok := parseTime(value)
+	if _, fits := region.ExpiryAt(t).Time(); !ok || !fits {
+		return "", malformed.because("Send %s as a date and time with Z, UTC or a numeric offset, such as 2026-12-24T00:00:00Z, or as never, not %.40q.", name, value)
+	}
+	if t.Unix() < 0 { // such as the zero time of Go
+		return "", malformed.because("Send %s as a time from 1970 on, or as never, not %.40q.", name, value)
+	}
+	return region.ExpiryAt(t), nil
+}
+
+// parseTime reads a time as common languages, databases and tools print it. It refuses what is ambiguous: no zone, only an
+// abbreviation such as CST, or a year of two digits.
+func parseTime(value string) (time.Time, bool) {
+	value = strings.ToUpper(value)
+	if t, err := time.Parse(time.RFC3339, value); err == nil || len(value) > maxText {
+		return t, err == nil
+	}
+	for _, comment := range []string{"[", " (", " M="} { // Java and JavaScript append the zone's name, and Go its monotonic clock
+		if before, after, _ := strings.Cut(value, comment); !strings.Contains(after, ",") { // a second value is no comment
+			value = before
+		}
+	}
+	for _, r := range [][2]string{{"GMT", "Z"}, {"UTC", "Z"}, {"Z+", "+"}, {"Z-", "-"}, {"+0000 Z", "Z"}, {" Z", "Z"}, {" +", "+"}, {" -", "-"}} {
+		value = strings.Replace(value, r[0], r[1], 1)
+	}
+	for _, layout := range []string{ // Z stands for the zone
+		"Mon, 2 Jan 2006 15:04:05Z", "2006-01-02 15:04:05Z", "2006-01-02T15:04:05Z", "2006-01-02T15:04Z", "2006-01-02 15:04Z", "20060102T150405Z",
+		"2006-01-02 15:04:05Z MST", "2 Jan 2006 15:04:05Z", "Mon, 2-Jan-2006 15:04:05Z", "Mon Jan 2 2006 15:04:05Z", "Mon Jan 2 15:04:05Z 2006",
+	} {
+		for _, zone := range []string{"Z07:00", "Z0700", "Z07"} {
+			if t, err := time.Parse(strings.Replace(layout, "Z", zone, 1), value); err == nil {
+				return t, true
+			}
+		}
+	}
+	return time.Time{}, false
+}

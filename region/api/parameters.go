@@ -1,0 +1,144 @@
+package api
+
+import (
+	"bytes"
+	"cmp"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/valyala/fasthttp"
+
+	"github.com/pangea-db/pangea/region"
+)
+
+// maxParameters bounds the parameters that checkQuery examines.
+const maxParameters = 100
+
+// CheckRouterRequest returns an error, which is a sentence for the client, if a request for one of a router's own routes has a
+// parameter or a condition that must not be ignored. uri is the path with its query.
+func CheckRouterRequest(head *fasthttp.RequestHeader, uri string) error {
+	write := !head.IsGet() && !head.IsHead()
+	for name, value := range head.All() {
+		if write && isCondition(name, value) {
+			return malformed.because("Leave out %.32s: this route evaluates no conditions.", name)
+		}
+	}
+	return checkQuery(string(head.Method()), uri, write)
+}
+
+// isCondition reports whether a header makes a request conditional, as If-None-Match does.
+func isCondition(name, value []byte) bool {
+	return bytes.HasPrefix(name, []byte("If-")) && len(value) > 0
+}
+
+// parametersOf returns the query parameters that a route takes. Lists, the feed and its tickets check their own.
+func parametersOf(method, root, rest string) []string {
+	switch {
+	case root == "handle" && method == http.MethodDelete:
+		return []string{"claimant"}
+	case root == "handle" && method != http.MethodPut:
+		return []string{"consistency"}
+	case root == "batch":
+		return []string{"atomic"}
+	case root == "digest":
+		return []string{"class", "bucket"}
+	case root == "conflicts" && rest == "":
+		return []string{"limit", "before"}
+	case root == "log":
+		return []string{"from", "gap"}
+	case root == "snapshot":
+		return []string{"for"}
+	case root == "reserve", root == "settle", root == "give":
+		return []string{"to"}
+	case root == "console" && rest == "events":
+		return []string{"follow"}
+	case root == "console" && rest == "records":
+		return []string{"class", "prefix", "after"}
+	case root == "console" && (rest == "record" || rest == "lost"):
+		return []string{"class", "key"}
+	}
+	return nil
+}
+
+// checkQuery refuses the parameters that a route does not take, if the client probably expects them to have an effect. It ignores
+// others, such as cache busters and tracking parameters (decision 044).
+func checkQuery(method, uri string, write bool) error {
+	path, query, _ := strings.Cut(uri, "?")
+	root, rest, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/")
+	switch {
+	case query == "", root == "changes", root == "ticket", rest == "" && region.ClassNamed(root) != 0:
+		return nil
+	case root == "erasures":
+		return malformed.because("Send no query: this route takes none. POST /erasures/preview counts what an erasure would match, and erases nothing.")
+	case root == "release", root == "freeze":
+		return malformed.because("Send no query: this route takes none, and has no dry run.")
+	case strings.Count(query, "&") >= maxParameters:
+		return malformed.because("Send at most %d query parameters.", maxParameters)
+	}
+	takes, seen := parametersOf(method, root, rest), map[string]string{}
+	for pair := range strings.SplitSeq(query, "&") {
+		name, value, _ := strings.Cut(pair, "=")
+		if decoded, err := url.QueryUnescape(name); err == nil {
+			name = decoded
+		}
+		if slices.Contains(takes, name) {
+			if first, again := seen[name]; again && first != value {
+				return malformed.because("Send ?%s= once.", name)
+			}
+			seen[name] = value
+		} else if advice := adviceOn(name, write); advice != "" {
+			return malformed.because("This route has no parameter %.32q; it takes %s. %s", name, cmp.Or(strings.Join(takes, " and "), "none"), advice)
+		} else if write && pair != "" && value == "" && !strings.HasPrefix(name, "utm_") {
+			return malformed.because("The parameter %.32q has no value. Leave it out, or write a ? within a key as %%3F.", name)
+		}
+	}
+	return nil
+}
+
+// adviceOn says what to do about a parameter that a route does not take; "" if it can be ignored.
+func adviceOn(name string, write bool) string {
+	name = strings.Map(func(r rune) rune {
+		if strings.ContainsRune("-_.[]?$ ", r) {
+			return -1
+		}
+		return r
+	}, strings.TrimPrefix(strings.ToLower(name), "amp;"))
+	switch {
+	case strings.Contains(name, "dryrun"), resembles(name, "dry", "dryrun"), write && resembles(name, "noop whatif pretend preview simulate", "validateonly"):
+		return "It has no dry run, and nothing was done."
+	case resembles(name, "from gap for to next atom follow", "prefix after limit order class bucket before", "atomic consistency"):
+		return "Correct the name, or leave it out."
+	case resembles(name, "id key op by tag at seen", "value delete insert", "claimant prefixes"):
+		return "Send the arguments of a write in its JSON body."
+	case resembles(name, "ack xack wait prefer ttl", "ifmatch", "expires ifnonematch idempotencykey onlyregion versionvector minversionvector lasteventid"):
+		return "Send it as a header, such as X-Expires or X-Ack."
+	}
+	return ""
+}
+
+// resembles reports whether a name is close to a word of one of the lists. It may differ from those of list i by i typing errors, and
+// from any word by a final s or a doubled last letter. Short words allow no error: foo is not a misspelling of for.
+func resembles(name string, lists ...string) bool {
+	for edits, list := range lists {
+		for word := range strings.SplitSeq(list, " ") {
+			if end, ok := strings.CutPrefix(name, word); ok && (end == "s" || end == word[len(word)-1:]) || withinEdits(name, word, edits) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// withinEdits reports whether at most n insertions, deletions, replacements and swaps of adjacent bytes turn a into b.
+func withinEdits(a, b string, n int) bool {
+	for a != "" && b != "" && a[0] == b[0] {
+		a, b = a[1:], b[1:]
+	}
+	if a == "" || b == "" || n == 0 {
+		return len(a)+len(b) <= n
+	}
+	return withinEdits(a[1:], b, n-1) || withinEdits(a, b[1:], n-1) || withinEdits(a[1:], b[1:], n-1) ||
+		len(a) > 1 && len(b) > 1 && a[0] == b[1] && a[1] == b[0] && withinEdits(a[2:], b[2:], n-1)
+}
