@@ -34,12 +34,12 @@ func certCommand() *cli.Command {
 		Commands: []*cli.Command{
 			{
 				Name: "show", Usage: "show each certificate: its holder, serial number, hosts, expiry and state",
-				Description: "A certificate is due 30 days before it expires, or for the last third of a shorter life.",
+				Description: "A certificate is due 30 days before its chain expires, or for the last third of a shorter life.",
 				Flags:       []cli.Flag{program.JSONFlag()},
 				Action:      withCerts(showCerts),
 			},
 			{
-				Name: "renew", Usage: "replace the certificates that are due or expired, or those named", ArgsUsage: "[NAME]...",
+				Name: "renew", Usage: "replace the certificates that are due, expired or lack their host, or those named", ArgsUsage: "[NAME]...",
 				Description: "NAME is a holder of `pangea cert show`, such as region-us. The new certificate has a new key, and keeps\n" +
 					"the hosts. The former one is valid until it expires: if its key was lost, revoke it first.",
 				Flags:  []cli.Flag{daysFlag(), &cli.StringSliceFlag{Name: "host", Usage: "one more `NAME` or address by which clients reach those named; repeatable"}},
@@ -104,7 +104,7 @@ func showCerts(c *cli.Command, _ *topology.Topology, d cert.Directory) error {
 		t.SetStyle(table.StyleLight)
 		t.AppendHeader(table.Row{"holder", "serial", "hosts", "expires", "state"})
 		for _, one := range list {
-			t.AppendRow(table.Row{one.Name, one.Serial, strings.Join(one.Hosts, " "), date(one.Expires), strings.TrimSuffix(string(one.State)+": "+one.Reason, ": ")})
+			t.AppendRow(table.Row{one.Name, one.Serial, strings.Join(one.Hosts, " "), date(one.Expires), one.Condition()})
 		}
 		t.Render()
 	})
@@ -115,6 +115,11 @@ func date(t time.Time) string {
 		return ""
 	}
 	return t.Format(time.DateOnly)
+}
+
+// until returns the date of expiry, with the authority that limits it.
+func until(c cert.Certificate) string {
+	return strings.TrimSuffix(date(c.Expires)+" ("+c.Reason+")", " ()")
 }
 
 func renewCerts(c *cli.Command, world *topology.Topology, d cert.Directory) error {
@@ -128,8 +133,8 @@ func renewCerts(c *cli.Command, world *topology.Topology, d cert.Directory) erro
 		if err != nil {
 			return err
 		}
-		fmt.Fprintf(out, "%s is valid until %s: copy %s to its holder.\n", next.Name, date(next.Expires), typed(next.File))
-		if former.State == cert.Valid || former.State == cert.Due {
+		fmt.Fprintf(out, "%s is valid until %s: copy %s to its holder.\n", next.Name, until(next), typed(next.File))
+		if former.State == cert.Valid || former.State == cert.Due || former.State == cert.WrongHost {
 			fmt.Fprintf(out, "  The former one, with the serial number %s, is valid until %s. If others may have its key, add that number to %s.\n",
 				former.Serial, date(former.Expires), typed(trust.RevokedFile(world.TrustDir())))
 		}
@@ -157,7 +162,7 @@ func toRenew(c *cli.Command, d cert.Directory) (chosen []cert.Certificate, err e
 	}
 	chosen, err = d.List()
 	return slices.DeleteFunc(chosen, func(one cert.Certificate) bool {
-		return one.Holder == trust.Holder{} || one.State != cert.Due && one.State != cert.Expired
+		return one.Holder == trust.Holder{} || one.State != cert.Due && one.State != cert.Expired && one.State != cert.WrongHost
 	}), err
 }
 
@@ -170,7 +175,7 @@ func issueCert(c *cli.Command, world *topology.Topology, d cert.Directory) error
 		return err
 	}
 	fmt.Fprintf(c.Root().Writer, "%s is valid until %s. Its file has its key too:\n  curl --cacert %s --cert %s https://%s/status\n",
-		made.Name, date(made.Expires), typed(trust.AuthorityFile(world.TrustDir())), typed(made.File), world.Regions[0].Router)
+		made.Name, until(made), typed(trust.AuthorityFile(world.TrustDir())), typed(made.File), world.Regions[0].Router)
 	return nil
 }
 
@@ -186,6 +191,9 @@ func revokeCert(c *cli.Command, world *topology.Topology, d cert.Directory) erro
 		return err
 	}
 	fmt.Fprintf(c.Root().Writer, "%s, with the serial number %s, is revoked: copy %s to every machine.\n", one.Name, one.Serial, typed(trust.RevokedFile(world.TrustDir())))
+	if one.ID != one.Serial {
+		fmt.Fprintln(c.Root().Writer, "Other issuers may use that number, so the file has the fingerprint of its key. While builds up to 528b526a run, add the number too.")
+	}
 	if _, runs := trust.Parts(world)[one.Holder]; runs {
 		fmt.Fprintf(c.Root().Writer, "The other parts refuse %s until it has a new one: pangea cert renew %[1]s\n", one.Name)
 	}

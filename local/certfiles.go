@@ -50,7 +50,7 @@ func checkParts(world *topology.Topology, d cert.Directory) error {
 	var bad, requests []string
 	for _, c := range list {
 		if hosts, needed := trust.Parts(world)[c.Holder]; needed && c.State != cert.Valid && c.State != cert.Due {
-			bad = append(bad, strings.TrimSuffix(fmt.Sprintf("%s is %s: %s", c.Name, c.State, c.Reason), ": "))
+			bad = append(bad, c.Name+" is "+c.Condition())
 			requests = append(requests, d.Request(c.Holder, hosts))
 		}
 	}

@@ -53,12 +53,10 @@ func (n *Node) routeTo(name string, t *topology.Topology) route {
 func (n *Node) connect(r route) (*link, error) {
 	c := stream.PeerConfig{
 		Self: n.cfg.Region, Name: r.name, Address: r.address, World: r.world, Credentials: r.credentials,
-		OnReport: n.tracker.Observe, Logger: n.cfg.Logger,
+		Trust: n.trust, OnReport: n.tracker.Observe, Logger: n.cfg.Logger,
 	}
 	if r.clustered {
 		c.Confirm = n.confirm(r.name)
-	} else {
-		c.Trust = n.trust
 	}
 	peer, err := n.cfg.Machine.Peer(c)
 	if err != nil {

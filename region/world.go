@@ -42,6 +42,7 @@ type WorldStatus struct {
 	Decides  bool         `json:"decides"` // false: claims in this region get 503
 	Reason   string       `json:"reason,omitempty"`
 	Homes    []HomeStatus `json:"homes"`
+	Problems []Problem    `json:"problems,omitempty"` // only of the witness, which has no /status
 }
 
 // HomeStatus says who decides about the handles of one home.

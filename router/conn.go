@@ -56,7 +56,7 @@ func (c *conn) Close() error { return c.socket.Close() }
 func (c *conn) ask(request []byte) (quiet bool) {
 	if c.Conn == c.socket {
 		quiet, c.cut = c.socket.Ask(request)
-	} else if quiet = c.socket.Quiet() && !c.told; quiet {
+	} else if quiet = c.socket.Quiet() && !c.told && !trust.Stale(c.Conn); quiet {
 		_, c.cut = c.Write(request)
 	}
 	return quiet

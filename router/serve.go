@@ -63,7 +63,7 @@ func (s *server) use(ctx, open context.Context, r *Router) {
 	r.local = s.local
 	r.users.Store(1)
 	s.group.Go(func() error { r.watch(open); return nil })
-	s.group.Go(func() error { return r.cfg.Trust.Watch(ctx) })
+	s.group.Go(func() error { return r.cfg.Trust.Watch(open) })
 	if r.cfg.Console != nil {
 		s.group.Go(func() error { return r.cfg.Console.Run(ctx) })
 	}

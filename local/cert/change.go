@@ -88,14 +88,15 @@ func (d Directory) Renew(former Certificate, more []string, life time.Duration) 
 	if err := trust.Issue(d.path, former.Holder, hosts, life); err != nil {
 		return former, err
 	}
-	return d.Find(former.Holder.String())
+	next, err := d.Find(former.Holder.String())
+	if err == nil && next.State != Valid && next.State != Due {
+		err = fmt.Errorf("the new certificate of %s is %s. Check its authority with `pangea cert show`", next.Name, next.Condition())
+	}
+	return next, err
 }
 
 // Revoke adds a certificate to those that are refused, unless it is among them.
 func (d Directory) Revoke(c Certificate) error {
-	if c.State == Revoked {
-		return nil
-	}
 	if c.Serial == "" {
 		return fmt.Errorf("%s is %s: write the serial number into %s by hand", c.File, c.State, trust.RevokedFile(d.path))
 	}
@@ -104,10 +105,13 @@ func (d Directory) Revoke(c Certificate) error {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
+	if strings.Contains("\n"+string(lines), "\n"+c.ID+" #") {
+		return nil
+	}
 	if len(lines) > 0 && lines[len(lines)-1] != '\n' {
 		lines = append(lines, '\n')
 	}
-	lines = fmt.Appendf(lines, "%s # %s, expires %s\n", c.Serial, c.Name, c.Expires.Format(time.DateOnly))
+	lines = fmt.Appendf(lines, "%s # %s, expires %s\n", c.ID, c.Name, c.Expires.Format(time.DateOnly))
 	// Parts read it meanwhile, perhaps as another user.
 	if err := errors.Join(os.WriteFile(file+".next", lines, 0o644), os.Chmod(file+".next", 0o644)); err != nil {
 		return err

@@ -1,20 +1,16 @@
 package cert
 
 import (
-	"crypto/x509"
-	"encoding/pem"
 	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
-	"math/big"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/pangea-db/pangea/internal/textfile"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trust"
 )
@@ -23,12 +19,13 @@ import (
 type State string
 
 const (
-	Valid   State = "valid"
-	Due     State = "due" // valid, and to be renewed
-	Expired State = "expired"
-	Revoked State = "revoked"
-	Invalid State = "invalid"
-	Missing State = "missing" // a part of the world has none
+	Valid     State = "valid"
+	Due       State = "due" // valid, and to be renewed
+	Expired   State = "expired"
+	Revoked   State = "revoked"
+	Invalid   State = "invalid"
+	WrongHost State = "wrong-host" // other parts accept it, and clients do not
+	Missing   State = "missing"    // a part of the world has none
 )
 
 // Certificate describes a file of the directory.
@@ -37,11 +34,12 @@ type Certificate struct {
 	File    string    `json:"file"`
 	Serial  string    `json:"serial,omitempty"`
 	Hosts   []string  `json:"hosts,omitempty"`
-	Expires time.Time `json:"expires,omitzero"`
+	Expires time.Time `json:"expires,omitzero"` // the earliest date of its chain
 	State   State     `json:"state"`
-	Reason  string    `json:"reason,omitempty"` // why it is invalid
+	Reason  string    `json:"reason,omitempty"` // why it cannot be used, or which authority limits it
 
 	Holder trust.Holder `json:"-"` // zero for an authority
+	ID     string       `json:"-"` // what names it in the file revoked
 }
 
 // Directory is that of the key trust.
@@ -60,23 +58,17 @@ func Open(world *topology.Topology) (Directory, error) {
 
 // List returns the authorities, and then the certificates that are there or that the world needs, by name.
 func (d Directory) List() ([]Certificate, error) {
-	authorities, err := readChain(trust.AuthorityFile(d.path))
-	if err != nil {
-		return nil, fmt.Errorf("%w: `pangea cert` makes an authority if there is none", err)
-	}
-	revoked, err := d.revoked()
+	t, err := trust.Open(trust.In(d.world, trust.Holder{}))
 	if err != nil {
 		return nil, err
 	}
 	var list []Certificate
-	roots := x509.NewCertPool()
-	for _, a := range authorities {
-		roots.AddCert(a)
+	for _, a := range t.Authorities() {
 		list = append(list, Certificate{Name: "authority", File: trust.AuthorityFile(d.path)}.of(a))
 	}
 	holders, err := d.holders()
 	for _, name := range slices.Sorted(maps.Keys(holders)) {
-		list = append(list, d.inspect(holders[name], roots, revoked))
+		list = append(list, d.inspect(t, holders[name]))
 	}
 	return list, err
 }
@@ -102,91 +94,44 @@ func (d Directory) holders() (map[string]trust.Holder, error) {
 	return holders, nil
 }
 
-func (d Directory) inspect(h trust.Holder, roots *x509.CertPool, revoked map[string]bool) Certificate {
+func (d Directory) inspect(t *trust.Trust, h trust.Holder) Certificate {
 	c := Certificate{Name: h.String(), File: trust.CertificateFile(d.path, h), Holder: h, State: Missing}
-	chain, err := readChain(c.File)
-	if errors.Is(err, fs.ErrNotExist) {
+	found, err := t.Inspect(h)
+	if found.Leaf != nil {
+		c = c.of(found)
+	}
+	if errors.Is(err, fs.ErrNotExist) || c.State == Revoked || c.State == Expired {
 		return c
 	}
-	if err == nil {
-		if c = c.of(chain[0]); revoked[c.Serial] {
-			c.State = Revoked
-		}
-		if c.State == Revoked || c.State == Expired {
-			return c
-		}
-		err = verify(chain, roots, h)
-	}
 	if err != nil {
-		c.State, c.Reason = Invalid, err.Error()
+		c.State, c.Reason = Invalid, strings.TrimPrefix(err.Error(), c.File+": ")
+	} else if err := found.Covers(trust.In(d.world, h).Host); err != nil {
+		c.State, c.Reason = WrongHost, err.Error()
 	}
 	return c
 }
 
-// of adds what a certificate says of itself.
-func (c Certificate) of(x *x509.Certificate) Certificate {
-	c.Serial, c.Expires, c.Hosts, c.State = trust.Serial(x), x.NotAfter, x.DNSNames, Valid
-	for _, ip := range x.IPAddresses {
+// of adds what is known of a certificate and its chain.
+func (c Certificate) of(x trust.Description) Certificate {
+	c.Serial, c.ID, c.Expires, c.Hosts, c.State = trust.Serial(x.Leaf), trust.Identifier(x.Leaf), x.Limit.NotAfter, x.Leaf.DNSNames, Valid
+	for _, ip := range x.Leaf.IPAddresses {
 		c.Hosts = append(c.Hosts, ip.String())
 	}
-	if now := time.Now(); now.After(x.NotAfter) {
+	if x.Limit != x.Leaf {
+		c.Reason = fmt.Sprintf("it expires with its authority %q", x.Limit.Subject)
+	}
+	switch now := time.Now(); {
+	case x.Revoked:
+		c.State = Revoked
+	case now.After(c.Expires):
 		c.State = Expired
-	} else if now.After(trust.Due(x)) {
+	case now.After(x.Due):
 		c.State = Due
 	}
 	return c
 }
 
-// verify returns why the parts of the world would not take a chain for that of a holder.
-func verify(chain []*x509.Certificate, roots *x509.CertPool, h trust.Holder) error {
-	if trust.HolderOf(chain[0]) != h {
-		return fmt.Errorf("its subject is %s, want %s", chain[0].Subject, Subject(h))
-	}
-	options := x509.VerifyOptions{Roots: roots, Intermediates: x509.NewCertPool(), KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}}
-	for _, c := range chain[1:] {
-		options.Intermediates.AddCert(c)
-	}
-	_, err := chain[0].Verify(options)
-	if options.KeyUsages = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}; err == nil && h.Serves() {
-		_, err = chain[0].Verify(options)
-	}
-	return err
-}
-
-// readChain returns the certificates of a file: at least one.
-func readChain(file string) (chain []*x509.Certificate, err error) {
-	content, err := os.ReadFile(file)
-	if err != nil {
-		return nil, err
-	}
-	for block, rest := pem.Decode(content); block != nil; block, rest = pem.Decode(rest) {
-		if block.Type != "CERTIFICATE" {
-			continue
-		}
-		c, err := x509.ParseCertificate(block.Bytes)
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", file, err)
-		}
-		chain = append(chain, c)
-	}
-	if len(chain) == 0 {
-		return nil, fmt.Errorf("%s has no certificate in PEM", file)
-	}
-	return chain, nil
-}
-
-// revoked returns the serial numbers that are refused.
-func (d Directory) revoked() (map[string]bool, error) {
-	content, err := textfile.Read(trust.RevokedFile(d.path))
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, err
-	}
-	serials := map[string]bool{}
-	for line := range strings.Lines(string(content)) {
-		line, _, _ = strings.Cut(line, "#")
-		if n, ok := new(big.Int).SetString(strings.ReplaceAll(strings.TrimSpace(line), ":", ""), 16); ok {
-			serials[n.Text(16)] = true
-		}
-	}
-	return serials, nil
+// Condition is the state with its reason.
+func (c Certificate) Condition() string {
+	return strings.TrimSuffix(string(c.State)+": "+c.Reason, ": ")
 }

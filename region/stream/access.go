@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
+	"github.com/nats-io/nats.go"
 
 	"github.com/pangea-db/pangea/region/trust"
 )
@@ -21,7 +23,7 @@ import (
 func secure(opts *server.Options, of names, t *trust.Trust) {
 	opts.TLSConfig, opts.AllowNonTLS = t.ServerConfig(), !t.Strict()
 	opts.TLSTimeout, opts.AuthTimeout = connectTimeout.Seconds(), connectTimeout.Seconds()
-	opts.CustomClientAuthentication = &door{names: of, trust: t, inside: map[uint64]string{}}
+	opts.CustomClientAuthentication = &door{names: of, trust: t, inside: map[uint64]*trust.Chain{}}
 	if t.Strict() {
 		opts.HTTPHost, opts.HTTPPort = "", 0 // the monitor asks nobody for credentials
 	}
@@ -33,31 +35,30 @@ type door struct {
 	trust *trust.Trust
 
 	mu     sync.Mutex
-	inside map[uint64]string // the serial number of each client's certificate
+	inside map[uint64]*trust.Chain // by client
 }
 
 func (d *door) Check(c server.ClientAuthentication) bool {
 	if from := c.RemoteAddress(); from != nil && from.Network() == "pipe" { // this process
 		return true
 	}
-	reader, ok := d.trust.AdmitReader(c.GetTLSConnectionState())
-	if ok && reader != (trust.Holder{}) {
-		shown := c.GetTLSConnectionState().PeerCertificates[0]
-		c.RegisterUser(&server.User{Username: reader.String(), Permissions: d.names.permissions(reader), ConnectionDeadline: shown.NotAfter})
+	reader, chain, ok := d.trust.AdmitReader(c.GetTLSConnectionState())
+	if ok && chain != nil {
+		c.RegisterUser(&server.User{Username: reader.String(), Permissions: d.names.permissions(reader)})
 		d.mu.Lock()
 		defer d.mu.Unlock()
-		d.inside[c.GetID()] = trust.Serial(shown)
+		d.inside[c.GetID()] = chain
 	}
 	return ok
 }
 
-// expel disconnects the clients whose certificates were revoked after they came in.
+// expel disconnects the clients whose certificates are no longer trusted.
 func (d *door) expel(s *server.Server) {
 	d.mu.Lock()
 	inside := maps.Clone(d.inside)
 	d.mu.Unlock()
-	for id, serial := range inside {
-		if d.trust.Revoked(serial) {
+	for id, chain := range inside {
+		if d.trust.Check(chain) != nil {
 			_ = s.DisconnectClientByID(id) // fails if it has left
 		} else if s.GetClient(id) != nil {
 			continue
@@ -90,6 +91,30 @@ func (n names) permissions(reader trust.Holder) *server.Permissions {
 
 // inbox begins the subjects of the answers to a region.
 func inbox(reader string) string { return "_INBOX." + reader }
+
+// clusterDialer connects to the servers of a cluster, in a world with TLS. Package nats dials one at a time, and then shakes hands
+// with a copy of config.
+type clusterDialer struct {
+	*dialer
+	trust  *trust.Trust
+	config tls.Config
+}
+
+// install is a nats.Option. Unlike nats.Secure, it leaves it to the URL and the server whether TLS is used.
+func (d *clusterDialer) install(o *nats.Options) error {
+	if d.trust.Secures() {
+		o.CustomDialer, o.TLSConfig = d, &d.config
+	}
+	return nil
+}
+
+func (d *clusterDialer) Dial(network, address string) (net.Conn, error) {
+	c, err := d.dialer.Dial(network, address)
+	if err != nil {
+		return nil, err
+	}
+	return d.trust.External(c, &d.config), nil
+}
 
 // securingDialer connects to the embedded server of a peer, with TLS if both have it.
 type securingDialer struct {

@@ -9,6 +9,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/pangea-db/pangea/internal/dial"
+	"github.com/pangea-db/pangea/region/trust"
 )
 
 // ErrNoQuorum means that most servers of the stream's cluster are missing. The stream
@@ -18,12 +19,13 @@ var ErrNoQuorum = errors.New("most replicas of the stream are missing")
 // ClusterConfig describes the NATS cluster that keeps a region's stream.
 type ClusterConfig struct {
 	Region      string
-	World       string // part of the names of the stream and its subjects, unless it is empty
-	Instance    string // this process, as in its reports
-	URL         string // nats://a:4222,nats://b:4222; these may name other servers
-	Credentials string // a file made by nsc, if the cluster requires one
-	Replicas    int    // servers that store the stream
-	StreamBytes int64  // as in Config
+	World       string       // part of the names of the stream and its subjects, unless it is empty
+	Instance    string       // this process, as in its reports
+	URL         string       // nats://a:4222,nats://b:4222; these may name other servers
+	Credentials string       // a file made by nsc, if the cluster requires one
+	Replicas    int          // servers that store the stream
+	StreamBytes int64        // as in Config
+	Trust       *trust.Trust // defaults to none
 	Logger      *slog.Logger
 }
 
@@ -39,7 +41,7 @@ func Join(cfg ClusterConfig) (*Server, error) {
 		ackTimeout: 3 * time.Second,
 	}
 	s.claim = &claim{names: s.names, instance: cfg.Instance, logger: cfg.Logger}
-	options := reconnecting(cfg.Region, cfg.Credentials, &dialer{Dialer: dial.Dialer{Timeout: 2 * time.Second}}, cfg.Logger)
+	options := reconnecting(cfg.Region, cfg.Credentials, cfg.Trust, &dialer{Dialer: dial.Dialer{Timeout: 2 * time.Second}}, cfg.Logger)
 	err := s.connect(cfg.URL, append(options, s.claim.follow()...)...)
 	if err == nil {
 		_, err = s.conn.Subscribe(s.names.reports(), s.claim.hear)
@@ -72,10 +74,11 @@ func (c *claim) follow() []nats.Option {
 
 // reconnecting returns the options of a connection that never gives up. It buffers nothing while
 // it is down: an old entry, acknowledgement or pull must not be sent late.
-func reconnecting(name, credentials string, d *dialer, log *slog.Logger) []nats.Option {
+func reconnecting(name, credentials string, t *trust.Trust, d *dialer, log *slog.Logger) []nats.Option {
 	options := []nats.Option{
 		nats.Name(name),
 		nats.SetCustomDialer(d),
+		(&clusterDialer{dialer: d, trust: t}).install,
 		nats.SkipHostLookup(), // the dialer does that
 		nats.Timeout(d.Timeout),
 		nats.PingInterval(2 * time.Second),

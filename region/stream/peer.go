@@ -27,7 +27,7 @@ type PeerConfig struct {
 	Address     string       // host:port of its server or of the link to it, or the URL of a cluster
 	World       string       // as in ClusterConfig
 	Credentials string       // as in ClusterConfig
-	Trust       *trust.Trust // for an embedded server; nil for a cluster, and without TLS
+	Trust       *trust.Trust // defaults to none
 	// OnReport receives the peer's reports one at a time. Reports are dropped while it is slow.
 	OnReport func(region.Report)
 	// Confirm asks the peer whether it runs as the process instance. It is for a peer whose
@@ -105,8 +105,8 @@ func Dial(cfg PeerConfig) (*Peer, error) {
 
 func (p *Peer) options() []nats.Option {
 	d := &dialer{Dialer: dial.Dialer{Timeout: connectTimeout}, failures: strings.Count(p.cfg.Address, ",") + 1}
-	options := reconnecting(p.cfg.Self, p.cfg.Credentials, d, p.cfg.Logger)
-	if p.cfg.Trust.Secures() {
+	options := reconnecting(p.cfg.Self, p.cfg.Credentials, p.cfg.Trust, d, p.cfg.Logger)
+	if p.cfg.Trust.Secures() && !strings.Contains(p.cfg.Address, "://") { // an embedded server
 		options = append(options, nats.SetCustomDialer(&securingDialer{dialer: d, cfg: p.cfg}), nats.CustomInboxPrefix(inbox(p.cfg.Self)))
 	}
 	return append(options,

@@ -3,6 +3,7 @@ package trust
 import (
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"io"
 	"net"
@@ -31,22 +32,30 @@ type conn struct {
 	begun   bool
 	secured atomic.Pointer[tls.Conn] // nil if it is plain
 
-	// Of the client's certificate, if it has shown one.
-	holder   Holder
-	serial   string
-	notAfter time.Time
-	shown    time.Time
-}
+	request atomic.Pointer[admission] // the latest; nil before the first
 
-func (c *conn) expired() bool { return time.Now().After(c.notAfter) }
+	// These are set by the handshake.
+	keys   *keys
+	client *Chain // nil if it has shown no certificate
+	holder Holder
+	shown  time.Time
+}
 
 // connectionLife is how long a client may use a connection on which it has shown a certificate. So a renewed one comes into use.
 const connectionLife = 10 * time.Minute
 
-// Aged reports whether a connection that Accept has returned is to be closed after the present request.
+// Aged reports whether a connection that Accept has returned is to be closed after the present request. That is also so once this
+// process has a new certificate, so that clients do not depend on the former one when its authority is removed.
 func Aged(accepted net.Conn) bool {
 	c, ok := accepted.(*conn)
-	return ok && c.serial != "" && (time.Since(c.shown) > connectionLife || c.expired() || c.trust.Revoked(c.serial))
+	if !ok || c.keys == nil {
+		return false
+	}
+	t := c.trust
+	if r := c.request.Load(); r != nil {
+		t = r.trust // a router gets another one with each topology.yaml
+	}
+	return t.renewedSince(c.keys) || c.client != nil && (time.Since(c.shown) > connectionLife || t.Check(c.client) != nil)
 }
 
 // Read implements net.Conn.
@@ -68,7 +77,8 @@ func (c *conn) Read(p []byte) (int, error) {
 }
 
 func (c *conn) shakeHands(read []byte) error {
-	secured := tls.Server(&replayed{c.Conn, read}, c.trust.keys.Load().server)
+	c.keys = c.trust.keys.Load()
+	secured := tls.Server(&replayed{c.Conn, read}, c.trust.handshakeConfig())
 	c.secured.Store(secured)
 	if err := secured.Handshake(); err != nil {
 		if !errors.Is(err, io.EOF) {
@@ -77,15 +87,17 @@ func (c *conn) shakeHands(read []byte) error {
 		return err
 	}
 	if shown := secured.ConnectionState().PeerCertificates; len(shown) > 0 {
-		c.holder, c.serial, c.notAfter = HolderOf(shown[0]), Serial(shown[0]), shown[0].NotAfter
-		c.shown = time.Now()
+		c.client, c.holder, c.shown = &Chain{sent: shown, usage: x509.ExtKeyUsageClientAuth}, HolderOf(shown[0]), time.Now()
 	}
 	return nil
 }
 
-// Write implements net.Conn.
+// Write implements net.Conn. It ends a long response, such as a feed or a snapshot, whose credentials are no longer valid.
 func (c *conn) Write(p []byte) (int, error) {
 	if secured := c.secured.Load(); secured != nil {
+		if c.request.Load().withdrawn(c) {
+			return 0, errors.New("the credentials of the request are no longer valid")
+		}
 		return secured.Write(p)
 	}
 	return c.Conn.Write(p)
@@ -122,7 +134,11 @@ func (t *Trust) Serve(server *http.Server, l net.Listener) error {
 	next := server.Handler
 	server.ConnContext = func(ctx context.Context, c net.Conn) context.Context { return context.WithValue(ctx, key{}, c) }
 	server.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		caller, refusal := t.Admit(Request{r.Context().Value(key{}).(net.Conn), r.Method, r.URL.EscapedPath(), []byte(r.Header.Get("Authorization"))})
+		c := r.Context().Value(key{}).(net.Conn)
+		caller, refusal := t.Admit(Request{c, r.Method, r.URL.EscapedPath(), []byte(r.Header.Get("Authorization"))})
+		if Aged(c) {
+			w.Header().Set("Connection", "close")
+		}
 		if refusal == nil {
 			next.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), CallerKey{}, caller)))
 			return
@@ -150,20 +166,27 @@ func (l listener) Accept() (net.Conn, error) {
 
 // ServerConfig returns a configuration that shows the present certificate, for a server that shakes hands itself.
 func (t *Trust) ServerConfig() *tls.Config {
-	return &tls.Config{MinVersion: tls.VersionTLS13, GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) { return t.keys.Load().server, nil }}
+	return &tls.Config{MinVersion: tls.VersionTLS13, GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) { return t.handshakeConfig(), nil }}
 }
 
-// AdmitReader returns the region or witness at the other end of a connection to the stream, which is plain if state is nil. The holder
-// is zero if anybody may use such a connection.
-func (t *Trust) AdmitReader(state *tls.ConnectionState) (h Holder, ok bool) {
+func (t *Trust) handshakeConfig() *tls.Config {
+	return &tls.Config{
+		MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{t.keys.Load().own}, ClientCAs: t.access.Load().roots, ClientAuth: tls.VerifyClientCertIfGiven,
+		SessionTicketsDisabled: true, // a router takes a ticket for the end of a connection
+	}
+}
+
+// AdmitReader returns the region or witness at the other end of a connection to the stream, which is plain if state is nil. The chain
+// is for later calls of Check. It is nil if anybody may use such a connection.
+func (t *Trust) AdmitReader(state *tls.ConnectionState) (h Holder, c *Chain, ok bool) {
 	if state == nil && t.cfg.Insecure {
-		return h, true
+		return h, nil, true
 	}
-	if state != nil && len(state.VerifiedChains) > 0 && !t.Revoked(Serial(state.PeerCertificates[0])) {
-		h = HolderOf(state.PeerCertificates[0])
+	if state != nil && len(state.VerifiedChains) > 0 {
+		h, c = HolderOf(state.PeerCertificates[0]), &Chain{sent: state.PeerCertificates, usage: x509.ExtKeyUsageClientAuth}
 	}
-	if ok = h.Kind == Region || h.Kind == Witness; !ok {
+	if ok = (h.Kind == Region || h.Kind == Witness) && t.Check(c) == nil; !ok {
 		t.refused(noPeer)
 	}
-	return h, ok
+	return h, c, ok
 }

@@ -2,12 +2,12 @@ package trust
 
 import (
 	"crypto/sha256"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"io/fs"
 	"iter"
 	"maps"
-	"math/big"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -21,57 +21,66 @@ const minToken = 16
 // TokenFile is the file of a role's tokens.
 func TokenFile(dir string, r Role) string { return filepath.Join(dir, "tokens", r.String()) }
 
-// RevokedFile is the file of the serial numbers that are refused.
+// RevokedFile is the file of the certificates that are refused.
 func RevokedFile(dir string) string { return filepath.Join(dir, "revoked") }
 
-// access is who has which role, and who has lost it. It is immutable.
+// access is which authorities are trusted, who has which role, and who has lost it. It is immutable.
 type access struct {
-	roles   map[[sha256.Size]byte]Role // by the hash of a token, so that the time of a look-up tells nothing of it
-	revoked map[string]bool            // by Serial
+	files       map[string]string // the text of each, by name
+	authorities []*x509.Certificate
+	roots       *x509.CertPool             // of the authorities
+	roles       map[[sha256.Size]byte]Role // by the hash of a token, so that the time of a look-up tells nothing of it
+	revoked     map[string]bool            // by serial number or fingerprint
+	ambiguous   string                     // a short serial number among these
+	invalid     error                      // about the entries that were left out
 }
 
-// readLists returns the text of the file revoked, and of those of tokens if they are wanted, by name. A missing file is empty.
-func readLists(dir string, tokens bool) (map[string]string, error) {
-	names := []string{RevokedFile(dir)}
+// readLists returns the text of ca.pem, of revoked, and of the files of tokens if they are wanted. The last two may be missing.
+// A file that cannot be used is an error, and keeps its former text: it does not delay changes of the others.
+func readLists(dir string, tokens bool, former map[string]string) (files map[string]string, errs error) {
+	names := []string{AuthorityFile(dir), RevokedFile(dir)}
 	if tokens {
 		names = append(names, TokenFile(dir, Reader), TokenFile(dir, Writer), TokenFile(dir, Operator))
 	}
-	files := map[string]string{}
+	files = map[string]string{}
 	for _, name := range names {
 		text, err := textfile.Read(name)
-		if files[name] = string(text); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return nil, err
+		required := name == AuthorityFile(dir)
+		if err == nil && required && !x509.NewCertPool().AppendCertsFromPEM(text) {
+			err = fmt.Errorf("%s has no certificate in PEM", name)
+		}
+		if files[name] = string(text); err != nil && (required || !errors.Is(err, fs.ErrNotExist)) {
+			files[name], errs = former[name], errors.Join(errs, advise(err))
 		}
 	}
-	return files, nil
+	return files, errs
 }
 
-// parseLists returns what the files have that is valid, and an error if there is anything else. While the file revoked is not valid,
-// what it had before stays revoked.
-func parseLists(dir string, files map[string]string, former *access) (*access, error) {
-	a := &access{roles: map[[sha256.Size]byte]Role{}, revoked: map[string]bool{}}
-	var errs []error
+// parseLists returns the valid entries of the files. While the file revoked has others, what it had before stays revoked.
+func parseLists(dir string, files map[string]string, former *access) *access {
+	a := &access{files: files, roles: map[[sha256.Size]byte]Role{}, revoked: map[string]bool{}}
+	if a.invalid = eachLine(files, RevokedFile(dir), a.revoke); a.invalid != nil {
+		maps.Copy(a.revoked, former.revoked)
+	}
 	for _, role := range []Role{Operator, Writer, Reader} { // of a token in two files, the lower role counts
-		errs = append(errs, eachLine(files, TokenFile(dir, role), func(token string) error {
-			if len(token) < minToken || strings.ContainsFunc(token, func(r rune) bool { return r <= ' ' || r > '~' }) {
+		a.invalid = errors.Join(a.invalid, eachLine(files, TokenFile(dir, role), func(token string) error {
+			if !isToken(token) {
 				return fmt.Errorf("want a token of at least %d characters of ASCII without spaces, or a comment after #", minToken)
 			}
 			a.roles[sha256.Sum256([]byte(token))] = role
 			return nil
 		}))
 	}
-	err := eachLine(files, RevokedFile(dir), func(serial string) error {
-		n, ok := new(big.Int).SetString(strings.ReplaceAll(serial, ":", ""), 16)
-		if !ok || strings.ContainsAny(serial, "+-") { // no certificate has a sign
-			return errors.New("want a serial number in hexadecimal, or a comment after #")
-		}
-		a.revoked[n.Text(16)] = true
-		return nil
-	})
-	if err != nil && former != nil {
-		maps.Copy(a.revoked, former.revoked)
+	authorities, err := parseCertificates([]byte(files[AuthorityFile(dir)]))
+	if err != nil && len(authorities) > 0 { // readLists reports a file without any
+		a.invalid = errors.Join(a.invalid, fmt.Errorf("%s: %w", AuthorityFile(dir), err))
 	}
-	return a, errors.Join(append(errs, err)...)
+	a.authorities, a.roots = authorities, addTo(x509.NewCertPool(), authorities)
+	return a
+}
+
+func isToken(line string) bool {
+	return len(line) >= minToken && !strings.ContainsFunc(line, func(r rune) bool { return r <= ' ' || r > '~' })
 }
 
 // eachLine calls take with each line of a file. Errors name the line by its number only.
@@ -101,7 +110,9 @@ func Token(dir string) string {
 	for _, role := range slices.Backward(Roles()) {
 		text, _ := textfile.Read(TokenFile(dir, role))
 		for _, token := range lines(string(text)) {
-			return token
+			if isToken(token) {
+				return token
+			}
 		}
 	}
 	return ""

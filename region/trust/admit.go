@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"time"
 )
 
 // Request is what Admit needs to know of one.
@@ -89,17 +90,42 @@ func (t *Trust) identify(r Request) (Caller, reason) {
 		}
 		return Caller{}, plain
 	}
-	access := t.access.Load()
-	if len(r.Authorization) > 0 {
-		if role := access.roles[sha256.Sum256(tokenIn(r.Authorization))]; role != Nobody {
+	a := &admission{trust: t, at: time.Now(), byToken: len(r.Authorization) > 0, token: sha256.Sum256(tokenIn(r.Authorization))}
+	caller, why := a.identify(c)
+	a.caller = caller
+	c.request.Store(a)
+	return caller, why
+}
+
+// admission is the credentials of a request, and whose they were when it arrived.
+type admission struct {
+	trust   *Trust
+	at      time.Time
+	byToken bool
+	token   [sha256.Size]byte
+	caller  Caller
+}
+
+// withdrawn reports whether the caller has lost rights since. A request has a second to finish, so that a write gets its response.
+func (a *admission) withdrawn(c *conn) bool {
+	if a == nil || time.Since(a.at) < time.Second {
+		return false
+	}
+	now, _ := a.identify(c)
+	return now.role() < a.caller.role()
+}
+
+func (a *admission) identify(c *conn) (Caller, reason) {
+	if a.byToken {
+		if role := a.trust.access.Load().roles[a.token]; role != Nobody {
 			return Caller{Role: role}, ""
 		}
 		return Caller{}, badToken
 	}
 	switch {
-	case c.serial == "":
+	case c.client == nil:
 		return Caller{}, noCredentials
-	case access.revoked[c.serial] || c.expired():
+	case a.trust.Check(c.client) != nil:
 		return Caller{}, badCertificate
 	case c.holder.Kind == Region:
 		return Caller{Region: c.holder.Name}, ""
@@ -142,7 +168,7 @@ func (r reason) advice() string {
 	case badToken:
 		return "Send a valid token, as Authorization: Bearer TOKEN or as the password of Basic."
 	case badCertificate:
-		return "Use another certificate: this one has expired, or was revoked."
+		return "Use another certificate: this one or its authority has expired, was revoked, or is no longer trusted."
 	}
 	return "Send Authorization: Bearer TOKEN, the token as the password of Basic, or a client certificate."
 }

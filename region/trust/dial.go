@@ -67,35 +67,29 @@ func at(world *topology.Topology, address string) Holder {
 }
 
 // Secure shakes hands as a client with one who must be the holder want. After an error c is closed. The connection breaks
-// when the certificate of the other side is revoked.
+// when the certificate of the other side is no longer trusted.
 func (t *Trust) Secure(ctx context.Context, c net.Conn, want Holder) (*tls.Conn, error) {
 	ctx, cancel := dial.Within(ctx, handshakeTimeout)
 	defer cancel()
-	k := t.keys.Load()
-	under := &revocable{Conn: c, trust: t}
+	under := &outgoing{Conn: c, trust: t, keys: t.keys.Load()}
 	secured := tls.Client(under, &tls.Config{
 		MinVersion:           tls.VersionTLS13,
-		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &k.own, nil },
+		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &under.keys.own, nil },
 		InsecureSkipVerify:   true, // it would check the host's name; VerifyConnection checks the chain and the holder
-		VerifyConnection:     func(s tls.ConnectionState) error { return t.verifyServer(k, s.PeerCertificates, want) },
+		VerifyConnection:     func(s tls.ConnectionState) error { return under.verifyServer(s.PeerCertificates, want) },
 	})
 	if err := secured.HandshakeContext(ctx); err != nil {
 		c.Close()
 		return nil, fmt.Errorf("TLS with %s: %w", want, cmp.Or(context.Cause(ctx), err))
 	}
-	under.serial = Serial(secured.ConnectionState().PeerCertificates[0])
 	return secured, nil
 }
 
-func (t *Trust) verifyServer(k *keys, sent []*x509.Certificate, want Holder) error {
-	switch {
-	case want == Holder{}:
+func (c *outgoing) verifyServer(sent []*x509.Certificate, want Holder) error {
+	if want == (Holder{}) {
 		return errors.New("topology.yaml does not have the address")
-	case t.Revoked(Serial(sent[0])):
-		return errRevoked
 	}
-	_, err := k.verify(sent, x509.ExtKeyUsageServerAuth, want)
-	return err
+	return cmp.Or(c.accept(&Chain{sent: sent, usage: x509.ExtKeyUsageServerAuth}), checkHolder(sent[0], want))
 }
 
 // Rejected reports whether an error of reading is the other side's refusal of the certificate. In TLS 1.3 that comes after the

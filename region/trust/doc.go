@@ -6,7 +6,7 @@
 //	ca.key                 the key of the first one; only where certificates are made
 //	certs/region-us.pem    the certificate of a Holder, with its chain and key; the key may also be in region-us.key
 //	tokens/reader          the tokens of a Role, one a line
-//	revoked                serial numbers of certificates that are refused, one a line
+//	revoked                serial numbers or fingerprints of certificates that are refused, one a line
 //
 // Parts of a world know each other by the Holder in their certificates, whatever address they were dialed at. People have a token or
 // a certificate. routes.go says who may use which route.

@@ -16,7 +16,8 @@ import (
 func FuzzTokens(f *testing.F) {
 	f.Add("# comment\r\n  0123456789abcdef:#x\t# mine\nshort\n", "00:ab\nzz", "bearer  x")
 	f.Fuzz(func(t *testing.T, tokens, revoked, header string) {
-		a, err := parseLists("d", map[string]string{TokenFile("d", Writer): tokens, RevokedFile("d"): revoked}, nil)
+		a := parseLists("d", map[string]string{TokenFile("d", Writer): tokens, RevokedFile("d"): revoked}, &access{})
+		err := a.invalid
 		if token := tokenIn([]byte(header)); a.roles[sha256.Sum256(token)] != Nobody && (len(token) < minToken || !strings.Contains(tokens, string(token))) {
 			t.Errorf("%q is admitted", header)
 		}
@@ -46,7 +47,8 @@ func FuzzRevoked(f *testing.F) {
 		if err != nil {
 			return
 		}
-		a, err := parseLists("d", map[string]string{RevokedFile("d"): string(text)}, &access{revoked: map[string]bool{"former": true}})
+		a := parseLists("d", map[string]string{RevokedFile("d"): string(text)}, &access{revoked: map[string]bool{"former": true}})
+		err = a.invalid
 		if a.revoked["former"] != (err != nil) {
 			t.Errorf("the error is %v, and revoked are %v", err, a.revoked)
 		}

@@ -48,7 +48,7 @@ func MakeAuthority(dir string) error {
 }
 
 // Issue writes a new certificate and key of a holder, signed by the directory's authority. Clients that are no part of the world
-// may reach it by the hosts.
+// may reach it by the hosts. It expires with the authority at the latest.
 func Issue(dir string, h Holder, hosts []string, life time.Duration) error {
 	authority, err := tls.LoadX509KeyPair(AuthorityFile(dir), AuthorityKeyFile(dir))
 	if err != nil {
@@ -57,6 +57,11 @@ func Issue(dir string, h Holder, hosts []string, life time.Duration) error {
 	template := &x509.Certificate{
 		Subject: pkix.Name{CommonName: h.Name, OrganizationalUnit: []string{unitPrefix + string(h.Kind)}}, NotAfter: time.Now().Add(life),
 		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
+	}
+	if end := authority.Leaf.NotAfter; time.Now().After(end) {
+		return fmt.Errorf("the authority in %s expired on %s: replace it first", AuthorityFile(dir), end.Format(time.DateOnly))
+	} else if end.Before(template.NotAfter) {
+		template.NotAfter = end
 	}
 	if h.Serves() {
 		template.ExtKeyUsage = append(template.ExtKeyUsage, x509.ExtKeyUsageServerAuth)
@@ -112,18 +117,24 @@ func replace(file string, content []byte, mode os.FileMode) error {
 
 // Parts returns the holders that a world has, each with the hosts by which clients reach it.
 func Parts(world *topology.Topology) map[Holder][]string {
-	hosts := func(address string) []string {
-		host, _, _ := net.SplitHostPort(address)
-		return slices.Compact(slices.Sorted(slices.Values([]string{host, "localhost", "127.0.0.1", "::1"})))
-	}
 	parts := map[Holder][]string{}
-	for _, r := range world.Regions {
-		parts[Holder{Region, r.Name}], parts[Holder{Router, r.Name}] = hosts(r.HTTP), hosts(r.Router)
-	}
-	if w := world.Witness; w != nil {
-		parts[Holder{Witness, string(Witness)}] = hosts(w.HTTP)
+	for h, host := range hostsOf(world) {
+		parts[h] = slices.Compact(slices.Sorted(slices.Values([]string{host, "localhost", "127.0.0.1", "::1"})))
 	}
 	return parts
+}
+
+// hostsOf returns the host that topology.yaml gives each part.
+func hostsOf(world *topology.Topology) map[Holder]string {
+	hosts := map[Holder]string{}
+	for _, r := range world.Regions {
+		hosts[Holder{Region, r.Name}], _, _ = net.SplitHostPort(r.HTTP)
+		hosts[Holder{Router, r.Name}], _, _ = net.SplitHostPort(r.Router)
+	}
+	if w := world.Witness; w != nil {
+		hosts[Holder{Witness, string(Witness)}], _, _ = net.SplitHostPort(w.HTTP)
+	}
+	return hosts
 }
 
 // Complete makes what the directory of a world lacks: the authority, the certificate of each part, and a token for each role.

@@ -2,15 +2,19 @@ package trust
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/tls"
 	"crypto/x509"
+	"encoding/pem"
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
+	"net"
 	"path/filepath"
 	"strings"
 	"time"
+
+	"github.com/pangea-db/pangea/internal/textfile"
 )
 
 // AuthorityFile is the file of the certificates that are trusted.
@@ -21,101 +25,122 @@ func CertificateFile(dir string, h Holder) string {
 	return filepath.Join(dir, "certs", h.String()+".pem")
 }
 
-// Serial is the serial number of a certificate, as the file revoked has it.
-func Serial(c *x509.Certificate) string { return c.SerialNumber.Text(16) }
-
-// Due is when a certificate is to be renewed: 30 days before it expires, or a third of its life if that is less.
-func Due(c *x509.Certificate) time.Time {
-	return c.NotAfter.Add(-min(30*24*time.Hour, c.NotAfter.Sub(c.NotBefore)/3))
+// Description is what is known of a certificate and its chain.
+type Description struct {
+	Leaf    *x509.Certificate // nil if the file has none
+	Limit   *x509.Certificate // the first of the chain to expire
+	Due     time.Time         // when to renew: 30 days before that, or a third of the longer life of these two if that is less
+	Revoked bool
 }
 
-// keys are the authorities and the own certificate, as they were read at one time. They are immutable.
+func describe(path []*x509.Certificate, revoked bool) Description {
+	leaf, limit := path[0], firstToExpire(path)
+	life := max(leaf.NotAfter.Sub(leaf.NotBefore), limit.NotAfter.Sub(limit.NotBefore))
+	return Description{leaf, limit, limit.NotAfter.Add(-min(30*24*time.Hour, life/3)), revoked}
+}
+
+// Covers returns an error if clients that connect to a host would refuse the certificate.
+func (d Description) Covers(host string) error {
+	if host == "" || net.ParseIP(host).IsUnspecified() || d.Leaf.VerifyHostname(host) == nil {
+		return nil
+	}
+	return fmt.Errorf("its certificate lacks the host %s of topology.yaml, so clients refuse it", host)
+}
+
+// Authorities describes those of ca.pem.
+func (t *Trust) Authorities() (list []Description) {
+	a := t.access.Load()
+	for _, c := range a.authorities {
+		list = append(list, describe([]*x509.Certificate{c}, a.names(c)))
+	}
+	return list
+}
+
+// Inspect describes the certificate of a holder in the directory. The error says why a process would not start with it.
+func (t *Trust) Inspect(h Holder) (Description, error) {
+	k, err := t.readKeys(h, &keys{})
+	return k.Description, err
+}
+
+// keys are the own certificate and its key, as they were read at one time. They are immutable, and zero for a tool.
 type keys struct {
-	source       []byte // the content of the files
-	roots        *x509.CertPool
-	own          tls.Certificate // zero for a tool
-	expires, due time.Time       // the earliest in its chain
-	server       *tls.Config
+	Description
+	source []byte  // the content of the files
+	access *access // by which they were verified
+	own    tls.Certificate
 }
 
-// readKeys returns former if the files are as they were then.
-func readKeys(dir string, self Holder, former *keys) (*keys, error) {
-	authorities, err := os.ReadFile(AuthorityFile(dir))
-	var own []byte
-	if err == nil && self != (Holder{}) {
-		own, err = readPair(CertificateFile(dir, self))
+func (t *Trust) renewedSince(former *keys) bool { return !t.keys.Load().Leaf.Equal(former.Leaf) }
+
+// readKeys returns former if the files are as they were then. With an error it returns what it has found out.
+func (t *Trust) readKeys(h Holder, former *keys) (k *keys, err error) {
+	file, k := CertificateFile(t.cfg.Dir, h), &keys{access: t.access.Load()}
+	if k.source, err = readPair(file); err != nil {
+		return k, advise(err)
 	}
-	if err != nil {
-		return nil, fmt.Errorf("%w: topology.yaml has the key trust, so make the file with `pangea cert`, or copy it here", err)
-	}
-	k := &keys{source: append(authorities, own...), roots: x509.NewCertPool()}
-	if former != nil && bytes.Equal(former.source, k.source) {
+	if k.access == former.access && bytes.Equal(k.source, former.source) {
 		return former, nil
 	}
-	if !k.roots.AppendCertsFromPEM(authorities) {
-		return nil, fmt.Errorf("%s has no certificate in PEM", AuthorityFile(dir))
-	}
-	if self == (Holder{}) {
-		return k, nil
-	}
-	if err := k.hold(own, self); err != nil {
-		return nil, fmt.Errorf("%s: %w", CertificateFile(dir, self), err)
+	if err := k.load(h); err != nil {
+		return k, fmt.Errorf("%s: %w", file, err)
 	}
 	return k, nil
 }
 
 // readPair reads a certificate's file, and the file of its key if there is one.
 func readPair(file string) ([]byte, error) {
-	pair, err := os.ReadFile(file)
+	pair, err := textfile.Read(file)
 	if err != nil {
 		return nil, err
 	}
-	key, err := os.ReadFile(strings.TrimSuffix(file, ".pem") + ".key")
+	key, err := textfile.Read(strings.TrimSuffix(file, ".pem") + ".key")
 	if errors.Is(err, fs.ErrNotExist) {
 		return pair, nil
 	}
 	return append(append(pair, '\n'), key...), err
 }
 
-// hold takes the own certificate, if others would accept it.
-func (k *keys) hold(pair []byte, self Holder) (err error) {
-	if k.own, err = tls.X509KeyPair(pair, pair); err != nil {
+// load parses and verifies the source. A person's key may be elsewhere.
+func (k *keys) load(h Holder) error {
+	sent, err := parseCertificates(k.source)
+	if err != nil {
 		return err
 	}
-	var chain, verified []*x509.Certificate
-	if chain, err = x509.ParseCertificates(bytes.Join(k.own.Certificate, nil)); err != nil {
+	path, err := k.access.verify(&Chain{sent: sent, usage: x509.ExtKeyUsageClientAuth})
+	if err == nil && h.Serves() {
+		_, err = k.access.verify(&Chain{sent: sent, usage: x509.ExtKeyUsageServerAuth})
+	}
+	k.Description = describe(path, errors.Is(err, ErrRevoked) || err != nil && k.access.revokes(sent))
+	if errors.Is(err, ErrRevoked) {
+		err = nil // the process runs, and reports it
+	} else if errors.As(err, new(x509.UnknownAuthorityError)) {
+		err = fmt.Errorf("%w: add the certificate of %q to this file if it is an intermediate, or else to ca.pem", err, sent[len(sent)-1].Issuer)
+	}
+	if err = cmp.Or(err, checkHolder(sent[0], h)); err != nil || !h.Serves() {
 		return err
 	}
-	for _, usage := range []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth} {
-		if verified, err = k.verify(chain, usage, self); err != nil {
-			return err
-		}
-	}
-	k.expires, k.due = k.own.Leaf.NotAfter, Due(k.own.Leaf)
-	for _, c := range verified {
-		if c.NotAfter.Before(k.expires) {
-			k.expires, k.due = c.NotAfter, Due(c)
-		}
-	}
-	k.server = &tls.Config{
-		MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{k.own}, ClientCAs: k.roots, ClientAuth: tls.VerifyClientCertIfGiven,
-		SessionTicketsDisabled: true, // a resumed session would outlast its authority, and a router takes a ticket for the end of a connection
+	if k.own, err = tls.X509KeyPair(k.source, k.source); err != nil {
+		return fmt.Errorf("put its key into this file or into %s.key: %w", h, err)
 	}
 	return nil
 }
 
-// verify returns the whole chain of a certificate that is that of a holder, and fit for a usage.
-func (k *keys) verify(sent []*x509.Certificate, usage x509.ExtKeyUsage, want Holder) ([]*x509.Certificate, error) {
-	options := x509.VerifyOptions{Roots: k.roots, Intermediates: x509.NewCertPool(), KeyUsages: []x509.ExtKeyUsage{usage}}
-	for _, c := range sent[1:] {
-		options.Intermediates.AddCert(c)
+func checkHolder(c *x509.Certificate, want Holder) error {
+	if HolderOf(c) != want {
+		return fmt.Errorf("the certificate is of %q, want one of %s, with OU=%s%s and CN=%s", c.Subject, want, unitPrefix, want.Kind, want.Name)
 	}
-	chains, err := sent[0].Verify(options)
-	if err != nil {
-		return nil, err
+	return nil
+}
+
+// parseCertificates returns the intact certificates of a file, and an error if there are others, or none.
+func parseCertificates(text []byte) (list []*x509.Certificate, err error) {
+	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
+		if c, err := x509.ParseCertificate(block.Bytes); err == nil && block.Type == "CERTIFICATE" {
+			list = append(list, c)
+		}
 	}
-	if HolderOf(sent[0]) != want {
-		return nil, fmt.Errorf("the certificate is of %q, want one of %s, with OU=%s%s and CN=%s", sent[0].Subject, want, unitPrefix, want.Kind, want.Name)
+	if len(list) < max(1, bytes.Count(text, []byte("-----BEGIN CERTIFICATE-----"))) {
+		err = errors.New("a certificate in PEM is missing or damaged")
 	}
-	return chains[0], nil
+	return list, err
 }

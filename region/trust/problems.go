@@ -1,6 +1,11 @@
 package trust
 
 import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"strings"
 	"time"
 
 	"github.com/pangea-db/pangea/region"
@@ -8,8 +13,45 @@ import (
 
 // Problems returns what an operator has to correct in the credentials of this process.
 func (t *Trust) Problems() []region.Problem {
-	if !t.Secures() || time.Now().Before(t.keys.Load().due) {
+	if !t.Secures() {
 		return nil
 	}
-	return []region.Problem{{Kind: "certificate", Detail: "its certificate expires soon", Remedy: "run `pangea cert show`, and renew it"}}
+	problems := t.faults()
+	if k := t.keys.Load(); k.Leaf != nil && time.Now().After(k.Due) {
+		problems = append(problems, region.Problem{
+			Kind: "certificate", Detail: fmt.Sprintf("the certificate of %q is valid only until %s", k.Limit.Subject, k.Limit.NotAfter.Format(time.RFC3339)),
+			Remedy: "run `pangea cert renew`, and copy the files that it names; if the certificate is an authority's, replace that first",
+		})
+	}
+	return problems
+}
+
+// faults returns the problems other than an expiry.
+func (t *Trust) faults() (problems []region.Problem) {
+	add := func(kind string, err error, remedy string) {
+		if err != nil {
+			problems = append(problems, region.Problem{Kind: kind, Detail: strings.ReplaceAll(err.Error(), "\n", "; "), Remedy: remedy})
+		}
+	}
+	add("credentials", *t.unusable.Load(), "correct the file: the process uses what it had read before, and would not start again")
+	add("credentials", t.access.Load().invalid, "correct or delete that entry on every machine: it has no effect")
+	if k := t.keys.Load(); k.Leaf != nil {
+		renew := fmt.Sprintf("run `pangea cert renew %s`, and copy the file to its machine", t.cfg.Self)
+		add("certificate", k.Covers(t.cfg.Host), renew)
+		if k.Revoked {
+			add("certificate", ErrRevoked, renew)
+		}
+	}
+	return problems
+}
+
+// advise adds the remedy to the error of reading a file.
+func advise(err error) error {
+	switch {
+	case errors.Is(err, fs.ErrPermission):
+		return fmt.Errorf("%w: give the file to the user of this process (uid %d) with chown", err, os.Getuid())
+	case errors.Is(err, fs.ErrNotExist):
+		return fmt.Errorf("%w: topology.yaml has the key trust, so make the file with `pangea cert`, or copy it here", err)
+	}
+	return err
 }

@@ -1,42 +1,57 @@
 package trust
 
 import (
-	"crypto/tls"
+	"crypto/sha256"
+	"crypto/x509"
 	"errors"
-	"net"
+	"math/big"
+	"slices"
+	"strings"
 )
 
-var errRevoked = errors.New("its certificate is revoked")
+// ErrRevoked means that the file revoked names a certificate of a chain.
+var ErrRevoked = errors.New("its certificate is revoked, or that of its issuer")
 
-// Revoked reports whether the file revoked has a certificate, by its Serial.
-func (t *Trust) Revoked(serial string) bool { return t.access.Load().revoked[serial] }
+// longSerial is the number of digits from which a serial number is taken to be unique. Issuers that count from 1 or 1000 share shorter ones.
+const longSerial = 12
 
-// revocable is a connection to a server, under TLS. Once the server's certificate is revoked, it gets nothing more, and is not heard.
-type revocable struct {
-	net.Conn
-	trust  *Trust
-	serial string // "" during the handshake
+// Serial is the serial number of a certificate, as the file revoked has it.
+func Serial(c *x509.Certificate) string { return c.SerialNumber.Text(16) }
+
+// Identifier returns the line of the file revoked that names a certificate, and none of another issuer.
+func Identifier(c *x509.Certificate) string {
+	if serial := Serial(c); len(serial) >= longSerial {
+		return serial
+	}
+	return fingerprint(c.RawSubjectPublicKeyInfo) // a holder can alter an ECDSA signature, and with it the hash of the whole certificate
 }
 
-func (c *revocable) Read(p []byte) (int, error) {
-	n, err := c.Conn.Read(p)
-	if c.trust.Revoked(c.serial) {
-		return 0, errRevoked
-	}
-	return n, err
+func fingerprint(der []byte) string {
+	sum := sha256.Sum256(der)
+	return new(big.Int).SetBytes(sum[:]).Text(16)
 }
 
-func (c *revocable) Write(p []byte) (int, error) {
-	if c.trust.Revoked(c.serial) {
-		return 0, errRevoked
+// revoke adds a line of the file revoked. A long number of decimal digits counts in both bases.
+func (a *access) revoke(line string) error {
+	n, ok := new(big.Int).SetString(strings.ReplaceAll(line, ":", ""), 16)
+	if !ok || strings.ContainsAny(line, "+-") { // no certificate has a sign
+		return errors.New("want a serial number or a SHA-256 fingerprint in hexadecimal, or a comment after #")
 	}
-	return c.Conn.Write(p)
+	a.revoked[n.Text(16)] = true
+	if len(n.Text(16)) < longSerial {
+		a.ambiguous = line
+	} else if _, decimal := n.SetString(line, 10); decimal {
+		a.revoked[n.Text(16)] = true
+	}
+	return nil
 }
 
-// Under returns the connection that Secure has secured; c itself if it is plain.
-func Under(c net.Conn) net.Conn {
-	if secured, ok := c.(*tls.Conn); ok {
-		return secured.NetConn().(*revocable).Conn
-	}
-	return c
+// revokes reports whether a certificate of a path is revoked. A short serial number names only the first: an authority often has
+// the same one as a certificate that it has issued.
+func (a *access) revokes(path []*x509.Certificate) bool {
+	return a.revoked[Serial(path[0])] || slices.ContainsFunc(path, a.names)
+}
+
+func (a *access) names(c *x509.Certificate) bool {
+	return a.revoked[Identifier(c)] || a.revoked[fingerprint(c.RawSubjectPublicKeyInfo)] || a.revoked[fingerprint(c.Raw)]
 }

@@ -25,6 +25,7 @@ func routes() []route {
 		{"batch", Reader, Writer, false},
 		{"read", Reader, Reader, false},
 		{"changes", Reader, Reader, false},
+		{"ticket", Reader, Reader, false},
 		{"conflicts", Reader, Operator, false},
 		{"erasures", Operator, Operator, false},
 

@@ -91,8 +91,8 @@ func TestAdmit_FollowsTheTokens(t *testing.T) {
 	r.must(r.us.Read())
 	want(401, "without the token")
 	r.write(trust.TokenFile(r.world.Trust, trust.Writer), "short\n"+token)
-	if settle(r.us) == nil {
-		t.Error("a short token is no error")
+	if r.must(settle(r.us)); len(r.us.Problems()) != 1 {
+		t.Error("a short token is no problem")
 	}
 	want(200, "beside a bad token")
 	r.write(trust.TokenFile(r.world.Trust, trust.Reader), token)

@@ -8,7 +8,6 @@ import (
 	"log/slog"
 	"net"
 	"path/filepath"
-	"strings"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -68,9 +67,7 @@ func New(cfg Config) (_ *Witness, err error) {
 }
 
 func (w *Witness) dial(cfg stream.PeerConfig) (Peer, error) {
-	if !strings.Contains(cfg.Address, "://") { // a cluster has a URL, and credentials of its own
-		cfg.Trust = w.trust
-	}
+	cfg.Trust = w.trust
 	return stream.Dial(cfg)
 }
 

@@ -1,0 +1,69 @@
+package trusttest
+
+import (
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"encoding/pem"
+	"math/big"
+	"net"
+	"os"
+	"testing"
+	"time"
+
+	"github.com/pangea-db/pangea/region/trust"
+)
+
+// Issued is a certificate of an authority other than Pangea's, which may have intermediates. The zero value issues roots.
+type Issued struct {
+	tls.Certificate
+	Chain, Key string // in PEM
+}
+
+// Issue returns the certificate of a holder for 127.0.0.1, or of an authority if the holder has only a name.
+func (by Issued) Issue(t testing.TB, h trust.Holder, serial int64, life time.Duration) Issued {
+	t.Helper()
+	key, _ := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	template := &x509.Certificate{
+		SerialNumber: big.NewInt(serial), Subject: pkix.Name{CommonName: h.Name, OrganizationalUnit: []string{"pangea-" + string(h.Kind)}},
+		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(life), IsCA: h.Kind == "", BasicConstraintsValid: true,
+		IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)},
+	}
+	if by.Leaf == nil {
+		by.Leaf, by.PrivateKey = template, key
+	}
+	der, err := x509.CreateCertificate(rand.Reader, template, by.Leaf, key.Public(), by.PrivateKey)
+	if err != nil {
+		t.Fatal(err)
+	}
+	private, _ := x509.MarshalPKCS8PrivateKey(key)
+	encode := func(kind string, der []byte) string {
+		return string(pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der}))
+	}
+	c := Issued{Chain: encode("CERTIFICATE", der) + by.Chain, Key: encode("PRIVATE KEY", private)}
+	if c.Certificate, err = tls.X509KeyPair([]byte(c.Chain), []byte(c.Key)); err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
+// Write replaces a file, and returns what it had.
+func Write(t testing.TB, file, content string) string {
+	t.Helper()
+	former, _ := os.ReadFile(file)
+	if err := os.WriteFile(file, []byte(content), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return string(former)
+}
+
+// AddRoot adds a new authority to a directory. It returns that, and a function that removes it.
+func AddRoot(t testing.TB, dir string) (root Issued, remove func()) {
+	t.Helper()
+	root, file := Issued{}.Issue(t, trust.Holder{Name: "root"}, 1<<60, trust.AuthorityLife), trust.AuthorityFile(dir)
+	former := Write(t, file, string(read(t, file))+root.Chain)
+	return root, func() { Write(t, file, former) }
+}

@@ -1,0 +1,57 @@
+package cert_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pangea-db/pangea/internal/testkit/trusttest"
+	"github.com/pangea-db/pangea/local/cert"
+	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/region/trust"
+)
+
+const day, year = 24 * time.Hour, trust.CertificateLife
+
+func open(t *testing.T) (cert.Directory, string) {
+	world := trusttest.Secure(t, &topology.Topology{Regions: []topology.Region{{Name: "us", HTTP: "127.0.0.1:1", Router: "us.example:2"}}})
+	d, _ := cert.Open(world)
+	return d, world.Trust
+}
+
+func TestList_ChecksChainKeyAndHost(t *testing.T) {
+	d, dir := open(t)
+	root, _ := trusttest.AddRoot(t, dir)
+	us, router := trust.Voter("us"), trust.Holder{Kind: trust.Router, Name: "us"}
+	issuer := root.Issue(t, trust.Holder{Name: "issuer"}, 1, 5*day)
+	long, short, routed := issuer.Issue(t, us, 2, year), issuer.Issue(t, us, 3, day), root.Issue(t, router, 4, year)
+	for _, c := range []struct {
+		holder     trust.Holder
+		file, want string
+		limit      trusttest.Issued
+	}{
+		{us, long.Chain + long.Key, `due: it expires with its authority "CN=issuer`, issuer},
+		{us, short.Chain + short.Key, "valid", short},
+		{us, short.Chain, "invalid: put its key", short},
+		{us, strings.TrimSuffix(short.Chain, issuer.Chain) + short.Key, `invalid: x509: certificate signed by unknown authority: add the certificate of "CN=issuer`, short},
+		{router, routed.Chain + routed.Key, "wrong-host: its certificate lacks the host us.example", routed},
+	} {
+		trusttest.Write(t, trust.CertificateFile(dir, c.holder), c.file)
+		if got, err := d.Find(c.holder.String()); !strings.HasPrefix(got.Condition(), c.want) || !got.Expires.Equal(c.limit.Leaf.NotAfter) {
+			t.Errorf("got %+v, %v; want %s, until %s", got, err, c.want, c.limit.Leaf.NotAfter)
+		}
+	}
+}
+
+func TestRenew_DoesNotOutliveTheAuthority(t *testing.T) {
+	for _, life := range []time.Duration{60 * day, -time.Minute} {
+		d, dir := open(t)
+		root := trusttest.Issued{}.Issue(t, trust.Holder{Name: "root"}, 1, life)
+		trusttest.Write(t, trust.AuthorityFile(dir), root.Chain)
+		trusttest.Write(t, trust.AuthorityKeyFile(dir), root.Key)
+		got, err := d.Renew(cert.Certificate{Holder: trust.Voter("us")}, nil, year)
+		if (err != nil) != (life < 0) || err == nil && (!got.Expires.Equal(root.Leaf.NotAfter) || got.Reason == "") {
+			t.Errorf("under an authority with %s left: %+v, %v", life, got, err)
+		}
+	}
+}

@@ -1,0 +1,73 @@
+package stream_test
+
+import (
+	"crypto/tls"
+	"log/slog"
+	"testing"
+	"time"
+
+	"github.com/nats-io/nats-server/v2/server"
+
+	"github.com/pangea-db/pangea/internal/testkit/trusttest"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/stream"
+	"github.com/pangea-db/pangea/region/topology"
+	"github.com/pangea-db/pangea/region/trust"
+)
+
+// endsWith connects eu to an address, and checks that remove ends the link. Meanwhile own publishes reports, which eu must hear at first.
+func endsWith(t *testing.T, remove func(), own *stream.Server, address string, ofEU *topology.Topology) {
+	heard := make(chan bool, 1000)
+	p, err := stream.Dial(stream.PeerConfig{
+		Self: "eu", Name: "us", Address: address, Trust: trusttest.Watch(t, ofEU, trust.Voter("eu")), Logger: slog.New(slog.DiscardHandler),
+		OnReport: func(region.Report) { heard <- true },
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer p.Close()
+	await := func(failure string, done func() bool) {
+		for tick, limit := time.Tick(50*time.Millisecond), time.Now().Add(20*time.Second); !done(); <-tick {
+			if err := own.PublishReport(region.Report{Origin: us}); time.Now().After(limit) {
+				t.Fatal(failure, err)
+			}
+		}
+	}
+	await("no report arrives", func() bool { return len(heard) > 0 && p.Connected() })
+	remove()
+	await("the link is still up", func() bool { return !p.Connected() })
+}
+
+func TestAccess_EndsWithTheAuthorityOfAPeer(t *testing.T) {
+	t.Parallel()
+	s, world := securedServer(t)
+	root, remove := trusttest.AddRoot(t, world.Trust)
+	ofEU, c := trusttest.Copy(t, world), root.Issue(t, trust.Voter("eu"), 1, time.Hour)
+	trusttest.Write(t, trust.CertificateFile(ofEU.Trust, trust.Voter("eu")), c.Chain+c.Key)
+	endsWith(t, remove, s, s.Address(), ofEU)
+}
+
+func TestAccess_AClusterHasAPrivateAuthorityAndMutualTLS(t *testing.T) {
+	t.Parallel()
+	world := trusttest.Secure(t, &topology.Topology{Regions: []topology.Region{{Name: "us", HTTP: "a:1", Router: "a:2"}, {Name: "eu", HTTP: "b:1", Router: "b:2"}}})
+	root, remove := trusttest.AddRoot(t, world.Trust)
+	cluster, err := server.NewServer(&server.Options{Host: "127.0.0.1", Port: -1, NoSigs: true, TLSConfig: &tls.Config{
+		Certificates: []tls.Certificate{root.Issue(t, trust.Holder{Kind: "nats"}, 1, time.Hour).Certificate},
+		ClientCAs:    trusttest.TLS(t, world).RootCAs, ClientAuth: tls.RequireAndVerifyClientCert,
+	}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer cluster.Shutdown()
+	if cluster.Start(); !cluster.ReadyForConnections(20 * time.Second) {
+		t.Fatal("NATS has not started")
+	}
+	s, err := stream.Join(stream.ClusterConfig{
+		Region: "us", URL: cluster.ClientURL(), StreamBytes: 8 << 20, Trust: trusttest.Open(t, world, trust.Voter("us")), Logger: slog.New(slog.DiscardHandler),
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	endsWith(t, remove, s, cluster.ClientURL(), world)
+}

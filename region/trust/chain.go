@@ -1,0 +1,73 @@
+package trust
+
+import (
+	"crypto/x509"
+	"slices"
+	"sync/atomic"
+	"time"
+)
+
+// Chain is the certificates that the other side of a connection has sent. TLS verifies them once, and Check for as long as they are used.
+type Chain struct {
+	sent     []*x509.Certificate
+	usage    x509.ExtKeyUsage
+	external bool // the system's authorities are trusted too
+	last     atomic.Pointer[verdict]
+}
+
+// verdict is the result of a verification. It holds until the files change, or the chain expires.
+type verdict struct {
+	access  *access
+	expires time.Time
+	err     error
+}
+
+// Check returns why a chain is not trusted now.
+func (t *Trust) Check(c *Chain) error {
+	a, v := t.access.Load(), c.last.Load()
+	if v == nil || v.access != a || v.err == nil && time.Now().After(v.expires) {
+		path, err := a.verify(c)
+		v = &verdict{a, firstToExpire(path).NotAfter, err}
+		c.last.Store(v)
+	}
+	return v.err
+}
+
+// verify returns the path to an authority that lasts longest and has no revoked certificate. With an error it returns what was sent.
+func (a *access) verify(c *Chain) ([]*x509.Certificate, error) {
+	options := x509.VerifyOptions{Roots: a.roots, Intermediates: addTo(x509.NewCertPool(), c.sent[1:]), KeyUsages: []x509.ExtKeyUsage{c.usage}}
+	if c.external {
+		options.Roots = a.externalRoots()
+	}
+	paths, err := c.sent[0].Verify(options)
+	if err != nil {
+		return c.sent, err
+	}
+	if paths = slices.DeleteFunc(paths, a.revokes); len(paths) == 0 {
+		return c.sent, ErrRevoked
+	}
+	return slices.MaxFunc(paths, func(p, q []*x509.Certificate) int { return byExpiry(firstToExpire(p), firstToExpire(q)) }), nil
+}
+
+// externalRoots returns the authorities of ca.pem, and those of the system if it has any.
+func (a *access) externalRoots() *x509.CertPool {
+	system, err := x509.SystemCertPool()
+	if err != nil {
+		return a.roots
+	}
+	return addTo(system, a.authorities)
+}
+
+func addTo(pool *x509.CertPool, certificates []*x509.Certificate) *x509.CertPool {
+	for _, c := range certificates {
+		pool.AddCert(c)
+	}
+	return pool
+}
+
+func byExpiry(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) }
+
+// firstToExpire prefers an authority to a certificate that expires with it.
+func firstToExpire(path []*x509.Certificate) *x509.Certificate {
+	return slices.MinFunc(slices.Concat(path[1:], path[:1]), byExpiry)
+}

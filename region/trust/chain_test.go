@@ -1,0 +1,163 @@
+package trust_test
+
+import (
+	"crypto/sha256"
+	"crypto/tls"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/pangea-db/pangea/internal/testkit/trusttest"
+	"github.com/pangea-db/pangea/region/trust"
+)
+
+const day, year = 24 * time.Hour, trust.CertificateLife
+
+func (r rig) visitAs(c trusttest.Issued) net.Conn {
+	config := trusttest.TLS(r, r.world)
+	config.Certificates = []tls.Certificate{c.Certificate}
+	return r.visit(config)
+}
+
+// later advances the clock of a synctest bubble.
+func later(d time.Duration) { <-time.After(d) }
+
+func TestCheck_EndsOpenConnectionsInBothDirections(t *testing.T) {
+	revoke := func(line string) func(rig, func()) {
+		return func(r rig, _ func()) { r.write(trust.RevokedFile(r.world.Trust), line) }
+	}
+	for name, end := range map[string]func(r rig, removeRoot func()){
+		"the root is removed":         func(_ rig, remove func()) { remove() },
+		"the root is revoked":         revoke(fmt.Sprintf("%x", int64(1<<60))),
+		"the intermediate is revoked": revoke(fmt.Sprintf("%x", int64(1<<61))),
+		"it is revoked in decimal":    revoke(fmt.Sprint(int64(1 << 61))),
+		"the intermediate expires":    func(rig, func()) { later(100 * day) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				r := newRig(t)
+				root, remove := trusttest.AddRoot(t, r.world.Trust)
+				issuer := root.Issue(t, trust.Holder{Name: "issuer"}, 1<<61, 99*day)
+				for _, h := range []trust.Holder{trust.Voter("us"), trust.Voter("eu")} {
+					c := issuer.Issue(t, h, 2, year)
+					r.write(trust.CertificateFile(r.world.Trust, h), c.Chain+c.Key)
+				}
+				r.must(settle(r.us))
+				eu := trusttest.Open(t, r.world, trust.Voter("eu"))
+				client, accepted, err := r.connect(func(c net.Conn) (*tls.Conn, error) { return eu.Secure(t.Context(), c, trust.Voter("us")) })
+				r.must(err)
+				want := func(trusted bool) {
+					_, request := io.WriteString(client, "a")
+					_, response := io.WriteString(accepted, "a")
+					got := []bool{request == nil, response == nil, r.status(accepted, "") == 200, !trust.Aged(accepted), !trust.Stale(client), len(r.us.Problems()) == 0}
+					if slices.Contains(got, !trusted) {
+						t.Errorf("got %v, want all %t", got, trusted)
+					}
+				}
+				want(true)
+				end(r, remove)
+				_, _ = settle(r.us), settle(eu) // their own certificates are affected too
+				later(time.Second)
+				want(false)
+			})
+		})
+	}
+}
+
+func TestRevoked_TellsIssuersApart(t *testing.T) {
+	r := newRig(t)
+	root, _ := trusttest.AddRoot(t, r.world.Trust)
+	r.must(settle(r.us))
+	a, b := root.Issue(t, trust.Holder{Name: "a"}, 7, year), root.Issue(t, trust.Holder{Name: "b"}, 8, year)
+	writer := trust.Holder{Kind: "writer", Name: "app"}
+	joe := a.Issue(t, writer, 7, day)
+	visits := []net.Conn{r.visitAs(joe), r.visitAs(b.Issue(t, writer, 7, day)), r.visitAs(a.Issue(t, writer, 9, day))}
+	for line, want := range map[string][]int{
+		"07":                       {401, 401, 200},
+		trust.Identifier(joe.Leaf): {401, 200, 200},
+		fmt.Sprintf("%X", sha256.Sum256(joe.Leaf.Raw)):                   {401, 200, 200},
+		fmt.Sprintf("%x", sha256.Sum256(a.Leaf.RawSubjectPublicKeyInfo)): {401, 200, 401},
+	} {
+		r.write(trust.RevokedFile(r.world.Trust), line)
+		r.must(settle(r.us))
+		for i, c := range visits {
+			if got := r.status(c, ""); got != want[i] {
+				t.Errorf("with %s revoked, client %d gets %d, want %d", line, i, got, want[i])
+			}
+		}
+	}
+}
+
+func TestWrite_EndsALongResponseWithItsToken(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newRig(t)
+		c := r.visit(trusttest.TLS(t, r.world))
+		r.status(c, "Bearer "+trusttest.Token(t, r.world, trust.Writer))
+		r.write(trust.TokenFile(r.world.Trust, trust.Writer), "")
+		r.must(os.Mkdir(trust.RevokedFile(r.world.Trust), 0o700)) // a file that cannot be read does not delay the others
+		_ = settle(r.us)
+		_, early := io.WriteString(c, "a")
+		later(time.Second)
+		if _, late := io.WriteString(c, "a"); early != nil || late == nil {
+			t.Errorf("at once: %v; after a second: %v", early, late)
+		}
+	})
+}
+
+func TestRenewal_RetiresConnections(t *testing.T) {
+	r, us := newRig(t), trust.Voter("us")
+	client, accepted, err := r.connect(func(c net.Conn) (*tls.Conn, error) { return r.us.Secure(t.Context(), c, us) })
+	r.must(err)
+	r.must(trust.Issue(r.world.Trust, us, nil, year))
+	if r.must(r.us.Read()); !trust.Stale(client) || !trust.Aged(accepted) || r.status(accepted, "") != 200 {
+		t.Error("a connection with the former certificate must finish its request, and get no other")
+	}
+}
+
+func TestProblems_AreTheSameAfterAReloadAndAStart(t *testing.T) {
+	us := trust.Voter("us")
+	add := func(name, text string) func(rig) {
+		return func(r rig) { file := r.world.Trust + "/" + name; r.write(file, text+trusttest.Write(r, file, "")) }
+	}
+	for want, change := range map[string]func(rig){
+		"operator, line 1": add("tokens/operator", "changeme\n"),
+		"revoked, line 1":  add("revoked", "changeme\n"),
+		"damaged":          add("ca.pem", "-----BEGIN CERTIFICATE-----\nabcd\n-----END CERTIFICATE-----\n"),
+		"lacks the host a": func(r rig) { r.must(trust.Issue(r.world.Trust, us, []string{"b"}, year)) },
+		"valid only until": func(r rig) { r.must(trust.Issue(r.world.Trust, us, []string{"a"}, 10*time.Minute)) },
+		"is revoked":       func(r rig) { trusttest.Revoke(r, r.world, us) },
+	} {
+		r := newRig(t)
+		change(r)
+		r.must(settle(r.us))
+		got, started := r.us.Problems(), trusttest.Open(t, r.world, us).Problems()
+		if len(got) != 1 || !strings.Contains(got[0].Detail, want) || !slices.Equal(got, started) {
+			t.Errorf("want %q, got %v after a reload and %v after a start", want, got, started)
+		}
+		if strings.Contains(fmt.Sprint(got, trust.Token(r.world.Trust)), "changeme") {
+			t.Errorf("%s: the invalid line is shown or used", want)
+		}
+	}
+}
+
+func TestProblems_NameWhatWouldPreventAStart(t *testing.T) {
+	for _, name := range []string{"/ca.pem", "/certs/region-us.pem"} {
+		r := newRig(t)
+		config, former := trusttest.TLS(t, r.world), trusttest.Write(t, r.world.Trust+name, "")
+		_ = settle(r.us)
+		r.visit(config)
+		if _, err := trust.Open(trust.In(r.world, trust.Voter("us"))); err == nil || !strings.Contains(fmt.Sprint(r.us.Problems()), err.Error()) {
+			t.Errorf("%s: a start says %v, and a reload %v", name, err, r.us.Problems())
+		}
+		r.write(r.world.Trust+name, former)
+		if r.must(settle(r.us)); len(r.us.Problems()) > 0 {
+			t.Errorf("%s is corrected: %v", name, r.us.Problems())
+		}
+	}
+}
