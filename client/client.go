@@ -33,6 +33,11 @@ func New(cfg Config) (*Client, error) {
 		return nil, err
 	}
 	c := &Client{cfg: cfg, probes: fresh(*cfg.HTTP)}
+	if cfg.CAFile != "" {
+		if err := cmp.Or(followCAFile(c.cfg.HTTP, cfg.CAFile), followCAFile(c.probes, cfg.CAFile)); err != nil {
+			return nil, err
+		}
+	}
 	if token != nil {
 		c.cfg.HTTP, c.probes = token.sentBy(*cfg.HTTP), token.sentBy(*c.probes)
 	}

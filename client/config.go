@@ -1,15 +1,12 @@
 package client
 
 import (
-	"cmp"
 	"context"
 	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
-	"os"
 	"strings"
 	"time"
 
@@ -34,7 +31,8 @@ type Config struct {
 	Token string
 	// TokenFile is a file whose first token is used in place of Token. It is read again each second while the client is used.
 	TokenFile string
-	// CAFile is a file with the authorities that are trusted, in PEM: the world's ca.pem.
+	// CAFile is a file with the authorities that are trusted, in PEM: the world's ca.pem. It is read again each second while the
+	// client is used, and applies to open connections too.
 	//
 	// Defaults to those of TLS, or else of the system.
 	CAFile string
@@ -89,37 +87,17 @@ func (c Config) withDefaults() (Config, error) {
 	if c.Timeout == 0 {
 		c.Timeout = 10 * time.Second
 	}
-	secure, err := c.tlsConfig()
-	if err != nil {
-		return c, err
+	if c.HTTP != nil && (c.TLS != nil || c.CAFile != "") {
+		return c, errors.New("client: TLS and CAFile have no effect on HTTP: set TLSClientConfig of its transport")
 	}
 	if c.HTTP == nil {
-		c.HTTP = &http.Client{Transport: transport(secure), CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+		c.HTTP = &http.Client{Transport: transport(c.TLS.Clone()), CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	}
 	c.HTTP = direct(*c.HTTP)
 	if c.Observe == nil {
 		c.Observe = func(context.Context, Attempt) {}
 	}
 	return c, nil
-}
-
-// tlsConfig returns a copy of TLS with the authorities of CAFile; nil if there is neither.
-func (c Config) tlsConfig() (*tls.Config, error) {
-	if c.HTTP != nil && (c.TLS != nil || c.CAFile != "") {
-		return nil, errors.New("client: TLS and CAFile have no effect on HTTP: set TLSClientConfig of its transport")
-	}
-	if c.CAFile == "" {
-		return c.TLS.Clone(), nil
-	}
-	authorities, err := os.ReadFile(c.CAFile)
-	if err != nil {
-		return nil, fmt.Errorf("client: CAFile: %w", err)
-	}
-	config := cmp.Or(c.TLS.Clone(), &tls.Config{})
-	if config.RootCAs = x509.NewCertPool(); !config.RootCAs.AppendCertsFromPEM(authorities) {
-		return nil, fmt.Errorf("client: CAFile: %s has no certificate in PEM", c.CAFile)
-	}
-	return config, nil
 }
 
 // direct returns a client that follows no redirection of a write: it would be repeated elsewhere, or become a read.

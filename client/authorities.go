@@ -1,0 +1,94 @@
+package client
+
+import (
+	"cmp"
+	"crypto/tls"
+	"crypto/x509"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"sync"
+	"time"
+)
+
+// authorities is a transport that follows CAFile. Each change of the file begins a new pool of connections.
+type authorities struct {
+	file     string
+	template *http.Transport
+
+	mu        sync.Mutex
+	transport *http.Transport
+	content   string
+	read      time.Time
+}
+
+// followCAFile replaces the transport of a client, which this package has made.
+func followCAFile(via *http.Client, file string) error {
+	a := &authorities{file: file, template: via.Transport.(*http.Transport), transport: &http.Transport{}}
+	via.Transport = a
+	return a.load()
+}
+
+func (a *authorities) load() error {
+	a.read = time.Now()
+	content, err := os.ReadFile(a.file)
+	if err != nil {
+		return fmt.Errorf("client: CAFile: %w", err)
+	}
+	if len(content) > 0 && string(content) == a.content {
+		return nil
+	}
+	next, roots := a.template.Clone(), x509.NewCertPool()
+	if !roots.AppendCertsFromPEM(content) {
+		return fmt.Errorf("client: CAFile: %s has no certificate in PEM", a.file)
+	}
+	next.TLSClientConfig = cmp.Or(next.TLSClientConfig, &tls.Config{})
+	next.TLSClientConfig.RootCAs = roots
+	a.transport.CloseIdleConnections()
+	a.transport, a.content = next, string(content)
+	return nil
+}
+
+func (a *authorities) current() *http.Transport {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if time.Since(a.read) >= tokenAge {
+		_ = a.load() // the former authorities stay while the file has none: it may be half written
+	}
+	return a.transport
+}
+
+func (a *authorities) CloseIdleConnections() { a.current().CloseIdleConnections() }
+
+func (a *authorities) RoundTrip(r *http.Request) (*http.Response, error) {
+	via := a.current()
+	resp, err := via.RoundTrip(r)
+	if err == nil && r.Method == http.MethodGet && resp.TLS != nil && len(resp.TLS.VerifiedChains) > 0 {
+		resp.Body = &verifiedBody{resp.Body, a, via, resp.TLS.PeerCertificates}
+	}
+	return resp, err
+}
+
+// verifiedBody ends a response, such as a feed, when the authority of its server has left the file.
+type verifiedBody struct {
+	io.ReadCloser
+	authorities *authorities
+	verifiedBy  *http.Transport
+	chain       []*x509.Certificate
+}
+
+func (b *verifiedBody) Read(p []byte) (int, error) {
+	n, err := b.ReadCloser.Read(p)
+	if now := b.authorities.current(); now != b.verifiedBy {
+		options := x509.VerifyOptions{Roots: now.TLSClientConfig.RootCAs, Intermediates: x509.NewCertPool()}
+		for _, c := range b.chain[1:] {
+			options.Intermediates.AddCert(c)
+		}
+		if _, err := b.chain[0].Verify(options); err != nil {
+			return 0, err
+		}
+		b.verifiedBy = now
+	}
+	return n, err
+}
