@@ -48,7 +48,8 @@ func TestCheck_EndsOpenConnectionsInBothDirections(t *testing.T) {
 					c := issuer.Issue(t, h, 2, year)
 					r.write(trust.CertificateFile(r.world.Trust, h), c.Chain+c.Key)
 				}
-				r.must(settle(r.us))
+				r.world.Regions[0].HTTP = "127.0.0.1:1"
+				r.us = trusttest.Open(t, r.world, trust.Voter("us"))
 				eu := trusttest.Open(t, r.world, trust.Voter("eu"))
 				client, accepted, err := r.connect(func(c net.Conn) (*tls.Conn, error) { return eu.Secure(t.Context(), c, trust.Voter("us")) })
 				r.must(err)
