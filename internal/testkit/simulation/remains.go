@@ -54,7 +54,7 @@ func (w *World) remains(before time.Time) string {
 		parts := t.rows.Parts()
 		for _, part := range parts {
 			ahead := func(p state.Row) bool {
-				return p.Class == part.Class && p.Key == part.Key && p.Register.Stamp > crdt.StampAt(before)
+				return p.Class == part.Class && p.Key == part.Key && state.TombstoneOf(p.Part, p.Register).Stamp > crdt.StampAt(before)
 			}
 			lasts := memrows.IsEnd(part) && !region.Expiry(part.Register.Value).Passed(before)
 			if !lasts && !slices.ContainsFunc(parts, ahead) {
