@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -35,6 +36,7 @@ type Applier struct {
 	sink    Sink
 	pager   pager
 	metrics *metrics
+	stop    atomic.Pointer[stopError] // nil unless the log has stopped
 
 	// What follows belongs to Run.
 
@@ -52,6 +54,15 @@ func New(cfg Config, peer Peer, sink Sink, reg prometheus.Registerer) (*Applier,
 	a := &Applier{cfg: cfg, peer: peer, sink: sink, metrics: newMetrics(reg, cfg.Peer, peer), pause: cfg.RetryMin, logged: slog.LevelDebug}
 	a.pager = pager{address: cfg.Address, client: newClient(cfg.Dial), sink: sink, maxEvents: cfg.BatchEvents, deliver: a.deliver}
 	return a, nil
+}
+
+// Problems returns a problem while the next entry of the log is unusable.
+func (a *Applier) Problems() []region.Problem {
+	stop := a.stop.Load()
+	if stop == nil || time.Since(stop.at) > a.cfg.RetryStopped+a.cfg.RetryMax { // the next attempt has not failed
+		return nil
+	}
+	return []region.Problem{{Kind: "log", Detail: "the log of " + a.cfg.Peer + " has stopped: " + stop.Error(), Remedy: stop.cure()}}
 }
 
 // Run reads until ctx is cancelled.
@@ -107,6 +118,7 @@ func (a *Applier) deliver(ctx context.Context, _ string, b *batch) error {
 		return err
 	}
 	a.metrics.delivered(b)
+	a.stop.Store(nil)
 	a.pause = a.cfg.RetryMin
 	return nil
 }
@@ -122,6 +134,8 @@ func (a *Applier) ended(err error) time.Duration {
 	a.metrics.resets.WithLabelValues(cause).Inc()
 	if stop := (*stopError)(nil); errors.As(err, &stop) {
 		a.metrics.stopped.WithLabelValues(cause).Set(1)
+		stop.at = time.Now()
+		a.stop.Store(stop)
 		a.log(slog.LevelError, "a log has stopped", "err", err, "cure", stop.cure())
 		return a.cfg.RetryStopped
 	}

@@ -2,6 +2,7 @@ package applier
 
 import (
 	"errors"
+	"time"
 
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/stream"
@@ -40,6 +41,7 @@ var (
 type stopError struct {
 	error
 	holder string
+	at     time.Time // when an applier stopped
 }
 
 func (e *stopError) Unwrap() error { return e.error }

@@ -66,6 +66,7 @@ func (n *Node) takeUp(next *topology.Topology) error {
 		links, added = append(links, l), append(added, l)
 	}
 	n.links.Store(&links)
+	n.tracker.SetUnpin(next.Unpin)
 	n.tracker.Believe(next.World()) // before a request may see who owns a handle in it
 	n.topology.Store(next)
 	n.drop(slices.DeleteFunc(slices.Clone(was), func(l *link) bool { return slices.Contains(links, l) }), next)
@@ -73,7 +74,7 @@ func (n *Node) takeUp(next *topology.Topology) error {
 		n.registry.MustRegister(l.metrics) // after those of a link that it replaces have gone
 	}
 	if !reflect.DeepEqual(next.Fixed(n.cfg.Region), n.cfg.Topology.Fixed(n.cfg.Region)) {
-		n.cfg.Logger.Warn("some changes of topology.yaml need a restart of this region: all but those of regions, links, rtt, handles, witness, generation, origins and pins")
+		n.cfg.Logger.Warn("some changes of topology.yaml need a restart of this region: all but those of regions, links, rtt, handles, witness, generation, origins, pins and unpin")
 	}
 	return nil
 }

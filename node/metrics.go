@@ -40,8 +40,12 @@ func (c collector) region(gauge gaugeFunc) {
 	n := c.node
 	ready, _ := n.tracker.Ready()
 	gauge("ready", "1 if the region serves clients.", number(ready), nil)
+	view := n.tracker.Look()
+	gauge("merge_stalled", "1 if merges of other regions' writes have kept failing for 5 s; /status has the error.", number(view.WhyStalled() != ""), nil)
+	gauge("topology_differs", "1 if a reachable peer has another topology.yaml; /status names it.", number(view.Disagreement() != ""), nil)
+	gauge("pins_unlisted", "Pins that the region honours although its topology.yaml lacks them.", float64(len(view.UnlistedPins())), nil)
 	gauge("handles_decided", "1 if the region decides about the handles that it owns; if not, /status says why.", number(n.undecided() == ""), nil)
-	gauge("clock_lead_seconds", "How far this region's clock, and with it the stamps of its writes, is ahead of the median of all regions' clocks.", n.tracker.Look().ClockLead().Seconds(), nil)
+	gauge("clock_lead_seconds", "How far this region's clock, and with it the stamps of its writes, is ahead of the median of all regions' clocks.", view.ClockLead().Seconds(), nil)
 }
 
 func (c collector) peers(gauge gaugeFunc) {

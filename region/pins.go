@@ -1,8 +1,11 @@
 package region
 
 import (
+	"crypto/sha256"
+	"crypto/subtle"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -30,6 +33,27 @@ func (p Pins) Find(key string) (prefix, home string) {
 		}
 	}
 	return "", ""
+}
+
+// With returns the pins of both. If both have a prefix, more decides its home.
+func (p Pins) With(more Pins) Pins {
+	all := Pins{}
+	maps.Copy(all, p)
+	maps.Copy(all, more)
+	return all
+}
+
+// Digest returns a hash of the pins; "" if there are none.
+func (p Pins) Digest() string {
+	if len(p) == 0 {
+		return ""
+	}
+	var sum [8]byte
+	for prefix, home := range p {
+		hash := sha256.Sum256([]byte(home + " " + prefix))
+		subtle.XORBytes(sum[:], sum[:], hash[:])
+	}
+	return fmt.Sprintf("%x", sum)
 }
 
 // Overlapping returns the pins that hold for some key with a prefix.

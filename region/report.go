@@ -25,6 +25,7 @@ type Report struct {
 	Salvaging bool        // its stream may have entries of its former logs that no region stores
 	Doubtful  bool        // its database may lack decisions about handles that a peer knows
 	Unmet     bool        // it may lack deletions that others have forgotten
+	Stalled   bool        // a merge has failed, and has not succeeded since
 	Till      uint32      // the epoch that names the till from which it sells stock; older builds send 0
 	Round     uint64      // how often the process has started to ask its peers (I13)
 	Format    byte        // the newest format of entries that it reads; older builds send 0, which means 1
@@ -38,6 +39,8 @@ type Report struct {
 	// World is the digest of the topology.yaml by which the region decides about handles. The
 	// first release sends none.
 	World string
+	// Pins are pins that the region honours. Those of its topology.yaml may be omitted. Older builds send none.
+	Pins Pins
 
 	Vote     *Vote             // nil if it does not vote: an older build, or a database that has forgotten its vote
 	Withheld bool              // it may have a vote that it cannot confirm now, and that nobody may take for forgotten

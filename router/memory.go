@@ -59,6 +59,7 @@ func (w *world) follow(former *world) {
 			w.current, w.chosen = i, true
 		}
 	}
+	w.joinPins()
 }
 
 // index is the place of a region, or -1.

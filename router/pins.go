@@ -53,10 +53,10 @@ func shape(path string) string {
 // keep sends a request for a key that stays in one region to no other. It answers it, and returns false, if that region is not
 // the one of this router. What no region has a route for may be meant for any key, and goes to no other either.
 func (f *flight) keep() bool {
-	if len(f.pins) == 0 {
+	if len(f.Pins()) == 0 {
 		return true
 	}
-	prefix, home, err := home(f.pins, f.path)
+	prefix, home, err := home(f.Pins(), f.path)
 	switch home {
 	case "":
 		if err != nil || f.routes[shape(f.path)] == "" {
@@ -91,18 +91,18 @@ func (f *flight) stay() {
 // region but this router's: another one would be sent the key, or answer with the value.
 func (f *flight) hasPinned() bool {
 	switch {
-	case len(f.pins) == 0:
+	case len(f.Pins()) == 0:
 		return false
 	case f.path == "/batch":
 		return f.anyLine(func(text []byte) bool {
 			key, ok := api.KeyIn(text)
-			prefix, _ := f.pins.Find(key)
+			prefix, _ := f.Pins().Find(key)
 			return !ok || prefix != "" && (f.atomic != allOrNone || handleOp(text) == "")
 		})
 	case f.path == "/read":
 		return f.anyLine(func(text []byte) bool {
 			ref, ok := api.RefIn(text)
-			return !ok || f.pins.Keep(ref.Class, ref.Key)
+			return !ok || f.Pins().Keep(ref.Class, ref.Key)
 		})
 	case request.AboutErasure(f.path) && (!f.safe || len(f.body) > 0):
 		return f.erasesPinned()
@@ -114,13 +114,13 @@ func (f *flight) erasesPinned() bool {
 	body, err := f.unpacked()
 	subject, ok := api.SubjectIn(body)
 	return err != nil || !ok || slices.ContainsFunc(slices.Concat(subject.Prefixes, subject.Keys), func(key string) bool {
-		return f.pins.Keep(data.Profile, key)
+		return f.Pins().Keep(data.Profile, key)
 	})
 }
 
 // avoids reports whether a region must not get the request for what it lists or watches.
 func (f *flight) avoids(region string) bool {
-	return region != f.cfg.Region && len(f.pins) > 0 && (f.listsPinned(region) || f.watchesPinned(region))
+	return region != f.cfg.Region && len(f.Pins()) > 0 && (f.listsPinned(region) || f.watchesPinned(region))
 }
 
 // watchesPinned is listsPinned for the feed.
@@ -131,7 +131,7 @@ func (f *flight) watchesPinned(region string) bool {
 	_, query, _ := strings.Cut(string(f.req.Request.Header.RequestURI()), "?")
 	prefixes, _, err := api.ParseChanges(query)
 	return err != nil || slices.ContainsFunc(prefixes, func(prefix string) bool {
-		return f.pins.Keep(data.Profile, prefix) || slices.Contains(slices.Collect(maps.Values(f.pins.Overlapping(prefix))), region)
+		return f.Pins().Keep(data.Profile, prefix) || slices.Contains(slices.Collect(maps.Values(f.Pins().Overlapping(prefix))), region)
 	})
 }
 
@@ -141,8 +141,8 @@ func (f *flight) listsPinned(region string) bool {
 		if class.Pinnable() && f.path == "/"+class.String() {
 			_, query, _ := strings.Cut(string(f.req.Request.Header.RequestURI()), "?")
 			r, err := api.ParseRange(class, query)
-			homes := slices.Collect(maps.Values(f.pins.Overlapping(r.Prefix)))
-			return err != nil || f.pins.Keep(class, r.Prefix) || f.pins.Keep(class, r.After) || slices.Contains(homes, region)
+			homes := slices.Collect(maps.Values(f.Pins().Overlapping(r.Prefix)))
+			return err != nil || f.Pins().Keep(class, r.Prefix) || f.Pins().Keep(class, r.After) || slices.Contains(homes, region)
 		}
 	}
 	return false

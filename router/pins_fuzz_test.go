@@ -33,7 +33,7 @@ func FuzzPinned(f *testing.F) {
 		Regions: []topology.Region{{Name: "us"}, {Name: "eu"}}, Pins: data.Pins{"eu:": "eu", "é:": "eu"},
 		Handles: topology.Handles{Shards: 1, Owners: map[string]string{"us": "0"}},
 	}
-	home := &Router{cfg: Config{Region: "eu"}, world: newWorld(Config{Region: "eu"}, world), pins: world.Pins, routes: routes()}
+	home := &Router{cfg: Config{Region: "eu"}, world: newWorld(Config{Region: "eu"}, world), routes: routes()}
 	f.Fuzz(func(t *testing.T, line, body string, packed bool) {
 		var req fasthttp.RequestCtx
 		req.Init2(nil, nil, false)

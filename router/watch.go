@@ -13,6 +13,7 @@ import (
 
 	"github.com/pangea-db/pangea/internal/dial"
 	"github.com/pangea-db/pangea/internal/request"
+	"github.com/pangea-db/pangea/region/api"
 )
 
 // watcher checks one region over the path its requests take.
@@ -22,6 +23,8 @@ type watcher struct {
 	limit  time.Duration // for an answer
 	client http.Client
 	wake   chan struct{} // a request failed: check now
+
+	pinsDigest *string // of the region's pins as last read; nil before that
 }
 
 func newWatcher(w *world, i int) *watcher {
@@ -82,13 +85,16 @@ func (p *watcher) check(ctx context.Context) (doubt bool) {
 }
 
 func (p *watcher) ask(ctx context.Context) (verdict, string) {
-	ctx, cancel := dial.Within(ctx, p.limit)
+	limited, cancel := dial.Within(ctx, p.limit)
 	defer cancel()
-	resp, body, err := request.Request{Method: http.MethodGet, Path: readyPath}.Send(ctx, &p.client, "http://"+p.world.regions[p.index].addr)
+	resp, body, err := request.Request{Method: http.MethodGet, Path: readyPath}.Send(limited, &p.client, "http://"+p.world.regions[p.index].addr)
 	switch {
 	case err != nil:
 		return failure(err)
 	case resp.StatusCode == http.StatusOK:
+		if err := p.learnPins(ctx, resp.Header.Get(api.PinsHeader)); err != nil {
+			return failure(err)
+		}
 		format := request.ParseFormat(resp.Header.Get(request.FormatHeader))
 		p.world.regions[p.index].upstream.format.Store(int64(format))
 		p.world.regions[p.index].readiness.Store(&readiness{resp.Header, body})

@@ -8,6 +8,7 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/httpserver"
+	data "github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/topology"
 )
 
@@ -33,11 +34,14 @@ type record struct {
 	smoothed  time.Duration // of all of them
 	heldUntil time.Time
 	outage    outage
+	pins      data.Pins // that it honours
 }
 
 // world is all regions as the router knows them.
 type world struct {
 	cfg      Config
+	top      *topology.Topology
+	pins     atomic.Pointer[data.Pins] // as in Router.Pins
 	metrics  *metrics
 	begun    time.Time
 	asked    atomic.Int64           // when a client last asked, in nanoseconds after begun
@@ -52,7 +56,7 @@ type world struct {
 }
 
 func newWorld(cfg Config, top *topology.Topology) *world {
-	w := &world{cfg: cfg, begun: time.Now(), memory: newMemory(), current: -1}
+	w := &world{cfg: cfg, top: top, begun: time.Now(), memory: newMemory(), current: -1}
 	for _, name := range top.Names() {
 		r := &region{
 			name:     name,
@@ -70,6 +74,7 @@ func newWorld(cfg Config, top *topology.Topology) *world {
 		w.regions = append(w.regions, r)
 	}
 	slices.SortStableFunc(w.regions, func(a, b *region) int { return cmp.Compare(a.distance, b.distance) })
+	w.joinPins()
 	return w
 }
 

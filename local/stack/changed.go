@@ -44,7 +44,7 @@ func regionSettings(r topology.Region, world topology.Topology) settings {
 // others is what a region or the witness has to know of all.
 func others(world topology.Topology) topology.Topology {
 	needed := topology.Topology{
-		RTT: world.RTT, Links: world.Links, Handles: world.Handles, NATS: world.NATS, Generation: world.Generation, Witness: world.Witness, Origins: world.Origins, Pins: world.Pins,
+		RTT: world.RTT, Links: world.Links, Handles: world.Handles, NATS: world.NATS, Generation: world.Generation, Witness: world.Witness, Origins: world.Origins, Pins: world.Pins, Unpin: world.Unpin,
 	}
 	for _, r := range world.Regions {
 		needed.Regions = append(needed.Regions, topology.Region{Name: r.Name, HTTP: r.HTTP, NATS: r.NATS})
@@ -54,7 +54,7 @@ func others(world topology.Topology) topology.Topology {
 
 // routerSettings are those of a router.
 func routerSettings(r topology.Region, world topology.Topology) settings {
-	needed := topology.Topology{RTT: world.RTT, Links: world.Links, Router: world.Router, Origins: world.Origins, Pins: world.Pins}
+	needed := topology.Topology{RTT: world.RTT, Links: world.Links, Router: world.Router, Origins: world.Origins, Pins: world.Pins, Unpin: world.Unpin}
 	for _, other := range world.Regions {
 		needed.Regions = append(needed.Regions, topology.Region{Name: other.Name, Router: other.Router, HTTP: other.HTTP})
 	}

@@ -38,3 +38,19 @@ func pinProblem(err error) *problem {
 	}
 	return nil
 }
+
+// PinsHeader has the region.Pins.Digest in a response of /readyz. If it changes, routers read the pins from /world, which needs credentials.
+const PinsHeader = "X-Pins"
+
+func (c *call) tellPins() {
+	if digest := c.api.cfg.Topology().Pins.Digest(); digest != "" {
+		c.req.Response.Header.Set(PinsHeader, digest)
+	}
+}
+
+func (c *call) getWorld() error {
+	return c.encode(struct {
+		region.WorldStatus
+		Pins region.Pins `json:"pins,omitempty"`
+	}{c.api.World(), c.api.cfg.Topology().Pins})
+}

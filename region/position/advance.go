@@ -71,9 +71,11 @@ func (t *Tracker) Beat() {
 func (t *Tracker) SetFailure(err error) {
 	t.lock()
 	defer t.mu.Unlock()
-	t.fresh.failure = ": " + strings.Join(strings.Fields(err.Error()), " ") // on one line
+	t.fresh.failure = ": " + oneLine(err)
 	t.stir()
 }
+
+func oneLine(err error) string { return strings.Join(strings.Fields(err.Error()), " ") }
 
 // SetFloors sets the first entry of each log that this region can serve to peers.
 func (t *Tracker) SetFloors(floors crdt.Vector) {

@@ -13,7 +13,7 @@ import (
 //
 //	stale ──(every registered peer has reported, or was silent for 5 s)──▶ catching up
 //	catching up ──(applied what they had)──▶ fresh
-//	fresh ──(the writer was blocked for 5 s)──▶ stale
+//	fresh ──(the writer was blocked for 5 s, or merges resume after a stall)──▶ stale
 type freshness struct {
 	started time.Time // of the current wait
 	round   uint64    // number of the wait; peers echo it, since the clock may be set meanwhile
@@ -68,12 +68,15 @@ func (t *Tracker) Readiness() Readiness {
 	case blocked > Silence:
 		r.Reason = fmt.Sprintf("the writer has stood still for %s%s", blocked.Round(time.Second), f.failure)
 	default:
-		r.Reason = cmp.Or(v.WhyLeaving(), t.incomplete(v), v.unknownToPeers())
+		r.Reason = cmp.Or(v.WhyLeaving(), t.incomplete(v), v.unknownToPeers(), t.withdraw(v))
 		if r.Reason == "" && !f.fresh && !f.off {
 			r.Reason = t.catchUp(v)
 		}
 	}
 	r.Ready = r.Reason == ""
+	if why := v.WhyStalled(); !r.Ready && !strings.Contains(r.Reason, why) {
+		r.Reason += "; " + why
+	}
 	r.Isolated = len(t.peers) > 0 && len(r.Silent) == len(t.peers)
 	t.ready.Store(r)
 	return *r

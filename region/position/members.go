@@ -33,6 +33,7 @@ func (t *Tracker) Believe(w region.World) {
 		former = t.view().reportedWorld()
 	}
 	t.agreement = agreement{world: w, since: time.Now(), former: former, behind: t.local != nil && w.Digest != t.agreement.world.Digest}
+	t.setPins(t.pins.known)
 	t.update()
 	t.stir()
 }

@@ -42,6 +42,7 @@ func (t *Tracker) Observe(r region.Report) {
 		p.stored, p.applied, p.confirmed, p.stable = lastLog(p.name, p.stored), crdt.Vector{}, 0, stability{}
 	}
 	p.observe(r)
+	t.learnPins(r.Pins, p.name)
 	if sent := r.Echoes[t.self].SentAt; !sent.IsZero() && !sent.After(v.clock) { // else this region's clock was set back
 		p.madeAfter = v.at.Add(sent.Sub(v.clock))
 	}

@@ -94,6 +94,7 @@ func (t *Tracker) report() region.Report {
 		Format: region.NewestFormat, Till: l.Till.Epoch, World: v.reportedWorld().Digest,
 		Vote: t.standing.Vote, Proposes: t.standing.Proposes, Able: t.standing.Able, Resigned: t.standing.Resigned, Folds: true, Ask: t.question.N,
 		Withheld: t.standing.Vote == nil && !t.standing.Blank, Unmet: !v.caughtUp(), Parting: v.partingFrom(),
+		Stalled: v.MergeFails(), Pins: v.reportedPins(),
 	}
 	r.Beat, t.urgent = r.SentAt.Add(-time.Since(t.fresh.beaten)), false
 	for _, p := range t.voters() {

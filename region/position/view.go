@@ -37,6 +37,8 @@ type facts struct {
 	receipts  receipts
 	agreement agreement
 	meeting   meeting
+	pins      pinning
+	stall     stall
 
 	leaving  time.Time    // since when the region leaves the world; zero if it does not
 	without  region.World // the world that it leaves

@@ -12,10 +12,14 @@ import (
 )
 
 // pinTable has the prefixes of keys that stay in this region (I11), from the first one on: no other region has ever had such
-// a key. The ledger says what is gone of them.
+// a key. The ledger says what is gone of them. known_pin has all pins that the region honours, whatever their home.
 const pinTable = `create table if not exists pin (
 	prefix text collate "C" primary key,
 	since  timestamptz not null default clock_timestamp()
+);
+create table if not exists known_pin (
+	prefix text collate "C" primary key,
+	home   text not null
 );
 do $$ begin
 	if not exists (select from pg_attribute where attrelid = 'ledger'::regclass and attname = 'lost') then
@@ -46,17 +50,8 @@ func (w *Session) Pins() region.Pins { return w.pins }
 // other region accepts such keys any more, and that all they have written is applied here. It returns a table that has
 // such a key for each of the others.
 func (w *Session) Pin(ctx context.Context, prefixes []string) (shared map[string]string, err error) {
-	var of, spelled []string
-	for _, prefix := range prefixes {
-		for _, s := range append(region.Spellings(prefix), prefix) {
-			of, spelled = append(of, prefix), append(spelled, s)
-		}
-	}
-	rows, _ := w.conn.Query(ctx, w.store.classes.sharedPrefixes(), of, spelled)
-	shared = map[string]string{}
-	var prefix, table string
-	if _, err := pgx.ForEachRow(rows, []any{&prefix, &table}, func() error { shared[prefix] = table; return nil }); err != nil {
-		return nil, unavailable("look for keys to pin", err)
+	if shared, err = w.usedPrefixes(ctx, prefixes); err != nil {
+		return nil, err
 	}
 	free := slices.DeleteFunc(slices.Clone(prefixes), func(prefix string) bool { return shared[prefix] != "" })
 	if len(free) == 0 {
@@ -73,6 +68,54 @@ func (w *Session) Pin(ctx context.Context, prefixes []string) (shared map[string
 		w.pins[prefix] = w.store.cfg.Region
 	}
 	return shared, nil
+}
+
+// Unpin ends the pins of those of these prefixes under which no record or tombstone is left.
+func (w *Session) Unpin(ctx context.Context, prefixes []string) error {
+	used, err := w.usedPrefixes(ctx, prefixes)
+	free := slices.DeleteFunc(slices.Clone(prefixes), func(prefix string) bool { return used[prefix] != "" })
+	if err != nil || len(free) == 0 {
+		return err
+	}
+	if _, err := w.conn.Exec(ctx, "delete from pin where prefix = any($1)", free); err != nil {
+		return unavailable("unpin keys", err)
+	}
+	w.pins = maps.Clone(w.pins)
+	maps.DeleteFunc(w.pins, func(prefix, _ string) bool { return slices.Contains(free, prefix) })
+	return nil
+}
+
+// KnownPins reads what SetKnownPins has stored.
+func (w *Session) KnownPins(ctx context.Context) (pins region.Pins, err error) {
+	err = w.conn.QueryRow(ctx, "select coalesce(json_object_agg(prefix, home), '{}') from known_pin").Scan(&pins)
+	return pins, unavailable("read the known pins", err)
+}
+
+// SetKnownPins stores all pins that the region honours.
+func (w *Session) SetKnownPins(ctx context.Context, pins region.Pins) error {
+	var prefixes, homes []string
+	for prefix, home := range pins {
+		prefixes, homes = append(prefixes, prefix), append(homes, home)
+	}
+	batch := &pgx.Batch{}
+	batch.Queue("delete from known_pin")
+	batch.Queue("insert into known_pin (prefix, home) select * from unnest($1::text[], $2::text[])", prefixes, homes)
+	return unavailable("save the known pins", w.conn.SendBatch(ctx, batch).Close())
+}
+
+// usedPrefixes returns, for each of these prefixes that some key has, a table with such a key.
+func (w *Session) usedPrefixes(ctx context.Context, prefixes []string) (map[string]string, error) {
+	var of, spelled []string
+	for _, prefix := range prefixes {
+		for _, s := range append(region.Spellings(prefix), prefix) {
+			of, spelled = append(of, prefix), append(spelled, s)
+		}
+	}
+	rows, _ := w.conn.Query(ctx, w.store.classes.sharedPrefixes(), of, spelled)
+	used := map[string]string{}
+	var prefix, table string
+	_, err := pgx.ForEachRow(rows, []any{&prefix, &table}, func() error { used[prefix] = table; return nil })
+	return used, unavailable("look for keys with a prefix", err)
 }
 
 // sharedPrefixes names a table that has a key with a prefix. It looks at one key of each table.

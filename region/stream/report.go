@@ -27,6 +27,7 @@ type report struct {
 	Salvaging bool            `json:"salvaging,omitempty"`
 	Doubtful  bool            `json:"doubtful,omitempty"`
 	Unmet     bool            `json:"unmet,omitempty"`
+	Stalled   bool            `json:"stalled,omitempty"`
 	Round     uint64          `json:"round"`
 	Format    byte            `json:"format,omitempty"`
 	SentAt    time.Time       `json:"sent_at"`
@@ -37,6 +38,7 @@ type report struct {
 
 	Sums  map[crdt.Origin]region.Checksum `json:"sums,omitempty"`
 	World string                          `json:"world,omitempty"`
+	Pins  region.Pins                     `json:"pins,omitempty"`
 
 	Vote     *region.Vote      `json:"vote,omitempty"`
 	Withheld bool              `json:"withheld,omitempty"`
@@ -82,7 +84,7 @@ func encodeReport(r region.Report, since time.Time) ([]byte, error) {
 		Rests: vector(r.Rests), Floors: vector(r.Floors),
 		Ready: r.Ready, Needs: r.Needs, Leaving: r.Leaving, Unproven: r.Unproven, Salvaging: r.Salvaging, Doubtful: r.Doubtful, Unmet: r.Unmet, Till: r.Till,
 		Round: r.Round, Format: r.Format, SentAt: r.SentAt, Beat: r.Beat, Since: since,
-		Echoes: make(map[string]echo, len(r.Echoes)), Parting: r.Parting, Sums: r.Sums, World: r.World,
+		Echoes: make(map[string]echo, len(r.Echoes)), Parting: r.Parting, Sums: r.Sums, World: r.World, Pins: r.Pins, Stalled: r.Stalled,
 		Vote: r.Vote, Withheld: r.Withheld, Proposes: r.Proposes, Able: r.Able, Resigned: r.Resigned, Folds: r.Folds, Ask: r.Ask,
 	}
 	for peer, e := range r.Echoes {
@@ -105,7 +107,7 @@ func decodeReport(payload []byte) (region.Report, error) {
 		Rests: crdt.Vector(w.Rests), Floors: crdt.Vector(w.Floors),
 		Ready: w.Ready, Needs: w.Needs, Leaving: w.Leaving, Unproven: w.Unproven, Salvaging: w.Salvaging, Doubtful: w.Doubtful, Unmet: w.Unmet, Till: w.Till,
 		Round: w.Round, Format: w.Format, SentAt: w.SentAt, Beat: w.Beat,
-		Echoes: make(map[string]region.Echo, len(w.Echoes)), Parting: w.Parting, Sums: w.Sums, World: w.World,
+		Echoes: make(map[string]region.Echo, len(w.Echoes)), Parting: w.Parting, Sums: w.Sums, World: w.World, Pins: w.Pins, Stalled: w.Stalled,
 		Vote: w.Vote, Withheld: w.Withheld, Proposes: w.Proposes, Able: w.Able, Resigned: w.Resigned, Folds: w.Folds, Ask: w.Ask,
 	}
 	for peer, e := range w.Echoes {

@@ -6,7 +6,7 @@ import "time"
 func (t *Topology) Fixed(region string) Topology {
 	fixed := *t
 	fixed.RTT, fixed.Jitter, fixed.Links, fixed.Handles, fixed.Router = nil, 0, Links{}, Handles{}, Router{}
-	fixed.Witness, fixed.Generation, fixed.Origins, fixed.Pins = nil, 0, nil, nil
+	fixed.Witness, fixed.Generation, fixed.Origins, fixed.Pins, fixed.Unpin = nil, 0, nil, nil, nil
 	if _, clustered := t.Cluster(region); !clustered {
 		fixed.NATS = Clusters{}
 	}

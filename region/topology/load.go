@@ -79,6 +79,7 @@ func (t *Topology) dropEmpty() {
 	dropEmpty(&t.Links.Listeners)
 	dropEmpty(&t.Clock.Skew)
 	dropEmpty(&t.Pins)
+	dropEmpty(&t.Unpin)
 	dropEmpty(&t.NATS.URL)
 	dropEmpty(&t.NATS.Credentials)
 	if len(t.Origins) == 0 {

@@ -11,7 +11,12 @@ import (
 )
 
 // validatePins wants prefixes that keys can have, of which a key has one at most.
-func validatePins(pins region.Pins, known map[string]bool) error {
+func validatePins(pins, unpin region.Pins, known map[string]bool) error {
+	for prefix, home := range unpin {
+		if home == "" || pins[prefix] == home {
+			return fmt.Errorf("unpin: %q: name the former home of the prefix, and remove that pin from pins", prefix)
+		}
+	}
 	for prefix, home := range pins {
 		if prefix == "" || len(prefix) > 64 || !utf8.ValidString(prefix) || strings.ContainsFunc(prefix, unicode.IsControl) {
 			return fmt.Errorf("pins: %q: write a prefix of keys, of 1 to 64 bytes without control characters, such as \"gdpr:\"", prefix)

@@ -36,6 +36,8 @@ type Topology struct {
 	Dir string `yaml:"-"`
 	// Pins are the keys that stay in one region, by prefix.
 	Pins region.Pins `yaml:"pins,omitempty"`
+	// Unpin are former pins that are to end. Regions remember a pin that is merely missing from Pins.
+	Unpin region.Pins `yaml:"unpin,omitempty"`
 	// Origins are the sites whose pages may write, besides those of a region's or router's own host.
 	Origins []string `yaml:"origins,omitempty"`
 }

@@ -27,7 +27,7 @@ func (t *Topology) Validate() error {
 		t.validateChoices(known),
 		t.validateOrigins(),
 		t.validateTrust(),
-		validatePins(t.Pins, known),
+		validatePins(t.Pins, t.Unpin, known),
 	)
 }
 

@@ -57,9 +57,10 @@ func (w *Writer) appendGroup(ctx context.Context, g *group) error {
 			g.logCommitted(c.Entry)
 		}
 	}
-	if !g.with.empty() && (store.Refused(err) || store.Busy(err) || store.NoRoom(err)) {
+	if !g.with.empty() && store.Failed(err) {
 		return w.separate(ctx, g, err)
 	}
+	w.noteMerge(g.with, err)
 	w.answer(g.with, err)
 	if err != nil {
 		return w.failed(ctx, g, c, err)
@@ -87,7 +88,7 @@ func (w *Writer) failed(ctx context.Context, g *group, c *store.Commit, err erro
 	case store.Refused(err):
 		g.fail(fmt.Errorf("%w: %w", region.ErrRejected, err))
 	default:
-		g.fail(fmt.Errorf("%w: %w", region.ErrUnavailable, err))
+		g.fail(store.NoEffect(err))
 		if !store.Busy(err) {
 			return err
 		}
@@ -100,11 +101,11 @@ func (w *Writer) failed(ctx context.Context, g *group, c *store.Commit, err erro
 func (w *Writer) separate(ctx context.Context, g *group, err error) error {
 	with := g.with
 	g.with = arrivals{}
-	if store.Refused(err) {
+	if !store.Busy(err) && !store.NoRoom(err) {
 		err = w.mergeRun(ctx, with)
 	}
 	if err := w.endMerge(ctx, with, err); err != nil {
-		g.fail(fmt.Errorf("%w: %w", region.ErrUnavailable, err))
+		g.fail(store.NoEffect(err))
 		return err
 	}
 	return w.appendGroup(ctx, g)
@@ -116,7 +117,7 @@ func (w *Writer) retryEach(ctx context.Context, g *group) error {
 	for i := range g.members {
 		if err := w.appendGroup(ctx, &group{members: g.members[i : i+1]}); err != nil {
 			rest := &group{members: g.members[i+1:]}
-			rest.fail(fmt.Errorf("%w: %w", region.ErrUnavailable, err))
+			rest.fail(store.NoEffect(err))
 			return err
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"time"
 
+	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/store"
@@ -26,8 +27,8 @@ func (w *Writer) endMerge(ctx context.Context, a arrivals, err error) error {
 		w.ranOut(err)
 	case store.Busy(err):
 		w.pauseMerging("merging is paused: another session locks a table of the log", err)
-	case store.Refused(err):
-		// The entry passed the same rules at its origin, so this is a defect. Local writes must
+	case store.Failed(err):
+		// The entry passed at its origin, so this database has other rules, or a fault. Local writes must
 		// go on, and the entry must not be skipped (I5).
 		w.pauseMerging("merging is paused: the database refuses an entry of a peer", err)
 	default:
@@ -37,7 +38,8 @@ func (w *Writer) endMerge(ctx context.Context, a arrivals, err error) error {
 }
 
 // mergeRun commits a with the next run of entries to apply.
-func (w *Writer) mergeRun(ctx context.Context, a arrivals) error {
+func (w *Writer) mergeRun(ctx context.Context, a arrivals) (err error) {
+	defer func() { w.noteMerge(a, err) }()
 	start := time.Now()
 	if err := w.refill(ctx); err != nil {
 		return err
@@ -63,6 +65,22 @@ func (w *Writer) mergeRun(ctx context.Context, a arrivals) error {
 	}
 	w.merged(a, start)
 	return nil
+}
+
+// noteMerge tells the tracker if a merge has failed.
+func (w *Writer) noteMerge(a arrivals, err error) {
+	if err != nil && !a.empty() {
+		w.tracker.MergeFailed(ends(a.fresh), ends(a.run), err)
+	}
+}
+
+// ends returns the last of the entries of each log.
+func ends(entries []*region.Entry) crdt.Vector {
+	last := crdt.Vector{}
+	for _, e := range entries {
+		last[e.Origin] = e.Seq
+	}
+	return last
 }
 
 // basis is that of the next cycle.
@@ -115,7 +133,7 @@ func (w *Writer) merged(a arrivals, start time.Time) {
 	}
 	w.metrics.observe(w.metrics.merge, len(a.run), time.Since(start))
 	w.paceMerges(max(events(a.run), events(a.fresh)), start)
-	if w.paused != "" {
+	if w.paused != "" && !w.tracker.Look().MergeFails() {
 		w.cfg.Logger.Info("merging has resumed")
 		w.paused = ""
 	}

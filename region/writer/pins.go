@@ -5,10 +5,12 @@ import (
 	"context"
 	"fmt"
 	"iter"
+	"maps"
 	"slices"
 	"time"
 
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/position"
 	"github.com/pangea-db/pangea/region/state"
 )
 
@@ -23,7 +25,7 @@ func (w *Writer) stays(pins region.Pins, write *region.Write) error {
 	case home != "" && home != w.cfg.Region:
 		return &region.Pinned{Prefix: prefix, Home: home}
 	case home != "" && !kept:
-		return &region.NotYet{Why: fmt.Sprintf("keys with the prefix %q are not pinned yet: %s", prefix, cmp.Or(w.unpinnable, w.unpinned[prefix], "this takes a second"))}
+		return &region.NotYet{Why: fmt.Sprintf("keys with the prefix %q are not pinned yet: %s", prefix, cmp.Or(w.unpinnable, w.unpinned[prefix], "this takes a second once topology.yaml has the pin"))}
 	case kept && write.Awaited:
 		return region.ErrKept
 	}
@@ -38,6 +40,9 @@ const pinPrefixes = 100
 func (w *Writer) pinSome(ctx context.Context) error {
 	begun := time.Now()
 	if len(w.wanted) == 0 {
+		if err := w.take(ctx, &task{do: w.savePins, done: make(chan error, 1)}); err != nil {
+			return err
+		}
 		w.wanted = w.toPin()
 	}
 	some := w.wanted[:min(len(w.wanted), pinPrefixes)]
@@ -55,18 +60,52 @@ func (w *Writer) pinSome(ctx context.Context) error {
 	return err
 }
 
+// savePins stores the pins that the region honours, and ends some of its own if topology.yaml asks for that.
+func (w *Writer) savePins(ctx context.Context) error {
+	view := w.tracker.Look()
+	if w.savedPins == nil || !maps.Equal(view.Pins(), w.savedPins) {
+		if err := w.session.SetKnownPins(ctx, view.Pins()); err != nil {
+			if w.savedPins != nil {
+				w.cfg.Logger.Warn("the known pins could not be saved; retrying every second", "err", err)
+			}
+			w.savedPins = nil
+			return err
+		}
+		w.savedPins = view.Pins().With(nil)
+	}
+	var ending []string
+	for prefix, home := range w.session.Pins() {
+		if view.Unpins(prefix, home) && len(ending) < pinPrefixes {
+			ending = append(ending, prefix)
+		}
+	}
+	if len(ending) == 0 {
+		return nil
+	}
+	err := w.session.Unpin(ctx, ending)
+	w.tracker.RestorePins(w.session.Pins(), nil)
+	return err
+}
+
+// wants reports whether topology.yaml pins a prefix to this region, and no earlier pin gives it another home.
+func (w *Writer) wants(view position.View, prefix string) bool {
+	_, home := view.Pins().Find(prefix)
+	return home == w.cfg.Region && view.World().Pins[prefix] == home
+}
+
 // toPin are the prefixes that topology.yaml wants to stay here, and do not yet. There are none while another region may have such
 // keys.
 func (w *Writer) toPin() (wanted []string) {
-	for prefix, home := range w.tracker.Look().Pins() {
-		if _, kept := w.session.Pins().Find(prefix); home == w.cfg.Region && kept == "" {
+	view := w.tracker.Look()
+	for prefix := range view.World().Pins {
+		if _, kept := w.session.Pins().Find(prefix); kept == "" && w.wants(view, prefix) {
 			wanted = append(wanted, prefix)
 		}
 	}
 	if len(wanted) == 0 {
 		return nil
 	}
-	why := w.tracker.Look().WhyUnpinnable()
+	why := view.WhyUnpinnable()
 	if why != "" && w.unpinnable != why {
 		w.cfg.Logger.Warn("keys cannot be pinned to this region yet", "prefixes", len(wanted), "why", why)
 	}
@@ -78,15 +117,16 @@ func (w *Writer) toPin() (wanted []string) {
 
 // pin pins those of these prefixes that no key has. topology.yaml may have changed since they were chosen.
 func (w *Writer) pin(ctx context.Context, prefixes []string) error {
-	pins := w.tracker.Look().Pins()
-	prefixes = slices.DeleteFunc(prefixes, func(prefix string) bool { return pins[prefix] != w.cfg.Region })
-	if len(prefixes) == 0 || w.tracker.Look().WhyUnpinnable() != "" {
+	view := w.tracker.Look()
+	prefixes = slices.DeleteFunc(prefixes, func(prefix string) bool { return !w.wants(view, prefix) })
+	if len(prefixes) == 0 || view.WhyUnpinnable() != "" {
 		return nil
 	}
 	shared, err := w.session.Pin(ctx, prefixes)
 	if err != nil {
 		return err
 	}
+	w.tracker.RestorePins(w.session.Pins(), nil)
 	for _, prefix := range prefixes {
 		why := ""
 		if table := shared[prefix]; table != "" {

@@ -40,6 +40,9 @@ type Session interface {
 	World() region.World
 	Pins() region.Pins
 	Pin(ctx context.Context, prefixes []string) (shared map[string]string, err error)
+	Unpin(ctx context.Context, prefixes []string) error
+	KnownPins(ctx context.Context) (region.Pins, error)
+	SetKnownPins(ctx context.Context, pins region.Pins) error
 	Head() store.Head
 	Positions() map[crdt.Origin]region.Progress
 	Wrote(e *region.Entry, head store.Head) (bool, error)

@@ -56,6 +56,7 @@ type Writer struct {
 	unpinnable string            // why no keys can be pinned yet, as logged
 	unpinned   map[string]string // by prefix, why its keys cannot be pinned, as logged
 	wanted     []string          // prefixes that are yet to be pinned
+	savedPins  region.Pins       // the known pins, as the database has them; nil after a failure to save them
 	unsettled  *group            // whose commit has an unknown outcome
 	disk       disk
 	collected  state.CollectedTexts
@@ -101,12 +102,16 @@ func (w *Writer) Run(ctx context.Context) error {
 			}
 			return nil
 		}
-		if errors.Is(err, region.ErrFenced) || errors.Is(err, store.ErrOtherRegion) || errors.Is(err, store.ErrAddress) {
+		if errors.Is(err, region.ErrFenced) || errors.Is(err, store.ErrOtherRegion) || errors.Is(err, store.ErrAddress) || errors.Is(err, store.ErrEncoding) {
 			return err
 		}
 		w.tracker.SetFailure(err)
 		if !down || w.session != nil {
-			w.cfg.Logger.Warn("the database is not available; writes are refused until it is back", "err", err)
+			what := "the database is not available; writes are refused until it is back"
+			if store.Failed(err) {
+				what = "the database refused a statement; the writer reconnects"
+			}
+			w.cfg.Logger.Warn(what, "err", err)
 			pause = minPause
 		}
 		w.turnAway()
@@ -127,15 +132,18 @@ func (w *Writer) serve(ctx context.Context, again bool) error {
 	defer session.Close()
 	w.proof.resume(session)
 	confirming, cancel := context.WithTimeout(ctx, cycleTimeout)
-	err = session.Confirm(confirming) // no client or peer may learn of what is not durable
-	cancel()
-	if err != nil {
+	defer cancel()
+	if err := session.Confirm(confirming); err != nil { // no client or peer may learn of what is not durable
 		return err
 	}
 	defer func() { w.proof.suspend(session.Head()) }()
 	if till := session.Till(); till.Sure && !w.opened { // a former process may have served with it
 		w.offered = till.Name
 	}
+	if w.savedPins, err = session.KnownPins(confirming); err != nil {
+		return err
+	}
+	w.tracker.RestorePins(session.Pins(), w.savedPins)
 	w.session, w.causes, w.opened = session, nil, true
 	if err := w.load(ctx); err != nil {
 		return err

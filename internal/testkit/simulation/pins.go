@@ -2,9 +2,11 @@ package simulation
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/pangea-db/pangea/internal/testkit/memrows"
 	"github.com/pangea-db/pangea/region"
@@ -39,6 +41,19 @@ func (s *session) Pin(ctx context.Context, prefixes []string) (shared map[string
 	return nil, err
 }
 
+// Unpin implements writer.Session. No schedule ends a pin.
+func (s *session) Unpin(context.Context, []string) error { return errors.ErrUnsupported }
+
+// KnownPins implements writer.Session.
+func (s *session) KnownPins(context.Context) (region.Pins, error) {
+	return copied(s.latest.knownPins), nil
+}
+
+// SetKnownPins implements writer.Session.
+func (s *session) SetKnownPins(ctx context.Context, pins region.Pins) error {
+	return s.write(ctx, nil, func(t *tables) error { t.knownPins = pins; return nil })
+}
+
 // shared returns the rows that other regions have too.
 func (t *tables) shared() memrows.Rows {
 	if len(t.pins) == 0 {
@@ -47,6 +62,28 @@ func (t *tables) shared() memrows.Rows {
 	rows := maps.Clone(t.rows)
 	maps.DeleteFunc(rows, func(id memrows.ID, _ state.Row) bool { return t.pins.Keep(id.Class, id.Key) })
 	return rows
+}
+
+// checkPins looks for a row of a key that is pinned to another region.
+func (w *World) checkPins(name string, t *tables) {
+	for _, row := range t.rows {
+		if home := homeOf(row.Key); home != "" && home != name && w.broken == nil {
+			w.broken = broken("pins", "%s stores %s", name, memrows.Show(row))
+		}
+	}
+}
+
+// staleFile gives a region a topology.yaml without pins for a while, and asks it to write a key of another home.
+func (g *living) staleFile(name, home string) {
+	all := strings.Join(g.regions, ",")
+	g.add("%s %s", g.one("partition", "heal"), name)
+	g.add("%s %s %s %s 6 %s", g.one("configure", "change"), name, all, all, never)
+	g.now += 8 * time.Second
+	g.add("ask 0 %s put %sstale v", name, pinPrefix(home))
+	g.now += time.Second
+	g.add("heal")
+	g.add("change %s %s %s 6 %s %s", name, all, all, never, withPins)
+	g.now += 8 * time.Second
 }
 
 // cutPins returns the words of topology.yaml without withPins, and whether they had it.

@@ -26,6 +26,7 @@ const (
 func (w *World) progress(names []string) {
 	for _, name := range names {
 		t := w.machine(name).database.now()
+		w.checkPins(name, t)
 		if left := w.garbage(t, len(names) == len(w.regions())); left != "" && w.broken == nil {
 			w.broken = broken("progress", "at %s, with %s up, %s still has %s", time.Since(w.begun), names, name, left)
 		}

@@ -29,6 +29,7 @@ type tables struct {
 	rolledBack  crdt.Vector // what the database had applied before restores that the region has not detected
 	world       region.World
 	pins        region.Pins
+	knownPins   region.Pins
 	answered    map[string]time.Time // when each idempotency key was stored
 	positions   map[crdt.Origin]region.Progress
 	entries     map[crdt.Origin][]*region.Entry

@@ -1,0 +1,57 @@
+package node
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/position"
+	"github.com/pangea-db/pangea/region/topology"
+)
+
+// ReplicationProblems returns stalled merges, stopped logs, and signs of a stale topology.yaml.
+func (n *Node) ReplicationProblems() (problems []region.Problem) {
+	add := func(kind, detail, remedy string) {
+		if detail != "" {
+			problems = append(problems, region.Problem{Kind: kind, Detail: detail, Remedy: remedy})
+		}
+	}
+	view := n.tracker.Look()
+	add("merge", view.WhyStalled(), "Remove the cause from this region's database. Merging resumes by itself; do not restart the region.")
+	add("topology", view.Disagreement(), "Give all regions and routers the same topology.yaml, and reload them.")
+	detail, remedy := n.pinProblem(view)
+	add("pins", detail, remedy)
+	for _, l := range n.peers() {
+		if l.applier != nil {
+			problems = append(problems, l.applier.Problems()...)
+		}
+	}
+	return problems
+}
+
+// pinProblem describes the first pin that the region honours although its topology.yaml lacks it.
+func (n *Node) pinProblem(view position.View) (detail, remedy string) {
+	unlisted := view.UnlistedPins()
+	if len(unlisted) == 0 {
+		return "", ""
+	}
+	prefix := slices.Min(slices.Collect(maps.Keys(unlisted)))
+	home := unlisted[prefix]
+	detail = fmt.Sprintf("topology.yaml lacks %d of the pins that this region honours: the prefix %q stays pinned to %s", len(unlisted), prefix, home)
+	if n.topology.Load().Unpin[prefix] == home {
+		return detail, fmt.Sprintf("The pin ends when %s is reachable, has the same file, and stores no record or tombstone with that prefix. Delete the records there.", home)
+	}
+	return detail, fmt.Sprintf("Add %q: %s to pins in topology.yaml, or to unpin if the pin is to end, and reload.", prefix, home)
+}
+
+// pinnedTopology returns topology.yaml with all pins that the region honours.
+func (n *Node) pinnedTopology() *topology.Topology {
+	view := n.tracker.Look()
+	if len(view.Pins()) == 0 {
+		return n.topology.Load()
+	}
+	pinned := *n.topology.Load()
+	pinned.Pins = view.Pins()
+	return &pinned
+}

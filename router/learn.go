@@ -1,0 +1,57 @@
+package router
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"slices"
+
+	"github.com/pangea-db/pangea/internal/dial"
+	"github.com/pangea-db/pangea/internal/request"
+	data "github.com/pangea-db/pangea/region"
+)
+
+// Pins returns the pins of topology.yaml and those that the regions honour, so that a stale file causes no leak (I11).
+func (r *Router) Pins() data.Pins { return *r.world.pins.Load() }
+
+// learnPins reads the pins of the watcher's region if their digest has changed. No request goes to a region before that has succeeded.
+func (p *watcher) learnPins(ctx context.Context, digest string) error {
+	if p.pinsDigest != nil && *p.pinsDigest == digest {
+		return nil
+	}
+	w := p.world
+	var told struct{ Pins data.Pins }
+	if digest == w.top.Pins.Digest() {
+		told.Pins = w.top.Pins
+	} else if digest != "" {
+		ctx, cancel := dial.Within(ctx, w.cfg.Timeout)
+		defer cancel()
+		resp, body, err := request.Request{Method: http.MethodGet, Path: "/world"}.Send(ctx, &p.client, "http://"+w.regions[p.index].addr)
+		if err != nil {
+			return err
+		}
+		if resp.StatusCode != http.StatusOK || json.Unmarshal(body, &told) != nil {
+			return fmt.Errorf("does not list its pins: /world answers %d", resp.StatusCode)
+		}
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	p.pinsDigest, w.regions[p.index].pins = new(told.Pins.Digest()), told.Pins
+	w.joinPins()
+	return nil
+}
+
+// joinPins updates w.pins. If regions name different homes, the nearest one counts. Only its home can uphold a pin that
+// topology.yaml ends.
+func (w *world) joinPins() {
+	all := w.top.Pins.With(nil)
+	for _, r := range slices.Backward(w.regions) {
+		for prefix, home := range r.pins {
+			if w.top.Unpin[prefix] != home || home == r.name {
+				all[prefix] = home
+			}
+		}
+	}
+	w.pins.Store(&all)
+}
