@@ -24,13 +24,42 @@ type Subject struct {
 // Erasure says how far an erasure has come.
 type Erasure struct {
 	ID string `json:"id"`
-	// Done says that no table, log, stream or conflict of any region has the subject. The other fields are then zero.
+	// Done says that no table, log, stream or conflict of any region has the subject. Stage, WaitsFor and Detail are then zero.
 	Done bool `json:"done"`
 	// Stage is "deleting" while regions delete the subject and refuse writes to it, and then "aging" while older log entries
 	// and idempotency keys still have it.
 	Stage    string   `json:"stage,omitempty"`
 	WaitsFor []string `json:"waits_for,omitempty"` // regions
 	Detail   string   `json:"detail,omitempty"`    // what is waited for, in words
+	// Matched is nil if the count has failed, or if the order or this status comes from build 528b526a.
+	Matched *Matched `json:"matched,omitempty"`
+	Warning string   `json:"warning,omitempty"` // set if nothing matched
+}
+
+// Matched counts what one region stored of a subject when it got the request. An erasure also deletes what only other regions had then.
+type Matched struct {
+	Records int  `json:"records"`
+	Handles int  `json:"handles"`
+	More    bool `json:"more,omitempty"` // the count was cut short after a second, so there may be more
+}
+
+// PreviewErasure counts what Erase would match, and erases nothing. It needs the role operator. The error is ErrOlderBuild if
+// no address has a build that can count.
+func (c *Client) PreviewErasure(ctx context.Context, subject Subject) (Matched, error) {
+	t := &try{request: request.Erase(subject.Prefixes, subject.Keys), keys: slices.Concat(subject.Prefixes, subject.Keys)}
+	t.request.Path = request.PreviewPath
+	if err := checkNames(t.keys...); err != nil {
+		return Matched{}, fmt.Errorf("client: %w", err)
+	}
+	answer, err := c.do(ctx, t)
+	if err != nil {
+		return Matched{}, err
+	}
+	var told Erasure
+	if err := json.Unmarshal(answer.Value, &told); err != nil || told.Matched == nil {
+		return Matched{}, fmt.Errorf("client: the response is not a preview: %.200q", answer.Value)
+	}
+	return *told.Matched, nil
 }
 
 // Erase orders all regions to erase a subject, and returns the id of the erasure. It needs the role operator. It returns when a
@@ -111,6 +140,8 @@ func (e *endpoint) readErasure(resp *http.Response, body []byte) (request.Answer
 	answer, err := request.Request{}.Read(resp, body)
 	if errors.Is(err, request.Reason("no-route")) {
 		err = fmt.Errorf("%w: the region at %s knows no erasures", ErrOlderBuild, e.address)
+	} else if errors.Is(err, request.Reason("wrong-method")) {
+		err = fmt.Errorf("%w: the region at %s cannot preview an erasure; upgrade it", ErrOlderBuild, e.address)
 	}
 	answer.Value = body
 	return answer, err

@@ -1,6 +1,7 @@
 package local
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"github.com/pangea-db/pangea/client"
 	"github.com/pangea-db/pangea/internal/program"
 	"github.com/pangea-db/pangea/local/stack"
+	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trust"
 )
@@ -22,6 +24,7 @@ func eraseCommand() *cli.Command {
 		Description: "What ends with / is a prefix, and takes all records under it. An erasure cannot be undone.\n" +
 			"It goes on without this command. Records are gone within seconds if all regions are in reach; it is\n" +
 			"done when logs and idempotency keys from before are gone too, which may take a day.\n\n" +
+			"  pangea erase person/42/ --dry-run\n" +
 			"  pangea erase person/42/ cart:42 --wait\n" +
 			"  pangea erase --id ID              how far has it come?\n" +
 			"  pangea erase --from erased.txt    after a restore, once more",
@@ -29,6 +32,8 @@ func eraseCommand() *cli.Command {
 			&cli.BoolFlag{Name: "wait", Usage: "show what is waited for, and end when the erasure is done"},
 			&cli.StringSliceFlag{Name: "id", Usage: "order nothing, and show the erasure with this `ID`"},
 			&cli.StringFlag{Name: "from", Usage: "read prefixes and keys from `FILE`, one a line; - is standard input", OnlyOnce: true},
+			&cli.BoolFlag{Name: "literal", Usage: "accept lines of --from that look like mistakes, such as keys with commas or quotes"},
+			&cli.BoolFlag{Name: "dry-run", Usage: "count the records and handles that match, and erase nothing", OnlyOnce: true},
 			program.JSONFlag(),
 		},
 		HideHelpCommand: true, // help is a key
@@ -41,9 +46,15 @@ func erase(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if orders := c.Args().Present() || c.IsSet("from"); orders == (len(ids) > 0) {
 		return errors.New("name what to erase, as in `pangea erase person/42/ cart:42`, or ask about an erasure with --id ID, but not both")
 	}
+	if c.Bool("dry-run") && len(ids) > 0 {
+		return errors.New("--dry-run takes prefixes and keys: leave it out to ask about an erasure with --id")
+	}
 	all, err := terms(c)
 	if err != nil {
 		return fmt.Errorf("nothing was ordered: %w", err)
+	}
+	if c.Bool("dry-run") {
+		return previewAll(ctx, c, s.Topology(), orders(all, s.Topology().Pins))
 	}
 	if len(ids)+len(all) == 0 {
 		fmt.Fprintln(program.Notes(c), "the list is empty: nothing was ordered")
@@ -89,6 +100,32 @@ func orderAll(ctx context.Context, out io.Writer, topo *topology.Topology, all [
 	return ids, lonely
 }
 
+// previewAll shows what each order would match.
+func previewAll(ctx context.Context, c *cli.Command, topo *topology.Topology, all []order) error {
+	found := make([]client.Matched, len(all))
+	for i, o := range all {
+		regions, err := regionsOf(topo, o.home)
+		if err == nil {
+			found[i], err = regions.PreviewErasure(ctx, o.Subject)
+		}
+		if err != nil {
+			return fmt.Errorf("the dry run has failed, and nothing was erased: %w", err)
+		}
+		showMatched(program.Notes(c), o.String()+" would match", region.Matched(found[i]))
+	}
+	return program.Show(c, found, func(out io.Writer) { fmt.Fprintln(out, "dry run: nothing was erased") })
+}
+
+func showMatched(out io.Writer, lead string, m region.Matched) {
+	if m.More {
+		lead += " at least"
+	}
+	fmt.Fprintln(out, lead, counted(m.Records, "record", "records"), "and", counted(m.Handles, "handle", "handles"))
+	if warning := m.Warning(); warning != "" {
+		fmt.Fprintln(out, "warning:", warning)
+	}
+}
+
 // showErasures shows the status of each erasure, and with --wait each change until it is done.
 func showErasures(ctx context.Context, c *cli.Command, topo *topology.Topology, ids []string) error {
 	regions, err := regionsOf(topo, "")
@@ -98,6 +135,9 @@ func showErasures(ctx context.Context, c *cli.Command, topo *topology.Topology, 
 	found := make([]client.Erasure, len(ids))
 	for i, id := range ids {
 		show := func(e client.Erasure) {
+			if e.Matched = cmp.Or(e.Matched, found[i].Matched); e.Matched != nil && found[i].Matched == nil {
+				showMatched(program.Notes(c), "erasure "+id+" matched", region.Matched(*e.Matched))
+			}
 			if line := describe(e); line != describe(found[i]) {
 				fmt.Fprintln(program.Notes(c), line)
 			}

@@ -31,6 +31,8 @@ func TestErase_RefusesWhatCannotBeMeant(t *testing.T) {
 		{"/ alone is no prefix", "/"},
 		{"--from -", "-"},
 		{"looks like a flag", "--", "person/4/", "--wait"},
+		{"looks like a flag", "person/4/", "—dry-run"},
+		{"--dry-run takes", "--id", "a", "--dry-run"},
 		{"no such file", "person/4/", "--from", root + "/none"},
 		{"duplicate", "--from", "a", "--from", "b"},
 		{"erase -help", "person/4/", "--wiat"},
@@ -55,6 +57,10 @@ func (w *interrupter) Write(line []byte) (int, error) {
 // erasesWithTrust orders an erasure in a world with TLS that runs, stops waiting, and asks about it.
 func erasesWithTrust(t *testing.T, root string) {
 	t.Helper()
+	if got := says(t, root, "erase", "person/4/", "--dry-run", "--wait"); !strings.HasPrefix(got, "1 prefix and 0 keys would match 0 records and 0 handles\nwarning: ") ||
+		!strings.HasSuffix(got, "nothing was erased\n") {
+		t.Errorf("the dry run says %s", got)
+	}
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	out := &interrupter{cancel: cancel}
@@ -62,6 +68,9 @@ func erasesWithTrust(t *testing.T, root string) {
 	id, _, ordered := strings.Cut(strings.TrimPrefix(out.String(), "erasure "), " is ordered: 1 prefix and 2 keys\n")
 	if !ordered || err == nil || !strings.Contains(err.Error(), "goes on without this command; to follow it: pangea erase --wait --id "+id) {
 		t.Fatalf("got %v, after\n%s", err, out)
+	}
+	if !strings.Contains(out.String(), id+" matched 0 records and 0 handles\nwarning: ") {
+		t.Errorf("no warning in %s", out)
 	}
 	var found []client.Erasure
 	answer := says(t, root, "erase", "--id", id, "--json")

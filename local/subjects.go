@@ -8,12 +8,15 @@ import (
 	"io"
 	"maps"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"github.com/urfave/cli/v3"
+	encoding "golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 
 	"github.com/pangea-db/pangea/client"
 	"github.com/pangea-db/pangea/region"
@@ -30,7 +33,7 @@ const (
 func terms(c *cli.Command) ([]string, error) {
 	args := c.Args().Slice()
 	for _, arg := range args {
-		if strings.HasPrefix(arg, "-") { // a flag may have become an argument, as after --
+		if strings.IndexAny(arg, "-–—") == 0 { // a flag may have become an argument: after --, or in a word processor
 			return nil, fmt.Errorf("%q looks like a flag: give a key that begins with - in a list, and standard input as --from -", arg)
 		}
 		if err := checkTerm(arg); err != nil {
@@ -49,17 +52,25 @@ func terms(c *cli.Command) ([]string, error) {
 		defer file.Close()
 		list, name = file, file.Name()
 	}
-	listed, err := readTerms(list)
+	listed, err := readTerms(list, c.Bool("literal"))
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
 	return append(args, listed...), nil
 }
 
-// readTerms reads a prefix or a key from each line that is not blank. It refuses white space around one: that would be another
-// key, whose erasure is done while the person stays.
-func readTerms(list io.Reader) (terms []string, err error) {
-	lines, n := bufio.NewScanner(list), 1
+// mistakes matches lines of a list that are probably more than a prefix or key. The name of each group says what it has found.
+const mistakes = `(?P<a_comment>(?:^|[ /])#|^//|^--)|(?P<quotes_or_brackets>["\x60“”„«]|^['‘\[<(]|^[{}\]]$|['’]$)|(?P<several_columns>[,;]|(?:^|/)\|)|` +
+	`(?P<a_wildcard>\*|/(?:%|\.\.\.|…)$)|(?P<percent_encoding>%[[:xdigit:]]{2})|(?P<a_backslash>\\)|` +
+	`(?P<a_URL_or_its_path>^https?://|^localhost:\d+/|^/(?:profile|counter|tags|prefs|text|handle|stock)/)|` +
+	`(?P<a_note_beside_the_key>[^\pL\pM] | \PL)|(?P<a_heading>^(?i:keys?|prefix(?:es)?)$)|` +
+	`(?P<an_invisible_or_damaged_character>[\x{a0}\x{ad}\x{200b}\x{200e}\x{200f}\x{2028}-\x{202f}\x{2060}\x{feff}\x{fffd}])`
+
+// readTerms reads a prefix or a key from each line that is not blank, in UTF-8 or UTF-16. It refuses white space around one and,
+// unless literal is set, other likely mistakes: each would be another key, whose erasure is done while the person stays.
+func readTerms(list io.Reader, literal bool) (terms []string, err error) {
+	lines, n := bufio.NewScanner(transform.NewReader(list, encoding.BOMOverride(transform.Nop))), 1
+	mistake := regexp.MustCompile(mistakes)
 	for ; lines.Scan(); n++ {
 		line := strings.TrimPrefix(lines.Text(), "\ufeff") // lists may have been joined, each with its byte order mark
 		switch trimmed := strings.TrimSpace(line); {
@@ -72,6 +83,10 @@ func readTerms(list io.Reader) (terms []string, err error) {
 		}
 		if err := checkTerm(line); err != nil {
 			return nil, fmt.Errorf("line %d: %w", n, err)
+		}
+		if groups := mistake.FindStringSubmatch(line); groups != nil && !literal {
+			what := strings.ReplaceAll(mistake.SubexpNames()[1+slices.Index(groups[1:], groups[0])], "_", " ")
+			return nil, fmt.Errorf("line %d: %q seems to have %s: write only a prefix or key, such as person/42/, or add --literal if this is one", n, line, what)
 		}
 		terms = append(terms, line)
 	}
@@ -128,15 +143,16 @@ func (o *order) add(term string) {
 
 // String counts the terms, and names none: what is printed may be kept.
 func (o order) String() string {
-	counted := func(n int, one, many string) string {
-		if n == 1 {
-			return "1 " + one
-		}
-		return fmt.Sprintf("%d %s", n, many)
-	}
 	text := counted(len(o.Prefixes), "prefix", "prefixes") + " and " + counted(len(o.Keys), "key", "keys")
 	if o.home != "" {
 		text += ", pinned to " + o.home
 	}
 	return text
+}
+
+func counted(n int, one, many string) string {
+	if n == 1 {
+		return "1 " + one
+	}
+	return fmt.Sprintf("%d %s", n, many)
 }

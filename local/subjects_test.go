@@ -6,23 +6,52 @@ import (
 	"strings"
 	"testing"
 
+	"golang.org/x/text/encoding/unicode"
+
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/api"
 )
 
 func TestReadTerms(t *testing.T) {
-	got, err := readTerms(strings.NewReader("\ufeffperson/4/\r\n\n \t\n# no comment\n-1\n\ufeffcart:4"))
+	got, err := readTerms(strings.NewReader("\ufeffperson/4/\r\n\n \t\n# no comment\n-1\n\ufeffcart:4"), true)
 	if want := []string{"person/4/", "# no comment", "-1", "cart:4"}; err != nil || !slices.Equal(got, want) {
 		t.Errorf("got %q, %v, want %q", got, err, want)
 	}
 	for _, bad := range []string{"person/4/ ", " cart:4", "a\tb", "/", "\xff", strings.Repeat("a", 257), strings.Repeat("a", 1<<20)} {
-		if got, err := readTerms(strings.NewReader("a\n\n" + bad + "\nb\n")); err == nil || !strings.HasPrefix(err.Error(), "line 3: ") {
+		if got, err := readTerms(strings.NewReader("a\n\n"+bad+"\nb\n"), true); err == nil || !strings.HasPrefix(err.Error(), "line 3: ") {
 			t.Errorf("%.20q: got %d terms, %v", bad, len(got), err)
 		}
 	}
-	if _, err := readTerms(strings.NewReader(strings.Repeat("a\n", maxTerms+1))); err == nil {
+	if _, err := readTerms(strings.NewReader(strings.Repeat("a\n", maxTerms+1)), false); err == nil {
 		t.Error("a list has no limit")
+	}
+}
+
+func TestReadTerms_RefusesLikelyMistakes(t *testing.T) {
+	for what, lines := range map[string][]string{
+		"a comment":        {"# erased in May", "person/51/#17"},
+		"quotes":           {`"person/52/"`, "'person/52/'", "“person/52/”", "`cart:4`", "["},
+		"several columns":  {"person/53/,2026-12-01", "17;person/53/", "person/53/|17"},
+		"a wildcard":       {"person/54/*", "person/*/cart", "person/54/%"},
+		"percent encoding": {"person%2F55%2F"},
+		"a backslash":      {`person\/5\/`},
+		"a URL":            {"https://example.com/profile/a", "/profile/cart:4"},
+		"a note":           {"person/51/  # ticket 17", "- person/5/", "cart:4 cart:5", "cart:ada (done)"},
+		"a heading":        {"Prefix"},
+		"an invisible":     {"person/5/\u200b", "Zo\ufffd/"},
+	} {
+		for _, line := range lines {
+			_, err := readTerms(strings.NewReader("a\n\n"+line), false)
+			if want := fmt.Sprintf("line 3: %q seems to have %s", line, what); err == nil || !strings.HasPrefix(err.Error(), want) {
+				t.Errorf("got %v, want %s", err, want)
+			}
+		}
+	}
+	keys := []string{"person/4/", "USER#42", "auth0|42/", "Zoë O'Brien/", "ada+x@example.com", "{user:4}:cart", "sale:50%", "-1", "顧客/4/"}
+	saved, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(strings.Join(keys, "\r\n"))
+	if got, err := readTerms(strings.NewReader(saved), false); err != nil || !slices.Equal(got, keys) {
+		t.Errorf("got %q, %v, want %q", got, err, keys)
 	}
 }
 

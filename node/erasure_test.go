@@ -105,6 +105,7 @@ func TestErasure_LeavesNothing(t *testing.T) {
 	wantErased(t, w, "eu")
 	w.HealAll(t)
 	waitErasure(t, w, "us", path, "status", "done")
+	waitErasure(t, w, "eu", path, "matched", "map[handles:2 records:6]")
 	wantMarks(t, w)
 	wantOthers(t, w)
 

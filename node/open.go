@@ -149,7 +149,7 @@ func (n *Node) openAPI() (err error) {
 		Registerer: n.registry, Gatherer: n.registry, Logger: n.cfg.Logger,
 	}, api.Parts{
 		Writer: n.writer, Reader: n.store, Positions: positions{n.tracker}, Handles: n.handles, Books: n.store, Log: n.log, Feed: n.feed,
-		Snapshot: n.sendSnapshot, Status: n.Status, World: n.World, Erasure: n.eraser.Status, Erasures: n.eraser.UnderWay,
+		Snapshot: n.sendSnapshot, Status: n.Status, World: n.World, Erasure: n.eraser.Status, Erasures: n.eraser.UnderWay, Count: n.eraser.Count,
 		Rights: stock, Releaser: func() string { return n.tracker.Look().Releaser() }, Freeze: n.freeze,
 	})
 	if n.listener, err = n.cfg.Machine.Listen(n.here.HTTP); err != nil {

@@ -1,6 +1,7 @@
 package region
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -21,7 +22,7 @@ type Stage uint8
 const (
 	Deleting Stage = iota + 1 // regions refuse writes to the subject, and delete what they have of it
 	Aging                     // logs, streams and answers from before still have it
-	Erased                    // only the id is left
+	Erased                    // only the id and the counts are left
 )
 
 // Erasure is the state of an order to erase a subject, or a step of it: regions join steps in any order. It is never changed. nil is
@@ -31,6 +32,22 @@ type Erasure struct {
 	Subject                // while Deleting
 	Traces   crdt.Vector   `json:"traces,omitempty"`   // while Aging: covers every entry that may have the subject
 	Finished []crdt.Origin `json:"finished,omitempty"` // the logs in which regions have said that they have finished the stage, in order
+	Matched  *Matched      `json:"matched,omitempty"`  // set by the order only, and kept in all stages; build 528b526a drops it
+}
+
+// Matched counts what one region stored of a subject when it got the order to erase it, or a request for a preview.
+type Matched struct {
+	Records int  `json:"records"`
+	Handles int  `json:"handles"`
+	More    bool `json:"more,omitempty"` // the count was cut short, so there may be more
+}
+
+// Warning returns a sentence for people if the count is complete and zero, and otherwise "".
+func (m *Matched) Warning() string {
+	if m == nil || *m != (Matched{}) {
+		return ""
+	}
+	return "No record or handle matched in the region that received the request. Unless they were deleted before, check the spelling: a prefix ends with /."
 }
 
 // In reports whether e is known, and in that stage.
@@ -41,15 +58,19 @@ func (e *Erasure) FinishedBy(name string) bool {
 	return slices.ContainsFunc(e.Finished, func(log crdt.Origin) bool { return log.Region == name })
 }
 
-// Join returns the later of two states, or the union of two of one stage.
+// Join returns the later of two states, or the union of two of one stage. It keeps the counts of either.
 func (e *Erasure) Join(f *Erasure) *Erasure {
 	switch {
-	case e == nil || f != nil && f.Stage > e.Stage:
-		return f
-	case f == nil || f.Stage < e.Stage:
+	case e == nil || f == nil:
+		return cmp.Or(e, f)
+	case f.Stage > e.Stage:
+		return f.Join(e)
+	case f.Stage < e.Stage && (e.Matched != nil || f.Matched == nil):
 		return e
+	case f.Stage < e.Stage:
+		f = &Erasure{Matched: f.Matched}
 	}
-	both := &Erasure{Stage: e.Stage, Subject: e.Subject.Join(f.Subject), Finished: slices.Concat(e.Finished, f.Finished)}
+	both := &Erasure{Stage: e.Stage, Subject: e.Subject.Join(f.Subject), Finished: slices.Concat(e.Finished, f.Finished), Matched: cmp.Or(e.Matched, f.Matched)}
 	slices.SortFunc(both.Finished, crdt.Origin.Compare)
 	both.Finished = slices.Compact(both.Finished)
 	if len(e.Traces)+len(f.Traces) > 0 {
@@ -91,4 +112,6 @@ type ErasureStatus struct {
 	Stage    string   `json:"stage,omitempty"`     // while it waits: "deleting" or "aging"
 	WaitsFor []string `json:"waits_for,omitempty"` // regions
 	Detail   string   `json:"detail,omitempty"`    // the same for people
+	Matched  *Matched `json:"matched,omitempty"`   // nil if it is not known
+	Warning  string   `json:"warning,omitempty"`
 }

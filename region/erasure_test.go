@@ -53,7 +53,7 @@ func TestErasure_JoinLaws(t *testing.T) {
 	us, eu := crdt.Origin{Region: "us", Epoch: 1}, crdt.Origin{Region: "eu", Epoch: 2}
 	steps := []*region.Erasure{
 		nil,
-		{Stage: region.Deleting, Subject: region.Subject{Prefixes: []string{"a/"}}},
+		{Stage: region.Deleting, Subject: region.Subject{Prefixes: []string{"a/"}}, Matched: &region.Matched{Records: 2}},
 		{Stage: region.Deleting, Subject: region.Subject{Keys: []string{"k"}}, Finished: []crdt.Origin{us}},
 		{Stage: region.Aging, Traces: crdt.Vector{us: 3}, Finished: []crdt.Origin{eu}},
 		{Stage: region.Aging, Traces: crdt.Vector{us: 2, eu: 1}, Finished: []crdt.Origin{us}},
@@ -63,6 +63,9 @@ func TestErasure_JoinLaws(t *testing.T) {
 		for _, b := range steps {
 			for _, c := range steps[1:] {
 				one, other := a.Join(b).Join(c), c.Join(b).Join(a.Join(a))
+				if ordered := a == steps[1] || b == steps[1] || c == steps[1]; ordered != (one.Matched != nil) {
+					t.Errorf("%v, %v and %v have the counts %v", a, b, c, one.Matched)
+				}
 				parsed, err := region.ParseErasure(one.String())
 				if !reflect.DeepEqual(one, other) || !reflect.DeepEqual(parsed, one) || one.Stage > region.Deleting && len(one.Prefixes)+len(one.Keys) > 0 {
 					t.Errorf("%v, %v and %v make %v, in another order %v, and parsed %v, %v", a, b, c, one, other, parsed, err)

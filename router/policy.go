@@ -109,5 +109,5 @@ func mayRepeat(o outcome, safe bool, asked int) bool {
 // isSafe reports whether sending a request twice is the same as sending it once.
 // An Idempotency-Key does not make it so: each region remembers its own.
 func isSafe(method []byte, path string) bool {
-	return string(method) == http.MethodGet || string(method) == http.MethodHead || path == "/read"
+	return string(method) == http.MethodGet || string(method) == http.MethodHead || path == "/read" || path == "/erasures/preview"
 }

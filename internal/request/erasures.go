@@ -10,6 +10,9 @@ import (
 // ErasuresPath is where erasures are ordered.
 const ErasuresPath = "/erasures"
 
+// PreviewPath counts what an erasure would match. It is a path of its own, because older builds ignore unknown parameters.
+const PreviewPath = ErasuresPath + "/preview"
+
 // AboutErasure reports whether a path orders an erasure, or asks about one.
 func AboutErasure(path string) bool {
 	rest, ok := strings.CutPrefix(path, ErasuresPath)

@@ -30,7 +30,9 @@ type Request struct {
 }
 
 // Reads reports whether the request changes nothing.
-func (r Request) Reads() bool { return r.Method == http.MethodGet || r.Path == readPath }
+func (r Request) Reads() bool {
+	return r.Method == http.MethodGet || r.Path == readPath || r.Path == PreviewPath
+}
 
 func path(class, key string) string { return "/" + class + "/" + url.PathEscape(key) }
 

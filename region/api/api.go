@@ -134,6 +134,8 @@ type Parts struct {
 	Erasure func(ctx context.Context, id string) (status region.ErasureStatus, known bool, err error)
 	// Erasures lists some that are not done, and reports whether there are more.
 	Erasures func(context.Context) (list []region.ErasureStatus, more bool, err error)
+	// Count counts what an erasure would match in this region.
+	Count func(context.Context, region.Subject) (region.Matched, error)
 	// Releaser names the region that releases frozen stock. Freeze has this one give up its till, which it returns.
 	Releaser func() string
 	Freeze   func(context.Context) (crdt.Origin, error)

@@ -50,7 +50,7 @@ func build(t testing.TB, m *fakeregion.Region, cfg api.Config, change func(*api.
 		cfg.Topology = world
 	}
 	parts := api.Parts{
-		Writer: m, Reader: m, Positions: m, Handles: h, Books: m, Log: m.Log, Snapshot: m.Snapshot, Status: m.Status, Erasure: m.Erasure, Erasures: m.Erasures,
+		Writer: m, Reader: m, Positions: m, Count: m.Count, Handles: h, Books: m, Log: m.Log, Snapshot: m.Snapshot, Status: m.Status, Erasure: m.Erasure, Erasures: m.Erasures,
 		Rights: m.Rights(), Releaser: m.Releaser, Freeze: m.Freeze,
 	}
 	change(&parts)

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"net/http"
@@ -21,7 +22,7 @@ func (c *call) orderErasure() error {
 		return err
 	}
 	c.key = uuid.NewString()
-	result, err := c.commit(region.Write{Op: region.OrderErasure, Erasure: &region.Erasure{Stage: region.Deleting, Subject: subject}})
+	result, err := c.commit(region.Write{Op: region.OrderErasure, Erasure: &region.Erasure{Stage: region.Deleting, Subject: subject, Matched: c.matched(subject)}})
 	if p := (*problem)(nil); errors.As(err, &p) && p.kind == notConfirmed {
 		p.id, p.detail = result.Value, "The order stands here, but too few peers have stored it in time: it is lost if this region is. Ask for it by its id, or order it again."
 	}
@@ -34,7 +35,36 @@ func (c *call) orderErasure() error {
 	return nil
 }
 
+// matched returns nil if the count fails, which must not prevent the erasure.
+func (c *call) matched(subject region.Subject) *region.Matched {
+	ctx, cancel := context.WithTimeout(c.ctx, c.api.cfg.Timeout/2)
+	defer cancel()
+	if m, err := c.api.Count(ctx, subject); err == nil {
+		return &m
+	}
+	return nil
+}
+
+// previewErasure counts what an order with the same body would match.
+func (c *call) previewErasure() error {
+	subject, err := c.readSubject()
+	if err != nil {
+		return err
+	}
+	m, err := c.api.Count(c.ctx, subject)
+	if err != nil {
+		return err
+	}
+	return c.encode(struct {
+		Matched region.Matched `json:"matched"`
+		Warning string         `json:"warning,omitempty"`
+	}{m, m.Warning()})
+}
+
 func (c *call) readSubject() (s region.Subject, err error) {
+	if len(c.raw) > maxBody {
+		return s, tooLarge.because("Send at most %d bytes.", maxBody)
+	}
 	if c.doc, err = document(c.doc, c.raw); err != nil {
 		return s, err
 	}

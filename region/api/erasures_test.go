@@ -102,6 +102,8 @@ func TestErasures_ARepeatIsReplayed(t *testing.T) {
 	t.Parallel()
 	base := regiontest.New(t, regiontest.Options{Regions: []string{"us"}}).URL("us", "")
 	body := manyKeys(region.MaxSubject - 1)
+	gets(t, route(t, base), order+"/preview", body, 200, `{"matched":{"records":0,"handles":0},"warning":"No record`)
+	gets(t, base, order+"/preview", body+strings.Repeat(" ", 64<<10), 413, "too-large")
 	id := ordered(t, base, 202, body, "Idempotency-Key", "k")
 	resp, answer := ask(t, base, order, body, "Idempotency-Key", "k")
 	if !strings.Contains(answer, id) || resp.Header.Get("Idempotency-Replayed") != "true" || resp.Header.Get("Location") != "/erasures/"+id {
@@ -131,6 +133,7 @@ func TestErasures_AreOrderedAtTheHomeOfTheirPins(t *testing.T) {
 	base := listen(t, assemble(t, m, api.Config{Topology: func() *topology.Topology { return top }}, m.Snapshot))
 	for _, body := range []string{`{"prefixes":["gdpr/"]}`, `{"prefixes":["a/"],"keys":["b","\u0067dpr/4"]}`, `{"prefixes":["Mu\u0308ller/4/"]}`} {
 		gets(t, base, order, body, 421, `"home":"eu"`)
+		gets(t, base, order+"/preview", body, 421, `"home":"eu"`)
 	}
 	gets(t, base, order, `{"prefixes":["own/4/"],"keys":["gdpr/4"]}`, 422, "Send two erasures")
 	if v := m.Vector(); len(v) > 0 {

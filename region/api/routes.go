@@ -79,6 +79,7 @@ func (a *API) otherRoutes() []route {
 		{"GET", "/conflicts", accounts, (*call).getConflicts},
 		{"POST", "/conflicts/{id}/restore", writeState, (*call).restoreConflict},
 		{"POST", "/erasures", writeState, (*call).orderErasure},
+		{"POST", "/erasures/preview", readLines, (*call).previewErasure},
 		{"GET", "/erasures", readState, (*call).listErasures},
 		{"GET", "/erasures/{id}", readState, (*call).getErasure},
 		{"POST", "/release/{key}", writeState, (*call).releaseStock},
@@ -204,6 +205,9 @@ func split(path string) (shape, string) {
 	root, rest, more := strings.Cut(strings.TrimPrefix(path, "/"), "/")
 	if !more {
 		return shape{root: root, segments: 1}, ""
+	}
+	if path == "/erasures/preview" { // preview is not an id
+		return shape{root: path[1:], segments: 1}, ""
 	}
 	key, action, more := strings.Cut(rest, "/")
 	if !more {

@@ -44,9 +44,13 @@ func (r *deletingJob) newSearch(page []store.Erasure) *search {
 		s.subjects.Add(e.ID, e.Subject)
 		all.Prefixes, all.Keys = append(all.Prefixes, e.Prefixes...), append(all.Keys, e.Keys...)
 	}
-	s.spans = all.Spans()
-	s.classes = slices.DeleteFunc(slices.Clone(region.Classes()), func(class region.Class) bool { return class == region.Stock }) // it stays
+	s.spans, s.classes = all.Spans(), erasable()
 	return s
+}
+
+// erasable returns the classes that an erasure deletes from.
+func erasable() []region.Class {
+	return slices.DeleteFunc(slices.Clone(region.Classes()), func(class region.Class) bool { return class == region.Stock })
 }
 
 // step deletes the next page of records, or of conflicts. After the last one it evaluates the search.

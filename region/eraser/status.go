@@ -16,14 +16,15 @@ import (
 // Status says how far an erasure has come, as far as this region knows. known is false if it has not heard of it.
 func (e *Eraser) Status(ctx context.Context, id string) (s region.ErasureStatus, known bool, err error) {
 	row, err := e.Store.Erasure(ctx, id)
-	switch {
-	case err != nil || row.Erasure == nil:
+	if err != nil || row.Erasure == nil {
 		return s, false, err
-	case row.Stage == region.Erased:
-		return region.ErasureStatus{ID: id, Status: "done"}, true, nil
+	}
+	s = region.ErasureStatus{ID: id, Status: "done", Matched: row.Matched, Warning: row.Matched.Warning()}
+	if row.Stage == region.Erased {
+		return s, true, nil
 	}
 	view := e.Tracker.Look()
-	s = region.ErasureStatus{ID: id, Status: "waiting", Stage: "deleting", WaitsFor: waitsFor(view, row)}
+	s.Status, s.Stage, s.WaitsFor = "waiting", "deleting", waitsFor(view, row)
 	s.Detail = "Regions delete the records, and refuse writes to them."
 	if row.Stage == region.Aging {
 		k, err := e.oldest(ctx)

@@ -1278,6 +1278,50 @@ paths:
         '503': {$ref: '#/components/responses/Unavailable'}
         '504': {$ref: '#/components/responses/Unknown'}
 
+  /erasures/preview:
+    post:
+      operationId: previewErasure
+      tags: [data]
+      summary: Count what an erasure would match in this region, and erase nothing. It needs the role operator.
+      description: Build 528b526a responds with 405, and erases nothing either.
+      parameters:
+        - $ref: '#/components/parameters/MinVersionVector'
+        - $ref: '#/components/parameters/Prefer'
+        - $ref: '#/components/parameters/TraceParent'
+        - $ref: '#/components/parameters/TraceState'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/Subject'}
+      responses:
+        '200':
+          description: The counts.
+          headers:
+            X-Served-By: {$ref: '#/components/headers/ServedBy'}
+            X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
+          content:
+            application/json:
+              schema:
+                type: object
+                additionalProperties: false
+                required: [matched]
+                properties:
+                  matched: {$ref: '#/components/schemas/Matched'}
+                  warning: {type: string, description: It is present if nothing matched.}
+        '400': {$ref: '#/components/responses/Malformed'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '408': {$ref: '#/components/responses/TooSlow'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '415': {$ref: '#/components/responses/WrongType'}
+        '421': {$ref: '#/components/responses/Pinned'}
+        '422': {$ref: '#/components/responses/Impossible'}
+        '431': {$ref: '#/components/responses/HeadTooLarge'}
+        '500': {$ref: '#/components/responses/Fault'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+        '504': {$ref: '#/components/responses/Unknown'}
+
   /erasures/{id}:
     get:
       operationId: getErasure
@@ -3374,6 +3418,19 @@ components:
           description: While it waits. Regions delete the subject and refuse writes to it, and then wait until their older logs and idempotency keys are gone.
         waits_for: {type: array, description: The regions that hold it up., items: {$ref: '#/components/schemas/Region'}}
         detail: {type: string, description: The same for people.}
+        matched: {$ref: '#/components/schemas/Matched'}
+        warning: {type: string, description: It is present if nothing matched.}
+    Matched:
+      type: object
+      description: |
+        What the region that received the request stored of the subject at that time. A status lacks it if the count has failed,
+        or if the region that took the order, or this one, ran build 528b526a.
+      additionalProperties: false
+      required: [records, handles]
+      properties:
+        records: {type: integer, description: A key counts once in each class that has it.}
+        handles: {type: integer}
+        more: {type: boolean, description: 'The count was cut short after a second, so there may be more.'}
 
     Digest:
       type: object

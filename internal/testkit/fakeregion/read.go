@@ -95,6 +95,11 @@ func (r *Region) Erasures(context.Context) (list []region.ErasureStatus, more bo
 	return nil, false, r.trouble.ReadError
 }
 
+// Count always fails.
+func (*Region) Count(context.Context, region.Subject) (region.Matched, error) {
+	return region.Matched{}, region.ErrUnavailable
+}
+
 // Log makes up entries of r's own log: their payload is their number.
 func (r *Region) Log(_ context.Context, origin crdt.Origin, from uint64, _ int) (records []region.Record, err error) {
 	for seq := from; origin == r.self && seq <= r.Vector()[r.self]; seq++ {
