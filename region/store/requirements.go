@@ -56,7 +56,7 @@ func (s *Store) Problems() []region.Problem {
 }
 
 // ownTables matches the names of Pangea's tables, except those of the classes. The database may have other people's too.
-const ownTables = "schema_version|log_head|positions|entry_[a-z0-9]+(_e[0-9]+)?_[0-9]+|ledger|conflicts|idempotency|peer|world|vote|pin|life|erasure|till|synced|completeness"
+const ownTables = "schema_version|log_head|positions|entry_[a-z0-9]+(_e[0-9]+)?_[0-9]+|ledger|conflicts|idempotency|peer|world|vote|pin|known_pin|life|erasure|till|synced|completeness"
 
 // setReplicaIdentities skips a table that it cannot alter, so that a running backup does not delay the region's start.
 const setReplicaIdentities = `do $$ declare t record; begin
