@@ -80,11 +80,13 @@ function refresh() {
 }
 
 // listen opens the feed anew, as the visitor may be another one now. Its first event starts a refresh.
+// A hidden tab has no feed, because all tabs of a browser share six connections to the shop.
 function listen() {
   live?.close()
-  live = Object.assign(new EventSource('live'), {onmessage: refresh})
+  if (!document.hidden) live = Object.assign(new EventSource('live'), {onmessage: refresh})
 }
 
+document.onvisibilitychange = listen
 document.onsubmit = event => {
   const form = event.target
   event.preventDefault()
