@@ -28,14 +28,17 @@ func signTicket(tokenHash [sha256.Size]byte, prefixes []string, expires int64) s
 // AdmitTicket is Admit for a request for the feed that has a ticket. A bad ticket gets 403, because a 401 makes a browser ask
 // its user for a password.
 func (t *Trust) AdmitTicket(accepted net.Conn, ticket string, prefixes []string) (Caller, *Refusal) {
-	if c, _ := accepted.(*conn); c == nil || c.secured.Load() == nil {
+	c, _ := accepted.(*conn)
+	if c == nil || c.secured.Load() == nil {
 		return t.Admit(Request{Conn: accepted, Method: "GET", Path: "/changes"}) // A ticket counts only over TLS.
 	}
+	c.request.Store(nil) // The credentials of an earlier request on this connection no longer count.
 	expiry, rest, _ := strings.Cut(ticket, ".")
 	expires, err := strconv.ParseInt(expiry, 10, 64)
 	if err == nil && time.Now().Unix() < expires {
 		for hash := range t.access.Load().roles {
 			if strings.HasPrefix(rest, hex.EncodeToString(hash[:2])) && hmac.Equal([]byte(ticket), []byte(signTicket(hash, prefixes, expires))) {
+				c.request.Store(&admission{trust: t, at: time.Now(), byToken: true, token: hash, caller: Caller{Role: Reader}})
 				return Caller{Role: Reader}, nil
 			}
 		}
