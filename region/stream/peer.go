@@ -139,7 +139,7 @@ func (p *Peer) disconnected(err error) {
 	}
 	p.cut()
 	p.cut, p.up = nil, make(chan struct{})
-	p.cfg.Logger.Info("link is down", "err", err)
+	p.cfg.Logger.Info("link is down", "address", p.cfg.Address, "err", err)
 }
 
 // Name is the region that is read.
