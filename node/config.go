@@ -17,6 +17,7 @@ type Config struct {
 	Region   string // one of Topology's regions
 	Topology *topology.Topology
 	Changes  <-chan *topology.Topology // each next content of topology.yaml. Defaults to none
+	Reloads  *topology.Reloads         // records a refused one. Defaults to none
 
 	DSN          string // of the region's database
 	PasswordFile string // of the database's user. Defaults to what DSN or PGPASSFILE says

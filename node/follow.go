@@ -40,7 +40,7 @@ func (n *Node) follow(ctx context.Context) error {
 				return n.leave(ctx, next)
 			}
 			if err := n.takeUp(next); err != nil {
-				n.cfg.Logger.Error("the changed topology.yaml is not applied", "why", err)
+				n.cfg.Reloads.Refuse(n.cfg.Logger, err)
 				continue
 			}
 			n.cfg.Logger.Info("topology.yaml applied", "regions", next.Names())

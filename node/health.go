@@ -10,8 +10,8 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// ReplicationProblems returns stalled merges, stopped logs, and signs of a stale topology.yaml.
-func (n *Node) ReplicationProblems() (problems []region.Problem) {
+// replicationProblems returns stalled merges, stopped logs, and signs of a stale topology.yaml.
+func (n *Node) replicationProblems() (problems []region.Problem) {
 	add := func(kind, detail, remedy string) {
 		if detail != "" {
 			problems = append(problems, region.Problem{Kind: kind, Detail: detail, Remedy: remedy})

@@ -46,6 +46,7 @@ type Store interface {
 	LogSize(ctx context.Context, log crdt.Origin) (int64, error)
 	Counts(ctx context.Context) (store.Counts, error)
 	Sizes(ctx context.Context) (store.Sizes, error)
+	Problems() []region.Problem
 	Address() string
 	Close()
 }

@@ -13,7 +13,7 @@ const maxClockLead = time.Second
 
 // problems returns the conditions of this region that last until an operator acts.
 func (n *Node) problems() []region.Problem {
-	return slices.Concat(n.clockProblems(), n.gc.Problems(), n.trust.Problems())
+	return slices.Concat(n.replicationProblems(), n.store.Problems(), n.cfg.Reloads.Problems(), n.clockProblems(), n.gc.Problems(), n.trust.Problems())
 }
 
 // clockProblems reports a clock that differs from the median of all regions' clocks. Of two regions, the one that is ahead reports it.

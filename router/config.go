@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/internal/httpserver"
+	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trust"
 )
 
@@ -18,11 +19,12 @@ const (
 
 // Config sets a Router. Only Region is required.
 type Config struct {
-	Region  string       // the place of this router and its clients, by its name in the topology
-	Policy  Policy       // how far away a region is; defaults to Static
-	Console Console      // answers /console and below
-	Trust   *trust.Trust // of this router; defaults to none. It is watched while the router serves
-	Log     *slog.Logger // defaults to slog.Default()
+	Region  string            // the place of this router and its clients, by its name in the topology
+	Policy  Policy            // how far away a region is; defaults to Static
+	Console Console           // answers /console and below
+	Trust   *trust.Trust      // of this router; defaults to none. It is watched while the router serves
+	Reloads *topology.Reloads // of topology.yaml; defaults to none
+	Log     *slog.Logger      // defaults to slog.Default()
 
 	CheckInterval time.Duration // between two checks of a region; defaults to 250 ms
 	CheckSlack    time.Duration // how much longer than the round trip a check may take; defaults to 1 s, as busy machines are late

@@ -40,7 +40,7 @@ type regionStatus struct {
 func (w *world) status() status {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	s := status{Region: w.cfg.Region, Current: w.name(w.current), Policy: w.cfg.Policy, Problems: w.cfg.Trust.Problems()}
+	s := status{Region: w.cfg.Region, Current: w.name(w.current), Policy: w.cfg.Policy, Problems: append(w.cfg.Reloads.Problems(), w.cfg.Trust.Problems()...)}
 	for _, r := range w.regions {
 		status := regionStatus{
 			Region: r.name, Address: r.addr, Distance: r.distance.Seconds(), RTT: r.rtt.Seconds(), Smoothed: r.smoothed.Seconds(),

@@ -32,7 +32,7 @@ func New() *cli.Command {
 	}
 }
 
-func run(ctx context.Context, c *cli.Command, log *slog.Logger, changes <-chan *topology.Topology) error {
+func run(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topology.Reloads) error {
 	world, err := program.World(c)
 	if err != nil {
 		return err
@@ -49,7 +49,7 @@ func run(ctx context.Context, c *cli.Command, log *slog.Logger, changes <-chan *
 		return err
 	}
 	program.WarnIfExposed(log, world)
-	w, err := witness.New(witness.Config{Topology: world, Changes: changes, Dir: c.String("data"), Logger: log})
+	w, err := witness.New(witness.Config{Topology: world, Changes: reloads.Files, Dir: c.String("data"), Logger: log})
 	if err != nil {
 		return err
 	}

@@ -34,6 +34,13 @@ groups:
         annotations:
           summary: In {{ $labels.region }} the log of {{ $labels.origin }} has waited for {{ $labels.on }} for {{ $value | humanizeDuration }}.
           runbook: docs/runbook.md#pangeablocked
+      - alert: PangeaMergeStalled
+        expr: pangea_merge_stalled > 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.region }} cannot merge the writes of other regions; pangea status has the error of Postgres."
+          runbook: docs/runbook.md#pangeamergestalled
       - alert: PangeaNotPublished
         expr: pangea_log_head_entries + 1 - pangea_shipper_next_seq > 100
         for: 1m
@@ -86,6 +93,20 @@ groups:
         annotations:
           summary: "{{ $labels.region }} made its stream anew from the outbox: {{ $labels.cause }}."
           runbook: docs/runbook.md#pangeastreamrebuilt
+      - alert: PangeaTopologyDiffers
+        expr: pangea_topology_differs > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.region }} and a peer have different topology files."
+          runbook: docs/runbook.md#pangeatopologydiffers
+      - alert: PangeaPinUnlisted
+        expr: pangea_pins_unlisted > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.region }} honours a pin that its topology file lacks."
+          runbook: docs/runbook.md#pangeapinunlisted
       - alert: PangeaClockOff
         expr: abs(pangea_peer_clock_offset_seconds) > 1
         for: 1m
@@ -174,9 +195,16 @@ groups:
         annotations:
           summary: "{{ $labels.region }} no longer keeps its logs for {{ $labels.peer }}, which must join a snapshot."
           runbook: docs/runbook.md#pangeapeerderegistered
+      - alert: PangeaCredentialsInvalid
+        expr: pangea_credential_problems > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The {{ $labels.job }} of {{ $labels.region }} has an invalid certificate or file of credentials."
+          runbook: docs/runbook.md#pangeacredentialsinvalid
       - alert: PangeaCertificateExpires
-        expr: (pangea_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 86400
-        for: 1m
+        expr: (pangea_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 86400 unless pangea_certificate_due_timestamp_seconds > time()
+        for: 1h
         labels: {severity: warning}
         annotations:
           summary: The certificate of the {{ $labels.job }} of {{ $labels.region }} expires in {{ $value | humanizeDuration }}.

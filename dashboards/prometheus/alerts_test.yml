@@ -328,11 +328,13 @@ tests:
               runbook: docs/runbook.md#pangeapeerderegistered
   - interval: 15s
     input_series:
-      - {series: 'pangea_certificate_expiry_timestamp_seconds{job="region",region="us"}', values: '86520x20'}
-      - {series: 'pangea_certificate_expiry_timestamp_seconds{job="router",region="us"}', values: '8640000x20'}
-      - {series: 'pangea_certificate_expiry_timestamp_seconds{job="region",region="eu"}', values: '0x20'}
+      - {series: 'pangea_certificate_expiry_timestamp_seconds{job="region",region="us"}', values: '90120x300'}
+      - {series: 'pangea_certificate_expiry_timestamp_seconds{job="router",region="us"}', values: '8640000x300'}
+      - {series: 'pangea_certificate_expiry_timestamp_seconds{job="region",region="eu"}', values: '0x300'}
+      - {series: 'pangea_certificate_expiry_timestamp_seconds{job="region",region="ap"}', values: '86400x300'}
+      - {series: 'pangea_certificate_due_timestamp_seconds{job="region",region="ap"}', values: '57600x300'}
     alert_rule_test:
-      - eval_time: 2m
+      - eval_time: 62m
         alertname: PangeaCertificateExpires
         exp_alerts:
           - exp_labels: {severity: warning, job: region, region: us}
@@ -353,3 +355,55 @@ tests:
             exp_annotations:
               summary: 'In us, garbage collection of expired is 2h 0m 0s behind.'
               runbook: docs/runbook.md#pangeagarbagestays
+  - interval: 15s
+    input_series:
+      - {series: 'pangea_merge_stalled{job="region",region="eu"}', values: '1x40'}
+      - {series: 'pangea_merge_stalled{job="region",region="us"}', values: '0x40'}
+    alert_rule_test:
+      - {eval_time: 15s, alertname: PangeaMergeStalled, exp_alerts: []}
+      - eval_time: 6m
+        alertname: PangeaMergeStalled
+        exp_alerts:
+          - exp_labels: {severity: critical, job: region, region: eu}
+            exp_annotations:
+              summary: 'eu cannot merge the writes of other regions; pangea status has the error of Postgres.'
+              runbook: docs/runbook.md#pangeamergestalled
+  - interval: 15s
+    input_series:
+      - {series: 'pangea_topology_differs{job="region",region="eu"}', values: '1x40'}
+      - {series: 'pangea_topology_differs{job="region",region="us"}', values: '0x40'}
+    alert_rule_test:
+      - {eval_time: 15s, alertname: PangeaTopologyDiffers, exp_alerts: []}
+      - eval_time: 6m
+        alertname: PangeaTopologyDiffers
+        exp_alerts:
+          - exp_labels: {severity: warning, job: region, region: eu}
+            exp_annotations:
+              summary: 'eu and a peer have different topology files.'
+              runbook: docs/runbook.md#pangeatopologydiffers
+  - interval: 15s
+    input_series:
+      - {series: 'pangea_pins_unlisted{job="region",region="eu"}', values: '1x40'}
+      - {series: 'pangea_pins_unlisted{job="region",region="us"}', values: '0x40'}
+    alert_rule_test:
+      - {eval_time: 15s, alertname: PangeaPinUnlisted, exp_alerts: []}
+      - eval_time: 6m
+        alertname: PangeaPinUnlisted
+        exp_alerts:
+          - exp_labels: {severity: warning, job: region, region: eu}
+            exp_annotations:
+              summary: 'eu honours a pin that its topology file lacks.'
+              runbook: docs/runbook.md#pangeapinunlisted
+  - interval: 15s
+    input_series:
+      - {series: 'pangea_credential_problems{job="region",region="eu"}', values: '1x40'}
+      - {series: 'pangea_credential_problems{job="region",region="us"}', values: '0x40'}
+    alert_rule_test:
+      - {eval_time: 15s, alertname: PangeaCredentialsInvalid, exp_alerts: []}
+      - eval_time: 6m
+        alertname: PangeaCredentialsInvalid
+        exp_alerts:
+          - exp_labels: {severity: warning, job: region, region: eu}
+            exp_annotations:
+              summary: 'The region of eu has an invalid certificate or file of credentials.'
+              runbook: docs/runbook.md#pangeacredentialsinvalid

@@ -13,8 +13,8 @@ import (
 )
 
 // Changes reads the world again at each SIGHUP, until ctx ends. A file that is no good is reported, and left out.
-func Changes(ctx context.Context, c *cli.Command, log *slog.Logger) <-chan *topology.Topology {
-	signals, changes := make(chan os.Signal, 1), make(chan *topology.Topology)
+func Changes(ctx context.Context, c *cli.Command, log *slog.Logger) *topology.Reloads {
+	signals, reloads := make(chan os.Signal, 1), &topology.Reloads{Files: make(chan *topology.Topology)}
 	signal.Notify(signals, syscall.SIGHUP)
 	go func() {
 		defer signal.Stop(signals)
@@ -26,15 +26,16 @@ func Changes(ctx context.Context, c *cli.Command, log *slog.Logger) <-chan *topo
 			}
 			world, err := World(c)
 			if err != nil {
-				log.Error("the changed topology.yaml is not applied: correct it, and send SIGHUP again", "err", err)
+				reloads.Refuse(log, err)
 				continue
 			}
+			reloads.Refused.Store(false)
 			select {
 			case <-ctx.Done():
 				return
-			case changes <- world:
+			case reloads.Files <- world:
 			}
 		}
 	}()
-	return changes
+	return reloads
 }

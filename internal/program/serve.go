@@ -10,7 +10,7 @@ import (
 )
 
 // Service is what a command does until it is told to stop.
-type Service func(ctx context.Context, c *cli.Command, log *slog.Logger, changes <-chan *topology.Topology) error
+type Service func(ctx context.Context, c *cli.Command, log *slog.Logger, changes *topology.Reloads) error
 
 // Serve runs a service. It ends neither with whoever reads its log, nor by SIGHUP, and to be told to stop is no error.
 func Serve(ctx context.Context, c *cli.Command, run Service) error {

@@ -57,7 +57,7 @@ func check(ctx context.Context, c *cli.Command) error {
 	return probe.Ready(ctx, self.Here().HTTP)
 }
 
-func serve(ctx context.Context, c *cli.Command, log *slog.Logger, changes <-chan *topology.Topology) error {
+func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topology.Reloads) error {
 	topo, self, err := program.Place(c)
 	if err != nil {
 		return err
@@ -72,7 +72,7 @@ func serve(ctx context.Context, c *cli.Command, log *slog.Logger, changes <-chan
 	}
 	data := cmp.Or(c.String("data"), filepath.Join(".pangea", self.Name))
 	cfg := node.Config{
-		Region: self.Name, Topology: topo, Changes: changes, StoreDir: filepath.Join(data, "stream"),
+		Region: self.Name, Topology: topo, Changes: reloads.Files, Reloads: reloads, StoreDir: filepath.Join(data, "stream"),
 		DSN: cmp.Or(c.String("postgres"), self.DSN()), PasswordFile: c.String("postgres-password-file"),
 		Clock:         state.ClockMode(cmp.Or(c.String("clock"), topo.Clock.Mode, string(state.HLC))),
 		ClockSkew:     cmp.Or(c.Duration("clock-skew"), topo.Clock.Skew[self.Name]),

@@ -58,7 +58,7 @@ func check(ctx context.Context, c *cli.Command) error {
 	return probe.Ready(ctx, region.Here().Router)
 }
 
-func serve(ctx context.Context, c *cli.Command, log *slog.Logger, changes <-chan *topology.Topology) error {
+func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topology.Reloads) error {
 	if address := c.String("console-only"); address != "" {
 		return watch(ctx, c, address, log)
 	}
@@ -75,7 +75,7 @@ func serve(ctx context.Context, c *cli.Command, log *slog.Logger, changes <-chan
 		return err
 	}
 	defer ln.Close()
-	p := &place{c: c, region: region, address: ln.Addr(), log: log}
+	p := &place{c: c, region: region, address: ln.Addr(), log: log, reloads: reloads}
 	r, err := p.router(top)
 	if err != nil {
 		return err
@@ -85,7 +85,7 @@ func serve(ctx context.Context, c *cli.Command, log *slog.Logger, changes <-chan
 	next := make(chan *router.Router)
 	return together(ctx,
 		func(ctx context.Context) error { return router.Serve(ctx, ln, r, next) },
-		func(ctx context.Context) error { return p.reload(ctx, changes, next) })
+		func(ctx context.Context) error { return p.reload(ctx, next) })
 }
 
 func listen(region topology.Region, file string) (net.Listener, error) {

@@ -25,21 +25,22 @@ type place struct {
 	region  topology.Region // as it was at the start
 	address net.Addr        // of the listener
 	log     *slog.Logger
+	reloads *topology.Reloads
 	secured bool // it has admitted nobody without credentials
 }
 
 // reload sends next a router of each changed topology.yaml.
-func (p *place) reload(ctx context.Context, changes <-chan *topology.Topology, next chan<- *router.Router) error {
+func (p *place) reload(ctx context.Context, next chan<- *router.Router) error {
 	for {
 		var top *topology.Topology
 		select {
-		case top = <-changes:
+		case top = <-p.reloads.Files:
 		case <-ctx.Done():
 			return nil
 		}
 		r, err := p.changed(top)
 		if err != nil {
-			p.log.Error("the changed topology.yaml is not applied: correct it, and send SIGHUP again", "err", err)
+			p.reloads.Refuse(p.log, err)
 			continue
 		}
 		select {
@@ -90,6 +91,6 @@ func (p *place) router(top *topology.Topology) (*router.Router, error) {
 		return nil, err
 	}
 	return router.New(router.Config{
-		Region: p.region.Name, Policy: router.Policy(cmp.Or(p.c.String("policy"), top.Router.Policy)), Console: page, Trust: own, Log: p.log,
+		Region: p.region.Name, Policy: router.Policy(cmp.Or(p.c.String("policy"), top.Router.Policy)), Console: page, Reloads: p.reloads, Trust: own, Log: p.log,
 	}, top, reg)
 }

@@ -35,6 +35,13 @@ func TestRouter_TakesUpTheChangedFile(t *testing.T) {
 	go func() { ended <- New().Run(ctx, []string{"router", "-region", "us", "-topology", file}) }()
 	until(t, "it serves", func() bool { return probe.Ready(t.Context(), address) == nil })
 
+	write(t, file, "regions: [")
+	hangUp(t)
+	until(t, "the status has the refusal", func() bool {
+		_, status := get(t, "http://"+address+"/router/status")
+		return strings.Contains(status, `"kind":"reload"`)
+	})
+
 	load := &load{url: "http://" + address + "/counter/a/incr"}
 	var clients sync.WaitGroup
 	for range 8 {
@@ -45,7 +52,7 @@ func TestRouter_TakesUpTheChangedFile(t *testing.T) {
 		hangUp(t)
 		until(t, "the status has "+by, func() bool {
 			_, status := get(t, "http://"+address+"/router/status")
-			return strings.Contains(status, `"region":"`+by+`","address"`)
+			return strings.Contains(status, `"region":"`+by+`","address"`) && !strings.Contains(status, `"problems"`)
 		})
 		changed := time.Now()
 		until(t, "clients are served", func() bool { return len(load.since(changed)) > 200 })
@@ -100,7 +107,7 @@ func reload(t *testing.T, file string) string {
 		log := slog.New(slog.NewTextHandler(said, nil))
 		p := &place{c: c, region: topology.Region{Name: "us", Router: "127.0.0.1:8081"}, log: log}
 		ctx, stop := context.WithCancel(ctx)
-		changes := program.Changes(ctx, c, log)
+		p.reloads = program.Changes(ctx, c, log)
 		hangUp(t)
 		go func() {
 			defer stop()
@@ -109,7 +116,11 @@ func reload(t *testing.T, file string) string {
 			case <-time.After(10 * time.Second):
 			}
 		}()
-		return p.reload(ctx, changes, make(chan *router.Router)) // nobody takes a router
+		err := p.reload(ctx, make(chan *router.Router)) // nobody takes a router
+		if len(p.reloads.Problems()) != 1 {
+			t.Error("the refusal is not reported as a problem")
+		}
+		return err
 	}
 	if err := command.Run(t.Context(), []string{"router", "-region", "us", "-topology", file}); err != nil {
 		t.Fatal(err)

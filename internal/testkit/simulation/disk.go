@@ -254,3 +254,6 @@ func (d *disk) Counts(context.Context) (store.Counts, error)        { return sto
 func (d *disk) Sizes(context.Context) (store.Sizes, error) { return store.Sizes{WAL: -1}, nil }
 func (d *disk) Address() string                            { return d.name }
 func (d *disk) Close()                                     {}
+
+// Problems implements node.Store.
+func (d *disk) Problems() []region.Problem { return nil }

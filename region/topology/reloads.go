@@ -1,0 +1,34 @@
+package topology
+
+import (
+	"log/slog"
+	"sync/atomic"
+
+	"github.com/pangea-db/pangea/region"
+)
+
+// Reloads delivers each new content of topology.yaml to a process, and records whether the last one was refused.
+// The methods accept a nil receiver.
+type Reloads struct {
+	Files   chan *Topology
+	Refused atomic.Bool
+}
+
+// Refuse logs and records that the file is not applied.
+func (r *Reloads) Refuse(log *slog.Logger, err error) {
+	if r != nil {
+		r.Refused.Store(true)
+	}
+	log.Error("the changed topology.yaml is not applied: correct it, and send SIGHUP again", "err", err)
+}
+
+// Problems reports a refused file. It omits the error, which may quote a line with a password.
+func (r *Reloads) Problems() []region.Problem {
+	if r == nil || !r.Refused.Load() {
+		return nil
+	}
+	return []region.Problem{{
+		Kind: "reload", Detail: "the last reload has refused topology.yaml, and the next start may fail",
+		Remedy: "Find the error in the log of the process, correct the file, and reload it.",
+	}}
+}
