@@ -98,7 +98,7 @@ func (n *Node) openStream() (err error) {
 	if c, ok := n.cfg.Topology.Cluster(n.cfg.Region); ok {
 		n.stream, err = n.cfg.Machine.Join(stream.ClusterConfig{
 			Region: n.cfg.Region, World: c.World, Instance: n.instance, URL: c.URL(), Credentials: c.Credentials,
-			Replicas: c.Replicas, StreamBytes: streamBytes, Logger: n.cfg.Logger,
+			Replicas: c.Replicas, StreamBytes: streamBytes, Trust: n.trust, Logger: n.cfg.Logger,
 		})
 	} else {
 		n.stream, err = n.cfg.Machine.Serve(stream.Config{
@@ -145,12 +145,13 @@ func (n *Node) openAPI() (err error) {
 	})
 	stock := rights.New(rights.Parts{Reader: n.store, Positions: positions{n.tracker}, Call: n.handles.Call}, n.registry)
 	n.api = api.New(api.Config{
-		Region: n.cfg.Region, Topology: n.topology.Load, Trust: n.trust, OnGap: n.shipper.Check,
+		Region: n.cfg.Region, Topology: n.pinnedTopology, Trust: n.trust, OnGap: n.shipper.Check,
 		Registerer: n.registry, Gatherer: n.registry, Logger: n.cfg.Logger,
 	}, api.Parts{
 		Writer: n.writer, Reader: n.store, Positions: positions{n.tracker}, Handles: n.handles, Books: n.store, Log: n.log, Feed: n.feed,
 		Snapshot: n.sendSnapshot, Status: n.Status, World: n.World, Erasure: n.eraser.Status, Erasures: n.eraser.UnderWay, Count: n.eraser.Count,
 		Rights: stock, Releaser: func() string { return n.tracker.Look().Releaser() }, Freeze: n.freeze,
+		Stall: func() string { return n.tracker.Look().WhyStalled() },
 	})
 	if n.listener, err = n.cfg.Machine.Listen(n.here.HTTP); err != nil {
 		return fmt.Errorf("listen for HTTP: %w", err)

@@ -93,7 +93,7 @@ func (a *answer) decides() bool {
 
 // keepWhole is keep for an atomic batch, which is written at the home of its pinned keys.
 func (f *flight) keepWhole() bool {
-	if f.atomic != allOrNone || len(f.pins) == 0 {
+	if f.atomic != allOrNone || len(f.Pins()) == 0 {
 		return true
 	}
 	first, other := f.pinnedLines()
@@ -126,7 +126,7 @@ func (f *flight) pinnedLines() (first, other lineProblem) {
 	f.anyLine(func(text []byte) bool {
 		n++
 		key, _ := api.KeyIn(text)
-		prefix, home := f.pins.Find(key)
+		prefix, home := f.Pins().Find(key)
 		if home == "" || home == first.Home || handleOp(text) != "" {
 			return false
 		}

@@ -17,7 +17,6 @@ import (
 	"github.com/pangea-db/pangea/internal/httpserver"
 	"github.com/pangea-db/pangea/internal/loopback"
 	"github.com/pangea-db/pangea/internal/request"
-	data "github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trace"
 	"github.com/pangea-db/pangea/region/trust"
@@ -31,7 +30,6 @@ type Router struct {
 	metrics  *metrics
 	pages    map[string]fasthttp.RequestHandler // by path, those that are only read
 	origins  httpserver.Origins
-	pins     data.Pins
 	routes   map[string]string // patterns, by shape
 	tracer   *trace.Tracer
 	console  fasthttp.RequestHandler
@@ -55,7 +53,7 @@ func New(cfg Config, top *topology.Topology, reg *prometheus.Registry) (*Router,
 	if _, err := top.Region(cfg.Region); err != nil {
 		return nil, err
 	}
-	r := &Router{cfg: cfg, world: newWorld(cfg, top), origins: top.Origins, pins: top.Pins, serving: context.Background()}
+	r := &Router{cfg: cfg, world: newWorld(cfg, top), origins: top.Origins, serving: context.Background()}
 	labelled := prometheus.WrapRegistererWith(prometheus.Labels{"region": cfg.Region}, reg)
 	r.metrics = newMetrics(labelled, r.world.regions)
 	r.world.metrics = r.metrics

@@ -130,6 +130,7 @@ type Parts struct {
 	Snapshot func(ctx context.Context, peer string, w io.Writer) error
 	Status   func(context.Context) (region.Status, error)
 	World    func() region.WorldStatus
+	Stall    func() string // says why merges keep failing, or ""; may be nil
 	// Erasure says how far one has come, if the region knows it.
 	Erasure func(ctx context.Context, id string) (status region.ErasureStatus, known bool, err error)
 	// Erasures lists some that are not done, and reports whether there are more.

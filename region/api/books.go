@@ -107,10 +107,16 @@ func (c *call) getReady() error {
 	if !ok {
 		return notReady.because("Try another region, or this one later: %s (silent peers: %v).", reason, silent)
 	}
+	c.tellPins()
+	stalled := ""
+	if c.api.Stall != nil {
+		stalled = c.api.Stall()
+	}
 	return c.encode(struct {
 		Region   string   `json:"region"`
 		Ready    bool     `json:"ready"`
 		Isolated bool     `json:"isolated"` // no peer is heard of
 		Silent   []string `json:"silent"`
-	}{c.api.cfg.Region, true, len(silent) > 0 && len(silent) == len(c.api.peers()), silent})
+		Stalled  string   `json:"stalled,omitempty"`
+	}{c.api.cfg.Region, true, len(silent) > 0 && len(silent) == len(c.api.peers()), silent, stalled})
 }

@@ -90,7 +90,7 @@ func (a *API) otherRoutes() []route {
 		{"POST", "/settle", askPeer, (*call).settle},
 		{"POST", "/give", askPeer, (*call).give},
 		{"GET", "/status", nothing, (*call).getStatus},
-		{"GET", "/world", nothing, func(c *call) error { return c.encode(c.api.World()) }},
+		{"GET", "/world", nothing, (*call).getWorld},
 		{"GET", "/healthz", nothing, (*call).getHealth},
 		{"GET", "/readyz", nothing, (*call).getReady},
 		{"GET", "/metrics", nothing, a.metricsPage()},

@@ -1585,6 +1585,7 @@ paths:
         '200':
           description: The region serves.
           headers:
+            X-Pins: {description: 'A hash of the pins in /world, if there are any.', schema: {type: string}}
             X-Format: {$ref: '#/components/headers/Format'}
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
             X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -1598,6 +1599,7 @@ paths:
                   region: {$ref: '#/components/schemas/Region'}
                   ready: {const: true}
                   isolated: {type: boolean, description: No other region is heard of.}
+                  stalled: {type: string, description: 'Why merges keep failing, if the region serves nevertheless.'}
                   silent:
                     type: array
                     description: The regions that are not heard of.
@@ -3635,6 +3637,8 @@ components:
         decides: {type: boolean, description: Without it claims in this region get 503.}
         reason: {type: string, description: Why they do.}
         homes: {type: array, items: {$ref: '#/components/schemas/Home'}}
+        pins: {type: object, additionalProperties: {type: string}, description: The home of each pinned prefix that the region honours.}
+        problems: {type: array, description: Only the witness sends it., items: {$ref: '#/components/schemas/StatusProblem'}}
     Home:
       type: object
       additionalProperties: false
