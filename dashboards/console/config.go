@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/internal/loopback"
+	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trust"
 )
@@ -37,6 +38,8 @@ type Config struct {
 	// Load sends load to the stack until its context ends. Without it the page cannot start any.
 	Load    func(context.Context) error
 	LoadFor time.Duration // after which it ends; defaults to 5 min
+	// Pins returns the pins that the router knows. Defaults to those of the topology.
+	Pins func() region.Pins
 }
 
 // Wire is the state of one link that carries the data of From to To.

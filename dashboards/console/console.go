@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trust"
 )
@@ -28,6 +29,9 @@ func New(cfg Config, top *topology.Topology) (*Console, error) {
 	cfg = cfg.withDefaults()
 	if err := cfg.validate(); err != nil {
 		return nil, err
+	}
+	if cfg.Pins == nil {
+		cfg.Pins = func() region.Pins { return top.Pins }
 	}
 	c := &Console{cfg: cfg, top: top, hub: newHub(), doing: make(chan struct{}, maxFaults), asking: make(chan struct{}, maxAsking)}
 	c.client = &http.Client{Transport: limited{&http.Transport{DialContext: cfg.dial(top), DisableKeepAlives: true}}}

@@ -26,8 +26,8 @@ func (c *Console) list(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	of := request.Range{Prefix: r.URL.Query().Get("prefix"), After: r.URL.Query().Get("after"), PageSize: pageSize}
-	homes := slices.Collect(maps.Values(c.top.Pins.Overlapping(of.Prefix)))
-	names := c.top.Pins.Keep(class, of.Prefix) || c.top.Pins.Keep(class, of.After)
+	homes := slices.Collect(maps.Values(c.cfg.Pins().Overlapping(of.Prefix)))
+	names := c.cfg.Pins().Keep(class, of.Prefix) || c.cfg.Pins().Keep(class, of.After)
 	reply := refused(c.top.Regions[0].Name, http.StatusMisdirectedRequest, "This list has pinned records: name another prefix, or use the console of their home's router.")
 	for _, from := range c.nearest() {
 		if class.Pinnable() && from.Name != c.cfg.Region && (names || slices.Contains(homes, from.Name)) {
@@ -74,7 +74,7 @@ func (c *Console) read(w http.ResponseWriter, r *http.Request) {
 
 // stays refuses a pinned key, unless both the console and the region that is asked are its home (I11).
 func (c *Console) stays(class region.Class, key string, in topology.Region) (Reply, bool) {
-	_, home := c.top.Pins.Find(key)
+	_, home := c.cfg.Pins().Find(key)
 	if home == "" || !class.Pinnable() || home == in.Name && home == c.cfg.Region {
 		return Reply{}, false
 	}
