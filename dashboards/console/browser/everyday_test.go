@@ -13,8 +13,9 @@ import (
 	"github.com/pangea-db/pangea/internal/testkit/stacktest"
 )
 
+// The URL has a password and a last slash, as a bookmark may.
 func TestConsole_WorksInEightTabs(t *testing.T) {
-	url := "http://" + start(t, stacktest.BuiltRoot(t, "us")).Topology().Regions[0].Router + "/console/"
+	url := "http://name:password@" + start(t, stacktest.BuiltRoot(t, "us")).Topology().Regions[0].Router + "/console/"
 	first := open(t, url)
 	for range 7 {
 		ctx, cancel := chromedp.NewContext(first.ctx)

@@ -9,7 +9,7 @@ export const parse = json => JSON.parse(json, exact)
 
 // call throws what the router says if it refuses. What a region refuses is in its reply: {region, status, seconds, answer}.
 async function call(method, path, body, within = patience) {
-  const response = await fetch(`/console/${path}`, {
+  const response = await fetch(`${location.origin}/console/${path}`, {
     method, signal: within ? AbortSignal.timeout(within) : undefined,
     ...body && { headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body) },
   })

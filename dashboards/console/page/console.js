@@ -97,7 +97,7 @@ function handle(name, data) {
 }
 
 // A router that hangs keeps its connections: only the time tells.
-setInterval(() => {
+const watchdog = setInterval(() => {
   const silence = Date.now() - state.heard
   if (silence > patience) tell({ state: 'bad', text: `no news for ${Math.round(silence / 1000)} s` })
 }, 1000)
@@ -108,3 +108,4 @@ find('#pause').addEventListener('click', event => {
   if (!state.paused) attempt(() => state.waiting.splice(0).forEach(show))
 })
 pollSnapshots((name, data) => attempt(() => handle(name, data)), reason => tell({ state: 'bad', text: reason }))
+  .then(() => clearInterval(watchdog))

@@ -101,7 +101,7 @@ export class Editor {
   // ask repeats an edit under the same name until it is answered, so that it is made once.
   ask(edit) {
     if (edit && edit !== this.named?.edit) this.named = { edit, name: name() }
-    return fetch(`/console/note/${encodeURIComponent(this.region)}`, {
+    return fetch(`${location.origin}/console/note/${encodeURIComponent(this.region)}`, {
       signal: AbortSignal.timeout(patience),
       ...edit && { method: 'POST', headers: { 'Content-Type': 'application/json', 'Idempotency-Key': this.named.name }, body: JSON.stringify(edit) },
     })

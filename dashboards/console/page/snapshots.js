@@ -15,7 +15,7 @@ function parseEvents(body) {
 }
 
 /**
- * Polls for as long as the page is open. Each response has the event "world", and then a "snapshot" for each new one.
+ * Polls until the log-in is refused. Each response has the event "world", and then a "snapshot" for each new one.
  * @param {(name: string, data: string) => void} receive is called for each event
  * @param {(reason: string) => void} fail is called for each failed request
  */
@@ -23,7 +23,8 @@ export async function pollSnapshots(receive, fail) {
   let lastID = '0'
   for (;;) {
     try {
-      const response = await fetch('/console/events?follow=false', {
+      // A relative URL would inherit a password from the page's URL, and fetch refuses such URLs.
+      const response = await fetch(`${location.origin}/console/events?follow=false`, {
         headers: { 'Last-Event-ID': lastID }, cache: 'no-store', signal: AbortSignal.timeout(timeout),
       })
       const body = await response.text()
