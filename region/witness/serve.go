@@ -34,6 +34,6 @@ func (w *Witness) world() region.WorldStatus {
 	if a := w.voter.council.Assignment(); a != nil {
 		s.Agreed, s.Version, s.Members = a.Leads() && !a.Founding, a.Version, a.Members
 	}
-	s.Problems = w.trust.Problems()
+	s.Problems = append(w.cfg.Reloads.Problems(), w.trust.Problems()...)
 	return s
 }

@@ -22,6 +22,7 @@ import (
 type Config struct {
 	Topology *topology.Topology        // with a witness
 	Changes  <-chan *topology.Topology // each next content of topology.yaml. Defaults to none
+	Reloads  *topology.Reloads         // records a refused one. Defaults to none
 	Dir      string                    // for its vote
 	Logger   *slog.Logger              // defaults to none
 }
