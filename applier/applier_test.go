@@ -247,8 +247,10 @@ func TestApplier_StopsAtAForkAndGoesOnWhenItIsGone(t *testing.T) {
 		t.Fatalf("stored up to %d over a fork", seq)
 	}
 	eventually(t, "a cure in the log", func() bool { return strings.Contains(w.logged.String(), "cure=") })
+	eventually(t, "a problem", func() bool { return len(w.reader.Problems()) == 1 })
 	w.usHTTP.hold(w.us)
 	w.awaitAll(t)
+	eventually(t, "no problem", func() bool { return w.reader.Problems() == nil })
 	if w.value(t, "applier_stopped", "fork") != 0 {
 		t.Error("the log still counts as stopped")
 	}

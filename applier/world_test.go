@@ -37,6 +37,7 @@ type world struct {
 	topo   *topology.Topology
 	links  *links.Network
 
+	reader *applier.Applier
 	sink   *sink
 	reg    *prometheus.Registry
 	logged *logtest.Log
@@ -147,6 +148,7 @@ func (w *world) read(t testing.TB, change func(*applier.Config)) (stop func()) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	w.reader = a
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
 	running.Go(func() {

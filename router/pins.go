@@ -22,7 +22,7 @@ import (
 // about a key that cannot be read.
 func home(pins data.Pins, path string) (prefix, name string, err error) {
 	class, rest, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/")
-	if class == data.Handle.String() || class == "conflicts" || class == "erasures" && uuid.Validate(rest) == nil {
+	if class == data.Handle.String() || class == "conflicts" || class == "erasures" && (rest == "preview" || uuid.Validate(rest) == nil) {
 		return "", "", nil // any other class is one, or a mistake for one
 	}
 	escaped, _, _ := strings.Cut(rest, "/")
@@ -44,7 +44,7 @@ func routes() map[string]string {
 
 func shape(path string) string {
 	parts := strings.Split(path, "/")
-	if len(parts) > 2 {
+	if len(parts) > 2 && path != request.PreviewPath {
 		parts[2] = "{}"
 	}
 	return strings.Join(parts, "/")

@@ -11,6 +11,8 @@ import (
 func TestLoad_Pins(t *testing.T) {
 	for pins, want := range map[string]string{
 		`{"gdpr:": eu, "50%": us, "Ä'": eu}`: "",
+		"{a: us}\nunpin: {a: eu, b: gone}":   "",
+		"{a: eu}\nunpin: {a: eu}":            "remove that pin from pins",
 		`{"": eu}`:                           `pins: "": write a prefix of keys`,
 		`{"a\n": eu}`:                        `pins: "a\n": write a prefix of keys`,
 		`{"gdpr:": sa}`:                      `pins: there is no region "sa" for keys with the prefix "gdpr:"`,

@@ -14,6 +14,7 @@ import (
 
 	"github.com/pangea-db/pangea/dashboards/console"
 	"github.com/pangea-db/pangea/internal/program"
+	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trust"
 	"github.com/pangea-db/pangea/router"
@@ -68,7 +69,7 @@ func (p *place) changed(top *topology.Topology) (*router.Router, error) {
 }
 
 // router returns the router of this place in the world of top, with a console.
-func (p *place) router(top *topology.Topology) (*router.Router, error) {
+func (p *place) router(top *topology.Topology) (r *router.Router, err error) {
 	reg := prometheus.NewRegistry()
 	reg.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	credentials := trust.In(top, trust.Holder{Kind: trust.Router, Name: p.region.Name})
@@ -82,6 +83,7 @@ func (p *place) router(top *topology.Topology) (*router.Router, error) {
 	shown := console.Config{
 		Title: "router " + p.region.Name, Region: p.region.Name, Links: wires(top), Listener: p.address, Trust: own,
 		Chaos: p.c.String("console-faults"), Root: filepath.Dir(p.c.String("topology")), Log: p.log,
+		Pins: func() region.Pins { return r.Pins() }, // r is set before the console serves
 	}
 	if shown.Chaos != "" {
 		shown.Load = demoLoad(top)

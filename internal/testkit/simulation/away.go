@@ -16,6 +16,9 @@ func Away(seed uint64) []Step {
 	g.Shuffle(len(g.regions), func(i, j int) { g.regions[i], g.regions[j] = g.regions[j], g.regions[i] })
 	all, away := g.regions, g.regions[0]
 	g.found(withPins)
+	if seed%3 == 0 {
+		g.staleFile(all[1], all[2])
+	}
 	g.add("erase %s nobody", away) // the first erasure needs all regions
 	g.tell("person")
 	g.now += 2 * time.Second

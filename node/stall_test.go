@@ -1,0 +1,71 @@
+package node_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+)
+
+// refuseKey has a region's database refuse the profile with a key, until allow is called.
+func refuseKey(t *testing.T, w *regiontest.World, name, key string) (allow func()) {
+	t.Helper()
+	w.Exec(t, name, w.Database(name), `create function audit() returns trigger language plpgsql as $$ begin raise 'audit is broken'; end $$`)
+	w.Exec(t, name, w.Database(name), "create trigger audit before insert on profile for each row when (new.key = '"+key+"') execute function audit()")
+	return func() { w.Exec(t, name, w.Database(name), "drop trigger audit on profile") }
+}
+
+// waitResponse waits until a GET has a status, and a text in its body.
+func waitResponse(t *testing.T, w *regiontest.World, name, path string, status int, text string) {
+	t.Helper()
+	regiontest.Eventually(t, regiontest.Patience, func() string {
+		if a := w.Do(t, name, "GET", path, ""); a.Status != status || !strings.Contains(a.Body, text) {
+			return fmt.Sprintf("%s of %s is %d %.2000s, want %d with %q", path, name, a.Status, a.Body, status, text)
+		}
+		return ""
+	})
+}
+
+func TestStall_OneRegionStopsServingUntilItMerges(t *testing.T) {
+	t.Parallel()
+	w := regiontest.New(t, regiontest.Options{})
+	allow := refuseKey(t, w, "eu", "a")
+	w.OK(t, "us", "PUT", "/profile/a", "1")
+	regiontest.Eventually(t, regiontest.Patience, func() string {
+		w.OK(t, "ap", "POST", "/counter/b/incr", "") // eu can still store this log
+		if a := w.Do(t, "eu", "GET", "/readyz", ""); a.Status != 503 || !strings.Contains(a.Body, "audit is broken (SQLSTATE P0001)") {
+			return a.Body
+		}
+		return ""
+	})
+	waitResponse(t, w, "eu", "/metrics", 200, "\npangea_merge_stalled 1")
+	waitResponse(t, w, "eu", "/status", 200, `"kind":"merge"`)
+	allow()
+	w.WaitReady(t, "eu")
+	w.OK(t, "eu", "GET", "/profile/a", "")
+	waitResponse(t, w, "eu", "/metrics", 200, "\npangea_merge_stalled 0")
+}
+
+func TestStall_AnEntryThatStopsAllRegionsLeavesThemServing(t *testing.T) {
+	t.Parallel()
+	w := regiontest.New(t, regiontest.Options{})
+	refuseKey(t, w, "eu", "a")
+	w.Exec(t, "ap", w.Database("ap"), "alter table profile add constraint audit check (key <> 'a')")
+	w.OK(t, "us", "PUT", "/profile/a", "1")
+	write := func() string {
+		for _, name := range w.Names() {
+			w.OK(t, name, "POST", "/counter/b/incr", "")
+		}
+		return ""
+	}
+	regiontest.Eventually(t, regiontest.Patience, func() string {
+		if write(); metric(t, w, "eu", "pangea_merge_stalled")+metric(t, w, "ap", "pangea_merge_stalled") < 2 {
+			return "eu and ap do not both report a stall"
+		}
+		return ""
+	})
+	regiontest.Throughout(t, time.Second, write)
+	waitResponse(t, w, "ap", "/readyz", 200, "SQLSTATE 23514")
+}
