@@ -54,7 +54,7 @@ func status(ctx context.Context, c *cli.Command, s *stack.Stack, accepted ...sta
 		return err
 	case ready+degraded == len(parts):
 		return fmt.Errorf("all parts serve, but an operator has to act on %d of them", degraded)
-	case s.Deployed():
+	case strings.HasPrefix(parts[0].Log, "journalctl"):
 		return fmt.Errorf("%d of %d parts are ready: on the machine of another one, `journalctl -u 'pangea-*'` shows why it is not", ready, len(parts))
 	}
 	return fmt.Errorf("%d of %d parts serve: `pangea up` starts the others, `pangea logs PART` shows why they do not run", ready+degraded, len(parts))

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/internal/testkit/regiontest"
+	"github.com/pangea-db/pangea/internal/testkit/stacktest"
+	"github.com/pangea-db/pangea/region/topology"
 )
 
 func TestStatus_FailsWhileAClockIsWrong(t *testing.T) {
@@ -42,5 +44,18 @@ func TestStatus_FailsWhileAClockIsWrong(t *testing.T) {
 	}
 	if err := run(t.Context(), t.Output(), root, "status", "--wait", "30s"); err != nil {
 		t.Errorf("after the clock is corrected: %v", err)
+	}
+
+	// A folder such as /etc/pangea has only the topology, and no pid files.
+	services := stacktest.Root(t, "us", "eu")
+	stacktest.Change(t, services, func(topo *topology.Topology) {
+		for i, r := range s.Topology().Regions {
+			r.Postgres = r.DSN()
+			topo.Regions[i] = r
+		}
+	})
+	out.Reset()
+	if err := run(t.Context(), &out, services, "status", "--wait", "30s"); err != nil || !strings.Contains(out.String(), "router-eu") {
+		t.Errorf("services on loopback: %v\n%s", err, &out)
 	}
 }

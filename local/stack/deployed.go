@@ -14,6 +14,7 @@ import (
 	"github.com/pangea-db/pangea/internal/loopback"
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trust"
 )
 
@@ -21,8 +22,15 @@ import (
 const farWithin = 8 * time.Second
 
 // Deployed reports whether the parts run on the machines that topology.yaml names: Up has started no region in this folder.
-func (s *Stack) Deployed() bool {
-	return s.topo.Spread() && !slices.ContainsFunc(s.topo.Names(), func(name string) bool {
+func (s *Stack) Deployed() bool { return s.topo.Spread() && !s.startedHere() }
+
+// mayBeServices reports whether something other than Up, such as systemd, may run the parts on this machine.
+func (s *Stack) mayBeServices() bool {
+	return !s.startedHere() && !slices.ContainsFunc(s.topo.Regions, func(r topology.Region) bool { return !r.External() })
+}
+
+func (s *Stack) startedHere() bool {
+	return slices.ContainsFunc(s.topo.Names(), func(name string) bool {
 		_, err := os.Stat(s.LogFile("region-" + name))
 		return err == nil
 	})
@@ -46,7 +54,7 @@ func (s *Stack) deployedStatus(ctx context.Context) []PartStatus {
 	defer cancel()
 	via := trust.Direct(s.topo)
 	servers := slices.DeleteFunc(s.servers(), func(p server) bool {
-		return p.page == routerPage && loopback.Host(p.address) // Only its own machine reaches such a router.
+		return p.page == routerPage && s.topo.Spread() && loopback.Host(p.address) // Only its own machine reaches such a router.
 	})
 	all, read := make([]PartStatus, len(servers)), make([]*page, len(servers))
 	var asking sync.WaitGroup

@@ -41,8 +41,11 @@ const (
 // Status asks all parts at once. It answers within a few seconds, whatever state
 // they are in.
 func (s *Stack) Status(ctx context.Context) ([]PartStatus, error) {
-	if s.Deployed() {
-		return s.deployedStatus(ctx), nil
+	if s.Deployed() || s.mayBeServices() {
+		all := s.deployedStatus(ctx)
+		if s.Deployed() || slices.ContainsFunc(all, func(p PartStatus) bool { return p.State != StateDown }) {
+			return all, nil
+		}
 	}
 	parts := slices.Concat(s.rows...)
 	all := make([]PartStatus, len(parts))
