@@ -16,7 +16,7 @@ import (
 // deleted, as when a client sets one in the past, are read again in the next round.
 type cursor struct {
 	mu      sync.Mutex
-	world   string        // the digest of the topology.yaml whose pins have assigned the expiries to jobs
+	pins    string        // the digest of the pins that have assigned the expiries to jobs
 	reached region.Expiry // the expiries up to this one are read, or in spans
 	spans   []span        // what this round has yet to read
 	missed  span          // covers the expiries to read again; zero if there are none
@@ -41,11 +41,11 @@ func (c *cursor) reset() {
 }
 
 // next returns the span to read. If there is none it begins a round, which ends at until.
-func (c *cursor) next(world string, until time.Time, seen crdt.Vector) span {
+func (c *cursor) next(pins string, until time.Time, seen crdt.Vector) span {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.stale || c.world != world {
-		c.stale, c.world, c.reached, c.spans, c.missed = false, world, "", nil, span{}
+	if c.stale || c.pins != pins {
+		c.stale, c.pins, c.reached, c.spans, c.missed = false, pins, "", nil, span{}
 	}
 	end := region.ExpiryAt(until)
 	c.reached = min(c.reached, end) // the clock may have been set back

@@ -92,7 +92,7 @@ func (j *expiryJob) step(ctx context.Context) (Progress, error) {
 		return j.waiting(ctx, view, why)
 	}
 	until, seen := j.due(view)
-	span := j.cursor.next(view.World().Digest, until, seen)
+	span := j.cursor.next(view.Pins().Digest(), until, seen)
 	j.limit = max(j.limit, stepRecords)
 	page, err := j.Store.Ends(ctx, span.after, min(span.until, region.ExpiryAt(until)), j.limit)
 	if err != nil {

@@ -19,10 +19,11 @@ import (
 
 // Parts are what a Voter works with.
 type Parts struct {
-	Store  council.Store
-	Now    func() time.Time
-	Dial   func(stream.PeerConfig) (Peer, error)
-	Logger *slog.Logger
+	Store   council.Store
+	Now     func() time.Time
+	Dial    func(stream.PeerConfig) (Peer, error)
+	Logger  *slog.Logger
+	Reloads *topology.Reloads // records a topology.yaml that is refused; may be nil
 }
 
 // Peer is a connection that brings a region's reports.
@@ -97,7 +98,7 @@ func (v *Voter) Run(ctx context.Context, to position.Publisher, changes <-chan *
 				v.tracker.Beat()
 			case next := <-changes:
 				if err := v.Follow(next); err != nil {
-					v.parts.Logger.Error("the changed topology.yaml is not applied", "why", err)
+					v.parts.Reloads.Refuse(v.parts.Logger, err)
 				}
 			}
 		}

@@ -47,7 +47,7 @@ func New(cfg Config) (_ *Witness, err error) {
 	if w.trust, err = trust.Open(credentials); err != nil {
 		return nil, err
 	}
-	w.voter = NewVoter(Parts{Store: file(filepath.Join(cfg.Dir, "vote.json")), Now: time.Now, Dial: w.dial, Logger: cfg.Logger})
+	w.voter = NewVoter(Parts{Store: file(filepath.Join(cfg.Dir, "vote.json")), Now: time.Now, Dial: w.dial, Logger: cfg.Logger, Reloads: cfg.Reloads})
 	defer func() {
 		if err != nil {
 			w.close()
