@@ -53,11 +53,11 @@ func erase(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if err != nil {
 		return fmt.Errorf("nothing was ordered: %w", err)
 	}
-	if c.Bool("dry-run") {
-		return previewAll(ctx, c, s.Topology(), orders(all, s.Topology().Pins))
-	}
 	if len(ids)+len(all) == 0 {
 		fmt.Fprintln(program.Notes(c), "the list is empty: nothing was ordered")
+	}
+	if c.Bool("dry-run") {
+		return previewAll(ctx, c, s.Topology(), orders(all, s.Topology().Pins))
 	}
 	ordered, err := orderAll(ctx, program.Notes(c), s.Topology(), orders(all, s.Topology().Pins))
 	switch {
