@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	data "github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/topology"
 )
 
 // pin has the router take up pins, by which a key stays in another region. What regions have served until then does not count.
@@ -77,7 +78,7 @@ func TestPins_AreFoundInABatch(t *testing.T) {
 		"": false, `{"key":"a"}`: false, `{"key":"a","value":"own:a"}` + "\r\n\n": false,
 		`{"key":"own:a"}`: true, `{"key":"a"}` + "\n" + `{"value":1,"key":"\u006fwn:a"}`: true, `{"key":"own:a"`: true,
 	} {
-		f := &flight{path: "/batch", Router: &Router{pins: data.Pins{"own:": "us"}}, req: incoming(), body: []byte(body)}
+		f := &flight{path: "/batch", Router: &Router{world: newWorld(Config{}, &topology.Topology{Pins: data.Pins{"own:": "us"}})}, req: incoming(), body: []byte(body)}
 		if got := f.hasPinned(); got != want {
 			t.Errorf("%q: %v", body, got)
 		}
