@@ -1,4 +1,5 @@
 // Uses the API at base as Node and browsers do, and returns the bodies of the answers.
+// eslint-disable-next-line no-unused-vars -- The tests append a call.
 async function use(base, key) {
   const ask = async (path, init) => {
     const answer = await fetch(base + path, init);
