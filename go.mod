@@ -242,3 +242,6 @@ tool (
 	honnef.co/go/tools/cmd/staticcheck
 	mvdan.cc/gofumpt
 )
+
+// A dependency of ESLint contains a Go package.
+ignore node_modules
