@@ -74,6 +74,7 @@ func erasesWithTrust(t *testing.T, root string) {
 	}
 	var found []client.Erasure
 	answer := says(t, root, "erase", "--id", id, "--json")
+	answer = answer[strings.Index(answer, "\n[")+1:] // the notes on standard error come first
 	if err := json.Unmarshal([]byte(answer), &found); err != nil || len(found) != 1 || found[0].ID != id || found[0].Stage == "" {
 		t.Errorf("got %s, %v", answer, err)
 	}
