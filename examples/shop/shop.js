@@ -79,14 +79,12 @@ function refresh() {
   due = true
 }
 
-// listen opens the feed anew, as the visitor may be another one now. Its first event starts a refresh.
-// A hidden tab has no feed, because all tabs of a browser share six connections to the shop.
+// listen reopens the feed for the current visitor, which starts a refresh. A hidden tab has none, as all tabs share six connections.
 function listen() {
   live?.close()
   if (!document.hidden) live = Object.assign(new EventSource('live'), {onmessage: refresh})
 }
 
-document.onvisibilitychange = listen
 document.onsubmit = event => {
   const form = event.target
   event.preventDefault()
@@ -96,4 +94,4 @@ document.onsubmit = event => {
 $('cut').onchange = event => post('world', {cut: event.target.checked})
 $('month').value = new Date().toISOString().slice(0, 7)
 setInterval(() => $('month').value && showWorld().catch(() => {}), 2000)
-listen()
+window.onpageshow = document.onvisibilitychange = listen
