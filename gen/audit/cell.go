@@ -90,7 +90,7 @@ func (c *cell) after(f fate) *cell {
 	for _, w := range c.writes {
 		if is := f(w.operation); is != taken {
 			kept := *w
-			kept.doubt = is == doubtful
+			kept.doubt = is == doubtful || w.delayed
 			left.append(&kept)
 		}
 	}

@@ -28,6 +28,27 @@ func (o *operation) parseEnd(started time.Time) error {
 	return nil
 }
 
+// markDelayed marks the writes that may have arrived after their own expiry had ended the record, because another write had set the
+// same one. Such a write is acknowledged, but ends with that record and makes no event (decision 039).
+func markDelayed(ops []*operation, skew time.Duration) {
+	type expiry struct {
+		record place
+		at     int64
+	}
+	setters := map[expiry][]*operation{}
+	for _, o := range ops {
+		if o.write() && o.Expires != "" && o.ends != never {
+			key := expiry{o.place(), o.ends}
+			setters[key] = append(setters[key], o)
+		}
+	}
+	for _, same := range setters {
+		for _, w := range same {
+			w.delayed = w.End+int64(skew) >= w.ends && slices.ContainsFunc(same, func(x *operation) bool { return x != w && w.mayKnow(x) })
+		}
+	}
+}
+
 // ends are the setters whose end may have hidden the record in a sight, or have had it deleted.
 func (m *mortal) ends(s sight) (some []*operation) {
 	for _, setter := range m.setters {

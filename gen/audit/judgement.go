@@ -66,6 +66,7 @@ func newJudgement(h *history.History, state *State) (*judgement, error) {
 	if err != nil {
 		return nil, err
 	}
+	markDelayed(ops, state.Skew)
 	if state.Lost != nil {
 		undo(ops, state)
 	}

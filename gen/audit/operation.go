@@ -21,6 +21,7 @@ type operation struct {
 	at      dot         // where the log of the region was that answered; of an edit of a text, maybe later than its own entry
 	ends    int64       // when it has the record end, in the time of the history; never if it does not
 	expires time.Time   // the same as it was sent; zero for never
+	delayed bool        // see markDelayed
 	arg     argument
 	got     answer
 	of      *joint // that it is a line of; nil if it was sent alone
@@ -81,17 +82,17 @@ func (o *operation) parse() error {
 			o.at = dot{origin, seq}
 		}
 	}
-	if o.write() && o.at.seq == 0 && o.certain() {
+	if o.write() && o.at.seq == 0 && o.certain() && o.Expires == "" { // one with an expiry may have been delayed
 		return fmt.Errorf("%s answered a write with the vector %q, in which it is not", o.By, o.got.Vector)
 	}
 	return nil
 }
 
 // certain reports whether a write made an event if it was acknowledged: a removal of what is
-// not there makes none.
+// not there makes none, nor does a delayed write.
 func (o *operation) certain() bool {
 	idle := rulesOf(o.Class).idle
-	return !o.read() && (idle == nil || !idle(o))
+	return !o.read() && !o.delayed && (idle == nil || !idle(o))
 }
 
 // ahead reports whether the answer may show later entries than that of the write.
