@@ -41,6 +41,8 @@ type Matched struct {
 	Records int  `json:"records"`
 	Handles int  `json:"handles"`
 	More    bool `json:"more,omitempty"` // the count was cut short after a second, so there may be more
+	// Unmatched is the number of prefixes and keys that matched nothing, if others did and the count is complete.
+	Unmatched int `json:"unmatched,omitempty"`
 }
 
 // PreviewErasure counts what Erase would match, and erases nothing. It needs the role operator. The error is ErrOlderBuild if

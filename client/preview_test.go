@@ -23,6 +23,7 @@ func TestErasure_CountsWhatItMatches(t *testing.T) {
 	w.OK(t, "us", "POST", "/batch?atomic=true", lines.String()+`{"op":"prefs.patch","key":"cart:4","value":{"a":1,"b":2}}
 		{"op":"text.splice","key":"cart:4","insert":"a"}
 		{"op":"counter.incr","key":"person/42/a"}
+		{"op":"handle.put","key":"bob","claimant":"person/5"}
 		{"op":"stock.add","key":"person/4/a"}
 		{"op":"handle.put","key":"ada","claimant":"person/4"}
 		{"op":"handle.put","key":"person/4/both","claimant":"person/4"}
@@ -32,6 +33,7 @@ func TestErasure_CountsWhatItMatches(t *testing.T) {
 	c := clientOf(t, client.Config{}, w.URL("us", ""))
 	subjects := map[client.Matched]client.Subject{
 		{Records: 301, Handles: 2}: {Prefixes: []string{"person/4/"}, Keys: []string{"cart:4", "person/4/1"}},
+		{Handles: 1, Unmatched: 2}: {Prefixes: []string{"person/5/", "Person/42/"}, Keys: []string{"person/42"}},
 		{}:                         {Keys: []string{"person/42"}},
 	}
 	for want, subject := range subjects {

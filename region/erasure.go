@@ -40,14 +40,21 @@ type Matched struct {
 	Records int  `json:"records"`
 	Handles int  `json:"handles"`
 	More    bool `json:"more,omitempty"` // the count was cut short, so there may be more
+	// Unmatched is the number of prefixes and keys that matched nothing, if others did and the count is complete.
+	Unmatched int `json:"unmatched,omitempty"`
 }
 
-// Warning returns a sentence for people if the count is complete and zero, and otherwise "".
+// Warning returns a text for people if a prefix or key has matched nothing, and otherwise "".
 func (m *Matched) Warning() string {
-	if m == nil || *m != (Matched{}) {
-		return ""
+	const advice = " in the region that received the request, which may lack the latest writes of others. Unless they were deleted before, check the spelling: a prefix ends with /."
+	switch {
+	case m == nil:
+	case *m == Matched{}:
+		return "No record or handle matched" + advice
+	case m.Unmatched > 0:
+		return fmt.Sprintf("%d of the prefixes and keys matched nothing%s", m.Unmatched, advice)
 	}
-	return "No record or handle matched in the region that received the request. Unless they were deleted before, check the spelling: a prefix ends with /."
+	return ""
 }
 
 // In reports whether e is known, and in that stage.

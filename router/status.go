@@ -71,5 +71,7 @@ func (r *Router) noRegion() refusal {
 func writeJSON(req *fasthttp.RequestCtx, v any) {
 	req.SetContentType("application/json")
 	req.Response.Header.Set("Cache-Control", "no-store")
-	_ = json.NewEncoder(req).Encode(v) // into memory
+	encoder := json.NewEncoder(req)
+	encoder.SetEscapeHTML(false) // so that a URL can be copied from the response
+	_ = encoder.Encode(v)        // into memory
 }

@@ -78,7 +78,7 @@ func (c *Console) publish(s *Snapshot) {
 func (c *Console) world(role trust.Role) World {
 	w := World{Title: c.cfg.Title, Regions: c.top.Names(), Pairs: []Pair{}, Faults: c.cfg.Chaos != "", Load: c.cfg.Load != nil}
 	w.Role, w.Pins = role.String(), map[string]string{}
-	maps.Copy(w.Pins, c.top.Pins)
+	maps.Copy(w.Pins, c.cfg.Pins())
 	if c.top.Relay.Enabled {
 		w.Relay = c.top.Relay.After.Seconds()
 	}

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -58,7 +59,7 @@ func (c *call) getChanges() error {
 	}
 	c.awaitTold(told)
 	w := c.api.Feed.Watch(prefixes)
-	c.release, w.NamedHeartbeats = w.Close, string(c.req.Request.Header.Peek("Accept")) == eventStream
+	c.release, w.NamedHeartbeats = w.Close, bytes.Contains(c.req.Request.Header.Peek("Accept"), []byte(eventStream))
 	if err := c.resume(w, told); err != nil {
 		return err
 	}

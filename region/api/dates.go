@@ -34,12 +34,16 @@ func parseTime(value string) (time.Time, bool) {
 			value = before
 		}
 	}
+	if f := strings.Fields(value); len(f) == 4 && strings.HasPrefix(f[2], f[3]) { // Go repeats the offset of a zone without a name.
+		value = strings.Join(f[:3], " ")
+	}
 	for _, r := range [][2]string{{"GMT", "Z"}, {"UTC", "Z"}, {"Z+", "+"}, {"Z-", "-"}, {"+0000 Z", "Z"}, {" Z", "Z"}, {" +", "+"}, {" -", "-"}} {
 		value = strings.Replace(value, r[0], r[1], 1)
 	}
 	for _, layout := range []string{ // Z stands for the zone
 		"Mon, 2 Jan 2006 15:04:05Z", "2006-01-02 15:04:05Z", "2006-01-02T15:04:05Z", "2006-01-02T15:04Z", "2006-01-02 15:04Z", "20060102T150405Z",
 		"2006-01-02 15:04:05Z MST", "2 Jan 2006 15:04:05Z", "Mon, 2-Jan-2006 15:04:05Z", "Mon Jan 2 2006 15:04:05Z", "Mon Jan 2 15:04:05Z 2006",
+		"Mon Jan 2 3:04:05 PMZ 2006",
 	} {
 		for _, zone := range []string{"Z07:00", "Z0700", "Z07"} {
 			if t, err := time.Parse(strings.Replace(layout, "Z", zone, 1), value); err == nil {

@@ -83,6 +83,9 @@ func checkQuery(method, uri string, write bool) error {
 		if decoded, err := url.QueryUnescape(name); err == nil {
 			name = decoded
 		}
+		if namesSender(path, name) {
+			continue
+		}
 		if slices.Contains(takes, name) {
 			if first, again := seen[name]; again && first != value {
 				return malformed.because("Send ?%s= once.", name)
@@ -90,11 +93,18 @@ func checkQuery(method, uri string, write bool) error {
 			seen[name] = value
 		} else if advice := adviceOn(name, write); advice != "" {
 			return malformed.because("This route has no parameter %.32q; it takes %s. %s", name, cmp.Or(strings.Join(takes, " and "), "none"), advice)
+		} else if i := strings.LastIndexAny(value, "?;"); write && i >= 0 && adviceOn(strings.SplitN(value[i+1:], "=", 2)[0], write) != "" {
+			return malformed.because("The parameter %.32q seems to contain another one. Separate parameters by &.", name)
 		} else if write && pair != "" && value == "" && !strings.HasPrefix(name, "utm_") {
 			return malformed.because("The parameter %.32q has no value. Leave it out, or write a ? within a key as %%3F.", name)
 		}
 	}
 	return nil
+}
+
+// namesSender reports whether a parameter only identifies a probe or a link. A load balancer would take a refusal for an outage.
+func namesSender(path, name string) bool {
+	return (name == "from" || name == "id") && slices.Contains([]string{"/healthz", "/readyz", "/metrics", "/console"}, path)
 }
 
 // adviceOn says what to do about a parameter that a route does not take; "" if it can be ignored.

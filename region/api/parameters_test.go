@@ -55,6 +55,7 @@ func refusesParameters(t *testing.T, base string) {
 		{"POST /batch", incrLine, "atomc=true atmoc=1 Atomic=true atomic[]=true automic=1 _=1&amp;atomic=true", "it takes atomic"},
 		{"POST /stock/a/add", "", "by=5 BY=5 %62y=5 byy=5 _=1&by=5 ?by=5 vaule=5", "JSON body"},
 		{"POST /counter/a/incr", "", "dry_run=true dry-run=1 dryRun=All DRYRUN dry=1 dry_rnu=1 is_dry_run=1 validate_only=1", "no dry run"},
+		{"POST /counter/a/incr", "", "x=1?dry_run=true x=1;by=5", "Separate parameters"},
 		{"PUT /profile/what", "1", "now now= a=1&b 1700000000", "%3F"},
 		{"PUT /profile/a", "1", "expires=1 expiry=1 expires_in=1 ttl=1 X-Ack=peer if_none_match=* idempotency_key=a", "header"},
 		{"PUT /handle/a", `{"claimant":"a"}`, "claimant=b consistency=eventual", "it takes none"},
@@ -100,6 +101,7 @@ func routerRefuses(t *testing.T, base string) {
 	}
 	gets(t, base, "DELETE /router/drain/us", "", 400, "If-Match", "If-Match", "*")
 	responds(t, base, "DELETE /router/drain/us?_=1", "", 200, "")
+	responds(t, base, "GET /healthz?from=lb&id=1", "", 200, "")
 	responds(t, base, "GET /openapi.json?v=2", "", 200, "", "If-None-Match", `"a"`)
 }
 
@@ -120,6 +122,7 @@ func acceptsSpellings(t *testing.T, base string) {
 		"Sun, 01 Jan 2130 00:00:00 +0000", "Sun, 1 Jan 2130 00:00:00 GMT", "Sun, 01 Jan 2130 00:00:00 UTC", "31 Dec 2129 19:00:00 -0500",
 		"Sun, 01-Jan-2130 00:00:00 GMT", "Sun Jan  1 00:00:00 UTC 2130", "2130-01-01 00:00:00 UTC", "2130-01-01 00:00:00 +0000 UTC",
 		"2130-01-01 01:00:00 +0100 CET m=+60.1", "2130-01-01T01:00+01:00[Europe/Paris]", "Sun Jan 01 2130 01:00:00 GMT+0100 (Central European Standard Time)",
+		"2130-01-01 01:00:00 +0100 +0100", "Sun Jan  1 12:00:00 AM UTC 2130",
 	} {
 		if resp, body := ask(t, base, "PUT /profile/date", "1", "X-Expires", date); resp.Header.Get("X-Expires") != "2130-01-01T00:00:00Z" {
 			t.Errorf("%s: got %q, %s", date, resp.Header.Get("X-Expires"), body)
@@ -164,6 +167,9 @@ func TestParameters_AreThoseOfTheDescription(t *testing.T) {
 			}
 			route := [2]string{strings.ToUpper(method), regexp.MustCompile(`{\w+}`).ReplaceAllString(path, "a")}
 			takes[route] = nil
+			if slices.Contains([]string{"/healthz", "/readyz", "/metrics", "/console"}, path) {
+				takes[route] = []string{"from", "id"} // They are ignored.
+			}
 			for _, p := range op.Parameters {
 				if p.In == "query" {
 					takes[route], all[p.Name] = append(takes[route], p.Name), true

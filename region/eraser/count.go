@@ -2,6 +2,7 @@ package eraser
 
 import (
 	"context"
+	"strconv"
 	"time"
 
 	"github.com/pangea-db/pangea/region"
@@ -13,13 +14,20 @@ const countFor = time.Second
 // Count counts the records and handles of a subject that this region stores. It changes nothing.
 func (e *Eraser) Count(ctx context.Context, subject region.Subject) (m region.Matched, err error) {
 	spans, deadline, names := subject.Spans(), time.Now().Add(countFor), map[string]bool{}
+	terms, found := termsOf(subject), map[string]bool{}
 	scan := func(class region.Class, next func(after region.Remnant) ([]region.Remnant, error)) error {
 		for last := (region.Remnant{}); ; {
 			page, err := next(last)
 			for _, last = range page {
-				if last.Due && class == region.Handle {
+				if !last.Due {
+					continue
+				}
+				for _, term := range terms.Of(class, last.Key, last.Claimant) {
+					found[term] = true
+				}
+				if class == region.Handle {
 					names[last.Key] = true // its name and its claimant may both match
-				} else if last.Due {
+				} else {
 					m.Records++
 				}
 			}
@@ -43,5 +51,20 @@ func (e *Eraser) Count(ctx context.Context, subject region.Subject) (m region.Ma
 		return e.Store.Claimed(ctx, spans.Claimants, after, pageRecords)
 	})
 	m.Handles = len(names)
+	if len(found) > 0 && !m.More {
+		m.Unmatched = terms.Len() - len(found)
+	}
 	return m, err
+}
+
+// termsOf indexes each prefix and key as a subject of its own.
+func termsOf(s region.Subject) *region.Subjects {
+	terms := &region.Subjects{}
+	for i, prefix := range s.Prefixes {
+		terms.Add(strconv.Itoa(i), region.Subject{Prefixes: []string{prefix}})
+	}
+	for i, key := range s.Keys {
+		terms.Add(strconv.Itoa(len(s.Prefixes)+i), region.Subject{Keys: []string{key}})
+	}
+	return terms
 }

@@ -3433,6 +3433,7 @@ components:
         records: {type: integer, description: A key counts once in each class that has it.}
         handles: {type: integer}
         more: {type: boolean, description: 'The count was cut short after a second, so there may be more.'}
+        unmatched: {type: integer, description: 'The number of prefixes and keys that matched nothing, if others did and the count is complete.'}
 
     Digest:
       type: object

@@ -37,6 +37,7 @@ func TestCheck_EndsOpenConnectionsInBothDirections(t *testing.T) {
 		"the root is revoked":         revoke(fmt.Sprintf("%x", int64(1<<60))),
 		"the intermediate is revoked": revoke(fmt.Sprintf("%x", int64(1<<61))),
 		"it is revoked in decimal":    revoke(fmt.Sprint(int64(1 << 61))),
+		"OpenSSL has printed it":      revoke(fmt.Sprintf("serial=%X", int64(1<<61))),
 		"the intermediate expires":    func(rig, func()) { later(100 * day) },
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -31,8 +31,13 @@ func fingerprint(der []byte) string {
 	return new(big.Int).SetBytes(sum[:]).Text(16)
 }
 
-// revoke adds a line of the file revoked. A long number of decimal digits counts in both bases.
+// revoke adds a line of the file revoked. A long number of decimal digits counts in both bases, and the labels that
+// OpenSSL prints are ignored.
 func (a *access) revoke(line string) error {
+	line = strings.ToLower(line)
+	for _, label := range []string{"serial=", "sha256 fingerprint=", "0x"} {
+		line = strings.TrimPrefix(line, label)
+	}
 	n, ok := new(big.Int).SetString(strings.ReplaceAll(line, ":", ""), 16)
 	if !ok || strings.ContainsAny(line, "+-") { // no certificate has a sign
 		return errors.New("want a serial number or a SHA-256 fingerprint in hexadecimal, or a comment after #")
