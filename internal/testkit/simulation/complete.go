@@ -87,6 +87,9 @@ func (w *World) differByRevived(a, b *tables) bool {
 		revived[memrows.Show(row)] = removable && w.wasLost(region.Position{Origin: row.Register.Origin, Seq: row.Register.Seq}) ||
 			w.excused(row.Class.String(), row.Key)
 	}
+	for ref := range w.diverged {
+		revived[ref.Class.String()+" "+ref.Key] = true // the line that says that the record exists
+	}
 	rest := func(t *tables) []string {
 		return slices.DeleteFunc(t.common(), func(row string) bool { return revived[row] })
 	}

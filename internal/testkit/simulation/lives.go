@@ -39,8 +39,11 @@ func (d *disk) Ends(ctx context.Context, after store.Part, by region.Expiry, lim
 	return parts[:min(len(parts), limit)], err
 }
 
-// byName orders records as Postgres does, by the name of their class.
+// byName orders records as Postgres does, by the name of their class. The zero Ref comes first.
 func byName(a, b region.Ref) int {
+	if a.Class == 0 || b.Class == 0 {
+		return cmp.Compare(a.Class, b.Class)
+	}
 	return cmp.Or(cmp.Compare(a.Class.String(), b.Class.String()), cmp.Compare(a.Key, b.Key))
 }
 
