@@ -50,11 +50,15 @@ func drain(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if err != nil {
 		return err
 	}
+	scope := ""
+	if len(responding.regions) < len(all.regions) {
+		scope = fmt.Sprintf(" in %d of %d routers", len(responding.regions), len(all.regions))
+	}
 	if c.Bool("undo") {
 		if _, errs := responding.ask(ctx, http.MethodDelete, "/router/drain/"+region.Name); errors.Join(errs...) != nil {
 			return fmt.Errorf("%s is still drained in some routers, so repeat the command: %w", region.Name, errors.Join(errs...))
 		}
-		fmt.Fprintf(c.Root().Writer, "%s is no longer drained: clients near it return as soon as it has what they have seen\n", region.Name)
+		fmt.Fprintf(c.Root().Writer, "%s is no longer drained%s: clients near it return as soon as it has what they have seen\n", region.Name, scope)
 		return nil
 	}
 	if err := responding.drain(ctx, region.Name); err != nil {
@@ -63,7 +67,7 @@ func drain(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if err := responding.awaitDrained(ctx, c.Root().Writer, region.Name); err != nil {
 		return err
 	}
-	fmt.Fprintf(c.Root().Writer, "%s is drained: nothing is under way to it. Undo with: pangea drain -undo %s\n", region.Name, region.Name)
+	fmt.Fprintf(c.Root().Writer, "%s is drained%s: nothing is under way to it. Undo with: pangea drain -undo %s\n", region.Name, scope, region.Name)
 	return nil
 }
 

@@ -39,7 +39,8 @@ func TestDrain_TellsAllRouters(t *testing.T) {
 	}
 	for _, step := range []struct{ command, servedBy string }{{"drain eu", "us"}, {"drain -undo eu", "eu"}} {
 		out.Reset()
-		if err := run(t.Context(), &out, root, strings.Fields(step.command)...); err != nil || !strings.Contains(out.String(), "router-us does not respond") {
+		if err := run(t.Context(), &out, root, strings.Fields(step.command)...); err != nil || !strings.Contains(out.String(), "router-us does not respond") ||
+			!strings.Contains(out.String(), "drained in 1 of 2 routers") {
 			t.Fatalf("%s with a router down: %v, it says %q", step.command, err, out.String())
 		}
 		wantServedBy(t, s, map[string]string{"eu": step.servedBy})

@@ -55,7 +55,11 @@ func psql(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if err != nil {
 		return err
 	}
-	if !write && isTyped(args) {
+	switch {
+	case write || !term.IsTerminal(syscall.Stdin) || !term.IsTerminal(syscall.Stdout):
+	case !isTyped(args):
+		fmt.Fprintln(os.Stderr, "This session can write, because a script or another program has started it. Changes by SQL are not replicated.")
+	default:
 		fmt.Fprintf(os.Stderr, "This session is read-only, because changes by SQL are not replicated. To write anyway: pangea psql --write %s\n", region)
 		dsn, environment = readOnly(dsn, environment)
 	}
@@ -92,9 +96,6 @@ func findPsql(ctx context.Context) (string, error) {
 // isTyped reports whether a person gives the statements. A script that is run in a terminal inherits it, but its commands are in
 // the script's process group, whereas an interactive shell makes each command the leader of the terminal's foreground group.
 func isTyped(args []string) bool {
-	if !term.IsTerminal(syscall.Stdin) || !term.IsTerminal(syscall.Stdout) {
-		return false
-	}
 	hasStatements := slices.ContainsFunc(args, regexp.MustCompile(`^(--command|--file|-[aAbeEHnqsStwWxXz01]*[cf])`).MatchString)
 	leader, err := unix.IoctlGetInt(syscall.Stdin, unix.TIOCGPGRP)
 	return !hasStatements || err != nil || leader == os.Getpid()
