@@ -69,3 +69,26 @@ func TestStall_AnEntryThatStopsAllRegionsLeavesThemServing(t *testing.T) {
 	regiontest.Throughout(t, time.Second, write)
 	waitResponse(t, w, "ap", "/readyz", 200, "SQLSTATE 23514")
 }
+
+func TestStall_ADeletionThatTheDatabaseRefusesIsReported(t *testing.T) {
+	t.Parallel()
+	w := deletingWorld(t, regiontest.Options{Regions: []string{"us"}})
+	refuseKey(t, w, "us", "other")
+	w.Exec(t, "us", w.Database("us"), "create trigger keep before update or delete on profile for each row execute function audit()")
+	w.OK(t, "us", "PUT", "/profile/a", "1", "X-Expires", time.Now().Add(time.Second).Format(time.RFC3339Nano))
+	const failing = "a retry after an error: the database refused a statement"
+	waitResponse(t, w, "us", "/status", 200, failing)
+	regiontest.Throughout(t, 3*time.Second, func() string { // A problem is reported only if no step succeeds in between.
+		if a := w.Do(t, "us", "GET", "/status", ""); !strings.Contains(a.Body, failing) {
+			return a.Body
+		}
+		return ""
+	})
+	w.Exec(t, "us", w.Database("us"), "drop trigger keep on profile")
+	regiontest.Eventually(t, regiontest.Patience, func() string {
+		if a := w.Do(t, "us", "GET", "/status", ""); strings.Contains(a.Body, failing) || w.Number(t, "us", "select count(*) from profile") > 0 {
+			return a.Body
+		}
+		return ""
+	})
+}

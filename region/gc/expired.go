@@ -32,8 +32,9 @@ type expiryJob struct {
 	pinned bool          // it deletes the records that are pinned to this region
 	delay  time.Duration // if not zero, it deletes those whose expiry another region has set
 
-	cursor cursor
-	limit  int // the size of the next page
+	cursor  cursor
+	limit   int   // the size of the next page
+	failure error // the first of this round
 }
 
 func (c *Collector) expiryJobs() []*expiryJob {
@@ -101,13 +102,17 @@ func (j *expiryJob) step(ctx context.Context) (Progress, error) {
 	due, read, p := j.choose(ctx, view, page, seen)
 	p.More = j.cursor.advance(page[:read], read == len(page) && read < j.limit)
 	j.limit = min(2*read, maxRows)
-	if err := j.delete(ctx, due, seen); errors.Is(err, region.ErrUnavailable) {
+	if err := j.delete(ctx, due, seen); errors.Is(err, region.ErrUnavailable) && !store.Failed(err) {
 		p.More, p.WaitsFor = false, "this region to accept writes: "+err.Error()
-	} else if err != nil {
-		return p, err
+	} else {
+		j.failure = cmp.Or(j.failure, err)
 	}
-	if p.More || p.WaitsFor != "" {
-		return p, nil
+	err = j.failure // The later steps of a round report it too, because the records are still there.
+	if !p.More {
+		j.failure = nil
+	}
+	if err != nil || p.More || p.WaitsFor != "" {
+		return p, err
 	}
 	if j.pinned || view.WorldClock().Sub(until)-j.delay < slowEvery {
 		return Progress{}, nil

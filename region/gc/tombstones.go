@@ -79,7 +79,7 @@ func (j *tombstoneJob) reclaim(ctx context.Context, page []store.Part, horizon s
 	}
 	for some := range slices.Chunk(writes, stepRecords) {
 		_, errs := j.Writer.DoAll(ctx, some)
-		if err := cmp.Or(errs...); err != nil && !errors.Is(err, region.ErrUnavailable) { // otherwise the next round finds them
+		if err := cmp.Or(errs...); err != nil && (!errors.Is(err, region.ErrUnavailable) || store.Failed(err)) { // otherwise the next round finds them
 			return err
 		}
 	}

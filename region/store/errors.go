@@ -30,6 +30,12 @@ func Refused(err error) bool {
 	return strings.HasPrefix(code, "22") || strings.HasPrefix(code, "23") || strings.HasPrefix(code, "54")
 }
 
+// Denied reports whether a trigger or a missing privilege has stopped a statement. A new connection would not help.
+func Denied(err error) bool {
+	code := postgres(err).Code
+	return Failed(err) && (strings.HasPrefix(code, "P0") || code == "42501")
+}
+
 // NoRoom reports whether the database's disk is full, or its provider has made it read-only before that. Nothing was
 // committed, and the connection can be used further.
 func NoRoom(err error) bool {

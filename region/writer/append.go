@@ -89,7 +89,7 @@ func (w *Writer) failed(ctx context.Context, g *group, c *store.Commit, err erro
 		g.fail(fmt.Errorf("%w: %w", region.ErrRejected, err))
 	default:
 		g.fail(store.NoEffect(err))
-		if !store.Busy(err) {
+		if !store.Busy(err) && !store.Denied(err) {
 			return err
 		}
 	}
