@@ -42,7 +42,7 @@ func (n *Node) pinProblem(view position.View) (detail, remedy string) {
 	if n.topology.Load().Unpin[prefix] == home {
 		return detail, fmt.Sprintf("The pin ends when %s is reachable, has the same file, and stores no record or tombstone with that prefix. Delete the records there.", home)
 	}
-	return detail, fmt.Sprintf("Add %q: %s to pins in topology.yaml, or to unpin if the pin is to end, and reload.", prefix, home)
+	return detail, fmt.Sprintf("If the pin is intended, add %q: %s to pins in topology.yaml. If it was a mistake or is to end, add it to unpin in all regions. Then reload.", prefix, home)
 }
 
 // pinnedTopology returns topology.yaml with all pins that the region honours.

@@ -101,3 +101,19 @@ func TestPins_EndOnlyByUnpinAndWithoutRecords(t *testing.T) {
 		balanced(t, w, name)
 	}
 }
+
+func TestPins_AnOverlappingPrefixMovesNoKey(t *testing.T) {
+	t.Parallel()
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Pins: pinnedToEU()})
+	waitPut(t, w, "eu", "gdpr:a", 200)
+	for prefix, other := range map[string]string{"gd": "gdx", "gdpr:a": "x"} {
+		next := withPins(w, region.Pins{prefix: "us", "x": "us"}, nil)
+		w.Change(t, "us", next)
+		w.Change(t, "eu", next)
+		waitResponse(t, w, "us", "/world", 200, next.World().Digest)
+		waitPut(t, w, "us", other, 200)
+		waitPut(t, w, "eu", other, 421)
+		wantPinned(t, w, "us", "with the prefix "+prefix)
+		w.OK(t, "eu", "GET", "/profile/gdpr:a", "")
+	}
+}

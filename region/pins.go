@@ -43,6 +43,18 @@ func (p Pins) With(more Pins) Pins {
 	return all
 }
 
+// Adopt returns the pins of both, except those of newer that would give a key of p another home. A shorter prefix gives none another
+// home, because the longest prefix of a key counts.
+func (p Pins) Adopt(newer Pins) Pins {
+	all := p.With(nil)
+	for prefix, home := range newer {
+		if _, present := p.Find(prefix); present == "" || present == home {
+			all[prefix] = home
+		}
+	}
+	return all
+}
+
 // Digest returns a hash of the pins; "" if there are none.
 func (p Pins) Digest() string {
 	if len(p) == 0 {
@@ -69,9 +81,9 @@ func (p Pins) Overlapping(prefix string) Pins {
 	return found
 }
 
-// begin looks up each beginning of a key: there may be thousands of prefixes.
+// begin looks up each beginning of a key, the longest first: there may be thousands of prefixes.
 func (p Pins) begin(key string) (prefix, home string) {
-	for end := 1; end <= len(key) && len(p) > 0; end++ {
+	for end := len(key); end > 0 && len(p) > 0; end-- {
 		if home := p[key[:end]]; home != "" {
 			return key[:end], home
 		}

@@ -4,8 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
-	"slices"
 
 	"github.com/pangea-db/pangea/internal/dial"
 	"github.com/pangea-db/pangea/internal/request"
@@ -45,13 +45,11 @@ func (p *watcher) learnPins(ctx context.Context, digest string) error {
 // joinPins updates w.pins. If regions name different homes, the nearest one counts. Only its home can uphold a pin that
 // topology.yaml ends.
 func (w *world) joinPins() {
-	all := w.top.Pins.With(nil)
-	for _, r := range slices.Backward(w.regions) {
-		for prefix, home := range r.pins {
-			if w.top.Unpin[prefix] != home || home == r.name {
-				all[prefix] = home
-			}
-		}
+	var all data.Pins
+	for _, r := range w.regions {
+		upheld := maps.Clone(r.pins)
+		maps.DeleteFunc(upheld, func(prefix, home string) bool { return w.top.Unpin[prefix] == home && home != r.name })
+		all = all.Adopt(upheld)
 	}
-	w.pins.Store(&all)
+	w.pins.Store(new(all.Adopt(w.top.Pins)))
 }

@@ -10,7 +10,7 @@ import (
 // pinning is what a region knows of pins (I11). It honours each pin that its topology.yaml ever had or that a peer has reported,
 // until the file lists it under unpin and its home has given it up. The maps are replaced, and never changed.
 type pinning struct {
-	known    region.Pins // all that the region honours; of two homes for a prefix, the earlier one
+	known    region.Pins // all that the region honours; of two homes for a key, the earlier one
 	unlisted region.Pins // those of known that topology.yaml does not cover
 	own      region.Pins // those under which this region's database may have records
 	unpin    region.Pins // of topology.yaml
@@ -40,7 +40,7 @@ func (t *Tracker) RestorePins(own, remembered region.Pins) {
 	t.lock()
 	defer t.mu.Unlock()
 	t.pins.own = own
-	t.setPins(t.pins.known.With(remembered).With(own))
+	t.setPins(remembered.Adopt(t.pins.known).With(own))
 }
 
 // learnPins adds the pins that a peer reports, and drops those that have ended. Only its home can bring back a pin that is to end.
@@ -55,7 +55,7 @@ func (t *Tracker) learnPins(reported region.Pins, from string) {
 		ends = ends || t.pins.known[prefix] == home && v.pinEnded(prefix, home)
 	}
 	if len(added) > 0 || ends {
-		t.setPins(t.pins.known.With(added))
+		t.setPins(t.pins.known.Adopt(added))
 	}
 }
 
@@ -64,7 +64,7 @@ func (t *Tracker) setPins(pins region.Pins) {
 	listed := t.agreement.world.Pins
 	pins = maps.Clone(pins)
 	maps.DeleteFunc(pins, t.view().pinEnded)
-	t.pins.known = listed.With(pins)
+	t.pins.known = pins.Adopt(listed)
 	maps.DeleteFunc(pins, func(prefix, home string) bool { _, at := listed.Find(prefix); return at == home })
 	t.pins.unlisted = pins
 }

@@ -25,7 +25,7 @@ func (w *Writer) stays(pins region.Pins, write *region.Write) error {
 	case home != "" && home != w.cfg.Region:
 		return &region.Pinned{Prefix: prefix, Home: home}
 	case home != "" && !kept:
-		return &region.NotYet{Why: fmt.Sprintf("keys with the prefix %q are not pinned yet: %s", prefix, cmp.Or(w.unpinnable, w.unpinned[prefix], "this takes a second once topology.yaml has the pin"))}
+		return &region.NotYet{Why: fmt.Sprintf("keys with the prefix %q are not pinned yet: %s", prefix, cmp.Or(w.unpinnable, w.unpinned[prefix], "this takes a second once all regions have the pin in topology.yaml; if it is a mistake, list it under unpin"))}
 	case kept && write.Awaited:
 		return region.ErrKept
 	}
