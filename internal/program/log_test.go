@@ -31,7 +31,7 @@ func TestMain(m *testing.M) {
 
 // service logs each line that it gets, and then answers it. The end of the lines is an error.
 func service() *cli.Command {
-	answer := func(_ context.Context, _ *cli.Command, log *slog.Logger, _ <-chan *topology.Topology) error {
+	answer := func(_ context.Context, _ *cli.Command, log *slog.Logger, _ *topology.Reloads) error {
 		for in := bufio.NewScanner(os.Stdin); in.Scan(); {
 			log.Info(in.Text())
 			fmt.Println(in.Text())
