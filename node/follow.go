@@ -145,7 +145,7 @@ func (n *Node) leave(ctx context.Context, next *topology.Topology) error {
 
 // handOver reports whether those that stay have all that this region had.
 func (n *Node) handOver(ctx context.Context, next *topology.Topology) bool {
-	n.council.Leave(ctx, next.World())
+	n.election.Leave(ctx, next.World())
 	if ctx.Err() != nil {
 		return false
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/api"
-	"github.com/pangea-db/pangea/region/council"
+	"github.com/pangea-db/pangea/region/election"
 	"github.com/pangea-db/pangea/region/eraser"
 	"github.com/pangea-db/pangea/region/gc"
 	"github.com/pangea-db/pangea/region/handles"
@@ -36,7 +36,7 @@ type Store interface {
 	api.Reader
 	handles.Reader
 	api.Books
-	council.Store
+	election.Store
 	eraser.Store
 	gc.Store
 	Log(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.Record, error)

@@ -13,7 +13,7 @@ import (
 
 	"github.com/pangea-db/pangea/applier"
 	"github.com/pangea-db/pangea/region/api"
-	"github.com/pangea-db/pangea/region/council"
+	"github.com/pangea-db/pangea/region/election"
 	"github.com/pangea-db/pangea/region/eraser"
 	"github.com/pangea-db/pangea/region/feed"
 	"github.com/pangea-db/pangea/region/gc"
@@ -41,7 +41,7 @@ type Node struct {
 	trust    *trust.Trust
 	store    Store
 	tracker  *position.Tracker
-	council  *council.Council
+	election *election.Election
 	writer   *writer.Writer
 	feed     *feed.Feed
 	stream   Stream
@@ -104,7 +104,7 @@ func (n *Node) Run(ctx context.Context) error {
 		n.writer.Run, n.ship, n.relay.Run, n.seeder.Run,
 		func(ctx context.Context) error { return n.tracker.Report(ctx, n.stream) },
 		n.keeper.run, n.retain,
-		n.council.Run,
+		n.election.Run,
 		n.follow,
 		n.trust.Watch,
 	}
@@ -118,7 +118,7 @@ func (n *Node) Run(ctx context.Context) error {
 
 // Resign has other regions decide about the handles of this one, so that clients do not notice its stop. It returns
 // when they do, or ctx ends.
-func (n *Node) Resign(ctx context.Context) { n.council.Resign(ctx) }
+func (n *Node) Resign(ctx context.Context) { n.election.Resign(ctx) }
 
 // waitOpen returns when the writer has opened the database and what that records of the peers is
 // loaded, or false if ctx ends first.

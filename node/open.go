@@ -11,7 +11,7 @@ import (
 	"github.com/pangea-db/pangea/internal/dial"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/api"
-	"github.com/pangea-db/pangea/region/council"
+	"github.com/pangea-db/pangea/region/election"
 	"github.com/pangea-db/pangea/region/eraser"
 	"github.com/pangea-db/pangea/region/feed"
 	"github.com/pangea-db/pangea/region/gc"
@@ -56,7 +56,7 @@ func (n *Node) openStore(ctx context.Context) (err error) {
 func (n *Node) openWriter() {
 	n.tracker = position.New(n.cfg.Region, n.instance, n.clock.now)
 	n.tracker.Believe(n.cfg.Topology.World())
-	n.council = council.New(council.Config{
+	n.election = election.New(election.Config{
 		Region: n.cfg.Region, Process: n.instance, Logger: n.cfg.Logger,
 	}, n.store, n.tracker)
 	guards := n.cfg.Topology.Guards
@@ -138,7 +138,7 @@ func (n *Node) address(name string) string {
 func (n *Node) openAPI() (err error) {
 	n.handles = handles.New(
 		handles.Config{Region: n.cfg.Region, Topology: n.topology.Load, Dial: n.dial(), Registerer: n.registry},
-		handles.Parts{Council: n.council, Writer: n.writer, Reader: n.store, Positions: positions{n.tracker}})
+		handles.Parts{Election: n.election, Writer: n.writer, Reader: n.store, Positions: positions{n.tracker}})
 	n.eraser = eraser.New(eraser.Parts{
 		Store: n.store, Writer: n.writer, Handles: n.handles, Tracker: n.tracker,
 		Expunge: n.shipper.Expunge, Collected: n.gc.Collected,
@@ -163,7 +163,7 @@ func (n *Node) openAPI() (err error) {
 // after the snapshot are kept for it (I4). One of a build that decides about handles by its topology.yaml gets
 // none once the regions have agreed (I10).
 func (n *Node) sendSnapshot(ctx context.Context, peer string, w io.Writer) error {
-	if n.council.Leads() && slices.Contains(n.tracker.Look().PeersWithout(region.Votes), peer) {
+	if n.election.Leads() && slices.Contains(n.tracker.Look().PeersWithout(region.Votes), peer) {
 		return fmt.Errorf("%w: %s runs an older build, which would decide about handles by itself", region.ErrUnavailable, peer)
 	}
 	n.tracker.SetRegistered(peer, true)

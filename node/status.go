@@ -56,9 +56,9 @@ func (n *Node) World() region.WorldStatus {
 	world := n.tracker.Look().World()
 	s := region.WorldStatus{
 		Region: n.cfg.Region, Members: world.Regions, Topology: world.Digest,
-		Reason: n.undecided(), Homes: n.council.Homes(),
+		Reason: n.undecided(), Homes: n.election.Homes(),
 	}
-	if a := n.council.Assignment(); a != nil {
+	if a := n.election.Assignment(); a != nil {
 		s.Agreed, s.Version, s.Members = a.Leads() && !a.Founding, a.Version, a.Members
 	}
 	s.Decides = s.Reason == ""
@@ -81,10 +81,10 @@ func peerStatus(p position.PeerState, own crdt.Origin, held int64) region.PeerSt
 
 func (n *Node) handleStatus() region.HandleStatus {
 	s := region.HandleStatus{
-		Shards: n.topology.Load().Handles.Shards, Owned: n.council.Owned(), Durability: "peer", Reason: n.undecided(),
+		Shards: n.topology.Load().Handles.Shards, Owned: n.election.Owned(), Durability: "peer", Reason: n.undecided(),
 	}
 	s.Decides = s.Reason == ""
-	if n.tracker.Look().NumRegistered() == 0 && !n.council.Leads() {
+	if n.tracker.Look().NumRegistered() == 0 && !n.election.Leads() {
 		s.Durability = "local"
 	}
 	return s
@@ -92,8 +92,8 @@ func (n *Node) handleStatus() region.HandleStatus {
 
 // undecided returns why the region accepts no claims of handles, "" if it does.
 func (n *Node) undecided() string {
-	if n.council.Leads() {
-		return n.council.Undecided()
+	if n.election.Leads() {
+		return n.election.Undecided()
 	}
 	if why := n.tracker.WhyUndecided(); why != "" || !n.tracker.Look().Alone() {
 		return why

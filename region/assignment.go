@@ -7,7 +7,7 @@ import (
 )
 
 // Assignment says which region decides about which handles (I10). The regions agree on each version of it,
-// by package council.
+// by package election.
 type Assignment struct {
 	Version uint64 `json:"version"`
 	World   string `json:"world"` // digest of the topology.yaml that it was made of

@@ -17,7 +17,7 @@ type Proposal struct {
 	Assignment *Assignment `json:"assignment"`
 }
 
-// Vote is what a region has promised and accepted as an acceptor of Paxos (package council).
+// Vote is what a region has promised and accepted as an acceptor of Paxos (package election).
 type Vote struct {
 	Promised   Ballot      `json:"promised"`             // it accepts nothing of an earlier ballot
 	Accepted   Ballot      `json:"accepted"`             // of Assignment

@@ -6,7 +6,7 @@
 //	                   applied what the answer rests on (or 1 s), relay the answer
 //	that link is down  send it to a third region, which forwards it to the owner
 //
-// Who the owner is, package council has the regions agree on (led.go). In a world of one or two regions, and until
+// Who the owner is, package election has the regions agree on (led.go). In a world of one or two regions, and until
 // all regions run a build that takes part, topology.yaml says it (fixed.go).
 //
 // Spellings of a name that differ only in how accents are encoded, or in invisible characters, are one handle (spelling.go).

@@ -17,7 +17,7 @@ func (f fixed) disagreement() string { return f.parts.Positions.Disagreement() }
 
 func (f fixed) decide(ctx context.Context, w region.Write, peers Peers) (region.Result, error) {
 	w.World = f.cfg.Topology().World().Digest // before the owner is looked up: the file may change meanwhile
-	if c := f.parts.Council; c != nil && c.Assignment() != nil {
+	if c := f.parts.Election; c != nil && c.Assignment() != nil {
 		w.Term = c.Assignment().Version // after all terms of leaders that there were
 	}
 	if err := f.mayDecide(w.Key); err != nil {
@@ -27,7 +27,7 @@ func (f fixed) decide(ctx context.Context, w region.Write, peers Peers) (region.
 		return region.Result{}, err
 	}
 	result, err := f.parts.Writer.Do(ctx, w)
-	if later, ok := errors.AsType[*region.LaterTerm](err); ok && !f.parts.Council.Leads() { // all votes were lost since that term
+	if later, ok := errors.AsType[*region.LaterTerm](err); ok && !f.parts.Election.Leads() { // all votes were lost since that term
 		w.Term = later.Term
 		result, err = f.parts.Writer.Do(ctx, w)
 	}

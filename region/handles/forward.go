@@ -116,7 +116,7 @@ func (h *Handles) untilMoved(ctx context.Context, name, owner string, wait time.
 	if _, moves := h.rule().(led); moves {
 		go func() {
 			defer cancel()
-			h.parts.Council.WaitMoved(ctx, name, owner)
+			h.parts.Election.WaitMoved(ctx, name, owner)
 			select {
 			case <-time.After(lateAnswer):
 			case <-ctx.Done():

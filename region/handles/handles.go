@@ -14,7 +14,7 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/dial"
 	"github.com/pangea-db/pangea/region"
-	"github.com/pangea-db/pangea/region/council"
+	"github.com/pangea-db/pangea/region/election"
 	"github.com/pangea-db/pangea/region/topology"
 )
 
@@ -83,21 +83,21 @@ type Config struct {
 	Registerer prometheus.Registerer
 }
 
-// Council knows what the regions have agreed on: a council.Council.
-type Council interface {
+// Election knows what the regions have agreed on: an election.Election.
+type Election interface {
 	Leads() bool
 	Assignment() *region.Assignment
 	Undecided() string
 	Elects() bool
 	Leader(name string) string
 	WaitMoved(ctx context.Context, name, from string)
-	Enter(ctx context.Context, name string) (*council.Seat, error)
+	Enter(ctx context.Context, name string) (*election.Seat, error)
 	WaitDurable(ctx context.Context, p region.Position) error
 }
 
 // Parts are what Handles works with.
 type Parts struct {
-	Council   Council // nil where topology.yaml always says who owns a handle
+	Election  Election // nil where topology.yaml always says who owns a handle
 	Writer    Writer
 	Reader    Reader
 	Positions Positions
@@ -134,7 +134,7 @@ type rule interface {
 }
 
 func (h *Handles) rule() rule {
-	if c := h.parts.Council; c != nil && c.Leads() {
+	if c := h.parts.Election; c != nil && c.Leads() {
 		return led{h}
 	}
 	return fixed{h}
@@ -217,7 +217,7 @@ func (h *Handles) read(ctx context.Context, name string) (region.Result, error) 
 func (h *Handles) Again(ctx context.Context, err error, since time.Time) bool {
 	_, moves := h.rule().(led)
 	_, reserved := errors.AsType[*region.Reservation](err)
-	if !moves || reserved || !h.parts.Council.Elects() || time.Since(since) > h.cfg.Patience ||
+	if !moves || reserved || !h.parts.Election.Elects() || time.Since(since) > h.cfg.Patience ||
 		!errors.Is(err, ErrOwnerAway) && !errors.Is(err, ErrNotOwner) && !errors.Is(err, region.ErrUnavailable) {
 		return false
 	}

@@ -8,30 +8,30 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/region"
-	"github.com/pangea-db/pangea/region/council"
+	"github.com/pangea-db/pangea/region/election"
 )
 
 // led decides where the regions have agreed on a leader.
 type led struct{ *Handles }
 
-func (l led) owner(name string) string { return l.parts.Council.Leader(name) }
+func (l led) owner(name string) string { return l.parts.Election.Leader(name) }
 
 func (l led) disagreement() string {
-	if l.parts.Council.Assignment() == nil {
-		return l.parts.Council.Undecided()
+	if l.parts.Election.Assignment() == nil {
+		return l.parts.Election.Undecided()
 	}
 	return ""
 }
 
 func (l led) decide(ctx context.Context, w region.Write, peers Peers) (region.Result, error) {
-	return l.answer(ctx, w.Key, peers, func(seat *council.Seat) (region.Result, error) {
+	return l.answer(ctx, w.Key, peers, func(seat *election.Seat) (region.Result, error) {
 		w.Term, w.Keep = seat.Term, seat.Doubtful
 		return l.parts.Writer.Do(ctx, w)
 	})
 }
 
 func (l led) get(ctx context.Context, name string, peers Peers) (region.Result, error) {
-	return l.answer(ctx, name, peers, func(seat *council.Seat) (region.Result, error) {
+	return l.answer(ctx, name, peers, func(seat *election.Seat) (region.Result, error) {
 		held, err := l.read(ctx, name)
 		if err == nil && seat.Doubtful && held.Value != "" { // its holder claims it once more
 			held, err = l.parts.Writer.Do(ctx, region.Write{Op: region.ClaimHandle, Key: name, Value: held.Value, Term: seat.Term, Held: true, Keep: true})
@@ -45,15 +45,15 @@ func (l led) get(ctx context.Context, name string, peers Peers) (region.Result, 
 const entering = time.Second
 
 // answer has a request answered in a term of this region.
-func (l led) answer(ctx context.Context, name string, peers Peers, ask func(*council.Seat) (region.Result, error)) (region.Result, error) {
+func (l led) answer(ctx context.Context, name string, peers Peers, ask func(*election.Seat) (region.Result, error)) (region.Result, error) {
 	waiting, cancel := context.WithTimeout(ctx, entering)
 	defer cancel()
-	seat, err := l.parts.Council.Enter(waiting, name)
+	seat, err := l.parts.Election.Enter(waiting, name)
 	switch {
-	case errors.Is(err, council.ErrNotLeader):
+	case errors.Is(err, election.ErrNotLeader):
 		return region.Result{}, ErrNotOwner
 	case err != nil:
-		return region.Result{}, &Undecided{cmp.Or(l.parts.Council.Undecided(), err.Error())}
+		return region.Result{}, &Undecided{cmp.Or(l.parts.Election.Undecided(), err.Error())}
 	}
 	defer seat.Leave()
 	result, err := ask(seat)
@@ -82,7 +82,7 @@ func (l led) answer(ctx context.Context, name string, peers Peers, ask func(*cou
 func (l led) waitDurable(ctx context.Context, p region.Position, peers Peers) error {
 	ctx, cancel := context.WithTimeout(ctx, peers.Wait)
 	defer cancel()
-	if err := cmp.Or(l.parts.Council.WaitDurable(ctx, p), l.waitAll(ctx, p, peers)); err != nil {
+	if err := cmp.Or(l.parts.Election.WaitDurable(ctx, p), l.waitAll(ctx, p, peers)); err != nil {
 		return fmt.Errorf("%w: %w", ErrNotAcknowledged, err)
 	}
 	return nil

@@ -1,6 +1,6 @@
 // Package position tracks which log entries each region has stored and applied.
 //
-//	writer ── Advance ──▶ ┌─────────┐ ── Look ──▶ View ──▶ writer, council, relay, retention, status
+//	writer ── Advance ──▶ ┌─────────┐ ── Look ──▶ View ──▶ writer, election, relay, retention, status
 //	                      │ Tracker │ ── Wait… ──▶ api, handles
 //	peers ─── Observe ──▶ └─────────┘ ── Report ─▶ peers
 //

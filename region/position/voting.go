@@ -8,7 +8,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Standing is what a region tells the others of its part in their agreement (package council). It travels in
+// Standing is what a region tells the others of its part in their agreement (package election). It travels in
 // reports.
 type Standing struct {
 	Vote     *region.Vote

@@ -11,7 +11,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// file keeps the vote. It is a council.Store.
+// file keeps the vote. It is an election.Store.
 type file string
 
 type saved struct {

@@ -11,7 +11,7 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
-	"github.com/pangea-db/pangea/region/council"
+	"github.com/pangea-db/pangea/region/election"
 	"github.com/pangea-db/pangea/region/position"
 	"github.com/pangea-db/pangea/region/stream"
 	"github.com/pangea-db/pangea/region/topology"
@@ -19,7 +19,7 @@ import (
 
 // Parts are what a Voter works with.
 type Parts struct {
-	Store   council.Store
+	Store   election.Store
 	Now     func() time.Time
 	Dial    func(stream.PeerConfig) (Peer, error)
 	Logger  *slog.Logger
@@ -34,7 +34,7 @@ type Voter struct {
 	parts    Parts
 	topology *topology.Topology
 	tracker  *position.Tracker
-	council  *council.Council
+	election *election.Election
 	peers    map[string]Peer
 }
 
@@ -42,7 +42,7 @@ type Voter struct {
 func NewVoter(p Parts) *Voter {
 	process := uuid.NewString()
 	v := &Voter{parts: p, tracker: position.New(region.Witness, process, p.Now), peers: map[string]Peer{}}
-	v.council = council.New(council.Config{Region: region.Witness, Process: process, Logger: p.Logger}, p.Store, v.tracker)
+	v.election = election.New(election.Config{Region: region.Witness, Process: process, Logger: p.Logger}, p.Store, v.tracker)
 	return v
 }
 
@@ -85,7 +85,7 @@ func (v *Voter) Run(ctx context.Context, to position.Publisher, changes <-chan *
 	own := crdt.Origin{Region: region.Witness, Epoch: 1}
 	v.tracker.Advance(&position.Local{Origin: own, Stored: crdt.Vector{}, Applied: crdt.Vector{}, Proven: true})
 	g, ctx := errgroup.WithContext(ctx)
-	g.Go(func() error { return v.council.Run(ctx) })
+	g.Go(func() error { return v.election.Run(ctx) })
 	g.Go(func() error { return v.tracker.Report(ctx, to) })
 	g.Go(func() error {
 		beat := time.NewTicker(time.Second) // as a region's writer does

@@ -171,7 +171,7 @@ func (d *disk) SavePeers(_ context.Context, peers []store.Peer) error {
 	})
 }
 
-// Vote implements council.Store.
+// Vote implements election.Store.
 func (d *disk) Vote(context.Context) (region.Vote, int64, error) {
 	t, err := d.reached()
 	if err != nil {
@@ -180,7 +180,7 @@ func (d *disk) Vote(context.Context) (region.Vote, int64, error) {
 	return t.vote, t.votes, nil
 }
 
-// SaveVote implements council.Store.
+// SaveVote implements election.Store.
 func (d *disk) SaveVote(ctx context.Context, v region.Vote, cycle int64) error {
 	d.mu.Lock()
 	run := d.run

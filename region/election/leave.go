@@ -1,4 +1,4 @@
-package council
+package election
 
 import (
 	"context"
@@ -11,7 +11,7 @@ import (
 
 // Resign hands this region's part in decisions about handles to others, and returns when it has none, or nobody can take it,
 // or ctx ends.
-func (c *Council) Resign(ctx context.Context) {
+func (c *Election) Resign(ctx context.Context) {
 	c.resignUntil(ctx, func() bool {
 		c.mu.Lock()
 		defer c.mu.Unlock()
@@ -24,7 +24,7 @@ const leavePatience = 30 * time.Second
 
 // Leave is Resign for a region that does not come back. It waits until the world that stays can decide without it, unless too few of
 // its voters are left for that, or a new generation lets it decide anyway.
-func (c *Council) Leave(ctx context.Context, world region.World) {
+func (c *Election) Leave(ctx context.Context, world region.World) {
 	begun := time.Now()
 	hopeful := begun // when an agreement was last possible
 	c.resignUntil(ctx, func() bool {
@@ -91,7 +91,7 @@ func (v *view) spares(a *region.Assignment, world region.World) bool {
 	return !a.Most(stays) || a.Most(func(name string) bool { return stays(name) && v.present(name) })
 }
 
-func (c *Council) resignUntil(ctx context.Context, done func() bool) {
+func (c *Election) resignUntil(ctx context.Context, done func() bool) {
 	c.update(func() { c.leaving = true })
 	c.rouse()
 	for ctx.Err() == nil {
@@ -110,7 +110,7 @@ func (c *Council) resignUntil(ctx context.Context, done func() bool) {
 }
 
 // needed reports whether this region leads, or has to store each decision. The caller has locked mu.
-func (c *Council) needed() bool {
+func (c *Election) needed() bool {
 	a := c.vote.Assignment
 	if !c.valid || a != nil && slices.Contains(a.Holders, c.cfg.Region) {
 		return true

@@ -1,4 +1,4 @@
-package council_test
+package election_test
 
 import (
 	"context"
@@ -37,7 +37,7 @@ func (w *world) slowTo(from, to []string) {
 }
 
 // A witness that has lost its vote votes again, though it stores nothing of what was decided.
-func TestCouncil_AWitnessLosesItsVote(t *testing.T) {
+func TestElection_AWitnessLosesItsVote(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "eu", "us", region.Witness)
 		defer w.end()
@@ -51,7 +51,7 @@ func TestCouncil_AWitnessLosesItsVote(t *testing.T) {
 
 // Three regions become five at once, and the new ones get the logs late. A majority of the five that has not all decisions
 // does not decide.
-func TestCouncil_TwoRegionsAreAddedAtOnce(t *testing.T) {
+func TestElection_TwoRegionsAreAddedAtOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "ap", "eu", "us")
 		defer w.end()
@@ -74,7 +74,7 @@ func TestCouncil_TwoRegionsAreAddedAtOnce(t *testing.T) {
 }
 
 // Four of seven regions are lost for good, and one of the others has the last decisions alone. It is waited for.
-func TestCouncil_RecoversWithAllDecisionsOfTheOthers(t *testing.T) {
+func TestElection_RecoversWithAllDecisionsOfTheOthers(t *testing.T) {
 	for seed := range uint64(8) {
 		synctest.Test(t, func(t *testing.T) {
 			w := newWorld(seed, "ap", "eu", "fr", "sa", "us", "za", "zz")
@@ -93,7 +93,7 @@ func TestCouncil_RecoversWithAllDecisionsOfTheOthers(t *testing.T) {
 			w.slowTo(nil, nil)
 			time.Sleep(5 * time.Second)
 			for _, name := range []string{"ap", "eu", "fr"} {
-				if why := w.members[name].council.Undecided(); why != "" {
+				if why := w.members[name].election.Undecided(); why != "" {
 					t.Errorf("%s: %s", name, why)
 				}
 			}
@@ -105,7 +105,7 @@ func TestCouncil_RecoversWithAllDecisionsOfTheOthers(t *testing.T) {
 }
 
 // One region alone has a topology.yaml without another one that is alive. All go on as they have agreed.
-func TestCouncil_OneFileLacksARegion(t *testing.T) {
+func TestElection_OneFileLacksARegion(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "ap", "eu", "us")
 		defer w.end()
@@ -120,7 +120,7 @@ func TestCouncil_OneFileLacksARegion(t *testing.T) {
 }
 
 // A region is taken out of topology.yaml, and is alive behind a cut link. Nobody takes over from it before its lease ends.
-func TestCouncil_ARemovedLeaderHasALease(t *testing.T) {
+func TestElection_ARemovedLeaderHasALease(t *testing.T) {
 	for offset := time.Duration(0); offset <= 800*time.Millisecond; offset += 20 * time.Millisecond {
 		synctest.Test(t, func(t *testing.T) {
 			w := newWorld(uint64(offset/time.Millisecond), "ap", "eu", "fr", "us")
@@ -153,7 +153,7 @@ func (w *world) five() region.World {
 
 // Three regions become five. In that moment eu and us are cut off from the others, and decide about the handles of ap. Then us loses its
 // disks, and reaches all but eu. It has voted for what eu knows alone, so it does not vote again without eu.
-func TestCouncil_AVoteIsLostWhileMembersChange(t *testing.T) {
+func TestElection_AVoteIsLostWhileMembersChange(t *testing.T) {
 	for seed, divided := uint64(1), false; !divided; seed++ {
 		if seed > 50 {
 			t.Fatal("eu and us accept the change each time")
@@ -191,7 +191,7 @@ func TestCouncil_AVoteIsLostWhileMembersChange(t *testing.T) {
 
 // Three regions have become two, where topology.yaml says who decides. za was cut off, and missed that. It has promised a ballot in
 // which nobody proposes anything.
-func TestCouncil_APromiseThatNobodyUses(t *testing.T) {
+func TestElection_APromiseThatNobodyUses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "fr", "za")
 		defer w.end()
@@ -203,31 +203,31 @@ func TestCouncil_APromiseThatNobodyUses(t *testing.T) {
 		w.replace("fr", region.Vote{Promised: ballot(5), Accepted: ballot(5), Assignment: complete})
 		w.replace("za", region.Vote{Promised: ballot(6), Accepted: ballot(4), Assignment: changes})
 		time.Sleep(10 * time.Second)
-		if a := w.members["za"].council.Assignment(); a.Leads() {
+		if a := w.members["za"].election.Assignment(); a.Leads() {
 			t.Errorf("za still waits for the change: %+v", a)
 		}
 	})
 }
 
 // Of two regions and a witness one leaves. The witness stores nothing that the other one has to wait for.
-func TestCouncil_OneOfTwoLeavesAWitness(t *testing.T) {
+func TestElection_OneOfTwoLeavesAWitness(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "eu", "us", region.Witness)
 		defer w.end()
 		w.decided(t, 3*time.Second, self)
-		w.members["us"].council.Resign(t.Context())
+		w.members["us"].election.Resign(t.Context())
 		time.Sleep(time.Second)
 		w.members["us"].kill()
 		w.believe(region.World{Digest: "one", Regions: []string{"eu"}, Shards: 2, Owners: map[string]string{"eu": "0-1"}, Witness: true}, "eu", region.Witness)
 		time.Sleep(10 * time.Second)
-		if a := w.members["eu"].council.Assignment(); a.Leads() {
+		if a := w.members["eu"].election.Assignment(); a.Leads() {
 			t.Errorf("eu does not decide as topology.yaml says: %+v", a)
 		}
 	})
 }
 
 // Of three regions us is cut off, and eu is to leave. It votes until us is back, as ap alone is no majority.
-func TestCouncil_LeavesWhenAMajorityIsInReach(t *testing.T) {
+func TestElection_LeavesWhenAMajorityIsInReach(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "ap", "eu", "us")
 		defer w.end()
@@ -237,7 +237,7 @@ func TestCouncil_LeavesWhenAMajorityIsInReach(t *testing.T) {
 		left := make(chan struct{})
 		go func() {
 			defer close(left)
-			w.members["eu"].council.Leave(t.Context(), region.World{Regions: []string{"ap", "us"}})
+			w.members["eu"].election.Leave(t.Context(), region.World{Regions: []string{"ap", "us"}})
 		}()
 		w.decided(t, 10*time.Second, always("ap"))
 		time.Sleep(10 * time.Second)
@@ -253,7 +253,7 @@ func TestCouncil_LeavesWhenAMajorityIsInReach(t *testing.T) {
 
 // us was cut off when ap and eu agreed that ap decides in its place. Then ap loses its disks, and eu has no room to save its vote. ap does
 // not vote by what us knows.
-func TestCouncil_AVoteIsLostWhileAnotherIsWithheld(t *testing.T) {
+func TestElection_AVoteIsLostWhileAnotherIsWithheld(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "ap", "eu", "us")
 		defer w.end()

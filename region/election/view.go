@@ -1,4 +1,4 @@
-package council
+package election
 
 import (
 	"slices"
@@ -22,7 +22,7 @@ type view struct {
 }
 
 // look fills v with what the tracker knows now, which it returns.
-func (c *Council) look(v *view) position.View {
+func (c *Election) look(v *view) position.View {
 	ready, _ := c.tracker.Ready()
 	seen := c.tracker.Look()
 	v.self, v.process = c.cfg.Region, c.cfg.Process

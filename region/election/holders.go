@@ -1,4 +1,4 @@
-package council
+package election
 
 import (
 	"context"
@@ -20,7 +20,7 @@ func (r *rule) met(stores func(region string) bool) bool {
 }
 
 // accept sets the rule for an accepted assignment.
-func (c *Council) accept(a *region.Assignment, valid bool) {
+func (c *Election) accept(a *region.Assignment, valid bool) {
 	next := rule{accepted: a, valid: c.durable.Load().valid}
 	if valid {
 		next.valid = a
@@ -29,7 +29,7 @@ func (c *Council) accept(a *region.Assignment, valid bool) {
 }
 
 // hold changes who stores each decision, where that is due.
-func (c *Council) hold(v *view, next *region.Assignment) {
+func (c *Election) hold(v *view, next *region.Assignment) {
 	reached := slices.DeleteFunc(slices.Clone(next.Holders), func(name string) bool { return !c.isAble(name) })
 	switch {
 	case len(next.Holders) == 0 || next.Founding:
@@ -56,13 +56,13 @@ func (v *view) informed(a *region.Assignment) bool {
 
 // stuck reports whether another region that has to store each decision is out of reach. Then the leaders resign, so that one
 // of them can go on without it.
-func (c *Council) stuck(v *view) bool {
+func (c *Election) stuck(v *view) bool {
 	a := v.vote.Assignment
 	return !a.Founding && slices.ContainsFunc(a.Holders, func(name string) bool { return name != v.self && !c.isAble(name) })
 }
 
 // WaitDurable returns once as many regions store the entry at p as a decision needs, or with ctx's error.
-func (c *Council) WaitDurable(ctx context.Context, p region.Position) error {
+func (c *Election) WaitDurable(ctx context.Context, p region.Position) error {
 	anyone := func(*region.Report) bool { return true }
 	return c.tracker.WaitAmong(ctx, p.Vector(), anyone, func(stores func(string) bool) bool {
 		rule := c.durable.Load()

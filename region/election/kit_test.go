@@ -1,4 +1,4 @@
-package council_test
+package election_test
 
 import (
 	"context"
@@ -12,7 +12,7 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
-	"github.com/pangea-db/pangea/region/council"
+	"github.com/pangea-db/pangea/region/election"
 	"github.com/pangea-db/pangea/region/position"
 	"github.com/pangea-db/pangea/region/topology"
 )
@@ -52,14 +52,14 @@ func (w *world) heal() {
 
 // member is a region's process, with a database of its own.
 type member struct {
-	world   *world
-	name    string
-	disk    *disk
-	tracker *position.Tracker
-	council *council.Council
-	ctx     context.Context
-	kill    context.CancelFunc
-	last    map[string]time.Time // when the last report arrives, by region
+	world    *world
+	name     string
+	disk     *disk
+	tracker  *position.Tracker
+	election *election.Election
+	ctx      context.Context
+	kill     context.CancelFunc
+	last     map[string]time.Time // when the last report arrives, by region
 }
 
 // disk has a vote, and logs.
@@ -145,11 +145,11 @@ func (w *world) start(name string, d *disk) {
 	m.ctx, m.kill = context.WithCancel(context.Background())
 	m.tracker.Believe(w.topology.World())
 	m.store(nil)
-	m.council = council.New(council.Config{Region: name, Process: process}, d, m.tracker)
+	m.election = election.New(election.Config{Region: name, Process: process}, d, m.tracker)
 	w.mu.Lock()
 	w.members[name] = m
 	w.mu.Unlock()
-	w.running.Go(func() { _ = m.council.Run(m.ctx) })
+	w.running.Go(func() { _ = m.election.Run(m.ctx) })
 	w.running.Go(func() { _ = m.tracker.Report(m.ctx, m) })
 	w.running.Go(func() {
 		for m.ctx.Err() == nil {
@@ -236,7 +236,7 @@ func (m *member) request(home string, decides bool) {
 	m.world.mu.Lock()
 	known, answered := m.world.terms[home], m.world.answered[home].Clone()
 	m.world.mu.Unlock()
-	seat, err := m.council.Enter(ctx, m.world.handle(home))
+	seat, err := m.election.Enter(ctx, m.world.handle(home))
 	if err != nil {
 		return
 	}
@@ -318,13 +318,13 @@ func (w *world) undecided(owner func(home string) string) string {
 	for _, home := range w.topology.Names() {
 		by := owner(home)
 		m := w.members[by]
-		if a := m.council.Assignment(); a == nil || a.Founding {
+		if a := m.election.Assignment(); a == nil || a.Founding {
 			return by + " has not agreed yet"
 		}
-		homes := m.council.Homes()
+		homes := m.election.Homes()
 		i := slices.IndexFunc(homes, func(h region.HomeStatus) bool { return h.Home == home })
-		if homes[i].Owner != by || homes[i].Term == 0 || m.council.Undecided() != "" {
-			return fmt.Sprintf("%s says %+v, %s", by, homes[i], m.council.Undecided())
+		if homes[i].Owner != by || homes[i].Term == 0 || m.election.Undecided() != "" {
+			return fmt.Sprintf("%s says %+v, %s", by, homes[i], m.election.Undecided())
 		}
 	}
 	return ""

@@ -1,4 +1,4 @@
-package council
+package election
 
 import (
 	"context"
@@ -10,7 +10,7 @@ import (
 
 // recall reports whether the region knows its vote. If its database has forgotten that, or may have, it learns from
 // the others first what they have agreed on.
-func (c *Council) recall(ctx context.Context, v *view) bool {
+func (c *Election) recall(ctx context.Context, v *view) bool {
 	if v.Replaced != c.replaced {
 		c.replaced = v.Replaced
 		c.forget()
@@ -41,7 +41,7 @@ func (c *Council) recall(ctx context.Context, v *view) bool {
 }
 
 // forget ends this region's part until it has learned. Its terms rested on what its database had.
-func (c *Council) forget() {
+func (c *Election) forget() {
 	c.cycle, c.ballot, c.proposal = 0, region.Ballot{}, nil
 	if !c.votes {
 		return
@@ -77,7 +77,7 @@ func (v *view) knowsMore(vote region.Vote) bool {
 
 // learn makes vote the latest that the others know. Every majority in which this region may have voted has one of
 // those that must have answered, and all that was decided with its vote must be stored here again.
-func (c *Council) learn(v *view, vote *region.Vote) bool {
+func (c *Election) learn(v *view, vote *region.Vote) bool {
 	answers, voters, withheld := set{}, set{}, false
 	for name, p := range v.Peers {
 		if !p.Answers || !v.present(name) {

@@ -1,4 +1,4 @@
-package council
+package election
 
 import (
 	"maps"
@@ -14,7 +14,7 @@ const fewest = 3
 
 // wish returns the assignment that should follow the latest one, as far as this region sees; nil if that is as it
 // should be. All regions that see the same wish the same.
-func (c *Council) wish(v *view, latest region.Vote) *region.Assignment {
+func (c *Election) wish(v *view, latest region.Vote) *region.Assignment {
 	a := latest.Assignment
 	switch {
 	case !a.Leads():
@@ -40,7 +40,7 @@ func (c *Council) wish(v *view, latest region.Vote) *region.Assignment {
 const turnAfter = time.Second
 
 // wants reports whether it is this region's turn to propose what it wishes. If all did, none might succeed.
-func (c *Council) wants(v *view, latest region.Vote) bool {
+func (c *Election) wants(v *view, latest region.Vote) bool {
 	if v.self == region.Witness || c.wish(v, latest) == nil && !v.strands(latest) {
 		c.wanted = time.Time{}
 		return false
@@ -70,7 +70,7 @@ func (v *view) strands(latest region.Vote) bool {
 }
 
 // assign returns the assignment that topology.yaml describes, after another one.
-func (c *Council) assign(v *view, a *region.Assignment) *region.Assignment {
+func (c *Election) assign(v *view, a *region.Assignment) *region.Assignment {
 	next := &region.Assignment{
 		Version: c.versionAfter(v, a), World: v.World.Digest, Generation: v.World.Generation,
 		Members: v.World.Voters(), Shards: v.World.Shards, Owners: v.World.Owners,
@@ -97,7 +97,7 @@ func (c *Council) assign(v *view, a *region.Assignment) *region.Assignment {
 
 // complete reports whether enough members have accepted an assignment, and have what was decided before it: for the first
 // one, which may rest on decisions that two regions have, all members.
-func (c *Council) complete(v *view, latest region.Vote) bool {
+func (c *Election) complete(v *view, latest region.Vote) bool {
 	a := latest.Assignment
 	accepted := v.backing(func(o *region.Vote) bool { return o.Accepted == latest.Accepted })
 	if !v.enough(a, accepted) || !accepted.hasEach(a.Holders) {
@@ -140,7 +140,7 @@ func (v *view) stored(by set) crdt.Vector {
 }
 
 // succeed returns an assignment with other leaders where that is due; nil if it is not.
-func (c *Council) succeed(v *view, a *region.Assignment) *region.Assignment {
+func (c *Election) succeed(v *view, a *region.Assignment) *region.Assignment {
 	next := a.Next()
 	next.Version = c.versionAfter(v, a)
 	c.hold(v, next)
@@ -164,7 +164,7 @@ const steadyAfter = 30 * time.Second
 
 // successor is the region that should decide about the handles of a home: the one that does, while it can, or the
 // first able one from the home on. A home that is back gets them in the end.
-func (c *Council) successor(v *view, a *region.Assignment, home, leader string) string {
+func (c *Election) successor(v *view, a *region.Assignment, home, leader string) string {
 	since := c.able[home]
 	switch {
 	case !since.IsZero() && time.Since(since) >= steadyAfter && a.Informed(home):
@@ -181,7 +181,7 @@ func (c *Council) successor(v *view, a *region.Assignment, home, leader string) 
 	return leader
 }
 
-func (c *Council) hasResigned(v *view, home string, is region.Leader) bool {
+func (c *Election) hasResigned(v *view, home string, is region.Leader) bool {
 	if is.Region == v.self {
 		return is.Process == v.process && c.resigned(home, is)
 	}
@@ -192,7 +192,7 @@ func (c *Council) hasResigned(v *view, home string, is region.Leader) bool {
 const unableFor = time.Second
 
 // observe notes since when regions are able to decide.
-func (c *Council) observe(v *view) {
+func (c *Election) observe(v *view) {
 	a := c.vote.Assignment
 	if v.Able && c.votes && (!a.Leads() || a.Most(v.present)) {
 		c.wasAble = time.Now()
@@ -216,7 +216,7 @@ func (c *Council) observe(v *view) {
 	maps.DeleteFunc(c.able, func(name string, _ time.Time) bool { return name != v.self && v.Peers[name].Instance == "" })
 }
 
-func (c *Council) note(name string, able bool) {
+func (c *Election) note(name string, able bool) {
 	switch {
 	case !able:
 		delete(c.able, name)
@@ -225,14 +225,14 @@ func (c *Council) note(name string, able bool) {
 	}
 }
 
-func (c *Council) isAble(name string) bool { return !c.able[name].IsZero() }
+func (c *Election) isAble(name string) bool { return !c.able[name].IsZero() }
 
 // relieved reports whether another member could decide in this region's place.
-func (c *Council) relieved(v *view) bool {
+func (c *Election) relieved(v *view) bool {
 	a := v.vote.Assignment
 	return a.Leads() && slices.ContainsFunc(a.Members, func(name string) bool { return name != v.self && a.Informed(name) && c.isAble(name) })
 }
 
-func (c *Council) allAble(v *view) bool {
+func (c *Election) allAble(v *view) bool {
 	return !slices.ContainsFunc(v.World.Regions, func(name string) bool { return !c.isAble(name) })
 }

@@ -1,7 +1,7 @@
-// Package council lets the regions agree on which of them decides about which handles (I10).
+// Package election lets the regions agree on which of them decides about which handles (I10).
 //
-//	reports of the peers ─▶ Council ─▶ vote in the database ─▶ reports of this region
-//	handles ── Enter, Confirm ─▶ Council
+//	reports of the peers ─▶ Election ─▶ vote in the database ─▶ reports of this region
+//	handles ── Enter, Confirm ─▶ Election
 //
 // # Agreement
 //
@@ -27,4 +27,4 @@
 //	no majority in reach                   nobody decides; what was decided stays
 //	database lost, or an older copy        its vote is forgotten: the region votes again when it knows
 //	                                       what the others know, and stores what they store
-package council
+package election

@@ -1,4 +1,4 @@
-package council
+package election
 
 import (
 	"maps"
@@ -32,7 +32,7 @@ type question struct {
 }
 
 // term returns that of an assignment, with mu locked.
-func (c *Council) term(home string, is region.Leader) *term {
+func (c *Election) term(home string, is region.Leader) *term {
 	t := c.terms[home]
 	if t == nil || t.leader != is {
 		t = &term{leader: is}
@@ -45,7 +45,7 @@ func (c *Council) term(home string, is region.Leader) *term {
 const drains = 500 * time.Millisecond
 
 // resign ends a term of this region, and reports whether it has ended.
-func (c *Council) resign(home string, is region.Leader) bool {
+func (c *Election) resign(home string, is region.Leader) bool {
 	if is.Process != c.cfg.Process {
 		return true
 	}
@@ -62,26 +62,26 @@ func (c *Council) resign(home string, is region.Leader) bool {
 }
 
 // end ends a term, with mu locked.
-func (c *Council) end(home string, t *term) {
+func (c *Election) end(home string, t *term) {
 	t.over.Store(true)
 	c.ended[home] = max(c.ended[home], t.leader.Term)
 }
 
 // closes reports whether a term is about to end: it does, even if nobody wants that any more.
-func (c *Council) closes(home string, is region.Leader) bool {
+func (c *Election) closes(home string, is region.Leader) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return !c.term(home, is).closing.IsZero()
 }
 
-func (c *Council) resigned(home string, is region.Leader) bool {
+func (c *Election) resigned(home string, is region.Leader) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.term(home, is).over.Load()
 }
 
 // lead begins the terms of this process, renews their leases, and ends them when it is not able to decide.
-func (c *Council) lead(v *view) {
+func (c *Election) lead(v *view) {
 	if a := v.vote.Assignment; a != nil {
 		accepted := v.backing(func(o *region.Vote) bool { return o.Accepted == v.vote.Accepted })
 		valid := v.enough(a, accepted)
@@ -112,7 +112,7 @@ func (c *Council) lead(v *view) {
 
 // begin lets a term begin once all that its followers store is applied. If one of them is lost meanwhile, the others
 // suffice: it may have had something alone.
-func (c *Council) begin(v *view, home string, is region.Leader, followers set) {
+func (c *Election) begin(v *view, home string, is region.Leader, followers set) {
 	c.mu.Lock()
 	t := c.term(home, is)
 	c.mu.Unlock()
@@ -130,7 +130,7 @@ func (c *Council) begin(v *view, home string, is region.Leader, followers set) {
 }
 
 // prove finds the latest question that most members have answered as followers of the leader.
-func (c *Council) prove(v *view, home string, is region.Leader, followers set) {
+func (c *Election) prove(v *view, home string, is region.Leader, followers set) {
 	c.mu.Lock()
 	asked, proved := c.asked, c.term(home, is).proved
 	c.mu.Unlock()
@@ -149,7 +149,7 @@ func (c *Council) prove(v *view, home string, is region.Leader, followers set) {
 }
 
 // report tells the peers of this region's standing, if that has changed, and of its vote, if that is settled.
-func (c *Council) report(v *view, settled bool) {
+func (c *Election) report(v *view, settled bool) {
 	c.mu.Lock()
 	vote := c.vote
 	s := position.Standing{Blank: c.blank, Proposes: c.proposal, Able: c.isAble(v.self), Resigned: maps.Clone(c.ended)}

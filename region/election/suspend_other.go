@@ -1,6 +1,6 @@
 //go:build !linux
 
-package council
+package election
 
 import "time"
 

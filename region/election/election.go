@@ -1,4 +1,4 @@
-package council
+package election
 
 import (
 	"cmp"
@@ -27,8 +27,8 @@ type Config struct {
 	Logger  *slog.Logger // defaults to none
 }
 
-// Council is one region's part in the agreement. Create it with New, then call Run once.
-type Council struct {
+// Election is one region's part in the agreement. Create it with New, then call Run once.
+type Election struct {
 	cfg     Config
 	store   Store
 	tracker *position.Tracker
@@ -70,10 +70,10 @@ type Council struct {
 	wake    chan struct{} // a step is due
 }
 
-// New returns a council that is not running.
-func New(cfg Config, s Store, t *position.Tracker) *Council {
+// New returns an election that is not running.
+func New(cfg Config, s Store, t *position.Tracker) *Election {
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
-	c := &Council{
+	c := &Election{
 		cfg: cfg, store: s, tracker: t, started: time.Now(),
 		able: map[string]time.Time{}, listed: map[string]time.Time{}, dropped: set{}, terms: map[string]*term{}, ended: map[string]uint64{},
 		met: map[string]uint64{}, changed: make(chan struct{}), wake: make(chan struct{}, 1), elects: true,
@@ -93,7 +93,7 @@ const (
 )
 
 // Run follows the reports of the peers until ctx is cancelled.
-func (c *Council) Run(ctx context.Context) error {
+func (c *Election) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
 		v := &view{}
 		seen, begun := c.look(v), time.Now()
@@ -121,13 +121,13 @@ func (c *Council) Run(ctx context.Context) error {
 }
 
 // busy reports whether something is under way, which may rest on what the regions store.
-func (c *Council) busy() bool {
+func (c *Election) busy() bool {
 	a := c.vote.Assignment
 	return !c.votes || !c.valid || c.reason != "" || !c.wanted.IsZero() || c.ballot != (region.Ballot{}) || a != nil && a.Changes()
 }
 
 // due is how long nothing is to be done unless something changes.
-func (c *Council) due(v *view) time.Duration {
+func (c *Election) due(v *view) time.Duration {
 	wait := idleEvery
 	for _, p := range v.Peers {
 		if p.Silent < position.Absent {
@@ -138,7 +138,7 @@ func (c *Council) due(v *view) time.Duration {
 }
 
 // step draws the conclusions from what is seen now.
-func (c *Council) step(ctx context.Context, v *view) {
+func (c *Election) step(ctx context.Context, v *view) {
 	c.observe(v)
 	if c.recall(ctx, v) {
 		v.vote = c.vote
@@ -164,7 +164,7 @@ func (c *Council) step(ctx context.Context, v *view) {
 }
 
 // save stores a vote before anybody is told of it.
-func (c *Council) save(ctx context.Context, next region.Vote) {
+func (c *Election) save(ctx context.Context, next region.Vote) {
 	ctx, cancel := context.WithTimeout(ctx, saveTimeout)
 	defer cancel()
 	if err := c.store.SaveVote(ctx, next, c.cycle); err != nil {
@@ -182,7 +182,7 @@ func (c *Council) save(ctx context.Context, next region.Vote) {
 }
 
 // update changes what others may read, and wakes who waits for it.
-func (c *Council) update(change func()) {
+func (c *Election) update(change func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	change()
@@ -191,7 +191,7 @@ func (c *Council) update(change func()) {
 }
 
 // backOff gives up the ballot of this region.
-func (c *Council) backOff() { c.ballot, c.proposal = region.Ballot{}, nil }
+func (c *Election) backOff() { c.ballot, c.proposal = region.Ballot{}, nil }
 
 // yield gives the proposal of another region time: if all went on, none might succeed.
-func (c *Council) yield() { c.retryAt = time.Now().Add(turnAfter + rand.N(turnAfter/2)) }
+func (c *Election) yield() { c.retryAt = time.Now().Add(turnAfter + rand.N(turnAfter/2)) }

@@ -1,4 +1,4 @@
-package council
+package election
 
 import (
 	"slices"
@@ -9,7 +9,7 @@ import (
 
 // follow returns the vote after what the regions have promised, proposed and accepted. Whoever has heard of a
 // ballot may join it, from whomever it heard.
-func (c *Council) follow(v *view) region.Vote {
+func (c *Election) follow(v *view) region.Vote {
 	next := v.vote
 	for _, p := range c.proposals(v) {
 		if p.Ballot.Compare(next.Accepted) > 0 && p.Ballot.Compare(next.Promised) >= 0 && c.accepts(v, next.Assignment, p.Assignment) {
@@ -26,7 +26,7 @@ func (c *Council) follow(v *view) region.Vote {
 }
 
 // proposals are all that were heard of, the latest first.
-func (c *Council) proposals(v *view) (all []region.Proposal) {
+func (c *Election) proposals(v *view) (all []region.Proposal) {
 	if c.proposal != nil {
 		all = append(all, *c.proposal)
 	}
@@ -44,7 +44,7 @@ func (c *Council) proposals(v *view) (all []region.Proposal) {
 
 // accepts reports whether all leaders whose terms end with the next assignment decide no more. Those of this
 // region resign for it.
-func (c *Council) accepts(v *view, a, next *region.Assignment) bool {
+func (c *Election) accepts(v *view, a, next *region.Assignment) bool {
 	all := true
 	for home, is := range leaders(a) {
 		switch {
@@ -74,7 +74,7 @@ func leaders(a *region.Assignment) map[string]region.Leader {
 
 // propose returns the vote after this region's own ballot, if it wants another assignment. First it asks for
 // promises. With enough of them it knows the latest assignment that may be valid, and proposes the next one.
-func (c *Council) propose(v *view, next region.Vote) region.Vote {
+func (c *Election) propose(v *view, next region.Vote) region.Vote {
 	switch {
 	case c.ballot == region.Ballot{}:
 		if time.Now().After(c.retryAt) && c.wants(v, next) {

@@ -1,4 +1,4 @@
-package council_test
+package election_test
 
 import (
 	"cmp"
@@ -17,7 +17,7 @@ func self(home string) string { return home }
 
 // The regions begin by themselves. A lost one is replaced within 3 s, and has its handles back when it has been well
 // for 30 s.
-func TestCouncil_ReplacesALeaderThatIsLost(t *testing.T) {
+func TestElection_ReplacesALeaderThatIsLost(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "ap", "eu", "us")
 		defer w.end()
@@ -31,7 +31,7 @@ func TestCouncil_ReplacesALeaderThatIsLost(t *testing.T) {
 		})
 		w.restart("us", false)
 		time.Sleep(28 * time.Second)
-		if got := w.members["ap"].council.Leader(w.handle("us")); got != "ap" {
+		if got := w.members["ap"].election.Leader(w.handle("us")); got != "ap" {
 			t.Errorf("%s decides after 28 s", got)
 		}
 		w.decided(t, 4*time.Second, self)
@@ -39,7 +39,7 @@ func TestCouncil_ReplacesALeaderThatIsLost(t *testing.T) {
 }
 
 // A leader that hears nobody can confirm nothing. It is replaced, though everybody hears it.
-func TestCouncil_ReplacesALeaderThatIsDeaf(t *testing.T) {
+func TestElection_ReplacesALeaderThatIsDeaf(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "ap", "eu", "us")
 		defer w.end()
@@ -55,13 +55,13 @@ func TestCouncil_ReplacesALeaderThatIsDeaf(t *testing.T) {
 }
 
 // A region that is told to stop hands its handles over first, without a pause of a second.
-func TestCouncil_HandsOver(t *testing.T) {
+func TestElection_HandsOver(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "ap", "eu", "us")
 		defer w.end()
 		w.decided(t, 3*time.Second, self)
 		begun := time.Now()
-		w.members["eu"].council.Resign(t.Context())
+		w.members["eu"].election.Resign(t.Context())
 		if took := time.Since(begun); took > time.Second {
 			t.Errorf("it takes %s", took)
 		}
@@ -75,17 +75,17 @@ func TestCouncil_HandsOver(t *testing.T) {
 }
 
 // Nobody takes over from a leader that a third region still hears: only a link is cut.
-func TestCouncil_ACutLinkChangesNothing(t *testing.T) {
+func TestElection_ACutLinkChangesNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "ap", "eu", "sa", "us")
 		defer w.end()
 		w.decided(t, 3*time.Second, self)
-		version := w.members["ap"].council.Assignment().Version
+		version := w.members["ap"].election.Assignment().Version
 		w.do(func() { w.cut["us"] = true })
 		time.Sleep(500 * time.Millisecond)
 		w.do(func() { w.cut["us"] = false })
 		time.Sleep(5 * time.Second)
-		if now := w.members["ap"].council.Assignment().Version; now != version {
+		if now := w.members["ap"].election.Assignment().Version; now != version {
 			t.Errorf("after half a second's cut the regions are at version %d, and were at %d", now, version)
 		}
 	})
@@ -93,7 +93,7 @@ func TestCouncil_ACutLinkChangesNothing(t *testing.T) {
 
 // Regions are cut off, restarted and lost at random, and no handle is ever read in a term that is over. In the end
 // each home decides again. PANGEA_SIMULATE says how long to go on, such as 10m.
-func TestCouncil_NobodyReadsInATermThatIsOver(t *testing.T) {
+func TestElection_NobodyReadsInATermThatIsOver(t *testing.T) {
 	lasts, err := time.ParseDuration(cmp.Or(os.Getenv("PANGEA_SIMULATE"), "0s"))
 	if err != nil {
 		t.Fatalf("PANGEA_SIMULATE: %v", err)
@@ -143,7 +143,7 @@ func storm(t *testing.T, seed uint64) {
 
 // Of two regions one is lost, and the other decides alone by the vote of a witness, also after a restart. Once the first
 // one is back, and has what was decided meanwhile, it decides again.
-func TestCouncil_TwoRegionsAndAWitness(t *testing.T) {
+func TestElection_TwoRegionsAndAWitness(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "eu", "us", region.Witness)
 		defer w.end()
@@ -167,7 +167,7 @@ func TestCouncil_TwoRegionsAndAWitness(t *testing.T) {
 
 // Of two regions that are cut off from each other both propose to go on alone. The one that the witness does not vote for
 // has answered nothing by its own proposal.
-func TestCouncil_OneOfTwoProposalsHolds(t *testing.T) {
+func TestElection_OneOfTwoProposalsHolds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "eu", "us", region.Witness)
 		defer w.end()
@@ -185,7 +185,7 @@ func TestCouncil_OneOfTwoProposalsHolds(t *testing.T) {
 
 // A world of two regions and a witness gets a third region, which makes the witness idle, and loses it again: all
 // decisions are known to whoever decides next.
-func TestCouncil_AWitnessIsNeededByTwoOnly(t *testing.T) {
+func TestElection_AWitnessIsNeededByTwoOnly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "eu", "us", region.Witness)
 		defer w.end()
@@ -201,8 +201,8 @@ func TestCouncil_AWitnessIsNeededByTwoOnly(t *testing.T) {
 			}
 			time.Sleep(5 * time.Second)
 			for _, name := range world.Regions {
-				a := w.members[name].council.Assignment()
-				if why := w.members[name].council.Undecided(); why != "" || a.Changes() || !slices.Equal(a.Members, world.Voters()) || (len(a.Holders) == 2) != (len(world.Regions) == 2) {
+				a := w.members[name].election.Assignment()
+				if why := w.members[name].election.Undecided(); why != "" || a.Changes() || !slices.Equal(a.Members, world.Voters()) || (len(a.Holders) == 2) != (len(world.Regions) == 2) {
 					t.Errorf("with %v, %s has %+v: %s", world.Regions, name, *a, why)
 				}
 			}
@@ -216,14 +216,14 @@ func TestCouncil_AWitnessIsNeededByTwoOnly(t *testing.T) {
 func always(name string) func(string) string { return func(string) string { return name } }
 
 // With one region of three left nobody decides, and the requests are told why.
-func TestCouncil_WithoutAMajority(t *testing.T) {
+func TestElection_WithoutAMajority(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "ap", "eu", "us")
 		defer w.end()
 		w.decided(t, 3*time.Second, self)
 		w.do(func() { w.cut["us"] = true })
 		time.Sleep(3 * time.Second)
-		us := w.members["us"].council
+		us := w.members["us"].election
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		if seat, err := us.Enter(ctx, w.handle("us")); err == nil {
@@ -240,14 +240,14 @@ func TestCouncil_WithoutAMajority(t *testing.T) {
 
 // Four of seven regions are lost, as a person says, and the other three decide without them. The four are alive after
 // all, and have decided meanwhile: once they hear the others, they do so no more.
-func TestCouncil_GoesOnWithoutThoseThatAreLost(t *testing.T) {
+func TestElection_GoesOnWithoutThoseThatAreLost(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "ap", "eu", "fr", "sa", "us", "za", "zz")
 		defer w.end()
 		w.decided(t, 3*time.Second, self)
 		w.sever("sa", "us", "za", "zz")
 		time.Sleep(5 * time.Second)
-		if w.members["ap"].council.Undecided() == "" || w.members["us"].council.Undecided() != "" {
+		if w.members["ap"].election.Undecided() == "" || w.members["us"].election.Undecided() != "" {
 			t.Error("not the majority decides")
 		}
 		present := region.World{
@@ -258,7 +258,7 @@ func TestCouncil_GoesOnWithoutThoseThatAreLost(t *testing.T) {
 		}
 		time.Sleep(5 * time.Second)
 		for _, name := range present.Regions {
-			c := w.members[name].council
+			c := w.members[name].election
 			if a := c.Assignment(); c.Undecided() != "" || a.Former != nil || !slices.Contains(present.Regions, a.Leader(name).Region) {
 				t.Errorf("%s decides by %+v: %s", name, a, c.Undecided())
 			}
@@ -275,7 +275,7 @@ func TestCouncil_GoesOnWithoutThoseThatAreLost(t *testing.T) {
 			t.Error(w.stale)
 		}
 		for name, m := range w.members {
-			if a := m.council.Assignment(); a.Generation != 1 || !slices.Equal(a.Members, present.Regions) {
+			if a := m.election.Assignment(); a.Generation != 1 || !slices.Equal(a.Members, present.Regions) {
 				t.Errorf("%s decides by %+v", name, a)
 			}
 		}
@@ -283,7 +283,7 @@ func TestCouncil_GoesOnWithoutThoseThatAreLost(t *testing.T) {
 }
 
 // A leader that hands over finishes the requests under way, also if nobody has asked it for a while.
-func TestCouncil_ResignsAfterTheRequestsUnderWay(t *testing.T) {
+func TestElection_ResignsAfterTheRequestsUnderWay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "ap", "eu", "us")
 		defer w.end()
@@ -291,14 +291,14 @@ func TestCouncil_ResignsAfterTheRequestsUnderWay(t *testing.T) {
 		w.idle.Store(true)
 		time.Sleep(3 * time.Second)
 		ap := w.members["ap"]
-		seat, err := ap.council.Enter(t.Context(), w.handle("ap"))
+		seat, err := ap.election.Enter(t.Context(), w.handle("ap"))
 		if err != nil {
 			t.Fatal(err)
 		}
 		resigned := make(chan struct{})
 		go func() {
 			defer close(resigned)
-			ap.council.Resign(t.Context())
+			ap.election.Resign(t.Context())
 		}()
 		time.Sleep(100 * time.Millisecond) // the others want another leader
 		if err := seat.Confirm(t.Context(), region.Position{}); err != nil {
@@ -306,7 +306,7 @@ func TestCouncil_ResignsAfterTheRequestsUnderWay(t *testing.T) {
 		}
 		seat.Leave()
 		<-resigned
-		if by := ap.council.Leader(w.handle("ap")); by == "ap" {
+		if by := ap.election.Leader(w.handle("ap")); by == "ap" {
 			t.Error("it still leads")
 		}
 	})

@@ -1,4 +1,4 @@
-package council
+package election
 
 import (
 	"context"
@@ -20,27 +20,27 @@ var (
 
 // Leads reports whether only leaders decide that the regions have agreed on, or may have. Otherwise topology.yaml
 // says who does.
-func (c *Council) Leads() bool {
+func (c *Election) Leads() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.vote.Assignment.Leads() || !c.votes && len(c.tracker.Look().World().Voters()) >= fewest
 }
 
 // Assignment is the last one that this region has accepted; nil if there is none. It is read only.
-func (c *Council) Assignment() *region.Assignment {
+func (c *Election) Assignment() *region.Assignment {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.vote.Assignment
 }
 
 // Leader is the region that decides about a handle, as far as this one knows.
-func (c *Council) Leader(name string) string {
+func (c *Election) Leader(name string) string {
 	a := c.Assignment()
 	return a.Leader(homeOf(a, name)).Region
 }
 
 // WaitMoved returns when another region than from decides about a handle, or ctx ends.
-func (c *Council) WaitMoved(ctx context.Context, name, from string) {
+func (c *Election) WaitMoved(ctx context.Context, name, from string) {
 	for {
 		c.mu.Lock()
 		a, changed := c.vote.Assignment, c.changed
@@ -70,7 +70,7 @@ type Seat struct {
 	// earlier ones must be decided again before it is told to anybody.
 	Doubtful bool
 
-	council  *Council
+	election *Election
 	home     string
 	term     *term
 	since    time.Time
@@ -79,7 +79,7 @@ type Seat struct {
 
 // Enter returns a seat once this region may decide about the handle. If it is about to, Enter waits for that
 // until ctx ends. The caller must leave the seat.
-func (c *Council) Enter(ctx context.Context, name string) (*Seat, error) {
+func (c *Election) Enter(ctx context.Context, name string) (*Seat, error) {
 	for {
 		c.mu.Lock()
 		a, changed := c.vote.Assignment, c.changed
@@ -104,14 +104,14 @@ func (c *Council) Enter(ctx context.Context, name string) (*Seat, error) {
 
 // Leave gives the seat back.
 func (s *Seat) Leave() {
-	s.council.mu.Lock()
-	defer s.council.mu.Unlock()
+	s.election.mu.Lock()
+	defer s.election.mu.Unlock()
 	if s.term.inside--; s.term.inside == 0 && !s.term.closing.IsZero() {
-		s.council.rouse()
+		s.election.rouse()
 	}
 }
 
-func (c *Council) rouse() {
+func (c *Election) rouse() {
 	select {
 	case c.wake <- struct{}{}:
 	default:
@@ -121,7 +121,7 @@ func (c *Council) rouse() {
 // Confirm returns once an answer may be given that rests on the entry at p: most members store it and have followed
 // this leader since it entered, or lately enough.
 func (s *Seat) Confirm(ctx context.Context, p region.Position) error {
-	c := s.council
+	c := s.election
 	if p.Seq > 0 {
 		follows := func(r *region.Report) bool {
 			return r.Vote != nil && r.Vote.Assignment.Leader(s.home) == s.term.leader
@@ -142,7 +142,7 @@ func (s *Seat) Confirm(ctx context.Context, p region.Position) error {
 
 // follow waits until most members are known to follow the leader.
 func (s *Seat) follow(ctx context.Context) error {
-	c := s.council
+	c := s.election
 	for {
 		c.mu.Lock()
 		t, changed := s.term, c.changed
@@ -174,7 +174,7 @@ const (
 )
 
 // ask asks the members whether they follow, unless it just did. The caller has locked mu.
-func (c *Council) ask() {
+func (c *Election) ask() {
 	if n := len(c.asked); n > 0 && time.Since(c.asked[n-1].Sent) < askEvery {
 		return
 	}

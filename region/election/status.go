@@ -1,4 +1,4 @@
-package council
+package election
 
 import (
 	"cmp"
@@ -13,7 +13,7 @@ import (
 
 // trouble says why claims in this region cannot be decided now, "" if they can, and whether enough regions are in reach
 // to end that.
-func (c *Council) trouble(v *view) (why string, elects bool) {
+func (c *Election) trouble(v *view) (why string, elects bool) {
 	a := v.vote.Assignment
 	if !c.votes {
 		if slices.ContainsFunc(v.World.Voters(), func(name string) bool { return !v.present(name) }) {
@@ -46,7 +46,7 @@ func (v *view) early() bool {
 }
 
 // leads reports whether a term of this process has begun, and not ended.
-func (c *Council) leads(home string, is region.Leader) bool {
+func (c *Election) leads(home string, is region.Leader) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	t := c.terms[home]
@@ -54,21 +54,21 @@ func (c *Council) leads(home string, is region.Leader) bool {
 }
 
 // Undecided says why claims in this region cannot be decided now; "" if they can.
-func (c *Council) Undecided() string {
+func (c *Election) Undecided() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.reason
 }
 
 // Elects reports whether enough regions are in reach to replace a leader that is lost.
-func (c *Council) Elects() bool {
+func (c *Election) Elects() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.elects
 }
 
 // Owned are the shards that this region decides about, as ranges.
-func (c *Council) Owned() string {
+func (c *Election) Owned() string {
 	var owned []string
 	for _, home := range c.Homes() {
 		if home.Owner == c.cfg.Region {
@@ -79,7 +79,7 @@ func (c *Council) Owned() string {
 }
 
 // Homes says who decides about which handles.
-func (c *Council) Homes() []region.HomeStatus {
+func (c *Election) Homes() []region.HomeStatus {
 	a := c.Assignment()
 	owners := c.tracker.Look().World().Owners
 	if a.Leads() {
