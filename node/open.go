@@ -13,11 +13,11 @@ import (
 	"github.com/pangea-db/pangea/region/api"
 	"github.com/pangea-db/pangea/region/election"
 	"github.com/pangea-db/pangea/region/eraser"
+	"github.com/pangea-db/pangea/region/escrow"
 	"github.com/pangea-db/pangea/region/feed"
 	"github.com/pangea-db/pangea/region/gc"
 	"github.com/pangea-db/pangea/region/handles"
 	"github.com/pangea-db/pangea/region/position"
-	"github.com/pangea-db/pangea/region/rights"
 	"github.com/pangea-db/pangea/region/seed"
 	"github.com/pangea-db/pangea/region/snapshot"
 	"github.com/pangea-db/pangea/region/state"
@@ -143,7 +143,7 @@ func (n *Node) openAPI() (err error) {
 		Store: n.store, Writer: n.writer, Handles: n.handles, Tracker: n.tracker,
 		Expunge: n.shipper.Expunge, Collected: n.gc.Collected,
 	})
-	stock := rights.New(rights.Parts{Reader: n.store, Positions: positions{n.tracker}, Call: n.handles.Call}, n.registry)
+	stock := escrow.New(escrow.Parts{Reader: n.store, Positions: positions{n.tracker}, Call: n.handles.Call}, n.registry)
 	n.api = api.New(api.Config{
 		Region: n.cfg.Region, Topology: n.pinnedTopology, Trust: n.trust, OnGap: n.shipper.Check,
 		Registerer: n.registry, Gatherer: n.registry, Logger: n.cfg.Logger,

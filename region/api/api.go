@@ -15,9 +15,9 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/httpserver"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/escrow"
 	"github.com/pangea-db/pangea/region/feed"
 	"github.com/pangea-db/pangea/region/handles"
-	"github.com/pangea-db/pangea/region/rights"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trace"
 	"github.com/pangea-db/pangea/region/trust"
@@ -118,7 +118,7 @@ type Parts struct {
 	Reader    Reader
 	Positions Positions
 	Handles   *handles.Handles
-	Rights    *rights.Rights
+	Rights    *escrow.Rights
 	Books     Books
 	Feed      *feed.Feed
 	// Log reads entries of any log that the region holds, from one on, up to about

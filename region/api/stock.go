@@ -10,7 +10,7 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
-	"github.com/pangea-db/pangea/region/rights"
+	"github.com/pangea-db/pangea/region/escrow"
 )
 
 func (c *call) getStock() error {
@@ -135,7 +135,7 @@ func (c *call) freeze() error {
 
 // give answers a region that runs short of a stock.
 func (c *call) give() error {
-	return answerPeer(c, func(q rights.Request) (any, error) {
+	return answerPeer(c, func(q escrow.Request) (any, error) {
 		if err := checkKey(q.Key); err != nil {
 			return nil, err
 		}

@@ -1852,7 +1852,7 @@ paths:
             schema: {type: object}
       responses:
         '200':
-          description: The answer. Package region/rights has its members, and those of the request.
+          description: The answer. Package region/escrow has its members, and those of the request.
           headers:
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
           content:

@@ -8,15 +8,15 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
-	"github.com/pangea-db/pangea/region/rights"
+	"github.com/pangea-db/pangea/region/escrow"
 )
 
 // Rights returns those of r, to which no peer gives anything.
-func (r *Region) Rights() *rights.Rights {
+func (r *Region) Rights() *escrow.Rights {
 	unanswered := func(context.Context, string, string, time.Duration, any, any) error {
 		return errors.New("the region has no link to its peers")
 	}
-	return rights.New(rights.Parts{Reader: r, Positions: r, Call: unanswered}, nil)
+	return escrow.New(escrow.Parts{Reader: r, Positions: r, Call: unanswered}, nil)
 }
 
 // Tills are r's own, and those of Trouble.Sharing.

@@ -1,4 +1,4 @@
-package rights
+package escrow
 
 import (
 	"context"

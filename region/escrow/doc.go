@@ -1,4 +1,4 @@
-// Package rights moves the rights to sell a stock to the regions that sell it (I18).
+// Package escrow moves the rights to sell a stock to the regions that sell it (I18).
 //
 //	take ─▶ the own till has enough ─▶ a local commit ─▶ if another share will last longer, ask in the background
 //	     └▶ it has not ─▶ ask for what it lacks ─▶ each commits a gift ─▶ apply that entry ─▶ take
@@ -13,4 +13,4 @@
 //
 // A take fails with a *region.Shortage if the regions in reach have too few pieces, if their gifts do not arrive in time, or if the takes
 // that wait already want all of them.
-package rights
+package escrow
