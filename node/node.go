@@ -13,13 +13,13 @@ import (
 
 	"github.com/pangea-db/pangea/applier"
 	"github.com/pangea-db/pangea/region/api"
+	"github.com/pangea-db/pangea/region/bootstrap"
 	"github.com/pangea-db/pangea/region/election"
 	"github.com/pangea-db/pangea/region/eraser"
 	"github.com/pangea-db/pangea/region/feed"
 	"github.com/pangea-db/pangea/region/gc"
 	"github.com/pangea-db/pangea/region/handles"
 	"github.com/pangea-db/pangea/region/position"
-	"github.com/pangea-db/pangea/region/seed"
 	"github.com/pangea-db/pangea/region/topology"
 	"github.com/pangea-db/pangea/region/trace"
 	"github.com/pangea-db/pangea/region/trust"
@@ -46,7 +46,7 @@ type Node struct {
 	feed     *feed.Feed
 	stream   Stream
 	relay    *applier.Relay
-	seeder   *seed.Seeder
+	seeder   *bootstrap.Seeder
 	shipper  *shipper.Shipper
 	keeper   *keeper
 	gc       *gc.Collector

@@ -11,6 +11,7 @@ import (
 	"github.com/pangea-db/pangea/internal/dial"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/api"
+	"github.com/pangea-db/pangea/region/bootstrap"
 	"github.com/pangea-db/pangea/region/election"
 	"github.com/pangea-db/pangea/region/eraser"
 	"github.com/pangea-db/pangea/region/escrow"
@@ -18,7 +19,6 @@ import (
 	"github.com/pangea-db/pangea/region/gc"
 	"github.com/pangea-db/pangea/region/handles"
 	"github.com/pangea-db/pangea/region/position"
-	"github.com/pangea-db/pangea/region/seed"
 	"github.com/pangea-db/pangea/region/snapshot"
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/store"
@@ -124,7 +124,7 @@ func (n *Node) openRelay() (err error) {
 	if n.relay, err = applier.NewRelay(c, n.writer, n.tracker, n.registry); err != nil {
 		return err
 	}
-	n.seeder, err = seed.New(seed.Config{
+	n.seeder, err = bootstrap.New(bootstrap.Config{
 		Region: n.cfg.Region, Address: n.address, Dial: n.dial(), Registerer: n.registry, Logger: n.cfg.Logger,
 	}, n.tracker, n.writer)
 	return err

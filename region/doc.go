@@ -18,7 +18,7 @@
 //	region/position who has applied what: waits, acknowledgements, freshness
 //	region/handles  ownership and forwarding
 //	region/snapshot all of a region's state on the wire
-//	region/seed     a peer's snapshot, for a region that needs one
+//	region/bootstrap     a peer's snapshot, for a region that needs one
 //	shipper         outbox to stream
 //	applier         peers' streams to writer
 //	node            one region, put together

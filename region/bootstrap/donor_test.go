@@ -1,4 +1,4 @@
-package seed_test
+package bootstrap_test
 
 import (
 	"bytes"

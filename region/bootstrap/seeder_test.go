@@ -1,4 +1,4 @@
-package seed_test
+package bootstrap_test
 
 import (
 	"context"
@@ -16,12 +16,12 @@ import (
 
 	"github.com/pangea-db/pangea/chaos/links"
 	"github.com/pangea-db/pangea/region"
-	"github.com/pangea-db/pangea/region/seed"
+	"github.com/pangea-db/pangea/region/bootstrap"
 )
 
 // A region that lost its database joins the first donor's snapshot, once.
 func TestSeeder_JoinsTheFirstDonor(t *testing.T) {
-	w := begin(t, seed.Config{}, whole("eu"), whole("ap"))
+	w := begin(t, bootstrap.Config{}, whole("eu"), whole("ap"))
 	w.waitJoined(t, "eu")
 	if why, _ := w.tracker.SnapshotNeed(); why != "" {
 		t.Errorf("a snapshot is still needed: %s", why)
@@ -79,7 +79,7 @@ func TestSeeder_AsksTheNextDonor(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			w := begin(t, seed.Config{IdleTimeout: 2 * time.Second, AnswerTimeout: 2 * time.Second}, c.eu, whole("ap"))
+			w := begin(t, bootstrap.Config{IdleTimeout: 2 * time.Second, AnswerTimeout: 2 * time.Second}, c.eu, whole("ap"))
 			w.waitJoined(t, "ap")
 			if lines := w.log.With("was not joined", "peer=eu", c.cause, `next="asking ap"`); len(lines) != 1 {
 				t.Errorf("no line says that eu failed with %q, and what is next: %q", c.cause, w.log.With())
@@ -109,7 +109,7 @@ func TestSeeder_LinkIsCut(t *testing.T) {
 				_, err := w.Write(stream[len(stream)/2:])
 				return err
 			}
-			w := begin(t, seed.Config{IdleTimeout: 2 * time.Second}, eu, whole("ap"))
+			w := begin(t, bootstrap.Config{IdleTimeout: 2 * time.Second}, eu, whole("ap"))
 			<-sent
 			if err := w.links.Partition(t.Context(), "us", "eu", links.BothWays, mode); err != nil {
 				t.Fatal(err)
@@ -132,7 +132,7 @@ func TestSeeder_TellsHowFarItIs(t *testing.T) {
 		_, err := w.Write(stream[len(stream)/2:])
 		return err
 	}
-	w := begin(t, seed.Config{ProgressEvery: 20 * time.Millisecond}, eu, whole("ap"))
+	w := begin(t, bootstrap.Config{ProgressEvery: 20 * time.Millisecond}, eu, whole("ap"))
 	eventually(t, func() string {
 		s := w.seeder.Status()
 		if s == nil || s.Donor != "eu" || s.Rows < rows/4 || s.Of != rows || s.Bytes < int64(len(stream)/4) || s.Seconds <= 0 || s.SecondsLeft <= 0 || s.Why == "" {
@@ -176,7 +176,7 @@ func TestSeeder_NeverGivesUp(t *testing.T) {
 			}
 		}
 	}
-	w := begin(t, seed.Config{}, donor("eu"), donor("ap"))
+	w := begin(t, bootstrap.Config{}, donor("eu"), donor("ap"))
 	said := make(needs)
 	go func() { _ = w.tracker.Report(t.Context(), said) }()
 	next := regexp.MustCompile(`next="asking again in (\S+)"`)
@@ -230,19 +230,19 @@ func (n needs) PublishReport(r region.Report) error {
 
 func TestNew_RefusesAnIncompleteConfig(t *testing.T) {
 	address := func(string) string { return "" }
-	for name, cfg := range map[string]seed.Config{
+	for name, cfg := range map[string]bootstrap.Config{
 		"no region":         {Address: address},
 		"no address":        {Region: "us"},
 		"the least is most": {Region: "us", Address: address, RetryMin: time.Second, RetryMax: time.Millisecond},
 	} {
-		if _, err := seed.New(cfg, nil, nil); err == nil {
+		if _, err := bootstrap.New(cfg, nil, nil); err == nil {
 			t.Errorf("%s: accepted", name)
 		}
 	}
 }
 
 func TestMetrics_Lint(t *testing.T) {
-	w := begin(t, seed.Config{}, whole("eu"), whole("ap"))
+	w := begin(t, bootstrap.Config{}, whole("eu"), whole("ap"))
 	problems, err := testutil.GatherAndLint(w.registry)
 	if err != nil || len(problems) > 0 {
 		t.Errorf("got %v, %v, want none", problems, err)

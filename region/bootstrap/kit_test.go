@@ -1,4 +1,4 @@
-package seed_test
+package bootstrap_test
 
 import (
 	"context"
@@ -19,8 +19,8 @@ import (
 	"github.com/pangea-db/pangea/internal/testkit/leaktest"
 	"github.com/pangea-db/pangea/internal/testkit/logtest"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/bootstrap"
 	"github.com/pangea-db/pangea/region/position"
-	"github.com/pangea-db/pangea/region/seed"
 	"github.com/pangea-db/pangea/region/snapshot"
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/topology"
@@ -34,13 +34,13 @@ type world struct {
 	links    *links.Network
 	tracker  *position.Tracker
 	writer   *memory
-	seeder   *seed.Seeder
+	seeder   *bootstrap.Seeder
 	registry *prometheus.Registry
 	log      *logtest.Log
 }
 
 // begin starts the world, and the seeder.
-func begin(t *testing.T, cfg seed.Config, eu, ap give) *world {
+func begin(t *testing.T, cfg bootstrap.Config, eu, ap give) *world {
 	t.Helper()
 	w := &world{registry: prometheus.NewRegistry(), log: new(logtest.Log)}
 	topo := w.lay(t, map[string]give{"eu": eu, "ap": ap})
@@ -53,7 +53,7 @@ func begin(t *testing.T, cfg seed.Config, eu, ap give) *world {
 	cfg.Address = func(name string) string { return topo.Address("us", name, topology.HTTP) }
 	cfg.Every, cfg.RetryMin, cfg.RetryMax = 10*time.Millisecond, 20*time.Millisecond, 80*time.Millisecond
 	var err error
-	if w.seeder, err = seed.New(cfg, w.tracker, w.writer); err != nil {
+	if w.seeder, err = bootstrap.New(cfg, w.tracker, w.writer); err != nil {
 		t.Fatal(err)
 	}
 	w.run(t)

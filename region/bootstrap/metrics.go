@@ -1,4 +1,4 @@
-package seed
+package bootstrap
 
 import (
 	"github.com/prometheus/client_golang/prometheus"

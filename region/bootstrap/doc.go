@@ -1,4 +1,4 @@
-// Package seed fetches a peer's snapshot for a region that cannot catch up from the logs,
+// Package bootstrap fetches a peer's snapshot for a region that cannot catch up from the logs,
 // and has the writer join it.
 //
 //	Tracker.SnapshotNeed ──why, donors──▶ Seeder ──GET /snapshot──▶ donor
@@ -16,4 +16,4 @@
 // the attempt, and the next donor is asked at once. After the last one the Seeder pauses, for 200 ms to
 // 5 s, at random, so that two regions that need each other's snapshots do not keep failing together. It
 // never gives up.
-package seed
+package bootstrap
