@@ -5,17 +5,18 @@ import "time"
 // Status is the answer of GET /status: what a person, or the verifier, wants to
 // know of a region first.
 type Status struct {
-	Region   string     `json:"region"`
-	Epoch    uint32     `json:"epoch"`
-	Ready    bool       `json:"ready"`
-	Reason   string     `json:"reason,omitempty"` // why not ready
-	Isolated bool       `json:"isolated"`         // serves without having heard of any peer (I13)
-	Since    time.Time  `json:"since"`            // when the process started
-	Instance string     `json:"instance"`         // which process that is, as in its reports
-	Clock    Clock      `json:"clock"`
-	Vector   string     `json:"version_vector"` // applied
-	Stored   string     `json:"stored"`         // in the database, applied or not
-	Head     HeadStatus `json:"head"`
+	Region   string         `json:"region"`
+	Epoch    uint32         `json:"epoch"`
+	Ready    bool           `json:"ready"`
+	Reason   string         `json:"reason,omitempty"` // why not ready
+	Isolated bool           `json:"isolated"`         // serves without having heard of any peer (I13)
+	Since    time.Time      `json:"since"`            // when the process started
+	Instance string         `json:"instance"`         // which process that is, as in its reports
+	Clock    Clock          `json:"clock"`
+	Vector   string         `json:"version_vector"` // applied
+	Stored   string         `json:"stored"`         // in the database, applied or not
+	Head     HeadStatus     `json:"head"`
+	Recovery RecoveryStatus `json:"recovery,omitzero"` // absent in the responses of older builds
 
 	Peers     []PeerStatus         `json:"peers"`
 	Links     []LinkStatus         `json:"links"`      // this region reading its peers' logs
@@ -107,4 +108,11 @@ type JobStatus struct {
 	Backlog       int     `json:"backlog"`             // items that the job has found and not deleted; there may be more
 	OldestSeconds float64 `json:"oldest_seconds"`      // for how long the oldest of them has been garbage; 0 if there is none
 	WaitsFor      string  `json:"waits_for,omitempty"` // in words
+}
+
+// RecoveryStatus is the state of a region's recovery. Package recovery defines the values.
+type RecoveryStatus struct {
+	Log     string   `json:"log"`
+	Data    string   `json:"data"`
+	Permits []string `json:"permits"`
 }
