@@ -13,43 +13,65 @@ type Field struct {
 	Null  bool   // remove the field
 }
 
-// Write is one validated request to change state. The writer makes events of it.
+// Write is one validated request to change state. The writer turns it into events. The constants of Op list the fields
+// that each operation uses.
 type Write struct {
 	Op     Op
-	Of     Class // of an op that all classes have
+	Of     Class // the record's class, if Op applies to several classes
 	Key    string
-	Member string
+	Member string // the tag to add or remove
 	Value  string
-	By     int64
+	By     int64 // the amount by which a counter or a stock changes
 	Fields []Field
-	At     int         // place in a text where letters are removed and inserted; End if it is the end
-	Remove int         // how many letters to remove
-	Seen   crdt.Vector // version of the text whose letters At and Remove count; nil for the present one
-	Term   uint64      // of a handle: that in which this region decides (Leader); 0 if the regions have never agreed on one
-	Held   bool        // of a handle: a claim must not take it if it is free
-	Keep   bool        // of a handle: whoever holds it by a decision of an earlier term holds it by this one
-	World  string      // the digest of the topology.yaml that says who decides; "" if a leader does
+	Lines  []Write // the writes of an atomic batch, which commit together or not at all
+	// Seen is the version on which the caller has based the write. For a text edit, nil means the current version.
+	Seen crdt.Vector
 
-	Lines    []Write  // of an atomic batch: all of them are written, or none
-	For      Batch    // of a handle: its owner only reserves it for that batch. A claim then needs a free handle
-	Reserved Position // of a handle: the reservation by which this region decides about it
+	Text   TextArgs
+	Handle HandleArgs
+	Stock  StockArgs
 
-	To   crdt.Origin // of a gift: the till
-	Had  int64       // how many pieces it has had from this one
-	Most int64       // and how many it needs at most, if that is above 0
+	Erasure *Erasure // the erasure step to record
+	Obeys   string   // the ID of the erasure that requires this deletion or release; "" for a client's write
 
-	Erasure *Erasure // a step of one
-	Obeys   string   // of a deletion or a release: the id of the erasure that demands it
-
-	// Expires is when the record ends from now on; "" leaves that as it is.
+	// Expires is the record's new expiry. The empty value leaves the stored expiry unchanged.
 	Expires Expiry
-	// MustExist refuses the write with ErrGone unless the record exists in this region.
+	// MustExist makes the write fail with ErrNotFound unless the record exists in this region.
 	MustExist bool
-	// Awaited: somebody waits until other regions store the write, as always if it is of a handle.
+	// Awaited is true if the caller waits until other regions have stored the write. Handle writes are always treated so.
 	Awaited bool
 
-	// Once, if its Key is set, makes the write happen at most once in this region.
+	// Once makes the write take effect at most once in this region, if its Key is set.
 	Once Idempotency
+}
+
+// TextArgs are the arguments of a text edit. They count characters of the version Write.Seen.
+type TextArgs struct {
+	At     int // the offset at which characters are removed and inserted, or EndOfText
+	Remove int // the number of characters to remove
+}
+
+// HandleArgs are the arguments of a claim, a release or a reservation of a handle.
+type HandleArgs struct {
+	// Term is the term in which this region is the handle's Leader. It is 0 if the regions have never held an election.
+	Term uint64
+	// WorldDigest is the digest of the topology.yaml that makes this region the owner. It is "" for an elected leader.
+	WorldDigest string
+	// OnlyIfHeld makes a claim fail if the handle is free, so that the claim can only report the current holder.
+	OnlyIfHeld bool
+	// Reconfirm writes the current holder's claim again in Term if that claim dates from an earlier term.
+	Reconfirm bool
+	// ReserveFor makes the owner only reserve the handle for this atomic batch. A claim then requires a free handle.
+	ReserveFor Batch
+	// Reservation is the log position of the reservation that this write commits or aborts.
+	Reservation Position
+}
+
+// StockArgs are the arguments of a transfer of stock from this region's escrow account to another region's.
+type StockArgs struct {
+	Recipient crdt.Origin // the escrow account that receives the units
+	Received  int64       // the number of units that Recipient has received from this account so far
+	Limit     int64       // the maximum number of units that Recipient needs; 0 means no limit
 }
 
 // Class is the data class that w changes.

@@ -108,10 +108,10 @@ func (c *call) tooOld() error {
 // splice makes a write of an edit's members.
 func splice(at, remove, insert, seen []byte) (w region.Write, err error) {
 	w.Op = region.SpliceText
-	if w.At, err = place("at", at, region.End); err != nil {
+	if w.Text.At, err = place("at", at, region.End); err != nil {
 		return w, err
 	}
-	if w.Remove, err = place("delete", remove, 0); err != nil {
+	if w.Text.Remove, err = place("delete", remove, 0); err != nil {
 		return w, err
 	}
 	if insert != nil {

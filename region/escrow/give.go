@@ -32,7 +32,7 @@ type Gift struct {
 // If takes of the stock wait here too, the two regions could swap their shares until both time out. So such a region gives only
 // to waiting takes of a region whose name sorts before its own, and only what these lack.
 func (r *Rights) Give(ctx context.Context, q Request, commit func(context.Context, region.Write) (region.Result, error)) (Gift, error) {
-	w := region.Write{Op: region.GiveStock, Key: q.Key, To: q.Till, Had: q.Had, Most: q.Most}
+	w := region.Write{Op: region.GiveStock, Key: q.Key, Stock: region.StockArgs{Recipient: q.Till, Received: q.Had, Limit: q.Most}}
 	if q.Urgent {
 		w.By = max(1, q.Least)
 	}
@@ -40,7 +40,7 @@ func (r *Rights) Give(ctx context.Context, q Request, commit func(context.Contex
 		if !q.Urgent || q.Till.Region > r.Positions.Tills().Own.Region {
 			return r.answer(ctx, q, region.Result{}), nil
 		}
-		w.Most = w.By
+		w.Stock.Limit = w.By
 	}
 	result, err := commit(ctx, w)
 	if err != nil {

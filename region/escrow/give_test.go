@@ -22,8 +22,8 @@ func TestGive_KeepsPiecesForTheOwnTakes(t *testing.T) {
 				t.Fatal(err)
 			}
 			_, err := r.Give(t.Context(), q, func(_ context.Context, w region.Write) (region.Result, error) { got = w; return region.Result{}, nil })
-			if err != nil || got.By != least || got.Most != most {
-				t.Errorf("%s gets %d to %d pieces, want %d to %d: %v", body, got.By, got.Most, least, most, err)
+			if err != nil || got.By != least || got.Stock.Limit != most {
+				t.Errorf("%s gets %d to %d pieces, want %d to %d: %v", body, got.By, got.Stock.Limit, least, most, err)
 			}
 		}
 		const (

@@ -16,9 +16,9 @@ func (f fixed) owner(name string) string { return f.cfg.Topology().Handles.Owner
 func (f fixed) disagreement() string { return f.parts.Positions.Disagreement() }
 
 func (f fixed) decide(ctx context.Context, w region.Write, peers Peers) (region.Result, error) {
-	w.World = f.cfg.Topology().World().Digest // before the owner is looked up: the file may change meanwhile
+	w.Handle.WorldDigest = f.cfg.Topology().World().Digest // before the owner is looked up: the file may change meanwhile
 	if c := f.parts.Election; c != nil && c.Assignment() != nil {
-		w.Term = c.Assignment().Version // after all terms of leaders that there were
+		w.Handle.Term = c.Assignment().Version // after all terms of leaders that there were
 	}
 	if err := f.mayDecide(w.Key); err != nil {
 		return region.Result{}, err
@@ -28,7 +28,7 @@ func (f fixed) decide(ctx context.Context, w region.Write, peers Peers) (region.
 	}
 	result, err := f.parts.Writer.Do(ctx, w)
 	if later, ok := errors.AsType[*region.LaterTerm](err); ok && !f.parts.Election.Leads() { // all votes were lost since that term
-		w.Term = later.Term
+		w.Handle.Term = later.Term
 		result, err = f.parts.Writer.Do(ctx, w)
 	}
 	if err != nil {

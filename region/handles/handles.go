@@ -157,8 +157,8 @@ type Peers struct {
 
 // Decide claims or releases a handle. The result's value is who holds it then.
 func (h *Handles) Decide(ctx context.Context, w region.Write, peers Peers) (region.Result, error) {
-	w.Held = w.Key != region.Fold(w.Key) && h.folds()
-	return h.unreserved(ctx, w.For, func(r rule) (region.Result, error) { return r.decide(ctx, w, peers) })
+	w.Handle.OnlyIfHeld = w.Key != region.Fold(w.Key) && h.folds()
+	return h.unreserved(ctx, w.Handle.ReserveFor, func(r rule) (region.Result, error) { return r.decide(ctx, w, peers) })
 }
 
 // Get reads the handle at its owner.

@@ -25,7 +25,7 @@ func (l led) disagreement() string {
 
 func (l led) decide(ctx context.Context, w region.Write, peers Peers) (region.Result, error) {
 	return l.answer(ctx, w.Key, peers, func(seat *election.Seat) (region.Result, error) {
-		w.Term, w.Keep = seat.Term, seat.Doubtful
+		w.Handle.Term, w.Handle.Reconfirm = seat.Term, seat.Doubtful
 		return l.parts.Writer.Do(ctx, w)
 	})
 }
@@ -34,7 +34,7 @@ func (l led) get(ctx context.Context, name string, peers Peers) (region.Result, 
 	return l.answer(ctx, name, peers, func(seat *election.Seat) (region.Result, error) {
 		held, err := l.read(ctx, name)
 		if err == nil && seat.Doubtful && held.Value != "" { // its holder claims it once more
-			held, err = l.parts.Writer.Do(ctx, region.Write{Op: region.ClaimHandle, Key: name, Value: held.Value, Term: seat.Term, Held: true, Keep: true})
+			held, err = l.parts.Writer.Do(ctx, region.Write{Op: region.ClaimHandle, Key: name, Value: held.Value, Handle: region.HandleArgs{Term: seat.Term, OnlyIfHeld: true, Reconfirm: true}})
 			held.Outcome = region.Same
 		}
 		return held, err

@@ -36,7 +36,7 @@ func (h *Handles) namesOf(ctx context.Context, lines []region.Write) (names []*n
 		} else if n.after != before {
 			return nil, &region.Refusal{Line: i, Err: region.ErrContradicts}
 		}
-		w.Reserved, byRow[w.Key].last, byRow[w.Key].after = region.Position{}, i, after
+		w.Handle.Reservation, byRow[w.Key].last, byRow[w.Key].after = region.Position{}, i, after
 	}
 	return names, nil
 }
@@ -89,7 +89,7 @@ func lend(lines []region.Write, names []*name) {
 	}
 	for i := range lines {
 		if lines[i].Class() == region.Handle {
-			lines[i].Reserved = at[lines[i].Key]
+			lines[i].Handle.Reservation = at[lines[i].Key]
 		}
 	}
 }

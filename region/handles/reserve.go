@@ -125,7 +125,7 @@ func (h *Handles) reserve(ctx context.Context, id region.Batch, wish Wish, wait 
 	if row, err := h.Row(ctx, wish.Name); err != nil || row != wish.Name || unknown != nil {
 		return Answer{Outcome: Away}
 	}
-	w := region.Write{Op: region.ClaimHandle, Key: wish.Name, Value: wish.Claimant, For: id}
+	w := region.Write{Op: region.ClaimHandle, Key: wish.Name, Value: wish.Claimant, Handle: region.HandleArgs{ReserveFor: id}}
 	if wish.Release {
 		w.Op = region.ReleaseHandle
 	}

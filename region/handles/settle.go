@@ -88,7 +88,7 @@ func (h *Handles) Settle(ctx context.Context, q Question) (Settled, error) {
 }
 
 func unreserving(name string, reservation region.Position) region.Write {
-	return region.Write{Op: region.UnreserveHandle, Key: name, Reserved: reservation}
+	return region.Write{Op: region.UnreserveHandle, Key: name, Handle: region.HandleArgs{Reservation: reservation}}
 }
 
 // Sweep gives up reservations that are left behind: by batches of this region, as when it was killed, and by regions that have left

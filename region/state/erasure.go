@@ -76,7 +76,7 @@ func (p *Plan) checkErasures(w *region.Write) error {
 		}
 		return nil
 	}
-	adds := w.Class().Deletable() && w.Op != region.ExpireRecord && w.Op != region.ReclaimExpiry || w.Op == region.ClaimHandle && !w.Held
+	adds := w.Class().Deletable() && w.Op != region.ExpireRecord && w.Op != region.ReclaimExpiry || w.Op == region.ClaimHandle && !w.Handle.OnlyIfHeld
 	if adds && len(p.Erasing.Of(w.Class(), w.Key, w.Value)) > 0 {
 		return region.ErrErased
 	}

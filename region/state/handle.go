@@ -16,7 +16,7 @@ func (handle) plan(p *Plan, w *region.Write) (region.Result, error) {
 	switch reserved := region.HoldingOf(p.Rows.Handle[w.Key].Now).Reservation(w.Key); {
 	case w.Op == region.UnreserveHandle:
 		return p.unreserve(w), nil
-	case w.Reserved != region.Position{}:
+	case w.Handle.Reservation != region.Position{}:
 		return p.give(w), nil
 	case reserved != nil:
 		return region.Result{}, reserved
@@ -60,13 +60,13 @@ func (handle) join(j *joint, ours, theirs *Row) {
 func (p *Plan) claim(w *region.Write) (region.Result, error) {
 	held := p.Rows.Handle[w.Key].Now
 	switch {
-	case w.Held && (held.Empty() || held.Null):
+	case w.Handle.OnlyIfHeld && (held.Empty() || held.Null):
 		return region.Result{}, fmt.Errorf("%w: handle %q has just been released", region.ErrUnavailable, w.Key)
 	case held.Empty() || held.Null:
 		result, err := p.decide(w, held, region.Event{Value: w.Value})
 		result.Outcome, result.Value = region.Created, w.Value
 		return result, err
-	case held.Value == w.Value && w.For == "":
+	case held.Value == w.Value && w.Handle.ReserveFor == "":
 		return decided(region.Same, p.keep(w, held)), nil
 	default:
 		return decided(region.Taken, p.keep(w, held)), nil
@@ -76,8 +76,8 @@ func (p *Plan) claim(w *region.Write) (region.Result, error) {
 // keep decides once more what was decided in an earlier term, if w asks for it. Otherwise a decision between the two terms,
 // which nobody here knows, would undo it when it arrives.
 func (p *Plan) keep(w *region.Write, held crdt.Register) crdt.Register {
-	stamp := held.Stamp.Decided(w.Term)
-	if !w.Keep || stamp == held.Stamp+1 {
+	stamp := held.Stamp.Decided(w.Handle.Term)
+	if !w.Handle.Reconfirm || stamp == held.Stamp+1 {
 		return held
 	}
 	p.emit(region.Event{Kind: region.HandleSet, Key: w.Key, Value: held.Value, Stamp: stamp})
@@ -100,15 +100,15 @@ func (p *Plan) release(w *region.Write) (region.Result, error) {
 
 // decide gives a handle to somebody else, or to nobody, or reserves it for the batch that wants that.
 func (p *Plan) decide(w *region.Write, held crdt.Register, ev region.Event) (region.Result, error) {
-	if ev.Kind = region.HandleSet; w.For != "" {
-		ev = region.Event{Kind: region.HandleReserve, Value: region.Holding{Claimant: held.Value, Reserved: w.For}.Value()}
+	if ev.Kind = region.HandleSet; w.Handle.ReserveFor != "" {
+		ev = region.Event{Kind: region.HandleReserve, Value: region.Holding{Claimant: held.Value, Reserved: w.Handle.ReserveFor}.Value()}
 	}
 	ev.Key, ev.Stamp = w.Key, p.stamp(held)
-	if w.Term > 0 {
-		if held.Stamp.After(w.Term) {
+	if w.Handle.Term > 0 {
+		if held.Stamp.After(w.Handle.Term) {
 			return region.Result{}, &region.LaterTerm{Name: w.Key, Term: held.Stamp.Term()}
 		}
-		ev.Stamp = held.Stamp.Decided(w.Term)
+		ev.Stamp = held.Stamp.Decided(w.Handle.Term)
 	}
 	return p.emit(ev), nil
 }

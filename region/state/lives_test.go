@@ -137,7 +137,7 @@ func (w *livesWorld) draw(k *keeper) region.Write {
 		region.Profile: region.PutProfile, region.Prefs: region.PatchPrefs, region.Counter: region.IncrCounter,
 		region.Tags: []region.Op{region.AddTag, region.AddTag, region.RemoveTag}[w.IntN(3)], region.Text: region.SpliceText,
 	}[w.class]
-	write.By, write.Remove = max(write.By, 1)*int64(1-2*w.IntN(2)), w.IntN(2)
+	write.By, write.Text.Remove = max(write.By, 1)*int64(1-2*w.IntN(2)), w.IntN(2)
 	life := k.rows.Life(region.Ref{Class: w.class, Key: "k"})
 	switch n := w.IntN(12); {
 	case n < 3:

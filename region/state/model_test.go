@@ -153,7 +153,7 @@ func evaluate(writes []*modelWrite) modelRecord {
 
 // removes reports whether m removes a write that it has seen. An edit of a text removes all characters, or none.
 func (m *modelWrite) removes(w *modelWrite) bool {
-	return m.Op == region.DeleteRecord || m.Op == region.RemoveTag && m.Member == w.Member || m.Op == region.SpliceText && m.Remove > 0
+	return m.Op == region.DeleteRecord || m.Op == region.RemoveTag && m.Member == w.Member || m.Op == region.SpliceText && m.Text.Remove > 0
 }
 
 // shownOf is modelRecord.shown for the rows of a region.

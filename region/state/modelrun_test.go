@@ -127,7 +127,7 @@ func (h *modelRun) commit(k *keeper, writes ...region.Write) {
 
 func (h *modelRun) drawWrite(k *keeper, nth int) region.Write {
 	record := evaluate(h.appliedIn(k.applied))
-	w := region.Write{Key: "k", Value: fmt.Sprint(len(h.story), nth), Member: fmt.Sprint(h.IntN(2)), By: 1 + h.Int64N(1000), At: region.End, MustExist: h.IntN(8) == 0}
+	w := region.Write{Key: "k", Value: fmt.Sprint(len(h.story), nth), Member: fmt.Sprint(h.IntN(2)), By: 1 + h.Int64N(1000), Text: region.TextArgs{At: region.End}, MustExist: h.IntN(8) == 0}
 	removes := h.IntN(4) == 0
 	switch h.class {
 	case region.Profile:
@@ -144,7 +144,7 @@ func (h *modelRun) drawWrite(k *keeper, nth int) region.Write {
 	case region.Text:
 		w.Op, w.Value = region.SpliceText, string(rune(0x4e00+2*len(h.story)+nth))
 		if removes && nth == 0 && record.shown(h.now) != "absent" {
-			w.At, w.Remove, w.Value = 0, len(record.parts), ""
+			w.Text.At, w.Text.Remove, w.Value = 0, len(record.parts), ""
 		}
 	}
 	switch n := h.IntN(14); {

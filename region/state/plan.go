@@ -93,7 +93,7 @@ func (p *Plan) once(w *region.Write, plan func(*Plan, *region.Write) (region.Res
 // replay is the answer to a repeated request: that of the first time. But a claim of which too few regions knew may
 // have lost to that of another claimant, who was told so.
 func (p *Plan) replay(w *region.Write, first region.Result) region.Result {
-	if w.Term > 0 && first.Outcome == region.Created {
+	if w.Handle.Term > 0 && first.Outcome == region.Created {
 		if held := region.HoldingOf(p.Rows.Handle[w.Key].Now); held.Claimant != "" && held.Claimant != w.Value {
 			return region.Result{Outcome: region.Taken, Value: held.Claimant, Position: held.At}
 		}

@@ -82,11 +82,11 @@ func TestPlan_HandleBelongsToItsFirstClaimant(t *testing.T) {
 // is not answered as before: two would hold the handle.
 func TestPlan_AClaimThatWasLostIsNotRepeated(t *testing.T) {
 	us, eu := newReplica("us", state.HLC), newReplica("eu", state.HLC)
-	claim := region.Write{Op: region.ClaimHandle, Key: "h", Value: "a", Term: 1, Once: region.Idempotency{Key: "k", Hash: region.Checksum{1}}}
+	claim := region.Write{Op: region.ClaimHandle, Key: "h", Value: "a", Handle: region.HandleArgs{Term: 1}, Once: region.Idempotency{Key: "k", Hash: region.Checksum{1}}}
 	us.write(time.Now(), claim)
-	eu.write(time.Now(), region.Write{Op: region.ClaimHandle, Key: "h", Value: "b", Term: 2})
+	eu.write(time.Now(), region.Write{Op: region.ClaimHandle, Key: "h", Value: "b", Handle: region.HandleArgs{Term: 2}})
 	deliver(us, eu)
-	claim.Term = 3
+	claim.Handle.Term = 3
 	if results, errs := us.write(time.Now(), claim); errs[0] != nil || results[0].Outcome != region.Taken || results[0].Value != "b" {
 		t.Errorf("it is answered %+v, %v", results[0], errs[0])
 	}
@@ -154,7 +154,7 @@ func TestPlan_DecisionsOfALaterTermWin(t *testing.T) {
 	now := time.Now()
 	us, eu := newReplica("us", state.HLC), newReplica("eu", state.HLC)
 	decide := func(op region.Op, who string, term uint64) region.Write {
-		return region.Write{Op: op, Key: "h", Value: who, Term: term}
+		return region.Write{Op: op, Key: "h", Value: who, Handle: region.HandleArgs{Term: term}}
 	}
 	for range 3 { // the more often it changes, the later is its stamp
 		us.write(now.Add(time.Hour), decide(region.ClaimHandle, "a", 6), decide(region.ReleaseHandle, "a", 6))
@@ -180,7 +180,7 @@ func TestPlan_AnEarlierDecisionIsKept(t *testing.T) {
 	now := time.Now()
 	us, eu := newReplica("us", state.HLC), newReplica("eu", state.HLC)
 	claim := func(who string, term uint64, keep bool) region.Write {
-		return region.Write{Op: region.ClaimHandle, Key: "h", Value: who, Term: term, Keep: keep}
+		return region.Write{Op: region.ClaimHandle, Key: "h", Value: who, Handle: region.HandleArgs{Term: term, Reconfirm: keep}}
 	}
 	us.write(now, claim("a", 1, false))
 	eu.write(now, claim("b", 2, false))

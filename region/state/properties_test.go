@@ -73,7 +73,7 @@ func (h *modelRun) step(start time.Time, words []string) {
 	}
 	h.now = after(words[0])
 	name, expiry, expires := strings.Cut(strings.TrimPrefix(words[2], "+"), "@")
-	w := region.Write{Key: "k", Member: name, Value: name, At: region.End}
+	w := region.Write{Key: "k", Member: name, Value: name, Text: region.TextArgs{At: region.End}}
 	w.Op = map[region.Class]region.Op{region.Prefs: region.PatchPrefs, region.Tags: region.AddTag, region.Text: region.SpliceText}[h.class]
 	switch {
 	case name == "read":

@@ -21,7 +21,7 @@ func (p *Plan) checkReserved(batch *region.Write) error {
 
 func (p *Plan) isReserved(w *region.Write) bool {
 	held := region.HoldingOf(p.Rows.Handle[w.Key].Now)
-	return held.Reserved != "" && held.At == w.Reserved
+	return held.Reserved != "" && held.At == w.Handle.Reservation
 }
 
 // give claims or releases a handle for a line of a batch. Its owner has checked that the line may.

@@ -53,10 +53,10 @@ func (p *Plan) moves(w *region.Write, stock crdt.Stock) (crdt.Stock, error) {
 		}
 		return crdt.Stock{{Move: crdt.Taken}: w.By}, nil
 	case region.GiveStock:
-		if !p.Tills.Reported(w.To) || stock.Gifts(own, w.To) > w.Had { // the till is unknown, or the last gift has not arrived
+		if !p.Tills.Reported(w.Stock.Recipient) || stock.Gifts(own, w.Stock.Recipient) > w.Stock.Received { // the till is unknown, or the last gift has not arrived
 			return crdt.Stock{}, nil
 		}
-		return crdt.Stock{{Move: crdt.Given, Other: w.To}: gift(w, pieces[own])}, nil
+		return crdt.Stock{{Move: crdt.Given, Other: w.Stock.Recipient}: gift(w, pieces[own])}, nil
 	case region.ReleaseStock:
 		return p.thaw(w, pieces)
 	}
@@ -66,8 +66,8 @@ func (p *Plan) moves(w *region.Write, stock crdt.Stock) (crdt.Stock, error) {
 // gift is how many of its pieces a till gives.
 func gift(w *region.Write, has int64) int64 {
 	n := has / 2
-	if w.Most > 0 {
-		n = min(n, w.Most)
+	if w.Stock.Limit > 0 {
+		n = min(n, w.Stock.Limit)
 	}
 	return min(has, max(n, w.By))
 }

@@ -115,7 +115,7 @@ func (texts) join(j *joint, ours, theirs *Row) {
 
 // plan edits a text. Its errors are those of text.Document.Splice, region.ErrTooLong and region.NotYet.
 func (texts) plan(p *Plan, w *region.Write) (region.Result, error) {
-	doc, at, seen := p.Rows.Text[w.Key], w.At, w.Seen
+	doc, at, seen := p.Rows.Text[w.Key], w.Text.At, w.Seen
 	switch {
 	case seen == nil:
 		seen = p.Entry.Deps.Clone()
@@ -128,7 +128,7 @@ func (texts) plan(p *Plan, w *region.Write) (region.Result, error) {
 	if at == region.End {
 		at = doc.LenAt(seen)
 	}
-	op, err := doc.Splice(at, w.Remove, w.Value, seen, p.Entry.Origin)
+	op, err := doc.Splice(at, w.Text.Remove, w.Value, seen, p.Entry.Origin)
 	switch {
 	case err != nil:
 		return region.Result{}, err

@@ -77,7 +77,7 @@ func (g *group) size(w *region.Write) int {
 	case region.Counter: // its deletion lists each share
 		n += 24 * max(0, g.logs-4)
 	case region.Handle: // the event may have the present claimant
-		n += 256 + len(w.For)
+		n += 256 + len(w.Handle.ReserveFor)
 	case region.Stock: // a total for each till
 		n += 128 * (8 + g.logs)
 	case region.Erasures:
@@ -86,7 +86,7 @@ func (g *group) size(w *region.Write) int {
 	for i := range w.Lines {
 		n += g.size(&w.Lines[i])
 	}
-	n += 12 * min(w.Remove, state.MaxRemoved)
+	n += 12 * min(w.Text.Remove, state.MaxRemoved)
 	for i := range w.Fields {
 		n += 24 + len(w.Fields[i].Name) + len(w.Fields[i].Value)
 	}

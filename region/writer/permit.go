@@ -33,7 +33,7 @@ func (w *Writer) permit(view position.View, write *region.Write) error {
 // notYet says why the region must not make a write of that kind yet; "" if it may.
 func (w *Writer) notYet(view position.View, write *region.Write) string {
 	switch {
-	case write.For != "":
+	case write.Handle.ReserveFor != "":
 		return view.WhyUnread(region.AtomicFormat, "batches with handles")
 	case write.Op == region.ReleaseStock && !w.session.Pins().Keep(region.Stock, write.Key):
 		return cmp.Or(view.WhyUnread(region.StockFormat, "writes to stock"), view.WhyUnreleased())
@@ -55,11 +55,11 @@ func (w *Writer) refuses(view position.View, write *region.Write) string {
 	switch {
 	case why != "" || write.Class() != region.Handle:
 		return why
-	case write.World == "" && !view.HasOwnDecisions():
+	case write.Handle.WorldDigest == "" && !view.HasOwnDecisions():
 		return "the database may lack decisions of this region"
-	case write.World == "":
+	case write.Handle.WorldDigest == "":
 		return ""
-	case write.World != view.World().Digest:
+	case write.Handle.WorldDigest != view.World().Digest:
 		return "topology.yaml has changed"
 	}
 	return w.tracker.WhyUndecided()

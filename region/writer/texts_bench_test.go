@@ -21,10 +21,10 @@ func BenchmarkWriter_EditALongText(b *testing.B) {
 		}
 		if at > 0 && letters > chance.IntN(200_000) {
 			at, letters = at-1, letters-1
-			return region.Write{Op: region.SpliceText, Key: "long", At: at, Remove: 1}
+			return region.Write{Op: region.SpliceText, Key: "long", Text: region.TextArgs{At: at, Remove: 1}}
 		}
 		at, letters = at+1, letters+1
-		return region.Write{Op: region.SpliceText, Key: "long", At: at - 1, Value: "x"}
+		return region.Write{Op: region.SpliceText, Key: "long", Text: region.TextArgs{At: at - 1}, Value: "x"}
 	}
 	for range 1000 {
 		group := make([]region.Write, 1000)

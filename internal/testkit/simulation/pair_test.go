@@ -189,7 +189,7 @@ func (w *pair) plan(p *party, group ...region.Write) *store.Commit {
 	for i := range group {
 		for line := range group[i].Each() {
 			if line.Op == region.UnreserveHandle || line.Class() == region.Handle && group[i].Op == region.Atomic {
-				line.Reserved = region.HoldingOf(rows.Handle[line.Key].Now).At
+				line.Handle.Reservation = region.HoldingOf(rows.Handle[line.Key].Now).At
 			}
 		}
 		result, err := plan.Do(&group[i])
@@ -230,10 +230,10 @@ func (w *pair) draw() region.Write {
 
 func (w *pair) drawLine() region.Write {
 	op := region.Write{Op: region.Op(1 + w.chance.IntN(int(region.Atomic))), Key: w.name(), Member: w.name(), Value: fmt.Sprint(w.chance.IntN(3)), By: int64(w.chance.IntN(9) - 4)}
-	op.At, op.Remove = w.chance.IntN(3)+region.End, w.chance.IntN(2)
+	op.Text.At, op.Text.Remove = w.chance.IntN(3)+region.End, w.chance.IntN(2)
 	op.Fields = []region.Field{{Name: w.name(), Value: op.Value}, {Name: w.name(), Null: true}}
 	if w.chance.IntN(8) == 0 {
-		return region.Write{Op: region.AddStock + region.Op(w.chance.IntN(4)), Key: op.Key, By: 1 + w.chance.Int64N(9), To: crdt.Origin{Region: "ap", Epoch: 2}, Had: 3}
+		return region.Write{Op: region.AddStock + region.Op(w.chance.IntN(4)), Key: op.Key, By: 1 + w.chance.Int64N(9), Stock: region.StockArgs{Recipient: crdt.Origin{Region: "ap", Epoch: 2}, Received: 3}}
 	}
 	if w.chance.IntN(8) == 0 {
 		op.Op, op.Of = region.DeleteRecord, region.Classes()[w.chance.IntN(len(region.Classes()))]
@@ -242,7 +242,7 @@ func (w *pair) drawLine() region.Write {
 	case op.Class() == 0 || op.Of != 0 && !op.Of.Deletable():
 		op.Op, op.Of = region.DeleteRecord, region.Tags
 	case op.Class() == region.Handle:
-		op.For = []region.Batch{"", "", region.Batch(op.Key + "@us"), region.Batch(op.Key + "@eu")}[n%4]
+		op.Handle.ReserveFor = []region.Batch{"", "", region.Batch(op.Key + "@us"), region.Batch(op.Key + "@eu")}[n%4]
 	case n < 2:
 		op.MustExist = true
 	case n < 4:
