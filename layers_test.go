@@ -28,7 +28,7 @@ var owners = map[string][]string{
 // layers are the folders from the bottom to the top. A package imports what is below its own
 // folder, or within it, and nothing beside it: components meet further up.
 var layers = [][]string{
-	{"crdt"},
+	{"crdt", "internal/format"},
 	{
 		"internal/build", "internal/dial", "internal/httpserver", "internal/loopback", "internal/poll", "internal/progress",
 		"internal/request", "internal/scrape", "internal/shrink", "internal/textfile", "internal/traceparent",

@@ -8,13 +8,11 @@ import (
 	"net/http"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-const (
-	atomicPath   = "/batch?atomic=true"
-	atomicFormat = 4 // older builds ignore the query, and write line by line
-)
+const atomicPath = "/batch?atomic=true"
 
 // Atomic is Session.Atomic for a user who has seen nothing.
 func (c *Client) Atomic(ctx context.Context, b *Batch, changes ...Option) ([]Result, error) {
@@ -34,7 +32,7 @@ func (s *Session) Atomic(ctx context.Context, b *Batch, changes ...Option) ([]Re
 		return nil, b.err
 	}
 	r := request.Batch(b.lines.Bytes())
-	r.Path, r.LineFormat = atomicPath, atomicFormat
+	r.Path, r.LineFormat = atomicPath, format.Atomic
 	claims := b.claims()
 	t := &try{request: r, keys: b.keys, anywhere: len(claims) > 0}
 	answer, err := s.run(ctx, t, changes)

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/internal/request"
 )
 
@@ -22,7 +23,7 @@ type Batch struct {
 	count int
 	err   error   // the first of a write that cannot be sent
 	next  options // of the next write
-	newer []int   // the places of the writes that need request.DeletionFormat, ascending
+	newer []int   // the places of the writes that need format.Deletion, ascending
 
 	keys    []string // of each write; "" of a handle, which is never pinned
 	handles []handleLine
@@ -91,7 +92,7 @@ func (s *Session) Do(ctx context.Context, b *Batch, changes ...Option) ([]Result
 	}
 	r := request.Batch(b.lines.Bytes())
 	if len(b.newer) > 0 {
-		r.LineFormat = request.DeletionFormat
+		r.LineFormat = format.Deletion
 	}
 	results, err := s.send(ctx, r, b.count, changes)
 	if err == nil {
@@ -133,7 +134,7 @@ func (b *Batch) part(lines [][]byte, places []int) request.Request {
 	for _, i := range places { // an id, so that a named line keeps its name if others are pinned next time
 		r.Body = append(fmt.Appendf(r.Body, `{"id":"%d",`, i), lines[i][1:]...)
 		if _, newer := slices.BinarySearch(b.newer, i); newer {
-			r.LineFormat = request.DeletionFormat
+			r.LineFormat = format.Deletion
 		}
 	}
 	return r

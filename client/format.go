@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/internal/request"
 )
 
@@ -35,8 +36,8 @@ func (c *Client) checkFormat(ctx context.Context, e *endpoint, r request.Request
 }
 
 // news names what came with a format.
-func news(format int) string {
-	if format == atomicFormat {
+func news(version format.Version) string {
+	if version == format.Atomic {
 		return "atomic batches"
 	}
 	return "deletions, Until or IfExists"

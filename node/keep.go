@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
 	"github.com/pangea-db/pangea/region/store"
@@ -164,7 +165,7 @@ func samePosition(now, saved store.Peer) bool {
 // have the batch.
 func (k *keeper) unreserve(ctx context.Context) error {
 	view := k.node.tracker.Look()
-	if ready, _ := k.node.tracker.Ready(); !ready || view.Local().Format < region.AtomicFormat || !view.HearsRegistered() {
+	if ready, _ := k.node.tracker.Ready(); !ready || view.Local().Format < format.Atomic || !view.HearsRegistered() {
 		return nil
 	}
 	return k.node.handles.Sweep(ctx)

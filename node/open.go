@@ -9,6 +9,7 @@ import (
 
 	"github.com/pangea-db/pangea/applier"
 	"github.com/pangea-db/pangea/internal/dial"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/api"
 	"github.com/pangea-db/pangea/region/bootstrap"
@@ -168,8 +169,8 @@ func (n *Node) sendSnapshot(ctx context.Context, peer string, w io.Writer) error
 	}
 	n.tracker.SetRegistered(peer, true)
 	return n.store.Snapshot(ctx, func(s writer.Snapshot) error {
-		if n.tracker.Look().Voters()[peer].Format >= region.DeletionFormat { // older formats lack the shadows of state.Life
-			s.Header.Format = max(s.Header.Format, region.DeletionFormat)
+		if n.tracker.Look().Voters()[peer].Format >= format.Deletion { // older formats lack the shadows of state.Life
+			s.Header.Format = max(s.Header.Format, format.Deletion)
 		}
 		return snapshot.Write(w, s.Header, s.Rows, s.Waiting)
 	})

@@ -17,6 +17,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region"
 )
@@ -64,7 +65,7 @@ func TestUpgrade_TextsBeginWithTheLastRegion(t *testing.T) {
 // formerBuild is a region of a build that reads no texts.
 func formerBuild(t *testing.T) string {
 	t.Helper()
-	original, err := filepath.Abs("../region/class.go")
+	original, err := filepath.Abs("../internal/format/format.go")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -72,13 +73,12 @@ func formerBuild(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const line = "const NewestFormat = %d\n"
-	changed := strings.Replace(string(source), fmt.Sprintf(line, region.NewestFormat), fmt.Sprintf(line, region.Text.Format()-1), 1)
+	changed := strings.Replace(string(source), "const Newest = ", "const Newest = Initial // in place of ", 1)
 	if changed == string(source) {
 		t.Fatalf("%s has no line to change", original)
 	}
 	dir := t.TempDir()
-	program, file, overlay := filepath.Join(dir, "region"), filepath.Join(dir, "class.go"), filepath.Join(dir, "overlay.json")
+	program, file, overlay := filepath.Join(dir, "region"), filepath.Join(dir, "format.go"), filepath.Join(dir, "overlay.json")
 	replace, err := json.Marshal(map[string]any{"Replace": map[string]string{original: file}})
 	if err != nil {
 		t.Fatal(err)
@@ -126,7 +126,7 @@ func TestUpgrade_PutBackAfterAMigration(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}})
 	w.Stop(t, "us")
 	was := w.Number(t, "us", "select version from schema_version")
-	newer := w.Number(t, "us", "update schema_version set version = $1 returning version", region.NewestFormat+6) // that of the next format
+	newer := w.Number(t, "us", "update schema_version set version = $1 returning version", int(format.Newest)+6) // that of the next format
 	w.Launch(t, "us")
 	want := fmt.Sprintf("version %d of a newer build; this build knows %d", newer, newer-1)
 	regiontest.Eventually(t, regiontest.Patience, func() string {

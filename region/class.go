@@ -1,6 +1,10 @@
 package region
 
-import "cmp"
+import (
+	"cmp"
+
+	"github.com/pangea-db/pangea/internal/format"
+)
 
 // Class is a data class: a consistency model with a table of its own.
 type Class uint8
@@ -21,53 +25,25 @@ const Erasures Class = 100
 // Classes lists every class, in the order used wherever they are shown.
 func Classes() []Class { return []Class{Profile, Counter, Tags, Prefs, Handle, Text, Stock} }
 
-// NewestFormat is that of entries and snapshots. This build reads it and all before it. The first byte of an entry's payload is
-// its format; a reader refuses newer ones. A new class, kind of event or rule of merging is a new format, and is written only
-// once every region reads it: see position.View.PeersWithout.
-//
-//	1  the first release
-//	2  Text and Withheld
-//	3  RecordDelete and ExpirySet
-//	4  HandleReserve
-//	5  ErasureStep; released handles are forgotten
-//	6  StockSet
-//	7  RecordDelete and ExpirySet with Event.Generational
-const NewestFormat = 7
-
-// DeletionFormat is the oldest format that has deletions and expiries.
-const DeletionFormat = 3
-
-// AtomicFormat is the oldest format that has reservations. A build that reads it knows atomic batches.
-const AtomicFormat = 4
-
-// ErasureFormat is the oldest format that has erasures.
-const ErasureFormat = 5
-
-// StockFormat is the oldest format that has the class Stock.
-const StockFormat = 6
-
-// GenerationFormat is the oldest format in which an expiry begins a new generation of a record in every class.
-const GenerationFormat = 7
-
 // about returns zeros for a class that this build does not know.
-func (c Class) about() (name string, format byte) {
+func (c Class) about() (name string, since format.Version) {
 	switch c {
 	case Profile:
-		return "profile", 1
+		return "profile", format.Initial
 	case Counter:
-		return "counter", 1
+		return "counter", format.Initial
 	case Tags:
-		return "tags", 1
+		return "tags", format.Initial
 	case Prefs:
-		return "prefs", 1
+		return "prefs", format.Initial
 	case Handle:
-		return "handle", 1
+		return "handle", format.Initial
 	case Text:
-		return "text", 2
+		return "text", format.Text
 	case Stock:
-		return "stock", StockFormat
+		return "stock", format.Stock
 	case Erasures:
-		return "erasure", ErasureFormat
+		return "erasure", format.Erasure
 	}
 	return "", 0
 }
@@ -89,9 +65,9 @@ func ClassNamed(name string) Class {
 }
 
 // Format is the oldest format that has the class; 0 if there is none.
-func (c Class) Format() byte {
-	_, format := c.about()
-	return format
+func (c Class) Format() format.Version {
+	_, since := c.about()
+	return since
 }
 
 // Pinnable reports whether a key of the class may stay in one region: see Pins.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -53,8 +54,8 @@ func TestClasses_AreThoseWithAFormatAndAnOp(t *testing.T) {
 	}
 	for c := range region.Class(255) {
 		listed := slices.Contains(region.Classes(), c) || c == region.Erasures
-		if listed != (c.Format() > 0) || listed != written[c] || c.Format() > region.NewestFormat {
-			t.Errorf("class %d: listed %t, has an op %t, format %d of %d", c, listed, written[c], c.Format(), region.NewestFormat)
+		if listed != (c.Format() > 0) || listed != written[c] || c.Format() > format.Newest {
+			t.Errorf("class %d: listed %t, has an op %t, format %d of %d", c, listed, written[c], c.Format(), format.Newest)
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/crdt/wire"
+	"github.com/pangea-db/pangea/internal/format"
 )
 
 // Payload layout, all numbers varints, all strings length-prefixed:
@@ -30,7 +31,7 @@ func (e *Entry) Encode(buf []byte, prev Checksum) {
 			table = append(table, o)
 		}
 	}
-	b := append(buf[:0], e.Format)
+	b := append(buf[:0], byte(e.Format))
 	b = binary.AppendUvarint(b, uint64(len(table)))
 	for _, o := range table {
 		b = wire.AppendOrigin(b, o)
@@ -52,8 +53,8 @@ func (e *Entry) Encode(buf []byte, prev Checksum) {
 }
 
 // format is the oldest one that can have e's events.
-func (e *Entry) format() byte {
-	oldest := byte(1)
+func (e *Entry) format() format.Version {
+	oldest := format.Initial
 	for i := range e.Events {
 		oldest = max(oldest, e.Events[i].Format())
 	}
@@ -84,10 +85,10 @@ func Decode(payload []byte) (*Entry, error) {
 	if len(payload) == 0 {
 		return nil, fmt.Errorf("%w: empty", ErrCorrupt)
 	}
-	if payload[0] > NewestFormat {
-		return nil, fmt.Errorf("%w: version %d, this build reads %d", ErrNewer, payload[0], NewestFormat)
+	if format.Version(payload[0]) > format.Newest {
+		return nil, fmt.Errorf("%w: version %d, this build reads %d", ErrNewer, payload[0], format.Newest)
 	}
-	e := &Entry{Format: payload[0], Payload: payload}
+	e := &Entry{Format: format.Version(payload[0]), Payload: payload}
 	body := len(payload) - len(e.Checksum)
 	if body < 1 || e.Format == 0 {
 		return nil, fmt.Errorf("%w: no header", ErrCorrupt)
@@ -128,17 +129,17 @@ func (e *Entry) decode(r *wire.Reader) {
 }
 
 // Format is the oldest format that can have the event.
-func (ev *Event) Format() byte {
+func (ev *Event) Format() format.Version {
 	switch ev.Kind {
 	case Withheld:
-		return max(2, ev.Of.Format())
+		return max(format.Text, ev.Of.Format())
 	case RecordDelete, ExpirySet:
 		if ev.Generational {
-			return GenerationFormat
+			return format.Generation
 		}
-		return max(DeletionFormat, ev.Of.Format())
+		return max(format.Deletion, ev.Of.Format())
 	case HandleReserve:
-		return AtomicFormat
+		return format.Atomic
 	}
 	return ev.Class().Format()
 }

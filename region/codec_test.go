@@ -12,6 +12,7 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/crdt/text"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -174,7 +175,7 @@ func TestDecode_Truncated(t *testing.T) {
 // TestDecode_Newer: an entry of a later build says so before anything else is
 // read, as the rest may have any form.
 func TestDecode_Newer(t *testing.T) {
-	for _, payload := range [][]byte{{region.NewestFormat + 1}, {255, 1, 2, 3}} {
+	for _, payload := range [][]byte{{byte(format.Newest + 1)}, {255, 1, 2, 3}} {
 		if _, err := region.Decode(payload); !errors.Is(err, region.ErrNewer) {
 			t.Errorf("% x: %v", payload, err)
 		}

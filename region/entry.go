@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/format"
 )
 
 // MaxEntry bounds an encoded entry, in bytes. The writer ends a group here, and a
@@ -53,7 +54,7 @@ type Entry struct {
 	Events       []Event
 
 	// Format is that of Payload. Encode and Decode set it.
-	Format byte
+	Format format.Version
 	// Payload is the encoded entry, checksum included. Encode and Decode set it.
 	Payload []byte
 	// Checksum is the chain's value at this entry, as the payload states it.

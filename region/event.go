@@ -76,7 +76,7 @@ type Event struct {
 	Taken      crdt.Counter     // of the deletion of a counter: the shares that its region had seen
 	Succession *crdt.Succession // of a generational deletion that has one
 
-	// Generational marks a RecordDelete or an ExpirySet of GenerationFormat. Such a deletion may hide rows, and if it is Expired, it
+	// Generational marks a RecordDelete or an ExpirySet of format.Generation. Such a deletion may hide rows, and if it is Expired, it
 	// begins a new generation also of a counter or a set. Such an expiry only tells each database that this format is in use.
 	Generational bool
 }

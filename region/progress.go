@@ -1,6 +1,9 @@
 package region
 
-import "github.com/pangea-db/pangea/crdt"
+import (
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/format"
+)
 
 // Progress is how far one log has come in a region.
 type Progress struct {
@@ -23,7 +26,7 @@ type SnapshotHeader struct {
 	Deletions bool `json:"deletions,omitempty"`
 
 	// Format is one that has all classes of the rows, and with Deletions all events that the donor has applied.
-	Format byte `json:"-"`
+	Format format.Version `json:"-"`
 }
 
 // Vector is what had been applied.
@@ -35,8 +38,8 @@ func (h SnapshotHeader) Vector() crdt.Vector {
 	return v
 }
 
-// Applied is a format that has all events that the donor has applied; 0 if those before DeletionFormat do.
-func (h SnapshotHeader) Applied() byte {
+// Applied is a format that has all events that the donor has applied; 0 if those before format.Deletion do.
+func (h SnapshotHeader) Applied() format.Version {
 	if !h.Deletions {
 		return 0
 	}

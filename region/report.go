@@ -4,33 +4,34 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/format"
 )
 
 // Report is what a region tells every peer each second and after each apply. It
 // is the only message besides the log: liveness, retention, acknowledgements,
 // freshness and lag all come from it.
 type Report struct {
-	Origin    crdt.Origin // who reports, and its current log
-	Instance  string      // the process that reports: another may know less (I14)
-	Head      Head        // end of that log
-	Stored    crdt.Vector // entries in its database, applied or not: this acknowledges
-	Applied   crdt.Vector // entries it shows to readers
-	Rests     crdt.Vector // entries it lacks, and that entries it stores depend on
-	Ordinals  crdt.Vector // the same as Applied, counted in events
-	Floors    crdt.Vector // first entry that it can still serve of each log
-	Ready     bool        // it serves clients
-	Needs     bool        // it needs a snapshot and can take one, though it may serve
-	Leaving   bool        // it is not in its topology.yaml any more, and waits until its peers store all that it does
-	Unproven  bool        // it asks what peers store of its log, to know whether it may continue it (I14)
-	Salvaging bool        // its stream may have entries of its former logs that no region stores
-	Doubtful  bool        // its database may lack decisions about handles that a peer knows
-	Unmet     bool        // it may lack deletions that others have forgotten
-	Stalled   bool        // a merge has failed, and has not succeeded since
-	Till      uint32      // the epoch that names the till from which it sells stock; older builds send 0
-	Round     uint64      // how often the process has started to ask its peers (I13)
-	Format    byte        // the newest format of entries that it reads; older builds send 0, which means 1
-	SentAt    time.Time   // its physical clock
-	Beat      time.Time   // by that clock: Head has all writes that it had begun before. Older builds send none
+	Origin    crdt.Origin    // who reports, and its current log
+	Instance  string         // the process that reports: another may know less (I14)
+	Head      Head           // end of that log
+	Stored    crdt.Vector    // entries in its database, applied or not: this acknowledges
+	Applied   crdt.Vector    // entries it shows to readers
+	Rests     crdt.Vector    // entries it lacks, and that entries it stores depend on
+	Ordinals  crdt.Vector    // the same as Applied, counted in events
+	Floors    crdt.Vector    // first entry that it can still serve of each log
+	Ready     bool           // it serves clients
+	Needs     bool           // it needs a snapshot and can take one, though it may serve
+	Leaving   bool           // it is not in its topology.yaml any more, and waits until its peers store all that it does
+	Unproven  bool           // it asks what peers store of its log, to know whether it may continue it (I14)
+	Salvaging bool           // its stream may have entries of its former logs that no region stores
+	Doubtful  bool           // its database may lack decisions about handles that a peer knows
+	Unmet     bool           // it may lack deletions that others have forgotten
+	Stalled   bool           // a merge has failed, and has not succeeded since
+	Till      uint32         // the epoch that names the till from which it sells stock; older builds send 0
+	Round     uint64         // how often the process has started to ask its peers (I13)
+	Format    format.Version // the newest format of entries that it reads; older builds send 0, which means 1
+	SentAt    time.Time      // its physical clock
+	Beat      time.Time      // by that clock: Head has all writes that it had begun before. Older builds send none
 	Echoes    map[string]Echo
 	Parting   []string // regions that are no longer in its topology.yaml, and whose entries it may still store
 
@@ -56,7 +57,9 @@ type Report struct {
 type Feature func(*Report) bool
 
 // Reads is that a build reads entries of a format.
-func Reads(format byte) Feature { return func(r *Report) bool { return r.Format >= format } }
+func Reads(version format.Version) Feature {
+	return func(r *Report) bool { return r.Format >= version }
+}
 
 // FoldsNames is that the spellings of a handle are one name (Fold).
 func FoldsNames(r *Report) bool { return r.Folds }

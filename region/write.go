@@ -77,7 +77,7 @@ type StockArgs struct {
 // Class is the data class that w changes.
 func (w *Write) Class() Class { return cmp.Or(w.Op.Class(), w.Of) }
 
-// Deletes reports whether w deletes a record, now or later, or takes that back: see DeletionFormat.
+// Deletes reports whether w deletes a record, now or later, or takes that back: see format.Deletion.
 func (w *Write) Deletes() bool {
 	return w.Op.Deletes() || w.Op == ReclaimExpiry || w.Expires != ""
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/internal/socket"
 	"github.com/pangea-db/pangea/region/trust"
 )
@@ -21,12 +22,12 @@ type conn struct {
 	net.Conn  // the socket, or TLS over it
 	socket    *socket.Conn
 	in        *bufio.Reader
-	safe      bool  // the request may be sent again elsewhere
-	expired   bool  // the round trip was ended before its time
-	cut       error // why the request was not written to its end
-	ended     bool  // the region will send no more
-	told      bool  // so it has said, by TLS, along with its last bytes
-	format    int   // that the region has told on this connection; 0 if none
+	safe      bool           // the request may be sent again elsewhere
+	expired   bool           // the round trip was ended before its time
+	cut       error          // why the request was not written to its end
+	ended     bool           // the region will send no more
+	told      bool           // so it has said, by TLS, along with its last bytes
+	format    format.Version // that the region has told on this connection; 0 if none
 	idleSince time.Time
 }
 

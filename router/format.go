@@ -11,8 +11,8 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/internal/request"
-	data "github.com/pangea-db/pangea/region"
 )
 
 // errOlder says that a region is not asked, as its build would misread the request.
@@ -29,16 +29,16 @@ func (f *flight) olderBuild(region string) refusal {
 
 // novelty returns the format that the request may need, and what came with it. An older region would answer a request about an
 // erasure with 404, as if there were no such erasure, and one about stock likewise.
-func (f *flight) novelty() (format int, what string) {
+func (f *flight) novelty() (version format.Version, what string) {
 	switch {
 	case request.AboutErasure(f.path):
-		return data.ErasureFormat, "erasures"
+		return format.Erasure, "erasures"
 	case f.path == "/stock", strings.HasPrefix(f.path, "/stock/"), strings.HasPrefix(f.path, "/release/"):
-		return data.StockFormat, "stock"
+		return format.Stock, "stock"
 	case f.atomic != lineByLine:
-		return data.AtomicFormat, "atomic batches"
+		return format.Atomic, "atomic batches"
 	}
-	return request.DeletionFormat, "deletions, X-Expires or If-Match"
+	return format.Deletion, "deletions, X-Expires or If-Match"
 }
 
 // admit returns errOlder if the region at the other end of c does not understand the request.
@@ -47,10 +47,10 @@ func (f *flight) novelty() (format int, what string) {
 // for the format before its first such request. A proxy before the region may keep them open: then the checks tell.
 func (f *flight) admit(u *upstream, c *conn) error {
 	needs, _ := f.novelty()
-	if f.safe && needs < data.ErasureFormat || min(c.format, int(u.format.Load())) >= needs {
+	if f.safe && needs < format.Erasure || min(c.format, format.Version(u.format.Load())) >= needs {
 		return nil
 	}
-	byHead := needs > request.DeletionFormat || f.headIsNew()
+	byHead := needs > format.Deletion || f.headIsNew()
 	if !byHead && !f.linesMayBeNew() {
 		return nil
 	}
@@ -63,7 +63,7 @@ func (f *flight) admit(u *upstream, c *conn) error {
 	return nil
 }
 
-// headIsNew reports whether the method or a header of a write needs request.DeletionFormat.
+// headIsNew reports whether the method or a header of a write needs format.Deletion.
 func (f *flight) headIsNew() bool {
 	head := &f.req.Request.Header
 	return head.IsDelete() && request.Deletes(http.MethodDelete, f.path) ||
@@ -79,7 +79,7 @@ func (f *flight) linesMayBeNew() bool {
 	return len(f.req.Request.Header.ContentEncoding()) > 0 || has(`.delete"`) || has(`xpires"`) || has(`_match"`) || has(`\u`)
 }
 
-// lineIsNew reports whether a line of a batch needs request.DeletionFormat. Every build refuses a line that is no object.
+// lineIsNew reports whether a line of a batch needs format.Deletion. Every build refuses a line that is no object.
 func lineIsNew(text []byte) bool {
 	var members map[string]json.RawMessage
 	var op string

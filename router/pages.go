@@ -11,9 +11,9 @@ import (
 	"github.com/valyala/fasthttp"
 	"github.com/valyala/fasthttp/fasthttpadaptor"
 
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/internal/httpserver"
 	"github.com/pangea-db/pangea/internal/request"
-	data "github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/api"
 	"github.com/pangea-db/pangea/region/openapi"
 )
@@ -21,7 +21,7 @@ import (
 func (r *Router) ownPages(reg *prometheus.Registry) map[string]fasthttp.RequestHandler {
 	return map[string]fasthttp.RequestHandler{
 		request.HealthPath: func(req *fasthttp.RequestCtx) {
-			req.Response.Header.Set(request.FormatHeader, strconv.Itoa(data.StockFormat)) // the newest that admit knows
+			req.Response.Header.Set(request.FormatHeader, strconv.Itoa(int(format.Stock))) // the newest that admit knows
 			writeJSON(req, map[string]string{"status": "alive", "router": r.cfg.Region})
 		},
 		"/metrics": r.adapt(promhttp.HandlerFor(reg, promhttp.HandlerOpts{})),

@@ -1,9 +1,12 @@
 package request
 
 import (
+	"math"
 	"net/http"
 	"strconv"
 	"strings"
+
+	"github.com/pangea-db/pangea/internal/format"
 )
 
 // Older builds ignore the headers X-Expires and If-Match, and write all the same. So a request that needs a format is sent only
@@ -14,16 +17,10 @@ const (
 	HealthPath   = "/healthz"
 )
 
-// DeletionFormat is the first format that has deletions, X-Expires and If-Match.
-const DeletionFormat = 3
-
-// AtomicFormat is the first format that has atomic batches. Older builds write their lines one by one.
-const AtomicFormat = 4
-
 // ParseFormat reads the value of FormatHeader. It returns 0 for a build that sends none.
-func ParseFormat(header string) int {
-	format, _ := strconv.Atoi(header)
-	return format
+func ParseFormat(header string) format.Version {
+	n, _ := strconv.Atoi(header)
+	return format.Version(min(max(n, 0), math.MaxUint8))
 }
 
 // Deletes reports whether a request deletes a record. Every build releases handles.
@@ -32,9 +29,9 @@ func Deletes(method, path string) bool {
 }
 
 // Needs returns the oldest format whose regions and routers understand r, or 0 if all do.
-func (r Request) Needs() int {
+func (r Request) Needs() format.Version {
 	if r.Expires != "" || r.IfMatch || Deletes(r.Method, r.Path) {
-		return max(r.LineFormat, DeletionFormat)
+		return max(r.LineFormat, format.Deletion)
 	}
 	return r.LineFormat
 }

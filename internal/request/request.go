@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/url"
+
+	"github.com/pangea-db/pangea/internal/format"
 )
 
 // Request is one operation on one key, or a batch of them.
@@ -13,7 +15,7 @@ type Request struct {
 	Path   string // escaped, and with its query
 	Body   []byte
 
-	LineFormat int // the oldest format that has all lines of a batch; 0 if every one does
+	LineFormat format.Version // the oldest format that has all lines of a batch; 0 if every one does
 
 	// What follows is sent as a header unless it is zero.
 
@@ -57,7 +59,7 @@ func Batch(lines []byte) Request {
 
 // Atomic is Batch for all lines or none. It may have lines of handles.
 func Atomic(lines []byte) Request {
-	return Request{Method: http.MethodPost, Path: atomicPath, Body: lines, LineFormat: AtomicFormat}
+	return Request{Method: http.MethodPost, Path: atomicPath, Body: lines, LineFormat: format.Atomic}
 }
 
 const (

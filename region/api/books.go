@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/openapi"
 )
@@ -78,7 +79,7 @@ func (c *call) accounts(vector string) {
 }
 
 // tellFormat lets routers and clients know which requests this build understands: older ones ignore headers that they lack.
-func (c *call) tellFormat() { c.req.Response.Header.Set("X-Format", strconv.Itoa(region.NewestFormat)) }
+func (c *call) tellFormat() { c.req.Response.Header.Set("X-Format", strconv.Itoa(int(format.Newest))) }
 
 func (c *call) getHealth() error {
 	c.tellFormat()

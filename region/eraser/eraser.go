@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/gc"
 	"github.com/pangea-db/pangea/region/handles"
@@ -98,7 +99,7 @@ func (r *round) next(ctx context.Context) ([]store.Erasure, error) {
 	if r.after.ID == "" {
 		r.left = gc.Progress{}
 	}
-	if view.Local().Format < region.ErasureFormat || view.Local() == r.empty {
+	if view.Local().Format < format.Erasure || view.Local() == r.empty {
 		return nil, nil
 	}
 	page, err := r.Store.Erasures(ctx, r.stage, r.after, pageErasures)

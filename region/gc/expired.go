@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
 	"github.com/pangea-db/pangea/region/store"
@@ -86,7 +87,7 @@ func (j *expiryJob) blocked(view position.View) string {
 
 func (j *expiryJob) step(ctx context.Context) (Progress, error) {
 	view := j.Tracker.Look()
-	if view.Local().Format < region.DeletionFormat || j.pinned && !isHome(view, j.Region) {
+	if view.Local().Format < format.Deletion || j.pinned && !isHome(view, j.Region) {
 		return Progress{}, nil
 	}
 	if why := j.blocked(view); why != "" {

@@ -5,13 +5,14 @@ import (
 	"slices"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/store"
 )
 
 // handleJob deletes the rows of handles whose release every region has applied. It begins with the first event of
-// region.ErasureFormat or later, because older builds need these rows.
+// format.Erasure or later, because older builds need these rows.
 type handleJob struct {
 	worker
 	after string // the last name of this round
@@ -20,7 +21,7 @@ type handleJob struct {
 
 // step works on the next page. While a peer is unreachable none can be deleted, so the round ends after one page.
 func (j *handleJob) step(ctx context.Context) (Progress, error) {
-	if j.Tracker.Local().Format < region.ErasureFormat {
+	if j.Tracker.Local().Format < format.Erasure {
 		return Progress{}, nil
 	}
 	page, err := j.Store.Released(ctx, j.after, j.rows)

@@ -8,13 +8,14 @@ import (
 	"strings"
 	"time"
 
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 )
 
 // Commit writes an atomic batch that claims or releases handles (I15). Their owners reserve them, and then this region commits all
 // lines in one entry. A line that is refused is told by a region.Refusal. Commit changes the lines of batch.
 func (h *Handles) Commit(ctx context.Context, batch region.Write, peers Peers) (region.Result, error) {
-	if older := h.parts.Positions.PeersWithout(region.Reads(region.AtomicFormat)); len(older) > 0 {
+	if older := h.parts.Positions.PeersWithout(region.Reads(format.Atomic)); len(older) > 0 {
 		return region.Result{}, &region.NotYet{Why: "an older build, which lacks batches with handles, runs in " + strings.Join(older, " and ")}
 	}
 	if !h.parts.Positions.CanSettle() { // its reservations would keep the handles from all other regions

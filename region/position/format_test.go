@@ -4,7 +4,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/internal/format"
 )
 
 // Who waits for entries that an older build cannot read is told what to do.
@@ -13,7 +13,7 @@ func TestReadiness_NamesTheNewerBuild(t *testing.T) {
 		tracker := track("us", 0, "eu")
 		tracker.Advance(has(us, 0, nil))
 		r := report(eu, 7, nil)
-		r.Format = region.NewestFormat + 1
+		r.Format = format.Newest + 1
 		tracker.Observe(r)
 		wantUnready(t, tracker, "eu runs a newer build")
 	})

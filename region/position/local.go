@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -23,7 +24,7 @@ type Local struct {
 	Quiet        bool            // no peer waits for the positions that this commit has changed
 	Awaited      region.Position // the last entry of the own log that peers report at once
 	World        region.World    // in which this database last decided about handles
-	Format       byte            // the newest one that an applied event needs, from region.DeletionFormat on; else 0
+	Format       format.Version  // the newest one that an applied event needs, from format.Deletion on; else 0
 	Full         bool            // the database has no room, and takes no writes
 	Unexamined   bool            // nobody has looked yet for evidence outside the database that this is an older copy
 	Proven       bool            // this process may append to the own log (I14)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -91,7 +92,7 @@ func (t *Tracker) report() region.Report {
 		Ready: ready && t.incomplete(v) == "", Needs: t.need(v) != "" && !v.yields(), Leaving: !v.leaving.IsZero(),
 		Unproven: !l.Proven, Salvaging: v.salvaging(), Doubtful: !v.HasOwnDecisions(),
 		Round: t.fresh.round, SentAt: t.now(), Echoes: map[string]region.Echo{}, Sums: map[crdt.Origin]region.Checksum{},
-		Format: region.NewestFormat, Till: l.Till.Epoch, World: v.reportedWorld().Digest,
+		Format: format.Newest, Till: l.Till.Epoch, World: v.reportedWorld().Digest,
 		Vote: t.standing.Vote, Proposes: t.standing.Proposes, Able: t.standing.Able, Resigned: t.standing.Resigned, Folds: true, Ask: t.question.N,
 		Withheld: t.standing.Vote == nil && !t.standing.Blank, Unmet: !v.caughtUp(), Parting: v.partingFrom(),
 		Stalled: v.MergeFails(), Pins: v.reportedPins(),

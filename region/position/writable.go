@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -41,30 +42,30 @@ func (v View) PeersWithout(than region.Feature) []string {
 
 // newerBuild warns of a peer that may write entries which this build cannot read.
 func (v View) newerBuild(name string) string {
-	if p := v.peer(name); p != nil && p.report.Format > region.NewestFormat {
+	if p := v.peer(name); p != nil && p.report.Format > format.Newest {
 		return fmt.Sprintf("; %s runs a newer build: if this goes on, start that build here too", name)
 	}
 	return ""
 }
 
 // AllRead reports whether WhyUnread has no objection to a format. It is cheap enough for each commit.
-func (v View) AllRead(format byte) bool {
-	inUse := v.local != nil && v.local.Format >= format
+func (v View) AllRead(version format.Version) bool {
+	inUse := v.local != nil && v.local.Format >= version
 	return !slices.ContainsFunc(v.peers, func(p *peer) bool {
 		if p.lastSeen.IsZero() {
 			return p.registered && !inUse
 		}
-		return p.report.Format < format
+		return p.report.Format < version
 	})
 }
 
-// WhyUnread says why the region must not write an event of a format now, from region.DeletionFormat on; "" if it may. what names
+// WhyUnread says why the region must not write an event of a format now, from format.Deletion on; "" if it may. what names
 // such events.
-func (v View) WhyUnread(format byte, what string) string {
-	switch older := v.PeersWithout(region.Reads(format)); {
+func (v View) WhyUnread(version format.Version, what string) string {
+	switch older := v.PeersWithout(region.Reads(version)); {
 	case len(older) > 0:
 		return fmt.Sprintf("an older build, which lacks %s, runs in %s", what, strings.Join(older, " and "))
-	case v.local != nil && v.local.Format >= format:
+	case v.local != nil && v.local.Format >= version:
 		return ""
 	}
 	if unheard := names(v.which(func(p *peer) bool { return p.registered && p.lastSeen.IsZero() })); len(unheard) > 0 {
@@ -75,7 +76,7 @@ func (v View) WhyUnread(format byte, what string) string {
 
 // WhyUnwritable says why the region must not write to a class now; "" if it may.
 func (v View) WhyUnwritable(class region.Class) string {
-	if class.Format() == 1 { // every build knows it
+	if class.Format() == format.Initial { // every build knows it
 		return ""
 	}
 	older := v.PeersWithout(region.Reads(class.Format()))

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
 )
@@ -20,7 +21,7 @@ func wantUneditable(t *testing.T, tracker *position.Tracker, want string) {
 
 func newBuild(from crdt.Origin, seq uint64, others crdt.Vector) region.Report {
 	r := report(from, seq, others)
-	r.Format = region.NewestFormat
+	r.Format = format.Newest
 	return r
 }
 

@@ -8,6 +8,7 @@ import (
 	"io"
 	"sync/atomic"
 
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -44,8 +45,8 @@ type frameWriter struct {
 }
 
 // newFrameWriter begins the stream. What comes before the first frame leaves with it.
-func newFrameWriter(w io.Writer, version byte) *frameWriter {
-	return &frameWriter{w: w, out: append([]byte(magic), version)}
+func newFrameWriter(w io.Writer, version format.Version) *frameWriter {
+	return &frameWriter{w: w, out: append([]byte(magic), byte(version))}
 }
 
 func (s *frameWriter) send(k kind, body []byte) error {
@@ -68,7 +69,7 @@ type frameReader struct {
 	sum     region.Checksum // of the last frame
 	buf     []byte
 	bytes   atomic.Int64 // read so far
-	version byte
+	version format.Version
 
 	// The last frame. The body is valid until the next.
 	kind kind
@@ -83,8 +84,9 @@ func (s *frameReader) open() error {
 	if string(start[:len(magic)]) != magic || start[len(magic)] == 0 {
 		return fmt.Errorf("%w: wrong magic", ErrDamaged)
 	}
-	if s.version = start[len(magic)]; s.version > region.NewestFormat {
-		return fmt.Errorf("%w: version %d, this build reads %d", ErrNewer, s.version, region.NewestFormat)
+	s.version = format.Version(start[len(magic)])
+	if s.version > format.Newest {
+		return fmt.Errorf("%w: version %d, this build reads %d", ErrNewer, s.version, format.Newest)
 	}
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/crdt/text"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
 )
@@ -25,7 +26,7 @@ func FuzzReader(f *testing.F) {
 	if err != nil {
 		f.Fatal(err)
 	}
-	e := newEncoder(h.Vector().Origins(), region.NewestFormat)
+	e := newEncoder(h.Vector().Origins(), format.Newest)
 	meta := crdt.Meta{Stamp: 1, Origin: us, Seq: 1, Ordinal: 1}
 	for _, row := range []state.Row{
 		{Class: region.Profile, Key: "k", Register: crdt.Register{Meta: meta, Value: "1"}},
@@ -45,7 +46,7 @@ func FuzzReader(f *testing.F) {
 	f.Add([]byte("{}"), byte(rowsFrame), []byte{2, 1, 'k', 0xff, 0xff, 0x7f})
 	f.Fuzz(func(t *testing.T, about []byte, k byte, body []byte) {
 		var b bytes.Buffer
-		out := newFrameWriter(&b, region.NewestFormat)
+		out := newFrameWriter(&b, format.Newest)
 		if out.send(headFrame, about) != nil || out.send(kind(k), body) != nil {
 			return
 		}
@@ -53,7 +54,7 @@ func FuzzReader(f *testing.F) {
 		if len(rows) == 0 {
 			return
 		}
-		again := newEncoder(h.Vector().Origins(), region.NewestFormat)
+		again := newEncoder(h.Vector().Origins(), format.Newest)
 		for i := range rows {
 			if err := again.add(&rows[i]); err != nil {
 				t.Fatalf("accepted, and not encoded again: %v", err)
@@ -94,7 +95,7 @@ func read(t *testing.T, stream []byte) (rows []state.Row, h region.SnapshotHeade
 // A damaged length asks for at most one frame's memory.
 func TestReader_MemoryIsBounded(t *testing.T) {
 	var b bytes.Buffer
-	out := newFrameWriter(&b, region.NewestFormat)
+	out := newFrameWriter(&b, format.Newest)
 	if err := out.send(headFrame, []byte(`{"donor":"us"}`)); err != nil {
 		t.Fatal(err)
 	}
@@ -116,7 +117,7 @@ func TestReader_EndDoesNotAddUp(t *testing.T) {
 		"a row too few": {1, 0}, "an entry too few": {0, 1}, "half of it": {0}, "more than that": {0, 0, 0}, "as it is": {0, 0},
 	} {
 		var b bytes.Buffer
-		out := newFrameWriter(&b, region.NewestFormat)
+		out := newFrameWriter(&b, format.Newest)
 		if err := errors.Join(out.send(headFrame, []byte(`{"donor":"us"}`)), out.send(endFrame, counts)); err != nil {
 			t.Fatal(err)
 		}

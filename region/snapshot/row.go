@@ -6,6 +6,7 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/crdt/wire"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
 )
@@ -33,14 +34,14 @@ type encoder struct {
 	body   []byte
 	last   string // key of the row before in the body
 	err    error
-	format byte
+	format format.Version
 }
 
 // ofLife marks the class of a part of a life.
 const ofLife = 128
 
-func newEncoder(table []crdt.Origin, format byte) *encoder {
-	e := &encoder{index: make(map[crdt.Origin]uint64, len(table)), format: format}
+func newEncoder(table []crdt.Origin, version format.Version) *encoder {
+	e := &encoder{index: make(map[crdt.Origin]uint64, len(table)), format: version}
 	for i, o := range table {
 		e.index[o] = uint64(i)
 	}
@@ -114,7 +115,7 @@ func (e *encoder) counter(c crdt.Shares) {
 		e.origin(o)
 		e.uint(uint64(s.P))
 		e.uint(uint64(s.N))
-		if e.format >= region.DeletionFormat {
+		if e.format >= format.Deletion {
 			e.uint(uint64(s.Taken.P))
 			e.uint(uint64(s.Taken.N))
 			e.uint(s.Born)
@@ -148,7 +149,7 @@ type decoder struct {
 	wire.Reader
 	table  []crdt.Origin
 	last   string // key of the row before in the body
-	format byte
+	format format.Version
 }
 
 func (d *decoder) row() (row state.Row) {
@@ -160,7 +161,7 @@ func (d *decoder) row() (row state.Row) {
 	d.last = row.Key
 	if row.Class > ofLife {
 		row.Class, row.Part, row.Register = row.Class-ofLife, d.Text(), d.register()
-		d.Expect(row.Class.Deletable() && row.Part != "" && d.format >= region.DeletionFormat)
+		d.Expect(row.Class.Deletable() && row.Part != "" && d.format >= format.Deletion)
 		return row
 	}
 	switch row.Class {
@@ -178,10 +179,10 @@ func (d *decoder) row() (row state.Row) {
 		row.Runs = d.runs()
 	case region.Stock:
 		row.Stock, _ = crdt.ParseStock(d.Text())
-		d.Expect(row.Stock != nil && d.format >= region.StockFormat)
+		d.Expect(row.Stock != nil && d.format >= format.Stock)
 	case region.Erasures:
 		row.Erasure, _ = region.ParseErasure(d.Text())
-		d.Expect(row.Erasure != nil && d.format >= region.ErasureFormat)
+		d.Expect(row.Erasure != nil && d.format >= format.Erasure)
 	default:
 		d.Expect(false)
 	}
@@ -202,7 +203,7 @@ func (d *decoder) counter() crdt.Shares {
 	for range n {
 		o := d.OriginIn(d.table)
 		s := crdt.Share{PN: crdt.PN{P: d.Part(), N: d.Part()}}
-		if d.format >= region.DeletionFormat {
+		if d.format >= format.Deletion {
 			s.Taken, s.Born, s.Ended = crdt.PN{P: d.Part(), N: d.Part()}, d.Uint(), d.vector()
 		}
 		d.Expect(s.Left().P >= 0 && s.Left().N >= 0)

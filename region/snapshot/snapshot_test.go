@@ -16,6 +16,7 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/crdt/text"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/snapshot"
 	"github.com/pangea-db/pangea/region/state"
@@ -56,7 +57,7 @@ func aContent() *rapid.Generator[content] {
 		slices.SortFunc(rows, func(a, b state.Row) int { return a.Compare(&b) })
 		c.rows = slices.CompactFunc(rows, func(a, b state.Row) bool { return a.Compare(&b) == 0 })
 		if slices.ContainsFunc(c.rows, func(r state.Row) bool { return r.Class == region.Stock }) {
-			c.header.Format, c.header.Texts = region.StockFormat, true
+			c.header.Format, c.header.Texts = format.Stock, true
 		}
 		return c
 	})
@@ -193,7 +194,7 @@ func readsRelease(t *testing.T, commit string, rows []string, waiting int) {
 
 func TestReader_NewerVersion(t *testing.T) {
 	stream := sample(1).encode(t)
-	stream[len("pangea snapshot")] = region.NewestFormat + 1
+	stream[len("pangea snapshot")] = byte(format.Newest + 1)
 	if _, err := decode(stream); !errors.Is(err, snapshot.ErrNewer) {
 		t.Errorf("got %v", err)
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/crdt/text"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
 )
@@ -24,7 +25,7 @@ func FuzzText(f *testing.F) {
 	for i, by := range []crdt.Origin{us, eu, us, eu} {
 		edit(doc, i, min(i, 1), "aébc", by, seen)
 		doc.Collect(crdt.Vector{us: 1}, 100)
-		e := newEncoder(h.Vector().Origins(), region.NewestFormat)
+		e := newEncoder(h.Vector().Origins(), format.Newest)
 		if err := e.add(&state.Row{Class: region.Text, Key: "k", Runs: slices.Collect(doc.Runs())}); err != nil {
 			f.Fatal(err)
 		}
@@ -32,7 +33,7 @@ func FuzzText(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, body []byte, at uint8) {
 		var b bytes.Buffer
-		if out := newFrameWriter(&b, region.NewestFormat); out.send(headFrame, about) != nil || out.send(rowsFrame, body) != nil || out.send(endFrame, []byte{1, 0}) != nil {
+		if out := newFrameWriter(&b, format.Newest); out.send(headFrame, about) != nil || out.send(rowsFrame, body) != nil || out.send(endFrame, []byte{1, 0}) != nil {
 			return
 		}
 		rows, _ := read(t, b.Bytes())

@@ -7,6 +7,7 @@ import (
 	"io"
 	"iter"
 
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
 )
@@ -18,12 +19,12 @@ const chunk = 64 << 10
 // state.Row, and the header must have the logs of all their origins. After an error, or one of the
 // iterators, a Reader rejects what was sent.
 func Write(w io.Writer, h region.SnapshotHeader, rows iter.Seq2[state.Row, error], waiting iter.Seq2[region.Record, error]) error {
-	h.Texts = h.Format > 1
+	h.Texts = h.Format > format.Initial
 	about, err := json.Marshal(h)
 	if err != nil {
 		return fmt.Errorf("encode the header: %w", err)
 	}
-	out := newFrameWriter(w, max(1, h.Format))
+	out := newFrameWriter(w, max(format.Initial, h.Format))
 	if err := out.send(headFrame, about); err != nil {
 		return fmt.Errorf("send the header: %w", err)
 	}
@@ -47,7 +48,7 @@ func writeRows(out *frameWriter, e *encoder, from iter.Seq2[state.Row, error]) (
 		if err != nil {
 			return n, err
 		}
-		if row.Part != "" && e.format < region.DeletionFormat { // a shadow: there was no deletion yet
+		if row.Part != "" && e.format < format.Deletion { // a shadow: there was no deletion yet
 			continue
 		}
 		for part := range parts(row) {

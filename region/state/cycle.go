@@ -2,6 +2,7 @@ package state
 
 import (
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -59,8 +60,8 @@ func (c *Cycle) apply(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 
 // change is rules.apply for an event of any kind.
 func (c *Cycle) change(ev *region.Event, at crdt.Meta, deps crdt.Vector) (named bool) {
-	if format := ev.Format(); format >= region.DeletionFormat {
-		c.Rows.Format = max(c.Rows.Format, format)
+	if version := ev.Format(); version >= format.Deletion {
+		c.Rows.Format = max(c.Rows.Format, version)
 	}
 	switch ev.Kind {
 	case region.Withheld:

@@ -7,6 +7,7 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/crdt/text"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -68,7 +69,7 @@ func (p *Plan) writeRecord(w *region.Write) (result region.Result, err error) {
 	default:
 		result, err = p.update(w, ref, expired)
 	}
-	marks := max(p.Rows.Basis.Format, p.Rows.Format) >= region.GenerationFormat // an older build would never drop the mark
+	marks := max(p.Rows.Basis.Format, p.Rows.Format) >= format.Generation // an older build would never drop the mark
 	if err == nil && result.Position.Seq > 0 && life.Expires() != "" && marks && !p.exists(ref, w) {
 		life.Emptied = crdt.Meta{Stamp: crdt.StampAt(p.Now), Origin: p.Entry.Origin, Seq: p.Entry.Seq}
 	}

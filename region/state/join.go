@@ -5,14 +5,14 @@ import (
 	"iter"
 
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/internal/format"
 )
 
 // Side is one of two states to join: what it has applied, without gaps (I6), and its rows in order.
 type Side struct {
 	Vector crdt.Vector
 	Rows   iter.Seq2[Row, error]
-	Format byte // as in Rows
+	Format format.Version // as in Rows
 }
 
 // Join merges theirs into ours row by row. It calls write with those of our rows that change, about size
@@ -31,7 +31,7 @@ type Side struct {
 // ledger by the rows afterwards.
 func Join(self string, ours, theirs Side, size int, write func(*Rows, *Account) error) error {
 	j := &joint{Cycle: NewCycle(self, NewRows()), ours: ours.Vector, theirs: theirs.Vector, deletions: max(ours.Format, theirs.Format) > 0}
-	j.Rows.Format, j.erasures = theirs.Format, max(ours.Format, theirs.Format) >= region.ErasureFormat
+	j.Rows.Format, j.erasures = theirs.Format, max(ours.Format, theirs.Format) >= format.Erasure
 	for p, err := range pairs(ours.Rows, theirs.Rows) {
 		if err != nil {
 			return err

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/internal/testkit/memrows"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
@@ -29,7 +30,7 @@ func TestLives_ConvergeAndLeaveNothing(t *testing.T) {
 		w := newLivesWorld(t, seed)
 		for _, k := range w.keepers {
 			if seed%4 == 0 { // the regions learn one after the other that all are upgraded
-				k.format = region.StockFormat
+				k.format = format.Stock
 			}
 		}
 		steps := []func(*keeper){w.write, w.write, w.write, w.receive, w.receive, w.receive, w.catchUp, w.forget, w.forget, w.sweep, w.join, w.backUp, w.restore}
@@ -37,7 +38,7 @@ func TestLives_ConvergeAndLeaveNothing(t *testing.T) {
 			w.now = w.now.Add(time.Duration(w.IntN(3)) * time.Second / 2)
 			k := w.keepers[w.IntN(3)]
 			if w.IntN(20) == 0 {
-				k.format = region.NewestFormat
+				k.format = format.Newest
 			}
 			steps[w.IntN(len(steps))](k)
 			w.check(k)
@@ -58,13 +59,13 @@ type keeper struct {
 	rows    memrows.Rows
 	applied crdt.Vector
 	floor   crdt.Stamp
-	deletes byte
+	deletes format.Version
 	open    map[state.Book]int64 // own events without a verdict
 	skew    time.Duration
 	meets   crdt.Vector // what an unmet region has to apply
 	claim   struct{ applied, heads crdt.Vector }
 	backup  *keeper
-	format  byte // that it takes all regions to read
+	format  format.Version // that it takes all regions to read
 	stable  crdt.Vector
 }
 
@@ -89,7 +90,7 @@ func newLivesWorld(t *testing.T, seed uint64) *livesWorld {
 	for _, name := range []string{"ap", "eu", "us"} {
 		w.keepers = append(w.keepers, &keeper{
 			origin: crdt.Origin{Region: name, Epoch: 1}, rows: memrows.Rows{}, applied: crdt.Vector{}, open: map[state.Book]int64{},
-			format: region.NewestFormat, skew: time.Duration(w.IntN(3)*w.IntN(3)) * time.Second,
+			format: format.Newest, skew: time.Duration(w.IntN(3)*w.IntN(3)) * time.Second,
 		})
 	}
 	return w
@@ -116,7 +117,7 @@ func (w *livesWorld) fail(format string, args ...any) {
 // newRows has so low a limit that records of three rows are hidden when they are deleted.
 func (k *keeper) newRows() *state.Rows {
 	rows := state.NewRows()
-	rows.Basis = state.Basis{Applied: k.applied.Clone(), Stable: k.stable, Format: k.deletes, Generations: k.format >= region.GenerationFormat, MaxDropped: 2}
+	rows.Basis = state.Basis{Applied: k.applied.Clone(), Stable: k.stable, Format: k.deletes, Generations: k.format >= format.Generation, MaxDropped: 2}
 	return rows
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -18,7 +19,7 @@ func TestExpiry_AgreesWithTheModel(t *testing.T) {
 	n := histories(1000)
 	first, _ := strconv.ParseUint(os.Getenv("PANGEA_SEED"), 10, 64)
 	for seed := first; seed < first+n; seed++ {
-		h := newModelRun(t, seed, region.NewestFormat)
+		h := newModelRun(t, seed, format.Newest)
 		if difference := h.play(); difference != "" {
 			h.fail("%s", difference)
 		}
@@ -33,7 +34,7 @@ func TestExpiry_TheModelFindsTheRulesOfFormat6(t *testing.T) {
 		if seed == 1500 {
 			t.Fatalf("the model differs only for %v", found)
 		}
-		if h := newModelRun(t, seed, region.StockFormat); !found[h.class] && h.play() != "" {
+		if h := newModelRun(t, seed, format.Stock); !found[h.class] && h.play() != "" {
 			found[h.class] = true
 		}
 	}
@@ -47,7 +48,7 @@ type modelRun struct {
 	difference string
 }
 
-func newModelRun(t *testing.T, seed uint64, format byte) *modelRun {
+func newModelRun(t *testing.T, seed uint64, format format.Version) *modelRun {
 	h := &modelRun{livesWorld: newLivesWorld(t, seed)}
 	for _, k := range h.keepers {
 		k.skew, k.format = 0, format

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -46,7 +47,7 @@ func TestExpiry_Properties(t *testing.T) {
 			if c.only != 0 && c.only != class {
 				continue
 			}
-			h := newModelRun(t, seed, region.NewestFormat)
+			h := newModelRun(t, seed, format.Newest)
 			start := h.now
 			for step := range strings.SplitSeq(c.story, ", ") {
 				h.step(start, strings.Fields(step))

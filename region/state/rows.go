@@ -7,6 +7,7 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/crdt/text"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -58,8 +59,8 @@ type Basis struct {
 	// Applied is what the region has applied, and Stable the part of it that every region has. Only the unmet logs of Stable matter.
 	Applied, Stable crdt.Vector
 	// Format is the newest one that the database has applied, as in Rows.
-	Format byte
-	// Generations is set if every region reads region.GenerationFormat.
+	Format format.Version
+	// Generations is set if every region reads format.Generation.
 	Generations bool
 	// MaxDropped replaces the constant of that name, unless it is 0.
 	MaxDropped int
@@ -92,8 +93,8 @@ type Rows struct {
 	// Sweep has the ranges whose hidden rows the cycle drops. The cycle changes no other rows of that class.
 	Sweep Sweep
 
-	// Format is the newest one that an applied event needs, from region.DeletionFormat on; else 0. The database has needed it ever since.
-	Format byte
+	// Format is the newest one that an applied event needs, from format.Deletion on; else 0. The database has needed it ever since.
+	Format format.Version
 
 	// Basis must be set before anything is wanted.
 	Basis Basis

@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
 )
@@ -76,7 +77,7 @@ func (l *layout) about() *layout { return l }
 
 // schema is the newest version of the schema that this build knows.
 func (c *classes) schema() (version int32) {
-	version = schemaOf(region.NewestFormat)
+	version = schemaOf(format.Newest)
 	for _, class := range c.all() {
 		version = max(version, class.about().schema)
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -21,7 +22,7 @@ func TestClasses_AreThoseOfTheRegion(t *testing.T) {
 func TestClasses_ANewFormatIsANewSchema(t *testing.T) {
 	classes := newClasses(&Store{})
 	for _, class := range classes.all() {
-		if l := class.about(); l.class.Format() >= region.DeletionFormat { // its first event raises the version
+		if l := class.about(); l.class.Format() >= format.Deletion { // its first event raises the version
 			l.schema = schemaOf(l.class.Format())
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -56,7 +57,7 @@ func (s *Store) Digest(ctx context.Context, class region.Class, bucket int) (reg
 			if err != nil {
 				return err
 			}
-			if of.Format() == 1 || sum.Rows > 0 || class == of { // regions of older builds have none
+			if of.Format() == format.Initial || sum.Rows > 0 || class == of { // regions of older builds have none
 				d.Classes[of.String()] = sum
 			}
 		}

@@ -4,15 +4,15 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/internal/format"
 )
 
-// schemaOf is the version of the schema from which a database has applied an event of a format, from region.DeletionFormat on.
-func schemaOf(format byte) int32 { return int32(format) + 5 }
+// schemaOf is the version of the schema from which a database has applied an event of a format, from format.Deletion on.
+func schemaOf(v format.Version) int32 { return int32(v) + 5 }
 
 // appliedFormat selects Head.Format.
 func appliedFormat() string {
-	return fmt.Sprintf("select case when version >= %d then version - %d else 0 end from schema_version", schemaOf(region.DeletionFormat), schemaOf(0))
+	return fmt.Sprintf("select case when version >= %d then version - %d else 0 end from schema_version", schemaOf(format.Deletion), schemaOf(0))
 }
 
 func (w *Session) loadFormat(ctx context.Context) error {

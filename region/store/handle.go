@@ -9,6 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
 )
@@ -42,7 +43,7 @@ func newHandles(s *Store) handles {
 		put:     putHandles, row: registerRow,
 		all: handleRows + within("handle", "name") + " order by name",
 		common: "select name, concat_ws('|', stamp, origin, seq, ordinal, claimant is null, claimant, reserved) from handle " +
-			fmt.Sprintf("where not (%s) or (%s) < %d", released, appliedFormat(), region.ErasureFormat), // then each region forgets them in its time
+			fmt.Sprintf("where not (%s) or (%s) < %d", released, appliedFormat(), format.Erasure), // then each region forgets them in its time
 	}}
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
 )
@@ -16,7 +17,7 @@ import (
 type Join struct {
 	session *Session
 	tx      pgx.Tx
-	format  byte // as in state.Rows
+	format  format.Version // as in state.Rows
 }
 
 // BeginJoin starts a join. End it with Commit or Rollback before using the session further.

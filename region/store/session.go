@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
 )
@@ -27,7 +28,7 @@ type Head struct {
 	Floor crdt.Stamp // no collected tombstone has a higher stamp
 	Cycle int64      // transactions of the writer so far
 
-	Format byte // as in state.Rows, of any transaction so far
+	Format format.Version // as in state.Rows, of any transaction so far
 }
 
 // Session is the writer's connection, which holds the region's lock. It is not safe for

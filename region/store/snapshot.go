@@ -8,6 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
 )
@@ -56,7 +57,7 @@ func (s *Snapshot) readHeader(donor string) error {
 	if s.Header.Logs, err = scanProgress(rows); err != nil {
 		return err
 	}
-	h, applied := &s.Header, byte(0)
+	h, applied := &s.Header, format.Version(0)
 	err = s.tx.QueryRow(s.ctx, "select clock, "+s.classes.estimate()+", "+s.classes.format()+", ("+appliedFormat()+") from log_head").
 		Scan(&h.Floor, &h.Rows, &h.Format, &applied)
 	h.Format, h.Deletions = max(h.Format, applied), applied > 0
@@ -72,7 +73,7 @@ func (c *classes) estimate() string {
 // format is the oldest one that has all classes with rows.
 func (c *classes) format() string {
 	return "greatest(1, " + c.sql(", ", func(l *layout) string {
-		if l.class.Format() == 1 {
+		if l.class.Format() == format.Initial {
 			return ""
 		}
 		return fmt.Sprintf("case when exists (select from %s) then %d end", l.table, l.class.Format())

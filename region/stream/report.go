@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 )
 
@@ -29,7 +30,7 @@ type report struct {
 	Unmet     bool            `json:"unmet,omitempty"`
 	Stalled   bool            `json:"stalled,omitempty"`
 	Round     uint64          `json:"round"`
-	Format    byte            `json:"format,omitempty"`
+	Format    format.Version  `json:"format,omitempty"`
 	SentAt    time.Time       `json:"sent_at"`
 	Beat      time.Time       `json:"beat,omitzero"`
 	Since     time.Time       `json:"since,omitzero"` // the process has used its names in a cluster

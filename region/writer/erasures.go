@@ -3,6 +3,7 @@ package writer
 import (
 	"context"
 
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/store"
 )
@@ -10,7 +11,7 @@ import (
 // loadErasures reads the subjects that are being deleted.
 func (w *Writer) loadErasures(ctx context.Context) error {
 	w.erasing = region.Subjects{}
-	for after := (store.Erasure{}); w.session.Head().Format >= region.ErasureFormat; {
+	for after := (store.Erasure{}); w.session.Head().Format >= format.Erasure; {
 		page, err := w.store.Erasures(ctx, region.Deleting, after, 1000)
 		if err != nil || len(page) == 0 {
 			return err

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/store"
@@ -87,7 +88,7 @@ func ends(entries []*region.Entry) crdt.Vector {
 func (w *Writer) basis() state.Basis {
 	return state.Basis{
 		Applied: w.applied, Stable: w.session.StableUnmet(), Format: w.session.Head().Format,
-		Generations: w.tracker.Look().AllRead(region.GenerationFormat), MaxDropped: w.cfg.MaxDropped,
+		Generations: w.tracker.Look().AllRead(format.Generation), MaxDropped: w.cfg.MaxDropped,
 	}
 }
 

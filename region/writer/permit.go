@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
 )
@@ -34,19 +35,19 @@ func (w *Writer) permit(view position.View, write *region.Write) error {
 func (w *Writer) notYet(view position.View, write *region.Write) string {
 	switch {
 	case write.Handle.ReserveFor != "":
-		return view.WhyUnread(region.AtomicFormat, "batches with handles")
+		return view.WhyUnread(format.Atomic, "batches with handles")
 	case write.Op == region.ReleaseStock && !w.session.Pins().Keep(region.Stock, write.Key):
-		return cmp.Or(view.WhyUnread(region.StockFormat, "writes to stock"), view.WhyUnreleased())
+		return cmp.Or(view.WhyUnread(format.Stock, "writes to stock"), view.WhyUnreleased())
 	case write.Class() == region.Stock:
-		return view.WhyUnread(region.StockFormat, "writes to stock")
+		return view.WhyUnread(format.Stock, "writes to stock")
 	case !write.Deletes() && write.Erasure == nil:
 		return view.WhyUnwritable(write.Class())
 	case w.cfg.IgnoreDeps:
 		return "deletions and expiries need the guard causal_wait, which topology.yaml switches off"
 	case write.Erasure != nil:
-		return view.WhyUnread(region.ErasureFormat, "erasures")
+		return view.WhyUnread(format.Erasure, "erasures")
 	}
-	return cmp.Or(view.WhyUnread(region.DeletionFormat, "deletions and expiries"), view.WhyUnwritable(write.Class()))
+	return cmp.Or(view.WhyUnread(format.Deletion, "deletions and expiries"), view.WhyUnwritable(write.Class()))
 }
 
 // refuses says why the region must not make a write now; "" if it may. For handles see I10.

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/store"
@@ -67,7 +68,7 @@ func (w *Writer) returned() bool {
 
 // warnOfFrozen logs that the region has given up a till.
 func (w *Writer) warnOfFrozen(former crdt.Origin) {
-	if w.session.Till().Name != former && w.session.Head().Format >= region.StockFormat {
+	if w.session.Till().Name != former && w.session.Head().Format >= format.Stock {
 		w.cfg.Logger.Warn("this region's shares of stock are frozen, as it may have sold more than its database shows: see pangea stock", "till", former)
 	}
 }

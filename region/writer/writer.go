@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
 	"github.com/pangea-db/pangea/region/state"
@@ -180,7 +181,7 @@ func (w *Writer) load(ctx context.Context) error {
 	w.metrics.stopped.Reset()
 	w.cfg.Committed(nil)
 	w.readApplied()
-	if w.session.Head().Format >= region.DeletionFormat {
+	if w.session.Head().Format >= format.Deletion {
 		w.collected = state.CollectedTexts{Unknown: w.applied}
 	}
 	if w.causes == nil {

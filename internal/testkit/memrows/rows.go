@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
 )
@@ -107,7 +108,7 @@ func (r Rows) where(match func(ID) bool) (rows []state.Row) {
 // Common shows what regions with the same vector have in common (I7), in order. Of tombstones that is only that an object exists.
 func (r Rows) Common() (shown []string) {
 	rows := r.Sorted()
-	forgets := len(rows) > 0 && rows[len(rows)-1].Class.Format() >= region.ErasureFormat
+	forgets := len(rows) > 0 && rows[len(rows)-1].Class.Format() >= format.Erasure
 	for _, row := range rows {
 		if forgets && IsRelease(row) {
 			continue

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/internal/testkit/memrows"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/store"
@@ -103,7 +104,7 @@ func (d *disk) Snapshot(ctx context.Context, use func(writer.Snapshot) error) er
 	if err != nil {
 		return err
 	}
-	head := region.SnapshotHeader{Donor: d.name, Logs: copied(t.positions), Floor: t.head.Floor, Rows: int64(len(t.rows)), Format: 1}
+	head := region.SnapshotHeader{Donor: d.name, Logs: copied(t.positions), Floor: t.head.Floor, Rows: int64(len(t.rows)), Format: format.Initial}
 	own := t.head
 	head.Logs[own.Origin] = region.Progress{Stored: own.Seq, Checksum: own.Checksum, Applied: own.Seq, Ordinal: own.Ordinal}
 	for at := range t.rows {

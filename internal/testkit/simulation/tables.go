@@ -10,6 +10,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/internal/testkit/memrows"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/state"
@@ -120,7 +121,7 @@ func (t *tables) fill(rows *state.Rows) {
 // changes are those of a commit that has set the positions, taken when they are sent: the writer goes on to use its rows while
 // the disk is slow.
 func changes(rows *state.Rows, account *state.Account) func(*tables) {
-	sent, format := memrows.Changes(rows), rows.Format
+	sent, version := memrows.Changes(rows), rows.Format
 	once := map[string]state.Answer{}
 	for key, cell := range rows.Once {
 		if cell.Now.Used() {
@@ -141,7 +142,7 @@ func changes(rows *state.Rows, account *state.Account) func(*tables) {
 				t.edited[c.Key] = t.applied()
 			}
 		}
-		t.head.Format = max(t.head.Format, format)
+		t.head.Format = max(t.head.Format, version)
 		for key, answer := range once {
 			t.once[key], t.answered[key] = answer, cmp.Or(t.answered[key], time.Now())
 		}
@@ -183,7 +184,7 @@ var digests = maphash.MakeSeed()
 // in its own time.
 func (t *tables) common() []string {
 	rows := t.shared()
-	if t.head.Format >= region.ErasureFormat {
+	if t.head.Format >= format.Erasure {
 		rows = maps.Clone(rows)
 		maps.DeleteFunc(rows, func(_ memrows.ID, row state.Row) bool { return memrows.IsRelease(row) })
 	}
