@@ -148,3 +148,16 @@ func (p *Property) printViolations(out io.Writer) {
 		fmt.Fprintln(out)
 	}
 }
+
+// BrokenPromise is the error that a checker returns for a violated guarantee.
+type BrokenPromise struct {
+	Promise string // the name of the guarantee or Property
+	Detail  string // the observations that show the violation
+}
+
+func (b *BrokenPromise) Error() string { return "broken promise: " + b.Promise + ": " + b.Detail }
+
+// Brokenf returns a *BrokenPromise whose Detail is formatted as by fmt.Sprintf.
+func Brokenf(promise, format string, args ...any) error {
+	return &BrokenPromise{promise, fmt.Sprintf(format, args...)}
+}

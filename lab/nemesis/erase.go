@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/pangea-db/pangea/chaos"
 	"github.com/pangea-db/pangea/gen"
+	"github.com/pangea-db/pangea/gen/audit"
 	"github.com/pangea-db/pangea/gen/client"
 	"github.com/pangea-db/pangea/lab/experiment"
 	"github.com/pangea-db/pangea/lab/people"
@@ -60,7 +62,7 @@ func (o *outcome) erase(ctx context.Context, w *experiment.World, p plan, play f
 	if err != nil {
 		return err
 	}
-	return o.judgeErasures(ctx, w, t)
+	return o.note(o.judgeErasures(ctx, w, t))
 }
 
 func (t *town) say(format string, args ...any) {
@@ -105,8 +107,6 @@ func (t *town) writeLate(order *people.Order) {
 	writing.Wait()
 }
 
-const noTrace = "nothing is left of an erased person"
-
 // judgeErasures searches the regions as soon as an erasure is done.
 func (o *outcome) judgeErasures(ctx context.Context, w *experiment.World, t *town) error {
 	regions := slices.Collect(maps.Values(w.Regions))
@@ -120,13 +120,10 @@ func (o *outcome) judgeErasures(ctx context.Context, w *experiment.World, t *tow
 		erased = append(erased, persons...)
 		traces, err := t.Search(ctx, w)
 		maps.DeleteFunc(traces, func(region string, _ map[string]map[int]bool) bool { return t.plan.oldDisks(region) })
-		if left := t.List(traces.Of(erased)); err == nil && len(left) > 0 {
-			return o.found(noTrace, people.Some(left))
-		}
-		return err
+		return cmp.Or(err, audit.Erasure{Traces: t.List(traces.Of(erased))}.Check())
 	})
 	if errors.Is(err, people.ErrWaits) {
-		return o.found("each erasure ends", err.Error())
+		return audit.Erasure{Overdue: err.Error()}.Check()
 	}
 	if err != nil {
 		return err
@@ -148,7 +145,7 @@ func (o *outcome) survivors(ctx context.Context, w *experiment.World, t *town) (
 		case !errors.Is(err, people.Unheard):
 			orders = append(orders, order)
 		case t.plan.load.ack != "local" || len(t.plan.lost()) == 0:
-			return nil, o.found("an acknowledged erasure is not lost", order.ID)
+			return nil, audit.Erasure{LostID: order.ID}.Check()
 		}
 	}
 	return orders, nil
@@ -163,10 +160,7 @@ func (o *outcome) judgeRest(ctx context.Context, w *experiment.World, t *town, e
 		left = t.List(traces.Of(erased))
 		return len(left) == 0, err
 	})
-	if errors.Is(err, context.DeadlineExceeded) && len(left) > 0 {
-		return o.found(noTrace+", also after a restore", people.Some(left))
-	}
-	if err != nil {
+	if err != nil && (len(left) == 0 || !errors.Is(err, context.DeadlineExceeded)) {
 		return err
 	}
 	var others []int
@@ -175,8 +169,9 @@ func (o *outcome) judgeRest(ctx context.Context, w *experiment.World, t *town, e
 			others = append(others, person)
 		}
 	}
-	if missing, _ := t.Missing(traces, people.Records, others); len(missing) > 0 {
-		return o.found("an erasure takes nothing of others", people.Some(missing))
+	missing, _ := t.Missing(traces, people.Records, others)
+	if err := (audit.Erasure{Traces: left, Missing: missing}).Check(); err != nil {
+		return err
 	}
 	o.erased = len(erased)
 	return nil

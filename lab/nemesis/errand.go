@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/chaos"
+	"github.com/pangea-db/pangea/gen/audit"
 	"github.com/pangea-db/pangea/gen/client"
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/region"
@@ -32,12 +33,12 @@ type line struct {
 func (e *errand) request() request.Request {
 	var lines []byte
 	for _, l := range e.lines {
-		lines = fmt.Appendf(lines, "{\"op\":\"stock.%s\",\"key\":%q,\"by\":%d}\n", l.verb, l.key, l.by)
+		lines = fmt.Appendf(lines, "{\"op\":\"stock.%s\",\"key\":%q,\"by\":%d}\n", l.verb, l.Key, l.by)
 	}
 	r := request.Atomic(lines)
 	if l := e.lines[0]; len(e.lines) == 1 {
-		if r = request.TakeStock(l.key, l.by); l.verb == "add" {
-			r = request.AddStock(l.key, l.by)
+		if r = request.TakeStock(l.Key, l.by); l.verb == "add" {
+			r = request.AddStock(l.Key, l.by)
 		}
 	}
 	r.Ack = e.ack
@@ -47,7 +48,7 @@ func (e *errand) request() request.Request {
 // reply is what came of a request.
 type reply struct {
 	region.Level
-	fate    fate
+	fate    audit.WriteOutcome
 	short   bool // it was refused for a lack of pieces
 	soldOut bool // in the whole world
 }
@@ -59,7 +60,7 @@ func (s *shop) send(ctx context.Context, e *errand) (told reply) {
 	}
 	defer s.leave(e)
 	for _, l := range e.lines {
-		end := l.begin(l.verb == "add", l.by)
+		end := l.Begin(l.verb == "add", l.by)
 		defer func() { end(told.fate) }()
 	}
 	r, loses := e.request(), s.plan.lost()[e.at]
@@ -67,18 +68,18 @@ func (s *shop) send(ctx context.Context, e *errand) (told reply) {
 		r.Once = fmt.Sprintf("stock-%x", rand.Uint64())
 	}
 	told = s.ask(e.at, r)
-	for until := time.Now().Add(repeatFor); told.fate == unknown && r.Once != "" && time.Now().Before(until); {
+	for until := time.Now().Add(repeatFor); told.fate == audit.Unknown && r.Once != "" && time.Now().Before(until); {
 		if chaos.Wait(ctx, 300*time.Millisecond) != nil || s.closed.Load() > 0 {
 			break
 		}
-		if again := s.ask(e.at, r); again.fate == firm {
-			told.fate = firm
+		if again := s.ask(e.at, r); again.fate == audit.Durable {
+			told.fate = audit.Durable
 		} else if again.short { // the first may still arrive
 			break
 		}
 	}
-	if told.fate == firm && loses && e.ack == "local" {
-		told.fate = fragile
+	if told.fate == audit.Durable && loses && e.ack == "local" {
+		told.fate = audit.Losable
 	}
 	return told
 }
@@ -97,10 +98,10 @@ func (s *shop) ask(at string, r request.Request) (told reply) {
 	text := fmt.Sprintf("%s: %s %q, X-Ack: %s %s: after %d ms %d %q: %v", at, r.Path, r.Body, r.Ack, r.Once, time.Since(begun).Milliseconds(), answer.Status, body.Bytes(), err)
 	switch {
 	case err == nil:
-		told.fate = firm
+		told.fate = audit.Durable
 	case told.short, errors.Is(err, client.ErrNotSent), answer.Status == http.StatusServiceUnavailable:
 	case slices.Contains([]int{0, http.StatusRequestTimeout, http.StatusGatewayTimeout}, answer.Status):
-		told.fate = unknown
+		told.fate = audit.Unknown
 	default:
 		s.odd.CompareAndSwap(nil, &text)
 	}

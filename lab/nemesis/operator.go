@@ -8,6 +8,7 @@ import (
 
 	"github.com/pangea-db/pangea/chaos"
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/gen/audit"
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/local/stack"
 	"github.com/pangea-db/pangea/region"
@@ -122,15 +123,15 @@ const justBefore = 250 * time.Millisecond
 // excuse notes stocks whose takes may get pieces that the region has sold. The fault could not wait for them, as it has its time.
 func (o *operator) excuse(pending []*account, region string) {
 	for _, a := range pending {
-		o.shop.log.Printf("%s is excused: a take was under way when %s came back", a.key, region)
-		a.excused.Store(true)
+		o.shop.log.Printf("%s is excused: a take was under way when %s came back", a.Key, region)
+		a.MayOversell.Store(true)
 	}
 }
 
 // freeze takes its time, so that the other loads meet a region as it has come back.
 func (o *operator) freeze(ctx context.Context, region string) {
 	for wait := rand.N(4 * time.Second); chaos.Wait(ctx, wait) == nil; wait = 300 * time.Millisecond {
-		if o.shop.ask(region, request.Freeze(region)).fate == firm {
+		if o.shop.ask(region, request.Freeze(region)).fate == audit.Durable {
 			return
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/pangea-db/pangea/chaos"
 	"github.com/pangea-db/pangea/chaos/links"
 	"github.com/pangea-db/pangea/chaos/script"
+	"github.com/pangea-db/pangea/gen/audit"
 	"github.com/pangea-db/pangea/lab/experiment"
 	"github.com/pangea-db/pangea/local/stack"
 )
@@ -173,8 +174,8 @@ func (o *outcome) found(promise, proof string) error {
 
 // note returns err, and notes the broken promise if err is a finding.
 func (o *outcome) note(err error) error {
-	if f, ok := errors.AsType[*finding](err); ok {
-		return o.found(f.promise, f.proof)
+	if f, ok := errors.AsType[*audit.BrokenPromise](err); ok {
+		return o.found(f.Promise, f.Detail)
 	}
 	return err
 }

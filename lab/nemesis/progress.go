@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/chaos"
+	"github.com/pangea-db/pangea/gen/audit"
 	"github.com/pangea-db/pangea/gen/client"
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/lab/experiment"
@@ -93,7 +94,7 @@ func absence(ctx context.Context, w *experiment.World, l load) error {
 	}
 	w.Say("%v have collected their garbage while %s was away", serving, l.away)
 	if err := kill.Heal(ctx); err != nil {
-		return &finding{"a region serves again", err.Error()}
+		return audit.Brokenf("a region serves again", "%s", err.Error())
 	}
 	_, err = w.Settle(ctx)
 	return err
@@ -138,7 +139,7 @@ func collected(ctx context.Context, w *experiment.World, regions []string, promi
 			return left == "", err
 		})
 		if db.Close(); errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
-			return &finding{promise, fmt.Sprintf("after %v %s has rows of %.300s", doneWithin, name, left)}
+			return audit.Brokenf(promise, "after %v %s has rows of %.300s", doneWithin, name, left)
 		}
 		if err != nil {
 			return fmt.Errorf("search the tables of %s: %w", name, err)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/pangea-db/pangea/chaos"
 	"github.com/pangea-db/pangea/gen"
+	"github.com/pangea-db/pangea/gen/audit"
 	"github.com/pangea-db/pangea/gen/client"
 	"github.com/pangea-db/pangea/lab/experiment"
 )
@@ -34,6 +35,12 @@ type shop struct {
 	pending map[*errand]bool
 }
 
+// shopStock is one stock of the shop, with the record of the writes to it.
+type account struct {
+	audit.Stock
+	lot int64 // the largest number of units that one write adds
+}
+
 // openShop has a stock that is mostly sold out, two that run out often, and one of which each region has some at any time.
 func openShop(w *experiment.World, p plan, folder string) (s *shop, end func(), err error) {
 	file, err := os.Create(filepath.Join(folder, "stock.log"))
@@ -45,7 +52,7 @@ func openShop(w *experiment.World, p plan, folder string) (s *shop, end func(), 
 		pending: map[*errand]bool{},
 	}
 	for _, lot := range []int64{4, 30, 150, 2000} {
-		s.accounts = append(s.accounts, &account{key: fmt.Sprintf("nemesis-lot-%d", lot), lot: lot})
+		s.accounts = append(s.accounts, &account{Stock: audit.Stock{Key: fmt.Sprintf("nemesis-lot-%d", lot)}, lot: lot})
 	}
 	for _, r := range gen.Regions(w.Topology) {
 		if s.regions[r.Name], err = r.Client(clientTimeout); err != nil {

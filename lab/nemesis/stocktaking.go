@@ -1,17 +1,18 @@
 package nemesis
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/pangea-db/pangea/gen/audit"
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/lab/experiment"
 	"github.com/pangea-db/pangea/region"
@@ -39,11 +40,6 @@ func (s sales) String() string {
 	}
 	return text
 }
-
-// finding is a broken promise, as an error.
-type finding struct{ promise, proof string }
-
-func (f *finding) Error() string { return f.promise + ": " + f.proof }
 
 // takeStock judges each stock in a world that is whole again.
 func (o *outcome) takeStock(ctx context.Context, w *experiment.World, s *shop) error {
@@ -78,7 +74,7 @@ func patiently(ctx context.Context, promise string, step func() (waits string, e
 		return waits == "", err
 	})
 	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
-		return &finding{promise, waits}
+		return audit.Brokenf(promise, "%s", waits)
 	}
 	return err
 }
@@ -92,16 +88,16 @@ type stocktaking struct {
 
 // run compares the stock with the account, releases what is frozen, sells all that is left, and compares again.
 func (t *stocktaking) run(ctx context.Context, sum *sales) error {
-	level, err := t.check(ctx)
-	if err != nil {
+	l, err := t.level(ctx)
+	if err := cmp.Or(err, t.CheckBalance(l.Level), t.CheckFrozen(l, t.shop.plan.mayFreeze)); err != nil {
 		return err
 	}
-	*sum = sales{Sold: t.taken.acknowledged(), Frozen: level.Frozen, Released: t.counted(level)}
-	if t.excused.Load() {
+	*sum = sales{Sold: t.Taken.Acknowledged(), Frozen: l.Frozen, Released: t.Releasable(l.Level)}
+	if t.MayOversell.Load() {
 		sum.Excused = 1
 	}
-	onSale := level.Left - level.Frozen + sum.Released
-	if level.Frozen > 0 {
+	onSale := l.Left - l.Frozen + sum.Released
+	if l.Frozen > 0 {
 		if err := t.release(ctx, sum.Released, onSale); err != nil {
 			return err
 		}
@@ -110,65 +106,33 @@ func (t *stocktaking) run(ctx context.Context, sum *sales) error {
 	if err != nil {
 		return err
 	}
-	if t.oversold != "" && !t.excused.Load() {
-		return &finding{notOversold, t.oversold}
-	}
-	last, err := t.level(ctx)
-	if err == nil && (last.Left > 0 || sold.acknowledged() > onSale || sold.possible() < onSale) {
-		return &finding{"what is on sale can be sold, once", fmt.Sprintf("%s: on sale were %d; taken were %v; left are %d", t.key, onSale, sold, last.Left)}
-	}
-	return err
-}
-
-// level is what all regions say of a stock, but for Here.
-type level struct {
-	region.Level
-	FrozenIn map[string]int64 `json:"frozen_in"`
+	l, err = t.level(ctx)
+	t.MayLoseUnits = true // the release may have dropped frozen units
+	return cmp.Or(err, audit.CheckSoldOut(t.Key, onSale, sold, l.Left), t.CheckBalance(l.Level))
 }
 
 // level waits until all regions have all, and say the same.
-func (t *stocktaking) level(ctx context.Context) (l level, err error) {
+func (t *stocktaking) level(ctx context.Context) (l audit.StockLevel, err error) {
 	err = patiently(ctx, "all regions agree on a stock", func() (string, error) {
 		if _, err := t.world.Settle(ctx); err != nil {
 			return "", err
 		}
 		said := map[string][]string{}
 		for name, c := range t.world.Regions {
-			l = level{}
-			if err := c.Get(request.Read(region.Stock.String(), t.key).Path, &l); err != nil {
+			l = audit.StockLevel{}
+			if err := c.Get(request.Read(region.Stock.String(), t.Key).Path, &l); err != nil {
 				return fmt.Sprintf("%s: %v", name, err), nil
 			}
 			text := fmt.Sprintf("%d left, %d frozen %v", l.Left, l.Frozen, l.FrozenIn)
 			said[text] = append(said[text], name)
 		}
-		t.shop.log.Printf("%s: %v", t.key, said)
+		t.shop.log.Printf("%s: %v", t.Key, said)
 		if len(said) > 1 {
-			return fmt.Sprintf("%s: %v", t.key, said), nil
+			return fmt.Sprintf("%s: %v", t.Key, said), nil
 		}
 		return "", nil
 	})
 	return l, err
-}
-
-// check returns the level after the faults, if the account and the faults explain it.
-func (t *stocktaking) check(ctx context.Context) (region.Level, error) {
-	l, err := t.level(ctx)
-	if err != nil {
-		return l.Level, err
-	}
-	if promise, proof := t.judge(l.Level); promise != "" {
-		return l.Level, &finding{promise, proof}
-	}
-	var named int64
-	for name, n := range l.FrozenIn {
-		if named += n; !t.shop.plan.mayFreeze(name) {
-			return l.Level, &finding{"stock is frozen only where disks were harmed", fmt.Sprintf("%s: %d pieces of %s are frozen", t.key, n, name)}
-		}
-	}
-	if named != l.Frozen {
-		return l.Level, &finding{"what is frozen is named", fmt.Sprintf("%s: %d pieces are frozen, and named are %v", t.key, l.Frozen, l.FrozenIn)}
-	}
-	return l.Level, nil
 }
 
 // mayFreeze reports whether a region loses its disks, gets older ones, has its stream harmed, or leaves the world.
@@ -180,13 +144,12 @@ func (p plan) mayFreeze(region string) bool {
 
 // release puts the counted pieces on sale, and drops the other frozen ones.
 func (t *stocktaking) release(ctx context.Context, counted, onSale int64) error {
-	const promise = "a release puts on sale what was counted"
 	at := slices.Min(slices.Collect(maps.Keys(t.world.Regions)))
-	r := request.ReleaseStock(t.key, counted)
-	r.Once = "release-" + t.key
-	err := patiently(ctx, promise, func() (string, error) {
-		if t.shop.ask(at, r).fate != firm && t.shop.odd.Load() == nil {
-			return at + " does not release " + t.key, nil
+	r := request.ReleaseStock(t.Key, counted)
+	r.Once = "release-" + t.Key
+	err := patiently(ctx, "frozen stock can be released", func() (string, error) {
+		if t.shop.ask(at, r).fate != audit.Durable && t.shop.odd.Load() == nil {
+			return at + " does not release " + t.Key, nil
 		}
 		return "", nil
 	})
@@ -194,15 +157,12 @@ func (t *stocktaking) release(ctx context.Context, counted, onSale int64) error 
 		return err
 	}
 	l, err := t.level(ctx)
-	if err == nil && (l.Left != onSale || l.Frozen > 0) {
-		return &finding{promise, fmt.Sprintf("%s: after a release of %d there are %d left and %d frozen, and not %d and 0", t.key, counted, l.Left, l.Frozen, onSale)}
-	}
-	return err
+	return cmp.Or(err, t.CheckReleased(l.Level, onSale))
 }
 
 // sellOut has all regions take what they have, and then a piece more, until each says that nothing is left.
-func (t *stocktaking) sellOut(ctx context.Context) (sold pieces, err error) {
-	var sums [len(sold)]atomic.Int64
+func (t *stocktaking) sellOut(ctx context.Context) (sold audit.Units, err error) {
+	before := t.Taken
 	var regions errgroup.Group
 	for at := range t.world.Regions {
 		regions.Go(func() error {
@@ -210,16 +170,16 @@ func (t *stocktaking) sellOut(ctx context.Context) (sold pieces, err error) {
 			return patiently(ctx, "what is on sale can be sold", func() (string, error) {
 				by := max(1, told.Here)
 				told = t.shop.send(ctx, &errand{at: at, ack: "local", lines: []line{{t.account, "take", by}}})
-				if sums[told.fate].Add(by); told.soldOut && told.Left == 0 {
+				if told.soldOut && told.Left == 0 {
 					return "", nil
 				}
-				return fmt.Sprintf("%s: %s has %d of %d left", t.key, at, told.Here, told.Left), nil
+				return fmt.Sprintf("%s: %s has %d of %d left", t.Key, at, told.Here, told.Left), nil
 			})
 		})
 	}
 	err = regions.Wait()
 	for f := range sold {
-		sold[f] = sums[f].Load()
+		sold[f] = t.Taken[f] - before[f]
 	}
 	return sold, err
 }

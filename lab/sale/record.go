@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/pangea-db/pangea/gen/audit"
 	"github.com/pangea-db/pangea/lab/report"
 	"github.com/pangea-db/pangea/region"
 )
@@ -36,7 +37,7 @@ func (f *findings) record(p plan) *report.Record {
 
 func (f *findings) claim(of report.Subject) {
 	s, c, h := f.Stock, f.Counter, f.Handles
-	of.Claim(s.exact() && f.Calm.exact() && f.Left == 0, "a stock sells all its pieces and no more, though a region is cut off",
+	of.Claim(s.exact(f.Left) && f.Calm.exact(0), "a stock sells all its pieces and no more, though a region is cut off",
 		"%d of %d sold, %d takes unanswered; %d buyers refused although pieces were left, %d of them during the cut",
 		s.All.Sold, s.Pieces, s.All.Unanswered, s.All.Needlessly, s.Phases[during].Needlessly)
 	of.ClaimOfSpeed(c.All.Sold > c.Pieces, "a counter sells more than it has", "%d of %d sold, %d too many", c.All.Sold, c.Pieces, c.All.Sold-c.Pieces)
@@ -54,8 +55,8 @@ func (f *findings) claim(of report.Subject) {
 }
 
 // exact reports whether all pieces may have been sold, and no more were.
-func (r *result) exact() bool {
-	return r.All.Sold <= r.Pieces && r.All.Sold+r.All.Unanswered >= r.Pieces
+func (r *result) exact(left int64) bool {
+	return audit.CheckSoldOut(r.Way, int64(r.Pieces), audit.Units{audit.Durable: int64(r.All.Sold), audit.Unknown: int64(r.All.Unanswered)}, left) == nil
 }
 
 func (r *result) waitedInAll() uint64 { return r.Waited[before] + r.Waited[during] + r.Waited[after] }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/gen/audit"
 	"github.com/pangea-db/pangea/internal/testkit/memrows"
 	"github.com/pangea-db/pangea/region"
 )
@@ -41,7 +42,7 @@ func (w *World) complete() error {
 		m.database.mu.Unlock()
 		for _, c := range claims {
 			if missing, at, found := w.uncovered(c, kept); found {
-				return broken("report.complete", "%s has claimed the writes of %s until %s without entry %d of %s, which is of %s",
+				return audit.Brokenf("report.complete", "%s has claimed the writes of %s until %s without entry %d of %s, which is of %s",
 					m.name, missing.Origin.Region, c.Until[missing.Origin.Region].Sub(w.begun), missing.Seq, missing.Origin, at.Sub(w.begun))
 			}
 		}

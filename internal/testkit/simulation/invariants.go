@@ -23,12 +23,12 @@ func (w *World) name(e *region.Entry) {
 		return
 	}
 	for _, m := range w.machines {
-		if known := m.database.entry(at); known != nil && known.Checksum == was && !solo && !w.givenUp(m.name) && w.broken == nil {
-			w.broken = broken("I14", "%s has written two entries %d of %s, and %s stores the first one", e.Origin.Region, e.Seq, e.Origin, m.name)
+		if known := m.database.entry(at); known != nil && known.Checksum == was && !solo && !w.givenUp(m.name) {
+			w.fail("I14", "%s has written two entries %d of %s, and %s stores the first one", e.Origin.Region, e.Seq, e.Origin, m.name)
 		}
 	}
-	if slices.ContainsFunc(w.destroyed[e.Origin], func(p *process) bool { return p.machine.runs == p }) && !solo && w.broken == nil {
-		w.broken = broken("I14", "%s was lost, and has given a name again that peers had heard of: entry %d of %s", e.Origin.Region, e.Seq, e.Origin)
+	if slices.ContainsFunc(w.destroyed[e.Origin], func(p *process) bool { return p.machine.runs == p }) && !solo {
+		w.fail("I14", "%s was lost, and has given a name again that peers had heard of: entry %d of %s", e.Origin.Region, e.Seq, e.Origin)
 	}
 	clear(w.shown) // vectors of before mean something else
 	w.reused[e.Origin] = append(w.reused[e.Origin], reuse{e.Seq, w.now()})
@@ -47,8 +47,8 @@ func (w *World) stamp(e *region.Entry) {
 			continue
 		}
 		w.ahead[cell] = w.ahead[cell] || w.ahead[ev.Key] || e.CommittedAt.After(soon)
-		if ev.Stamp > crdt.StampAt(soon) && !w.ahead[cell] && w.broken == nil {
-			w.broken = broken("time", "entry %d of %s writes %s with the stamp %v, though no clock was ahead", e.Seq, e.Origin, cell, ev.Stamp)
+		if ev.Stamp > crdt.StampAt(soon) && !w.ahead[cell] {
+			w.fail("time", "entry %d of %s writes %s with the stamp %v, though no clock was ahead", e.Seq, e.Origin, cell, ev.Stamp)
 		}
 	}
 }
@@ -93,8 +93,8 @@ func (w *World) fresh(name string, answer []byte) {
 	}
 	for peer, had := range p.must {
 		dropped := !slices.Contains(w.regions(), peer) && !w.machines[peer].left // from topology.yaml, without a hand-over
-		if !dropped && !vectorOf(answer).Covers(had) && w.broken == nil {
-			w.broken = broken("I13", "%s serves with %s: when it started, %s was in reach and had %s", name, vectorOf(answer), peer, had)
+		if !dropped && !vectorOf(answer).Covers(had) {
+			w.fail("I13", "%s serves with %s: when it started, %s was in reach and had %s", name, vectorOf(answer), peer, had)
 		}
 	}
 }

@@ -63,7 +63,7 @@ func (w *World) served(who, region, words string) error {
 			return nil
 		}
 	}
-	return broken("served again", "after all faults have ended, client %s is refused by %s: %s: %d %s %s", who, region, words, r.Status, r.Answer, r.Error)
+	return audit.Brokenf("served again", "after all faults have ended, client %s is refused by %s: %s: %d %s %s", who, region, words, r.Status, r.Answer, r.Error)
 }
 
 // hold reads what the regions hold.
@@ -101,11 +101,11 @@ func (w *World) judge() error {
 		var b strings.Builder
 		report.Print(&b)
 		wrong := slices.IndexFunc(report.Properties, func(p audit.Property) bool { return p.Violated > 0 })
-		return broken(report.Properties[wrong].Name, "%s", b.String())
+		return audit.Brokenf(report.Properties[wrong].Name, "%s", b.String())
 	}
 	for _, gone := range report.Gone {
 		if log := logOf(&gone.Record); !w.lost[log] {
-			return broken("I1", "a write is lost, though only the database of %s was put back, and not its stream: %s", log.Region, gone.Answer)
+			return audit.Brokenf("I1", "a write is lost, though only the database of %s was put back, and not its stream: %s", log.Region, gone.Answer)
 		}
 	}
 	return nil

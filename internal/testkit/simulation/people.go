@@ -2,6 +2,7 @@ package simulation
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/pangea-db/pangea/gen/audit"
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/internal/testkit/memrows"
 	"github.com/pangea-db/pangea/region"
@@ -141,37 +143,29 @@ func (w *World) stepOf(p *person, name string, step *region.Erasure) {
 		return
 	}
 	for _, other := range w.machines[name].topology.Names() {
-		same, finished := p.aged[other]
-		if where := w.machine(other).has(p); where != "" && (same || !finished) && !w.givenUp(other) && w.broken == nil {
-			w.broken = broken("I17", "%s says that %s is erased, and %s has %s", name, p.name, other, where)
+		if same, finished := p.aged[other]; (same || !finished) && !w.givenUp(other) {
+			w.broken = cmp.Or(w.broken, audit.Erasure{Traces: w.machine(other).tracesOf(p)}.Check())
 		}
 	}
 }
 
-// has says where the disks of a machine have a person; "" if they do not.
-func (m *machine) has(p *person) string {
-	h, _ := m.stream.look()
-	if bytes.Contains(h.residue, []byte(p.secret())) {
-		return "it in the files of its stream"
-	}
-	t := m.database.now()
-	if t == nil {
-		return ""
-	}
+// tracesOf describes each place on the machine's disks that contains the secret of p.
+func (m *machine) tracesOf(p *person) []string {
 	var all []string
+	if h, _ := m.stream.look(); bytes.Contains(h.residue, []byte(p.secret())) {
+		all = append(all, m.name+": "+p.secret()+" in the files of the stream")
+	}
+	t := cmp.Or(m.database.now(), &tables{})
 	for _, row := range t.rows {
-		all = append(all, memrows.Show(row))
+		all = append(all, m.name+": "+memrows.Show(row))
 	}
 	for _, c := range t.conflicts {
-		all = append(all, fmt.Sprint("the conflict ", c))
+		all = append(all, fmt.Sprint(m.name, ": the conflict ", c))
 	}
 	for _, e := range slices.Concat(slices.Collect(maps.Values(t.entries))...) {
-		all = append(all, fmt.Sprintf("entry %d of %s, %q", e.Seq, e.Origin, e.Payload))
+		all = append(all, fmt.Sprintf("%s: entry %d of %s, %q", m.name, e.Seq, e.Origin, e.Payload))
 	}
-	if at := slices.IndexFunc(all, func(text string) bool { return strings.Contains(text, p.secret()) }); at >= 0 {
-		return all[at]
-	}
-	return ""
+	return slices.DeleteFunc(all, func(text string) bool { return !strings.Contains(text, p.secret()) })
 }
 
 // erased waits until each erasure that a region knows is done everywhere, and nothing is left of its person but what was written anew.
@@ -180,46 +174,39 @@ func (w *World) erased() error {
 	if len(w.regions()) < len(topologyOf(w.last).Regions) {
 		return nil
 	}
-	for begun := time.Now(); ; time.Sleep(time.Second) {
-		why := ""
+	return eventually(3*whole, func() (err error) {
 		w.do(func() {
 			for _, name := range slices.Sorted(maps.Keys(w.people)) {
-				why += w.unerased(w.people[name])
+				err = cmp.Or(err, w.observeErasure(w.people[name]).Check())
 			}
 		})
-		if why == "" {
-			return nil
-		}
-		if time.Since(begun) > 3*whole {
-			return broken("erased", "%s after all faults have ended: %s", 3*whole, why)
-		}
-	}
+		return err
+	})
 }
 
-func (w *World) unerased(p *person) string {
+func (w *World) observeErasure(p *person) (seen audit.Erasure) {
 	if slices.ContainsFunc(w.regions(), func(name string) bool { _, given := w.given[name]; return given }) {
-		return "" // it was added again with its data, which is not promised
+		return seen // nothing is guaranteed if a force-removed region was added again with its data
 	}
 	for _, name := range w.regions() {
 		m := w.machines[name]
 		rows := m.database.now().rows
 		switch e := rows.Erasure(p.id); {
-		case e == nil: // it was lost with a region's disks, or the regions are not equal
+		case e == nil: // the erasure was lost with a region's disks, or the regions have not converged
 			continue
 		case !e.In(region.Erased) && (w.tooFew(name) || w.skewedAhead(rows, p)):
-			return ""
+			return seen
 		case !e.In(region.Erased):
-			return fmt.Sprintf("%s has the erasure of %s as %s, and %s. ", name, p.name, e, m.has(p))
-		case m.has(p) != "":
-			return fmt.Sprintf("%s has %s. ", name, m.has(p))
+			return audit.Erasure{Overdue: fmt.Sprintf("%s has the erasure of %s as %s, and the traces %q", name, p.name, e, m.tracesOf(p))}
 		}
+		seen.Traces = append(seen.Traces, m.tracesOf(p)...)
 		for _, field := range p.anew {
 			if rows[memrows.ID{Class: region.Prefs, Key: p.name + "/plain", Name: field}].Register.Empty() && len(w.given) == 0 && !w.lostSolo() {
-				return fmt.Sprintf("%s lacks %s of %s, which was written after the deletion. ", name, field, p.name)
+				seen.Missing = append(seen.Missing, fmt.Sprintf("%s: %s of %s, written after the deletion", name, field, p.name))
 			}
 		}
 	}
-	return ""
+	return seen
 }
 
 // skewedAhead reports whether a tombstone of a person has the stamp of a clock that was far ahead. It stays until that time.

@@ -67,8 +67,8 @@ func (t *tables) shared() memrows.Rows {
 // checkPins looks for a row of a key that is pinned to another region.
 func (w *World) checkPins(name string, t *tables) {
 	for _, row := range t.rows {
-		if home := homeOf(row.Key); home != "" && home != name && w.broken == nil {
-			w.broken = broken("pins", "%s stores %s", name, memrows.Show(row))
+		if home := homeOf(row.Key); home != "" && home != name {
+			w.fail("pins", "%s stores %s", name, memrows.Show(row))
 		}
 	}
 }

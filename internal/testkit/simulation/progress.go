@@ -27,8 +27,8 @@ func (w *World) progress(names []string) {
 	for _, name := range names {
 		t := w.machine(name).database.now()
 		w.checkPins(name, t)
-		if left := w.garbage(t, len(names) == len(w.regions())); left != "" && w.broken == nil {
-			w.broken = broken("progress", "at %s, with %s up, %s still has %s", time.Since(w.begun), names, name, left)
+		if left := w.garbage(t, len(names) == len(w.regions())); left != "" {
+			w.fail("progress", "at %s, with %s up, %s still has %s", time.Since(w.begun), names, name, left)
 		}
 	}
 }
@@ -73,6 +73,6 @@ func (w *World) checkStream(m *machine, t *tables) {
 	h, _ := m.stream.look()
 	at, written := w.stamped[region.Position{Origin: h.origin, Seq: h.begun - 1}]
 	if written && h.origin == t.head.Origin && max(t.head.Seq+1, h.next())-h.begun <= capacity/2 && time.Since(at) < w.logAge()/10 {
-		w.broken = broken("stream", "the stream of %s begins with entry %d, and the one before is only %s old", m.name, h.begun, time.Since(at))
+		w.fail("stream", "the stream of %s begins with entry %d, and the one before is only %s old", m.name, h.begun, time.Since(at))
 	}
 }

@@ -1,7 +1,6 @@
 package simulation
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -33,19 +32,13 @@ func (w *World) decay() error {
 	if len(w.regions()) < len(topologyOf(w.last).Regions) {
 		return nil
 	}
-	begun := time.Now()
-	for w.remains(begun.Add(distant)) != "" {
-		if time.Since(begun) > distant+whole {
-			return broken("forgotten", "%s after all faults have ended %s", distant+whole, w.remains(begun.Add(distant)))
-		}
-		time.Sleep(time.Second)
-	}
-	return nil
+	before := time.Now().Add(distant)
+	return eventually(distant+whole, func() error { return w.remains(before) })
 }
 
 // remains names a tombstone of a record, or an end before a time, that a region has; "" if there is none. The rows of a deleted
 // record go before its tombstone does, or they are shown.
-func (w *World) remains(before time.Time) string {
+func (w *World) remains(before time.Time) error {
 	for _, name := range w.regions() {
 		t := w.machines[name].database.now()
 		if t == nil {
@@ -58,9 +51,9 @@ func (w *World) remains(before time.Time) string {
 			}
 			lasts := memrows.IsEnd(part) && !region.Expiry(part.Register.Value).Passed(before)
 			if !lasts && !slices.ContainsFunc(parts, ahead) {
-				return fmt.Sprintf("%s has of %s %s: %s %+v", name, part.Class, part.Key, part.Part, part.Register)
+				return audit.Brokenf("garbage collection", "long after all faults have ended, %s still has of %s %s: %s %+v", name, part.Class, part.Key, part.Part, part.Register)
 			}
 		}
 	}
-	return ""
+	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pangea-db/pangea/gen/audit"
 	"github.com/pangea-db/pangea/internal/shrink"
 )
 
@@ -39,7 +40,7 @@ func Shrink(t *testing.T, seed uint64, steps []Step, first error, within time.Du
 
 // promise is the one that an error says is broken.
 func promise(err error) string {
-	if b := (*Broken)(nil); errors.As(err, &b) {
+	if b := (*audit.BrokenPromise)(nil); errors.As(err, &b) {
 		return b.Promise
 	}
 	return ""

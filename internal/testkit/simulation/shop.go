@@ -2,8 +2,6 @@ package simulation
 
 import (
 	"cmp"
-	"context"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -12,22 +10,14 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/gen/audit"
 	"github.com/pangea-db/pangea/internal/request"
 	"github.com/pangea-db/pangea/region"
 )
 
-// shelf is what clients know of a stock. It is in no history: the simulation counts.
-type shelf struct {
-	added, sold pieces
-	silent      bool // a region was put back without a sign, and may sell pieces again
-}
-
-// pieces are those of writes that were acknowledged, and of those that may have been made.
-type pieces struct{ least, most int64 }
-
-func (w *World) shelf(key string) *shelf {
+func (w *World) shelf(key string) *audit.Stock {
 	if w.shelves[key] == nil {
-		w.shelves[key] = new(shelf)
+		w.shelves[key] = &audit.Stock{Key: key}
 	}
 	return w.shelves[key]
 }
@@ -43,10 +33,8 @@ func (w *World) stock(words []string) {
 	key := words[2]
 	n, _ := strconv.ParseInt(words[3], 10, 64)
 	s := w.shelf(key)
-	ask, count := stockWrite("/stock/"+key+"/"+what, n), &s.sold
+	ask := stockWrite("/stock/"+key+"/"+what, n)
 	switch what {
-	case "add":
-		count = &s.added
 	case "order":
 		ask = request.Request{Method: "POST", Path: "/batch?atomic=true", Body: fmt.Appendf(nil,
 			`{"op":"stock.take","key":%q,"by":%d}`+"\n"+`{"op":"handle.put","key":"order:%s:%d","claimant":"x"}`, key, n, key, w.now())}
@@ -55,17 +43,14 @@ func (w *World) stock(words []string) {
 		w.record.running.Go(func() { w.thaw(at, key, whole) })
 		return
 	}
-	w.record.running.Go(func() { w.count(count, n, w.call(at, ask)) })
+	w.record.running.Go(func() { w.sendStockWrite(at, ask, s.Begin(what == "add", n)) })
 }
 
 // thaw releases all frozen pieces if no write was lost, and else drops them.
 func (w *World) thaw(at, key string, whole bool) {
-	var l level
+	var l audit.StockLevel
 	if whole {
-		ctx, cancel := context.WithTimeout(context.Background(), patience)
-		defer cancel()
-		_, body, _ := request.Read("stock", key).Send(ctx, w.via(at), "http://"+at)
-		_ = json.Unmarshal(body, &l) // without an answer the pieces are dropped
+		_ = w.getJSON(at, "/stock/"+key, &l) // if the read fails, the frozen units are dropped
 	}
 	w.call(at, stockWrite("/release/"+key, l.Frozen))
 }
@@ -85,16 +70,9 @@ func stockWrite(path string, n int64) request.Request {
 	return request.Request{Method: "POST", Path: path, Body: fmt.Appendf(nil, `{"by":%d}`, n)}
 }
 
-// count notes the outcome of a write.
-func (w *World) count(p *pieces, n int64, status int) {
-	w.do(func() {
-		if status == 200 {
-			p.least += n
-		}
-		if status == 200 || status == 0 || status == 504 {
-			p.most += n
-		}
-	})
+// sendStockWrite sends req to region at and passes its outcome to finish. Any other status than these means Refused.
+func (w *World) sendStockWrite(at string, req request.Request, finish func(audit.WriteOutcome)) {
+	finish(map[int]audit.WriteOutcome{200: audit.Durable, 0: audit.Unknown, 504: audit.Unknown}[w.call(at, req)])
 }
 
 // putBack notes the stocks of which a restore leaves no sign.
@@ -104,7 +82,7 @@ func (w *World) putBack(m *machine, how string) {
 	}
 	was, is := m.backup.tables, m.database.now()
 	for key, s := range w.shelves {
-		s.silent = s.silent || is == nil || is.till != was.till || !maps.Equal(is.totalsOf(m.name, key), was.totalsOf(m.name, key))
+		s.MayOversell.Store(s.MayOversell.Load() || is == nil || is.till != was.till || !maps.Equal(is.totalsOf(m.name, key), was.totalsOf(m.name, key)))
 	}
 }
 
@@ -119,22 +97,12 @@ func (t *tables) totalsOf(name, key string) crdt.Stock {
 func (w *World) sellOut() error {
 	for _, key := range slices.Sorted(maps.Keys(w.shelves)) {
 		s, at := w.shelves[key], w.regions()[0]
-		harmed := len(w.lost) > 0 || len(w.machines) > len(w.regions()) || len(w.given) > 0 || w.mayFreeze || w.unconfirmed
+		s.MayLoseUnits = len(w.lost) > 0 || len(w.machines) > len(w.regions()) || len(w.given) > 0 || w.mayFreeze || w.unconfirmed
 		l := w.level(at, key)
-		if l.Frozen > 0 && !harmed {
-			return broken("frozen", "%d pieces of %s are frozen, though nothing was lost", l.Frozen, key)
-		}
-		if err := w.release(key, min(l.Frozen, max(0, s.added.least-s.sold.most-(l.Left-l.Frozen)))); err != nil {
+		err := s.CheckFrozen(l, func(string) bool { return s.MayLoseUnits })
+		// After buyAll nothing is on sale, so the writes must balance with the zero level.
+		if err := cmp.Or(err, w.release(key, s.Releasable(l.Level)), w.buyAll(at, key), s.CheckBalance(region.Level{})); err != nil {
 			return err
-		}
-		if err := w.buyAll(at, key); err != nil {
-			return err
-		}
-		switch {
-		case s.sold.least > s.added.most && !s.silent:
-			return broken("I18", "%d pieces of %s were sold, and there were %d", s.sold.least, key, s.added.most)
-		case s.sold.most < s.added.least && !harmed:
-			return broken("pieces", "%d pieces of %s were sold, and there were %d", s.sold.most, key, s.added.least)
 		}
 	}
 	return nil
@@ -148,7 +116,7 @@ func (w *World) release(key string, n int64) error {
 			break
 		}
 		if time.Since(begun) > whole {
-			return broken("released", "%s stays frozen after all faults have ended: %+v", key, l)
+			return audit.Brokenf("released", "%s stays frozen after all faults have ended: %+v", key, l)
 		}
 		var all sync.WaitGroup
 		for _, name := range w.regions() {
@@ -170,25 +138,16 @@ func (w *World) buyAll(at, key string) error {
 			return nil
 		}
 		if time.Since(begun) > whole {
-			return broken("sold out", "%s cannot sell the last %d pieces of %s after all faults have ended: %+v", at, n, key, l)
+			return audit.Brokenf("sold out", "%s cannot sell the last %d pieces of %s after all faults have ended: %+v", at, n, key, l)
 		}
-		w.count(&w.shelves[key].sold, n, w.call(at, stockWrite("/stock/"+key+"/take", n)))
+		w.sendStockWrite(at, stockWrite("/stock/"+key+"/take", n), w.shelves[key].Begin(false, n))
 	}
 }
 
-type level struct {
-	region.Level
-	Shares map[string]int64
-}
-
-func (w *World) level(at, key string) (l level) {
-	for begun := time.Now(); time.Since(begun) < whole; time.Sleep(time.Second) {
-		resp, body, err := request.Read("stock", key).Send(context.Background(), w.via(at), "http://"+at)
-		if err == nil && resp.StatusCode == 200 && json.Unmarshal(body, &l) == nil {
-			return l
-		}
+func (w *World) level(at, key string) (l audit.StockLevel) {
+	if err := eventually(whole, func() error { return w.getJSON(at, "/stock/"+key, &l) }); err != nil {
+		w.do(func() { w.fail("served again", "cannot read the stock %s: %v", key, err) })
 	}
-	w.do(func() { w.broken = cmp.Or(w.broken, broken("served again", "%s does not show the stock %s", at, key)) })
 	return l
 }
 

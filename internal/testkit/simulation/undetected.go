@@ -68,8 +68,8 @@ func (w *World) excused(class, key string) bool {
 func (w *World) checkSynced(e *region.Entry) {
 	name := e.Origin.Region
 	suspects := w.replaced(name) || w.machines[name].refilling || w.mayFreeze || len(w.given) > 0
-	if e.Origin.Unmet() && w.machines[name].synced && !suspects && w.broken == nil {
-		w.broken = broken("synced", "%s writes the unmet epoch %d, although it was never restored", name, e.Origin.Epoch)
+	if e.Origin.Unmet() && w.machines[name].synced && !suspects {
+		w.fail("synced", "%s writes the unmet epoch %d, although it was never restored", name, e.Origin.Epoch)
 	}
 }
 

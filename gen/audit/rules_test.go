@@ -1,0 +1,77 @@
+package audit
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/pangea-db/pangea/region"
+)
+
+func TestStock_ChecksBalance(t *testing.T) {
+	for name, c := range map[string]struct {
+		added, taken Units
+		left, frozen int64
+		broken       string
+		counted      int64
+	}{
+		"all adds up":                    {added: Units{Durable: 9}, taken: Units{Durable: 4, Refused: 7}, left: 5},
+		"one too many":                   {added: Units{Durable: 9}, taken: Units{Durable: 4}, left: 6, broken: "appears"},
+		"one too many, frozen":           {added: Units{Durable: 9}, taken: Units{Durable: 4}, left: 6, frozen: 1, broken: "appears"},
+		"one too few":                    {added: Units{Durable: 9}, taken: Units{Durable: 4, Refused: 1}, left: 4, broken: "vanishes"},
+		"an unknown take counts":         {added: Units{Durable: 9}, taken: Units{Unknown: 4}, left: 5},
+		"an unknown take does not":       {added: Units{Durable: 9}, taken: Units{Unknown: 4}, left: 9, frozen: 6, counted: 2},
+		"an unknown add counts":          {added: Units{Unknown: 9}, taken: Units{Durable: 4}, left: 5, frozen: 5},
+		"an add is lost with disks":      {added: Units{Durable: 2, Losable: 9}, left: 2, frozen: 1, counted: 1},
+		"a lost sale is frozen":          {added: Units{Durable: 9}, taken: Units{Losable: 2}, left: 9, frozen: 3, counted: 1},
+		"a lost sale is on sale again":   {added: Units{Durable: 9}, taken: Units{Losable: 2}, left: 9, frozen: 1, broken: "appears"},
+		"more is sold than was ever had": {added: Units{Durable: 2, Unknown: 1, Refused: 5}, taken: Units{Durable: 2, Losable: 2}, broken: "I18"},
+	} {
+		a := &Stock{}
+		for f, by := range c.added {
+			a.Begin(true, by)(WriteOutcome(f))
+		}
+		for f, by := range c.taken {
+			a.Begin(false, by)(WriteOutcome(f))
+		}
+		l := region.Level{Left: c.left, Frozen: c.frozen}
+		if err := a.CheckBalance(l); !breaksPromise(err, c.broken) || a.Releasable(l) != c.counted {
+			t.Errorf("%s: got %v and %d releasable, want %q and %d", name, err, a.Releasable(l), c.broken, c.counted)
+		}
+		a.MayOversell.Store(c.broken != "vanishes")
+		a.MayLoseUnits = c.broken == "vanishes"
+		if err := a.CheckBalance(l); err != nil {
+			t.Errorf("%s: a permitted anomaly is reported: %v", name, err)
+		}
+	}
+}
+
+func breaksPromise(err error, words string) bool {
+	return (err == nil) == (words == "") && (err == nil || strings.Contains(err.(*BrokenPromise).Promise, words))
+}
+
+func TestStockAndErasure_EachRuleFails(t *testing.T) {
+	s := &Stock{}
+	s.Begin(false, 1)(Durable)
+	s.Begin(true, 1)(Durable) // a later addition does not make up for the sale
+	frozen := func(in map[string]int64) error {
+		return s.CheckFrozen(StockLevel{Level: region.Level{Frozen: 2}, FrozenIn: in}, func(name string) bool { return name == "eu" })
+	}
+	for promise, errs := range map[string][]error{
+		"":             {frozen(map[string]int64{"eu": 2}), s.CheckReleased(region.Level{Left: 2}, 2), CheckSoldOut("a", 2, Units{Durable: 1, Unknown: 3}, 0), Erasure{}.Check()},
+		"I18":          {s.CheckBalance(region.Level{})},
+		"harmed":       {frozen(map[string]int64{"us": 2})},
+		"attributed":   {frozen(nil)},
+		"a release":    {s.CheckReleased(region.Level{Left: 1}, 2), s.CheckReleased(region.Level{Left: 2, Frozen: 1}, 2)},
+		"sold, once":   {CheckSoldOut("a", 2, Units{Losable: 3}, 0), CheckSoldOut("a", 2, Units{Durable: 1}, 0), CheckSoldOut("a", 2, Units{Durable: 2}, 1)},
+		"is not lost":  {Erasure{LostID: "x"}.Check()},
+		"erasure ends": {Erasure{Overdue: "x"}.Check()},
+		"I17":          {Erasure{Traces: []string{"x"}}.Check()},
+		"nothing else": {Erasure{Missing: []string{"x"}}.Check()},
+	} {
+		for i, err := range errs {
+			if !breaksPromise(err, promise) {
+				t.Errorf("%q, case %d: got %v", promise, i, err)
+			}
+		}
+	}
+}

@@ -1,0 +1,122 @@
+package audit
+
+import (
+	"fmt"
+	"sync"
+	"sync/atomic"
+
+	"github.com/pangea-db/pangea/region"
+)
+
+// WriteOutcome is what a client knows about the effect of a write to a stock.
+type WriteOutcome int
+
+const (
+	Refused WriteOutcome = iota // the write had no effect
+	Unknown                     // the write may have taken effect
+	Losable                     // the write was acknowledged, but may be lost with the disks of its region
+	Durable                     // the write was acknowledged and must not be lost
+)
+
+// Units counts the units that writes added to or took from a stock, indexed by WriteOutcome.
+type Units [Durable + 1]int64
+
+// Acknowledged returns the number of units in acknowledged writes.
+func (u Units) Acknowledged() int64 { return u[Durable] + u[Losable] }
+func (u Units) upperBound() int64   { return u.Acknowledged() + u[Unknown] }
+
+func (u Units) String() string {
+	return fmt.Sprintf("%d durable, %d possibly lost with disks, %d of unknown outcome", u[Durable], u[Losable], u[Unknown])
+}
+
+// StockLevel is a region's response to a read of a stock.
+type StockLevel struct {
+	region.Level
+	Shares   map[string]int64 // units on sale, by region
+	FrozenIn map[string]int64 `json:"frozen_in"` // frozen units, by region
+}
+
+// Stock records the writes of clients to one stock and checks the stock's level against them. Begin is safe for
+// concurrent use. The other methods require that no write is in flight.
+type Stock struct {
+	Key          string
+	MayOversell  atomic.Bool // whether an undetected restore permits a region to sell units twice
+	MayLoseUnits bool        // whether faults permit units to vanish even if they were added as Durable
+
+	mu           sync.Mutex
+	Added, Taken Units
+	oversold     error // the violation recorded when sales first exceeded additions
+}
+
+// Begin records a write of n units that is about to be sent, and returns a function that records its outcome.
+func (s *Stock) Begin(add bool, n int64) (finish func(WriteOutcome)) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	units := &s.Taken
+	if add {
+		units = &s.Added
+	}
+	units[Unknown] += n
+	return func(outcome WriteOutcome) {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		units[Unknown] -= n
+		units[outcome] += n
+		if s.oversold == nil && s.Taken.Acknowledged() > s.Added.upperBound() {
+			s.oversold = Brokenf("no more is sold than was added (I18)", "%v", s)
+		}
+	}
+}
+
+func (s *Stock) String() string {
+	return fmt.Sprintf("%s: added: %v; taken: %v", s.Key, s.Added, s.Taken)
+}
+
+// CheckBalance checks that the recorded writes explain level l, and that sales never exceeded additions. The units of
+// a sale that was lost with disks may reappear as frozen, but never on sale.
+func (s *Stock) CheckBalance(l region.Level) error {
+	switch {
+	case l.Left+s.Taken.upperBound() < s.Added[Durable] && !s.MayLoseUnits:
+		return Brokenf("no unit of a stock vanishes without a cause", "%v; %d left, %d frozen", s, l.Left, l.Frozen)
+	case s.MayOversell.Load():
+		return nil
+	case s.oversold == nil && l.Left+max(s.Taken.Acknowledged()-l.Frozen, s.Taken[Durable]) > s.Added.upperBound():
+		return Brokenf("no unit of a stock appears without a cause", "%v; %d left, %d frozen", s, l.Left, l.Frozen)
+	}
+	return s.oversold
+}
+
+// CheckFrozen checks that l attributes every frozen unit to a region for which mayFreeze returns true.
+func (s *Stock) CheckFrozen(l StockLevel, mayFreeze func(region string) bool) error {
+	var attributed int64
+	for name, n := range l.FrozenIn {
+		if attributed += n; !mayFreeze(name) {
+			return Brokenf("stock is frozen only where disks were harmed", "%s: %d units of %s are frozen", s.Key, n, name)
+		}
+	}
+	if attributed != l.Frozen {
+		return Brokenf("frozen units are attributed to regions", "%s: %d units are frozen, by region %v", s.Key, l.Frozen, l.FrozenIn)
+	}
+	return nil
+}
+
+// Releasable returns how many frozen units of l can safely go on sale, assuming that every possible sale happened.
+func (s *Stock) Releasable(l region.Level) int64 {
+	return max(0, min(l.Frozen, s.Added.Acknowledged()-s.Taken.upperBound()-(l.Left-l.Frozen)))
+}
+
+// CheckReleased checks that l, the level after a release, has exactly onSale units and no frozen ones.
+func (s *Stock) CheckReleased(l region.Level, onSale int64) error {
+	if l.Left != onSale || l.Frozen > 0 {
+		return Brokenf("a release puts on sale what was counted", "%s: %d left and %d frozen, want %d and 0", s.Key, l.Left, l.Frozen, onSale)
+	}
+	return nil
+}
+
+// CheckSoldOut checks that buyers who emptied a stock of onSale units took each unit exactly once.
+func CheckSoldOut(key string, onSale int64, taken Units, left int64) error {
+	if left > 0 || taken.Acknowledged() > onSale || taken.upperBound() < onSale {
+		return Brokenf("what is on sale can be sold, once", "%s: on sale: %d; taken: %v; left: %d", key, onSale, taken, left)
+	}
+	return nil
+}
