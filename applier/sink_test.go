@@ -11,6 +11,7 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
+	"github.com/pangea-db/pangea/region/recovery"
 )
 
 // sink is a database that breaks at whatever is not the continuation of a log (I5).
@@ -90,7 +91,7 @@ func (s *sink) advance() {
 		stored[log] = p.Stored
 	}
 	own := crdt.Origin{Region: "eu", Epoch: 2}
-	s.tracker.Advance(&position.Local{Origin: own, Stored: stored, Applied: maps.Clone(stored)})
+	s.tracker.Advance(&position.Local{Log: recovery.Verifying, Origin: own, Stored: stored, Applied: maps.Clone(stored)})
 }
 
 // await waits until all of h is stored.

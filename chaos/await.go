@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/recovery"
 )
 
 // awaitPoll is short beside what a region does in a state, so that the next fault strikes during it.
@@ -25,7 +26,8 @@ func states() []state {
 		{"unready", "does not serve", func(s region.Status) bool { return !s.Ready }},
 		{"joins", "joins a snapshot", func(s region.Status) bool { return s.Seed != nil && s.Seed.Donor != "" }},
 		{"salvages", "reads back what it had written", func(s region.Status) bool {
-			return strings.HasPrefix(s.Reason, "it reads back") || lags(s, func(log string) bool { return log == s.Region || strings.HasPrefix(log, s.Region+".") })
+			return s.Recovery.Data == string(recovery.Replaying) || strings.HasPrefix(s.Reason, "it reads back") || // Older builds have only the reason.
+				lags(s, func(log string) bool { return log == s.Region || strings.HasPrefix(log, s.Region+".") })
 		}},
 		{"behind", "has not applied all that it knows of", func(s region.Status) bool { return lags(s, func(string) bool { return true }) }},
 	}

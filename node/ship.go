@@ -7,8 +7,8 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/recovery"
 	"github.com/pangea-db/pangea/region/stream"
-	"github.com/pangea-db/pangea/region/writer"
 	"github.com/pangea-db/pangea/shipper"
 )
 
@@ -22,7 +22,7 @@ func (n *Node) ship(ctx context.Context) error {
 	var unused crdt.Origin // the log that was empty when its stream was first looked for
 	for ctx.Err() == nil {
 		local := n.tracker.Local()
-		if local.Unexamined { // a stream that is rebuilt first would vouch for the database (I18)
+		if !local.Log.Permits(recovery.Ship) { // a stream that is rebuilt first would vouch for the database (I18)
 			pause(ctx, examinePause)
 			continue
 		}
@@ -93,7 +93,7 @@ const examinePause = 20 * time.Millisecond
 // evidence returns the epoch in the stream that the last process left, and why the database is an
 // older copy, "" if it is not (I14). If the stream cannot be read in time, the database counts as
 // one: a new epoch follows, and its stock is frozen.
-func (n *Node) evidence(ctx context.Context, origin crdt.Origin, head region.Head) writer.Finding {
+func (n *Node) evidence(ctx context.Context, origin crdt.Origin, head region.Head) recovery.StreamCheck {
 	ctx, cancel := context.WithTimeout(ctx, evidencePatience)
 	defer cancel()
 	for {
@@ -103,12 +103,12 @@ func (n *Node) evidence(ctx context.Context, origin crdt.Origin, head region.Hea
 			// A stream that is being refilled may end long before the log did, and so would confirm an older database (I18).
 			whole := why == "" && tail.Origin == origin && tail.Damage == "" && !tail.Refill
 			behind := 0 < tail.Origin.Epoch && tail.Origin.Epoch < origin.Epoch
-			return writer.Finding{Epoch: tail.Origin.Epoch, Why: why, Whole: whole, Behind: behind}
+			return recovery.StreamCheck{Rollback: recovery.Rollback{Epoch: tail.Origin.Epoch, Reason: why}, Confirms: whole, EarlierEpoch: behind}
 		}
 		if !pause(ctx, salvagePause) {
 			n.cfg.Logger.Warn("cannot read the stream to check whether the database is an older copy; assuming that it is",
 				region.EntryAttr(origin, head.Seq), "err", err)
-			return writer.Finding{Why: fmt.Sprintf("it may have more than the database: %v", err)}
+			return recovery.StreamCheck{Rollback: recovery.Rollback{Reason: fmt.Sprintf("it may have more than the database: %v", err)}}
 		}
 	}
 }

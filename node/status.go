@@ -10,13 +10,19 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
+	"github.com/pangea-db/pangea/region/recovery"
 )
 
 // Status is the answer of GET /status. It does not use the database.
 func (n *Node) Status(context.Context) (region.Status, error) {
 	r, view := n.tracker.Readiness(), n.tracker.Look()
+	permitted := r.Log.Permissions() & r.Data.Permissions()
+	if !view.HasOwnDecisions() {
+		permitted &^= recovery.Lead
+	}
 	s := region.Status{
 		Region: n.cfg.Region, Ready: r.Ready, Reason: r.Reason, Isolated: r.Ready && r.Isolated, Since: n.started, Instance: n.instance,
+		Recovery: region.RecoveryStatus{Log: string(r.Log), Data: string(r.Data), Permits: permitted.Names()},
 		Clock: region.Clock{
 			Mode: string(n.cfg.Clock), SkewSeconds: n.clock.skewed().Seconds(), LeadSeconds: view.ClockLead().Seconds(),
 		},

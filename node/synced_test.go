@@ -43,7 +43,7 @@ func interruptions() []interruption {
 		{name: "a stall, and a restart of Postgres", own: "eu", do: func(t *testing.T, w *regiontest.World) {
 			offline(t, w, "eu", func(*postgres.Cluster) {
 				regiontest.Eventually(t, regiontest.Patience, func() string {
-					if a := w.Do(t, "eu", "GET", "/readyz", ""); !strings.Contains(a.Body, "stood still") {
+					if a := w.Do(t, "eu", "GET", "/readyz", ""); !strings.Contains(a.Body, "blocked for") {
 						return a.Body
 					}
 					return ""

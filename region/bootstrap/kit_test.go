@@ -21,6 +21,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/bootstrap"
 	"github.com/pangea-db/pangea/region/position"
+	"github.com/pangea-db/pangea/region/recovery"
 	"github.com/pangea-db/pangea/region/snapshot"
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/topology"
@@ -132,7 +133,7 @@ var (
 func local(applied crdt.Vector) *position.Local {
 	applied = applied.Clone()
 	applied[us2] = 0
-	return &position.Local{Origin: us2, Stored: applied, Applied: applied, Ordinals: applied}
+	return &position.Local{Log: recovery.Verifying, Origin: us2, Stored: applied, Applied: applied, Ordinals: applied}
 }
 
 // report is what a peer says that is ready, or is not.

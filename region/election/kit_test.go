@@ -14,6 +14,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/election"
 	"github.com/pangea-db/pangea/region/position"
+	"github.com/pangea-db/pangea/region/recovery"
 	"github.com/pangea-db/pangea/region/topology"
 )
 
@@ -200,7 +201,7 @@ func (m *member) store(entries crdt.Vector) {
 		sums[log] = region.Checksum{}
 	}
 	m.tracker.Advance(&position.Local{
-		Origin: m.disk.own, Head: region.Head{Seq: stored[m.disk.own]}, Stored: stored, Applied: stored, Sums: sums, Proven: true,
+		Origin: m.disk.own, Head: region.Head{Seq: stored[m.disk.own]}, Stored: stored, Applied: stored, Sums: sums, Log: recovery.Verified,
 	})
 }
 

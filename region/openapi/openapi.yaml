@@ -3540,6 +3540,17 @@ components:
         version_vector: {$ref: '#/components/schemas/VersionVector'}
         stored: {$ref: '#/components/schemas/VersionVector', description: How much of each log is stored.}
         head: {$ref: '#/components/schemas/Head'}
+        recovery:
+          type: object
+          description: The state of the region's recovery. See docs/protocols.md.
+          additionalProperties: false
+          required: [log, data, permits]
+          properties:
+            log: {type: string, enum: [unchecked, restored, verifying, verified, rolled-back]}
+            data:
+              type: string
+              enum: [closed, blocked, leaving, installing, outdated, replaying, needs-snapshot, unlisted, stalled, awaiting-peers, catching-up, ready]
+            permits: {type: array, items: {type: string, enum: [ship, append, serve, sell, lead]}}
         peers: {type: array, items: {$ref: '#/components/schemas/Peer'}}
         links: {type: array, items: {$ref: '#/components/schemas/Link'}}
         blocked_on:

@@ -3,10 +3,10 @@ package position
 import (
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/recovery"
 )
 
 // Advance records what the writer has committed.
@@ -21,12 +21,12 @@ func (t *Tracker) Advance(l *Local) {
 	}
 	t.urgent = t.urgent || !l.Quiet && (t.local == nil || progressed(t.local, l))
 	lacks := t.local != nil && hasLost(t.local, l)
-	if lacks || t.local == nil || t.fresh.failure != "" || t.local.Origin != l.Origin || t.local.Proven != l.Proven || t.local.Full != l.Full {
+	if lacks || t.local == nil || t.writerError != "" || t.local.Origin != l.Origin || t.local.Log != l.Log || t.local.Full != l.Full {
 		defer t.stir()
 	}
 	t.local, t.receipts.unsure = l, false
 	t.recent.add(l.Origin, l.Head)
-	t.fresh.beat(time.Now())
+	t.recordHeartbeat()
 	t.update()
 	if lacks {
 		t.replaced++
@@ -42,8 +42,8 @@ func hasLost(was, is *Local) bool {
 // compare handles a change of the database. If it has less than before, or may have, the region
 // asks its peers again, and they discard what it reported before.
 func (t *Tracker) compare(was, is *Local) {
-	if !is.Stored.Covers(was.Stored) || was.Proven && !is.Proven || was.Contradicted && was.Origin != is.Origin {
-		t.fresh.reset(time.Now(), "the database has changed")
+	if !is.Stored.Covers(was.Stored) || was.Log == recovery.Verified && is.Log != recovery.Verified || was.Log.RollbackDetected() && was.Origin != is.Origin {
+		t.markStale("the database has changed")
 		t.meeting = meeting{}
 		for _, p := range t.peers {
 			p.stable = stability{} // it was settled by what the former database had applied
@@ -55,8 +55,8 @@ func (t *Tracker) compare(was, is *Local) {
 	for _, p := range t.peers {
 		p.confirmed = 0
 	}
-	if t.salvage.before == was.Origin && is.Origin.Epoch > was.Origin.Epoch && !was.Contradicted {
-		t.salvage.before = is.Origin // the stream has nothing of the ended log that the database lacks
+	if t.data.Replay.Before == was.Origin && is.Origin.Epoch > was.Origin.Epoch && !was.Log.RollbackDetected() {
+		t.stepRecovery(recovery.DataInput{Event: recovery.Replayed, Replay: recovery.Replay{Before: is.Origin, Complete: t.data.Replay.Complete}}) // the stream has nothing of the ended log that the database lacks
 	}
 }
 
@@ -64,14 +64,14 @@ func (t *Tracker) compare(was, is *Local) {
 func (t *Tracker) Beat() {
 	t.lock()
 	defer t.mu.Unlock()
-	t.fresh.beat(time.Now())
+	t.recordHeartbeat()
 }
 
 // SetFailure records why the writer has no database.
 func (t *Tracker) SetFailure(err error) {
 	t.lock()
 	defer t.mu.Unlock()
-	t.fresh.failure = ": " + oneLine(err)
+	t.writerError = ": " + oneLine(err)
 	t.stir()
 }
 
@@ -89,7 +89,7 @@ func (t *Tracker) SetFloors(floors crdt.Vector) {
 func (t *Tracker) Salvaged(own crdt.Origin, whole bool) {
 	t.lock()
 	defer t.mu.Unlock()
-	t.salvage = salvage{own, whole}
+	t.stepRecovery(recovery.DataInput{Event: recovery.Replayed, Replay: recovery.Replay{Before: own, Complete: whole}})
 	t.gather(t.view())
 	t.broadcast()
 }

@@ -28,7 +28,7 @@ func (v View) World() region.World {
 // reportedWorld is the world that peers are told. They take over handles by it, so it is the one before until the
 // writer has committed what it decided in that.
 func (v View) reportedWorld() region.World {
-	if a := v.agreement; a.former.Digest != "" && !v.fresh.beaten.After(a.since) {
+	if a := v.agreement; a.former.Digest != "" && !v.heartbeat.After(a.since) {
 		return a.former
 	}
 	return v.agreement.world

@@ -7,6 +7,7 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/recovery"
 )
 
 func world(digest string, regions ...string) region.World {
@@ -38,7 +39,7 @@ func TestUndecided_InAnotherWorldThanBefore(t *testing.T) {
 				tracker := track("us", 0, "eu", "ap", "sa")
 				tracker.Believe(world("new", "ap", "eu", "sa", "us"))
 				l := has(us, 1, nil)
-				l.World, l.Doubt, l.Proven = c.before, c.doubt, true
+				l.World, l.Doubt, l.Log = c.before, c.doubt, recovery.Verified
 				tracker.Advance(l)
 				time.Sleep(11 * time.Second)
 				for _, origin := range []crdt.Origin{eu, ap, {Region: "sa", Epoch: 1}}[c.missing:] {
@@ -62,7 +63,7 @@ func TestUndecided_UntilDecisionsFromBeforeAreApplied(t *testing.T) {
 		tracker.Believe(world("new", "eu", "us"))
 		local := func(eus uint64) {
 			l := has(us, 1, crdt.Vector{eu: eus})
-			l.World, l.Proven = world("old", "eu", "us"), true
+			l.World, l.Log = world("old", "eu", "us"), recovery.Verified
 			tracker.Advance(l)
 		}
 		local(3)
@@ -85,7 +86,7 @@ func TestDisagreement(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
 		tracker.Believe(world("old", "ap", "eu", "us"))
 		l := has(us, 7, nil)
-		l.World, l.Proven = world("old", "ap", "eu", "us"), true
+		l.World, l.Log = world("old", "ap", "eu", "us"), recovery.Verified
 		tracker.Advance(l)
 		other := report(eu, 0, crdt.Vector{us: 7})
 		other.World, other.Sums = "new", map[crdt.Origin]region.Checksum{us: {}}
@@ -115,7 +116,7 @@ func TestUndecided_WhileAndAfterARegionIsCutOff(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
 		l := has(us, 1, nil)
-		l.Proven = true
+		l.Log = recovery.Verified
 		tracker.Advance(l)
 		hear := func(instance string, eus uint64) {
 			for _, r := range []region.Report{report(eu, eus, nil), report(ap, 0, nil)} {
@@ -139,7 +140,7 @@ func TestUndecided_WhileAndAfterARegionIsCutOff(t *testing.T) {
 		}
 		hear("second", 5)
 		caught := has(us, 1, crdt.Vector{eu: 5})
-		caught.Proven = true
+		caught.Log = recovery.Verified
 		tracker.Advance(caught)
 		if why := tracker.WhyUndecided(); why != "" {
 			t.Error(why)

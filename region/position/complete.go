@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/recovery"
 )
 
 // writtenUntil is a time before which a ready peer has committed, and counted in r, every write that it has stamped. A write that is under
@@ -60,9 +61,9 @@ func (v View) Completeness() region.Completeness {
 func (v View) ownUntil() time.Time {
 	l := v.local
 	lacks := func(p *peer) bool { return !v.answers(p) || !l.Applied.Covers(v.formerLogs(p.report.Stored)) }
-	if !l.Proven || l.Unexamined || l.Contradicted || l.Doubt != region.NoDoubt ||
+	if l.Log != recovery.Verified || l.Doubt != region.NoDoubt ||
 		!l.Applied.Covers(v.formerLogs(l.Stored)) || slices.ContainsFunc(v.peers, lacks) {
 		return time.Time{}
 	}
-	return earlier(v.clock, v.WorldClock()).Add(-v.at.Sub(v.fresh.beaten)).Truncate(time.Millisecond) // as stamps are
+	return earlier(v.clock, v.WorldClock()).Add(-v.at.Sub(v.heartbeat)).Truncate(time.Millisecond) // as stamps are
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
+	"github.com/pangea-db/pangea/region/recovery"
 )
 
 // underWay is how long before a peer's report a write may have been stamped that the report does not count.
@@ -46,7 +47,7 @@ func TestCompleteness_OfTheRegionItself(t *testing.T) {
 		tracker.Advance(local)
 		wantUntil(t, "before a peer has confirmed its log", tracker, "us", time.Time{})
 		proven, restored := *local, *local
-		proven.Proven, restored.Proven, restored.Doubt = true, true, region.Older
+		proven.Log, restored.Log, restored.Doubt = recovery.Verified, recovery.Verified, region.Older
 		tracker.Advance(&restored)
 		wantUntil(t, "in an older copy", tracker, "us", time.Time{})
 		tracker.Advance(&proven)

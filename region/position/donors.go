@@ -4,25 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/recovery"
 )
 
-// seeding is whether the region needs a peer's snapshot, because the logs that are left do not lead
-// from its state to the present.
-type seeding struct {
-	why   string          // it needs one; kept until it has joined one, even if no peer is reachable
-	lacks region.Position // an entry that no region keeps any more; zero if the database was lost
-	since time.Time       // it is known; in the future while the region lets others go first
-	donor string          // whose snapshot it is joining
-}
-
-// serves reports whether the region serves though it needs a snapshot: it served before, and what it
-// lacks would also be missing if a link were cut.
-func (v View) serves() bool { return (v.fresh.fresh || v.fresh.off) && !v.empty() }
-
-func (v View) yields() bool { return v.at.Before(v.seeding.since) }
+func (v View) yields() bool { return v.at.Before(v.data.GapSince) }
 
 // mayStopServing reports whether the region may stop serving: another one serves, and will go on to. Of several that
 // need a snapshot the first by name joins first, once all can know that it needs one. If all reachable peers are leaving, none
@@ -39,25 +26,25 @@ func (v View) mayStopServing() bool {
 		}
 		serves = true
 	}
-	return serves && (v.yields() || v.at.Sub(v.seeding.since) >= Silence)
+	return serves && (v.yields() || v.at.Sub(v.data.GapSince) >= Silence)
 }
 
 // gap finds an entry that is missing here and that no reachable peer keeps.
-func (v View) gap() (why string, lacks region.Position) {
+func (v View) gap() recovery.Gap {
 	unstored := v.unstored()
 	if len(unstored) == 0 {
-		return "", lacks
+		return recovery.Gap{}
 	}
 	if former := v.formerLogs(unstored); v.empty() && len(former) > 0 {
-		return fmt.Sprintf("this database is empty, and the region had written %s", former), lacks
+		return recovery.Gap{Reason: fmt.Sprintf("this database is empty, and the region had written %s", former)}
 	}
 	for _, log := range unstored.Origins() {
 		next := v.local.Stored[log] + 1
 		if log != v.local.Origin && !slices.ContainsFunc(v.peers, func(p *peer) bool { return v.has(p, log, next) }) {
-			return fmt.Sprintf("no reachable region keeps entry %d of %s", next, log), region.Position{Origin: log, Seq: next}
+			return recovery.Gap{Reason: fmt.Sprintf("no reachable region keeps entry %d of %s", next, log), First: region.Position{Origin: log, Seq: next}}
 		}
 	}
-	return "", lacks
+	return recovery.Gap{}
 }
 
 // donors lists the reachable peers whose snapshots have what is missing here. One that needs a snapshot
@@ -79,7 +66,7 @@ func (v View) donors() []string {
 
 // helps reports whether a peer's snapshot has what is missing here.
 func (v View) helps(p *peer) bool {
-	if at := v.seeding.lacks; at.Seq > 0 {
+	if at := v.data.Gap.First; at.Seq > 0 {
 		return p.report.Stored[at.Origin] >= at.Seq
 	}
 	for log, seq := range p.report.Stored {

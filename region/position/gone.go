@@ -113,7 +113,7 @@ func (v View) together() bool {
 
 // allReady reports whether all regions are reachable and ready.
 func (v View) allReady() bool {
-	all := v.local != nil && !v.local.Contradicted && !v.salvaging() && v.united(v.peers)
+	all := v.local != nil && !v.local.Log.RollbackDetected() && !v.salvaging() && v.united(v.peers)
 	for _, p := range v.peers {
 		all = all && v.reachable(p) && v.answers(p) && p.report.Ready && !p.report.Salvaging
 	}

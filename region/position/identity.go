@@ -3,39 +3,27 @@ package position
 import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/recovery"
 )
 
-// Claim is what a peer reports about this region's own logs (I14).
-type Claim struct {
-	Peer    string
-	Epoch   uint32          // the last one of this region that the peer knows of
-	Stored  uint64          // entries of the current log
-	Seen    uint64          // the last entry of it that something stored there depends on
-	Sum     region.Checksum // of the log up to Stored
-	Said    bool            // Sum is known
-	Answers bool            // the peer has answered this process
-	Older   bool            // the log may be older than this database, which is empty
-}
-
-// Claims lists the claims of all peers that were heard, and what stored entries of others show. all: no
-// region can know more, since every peer has answered, completely and with the same topology.yaml. settled:
-// nothing is gained by waiting for more answers.
-func (v View) Claims() (claims []Claim, all, settled bool) {
+// Survey returns what the peers have reported about this region's own logs (I14). If an entry stored here depends on
+// an entry of this region that is missing here, the result also has a record under this region's name.
+func (v View) Survey() (s recovery.Survey) {
 	if v.local == nil {
-		return nil, false, false
+		return s
 	}
-	all = true
+	s.Complete, s.Finished = true, v.heardEnough()
 	for _, p := range v.peers {
-		c := v.claim(p)
+		r := v.claim(p)
 		if !p.lastSeen.IsZero() {
-			claims = append(claims, c)
+			s.Records = append(s.Records, r)
 		}
-		all = all && c.Answers && v.agrees(p) && !p.report.Salvaging && (c.Said || c.Stored == 0)
+		s.Complete = s.Complete && r.Acknowledged && v.agrees(p) && !p.report.Salvaging && (r.HasChecksum || r.Stored == 0)
 	}
-	if rests := v.local.Rests; lastEpoch(v.self, rests) > 0 {
-		claims = append(claims, Claim{Peer: v.self, Epoch: lastEpoch(v.self, rests), Seen: rests[v.local.Origin]})
+	if missing := v.local.Rests; lastEpoch(v.self, missing) > 0 {
+		s.Records = append(s.Records, recovery.PeerRecord{Peer: v.self, Epoch: lastEpoch(v.self, missing), Referenced: missing[v.local.Origin]})
 	}
-	return claims, all, v.heardEnough()
+	return s
 }
 
 // precedes reports whether a peer heard of the region's log when this database, which is empty, may not have existed.
@@ -44,13 +32,13 @@ func (v View) precedes(p *peer) bool {
 	return v.local.Doubt == region.Empty && v.local.Head.Seq == 0 && p.report.Echoes[v.self].Former >= v.local.Origin.Epoch
 }
 
-func (v View) claim(p *peer) Claim {
+func (v View) claim(p *peer) recovery.PeerRecord {
 	own := v.local.Origin
-	c := Claim{
+	c := recovery.PeerRecord{
 		Peer: p.name, Epoch: max(lastEpoch(v.self, p.report.Stored), lastEpoch(v.self, p.report.Rests), p.report.Echoes[v.self].Epoch),
-		Stored: p.report.Stored[own], Seen: p.report.Rests[own], Answers: v.answers(p), Older: v.precedes(p),
+		Stored: p.report.Stored[own], Referenced: p.report.Rests[own], Acknowledged: v.answers(p), EpochReused: v.precedes(p),
 	}
-	c.Sum, c.Said = p.report.Sums[own]
+	c.Checksum, c.HasChecksum = p.report.Sums[own]
 	return c
 }
 
@@ -69,7 +57,7 @@ func (v View) formerLogs(vec crdt.Vector) crdt.Vector {
 // empty reports whether the database has nothing but, at most, what this process, or one
 // that had heard of no peer, has written itself.
 func (v View) empty() bool {
-	if v.local.Head.Seq > 0 && !v.local.Proven {
+	if v.local.Head.Seq > 0 && v.local.Log != recovery.Verified {
 		return false // perhaps an older copy
 	}
 	for log, seq := range v.local.Stored {
@@ -80,20 +68,12 @@ func (v View) empty() bool {
 	return true
 }
 
-// salvage is how much of the former logs in the region's own stream its database has.
-type salvage struct {
-	before crdt.Origin // the log that follows them
-	whole  bool
-}
-
 // salvaging reports whether the region's own stream may have entries that no database has.
-func (v View) salvaging() bool {
-	return v.local.Doubt == region.Older && v.salvage != salvage{v.local.Origin, true}
-}
+func (v View) salvaging() bool { return v.data.ReplayPending(v.local.Origin, v.local.Doubt) }
 
 // HasOwnDecisions reports whether the region knows all its decisions about handles (I10).
 func (v View) HasOwnDecisions() bool {
-	return v.local != nil && !v.local.Unexamined && !v.local.Contradicted && (v.local.Proven && v.local.Doubt == region.NoDoubt || v.HasOwnWrites())
+	return v.local != nil && v.local.Log.Permits(recovery.Lead) && (v.local.Log == recovery.Verified && v.local.Doubt == region.NoDoubt || v.HasOwnWrites())
 }
 
 // HasOwnWrites reports whether all that the region's own stream or a peer stores of its former logs is

@@ -9,6 +9,7 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
+	"github.com/pangea-db/pangea/region/recovery"
 )
 
 var (
@@ -23,8 +24,8 @@ func TestClaims(t *testing.T) {
 		tracker, sum := track("us", 0, "eu", "ap"), region.Checksum{7}
 		want := func(answers int, all, settled bool) {
 			t.Helper()
-			claims, gotAll, gotSettled := tracker.Look().Claims()
-			claims = slices.DeleteFunc(claims, func(c position.Claim) bool { return !c.Answers })
+			claims, gotAll, gotSettled := survey(tracker)
+			claims = slices.DeleteFunc(claims, func(c recovery.PeerRecord) bool { return !c.Acknowledged })
 			if len(claims) != answers || gotAll != all || gotSettled != settled {
 				t.Errorf("%d answers, all %t, settled %t; want %d, %t, %t", len(claims), gotAll, gotSettled, answers, all, settled)
 			}
@@ -36,8 +37,8 @@ func TestClaims(t *testing.T) {
 		r.Sums = map[crdt.Origin]region.Checksum{us: sum}
 		tracker.Observe(r)
 		want(1, false, false)
-		if claims, _, _ := tracker.Look().Claims(); claims[0].Peer != "eu" || claims[0].Stored != 2 || claims[0].Epoch != 2 ||
-			!claims[0].Said || claims[0].Sum != sum {
+		if claims, _, _ := survey(tracker); claims[0].Peer != "eu" || claims[0].Stored != 2 || claims[0].Epoch != 2 ||
+			!claims[0].HasChecksum || claims[0].Checksum != sum {
 			t.Errorf("%+v", claims[0])
 		}
 		other := report(ap, 1, nil) // ap hears another process of this name
@@ -59,11 +60,11 @@ func TestClaims_WaitForWhatAPeerReadsBack(t *testing.T) {
 	restored := report(eu2, 0, nil)
 	restored.Salvaging = true
 	tracker.Observe(restored)
-	if _, all, settled := tracker.Look().Claims(); all || !settled {
+	if _, all, settled := survey(tracker); all || !settled {
 		t.Errorf("all %t, settled %t, want false, true", all, settled)
 	}
 	tracker.Observe(report(eu2, 0, nil))
-	if _, all, _ := tracker.Look().Claims(); !all {
+	if _, all, _ := survey(tracker); !all {
 		t.Error("eu has read it back, and does not count")
 	}
 }
@@ -108,7 +109,7 @@ func TestReadiness_WaitsForItsOwnStream(t *testing.T) {
 		local := func(stored, applied uint64) *position.Local {
 			l := has(us2, 0, crdt.Vector{us: applied, eu: 1})
 			l.Stored = crdt.Vector{us: stored, eu: 1}
-			l.Proven, l.Doubt = true, region.Older
+			l.Log, l.Doubt = recovery.Verified, region.Older
 			return l
 		}
 		tracker.Advance(local(5, 5))
@@ -129,13 +130,13 @@ func TestReadiness_WaitsForItsOwnStream(t *testing.T) {
 		}
 		next := func(epoch uint32) *position.Local {
 			l := has(crdt.Origin{Region: "us", Epoch: epoch}, 0, crdt.Vector{us: 8, eu: 1})
-			l.Proven, l.Doubt = true, region.Older
+			l.Log, l.Doubt = recovery.Verified, region.Older
 			return l
 		}
 		tracker.Advance(next(3)) // begun by a write
 		wantReady(t, tracker)
 		found := next(3)
-		found.Contradicted = true
+		found.Log = recovery.RolledBack
 		tracker.Advance(found)
 		tracker.Advance(next(4))
 		wantUnready(t, tracker, "its own stream")
@@ -149,7 +150,7 @@ func TestReadiness_DoesNotWaitForWhatOnlyItsStreamHas(t *testing.T) {
 		tracker, peer := track("us", 0, "eu"), track("eu", 0, "us")
 		connect(t, tracker, peer, 0, 0)
 		older := has(us2, 0, crdt.Vector{us: 5, eu: 1})
-		older.Proven, older.Doubt = true, region.Older
+		older.Log, older.Doubt = recovery.Verified, region.Older
 		tracker.Advance(older)
 		peer.Advance(has(eu, 1, crdt.Vector{us: 5}))
 		wantUnready(t, tracker, "its own stream")
@@ -208,13 +209,13 @@ func TestReadiness_WaitsForNothingThatCannotBeHad(t *testing.T) {
 func TestSound(t *testing.T) {
 	doubted := func(known crdt.Vector, d region.Doubt) *position.Local {
 		l := has(us2, 1, known)
-		l.Proven, l.Doubt = true, d
+		l.Log, l.Doubt = recovery.Verified, d
 		return l
 	}
 	older := func(known crdt.Vector) *position.Local { return doubted(known, region.Older) }
 	one, more := report(eu, 0, crdt.Vector{us: 5}), report(ap, 0, crdt.Vector{us: 7})
 	proven := has(us, 5, nil)
-	proven.Proven = true
+	proven.Log = recovery.Verified
 	whole, part := true, false // of what its stream has
 	for name, c := range map[string]struct {
 		local   *position.Local
@@ -280,7 +281,7 @@ func TestReadiness_APeerThatDoesNotHearUsCounts(t *testing.T) {
 		deaf.Stored = crdt.Vector{us: 6}
 		tracker.Observe(deaf)
 		wantUnready(t, tracker, "eu stores our log up to 6 but this database ends at 4")
-		if claims, all, _ := tracker.Look().Claims(); all || len(claims) != 1 || claims[0].Stored != 6 {
+		if claims, all, _ := survey(tracker); all || len(claims) != 1 || claims[0].Stored != 6 {
 			t.Errorf("claims %+v, all %t", claims, all)
 		}
 	})
@@ -291,22 +292,22 @@ func TestClaims_AskAnewWhenTheProofIsLost(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
 		proven := has(us, 4, nil)
-		proven.Proven = true
+		proven.Log = recovery.Verified
 		tracker.Advance(proven)
 		tracker.Observe(early(report(eu, 0, nil)))
-		if _, all, _ := tracker.Look().Claims(); !all {
+		if _, all, _ := survey(tracker); !all {
 			t.Error("eu does not answer")
 		}
 		tracker.Advance(has(us, 4, nil))
-		if _, all, _ := tracker.Look().Claims(); all {
+		if _, all, _ := survey(tracker); all {
 			t.Error("what eu said before counts")
 		}
 		tracker.Observe(report(eu, 0, nil))
-		if _, all, _ := tracker.Look().Claims(); !all {
+		if _, all, _ := survey(tracker); !all {
 			t.Error("eu does not answer")
 		}
 		tracker.Observe(report(eu, 0, crdt.Vector{us: 4})) // without a checksum
-		if _, all, _ := tracker.Look().Claims(); all {
+		if _, all, _ := survey(tracker); all {
 			t.Error("eu stores the log and does not say which")
 		}
 	})
@@ -393,7 +394,7 @@ func TestClaims_OfALogThatWasKnownBefore(t *testing.T) {
 		echo.Former = former
 		r.Echoes["us"] = echo
 		tracker.Observe(r)
-		if claims, _, _ := tracker.Look().Claims(); claims[0].Older != want {
+		if claims, _, _ := survey(tracker); claims[0].EpochReused != want {
 			t.Errorf("former epoch %d: %+v", former, claims[0])
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
+	"github.com/pangea-db/pangea/region/recovery"
 )
 
 var (
@@ -30,6 +31,7 @@ func has(own crdt.Origin, seq uint64, others crdt.Vector) *position.Local {
 	applied := others.Clone()
 	applied[own] = seq
 	return &position.Local{
+		Log:    recovery.Verifying,
 		Origin: own, Head: region.Head{Seq: seq, Ordinal: 10 * seq}, Stored: applied, Applied: applied, Ordinals: tenfold(applied),
 	}
 }
@@ -81,4 +83,9 @@ func connect(t *testing.T, a, b *position.Tracker, there, back time.Duration) (a
 	go func() { _ = a.Report(t.Context(), ab) }()
 	go func() { _ = b.Report(t.Context(), ba) }()
 	return ab, ba
+}
+
+func survey(t *position.Tracker) (records []recovery.PeerRecord, complete, finished bool) {
+	s := t.Look().Survey()
+	return s.Records, s.Complete, s.Finished
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
+	"github.com/pangea-db/pangea/region/recovery"
 )
 
 // A region leaves when those that stay store all that it does.
@@ -42,7 +43,7 @@ func TestLeave_HandsEverythingOver(t *testing.T) {
 					}
 				}
 				local := has(us2, 0, crdt.Vector{us: 5, ap: 3})
-				local.Proven = true
+				local.Log = recovery.Verified
 				tracker.Advance(local)
 				if c.stay == nil {
 					c.stay = []string{"eu", "ap"}
@@ -64,7 +65,7 @@ func TestLeave_IsConfirmedByARegionThatHasJustStarted(t *testing.T) {
 		leaver.Leave(region.World{})
 		time.Sleep(time.Second)
 		ours := has(us, 5, crdt.Vector{})
-		ours.Proven, ours.Head.Checksum = true, region.Checksum{7}
+		ours.Log, ours.Head.Checksum = recovery.Verified, region.Checksum{7}
 		leaver.Advance(ours)
 		theirs := has(eu, 0, crdt.Vector{us: 5})
 		theirs.Sums = map[crdt.Origin]region.Checksum{us: {7}}
@@ -98,7 +99,7 @@ func TestLeave_HandsOverWhatWasBeingStored(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu", "ap")
 		local := has(us, 5, crdt.Vector{ap: 3})
-		local.Proven = true
+		local.Log = recovery.Verified
 		tracker.Advance(local)
 		tracker.Observe(report(eu, 0, crdt.Vector{us: 5, ap: 3}))
 		tracker.Leave(region.World{})
@@ -107,7 +108,7 @@ func TestLeave_HandsOverWhatWasBeingStored(t *testing.T) {
 				t.Error("the writer is not told to store nothing more")
 			}
 			more := has(us, 5, crdt.Vector{ap: 4})
-			more.Proven = true
+			more.Log = recovery.Verified
 			tracker.Advance(more)
 		})
 		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
@@ -124,7 +125,7 @@ func TestLeave_IsRecordedInTheDatabase(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		tracker := track("us", 0, "eu")
 		local := has(us, 5, crdt.Vector{})
-		local.Proven, local.World.Digest = true, "both"
+		local.Log, local.World.Digest = recovery.Verified, "both"
 		tracker.Advance(local)
 		tracker.Observe(report(eu, 0, crdt.Vector{us: 5}))
 		without := region.World{Digest: "eu alone", Regions: []string{"eu"}}

@@ -6,6 +6,7 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/recovery"
 )
 
 // Local is what this region's writer last committed. It is immutable.
@@ -21,16 +22,14 @@ type Local struct {
 	Rests    crdt.Vector      // dependencies of waiting entries that are not stored here
 	Causes   map[string]Cause // by region
 
-	Quiet        bool            // no peer waits for the positions that this commit has changed
-	Awaited      region.Position // the last entry of the own log that peers report at once
-	World        region.World    // in which this database last decided about handles
-	Format       format.Version  // the newest one that an applied event needs, from format.Deletion on; else 0
-	Full         bool            // the database has no room, and takes no writes
-	Unexamined   bool            // nobody has looked yet for evidence outside the database that this is an older copy
-	Proven       bool            // this process may append to the own log (I14)
-	Contradicted bool            // the database is not the newest copy: a new epoch is about to begin
-	Synced       bool            // the database has caught up with other regions once, and nothing suggests a restore since
-	Doubt        region.Doubt    // whether a former log may be longer than any reachable region knows
+	Quiet   bool            // no peer waits for the positions that this commit has changed
+	Awaited region.Position // the last entry of the own log that peers report at once
+	World   region.World    // in which this database last decided about handles
+	Format  format.Version  // the newest one that an applied event needs, from format.Deletion on; else 0
+	Full    bool            // the database has no room, and takes no writes
+	Log     recovery.State  // the recovery state of the own log (I14)
+	Synced  bool            // the database has caught up with other regions once, and nothing suggests a restore since
+	Doubt   region.Doubt    // whether a former log may be longer than any reachable region knows
 }
 
 // Waiting describes the oldest entry of a log that is stored but not applied.

@@ -10,7 +10,7 @@ import (
 // from an older copy may lack removed letters and deletions that all others have forgotten.
 type meeting struct {
 	ready encounter // with a peer that is ready: until then the region must make no edit of a text (package text)
-	met   encounter // with a peer that is ready and has met others itself, or with all peers: see View.caughtUp
+	met   encounter // with a peer that is ready and has met others itself, or with all peers: see View.CaughtUp
 }
 
 func (m meeting) clone() meeting {
@@ -42,12 +42,12 @@ func (e *encounter) compare(peer string, theirs, ours crdt.Vector) {
 
 // Met reports whether the region has applied every deletion that others may have garbage-collected. Until then it writes an
 // unmet epoch (crdt.Origin.Unmet).
-func (v View) Met() bool { return v.caughtUp() || v.local != nil && v.local.Synced }
+func (v View) Met() bool { return v.CaughtUp() || v.local != nil && v.local.Synced }
 
 // ReachedPeer reports whether the region has applied what one ready peer had, since its database was opened. A world of one region
 // needs no peer.
-func (v View) ReachedPeer() bool { return v.caughtUp() || v.meeting.ready.done }
+func (v View) ReachedPeer() bool { return v.CaughtUp() || v.meeting.ready.done }
 
-// caughtUp is Met without the database's own record, which is wrong after an undetected restore. Only this is reported to
+// CaughtUp is Met without the database's own record, which is wrong after an undetected restore. Only this is reported to
 // peers, so that the error does not spread to a region that catches up with this one.
-func (v View) caughtUp() bool { return len(v.peers) == 0 || v.meeting.met.done }
+func (v View) CaughtUp() bool { return len(v.peers) == 0 || v.meeting.met.done }

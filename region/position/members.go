@@ -8,6 +8,7 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/recovery"
 )
 
 // Believe sets the world of this region's topology.yaml. Its other regions are the peers.
@@ -55,7 +56,7 @@ func (t *Tracker) add(name string) {
 func (t *Tracker) remove(name string) {
 	t.removed[name], t.parting[name] = lastLog(name, t.peer(name).stored), stillRead
 	t.peers = slices.DeleteFunc(t.peers, func(p *peer) bool { return p.name == name })
-	t.fresh.round++
+	t.stepRecovery(recovery.DataInput{Event: recovery.PeerRemoved})
 	for _, p := range t.peers {
 		p.stable = stability{}
 	}
@@ -131,13 +132,13 @@ func (t *Tracker) WaitLeft(ctx context.Context, stay []string) error {
 		switch {
 		case t.local == nil:
 			return false
-		case t.local.Unexamined || t.local.Contradicted || t.view().salvaging(): // it may have written more than its database has
+		case t.local.Log.StreamUnchecked() || t.local.Log.RollbackDetected() || t.view().salvaging(): // it may have written more than its database has
 			t.sealed = time.Time{}
 			return false
 		case t.sealed.IsZero():
 			t.sealed = time.Now()
 		}
-		if !t.fresh.beaten.After(t.sealed) || t.local.World.Digest != t.without.Digest { // the writer may not know yet
+		if !t.heartbeat.After(t.sealed) || t.local.World.Digest != t.without.Digest { // the writer may not know yet
 			return false
 		}
 		heirs := t.which(func(p *peer) bool { return p.registered && slices.Contains(stay, p.name) })

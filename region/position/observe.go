@@ -88,7 +88,7 @@ func (t *Tracker) confirms(r region.Report) uint64 {
 	entry := t.recent.entries[seq%recentLength]
 	same := entry.Checksum == sum
 	if entry.Seq != seq { // too old for another copy of this region to differ in it, unless the database is in doubt
-		same = seq < t.local.Head.Seq && !t.local.Contradicted
+		same = seq < t.local.Head.Seq && !t.local.Log.RollbackDetected()
 	}
 	if said && same {
 		return seq

@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"github.com/pangea-db/pangea/region/recovery"
 )
 
 // Silence is how long a peer may send no report before it counts as unreachable, and
 // how long the writer may be blocked before the region is no longer fresh (I13).
-const Silence = 5 * time.Second
+const Silence = recovery.Timeout
 
 // Absent is the silence after which others may decide about the handles of a region.
 const Absent = 2 * time.Second
@@ -25,7 +27,7 @@ func (v View) reachable(p *peer) bool { return v.silent(p) < Silence }
 // began to wait for it.
 func (v View) silent(p *peer) time.Duration {
 	if p.lastSeen.IsZero() {
-		return max(0, min(v.at.Sub(v.fresh.started), v.at.Sub(p.added)))
+		return max(0, min(v.at.Sub(v.data.RoundBegan), v.at.Sub(p.added)))
 	}
 	return max(0, v.at.Sub(p.lastSeen)) // a report may arrive while Look runs
 }
@@ -48,7 +50,7 @@ func (v View) missesPeer() bool {
 // was blocked, and another process may use this region's name.
 func (v View) answers(p *peer) bool {
 	echo := p.report.Echoes[v.self]
-	return echo.Instance == v.instance && echo.Round >= v.fresh.round
+	return echo.Instance == v.instance && echo.Round >= v.data.Round
 }
 
 // unheard lists the registered peers that have not answered since the wait began. If none is registered, this region was
@@ -59,9 +61,7 @@ func (v View) unheard() []string {
 }
 
 // heardEnough reports whether every registered peer has answered, or had enough time to.
-func (v View) heardEnough() bool {
-	return len(v.unheard()) == 0 || v.at.Sub(v.fresh.started) >= Silence
-}
+func (v View) heardEnough() bool { return !v.data.AwaitsPeers(v.unheard(), v.at) }
 
 // RoutesTo lists the regions to which a request for another one can be sent, the best first: that one itself, unless it has been
 // silent for long, and peers that hear it. One that hears it can connect to it.

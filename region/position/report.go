@@ -8,6 +8,7 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/recovery"
 )
 
 // Publisher sends a report to every peer that listens.
@@ -83,21 +84,21 @@ func progressed(from, to *Local) bool {
 }
 
 func (t *Tracker) report() region.Report {
-	ready, _ := t.Ready()
 	t.lock()
 	defer t.mu.Unlock()
 	v, l := t.view(), t.local
+	ready := t.checkReadiness(v).Ready
 	r := region.Report{
 		Origin: l.Origin, Instance: t.instance, Head: l.Head, Stored: l.Stored, Applied: l.Applied, Ordinals: l.Ordinals, Rests: l.Rests, Floors: t.floors,
-		Ready: ready && t.incomplete(v) == "", Needs: t.need(v) != "" && !v.yields(), Leaving: !v.leaving.IsZero(),
-		Unproven: !l.Proven, Salvaging: v.salvaging(), Doubtful: !v.HasOwnDecisions(),
-		Round: t.fresh.round, SentAt: t.now(), Echoes: map[string]region.Echo{}, Sums: map[crdt.Origin]region.Checksum{},
+		Ready: ready, Needs: t.need(v) != "" && !v.yields(), Leaving: !v.leaving.IsZero(),
+		Unproven: l.Log != recovery.Verified, Salvaging: v.salvaging(), Doubtful: !v.HasOwnDecisions(),
+		Round: t.data.Round, SentAt: t.now(), Echoes: map[string]region.Echo{}, Sums: map[crdt.Origin]region.Checksum{},
 		Format: format.Newest, Till: l.Till.Epoch, World: v.reportedWorld().Digest,
 		Vote: t.standing.Vote, Proposes: t.standing.Proposes, Able: t.standing.Able, Resigned: t.standing.Resigned, Folds: true, Ask: t.question.N,
-		Withheld: t.standing.Vote == nil && !t.standing.Blank, Unmet: !v.caughtUp(), Parting: v.partingFrom(),
+		Withheld: t.standing.Vote == nil && !t.standing.Blank, Unmet: !v.CaughtUp(), Parting: v.partingFrom(),
 		Stalled: v.MergeFails(), Pins: v.reportedPins(),
 	}
-	r.Beat, t.urgent = r.SentAt.Add(-time.Since(t.fresh.beaten)), false
+	r.Beat, t.urgent = r.SentAt.Add(-time.Since(t.heartbeat)), false
 	for _, p := range t.voters() {
 		if !p.lastSeen.IsZero() {
 			r.Echoes[p.name] = t.echo(p, r.SentAt)

@@ -1,9 +1,7 @@
 package position
 
 import (
-	"time"
-
-	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/recovery"
 )
 
 // SnapshotNeed says why the region needs a snapshot, "" if it does not, and which peers can give one
@@ -14,7 +12,7 @@ func (t *Tracker) SnapshotNeed() (why string, donors []string) {
 	defer t.mu.Unlock()
 	v := t.view()
 	why = t.need(v)
-	if why == "" || !t.sealed.IsZero() || v.serves() && !v.mayStopServing() {
+	if why == "" || !t.sealed.IsZero() || t.data.ServesDespiteGap(v.empty()) && !v.mayStopServing() {
 		return why, nil
 	}
 	return why, v.donors()
@@ -28,33 +26,18 @@ func (t *Tracker) MayNeedSnapshot() bool {
 	return t.local != nil && v.empty() && (!v.heardEnough() || t.need(v) != "")
 }
 
-// need updates the reason. A region that lost everything needs a snapshot until all registered
-// peers are reachable.
+// snapshotReason returns why the region needs a snapshot, or "" if it does not.
 func (t *Tracker) need(v View) string {
-	if t.local == nil || !v.heardEnough() {
-		return t.seeding.why
-	}
-	why, lacks := v.gap()
-	if why == "" && v.empty() && v.missesPeer() {
-		if why = t.seeding.why; why == "" && t.local.Doubt == region.Older {
-			why = "this database is empty, and the region had written before"
-		}
-	}
-	if t.seeding.why == "" {
-		t.seeding.since = v.at
-	}
-	t.seeding.why, t.seeding.lacks = why, lacks
-	return why
+	t.shadowStep(v, v.dataInput(recovery.CheckSnapshot)) //shadow
+	t.data = t.data.Step(v.dataInput(recovery.CheckSnapshot))
+	return t.data.Gap.Reason
 }
-
-// yieldFor is how long a region that could not get a snapshot lets all others go first.
-const yieldFor = 30 * time.Second
 
 // PostponeSnapshot records that no donor could give a snapshot.
 func (t *Tracker) PostponeSnapshot() {
 	t.lock()
 	defer t.mu.Unlock()
-	t.seeding.since = time.Now().Add(yieldFor)
+	t.stepRecovery(recovery.DataInput{Event: recovery.InstallPostponed})
 	t.broadcast()
 }
 
@@ -62,9 +45,11 @@ func (t *Tracker) PostponeSnapshot() {
 func (t *Tracker) SetDonor(donor string) {
 	t.lock()
 	defer t.mu.Unlock()
-	if t.seeding.donor = donor; donor == "" {
-		t.fresh.reset(time.Now(), "joining a snapshot has failed") // its commit may stand
+	event := recovery.InstallBegun
+	if donor == "" {
+		event = recovery.InstallFailed
 	}
+	t.stepRecovery(recovery.DataInput{Event: event, Donor: donor})
 	t.broadcast()
 }
 
@@ -73,9 +58,8 @@ func (t *Tracker) SetDonor(donor string) {
 func (t *Tracker) SnapshotJoined() {
 	t.lock()
 	defer t.mu.Unlock()
-	t.seeding = seeding{}
 	clear(t.flows) // the speed of a snapshot says nothing about the logs
 	t.measure(t.view())
-	t.fresh.reset(time.Now(), "joined a snapshot")
+	t.stepRecovery(recovery.DataInput{Event: recovery.Installed})
 	t.broadcast()
 }

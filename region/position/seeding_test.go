@@ -40,21 +40,21 @@ func TestNeed_ALostDatabase(t *testing.T) {
 		tracker.Observe(report(eu, 4, crdt.Vector{us: 5}))
 		tracker.Observe(early(report(ap, 0, nil)))
 		wantNeed(t, tracker, "this database is empty, and the region had written us=5", "eu")
-		wantUnready(t, tracker, "it needs a peer's snapshot")
+		wantUnready(t, tracker, "needs a peer's snapshot")
 		if !tracker.MayNeedSnapshot() {
 			t.Error("it merges before it has joined")
 		}
 		beat(tracker, 6*time.Second)
 		wantNeed(t, tracker, "this database is empty")
-		wantUnready(t, tracker, "it needs a peer's snapshot")
+		wantUnready(t, tracker, "needs a peer's snapshot")
 
 		tracker.Observe(early(report(eu, 4, crdt.Vector{us: 5})))
 		tracker.SetDonor("eu")
-		wantUnready(t, tracker, "it joins the snapshot of eu")
+		wantUnready(t, tracker, "installing the snapshot of eu")
 		tracker.Advance(has(us2, 0, crdt.Vector{us: 5, eu: 4}))
 		tracker.SnapshotJoined()
 		wantNeed(t, tracker, "")
-		wantUnready(t, tracker, "joined a snapshot: waiting to hear from ap, eu")
+		wantUnready(t, tracker, "installed a snapshot: waiting for a report from ap, eu")
 		tracker.Observe(report(eu, 6, crdt.Vector{us: 5}))
 		tracker.Observe(report(ap, 0, nil))
 		wantUnready(t, tracker, "2 entries of eu")
@@ -239,6 +239,6 @@ func TestNeed_IsAnnouncedFirst(t *testing.T) {
 		wantNeed(t, tracker, "no reachable region keeps entry 5 of eu", "eu")
 		wantReady(t, tracker)
 		tracker.SetDonor("eu")
-		wantUnready(t, tracker, "it joins the snapshot of eu")
+		wantUnready(t, tracker, "installing the snapshot of eu")
 	})
 }

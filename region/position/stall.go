@@ -61,9 +61,9 @@ func (v View) replaceable() bool {
 func (t *Tracker) withdraw(v View) string {
 	why := v.WhyStalled()
 	if why == "" && t.stall.withdrawn {
-		t.fresh.reset(v.at, "merging has resumed")
+		t.markStale("merging has resumed")
 	}
-	t.stall.withdrawn = why != "" && !t.fresh.off && !t.local.Full && v.replaceable()
+	t.stall.withdrawn = why != "" && !t.data.AllowStale && !t.local.Full && v.replaceable()
 	if !t.stall.withdrawn {
 		return ""
 	}

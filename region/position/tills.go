@@ -6,13 +6,14 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/recovery"
 )
 
 // Tills returns the present tills of all regions (I18).
 func (v View) Tills() region.Tills {
 	t := region.Tills{Peers: make([]region.PeerTill, len(v.peers))}
 	if v.local != nil {
-		t.Own, t.Proven = v.local.Till, v.local.Proven
+		t.Own, t.Proven = v.local.Till, v.local.Log.Permits(recovery.Sell)
 	}
 	for i, p := range v.peers {
 		t.Peers[i] = region.PeerTill{

@@ -34,7 +34,7 @@ func New(self, instance string, now func() time.Time) *Tracker {
 		self: self, instance: instance, removed: map[string]crdt.Vector{}, parting: map[string]uint64{}, flows: map[crdt.Origin]flow{},
 		changed: make(chan struct{}), stirred: make(chan struct{}),
 	}
-	t.fresh.reset(time.Now(), "starting")
+	t.markStale("starting")
 	return t
 }
 

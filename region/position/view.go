@@ -7,6 +7,7 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/recovery"
 )
 
 // View is what a region knew of itself and its peers at one moment. It is immutable: its methods take no lock and
@@ -31,9 +32,10 @@ type facts struct {
 	flows    map[crdt.Origin]flow
 	sought   crdt.Vector // as in Tracker.RelayEarly
 
-	fresh     freshness
-	seeding   seeding
-	salvage   salvage
+	heartbeat   time.Time // when the writer last showed that it is alive
+	writerError string    // why the writer has no database, with a leading colon, or "" while it has one
+
+	data      recovery.Data
 	receipts  receipts
 	agreement agreement
 	meeting   meeting

@@ -18,7 +18,7 @@ func TestReport_AnswersWhenWhatCameBeforeIsStored(t *testing.T) {
 		there.Advance(has(us, 2, nil))
 		answered := func() bool {
 			synctest.Wait()
-			_, all, _ := there.Look().Claims()
+			_, all, _ := survey(there)
 			return all
 		}
 		before := here.Receive()
@@ -46,12 +46,12 @@ func TestReport_DoesNotAnswerWhileAMergeIsUnsure(t *testing.T) {
 		here.CommitInDoubt()
 		connect(t, here, there, 0, 0)
 		time.Sleep(3 * time.Second)
-		if _, all, _ := there.Look().Claims(); all {
+		if _, all, _ := survey(there); all {
 			t.Error("eu answers and does not know what it stores")
 		}
 		here.Advance(has(eu, 1, nil))
 		time.Sleep(time.Second)
-		if _, all, _ := there.Look().Claims(); !all {
+		if _, all, _ := survey(there); !all {
 			t.Error("eu does not answer")
 		}
 	})

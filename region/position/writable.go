@@ -16,7 +16,7 @@ const stalls = 2500 * time.Millisecond
 
 // CanCommit reports whether the writer is alive, and has a database that takes writes.
 func (v View) CanCommit() bool {
-	return v.local != nil && !v.local.Full && v.fresh.failure == "" && v.at.Sub(v.fresh.beaten) < stalls
+	return v.local != nil && !v.local.Full && v.writerError == "" && v.at.Sub(v.heartbeat) < stalls
 }
 
 // CanSettle reports whether the writer would end a reservation for a batch of this region (I15).

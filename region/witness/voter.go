@@ -13,6 +13,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/election"
 	"github.com/pangea-db/pangea/region/position"
+	"github.com/pangea-db/pangea/region/recovery"
 	"github.com/pangea-db/pangea/region/stream"
 	"github.com/pangea-db/pangea/region/topology"
 )
@@ -83,7 +84,7 @@ func address(name string, t *topology.Topology) string {
 // Run votes, and follows each change of topology.yaml, until ctx is cancelled.
 func (v *Voter) Run(ctx context.Context, to position.Publisher, changes <-chan *topology.Topology) error {
 	own := crdt.Origin{Region: region.Witness, Epoch: 1}
-	v.tracker.Advance(&position.Local{Origin: own, Stored: crdt.Vector{}, Applied: crdt.Vector{}, Proven: true})
+	v.tracker.Advance(&position.Local{Origin: own, Stored: crdt.Vector{}, Applied: crdt.Vector{}, Log: recovery.Verified})
 	g, ctx := errgroup.WithContext(ctx)
 	g.Go(func() error { return v.election.Run(ctx) })
 	g.Go(func() error { return v.tracker.Report(ctx, to) })

@@ -10,6 +10,7 @@ import (
 	"github.com/pangea-db/pangea/crdt/text"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
+	"github.com/pangea-db/pangea/region/recovery"
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/store"
 )
@@ -17,16 +18,16 @@ import (
 // appendWrites appends a group of accepted writes to the own log, if this process may do so (I14). With merges, what
 // can be merged goes along. It returns how many writes the group had.
 func (w *Writer) appendWrites(ctx context.Context, merges bool) (writes int, err error) {
-	if !w.proof.proven {
-		if err := w.identify(ctx, true); err != nil {
+	if !w.mayAppend() {
+		if err := w.stepRecovery(ctx, recovery.WriteWaiting); err != nil {
 			return 0, err
 		}
 	}
-	if !w.proof.proven {
+	if !w.mayAppend() {
 		w.refuse()
 		return 0, nil
 	}
-	if err := w.fitEpoch(ctx); err != nil {
+	if err := w.stepRecovery(ctx, recovery.Appending); err != nil {
 		return 0, err
 	}
 	g := w.gather()
@@ -45,6 +46,10 @@ func (w *Writer) appendGroup(ctx context.Context, g *group) error {
 	start := time.Now()
 	if start.Before(w.disk.retryAt) {
 		g.fail(errNoRoom)
+		return nil
+	}
+	if !w.mayAppend() { // A merge between two attempts of the group has revoked the verification.
+		g.fail(region.ErrUnavailable)
 		return nil
 	}
 	c, err := w.plan(ctx, g)

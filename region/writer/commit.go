@@ -9,12 +9,19 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
+	"github.com/pangea-db/pangea/region/recovery"
 	"github.com/pangea-db/pangea/region/store"
 )
 
 // commit writes c, which applies the merged entries, in one transaction. Then it tells the tracker and, if c
 // has an entry of the own log, the shipper.
 func (w *Writer) commit(ctx context.Context, c *store.Commit, merged ...*region.Entry) error {
+	if c.Entry != nil && !w.mayAppend() {
+		return fmt.Errorf("invariant I14 is broken: entry %d would be appended to a log that is %s: %w", c.Entry.Seq, w.ownLog.State, recovery.ErrInvariant)
+	}
+	if err := checkPositions(c.Positions); err != nil {
+		return err
+	}
 	c.Account.Unlist(&w.erasing)
 	if err := w.session.Commit(ctx, c); err != nil {
 		return err
@@ -67,12 +74,15 @@ func (w *Writer) advance(stores ...*region.Entry) {
 	}
 	waiting := w.forget()
 	rests := w.rests(waiting, stored)
-	w.proof.proven = w.proof.proven && rests[head.Origin] <= head.Seq
+	if rests[head.Origin] > head.Seq {
+		w.noteEvent(recovery.RollbackHinted, w.session)
+	}
+	state := w.ownLog.State
 	w.tracker.Advance(&position.Local{
 		Origin: head.Origin, Till: w.session.Till().Name, Head: head.Head, Stored: stored, Applied: w.applied, Ordinals: ordinals, Sums: sums,
 		Waiting: waiting, Rests: rests, Causes: w.causes, World: w.session.World(),
-		Unexamined: !w.proof.examined, Proven: w.proof.proven, Contradicted: w.proof.evidence != "", Doubt: w.proof.doubt,
-		Full: !w.disk.since.IsZero(), Format: head.Format, Synced: w.synced(),
+		Log: state, Doubt: w.ownLog.Suspicion, Synced: w.session.Synced() && !state.StreamUnchecked() && !state.RollbackDetected(),
+		Full: !w.disk.since.IsZero(), Format: head.Format,
 		Quiet:   len(stores) > 0 && !slices.ContainsFunc(stores, func(e *region.Entry) bool { return !e.Quiet }),
 		Awaited: w.awaited,
 	})

@@ -10,6 +10,7 @@ import (
 
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/recovery"
 	"github.com/pangea-db/pangea/region/state"
 )
 
@@ -43,7 +44,7 @@ type Config struct {
 	Clock state.ClockMode
 	// Evidence returns what is known outside a database whose log ends in head. It is called once for each database that is
 	// opened. Defaults to nothing.
-	Evidence func(ctx context.Context, origin crdt.Origin, head region.Head) Finding
+	Evidence func(ctx context.Context, origin crdt.Origin, head region.Head) recovery.StreamCheck
 	// IgnoreDeps switches I6 off: a remote entry waits only for the adds of tags that it removes or
 	// replaces.
 	IgnoreDeps bool
@@ -71,6 +72,11 @@ func (c Config) withDefaults() Config {
 	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
 	if c.Now == nil {
 		c.Now = time.Now
+	}
+	if c.Evidence == nil {
+		c.Evidence = func(context.Context, crdt.Origin, region.Head) recovery.StreamCheck {
+			return recovery.StreamCheck{Confirms: true}
+		}
 	}
 	if c.Publish == nil {
 		c.Publish = func(crdt.Vector, []*region.Entry) {}

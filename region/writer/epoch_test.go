@@ -11,6 +11,7 @@ import (
 	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
+	"github.com/pangea-db/pangea/region/recovery"
 )
 
 var (
@@ -49,7 +50,7 @@ func (r *rig) claim(stored uint64, sum region.Checksum) {
 func (r *rig) waitProven(t *testing.T) *position.Local {
 	t.Helper()
 	regiontest.Eventually(t, regiontest.Patience, func() string {
-		if !r.tracker.Local().Proven {
+		if !r.tracker.Local().Log.Permits(recovery.Append) {
 			return "the log is not proven"
 		}
 		return ""
@@ -272,7 +273,7 @@ func TestEpoch_EndsWhenItsNameIsFoundTaken(t *testing.T) {
 		t.Helper()
 		regiontest.Eventually(t, regiontest.Patience, func() string {
 			r.claim(0, region.Checksum{})
-			if l := r.tracker.Local(); l.Origin.Epoch != epoch || !l.Proven {
+			if l := r.tracker.Local(); l.Origin.Epoch != epoch || !l.Log.Permits(recovery.Append) {
 				return "the log is " + l.Origin.String()
 			}
 			return ""
@@ -370,7 +371,7 @@ func TestEpoch_AWriterThatStoodStillAsksAgain(t *testing.T) {
 	}
 	r.write(t) // takes six seconds
 	regiontest.Eventually(t, regiontest.Patience, func() string {
-		if r.tracker.Local().Proven {
+		if r.tracker.Local().Log.Permits(recovery.Append) {
 			return "the log is proven though nobody was asked"
 		}
 		return ""

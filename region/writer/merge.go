@@ -8,6 +8,7 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/recovery"
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/store"
 	"github.com/pangea-db/pangea/region/trace"
@@ -50,9 +51,9 @@ func (w *Writer) mergeRun(ctx context.Context, a arrivals) (err error) {
 		return nil
 	}
 	cycle, c, err := w.fillAndApply(ctx, a)
-	if err == nil && len(cycle.Account.Conflicts) > 0 && !w.proof.proven {
+	if err == nil && len(cycle.Account.Conflicts) > 0 && !w.mayAppend() {
 		// Conflicts are numbered in the own log: another copy of this region may have used the numbers.
-		if err = w.identify(ctx, true); err == nil && !w.proof.proven {
+		if err = w.stepRecovery(ctx, recovery.WriteWaiting); err == nil && !w.mayAppend() {
 			w.more, w.mergeAt = true, time.Now().Add(w.tickEvery()) // the tick, which may end the log, comes first
 			a.run = nil
 			_, c, err = w.fillAndApply(ctx, a)

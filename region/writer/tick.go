@@ -2,10 +2,13 @@ package writer
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"time"
 
+	"github.com/pangea-db/pangea/crdt"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/recovery"
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/store"
 )
@@ -15,7 +18,7 @@ const probeEvery = 10 * time.Second
 
 // tickEvery is short while the region starts.
 func (w *Writer) tickEvery() time.Duration {
-	if !w.merges || !w.proof.proven {
+	if !w.merges || !w.mayAppend() {
 		return 100 * time.Millisecond
 	}
 	return time.Second
@@ -23,12 +26,12 @@ func (w *Writer) tickEvery() time.Duration {
 
 // tick checks the log, the database, and whether a full disk has room.
 func (w *Writer) tick(ctx context.Context, now time.Time) error {
-	if err := w.identify(ctx, false); err != nil {
+	if err := w.stepRecovery(ctx, recovery.Tick); err != nil {
 		return err
 	}
 	w.noteOffer(nil)
-	if w.proof.doubt != region.NoDoubt && w.proof.proven && w.tracker.Look().HasOwnWrites() {
-		if err := w.setDoubt(ctx, region.NoDoubt); err != nil {
+	if w.ownLog.Suspicion != region.NoDoubt && w.tracker.Look().HasOwnWrites() {
+		if err := w.stepRecovery(ctx, recovery.OwnWritesApplied); err != nil {
 			return err
 		}
 	}
@@ -56,15 +59,33 @@ func (w *Writer) tick(ctx context.Context, now time.Time) error {
 // storeWorld records the world that the region has settled on. If that world lacks the region, it first gives up the till (I18).
 func (w *Writer) storeWorld(ctx context.Context) error {
 	world := w.tracker.Look().SettledWorld()
-	if world.Digest == "" || world.Digest == w.session.World().Digest || w.returned() {
+	if world.Digest == "" || world.Digest == w.session.World().Digest || w.logInput(recovery.Tick, w.session, w.tracker.Look()).Rejoined() {
 		return nil
 	}
-	if err := w.setSure(ctx, w.session.Till().Sure && slices.Contains(world.Regions, w.cfg.Region)); err != nil {
-		return err
+	if !slices.Contains(world.Regions, w.cfg.Region) {
+		if err := w.stepRecovery(ctx, recovery.Removed); err != nil {
+			return err
+		}
 	}
 	if err := w.session.SetWorld(ctx, world); err != nil {
 		return err
 	}
 	w.advance()
+	return nil
+}
+
+// storeStableUnmet stores how far the unmet logs are stable. The tracker knows nothing to be stable after a start until it has heard
+// all regions, and a deletion that may have to spare an unmet write drops all rows of its record at once (state.Basis).
+func (w *Writer) storeStableUnmet(ctx context.Context) error {
+	stored := w.session.StableUnmet()
+	stable := w.tracker.Look().Stable().Clone()
+	maps.DeleteFunc(stable, func(log crdt.Origin, _ uint64) bool { return !log.Unmet() })
+	if stored.Covers(stable) || !w.disk.since.IsZero() {
+		return nil
+	}
+	stable.Join(stored)
+	if err := w.session.SetStableUnmet(ctx, stable); !store.NoRoom(err) { // otherwise the next tick tries again
+		return err
+	}
 	return nil
 }

@@ -1,37 +1,13 @@
 package writer
 
 import (
-	"context"
 	"fmt"
 	"slices"
 
-	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/recovery"
 	"github.com/pangea-db/pangea/region/state"
-	"github.com/pangea-db/pangea/region/store"
 )
-
-// Finding is what is known of a region's logs outside its database.
-type Finding struct {
-	Epoch  uint32 // the last one; 0 if there is none
-	Why    string // the database cannot be the newest copy; "" if it may be
-	Whole  bool   // the region's stream has the present log, and no more of it than the database
-	Behind bool   // the stream has an earlier log: the last process ended right after it had begun an epoch
-}
-
-// setSure stores whether the database has all that its till has sold (I18). That holds when all peers have confirmed the log, and
-// lasts over restarts after which the stream shows no more. Otherwise the next epoch opens a new till, and the pieces of this one are frozen.
-func (w *Writer) setSure(ctx context.Context, sure bool) error {
-	if w.session.Till().Sure == sure {
-		return nil
-	}
-	err := w.session.SetSure(ctx, sure)
-	if sure && store.NoRoom(err) { // the region serves reads meanwhile
-		return nil
-	}
-	return err
-}
 
 // noteOffer records the present till as offered once the region is ready or has written to a stock. Only then can the till get
 // pieces. written is the entry that the region has just committed, or nil.
@@ -54,21 +30,8 @@ func (w *Writer) noteLostTills(rows *state.Rows) {
 		for till := range cell.Now.Pieces() {
 			if till.Region == own.Region && till.Epoch > own.Epoch || till == present && till != w.offered {
 				w.Contradict(own, till.Epoch, fmt.Sprintf("a stock has pieces in the till %s, which a former database of this region opened", till))
-				w.proof.proven = false
+				w.noteEvent(recovery.RollbackHinted, w.session)
 			}
 		}
-	}
-}
-
-// returned reports whether the region has left the world and was added again, and still has its till. Its pieces may have been released.
-func (w *Writer) returned() bool {
-	recorded := w.session.World().Regions
-	return !w.session.Till().Sure && len(recorded) > 0 && !slices.Contains(recorded, w.cfg.Region) && w.tracker.Look().WhyLeaving() == ""
-}
-
-// warnOfFrozen logs that the region has given up a till.
-func (w *Writer) warnOfFrozen(former crdt.Origin) {
-	if w.session.Till().Name != former && w.session.Head().Format >= format.Stock {
-		w.cfg.Logger.Warn("this region's shares of stock are frozen, as it may have sold more than its database shows: see pangea stock", "till", former)
 	}
 }

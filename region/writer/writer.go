@@ -12,6 +12,7 @@ import (
 	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/position"
+	"github.com/pangea-db/pangea/region/recovery"
 	"github.com/pangea-db/pangea/region/state"
 	"github.com/pangea-db/pangea/region/store"
 	"github.com/pangea-db/pangea/region/trace"
@@ -36,11 +37,11 @@ type Writer struct {
 	mu      sync.Mutex
 	open    bool          // writes are accepted
 	merging chan struct{} // closed while deliveries are accepted
-	found   finding
+	found   reportedRollback
 
 	// The rest belongs to Run's goroutine.
 	session    Session
-	proof      proof
+	ownLog     recovery.Log
 	offered    crdt.Origin               // the last till with which the region has served
 	opened     bool                      // this process has had a session
 	applied    crdt.Vector               // the own log included; shared, so it is replaced and never changed
@@ -103,7 +104,8 @@ func (w *Writer) Run(ctx context.Context) error {
 			}
 			return nil
 		}
-		if errors.Is(err, region.ErrFenced) || errors.Is(err, store.ErrOtherRegion) || errors.Is(err, store.ErrAddress) || errors.Is(err, store.ErrEncoding) {
+		if errors.Is(err, region.ErrFenced) || errors.Is(err, recovery.ErrInvariant) ||
+			errors.Is(err, store.ErrOtherRegion) || errors.Is(err, store.ErrAddress) || errors.Is(err, store.ErrEncoding) {
 			return err
 		}
 		w.tracker.SetFailure(err)
@@ -131,13 +133,13 @@ func (w *Writer) serve(ctx context.Context, again bool) error {
 		return err
 	}
 	defer session.Close()
-	w.proof.resume(session)
+	actions := w.noteEvent(recovery.SessionOpened, session)
 	confirming, cancel := context.WithTimeout(ctx, cycleTimeout)
 	defer cancel()
 	if err := session.Confirm(confirming); err != nil { // no client or peer may learn of what is not durable
 		return err
 	}
-	defer func() { w.proof.suspend(session.Head()) }()
+	defer w.noteEvent(recovery.SessionClosed, session)
 	if till := session.Till(); till.Sure && !w.opened { // a former process may have served with it
 		w.offered = till.Name
 	}
@@ -151,10 +153,8 @@ func (w *Writer) serve(ctx context.Context, again bool) error {
 	}
 	session.Share() // after the tracker knows which database this is
 	w.settle()      // after readers see what is answered
-	if w.proof.evidence != "" {
-		if err := w.setDoubt(ctx, region.Older); err != nil {
-			return err
-		}
+	if err := w.enterState(ctx, w.ownLog, actions); err != nil {
+		return err
 	}
 	if again {
 		w.cfg.Logger.Info("the database is open again", region.EntryAttr(session.Head().Origin, session.Head().Seq))
@@ -177,6 +177,9 @@ func (w *Writer) serve(ctx context.Context, again bool) error {
 // load reads the positions from the session and the waiting entries from the inbox, and tells the tracker
 // both together.
 func (w *Writer) load(ctx context.Context) error {
+	if err := checkPositions(w.session.Positions()); err != nil {
+		return err
+	}
 	w.logs = map[crdt.Origin]*waitingLog{}
 	w.metrics.stopped.Reset()
 	w.cfg.Committed(nil)

@@ -1,0 +1,154 @@
+package recovery
+
+import (
+	"cmp"
+	"strings"
+	"time"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
+)
+
+// Timeout is how long a recovering region waits for a peer's report before it continues without that peer.
+const Timeout = 5 * time.Second
+
+// snapshotBackoff is how long a region that could not get a snapshot lets other regions install theirs first.
+const snapshotBackoff = 30 * time.Second
+
+// Data is the part of the machine that keeps a region from serving stale data (I13). Its first event must be
+// BecameStale.
+//
+// A stale region begins a round: it waits for a current report from each registered peer, fixes their positions as its
+// target, and applies entries up to the target. It then stays ready however far it lags, because a region must serve
+// during a partition.
+type Data struct {
+	// State and Reason are the result of the last CheckReadiness. Reason is "" exactly if State is Ready.
+	State  State
+	Reason string
+	// AllowStale skips the rounds, for experiments. The region still does not serve a database that was rolled back.
+	AllowStale bool
+
+	// Round numbers the region's requests for reports. Peers echo it, which distinguishes current reports from those
+	// that were queued while the process was paused. A timestamp would not, because the clock may be set back.
+	Round      uint64
+	RoundBegan time.Time
+
+	// Gap is the reason why the region needs a snapshot. GapSince is when the gap was found, or a time in the future
+	// while the region lets others install first.
+	Gap      Gap
+	GapSince time.Time
+	Replay   Replay
+
+	staleReason string
+	target      crdt.Vector // nil until the peers have reported; fixed from then on, so that catching up ends under load
+	caughtUp    bool        // whether the target of the current round was reached
+	donor       string      // the peer whose snapshot is being installed, or ""
+}
+
+// Step returns the state that follows in.
+func (d Data) Step(in DataInput) Data {
+	switch in.Event {
+	case CheckReadiness:
+		d.State, d.Reason = d.checkReadiness(in)
+	case CheckSnapshot:
+		d.updateGap(in)
+	case BecameStale:
+		d.beginRound(in.Now, in.Reason)
+	case PeerRemoved: // Earlier reports may omit entries of the removed peer that were still being stored.
+		d.Round++
+	case InstallBegun:
+		d.donor = in.Donor
+	case InstallFailed:
+		d.donor = ""
+		d.beginRound(in.Now, "installing a snapshot has failed")
+	case Installed:
+		d.donor, d.Gap, d.GapSince = "", Gap{}, time.Time{}
+		d.beginRound(in.Now, "installed a snapshot")
+	case InstallPostponed:
+		d.GapSince = in.Now.Add(snapshotBackoff)
+	case Replayed:
+		d.Replay = in.Replay
+	}
+	return d
+}
+
+func (d *Data) beginRound(now time.Time, reason string) {
+	d.Round, d.RoundBegan, d.staleReason, d.target, d.caughtUp = d.Round+1, now, reason, nil, false
+}
+
+// checkReadiness returns the first state whose condition holds, and a description of that condition.
+func (d *Data) checkReadiness(in DataInput) (State, string) {
+	switch {
+	case in.Closed != "":
+		return Closed, in.Closed
+	case in.Blocked != "":
+		return Blocked, in.Blocked
+	case in.Leaving != "":
+		return Leaving, in.Leaving
+	case d.donor != "":
+		return Installing, "installing the snapshot of " + d.donor
+	case !in.Log.Permits(Serve) || in.Outdated != "":
+		return Outdated, cmp.Or(in.Outdated, "the database is not the newest copy") + "; its log will continue under a new epoch"
+	case in.Suspicion == region.Older && d.Replay.Before != in.Origin:
+		return Replaying, "the region is replaying entries from its own stream that its database lacks"
+	}
+	d.updateGap(in)
+	switch {
+	case d.Gap.Reason != "" && !d.ServesDespiteGap(in.Empty):
+		return NeedsSnapshot, "the region needs a peer's snapshot: " + d.Gap.Reason
+	case in.Unlisted != "":
+		return Unlisted, in.Unlisted
+	case in.Stalled != "":
+		return Stalled, in.Stalled
+	case d.caughtUp || d.AllowStale:
+		return Ready, ""
+	}
+	return d.catchUp(in)
+}
+
+// catchUp advances the current round.
+func (d *Data) catchUp(in DataInput) (State, string) {
+	if d.target == nil {
+		if d.AwaitsPeers(in.Unacknowledged, in.Now) {
+			return AwaitingPeers, d.staleReason + ": waiting for a report from " + strings.Join(in.Unacknowledged, ", ")
+		}
+		d.target = in.Target()
+	}
+	if backlog := in.Backlog(d.target); backlog != "" {
+		return CatchingUp, "catching up: " + backlog
+	}
+	d.caughtUp = true
+	return Ready, ""
+}
+
+// updateGap records whether the region needs a snapshot. A region that has lost its database keeps that need while a
+// registered peer is missing, because that peer may have the only copy of the region's writes.
+func (d *Data) updateGap(in DataInput) {
+	if in.Closed != "" || d.AwaitsPeers(in.Unacknowledged, in.Now) {
+		return
+	}
+	if in.Empty && in.PeerMissing {
+		in.Gap.Reason = cmp.Or(in.Gap.Reason, d.Gap.Reason)
+		if in.Suspicion == region.Older {
+			in.Gap.Reason = cmp.Or(in.Gap.Reason, "this database is empty, and the region had written before")
+		}
+	}
+	if d.Gap.Reason == "" {
+		d.GapSince = in.Now
+	}
+	d.Gap = in.Gap
+}
+
+// AwaitsPeers reports whether the region still waits for the peers that have not acknowledged the current round.
+func (d Data) AwaitsPeers(unacknowledged []string, now time.Time) bool {
+	return len(unacknowledged) > 0 && now.Sub(d.RoundBegan) < Timeout
+}
+
+// ServesDespiteGap reports whether the region continues to serve while it needs a snapshot. It does if it was serving
+// before and its database is not empty, because the missing entries are then no worse than a partition.
+func (d Data) ServesDespiteGap(empty bool) bool { return (d.caughtUp || d.AllowStale) && !empty }
+
+// ReplayPending reports whether the region's stream may have entries of logs before current that no database stores.
+func (d Data) ReplayPending(current crdt.Origin, suspicion region.Doubt) bool {
+	return suspicion == region.Older && d.Replay != Replay{current, true}
+}

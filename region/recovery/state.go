@@ -1,0 +1,88 @@
+package recovery
+
+import "errors"
+
+// ErrInvariant reports a state that a correct program cannot reach with an intact database.
+var ErrInvariant = errors.New("the region has stopped to protect its data; keep its log output and see docs/runbook.md#broken-invariant")
+
+// State is the state of one part of the machine. Its values appear in GET /status.
+type State string
+
+// These are the states of [Log].
+const (
+	Unchecked  State = "unchecked"   // The database has not been compared with the region's stream yet.
+	Restored   State = "restored"    // The stream is unchecked too, but the database itself shows that it was restored.
+	Verifying  State = "verifying"   // No rollback was detected, but not every peer has confirmed the log's head.
+	Verified   State = "verified"    // No other copy of the database can have used the log's next sequence number.
+	RolledBack State = "rolled-back" // The database may lack entries of its own log, so a new epoch must begin.
+)
+
+// These are the states of [Data]. If the conditions of several hold, the first one applies.
+const (
+	Closed        State = "closed"         // The writer has not opened the database yet.
+	Blocked       State = "blocked"        // The writer has sent no heartbeat for Timeout.
+	Leaving       State = "leaving"        // The region was removed from its own topology.yaml.
+	Installing    State = "installing"     // A peer's snapshot is being installed.
+	Outdated      State = "outdated"       // The database was rolled back, and the new epoch has not begun yet.
+	Replaying     State = "replaying"      // Entries that the database lost are being read from the region's stream.
+	NeedsSnapshot State = "needs-snapshot" // The logs that peers still retain are not enough to catch up.
+	Unlisted      State = "unlisted"       // No reachable peer lists this region in its topology.yaml.
+	Stalled       State = "stalled"        // Merges keep failing here, and healthy regions can take the clients.
+	AwaitingPeers State = "awaiting-peers" // The region waits for its peers to report their positions.
+	CatchingUp    State = "catching-up"    // The region applies entries up to the positions that its peers reported.
+	Ready         State = "ready"          // The region serves clients.
+)
+
+// Permission is a set of operations.
+type Permission uint8
+
+// These are the operations that recovery restricts.
+const (
+	Ship   Permission = 1 << iota // Publish to the region's stream, or rebuild the stream.
+	Append                        // Add an entry to the region's own log.
+	Serve                         // Accept requests of clients.
+	Sell                          // Sell from the region's escrow account, and ask peers for transfers to it.
+	Lead                          // Be eligible to lead handles. position.View.HasOwnDecisions must hold as well.
+)
+
+// Permissions returns the operations that s permits. An unknown state permits none.
+//
+// A log that is not verified still permits Serve: reads need no log, and the first write begins a new epoch. A region
+// that is not ready may still append, so that it completes the writes that it has already accepted.
+func (s State) Permissions() Permission {
+	switch s {
+	case Verified, Ready:
+		return Ship | Append | Serve | Sell | Lead
+	case Verifying:
+		return Ship | Serve | Lead
+	case Unchecked:
+		return Serve
+	case Outdated, NeedsSnapshot, Unlisted, Stalled, AwaitingPeers, CatchingUp:
+		return Ship | Append
+	case Replaying:
+		return Append
+	case RolledBack, Blocked, Leaving, Installing:
+		return Ship
+	}
+	return 0 // Restored and Closed permit nothing.
+}
+
+// Permits reports whether s permits all operations in p.
+func (s State) Permits(p Permission) bool { return s.Permissions()&p == p }
+
+// StreamUnchecked reports whether a log in state s has yet to be compared with the region's stream.
+func (s State) StreamUnchecked() bool { return s == Unchecked || s == Restored }
+
+// RollbackDetected reports whether a log in state s must end because the database is not its newest copy.
+func (s State) RollbackDetected() bool { return s == RolledBack || s == Restored }
+
+// Names returns the names of the operations in p. The result is never nil.
+func (p Permission) Names() []string {
+	names := []string{}
+	for i, name := range []string{"ship", "append", "serve", "sell", "lead"} {
+		if p&(1<<i) != 0 {
+			names = append(names, name)
+		}
+	}
+	return names
+}

@@ -1,0 +1,123 @@
+package writer
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/position"
+	"github.com/pangea-db/pangea/region/recovery"
+	"github.com/pangea-db/pangea/region/store"
+)
+
+// logInput returns the input of the recovery state machine for an event in session s.
+func (w *Writer) logInput(event recovery.LogEvent, s Session, view position.View) recovery.LogInput {
+	head, members := s.Head(), s.World().Regions
+	return recovery.LogInput{
+		Event: event, Stored: storedFlags(s), Session: s.ID(), LastWriter: s.LastWriter(),
+		Progress: recovery.Progress{Epoch: head.Origin.Epoch, Commits: head.Cycle}, UnsyncedEpoch: head.Origin.Unmet(),
+		Leaving: view.WhyLeaving() != "", WasRemoved: len(members) > 0 && !slices.Contains(members, w.cfg.Region),
+		CaughtUp: view.CaughtUp(), DiskFull: !w.disk.since.IsZero(), Rollback: recovery.Rollback{Reason: s.Moved()},
+	}
+}
+
+func storedFlags(s Session) recovery.Flags {
+	return recovery.Flags{Suspicion: s.Doubt(), EscrowVerified: s.Till().Sure, Synced: s.Synced()}
+}
+
+// noteEvent steps the recovery state machine without I/O. Of the events that take this path, only SessionOpened has
+// actions, which the caller performs once the session is usable.
+func (w *Writer) noteEvent(event recovery.LogEvent, s Session) (a recovery.Actions) {
+	w.shadowNote(event, s) //shadow
+	w.ownLog, a = w.ownLog.Step(w.logInput(event, s, w.tracker.Look()))
+	return a
+}
+
+// stepRecovery steps the recovery state machine and performs its actions. An error ends the session.
+func (w *Writer) stepRecovery(ctx context.Context, event recovery.LogEvent) (err error) {
+	var stream recovery.StreamCheck
+	verifies := event == recovery.Tick || event == recovery.WriteWaiting
+	if head := w.session.Head(); verifies && w.ownLog.State.StreamUnchecked() {
+		stream = w.cfg.Evidence(ctx, head.Origin, head.Head)
+	}
+	view := w.tracker.Look()
+	in := w.logInput(event, w.session, view)
+	if verifies {
+		in.Stream, in.Peers = stream, view.Survey()
+		if in.Rollback, err = w.findRollback(ctx, in.Peers.Records); err != nil {
+			return err
+		}
+	}
+	w.shadowStep(ctx, in, view) //shadow
+	next, actions := w.ownLog.Step(in)
+	if err := w.enterState(ctx, next, actions); err != nil || actions.NewEpoch == "" {
+		return err
+	}
+	return w.beginEpoch(ctx, actions, view.Survey())
+}
+
+// enterState stores the flags of a, and then adopts next and publishes it to the tracker. In this order no permission
+// is used that a crash could take back. A detected rollback is adopted first, so that it outlasts a failed statement.
+func (w *Writer) enterState(ctx context.Context, next recovery.Log, a recovery.Actions) error {
+	if a.StoreSuspicion {
+		w.ownLog = next
+		if a.Flags.Suspicion == region.Older {
+			w.tracker.RegisterAll()
+		}
+		if err := w.session.SetDoubt(ctx, a.Flags.Suspicion); err != nil {
+			return err
+		}
+		w.advance()
+	}
+	stored := storedFlags(w.session)
+	if err := storeFlag(ctx, w.session.SetSure, stored.EscrowVerified, a.Flags.EscrowVerified); err != nil {
+		return err
+	}
+	if err := storeFlag(ctx, w.session.SetSynced, stored.Synced, a.Flags.Synced); err != nil {
+		return err
+	}
+	changed := next.State != w.ownLog.State || stored.Synced != w.session.Synced()
+	w.ownLog = next
+	if changed {
+		w.advance()
+	}
+	return nil
+}
+
+// storeFlag calls set if the value differs from the stored one. A flag that stays false is safe, so a full disk is no
+// error when setting one: the region continues to serve reads, and the next tick tries again.
+func storeFlag(ctx context.Context, set func(context.Context, bool) error, stored, value bool) error {
+	if stored == value {
+		return nil
+	}
+	if err := set(ctx, value); !value || !store.NoRoom(err) {
+		return err
+	}
+	return nil
+}
+
+// mayAppend reports whether this process may add an entry to the own log (I14).
+func (w *Writer) mayAppend() bool { return w.ownLog.State.Permits(recovery.Append) }
+
+// detectPause revokes the verification if the writer was paused for long, because another process may have taken over.
+func (w *Writer) wake() {
+	now := time.Now()
+	if now.Sub(w.awakeAt) > position.Silence && !w.awakeAt.IsZero() && w.mayAppend() {
+		w.noteEvent(recovery.WriterPaused, w.session)
+		w.advance()
+	}
+	w.awakeAt = now
+}
+
+// checkPositions returns recovery.ErrInvariant if a log is applied further than it is stored.
+func checkPositions(positions map[crdt.Origin]region.Progress) error {
+	for log, p := range positions {
+		if p.Applied > p.Stored {
+			return fmt.Errorf("invariant I5 is broken: log %s is applied up to entry %d, but stored only up to %d: %w", log, p.Applied, p.Stored, recovery.ErrInvariant)
+		}
+	}
+	return nil
+}
