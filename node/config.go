@@ -16,8 +16,7 @@ import (
 type Config struct {
 	Region   string // one of Topology's regions
 	Topology *topology.Topology
-	Changes  <-chan *topology.Topology // each next content of topology.yaml. Defaults to none
-	Reloads  *topology.Reloads         // records a refused one. Defaults to none
+	Reloads  *topology.Reloads // delivers reloaded versions of topology.yaml. Defaults to no reloads
 
 	DSN          string // of the region's database
 	PasswordFile string // of the database's user. Defaults to what DSN or PGPASSFILE says
@@ -41,6 +40,7 @@ type Config struct {
 func (c Config) withDefaults() Config {
 	c.Clock = cmp.Or(c.Clock, state.HLC)
 	c.KeepEvery = cmp.Or(c.KeepEvery, time.Second)
+	c.Reloads = cmp.Or(c.Reloads, &topology.Reloads{})
 	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
 	if c.Machine == nil {
 		c.Machine = machine{}

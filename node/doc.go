@@ -11,6 +11,6 @@
 // When one loop ends, all end. Only a defect, another process that uses the database, or the region's removal ends
 // one: each loop waits out failures of the database, a peer or a link by itself.
 //
-// A running region applies changes of topology.yaml (Config.Changes). One that is removed accepts no more writes, and ends
+// A running region applies changes of topology.yaml (Config.Reloads). One that is removed accepts no more writes, and ends
 // when all registered peers that stay store its log; if one cannot be reached, it waits.
 package node

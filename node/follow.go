@@ -35,7 +35,7 @@ func (n *Node) follow(ctx context.Context) error {
 			return nil
 		case <-look:
 			n.part(func(l *link) bool { return !l.Connected() || time.Since(l.removed) > partWithin })
-		case next := <-n.cfg.Changes:
+		case next := <-n.cfg.Reloads.Files:
 			if _, err := next.Region(n.cfg.Region); err != nil {
 				return n.leave(ctx, next)
 			}
@@ -128,7 +128,7 @@ func (n *Node) leave(ctx context.Context, next *topology.Topology) error {
 		case <-left:
 			stop()
 			return nil
-		case newer := <-n.cfg.Changes: // others may stay
+		case newer := <-n.cfg.Reloads.Files: // others may stay
 			stop()
 			if <-left {
 				return nil

@@ -49,7 +49,7 @@ func run(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topolog
 		return err
 	}
 	program.WarnIfExposed(log, world)
-	w, err := witness.New(witness.Config{Topology: world, Changes: reloads.Files, Reloads: reloads, Dir: c.String("data"), Logger: log})
+	w, err := witness.New(witness.Config{Topology: world, Reloads: reloads, Dir: c.String("data"), Logger: log})
 	if err != nil {
 		return err
 	}

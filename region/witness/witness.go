@@ -20,11 +20,10 @@ import (
 
 // Config describes a witness.
 type Config struct {
-	Topology *topology.Topology        // with a witness
-	Changes  <-chan *topology.Topology // each next content of topology.yaml. Defaults to none
-	Reloads  *topology.Reloads         // records a refused one. Defaults to none
-	Dir      string                    // for its vote
-	Logger   *slog.Logger              // defaults to none
+	Topology *topology.Topology // with a witness
+	Reloads  *topology.Reloads  // delivers reloaded versions of topology.yaml. Defaults to no reloads
+	Dir      string             // for its vote
+	Logger   *slog.Logger       // defaults to none
 }
 
 // Witness is one that may run once.
@@ -38,6 +37,7 @@ type Witness struct {
 
 // New binds the addresses of the witness. Run releases them.
 func New(cfg Config) (_ *Witness, err error) {
+	cfg.Reloads = cmp.Or(cfg.Reloads, &topology.Reloads{})
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	if cfg.Topology.Witness == nil {
 		return nil, errors.New("topology.yaml has no witness: write witness: {} for one on this machine")
@@ -76,7 +76,7 @@ func (w *Witness) dial(cfg stream.PeerConfig) (Peer, error) {
 func (w *Witness) Run(ctx context.Context) error {
 	defer w.close()
 	g, ctx := errgroup.WithContext(ctx)
-	g.Go(func() error { return w.voter.Run(ctx, w.server, w.cfg.Changes) })
+	g.Go(func() error { return w.voter.Run(ctx, w.server, w.cfg.Reloads.Files) })
 	g.Go(func() error { return w.serve(ctx) })
 	g.Go(func() error { return w.trust.Watch(ctx) })
 	return g.Wait()

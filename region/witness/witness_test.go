@@ -28,7 +28,7 @@ func TestWitness_ReportsTheTopologyThatItHasTakenUp(t *testing.T) {
 	}
 	was, next := file("0-1", "2-3"), file("0-2", "3")
 	changes := make(chan *topology.Topology)
-	w, err := witness.New(witness.Config{Topology: was, Changes: changes, Dir: t.TempDir()})
+	w, err := witness.New(witness.Config{Topology: was, Reloads: &topology.Reloads{Files: changes}, Dir: t.TempDir()})
 	if err != nil {
 		t.Fatal(err)
 	}
