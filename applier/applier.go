@@ -14,35 +14,35 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Sink is the region's writer.
+// Sink stores the entries that are read from peers. It is implemented by the region's writer.
 type Sink interface {
-	// Stored returns the end of a log in the database, applied or not.
+	// Stored returns the sequence number and checksum of the last stored entry of origin, applied or not.
 	Stored(origin crdt.Origin) (seq uint64, sum region.Checksum)
 	// Deliver stores consecutive entries and returns when they are durable. It drops those that are
 	// stored already. After an error some of the first may be stored. The error wraps
-	// region.ErrFork if the entries are of another history (I14).
+	// region.ErrFork if the entries do not continue the stored checksum chain (I14).
 	Deliver(ctx context.Context, entries []*region.Entry) error
 	// Await returns when entries can be stored, or with ctx's error.
 	Await(ctx context.Context) error
-	// Receive announces that entries are being read, until done is called. Meanwhile the region
-	// gives peers no final answer about their logs.
+	// Receive marks a delivery as in progress until done is called. Meanwhile the region does not
+	// confirm to a restarted peer how much of that peer's log it stores (decision 017).
 	Receive() (done func())
 }
 
-// Applier reads the log of one peer and delivers it.
+// An Applier reads the log of one peer, and delivers the entries to the Sink.
 type Applier struct {
 	cfg     Config
 	peer    Peer
 	sink    Sink
 	pager   pager
 	metrics *metrics
-	stop    atomic.Pointer[stopError] // nil unless the log has stopped
+	stop    atomic.Pointer[stopError] // the error that has stopped replication of this log, or nil
 
-	// What follows belongs to Run.
+	// The remaining fields are accessed only by Run's goroutine.
 
-	pause  time.Duration // before the next session
+	pause  time.Duration // delay before the next session
 	fault  fault
-	logged slog.Level // the highest since the stream last brought something; debug if none
+	logged slog.Level // highest level logged since the stream last delivered an entry; debug if nothing was logged
 }
 
 // New returns an applier that is not running. The caller closes peer.
@@ -59,13 +59,13 @@ func New(cfg Config, peer Peer, sink Sink, reg prometheus.Registerer) (*Applier,
 // Problems returns a problem while the next entry of the log is unusable.
 func (a *Applier) Problems() []region.Problem {
 	stop := a.stop.Load()
-	if stop == nil || time.Since(stop.at) > a.cfg.RetryStopped+a.cfg.RetryMax { // the next attempt has not failed
+	if stop == nil || time.Since(stop.at) > a.cfg.RetryStopped+a.cfg.RetryMax { // the error is stale, or a retry would have renewed it
 		return nil
 	}
 	return []region.Problem{{Kind: "log", Detail: "the log of " + a.cfg.Peer + " has stopped: " + stop.Error(), Remedy: stop.cure()}}
 }
 
-// Run reads until ctx is cancelled.
+// Run reads and delivers the peer's log, reconnecting after errors, until ctx is cancelled.
 func (a *Applier) Run(ctx context.Context) error {
 	defer a.pager.client.CloseIdleConnections()
 	for {
@@ -81,7 +81,7 @@ func (a *Applier) Run(ctx context.Context) error {
 		select {
 		case <-up:
 			up = nil
-		default: // a link that comes up ends the pause
+		default: // the link is down, so end the backoff as soon as it comes up
 		}
 		select {
 		case <-ctx.Done():
@@ -91,8 +91,8 @@ func (a *Applier) Run(ctx context.Context) error {
 	}
 }
 
-// read runs one session when the link is up and entries can be stored, and reads the peer's /log if
-// there was no usable stream.
+// readOnce waits until the link is up and the sink accepts entries, and runs one session. If the stream turns out to be
+// unusable, it falls back to the peer's /log.
 func (a *Applier) read(ctx context.Context) error {
 	if err := a.sink.Await(ctx); err != nil {
 		return err
@@ -128,7 +128,7 @@ func stored(sink Sink, log crdt.Origin) tail {
 	return tail{seq, sum}
 }
 
-// ended counts and logs why reading ended, and returns the pause before the next session.
+// handleSessionError counts and logs the error that ended a session, and returns the delay before the next session.
 func (a *Applier) ended(err error) time.Duration {
 	cause := causeOf(err)
 	a.metrics.resets.WithLabelValues(cause).Inc()
@@ -139,7 +139,7 @@ func (a *Applier) ended(err error) time.Duration {
 		a.log(slog.LevelError, "a log has stopped", "err", err, "cure", stop.cure())
 		return a.cfg.RetryStopped
 	}
-	if cause == linkLost { // the link has logged it, and read waits for it
+	if cause == linkLost { // no backoff: package stream has logged the loss, and readOnce waits for the link
 		a.cfg.Logger.Debug("reconnecting to a peer's log", "peer", a.cfg.Peer, "cause", cause)
 		return a.cfg.RetryMin
 	}
@@ -156,8 +156,8 @@ func (a *Applier) ended(err error) time.Duration {
 	return pause
 }
 
-// log logs a problem with the peer's log. Until the stream brings something again, further problems
-// of the same or a lower level are logged for debugging only.
+// logProblem logs a problem with the peer's log. Until the stream delivers again, further problems of the same or a
+// lower level are logged at debug level.
 func (a *Applier) log(level slog.Level, msg string, args ...any) {
 	if level <= a.logged {
 		level = slog.LevelDebug
@@ -168,7 +168,7 @@ func (a *Applier) log(level slog.Level, msg string, args ...any) {
 		append([]any{"peer", a.cfg.Peer, region.EntryAttr(log, stored(a.sink, log).seq)}, args...)...)
 }
 
-// recovered notes that the stream brings something again.
+// markRecovered records that the stream delivers entries again, and logs that if a problem was logged before.
 func (a *Applier) recovered(log crdt.Origin, seq uint64) {
 	if a.logged > slog.LevelDebug {
 		a.cfg.Logger.Info("reading a peer's log has resumed", "peer", a.cfg.Peer, region.EntryAttr(log, seq))

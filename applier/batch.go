@@ -19,15 +19,15 @@ var (
 // batch is a run of consecutive entries that are delivered together.
 type batch struct {
 	origin     crdt.Origin
-	end        tail // after entries
+	end        tail // the end of the log once entries are stored
 	entries    []*region.Entry
 	events     int
 	bytes      int
 	duplicates int
 }
 
-// fill adds entries until the batch is full or next fails. io.EOF means that there are no more for
-// now.
+// fill adds records from next until the batch is full or an error occurs. next returns io.EOF if no more records are
+// available now.
 func (b *batch) fill(maxEvents int, next func() (region.Record, error)) error {
 	for b.events < maxEvents && b.bytes < maxBytes {
 		r, err := next()
@@ -67,7 +67,7 @@ func (b *batch) add(r region.Record) error {
 	return nil
 }
 
-// deliver hands the entries to the writer, which stores them. There must be one.
+// deliver passes the batch's entries to sink, which stores them. The batch must not be empty.
 func (b *batch) deliver(ctx context.Context, sink Sink, log *slog.Logger, peer string) error {
 	first := b.entries[0].Seq
 	for _, e := range b.entries {

@@ -8,7 +8,7 @@ import (
 	"github.com/pangea-db/pangea/region/stream"
 )
 
-// Causes for which reading ends, as metrics name them.
+// Causes for the end of a session or a page read. The values are metric labels.
 const (
 	linkLost    = "link_lost"
 	noHeartbeat = "no_heartbeat"
@@ -37,16 +37,17 @@ var (
 	errQuiet     = errors.New("nothing has come for a while") // does not end the session
 )
 
-// stopError stops a log: the next entry in the database of holder is unusable.
+// A stopError stops the replication of a log, because the next entry in the database of the region holder is corrupt,
+// forked or in a newer format.
 type stopError struct {
 	error
 	holder string
-	at     time.Time // when an applier stopped
+	at     time.Time // when the applier recorded the error
 }
 
 func (e *stopError) Unwrap() error { return e.error }
 
-// cure says what a person has to do.
+// remedy returns what an operator must do to resume replication.
 func (e *stopError) cure() string {
 	switch {
 	case errors.Is(e, region.ErrFork):
@@ -58,7 +59,7 @@ func (e *stopError) cure() string {
 	}
 }
 
-// unusable reports whether err is about the content of an entry.
+// isBadEntry reports whether err means that an entry is forked, corrupt, or in a format that this build cannot read.
 func unusable(err error) bool {
 	return errors.Is(err, region.ErrFork) || errors.Is(err, region.ErrCorrupt) || errors.Is(err, region.ErrNewer)
 }

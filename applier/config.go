@@ -9,7 +9,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Limits of a batch; one entry may exceed them.
+// Size limits of a batch. The last entry of a batch may exceed them.
 const (
 	maxEvents = 1000
 	maxBytes  = 4 << 20
@@ -18,14 +18,14 @@ const (
 // Config describes an Applier.
 type Config struct {
 	Peer    string                              // the region whose log is read
-	Address func(region string) string          // where this region reaches another's HTTP interface
-	Head    func(region string) region.Position // the end of a region's log by its last report, or zero
+	Address func(region string) string          // returns the address of another region's HTTP interface
+	Head    func(region string) region.Position // returns the end of a region's log according to its last report, or zero
 
-	BatchEvents  int           // limit of a batch; one entry may exceed it. Defaults to 1,000
-	RetryMin     time.Duration // first pause between sessions; it doubles. Defaults to 100 ms
-	RetryMax     time.Duration // longest pause. Defaults to 5 s
-	RetryStopped time.Duration // pause after an entry that stops the log. Defaults to 30 s
-	Dial         Dial          // for /log. Defaults to that of package net
+	BatchEvents  int           // maximum events per batch, which the last entry may exceed. Defaults to 1,000
+	RetryMin     time.Duration // initial backoff between sessions. Defaults to 100 ms
+	RetryMax     time.Duration // maximum backoff. Defaults to 5 s
+	RetryStopped time.Duration // retry delay after an unusable entry has stopped the log. Defaults to 30 s
+	Dial         Dial          // opens connections for GET /log. Defaults to a TCP dialer
 	Logger       *slog.Logger
 }
 
@@ -46,12 +46,12 @@ func (c Config) validate() error {
 
 // RelayConfig describes a Relay.
 type RelayConfig struct {
-	Address      func(region string) string // as in Config
-	Peers        []string                   // regions whose metrics exist from the start
-	After        time.Duration              // silence of an origin after which others are asked for its log; 0 means never
-	Every        time.Duration              // between two looks for logs to read. Defaults to 500 ms
-	RetryStopped time.Duration              // as in Config
-	Dial         Dial                       // as in Config
+	Address      func(region string) string // returns the address of another region's HTTP interface
+	Peers        []string                   // regions whose metric series are created at startup
+	After        time.Duration              // how long a region must be unreachable before its log is read from other regions; 0 means never
+	Every        time.Duration              // time between two checks for logs to relay. Defaults to 500 ms
+	RetryStopped time.Duration              // retry delay after an unusable entry has stopped a log. Defaults to 30 s
+	Dial         Dial                       // opens connections for GET /log. Defaults to a TCP dialer
 	Logger       *slog.Logger
 }
 

@@ -8,7 +8,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// fallbackPause is the longest pause between sessions while the peer's /log replaces its stream.
+// maxFallbackBackoff is the maximum delay between sessions while the peer's /log is read instead of its stream.
 const fallbackPause = 500 * time.Millisecond
 
 // needsFallback reports whether a session ended because its stream is unusable, not because of the
@@ -23,16 +23,16 @@ func needsFallback(cause string) bool {
 	}
 }
 
-// fallback reads the peer's /log up to the end that the peer has reported. The relay could only
-// guess by time that a stream has stopped, and would read twice while this database is slow.
+// readFallback reads the peer's /log up to the head that the peer has reported. This is not left to the relay, which
+// could detect a broken stream only by a timeout, and would fetch entries twice whenever the local database is slow.
 func (a *Applier) fallback(ctx context.Context) error {
 	head := a.cfg.Head(a.cfg.Peer)
 	_, err := a.readLog(ctx, stored(a.sink, head.Origin), head, false)
 	return err
 }
 
-// readLog delivers the entries after at, up to to, from the peer's /log. gap makes the peer check its
-// stream.
+// readLog reads the peer's /log from position at up to position to, delivers the entries, and returns the new position.
+// If gap is true, the peer also checks its stream for the missing entry.
 func (a *Applier) readLog(ctx context.Context, at tail, to region.Position, gap bool) (tail, error) {
 	for at.seq < to.Seq {
 		next, err := a.pager.read(ctx, a.cfg.Peer, to.Origin, at, gap)

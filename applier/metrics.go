@@ -36,7 +36,7 @@ func newMetrics(reg prometheus.Registerer, peer string, link Peer) *metrics {
 			Name: "pangea_applier_stopped", Help: "1 while the log has stopped and a person has to act.",
 		}, []string{"cause"}),
 		pending: f.NewGauge(prometheus.GaugeOpts{
-			Name: "pangea_applier_consumer_pending", Help: "Entries in the peer's stream that are not acknowledged, as JetStream last told.",
+			Name: "pangea_applier_consumer_pending", Help: "Entries in the peer's stream that are not acknowledged, as JetStream last reported.",
 		}),
 	}
 	f.NewGaugeFunc(prometheus.GaugeOpts{
@@ -56,7 +56,7 @@ func newMetrics(reg prometheus.Registerer, peer string, link Peer) *metrics {
 	return m
 }
 
-// delivered counts a batch, which also shows that the log is not stopped.
+// recordDelivery counts a delivered batch, and clears the gauges that mark the log as stopped.
 func (m *metrics) delivered(b *batch) {
 	m.entries.Add(float64(len(b.entries)))
 	m.events.Add(float64(b.events))

@@ -2,24 +2,24 @@ package applier
 
 import "github.com/pangea-db/pangea/region"
 
-// tail is the end of what is stored of a log.
+// logTail identifies the last stored entry of a log.
 type tail struct {
 	seq uint64
 	sum region.Checksum
 }
 
-// verdict is what to do with an entry.
+// entryOrder says how a received entry relates to the stored log.
 type verdict uint8
 
 const (
-	accept    verdict = iota // it is the next one
-	duplicate                // it is stored already
-	gap                      // entries before it are missing
-	fork                     // it is of another history than the stored ones (I14)
+	accept    verdict = iota // the entry directly follows the stored log
+	duplicate                // the entry is already stored
+	gap                      // entries are missing between the stored log and this entry
+	fork                     // the entry does not match the stored checksum chain (I14)
 )
 
-// judge alone decides about the order of entries (I5). It relies on the checksum chain only, not on
-// the transport.
+// classify returns how e relates to the log that ends at t. It is the applier's only check of ordering (I5), and relies
+// on sequence numbers and checksums, not on guarantees of the transport.
 func (t tail) judge(e *region.Entry) verdict {
 	switch {
 	case e.Seq > t.seq+1:

@@ -15,8 +15,9 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// readTimeout limits connecting, and each wait for data. A page may take longer: the other region ends one that gets too slow.
-// Peers wait for what this region stores while it reads one (Sink.Receive).
+// readTimeout bounds connecting, and each wait for data. A whole page may take longer, but the serving region ends a
+// page that is too slow. The limits matter because a restarted peer waits until this region has finished the page (see
+// Sink).
 const readTimeout = 5 * time.Second
 
 // pager reads logs from regions' /log, a page at a time.
@@ -45,7 +46,8 @@ func newClient(connect Dial) *http.Client {
 	}}
 }
 
-// timedConn limits each read. A client's own timeout would include the time to store entries.
+// readTimeoutConn applies readTimeout to each Read. http.Client.Timeout is unsuitable, because it would include the
+// time spent storing entries.
 type timedConn struct{ net.Conn }
 
 func (c timedConn) Read(b []byte) (int, error) {
@@ -55,9 +57,10 @@ func (c timedConn) Read(b []byte) (int, error) {
 	return c.Conn.Read(b)
 }
 
-// read delivers one page of a log and returns the position after it, which is at if holder has no
-// more. gap tells the log's own region that its stream did not send the entry. The error wraps
-// region.ErrTrimmed if holder has dropped the entry, and is a stopError if the entry is unusable.
+// readPage fetches the page of log that follows at from the region holder, delivers it, and returns the new position.
+// The position is unchanged if holder has no more entries. gap notifies the log's origin that its stream has skipped
+// the entry. The error wraps region.ErrTrimmed if holder has trimmed the entry, and is a *stopError if the entry is
+// unusable.
 func (p *pager) read(ctx context.Context, holder string, log crdt.Origin, at tail, gap bool) (tail, error) {
 	page, err := p.open(ctx, holder, log, at.seq+1, gap)
 	if err != nil {
@@ -86,7 +89,7 @@ func (p *pager) read(ctx context.Context, holder string, log crdt.Origin, at tai
 	}
 }
 
-// open requests the entries from seq on.
+// requestPage requests the entries of log from holder, starting at seq, and returns the response body.
 func (p *pager) open(ctx context.Context, holder string, log crdt.Origin, seq uint64, gap bool) (io.ReadCloser, error) {
 	url := fmt.Sprintf("http://%s/log/%s?from=%d.%d", p.address(holder), log.Region, log.Epoch, seq)
 	if gap {
@@ -107,6 +110,6 @@ func (p *pager) open(ctx context.Context, holder string, log crdt.Origin, seq ui
 	if resp.StatusCode == http.StatusGone {
 		return nil, region.ErrTrimmed
 	}
-	reason, _ := io.ReadAll(io.LimitReader(resp.Body, 512)) // the status alone will do
-	return nil, fmt.Errorf("%s answers %s: %s", url, resp.Status, strings.TrimSpace(string(reason)))
+	reason, _ := io.ReadAll(io.LimitReader(resp.Body, 512)) // if the body is unreadable, the status is enough
+	return nil, fmt.Errorf("%s responded with %s: %s", url, resp.Status, strings.TrimSpace(string(reason)))
 }

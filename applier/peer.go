@@ -16,14 +16,14 @@ type Peer interface {
 	Open(ctx context.Context, state stream.State, after uint64) (Session, error)
 }
 
-// Session is a stream.Session.
+// Session reads messages from a peer's stream. It is implemented by stream.Session.
 type Session interface {
 	Next(wait time.Duration) (m stream.Message, ok bool, err error)
 	Err() error
 	Close()
 }
 
-// Stream makes a Peer of the connection to its server.
+// StreamPeer adapts a *stream.Peer to the Peer interface.
 type Stream struct{ *stream.Peer }
 
 // Open implements Peer.

@@ -18,17 +18,17 @@ import (
 // relayWorkers is the number of logs that are read at once.
 const relayWorkers = 2
 
-// Relay delivers what no stream brings, from any region that has it.
+// A Relay fetches the log entries that no stream delivers, from the /log of any region that stores them.
 type Relay struct {
 	cfg     RelayConfig
 	sink    Sink
-	tracker *position.Tracker // knows what is missing here, and who has it
+	tracker *position.Tracker // reports which entries are missing locally, and which regions store them
 	pager   pager
 	metrics *relayMetrics
 
 	mu     sync.Mutex
 	turns  turns
-	failed map[crdt.Origin][]string // for each log the regions that could not serve it, "" if all
+	failed map[crdt.Origin][]string // for each log, the regions whose failure was already logged; "" stands for all regions
 }
 
 // NewRelay returns a relay that is not running.
@@ -55,7 +55,7 @@ func (r *Relay) Run(ctx context.Context) error {
 	return nil
 }
 
-// work reads pages while one is due, and looks again at a tick, which wakes one of the workers that have nothing to do.
+// runWorker relays pages as long as one is due, and then waits for a tick. Each tick wakes one idle worker.
 func (r *Relay) work(ctx context.Context, look <-chan time.Time) {
 	for {
 		for r.sink.Await(ctx) == nil && r.page(ctx) {
@@ -68,7 +68,7 @@ func (r *Relay) work(ctx context.Context, look <-chan time.Time) {
 	}
 }
 
-// page reads a page of the log whose turn it is. It returns false if none is due.
+// relayPage relays one page of the next scheduled log. It returns false if no log is due or ctx has ended.
 func (r *Relay) page(ctx context.Context) bool {
 	w, ok := r.next()
 	if !ok {
@@ -91,7 +91,7 @@ func (r *Relay) page(ctx context.Context) bool {
 	return true
 }
 
-// next begins the turn of a log if one is due.
+// nextLog picks the next log that is due for relaying, and marks it as busy. ok is false if no log is due.
 func (r *Relay) next() (w position.Wanted, ok bool) {
 	wanted, now := r.tracker.Look().LogsToRelay(r.cfg.After), time.Now()
 	r.mu.Lock()
@@ -102,7 +102,7 @@ func (r *Relay) next() (w position.Wanted, ok bool) {
 	return r.turns.take(wanted, now)
 }
 
-// read reads a page from the first holder that can serve it.
+// readFromHolders reads one page from the first region in w.Holders that can serve it.
 func (r *Relay) read(ctx context.Context, w position.Wanted) (err error) {
 	for _, holder := range w.Holders {
 		if _, err = r.pager.read(ctx, holder, w.Origin, stored(r.sink, w.Origin), false); err == nil || ctx.Err() != nil {
@@ -127,7 +127,7 @@ func (r *Relay) deliver(ctx context.Context, holder string, b *batch) error {
 	return nil
 }
 
-// recovered notes that a log is served again, or complete. The caller holds mu.
+// markRecovered clears the failures of a log that is advancing again or is complete. The caller must hold mu.
 func (r *Relay) recovered(log crdt.Origin) {
 	r.metrics.recovered(log)
 	if r.failed[log] != nil {
@@ -136,7 +136,7 @@ func (r *Relay) recovered(log crdt.Origin) {
 	delete(r.failed, log)
 }
 
-// fail logs that holder cannot serve a log: once until the log goes on, and for debugging afterwards.
+// logFailure logs that holder cannot serve log. Repeated failures are logged at debug level until the log advances.
 func (r *Relay) fail(log crdt.Origin, holder string, level slog.Level, msg string, args ...any) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -152,14 +152,14 @@ func (r *Relay) fail(log crdt.Origin, holder string, level slog.Level, msg strin
 func (r *Relay) holderFailed(log crdt.Origin, holder string, err error) {
 	cause := causeOf(err)
 	r.metrics.failures.WithLabelValues(cause).Inc()
-	if errors.Is(err, region.ErrTrimmed) { // its next report will say so
+	if errors.Is(err, region.ErrTrimmed) { // the holder's next report will show that it has trimmed the entries
 		r.cfg.Logger.Debug("a region has dropped entries that it reported to have", "peer", holder, region.LogAttr(log))
 		return
 	}
 	r.fail(log, holder, slog.LevelInfo, "a region cannot serve a log", "peer", holder, "cause", cause, "err", err)
 }
 
-// allFailed handles a log that no holder could serve, and returns the pause before its next turn.
+// handleAllFailed handles a log that no holder could serve, and returns the delay before the next attempt.
 func (r *Relay) allFailed(log crdt.Origin, err error) time.Duration {
 	stop := (*stopError)(nil)
 	if !errors.As(err, &stop) {

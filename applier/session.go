@@ -11,18 +11,18 @@ import (
 	"github.com/pangea-db/pangea/region/stream"
 )
 
-// linger is how long a batch waits for the next message if the stream has more. If it has none, a batch takes only messages that
-// have arrived already.
+// batchLinger is how long a batch waits for the next message when the stream is known to have more. Otherwise a batch
+// takes only the messages that have already arrived.
 const linger = time.Millisecond
 
-// fault is an entry that the stream did not send, or sent wrong.
+// A streamFault records an entry that the stream has skipped, or has delivered in unusable form.
 type fault struct {
 	seq   uint64
-	times int // in a row
+	times int // number of consecutive failures at seq
 	err   error
 }
 
-// session reads the peer's stream from the stored position. It never returns nil.
+// runSession reads the peer's stream from the stored position until an error occurs. It never returns nil.
 func (a *Applier) session(ctx context.Context) error {
 	state, err := a.peer.State(ctx)
 	if err != nil {
@@ -53,14 +53,15 @@ func (a *Applier) session(ctx context.Context) error {
 	}
 }
 
-// recheck looks why a stream is quiet. If it had more than it has sent since it was last asked for its end, another
-// reader took the entries, or JetStream lost track. If the peer's log has more than is stored here, the stream is asked
-// again: it may have it too, or it was not published.
+// checkIdleStream checks a stream that has delivered nothing for a while, and returns its last known sequence. If the
+// session has not reached knownLast, another reader took the entries or JetStream lost track, and the error is
+// errStalled. If the peer has reported entries that neither this region nor the stream has, the error is
+// errStreamBehind.
 func (a *Applier) recheck(ctx context.Context, at tail, promised uint64) (uint64, error) {
 	if at.seq < promised {
 		return promised, fmt.Errorf("%w: it had %d, and sent up to %d", errStalled, promised, at.seq)
 	}
-	head := a.cfg.Head(a.cfg.Peer) // before State, because later entries may be on their way
+	head := a.cfg.Head(a.cfg.Peer) // read before State, so that entries written in between do not count as missing
 	if stored(a.sink, head.Origin).seq >= head.Seq {
 		return promised, nil
 	}
@@ -71,9 +72,9 @@ func (a *Applier) recheck(ctx context.Context, at tail, promised uint64) (uint64
 	return state.Last, err
 }
 
-// start returns the position to read the stream from: the stored one, after reading from /log what
-// the stream has purged, and an entry that it sent wrong twice. If that fails and the stream holds a
-// former log, the error makes the present one be read from /log.
+// startPosition returns the position after which to read the stream. It first fetches from the peer's /log any entries
+// that the stream has purged, or an entry that the stream has twice failed to deliver. If that fails and the stream
+// holds an earlier epoch, it returns errStreamBehind, so that the current log is read from /log.
 func (a *Applier) start(ctx context.Context, state stream.State) (tail, error) {
 	at := stored(a.sink, state.Origin)
 	wrong := a.fault.seq == at.seq+1 && a.fault.times > 1
@@ -92,7 +93,8 @@ func (a *Applier) start(ctx context.Context, state stream.State) (tail, error) {
 	return at, err
 }
 
-// step delivers a batch of the session. Entries before an error are delivered too. It returns the position after them.
+// deliverNextBatch fills b from the session, delivers it, and returns the position after it. Entries that were read
+// before an error are still delivered.
 func (a *Applier) step(ctx context.Context, s Session, b batch) (tail, error) {
 	start := b.end
 	var last stream.Message
@@ -115,7 +117,7 @@ func (a *Applier) step(ctx context.Context, s Session, b batch) (tail, error) {
 		}
 		if last.Seq == 0 {
 			received = a.sink.Receive()
-			if err := s.Err(); err != nil { // the peer's next process may already have its answer
+			if err := s.Err(); err != nil { // drop the message: this region may already have confirmed its position to the restarted peer
 				return region.Record{}, err
 			}
 		}
@@ -133,8 +135,8 @@ func (a *Applier) step(ctx context.Context, s Session, b batch) (tail, error) {
 	return b.end, nil
 }
 
-// countFault counts an entry that did not come right. A single fault may be the link's, two in a row
-// at the same entry are the stream's.
+// countFault records that the stream failed to deliver entry seq correctly. One failure may be caused by the link. Two
+// in a row at the same entry are blamed on the stream.
 func (a *Applier) countFault(seq uint64, err error) {
 	switch causeOf(err) {
 	case gapped:

@@ -8,17 +8,16 @@ import (
 	"github.com/pangea-db/pangea/region/position"
 )
 
-// turns schedules the logs that the relay reads: one page of each in turn, and one worker at a time
-// for each.
+// relaySchedule schedules the relayed logs round-robin, one page per turn. At most one worker reads a log at a time.
 type turns map[crdt.Origin]*turn
 
 type turn struct {
-	taken time.Time // the last time
-	due   time.Time // the next one, at the earliest
+	taken time.Time // when the log's last turn began
+	due   time.Time // earliest time for the log's next turn
 	busy  bool
 }
 
-// take begins the turn of the wanted log that is due and has waited longest.
+// beginTurn picks the log in wanted that is due and has waited longest, and marks it as busy.
 func (t turns) take(wanted []position.Wanted, now time.Time) (next position.Wanted, ok bool) {
 	var best *turn
 	for _, w := range wanted {
@@ -37,13 +36,13 @@ func (t turns) take(wanted []position.Wanted, now time.Time) (next position.Want
 	return next, true
 }
 
-// end ends a turn. The next one of the log begins at due or later.
+// endTurn marks log as idle, and schedules its next turn for due or later.
 func (t turns) end(log crdt.Origin, due time.Time) {
 	t[log].busy, t[log].due = false, due
 }
 
-// forget removes and returns the logs that are no longer wanted. It keeps a log that is not due yet,
-// so that its pause holds if it is wanted again.
+// prune removes and returns the idle logs that are not in wanted. It keeps a log that is not due yet, so that the log's
+// retry delay still applies if it is needed again.
 func (t turns) forget(wanted []position.Wanted, now time.Time) (forgotten []crdt.Origin) {
 	for log, turn := range t {
 		idle := !turn.busy && !now.Before(turn.due)

@@ -11,19 +11,19 @@ import (
 	"time"
 )
 
-const skewEvery = 200 * time.Millisecond // between two looks at the file, while somebody asks for the time
+const skewEvery = 200 * time.Millisecond // minimum time between two reads of the skew file
 
-// clock is the machine's clock plus a skew, for experiments. A file holds the skew: it can change
-// while the region runs, it survives a restart, and clients of the API cannot set it.
+// clock is the machine's clock plus a skew, for experiments. The skew is kept in a file, so that it can change at run
+// time, survives a restart, and cannot be set by API clients.
 type clock struct {
 	real  func() time.Time
-	usual time.Duration // without the file
+	usual time.Duration // skew that applies while the file is missing or empty
 	file  string
 	log   *slog.Logger
 
 	skew    atomic.Int64
-	reading sync.Mutex // guards the rest
-	text    string     // last read from the file
+	reading sync.Mutex // held during a reload; guards the fields below
+	text    string     // content of the file at the last reload
 	read    time.Time
 }
 
@@ -40,7 +40,7 @@ func (c *clock) now() time.Time { return c.real().Add(c.skewed()) }
 func (c *clock) skewed() time.Duration {
 	if c.file != "" && c.reading.TryLock() {
 		if time.Since(c.read) > skewEvery {
-			go c.follow() // callers may hold a lock
+			go c.follow() // read the file in the background, because callers may hold a lock
 		} else {
 			c.reading.Unlock()
 		}
@@ -48,7 +48,8 @@ func (c *clock) skewed() time.Duration {
 	return time.Duration(c.skew.Load())
 }
 
-// follow sets the skew from the file, and unlocks reading. An unreadable or invalid file changes nothing.
+// reloadSkew sets the skew from the file. The caller must hold reloadMu, which reloadSkew unlocks. An unreadable or
+// invalid file changes nothing.
 func (c *clock) follow() {
 	defer c.reading.Unlock()
 	c.read = time.Now()

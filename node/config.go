@@ -14,27 +14,27 @@ import (
 
 // Config describes a region's process.
 type Config struct {
-	Region   string // one of Topology's regions
+	Region   string // name of this region, which Topology must list
 	Topology *topology.Topology
 	Reloads  *topology.Reloads // delivers reloaded versions of topology.yaml. Defaults to no reloads
 
-	DSN          string // of the region's database
-	PasswordFile string // of the database's user. Defaults to what DSN or PGPASSFILE says
-	StoreDir     string // of the region's stream, unless a cluster keeps it
+	DSN          string // connection string of the region's database
+	PasswordFile string // file with the database password. Defaults to the password from DSN or PGPASSFILE
+	StoreDir     string // directory for the region's stream; unused with an external NATS cluster
 
-	Clock     state.ClockMode // of last-writer-wins classes. Defaults to state.HLC
-	ClockSkew time.Duration   // added to the physical clock
+	Clock     state.ClockMode // kind of timestamps for last-writer-wins classes. Defaults to state.HLC
+	ClockSkew time.Duration   // offset that is added to the physical clock
 	// ClockSkewFile, if it exists, holds a duration such as -200ms that replaces ClockSkew. It is
 	// read five times a second.
 	ClockSkewFile string
 
-	Writer           writer.Config // New sets what is no pace or limit
-	KeepEvery        time.Duration // between two rounds of the keeper. Defaults to 1 s
-	Heartbeat        time.Duration // of the feed. Defaults to 5 s
-	PartitionEntries uint64        // defaults to that of package store
+	Writer           writer.Config // the writer's intervals and limits; New sets its other fields
+	KeepEvery        time.Duration // time between two rounds of the monitor. Defaults to 1 s
+	Heartbeat        time.Duration // heartbeat interval of the change feed. Defaults to 5 s
+	PartitionEntries uint64        // log entries per table partition; 0 selects the default of package store
 	Machine          Machine       // defaults to Postgres, JetStream, and the network and clock of the system
-	Dial             applier.Dial  // connects to other regions. Defaults to that of package net
-	Logger           *slog.Logger  // defaults to none
+	Dial             applier.Dial  // connects to other regions. Defaults to a TCP dialer
+	Logger           *slog.Logger  // defaults to discarding the log
 }
 
 func (c Config) withDefaults() Config {

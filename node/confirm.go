@@ -10,10 +10,10 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// confirm returns a function that asks a peer, at its own address, whether it runs as the process
-// instance. Peers of older versions do not say, and are trusted.
+// instanceConfirmer returns a function that checks, by the peer's /status, that instance is the peer's process id.
+// Older builds report no id, and are trusted.
 func (n *Node) confirm(peer string) func(ctx context.Context, instance string) error {
-	via := &http.Client{Transport: &http.Transport{DisableKeepAlives: true, DialContext: n.trust.Dialer((&dial.Dialer{}).DialContext, n.topology.Load)}} // ctx is the limit
+	via := &http.Client{Transport: &http.Transport{DisableKeepAlives: true, DialContext: n.trust.Dialer((&dial.Dialer{}).DialContext, n.topology.Load)}} // no timeout, because ctx has a deadline
 	return func(ctx context.Context, instance string) error {
 		var s region.Status
 		if err := request.Page(ctx, via, "http://"+n.address(peer), "/status", &s); err != nil {

@@ -10,7 +10,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// peers are the links to all other regions.
+// peerLinks returns the current links to the other regions and to the witness.
 func (n *Node) peers() []*link {
 	if links := n.links.Load(); links != nil {
 		return *links
@@ -18,8 +18,8 @@ func (n *Node) peers() []*link {
 	return nil
 }
 
-// follow reads the peers' logs, and applies each change of topology.yaml, until ctx is cancelled or this region
-// has left the world.
+// runLinks starts an applier for each peer, and applies every reload of topology.yaml, until ctx is cancelled or this
+// region has been decommissioned.
 func (n *Node) follow(ctx context.Context) error {
 	defer func() { n.closeLinks(n.parting) }()
 	for {
@@ -48,8 +48,8 @@ func (n *Node) follow(ctx context.Context) error {
 	}
 }
 
-// takeUp makes next the topology.yaml that counts: it connects to peers that are new or have moved. After an error
-// nothing has changed.
+// applyTopology makes next the current topology, and connects to peers that are new or have moved. On error nothing has
+// changed.
 func (n *Node) takeUp(next *topology.Topology) error {
 	was := n.peers()
 	var links, added []*link
@@ -67,11 +67,11 @@ func (n *Node) takeUp(next *topology.Topology) error {
 	}
 	n.links.Store(&links)
 	n.tracker.SetUnpin(next.Unpin)
-	n.tracker.Believe(next.World()) // before a request may see who owns a handle in it
+	n.tracker.Believe(next.World()) // update the tracker before any request can look up a handle's owner in next
 	n.topology.Store(next)
 	n.drop(slices.DeleteFunc(slices.Clone(was), func(l *link) bool { return slices.Contains(links, l) }), next)
 	for _, l := range added {
-		n.registry.MustRegister(l.metrics) // after those of a link that it replaces have gone
+		n.registry.MustRegister(l.metrics) // only now are the metrics of the replaced link unregistered
 	}
 	if !reflect.DeepEqual(next.Fixed(n.cfg.Region), n.cfg.Topology.Fixed(n.cfg.Region)) {
 		n.cfg.Logger.Warn("some changes of topology.yaml need a restart of this region: all but those of regions, links, rtt, handles, witness, generation, origins, pins and unpin")
@@ -79,11 +79,11 @@ func (n *Node) takeUp(next *topology.Topology) error {
 	return nil
 }
 
-// partWithin bounds how long the log of a region that was removed is read on.
+// decommissionTimeout bounds how long this region keeps reading the log of a removed region.
 const partWithin = 10 * time.Minute
 
-// drop closes links that are replaced. A region that was removed ends when all others have its log, so that is read
-// until the link is down.
+// retireLinks closes the links that next replaces. A link to a removed region remains open until it goes down, because
+// that region exits only after its peers have read its whole log.
 func (n *Node) drop(links []*link, next *topology.Topology) {
 	n.part(func(l *link) bool { return slices.Contains(next.Names(), l.route.name) })
 	for _, l := range links {
@@ -96,7 +96,7 @@ func (n *Node) drop(links []*link, next *topology.Topology) {
 	}
 }
 
-// part closes some of the links to regions that were removed.
+// closeDecommissioned closes each link to a removed region for which shouldClose returns true.
 func (n *Node) part(over func(*link) bool) {
 	n.parting = slices.DeleteFunc(n.parting, func(l *link) bool {
 		if over(l) {
@@ -115,8 +115,8 @@ func (n *Node) closeLinks(links []*link) {
 	}
 }
 
-// leave ends this region's part in the world: it hands its handles over, accepts no more writes, and returns when those that
-// stay store all that it does. A later topology.yaml may say that others stay.
+// decommission removes this region from the world. It hands over the handles, stops accepting writes, and returns once
+// the remaining regions store every entry that this region stores. A further reload may change which regions remain.
 func (n *Node) leave(ctx context.Context, next *topology.Topology) error {
 	n.cfg.Logger.Info("the region is not in topology.yaml: it hands its handles over, and leaves")
 	for ctx.Err() == nil {
@@ -128,7 +128,7 @@ func (n *Node) leave(ctx context.Context, next *topology.Topology) error {
 		case <-left:
 			stop()
 			return nil
-		case newer := <-n.cfg.Reloads.Files: // others may stay
+		case newer := <-n.cfg.Reloads.Files: // start over, because the set of remaining regions may have changed
 			stop()
 			if <-left {
 				return nil
@@ -143,7 +143,8 @@ func (n *Node) leave(ctx context.Context, next *topology.Topology) error {
 	return nil
 }
 
-// handOver reports whether those that stay have all that this region had.
+// handOver gives up this region's leadership, stops writes, and waits until the regions in next store all of its
+// entries. It returns false if ctx ends first.
 func (n *Node) handOver(ctx context.Context, next *topology.Topology) bool {
 	n.election.Leave(ctx, next.World())
 	if ctx.Err() != nil {
@@ -158,7 +159,8 @@ func (n *Node) handOver(ctx context.Context, next *topology.Topology) bool {
 	return true
 }
 
-// meet connects to the regions that stay if this one knows none of them: its last topology.yaml was that of a world of its own.
+// connectToRemaining connects to the regions in next if the current topology lists none of them, so that this region
+// can hand over its log.
 func (n *Node) meet(next *topology.Topology) {
 	known := *n.topology.Load()
 	if slices.ContainsFunc(next.Names(), func(name string) bool { return slices.Contains(known.Names(), name) }) {
@@ -166,6 +168,6 @@ func (n *Node) meet(next *topology.Topology) {
 	}
 	known.Regions = slices.Concat(known.Regions, next.Regions)
 	if err := n.takeUp(&known); err != nil {
-		n.cfg.Logger.Error("this region cannot reach those that stay, and waits for them", "why", err)
+		n.cfg.Logger.Error("this region cannot reach the remaining regions, and waits for them", "why", err)
 	}
 }

@@ -2,16 +2,16 @@ package node
 
 import "time"
 
-// growthSamples is the number of measurements behind a rate: those of five minutes.
+// growthSamples is the number of measurements from which a growth rate is computed. They span five minutes.
 const growthSamples = 30
 
-// growth has the last measurements of a size.
+// growthWindow is a sliding window of size measurements.
 type growth struct {
 	at    []time.Time
 	sizes []int64
 }
 
-// add adds a measurement and returns the growth per second, 0 after the first one.
+// add records a measurement, and returns the growth per second over the window. It returns 0 for the first measurement.
 func (g *growth) add(at time.Time, size int64) float64 {
 	g.at, g.sizes = append(g.at, at), append(g.sizes, size)
 	if len(g.at) > growthSamples {
@@ -24,7 +24,7 @@ func (g *growth) add(at time.Time, size int64) float64 {
 	return float64(size-g.sizes[0]) / span
 }
 
-// runsOut returns the seconds until room is used up, -1 if the size does not grow.
+// secondsUntilFull returns how long the free space lasts at rate per second, or -1 if rate is not positive.
 func runsOut(room int64, rate float64) float64 {
 	if rate <= 0 {
 		return -1
@@ -32,8 +32,8 @@ func runsOut(room int64, rate float64) float64 {
 	return float64(max(0, room)) / rate
 }
 
-// backlog is what is kept for a peer. Its rate counts only increases: a decrease need not mean that
-// the peer has applied anything.
+// backlogGrowth estimates how fast the log bytes retained for a peer grow. It counts only increases, because a decrease
+// need not mean that the peer has applied anything.
 type backlog struct {
 	gained growth
 	sum    int64

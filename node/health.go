@@ -38,7 +38,7 @@ func (n *Node) pinProblem(view position.View) (detail, remedy string) {
 	}
 	prefix := slices.Min(slices.Collect(maps.Keys(unlisted)))
 	home := unlisted[prefix]
-	detail = fmt.Sprintf("topology.yaml lacks %d of the pins that this region honours: the prefix %q stays pinned to %s", len(unlisted), prefix, home)
+	detail = fmt.Sprintf("topology.yaml lacks %d of the pins that this region honours: the prefix %q remains pinned to %s", len(unlisted), prefix, home)
 	if n.topology.Load().Unpin[prefix] == home {
 		return detail, fmt.Sprintf("The pin ends when %s is reachable, has the same file, and stores no record or tombstone with that prefix. Delete the records there.", home)
 	}

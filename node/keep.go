@@ -15,31 +15,31 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// keeper measures the stores, de-registers peers that hold back too much, saves what is known of the peers, and cancels abandoned
-// reservations.
+// The monitor is the region's periodic maintenance loop. It measures storage, de-registers peers for which too much log
+// is retained, saves the peers' progress, and aborts abandoned handle reservations.
 type keeper struct {
 	node    *Node
-	growth  map[string]growth  // by store
-	behind  map[string]backlog // by peer
-	then    crdt.Vector        // what was applied here at the last measurement
+	growth  map[string]growth  // recent sizes, by store name
+	behind  map[string]backlog // growth of the retained log bytes, by peer name
+	then    crdt.Vector        // this region's applied vector at the last measurement
 	space   atomic.Pointer[space]
-	applied atomic.Pointer[crdt.Vector] // by all registered peers, when they were last saved
+	applied atomic.Pointer[crdt.Vector] // entries that all registered peers had applied when the peers were last saved
 
-	saved   []store.Peer    // as last saved
-	local   *position.Local // what was committed here at that time
+	saved   []store.Peer    // the peers' state at the last save
+	local   *position.Local // this region's committed state at the last save
 	savedAt time.Time
 
-	clockOff bool   // as logged
-	failed   bool   // in the last round
-	differ   string // how topology.yaml differs from others', as logged
-	found    string // the same in the last round: while a file changes everywhere, regions differ for a moment
+	clockOff bool   // a warning about the clock was logged, and still applies
+	failed   bool   // the last round has failed
+	differ   string // the last logged difference between this region's topology.yaml and its peers'
+	found    string // the difference seen in the last round; it is logged only if it persists, because regions reload at different times
 }
 
-// space is the result of a measurement.
+// spaceUsage is the result of a storage measurement, as shown in /status and the metrics.
 type space struct {
 	stores  []region.Space
-	held    map[string]int64 // bytes kept for each peer
-	written int64            // bytes of the database's write-ahead log
+	held    map[string]int64 // log bytes retained for each peer
+	written int64            // total bytes written to the database's write-ahead log
 }
 
 func newKeeper(n *Node) *keeper {
@@ -49,7 +49,7 @@ func newKeeper(n *Node) *keeper {
 	return k
 }
 
-// sweepEvery is the number of rounds between two measurements.
+// roundsPerMeasurement is the number of monitor rounds between two storage measurements.
 const sweepEvery = 10
 
 func (k *keeper) run(ctx context.Context) error {
@@ -70,7 +70,7 @@ func (k *keeper) run(ctx context.Context) error {
 	}
 }
 
-// logFailure logs the first of consecutive failures, and their end.
+// logFailure logs the first of consecutive failed rounds, and the first successful round after them.
 func (k *keeper) logFailure(ctx context.Context, err error) {
 	if err != nil && !k.failed && ctx.Err() == nil {
 		k.node.cfg.Logger.Warn("could not measure the stores, save the peers' state or cancel reservations; retrying every second", "err", err)
@@ -81,7 +81,7 @@ func (k *keeper) logFailure(ctx context.Context, err error) {
 	k.failed = err != nil
 }
 
-// compareTopologies logs when reachable regions begin or cease to have another topology.yaml.
+// logTopologyMismatch logs when the topology.yaml of a reachable peer starts or stops differing from this region's.
 func (k *keeper) compareTopologies() {
 	was, now := k.found, k.node.tracker.Look().Disagreement()
 	k.found = now
@@ -97,8 +97,8 @@ func (k *keeper) compareTopologies() {
 	k.differ = now
 }
 
-// round continues after an error. While nothing is written anywhere, it saves only
-// the times of report.complete.
+// runRound saves the completeness times and, if it has changed, the peers' progress. If full is true, it also measures
+// storage and aborts abandoned reservations. It continues after an error, and returns all errors.
 func (k *keeper) round(ctx context.Context, sweep bool) error {
 	errs := []error{k.saveCompleteness(ctx)}
 	if sweep {
@@ -108,7 +108,7 @@ func (k *keeper) round(ctx context.Context, sweep bool) error {
 	if k.moved() {
 		errs = append(errs, k.node.store.SavePeers(ctx, k.saved))
 	}
-	k.applied.Store(&applied) // also after an error: on a full disk, deletions make room
+	k.applied.Store(&applied) // even if saving failed, because on a full disk only deleting logs frees space
 	if sweep {
 		errs = append(errs, k.unreserve(ctx))
 	}
@@ -126,7 +126,8 @@ func (k *keeper) deletable() (entries crdt.Vector, full bool) {
 	return *k.applied.Load(), size > limit
 }
 
-// saveCompleteness raises the times of report.complete, unless the database takes no writes.
+// saveCompleteness records, for the SQL view report.complete, the time up to which each region's writes are applied. It
+// does nothing while the disk is full.
 func (k *keeper) saveCompleteness(ctx context.Context) error {
 	view := k.node.tracker.Look()
 	if view.Local().Full {
@@ -135,8 +136,8 @@ func (k *keeper) saveCompleteness(ctx context.Context) error {
 	return k.node.store.SaveCompleteness(ctx, view.Completeness())
 }
 
-// moved updates what is to be saved. It returns false if no log has grown and no peer has reported progress, except
-// once a minute, and after a failure.
+// preparePeerSave reports whether the peers' state should be saved, and if so copies it to k.savedPeers. It is saved
+// when a log has grown, when a peer has reported progress, after a failure, and at least once a minute.
 func (k *keeper) moved() bool {
 	peers, local := k.peers(), k.node.tracker.Local()
 	if !k.failed && local == k.local && slices.EqualFunc(peers, k.saved, samePosition) && time.Since(k.savedAt) < time.Minute {
@@ -161,8 +162,9 @@ func samePosition(now, saved store.Peer) bool {
 		maps.Equal(now.Stored, saved.Stored) && maps.Equal(now.Applied, saved.Applied)
 }
 
-// unreserve gives up the reservations that are left behind. It waits for all peers: if this machine was restored, one of them may
-// have the batch.
+// abortAbandonedReservations aborts the handle reservations of batches that are no longer running. It does nothing
+// unless all registered peers are reachable: if this region was restored from a backup, a peer may have the batch's
+// commit.
 func (k *keeper) unreserve(ctx context.Context) error {
 	view := k.node.tracker.Look()
 	if ready, _ := k.node.tracker.Ready(); !ready || view.Local().Format < format.Atomic || !view.HearsRegistered() {

@@ -13,21 +13,22 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// link is a connection to a peer, and the applier that reads its log. The witness has none.
+// A link is the connection to a peer, with the applier that reads the peer's log. The link to the witness has no
+// applier.
 type link struct {
 	Peer
 	route   route
 	applier *applier.Applier
-	metrics *prometheus.Registry // of the applier
-	stop    context.CancelFunc   // nil until it reads
-	removed time.Time            // since when topology.yaml does not have the peer; zero if it does
+	metrics *prometheus.Registry // the applier's metrics
+	stop    context.CancelFunc   // stops the applier; nil until start is called
+	removed time.Time            // when the peer was removed from topology.yaml; zero while it is listed
 	stopped chan struct{}
 }
 
-// route is where a peer's stream is.
+// streamEndpoint holds the address and credentials for a peer's stream.
 type route struct {
 	name, address      string
-	world, credentials string // of its cluster
+	world, credentials string // namespace and credentials file, if the peer uses a NATS cluster
 	clustered          bool
 }
 
@@ -49,7 +50,7 @@ func (n *Node) routeTo(name string, t *topology.Topology) route {
 	return r
 }
 
-// connect opens a link. It waits for nobody.
+// connect creates a link to the peer at r. The connection is established in the background.
 func (n *Node) connect(r route) (*link, error) {
 	c := stream.PeerConfig{
 		Self: n.cfg.Region, Name: r.name, Address: r.address, World: r.world, Credentials: r.credentials,
@@ -76,7 +77,7 @@ func (n *Node) connect(r route) (*link, error) {
 	return l, nil
 }
 
-// start begins to read, unless the link does so already. Close ends it.
+// start runs the link's applier, unless it is already running. Close stops it.
 func (l *link) start(ctx context.Context) {
 	if l.stop != nil || l.applier == nil {
 		return
@@ -85,11 +86,11 @@ func (l *link) start(ctx context.Context) {
 	l.stopped = make(chan struct{})
 	go func() {
 		defer close(l.stopped)
-		_ = l.applier.Run(ctx) // it ends with ctx only
+		_ = l.applier.Run(ctx) // Run returns only when ctx is cancelled
 	}()
 }
 
-// Close ends the connection, and returns when nothing is read any more.
+// Close stops the applier, waits for it, and closes the connection.
 func (l *link) Close() {
 	if l.stop != nil {
 		l.stop()

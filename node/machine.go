@@ -20,7 +20,7 @@ import (
 	"github.com/pangea-db/pangea/shipper"
 )
 
-// Machine is what a region runs on.
+// Machine provides a region's clock, database, streams and listener. The simulation substitutes its own implementation.
 type Machine interface {
 	Now() time.Time
 	Store(ctx context.Context, cfg store.Config) (Store, error)
@@ -30,7 +30,7 @@ type Machine interface {
 	Listen(address string) (net.Listener, error)
 }
 
-// Store is the region's database: a writer.Postgres.
+// Store is the region's database. It is implemented by writer.Postgres.
 type Store interface {
 	writer.Store
 	api.Reader
@@ -51,7 +51,7 @@ type Store interface {
 	Close()
 }
 
-// Stream is the region's own stream: a stream.Server.
+// Stream is the server of the region's own stream. See stream.Server.
 type Stream interface {
 	Log(origin crdt.Origin) Log
 	PublishReport(r region.Report) error
@@ -60,7 +60,7 @@ type Stream interface {
 	Close() error
 }
 
-// Log is a stream.Log.
+// Log reads and writes the region's own stream. It is implemented by stream.Log.
 type Log interface {
 	shipper.Stream
 	Records(ctx context.Context, from uint64) iter.Seq2[region.Record, error]
@@ -73,7 +73,7 @@ type Peer interface {
 	Close()
 }
 
-// machine has Postgres, JetStream, and the network and clock of the system.
+// realMachine implements Machine with Postgres, JetStream, and the system's network and clock.
 type machine struct{}
 
 func (machine) Now() time.Time { return time.Now() }

@@ -7,7 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// collector exports the state of the tracker, the keeper and the garbage collector.
+// metricsCollector exports the state of the tracker, the monitor and the garbage collector to Prometheus.
 type collector struct{ node *Node }
 
 // Describe implements prometheus.Collector.
@@ -23,7 +23,7 @@ func (c collector) Collect(ch chan<- prometheus.Metric) {
 	c.logs(gauge)
 	c.space(gauge)
 	for _, job := range c.node.gc.Status() {
-		task := prometheus.Labels{"task": job.Name} // Prometheus sets the label job
+		task := prometheus.Labels{"task": job.Name} // named "task" because Prometheus sets the label "job" itself
 		gauge("gc_backlog", "Items that a job of the garbage collector has found and not deleted; there may be more.", float64(job.Backlog), task)
 		gauge("gc_oldest_seconds", "For how long the oldest item of that backlog has been garbage.", job.OldestSeconds, task)
 		gauge("gc_waiting", "1 if the job waits for a region, a clock or a retry after an error; /status says for what.", number(job.WaitsFor != ""), task)
@@ -44,7 +44,7 @@ func (c collector) region(gauge gaugeFunc) {
 	gauge("merge_stalled", "1 if merges of other regions' writes have kept failing for 5 s; /status has the error.", number(view.WhyStalled() != ""), nil)
 	gauge("topology_differs", "1 if a reachable peer has another topology.yaml; /status names it.", number(view.Disagreement() != ""), nil)
 	gauge("pins_unlisted", "Pins that the region honours although its topology.yaml lacks them.", float64(len(view.UnlistedPins())), nil)
-	gauge("handles_decided", "1 if the region decides about the handles that it owns; if not, /status says why.", number(n.undecided() == ""), nil)
+	gauge("handles_decided", "1 if the region can serve claims of the handles that it owns; if not, /status says why.", number(n.undecided() == ""), nil)
 	gauge("clock_lead_seconds", "How far this region's clock, and with it the stamps of its writes, is ahead of the median of all regions' clocks.", view.ClockLead().Seconds(), nil)
 }
 
@@ -52,7 +52,7 @@ func (c collector) peers(gauge gaugeFunc) {
 	for _, p := range c.node.tracker.Look().Peers() {
 		peer := prometheus.Labels{"peer": p.Region}
 		gauge("peer_registered", "1 if the peer's progress holds this region's logs back.", number(p.Registered), peer)
-		gauge("peer_reachable", "1 if the peer was heard of within 5 s.", number(p.Reachable), peer)
+		gauge("peer_reachable", "1 if the peer has reported within 5 s.", number(p.Reachable), peer)
 		gauge("peer_silent_seconds", "Time since the peer's last report.", p.Silent.Seconds(), peer)
 		gauge("peer_clock_offset_seconds", "How far the peer's clock is ahead of this region's, by the best estimate.", c.node.tracker.Look().ClockOffset(p.Region).Seconds(), peer)
 	}
@@ -63,8 +63,8 @@ func (c collector) logs(gauge gaugeFunc) {
 		origin := prometheus.Labels{"origin": log.String()}
 		gauge("lag_entries", "Entries of another log that are not applied here.", float64(lag.Entries), origin)
 		gauge("lag_writes", "Events of another log that are not applied here.", float64(lag.Writes), origin)
-		gauge("lag_seconds", "Age of the oldest entry of another log that is not applied here, corrected for the clocks' difference. If no region in reach has heard its origin for 2 s, at least the time since the last contact.", lag.Age.Seconds(), origin)
-		gauge("lag_seconds_left", "Time until nothing of another log is missing here, as fast as it was applied and written of late; -1 if that cannot be told, as when the lag does not shrink.", lag.Left.Seconds(), origin)
+		gauge("lag_seconds", "Age of the oldest entry of another log that is not applied here, corrected for the clocks' difference. If no reachable region has had a report from its origin for 2 s, at least the time since the last contact.", lag.Age.Seconds(), origin)
+		gauge("lag_seconds_left", "Time until nothing of another log is missing here, at the recent rates of applying and writing; -1 if that is unknown, as when the lag does not shrink.", lag.Left.Seconds(), origin)
 	}
 	local := c.node.tracker.Local()
 	if local == nil {
@@ -85,7 +85,7 @@ func (c collector) logs(gauge gaugeFunc) {
 func (c collector) space(gauge gaugeFunc) {
 	space := c.node.keeper.space.Load()
 	for peer, bytes := range space.held {
-		gauge("peer_held_bytes", "What is kept of the logs for a peer that has not applied it.", float64(bytes), prometheus.Labels{"peer": peer})
+		gauge("peer_held_bytes", "Bytes of the logs that are retained because the peer has not applied them.", float64(bytes), prometheus.Labels{"peer": peer})
 	}
 	for _, s := range space.stores {
 		store := prometheus.Labels{"store": s.Name}
@@ -96,12 +96,12 @@ func (c collector) space(gauge gaugeFunc) {
 			gauge("space_limit_bytes", "Size at which a store is cut back, or cannot grow.", float64(s.Limit), store)
 		}
 		if s.Unit == "rows" {
-			gauge("space_rows", "How many rows a store that grows has; beyond 10,000 an estimate.", float64(s.Size), store)
+			gauge("space_rows", "Number of rows in a store; beyond 10,000 an estimate.", float64(s.Size), store)
 		} else {
-			gauge("space_bytes", "What a store that grows takes.", float64(s.Size), store)
+			gauge("space_bytes", "Size of a store in bytes.", float64(s.Size), store)
 		}
 		for peer := range space.held {
-			gauge("space_blocked", "1 if a store keeps what could be collected but for this peer.", number(s.BlockedBy == peer), prometheus.Labels{"store": s.Name, "peer": peer})
+			gauge("space_blocked", "1 if this peer holds back garbage collection of the store.", number(s.BlockedBy == peer), prometheus.Labels{"store": s.Name, "peer": peer})
 		}
 		left := s.RunsOutSeconds
 		if left < 0 {

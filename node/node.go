@@ -30,14 +30,14 @@ import (
 // Node is one region. Create it with New, then call Run once.
 type Node struct {
 	cfg      Config
-	here     topology.Region // with the addresses that it listens on
+	here     topology.Region // this region's entry in the topology, with its listen addresses
 	started  time.Time
-	instance string // a unique name of this process
+	instance string // unique id of this process
 	clock    *clock
 	registry *prometheus.Registry
-	topology atomic.Pointer[topology.Topology] // what counts of topology.yaml while the region runs
+	topology atomic.Pointer[topology.Topology] // the most recently applied topology.yaml
 	links    atomic.Pointer[[]*link]
-	parting  []*link // to regions that were removed; for follow only
+	parting  []*link // links to removed regions whose logs are still being read; accessed only by runLinks
 	trust    *trust.Trust
 	store    Store
 	tracker  *position.Tracker
@@ -55,7 +55,7 @@ type Node struct {
 	listener net.Listener
 	api      *api.API
 
-	loading chan struct{} // holds a value while one goroutine reads the peers from the database; a Mutex would stop a simulated clock
+	loading chan struct{} // lock for loading the peers from the database; a channel, because blocking on a Mutex would stop the simulated clock
 	loaded  bool
 }
 
@@ -67,7 +67,7 @@ func New(ctx context.Context, cfg Config) (_ *Node, err error) {
 		return nil, err
 	}
 	cfg.Logger = trace.Limited(cfg.Logger)
-	self, _ := cfg.Topology.Region(cfg.Region) // validate has checked it
+	self, _ := cfg.Topology.Region(cfg.Region) // cannot fail after cfg.validate
 	n := &Node{cfg: cfg, here: self.Here(), started: time.Now(), instance: uuid.NewString(), clock: newClock(cfg), registry: prometheus.NewRegistry(), loading: make(chan struct{}, 1)}
 	n.topology.Store(cfg.Topology)
 	n.registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
@@ -116,12 +116,12 @@ func (n *Node) Run(ctx context.Context) error {
 	return g.Run()
 }
 
-// Resign has other regions decide about the handles of this one, so that clients do not notice its stop. It returns
-// when they do, or ctx ends.
+// Resign hands the leadership for this region's handles to other regions, so that a shutdown does not interrupt claims.
+// It returns when the handover is complete or impossible, or when ctx ends.
 func (n *Node) Resign(ctx context.Context) { n.election.Resign(ctx) }
 
-// waitOpen returns when the writer has opened the database and what that records of the peers is
-// loaded, or false if ctx ends first.
+// waitOpen waits until the writer has opened the database and the peers' saved state is loaded. It returns false if ctx
+// ends first.
 func (n *Node) waitOpen(ctx context.Context) bool {
 	if n.tracker.WaitApplied(ctx, nil) != nil {
 		return false
@@ -148,7 +148,8 @@ func (n *Node) waitOpen(ctx context.Context) bool {
 	return true
 }
 
-// Close releases everything. Only a node that was never run needs it.
+// Close releases the node's listeners, connections and database. Run calls it, so callers need it only for a node that
+// is never run.
 func (n *Node) Close() {
 	if n.listener != nil {
 		_ = n.listener.Close()

@@ -37,7 +37,8 @@ func (n *Node) openTrust() (err error) {
 	return err
 }
 
-// dial returns how a part connects to the HTTP interface of other regions. nil leaves that to the part.
+// peerDialer returns the dial function for other regions' HTTP interfaces. If it is nil, each component uses its own
+// default.
 func (n *Node) dial() trust.Dial {
 	base := n.cfg.Dial
 	if base == nil && n.trust.Secures() {
@@ -49,7 +50,7 @@ func (n *Node) dial() trust.Dial {
 func (n *Node) openStore(ctx context.Context) (err error) {
 	n.store, err = n.cfg.Machine.Store(ctx, store.Config{
 		DSN: n.cfg.DSN, PasswordFile: n.cfg.PasswordFile, Region: n.cfg.Region, PartitionEntries: n.cfg.PartitionEntries,
-		PartitionBytes: max(n.cfg.Topology.Retention.PeerBytes/16, 2<<20), // the last partition of a log stays
+		PartitionBytes: max(n.cfg.Topology.Retention.PeerBytes/16, 2<<20), // well below the retention limit, because a log's last partition is never dropped
 	})
 	return err
 }
@@ -73,7 +74,7 @@ func (n *Node) openWriter() {
 	n.openCollector(c)
 }
 
-// openCollector creates the writer, and the garbage collector that runs during its sessions.
+// openWriterAndGC creates the writer, and the garbage collector that runs while the writer has a database session.
 func (n *Node) openCollector(c writer.Config) {
 	c.Committed = func(rows *state.Rows) { n.gc.Committed(rows) }
 	c.Background = func(ctx context.Context) {
@@ -85,7 +86,8 @@ func (n *Node) openCollector(c writer.Config) {
 	n.gc = gc.New(gc.Config{Region: n.cfg.Region, Store: n.store, Writer: n.writer, Tracker: n.tracker, Clock: n.cfg.Clock, Logger: n.cfg.Logger})
 }
 
-// retain deletes logs and old rows. It does so also while the writer has no session, because a full disk may be the cause.
+// runRetention deletes old log entries and rows. It runs even while the writer has no database session, because a full
+// disk may be the cause.
 func (n *Node) retain(ctx context.Context) error {
 	if n.waitOpen(ctx) {
 		n.gc.RunRetention(ctx, gc.Retention{Retention: n.cfg.Topology.Retention, Every: n.cfg.KeepEvery, Deletable: n.keeper.deletable})
@@ -116,7 +118,7 @@ func (n *Node) openStream() (err error) {
 	return err
 }
 
-// openRelay prepares to read what no peer's own stream brings: logs from others, or a snapshot.
+// openCatchUp creates the relay and the bootstrapper, which fetch the data that the peers' streams cannot deliver.
 func (n *Node) openRelay() (err error) {
 	c := applier.RelayConfig{Address: n.address, Peers: n.cfg.Topology.Peers(n.cfg.Region), Dial: n.dial(), Logger: n.cfg.Logger}
 	if relay := n.cfg.Topology.Relay; relay.Enabled {
@@ -131,7 +133,7 @@ func (n *Node) openRelay() (err error) {
 	return err
 }
 
-// address returns where this region reaches another's HTTP interface.
+// peerAddress returns the address at which this region reaches the HTTP interface of the region name.
 func (n *Node) address(name string) string {
 	return n.topology.Load().Address(n.cfg.Region, name, topology.HTTP)
 }
@@ -160,12 +162,12 @@ func (n *Node) openAPI() (err error) {
 	return nil
 }
 
-// sendSnapshot sends the region's state to a peer. The peer is registered first, so that the logs
-// after the snapshot are kept for it (I4). One of a build that decides about handles by its topology.yaml gets
-// none once the regions have agreed (I10).
+// sendSnapshot writes the region's state to w for peer. It registers the peer first, so that the log entries after the
+// snapshot are retained (I4). Once leaders are elected it refuses a peer whose build does not vote, because that peer
+// would act as an owner of handles by its topology.yaml (I10).
 func (n *Node) sendSnapshot(ctx context.Context, peer string, w io.Writer) error {
 	if n.election.Leads() && slices.Contains(n.tracker.Look().PeersWithout(region.Votes), peer) {
-		return fmt.Errorf("%w: %s runs an older build, which would decide about handles by itself", region.ErrUnavailable, peer)
+		return fmt.Errorf("%w: %s runs an older build, which would ignore the elected leaders for handles", region.ErrUnavailable, peer)
 	}
 	n.tracker.SetRegistered(peer, true)
 	return n.store.Snapshot(ctx, func(s writer.Snapshot) error {

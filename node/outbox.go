@@ -10,8 +10,9 @@ import (
 	"github.com/pangea-db/pangea/shipper"
 )
 
-// log reads entries of a log from the database, of the own log only those that the writer knows to be
-// durable. The database may show one earlier, and its client may still be told that it failed (I1).
+// readLog reads entries of log from the database. For the region's current log it returns only entries that the writer
+// knows to be durable. The database can show an entry earlier, while its write may still be reported to the client as
+// failed (I1).
 func (n *Node) log(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.Record, error) {
 	records, err := n.store.Log(ctx, log, from, maxBytes)
 	local := n.tracker.Local()

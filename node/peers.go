@@ -11,8 +11,8 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// register de-registers peers that were away too long or for which too much is kept, and registers
-// those again that can read on.
+// updateRegistrations de-registers peers that exceed a retention limit, and registers peers again that can resume from
+// the retained log.
 func (k *keeper) register(m *measurement) {
 	for _, p := range m.peers {
 		registered, why := m.judge(k.node.cfg.Topology.Retention, p)
@@ -23,13 +23,14 @@ func (k *keeper) register(m *measurement) {
 		if registered {
 			k.node.cfg.Logger.Info("peer registered again", "peer", p.Region)
 		} else {
-			k.node.cfg.Logger.Error("peer de-registered; logs are no longer kept for it, and it must join a snapshot", "peer", p.Region, "why", why)
+			k.node.cfg.Logger.Error("peer de-registered; logs are no longer kept for it, and it must install a snapshot", "peer", p.Region, "why", why)
 		}
 	}
 }
 
-// judge returns whether a peer should be registered, and why not. One that is not registered must be
-// well below the limit, because what is kept for it is deleted soon.
+// shouldRegister reports whether logs should be retained for p. If p exceeds a limit, why describes it. A de-registered
+// peer must be below half of the byte limit to return, because its backlog also shrinks when the entries that it needs
+// are deleted.
 func (m *measurement) judge(limits topology.Retention, p position.PeerState) (registered bool, why string) {
 	held := m.held[p.Region]
 	switch {
@@ -40,15 +41,15 @@ func (m *measurement) judge(limits topology.Retention, p position.PeerState) (re
 	case p.Registered:
 		return true, ""
 	}
-	readsOn := p.Stored[m.own]+1 >= m.floors[m.own] // the own log still has its next entry
+	readsOn := p.Stored[m.own]+1 >= m.floors[m.own] // this region's log still has the next entry that the peer needs
 	return p.Heard && p.Reachable && held <= limits.PeerBytes/2 && readsOn, ""
 }
 
-// away returns how long a peer has been silent, at most since this process started.
+// timeSinceReport returns the time since p's last report, but at most the time since this process started.
 func away(p position.PeerState) time.Duration { return min(time.Since(p.Reported), p.Silent) }
 
-// kept estimates the bytes of the logs that are kept for a peer which has applied some, as if all
-// entries were of the same size.
+// retainedBytes estimates the size of the stored log entries that applied does not cover. It assumes that all entries
+// of a log have the same size.
 func (m *measurement) kept(applied crdt.Vector) (bytes int64) {
 	for log, total := range m.logs {
 		first, last := m.floors[log], m.stored[log]

@@ -8,7 +8,8 @@ import (
 	"github.com/pangea-db/pangea/region/position"
 )
 
-// positions implements api.Positions and handles.Positions. It answers each question from a new view.
+// positions adapts the tracker to the Positions interfaces of api, handles, escrow and feed. Each call uses a fresh
+// position.View.
 type positions struct{ *position.Tracker }
 
 func (p positions) Shorten(v crdt.Vector) crdt.Vector      { return p.Look().Shorten(v) }

@@ -16,7 +16,8 @@ func (n *Node) problems() []region.Problem {
 	return slices.Concat(n.replicationProblems(), n.store.Problems(), n.cfg.Reloads.Problems(), n.clockProblems(), n.gc.Problems(), n.trust.Problems())
 }
 
-// clockProblems reports a clock that differs from the median of all regions' clocks. Of two regions, the one that is ahead reports it.
+// clockProblems returns a problem if this region's clock differs from the median of all regions' clocks by more than
+// maxClockLead. In a world of two, only the region that is ahead reports it.
 func (n *Node) clockProblems() []region.Problem {
 	lead, direction := n.tracker.Look().ClockLead(), "ahead of"
 	if lead.Abs() <= maxClockLead {
@@ -33,7 +34,7 @@ func (n *Node) clockProblems() []region.Problem {
 	return []region.Problem{{Kind: "clock", Detail: detail, Remedy: remedy}}
 }
 
-// logClock logs when the region's clock begins or ceases to be wrong.
+// logClockProblem logs when clockProblems starts or stops reporting a problem.
 func (k *keeper) logClock() {
 	problems := k.node.clockProblems()
 	switch {

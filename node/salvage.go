@@ -15,18 +15,19 @@ import (
 
 var (
 	errUnreadable = errors.New("the stream cannot be read")
-	// errOutOfReach means that entries of the stream cannot be stored before a peer is back.
+	// errGapUnreachable means that entries of the stream follow a gap that no reachable peer can fill.
 	errOutOfReach = errors.New("no reachable region has the entries before it")
 )
 
 const (
 	salvagePause, salvageMaxPause = 200 * time.Millisecond, 2 * time.Second
-	salvageEntries                = 256 // delivered at once
+	salvageEntries                = 256 // maximum number of entries per delivery to the writer
 )
 
-// salvage delivers the entries of a former log that only the stream has, before the shipper replaces
-// the stream. It retries until all that can be stored is, or ctx ends. Meanwhile peers read the own
-// log from /log, and the region serves nobody (I13), unless the rest is out of reach.
+// replayStream recovers entries of an earlier epoch from the region's own stream, which may have the only copy after a
+// restore. It must run before the shipper replaces the stream. It retries until every recoverable entry is stored, or
+// ctx ends. Meanwhile peers read the current log from /log, and the region serves no clients (I13), unless
+// serveIfReplayBlocked allows it.
 func (n *Node) salvage(ctx context.Context, own crdt.Origin) {
 	s := &salvage{node: n, log: n.stream.Log(own), own: own}
 	wait, since := salvagePause, time.Now()
@@ -39,7 +40,7 @@ func (n *Node) salvage(ctx context.Context, own crdt.Origin) {
 		}
 		n.excuse(own, since, err)
 		if !logged && ctx.Err() == nil {
-			n.cfg.Logger.Warn("the former stream has entries that the database lacks; it is kept until they are stored", region.LogAttr(own), "err", err)
+			n.cfg.Logger.Warn("the previous stream has entries that the database lacks; it is kept until they are stored", region.LogAttr(own), "err", err)
 		}
 		if s.found > found {
 			wait = salvagePause
@@ -48,12 +49,12 @@ func (n *Node) salvage(ctx context.Context, own crdt.Origin) {
 		wait = min(2*wait, salvageMaxPause)
 	}
 	if s.found > 0 {
-		n.cfg.Logger.Info("stored entries that only the former stream had", region.LogAttr(own), "entries", s.found)
+		n.cfg.Logger.Info("stored entries that only the previous stream had", region.LogAttr(own), "entries", s.found)
 	}
 }
 
-// excuse lets the region serve without the entries that only the stream has, if they cannot be read
-// or stored for now.
+// serveIfReplayBlocked lets the region serve before the replay is complete, if err shows that the stream has been
+// unreadable for streamCheckTimeout, or that its entries cannot be stored until a peer returns.
 func (n *Node) excuse(own crdt.Origin, since time.Time, err error) {
 	if errors.Is(err, errUnreadable) && time.Since(since) > evidencePatience || errors.Is(err, errOutOfReach) {
 		n.tracker.Salvaged(own, false)
@@ -63,11 +64,11 @@ func (n *Node) excuse(own crdt.Origin, since time.Time, err error) {
 type salvage struct {
 	node  *Node
 	log   Log
-	own   crdt.Origin // the present log, which is not salvaged
+	own   crdt.Origin // the region's current log, whose entries are not replayed
 	found int
 }
 
-// read delivers what is left in the stream.
+// replayRemaining delivers the stream's entries that the database does not store yet.
 func (s *salvage) read(ctx context.Context) error {
 	tail, err := s.node.tail(ctx, s.own)
 	if err != nil || tail.Origin == s.own {
@@ -81,7 +82,7 @@ func (s *salvage) read(ctx context.Context) error {
 		}
 		e, err := region.Decode(r.Payload)
 		if err != nil || e.Origin == s.own {
-			continue // damaged: the writer finds the gap
+			continue // skip a damaged entry; the writer detects the resulting gap
 		}
 		if len(run) == salvageEntries || !continues(run, e) {
 			if err := s.deliver(ctx, run); err != nil {
@@ -94,7 +95,7 @@ func (s *salvage) read(ctx context.Context) error {
 	return s.deliver(ctx, run)
 }
 
-// continues reports whether e can be delivered together with run.
+// continuesRun reports whether run is empty, or e directly follows its last entry in the same log and checksum chain.
 func continues(run []*region.Entry, e *region.Entry) bool {
 	if len(run) == 0 {
 		return true
@@ -103,8 +104,8 @@ func continues(run []*region.Entry, e *region.Entry) bool {
 	return e.Origin == last.Origin && e.Seq == last.Seq+1 && e.Follows(last.Checksum)
 }
 
-// deliver skips only what can never be stored: entries of another history, and those after a gap that
-// no peer's log or snapshot can fill.
+// deliver passes run to the writer. It drops only entries that can never be stored: those of a forked history, and
+// those after a gap that no peer's log or snapshot can fill.
 func (s *salvage) deliver(ctx context.Context, run []*region.Entry) error {
 	if len(run) == 0 {
 		return nil
@@ -114,14 +115,14 @@ func (s *salvage) deliver(ctx context.Context, run []*region.Entry) error {
 	err := s.node.writer.Deliver(ctx, run)
 	peers := s.node.tracker.Look().Peers()
 	if errors.Is(err, writer.ErrGap) && !slices.ContainsFunc(peers, func(p position.PeerState) bool {
-		return p.Reachable && (!p.Heard || p.Stored[log] > before) // it may fill the gap
+		return p.Reachable && (!p.Heard || p.Stored[log] > before) // this peer may have the missing entries
 	}) {
 		err = fmt.Errorf("%w: %w", errOutOfReach, err)
 	}
 	awaited := slices.ContainsFunc(peers, func(p position.PeerState) bool { return p.Registered && !p.Reachable })
 	switch {
 	case errors.Is(err, region.ErrFork), errors.Is(err, errOutOfReach) && !awaited:
-		s.node.cfg.Logger.Error("entries of the former stream cannot be stored",
+		s.node.cfg.Logger.Error("entries of the previous stream cannot be stored",
 			region.LogAttr(log), "from", run[0].Seq, "to", run[len(run)-1].Seq, "err", err)
 		return nil
 	case err != nil:
@@ -132,7 +133,7 @@ func (s *salvage) deliver(ctx context.Context, run []*region.Entry) error {
 	return nil
 }
 
-// pause waits for d; it returns false if ctx ends first.
+// sleep waits for d. It returns false if ctx ends first.
 func pause(ctx context.Context, d time.Duration) bool {
 	select {
 	case <-time.After(d):

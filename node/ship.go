@@ -12,17 +12,17 @@ import (
 	"github.com/pangea-db/pangea/shipper"
 )
 
-// ship ships the own log, one epoch after the other. Before that it salvages what the stream still
-// has of an earlier one.
+// runShipper ships the region's log, one epoch after another. Before each epoch it replays any entries of an earlier
+// epoch that the stream still holds.
 func (n *Node) ship(ctx context.Context) error {
 	if !n.waitOpen(ctx) {
 		return nil
 	}
 	since := time.Now()
-	var unused crdt.Origin // the log that was empty when its stream was first looked for
+	var unused crdt.Origin // the latest log that was seen empty, for which a missing stream is normal
 	for ctx.Err() == nil {
 		local := n.tracker.Local()
-		if !local.Log.Permits(recovery.Ship) { // a stream that is rebuilt first would vouch for the database (I18)
+		if !local.Log.Permits(recovery.Ship) { // wait for the rollback check: a stream rebuilt from the database would always match it (I18)
 			pause(ctx, examinePause)
 			continue
 		}
@@ -36,7 +36,7 @@ func (n *Node) ship(ctx context.Context) error {
 			continue
 		}
 		if why := contradiction(tail, local.Origin, local.Head); why != "" {
-			n.writer.Contradict(local.Origin, tail.Origin.Epoch, why) // it may have asked before the stream was readable
+			n.writer.Contradict(local.Origin, tail.Origin.Epoch, why) // the writer's own check may have run before the stream was readable
 			_ = n.tracker.WaitEnd(ctx, local.Origin)
 			continue
 		}
@@ -49,7 +49,7 @@ func (n *Node) ship(ctx context.Context) error {
 	return nil
 }
 
-// shipEpoch ships one log until it has ended.
+// shipEpoch ships the log origin until the region starts a new epoch or ctx ends.
 func (n *Node) shipEpoch(ctx context.Context, origin crdt.Origin, unused bool) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -62,8 +62,9 @@ func (n *Node) shipEpoch(ctx context.Context, origin crdt.Origin, unused bool) e
 	})
 }
 
-// guarded is a stream that is not replaced while it shows that the database is an older copy, put in
-// place under a running process. The writer will notice that too and begin a new epoch.
+// guardedLog refuses to recreate a stream that shows that the database was rolled back under the running process,
+// because the stream may have the only copy of the lost entries. The writer will also detect the rollback, and start a
+// new epoch.
 type guarded struct {
 	Log
 	node *Node
@@ -83,16 +84,16 @@ func (g guarded) Recreate(ctx context.Context, first uint64) error {
 	return g.Log.Recreate(ctx, first)
 }
 
-// evidencePatience is shorter than the time for which the writer, which waits for evidence, may stand
-// still (I13).
+// streamCheckTimeout bounds checkStream. The writer blocks during the check, so the timeout must be shorter than the
+// stall after which the region counts as stale (I13).
 const evidencePatience = 3 * time.Second
 
-// examinePause is how often the shipper looks whether the writer has asked for evidence.
+// streamCheckPollInterval is how often runShipper polls whether the writer has called checkStream.
 const examinePause = 20 * time.Millisecond
 
-// evidence returns the epoch in the stream that the last process left, and why the database is an
-// older copy, "" if it is not (I14). If the stream cannot be read in time, the database counts as
-// one: a new epoch follows, and its stock is frozen.
+// checkStream compares the stream that the previous process left with the database, whose log origin ends at head, to
+// detect a rollback (I14). If the stream cannot be read in time it assumes a rollback, so the region starts a new epoch
+// and its stock is frozen.
 func (n *Node) evidence(ctx context.Context, origin crdt.Origin, head region.Head) recovery.StreamCheck {
 	ctx, cancel := context.WithTimeout(ctx, evidencePatience)
 	defer cancel()
@@ -100,20 +101,21 @@ func (n *Node) evidence(ctx context.Context, origin crdt.Origin, head region.Hea
 		tail, err := n.tail(ctx, origin)
 		if err == nil {
 			why := contradiction(tail, origin, head)
-			// A stream that is being refilled may end long before the log did, and so would confirm an older database (I18).
+			// A stream that is being refilled may end long before the log did, so it cannot rule out a rollback (I18).
 			whole := why == "" && tail.Origin == origin && tail.Damage == "" && !tail.Refill
 			behind := 0 < tail.Origin.Epoch && tail.Origin.Epoch < origin.Epoch
 			return recovery.StreamCheck{Rollback: recovery.Rollback{Epoch: tail.Origin.Epoch, Reason: why}, Confirms: whole, EarlierEpoch: behind}
 		}
 		if !pause(ctx, salvagePause) {
-			n.cfg.Logger.Warn("cannot read the stream to check whether the database is an older copy; assuming that it is",
+			n.cfg.Logger.Warn("cannot read the stream to check whether the database was rolled back; assuming that it was",
 				region.EntryAttr(origin, head.Seq), "err", err)
 			return recovery.StreamCheck{Rollback: recovery.Rollback{Reason: fmt.Sprintf("it may have more than the database: %v", err)}}
 		}
 	}
 }
 
-// freeze has the region treat its database as an older copy, so that it opens a new till. It returns the former one.
+// freezeStock makes the region treat its database as rolled back, so that it opens a new escrow account. It returns the
+// previous account, whose units are now frozen.
 func (n *Node) freeze(ctx context.Context) (crdt.Origin, error) {
 	for till := n.tracker.Local().Till; ; {
 		local := n.tracker.Local()
@@ -135,11 +137,11 @@ func (n *Node) tail(ctx context.Context, origin crdt.Origin) (stream.Tail, error
 	return tail, err
 }
 
-// contradiction returns what in a stream shows that the database, which ends at head, is an older
-// copy.
+// detectRollback returns a description of how the stream's tail shows that the database was rolled back, or "" if it
+// does not. The database's log is origin, and ends at head.
 func contradiction(tail stream.Tail, origin crdt.Origin, head region.Head) string {
 	last := tail.Last.Seq
-	if last == 0 && tail.Damage == "" { // its entries were deleted by age
+	if last == 0 && tail.Damage == "" { // the stream is empty because retention has trimmed all of its entries
 		last = max(tail.Next, 1) - 1
 	}
 	switch {

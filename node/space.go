@@ -18,26 +18,26 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// measurement is the state of the stores at one time.
+// A measurement holds the region's storage sizes and the peers' progress at one point in time.
 type measurement struct {
 	own    crdt.Origin
 	stored crdt.Vector
 	floors crdt.Vector
-	logs   map[crdt.Origin]int64 // bytes
+	logs   map[crdt.Origin]int64 // size of each log in bytes
 	rows   store.Counts
 	sizes  store.Sizes
 	peers  []position.PeerState
-	held   map[string]int64   // bytes kept for each peer
-	gain   map[string]float64 // their increase per second
+	held   map[string]int64   // log bytes retained for each peer
+	gain   map[string]float64 // growth of heldBytes per second, by peer
 }
 
-// measure measures the stores, registers and de-registers peers, and records what that leaves.
+// measure measures storage, updates the peers' registrations, and publishes the result for /status and the metrics.
 func (k *keeper) measure(ctx context.Context) error {
 	m, err := k.read(ctx)
 	if err != nil {
 		return err
 	}
-	k.space.Store(&space{k.space.Load().stores, m.held, m.sizes.Written}) // before a peer is de-registered for it
+	k.space.Store(&space{k.space.Load().stores, m.held, m.sizes.Written}) // publish the retained bytes before they cause a de-registration
 	k.register(m)
 	m.peers = k.node.tracker.Look().Peers()
 	stores, err := k.describe(m)
@@ -78,7 +78,8 @@ func (k *keeper) read(ctx context.Context) (_ *measurement, err error) {
 	return m, nil
 }
 
-// describe lists the stores that grow. Only those that wait for peers, and the disk, can run out.
+// describeStores returns the size, limit and forecast of each growing store. Only the logs, which are retained for
+// peers, and the disk can run out of space.
 func (k *keeper) describe(m *measurement) ([]region.Space, error) {
 	limits, unsettled := k.node.cfg.Topology.Retention, ""
 	if m.rows.Tombstones > 0 && k.then != nil {
@@ -97,11 +98,11 @@ func (k *keeper) describe(m *measurement) ([]region.Space, error) {
 		},
 		{
 			Name: "idempotency", Size: m.rows.Idempotency, Unit: "rows",
-			BoundedBy: fmt.Sprintf("forgetting keys after %s", limits.Idempotency),
+			BoundedBy: fmt.Sprintf("deleting keys after %s", limits.Idempotency),
 		},
 		{
 			Name: "tombstones", Size: m.rows.Tombstones, Unit: "rows", BlockedBy: unsettled,
-			BoundedBy: "deleting those that every region has, de-registered ones too; the last field of an object stays",
+			BoundedBy: "deleting those that every region has, de-registered ones too; the last field of an object is kept",
 		},
 		{
 			Name: "database", Size: m.sizes.Database, Unit: "bytes",
@@ -136,11 +137,11 @@ func diskOf(dir string) (region.Space, error) {
 	used := (int64(s.Blocks) - int64(s.Bfree)) * block
 	return region.Space{
 		Name: "disk", Size: used, Unit: "bytes", Limit: used + free*block,
-		BoundedBy: "the file system of the stream; when a disk is full, writes are refused until there is room",
+		BoundedBy: "the file system of the stream; when a disk is full, writes are refused until space is freed",
 	}, nil
 }
 
-// logs describes the logs that belong to a store.
+// describeLogs returns the space used by the store name, which consists of the logs for which belongs returns true.
 func (k *keeper) logs(m *measurement, name string, belongs func(crdt.Origin) bool) region.Space {
 	limits := k.node.cfg.Topology.Retention
 	s := region.Space{
@@ -156,8 +157,8 @@ func (k *keeper) logs(m *measurement, name string, belongs func(crdt.Origin) boo
 	return s
 }
 
-// blocker returns the registered peer for which most is kept, of those that have not applied what
-// was applied here at then.
+// blockingPeer returns the registered peer with the most retained bytes among those that are behind applied in a log
+// selected by belongs. It returns "" if no peer is behind.
 func (m *measurement) blocker(then crdt.Vector, belongs func(crdt.Origin) bool) string {
 	logs := slices.Collect(maps.Keys(then))
 	behind := slices.DeleteFunc(slices.Clone(m.peers), func(p position.PeerState) bool {
@@ -171,7 +172,7 @@ func (m *measurement) blocker(then crdt.Vector, belongs func(crdt.Origin) bool) 
 	}).Region
 }
 
-// forecast adds how fast a store grows, and when it reaches its limit.
+// forecast sets the growth rate of s, and the time until s reaches its limit.
 func (k *keeper) forecast(s *region.Space, m *measurement) {
 	growth := k.growth[s.Name]
 	s.GrowthPerSecond, s.RunsOutSeconds = growth.add(time.Now(), s.Size), -1
@@ -184,8 +185,8 @@ func (k *keeper) forecast(s *region.Space, m *measurement) {
 	}
 }
 
-// left returns the seconds until a peer is de-registered, because too much is kept for it or it was
-// away too long. It is -1 if neither is to be expected.
+// secondsUntilDeregistered estimates when peer will exceed the byte limit or the age limit of retention. It returns -1
+// if neither is expected.
 func (m *measurement) left(limits topology.Retention, peer string) float64 {
 	i := slices.IndexFunc(m.peers, func(p position.PeerState) bool { return p.Region == peer })
 	if i < 0 {

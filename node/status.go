@@ -13,7 +13,7 @@ import (
 	"github.com/pangea-db/pangea/region/recovery"
 )
 
-// Status is the answer of GET /status. It does not use the database.
+// Status returns the response to GET /status. It does not use the database.
 func (n *Node) Status(context.Context) (region.Status, error) {
 	r, view := n.tracker.Readiness(), n.tracker.Look()
 	permitted := r.Log.Permissions() & r.Data.Permissions()
@@ -57,7 +57,7 @@ func (n *Node) Status(context.Context) (region.Status, error) {
 	return s, nil
 }
 
-// World is the answer of GET /world. It does not use the database.
+// WorldStatus returns the response to GET /world. It does not use the database.
 func (n *Node) World() region.WorldStatus {
 	world := n.tracker.Look().World()
 	s := region.WorldStatus{
@@ -71,7 +71,7 @@ func (n *Node) World() region.WorldStatus {
 	return s
 }
 
-// Database returns the address of the region's database, without a password.
+// DatabaseAddress returns the address of the region's database, without a password.
 func (n *Node) Database() string { return n.store.Address() }
 
 func peerStatus(p position.PeerState, own crdt.Origin, held int64) region.PeerStatus {
@@ -96,7 +96,7 @@ func (n *Node) handleStatus() region.HandleStatus {
 	return s
 }
 
-// undecided returns why the region accepts no claims of handles, "" if it does.
+// whyHandlesUnavailable returns why the region accepts no claims of handles, or "" if it accepts them.
 func (n *Node) undecided() string {
 	if n.election.Leads() {
 		return n.election.Undecided()
@@ -104,5 +104,5 @@ func (n *Node) undecided() string {
 	if why := n.tracker.WhyUndecided(); why != "" || !n.tracker.Look().Alone() {
 		return why
 	}
-	return "no other region is in reach to confirm a decision"
+	return "no other region is reachable to confirm a decision"
 }

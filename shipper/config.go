@@ -8,14 +8,14 @@ import (
 
 // Config describes a Shipper.
 type Config struct {
-	RenewEvery time.Duration // after a rebuild, before a stream without a flaw is replaced, as for an erasure
-	CheckEvery time.Duration // between two checks of the stream. Defaults to 5 s
-	RetryMin   time.Duration // first pause after an error; it doubles. Defaults to 100 ms
-	RetryMax   time.Duration // longest pause. Defaults to 5 s
+	RenewEvery time.Duration // minimum time after a rebuild before a healthy stream is replaced, for example for an erasure
+	CheckEvery time.Duration // time between two checks of the stream. Defaults to 5 s
+	RetryMin   time.Duration // initial backoff after an error. Defaults to 100 ms
+	RetryMax   time.Duration // maximum backoff. Defaults to 5 s
 	Logger     *slog.Logger
 }
 
-// batchBytes is how much is published before its acknowledgement is awaited.
+// batchBytes is how many bytes the shipper publishes before it waits for JetStream's acknowledgements.
 const batchBytes = 8 << 20
 
 func (c Config) withDefaults() Config {

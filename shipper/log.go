@@ -13,28 +13,28 @@ type Log struct {
 	Origin crdt.Origin
 	Outbox Outbox
 	Stream Stream
-	New    bool // the log was empty when its stream was first looked for, which need not exist yet
+	New    bool // the log began empty under this process, so a missing stream is normal
 }
 
 // Outbox is the log in the region's database.
 type Outbox interface {
-	// After returns consecutive entries after seq, about maxBytes of them and at least one if
-	// there is one. It returns region.ErrTrimmed if the outbox begins later.
+	// ReadAfter returns about maxBytes of consecutive entries after seq, and at least one if any exists. It returns
+	// region.ErrTrimmed if entry seq+1 was deleted.
 	After(ctx context.Context, seq uint64, maxBytes int) ([]region.Record, error)
-	// Needs returns what the stream should hold.
+	// Bounds returns the range of entries that the stream should hold.
 	Needs(ctx context.Context) (Needs, error)
 }
 
-// Needs are the entries that the stream should hold.
+// Bounds describes which entries the outbox holds, and which of them the peers still need.
 type Needs struct {
-	Floor    uint64          // the lowest one that a registered peer may need; Head+1 if there is none
-	Kept     uint64          // the first one in the outbox; Head+1 if there is none
-	Head     uint64          // the last one
-	Checksum region.Checksum // of the last one, which may be gone from the outbox
-	Wanted   []uint64        // the first one that each peer has not stored
+	Floor    uint64          // first entry that a registered peer may need; Head+1 if there is none
+	Kept     uint64          // first entry in the outbox; Head+1 if the outbox is empty
+	Head     uint64          // last entry of the log
+	Checksum region.Checksum // checksum of entry Head, which may already be deleted from the outbox
+	Wanted   []uint64        // for each peer, the first entry that the peer has not stored
 }
 
-// Stream is the cache of the log that peers read: a stream.Log.
+// Stream is the cache of the log that peers read. It is implemented by stream.Log.
 type Stream interface {
 	Tail(ctx context.Context) (stream.Tail, error)
 	Read(ctx context.Context, seq uint64) (region.Record, error)

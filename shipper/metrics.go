@@ -12,14 +12,14 @@ type metrics struct {
 	rebuilds *prometheus.CounterVec
 }
 
-// Causes of a rebuild.
+// Causes of a stream rebuild. The values are metric labels.
 const (
 	absent       = "absent"       // there is no stream
-	emptied      = "emptied"      // it should hold entries
-	rolledBack   = "rolled_back"  // it ends before what a peer has read
+	emptied      = "emptied"      // the stream is empty, but should hold entries
+	rolledBack   = "rolled_back"  // the stream ends before an entry that a peer has read
 	damaged      = "damaged"      // entries are missing or unreadable
-	contradicted = "contradicted" // it differs from the outbox
-	stuck        = "stuck"        // it accepts no entries
+	contradicted = "contradicted" // the stream differs from the outbox
+	stuck        = "stuck"        // the stream accepts no entries
 )
 
 func newMetrics(reg prometheus.Registerer) *metrics {

@@ -10,8 +10,8 @@ import (
 	"github.com/pangea-db/pangea/region/stream"
 )
 
-// skip rebuilds a stream that waits for an entry which the outbox no longer has, because no peer
-// needs it.
+// skipTrimmed rebuilds the stream when its next entry was already deleted from the outbox, and returns the new next
+// sequence. It fails if a registered peer may still need that entry.
 func (s *Shipper) skip(ctx context.Context, next uint64) (uint64, error) {
 	needs, err := s.log.Outbox.Needs(ctx)
 	if err != nil {
@@ -24,15 +24,15 @@ func (s *Shipper) skip(ctx context.Context, next uint64) (uint64, error) {
 	return s.rebuild(ctx, needs.Kept, needs.Head, &flaw{contradicted, why})
 }
 
-// mayRenew reports whether a stream without a flaw may be replaced now. The pause keeps a series of erasures from leaving the
-// stream incomplete most of the time.
+// mayRenew reports whether Config.RenewEvery has passed since the last rebuild, so that a healthy stream may be
+// replaced. Without this limit, a series of erasures would leave the stream incomplete most of the time.
 func (s *Shipper) mayRenew() bool { return time.Since(s.renewed) >= s.cfg.RenewEvery }
 
-// firstEntry returns the entry with which the replacement of the stream that ends in tail begins. That is the first
-// entry of the outbox, unless the stream has shown that it has no room for all of them.
+// rebuildStart returns the sequence at which the rebuilt stream should begin. That is the first entry of the outbox,
+// unless the old stream shows that the whole outbox exceeds the size limit or the disk space.
 func (s *Shipper) firstEntry(tail stream.Tail, needs Needs, f *flaw) uint64 {
 	switch {
-	case f == nil && tail.Full: // JetStream would drop the earlier ones again
+	case f == nil && tail.Full: // JetStream would evict the earlier entries again
 		return max(needs.Kept, tail.First)
 	case f != nil && tail.Refill && s.refusals > 0 && tail.Last.Seq > 0: // the refill has filled the disk
 		half := (tail.Last.Seq - tail.First) / 2
@@ -42,16 +42,16 @@ func (s *Shipper) firstEntry(tail stream.Tail, needs Needs, f *flaw) uint64 {
 	return needs.Kept
 }
 
-// rebuild replaces the stream with one that begins at first, and returns the entry that the new stream waits for.
-// head is the last entry of the log. f is the flaw of the old stream, or nil if it has none.
+// rebuild replaces the stream with one that begins at first, and returns the next sequence to publish. head is the last
+// entry of the log. f is the defect of the old stream, or nil if that is healthy.
 func (s *Shipper) rebuild(ctx context.Context, first, head uint64, f *flaw) (uint64, error) {
-	if s.flaw == nil { // an attempt that failed leaves another one
+	if s.flaw == nil { // keep the original defect, not one that a failed rebuild has caused
 		s.flaw = f
 	}
 	if err := s.checkHead(ctx, head); err != nil {
 		return 0, err
 	}
-	// These are read first, because retention may delete them from the outbox while the stream is being created.
+	// Read the first entries now, because retention may delete them from the outbox while the stream is being created.
 	records, err := s.log.Outbox.After(ctx, first-1, batchBytes)
 	if err != nil {
 		return 0, fmt.Errorf("read the outbox from %d: %w", first, err)
@@ -77,12 +77,13 @@ func (s *Shipper) checkHead(ctx context.Context, head uint64) error {
 	case errors.Is(err, region.ErrTrimmed):
 		return nil
 	case err == nil && len(records) == 0:
-		return fmt.Errorf("the stream is kept because the database lacks entry %d, and may be an older copy", head)
+		return fmt.Errorf("the stream is kept because the database lacks entry %d, and may have been rolled back", head)
 	}
 	return err
 }
 
-// rebuilt tells why the stream begins anew, if it does.
+// logRebuild counts, logs and clears the defect that caused a rebuild, if there is one. Creating the first stream of a
+// new log does not count.
 func (s *Shipper) rebuilt(first, head uint64) {
 	f := s.flaw
 	if s.flaw = nil; f == nil || f.cause == absent && s.log.New {

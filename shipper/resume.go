@@ -9,11 +9,11 @@ import (
 	"github.com/pangea-db/pangea/region/stream"
 )
 
-// flaw is why a stream cannot be continued: a cause for the metric, and the details.
+// A streamDefect explains why a stream must be rebuilt: cause is the metric label, and why is the text for the log.
 type flaw struct{ cause, why string }
 
-// resume returns the entry that the stream waits for. It first rebuilds a stream with a flaw.
-// suspect is an entry to check, or 0.
+// resume checks the stream, rebuilds it if necessary, and returns the next sequence to publish. suspect is an
+// additional entry to check, or 0.
 func (s *Shipper) resume(ctx context.Context, suspect uint64) (uint64, error) {
 	tail, err := s.log.Stream.Tail(ctx)
 	if err != nil {
@@ -33,8 +33,8 @@ func (s *Shipper) resume(ctx context.Context, suspect uint64) (uint64, error) {
 	if err != nil {
 		return 0, err
 	}
-	// JetStream that met a full disk looks sound but never accepts another entry, even when there
-	// is room again. A single refusal may be that of a busy machine.
+	// After its disk was full, JetStream looks healthy but never accepts another entry, even once space is freed. Wait
+	// for a second failure, because a single one may be a timeout on a busy machine.
 	if f == nil && s.refused == tail.Next && s.refusals > 1 {
 		f = &flaw{stuck, "it accepts no entries; its disk may be full"}
 	}
@@ -45,12 +45,12 @@ func (s *Shipper) resume(ctx context.Context, suspect uint64) (uint64, error) {
 		return s.rebuild(ctx, needs.Kept, needs.Head, nil)
 	}
 	s.files.begin(s.log.Origin, tail.Begun)
-	s.rebuilt(tail.Next, needs.Head) // if the answer to the last attempt was lost
+	s.rebuilt(tail.Next, needs.Head) // an earlier rebuild may have succeeded although its response was lost
 	return tail.Next, nil
 }
 
-// inspect returns the first flaw of the stream, nil if it has none. Of its middle it checks only
-// the entries that peers wait for.
+// findDefect returns the first defect found in the stream, or nil. It reads only the last entry, the entry that each
+// peer needs next, and suspect.
 func (s *Shipper) inspect(ctx context.Context, tail stream.Tail, needs Needs, suspect uint64) (*flaw, error) {
 	switch {
 	case tail.Next == 0:
@@ -84,8 +84,8 @@ func (s *Shipper) inspect(ctx context.Context, tail stream.Tail, needs Needs, su
 	return nil, nil
 }
 
-// beginsLate reports whether a sound stream lacks the first entries of the outbox although it has room for them, as after a purge.
-// Peers read those from /log, but a restored database would find a gap.
+// lacksOldestEntries reports whether a healthy stream lacks the first entries of the outbox although they would fit,
+// for example after a purge. Peers can read those entries from /log, but a restored database would find a gap.
 func beginsLate(tail stream.Tail, needs Needs) bool {
 	if tail.Last.Seq == 0 {
 		return tail.Next > needs.Kept
@@ -93,7 +93,8 @@ func beginsLate(tail stream.Tail, needs Needs) bool {
 	return tail.First > needs.Kept && !tail.Full
 }
 
-// checkEmpty accepts an empty stream if it is new, or if no peer needs what it held.
+// checkEmpty returns the defect of an empty stream, or nil if the stream is new or no peer needs the entries that it
+// held.
 func checkEmpty(tail stream.Tail, needs Needs) *flaw {
 	within := needs.Floor <= tail.Next && tail.Next <= needs.Head+1
 	if tail.Next == 1 || needs.Kept <= tail.Next && tail.Next <= needs.Floor || tail.Refill && within {
@@ -102,9 +103,9 @@ func checkEmpty(tail stream.Tail, needs Needs) *flaw {
 	return &flaw{emptied, fmt.Sprintf("it is empty and waits for entry %d, the outbox has %d to %d", tail.Next, needs.Kept, needs.Head)}
 }
 
-// checkLength finds a stream that has lost its end: a peer has stored later entries. Peers may
-// also have read them from /log, so entries from next on, which this process has not published,
-// do not count. With next 0 that is unknown.
+// checkTruncated returns a defect if a peer has stored entries beyond the end of the stream. Entries from next on do
+// not count, because this process has not published them, so the peer read them from /log. If next is 0 (unknown), all
+// entries count.
 func checkLength(tail stream.Tail, needs Needs, next uint64) *flaw {
 	held := needs.Head
 	if next > 0 {
@@ -118,8 +119,8 @@ func checkLength(tail stream.Tail, needs Needs, next uint64) *flaw {
 	return nil
 }
 
-// compare returns how an entry of the stream differs from the outbox. Only the last one must be there:
-// every peer has applied the others that are not.
+// compareWithOutbox returns a defect if the stream's record r differs from the outbox. Only the stream's last entry
+// must be known to the outbox. Earlier entries may have been deleted after every peer applied them.
 func (s *Shipper) compare(ctx context.Context, tail stream.Tail, needs Needs, r region.Record) (*flaw, error) {
 	e, err := region.Decode(r.Payload)
 	if err != nil || e.Origin != s.log.Origin || e.Seq != r.Seq {
@@ -137,7 +138,7 @@ func (s *Shipper) compare(ctx context.Context, tail stream.Tail, needs Needs, r 
 	return &flaw{contradicted, fmt.Sprintf("its entry %d has checksum %s, that of the outbox has %s", r.Seq, e.Checksum, sum)}, nil
 }
 
-// checksum returns that of an entry of the outbox, and whether it is there.
+// outboxChecksum returns the checksum of entry seq. known is false if the outbox does not have it.
 func (s *Shipper) checksum(ctx context.Context, needs Needs, seq uint64) (sum region.Checksum, known bool, err error) {
 	if seq == needs.Head {
 		return needs.Checksum, true, nil

@@ -20,19 +20,19 @@ type Shipper struct {
 	metrics  *metrics
 	files    files
 
-	// What follows belongs to Run.
+	// The remaining fields are accessed only by Run's goroutine.
 
 	log      Log
-	next     uint64 // the entry that the stream waits for; 0 if unknown
-	furthest uint64 // the highest next so far
-	flaw     *flaw  // of a stream that is to be rebuilt; nil if there is none
-	refused  uint64 // the entry that could not be published last
-	refusals int    // how often, in a row
-	failures int    // in a row
+	next     uint64 // next sequence to publish; 0 if unknown
+	furthest uint64 // highest value of nextSeq so far
+	flaw     *flaw  // reason for the rebuild in progress, or nil
+	refused  uint64 // first entry of the last publish that failed
+	refusals int    // number of consecutive failed publishes at refusedSeq
+	failures int    // number of consecutive errors of any kind
 	pause    time.Duration
 
 	untrimmed bool      // the last attempt to delete old entries has failed
-	fitsFrom  uint64    // the disk has had no room for the entries before this one
+	fitsFrom  uint64    // oldest entry that fitted on the disk when a refill last ran out of space
 	renewed   time.Time // when the stream was last replaced
 }
 
@@ -45,8 +45,8 @@ func New(cfg Config, commits <-chan region.Record, reg prometheus.Registerer) (*
 	return &Shipper{cfg: cfg.withDefaults(), commits: commits, suspects: make(chan uint64, 1), metrics: newMetrics(reg)}, nil
 }
 
-// Check asks the shipper to check an entry that a peer did not get from the stream. It never
-// blocks, and may drop the request if another one waits.
+// CheckEntry asks the shipper to check entry seq, which a peer did not receive from the stream. It never blocks, and
+// drops the request if another is pending.
 func (s *Shipper) Check(seq uint64) {
 	select {
 	case s.suspects <- seq:
@@ -60,7 +60,7 @@ func (s *Shipper) Run(ctx context.Context, log Log) error {
 		return errors.New("shipper: Origin must be set")
 	}
 	s.log, s.next, s.furthest, s.refusals, s.failures, s.pause = log, 0, 0, 0, 0, s.cfg.RetryMin
-	for len(s.commits) > 0 { // they may be of the last log; the outbox has the others
+	for len(s.commits) > 0 { // discard queued commits, which may belong to the previous epoch; current ones are in the outbox
 		<-s.commits
 	}
 	for suspect := uint64(0); ctx.Err() == nil; {
@@ -72,11 +72,11 @@ func (s *Shipper) Run(ctx context.Context, log Log) error {
 	return nil
 }
 
-// minLogged is the number of consecutive errors that is logged. A slow publish causes a few: its
-// entries arrive while they are published again.
+// failuresBeforeWarning is the number of consecutive errors at which a warning is logged. A slow publish causes a few
+// harmless errors, because its entries arrive while they are being published again.
 const minLogged = 4
 
-// failed counts an error and waits.
+// backOff counts err, warns if errors persist, and sleeps for the current backoff.
 func (s *Shipper) failed(ctx context.Context, err error) {
 	s.metrics.errors.Inc()
 	if s.failures++; s.failures == minLogged {
@@ -96,8 +96,8 @@ func (s *Shipper) recovered() {
 	s.failures, s.pause = 0, s.cfg.RetryMin
 }
 
-// ship publishes what the outbox has, and then each commit. It returns when the stream must be
-// checked, with the entry in question if there is one.
+// ship publishes the outbox's unpublished entries, and then each new commit. It returns when the stream must be checked
+// again. The result is the entry that a peer has missed, or 0.
 func (s *Shipper) ship(ctx context.Context, suspect uint64) (uint64, error) {
 	next, err := s.resume(ctx, suspect)
 	if err != nil {
@@ -138,8 +138,8 @@ func (s *Shipper) catchUp(ctx context.Context, next uint64) (uint64, error) {
 	}
 }
 
-// follow publishes commits as they come. It returns without an error after a missed commit, a
-// call of Check and every CheckEvery.
+// publishCommits publishes commits as they arrive. It returns without an error after a missed commit, after a call of
+// CheckEntry, and after Config.CheckEvery.
 func (s *Shipper) follow(ctx context.Context, next uint64) (suspect uint64, err error) {
 	check := time.NewTimer(s.cfg.CheckEvery)
 	defer check.Stop()
@@ -160,9 +160,9 @@ func (s *Shipper) follow(ctx context.Context, next uint64) (suspect uint64, err 
 	}
 }
 
-// gather adds the waiting commits to r, without those that the outbox has yielded already. missed
-// means that the outbox must be read: an entry is out of order, or the channel was full, so that
-// the writer may have dropped one.
+// collectBatch returns r and the queued commits as a consecutive batch that starts at next, skipping entries that are
+// already published. missed means that the outbox must be read, because there is a gap, or because the channel was full
+// and the writer may have dropped a commit.
 func (s *Shipper) gather(next uint64, r region.Record) (batch []region.Record, missed bool) {
 	for size := 0; ; r = <-s.commits {
 		missed = missed || len(s.commits) >= cap(s.commits)-1
@@ -171,7 +171,7 @@ func (s *Shipper) gather(next uint64, r region.Record) (batch []region.Record, m
 			batch = append(batch, r)
 			size += len(r.Payload)
 			next++
-		case r.Seq > next, r.Seq == 0: // 0: the writer may have dropped some
+		case r.Seq > next, r.Seq == 0: // the writer sends Seq 0 to signal that it may have dropped commits
 			missed = true
 		}
 		if size >= batchBytes || len(s.commits) == 0 {
@@ -180,7 +180,7 @@ func (s *Shipper) gather(next uint64, r region.Record) (batch []region.Record, m
 	}
 }
 
-// publish appends records, which begin with next, to the stream. It returns the seq after them.
+// publish appends records, whose first sequence is next, to the stream. It returns the next sequence to publish.
 func (s *Shipper) publish(ctx context.Context, next uint64, records []region.Record) (uint64, error) {
 	if len(records) == 0 {
 		return next, nil
@@ -202,7 +202,8 @@ func (s *Shipper) publish(ctx context.Context, next uint64, records []region.Rec
 	return next, nil
 }
 
-// setNext also makes the next pause a short one, unless a stream that was rebuilt is still behind.
+// setNextSeq records the next sequence to publish. It resets the backoff only on new progress, not while a rebuilt
+// stream is being refilled.
 func (s *Shipper) setNext(next uint64) {
 	s.next = next
 	if next > s.furthest {

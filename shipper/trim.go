@@ -9,10 +9,11 @@ import (
 	"github.com/pangea-db/pangea/region/stream"
 )
 
-// files says which entries the files of the stream may have, and which ones they are to lose.
+// expungeState tracks which entries may remain in the stream's files on disk, and which entries an erasure requires to
+// be removed from them.
 type files struct {
 	mu       sync.Mutex
-	first    region.Position // they have no entry of another log, and no earlier one
+	first    region.Position // oldest entry that the files may contain; they contain no entry of another log
 	unwanted region.Position
 }
 
@@ -22,8 +23,8 @@ func (f *files) begin(log crdt.Origin, first uint64) {
 	f.first = region.Position{Origin: log, Seq: first}
 }
 
-// Expunge reports whether the stream's files are free of the entries up to last, and of former logs. If they are not, the
-// shipper replaces the stream once the outbox has lost these entries.
+// Expunge reports whether the stream's files contain no entry up to last, and none of an earlier epoch. If they still
+// may, the shipper replaces the stream once retention has deleted those entries from the outbox.
 func (s *Shipper) Expunge(last region.Position) (done bool) {
 	f := &s.files
 	f.mu.Lock()
@@ -34,7 +35,8 @@ func (s *Shipper) Expunge(last region.Position) (done bool) {
 	return f.first.Origin == last.Origin && f.first.Seq > last.Seq
 }
 
-// outlived reports whether a stream has entries that must go, and that trim cannot remove.
+// needsRebuildToDelete reports whether the stream or its files have entries that must be deleted, and that trim cannot
+// remove.
 func (s *Shipper) outlived(tail stream.Tail, needs Needs) bool {
 	s.files.mu.Lock()
 	unwanted := s.files.unwanted
@@ -43,13 +45,13 @@ func (s *Shipper) outlived(tail stream.Tail, needs Needs) bool {
 	return expunge || tail.Fixed && hasOld(tail, needs)
 }
 
-// hasOld reports whether a sound stream has entries that the outbox has lost.
+// hasTrimmableEntries reports whether an undamaged stream has entries that were already deleted from the outbox.
 func hasOld(tail stream.Tail, needs Needs) bool {
 	return tail.Damage == "" && tail.Last.Seq > 0 && tail.First < needs.Kept
 }
 
-// trim deletes the entries that the outbox has lost, and returns the end of the stream after that. If JetStream refuses, as with a
-// full disk or credentials that do not permit it, the next check tries again.
+// trim deletes the stream's entries that are no longer in the outbox, and returns the updated tail. If JetStream
+// refuses, for example on a full disk or for lack of permission, the next check tries again.
 func (s *Shipper) trim(ctx context.Context, tail stream.Tail, needs Needs) (stream.Tail, error) {
 	if !hasOld(tail, needs) {
 		return tail, nil

@@ -13,26 +13,25 @@ import (
 	"github.com/pangea-db/pangea/internal/dial"
 )
 
-// Config describes a Seeder. Region and Address must be set.
+// Config configures a Bootstrapper. Region and Address must be set.
 type Config struct {
-	// Region is the one that may need a snapshot.
+	// Region is the name of the local region.
 	Region string
-	// Address is where a region's HTTP interface is reached from here.
+	// Address returns the address at which this region reaches another region's HTTP interface.
 	Address func(region string) string
-	// Every is how often the tracker is asked for a need. Defaults to 200ms.
+	// PollInterval is how often to check whether a snapshot is needed. Defaults to 200ms.
 	Every time.Duration
-	// AnswerTimeout is how long a donor may take to begin. Defaults to 10s.
+	// ResponseTimeout is how long a donor may take to send its response headers. Defaults to 10s.
 	AnswerTimeout time.Duration
-	// IdleTimeout is how long a donor that has begun may send nothing. Defaults to 30s.
+	// IdleTimeout is how long a snapshot download may stall. Defaults to 30s.
 	IdleTimeout time.Duration
-	// ProgressEvery is the time between two log lines about a join. Defaults to 10s.
+	// ProgressEvery is the interval between progress log lines while a snapshot is installed. Defaults to 10s.
 	ProgressEvery time.Duration
-	// RetryMin and RetryMax bound the pause after all donors have failed; it doubles. Default to
-	// 200ms and 5s.
+	// RetryMin and RetryMax bound the exponential backoff after all donors have failed. They default to 200ms and 5s.
 	RetryMin, RetryMax time.Duration
-	// Dial connects to donors. Defaults to that of package net.
+	// Dial connects to donors. Defaults to a TCP dialer with a timeout of 5s.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
-	// Registerer takes the metrics. Defaults to none.
+	// Registerer registers the metrics. It may be nil.
 	Registerer prometheus.Registerer
 	// Logger defaults to slog.Default().
 	Logger *slog.Logger
@@ -54,10 +53,10 @@ func (c Config) withDefaults() Config {
 
 func (c Config) validate() error {
 	if c.Region == "" || c.Address == nil {
-		return errors.New("seed: Region and Address must be set")
+		return errors.New("bootstrap: Region and Address must be set")
 	}
 	if c.RetryMin > c.RetryMax {
-		return errors.New("seed: RetryMin is longer than RetryMax")
+		return errors.New("bootstrap: RetryMin is longer than RetryMax")
 	}
 	return nil
 }

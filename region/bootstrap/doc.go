@@ -1,19 +1,18 @@
-// Package bootstrap fetches a peer's snapshot for a region that cannot catch up from the logs,
-// and has the writer join it.
+// Package bootstrap downloads a snapshot from a peer, the donor, when a region cannot catch up from the logs. The
+// writer installs the snapshot by merging it into the region's state.
 //
-//	Tracker.SnapshotNeed ──why, donors──▶ Seeder ──GET /snapshot──▶ donor
+//	Tracker.SnapshotNeed ──why, donors──▶ Bootstrapper ──GET /snapshot──▶ donor
 //	                                 └──snapshot.Reader──▶ Writer.Join ──▶ Tracker.SnapshotJoined
 //
 // # Guarantees
 //
-// It joins one snapshot at a time, in bounded memory and in one transaction: a failed attempt
-// changes nothing. The tracker learns of a donor only when that sends, so a peer that needs this
-// region's snapshot at the same time can still get it.
+// Snapshots are installed one at a time, in bounded memory and in one transaction, so a failed attempt changes nothing.
+// The tracker is notified of a donor only once the donor is sending. Until then, a peer that needs this region's
+// snapshot can still get it.
 //
 // # Failure handling
 //
-// A donor that refuses, breaks off, sends nothing for 30 s or sends a damaged snapshot ends
-// the attempt, and the next donor is asked at once. After the last one the Seeder pauses, for 200 ms to
-// 5 s, at random, so that two regions that need each other's snapshots do not keep failing together. It
-// never gives up.
+// An attempt fails if the donor refuses, disconnects, stalls for 30 s or sends a damaged snapshot. The next donor is
+// tried at once. After the last donor the Bootstrapper backs off for 200 ms to 5 s, with jitter, so that two regions
+// that need each other's snapshots do not keep colliding. It retries indefinitely.
 package bootstrap

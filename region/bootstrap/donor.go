@@ -19,7 +19,7 @@ func newClient(cfg Config) *http.Client {
 	}}
 }
 
-// open asks donor for its snapshot. The stream must be closed.
+// requestSnapshot requests donor's snapshot, and returns the response body. The caller must close it.
 func (s *Seeder) open(ctx context.Context, donor string) (io.ReadCloser, error) {
 	u := url.URL{
 		Scheme: "http", Host: s.cfg.Address(donor), Path: "/snapshot",
@@ -39,16 +39,16 @@ func (s *Seeder) open(ctx context.Context, donor string) (io.ReadCloser, error) 
 	body := &stream{resp.Body, cancel, s.cfg.IdleTimeout}
 	if resp.StatusCode != http.StatusOK {
 		defer body.Close()
-		reason, _ := io.ReadAll(io.LimitReader(body, 512)) // the status alone will do
-		return nil, fmt.Errorf("%s answers %s: %s", u.String(), resp.Status, strings.TrimSpace(string(reason)))
+		reason, _ := io.ReadAll(io.LimitReader(body, 512)) // if the body is unreadable, the status is enough
+		return nil, fmt.Errorf("%s responded with %s: %s", u.String(), resp.Status, strings.TrimSpace(string(reason)))
 	}
 	return body, nil
 }
 
-// stream is a body that fails if nothing comes for idle. Time between two reads does not count.
+// idleTimeoutBody is a response body whose Read fails after blocking for timeout. Time between reads does not count.
 type stream struct {
 	io.ReadCloser
-	cancel context.CancelCauseFunc // of the request
+	cancel context.CancelCauseFunc // cancels the HTTP request
 	idle   time.Duration
 }
 

@@ -11,15 +11,15 @@ func newMetrics(reg prometheus.Registerer, s *Seeder) *metrics {
 	with := promauto.With(reg)
 	joins := with.NewCounterVec(prometheus.CounterOpts{
 		Name: "pangea_seed_joins_total",
-		Help: "Attempts to join a peer's snapshot, by how they ended: joined or failed.",
+		Help: "Attempts to install a peer's snapshot, by how they ended: joined or failed.",
 	}, []string{"result"})
 	with.NewCounterFunc(prometheus.CounterOpts{
 		Name: "pangea_seed_rows_total",
-		Help: "Rows read of peers' snapshots, joined in the end or not.",
+		Help: "Rows read from peers' snapshots, including failed attempts.",
 	}, s.look(func() float64 { return float64(s.total().rows) }))
 	with.NewCounterFunc(prometheus.CounterOpts{
 		Name: "pangea_seed_bytes_total",
-		Help: "Bytes read of peers' snapshots, joined in the end or not.",
+		Help: "Bytes read from peers' snapshots, including failed attempts.",
 	}, s.look(func() float64 { return float64(s.total().bytes) }))
 	with.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "pangea_seed_needed",
@@ -27,12 +27,12 @@ func newMetrics(reg prometheus.Registerer, s *Seeder) *metrics {
 	}, s.look(func() float64 { return truth(s.why != "") }))
 	with.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "pangea_seed_active",
-		Help: "1 while a peer's snapshot is being joined.",
+		Help: "1 while a peer's snapshot is being installed.",
 	}, s.look(func() float64 { return truth(s.current != nil) }))
 	return &metrics{joined: joins.WithLabelValues("joined"), failed: joins.WithLabelValues("failed")}
 }
 
-// look calls value with the mutex held.
+// withLock returns a function that calls value with s.mu held.
 func (s *Seeder) look(value func() float64) func() float64 {
 	return func() float64 {
 		s.mu.Lock()

@@ -14,29 +14,29 @@ import (
 	"github.com/pangea-db/pangea/region/snapshot"
 )
 
-// Writer merges a snapshot into the region's state, all of it or, after an error, nothing.
+// Writer merges a snapshot into the region's state atomically: after an error, nothing has changed.
 type Writer interface {
 	Join(ctx context.Context, s *snapshot.Reader) error
 }
 
-// Seeder fetches a snapshot when one is needed.
+// A Bootstrapper downloads and installs a peer's snapshot whenever the region needs one.
 type Seeder struct {
 	cfg     Config
 	tracker *position.Tracker
 	writer  Writer
 	client  *http.Client
 	metrics *metrics
-	logged  map[string]string // how the last attempt with each donor failed; for Run only
+	logged  map[string]string // last error logged for each donor; accessed only by Run
 
 	mu      sync.Mutex
-	why     string   // a snapshot is needed
-	current *attempt // nil while none is joined
-	before  amount   // read in earlier attempts
-	failure string   // of the last attempt
+	why     string   // why a snapshot is needed; "" if none is
+	current *attempt // the installation in progress, or nil
+	before  amount   // rows and bytes read in earlier attempts
+	failure string   // error message of the last attempt; "" if it succeeded
 	last    *region.SeedResult
 }
 
-// New returns a seeder that is not running.
+// New returns a Bootstrapper. Call Run to start it.
 func New(cfg Config, tracker *position.Tracker, writer Writer) (*Seeder, error) {
 	cfg = cfg.withDefaults()
 	if err := cfg.validate(); err != nil {
@@ -47,10 +47,10 @@ func New(cfg Config, tracker *position.Tracker, writer Writer) (*Seeder, error) 
 	return s, nil
 }
 
-// calm is how many times less often a region that serves, and lacks nothing, looks whether it needs a snapshot.
+// idlePollFactor multiplies Config.PollInterval while the region is ready and needs no snapshot.
 const calm = 10
 
-// Run joins snapshots as they are needed, until ctx is cancelled.
+// Run installs snapshots as they are needed, until ctx is cancelled.
 func (s *Seeder) Run(ctx context.Context) error {
 	pause := s.cfg.RetryMin
 	for {
@@ -76,8 +76,8 @@ func (s *Seeder) Run(ctx context.Context) error {
 	}
 }
 
-// round asks the donors in turn until one's snapshot is joined. If none is, regions that wait for this
-// one may go first.
+// tryDonors tries each donor in order until a snapshot is installed. If all fail, it postpones this region's request,
+// so that peers waiting for a snapshot from this region can go first.
 func (s *Seeder) round(ctx context.Context, donors []string, pause time.Duration) {
 	for i, donor := range donors {
 		err := s.try(ctx, donor)
@@ -95,13 +95,13 @@ func (s *Seeder) round(ctx context.Context, donors []string, pause time.Duration
 		if s.logged[donor] == err.Error() {
 			level = slog.LevelDebug
 		}
-		s.cfg.Logger.Log(ctx, level, "a snapshot was not joined, nothing of it is here", "peer", donor, "err", err, "next", next)
+		s.cfg.Logger.Log(ctx, level, "a snapshot was not installed; the database is unchanged", "peer", donor, "err", err, "next", next)
 		s.logged[donor] = err.Error()
 	}
 	s.tracker.PostponeSnapshot()
 }
 
-// try joins one donor's snapshot.
+// try installs one donor's snapshot.
 func (s *Seeder) try(ctx context.Context, donor string) error {
 	err := s.fetch(ctx, donor)
 	s.end(err)
@@ -121,7 +121,7 @@ func (s *Seeder) fetch(ctx context.Context, donor string) error {
 	if snap.Header.Donor != donor {
 		return fmt.Errorf("it is %s's: check the addresses of %s in topology.yaml", snap.Header.Donor, donor)
 	}
-	defer s.tracker.Receive()() // the snapshot has entries of peers
+	defer s.tracker.Receive()() // a snapshot contains peers' entries, so it counts as a delivery in progress
 	s.tracker.SetDonor(donor)
 	if err := s.join(ctx, s.begin(donor, snap)); err != nil {
 		s.tracker.SetDonor("")
@@ -131,7 +131,7 @@ func (s *Seeder) fetch(ctx context.Context, donor string) error {
 	return nil
 }
 
-// join has the writer join the snapshot, and logs its progress.
+// install passes the snapshot to the writer, and logs the progress until the writer returns.
 func (s *Seeder) join(ctx context.Context, a *attempt) error {
 	joined := make(chan error, 1)
 	go func() { joined <- s.writer.Join(ctx, a.snapshot) }()
@@ -142,7 +142,7 @@ func (s *Seeder) join(ctx context.Context, a *attempt) error {
 		case err := <-joined:
 			return err
 		case <-tick.C:
-			s.cfg.Logger.Info("joining a snapshot: under way", a.progress()...)
+			s.cfg.Logger.Info("installing a snapshot: in progress", a.progress()...)
 		}
 	}
 }

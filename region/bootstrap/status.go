@@ -7,14 +7,14 @@ import (
 	"github.com/pangea-db/pangea/region/snapshot"
 )
 
-// attempt is a snapshot that is being joined.
+// attempt describes a snapshot installation in progress.
 type attempt struct {
 	donor    string
 	start    time.Time
 	snapshot *snapshot.Reader
 }
 
-// status is the progress so far, and the time left at this rate.
+// status returns the progress so far, and an estimate of the remaining time.
 func (a *attempt) status() region.SeedStatus {
 	rows, bytes := a.snapshot.Progress()
 	took, of, left := time.Since(a.start).Seconds(), max(rows, a.snapshot.Header.Rows), -1.0
@@ -24,7 +24,7 @@ func (a *attempt) status() region.SeedStatus {
 	return region.SeedStatus{Donor: a.donor, Rows: rows, Of: of, Bytes: bytes, Seconds: took, SecondsLeft: left}
 }
 
-// progress is status for the log.
+// logAttrs returns the attempt's progress as log attributes.
 func (a *attempt) progress() []any {
 	s := a.status()
 	left := "unknown"
@@ -39,7 +39,7 @@ func (a *attempt) progress() []any {
 
 func seconds(s float64) time.Duration { return time.Duration(s * float64(time.Second)) }
 
-// need records why a snapshot is needed, and logs a new reason if no donor is available.
+// recordNeed records why a snapshot is needed, and logs a new reason if no donor is available.
 func (s *Seeder) need(why string, donors []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -51,16 +51,16 @@ func (s *Seeder) need(why string, donors []string) {
 	}
 }
 
-// begin records that donor sends a snapshot.
+// beginAttempt records and logs that donor has begun to send snap.
 func (s *Seeder) begin(donor string, snap *snapshot.Reader) *attempt {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.current = &attempt{donor: donor, start: time.Now(), snapshot: snap}
-	s.cfg.Logger.Info("joining a snapshot", "peer", donor, "rows_about", snap.Header.Rows, "at", snap.Header.Vector(), "why", s.why)
+	s.cfg.Logger.Info("installing a snapshot", "peer", donor, "rows_about", snap.Header.Rows, "at", snap.Header.Vector(), "why", s.why)
 	return s.current
 }
 
-// end records how an attempt ended.
+// finishAttempt records the result of an attempt. err is nil if the snapshot was installed.
 func (s *Seeder) end(err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -75,13 +75,13 @@ func (s *Seeder) end(err error) {
 	s.why, s.failure = "", ""
 	s.last = &region.SeedResult{Donor: is.Donor, Rows: is.Rows, Seconds: is.Seconds, At: time.Now()}
 	s.metrics.joined.Inc()
-	s.cfg.Logger.Info("joined a snapshot", "peer", is.Donor, "rows", is.Rows, "mb", is.Bytes>>20, "took", seconds(is.Seconds).Round(time.Millisecond))
+	s.cfg.Logger.Info("installed a snapshot", "peer", is.Donor, "rows", is.Rows, "mb", is.Bytes>>20, "took", seconds(is.Seconds).Round(time.Millisecond))
 }
 
-// amount is what was read of snapshots.
+// readTotals counts the rows and bytes read from snapshots.
 type amount struct{ rows, bytes int64 }
 
-// total is the amount since the start.
+// totalRead returns the totals since the process started, including the current attempt. The caller must hold mu.
 func (s *Seeder) total() amount {
 	if s.current == nil {
 		return s.before
@@ -90,7 +90,8 @@ func (s *Seeder) total() amount {
 	return amount{s.before.rows + rows, s.before.bytes + bytes}
 }
 
-// Status is nil if no snapshot was needed since the start.
+// Status returns the state of bootstrapping for /status. It is nil if no snapshot is needed and this process has
+// installed none.
 func (s *Seeder) Status() *region.SeedStatus {
 	s.mu.Lock()
 	defer s.mu.Unlock()

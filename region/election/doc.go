@@ -1,30 +1,38 @@
-// Package election lets the regions agree on which of them decides about which handles (I10).
+// Package election elects the leaders for handles: the regions that may grant and release them (I10).
 //
 //	reports of the peers ─▶ Election ─▶ vote in the database ─▶ reports of this region
-//	handles ── Enter, Confirm ─▶ Election
+//	handles ── Acquire, Confirm ─▶ Election
 //
 // # Agreement
 //
-// The regions agree by Paxos on one small value, region.Assignment, and replace it when a leader is lost or
-// topology.yaml changes: a register and no log, as in CASPaxos (Rystsov, 2018). It has no messages of its own:
-// each report says what its sender has promised and accepted, and a region follows the highest ballot that it
-// hears of, from whomever.
+// The voters, which are the regions and an optional witness, use Paxos to agree on one small value, the
+// region.Assignment. It names a leader for each home, that is, for the handles that topology.yaml gives to one region.
+// The voters replace the value when a leader is lost or topology.yaml changes. As in CASPaxos, there is a register and
+// no log.
 //
-// Before the first assignment, and in a world of one region or of two without a witness, topology.yaml says who decides.
+// The protocol has no messages of its own. Every report states what its sender has promised, accepted and proposed, and
+// a voter adopts the highest ballot that it sees in any report. A vote is durable before it is reported.
 //
-// # Terms
+// Before the first assignment, in a world of one region, and in a world of two without a witness, there are no leaders.
+// Each handle is then owned by its home.
 //
-// A leader decides in a term. It begins with all decisions that most members store, and each answer waits until
-// most members store what it rests on and still follow the leader. So no decision is forgotten by the next one,
-// and if a former leader decides once more, nobody hears of it, and the stamps of the later term win.
+// # Terms and leases
 //
-// A member that has heard a leader follows it for another 1.2 s, unless that resigns; the leader counts 1 s from
-// its question. So it may read without asking again.
+// A decision, which is a claim or release of a handle, is an entry in the leader's log and is stamped with the leader's
+// term. The leader responds to a client only after a quorum has stored the entry and still follows that leader. A new
+// leader applies everything that a quorum of its followers stores before it opens its term. Any two quorums intersect,
+// so the new leader has every decision that a client has seen. A deposed leader may still commit a decision, but cannot
+// acknowledge it, and the stamps of the later term win the merge.
+//
+// After a report from the leader, a member accepts no other leader for 1.2 s, unless the leader resigns. The leader
+// holds a lease for 1 s from the time at which it sent a probe that a quorum has echoed. The lease therefore expires
+// before a successor can be elected, and the leader can serve reads without a round trip.
 //
 // # Failures
 //
-//	leader silent for 2 s, or not able     the next able member takes over; the home again after 30 s
-//	no majority in reach                   nobody decides; what was decided stays
-//	database lost, or an older copy        its vote is forgotten: the region votes again when it knows
-//	                                       what the others know, and stores what they store
+//   - If a leader has not reported for 2 s or is no longer eligible, the next eligible member takes over. The home
+//     leads again after it has been eligible for 30 s.
+//   - Without a reachable quorum there are no new decisions. Earlier decisions remain in force.
+//   - A region whose database was lost or rolled back has lost its vote. It votes again only after it has recovered the
+//     vote from its peers and stores all entries that they store.
 package election

@@ -14,60 +14,61 @@ import (
 	"github.com/pangea-db/pangea/region/position"
 )
 
-// Store keeps the region's vote: see package store.
+// Store persists the region's vote. The revision counts the saves, and is 0 if no vote is stored. See package store.
 type Store interface {
 	Vote(ctx context.Context) (v region.Vote, cycle int64, err error)
 	SaveVote(ctx context.Context, v region.Vote, cycle int64) error
 }
 
-// Config says who votes.
+// Config identifies the voter.
 type Config struct {
-	Region  string       // or region.Witness, which decides nothing and wants nothing
-	Process string       // a unique name of this process, as in its reports
-	Logger  *slog.Logger // defaults to none
+	Region  string       // name of the region, or region.Witness, which votes but never proposes or leads
+	Process string       // unique id of this process, the same as in its reports
+	Logger  *slog.Logger // defaults to discarding the log
 }
 
-// Election is one region's part in the agreement. Create it with New, then call Run once.
+// Election is one voter's Paxos acceptor and proposer. It also holds the terms in which this process leads. Create it
+// with New, then call Run once.
 type Election struct {
 	cfg     Config
 	store   Store
 	tracker *position.Tracker
 	started time.Time
 
-	// These belong to Run's goroutine.
-	cycle    int64     // of the vote in the database; 0 if it is not known
-	saveAt   time.Time // no vote is saved before
-	blank    bool      // the database has forgotten the vote
-	replaced uint64
-	ballot   region.Ballot    // that this process has begun; zero if there is none
-	proposal *region.Proposal // in that ballot; nil until enough have promised
-	retryAt  time.Time
-	learned  crdt.Vector // what to store before voting again; nil until enough peers have told
-	from     set         // these
-	before   *before
-	able     map[string]time.Time // since when a region is
-	listed   map[string]time.Time // when a peer was last in topology.yaml, at the latest
-	dropped  set                  // those that no longer are
-	wanted   time.Time            // since when this region wishes for another assignment
-	wasAble  time.Time            // when this region last was
-	unable   bool                 // it has not been for a while
+	// The fields from here to ineligible are accessed only by Run's goroutine.
+	cycle    int64                // revision of the stored vote; 0 if the vote must be read from the store again
+	saveAt   time.Time            // earliest time for another attempt after a failed save
+	blank    bool                 // the database has no vote, or an outdated one
+	replaced uint64               // number of database replacements that loadVote has handled
+	ballot   region.Ballot        // ballot that this process is running as a proposer; zero if there is none
+	proposal *region.Proposal     // value proposed in that ballot; nil until a quorum has promised
+	retryAt  time.Time            // earliest time at which this process may start another ballot
+	learned  crdt.Vector          // entries to store before voting again after a lost vote; nil until enough peers have reported
+	from     set                  // peers whose reports recoveryTarget was computed from
+	before   *before              // entries that must be replicated before the current membership change is complete
+	able     map[string]time.Time // for each eligible region, the time at which it became eligible
+	listed   map[string]time.Time // for each peer, an upper bound on the last time at which topology.yaml listed it
+	dropped  set                  // peers that topology.yaml no longer lists
+	wanted   time.Time            // when this region first saw the need for a new ballot; zero if it sees none
+	wasAble  time.Time            // last time at which this region satisfied the conditions for leading
+	unable   bool                 // those conditions have not held for eligibilityGrace
 
 	durable atomic.Pointer[rule]
 
 	mu      sync.Mutex
 	vote    region.Vote
-	votes   bool   // the region knows its vote
-	valid   bool   // enough members have accepted the assignment
-	reason  string // why claims cannot be decided now; "" if they can
-	elects  bool   // that need not last: enough regions are in reach, or nobody has looked yet
-	relief  bool   // another member could decide in this region's place
+	votes   bool   // the vote is loaded or recovered, so the region may act as an acceptor
+	valid   bool   // a quorum has accepted vote.Assignment, so it is chosen in the sense of Paxos
+	reason  string // why this region cannot serve claims now; "" if it can
+	elects  bool   // enough voters are reachable to elect a leader; true before the first step
+	relief  bool   // another member is eligible to lead in place of this region
 	leaving bool
-	terms   map[string]*term  // by home: those of this process
-	ended   map[string]uint64 // by home, the last of those that has ended
-	met     map[string]uint64 // by home, the latest term that Overtaken has reported
+	terms   map[string]*term  // this process's latest term for each home
+	ended   map[string]uint64 // for each home, the latest term that this process has ended
+	met     map[string]uint64 // for each home, the highest term passed to LeaseGuard.ReportLaterTerm
 	asked   []question
-	changed chan struct{} // closed and replaced when anything after mu changes
-	wake    chan struct{} // a step is due
+	changed chan struct{} // closed and replaced by update, to wake goroutines that wait for a change
+	wake    chan struct{} // signals Run to take a step now
 }
 
 // New returns an election that is not running.
@@ -83,16 +84,18 @@ func New(cfg Config, s Store, t *position.Tracker) *Election {
 }
 
 const (
-	stepPause = 10 * time.Millisecond // least time between two steps
-	// The most is that while something is under way, and otherwise: silence is no event.
+	stepPause = 10 * time.Millisecond // minimum time between two steps
+	// busyInterval and idleInterval are the maximum time between two steps while the election is busy and idle. Run
+	// needs a timer because no event signals that a peer has stopped reporting.
 	busyEvery, idleEvery = 100 * time.Millisecond, time.Second
-	// saveTimeout bounds a commit of the vote. A region whose database does not answer cannot vote.
+	// saveTimeout bounds a commit of the vote. A region whose database does not respond cannot vote.
 	saveTimeout = 5 * time.Second
-	// savePause follows a failure: each attempt takes some of the room that a full disk has left.
+	// saveRetryDelay is the pause after a failed save. On a nearly full disk, each attempt uses up some of the
+	// remaining space.
 	savePause = time.Second
 )
 
-// Run follows the reports of the peers until ctx is cancelled.
+// Run takes part in the election, driven by the peers' reports, until ctx is cancelled.
 func (c *Election) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
 		v := &view{}
@@ -120,13 +123,15 @@ func (c *Election) Run(ctx context.Context) error {
 	return nil
 }
 
-// busy reports whether something is under way, which may rest on what the regions store.
+// busy reports whether a vote recovery, a ballot, a takeover or a membership change is in progress. These can wait for
+// entries to be replicated, so Run must then wake on every change of log positions.
 func (c *Election) busy() bool {
 	a := c.vote.Assignment
 	return !c.votes || !c.valid || c.reason != "" || !c.wanted.IsZero() || c.ballot != (region.Ballot{}) || a != nil && a.Changes()
 }
 
-// due is how long nothing is to be done unless something changes.
+// idleTimeout returns how long an idle election may sleep: until the next peer would count as absent, and at most
+// idleInterval.
 func (c *Election) due(v *view) time.Duration {
 	wait := idleEvery
 	for _, p := range v.Peers {
@@ -137,14 +142,15 @@ func (c *Election) due(v *view) time.Duration {
 	return max(wait, stepPause)
 }
 
-// step draws the conclusions from what is seen now.
+// step runs the acceptor, the proposer and the leader once against v, and publishes the resulting state.
 func (c *Election) step(ctx context.Context, v *view) {
 	c.observe(v)
 	if c.recall(ctx, v) {
 		v.vote = c.vote
 		next := c.follow(v)
 		if next.Assignment != c.vote.Assignment {
-			// While it is saved, no leader may take this region for a follower, and none that was heard meanwhile is over.
+			// Saving takes time, and the old leader must not renew its lease on the old vote meanwhile. So withhold the
+			// vote from reports first. Then check again, because the leader may have reported since v was taken.
 			c.report(v, false)
 			c.look(v)
 			next = c.follow(v)
@@ -163,25 +169,26 @@ func (c *Election) step(ctx context.Context, v *view) {
 	c.report(v, c.votes && c.cycle > 0)
 }
 
-// save stores a vote before anybody is told of it.
+// saveVote stores next and, on success, makes it the current vote. A vote must be durable before it is reported, or an
+// acceptor could break its promise after a crash.
 func (c *Election) save(ctx context.Context, next region.Vote) {
 	ctx, cancel := context.WithTimeout(ctx, saveTimeout)
 	defer cancel()
 	if err := c.store.SaveVote(ctx, next, c.cycle); err != nil {
 		c.cfg.Logger.Debug("the vote cannot be saved", "err", err)
-		c.cycle, c.saveAt = 0, time.Now().Add(savePause) // it may have been saved
+		c.cycle, c.saveAt = 0, time.Now().Add(savePause) // the outcome is unknown, so read the vote again
 		return
 	}
 	c.cycle++
 	if is, was := next.Assignment, c.vote.Assignment; is != was && is != nil {
 		c.wanted = time.Time{}
-		c.cfg.Logger.Info("who decides about handles", "version", is.Version, "leaders", is.String())
+		c.cfg.Logger.Info("accepted an assignment of handle leaders", "version", is.Version, "leaders", is.String())
 	}
 	c.accept(next.Assignment, false)
 	c.update(func() { c.vote = next })
 }
 
-// update changes what others may read, and wakes who waits for it.
+// update calls change with mu held, and wakes all goroutines that wait on c.changed.
 func (c *Election) update(change func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -190,8 +197,9 @@ func (c *Election) update(change func()) {
 	c.changed = make(chan struct{})
 }
 
-// backOff gives up the ballot of this region.
+// abandonBallot discards this process's ballot and proposal.
 func (c *Election) backOff() { c.ballot, c.proposal = region.Ballot{}, nil }
 
-// yield gives the proposal of another region time: if all went on, none might succeed.
+// backOff delays this region's next ballot by a random time, so that another region's ballot can finish. Proposers that
+// keep outbidding each other would never succeed.
 func (c *Election) yield() { c.retryAt = time.Now().Add(turnAfter + rand.N(turnAfter/2)) }

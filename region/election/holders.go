@@ -7,19 +7,21 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// In a world of two regions and a witness both regions store each decision. If one is out of reach, the other goes on
-// without it, by the vote of the witness. Once it is back it stores each decision again, and when it has those from
-// before too, it may lead.
+// A witness stores no decisions, so in a world of two regions and a witness a majority does not guarantee durability.
+// The assignment instead names holders, and every holder must store every decision. Normally both regions are holders.
+// If one becomes unreachable, the other removes it with the witness's vote. When the region returns it is added as a
+// joining holder, and may lead once it also stores the earlier decisions.
 
-// rule says which regions must store a decision before it is answered: enough by the assignment that this region has accepted
-// and, until that is valid, also by the last valid one. Another proposal may win against an assignment that is not valid yet.
+// durabilityRule defines which regions must store a decision before the leader acknowledges it. The decision must be
+// durable under both the assignment that this region has accepted and the last one known to be chosen, because an
+// accepted assignment can still lose to another proposal.
 type rule struct{ accepted, valid *region.Assignment }
 
 func (r *rule) met(stores func(region string) bool) bool {
 	return r.accepted.Durable(stores) && (r.valid == nil || r.valid.Durable(stores))
 }
 
-// accept sets the rule for an accepted assignment.
+// setDurability updates the durability rule for the accepted assignment a. chosen says whether a quorum has accepted a.
 func (c *Election) accept(a *region.Assignment, valid bool) {
 	next := rule{accepted: a, valid: c.durable.Load().valid}
 	if valid {
@@ -28,12 +30,13 @@ func (c *Election) accept(a *region.Assignment, valid bool) {
 	c.durable.Store(&next)
 }
 
-// hold changes who stores each decision, where that is due.
+// updateHolders removes ineligible regions from next.Holders, or else adds one eligible region as a joining holder. It
+// always keeps a holder that has all decisions.
 func (c *Election) hold(v *view, next *region.Assignment) {
 	reached := slices.DeleteFunc(slices.Clone(next.Holders), func(name string) bool { return !c.isAble(name) })
 	switch {
 	case len(next.Holders) == 0 || next.Founding:
-	case !slices.ContainsFunc(reached, next.Informed): // nobody knows all decisions
+	case !slices.ContainsFunc(reached, next.Informed): // no eligible holder has all decisions
 	case len(reached) < len(next.Holders):
 		next.Holders = reached
 		if !slices.Contains(reached, next.Joining) {
@@ -49,19 +52,21 @@ func (c *Election) hold(v *view, next *region.Assignment) {
 	}
 }
 
-// informed reports whether all regions that an assignment and topology.yaml have in common know all decisions.
+// allHaveDecisions reports whether every region that is both a member of a and listed in topology.yaml has all
+// decisions.
 func (v *view) informed(a *region.Assignment) bool {
 	return !slices.ContainsFunc(v.World.Regions, func(name string) bool { return slices.Contains(a.Members, name) && !a.Informed(name) })
 }
 
-// stuck reports whether another region that has to store each decision is out of reach. Then the leaders resign, so that one
-// of them can go on without it.
+// holderUnavailable reports whether another holder is unreachable or ineligible, so that decisions may not become
+// durable. The leaders then resign, which lets one region be elected as the only holder.
 func (c *Election) stuck(v *view) bool {
 	a := v.vote.Assignment
 	return !a.Founding && slices.ContainsFunc(a.Holders, func(name string) bool { return name != v.self && !c.isAble(name) })
 }
 
-// WaitDurable returns once as many regions store the entry at p as a decision needs, or with ctx's error.
+// WaitDurable waits until the entry at p is stored by a quorum or, in a world with a witness, by all holders. It
+// returns ctx's error if ctx ends first.
 func (c *Election) WaitDurable(ctx context.Context, p region.Position) error {
 	anyone := func(*region.Report) bool { return true }
 	return c.tracker.WaitAmong(ctx, p.Vector(), anyone, func(stores func(string) bool) bool {

@@ -9,8 +9,8 @@ import (
 	"github.com/pangea-db/pangea/region/position"
 )
 
-// Resign hands this region's part in decisions about handles to others, and returns when it has none, or nobody can take it,
-// or ctx ends.
+// Resign hands this region's roles as leader and holder to other regions. It returns when the region has neither role,
+// when no successor is available, or when ctx ends.
 func (c *Election) Resign(ctx context.Context) {
 	c.resignUntil(ctx, func() bool {
 		c.mu.Lock()
@@ -19,14 +19,15 @@ func (c *Election) Resign(ctx context.Context) {
 	})
 }
 
-// leavePatience is how long a region that leaves waits for an agreement that may never come.
+// leaveTimeout is how long a region that is being decommissioned waits for a ballot that may never succeed.
 const leavePatience = 30 * time.Second
 
-// Leave is Resign for a region that does not come back. It waits until the world that stays can decide without it, unless too few of
-// its voters are left for that, or a new generation lets it decide anyway.
+// Leave is like Resign, for a region that is being removed permanently. world is the new membership. Leave waits until
+// the remaining voters have a quorum without this region. It returns earlier if too few voters remain for that, or if
+// world has a new generation, which needs no quorum of the old members.
 func (c *Election) Leave(ctx context.Context, world region.World) {
 	begun := time.Now()
-	hopeful := begun // when an agreement was last possible
+	hopeful := begun // last time at which a quorum still seemed possible
 	c.resignUntil(ctx, func() bool {
 		c.mu.Lock()
 		votes, vote, needed := c.votes, c.vote, c.needed()
@@ -39,7 +40,7 @@ func (c *Election) Leave(ctx context.Context, world region.World) {
 		} else if time.Since(hopeful) >= leavePatience {
 			return true
 		}
-		if !votes { // it does not know what it has agreed to, unless that is nothing
+		if !votes { // without a loaded vote, leaving is safe only if the store has none
 			_, cycle, err := c.store.Vote(ctx)
 			return err == nil && cycle == 0
 		}
@@ -47,14 +48,16 @@ func (c *Election) Leave(ctx context.Context, world region.World) {
 		if !a.Leads() || world.Generation > a.Generation || v.lacksMajority() {
 			return true
 		}
-		// The regions may be about to agree on an earlier change of topology.yaml. They report their file up to 2 s late.
+		// The regions may be about to vote on an earlier change of topology.yaml, and would need this region for it.
+		// Their reports can show a new file up to 2 s late.
 		pending := a.World != v.World.Digest && (waited < position.Silence || waited < leavePatience && v.sameWorld() && v.informed(a))
 		return !needed && !pending && !a.Changes() && v.spares(a, world)
 	})
 }
 
-// awaitsRemoved reports whether a vote needs a peer that is removed too, and that takes no part. A region that does
-// not know its own vote, this one or one that stays, may need the answer of any peer.
+// needsRemovedPeer reports whether a ballot depends on another removed peer that is unreachable or not voting. voting
+// says whether this region has its vote. A region that has lost its vote may need a report from every peer to recover
+// it.
 func (v *view) awaitsRemoved(world region.World, votes bool) bool {
 	gone := func(name string) bool {
 		return name != v.self && !staysIn(world, name) && (!v.present(name) || v.Peers[name].Vote == nil)
@@ -71,8 +74,8 @@ func staysIn(world region.World, name string) bool {
 	return slices.Contains(world.Regions, name) || name == region.Witness && world.Witness
 }
 
-// lacksMajority reports whether topology.yaml lists too few members of the accepted assignment to replace it, or of a
-// later one that a peer has accepted.
+// lacksMajority reports whether topology.yaml lists too few voters to form a quorum of the accepted assignment, or of a
+// later assignment that a peer has accepted.
 func (v *view) lacksMajority() bool {
 	lacks := func(a *region.Assignment) bool {
 		return a.Leads() && !a.Most(func(name string) bool { return slices.Contains(v.World.Voters(), name) })
@@ -85,7 +88,8 @@ func (v *view) lacksMajority() bool {
 	return lacks(v.vote.Assignment)
 }
 
-// spares reports whether most members are in reach among those that stay, or cannot be.
+// canLeaveQuorum reports whether leaving costs a no quorum: either the members that remain in world include a reachable
+// majority, or they are too few to ever form one.
 func (v *view) spares(a *region.Assignment, world region.World) bool {
 	stays := func(name string) bool { return staysIn(world, name) }
 	return !a.Most(stays) || a.Most(func(name string) bool { return stays(name) && v.present(name) })
@@ -109,7 +113,8 @@ func (c *Election) resignUntil(ctx context.Context, done func() bool) {
 	}
 }
 
-// needed reports whether this region leads, or has to store each decision. The caller has locked mu.
+// isNeeded reports whether this region is a leader or a holder, or cannot rule that out because its assignment is not
+// chosen yet. The caller must hold mu.
 func (c *Election) needed() bool {
 	a := c.vote.Assignment
 	if !c.valid || a != nil && slices.Contains(a.Holders, c.cfg.Region) {

@@ -8,8 +8,9 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// recall reports whether the region knows its vote. If its database has forgotten that, or may have, it learns from
-// the others first what they have agreed on.
+// loadVote loads the region's vote if necessary, and reports whether the region may vote. Paxos is safe only if
+// acceptors remember their promises. So if the stored vote is missing or outdated, the region abstains until
+// recoverVote has rebuilt the vote from the peers.
 func (c *Election) recall(ctx context.Context, v *view) bool {
 	if v.Replaced != c.replaced {
 		c.replaced = v.Replaced
@@ -32,7 +33,7 @@ func (c *Election) recall(ctx context.Context, v *view) bool {
 		}
 	}
 	c.cycle = cycle
-	c.save(ctx, vote) // what was read may not be durable, and no other process may save what it has read
+	c.save(ctx, vote) // makes the vote durable, and fences off any other process that has read this revision
 	if c.cycle > 0 {
 		c.blank = false
 		c.update(func() { c.votes = true })
@@ -40,7 +41,8 @@ func (c *Election) recall(ctx context.Context, v *view) bool {
 	return c.cycle > 0
 }
 
-// forget ends this region's part until it has learned. Its terms rested on what its database had.
+// discardVote stops this region from voting until loadVote succeeds. It also ends all terms of this process, because
+// the database may have lost decisions that were made in them.
 func (c *Election) forget() {
 	c.cycle, c.ballot, c.proposal = 0, region.Ballot{}, nil
 	if !c.votes {
@@ -55,7 +57,7 @@ func (c *Election) forget() {
 	})
 }
 
-// answered reports whether a peer has answered this process, if there is any.
+// acknowledgedByPeer reports whether at least one peer has echoed a report of this process, or there are no peers.
 func (v *view) answered() bool {
 	for _, p := range v.Peers {
 		if p.Answers {
@@ -65,7 +67,8 @@ func (v *view) answered() bool {
 	return len(v.Peers) == 0
 }
 
-// knowsMore reports whether a peer has heard this region promise more than its database knows.
+// peerSawLaterPromise reports whether a peer has seen this region promise a higher ballot than vote.Promised, which
+// shows that the stored vote was rolled back.
 func (v *view) knowsMore(vote region.Vote) bool {
 	for _, p := range v.Peers {
 		if p.Echoes[v.self].Promised.Compare(vote.Promised) > 0 {
@@ -75,8 +78,13 @@ func (v *view) knowsMore(vote region.Vote) bool {
 	return false
 }
 
-// learn makes vote the latest that the others know. Every majority in which this region may have voted has one of
-// those that must have answered, and all that was decided with its vote must be stored here again.
+// recoverVote raises vote to the highest promised and accepted ballots that the peers report, and reports whether the
+// region may vote again. Two conditions must hold.
+//
+// First, the peers that report a vote must intersect every quorum that this region may have been part of, so that no
+// chosen assignment is missed. Failing that, all peers must have responded and none may be withholding a vote. Second,
+// the region must store every entry that those peers store, because its lost copy may have counted towards the quorum
+// for a decision.
 func (c *Election) learn(v *view, vote *region.Vote) bool {
 	answers, voters, withheld := set{}, set{}, false
 	for name, p := range v.Peers {
@@ -104,8 +112,8 @@ func (c *Election) learn(v *view, vote *region.Vote) bool {
 	return v.self == region.Witness || v.Local.Stored.Covers(c.tracker.Look().WithoutLost(c.learned))
 }
 
-// meets reports whether each majority in which this region may have voted has one of some others. While members change, it
-// may have voted with the former ones too.
+// intersectsAllQuorums reports whether voters contains a member of every majority that this region may have voted in.
+// During a membership change, that includes majorities of the previous members.
 func (v *view) meets(a *region.Assignment, voters set) bool {
 	groups := [][]string{v.World.Voters()}
 	if a.Leads() {

@@ -10,36 +10,36 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Errors of Enter and Confirm.
+// Errors returned by Election.Acquire and LeaseGuard.Confirm.
 var (
-	ErrNotLeader = errors.New("another region decides about the handle")
-	ErrNoLeader  = errors.New("the regions have not agreed yet who decides about the handle")
-	errReplaced  = errors.New("an older copy may have taken the database's place")
-	errOver      = errors.New("another region is to decide about the handle")
+	ErrNotLeader = errors.New("another region is the leader for the handle")
+	ErrNoLeader  = errors.New("the regions have not yet elected a leader for the handle")
+	errReplaced  = errors.New("the database may have been rolled back")
+	errOver      = errors.New("this region's term as leader for the handle has ended")
 )
 
-// Leads reports whether only leaders decide that the regions have agreed on, or may have. Otherwise topology.yaml
-// says who does.
+// UsesLeaders reports whether handles are owned by elected leaders instead of their homes in topology.yaml. A region
+// that has not recovered its vote must assume that they are, if the world is large enough for elections.
 func (c *Election) Leads() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.vote.Assignment.Leads() || !c.votes && len(c.tracker.Look().World().Voters()) >= fewest
 }
 
-// Assignment is the last one that this region has accepted; nil if there is none. It is read only.
+// Assignment returns the last assignment that this region has accepted, or nil. The caller must not modify it.
 func (c *Election) Assignment() *region.Assignment {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.vote.Assignment
 }
 
-// Leader is the region that decides about a handle, as far as this one knows.
+// Leader returns the region that leads the named handle according to the accepted assignment, or "" if there is none.
 func (c *Election) Leader(name string) string {
 	a := c.Assignment()
 	return a.Leader(homeOf(a, name)).Region
 }
 
-// WaitMoved returns when another region than from decides about a handle, or ctx ends.
+// WaitLeaderChange waits until the region from is no longer the leader for the named handle, or until ctx ends.
 func (c *Election) WaitMoved(ctx context.Context, name, from string) {
 	for {
 		c.mu.Lock()
@@ -63,11 +63,13 @@ func homeOf(a *region.Assignment, name string) string {
 	return topology.Handles{Shards: a.Shards, Owners: a.Owners}.Owner(name)
 }
 
-// Seat lets one request decide about a handle.
+// A LeaseGuard ties one request for a handle to a term of this leader. Holding a guard does not guarantee leadership:
+// the request must call Confirm before it responds.
 type Seat struct {
 	Term uint64
-	// Doubtful: a region that is out of reach may have decided otherwise in an earlier term. So what was decided in
-	// earlier ones must be decided again before it is told to anybody.
+	// MustRewrite is true if the term was opened without some member. That member may store an unacknowledged decision
+	// from an earlier term, which could win a later merge. So a decision from an earlier term must be written again in
+	// this term before a client sees it.
 	Doubtful bool
 
 	election *Election
@@ -77,8 +79,9 @@ type Seat struct {
 	replaced uint64
 }
 
-// Enter returns a seat once this region may decide about the handle. If it is about to, Enter waits for that
-// until ctx ends. The caller must leave the seat.
+// Acquire returns a guard for the open term in which this region leads the named handle. It returns ErrNotLeader if
+// another region leads. Otherwise it waits for a term to open, and returns ErrNoLeader if ctx ends first. The caller
+// must call Release on the guard.
 func (c *Election) Enter(ctx context.Context, name string) (*Seat, error) {
 	for {
 		c.mu.Lock()
@@ -102,7 +105,7 @@ func (c *Election) Enter(ctx context.Context, name string) (*Seat, error) {
 	}
 }
 
-// Leave gives the seat back.
+// Release marks the request as finished. A resigning leader ends its term when the last guard is released.
 func (s *Seat) Leave() {
 	s.election.mu.Lock()
 	defer s.election.mu.Unlock()
@@ -118,8 +121,10 @@ func (c *Election) rouse() {
 	}
 }
 
-// Confirm returns once an answer may be given that rests on the entry at p: most members store it and have followed
-// this leader since it entered, or lately enough.
+// Confirm waits until it is safe to send a response that depends on the entry at p. A quorum must store the entry while
+// following this leader, so that every successor inherits it. The leader must hold its lease, so that no successor has
+// made a newer decision. Finally, the database must not have been replaced during the request, or the result may come
+// from rolled-back rows.
 func (s *Seat) Confirm(ctx context.Context, p region.Position) error {
 	c := s.election
 	if p.Seq > 0 {
@@ -140,7 +145,9 @@ func (s *Seat) Confirm(ctx context.Context, p region.Position) error {
 	return nil
 }
 
-// follow waits until most members are known to follow the leader.
+// waitForLease waits until the lease is valid, or until a quorum has echoed a probe that was sent after the guard was
+// acquired. Either shows that this process was the leader at some point during the request. It sends a probe when less
+// than half of the lease remains.
 func (s *Seat) follow(ctx context.Context) error {
 	c := s.election
 	for {
@@ -169,11 +176,11 @@ func (s *Seat) follow(ctx context.Context) error {
 
 const (
 	askEvery = 100 * time.Millisecond
-	// maxAsked is how many questions may wait for their answers.
+	// maxProbes is the number of recent probes whose send times are remembered.
 	maxAsked = 128
 )
 
-// ask asks the members whether they follow, unless it just did. The caller has locked mu.
+// sendProbe asks the members to confirm this leader, at most once per probeInterval. The caller must hold mu.
 func (c *Election) ask() {
 	if n := len(c.asked); n > 0 && time.Since(c.asked[n-1].Sent) < askEvery {
 		return

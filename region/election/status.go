@@ -11,13 +11,13 @@ import (
 	"github.com/pangea-db/pangea/region/position"
 )
 
-// trouble says why claims in this region cannot be decided now, "" if they can, and whether enough regions are in reach
-// to end that.
+// diagnose returns why this region cannot serve claims now, or "" if it can. canElect says whether enough voters are
+// reachable for an election to resolve the problem.
 func (c *Election) trouble(v *view) (why string, elects bool) {
 	a := v.vote.Assignment
 	if !c.votes {
 		if slices.ContainsFunc(v.World.Voters(), func(name string) bool { return !v.present(name) }) {
-			return "the database may lack decisions, and too few regions are in reach to tell", v.early()
+			return "the database may lack decisions, and too few regions are reachable to check that", v.early()
 		}
 		return "the region is still learning what the others have agreed on", true
 	}
@@ -25,7 +25,7 @@ func (c *Election) trouble(v *view) (why string, elects bool) {
 		return "", true
 	}
 	if !a.Most(v.present) {
-		return fmt.Sprintf("too few of the regions %s are in reach", strings.Join(a.Members, ", ")), false
+		return fmt.Sprintf("too few of the regions %s are reachable", strings.Join(a.Members, ", ")), false
 	}
 	for home, is := range a.Leaders {
 		if is.Region == v.self && !c.leads(home, is) {
@@ -35,7 +35,7 @@ func (c *Election) trouble(v *view) (why string, elects bool) {
 	return "", true
 }
 
-// early reports whether no peer has been silent for long: each was heard lately, or this process has just started.
+// noPeerTimedOut reports whether every peer has reported within position.Absent, or this process is younger than that.
 func (v *view) early() bool {
 	for _, p := range v.Peers {
 		if p.Silent >= position.Absent {
@@ -45,7 +45,7 @@ func (v *view) early() bool {
 	return true
 }
 
-// leads reports whether a term of this process has begun, and not ended.
+// termIsOpen reports whether this process has opened leader's term for home, and has not ended it.
 func (c *Election) leads(home string, is region.Leader) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -53,21 +53,21 @@ func (c *Election) leads(home string, is region.Leader) bool {
 	return t != nil && t.leader == is && t.open && !t.over.Load()
 }
 
-// Undecided says why claims in this region cannot be decided now; "" if they can.
+// WhyUnavailable returns why this region cannot serve claims of handles now, or "" if it can.
 func (c *Election) Undecided() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.reason
 }
 
-// Elects reports whether enough regions are in reach to replace a leader that is lost.
+// CanElect reports whether enough voters are reachable to replace a lost leader.
 func (c *Election) Elects() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.elects
 }
 
-// Owned are the shards that this region decides about, as ranges.
+// OwnedShards returns the handle shards that this region currently owns, as comma-separated ranges.
 func (c *Election) Owned() string {
 	var owned []string
 	for _, home := range c.Homes() {
@@ -78,7 +78,7 @@ func (c *Election) Owned() string {
 	return strings.Join(owned, ",")
 }
 
-// Homes says who decides about which handles.
+// Homes returns the shards, the current owner and the term of each home, sorted by home.
 func (c *Election) Homes() []region.HomeStatus {
 	a := c.Assignment()
 	owners := c.tracker.Look().World().Owners

@@ -6,9 +6,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// sinceBoot is the time since the machine has started, also that in which it was suspended. Go's own clock stands
-// still then (CLOCK_MONOTONIC), and a lease would last too long. In a virtual machine that is paused from outside, this one
-// stands still too.
+// sinceBoot returns the time since the machine booted, including time spent suspended. Go's monotonic clock
+// (CLOCK_MONOTONIC) stops during a suspend, which would extend a lease. Both clocks stop in a virtual machine that its
+// host has paused.
 func sinceBoot() time.Duration {
 	var t unix.Timespec
 	if unix.ClockGettime(unix.CLOCK_BOOTTIME, &t) != nil {

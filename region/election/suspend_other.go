@@ -4,5 +4,6 @@ package election
 
 import "time"
 
-// sinceBoot is 0: the clock of Go counts the time in which the machine was suspended, or nothing tells it.
+// sinceBoot returns 0, so leases rely on Go's monotonic clock alone. On these systems that clock includes time spent
+// suspended, or no other clock does.
 func sinceBoot() time.Duration { return 0 }

@@ -11,27 +11,28 @@ import (
 	"github.com/pangea-db/pangea/region/position"
 )
 
-// term is one in which this process decides about the handles of a home.
+// A term is a period in which this process leads the handles of one home. It is opened at most once, and never reopens
+// after it has ended, because peers that see the resignation accept a successor without waiting for the lease.
 type term struct {
 	leader   region.Leader
-	inherits crdt.Vector   // what to apply before it begins; nil until most members have told
-	from     set           // these
-	open     bool          // it has begun
-	doubtful bool          // an earlier leader may have decided what this region does not know
-	closing  time.Time     // no more requests are let in since
-	over     atomic.Bool   // it has ended, for good
-	inside   int           // requests under way
-	proved   time.Time     // most members have answered a question of that time, and followed
-	provedAt time.Duration // the same since the machine has started
+	inherits crdt.Vector   // entries to apply before the term opens; nil until a quorum follows this leader
+	from     set           // followers whose reports catchUpTarget was computed from
+	open     bool          // the leader has caught up and may serve requests
+	doubtful bool          // the term was opened without some member: see LeaseGuard.MustRewrite
+	closing  time.Time     // when the leader began to resign and stopped admitting requests; zero before that
+	over     atomic.Bool   // the term has ended permanently
+	inside   int           // number of lease guards that have not been released
+	proved   time.Time     // send time of the latest probe that a quorum of followers has echoed
+	provedAt time.Duration // leaseStart as measured by sinceBoot
 }
 
-// question is one to the members, and when it was asked since the machine has started.
+// A probe asks the members to confirm the leader. It records its send time as measured by sinceBoot.
 type question struct {
 	position.Question
 	at time.Duration
 }
 
-// term returns that of an assignment, with mu locked.
+// term returns the state of leader's term for home, and creates it if necessary. The caller must hold mu.
 func (c *Election) term(home string, is region.Leader) *term {
 	t := c.terms[home]
 	if t == nil || t.leader != is {
@@ -41,10 +42,11 @@ func (c *Election) term(home string, is region.Leader) *term {
 	return t
 }
 
-// drains is how long a leader that resigns lets the requests under way finish.
+// drainTimeout is how long a resigning leader waits for requests in progress to finish.
 const drains = 500 * time.Millisecond
 
-// resign ends a term of this region, and reports whether it has ended.
+// resign stops admitting requests to leader's term, and ends the term once they have drained or drainTimeout has
+// passed. It reports whether the term has ended. The term of an earlier process of this region ended with that process.
 func (c *Election) resign(home string, is region.Leader) bool {
 	if is.Process != c.cfg.Process {
 		return true
@@ -61,13 +63,14 @@ func (c *Election) resign(home string, is region.Leader) bool {
 	return t.over.Load()
 }
 
-// end ends a term, with mu locked.
+// endTerm ends t and records the resignation for the next report. The caller must hold mu.
 func (c *Election) end(home string, t *term) {
 	t.over.Store(true)
 	c.ended[home] = max(c.ended[home], t.leader.Term)
 }
 
-// closes reports whether a term is about to end: it does, even if nobody wants that any more.
+// isResigning reports whether resign was called for the term. A resignation is completed even if its cause has
+// disappeared.
 func (c *Election) closes(home string, is region.Leader) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -80,7 +83,8 @@ func (c *Election) resigned(home string, is region.Leader) bool {
 	return c.term(home, is).over.Load()
 }
 
-// lead begins the terms of this process, renews their leases, and ends them when it is not able to decide.
+// stepLeader records whether the accepted assignment is chosen. It then opens the terms of this process and renews
+// their leases, or resigns them if the region can no longer lead.
 func (c *Election) lead(v *view) {
 	if a := v.vote.Assignment; a != nil {
 		accepted := v.backing(func(o *region.Vote) bool { return o.Accepted == v.vote.Accepted })
@@ -95,14 +99,15 @@ func (c *Election) lead(v *view) {
 			continue
 		}
 		if (c.unable || c.stuck(v) || c.closes(home, is)) && c.resign(home, is) {
-			continue // until it has ended, the requests under way need proof that it leads
+			continue // only once the term has ended: draining requests still need the lease
 		}
 		followers := v.backing(func(o *region.Vote) bool { return o.Assignment.Leader(home) == is })
 		maps.DeleteFunc(followers, func(name string, _ bool) bool { return !v.present(name) })
 		if !v.vote.Assignment.Most(followers.has) {
 			continue
 		}
-		// Before it is valid, another leader may have the same term.
+		// A term opens only after its assignment is chosen. Until then, a competing proposal may give the same term
+		// number to another leader.
 		if a := v.vote.Assignment; c.valid && (!a.Founding || followers.hasEach(a.Members)) {
 			c.begin(v, home, is, followers)
 		}
@@ -110,8 +115,11 @@ func (c *Election) lead(v *view) {
 	}
 }
 
-// begin lets a term begin once all that its followers store is applied. If one of them is lost meanwhile, the others
-// suffice: it may have had something alone.
+// tryOpenTerm opens the term once this region has applied every entry that its followers stored. The followers are a
+// quorum, so those entries include every acknowledged decision of earlier terms.
+//
+// The target is fixed when it is first computed, so that new writes cannot postpone the term. It is recomputed if a
+// follower drops out, because that follower may have the only copy of an entry, and the remaining quorum suffices.
 func (c *Election) begin(v *view, home string, is region.Leader, followers set) {
 	c.mu.Lock()
 	t := c.term(home, is)
@@ -129,7 +137,8 @@ func (c *Election) begin(v *view, home string, is region.Leader, followers set) 
 	}
 }
 
-// prove finds the latest question that most members have answered as followers of the leader.
+// renewLease starts the lease at the send time of the latest probe that a quorum of followers has echoed. Each follower
+// starts its own timeout later, when it receives the probe, so the lease expires first.
 func (c *Election) prove(v *view, home string, is region.Leader, followers set) {
 	c.mu.Lock()
 	asked, proved := c.asked, c.term(home, is).proved
@@ -148,7 +157,8 @@ func (c *Election) prove(v *view, home string, is region.Leader, followers set) 
 	}
 }
 
-// report tells the peers of this region's standing, if that has changed, and of its vote, if that is settled.
+// publishState passes this region's election state to the tracker, which sends it in reports. The vote is withheld
+// unless includeVote is true.
 func (c *Election) report(v *view, settled bool) {
 	c.mu.Lock()
 	vote := c.vote

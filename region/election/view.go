@@ -8,12 +8,12 @@ import (
 	"github.com/pangea-db/pangea/region/position"
 )
 
-// view is what a region sees of all, itself included.
+// A view is the input of one election step: the state of this region, and the latest report of every other voter.
 type view struct {
 	Local    *position.Local // nil before the database is open
-	Able     bool            // the region serves, takes writes, and knows all that it has decided
-	Sound    bool            // its database has all that the region wrote
-	Replaced uint64          // as in position.View.Replacements
+	Able     bool            // the region is ready, can commit, and has all of its own decisions
+	Sound    bool            // the database has every decision that this region has written
+	Replaced uint64          // number of times that the database was replaced while this process ran
 	World    region.World
 	Peers    map[string]position.Heard
 
@@ -21,7 +21,7 @@ type view struct {
 	vote          region.Vote
 }
 
-// look fills v with what the tracker knows now, which it returns.
+// refreshView fills v from the tracker's current view, and returns the tracker's view.
 func (c *Election) look(v *view) position.View {
 	ready, _ := c.tracker.Ready()
 	seen := c.tracker.Look()
@@ -32,7 +32,7 @@ func (c *Election) look(v *view) position.View {
 	return seen
 }
 
-// set has names of regions.
+// regionSet is a set of region names.
 type set map[string]bool
 
 func (s set) has(name string) bool { return s[name] }
@@ -50,8 +50,9 @@ func (s set) hasEach(names []string) bool {
 	return !slices.ContainsFunc(names, func(name string) bool { return !s[name] })
 }
 
-// backing are the regions whose vote matches. A region that was restarted may have forgotten what its former
-// process had promised: if one of them that is present has heard of another process, that region does not count.
+// votersMatching returns the voters whose vote satisfies matches. It omits a voter if another reachable voter in the
+// set echoes a different process of that voter. The voter may then have restarted and lost its vote, so the old
+// process's vote must not count towards a quorum.
 func (v *view) backing(matches func(*region.Vote) bool) set {
 	backing := set{}
 	if matches(&v.vote) {
@@ -79,25 +80,28 @@ func (v *view) processOf(name string) string {
 	return v.Peers[name].Instance
 }
 
-// present reports whether a region was heard of lately.
+// reachable reports whether name is this region, or a peer that has reported within position.Absent.
 func (v *view) present(name string) bool {
 	p, known := v.Peers[name]
 	return name == v.self || known && p.Instance != "" && p.Silent < position.Absent
 }
 
-// unanimous reports whether all regions of topology.yaml are present, vote, and have the same file.
+// allVoteWithSameTopology reports whether every voter in topology.yaml is reachable, reports a vote, and has the same
+// file.
 func (v *view) unanimous() bool {
 	return v.sameWorld() && !slices.ContainsFunc(v.World.Voters(), func(name string) bool { return name != v.self && v.Peers[name].Vote == nil })
 }
 
-// sameWorld reports whether all regions of topology.yaml are present, and have the same file.
+// allHaveSameTopology reports whether every voter in topology.yaml is reachable and has the same file.
 func (v *view) sameWorld() bool {
 	return !slices.ContainsFunc(v.World.Voters(), func(name string) bool {
 		return name != v.self && (!v.present(name) || v.Peers[name].World != v.World.Digest)
 	})
 }
 
-// unheard reports whether most members have not heard a region for a while. Otherwise it may be alive behind a cut link.
+// quorumLostContact reports whether a quorum, counting this region, has had no report from the region lost for
+// followerTimeout. If not, only a link may be down, and the other members would refuse to replace that region as
+// leader.
 func (v *view) unheard(a *region.Assignment, lost string) bool {
 	return a.Enough(func(name string) bool {
 		if name == v.self {
@@ -110,23 +114,24 @@ func (v *view) unheard(a *region.Assignment, lost string) bool {
 }
 
 const (
-	// lease is how long a leader reads without asking again, from its question on.
+	// leaseDuration is how long a leader may serve reads after it sent a probe that a quorum has echoed.
 	lease = time.Second
-	// follows is how long a member that has heard a leader accepts no other one. It is longer, as clocks differ
-	// in speed.
+	// followerTimeout is how long a member refuses other leaders after a report from the current leader. It must exceed
+	// leaseDuration, with a margin for clocks that run at different rates.
 	follows = 1200 * time.Millisecond
 )
 
-// over reports whether a leader decides no more, as far as this region is asked: it was heard to have
-// resigned, to have restarted or to follow a later one, or not at all for a while.
+// mayReplaceLeader reports whether this region can accept a successor to leader without violating a lease. That is the
+// case if the leader has restarted, has resigned, has accepted a successor itself, or has not reported for
+// followerTimeout. For a leader that was removed from topology.yaml, the timeout counts from lastListed.
 func (v *view) over(home string, is region.Leader, heard time.Time) bool {
 	p, known := v.Peers[is.Region]
 	switch {
-	case !known: // no longer in topology.yaml
+	case !known: // the leader is no longer in topology.yaml
 		return time.Since(heard) >= follows
 	case p.Instance != "" && p.Instance != is.Process, p.Resigned[home] >= is.Term, p.Silent >= follows:
 		return true
 	}
-	later := p.Vote // it may have been elected and never have known
+	later := p.Vote // a leader that never learned of its election reports no resignation
 	return later != nil && later.Accepted.Compare(v.vote.Accepted) > 0 && later.Assignment.Leader(home) != is
 }

@@ -7,8 +7,9 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// follow returns the vote after what the regions have promised, proposed and accepted. Whoever has heard of a
-// ballot may join it, from whomever it heard.
+// stepAcceptor returns this region's next vote as a Paxos acceptor. It accepts the highest proposal that is not below
+// its promise and violates no lease, and then promises the highest ballot that any peer has promised. Ballots are taken
+// from any report, not only from the proposer's, so they spread around a broken link.
 func (c *Election) follow(v *view) region.Vote {
 	next := v.vote
 	for _, p := range c.proposals(v) {
@@ -25,7 +26,7 @@ func (c *Election) follow(v *view) region.Vote {
 	return next
 }
 
-// proposals are all that were heard of, the latest first.
+// proposals returns this region's proposal and all that peers have proposed or accepted, highest ballot first.
 func (c *Election) proposals(v *view) (all []region.Proposal) {
 	if c.proposal != nil {
 		all = append(all, *c.proposal)
@@ -42,8 +43,8 @@ func (c *Election) proposals(v *view) (all []region.Proposal) {
 	return all
 }
 
-// accepts reports whether all leaders whose terms end with the next assignment decide no more. Those of this
-// region resign for it.
+// tryEndReplacedTerms reports whether this region may accept next in place of a: no leader that next replaces may still
+// rely on a lease from this region. If this region is such a leader, it begins to resign.
 func (c *Election) accepts(v *view, a, next *region.Assignment) bool {
 	all := true
 	for home, is := range leaders(a) {
@@ -72,8 +73,10 @@ func leaders(a *region.Assignment) map[string]region.Leader {
 	return a.Leaders
 }
 
-// propose returns the vote after this region's own ballot, if it wants another assignment. First it asks for
-// promises. With enough of them it knows the latest assignment that may be valid, and proposes the next one.
+// stepProposer advances this region's ballot as a Paxos proposer, and returns the updated vote. In phase 1 it promises
+// a new ballot itself, which peers treat as a prepare request. Phase 2 begins when a quorum has promised. The proposal
+// must be derived from the assignment with the highest accepted ballot in that quorum, because that assignment may
+// already be chosen.
 func (c *Election) propose(v *view, next region.Vote) region.Vote {
 	switch {
 	case c.ballot == region.Ballot{}:
@@ -85,11 +88,11 @@ func (c *Election) propose(v *view, next region.Vote) region.Vote {
 			next.Promised = c.ballot
 		}
 		return next
-	case next.Promised != c.ballot || next.Accepted == c.ballot: // somebody else's turn, or done
+	case next.Promised != c.ballot || next.Accepted == c.ballot: // a higher ballot has preempted this one, or this region has accepted its own proposal
 		c.backOff()
 		return next
 	case c.proposal != nil:
-		if c.wish(v, next) == nil { // a leader that was not heard is back
+		if c.wish(v, next) == nil { // no change is needed any more, for example because the leader is back
 			c.backOff()
 		}
 		return next
@@ -106,7 +109,7 @@ func (c *Election) propose(v *view, next region.Vote) region.Vote {
 	}
 	wanted := c.wish(v, latest)
 	if wanted == nil {
-		wanted = latest.Assignment // some may have accepted it, and others not
+		wanted = latest.Assignment // propose it again, because only some voters may have accepted it
 	}
 	if wanted == nil {
 		c.backOff()
@@ -117,17 +120,20 @@ func (c *Election) propose(v *view, next region.Vote) region.Vote {
 	return next
 }
 
-// generation is how far ballots and terms skip when regions are lost for good: past all that these may use, if they
-// are alive after all.
+// generationGap is added to ballot and term numbers when regions are force-removed. If those regions are in fact still
+// running, the numbers that they use remain lower.
 const generation = 1 << 20
 
-// recovers reports whether a person has said that members of an assignment are lost for good.
+// hasNewGeneration reports whether an operator has raised the generation in topology.yaml above a.Generation, which
+// declares that members of a are permanently lost.
 func (v *view) recovers(a *region.Assignment) bool {
 	return a != nil && v.World.Generation > a.Generation
 }
 
-// enough reports whether some regions suffice to replace an assignment. All are needed as long as any may decide by
-// its topology.yaml, and when others are lost for good, but for those that this file no longer has.
+// isQuorum reports whether voters suffice to choose or replace a. Normally a majority does. While there are no elected
+// leaders, every voter is required, because a region that is left out would still act as owner by its own
+// topology.yaml. The same holds for a new generation. In both cases, voters that topology.yaml no longer lists are
+// exempt.
 func (v *view) enough(a *region.Assignment, some set) bool {
 	if !a.Leads() || v.recovers(a) {
 		a = &region.Assignment{Members: v.World.Voters(), Founding: true}

@@ -9,11 +9,11 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// fewest is how many regions a world has in which most can be without one.
+// minVoters is the smallest number of voters that still has a majority after the loss of one.
 const fewest = 3
 
-// wish returns the assignment that should follow the latest one, as far as this region sees; nil if that is as it
-// should be. All regions that see the same wish the same.
+// desiredAssignment returns the assignment that should replace latest.Assignment, or nil if no change is needed.
+// Regions with the same view compute the same result, so it does not matter which of them proposes it.
 func (c *Election) wish(v *view, latest region.Vote) *region.Assignment {
 	a := latest.Assignment
 	switch {
@@ -22,7 +22,7 @@ func (c *Election) wish(v *view, latest region.Vote) *region.Assignment {
 			return c.assign(v, a)
 		}
 		return nil
-	case v.recovers(a) && v.unanimous(): // a change under way may need who is lost
+	case v.recovers(a) && v.unanimous(): // checked first, because an unfinished membership change may need the lost regions
 		return c.assign(v, a)
 	case a.Changes():
 		if c.complete(v, latest) {
@@ -36,10 +36,11 @@ func (c *Election) wish(v *view, latest region.Vote) *region.Assignment {
 	return c.succeed(v, a)
 }
 
-// turnAfter is how long each region lets those before it act on a wish that they share.
+// proposerStagger is how long a region delays its ballot for each eligible region whose name sorts before its own.
 const turnAfter = time.Second
 
-// wants reports whether it is this region's turn to propose what it wishes. If all did, none might succeed.
+// shouldPropose reports whether a ballot is needed and this region has waited for its turn. Regions take turns in name
+// order, because simultaneous proposers would preempt each other.
 func (c *Election) wants(v *view, latest region.Vote) bool {
 	if v.self == region.Witness || c.wish(v, latest) == nil && !v.strands(latest) {
 		c.wanted = time.Time{}
@@ -57,8 +58,8 @@ func (c *Election) wants(v *view, latest region.Vote) bool {
 	return time.Since(c.wanted) >= time.Duration(before)*turnAfter
 }
 
-// strands reports whether a region can no longer accept the latest assignment: it has promised a later ballot, in which
-// nobody may ever propose anything. So the assignment is proposed again.
+// hasStrandedVoter reports whether a reachable voter cannot accept the latest assignment because it has promised a
+// higher ballot. That ballot may have been abandoned, so the assignment must be proposed again in a new one.
 func (v *view) strands(latest region.Vote) bool {
 	return slices.ContainsFunc(v.World.Voters(), func(name string) bool {
 		vote := &v.vote
@@ -69,7 +70,8 @@ func (v *view) strands(latest region.Vote) bool {
 	})
 }
 
-// assign returns the assignment that topology.yaml describes, after another one.
+// assignmentFromTopology returns the successor of a that topology.yaml describes, with each home as its own leader. If
+// the members differ, the result keeps the previous members too, and needs a majority of both sets (joint consensus).
 func (c *Election) assign(v *view, a *region.Assignment) *region.Assignment {
 	next := &region.Assignment{
 		Version: c.versionAfter(v, a), World: v.World.Digest, Generation: v.World.Generation,
@@ -95,8 +97,9 @@ func (c *Election) assign(v *view, a *region.Assignment) *region.Assignment {
 	return next
 }
 
-// complete reports whether enough members have accepted an assignment, and have what was decided before it: for the first
-// one, which may rest on decisions that two regions have, all members.
+// changeComplete reports whether a change of members or holders can be finalized. A quorum and all holders must have
+// accepted the assignment, and earlier decisions must be durable under it, or a new quorum could miss them. For a
+// founding assignment every region must store the earlier decisions, because as few as two regions had each of them.
 func (c *Election) complete(v *view, latest region.Vote) bool {
 	a := latest.Assignment
 	accepted := v.backing(func(o *region.Vote) bool { return o.Accepted == latest.Accepted })
@@ -112,7 +115,7 @@ func (c *Election) complete(v *view, latest region.Vote) bool {
 		done = !slices.ContainsFunc(v.World.Regions, func(name string) bool { return !informed(name) })
 	}
 	if !done {
-		c.tracker.RequestReports() // or they would report it up to a second later
+		c.tracker.RequestReports() // otherwise peers report their progress up to a second later
 	}
 	return done
 }
@@ -124,13 +127,13 @@ func (v *view) storedBy(name string) crdt.Vector {
 	return v.Peers[name].Stored
 }
 
-// before is what the members stored when all had accepted a ballot.
+// A changeBarrier records the entries that the acceptors of a ballot stored when they first formed a quorum.
 type before struct {
 	ballot region.Ballot
 	stored crdt.Vector
 }
 
-// stored is what any of some regions stores.
+// storedByAny returns a vector that covers every entry stored by this region or by one of regions.
 func (v *view) stored(by set) crdt.Vector {
 	all := v.Local.Stored.Clone()
 	for name := range by {
@@ -139,7 +142,7 @@ func (v *view) stored(by set) crdt.Vector {
 	return all
 }
 
-// succeed returns an assignment with other leaders where that is due; nil if it is not.
+// reassignLeaders returns the successor of a with new leaders, terms or holders, or nil if none need to change.
 func (c *Election) succeed(v *view, a *region.Assignment) *region.Assignment {
 	next := a.Next()
 	next.Version = c.versionAfter(v, a)
@@ -147,7 +150,7 @@ func (c *Election) succeed(v *view, a *region.Assignment) *region.Assignment {
 	for home, is := range a.Leaders {
 		to := c.successor(v, next, home, is.Region)
 		if a.Founding && to != is.Region {
-			continue // that one may still decide by its topology.yaml
+			continue // the home may not have accepted a yet, and may still act as owner by its topology.yaml
 		}
 		if c.isAble(to) && (to != is.Region || v.processOf(to) != is.Process || c.hasResigned(v, home, is) || c.overtaken(home, is)) {
 			next.Leaders[home] = region.Leader{Region: to, Process: v.processOf(to), Term: next.Version}
@@ -159,11 +162,12 @@ func (c *Election) succeed(v *view, a *region.Assignment) *region.Assignment {
 	return next
 }
 
-// steadyAfter is how long a home must have been able before it decides about its handles again.
+// failbackAfter is how long a home must be eligible without interruption before it leads its handles again.
 const steadyAfter = 30 * time.Second
 
-// successor is the region that should decide about the handles of a home: the one that does, while it can, or the
-// first able one from the home on. A home that is back gets them in the end.
+// successor returns the region that should lead the handles of home. It prefers the home, once that has been eligible
+// for failbackAfter. Next it prefers the current leader, if that is eligible or only some links to it are down.
+// Otherwise it picks the first eligible member in name order, starting at the home.
 func (c *Election) successor(v *view, a *region.Assignment, home, leader string) string {
 	since := c.able[home]
 	switch {
@@ -188,10 +192,11 @@ func (c *Election) hasResigned(v *view, home string, is region.Leader) bool {
 	return v.Peers[is.Region].Resigned[home] >= is.Term
 }
 
-// unableFor is how long a region goes on as able when it is not.
+// eligibilityGrace is how long a region still counts as eligible after it stops satisfying the conditions, so that a
+// brief stall causes no failover.
 const unableFor = time.Second
 
-// observe notes since when regions are able to decide.
+// updateEligibility records which regions are eligible to lead and since when, and which peers topology.yaml lists.
 func (c *Election) observe(v *view) {
 	a := c.vote.Assignment
 	if v.Able && c.votes && (!a.Leads() || a.Most(v.present)) {
@@ -208,7 +213,7 @@ func (c *Election) observe(v *view) {
 	}
 	for name := range c.listed {
 		_, is := v.Peers[name]
-		if !is && !c.dropped[name] { // it may have been there until now
+		if !is && !c.dropped[name] { // the peer was removed at some time since the last step, so assume the latest
 			c.listed[name] = time.Now()
 		}
 		c.dropped[name] = !is
@@ -227,7 +232,7 @@ func (c *Election) note(name string, able bool) {
 
 func (c *Election) isAble(name string) bool { return !c.able[name].IsZero() }
 
-// relieved reports whether another member could decide in this region's place.
+// successorAvailable reports whether another member is eligible to lead in place of this region.
 func (c *Election) relieved(v *view) bool {
 	a := v.vote.Assignment
 	return a.Leads() && slices.ContainsFunc(a.Members, func(name string) bool { return name != v.self && a.Informed(name) && c.isAble(name) })

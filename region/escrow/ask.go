@@ -9,29 +9,32 @@ import (
 )
 
 const (
-	// maxAsking is how many requests a region has under way. Takes that need another one try again after rest.
+	// maxPendingRequests limits a region's concurrent transfer requests. A take that needs one more tries again after
+	// retryDelay.
 	maxAsking = 512
-	// askTimeout bounds a request, and the wait for the entry with the gift.
+	// transferTimeout bounds a transfer request together with the wait for the donor's log entry.
 	askTimeout = 2 * time.Second
-	// rest follows a request that has brought nothing.
+	// retryDelay is the pause after a transfer request that yielded no units.
 	rest = 50 * time.Millisecond
-	// spareTakes is how many takes may wait when those before them want all pieces in reach: rights are not reserved, and these may leave.
+	// spareTakes is how many more takes may queue once earlier takes need all reachable units. They can still succeed,
+	// because units are not reserved and earlier takes may be cancelled.
 	spareTakes = 64
 )
 
-// queue is the takes of one stock that wait for pieces or for the commit after that, and the requests for the pieces. It exists while
-// there are any. Rights.mu guards it.
+// A takeQueue counts the takes of one stock that are waiting for units or committing, and tracks the stock's transfer
+// requests. It exists only while it has a take or a request. Manager.mu guards it.
 type queue struct {
 	key           string
 	takes, pieces int64
-	asking        map[crdt.Origin]*pending // by the till that is asked
-	changed       chan struct{}            // closed and renewed when a request fails or ends
+	asking        map[crdt.Origin]*pending // requests in progress, by the donor's escrow account
+	changed       chan struct{}            // closed and replaced when a request fails or finishes
 }
 
-// pending is a request under way. Both numbers are totals of what the asked till has ever given to the own one.
+// pendingTransfer is a transfer request in progress. Both fields are cumulative totals of the units transferred from
+// the donor's account to the local account, so they remain correct when the transfer is applied.
 type pending struct {
-	expected int64  // once the gift has arrived; 0 if the request has brought nothing
-	limit    *int64 // Gift.Limit, once that is known
+	expected int64  // expected total after the transfer; 0 if the request yielded nothing
+	limit    *int64 // TransferResponse.Limit; nil until the donor has sent it
 }
 
 func (q *queue) notify() {
@@ -39,7 +42,8 @@ func (q *queue) notify() {
 	q.changed = make(chan struct{})
 }
 
-// queue returns that of a key. The caller holds mu, and calls tidy.
+// queue returns the queue for key, and creates it if necessary. The caller must hold mu, and call dropIfIdle if the
+// queue may be left empty.
 func (r *Rights) queue(key string) *queue {
 	q := r.queues[key]
 	if q == nil {
@@ -55,7 +59,8 @@ func (r *Rights) tidy(q *queue) {
 	}
 }
 
-// join adds a take to the queue of its key, unless no piece would be left for it.
+// enqueue adds a take to the queue for key. It returns false instead if earlier takes, not counting spareTakes of them,
+// already need all reachable units.
 func (r *Rights) join(key string, want int64, s shares) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -67,7 +72,8 @@ func (r *Rights) join(key string, want int64, s shares) bool {
 	return true
 }
 
-// reach is how many pieces the takes can get. After a cut an answer tells that long before the log of its region has arrived.
+// reachableUnits returns how many units the queued takes can obtain. It prefers the limit in a donor's response to the
+// local replica, which can be far behind after a partition.
 func (q *queue) reach(s shares) int64 {
 	n := s.own.pieces
 	for _, d := range s.near {
@@ -87,7 +93,7 @@ func (r *Rights) leave(key string, want int64) {
 	r.tidy(q)
 }
 
-// hasTakes reports whether the queue of a key has takes.
+// hasTakes reports whether any take of key is queued.
 func (r *Rights) hasTakes(key string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -95,7 +101,8 @@ func (r *Rights) hasTakes(key string) bool {
 	return q != nil && q.takes > 0
 }
 
-// lacking returns how many pieces the takes will lack when the requests under way have ended, and the shares that are not being asked for.
+// shortfall returns how many units the queued takes will still lack after the pending transfers, and the peers' shares
+// for which no request is pending.
 func (q *queue) lacking(s shares) (pieces int64, unasked []share) {
 	pieces = q.pieces - s.own.pieces
 	for _, d := range s.near {
@@ -108,7 +115,8 @@ func (q *queue) lacking(s shares) (pieces int64, unasked []share) {
 	return pieces, unasked
 }
 
-// askForTakes asks peers for the pieces that the waiting takes of a key lack. It returns a channel that is closed when a request has failed or ended.
+// requestShortfall asks peers for the units that the queued takes of key lack. It returns a channel that is closed when
+// the caller should check the stock again.
 func (r *Rights) askForTakes(key string, want int64, s shares) <-chan struct{} {
 	r.demand.weigh(key, &s, time.Now())
 	r.mu.Lock()
@@ -125,7 +133,8 @@ func (r *Rights) askForTakes(key string, want int64, s shares) <-chan struct{} {
 	return q.changed
 }
 
-// refill asks each region whose share will outlast the own one, before anybody has to wait.
+// refill requests units in the background from each peer whose share will outlast the local share, so that later takes
+// need not wait.
 func (r *Rights) refill(key string, want int64, s shares) {
 	if len(s.near) == 0 {
 		return
@@ -144,7 +153,8 @@ func (r *Rights) refill(key string, want int64, s shares) {
 	}
 }
 
-// begin sends a request to a donor, unless one for the key is under way to it. The caller holds mu.
+// startTransfer sends request to donor in the background, unless a request for this stock is already pending there or
+// maxPendingRequests is reached. The caller must hold mu.
 func (r *Rights) begin(q *queue, s shares, donor share, request Request) {
 	if _, asked := q.asking[donor.till]; asked || r.asking == maxAsking {
 		return
@@ -158,7 +168,7 @@ func (r *Rights) begin(q *queue, s shares, donor share, request Request) {
 		if r.asked.WithLabelValues(donor.till.Region, outcome).Inc(); outcome != "given" {
 			r.mu.Lock()
 			p.expected = 0
-			q.notify() // the takes ask other regions meanwhile
+			q.notify() // lets the waiting takes try other donors during the delay
 			r.mu.Unlock()
 			time.Sleep(rest)
 		}
@@ -171,7 +181,8 @@ func (r *Rights) begin(q *queue, s shares, donor share, request Request) {
 	}()
 }
 
-// ask returns when the gift has been applied. It belongs to no client's request, as all takes of the key wait for it.
+// requestTransfer calls the donor, waits until the donor's entry is applied locally, and returns the outcome label for
+// the metric. It does not use a client's context, because all takes of the stock share the transfer.
 func (r *Rights) ask(p *pending, donor crdt.Origin, request Request) (outcome string) {
 	ctx, cancel := context.WithTimeout(context.Background(), askTimeout)
 	defer cancel()

@@ -9,24 +9,26 @@ import (
 )
 
 const (
-	// lately is the time over which sales are compared: at least this, and twice as long at most while takes keep coming.
+	// salesWindow is the minimum period over which recent sales are measured. While takes keep arriving, the period is
+	// at most twice as long.
 	lately = 5 * time.Second
-	// generationKeys is how many stocks are remembered at least, and half of how many at most.
+	// generationKeys is the number of stocks in each of the two generations of the salesHistory cache.
 	generationKeys = 2048
 )
 
-// demand remembers earlier totals of the stocks that were taken from last. They tell what each till has sold since.
+// salesHistory caches earlier totals of recently sold stocks. The difference from the current totals is each escrow
+// account's recent sales.
 type demand struct {
 	mu         sync.Mutex
-	young, old map[string]*earlier // when the young one is full, it replaces the old one
+	young, old map[string]*earlier // two cache generations, by stock key; when young is full, it replaces old
 }
 
 type earlier struct {
 	first, second crdt.Stock
-	at            time.Time // of the second
+	at            time.Time // when the newer sample was taken
 }
 
-// weigh sets what each till has sold lately. That is nothing if the stock is not remembered.
+// fillRecentSales sets recentSales in every share of s. The values are 0 if the stock was not in the cache.
 func (d *demand) weigh(key string, s *shares, now time.Time) {
 	then := d.since(key, s.stock, now)
 	s.own.sold = max(0, s.stock.Sales(s.own.till)-then.Sales(s.own.till))
@@ -35,7 +37,8 @@ func (d *demand) weigh(key string, s *shares, now time.Time) {
 	}
 }
 
-// since notes the present totals, and returns those to compare them with.
+// baseline returns the earlier totals from which recent sales of key are measured. It stores stock as a new sample once
+// per salesWindow.
 func (d *demand) since(key string, stock crdt.Stock, now time.Time) crdt.Stock {
 	d.mu.Lock()
 	defer d.mu.Unlock()

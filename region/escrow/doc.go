@@ -1,16 +1,20 @@
-// Package escrow moves the rights to sell a stock to the regions that sell it (I18).
+// Package escrow moves units of stock to the regions that are selling them (I18). Each region sells only from its own
+// escrow account. A take is a sale of some units, and a share is one account's balance of one stock.
 //
-//	take ─▶ the own till has enough ─▶ a local commit ─▶ if another share will last longer, ask in the background
-//	     └▶ it has not ─▶ ask for what it lacks ─▶ each commits a gift ─▶ apply that entry ─▶ take
+//	take ─▶ the local share suffices ─▶ a local commit ─▶ if another share will last longer, ask in the background
+//	     └▶ it does not ─▶ request the shortfall ─▶ each donor commits a transfer ─▶ apply the transfers ─▶ take
 //
-// Shares follow the sales of the last seconds, so that all run out together. Each region reads those of the others from the stock's totals.
+// Shares are rebalanced in proportion to the sales of the last few seconds, so that all regions run out together. A
+// region derives its peers' sales from the stock's replicated totals.
 //
-//	rights.go  what a take goes through    shares.go  whom to ask, and for how much    demand.go  who has sold how much lately
-//	ask.go     requests, and who waits     give.go    the request and its answer
+// manager.go has the path of a take, request.go the requesting side of a transfer, and grant.go the donor's side.
+// shares.go and demand.go choose the donors and the amounts.
 //
-// Nothing here has to be right for a stock to be safe: the writer refuses a take for which the till lacks pieces, and a gift is an
-// entry of the giver's log. A request that is lost or repeated only moves other pieces than it should.
+// The invariant is that no account sells or transfers more units than it has received. The writer enforces it, not this
+// package: it refuses a take that exceeds the local share, and a transfer is an entry in the donor's log, so the donor
+// is debited before the recipient is credited. A lost or repeated request can therefore distribute units badly, but
+// cannot oversell.
 //
-// A take fails with a *region.Shortage if the regions in reach have too few pieces, if their gifts do not arrive in time, or if the takes
-// that wait already want all of them.
+// A take fails with a *region.Shortage if the reachable regions have too few units, if their transfers do not arrive in
+// time, or if earlier takes are already waiting for all of the units.
 package escrow

@@ -7,30 +7,31 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Request is the body of POST /give. The region gives half of its share, but at most Most, and at least Least if it has that many.
-// Builds that do not know Most and Least ignore them.
+// TransferRequest is the body of POST /give. The donor transfers half of its share, but at most MaxUnits, and at least
+// MinUnits if it has that many. Older builds that do not know these two fields ignore them.
 type Request struct {
 	Key    string      `json:"key"`
 	Till   crdt.Origin `json:"till"`
-	Had    int64       `json:"had"`            // pieces that the till has had from the region: that gives no more while a gift is on its way
-	Most   int64       `json:"most,omitzero"`  // the till needs no more; 0 if it does not say
-	Urgent bool        `json:"urgent"`         // a take waits: the region gives its last piece too
-	Least  int64       `json:"takes,omitzero"` // the region's part of what the waiting takes lack, if Urgent
+	Had    int64       `json:"had"`            // total units received from the donor so far; if the donor has sent more, it makes no new transfer
+	Most   int64       `json:"most,omitzero"`  // upper limit for the transfer; 0 means no limit
+	Urgent bool        `json:"urgent"`         // a take is waiting, so the donor may transfer even its last unit
+	Least  int64       `json:"takes,omitzero"` // the donor's part of the waiting takes' shortfall; used only if Urgent
 }
 
-// Gift is the answer to a Request.
+// TransferResponse is the donor's response to a TransferRequest.
 type Gift struct {
 	Given bool            `json:"given"`
-	At    region.Position `json:"at,omitzero"` // the entry that has the gift, or shows that the region has nothing to give; zero if it declines
-	// Limit is what the till can get from the region in all: what it has been given so far, and what the region has left. It is nil if
-	// the region does not say.
+	At    region.Position `json:"at,omitzero"` // the entry that has the transfer or shows that there is nothing to transfer; zero if the donor declines
+	// Limit is the total that the requesting account can obtain from the donor: the units transferred so far plus the
+	// donor's remaining share. It is nil if the donor does not report it.
 	Limit *int64 `json:"limit,omitzero"`
 }
 
-// Give answers a peer's request, and calls commit with the transfer.
+// GrantTransfer handles a peer's transfer request, and calls commit to write the transfer.
 //
-// If takes of the stock wait here too, the two regions could swap their shares until both time out. So such a region gives only
-// to waiting takes of a region whose name sorts before its own, and only what these lack.
+// If takes of the same stock are waiting in both regions, the regions could pass units back and forth until both time
+// out. To prevent that livelock, a region with waiting takes grants only urgent requests from regions whose names sort
+// before its own, and only the minimum amount.
 func (r *Rights) Give(ctx context.Context, q Request, commit func(context.Context, region.Write) (region.Result, error)) (Gift, error) {
 	w := region.Write{Op: region.GiveStock, Key: q.Key, Stock: region.StockArgs{Recipient: q.Till, Received: q.Had, Limit: q.Most}}
 	if q.Urgent {
@@ -49,7 +50,7 @@ func (r *Rights) Give(ctx context.Context, q Request, commit func(context.Contex
 	return r.answer(ctx, q, result), nil
 }
 
-// answer returns the response to a request, given the result of its commit.
+// buildResponse returns the response to q, given the result of committing the transfer.
 func (r *Rights) answer(ctx context.Context, q Request, result region.Result) Gift {
 	own := r.Positions.Tills().Own
 	gift := Gift{Given: result.Position.Seq > 0, At: result.Position}

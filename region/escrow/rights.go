@@ -19,21 +19,21 @@ type Reader interface {
 	Stock(ctx context.Context, key string) (crdt.Stock, error)
 }
 
-// Positions knows what this region and its peers hold.
+// Positions provides the regions' escrow accounts, and waits for log entries to be applied. See package position.
 type Positions interface {
 	Tills() region.Tills
 	WaitApplied(ctx context.Context, v crdt.Vector) error
 }
 
-// Parts are what Rights work with.
+// Parts holds the dependencies of a Manager.
 type Parts struct {
 	Reader    Reader
 	Positions Positions
-	// Call sends a request to another region, and decodes the answer.
+	// Call sends a JSON request to another region, and decodes the response into out.
 	Call func(ctx context.Context, to, path string, wait time.Duration, in, out any) error
 }
 
-// Rights are those of one region.
+// A Manager obtains units from peers for one region's takes, and serves the peers' transfer requests.
 type Rights struct {
 	Parts
 	waits prometheus.Histogram
@@ -42,27 +42,28 @@ type Rights struct {
 	demand demand
 
 	mu     sync.Mutex
-	queues map[string]*queue // by key
-	asking int               // requests under way
+	queues map[string]*queue // queues by stock key
+	asking int               // number of transfer requests in progress, over all stocks
 }
 
-// New registers the metrics. It starts nothing.
+// New returns a Manager and registers its metrics. It starts no goroutines.
 func New(parts Parts, metrics prometheus.Registerer) *Rights {
 	return &Rights{
 		Parts: parts, queues: map[string]*queue{},
 		waits: promauto.With(metrics).NewHistogram(prometheus.HistogramOpts{
-			Name: "pangea_stock_wait_seconds", Help: "How long requests with takes have waited for rights of other regions. Those that did not wait are left out.",
+			Name: "pangea_stock_wait_seconds", Help: "How long requests with takes have waited for transfers of stock from other regions. Those that did not wait are left out.",
 			Buckets: prometheus.ExponentialBuckets(0.025, 2, 9),
 		}),
 		asked: promauto.With(metrics).NewCounterVec(prometheus.CounterOpts{
-			Name: "pangea_stock_requests_total", Help: "Requests for rights to sell stock, by the region that was asked, and by outcome: given, empty or failed.",
+			Name: "pangea_stock_requests_total", Help: "Requests for transfers of stock, by the region that was asked, and by outcome: given, empty or failed.",
 		}, []string{"peer", "outcome"}),
 	}
 }
 
-// Sell gathers the rights for the takes among writes, which are atomic, and calls commit. Rights are not reserved: it does both again while
-// commit returns a *region.Shortage that other regions can end, until the deadline. Peers are refused pieces while commit runs, so it
-// should not wait for their acknowledgements.
+// Sell obtains the units for all takes in the atomic batch writes, and calls commit. Units are not reserved, so a
+// concurrent take may use them first. Sell therefore retries until deadline while commit returns a *region.Shortage
+// that peers can cover. Peers' transfer requests may be declined while commit runs, so commit should not wait for peer
+// acknowledgements.
 func (r *Rights) Sell(ctx context.Context, writes []region.Write, deadline time.Time, commit func() error) error {
 	wants := takes(writes)
 	if len(wants) == 0 {
@@ -82,7 +83,7 @@ func (r *Rights) Sell(ctx context.Context, writes []region.Write, deadline time.
 	}
 }
 
-// SellEach is Sell for writes that are committed each by itself. It repeats only the takes that lacked rights.
+// SellEach is like Sell for writes that succeed or fail independently. It retries only the takes that lacked units.
 func (r *Rights) SellEach(ctx context.Context, writes []region.Write, deadline time.Time,
 	commit func(context.Context, []region.Write) ([]region.Result, []error),
 ) (results []region.Result, errs []error) {
@@ -105,8 +106,8 @@ func (r *Rights) SellEach(ctx context.Context, writes []region.Write, deadline t
 	return results, errs
 }
 
-// takes returns, for each key that writes take from, how many pieces the till needs beforehand if they are made in order.
-// An add counts for the takes after it.
+// unitsNeeded returns, for each stock that writes take from, the local share that is required to execute writes in
+// order. Units that a write adds are available to later takes.
 func takes(writes []region.Write) (wants map[string]int64) {
 	if !slices.ContainsFunc(writes, func(w region.Write) bool { return w.Op == region.TakeStock }) {
 		return nil
@@ -124,7 +125,8 @@ func takes(writes []region.Write) (wants map[string]int64) {
 	return wants
 }
 
-// possible sums up the takes of each key, and skips each take for which the regions in reach have too few pieces.
+// satisfiableUnits sums the takes in writes by stock key, skipping each take for which the reachable regions have too
+// few units.
 func (r *Rights) possible(ctx context.Context, writes []region.Write) map[string]int64 {
 	wants, all := takes(writes), map[string]int64{}
 	for key := range wants {
@@ -138,7 +140,8 @@ func (r *Rights) possible(ctx context.Context, writes []region.Write) map[string
 	return wants
 }
 
-// recomputeShortage updates a shortage to what the whole batch needs of that key, since a refused batch writes no line.
+// recomputeShortage rewrites a *region.Shortage in err to describe what the whole batch needs of that stock, because a
+// refused batch writes none of its lines.
 func (r *Rights) recomputeShortage(ctx context.Context, err error, wants map[string]int64) {
 	if short, ok := errors.AsType[*region.Shortage](err); ok {
 		if stock, err := r.Reader.Stock(ctx, short.Key); err == nil {
@@ -147,8 +150,9 @@ func (r *Rights) recomputeShortage(ctx context.Context, err error, wants map[str
 	}
 }
 
-// gather calls commit when the till has what is wanted of each key, or cannot get it by the deadline. It returns how long it has waited, and
-// whether it has left out a key because earlier takes wait for all its pieces. The takes stay in their queues until commit has returned.
+// acquireAndCommit waits until the local account has the needed units of each stock, or cannot get them by deadline,
+// and then calls commit. It returns the time spent waiting, and whether it skipped a stock whose queue was full. The
+// takes remain queued until commit returns, so that GrantTransfer does not send the units straight back.
 func (r *Rights) gather(ctx context.Context, wants map[string]int64, deadline time.Time, commit func()) (waited time.Duration, crowded bool) {
 	var joined map[string]int64
 	for key, want := range wants {
@@ -193,13 +197,14 @@ func await(ctx context.Context, changes []<-chan struct{}, deadline time.Time) t
 	return time.Since(begun)
 }
 
-// mayEnd reports whether err is a shortage that may end before the deadline: the till has the pieces by now, or regions in reach have the rest.
+// shouldRetry reports whether err is a shortage, deadline has not passed, and this region and its reachable peers
+// together have enough units.
 func (r *Rights) mayEnd(ctx context.Context, err error, deadline time.Time) bool {
 	short, ok := errors.AsType[*region.Shortage](err)
 	return ok && ctx.Err() == nil && time.Now().Before(deadline) && r.look(ctx, short.Key).all >= short.Want
 }
 
-// sold asks for more of the stocks that run low, before anybody has to wait.
+// afterSale records the waiting time, and starts background refills for the stocks that are running low.
 func (r *Rights) sold(ctx context.Context, wants map[string]int64, waited time.Duration) {
 	if waited > 0 {
 		r.waits.Observe(waited.Seconds())

@@ -10,22 +10,23 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// shares are the pieces of a stock that a region has, and that it can ask for.
+// shares describes how the units of one stock are divided among this region and its reachable peers.
 type shares struct {
 	stock crdt.Stock
 	own   share
-	near  []share // of the regions in reach that have pieces, the largest first
-	all   int64   // pieces of both
+	near  []share // non-empty shares of reachable peers, largest first
+	all   int64   // total units in own and peers
 }
 
 type share struct {
 	till   crdt.Origin
 	pieces int64
-	sold   int64 // lately; set by demand.weigh
+	sold   int64 // units sold recently; set by salesHistory.fillRecentSales
 }
 
-// look returns no shares if the stock cannot be read: the commit then fails for the same reason. It has none of others
-// until the own log is proven, as the commit may open another till.
+// readShares returns the current shares of the stock key. They are empty if the stock cannot be read, in which case the
+// commit fails too. Peers' shares are omitted until this region's log is verified, because the next commit may open a
+// new escrow account, which would freeze any units transferred to the current one.
 func (r *Rights) look(ctx context.Context, key string) shares {
 	stock, _ := r.Reader.Stock(ctx, key)
 	tills, pieces := r.Positions.Tills(), stock.Pieces()
@@ -39,11 +40,12 @@ func (r *Rights) look(ctx context.Context, key string) shares {
 	return s
 }
 
-// lacks reports whether the till has too few pieces for a take, and the regions in reach have the rest.
+// needsTransfer reports whether the local share is too small for a take, and reachable peers have the remainder.
 func (s shares) lacks(want int64) bool { return s.own.pieces < want && want <= s.all }
 
-// donors yields the regions to ask for pieces that are lacking, each with its part of them, which is in proportion to its share.
-// It asks as few as can keep half of their shares, or else all.
+// chooseDonors yields the peers' shares from which to request a shortfall, each with an amount proportional to its
+// size. It uses the fewest peers that can cover the shortfall with half of their shares, or all peers if that is
+// impossible.
 func donors(lacking int64, near []share) iter.Seq2[share, int64] {
 	var n int
 	var halves, all int64
@@ -59,17 +61,19 @@ func donors(lacking int64, near []share) iter.Seq2[share, int64] {
 	}
 }
 
-// A few sales say little about the next ones. So each till counts as having sold assumedTakes more than it has, each of the size of the present take.
+// assumedTakes smooths the estimate of sales rates, because a few sales predict little. Each account is treated as
+// having served this many additional takes of the current take's size.
 const assumedTakes = 8
 
-// outlasts reports whether a share will clearly last longer than the own one: by an eighth if both tills sell much, and four times as
-// long if they sell little. That margin keeps rights from moving to and fro.
+// outlasts reports whether d will last clearly longer than own at recent sales rates: an eighth longer if both accounts
+// sell a lot, and four times as long if they sell little. The margin keeps units from moving back and forth.
 func (d share) outlasts(own share, take int64) bool {
 	assumed := assumedTakes * float64(take)
 	return d.pieces > 1 && float64(d.pieces)*(float64(own.sold)+assumed) > float64(own.pieces)*(float64(d.sold)*9/8+4*assumed)
 }
 
-// surplus is how many pieces d has to give so that both shares last equally long; at least 1.
+// surplus returns how many units d must transfer to own so that both shares last equally long. The result is at least
+// 1.
 func (d share) surplus(own share, take int64) int64 {
 	assumed := assumedTakes * float64(take)
 	part := (float64(own.sold) + assumed) / (float64(own.sold+d.sold) + 2*assumed)

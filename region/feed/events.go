@@ -10,11 +10,12 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// ids are those of an entry's events. Both are the same vector, which covers the entry, and so is a minimum for reads. A watcher
-// must not resume beyond an entry of which it has only some events: so all but the last have a 0 before the entry's number.
+// eventIDs holds the ids for the events of one entry. Both parse to the same vector, which covers the entry and can
+// serve as the minimum version of a read. A watcher that has received only some of the events must not resume after the
+// entry. So every event but the last uses partial, in which the entry's sequence number has a leading 0.
 type ids struct{ partial, last string }
 
-// idsOf returns the ids of entry seq of a log, after which v is applied.
+// newEventIDs returns the ids for entry seq of log. v gives the positions of the other logs.
 func idsOf(v crdt.Vector, log crdt.Origin, seq uint64) ids {
 	v = v.Clone()
 	v[log] = seq
@@ -23,8 +24,8 @@ func idsOf(v crdt.Vector, log crdt.Origin, seq uint64) ids {
 	return ids{strings.Trim(strings.Replace(","+last+",", ","+item+",", ","+marked+",", 1), ","), last}
 }
 
-// ParseID returns the entries that were told completely up to the event with that id. Any vector is an id. Its errors wrap
-// crdt.ErrVector.
+// ParseID returns the vector of entries whose events were all sent up to and including the event id. Any version vector
+// is a valid id. Errors wrap crdt.ErrVector.
 func ParseID(id string) (crdt.Vector, error) {
 	told, err := crdt.ParseVector(id)
 	if err != nil {
@@ -34,7 +35,7 @@ func ParseID(id string) (crdt.Vector, error) {
 		if !strings.HasPrefix(item[strings.LastIndexAny(item, "=.")+1:], "0") {
 			continue
 		}
-		partial, _ := crdt.ParseVector(item) // it was read above
+		partial, _ := crdt.ParseVector(item) // cannot fail, because the whole id was parsed above
 		for log, seq := range partial {
 			told[log] = max(seq, 1) - 1
 		}
@@ -42,18 +43,18 @@ func ParseID(id string) (crdt.Vector, error) {
 	return told, nil
 }
 
-// sendAt is the size from which text is sent although more is ready.
+// flushThreshold is the buffer size at which events are flushed even though more are ready.
 const sendAt = 16 << 10
 
-// events writes server-sent events. After an error it writes nothing.
+// eventWriter buffers and writes server-sent events. After a write error it writes nothing more.
 type events struct {
 	to    io.Writer
 	text  []byte
 	err   error
-	named bool // see heartbeat
+	named bool // send heartbeats as named events: see writeHeartbeat
 }
 
-// begin tells a browser to connect again a second after the feed has ended.
+// writeRetry writes the field that makes a browser reconnect one second after the feed ends.
 func (e *events) begin() { e.text = append(e.text, "retry: 1000\n"...) }
 
 func (e *events) start(id string, data []byte) {
@@ -61,9 +62,10 @@ func (e *events) start(id string, data []byte) {
 	e.text = append(append(append(e.text, "\ndata: "...), data...), "\n\n"...)
 }
 
-// heartbeat advances the reader's last id. Firefox and polyfills ignore the id of an event without a data field, so a named
-// heartbeat has one. The field is empty, because Go clients recognize a heartbeat by that. It has no colon, which the standard
-// allows, because simple readers parse each line that begins with "data:" as JSON.
+// writeHeartbeat writes a heartbeat, which advances the client's last event id. Firefox and polyfills ignore the id of
+// an event without a data field, so a named heartbeat has one. The field is empty, which is how Go clients recognize a
+// heartbeat. It omits the colon, as the standard allows, because simple clients parse every line that begins with
+// "data:" as JSON.
 func (e *events) heartbeat(id string) {
 	e.text = append(append(e.text, ": heartbeat\nid: "...), id...)
 	if e.named {
@@ -72,7 +74,7 @@ func (e *events) heartbeat(id string) {
 	e.text = append(e.text, "\n\n"...)
 }
 
-// entry tells the changes by one entry.
+// writeChanges writes one event for each record that an entry has changed.
 func (e *events) entry(changes []change, ids ids) {
 	for i, c := range changes {
 		id := ids.partial
@@ -81,14 +83,14 @@ func (e *events) entry(changes []change, ids ids) {
 		}
 		e.text = append(append(append(e.text, "id: "...), id...), "\ndata: {\"class\":\""...)
 		e.text = append(append(e.text, c.Class.String()...), `","key":`...)
-		e.text, _ = jsontext.AppendQuote(e.text, c.Key) // the error is invalid UTF-8, which it replaces
+		e.text, _ = jsontext.AppendQuote(e.text, c.Key) // fails only on invalid UTF-8, which AppendQuote replaces
 		if e.text = append(e.text, "}\n\n"...); len(e.text) >= sendAt {
-			_ = e.send() // the next call returns the error too
+			_ = e.send() // the error is sticky, so the next flush returns it
 		}
 	}
 }
 
-// keptText is the size up to which a watcher keeps its buffer.
+// maxRetainedBuffer is the largest buffer capacity that a watcher keeps after a flush.
 const keptText = 1 << 10
 
 func (e *events) send() error {

@@ -12,12 +12,12 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// maxQueued bounds the events that the writer has published and that no watcher has been given yet.
+// maxQueued limits the number of published events that are waiting to be dispatched to watchers.
 const maxQueued = 1 << 17
 
-// Config says what a feed reads. Log and Positions are required.
+// Config configures a Feed. ReadLog and Positions are required.
 type Config struct {
-	// Log reads entries from one on, up to about maxBytes of them, or returns region.ErrTrimmed.
+	// ReadLog returns about maxBytes of log's entries, starting at sequence from, or region.ErrTrimmed.
 	Log       func(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.Record, error)
 	Positions Positions
 	// Heartbeat is the longest time without a message to a watcher. Defaults to 5s.
@@ -25,45 +25,48 @@ type Config struct {
 	Registerer prometheus.Registerer
 }
 
-// Positions has these methods of position.View.
+// Positions is the subset of position.View that converts version vectors to and from event ids.
 type Positions interface {
 	Shorten(crdt.Vector) crdt.Vector
 	Lengthen(crdt.Vector) crdt.Vector
 	WithoutLost(crdt.Vector) crdt.Vector
 }
 
-// Feed is the feed of one region. It is safe for concurrent use.
+// Feed distributes one region's record changes to its watchers. It is safe for concurrent use.
 type Feed struct {
 	cfg     Config
 	history *history
 	metrics *metrics
 
-	// The writer takes only this lock, which nobody holds for longer than an append.
+	// queueMu is the only lock that the region's writer takes. It is held only briefly, so watchers cannot delay
+	// commits.
 	queueMu     sync.Mutex
 	queue       []commit
-	queued      int // events in it
+	queued      int // number of events and commits in queue
 	watchers    int
-	dispatching bool // a goroutine empties the queue
+	dispatching bool // a goroutine is running dispatchLoop
 
-	mu    sync.Mutex  // also guards the backlogs
-	at    crdt.Vector // what all backlogs reach to; it is replaced, and never changed
+	mu    sync.Mutex  // guards the fields below and the watchers' backlogs
+	at    crdt.Vector // entries dispatched to the backlogs so far; replaced, never modified in place
 	index index
 }
 
-// commit is what the region has applied after a transaction, and the entries that this has applied.
+// commit describes one transaction of the writer: the entries that it applied, and the region's applied vector
+// afterwards.
 type commit struct {
 	applied crdt.Vector
 	entries []*region.Entry
 }
 
-// New registers the metrics. It starts nothing.
+// New returns a Feed and registers its metrics. It starts no goroutines.
 func New(cfg Config) *Feed {
 	cfg.Heartbeat = cmp.Or(cfg.Heartbeat, 5*time.Second)
 	return &Feed{cfg: cfg, history: newHistory(cfg.Log), metrics: newMetrics(cfg.Registerer), index: newIndex()}
 }
 
-// Publish is called whenever the region's vector may have changed, with the entries that were applied since the last call, in that
-// order. It does not wait. The caller must not change its arguments afterwards.
+// Publish queues the entries that were applied since the last call, in the order of their application. The writer calls
+// it whenever the applied vector may have changed. Publish does not block. The caller must not modify the arguments
+// afterwards.
 func (f *Feed) Publish(applied crdt.Vector, entries []*region.Entry) {
 	f.queueMu.Lock()
 	defer f.queueMu.Unlock()
@@ -81,7 +84,7 @@ func (f *Feed) Publish(applied crdt.Vector, entries []*region.Entry) {
 	}
 }
 
-// run dispatches until the queue is empty.
+// dispatchLoop calls dispatch until the queue is empty.
 func (f *Feed) run() {
 	for more := true; more; {
 		f.mu.Lock()
@@ -94,7 +97,7 @@ func (f *Feed) run() {
 	}
 }
 
-// dispatch gives what is queued to the watchers that it concerns. The caller holds mu.
+// dispatch moves the queued entries to the backlogs of matching watchers. The caller must hold mu.
 func (f *Feed) dispatch() {
 	f.queueMu.Lock()
 	queue := f.queue
@@ -112,7 +115,7 @@ func (f *Feed) dispatch() {
 	}
 }
 
-// follows reports whether the entries of c are all that has changed since the vector before.
+// follows reports whether c.entries account for the whole difference between before and c.applied.
 func (c commit) follows(before crdt.Vector) bool {
 	return c.applied.Covers(before) && before.Missing(c.applied) == uint64(len(c.entries))
 }
@@ -121,7 +124,7 @@ func (f *Feed) deliver(entries []*region.Entry) {
 	at, now := f.at.Clone(), time.Now()
 	for _, e := range entries {
 		at[e.Origin] = e.Seq
-		var n *news // is made for the first watcher
+		var n *news // created when the first watcher matches
 		for ref := range changed(e) {
 			for w := range f.index.of(ref.Key) {
 				if n == nil {
@@ -133,7 +136,7 @@ func (f *Feed) deliver(entries []*region.Entry) {
 	}
 }
 
-// news is an entry as the watchers that it concerns share it.
+// A notification holds the changed keys and event ids of one entry. All matching watchers share it.
 type news struct {
 	keys keys
 	ids  func() ids
@@ -147,7 +150,7 @@ func (f *Feed) newsOf(e *region.Entry, applied crdt.Vector, now time.Time) *news
 	})}
 }
 
-// count changes the number of watchers.
+// addWatcherCount adds delta to the number of watchers and to its gauge.
 func (f *Feed) count(by int) {
 	f.queueMu.Lock()
 	defer f.queueMu.Unlock()

@@ -13,24 +13,26 @@ import (
 )
 
 const (
-	pageBytes   = 256 << 10        // of a log, read at once
-	pageTimeout = 10 * time.Second // for that, with the wait for the turn
-	// Watchers resume by the thousand when a region is lost, and need the same entries. They share maxPages pages for pageLife.
+	pageBytes   = 256 << 10        // bytes of a log that are read for one page
+	pageTimeout = 10 * time.Second // timeout for reading a page, including the wait for readSlot
+	// The cache holds up to maxPages pages, each for pageTTL. When a region fails, thousands of watchers resume at once
+	// and need the same entries.
 	maxPages, pageLife = 32, 2 * time.Second
-	// smallPage is the number of changes below which a page grows by the next entries.
+	// smallPageChanges is the number of changes below which a cached page is merged with the following page.
 	smallPage = 2048
 )
 
-// history reads the logs for watchers that resume. It uses one connection of the database at a time, so reads keep the others.
+// history reads and caches pages of the logs for resuming watchers. It uses one database connection at a time, which
+// leaves the rest of the pool to clients' reads.
 type history struct {
 	log  func(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.Record, error)
 	turn chan struct{}
 
 	mu    sync.Mutex
-	pages []*page // the oldest first
+	pages []*page // cached pages, oldest first
 }
 
-// page has the changes by consecutive entries of a log. It is never changed.
+// A page holds the changes made by consecutive entries of one log. It is immutable.
 type page struct {
 	log      crdt.Origin
 	from, to uint64
@@ -42,7 +44,7 @@ func newHistory(log func(context.Context, crdt.Origin, uint64, int) ([]region.Re
 	return &history{log: log, turn: make(chan struct{}, 1)}
 }
 
-// page returns a page with entry seq of a log, which the region has applied, or region.ErrTrimmed.
+// page returns a page that contains entry seq of log, or region.ErrTrimmed. The region must have applied that entry.
 func (h *history) page(ctx context.Context, log crdt.Origin, seq uint64) (*page, error) {
 	if p := h.find(log, seq); p != nil {
 		return p, nil
@@ -65,7 +67,7 @@ func (h *history) page(ctx context.Context, log crdt.Origin, seq uint64) (*page,
 	return h.keep(entries), nil
 }
 
-// find returns the page with an entry that reaches furthest; nil if there is none.
+// findCached returns the cached page that contains entry seq of log and extends furthest, or nil.
 func (h *history) find(log crdt.Origin, seq uint64) (found *page) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -77,8 +79,8 @@ func (h *history) find(log crdt.Origin, seq uint64) (found *page) {
 	return found
 }
 
-// read returns at least one entry. It stops before a hole, which a snapshot leaves in a log, and before an entry that is stored
-// but that this build cannot read.
+// read returns one or more consecutive entries of log, starting at from. It stops at a gap, which installing a snapshot
+// leaves in a log, and at an entry that this build cannot decode.
 func (h *history) read(ctx context.Context, log crdt.Origin, from uint64) (entries []*region.Entry, err error) {
 	records, err := h.log(ctx, log, from, pageBytes)
 	for i := 0; err == nil && i < len(records) && records[i].Seq == from+uint64(i); i++ {
@@ -93,7 +95,8 @@ func (h *history) read(ctx context.Context, log crdt.Origin, from uint64) (entri
 	return nil, cmp.Or(err, fmt.Errorf("%w: it lacks entry %d of %s", region.ErrUnavailable, from, log))
 }
 
-// keep makes a page of entries, together with a small one that ends before them.
+// cachePage builds a page from entries and caches it. A small page that immediately precedes them is merged into the
+// new page.
 func (h *history) keep(entries []*region.Entry) *page {
 	first, last := entries[0], entries[len(entries)-1]
 	p := &page{log: first.Origin, from: first.Seq, to: last.Seq, expires: time.Now().Add(pageLife)}

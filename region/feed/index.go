@@ -6,10 +6,10 @@ import (
 	"slices"
 )
 
-// index finds the watchers of a key.
+// prefixIndex finds the watchers whose prefixes match a key.
 type index struct {
 	byPrefix map[string]map[*Watcher]struct{}
-	lengths  []int // for each length, how many prefixes have it
+	lengths  []int // element n is the number of watched prefixes of length n
 }
 
 func newIndex() index { return index{byPrefix: map[string]map[*Watcher]struct{}{}} }
@@ -25,7 +25,7 @@ func (x *index) add(w *Watcher) {
 	}
 }
 
-// remove may be called while of is iterated.
+// remove removes w from the index. It is safe to call while iterating over watchersOf.
 func (x *index) remove(w *Watcher) {
 	for _, prefix := range w.wanted.roots {
 		if delete(x.byPrefix[prefix], w); len(x.byPrefix[prefix]) == 0 {
@@ -50,7 +50,7 @@ func (x *index) of(key string) iter.Seq[*Watcher] {
 	}
 }
 
-// all has a watcher once for each of its prefixes.
+// allWatchers returns every watcher in the index, once for each of its prefixes.
 func (x *index) all() (all []*Watcher) {
 	for _, watchers := range x.byPrefix {
 		all = slices.AppendSeq(all, maps.Keys(watchers))

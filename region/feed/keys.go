@@ -9,7 +9,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// changed yields the records that an entry changes, as far as a read can show it.
+// changedRecords yields the records that e changes. It skips events that have no effect on reads.
 func changed(e *region.Entry) iter.Seq[region.Ref] {
 	return func(yield func(region.Ref) bool) {
 		for i := range e.Events {
@@ -25,21 +25,21 @@ func changed(e *region.Entry) iter.Seq[region.Ref] {
 	}
 }
 
-// change says that an entry has changed a record.
+// A change identifies a record and the sequence number of an entry that changed it.
 type change struct {
 	region.Ref
 	seq uint64
 }
 
-// keys are the changes by entries of one log, in the order of their keys. They are never changed: watchers share them.
+// A changeList holds changes from one log, sorted by key. It is immutable, because watchers share it.
 type keys []change
 
-// with returns k and the changes by more entries.
+// withEntries returns a copy of k that also has the changes made by entries.
 func (k keys) with(entries ...*region.Entry) keys {
 	k = slices.Clone(k)
 	for _, e := range entries {
 		for ref := range changed(e) {
-			ref.Key = strings.Clone(ref.Key) // it shares its memory with the entry's values
+			ref.Key = strings.Clone(ref.Key) // copy the key, or it would keep the entry's values in memory
 			k = append(k, change{ref, e.Seq})
 		}
 	}
@@ -49,13 +49,14 @@ func (k keys) with(entries ...*region.Entry) keys {
 	return slices.Compact(k)
 }
 
-// selection is the records that a watcher wants.
+// A keyFilter selects the records that a watcher has subscribed to.
 type selection struct {
-	roots []string // of these prefixes, none begins with another
-	exact []string // as they were sent, if some roots are for handles only; else nil
+	roots []string // prefixes to look up; none of them is a prefix of another
+	exact []string // the prefixes as the client sent them, if folding added any that apply only to handles; otherwise nil
 }
 
-// selectionOf selects the keys with one of the prefixes, or all if there is none. As in a list, a prefix is folded for handles.
+// newKeyFilter returns a filter for keys with one of prefixes, or for all keys if prefixes is empty. Handles also match
+// the normalized form of a prefix (region.Fold), as they do in list requests.
 func selectionOf(prefixes []string) (s selection) {
 	if len(prefixes) == 0 {
 		prefixes = []string{""}
@@ -75,7 +76,7 @@ func selectionOf(prefixes []string) (s selection) {
 	return s
 }
 
-// of returns the selected changes, in the order of their keys.
+// matching returns the changes in k that pass the filter, sorted by key.
 func (s selection) of(k keys) (found []change) {
 	for _, root := range s.roots {
 		i, _ := slices.BinarySearchFunc(k, root, func(c change, root string) int { return strings.Compare(c.Key, root) })

@@ -10,10 +10,11 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// Resume has the watcher begin after the entries in told. It returns region.ErrTrimmed if the logs do not reach back so far.
+// Resume makes the watcher start after the entries that the vector sent covers. It returns region.ErrTrimmed if the
+// logs no longer reach back that far.
 //
-// Entries in told that the region has not applied are told again when it does. So the feed goes on while a region that has them is
-// away, and its ids name nothing that cannot be read here.
+// If sent covers entries that this region has not applied, they are sent again when it applies them. The feed thus
+// continues while the region that has those entries is unreachable, and event ids cover only what can be read here.
 func (w *Watcher) Resume(ctx context.Context, told crdt.Vector) error {
 	told = w.feed.cfg.Positions.Lengthen(told)
 	if w.told = (crdt.Vector{}); !w.began.Covers(told) {
@@ -30,7 +31,8 @@ func (w *Watcher) Resume(ctx context.Context, told crdt.Vector) error {
 	return nil
 }
 
-// noticeLoss sends the event start if the watcher knows entries that are permanently lost: the records that they changed are as before.
+// restartIfEntriesLost sends a new "start" event if the client has seen entries that are now permanently lost. Their
+// changes are undone, so the client must read its records again.
 func (w *Watcher) noticeLoss(reached crdt.Vector) {
 	switch positions := w.feed.cfg.Positions; {
 	case reached.Covers(w.ahead):
@@ -42,7 +44,7 @@ func (w *Watcher) noticeLoss(reached crdt.Vector) {
 	}
 }
 
-// catchUp tells what the logs have between the watcher's vector and the beginning of its backlog, one log after the other.
+// catchUp reads the entries between w.sent and w.startVector from the logs, one log at a time, and sends their changes.
 func (w *Watcher) catchUp(ctx context.Context) error {
 	for _, log := range w.began.Origins() {
 		for w.told[log] < w.began[log] {
@@ -79,8 +81,8 @@ func (w *Watcher) tellPage(p *page) error {
 	return w.out.send()
 }
 
-// resumed is the short form of how far catchUp has come. It names each log that is not told to its end: that a later entry depends
-// on it does not mean that it was told.
+// catchUpPosition returns the progress of catchUp as a shortened vector. It always lists the logs that are not
+// completely sent. Shortening omits a log that later entries depend on, but catchUp does not send in causal order.
 func (w *Watcher) resumed() crdt.Vector {
 	short := w.feed.cfg.Positions.Shorten(w.told).Clone()
 	for log, seq := range w.told {

@@ -9,21 +9,22 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// A watcher is cut off when the entries in its backlog have over maxBacklog keys together, or the oldest has waited for maxDelay.
+// A watcher is disconnected when its backlog exceeds maxBacklog keys, or when the oldest entry in it has waited for
+// maxDelay.
 const (
 	maxBacklog = 1 << 16
 	maxDelay   = 30 * time.Second
 )
 
-// reason is why a feed has ended, as the metric names it.
+// endReason says why a watcher's feed has ended. Its values are metric labels.
 type reason string
 
 const (
-	left    reason = "left"    // the connection has ended, or the region stops
+	left    reason = "left"    // the client has disconnected, or the region is stopping
 	slow    reason = "slow"    // the backlog was too long
-	skipped reason = "skipped" // positions have changed without entries
+	skipped reason = "skipped" // the applied vector changed without the entries being published
 	unread  reason = "log"     // a log could not be read
-	refused reason = "refused" // the region is not ready, the credentials no longer hold, or pins have changed
+	refused reason = "refused" // the region is not ready, the client's credentials are no longer valid, or pins have changed
 )
 
 // Error implements error.
@@ -31,25 +32,26 @@ func (r reason) Error() string { return "the feed has ended: " + string(r) }
 
 // Watcher is one client of the feed. Its methods are called by one goroutine.
 type Watcher struct {
-	// NamedHeartbeats makes each heartbeat an event of that name, as EventSource needs. Set it before Send.
+	// NamedHeartbeats sends heartbeats as events named "heartbeat", which a browser's EventSource needs. Set it before
+	// calling Send.
 	NamedHeartbeats bool
 
 	feed   *Feed
 	wanted selection
-	began  crdt.Vector   // the backlog has what comes after it
-	wake   chan struct{} // holds a value if the backlog or ended has changed
+	began  crdt.Vector   // applied vector when Watch was called; later entries go to the backlog
+	wake   chan struct{} // signalled when backlog or ended changes
 
-	told   crdt.Vector // nil unless it resumes
-	ahead  crdt.Vector // what it resumed after, until the region has applied that
+	told   crdt.Vector // entries sent so far while catching up from the logs; nil unless Resume was called
+	ahead  crdt.Vector // the client's resume vector while it is ahead of this region; otherwise nil
 	out    events
 	check  func() error
 	beaten time.Time
 
-	// Feed.mu guards the rest.
+	// Feed.mu guards the remaining fields.
 	backlog []*news
-	keys    int         // of the entries in the backlog
-	ended   reason      // "" while it is in the index
-	reached crdt.Vector // what the backlog reaches to, once it has ended; nil if the backlog was dropped
+	keys    int         // total number of keys in backlog
+	ended   reason      // why the feed has ended; "" while the watcher is active
+	reached crdt.Vector // Feed.dispatched at the time the feed ended; nil if the backlog was dropped
 }
 
 // Watch begins to collect the changes of keys with one of the prefixes, or of all keys if there is none. The caller must call Close.
@@ -58,13 +60,13 @@ func (f *Feed) Watch(prefixes []string) *Watcher {
 	f.count(1)
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.dispatch() // so that it begins after each write that was answered
+	f.dispatch() // drain the queue, so that the watcher starts after every acknowledged write
 	w.began = f.at
 	f.index.add(w)
 	return w
 }
 
-// Began is what the region had applied when the watcher began. Callers must not change it.
+// StartVector returns the region's applied vector at the time of Watch. The caller must not modify it.
 func (w *Watcher) Began() crdt.Vector { return w.began }
 
 // Close releases the watcher.
@@ -79,7 +81,8 @@ func (w *Watcher) stop(why reason) {
 	w.feed.end(w, why)
 }
 
-// give appends to the backlog of w, unless that has n. The caller holds mu.
+// enqueue appends n to w's backlog unless it is already there, or ends w's feed if w is too slow. The caller must hold
+// mu.
 func (f *Feed) give(w *Watcher, n *news) {
 	switch last := len(w.backlog) - 1; {
 	case last >= 0 && w.backlog[last] == n:
@@ -92,7 +95,7 @@ func (f *Feed) give(w *Watcher, n *news) {
 	}
 }
 
-// end gives w nothing more. The caller holds mu.
+// endWatcher removes w from the index and records why its feed has ended. The caller must hold mu.
 func (f *Feed) end(w *Watcher, why reason) {
 	if w.ended == "" {
 		w.ended, w.reached = why, f.at
@@ -109,8 +112,9 @@ func (w *Watcher) signal() {
 	}
 }
 
-// Send writes events until ctx or the feed ends. Unless the watcher resumes, the first is the event start, with that data. Before
-// each heartbeat it calls check, whose error ends the feed. It returns an error only if a write has failed.
+// Send writes events until ctx or the feed ends. Unless the watcher is resuming, the first event is named "start" and
+// has start as its data. Send calls check before each heartbeat, and ends the feed if check fails. It returns an error
+// only if a write has failed.
 func (w *Watcher) Send(ctx context.Context, to io.Writer, start []byte, check func() error) error {
 	w.out, w.check, w.beaten = events{to: to, named: w.NamedHeartbeats}, check, time.Now()
 	err := w.open(ctx, start)
@@ -131,7 +135,7 @@ func (w *Watcher) Send(ctx context.Context, to io.Writer, start []byte, check fu
 	return w.out.send()
 }
 
-// open sends the event start, or what the watcher has missed.
+// sendInitial sends the "start" event or, to a resuming watcher, the changes that it has missed.
 func (w *Watcher) open(ctx context.Context, start []byte) error {
 	if w.out.begin(); w.told == nil {
 		w.out.start(w.feed.cfg.Positions.Shorten(w.began).String(), start)
@@ -152,7 +156,7 @@ func (w *Watcher) open(ctx context.Context, start []byte) error {
 	return unread
 }
 
-// tell sends the backlog, and a heartbeat if that is wanted or the feed has ended.
+// sendBacklog sends the backlog, followed by a heartbeat if heartbeat is true or the feed has ended.
 func (w *Watcher) tell(heartbeat bool) error {
 	backlog, reached, ended := w.take()
 	for _, n := range backlog {
@@ -175,7 +179,8 @@ func (w *Watcher) tell(heartbeat bool) error {
 	return w.out.send()
 }
 
-// take empties the backlog, and returns what it reaches to.
+// takeBacklog removes and returns the backlog, with the vector up to which it is complete and the reason if the feed
+// has ended.
 func (w *Watcher) take() (backlog []*news, reached crdt.Vector, ended reason) {
 	w.feed.mu.Lock()
 	defer w.feed.mu.Unlock()
@@ -186,7 +191,8 @@ func (w *Watcher) take() (backlog []*news, reached crdt.Vector, ended reason) {
 	return backlog, w.feed.at, ""
 }
 
-// beat sends a heartbeat, whose id keeps the vector of a watcher without changes within the logs.
+// sendHeartbeat sends a heartbeat with sent as its id. This advances an idle watcher's resume position, which would
+// otherwise fall behind log retention.
 func (w *Watcher) beat(told crdt.Vector) error {
 	if w.check() != nil {
 		return refused

@@ -12,13 +12,14 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Commit writes an atomic batch that claims or releases handles (I15). Their owners reserve them, and then this region commits all
-// lines in one entry. A line that is refused is told by a region.Refusal. Commit changes the lines of batch.
+// Commit writes an atomic batch that claims or releases handles, as the coordinator of a two-phase commit (I15). First
+// the owners reserve the handles. Then this region commits all lines in one log entry, so every region applies all of
+// them or none. A refused line is returned as a *region.Refusal. Commit modifies batch.Lines.
 func (h *Handles) Commit(ctx context.Context, batch region.Write, peers Peers) (region.Result, error) {
 	if older := h.parts.Positions.PeersWithout(region.Reads(format.Atomic)); len(older) > 0 {
 		return region.Result{}, &region.NotYet{Why: "an older build, which lacks batches with handles, runs in " + strings.Join(older, " and ")}
 	}
-	if !h.parts.Positions.CanSettle() { // its reservations would keep the handles from all other regions
+	if !h.parts.Positions.CanSettle() { // reservations that this region cannot resolve would block the handles everywhere
 		return region.Result{}, &Undecided{"this region cannot commit decisions now"}
 	}
 	for id, since := h.running.newID(h.cfg.Region), time.Now(); ; {
@@ -36,13 +37,14 @@ func (h *Handles) Commit(ctx context.Context, batch region.Write, peers Peers) (
 	}
 }
 
-// attempt reserves the handles and commits the batch, or gives the reservations up.
+// tryCommit reserves the handles and commits the batch. It aborts the reservations if the batch fails or is an
+// idempotent replay.
 func (h *Handles) attempt(ctx context.Context, id region.Batch, batch region.Write, names []*name, peers Peers) (result region.Result, err error) {
 	defer h.running.begin(id)()
 	if err = h.reserveAll(ctx, id, names, peers.Wait); err == nil {
 		lend(batch.Lines, names)
 		result, err = h.parts.Writer.Do(ctx, batch)
-	} else if batch.Once.Key != "" { // without reservations the writer can only repeat an earlier answer
+	} else if batch.Once.Key != "" { // without reservations the writer commits nothing, but can replay the result for the idempotency key
 		if earlier, why := h.parts.Writer.Do(ctx, batch); why == nil || errors.Is(why, region.ErrReused) {
 			result, err = earlier, why
 		}
@@ -53,7 +55,8 @@ func (h *Handles) attempt(ctx context.Context, id region.Batch, batch region.Wri
 	return result, err
 }
 
-// reserveAll returns nil once all handles are reserved, and the reservations are applied here. While owners change, it asks again.
+// reserveAll is the prepare phase. It returns nil once all handles are reserved and this region has applied the
+// reservations, which the writer checks in its own rows when it commits. It retries during a change of owner.
 func (h *Handles) reserveAll(ctx context.Context, id region.Batch, names []*name, wait time.Duration) error {
 	for missing, since := names, time.Now(); ; {
 		h.askOwners(ctx, id, missing, wait)
@@ -77,7 +80,8 @@ func (h *Handles) reserveAll(ctx context.Context, id region.Batch, names []*name
 	return nil
 }
 
-// denial is the error of a batch whose handle is taken, or not held. Like an owner's answer it waits until this region shows why.
+// denialError returns the error for a batch that claims a taken handle or releases a free one. It first waits briefly
+// for the entry that caused the denial, so that the client's next local read agrees with the error.
 func (h *Handles) denial(ctx context.Context, n *name) error {
 	h.catchUp(ctx, n.At.Vector())
 	result := region.Result{Outcome: region.Taken, Value: n.Holder, Position: n.At}
@@ -87,7 +91,9 @@ func (h *Handles) denial(ctx context.Context, n *name) error {
 	return &region.Refusal{Line: n.line(), Err: &region.Denied{Name: n.Name, Result: result}}
 }
 
-// giveUp gives up the reservations of a batch, unless it is committed. Sweep finds those that it fails on, or does not know of.
+// abortReservations aborts the reservations of a batch. That is safe even if the outcome of the commit is unknown,
+// because the writer aborts a reservation only while the row still holds it. AbortAbandoned finds any that are missed
+// here.
 func (h *Handles) giveUp(ctx context.Context, names []*name) {
 	var writes []region.Write
 	for _, n := range names {
@@ -99,8 +105,9 @@ func (h *Handles) giveUp(ctx context.Context, names []*name) {
 	h.parts.Writer.DoAll(ctx, writes)
 }
 
-// waitKnown waits until the loss of a region cannot undo the entry of a batch, and then briefly until the owners have applied it.
-// One that has not asks this region when it meets the reservation.
+// waitReplicated waits until the loss of a region cannot undo the batch's entry, and then briefly until the owners have
+// applied it. The second wait may time out safely: an owner that still finds the reservation asks this region for the
+// outcome.
 func (h *Handles) waitKnown(ctx context.Context, entry region.Position, names []*name, peers Peers) error {
 	if err := h.rule().waitDurable(ctx, entry, peers); err != nil {
 		return err

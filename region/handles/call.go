@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// Call sends a request of this region to another one, by a third if the link is down, and decodes the answer. The other
-// region may wait for its peers for about wait.
+// Call posts in as JSON to path at the region to, through a third region if the direct link is down, and decodes the
+// response into out. wait is how long the called region may wait for its own peers.
 func (h *Handles) Call(ctx context.Context, to, path string, wait time.Duration, in, out any) error {
 	body, err := json.Marshal(in)
 	if err != nil {
@@ -22,12 +22,13 @@ func (h *Handles) Call(ctx context.Context, to, path string, wait time.Duration,
 		return err
 	}
 	if reply.Status != http.StatusOK {
-		return fmt.Errorf("%s answers %d: %.300s", to, reply.Status, reply.Body)
+		return fmt.Errorf("%s responded with %d: %.300s", to, reply.Status, reply.Body)
 	}
 	return json.Unmarshal(reply.Body, out)
 }
 
-// Send sends a request to a region. Any error is ErrOwnerAway: it is for requests that can be repeated.
+// Send sends r to the region to. Every error wraps ErrOwnerUnavailable, even if the request may have arrived, so r must
+// be safe to repeat.
 func (h *Handles) Send(ctx context.Context, r Forwarded, to string) (Reply, error) {
 	reply, _, err := h.askBy(ctx, r, h.ways(r, to), to)
 	if err != nil {

@@ -1,40 +1,37 @@
-// Package handles decides who holds a handle: in the one region that owns it at the time (I10), wherever the
-// question is asked.
+// Package handles serves claims, releases and reads of handles, which are globally unique names. Any region accepts a
+// request, but only the handle's current owner executes it (I10).
 //
-//	here the owner     commit or read, wait until peers store what the answer rests on, answer
-//	another the owner  send the request over the link, wait until this region has
-//	                   applied what the answer rests on (or 1 s), relay the answer
-//	that link is down  send it to a third region, which forwards it to the owner
+//   - The owner commits or reads, waits until peers store the entry that the result depends on, and responds.
+//   - Any other region forwards the request to the owner, waits up to 1 s until it has applied that entry itself, and
+//     relays the response.
+//   - If the link to the owner is down, the request goes through a third region.
 //
-// Who the owner is, package election has the regions agree on (led.go). In a world of one or two regions, and until
-// all regions run a build that takes part, topology.yaml says it (fixed.go).
+// The owner is the leader that package election has elected (elected.go). In a world with fewer than three voters, and
+// until all regions run a build that votes, topology.yaml names the owner (fixed.go).
 //
 // Spellings of a name that differ only in how accents are encoded, or in invisible characters, are one handle (spelling.go).
 //
-// An atomic batch with handles is written where its client is:
+// An atomic batch with handles is a two-phase commit, coordinated by the region that received it:
 //
-//	batch.go     the batch's region has all handles reserved, commits all lines in one entry, or gives the reservations up
-//	reserve.go   an owner reserves a handle as it would claim it, and so lends the next decision about it to that region
-//	settle.go    an owner that meets a reservation asks that region, applies what it has decided, and goes on
+//   - The coordinator has all handles reserved, and then commits all lines in one entry or aborts (batch.go).
+//   - An owner makes a reservation as durable as a claim. From then on only the coordinator may change the handle
+//     (reserve.go).
+//   - An owner that finds a reservation asks the coordinator for the outcome, applies it, and continues (settle.go).
 //
 // # Guarantees
 //
-// Claims and releases of one handle form one linear history. No answer rests on an
-// entry that the loss of one region could undo: every one of them, a refusal and a
-// read too, waits for peers, so that a restarted owner needs no memory of what it
-// told whom. With no peer registered, the local commit suffices.
+// Claims and releases of one handle are linearizable. No response depends on an entry that the loss of one region could
+// undo. Refusals and reads wait for peers just as successful claims do, so a restarted owner need not remember which
+// entries clients have seen. With fixed owners and no registered peer, the local commit suffices.
 //
 // # Failures
 //
-//	owner not heard of, refuses the connection,
-//	or answers that it cannot decide now           ErrOwnerAway, no effect
-//	link breaks after the request was sent         region.ErrUnknown for a write,
-//	                                               ErrOwnerAway for a read
-//	no peer stores the entry in time               ErrNotAcknowledged; the claim may stand
-//	the handle is reserved for a batch of a
-//	region that cannot be asked                    *region.Reservation, no effect
-//	a forwarded request reaches a region that
-//	does not own the handle                        ErrNotOwner, unless it is to forward it once more
+//   - The owner is unreachable, refuses the connection, or cannot serve handles now: ErrOwnerUnavailable, with no
+//     effect.
+//   - The link breaks after the request was sent: region.ErrUnknown for a write, ErrOwnerUnavailable for a read.
+//   - Too few peers store the entry in time: ErrNotAcknowledged. The claim may have taken effect.
+//   - The handle is reserved and the coordinator is unreachable: *region.Reservation, with no effect.
+//   - A forwarded request reaches a region that is not the owner: ErrNotOwner, unless the request has OnwardHeader.
 //
-// Where the regions have agreed, the caller tries again after an error that means no effect: see Again.
+// With elected owners, the caller retries after an error that had no effect: see WaitToRetry.
 package handles

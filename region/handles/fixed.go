@@ -8,7 +8,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// fixed decides where topology.yaml says who owns a handle.
+// fixedOwners is the ownership policy without elections: topology.yaml names the owner of each handle, and there is no
+// failover.
 type fixed struct{ *Handles }
 
 func (f fixed) owner(name string) string { return f.cfg.Topology().Handles.Owner(name) }
@@ -16,9 +17,9 @@ func (f fixed) owner(name string) string { return f.cfg.Topology().Handles.Owner
 func (f fixed) disagreement() string { return f.parts.Positions.Disagreement() }
 
 func (f fixed) decide(ctx context.Context, w region.Write, peers Peers) (region.Result, error) {
-	w.Handle.WorldDigest = f.cfg.Topology().World().Digest // before the owner is looked up: the file may change meanwhile
+	w.Handle.WorldDigest = f.cfg.Topology().World().Digest // read before the ownership check, so that the writer detects a reload in between
 	if c := f.parts.Election; c != nil && c.Assignment() != nil {
-		w.Handle.Term = c.Assignment().Version // after all terms of leaders that there were
+		w.Handle.Term = c.Assignment().Version // higher than the term of any previously elected leader
 	}
 	if err := f.mayDecide(w.Key); err != nil {
 		return region.Result{}, err
@@ -27,7 +28,7 @@ func (f fixed) decide(ctx context.Context, w region.Write, peers Peers) (region.
 		return region.Result{}, err
 	}
 	result, err := f.parts.Writer.Do(ctx, w)
-	if later, ok := errors.AsType[*region.LaterTerm](err); ok && !f.parts.Election.Leads() { // all votes were lost since that term
+	if later, ok := errors.AsType[*region.LaterTerm](err); ok && !f.parts.Election.Leads() { // the votes that recorded that term were lost, so adopt it from the row
 		w.Handle.Term = later.Term
 		result, err = f.parts.Writer.Do(ctx, w)
 	}
@@ -37,8 +38,8 @@ func (f fixed) decide(ctx context.Context, w region.Write, peers Peers) (region.
 	return result, f.waitDurable(ctx, result.Position, peers)
 }
 
-// confirmable refuses a decision that no peer could confirm now: the loss of this region would undo
-// it (I10). What is decided already is answered.
+// checkConfirmable refuses a write that would change a handle while no peer is reachable to store it, because the loss
+// of this region would undo the change (I10). A write that leaves the handle unchanged is allowed.
 func (f fixed) confirmable(ctx context.Context, w region.Write) error {
 	if !f.parts.Positions.Alone() {
 		return nil
@@ -48,12 +49,12 @@ func (f fixed) confirmable(ctx context.Context, w region.Write) error {
 		return err
 	}
 	if w.Op == region.ClaimHandle && held.Value == "" || w.Op == region.ReleaseHandle && held.Value == w.Value {
-		return &Undecided{"no other region is in reach to confirm a decision"}
+		return &Undecided{"no other region is reachable to confirm a decision"}
 	}
 	return nil
 }
 
-// mayDecide returns an error if this region must not decide about the handle now (I10).
+// checkOwner returns an error unless this region owns the named handle and may currently act as its owner (I10).
 func (f fixed) mayDecide(name string) error {
 	if why := f.parts.Positions.WhyUndecided(); why != "" {
 		return &Undecided{why}
@@ -64,8 +65,8 @@ func (f fixed) mayDecide(name string) error {
 	return nil
 }
 
-// get checks before and after it reads that this region may decide: its database may have been replaced by an
-// older copy.
+// get reads the named handle. It calls checkOwner both before and after the read, because the database may be rolled
+// back in between.
 func (f fixed) get(ctx context.Context, name string, peers Peers) (region.Result, error) {
 	if err := f.mayDecide(name); err != nil {
 		return region.Result{}, err

@@ -19,46 +19,45 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// Headers of a forwarded request and of its answer.
+// Headers of a forwarded request and of its response.
 const (
 	// ForwardedHeader names the region that forwarded a request.
 	ForwardedHeader = "X-Forwarded-Region"
 	// OnwardHeader asks a region that does not own the handle to forward the request once more.
 	OnwardHeader = "X-Forward-Onward"
-	// PositionHeader has the entry that the answer depends on, as a version vector of one
-	// origin.
+	// PositionHeader identifies the log entry that the response depends on, as a version vector with one origin.
 	PositionHeader = "X-Position"
 )
 
-// maxReply bounds what an owner may answer, in bytes: a claimant for each line of a batch.
+// maxReplyBytes limits the size of an owner's response. It allows for one claimant per line of a batch.
 const maxReply = 4 << 20
 
-// ForwardedHeaders are passed on with a request.
+// ForwardedHeaders returns the names of the client's headers that are passed on to the owner.
 func ForwardedHeaders() []string {
 	return []string{"Content-Type", "X-Ack", "Prefer", "X-Min-Version-Vector", "Idempotency-Key"}
 }
 
-// Forwarded is a client's request to another region.
+// ForwardedRequest is a request that this region sends to another region, usually on behalf of a client.
 type Forwarded struct {
 	Method string
-	URI    string      // as the client wrote it
-	Header http.Header // of ForwardedHeaders
+	URI    string      // path and query, exactly as the client sent them
+	Header http.Header // the headers named by ForwardedHeaders
 	Body   []byte
-	Onward bool // another region has forwarded it to this one, which does not own the handle either
+	Onward bool // the request was already forwarded once, and this region is only the intermediate hop
 }
 
-// Reply is an owner's answer, to be relayed as it is.
+// Reply is an owner's response, which is relayed to the client unchanged.
 type Reply struct {
 	Status int
 	Header http.Header
 	Body   []byte
 }
 
-// outcome interprets a 503. If the owner cannot decide now, its answer must not be relayed: the
-// client would take this region for unavailable. A condition of the client that the owner does not
-// meet is relayed, and so is a reservation. Any other 503 is from a proxy, which may have passed the request on.
+// outcome classifies a response. A 503 that says the owner is unavailable must not be relayed, because the client would
+// conclude that this region is unavailable. A 503 about the client's minimum version or about a reservation is relayed.
+// Any other 503 comes from a proxy, which may have delivered the request, so the outcome is unknown.
 func (r Reply) outcome() string {
-	if r.Status == http.StatusUnauthorized { // it is about this region, whose client was admitted
+	if r.Status == http.StatusUnauthorized { // the owner has rejected this region's credentials, not the client's
 		return away
 	}
 	if r.Status != http.StatusServiceUnavailable {
@@ -80,17 +79,18 @@ func newClient(cfg Config) *http.Client {
 		Transport: &http.Transport{
 			DialContext:         cfg.Dial,
 			MaxIdleConnsPerHost: 64,
-			IdleConnTimeout:     time.Minute, // before the peer's server closes it
+			IdleConnTimeout:     time.Minute, // close idle connections before the peer's server does
 		},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
 }
 
-// lateAnswer is how long a former owner may still take to answer: one that hands over finishes what is under way.
+// handoverGrace is how long to keep waiting for a response after the owner has changed. A resigning owner finishes its
+// requests in progress.
 const lateAnswer = 500 * time.Millisecond
 
-// Forward sends a client's request to the owner of the handle, by a third region if the link to the owner is down. wait is how
-// long the client allows the owner to wait.
+// Forward sends a client's request to the owner of the named handle, through a third region if the direct link is down.
+// wait is how long the client allows the owner to wait for its peers.
 func (h *Handles) Forward(ctx context.Context, r Forwarded, name string, wait time.Duration) (Reply, error) {
 	rule := h.rule()
 	if why := rule.disagreement(); why != "" {
@@ -110,7 +110,8 @@ func (h *Handles) Forward(ctx context.Context, r Forwarded, name string, wait ti
 	return reply, nil
 }
 
-// untilMoved returns a context that ends when the owner of a handle will not answer any more: it may be lost.
+// ownerContext returns a context for a request to owner. It ends after wait plus Config.OwnerTimeout, or shortly after
+// another region takes over the handle, because the old owner may never respond.
 func (h *Handles) untilMoved(ctx context.Context, name, owner string, wait time.Duration) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithTimeout(ctx, wait+h.cfg.Patience)
 	if _, moves := h.rule().(led); moves {
@@ -126,7 +127,8 @@ func (h *Handles) untilMoved(ctx context.Context, name, owner string, wait time.
 	return ctx, cancel
 }
 
-// ways lists the regions that can bring a request to the owner. One that was forwarded goes to nobody else.
+// nextHops returns the regions through which r can reach owner. A request that was already forwarded may only go
+// directly to the owner, which prevents loops.
 func (h *Handles) ways(r Forwarded, owner string) []string {
 	ways := h.parts.Positions.RoutesTo(owner)
 	if r.Onward {
@@ -135,9 +137,10 @@ func (h *Handles) ways(r Forwarded, owner string) []string {
 	return ways
 }
 
-// askBy tries one way after the other, until the owner answers or may have got the request. Only reads are sent again then.
+// sendViaAny tries each of hops in order until the owner responds. It does not resend a write that may have reached the
+// owner, because the write could then take effect twice.
 func (h *Handles) askBy(ctx context.Context, r Forwarded, ways []string, owner string) (reply Reply, outcome string, err error) {
-	outcome, err = away, errors.New("nothing was heard of it lately")
+	outcome, err = away, errors.New("it has not reported recently")
 	for _, way := range ways {
 		reply, outcome, err = h.ask(ctx, r, way, owner)
 		answers := outcome == relayed || way == owner && reply.Status != 0
@@ -150,7 +153,8 @@ func (h *Handles) askBy(ctx context.Context, r Forwarded, ways []string, owner s
 
 func reads(method string) bool { return method == http.MethodGet || method == http.MethodHead }
 
-// forwardError distinguishes writes that may have happened.
+// forwardError wraps err in region.ErrUnknown for a write that may have taken effect, and otherwise in
+// ErrOwnerUnavailable.
 func forwardError(owner, outcome, method string, err error) error {
 	if outcome == away || reads(method) {
 		return fmt.Errorf("%w: ask %s: %w", ErrOwnerAway, owner, err)
@@ -158,7 +162,8 @@ func forwardError(owner, outcome, method string, err error) error {
 	return fmt.Errorf("%w: ask %s: %w", region.ErrUnknown, owner, err)
 }
 
-// ask sends the request to the owner, or to another region that passes it on. The error is nil if there is a reply to relay.
+// sendVia sends r to hop, which is the owner or a region that forwards to the owner. It returns the reply, its outcome,
+// and an error unless the reply can be relayed.
 func (h *Handles) ask(ctx context.Context, r Forwarded, way, owner string) (Reply, string, error) {
 	out, err := h.outgoing(ctx, r, way)
 	if err != nil {
@@ -177,7 +182,7 @@ func (h *Handles) ask(ctx context.Context, r Forwarded, way, owner string) (Repl
 	defer resp.Body.Close()
 	answer, err := io.ReadAll(io.LimitReader(resp.Body, maxReply+1))
 	if err == nil && len(answer) > maxReply {
-		err = fmt.Errorf("an answer of more than %d bytes", maxReply)
+		err = fmt.Errorf("a response of more than %d bytes", maxReply)
 	}
 	if err != nil {
 		return Reply{}, broken, err
@@ -188,12 +193,12 @@ func (h *Handles) ask(ctx context.Context, r Forwarded, way, owner string) (Repl
 		outcome = away // the handle has another owner by now, or an older build does not pass the request on
 	}
 	if outcome != relayed {
-		err = fmt.Errorf("%s answers %d: %s", way, reply.Status, reply.Body)
+		err = fmt.Errorf("%s responded with %d: %s", way, reply.Status, reply.Body)
 	}
 	return reply, outcome, err
 }
 
-// outgoing repeats the client's request as this region's own.
+// newRequest builds the HTTP request that forwards r to the region to.
 func (h *Handles) outgoing(ctx context.Context, r Forwarded, to string) (*http.Request, error) {
 	address := h.cfg.Topology().Address(h.cfg.Region, to, topology.HTTP)
 	if address == "" {
@@ -205,9 +210,8 @@ func (h *Handles) outgoing(ctx context.Context, r Forwarded, to string) (*http.R
 	}
 	out.URL.Opaque = r.URI // net/url would encode some keys differently
 	out.Header = r.Header.Clone()
-	// net/http repeats requests with an Idempotency-Key by itself, and may then report a refused
-	// connection for a request that was sent. It does not do so for the lower-case name, which
-	// is the same to the owner.
+	// net/http retries a request with an Idempotency-Key on its own, and may then report a refused connection although
+	// the first attempt was sent. It does not recognize the lower-case header name, which the owner treats the same.
 	if key, ok := r.Header["Idempotency-Key"]; ok {
 		delete(out.Header, "Idempotency-Key")
 		out.Header["idempotency-key"] = key
@@ -217,9 +221,8 @@ func (h *Handles) outgoing(ctx context.Context, r Forwarded, to string) (*http.R
 	return out, nil
 }
 
-// catchUp waits until this region has applied the entry that the owner's answer depends on, so
-// that the client can read it here too. It gives up after Catchup, as the answer is correct
-// without it.
+// catchUp waits until this region has applied v, so that a client can read locally what the owner has returned. It
+// stops after Config.CatchUpTimeout, because the response is correct either way.
 func (h *Handles) catchUp(ctx context.Context, v crdt.Vector) {
 	if len(v) == 0 {
 		return

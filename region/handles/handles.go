@@ -18,7 +18,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Errors of a request for a handle.
+// Errors returned by requests for a handle.
 var (
 	ErrOwnerAway       = errors.New("the region that owns the handle cannot be asked now")
 	ErrNotOwner        = errors.New("this region does not own the handle")
@@ -36,11 +36,11 @@ type Reader interface {
 	Handle(ctx context.Context, name string) (region.Holding, error)
 	// Reservations lists up to limit handles that are reserved.
 	Reservations(ctx context.Context, limit int) ([]region.Reservation, error)
-	// Spellings lists the names of rows that fold to this one and differ from it.
+	// Spellings returns the other stored handle names that region.Fold maps to folded.
 	Spellings(folded string) []string
 }
 
-// Positions knows what this region and its peers hold.
+// Positions provides the replication progress and reachability of this region and its peers. See package position.
 type Positions interface {
 	Vector() crdt.Vector
 	WaitApplied(ctx context.Context, v crdt.Vector) error
@@ -50,40 +50,40 @@ type Positions interface {
 	WaitConfirmed(ctx context.Context, v crdt.Vector, all bool) error
 	// WaitAppliedBy returns once those of the regions that are in reach have applied v.
 	WaitAppliedBy(ctx context.Context, v crdt.Vector, regions []string) error
-	// CanSettle reports whether the writer would commit a batch with handles, or give it up.
+	// CanSettle reports whether the writer would commit a batch with handles, or abort it.
 	CanSettle() bool
-	// Departed reports whether a region has left the world, and all that any other one has of its logs is applied here.
+	// Departed reports whether the region was removed, and every surviving entry of its logs is applied here.
 	Departed(region string) bool
 	NumRegistered() int
-	// RoutesTo lists the regions to which a request for another one can be sent, that one included.
+	// RoutesTo returns the next hops for a request to the region: the region itself, and peers that can forward to it.
 	RoutesTo(region string) []string
-	// WhyUndecided says why this region must not decide about handles now; "" if it may.
+	// WhyUndecided returns why this region must not act as the owner of handles now, or "" if it may.
 	WhyUndecided() string
 	// PeersWithout lists the regions whose build lacks a feature.
 	PeersWithout(than region.Feature) []string
-	// Alone reports whether nobody is in reach who could confirm a decision.
+	// Alone reports whether no peer is reachable that could store a decision.
 	Alone() bool
-	// Disagreement says which regions in reach have another view of who owns what; "" if none has.
+	// Disagreement describes the reachable regions whose topology.yaml assigns handles differently, or returns "".
 	Disagreement() string
 }
 
-// Config says where this region is in the world.
+// Config configures Handles. Region and Topology are required.
 type Config struct {
 	Region   string
-	Topology func() *topology.Topology // the present one
-	// Catchup bounds the wait for an owner's entry to be applied here before its
-	// answer is relayed. Defaults to 1s.
+	Topology func() *topology.Topology // returns the current topology
+	// CatchUpTimeout bounds the wait for an owner's entry to be applied locally before the owner's response is relayed.
+	// Defaults to 1s.
 	Catchup time.Duration
-	// Patience is how long the owner may take, besides the waits that a client
-	// asked for. Defaults to 3s.
+	// OwnerTimeout is how long the owner may take in addition to the wait that the client requested. It also bounds
+	// retries. Defaults to 3s.
 	Patience time.Duration
-	// Dial connects to owners. Defaults to that of package net.
+	// Dial connects to owners. Defaults to a TCP dialer with a timeout of 2s.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
-	// Registerer takes the metrics. Defaults to none.
+	// Registerer registers the metrics. It may be nil.
 	Registerer prometheus.Registerer
 }
 
-// Election knows what the regions have agreed on: an election.Election.
+// Election provides the elected leaders. It is implemented by election.Election.
 type Election interface {
 	Leads() bool
 	Assignment() *region.Assignment
@@ -95,16 +95,15 @@ type Election interface {
 	WaitDurable(ctx context.Context, p region.Position) error
 }
 
-// Parts are what Handles works with.
+// Parts holds the dependencies of Handles.
 type Parts struct {
-	Election  Election // nil where topology.yaml always says who owns a handle
+	Election  Election // if nil, topology.yaml always names the owners
 	Writer    Writer
 	Reader    Reader
 	Positions Positions
 }
 
-// Handles answers for the handles that this region owns, and asks their owners
-// about the others.
+// Handles serves requests for the handles that this region owns, and forwards other requests to their owners.
 type Handles struct {
 	cfg      Config
 	parts    Parts
@@ -113,7 +112,7 @@ type Handles struct {
 	running  running
 }
 
-// New registers the metrics. It starts nothing.
+// New returns a Handles and registers its metrics. It starts no goroutines.
 func New(cfg Config, parts Parts) *Handles {
 	cfg.Catchup = cmp.Or(cfg.Catchup, time.Second)
 	cfg.Patience = cmp.Or(cfg.Patience, 3*time.Second)
@@ -123,10 +122,11 @@ func New(cfg Config, parts Parts) *Handles {
 	return &Handles{cfg: cfg, parts: parts, client: newClient(cfg), forwards: newForwards(cfg)}
 }
 
-// rule is how it is settled who owns a handle.
+// An ownershipPolicy determines which region owns a handle, and what the owner must check before it responds. The
+// implementations are electedOwners and fixedOwners.
 type rule interface {
 	owner(name string) string
-	disagreement() string // why nobody is to be asked; "" if somebody may be
+	disagreement() string // returns why the owner cannot be determined, or "" if it can
 	decide(ctx context.Context, w region.Write, peers Peers) (region.Result, error)
 	get(ctx context.Context, name string, peers Peers) (region.Result, error)
 	// waitDurable waits until the loss of this region cannot undo an entry. Its error is ErrNotAcknowledged.
@@ -140,34 +140,35 @@ func (h *Handles) rule() rule {
 	return fixed{h}
 }
 
-// Owner is the region that decides who holds the handle, as far as this one knows.
+// Owner returns the region that currently owns the named handle, as far as this region knows.
 func (h *Handles) Owner(name string) string { return h.rule().owner(name) }
 
-// Owns reports whether that is this region.
+// Owns reports whether this region is the owner of the named handle.
 func (h *Handles) Owns(name string) bool { return h.Owner(name) == h.cfg.Region }
 
 // Close closes idle connections to owners.
 func (h *Handles) Close() { h.client.CloseIdleConnections() }
 
-// Peers says which peers must have stored the entry that an answer depends on.
+// AckOptions specifies which peers must store the entry that a response depends on.
 type Peers struct {
-	All  bool          // every registered one, not only one
-	Wait time.Duration // how long to wait for them
+	All  bool          // wait for every registered peer, not only for the minimum
+	Wait time.Duration // timeout for the peers' acknowledgements
 }
 
-// Decide claims or releases a handle. The result's value is who holds it then.
+// ClaimOrRelease executes w on a handle that this region owns. The result's Value is the handle's claimant afterwards.
 func (h *Handles) Decide(ctx context.Context, w region.Write, peers Peers) (region.Result, error) {
 	w.Handle.OnlyIfHeld = w.Key != region.Fold(w.Key) && h.folds()
 	return h.unreserved(ctx, w.Handle.ReserveFor, func(r rule) (region.Result, error) { return r.decide(ctx, w, peers) })
 }
 
-// Get reads the handle at its owner.
+// Get is a linearizable read of a handle that this region owns.
 func (h *Handles) Get(ctx context.Context, name string, peers Peers) (region.Result, error) {
 	return h.unreserved(ctx, "", func(r rule) (region.Result, error) { return r.get(ctx, name, peers) })
 }
 
-// outdated is the error of a request that began when topology.yaml said who owns a handle, and took so long that
-// the regions may have agreed on another owner since.
+// checkPolicyChange returns ErrNotAcknowledged if a request began under fixed ownership more than a second ago and the
+// world has since switched to elections. Such a request holds no lease, and another owner may have been elected
+// meanwhile.
 func (h *Handles) outdated(began rule, at time.Time) error {
 	_, now := h.rule().(led)
 	if _, then := began.(fixed); then && now && time.Since(at) > time.Second {
@@ -176,8 +177,7 @@ func (h *Handles) outdated(began rule, at time.Time) error {
 	return nil
 }
 
-// Undecided says why a region does not decide about handles now. It wraps region.ErrUnavailable:
-// nothing was written.
+// UnavailableError explains why a region cannot serve handles now. It wraps region.ErrUnavailable: nothing was written.
 type Undecided struct{ Why string }
 
 func (e *Undecided) Error() string { return "no decision about handles: " + e.Why }
@@ -203,7 +203,8 @@ func (h *Handles) peek(ctx context.Context, name string) (region.Result, *region
 	return result, held.Reservation(name), nil
 }
 
-// read is Peek for an owner: a reservation is an error, as its batch may be committed.
+// readAsOwner is like Peek, but returns a reservation as an error. The coordinator may already have committed its
+// batch, so the local row may be stale.
 func (h *Handles) read(ctx context.Context, name string) (region.Result, error) {
 	result, reserved, err := h.peek(ctx, name)
 	if reserved != nil {
@@ -212,8 +213,9 @@ func (h *Handles) read(ctx context.Context, name string) (region.Result, error) 
 	return result, err
 }
 
-// Again reports, after a short pause, whether a request that failed is worth another try: it had no effect, and
-// another region is about to own the handle, or does by now. since is when the request came.
+// WaitToRetry reports whether a request that failed with err should be retried, and if so pauses briefly first. That is
+// the case if the request had no effect, an election can provide an owner, and less than Config.OwnerTimeout has
+// passed. since is the request's arrival time.
 func (h *Handles) Again(ctx context.Context, err error, since time.Time) bool {
 	_, moves := h.rule().(led)
 	_, reserved := errors.AsType[*region.Reservation](err)

@@ -11,7 +11,7 @@ import (
 	"github.com/pangea-db/pangea/region/election"
 )
 
-// led decides where the regions have agreed on a leader.
+// electedOwners is the ownership policy under which the elected leader owns a handle.
 type led struct{ *Handles }
 
 func (l led) owner(name string) string { return l.parts.Election.Leader(name) }
@@ -33,7 +33,7 @@ func (l led) decide(ctx context.Context, w region.Write, peers Peers) (region.Re
 func (l led) get(ctx context.Context, name string, peers Peers) (region.Result, error) {
 	return l.answer(ctx, name, peers, func(seat *election.Seat) (region.Result, error) {
 		held, err := l.read(ctx, name)
-		if err == nil && seat.Doubtful && held.Value != "" { // its holder claims it once more
+		if err == nil && seat.Doubtful && held.Value != "" { // repeat the claim in this term, so that no unseen older decision can override it
 			held, err = l.parts.Writer.Do(ctx, region.Write{Op: region.ClaimHandle, Key: name, Value: held.Value, Handle: region.HandleArgs{Term: seat.Term, OnlyIfHeld: true, Reconfirm: true}})
 			held.Outcome = region.Same
 		}
@@ -41,10 +41,11 @@ func (l led) get(ctx context.Context, name string, peers Peers) (region.Result, 
 	})
 }
 
-// entering is how long a request waits for a term that is about to begin.
+// acquireTimeout is how long a request waits for a term that is about to open.
 const entering = time.Second
 
-// answer has a request answered in a term of this region.
+// withLease runs op in this region's term for the named handle. It returns a result as successful only after
+// LeaseGuard.Confirm, because this region may have been deposed without knowing it.
 func (l led) answer(ctx context.Context, name string, peers Peers, ask func(*election.Seat) (region.Result, error)) (region.Result, error) {
 	waiting, cancel := context.WithTimeout(ctx, entering)
 	defer cancel()

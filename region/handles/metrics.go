@@ -7,9 +7,9 @@ import (
 
 // Outcomes of a forwarded request.
 const (
-	relayed = "relayed" // the owner answered
-	away    = "away"    // it had no effect: not sent, or the owner cannot decide now
-	broken  = "broken"  // it may have been sent, and the owner did not answer
+	relayed = "relayed" // the owner's response is passed to the client
+	away    = "away"    // the request had no effect: it was not sent, or the owner cannot serve handles now
+	broken  = "broken"  // the request may have been sent, and no response arrived
 )
 
 func newForwards(cfg Config) *prometheus.CounterVec {

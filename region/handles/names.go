@@ -8,17 +8,18 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// name is a handle of a batch.
+// batchHandle is the coordinator's state for one handle in a batch.
 type name struct {
 	Wish
-	first, last int    // lines that have it
-	after       string // its claimant after the last one
-	owner       string // who was asked last
+	first, last int    // indexes of the first and the last line that name the handle
+	after       string // the handle's claimant after the last line; "" if the batch releases it
+	owner       string // region that was last asked to reserve the handle
 	Answer
-	err error // why there is no answer
+	err error // why the last attempt neither reserved nor denied the handle
 }
 
-// namesOf returns the handles of a batch by the names of their rows, which it puts into the lines.
+// collectHandles returns the distinct handles in lines, and replaces each line's key with the handle's row name. It
+// refuses a line that conflicts with an earlier line for the same handle.
 func (h *Handles) namesOf(ctx context.Context, lines []region.Write) (names []*name, err error) {
 	byRow := map[string]*name{}
 	for i := range lines {
@@ -41,7 +42,8 @@ func (h *Handles) namesOf(ctx context.Context, lines []region.Write) (names []*n
 	return names, nil
 }
 
-// holders returns the claimant that a line needs, and the one that it leaves; "" is none.
+// claimants returns the claimant that the handle must have before w, and the claimant after w. "" means that the handle
+// is free.
 func holders(w *region.Write) (before, after string) {
 	if w.Op == region.ReleaseHandle {
 		return w.Value, ""
@@ -52,12 +54,13 @@ func holders(w *region.Write) (before, after string) {
 func (n *name) reserved() bool { return n.err == nil && n.Outcome == Reserved }
 func (n *name) denied() bool   { return n.err == nil && (n.Outcome == Taken || n.Outcome == Free) }
 
-// handedOver reports whether the claimant holds the handle to whom the batch would hand it over.
+// alreadyTransferred reports whether the batch was denied because the handle already belongs to the claimant that the
+// batch would transfer it to.
 func (n *name) handedOver() bool {
 	return n.denied() && n.Release && n.after != "" && n.Holder == n.after
 }
 
-// line is the one to which a refusal is attributed.
+// refusedLine returns the index of the batch line to which a refusal of this handle is attributed.
 func (n *name) line() int {
 	if n.handedOver() {
 		return n.last
@@ -65,8 +68,9 @@ func (n *name) line() int {
 	return n.first
 }
 
-// rank orders the reasons why a batch fails. Claims come first, even without an answer, and then hand-overs: by the claimant of
-// one a client knows that a repeated batch has happened, and by then its releases are refused.
+// errorRank selects which failed handle is reported to the client: the lowest rank wins. Claims come first, even those
+// without a response, and then transfers. A client that retries a committed batch recognizes its success by the
+// claimant in such an error, whereas a refused release would reveal nothing.
 func (n *name) rank() int {
 	switch {
 	case !n.Release && n.denied():
@@ -81,7 +85,8 @@ func (n *name) rank() int {
 	return 4
 }
 
-// lend tells each line of a handle its reservation.
+// attachReservations stores in each handle line the position of its reservation. The writer commits the batch only if
+// every row still holds exactly that reservation.
 func lend(lines []region.Write, names []*name) {
 	at := make(map[string]region.Position, len(names))
 	for _, n := range names {
@@ -94,7 +99,7 @@ func lend(lines []region.Write, names []*name) {
 	}
 }
 
-// reservations covers the entries that have reserved handles.
+// reservationVector returns a vector that covers the log entries of all granted reservations.
 func reservations(names []*name) crdt.Vector {
 	v := crdt.Vector{}
 	for _, n := range names {

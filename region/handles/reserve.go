@@ -12,44 +12,44 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Wishes is the body of POST /reserve: what a batch wants of one owner.
+// ReserveRequest is the body of POST /reserve. It lists the handles that a batch needs from one owner.
 type Wishes struct {
 	For   region.Batch `json:"for"`
 	Names []Wish       `json:"names"`
 }
 
-// Wish is the first line of a batch about a handle.
+// An Intent is the first claim or release of one handle in a batch. The owner checks it before reserving the handle.
 type Wish struct {
 	Name     string `json:"name"`
 	Claimant string `json:"claimant"`
 	Release  bool   `json:"release,omitempty"`
 }
 
-// Answers has one Answer for each Wish.
+// ReserveResponse is the response to POST /reserve. It has one ReserveResult for each Intent, in the same order.
 type Answers struct {
 	Names []Answer `json:"names"`
 }
 
-// Answer is that of an owner to a Wish.
+// ReserveResult is an owner's response to one Intent.
 type Answer struct {
 	Outcome Outcome         `json:"outcome"`
-	At      region.Position `json:"at,omitzero"`      // the entry that the answer depends on
+	At      region.Position `json:"at,omitzero"`      // the log entry that the result depends on
 	Holder  string          `json:"holder,omitempty"` // the claimant if the handle is Taken, the other batch if it is Blocked
 }
 
-// Outcome is what became of a Wish.
+// Outcome says whether an owner has reserved a handle, or why it has not.
 type Outcome string
 
 const (
-	Reserved Outcome = "reserved" // and most regions store that
+	Reserved Outcome = "reserved" // the handle is reserved, and the reservation is as durable as a claim
 	Taken    Outcome = "taken"
-	Free     Outcome = "free"    // so it cannot be released
-	Blocked  Outcome = "blocked" // it is reserved for a batch whose region cannot be asked
+	Free     Outcome = "free"    // the handle has no claimant, so it cannot be released
+	Blocked  Outcome = "blocked" // the handle is reserved for another batch, whose coordinator is unreachable
 	Erased   Outcome = "erased"  // the name or the claimant is being erased
-	Away     Outcome = "away"    // the region cannot decide about it now. It may be reserved, but not to be relied on
+	Away     Outcome = "away"    // the region cannot act as owner now; it may have written a reservation, which must not be used
 )
 
-// askOwners asks the owners of handles, all at once, to reserve them.
+// reserveAtOwners sends reservation requests to all owners in parallel, and records each handle's result in names.
 func (h *Handles) askOwners(ctx context.Context, id region.Batch, names []*name, wait time.Duration) {
 	rule, owned := h.rule(), map[string][]*name{}
 	for _, n := range names {
@@ -82,11 +82,12 @@ func (n *name) take(a Answer) {
 	case Blocked:
 		n.err = &region.Reservation{Name: n.Name, For: region.Batch(a.Holder), At: a.At}
 	default:
-		n.err = fmt.Errorf("%w: %s does not decide about %q now", ErrOwnerAway, n.owner, n.Name)
+		n.err = fmt.Errorf("%w: %s cannot act as the owner of %q now", ErrOwnerAway, n.owner, n.Name)
 	}
 }
 
-// askOwner sends the wishes to one owner. Whatever becomes of them, an error has no effect that clients see.
+// reserveAtOwner sends the request to one owner. A reservation does not change a handle's claimant, so an error has no
+// effect that clients can see, even if the request arrived.
 func (h *Handles) askOwner(ctx context.Context, owner string, wishes Wishes, wait time.Duration) (answers Answers, err error) {
 	if why := h.rule().disagreement(); why != "" {
 		return answers, &Undecided{why}
@@ -97,15 +98,17 @@ func (h *Handles) askOwner(ctx context.Context, owner string, wishes Wishes, wai
 	ctx, cancel := h.untilMoved(ctx, wishes.Names[0].Name, owner, wait)
 	defer cancel()
 	if err := h.Call(ctx, owner, "/reserve", wait, wishes, &answers); err != nil || len(answers.Names) != len(wishes.Names) {
-		return answers, fmt.Errorf("%w: ask %s: %d answers, %w", ErrOwnerAway, owner, len(answers.Names), err)
+		return answers, fmt.Errorf("%w: ask %s: %d results, %w", ErrOwnerAway, owner, len(answers.Names), err)
 	}
 	return answers, nil
 }
 
-// reserveAtOnce bounds how many handles of one batch are being reserved at a time.
+// maxConcurrentReserves limits how many handles of one batch are reserved concurrently.
 const reserveAtOnce = 512
 
-// Reserve reserves handles that this region owns. wait is how long it may wait until most regions store that.
+// Reserve reserves handles that this region owns, as a participant in the prepare phase. It reports a handle as
+// Reserved only when the reservation is durable, so that a successor of this owner honours it. wait is the timeout for
+// that.
 func (h *Handles) Reserve(ctx context.Context, wishes Wishes, wait time.Duration) Answers {
 	answers := Answers{Names: make([]Answer, len(wishes.Names))}
 	var all errgroup.Group
@@ -121,7 +124,7 @@ func (h *Handles) Reserve(ctx context.Context, wishes Wishes, wait time.Duration
 }
 
 func (h *Handles) reserve(ctx context.Context, id region.Batch, wish Wish, wait time.Duration) Answer {
-	_, unknown := h.cfg.Topology().Region(id.Region()) // it could not be asked
+	_, unknown := h.cfg.Topology().Region(id.Region()) // an unknown coordinator could never be asked for the outcome
 	if row, err := h.Row(ctx, wish.Name); err != nil || row != wish.Name || unknown != nil {
 		return Answer{Outcome: Away}
 	}

@@ -9,15 +9,16 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// running are the batches with handles that this process is writing. They decide only who waits for whom: whether a batch
-// may commit follows from the rows of its handles.
+// activeBatches tracks the batches that this process is coordinating. It only affects which requests wait. Safety does
+// not depend on it, because the rows of the handles determine whether a batch may commit.
 type running struct {
 	mu    sync.Mutex
 	last  int64 // number of the latest batch
 	ended map[region.Batch]chan struct{}
 }
 
-// newID names a batch of a region. Ids of one length sort by time.
+// newID returns a new batch id for the region self. Ids begin with a fixed-width timestamp, so older batches sort
+// first.
 func (r *running) newID(self string) region.Batch {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -41,14 +42,14 @@ func (r *running) begin(id region.Batch) (end func()) {
 	}
 }
 
-// find returns a channel that is closed when the attempt ends; nil if there is none.
+// doneChan returns a channel that is closed when the current attempt of batch id ends, or nil if there is no attempt.
 func (r *running) find(id region.Batch) <-chan struct{} {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.ended[id]
 }
 
-// wait returns when the present attempt has ended, or after a time.
+// wait blocks until the current attempt of batch id ends, timeout passes, or ctx ends.
 func (r *running) wait(ctx context.Context, id region.Batch, most time.Duration) {
 	if ended := r.find(id); ended != nil {
 		select {

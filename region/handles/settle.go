@@ -10,26 +10,29 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Question is the body of POST /settle: an owner asks what has become of a reservation.
+// SettleRequest is the body of POST /settle, by which an owner asks a coordinator to commit or abort a reservation.
 type Question struct {
 	Name string          `json:"name"`
-	At   region.Position `json:"at"`           // of the reservation
-	By   region.Batch    `json:"by,omitempty"` // the batch that wants the handle, if it is one
+	At   region.Position `json:"at"`           // log position of the reservation
+	By   region.Batch    `json:"by,omitempty"` // the batch that is waiting for the handle; "" for a single request
 }
 
-// Settled answers a Question.
+// SettleResponse is the response to a SettleRequest.
 type Settled struct {
-	At region.Position `json:"at,omitzero"` // the entry that has ended the reservation, or a later one about the handle
+	At region.Position `json:"at,omitzero"` // the entry that committed or aborted the reservation, or a later entry for the handle
 }
 
 const (
-	// finishing is how long a batch under way may take until a reservation that somebody waits for is given up.
+	// commitGrace is how long a running batch may take to commit before a reservation that blocks another request is
+	// aborted.
 	finishing = time.Second
-	// settling bounds how long a request to an owner waits for reservations to end.
+	// settleTimeout bounds how long a request waits at the owner for reservations to be committed or aborted.
 	settling = 2500 * time.Millisecond
 )
 
-// unreserved calls ask until that meets no reservation. One that cannot be ended is the error.
+// retryWhileReserved calls op, and whenever op finds a reservation, resolves the reservation and calls op again. It
+// returns the reservation as the error if it cannot be resolved, and region.ErrContended if reservations keep appearing
+// for settleTimeout.
 func (h *Handles) unreserved(ctx context.Context, by region.Batch, ask func(rule) (region.Result, error)) (region.Result, error) {
 	for until, again := time.Now().Add(settling), false; ; again = true {
 		rule, begun := h.rule(), time.Now()
@@ -50,8 +53,10 @@ func (h *Handles) unreserved(ctx context.Context, by region.Batch, ask func(rule
 	}
 }
 
-// end returns nil once this region has applied the end of a reservation. Only the batch's region can end it, as it may have committed
-// the batch: no clock does. If that region has left the world, nothing more of it can come, and the owner acts in its place.
+// resolveReservation returns nil once this region has applied the commit or abort of r. Only the coordinator may abort
+// a reservation, and there is no timeout, because an unreachable coordinator may already have committed the batch. The
+// exception is a removed coordinator whose surviving entries are all applied here: no commit can arrive any more, so
+// the owner aborts.
 func (h *Handles) end(ctx context.Context, r *region.Reservation, by region.Batch) (err error) {
 	var settled Settled
 	switch q, from := (Question{r.Name, r.At, by}), r.For.Region(); {
@@ -68,8 +73,9 @@ func (h *Handles) end(ctx context.Context, r *region.Reservation, by region.Batc
 	return h.parts.Positions.WaitApplied(ctx, settled.At.Vector())
 }
 
-// Settle ends a reservation for a batch of this region, unless it has ended. A batch under way gets some time to commit, except
-// if a lower one wants the handle: that one may hold another handle which this one waits for.
+// Settle aborts a reservation that this region coordinates, unless it is already committed or aborted. A running batch
+// first gets commitGrace to commit, except when an older batch is waiting. The older batch may hold a handle that the
+// running batch needs, so waiting could deadlock (wound-wait).
 func (h *Handles) Settle(ctx context.Context, q Question) (Settled, error) {
 	ctx, cancel := context.WithTimeout(ctx, settling)
 	defer cancel()
@@ -91,8 +97,9 @@ func unreserving(name string, reservation region.Position) region.Write {
 	return region.Write{Op: region.UnreserveHandle, Key: name, Handle: region.HandleArgs{Reservation: reservation}}
 }
 
-// Sweep gives up reservations that are left behind: by batches of this region, as when it was killed, and by regions that have left
-// the world. Otherwise their handles would depend on other regions than their owner until somebody asks for them.
+// AbortAbandoned aborts the reservations of this region's batches that are no longer running, for example after a
+// crash, and reservations that removed regions have left on handles owned here. Otherwise the next request for such a
+// handle would need the coordinator as well as the owner.
 func (h *Handles) Sweep(ctx context.Context) error {
 	found, err := h.parts.Reader.Reservations(ctx, region.MaxLines)
 	var writes []region.Write
@@ -103,6 +110,6 @@ func (h *Handles) Sweep(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, settling)
 	defer cancel()
-	h.parts.Writer.DoAll(ctx, writes) // what is refused is found again
+	h.parts.Writer.DoAll(ctx, writes) // the next call retries any abort that fails
 	return err
 }

@@ -6,12 +6,12 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// folds reports whether all regions know that the spellings of a handle are one name.
+// allPeersFoldNames reports whether every peer runs a build that treats all spellings of a handle as one name.
 func (h *Handles) folds() bool { return len(h.parts.Positions.PeersWithout(region.FoldsNames)) == 0 }
 
-// Row returns the name of the row that says who holds a handle (I10). The handle's owner follows from it. It is the folded
-// name (region.Fold), unless an older build has stored the handle as its name was written: that row counts until the handle is
-// released. If two people hold spellings of one name, each is found by its own.
+// RowName returns the name under which a handle is stored, which also determines its owner (I10). This is the folded
+// name (region.Fold), unless an older build has stored the handle under an unfolded spelling. Such a row remains in use
+// until the handle is released. If two claimants hold different spellings of one name, each spelling finds its own row.
 //
 // While a region runs an older build, all regions store names as they are written.
 func (h *Handles) Row(ctx context.Context, name string) (string, error) {

@@ -19,27 +19,28 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// secure has an embedded server admit regions and the witness only, by their certificates (I16).
+// configureTLS configures an embedded server to admit only regions and the witness, identified by their certificates
+// (I16).
 func secure(opts *server.Options, of names, t *trust.Trust) {
 	opts.TLSConfig, opts.AllowNonTLS = t.ServerConfig(), !t.Strict()
 	opts.TLSTimeout, opts.AuthTimeout = connectTimeout.Seconds(), connectTimeout.Seconds()
 	opts.CustomClientAuthentication = &door{names: of, trust: t, inside: map[uint64]*trust.Chain{}}
 	if t.Strict() {
-		opts.HTTPHost, opts.HTTPPort = "", 0 // the monitor asks nobody for credentials
+		opts.HTTPHost, opts.HTTPPort = "", 0 // disable the monitoring endpoint, which has no authentication
 	}
 }
 
-// door implements server.Authentication.
+// authenticator admits NATS clients by their TLS certificates. It implements server.Authentication.
 type door struct {
 	names names
 	trust *trust.Trust
 
 	mu     sync.Mutex
-	inside map[uint64]*trust.Chain // by client
+	inside map[uint64]*trust.Chain // certificate chains of admitted clients, by NATS client id
 }
 
 func (d *door) Check(c server.ClientAuthentication) bool {
-	if from := c.RemoteAddress(); from != nil && from.Network() == "pipe" { // this process
+	if from := c.RemoteAddress(); from != nil && from.Network() == "pipe" { // the region's own in-process connection
 		return true
 	}
 	reader, chain, ok := d.trust.AdmitReader(c.GetTLSConnectionState())
@@ -52,14 +53,14 @@ func (d *door) Check(c server.ClientAuthentication) bool {
 	return ok
 }
 
-// expel disconnects the clients whose certificates are no longer trusted.
+// disconnectUntrusted disconnects the clients whose certificates are no longer trusted.
 func (d *door) expel(s *server.Server) {
 	d.mu.Lock()
 	inside := maps.Clone(d.inside)
 	d.mu.Unlock()
 	for id, chain := range inside {
 		if d.trust.Check(chain) != nil {
-			_ = s.DisconnectClientByID(id) // fails if it has left
+			_ = s.DisconnectClientByID(id) // fails only if the client has already disconnected
 		} else if s.GetClient(id) != nil {
 			continue
 		}
@@ -69,8 +70,9 @@ func (d *door) expel(s *server.Server) {
 	}
 }
 
-// permissions let a peer hear the reports, and a region read the log with a consumer of its own. NATS does not check
-// where a request asks for its answer, so a region can still have the server disturb the stream, which is then rebuilt.
+// permissions returns the NATS permissions of reader. Every voter may subscribe to reports, and a region may also read
+// the log through its own consumer. NATS does not check reply subjects, so a region can still make the server publish
+// into the stream. The shipper then rebuilds the stream.
 func (n names) permissions(reader trust.Holder) *server.Permissions {
 	p := &server.Permissions{
 		Subscribe: &server.SubjectPermission{Allow: []string{n.reports(), inbox(reader.Name) + ".>"}},
@@ -89,18 +91,19 @@ func (n names) permissions(reader trust.Holder) *server.Permissions {
 	return p
 }
 
-// inbox begins the subjects of the answers to a region.
+// inboxPrefix returns the prefix of the subjects on which the region reader receives replies.
 func inbox(reader string) string { return "_INBOX." + reader }
 
-// clusterDialer connects to the servers of a cluster, in a world with TLS. Package nats dials one at a time, and then shakes hands
-// with a copy of config.
+// clusterDialer connects to the servers of a NATS cluster in a world that uses TLS. Each Dial may update config,
+// because package nats dials one server at a time and performs the handshake with a copy.
 type clusterDialer struct {
 	*dialer
 	trust  *trust.Trust
 	config tls.Config
 }
 
-// install is a nats.Option. Unlike nats.Secure, it leaves it to the URL and the server whether TLS is used.
+// install is a nats.Option that selects this dialer. Unlike nats.Secure it does not force TLS: that depends on the URL
+// and the server.
 func (d *clusterDialer) install(o *nats.Options) error {
 	if d.trust.Secures() {
 		o.CustomDialer, o.TLSConfig = d, &d.config
@@ -116,17 +119,18 @@ func (d *clusterDialer) Dial(network, address string) (net.Conn, error) {
 	return d.trust.External(c, &d.config), nil
 }
 
-// securingDialer connects to the embedded server of a peer, with TLS if both have it.
+// peerTLSDialer connects to a peer's embedded server, using TLS if the server offers it.
 type securingDialer struct {
 	*dialer
 	cfg     PeerConfig
-	refused string // why the last attempt was not secured, as logged
+	refused string // last logged TLS error, kept to avoid repeating it
 }
 
-// SkipTLSHandshake tells package nats that Dial has shaken hands.
+// SkipTLSHandshake returns true so that package nats does not repeat the handshake that Dial has performed.
 func (*securingDialer) SkipTLSHandshake() bool { return true }
 
-// Dial reads the server's greeting, which says whether it has TLS, and leaves that to be read again.
+// Dial connects, reads the server's INFO greeting, and upgrades to TLS if the greeting offers it. The returned
+// connection replays the greeting for package nats.
 func (d *securingDialer) Dial(network, address string) (net.Conn, error) {
 	c, err := d.dialer.Dial(network, address)
 	if err != nil {
@@ -148,7 +152,8 @@ func (d *securingDialer) Dial(network, address string) (net.Conn, error) {
 	return trust.Replay(c, greeting), nil
 }
 
-// secure closes c after an error.
+// upgradeToTLS performs the handshake if the server has TLS, and refuses a plaintext server in strict mode. It closes c
+// on error.
 func (d *securingDialer) secure(c net.Conn, hasTLS bool) (net.Conn, error) {
 	switch {
 	case hasTLS:
@@ -160,7 +165,7 @@ func (d *securingDialer) secure(c net.Conn, hasTLS bool) (net.Conn, error) {
 	return c, nil
 }
 
-// readGreeting reads the line INFO. A server sends nothing more until its client does.
+// readGreeting reads the server's INFO line. Buffering loses nothing, because the server then waits for the client.
 func readGreeting(c net.Conn) (line []byte, hasTLS bool, err error) {
 	if err := c.SetReadDeadline(time.Now().Add(connectTimeout)); err != nil {
 		return nil, false, err

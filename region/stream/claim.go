@@ -11,44 +11,46 @@ import (
 )
 
 var (
-	// ErrTaken means that another process uses the region's names in the cluster.
+	// ErrNamesInUse means that another process uses this region's stream and subject names in the NATS cluster.
 	ErrTaken = errors.New("another process uses this region's names in the NATS cluster")
 
 	errListening = errors.New("still checking whether another process uses this region's names in the NATS cluster")
 )
 
 const (
-	// freeAfter is the time without a report after which names are free. Regions report each second.
+	// namesFreeAfter is how long a region's subject must carry no report before its names count as unused. Regions
+	// report every second.
 	freeAfter = 2 * time.Second
-	// rivalPatience is enough for a process that has lost the region's database to notice that.
+	// rivalTimeout is how long a competing process may keep reporting before this process yields the names. It is long
+	// enough for a process that has lost the region's database to notice the loss.
 	rivalPatience = 8 * time.Second
 )
 
-// claim is a region's exclusive use of its names in a cluster, against other worlds and copies of
-// the region. The first process keeps the names. Another one does not touch the stream or report
-// as long as it runs, or it would take over while the first restarts.
+// A nameClaim gives one process exclusive use of a region's stream and subject names in a shared NATS cluster. It
+// protects against other worlds and against copies of the region. The first process wins. A process that has lost never
+// publishes again, because it would otherwise take over while the winner restarts.
 //
-// A nil claim always holds: it is that of an embedded server.
+// A nil *nameClaim, as used with an embedded server, is always held.
 type claim struct {
 	names    names
-	instance string // this process
+	instance string // id of this process
 	logger   *slog.Logger
 
 	mu      sync.Mutex
 	reached time.Time // when the cluster was first reached
 	wanted  time.Time // when this process first wanted to use the names
 	since   time.Time // when this process began to use the names
-	lost    bool      // another process keeps the names
+	lost    bool      // this process has permanently lost the names to another process
 
-	// About other processes that use the names.
+	// The remaining fields describe rivals: other processes that report under the same names.
 
-	heard  time.Time // the last report
-	ready  bool      // what it said
-	rival  time.Time // when a ready process that began earlier was first heard
-	warned bool      // about one that began later
+	heard  time.Time // when the last report from a rival arrived
+	ready  bool      // whether the rival was ready in that report
+	rival  time.Time // when a ready rival with an older claim was first seen
+	warned bool      // a rival with a newer claim has been logged
 }
 
-// reach notes that reports can be heard from now on.
+// markConnected records the first connection to the cluster, from which time rivals' reports can be received.
 func (c *claim) reach() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -57,7 +59,8 @@ func (c *claim) reach() {
 	}
 }
 
-// use returns since when this process uses the names, or an error if it may not.
+// acquire claims the names if they are free, and returns the time since which this process has held them. It returns
+// errClaimPending while it is still listening for rivals, and ErrNamesInUse if a rival has won.
 func (c *claim) use() (since time.Time, err error) {
 	if c == nil {
 		return since, nil
@@ -93,7 +96,7 @@ func (c *claim) lose() {
 		"stream", c.names.stream())
 }
 
-// hear handles a report under the region's names.
+// observeReport handles a message on the region's own report subject, and detects rivals.
 func (c *claim) hear(m *nats.Msg) {
 	var r report
 	if err := json.Unmarshal(m.Data, &r); err != nil || r.Instance == c.instance {
@@ -120,8 +123,8 @@ func (c *claim) hear(m *nats.Msg) {
 	}
 }
 
-// precedes reports whether the sender of r used its names before another process did. Older
-// versions do not say since when.
+// claimedBefore reports whether the sender of r claimed the names before the process instance, which claimed them at
+// since. Older builds report no time, and never count as earlier.
 func (r *report) precedes(since time.Time, instance string) bool {
 	if r.Since.Equal(since) {
 		return r.Instance < instance

@@ -12,24 +12,24 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// ErrNoQuorum means that most servers of the stream's cluster are missing. The stream
-// continues when they are back.
+// ErrNoQuorum means that a majority of the stream's replicas is unavailable. The stream resumes when they return.
 var ErrNoQuorum = errors.New("most replicas of the stream are missing")
 
 // ClusterConfig describes the NATS cluster that keeps a region's stream.
 type ClusterConfig struct {
 	Region      string
-	World       string       // part of the names of the stream and its subjects, unless it is empty
-	Instance    string       // this process, as in its reports
-	URL         string       // nats://a:4222,nats://b:4222; these may name other servers
-	Credentials string       // a file made by nsc, if the cluster requires one
-	Replicas    int          // servers that store the stream
-	StreamBytes int64        // as in Config
-	Trust       *trust.Trust // defaults to none
+	World       string       // optional namespace for the names of the stream and its subjects
+	Instance    string       // id of this process, the same as in its reports
+	URL         string       // seed servers, such as nats://a:4222,nats://b:4222; further servers are discovered
+	Credentials string       // path of a NATS credentials file, if the cluster requires one
+	Replicas    int          // number of servers that store the stream
+	StreamBytes int64        // size limit of the stream; the oldest entries are deleted first
+	Trust       *trust.Trust // TLS configuration; may be nil
 	Logger      *slog.Logger
 }
 
-// Join starts to connect to a cluster and returns at once. It reconnects until it is closed.
+// ConnectCluster returns a Server backed by an external NATS cluster. It connects in the background, and reconnects
+// until it is closed.
 func Join(cfg ClusterConfig) (*Server, error) {
 	if err := validateBytes(cfg.StreamBytes); err != nil {
 		return nil, fmt.Errorf("stream: %w", err)
@@ -37,7 +37,8 @@ func Join(cfg ClusterConfig) (*Server, error) {
 	s := &Server{
 		names: names{cfg.World, cfg.Region}, closed: make(chan struct{}),
 		streamBytes: cfg.StreamBytes, replicas: cfg.Replicas, logger: cfg.Logger,
-		// A killed server never acknowledges. The next leader, elected after 4 to 9 s, is asked then.
+		// A killed server never acknowledges. A short timeout lets the publish be retried at the next stream leader,
+		// which is elected after 4 to 9 s.
 		ackTimeout: 3 * time.Second,
 	}
 	s.claim = &claim{names: s.names, instance: cfg.Instance, logger: cfg.Logger}
@@ -53,10 +54,10 @@ func Join(cfg ClusterConfig) (*Server, error) {
 	return s, nil
 }
 
-// follow notes when the cluster is reached, and logs when all of its servers are lost. NATS runs
-// one handler at a time.
+// connectionHandlers returns options that record when the cluster is reached, and log when all of its servers are
+// unreachable. They need no lock, because NATS runs one handler at a time.
 func (c *claim) follow() []nats.Option {
-	failures := 0 // consecutive attempts, each at another server
+	failures := 0 // consecutive failed connection attempts, each to a different server
 	connected := func(conn *nats.Conn) {
 		c.reach()
 		if failures >= len(conn.Servers()) {
@@ -72,14 +73,14 @@ func (c *claim) follow() []nats.Option {
 	return []nats.Option{nats.ConnectHandler(connected), nats.ReconnectHandler(connected), nats.ReconnectErrHandler(failed)}
 }
 
-// reconnecting returns the options of a connection that never gives up. It buffers nothing while
-// it is down: an old entry, acknowledgement or pull must not be sent late.
+// reconnectOptions returns the options for a connection that reconnects indefinitely. The connection buffers nothing
+// while it is down, because a stale entry, acknowledgement or pull request must not be sent later.
 func reconnecting(name, credentials string, t *trust.Trust, d *dialer, log *slog.Logger) []nats.Option {
 	options := []nats.Option{
 		nats.Name(name),
 		nats.SetCustomDialer(d),
 		(&clusterDialer{dialer: d, trust: t}).install,
-		nats.SkipHostLookup(), // the dialer does that
+		nats.SkipHostLookup(), // the custom dialer resolves host names
 		nats.Timeout(d.Timeout),
 		nats.PingInterval(2 * time.Second),
 		nats.MaxPingsOutstanding(3),

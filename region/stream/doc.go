@@ -1,4 +1,5 @@
-// Package stream carries a region's log to its peers, by one JetStream stream.
+// Package stream carries a region's log to its peers through a JetStream stream, and its reports as plain NATS
+// messages.
 //
 //	Server    the region's own NATS server, embedded or a cluster   (server.go)
 //	Log       its stream, as the shipper writes it                  (log.go)

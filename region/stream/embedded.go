@@ -20,14 +20,14 @@ import (
 type Config struct {
 	Region      string
 	Listen      string       // host:port for NATS; port 0 picks a free one
-	Monitor     string       // host:port for the monitoring pages, if there are to be any
-	StoreDir    string       // only one process at a time may use it
-	StreamBytes int64        // limit of the stream; its oldest entries are deleted first
-	Trust       *trust.Trust // defaults to none
+	Monitor     string       // host:port for the NATS monitoring endpoint; "" disables it
+	StoreDir    string       // JetStream's data directory, which only one process at a time may use
+	StreamBytes int64        // size limit of the stream; the oldest entries are deleted first
+	Trust       *trust.Trust // TLS configuration; may be nil
 	Logger      *slog.Logger
 }
 
-const startTimeout = 30 * time.Second // to recover the stream and listen
+const startTimeout = 30 * time.Second // time allowed for the server to recover the stream and start listening
 
 // Serve starts an embedded server and returns once it accepts connections.
 func Serve(cfg Config) (*Server, error) {
@@ -61,12 +61,12 @@ func (s *Server) start(opts *server.Options, log *logger) (err error) {
 		return err
 	}
 	return s.connect("", nats.InProcessServer(s.embedded), nats.Name(s.names.region),
-		nats.MaxReconnects(-1), nats.ReconnectWait(100*time.Millisecond), nats.ReconnectBufSize(-1)) // the server ends any client that is slow
+		nats.MaxReconnects(-1), nats.ReconnectWait(100*time.Millisecond), nats.ReconnectBufSize(-1)) // reconnect, because the server disconnects even an in-process client that is slow
 }
 
-// ready waits until the server listens or fails to.
+// waitReady waits until the embedded server accepts connections, reports a fatal error, or exceeds startTimeout.
 func (s *Server) ready(fatal <-chan error) error {
-	const poll = 30 * time.Millisecond // nats-server spins if asked for less
+	const poll = 30 * time.Millisecond // nats-server busy-waits with a shorter timeout
 	for deadline := time.Now().Add(startTimeout); time.Now().Before(deadline); {
 		up := s.embedded.ReadyForConnections(poll)
 		select {
@@ -84,8 +84,8 @@ func (s *Server) ready(fatal <-chan error) error {
 // Address is the embedded server's host:port.
 func (s *Server) Address() string { return s.embedded.Addr().String() }
 
-// options sets limits that would otherwise be three quarters of the machine's memory and all of
-// its disk, for each region.
+// options returns the options of the embedded server. It sets explicit limits, because by default each region's server
+// could use three quarters of the machine's memory and all of its disk.
 func (c Config) options() (*server.Options, error) {
 	if c.Region == "" || c.StoreDir == "" { // without a directory JetStream uses the system's temporary one
 		return nil, errors.New("no region or store directory")
@@ -103,7 +103,7 @@ func (c Config) options() (*server.Options, error) {
 		StoreDir:               c.StoreDir,
 		JetStreamMaxMemory:     16 << 20,
 		JetStreamMaxStore:      2 * c.StreamBytes,
-		SyncInterval:           time.Minute, // a power loss may cost the stream a minute, the log nothing; Postgres waits for the same disk
+		SyncInterval:           time.Minute, // frequent syncs would slow Postgres on the same disk; after a power loss the outbox refills the stream
 		MaxPayload:             2 * region.MaxEntry,
 		MaxPending:             64 << 20,
 		WriteDeadline:          10 * time.Second,
@@ -129,7 +129,7 @@ func validateBytes(streamBytes int64) error {
 	return nil
 }
 
-// splitAddress returns port 0 as nats-server spells it.
+// splitAddress parses host:port, and converts port 0 to server.RANDOM_PORT.
 func splitAddress(address string) (host string, port int, err error) {
 	host, text, err := net.SplitHostPort(address)
 	if err != nil {

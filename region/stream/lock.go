@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// lock reserves dir for this process until the file is closed. nats-server does not notice
-// another on the same directory, and both would destroy the stream.
+// lockDir locks dir for this process until the returned file is closed. nats-server does not detect a second server in
+// the same directory, and two servers would corrupt the stream.
 func lock(dir string) (*os.File, error) {
 	if err := os.MkdirAll(dir, 0o750); err != nil {
 		return nil, fmt.Errorf("make the stream's directory: %w", err)
@@ -18,7 +18,7 @@ func lock(dir string) (*os.File, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open the stream's lock file: %w", err)
 	}
-	for range 50 { // for a second: the last process may still be ending
+	for range 50 { // retry for a second, because the previous process may still be exiting
 		if err = syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err == nil {
 			return f, nil
 		}

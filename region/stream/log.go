@@ -15,28 +15,29 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// A stream's metadata name the epoch of its log: under refillKey until Offer, under epochKey
-// afterwards.
+// Keys of the stream's metadata. The log's epoch is stored under refillKey until Log.Expose is called, and under
+// epochKey afterwards.
 const (
 	epochKey  = "epoch"
 	refillKey = "refill"
 )
 
-// quietKey is the header of a message whose entry is quiet. Older builds ignore it.
+// quietHeader is the message header that carries region.Record.Quiet: the reader need not acknowledge the entry at
+// once. Older builds ignore it.
 const quietKey = "Pangea-Quiet"
 
-// tracedKey is the header of a message whose entry is traced. Older builds ignore it.
+// tracedHeader is the message header that marks an entry with a traced request. Older builds ignore it.
 const tracedKey = "Pangea-Traced"
 
-// Log is a region's own stream, for its one writer.
+// Log gives write access to a region's own stream. Only the shipper writes to it.
 type Log struct {
 	origin crdt.Origin
 	server *Server
 }
 
-// Publish appends consecutive records and returns once JetStream has stored them all, in a
-// cluster on most replicas. After an error some may be stored, or will be in a moment: read Tail
-// again. Publishing them twice is safe, because each states the sequence it must follow (I3).
+// Publish appends consecutive records, and returns once JetStream has stored them all (in a cluster, on a majority of
+// replicas). After an error some records may still be stored, so the caller must read Tail again. Publishing a record
+// twice is safe, because each message states the sequence that it must follow (I3).
 func (l *Log) Publish(ctx context.Context, records []region.Record) error {
 	if _, err := l.server.claim.use(); err != nil {
 		return err
@@ -69,8 +70,8 @@ func (l *Log) Publish(ctx context.Context, records []region.Record) error {
 	return nil
 }
 
-// Recreate replaces the stream with an empty one that starts at first. Peers do not see the new
-// one before Offer: it would show them no lag while entries are missing.
+// Recreate replaces the stream with an empty one that starts at sequence first. The new stream is hidden from peers
+// until Expose is called, because a partly refilled stream would make them believe that they have caught up.
 func (l *Log) Recreate(ctx context.Context, first uint64) error {
 	if _, err := l.server.claim.use(); err != nil {
 		return err
@@ -88,8 +89,8 @@ func (l *Log) Recreate(ctx context.Context, first uint64) error {
 	return nil
 }
 
-// create tries three times if the stream's files cannot be made. After it has deleted a stream, the server removes two
-// directories in the background, which it may just have made for the new one.
+// create creates the stream, and tries up to three times if its files cannot be created. After deleting a stream, the
+// server removes two directories in the background, which races with creating them for the new stream.
 func (l *Log) create(ctx context.Context, first uint64) (s jetstream.Stream, err error) {
 	const createFailed jetstream.ErrorCode = 10049
 	for range 3 {
@@ -101,7 +102,8 @@ func (l *Log) create(ctx context.Context, first uint64) (s jetstream.Stream, err
 	return s, err
 }
 
-// Trim deletes the entries before first. JetStream leaves their bytes in a file that has later entries too: see Tail.Begun.
+// Trim deletes the entries before first. Their bytes remain on disk in any block file that also has later entries: see
+// Tail.InitialSeq.
 func (l *Log) Trim(ctx context.Context, first uint64) error {
 	s, err := l.stream(ctx)
 	if err == nil {
@@ -113,8 +115,8 @@ func (l *Log) Trim(ctx context.Context, first uint64) error {
 	return nil
 }
 
-// remove deletes the stream and its files. JetStream deletes files in the background, and skips
-// those of a stream deleted meanwhile: the next stream would start with them.
+// remove deletes the stream and its files. JetStream's own background deletion can skip the files when streams are
+// deleted in quick succession, and the next stream would then start with the old entries.
 func (l *Log) remove(ctx context.Context) error {
 	err := l.server.js.DeleteStream(ctx, l.server.names.stream())
 	if err != nil && !errors.Is(err, jetstream.ErrStreamNotFound) {
@@ -143,12 +145,13 @@ func (l *Log) config(first uint64) jetstream.StreamConfig {
 		FirstSeq:    first,
 		Duplicates:  2 * time.Second, // unused: entries have no message id
 		DenyDelete:  true,
-		AllowDirect: false, // any replica could answer, with an old end
+		AllowDirect: false, // direct reads could be served by a stale replica
 		Metadata:    map[string]string{refillKey: l.epoch()},
 	}
 }
 
-// Offer lets peers read the stream, and gives it the present limits. Repeating it has no effect.
+// Expose makes a refilled stream visible to peers, and applies the configured size limit and replica count. It is
+// idempotent.
 func (l *Log) Offer(ctx context.Context) error {
 	s, err := l.stream(ctx)
 	if err != nil {

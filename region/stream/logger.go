@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// logger passes nats-server's log on. It keeps a fatal error for Serve, where nats-server's own
-// logger would end the process.
+// logger forwards nats-server's log to slog. It hands a fatal error to Serve, whereas nats-server's own logger would
+// exit the process.
 type logger struct {
 	slog  *slog.Logger
 	fatal chan error
@@ -25,7 +25,8 @@ func (l *logger) Fatalf(format string, v ...any) {
 	}
 }
 
-// Errorf leaves refused clients to the metric: any stranger could fill the log with them.
+// Errorf logs an error. Rejected clients are logged at debug level only, because anyone could flood the log with them,
+// and a metric counts them.
 func (l *logger) Errorf(format string, v ...any) {
 	text, level := fmt.Sprintf(format, v...), slog.LevelError
 	if strings.Contains(text, "TLS handshake error") || strings.Contains(strings.ToLower(text), "authentication") {

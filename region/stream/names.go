@@ -1,6 +1,6 @@
 package stream
 
-// names are those of a region's stream and subjects. World is set if worlds share a cluster.
+// natsNames builds the names of a region's stream and subjects. world is set if several worlds share a NATS cluster.
 type names struct{ world, region string }
 
 func (n names) stream() string  { return "LOG_" + n.within("_") }
@@ -14,8 +14,8 @@ func (n names) within(separator string) string {
 	return n.world + separator + n.region
 }
 
-// consumerOf is the consumer by which a region reads a stream.
+// consumerName returns the name of the JetStream consumer through which the region reader reads a stream.
 func consumerOf(reader string) string { return reader + "-session" }
 
-// formerConsumersOf are those of older builds.
+// legacyConsumerNames returns the consumer names that older builds used for the region reader.
 func formerConsumersOf(reader string) []string { return []string{reader, reader + "-reader"} }

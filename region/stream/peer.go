@@ -24,14 +24,14 @@ import (
 type PeerConfig struct {
 	Self        string       // the reading region
 	Name        string       // the region that is read
-	Address     string       // host:port of its server or of the link to it, or the URL of a cluster
-	World       string       // as in ClusterConfig
-	Credentials string       // as in ClusterConfig
-	Trust       *trust.Trust // defaults to none
+	Address     string       // host:port of the peer's server or of a proxy for it, or the URL of a NATS cluster
+	World       string       // optional namespace of the peer's stream and subjects in a cluster
+	Credentials string       // path of a NATS credentials file, if the cluster requires one
+	Trust       *trust.Trust // TLS configuration; may be nil
 	// OnReport receives the peer's reports one at a time. Reports are dropped while it is slow.
 	OnReport func(region.Report)
-	// Confirm asks the peer whether it runs as the process instance. It is for a peer whose
-	// cluster others may use. Defaults to trusting every report.
+	// ConfirmInstance returns nil if the peer confirms that instance is its process id. It is needed in a shared NATS
+	// cluster, where another world may publish under the peer's names. If it is nil, every report is trusted.
 	Confirm func(ctx context.Context, instance string) error
 	Logger  *slog.Logger
 }
@@ -47,15 +47,16 @@ type Peer struct {
 
 	mu   sync.Mutex
 	up   chan struct{}      // closed while connected
-	link context.Context    // ends with the connection
-	cut  context.CancelFunc // ends link; nil while disconnected
+	link context.Context    // cancelled when the current connection is lost
+	cut  context.CancelFunc // cancels linkCtx; nil while disconnected
 }
 
 // connectTimeout limits connecting, and then the handshake, which takes 1.5 round trips.
 const connectTimeout = 5 * time.Second
 
-// dialer connects to servers for NATS. It fails a number of attempts first: those at each server of a peer. NATS then connects
-// in the background; otherwise a silent link would delay Dial, and the start of the region, until the timeout.
+// dialer opens connections for the NATS client. It deliberately fails the first attempt for each server of a peer,
+// which makes the client connect in the background. Otherwise a link that drops packets would block Dial, and the
+// region's startup, until the timeout.
 type dialer struct {
 	dial.Dialer
 	failures int
@@ -66,7 +67,7 @@ func (d *dialer) Dial(network, address string) (net.Conn, error) {
 		d.failures--
 		return nil, errors.New("connecting in the background")
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), 2*d.Timeout) // Close waits for it. A slow look-up serves the next attempt
+	ctx, cancel := context.WithTimeout(context.Background(), 2*d.Timeout) // bounds how long Close can block; a slow DNS result is kept for the next attempt
 	defer cancel()
 	return socket.Dial(ctx, &d.Dialer, network, address)
 }
@@ -81,7 +82,7 @@ type State struct {
 // ErrNoLog means that the peer offers no stream: it is starting, or rebuilding it.
 var ErrNoLog = errors.New("the peer's stream is missing")
 
-// Dial starts to connect to a peer and returns at once. Up tells when it is connected.
+// Dial returns a Peer that connects in the background. Use Peer.Up to wait for the connection.
 func Dial(cfg PeerConfig) (*Peer, error) {
 	cfg.Logger = cfg.Logger.With("peer", cfg.Name)
 	p := &Peer{cfg: cfg, names: names{cfg.World, cfg.Name}, closed: make(chan struct{}), up: make(chan struct{})}
@@ -111,7 +112,7 @@ func (p *Peer) options() []nats.Option {
 	}
 	return append(options,
 		nats.ReconnectJitter(100*time.Millisecond, 100*time.Millisecond),
-		nats.IgnoreDiscoveredServers(), // the link must not be bypassed
+		nats.IgnoreDiscoveredServers(), // discovered addresses would bypass the configured link
 		nats.FlusherTimeout(5*time.Second),
 		nats.NoEcho(),
 		nats.ConnectHandler(func(*nats.Conn) { p.connected() }),
@@ -142,10 +143,10 @@ func (p *Peer) disconnected(err error) {
 	p.cfg.Logger.Info("link is down", "address", p.cfg.Address, "err", err)
 }
 
-// Name is the region that is read.
+// Name returns the name of the peer region.
 func (p *Peer) Name() string { return p.cfg.Name }
 
-// Up returns a channel that is closed while the link is up. Ask again after it went down.
+// Up returns a channel that is closed once the link is up. After a disconnect, call Up again for a new channel.
 func (p *Peer) Up() <-chan struct{} {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -159,7 +160,7 @@ func (p *Peer) Connected() bool {
 	return p.cut != nil
 }
 
-// during returns a context that ends with ctx or, with ErrLinkLost, with the present connection.
+// withConnection returns a child of ctx that is cancelled with ErrLinkLost when the current connection is lost.
 func (p *Peer) during(ctx context.Context) (context.Context, context.CancelFunc, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -171,8 +172,7 @@ func (p *Peer) during(ctx context.Context) (context.Context, context.CancelFunc,
 	return ctx, func() { unlink(); end(nil) }, nil
 }
 
-// failed wraps the error of an operation on the peer's stream, or returns ErrLinkLost if there is
-// no connection.
+// wrapError wraps the error of an operation on the peer's stream, or returns ErrLinkLost if there is no connection.
 func (p *Peer) failed(ctx context.Context, what string, err error) error {
 	if context.Cause(ctx) == ErrLinkLost || !p.conn.IsConnected() {
 		return ErrLinkLost
@@ -216,7 +216,7 @@ func (p *Peer) State(ctx context.Context) (State, error) {
 	return State{Origin: origin, First: max(1, info.State.FirstSeq), Last: info.State.LastSeq}, nil
 }
 
-// confirm asks the peer whether it runs as a process.
+// confirmInstance calls PeerConfig.ConfirmInstance with a timeout.
 func (p *Peer) confirm(instance string) error {
 	ctx, end, err := p.during(context.Background())
 	if err != nil {
@@ -228,7 +228,8 @@ func (p *Peer) confirm(instance string) error {
 	return p.cfg.Confirm(ctx, instance)
 }
 
-// subscribe handles reports on their own goroutine, so that they never delay the log.
+// subscribe subscribes to the peer's reports. They are handled on their own goroutine, so that they never delay the
+// log.
 func (p *Peer) subscribe() error {
 	sub, err := p.conn.Subscribe(p.names.reports(), func(m *nats.Msg) {
 		r, err := decodeReport(m.Data)

@@ -10,7 +10,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// report is region.Report in JSON. Readers ignore fields that they do not know.
+// wireReport is the JSON encoding of region.Report. Readers ignore unknown members, so builds can add new ones.
 type report struct {
 	Origin    crdt.Origin     `json:"origin"`
 	Instance  string          `json:"instance"`
@@ -33,7 +33,7 @@ type report struct {
 	Format    format.Version  `json:"format,omitempty"`
 	SentAt    time.Time       `json:"sent_at"`
 	Beat      time.Time       `json:"beat,omitzero"`
-	Since     time.Time       `json:"since,omitzero"` // the process has used its names in a cluster
+	Since     time.Time       `json:"since,omitzero"` // when the sender claimed its names in a NATS cluster: see nameClaim
 	Echoes    map[string]echo `json:"echoes,omitempty"`
 	Parting   []string        `json:"parting,omitempty"`
 
@@ -67,7 +67,7 @@ type echo struct {
 	ReceivedAt time.Time     `json:"received_at"`
 }
 
-// vector is text in JSON: "eu=3,us=7".
+// wireVector is a version vector that is encoded in JSON as a string, such as "eu=3,us=7".
 type vector crdt.Vector
 
 func (v vector) MarshalText() ([]byte, error) { return []byte(crdt.Vector(v).String()), nil }

@@ -15,27 +15,28 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Server keeps a region's own stream. Serve embeds one, Join connects to a cluster.
+// Server is the NATS server or cluster that stores a region's own stream. Serve starts an embedded server, and
+// ConnectCluster uses an external cluster.
 type Server struct {
 	names       names
 	conn        *nats.Conn
-	closed      chan struct{} // after the last callback of conn
+	closed      chan struct{} // closed after the last callback of conn has run
 	js          jetstream.JetStream
 	streamBytes int64
 	replicas    int
 	ackTimeout  time.Duration
 	logger      *slog.Logger
-	refusal     string // of the last change of the stream's limits, as logged
+	refusal     string // last logged error from changing the stream's limits
 
-	claim *claim // on the names; only in a cluster
+	claim *claim // exclusive use of the region's names in a cluster; nil for an embedded server
 
-	// Only if embedded.
+	// The remaining fields are set only for an embedded server.
 
 	embedded  *server.Server
 	door      *door // nil without TLS
 	lock      *os.File
-	dir       string // everything the server stores
-	streamDir string // the stream's files
+	dir       string // the server's data directory
+	streamDir string // directory of the stream's files
 }
 
 // Log returns the stream for the log of origin. It may not exist yet: see Tail.
@@ -50,7 +51,8 @@ func (s *Server) connect(url string, options ...nats.Option) (err error) {
 	return err
 }
 
-// keepLimits logs that NATS has refused to change the limits of a stream, which goes on as it was.
+// logLimitsRefused logs, once per distinct error, that NATS has refused to change the stream's limits. The stream keeps
+// its old limits.
 func (s *Server) keepLimits(refusal error) {
 	if text := refusal.Error(); text != s.refusal {
 		s.logger.Warn("NATS refuses the limits of topology.yaml for the stream, which keeps its own",
@@ -59,7 +61,8 @@ func (s *Server) keepLimits(refusal error) {
 	}
 }
 
-// PublishReport sends r to every connected peer. As that happens each second, it also disconnects those that are no longer trusted.
+// PublishReport sends r to every connected peer. Because it is called every second, it is also the place where peers
+// with untrusted certificates are disconnected.
 func (s *Server) PublishReport(r region.Report) error {
 	if s.door != nil {
 		s.door.expel(s.embedded)
@@ -81,7 +84,7 @@ func (s *Server) PublishReport(r region.Report) error {
 // Dir is the directory of an embedded server, "" for a cluster.
 func (s *Server) Dir() string { return s.dir }
 
-// Size is the size of the stream in bytes, 0 if the server does not answer.
+// Size returns the size of the stream in bytes, or 0 if the server does not respond.
 func (s *Server) Size() int64 {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
@@ -92,7 +95,7 @@ func (s *Server) Size() int64 {
 	return int64(info.CachedInfo().State.Bytes) //nolint:gosec // below the stream's limit
 }
 
-// Close ends the connection and the embedded server, and waits for both. The stream stays.
+// Close closes the connection, stops the embedded server, and waits for both. The stream's data is preserved.
 func (s *Server) Close() error {
 	if s.conn != nil {
 		s.conn.Close()

@@ -11,7 +11,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Reasons for the end of a session. The reader opens another one, after its stored position.
+// Errors that end a session. The reader then opens a new session at its stored position.
 var (
 	ErrLinkLost  = errors.New("the link was lost")
 	ErrHeartbeat = errors.New("the peer's heartbeats stopped")
@@ -21,49 +21,51 @@ var (
 	ErrAhead = errors.New("the peer's stream ends before our position")
 )
 
-// The window exceeds twice what a 150 ms link carries at 25 MB/s, and stays far below the server's
-// MaxPending, so that pings do not wait behind data. Its number of messages limits the client's
-// buffer. A pull lasts longer than a busy link takes to use half of the window, when the next one
-// is sent: after one that expires, the link is idle for a round trip.
+// Flow control of a session. windowBytes is more than twice the bandwidth-delay product of a 150 ms link at 25 MB/s,
+// and far below the server's MaxPending, so that pings do not queue behind data. windowMessages limits the client's
+// buffer. pullExpiry is long enough for a busy link to use half of the window, which triggers the next pull request. An
+// expired pull would leave the link idle for a round trip.
 const (
 	windowBytes    = 8 << 20
 	windowMessages = 4096
 	pullExpiry     = 5 * time.Minute
 	heartbeat      = time.Second
-	// unreadFor is how long the server keeps a consumer that nobody reads. The next session makes another one.
+	// consumerIdleTimeout is how long the server keeps an unused consumer. The next session creates a new one.
 	unreadFor = time.Hour
 )
 
-// Quiet is how long a stream brings nothing before its reader asks why. If its heartbeats stop too, the session has ended by then.
+// IdleTimeout is how long a reader should wait for a message before it checks whether the stream has stalled. Missing
+// heartbeats end the session sooner than that.
 const Quiet = 3 * heartbeat
 
 // Session reads a peer's stream from one position, over one connection. The reader must check each
 // sequence: JetStream does not resend what was in flight when a link was cut.
 type Session struct {
 	peer     *Peer
-	ctx      context.Context // ends with the caller's, the connection or Close
+	ctx      context.Context // cancelled by the caller's context, by a lost connection, or by Close
 	end      context.CancelFunc
 	messages jetstream.MessagesContext
 	received chan received
 }
 
-// received is a message, or why there are no more.
+// receiveResult is a received message, or the error that ended the session.
 type received struct {
 	jetstream.Msg
 	err error
 }
 
-// maxReceived is how many messages wait for the reader beside those of the window: 16 MB at most.
+// maxBufferedMessages is how many messages are buffered for the reader in addition to the flow-control window: 16 MB at
+// most.
 const maxReceived = 16 << 20 / region.MaxEntry
 
 // Message is one message of a peer's stream.
 type Message struct {
 	region.Record
-	Last uint64 // the stream's last sequence when this was sent
+	Last uint64 // the stream's last sequence at the time this message was sent
 }
 
-// Open starts a session after a position of the stream that State has described, whatever was
-// acknowledged before. The session ends with ctx.
+// Open starts a session that reads from sequence after+1, regardless of what earlier sessions have read. state must
+// come from Peer.State. The session ends when ctx does.
 func (p *Peer) Open(ctx context.Context, state State, after uint64) (*Session, error) {
 	if after > state.Last {
 		return nil, fmt.Errorf("%w: %d, ours is %d", ErrAhead, state.Last, after)
@@ -80,8 +82,9 @@ func (p *Peer) Open(ctx context.Context, state State, after uint64) (*Session, e
 	return s, nil
 }
 
-// pull makes a consumer that begins with first, and starts to pull. The one before it takes with it the pulls of a reader
-// that vanished, which would share the messages. To reset it would need a NATS server of version 2.14.
+// startConsumer recreates the consumer at sequence first, and starts pulling. Deleting the old consumer cancels the
+// outstanding pulls of a vanished reader, which would otherwise take some of the messages. Resetting a consumer in
+// place would require NATS 2.14.
 func (s *Session) pull(first uint64) error {
 	p, stream := s.peer, s.peer.names.stream()
 	cfg := p.consumer(first)
@@ -104,7 +107,8 @@ func (s *Session) pull(first uint64) error {
 	return nil
 }
 
-// receive passes on what arrives. So Next sees at once that nothing has, which NATS cannot tell without a wait.
+// receive copies incoming messages to s.received. This lets Next poll without blocking, which the NATS client does not
+// support.
 func (s *Session) receive() {
 	for {
 		m, err := s.messages.Next()
@@ -119,11 +123,12 @@ func (s *Session) receive() {
 	}
 }
 
-// dropFormer deletes the consumers that older builds have created. If they run again, they create others.
+// deleteLegacyConsumers deletes the consumers that older builds have created. After a downgrade, those builds create
+// them again.
 func (s *Session) dropFormer() {
 	for _, name := range formerConsumersOf(s.peer.cfg.Self) {
 		if err := s.drop(name); err != nil {
-			s.peer.cfg.Logger.Debug("the consumer of an older build stays", "consumer", name, "err", err)
+			s.peer.cfg.Logger.Debug("cannot delete the consumer of an older build", "consumer", name, "err", err)
 		}
 	}
 }
@@ -136,8 +141,9 @@ func (s *Session) drop(consumer string) error {
 	return err
 }
 
-// consumer is durable, so that a cut link does not end it. The server neither stores its position nor waits for
-// acknowledgements: that is in the reader's database.
+// consumerConfig returns the configuration of a consumer that starts at sequence first. The consumer is durable, so
+// that it survives a lost link. It uses neither disk nor acknowledgements, because the reader keeps its position in its
+// own database.
 func (p *Peer) consumer(first uint64) jetstream.ConsumerConfig {
 	return jetstream.ConsumerConfig{
 		Durable:           consumerOf(p.cfg.Self),
@@ -210,7 +216,7 @@ func (s *Session) reason(err error) error {
 	}
 }
 
-// Close ends the session. The next one may reset the consumer afterwards.
+// Close ends the session. The consumer remains until the next session replaces it.
 func (s *Session) Close() {
 	s.end()
 	s.messages.Stop()

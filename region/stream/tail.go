@@ -15,21 +15,21 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Tail is the end of a stream.
+// Tail describes the last entry, the bounds and the health of a region's own stream.
 type Tail struct {
-	Origin crdt.Origin   // the log in the stream, by its metadata; zero if they have none
+	Origin crdt.Origin   // the log that the stream holds, according to its metadata; zero if unknown
 	Last   region.Record // the last readable message; Seq 0 if there is none
 	First  uint64        // the oldest sequence; earlier ones were deleted
 	Begun  uint64        // the sequence with which the stream was created: its files have no earlier entry
-	Fixed  bool          // it refuses Trim, as do the streams that builds up to 210faf3 have created
-	Full   bool          // it has over half of its size limit, and so may have dropped its oldest entries for lack of room
+	Fixed  bool          // the stream refuses Trim, because a build up to 210faf3 created it
+	Full   bool          // the stream is above half of its size limit, so it may have evicted its oldest entries
 	Next   uint64        // the sequence of the next message; 0 if there is no stream
-	Refill bool          // peers do not see the stream yet
+	Refill bool          // the stream is being refilled, and is hidden from peers
 	Damage string        // why the stream cannot be continued; "" if it can
 }
 
-// Tail reads the end of the stream, whatever log it holds. It reads the last message too, because
-// JetStream's counters may include lost ones.
+// Tail returns the state of the stream, whichever log it holds. It also reads the last message, because JetStream's
+// counters may include messages that were lost.
 func (l *Log) Tail(ctx context.Context) (Tail, error) {
 	s, err := l.stream(ctx)
 	if errors.Is(err, jetstream.ErrStreamNotFound) {
@@ -48,16 +48,17 @@ func (l *Log) Tail(ctx context.Context) (Tail, error) {
 	if tail.Last, err = record(s.GetLastMsgForSubject(ctx, l.server.names.log())); err != nil {
 		return Tail{}, err
 	}
-	tail.Next = max(info.State.LastSeq, tail.Last.Seq) + 1 // a message may arrive between the two
+	tail.Next = max(info.State.LastSeq, tail.Last.Seq) + 1 // a message may have arrived between the two requests above
 	tail.Damage = l.damage(info.State, tail)
 	return tail, nil
 }
 
-// maxReplicaSilence exceeds the second between a replica's messages to its leader.
+// replicaTimeout is how long a replica may be inactive before it counts as down. Replicas contact their leader every
+// second.
 const maxReplicaSilence = 5 * time.Second
 
-// checkQuorum returns ErrNoQuorum unless the stream has a leader that most replicas follow.
-// Without one it answers, perhaps with old state, but takes no entries.
+// checkQuorum returns ErrNoQuorum unless the stream has a leader and a majority of live replicas. Without a quorum
+// JetStream still responds, possibly with stale state, but accepts no entries.
 func checkQuorum(c *jetstream.ClusterInfo, replicas int) error {
 	if replicas <= 1 || c == nil {
 		return nil
@@ -77,7 +78,8 @@ func checkQuorum(c *jetstream.ClusterInfo, replicas int) error {
 	return nil
 }
 
-// originOf reads from a stream's metadata whose log it holds, the zero Origin if they do not say.
+// originOf returns the log that a stream of the region name holds according to metadata, or the zero Origin if that is
+// unknown. refill reports whether the stream is still being refilled.
 func originOf(name string, metadata map[string]string) (o crdt.Origin, refill bool) {
 	text, refill := metadata[refillKey]
 	if !refill {
@@ -90,8 +92,8 @@ func originOf(name string, metadata map[string]string) (o crdt.Origin, refill bo
 	return crdt.Origin{Region: name, Epoch: uint32(epoch)}, refill
 }
 
-// record converts a message; Seq 0 if it is missing or unreadable. Other errors, as of a cluster
-// that is starting, do not mean that.
+// toRecord converts the result of a JetStream message lookup. A missing or unreadable message yields a record with Seq
+// 0. Other errors, such as those of a starting cluster, are returned, because the message may exist.
 func record(m *jetstream.RawStreamMsg, err error) (region.Record, error) {
 	if refused := (*jetstream.APIError)(nil); errors.As(err, &refused) && refused.Code == 404 || errors.Is(err, jetstream.ErrMsgNotFound) {
 		return region.Record{}, nil
@@ -102,8 +104,8 @@ func record(m *jetstream.RawStreamMsg, err error) (region.Record, error) {
 	return region.Record{Seq: m.Sequence, Payload: m.Data}, nil
 }
 
-// damage compares the stream with what it should be. JetStream keeps serving from open files
-// after their directory is deleted.
+// describeDamage returns why the stream cannot be continued, or "" if it can. It checks the directory too, because
+// JetStream keeps serving from open files after they are deleted.
 func (l *Log) damage(s jetstream.StreamState, t Tail) string {
 	var err error
 	if l.server.streamDir != "" {
@@ -132,8 +134,8 @@ func (l *Log) Read(ctx context.Context, seq uint64) (region.Record, error) {
 	return record(s.GetMsg(ctx, seq))
 }
 
-// Records yields the readable records of the stream from a sequence to its present end, whatever
-// log it holds. It ends with the first error.
+// Records yields the stream's readable records, starting at sequence from, whichever log the stream holds. It stops at
+// the current end or after the first error.
 func (l *Log) Records(ctx context.Context, from uint64) iter.Seq2[region.Record, error] {
 	return func(yield func(region.Record, error) bool) {
 		s, err := l.stream(ctx)

@@ -8,27 +8,29 @@ import (
 	"time"
 )
 
-// verifier checks that what a cluster holds under a peer's names is the peer's: another world may
-// use the same names there. It asks the peer at its own address which process it is. Reading a
-// foreign stream would take entries from its own readers.
+// A verifier checks that the stream and reports under a peer's names in a NATS cluster really come from that peer,
+// because another world may use the same names. It compares the process id in reports with the id that the peer gives
+// over HTTP. Reading another world's stream would take entries away from that world's readers.
 type verifier struct {
 	confirm func(instance string) error // nil if the peer embeds its server
 	logger  *slog.Logger
-	asked   time.Time     // when the peer was last asked
+	asked   time.Time     // when confirm last returned
 	first   chan struct{} // closed after the first report
 
 	mu        sync.Mutex
-	since     time.Time // when the stream was first to be read
-	heard     bool      // a report
-	confirmed string    // the last process that the peer confirmed
-	err       error     // why it did not confirm the last report
-	failures  int       // consecutive
+	since     time.Time // when checkStream was first called
+	heard     bool      // at least one report has arrived
+	confirmed string    // the last process id that the peer confirmed
+	err       error     // why the last report was not confirmed; nil if it was
+	failures  int       // number of consecutive failed confirmations
 }
 
-// askInterval limits the questions: a foreign process reports as often as a peer.
+// confirmInterval is the minimum time between confirmation requests. Without it, every report of a foreign process
+// would cause one.
 const askInterval = time.Second
 
-// report says whether a report of instance is the peer's. Calls must not overlap.
+// acceptReport reports whether a report from the process instance comes from the peer. It must not be called
+// concurrently.
 func (v *verifier) report(instance string) bool {
 	if v.confirm == nil {
 		return true
@@ -60,13 +62,14 @@ func (v *verifier) record(instance string, err error) {
 		v.confirmed, v.failures = instance, 0
 		return
 	}
-	if v.failures++; v.failures == 2 { // a single one may be a network error
+	if v.failures++; v.failures == 2 { // log the second failure, because a single one may be a network error
 		v.logger.Error("peer does not confirm the reports under its names in its NATS cluster; its stream is not read. "+
 			"If another world uses the cluster, set nats.world in topology.yaml and restart the regions", "err", err)
 	}
 }
 
-// stream returns nil if the stream is the peer's, or if nobody reports there.
+// checkStream returns nil if the stream belongs to the peer, or if no process has reported under its names within
+// namesFreeAfter.
 func (v *verifier) stream(ctx context.Context) error {
 	if v.confirm == nil {
 		return nil

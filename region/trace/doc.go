@@ -1,4 +1,4 @@
-// Package trace logs the way of a request that has a sampled W3C traceparent, at level info.
+// Package trace logs, at level info, each step of a request that has a sampled W3C traceparent.
 //
 //	router     routed      trace=… method=PUT route=/profile/{key} to=us
 //	us         requested   trace=… method=PUT route=/profile/{key}
@@ -9,9 +9,9 @@
 //	eu         received    origin=us epoch=1 seq=42
 //	eu         merged      origin=us epoch=1 seq=42
 //
-// The line committed joins the trace id to the number of the entry. Peers learn only that the entry is traced, from a header of
-// its message in the stream (docs/decisions/034).
+// The "committed" line links the trace id to the entry's sequence number. Peers learn only that the entry is traced,
+// from a header of its stream message (decision 034).
 //
-// No line has a key, a value, a token or the tracestate. Two limits bound the lines of a process: Tracer limits
-// requests, and Limited the lines about entries.
+// No line contains a key, a value, a token or the tracestate. Two rate limits bound the output of a process: Tracer
+// limits the traced requests, and RateLimited the lines about entries.
 package trace

@@ -9,7 +9,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Follow logs that an entry has reached a stage: at level info if it is traced, else at level debug.
+// LogStage logs that entry seq of log o has reached stage: at level info if traced is true, and otherwise at level
+// debug.
 func Follow(l *slog.Logger, traced bool, stage string, o crdt.Origin, seq uint64, more ...slog.Attr) {
 	if !traced {
 		region.Follow(l, stage, o, seq, seq, more...)
@@ -18,16 +19,16 @@ func Follow(l *slog.Logger, traced bool, stage string, o crdt.Origin, seq uint64
 	l.LogAttrs(aboutEntry(), slog.LevelInfo, stage, append([]slog.Attr{region.EntryAttr(o, seq)}, more...)...)
 }
 
-// Recent remembers traced entries, of which the database knows nothing. An entry takes the place of the one that is a
-// multiple of 1,024 before it. The zero value is empty, and any goroutine may use it.
+// RecentEntries remembers which recent log entries are traced, because the database does not store that. It is a ring
+// of 1,024 slots indexed by sequence number. The zero value is empty, and it is safe for concurrent use.
 type Recent struct {
 	slots [1024]atomic.Pointer[region.Position]
 }
 
-// Add remembers an entry.
+// Add marks the entry at p as traced.
 func (r *Recent) Add(p region.Position) { r.slot(p).Store(&p) }
 
-// Has reports whether an entry is remembered.
+// Has reports whether the entry at p was added and has not been overwritten.
 func (r *Recent) Has(p region.Position) bool {
 	at := r.slot(p).Load()
 	return at != nil && *at == p
@@ -39,5 +40,6 @@ func (r *Recent) slot(p region.Position) *atomic.Pointer[region.Position] {
 
 type entryKey struct{}
 
-// aboutEntry is the context by which Limited knows the lines that it may drop.
+// entryLogContext returns the context that marks a log line as being about a traced entry, so that RateLimited may drop
+// it.
 func aboutEntry() context.Context { return context.WithValue(context.Background(), entryKey{}, true) }

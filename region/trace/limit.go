@@ -8,7 +8,8 @@ import (
 	"golang.org/x/time/rate"
 )
 
-// limit bounds a rate, and says so once a minute while it refuses. At level debug it refuses nothing.
+// logLimiter is a rate limiter that logs message once a minute while it is dropping lines. At level debug it allows
+// everything.
 type limit struct {
 	log     *slog.Logger
 	rate    *rate.Limiter
@@ -28,13 +29,14 @@ func (l *limit) allows() bool {
 	return false
 }
 
-// Limited returns a logger that writes 100 lines about traced entries a second, after a burst of 1,000, and all other lines. A
-// region that catches up gets the traced entries of hours within seconds, and a journal that is flooded drops errors too.
+// RateLimited returns a logger that limits lines about traced entries to 100 per second, with a burst of 1,000. Other
+// lines are not limited. A region that catches up receives hours of traced entries within seconds, and a flooded system
+// journal would drop errors too.
 func Limited(log *slog.Logger) *slog.Logger {
 	return slog.New(limited{log.Handler(), newLimit(log, 100, 1000, "too many entries are traced, and some are not logged")})
 }
 
-// limited implements slog.Handler.
+// limitedHandler is the slog.Handler behind RateLimited.
 type limited struct {
 	slog.Handler
 	limit *limit

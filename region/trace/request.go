@@ -9,13 +9,13 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Key is the attribute that has a trace id.
+// Key is the name of the log attribute that holds the trace id.
 const Key = "trace"
 
-// Messages about a request. Those about an entry are its stages, such as region.Committed.
+// Log messages for the steps of a request. The messages for an entry are its stages, such as region.Committed.
 const (
-	Routed    = "routed"    // by a router to a region, once for each attempt
-	Requested = "requested" // of a region, by a client, a router or another region
+	Routed    = "routed"    // a router has sent the request to a region; logged once per attempt
+	Requested = "requested" // a region has received the request from a client, a router or another region
 	Answered  = "answered"
 )
 
@@ -30,7 +30,7 @@ func New(log *slog.Logger) *Tracer {
 	return &Tracer{log, newLimit(log, 10, 100, "too many requests are traced, and some are not logged: sample fewer")}
 }
 
-// Head is the headers of a request.
+// Headers gives access to the HTTP headers of a request.
 type Head interface{ PeekAll(name string) [][]byte }
 
 // Begin returns the trace of a request, nil if it has no valid traceparent.
@@ -57,16 +57,16 @@ func texts(values [][]byte) (all []string) {
 	return all
 }
 
-// Request is the trace of one request, and does not change. A nil Request is that of a request without a trace.
+// Request is the immutable trace state of one request. A nil *Request stands for a request without a trace.
 type Request struct {
 	headers traceparent.Headers
 	begun   time.Time
-	log     *slog.Logger // nil if the trace is only passed on
+	log     *slog.Logger // nil if the trace is propagated but not logged
 }
 
 type contextKey struct{}
 
-// Into returns a context that has r.
+// AddToContext returns a child of ctx that carries r, or ctx itself if r is nil.
 func (r *Request) Into(ctx context.Context) context.Context {
 	if r == nil {
 		return ctx
@@ -74,20 +74,21 @@ func (r *Request) Into(ctx context.Context) context.Context {
 	return context.WithValue(ctx, contextKey{}, r)
 }
 
-// From returns the trace that a context has, or nil.
+// FromContext returns the trace that ctx carries, or nil.
 func From(ctx context.Context) *Request {
 	r, _ := ctx.Value(contextKey{}).(*Request)
 	return r
 }
 
-// PassOn adds the trace to the headers of a request to another region.
+// Propagate adds the trace headers to header, for a request to another region.
 func (r *Request) PassOn(header map[string][]string) {
 	if r != nil {
 		r.headers.Set(header)
 	}
 }
 
-// Attr is the trace id, for a line that is logged in any case. Without a trace it is empty.
+// Attr returns the trace id as a log attribute, for lines that are logged regardless of sampling. It is empty if r is
+// nil.
 func (r *Request) Attr() slog.Attr {
 	if r == nil {
 		return slog.Attr{}
@@ -95,7 +96,7 @@ func (r *Request) Attr() slog.Attr {
 	return slog.String(Key, r.headers.ID())
 }
 
-// Logged reports whether the request is logged. The methods below are for those that are.
+// Logged reports whether the request's steps are logged. Log, LogCommit and LogResponse may be called only if they are.
 func (r *Request) Logged() bool { return r != nil && r.log != nil }
 
 // Log logs a step of the request.
@@ -103,18 +104,19 @@ func (r *Request) Log(message string, attrs ...slog.Attr) {
 	r.log.LogAttrs(context.Background(), slog.LevelInfo, message, attrs...)
 }
 
-// Committed logs that an entry has a write of the request. A batch may have many entries, so this is a line about an entry.
+// LogCommit logs that e contains a write of the request. A batch may span many entries, so the line counts towards the
+// rate limit for entries.
 func (r *Request) Committed(e *region.Entry) {
 	r.log.LogAttrs(aboutEntry(), slog.LevelInfo, region.Committed, region.EntryAttr(e.Origin, e.Seq))
 }
 
-// Answered logs the end of the request.
+// LogResponse logs the status and duration of the finished request.
 func (r *Request) Answered(status int, more ...slog.Attr) {
 	r.Log(Answered, append([]slog.Attr{slog.Int("status", status), slog.Duration("took", time.Since(r.begun).Round(time.Microsecond))}, more...)...)
 }
 
-// Route is the attributes that say what a request asks for, without a word that the client has chosen. pattern is
-// a path as the manual lists it, or "" if the request has none of these.
+// RouteAttr returns the log attributes for a request's method and route. They never contain text that the client has
+// chosen. pattern is the route's path template, or "" if no route matches.
 func Route(method []byte, pattern string) slog.Attr {
 	name := "other"
 	switch string(method) {

@@ -11,7 +11,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// file keeps the vote. It is an election.Store.
+// voteFile is the path of the file that stores the vote. It implements election.Store.
 type file string
 
 type saved struct {
@@ -19,7 +19,7 @@ type saved struct {
 	Vote  region.Vote `json:"vote"`
 }
 
-// Vote reads the vote, and its cycle: 0 if there is none.
+// Vote returns the stored vote and its revision. The revision is 0 if the file does not exist.
 func (f file) Vote(context.Context) (region.Vote, int64, error) {
 	var s saved
 	text, err := os.ReadFile(string(f))
@@ -30,7 +30,7 @@ func (f file) Vote(context.Context) (region.Vote, int64, error) {
 		err = json.Unmarshal(text, &s)
 	}
 	if err == nil && s.Cycle < 1 {
-		err = errors.New("it is no file that the witness has written")
+		err = errors.New("the file was not written by a witness")
 	}
 	if err != nil {
 		return s.Vote, 0, fmt.Errorf("read the vote in %s: %w", string(f), err)
@@ -38,7 +38,7 @@ func (f file) Vote(context.Context) (region.Vote, int64, error) {
 	return s.Vote, s.Cycle, nil
 }
 
-// SaveVote replaces the vote, and returns when that is durable.
+// SaveVote atomically replaces the stored vote, and returns once the new vote is durable.
 func (f file) SaveVote(_ context.Context, v region.Vote, cycle int64) error {
 	text, err := json.Marshal(saved{cycle + 1, v})
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// serve answers GET /readyz and GET /world until ctx is cancelled.
+// serve serves GET /readyz and GET /world until ctx is cancelled.
 func (w *Witness) serve(ctx context.Context) error {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /readyz", func(out http.ResponseWriter, _ *http.Request) { answer(out, map[string]bool{"ready": true}) })
@@ -25,7 +25,7 @@ func (w *Witness) serve(ctx context.Context) error {
 
 func answer(out http.ResponseWriter, page any) {
 	out.Header().Set("Content-Type", "application/json")
-	_ = json.NewEncoder(out).Encode(page) // a client that is gone needs no answer
+	_ = json.NewEncoder(out).Encode(page) // fails only if the client has disconnected
 }
 
 func (w *Witness) world() region.WorldStatus {

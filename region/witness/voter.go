@@ -18,19 +18,20 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Parts are what a Voter works with.
+// Parts holds the dependencies of a Voter.
 type Parts struct {
 	Store   election.Store
 	Now     func() time.Time
 	Dial    func(stream.PeerConfig) (Peer, error)
 	Logger  *slog.Logger
-	Reloads *topology.Reloads // records a topology.yaml that is refused; may be nil
+	Reloads *topology.Reloads // records that a reloaded topology.yaml was refused; may be nil
 }
 
-// Peer is a connection that brings a region's reports.
+// Peer is a connection on which a region's reports arrive.
 type Peer interface{ Close() }
 
-// Voter hears the regions and votes. It is the witness but for its disk and its addresses.
+// Voter receives the regions' reports and votes. It is the witness's logic without disk or network, so the simulation
+// can run it.
 type Voter struct {
 	parts    Parts
 	topology *topology.Topology
@@ -39,7 +40,7 @@ type Voter struct {
 	peers    map[string]Peer
 }
 
-// NewVoter returns a voter that hears nobody before it follows a topology.yaml.
+// NewVoter returns a voter without connections. Call ApplyTopology to connect it to the regions.
 func NewVoter(p Parts) *Voter {
 	process := uuid.NewString()
 	v := &Voter{parts: p, tracker: position.New(region.Witness, process, p.Now), peers: map[string]Peer{}}
@@ -47,7 +48,7 @@ func NewVoter(p Parts) *Voter {
 	return v
 }
 
-// Follow hears the regions of a topology.yaml.
+// ApplyTopology connects to the regions in t, and closes the connections to regions that have moved or were removed.
 func (v *Voter) Follow(t *topology.Topology) error {
 	if is := v.topology; t.Witness == nil || is != nil && *t.Witness != *is.Witness {
 		return errors.New("the witness is gone, or has other addresses: stop or restart it")
@@ -81,7 +82,7 @@ func address(name string, t *topology.Topology) string {
 	return t.Address(region.Witness, name, topology.NATS)
 }
 
-// Run votes, and follows each change of topology.yaml, until ctx is cancelled.
+// Run votes, publishes reports, and applies each topology received from changes, until ctx is cancelled.
 func (v *Voter) Run(ctx context.Context, to position.Publisher, changes <-chan *topology.Topology) error {
 	own := crdt.Origin{Region: region.Witness, Epoch: 1}
 	v.tracker.Advance(&position.Local{Origin: own, Stored: crdt.Vector{}, Applied: crdt.Vector{}, Log: recovery.Verified})
@@ -89,7 +90,7 @@ func (v *Voter) Run(ctx context.Context, to position.Publisher, changes <-chan *
 	g.Go(func() error { return v.election.Run(ctx) })
 	g.Go(func() error { return v.tracker.Report(ctx, to) })
 	g.Go(func() error {
-		beat := time.NewTicker(time.Second) // as a region's writer does
+		beat := time.NewTicker(time.Second) // in a region, the writer provides this heartbeat
 		defer beat.Stop()
 		for {
 			select {

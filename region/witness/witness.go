@@ -20,18 +20,18 @@ import (
 
 // Config describes a witness.
 type Config struct {
-	Topology *topology.Topology // with a witness
+	Topology *topology.Topology // must define a witness
 	Reloads  *topology.Reloads  // delivers reloaded versions of topology.yaml. Defaults to no reloads
-	Dir      string             // for its vote
-	Logger   *slog.Logger       // defaults to none
+	Dir      string             // directory in which the vote is stored
+	Logger   *slog.Logger       // defaults to discarding the log
 }
 
-// Witness is one that may run once.
+// Witness is a Voter with its vote file, NATS server and HTTP server. Create it with New, then call Run once.
 type Witness struct {
 	cfg      Config
 	trust    *trust.Trust
 	voter    *Voter
-	server   *stream.Server // sends its reports
+	server   *stream.Server // publishes the witness's reports
 	listener net.Listener
 }
 
@@ -54,7 +54,7 @@ func New(cfg Config) (_ *Witness, err error) {
 		}
 	}()
 	here := cfg.Topology.Witness.Here()
-	const reportsOnly = 2 << 20 // its stream stays empty
+	const reportsOnly = 2 << 20 // the witness has no log, so a minimal stream suffices
 	w.server, err = stream.Serve(stream.Config{
 		Region: region.Witness, Listen: here.NATS, StoreDir: cfg.Dir, StreamBytes: reportsOnly, Trust: w.trust, Logger: cfg.Logger,
 	})
