@@ -14,19 +14,20 @@ import (
 
 const atomicPath = "/batch?atomic=true"
 
-// Atomic is Session.Atomic for a user who has seen nothing.
+// Atomic calls Session.Atomic in a new, empty session.
 func (c *Client) Atomic(ctx context.Context, b *Batch, changes ...Option) ([]Result, error) {
 	return (&Session{client: c, seen: crdt.Vector{}}).Atomic(ctx, b, changes...)
 }
 
-// Atomic makes all writes of a batch or none, and returns their results in order. Each region shows them from one moment on.
-// The batch has at most 2,000 writes, of about 500 KiB together, and its pinned keys have one home. If a write is refused, the
-// error is a *LineError.
+// Atomic commits all writes of b or none, and returns their results in order. In every region the writes become visible
+// together. The batch may have at most 2,000 writes, of about 500 KiB in total, and its pinned keys must have the same
+// home region. If a write is refused, the error is a *LineError.
 //
-// A batch that claims a handle happens once in the world, for as long as the handle is not released. So if it gets no answer, it
-// is repeated in other regions. A repeat that finds the handle with the batch's own claimant succeeds, with Result.Repeated:
-// each claimant must be one that no other batch gives that handle to. Any other refusal of a repeat is ErrUnknown, as the
-// earlier attempt may still arrive; it is ErrTaken too if another claimant holds the handle.
+// A batch that claims a handle commits at most once in the whole world, as long as the handle is not released. If such
+// a batch gets no response, it is therefore retried in other regions. A retry that finds the handle held by the batch's
+// own claimant succeeds and sets Result.Repeated, so no two batches may claim a handle for the same claimant. Any other
+// refusal of a retry is ErrUnknown, because the earlier attempt may still arrive. The error also matches ErrTaken if
+// another claimant holds the handle.
 func (s *Session) Atomic(ctx context.Context, b *Batch, changes ...Option) ([]Result, error) {
 	if b.err != nil || b.count == 0 {
 		return nil, b.err
@@ -49,7 +50,8 @@ func (s *Session) Atomic(ctx context.Context, b *Batch, changes ...Option) ([]Re
 	return nil, err
 }
 
-// atomicResults reads the answer to a batch that was made. Its writes have one error, if any: too few regions have stored them.
+// atomicResults parses the response to a committed atomic batch of count writes. The only error that its lines can
+// report is ErrNotAcknowledged, which applies to the whole batch.
 func (s *Session) atomicResults(answer request.Answer, count int) ([]Result, error) {
 	results, err := s.results(answer, count)
 	if err != nil {
@@ -63,11 +65,11 @@ func (s *Session) atomicResults(answer request.Answer, count int) ([]Result, err
 	return results, nil
 }
 
-// LineError is the error of an atomic batch of which a write was refused. errors.Is and errors.As find the reason as in the error
-// of a single write.
+// LineError identifies the write that caused an atomic batch to be refused. errors.Is and errors.As find the reason as
+// they do in the error of a single write.
 type LineError struct {
-	Line int    // the place of the write in the batch, from 1
-	Key  string // its key, or the name of its handle
+	Line int    // the position of the write in the batch, starting at 1
+	Key  string // the key of the write, or the name of the handle
 	Err  error  // a *Problem
 }
 
@@ -77,7 +79,7 @@ func (e *LineError) Error() string {
 
 func (e *LineError) Unwrap() error { return e.Err }
 
-// readAtomic is Request.Read for an atomic batch.
+// readAtomic parses the HTTP response to an atomic batch. It returns a *LineError if the response names a refused line.
 func readAtomic(resp *http.Response, body []byte) (request.Answer, error) {
 	answer, err := request.Batch(nil).Read(resp, body)
 	if err == nil {

@@ -12,20 +12,20 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// outcome is what one attempt says about the effect of the request.
+// outcome classifies the result of one attempt by whether the request can be retried.
 type outcome uint8
 
 const (
-	answered  outcome = iota // success or error: another attempt would give the same
-	refused                  // it had no effect
-	uncertain                // it may have had one
+	answered  outcome = iota // a success, or an error that another attempt would get too
+	refused                  // the attempt had no effect
+	uncertain                // the attempt may have taken effect
 )
 
-// slow is the time without an answer after which an endpoint counts as unavailable, even if the
-// caller's context had ended by then: it may have been short.
+// unresponsiveAfter is how long a request must have waited before the expiry of the caller's deadline marks the
+// endpoint as unavailable. A shorter deadline says nothing about the endpoint. It is also the timeout of a probe.
 const slow = time.Second
 
-// attempt sends a request to one endpoint, if that understands it.
+// attempt sends r to e, provided that the build at e supports r, and reports the result to Config.Observe.
 func (c *Client) attempt(ctx context.Context, e *endpoint, r request.Request) (request.Answer, outcome, error) {
 	path, _, _ := strings.Cut(r.Path[1:], "?")
 	class, _, _ := strings.Cut(path, "/")
@@ -39,11 +39,11 @@ func (c *Client) attempt(ctx context.Context, e *endpoint, r request.Request) (r
 	return answer, o, err
 }
 
-// send sends a request once. The status is 0 without an answer.
+// send sends r to e once. The status is 0 if there was no response.
 func (c *Client) send(ctx context.Context, e *endpoint, r request.Request) (answer request.Answer, status int, o outcome, err error) {
 	begun, dialed, connected := time.Now(), false, false
 	trace := &httptrace.ClientTrace{
-		GetConn: func(string) { dialed = true }, // unless the transport is one that tells nothing
+		GetConn: func(string) { dialed = true }, // a custom transport may never call these hooks
 		GotConn: func(httptrace.GotConnInfo) { connected = true },
 	}
 	r.TraceParent, r.TraceState = traceOf(ctx)
@@ -67,24 +67,26 @@ func (c *Client) send(ctx context.Context, e *endpoint, r request.Request) (answ
 	return answer, resp.StatusCode, outcomeOf(err), err
 }
 
-// unanswered notes that a request has failed without an answer, and returns the error for the caller.
+// recordNoResponse marks e as unavailable, unless the caller canceled the request or had a very short deadline. It
+// returns the error for the caller.
 func (e *endpoint) unanswered(ctx context.Context, took time.Duration, err error) error {
 	if ctx.Err() == nil || !errors.Is(ctx.Err(), context.Canceled) && took >= slow {
 		e.setAvailable(false)
 	}
-	return fmt.Errorf("%s does not answer: %w", e.address, err)
+	return fmt.Errorf("%s does not respond: %w", e.address, err)
 }
 
-// otherRegion says that the write names another region, and was not made.
+// errOtherRegion means that a write was refused because it was addressed to another region than the one that received
+// it.
 const otherRegion = request.Reason("other-region")
 
-// outcomeOf interprets an answer as docs/api.md describes. A proxy may answer with an error after a
-// region has written, unless the error is about the request itself, or says that there were too many.
-// So may a router that has a fault.
+// outcomeOf classifies the error of a response as docs/api.md describes. A proxy or a faulty router may return an error
+// after a region has committed the write. So their errors leave the outcome unknown, except for rate limits and errors
+// about the request itself.
 func outcomeOf(err error) outcome {
 	p := (*Problem)(nil)
 	switch {
-	case !errors.As(err, &p), errors.Is(err, ErrNotAcknowledged): // the write stands
+	case !errors.As(err, &p), errors.Is(err, ErrNotAcknowledged): // the write took effect
 		return answered
 	case p.Status == http.StatusServiceUnavailable && !p.Foreign(), p.Status == http.StatusTooManyRequests, errors.Is(err, otherRegion):
 		return refused
@@ -94,8 +96,8 @@ func outcomeOf(err error) outcome {
 	return answered
 }
 
-// probe asks an endpoint whether it serves, and which region does. An unavailable one is asked so that no call has to try it. It
-// does so on a new connection: an old one may be what is dead.
+// probe reports whether e is ready, and records which region serves it. Unavailable endpoints are probed so that no
+// call has to try them. Each probe uses a new connection, because a pooled connection may be the cause of the failure.
 func (c *Client) probe(ctx context.Context, e *endpoint) (serves bool) {
 	ctx, cancel := context.WithTimeout(ctx, slow)
 	defer cancel()

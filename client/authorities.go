@@ -12,7 +12,8 @@ import (
 	"time"
 )
 
-// authorities is a transport that follows CAFile. Each change of the file begins a new pool of connections.
+// caFileTransport is an http.RoundTripper that reloads Config.CAFile. Each change of the file starts a new connection
+// pool.
 type authorities struct {
 	file     string
 	template *http.Transport
@@ -23,7 +24,8 @@ type authorities struct {
 	read      time.Time
 }
 
-// followCAFile replaces the transport of a client, which this package has made.
+// reloadCAFile makes the HTTP client trust the current content of file. The client's transport must be an
+// *http.Transport.
 func followCAFile(via *http.Client, file string) error {
 	a := &authorities{file: file, template: via.Transport.(*http.Transport), transport: &http.Transport{}}
 	via.Transport = a
@@ -54,7 +56,7 @@ func (a *authorities) current() *http.Transport {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if time.Since(a.read) >= tokenAge {
-		_ = a.load() // the former authorities stay while the file has none: it may be half written
+		_ = a.load() // keep the previous certificate authorities on error: the file may be half written
 	}
 	return a.transport
 }
@@ -70,7 +72,8 @@ func (a *authorities) RoundTrip(r *http.Request) (*http.Response, error) {
 	return resp, err
 }
 
-// verifiedBody ends a response, such as a feed, when the authority of its server has left the file.
+// verifiedBody is a response body whose reads fail once the server's certificate authority has been removed from the CA
+// file. This ends long responses such as a change feed.
 type verifiedBody struct {
 	io.ReadCloser
 	authorities *authorities

@@ -16,24 +16,24 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// Batch is many writes in one request: up to 100,000, of 8 MiB together. With Do each succeeds or fails by
-// itself, with Atomic all do together. The zero Batch is empty.
+// Batch holds up to 100,000 writes, of 8 MiB in total, for one request. With Session.Do each write succeeds or fails
+// independently; with Session.Atomic all succeed or fail together. The zero Batch is empty.
 type Batch struct {
 	lines bytes.Buffer
 	count int
-	err   error   // the first of a write that cannot be sent
-	next  options // of the next write
-	newer []int   // the places of the writes that need format.Deletion, ascending
+	err   error   // the first error in validating or encoding a write
+	next  options // the options for the next write that is added
+	newer []int   // the indexes of the writes that need format.Deletion, ascending
 
-	keys    []string // of each write; "" of a handle, which is never pinned
+	keys    []string // the key of each write; "" for a handle, which is never pinned
 	handles []handleLine
 }
 
 // Len returns the number of writes.
 func (b *Batch) Len() int { return b.count }
 
-// Next gives the next write that is added to b the options Until, Forever or IfExists, and returns b. Those given to Do or
-// Atomic hold for each write that has none of its own.
+// Next sets the options Until, Forever or IfExists for the next write that is added to b, and returns b. Options passed
+// to Do or Atomic apply to each write that has no options of its own.
 //
 //	b.Next(client.Until(end)).PutProfile("session:17", user)
 func (b *Batch) Next(changes ...Option) *Batch {
@@ -49,7 +49,7 @@ func (b *Batch) encode(value any) json.RawMessage {
 	return text
 }
 
-// check keeps the first error.
+// recordError stores err in b.err unless an earlier error is stored.
 func (b *Batch) check(err error) {
 	if err != nil && b.err == nil {
 		b.err = fmt.Errorf("client: write %d of the batch: %w", b.count, err)
@@ -68,21 +68,22 @@ func (b *Batch) write(l line) {
 		b.keys[b.count] = ""
 	}
 	b.count, b.next = b.count+1, options{}
-	_ = json.NewEncoder(&b.lines).Encode(l) // a line fails by its value only, which is noted
+	_ = json.NewEncoder(&b.lines).Encode(l) // only the value can fail to encode, and encode has recorded that error
 }
 
 // Result is the result of one write of a batch.
 type Result struct {
-	Count int64 // the new value of a counter, or the pieces that are left of a stock
-	Err   error // nil if the write stands; see the errors of this package
+	Count int64 // the new value of a counter, or the remaining units of a stock
+	Err   error // nil if the write took effect; see the errors of this package
 
-	// Repeated says that Atomic has found the batch made by an attempt whose answer was lost. Count is then unknown, and 0.
+	// Repeated is set if Atomic found that an earlier attempt, whose response was lost, had committed the batch. Count
+	// is then unknown, and 0.
 	Repeated bool
 }
 
-// Do makes the writes of a batch, and returns their results in order. An error is about all of
-// them: ErrUnknown says that some may have happened. If an attempt got no response, the error of each write
-// that its repeat refuses is also ErrUnknown.
+// Do sends the writes of b, and returns their results in order. The returned error concerns the whole batch: ErrUnknown
+// means that some writes may have taken effect. If an attempt got no response, the error of each write that is refused
+// in the retry also matches ErrUnknown.
 func (s *Session) Do(ctx context.Context, b *Batch, changes ...Option) ([]Result, error) {
 	if b.err != nil || b.count == 0 {
 		return nil, b.err
@@ -101,9 +102,10 @@ func (s *Session) Do(ctx context.Context, b *Batch, changes ...Option) ([]Result
 	return results, err
 }
 
-// sendHome makes the writes whose keys stay in other regions, in those of which the client has an address.
+// resendPinned resends the writes that were refused with ErrPinned to their home regions, where the client has an
+// address there, and updates results.
 func (s *Session) sendHome(ctx context.Context, b *Batch, results []Result, changes []Option) {
-	pinned := map[string][]int{} // by region, the places in the batch
+	pinned := map[string][]int{} // the indexes of the refused writes, by home region
 	for i, r := range results {
 		if p := (*Problem)(nil); errors.As(r.Err, &p) && errors.Is(p, ErrPinned) {
 			pinned[p.Home] = append(pinned[p.Home], i)
@@ -128,10 +130,10 @@ func (s *Session) sendHome(ctx context.Context, b *Batch, results []Result, chan
 	}
 }
 
-// part returns the request for some of b's lines.
+// subRequest returns a request for the lines of b at the given indexes.
 func (b *Batch) part(lines [][]byte, places []int) request.Request {
 	r := request.Batch(nil)
-	for _, i := range places { // an id, so that a named line keeps its name if others are pinned next time
+	for _, i := range places { // an explicit id keeps a line's idempotency key stable if a retry sends a different subset
 		r.Body = append(fmt.Appendf(r.Body, `{"id":"%d",`, i), lines[i][1:]...)
 		if _, newer := slices.BinarySearch(b.newer, i); newer {
 			r.LineFormat = format.Deletion
@@ -140,7 +142,7 @@ func (b *Batch) part(lines [][]byte, places []int) request.Request {
 	return r
 }
 
-// send sends count writes, and returns their results.
+// send sends the batch request r, which has count writes, and returns their results.
 func (s *Session) send(ctx context.Context, r request.Request, count int, changes []Option) ([]Result, error) {
 	t := &try{request: r, keys: []string{keyIn(r.Path)}}
 	answer, err := s.run(ctx, t, changes)
@@ -154,7 +156,7 @@ func (s *Session) send(ctx context.Context, r request.Request, count int, change
 	return results, err
 }
 
-// results reads the answer to count writes.
+// parseResults parses the response to a batch of count writes.
 func (s *Session) results(answer request.Answer, count int) ([]Result, error) {
 	results := make([]Result, 0, count)
 	for text := range bytes.Lines(answer.Lines) {
@@ -165,12 +167,12 @@ func (s *Session) results(answer request.Answer, count int) ([]Result, error) {
 		results = append(results, result)
 	}
 	if len(results) != count {
-		return results, &unknownError{errors.New("the answer ends before the last write")}
+		return results, &unknownError{errors.New("the response ends before the last write")}
 	}
 	return results, nil
 }
 
-// result reads a line of the answer, and notes what it shows.
+// parseResult parses one line of a batch response, and merges its version vector into the session.
 func (s *Session) result(text []byte) (r Result, err error) {
 	var line struct {
 		request.Problem
@@ -178,7 +180,7 @@ func (s *Session) result(text []byte) (r Result, err error) {
 		Vector string          `json:"version_vector"`
 	}
 	if err := json.Unmarshal(text, &line); err != nil {
-		return r, &unknownError{fmt.Errorf("read the answer: %w", err)}
+		return r, &unknownError{fmt.Errorf("read the response: %w", err)}
 	}
 	if shown, err := crdt.ParseVector(line.Vector); err == nil {
 		s.saw(shown)
@@ -186,6 +188,6 @@ func (s *Session) result(text []byte) (r Result, err error) {
 	if line.Status >= 400 {
 		return Result{Err: &line.Problem}, nil
 	}
-	value, _ := strconv.ParseInt(string(line.Value), 10, 64) // other classes have none
+	value, _ := strconv.ParseInt(string(line.Value), 10, 64) // only counters return a number here
 	return Result{Count: cmp.Or(value, line.Left)}, nil
 }

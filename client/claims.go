@@ -16,11 +16,11 @@ import (
 
 const claimOp, releaseOp = "handle.put", "handle.delete"
 
-// Claim gives a handle to a claimant. Unlike Session.Claim, it is refused with ErrTaken also if that claimant holds it already.
-// It is for Atomic only.
+// Claim adds a claim of a handle to the batch, which must then be sent with Atomic. Unlike Session.Claim, it fails with
+// ErrTaken even if the same claimant already holds the handle.
 func (b *Batch) Claim(name, claimant string) { b.writeHandle(claimOp, name, claimant) }
 
-// Release frees a handle that the claimant holds. It is for Atomic only.
+// Release adds the release of a handle that claimant holds to the batch, which must then be sent with Atomic.
 func (b *Batch) Release(name, claimant string) { b.writeHandle(releaseOp, name, claimant) }
 
 func (b *Batch) writeHandle(op, name, claimant string) {
@@ -34,11 +34,11 @@ func (b *Batch) writeHandle(op, name, claimant string) {
 
 // handleLine is a claim or a release in a batch.
 type handleLine struct {
-	place              int // from 0
+	place              int // the position in the batch, starting at 0
 	op, name, claimant string
 }
 
-// key is the key of the write at a place, or the name of its handle.
+// keyAt returns the key, or the handle name, of the write at index.
 func (b *Batch) key(place int) string {
 	if i := slices.IndexFunc(b.handles, func(h handleLine) bool { return h.place == place }); i >= 0 {
 		return b.handles[i].name
@@ -46,10 +46,13 @@ func (b *Batch) key(place int) string {
 	return b.keys[place]
 }
 
-// claims returns the claims that are the only write of their handle. With one, the batch cannot be made twice. Names beyond ASCII
-// have several spellings, which only regions can compare: so no claim counts that a release by its claimant might undo.
+// guardingClaims returns the claims that prevent b from committing twice: those whose handle no other line of b writes.
+// A non-ASCII name has several equivalent spellings, which only regions can compare. So a claim is also left out if a
+// release by the same claimant might be a different spelling of its name.
 func (b *Batch) claims() []handleLine {
-	lines, releases := map[string]int{}, map[string]bool{} // by name; by claimant, whether one of its names is beyond ASCII
+	// lines counts the writes of each name. releases records, for each claimant with a release, whether a released name
+	// is non-ASCII.
+	lines, releases := map[string]int{}, map[string]bool{}
 	for _, h := range b.handles {
 		if lines[h.name]++; h.op == releaseOp {
 			releases[h.claimant] = releases[h.claimant] || beyondASCII(h.name)
@@ -65,11 +68,12 @@ func beyondASCII(name string) bool {
 	return strings.ContainsFunc(name, func(c rune) bool { return c > unicode.MaxASCII })
 }
 
-// claimPatience is how long the first attempt of a batch with a claim waits for its answer. It doubles whenever it has run
-// out, so that a slow world gets the time that it needs.
+// initialClaimTimeout is the timeout for the first attempt of a batch with a claim. The timeout doubles each time it
+// expires, so that a slow deployment eventually gets enough time.
 const claimPatience = 3 * time.Second
 
-// askToClaim sends a batch, or an order to erase, that any region may make, and notes if it may have been made.
+// attemptAnywhere makes one attempt of a write that any region may perform: a batch with a claim, or an erasure. It
+// records whether the write may have taken effect.
 func (t *try) askToClaim(ctx context.Context, e *endpoint) (request.Answer, outcome, error) {
 	t.patience = cmp.Or(t.patience, claimPatience)
 	patient, cancel := context.WithTimeout(ctx, t.patience)
@@ -78,7 +82,7 @@ func (t *try) askToClaim(ctx context.Context, e *endpoint) (request.Answer, outc
 	if patient.Err() != nil {
 		t.patience *= 2
 	}
-	if errors.Is(err, ErrNotAcknowledged) && !t.erases() { // a claim stands only once a majority has it
+	if errors.Is(err, ErrNotAcknowledged) && !t.erases() { // a claim is final only once a quorum has stored it
 		o = uncertain
 	}
 	if t.unknown == nil && (o == uncertain || errors.As(err, new(routersRepeat))) {
@@ -90,12 +94,13 @@ func (t *try) askToClaim(ctx context.Context, e *endpoint) (request.Answer, outc
 	return answer, o, err
 }
 
-// routersRepeat is the error of an attempt that a router has made after one without an answer.
+// routerRetryError wraps the error of a request that a router retried after its own first attempt got no response.
 type routersRepeat struct{ error }
 
 func (e routersRepeat) Unwrap() error { return e.error }
 
-// opaque keeps the text of a region's error, and hides its reason: that would say more about a write than is known.
+// hideReason returns an error with the text of err that no longer matches a *Problem. Callers would take the problem to
+// mean that nothing was written, which is not known.
 func opaque(err error) error {
 	if errors.As(err, new(*Problem)) {
 		return errors.New(err.Error())
@@ -103,9 +108,10 @@ func opaque(err error) error {
 	return err
 }
 
-// afterRepeat interprets the refusal of a batch of which an earlier attempt may stand. Only the batch's own claimant proves
-// anything. The earlier attempt may still be on its way to a region where a record exists that is gone here, or arrive after
-// another claimant has released the handle.
+// resolveRefusedRetry interprets the refusal of a retried batch whose earlier attempt may have committed. If the handle
+// is held by the batch's own claimant, the earlier attempt committed. Any other refusal leaves the outcome unknown: the
+// earlier attempt may still reach a region where its conditions hold, or arrive after another claimant has released the
+// handle.
 func (s *Session) afterRepeat(t *try, claims []handleLine, count int, err error) ([]Result, error) {
 	claim, p := takenClaim(claims, err)
 	if p == nil {
@@ -118,12 +124,12 @@ func (s *Session) afterRepeat(t *try, claims []handleLine, count int, err error)
 		s.saw(shown)
 	}
 	if Ack(t.request.Ack) == All {
-		return nil, fmt.Errorf("%w: the batch stands, but its answer was lost, and with it whether all regions have stored it", ErrNotAcknowledged)
+		return nil, fmt.Errorf("%w: the batch was committed, but its response was lost, so it is unknown whether all regions have stored it", ErrNotAcknowledged)
 	}
 	return slices.Repeat([]Result{{Repeated: true}}, count), nil
 }
 
-// takenClaim returns the claim that err refuses as taken, and the problem; nil if err is another error.
+// takenClaim returns the claim that was refused with ErrTaken, and the problem. The problem is nil for any other error.
 func takenClaim(claims []handleLine, err error) (handleLine, *Problem) {
 	refusal, p := (*LineError)(nil), (*Problem)(nil)
 	if errors.Is(err, ErrTaken) && errors.As(err, &refusal) && errors.As(err, &p) {

@@ -26,12 +26,12 @@ const (
 	ClassStock   Class = "stock"
 )
 
-// Profile reads a profile into a value, as encoding/json does.
+// Profile reads a profile and decodes it into the value that into points to, as json.Unmarshal does.
 func (s *Session) Profile(ctx context.Context, key string, into any) error {
 	return s.read(ctx, request.Read("profile", key), into)
 }
 
-// PutProfile replaces a profile. Of two that are put at once, the later stays.
+// PutProfile replaces a profile. Of two concurrent writes, the last writer wins.
 func (s *Session) PutProfile(ctx context.Context, key string, value any, changes ...Option) error {
 	body, err := json.Marshal(value)
 	if err != nil {
@@ -40,13 +40,13 @@ func (s *Session) PutProfile(ctx context.Context, key string, value any, changes
 	return s.write(ctx, request.PutProfile(key, body), changes...)
 }
 
-// Counter reads a counter: 0 if nobody has counted yet.
+// Counter returns the value of a counter, which is 0 if it was never written.
 func (s *Session) Counter(ctx context.Context, key string) (int64, error) {
 	return count(s.do(ctx, request.Read("counter", key)))
 }
 
-// Add adds to a counter, or subtracts if by is negative, and returns its new value. 0 only reads, and is refused
-// with Until, Forever or IfExists.
+// Add adds by, which may be negative, to a counter and returns the new value. If by is 0, Add only reads the counter,
+// and the options Until, Forever and IfExists are refused.
 func (s *Session) Add(ctx context.Context, key string, by int64, changes ...Option) (int64, error) {
 	if by == 0 && !(options{}).changed(changes).aboutRecord() {
 		return s.Counter(ctx, key)
@@ -61,13 +61,13 @@ func count(a request.Answer, err error) (int64, error) {
 	return strconv.ParseInt(string(a.Value), 10, 64)
 }
 
-// Tags reads a set of tags, in their order.
+// Tags returns the tags of a set in sorted order.
 func (s *Session) Tags(ctx context.Context, key string) ([]string, error) {
 	a, err := s.do(ctx, request.Read("tags", key))
 	return a.Tags, err
 }
 
-// AddTag puts a tag into a set. It wins over a removal at the same time.
+// AddTag adds a tag to a set. An addition wins over a concurrent removal.
 func (s *Session) AddTag(ctx context.Context, key, tag string, changes ...Option) error {
 	if err := checkNames(tag); err != nil {
 		return err
@@ -75,7 +75,7 @@ func (s *Session) AddTag(ctx context.Context, key, tag string, changes ...Option
 	return s.write(ctx, request.AddTag(key, tag), changes...)
 }
 
-// RemoveTag takes a tag out of a set.
+// RemoveTag removes a tag from a set.
 func (s *Session) RemoveTag(ctx context.Context, key, tag string, changes ...Option) error {
 	if err := checkNames(tag); err != nil {
 		return err
@@ -83,12 +83,12 @@ func (s *Session) RemoveTag(ctx context.Context, key, tag string, changes ...Opt
 	return s.write(ctx, request.RemoveTag(key, tag), changes...)
 }
 
-// Prefs reads an object of fields into a value.
+// Prefs reads a map of fields and decodes it into the value that into points to, as json.Unmarshal does.
 func (s *Session) Prefs(ctx context.Context, key string, into any) error {
 	return s.read(ctx, request.Read("prefs", key), into)
 }
 
-// PatchPrefs sets fields, and removes those that are nil or null. Others stay as they are.
+// PatchPrefs sets the given fields, and removes those whose value is nil or null. Other fields are unchanged.
 func (s *Session) PatchPrefs(ctx context.Context, key string, fields any, changes ...Option) error {
 	body, err := json.Marshal(fields)
 	if err = cmp.Or(err, checkFields(fields)); err != nil {
@@ -97,21 +97,21 @@ func (s *Session) PatchPrefs(ctx context.Context, key string, fields any, change
 	return s.write(ctx, request.PatchPrefs(key, body), changes...)
 }
 
-// Handle returns who holds a handle, or ErrNotFound if nobody does.
+// Handle returns the claimant that holds a handle, or ErrNotFound if the handle is free.
 func (s *Session) Handle(ctx context.Context, name string) (claimant string, err error) {
 	a, err := s.do(ctx, request.Read("handle", name))
 	return a.Claimant, err
 }
 
-// HandleNearby is Handle from the copy of the region that answers, which may be stale. It works
-// while the region that owns the handle is unavailable.
+// HandleNearby is like Handle, but reads the responding region's own copy, which may be stale. It works while the
+// region that owns the handle is unavailable.
 func (s *Session) HandleNearby(ctx context.Context, name string) (claimant string, err error) {
 	a, err := s.do(ctx, request.Local(name))
 	return a.Claimant, err
 }
 
-// Claim gives a handle to a claimant, and succeeds if the claimant holds it already. With ErrTaken
-// it returns who holds it. With ErrNotAcknowledged or ErrUnknown the claimant may or may not hold it: call Claim again.
+// Claim assigns a handle to claimant, and also succeeds if claimant already holds it. With ErrTaken it returns the
+// current holder. After ErrNotAcknowledged or ErrUnknown the outcome is unknown: call Claim again.
 func (s *Session) Claim(ctx context.Context, name, claimant string, changes ...Option) (holder string, err error) {
 	if err := checkNames(claimant); err != nil {
 		return "", err
@@ -123,7 +123,7 @@ func (s *Session) Claim(ctx context.Context, name, claimant string, changes ...O
 	return a.Claimant, err
 }
 
-// Release frees a handle. With ErrNotAcknowledged or ErrUnknown it may still be held: call Release again.
+// Release frees a handle. After ErrNotAcknowledged or ErrUnknown the handle may still be held: call Release again.
 func (s *Session) Release(ctx context.Context, name, claimant string, changes ...Option) error {
 	if err := checkNames(claimant); err != nil {
 		return err
@@ -132,7 +132,7 @@ func (s *Session) Release(ctx context.Context, name, claimant string, changes ..
 	return err
 }
 
-// Add adds to a counter, or subtracts if by is negative. 0 is refused.
+// Add adds by, which may be negative but not 0, to a counter.
 func (b *Batch) Add(key string, by int64) {
 	op := "counter.incr"
 	if by < 0 {
@@ -146,10 +146,10 @@ func (b *Batch) PutProfile(key string, value any) {
 	b.write(line{Op: "profile.put", Key: key, Value: b.encode(value)})
 }
 
-// AddTag puts a tag into a set.
+// AddTag adds a tag to a set.
 func (b *Batch) AddTag(key, tag string) { b.write(line{Op: "tags.add", Key: key, Tag: tag}) }
 
-// RemoveTag takes a tag out of a set.
+// RemoveTag removes a tag from a set.
 func (b *Batch) RemoveTag(key, tag string) { b.write(line{Op: "tags.remove", Key: key, Tag: tag}) }
 
 // PatchPrefs sets fields, and removes those that are nil or null.
@@ -167,7 +167,7 @@ func (b *Batch) Splice(key string, e Edit) {
 	b.write(l)
 }
 
-// line is a write of a batch.
+// batchLine is the JSON form of one write in a batch.
 type line struct {
 	Op    string          `json:"op"`
 	Key   string          `json:"key"`
@@ -186,7 +186,7 @@ type line struct {
 	IfMatch string `json:"if_match,omitempty"`
 }
 
-// checkRecordClass refuses a class whose records are not deleted and do not end.
+// checkDeletableClass returns an error unless records of class can be deleted and can expire.
 func checkRecordClass(class Class) error {
 	switch class {
 	case ClassProfile, ClassPrefs, ClassCounter, ClassTags, ClassText:
@@ -198,12 +198,12 @@ func checkRecordClass(class Class) error {
 // Record is a record that List or Read has returned. Its class determines which fields are set.
 type Record struct {
 	Key      string          `json:"key"`
-	Value    json.RawMessage `json:"value"` // of a profile, a counter or prefs: see Decode
+	Value    json.RawMessage `json:"value"` // the value of a profile, a counter or prefs; see Decode
 	Tags     []string        `json:"tags"`
 	Text     string          `json:"text"`
-	Claimant string          `json:"claimant"`         // who holds a handle, by the copy of the region that answered
-	Expires  time.Time       `json:"expires,omitzero"` // when the record ends; zero if it does not
-	Version  string          `json:"version_vector"`   // the moment of the read; of a text, for Edit.Seen
+	Claimant string          `json:"claimant"`         // the holder of a handle, according to the responding region's copy
+	Expires  time.Time       `json:"expires,omitzero"` // the record's expiry; zero if it has none
+	Version  string          `json:"version_vector"`   // the version vector of the read; for a text, pass it as Edit.Seen
 	Err      error           `json:"-"`                // why Read did not read this record, such as ErrNotFound
 
 	Stock

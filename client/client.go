@@ -50,14 +50,15 @@ func New(cfg Config) (*Client, error) {
 // Close closes the connections that are not in use.
 func (c *Client) Close() { c.cfg.HTTP.CloseIdleConnections() }
 
-// Pauses between rounds over all endpoints. After an answer such as 503 it is the longest.
+// Bounds of the backoff between rounds over all endpoints. After an error response such as 503, the backoff is
+// maxBackoff.
 const firstPause, longestPause = 50 * time.Millisecond, time.Second
 
-// readPatience is how long a read waits for an endpoint while there are others to ask. It is longer
-// than a region waits for what a session has seen.
+// readTimeout is how long a read waits for one endpoint while other endpoints remain to be tried. It is longer than the
+// time that a region waits to catch up with a session's version vector.
 const readPatience = 2 * time.Second
 
-// do repeats a request until an answer is final or ctx ends.
+// do retries the request of t until it has a final result or ctx ends.
 func (c *Client) do(ctx context.Context, t *try) (request.Answer, error) {
 	if _, bounded := ctx.Deadline(); !bounded {
 		var cancel context.CancelFunc
@@ -68,11 +69,11 @@ func (c *Client) do(ctx context.Context, t *try) (request.Answer, error) {
 	t.client, t.region = c, r.Region
 	t.endpoints = at(cmp.Or(r.Region, c.pins.home(t.keys...)), c.order())
 	switch {
-	case r.Reads(), t.erases(): // an erasure would wait until its own Idempotency-Key is forgotten
+	case r.Reads(), t.erases(): // an erasure gets no Idempotency-Key, because it would have to wait for that key to expire
 	case r.Once == "":
 		t.request.Once = rand.Text()
 	default:
-		name := r.Once + "\n" + r.Region // a part of a batch has a region of its own
+		name := r.Once + "\n" + r.Region // the parts of a batch that go to different home regions are tracked separately
 		t.write = c.named.begin(name)
 		defer c.named.end(name)
 		select {

@@ -19,24 +19,27 @@ type Config struct {
 	// nearest first. Do not use a load balancer over several regions: a write that is repeated
 	// there could count twice.
 	Addresses []string
-	// Ack is who must have stored a write before it is answered. With changes it for one write.
+	// Ack sets which regions must have stored a write before it is acknowledged. The option With overrides it for one
+	// write.
 	//
 	// Defaults to Local. Handles always wait for a peer, and so does Erase unless With says otherwise.
 	Ack Ack
-	// Timeout bounds a call with all its repeats whose context has no deadline.
+	// Timeout limits a call, including all retries, if its context has no deadline.
 	//
 	// Defaults to 10 s.
 	Timeout time.Duration
-	// Token is sent with each request, as Authorization: Bearer. All addresses must then be https, or of this machine.
+	// Token is sent with each request, as Authorization: Bearer. All addresses must then use https or be loopback
+	// addresses.
 	Token string
 	// TokenFile is a file whose first token is used in place of Token. It is read again each second while the client is used.
 	TokenFile string
-	// CAFile is a file with the authorities that are trusted, in PEM: the world's ca.pem. It is read again each second while the
-	// client is used, and applies to open connections too.
+	// CAFile is a PEM file with the trusted certificate authorities, usually the world's ca.pem. It is reloaded each
+	// second while the client is in use, and changes apply to open connections too.
 	//
-	// Defaults to those of TLS, or else of the system.
+	// Defaults to TLS.RootCAs, or else to the system's authorities.
 	CAFile string
-	// TLS configures https, such as for a client certificate. With HTTP, configure its transport instead of TLS and CAFile.
+	// TLS configures https, for example with a client certificate. If HTTP is set, configure its transport and leave
+	// TLS and CAFile unset.
 	TLS *tls.Config
 	// HTTP sends the requests. Its own Timeout should be 0. Redirections of writes are not followed.
 	//
@@ -46,22 +49,22 @@ type Config struct {
 	Observe func(context.Context, Attempt)
 }
 
-// Ack is who must have stored a write.
+// Ack says which regions must have stored a write before it is acknowledged.
 type Ack string
 
 const (
-	Local Ack = "local" // the region that answers: a write may be lost with its disks
-	Peer  Ack = "peer"  // one more region: it costs a round trip, and survives the loss of one
-	All   Ack = "all"   // every region: it fails while one is away
+	Local Ack = "local" // only the responding region; the write may be lost with that region's disks
+	Peer  Ack = "peer"  // one more region; this costs a round trip, and the write survives the loss of one region
+	All   Ack = "all"   // every region; this fails while any region is unreachable
 )
 
-// Attempt is one request, and what came of it.
+// Attempt describes one HTTP request and its result, for Config.Observe.
 type Attempt struct {
 	Address string
 	Method  string
 	Class   string // a data class, such as counter, or batch, read, changes or erasures
-	Region  string // that served it, if any did
-	Status  int    // 0 without an answer
+	Region  string // the region that served the request, if any
+	Status  int    // the HTTP status; 0 if there was no response
 	Err     error  // nil for a success
 	Took    time.Duration
 }
@@ -100,11 +103,12 @@ func (c Config) withDefaults() (Config, error) {
 	return c, nil
 }
 
-// direct returns a client that follows no redirection of a write: it would be repeated elsewhere, or become a read.
+// withoutWriteRedirects returns a copy of the HTTP client that follows redirects only for GET. A redirected write would
+// be repeated elsewhere, or be turned into a read.
 func direct(via http.Client) *http.Client {
 	follow := via.CheckRedirect
 	via.CheckRedirect = func(next *http.Request, sent []*http.Request) error {
-		if sent[0].Method != http.MethodGet || len(sent) >= 10 { // net/http has this limit only while nobody sets CheckRedirect
+		if sent[0].Method != http.MethodGet || len(sent) >= 10 { // setting CheckRedirect disables net/http's own limit of 10 redirects
 			return http.ErrUseLastResponse
 		}
 		if follow != nil {
@@ -115,7 +119,7 @@ func direct(via http.Client) *http.Client {
 	return &via
 }
 
-// fresh returns a client that connects anew for each request.
+// withoutKeepAlives returns a copy of the HTTP client that opens a new connection for each request.
 func fresh(via http.Client) *http.Client {
 	if via.Transport == nil {
 		via.Transport = http.DefaultTransport
@@ -135,9 +139,9 @@ func transport(secure *tls.Config) *http.Transport {
 		DialContext:         (&dial.Dialer{Timeout: 1500 * time.Millisecond}).DialContext,
 		TLSHandshakeTimeout: 2 * time.Second,
 		MaxIdleConnsPerHost: 100,
-		IdleConnTimeout:     15 * time.Second, // before a server closes what it thinks unused
+		IdleConnTimeout:     15 * time.Second, // shorter than the idle timeout of servers, so that the client closes first
 		ForceAttemptHTTP2:   true,
-		// A proxy may offer HTTP/2: all calls share one connection, which may die without a sign.
+		// A proxy may offer HTTP/2. All calls then share one connection, and pings detect if it dies silently.
 		HTTP2: &http.HTTP2Config{SendPingTimeout: 2 * time.Second, PingTimeout: 2 * time.Second},
 	}
 }

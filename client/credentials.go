@@ -15,10 +15,10 @@ import (
 	"github.com/pangea-db/pangea/internal/loopback"
 )
 
-// tokenAge is how long a token that was read from a file is used before the file is read again.
+// reloadInterval is how long the content of the token file or the CA file is used before the file is read again.
 const tokenAge = time.Second
 
-// token is that of a client, and where it may be sent.
+// tokenSource holds a client's bearer token and the addresses to which it may be sent.
 type token struct {
 	file string
 	to   []*url.URL
@@ -28,7 +28,7 @@ type token struct {
 	read  time.Time
 }
 
-// newToken returns nil if the configuration has none. Its errors have nothing of the token.
+// newTokenSource returns nil if c configures no token. Its errors never contain the token.
 func newToken(c Config) (t *token, err error) {
 	if c.Token == "" && c.TokenFile == "" {
 		return nil, nil
@@ -38,7 +38,7 @@ func newToken(c Config) (t *token, err error) {
 	}
 	t = &token{file: c.TokenFile, value: strings.TrimSpace(c.Token), read: time.Now()}
 	for _, address := range c.Addresses {
-		u, _ := url.Parse(address) // withDefaults has checked it
+		u, _ := url.Parse(address) // withDefaults has validated the address
 		if u.Scheme != "https" && !loopback.Host(u.Host) {
 			return nil, fmt.Errorf("client: address %q: others could read the token: use https", address)
 		}
@@ -71,7 +71,8 @@ func readToken(file string) (string, error) {
 	return "", fmt.Errorf("client: TokenFile: %s has no token", file)
 }
 
-// current keeps the former token while the file has none: it may be half written.
+// current returns the token, reloading the file if that is due. If the file has no token, it may be half written, so
+// the previous token is kept.
 func (t *token) current() string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -84,7 +85,7 @@ func (t *token) current() string {
 	return t.value
 }
 
-// sentBy returns a client that adds the token to the requests of via.
+// wrapClient returns a copy of the HTTP client that adds the token to its requests.
 func (t *token) sentBy(via http.Client) *http.Client {
 	if via.Transport == nil {
 		via.Transport = http.DefaultTransport
@@ -93,7 +94,8 @@ func (t *token) sentBy(via http.Client) *http.Client {
 	return &via
 }
 
-// bearer sends the token to the configured addresses only: a read may be redirected.
+// bearerTransport adds the token only to requests for the configured addresses, because a read may be redirected
+// elsewhere.
 type bearer struct {
 	next  http.RoundTripper
 	token *token
@@ -111,8 +113,8 @@ func (b bearer) RoundTrip(r *http.Request) (*http.Response, error) {
 
 func (b bearer) CloseIdleConnections() { (&http.Client{Transport: b.next}).CloseIdleConnections() }
 
-// certificateRefused reports whether the server has ended the handshake for the client's certificate. In TLS 1.3 a client
-// learns that only after it has sent its request, which the server has not read.
+// certificateRefused reports whether the server aborted the TLS handshake because of the client's certificate. In TLS
+// 1.3 the client learns this only after it has sent its request, but the server has not read the request.
 func certificateRefused(err error) bool {
 	alert, ok := errors.AsType[*net.OpError](err)
 	return ok && alert.Op == "remote error" && strings.Contains(alert.Err.Error(), "certificate")

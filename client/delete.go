@@ -8,8 +8,8 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// Delete deletes a record, and succeeds also if there is none. Of a counter or tags, what others write at the same time stays.
-// Of a profile, prefs or a text it is lost. Handles have Release.
+// Delete deletes a record, and also succeeds if the record does not exist. Concurrent writes survive the deletion of a
+// counter or of tags, and are lost with a profile, prefs or a text. To free a handle, use Release.
 func (s *Session) Delete(ctx context.Context, class Class, key string, changes ...Option) error {
 	if err := checkRecordClass(class); err != nil {
 		return fmt.Errorf("client: %w", err)
@@ -25,8 +25,8 @@ func (b *Batch) Delete(class Class, key string) {
 
 const deleteOp = ".delete"
 
-// Expires returns when a record ends: the zero time if it never does. An absent profile or prefs is ErrNotFound.
-// Read returns the time together with the content.
+// Expires returns the expiry of a record, or the zero time if it has none. For an absent profile or prefs the error is
+// ErrNotFound. Use Read to get the expiry together with the content.
 func (s *Session) Expires(ctx context.Context, class Class, key string) (time.Time, error) {
 	if err := checkRecordClass(class); err != nil {
 		return time.Time{}, fmt.Errorf("client: %w", err)

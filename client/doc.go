@@ -1,29 +1,29 @@
-// Package client is Pangea's client for applications. It reads and writes every data class in any
-// region. Within a session no answer is older than an earlier one, whichever region gives it.
+// Package client is Pangea's client for applications. It reads and writes every data class in any region. A session
+// reads its own writes and never reads older data than before, whichever region responds.
 //
 //	c, err := client.New(client.Config{Addresses: []string{"http://eu.internal:8102", "http://us.internal:8101"}})
 //	s, err := c.Session(cookie)                    // "" for a new user
 //	visits, err := s.Add(ctx, "visits", 1)
 //	cookie = s.Seen()
 //
-// Addresses are those of regions or routers, the nearest first. The client uses the next one while
-// one is unavailable or lacks what the session has seen.
+// The addresses are those of regions or routers, the nearest first. The client moves on to the next address if one is
+// unavailable or has not caught up with the session.
 //
-// A write is repeated only where that cannot make it happen twice:
+// A write is retried only where the retry cannot apply it twice:
 //
-//	answer or failure            reads              writes
+//	response or failure          reads              writes
 //	no connection, 503, 429      anywhere           anywhere: it had no effect
 //	500, 504, connection broken  anywhere           at the same region, under the same Idempotency-Key;
 //	                                                behind a router nowhere: ErrUnknown
 //	any other problem            never              never
 //
-// An atomic batch that claims a handle is repeated anywhere: see Session.Atomic. So is an order to erase: see Client.Erase.
-// After ErrRightsAway each other address is asked once.
+// An atomic batch that claims a handle is retried in any region (see Session.Atomic), and so is an erasure (see
+// Client.Erase). After ErrEscrowUnavailable each other address is tried once.
 //
-// Atomic batches, deletions, and writes with Until, Forever or IfExists, cost one more round trip: an older build would ignore what
-// is new and write all the same, so the client first asks the address which build it runs.
+// Atomic batches, deletions, and writes with Until, Forever or IfExists cost one more round trip. An older build would
+// ignore the feature and write anyway, so the client first checks which format the address supports.
 //
-// Session.Watch tells which records change, and resumes at any address by itself.
+// Session.Watch reports which records change, and automatically resumes at any address.
 //
 // A call ends with its context, or after Config.Timeout if the context has no deadline.
 //

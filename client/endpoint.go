@@ -8,15 +8,15 @@ import (
 	"time"
 )
 
-// endpoint is an address, and what is known of it.
+// endpoint is a configured address, with its availability and the region that serves it.
 type endpoint struct {
 	address string
 
 	mu        sync.Mutex
-	region    string        // the last one that answered there
-	router    string        // through which it did, if any
-	shared    bool          // several regions answer there: it is a router or a proxy
-	pause     time.Duration // between probes; 0 while it is available
+	region    string        // the region that last responded at this address
+	router    string        // the region of the router that forwarded the last response; "" if there was no router
+	shared    bool          // several regions may respond here, because the address is a router or a proxy
+	pause     time.Duration // the interval between probes; 0 while the endpoint is available
 	nextProbe time.Time
 }
 
@@ -24,7 +24,7 @@ func newEndpoint(address string) *endpoint {
 	return &endpoint{address: strings.TrimRight(address, "/")}
 }
 
-// The time between probes of an unavailable endpoint doubles from the first to the longest.
+// Bounds of the exponential backoff between probes of an unavailable endpoint.
 const firstProbe, longestProbe = 200 * time.Millisecond, 5 * time.Second
 
 func (e *endpoint) setAvailable(yes bool) {
@@ -44,7 +44,7 @@ func (e *endpoint) isAvailable() bool {
 	return e.pause == 0
 }
 
-// answeredBy notes which region has answered, and through which router, if any.
+// recordResponder records which region served a response, and which router, if any, forwarded it.
 func (e *endpoint) answeredBy(region, router string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -57,22 +57,22 @@ func (e *endpoint) answeredBy(region, router string) {
 	e.router = router
 }
 
-// place is the region that the endpoint is in, as far as is known.
+// location returns the region in which the endpoint is located, or "" if that is not known yet.
 func (e *endpoint) place() string {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return cmp.Or(e.router, e.region)
 }
 
-// isShared reports whether a repeat may reach another region than the last one that answered here.
+// isMultiRegion reports whether a retry at e may reach a different region than the one that last responded.
 func (e *endpoint) isShared() bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return e.shared
 }
 
-// expected is the region that a write names here; "" if that is not known. One that the application has not named is not repeated
-// at a shared address, and so may go to any.
+// targetRegion returns the region to which a write sent to e is addressed, or "" for any region. A write that was not
+// named with Once is never retried at a multi-region address, so any region may perform it there.
 func (e *endpoint) expected(named bool) string {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -82,7 +82,7 @@ func (e *endpoint) expected(named bool) string {
 	return e.region
 }
 
-// check reports whether the endpoint is available, and if not, whether the caller must probe it.
+// checkAvailability reports whether e is available and, if it is not, whether the caller must probe it now.
 func (e *endpoint) check(now time.Time) (available, probe bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -92,11 +92,12 @@ func (e *endpoint) check(now time.Time) (available, probe bool) {
 	if now.Before(e.nextProbe) {
 		return false, false
 	}
-	e.nextProbe = now.Add(longestProbe) // no second probe before the answer to this one
+	e.nextProbe = now.Add(longestProbe) // prevents a second probe while this one is in flight
 	return false, true
 }
 
-// order lists the available endpoints first, and otherwise keeps the order of Config.Addresses.
+// orderedEndpoints returns the available endpoints followed by the others, each group in the order of Config.Addresses.
+// It also starts the probes that are due.
 func (c *Client) order() []*endpoint {
 	now := time.Now()
 	var available, others []*endpoint

@@ -12,36 +12,41 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// Subject is what an erasure takes: 1 to 1,000 prefixes and keys, of at most 64 KiB as JSON. Those that are pinned have one home.
+// Subject selects the data that an erasure removes: 1 to 1,000 prefixes and keys, of at most 64 KiB as JSON. All pinned
+// prefixes and keys must have the same home region.
 type Subject struct {
-	// Prefixes end with a slash. Each takes the records under it, and the handles whose name or claimant is under it, or whose
-	// claimant is the prefix without its slash.
+	// Prefixes must end with a slash. A prefix selects the records whose key starts with it, and the handles whose name
+	// or claimant starts with it or whose claimant equals the prefix without the slash.
 	Prefixes []string
-	// Keys take the records of all classes that have them, and no handles.
+	// Keys select the records with exactly these keys in every class except handle.
 	Keys []string
 }
 
-// Erasure says how far an erasure has come.
+// Erasure describes the progress of an erasure.
 type Erasure struct {
 	ID string `json:"id"`
-	// Done says that no table, log, stream or conflict of any region has the subject. Stage, WaitsFor and Detail are then zero.
+	// Done is set once no table, log, stream or conflict of any region contains the subject. Stage, WaitsFor and Detail
+	// are then zero.
 	Done bool `json:"done"`
 	// Stage is "deleting" while regions delete the subject and refuse writes to it, and then "aging" while older log entries
 	// and idempotency keys still have it.
 	Stage    string   `json:"stage,omitempty"`
-	WaitsFor []string `json:"waits_for,omitempty"` // regions
-	Detail   string   `json:"detail,omitempty"`    // what is waited for, in words
-	// Matched is nil if the count has failed, or if the order or this status comes from build 528b526a.
+	WaitsFor []string `json:"waits_for,omitempty"` // the regions that the erasure is waiting for
+	Detail   string   `json:"detail,omitempty"`    // a human-readable description of what the erasure is waiting for
+	// Matched counts the data that the subject selected. It is nil if counting failed, or if a region of release
+	// 528b526a accepted the erasure or served this status.
 	Matched *Matched `json:"matched,omitempty"`
 	Warning string   `json:"warning,omitempty"` // set if nothing matched
 }
 
-// Matched counts what one region stored of a subject when it got the request. An erasure also deletes what only other regions had then.
+// Matched counts the data of a subject in the region that received the request. An erasure also deletes data that only
+// other regions had at that time.
 type Matched struct {
 	Records int  `json:"records"`
 	Handles int  `json:"handles"`
 	More    bool `json:"more,omitempty"` // the count was cut short after a second, so there may be more
-	// Unmatched is the number of prefixes and keys that matched nothing, if others did and the count is complete.
+	// Unmatched is the number of prefixes and keys that matched nothing. It is set only if the count is complete and
+	// something else did match.
 	Unmatched int `json:"unmatched,omitempty"`
 }
 
@@ -64,11 +69,12 @@ func (c *Client) PreviewErasure(ctx context.Context, subject Subject) (Matched, 
 	return *told.Matched, nil
 }
 
-// Erase orders all regions to erase a subject, and returns the id of the erasure. It needs the role operator. It returns when a
-// peer has stored the order, if the world has one. Of the options only With applies.
+// Erase orders all regions to erase a subject, and returns the id of the erasure. It needs the role operator. It
+// returns once a second region, if there is one, has stored the order. The only option that applies is With.
 //
-// To order the same twice is harmless, so an order that gets no answer is repeated at the next address. With ErrNotAcknowledged
-// the order stands in one region, and the id is returned too. After ErrUnknown no region has told an id: call Erase again.
+// Ordering the same erasure twice is harmless, so a request that gets no response is retried at the next address. With
+// ErrNotAcknowledged one region has committed the order, and the id is returned too. After ErrUnknown there is no id:
+// call Erase again.
 func (c *Client) Erase(ctx context.Context, subject Subject, changes ...Option) (id string, err error) {
 	keys, o := slices.Concat(subject.Prefixes, subject.Keys), options{ack: Peer}
 	if c.cfg.Ack == All {
@@ -88,21 +94,21 @@ func (c *Client) Erase(ctx context.Context, subject Subject, changes ...Option) 
 	if p := (*Problem)(nil); errors.Is(err, ErrNotAcknowledged) && errors.As(err, &p) {
 		return p.ID, err
 	}
-	if err != nil && t.unknown != nil && !errors.Is(err, ErrUnknown) { // only the repeat was refused
+	if err != nil && t.unknown != nil && !errors.Is(err, ErrUnknown) { // the retry was refused, but the earlier attempt may have succeeded
 		return "", &unknownError{err}
 	}
 	e, err := erasureIn(answer, err)
 	return e.ID, err
 }
 
-// Erasure returns how far an erasure has come. It is ErrNotFound if no region that answers has heard of it.
+// Erasure returns the progress of an erasure. The error is ErrNotFound if no responding region knows the id.
 func (c *Client) Erasure(ctx context.Context, id string) (Erasure, error) {
 	return erasureIn(c.do(ctx, &try{request: request.Erasure(id)}))
 }
 
-// AwaitErasure asks each second until an erasure is done, a region refuses the question, or ctx ends. That can take a day, so
-// Config.Timeout does not bound it, and it goes on while no region answers. Unless changed is nil, it calls it with the first
-// status and each one that differs from the last.
+// AwaitErasure polls each second until the erasure is done, a region refuses the request, or ctx ends. An erasure can
+// take a day, so Config.Timeout does not limit the wait, and polling continues while no region responds. If changed is
+// not nil, it is called with the first status and after each change of status.
 func (c *Client) AwaitErasure(ctx context.Context, id string, changed func(Erasure)) error {
 	for last := (Erasure{}); ; {
 		asking, cancel := context.WithTimeout(ctx, c.cfg.Timeout)
@@ -134,10 +140,10 @@ func (e Erasure) equal(f Erasure) bool {
 	return e.Done == f.Done && e.Stage == f.Stage && e.Detail == f.Detail && slices.Equal(e.WaitsFor, f.WaitsFor)
 }
 
-// erases reports whether the request orders an erasure, or asks about one.
+// isErasure reports whether the request starts, previews or queries an erasure.
 func (t *try) erases() bool { return request.AboutErasure(t.request.Path) }
 
-// readErasure is Request.Read for such a request. The whole body is the answer's value.
+// readErasure parses the HTTP response to an erasure request. It returns the whole body as the Value.
 func (e *endpoint) readErasure(resp *http.Response, body []byte) (request.Answer, error) {
 	answer, err := request.Request{}.Read(resp, body)
 	if errors.Is(err, request.Reason("no-route")) {
@@ -158,7 +164,7 @@ func erasureIn(answer request.Answer, err error) (Erasure, error) {
 		Status string `json:"status"`
 	}
 	if err := json.Unmarshal(answer.Value, &told); err != nil || told.ID == "" {
-		return Erasure{}, fmt.Errorf("client: the answer is not about an erasure: %.200q", answer.Value)
+		return Erasure{}, fmt.Errorf("client: the response is not about an erasure: %.200q", answer.Value)
 	}
 	told.Done = told.Status == "done"
 	return told.Erasure, nil

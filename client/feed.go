@@ -15,31 +15,32 @@ import (
 )
 
 const (
-	// silence is how long a feed may send nothing: three heartbeats.
+	// feedIdleTimeout is how long a feed may send nothing before the client drops it. It equals three heartbeat
+	// intervals.
 	silence = 15 * time.Second
-	// visit is how long a watch stays at an address while it prefers another one.
+	// failbackAfter is how long a watch remains at a fallback address before it returns to the preferred one.
 	visit = time.Minute
 )
 
-// Answers to a request for the feed after which another address may still serve it.
+// Errors of a feed request after which another address may still serve the feed.
 const (
 	trimmed = request.Reason("trimmed")
 	noRoute = request.Reason("no-route")
 )
 
-// feed is one connection to GET /changes.
+// feedConn is one connection to GET /changes.
 type feed struct {
 	from   *endpoint
 	ctx    context.Context
 	cancel context.CancelFunc
-	quiet  *time.Timer // cancels ctx
+	quiet  *time.Timer // cancels ctx if the endpoint sends nothing for too long
 	body   io.ReadCloser
 	begun  time.Time
-	vector string // that the region had applied then
-	pinned bool   // it tells of pinned keys
+	vector string // the region's version vector when the feed was opened
+	pinned bool   // the serving region is the home of some watched pinned keys
 }
 
-// Read implements io.Reader. Only the time in it counts as silence: the caller may be slow.
+// Read implements io.Reader. The idle timer runs only during Read, so that a slow caller does not trigger it.
 func (f *feed) Read(p []byte) (int, error) {
 	f.quiet.Reset(silence)
 	n, err := f.body.Read(p)
@@ -57,7 +58,8 @@ func (f *feed) close() {
 	}
 }
 
-// order lists the endpoints as Client.order does, but those in a home of pinned keys first.
+// orderedEndpoints is like Client.orderedEndpoints, but puts first the available endpoints in the home regions of
+// watched pinned keys.
 func (w *watch) order() []*endpoint {
 	var home, others []*endpoint
 	for _, e := range w.session.client.order() {
@@ -70,7 +72,8 @@ func (w *watch) order() []*endpoint {
 	return append(home, others...)
 }
 
-// connect asks each endpoint once. If the logs of some are trimmed and no other one serves, it asks again for the changes from now on.
+// connect tries each endpoint once, and returns the first feed that opens. If none opens and some region has trimmed
+// its logs past the resume position, connect tries again without that position. final reports that a retry cannot help.
 func (w *watch) connect(ctx context.Context) (f *feed, final bool, err error) {
 	endpoints, older, lacking := w.order(), 0, false
 	for i, e := range endpoints {
@@ -96,7 +99,7 @@ func (w *watch) connect(ctx context.Context) (f *feed, final bool, err error) {
 	return nil, older == len(endpoints), err
 }
 
-// attempt asks one endpoint. As a read does, it waits for readPatience only, unless that is the last one.
+// attempt opens a feed at e. It waits for readTimeout, or for Config.Timeout if e is the last endpoint.
 func (w *watch) attempt(ctx context.Context, e *endpoint, last bool) (*feed, error) {
 	c, patience := w.session.client, readPatience
 	if last {
@@ -123,7 +126,7 @@ func (w *watch) attempt(ctx context.Context, e *endpoint, last bool) (*feed, err
 	return f, nil
 }
 
-// accept reads the head of an answer, and returns an error unless a feed follows.
+// readHeaders records the headers of resp in w and f. It returns an error unless the body is an event stream.
 func (w *watch) accept(f *feed, r request.Request, resp *http.Response) error {
 	region := resp.Header.Get("X-Served-By")
 	f.from.answeredBy(region, resp.Header.Get("X-Routed-By"))

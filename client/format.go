@@ -10,8 +10,8 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// checkFormat returns an error unless the endpoint says that it understands r. It asks each time: a region or router can go back
-// to an older build at the same address, and behind a proxy no connection of the client tells.
+// checkFormat returns an error unless e supports the format that r needs. The result is not cached: a region or router
+// can be downgraded at the same address, and behind a proxy the client would not notice the restart.
 func (c *Client) checkFormat(ctx context.Context, e *endpoint, r request.Request) (answer request.Answer, err error) {
 	if r.Needs() == 0 {
 		return answer, nil
@@ -25,8 +25,8 @@ func (c *Client) checkFormat(ctx context.Context, e *endpoint, r request.Request
 	}
 	e.answeredBy(resp.Header.Get("X-Served-By"), resp.Header.Get("X-Routed-By"))
 	if resp.StatusCode != http.StatusOK {
-		answer, _ = health.Read(resp, body) // for its Retry-After
-		return answer, fmt.Errorf("%s answers %s with %d: %.200q", e.address, health.Path, resp.StatusCode, body)
+		answer, _ = health.Read(resp, body) // only the Retry-After header is needed
+		return answer, fmt.Errorf("%s responds to %s with %d: %.200q", e.address, health.Path, resp.StatusCode, body)
 	}
 	if request.ParseFormat(resp.Header.Get(request.FormatHeader)) < r.Needs() {
 		return answer, fmt.Errorf("%w: nothing was sent to %s, which knows no %s: its %s has no %s of %d or more",
@@ -35,7 +35,7 @@ func (c *Client) checkFormat(ctx context.Context, e *endpoint, r request.Request
 	return answer, nil
 }
 
-// news names what came with a format.
+// featuresOf names the features that version introduced, for error messages.
 func news(version format.Version) string {
 	if version == format.Atomic {
 		return "atomic batches"

@@ -14,18 +14,18 @@ import (
 // Range selects records of a class. The zero value selects all, in ascending order.
 type Range = request.Range
 
-// page is the answer to a list.
+// listPage is one page of the response to a list request.
 type page struct {
 	request.Answer
 	records []Record
 }
 
-// List yields the records of a range in the order of their keys' bytes. It reads a page at a time, each at a moment of its own,
-// and yields a record that exists all the time exactly once. It goes on after pages that are empty because the region has only
-// skipped expired or deleted records. An error ends the iteration.
+// List yields the records of a range in byte order of their keys. It reads one page at a time, each from its own
+// snapshot. A record that exists throughout the iteration is yielded exactly once. List continues past pages that are
+// empty because they covered only expired or deleted records. An error ends the iteration.
 //
-// A pinned prefix is listed in its region if the client has an address there. If a part of the range was left out because it
-// stays in another region, List yields ErrPinned after the last record.
+// A pinned prefix is listed in its home region if the client has an address there. If part of the range was omitted
+// because it is pinned to another region, List yields ErrPinned after the last record.
 func (s *Session) List(ctx context.Context, class Class, of Range) iter.Seq2[Record, error] {
 	return func(yield func(Record, error) bool) {
 		elsewhere := map[string]string{}
@@ -44,12 +44,13 @@ func (s *Session) List(ctx context.Context, class Class, of Range) iter.Seq2[Rec
 			rest.After, region, more = p.Next, p.NextRegion, p.Next != ""
 		}
 		if len(elsewhere) > 0 {
-			yield(Record{}, fmt.Errorf("%w: the list lacks keys that stay in other regions: %q", ErrPinned, elsewhere))
+			yield(Record{}, fmt.Errorf("%w: the list lacks keys that are pinned to other regions: %q", ErrPinned, elsewhere))
 		}
 	}
 }
 
-// page reads one page in a region or, if that is "", in the one to which the whole prefix is pinned, or else in any.
+// fetchPage reads one page from region. If region is "", it reads from the home region of the prefix if the whole
+// prefix is pinned, and otherwise from any region.
 func (s *Session) page(ctx context.Context, class Class, of Range, region string) (page, error) {
 	r, prefix := request.List(string(class), of), []Ref{{class, of.Prefix}}
 	if r.Region = region; region != "" {
@@ -74,7 +75,7 @@ func (s *Session) readPage(ctx context.Context, r request.Request) (p page, err 
 		return p, err
 	}
 	if err := json.Unmarshal(p.Items, &p.records); err != nil {
-		return p, fmt.Errorf("read the items of the answer: %w", err)
+		return p, fmt.Errorf("read the items of the response: %w", err)
 	}
 	return p, nil
 }

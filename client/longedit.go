@@ -11,28 +11,29 @@ import (
 )
 
 const (
-	maxEdit  = 256 << 10 // bytes of a request that edits a text
-	maxPart  = 64 << 10  // the same for a region or router of an older build
-	maxText  = 1_000_000 // letters of a text
+	maxEdit  = 256 << 10 // the size limit of an edit request
+	maxPart  = 64 << 10  // the size limit of an edit request in older builds
+	maxText  = 1_000_000 // the length limit of a text, in characters
 	tooLarge = request.Reason("too-large")
 )
 
-// spliceInParts makes an edit that is too long for one request: the end of its text first, so that each part goes before the one
-// sent earlier. Once a part has been written, an error of another one is an ErrUnknown.
+// spliceInParts sends an edit that is too large for one request in several parts. The end of the inserted text is sent
+// first, so that each part is inserted in front of the previous one. Once a part has been written, the failure of a
+// later part is ErrUnknown.
 func (s *Session) spliceInParts(ctx context.Context, key string, e Edit, changes []Option) (now Text, err error) {
 	read, err := s.Text(ctx, key)
 	if err != nil {
 		return read, err
 	}
 	if utf8.RuneCountInString(read.Text)+utf8.RuneCountInString(e.Insert)-e.Delete > maxText {
-		return Text{}, &Problem{Status: 413, Type: "/problems/too-large", Title: "The text is too large", Detail: fmt.Sprintf("A text has at most %d letters.", maxText)}
+		return Text{}, &Problem{Status: 413, Type: "/problems/too-large", Title: "The text is too large", Detail: fmt.Sprintf("A text has at most %d characters.", maxText)}
 	}
 	e.Seen = cmp.Or(e.Seen, read.Version)
 	var late error
 	for i, part := range parts(key, e) {
 		now, err = s.splice(ctx, key, part, append(changes[:len(changes):len(changes)], partOf(i)))
 		switch {
-		case errors.Is(err, ErrNotAcknowledged): // it stands
+		case errors.Is(err, ErrNotAcknowledged): // the part took effect
 			late = err
 		case err != nil && i > 0:
 			return now, &unknownError{fmt.Errorf("a part of the edit is missing: %w", err)}
@@ -43,7 +44,7 @@ func (s *Session) spliceInParts(ctx context.Context, key string, e Edit, changes
 	return now, late
 }
 
-// partOf names each part of an edit that has a name.
+// withPartSuffix returns an option that appends the part number i to the idempotency key, if the edit has one.
 func partOf(i int) Option {
 	return func(o *options) {
 		if o.once != "" {
@@ -52,7 +53,7 @@ func partOf(i int) Option {
 	}
 }
 
-// parts divides an edit until each part fits a request, and returns them in the order to send them.
+// splitEdit splits e into parts that each fit in a request, and returns them in the order in which they must be sent.
 func parts(key string, e Edit) []Edit {
 	middle := len(e.Insert) / 2
 	for middle > 0 && !utf8.RuneStart(e.Insert[middle]) {

@@ -5,35 +5,36 @@ import (
 	"sync"
 )
 
-// maxNamed bounds the named writes that a client remembers after their calls have ended.
+// maxNamedWrites limits how many finished writes named with Once a client remembers.
 const maxNamed = 10_000
 
-// named is the last writes that the application has named: only the region that made one knows its name.
+// namedWrites remembers where the most recent writes named with Once were sent. Only the region that performed a write
+// knows its idempotency key, so a retry must go to the same region.
 type named struct {
 	mu     sync.Mutex
 	writes map[string]*write
-	ended  list.List // the names of those without a call, the one used last at the end
+	ended  list.List // the names of the writes with no call in progress, least recently used first
 }
 
-// write is a named write.
+// namedWrite is the state of a write that the application has named with Once.
 type write struct {
-	turn chan struct{} // holds a value while a call makes the write: two at once might do so in two regions
-	at   place         // where it was made, or may have been; zero if it was not
+	turn chan struct{} // held by the call that sends the write; concurrent calls could commit it in two regions
+	at   place         // where the write was or may have been committed; zero if it had no effect
 
 	pending bool // an attempt got no response, and may still arrive
 
-	// named.mu guards the rest.
-	calls int           // that make it, or wait for their turn
-	ended *list.Element // nil while there are any
+	// namedWrites.mu guards the following fields.
+	calls int           // the number of calls that hold or wait for the lock
+	ended *list.Element // the write's element in namedWrites.idle; nil while calls > 0
 }
 
-// place is a region, as the client reaches it.
+// destination is a region and the endpoint through which the client reaches it.
 type place struct {
 	endpoint *endpoint
-	region   string // "" if no answer has told it
+	region   string // "" if no response has identified the region
 }
 
-// begin returns the write with a name, which may be new. The caller must end it.
+// acquire returns the write with the given name, creating it if necessary. The caller must call release.
 func (n *named) begin(name string) *write {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -52,7 +53,8 @@ func (n *named) begin(name string) *write {
 	return w
 }
 
-// end is called when a call of a write has ended. The write is remembered if it may have been made.
+// release ends a call that acquire began. After the last call, the write is remembered only if it may have taken
+// effect.
 func (n *named) end(name string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -6,8 +6,8 @@ import (
 	"unicode/utf8"
 )
 
-// checkNames refuses names that are not UTF-8. As JSON two of them could be the same: encoding/json writes U+FFFD for what it
-// cannot read.
+// checkNames returns an error if a name is not valid UTF-8. encoding/json replaces invalid bytes with U+FFFD, so two
+// different invalid names could become equal.
 func checkNames(names ...string) error {
 	for _, name := range names {
 		if !utf8.ValidString(name) {
@@ -17,11 +17,11 @@ func checkNames(names ...string) error {
 	return nil
 }
 
-// checkFields is checkNames for the keys of a map.
+// checkFields applies checkNames to the keys of fields, if fields is a map.
 func checkFields(fields any) error {
 	v := reflect.ValueOf(fields)
 	if v.Kind() != reflect.Map || v.Type().Key().Kind() != reflect.String {
-		return nil // a struct, or JSON already
+		return nil // fields is a struct or encoded JSON
 	}
 	for _, key := range v.MapKeys() {
 		if err := checkNames(key.String()); err != nil {

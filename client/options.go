@@ -15,20 +15,20 @@ type Option func(*options)
 type options struct {
 	once     string
 	ack      Ack
-	expires  string // as in X-Expires
+	expires  string // the value of the X-Expires header
 	ifExists bool
 }
 
-// Once names a write with 1 to 256 bytes, so that a repeat of it has no effect for 24 h. Only the
-// region that made it knows the name: a client sends repeats of its last 10,000 named writes there.
-// Without a name, each call is a new write.
+// Once names a write with an idempotency key of 1 to 256 bytes, so that repeating the write within 24 h has no effect.
+// Only the region that performed the write knows the key, so a client remembers that region for its last 10,000 named
+// writes. Without Once, each call is a new write.
 func Once(name string) Option { return func(o *options) { o.once = name } }
 
-// With sets who must have stored this write, in place of Config.Ack.
+// With sets which regions must have stored this write, overriding Config.Ack.
 func With(ack Ack) Option { return func(o *options) { o.ack = ack } }
 
-// Until sets when the record ends, to the millisecond: from then on it reads as deleted. A write without it leaves the time as
-// it is. The zero time means Forever. It is not for Delete, handles or stock.
+// Until sets the record's expiry, to the millisecond. From then on the record reads as deleted. A write without Until
+// leaves the expiry unchanged. The zero time means Forever. Until does not apply to Delete, handles or stock.
 func Until(end time.Time) Option {
 	if end.IsZero() {
 		return Forever()
@@ -36,13 +36,14 @@ func Until(end time.Time) Option {
 	return func(o *options) { o.expires = end.UTC().Truncate(time.Millisecond).Format(time.RFC3339Nano) }
 }
 
-// Forever takes back the time at which the record ends.
+// Forever removes the record's expiry.
 func Forever() Option { return func(o *options) { o.expires = "never" } }
 
-// IfExists makes the write fail with ErrGone unless the record exists in the region that answers. It is not for handles or stock.
+// IfExists makes the write fail with ErrGone unless the record exists in the responding region. It does not apply to
+// handles or stock.
 func IfExists() Option { return func(o *options) { o.ifExists = true } }
 
-// changed returns o after the changes.
+// with returns a copy of o with opts applied.
 func (o options) changed(changes []Option) options {
 	for _, change := range changes {
 		change(&o)
@@ -50,10 +51,10 @@ func (o options) changed(changes []Option) options {
 	return o
 }
 
-// aboutRecord reports whether o says something about the record, and not only about the request.
+// hasRecordOptions reports whether Until, Forever or IfExists is set.
 func (o options) aboutRecord() bool { return o.expires != "" || o.ifExists }
 
-// apply sets the headers of a write.
+// apply validates o and copies it into the write request r.
 func (o options) apply(r *request.Request) error {
 	if len(o.once) > 256 || strings.ContainsFunc(o.once, unicode.IsControl) || !o.ack.valid() {
 		return fmt.Errorf("client: the name %.40q of a write has control characters or over 256 bytes, or %q is not local, peer or all", o.once, o.ack)

@@ -8,14 +8,14 @@ import (
 	"sync"
 )
 
-// pins are the prefixes of keys that stay in one region, as far as regions have told.
+// pinCache holds the pinned key prefixes that the client has learned from responses.
 type pins struct {
 	mu    sync.Mutex
-	homes map[string]string // by prefix, the region
+	homes map[string]string // the home region of each prefix
 }
 
-// learn notes that a key of a request stays in the region that a problem names, by the prefix that it names. Longer ones no
-// longer hold.
+// learn records the pinned prefix and the home region that problem names. It drops cached longer prefixes of the
+// request's keys, which the response shows to be stale.
 func (p *pins) learn(told *Problem, keys ...string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -30,7 +30,8 @@ func (p *pins) learn(told *Problem, keys ...string) {
 	p.homes[told.Prefix] = told.Home
 }
 
-// home is the region of the first key that is known to stay in one, by the longest prefix that fits; "" if there is none.
+// home returns the home region of the first of keys that is known to be pinned, by longest prefix match, or "" if there
+// is none.
 func (p *pins) home(keys ...string) string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -44,7 +45,8 @@ func (p *pins) home(keys ...string) string {
 	return ""
 }
 
-// keyIn is the key in a path; "" of a handle and of a batch, which stay nowhere.
+// pinnableKey returns the record key in a request path. It returns "" for a batch, and for a handle, which cannot be
+// pinned.
 func keyIn(path string) string {
 	class, rest, _ := strings.Cut(path[1:], "/")
 	escaped, _, _ := strings.Cut(rest, "/")
@@ -55,7 +57,7 @@ func keyIn(path string) string {
 	return key
 }
 
-// at returns the endpoints that are in a region, or all if none is known to be.
+// endpointsIn returns the endpoints located in the region home, or all endpoints if none is known to be there.
 func at(home string, endpoints []*endpoint) []*endpoint {
 	there := slices.DeleteFunc(slices.Clone(endpoints), func(e *endpoint) bool { return e.place() != home })
 	if home == "" || len(there) == 0 {
@@ -64,7 +66,8 @@ func at(home string, endpoints []*endpoint) []*endpoint {
 	return there
 }
 
-// knows reports whether the client has an address in a region. It asks those that have not answered yet.
+// hasEndpointIn reports whether the client has an address in region. It probes endpoints whose location is still
+// unknown.
 func (c *Client) knows(region string) bool {
 	return slices.ContainsFunc(c.endpoints, func(e *endpoint) bool {
 		if e.place() == "" {

@@ -17,7 +17,7 @@ type Ref struct {
 	Key   string `json:"key"`
 }
 
-// Decode stores r.Value in a value, as encoding/json does, or returns r.Err.
+// Decode returns r.Err if that is set, and otherwise unmarshals r.Value into the value that into points to.
 func (r Record) Decode(into any) error {
 	if r.Err != nil {
 		return r.Err
@@ -25,8 +25,8 @@ func (r Record) Decode(into any) error {
 	return json.Unmarshal(r.Value, into)
 }
 
-// Read reads up to 1,000 records of any classes at one moment, and returns them in the order of refs. If some are pinned to
-// one other region, and the client has an address there, all are read there.
+// Read reads up to 1,000 records of any classes from one snapshot, and returns them in the order of refs. If some
+// records are pinned to another region, and the client has an address there, all records are read in that region.
 func (s *Session) Read(ctx context.Context, refs ...Ref) ([]Record, error) {
 	if len(refs) == 0 {
 		return nil, nil
@@ -47,7 +47,8 @@ func (s *Session) Read(ctx context.Context, refs ...Ref) ([]Record, error) {
 	return records, err
 }
 
-// readLines sends r, and notes the pins that the answer names.
+// readRecords sends the multi-record read r, parses one record for each of refs, and caches the pins that the response
+// names.
 func (s *Session) readLines(ctx context.Context, r request.Request, refs []Ref) ([]Record, error) {
 	answer, err := s.do(ctx, r)
 	if err != nil {
@@ -59,7 +60,7 @@ func (s *Session) readLines(ctx context.Context, r request.Request, refs []Ref) 
 		p := &Problem{}
 		err := lines.Decode(&line)
 		if err := cmp.Or(err, json.Unmarshal(line, p), json.Unmarshal(line, &records[i])); err != nil {
-			return nil, fmt.Errorf("read line %d of the answer: %w", i+1, err)
+			return nil, fmt.Errorf("read line %d of the response: %w", i+1, err)
 		}
 		if records[i].Key = ref.Key; p.Status >= 400 {
 			records[i].Err = p
@@ -71,10 +72,11 @@ func (s *Session) readLines(ctx context.Context, r request.Request, refs []Ref) 
 	return records, nil
 }
 
-// pinnable is the key; "" of a handle, which stays nowhere.
+// pinnableKey returns r.Key, or "" for a handle, which cannot be pinned.
 func (r Ref) pinnable() string { return keyIn(request.Read(string(r.Class), r.Key).Path) }
 
-// homeOfAny returns the region of the first record that is known to be pinned where the client has an address, or "".
+// firstKnownHome returns the home region of the first of refs that is known to be pinned to a region in which the
+// client has an address. It returns "" if there is none.
 func (c *Client) homeOfAny(refs []Ref) string {
 	tried := map[string]bool{"": true}
 	for _, ref := range refs {

@@ -11,8 +11,8 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// Session is the session of one user: no answer is older than an earlier one, whichever region
-// gives it. It is safe for concurrent use.
+// Session gives one user read-your-writes and monotonic reads, whichever region responds. It is safe for concurrent
+// use.
 type Session struct {
 	client *Client
 
@@ -20,7 +20,7 @@ type Session struct {
 	seen crdt.Vector
 }
 
-// Session continues the session for which Seen returned seen, or starts one if seen is empty.
+// Session resumes a session from the string that Session.Seen returned, or starts a new session if seen is empty.
 func (c *Client) Session(seen string) (*Session, error) {
 	vector, err := crdt.ParseVector(seen)
 	if err != nil {
@@ -29,27 +29,27 @@ func (c *Client) Session(seen string) (*Session, error) {
 	return &Session{client: c, seen: vector}, nil
 }
 
-// Seen returns what the user has seen, about 100 bytes. Keep it for the next request: in a cookie,
-// or in a session of the application.
+// Seen returns the session's version vector as a string of about 100 bytes. Store it for the user's next request, in a
+// cookie or in the application's own session.
 func (s *Session) Seen() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.seen.String()
 }
 
-// Forget allows the next answers to be older than the last ones.
+// Reset clears the session's version vector, so that later reads may return older data than earlier ones.
 func (s *Session) Forget() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.seen = crdt.Vector{}
 }
 
-// do sends a request, and notes what its answer shows.
+// do sends r with retries, and merges the version vector of the response into the session.
 func (s *Session) do(ctx context.Context, r request.Request, changes ...Option) (request.Answer, error) {
 	return s.run(ctx, &try{request: r, keys: []string{keyIn(r.Path)}}, changes)
 }
 
-// run is do for a caller that says more about the request, or asks what became of its attempts.
+// run is like do, but takes a call that the caller has set up and can inspect afterwards.
 func (s *Session) run(ctx context.Context, t *try, changes []Option) (request.Answer, error) {
 	r := &t.request
 	if !r.Reads() {
@@ -65,7 +65,7 @@ func (s *Session) run(ctx context.Context, t *try, changes []Option) (request.An
 	return answer, err
 }
 
-// write makes a write of which only the vector is of interest: a set of tags may be long.
+// write sends r and asks for a minimal response without the record's new value, which may be large.
 func (s *Session) write(ctx context.Context, r request.Request, changes ...Option) error {
 	r.Minimal = true
 	_, err := s.do(ctx, r, changes...)

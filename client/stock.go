@@ -7,30 +7,31 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// Stock is how many pieces there are, as far as the region that answers knows.
+// Stock holds the unit counts of a stock, as known to the responding region.
 type Stock struct {
-	Left   int64 `json:"left,omitempty"`   // in the world, with the frozen ones
-	Here   int64 `json:"here,omitempty"`   // that the region can sell without asking another
-	Frozen int64 `json:"frozen,omitempty"` // that no region sells until an operator has released them
+	Left   int64 `json:"left,omitempty"`   // unsold units in all regions, including frozen units
+	Here   int64 `json:"here,omitempty"`   // units that the responding region can sell without contacting another
+	Frozen int64 `json:"frozen,omitempty"` // units that no region sells until an operator releases them
 
-	// Only reads tell the rest.
+	// Only reads set the following fields.
 
-	Shares   map[string]int64 `json:"shares,omitempty"`    // what each region can sell
-	FrozenIn map[string]int64 `json:"frozen_in,omitempty"` // whose the frozen pieces were
+	Shares   map[string]int64 `json:"shares,omitempty"`    // the units that each region can sell
+	FrozenIn map[string]int64 `json:"frozen_in,omitempty"` // the frozen units, by the region that held them
 }
 
-// Stock reads a stock. One that nobody has added to has no pieces.
+// Stock reads a stock. A stock that was never added to has no units.
 func (s *Session) Stock(ctx context.Context, key string) (Stock, error) {
 	return stock(s.do(ctx, request.Read(string(ClassStock), key)))
 }
 
-// AddStock puts 1 to 10^12 pieces on sale.
+// AddStock puts 1 to 10^12 units on sale.
 func (s *Session) AddStock(ctx context.Context, key string, pieces int64, changes ...Option) (Stock, error) {
 	return stock(s.do(ctx, request.AddStock(key, pieces), changes...))
 }
 
-// TakeStock takes all of the pieces, or none: then the error is ErrSoldOut, or ErrRightsAway once each address has been asked.
-// No piece is taken twice. After ErrUnknown the pieces may be taken, also if the error is ErrSoldOut too.
+// TakeStock takes all of the requested units or none. If it takes none, the error is ErrSoldOut, or
+// ErrEscrowUnavailable after every address has been tried. No unit is taken twice. After ErrUnknown the units may have
+// been taken, even if the error also matches ErrSoldOut.
 func (s *Session) TakeStock(ctx context.Context, key string, pieces int64, changes ...Option) (Stock, error) {
 	return stock(s.do(ctx, request.TakeStock(key, pieces), changes...))
 }
@@ -39,10 +40,11 @@ func stock(a request.Answer, err error) (Stock, error) {
 	return Stock{Left: a.Left, Here: a.Here, Frozen: a.Frozen, Shares: a.Shares, FrozenIn: a.FrozenIn}, err
 }
 
-// AddStock puts pieces on sale.
+// AddStock puts units on sale.
 func (b *Batch) AddStock(key string, pieces int64) { b.writeStock("stock.add", key, pieces) }
 
-// TakeStock takes all of the pieces, or none. Do does not repeat a take that has ErrRightsAway.
+// TakeStock takes all of the requested units or none. Session.Do does not retry a take that fails with
+// ErrEscrowUnavailable.
 func (b *Batch) TakeStock(key string, pieces int64) { b.writeStock("stock.take", key, pieces) }
 
 func (b *Batch) writeStock(op, key string, pieces int64) {

@@ -10,26 +10,27 @@ import (
 // Text is a version of a text.
 type Text struct {
 	Text    string
-	Version string // for Edit.Seen
+	Version string // pass it as Edit.Seen to edit this version
 }
 
-// Edit is a change of a text: remove Delete letters at a place, and insert others there. Both numbers count code points,
-// such as a []rune has, of the version Seen; if that is empty, of the present one.
+// Edit is a change to a text: it removes Delete characters at position At, and inserts Insert there. At and Delete
+// count Unicode code points in the version Seen, or in the current version if Seen is empty.
 type Edit = request.Edit
 
-// End is the place behind the last letter of a text.
+// End is the value of Edit.At for the position after the last character.
 const End = request.End
 
-// Text reads a text: an empty one if nobody has written it yet.
+// Text reads a text. A text that was never written is empty.
 func (s *Session) Text(ctx context.Context, key string) (Text, error) {
 	a, err := s.do(ctx, request.Read("text", key))
 	return Text{a.Text, a.Vector}, err
 }
 
-// Splice edits a text, and returns it as it is now. What others have written meanwhile stays. With ErrOutdated nothing was
-// written, unless the error is also ErrUnknown: others have changed the text, and the region no longer has the version that the
-// edit is for. A long edit is made in several parts: to repeat one by its name, give it the same Seen.
-// With ErrNotAcknowledged the result lacks the text: read it.
+// Splice edits a text and returns the new version. Concurrent edits are preserved.
+//
+// ErrOutdated means that the region no longer has the version on which the edit is based; nothing was written, unless
+// the error also matches ErrUnknown. With ErrNotAcknowledged the result lacks the text, so read it separately. A large
+// edit is sent in several parts: to repeat such an edit with Once, pass the same Seen.
 func (s *Session) Splice(ctx context.Context, key string, e Edit, changes ...Option) (Text, error) {
 	size := len(request.Splice(key, e).Body)
 	if size <= maxEdit {

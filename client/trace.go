@@ -8,8 +8,9 @@ import (
 
 type traceKey struct{}
 
-// WithTrace returns a context whose calls have these headers of W3C Trace Context, in each attempt. Routers and regions log a call
-// whose traceparent is sampled. state may be "". With a parent that is "" or invalid, the calls have no trace.
+// WithTrace returns a context that adds the W3C headers traceparent and tracestate to every attempt of a call. Routers
+// and regions log calls whose traceparent is sampled. state may be "". If parent is "" or invalid, calls are not
+// traced.
 func WithTrace(ctx context.Context, parent, state string) context.Context {
 	headers, _ := traceparent.Parse([]string{parent}, []string{state})
 	return context.WithValue(ctx, traceKey{}, headers)

@@ -13,30 +13,31 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// try is a request that is sent to one endpoint after the other.
+// call is the retry state of one request, which is sent to one endpoint after another.
 //
-// Regions do not know each other's idempotency keys. So a write that may be repeated names the one region that is to make it, and
-// another only after an answer that it had no effect. A batch with a claim needs no such key (claims.go).
+// Regions do not share idempotency keys. So a write that may be retried is addressed to a single region, and moves to
+// another region only after a response has shown that it had no effect. A batch with a claim is exempt, because the
+// claim keeps it from committing twice (see claims.go).
 type try struct {
 	client    *Client
 	request   request.Request
-	keys      []string    // that may be pinned
-	anywhere  bool        // it is a write that may be sent to several regions: it happens once, or does no harm twice
-	endpoints []*endpoint // in the order to ask them
+	keys      []string    // the record keys of the request, for looking up pins
+	anywhere  bool        // the write may be retried in any region: it commits at most once, or a duplicate is harmless
+	endpoints []*endpoint // the endpoints to try, in order
 	last      error       // why no endpoint has served the request; ErrBehind takes precedence
-	write     *write      // if the application has named it, and so may repeat it
-	unknown   error       // why the write may have happened; nil if it has not
-	region    string      // the only one that may make the write; "" while any may, or if no answer tells
-	pending   bool        // an attempt, also of an earlier call with the same name, got no response and may still arrive
+	write     *write      // set if the application named the write with Once
+	unknown   error       // the error of an attempt that may have taken effect; nil if there was no such attempt
+	region    string      // the only region that may perform the write; "" if any region may, or if the region is unknown
+	pending   bool        // an attempt, possibly of an earlier call with the same name, got no response and may still arrive
 
-	retryAfter time.Duration // the shortest that an endpoint asked for in the last round; 0 if one asked for none
-	patience   time.Duration // of an attempt that may be repeated anywhere
+	retryAfter time.Duration // the shortest Retry-After of the last round; 0 if any endpoint sent none
+	patience   time.Duration // the timeout of the next attempt, if retryAnywhere is set
 }
 
-// round asks each endpoint once, and reports whether the answer is final.
+// tryEndpoints tries each endpoint at most once, and reports whether the result is final.
 func (t *try) round(ctx context.Context) (answer request.Answer, final bool, err error) {
-	older := 0        // endpoints whose build does not know the request
-	var lacking error // of a region that has not what another one may have: an erasure, or the rights to a stock
+	older := 0        // the number of endpoints whose build does not support the request
+	var lacking error // a refusal that another region may not give: an unknown erasure, or too small a share of a stock
 	for i, e := range t.endpoints {
 		if ctx.Err() != nil {
 			return answer, false, nil
@@ -52,8 +53,8 @@ func (t *try) round(ctx context.Context) (answer request.Answer, final bool, err
 			t.write.at, t.write.pending = at, t.pending
 		}
 		switch {
-		case t.anywhere && outcome == uncertain: // on to the next one
-		case t.unknown != nil && (errors.Is(err, ErrUnauthorized) || errors.Is(err, ErrForbidden)): // of this attempt only
+		case t.anywhere && outcome == uncertain: // try the next endpoint
+		case t.unknown != nil && (errors.Is(err, ErrUnauthorized) || errors.Is(err, ErrForbidden)): // the earlier attempt may have been authorized
 			return answer, true, &unknownError{opaque(err)}
 		case !t.anywhere && errors.As(err, new(routersRepeat)): // the router's own first attempt got no response
 			return answer, true, &unknownError{err}
@@ -79,22 +80,23 @@ func (t *try) round(ctx context.Context) (answer request.Answer, final bool, err
 		case outcome == uncertain && !t.request.Reads():
 			t.stay(at, err)
 			return answer, false, nil
-		case !errors.Is(t.last, ErrBehind): // which the application can do something about
+		case !errors.Is(t.last, ErrBehind): // keep ErrBehind, because the application can act on it
 			t.last = err
 		}
 	}
-	if t.unknown != nil && errors.Is(lacking, ErrRightsAway) { // the earlier attempt may still get them
+	if t.unknown != nil && errors.Is(lacking, ErrRightsAway) { // the earlier attempt may still get the units
 		return answer, false, nil
 	}
 	return answer, lacking != nil, lacking
 }
 
-// keyReused says that the idempotency key belongs to another request.
+// errKeyReused means that the idempotency key belongs to another request.
 const keyReused = request.Reason("idempotency-key-reused")
 
-// settles reports whether the response to a repeat, whose error is err, also gives the outcome of the earlier attempts. It does
-// only if the region has stored something under the idempotency key, which an attempt that arrives later will find. A region stores
-// each write that it has made, and the refusal of a single claim or release. After any other refusal, a late attempt may succeed.
+// resolvesOutcome reports whether the response to a retry, whose error is err, also determines the outcome of the
+// earlier attempts. That holds only if the region has stored a result under the idempotency key, which a delayed
+// attempt will find. A region stores each committed write, and the refusal of a single claim or release. After any
+// other refusal, a delayed attempt may still succeed.
 func (t *try) settles(err error) bool {
 	if !errors.As(err, new(*Problem)) || errors.Is(err, ErrNotAcknowledged) || errors.Is(err, keyReused) {
 		return true
@@ -102,8 +104,9 @@ func (t *try) settles(err error) bool {
 	return strings.HasPrefix(t.request.Path, "/handle/") && (errors.Is(err, ErrTaken) || errors.Is(err, ErrNotFound))
 }
 
-// lineError returns the error for the caller of a line of a batch that the region has answered with err. After an earlier call
-// that got its response, only a 5xx leaves doubt: the region may then not have looked up the line's idempotency key.
+// lineError returns the error err of a batch line, wrapped as ErrUnknown if an earlier attempt may have written the
+// line. If all earlier attempts got a response, only a 5xx leaves the outcome unknown, because the region may then not
+// have looked up the line's idempotency key.
 func (t *try) lineError(err error) error {
 	p, refused := errors.AsType[*Problem](err)
 	if !refused || t.settles(err) || !t.pending && (t.unknown == nil || p.Status < http.StatusInternalServerError) {
@@ -112,7 +115,7 @@ func (t *try) lineError(err error) error {
 	return &unknownError{err}
 }
 
-// ask asks one endpoint. A read waits for readPatience only, unless it is the last one.
+// attempt sends the request to e. A read times out after readTimeout, unless e is the last endpoint.
 func (t *try) ask(ctx context.Context, e *endpoint, last bool) (request.Answer, outcome, error) {
 	if t.anywhere {
 		return t.askToClaim(ctx, e)
@@ -128,18 +131,19 @@ func (t *try) ask(ctx context.Context, e *endpoint, last bool) (request.Answer, 
 	return t.client.attempt(ctx, e, t.request)
 }
 
-// turns is how many regions may answer at one address by turns.
+// maxRegionsPerAddress is the number of regions over which a round-robin proxy at one address is assumed to rotate.
 const turns = 3
 
-// askToWrite names the region that last answered at e, unless the write is for a certain one. If others answer now, it names the
-// latest of them once they have all had their turn.
+// attemptWrite sends a write to e. Unless the call is bound to a region, the write is addressed to the region that last
+// responded at e. If other regions refuse it maxRegionsPerAddress times, it is readdressed once, to the region that
+// responded last.
 func (t *try) askToWrite(ctx context.Context, e *endpoint) (answer request.Answer, o outcome, err error) {
 	t.request.Region = t.region
 	chosen := t.region != "" || t.unknown != nil
 	if t.write != nil && !chosen && e.expected(true) == "" {
-		t.client.probe(ctx, e) // which tells the region: the write may get no answer
+		t.client.probe(ctx, e) // learn the region first, in case the write gets no response
 		if ctx.Err() != nil {
-			return answer, refused, fmt.Errorf("%s does not answer: %w", e.address, ctx.Err())
+			return answer, refused, fmt.Errorf("%s does not respond: %w", e.address, ctx.Err())
 		}
 	}
 	for n := range 2 * turns {
@@ -153,7 +157,8 @@ func (t *try) askToWrite(ctx context.Context, e *endpoint) (answer request.Answe
 	return answer, o, err
 }
 
-// stay sends all repeats of a write that may have happened to the region that knows its name, unless any region can tell.
+// bindTo records that the write may have taken effect at dest. Unless retryAnywhere is set, all retries then go to
+// dest, the only region that knows the idempotency key.
 func (t *try) stay(at place, why error) {
 	if t.unknown == nil {
 		t.unknown = why
@@ -163,11 +168,12 @@ func (t *try) stay(at place, why error) {
 	}
 }
 
-// goHome sends all repeats to the home of the key, which is not e. It returns false if the client has no address there.
+// redirectToHome restricts retries to the endpoints other than e that may be in the region home. It reports whether
+// there are any.
 func (t *try) goHome(e *endpoint, home string) bool {
 	there := slices.DeleteFunc(t.client.order(), func(o *endpoint) bool {
 		place := o.place()
-		return o == e || place != home && place != "" // one that has not answered yet may be there
+		return o == e || place != home && place != "" // an endpoint of unknown location may be in the home region
 	})
 	if len(there) > 0 {
 		t.endpoints = there
@@ -175,7 +181,7 @@ func (t *try) goHome(e *endpoint, home string) bool {
 	return len(there) > 0
 }
 
-// timeout is the error of a call whose context has ended.
+// timeoutError returns the error for a call whose context has ended.
 func (t *try) timeout(why error) error {
 	switch {
 	case t.unknown != nil:

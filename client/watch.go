@@ -13,29 +13,33 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// Change says that a record has changed, or was deleted. Read the record to see how.
+// Change reports that a record was written or deleted. Read the record to get its new state.
 type Change struct {
 	Ref
-	// Start says that any record under the prefixes may have changed: read all that you show. Ref is then empty.
+	// Start means that any record under the prefixes may have changed, so the application must read all of them again.
+	// Ref is then empty.
 	Start bool
-	// Version is what WatchAfter needs to go on after this change.
+	// Version can be passed to WatchAfter to resume after this change.
 	Version string
 }
 
-// Watch yields the changes of the records whose keys have one of up to 100 prefixes, or of all records if there is none. None is left
-// out, and one may come twice. A read of the session that follows shows the change, in any region.
+// Watch yields the changes of the records whose keys have one of up to 100 prefixes, or of all records if no prefix is
+// given. Each change is delivered at least once. A later read in the same session sees the change, in any region.
 //
-// The first Change is a Start. When a connection ends, Watch goes on where it was, at any address. Another Start comes if no
-// region has its logs from there on, and with each new connection to the home of pinned keys under the prefixes. Only that region
-// tells of them, so Watch prefers it. Of several homes it follows one.
+// The first Change has Start set. When a connection ends, Watch resumes from its position at any address. Start is set
+// again if no region still has the logs from that position, and on each new connection to the home region of watched
+// pinned keys. Only the home region reports changes of pinned keys, so Watch prefers it. If there are several such
+// regions, Watch follows only one.
 //
-// The iteration ends with ctx, without an error. An error ends it too: a refusal such as ErrUnauthorized, or that no address has
-// answered the first request within Config.Timeout. Later failures are reported to Config.Observe only.
+// The iteration ends without an error when ctx ends. It ends with an error after a refusal such as ErrUnauthorized, or
+// if no address responds to the first request within Config.Timeout. Later connection failures are reported only to
+// Config.Observe.
 func (s *Session) Watch(ctx context.Context, prefixes ...string) iter.Seq2[Change, error] {
 	return s.WatchAfter(ctx, "", prefixes...)
 }
 
-// WatchAfter is Watch for the changes after a Version, of a Change or of a Record. It begins with a Start only if it has to.
+// WatchAfter is like Watch, but resumes after version, which is the Version of a Change or a Record. It begins with a
+// Start only if changes may have been missed.
 func (s *Session) WatchAfter(ctx context.Context, version string, prefixes ...string) iter.Seq2[Change, error] {
 	return func(yield func(Change, error) bool) {
 		w := &watch{session: s, prefixes: prefixes, after: version, yield: yield}
@@ -45,20 +49,20 @@ func (s *Session) WatchAfter(ctx context.Context, version string, prefixes ...st
 	}
 }
 
-// errStopped says that the caller has left its loop.
+// errStopped means that the caller has broken out of its range loop.
 var errStopped = errors.New("the caller has stopped")
 
-// watch is one iteration of Watch, over any number of connections.
+// watcher is the state of one Watch iteration, across any number of connections.
 type watch struct {
 	session  *Session
 	prefixes []string
 	yield    func(Change, error) bool
 
 	after string   // the id of the last event; "" if there is none
-	homes []string // of pinned keys under the prefixes
+	homes []string // the home regions of pinned keys under the prefixes
 }
 
-// run connects again and again, until an error is final.
+// run follows the feed, reconnecting with backoff, until ctx ends or an error is permanent.
 func (w *watch) run(ctx context.Context) error {
 	deadline, served := time.Now().Add(w.session.client.cfg.Timeout), false
 	for pause := firstPause; ; pause = min(2*pause, longestPause) {
@@ -83,7 +87,7 @@ func (w *watch) run(ctx context.Context) error {
 	}
 }
 
-// follow yields the changes of one connection until it ends, and closes it.
+// follow yields the changes from f until the connection ends, and then closes f.
 func (w *watch) follow(f *feed) error {
 	defer f.close()
 	if w.after != "" && f.pinned && !w.tell(Change{Start: true, Version: w.after}, f.vector) {
@@ -112,7 +116,7 @@ func (w *watch) follow(f *feed) error {
 	return nil
 }
 
-// tell raises the session's vector, and yields a change.
+// emit merges vector into the session and yields c. It reports whether the caller wants more changes.
 func (w *watch) tell(c Change, vector string) bool {
 	if shown, err := crdt.ParseVector(vector); err == nil {
 		w.session.saw(shown)
