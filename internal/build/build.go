@@ -1,4 +1,4 @@
-// Package build says what build of Pangea a program is.
+// Package build reports the version and commit of the running program.
 package build
 
 import (
@@ -9,9 +9,8 @@ import (
 	"strings"
 )
 
-// Commit is that of this program, with "+" if the tree was changed. One that was installed from
-// a module has the module's version, which names the commit unless it is a tag. It is empty if
-// the build did not note any.
+// Commit returns the commit from which the program was built, followed by "+" if the tree had uncommitted changes. For
+// a program installed from a module it returns the module version. It returns "" if the build recorded neither.
 func Commit() string {
 	info, ok := debug.ReadBuildInfo()
 	if !ok {

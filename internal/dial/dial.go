@@ -1,4 +1,4 @@
-// Package dial connects to hosts by name, while name servers are slow and some addresses of a name are dead.
+// Package dial connects to hosts by name, and tolerates slow name servers and names with some dead addresses.
 package dial
 
 import (
@@ -10,12 +10,12 @@ import (
 	"time"
 )
 
-// Dialer connects as a net.Dialer does, with three differences: its limit does not hold for the look-up of the name, the next
-// address of a name is tried soon, and the last known addresses are used while name servers do not answer.
+// Dialer is like net.Dialer, with three differences: Timeout does not include the DNS lookup, a name's addresses are
+// tried in a staggered race, and cached addresses are used while the name servers do not respond.
 type Dialer struct {
 	// Timeout limits connecting to one address. A lost SYN is repeated after 1 s (RFC 6298).
 	Timeout time.Duration
-	// Resolver defaults to that of package net.
+	// Resolver defaults to net.DefaultResolver.
 	Resolver *net.Resolver
 
 	mu    sync.Mutex
@@ -23,13 +23,13 @@ type Dialer struct {
 }
 
 const (
-	stagger      = 250 * time.Millisecond // before the next address is tried beside the last one (RFC 8305)
-	freshness    = 250 * time.Millisecond // how long the look-up of a name with known addresses is waited for
-	lookupLimit  = 30 * time.Second       // three name servers are asked twice, 5 s each (resolv.conf(5))
-	maxAddresses = 16                     // of one name
+	stagger      = 250 * time.Millisecond // the delay before the next address is tried in parallel (RFC 8305)
+	freshness    = 250 * time.Millisecond // how long to wait for a lookup before using the cached addresses
+	lookupLimit  = 30 * time.Second       // allows two attempts of 5 s at each of three name servers (resolv.conf(5))
+	maxAddresses = 16                     // the maximum number of addresses tried for one name
 )
 
-// DialContext connects to the first address that answers.
+// DialContext connects to the first of the host's addresses that accepts the connection.
 func (d *Dialer) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
 	host, port, err := net.SplitHostPort(address)
 	if _, numeric := netip.ParseAddr(host); err != nil || numeric == nil || host == "" {
@@ -60,7 +60,8 @@ type attempt struct {
 	err  error
 }
 
-// race connects to one host after the other, until one answers. The error is that of the first.
+// dialStaggered starts a connection attempt to each host in turn, and returns the first connection that succeeds. If
+// all attempts fail, it returns the first error.
 func (d *Dialer) race(ctx context.Context, network string, hosts []string, port string) (net.Conn, error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
@@ -94,7 +95,7 @@ func (d *Dialer) race(ctx context.Context, network string, hosts []string, port 
 	return nil, failed
 }
 
-// closeAll closes the connections that came too late.
+// closeLosers waits for the attempts that are still pending, and closes their connections.
 func closeAll(attempts <-chan attempt, under int) {
 	for range under {
 		if a := <-attempts; a.err == nil {

@@ -7,14 +7,15 @@ import (
 	"time"
 )
 
-// name is what is known of a host. Dialer.mu guards it.
+// cacheEntry holds the DNS results for one host name. Dialer.mu guards it.
 type name struct {
 	hosts  []string      // the last known addresses
-	err    error         // of the last look-up
-	asking chan struct{} // closed at the end of the look-up under way; nil if there is none
+	err    error         // the error of the last lookup
+	asking chan struct{} // closed when the lookup in progress ends; nil if there is none
 }
 
-// lookUp returns the addresses of a host: the last known ones if there is no answer soon.
+// lookUp resolves host. If the lookup takes longer than cacheFallbackDelay, it returns the cached addresses, if there
+// are any.
 func (d *Dialer) lookUp(ctx context.Context, host string) ([]string, error) {
 	d.mu.Lock()
 	if d.names == nil {
@@ -27,7 +28,7 @@ func (d *Dialer) lookUp(ctx context.Context, host string) ([]string, error) {
 	}
 	if n.asking == nil {
 		n.asking = make(chan struct{})
-		go d.ask(context.WithoutCancel(ctx), host, n) // the next call needs it too
+		go d.ask(context.WithoutCancel(ctx), host, n) // the lookup outlives ctx, because later calls use its result
 	}
 	asking, known := n.asking, len(n.hosts) > 0
 	d.mu.Unlock()
@@ -50,7 +51,7 @@ func (d *Dialer) lookUp(ctx context.Context, host string) ([]string, error) {
 	return n.hosts, nil
 }
 
-// ask asks the name servers.
+// refresh queries the name servers for host and updates n. A temporary failure keeps the cached addresses.
 func (d *Dialer) ask(ctx context.Context, host string, n *name) {
 	ctx, cancel := context.WithTimeout(ctx, lookupLimit)
 	defer cancel()

@@ -7,16 +7,17 @@ import (
 	"time"
 )
 
-// Within ends ctx after limit, and after as much more as this process is late itself: with thousands of clients at once, an
-// answer that is here waits for its turn. The cause is then os.ErrDeadlineExceeded.
+// WithSoftTimeout returns a context that is canceled after limit plus the scheduling delay of this process. In an
+// overloaded process, a response that arrived in time may wait long for its goroutine to run, and a plain timeout would
+// blame the peer. The cause of the cancellation is os.ErrDeadlineExceeded.
 func Within(ctx context.Context, limit time.Duration) (context.Context, func()) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	go func() {
-		const steps = 10 // an answer takes fewer turns
+		const steps = 10 // more passes through the run queue than handling a response needs
 		for range steps {
 			select {
 			case <-time.After(limit / steps):
-				runtime.Gosched() // waits for a turn
+				runtime.Gosched() // queue behind the other runnable goroutines
 			case <-ctx.Done():
 				return
 			}

@@ -8,11 +8,12 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// ErrTooLarge says that a body is longer than allowed.
+// ErrTooLarge means that a body is longer than allowed.
 var ErrTooLarge = errors.New("the body is too large")
 
-// ReadBody appends the whole body of req to b, which is empty, or returns an error: ErrTooLarge for
-// more than limit bytes, ErrNoRoom if others hold the memory. It waits as long as the client sends its share.
+// ReadBody appends the whole body of req to the empty buffer b. It returns ErrTooLarge for a body of more than limit
+// bytes, and ErrNoMemory if the memory budget is exhausted. It keeps waiting as long as the client sends at least
+// minBytesPerSecond.
 func ReadBody(req *fasthttp.RequestCtx, b []byte, limit int) ([]byte, error) {
 	length, body := req.Request.Header.ContentLength(), req.RequestBodyStream()
 	if length > limit {
@@ -46,14 +47,14 @@ func ReadBody(req *fasthttp.RequestCtx, b []byte, limit int) ([]byte, error) {
 	return b, err
 }
 
-// Unread reports whether the body of req was not read to its end.
+// BodyUnread reports whether part of the body of req is still unread.
 func Unread(req *fasthttp.RequestCtx) bool {
 	c, ok := req.Conn().(*conn)
 	return !ok || req.RequestBodyStream() != nil && c.read != req.ConnRequestNum()
 }
 
-// whole notes that the body of req was read to its end, unless the client has hung up before that:
-// fasthttp does not tell one from the other.
+// markBodyRead records that the body of req was read completely. It returns io.ErrUnexpectedEOF if the client hung up
+// early, because fasthttp reports both cases as io.EOF.
 func whole(req *fasthttp.RequestCtx) error {
 	if c, ok := req.Conn().(*conn); ok {
 		if c.ended {
@@ -64,8 +65,8 @@ func whole(req *fasthttp.RequestCtx) error {
 	return nil
 }
 
-// Gunzip appends what packed, the body of req, unpacks to to b, which is empty, or returns an error: ErrTooLarge
-// for more than limit bytes, ErrNoRoom if others hold the memory.
+// Gunzip decompresses packed, the body of req, into the empty buffer b. It returns ErrTooLarge for a result of more
+// than limit bytes, and ErrNoMemory if the memory budget is exhausted.
 func Gunzip(req *fasthttp.RequestCtx, b, packed []byte, limit int) ([]byte, error) {
 	c, _ := req.Conn().(*conn)
 	unpacked := bounded{c, b, limit}
@@ -73,7 +74,7 @@ func Gunzip(req *fasthttp.RequestCtx, b, packed []byte, limit int) ([]byte, erro
 	return unpacked.bytes, err
 }
 
-// bounded is a buffer for at most limit bytes.
+// limitedBuffer is a buffer of at most limit bytes that is charged to the server's memory budget.
 type bounded struct {
 	conn  *conn
 	bytes []byte
@@ -92,8 +93,8 @@ func (b *bounded) Write(p []byte) (n int, err error) {
 	return len(p), nil
 }
 
-// Refused is called with each answer that is an error. If the body was not read to its end, the
-// client may still be sending, and gets time to read the answer before the connection is closed.
+// MarkRefused must be called for each error response. If the request body is unread, the client may still be sending,
+// so the connection lingers before it is closed and the client can read the response.
 func Refused(req *fasthttp.RequestCtx) {
 	if c, ok := req.Conn().(*conn); ok {
 		c.sending.Store(Unread(req))

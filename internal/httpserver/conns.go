@@ -15,43 +15,43 @@ import (
 )
 
 const (
-	// sendTime is how long a client that was answered early may go on to send its request. Closing a
-	// connection with unread data resets it, and the client would lose the answer.
+	// lingerTimeout is how long a client that got an early response may keep sending its request. Closing a connection
+	// with unread data resets it, and the client would lose the response.
 	sendTime = 10 * time.Second
-	// fileWait is the pause before another try to accept when there are too many files.
+	// acceptRetryDelay is the delay before Accept tries again after running out of file descriptors.
 	fileWait = 100 * time.Millisecond
-	// handshakeRecord is the first byte that a client of TLS sends.
+	// tlsHandshakeRecord is the first byte that a TLS client sends.
 	handshakeRecord = 0x16
 )
 
-// conns are the connections that a listener has accepted.
+// listener is a net.Listener that tracks and limits the connections that it has accepted.
 type conns struct {
 	net.Listener
 	server    *Server
-	served    sync.WaitGroup // those that the server has not closed
-	held      atomic.Int64   // bytes of large bodies
-	heldSmall atomic.Int64   // and of small ones
+	served    sync.WaitGroup // counts the connections that the server has not closed yet
+	held      atomic.Int64   // the memory reserved for large bodies
+	heldSmall atomic.Int64   // the memory reserved for small bodies
 
 	mu      sync.Mutex
 	open    map[*conn]struct{}
-	lasting map[*conn]struct{} // are not in open: see Last
+	lasting map[*conn]struct{} // the connections that BeginStream has moved out of open
 	closed  bool
 }
 
 // conn is the connection of one client.
 type conn struct {
 	net.Conn
-	plain   net.Conn     // as the listener has returned it, for any number of readers
-	socket  *socket.Conn // the same; nil unless it is of TCP
+	plain   net.Conn     // the accepted connection without wrappers; safe for concurrent reads
+	socket  *socket.Conn // the same connection with fast system calls; nil unless it uses TCP
 	of      *conns
-	heard   bool        // the client has sent something
-	ended   bool        // it will send no more
-	read    uint64      // the last request whose body was read to its end, by number
-	sending atomic.Bool // it may still be sending its last request
+	heard   bool        // the client has sent at least one byte
+	ended   bool        // the client has closed its side of the connection
+	read    uint64      // the number of the last request whose body was read completely
+	sending atomic.Bool // the client may still be sending its last request
 	once    sync.Once
 
-	surplus   bool         // it is one too many
-	idleSince atomic.Int64 // in nanoseconds; 0 unless it waits for a next request
+	surplus   bool         // the connection exceeds MaxConns, so its request is refused
+	idleSince atomic.Int64 // when the connection became idle, in Unix nanoseconds; 0 if it is not idle
 	room
 }
 
@@ -64,7 +64,7 @@ func (cs *conns) Accept() (net.Conn, error) {
 	for {
 		accepted, err := cs.Listener.Accept()
 		if errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE) {
-			time.Sleep(fileWait) // the server would give up
+			time.Sleep(fileWait) // fasthttp would stop serving if it got this error
 			continue
 		}
 		if err != nil {
@@ -77,7 +77,7 @@ func (cs *conns) Accept() (net.Conn, error) {
 	}
 }
 
-// add reports whether a connection is to be served.
+// add registers c, and reports whether it may be served.
 func (cs *conns) add(c *conn) bool {
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
@@ -101,7 +101,7 @@ func (cs *conns) wrap(accepted net.Conn) *conn {
 	return c
 }
 
-// Accepted returns what Server.Accept has returned for the connection of req.
+// AcceptedConn returns the connection of req, as wrapped by Server.Accept.
 func Accepted(req *fasthttp.RequestCtx) net.Conn {
 	if c, ok := req.Conn().(*conn); ok {
 		return c.Conn
@@ -109,7 +109,7 @@ func Accepted(req *fasthttp.RequestCtx) net.Conn {
 	return nil
 }
 
-// close ends every connection, and returns when no request is under way.
+// closeAll closes the listener and every connection, and waits until no request is in progress.
 func (cs *conns) close() {
 	_ = cs.Listener.Close()
 	cs.mu.Lock()
@@ -122,15 +122,15 @@ func (cs *conns) close() {
 	cs.served.Wait()
 }
 
-// Read implements net.Conn, for one reader.
+// Read implements net.Conn. It is not safe for concurrent use.
 func (c *conn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
-	if !c.heard && n > 0 && p[0] == handshakeRecord { // the client must not wait for the end of a head to learn that there is no TLS
+	if !c.heard && n > 0 && p[0] == handshakeRecord { // a TLS client on a plain port: fail now instead of waiting for the end of the headers
 		_, _ = io.WriteString(c.Conn, "HTTP/1.1 400 Bad Request\r\nConnection: close\r\nContent-Length: 0\r\n\r\n")
 		c.sending.Store(true)
 		return 0, io.EOF
 	}
-	if n > 0 { // TLS may tell of the end with the last bytes, and does so again
+	if n > 0 { // TLS may return io.EOF with the last bytes; the next Read returns it again
 		err = nil
 	}
 	c.heard, c.ended = c.heard || n > 0, errors.Is(err, io.EOF)
@@ -151,11 +151,12 @@ func (c *conn) Close() error {
 	return nil
 }
 
-// finish drops what the client still sends. The server may be reading too, if it stops.
+// lingerAndClose discards incoming data for up to lingerTimeout, and then closes c. It reads from c.plain, because a
+// server that is shutting down may still be reading from c.
 func (c *conn) finish() {
 	defer c.end()
 	if c.plain.SetReadDeadline(time.Now().Add(sendTime)) == nil {
-		_, _ = io.Copy(io.Discard, c.plain) // however it ends
+		_, _ = io.Copy(io.Discard, c.plain) // the connection is closed whatever the error
 	}
 }
 

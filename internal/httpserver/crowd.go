@@ -11,19 +11,20 @@ import (
 // MaxConns is how many connections regions and routers serve at once. Each takes 30 to 70 KB.
 const MaxConns = 16384
 
-// ErrCrowded is given to Server.Refuse for the request of a connection that is one too many.
+// ErrTooManyConns is passed to Server.Refuse for a request on a connection that exceeds MaxConns.
 var ErrCrowded = errors.New("too many connections")
 
 const (
-	// longIdle is how long a connection must have been idle to be closed for a new one. A client that is about to use it would
-	// not know whether its request has arrived.
+	// minIdleForEviction is how long a connection must have been idle before it may be closed to admit a new one. A
+	// recently used connection may be about to carry a request, whose outcome the client then could not know.
 	longIdle = time.Second
-	// samples is among how many connections the longest idle one is chosen.
+	// evictionSamples is the number of connections among which the longest idle one is evicted.
 	samples = 32
 )
 
-// admit counts a new connection, with mu locked. Beyond the limit it takes the place of an idle one. If there is none, it is
-// only told to come again, and beyond a quarter more not even that: ok is false.
+// admit registers the new connection c. At the connection limit it evicts an idle connection or, if there is none,
+// marks c so that its request is refused. At 25 % over the limit it returns false, and c must be closed without a
+// response. The caller holds mu.
 func (cs *conns) admit(c *conn) (ok bool) {
 	most := cmp.Or(cs.server.MaxConns, MaxConns)
 	if len(cs.open) >= most && !cs.closeIdle() {
@@ -36,11 +37,11 @@ func (cs *conns) admit(c *conn) (ok bool) {
 	return true
 }
 
-// closeIdle closes a connection that has been idle for long, if it finds one.
+// evictIdle closes the longest idle connection of a random sample, and reports whether it found one to close.
 func (cs *conns) closeIdle() bool {
 	var oldest *conn
 	since, looked := time.Now().Add(-longIdle).UnixNano(), 0
-	for c := range cs.open { // from a random place
+	for c := range cs.open { // map iteration starts at a random position
 		if idle := c.idleSince.Load(); idle != 0 && idle < since {
 			oldest, since = c, idle
 		}
@@ -56,7 +57,7 @@ func (cs *conns) closeIdle() bool {
 	return true
 }
 
-// enter is called when the state of a connection changes.
+// onStateChange is fasthttp's ConnState hook. It releases the memory of a finished request, and tracks idle time.
 func (c *conn) enter(state fasthttp.ConnState) {
 	if c.leave(state); state == fasthttp.StateIdle {
 		c.idleSince.Store(time.Now().UnixNano())
@@ -65,7 +66,7 @@ func (c *conn) enter(state fasthttp.ConnState) {
 	}
 }
 
-// answer is Server.Answer, except on a connection that is one too many.
+// handle passes req to Server.Handler, or to Server.Refuse if its connection exceeds the limit.
 func (s *Server) answer(req *fasthttp.RequestCtx) {
 	if c := req.Conn().(*conn); c.surplus {
 		s.Refuse(req, ErrCrowded)

@@ -4,8 +4,8 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// Gone reports whether the client of req has hung up. Nobody notices that before, as nobody reads
-// from the connection while a request is answered.
+// ClientGone reports whether the client of req has hung up. The server does not notice this by itself, because it does
+// not read from a connection while a handler runs.
 func Gone(req *fasthttp.RequestCtx) bool {
 	c, ok := req.Conn().(*conn)
 	return ok && c.socket != nil && c.socket.Ended()

@@ -8,15 +8,17 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// MaxLasting is how many answers without an end regions and routers send at once, besides MaxConns.
+// MaxStreams is how many open-ended responses, such as change feeds, a region or router serves at once, in addition to
+// MaxConns.
 const MaxLasting = 16384
 
-// lastWords is how long such an answer may go on after the server has begun to stop.
+// streamShutdownGrace is how long an open-ended response may continue after shutdown has begun.
 const lastWords = 200 * time.Millisecond
 
-// Last declares that the answer to req has no end, and keeps so many files open. Its connection no longer counts among MaxConns,
-// is closed after the answer, and does not delay a stop. Last returns false if there are MaxLasting such answers, or if they would
-// take over three quarters of the files that the process may open.
+// BeginStream declares that the response to req is open-ended and uses the given number of file descriptors. Its
+// connection no longer counts toward MaxConns, is closed after the response, and does not delay shutdown. BeginStream
+// returns false if there are MaxStreams streams already, or if streams would use more than three quarters of the file
+// descriptor limit.
 func Last(req *fasthttp.RequestCtx, files int) bool {
 	c, ok := req.Conn().(*conn)
 	if !ok {
@@ -36,11 +38,11 @@ func Last(req *fasthttp.RequestCtx, files int) bool {
 
 func maxFiles() uint64 {
 	limit := syscall.Rlimit{Cur: 1 << 20}
-	_ = syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit) // fails for other resources only
+	_ = syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit) // cannot fail for RLIMIT_NOFILE
 	return limit.Cur
 }
 
-// closeLasting ends the connections whose answers have no end.
+// closeStreams closes the connections of all open-ended responses.
 func (cs *conns) closeLasting() {
 	cs.mu.Lock()
 	defer cs.mu.Unlock()

@@ -9,26 +9,26 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// Origins are the sites whose pages may do what those of the server's own host may, each as a browser
-// writes it in the header Origin.
+// Origins lists the web origins that may make cross-origin (CORS) requests, each spelled as in a browser's Origin
+// header.
 type Origins []string
 
 const (
-	// exposed are the headers of answers that a page may read.
+	// corsExposedHeaders are the response headers that a cross-origin page may read.
 	exposed = "X-Version-Vector, X-Served-By, X-Routed-By, Idempotency-Replayed, Preference-Applied, Retry-After, X-Expires, X-Format, X-Repeated, X-Pinned-To"
-	// accepted are the headers that a page may send.
+	// corsAllowedHeaders are the request headers that a cross-origin page may send.
 	accepted = "Authorization, Content-Type, Content-Encoding, Prefer, X-Min-Version-Vector, X-Ack, Idempotency-Key, X-Only-Region, X-Expires, If-Match, Last-Event-ID, traceparent, tracestate"
-	// remembered is for how many seconds a browser need not ask again. Chromium takes no more.
+	// corsMaxAge is the number of seconds for which a browser may cache a preflight response. It is Chromium's maximum.
 	remembered = "7200"
 )
 
-// Check returns an error for a request by a page of another site that could change something. It
-// judges as net/http does.
+// Check returns an error for a state-changing browser request from an origin that is not allowed. It applies the rules
+// of http.CrossOriginProtection.
 func (o Origins) Check(req *fasthttp.RequestCtx) error {
 	head := &req.Request.Header
 	site, origin := head.Peek("Sec-Fetch-Site"), head.Peek("Origin")
 	if site == nil && origin == nil || o.has(origin) {
-		return nil // no browser, or a page that may
+		return nil // the client is not a browser, or its origin is allowed
 	}
 	return new(http.CrossOriginProtection).Check(&http.Request{
 		Method: string(head.Method()), URL: &url.URL{Path: "/"}, Host: string(head.Host()),
@@ -38,7 +38,7 @@ func (o Origins) Check(req *fasthttp.RequestCtx) error {
 
 func (o Origins) has(origin []byte) bool { return slices.Contains(o, string(origin)) }
 
-// Share lets the page that has sent req read the answer, if it is of one of these origins.
+// SetCORSHeaders lets the page that sent req read the response, if its origin is in o.
 func (o Origins) Share(req *fasthttp.RequestCtx) {
 	if len(o) == 0 {
 		return
@@ -54,14 +54,15 @@ func (o Origins) Share(req *fasthttp.RequestCtx) {
 	}
 }
 
-// Preflight reports whether a browser asks by req what such a page may send.
+// IsPreflight reports whether req is a CORS preflight request from an origin in o.
 func (o Origins) Preflight(req *fasthttp.RequestCtx) bool {
 	head := &req.Request.Header
 	return req.IsOptions() && o.has(head.Peek("Origin")) && head.Peek("Access-Control-Request-Method") != nil
 }
 
-// Permit replaces the answer to a preflight. The page may use the methods in the header Allow of the answer so far.
-// Without that header it may use the method that it asks for: it can then read why its request fails.
+// AllowPreflight turns the response to req into a successful preflight response. It allows the methods in the
+// response's Allow header. Without that header it allows the requested method, so that the page can send its request
+// and read the error.
 func Permit(req *fasthttp.RequestCtx) {
 	head := &req.Response.Header
 	methods := cmp.Or(string(head.Peek("Allow")), string(req.Request.Header.Peek("Access-Control-Request-Method")))

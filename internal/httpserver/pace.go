@@ -5,19 +5,19 @@ import (
 	"time"
 )
 
-// slowest is how many bytes a second a client sends of a body, or takes of an answer, at least. Its average over
-// Server.BodyTimeout or WriteTimeout counts.
+// minBytesPerSecond is the lowest rate at which a client may send a body or read a response, averaged over
+// Server.BodyTimeout or Server.WriteTimeout.
 const slowest = 1 << 10
 
-// share is what a client has to send or take within limit, before it gets as much time again.
+// minBytesIn returns how many bytes a client must transfer within limit to have its deadline extended.
 func share(limit time.Duration) int { return max(1, int(limit.Seconds()*slowest)) }
 
-// unsent is how many bytes the system buffers of an answer besides those on their way. With megabytes, it would not
-// tell for minutes that a slow client takes any.
+// maxUnsentBytes limits how much unsent response data the kernel buffers. With the default of several megabytes, the
+// progress of a slow client would be invisible for minutes.
 const unsent = 64 << 10
 
-// sent is called when a client has sent n bytes of a body since it was last given time, and returns what is left
-// of n if it gets more.
+// extendReadDeadline extends the read deadline if n, the number of body bytes received since the last extension,
+// satisfies the minimum rate. It returns the new count: 0 after an extension, and otherwise n.
 func (c *conn) sent(n int) (int, error) {
 	if c == nil || n < share(c.of.server.BodyTimeout) {
 		return n, nil
@@ -25,7 +25,8 @@ func (c *conn) sent(n int) (int, error) {
 	return 0, c.SetReadDeadline(time.Now().Add(c.of.server.BodyTimeout))
 }
 
-// Write implements net.Conn. It cuts off a slow client whose memory others need.
+// Write implements net.Conn. It fails if the client reads too slowly, or if a slow client holds memory that other
+// requests need.
 func (c *conn) Write(p []byte) (written int, err error) {
 	limit := c.of.server.WriteTimeout
 	for part := range slices.Chunk(p, share(limit)) {

@@ -7,11 +7,11 @@ import (
 	"time"
 )
 
-// MaxWait is the most that a client can ask a region to wait.
+// MaxWait is the longest wait that a client can request with the Prefer header.
 const MaxWait = 30 * time.Second
 
-// PreferredWait is N of the header "Prefer: wait=N", in seconds; false if there is none. What is no preference
-// is ignored, as RFC 7240 wants it, and the first one counts.
+// PreferredWait returns the duration of the first valid "Prefer: wait=N" among the header values, capped at MaxWait,
+// and whether there is one. Invalid preferences are ignored, as RFC 7240 requires.
 func PreferredWait(lists [][]byte) (time.Duration, bool) {
 	for name, value := range preferences(lists) {
 		seconds, err := strconv.ParseFloat(string(value), 64)
@@ -22,8 +22,8 @@ func PreferredWait(lists [][]byte) (time.Duration, bool) {
 	return 0, false
 }
 
-// PrefersMinimal reports whether the header "Prefer: return=minimal" asks for an answer without a body. The
-// first "return" counts.
+// PrefersMinimal reports whether the first "return" preference is "return=minimal", which asks for a response without a
+// body.
 func PrefersMinimal(lists [][]byte) bool {
 	for name, value := range preferences(lists) {
 		if bytes.EqualFold(name, []byte("return")) {
@@ -33,7 +33,7 @@ func PrefersMinimal(lists [][]byte) bool {
 	return false
 }
 
-// preferences are the names and values in Prefer headers, without parameters.
+// preferences yields the name and value of each preference in the values of Prefer headers, without parameters.
 func preferences(lists [][]byte) iter.Seq2[[]byte, []byte] {
 	return func(yield func(name, value []byte) bool) {
 		for _, list := range lists {

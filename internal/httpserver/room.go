@@ -8,23 +8,26 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// ErrNoRoom says that large requests and answers of others fill the memory for them.
+// ErrNoMemory means that other requests and responses have exhausted the server's memory budget for bodies.
 var ErrNoRoom = errors.New("there is no memory for the body now")
 
-// RoomForBodies is how many bytes the large bodies of all requests to a server, and of its answers, may have together. Small bodies
-// of requests have a quarter as much for themselves, and each client has room for a tiny one.
+// DefaultMemoryBudget limits the total size of the large request and response bodies that a server holds. Small request
+// bodies have a separate budget of a quarter of this size. Tiny bodies are not counted.
 const RoomForBodies = 256 << 20
 
-// small is the size up to which a body does not count as large, and gets a buffer before it is there.
-const small = 64<<10 + 1 // the last byte is to read the end
+// smallBodyLimit is the boundary between small and large bodies. A buffer of up to this size is allocated before the
+// body arrives.
+const small = 64<<10 + 1 // one extra byte to detect the end of the body
 
-// Tiny is the size up to which a body costs less than its connection, and does not count at all.
+// TinyBodyLimit is the size up to which a body costs less memory than its connection, and is not charged to any budget.
 const Tiny = 4 << 10
 
-// Small reports whether a body of n bytes is neither tiny nor large.
+// IsSmallBody reports whether a body of n bytes is between TinyBodyLimit and smallBodyLimit.
 func Small(n int) bool { return Tiny < n && n < small }
 
-// holdSmall counts a small body of n bytes once it is there, so that slow clients hold nothing. Thousands of them take seconds to parse, in which nothing is committed or replicated.
+// reserveSmall charges a body of n bytes to the budget for small bodies. It is called after the body has arrived, so
+// that slow clients reserve nothing. The budget exists because parsing thousands of such bodies would stall commits and
+// replication for seconds.
 func (c *conn) holdSmall(n int) error {
 	if c == nil || !Small(n) || c.heldSmall > 0 {
 		return nil
@@ -37,7 +40,8 @@ func (c *conn) holdSmall(n int) error {
 	return nil
 }
 
-// grow makes room for n more bytes in b. Without a connection, c is nil.
+// grow extends the capacity of b for n more bytes, and charges a large buffer to the memory budget. If c is nil,
+// nothing is charged.
 func (c *conn) grow(b []byte, n int) ([]byte, error) {
 	had := cap(b)
 	b = slices.Grow(b, n)
@@ -50,8 +54,8 @@ func (c *conn) grow(b []byte, n int) ([]byte, error) {
 	return b, c.hold(int64(cap(b) - had))
 }
 
-// HoldAnswer makes room for an answer of n bytes, which is in memory until the client has taken it. It returns ErrNoRoom if others
-// hold the memory.
+// ReserveResponse charges a response of n bytes to the memory budget until the client has read it. It returns
+// ErrNoMemory if the budget is exhausted.
 func HoldAnswer(req *fasthttp.RequestCtx, n int) error {
 	if c, ok := req.Conn().(*conn); ok && n > small {
 		return c.hold(int64(n))
@@ -59,8 +63,8 @@ func HoldAnswer(req *fasthttp.RequestCtx, n int) error {
 	return nil
 }
 
-// limit is how many bytes all may hold while c gets more, or keeps what it has. For a request that takes long it is half of the
-// room: slow clients leave the other half to fast ones.
+// memoryLimit returns the server-wide memory use up to which c may reserve or keep memory. For a request that has held
+// memory for longer than BodyTimeout it is half of the budget, so that slow clients cannot starve fast ones.
 func (c *conn) limit() int64 {
 	if time.Since(c.holdsSince) > c.of.server.BodyTimeout {
 		return c.of.server.Room / 2
@@ -68,7 +72,7 @@ func (c *conn) limit() int64 {
 	return c.of.server.Room
 }
 
-// hold counts n more bytes for the request under way.
+// reserve charges n more bytes to the memory budget for the current request.
 func (c *conn) hold(n int64) error {
 	if c.held == 0 {
 		c.holdsSince = time.Now()
@@ -81,14 +85,15 @@ func (c *conn) hold(n int64) error {
 	return nil
 }
 
-// room is the room that a request holds. Only the goroutine that serves the connection uses it.
+// reservedMemory is the part of the memory budget that one request holds. Only the goroutine that serves the connection
+// uses it.
 type room struct {
 	held       int64
 	heldSmall  int64
 	holdsSince time.Time
 }
 
-// leave gives back the room of a request that was answered.
+// releaseMemory returns the memory of a finished request to the budget. It does nothing while the connection is active.
 func (c *conn) leave(state fasthttp.ConnState) {
 	if c.held > 0 && state != fasthttp.StateActive {
 		c.of.held.Add(-c.held)

@@ -1,7 +1,10 @@
-// Package httpserver has fasthttp answer HTTP clients, as regions and routers do, and adds what fasthttp
-// does not do: a client may be slow while it goes on sending or reading, one that is refused while it sends can
-// read its answer, the bodies of all have a limit, a stop closes every connection, and a process with too many
-// files goes on listening.
+// Package httpserver is the HTTP server of regions and routers. It wraps fasthttp, and adds:
+//
+//   - deadlines that are extended while a slow client makes progress;
+//   - a lingering close, so that a client that is refused while sending can read the response;
+//   - limits on the number of connections and on the total memory for bodies;
+//   - a shutdown that closes every connection;
+//   - retries of accept when file descriptors run out.
 package httpserver
 
 import (
@@ -16,45 +19,46 @@ import (
 )
 
 const (
-	// MaxHead is how many bytes of a request line and its headers a client may send.
+	// MaxHeaderBytes limits the size of a client's request line and headers.
 	MaxHead = 16 << 10
-	// MaxPassedHead is how many of them a region takes: a router adds a version vector, which has 2 KiB
-	// for a hundred logs, and a byte for each header that is written without a space.
+	// MaxForwardedHeaderBytes is the header limit of a region, which allows for what a router adds: a version vector (2
+	// KiB for a hundred logs), and a space after each colon where the client sent none.
 	MaxPassedHead = MaxHead + 8<<10
-	// IdleTimeout is longer than load balancers keep an idle connection, which is up to 600 s: they would
-	// send a request while the server closes it. Clients in Pangea close theirs after a minute at most.
+	// IdleTimeout exceeds the idle timeout of load balancers (up to 600 s), which could otherwise send a request just
+	// as the server closes the connection. Pangea's own clients close idle connections within a minute.
 	IdleTimeout = 11 * time.Minute
-	// BodyTimeout and WriteTimeout are what regions and routers have for Server's fields.
+	// BodyTimeout and WriteTimeout are the values that regions and routers use for the Server fields of the same names.
 	BodyTimeout, WriteTimeout = 30 * time.Second, time.Minute
 )
 
-// lingering is how long a worker without a connection stays. It is also the time between two looks
-// for such workers, each of which wakes an idle process.
+// workerIdleTimeout is how long fasthttp keeps an idle worker goroutine. It is also the interval of fasthttp's cleanup,
+// which wakes an otherwise idle process.
 const lingering = 5 * time.Second
 
-// Server has a time limit for everything that a client does. All fields but Accept, MaxConns and MaxLasting are required.
+// Server is an HTTP server with a timeout for every phase of a request. All fields except Accept, MaxConns and
+// MaxStreams are required.
 type Server struct {
 	Answer func(*fasthttp.RequestCtx)
-	// Refuse answers what is not a request.
+	// Refuse writes the error response for a request that cannot be parsed or that exceeds the connection limit.
 	Refuse func(*fasthttp.RequestCtx, error)
-	// Accept returns what is read and written in place of a client's connection, such as one with TLS.
+	// Accept wraps each accepted connection, for example with TLS.
 	Accept func(net.Conn) net.Conn
 
-	MaxConns     int           // defaults to the constant
-	MaxLasting   int           // defaults to the constant
-	MaxHead      int           // bytes of a request line and its headers; a buffer of each connection
-	HeadTimeout  time.Duration // for them, and for the first request on a connection
-	BodyTimeout  time.Duration // for each share of a body
-	WriteTimeout time.Duration // for each share of an answer to be taken
-	IdleTimeout  time.Duration // between requests
-	DrainTimeout time.Duration // for the requests under way when the server stops
-	Room         int64         // bytes that large bodies may have together
+	MaxConns     int           // defaults to the constant MaxConns
+	MaxLasting   int           // defaults to the constant MaxStreams
+	MaxHead      int           // the size limit of the request line and headers, and of each connection's read buffer
+	HeadTimeout  time.Duration // the time allowed for sending the headers, and for the first request on a connection
+	BodyTimeout  time.Duration // the window over which a request body must arrive at minBytesPerSecond
+	WriteTimeout time.Duration // the window over which a response must be read at minBytesPerSecond
+	IdleTimeout  time.Duration // the time allowed between requests on a connection
+	DrainTimeout time.Duration // the time allowed for requests in progress at shutdown
+	Room         int64         // the total bytes allowed for large bodies
 
-	Log *slog.Logger // hears of clients' mistakes, at the level debug
+	Log *slog.Logger // receives client errors, at debug level
 }
 
-// Run answers clients on l until ctx ends. It then lets the requests under way finish for
-// DrainTimeout, calls end, which must end the rest, and closes every connection.
+// Run serves clients on l until ctx ends. It then gives requests in progress DrainTimeout to finish, calls abort, which
+// must cancel the remaining requests, and closes every connection.
 func (s *Server) Run(ctx context.Context, l net.Listener, end func()) error {
 	server, conns := s.server(), newConns(l, s)
 	failed := make(chan error, 1)
@@ -68,7 +72,7 @@ func (s *Server) Run(ctx context.Context, l net.Listener, end func()) error {
 	drain, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.DrainTimeout)
 	defer cancel()
 	defer time.AfterFunc(lastWords, conns.closeLasting).Stop()
-	_ = server.ShutdownWithContext(drain) // what is left of it, the next two lines end
+	_ = server.ShutdownWithContext(drain) // requests that outlast the timeout are aborted below
 	end()
 	conns.close()
 	return err
@@ -80,15 +84,15 @@ func (s *Server) server() *fasthttp.Server {
 		ErrorHandler:   s.refuse,
 		HeaderReceived: s.bodyTime,
 		ConnState:      func(c net.Conn, state fasthttp.ConnState) { c.(*conn).enter(state) },
-		// Answer reads the body itself, if at all, and bounds it.
+		// The handler reads the body itself, and enforces its own size limit.
 		StreamRequestBody:            true,
-		MaxRequestBodySize:           1, // that are read before
+		MaxRequestBodySize:           1, // the bytes that fasthttp reads before it calls the handler
 		DisablePreParseMultipartForm: true,
 		ReadBufferSize:               s.MaxHead,
 		ReadTimeout:                  s.HeadTimeout,
 		IdleTimeout:                  s.IdleTimeout,
 		MaxIdleWorkerDuration:        lingering,
-		ReduceMemoryUsage:            true, // an idle connection keeps the buffer of MaxHead only
+		ReduceMemoryUsage:            true, // an idle connection keeps only its read buffer
 		CloseOnShutdown:              true,
 		NoDefaultServerHeader:        true,
 		NoDefaultContentType:         true,
@@ -97,7 +101,7 @@ func (s *Server) server() *fasthttp.Server {
 	}
 }
 
-// bodyTime gives a body more time than its head had.
+// requestConfig switches to BodyTimeout once the headers of a request with a body have been read.
 func (s *Server) bodyTime(head *fasthttp.RequestHeader) (c fasthttp.RequestConfig) {
 	if head.ContentLength() > 0 || head.ContentLength() == -1 { // -1 is chunked
 		c.ReadTimeout = s.BodyTimeout
@@ -105,8 +109,8 @@ func (s *Server) bodyTime(head *fasthttp.RequestHeader) (c fasthttp.RequestConfi
 	return c
 }
 
-// refuse gives a client that has sent nothing no answer: it would take it for the one to its next
-// request.
+// refuse handles a request that fasthttp could not read. A client that has sent nothing gets no response, because it
+// would mistake that for the response to its next request.
 func (s *Server) refuse(req *fasthttp.RequestCtx, err error) {
 	c := req.Conn().(*conn)
 	if !c.heard {

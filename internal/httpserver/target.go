@@ -2,8 +2,8 @@ package httpserver
 
 import "strings"
 
-// Target returns what a request line asks for as /path?query, and its path. The client may have written
-// http://host/path?query, as for a proxy (RFC 9112, 3.2.2). Nothing is decoded.
+// ParseTarget returns the request target uri in the form /path?query, and the path alone. It also accepts the absolute
+// form http://host/path?query (RFC 9112, 3.2.2). It does not decode escapes.
 func Target(uri string) (target, path string) {
 	if _, rest, absolute := strings.Cut(uri, "://"); absolute && !strings.HasPrefix(uri, "/") {
 		host := strings.IndexAny(rest+"/", "/?")

@@ -6,13 +6,13 @@ import (
 	"strings"
 )
 
-// withoutQuotes cuts a message of fasthttp before what it quotes of a request: that may have a token.
+// redactQuoted cuts a fasthttp error message at the first quotation from the request, which may contain a token.
 func withoutQuotes(message string) string {
 	before, _, _ := strings.Cut(message, `"`)
 	return strings.TrimRight(before, " :=,")
 }
 
-// unquoted is an error of fasthttp for clients and logs.
+// redactedError wraps a fasthttp error so that its message is safe for responses and logs.
 type unquoted struct{ error }
 
 func (e unquoted) Error() string { return withoutQuotes(e.error.Error()) }

@@ -1,6 +1,6 @@
-// Package loopback tells this machine from all others, by addresses and by names.
+// Package loopback recognizes loopback addresses and host names.
 //
-// A server that listens on a loopback address is for this machine alone, and yet any site
-// can make a name of its own resolve to it: the browser takes its pages for that server's
-// then (DNS rebinding). The name stays in the Host header, and gives it away.
+// A server that listens on a loopback address is meant for this machine only. With DNS rebinding, a web site can make
+// its own name resolve to that address, and browsers then let the site's pages access the server. The Host header still
+// carries the site's name, so checking it defeats the attack.
 package loopback

@@ -6,14 +6,14 @@ import (
 	"strings"
 )
 
-// Address reports whether only this machine can reach a.
+// IsAddress reports whether a is a TCP loopback address.
 func Address(a net.Addr) bool {
 	tcp, ok := a.(*net.TCPAddr)
 	return ok && tcp.IP.IsLoopback()
 }
 
-// Host reports whether a Host header, with a port or without, names this machine. Any
-// other name may be one that a foreign site has made to resolve to it.
+// IsHost reports whether host, with or without a port, is "localhost" or a loopback IP address. It does not resolve
+// names, because any other name may be used for DNS rebinding.
 func Host(host string) bool {
 	if name, _, err := net.SplitHostPort(host); err == nil {
 		host = name

@@ -1,4 +1,4 @@
-// Package poll waits for conditions that nothing announces.
+// Package poll waits for a condition by checking it periodically.
 package poll
 
 import (

@@ -1,6 +1,6 @@
-// Package probe asks a part whether it serves: the local stack while it waits for its
-// parts, and a part's own program when it is run as the health check of its container.
+// Package probe checks whether a service is ready. The local stack uses it while it starts services, and containers use
+// it as their health check.
 //
-// It asks once, over HTTP, on a connection that is not kept, and changes nothing. Its
-// error is fit for a user: the reason in the part's own words, or why there is none.
+// A probe is a single HTTP GET on a new connection. Its error can be shown to a user: it is the reason that the service
+// gave, or the connection error.
 package probe

@@ -13,11 +13,11 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// Within is long enough for one question to a part.
+// Timeout is the time allowed for one probe.
 const Within = 2 * time.Second
 
-// Ask returns nil when url is answered with 200. Its error is the reason that the
-// answer gives, or why there is none. ctx bounds the wait.
+// Get returns nil if a GET of url gets status 200. Otherwise it returns the reason given in the response, or the
+// connection error.
 func Ask(ctx context.Context, url string) error {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
@@ -37,7 +37,7 @@ func Ask(ctx context.Context, url string) error {
 	return reason(resp)
 }
 
-// Ready asks the part that listens on address, host:port, whether it takes requests.
+// Ready returns nil if the service at address (host:port) responds to /readyz with status 200.
 func Ready(ctx context.Context, address string) error {
 	ctx, cancel := context.WithTimeout(ctx, Within)
 	defer cancel()
@@ -53,7 +53,7 @@ func reason(resp *http.Response) error {
 	}
 	body := io.LimitReader(resp.Body, 64<<10)
 	if err := json.NewDecoder(body).Decode(&problem); err != nil || problem.Detail == "" {
-		return fmt.Errorf("answers %s", resp.Status)
+		return fmt.Errorf("responds with %s", resp.Status)
 	}
 	return errors.New(problem.Detail)
 }

@@ -1,4 +1,4 @@
-// Package problem writes answers that are no success as problem details (RFC 9457).
+// Package problem writes error responses as problem details (RFC 9457).
 package problem
 
 import (
@@ -6,15 +6,15 @@ import (
 	"net/http"
 )
 
-// Write answers with a problem. Clients may rely on its name, the last element of its type;
-// the detail says what to do.
+// Write sends a problem response. name becomes the last element of the problem type, on which clients may rely. detail
+// should say how to fix the problem.
 func Write(w http.ResponseWriter, status int, name, detail string) {
 	w.Header().Set("Content-Type", "application/problem+json")
 	if status == http.StatusServiceUnavailable {
 		w.Header().Set("Retry-After", "1")
 	}
 	w.WriteHeader(status)
-	_ = json.NewEncoder(w).Encode(map[string]any{ // a client that is gone needs no answer
+	_ = json.NewEncoder(w).Encode(map[string]any{ // fails only if the client has disconnected
 		"type": "/problems/" + name, "title": http.StatusText(status), "status": status, "detail": detail,
 	})
 }

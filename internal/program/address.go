@@ -15,8 +15,8 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// WaitAddresses returns when this machine has the addresses that a program is to listen on. After a power cut, name servers
-// and networks may come up later.
+// WaitAddresses waits until the program can listen on the hosts of all addresses. At boot, the network and the name
+// servers may come up after the program.
 func WaitAddresses(ctx context.Context, log *slog.Logger, addresses ...string) error {
 	for _, address := range addresses {
 		for waits := false; ; waits = true {
@@ -39,7 +39,8 @@ func WaitAddresses(ctx context.Context, log *slog.Logger, addresses ...string) e
 	return nil
 }
 
-// lacking returns why nobody can listen on the host of an address now, if that may change by itself.
+// temporaryListenError tries to listen on the host of address. It returns only errors that may go away by themselves:
+// the name does not resolve, or the address is not assigned yet.
 func lacking(ctx context.Context, address string) error {
 	host, _, _ := net.SplitHostPort(address)
 	ln, err := new(net.ListenConfig).Listen(ctx, "tcp", net.JoinHostPort(host, "0"))
@@ -52,8 +53,8 @@ func lacking(ctx context.Context, address string) error {
 	return nil
 }
 
-// CheckReachable returns an error if the program is to listen on a name that is this machine's loopback address, while
-// a region is elsewhere. In the hosts file of Debian and Ubuntu that is often the machine's own name.
+// CheckReachable returns an error if a host name in addresses resolves to a loopback address although some region is on
+// another machine. The hosts file of Debian and Ubuntu often maps the machine's own name to loopback.
 func CheckReachable(ctx context.Context, world *topology.Topology, addresses ...string) error {
 	elsewhere := func(r topology.Region) bool { return !resolvesHere(ctx, r.HTTP) }
 	for _, address := range addresses {
@@ -64,7 +65,7 @@ func CheckReachable(ctx context.Context, world *topology.Topology, addresses ...
 	return nil
 }
 
-// resolvesHere reports whether only this machine can reach an address.
+// resolvesToLoopback reports whether the host of address resolves only to loopback addresses.
 func resolvesHere(ctx context.Context, address string) bool {
 	host, _, _ := net.SplitHostPort(address)
 	found, err := net.DefaultResolver.LookupNetIP(ctx, "ip", host)

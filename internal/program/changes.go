@@ -12,7 +12,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Changes reads the world again at each SIGHUP, until ctx ends. A file that is no good is reported, and left out.
+// ReloadOnSIGHUP reloads the topology file at each SIGHUP, until ctx ends. An invalid file is logged and ignored.
 func Changes(ctx context.Context, c *cli.Command, log *slog.Logger) *topology.Reloads {
 	signals, reloads := make(chan os.Signal, 1), &topology.Reloads{Files: make(chan *topology.Topology)}
 	signal.Notify(signals, syscall.SIGHUP)

@@ -7,12 +7,12 @@ import (
 	"github.com/urfave/cli/v3"
 )
 
-// JSONFlag has a command print what it found for programs.
+// JSONFlag returns the -json flag, which makes a command print its result as JSON.
 func JSONFlag() cli.Flag {
-	return &cli.BoolFlag{Name: "json", Usage: "print what was found as JSON, and all else to stderr"}
+	return &cli.BoolFlag{Name: "json", Usage: "print the result as JSON, and everything else to stderr"}
 }
 
-// Notes is where a command tells how far it is.
+// ProgressWriter returns the writer for a command's progress messages: stderr with -json, and otherwise stdout.
 func Notes(c *cli.Command) io.Writer {
 	if c.Bool("json") {
 		return c.Root().ErrWriter
@@ -20,7 +20,7 @@ func Notes(c *cli.Command) io.Writer {
 	return c.Root().Writer
 }
 
-// Show prints what a command found: as JSON if that was asked for, else by text.
+// PrintResult prints a command's result: as JSON if -json is set, and otherwise by calling text.
 func Show(c *cli.Command, found any, text func(io.Writer)) error {
 	if !c.Bool("json") {
 		text(c.Root().Writer)

@@ -14,7 +14,7 @@ import (
 	"github.com/urfave/cli/v3"
 )
 
-// logger writes to stderr from the level of the flag -log-level on.
+// newLogger returns a logger that writes to stderr at the level given by the flag -log-level.
 func logger(c *cli.Command) (*slog.Logger, error) {
 	var level slog.Level
 	if err := level.UnmarshalText([]byte(c.String("log-level"))); err != nil {
@@ -22,30 +22,31 @@ func logger(c *cli.Command) (*slog.Logger, error) {
 	}
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // else a write to a closed stderr ends the process
 	out := &output{to: c.Root().ErrWriter}
-	c.Root().ErrWriter = out // for the error that ends the program
-	log.SetOutput(out)       // for what libraries print
+	c.Root().ErrWriter = out // Run prints the final error here
+	log.SetOutput(out)       // libraries print through the standard logger
 	return slog.New(slog.NewTextHandler(out, &slog.HandlerOptions{Level: level})), nil
 }
 
 const (
-	maxUnwritten = 1 << 20                // bytes of log that wait for their reader
-	patience     = 100 * time.Millisecond // of one who logs
-	lastPatience = time.Second            // of a program that ends
+	maxUnwritten = 1 << 20                // the limit of log output that is buffered for a stalled reader
+	patience     = 100 * time.Millisecond // how long a log call waits for its line to be written
+	lastPatience = time.Second            // how long an exiting program waits for buffered lines
 )
 
-// output writes a log whose reader may be gone or stand still. Write returns when the line is written, or after patience, and
-// then returns at once until the reader has caught up. Lines beyond maxUnwritten are dropped.
+// logWriter writes log lines without blocking the program when the reader has stalled or gone. Write waits up to
+// logWriteTimeout for its line. After a timeout, Write only buffers lines until the reader has caught up. Lines beyond
+// maxBufferedLogBytes are dropped.
 type output struct {
 	to io.Writer
 
 	mu      sync.Mutex
 	lines   []byte
 	dropped int
-	written chan struct{} // closed when no line waits; nil if none does
+	written chan struct{} // closed when the buffer has been written; nil while nothing is pending
 	late    bool
 }
 
-// Write returns no error.
+// Write implements io.Writer. It never returns an error.
 func (o *output) Write(line []byte) (int, error) {
 	if o.add(line) {
 		o.wait(patience)
@@ -53,7 +54,8 @@ func (o *output) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
-// add reports whether the reader keeps up.
+// enqueue buffers line, or drops it if the buffer is full. It reports whether the caller should wait for the line to be
+// written.
 func (o *output) add(line []byte) bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -92,7 +94,8 @@ func (o *output) drain() {
 	}
 }
 
-// take returns the lines that wait. If there is none, drain is over.
+// takeBuffered removes and returns the buffered lines. If there are none, it wakes the waiting callers, and drain must
+// return.
 func (o *output) take() []byte {
 	o.mu.Lock()
 	defer o.mu.Unlock()

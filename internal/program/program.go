@@ -1,4 +1,4 @@
-// Package program runs a command as a program: with its signals, its errors and its exit code.
+// Package program holds what all commands share: signal handling, logging, common flags, error output and exit codes.
 package program
 
 import (
@@ -18,8 +18,8 @@ import (
 // Main runs a command with the arguments of this process, and ends the process.
 func Main(command *cli.Command) { os.Exit(Run(command, os.Args, os.Stdout, os.Stderr)) }
 
-// Run returns the exit code: 0, 1 for what did not work, or what the error says by a method
-// Code, such as 2 for a request that cannot be meant.
+// Run runs command and returns the exit code: 0 for success, the result of the error's Code method if it has one (such
+// as 2 for invalid usage), and otherwise 1.
 func Run(command *cli.Command, args []string, stdout, stderr io.Writer) int {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()

@@ -6,7 +6,7 @@ import (
 	"os"
 )
 
-// Ready tells systemd that the program has started, if that waits for it: sd_notify(3).
+// NotifySystemd notifies systemd that the program has started, if NOTIFY_SOCKET is set. See sd_notify(3).
 func Ready(log *slog.Logger) {
 	address := os.Getenv("NOTIFY_SOCKET")
 	if address == "" {
@@ -18,6 +18,6 @@ func Ready(log *slog.Logger) {
 		_, err = conn.Write([]byte("READY=1"))
 	}
 	if err != nil {
-		log.Error("systemd cannot be told that the program has started, and may end it", "err", err)
+		log.Error("systemd cannot be notified that the program has started, and may end it", "err", err)
 	}
 }

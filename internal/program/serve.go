@@ -9,10 +9,11 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Service is what a command does until it is told to stop.
+// Service is the main function of a long-running command. It runs until ctx ends.
 type Service func(ctx context.Context, c *cli.Command, log *slog.Logger, changes *topology.Reloads) error
 
-// Serve runs a service. It ends neither with whoever reads its log, nor by SIGHUP, and to be told to stop is no error.
+// Serve runs a service with a logger and with topology reloads. Neither a closed stderr nor SIGHUP ends the process.
+// Serve returns nil if the service stopped because ctx ended.
 func Serve(ctx context.Context, c *cli.Command, run Service) error {
 	log, err := logger(c)
 	if err != nil {

@@ -8,8 +8,8 @@ import (
 	"github.com/urfave/cli/v3"
 )
 
-// Strict has a command of commands list them when it gets another one, and makes a wrong flag
-// of any of them one sentence.
+// WithUsageErrors makes root reject an unknown subcommand with the list of valid ones, and makes root and its
+// subcommands report an invalid flag in one line.
 func Strict(root *cli.Command) *cli.Command {
 	root.Action = func(_ context.Context, c *cli.Command) error {
 		switch {
@@ -28,7 +28,7 @@ func Strict(root *cli.Command) *cli.Command {
 	return root
 }
 
-// UsageError makes a wrong flag one sentence instead of a page of help.
+// UsageError reports an invalid flag in one line instead of printing the whole help.
 func UsageError(_ context.Context, c *cli.Command, err error, _ bool) error {
 	return fmt.Errorf("%w: see `%s -help`", err, c.FullName())
 }

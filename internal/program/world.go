@@ -8,7 +8,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// World is the topology that the flags -topology and -named-hosts describe.
+// LoadTopology loads the topology that the flags -topology and -named-hosts describe.
 func World(c *cli.Command) (*topology.Topology, error) {
 	world, err := topology.Load(c.String("topology"))
 	if err == nil && c.Bool("named-hosts") {
@@ -17,7 +17,7 @@ func World(c *cli.Command) (*topology.Topology, error) {
 	return world, err
 }
 
-// Place is the world, and the region in it that the flag -region names.
+// LoadRegion loads the topology, and returns it with the region that the flag -region names.
 func Place(c *cli.Command) (*topology.Topology, topology.Region, error) {
 	if c.String("region") == "" {
 		return nil, topology.Region{}, errors.New("-region is missing: name one of topology.yaml")

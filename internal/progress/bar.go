@@ -11,7 +11,7 @@ import (
 	"golang.org/x/term"
 )
 
-// lineEvery is how often a line is written where there is no terminal.
+// lineInterval is the minimum time between progress lines when the output is not a terminal.
 const lineEvery = 15 * time.Second
 
 // Bar counts the steps of one operation. It is safe for concurrent use.
@@ -26,7 +26,7 @@ type Bar struct {
 	told time.Time
 }
 
-// Start shows that none of total steps is done yet. Without out it shows nothing.
+// Start returns a progress bar for total steps. If out is nil, the bar prints nothing.
 func Start(out io.Writer, what string, total int) *Bar {
 	if out == nil {
 		out = io.Discard
@@ -54,7 +54,7 @@ func (b *Bar) Step() {
 	}
 }
 
-// Tell shows how many steps are done, and how it goes.
+// Update sets the number of completed steps and the status text.
 func (b *Bar) Tell(done int, how string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -67,7 +67,7 @@ func (b *Bar) Tell(done int, how string) {
 	}
 }
 
-// Say writes a line that stays.
+// Printf prints a permanent line above the bar.
 func (b *Bar) Say(format string, args ...any) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -78,7 +78,7 @@ func (b *Bar) Say(format string, args ...any) {
 	fmt.Fprintf(b.out, format+"\n", args...)
 }
 
-// End removes the bar. It may be called again.
+// End removes the bar. It may be called more than once.
 func (b *Bar) End() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -87,7 +87,7 @@ func (b *Bar) End() {
 	}
 }
 
-// Seconds starts a bar that steps once a second, until end is called.
+// StartTimed starts a bar that advances once a second for the given duration, or until end is called.
 func Seconds(out io.Writer, what string, long time.Duration) (end func()) {
 	b := Start(out, what+", seconds", int(long.Seconds()))
 	stop := make(chan struct{})
@@ -111,14 +111,15 @@ func Seconds(out io.Writer, what string, long time.Duration) (end func()) {
 	}
 }
 
-// Parts is a bar with a step for each part of a stack that starts or stops.
+// Parts is a progress bar with one step for each service of a stack that is starting or stopping.
 type Parts struct {
 	*Bar
 	first, last string
 	begun       time.Time
 }
 
-// StartParts returns a bar for parts that each report a first and a last note.
+// StartParts returns a bar for the given number of services. Each service reports the note first when it begins, and
+// the note last when it is done.
 func StartParts(out io.Writer, parts int, first, last string) *Parts {
 	return &Parts{Bar: Start(out, "parts", parts), first: first, last: last, begun: time.Now()}
 }

@@ -1,3 +1,3 @@
-// Package progress shows how far a long operation is: a bar on a terminal, a line now and then
-// elsewhere. It never delays or fails the operation.
+// Package progress shows the progress of a long operation: as a bar on a terminal, and otherwise as occasional lines.
+// It never delays or fails the operation.
 package progress

@@ -10,46 +10,46 @@ import (
 	"time"
 )
 
-// Problem is an error as a region or router answers it (RFC 9457).
+// Problem is the error response of a region or router (RFC 9457).
 type Problem struct {
 	Status   int    `json:"status"`
-	Type     string `json:"type"` // /problems/ and a name that stays
+	Type     string `json:"type"` // "/problems/" followed by a stable name
 	Title    string `json:"title"`
-	Detail   string `json:"detail"`             // what to do
-	Claimant string `json:"claimant,omitempty"` // who holds the handle that another wanted
+	Detail   string `json:"detail"`             // how to fix the problem
+	Claimant string `json:"claimant,omitempty"` // the current holder of the requested handle
 	Owner    string `json:"owner,omitempty"`
-	Home     string `json:"home,omitempty"`           // the region that a pinned key stays in
-	Prefix   string `json:"prefix,omitempty"`         // of such keys
-	Text     string `json:"text,omitempty"`           // the present one, after an edit of an outdated version
-	ID       string `json:"id,omitempty"`             // of an erasure that was not acknowledged, or of a line of a batch
-	Vector   string `json:"version_vector,omitempty"` // what the answer shows
-	Region   string `json:"region,omitempty"`         // that has the rights to a stock, or has reserved a handle
-	Level           // of a stock that lacks pieces
+	Home     string `json:"home,omitempty"`           // the region to which the key is pinned
+	Prefix   string `json:"prefix,omitempty"`         // the pinned prefix that matches the key
+	Text     string `json:"text,omitempty"`           // the current text, after an edit of an outdated version
+	ID       string `json:"id,omitempty"`             // the id of an unacknowledged erasure, or of a batch line
+	Vector   string `json:"version_vector,omitempty"` // the version vector of the state that the response reflects
+	Region   string `json:"region,omitempty"`         // the region that holds the missing units of a stock, or that has reserved a handle
+	Level           // the stock's unit counts, after a refused take
 }
 
-// Name is the stable name of the problem, such as "taken".
+// Name returns the stable name of the problem, such as "taken".
 func (p *Problem) Name() string { return p.Type[strings.LastIndexByte(p.Type, '/')+1:] }
 
-// Foreign reports whether the answer came from something else, such as a proxy.
+// Foreign reports whether the response came from software other than Pangea, such as a proxy.
 func (p *Problem) Foreign() bool { return !strings.HasPrefix(p.Type, "/problems/") }
 
-// Is makes errors.Is find the reason.
+// Is reports whether target is the Reason with the problem's name, for errors.Is.
 func (p *Problem) Is(target error) bool {
 	reason, ok := target.(Reason)
 	return ok && string(reason) == p.Name()
 }
 
-// Reason is the name of a problem, as an error to compare with.
+// Reason is the name of a problem type, usable as the target of errors.Is.
 type Reason string
 
 func (r Reason) Error() string { return string(r) }
 
-// NotReady says that the region does not serve at present.
+// NotReady means that the region is not serving requests at the moment.
 const NotReady Reason = "not-ready"
 
 func (p *Problem) Error() string { return fmt.Sprintf("%d %s: %s", p.Status, p.Title, p.Detail) }
 
-// Read reads an answer with its header, which has the region, and the vector also if the body has none.
+// ParseResponse parses body as ParseBody does, and adds the values from the headers of resp.
 func (r Request) Read(resp *http.Response, body []byte) (Answer, error) {
 	answer, err := r.Parse(resp.StatusCode, body)
 	answer.Region, answer.RetryAfter = resp.Header.Get("X-Served-By"), retryAfter(resp.Header.Get("Retry-After"))
@@ -59,7 +59,8 @@ func (r Request) Read(resp *http.Response, body []byte) (Answer, error) {
 	return answer, err
 }
 
-// retryAfter reads seconds or a date (RFC 9110, 10.2.3).
+// parseRetryAfter parses a Retry-After header, which holds seconds or a date (RFC 9110, 10.2.3). It returns 0 for an
+// invalid value.
 func retryAfter(header string) time.Duration {
 	if seconds, err := strconv.Atoi(header); err == nil {
 		return time.Duration(seconds) * time.Second
@@ -70,7 +71,7 @@ func retryAfter(header string) time.Duration {
 	return 0
 }
 
-// Parse reads the body of an answer with a status: a *Problem unless that is a success.
+// ParseBody parses the body of a response to r. It returns a *Problem unless status is a success and the body is valid.
 func (r Request) Parse(status int, body []byte) (a Answer, err error) {
 	p := &Problem{}
 	switch {
@@ -89,5 +90,5 @@ func (r Request) Parse(status int, body []byte) (a Answer, err error) {
 			return a, nil
 		}
 	}
-	return a, &Problem{Status: status, Type: "about:blank", Title: "the answer is not Pangea's", Detail: fmt.Sprintf("%.200q", body)} // a proxy said it
+	return a, &Problem{Status: status, Type: "about:blank", Title: "the response is not Pangea's", Detail: fmt.Sprintf("%.200q", body)} // probably from a proxy
 }

@@ -13,7 +13,8 @@ import (
 // ChangesPath is the route of the feed.
 const ChangesPath = "/changes"
 
-// Changes watches the keys with some prefixes: from an event's id on or, if that is "", from now on.
+// Changes returns a request for the change feed of the keys with the given prefixes. The feed starts after the event id
+// after, or now if after is "".
 func Changes(prefixes []string, after string) Request {
 	query := url.Values{"prefix": prefixes}
 	if after != "" {
@@ -25,7 +26,8 @@ func Changes(prefixes []string, after string) Request {
 // Event is a server-sent event. A heartbeat has only an ID.
 type Event struct{ Name, ID, Data string }
 
-// Events yields the whole events in r, and then the error that has ended it, which may be io.EOF. A line has up to 64 KiB.
+// Events yields each complete event in r, and then the error that ended the stream, which may be io.EOF. Lines are
+// limited to 64 KiB.
 func Events(r io.Reader) iter.Seq2[Event, error] {
 	return func(yield func(Event, error) bool) {
 		lines, e := bufio.NewScanner(r), Event{}

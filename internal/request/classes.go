@@ -9,32 +9,32 @@ import (
 	"time"
 )
 
-// Answer is the answer to a successful request. Which members it has depends on the class.
+// Response is the parsed response to a successful request. The data class determines which fields are set.
 type Answer struct {
-	Value    json.RawMessage `json:"value"` // of a profile, a counter or prefs
+	Value    json.RawMessage `json:"value"` // the value of a profile, a counter or prefs
 	Tags     []string        `json:"tags"`
 	Text     string          `json:"text"`
-	Claimant string          `json:"claimant"` // who holds a handle
-	Owner    string          `json:"owner"`    // the region that decides about it
+	Claimant string          `json:"claimant"` // the holder of a handle
+	Owner    string          `json:"owner"`    // the region that owns the handle
 	Vector   string          `json:"version_vector"`
 
-	Level                     // of a stock
-	Shares   map[string]int64 `json:"shares"`    // of a stock that is read: what each region can sell
-	FrozenIn map[string]int64 `json:"frozen_in"` // and whose the frozen pieces were
+	Level                     // the unit counts of a stock
+	Shares   map[string]int64 `json:"shares"`    // the units that each region can sell; set by reads of a stock
+	FrozenIn map[string]int64 `json:"frozen_in"` // the frozen units, by the region that held them
 
-	Items      json.RawMessage   `json:"items"` // of a list, as are the next three
+	Items      json.RawMessage   `json:"items"` // the records of a list; the next three fields also belong to lists
 	Next       string            `json:"next"`
 	NextRegion string            `json:"next_region"`
 	Pinned     map[string]string `json:"pinned"`
 
-	Shown      string        `json:"-"` // X-Version-Vector: what the answer shows, shorter than Vector if there are very many logs
-	Lines      []byte        `json:"-"` // of a batch or of /read: one for each line of the request
-	Region     string        `json:"-"` // that answered, if any did
-	RetryAfter time.Duration `json:"-"` // for how long not to ask again
-	Expires    time.Time     `json:"-"` // when the record ends; zero if it does not
+	Shown      string        `json:"-"` // the X-Version-Vector header, which is shorter than Vector if there are very many logs
+	Lines      []byte        `json:"-"` // the body of a response to /batch or /read, one line for each request line
+	Region     string        `json:"-"` // the region that responded, if any
+	RetryAfter time.Duration `json:"-"` // how long to wait before retrying
+	Expires    time.Time     `json:"-"` // the record's expiry; zero if it has none
 }
 
-// Content is what the key holds, for a person to read.
+// Content returns the record's value in human-readable form.
 func (a Answer) Content() string {
 	if a.Tags != nil {
 		return fmt.Sprint(a.Tags)
@@ -45,17 +45,17 @@ func (a Answer) Content() string {
 	return cmp.Or(string(a.Value), a.Text, a.Claimant)
 }
 
-// Local reads who holds a handle from the copy of the region that answers, which may be stale.
+// ReadHandleLocally returns a request that reads a handle from the responding region's own copy, which may be stale.
 func Local(name string) Request {
 	return Request{Method: http.MethodGet, Path: path("handle", name) + "?consistency=eventual"}
 }
 
-// PutProfile replaces a profile by a JSON value.
+// PutProfile returns a request that replaces a profile with a JSON value.
 func PutProfile(key string, value []byte) Request {
 	return Request{Method: http.MethodPut, Path: path("profile", key), Body: value}
 }
 
-// Add adds to a counter, or subtracts if by is negative.
+// Add returns a request that adds by, which may be negative, to a counter.
 func Add(key string, by int64) Request {
 	action := "/incr"
 	if by < 0 {
@@ -64,29 +64,29 @@ func Add(key string, by int64) Request {
 	return postBy(path("counter", key)+action, by)
 }
 
-// AddTag puts a tag into a set.
+// AddTag returns a request that adds a tag to a set.
 func AddTag(key, tag string) Request {
 	return Request{Method: http.MethodPost, Path: path("tags", key) + "/add", Body: member("tag", tag)}
 }
 
-// RemoveTag takes a tag out of a set.
+// RemoveTag returns a request that removes a tag from a set.
 func RemoveTag(key, tag string) Request {
 	return Request{Method: http.MethodPost, Path: path("tags", key) + "/remove", Body: member("tag", tag)}
 }
 
-// Edit is a change of a text. At and Delete count letters, which are code points, of the version Seen; if that is empty, of
-// the present one.
+// Edit is a change to a text. At and Delete count Unicode code points in the version Seen, or in the current version if
+// Seen is empty.
 type Edit struct {
-	At     int // End is the end of the text
+	At     int // the position of the edit, or End to append
 	Delete int
 	Insert string
 	Seen   string
 }
 
-// End is the place behind the last letter of a text.
+// End is the value of Edit.At for the position after the last character.
 const End = -1
 
-// Splice edits a text.
+// Splice returns a request that edits a text.
 func Splice(key string, e Edit) Request {
 	members := map[string]any{"delete": e.Delete, "insert": e.Insert}
 	if e.At != End {
@@ -95,21 +95,21 @@ func Splice(key string, e Edit) Request {
 	if e.Seen != "" {
 		members["seen"] = e.Seen
 	}
-	body, _ := json.Marshal(members) // of numbers and strings it cannot fail
+	body, _ := json.Marshal(members) // numbers and strings always encode
 	return Request{Method: http.MethodPost, Path: path("text", key) + "/splice", Body: body}
 }
 
-// PatchPrefs sets the fields of a JSON object, and removes those that are null in it.
+// PatchPrefs returns a request that sets the members of the JSON object fields, and removes those that are null.
 func PatchPrefs(key string, fields []byte) Request {
 	return Request{Method: http.MethodPatch, Path: path("prefs", key), Body: fields}
 }
 
-// Claim gives a handle to a claimant, unless another one holds it.
+// Claim returns a request that assigns a handle to claimant, unless another claimant holds it.
 func Claim(name, claimant string) Request {
 	return Request{Method: http.MethodPut, Path: path("handle", name), Body: member("claimant", claimant)}
 }
 
-// Release frees a handle that the claimant holds.
+// Release returns a request that frees a handle held by claimant.
 func Release(name, claimant string) Request {
 	return Request{Method: http.MethodDelete, Path: path("handle", name) + "?claimant=" + url.QueryEscape(claimant)}
 }

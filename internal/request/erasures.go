@@ -7,25 +7,26 @@ import (
 	"strings"
 )
 
-// ErasuresPath is where erasures are ordered.
+// ErasuresPath is the route that starts an erasure.
 const ErasuresPath = "/erasures"
 
-// PreviewPath counts what an erasure would match. It is a path of its own, because older builds ignore unknown parameters.
+// PreviewPath is the route that counts what an erasure would match. It is not a query parameter of ErasuresPath,
+// because older builds ignore unknown parameters and would erase the data.
 const PreviewPath = ErasuresPath + "/preview"
 
-// AboutErasure reports whether a path orders an erasure, or asks about one.
+// IsErasurePath reports whether path is ErasuresPath or lies below it.
 func AboutErasure(path string) bool {
 	rest, ok := strings.CutPrefix(path, ErasuresPath)
 	return ok && (rest == "" || rest[0] == '/')
 }
 
-// Erase orders an erasure of the records under the prefixes and with the keys.
+// Erase returns a request that erases the records with the given prefixes or keys.
 func Erase(prefixes, keys []string) Request {
-	body, _ := json.Marshal(map[string][]string{"prefixes": prefixes, "keys": keys}) // no text fails
+	body, _ := json.Marshal(map[string][]string{"prefixes": prefixes, "keys": keys}) // strings always encode
 	return Request{Method: http.MethodPost, Path: ErasuresPath, Body: body}
 }
 
-// Erasure asks how far one has come.
+// ErasureStatus returns a request for the progress of the erasure id.
 func Erasure(id string) Request {
 	return Request{Method: http.MethodGet, Path: ErasuresPath + "/" + url.PathEscape(id)}
 }

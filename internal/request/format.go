@@ -9,9 +9,9 @@ import (
 	"github.com/pangea-db/pangea/internal/format"
 )
 
-// Older builds ignore the headers X-Expires and If-Match, and write all the same. So a request that needs a format is sent only
-// to a region or router that has told it, in the header FormatHeader of the answer to HealthPath. A router answers that path
-// itself: on any other, it may pass on the header of a region that is newer than itself.
+// Older builds ignore the headers X-Expires and If-Match, and write anyway. So a request that needs a format is sent
+// only to a region or router that advertises the format in the FormatHeader of its response to HealthPath. A router
+// serves that path itself; on any other path it may forward the header of a region that is newer than the router.
 const (
 	FormatHeader = "X-Format"
 	HealthPath   = "/healthz"
@@ -23,12 +23,13 @@ func ParseFormat(header string) format.Version {
 	return format.Version(min(max(n, 0), math.MaxUint8))
 }
 
-// Deletes reports whether a request deletes a record. Every build releases handles.
+// DeletesRecord reports whether a request deletes a record. The release of a handle, which every build supports, does
+// not count.
 func Deletes(method, path string) bool {
 	return method == http.MethodDelete && !strings.HasPrefix(path, "/handle/")
 }
 
-// Needs returns the oldest format whose regions and routers understand r, or 0 if all do.
+// RequiredFormat returns the oldest format that supports r, or 0 if every build supports r.
 func (r Request) Needs() format.Version {
 	if r.Expires != "" || r.IfMatch || Deletes(r.Method, r.Path) {
 		return max(r.LineFormat, format.Deletion)

@@ -13,10 +13,10 @@ import (
 	"strings"
 )
 
-// maxAnswer is more than any answer has: a set of tags is the longest.
+// maxResponseBytes exceeds the size of the largest possible response, which is a set of tags.
 const maxAnswer = 64 << 20
 
-// Send sends the request to a region or router once, and returns an answer that has been read.
+// Send sends r once to the region or router at base, and returns the response and its whole body.
 func (r Request) Send(ctx context.Context, via *http.Client, base string) (*http.Response, []byte, error) {
 	resp, err := r.Open(ctx, via, base)
 	if err != nil {
@@ -27,14 +27,14 @@ func (r Request) Send(ctx context.Context, via *http.Client, base string) (*http
 	return resp, body, err
 }
 
-// Open is Send for a caller that reads and closes the body of the answer.
+// Open is like Send, but the caller must read and close the response body.
 func (r Request) Open(ctx context.Context, via *http.Client, base string) (*http.Response, error) {
 	req, err := http.NewRequestWithContext(ctx, r.Method, base+r.Path, bytes.NewReader(r.Body))
 	if err != nil {
 		return nil, err
 	}
-	// Not in the spelling by which net/http knows an Idempotency-Key: it would repeat the
-	// request by itself, and a router may send the repeat to another region.
+	// The header idempotency-key is in lower case so that net/http does not recognize it. Otherwise net/http would
+	// retry the request by itself, and a router might send the retry to another region.
 	for name, value := range map[string]string{
 		"X-Ack": r.Ack, "X-Min-Version-Vector": r.MinVector, "X-Only-Region": r.Region, "idempotency-key": r.Once,
 		"traceparent": r.TraceParent, "tracestate": r.TraceState,
@@ -61,7 +61,7 @@ func (r Request) Open(ctx context.Context, via *http.Client, base string) (*http
 	return via.Do(req)
 }
 
-// Ask sends the request and reads the answer. Errors of the region are a *Problem.
+// Do sends r once and parses the response. An error response is returned as a *Problem.
 func Ask(ctx context.Context, via *http.Client, base string, r Request) (Answer, error) {
 	resp, body, err := r.Send(ctx, via, base)
 	if err != nil {
@@ -70,12 +70,12 @@ func Ask(ctx context.Context, via *http.Client, base string, r Request) (Answer,
 	return r.Read(resp, body)
 }
 
-// Page reads a page of a region or router that is JSON, such as /status.
+// GetJSON fetches a JSON route of a region or router, such as /status, and decodes the response.
 func Page(ctx context.Context, via *http.Client, base, path string, into any) error {
 	return Tell(ctx, via, http.MethodGet, base, path, into)
 }
 
-// Tell is Page with another method, for routes that change a router.
+// CallJSON is like GetJSON, but uses the given method. It is for routes that change a router's state.
 func Tell(ctx context.Context, via *http.Client, method, base, path string, into any) error {
 	r := Request{Method: method, Path: path}
 	resp, body, err := r.Send(ctx, via, base)
@@ -92,7 +92,8 @@ func Tell(ctx context.Context, via *http.Client, method, base, path string, into
 	return nil
 }
 
-// withoutScheme removes http:// from the error of Send. Tools name each address so, and their dialer adds TLS if the world has it.
+// withoutScheme removes "http://" from the URL in err. The scheme would mislead: command-line tools always use http
+// URLs, and their dialer adds TLS if the deployment requires it.
 func withoutScheme(err error) error {
 	if failed, ok := errors.AsType[*url.Error](err); ok {
 		failed.URL = strings.TrimPrefix(failed.URL, "http://")
@@ -100,8 +101,8 @@ func withoutScheme(err error) error {
 	return err
 }
 
-// Direct returns a client that connects to regions and routers themselves, whatever HTTP_PROXY says, and
-// anew for each request: who is asked may be killed next.
+// DirectClient returns an HTTP client that ignores HTTP_PROXY. It opens a new connection for each request, because the
+// server may be killed between requests.
 func Direct() *http.Client {
 	return &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 }

@@ -8,13 +8,13 @@ import (
 
 // Range selects records of a class.
 type Range struct {
-	Prefix     string // of their keys
-	After      string // the range begins after this key, in its direction
+	Prefix     string // selects the keys that start with this prefix
+	After      string // the range begins after this key, in the direction of the listing
 	Descending bool
 	PageSize   int // records that one request reads, at most 1,000; 0 means 100
 }
 
-// List reads the first page of a range.
+// List returns a request for the first page of a range.
 func List(class string, of Range) Request {
 	query := url.Values{"prefix": {of.Prefix}}
 	if of.After != "" {
@@ -29,7 +29,8 @@ func List(class string, of Range) Request {
 	return Request{Method: http.MethodGet, Path: "/" + url.PathEscape(class) + "?" + query.Encode()}
 }
 
-// ReadTogether reads several records at one moment: a line {"class","key"} each.
+// ReadMany returns a request that reads several records from one snapshot. Each of lines is a JSON object with "class"
+// and "key".
 func ReadTogether(lines []byte) Request {
 	return Request{Method: http.MethodPost, Path: readPath, Body: lines}
 }

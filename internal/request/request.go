@@ -1,4 +1,4 @@
-// Package request makes requests to regions and routers, and reads their answers.
+// Package request builds HTTP requests for regions and routers, and parses their responses.
 package request
 
 import (
@@ -12,52 +12,52 @@ import (
 // Request is one operation on one key, or a batch of them.
 type Request struct {
 	Method string
-	Path   string // escaped, and with its query
+	Path   string // the escaped path, including the query
 	Body   []byte
 
-	LineFormat format.Version // the oldest format that has all lines of a batch; 0 if every one does
+	LineFormat format.Version // the oldest format that supports all lines of a batch; 0 if every format does
 
-	// What follows is sent as a header unless it is zero.
+	// The following fields are sent as headers unless they are zero.
 
-	Ack       string // X-Ack: who must have stored a write: local, peer or all
-	MinVector string // X-Min-Version-Vector: what the answer must show at least
+	Ack       string // X-Ack: which regions must have stored a write: local, peer or all
+	MinVector string // X-Min-Version-Vector: the oldest state that the response may reflect
 	Once      string // Idempotency-Key: a repeat in the same region has no effect
 	Region    string // X-Only-Region: any other region refuses the write
-	Wait      int    // Prefer: wait: the seconds that both may take
-	Minimal   bool   // Prefer: return=minimal: the answer to a write need not have a body
-	Expires   string // X-Expires: when the record ends, in RFC 3339, or never
+	Wait      int    // Prefer: wait: how many seconds the region may wait for Ack or MinVector
+	Minimal   bool   // Prefer: return=minimal: the response to a write may omit the body
+	Expires   string // X-Expires: the record's expiry in RFC 3339 format, or "never"
 	IfMatch   bool   // If-Match: *: the write is refused unless the record exists
 
 	TraceParent, TraceState string // traceparent and tracestate of W3C Trace Context
 }
 
-// Reads reports whether the request changes nothing.
+// IsRead reports whether the request changes nothing.
 func (r Request) Reads() bool {
 	return r.Method == http.MethodGet || r.Path == readPath || r.Path == PreviewPath
 }
 
 func path(class, key string) string { return "/" + class + "/" + url.PathEscape(key) }
 
-// member is an object with one text.
+// jsonObject returns a JSON object whose only member is the given name and string.
 func member(name, text string) []byte {
-	quoted, _ := json.Marshal(text) // no text fails
+	quoted, _ := json.Marshal(text) // strings always encode
 	return []byte(`{"` + name + `":` + string(quoted) + `}`)
 }
 
-// Read reads what is stored under a key of a class.
+// Read returns a request that reads one record.
 func Read(class, key string) Request { return Request{Method: http.MethodGet, Path: path(class, key)} }
 
-// Delete deletes what is stored under a key of a class. Handles have Release.
+// Delete returns a request that deletes one record. To free a handle, use Release.
 func Delete(class, key string) Request {
 	return Request{Method: http.MethodDelete, Path: path(class, key)}
 }
 
-// Batch makes many writes: a line of JSON each.
+// Batch returns a request for many independent writes, one JSON object per line.
 func Batch(lines []byte) Request {
 	return Request{Method: http.MethodPost, Path: batchPath, Body: lines}
 }
 
-// Atomic is Batch for all lines or none. It may have lines of handles.
+// Atomic is like Batch, but all lines commit or none. The lines may claim and release handles.
 func Atomic(lines []byte) Request {
 	return Request{Method: http.MethodPost, Path: atomicPath, Body: lines, LineFormat: format.Atomic}
 }

@@ -5,32 +5,33 @@ import (
 	"strconv"
 )
 
-// Level is how many pieces of a stock there are, as far as the region that answers knows.
+// Level holds the unit counts of a stock, as known to the responding region.
 type Level struct {
-	Left   int64 `json:"left,omitempty"`   // in the world, with the frozen ones
-	Here   int64 `json:"here,omitempty"`   // that the region can sell without asking another
-	Frozen int64 `json:"frozen,omitempty"` // that no region sells until they are released
+	Left   int64 `json:"left,omitempty"`   // unsold units in all regions, including frozen units
+	Here   int64 `json:"here,omitempty"`   // units that the responding region can sell without contacting another
+	Frozen int64 `json:"frozen,omitempty"` // units that no region sells until an operator releases them
 }
 
-// The problems of a take. Both have a Level, and mean that nothing was written.
+// Reasons for refusing to take stock. Both problems include a Level, and mean that nothing was written.
 const (
-	SoldOut    Reason = "sold-out"    // fewer pieces are left
-	RightsAway Reason = "rights-away" // enough are left, but Problem.Region has them, or they are frozen
+	SoldOut    Reason = "sold-out"    // fewer units are left than were requested
+	RightsAway Reason = "rights-away" // enough units are left, but Problem.Region holds them or they are frozen
 )
 
-// FreezePath is where a region gives up its till.
+// FreezePath is the route that makes a region close its escrow account, which freezes the account's units.
 const FreezePath = "/freeze"
 
-// AddStock puts pieces on sale. Read("stock", key) reads how many are left.
+// AddStock returns a request that puts units on sale.
 func AddStock(key string, pieces int64) Request { return postBy(path("stock", key)+"/add", pieces) }
 
-// TakeStock takes all of the pieces, or none.
+// TakeStock returns a request that takes all of the given units or none.
 func TakeStock(key string, pieces int64) Request { return postBy(path("stock", key)+"/take", pieces) }
 
-// ReleaseStock puts so many of the frozen pieces on sale, and drops the others.
+// ReleaseStock returns a request that puts the given number of frozen units back on sale, and discards the other frozen
+// units.
 func ReleaseStock(key string, pieces int64) Request { return postBy(path("release", key), pieces) }
 
-// Freeze has a region give up its till. Any other region refuses it.
+// Freeze returns a request that makes region close its escrow account. Any other region refuses the request.
 func Freeze(region string) Request {
 	return Request{Method: http.MethodPost, Path: FreezePath, Region: region}
 }

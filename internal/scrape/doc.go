@@ -1,7 +1,5 @@
-// Package scrape reads what a process exports to Prometheus, for those who look at a region
-// from outside: the console, and what measures.
+// Package scrape parses the Prometheus metrics of a process, for the console and for experiments.
 //
-// Histograms can be summed up and subtracted, so that a quantile is of some seconds and not
-// of the process's life. Failure handling: what cannot be read is an error; a family that is
-// not there is empty, as its series may come later.
+// Histograms can be added and subtracted, so that a quantile can cover a recent interval instead of the whole uptime.
+// Unparsable input is an error. A missing metric family counts as empty, because its series may appear later.
 package scrape

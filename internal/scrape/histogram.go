@@ -10,12 +10,12 @@ import (
 // Histogram is the sum of histograms with the same buckets, counted since their process
 // started. Its zero value is empty.
 type Histogram struct {
-	bounds []float64 // upper, rising; the last one is infinite
-	counts []uint64  // up to each bound
+	bounds []float64 // the upper bucket bounds, ascending; the last is +Inf
+	counts []uint64  // the cumulative count of each bucket
 	sum    float64
 }
 
-// Add sums up one more.
+// Add adds the observations of d to h.
 func (h *Histogram) Add(d *dto.Histogram) {
 	buckets := d.GetBucket()
 	if n := len(buckets); n == 0 || !math.IsInf(buckets[n-1].GetUpperBound(), 1) {
@@ -32,7 +32,7 @@ func (h *Histogram) Add(d *dto.Histogram) {
 	h.sum += d.GetSampleSum()
 }
 
-// Count is how many values there are.
+// Count returns the number of observations.
 func (h Histogram) Count() uint64 {
 	if len(h.counts) == 0 {
 		return 0
@@ -40,11 +40,10 @@ func (h Histogram) Count() uint64 {
 	return h.counts[len(h.counts)-1]
 }
 
-// Mean is exact; it is NaN of nothing.
+// Mean returns the exact mean of the observations, or NaN if there are none.
 func (h Histogram) Mean() float64 { return h.sum / float64(h.Count()) }
 
-// Since is what was added to an earlier state. A process that started anew counts from
-// zero.
+// Since returns the observations added since the scrape earlier. If the process has restarted in between, it returns h.
 func (h Histogram) Since(earlier Histogram) Histogram {
 	if len(earlier.counts) != len(h.counts) || earlier.Count() > h.Count() {
 		return h
@@ -56,8 +55,8 @@ func (h Histogram) Since(earlier Histogram) Histogram {
 	return diff
 }
 
-// Quantile takes the values of a bucket as spread evenly over it, as histogram_quantile of
-// Prometheus does. Beyond the last bound it is that bound; of nothing it is NaN.
+// Quantile estimates the q-quantile by linear interpolation within a bucket, as Prometheus's histogram_quantile does.
+// The result is at most the last finite bound, and NaN if h is empty.
 func (h Histogram) Quantile(q float64) float64 {
 	if h.Count() == 0 {
 		return math.NaN()

@@ -9,7 +9,7 @@ import (
 	"github.com/prometheus/common/model"
 )
 
-// Metrics are the families of one answer of /metrics, by name.
+// Metrics holds the metric families of one scrape, by name.
 type Metrics map[string]*dto.MetricFamily
 
 // Read reads the text format of Prometheus.
@@ -22,7 +22,8 @@ func Read(text io.Reader) (Metrics, error) {
 	return families, nil
 }
 
-// Sum adds up the counters of a family that are wanted; nil wants all.
+// Sum returns the total of the counters in the family name for which match returns true. A nil match selects all
+// counters.
 func (m Metrics) Sum(name string, wanted func(*dto.Metric) bool) (total float64) {
 	for _, metric := range m[name].GetMetric() {
 		if wanted == nil || wanted(metric) {
@@ -32,7 +33,7 @@ func (m Metrics) Sum(name string, wanted func(*dto.Metric) bool) (total float64)
 	return total
 }
 
-// Label is the value of a metric's label, "" if it has none of that name.
+// Label returns the value of the label name of m, or "" if m has no such label.
 func Label(m *dto.Metric, name string) string {
 	for _, l := range m.GetLabel() {
 		if l.GetName() == name {

@@ -1,11 +1,11 @@
-// Package shrink makes a failure small: of the steps that led to it, it finds few that still do.
+// Package shrink minimizes a failing test case: it finds a short subsequence of the steps that still fails.
 package shrink
 
 import "slices"
 
-// Steps returns some of the steps, in their order, that still fail, so that none of them can be left
-// out alone. It tries halves first, then smaller parts (delta debugging, Zeller and Hildebrandt, 2002).
-// All steps together must fail. Where a failure depends on chance, fails may repeat a trial.
+// Steps returns a failing subsequence of steps from which no single step can be removed. It tries removing halves
+// first, then smaller chunks (delta debugging, Zeller and Hildebrandt, 2002). The full sequence must fail. If the
+// failure is not deterministic, fails may repeat its trial.
 func Steps[T any](steps []T, fails func([]T) bool) []T {
 	for size := (len(steps) + 1) / 2; size > 0; {
 		smaller, found := without(steps, size, fails)
@@ -21,8 +21,8 @@ func Steps[T any](steps []T, fails func([]T) bool) []T {
 	return steps
 }
 
-// without leaves out the first part of that size without which the rest still fails. Later parts are
-// tried first: what happened after a failure cannot have caused it.
+// removeChunk looks for a chunk of size steps without which the sequence still fails, and returns the remaining steps.
+// Later chunks are tried first, because steps after a failure cannot have caused it.
 func without[T any](steps []T, size int, fails func([]T) bool) (rest []T, found bool) {
 	for end := len(steps); end > 0; end -= size {
 		rest := slices.Concat(steps[:max(0, end-size)], steps[end:])

@@ -5,18 +5,18 @@ import (
 	"syscall"
 )
 
-// question is a request under way.
+// pendingRequest is the state of a call of SendAndWait.
 type question struct {
 	request []byte
-	try     func(fd uintptr) bool // is Conn.ask, made once
+	try     func(fd uintptr) bool // Conn.sendStep, bound once to avoid an allocation per call
 	sent    bool
-	early   bool // there was something to read before
+	early   bool // the socket was readable before the request was sent
 	err     error
 	first   [1]byte
 }
 
-// Ask writes a request, and waits until there is something to read. It writes nothing, and returns
-// false, if there was something before, were it the end of the connection.
+// SendAndWait writes request and waits until the socket is readable. If data or EOF is already pending, it writes
+// nothing and returns false.
 func (c *Conn) Ask(request []byte) (sent bool, err error) {
 	c.in.mu.Lock()
 	defer c.in.mu.Unlock()
@@ -27,7 +27,8 @@ func (c *Conn) Ask(request []byte) (sent bool, err error) {
 	return !q.early, cmp.Or(q.err, err)
 }
 
-// ask is called at once, and again when there is something to read since then.
+// sendStep is the RawConn.Read callback of SendAndWait. The first call sends the request. The second call happens when
+// the socket has become readable.
 func (c *Conn) ask(fd uintptr) (done bool) {
 	q := &c.asking
 	if q.sent {
@@ -42,7 +43,7 @@ func (c *Conn) ask(fd uintptr) (done bool) {
 	return q.err != nil
 }
 
-// Ended reports whether the other side has ended the connection, and all that it sent was read.
+// AtEOF reports whether the peer has closed the connection and all of its data has been read.
 func (c *Conn) Ended() (ended bool) {
 	err := c.raw.Control(func(fd uintptr) {
 		n, _, err := syscall.Recvfrom(int(fd), make([]byte, 1), syscall.MSG_PEEK|syscall.MSG_DONTWAIT)
@@ -51,7 +52,7 @@ func (c *Conn) Ended() (ended bool) {
 	return ended || err != nil
 }
 
-// Quiet reports whether there is nothing to read, not even the end of the connection.
+// NothingToRead reports whether neither data nor EOF is pending on the connection.
 func (c *Conn) Quiet() (quiet bool) {
 	err := c.raw.Control(func(fd uintptr) {
 		_, _, err := syscall.Recvfrom(int(fd), c.asking.first[:], syscall.MSG_PEEK|syscall.MSG_DONTWAIT)

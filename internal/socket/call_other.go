@@ -4,7 +4,7 @@ package socket
 
 import "syscall"
 
-// Elsewhere the scheduler is told.
+// On other systems, and with the race detector, use ordinary system calls, which notify the scheduler.
 
 func read(fd uintptr, p []byte) (int, error) { return syscall.Read(int(fd), p) }
 

@@ -1,5 +1,5 @@
-// Not for the race detector: it takes what one end writes and the other reads for a synchronization, and learns of
-// that from package syscall.
+// This file is excluded under the race detector, which relies on package syscall to learn that a write to a socket
+// happens before the matching read.
 
 //go:build linux && !race
 

@@ -1,6 +1,6 @@
-// Package socket reads and writes connections without telling Go's scheduler of each system call. Such a
-// call does not wait, as Go's sockets do not block. For calls that may, the scheduler wakes its
-// monitor: that is a third of what it costs to pass a message on.
+// Package socket reads and writes connections with raw system calls, which bypass Go's scheduler. This is safe because
+// Go's sockets are non-blocking. An ordinary system call wakes the runtime's monitor thread, which accounts for a third
+// of the cost of forwarding a message.
 package socket
 
 import (
@@ -12,14 +12,14 @@ import (
 	"syscall"
 )
 
-// Stream is a connection of the system, by TCP or by a unix socket.
+// Stream is a TCP or Unix socket connection.
 type Stream interface {
 	net.Conn
 	syscall.Conn
 	CloseWrite() error
 }
 
-// Conn is a Stream. As with any net.Conn, several goroutines may read and write it.
+// Conn is a Stream that uses raw system calls. As with any net.Conn, several goroutines may read and write it.
 type Conn struct {
 	Stream
 	raw     syscall.RawConn
@@ -29,7 +29,7 @@ type Conn struct {
 
 // New returns c, which must not be nil, as a Conn.
 func New(c Stream) *Conn {
-	raw, _ := c.SyscallConn() // fails for nil only
+	raw, _ := c.SyscallConn() // fails only for a nil connection
 	conn := &Conn{Stream: c, raw: raw}
 	conn.in = transfer{call: read, wait: raw.Read}
 	conn.out = transfer{call: write, wait: raw.Write}
@@ -60,20 +60,20 @@ func (c *Conn) Write(p []byte) (written int, err error) {
 	return written, err
 }
 
-// transfer is a system call that reads or writes p. Its functions are made once: they would be
-// allocated for each call.
+// ioOp is the state of a connection's read or write system call. Its function values are bound once, to avoid an
+// allocation per call.
 type transfer struct {
 	call func(fd uintptr, p []byte) (int, error)
 	wait func(ready func(fd uintptr) bool) error
-	try  func(fd uintptr) bool // is do
+	try  func(fd uintptr) bool // the bound method trySyscall
 
-	mu     sync.Mutex // held for a whole Read, Write or Ask
+	mu     sync.Mutex // held for a whole Read, Write or SendAndWait
 	p      []byte
 	n      int
 	failed error
 }
 
-// move reads or writes once, when the socket is ready.
+// run waits until the socket is ready, and then reads or writes p once.
 func (t *transfer) move(p []byte) (int, error) {
 	t.p = p
 	err := t.wait(t.try)
@@ -87,22 +87,22 @@ func (t *transfer) move(p []byte) (int, error) {
 	return t.n, nil
 }
 
-// do reports whether the socket was ready.
+// trySyscall makes the system call, and reports whether the socket was ready.
 func (t *transfer) do(fd uintptr) bool {
 	t.n, t.failed = t.call(fd, t.p)
 	return t.failed != syscall.EAGAIN
 }
 
-// Dialer is a net.Dialer, or one like it.
+// Dialer is the part of net.Dialer that Dial needs.
 type Dialer interface {
 	DialContext(ctx context.Context, network, address string) (net.Conn, error)
 }
 
-// Dial connects as d does.
+// Dial connects with d, and wraps the connection in a Conn.
 func Dial(ctx context.Context, d Dialer, network, address string) (net.Conn, error) {
 	c, err := d.DialContext(ctx, network, address)
 	if err != nil {
 		return nil, err
 	}
-	return New(c.(Stream)), nil // any connection but one of packets is
+	return New(c.(Stream)), nil // every connection except a packet connection is a Stream
 }

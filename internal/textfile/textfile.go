@@ -1,4 +1,5 @@
-// Package textfile reads files as people save them: with a byte-order mark or none, in UTF-8 or UTF-16.
+// Package textfile reads text files in the encodings that editors produce: UTF-8 with or without a byte-order mark, and
+// UTF-16 with one.
 package textfile
 
 import (
@@ -17,7 +18,7 @@ func Read(path string) ([]byte, error) {
 	return Decode(raw)
 }
 
-// Decode is Read for the content of a file.
+// Decode converts the content of a file to UTF-8 without a byte-order mark.
 func Decode(raw []byte) ([]byte, error) {
 	text, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), raw)
 	return text, err

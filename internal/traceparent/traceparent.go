@@ -8,13 +8,14 @@ type Headers struct {
 	State  string // "" if there is none
 }
 
-// Limits in bytes. With both, a region can forward a head of the largest size that a router takes.
+// Size limits in bytes. They leave a region enough space to forward both headers with the largest request that a router
+// accepts.
 const (
-	maxParent = 512 // of a later version, which may have more fields
+	maxParent = 512 // allows for future versions with more fields
 	maxState  = 4096
 )
 
-// length is that of version 00, with which all later versions begin.
+// version00Length is the length of a version 00 traceparent. Later versions start with the same fields.
 const length = len("00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01")
 
 // Parse takes the values of both headers. It returns false unless there is exactly one traceparent, and that is valid. A
@@ -57,13 +58,13 @@ func printable(s string) bool {
 	return !strings.ContainsFunc(s, func(r rune) bool { return r != '\t' && (r < ' ' || r > '~') })
 }
 
-// ID is the trace id. h must come from Parse.
+// ID returns the trace id. h must come from Parse.
 func (h Headers) ID() string { return h.Parent[3:35] }
 
 // Sampled reports whether the caller records the trace, which is the lowest bit of the flags. h must come from Parse.
 func (h Headers) Sampled() bool { return strings.Contains("13579bdf", h.Parent[length-1:length]) }
 
-// Set adds the headers to those of a request, in lower case as the specification recommends.
+// Set adds the trace headers to header, with names in lower case as the specification recommends.
 func (h Headers) Set(header map[string][]string) {
 	if h.Parent != "" {
 		header["traceparent"] = []string{h.Parent}
