@@ -11,22 +11,22 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// admit reports whether the client may use a path, and else answers it (I16). Regions rely on that: they see the router's
-// certificate, and not the client's token.
+// authorize reports whether the client may use path, and writes the error response if not (I16). Regions rely on this
+// check, because they see the router's certificate and not the client's token.
 func (r *Router) admit(req *fasthttp.RequestCtx, path string) bool {
 	head := &req.Request.Header
 	if !r.cfg.Trust.Secures() {
 		return true
 	}
 	defer head.Del("Authorization")
-	if r.origins.Preflight(req) { // browsers send no credentials with it, and it has no effect
+	if r.origins.Preflight(req) { // a preflight request has no credentials and no effect
 		return true
 	}
 	caller, why := api.Admit(r.cfg.Trust, trust.Request{
 		Conn: httpserver.Accepted(req), Method: string(head.Method()), Path: path, Authorization: head.Peek("Authorization"),
 	}, head.RequestURI())
 	if need, _, _ := trust.Needs(string(head.Method()), path); why == nil && need != trust.Nobody && caller.Region != "" {
-		why = r.cfg.Trust.Forbid("Use a token: regions ask each other, and no router.")
+		why = r.cfg.Trust.Forbid("Use a token: a region's certificate is accepted only by other regions, not by routers.")
 	}
 	if why == nil {
 		if strings.HasPrefix(path, "/console") {

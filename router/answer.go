@@ -12,23 +12,24 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// answer is the result of one attempt: an outcome, and a response unless it is refused, older or broken. A
-// response that fits the buffer is read whole before any of it is passed on. Answers are reused.
+// response is the result of one attempt at a region. It holds an HTTP response unless the outcome is outcomeNotSent,
+// outcomeOlderBuild or outcomeBroken. A body that fits the buffer is read completely before any of it is forwarded.
+// Values are pooled.
 type answer struct {
 	ticket
-	upstream *upstream // of the ticket's region: that for requests, or that for feeds
+	upstream *upstream // the region's connection pool that was used: the one for requests or the one for feeds
 	outcome  outcome
 
 	request []byte
 	resp    fasthttp.Response
 	buffer  []byte
-	head    []byte        // the part of the buffer that has been read
-	conn    *conn         // nil once the region's part is over
-	pause   time.Duration // the longest one of the region, once a client gets the answer
+	head    []byte        // the filled part of buffer
+	conn    *conn         // the connection to the region; nil once it has been released
+	pause   time.Duration // how long the region may stall while the body is being forwarded
 	pool    *sync.Pool
 }
 
-// fetch sends the request of f, and reads the answer as far as it fits the buffer.
+// fetch sends the request f to the region, and reads as much of the response as fits the buffer.
 func (a *answer) fetch(f *flight) (err error) {
 	if err := a.upstream.carry(len(f.body)); err != nil {
 		return err
@@ -55,8 +56,8 @@ func (a *answer) fetch(f *flight) (err error) {
 	return err
 }
 
-// more reads on. At the end of the answer it returns io.EOF, and the connection to the pool: a slow
-// client must not hold it.
+// readMore appends more of the body to the buffer. At the end of the body it returns io.EOF and releases the
+// connection, so that a slow client does not hold it.
 func (a *answer) more() error {
 	if a.conn == nil {
 		return io.EOF
@@ -67,7 +68,7 @@ func (a *answer) more() error {
 		a.head = a.buffer[:len(a.head)+n]
 	}
 	if err == io.EOF && a.conn.ended && a.resp.Header.ContentLength() == -1 {
-		return io.ErrUnexpectedEOF // a chunk is missing, which fasthttp does not tell
+		return io.ErrUnexpectedEOF // the chunked body is truncated, which fasthttp does not report
 	}
 	if err == io.EOF {
 		a.end(true)
@@ -75,7 +76,8 @@ func (a *answer) more() error {
 	return err
 }
 
-// goOn is more for an answer that a client gets: it may take as long as it goes on.
+// readNextPart extends the deadline and calls readMore. A response that is being forwarded has no overall time limit
+// while it makes progress.
 func (a *answer) goOn() error {
 	if a.conn != nil {
 		a.upstream.goOn(a.conn, time.Now().Add(a.pause))
@@ -83,8 +85,8 @@ func (a *answer) goOn() error {
 	return a.more()
 }
 
-// classify names the outcome of a response. A 503 without a problem comes from a proxy before the
-// region, which may have passed the request on.
+// classify returns the outcome of the response. A 503 without problem details comes from a proxy in front of the
+// region, which may have forwarded the request.
 func (a *answer) classify() outcome {
 	switch a.resp.StatusCode() {
 	case http.StatusServiceUnavailable:
@@ -96,16 +98,16 @@ func (a *answer) classify() outcome {
 			return notReady
 		case "not-caught-up":
 			return behind
-		case "reserved": // the region is healthy, and each other one would say the same
+		case "reserved": // the region is healthy, and every other region would respond the same way
 			return answered
 		case "rights-away":
-			if p.Frozen == p.Left { // no region has a piece to sell
+			if p.Frozen == p.Left { // no region has a unit to sell
 				return answered
 			}
 			return noRights
 		}
 		return unavailable
-	case http.StatusUnauthorized: // it is about this router, whose client was admitted
+	case http.StatusUnauthorized: // the region rejected this router's certificate; the client is authorized
 		return unavailable
 	case http.StatusGatewayTimeout:
 		return uncertain
@@ -113,7 +115,7 @@ func (a *answer) classify() outcome {
 	return answered
 }
 
-// vector is the version vector of the answer, or nil.
+// vector returns the version vector from the response's trailer or header, or nil.
 func (a *answer) vector() []byte {
 	for name, value := range trailers(&a.resp.Header) {
 		if string(name) == versionVector {
@@ -123,7 +125,8 @@ func (a *answer) vector() []byte {
 	return a.resp.Header.Peek(versionVector)
 }
 
-// release must be called once for every answer. Nothing of it may be used afterwards.
+// release returns the response to its pool. It must be called exactly once, and the response must not be used
+// afterwards.
 func (a *answer) release() {
 	a.end(false)
 	a.resp.Reset()
@@ -134,7 +137,7 @@ func (a *answer) release() {
 	a.pool.Put(a)
 }
 
-// end returns the connection.
+// releaseConn returns the connection to its pool. The connection is reused only if the body was read completely.
 func (a *answer) end(whole bool) {
 	if a.conn != nil {
 		a.upstream.give(a.conn, whole && !a.resp.ConnectionClose())
@@ -142,7 +145,7 @@ func (a *answer) end(whole bool) {
 	}
 }
 
-// lost names the outcome of an attempt without a response.
+// outcomeOfError returns the outcome of an attempt that failed with err and has no response.
 func lost(err error) outcome {
 	switch {
 	case errors.Is(err, errOlder):

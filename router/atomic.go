@@ -13,16 +13,16 @@ import (
 	"github.com/pangea-db/pangea/region/api"
 )
 
-// atomicity is what the query of a batch asks for.
+// atomicity is the meaning of the query parameter "atomic" of a batch.
 type atomicity uint8
 
 const (
 	lineByLine atomicity = iota
-	unclear              // an older build would ignore it, and a region that knows atomic batches must judge
+	unclear              // an older build would ignore the parameter, so a region that supports atomic batches must validate it
 	allOrNone
 )
 
-// atomicityOf reads the query of a request for /batch.
+// atomicityOf parses the query of a request for /batch.
 func atomicityOf(uri []byte) atomicity {
 	_, raw, found := bytes.Cut(uri, []byte("?"))
 	if !found {
@@ -46,7 +46,7 @@ func atomicityOf(uri []byte) atomicity {
 	return lineByLine
 }
 
-// handleOp returns the op of a line that is for a handle; "" of any other line.
+// handleOp returns the op of a batch line if the line claims or releases a handle, and otherwise "".
 func handleOp(text []byte) string {
 	if !bytes.Contains(text, []byte("handle.")) && !bytes.Contains(text, []byte(`\u`)) {
 		return ""
@@ -60,13 +60,14 @@ func handleOp(text []byte) string {
 	return ""
 }
 
-// happensOnce reports whether the request may be sent to several regions, although it writes: it is an atomic batch with a
-// handle whose only line is a claim, and a second claim finds that taken. With X-Only-Region no other region would tell.
+// isGuardedByClaim reports whether the request is a write that can safely be retried in another region. That holds for
+// an atomic batch in which some handle's only line is a claim, because a second execution finds the handle taken. A
+// request with X-Only-Region does not qualify, because other regions refuse it.
 func (f *flight) happensOnce() bool {
 	if f.atomic != allOrNone || f.namesRegion() {
 		return false
 	}
-	claimed := map[string]bool{} // by the name of a handle: its only line is a claim
+	claimed := map[string]bool{} // by handle name, whether the handle's only line is a claim
 	f.anyLine(func(text []byte) bool {
 		if op := handleOp(text); op != "" {
 			name, ok := api.KeyIn(text)
@@ -84,14 +85,15 @@ func (f *flight) happensOnce() bool {
 	return false
 }
 
-// decides reports whether the answer to a repeat is worth passing on: a success, or who holds a handle. Any other refusal says
-// that nothing was written, which nobody knows of the attempt before it.
+// isConclusive reports whether the response to a retry may be forwarded: it is a success, or names the holder of a
+// handle. Any other refusal would imply that nothing was written, although the earlier attempt may have committed.
 func (a *answer) decides() bool {
 	status := a.resp.StatusCode()
 	return status == http.StatusOK || status == http.StatusConflict && readProblem(a.head).Name() == "taken"
 }
 
-// keepWhole is keep for an atomic batch, which is written at the home of its pinned keys.
+// checkAtomicPins refuses an atomic batch, and returns false, if any of its keys is pinned to a region other than the
+// router's own.
 func (f *flight) keepWhole() bool {
 	if f.atomic != allOrNone || len(f.Pins()) == 0 {
 		return true
@@ -101,7 +103,7 @@ func (f *flight) keepWhole() bool {
 	case other.Home != "":
 		other.Problem = request.Problem{
 			Status: http.StatusUnprocessableEntity, Type: "/problems/impossible", Title: "The request makes no sense",
-			Detail: "Send keys of one home in an atomic batch: this one has keys that stay in " + first.Home + " and in " + other.Home + ".",
+			Detail: "Send keys of one home in an atomic batch: this one has keys that are pinned to " + first.Home + " and to " + other.Home + ".",
 		}
 		refuseWith(f.req, other.Status, other)
 	case first.Home != "" && first.Home != f.cfg.Region:
@@ -112,15 +114,15 @@ func (f *flight) keepWhole() bool {
 	return false
 }
 
-// lineProblem is the problem of a line of an atomic batch.
+// lineProblem is an error response that identifies a line of an atomic batch.
 type lineProblem struct {
 	request.Problem
 	Line int    `json:"line"`
 	ID   string `json:"id,omitempty"`
 }
 
-// pinnedLines returns the refusals of the first line with a pinned key, and of the first one with another home. They are zero
-// if there is no such line.
+// pinnedLines returns one problem for the first line with a pinned key, and one for the first line whose key is pinned
+// to a different region. Each is zero if there is no such line.
 func (f *flight) pinnedLines() (first, other lineProblem) {
 	n := 0
 	f.anyLine(func(text []byte) bool {
@@ -131,7 +133,7 @@ func (f *flight) pinnedLines() (first, other lineProblem) {
 			return false
 		}
 		var line struct{ ID string }
-		_ = json.Unmarshal(text, &line) // an id that is no text is not echoed
+		_ = json.Unmarshal(text, &line) // an id that is not a string is not echoed
 		p := lineProblem{pinned(prefix, home), n, line.ID}
 		if first.Home == "" {
 			first = p

@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	maxBody  = data.MaxEdit // the longest that a region takes; it refuses others earlier
+	maxBody  = data.MaxEdit // the largest body of a single write; regions enforce the lower limits of other routes
 	maxBatch = 8 << 20
 )
 
@@ -36,7 +36,7 @@ func readBody(req *fasthttp.RequestCtx, limit int) ([]byte, *refusal) {
 	return nil, &r
 }
 
-// unreadable is the problem with a request that did not arrive whole.
+// refusalForReadError returns the error response for a request that could not be read completely.
 func unreadable(err error) refusal {
 	small := (*fasthttp.ErrSmallBuffer)(nil)
 	switch {

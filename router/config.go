@@ -14,28 +14,28 @@ import (
 )
 
 const (
-	drainTimeout = 10 * time.Second // for requests under way when the router stops
+	drainTimeout = 10 * time.Second // the time allowed for requests in progress at shutdown
 )
 
-// Config sets a Router. Only Region is required.
+// Config configures a Router. Only Region is required.
 type Config struct {
-	Region  string            // the place of this router and its clients, by its name in the topology
-	Policy  Policy            // how far away a region is; defaults to Static
-	Console Console           // answers /console and below
-	Trust   *trust.Trust      // of this router; defaults to none. It is watched while the router serves
-	Reloads *topology.Reloads // of topology.yaml; defaults to none
+	Region  string            // the name of the region in which the router and its clients are located
+	Policy  Policy            // how the distance to a region is determined; defaults to Static
+	Console Console           // serves /console and the paths below it
+	Trust   *trust.Trust      // the router's certificates and tokens, reloaded while it serves; defaults to none
+	Reloads *topology.Reloads // the reload state of topology.yaml, for the status page; defaults to none
 	Log     *slog.Logger      // defaults to slog.Default()
 
-	CheckInterval time.Duration // between two checks of a region; defaults to 250 ms
-	CheckSlack    time.Duration // how much longer than the round trip a check may take; defaults to 1 s, as busy machines are late
-	Hold          time.Duration // how long a region is avoided after a move to it was called off; defaults to 5 s
-	Timeout       time.Duration // until an answer begins, with all repeats, besides the wait of the Prefer header; defaults to 10 s
-	HeadTimeout   time.Duration // for a client to send a request's line and headers; defaults to 10 s
-	BodyTimeout   time.Duration // for each share of a body, which is 1 KiB for each second of it; defaults to 30 s
-	WriteTimeout  time.Duration // for a client to take each such share of an answer; defaults to 1 m
+	CheckInterval time.Duration // the time between health checks of a region; defaults to 250 ms
+	CheckSlack    time.Duration // a health check times out after the round trip plus this; defaults to 1 s, to allow for busy machines
+	Hold          time.Duration // how long a region is avoided after a move of clients to it was aborted; defaults to 5 s
+	Timeout       time.Duration // the time until a response must begin, with all retries, plus any Prefer: wait; defaults to 10 s
+	HeadTimeout   time.Duration // the time allowed for a client's request line and headers; defaults to 10 s
+	BodyTimeout   time.Duration // the window over which a request body must arrive at 1 KiB/s; defaults to 30 s
+	WriteTimeout  time.Duration // the window over which a response must be read at 1 KiB/s; defaults to 1 min
 }
 
-// Console is a page that is kept up to date while Run runs.
+// Console is the web console. Run keeps its data up to date until ctx ends.
 type Console interface {
 	http.Handler
 	Run(ctx context.Context) error

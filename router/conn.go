@@ -14,7 +14,7 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// maxAnswerHead is the size of a region's status line and headers, of which a version vector may be long.
+// maxResponseHeaderBytes limits a region's status line and headers, which may include a long version vector.
 const maxAnswerHead = 16 << 10
 
 // conn is one connection to a region, used by one request at a time.
@@ -22,12 +22,12 @@ type conn struct {
 	net.Conn  // the socket, or TLS over it
 	socket    *socket.Conn
 	in        *bufio.Reader
-	safe      bool           // the request may be sent again elsewhere
-	expired   bool           // the round trip was ended before its time
-	cut       error          // why the request was not written to its end
-	ended     bool           // the region will send no more
-	told      bool           // so it has said, by TLS, along with its last bytes
-	format    format.Version // that the region has told on this connection; 0 if none
+	safe      bool           // the current request may be retried in another region
+	expired   bool           // expire has aborted the current round trip
+	cut       error          // the error that interrupted writing the request
+	ended     bool           // Read has returned io.EOF
+	told      bool           // TLS returned EOF together with data, and Read has not returned the EOF yet
+	format    format.Version // the format that the region advertised on this connection; 0 if unknown
 	idleSince time.Time
 }
 
@@ -40,7 +40,7 @@ func newConn(dialed net.Conn) *conn {
 // Read implements io.Reader.
 func (c *conn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
-	if n > 0 { // TLS may tell of the end with the last bytes, and does so again
+	if n > 0 { // TLS may return io.EOF with the last bytes; the next Read returns it again
 		c.told = err != nil
 		return n, nil
 	}
@@ -48,12 +48,11 @@ func (c *conn) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// Close ends the connection at once: TLS would first wait to say so.
+// Close closes the socket directly, because sending the TLS close notification could block.
 func (c *conn) Close() error { return c.socket.Close() }
 
-// ask writes a request. It writes nothing, and returns false, if the
-// region has closed c or sent anything on it: a write that fails would tell too late, as the request
-// may have had its effect.
+// sendIfUsable writes request, unless the region has closed c or sent unexpected data, in which case it returns false.
+// The check must come first: after a failed write it is unknown whether the request took effect.
 func (c *conn) ask(request []byte) (quiet bool) {
 	if c.Conn == c.socket {
 		quiet, c.cut = c.socket.Ask(request)
@@ -63,13 +62,13 @@ func (c *conn) ask(request []byte) (quiet bool) {
 	return quiet
 }
 
-// expire ends a round trip under way.
+// expire aborts the round trip in progress by moving its deadline into the past.
 func (c *conn) expire() {
 	c.expired = true
 	_ = c.SetDeadline(time.Unix(1, 0))
 }
 
-// receive reads the head of the answer. Its body is resp.BodyStream.
+// receive reads the response headers into resp. The body is then available from resp.BodyStream.
 func (c *conn) receive(resp *fasthttp.Response) error {
 	err := resp.ReadLimitBody(c.in, 0)
 	switch {
@@ -78,6 +77,6 @@ func (c *conn) receive(resp *fasthttp.Response) error {
 	case err != nil:
 		return c.cut
 	}
-	resp.SetConnectionClose() // the region answered, and hung up before it had read everything
+	resp.SetConnectionClose() // the region responded and hung up before it had read the whole request
 	return nil
 }

@@ -8,17 +8,19 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// secure has u open few connections at a time, and more the farther the region is. A handshake takes the processors as long as
-// dozens of requests: thousands at once would make each other, and all requests, time out.
+// useTLS makes u connect with dial, and limits the number of concurrent handshakes, allowing more for a distant region.
+// A handshake costs as much CPU as dozens of requests, so thousands at once would make handshakes and requests time
+// out.
 func (u *upstream) secure(dial trust.Dial, distance time.Duration) {
 	u.dial, u.dials, u.pause = dial, make(chan struct{}, 2+distance.Milliseconds()), maxPause
 }
 
-// maxPause bounds the pause after a handshake, which is four times as long as that took. Slow handshakes mean that processors are
-// short: one after the other, they would slow the requests, and so call for yet more connections.
+// maxHandshakeCooldown caps the pause after a TLS handshake, which is otherwise four times the handshake's duration.
+// Slow handshakes indicate a shortage of CPU. Back-to-back handshakes would then slow requests, which would in turn
+// need even more connections.
 const maxPause = 100 * time.Millisecond
 
-// connect returns a connection for one round trip, which is the one used last if there is any.
+// acquireConn returns a connection for one round trip: the most recently used idle connection, or else a new one.
 func (u *upstream) connect(deadline time.Time, safe bool) (*conn, error) {
 	var late <-chan time.Time
 	for {
@@ -38,7 +40,8 @@ func (u *upstream) connect(deadline time.Time, safe bool) (*conn, error) {
 	}
 }
 
-// open begins a round trip on a new connection, and gives its place in dials back after a pause.
+// dialConn opens a connection and begins a round trip on it. It frees the caller's slot in dialSlots after the
+// cooldown.
 func (u *upstream) open(deadline time.Time, safe bool) (*conn, error) {
 	defer func(begun time.Time) { time.AfterFunc(min(4*time.Since(begun), u.pause), func() { <-u.dials }) }(time.Now())
 	ctx, cancel := context.WithDeadline(context.Background(), deadline)
@@ -54,7 +57,8 @@ func (u *upstream) open(deadline time.Time, safe bool) (*conn, error) {
 	return c, err
 }
 
-// begin starts a round trip on c, or on an idle connection if that is nil.
+// beginRoundTrip prepares c for a round trip. If c is nil it takes an idle connection, and returns nil if there is
+// none.
 func (u *upstream) begin(c *conn, deadline time.Time, safe bool) (*conn, error) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -69,7 +73,7 @@ func (u *upstream) begin(c *conn, deadline time.Time, safe bool) (*conn, error) 
 	}
 	if c != nil {
 		c.safe, c.expired = safe, false
-		_ = c.SetDeadline(deadline) // fails if c has ended, which the write tells
+		_ = c.SetDeadline(deadline) // fails only if c is closed, which the write will report
 	}
 	return c, nil
 }

@@ -1,9 +1,9 @@
-// Package router sends the clients of one place to their nearest ready region, moves them when
-// that region is lost, and back when it returns.
+// Package router is a reverse proxy that sends the clients of one location to the nearest ready region. It fails over
+// when that region is lost, and fails back when the region returns. It is not a stable API.
 //
-//	client ── Router ──▶ world.pick ──▶ region, over the link a client here would cross
+//	client ── Router ──▶ table.pick ──▶ region, over the link a client here would cross
 //	                       ▲    ▲
-//	     watch: GET /readyz ┘    └ what clients have seen of each region (seen.go)
+//	     check: GET /readyz ┘    └ what clients have seen of each region (seen.go)
 //
 // # Guarantees
 //
@@ -11,42 +11,43 @@
 // rewritten, and nothing is redirected. Only hop-by-hop headers are dropped, and
 // X-Min-Version-Vector is raised during a planned move.
 //
-// A request is repeated at another region only if it is a read, or if the first attempt certainly
-// had no effect: a 503, or a connection that was never made. Any other request whose connection
-// breaks is answered 504, as its outcome is unknown.
+// A request is retried in another region only if it is a read, or if the first attempt certainly had no effect: it got
+// a 503, or no connection was made. Any other request whose connection breaks gets a 504, because its outcome is
+// unknown.
 //
-// One write is repeated like a read after a broken connection or silence: an atomic batch that claims a handle, which happens once
-// in the world. If the repeat succeeds, or finds a handle taken, the answer has X-Repeated. Otherwise it is 504 (atomic.go).
+// One kind of write is retried like a read after a broken connection or a timeout: an atomic batch that claims a
+// handle, which can commit only once in the whole world. If the retry succeeds or finds a handle taken, the response
+// has the header X-Repeated. Otherwise the response is a 504 (atomic.go).
 //
-// Fresh moves (I13): while a region that clients have read from is ready, a request to another one
-// carries everything they have seen as X-Min-Version-Vector. If the other region does not catch up
-// in time, the move is called off. After an unplanned failover nothing is demanded of the lost
-// region, whose last entries may be lost with it.
+// Planned moves keep reads monotonic (I13). While a region from which clients have read is still ready, requests to
+// another region carry the version vector that those clients have seen as X-Min-Version-Vector. If the new region does
+// not catch up in time, the move is aborted. After an unplanned failover the lost region's vector is not required,
+// because its last entries may be lost too.
 //
-// On a loopback address, /console and /router answer only requests whose Host is this machine: a
-// site whose name resolves here can neither read nor drain.
+// On a loopback address, /console and /router accept only requests whose Host header names this machine, so a web site
+// cannot use DNS rebinding to read them or to drain a region.
 //
-// Pinned keys (I11): a request for one goes to the region of this router, and to no other one if that is away (pins.go).
+// A request for a pinned key goes only to the router's own region, even if that region is unavailable (I11, pins.go).
 //
-// A deletion, or a write with X-Expires or If-Match, is sent to no region of an older build, which would ignore the headers and
-// write all the same; nor is an atomic batch, which it would write line by line (format.go).
+// Deletions, writes with X-Expires or If-Match, and atomic batches are never sent to a region whose build predates
+// them. Such a region would ignore the headers, or write the batch line by line (format.go).
 //
 // # Feeds
 //
-// GET /changes has no time limit, and connections of its own. The router passes whole events on. When the region ends the feed, is
-// lost, or is no longer the one of this router's clients, the router asks again with the last id (feed.go). If no region goes on
-// from there, or pinned keys are told, the answer ends.
+// GET /changes has no time limit, and uses a separate connection pool. The router forwards only complete events. When
+// the region ends the feed, is lost, or is no longer the current region, the router resumes the feed from the last
+// event id (feed.go). The response ends if no region can resume from that id, or if the feed includes pinned keys.
 //
 // # Drain
 //
-// A drained region gets new requests only if no other region can answer them; those under way
-// finish. A drain that would leave no ready region is refused. Drains end with the process.
+// A drained region gets new requests only if no other region can serve them. Requests in progress finish. A drain that
+// would leave no ready region is refused. Drains do not survive a restart of the router.
 //
-// # Another world
+// # Topology changes
 //
-// Serve has one Router after another answer clients, each with the regions of its own topology. The
-// next one takes over what is known of the regions, drains, and what clients have seen (memory.go),
-// also of a region that has left. Metrics start at zero.
+// Each topology has its own Router, and Serve switches from one to the next. The new Router inherits the health of the
+// regions, the drains, and the version vectors that clients have seen, including those from removed regions
+// (shared.go). Metrics restart at zero.
 //
 // # Sessions
 //
@@ -56,30 +57,30 @@
 //
 // # Clients
 //
-// One goroutine for each client's connection reads a request, writes it to the region, and reads the
-// answer. That a client has gone is noticed when its answer is ready: a write has been made then, and no
-// wait for an answer is longer than Config.Timeout and what the client itself asks for. Sending the request, and reading
-// the answer, may take a slow client as long as it goes on.
+// One goroutine per client connection reads a request, writes it to the region, and reads the response. A client's
+// disconnect is noticed only when the response is ready, so it does not cancel a write. The wait for a response is
+// limited to Config.Timeout plus the client's Prefer: wait. A slow client may take any time to send its request and
+// read the response, as long as it makes progress.
 //
-//	router.go    which route it is       upstream.go  the connections to a region
-//	proxy.go     one request             outgoing.go  what a region is sent
-//	pages.go     the router's own pages  answer.go    what it answers
-//	problem.go   their refusals          passing.go   what the client gets of that
-//	ready.go     /readyz, from checks    show.go      or why it gets none
+//	router.go    dispatch by route         upstream.go  the connection pool of a region
+//	proxy.go     attempts and retries      outgoing.go  writing a request to a region
+//	pages.go     the router's own routes   response.go  reading the region's response
+//	problem.go   error responses           forward.go   forwarding it to the client
+//	table.go     the choice of a region    checker.go   health checks
 //
 // # Failure handling
 //
 //	region refuses the connection  next region, at once
-//	region answers not-ready       next region, at once
-//	region is too old for a write  next region, at once; if there is none, 503 that names it
-//	region does not answer         next region after two unanswered checks, two to three seconds, and
-//	                               later if the router itself is late; reads under way are repeated there
-//	idle connection was closed     another is taken or made, before a byte is sent
-//	connection breaks              the region is checked at once; reads are repeated
-//	region answers reserved        passed on: any region would say so
-//	region answers rights-away     repeated once, in the region that it names if that is ready
-//	region answers another 503     repeated once elsewhere, and the region is checked at once
-//	answer breaks off half-way     the client's connection is closed too, so that it can tell;
-//	                               answers that fit one buffer are sent whole or not at all
-//	no region is ready             503, with the reason of each region
+//	region responds not-ready      next region, at once
+//	region is too old for a write  next region, at once; if there is none, a 503 that names the region
+//	region does not respond        next region after two failed checks: two to three seconds, or more
+//	                               if the router is overloaded; reads in progress are retried there
+//	idle connection was closed     another connection is used, before a byte is sent
+//	connection breaks              the region is checked at once; reads are retried
+//	region responds reserved       forwarded, because every region would respond the same way
+//	region responds rights-away    retried once, in the region that the problem names if that is ready
+//	region responds another 503    retried once elsewhere, and the region is checked at once
+//	response is truncated          the client's connection is closed too, so that the client notices;
+//	                               a response that fits one buffer is sent whole or not at all
+//	no region is ready             503, with the reason for each region
 package router

@@ -11,7 +11,7 @@ import (
 
 const drainPath = "/router/drain/"
 
-// serveDrain answers POST and DELETE of /router/drain/{region} with the router's status.
+// serveDrain handles POST and DELETE of /router/drain/{region}, and responds with the router's status.
 func (r *Router) serveDrain(req *fasthttp.RequestCtx, name string) {
 	if !req.IsPost() && !req.IsDelete() {
 		req.Response.Header.Set("Allow", "POST, DELETE")
@@ -29,7 +29,7 @@ func (r *Router) serveDrain(req *fasthttp.RequestCtx, name string) {
 	writeJSON(req, r.world.status())
 }
 
-// drain begins or ends the drain of a region. If it refuses, nothing has changed.
+// setDrained starts or ends the drain of the named region. If it returns a refusal, nothing has changed.
 func (w *world) drain(name string, on bool) *refusal {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -17,21 +17,23 @@ import (
 )
 
 const (
-	// feedSilence is how long a region may send nothing to a watcher: three heartbeats.
+	// feedIdleTimeout is how long a region's feed may send nothing before the router drops it. It equals three
+	// heartbeat intervals.
 	feedSilence = 15 * time.Second
-	// reviewEvery is the least time between two looks at whether a feed may go on, and in which region.
+	// feedRecheckInterval is the minimum time between checks of a feed's credentials and of its choice of region.
 	reviewEvery = time.Second
-	// resumePause is the least time between two requests for one feed.
+	// minResumeInterval is the minimum time between two attempts to resume the same feed.
 	resumePause = 500 * time.Millisecond
 )
 
-// Why a feed leaves its region, or ends.
+// Reasons for ending a feed's connection to its region.
 var (
 	errMoved   = errors.New("clients have moved to another region")
-	errRefused = errors.New("the credentials no longer hold")
+	errRefused = errors.New("the credentials are no longer valid")
 )
 
-// admitFeed reports whether the router has room for another feed, and else answers the client.
+// admitFeed marks the request as a change feed. If the router cannot serve another feed, it writes an error response
+// and returns false.
 func (f *flight) admitFeed() bool {
 	switch {
 	case !f.req.Request.Header.IsHTTP11():
@@ -45,7 +47,8 @@ func (f *flight) admitFeed() bool {
 	return f.feed
 }
 
-// simplifyQuery removes ticket from the request and turns lastEventId into after, because regions of build 528b526a refuse both.
+// simplifyQuery removes the query parameter "ticket" and renames "lastEventId" to "after", because regions of release
+// 528b526a refuse both.
 func (f *flight) simplifyQuery() {
 	_, query, _ := strings.Cut(string(f.uri), "?")
 	if prefixes, after, err := api.ParseChanges(query); err == nil && (strings.Contains(query, "ticket=") || strings.Contains(query, "lastEventId=")) {
@@ -62,23 +65,25 @@ func (f *flight) serveTicket() {
 	}
 }
 
-// feeding is the body of an answer to GET /changes. It passes whole events on. When they end in one region, it asks the next one for
-// those after the last id, and the client notices nothing (I19).
+// feedBody is the body of a response to GET /changes. It forwards complete events. When the stream from one region
+// ends, it resumes from the last event id in the next region, unnoticed by the client (I19).
 type feeding struct {
 	*flight
 	from     *answer
 	reviewed time.Time
 }
 
-// follow answers the client with the feed that has begun in a. The request counts as answered: the rest may take hours.
+// startFeed streams the feed that has begun in a to the client. For the request metrics the request ends now, because
+// the feed may last for hours.
 func (f *flight) follow(a *answer) {
 	f.users.Add(1)
-	f.world.flights.Add(1) // so that the regions are checked often
+	f.world.flights.Add(1) // an open feed keeps health checks at their full rate
 	f.metrics.watchers.Inc()
 	f.req.Response.SetBodyStream(&feeding{flight: f, from: a, reviewed: time.Now()}, -1)
 }
 
-// WriteTo implements io.WriterTo. Its error is that of a write. For any other reason the answer just ends, and the client resumes.
+// WriteTo implements io.WriterTo. It returns an error only if writing to the client fails. In all other cases the
+// response ends cleanly, and the client resumes the feed.
 func (p *feeding) WriteTo(w io.Writer) (int64, error) {
 	for {
 		why, err := p.copyEvents(w)
@@ -88,7 +93,8 @@ func (p *feeding) WriteTo(w io.Writer) (int64, error) {
 	}
 }
 
-// copyEvents returns why the region's part has ended, or the error of a write.
+// copyEvents forwards events from the current region to w. It returns the reason why the region's stream ended, and any
+// error of writing to w.
 func (p *feeding) copyEvents(w io.Writer) (why, err error) {
 	a := p.from
 	for a.pause = feedSilence; why == nil; {
@@ -108,7 +114,7 @@ func (p *feeding) copyEvents(w io.Writer) (why, err error) {
 	return why, nil
 }
 
-// lastID returns the id of the last of some events. A region gives each one an id.
+// lastEventID returns the id of the last event in events. Regions give every event an id.
 func lastID(events []byte) (id []byte) {
 	for line := range bytes.Lines(events) {
 		if value, ok := bytes.CutPrefix(line, []byte("id: ")); ok {
@@ -118,7 +124,8 @@ func lastID(events []byte) (id []byte) {
 	return id
 }
 
-// review returns an error unless the feed is to go on in its region.
+// recheck returns an error if the feed must leave its region: an event overflows the buffer, the router is stopping,
+// the client's credentials are no longer valid, or another region is now preferred.
 func (p *feeding) review() error {
 	if len(p.from.head) == len(p.from.buffer) {
 		return io.ErrShortBuffer
@@ -141,8 +148,9 @@ func (p *feeding) review() error {
 	return nil
 }
 
-// resume asks for the rest of the feed, and reports whether a region sends it within Config.Timeout. Changes of pinned keys cannot be
-// resumed: a client must notice when these begin or cease to be told.
+// resume requests the rest of the feed, and reports whether a region provides it within Config.Timeout. A feed that
+// includes pinned keys is never resumed, because the client must notice when changes of those keys start or stop
+// arriving.
 func (p *feeding) resume() bool {
 	if p.from.tellsPinned() || len(p.lastID) == 0 {
 		return false
@@ -165,7 +173,7 @@ func (p *feeding) resume() bool {
 	return false
 }
 
-// isFeed reports whether the answer is the beginning of a feed.
+// isFeed reports whether the response is the start of an event stream.
 func (a *answer) isFeed() bool {
 	return a.resp.StatusCode() == http.StatusOK && string(a.resp.Header.ContentType()) == "text/event-stream"
 }
@@ -174,20 +182,21 @@ func (a *answer) tellsPinned() bool {
 	return slices.Contains(strings.Split(string(a.resp.Header.Peek("X-Pinned-To")), ","), a.name)
 }
 
-// appendResume appends a request for the feed after the last id. Of the client's headers it has only Accept: the router has admitted the
-// client, and a minimum vector may name what was lost with the last region.
+// appendResumeRequest appends to b a request for the events after the last event id. Of the client's headers it copies
+// only Accept: the client is already authorized, and its minimum version vector may include entries that were lost with
+// the previous region.
 func (f *flight) appendResume(b []byte, t ticket) []byte {
 	b = append(append(append(b, "GET "...), f.req.Request.Header.RequestURI()...), " HTTP/1.1\r\n"...)
 	b = appendField(b, "Accept", string(f.req.Request.Header.Peek("Accept")))
 	return append(appendField(appendField(b, "Host", t.addr), "Last-Event-ID", string(f.lastID)), "\r\n"...)
 }
 
-// SupportsBodyWriteTo implements fasthttp.BodyWriterTo: call WriteTo, and Read never.
+// SupportsBodyWriteTo implements fasthttp.BodyWriterTo. It makes fasthttp call WriteTo instead of Read.
 func (p *feeding) SupportsBodyWriteTo() bool { return true }
 
 func (p *feeding) Read([]byte) (int, error) { return 0, errors.ErrUnsupported }
 
-// Close implements io.Closer. The server calls it when the body was sent, or cannot be.
+// Close implements io.Closer. The server calls it after sending the body, or after failing to.
 func (p *feeding) Close() error {
 	p.from.release()
 	p.metrics.watchers.Dec()
@@ -196,7 +205,8 @@ func (p *feeding) Close() error {
 	return nil
 }
 
-// endFeeds has all feeds end with ctx. Their clients connect again, to the router that serves then.
+// bindFeedsTo makes all feeds end when ctx ends. Their clients then reconnect, and reach the Router that has replaced
+// r.
 func (r *Router) endFeeds(ctx context.Context) {
 	r.serving = ctx
 	context.AfterFunc(ctx, func() {

@@ -15,7 +15,7 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// errOlder says that a region is not asked, as its build would misread the request.
+// errOlderBuild means that a request was not sent, because the region's build would misinterpret it.
 var errOlder = errors.New("runs an older build")
 
 func (f *flight) olderBuild(region string) refusal {
@@ -27,8 +27,8 @@ func (f *flight) olderBuild(region string) refusal {
 		", and no other region can take the request. Repeat it when that region is upgraded."}
 }
 
-// novelty returns the format that the request may need, and what came with it. An older region would answer a request about an
-// erasure with 404, as if there were no such erasure, and one about stock likewise.
+// requiredFormat returns the format that the request may need, and a description of that format's features. Erasures
+// and stock are included because an older region would respond with a misleading 404.
 func (f *flight) novelty() (version format.Version, what string) {
 	switch {
 	case request.AboutErasure(f.path):
@@ -41,10 +41,11 @@ func (f *flight) novelty() (version format.Version, what string) {
 	return format.Deletion, "deletions, X-Expires or If-Match"
 }
 
-// admit returns errOlder if the region at the other end of c does not understand the request.
+// checkFormat returns errOlderBuild if the region at the other end of c does not support the request.
 //
-// A region can go back to an older build between two checks, but not without closing its connections. So each connection is asked
-// for the format before its first such request. A proxy before the region may keep them open: then the checks tell.
+// A region can be downgraded between two health checks, but not without closing its connections. So the format is
+// queried once per connection, before the first request that needs it. If a proxy in front of the region keeps
+// connections open, the health checks detect the downgrade.
 func (f *flight) admit(u *upstream, c *conn) error {
 	needs, _ := f.novelty()
 	if f.safe && needs < format.Erasure || min(c.format, format.Version(u.format.Load())) >= needs {
@@ -63,14 +64,15 @@ func (f *flight) admit(u *upstream, c *conn) error {
 	return nil
 }
 
-// headIsNew reports whether the method or a header of a write needs format.Deletion.
+// headersNeedDeletionFormat reports whether the method or a header of a write needs format.Deletion.
 func (f *flight) headIsNew() bool {
 	head := &f.req.Request.Header
 	return head.IsDelete() && request.Deletes(http.MethodDelete, f.path) ||
 		len(head.PeekAll("X-Expires")) > 0 || len(head.PeekAll("If-Match")) > 0
 }
 
-// linesMayBeNew is false if the request is no batch, or if a search shows that lineIsNew is false for each line.
+// batchMayNeedDeletionFormat is a cheap substring search that avoids parsing most batches. If it returns false, no line
+// of the body needs format.Deletion.
 func (f *flight) linesMayBeNew() bool {
 	if f.path != "/batch" {
 		return false
@@ -79,7 +81,8 @@ func (f *flight) linesMayBeNew() bool {
 	return len(f.req.Request.Header.ContentEncoding()) > 0 || has(`.delete"`) || has(`xpires"`) || has(`_match"`) || has(`\u`)
 }
 
-// lineIsNew reports whether a line of a batch needs format.Deletion. Every build refuses a line that is no object.
+// lineNeedsDeletionFormat reports whether a batch line needs format.Deletion. A line that is not a JSON object
+// does not, because every build refuses it.
 func lineIsNew(text []byte) bool {
 	var members map[string]json.RawMessage
 	var op string
@@ -88,7 +91,7 @@ func lineIsNew(text []byte) bool {
 	return strings.HasSuffix(op, ".delete") || members["expires"] != nil || members["if_match"] != nil
 }
 
-// askFormat sets c.format by a round trip of its own, before that of a write.
+// queryFormat sets c.format with an extra round trip to the region's health route.
 func (u *upstream) askFormat(c *conn, deadline time.Time) error {
 	safe := c.safe
 	if _, err := u.begin(c, deadline, true); err != nil {
@@ -102,7 +105,7 @@ func (u *upstream) askFormat(c *conn, deadline time.Time) error {
 	case err != nil:
 		return err
 	case resp.StatusCode() != http.StatusOK:
-		return fmt.Errorf("answers %d to %s", resp.StatusCode(), request.HealthPath)
+		return fmt.Errorf("responds with %d to %s", resp.StatusCode(), request.HealthPath)
 	case resp.ConnectionClose() || c.in.Buffered() > 0:
 		return errEnded
 	}

@@ -2,32 +2,32 @@ package router
 
 import "time"
 
-// verdict is the result of one check.
+// checkResult is the result of one health check.
 type verdict int
 
 const (
 	good       verdict = iota
-	unanswered         // lost or late, perhaps by the network only
-	denied             // the region, or its host, said no
+	unanswered         // a timeout or a broken connection, possibly caused by the network alone
+	denied             // the region responded with an error, or its host refused the connection
 )
 
-// health is the state of a region after all its checks.
+// health is the state of a region that results from its health checks.
 type health struct {
 	ready        bool
-	reason       string    // why not ready; empty while it is
-	rises, falls int       // good, and other, checks in a row
-	risingSince  time.Time // start of the first of the rises
-	checked      time.Time // zero before the first check
+	reason       string    // why the region is not ready; empty while it is ready
+	rises, falls int       // the number of consecutive passed and failed checks
+	risingSince  time.Time // the start of the first of the consecutive passed checks
+	checked      time.Time // the start of the last check; zero before the first
 }
 
 const (
-	fall = 2 // unanswered checks in a row make a region unreachable
-	rise = 3 // good checks in a row bring it back
+	fall = 2 // this many consecutive checks without a response make a region not ready
+	rise = 3 // this many consecutive passed checks make a region ready again
 )
 
-// after returns the health after one more check that began at start. A denial counts at
-// once. Silence and a return need several checks, so that clients do not follow a region
-// that flaps. The first check of all counts as it is.
+// afterCheck returns the health after one more check, which began at start. A refusal and the very first check take
+// effect at once. Timeouts and recoveries need several checks in a row, so that clients do not follow a flapping
+// region.
 func (h health) after(v verdict, reason string, start time.Time) health {
 	first := h.checked.IsZero()
 	h.checked = start

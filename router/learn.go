@@ -12,10 +12,12 @@ import (
 	data "github.com/pangea-db/pangea/region"
 )
 
-// Pins returns the pins of topology.yaml and those that the regions honour, so that a stale file causes no leak (I11).
+// Pins returns the pinned prefixes of topology.yaml together with those that the regions report, so that a stale file
+// cannot leak pinned data to another region (I11).
 func (r *Router) Pins() data.Pins { return *r.world.pins.Load() }
 
-// learnPins reads the pins of the watcher's region if their digest has changed. No request goes to a region before that has succeeded.
+// refreshPins fetches the pins of the checked region if their digest has changed. The health check passes only after
+// this has succeeded, so the router knows a region's pins before it sends requests there.
 func (p *watcher) learnPins(ctx context.Context, digest string) error {
 	if p.pinsDigest != nil && *p.pinsDigest == digest {
 		return nil
@@ -32,7 +34,7 @@ func (p *watcher) learnPins(ctx context.Context, digest string) error {
 			return err
 		}
 		if resp.StatusCode != http.StatusOK || json.Unmarshal(body, &told) != nil {
-			return fmt.Errorf("does not list its pins: /world answers %d", resp.StatusCode)
+			return fmt.Errorf("does not list its pins: /world responds with %d", resp.StatusCode)
 		}
 	}
 	w.mu.Lock()
@@ -42,8 +44,8 @@ func (p *watcher) learnPins(ctx context.Context, digest string) error {
 	return nil
 }
 
-// joinPins updates w.pins. If regions name different homes, the nearest one counts. Only its home can uphold a pin that
-// topology.yaml ends.
+// mergePins recomputes w.pins. If regions disagree about the home of a prefix, the nearest region wins. A pin that
+// topology.yaml removes remains in force only while its home region still reports it.
 func (w *world) joinPins() {
 	var all data.Pins
 	for _, r := range w.regions {

@@ -7,19 +7,20 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// memory is what a world shares with those before and after it, as they serve the same clients. For
-// a moment two of them do: an answer of the former one still counts as seen.
+// sharedState is the state that survives a topology reload. The old and the new regionTable share it, because the old
+// Router finishes its requests while the new one already serves the same clients.
 type memory struct {
 	mu      sync.Mutex
 	seen    seen
-	last    shown           // the last change of seen
-	drained map[string]bool // by region: new requests go to others if possible
+	last    shown           // the most recent update of seen, for skipping duplicates
+	drained map[string]bool // the names of the drained regions, which new requests avoid if possible
 }
 
-// shown is a version vector that clients were shown.
+// servedVector is a version vector that a region has returned to a client.
 type shown struct{ region, vector string }
 
-// show records an answer of a region. Many in a row have the same vector: that of its last commit.
+// recordVector records the version vector of a response from region. Consecutive responses often have the same vector,
+// which is then not parsed again.
 func (m *memory) show(region string, vector []byte) {
 	if m.last.region == region && m.last.vector == string(vector) {
 		return
@@ -38,7 +39,7 @@ func (m *memory) forget(region string) {
 
 func newMemory() *memory { return &memory{seen: seen{}, drained: map[string]bool{}} }
 
-// follow has w go on where the world before it is. Nothing else may use w yet.
+// inherit takes over the state of the previous table after a topology reload. w must not be in use yet.
 func (w *world) follow(former *world) {
 	w.memory = former.memory
 	w.mu.Lock()
@@ -51,7 +52,7 @@ func (w *world) follow(former *world) {
 	for i, r := range w.regions {
 		j := former.index(r.name)
 		if j < 0 {
-			delete(w.drained, r.name) // of a region that had this name before
+			delete(w.drained, r.name) // drop a stale drain of an earlier region with the same name
 			continue
 		}
 		r.record = former.regions[j].record
@@ -62,7 +63,7 @@ func (w *world) follow(former *world) {
 	w.joinPins()
 }
 
-// index is the place of a region, or -1.
+// index returns the position of the named region in w.regions, or -1.
 func (w *world) index(name string) int {
 	return slices.IndexFunc(w.regions, func(r *region) bool { return r.name == name })
 }

@@ -7,18 +7,19 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 )
 
-// The kinds of a move of all clients.
+// Reasons for moving all clients to another region. They are the values of the metric label "kind".
 const (
-	failover  = "failover"   // the region was lost
-	failback  = "failback"   // a nearer one is ready again
-	calledOff = "called_off" // the nearer one was not caught up after all
-	drain     = "drain"      // it was drained
-	closer    = "closer"     // another one answers faster, by the checks
-	regained  = "regained"   // for a while no region was ready
-	start     = "start"      // the first choice
+	failover  = "failover"   // the current region was lost
+	failback  = "failback"   // a nearer region is ready again
+	calledOff = "called_off" // the new region did not catch up in time
+	drain     = "drain"      // the current region was drained
+	closer    = "closer"     // health checks show that another region responds faster
+	regained  = "regained"   // a region became ready after a period in which none was
+	start     = "start"      // the first choice of a region after startup
 )
 
-// moveKind names a move from a region that was as seen.
+// moveKind returns the reason for a move between the regions at the indexes from and to. was is the state of the region
+// being left.
 func moveKind(from, to int, was view) string {
 	switch {
 	case !was.ready:
@@ -33,11 +34,11 @@ func moveKind(from, to int, was view) string {
 	return closer
 }
 
-const statusClasses = 6 // 0 is a client that went away
+const statusClasses = 6 // 1xx to 5xx, and class 0 for a client that disconnected
 
-// metrics are indexed by region where they can be, so that requests look nothing up.
+// metrics holds the router's metrics in slices by region index where possible, so that requests need no label lookups.
 type metrics struct {
-	requests  [][statusClasses]prometheus.Counter // the last row is the router itself
+	requests  [][statusClasses]prometheus.Counter // by region and status class; the last row counts the router's own responses
 	repeats   [len(outcomeNames)]prometheus.Counter
 	latency   prometheus.Histogram
 	checks    []prometheus.Observer
@@ -55,13 +56,13 @@ func newMetrics(reg prometheus.Registerer, regions []*region) *metrics {
 	}
 	m := &metrics{
 		latency: histogram("pangea_router_request_duration_seconds", 0.0005,
-			"Time from the end of a request to the end of its answer, with all repeats."),
+			"Time from the end of a request to the end of its response, including retries."),
 		detection: histogram("pangea_router_detection_seconds", 0.001,
-			"Time from a region's last good answer to the moment the router stopped sending to it."),
+			"Time from a region's last successful response to the moment the router stopped sending to it."),
 		reroute: histogram("pangea_router_reroute_seconds", 0.001,
-			"Time from the moment the router stopped sending to the region of its clients to the first of them that another region answered. It includes waiting for a client."),
+			"Time from the moment the router stopped sending to its current region to the first response from another region. It includes waiting for a client."),
 		comeback: histogram("pangea_router_return_seconds", 0.001,
-			"Time from a lost region's first good check to the one that brought it back: what hysteresis costs."),
+			"Time from a lost region's first passed health check until it counted as ready: the cost of hysteresis."),
 		watchers: factory.NewGauge(prometheus.GaugeOpts{Name: "pangea_router_watchers", Help: "Clients that are connected to GET /changes."}),
 		moves:    map[string]prometheus.Counter{},
 	}
@@ -84,11 +85,11 @@ func newMetrics(reg prometheus.Registerer, regions []*region) *metrics {
 func (m *metrics) perRegion(factory promauto.Factory, regions []*region) {
 	target := []string{"target"}
 	checks := factory.NewHistogramVec(prometheus.HistogramOpts{
-		Name: "pangea_router_check_duration_seconds", Help: "Time until a check of a region was answered or given up.",
+		Name: "pangea_router_check_duration_seconds", Help: "Duration of a region's health checks, including failed ones.",
 		Buckets: prometheus.ExponentialBuckets(0.0005, 2, 12),
 	}, target)
 	requests := factory.NewCounterVec(prometheus.CounterOpts{
-		Name: "pangea_router_requests_total", Help: "Answers, by the region that gave them and their status.",
+		Name: "pangea_router_requests_total", Help: "Responses, by serving region and status class.",
 	}, []string{"target", "status"})
 	answeredBy := func(name string) (row [statusClasses]prometheus.Counter) {
 		for class, status := range []string{"gone", "1xx", "2xx", "3xx", "4xx", "5xx"} {
@@ -103,8 +104,8 @@ func (m *metrics) perRegion(factory promauto.Factory, regions []*region) {
 	m.requests = append(m.requests, answeredBy("none"))
 }
 
-// export shows what is known of each region. Of its last outage these are gauges, as a histogram
-// of few outages has no maximum.
+// registerGauges registers the gauges of each region. The durations of the last outage are gauges too, because a
+// histogram of a few outages does not show exact values.
 func (w *world) export(factory promauto.Factory) {
 	for _, r := range w.regions {
 		gauge := func(name, help string, labels prometheus.Labels, value func() float64) {
@@ -135,8 +136,8 @@ func number(on bool) float64 {
 	return 0
 }
 
-// served counts an answer of the region target, or of the router itself if -1.
-// Status 0 is a client that did not wait for it.
+// observeResponse counts a response of the region at index target, or of the router itself if target is -1. Status 0
+// means that the client disconnected first.
 func (m *metrics) served(target, status int, took time.Duration) {
 	if target < 0 {
 		target = len(m.requests) - 1

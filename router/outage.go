@@ -2,20 +2,20 @@ package router
 
 import "time"
 
-// outage is the last loss of a region, by this router's clock. Times that have not
-// happened yet are zero.
+// outage holds the timings of a region's last outage, by this router's clock. The durations of phases that have not
+// ended are zero.
 type outage struct {
-	Lost      time.Time `json:"lost"`                      // when the router stopped sending to it
-	Detection float64   `json:"detection_seconds"`         // from its last good answer to Lost
-	Reroute   float64   `json:"reroute_seconds,omitempty"` // from Lost to another region's first answer to a client
-	Return    float64   `json:"return_seconds,omitempty"`  // from its first good check to the one that brought it back
+	Lost      time.Time `json:"lost"`                      // when the router stopped sending to the region
+	Detection float64   `json:"detection_seconds"`         // seconds from the region's last successful response to Lost
+	Reroute   float64   `json:"reroute_seconds,omitempty"` // seconds from Lost to another region's first response to a client
+	Return    float64   `json:"return_seconds,omitempty"`  // seconds from the region's first passed check until it counted as ready
 }
 
-// good notes that region i has just answered a check or a client.
+// recordSuccess records that region i has just responded to a health check or a client.
 func (w *world) good(i int) { w.regions[i].lastGood.Store(int64(time.Since(w.begun))) }
 
-// served notes that region i has answered a client. It takes no lock, but for the first
-// answer after a loss.
+// recordServed records that region i has responded to a client. It takes the lock only for the first response after a
+// failover, to record the reroute time.
 func (w *world) served(i int) {
 	w.good(i)
 	lost := w.deserted.Load()
@@ -34,7 +34,7 @@ func (w *world) beginOutage(i int, now time.Time) {
 	sinceGood := max(0, now.Sub(w.begun)-time.Duration(r.lastGood.Load()))
 	r.outage = outage{Lost: now, Detection: sinceGood.Seconds()}
 	w.metrics.detection.Observe(r.outage.Detection)
-	if i == w.current { // else no client was there
+	if i == w.current { // otherwise no clients need rerouting
 		w.deserted.Store(r)
 	}
 }

@@ -14,8 +14,8 @@ const (
 	minVersionVector = "X-Min-Version-Vector"
 )
 
-// appendHead appends the head of r for the region of t, with a body of length bytes. The request line
-// stays as the client wrote it.
+// appendRequestHeaders appends to b the request line and headers of r, for the region t and a body of length bytes. The
+// request target is copied unchanged.
 func appendHead(b []byte, r *fasthttp.RequestHeader, length int, t ticket) []byte {
 	b = append(append(b, r.Method()...), ' ')
 	b = append(append(b, r.RequestURI()...), " HTTP/1.1\r\n"...)
@@ -26,9 +26,9 @@ func appendHead(b []byte, r *fasthttp.RequestHeader, length int, t ticket) []byt
 	hop := hopByHop(r.PeekAll("Connection"))
 	for name, value := range r.AllInOrder() {
 		switch {
-		case hop.has(name), string(name) == "Content-Length", string(name) == "Expect": // the body is here already
+		case hop.has(name), string(name) == "Content-Length", string(name) == "Expect": // the router has already read the whole body
 		case string(name) == minVersionVector && raised != "":
-		case string(name) == "Authorization" && r.Peek("Authorization") == nil: // admit has deleted it, which AllInOrder does not know
+		case string(name) == "Authorization" && r.Peek("Authorization") == nil: // authorize has deleted the header, but AllInOrder still yields it
 		default:
 			b = appendField(b, name, value)
 		}
@@ -47,8 +47,8 @@ func appendField[T string | []byte](b []byte, name, value T) []byte {
 	return append(append(b, value...), "\r\n"...)
 }
 
-// raise is the client's own X-Min-Version-Vector, raised to at least v. It is empty if the own one stays:
-// without v, or if it is invalid, which the region refuses.
+// raiseMinVector merges v into own, the client's X-Min-Version-Vector. It returns "" if the client's header must be
+// forwarded unchanged: when v is nil, or when own is invalid, which the region will report.
 func raise(own []byte, v crdt.Vector) string {
 	if v == nil {
 		return ""
@@ -61,7 +61,7 @@ func raise(own []byte, v crdt.Vector) string {
 	return raised.String()
 }
 
-// hopByHop is the Connection headers of a message.
+// hopByHop holds the values of a message's Connection headers.
 type hopByHop [][]byte
 
 // has reports whether a header is for the next hop only (RFC 9110, 7.6.1).

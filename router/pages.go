@@ -21,7 +21,7 @@ import (
 func (r *Router) ownPages(reg *prometheus.Registry) map[string]fasthttp.RequestHandler {
 	return map[string]fasthttp.RequestHandler{
 		request.HealthPath: func(req *fasthttp.RequestCtx) {
-			req.Response.Header.Set(request.FormatHeader, strconv.Itoa(int(format.Stock))) // the newest that admit knows
+			req.Response.Header.Set(request.FormatHeader, strconv.Itoa(int(format.Stock))) // the newest format that checkFormat knows
 			writeJSON(req, map[string]string{"status": "alive", "router": r.cfg.Region})
 		},
 		"/metrics": r.adapt(promhttp.HandlerFor(reg, promhttp.HandlerOpts{})),
@@ -33,7 +33,7 @@ func (r *Router) ownPages(reg *prometheus.Registry) map[string]fasthttp.RequestH
 	}
 }
 
-// own answers a route that is never proxied.
+// serveOwnRoute handles a route that is never forwarded to a region.
 func (r *Router) own(req *fasthttp.RequestCtx, path string) {
 	if page := r.pages[path]; page != nil {
 		page(req)
@@ -45,8 +45,9 @@ func (r *Router) own(req *fasthttp.RequestCtx, path string) {
 	})
 }
 
-// understood refuses a request for one of the router's own routes, and returns false, if the route would ignore a part of it that
-// matters. Regions check the requests that are forwarded, since a newer one may know more parameters.
+// validateOwnRequest refuses a request for one of the router's own routes, and returns false, if it has a parameter or
+// header that the route would silently ignore. Forwarded requests are validated by the region, whose build may know
+// more parameters.
 func understood(req *fasthttp.RequestCtx) bool {
 	uri, _ := httpserver.Target(string(req.Request.Header.RequestURI()))
 	err := api.CheckRouterRequest(&req.Request.Header, uri)
@@ -56,8 +57,9 @@ func understood(req *fasthttp.RequestCtx) bool {
 	return err == nil
 }
 
-// unrouted reports whether a route of the regions is not passed on. Who is sent a snapshot holds back the logs, and a transaction;
-// who reserves a handle, or is given stock, keeps it from everybody; and /freeze is for one region, not for the nearest.
+// isRegionOnlyPath reports whether path is a route of regions that the router must not forward. A snapshot holds a
+// transaction open and delays log truncation. Reserving a handle or receiving a stock transfer withholds it from other
+// clients. /freeze addresses one specific region, not the nearest.
 func unrouted(path string) bool {
 	switch path {
 	case "/snapshot", "/reserve", "/settle", "/give", request.FreezePath:
@@ -66,19 +68,19 @@ func unrouted(path string) bool {
 	return strings.HasPrefix(path, "/log/")
 }
 
-// adapt has a handler of net/http answer. It may stream: then it is told that the client has gone when
-// it next writes.
+// adaptHandler converts a net/http handler to a fasthttp handler. A streaming handler learns of a client's disconnect
+// at its next write.
 func (r *Router) adapt(h http.Handler) fasthttp.RequestHandler {
 	adapted := fasthttpadaptor.NewFastHTTPHandler(h)
 	return func(req *fasthttp.RequestCtx) {
 		defer r.rescue(req, nil)
-		body, refusal := readBody(req, maxBody) // the adapter would read all of it
+		body, refusal := readBody(req, maxBody) // the adapter would read the body without a size limit
 		if refusal != nil {
 			refuse(req, *refusal)
 			return
 		}
 		if _, err := url.ParseRequestURI(string(req.Request.Header.RequestURI())); err != nil {
-			refuse(req, unreadable(err)) // the adapter would answer 500
+			refuse(req, unreadable(err)) // the adapter would respond with 500
 			return
 		}
 		req.Request.SetBodyRaw(body)

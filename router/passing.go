@@ -12,8 +12,8 @@ import (
 	"github.com/pangea-db/pangea/internal/httpserver"
 )
 
-// pass answers the client with a. What is not here yet, or has trailers, is sent after the handler has
-// returned: a and the flight are in use until then.
+// forwardResponse sends the region's response a to the client. A body that is not fully buffered, or that has trailers,
+// is streamed after the handler has returned, and a and f remain in use until then.
 func (f *flight) pass(a *answer) {
 	out := &f.req.Response
 	hop := hopByHop(a.resp.Header.PeekAll("Connection"))
@@ -43,7 +43,7 @@ func (f *flight) pass(a *answer) {
 	out.SetBodyStream(&passing{f, a}, max(a.resp.Header.ContentLength(), -1))
 }
 
-// copyTo copies the body, each part as it comes.
+// copyTo copies the body to w as it arrives.
 func (a *answer) copyTo(w io.Writer) (written int64, err error) {
 	for err == nil {
 		n, failed := w.Write(a.head)
@@ -60,20 +60,20 @@ func (a *answer) copyTo(w io.Writer) (written int64, err error) {
 	return written + int64(n), err
 }
 
-// passing is the body of an answer that is sent while it arrives.
+// streamedBody is a response body that is forwarded while it is still arriving from the region.
 type passing struct {
 	*flight
 	*answer
 }
 
-// WriteTo implements io.WriterTo. If it fails, the connection breaks: only that tells the client that
-// the answer is not whole.
+// WriteTo implements io.WriterTo. An error makes the server close the connection, which is the only way to show the
+// client that the response is truncated.
 func (p *passing) WriteTo(w io.Writer) (int64, error) {
 	n, err := p.copyTo(w)
 	if err != nil {
 		return n, err
 	}
-	p.shown(p.answer) // a batch tells its last vector at its end
+	p.shown(p.answer) // a batch reports its final version vector in a trailer
 	out := &p.req.Response.Header
 	for name, value := range trailers(&p.resp.Header) {
 		if err := out.AddTrailerBytes(name); err != nil {
@@ -84,12 +84,12 @@ func (p *passing) WriteTo(w io.Writer) (int64, error) {
 	return n, nil
 }
 
-// SupportsBodyWriteTo implements fasthttp.BodyWriterTo: call WriteTo, and Read never.
+// SupportsBodyWriteTo implements fasthttp.BodyWriterTo. It makes fasthttp call WriteTo instead of Read.
 func (p *passing) SupportsBodyWriteTo() bool { return true }
 
 func (p *passing) Read([]byte) (int, error) { return 0, errors.ErrUnsupported }
 
-// Close implements io.Closer. The server calls it when the body was sent, or cannot be.
+// Close implements io.Closer. The server calls it after sending the body, or after failing to.
 func (p *passing) Close() error {
 	p.release()
 	p.land()
@@ -97,7 +97,7 @@ func (p *passing) Close() error {
 	return nil
 }
 
-// trailers are the fields after a body, once that has been read.
+// trailers yields the HTTP trailers of a response whose body has been read.
 func trailers(h *fasthttp.ResponseHeader) iter.Seq2[[]byte, []byte] {
 	return func(yield func(name, value []byte) bool) {
 		if len(h.PeekTrailerKeys()) == 0 {

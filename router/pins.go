@@ -18,12 +18,12 @@ import (
 	"github.com/pangea-db/pangea/region/openapi"
 )
 
-// home is the region that the key in a path stays in (I11), and the prefix that says so; "" if every region has it. Its error is
-// about a key that cannot be read.
+// findPin returns the pinned prefix that matches the key in path, and the name of its home region (I11). Both are "" if
+// the key is not pinned. It returns an error if the key cannot be unescaped.
 func home(pins data.Pins, path string) (prefix, name string, err error) {
 	class, rest, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/")
 	if class == data.Handle.String() || class == "conflicts" || class == "erasures" && (rest == "preview" || uuid.Validate(rest) == nil) {
-		return "", "", nil // any other class is one, or a mistake for one
+		return "", "", nil // these routes have no pinnable key; any other may have one, even with a misspelled class
 	}
 	escaped, _, _ := strings.Cut(rest, "/")
 	key, err := url.PathUnescape(escaped)
@@ -31,10 +31,11 @@ func home(pins data.Pins, path string) (prefix, name string, err error) {
 	return prefix, name, err
 }
 
-// routes are the paths of regions as the manual lists them, by their shapes, which have {} in place of keys.
+// routesByShape returns the route patterns of the OpenAPI description, indexed by their pathShape, in which "{}"
+// replaces the key.
 func routes() map[string]string {
 	var description struct{ Paths map[string]json.RawMessage }
-	_ = json.Unmarshal([]byte(openapi.JSON()), &description) // it is part of the program
+	_ = json.Unmarshal([]byte(openapi.JSON()), &description) // the embedded description is always valid
 	known := map[string]string{}
 	for path := range description.Paths {
 		known[shape(path)] = path
@@ -50,8 +51,9 @@ func shape(path string) string {
 	return strings.Join(parts, "/")
 }
 
-// keep sends a request for a key that stays in one region to no other. It answers it, and returns false, if that region is not
-// the one of this router. What no region has a route for may be meant for any key, and goes to no other either.
+// checkPathPin restricts a request for a pinned key to the router's own region. If the key is pinned to another region,
+// it refuses the request and returns false. A request for an unknown route is restricted too, because it may contain
+// any key.
 func (f *flight) keep() bool {
 	if len(f.Pins()) == 0 {
 		return true
@@ -78,7 +80,7 @@ func pinned(prefix, home string) request.Problem {
 	}
 }
 
-// stay leaves the request to the region of this router.
+// restrictToOwnRegion excludes all regions except the router's own, by marking them as tried.
 func (f *flight) stay() {
 	for i, r := range f.world.regions {
 		if r.name != f.cfg.Region {
@@ -87,8 +89,8 @@ func (f *flight) stay() {
 	}
 }
 
-// hasPinned reports whether the body names, or may name, a key that stays in a region. Such a request goes to no
-// region but this router's: another one would be sent the key, or answer with the value.
+// bodyHasPinnedKey reports whether the body contains, or may contain, a pinned key. Such a request may go only to the
+// router's own region, because otherwise the key or its value would cross a region boundary.
 func (f *flight) hasPinned() bool {
 	switch {
 	case len(f.Pins()) == 0:
@@ -118,12 +120,14 @@ func (f *flight) erasesPinned() bool {
 	})
 }
 
-// avoids reports whether a region must not get the request for what it lists or watches.
+// mustAvoid reports whether sending this list or feed request to region would move pinned keys across a region
+// boundary.
 func (f *flight) avoids(region string) bool {
 	return region != f.cfg.Region && len(f.Pins()) > 0 && (f.listsPinned(region) || f.watchesPinned(region))
 }
 
-// watchesPinned is listsPinned for the feed.
+// watchesPinned reports whether the request is a feed whose query contains a pinned key, or in which region would
+// report pinned keys.
 func (f *flight) watchesPinned(region string) bool {
 	if f.path != request.ChangesPath {
 		return false
@@ -135,7 +139,8 @@ func (f *flight) watchesPinned(region string) bool {
 	})
 }
 
-// listsPinned reports whether the request is a list whose query names a pinned key, or that the region would answer with one.
+// listsPinned reports whether the request is a list whose query contains a pinned key, or for which region would return
+// pinned keys.
 func (f *flight) listsPinned(region string) bool {
 	for _, class := range data.Classes() {
 		if class.Pinnable() && f.path == "/"+class.String() {
@@ -148,7 +153,8 @@ func (f *flight) listsPinned(region string) bool {
 	return false
 }
 
-// anyLine reports whether a line of the body matches, or the body cannot be unpacked.
+// anyLine reports whether matches returns true for some line of the body. It also returns true if the body cannot be
+// decompressed.
 func (f *flight) anyLine(matches func(text []byte) bool) bool {
 	body, err := f.unpacked()
 	if err != nil {

@@ -7,16 +7,16 @@ import (
 	"time"
 )
 
-// view is what the choice of a region depends on.
+// candidate holds the properties of a region on which the routing choice depends.
 type view struct {
 	ready   bool
-	held    bool // a move to it was called off a moment ago
+	held    bool // a move of clients to the region was recently aborted
 	drained bool
-	cost    time.Duration // distance, by the policy
+	cost    time.Duration // the distance to the region, according to the Policy
 }
 
-// choose returns the index of the nearest ready region that was not tried, or -1. Drained regions
-// come after the others, and held ones last: they are behind what clients have seen.
+// chooseRegion returns the index of the nearest ready region that is not in tried, or -1. Drained regions rank after
+// the others. Held-down regions rank last, because they lag behind what clients have seen.
 func choose(regions []view, tried []int) int {
 	best := -1
 	for i, r := range regions {
@@ -44,17 +44,17 @@ func (v view) rank() int {
 	return 0
 }
 
-// Policy is what tells how far away a region is.
+// Policy selects how the distance to a region is determined.
 type Policy string
 
 const (
-	// Static goes by the distances of the topology.
+	// Static uses the distances in the topology.
 	Static Policy = "static"
-	// Measured goes by the round trips of the checks.
+	// Measured uses the round-trip times of health checks.
 	Measured Policy = "measured"
 )
 
-// smooth is the smoothed round trip of RFC 6298.
+// smoothRTT returns the smoothed round-trip time after the sample next, as in RFC 6298.
 func smooth(before, next time.Duration) time.Duration {
 	if before == 0 {
 		return next
@@ -62,23 +62,22 @@ func smooth(before, next time.Duration) time.Duration {
 	return before + (next-before)/8
 }
 
-// stay is how much nearer than the current region another one must be, so that clients do not
-// move to and fro between two at the same distance.
+// switchMargin returns how much nearer than the current region another region must be before clients move. This
+// prevents flapping between two equally distant regions.
 func stay(cost time.Duration) time.Duration { return cost/4 + 5*time.Millisecond }
 
-// outcome is how one attempt at one region ended. Of two attempts, the client gets the answer with
-// the higher outcome.
+// outcome is how one attempt at one region ended. Of two attempts, the client gets the result with the higher outcome.
 type outcome int
 
 const (
 	refused     outcome = iota // nothing of the request was sent: no effect
 	notReady                   // 503 not-ready: no effect
-	older                      // not sent, as the region's build would misread it: no effect
+	older                      // not sent, because the region's build would misinterpret it: no effect
 	behind                     // 503 not-caught-up: no effect
-	unavailable                // any other 503 of a region, but reserved: no effect
-	noRights                   // 503 rights-away: no effect, and the region is well
-	uncertain                  // 504: it may have had its effect
-	broken                     // connection lost, or no answer in time: likewise
+	unavailable                // any other 503 of a region, except the problem "reserved": no effect
+	noRights                   // 503 rights-away, the region's share of a stock is too small: no effect, and the region is healthy
+	uncertain                  // 504: the request may have taken effect
+	broken                     // a lost connection or a timeout: the request may have taken effect
 	answered
 )
 
@@ -89,8 +88,8 @@ var outcomeNames = [...]string{
 
 func (o outcome) String() string { return outcomeNames[o] }
 
-// mayRepeat reports whether a request that ended so may be sent to another region.
-// After a region's own answer only one other is asked: a handle whose owner is away is unavailable
+// mayRetry reports whether a request whose attempt ended with o may be sent to another region. After an error response,
+// only one more region is tried, because the cause is often global: a handle whose owner is unreachable is unavailable
 // everywhere.
 func mayRepeat(o outcome, safe bool, asked int) bool {
 	switch o {
@@ -106,8 +105,8 @@ func mayRepeat(o outcome, safe bool, asked int) bool {
 	return false
 }
 
-// isSafe reports whether sending a request twice is the same as sending it once.
-// An Idempotency-Key does not make it so: each region remembers its own.
+// isReadOnly reports whether a request changes nothing, and so may be sent to several regions. An Idempotency-Key does
+// not allow that for a write, because regions do not share their keys.
 func isSafe(method []byte, path string) bool {
 	return string(method) == http.MethodGet || string(method) == http.MethodHead || path == "/read" || path == "/erasures/preview"
 }

@@ -10,18 +10,18 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// refusal is why the router itself does not do what a request asks for.
+// refusal is an error response that the router itself generates.
 type refusal struct {
 	status       int
 	name, detail string
 }
 
-// refuse answers with a problem (RFC 9457).
+// refuse writes r as a problem response (RFC 9457).
 func refuse(req *fasthttp.RequestCtx, r refusal) {
 	refuseWith(req, r.status, request.Problem{Status: r.status, Type: "/problems/" + r.name, Title: http.StatusText(r.status), Detail: r.detail})
 }
 
-// refuseWith is refuse for a problem with more members.
+// refuseWith writes a problem response with an arbitrary JSON body.
 func refuseWith(req *fasthttp.RequestCtx, status int, problem any) {
 	writeJSON(req, problem)
 	req.SetContentType("application/problem+json")
@@ -32,7 +32,7 @@ func refuseWith(req *fasthttp.RequestCtx, status int, problem any) {
 	httpserver.Refused(req)
 }
 
-// readProblem reads the answer of a region. It is empty if that is no problem.
+// parseProblem parses the body of a region's error response. It returns an empty problem if the body is not valid.
 func readProblem(body []byte) *request.Problem {
 	var p request.Problem
 	if json.Unmarshal(body, &p) != nil {

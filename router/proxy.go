@@ -12,34 +12,34 @@ import (
 	"github.com/pangea-db/pangea/region/trace"
 )
 
-// flight is one client request on its way, over one or more attempts.
+// proxyRequest is the state of one client request across its attempts at one or more regions.
 type flight struct {
 	*Router
 	req      *fasthttp.RequestCtx
-	trace    *trace.Request // nil if it has none
-	path     string         // as the client wrote it
+	trace    *trace.Request // nil if the request is not traced
+	path     string         // the request path, still escaped
 	begun    time.Time
 	body     []byte
 	safe     bool
 	atomic   atomicity
-	once     bool          // it is a write that happens once, whichever regions it is sent to
-	deadline time.Time     // for the answer to begin
-	pause    time.Duration // the longest one within the answer: between two parts, a batch waits for its turn, and commits
-	wait     time.Duration // that the client allows a region
-	wanted   string        // the region to ask next, if it is ready
-	tried    []int         // regions
-	asked    int           // how many of them answered with an error
-	crowded  bool          // a region was not asked, as too much is under way to it
-	target   int           // the region that answered; -1 is the router
-	streams  bool          // the answer is sent after the handler has returned
+	once     bool          // the write commits at most once, even if it is sent to several regions
+	deadline time.Time     // the time by which the response must begin
+	pause    time.Duration // the longest gap allowed within the response; a batch queues and commits between its parts
+	wait     time.Duration // the duration from the client's Prefer: wait header
+	wanted   string        // the region to try next, if it is ready
+	tried    []int         // the indexes of the regions that were tried or are excluded
+	asked    int           // the number of ready regions that responded with an error
+	crowded  bool          // a region was skipped because too many requests to it are in flight
+	target   int           // the index of the region that responded; -1 for the router itself
+	streams  bool          // the response body is sent after the handler has returned
 
-	feed        bool   // it is a GET /changes
-	lastID      []byte // of the events that its client has got
-	credentials []byte // of that client
-	uri         []byte // as that client sent it, with its ticket
+	feed        bool   // the request is a GET /changes
+	lastID      []byte // the id of the last feed event sent to the client
+	credentials []byte // the client's Authorization header, for feeds and tickets
+	uri         []byte // the feed's original URI, including its ticket
 }
 
-// proxy sends the request to the current region and passes its answer on.
+// proxy reads and checks the request, sends it to a region, and forwards the response.
 func (f *flight) proxy() {
 	if !strings.HasPrefix(f.path, "/") {
 		refuse(f.req, refusal{400, "malformed", "The request line must have a path, as in GET /counter/a."})
@@ -52,7 +52,7 @@ func (f *flight) proxy() {
 	if !f.keep() || f.path == request.ChangesPath && f.req.IsGet() && !f.admitFeed() {
 		return
 	}
-	if strings.HasPrefix(f.path, "/release/") { // one region releases stock: the 421 of another would hide why it does not
+	if strings.HasPrefix(f.path, "/release/") { // only one region may release stock; another region's 421 would hide why that one failed
 		f.stay()
 	}
 	limit := maxBody
@@ -74,10 +74,10 @@ func (f *flight) proxy() {
 	}
 }
 
-// depart sends a request that has been read, and answers the client.
+// dispatch sends the fully read request to a region, and responds to the client.
 func (f *flight) depart() {
 	f.wait, _ = httpserver.PreferredWait(f.req.Request.Header.PeekAll("Prefer"))
-	f.begun = time.Now() // a slow client's time to send the body is its own
+	f.begun = time.Now() // the time that the client took to send the body does not count
 	f.deadline, f.pause = f.begun.Add(f.cfg.Timeout+f.wait), 3*f.cfg.Timeout+f.wait
 	if a := f.fly(); a != nil {
 		f.show(a)
@@ -86,10 +86,11 @@ func (f *flight) depart() {
 	}
 }
 
-// impatience is how long a client waits at least before it hangs up.
+// minClientTimeout is the shortest time after which a client is assumed to hang up. Faster requests skip the check for
+// a disconnect.
 const impatience = 100 * time.Millisecond
 
-// land ends the flight, once the answer was sent or left to the server.
+// finish records the request's trace and metrics, once the response has been sent or handed to the server.
 func (f *flight) land() {
 	took, status := time.Since(f.begun), f.req.Response.StatusCode()
 	if took > impatience && !f.streams && httpserver.Gone(f.req) {
@@ -100,8 +101,8 @@ func (f *flight) land() {
 	f.world.flights.Add(-1)
 }
 
-// fly tries one region after the other until an attempt may not be repeated. It
-// returns the answer to pass on, or nil if no region could be asked.
+// tryRegions tries one region after another until an attempt may not be retried. It returns the best response, or nil
+// if no region could be tried.
 func (f *flight) fly() *answer {
 	var best *answer
 	for {
@@ -136,22 +137,24 @@ func (f *flight) fly() *answer {
 	}
 }
 
-// needs is the time that must be left for another attempt. A write that a region has refused late, or that has waited long for its turn,
-// would get no answer in time from one that is as busy, and then nobody would know its outcome.
+// minTimeForRetry returns the time that must remain before the deadline for another attempt. A write that was refused
+// late, or was queued for long, would probably time out in an equally busy region. That would turn a definite refusal
+// into an unknown outcome.
 func (f *flight) needs(ended outcome) time.Duration {
 	switch {
 	case (ended == unavailable || ended == refused && f.crowded) && !f.safe:
 		return f.cfg.Timeout * 2 / 3
-	case ended == noRights: // the next region may wait for rights as long
+	case ended == noRights: // the next region may wait just as long for a stock transfer
 		return f.cfg.Timeout*2/3 + f.wait
 	}
 	return 0
 }
 
-// namesRegion reports whether all regions but one would refuse the write.
+// hasOnlyRegionHeader reports whether the client has restricted the request to one region with X-Only-Region.
 func (f *flight) namesRegion() bool { return len(f.req.Request.Header.Peek("X-Only-Region")) > 0 }
 
-// weigh is better for a flight: once a write may have been made, only an answer that decides takes the place of that doubt.
+// selectResponse returns the better of best and a, and releases the other. Once a write may have committed, only a
+// conclusive response replaces that unknown outcome.
 func (f *flight) weigh(best, a *answer) *answer {
 	if !f.once || best == nil || best.outcome != broken {
 		return better(best, a)
@@ -164,7 +167,7 @@ func (f *flight) weigh(best, a *answer) *answer {
 	return better(best, a)
 }
 
-// better keeps the answer with the higher outcome, or the first of equal ones.
+// betterResponse returns the response with the higher outcome, or best on a tie, and releases the other.
 func better(best, a *answer) *answer {
 	if best == nil {
 		return a
@@ -176,7 +179,7 @@ func better(best, a *answer) *answer {
 	return a
 }
 
-// attempt sends the request to one region, and updates what is known of the region.
+// attempt sends the request to one region, and updates the region's health from the result.
 func (f *flight) attempt(t ticket) *answer {
 	f.traceAttempt(t.name)
 	begun := time.Now()
@@ -203,16 +206,16 @@ func (r *Router) learn(a *answer, err error, begun time.Time) {
 	case answered, noRights:
 		r.world.served(a.index)
 	case refused:
-		if errors.Is(err, errCrowded) { // that says nothing of the region
+		if errors.Is(err, errCrowded) { // the router's own limit says nothing about the region's health
 			return
 		}
 		if v, reason := failure(err); v == denied {
 			r.world.check(a.index, v, reason, begun)
 		} else {
-			r.watchers[a.index].now() // one of thousands of clients may have been unlucky
+			r.watchers[a.index].now() // one failed connection among thousands is inconclusive, so run a health check
 		}
 	case notReady:
-		r.world.check(a.index, denied, "answers 503: "+explain(a.head), begun)
+		r.world.check(a.index, denied, "responds with 503: "+explain(a.head), begun)
 	case behind:
 		r.world.callOff(a.ticket)
 	case broken, unavailable:

@@ -8,14 +8,15 @@ import (
 
 const readyPath = "/readyz"
 
-// readiness is a region's answer to a good check.
+// readyResponse is a region's response to a passed health check.
 type readiness struct {
 	header http.Header
 	body   []byte
 }
 
-// tellReady answers /readyz with the last good check of the current region, and reports whether it did. Passed on, the request would
-// wait behind those of clients, and a load balancer would take a busy router for a dead one.
+// serveCachedReady responds to /readyz with the current region's last passed health check, and reports whether it did.
+// A forwarded request would queue behind client requests, and a load balancer would mistake a busy router for a dead
+// one.
 func (f *flight) tellReady() bool {
 	if f.path != readyPath || !f.req.IsGet() && !f.req.IsHead() {
 		return false

@@ -22,25 +22,25 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// Router serves the clients of one place.
+// Router forwards the requests of the clients in one location to the regions of one topology.
 type Router struct {
 	cfg      Config
 	world    *world
-	watchers []*watcher // by index of the world's regions
+	watchers []*watcher // one health checker per region, in the order of table.regions
 	metrics  *metrics
-	pages    map[string]fasthttp.RequestHandler // by path, those that are only read
+	pages    map[string]fasthttp.RequestHandler // the handlers of the router's own read-only routes, by path
 	origins  httpserver.Origins
-	routes   map[string]string // patterns, by shape
+	routes   map[string]string // the route patterns of regions, by pathShape
 	tracer   *trace.Tracer
 	console  fasthttp.RequestHandler
-	answers  sync.Pool // of *answer
+	answers  sync.Pool // holds *response values
 
-	// Serve sets the rest.
-	local   bool            // only this machine can reach it
-	users   atomic.Int64    // requests under way, and one more while new ones come here
-	retire  func()          // ends the checks
-	hide    func()          // ends the console and the feeds
-	serving context.Context // ends then
+	// Serve sets the following fields.
+	local   bool            // the router listens on a loopback address
+	users   atomic.Int64    // the number of requests in progress, plus one while this is the current Router
+	retire  func()          // stops the health checks
+	hide    func()          // stops the console and the feeds
+	serving context.Context // canceled by stopStreams
 }
 
 // New returns a router for the clients near cfg.Region in the world of top. Its
@@ -67,34 +67,34 @@ func New(cfg Config, top *topology.Topology, reg *prometheus.Registry) (*Router,
 	return r, nil
 }
 
-// Answer answers the router's own routes and proxies every other one.
+// Handle serves the router's own routes and proxies all others.
 func (r *Router) Answer(req *fasthttp.RequestCtx) {
 	req.Response.Header.Set("X-Routed-By", r.cfg.Region)
-	defer r.origins.Share(req) // a region's answer may say the same
+	defer r.origins.Share(req) // deferred, because the region's response may have the same headers
 	_, path := httpserver.Target(string(req.Request.Header.RequestURI()))
 	if trust.Aged(httpserver.Accepted(req)) {
-		defer req.SetConnectionClose() // after the headers of a region
+		defer req.SetConnectionClose() // deferred until the region's headers have been copied
 	}
 	var credentials []byte
 	if path == request.ChangesPath || path == "/ticket" {
-		credentials = bytes.Clone(req.Request.Header.Peek("Authorization")) // admit deletes them
+		credentials = bytes.Clone(req.Request.Header.Peek("Authorization")) // authorize deletes the header
 	}
 	if !r.admit(req, path) {
 		return
 	}
 	console := path == "/console" || strings.HasPrefix(path, "/console/")
 	if path == "/" {
-		defer req.Response.Header.Add("Vary", "Accept") // after the headers of a region
+		defer req.Response.Header.Add("Vary", "Accept") // deferred until the region's headers have been copied
 		console = r.cfg.Console != nil && browses(req)
 	}
 	if r.local && (console || strings.HasPrefix(path, "/router/")) && !loopback.Host(string(req.Request.Header.Host())) {
-		// A site whose name was made to resolve here must neither read this nor drain.
+		// Prevent a web site from reading these routes or draining a region through DNS rebinding.
 		refuse(req, refusal{403, "foreign-host", "This router is for its own machine: ask for it as localhost or 127.0.0.1."})
 		return
 	}
 	if console && r.cfg.Console != nil {
 		if understood(req) {
-			r.console(req) // not counted: a page may be watched for hours
+			r.console(req) // not counted in the request metrics, because a console stream may last for hours
 		}
 		return
 	}
@@ -109,8 +109,8 @@ func (r *Router) Answer(req *fasthttp.RequestCtx) {
 	}
 }
 
-// browses reports whether a request is that of a browser which opens a page. Java's HttpURLConnection also begins with text/html,
-// and is known by its image/gif.
+// isBrowserNavigation reports whether req comes from a browser that is opening a page. The Accept header of Java's
+// HttpURLConnection also begins with text/html, and is recognized by its image/gif.
 func browses(req *fasthttp.RequestCtx) bool {
 	accept := string(req.Request.Header.Peek("Accept"))
 	html := accept == "text/html" || strings.HasPrefix(accept, "text/html,") && !strings.Contains(accept, "image/gif")
@@ -137,7 +137,8 @@ func (f *flight) route(console bool) {
 	}
 }
 
-// wake has the regions checked at once if clients have been away, and reports that: until then they were checked rarely.
+// wakeCheckers triggers immediate health checks if this is the first request after an idle period, during which checks
+// are infrequent. It reports whether it did.
 func (f *flight) wake() bool {
 	if !f.world.wakes(f.begun) {
 		return false
@@ -148,7 +149,7 @@ func (f *flight) wake() bool {
 	return true
 }
 
-// rescue answers for a panic. It may have come after the request reached a region.
+// recoverPanic turns a panic into a 500 response. The request may already have reached a region.
 func (r *Router) rescue(req *fasthttp.RequestCtx, t *trace.Request) {
 	if p := recover(); p != nil {
 		r.cfg.Log.Error("request", t.Attr(), r.routeAttr(req), "err", fmt.Sprintf("panic: %v\n%s", p, debug.Stack()))

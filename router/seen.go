@@ -2,12 +2,13 @@ package router
 
 import "github.com/pangea-db/pangea/crdt"
 
-// seen is what clients have been shown of each region, by its name, from the X-Version-Vector of its answers. It
-// makes a move between two live regions fresh (I13): a request to one demands what was seen of the
-// others, until its own answers cover that. A late answer of the old region opens the demand again.
+// seenVectors holds, by region name, the highest X-Version-Vector that each region has returned to clients. It keeps
+// reads monotonic when clients move between two live regions (I13): requests to one region require the vectors seen
+// from the others, until that region's own responses cover them. A late response from the old region renews the
+// requirement.
 type seen map[string]crdt.Vector
 
-// demand is what an answer of a region must cover; nil if nothing.
+// requiredFor returns the version vector that a response from region must cover, or nil if there is no requirement.
 func (s seen) demand(region string) crdt.Vector {
 	var v crdt.Vector
 	for other, w := range s {
@@ -23,7 +24,7 @@ func (s seen) demand(region string) crdt.Vector {
 	return v
 }
 
-// answer records that a region answered with v, and drops what it now covers of others.
+// record notes that region responded with v, and drops the vectors of other regions that are now covered.
 func (s seen) answer(region string, v crdt.Vector) {
 	if s[region] == nil {
 		s[region] = v.Clone()
@@ -37,5 +38,5 @@ func (s seen) answer(region string, v crdt.Vector) {
 	}
 }
 
-// forget drops what was seen of a region: it is lost, perhaps with its last entries.
+// discard drops the vector of a lost region, whose last entries may never reach the other regions.
 func (s seen) forget(region string) { delete(s, region) }

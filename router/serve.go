@@ -12,12 +12,12 @@ import (
 	"github.com/pangea-db/pangea/internal/loopback"
 )
 
-// Run is Serve with one router.
+// Run calls Serve with r as the only router.
 func (r *Router) Run(ctx context.Context, ln net.Listener) error { return Serve(ctx, ln, r, nil) }
 
-// Serve answers clients on ln until ctx ends: by r, and then by each router that comes from next.
-// A router first checks each region once. The one before it finishes its requests, and is closed.
-// Serve closes ln.
+// Serve serves clients on ln until ctx ends, first with r and then with each router received from next. A new router
+// checks every region once before it takes over. The previous router finishes its requests and is then closed. Serve
+// closes ln.
 func Serve(ctx context.Context, ln net.Listener, r *Router, next <-chan *Router) error {
 	g, ctx := errgroup.WithContext(ctx)
 	open, closed := context.WithCancel(context.WithoutCancel(ctx)) // requests under way outlast ctx
@@ -40,17 +40,17 @@ func Serve(ctx context.Context, ln net.Listener, r *Router, next <-chan *Router)
 	return g.Wait()
 }
 
-// server has one router after another answer requests.
+// server passes requests to the current Router, which is replaced when the topology changes.
 type server struct {
 	group *errgroup.Group
-	local bool // only this machine can reach it
+	local bool // the server listens on a loopback address
 
-	mu      sync.RWMutex // a request begins before a change of the router, or after it
+	mu      sync.RWMutex // makes reading current and taking a reference to it atomic
 	present *Router
 }
 
-// use has r answer new requests, once it has checked each region. It checks them until open ends,
-// or until it is replaced and has answered its last request.
+// switchTo makes r the current router after checking each region once. The health checks of r continue until open ends,
+// or until r has been replaced and has finished its last request.
 func (s *server) use(ctx, open context.Context, r *Router) {
 	former := s.present
 	if former != nil {
@@ -71,7 +71,7 @@ func (s *server) use(ctx, open context.Context, r *Router) {
 	s.present = r
 	s.mu.Unlock()
 	if former != nil {
-		former.hide() // browsers connect again, and get the page of r
+		former.hide() // browsers reconnect, and reach the console of r
 		former.leave()
 	}
 }
@@ -98,7 +98,8 @@ func (s *server) busy() bool {
 	return s.present.users.Load() > 1
 }
 
-// leave is called at the end of each request, and when another router takes the next ones.
+// unref drops a reference to r, at the end of a request or when r is replaced. Dropping the last reference stops the
+// health checks.
 func (r *Router) leave() {
 	if r.users.Add(-1) == 0 {
 		r.retire()
@@ -113,7 +114,7 @@ func (r *Router) checkEach(ctx context.Context) {
 	checks.Wait()
 }
 
-// watch checks the regions until ctx ends, and then closes the connections to them.
+// runCheckers runs the health checks until ctx ends, and then closes the connections to the regions.
 func (r *Router) watch(ctx context.Context) {
 	defer r.world.close()
 	var watchers sync.WaitGroup
@@ -123,7 +124,7 @@ func (r *Router) watch(ctx context.Context) {
 	}
 }
 
-// serve answers until ctx ends, and then gives the requests under way drainTimeout.
+// serve serves clients until ctx ends, and then gives requests in progress drainTimeout to finish.
 func (s *server) serve(ctx context.Context, ln net.Listener, cfg Config, end func()) error {
 	server := httpserver.Server{
 		Answer: s.answer, Accept: s.accept, MaxHead: httpserver.MaxHead,

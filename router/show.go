@@ -6,7 +6,8 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// show answers the client with the result of the last attempt.
+// respond forwards the region's response a to the client, or writes the router's own error if the attempt has no usable
+// response.
 func (f *flight) show(a *answer) {
 	switch a.outcome {
 	case refused, notReady:
@@ -24,8 +25,9 @@ func (f *flight) show(a *answer) {
 	a.release()
 }
 
-// shown records the vector that a is about to show a client. The vector of a handle is its owner's,
-// also in the 409 of an atomic batch, and says nothing about the region that passed it on.
+// recordResponseVector records the version vector that the client is about to receive in a. It skips responses about
+// handles, including the 409 of an atomic batch: their vector is that of the handle's owner, not of the responding
+// region.
 func (f *flight) shown(a *answer) {
 	owners := strings.HasPrefix(f.path, "/handle/") || f.atomic == allOrNone && a.resp.StatusCode() == fasthttp.StatusConflict
 	if v := a.vector(); v != nil && !owners {
@@ -33,7 +35,7 @@ func (f *flight) shown(a *answer) {
 	}
 }
 
-// notAsked is why no region has taken the request.
+// notSentRefusal returns the error response for a request that no region accepted.
 func (f *flight) notAsked() refusal {
 	if f.crowded {
 		return refusal{503, "busy", "No region was asked: too many requests are under way. Repeat it after Retry-After seconds."}
@@ -42,10 +44,10 @@ func (f *flight) notAsked() refusal {
 }
 
 func outcomeUnknown(region string, safe bool) refusal {
-	return refusal{504, "unknown-outcome", "Region " + region + " did not answer in time, or its answer was lost. " + effect(safe)}
+	return refusal{504, "unknown-outcome", "Region " + region + " did not respond in time, or its response was lost. " + effect(safe)}
 }
 
-// effect is what a client can do after a request of which nobody knows the outcome.
+// retryAdvice returns the advice for a client whose request has an unknown outcome.
 func effect(safe bool) string {
 	if safe {
 		return "It was only a read: repeat it."

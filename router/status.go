@@ -10,11 +10,11 @@ import (
 	data "github.com/pangea-db/pangea/region"
 )
 
-// status is the answer of /router/status.
+// status is the response of /router/status.
 type status struct {
-	Region  string         `json:"region"`  // the router's place
-	Current string         `json:"current"` // where its clients are sent; "none"
-	Policy  Policy         `json:"policy"`  // what nearest means: static or measured
+	Region  string         `json:"region"`  // the region in which the router is located
+	Current string         `json:"current"` // the region to which clients are sent, or "none"
+	Policy  Policy         `json:"policy"`  // how distance is determined: static or measured
 	Regions []regionStatus `json:"regions"` // nearest first, by the topology
 
 	Problems []data.Problem `json:"problems,omitempty"`
@@ -23,17 +23,17 @@ type status struct {
 type regionStatus struct {
 	Region    string    `json:"region"`
 	Address   string    `json:"address"`
-	Distance  float64   `json:"distance_seconds"` // by the topology
-	RTT       float64   `json:"rtt_seconds"`      // of the last good check
+	Distance  float64   `json:"distance_seconds"` // the round-trip time according to the topology
+	RTT       float64   `json:"rtt_seconds"`      // the round-trip time of the last passed health check
 	Smoothed  float64   `json:"smoothed_rtt_seconds"`
 	Ready     bool      `json:"ready"`
-	Reason    string    `json:"reason,omitempty"` // why it is not
-	Held      bool      `json:"held,omitempty"`   // passed over, after a move that was called off
+	Reason    string    `json:"reason,omitempty"` // why the region is not ready
+	Held      bool      `json:"held,omitempty"`   // the region is avoided after an aborted move
 	Drained   bool      `json:"drained"`
 	UnderWay  int       `json:"requests_under_way"`
 	Failures  int       `json:"consecutive_failures"`
 	LastCheck time.Time `json:"last_check"`
-	Demanded  string    `json:"demanded,omitempty"` // what its answers must cover
+	Demanded  string    `json:"demanded,omitempty"` // the version vector that the region's responses must cover
 	Outage    *outage   `json:"last_outage,omitempty"`
 }
 
@@ -73,5 +73,5 @@ func writeJSON(req *fasthttp.RequestCtx, v any) {
 	req.Response.Header.Set("Cache-Control", "no-store")
 	encoder := json.NewEncoder(req)
 	encoder.SetEscapeHTML(false) // so that a URL can be copied from the response
-	_ = encoder.Encode(v)        // into memory
+	_ = encoder.Encode(v)        // writing to memory cannot fail
 }

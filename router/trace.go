@@ -9,26 +9,26 @@ import (
 	"github.com/pangea-db/pangea/region/trace"
 )
 
-// traceAttempt logs that the request is sent to a region. Its trace goes along as any header does.
+// traceAttempt logs that a traced request is being sent to region. The trace headers are forwarded like any others.
 func (f *flight) traceAttempt(region string) {
 	if f.trace.Logged() {
 		f.trace.Log(trace.Routed, f.routeAttr(f.req), slog.String("to", region))
 	}
 }
 
-// traceAnswer logs the status of the answer, which is 0 if the client has gone.
+// traceResponse logs the response status of a traced request. The status is 0 if the client has disconnected.
 func (f *flight) traceAnswer(status int) {
 	if !f.trace.Logged() {
 		return
 	}
-	by := f.routeAttr(f.req) // the router has answered, perhaps without an attempt that names the route
+	by := f.routeAttr(f.req) // for the router's own response, log the route, since no attempt may have logged it
 	if f.target >= 0 {
 		by = slog.String("by", f.world.regions[f.target].name)
 	}
 	f.trace.Answered(status, by)
 }
 
-// routeAttr names the request in a log, where its key must not stand.
+// routeAttr returns a log attribute with the request's route pattern, because logs must not contain keys.
 func (r *Router) routeAttr(req *fasthttp.RequestCtx) slog.Attr {
 	_, path := httpserver.Target(string(req.Request.Header.RequestURI()))
 	return trace.Route(req.Method(), r.routes[shape(path)])

@@ -21,27 +21,27 @@ import (
 )
 
 const (
-	maxConns  = 4096             // 3,000 requests/s at 150 ms of round trip need 450
-	maxBytes  = 64 << 20         // of small bodies that a region has not begun to answer: it would not get to more in time
-	turnLimit = time.Second      // for a request to wait until it is within both
-	idleLimit = 30 * time.Second // regions keep an idle connection for longer
+	maxConns  = 4096             // per region; 3,000 requests/s at a round trip of 150 ms need 450 connections
+	maxBytes  = 64 << 20         // the total size of small bodies awaiting a response; a region could not process more in time
+	turnLimit = time.Second      // how long a request may wait for capacity under the two limits above
+	idleLimit = 30 * time.Second // shorter than the idle timeout of regions, so that the router closes first
 )
 
-// unsent is why a region has seen nothing of a request.
+// notSentError wraps an error that occurred before any of the request was sent.
 type unsent struct{ error }
 
 func (u unsent) Unwrap() error { return u.error }
 
-// errSilent says that a region is not asked, as it does not answer.
-var errSilent = errors.New("does not answer in time")
+// errUnreachable means that a request was not sent, because the region does not respond to health checks.
+var errSilent = errors.New("does not respond in time")
 
-// errCrowded says that a region is not asked, as too much is under way to it.
-var errCrowded = fmt.Errorf("too much is under way: %w", os.ErrDeadlineExceeded)
+// errOverloaded means that a request was not sent, because too many requests to the region are in flight.
+var errCrowded = fmt.Errorf("too many requests are in flight: %w", os.ErrDeadlineExceeded)
 
-// errEnded says that the region has ended a connection before a request was written to it.
+// errConnClosed means that the region closed a connection before a request was written to it.
 var errEnded = io.EOF
 
-// gate decides whether a request may be written to a connection.
+// formatChecker checks that the region behind a connection supports a request, before the request is written.
 type gate interface {
 	admit(*upstream, *conn) error
 }
@@ -49,18 +49,18 @@ type gate interface {
 // upstream is a pool of connections to one region. A request is written at most once.
 type upstream struct {
 	addr   string
-	dial   trust.Dial          // checks have it too, so that they find the addresses of a name
-	slots  chan struct{}       // one per request under way; there are never more connections
-	dials  chan struct{}       // one per connection that is being opened
-	pause  time.Duration       // the longest one after that
-	freed  chan struct{}       // tells a request that waits to dial of an idle connection
-	bytes  *semaphore.Weighted // of maxBytes
-	format atomic.Int64        // of the region, by its last good check
+	dial   trust.Dial          // shared with the health checks, which keep its DNS cache filled
+	slots  chan struct{}       // a semaphore for requests in flight, which also bounds the number of connections
+	dials  chan struct{}       // a semaphore for connections that are being opened
+	pause  time.Duration       // the longest time for which a dial slot remains taken after dialing
+	freed  chan struct{}       // signals a request that waits for a dial slot that a connection became idle
+	bytes  *semaphore.Weighted // a semaphore for body bytes in flight, of size maxInFlightBytes
+	format atomic.Int64        // the region's format, from its last passed health check
 
 	mu     sync.Mutex
 	silent bool
 	conns  map[*conn]struct{}
-	idle   []*conn // of them: the one used last at the end, and taken first
+	idle   []*conn // the idle connections, as a stack with the most recently used last
 }
 
 func newUpstream(addr string, timeout time.Duration) *upstream {
@@ -74,8 +74,8 @@ func newUpstream(addr string, timeout time.Duration) *upstream {
 	}
 }
 
-// ask sends a request, and returns the connection on which the answer begins. The round trip ends at
-// the deadline, or earlier by fallSilent. A nil gate admits every connection.
+// sendRequest sends request, and returns the connection from which to read the response. The round trip is aborted at
+// deadline, or earlier by markUnreachable. If g is nil, no format is checked.
 func (u *upstream) ask(request []byte, deadline time.Time, safe bool, g gate) (*conn, error) {
 	if err := u.enter(deadline); err != nil {
 		return nil, unsent{err}
@@ -88,7 +88,7 @@ func (u *upstream) ask(request []byte, deadline time.Time, safe bool, g gate) (*
 			}
 			u.leave(c, errors.Is(err, errOlder))
 			if errors.Is(err, errEnded) && !c.idleSince.IsZero() {
-				continue // it had ended since its last use
+				continue // the region closed the pooled connection while it was idle
 			}
 		}
 		<-u.slots
@@ -109,7 +109,7 @@ func (u *upstream) send(c *conn, request []byte, g gate) error {
 	return nil
 }
 
-// enter waits for a slot.
+// acquireSlot waits for a request slot, for at most queueTimeout.
 func (u *upstream) enter(deadline time.Time) error {
 	select {
 	case u.slots <- struct{}{}:
@@ -126,7 +126,8 @@ func (u *upstream) enter(deadline time.Time) error {
 	}
 }
 
-// carry waits until a body of n bytes may be sent. Only small ones count: a region has large batches take turns.
+// acquireBytes waits until a body of n bytes may be sent. Only small bodies are counted, because the region queues
+// large batches itself.
 func (u *upstream) carry(n int) error {
 	if !httpserver.Small(n) || u.bytes.TryAcquire(int64(n)) {
 		return nil
@@ -139,31 +140,31 @@ func (u *upstream) carry(n int) error {
 	return nil
 }
 
-// carried is called after carry, when the answer has begun or failed.
+// releaseBytes undoes acquireBytes, once the response has begun or the attempt has failed.
 func (u *upstream) carried(n int) {
 	if httpserver.Small(n) {
 		u.bytes.Release(int64(n))
 	}
 }
 
-// goOn gives the region until deadline for the next part of an answer that a client gets: that can no longer be
-// asked for elsewhere.
+// extendDeadline gives the region until deadline to send the next part of a response. Because the response is already
+// being forwarded, it also marks the request as no longer retryable.
 func (u *upstream) goOn(c *conn, deadline time.Time) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if c.safe = false; !c.expired {
-		_ = c.SetDeadline(deadline) // fails if c has ended, which the read tells
+		_ = c.SetDeadline(deadline) // fails only if c is closed, which the read will report
 	}
 }
 
-// give returns c to the pool after its round trip. It is clean if the answer was read to its end, and
-// the region does not close c.
+// releaseConn ends the round trip on c and frees its request slot. clean means that c can be reused: the response was
+// read completely, and the region keeps the connection open.
 func (u *upstream) give(c *conn, clean bool) {
 	u.leave(c, clean && c.in.Buffered() == 0)
 	<-u.slots
 }
 
-// leave ends a round trip on c, and keeps c or closes it.
+// endRoundTrip returns c to the idle pool if keep is set and the region is reachable, and otherwise closes c.
 func (u *upstream) leave(c *conn, keep bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -179,8 +180,8 @@ func (u *upstream) leave(c *conn, keep bool) {
 	}
 }
 
-// fallSilent ends the round trips that are safe to repeat, or all of them, and lets none begin until
-// the region is heard again. Idle connections are closed: they may be dead without a sign.
+// markUnreachable aborts the retryable round trips, or all round trips if all is set, and refuses new ones until
+// markReachable is called. It also closes the idle connections, which may have died silently.
 func (u *upstream) fallSilent(all bool) {
 	u.mu.Lock()
 	u.silent = true
@@ -193,7 +194,7 @@ func (u *upstream) fallSilent(all bool) {
 	u.closeIdle(0)
 }
 
-// heard says that the region answers.
+// markReachable allows round trips again after markUnreachable.
 func (u *upstream) heard() {
 	u.mu.Lock()
 	defer u.mu.Unlock()

@@ -16,15 +16,15 @@ import (
 	"github.com/pangea-db/pangea/region/api"
 )
 
-// watcher checks one region over the path its requests take.
+// healthChecker checks the health of one region, over the same network path that requests take.
 type watcher struct {
 	world  *world
 	index  int
-	limit  time.Duration // for an answer
+	limit  time.Duration // the timeout of one check
 	client http.Client
-	wake   chan struct{} // a request failed: check now
+	wake   chan struct{} // requests an immediate check
 
-	pinsDigest *string // of the region's pins as last read; nil before that
+	pinsDigest *string // the digest of the region's pins when they were last read; nil before the first read
 }
 
 func newWatcher(w *world, i int) *watcher {
@@ -37,10 +37,11 @@ func newWatcher(w *world, i int) *watcher {
 	}
 }
 
-// A router that no client has asked for quietAfter checks ready regions less often: calm times the interval.
+// A router that has had no request for idleAfter multiplies the check interval of ready regions by idleCheckFactor.
 const quietAfter, calm = 10 * time.Second, 12
 
-// run checks until ctx ends. A region in doubt is checked again without a pause.
+// run checks the region periodically until ctx ends. If a ready region fails a check, the next check follows
+// immediately.
 func (p *watcher) run(ctx context.Context) {
 	defer p.client.CloseIdleConnections()
 	interval := p.world.cfg.CheckInterval
@@ -65,7 +66,7 @@ func (p *watcher) run(ctx context.Context) {
 	}
 }
 
-// now asks for a check at once.
+// checkNow requests an immediate check, without waiting for it.
 func (p *watcher) now() {
 	select {
 	case p.wake <- struct{}{}:
@@ -73,7 +74,8 @@ func (p *watcher) now() {
 	}
 }
 
-// check asks the region once, and reports whether that left it in doubt.
+// check runs one health check, and reports whether the region is suspect: it failed the check, but still counts as
+// ready.
 func (p *watcher) check(ctx context.Context) (doubt bool) {
 	start := time.Now()
 	v, reason := p.ask(ctx)
@@ -100,24 +102,25 @@ func (p *watcher) ask(ctx context.Context) (verdict, string) {
 		p.world.regions[p.index].readiness.Store(&readiness{resp.Header, body})
 		return good, ""
 	}
-	return denied, fmt.Sprintf("answers %d: %s", resp.StatusCode, explain(body))
+	return denied, fmt.Sprintf("responds with %d: %s", resp.StatusCode, explain(body))
 }
 
-// failure distinguishes a region that is down from one that may only be late.
+// classifyFailure distinguishes a region that is down from one that may only be slow, and returns a reason for the
+// status page.
 func failure(err error) (verdict, string) {
 	var timeout net.Error
 	switch {
 	case errors.Is(err, syscall.ECONNREFUSED):
 		return denied, "refuses connections"
 	case errors.As(err, &timeout) && timeout.Timeout():
-		return unanswered, "does not answer in time"
+		return unresponded, "does not respond in time"
 	case errors.Is(err, io.EOF), errors.Is(err, syscall.ECONNRESET):
-		return unanswered, "closes connections without an answer"
+		return unanswered, "closes connections without a response"
 	}
 	return unanswered, err.Error()
 }
 
-// explain is the detail of a problem, or the first line of another answer.
+// errorDetail returns the detail of a problem response, or the first line of any other body.
 func explain(body []byte) string {
 	if p := readProblem(body); p.Detail != "" {
 		return p.Detail

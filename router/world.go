@@ -12,47 +12,47 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// region is one region as this router reaches it.
+// region holds the router's connections to one region, and that region's health.
 type region struct {
 	name     string
-	addr     string        // its own address, or the link to it
-	distance time.Duration // round trip, by the topology
+	addr     string        // the address of the region, or of the simulated link to it
+	distance time.Duration // the round-trip time according to the topology
 	upstream *upstream
-	feeds    *upstream    // watchers take no place of other requests
-	lastGood atomic.Int64 // its last good answer to anyone, in nanoseconds after world.begun
+	feeds    *upstream    // a separate pool for feeds, so that they do not use up request slots
+	lastGood atomic.Int64 // the time of the last successful response, in nanoseconds after regionTable.createdAt
 
-	readiness atomic.Pointer[readiness] // of its last good check
+	readiness atomic.Pointer[readiness] // the response to the last passed health check
 
-	// world.mu guards the rest.
+	// regionTable.mu guards the following fields.
 	record
 }
 
-// record is what checks and requests have told of a region.
+// observedState is what the router has learned about a region from health checks and requests.
 type record struct {
 	health
-	rtt       time.Duration // of the last check that was answered
-	smoothed  time.Duration // of all of them
+	rtt       time.Duration // the round-trip time of the last passed check
+	smoothed  time.Duration // the smoothed round-trip time of all passed checks
 	heldUntil time.Time
 	outage    outage
-	pins      data.Pins // that it honours
+	pins      data.Pins // the pinned prefixes that the region enforces
 }
 
-// world is all regions as the router knows them.
+// regionTable holds the state of all regions of one topology, and the choice of the current region.
 type world struct {
 	cfg      Config
 	top      *topology.Topology
-	pins     atomic.Pointer[data.Pins] // as in Router.Pins
+	pins     atomic.Pointer[data.Pins] // the value that Router.Pins returns
 	metrics  *metrics
 	begun    time.Time
-	asked    atomic.Int64           // when a client last asked, in nanoseconds after begun
-	flights  atomic.Int64           // requests under way
-	deserted atomic.Pointer[region] // lost under its clients, until another region has answered one of them
+	asked    atomic.Int64           // the time of the last client request, in nanoseconds after createdAt
+	flights  atomic.Int64           // the number of requests and feeds in progress
+	deserted atomic.Pointer[region] // the previous current region, from its loss until another region has served a client
 
-	*memory           // its mu guards the rest
-	regions []*region // nearest first, this router's own in front
-	current int       // index into regions; -1 while none is ready
-	chosen  bool      // there has been a current region
-	left    []string  // regions of former worlds that are not in this one
+	*memory           // sharedState.mu also guards the following fields
+	regions []*region // sorted by distance, starting with the router's own region
+	current int       // the index of the region that gets new requests; -1 while none is ready
+	chosen  bool      // a current region has been chosen at least once
+	left    []string  // the regions of previous topologies that this topology lacks
 }
 
 func newWorld(cfg Config, top *topology.Topology) *world {
@@ -78,15 +78,16 @@ func newWorld(cfg Config, top *topology.Topology) *world {
 	return w
 }
 
-// ticket sends one attempt to one region.
+// destination is the region chosen for one attempt.
 type ticket struct {
 	*region
 	index  int
-	chosen bool        // it is the current region, not one for this request only
-	demand crdt.Vector // what the answer must cover; nil if nothing
+	chosen bool        // the region is the current region, not a fallback for this request only
+	demand crdt.Vector // the version vector that the response must cover; nil if there is none
 }
 
-// pick chooses a region for a request, other than those it has tried: the wanted one if that is ready.
+// pick chooses a region that is not in tried. It takes the preferred region if that is ready, or else the current
+// region, and falls back to the nearest ready one. It returns false if no region is left.
 func (w *world) pick(wanted string, tried []int) (ticket, bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -104,13 +105,14 @@ func (w *world) pick(wanted string, tried []int) (ticket, bool) {
 	return ticket{region: r, index: i, chosen: i == w.current, demand: w.seen.demand(r.name)}, true
 }
 
-// wakes notes a request, and reports whether it is the first one for a while.
+// recordRequest records the time of a client request, and reports whether the router had been idle for longer than
+// idleAfter.
 func (w *world) wakes(now time.Time) bool {
 	since := int64(now.Sub(w.begun))
 	return since-w.asked.Swap(since) > int64(quietAfter)
 }
 
-// calm reports whether region i is ready, and no client has asked for a while.
+// canCheckRarely reports whether region i is healthy and the router is idle.
 func (w *world) calm(i int) bool {
 	if w.flights.Load() > 0 || time.Since(w.begun)-time.Duration(w.asked.Load()) <= quietAfter {
 		return false
@@ -120,7 +122,8 @@ func (w *world) calm(i int) bool {
 	return w.regions[i].ready && w.regions[i].falls == 0
 }
 
-// answered records what a client is about to be shown: before it can send its next request.
+// recordSeen records the version vector of a response from the current region. It must be called before the response is
+// sent, so that the client's next request takes the vector into account.
 func (w *world) answered(t ticket, vector []byte) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -129,7 +132,8 @@ func (w *world) answered(t ticket, vector []byte) {
 	}
 }
 
-// callOff ends a planned move to a region that does not catch up in time.
+// abortMove aborts a planned move to a region that has not caught up in time, and avoids that region for
+// Config.HoldDown.
 func (w *world) callOff(t ticket) {
 	if !t.chosen || t.demand == nil {
 		return
@@ -139,13 +143,13 @@ func (w *world) callOff(t ticket) {
 	defer w.mu.Unlock()
 	t.heldUntil = now.Add(w.cfg.Hold)
 	for _, name := range w.left {
-		w.forget(name) // nobody can tell whether the others will ever have it
+		w.forget(name) // the remaining regions may never receive the last entries of a removed region
 	}
 	w.elect(now)
 }
 
-// check records a check of region i that began at start, or a request that failed like one. It
-// reports whether the region is in doubt: still ready, but not by this check.
+// recordCheck records the result of a health check of region i that began at start, or of a failed request that counts
+// as a check. It reports whether the region is suspect: it failed the check, but still counts as ready.
 func (w *world) check(i int, v verdict, reason string, start time.Time) (doubt bool) {
 	now := time.Now()
 	w.mu.Lock()
@@ -165,7 +169,7 @@ func (w *world) check(i int, v verdict, reason string, start time.Time) (doubt b
 	return r.ready && v != good
 }
 
-// turned is called when a region becomes ready or stops being ready.
+// onReadyChange updates the connection pools and the outage record when region r becomes ready or stops being ready.
 func (w *world) turned(r *region, i int, v verdict, now time.Time) {
 	if r.ready {
 		r.upstream.heard()
@@ -183,8 +187,8 @@ func (w *world) turned(r *region, i int, v verdict, now time.Time) {
 	}
 }
 
-// elect moves all clients if there is now a better region. It waits until each region has been
-// checked once.
+// updateCurrent moves all clients if there is now a better region. It does nothing until each region has been checked
+// once.
 func (w *world) elect(now time.Time) {
 	if slices.ContainsFunc(w.regions, func(r *region) bool { return r.checked.IsZero() }) {
 		return
@@ -236,7 +240,7 @@ func (w *world) names() []string {
 	return names
 }
 
-// close ends all requests to the regions.
+// close aborts all requests to the regions.
 func (w *world) close() {
 	for _, r := range w.regions {
 		r.upstream.fallSilent(true)
