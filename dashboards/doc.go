@@ -1,8 +1,8 @@
-// Package dashboards has the files that monitor Pangea, and writes Prometheus's configuration
-// for the local stack.
+// Package dashboards holds the Grafana dashboards and Prometheus alerts for Pangea, and writes the Prometheus
+// configuration of the local stack. It is not a stable API.
 //
 //	grafana/       a board for each question; README.md lists them
-//	provisioning/  tells Grafana where the boards and Prometheus are
+//	provisioning/  points Grafana to the boards and to Prometheus
 //	prometheus/    scrape configuration, alerts and their tests
 //
 // The tests require a unit, a description and an invariant for each panel, and a section of

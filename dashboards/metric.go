@@ -11,7 +11,7 @@ var boards embed.FS
 
 var metricName = regexp.MustCompile(`\bpangea_\w+`)
 
-// Metrics lists the names of Pangea's metrics in boards and alerts, sorted.
+// MetricNames returns the sorted names of the Pangea metrics that the dashboards and alerts use.
 func Metrics() ([]string, error) {
 	names := metricName.FindAllString(string(alerts), -1)
 	files, err := boards.ReadDir("grafana")

@@ -18,8 +18,8 @@ var scrape []byte
 //go:embed prometheus/alerts.yml
 var alerts []byte
 
-// Write puts Prometheus's configuration for a world, and the alerts, into dir, and returns
-// the name of the configuration.
+// WritePrometheusConfig writes the Prometheus configuration for t and the alert rules into dir. It returns the path of
+// the configuration file.
 func Write(dir string, t *topology.Topology) (file string, err error) {
 	config, err := scrapeConfig(t)
 	if err != nil {
@@ -35,7 +35,7 @@ func Write(dir string, t *topology.Topology) (file string, err error) {
 	return file, os.WriteFile(file, config, 0o644)
 }
 
-// scrapeConfig is prometheus.yml with the addresses of t.
+// scrapeConfig returns prometheus.yml with the addresses of t as its targets.
 func scrapeConfig(t *topology.Topology) ([]byte, error) {
 	var config struct {
 		Jobs []map[string]any `yaml:"scrape_configs"`
@@ -58,9 +58,9 @@ func scrapeConfig(t *topology.Topology) ([]byte, error) {
 	return yaml.Marshal(config)
 }
 
-// secure has a job scrape by TLS, as a reader.
+// enableTLS configures a scrape job to use TLS and the token of the role reader.
 func secure(job map[string]any, t *topology.Topology) {
-	dir, err := filepath.Abs(t.TrustDir()) // Prometheus would look beside its configuration
+	dir, err := filepath.Abs(t.TrustDir()) // Prometheus resolves a relative path against its configuration file
 	if err != nil {
 		dir = t.TrustDir()
 	}

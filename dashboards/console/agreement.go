@@ -10,12 +10,13 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Agreement is whether the regions hold the same (I7).
+// Convergence is the result of checking that all regions hold the same data (I7).
 type Agreement struct {
 	Verdict string          `json:"verdict"`
-	At      time.Time       `json:"at"`      // when the digests were asked for
-	Digests []region.Digest `json:"digests"` // of the regions that answered: only they are compared
-	// Compared is the share of the keys that were compared, from 0 to 1. The others hash alike with one that was being written.
+	At      time.Time       `json:"at"`      // when the digests were requested
+	Digests []region.Digest `json:"digests"` // the digests of the regions that responded; only these regions are compared
+	// Compared is the fraction of the keys that were compared, from 0 to 1. The other keys share a hash bucket with a
+	// key that was being written.
 	Compared    float64      `json:"compared"`
 	Differences []Difference `json:"differences"`
 	Skipped     []string     `json:"skipped,omitempty"` // classes that could not be compared
@@ -24,7 +25,7 @@ type Agreement struct {
 // Difference is a record that regions hold differently, although each has applied all writes to it.
 type Difference struct {
 	Class string `json:"class"`
-	Key   string `json:"key,omitempty"` // empty if it was not found
+	Key   string `json:"key,omitempty"` // empty if the differing key could not be identified
 }
 
 func (d Difference) String() string {
@@ -36,14 +37,15 @@ func (d Difference) String() string {
 
 // The verdicts of a comparison.
 const (
-	Unknown = "unknown" // fewer than two regions answered
-	Equal   = "equal"   // all answered, and hold the same at their common vector
-	Partly  = "partly"  // the same of those that answered, and not all did
-	Behind  = "behind"  // no difference was found, but a region has lacked writes for long, or a class could not be compared
-	Broken  = "broken"  // they differ at their common vector: I7 does not hold
+	Unknown = "unknown" // fewer than two regions responded
+	Equal   = "equal"   // all regions responded, and hold the same data at their common version vector
+	Partly  = "partly"  // the regions that responded hold the same data, but not all responded
+	Behind  = "behind"  // no difference was found, but a region is lagging or a class could not be compared
+	Broken  = "broken"  // regions differ at their common version vector, which violates I7
 )
 
-// verdict sums a comparison up, in a world of so many regions. late means that one has lacked writes for long.
+// verdict summarizes the comparison. regions is the total number of regions, and late reports whether any of them is
+// lagging.
 func (a Agreement) verdict(regions int, late bool) string {
 	switch {
 	case len(a.Digests) < 2:
@@ -58,33 +60,33 @@ func (a Agreement) verdict(regions int, late bool) string {
 	return Equal
 }
 
-// comparer asks for digests in the background, one comparison at a time.
+// comparer compares the regions' digests in the background, one comparison at a time.
 type comparer struct {
 	every, atMost time.Duration
 	sources       []*source
 
 	running sync.WaitGroup
 	done    chan compared // nil unless a comparison is running
-	due     time.Time     // of the next one
+	due     time.Time     // when the next comparison may start
 	round   int
 	latest  Agreement
 }
 
 type compared struct {
 	agreement Agreement
-	took      time.Duration // without the wait for regions that did not answer
+	took      time.Duration // excludes the wait for regions that did not respond
 }
 
-// digestTimeout bounds the first scan, and all that follows it.
+// digestTimeout limits each of the two phases of a comparison: the scan of all classes, and the search for differing
+// keys.
 const digestTimeout = time.Minute
 
-// poll returns the last result. When the next comparison is due, it starts it for those sources
-// that are answering.
+// poll returns the latest result. If the next comparison is due, poll starts it for the sources that are responding.
 func (c *comparer) poll(ctx context.Context, answering []bool, late bool) Agreement {
 	select {
 	case last := <-c.done:
 		c.latest, c.done = last.agreement, nil
-		c.due = last.agreement.At.Add(max(c.every, min(10*last.took, c.atMost))) // it costs the regions a scan
+		c.due = last.agreement.At.Add(max(c.every, min(10*last.took, c.atMost))) // back off after a slow comparison, because each one scans all rows
 	default:
 	}
 	if c.done == nil && !time.Now().Before(c.due) {
@@ -96,7 +98,7 @@ func (c *comparer) poll(ctx context.Context, answering []bool, late bool) Agreem
 	return c.latest
 }
 
-// compare asks for the digests of all classes, and looks closer at those that differ.
+// compare fetches the digests of all classes, and examines the classes that differ.
 func (c *comparer) compare(ctx context.Context, run comparison, answering []bool, late bool) compared {
 	a := Agreement{At: time.Now(), Digests: []region.Digest{}, Differences: []Difference{}} // never null in JSON
 	digests, took := c.scan(ctx, answering)
@@ -115,7 +117,8 @@ func (c *comparer) compare(ctx context.Context, run comparison, answering []bool
 	return compared{a, took}
 }
 
-// scan ignores how long a region took that did not answer: it must not delay the next comparison.
+// fetchDigests fetches the digest of each responding region, and returns the duration of the slowest successful
+// request. Failed requests are not timed, so that a timeout does not postpone the next comparison.
 func (c *comparer) scan(ctx context.Context, answering []bool) ([]*region.Digest, time.Duration) {
 	ctx, cancel := context.WithTimeout(ctx, digestTimeout)
 	defer cancel()

@@ -14,23 +14,24 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Reply is what a region has answered to a request of the page. A refusal is a reply like any other: the page shows it.
+// Reply is a region's response to a request made for the page. Error responses are Replies too, and the page shows
+// them.
 type Reply struct {
 	Region  string          `json:"region"`
 	Status  int             `json:"status"`
-	Seconds float64         `json:"seconds"`           // that it took
-	Answer  json.RawMessage `json:"answer"`            // the region's, or {"detail"} if the console speaks for it
+	Seconds float64         `json:"seconds"`           // the duration of the request
+	Answer  json.RawMessage `json:"answer"`            // the region's response body, or {"detail": ...} for an error of the console
 	Expires string          `json:"expires,omitempty"` // the header X-Expires
 }
 
 const (
-	maxAsking    = 16      // requests of pages at once
-	maxReply     = 4 << 20 // bytes
+	maxAsking    = 16      // the number of page requests that may wait for regions at once
+	maxReply     = 4 << 20 // the size limit of a region's response
 	replyTimeout = 10 * time.Second
-	readTimeout  = 3 * time.Second // a region that hangs must not hide the others for long
+	readTimeout  = 3 * time.Second // short, so that a hung region does not delay the results of the others
 )
 
-// ask sends a request to a region's own address, also while its links are cut.
+// callRegion sends r directly to a region's address, which works even while the region's links are cut.
 func (c *Console) ask(ctx context.Context, to topology.Region, r request.Request) Reply {
 	timeout := replyTimeout
 	if r.Reads() {
@@ -45,21 +46,21 @@ func (c *Console) ask(ctx context.Context, to topology.Region, r request.Request
 	case errors.As(err, &tooLarge):
 		return refused(to.Name, http.StatusRequestEntityTooLarge, "The console shows up to %d MiB: ask a router.", maxReply>>20)
 	case err != nil && r.Reads():
-		return refused(to.Name, http.StatusGatewayTimeout, "%s does not answer (%s).", to.Name, reason(err))
+		return refused(to.Name, http.StatusGatewayTimeout, "%s does not respond (%s).", to.Name, reason(err))
 	case err != nil:
-		return refused(to.Name, http.StatusGatewayTimeout, "%s does not answer (%s). The write may stand: look before you repeat it.", to.Name, reason(err))
+		return refused(to.Name, http.StatusGatewayTimeout, "%s does not respond (%s). The write may have taken effect: check before you repeat it.", to.Name, reason(err))
 	case !json.Valid(body):
-		return refused(to.Name, http.StatusBadGateway, "%s has answered %s, and no JSON.", to.Name, resp.Status)
+		return refused(to.Name, http.StatusBadGateway, "%s responded with %s and no JSON.", to.Name, resp.Status)
 	}
 	return Reply{to.Name, resp.StatusCode, time.Since(begun).Seconds(), body, resp.Header.Get("X-Expires")}
 }
 
 func refused(region string, status int, format string, args ...any) Reply {
-	detail, _ := json.Marshal(map[string]string{"detail": fmt.Sprintf(format, args...)}) // no text fails
+	detail, _ := json.Marshal(map[string]string{"detail": fmt.Sprintf(format, args...)}) // strings always encode
 	return Reply{Region: region, Status: status, Answer: detail}
 }
 
-// inEach calls do for all regions at once, and returns the results in their order.
+// forEachRegion calls do concurrently for all regions, and returns the results in the order of regions.
 func inEach[T any](regions []topology.Region, do func(topology.Region) T) []T {
 	results := make([]T, len(regions))
 	var asking sync.WaitGroup
@@ -70,7 +71,7 @@ func inEach[T any](regions []topology.Region, do func(topology.Region) T) []T {
 	return results
 }
 
-// bounded guards a handler that asks regions, and refuses it while too many do.
+// guardAndLimit wraps next with guard, and responds with 503 while maxRegionRequests requests are in progress.
 func (c *Console) bounded(next http.HandlerFunc) http.Handler {
 	return c.guard(func(w http.ResponseWriter, r *http.Request) {
 		select {
@@ -83,7 +84,7 @@ func (c *Console) bounded(next http.HandlerFunc) http.Handler {
 	})
 }
 
-// limited ends each answer after maxReply bytes.
+// limitedTransport makes reading a response body fail after maxReplyBytes.
 type limited struct{ http.RoundTripper }
 
 func (l limited) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -97,5 +98,5 @@ func (l limited) RoundTrip(r *http.Request) (*http.Response, error) {
 func send(w http.ResponseWriter, answer any) {
 	w.Header().Set("Content-Type", "application/json")
 	w.Header().Set("Cache-Control", "no-store")
-	_ = json.NewEncoder(w).Encode(answer) // who is gone needs no answer
+	_ = json.NewEncoder(w).Encode(answer) // fails only if the client has disconnected
 }

@@ -5,27 +5,28 @@ import (
 	"slices"
 )
 
-// The kinds of events.
+// The values of Event.Kind.
 const (
 	Cut    = "cut"    // a link no longer carries data
-	Healed = "healed" // it does again
-	Slowed = "slowed" // its round trip was changed
-	Gone   = "gone"   // a region or a router does not answer, or does not serve
-	Back   = "back"   // it does again
-	Moved  = "moved"  // a router sends its clients elsewhere
-	Agreed = "agreed" // all regions hold the same again
-	Wrong  = "wrong"  // regions differ at a common vector
+	Healed = "healed" // a link carries data again
+	Slowed = "slowed" // a link's round-trip time has changed
+	Gone   = "gone"   // a region or a router stopped responding or serving
+	Back   = "back"   // a region or a router responds or serves again
+	Moved  = "moved"  // a router switched its clients to another region
+	Agreed = "agreed" // all regions hold the same data again
+	Wrong  = "wrong"  // regions differ at a common version vector
 )
 
-// last is the last known state. What is unknown for a while is compared when it is known again.
+// changeDetector derives events by comparing each snapshot with the last known state. A value that is temporarily
+// unknown is compared once it is known again.
 type last struct {
 	regions []Region
 	routers []Router
 	links   []Link
-	verdict string // of all regions
+	verdict string // the last verdict of a comparison that was neither partial nor unknown
 }
 
-// changes describes what differs in a snapshot, and updates the last known state.
+// detect returns the events between the last known state and now, and updates that state.
 func (l *last) changes(now *Snapshot) []Event {
 	events := []Event{}
 	say := func(kind, format string, args ...any) {
@@ -49,7 +50,8 @@ func (l *last) changes(now *Snapshot) []Event {
 	return events
 }
 
-// linkChanges reports a pair once if both directions changed alike.
+// linkChanges emits an event for each changed link, or one for a pair of regions if both directions changed in the same
+// way.
 func linkChanges(before, after []Link, say func(kind, format string, args ...any)) {
 	for i, was := range before {
 		l := after[i]
@@ -76,7 +78,7 @@ func linkChanges(before, after []Link, say func(kind, format string, args ...any
 func verdictChange(was string, now Agreement, say func(kind, format string, args ...any)) {
 	switch is := now.Verdict; {
 	case is == Equal && (was == Behind || was == Broken):
-		say(Agreed, "all regions hold the same again")
+		say(Agreed, "all regions hold the same data again")
 	case is == Broken && was != Broken:
 		say(Wrong, "regions differ in %s: run pangea verify", now.Differences[0])
 	}
@@ -86,22 +88,22 @@ func regionChange(was, is Region, say func(kind, format string, args ...any)) {
 	serves := func(r Region) bool { return r.Error == "" && r.Ready }
 	switch {
 	case is.Error != "" && was.Error == "":
-		say(Gone, "%s is silent: %s", is.Name, is.Error)
+		say(Gone, "%s is unreachable: %s", is.Name, is.Error)
 	case serves(is) && !serves(was):
 		say(Back, "%s serves", is.Name)
 	case serves(was) && !serves(is):
 		say(Gone, "%s does not serve: %s", is.Name, is.Reason)
 	case is.Error == "" && was.Error != "":
-		say(Back, "%s answers, and does not serve yet: %s", is.Name, is.Reason)
+		say(Back, "%s responds, but does not serve yet: %s", is.Name, is.Reason)
 	}
 }
 
 func routerChange(was, is Router, say func(kind, format string, args ...any)) {
 	switch {
 	case is.Error != "" && was.Error == "":
-		say(Gone, "the router of %s is silent: %s", is.Region, is.Error)
+		say(Gone, "the router of %s is unreachable: %s", is.Region, is.Error)
 	case is.Error == "" && was.Error != "":
-		say(Back, "the router of %s answers, and sends its clients to %s", is.Region, is.Current)
+		say(Back, "the router of %s responds, and sends its clients to %s", is.Region, is.Current)
 	case is.Current != was.Current && is.Error == "":
 		say(Moved, "clients near %s go to %s, before to %s", is.Region, is.Current, was.Current)
 	}

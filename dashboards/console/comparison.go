@@ -10,21 +10,22 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// comparison compares regions at their common vector. Under load they are never at one vector: each is ahead
-// in its own log. But a record that no entry beyond the common vector names is, in each region, as it was there.
-// So buckets without such a record must be equal, and in the other buckets all other keys.
+// comparison compares regions at their common version vector. Under load, regions never have the same vector, because
+// each is ahead in its own log. But a record that no entry beyond the common vector has written still has the value
+// that it had at that vector, in every region. So hash buckets without recently written records must be equal, and in
+// the remaining buckets all other keys must be equal.
 type comparison struct {
-	sources  []*source    // that answer
-	round    int          // chooses the bucket that is compared by key although it is being written
-	suspects []Difference // of the comparison before
+	sources  []*source    // the regions that responded
+	round    int          // the number of this comparison, which selects the busy bucket to compare key by key
+	suspects []Difference // the differences that the previous comparison found
 }
 
 const (
-	maxCloser      = 4  // buckets of a class that are compared by key: each costs a scan of the class
-	maxDifferences = 20 // that are listed
+	maxCloser      = 4  // per class; comparing a bucket key by key costs a scan of the class
+	maxDifferences = 20 // the number of differences that are listed
 )
 
-// all fills in what was compared, and what differs.
+// compareAll compares every class, and sets the fields Compared, Differences and Skipped of a.
 func (c comparison) all(ctx context.Context, a *Agreement) {
 	var rows, compared float64
 	for _, class := range region.Classes() {
@@ -34,7 +35,7 @@ func (c comparison) all(ctx context.Context, a *Agreement) {
 			share, found = c.class(ctx, class)
 			switch {
 			case share > 0:
-			case alike(a.Digests, func(d region.Digest) string { return d.Vector }): // no write explains it
+			case alike(a.Digests, func(d region.Digest) string { return d.Vector }): // the vectors are equal, so no recent write explains the difference
 				found = []Difference{{Class: name}}
 			default:
 				a.Skipped = append(a.Skipped, name)
@@ -53,7 +54,8 @@ func (c comparison) all(ctx context.Context, a *Agreement) {
 	}
 }
 
-// class compares the buckets of a class, and returns the share of them that it could.
+// compareClass compares the buckets of class. It returns the fraction of the buckets that could be compared, and the
+// differences.
 func (c comparison) class(ctx context.Context, class region.Class) (share float64, found []Difference) {
 	differing, busy, ok := c.buckets(ctx, class)
 	if !ok {
@@ -74,7 +76,8 @@ func (c comparison) class(ctx context.Context, class region.Class) (share float6
 	return 1 - float64(skipped)/region.DigestBuckets, found
 }
 
-// buckets returns those that differ although nobody writes to them, and those that differ and are being written.
+// compareBuckets returns the buckets whose digests differ: in differing those without recent writes, and in busy those
+// with recent writes.
 func (c comparison) buckets(ctx context.Context, class region.Class) (differing, busy []int, ok bool) {
 	name := class.String()
 	digests, written, ok := c.look(ctx, class, "?class="+name)
@@ -97,8 +100,8 @@ func (c comparison) buckets(ctx context.Context, class region.Class) (differing,
 	return differing, busy, true
 }
 
-// choose returns the busy buckets that had a difference, and another one in each round: a key that is
-// written all the time must not hide its neighbours.
+// chooseBusyBuckets selects the busy buckets to compare key by key: those with a difference in the previous round, and
+// one more in rotation. Otherwise a constantly written key would hide the other keys of its bucket forever.
 func (c comparison) choose(class region.Class, busy []int) (chosen []int) {
 	for i, b := range busy {
 		suspect := slices.ContainsFunc(c.suspects, func(d Difference) bool { return d.Class == class.String() && region.DigestBucket(d.Key) == b })
@@ -109,7 +112,7 @@ func (c comparison) choose(class region.Class, busy []int) (chosen []int) {
 	return chosen
 }
 
-// keys returns the records of a bucket that differ although nobody writes to them.
+// compareKeys returns the records of bucket that differ and have no recent writes.
 func (c comparison) keys(ctx context.Context, class region.Class, bucket int) (found []Difference, ok bool) {
 	name := class.String()
 	digests, written, ok := c.look(ctx, class, fmt.Sprintf("?class=%s&bucket=%d", name, bucket))
@@ -128,7 +131,8 @@ func (c comparison) keys(ctx context.Context, class region.Class, bucket int) (f
 	return found, true
 }
 
-// look asks all regions for a digest at once, and finds the keys that are written beyond their common vector.
+// digestsAndWrites fetches a digest from all regions concurrently, and finds the keys of class that were written after
+// their common version vector.
 func (c comparison) look(ctx context.Context, class region.Class, query string) (digests []region.Digest, written map[string]bool, ok bool) {
 	answers := make([]*region.Digest, len(c.sources))
 	var asking sync.WaitGroup

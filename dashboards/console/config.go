@@ -14,42 +14,43 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// Config sets a Console.
+// Config configures a Console.
 type Config struct {
-	Trust  *trust.Trust // by which regions are asked; defaults to none
+	Trust  *trust.Trust // the credentials for requests to regions; defaults to none
 	Title  string       // defaults to "all regions"
-	Region string       // where the console runs: it shows the pinned records of no other; defaults to none
+	Region string       // the region in which the console runs, the only one whose pinned records it shows; defaults to none
 	Log    *slog.Logger // defaults to slog.Default()
 
-	Interval          time.Duration // between two snapshots; defaults to 1 s
-	Window            time.Duration // of quantiles and rates; defaults to 5 s
-	DigestInterval    time.Duration // between two comparisons of all rows, at least; defaults to 3 s
-	MaxDigestInterval time.Duration // and at most, however long they take; defaults to 5 min
+	Interval          time.Duration // the time between snapshots; defaults to 1 s
+	Window            time.Duration // the period over which quantiles and rates are computed; defaults to 5 s
+	DigestInterval    time.Duration // the minimum time between comparisons of all rows; defaults to 3 s
+	MaxDigestInterval time.Duration // the maximum time between comparisons, however slow they are; defaults to 5 min
 
 	// Links asks toxiproxy for the state of the links. If it is nil, only the regions' connections are known.
 	Links func(context.Context) ([]Wire, error)
 
-	// Chaos is the program that the buttons run. Without it there are no buttons.
+	// Chaos is the path of the fault injection program that the page's buttons run. If it is empty, there are no such
+	// buttons.
 	Chaos        string
-	Root         string        // directory of the topology.yaml of the stack that Chaos breaks
-	FaultTimeout time.Duration // defaults to 10 min: Chaos waits for the stack's lock, and for a region to catch up
-	Listener     net.Addr      // what the console is served on; required with Chaos and Load
+	Root         string        // the directory with the topology.yaml of the stack into which faults are injected
+	FaultTimeout time.Duration // defaults to 10 min, because a fault may wait for the stack's lock and for a region to catch up
+	Listener     net.Addr      // the address on which the console is served; required with Chaos and Load
 
-	// Load sends load to the stack until its context ends. Without it the page cannot start any.
+	// Load generates load on the stack until its context ends. If it is nil, the page cannot start load.
 	Load    func(context.Context) error
-	LoadFor time.Duration // after which it ends; defaults to 5 min
+	LoadFor time.Duration // how long generated load runs; defaults to 5 min
 	// Pins returns the pins that the router knows. Defaults to those of the topology.
 	Pins func() region.Pins
 }
 
-// Wire is the state of one link that carries the data of From to To.
+// ProxyLink is the state of one toxiproxy link that carries data from the region From to the region To.
 type Wire struct {
 	From, To    string
 	RTT, Jitter time.Duration
-	State       string // Healthy, or how it fails
+	State       string // Healthy, or the kind of failure
 }
 
-// Healthy is the State of a Wire that carries bytes.
+// Healthy is the State of a ProxyLink that carries data.
 const Healthy = "healthy"
 
 func (c Config) withDefaults() Config {
@@ -71,7 +72,7 @@ func (c Config) validate() error {
 	return nil
 }
 
-// dial connects to the regions of a world.
+// dialer returns the dial function for connections to the regions of top.
 func (c Config) dial(top *topology.Topology) trust.Dial {
 	return c.Trust.Dialer(new(net.Dialer).DialContext, func() *topology.Topology { return top })
 }

@@ -12,19 +12,19 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// Console serves the page and what it shows.
+// Console serves the web console and its data.
 type Console struct {
 	cfg    Config
 	top    *topology.Topology
 	hub    *hub
 	routes http.Handler
-	doing  chan struct{} // holds one value for each fault that is being done
-	asking chan struct{} // the same for requests that wait for regions
-	client *http.Client  // for those
+	doing  chan struct{} // a semaphore for fault commands in progress
+	asking chan struct{} // a semaphore for page requests that wait for regions
+	client *http.Client  // sends the page's requests to regions
 	load   *loader
 }
 
-// New validates the configuration.
+// New validates cfg and returns a console for the regions of top.
 func New(cfg Config, top *topology.Topology) (*Console, error) {
 	cfg = cfg.withDefaults()
 	if err := cfg.validate(); err != nil {
@@ -40,7 +40,8 @@ func New(cfg Config, top *topology.Topology) (*Console, error) {
 	return c, nil
 }
 
-// Run gathers snapshots while anybody watches. It ends all streams, and the load, when ctx ends.
+// Run gathers snapshots while at least one page is open. When ctx ends, it ends all event streams and any generated
+// load.
 func (c *Console) Run(ctx context.Context) error {
 	defer c.load.close()
 	defer c.hub.close()

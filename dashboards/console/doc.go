@@ -1,36 +1,37 @@
-// Package console is the live page that a router serves at /console: the state, speed and lag of regions and links,
-// records as each region has them, lost writes, and on a local stack faults, load and a tour.
+// Package console is the live page that a router serves at /console. It shows the state, latency and lag of regions and
+// links, each region's copy of a record, and lost writes. On a local stack it can also inject faults, generate load and
+// run a guided tour.
 //
 //	regions /status /metrics /digest /log /conflicts ┐
 //	routers /router/status                           ├─▶ gatherer ─▶ Snapshot ─▶ hub ─▶ watchers (server-sent events)
-//	toxiproxy, by Config.Links                       ┘   once a second, while anybody watches
+//	toxiproxy, by Config.Links                       ┘   once a second, while a page is open
 //
 //	browser ── /console/faults, /console/load ─▶ guard ─▶ the program chaos, Config.Load
 //	browser ── /console/record, /console/note, … ─▶ guard ─▶ a region, or each
 //
-// Regions are asked at their own addresses, not over the links, so that both sides of a cut stay
-// visible. All watchers share one gatherer. Pinned records of other regions are not asked for (I11).
+// The console contacts regions directly, not over the simulated links, so that both sides of a partition remain
+// visible. All open pages share one gatherer. The console never requests records that are pinned to another region
+// (I11).
 //
-// Regions are compared at their common vector (I7), and only those that answered. As a digest scans
-// every row, comparing takes at most a tenth of the time, or happens every five minutes.
+// The regions that respond are compared at their common version vector (I7). A digest scans every row, so comparisons
+// are spaced to take at most a tenth of the time, but run at least every five minutes.
 //
-// Faults and load need a loopback listener, and a request that names a loopback host and comes
-// from no other site. A fault is one of five verbs and plain words: it can set no flag of chaos, and
-// delete nothing.
+// Faults and load require a loopback listener, and a same-origin request with a loopback Host header. A fault request
+// is one of five verbs with plain arguments, so it can neither pass flags to the chaos command nor delete data.
 //
 // The page loads nothing from elsewhere. Its charts are bundled by `task console` and committed, so
 // that only a change to them needs Node.
 //
 // # Failure handling
 //
-//	a region, router or toxiproxy is silent   the snapshot says so in its place
-//	a region is slow to count or to list      its rates, or its lost writes, are left out
-//	a region's digest takes long              the last comparison stays, with its time
+//	a region, router or toxiproxy is down     the snapshot has the error instead of its data
+//	/metrics or /conflicts is slow            the region's rates or lost writes are left out
+//	a region's digest takes long              the last comparison is shown, with its time
 //	regions are far apart                     the comparison says how much it has left out
 //	a watcher does not keep up                it is disconnected, and gets what it missed when it returns
 //	nobody watches                            the charts have a gap, and no rate spans it
 //	a region refuses an edit of the note      the page keeps it and says so, and sends it again
 //	a region refuses another request          its Reply has the refusal, and the page shows it
-//	a fault cannot be done                    the error of chaos is shown
-//	a fault takes over Config.FaultTimeout    chaos is interrupted, and the answer says so
+//	a fault cannot be injected                the error of chaos is shown
+//	a fault takes over Config.FaultTimeout    chaos is interrupted, and the response says so
 package console

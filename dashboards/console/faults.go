@@ -18,25 +18,25 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// press is a click on a button.
+// faultRequest is the body of POST /console/faults: a chaos verb and its arguments.
 type press struct {
 	Verb  string   `json:"verb"`
 	Words []string `json:"words"`
 }
 
-// verbs are the verbs of chaos that the page may use. None of them deletes data.
+// allowedVerbs are the chaos verbs that the page may use. None of them deletes data.
 var verbs = []string{"partition", "heal", "latency", "kill", "start"}
 
 const (
-	maxFaults     = 4       // at once
-	maxFaultBytes = 1 << 10 // of a request
+	maxFaults     = 4       // the number of fault commands that may run at once
+	maxFaultBytes = 1 << 10 // the size limit of a fault request
 	maxWords      = 3
-	killAfter     = 10 * time.Second // of SIGINT
-	misuse        = 2                // exit code of chaos for a request that makes no sense
+	killAfter     = 10 * time.Second // the time between SIGINT and SIGKILL for a fault command that timed out
+	misuse        = 2                // the exit code of the chaos command for invalid arguments
 )
 
-// guard refuses requests of other sites and, on a loopback address, of other machines. It checks the role again, by
-// the decoded path: regions take the console for an operator.
+// guard refuses cross-origin requests and, on a loopback listener, requests for other host names. It also checks the
+// caller's role again, against the decoded path, because regions give the console's own requests the role operator.
 func (c *Console) guard(next http.HandlerFunc) http.Handler {
 	origin := http.NewCrossOriginProtection()
 	origin.SetDenyHandler(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -55,7 +55,7 @@ func (c *Console) guard(next http.HandlerFunc) http.Handler {
 	}))
 }
 
-// fault runs a command of chaos, and answers with its last line.
+// serveFault runs a chaos command, and responds with the last line of its output.
 func (c *Console) fault(w http.ResponseWriter, r *http.Request) {
 	var asked press
 	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxFaultBytes)).Decode(&asked); err != nil {
@@ -82,7 +82,8 @@ func (c *Console) fault(w http.ResponseWriter, r *http.Request) {
 	send(w, map[string]string{"said": said})
 }
 
-// wrong checks the form of a request. Chaos checks the words.
+// validate returns a message if the request is malformed, and otherwise "". The chaos command validates the arguments'
+// meaning.
 func (r press) wrong() string {
 	if !slices.Contains(verbs, r.Verb) {
 		return fmt.Sprintf("Unknown verb %.20q: the console's verbs are %s.", r.Verb, strings.Join(verbs, ", "))
@@ -93,7 +94,8 @@ func (r press) wrong() string {
 	return ""
 }
 
-// do runs chaos. It continues if the browser disconnects: an interrupted fault may hold in part.
+// runChaos runs the chaos command for r, and returns its message and an HTTP status. The command continues if the
+// browser disconnects, because an interrupted fault might be partly applied.
 func (c *Console) do(ctx context.Context, r press) (said string, status int) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), c.cfg.FaultTimeout)
 	defer cancel()
@@ -107,7 +109,7 @@ func (c *Console) do(ctx context.Context, r press) (said string, status int) {
 	case err == nil:
 		return lastLine(stdout.String()), http.StatusOK
 	case ctx.Err() != nil:
-		return fmt.Sprintf("%s was not done within %v and was stopped: it may hold in part. Look at the links and the regions, and repeat it.",
+		return fmt.Sprintf("%s was not done within %v and was stopped: it may be partly applied. Look at the links and the regions, and repeat it.",
 			strings.Join(append([]string{r.Verb}, r.Words...), " "), c.cfg.FaultTimeout), http.StatusGatewayTimeout
 	case errors.As(err, &exit) && exit.ExitCode() == misuse:
 		return lastLine(stderr.String()), http.StatusUnprocessableEntity

@@ -12,14 +12,14 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// gatherer makes snapshots. One goroutine uses it.
+// gatherer builds snapshots by polling regions, routers and toxiproxy. It is not safe for concurrent use.
 type gatherer struct {
 	cfg      Config
 	top      *topology.Topology
 	client   *http.Client
-	sources  []*source // in the order of the topology
-	heads    []heads   // of each region's current log
-	paces    []pace    // likewise
+	sources  []*source // one source per region, in the order of the topology
+	heads    []heads   // the recent heads of each region's current log
+	paces    []pace    // the recent growth of each region's current log
 	comparer *comparer
 	last     last
 }
@@ -34,16 +34,16 @@ func newGatherer(cfg Config, top *topology.Topology) *gatherer {
 	return g
 }
 
-// close waits for what is under way; its context must have ended.
+// close waits for a running comparison, whose context must have been canceled, and closes idle connections.
 func (g *gatherer) close() {
 	g.comparer.running.Wait()
 	g.client.CloseIdleConnections()
 }
 
-// askTimeout is how long regions, routers and toxiproxy may take to answer.
+// gatherTimeout is how long regions, routers and toxiproxy may take to respond.
 const askTimeout = time.Second
 
-// gather asks all regions, routers and toxiproxy at once.
+// gather polls all regions, routers and toxiproxy concurrently, and returns a snapshot.
 func (g *gatherer) gather(ctx context.Context) *Snapshot {
 	asked, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
@@ -67,7 +67,7 @@ func (g *gatherer) gather(ctx context.Context) *Snapshot {
 	s.Links = g.links(s.At, answers, wires)
 	s.Agreement = g.comparer.poll(ctx, answering, slices.ContainsFunc(s.Links, Link.overdue))
 	s.Events = g.last.changes(s)
-	s.Links = markDown(s.Links, s.Regions) // after the events: a region that dies cuts no link
+	s.Links = markDown(s.Links, s.Regions) // after detecting events, so that a dead region is not reported as a cut link
 	return s
 }
 
@@ -100,7 +100,8 @@ func (s *source) show(a answer) Region {
 	return r
 }
 
-// links compares where the logs end with what each region has applied of them.
+// buildLinks returns the state and lag of every directed link, by comparing the head of each log with what the other
+// regions have applied.
 func (g *gatherer) links(at time.Time, answers []answer, wires []Wire) []Link {
 	ends := crdt.Vector{}
 	for i, a := range answers {
@@ -130,7 +131,8 @@ func (g *gatherer) links(at time.Time, answers []answer, wires []Wire) []Link {
 	return all
 }
 
-// wired takes the worst of the wires that carry the link's data: there is one for each protocol.
+// setNetworkState sets the link's state, RTT and jitter to the worst values among its proxy links, of which there is
+// one per protocol.
 func (l *Link) wired(wires []Wire) {
 	var rtt, jitter time.Duration
 	for _, w := range wires {
@@ -145,7 +147,8 @@ func (l *Link) wired(wires []Wire) {
 	}
 }
 
-// late fills in what is missing. If the reader does not answer, it uses the reader's last report to the writer.
+// setBacklog sets the numbers of entries and writes that the receiving region has not applied. If that region did not
+// respond, it uses the region's last report to the sender.
 func (l *Link) late(ends crdt.Vector, written *heads, from, to answer) {
 	switch {
 	case to.err == nil:

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// message is an encoded snapshot. Its id is the time in ms, which rises across restarts: a browser
-// that reconnects gets what it missed.
+// message is an encoded snapshot. Its id is the Unix time in milliseconds, which keeps increasing across restarts, so
+// that a reconnecting browser can ask for the messages that it missed.
 type message struct {
 	id   int64
 	data []byte
@@ -15,21 +15,21 @@ type message struct {
 
 // hub sends each message to all watchers, and the recent ones to new watchers.
 type hub struct {
-	wake chan struct{} // a watcher has joined
+	wake chan struct{} // signals that a watcher has subscribed
 
 	mu       sync.Mutex
 	watchers map[chan message]struct{}
 	recent   []message
-	held     int // bytes of recent
+	held     int // the total size of the messages in recent
 	closed   bool
-	polled   time.Time // when a page last asked for messages
+	polled   time.Time // when a page last polled for messages
 }
 
 const (
 	maxWatchers    = 64
-	maxRecent      = 300              // five minutes
-	maxRecentBytes = 8 << 20          // the clients' data path shares the memory
-	maxUnread      = 8                // of one watcher
+	maxRecent      = 300              // five minutes of snapshots
+	maxRecentBytes = 8 << 20          // kept small, because the console shares the router's memory
+	maxUnread      = 8                // a watcher with more unread messages is dropped
 	pollTimeout    = 70 * time.Second // browsers run the timers of a hidden tab as rarely as once a minute
 )
 
@@ -37,8 +37,8 @@ func newHub() *hub {
 	return &hub{wake: make(chan struct{}, 1), watchers: map[chan message]struct{}{}}
 }
 
-// join returns the messages after the id last, and a channel of the next ones. The channel is closed
-// if the watcher does not keep up. It fails if there are too many watchers, or the hub is closed.
+// subscribe returns the recent messages after the id last, and a channel for future messages. The channel is closed if
+// the watcher falls behind. ok is false if there are too many watchers or the hub is closed.
 func (h *hub) join(last int64) (missed []message, next chan message, ok bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -84,7 +84,7 @@ func (h *hub) notePoll() {
 	h.polled = time.Now()
 }
 
-// publish drops watchers that do not keep up.
+// publish sends m to all watchers, and drops those that have fallen behind.
 func (h *hub) publish(m message) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -102,11 +102,11 @@ func (h *hub) keep(m message) {
 	h.recent, h.held = append(h.recent, m), h.held+len(m.data)
 	for len(h.recent) > maxRecent || h.held > maxRecentBytes {
 		h.held -= len(h.recent[0].data)
-		h.recent = slices.Delete(h.recent, 0, 1) // the array must not hold on to it
+		h.recent = slices.Delete(h.recent, 0, 1) // unlike reslicing, this lets the message be garbage-collected
 	}
 }
 
-// close drops all watchers, and lets nobody join.
+// close drops all watchers, and refuses new ones.
 func (h *hub) close() {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -11,11 +11,11 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// head is the end of a log at some moment.
+// logHead is the end of a log at some moment: seq counts its entries, and ordinal its writes.
 type head struct{ seq, ordinal uint64 }
 
-// heads are the ends of one log, rising. They convert entries to writes, since a region reports what it
-// has applied in entries only.
+// headHistory holds the past heads of one log in ascending order. It converts a number of entries into a number of
+// writes, because regions report their progress only in entries.
 type heads struct {
 	origin crdt.Origin
 	past   []head
@@ -56,7 +56,7 @@ func (h *heads) writesAfter(seq uint64) uint64 {
 	return last.ordinal
 }
 
-// pace is how much a log has grown between the last two snapshots.
+// logGrowth is how much a log has grown between the last two snapshots.
 type pace struct {
 	at         time.Time
 	seq, grown uint64
@@ -67,8 +67,9 @@ func (p *pace) add(at time.Time, seq uint64) {
 	*p = pace{at: at, seq: seq, grown: seq - min(seq, p.seq), seconds: at.Sub(p.at).Seconds()}
 }
 
-// age estimates the age in seconds of the oldest of the log's last n entries, as if they were evenly spaced. The reading region
-// reports no lag for entries in transit, because the reports that tell it of them travel no faster than they do.
+// estimateAge estimates the age in seconds of the oldest of the log's last n entries, assuming that they are evenly
+// spaced. The receiving region cannot report the lag of entries in transit, because it learns of them no sooner than
+// they arrive.
 func (p pace) age(n uint64) float64 {
 	if p.seconds > lateAfter { // The snapshots are too far apart.
 		return 0
@@ -76,7 +77,7 @@ func (p pace) age(n uint64) float64 {
 	return p.seconds * min(1, float64(n)/float64(p.grown+1))
 }
 
-// lacks is how many entries of the logs of from are in ends and not in applied.
+// missingEntries returns how many entries of the logs of region from are covered by ends but not by applied.
 func lacks(ends, applied crdt.Vector, from string) (entries uint64) {
 	for o, seq := range ends {
 		if have := applied[o]; o.Region == from && have < seq {
@@ -86,8 +87,8 @@ func lacks(ends, applied crdt.Vector, from string) (entries uint64) {
 	return entries
 }
 
-// aged fills in the age of the oldest write that To lacks, and by which way it comes, from To's status. The
-// age is that of pangea_lag_seconds.
+// setLag sets the age of the oldest write that the receiving region lacks, and the relaying region if any, from the
+// receiver's status. The age equals the metric pangea_lag_seconds.
 func (l *Link) aged(to region.Status, relay topology.Relay) {
 	l.Seconds = new(0.0)
 	for origin, lag := range to.Lag {
@@ -106,13 +107,14 @@ func (l *Link) aged(to region.Status, relay topology.Relay) {
 	}
 }
 
-// lateAfter is the lag, in seconds, from which writes are no longer just on their way.
+// lagThresholdSeconds is the lag above which a region counts as behind, rather than as having writes in transit.
 const lateAfter = 2
 
-// overdue reports whether To has lacked writes for long.
+// isLagging reports whether the receiving region has lacked writes for more than lagThresholdSeconds.
 func (l Link) overdue() bool { return l.Entries > 0 && l.Seconds != nil && *l.Seconds > lateAfter }
 
-// markDown gives the state Down to the links of regions that do not answer, unless they are cut too.
+// markDown returns a copy of links in which the links of unreachable regions have the state Down, unless they are also
+// cut.
 func markDown(links []Link, regions []Region) []Link {
 	marked := slices.Clone(links)
 	for i, l := range marked {

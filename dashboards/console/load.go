@@ -7,26 +7,26 @@ import (
 	"time"
 )
 
-// Load is the load that the page has started.
+// Load is the state of the load generator that the page controls.
 type Load struct {
-	SecondsLeft float64 `json:"seconds_left"`    // 0 if none runs
-	Error       string  `json:"error,omitempty"` // why the last one could not run
+	SecondsLeft float64 `json:"seconds_left"`    // 0 if no load is running
+	Error       string  `json:"error,omitempty"` // why the last run failed
 }
 
-// loader runs one load at a time, which ends by itself.
+// loadRunner runs the load generator for a fixed duration, one run at a time.
 type loader struct {
 	send  func(context.Context) error
 	lasts time.Duration
 
 	mu      sync.Mutex
-	current context.Context // of the last load; nil before the first
+	current context.Context // the context of the latest run; nil before the first
 	cancel  context.CancelFunc
 	err     string
 	closed  bool
 	running sync.WaitGroup
 }
 
-// start does nothing while a load runs: it neither adds to it nor prolongs it.
+// start starts the load generator. If it is already running, start does nothing, and does not extend the run.
 func (l *loader) start() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -53,7 +53,7 @@ func (l *loader) stop() {
 	}
 }
 
-// close stops the load for good, and waits for its end.
+// close stops the load generator, waits for it to end, and prevents further runs.
 func (l *loader) close() {
 	l.mu.Lock()
 	l.closed = true
@@ -62,7 +62,7 @@ func (l *loader) close() {
 	l.running.Wait()
 }
 
-// left is the time until the load ends. The caller holds mu.
+// remaining returns the time until the current run ends. The caller holds mu.
 func (l *loader) left() time.Duration {
 	if l.current == nil || l.current.Err() != nil {
 		return 0
@@ -77,7 +77,7 @@ func (l *loader) state() Load {
 	return Load{l.left().Seconds(), l.err}
 }
 
-// after returns a handler that starts or stops the load, and answers with its state.
+// handler returns a handler that calls do and responds with the state of the load generator.
 func (l *loader) after(do func()) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		do()

@@ -16,13 +16,13 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// What is shown of lost writes. More may be lost in a second.
+// Limits on the conflicts (lost writes) that the console reads and shows.
 const (
-	maxConflicts = 8   // of the newest, in a snapshot or of a record
-	maxValue     = 200 // bytes of a value, which may have 64 KiB
-	maxFields    = 8   // that differ
-	lostPage     = 25  // conflicts that one request reads
-	maxSearched  = 500 // of the newest of a region, for those of a record
+	maxConflicts = 8   // the number of conflicts shown per snapshot or per record
+	maxValue     = 200 // the displayed length of a value, which may have up to 64 KiB
+	maxFields    = 8   // the number of differing fields shown per conflict
+	lostPage     = 25  // the number of conflicts that one request reads
+	maxSearched  = 500 // how many of a region's newest conflicts are searched for one record
 )
 
 func shown(in string, c region.Conflict) Conflict {
@@ -33,7 +33,7 @@ func shown(in string, c region.Conflict) Conflict {
 	}
 }
 
-// differing returns the members in which two values differ, if both are objects.
+// differingFields returns the members in which two JSON values differ, if both are objects.
 func differing(lostValue, wonValue json.RawMessage) (fields []Field) {
 	var lost, won map[string]json.RawMessage
 	if json.Unmarshal(lostValue, &lost) != nil || json.Unmarshal(wonValue, &won) != nil || lost == nil || won == nil {
@@ -60,13 +60,13 @@ func beginning(text string) string {
 	return text[:end] + "…"
 }
 
-// newest sorts conflicts, and returns the first maxConflicts. It is never nil.
+// newestConflicts sorts all by time, and returns the newest maxConflicts of them. The result is never nil.
 func newest(all []Conflict) []Conflict {
 	slices.SortStableFunc(all, func(a, b Conflict) int { return b.At.Compare(a.At) })
 	return append([]Conflict{}, all[:min(len(all), maxConflicts)]...)
 }
 
-// lost answers with the lost writes of a record.
+// serveConflicts responds with the lost writes of one record.
 func (c *Console) lost(w http.ResponseWriter, r *http.Request) {
 	class, ok := classIn(w, r)
 	if !ok {
@@ -78,7 +78,8 @@ func (c *Console) lost(w http.ResponseWriter, r *http.Request) {
 	send(w, newest(slices.Concat(inEach(c.top.Regions, func(in topology.Region) []Conflict { return c.search(ctx, in, class.String(), key) })...)))
 }
 
-// search finds the conflicts of a record among the newest of a region, as far as that answers.
+// findConflicts searches a region's newest conflicts for those of one record. If a request fails, it returns what it
+// has found so far.
 func (c *Console) search(ctx context.Context, in topology.Region, class, key string) (found []Conflict) {
 	before := ""
 	for searched := 0; searched < maxSearched && len(found) < maxConflicts; searched += lostPage {
@@ -97,7 +98,7 @@ func (c *Console) search(ctx context.Context, in topology.Region, class, key str
 	return found
 }
 
-// restore has the region of a lost write repeat it.
+// serveRestore asks the region that made a lost write to write it again.
 func (c *Console) restore(w http.ResponseWriter, r *http.Request) {
 	id, err := region.ParseConflictID(r.PathValue("id"))
 	if err != nil {

@@ -17,12 +17,12 @@ const (
 	noteTimeout = 10 * time.Second
 )
 
-// readNote answers with the note as one region has it.
+// readNote responds with one region's copy of the console's shared demo text.
 func (c *Console) readNote(w http.ResponseWriter, r *http.Request) {
 	c.askForNote(w, r, request.Read("text", noteKey))
 }
 
-// editNote edits the note in one region. The request is that of POST /text/{key}/splice.
+// editNote edits the shared demo text in one region. The body is the same as for POST /text/{key}/splice.
 func (c *Console) editNote(w http.ResponseWriter, r *http.Request) {
 	edit, err := io.ReadAll(http.MaxBytesReader(w, r.Body, data.MaxEdit))
 	if err != nil {
@@ -34,7 +34,8 @@ func (c *Console) editNote(w http.ResponseWriter, r *http.Request) {
 	c.askForNote(w, r, splice)
 }
 
-// askForNote passes on what the region of the path answers. It is asked at its own address, also while its links are cut.
+// forwardNoteRequest sends a request to the region named in the path, and copies the response. It contacts the region
+// directly, which works even while the region's links are cut.
 func (c *Console) askForNote(w http.ResponseWriter, r *http.Request, asked request.Request) {
 	region, err := c.top.Region(r.PathValue("region"))
 	if err != nil {
@@ -46,10 +47,10 @@ func (c *Console) askForNote(w http.ResponseWriter, r *http.Request, asked reque
 	resp, body, err := asked.Send(ctx, &http.Client{Transport: &http.Transport{DialContext: c.cfg.dial(c.top), DisableKeepAlives: true}}, "http://"+region.HTTP)
 	if err != nil {
 		problem.Write(w, http.StatusGatewayTimeout, "unknown-outcome",
-			fmt.Sprintf("%s does not answer (%s). An edit may stand: repeat it with the same Idempotency-Key.", region.Name, reason(err)))
+			fmt.Sprintf("%s does not respond (%s). An edit may have taken effect: repeat it with the same Idempotency-Key.", region.Name, reason(err)))
 		return
 	}
 	w.Header().Set("Content-Type", resp.Header.Get("Content-Type"))
 	w.WriteHeader(resp.StatusCode)
-	_, _ = w.Write(body) // who is gone needs no answer
+	_, _ = w.Write(body) // fails only if the client has disconnected
 }

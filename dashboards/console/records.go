@@ -18,8 +18,8 @@ import (
 // pageSize is the number of records in a page of a list.
 const pageSize = 12
 
-// list answers with a page of records from the nearest region that gives one. It asks no other region that
-// would list its pinned records, or learn a pinned key from the question (I11).
+// serveList responds with a page of records from the first region that can serve it. It skips a remote region if the
+// query contains a pinned key, or if that region would return its own pinned records (I11).
 func (c *Console) list(w http.ResponseWriter, r *http.Request) {
 	class, ok := classIn(w, r)
 	if !ok {
@@ -40,7 +40,7 @@ func (c *Console) list(w http.ResponseWriter, r *http.Request) {
 	send(w, reply)
 }
 
-// nearest returns all regions, the console's own first.
+// regionsOwnFirst returns all regions, with the console's own region first.
 func (c *Console) nearest() []topology.Region {
 	regions := slices.Clone(c.top.Regions)
 	if i := slices.IndexFunc(regions, func(r topology.Region) bool { return r.Name == c.cfg.Region }); i > 0 {
@@ -49,7 +49,8 @@ func (c *Console) nearest() []topology.Region {
 	return regions
 }
 
-// read answers with a record as each region has it; of a handle, with the local copies.
+// serveRecord responds with each region's copy of a record. Handles are read from the local copies, not from their
+// owner.
 func (c *Console) read(w http.ResponseWriter, r *http.Request) {
 	class, ok := classIn(w, r)
 	if !ok {
@@ -72,13 +73,14 @@ func (c *Console) read(w http.ResponseWriter, r *http.Request) {
 	}))
 }
 
-// stays refuses a pinned key, unless both the console and the region that is asked are its home (I11).
+// refusePinned returns a refusal and true for a pinned key, unless both the console and the target region are in the
+// key's home region (I11).
 func (c *Console) stays(class region.Class, key string, in topology.Region) (Reply, bool) {
 	_, home := c.cfg.Pins().Find(key)
 	if home == "" || !class.Pinnable() || home == in.Name && home == c.cfg.Region {
 		return Reply{}, false
 	}
-	return refused(in.Name, http.StatusMisdirectedRequest, "The record stays in %s: only the console of its router shows and edits it.", home), true
+	return refused(in.Name, http.StatusMisdirectedRequest, "The record is pinned to %s: only the console of its router shows and edits it.", home), true
 }
 
 func classIn(w http.ResponseWriter, r *http.Request) (region.Class, bool) {
@@ -90,15 +92,17 @@ func classIn(w http.ResponseWriter, r *http.Request) (region.Class, bool) {
 	return class, true
 }
 
-// line is a write as a line of /batch has it. Its members are found by their exact names, as a region finds them.
+// batchLine is one write in the format of /batch. It is a map so that member names are matched case-sensitively, as
+// regions match them.
 type line map[string]json.RawMessage
 
 func (l line) text(name string) (s string) {
-	_ = json.Unmarshal(l[name], &s) // what is no text is none
+	_ = json.Unmarshal(l[name], &s) // a member that is not a string reads as ""
 	return s
 }
 
-// request is a batch of this line alone. Handles have no such batch but an atomic one, which would reserve the name.
+// request returns a batch request with this line only. A handle uses its own route instead, because only an atomic
+// batch accepts handles, and that would reserve the name.
 func (l line) request() request.Request {
 	switch l.text("op") {
 	case "handle.put":
@@ -109,11 +113,11 @@ func (l line) request() request.Request {
 	var body bytes.Buffer
 	out := json.NewEncoder(&body)
 	out.SetEscapeHTML(false) // values are stored byte for byte
-	_ = out.Encode(l)        // it was JSON before
+	_ = out.Encode(l)        // l was decoded from JSON, so it always encodes
 	return request.Batch(body.Bytes())
 }
 
-// write makes one write in the region of the path.
+// serveWrite performs one write in the region named in the path.
 func (c *Console) write(w http.ResponseWriter, r *http.Request) {
 	in, err := c.top.Region(r.PathValue("region"))
 	if err != nil {
@@ -131,12 +135,12 @@ func (c *Console) write(w http.ResponseWriter, r *http.Request) {
 		reply = c.ask(r.Context(), in, asked.request())
 	}
 	if own := (struct{ Status int }{}); json.Unmarshal(reply.Answer, &own) == nil && own.Status != 0 {
-		reply.Status = own.Status // that of the line
+		reply.Status = own.Status // report the status of the line, not of the batch
 	}
 	send(w, reply)
 }
 
-// fromEach returns a handler that answers with a page of each region.
+// fanOutHandler returns a handler that fetches path from every region and responds with all replies.
 func (c *Console) fromEach(path string) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		send(w, inEach(c.top.Regions, func(in topology.Region) Reply {

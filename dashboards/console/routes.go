@@ -14,12 +14,12 @@ import (
 	"github.com/pangea-db/pangea/internal/problem"
 )
 
-// page is served as it is; `task console` makes dist from charts/.
+// files holds the page's assets. The folder page is served unchanged; `task console` builds dist from charts/.
 //
 //go:embed page dist/charts.js dist/charts.css dist/land.svg
 var files embed.FS
 
-// policy restricts the page to this router.
+// contentSecurityPolicy lets the page load resources only from this router.
 const policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; " +
 	"base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
@@ -35,7 +35,7 @@ func (c *Console) mux() http.Handler {
 	return mux
 }
 
-// table is the routes, by the patterns of http.ServeMux.
+// routeTable returns the console's handlers by http.ServeMux pattern.
 func (c *Console) table() map[string]http.Handler {
 	file := http.StripPrefix("/console", http.FileServerFS(onlyFiles{files}))
 	routes := map[string]http.Handler{
@@ -69,7 +69,7 @@ func front(w http.ResponseWriter, r *http.Request) {
 	http.ServeFileFS(w, r, files, "page/console.html")
 }
 
-// other answers requests that match no route.
+// serveUnmatched responds with 404 or 405 to a request that matches no route.
 func (c *Console) other(w http.ResponseWriter, r *http.Request) {
 	allowed := []string{"GET", "HEAD"}
 	switch {
@@ -80,7 +80,7 @@ func (c *Console) other(w http.ResponseWriter, r *http.Request) {
 	case strings.HasPrefix(r.URL.Path, "/console/record/"), strings.HasPrefix(r.URL.Path, "/console/restore/"):
 		allowed = []string{"POST"}
 	case r.URL.Path == "/console/faults", r.URL.Path == "/console/load":
-		allowed = []string{r.Method} // there is no such route
+		allowed = []string{r.Method} // the route is disabled, so respond with 404 for any method
 	case strings.HasPrefix(r.URL.Path, "/console/note/"):
 		allowed = append(allowed, "POST")
 	}
@@ -92,7 +92,7 @@ func (c *Console) other(w http.ResponseWriter, r *http.Request) {
 	problem.Write(w, http.StatusNotFound, "no-route", "The console is at /console, and /openapi.json lists its routes. Only a local stack has faults and load.")
 }
 
-// onlyFiles has no lists of directories.
+// onlyFiles is a file system that hides directories, to prevent directory listings.
 type onlyFiles struct{ fs.FS }
 
 func (f onlyFiles) Open(name string) (fs.File, error) {
@@ -102,7 +102,7 @@ func (f onlyFiles) Open(name string) (fs.File, error) {
 	return f.FS.Open(name)
 }
 
-// ServeHTTP answers /console and all below it.
+// ServeHTTP serves /console and the paths below it.
 func (c *Console) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h := w.Header()
 	h.Set("Content-Security-Policy", policy)
@@ -112,8 +112,9 @@ func (c *Console) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	c.routes.ServeHTTP(w, r)
 }
 
-// watch streams the world and then a snapshot each second, as server-sent events. With ?follow=false it ends after the
-// snapshots that it has. The page polls in this way, because all tabs of a browser share six connections to a host.
+// serveEvents streams the World and then one Snapshot per second as server-sent events. With ?follow=false it ends
+// after the buffered snapshots. The page polls in this way, because all tabs of a browser share six connections to a
+// host.
 func (c *Console) watch(w http.ResponseWriter, r *http.Request) {
 	last, _ := strconv.ParseInt(r.Header.Get("Last-Event-ID"), 10, 64)
 	missed, next, ok := c.hub.join(last)
@@ -124,7 +125,7 @@ func (c *Console) watch(w http.ResponseWriter, r *http.Request) {
 	defer c.hub.leave(next)
 	world, err := json.Marshal(c.world(c.cfg.Trust.RoleIn(r.Context())))
 	if err != nil {
-		panic(err) // a struct of strings and numbers
+		panic(err) // a struct of strings and numbers always encodes
 	}
 	w.Header().Set("Content-Type", "text/event-stream")
 	out := http.NewResponseController(w)

@@ -13,10 +13,10 @@ import (
 // sample is a region's counters at one moment.
 type sample struct {
 	at            time.Time
-	reads, writes scrape.Histogram // of local requests: not of handles, which may be decided elsewhere
-	committed     float64          // writes of its clients
-	failed        float64          // answers 5xx
-	lost          float64          // own writes that lost a conflict
+	reads, writes scrape.Histogram // request latencies, excluding handles, whose owner may be another region
+	committed     float64          // the number of committed client writes
+	failed        float64          // the number of 5xx responses
+	lost          float64          // the number of the region's own writes that lost a conflict
 }
 
 // The metrics of a region that a sample is made of.
@@ -27,10 +27,10 @@ const (
 	verdicts        = "pangea_verdicts_total"
 )
 
-// samplePath asks for these metrics only.
+// samplePath requests only the metrics that a sample needs.
 const samplePath = "/metrics?name[]=" + requestSeconds + "&name[]=" + requestsTotal + "&name[]=" + committedEvents + "&name[]=" + verdicts
 
-// readSample reads a region's /metrics, as scraped at some time.
+// readSample parses a region's /metrics, which was scraped at the time at.
 func readSample(at time.Time, text io.Reader) (sample, error) {
 	metrics, err := scrape.Read(text)
 	if err != nil {
@@ -55,10 +55,11 @@ func readSample(at time.Time, text io.Reader) (sample, error) {
 	return s, nil
 }
 
-// samples are the samples of the last window, the oldest first.
+// sampleWindow holds the samples of the last Config.Window, oldest first.
 type samples []sample
 
-// add drops samples before the window, a restart or a gap.
+// add appends a sample and drops those older than window. After a restart of the region or a gap in sampling, it drops
+// all earlier samples.
 func (s *samples) add(now sample, window time.Duration) {
 	if n := len(*s); n > 0 {
 		last := (*s)[n-1]
@@ -72,7 +73,7 @@ func (s *samples) add(now sample, window time.Duration) {
 	}
 }
 
-// traffic fills in the rates and quantiles between the first sample and the last.
+// setTraffic sets the rates and quantiles of r from the difference between the first and the last sample.
 func (s samples) traffic(r *Region) {
 	if len(s) < 2 {
 		return
@@ -86,7 +87,7 @@ func (s samples) traffic(r *Region) {
 	r.Failed, r.Conflicts = rate(first.failed, last.failed), rate(first.lost, last.lost)
 }
 
-// known is nil for NaN, which JSON does not have.
+// nilIfNaN returns a pointer to v, or nil for NaN, which JSON cannot represent.
 func known(v float64) *float64 {
 	if math.IsNaN(v) {
 		return nil

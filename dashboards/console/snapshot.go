@@ -6,16 +6,16 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// World is what does not change while the console runs: the page is laid out by it.
+// World is the static description of the deployment, from which the page builds its layout.
 type World struct {
-	Title   string            `json:"title"`   // whose console this is
-	Regions []string          `json:"regions"` // in the order of the topology
+	Title   string            `json:"title"`   // the name of this console in the page heading
+	Regions []string          `json:"regions"` // the region names, in the order of the topology
 	Pairs   []Pair            `json:"pairs"`
-	Faults  bool              `json:"faults"`        // there are buttons
+	Faults  bool              `json:"faults"`        // the page can inject faults
 	Load    bool              `json:"load"`          // the page can start load
-	Role    string            `json:"role"`          // of who watches
-	Relay   float64           `json:"relay_seconds"` // the silence after which a third region passes writes on; 0 if none does
-	Pins    map[string]string `json:"pins"`          // the home of each prefix that stays in one region
+	Role    string            `json:"role"`          // the role of the viewer
+	Relay   float64           `json:"relay_seconds"` // seconds without contact after which a third region relays writes; 0 if relaying is off
+	Pins    map[string]string `json:"pins"`          // the home region of each pinned prefix
 }
 
 // Pair is two regions and the round trip between them, by the topology.
@@ -25,25 +25,25 @@ type Pair struct {
 	RTT float64 `json:"rtt_seconds"`
 }
 
-// Snapshot is the world at one moment, as far as it answered.
+// Snapshot is the observed state of all regions, routers and links at one moment.
 type Snapshot struct {
 	At         time.Time  `json:"at"`
 	Regions    []Region   `json:"regions"`
 	Links      []Link     `json:"links"`
-	LinksError string     `json:"links_error,omitempty"` // why their state is not known
+	LinksError string     `json:"links_error,omitempty"` // why the state of the links is unknown
 	Routers    []Router   `json:"routers"`
 	Agreement  Agreement  `json:"agreement"`
-	Conflicts  []Conflict `json:"conflicts"` // found since the snapshot before, the newest first
-	Events     []Event    `json:"events"`    // since the snapshot before
+	Conflicts  []Conflict `json:"conflicts"` // the conflicts found since the previous snapshot, newest first
+	Events     []Event    `json:"events"`    // the changes since the previous snapshot
 	Load       Load       `json:"load"`
 }
 
-// Region is one region, as it says itself.
+// Region is the state that one region reports about itself.
 type Region struct {
 	Name      string            `json:"name"`
-	Error     string            `json:"error,omitempty"` // why it says nothing; the rest is empty then
+	Error     string            `json:"error,omitempty"` // why the region's status could not be read; the following fields are then empty
 	Ready     bool              `json:"ready"`
-	Reason    string            `json:"reason,omitempty"` // why it is not ready
+	Reason    string            `json:"reason,omitempty"` // why the region is not ready
 	Isolated  bool              `json:"isolated"`
 	Vector    string            `json:"version_vector"`
 	BlockedOn map[string]string `json:"blocked_on,omitempty"`
@@ -51,53 +51,53 @@ type Region struct {
 	Peers     []Peer            `json:"peers"`
 	Reads     Traffic           `json:"reads"`
 	Writes    Traffic           `json:"writes"`
-	Failed    *float64          `json:"failed_per_second"`    // answers 5xx
-	Conflicts *float64          `json:"conflicts_per_second"` // own writes that were lost
+	Failed    *float64          `json:"failed_per_second"`    // the rate of 5xx responses
+	Conflicts *float64          `json:"conflicts_per_second"` // the rate of the region's own writes that lost a conflict
 }
 
-// Peer is what a region knows of another.
+// Peer is one region's view of another region.
 type Peer struct {
 	Region    string `json:"region"`
 	Reachable bool   `json:"reachable"`
-	Entries   uint64 `json:"entries"` // of this region's log that it has not applied
+	Entries   uint64 `json:"entries"` // the entries of the reporting region's log that the peer has not applied
 	HeldBytes int64  `json:"held_bytes"`
 }
 
-// Traffic is what local clients got over the window. A quantile of nothing is null, and so
-// is a rate while the region does not show its metrics.
+// Traffic is the rate and latency of a region's requests over Config.Window. The quantiles are nil if there were no
+// requests, and all fields are nil while the region's metrics are unavailable.
 type Traffic struct {
 	Rate *float64 `json:"per_second"`
 	P50  *float64 `json:"p50_seconds"`
 	P99  *float64 `json:"p99_seconds"`
 }
 
-// Link is how the data of From travels to To.
+// Link is the state of replication from the region From to the region To.
 type Link struct {
 	From    string   `json:"from"`
 	To      string   `json:"to"`
-	State   string   `json:"state"`          // of its Wire; "unknown" without one; Down if that is whole and a region is silent
+	State   string   `json:"state"`          // the ProxyLink's state, or "unknown"; Down if the link is not cut but a region is unreachable
 	RTT     *float64 `json:"rtt_seconds"`    // null while the state is unknown
-	Jitter  *float64 `json:"jitter_seconds"` // likewise
-	Up      bool     `json:"up"`             // To reads From's log by it
-	Entries uint64   `json:"entries"`        // of From's logs that To has not applied
-	Writes  uint64   `json:"writes"`         // in them, about
-	Seconds *float64 `json:"lag_seconds"`    // age of the oldest of them; null if To is silent
-	Silent  bool     `json:"silent"`         // nobody in To's reach hears From: Seconds is the time since the last contact
-	Via     string   `json:"via,omitempty"`  // the region that tells To what it lacks, while it does not hear From
-	Relayed bool     `json:"relayed"`        // that region passes the data on
+	Jitter  *float64 `json:"jitter_seconds"` // null while the state is unknown
+	Up      bool     `json:"up"`             // To is connected to From's stream
+	Entries uint64   `json:"entries"`        // the entries of From's logs that To has not applied
+	Writes  uint64   `json:"writes"`         // the estimated number of writes in those entries
+	Seconds *float64 `json:"lag_seconds"`    // the age of the oldest unapplied entry; null if To is unreachable
+	Silent  bool     `json:"silent"`         // neither To nor its reachable peers reach From; LagSeconds is the time since the last contact
+	Via     string   `json:"via,omitempty"`  // the third region through which To learns of From's entries while From is unreachable
+	Relayed bool     `json:"relayed"`        // the region Via also relays the entries
 }
 
-// Down is the State of a link from or to a region that does not answer.
+// Down is the State of a link from or to a region that does not respond.
 const Down = "down"
 
-// Router is one router, and where it sends its clients.
+// Router is the state of one router, including the region to which it sends clients.
 type Router struct {
 	Region  string `json:"region"`
 	Error   string `json:"error,omitempty"`
 	Current string `json:"current"`
 }
 
-// Conflict is a lost write, and the region whose write it was.
+// Conflict describes a write that lost to a concurrent write. Region is the region that made the lost write.
 type Conflict struct {
 	ID     string    `json:"id"`
 	Region string    `json:"region"`
@@ -108,25 +108,26 @@ type Conflict struct {
 	Reason string    `json:"reason"`
 	Lost   Side      `json:"lost"`
 	Won    Side      `json:"won"`
-	Fields []Field   `json:"fields,omitempty"` // that differ, if both values are objects
+	Fields []Field   `json:"fields,omitempty"` // the fields that differ, if both values are JSON objects
 }
 
-// Field is a member in which the two values of a conflict differ. A value is as in Side, and empty if the member is missing.
+// FieldDiff is a JSON member in which the two values of a conflict differ. Lost and Won hold JSON, truncated for
+// display, and are empty if the member is missing.
 type Field struct {
 	Name string `json:"name"`
 	Lost string `json:"lost"`
 	Won  string `json:"won"`
 }
 
-// Side is one of the two writes of a conflict.
+// ConflictSide is one of the two writes of a conflict.
 type Side struct {
 	Origin string `json:"origin"`
-	Value  string `json:"value"` // its JSON, to be looked at: of a long one, the beginning
+	Value  string `json:"value"` // the written value as JSON, truncated for display
 }
 
-// Event is something that changed.
+// Event is a change of state between two snapshots, such as a cut link.
 type Event struct {
 	At   time.Time `json:"at"`
-	Kind string    `json:"kind"` // see changes
+	Kind string    `json:"kind"` // one of the Event constants, such as EventCut
 	Text string    `json:"text"`
 }

@@ -15,28 +15,29 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// source asks one region and its router, at their own addresses.
+// regionPoller polls one region and its router directly at their addresses.
 type source struct {
 	region topology.Region
 	client *http.Client
 	window time.Duration
 
 	samples  samples
-	lost     float64 // conflicts counted when they were last listed; -1 before
-	conflict int64   // id of the newest one listed
+	lost     float64 // the region's conflict counter when conflicts were last listed; -1 initially
+	conflict int64   // the number of the newest conflict listed so far
 }
 
-// answer is the answers of a region and its router at one time.
+// pollResult holds the responses of a region and its router to one poll.
 type answer struct {
 	status    region.Status
 	err       error // why the region gave no status
 	vector    crdt.Vector
-	counted   bool // its metrics were read
+	counted   bool // the region's metrics were read
 	conflicts []Conflict
 	router    Router
 }
 
-// ask asks for everything but the digest. Metrics and conflicts are left out if they take too long.
+// poll fetches the region's status, metrics and new conflicts, and the router's status. Metrics and conflicts are
+// omitted if they take too long.
 func (s *source) ask(ctx context.Context) answer {
 	a := answer{router: Router{Region: s.region.Name}}
 	var statusErr, metricsErr error
@@ -64,7 +65,7 @@ func (s *source) scrape(ctx context.Context) error {
 		return err
 	}
 	if resp.StatusCode != http.StatusOK {
-		return fmt.Errorf("/metrics answered %s", resp.Status)
+		return fmt.Errorf("/metrics responded with %s", resp.Status)
 	}
 	now, err := readSample(time.Now(), bytes.NewReader(text))
 	if err != nil {
@@ -74,8 +75,8 @@ func (s *source) scrape(ctx context.Context) error {
 	return nil
 }
 
-// newConflicts asks only if the region's counter has changed. After a restart it counts from zero, and
-// the conflicts are the same.
+// newConflicts returns the conflicts that earlier calls have not returned. It queries the region only if its conflict
+// counter has changed. A restart also changes the counter, so conflicts are filtered by id.
 func (s *source) newConflicts(ctx context.Context) []Conflict {
 	lost := s.samples[len(s.samples)-1].lost
 	if lost == s.lost {
@@ -83,7 +84,7 @@ func (s *source) newConflicts(ctx context.Context) []Conflict {
 	}
 	var page struct{ Conflicts []region.Conflict } // the newest first
 	if s.get(ctx, s.region.HTTP, fmt.Sprintf("/conflicts?limit=%d", maxConflicts), &page) != nil {
-		return nil // the next time asks again
+		return nil // the next poll tries again
 	}
 	s.lost = lost
 	latest := int64(0)
@@ -91,7 +92,7 @@ func (s *source) newConflicts(ctx context.Context) []Conflict {
 		latest = page.Conflicts[0].ID.Number
 	}
 	if latest < s.conflict {
-		s.conflict = 0 // another database
+		s.conflict = 0 // the numbers went back, so the database was replaced
 	}
 	var found []Conflict
 	for _, c := range page.Conflicts {
@@ -103,7 +104,8 @@ func (s *source) newConflicts(ctx context.Context) []Conflict {
 	return found
 }
 
-// digest is nil if the region does not give it in time. Equal vectors are written alike.
+// digest fetches the region's digest, or returns nil on failure. It puts the version vector in canonical form, so that
+// equal vectors are equal strings.
 func (s *source) digest(ctx context.Context, query string) *region.Digest {
 	var d region.Digest
 	if s.get(ctx, s.region.HTTP, "/digest"+query, &d) != nil {
@@ -121,10 +123,10 @@ func (s *source) get(ctx context.Context, address, path string, into any) error 
 	return request.Page(ctx, s.client, "http://"+address, path, into)
 }
 
-// reason is the innermost error, to fit a table.
+// shortReason returns the message of the innermost wrapped error, which is short enough for a table cell.
 func reason(err error) string {
 	if errors.Is(err, context.DeadlineExceeded) {
-		return "no answer in time"
+		return "no response in time"
 	}
 	for inner := errors.Unwrap(err); inner != nil; inner = errors.Unwrap(inner) {
 		err = inner

@@ -14,11 +14,11 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// maxBetween is the most entries of a log by which regions may differ, and still be compared.
+// maxEntryGap is the largest number of entries of one log by which regions may differ and still be compared.
 const maxBetween = 5000
 
-// writtenBetween returns the keys of a class in the entries that some of the digests include, and not all. It reads each
-// log from the source that has applied most of it.
+// recentlyWrittenKeys returns the keys of class that were written by entries that some digests include and others do
+// not. It reads each log from the region that has applied the most of it.
 func writtenBetween(ctx context.Context, sources []*source, digests []region.Digest, class region.Class) (map[string]bool, error) {
 	vectors, all := make([]crdt.Vector, len(digests)), crdt.Vector{}
 	for i, d := range digests {
@@ -60,7 +60,7 @@ func addKeys(keys map[string]bool, entries []*region.Entry, class region.Class) 
 	return nil
 }
 
-// entries reads the entries of a log after one, up to last. It fails unless one page has them all.
+// readEntries reads the entries of log with numbers in (after, last]. It fails unless they all fit in one page.
 func (s *source) entries(ctx context.Context, log crdt.Origin, after, last uint64) (entries []*region.Entry, err error) {
 	if after == last {
 		return nil, nil
@@ -74,7 +74,7 @@ func (s *source) entries(ctx context.Context, log crdt.Origin, after, last uint6
 		return nil, err
 	}
 	if resp.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("%s answered %s", path, resp.Status)
+		return nil, fmt.Errorf("%s responded with %s", path, resp.Status)
 	}
 	for page := bufio.NewReader(bytes.NewReader(body)); after < last; after++ {
 		payload, err := region.ReadFrame(page)

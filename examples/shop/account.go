@@ -40,7 +40,7 @@ func signUp(ctx context.Context, v *visit) (any, error) {
 	if line, ok := errors.AsType[*client.LineError](err); ok && errors.Is(err, client.ErrTaken) {
 		return nil, refusal(fmt.Sprintf("That %s is taken.", []string{"name", "e-mail address"}[line.Line-1]))
 	} else if ok {
-		return nil, line.Err // without its key: a log would keep the address
+		return nil, line.Err // omit the line's key, so that the e-mail address is not logged
 	} else if err != nil {
 		return nil, err
 	}
@@ -48,7 +48,7 @@ func signUp(ctx context.Context, v *visit) (any, error) {
 }
 
 func hash(password, salt string) []byte {
-	key, _ := pbkdf2.Key(sha256.New, password, []byte(salt), 600_000, 32) // it fails only for other sizes
+	key, _ := pbkdf2.Key(sha256.New, password, []byte(salt), 600_000, 32) // cannot fail with these parameters
 	return key
 }
 
@@ -66,7 +66,7 @@ func logIn(ctx context.Context, v *visit) (any, error) {
 	return say("Welcome back."), v.beginLogin(ctx, me)
 }
 
-// loginKey names the record of a login. Who reads the database does not learn the cookie.
+// loginKey returns the key of a login record. It hashes the cookie, so that the database does not reveal it.
 func loginKey(me, cookie string) string {
 	return fmt.Sprintf("%slogin/%x", me, sha256.Sum256([]byte(cookie)))
 }
@@ -78,11 +78,11 @@ func (v *visit) beginLogin(ctx context.Context, me string) error {
 }
 
 func logOut(ctx context.Context, v *visit) (any, error) {
-	v.setCookie("login", "") // a region that is cut off still has the record
+	v.setCookie("login", "") // clear the cookie too, because a partitioned region still has the record
 	return say("Goodbye."), v.Delete(ctx, client.ClassProfile, loginKey(v.me, v.cookie("login")))
 }
 
-// admit goes on with what the visitor has seen, in whichever region, and finds out who is logged in.
+// authenticate resumes the visitor's Pangea session, in any region, and identifies the logged-in user.
 func (s *shop) admit(ctx context.Context, w http.ResponseWriter, r *http.Request) (v *visit, err error) {
 	v = &visit{shop: s, w: w, r: r}
 	login := validLogin.FindStringSubmatch(v.cookie("login"))
@@ -94,7 +94,7 @@ func (s *shop) admit(ctx context.Context, w http.ResponseWriter, r *http.Request
 	brief, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
 	if err = v.Profile(brief, key, new(string)); err != nil && !errors.Is(err, client.ErrNotFound) {
-		v.Forget() // this region lacks what the visitor has seen elsewhere: show less, and say so
+		v.Forget() // this region is behind the visitor's session: show older data, with a notice
 		w.Header().Set("Shop-Behind", "true")
 		err = v.Profile(ctx, key, new(string))
 	}
@@ -104,7 +104,7 @@ func (s *shop) admit(ctx context.Context, w http.ResponseWriter, r *http.Request
 	return v, unless(err, client.ErrNotFound)
 }
 
-// customer admits only those who are logged in.
+// requireLogin refuses the action unless the visitor is logged in.
 func customer(do action) action {
 	return func(ctx context.Context, v *visit) (any, error) {
 		if v.me == "" {
@@ -118,7 +118,7 @@ func edit(ctx context.Context, v *visit) (any, error) {
 	return say("Saved."), v.PatchPrefs(ctx, "account/"+v.me, object{"about": fmt.Sprintf("%.100s", v.form("about"))}, client.IfExists())
 }
 
-// erase takes the account and all under the person's prefix, logins too, and frees both names. Sales stay: they name nobody.
+// erase erases the account and all keys under the person's prefix, and frees both handles. Sales are anonymous.
 func erase(ctx context.Context, v *visit) (any, error) {
 	_, err := logOut(ctx, v)
 	id, failed := v.db.Erase(ctx, client.Subject{Prefixes: []string{v.me}, Keys: []string{"account/" + v.me}})
@@ -138,7 +138,7 @@ func (v *visit) setCookie(name, value string) {
 	http.SetCookie(v.w, &http.Cookie{Name: name, Value: url.QueryEscape(value), Path: "/", HttpOnly: true, SameSite: http.SameSiteLaxMode})
 }
 
-// unless returns err, unless that is harmless.
+// ignoreError returns nil if err matches harmless, and otherwise err.
 func unless(err, harmless error) error {
 	if errors.Is(err, harmless) {
 		return nil

@@ -1,4 +1,4 @@
-// Command shop is an example of an application on Pangea. It starts a world of three regions, and a shop in each of them.
+// Command shop is an example application, not a stable API. It starts three Pangea regions, and a web shop in each.
 // docs/tutorial.md explains it step by step.
 package main
 
@@ -28,13 +28,13 @@ func main() {
 func run(w *world, login time.Duration) (err error) {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP)
 	defer stop()
-	doors := map[region]net.Listener{} // first, so that a second start leaves the world of the first alone
+	doors := map[region]net.Listener{} // listen first, so that a second instance fails before it touches the running regions
 	for _, r := range w.regions() {
 		if doors[r], err = net.Listen("tcp", r.Shop); err != nil {
 			return fmt.Errorf("%w: end what runs there, or add -ports 500 -root .shop/second", err)
 		}
 	}
-	defer w.pangea("down") // it prints its errors
+	defer w.pangea("down") // the command prints its own errors
 	if err := w.start(ctx); err != nil {
 		return err
 	}

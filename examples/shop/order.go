@@ -16,15 +16,15 @@ import (
 	"github.com/pangea-db/pangea/client"
 )
 
-// catalog has the price of each item in dollars, and how many pieces each region gets.
+// catalog holds each item's price in dollars, and the number of units that each region starts with.
 var catalog = map[string]struct{ price, pieces int64 }{"bike": {640, 1}, "lamp": {45, 10}, "teapot": {28, 20}}
 
-// cart has the pieces of each item, and under "number" the time of its last change, which names the order.
+// cart maps items to quantities. The key "number" holds the time of the last change, which identifies the order.
 type cart map[string]int64
 
 type line struct {
 	Item   string `json:"item"`
-	Pieces int64  `json:"pieces"`
+	Units  int64  `json:"pieces"`
 	Amount int64  `json:"amount"`
 }
 
@@ -37,7 +37,7 @@ func (c cart) lines() (lines []line) {
 	return lines
 }
 
-// fillShelf adds this region's pieces. The claim lets that happen once, however often the shop starts.
+// addInitialStock adds this region's units. The claim makes that happen only once, however often the shop starts.
 func (s *shop) fillShelf(ctx context.Context) error {
 	var b client.Batch
 	b.Claim("shelf/"+s.Name, rand.Text())
@@ -64,7 +64,7 @@ func fillCart(ctx context.Context, v *visit) (any, error) {
 	item := v.form("item")
 	pieces, err := strconv.ParseUint(v.form("pieces"), 10, 8)
 	if _, sold := catalog[item]; !sold || err != nil {
-		return nil, refusal("Choose 0 to 255 pieces of an item on the shelf.")
+		return nil, refusal("Choose 0 to 255 units of an item on the shelf.")
 	}
 	return say("Your cart is saved."), v.PatchPrefs(ctx, v.me+"cart", cart{item: int64(pieces), "number": time.Now().UnixMilli()})
 }
@@ -76,7 +76,7 @@ func checkOut(ctx context.Context, v *visit) (any, error) {
 	}
 	order := fmt.Sprint(v.me, "order/", c["number"])
 	b := v.orderOf(c, order)
-	b.Claim(order, rand.Text()) // once in the world, also if the button is pressed in two regions
+	b.Claim(order, rand.Text()) // at most one order, even if the button is pressed in two regions
 	brief, cancel := context.WithTimeout(ctx, 3*time.Second)
 	defer cancel()
 	_, err := v.Atomic(brief, b)
@@ -84,7 +84,7 @@ func checkOut(ctx context.Context, v *visit) (any, error) {
 		if now := (cart{}); v.Prefs(ctx, v.me+"cart", &now) == nil && !maps.Equal(now, c) {
 			return nil, refusal("Your cart has changed meanwhile. Please look at it again.")
 		}
-		_, err = v.Atomic(ctx, v.orderOf(c, order)) // cut off, a region can claim nothing, but sells its own pieces
+		_, err = v.Atomic(ctx, v.orderOf(c, order)) // a partitioned region cannot claim, but can sell its own units
 	}
 	switch {
 	case errors.Is(err, client.ErrSoldOut):
@@ -92,22 +92,22 @@ func checkOut(ctx context.Context, v *visit) (any, error) {
 	case errors.Is(err, client.ErrRightsAway):
 		return nil, refusal("The rest is in a region that we cannot reach. Please try later.")
 	}
-	return say("Your order is placed."), unless(unless(err, client.ErrTaken), client.ErrGone) // by this press or another
+	return say("Your order is placed."), unless(unless(err, client.ErrTaken), client.ErrGone) // these errors mean that another request placed the order
 }
 
-// orderOf is all that an order writes. It needs the cart and deletes it, so it happens once in a region.
+// orderOf returns the writes of an order. They require and delete the cart, so a region commits them only once.
 func (v *visit) orderOf(c cart, order string) *client.Batch {
 	var b client.Batch
 	b.Next(client.IfExists()).Delete(client.ClassPrefs, v.me+"cart")
 	for _, l := range c.lines() {
-		b.TakeStock("item/"+l.Item, l.Pieces)
+		b.TakeStock("item/"+l.Item, l.Units)
 	}
 	b.PutProfile(order+"/"+v.Name, c.lines())
 	b.PutProfile("sale/"+rand.Text(), c.lines())
 	return &b
 }
 
-// monthly sums the sales of a month, and names the regions of which some may be missing. One statement is of one moment.
+// monthlySalesQuery sums a month's sales and, from the same snapshot, lists the regions whose sales may be missing.
 const monthly = `
 with month as (select day at time zone 'UTC' as begins, (day + interval '1 month') at time zone 'UTC' as ends
                from cast($1 || '-01' as timestamp) day),

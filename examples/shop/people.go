@@ -8,7 +8,7 @@ import (
 	"github.com/pangea-db/pangea/client"
 )
 
-// find returns the prefix of a person's keys. It asks this region's copy of the names, so it works during a cut.
+// findPerson returns the key prefix of the named person. It reads the local copy, so it works during a partition.
 func (v *visit) find(ctx context.Context, name string) (string, error) {
 	person, err := v.HandleNearby(ctx, "name/"+name)
 	if !validName.MatchString(name) || errors.Is(err, client.ErrNotFound) {
@@ -17,7 +17,7 @@ func (v *visit) find(ctx context.Context, name string) (string, error) {
 	return person, err
 }
 
-// relate follows or blocks the person whom the form names, or takes that back.
+// followOrBlock follows or blocks the person whom the form names, or undoes that.
 func relate(ctx context.Context, v *visit) (any, error) {
 	them, err := v.find(ctx, v.form("name"))
 	if err != nil {
@@ -47,7 +47,7 @@ type person struct {
 	Blocked  bool   `json:"blocked,omitempty"`
 }
 
-// showPeople lists ten accounts, from the name after that of the form, with what they are to the visitor.
+// showPeople lists the ten accounts after the form's name "after", each with its relation to the visitor.
 func showPeople(ctx context.Context, v *visit) (any, error) {
 	const size, sets = 10, 3
 	refs := []client.Ref{v.own(client.ClassTags, "following"), v.own(client.ClassTags, "followers"), v.own(client.ClassTags, "blocked")}
@@ -65,10 +65,10 @@ func showPeople(ctx context.Context, v *visit) (any, error) {
 	people := []person{}
 	for i := 0; i < len(ids) && err == nil; i++ {
 		in := func(set int) bool { return slices.Contains(records[set].Tags, ids[i]) }
-		// A follow may cross a block between two regions. So no write checks for blocks: the reader subtracts them.
+		// A follow and a block may be concurrent in two regions, so blocks are applied on reading, not on writing.
 		p := person{Followed: in(0), Follower: in(1) && !in(2), Blocked: in(2)}
 		if records[sets+i].Decode(&p) != nil {
-			continue // it is being erased
+			continue // the account is being erased
 		}
 		if v.r.URL.Path != "/admin/accounts" {
 			p.Email = ""

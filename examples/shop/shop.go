@@ -20,7 +20,7 @@ import (
 //go:embed index.html shop.css shop.js
 var page embed.FS
 
-// shop is the application in one region. All that it knows is in Pangea.
+// shop is the application in one region. It keeps all of its state in Pangea.
 type shop struct {
 	region
 	world   *world
@@ -56,7 +56,7 @@ func (s *shop) routes() http.Handler {
 	return http.MaxBytesHandler(http.NewCrossOriginProtection().Handler(mux), 4<<10)
 }
 
-// An action returns what is answered as JSON. An error of the type refusal is for the visitor to read.
+// An action returns the value to send as JSON. An error of the type refusal is shown to the visitor.
 type (
 	action  func(context.Context, *visit) (any, error)
 	object  = map[string]any
@@ -67,7 +67,7 @@ func (r refusal) Error() string { return string(r) }
 
 func say(format string, args ...any) object { return object{"message": fmt.Sprintf(format, args...)} }
 
-// visit is one request, with the visitor's session of Pangea.
+// visit is one HTTP request, with the visitor's Pangea session.
 type visit struct {
 	*shop
 	*client.Session
@@ -84,7 +84,7 @@ func (v *visit) own(class client.Class, name string) client.Ref {
 
 func (s *shop) serve(do action) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		ctx := context.WithoutCancel(r.Context()) // who closes the page stops no action half-way; each call ends after 10 s
+		ctx := context.WithoutCancel(r.Context()) // closing the page must not stop an action half-way; each call times out after 10 s
 		var answer any
 		v, err := s.admit(ctx, w, r)
 		if err == nil {
@@ -104,9 +104,9 @@ func (s *shop) serve(do action) http.HandlerFunc {
 	}
 }
 
-// live tells a page when to read again: at the start, and when the shelf, an account or the visitor's own records change.
+// serveUpdates sends the page an event at the start, and when stock, an account or the visitor's records change.
 func (s *shop) live(w http.ResponseWriter, r *http.Request) {
-	w.Header().Set("Content-Type", "text/event-stream") // after any other answer a browser does not connect again
+	w.Header().Set("Content-Type", "text/event-stream") // with any other content type the browser would not reconnect
 	v, err := s.admit(r.Context(), w, r)
 	if err != nil {
 		return

@@ -10,10 +10,10 @@ import (
 	"sync"
 )
 
-// topology keeps logs and answers for a short time only, so that an erasure is done in a minute.
+// topology retains logs and idempotency keys only briefly, so that an erasure completes within a minute.
 const topology = "regions: [{name: us}, {name: eu}, {name: ap}]\nports: %d\nretention: {log_age: 30s, idempotency: 30s}\n"
 
-// world runs Pangea on this machine. A real shop has no such part.
+// world runs a Pangea deployment on this machine for the demo. A real application does not need it.
 type world struct {
 	root  string
 	ports int
@@ -21,7 +21,7 @@ type world struct {
 	cut   string // the region that is cut off, if any
 }
 
-// region has the addresses of a shop, and of what it uses.
+// region holds the addresses of one region's shop, Pangea server and Postgres.
 type region struct{ Name, Shop, pangea, postgres string }
 
 func (w *world) regions() (all []region) {
@@ -32,7 +32,7 @@ func (w *world) regions() (all []region) {
 	return all
 }
 
-// start has its ports 1,000 above the usual ones, so that the world runs beside that of `pangea up`.
+// start starts the regions on ports 1,000 above the defaults, so that they can run beside those of `pangea up`.
 func (w *world) start(ctx context.Context) error {
 	file, text := filepath.Join(w.root, "topology.yaml"), fmt.Appendf(nil, topology, 1000+w.ports)
 	if err := errors.Join(os.MkdirAll(w.root, 0o755), os.WriteFile(file, text, 0o644)); err != nil {
@@ -53,7 +53,7 @@ func (w *world) pangea(args ...string) error {
 	return cmd.Run()
 }
 
-// flip is the switch. It mends all links, and then cuts those of this shop's region if the form says so.
+// setPartition heals all links, and then cuts off this shop's region if the form asks for that.
 func flip(_ context.Context, v *visit) (any, error) {
 	w := v.world
 	w.mu.Lock()

@@ -1,3 +1,3 @@
-// Package shoptest has the tests of examples/shop and docs/tutorial.md. They are not in the shop's folder, which has only what a
-// reader needs. Those that start a world have the build tag shop: run them with `go tool task test:shop`.
+// Package shoptest tests examples/shop and docs/tutorial.md. It is separate so that the shop's folder contains only the
+// example. Tests that start regions have the build tag shop: run them with `go tool task test:shop`.
 package shoptest

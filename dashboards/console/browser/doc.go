@@ -1,9 +1,8 @@
-// Package browser tests the live console in a real Chromium, on a real local stack under
-// load, the feed in Chromium and Firefox,
-// and the API with pages of other sites and with the HTTP clients of Node, Python and Java. Its
-// tests have the build tag browser, as these programs are not on every machine:
-// `go tool task test:browser` installs them where it may, and runs them.
+// Package browser holds the tests that need real browsers or other languages' HTTP clients. They test the console in
+// Chromium on a local stack under load, the feed in Chromium and Firefox, and the API from cross-origin pages, Node,
+// Python and Java. They have the build tag browser; `go tool task test:browser` installs the programs where it can, and
+// runs the tests.
 //
-// The tests of the console write what they see to docs/images. A page that logs an error, breaks its own
-// Content-Security-Policy, or cannot be used without seeing it, fails them.
+// The console tests save screenshots to docs/images. They fail if the page logs an error, violates its
+// Content-Security-Policy, or is not accessible to a screen reader.
 package browser
