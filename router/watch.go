@@ -113,7 +113,7 @@ func failure(err error) (verdict, string) {
 	case errors.Is(err, syscall.ECONNREFUSED):
 		return denied, "refuses connections"
 	case errors.As(err, &timeout) && timeout.Timeout():
-		return unresponded, "does not respond in time"
+		return unanswered, "does not respond in time"
 	case errors.Is(err, io.EOF), errors.Is(err, syscall.ECONNRESET):
 		return unanswered, "closes connections without a response"
 	}
