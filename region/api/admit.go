@@ -8,7 +8,7 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// admit finds out who has sent the request, and refuses it unless that one may use the path (I16).
+// admit authenticates the caller, and returns an error unless the caller's role permits the request (I16).
 func (c *call) admit(path string) error {
 	head := &c.req.Request.Header
 	caller, refusal := Admit(c.api.cfg.Trust, trust.Request{
@@ -33,7 +33,8 @@ func (c *call) turnAway(r *trust.Refusal) error {
 	return unauthorized.because("%s", r.Detail)
 }
 
-// isForwarded reports whether another region has forwarded the request. From anybody else the header means nothing.
+// isForwarded reports whether another region forwarded the request. The forwarding header is ignored unless the caller
+// is authenticated as that region.
 func (c *call) isForwarded() bool {
 	by := c.req.Request.Header.Peek(handles.ForwardedHeader)
 	return by != nil && c.caller.Is(string(by))

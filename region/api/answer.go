@@ -14,7 +14,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Content types of answers.
+// Content types of responses.
 const (
 	plainJSON   = "application/json"
 	problemJSON = "application/problem+json"
@@ -24,7 +24,7 @@ const (
 )
 
 func appendString(b []byte, s string) []byte {
-	b, _ = jsontext.AppendQuote(b, s) // the error is invalid UTF-8, which it replaces
+	b, _ = jsontext.AppendQuote(b, s) // The only error is invalid UTF-8, which AppendQuote replaces.
 	return b
 }
 
@@ -39,7 +39,7 @@ func appendTags(b []byte, tags []string) []byte {
 	return append(b, ']')
 }
 
-// appendFields appends an object. The values of fields are JSON.
+// appendFields appends fields as a JSON object. Their values must already be JSON.
 func appendFields(b []byte, fields []region.Field) []byte {
 	b = append(b, '{')
 	for i, f := range fields {
@@ -51,32 +51,31 @@ func appendFields(b []byte, fields []region.Field) []byte {
 	return append(b, '}')
 }
 
-// open begins an answer with its name: {"key":"…","member":
+// beginObject starts the response body with {"<name>":"<key>","<member>": and leaves the value to the caller.
 func (c *call) open(name, member string) {
 	c.out = append(append(append(c.out[:0], `{"`...), name...), `":`...)
 	c.out = appendString(c.out, c.key)
 	c.out = append(append(append(c.out, `,"`...), member...), `":`...)
 }
 
-// value answers with a key's value, which is JSON.
+// respondValue responds with the key and its value. text must be JSON.
 func (c *call) value(text string) error {
 	c.open("key", "value")
 	c.out = append(c.out, text...)
 	return c.finish(http.StatusOK)
 }
 
-// count answers with a counter's value.
+// respondCount responds with a counter's value.
 func (c *call) count(value string) error {
 	c.open("key", "value")
 	c.out = appendCount(c.out, value)
 	return c.finish(http.StatusOK)
 }
 
-// maxSafe is 2^53-1, the greatest integer up to which JavaScript reads each one right.
+// maxSafeInteger is 2^53-1, JavaScript's Number.MAX_SAFE_INTEGER.
 const maxSafe = "9007199254740991"
 
-// appendCount appends a counter's value and, if that is beyond maxSafe, the member exact, which has it
-// as a string.
+// appendCount appends a counter's value. Beyond maxSafeInteger it adds the member "exact", with the value as a string.
 func appendCount(b []byte, value string) []byte {
 	b = append(b, value...)
 	digits := strings.TrimPrefix(value, "-")
@@ -86,33 +85,33 @@ func appendCount(b []byte, value string) []byte {
 	return append(append(append(b, `,"exact":"`...), value...), '"')
 }
 
-// finish ends an answer that was opened and sends it.
+// finishObject appends the version vector to the JSON object in c.out, closes the object, and sends it.
 func (c *call) finish(status int) error {
 	c.out = append(c.appendVersion(c.out), '}')
 	c.send(status, plainJSON)
 	return nil
 }
 
-// appendVersion appends the member version_vector.
+// appendVersion appends the JSON member "version_vector".
 func (c *call) appendVersion(b []byte) []byte {
 	return append(append(append(b, `,"version_vector":"`...), c.version.value...), '"')
 }
 
-// done answers a write without a body, as the client prefers.
+// respondMinimal responds with 204 to a write that has "Prefer: return=minimal".
 func (c *call) done() error {
 	c.head(http.StatusNoContent, "")
 	c.req.Response.Header.Set("Preference-Applied", "return=minimal")
 	return nil
 }
 
-// spelled is a vector as a header's value.
+// encodedVector is a version vector together with its encoding as a header value.
 type spelled struct {
 	vector crdt.Vector
 	value  string
 }
 
-// at says which vector the answer shows. Most answers show the same one as the
-// answer before, as a commit or a merge moves it and not each write.
+// setVersion sets the version vector of the response. The last encoding is cached, because the vector changes only once
+// per commit and most responses share it.
 func (c *call) at(v crdt.Vector) {
 	last := c.api.spelled.Load()
 	if last == nil || !maps.Equal(last.vector, v) {
@@ -122,7 +121,7 @@ func (c *call) at(v crdt.Vector) {
 	c.version = last
 }
 
-// head sets the status and the headers that most answers have.
+// setHeaders sets the status, Content-Type and X-Version-Vector of the response.
 func (c *call) head(status int, contentType string) {
 	c.req.SetStatusCode(status)
 	c.req.SetContentType(contentType)
@@ -131,7 +130,7 @@ func (c *call) head(status int, contentType string) {
 	}
 }
 
-// send sends c.out.
+// send sends c.out as the response body.
 func (c *call) send(status int, contentType string) {
 	c.head(status, contentType)
 	if len(c.out) == 0 || c.out[len(c.out)-1] == '}' {
@@ -145,12 +144,12 @@ func (c *call) send(status int, contentType string) {
 		c.fail(c.noRoomToAnswer())
 		return
 	}
-	c.req.Response.SetBodyRaw(c.out) // the connection would keep the memory of a copy
+	c.req.Response.SetBodyRaw(c.out) // SetBody would copy into a buffer that the connection retains.
 	c.out = nil
 }
 
-// encode sends v as JSON, without escapes of < and >. It is too slow for reads and writes of
-// state.
+// respondJSON responds with v as JSON, without HTML escaping. It uses reflection, which is too slow for reads and
+// writes of records.
 func (c *call) encode(v any) error {
 	out := bytes.NewBuffer(c.out[:0])
 	encoder := json.NewEncoder(out)

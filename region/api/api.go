@@ -23,72 +23,68 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// Writer commits writes. An error that wraps region.ErrUnavailable had no effect,
-// one that wraps region.ErrUnknown may have had one.
+// Writer commits writes. After region.ErrUnavailable the write had no effect; after region.ErrUnknown it may have taken
+// effect.
 type Writer interface {
 	Do(ctx context.Context, w region.Write) (region.Result, error)
 	// DoAll commits writes in order per key, each with its own result or error.
 	DoAll(ctx context.Context, ws []region.Write) ([]region.Result, []error)
 }
 
-// Positions knows what this region and its peers hold.
+// Positions reports the replication progress of this region and its peers.
 type Positions interface {
 	Vector() crdt.Vector
-	// Replacements changes when the database is replaced by one that lacks something of Vector.
+	// Replacements counts how often the database was replaced by one that lacks entries covered by Vector.
 	Replacements() uint64
-	// Shorten shortens a vector that names very many logs to one that demands the same.
+	// Shorten compacts a vector with very many logs to a shorter one that is equivalent as a read precondition.
 	Shorten(v crdt.Vector) crdt.Vector
 	WaitApplied(ctx context.Context, v crdt.Vector) error
 	WaitStored(ctx context.Context, v crdt.Vector, all bool) error
 	Reachable(region string) bool
-	// RegionExists is false if no region of that name is known.
+	// RegionExists returns false if no region of that name is known.
 	RegionExists(region string) bool
-	// WorldClock is the time by which records end.
+	// WorldClock returns the time against which expiries are checked.
 	WorldClock() time.Time
 	Ready() (ok bool, reason string)
 }
 
-// Books are the region's accounts of its own state. Class 0 is every class, and
-// bucket -1 none.
+// AuditReader reads the region's digests, ledger and conflicts. In Digest, class 0 selects all classes, and bucket -1
+// selects no bucket.
 type Books interface {
 	Digest(ctx context.Context, class region.Class, bucket int) (region.Digest, error)
 	Ledger(ctx context.Context) ([]region.LedgerRow, error)
-	// Conflicts are the newest whose id is below before.
+	// Conflicts returns up to limit conflicts whose number is less than before, newest first.
 	Conflicts(ctx context.Context, before int64, limit int) ([]region.Conflict, error)
 }
 
-// Config says who answers, and within which bounds.
+// Config holds the API's region name, timeouts and limits.
 type Config struct {
 	Region   string
-	Topology func() *topology.Topology // the present one
-	// Trust says who is admitted. Defaults to everybody.
+	Topology func() *topology.Topology // returns the current topology
+	// Trust authenticates and authorizes callers. If it is nil, all requests are allowed.
 	Trust *trust.Trust
-	// Timeout bounds a request for state, besides the waits that the client asked for.
-	// Defaults to 10s.
+	// Timeout bounds a read or write, not counting the waits that the client asked for. Defaults to 10s.
 	Timeout time.Duration
-	// HeadTimeout bounds how long a client may take for a request's line and headers, or
-	// for the first one on a connection. Defaults to 5s.
+	// HeadTimeout bounds the time to receive the request line and headers, and the wait for a connection's first
+	// request. Defaults to 5s.
 	HeadTimeout time.Duration
-	// BodyTimeout bounds how long a client may take for each share of a body, which is 1 KiB for each second
-	// of it. Defaults to 30s.
+	// BodyTimeout is the period over which a request body must arrive at 1 KiB/s or faster. Defaults to 30s.
 	BodyTimeout time.Duration
-	// WriteTimeout bounds how long a client, or a peer, may take for each such share of an answer. Defaults to 1m.
+	// WriteTimeout is the period over which a client must read a response at 1 KiB/s or faster. Defaults to 1m.
 	WriteTimeout time.Duration
 	// IdleTimeout bounds how long a connection is kept between requests. Defaults to 11m.
 	IdleTimeout time.Duration
 	// ChunkTimeout bounds how long the database may take for a chunk of a snapshot, which is
 	// about 64 KiB. Defaults to 30s.
 	ChunkTimeout time.Duration
-	// Batches bounds how many parts of batches are committed at once. Defaults to 16.
+	// MaxConcurrentBatches limits how many batches may be committing at once. Defaults to 16.
 	Batches int
-	// OnGap is told of an entry that a peer did not find in this region's stream.
-	// Defaults to nothing.
+	// OnGap, if set, is called when a peer reports that entry seq is missing from this region's stream.
 	OnGap func(seq uint64)
-	// Registerer takes the metrics, and Gatherer is what /metrics shows. They
-	// default to none and to nothing.
+	// Registerer registers the API's metrics, and Gatherer supplies /metrics. Both are optional.
 	Registerer prometheus.Registerer
 	Gatherer   prometheus.Gatherer
-	// Logger hears of errors that no client can be blamed for, and of traced requests. Defaults to silence.
+	// Logger, if set, receives server-side errors and traced requests.
 	Logger *slog.Logger
 }
 
@@ -112,7 +108,7 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
-// Parts are what the API answers from.
+// Backends are the components of a region that the API calls to serve requests.
 type Parts struct {
 	Writer    Writer
 	Reader    Reader
@@ -121,44 +117,44 @@ type Parts struct {
 	Rights    *escrow.Rights
 	Books     Books
 	Feed      *feed.Feed
-	// Log reads entries of any log that the region holds, from one on, up to about
-	// maxBytes of them. region.ErrTrimmed says that the first one is no longer kept.
+	// Log reads about maxBytes of any stored log, starting at sequence number from. It returns region.ErrTrimmed if
+	// that entry is no longer retained.
 	Log func(ctx context.Context, origin crdt.Origin, from uint64, maxBytes int) ([]region.Record, error)
-	// Snapshot writes the region's state for a peer to w, as package snapshot does. An
-	// error before the first write, such as region.ErrUnavailable, is an answer; after it,
-	// the peer has half a snapshot and starts over.
+	// Snapshot writes the region's state to w in the format of package snapshot. An error before the first write
+	// becomes an error response. A later error truncates the snapshot, and the peer starts over.
 	Snapshot func(ctx context.Context, peer string, w io.Writer) error
 	Status   func(context.Context) (region.Status, error)
 	World    func() region.WorldStatus
-	Stall    func() string // says why merges keep failing, or ""; may be nil
-	// Erasure says how far one has come, if the region knows it.
+	Stall    func() string // returns why merges keep failing, or ""; may be nil
+	// Erasure returns the progress of the erasure with the given ID.
 	Erasure func(ctx context.Context, id string) (status region.ErasureStatus, known bool, err error)
-	// Erasures lists some that are not done, and reports whether there are more.
+	// Erasures returns the first unfinished erasures, and reports whether there are more.
 	Erasures func(context.Context) (list []region.ErasureStatus, more bool, err error)
-	// Count counts what an erasure would match in this region.
+	// CountMatches counts the records and handles that an erasure would match in this region.
 	Count func(context.Context, region.Subject) (region.Matched, error)
-	// Releaser names the region that releases frozen stock. Freeze has this one give up its till, which it returns.
+	// Releaser returns the name of the region that may release frozen stock.
 	Releaser func() string
-	Freeze   func(context.Context) (crdt.Origin, error)
+	// Freeze freezes this region's escrow account, and returns the name of the frozen account.
+	Freeze func(context.Context) (crdt.Origin, error)
 }
 
-// API answers the requests to a region.
+// API serves the HTTP requests to a region.
 type API struct {
 	Parts
 	cfg       Config
 	routes    map[shape]*resource
-	nowhere   *resource // counts requests that match no route
+	nowhere   *resource // placeholder under which requests without a route are counted
 	calls     sync.Pool
 	deadlines *deadlines
-	serving   context.Context         // ends when the region begins to stop
-	spelled   atomic.Pointer[spelled] // the last vector in an answer
+	serving   context.Context         // cancelled when the region begins to shut down
+	spelled   atomic.Pointer[spelled] // cached encoding of the last response's version vector
 	metrics   *metrics
 	tracer    *trace.Tracer
-	batches   chan struct{} // holds a value per part that is being committed
-	donations chan struct{} // holds a value per snapshot being sent
+	batches   chan struct{} // semaphore that limits concurrent batch commits
+	donations chan struct{} // semaphore that limits concurrent snapshot transfers
 }
 
-// New registers the metrics. It starts nothing.
+// New returns an API and registers its metrics. Call Run to serve requests.
 func New(cfg Config, parts Parts) *API {
 	cfg = cfg.withDefaults()
 	a := &API{
@@ -175,7 +171,7 @@ func New(cfg Config, parts Parts) *API {
 	return a
 }
 
-// accountsTimeout bounds /digest and its like, which read whole tables.
+// auditTimeout bounds /digest, /ledger and /conflicts, which may read whole tables.
 const accountsTimeout = time.Minute
 
 func (a *API) timeout(op *operation) time.Duration {
@@ -187,7 +183,7 @@ func (a *API) timeout(op *operation) time.Duration {
 
 func (a *API) peers() []string { return a.cfg.Topology().Peers(a.cfg.Region) }
 
-// Answer answers one request.
+// ServeRequest handles one HTTP request.
 func (a *API) Answer(req *fasthttp.RequestCtx) {
 	c := a.begin(req, req.Time())
 	defer c.rescue()

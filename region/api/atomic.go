@@ -12,23 +12,24 @@ import (
 	"github.com/pangea-db/pangea/region/handles"
 )
 
-// smallBatch is the size in bytes up to which an atomic batch does not wait for a turn. Its lines take twenty times as much memory.
+// smallBatchBytes is the body size up to which an atomic batch needs no batch slot. Parsed lines take about twenty
+// times as much memory as the body.
 const smallBatch = 4 << 10
 
-// isAtomic reports whether the query of a batch asks for all lines or none.
+// isAtomic reports whether the batch request has ?atomic=true.
 func (c *call) isAtomic() (bool, error) {
 	if !bytes.Contains(bytes.ToLower(c.req.URI().QueryString()), []byte("atomic")) && !c.req.QueryArgs().Has("atomic") {
 		return false, nil
 	}
 	values := c.req.QueryArgs().PeekMulti("atomic")
 	atomic, err := strconv.ParseBool(joined(values))
-	if err != nil { // to ignore it would tear the batch apart
+	if err != nil { // Ignoring a misspelled parameter would silently lose atomicity.
 		return false, malformed.because("Send ?atomic=true for all lines or none, or ?atomic=false, once and in lower case.")
 	}
 	return atomic, nil
 }
 
-// atomically writes all lines in one entry, or refuses all (I15).
+// serveAtomic commits all lines in one log entry, or rejects them all (I15).
 func (b *batch) atomically() error {
 	if len(b.rest) > smallBatch {
 		if err := b.turn(); err != nil {
@@ -49,7 +50,7 @@ func (b *batch) atomically() error {
 		return err
 	})
 	if err == nil {
-		err = b.waitFor(&result) // also after handles are confirmed: with a witness, a majority may include no peer
+		err = b.waitFor(&result) // Needed even with handles: with a witness, their quorum may include no peer.
 	}
 	if refusal, ok := errors.AsType[*region.Refusal](err); ok {
 		return b.refusal(refusal.Line, refusal.Err)
@@ -68,7 +69,7 @@ func (b *batch) atomically() error {
 	return nil
 }
 
-// asOne makes one write of the lines, unless one of them cannot be written here.
+// atomicWrite combines the lines into one write. It fails if any line is invalid or cannot be written in this region.
 func (b *batch) asOne() (region.Write, error) {
 	b.identifyAs("POST /batch?atomic=true")
 	all := region.Write{Op: region.Atomic, Lines: make([]region.Write, len(b.lines)), Once: b.cond.once, Awaited: b.cond.ack.byPeers()}
@@ -84,13 +85,13 @@ func (b *batch) asOne() (region.Write, error) {
 	if b.cond.mustExist && !slices.ContainsFunc(all.Lines, func(w region.Write) bool { return w.MustExist }) {
 		return all, malformed.because("Leave out If-Match: it does not apply to handles and stock, and the batch has no other line.")
 	}
-	if size > region.MaxEntry { // before the writer reads their rows
+	if size > region.MaxEntry { // Reject the batch before the writer spends time loading its rows.
 		return all, region.ErrLargeBatch
 	}
 	return all, b.checkHome()
 }
 
-// leastSize is about the least that a write takes of an entry, in bytes.
+// minEncodedSize estimates a lower bound of the bytes that w occupies in a log entry.
 func leastSize(w *region.Write) int {
 	const perField = 10
 	n := len(w.Member) + len(w.Value)
@@ -100,7 +101,7 @@ func leastSize(w *region.Write) int {
 	return n
 }
 
-// checkHome refuses a batch whose pinned keys stay in another region, or in two.
+// checkHome rejects a batch with keys that are pinned to another region, or to two different regions.
 func (b *batch) checkHome() error {
 	pins, first, home := b.api.cfg.Topology().Pins, 0, ""
 	for i := range b.lines {
@@ -110,7 +111,7 @@ func (b *batch) checkHome() error {
 		case home == "":
 			first, home = i, at
 		default:
-			return b.refusal(i, impossible.because("Send two batches: this key stays in %s, and that of line %d in %s.", at, first+1, home))
+			return b.refusal(i, impossible.because("Send two batches: this key is pinned to %s, and the key of line %d to %s.", at, first+1, home))
 		}
 	}
 	if home == "" || home == b.api.cfg.Region {
@@ -126,7 +127,7 @@ func (b *batch) commitAsOne(all region.Write) (region.Result, error) {
 	return b.api.Writer.Do(b.ctx, all)
 }
 
-// refusal is the answer to a batch whose line i, from 0, was refused.
+// lineProblem returns the problem for an atomic batch whose line i (zero-based) failed with err.
 func (b *batch) refusal(i int, err error) *problem {
 	if denied, ok := errors.AsType[*region.Denied](err); ok {
 		shown := b.api.Positions.Vector().Clone()

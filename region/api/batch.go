@@ -12,16 +12,15 @@ import (
 )
 
 const (
-	maxBatch      = 8 << 20 // bytes of a batch
+	maxBatch      = 8 << 20 // size limit of a batch's body
 	maxBatchLines = 100_000
-	// batchPart is how many lines are submitted at once: their answers are sent
-	// before the next ones are.
+	// linesPerChunk is the number of lines that are committed together. Their results are sent before the next chunk is
+	// committed.
 	batchPart = 1000
 )
 
-// batch answers each line of NDJSON with one line. The whole body was read first:
-// many clients send all of it before they read any answer, and a server that does
-// otherwise would stand still with them.
+// postBatch serves POST /batch, with one NDJSON result line per request line. The whole body has already been read:
+// many clients send everything before they read, and would deadlock with a server that responded earlier.
 func (c *call) batch() error {
 	atomic, err := c.isAtomic()
 	if err := cmp.Or(err, c.checkBatch()); err != nil {
@@ -39,7 +38,7 @@ func (c *call) batch() error {
 	b.part()
 	c.head(http.StatusOK, lineJSON)
 	if len(b.rest) > 0 {
-		c.req.Response.Header.Del("X-Version-Vector") // it would lack what the other parts show
+		c.req.Response.Header.Del("X-Version-Vector") // The header would not cover the later chunks.
 	}
 	return c.parts(b.send)
 }
@@ -54,16 +53,16 @@ func (c *call) checkBatch() error {
 	return nil
 }
 
-// batch is a batch under way.
+// batch is the state of a POST /batch request in progress.
 type batch struct {
 	*call
-	atomic bool   // all lines are written, or none
-	rest   []byte // lines not taken yet
-	taken  int    // lines taken
-	lines  []line // of this part
+	atomic bool   // whether the lines are written all or nothing
+	rest   []byte // remainder of the body
+	taken  int    // number of lines parsed so far
+	lines  []line // lines of the current chunk
 }
 
-// next takes up to n lines, leaving out blank ones.
+// nextChunk parses up to n non-blank lines into b.lines, and reports whether there were any.
 func (b *batch) next(n int) bool {
 	b.lines = b.lines[:0]
 	for len(b.rest) > 0 && len(b.lines) < n {
@@ -77,10 +76,11 @@ func (b *batch) next(n int) bool {
 	return len(b.lines) > 0
 }
 
-// turn waits until few enough batches commit a part. A slow client takes its answers between two turns.
+// acquireSlot waits for one of the slots that limit concurrent batch commits. A slot is held per chunk, and not while a
+// slow client reads the results.
 func (b *batch) turn() error {
 	wait := b.api.cfg.Timeout
-	if !b.streams { // a router waits no longer than that for the turn and the commit together
+	if !b.streams { // For the first chunk, this wait and the commit must both fit into the router's timeout.
 		wait /= 5
 	}
 	ctx := b.api.deadlines.after(wait, time.Now())
@@ -92,9 +92,9 @@ func (b *batch) turn() error {
 	}
 }
 
-// send sends the answers of each part, of which the first is ready, before the next one
-// is submitted. The header X-Version-Vector covers a batch of one part; the trailer of the
-// same name each batch, as does the last line.
+// streamResults sends the results of the first chunk, which is already committed, and then commits and sends each
+// further chunk. The X-Version-Vector header is set only for a batch of one chunk. The trailer of that name and the
+// last line always cover the whole batch.
 func (b *batch) send(w io.Writer) error {
 	for {
 		if _, err := w.Write(b.out); err != nil {
@@ -114,7 +114,7 @@ func (b *batch) send(w io.Writer) error {
 
 func (b *batch) trail() error {
 	header := &b.req.Response.Header
-	if b.streams { // else the header itself has not been sent
+	if b.streams { // Without streaming, the headers are still unsent and no trailer is needed.
 		if err := header.AddTrailer("X-Version-Vector"); err != nil {
 			return err
 		}
@@ -123,7 +123,7 @@ func (b *batch) trail() error {
 	return nil
 }
 
-// part commits the lines taken, answers them, and ends the turn.
+// commitChunk commits the current chunk, encodes its results, and releases the batch slot.
 func (b *batch) part() {
 	defer func() { <-b.api.batches }()
 	writes := make([]region.Write, 0, len(b.lines))
@@ -139,7 +139,7 @@ func (b *batch) part() {
 	b.answers()
 }
 
-// refuse has err answer the lines that have no error yet.
+// failLines sets err on each line of the current chunk that has no error yet.
 func (b *batch) refuse(err error) {
 	for n := range b.lines {
 		if l := &b.lines[n]; l.err == nil {
@@ -173,7 +173,7 @@ func (b *batch) commit(writes []region.Write) {
 	}
 }
 
-// answer appends the answer to a line. Its vector covers the lines before it too.
+// appendResult appends the result of l to the response. Its version vector also covers all earlier lines.
 func (b *batch) answer(l *line) {
 	out := append(b.out, '{')
 	if l.err != nil {

@@ -9,10 +9,10 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// byteOrderMark begins files that editors on Windows have saved.
+// byteOrderMark is the UTF-8 BOM, which some Windows editors put at the start of a file.
 var byteOrderMark = []byte("\ufeff")
 
-// limit is how many bytes a body, or a line of a batch, may have.
+// bodyLimit returns the maximum size of a request body or batch line. Text edits may be larger than other writes.
 func limit(edit bool) int {
 	if edit {
 		return region.MaxEdit
@@ -20,8 +20,7 @@ func limit(edit bool) int {
 	return maxBody
 }
 
-// readBody reads the whole body, and unpacks it. It refuses one that has more than limit bytes,
-// packed or unpacked.
+// readBody reads the whole body into c.body and decompresses it. limit applies both before and after decompression.
 func (c *call) readBody(limit int) error {
 	packed, err := c.packed()
 	if err != nil {
@@ -45,7 +44,7 @@ func (c *call) readBody(limit int) error {
 	return nil
 }
 
-// packed reports whether the body is compressed. Only gzip is understood.
+// isGzipped reports whether the body is compressed with gzip. It returns an error for any other encoding.
 func (c *call) packed() (bool, error) {
 	encoding := joined(c.req.Request.Header.PeekAll("Content-Encoding"))
 	switch strings.ToLower(encoding) {
@@ -58,7 +57,7 @@ func (c *call) packed() (bool, error) {
 	return false, badEncoding.because("Send the body with Content-Encoding: gzip or without one, not with %.32q.", encoding)
 }
 
-// unpack replaces the compressed body by what it stands for.
+// decompress replaces the gzipped body by its decompressed content.
 func (c *call) unpack(limit int) error {
 	body, err := httpserver.Gunzip(c.req, c.doc, c.raw, limit)
 	c.raw, c.doc = body, c.raw[:0]
@@ -74,25 +73,27 @@ func (c *call) unpack(limit int) error {
 }
 
 func noRoom() error {
-	return busy.because("Nothing was written: the requests of others fill the memory, try again in a second.")
+	return busy.because("Nothing was written: other requests fill the memory, try again in a second.")
 }
 
-// noRoomToAnswer is noRoom for a request that was done.
+// responseMemoryProblem returns the problem for a request that was executed, but whose response exceeds the server's
+// memory budget.
 func (c *call) noRoomToAnswer() error {
 	if c.op.touch < writeBatch {
 		return noRoom()
 	}
-	return unknown.because("The answers to others fill the memory, and the write may stand: read the key, or repeat the request if it is safe to repeat.")
+	return unknown.because("Other responses fill the memory, and the write may have taken effect: read the key, or repeat the request if it is safe to repeat.")
 }
 
-// identify binds the idempotency key to this very request.
+// hashRequest fingerprints a request that has an idempotency key, so that reuse of the key for another request is
+// detected.
 func (c *call) identify() {
 	if c.cond.once.Key != "" {
 		c.identifyAs(c.method() + " " + c.uri)
 	}
 }
 
-// identifyAs binds the idempotency key to the body, a request line, X-Expires and If-Match.
+// hashRequestAs binds the idempotency key to the given request line, the body, X-Expires and If-Match.
 func (c *call) identifyAs(request string) {
 	if c.cond.once.Key != "" {
 		c.cond.once.Hash = region.Checksum{}.Next([]byte(request)).Next(c.raw)

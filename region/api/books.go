@@ -11,7 +11,7 @@ import (
 	"github.com/pangea-db/pangea/region/openapi"
 )
 
-// getDigest answers for all classes, one class by bucket, or one bucket by key.
+// getDigest serves GET /digest: the digests of all classes, of one class by bucket, or of one bucket by key.
 func (c *call) getDigest() error {
 	query, err := c.query()
 	if err != nil {
@@ -71,14 +71,15 @@ func (c *call) getStatus() error {
 	return c.encode(status)
 }
 
-// accounts sets the header to the body's vector, shortened if it is very long.
+// setVersionFromText sets the response's X-Version-Vector from the text form of a vector.
 func (c *call) accounts(vector string) {
 	if v, err := crdt.ParseVector(vector); err == nil {
 		c.at(v)
 	}
 }
 
-// tellFormat lets routers and clients know which requests this build understands: older ones ignore headers that they lack.
+// setFormatHeader sets X-Format, from which routers and clients learn which features this build supports. They need it
+// because older builds silently ignore unknown request headers.
 func (c *call) tellFormat() { c.req.Response.Header.Set("X-Format", strconv.Itoa(int(format.Newest))) }
 
 func (c *call) getHealth() error {
@@ -94,8 +95,7 @@ func (c *call) getDescription() error {
 	return nil
 }
 
-// getReady says whether the region serves clients. It does so without its peers (I13), and
-// lists those that are silent.
+// getReady serves GET /readyz. A region can be ready without its peers (I13); the response lists the unreachable ones.
 func (c *call) getReady() error {
 	c.tellFormat()
 	silent := []string{}
@@ -106,7 +106,7 @@ func (c *call) getReady() error {
 	}
 	ok, reason := c.api.Positions.Ready()
 	if !ok {
-		return notReady.because("Try another region, or this one later: %s (silent peers: %v).", reason, silent)
+		return notReady.because("Try another region, or this one later: %s (unreachable peers: %v).", reason, silent)
 	}
 	c.tellPins()
 	stalled := ""
@@ -116,7 +116,7 @@ func (c *call) getReady() error {
 	return c.encode(struct {
 		Region   string   `json:"region"`
 		Ready    bool     `json:"ready"`
-		Isolated bool     `json:"isolated"` // no peer is heard of
+		Isolated bool     `json:"isolated"` // whether all peers are unreachable
 		Silent   []string `json:"silent"`
 		Stalled  string   `json:"stalled,omitempty"`
 	}{c.api.cfg.Region, true, len(silent) > 0 && len(silent) == len(c.api.peers()), silent, stalled})

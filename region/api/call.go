@@ -14,8 +14,8 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// call is one request. Calls and requests are reused with their buffers: what outlives a
-// request must be copied out of both.
+// call holds the state of one HTTP request. Calls and fasthttp requests are pooled with their buffers, so any data that
+// outlives the request must be copied.
 type call struct {
 	api   *API
 	req   *fasthttp.RequestCtx
@@ -23,31 +23,31 @@ type call struct {
 	start time.Time
 
 	resource *resource
-	op       *operation // nil if it has none
+	op       *operation // nil if no route and method match
 	caller   trust.Caller
-	trace    *trace.Request // nil if it has none
-	problem  string         // the name of the one that it has failed with
+	trace    *trace.Request // nil if the request is not traced
+	problem  string         // name of the problem type, if the request failed
 
 	uri      string // path and query, as sent
 	key      string
 	claim    claim
 	cond     conditions
 	version  *spelled // X-Version-Vector, once known
-	replaced uint64   // Positions.Replacements before the state was read
-	streams  bool     // the answer's body is a stream, which ends the call
-	release  func()   // called at the end, unless nil
+	replaced uint64   // value of Positions.Replacements before any data was read
+	streams  bool     // whether the response is streamed; closing the stream then ends the call
+	release  func()   // called when the call ends; may be nil
 
-	raw []byte // the body as sent
-	doc []byte // the body as compact JSON
-	out []byte // the answer
+	raw []byte // request body, decompressed
+	doc []byte // request body as compact JSON
+	out []byte // response body
 }
 
 const (
-	keptBuffer   = 128 << 10 // the size up to which a call keeps its buffers
-	copiedAnswer = 4 << 10   // the size up to which an answer is copied
+	keptBuffer   = 128 << 10 // capacity above which a buffer is not reused
+	copiedAnswer = 4 << 10   // size above which a response buffer is handed to fasthttp instead of copied
 )
 
-// begin takes a call, which is for no route until one is found.
+// beginCall takes a call from the pool, and sets the headers that every response has.
 func (a *API) begin(req *fasthttp.RequestCtx, start time.Time) *call {
 	c := a.calls.Get().(*call)
 	c.req, c.ctx, c.start, c.resource = req, a.deadlines.parent, start, a.nowhere
@@ -57,8 +57,8 @@ func (a *API) begin(req *fasthttp.RequestCtx, start time.Time) *call {
 	return c
 }
 
-// end counts the answered call and returns it to the pool, unless it panicked: its buffers may
-// be in use.
+// end records the call's metrics and returns it to the pool. A call that panicked is not reused, because its buffers
+// may still be in use.
 func (c *call) end(panicked bool) {
 	if c.release != nil {
 		c.release()
@@ -76,7 +76,7 @@ func (c *call) end(panicked bool) {
 	}
 }
 
-// rescue answers for a handler that panicked.
+// recoverPanic turns a handler's panic into an error response. It must be deferred.
 func (c *call) rescue() {
 	if p := recover(); p != nil {
 		c.fail(fmt.Errorf("panic: %v\n%s", p, debug.Stack()))
@@ -96,8 +96,7 @@ func (c *call) reset() {
 
 func (c *call) method() string { return string(c.req.Method()) }
 
-// run checks what the operation asks for, the cheap and certain things first, and
-// performs it.
+// run checks the operation's preconditions, cheapest first, and then executes the operation.
 func (c *call) run() error {
 	op := c.op
 	if op.touch == nothing {
@@ -127,9 +126,9 @@ func (c *call) run() error {
 	return err
 }
 
-// ready returns an error if the region does not serve what the operation touches.
+// checkReady returns an error if the operation needs a ready region and the region is not ready.
 func (c *call) ready() error {
-	c.replaced = c.api.Positions.Replacements() // before Ready, which says no from then on
+	c.replaced = c.api.Positions.Replacements() // Read this first: Ready already accounts for any earlier replacement.
 	if c.op.touch >= readState {
 		if ok, reason := c.api.Positions.Ready(); !ok {
 			return notReady.because("Try another region, or this one later: %s.", reason)
@@ -138,7 +137,8 @@ func (c *call) ready() error {
 	return nil
 }
 
-// receive reads the body. That may take a slow client long: the time for the answer begins after it.
+// receiveBody reads the request body. It then restarts the request's timeout and checks readiness again, because a slow
+// client may have taken long.
 func (c *call) receive() error {
 	most := limit(c.op.touch == writeText)
 	if c.op.touch <= writeBatch {
@@ -151,25 +151,26 @@ func (c *call) receive() error {
 	return c.ready()
 }
 
-// upToDate replaces the result of a read if the region's database was replaced meanwhile.
+// failIfRolledBack returns not-ready if the database was rolled back during a read, and err otherwise.
 func (c *call) upToDate(err error) error {
 	if c.outdated() {
-		return notReady.because("An older copy has taken the place of the region's database meanwhile: try another region, or this one later.")
+		return notReady.because("The region's database was rolled back during the request: try another region, or this one later.")
 	}
 	return err
 }
 
-// outdated reports whether what was read may be older than the vector of the answer.
+// rolledBack reports whether the database was replaced during the request. The data read may then be older than the
+// response's version vector.
 func (c *call) outdated() bool { return c.api.Positions.Replacements() != c.replaced }
 
-// perform does the operation as far as the region has what the client wants to see.
+// execute waits for the client's X-Min-Version-Vector, and then calls the operation's handler.
 func (c *call) perform(op *operation) error {
 	if !op.atOwner {
 		if err := c.catchUp(); err != nil {
 			return err
 		}
 		if op.touch == readState {
-			c.at(c.api.Positions.Vector()) // before the row is read, which may show more
+			c.at(c.api.Positions.Vector()) // Take the vector before the read, so that the data is at least as new.
 		}
 	}
 	if op.touch >= writeState {
@@ -178,7 +179,7 @@ func (c *call) perform(op *operation) error {
 	return op.handle(c)
 }
 
-// mayPost refuses requests from pages of other sites, and content types other than JSON.
+// checkOriginAndType rejects cross-origin requests from sites that are not allowed, and content types other than JSON.
 func (c *call) mayPost() error {
 	if err := c.api.origins().Check(c.req); err != nil {
 		return crossOrigin.because("Send the request from a page of this host or from a program, or add the page's origin to origins in topology.yaml: %v.", err)
@@ -189,8 +190,8 @@ func (c *call) mayPost() error {
 	return nil
 }
 
-// acceptable reports whether a body of that type is read as JSON: JSON's types, none, and the
-// defaults of curl and of fetch.
+// isJSONType reports whether a body of contentType is read as JSON. Besides the JSON types it accepts a missing type,
+// and the defaults of curl and fetch.
 func acceptable(contentType []byte) bool {
 	switch string(contentType) {
 	case "", "application/json", "application/x-www-form-urlencoded":
@@ -207,8 +208,8 @@ func acceptable(contentType []byte) bool {
 	return strings.HasPrefix(media, "application/") && strings.HasSuffix(media, "+json")
 }
 
-// catchUp waits until the region has applied what the client says it has seen. Only after the
-// wait is a region known not to exist: one that was just added may not have reported yet.
+// waitForMinVector waits until the region has applied the client's X-Min-Version-Vector. An unknown region in the
+// vector is an error only after the wait, because a newly added region may not have reported yet.
 func (c *call) catchUp() error {
 	if c.cond.min == nil || c.api.Positions.Vector().Covers(c.cond.min) {
 		return nil

@@ -17,11 +17,12 @@ import (
 	"github.com/pangea-db/pangea/region/feed"
 )
 
-// maxPrefixes bounds the prefixes of one watcher.
+// maxPrefixes limits the key prefixes of one change feed request.
 const maxPrefixes = 100
 
-// ParseChanges reads the query of GET /changes. Without a prefix it returns the empty one. Polyfills of EventSource
-// append lastEventId to their first URL when they reconnect, so it takes precedence over after.
+// ParseChanges parses the query of GET /changes. Without a prefix parameter it returns the empty prefix. EventSource
+// polyfills append lastEventId to the original URL when they reconnect, so it takes precedence over the parameter
+// "after".
 func ParseChanges(raw string) (prefixes []string, after string, err error) {
 	query, err := parseQuery(raw)
 	if err != nil {
@@ -44,7 +45,7 @@ func ParseChanges(raw string) (prefixes []string, after string, err error) {
 	return prefixes, cmp.Or(query.Get("lastEventId"), query.Get("after")), nil
 }
 
-// getChanges answers with the feed, until the client leaves or the region ends it.
+// getChanges streams the change feed until the client disconnects or the region ends the stream.
 func (c *call) getChanges() error {
 	prefixes, told, err := c.parseWatch()
 	if err != nil {
@@ -72,8 +73,8 @@ func (c *call) getChanges() error {
 	return nil
 }
 
-// parseWatch returns a nil vector if the feed begins now. A browser that connects again sends its first URL, so the header counts
-// before the query.
+// parseWatch returns the watched prefixes and the position to resume from, which is nil for a feed that starts now.
+// Last-Event-ID takes precedence over the query, because a browser reconnects with its original URL.
 func (c *call) parseWatch() (prefixes []string, told crdt.Vector, err error) {
 	head := &c.req.Request.Header
 	if !head.IsHTTP11() {
@@ -90,12 +91,13 @@ func (c *call) parseWatch() (prefixes []string, told crdt.Vector, err error) {
 	return prefixes, told, nil
 }
 
-// awaitTold gives entries that the watcher knows the time to arrive. The feed would tell them again.
+// waitForCursor waits briefly until this region has applied the entries that the client has already seen elsewhere.
+// Otherwise the feed would deliver them again.
 func (c *call) awaitTold(told crdt.Vector) {
 	if !c.api.Positions.Vector().Covers(told) {
 		ctx, cancel := context.WithTimeout(c.api.serving, c.cond.vectorWait)
 		defer cancel()
-		_ = c.api.Positions.WaitApplied(ctx, told) // the feed goes on without them
+		_ = c.api.Positions.WaitApplied(ctx, told) // A timeout only causes duplicate events.
 	}
 }
 
@@ -105,7 +107,7 @@ func (c *call) resume(w *feed.Watcher, told crdt.Vector) error {
 	}
 	err := w.Resume(c.ctx, told)
 	if errors.Is(err, region.ErrTrimmed) {
-		return trimmed.because("This region no longer keeps all entries after that vector. List the records, and go on from the list's vector.")
+		return trimmed.because("This region no longer keeps all entries after that vector. List the records, and resume from the list's vector.")
 	}
 	return err
 }
@@ -118,7 +120,7 @@ func (c *call) pinsUnder(prefixes []string) region.Pins {
 	return pins
 }
 
-// describeFeed names the homes of pinned keys in a header, and returns the data of the event start.
+// describeFeed sets X-Pinned-To to the home regions of pins, and returns the data of the feed's "start" event.
 func (c *call) describeFeed(pins region.Pins) []byte {
 	if homes := slices.Compact(slices.Sorted(maps.Values(pins))); len(homes) > 0 {
 		c.req.Response.Header.Set("X-Pinned-To", strings.Join(homes, ","))
@@ -127,7 +129,8 @@ func (c *call) describeFeed(pins region.Pins) []byte {
 	return append(c.appendElsewhere(start, pins), '}')
 }
 
-// mayWatch returns an error if a new watcher would be refused, or told of other pins.
+// recheckWatch returns an error if a running feed must end: the pins under its prefixes have changed, the caller is no
+// longer authorized, or the region is not ready.
 func (c *call) mayWatch(prefixes []string, pins region.Pins) error {
 	if !maps.Equal(pins, c.pinsUnder(prefixes)) {
 		return errors.New("the pins have changed")

@@ -8,23 +8,23 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Reader reads committed state. ok is false if there is no such record. Only List leaves out records that have ended.
+// Reader reads committed state. ok is false if there is no such record. Only List filters out expired records.
 type Reader interface {
 	Profile(ctx context.Context, key string) (value string, ok bool, err error)
 	// Counter returns "" if there is no such counter.
 	Counter(ctx context.Context, key string) (value string, err error)
 	Tags(ctx context.Context, key string) ([]string, error)
 	Prefs(ctx context.Context, key string) (fields []region.Field, ok bool, err error)
-	// Text reads a text, and a vector that names what it shows: later entries are not edits of it.
+	// Text returns a text and its version vector. No applied entry beyond that vector has edited the text.
 	Text(ctx context.Context, key string) (value string, at crdt.Vector, err error)
 	Stock(ctx context.Context, key string) (crdt.Stock, error)
 	Expires(ctx context.Context, ref region.Ref) (region.Expiry, error)
-	// List and Read read several records at one moment, up to about maxBytes.
+	// List and Read return up to about maxBytes of records from one database snapshot.
 	List(ctx context.Context, r region.Range, maxBytes int) (region.Page, error)
 	Read(ctx context.Context, refs []region.Ref, maxBytes int) (region.Page, error)
 }
 
-// classRoutes read and write the data classes.
+// classRoutes returns the routes that read and write single records.
 func classRoutes() []route {
 	return []route{
 		{"GET", "/profile/{key}", readState, (*call).getProfile},
@@ -48,7 +48,8 @@ func classRoutes() []route {
 	}
 }
 
-// The members of a line of a batch, in the order of readLine. No other object has more.
+// Indexes of the JSON members of a batch line, in the order of parseLineMembers. No other request object has more
+// members.
 const (
 	lineID = iota
 	lineKey
@@ -70,10 +71,11 @@ func readLine(doc []byte) (values, error) {
 	return read(doc, "id", "key", "op", "by", "tag", "value", "at", "delete", "insert", "seen", "claimant", "expires", "if_match")
 }
 
-// lineOps are those of opWrite.
+// lineOps lists the operations that parseOp accepts, for error messages.
 const lineOps = "counter.incr, counter.decr, profile.put, tags.add, tags.remove, prefs.patch, text.splice, handle.put, stock.add, stock.take, or the class and .delete"
 
-// opWrite makes a write of the members that a line's op has use for, and takes them. w.Op is 0 if there is no such op.
+// parseOp builds the write for a batch line's operation, and removes the members that it uses from in. w.Op is 0 if op
+// is unknown.
 func opWrite(op []byte, in *values) (w region.Write, err error) {
 	switch string(op) {
 	case `"counter.incr"`, `"counter.decr"`:
@@ -114,7 +116,7 @@ func opWrite(op []byte, in *values) (w region.Write, err error) {
 	return w, err
 }
 
-// appendItem appends the members that a read of the record has, except key and version_vector.
+// appendItem appends the JSON members that a GET of the record returns, except key and version_vector.
 func (c *call) appendItem(b []byte, item *region.Item) []byte {
 	if item.Exists && item.Expires != "" {
 		b = appendString(append(b, `,"expires":`...), shown(item.Expires))
@@ -131,7 +133,7 @@ func (c *call) appendItem(b []byte, item *region.Item) []byte {
 	case region.Text:
 		return appendString(append(b, `,"text":`...), item.Value())
 	case region.Stock:
-		stock, _ := crdt.ParseStock(item.Value()) // none if it was never added to
+		stock, _ := crdt.ParseStock(item.Value()) // A stock that does not exist reads as empty.
 		return c.appendStock(b, stock)
 	case region.Handle:
 		b = appendString(append(b, `,"name":`...), item.Key)
@@ -141,7 +143,8 @@ func (c *call) appendItem(b []byte, item *region.Item) []byte {
 	panic("appendItem lacks the class " + item.Class.String())
 }
 
-// missing returns the answer to a read of a record that does not exist; nil if its class reads as empty then.
+// absentProblem returns the 404 problem for a record that does not exist, or nil if such a record of its class reads as
+// empty.
 func (c *call) missing(ref region.Ref) error {
 	switch ref.Class {
 	case region.Profile:
@@ -156,7 +159,7 @@ func (c *call) missing(ref region.Ref) error {
 	return nil
 }
 
-// rewrite repeats a write that lost. A text is appended.
+// reapplyLostWrite submits the losing write of a conflict as a new write. A lost text is appended to the current text.
 func (c *call) rewrite(lost region.Conflict) error {
 	switch region.ClassNamed(lost.Class) {
 	case region.Profile:

@@ -16,7 +16,7 @@ func (c *call) commit(w region.Write) (region.Result, error) {
 	return result, c.waitFor(&result)
 }
 
-// commitLocally performs w, and waits for no peer.
+// commitLocally commits w in this region, without waiting for peers.
 func (c *call) commitLocally(w region.Write) (region.Result, error) {
 	w.Key, w.Once, w.Awaited = c.key, c.cond.once, c.cond.ack.byPeers()
 	w.Expires, w.MustExist = c.cond.expires, c.cond.mustExist
@@ -29,7 +29,7 @@ func (c *call) commitLocally(w region.Write) (region.Result, error) {
 	return result, nil
 }
 
-// waitFor waits until the peers that the client asked for store a write.
+// waitForAck waits until the peers required by X-Ack have stored a write.
 func (c *call) waitFor(result *region.Result) error {
 	if !c.cond.ack.byPeers() {
 		return nil
@@ -46,9 +46,9 @@ func (c *call) committed(v crdt.Vector, replayed bool) {
 	}
 }
 
-// dependsOn adds to v the entries that peers must store for a result to survive the loss of this
-// region: its own or, if the write changed nothing, all that this region has written. What was to
-// be removed was removed there, or in a log that its own region has.
+// addRequiredEntries adds to v the log entries that peers must store for r to survive the loss of this region. Normally
+// that is the write's own entry. A no-op, such as removing an absent tag, has no entry but may depend on any earlier
+// local write, so all of this region's entries are required. Entries from other regions already exist at their origin.
 func (c *call) dependsOn(v crdt.Vector, r *region.Result) {
 	if p := r.Position; p != (region.Position{}) {
 		v[p.Origin] = max(v[p.Origin], p.Seq)
@@ -61,7 +61,7 @@ func (c *call) dependsOn(v crdt.Vector, r *region.Result) {
 	}
 }
 
-// waitStored waits until the peers that the client asked for store v.
+// waitStored waits until the peers required by X-Ack have stored all entries up to v.
 func (c *call) waitStored(v crdt.Vector) error {
 	if !c.cond.ack.byPeers() {
 		return nil
@@ -70,13 +70,13 @@ func (c *call) waitStored(v crdt.Vector) error {
 	defer cancel()
 	if err := c.api.Positions.WaitStored(ctx, v, c.cond.ack == ackAll); err != nil {
 		if c.outdated() {
-			return unknown.because("The region's database was replaced by an older copy, which may lack the write: read the key later.")
+			return unknown.because("The region's database was rolled back, and may lack the write: read the key later.")
 		}
 		who := "no peer has"
 		if c.cond.ack == ackAll {
 			who = "not every peer has"
 		}
-		return notConfirmed.because("The write stands here but %s stored it in time: read the key later.", who)
+		return notConfirmed.because("The write took effect here, but %s stored it in time: read the key later.", who)
 	}
 	return nil
 }

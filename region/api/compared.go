@@ -11,9 +11,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// compared exports the last digest that somebody asked for, so that regions can be
-// compared where their metrics meet (I7). A digest reads every row: none is computed for
-// a scrape.
+// digestCollector exports the most recently requested digest as metrics, so that monitoring can compare regions (I7). A
+// scrape never computes a digest, because that reads every row.
 type compared struct {
 	last           atomic.Pointer[region.Digest]
 	vector, digest *prometheus.Desc
@@ -22,9 +21,9 @@ type compared struct {
 func newCompared() *compared {
 	return &compared{
 		vector: prometheus.NewDesc("pangea_digest_vector",
-			"52 bits of a hash of the vector that the last digest belongs to, equal for equal vectors: only their digests must be equal.", nil, nil),
+			"A 52-bit hash of the version vector of the last digest. Regions with equal values must have equal digests.", nil, nil),
 		digest: prometheus.NewDesc("pangea_digest",
-			"The first 52 bits of the digest of a class, when all of it was last asked for.", []string{"class"}, nil),
+			"The first 52 bits of the digest of a class, as of the last request for the digest of all classes.", []string{"class"}, nil),
 	}
 }
 
@@ -34,7 +33,7 @@ func (c *compared) Describe(ch chan<- *prometheus.Desc) {
 	ch <- c.digest
 }
 
-// Collect implements prometheus.Collector. Vector and classes are of one digest.
+// Collect implements prometheus.Collector. All values come from the same digest.
 func (c *compared) Collect(ch chan<- prometheus.Metric) {
 	d := c.last.Load()
 	if d == nil {
@@ -46,9 +45,9 @@ func (c *compared) Collect(ch chan<- prometheus.Metric) {
 	}
 }
 
-// hash52 is the same for equal vectors, however they are written.
+// hash52 returns a 52-bit hash of the canonical form of a version vector.
 func hash52(vector string) float64 {
-	if v, err := crdt.ParseVector(vector); err == nil { // other text is only the same as itself
+	if v, err := crdt.ParseVector(vector); err == nil { // Unparsable text is hashed as it is.
 		vector = v.Canonical()
 	}
 	h := fnv.New64a()
@@ -56,7 +55,7 @@ func hash52(vector string) float64 {
 	return float64(h.Sum64() >> 12)
 }
 
-// leading52 is as much of a digest as a float64 holds exactly.
+// leading52 returns the first 52 bits of digest, which a float64 represents exactly.
 func leading52(digest string) float64 {
 	const digits = 52 / 4
 	n, _ := strconv.ParseUint(digest[:min(digits, len(digest))], 16, 64) // digests are hexadecimal

@@ -11,37 +11,37 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// conditions are what a request's headers ask for besides the operation itself.
+// requestOptions holds the options that a request sets through headers.
 type conditions struct {
-	min  crdt.Vector // nil if none
+	min  crdt.Vector // X-Min-Version-Vector; nil if absent
 	ack  ack
 	once region.Idempotency
 
 	expires   region.Expiry
 	mustExist bool
 
-	minimal bool // a write is answered without a body
+	minimal bool // Prefer: return=minimal, which omits the response body of a write
 
 	vectorWait, ackWait time.Duration
 }
 
-// defaults are the conditions of a request without such headers.
+// defaultOptions returns the options of a request without option headers.
 func defaults() conditions { return conditions{vectorWait: time.Second, ackWait: 2 * time.Second} }
 
-// ack says who must have stored a write before it is answered.
+// ackLevel is the value of X-Ack: which regions must store a write before it is acknowledged.
 type ack uint8
 
 const (
-	ackDefault ack = iota // local, but a peer for handles
+	ackDefault ack = iota // like ackLocal, except that writes of handles wait for a peer
 	ackLocal
 	ackPeer
 	ackAll
 )
 
-// byPeers reports whether a write waits for peers. Handles always do.
+// needsPeers reports whether the level requires waiting for peers. Writes of handles wait at any level.
 func (a ack) byPeers() bool { return a >= ackPeer }
 
-// patience is how long the request may wait in all.
+// maxWait returns the total time that the request may wait for its minimum vector and for acknowledgements.
 func (c *conditions) patience() time.Duration {
 	if c.min == nil {
 		return c.ackWait
@@ -62,7 +62,7 @@ func (c *call) parseConditions(write bool) (err error) {
 	}
 	for i, value := range head.PeekAll("X-Ack") {
 		asked, err := parseAck(string(value))
-		if err != nil && i == 0 { // released builds accept anything in further headers
+		if err != nil && i == 0 { // For compatibility with released builds, only the first header must be valid.
 			return err
 		}
 		c.cond.ack = max(c.cond.ack, asked)
@@ -83,11 +83,11 @@ func (c *call) parseConditions(write bool) (err error) {
 	return c.parseLife()
 }
 
-// joined is a list that may be sent in several headers.
+// joinValues joins the values of a repeated header or parameter with commas.
 func joined(values [][]byte) string { return string(bytes.Join(values, []byte{','})) }
 
 func badVector(err error) *problem {
-	return malformed.because("Send X-Min-Version-Vector as an earlier X-Version-Vector read: %v.", err)
+	return malformed.because("Send X-Min-Version-Vector with the X-Version-Vector of an earlier response: %v.", err)
 }
 
 // parseAck returns the strongest value in a header X-Ack.

@@ -14,7 +14,7 @@ const (
 	maxConflicts     = 1000
 )
 
-// getConflicts lists lost writes, the newest first. The next page is ?before= the last one.
+// getConflicts lists lost writes, newest first. A client gets the next page by passing the last ID as ?before=.
 func (c *call) getConflicts() error {
 	query, err := c.query()
 	if err != nil {
@@ -53,7 +53,7 @@ func (c *call) conflictsPage(query url.Values) (before int64, limit int, err err
 	return before, limit, nil
 }
 
-// restoreConflict repeats a write that lost, as a new one that replaces the winner.
+// restoreConflict submits the losing write of a conflict again, so that it replaces the winner.
 func (c *call) restoreConflict() error {
 	lost, err := c.conflict()
 	if err != nil {
@@ -63,7 +63,8 @@ func (c *call) restoreConflict() error {
 	return c.rewrite(lost)
 }
 
-// lostFields returns the field of a conflict or, if the write lost to a deletion, all of its fields.
+// lostFields returns the prefs field that lost a conflict or, if the write lost to a deletion, all fields of that
+// write.
 func lostFields(lost region.Conflict) (fields []region.Field) {
 	if lost.Field != "" {
 		return []region.Field{fieldOf(lost.Field, lost.Lost.Value)}
@@ -75,7 +76,7 @@ func lostFields(lost region.Conflict) (fields []region.Field) {
 	return fields
 }
 
-// conflict returns the one in the path.
+// lookupConflict returns the conflict whose ID is in the request path.
 func (c *call) conflict() (region.Conflict, error) {
 	id, err := region.ParseConflictID(c.key)
 	if err != nil {

@@ -7,7 +7,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// parseExpiry reads never, or a time with its zone.
+// parseExpiry parses "never" or a time with a zone. name identifies the header or member in errors.
 func parseExpiry(name, value string) (region.Expiry, error) {
 	if strings.EqualFold(value, string(region.Never)) {
 		return region.Never, nil
@@ -30,7 +30,7 @@ func parseTime(value string) (time.Time, bool) {
 		return t, err == nil
 	}
 	for _, comment := range []string{"[", " (", " M="} { // Java and JavaScript append the zone's name, and Go its monotonic clock
-		if before, after, _ := strings.Cut(value, comment); !strings.Contains(after, ",") { // a second value is no comment
+		if before, after, _ := strings.Cut(value, comment); !strings.Contains(after, ",") { // A comma indicates a second header value, which must not be dropped.
 			value = before
 		}
 	}

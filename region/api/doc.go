@@ -1,45 +1,41 @@
-// Package api is a region's HTTP interface: it turns requests into reads and region.Write
-// values, and the results into JSON. It holds no state but buffers, and decides nothing
-// about data.
+// Package api is a region's HTTP interface: it turns requests into reads and region.Write values, and the results into
+// JSON. It holds no state but buffers, and contains no merge logic.
 //
 //	server.go      the server's limits, and requests that cannot be read
 //	routes.go      the table of operations
 //	call.go        one request: what is checked, in which order
-//	deadlines.go   how long it may take
-//	conditions.go  the headers that set conditions: vector, acknowledgement, waits
+//	deadlines.go   request timeouts
+//	options.go     the headers that set options: vector, acknowledgement, waits
 //	parameters.go  the query: what is refused, and what is ignored
-//	dates.go       the spellings of an expiry
+//	dates.go       the formats of an expiry
 //	body.go        the body: its size and compression
-//	document.go    JSON in, as it was sent
+//	document.go    strict JSON parsing
 //	input.go       the members of a body
 //	commit.go      a write, and the wait for peers to store it
-//	answer.go      JSON out
-//	stream.go      answers that are sent in parts
-//	problem.go     all answers that are errors
+//	response.go    JSON encoding
+//	stream.go      streamed responses
+//	problem.go     all error responses
 //
 // The rest is one file for each group of operations.
 //
 // # Guarantees
 //
-// Every error is an RFC 9457 problem. Its type is /problems/ and a stable name, and its
-// detail says what to do. A status of 4xx or 503 means that nothing was
-// written; 504 means that the write may stand. No input leads to a 500.
+// Every error is an RFC 9457 problem. Its type is /problems/ and a stable name, and its detail says what to do. A
+// status of 4xx or 503 means that nothing was written; 504 means that the write may have taken effect. No input leads
+// to a 500.
 //
-// X-Version-Vector, and version_vector in the body, never claim more than the
-// answer shows: of a read, the vector is taken before the row; of a write, it is
-// the one that the commit made. That of a text names exactly what is shown, as
-// edits count letters by it.
+// A response reflects at least the writes that its X-Version-Vector, and version_vector in the body, cover. A read
+// takes the vector before it reads the row, and a write returns the vector of its commit. The vector of a text is
+// exact, because edits give character positions relative to that version.
 //
 // # Failures
 //
-// If an answer cannot be finished, the server breaks the connection, so that the client does
-// not take a part for the whole. After a panic it answers 500, or 504 to a write.
+// If a response cannot be completed, the server closes the connection, so that the client notices the truncation. After
+// a panic it responds with 500, or with 504 to a write.
 //
-// The server reuses the memory of a request, headers and path included, for the next
-// one: whatever is kept is a copy.
+// The server reuses the memory of a request, including its headers and path, so any retained data must be copied.
 //
-// Without its database a region answers 503, or 504 once a write was submitted. A region that
-// is not ready (I13) refuses everything that touches state, and still answers
-// /healthz, /readyz, /status, /metrics, /openapi.json, /digest, /ledger, /conflicts, /log
-// and /snapshot.
+// Without its database a region responds with 503, or with 504 once a write was submitted. A region that is not ready
+// (I13) rejects reads and writes of records, but still serves /healthz, /readyz, /status, /metrics, /openapi.json,
+// /digest, /ledger, /conflicts, /log and /snapshot.
 package api

@@ -10,11 +10,11 @@ import (
 )
 
 const (
-	maxText  = 256 // bytes of a key, a tag, a field's name, a claimant
-	maxDepth = 64  // of nested arrays and objects
+	maxText  = 256 // size limit of a key, tag, field name or claimant
+	maxDepth = 64  // nesting limit of JSON arrays and objects
 )
 
-// isText reports whether s is fit to be a name: short, and printable anywhere.
+// isValidName reports whether s is 1 to maxNameBytes of UTF-8 without control characters.
 func isText(s string) bool {
 	if s == "" || len(s) > maxText || !utf8.ValidString(s) {
 		return false
@@ -38,9 +38,8 @@ func checkKey(key string) error {
 	return nil
 }
 
-// document reads src, which must be one JSON text, strictly: no duplicate members,
-// no invalid UTF-8. It appends it to dst without white space and otherwise as it was
-// sent: numbers, escapes and the order of members are the client's.
+// compactJSON validates src as a single JSON value without duplicate members or invalid UTF-8, and appends it to dst
+// without white space. Numbers, escapes and the order of members are preserved.
 func document(dst, src []byte) ([]byte, error) {
 	if len(bytes.TrimSpace(src)) == 0 {
 		return dst, malformed.because("Send a JSON body.")
@@ -55,8 +54,7 @@ func document(dst, src []byte) ([]byte, error) {
 	return doc, nil
 }
 
-// members walks the members of a compact and valid object. The names are raw, with
-// quotes and escapes.
+// objectMembers iterates over the members of a valid, compact JSON object. The names keep their quotes and escapes.
 func members(object []byte) iter.Seq2[[]byte, []byte] {
 	return func(yield func(name, value []byte) bool) {
 		rest := object[1:]
@@ -73,8 +71,7 @@ func members(object []byte) iter.Seq2[[]byte, []byte] {
 	}
 }
 
-// scan returns the length of the value that b begins with, and how deep arrays and objects
-// nest in it. b is valid and compact.
+// scanValue returns the length and nesting depth of the first JSON value in b, which must be valid and compact.
 func scan(b []byte) (length, deepest int) {
 	level, quoted := 0, false
 	for i := 0; i < len(b); i++ {
@@ -101,8 +98,7 @@ func scan(b []byte) (length, deepest int) {
 	return len(b), deepest
 }
 
-// nameIn is the string that a raw JSON value stands for, if it is one and fit to be a
-// name.
+// unquoteName decodes a raw JSON string, and reports whether it is a valid name.
 func nameIn(raw []byte) (string, bool) {
 	if len(raw) < 2 || raw[0] != '"' {
 		return "", false

@@ -12,7 +12,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// orderErasure writes the order, which all regions then follow (I17).
+// orderErasure serves POST /erasures. It commits an erasure order, which every region then executes (I17).
 func (c *call) orderErasure() error {
 	if c.cond.expires != "" || c.cond.mustExist {
 		return impossible.because("Leave out X-Expires and If-Match: an erasure begins at once, whatever exists.")
@@ -24,7 +24,7 @@ func (c *call) orderErasure() error {
 	c.key = uuid.NewString()
 	result, err := c.commit(region.Write{Op: region.OrderErasure, Erasure: &region.Erasure{Stage: region.Deleting, Subject: subject, Matched: c.matched(subject)}})
 	if p := (*problem)(nil); errors.As(err, &p) && p.kind == notConfirmed {
-		p.id, p.detail = result.Value, "The order stands here, but too few peers have stored it in time: it is lost if this region is. Ask for it by its id, or order it again."
+		p.id, p.detail = result.Value, "The order is committed here, but too few peers have stored it in time: it is lost if this region is. Ask for it by its id, or order it again."
 	}
 	if err != nil {
 		return err
@@ -35,7 +35,7 @@ func (c *call) orderErasure() error {
 	return nil
 }
 
-// matched returns nil if the count fails, which must not prevent the erasure.
+// countMatches counts the records that subject matches. It returns nil on failure, which must not prevent the erasure.
 func (c *call) matched(subject region.Subject) *region.Matched {
 	ctx, cancel := context.WithTimeout(c.ctx, c.api.cfg.Timeout/2)
 	defer cancel()
@@ -45,7 +45,7 @@ func (c *call) matched(subject region.Subject) *region.Matched {
 	return nil
 }
 
-// previewErasure counts what an order with the same body would match.
+// previewErasure counts the records that an erasure with the same request body would match.
 func (c *call) previewErasure() error {
 	subject, err := c.readSubject()
 	if err != nil {
@@ -74,7 +74,7 @@ func (c *call) readSubject() (s region.Subject, err error) {
 	return s, c.checkHomeOf(slices.Concat(s.Prefixes, s.Keys))
 }
 
-// SubjectIn reads the body of an order as a region does. ok is false if a region would refuse it.
+// ParseErasureSubject parses the body of POST /erasures. ok is false if a region would reject the body.
 func SubjectIn(body []byte) (s region.Subject, ok bool) {
 	doc, err := document(nil, body)
 	if err == nil {
@@ -98,12 +98,12 @@ func subjectOf(doc []byte) (s region.Subject, err error) {
 		return s, impossible.because(`Send 1 to %d prefixes and keys, such as {"prefixes":["person/42/"],"keys":["cart:42"]}.`, region.MaxSubject)
 	}
 	if at := slices.IndexFunc(s.Prefixes, func(p string) bool { return !region.IsPrefix(p) }); at >= 0 {
-		return s, impossible.because("Send prefixes that end with a / after something else, unlike %.64q: person/4 would also take person/42.", s.Prefixes[at])
+		return s, impossible.because("Send prefixes that end with a / after something else, unlike %.64q: person/4 would also match person/42.", s.Prefixes[at])
 	}
 	return s, nil
 }
 
-// namesIn reads a member that must be an array of names, null, or missing.
+// parseNames parses a JSON member that must be an array of names, null, or absent.
 func namesIn(what string, raw []byte) (names []string, err error) {
 	var items []json.RawMessage
 	if raw != nil && json.Unmarshal(raw, &items) != nil {
@@ -119,7 +119,8 @@ func namesIn(what string, raw []byte) (names []string, err error) {
 	return names, nil
 }
 
-// checkHomeOf refuses an erasure whose pinned prefixes and keys stay in another region, or in two.
+// checkErasureHome rejects an erasure with keys or prefixes that are pinned to another region, or to two different
+// regions.
 func (c *call) checkHomeOf(keys []string) error {
 	pins, first, home := c.api.cfg.Topology().Pins, "", ""
 	for _, key := range keys {
@@ -128,7 +129,7 @@ func (c *call) checkHomeOf(keys []string) error {
 		case home == "":
 			first, home = key, at
 		default:
-			return impossible.because("Send two erasures: some of these keys stay in %s, and some in %s.", home, at)
+			return impossible.because("Send two erasures: some of these keys are pinned to %s, and some to %s.", home, at)
 		}
 	}
 	return c.api.stays(first)
@@ -140,7 +141,7 @@ func (c *call) getErasure() error {
 		return err
 	}
 	if !known {
-		return absent.because("This region knows no such erasure. If it was just ordered elsewhere, send the X-Version-Vector of that answer as X-Min-Version-Vector.")
+		return absent.because("This region knows no such erasure. If it was just ordered elsewhere, send the X-Version-Vector of that response as X-Min-Version-Vector.")
 	}
 	return c.encode(status)
 }

@@ -48,7 +48,7 @@ func (c *call) deleteHandle() error {
 		return err
 	}
 	if !query.Has("claimant") {
-		return malformed.because("Say who gives up the handle: DELETE /handle/{name}?claimant=….")
+		return malformed.because("Name the claimant that releases the handle: DELETE /handle/{name}?claimant=….")
 	}
 	claimant := query.Get("claimant")
 	if !isText(claimant) {
@@ -77,7 +77,8 @@ func (c *call) decide(op region.Op, claimant string) error {
 	})
 }
 
-// askOwner has the owner of the handle answer. While that changes, it tries again.
+// serveAtOwner calls serve if this region owns the handle, and otherwise forwards the request to the owner. It retries
+// while ownership is changing.
 func (c *call) askOwner(answer func(handles.Peers) (region.Result, error)) error {
 	forwarded := c.isForwarded()
 	for asked := c.key; ; {
@@ -91,7 +92,8 @@ func (c *call) askOwner(answer func(handles.Peers) (region.Result, error)) error
 	}
 }
 
-// rename makes the request one for the row that says who holds the handle. Its owner, and an idempotency key, go by that.
+// resolveHandleName rewrites the request to use the name under which the handle is stored, usually its normalized form.
+// The owner and the idempotency hash are derived from that name.
 func (c *call) rename(asked string) error {
 	name, err := c.api.Handles.Row(c.ctx, asked)
 	if err != nil || name == c.key {
@@ -106,8 +108,8 @@ func (c *call) rename(asked string) error {
 	return nil
 }
 
-// answerOrForward answers here if this region owns the handle. Otherwise it forwards the
-// request, unless that was done already and no second time is asked for.
+// serveOrForward serves the request if this region owns the handle, and forwards it otherwise. A forwarded request is
+// forwarded again only if its sender asked for a relay.
 func (c *call) answerOrForward(forwarded bool, answer func(handles.Peers) (region.Result, error)) error {
 	onward := forwarded && c.req.Request.Header.Peek(handles.OnwardHeader) != nil
 	if (!forwarded || onward) && !c.api.Handles.Owns(c.key) {
@@ -136,7 +138,7 @@ func (c *call) forward(onward bool) error {
 	return nil
 }
 
-// forwarded is the request as another region gets it.
+// forwardedRequest returns a copy of the request to send to another region.
 func (c *call) forwarded(onward bool) handles.Forwarded {
 	request := handles.Forwarded{Method: c.method(), URI: c.uri, Header: http.Header{}, Body: bytes.Clone(c.raw), Onward: onward}
 	for _, name := range handles.ForwardedHeaders() {
@@ -147,7 +149,7 @@ func (c *call) forwarded(onward bool) handles.Forwarded {
 	return request
 }
 
-// relay answers with the reply of another region, and some of its headers.
+// relay responds with the status, the body and the named headers of another region's reply.
 func (c *call) relay(reply handles.Reply, headers ...string) {
 	c.req.SetStatusCode(reply.Status)
 	for _, name := range headers {
@@ -158,7 +160,7 @@ func (c *call) relay(reply handles.Reply, headers ...string) {
 	c.req.Response.SetBodyRaw(reply.Body)
 }
 
-// handle answers with the result of an owner, or of the local copy.
+// respondHandle responds with the result of a read, claim or release of a handle.
 func (c *call) handle(r region.Result, err error) error {
 	if r.Vector != nil {
 		c.committed(r.Vector, r.Replayed)
@@ -188,7 +190,7 @@ type claim struct {
 	claimant string
 }
 
-// denial returns the problem of a handle that is taken, or free; nil for other outcomes.
+// outcomeProblem returns the problem for the outcomes region.Taken and region.Free, and nil for any other outcome.
 func (c *call) denial(name string, r region.Result, asked claim) error {
 	switch r.Outcome {
 	case region.Taken:
@@ -206,13 +208,13 @@ func (c *call) denial(name string, r region.Result, asked claim) error {
 	return nil
 }
 
-// handleProblem is the answer to a handle about which nobody decides now; nil if err is another one.
+// handleProblem maps the errors that are specific to handles to problems. It returns nil for other errors.
 func handleProblem(err error) *problem {
 	if e, ok := errors.AsType[*handles.Undecided](err); ok {
 		return undecided.because("Nothing was written: %s. Try again later, or read the local copy with ?consistency=eventual.", e.Why)
 	}
 	if r, ok := errors.AsType[*region.Reservation](err); ok {
-		p := reserved.because("Nothing was written: only %s knows whether its batch has the handle, and does not say so now. "+
+		p := reserved.because("Nothing was written: only %s knows whether its batch has claimed the handle, and it has not responded. "+
 			"Try again when that region is back, or removed from the world.", r.For.Region())
 		p.region = r.For.Region()
 		return p
@@ -221,7 +223,7 @@ func handleProblem(err error) *problem {
 		return impossible.because("Claim a handle only after a line that releases it, and release it only as the claimant that holds it by then.")
 	}
 	if errors.Is(err, region.ErrContended) {
-		return busy.because("Nothing was written: too many want a handle at once, try again in a second.")
+		return busy.because("Nothing was written: too many requests contend for a handle, try again in a second.")
 	}
 	return nil
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// values are those of an object's members, raw, in the order of the names that were asked for;
-// nil if there is no such member.
+// memberValues holds the raw JSON values of an object's members, in the order of the names passed to parseObject. An
+// absent member is nil.
 type values [lineMembers][]byte
 
 // take returns a value and removes it.
@@ -20,8 +20,8 @@ func (v *values) take(at int) (raw []byte) {
 	return raw
 }
 
-// read returns the values of these members of doc, a compact JSON text, which must be an object
-// that has no others.
+// parseObject returns the values of the named members of doc, which is compact JSON. It fails if doc is not an object
+// or has any other member.
 func read(doc []byte, names ...string) (found values, err error) {
 	if doc[0] != '{' {
 		return found, impossible.because("Send a JSON object.")
@@ -41,7 +41,7 @@ func read(doc []byte, names ...string) (found values, err error) {
 	return found, nil
 }
 
-// readName reads a body whose only member must be a string fit to be a name.
+// readName parses a request body with a single member, whose value must be a valid name.
 func (c *call) readName(member string) (name string, err error) {
 	if c.doc, err = document(c.doc, c.raw); err != nil {
 		return "", err
@@ -53,7 +53,7 @@ func (c *call) readName(member string) (name string, err error) {
 	return named(member, found[0])
 }
 
-// named is a member that must be a string fit to be a name.
+// parseName decodes a JSON member that must be a valid name. The error names the member.
 func named(what string, raw []byte) (string, error) {
 	s, ok := nameIn(raw)
 	if !ok {
@@ -62,7 +62,7 @@ func named(what string, raw []byte) (string, error) {
 	return s, nil
 }
 
-// step is the amount that a counter moves by: 1 if it is not said.
+// parseAmount parses the member "by", a positive integer that defaults to 1.
 func step(raw []byte) (int64, error) {
 	if raw == nil {
 		return 1, nil
@@ -77,7 +77,7 @@ func step(raw []byte) (int64, error) {
 func integer(raw []byte) (n int64, ok bool) {
 	n, err := strconv.ParseInt(string(raw), 10, 64)
 	if f, e := strconv.ParseFloat(string(raw), 64); err != nil && e == nil && f == math.Trunc(f) && math.Abs(f) < 1<<53 {
-		n, err = int64(f), nil // many write 2 as 2.0
+		n, err = int64(f), nil // Many JSON encoders write 2 as 2.0.
 	}
 	return n, err == nil
 }
@@ -85,7 +85,7 @@ func integer(raw []byte) (n int64, ok bool) {
 // maxFields bounds a merge patch, so that its events fit into one entry.
 const maxFields = 1000
 
-// patch reads a merge patch: one level, null removes.
+// parsePatch parses a one-level JSON merge patch, in which null removes a field.
 func patch(object []byte) ([]region.Field, error) {
 	if len(object) == 0 || object[0] != '{' {
 		return nil, impossible.because("Send a JSON object with the fields to change; null removes one.")
@@ -104,7 +104,7 @@ func patch(object []byte) ([]region.Field, error) {
 	return fields, nil
 }
 
-// fieldOf returns the member of a merge patch that has this JSON value.
+// fieldOf converts one member of a merge patch to a region.Field.
 func fieldOf(name string, value []byte) region.Field {
 	if string(value) == "null" {
 		return region.Field{Name: name, Null: true}
@@ -112,13 +112,13 @@ func fieldOf(name string, value []byte) region.Field {
 	return region.Field{Name: name, Value: string(value)}
 }
 
-// isMergePatch reports whether a body of that content type is to be merged as RFC 7396 says.
+// isMergePatch reports whether contentType denotes an RFC 7396 merge patch.
 func isMergePatch(contentType []byte) bool {
 	media, _, _ := bytes.Cut(contentType, []byte{';'})
 	return bytes.EqualFold(bytes.TrimSpace(media), []byte("application/merge-patch+json"))
 }
 
-// mergesShallow refuses a merge patch that would have to be merged more than one level deep.
+// checkShallowPatch rejects a merge patch that would have to be merged more than one level deep.
 func mergesShallow(fields []region.Field) error {
 	for _, f := range fields {
 		if strings.HasPrefix(f.Value, "{") {

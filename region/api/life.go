@@ -8,7 +8,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// lifeRoutes has a deletion for each class that has one.
+// deleteRoutes returns a DELETE route for each deletable class.
 func lifeRoutes() (routes []route) {
 	for _, class := range region.Classes() {
 		if class.Deletable() {
@@ -20,7 +20,7 @@ func lifeRoutes() (routes []route) {
 
 func (c *call) deleteRecord(class region.Class) error {
 	if c.cond.expires != "" {
-		return malformed.because("Leave out X-Expires: a deletion ends the record at once.")
+		return malformed.because("Leave out X-Expires: a deletion removes the record at once.")
 	}
 	if c.hasBody() {
 		return malformed.because("Send no body: DELETE deletes the whole record.")
@@ -44,7 +44,7 @@ func (c *call) hasBody() bool {
 	return len(doc) > 0 && string(doc) != "{}"
 }
 
-// deletionOf returns the class that the op of a line deletes a record of; 0 if it is another op.
+// parseDeleteOp returns the class of a batch operation such as "profile.delete", or 0 if op is not a deletion.
 func deletionOf(op []byte) region.Class {
 	name, _ := nameIn(op)
 	if name, deletes := strings.CutSuffix(name, ".delete"); deletes && region.ClassNamed(name).Deletable() {
@@ -53,7 +53,7 @@ func deletionOf(op []byte) region.Class {
 	return 0
 }
 
-// parseLife reads what the headers of a write say about its record. It refuses the conditions that are not evaluated.
+// parseLifecycleHeaders parses X-Expires and If-Match. It rejects other conditional headers, which are not supported.
 func (c *call) parseLife() (err error) {
 	head := &c.req.Request.Header
 	for name, value := range head.All() {
@@ -75,11 +75,12 @@ func (c *call) parseLife() (err error) {
 	return nil
 }
 
-// lineLife adds to a write what its line says about the record, or else the headers of the batch.
+// parseLineLifecycle sets the expiry and the If-Match condition of w from a batch line's members. The batch's headers
+// supply the defaults.
 func (c *call) lineLife(w *region.Write, expires, match []byte) (err error) {
 	if !w.Class().Deletable() {
 		if given(expires) || given(match) {
-			return malformed.because(`Leave out "expires" and "if_match": a handle is held until its claimant releases it, and a stock does not end.`)
+			return malformed.because(`Leave out "expires" and "if_match": a handle is held until its claimant releases it, and a stock does not expire.`)
 		}
 		return nil
 	}
@@ -95,14 +96,14 @@ func (c *call) lineLife(w *region.Write, expires, match []byte) (err error) {
 	switch text, _ := nameIn(expires); {
 	case !given(expires):
 	case w.Op == region.DeleteRecord:
-		err = malformed.because(`Leave out "expires": a deletion ends the record at once.`)
+		err = malformed.because(`Leave out "expires": a deletion removes the record at once.`)
 	default:
 		w.Expires, err = parseExpiry(`"expires"`, text)
 	}
 	return err
 }
 
-// given reports whether an optional member has a value.
+// isSet reports whether an optional JSON member is present and not null.
 func given(raw []byte) bool { return raw != nil && string(raw) != "null" }
 
 func checkMatch(name, value string) error {
@@ -112,21 +113,22 @@ func checkMatch(name, value string) error {
 	return nil
 }
 
-// shown is an expiry as answers have it: without a fraction if that is 0.
+// formatExpiry formats e for a response, omitting a zero fraction of a second.
 func shown(e region.Expiry) string { return strings.Replace(string(e), ".000Z", "Z", 1) }
 
-// tellExpiry sets the header of a record that ends.
+// setExpiryHeader sets X-Expires, unless e is empty.
 func (c *call) tellExpiry(e region.Expiry) {
 	if e != "" {
 		c.req.Response.Header.Set("X-Expires", shown(e))
 	}
 }
 
-// ended reports whether a record with that expiry is hidden.
+// hasExpired reports whether e is set and has passed.
 func (c *call) ended(e region.Expiry) bool { return e != "" && e.Passed(c.api.Positions.WorldClock()) }
 
-// unlessEnded returns what read finds of a record, or the zero value if that has expired. It looks at the expiry before and
-// after, because a write meanwhile may set one, or replace an expired record. The response has the expiry only if the record exists.
+// readUnlessExpired returns the result of read, or the zero value if the record has expired. It checks the expiry
+// before and after the read, because a concurrent write may set an expiry or replace an expired record. It sets
+// X-Expires only if the record exists.
 func unlessEnded[T any](c *call, class region.Class, read func() (found T, exists bool, err error)) (none T, err error) {
 	ref := region.Ref{Class: class, Key: c.key}
 	if before, err := c.api.Reader.Expires(c.ctx, ref); err != nil || c.ended(before) {

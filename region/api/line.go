@@ -9,15 +9,15 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// line is one line on its way: a write, or the reason why there is none.
+// batchLine is one line of a batch: the parsed write, and its result or error.
 type line struct {
-	id  string // as given by the client, or ""
+	id  string // client's ID for the line, or ""
 	w   region.Write
 	err error
 	res region.Result
 }
 
-// parse reads one line.
+// parseLine parses and validates one line of the batch.
 func (b *batch) parse(raw []byte) (l line) {
 	if b.doc, l.err = lineDocument(b.doc[:0], raw); l.err != nil {
 		return l
@@ -36,7 +36,7 @@ func (b *batch) parse(raw []byte) (l line) {
 		}
 	}
 	switch l.err = err; {
-	case b.atomic: // it has one home, and one idempotency key
+	case b.atomic: // Pins and idempotency are handled for the batch as a whole.
 	case l.w.Op == region.ClaimHandle || l.w.Op == region.ReleaseHandle:
 		l.err = impossible.because("Send a batch with handles as POST /batch?atomic=true.")
 	case err == nil && b.cond.mustExist && !l.w.MustExist:
@@ -47,7 +47,8 @@ func (b *batch) parse(raw []byte) (l line) {
 	return l
 }
 
-// lineDocument is document for a line of NDJSON.
+// compactLine is like compactJSON for one NDJSON line. Its error has a hint if the line breaks seem to have been
+// stripped.
 func lineDocument(dst, raw []byte) ([]byte, error) {
 	dst, err := document(dst, raw)
 	if err != nil && bytes.Contains(raw, []byte("}{")) {
@@ -56,7 +57,7 @@ func lineDocument(dst, raw []byte) ([]byte, error) {
 	return dst, err
 }
 
-// KeyIn returns the key in a line of a batch; false if a region refuses the line before it looks for one.
+// BatchLineKey returns the key of a batch line. ok is false if the line is malformed or has no valid key.
 func KeyIn(text []byte) (key string, ok bool) {
 	doc, err := document(nil, text)
 	if err != nil {
@@ -69,8 +70,8 @@ func KeyIn(text []byte) (key string, ok bool) {
 	return nameIn(in[lineKey])
 }
 
-// once is the idempotency of a line in a batch that has a key: the batch's key with
-// the line's own id, or else its place. In one without a key an id is only echoed.
+// lineIdempotency derives a line's idempotency key from the batch's key and the line's ID or, without an ID, its index.
+// It returns the zero value if the batch has no idempotency key.
 func (b *batch) once(id string, raw []byte, w *region.Write) region.Idempotency {
 	if b.cond.once.Key == "" {
 		return region.Idempotency{}
@@ -81,7 +82,7 @@ func (b *batch) once(id string, raw []byte, w *region.Write) region.Idempotency 
 	return region.Idempotency{Key: b.cond.once.Key + "/" + id, Hash: region.Checksum{}.Next(raw), Terms: region.TermsOf(w.Expires, w.MustExist)}
 }
 
-// lineWrite makes a write of a line's members.
+// lineWrite builds a write from the JSON members of a batch line.
 func lineWrite(in values) (region.Write, error) {
 	key, op := in[lineKey], in[lineOp]
 	w, err := opWrite(op, &in)
@@ -92,7 +93,7 @@ func lineWrite(in values) (region.Write, error) {
 		return w, impossible.because("Leave out the members that %s has no use for.", op)
 	}
 	w.Key, _ = nameIn(key)
-	if w.Class() == region.Handle { // form C may be longer
+	if w.Class() == region.Handle { // Unicode normalization (NFC) may make the name longer.
 		err = cmp.Or(checkKey(region.Fold(w.Key)), err)
 	}
 	return w, cmp.Or(checkKey(w.Key), err)

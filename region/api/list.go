@@ -14,12 +14,12 @@ import (
 
 const (
 	defaultLimit = "100"
-	maxRecords   = 1000    // of a page, and of POST /read
-	maxListed    = 1 << 20 // bytes after which a page ends
+	maxRecords   = 1000    // most records in a page or in POST /read
+	maxListed    = 1 << 20 // size after which a page ends
 	maxSkipped   = 10_000  // rows of expired and deleted records after which a page ends
 )
 
-// listRoutes has a list for each class.
+// listRoutes returns the listing route of each class.
 func listRoutes() (routes []route) {
 	for _, class := range region.Classes() {
 		routes = append(routes, route{"GET", "/" + class.String(), readPage, func(c *call) error { return c.list(class) }})
@@ -27,7 +27,7 @@ func listRoutes() (routes []route) {
 	return routes
 }
 
-// list answers with a page of the records of a class.
+// list responds with a page of the records of class.
 func (c *call) list(class region.Class) error {
 	_, query, _ := strings.Cut(c.uri, "?")
 	r, err := ParseRange(class, query)
@@ -49,7 +49,7 @@ func (c *call) list(class region.Class) error {
 	return nil
 }
 
-// ParseRange reads the query of a list. An empty parameter has its default.
+// ParseRange parses the query string of a list request. An empty parameter takes its default.
 func ParseRange(class region.Class, raw string) (r region.Range, err error) {
 	query, err := parseQuery(raw)
 	if err = cmp.Or(err, checkParameters(query)); err != nil {
@@ -70,8 +70,8 @@ func ParseRange(class region.Class, raw string) (r region.Range, err error) {
 	return r, nil
 }
 
-// checkParameters refuses what a list would otherwise ignore: with ?next= a client would get the first page for ever. Scripts
-// send ?_= against caches.
+// checkListParameters rejects unknown and repeated parameters. If ?next= were ignored, for example, a client would get
+// the first page forever. The cache buster ?_= is allowed.
 func checkParameters(query url.Values) error {
 	for name, values := range query {
 		switch {
@@ -122,13 +122,15 @@ func (c *call) appendNext(b []byte, r region.Range, key string) []byte {
 	return appendString(append(b, `,"next_region":`...), c.api.cfg.Region)
 }
 
-// lastKey returns the greatest valid key with a prefix: it fills the key up with the greatest characters of 4, 3, 2 and 1 bytes.
+// lastKey returns the greatest valid key with prefix. It pads the prefix to the maximum length with the greatest
+// characters that fit.
 func lastKey(prefix string) string {
 	room := max(0, maxText-len(prefix))
 	return prefix + strings.Repeat("\U0010ffff", room/4) + [...]string{"", "~", "\u07ff", "\uffff"}[room%4]
 }
 
-// appendElsewhere appends the member pinned if some of the pins are to other regions.
+// appendRemotePins appends the JSON member "pinned", which lists the pins whose home is another region, if there are
+// any.
 func (c *call) appendElsewhere(b []byte, pins region.Pins) []byte {
 	var homes []region.Field
 	for _, pinned := range slices.Sorted(maps.Keys(pins)) {

@@ -13,19 +13,19 @@ import (
 )
 
 const (
-	maxPage   = 8 << 20  // bytes of a page of a log, but for its last entry
-	pageChunk = 64 << 10 // bytes that are sent at once
+	maxPage   = 8 << 20  // size limit of a log page; its last entry may exceed the limit
+	pageChunk = 64 << 10 // size of the write buffer for a log page
 )
 
-// getLog answers with entries from ?from=epoch.seq on, framed, as many as fit a page.
-// An empty page means that the region holds no later one.
+// getLog responds with a page of length-prefixed log entries, starting at ?from=epoch.seq. An empty page means that the
+// region has no further entries.
 func (c *call) getLog() error {
 	query, err := c.query()
 	if err != nil {
 		return err
 	}
 	if !c.api.Positions.RegionExists(c.key) {
-		return noRoute.because("Ask for the log of a region: nobody has heard of %.32q, and topology.yaml has %v.", c.key, c.api.cfg.Topology().Names())
+		return noRoute.because("Ask for the log of a region: %.32q is unknown, and topology.yaml has %v.", c.key, c.api.cfg.Topology().Names())
 	}
 	origin, from, err := logPosition(c.key, query.Get("from"))
 	if err != nil {
@@ -57,7 +57,7 @@ func writePage(w io.Writer, records []region.Record) error {
 	return page.Flush()
 }
 
-// logPosition reads "epoch.seq", both from 1.
+// parseLogPosition parses "epoch.seq". Both numbers start at 1.
 func logPosition(name, from string) (crdt.Origin, uint64, error) {
 	epoch, seq, _ := strings.Cut(from, ".")
 	e, err := strconv.ParseUint(epoch, 10, 32)

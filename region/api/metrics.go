@@ -13,7 +13,7 @@ type metrics struct {
 	problems *prometheus.CounterVec
 	compared *compared
 
-	sent, broken, refused prometheus.Counter // snapshots
+	sent, broken, refused prometheus.Counter // snapshot requests, by result
 	donated               prometheus.Counter
 	donating              prometheus.Gauge
 }
@@ -27,7 +27,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 	m := &metrics{
 		latency: with.NewHistogramVec(prometheus.HistogramOpts{
 			Name: "pangea_request_seconds",
-			Help: "Time to answer requests that touch state, by class of data (or batch, or read) and kind: read, write, or page for several records.",
+			Help: "Time to serve reads and writes, by class of data (or batch, or read) and kind: read, write, or page for several records.",
 			Buckets: []float64{
 				.0005, .001, .002, .003, .004, .006, .008, .01, .015, .02, .03, .04, .06, .08,
 				.1, .15, .2, .3, .5, 1, 2, 5,
@@ -35,7 +35,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 		}, []string{"class", "kind"}),
 		requests: with.NewCounterVec(prometheus.CounterOpts{
 			Name: "pangea_requests_total",
-			Help: "Requests answered, by route and class of status.",
+			Help: "Requests served, by route and class of status.",
 		}, []string{"route", "status"}),
 		sent:    snapshots.WithLabelValues("sent"),
 		broken:  snapshots.WithLabelValues("broken"),
@@ -50,7 +50,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 		}),
 		problems: with.NewCounterVec(prometheus.CounterOpts{
 			Name: "pangea_problems_total",
-			Help: "Answers that are a problem, by its name. Of those with status 503 nothing was done; of those with 504 it may have been.",
+			Help: "Error responses, by problem type. After status 503 nothing was written; after 504 the outcome is unknown.",
 		}, []string{"problem"}),
 		compared: newCompared(),
 	}
@@ -63,7 +63,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 	return m
 }
 
-// answered counts the answers of a route, by class of status.
+// responseCounters returns a route's response counters, one per status class from 1xx to 5xx.
 func (m *metrics) answered(route string) (by [5]prometheus.Counter) {
 	for i := range by {
 		by[i] = m.requests.WithLabelValues(route, strconv.Itoa(i+1)+"xx")
@@ -71,7 +71,7 @@ func (m *metrics) answered(route string) (by [5]prometheus.Counter) {
 	return by
 }
 
-// latencyOf is nil for what touches no state.
+// latencyOf returns the latency histogram for an operation, or nil if operations of that kind are not timed.
 func (m *metrics) latencyOf(class string, t touch) prometheus.Observer {
 	switch t {
 	case readState:

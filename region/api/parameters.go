@@ -102,12 +102,14 @@ func checkQuery(method, uri string, write bool) error {
 	return nil
 }
 
-// namesSender reports whether a parameter only identifies a probe or a link. A load balancer would take a refusal for an outage.
+// isProbeLabel reports whether a query parameter merely labels a health check or a link. Such parameters are accepted,
+// because a load balancer would mistake a 400 for an outage.
 func namesSender(path, name string) bool {
 	return (name == "from" || name == "id") && slices.Contains([]string{"/healthz", "/readyz", "/metrics", "/console"}, path)
 }
 
-// adviceOn says what to do about a parameter that a route does not take; "" if it can be ignored.
+// parameterAdvice returns the error hint for a parameter that the route does not take, or "" if the parameter can be
+// ignored.
 func adviceOn(name string, write bool) string {
 	name = strings.Map(func(r rune) rune {
 		if strings.ContainsRune("-_.[]?$ ", r) {
@@ -128,8 +130,9 @@ func adviceOn(name string, write bool) string {
 	return ""
 }
 
-// resembles reports whether a name is close to a word of one of the lists. It may differ from those of list i by i typing errors, and
-// from any word by a final s or a doubled last letter. Short words allow no error: foo is not a misspelling of for.
+// resembles reports whether name is a likely misspelling of a word in the space-separated lists. Words in lists[i]
+// allow i typing errors, and any word allows a final s or a doubled last character. Short words belong in lists[0]:
+// "foo" is not a misspelling of "for".
 func resembles(name string, lists ...string) bool {
 	for edits, list := range lists {
 		for word := range strings.SplitSeq(list, " ") {

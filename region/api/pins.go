@@ -6,7 +6,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// stays answers for a key that stays in another region (I11): this one does not even read the body.
+// checkPin returns a problem if key is pinned to another region (I11). For a key in the path, it runs before the body
+// is read.
 func (a *API) stays(key string) error {
 	if prefix, home := a.cfg.Topology().Pins.Find(key); home != "" && home != a.cfg.Region {
 		return pinnedTo(prefix, home)
@@ -14,7 +15,7 @@ func (a *API) stays(key string) error {
 	return nil
 }
 
-// refStays is stays for a record of any class.
+// checkRefPin is like checkPin, but accepts any record of a class that cannot be pinned.
 func (a *API) refStays(ref region.Ref) error {
 	if !ref.Class.Pinnable() {
 		return nil
@@ -23,12 +24,12 @@ func (a *API) refStays(ref region.Ref) error {
 }
 
 func pinnedTo(prefix, home string) *problem {
-	p := pinned.because("Send the request to %s, where keys with the prefix %s stay.", home, prefix)
+	p := pinned.because("Send the request to %s, to which keys with the prefix %s are pinned.", home, prefix)
 	p.prefix, p.home = prefix, home
 	return p
 }
 
-// pinProblem is the answer to a write that belongs to another region, or that no peer can store; nil if err is another one.
+// pinProblem maps the errors about pinned keys to problems. It returns nil for other errors.
 func pinProblem(err error) *problem {
 	if errors.Is(err, region.ErrKept) {
 		return impossible.because("Leave out X-Ack: no other region may store this key.")
@@ -39,7 +40,8 @@ func pinProblem(err error) *problem {
 	return nil
 }
 
-// PinsHeader has the region.Pins.Digest in a response of /readyz. If it changes, routers read the pins from /world, which needs credentials.
+// PinsHeader is the /readyz response header with a hash of the region's pins. When the hash changes, routers fetch the
+// pins from /world, which needs credentials.
 const PinsHeader = "X-Pins"
 
 func (c *call) tellPins() {

@@ -13,15 +13,16 @@ import (
 	"github.com/pangea-db/pangea/region/handles"
 )
 
-// kind is a type of problem. Its name is stable: clients may depend on it.
+// problemType is an RFC 9457 problem type. Its name is stable, and clients may depend on it. docs/problems.md lists all
+// types.
 type kind struct {
 	status      int
 	name, title string
 }
 
 var (
-	malformed     = kind{400, "malformed", "The request cannot be read"}
-	badKey        = kind{400, "bad-key", "The key is not usable"}
+	malformed     = kind{400, "malformed", "The request is malformed"}
+	badKey        = kind{400, "bad-key", "The key is invalid"}
 	unauthorized  = kind{401, "unauthorized", "The request has no valid credentials"}
 	forbidden     = kind{403, "forbidden", "The role does not permit the request"}
 	crossOrigin   = kind{403, "cross-origin", "The request comes from another site"}
@@ -30,10 +31,10 @@ var (
 	wrongMethod   = kind{405, "wrong-method", "The route has no such method"}
 	taken         = kind{409, "taken", "The handle is already claimed"}
 	erased        = kind{409, "erased", "The key is being erased"}
-	soldOut       = kind{409, "sold-out", "Too few pieces are left"}
+	soldOut       = kind{409, "sold-out", "Too few units are left"}
 	outdated      = kind{409, "outdated", "The text has changed too much since that version"}
-	trimmed       = kind{410, "trimmed", "The log no longer reaches back so far"}
-	tooSlow       = kind{408, "too-slow", "The request did not come in time"}
+	trimmed       = kind{410, "trimmed", "The log entries are no longer retained"}
+	tooSlow       = kind{408, "too-slow", "The request did not arrive in time"}
 	otherRegion   = kind{412, "other-region", "The request is for another region"}
 	gone          = kind{412, "gone", "The record does not exist"}
 	tooLarge      = kind{413, "too-large", "The request is too large"}
@@ -41,48 +42,48 @@ var (
 	badEncoding   = kind{415, "wrong-encoding", "The body is compressed in a way that is not supported"}
 	notOwner      = kind{421, "not-owner", "This region does not own the handle"}
 	otherReleaser = kind{421, "not-owner", "Another region releases stock"}
-	pinned        = kind{421, "pinned", "The key stays in another region"}
-	impossible    = kind{422, "impossible", "The request makes no sense"}
+	pinned        = kind{421, "pinned", "The key is pinned to another region"}
+	impossible    = kind{422, "impossible", "The request is well-formed but invalid"}
 	overflow      = kind{422, "overflow", "The counter would overflow"}
 	reused        = kind{422, "idempotency-key-reused", "The idempotency key belongs to another request"}
 	rejected      = kind{422, "rejected", "The database refused the write"}
 	headTooLarge  = kind{431, "head-too-large", "The request line and headers are too large"}
-	internal      = kind{500, "internal", "The region has a fault"}
-	busy          = kind{503, "busy", "The region does this for others already"}
+	internal      = kind{500, "internal", "The region had an internal error"}
+	busy          = kind{503, "busy", "Too many concurrent requests"}
 	unavailable   = kind{503, "unavailable", "The region's database is not available"}
-	undecided     = kind{503, "unavailable", "The region decides about no handle now"}
+	undecided     = kind{503, "unavailable", "The region is not the leader for any handle"}
 	notReady      = kind{503, "not-ready", "The region is not ready"}
-	notYet        = kind{503, "unavailable", "The region does not make this write yet"} // not-ready would have routers leave it
+	notYet        = kind{503, "unavailable", "The region cannot accept this write yet"} // "not-ready" would make routers fail over.
 	notCaughtUp   = kind{503, "not-caught-up", "The region has not applied what the client has seen"}
-	ownerAway     = kind{503, "owner-away", "The region that owns the handle cannot be asked now"}
-	reserved      = kind{503, "reserved", "The handle is reserved for a batch of a region that cannot be asked now"}
-	rightsAway    = kind{503, "rights-away", "Another region has the rights to the pieces that are left"}
+	ownerAway     = kind{503, "owner-away", "The region that owns the handle is unavailable"}
+	reserved      = kind{503, "reserved", "The handle is reserved for a batch of an unavailable region"}
+	rightsAway    = kind{503, "rights-away", "The remaining units are frozen or in another region's escrow"}
 	unknown       = kind{504, "unknown-outcome", "The outcome is unknown"}
 	notConfirmed  = kind{504, "not-acknowledged", "The write was not acknowledged in time"}
 )
 
-// because returns a problem of kind k. Its detail is a sentence that says what to do.
+// withDetail returns a problem of this type. The detail should be a sentence that says what the client can do.
 func (k kind) because(format string, args ...any) *problem {
 	return &problem{kind: k, detail: fmt.Sprintf(format, args...)}
 }
 
-// problem is the answer to a request that failed.
+// problem is an RFC 9457 error response.
 type problem struct {
 	kind
 	detail string
-	// of a handle: the region that decided, and who holds it
+	// For a handle: the region that owns it, and its current claimant.
 	owner, claimant string
-	region          string        // of a reserved handle: that of the batch; of a stock: that which has the rest
-	level           *region.Level // of a stock
-	line            int           // of an atomic batch: the one that was refused, from 1, and its id
+	region          string        // region whose batch reserved the handle, or that holds the remaining stock
+	level           *region.Level // stock level, after a failed take
+	line            int           // rejected line of an atomic batch, counted from 1
 	id              string
-	prefix, home    string  // of a pinned key
-	text            *string // of an outdated edit: the present one
+	prefix, home    string  // prefix and home region of a pinned key
+	text            *string // current text, after an outdated edit
 }
 
 func (p *problem) Error() string { return p.detail }
 
-// asProblem is the answer for err. After an unknown error, a write may have happened.
+// asProblem maps err to an error response. An unrecognized error during a write is reported as an unknown outcome.
 func (c *call) asProblem(err error) *problem {
 	if p := (*problem)(nil); errors.As(err, &p) {
 		return p
@@ -92,9 +93,9 @@ func (c *call) asProblem(err error) *problem {
 	}
 	switch {
 	case errors.Is(err, handles.ErrNotAcknowledged):
-		return notConfirmed.because("Too few peers have stored the write in time, and it may stand: read the key, or repeat the request, later.")
+		return notConfirmed.because("Too few peers have stored the write in time, and it may have taken effect: read the key, or repeat the request, later.")
 	case errors.Is(err, region.ErrUnknown):
-		return unknown.because("The write may stand: read the key, or repeat the request if it is safe to repeat.")
+		return unknown.because("The write may have taken effect: read the key, or repeat the request if it is safe to repeat.")
 	case errors.Is(err, handles.ErrOwnerAway):
 		return ownerAway.because("Nothing was written: try again later, or read the local copy with ?consistency=eventual.")
 	case errors.Is(err, handles.ErrNotOwner):
@@ -104,15 +105,15 @@ func (c *call) asProblem(err error) *problem {
 	case errors.Is(err, region.ErrLargeBatch):
 		return tooLarge.because("Nothing was written: keys and values of an atomic batch may take about %d KiB. Send fewer lines, or smaller values.", region.MaxEntry>>10-12)
 	case errors.Is(err, region.ErrGone):
-		return gone.because("Nothing was written: the record was deleted, has ended, or has not reached this region. Leave out If-Match to write a new one.")
+		return gone.because("Nothing was written: the record was deleted, has expired, or has not reached this region. Leave out If-Match to write a new one.")
 	case errors.Is(err, region.ErrErased):
-		return erased.because("Nothing was written: an erasure takes this key or claimant. Writes are accepted again when every region has deleted it.")
+		return erased.because("Nothing was written: this key or claimant is being erased. Writes are accepted again when every region has deleted it.")
 	case errors.Is(err, region.ErrOverflow):
 		return overflow.because("This region has added, or taken away, 2^60 in total, or 2^53 of a stock, and can do no more: use another key.")
 	case errors.Is(err, region.ErrReused):
 		return reused.because("Use a new Idempotency-Key for each request, and the same one only to repeat it unchanged.")
 	case errors.Is(err, region.ErrRejected):
-		return rejected.because("The database does not take this write: change the key or the value.")
+		return rejected.because("The database rejects this write: change the key or the value.")
 	}
 	return c.unexpected(err)
 }
@@ -124,15 +125,15 @@ func (c *call) unexpected(err error) *problem {
 	}
 	switch {
 	case c.op != nil && c.op.touch >= writeBatch:
-		return unknown.because("The write may stand: read the key, or repeat the request if it is safe to repeat.")
+		return unknown.because("The write may have taken effect: read the key, or repeat the request if it is safe to repeat.")
 	case interrupted:
-		return unavailable.because("The answer took too long: try again in a second, here or in another region.")
+		return unavailable.because("The request took too long: try again in a second, here or in another region.")
 	default:
-		return internal.because("Try again, and look into the region's log if it stays.")
+		return internal.because("Try again, and check the region's log if the error persists.")
 	}
 }
 
-// fail answers with a problem, also in place of a stream that has not begun.
+// fail responds with the problem for err. It replaces a streamed response that has not started yet.
 func (c *call) fail(err error) {
 	if c.streams {
 		c.streams = false

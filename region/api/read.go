@@ -8,16 +8,16 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// maxRead bounds the answer of POST /read.
+// maxReadBytes limits the response of POST /read.
 const maxRead = 8 << 20
 
-// asked is a line of POST /read: a record, or the reason why it is not read.
+// readRequestLine is one line of POST /read: the record to read, or the line's error.
 type asked struct {
 	region.Ref
 	err error
 }
 
-// readTogether answers each line of NDJSON with a record. All are from one moment.
+// postRead serves POST /read. It returns one record per NDJSON line, all from one database snapshot.
 func (c *call) readTogether() error {
 	lines, err := c.askedLines()
 	if err != nil {
@@ -33,14 +33,14 @@ func (c *call) readTogether() error {
 	}
 	c.at(page.Vector)
 	if page.More || !c.answerLines(lines, page.Items) {
-		c.version = nil // the refusal shows nothing
-		return tooLarge.because("Read fewer records at once: the answer would have more than %d bytes.", maxRead)
+		c.version = nil // The error response has no data, and so no version vector.
+		return tooLarge.because("Read fewer records at once: the response would have more than %d bytes.", maxRead)
 	}
 	c.send(http.StatusOK, lineJSON)
 	return nil
 }
 
-// askedLines parses the lines of the body that are not blank.
+// parseReadLines parses the non-blank lines of the body of POST /read.
 func (c *call) askedLines() (lines []asked, err error) {
 	for text := range bytes.Lines(c.raw) {
 		if text = bytes.TrimSpace(text); len(text) == 0 {
@@ -58,7 +58,7 @@ func (c *call) askedLines() (lines []asked, err error) {
 	return lines, nil
 }
 
-// RefIn returns the record that a line of POST /read names; false if a region refuses the line.
+// ReadLineRef returns the record that a line of POST /read names. ok is false if the line is invalid.
 func RefIn(text []byte) (ref region.Ref, ok bool) {
 	ref, err := parseRef(text)
 	return ref, err == nil
@@ -84,7 +84,7 @@ func parseRef(text []byte) (ref region.Ref, err error) {
 	return region.Ref{Class: region.ClassNamed(class), Key: key}, nil
 }
 
-// rowsOf returns the names under which the records of the valid lines are stored.
+// storedRefs returns the records of the valid lines, with each handle name resolved to its stored form.
 func (c *call) rowsOf(lines []asked) (refs []region.Ref, err error) {
 	for _, l := range lines {
 		if l.err != nil {
@@ -100,7 +100,8 @@ func (c *call) rowsOf(lines []asked) (refs []region.Ref, err error) {
 	return refs, nil
 }
 
-// answerLines writes the answer to c.out, and reports whether it fits. items has one for each valid line.
+// encodeReadResults writes the response to c.out, and reports whether it is within maxReadBytes. items has one element
+// per valid line.
 func (c *call) answerLines(lines []asked, items []region.Item) bool {
 	c.out = c.out[:0]
 	now := c.api.Positions.WorldClock()

@@ -8,7 +8,8 @@ import (
 	"github.com/pangea-db/pangea/region/handles"
 )
 
-// reserve answers a region that wants handles of this one for a batch.
+// reserve serves POST /reserve, by which a peer reserves handles that this region owns: the prepare phase of an atomic
+// batch.
 func (c *call) reserve() error {
 	return answerPeer(c, func(wishes handles.Wishes) (any, error) {
 		unfit := func(w handles.Wish) bool { return !isText(w.Name) || !isText(w.Claimant) }
@@ -19,7 +20,8 @@ func (c *call) reserve() error {
 	})
 }
 
-// settle answers an owner that has met a reservation for a batch of this region.
+// settle serves POST /settle, by which a handle's owner asks this region to resolve an in-doubt reservation of one of
+// this region's batches.
 func (c *call) settle() error {
 	return answerPeer(c, func(q handles.Question) (any, error) {
 		if err := checkKey(q.Name); err != nil {
@@ -29,7 +31,8 @@ func (c *call) settle() error {
 	})
 }
 
-// answerPeer answers the request of another region, or passes it on if it is for a third one.
+// servePeer decodes a peer's JSON request and responds with the result of serve. It relays a request that is addressed
+// to a third region.
 func answerPeer[T any](c *call, answer func(T) (any, error)) error {
 	if to := string(c.req.QueryArgs().Peek("to")); to != "" && to != c.api.cfg.Region {
 		if c.req.Request.Header.Peek(handles.OnwardHeader) == nil {

@@ -14,21 +14,21 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// shape identifies a route: /root, /root/{key} or /root/{key}/action.
-// Paths are not cleaned and nothing is redirected, as a key may be any text.
+// routeKey identifies a route of the form /root, /root/{key} or /root/{key}/action. Paths are neither cleaned nor
+// redirected, because a key may be any text.
 type shape struct {
 	root     string
 	segments int
 	action   string
 }
 
-// resource is a path's operations, by method.
+// resource holds the operations of one path pattern.
 type resource struct {
-	pattern    string // as the manual lists it
+	pattern    string // path pattern, such as /profile/{key}
 	operations []*operation
-	holdsKeys  bool                  // that may stay in one region
-	allow      string                // the methods, for a 405
-	answered   [5]prometheus.Counter // by class of status
+	holdsKeys  bool                  // whether the path contains a key that may be pinned to a region
+	allow      string                // value of the Allow header
+	answered   [5]prometheus.Counter // response counters, by status class
 }
 
 // operation is one method of one resource.
@@ -36,38 +36,38 @@ type operation struct {
 	method  string
 	touch   touch
 	handle  func(*call) error
-	latency prometheus.Observer // nil if it touches no state
-	atOwner bool                // the owner of the handle waits for the client's vector
+	latency prometheus.Observer // nil if the operation is not timed
+	atOwner bool                // whether the handle's owner, not the receiving region, waits for X-Min-Version-Vector
 }
 
-// touch says what an operation touches, and so what is checked and done before it. Each adds to
-// the one before.
+// opKind classifies an operation, and determines the checks that precede its handler. The kinds are ordered: each
+// includes the checks of the kinds before it.
 type touch uint8
 
 const (
-	nothing    touch = iota // always answered
-	accounts                // waits for the client's vector
+	nothing    touch = iota // served in any state of the region
+	accounts                // waits for X-Min-Version-Vector
 	readState               // needs a ready region
-	readPage                // is measured apart from reads of one record
-	readFeed                // has no end, and is not measured
-	readLines               // needs a request of an allowed origin, and reads the body
-	askPeer                 // is sent by another region, and not measured
-	writeBatch              // may have an effect
-	writeState              // knows a repeated request by its body
-	writeText               // which may be longer
+	readPage                // timed separately from single-record reads
+	readFeed                // streams indefinitely, and is not timed
+	readLines               // checks the Origin header, and reads the body
+	askPeer                 // sent by another region, and not timed
+	writeBatch              // may change data
+	writeState              // hashes the request for its idempotency key
+	writeText               // allows a larger body
 )
 
-// maxBody bounds a body, and a line of a batch, but for an edit of a text (region.MaxEdit).
+// maxBody limits the size of a request body or batch line. Text edits are limited by region.MaxEdit instead.
 const maxBody = 64 << 10
 
-// route is an operation as the manual lists it.
+// route declares the handler for a method and path pattern.
 type route struct {
 	method, path string
 	touch        touch
 	handle       func(*call) error
 }
 
-// otherRoutes are those of no class.
+// otherRoutes returns the routes that belong to no data class.
 func (a *API) otherRoutes() []route {
 	return []route{
 		{"POST", "/read", readLines, (*call).readTogether},
@@ -124,7 +124,7 @@ func (r *resource) add(op *operation) {
 func (a *API) metricsPage() func(*call) error {
 	page := fasthttpadaptor.NewFastHTTPHandler(promhttp.HandlerFor(a.cfg.Gatherer, promhttp.HandlerOpts{}))
 	return func(c *call) error {
-		if err := c.req.Request.CloseBodyStream(); err != nil { // the adapter would read all of it
+		if err := c.req.Request.CloseBodyStream(); err != nil { // The net/http adapter would read a body of any size.
 			return unreadable(err)
 		}
 		page(c.req)
@@ -132,15 +132,16 @@ func (a *API) metricsPage() func(*call) error {
 	}
 }
 
-// origins are the sites whose pages may write.
+// origins returns the web origins that may send cross-origin requests.
 func (a *API) origins() httpserver.Origins { return a.cfg.Topology().Origins }
 
-// route admits the caller, and finds the operation and the key. Browsers send no credentials with a preflight.
+// route authorizes the caller, and sets c.op and c.key. CORS preflights skip authorization, because browsers send them
+// without credentials.
 func (c *call) route() error {
 	var path string
 	c.uri, path = httpserver.Target(string(c.req.Request.Header.RequestURI()))
 	if c.api.origins().Preflight(c.req) {
-		_ = c.find(path) // for the header Allow
+		_ = c.find(path) // Called only to set the Allow header.
 		c.op = &operation{handle: func(c *call) error { httpserver.Permit(c.req); return nil }}
 		return nil
 	}
@@ -191,7 +192,7 @@ func (r *resource) operation(method []byte) *operation {
 	return nil
 }
 
-// hint says what to do about a path of shape s, which no route has.
+// noRouteHint returns advice for a path that matches no route.
 func (a *API) hint(s shape) string {
 	if s.segments == 3 && a.routes[shape{root: s.root, segments: 2}] != nil {
 		return "write a / within a key as %2F"
@@ -199,8 +200,8 @@ func (a *API) hint(s shape) string {
 	return "see the routes in the manual"
 }
 
-// split cuts /root/key/action into its shape and its still encoded key. A path
-// with more segments has a shape that no route has.
+// splitPath splits /root/key/action into its routeKey and the still percent-encoded record key. A path with more
+// segments matches no route.
 func split(path string) (shape, string) {
 	root, rest, more := strings.Cut(strings.TrimPrefix(path, "/"), "/")
 	if !more {

@@ -12,12 +12,11 @@ import (
 	"github.com/pangea-db/pangea/internal/httpserver"
 )
 
-// drainTime is for the requests under way when the region stops.
+// drainTime is how long requests in progress may take to finish at shutdown.
 const drainTime = 2 * time.Second
 
-// Run answers clients on l until ctx is cancelled, which is a clean stop: it lets the
-// requests under way finish, but not for ever, and closes every connection. It is called
-// once.
+// Run serves requests on l until ctx is cancelled. It then gives requests in progress drainTime to finish, and closes
+// all connections. It must be called only once.
 func (a *API) Run(ctx context.Context, l net.Listener) error {
 	calls, end := context.WithCancel(context.WithoutCancel(ctx))
 	defer end()
@@ -30,14 +29,14 @@ func (a *API) Run(ctx context.Context, l net.Listener) error {
 	return server.Run(ctx, l, end)
 }
 
-// refuse answers what is not a request.
+// rejectUnreadable responds to input that the server could not read as an HTTP request.
 func (a *API) refuse(req *fasthttp.RequestCtx, err error) {
 	c := a.begin(req, time.Now())
 	c.fail(unreadable(err))
 	c.end(false)
 }
 
-// unreadable is the problem with a request that did not arrive whole.
+// readErrorProblem maps an error from reading a request to a problem.
 func unreadable(err error) *problem {
 	if small := (*fasthttp.ErrSmallBuffer)(nil); errors.As(err, &small) {
 		return headTooLarge.because("Send at most %d bytes of request line and headers.", httpserver.MaxHead)

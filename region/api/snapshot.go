@@ -10,12 +10,12 @@ import (
 	"time"
 )
 
-// maxDonations is how many snapshots are sent at once. Each holds a transaction open, which
-// keeps vacuum from removing dead rows.
+// maxSnapshotTransfers limits how many snapshots are sent at once. Each holds a transaction open, which keeps vacuum
+// from removing dead rows.
 const maxDonations = 2
 
-// getSnapshot sends the region's whole state to the peer ?for=. A region that is not ready
-// does so too: two regions that each lack the other's logs need each other's snapshot.
+// getSnapshot streams the region's whole state to the peer named by ?for=. It works even if the region is not ready,
+// because two regions that each lack the other's logs need each other's snapshot.
 func (c *call) getSnapshot() error {
 	query, err := c.query()
 	if err != nil {
@@ -23,10 +23,10 @@ func (c *call) getSnapshot() error {
 	}
 	peer := query.Get("for")
 	if peers := c.api.peers(); !slices.Contains(peers, peer) {
-		return malformed.because("Use a ?for= of %v, the region that is to join this one's snapshot, not %.32q.", peers, peer)
+		return malformed.because("Use a ?for= of %v, the region that is to install this one's snapshot, not %.32q.", peers, peer)
 	}
 	if c.caller.Region != "" && !c.caller.Is(peer) {
-		return c.turnAway(c.api.cfg.Trust.Forbid("Ask for the snapshot of the region that the certificate is of."))
+		return c.turnAway(c.api.cfg.Trust.Forbid("Set ?for= to the region that the client certificate names."))
 	}
 	if c.req.IsHead() {
 		c.head(http.StatusOK, binary)
@@ -41,18 +41,18 @@ func (c *call) getSnapshot() error {
 	}
 }
 
-// donation is a snapshot on its way to a peer, a chunk at a time.
+// snapshotTransfer streams a snapshot to a peer in chunks.
 type donation struct {
 	*call
 	next  func() ([]byte, error, bool)
 	stop  func()
-	slow  *time.Timer // ends the snapshot
+	slow  *time.Timer // cancels the transfer if the database takes too long for a chunk
 	log   *slog.Logger
 	bytes int
 }
 
-// donate answers with a snapshot, of which it has made the first chunk: an error before
-// that is an answer.
+// sendSnapshot streams a snapshot to peer. It produces the first chunk before sending the headers, so that an early
+// failure becomes an error response.
 func (c *call) donate(peer string) error {
 	ctx, cancel := context.WithCancel(c.ctx)
 	d := donation{call: c, log: c.api.cfg.Logger.With("peer", peer), slow: time.AfterFunc(c.api.cfg.ChunkTimeout, cancel)}
@@ -73,7 +73,7 @@ func (c *call) donate(peer string) error {
 	return nil
 }
 
-// chunk makes the next one, within ChunkTimeout.
+// nextChunk returns the next chunk of the snapshot, waiting at most ChunkTimeout.
 func (d *donation) chunk() ([]byte, error, bool) {
 	d.slow.Reset(d.api.cfg.ChunkTimeout)
 	defer d.slow.Stop()
@@ -86,8 +86,8 @@ func (d *donation) close() {
 	<-d.api.donations
 }
 
-// send sends the snapshot. There is no limit for all of it, only for each chunk. An error
-// breaks the connection, so that the peer sees one too.
+// send writes chunk and all following chunks to w. Timeouts apply per chunk, not to the whole snapshot. An error closes
+// the connection, so that the peer notices the failure.
 func (d *donation) send(w io.Writer, chunk []byte) (err error) {
 	for more := true; more && err == nil; {
 		if err = d.write(w, chunk); err == nil {
@@ -112,13 +112,13 @@ func (d *donation) write(w io.Writer, chunk []byte) error {
 	return err
 }
 
-// chunks is a writer that yields each chunk that is written.
+// yieldWriter adapts an iterator's yield function to io.Writer.
 type chunks func([]byte, error) bool
 
 // Write implements io.Writer.
 func (yield chunks) Write(chunk []byte) (int, error) {
 	if !yield(chunk, nil) {
-		return 0, io.ErrClosedPipe // the peer takes no more
+		return 0, io.ErrClosedPipe // The transfer has stopped.
 	}
 	return len(chunk), nil
 }

@@ -22,7 +22,7 @@ func (c *call) getStock() error {
 	return c.finish(http.StatusOK)
 }
 
-// appendStock appends the level of a stock, and what each region can sell of it.
+// appendStock appends the JSON members of a stock: its totals, and the sellable and frozen units of each region.
 func (c *call) appendStock(b []byte, stock crdt.Stock) []byte {
 	tills, pieces := c.api.Rights.Positions.Tills(), stock.Pieces()
 	shares, frozen := map[string]int64{}, map[string]int64{}
@@ -38,7 +38,7 @@ func (c *call) appendStock(b []byte, stock crdt.Stock) []byte {
 }
 
 func appendSums(b []byte, sums map[string]int64) []byte {
-	text, _ := json.Marshal(sums) // it has only strings and numbers
+	text, _ := json.Marshal(sums) // Marshaling a map of integers cannot fail.
 	return append(b, text...)
 }
 
@@ -48,10 +48,10 @@ func appendLevel(b []byte, l region.Level) []byte {
 	return strconv.AppendInt(append(b, `,"frozen":`...), l.Frozen, 10)
 }
 
-// changeStock adds, takes or releases the pieces that the body names.
+// changeStock adds, takes or releases the number of units given in the body.
 func (c *call) changeStock(op region.Op) (err error) {
 	if c.cond.expires != "" || c.cond.mustExist {
-		return malformed.because("Leave out X-Expires and If-Match: a stock does not end.")
+		return malformed.because("Leave out X-Expires and If-Match: a stock does not expire.")
 	}
 	w := region.Write{Op: op, Key: c.key}
 	if w.By, err = c.readPieces(op); err != nil {
@@ -88,17 +88,17 @@ func (c *call) readPieces(op region.Op) (n int64, err error) {
 	switch {
 	case op != region.ReleaseStock:
 	case !given(in[0]):
-		return 0, impossible.because(`Send "by": how many of the frozen pieces you have counted. It may be 0.`)
+		return 0, impossible.because(`Send "by": how many of the frozen units you have counted. It may be 0.`)
 	case string(in[0]) == "0":
 		return 0, nil
 	}
 	if n, err = pieces(in[0]); err != nil && op == region.ReleaseStock {
-		return 0, impossible.because(`Send "by" as a whole number from 0 to the number of frozen pieces.`)
+		return 0, impossible.because(`Send "by" as a whole number from 0 to the number of frozen units.`)
 	}
 	return n, err
 }
 
-// pieces reads the member "by" of a write to a stock.
+// parseUnits parses the member "by" of a stock write.
 func pieces(raw []byte) (int64, error) {
 	n, err := step(raw)
 	if err != nil || n < 1 || n > region.MaxPieces {
@@ -107,7 +107,8 @@ func pieces(raw []byte) (int64, error) {
 	return n, nil
 }
 
-// releaseStock puts frozen pieces on sale. One region does that for all others, and the home for a pinned key.
+// releaseStock puts frozen units back on sale. Only one designated region may do so; for a pinned key, that is the
+// key's home.
 func (c *call) releaseStock() error {
 	if by := c.api.Releaser(); by != c.api.cfg.Region && !c.api.cfg.Topology().Pins.Keep(region.Stock, c.key) {
 		p := otherReleaser.because("Send the request to %s, or use pangea stock release.", by)
@@ -121,7 +122,7 @@ func (c *call) releaseStock() error {
 	return err
 }
 
-// freeze has the region give up its till.
+// freeze serves POST /freeze, which freezes the region's escrow account and opens an empty one.
 func (c *call) freeze() error {
 	if c.cond.expires != "" || c.cond.mustExist || c.hasBody() {
 		return malformed.because("Send no body, X-Expires or If-Match: this route freezes the region's share of every stock.")
@@ -133,20 +134,20 @@ func (c *call) freeze() error {
 	return c.encode(map[string]string{"region": c.api.cfg.Region, "frozen_till": till.String()})
 }
 
-// give answers a region that runs short of a stock.
+// transferStock serves POST /give, by which a peer that is short of a stock requests units from this region's escrow.
 func (c *call) give() error {
 	return answerPeer(c, func(q escrow.Request) (any, error) {
 		if err := checkKey(q.Key); err != nil {
 			return nil, err
 		}
 		if q.Till.Epoch == 0 || c.api.cfg.Topology().Pins.Keep(region.Stock, q.Key) || c.caller.Region != "" && c.caller.Region != q.Till.Region {
-			return nil, impossible.because("Only regions use this route, for their own till and a key that is not pinned.")
+			return nil, impossible.because("Only regions use this route, for their own escrow account and a key that is not pinned.")
 		}
 		return c.api.Rights.Give(c.ctx, q, c.api.Writer.Do)
 	})
 }
 
-// stockProblem is the answer to a write to a stock that lacks pieces; nil if err is another one.
+// stockProblem maps the errors about insufficient stock to problems. It returns nil for other errors.
 func stockProblem(err error) *problem {
 	if errors.Is(err, region.ErrNotFrozen) {
 		return impossible.because("Nothing was written, as %v. Release at most these, and add any others.", err)
@@ -158,11 +159,11 @@ func stockProblem(err error) *problem {
 	var p *problem
 	switch {
 	case s.SoldOut():
-		p = soldOut.because("Nothing was taken: %d pieces are left, as far as this region knows.", s.Left)
+		p = soldOut.because("Nothing was taken: %d units are left, as far as this region knows.", s.Left)
 	case s.NeedsFrozen():
-		p = rightsAway.because("Nothing was taken: %d of %d pieces are frozen, as %s may have sold them. Count them, and use pangea stock release.", s.Frozen, s.Left, s.Region)
+		p = rightsAway.because("Nothing was taken: %d of %d units are frozen, as %s may have sold them. Count them, and use pangea stock release.", s.Frozen, s.Left, s.Region)
 	default:
-		p = rightsAway.because("Nothing was taken: this region can sell %d pieces, and %s has not given more. Try again, there or with a longer Prefer: wait.", s.Here, s.Region)
+		p = rightsAway.because("Nothing was taken: this region can sell %d units, and %s has not transferred more. Try again, there or with a longer Prefer: wait.", s.Here, s.Region)
 	}
 	if p.level = &s.Level; !s.SoldOut() {
 		p.region = s.Region

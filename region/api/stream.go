@@ -8,23 +8,22 @@ import (
 	"runtime/debug"
 )
 
-// stream is a body that is sent while it is made. The handler has returned by then, and the
-// call ends with the body.
+// bodyStream is a response body that is produced while it is sent, after the handler has returned. Closing it ends the
+// call.
 type stream struct {
 	*call
 	write    func(io.Writer) error
 	panicked bool
 }
 
-// stream answers with what write writes; each Write is sent at once. If it fails, the
-// connection breaks, so that the client does not take a part for the whole.
+// stream responds with the output of write, flushing after each Write. If write fails, the connection is closed, so
+// that the client notices the truncation.
 func (c *call) stream(write func(io.Writer) error) {
 	c.streams = true
 	c.req.Response.SetBodyStream(&stream{call: c, write: write}, -1)
 }
 
-// parts answers with what write writes. It is sent as stream does, but HTTP/1.0 has no chunks: its
-// clients get the whole at once.
+// streamOrBuffer is like stream, but buffers the whole response for HTTP/1.0 clients, which lack chunked encoding.
 func (c *call) parts(write func(io.Writer) error) error {
 	if c.req.Request.Header.IsHTTP11() {
 		c.stream(write)
@@ -43,18 +42,19 @@ func (s *stream) WriteTo(w io.Writer) (n int64, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			s.panicked, err = true, fmt.Errorf("panic: %v\n%s", p, debug.Stack())
-			s.api.cfg.Logger.Error("answer aborted", s.trace.Attr(), s.routeAttr(), "err", err)
+			s.api.cfg.Logger.Error("response aborted", s.trace.Attr(), s.routeAttr(), "err", err)
 		}
 	}()
 	return 0, s.write(w)
 }
 
-// SupportsBodyWriteTo implements fasthttp.BodyWriterTo: call WriteTo, and Read never.
+// SupportsBodyWriteTo implements fasthttp.BodyWriterTo. It makes fasthttp call WriteTo instead of Read.
 func (s *stream) SupportsBodyWriteTo() bool { return true }
 
 func (s *stream) Read([]byte) (int, error) { return 0, errors.ErrUnsupported }
 
-// Close implements io.Closer. The server calls it when the body was sent, or cannot be, and when a problem takes its place.
+// Close implements io.Closer. The server calls it after the body was sent, has failed, or was replaced by an error
+// response.
 func (s *stream) Close() error {
 	if s.streams {
 		s.end(s.panicked)

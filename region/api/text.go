@@ -26,12 +26,13 @@ func (c *call) getText() error {
 	return nil
 }
 
-// appendWholeVersion is appendVersion for texts: an edit must name exactly what the client has seen.
+// appendExactVersion is like appendVersion, but never shortens the vector. A text edit must name the exact version that
+// the client saw.
 func (c *call) appendWholeVersion(b []byte) []byte {
 	return append(append(append(b, `,"version_vector":"`...), c.version.vector.String()...), '"')
 }
 
-// appendVersionOf appends the member version_vector as a read of the class has it.
+// appendVersionOf appends the member "version_vector": exact for texts, and possibly shortened for other classes.
 func (c *call) appendVersionOf(b []byte, class region.Class) []byte {
 	if class == region.Text {
 		return c.appendWholeVersion(b)
@@ -39,11 +40,11 @@ func (c *call) appendVersionOf(b []byte, class region.Class) []byte {
 	return c.appendVersion(b)
 }
 
-// readText sets c.version to a vector that names exactly what the text shows.
+// readText returns the text under c.key, and sets c.version to the exact version of that text.
 func (c *call) readText() (string, error) {
 	return unlessEnded(c, region.Text, func() (string, bool, error) {
 		value, at, err := c.api.Reader.Text(c.ctx, c.key)
-		if err == nil && !c.version.vector.Covers(at) { // otherwise later entries are not edits of this text
+		if err == nil && !c.version.vector.Covers(at) { // A vector that covers at is exact already, because its further entries do not edit this text.
 			c.at(at)
 		}
 		return value, value != "", err
@@ -65,7 +66,7 @@ func (c *call) spliceText() (err error) {
 	return c.editText(w)
 }
 
-// appendText appends the letters of a JSON string.
+// appendText commits an edit that appends chars, a JSON string, to the text.
 func (c *call) appendText(letters []byte) error {
 	if len(letters) > region.MaxEdit {
 		return tooLarge.because("The text is too long for one edit: read it from GET /conflicts, and insert it in parts.")
@@ -93,19 +94,20 @@ func (c *call) editText(w region.Write) error {
 	return c.afterCommit(c.getText())
 }
 
-// tooOld answers an edit of a version that is forgotten with the present one.
+// outdatedEditProblem returns the problem for an edit whose base version was garbage-collected. The problem includes
+// the current text.
 func (c *call) tooOld() error {
 	c.at(c.api.Positions.Vector())
 	value, err := c.readText()
 	if err != nil {
 		return err
 	}
-	p := outdated.because("Nothing was written: make the edit of this text, and send its version_vector as seen.")
+	p := outdated.because("Nothing was written: redo the edit on this text, and send its version_vector as seen.")
 	p.text = &value
 	return p
 }
 
-// splice makes a write of an edit's members.
+// parseSplice builds a text edit from the raw JSON members of a request.
 func splice(at, remove, insert, seen []byte) (w region.Write, err error) {
 	w.Op = region.SpliceText
 	if w.Text.At, err = place("at", at, region.End); err != nil {
@@ -123,36 +125,36 @@ func splice(at, remove, insert, seen []byte) (w region.Write, err error) {
 	if seen != nil {
 		vector, _ := jsontext.AppendUnquote(nil, seen)
 		if w.Seen, err = crdt.ParseVector(string(vector)); err != nil {
-			return w, impossible.because(`Send "seen" as the version_vector of the answer that the edit is for: %v.`, err)
+			return w, impossible.because(`Send "seen" as the version_vector of the response that the edit is based on: %v.`, err)
 		}
 	}
 	return w, nil
 }
 
-// place is a place in a text, or a number of letters.
+// parseCharCount parses a position or length in characters. It returns fallback if the member is absent.
 func place(name string, raw []byte, otherwise int) (int, error) {
 	if raw == nil {
 		return otherwise, nil
 	}
 	n, ok := integer(raw)
 	if !ok || n < 0 || n > math.MaxInt32 {
-		return 0, impossible.because(`Send %q as how many letters (code points) of the text, from 0 on.`, name)
+		return 0, impossible.because(`Send %q as a number of characters (code points), 0 or more.`, name)
 	}
 	return int(n), nil
 }
 
-// editProblem is the answer to an edit that the region refused; nil if err is another one.
+// editProblem maps the errors of text edits, and region.NotYet, to problems. It returns nil for other errors.
 func editProblem(err error) *problem {
 	later := (*region.NotYet)(nil)
 	switch {
 	case errors.As(err, &later):
 		return notYet.because("Nothing was written: %s. Try again later, or another region.", later.Why)
 	case errors.Is(err, text.ErrPlace):
-		return impossible.because("The text has no such place in that version: count its letters (code points), and send as seen the version_vector that came with it.")
+		return impossible.because("The text has no such position in that version: count its characters (code points), and send as seen the version_vector that came with it.")
 	case errors.Is(err, text.ErrSeen):
-		return outdated.because("Nothing was written: read the text again, and make the edit of that.")
+		return outdated.because("Nothing was written: read the text again, and redo the edit on that version.")
 	case errors.Is(err, region.ErrTooLong):
-		return tooLarge.because("A text has at most %d letters, and an edit removes at most %d separate pieces.", state.MaxText, state.MaxRemoved)
+		return tooLarge.because("A text has at most %d characters, and an edit removes at most %d separate ranges.", state.MaxText, state.MaxRemoved)
 	}
 	return nil
 }

@@ -8,7 +8,8 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// ticketLifetime is how long a ticket opens the feed. EventSource reconnects with its first URL, so a ticket is not single-use.
+// ticketLifetime is how long a ticket grants access to the change feed. Tickets are reusable, because EventSource
+// reconnects with its original URL.
 const ticketLifetime = time.Hour
 
 // Ticket is the response to GET /ticket.
@@ -17,7 +18,8 @@ type Ticket struct {
 	Expires time.Time `json:"expires"`
 }
 
-// NewTicket responds to an admitted GET /ticket with that URI and Authorization header. Without TLS the URL needs no ticket.
+// NewTicket returns the response to an authorized GET /ticket with the given URI and Authorization header. Without TLS
+// the returned URL needs no ticket.
 func NewTicket(t *trust.Trust, uri string, authorization []byte) (Ticket, error) {
 	_, raw, _ := strings.Cut(uri, "?")
 	prefixes, after, err := ParseChanges(raw)
@@ -43,7 +45,8 @@ func (c *call) getTicket() error {
 	return c.encode(ticket)
 }
 
-// Admit admits a request for the feed by the ticket in its URI, if it has one, and any other request by its credentials.
+// Admit authorizes a request. A change feed request with a ticket in its URI is authorized by that ticket, and any
+// other request by its credentials.
 func Admit(t *trust.Trust, r trust.Request, uri []byte) (trust.Caller, *trust.Refusal) {
 	if r.Path == "/changes" {
 		_, raw, _ := strings.Cut(string(uri), "?")

@@ -7,7 +7,8 @@ import (
 	"github.com/pangea-db/pangea/region/trace"
 )
 
-// beginTrace takes up the trace of a request. It is for callers who are admitted: others must not use up the limit.
+// beginTrace starts tracing a request that has a traceparent header. Call it after authorization, so that anonymous
+// callers cannot exhaust the rate limit for traces.
 func (c *call) beginTrace() {
 	head := &c.req.Request.Header
 	if c.trace = c.api.tracer.Begin(head); !c.trace.Logged() {
@@ -31,5 +32,5 @@ func (c *call) endTrace() {
 	c.trace.Answered(c.req.Response.StatusCode(), problem)
 }
 
-// routeAttr names the request in a log, where its key must not stand.
+// routeAttr returns a log attribute with the method and route pattern. It omits the key, which must not be logged.
 func (c *call) routeAttr() slog.Attr { return trace.Route(c.req.Method(), c.resource.pattern) }

@@ -14,7 +14,7 @@ func (c *call) getProfile() error {
 	if err != nil {
 		return err
 	}
-	if value == "" { // no JSON text is empty
+	if value == "" { // Valid JSON is never empty, so the profile is absent.
 		return c.missing(region.Ref{Class: region.Profile, Key: c.key})
 	}
 	return c.value(value)
@@ -48,7 +48,7 @@ func (c *call) getCounter() error {
 	return c.count(cmp.Or(value, "0"))
 }
 
-// addToCounter adds the body's amount, times sign.
+// addToCounter adds the amount in the request body, multiplied by sign, to the counter.
 func (c *call) addToCounter(sign int64) (err error) {
 	var in values
 	if len(bytes.TrimSpace(c.raw)) > 0 {
@@ -87,7 +87,7 @@ func (c *call) changeTags(op region.Op) error {
 	return c.afterCommit(c.getTags())
 }
 
-// getTags answers with what the set holds now, which is at least what c.version says.
+// getTags responds with the current tags, which are at least as new as c.version.
 func (c *call) getTags() error {
 	tags, err := unlessEnded(c, region.Tags, func() ([]string, bool, error) {
 		tags, err := c.api.Reader.Tags(c.ctx, c.key)
@@ -129,8 +129,8 @@ func (c *call) changePrefs(fields []region.Field) error {
 	return c.afterCommit(c.prefs(false))
 }
 
-// prefs answers with the object as it is now, which is at least what c.version says.
-// A patch may leave nothing behind, which is an empty object.
+// respondPrefs responds with the current prefs, which are at least as new as c.version. Unless mustExist is set, an
+// absent record is returned as an empty object, because a patch may leave no fields.
 func (c *call) prefs(mustExist bool) error {
 	item, err := unlessEnded(c, region.Prefs, func() (item region.Item, exists bool, err error) {
 		item.Parts, item.Exists, err = c.api.Reader.Prefs(c.ctx, c.key)
@@ -147,14 +147,14 @@ func (c *call) prefs(mustExist bool) error {
 	return c.finish(http.StatusOK)
 }
 
-// afterCommit turns an error of reading back into what it means for the client: the
-// write stands.
+// readBackProblem converts a failure to read a record back after a committed write into a 504. Any other error status
+// would wrongly promise that nothing was written.
 func (c *call) afterCommit(err error) error {
 	if err == nil && c.outdated() {
-		err = errors.New("an older copy has taken the place of the region's database")
+		err = errors.New("the region's database was rolled back")
 	}
 	if err == nil {
 		return nil
 	}
-	return unknown.because("The write stands but could not be read back (%v): read the key.", err)
+	return unknown.because("The write took effect but could not be read back (%v): read the key.", err)
 }

@@ -1,9 +1,8 @@
-// Package openapi is the description of the HTTP interface of regions and routers, in
-// OpenAPI 3.1, which each of them serves at /openapi.json.
+// Package openapi embeds the OpenAPI 3.1 description of the HTTP interface, which regions and routers serve at
+// /openapi.json.
 //
-// openapi.yaml is written by hand. Programs have it as JSON, which `go generate` makes, so
-// that they need not convert it. That it is true, tests see to with package openapitest:
-// they compare it with the routes and types of the code, and with requests and answers.
+// openapi.yaml is written by hand, and `go generate` converts it to the embedded JSON. Tests use package openapitest to
+// check the description against the routes and types in the code, and against real requests and responses.
 package openapi
 
 import _ "embed"
@@ -13,5 +12,5 @@ import _ "embed"
 //go:embed openapi.json
 var document string
 
-// JSON is the description.
+// JSON returns the OpenAPI document.
 func JSON() string { return document }

@@ -18,7 +18,8 @@ var (
 		"won_value text, won_stamp bigint, won_origin text, won_seq bigint, won_ordinal bigint", "")
 )
 
-// queueAccount writes how events ended in this transaction (I9).
+// queueLedgerDelta queues the statements that add a transaction's event counts to the ledger and record its conflicts
+// (I9).
 func queueAccount(b *pgx.Batch, a *state.Account) {
 	queueTallies(b, a.Tallies)
 	queueConflicts(b, a.Conflicts)

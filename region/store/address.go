@@ -18,8 +18,8 @@ import (
 	"github.com/pangea-db/pangea/internal/socket"
 )
 
-// parse reads a connection string, and the files that it names. Its error shows nothing of it, as a malformed one may have
-// the password anywhere.
+// poolConfig parses the connection string and reads the files that it names. The error does not quote the string,
+// because a malformed string may have the password anywhere.
 func (c Config) parse() (*pgxpool.Config, error) {
 	pool, err := pgxpool.ParseConfig(c.DSN)
 	if err != nil {
@@ -33,15 +33,16 @@ func (c Config) parse() (*pgxpool.Config, error) {
 		return socket.Dial(ctx, &net.Dialer{}, network, address)
 	}
 	conn.ConnectTimeout = 2 * time.Second
-	// A standby may be behind, and what readers find is cached. A primary without room may be read-only.
+	// Connect only to a primary: a standby may lag, and stale rows would enter the cache. Do not require read-write
+	// mode, because a primary that is low on disk space may be read-only.
 	conn.ValidateConnect = pgconn.ValidateConnectTargetSessionAttrsPrimary
 	conn.RuntimeParams["application_name"] = cmp.Or(conn.RuntimeParams["application_name"], "region-"+c.Region)
 	maps.Copy(conn.RuntimeParams, settings())
 	return pool, nil
 }
 
-// renew reads the address and its files again, which may have changed since the last connection: passwords and certificates
-// are replaced while the region runs.
+// reloadConnConfig overwrites conn with the connection string and the current contents of the credential files. It runs
+// before each connection, because passwords and certificates are rotated while the region runs.
 func (c Config) renew(_ context.Context, conn *pgx.ConnConfig) error {
 	pool, err := c.parse()
 	if err != nil {
@@ -69,7 +70,7 @@ func (s *Store) connect(ctx context.Context, onNotice pgconn.NoticeHandler) (*pg
 	conn.OnNotice = onNotice
 	maps.Copy(conn.RuntimeParams, map[string]string{
 		"tcp_keepalives_idle": "5", "tcp_keepalives_interval": "2", "tcp_keepalives_count": "3",
-		"tcp_user_timeout": "11000", // for data that is not acknowledged
+		"tcp_user_timeout": "11000", // milliseconds that sent data may remain unacknowledged
 	})
 	c, err := pgx.ConnectConfig(ctx, conn)
 	if err != nil {
@@ -82,12 +83,12 @@ func (s *Store) connect(ctx context.Context, onNotice pgconn.NoticeHandler) (*pg
 	return c, nil
 }
 
-// Address is where the database is, without a password.
+// Address returns user@host:port/database, without the password.
 func (s *Store) Address() string {
 	return fmt.Sprintf("%s@%s:%d/%s", s.conn.User, s.conn.Host, s.conn.Port, s.conn.Database)
 }
 
-// Used reports whether a region has run on a database. It changes nothing.
+// IsInitialized reports whether a region has already created its tables in the database. It changes nothing.
 func Used(ctx context.Context, cfg Config) (used bool, err error) {
 	var address pgx.ConnConfig
 	if err := cfg.renew(ctx, &address); err != nil {

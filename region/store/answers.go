@@ -12,7 +12,7 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// queueAnswers reads the answers under idempotency keys.
+// queueReadIdempotency queues a query that fills cells with the results stored under their idempotency keys.
 func queueAnswers(b *pgx.Batch, cells map[string]*state.Cell[state.Answer]) {
 	if len(cells) == 0 {
 		return
@@ -46,8 +46,8 @@ func queueAnswers(b *pgx.Batch, cells map[string]*state.Cell[state.Answer]) {
 	})
 }
 
-// queueNewAnswers stores what was answered under new idempotency keys. The terms are one byte after the hash, which older
-// builds ignore.
+// queueWriteIdempotency queues an insert of the result for each newly used idempotency key. The request's conditions
+// (region.Terms) are stored as one byte after the request hash, where older builds ignore them.
 func queueNewAnswers(b *pgx.Batch, cells map[string]*state.Cell[state.Answer]) {
 	for key, cell := range cells {
 		if cell.Was.Used() || !cell.Now.Used() {

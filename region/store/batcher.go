@@ -20,22 +20,21 @@ const (
 	readTimeout     = 5 * time.Second
 )
 
-// batcher reads the rows of one class: from the cache, or with one query for all who wait. An
-// idle region asks at once; under load a query serves everybody who came while those before it
-// ran. It begins after the calls that it answers, so a caller sees what was committed before it
-// asked.
+// readBatcher reads the rows of one data class from the cache, and coalesces concurrent cache misses into one query. An
+// idle region queries at once; under load, a query serves all callers that arrived while earlier queries ran. A query
+// always starts after the calls that it serves, so a caller sees everything committed before its call.
 type batcher[K comparable, R any] struct {
 	store *Store
 	cache *rowcache.Table[K, R] // nil if the class is not cached
-	sql   string                // reads all rows of keys
+	sql   string                // query for all rows of the keys in $1
 	scan  scanner[R]
 
 	mu      sync.Mutex
-	next    *batch[R] // collects keys for the next query; nil if nobody waits
-	running int       // queries
+	next    *batch[R] // collects the keys for the next query; nil if no caller is waiting
+	running int       // number of queries in progress
 }
 
-// batch is one query, and its answer once done is closed.
+// readBatch holds the keys of one query and, once done is closed, its result.
 type batch[R any] struct {
 	keys map[string]bool
 	done chan struct{}
@@ -43,7 +42,7 @@ type batch[R any] struct {
 	err  error
 }
 
-// each calls see with each row of key, in the order of their names.
+// forEachRow calls visit for each row of key, in the order of the rows' names.
 func (r *batcher[K, R]) each(ctx context.Context, key string, see func(name string, row R)) error {
 	if r.cache != nil && r.cache.Read(key, see) {
 		return nil
@@ -74,7 +73,7 @@ func (r *batcher[K, R]) join(key string) *batch[R] {
 	return r.next
 }
 
-// run makes queries until nobody waits.
+// run executes pending batches until none is left.
 func (r *batcher[K, R]) run() {
 	for b := r.take(); b != nil; b = r.take() {
 		ctx, cancel := context.WithTimeout(context.Background(), readTimeout)

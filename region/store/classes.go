@@ -14,7 +14,7 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// classes are what the database has of each data class. Each has a file of its own.
+// classStores holds the storage implementation of each data class.
 type classes struct {
 	profile *table[string, crdt.Register]
 	counter *table[string, crdt.Shares]
@@ -24,7 +24,7 @@ type classes struct {
 	text    *texts
 	stock   *table[string, crdt.Stock]
 
-	lives map[region.Class]*lives // of the classes that are deletable
+	lives map[region.Class]*lives // tombstones and expiries, for each deletable class
 }
 
 func newClasses(s *Store) classes {
@@ -37,7 +37,7 @@ func newClasses(s *Store) classes {
 	return c
 }
 
-// all are in the order of region.Classes.
+// all returns the stores of all classes, in the order of region.Classes.
 func (c *classes) all() []class {
 	return []class{c.profile, c.counter, c.tags, c.prefs, c.handle, c.text, c.stock}
 }
@@ -46,36 +46,36 @@ func (c *classes) of(class region.Class) *layout {
 	return c.all()[slices.Index(region.Classes(), class)].about()
 }
 
-// class is what the store does for a data class.
+// classStore reads and writes the table of one data class.
 type class interface {
 	about() *layout
-	// fill reads the rows that a cycle wants, unless they are cached.
+	// fill loads a transaction's read set into rows, and queues queries for the rows that are not cached.
 	fill(b *pgx.Batch, rows *state.Rows)
-	// write writes those that have changed.
+	// write queues the statements that store the changed rows.
 	write(b *pgx.Batch, rows *state.Rows)
-	// snapshot yields the rows of some keys in the order of state.Row, without the keys that stay in this region.
+	// snapshot yields the rows in a key range in the order of state.Row. It omits keys pinned to this region.
 	snapshot(s *Snapshot, keys span) iter.Seq2[state.Row, error]
-	// digest calls see with what regions have in common of each row: the key, and all else as text.
+	// digest calls visit for each row, with its key and a text form of the columns that are equal in all regions.
 	digest(ctx context.Context, tx pgx.Tx, see func(key, row string)) error
 }
 
-// layout is what queries over all classes know of one.
+// tableLayout holds the table name and SQL fragments of one data class, from which class-independent queries are built.
 type layout struct {
 	class   region.Class
-	table   string // has a column key, if the class is pinnable
-	key     string // the column of the table that has the keys, if it is not called key
-	create  string // makes the table, if no migration does: older builds can still use the database
-	schema  int32  // of such a table: the version of the schema from its first row on, which snapshots of older builds would lack
-	events  bool   // a row is an event that has not ended (I9)
-	keys    string // selects the keys of the records that exist, once or more each
-	parts   string // selects name and value of each part of the record with the key wanted (region.Item); a null value is no part
-	members string // selects the tags or fields of the key wanted, in order; "" if the class has none
-	report  string // selects key, value and more columns of the records that exist, for the view in the schema report
+	table   string // table name; the table of a pinnable class has a column "key"
+	key     string // name of the key column; "" means "key"
+	create  string // DDL that runs outside the migrations, so that older builds can still open the database
+	schema  int32  // schema version set by the first row, to lock out builds whose snapshots would omit the table
+	events  bool   // whether the ledger counts each row as one live event (I9)
+	keys    string // query for the keys of existing records, possibly with duplicates
+	parts   string // query for the region.Item parts (name, value) of the key in column "wanted"; nulls are skipped
+	members string // query for the sorted tags or fields of the key in column "wanted"; "" for other classes
+	report  string // query behind the class's view in the SQL schema "report"
 }
 
 func (l *layout) about() *layout { return l }
 
-// schema is the newest version of the schema that this build knows.
+// maxSchemaVersion returns the newest schema version that this build supports.
 func (c *classes) schema() (version int32) {
 	version = schemaOf(format.Newest)
 	for _, class := range c.all() {
@@ -84,7 +84,7 @@ func (c *classes) schema() (version int32) {
 	return version
 }
 
-// sql joins what write returns for each class, unless that is "".
+// joinSQL calls fragment for each class, and joins the non-empty results with sep.
 func (c *classes) sql(between string, write func(*layout) string) string {
 	var parts []string
 	for _, class := range c.all() {

@@ -6,7 +6,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 )
 
-// useColumns registers columnCodec for arrays of texts and numbers.
+// registerColumnCodec registers columnCodec for text and bigint arrays.
 func useColumns(m *pgtype.Map) {
 	for _, oid := range []uint32{pgtype.TextArrayOID, pgtype.Int8ArrayOID} {
 		if t, ok := m.TypeForOID(oid); ok {
@@ -17,8 +17,8 @@ func useColumns(m *pgtype.Map) {
 	}
 }
 
-// columnCodec encodes slices of texts and numbers without allocating for each element, as pgx's codec
-// does. It leaves all else to that.
+// columnCodec encodes slices of strings and integers as Postgres arrays. It avoids the per-element allocation of pgx's
+// codec, to which it delegates all other types.
 type columnCodec struct{ *pgtype.ArrayCodec }
 
 // PlanEncode implements pgtype.Codec.
@@ -36,7 +36,7 @@ func (c columnCodec) PlanEncode(m *pgtype.Map, oid uint32, format int16, value a
 	return c.ArrayCodec.PlanEncode(m, oid, format, value)
 }
 
-// column is the plan for a slice.
+// arrayEncodePlan is the pgtype.EncodePlan of columnCodec.
 type column struct{}
 
 // Encode appends value in Postgres's binary format of arrays (array_recv).
@@ -72,9 +72,9 @@ func appendIntegers[T int64 | uint64](b []byte, values []T) []byte {
 	return b
 }
 
-// appendHead appends the head of an array with one dimension. Each element then follows its length.
+// appendArrayHeader appends the binary header of a one-dimensional array. Length-prefixed elements must follow.
 func appendHead(b []byte, hasNulls, element, length int) []byte {
-	for _, n := range []int{1, hasNulls, element, length, 1} { // the last is the first index
+	for _, n := range []int{1, hasNulls, element, length, 1} { // the number of dimensions comes first, the lower bound last
 		b = appendInt(b, n)
 	}
 	return b

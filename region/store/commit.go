@@ -12,18 +12,18 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// Commit is what one transaction of the writer changes.
+// Commit holds the changes of one writer transaction.
 type Commit struct {
-	Entry     *region.Entry                   // of the own log, encoded; nil if this is a merge or made no event
-	Inbox     []*region.Entry                 // entries stored, applied or not
-	Positions map[crdt.Origin]region.Progress // the logs that moved
+	Entry     *region.Entry                   // encoded new entry of the region's own log; nil if there is none
+	Inbox     []*region.Entry                 // entries of other logs to store, whether or not they are applied
+	Positions map[crdt.Origin]region.Progress // new positions of the logs that advanced
 	Rows      *state.Rows
 	Account   *state.Account
-	Floor     crdt.Stamp // the highest stamp of a collected tombstone; 0 if there is none
-	Yields    bool       // it fails at once if somebody has locked a table (Busy)
+	Floor     crdt.Stamp // highest stamp of a garbage-collected tombstone; 0 if there is none
+	Yields    bool       // fail almost at once, instead of waiting, if a table is locked; see IsLockTimeout
 }
 
-// entries are all that c adds to the logs.
+// entries returns all log entries that c stores, local and remote.
 func (c *Commit) entries() []*region.Entry {
 	if c.Entry == nil {
 		return c.Inbox
@@ -31,15 +31,15 @@ func (c *Commit) entries() []*region.Entry {
 	return append([]*region.Entry{c.Entry}, c.Inbox...)
 }
 
-// Commit writes c in one transaction and one round trip. It returns once that is
-// durable (I1). Its errors: region.ErrFenced, ErrUnknownOutcome, or, with nothing
-// changed, what the database refused.
+// Commit writes c in one transaction and one round trip, and returns once the transaction is durable (I1). It returns
+// region.ErrFenced if another process has written, and ErrUnknownOutcome if the commit is in doubt. After any other
+// error nothing was committed.
 func (w *Session) Commit(ctx context.Context, c *Commit) error {
-	if c.Yields { // to prepare its statements takes locks, too
+	if c.Yields { // Set the timeout first, because preparing the statements takes locks too.
 		if err := w.waitForLocks(ctx, "5ms"); err != nil {
 			return err
 		}
-		defer func() { _ = w.waitForLocks(ctx, lockTimeout) }() // an error recurs
+		defer func() { _ = w.waitForLocks(ctx, lockTimeout) }() // If this fails, the next statement fails too.
 	}
 	if err := w.extendLogs(ctx, c); err != nil {
 		return err
@@ -72,7 +72,8 @@ func (w *Session) Commit(ctx context.Context, c *Commit) error {
 	return nil
 }
 
-// appliedWith is what the region has applied after c, if that changes texts: who reads one must know.
+// appliedAfter returns the region's applied version vector after c, or nil if c changes no text. The cache needs the
+// vector because a text is always read together with its exact version.
 func (w *Session) appliedWith(c *Commit, next Head) crdt.Vector {
 	if len(c.Rows.Text) == 0 {
 		return nil
@@ -87,8 +88,9 @@ func (w *Session) appliedWith(c *Commit, next Head) crdt.Vector {
 	return v
 }
 
-// advanceHead sets the log's head. If another session has written it calls the function, which fails the
-// transaction (I12): to call it each time would take Postgres a tenth longer for a small transaction.
+// advanceHead updates log_head, and fences a stale writer: if the epoch or commit count is not the expected one, it
+// calls the SQL function advance_head, which aborts the transaction (I12). Calling the function unconditionally would
+// make a small transaction 10% slower.
 const advanceHead = `update log_head set
 	cycle = case when epoch = $1 and cycle = $2 then cycle + 1 else advance_head($1, $2, $3, $4, $5, $6, $7)::text::bigint end,
 	writer = $3, seq = $4, ordinal = $5, checksum = $6, clock = $7`
@@ -138,7 +140,7 @@ func queuePositions(b *pgx.Batch, positions map[crdt.Origin]region.Progress) {
 	intoPositions.insert(b, c.origins, c.stored, c.checksums, c.applied, c.ordinal)
 }
 
-// extendLogs makes the partitions that c's entries need.
+// preparePartitions creates the log partitions that c's entries need, and splits partitions that are full.
 func (w *Session) extendLogs(ctx context.Context, c *Commit) error {
 	if err := w.loadPartitions(ctx); err != nil {
 		return err

@@ -51,7 +51,7 @@ var (
 	withoutCounter = without("counter", "key text, origin text")
 )
 
-// shareRows collects rows of counter as columns.
+// shareRows collects rows of the counter table, one slice per column, for a bulk statement.
 type shareRows struct {
 	keys, origins          []string
 	ps, ns, takenP, takenN []int64
@@ -88,7 +88,7 @@ func putCounters(b *pgx.Batch, cells map[string]*state.Cell[crdt.Shares]) {
 	}
 }
 
-// scanCounters takes key, origin, and the fields of a crdt.Share.
+// scanCounters is the scanner for counters. It expects the columns key, origin and the fields of crdt.Share.
 func scanCounters(rows pgx.Rows, each func(key, name string, c crdt.Shares) error) error {
 	var (
 		key, last string

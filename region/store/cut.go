@@ -10,12 +10,12 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// entryBytes is roughly what an entry takes besides its payload.
+// entryOverheadBytes is the approximate size of a stored entry without its payload.
 const entryBytes = 200
 
-// cut ends the last partition of a log before e, the next entry, if it takes PartitionBytes: logs are
-// dropped by whole partitions (I4), and one of large entries would grow to gigabytes. That takes a lock
-// which any reader of the log blocks. A write does not wait for it, but leaves it to a later one.
+// splitIfFull starts a new partition at e, the log's next entry, if the current partition has reached PartitionBytes.
+// Logs are dropped by whole partitions (I4), and a partition of large entries would otherwise grow to gigabytes. The
+// split needs a lock that any reader of the log blocks; instead of waiting, a later write tries again.
 func (w *Session) cut(ctx context.Context, e *region.Entry) error {
 	room, measured := w.room[e.Origin]
 	if room -= int64(len(e.Payload)) + entryBytes; measured && room >= 0 {
@@ -43,7 +43,7 @@ func (w *Session) cut(ctx context.Context, e *region.Entry) error {
 	return nil
 }
 
-// lastPartition is the one that e falls in, and the bytes that it takes.
+// partitionOf returns the partition that e belongs in, and that partition's size.
 func (w *Session) lastPartition(ctx context.Context, e *region.Entry) (p partition, bytes int64, err error) {
 	parts, err := partitions(ctx, w.conn, logTable(e.Origin))
 	if err != nil {
@@ -58,8 +58,8 @@ func (w *Session) lastPartition(ctx context.Context, e *region.Entry) (p partiti
 	return p, bytes, err
 }
 
-// split ends p before e, and makes a partition for the rest. The last partition of a log must stay whole:
-// Session.partitions relies on it, and so do older builds.
+// splitPartition shrinks p to end before e, and creates a partition for the rest of p's range. A log's last partition
+// must span a full PartitionEntries, because Session.partitionEnds and older builds assume so; one is added if needed.
 func (w *Session) split(ctx context.Context, p partition, e *region.Entry) error {
 	end, size := w.endOfPartition(e.Seq), w.store.cfg.PartitionEntries
 	err := pgx.BeginFunc(ctx, w.conn, func(tx pgx.Tx) error {

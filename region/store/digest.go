@@ -13,8 +13,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// sum is the digest of a set of rows: the sum of their hashes modulo 2^128, so that their order does not
-// matter. With XOR two equal rows would cancel out.
+// hashSum is the digest of a set of rows: the sum of their hashes modulo 2^128, so that their order does not matter.
+// With XOR two equal rows would cancel out.
 type sum struct{ hi, lo uint64 }
 
 func hashRow(key, row string) sum {
@@ -31,8 +31,9 @@ func (s sum) plus(t sum) sum {
 
 func (s sum) String() string { return fmt.Sprintf("%016x%016x", s.hi, s.lo) }
 
-// Digest reads the digest of the replicated state, and its vector, in one snapshot (I7). Class 0 is
-// every class. For one class it has the buckets too, and for a bucket from 0 on its keys.
+// Digest computes the digest of the replicated state and reads its version vector, in one database snapshot (I7). Class
+// 0 selects all classes. For a single class the result includes per-bucket digests and, if bucket >= 0, the per-key
+// digests of that bucket.
 func (s *Store) Digest(ctx context.Context, class region.Class, bucket int) (region.Digest, error) {
 	d := region.Digest{Region: s.cfg.Region, Classes: map[string]region.ClassDigest{}}
 	err := s.frozen(ctx, func(tx pgx.Tx) (err error) {
@@ -57,7 +58,7 @@ func (s *Store) Digest(ctx context.Context, class region.Class, bucket int) (reg
 			if err != nil {
 				return err
 			}
-			if of.Format() == format.Initial || sum.Rows > 0 || class == of { // regions of older builds have none
+			if of.Format() == format.Initial || sum.Rows > 0 || class == of { // Omit an empty class that older builds lack, so that the digests still match.
 				d.Classes[of.String()] = sum
 			}
 		}

@@ -12,22 +12,23 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// durable is the last commit that the writer knows to be durable. What readers find in the database
-// may be older, if a copy has taken its place, or newer: a commit that waits for a standby becomes
-// visible when the connection breaks, and is lost if that standby takes over.
+// durablePoint identifies the last commit that the writer knows to be durable. Readers check their results against it,
+// because the database can differ in both directions. It is older if it was restored from a backup. It is newer if a
+// commit was waiting for a standby when the connection broke: that commit becomes visible, but is lost if the standby
+// is promoted.
 type durable struct {
-	session uuid.UUID // as log_head has it, once it has written
-	nth     int64     // of the sessions that were shared
-	begun   int64     // the cycle after which the session began
-	cycle   int64     // of the commit
-	closed  bool      // the session is
-	next    chan struct{}
+	session uuid.UUID     // ID of the writer session, as stored in log_head.writer
+	nth     int64         // counts the sessions that have called EnableReads
+	begun   int64         // commit count when the session opened
+	cycle   int64         // commit count of the last durable commit
+	closed  bool          // whether the session has closed
+	next    chan struct{} // closed when a newer durablePoint replaces this one
 }
 
-// lastCommit is who wrote last, and in which cycle.
+// selectLastCommit selects the ID of the session that committed last, and the commit count.
 const lastCommit = "select writer, cycle from log_head where one"
 
-// succession bounds how long readers wait for the writer's next session.
+// nextSessionTimeout bounds how long readers wait for the writer to reconnect.
 const succession = time.Second
 
 var errMoved = fmt.Errorf("%w: the writer has lost its connection, or another copy has taken the database's place", region.ErrUnavailable)
@@ -37,7 +38,7 @@ func (s *Store) setDurable(d durable) {
 	close(s.durable.Swap(&d).next)
 }
 
-// wait returns when something later is durable.
+// wait blocks until a newer durablePoint replaces d.
 func (d *durable) wait(ctx context.Context) error {
 	select {
 	case <-d.next:
@@ -47,9 +48,9 @@ func (d *durable) wait(ctx context.Context) error {
 	}
 }
 
-// readDurable calls read, which returns the session and cycle that wrote last to what it has read,
-// and waits until that commit is durable. If the writer's session has ended, it waits for the next
-// one and reads again.
+// readDurable calls read, and waits until the data that it saw is durable. read must return the session ID and commit
+// count that log_head had in its view of the database. If the writer's session has ended, readDurable waits for the
+// next session and calls read again.
 func (s *Store) readDurable(ctx context.Context, read func() (session uuid.UUID, cycle int64, err error)) error {
 	for asked := s.durable.Load(); ; {
 		session, cycle, err := read()
@@ -65,8 +66,8 @@ func (s *Store) readDurable(ctx context.Context, read func() (session uuid.UUID,
 	}
 }
 
-// becomesDurable waits until a cycle of session is durable. It returns false if this is not, or no
-// longer, the database that the writer had when the reader asked.
+// waitDurable waits until the given commit of session is durable. start is the durable point at which the read began.
+// It returns false if the read saw another session or a state older than start, or if the session closes first.
 func (s *Store) becomesDurable(ctx context.Context, asked *durable, session uuid.UUID, cycle int64) (bool, error) {
 	for now := asked; session == now.session && cycle >= asked.cycle; now = s.durable.Load() {
 		if cycle <= now.cycle || now.closed {
@@ -79,8 +80,9 @@ func (s *Store) becomesDurable(ctx context.Context, asked *durable, session uuid
 	return false, nil
 }
 
-// nextSession waits for the session after the one that a reader had asked. It must have begun with all
-// that was durable then: an older copy would contradict the reader's vector.
+// nextSession waits for the session that follows the session of start. It fails unless the new session opened with
+// every commit that was durable at start: a rolled-back database would lack data that the reader's version vector
+// promises.
 func (s *Store) nextSession(ctx context.Context, asked *durable) (*durable, error) {
 	limited, cancel := context.WithTimeout(ctx, succession)
 	defer cancel()
@@ -96,7 +98,7 @@ func (s *Store) nextSession(ctx context.Context, asked *durable) (*durable, erro
 	return now, nil
 }
 
-// frozen calls use with a transaction that shows the database at one moment.
+// withReadTx calls use with a read-only, repeatable-read transaction that sees only durable commits.
 func (s *Store) frozen(ctx context.Context, use func(pgx.Tx) error) error {
 	var tx pgx.Tx
 	end := func() {

@@ -12,9 +12,9 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// identities are which database this is: cluster, timeline and objects. A restored dump, a promoted standby
-// and a copy made from a template differ in one of them; a file copy of the whole cluster does not. The first
-// that the server permits is used: some hosted ones do not tell the position of their write-ahead log.
+// identityExprs are SQL expressions that identify a database by cluster ID, timeline and object IDs. A restored dump, a
+// promoted standby and a copy made from a template each differ in one of these; a file copy of the whole cluster does
+// not. The first expression that the server permits is used, because some hosted servers hide their WAL position.
 var identities = []string{
 	"(select system_identifier from pg_control_system()) || '/' || left(pg_walfile_name(pg_current_wal_lsn()), 8) || '/' || " + objects,
 	"(select system_identifier from pg_control_system()) || '//' || " + objects,
@@ -23,10 +23,12 @@ var identities = []string{
 
 const objects = "(select oid from pg_database where datname = current_database()) || '/' || 'log_head'::regclass::oid"
 
-// markedOlder is the identity of no database. It marks an older copy, whose log must end.
+// rolledBackIdentity matches no real database. It is stored to mark a rolled-back database, which must begin a new
+// epoch.
 const markedOlder = "x/x/x/x"
 
-// identify compares the database with the one in which its log was begun.
+// checkIdentity compares the database's identity with the identity stored when the current epoch began, and records any
+// mismatch in the session.
 func (w *Session) identify(ctx context.Context) (err error) {
 	var was, is string
 	for _, w.identity = range identities {
@@ -45,7 +47,8 @@ func (w *Session) identify(ctx context.Context) (err error) {
 	return unavailable("identify the database", err)
 }
 
-// sameDatabase compares two identities by what both have: a server may tell more at one time than at another.
+// sameDatabase reports whether two identities match. It ignores components that are empty in either, because a server's
+// permissions may change over time.
 func sameDatabase(was, is string) bool {
 	a, b := strings.Split(was, "/"), strings.Split(is, "/")
 	for i := range min(len(a), len(b)) {
@@ -56,32 +59,35 @@ func sameDatabase(was, is string) bool {
 	return true
 }
 
-// Moved says why this cannot be the database that the log was begun in; "" if it may be.
+// IdentityMismatch returns the reason why this cannot be the database in which the current epoch began, or "" if it may
+// be.
 func (w *Session) Moved() string { return w.moved }
 
-// Doubt is what speaks against the database having all that the region wrote.
+// Suspicion returns the stored reason, if any, to suspect that the database lacks some of the region's writes.
 func (w *Session) Doubt() region.Doubt { return w.doubt }
 
-// SetDoubt stores a doubt. In an older copy all peers become registered again, as those that are not may
-// have been taken back since, and the region's vote is forgotten. Later sessions count as Moved until an epoch begins.
-// It returns region.ErrFenced if another process has written.
+// SetSuspicion stores d. It returns region.ErrFenced if another process has written.
+//
+// For region.SuspectRollback it also discards state that may be stale: it deletes the region's vote, and registers all
+// peers again, because a de-registered peer may have returned since the backup. Later sessions then report an
+// IdentityMismatch until a new epoch begins.
 func (w *Session) SetDoubt(ctx context.Context, d region.Doubt) error {
 	tag, err := w.conn.Exec(ctx, `with peers as (update peer set registered = true where $4), votes as (delete from vote where $4)
 		update log_head set doubt = $1, identity = case when $4 then $5 else identity end where epoch = $2 and cycle = $3`,
 		d, w.head.Origin.Epoch, w.head.Cycle, d == region.Older, markedOlder)
 	switch {
 	case err != nil:
-		return unavailable("save the doubt", err)
+		return unavailable("save the rollback suspicion", err)
 	case tag.RowsAffected() == 0:
-		return fmt.Errorf("save the doubt: %w", region.ErrFenced)
+		return fmt.Errorf("save the rollback suspicion: %w", region.ErrFenced)
 	}
 	w.doubt = d
 	return nil
 }
 
-// BeginEpoch ends the own log and begins the region's next one, in one transaction. The old log is then
-// treated as another region's: it is kept (I4), and completed by whoever has more of it (I14). Its
-// entries do not move. The till stays if the database is sure of it. Its errors are those of Commit.
+// BeginEpoch closes the region's own log and starts the next one, in one transaction. The old log is then treated like
+// a peer's: it is retained (I4), and its missing tail is fetched from any region that has it (I14). No entries move.
+// The escrow account carries over only if it is verified. BeginEpoch returns the same errors as Commit.
 func (w *Session) BeginEpoch(ctx context.Context, epoch uint32, doubt region.Doubt) error {
 	old := w.head
 	if epoch <= old.Origin.Epoch {
@@ -109,7 +115,7 @@ func (w *Session) BeginEpoch(ctx context.Context, epoch uint32, doubt region.Dou
 	return w.numberConflicts(ctx)
 }
 
-// numberConflicts makes the next conflict the first of the log's epoch, if that has none yet.
+// advanceConflictIDs raises the conflict ID sequence to the start of the current epoch's ID range, if it is below that.
 func (w *Session) numberConflicts(ctx context.Context) error {
 	_, err := w.conn.Exec(ctx, `select setval('conflicts_id_seq', $1, false)
 		where coalesce(pg_sequence_last_value('conflicts_id_seq'), 0) < $1`, region.FirstConflict(w.head.Origin.Epoch))

@@ -15,8 +15,8 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// erasureTable also adds the indexes by which a subject is found. Like textTable it is no new version of the schema: that begins with
-// the first erasure.
+// createErasureTable creates the erasure table, and the indexes for finding the data to erase. It leaves the schema
+// version unchanged; the first erasure raises the version.
 const erasureTable = `do $$ begin if to_regclass('erasure') is null then
 create table erasure (
 	id    text collate "C" primary key,
@@ -33,7 +33,7 @@ end if; end $$`
 // Erasure is a row of the table erasure.
 type Erasure struct {
 	ID    string
-	Since time.Time // by the database's clock
+	Since time.Time // when the erasure entered its current stage, by the database's clock
 	*region.Erasure
 }
 
@@ -50,7 +50,7 @@ func scanErasure(row pgx.CollectableRow) (e Erasure, err error) {
 	return e, nil
 }
 
-// Erasure reads one; its state is nil if it is not known.
+// Erasure reads the erasure with the given ID. The embedded region.Erasure is nil if the ID is unknown.
 func (s *Store) Erasure(ctx context.Context, id string) (Erasure, error) {
 	rows, _ := s.pool.Query(ctx, erasureRows+" where id = $1", id)
 	e, err := pgx.CollectOneRow(rows, scanErasure)
@@ -60,7 +60,8 @@ func (s *Store) Erasure(ctx context.Context, id string) (Erasure, error) {
 	return e, unavailable("read an erasure", err)
 }
 
-// Erasures reads the next ones after one that are in a stage before region.Erased, the oldest first.
+// Erasures returns up to limit erasures in the given stage, oldest first, starting behind the cursor after. The stage
+// must precede region.Erased.
 func (s *Store) Erasures(ctx context.Context, stage region.Stage, after Erasure, limit int) ([]Erasure, error) {
 	rows, _ := s.pool.Query(ctx, erasureRows+" where stage < 3 and stage = $1 and (since, id) > ($2, $3) order by since, id limit $4",
 		int16(stage), after.Since, after.ID, limit)
@@ -99,7 +100,7 @@ func putErasures(b *pgx.Batch, cells map[string]*state.Cell[*region.Erasure]) {
 	}
 }
 
-// erasures yields the last rows of a snapshot.
+// erasureRows yields one row per erasure. These rows come last in a snapshot.
 func (s *Snapshot) erasures() iter.Seq2[state.Row, error] {
 	scan := func(rows pgx.Rows, each func(key, name string, e *region.Erasure) error) error {
 		defer rows.Close()

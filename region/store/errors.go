@@ -12,46 +12,48 @@ import (
 )
 
 var (
-	// ErrUnknownOutcome: the connection broke while a commit was under way.
+	// ErrUnknownOutcome means that a commit is in doubt, usually because the connection broke during it.
 	ErrUnknownOutcome = errors.New("the commit's outcome is unknown")
-	// ErrOtherRegion: the database belongs to another region.
+	// ErrOtherRegion means that the database belongs to another region.
 	ErrOtherRegion = errors.New("the database belongs to another region")
-	// ErrEncoding: the database cannot store all Unicode characters.
+	// ErrEncoding means that the database cannot store all Unicode characters.
 	ErrEncoding = errors.New("the database must have the encoding UTF8")
 )
 
-// fencedCode is raised by advance_head.
+// fencedCode is the SQLSTATE that the SQL function advance_head raises when another process has written.
 const fencedCode = "PF001"
 
-// Refused reports whether the database refused a statement for its data: it would do so again, but
-// might accept another write. The classes are data exceptions, violated constraints and exceeded limits.
+// IsDataError reports whether Postgres rejected a statement because of its data: a data exception, a constraint
+// violation or an exceeded limit. A retry would fail again, but other writes may succeed.
 func Refused(err error) bool {
 	code := postgres(err).Code
 	return strings.HasPrefix(code, "22") || strings.HasPrefix(code, "23") || strings.HasPrefix(code, "54")
 }
 
-// Denied reports whether a trigger or a missing privilege has stopped a statement. A new connection would not help.
+// IsDenied reports whether a trigger or a missing privilege stopped a statement. Reconnecting would not help.
 func Denied(err error) bool {
 	code := postgres(err).Code
 	return Failed(err) && (strings.HasPrefix(code, "P0") || code == "42501")
 }
 
-// NoRoom reports whether the database's disk is full, or its provider has made it read-only before that. Nothing was
-// committed, and the connection can be used further.
+// IsDiskFull reports whether the database's disk is full, or the hosting provider has made the database read-only to
+// prevent that. Nothing was committed, and the connection is still usable.
 func NoRoom(err error) bool {
 	code := postgres(err).Code
 	return Failed(err) && (code == "53100" || code == "25006")
 }
 
-// Busy reports whether somebody else held the lock of a table for too long. Nothing was committed,
-// and the connection can be used further.
+// IsLockTimeout reports whether a statement timed out waiting for a lock. Nothing was committed, and the connection is
+// still usable.
 func Busy(err error) bool { return Failed(err) && lockTimedOut(err) }
 
-// Failed reports whether the database answered a statement with an error, of whatever class. Nothing was committed,
-// and the connection can be used further. FATAL and PANIC do not count: they end it, maybe after the commit was written.
+// IsStatementError reports whether Postgres returned an error of severity ERROR. Nothing was committed, and the
+// connection is still usable. FATAL and PANIC do not count: they close the connection, possibly after the commit was
+// written.
 func Failed(err error) bool { return postgres(err).SeverityUnlocalized == "ERROR" }
 
-// withheld reports whether the server, or the role's privileges, keep something back: hosted servers do.
+// isRestricted reports whether a function is unavailable on this server or to this role, as is common on hosted
+// Postgres.
 func withheld(err error) bool {
 	switch postgres(err).Code {
 	case "42501", "55000", "0A000":
@@ -62,7 +64,7 @@ func withheld(err error) bool {
 
 func lockTimedOut(err error) bool { return postgres(err).Code == "55P03" }
 
-// postgres returns the database's error, or an empty one if err is of another kind.
+// asPgError returns the Postgres error in err's chain, or an empty PgError if there is none.
 func postgres(err error) *pgconn.PgError {
 	if e, ok := errors.AsType[*pgconn.PgError](err); ok {
 		return e
@@ -70,7 +72,7 @@ func postgres(err error) *pgconn.PgError {
 	return &pgconn.PgError{}
 }
 
-// commitError says how a transaction ended.
+// commitError classifies the error of a transaction as fenced, aborted, or of unknown outcome.
 func commitError(err error) error {
 	switch {
 	case err == nil:
@@ -84,8 +86,8 @@ func commitError(err error) error {
 	}
 }
 
-// outcome is commitError for a transaction of the session. If somebody cancels the wait for the standby,
-// Postgres reports success, with a notice.
+// commitOutcome is like commitError, but also treats a cancelled wait for the synchronous standby as an unknown
+// outcome. Postgres reports success in that case, and only sends a notice.
 func (w *Session) outcome(err error) error {
 	if err == nil && w.alone {
 		return fmt.Errorf("%w: the wait for the standby was cancelled", ErrUnknownOutcome)
@@ -93,12 +95,14 @@ func (w *Session) outcome(err error) error {
 	return commitError(err)
 }
 
-// listen looks for that notice by its routine, as its text depends on the server's language.
+// onNotice records a notice that the wait for the synchronous standby was cancelled. It matches the name of the
+// reporting routine, because the message text is localized.
 func (w *Session) listen(_ *pgconn.PgConn, n *pgconn.Notice) {
 	w.alone = w.alone || n.Routine == "SyncRepWaitForLSN"
 }
 
-// unavailable marks a failed read; nil stays nil. The caller's own deadline is passed on as it is.
+// wrapUnavailable prefixes err with the failed action and wraps it in region.ErrUnavailable. Context errors only get
+// the prefix. It returns nil if err is nil.
 func unavailable(what string, err error) error {
 	switch {
 	case err == nil:
@@ -110,8 +114,8 @@ func unavailable(what string, err error) error {
 	}
 }
 
-// NoEffect wraps err in region.ErrUnavailable, which tells callers that nothing was written. If Postgres has refused
-// a statement, the message says so instead of calling the database unavailable.
+// MarkNoEffect wraps err in region.ErrUnavailable, which promises callers that nothing was written. If Postgres
+// rejected a statement, the message says so instead of calling the database unavailable.
 func NoEffect(err error) error {
 	switch {
 	case errors.Is(err, region.ErrUnavailable):
@@ -122,7 +126,8 @@ func NoEffect(err error) error {
 	return fmt.Errorf("%w: %w", region.ErrUnavailable, err)
 }
 
-// statementError omits the error's detail, which may quote a user's row.
+// statementError is a region.ErrUnavailable caused by a rejected statement. Its message omits the Postgres DETAIL
+// field, which may quote a user's row.
 type statementError struct{ cause error }
 
 func (e statementError) Error() string { return "the database refused a statement: " + e.cause.Error() }

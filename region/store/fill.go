@@ -10,7 +10,8 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// Fill sets every row that rows wants, from the cache or by one round trip to the database. Tags and fields that it cannot name may take another.
+// Fill loads every row in the read set of rows, from the cache or in one round trip to the database. If the names of
+// tags or fields must be listed first, that takes further round trips.
 func (w *Session) Fill(ctx context.Context, rows *state.Rows) error {
 	if err := rows.List(lister{w, ctx}); err != nil {
 		return err
@@ -31,13 +32,14 @@ func (w *Session) Fill(ctx context.Context, rows *state.Rows) error {
 	return unavailable("read the rows of a group", w.conn.SendBatch(ctx, batch).Close())
 }
 
-// lister is the state.Lister of one call of Fill.
+// lister implements state.Lister for one call of Fill.
 type lister struct {
 	*Session
 	ctx context.Context
 }
 
-// FieldsAfter scans the records' rows, and returns only those that match.
+// FieldsAfter lists the prefs fields under keys whose last write is not covered by the vector after, and the fields
+// that have a shadow value in the record's lifecycle. Postgres does the filtering.
 func (w lister) FieldsAfter(keys []string, after crdt.Vector) ([]state.Member, error) {
 	logs, seqs := []string{}, []uint64{}
 	for log, seq := range after {
@@ -50,7 +52,8 @@ func (w lister) FieldsAfter(keys []string, after crdt.Vector) ([]state.Member, e
 	return fields, unavailable("list the fields that a deletion may spare", err)
 }
 
-// FirstMembers reads the cache if that has the record.
+// FirstMembers returns the first tag or field names of each record in limits, up to that record's limit. It queries
+// only the records that are not cached.
 func (w lister) FirstMembers(wanted map[region.Ref]int) (map[region.Ref][]string, error) {
 	names, classes := map[region.Ref][]string{}, &w.store.classes
 	cached := map[region.Class]func(string) ([]string, bool){region.Tags: classes.tags.cache.Names, region.Prefs: classes.prefs.cache.Names}
@@ -73,11 +76,12 @@ func (w lister) FirstMembers(wanted map[region.Ref]int) (map[region.Ref][]string
 	return names, nil
 }
 
-// queueRows writes the rows that have changed: one statement for each class. It returns the schema's version after the commit.
+// queueRows queues the statements that store the changed rows. It returns the schema version that the database will
+// have after the commit.
 func (w *Session) queueRows(b *pgx.Batch, rows *state.Rows) int32 {
 	s, version := w.store, w.schema
 	if rows.Format > w.head.Format {
-		s.deletions.Store(true) // before readers can see it
+		s.deletions.Store(true) // Set the flag before the commit, so that no reader misses a tombstone.
 		version = max(version, schemaOf(rows.Format))
 	}
 	for class := range rows.Lives {

@@ -7,10 +7,11 @@ import (
 	"github.com/pangea-db/pangea/internal/format"
 )
 
-// schemaOf is the version of the schema from which a database has applied an event of a format, from format.Deletion on.
+// schemaVersionFor returns the schema version that a database gets when it first applies an event of the given log
+// format. It is defined for format.Deletion and later formats.
 func schemaOf(v format.Version) int32 { return int32(v) + 5 }
 
-// appliedFormat selects Head.Format.
+// appliedFormatSQL returns a query that derives Head.Format from the schema version.
 func appliedFormat() string {
 	return fmt.Sprintf("select case when version >= %d then version - %d else 0 end from schema_version", schemaOf(format.Deletion), schemaOf(0))
 }

@@ -14,20 +14,21 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// reservedColumn adds to handle the batch for which a name is reserved. Like textTable it is no new version of the schema: that
-// begins with the first reservation.
+// addReservedColumn adds the column that names the atomic batch for which a handle is reserved. It leaves the schema
+// version unchanged; the first reservation raises the version.
 const reservedColumn = `do $$ begin if to_regclass('handle_reserved') is null then
 alter table handle add column reserved text collate "C";
 create index handle_reserved on handle (reserved) where reserved is not null;
 end if; end $$`
 
-// released are the rows of handle that only say that a name is free.
+// whereReleased is the SQL condition for the tombstones of released handles.
 const released = "claimant is null and reserved is null"
 
-// handleRows selects registers, whose value is that of a region.Holding.
+// selectHandles selects handles in the form that scanRegisters expects. The value column encodes a region.Holding.
 const handleRows = "select name, '', nullif(concat(claimant, chr(9) || reserved), ''), stamp, origin, seq, ordinal from handle"
 
-// handles are not cached: who reads or decides one learns so whether this process still has the region's lock (I10).
+// handleStore is the classStore for handles. Handles are never cached, so that every read or claim reaches the database
+// and thereby checks that this process still holds the region's lock (I10).
 type handles struct{ *table[string, crdt.Register] }
 
 func newHandles(s *Store) handles {
@@ -43,7 +44,7 @@ func newHandles(s *Store) handles {
 		put:     putHandles, row: registerRow,
 		all: handleRows + within("handle", "name") + " order by name",
 		common: "select name, concat_ws('|', stamp, origin, seq, ordinal, claimant is null, claimant, reserved) from handle " +
-			fmt.Sprintf("where not (%s) or (%s) < %d", released, appliedFormat(), format.Erasure), // then each region forgets them in its time
+			fmt.Sprintf("where not (%s) or (%s) < %d", released, appliedFormat(), format.Erasure), // From that format on, regions purge released handles independently.
 	}}
 }
 
@@ -87,7 +88,7 @@ func putHandles(b *pgx.Batch, cells map[string]*state.Cell[crdt.Register]) {
 
 func nullIfEmpty(s string) *string { return nullable(crdt.Register{Value: s, Null: s == ""}) }
 
-// Handle reads the row of a handle; zero if it was never claimed.
+// Handle reads the claimant and reservation of a handle. It returns the zero value if the handle has no row.
 func (s *Store) Handle(ctx context.Context, name string) (held region.Holding, err error) {
 	err = s.classes.handle.each(ctx, name, func(_ string, r crdt.Register) { held = region.HoldingOf(r) })
 	return held, err
@@ -103,7 +104,7 @@ func (s *Store) Reservations(ctx context.Context, limit int) (found []region.Res
 	return found, unavailable("list reserved handles", err)
 }
 
-// Released reads the next rows of released handles after a name.
+// ReleasedHandles returns up to limit tombstones of released handles whose names sort after the given name.
 func (s *Store) Released(ctx context.Context, after string, limit int) (page []Part, err error) {
 	rows, _ := s.pool.Query(ctx, handleRows+" where "+released+" and name > $1 order by name limit $2", after, limit)
 	err = scanRegisters(rows, func(name, _ string, r crdt.Register) error {

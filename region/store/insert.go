@@ -8,13 +8,14 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// target has the statements that insert one row, and several.
+// insertStatement holds the single-row and multi-row forms of an INSERT.
 type target struct{ one, several string }
 
-// into returns them for a table, its columns with their types, and what follows the rows: "on conflict …", or nothing.
+// newInsert builds the INSERT statements for the named table. columns is a list such as "key text, seq bigint", and
+// onConflict is an optional ON CONFLICT clause.
 //
-// Several rows are arrays, unnested in the select list: in a FROM clause Postgres would copy each to a tuple store. A single row, as
-// most everyday transactions have, needs none: they take as long as the row.
+// The multi-row form takes one array per column, and unnests them in the select list; in a FROM clause Postgres would
+// copy each array to a tuple store. Most transactions write a single row, for which arrays would double the cost.
 func into(name, columns, then string) target {
 	var names, one, several []string
 	for i, column := range strings.Split(columns, ", ") {
@@ -29,8 +30,8 @@ func into(name, columns, then string) target {
 	return target{one: statement("values (%s)", one), several: statement("select %s", several)}
 }
 
-// without deletes rows that are named by some columns, each an array. It does so by physical address: a join of the table with the
-// rows to delete could be planned the wrong way round.
+// deleteSQL returns a statement that deletes the rows identified by the given columns, with one array parameter per
+// column. It deletes by ctid, because the planner might execute a plain join in the slow order.
 func without(table, columns string) string {
 	var names, arrays, equal []string
 	for i, column := range strings.Split(columns, ", ") {
@@ -43,7 +44,8 @@ func without(table, columns string) string {
 		table, strings.Join(arrays, ", "), strings.Join(names, ", "), strings.Join(equal, " and "))
 }
 
-// someMembers reads the first $2 rows of the keys $1, and all rows of the members $4 of the keys $3.
+// selectMembersSQL returns a query for the first $2 rows of each key in $1, plus all rows of the (key, member) pairs in
+// the parallel arrays $3 and $4.
 func someMembers(table, member, columns string) string {
 	return fmt.Sprintf(`
 		select t.* from unnest($1::text[]) as whole(key) cross join lateral (
@@ -54,7 +56,7 @@ func someMembers(table, member, columns string) string {
 		order by key, %[2]s`, table, member, columns)
 }
 
-// insert queues an insert of rows, of which there is at least one. Each column is a slice with the values of all rows.
+// queue adds the insert to b. Each column is a slice with one value per row, and there must be at least one row.
 func (t target) insert(b *pgx.Batch, columns ...any) {
 	if reflect.ValueOf(columns[0]).Len() > 1 {
 		b.Queue(t.several, columns...)

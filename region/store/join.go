@@ -13,23 +13,23 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// Join is the transaction that merges another region's snapshot, with its positions.
+// Install is the transaction that merges another region's snapshot, including its log positions, into the database.
 type Join struct {
 	session *Session
 	tx      pgx.Tx
-	format  format.Version // as in state.Rows
+	format  format.Version // newest log format of the rows written so far
 }
 
-// BeginJoin starts a join. End it with Commit or Rollback before using the session further.
+// BeginInstall starts installing a snapshot. Call Commit or Rollback before using the session again.
 func (w *Session) BeginJoin(ctx context.Context) (*Join, error) {
 	if err := w.loadPartitions(ctx); err != nil {
 		return nil, err
 	}
 	tx, err := w.conn.Begin(ctx)
 	if err != nil {
-		return nil, unavailable("begin a join", err)
+		return nil, unavailable("begin installing a snapshot", err)
 	}
-	w.store.cache.Clear() // a join may change any row
+	w.store.cache.Clear() // The snapshot may change any row.
 	j := &Join{session: w, tx: tx}
 	batch := &pgx.Batch{}
 	batch.Queue(wholeTables)
@@ -41,7 +41,7 @@ func (w *Session) BeginJoin(ctx context.Context) (*Join, error) {
 	return j, nil
 }
 
-// Rollback ends the join without a change. After Commit it does nothing.
+// Rollback aborts the installation. After Commit it does nothing.
 func (j *Join) Rollback(ctx context.Context) {
 	j.session.store.changes.Add(1)
 	if j.tx.Rollback(ctx) == nil {
@@ -49,7 +49,7 @@ func (j *Join) Rollback(ctx context.Context) {
 	}
 }
 
-// Rows writes rows and their account.
+// WriteRows writes merged rows and the corresponding ledger changes.
 func (j *Join) Rows(ctx context.Context, rows *state.Rows, account *state.Account) error {
 	batch := &pgx.Batch{}
 	j.session.queueRows(batch, rows)
@@ -58,7 +58,7 @@ func (j *Join) Rows(ctx context.Context, rows *state.Rows, account *state.Accoun
 	return j.send(ctx, batch)
 }
 
-// Inbox stores new entries of other logs.
+// StoreEntries stores new entries of other logs.
 func (j *Join) Inbox(ctx context.Context, entries []*region.Entry) error {
 	for _, e := range entries {
 		if err := j.session.extend(ctx, j.tx, e.Origin, e.Seq); err != nil {
@@ -77,9 +77,9 @@ func (j *Join) send(ctx context.Context, batch *pgx.Batch) error {
 	return commitError(j.tx.SendBatch(ctx, batch).Close())
 }
 
-// Commit sets the positions of logs and ends the join. It corrects the ledger of this region's logs by
-// the rows that are left (I9). Missing events count as superseded, since the snapshot does not say what
-// the writes that replaced them had seen; additional ones as committed.
+// Commit stores the log positions and commits the installation. It also reconciles the ledger of this region's logs
+// with the remaining rows (I9). Events whose rows have disappeared count as superseded, because a snapshot does not
+// show whether the replacing writes were concurrent. Additional rows count as committed.
 func (j *Join) Commit(ctx context.Context, logs map[crdt.Origin]region.Progress, floor crdt.Stamp) error {
 	w := j.session
 	batch := &pgx.Batch{}
@@ -106,8 +106,8 @@ func (j *Join) Commit(ctx context.Context, logs map[crdt.Origin]region.Progress,
 	return nil
 }
 
-// queueGaps deletes the entries of a log before a gap: those in the gap are covered by the snapshot, and
-// were not fetched.
+// queueDeleteBeforeGaps deletes the stored entries of each log that the snapshot advances beyond them. The skipped
+// entries are never fetched, and a stored log must have no gap.
 func queueGaps(b *pgx.Batch, from, to map[crdt.Origin]region.Progress) {
 	for log, p := range to {
 		if stored := from[log].Stored; p.Applied > stored && stored > 0 {
@@ -116,7 +116,8 @@ func queueGaps(b *pgx.Batch, from, to map[crdt.Origin]region.Progress) {
 	}
 }
 
-// balance makes the sums of the logs of region $1 agree with its rows.
+// reconcileLedgerSQL returns a statement that adjusts the ledger of the logs of region $1 to match the number of live
+// rows.
 func (c *classes) balance() string {
 	return "with " + c.liveRows() + `,
 	booked as (
@@ -130,8 +131,8 @@ func (c *classes) balance() string {
 		committed = ledger.committed + excluded.committed, superseded = ledger.superseded + excluded.superseded`
 }
 
-// Joined is the progress of a log after a join of ours and theirs. It returns region.ErrFork if they are
-// two logs of one name (I14).
+// MergeProgress returns the progress of a log after a snapshot is installed: the maximum of ours and theirs. It returns
+// region.ErrFork if both end at the same entry with different checksums (I14).
 func Joined(log crdt.Origin, ours, theirs region.Progress) (region.Progress, error) {
 	if ours.Stored == theirs.Stored && ours.Stored > 0 && ours.Checksum != theirs.Checksum {
 		return ours, fmt.Errorf("%w: %s up to %d has checksum %s here and %s there", region.ErrFork, log, ours.Stored, ours.Checksum, theirs.Checksum)

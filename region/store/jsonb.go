@@ -1,11 +1,13 @@
 package store
 
-// asJSONB converts the column value. Only values that may need it pay for the subtransaction of lenient_jsonb.
+// valueAsJSONB is an SQL expression that casts the column "value" to jsonb. Only values for which the cast might fail
+// go through lenient_jsonb, which costs a subtransaction.
 const asJSONB = `case when octet_length(value) < 8192 and value !~ E'\\\\u0000|[0-9][eE][-+]?[0-9]{4}'
 	and (getdatabaseencoding() = 'UTF8' or strpos(value, E'\\u') = 0) then value::jsonb else report.lenient_jsonb(value) end`
 
-// lenientJSONB converts JSON that jsonb may refuse, so that one user's value cannot fail a report. U+0000 becomes U+FFFD, and the result is
-// null if a number is out of range, or the database's encoding lacks a character.
+// createLenientJSONB defines an SQL function that converts any JSON to jsonb without an error, so that one user's value
+// cannot fail a report query. U+0000 becomes U+FFFD. The result is null if a number is out of range or the database's
+// encoding lacks a character.
 const lenientJSONB = `create or replace function report.lenient_jsonb(value text) returns jsonb language plpgsql immutable strict as $f$ begin
 	value := replace(replace(value, E'\\\\', E'\\u005c'), E'\\u0000', E'\\ufffd');
 	if getdatabaseencoding() = 'SQL_ASCII' then value := (` + unescapeUnicode + `); end if;
@@ -14,8 +16,9 @@ exception when data_exception or feature_not_supported then
 	return null;
 end $f$`
 
-// unescapeUnicode replaces the escapes above U+007F in value by their bytes in UTF-8. Under SQL_ASCII, jsonb accepts the
-// bytes but refuses the escapes. A token is a surrogate pair, another escape, or text that stays as it is.
+// unescapeUnicode is a query that replaces the JSON escapes above U+007F in "value" by their UTF-8 bytes. Under
+// SQL_ASCII, jsonb accepts the bytes but rejects the escapes. A token is a surrogate pair, another escape, or literal
+// text.
 const unescapeUnicode = `select string_agg(case
 		when code is null or code < 128 or code between 55296 and 57343 then token[1]
 		when code < 2048 then chr(192 + code / 64) || chr(128 + (code & 63))

@@ -12,8 +12,8 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// translate takes the keywords that libpq keeps to itself out of those that pgx sends to the server, which would refuse
-// them. It returns an error for one that protects the connection and that pgx cannot honour.
+// stripClientKeywords removes libpq's client-side keywords from conn. pgx would send them to the server, which would
+// reject them. It returns an error for a security setting that pgx cannot honour.
 func translate(conn *pgx.ConnConfig) error {
 	params := conn.RuntimeParams
 	if addresses := params["hostaddr"]; addresses != "" {
@@ -31,8 +31,7 @@ func translate(conn *pgx.ConnConfig) error {
 	return nil
 }
 
-// clientKeywords are the keywords of libpq that pgx does not know, each with the values that change nothing here; nil if
-// none does.
+// clientKeywords maps each libpq keyword that pgx lacks to the values that are safe to ignore. nil means any value.
 var clientKeywords = map[string][]string{
 	"hostaddr": nil, "fallback_application_name": nil, "load_balance_hosts": nil, "sslcompression": nil, "sslkeylogfile": nil,
 	"keepalives": nil, "keepalives_idle": nil, "keepalives_interval": nil, "keepalives_count": nil, "tcp_user_timeout": nil,
@@ -43,10 +42,10 @@ var clientKeywords = map[string][]string{
 	"ssl_min_protocol_version": {"", "TLSv1", "TLSv1.1", "TLSv1.2"}, "ssl_max_protocol_version": {"", "TLSv1.3"},
 }
 
-// connectTo has each host, whose name is in its certificate, reached at its own address. Where that is empty, the name is
-// looked up.
+// applyHostaddr implements libpq's hostaddr: each host is dialed at the corresponding address, while its name is still
+// used to verify the certificate. A host with an empty address is resolved as usual.
 func connectTo(conn *pgx.ConnConfig, addresses []string) error {
-	hosts := []string{conn.Host} // pgx has each one once, or twice if it may do without encryption
+	hosts := []string{conn.Host} // pgx lists each host once, or twice if TLS is optional.
 	for _, f := range conn.Fallbacks {
 		hosts = append(hosts, f.Host)
 	}

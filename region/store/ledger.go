@@ -10,7 +10,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// liveRows counts the rows of each log and class.
+// liveRowsCTE returns the common table expression "live", which counts rows by class and origin log.
 func (c *classes) liveRows() string {
 	return "live as (" + c.sql(" union all ", func(l *layout) string {
 		if !l.events {
@@ -36,7 +36,7 @@ func (s *Store) Ledger(ctx context.Context) (ledger []region.LedgerRow, err erro
 	return ledger, unavailable("read the ledger", err)
 }
 
-// Conflicts reads the newest lost writes of this region with a number below before, at most limit.
+// Conflicts returns up to limit of this region's lost writes whose number is less than before, newest first.
 func (s *Store) Conflicts(ctx context.Context, before int64, limit int) (newest []region.Conflict, err error) {
 	err = s.frozen(ctx, func(tx pgx.Tx) error {
 		rows, _ := tx.Query(ctx, `
@@ -62,7 +62,7 @@ func (s *Store) scanConflict(row pgx.CollectableRow) (region.Conflict, error) {
 	return c, err
 }
 
-// valueJSON returns a stored value as JSON: a claimant as a string, all others as they are.
+// valueJSON returns a stored value as JSON. A handle's claimant is quoted; all other values are JSON already.
 func valueJSON(class string, value *string) json.RawMessage {
 	if value == nil {
 		return json.RawMessage("null")
@@ -70,6 +70,6 @@ func valueJSON(class string, value *string) json.RawMessage {
 	if class != region.Handle.String() {
 		return json.RawMessage(*value)
 	}
-	text, _ := json.Marshal(*value) // of a string it cannot fail
+	text, _ := json.Marshal(*value) // Marshaling a string cannot fail.
 	return text
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// lives are those of the records of one class.
+// lifecycleTable stores the lifecycles (tombstones and expiries) of the records of one class.
 type lives = table[string, state.Life]
 
 const partColumns = "key, part, value, stamp, origin, seq, ordinal"
@@ -41,7 +41,7 @@ func measureLife(l state.Life) (rows, bytes int) {
 	return 1, bytes
 }
 
-// keepLife copies the texts that a life shares with an entry.
+// detachLifecycle copies the strings of l, so that caching l does not keep a log entry's buffer alive.
 func keepLife(l state.Life) state.Life {
 	keep, shadows := registerValues().Keep, l.Shadows
 	if l.Expiry = keep(l.Expiry); len(shadows) > 0 {
@@ -53,7 +53,7 @@ func keepLife(l state.Life) state.Life {
 	return l
 }
 
-// scanLives takes partColumns, ordered by key.
+// scanLifecycles is the scanner for lifecycles. It expects lifecycleColumns, ordered by key.
 func scanLives(rows pgx.Rows, each func(key, name string, l state.Life) error) error {
 	var (
 		last string
@@ -101,7 +101,8 @@ func putLives(b *pgx.Batch, class region.Class, cells map[string]*state.Cell[sta
 	}
 }
 
-// life reads the life of a record, which the caller must not change. It returns the zero Life while there was no deletion.
+// readLifecycle returns a record's lifecycle, which the caller must not modify. It skips the read, and returns the zero
+// value, if the database has never applied a deletion or expiry.
 func (s *Store) life(ctx context.Context, ref region.Ref) (life state.Life, err error) {
 	if s.deletions.Load() {
 		err = s.classes.lives[ref.Class].each(ctx, ref.Key, func(_ string, l state.Life) { life = l })
@@ -109,8 +110,9 @@ func (s *Store) life(ctx context.Context, ref region.Ref) (life state.Life, err 
 	return life, err
 }
 
-// readMembers calls read with the life that says which rows of a set or of prefs are hidden. It reads the life before the rows, in
-// case the last hidden ones are dropped meanwhile. It calls read again if the record was deleted meanwhile.
+// readWithLifecycle calls read with the lifecycle of a tags or prefs record, which identifies the rows that a deletion
+// hides. The lifecycle is read before the rows, because garbage collection may remove the hidden rows and then their
+// tombstone in between. If the record is deleted during the read, read is called again.
 func (s *Store) readMembers(ctx context.Context, ref region.Ref, read func(*state.Life) error) error {
 	before, err := s.life(ctx, ref)
 	for err == nil {
@@ -126,31 +128,34 @@ func (s *Store) readMembers(ctx context.Context, ref region.Ref, read func(*stat
 	return err
 }
 
-// Expires reads when a record ends; "" if it does not. The other readers of single records do not look at that.
+// Expires returns a record's expiry, or "" if it has none. The other single-record reads ignore the expiry, so callers
+// must check it.
 func (s *Store) Expires(ctx context.Context, ref region.Ref) (region.Expiry, error) {
 	life, err := s.life(ctx, ref)
 	return life.Expires(), err
 }
 
-// Part is a register of a state.Life.
+// LifecyclePart is one row of a record's lifecycle, such as its expiry or a tombstone.
 type Part struct {
 	region.Ref
 	Name string
 	crdt.Register
 }
 
-// Transients reads the next parts of lives, after those of a record, that are to be forgotten in time.
+// RecordTombstones returns up to limit lifecycle rows that are eventually garbage-collected, which are all but active
+// expiries. It starts after the given record.
 func (s *Store) Transients(ctx context.Context, after region.Ref, limit int) ([]Part, error) {
 	return s.parts(ctx, transient+" and (class, key) > ($1, $2) order by class, key limit $3", className(after.Class), after.Key, limit)
 }
 
-// Ends reads the next expiries, after one, that have passed by a time.
+// ExpiredRecords returns up to limit expiry rows whose time is at or before cutoff, earliest first, starting behind the
+// cursor after.
 func (s *Store) Ends(ctx context.Context, after Part, by region.Expiry, limit int) ([]Part, error) {
 	return s.parts(ctx, ends+" and (value, class, key) > ($1, $2, $3) and value <= $4 order by value, class, key limit $5",
 		after.Value, className(after.Class), after.Key, string(by), limit)
 }
 
-// className is "" for no class.
+// className returns the name of class, or "" for the zero class.
 func className(class region.Class) string {
 	if class == 0 {
 		return ""
@@ -165,5 +170,5 @@ func (s *Store) parts(ctx context.Context, where string, args ...any) (page []Pa
 		page = append(page, Part{region.Ref{Class: region.ClassNamed(class), Key: key}, part, r})
 		return nil
 	})
-	return page, unavailable("read the lives of records", err)
+	return page, unavailable("read tombstones and expiries", err)
 }

@@ -6,8 +6,9 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// lifeTable has the parts of each state.Life, and adds to counter what a crdt.Share has beside its amounts. Like textTable it is
-// no new version of the schema: that begins with the first deletion. The columns p and n of counter are what is left of a share.
+// createLifecycleTable creates the table "life", which stores tombstones and expiries, and adds the deletion columns of
+// crdt.Share to the counter table. The columns p and n then hold what deletions have left of a share. The schema
+// version is unchanged; the first deletion raises it.
 const lifeTable = `do $$ begin if to_regclass('life') is null then
 create table life (
 	class   text collate "C" not null,
@@ -34,16 +35,17 @@ create or replace view tag_members as
 end if; end $$`
 
 const (
-	// ends are the rows of life that say when a record ends, and transient all others.
+	// whereExpiry is the SQL condition for lifecycle rows that hold an expiry. whereTombstone matches all others.
 	ends      = "part = 'expires' and value is not null"
 	transient = "(part <> 'expires' or value is null)"
-	// uncleared are the rows of tags that are not deleted.
+	// whereTagVisible is the SQL condition for rows of the tags table that no deletion hides.
 	uncleared = `not exists (select from life
 		where life.class = 'tags' and life.key = tags.key and life.part = 'cleared:' || tags.origin and life.seq >= tags.seq offset 0)`
 )
 
-// visible is uncleared for the rows of prefs or texts, in a table of that name. Their records are rarely so wide that they are hidden,
-// so it looks once whether any is, and only then at each row.
+// whereVisible returns the SQL condition for the prefs or text rows in table that no deletion hides. Only very large
+// records are deleted by hiding, which is rare, so the condition checks individual rows only if the class has any such
+// record.
 func visible(class region.Class, table string) string {
 	return fmt.Sprintf(`(not exists (select from life where life.class = '%[1]s' and %[3]s) or not exists (select from life
 		where life.class = '%[1]s' and life.key = %[2]s.key and life.part = 'cleared:' || %[2]s.origin and life.seq >= %[2]s.seq offset 0))`, class, table, hiding)

@@ -12,14 +12,14 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Log reads a log from entry from on, at most maxBytes but at least one entry if there is any.
-// It returns region.ErrTrimmed if that entry is no longer kept.
+// Log reads a page of log, starting at sequence number from. The page holds about maxBytes, and at least one entry if
+// any exists. Log returns region.ErrTrimmed if the first entry is no longer retained.
 func (s *Store) Log(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.Record, error) {
 	var (
 		stored  uint64
 		records []region.Record
 	)
-	// Where the log ends comes first: an entry up to there that is not found is gone.
+	// Read the end of the log first. An entry up to that point that the second query misses must have been trimmed.
 	batch := &pgx.Batch{}
 	batch.Queue("select coalesce(max(stored), 0) from vector where origin = $1", log.String()).
 		QueryRow(func(row pgx.Row) error { return row.Scan(&stored) })
@@ -39,14 +39,14 @@ func (s *Store) Log(ctx context.Context, log crdt.Origin, from uint64, maxBytes 
 	return records, nil
 }
 
-// Inbox reads stored entries of another log as Log does, on the writer's connection.
+// ReadInbox reads a page of another region's log like Store.Log, but on the writer's connection.
 func (w *Session) Inbox(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.Record, error) {
 	rows, _ := w.conn.Query(ctx, pageOf(log), from, maxBytes)
 	records, err := pgx.CollectRows(rows, scanRecord)
 	return records, unavailable("read the inbox", err)
 }
 
-// Sum is the checksum of a log up to an entry; ok is false if the entry is not stored.
+// ChecksumAt returns the running checksum of log at entry seq. ok is false if that entry is not stored.
 func (w *Session) Sum(ctx context.Context, log crdt.Origin, seq uint64) (sum region.Checksum, ok bool, err error) {
 	e, ok, err := w.Entry(ctx, log, seq)
 	if ok {
@@ -71,8 +71,8 @@ func (w *Session) Entry(ctx context.Context, log crdt.Origin, seq uint64) (e *re
 	return e, true, nil
 }
 
-// pageOf reads entries of a log from $1 on until they take $2 bytes. Postgres knows the lengths without
-// reading the payloads.
+// logPageSQL returns a query for the entries of log from sequence number $1 until their total size reaches $2 bytes.
+// Postgres knows the sizes without reading the payloads.
 func pageOf(log crdt.Origin) string {
 	return `
 	select seq, payload from (
@@ -81,8 +81,8 @@ func pageOf(log crdt.Origin) string {
 	) page where before < greatest($2, 1) order by seq`
 }
 
-// entryOf selects the entries of a log. The log is no parameter, because Postgres would then lock the
-// partitions of all logs, and a region may have a thousand.
+// logEntriesSQL returns the table name and WHERE clause for the entries of log. The log's name is a literal: with a
+// parameter, Postgres would lock the partitions of all logs, and a region may have a thousand.
 func entryOf(log crdt.Origin) string {
 	return "entry where origin = '" + strings.ReplaceAll(log.String(), "'", "''") + "'"
 }

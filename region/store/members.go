@@ -11,11 +11,11 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// memberColumns says how the rows of a record are named, in a class whose rows can be hidden.
+// memberColumns maps between the name of a record's member (a tag, field or text run) and its primary key columns.
 type memberColumns struct {
-	name  string                   // selects the name of a row, as in state.Range
-	order string                   // the columns of the primary key that the name stands for
-	parse func(name string) string // the values of these columns in a name; those of "" are below all
+	name  string                   // SQL expression for the member's name, as used in state.Range
+	order string                   // primary key columns that correspond to the name
+	parse func(name string) string // returns SQL that converts a name to those columns; "" sorts first
 }
 
 func membersOf(class region.Class) memberColumns {
@@ -28,7 +28,8 @@ func membersOf(class region.Class) memberColumns {
 	return memberColumns{column, column, func(name string) string { return name }}
 }
 
-// MembersOf lists the next rows of some records of a class, hidden ones too. keys are sorted, and none is before after.
+// ListMembers returns up to limit members of the given records, including hidden members, starting behind the cursor
+// after. keys must be sorted, and none may precede after.Key.
 func (s *Store) MembersOf(ctx context.Context, class region.Class, keys []string, after state.Member, limit int) ([]state.Member, error) {
 	m := membersOf(class)
 	rows, _ := s.pool.Query(ctx, fmt.Sprintf(`select wanted, name from unnest($1::text[]) wanted cross join lateral (
@@ -38,12 +39,12 @@ func (s *Store) MembersOf(ctx context.Context, class region.Class, keys []string
 	return members, unavailable("list the rows of deleted records", err)
 }
 
-// swept returns a query for some columns of the rows in the ranges of a sweep, and its arguments. A condition on them may use the
-// column hidden, which is the vector of the record's hidden rows as a JSON object.
+// sweepQuery returns a query, and its arguments, for the rows in the ranges that rows.Sweep garbage-collects. condition
+// may refer to the column "hidden": the version vector up to which the record is deleted, as a JSON object.
 func (c *classes) swept(rows *state.Rows, columns, condition string) (sql string, args []any) {
 	var keys, firsts, lasts, hidden []string
 	for _, r := range rows.Sweep.Ranges {
-		vector, _ := json.Marshal(rows.Hidden(r)) // it has only names and numbers
+		vector, _ := json.Marshal(rows.Hidden(r)) // Marshaling a version vector cannot fail.
 		keys, firsts, lasts, hidden = append(keys, r.Key), append(firsts, r.First), append(lasts, r.Last), append(hidden, string(vector))
 	}
 	m := membersOf(rows.Sweep.Class)
@@ -52,7 +53,7 @@ func (c *classes) swept(rows *state.Rows, columns, condition string) (sql string
 		columns, c.of(rows.Sweep.Class).table, m.order, m.parse("first"), m.parse("last"), condition), []any{keys, firsts, lasts, hidden}
 }
 
-// fillSweep reads the tags or fields in the ranges of a sweep.
+// fillSweep queues a query that loads the tags or fields in the ranges that rows.Sweep garbage-collects.
 func (c *classes) fillSweep(b *pgx.Batch, rows *state.Rows) {
 	switch rows.Sweep.Class {
 	case region.Tags:
@@ -71,7 +72,7 @@ func addCells[R any](cells map[state.Member]*state.Cell[R]) func(key, name strin
 	}
 }
 
-// writeSweep drops the hidden rows in the ranges of a sweep.
+// writeSweep queues a statement that physically deletes the logically deleted rows in the ranges of rows.Sweep.
 func (c *classes) writeSweep(b *pgx.Batch, rows *state.Rows) {
 	sql, args := c.swept(rows, "ctid", "seq <= (hidden ->> origin)::bigint")
 	b.Queue("delete from "+c.of(rows.Sweep.Class).table+" where ctid = any(array("+sql+"))", args...)

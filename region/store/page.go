@@ -10,11 +10,11 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// pageConnections is how many of the readers' connections may read pages. The others stay free for single records and votes.
+// maxPageReads limits concurrent multi-record reads, so that pool connections remain free for single records and votes.
 const pageConnections = 3
 
-// List reads the first records of a range. It stops after the record with which their parts exceed maxBytes, or with which
-// it has skipped r.MaxSkipped rows.
+// List returns the first page of the records in r. The page ends early once its records exceed maxBytes, or
+// r.MaxSkipped expired or deleted rows have been skipped.
 func (s *Store) List(ctx context.Context, r region.Range, maxBytes int) (region.Page, error) {
 	return s.page(ctx, func(tx pgx.Tx, p *region.Page) error {
 		l := s.classes.of(r.Class)
@@ -31,7 +31,7 @@ func (s *Store) List(ctx context.Context, r region.Range, maxBytes int) (region.
 	})
 }
 
-// Read reads records of any classes, in the order of refs. If their parts exceed maxBytes, it returns none and sets More.
+// Read returns the records named by refs, in that order. If they exceed maxBytes, it returns none and sets Page.More.
 func (s *Store) Read(ctx context.Context, refs []region.Ref, maxBytes int) (region.Page, error) {
 	keys := map[region.Class][]string{}
 	for _, ref := range refs {
@@ -52,7 +52,7 @@ func (s *Store) Read(ctx context.Context, refs []region.Ref, maxBytes int) (regi
 	})
 }
 
-// page calls fill in a transaction that shows the database at one moment, and adds the vector of that moment.
+// readPage calls fill in a repeatable-read transaction, and sets the page's version vector from the same transaction.
 func (s *Store) page(ctx context.Context, fill func(pgx.Tx, *region.Page) error) (p region.Page, err error) {
 	select {
 	case s.pages <- struct{}{}:
@@ -101,12 +101,12 @@ func (l *layout) listKeys(ctx context.Context, tx pgx.Tx, r region.Range) (keys 
 	return keys, stoppedAt, err
 }
 
-// nextKey selects the first key of the class's table that meets a condition, and as hidden how many rows it costs to skip its record:
-// 0 if the record is visible, 1 if it has expired by $4, and else all its rows, counted up to $2. The offset keeps Postgres from
-// evaluating hidden once for each use.
+// nextKeySQL returns a query for the first key of the class's table that satisfies where. Its column "hidden" is the
+// cost, in rows, of skipping that record: 0 if the record is visible, 1 if it has expired by $4, and otherwise its row
+// count, capped at $2. OFFSET 0 keeps Postgres from evaluating that column once per use.
 //
-// l.keys may look into the table life for each row of a record. The common table expression of the same name reads the record's
-// part of that table once, which is several times faster for a large deleted record.
+// l.selectKeys may consult the lifecycle table for each row of a record. A common table expression shadows that table
+// and reads the record's lifecycle once, which is several times faster for a large deleted record.
 func (l *layout) nextKey(where, order string) string {
 	rows := fmt.Sprintf("(select %s as key from %s) stored", cmp.Or(l.key, "key"), l.table)
 	return fmt.Sprintf(`select key, case
@@ -118,13 +118,13 @@ func (l *layout) nextKey(where, order string) string {
 		l.expiry("next.key"), l.keys, rows, where, order, l.class)
 }
 
-// expiry selects when the record with a key ends.
+// expirySQL returns a query for the expiry of the record named by the SQL expression key.
 func (l *layout) expiry(key string) string {
 	return fmt.Sprintf("select value from life where class = '%s' and life.key = %s and part = 'expires'", l.class, key)
 }
 
-// readItems reads one record after the other until their parts exceed maxBytes, and returns what is left of maxBytes. The
-// server counts the bytes: a thousand texts may have gigabytes.
+// readItems reads the records of keys in order until their total size exceeds maxBytes, and returns the unused part of
+// maxBytes. Postgres enforces the limit, because a thousand texts may amount to gigabytes.
 func (l *layout) readItems(ctx context.Context, tx pgx.Tx, keys []string, maxBytes int) (items []region.Item, left int, err error) {
 	rows, _ := tx.Query(ctx, `with recursive page(n, room, present, names, contents) as (
 			select 0, $2::bigint, false, null::text[] collate "C", null::text[]

@@ -13,14 +13,13 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// logTable is the partition of the table of entries that has one log. Region names are lower case letters
-// and digits, so it needs no quotes.
+// logTable returns the name of the partition of the entry table that holds log. Region names consist of a-z and 0-9, so
+// the name needs no quoting.
 func logTable(log crdt.Origin) string {
 	return "entry_" + strings.ReplaceAll(log.String(), ".", "_e")
 }
 
-// loadPartitions reads where the last partition of each log ends, if that may have changed otherwise
-// than by this session's commits.
+// loadPartitions reloads w.partitionEnds if anything other than this session's commits may have changed the partitions.
 func (w *Session) loadPartitions(ctx context.Context) error {
 	changes := w.store.changes.Load()
 	if w.changes == changes {
@@ -37,7 +36,7 @@ func (w *Session) loadPartitions(ctx context.Context) error {
 	return nil
 }
 
-// partition is named after its log's table and its first sequence number.
+// partition is a range of one log's entries. Its name consists of the log's table and its first sequence number.
 type partition struct {
 	table string
 	name  string
@@ -52,8 +51,8 @@ type querier interface {
 	Query(ctx context.Context, sql string, args ...any) (pgx.Rows, error)
 }
 
-// partitions lists those of a log's table in order, or of all if it is "". One ends where the next begins;
-// the last one has room for PartitionEntries.
+// listPartitions returns the partitions of a log's table in order, or those of all logs if table is "". Each partition
+// ends where the next begins, and the last one spans PartitionEntries.
 func partitions(ctx context.Context, q querier, table string) ([]partition, error) {
 	query, args := `select relname from pg_inherits join pg_class on oid = inhrelid where relkind = 'r'`, []any(nil)
 	if table != "" {
@@ -78,8 +77,8 @@ func partitions(ctx context.Context, q querier, table string) ([]partition, erro
 	return parts, nil
 }
 
-// extend creates the partition that an entry needs, if it does not exist, on the session's connection or
-// in its transaction.
+// ensurePartition creates the partition for entry seq of log, unless it exists. db is the session's connection or its
+// open transaction.
 func (w *Session) extend(ctx context.Context, on beginner, log crdt.Origin, seq uint64) error {
 	table := logTable(log)
 	end, exists := w.partitions[table]
@@ -91,7 +90,7 @@ func (w *Session) extend(ctx context.Context, on beginner, log crdt.Origin, seq 
 		return w.addPartition(ctx, tx, log, end-w.store.cfg.PartitionEntries, end, !exists)
 	})
 	if err != nil {
-		return fmt.Errorf("make room for entry %d of %s: %w", seq, log, commitError(err))
+		return fmt.Errorf("create a partition for entry %d of %s: %w", seq, log, commitError(err))
 	}
 	w.partitions[table] = end
 	return nil
@@ -102,8 +101,8 @@ func (w *Session) endOfPartition(seq uint64) uint64 {
 	return seq/size*size + size
 }
 
-// addPartition makes a log's partition for the entries from first to end, and the log's table if it is new.
-// Tables are created and then attached, as no reader blocks the lock that this takes.
+// addPartition creates the partition of log for the entries in [first, end), and the log's table if isNew is set.
+// Tables are created first and then attached, because readers do not block the lock that ATTACH PARTITION takes.
 func (w *Session) addPartition(ctx context.Context, tx pgx.Tx, log crdt.Origin, first, end uint64, isNew bool) error {
 	table := logTable(log)
 	sql := fmt.Sprintf(`

@@ -10,17 +10,17 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Peer is what the database has about another region.
+// Peer is the stored replication state of another region.
 type Peer struct {
 	Region     string
-	Registered bool      // its progress holds the logs back (I4)
-	Reported   time.Time // its last report, or when it was first expected
+	Registered bool      // whether log entries are retained until the peer has applied them (I4)
+	Reported   time.Time // time of the peer's last report, or of its registration if it never reported
 	Head       region.Position
 	Stored     crdt.Vector
 	Applied    crdt.Vector
 }
 
-// Peers reads all peers, those too that are no longer named, after adding new names as registered peers.
+// Peers registers any of names that are new, and then returns all stored peers, including those not in names.
 func (s *Store) Peers(ctx context.Context, names []string) ([]Peer, error) {
 	if _, err := s.pool.Exec(ctx, `insert into peer (region) select unnest($1::text[]) on conflict do nothing`, names); err != nil {
 		return nil, unavailable("register peers", err)
@@ -39,10 +39,11 @@ func (s *Store) Peers(ctx context.Context, names []string) ([]Peer, error) {
 	return peers, unavailable("read peers", err)
 }
 
-// SavePeers stores peers, new ones too. The head of one that was not heard yet stays as it was.
+// SavePeers inserts or updates peers. A zero Head, as of a peer that has not reported yet, leaves the stored head
+// unchanged.
 func (s *Store) SavePeers(ctx context.Context, peers []Peer) error {
 	batch := &pgx.Batch{}
-	// Do not wait for the disk: a crash that loses the last second only delays what depends on it.
+	// Commit asynchronously: losing the last second of peer progress in a crash only delays the work that waits for it.
 	batch.Queue("select set_config('synchronous_commit', 'off', true)")
 	for _, p := range peers {
 		head := ""

@@ -11,8 +11,9 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// pinTable has the prefixes of keys that stay in this region (I11), from the first one on: no other region has ever had such
-// a key. The ledger says what is gone of them. known_pin has all pins that the region honours, whatever their home.
+// createPinTables creates the tables for data residency (I11). "pin" holds the key prefixes pinned to this region; no
+// other region has ever stored such a key. "known_pin" holds all pins that the region honours, whatever their home. The
+// ledger column "lost" counts pinned writes that were lost with a database.
 const pinTable = `create table if not exists pin (
 	prefix text collate "C" primary key,
 	since  timestamptz not null default clock_timestamp()
@@ -27,7 +28,7 @@ do $$ begin
 	end if;
 end $$`
 
-// readPins reads which keys stay in this region.
+// readPins reads the key prefixes that are pinned to this region.
 func (s *Store) readPins(ctx context.Context, q querier) (region.Pins, error) {
 	rows, _ := q.Query(ctx, "select prefix from pin")
 	prefixes, err := pgx.CollectRows(rows, pgx.RowTo[string])
@@ -43,12 +44,12 @@ func (w *Session) loadPins(ctx context.Context) (err error) {
 	return unavailable("read the pinned keys", err)
 }
 
-// Pins are the keys that stay in this region.
+// Pins returns the key prefixes that are pinned to this region.
 func (w *Session) Pins() region.Pins { return w.pins }
 
-// Pin makes keys with these prefixes stay in this region, but for those that some have already. The caller sees to it that no
-// other region accepts such keys any more, and that all they have written is applied here. It returns a table that has
-// such a key for each of the others.
+// Pin pins prefixes to this region. It skips each prefix under which replicated keys already exist, and maps it in
+// shared to a table that holds such a key. The caller must ensure that no other region still accepts keys with these
+// prefixes, and that all their earlier writes are applied here.
 func (w *Session) Pin(ctx context.Context, prefixes []string) (shared map[string]string, err error) {
 	if shared, err = w.usedPrefixes(ctx, prefixes); err != nil {
 		return nil, err
@@ -59,7 +60,7 @@ func (w *Session) Pin(ctx context.Context, prefixes []string) (shared map[string
 	}
 	batch := &pgx.Batch{}
 	batch.Queue("insert into pin (prefix) select unnest($1::text[]) on conflict do nothing", free)
-	batch.Queue(refuseOlderBuilds, textSchema) // whose snapshots would have such keys
+	batch.Queue(refuseOlderBuilds, textSchema) // Older builds would leak pinned keys in their snapshots.
 	if err := w.conn.SendBatch(ctx, batch).Close(); err != nil {
 		return nil, unavailable("pin keys", err)
 	}
@@ -70,7 +71,7 @@ func (w *Session) Pin(ctx context.Context, prefixes []string) (shared map[string
 	return shared, nil
 }
 
-// Unpin ends the pins of those of these prefixes under which no record or tombstone is left.
+// Unpin removes the pin of each given prefix under which no record or tombstone remains.
 func (w *Session) Unpin(ctx context.Context, prefixes []string) error {
 	used, err := w.usedPrefixes(ctx, prefixes)
 	free := slices.DeleteFunc(slices.Clone(prefixes), func(prefix string) bool { return used[prefix] != "" })
@@ -103,7 +104,7 @@ func (w *Session) SetKnownPins(ctx context.Context, pins region.Pins) error {
 	return unavailable("save the known pins", w.conn.SendBatch(ctx, batch).Close())
 }
 
-// usedPrefixes returns, for each of these prefixes that some key has, a table with such a key.
+// usedPrefixes maps each given prefix that is in use to the name of a table that holds a key with that prefix.
 func (w *Session) usedPrefixes(ctx context.Context, prefixes []string) (map[string]string, error) {
 	var of, spelled []string
 	for _, prefix := range prefixes {
@@ -118,7 +119,7 @@ func (w *Session) usedPrefixes(ctx context.Context, prefixes []string) (map[stri
 	return used, unavailable("look for keys with a prefix", err)
 }
 
-// sharedPrefixes names a table that has a key with a prefix. It looks at one key of each table.
+// usedPrefixesSQL returns the query of Session.usedPrefixes. It examines one key per table and prefix.
 func (c *classes) sharedPrefixes() string {
 	return "select prefix, name from unnest($1::text[], $2::text[]) as wanted(prefix, spelled) cross join lateral (" +
 		c.sql(" union all ", func(l *layout) string {

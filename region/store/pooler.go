@@ -11,13 +11,14 @@ import (
 )
 
 var (
-	// ErrAddress: the database will never accept this address, as it has a misspelt keyword, or is that of a pooler.
+	// ErrAddress means that the connection string can never work: it has an invalid setting, or points to a connection
+	// pooler.
 	ErrAddress = errors.New("the database refuses its address: check -postgres, or postgres in topology.yaml")
 
 	errPooler = fmt.Errorf("%w: a pooler, such as PgBouncer, is between the region and the database: write the address of the database itself", ErrAddress)
 )
 
-// refusal returns ErrAddress if a connection was refused for one of its settings.
+// classifyConnectError returns ErrAddress if the server rejected a connection setting, and err otherwise.
 func refusal(err error) error {
 	e := postgres(err)
 	switch {
@@ -29,16 +30,16 @@ func refusal(err error) error {
 	return err
 }
 
-// checkPooler returns an error if statements of one connection may reach different processes of the database: the region's
-// lock belongs to one.
+// checkPooler returns an error if a pooler may send the statements of conn to different Postgres backends. The region's
+// advisory lock belongs to a single backend.
 func (s *Store) checkPooler(ctx context.Context, conn *pgx.Conn) error {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	first, err := backend(ctx, conn)
-	if err != nil || first == conn.PgConn().PID() { // a pooler tells a number of its own
+	if err != nil || first == conn.PgConn().PID() { // A pooler would have announced a made-up PID.
 		return err
 	}
-	for range 3 { // a pooler gives its last process away first, and other readers may take that
+	for range 3 { // Occupy the backend that a pooler reuses first. Repeat, because other readers compete for it.
 		tx, err := s.pool.Begin(ctx)
 		if err != nil {
 			return err
@@ -53,7 +54,7 @@ func (s *Store) checkPooler(ctx context.Context, conn *pgx.Conn) error {
 	return nil
 }
 
-// backend is the process of the database that has answered.
+// queryBackendPID returns the process ID of the Postgres backend that executes a statement on conn.
 func backend(ctx context.Context, conn *pgx.Conn) (pid uint32, err error) {
 	err = conn.QueryRow(ctx, "select pg_backend_pid()", pgx.QueryExecModeExec).Scan(&pid)
 	return pid, err

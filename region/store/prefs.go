@@ -28,7 +28,7 @@ func newPrefs(s *Store) *table[state.Member, crdt.Register] {
 		cells:   cells, put: putPrefs, row: registerRow,
 		some: someMembers("prefs", "field", "key, field, value, stamp, origin, seq, ordinal"),
 		all:  rows + within("prefs", "key") + " and " + left + " order by key, field",
-		// Regions collect tombstones at different times.
+		// The digest omits tombstones, because regions garbage-collect them at different times.
 		common: "select key, concat_ws('|', stamp, origin, seq, ordinal, octet_length(field), field, value) from prefs where value is not null and " + left,
 	}
 }

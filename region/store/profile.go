@@ -26,7 +26,7 @@ func newProfiles(s *Store) *table[string, crdt.Register] {
 	}
 }
 
-// Profile reads a register; ok is false if there is none.
+// Profile returns the value of the profile under key. ok is false if there is none.
 func (s *Store) Profile(ctx context.Context, key string) (value string, ok bool, err error) {
 	err = s.classes.profile.each(ctx, key, func(_ string, r crdt.Register) {
 		value, ok = r.Value, true

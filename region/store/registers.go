@@ -16,7 +16,7 @@ const (
 	setVersion = "stamp = excluded.stamp, origin = excluded.origin, seq = excluded.seq, ordinal = excluded.ordinal"
 )
 
-// putRegisters writes a table of registers, of which each has one value.
+// putRegisters returns a function that queues the writes of changed registers to table. key and value are column names.
 func putRegisters(table, key, value string) func(*pgx.Batch, map[string]*state.Cell[crdt.Register]) {
 	t := into(table, key+" text, "+value+" text, "+version, "on conflict ("+key+") do update set "+value+" = excluded."+value+", "+setVersion)
 	drop := without(table, key+" text")
@@ -38,7 +38,7 @@ func putRegisters(table, key, value string) func(*pgx.Batch, map[string]*state.C
 	}
 }
 
-// registers collects last-writer-wins rows as columns.
+// registerRows collects last-writer-wins registers, one slice per column, for a bulk statement.
 type registers struct {
 	keys, fields, origins []string
 	values                []*string
@@ -67,7 +67,7 @@ func nullable(r crdt.Register) *string {
 	return &r.Value
 }
 
-// scanRegisters takes the columns key, name, value, stamp, origin, seq and ordinal.
+// scanRegisters is the scanner for registers. It expects the columns key, name, value, stamp, origin, seq and ordinal.
 func scanRegisters(rows pgx.Rows, each func(key, name string, r crdt.Register) error) error {
 	var (
 		key, name string

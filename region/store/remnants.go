@@ -11,7 +11,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// spanned selects up to $4 values of a column of a table that are within the spans in two parameters, and after $3.
+// valuesInSpansSQL returns a query for up to $4 distinct values of column per span that are greater than $3. from and
+// below name the array parameters with the spans' bounds. table must end with a WHERE clause.
 func spanned(table, column, from, below string) string {
 	return fmt.Sprintf(`select found from unnest(%[3]s::text[], %[4]s::text[]) span(low, high) cross join lateral (
 		select distinct %[2]s from %[1]s and %[2]s >= low and %[2]s > $3 and %[2]s < high order by %[2]s limit $4) rows(found)`, table, column, from, below)
@@ -24,8 +25,8 @@ func bounds(spans []region.Span) (from, below []string) {
 	return from, below
 }
 
-// Remnants reads the next records of a class, after a key, that are within the spans and have any row. It finds handles
-// only by their names: see Claimed.
+// FindErasable returns up to limit records of class within spans that still have any row, starting after the given key.
+// It matches handles by name only; see HandlesByClaimant.
 func (s *Store) Remnants(ctx context.Context, class region.Class, spans region.Spans, after string, limit int) ([]region.Remnant, error) {
 	if class == region.Handle {
 		return s.findRemnants(ctx, handleRemnants(), spans.Names, after, limit)
@@ -33,15 +34,17 @@ func (s *Store) Remnants(ctx context.Context, class region.Class, spans region.S
 	return s.findRemnants(ctx, s.classes.of(class).remnants(), spans.Keys, after, limit)
 }
 
-// claimantIndex lets Claimed go on within the names of one claimant. It replaces an index of older builds, and serves them too.
-// While a backup or a report reads the table, the old index is left to the next start.
+// createClaimantIndex creates the index that lets HandlesByClaimant paginate within one claimant's handles. It replaces
+// an index of older builds, which can use the new one too. If a backup or a report is reading the table, dropping the
+// old index is left to the next start.
 const claimantIndex = `do $$ begin if to_regclass('handle_claims') is null then
 create index handle_claims on handle (claimant collate "C", name) where claimant is not null;
 end if;
 begin drop index if exists handle_claimant; exception when lock_not_available then null; end;
 end $$`
 
-// Claimed reads the next handles whose claimant is within the spans, in the order of claimant and name.
+// HandlesByClaimant returns up to limit handles whose claimant is within spans, ordered by claimant and name, starting
+// behind the cursor after.
 func (s *Store) Claimed(ctx context.Context, spans []region.Span, after region.Remnant, limit int) ([]region.Remnant, error) {
 	return s.findRemnants(ctx, `select name, claimant, true from unnest($1::text[], $2::text[]) span(low, high) cross join lateral (
 		select name, claimant from handle where claimant is not null and claimant collate "C" < high
@@ -49,7 +52,7 @@ func (s *Store) Claimed(ctx context.Context, spans []region.Span, after region.R
 		order by claimant collate "C", name limit $5) claimed limit $5`, spans, after.Claimant, after.Key, limit)
 }
 
-// findRemnants runs a query whose first two parameters are the bounds of spans.
+// queryErasable runs a query for records to erase. Its first two parameters are the bounds of spans.
 func (s *Store) findRemnants(ctx context.Context, sql string, spans []region.Span, args ...any) ([]region.Remnant, error) {
 	from, below := bounds(spans)
 	rows, _ := s.pool.Query(ctx, sql, append([]any{from, below}, args...)...)
@@ -57,7 +60,8 @@ func (s *Store) findRemnants(ctx context.Context, sql string, spans []region.Spa
 	return page, unavailable("search for what is to be erased", err)
 }
 
-// remnants has a record due if it exists, has an expiry, or has rows that no tombstone takes along.
+// erasableSQL returns the query of Store.FindErasable. It marks a record as needing deletion if the record exists, has
+// an expiry, or has rows but no tombstone with which they would be garbage-collected.
 func (l *layout) remnants() string {
 	life := fmt.Sprintf("life where class = '%s'", l.class)
 	return fmt.Sprintf(`select found, '', exists (select from (%[1]s) keys where key = found)
@@ -71,8 +75,8 @@ func handleRemnants() string {
 		spanned("handle where true", "name", "$1", "$2") + ` order by 1 limit $4)) order by name`
 }
 
-// EraseConflicts deletes up to limit conflicts that are within the spans, or about a handle without a claimant. It deletes none,
-// and returns region.ErrMovedOn, unless all these erasures are still deleting.
+// EraseConflicts deletes up to limit conflicts that are within spans, or concern a handle without a claimant. If any
+// erasure in ids is past its deleting stage, it deletes nothing and returns region.ErrMovedOn.
 func (s *Store) EraseConflicts(ctx context.Context, ids []string, spans region.Spans, limit int64) (erased int64, err error) {
 	keys, keysEnd := bounds(spans.Keys)
 	names, namesEnd := bounds(spans.Names)
@@ -96,13 +100,14 @@ func (s *Store) EraseConflicts(ctx context.Context, ids []string, spans region.S
 	return erased, unavailable("erase conflicts", err)
 }
 
-// Leftovers are the oldest rows that may tell of an erased subject without being found by it.
+// ErasureResidue describes the oldest rows that may contain erased data but cannot be found by the erased keys. An
+// erasure must wait until such rows have aged out.
 type Leftovers struct {
-	Answer   time.Time   // when the oldest idempotency key was stored, by the database's clock; zero if there is none
-	Released crdt.Vector // of each log, the first entry that has released a handle whose row is left
+	Answer   time.Time   // when that key was stored, by the database's clock; zero if there is none
+	Released crdt.Vector // for each log, the first entry that released a handle whose tombstone remains
 }
 
-// Leftovers reads them.
+// ErasureResidue looks up the oldest idempotency key and the oldest tombstones of released handles.
 func (s *Store) Leftovers(ctx context.Context) (l Leftovers, err error) {
 	var at *time.Time
 	if err = s.pool.QueryRow(ctx, "select min(at) from idempotency").Scan(&at); err == nil {
@@ -111,10 +116,11 @@ func (s *Store) Leftovers(ctx context.Context) (l Leftovers, err error) {
 	if at != nil {
 		l.Answer = *at
 	}
-	return l, unavailable("look for old answers and released handles", err)
+	return l, unavailable("look for old idempotency keys and released handles", err)
 }
 
-// Resample replaces the samples of keys and values that Postgres keeps for its planner, and shows in pg_stats. It leaves those of an empty table.
+// AnalyzeTables runs ANALYZE to replace the sample keys and values in pg_stats, which may include erased data. Postgres
+// keeps the old samples of an empty table.
 func (s *Store) Resample(ctx context.Context) error {
 	tables := []string{"life", "conflicts", "idempotency", "erasure"}
 	for _, class := range s.classes.all() {

@@ -11,14 +11,16 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// completeTable has a region.Completeness. Like worldTable it is no new version of the schema: under an older build its times stand still.
+// createCompletenessTable creates the table that stores a region.Completeness. It leaves the schema version unchanged;
+// an older build merely does not advance the times.
 const completeTable = `create table if not exists completeness (
 	region text primary key,
 	until  timestamptz not null
 ) with (fillfactor = 10)`
 
-// reportSchema makes what is missing of the schema report. Grants and other people's views depend on its views, so none is ever
-// dropped: a later build may only add columns at their ends, by "create or replace". A region serves also if it may not make them.
+// createReportSchema creates the missing objects of the SQL schema "report". Grants and users' own views depend on its
+// views, so none is ever dropped: a later build may only append columns, by CREATE OR REPLACE. A missing privilege
+// causes only a warning.
 const reportSchema = `do $report$ begin
 if to_regnamespace('report') is null then create schema report; end if;
 if not exists (select from pg_proc where oid = to_regprocedure('report.lenient_jsonb(text)') and prosrc ~ 'SQL_ASCII') then ` + lenientJSONB + `; end if;
@@ -27,26 +29,27 @@ exception when insufficient_privilege then
 	raise warning 'Pangea cannot make the views of the schema report: %%. Let its role own that schema, and restart the region', sqlerrm;
 end $report$`
 
-// writtenAt is the time of a crdt.Stamp.
+// stampTimeSQL returns an SQL expression that converts a crdt.Stamp to a timestamptz.
 func writtenAt(stamp string) string {
 	return "timestamptz 'epoch' + (" + stamp + " >> 16) * interval '1 millisecond'"
 }
 
-// completeView always has a row, so that no condition on all of them is true for want of any.
+// completenessView is the query behind report.complete. It always returns at least one row, so that a condition over
+// all regions is never vacuously true.
 const completeView = `select region, until from completeness
 	union all select region, 'epoch' from log_head where region not in (select region from completeness)`
 
-// reportView adds to the records of a class when they end.
+// reportView returns the query behind the class's report view: its records, joined with their expiries.
 func (l *layout) reportView() string {
 	return fmt.Sprintf(`select record.*, coalesce(expires <= now(), false) as hidden, expires from (%s) record left join (
 		select key, value::timestamptz as expires from life where class = '%s' and %s) ending using (key)`,
 		l.report, l.class, ends)
 }
 
-// missingView creates a view. It replaces one that an older build has made without regard to hidden rows or to the encoding, unless
-// somebody is using it: a later start then tries again.
+// ensureViewSQL returns PL/pgSQL that creates a view if it is missing. It also replaces an older build's definition
+// that ignores hidden rows or the database's encoding. If the view is in use, the next start tries again.
 func missingView(name, query string) string {
-	newest := "" // the part of the query that was added last
+	newest := "" // a substring that only the current definition contains
 	for _, part := range []string{"cleared:", "getdatabaseencoding"} {
 		if strings.Contains(query, part) {
 			newest = part
@@ -61,7 +64,7 @@ func missingView(name, query string) string {
 `, name, query, newest)
 }
 
-// createReports makes the views for reports. Their tables must exist.
+// createReportViews creates the views for SQL reports. The underlying tables must exist.
 func (w *Session) createReports(ctx context.Context) error {
 	views := w.store.classes.sql("", func(l *layout) string { return missingView("report."+l.class.String(), l.reportView()) })
 	texts := "do $texts$ begin " + missingView("text_value", textValues()) + "end $texts$"
@@ -69,7 +72,8 @@ func (w *Session) createReports(ctx context.Context) error {
 	return unavailable("create the schema report", err)
 }
 
-// saveCompleteness changes nothing unless the database has applied the vector in $4 and $5: it may have been replaced by an older copy.
+// saveCompleteness updates the completeness table, but only if the database has applied the version vector in $4 and
+// $5. The database may have been rolled back since the times were computed.
 const saveCompleteness = `with covered as (
 	select where not exists (select from unnest($4::text[], $5::bigint[]) wanted(origin, seq) left join vector using (origin) where coalesce(applied, 0) < seq)
 ), gone as (
@@ -78,7 +82,8 @@ const saveCompleteness = `with covered as (
 insert into completeness select region, greatest(until, 'epoch') from covered, unnest($1::text[], $2::timestamptz[]) known(region, until)
 on conflict (region) do update set until = excluded.until where excluded.until not in ('epoch', completeness.until)`
 
-// SaveCompleteness stores what report.complete shows. A region whose time is zero keeps the one that it has.
+// SaveCompleteness stores the times that the view report.complete shows. A zero time leaves that region's stored time
+// unchanged.
 func (s *Store) SaveCompleteness(ctx context.Context, c region.Completeness) error {
 	var (
 		names, logs []string
@@ -92,7 +97,7 @@ func (s *Store) SaveCompleteness(ctx context.Context, c region.Completeness) err
 		logs, seqs = append(logs, log.String()), append(seqs, seq)
 	}
 	batch := &pgx.Batch{}
-	batch.Queue("select set_config('synchronous_commit', 'off', true)") // a crash leaves earlier times, which are true too
+	batch.Queue("select set_config('synchronous_commit', 'off', true)") // After a crash the earlier times remain, and are still correct.
 	batch.Queue(saveCompleteness, names, times, c.Leaving, logs, seqs)
 	return unavailable("save report.complete", s.pool.SendBatch(ctx, batch).Close())
 }

@@ -55,10 +55,12 @@ func (s *Store) Problems() []region.Problem {
 	}}
 }
 
-// ownTables matches the names of Pangea's tables, except those of the classes. The database may have other people's too.
+// ownTables is a regular expression for the names of Pangea's tables, except those of the data classes. The database
+// may contain other applications' tables too.
 const ownTables = "schema_version|log_head|positions|entry_[a-z0-9]+(_e[0-9]+)?_[0-9]+|ledger|conflicts|idempotency|peer|world|vote|pin|known_pin|life|erasure|till|synced|completeness"
 
-// setReplicaIdentities skips a table that it cannot alter, so that a running backup does not delay the region's start.
+// setReplicaIdentities is the statement of ensureReplicaIdentities. It skips a table that it cannot alter, so that a
+// running backup does not delay the region's start.
 const setReplicaIdentities = `do $$ declare t record; begin
 set local lock_timeout = '100ms';
 for t in select c.oid::regclass as name, i.indrelid is not null as has_key

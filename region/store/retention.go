@@ -10,15 +10,15 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// keepFrom lowers $1 to the first entry of the log $2 that this database stores and has not applied. The caller's positions may be
-// those of a database that a restore has replaced.
+// retainFromSQL is an SQL expression that caps the sequence number $1 at the first stored but unapplied entry of log
+// $2. It protects such entries if the caller computed $1 before the database was restored.
 const keepFrom = "least($1::bigint, (select applied + 1 from positions where origin = $2 and applied < stored))"
 
-// DropBelow drops the partitions of a log that have only entries below keep, which every registered peer
-// has applied (I4). The last partition stays, unless the log has ended and keep is beyond its end. If a
-// reader holds a lock, it returns an error instead of blocking the writer; call it again later.
+// DropBelow drops the partitions of log that hold only entries below keep, which every registered peer must have
+// applied (I4). The last partition is dropped only if the log has ended below keep. If a reader holds a lock, DropBelow
+// returns an error instead of blocking the writer; call it again later.
 func (s *Store) DropBelow(ctx context.Context, log crdt.Origin, keep uint64, ended bool) (dropped int, err error) {
-	conn, err := s.pool.Acquire(ctx) // one connection has one database
+	conn, err := s.pool.Acquire(ctx) // Use one connection, so that a failover cannot separate the check from the drop.
 	if err == nil {
 		defer conn.Release()
 		err = conn.QueryRow(ctx, "select "+keepFrom, keep, log.String()).Scan(&keep)
@@ -56,7 +56,7 @@ func (s *Store) dropBelow(ctx context.Context, conn *pgx.Conn, log crdt.Origin, 
 	return dropped, err
 }
 
-// dropLog drops all of a log that has ended, if it ends below keep.
+// dropLog drops the whole table of an ended log, if all its entries are applied and below keep.
 func (s *Store) dropLog(ctx context.Context, conn *pgx.Conn, log crdt.Origin, keep uint64) (dropped bool, err error) {
 	var done bool
 	err = conn.QueryRow(ctx, "select exists (select from positions where origin = $1 and stored < $2 and applied = stored)", log.String(), keep).Scan(&done)
@@ -69,13 +69,14 @@ func (s *Store) dropLog(ctx context.Context, conn *pgx.Conn, log crdt.Origin, ke
 	if err := drop(ctx, conn, logTable(log)); err != nil {
 		return false, err
 	}
-	// A returning region may still have more of the log. The writer then makes its partitions again.
+	// A returning region may still deliver more of the log, so make the writer reload its list of partitions.
 	s.changes.Add(1)
 	return true, nil
 }
 
-// DeleteAged deletes up to limit entries from the front of a log that are below keep, and were committed before from or, by a wrong
-// clock, after until. It is for logs that take too long to fill a partition.
+// DeleteAged deletes up to limit of the oldest entries of log that are below keep. It stops at the first entry whose
+// commit time lies in [from, until]; a later time is attributed to a wrong clock. It serves logs that take too long to
+// fill a partition.
 func (s *Store) DeleteAged(ctx context.Context, log crdt.Origin, keep uint64, from, until time.Time, limit int64) (int64, error) {
 	tag, err := s.pool.Exec(ctx, `with front as (select seq, committed_at from `+entryOf(log)+` and seq < `+keepFrom+` order by seq limit $5)
 		delete from `+entryOf(log)+` and seq < (
@@ -94,7 +95,7 @@ func drop(ctx context.Context, conn *pgx.Conn, table string) error {
 	return nil
 }
 
-// LogSize is the size of a log in the database.
+// LogSize returns the disk space that log occupies in the database.
 func (s *Store) LogSize(ctx context.Context, log crdt.Origin) (bytes int64, err error) {
 	err = s.pool.QueryRow(ctx, `select coalesce(sum(pg_total_relation_size(relid)), 0)::bigint
 		from pg_partition_tree(to_regclass($1)) where isleaf`, logTable(log)).Scan(&bytes)

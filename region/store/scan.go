@@ -10,11 +10,11 @@ import (
 	"github.com/pangea-db/pangea/region/rowcache"
 )
 
-// scanner calls each with every row of a class that a query returns. It must return them by key
-// and name.
+// A scanner decodes the result of a query, and calls each for every row of a data class. The result must be ordered by
+// key and member name.
 type scanner[R any] func(rows pgx.Rows, each func(key, name string, row R) error) error
 
-// collect returns the rows of each key.
+// collectByKey scans rows and groups them by key.
 func collect[R any](rows pgx.Rows, scan scanner[R]) (rowcache.Rows[R], error) {
 	keys := rowcache.Rows[R]{}
 	err := scan(rows, func(key, name string, row R) error {
@@ -24,7 +24,7 @@ func collect[R any](rows pgx.Rows, scan scanner[R]) (rowcache.Rows[R], error) {
 	return keys, err
 }
 
-// originColumn scans the name of a log, and parses each name once.
+// originColumn scans a log name into a crdt.Origin, and caches the parsed names.
 type originColumn struct {
 	to     *crdt.Origin
 	parsed map[string]crdt.Origin
@@ -35,7 +35,7 @@ func scanOrigin(to *crdt.Origin) *originColumn { return &originColumn{to, map[st
 // ScanBytes implements pgtype.BytesScanner.
 func (c *originColumn) ScanBytes(name []byte) (err error) {
 	o, ok := c.parsed[string(name)]
-	if !ok && len(name) > 0 { // it is empty at the start of a text
+	if !ok && len(name) > 0 { // The sentinel row at the start of a text has no origin.
 		if o, err = crdt.ParseOrigin(string(name)); err != nil {
 			return err
 		}
@@ -45,10 +45,10 @@ func (c *originColumn) ScanBytes(name []byte) (err error) {
 	return nil
 }
 
-// progressColumns are what scanProgress takes.
+// progressColumns are the columns that scanProgress expects.
 const progressColumns = "origin, stored, checksum, applied, ordinal"
 
-// scanProgress returns how far logs have come.
+// scanProgress returns the stored and applied positions of each log in rows.
 func scanProgress(rows pgx.Rows) (map[crdt.Origin]region.Progress, error) {
 	logs := map[crdt.Origin]region.Progress{}
 	var (
@@ -64,14 +64,14 @@ func scanProgress(rows pgx.Rows) (map[crdt.Origin]region.Progress, error) {
 	return logs, err
 }
 
-// readVector reads a number for each log.
+// readVector runs a query for (log name, sequence number) pairs, and returns them as a version vector.
 func readVector(ctx context.Context, q querier, sql string) (crdt.Vector, error) {
 	rows, _ := q.Query(ctx, sql)
 	v := crdt.Vector{}
 	return v, scanVector(rows, v)
 }
 
-// scanVector takes the name of a log and a number.
+// scanVector adds the (log name, sequence number) pairs in rows to v.
 func scanVector(rows pgx.Rows, v crdt.Vector) error {
 	var (
 		log crdt.Origin

@@ -15,20 +15,20 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// lockKey names the region's writer lock. The database holds one region.
+// lockKey is the key of the writer's advisory lock. One key suffices, because a database holds one region.
 const lockKey = 0x70616e676561 // "pangea"
 
-// lockTimeout is how long a statement waits for others who lock a table.
+// lockTimeout is the Postgres lock_timeout of the writer's connection.
 const lockTimeout = "2s"
 
-// Head is the end of this region's own log, with what only its writer needs.
+// Head is the position of the last entry of the region's own log, with the writer's persistent counters.
 type Head struct {
 	Origin crdt.Origin
 	region.Head
-	Floor crdt.Stamp // no collected tombstone has a higher stamp
-	Cycle int64      // transactions of the writer so far
+	Floor crdt.Stamp // upper bound of the stamps of all garbage-collected tombstones
+	Cycle int64      // number of writer transactions so far; serves as the fencing token
 
-	Format format.Version // as in state.Rows, of any transaction so far
+	Format format.Version // newest log format that any transaction has applied; 0 before format.Deletion
 }
 
 // Session is the writer's connection, which holds the region's lock. It is not safe for
@@ -36,17 +36,17 @@ type Head struct {
 type Session struct {
 	store  *Store
 	conn   *pgx.Conn
-	writer uuid.UUID // this session's name in log_head
-	alone  bool      // a commit may be on no standby
+	writer uuid.UUID // session ID, stored in log_head.writer by each commit
+	alone  bool      // whether a commit may have missed the synchronous standby
 
 	head        Head
-	schema      int32 // the database has at least this version
-	begun       int64 // head.Cycle at the start
-	nth         int64 // of the sessions that were shared; 0 if it was not
+	schema      int32 // lower bound of the database's schema version
+	begun       int64 // head.Commits when the session opened
+	nth         int64 // counts the sessions that have called EnableReads; 0 before that call
 	positions   map[crdt.Origin]region.Progress
-	last        uuid.UUID // the session that wrote before this one
-	identity    string    // the expression for which database this is
-	moved       string    // why this is not the database that the log was begun in
+	last        uuid.UUID // ID of the session that committed last before this one opened
+	identity    string    // the element of identityExprs that the server permits
+	moved       string    // why this is not the database in which the epoch began, or ""
 	doubt       region.Doubt
 	till        region.Till
 	synced      bool
@@ -54,17 +54,17 @@ type Session struct {
 	world       region.World
 	pins        region.Pins
 
-	partitions map[string]uint64     // end of the last partition, by table of a log
-	room       map[crdt.Origin]int64 // bytes left in the partition that is written to
-	changes    int64                 // Store.changes, when partitions was loaded
+	partitions map[string]uint64     // end of the last partition of each log, by table name
+	room       map[crdt.Origin]int64 // bytes until each log's current partition is split
+	changes    int64                 // value of Store.partitionChanges when partitionEnds was loaded
 }
 
-// Acquire opens a session: it takes the region's lock, brings the schema up to date, and reads
-// head and positions. These may not be durable before Confirm returns.
+// Acquire opens a session: it takes the region's lock, migrates the schema, and reads the log head and positions. That
+// state may not be durable until ConfirmDurable returns.
 //
-// It waits at most patience for the lock. A dead process's backend holds it until its last
-// transaction has ended. Then it returns region.ErrUnavailable if that is the backend of this
-// Store's last session, and region.ErrFenced, with who has the lock, otherwise.
+// Acquire waits at most timeout for the lock, which a dead process's backend holds until its last transaction ends. On
+// timeout it returns region.ErrUnavailable if the holder is the backend of this Store's previous session, and otherwise
+// region.ErrFenced with the holder's name.
 func (s *Store) Acquire(ctx context.Context, patience time.Duration) (*Session, error) {
 	w := &Session{store: s, writer: uuid.New()}
 	var err error
@@ -85,9 +85,9 @@ func (s *Store) Acquire(ctx context.Context, patience time.Duration) (*Session, 
 	return w, nil
 }
 
-// Confirm makes durable what the session has read: a commit whose wait for the standby was broken off
-// may be on this server only. An empty commit is not durable before all those before it are (I1). Its
-// errors are those of Commit.
+// ConfirmDurable makes the state that the session has read durable. An earlier commit whose wait for the standby was
+// interrupted may exist on this server only. An empty commit suffices, because it becomes durable only after all
+// earlier commits (I1). ConfirmDurable returns the same errors as Commit.
 func (w *Session) Confirm(ctx context.Context) error {
 	if err := w.Commit(ctx, &Commit{Rows: state.NewRows(), Account: &state.Account{}}); err != nil {
 		return err
@@ -109,8 +109,8 @@ func (w *Session) open(ctx context.Context, patience time.Duration) error {
 	if err := w.store.migrateSchema(ctx, w.conn); err != nil {
 		return err
 	}
-	// After the migrations, each of which ends with RESET ALL.
-	// To open a database writes to it, even if its provider has made it read-only. Confirm ends this.
+	// These settings must follow the migrations, each of which ends with RESET ALL. Opening a session needs to write
+	// even if the hosting provider has made the database read-only; ConfirmDurable undoes that override.
 	if _, err := w.conn.Exec(ctx, "set lock_timeout = '"+lockTimeout+"'; set default_transaction_read_only = off"); err != nil {
 		return unavailable("set lock_timeout", err)
 	}
@@ -140,21 +140,22 @@ func (w *Session) lock(ctx context.Context, patience time.Duration) error {
 	return nil
 }
 
-// waitForLocks sets how long the next statements wait for others who lock a table.
+// setLockTimeout sets lock_timeout for the session's following statements.
 func (w *Session) waitForLocks(ctx context.Context, timeout string) error {
 	_, err := w.conn.Exec(ctx, "set lock_timeout = '"+timeout+"'")
 	return unavailable("set lock_timeout", err)
 }
 
-// locked returns an error that names who holds the lock. If it is the backend of this Store's last
-// session, which may still wait for its disk, there is no other process to stop.
+// lockHeldError returns an error that names the holder of the region's lock. The holder may be the backend of this
+// Store's previous session, still waiting for its disk; then the error is temporary, and no other process needs to be
+// stopped.
 func (w *Session) locked(ctx context.Context, patience time.Duration) error {
 	var pid uint32
 	var who string
 	err := w.conn.QueryRow(ctx, `select l.pid, a.application_name from pg_locks l join pg_stat_activity a using (pid)
 		where l.locktype = 'advisory' and l.granted and l.classid::bigint << 32 | l.objid::bigint = $1
 			and l.database = (select oid from pg_database where datname = current_database())`, int64(lockKey)).Scan(&pid, &who)
-	if err != nil { // nobody, by now
+	if err != nil { // The lock may have been released meanwhile.
 		return unavailable("find who holds the region's lock", err)
 	}
 	if pid == w.store.backend.Load() {
@@ -164,7 +165,7 @@ func (w *Session) locked(ctx context.Context, patience time.Duration) error {
 		region.ErrFenced, who, pid, patience)
 }
 
-// Share lets readers use the cache, and see in the database what this session commits.
+// EnableReads lets readers use the cache and see this session's commits in the database.
 func (w *Session) Share() {
 	if w.nth == 0 {
 		w.nth = w.store.durable.Load().nth + 1
@@ -173,7 +174,7 @@ func (w *Session) Share() {
 	w.advance(w.head)
 }
 
-// advance moves the head to that of a durable commit.
+// setDurableHead records the head after a durable commit, and publishes it to readers.
 func (w *Session) advance(to Head) {
 	w.head = to
 	if w.nth > 0 {
@@ -193,21 +194,21 @@ func (w *Session) Close() {
 	_ = w.conn.Close(ctx)
 }
 
-// Head is the end of the own log as of the last commit of this session.
+// Head returns the head of the region's own log as of the session's last commit.
 func (w *Session) Head() Head { return w.head }
 
-// Positions are those of the other logs. The map is the session's own: read only.
+// Positions returns the progress of all logs but the region's current one. The caller must not modify the map.
 func (w *Session) Positions() map[crdt.Origin]region.Progress { return w.positions }
 
-// LastWriter is the session that had written last when this one began.
+// LastWriter returns the ID of the session that committed last before this session opened.
 func (w *Session) LastWriter() uuid.UUID { return w.last }
 
-// ID names this session among those that LastWriter may be.
+// ID returns the session's unique ID, which a later session may see as LastWriter.
 func (w *Session) ID() uuid.UUID { return w.writer }
 
-// Wrote reports whether the entry that an earlier session was committing on top of head is in the
-// database. Call it after Confirm and before any other commit. It returns ErrUnknownOutcome if the entry
-// is missing and this may be another database, or an older copy, than the one that it was sent to.
+// WasCommitted resolves an in-doubt commit: it reports whether e, which an earlier session tried to append after head,
+// is in the database. Call it after ConfirmDurable and before any other commit. It returns ErrUnknownOutcome if e is
+// missing and the database may have been replaced or rolled back since.
 func (w *Session) Wrote(e *region.Entry, head Head) (bool, error) {
 	switch {
 	case w.head.Origin == e.Origin && w.head.Seq == e.Seq && w.head.Checksum == e.Checksum:
@@ -218,13 +219,13 @@ func (w *Session) Wrote(e *region.Entry, head Head) (bool, error) {
 	return false, ErrUnknownOutcome
 }
 
-// Ping shows that the database answers and that the lock is still held.
+// Ping checks that the connection is alive, and hence that the session still holds the lock.
 func (w *Session) Ping(ctx context.Context) error {
 	return unavailable("ping", w.conn.Ping(ctx))
 }
 
-// loadHead reads the head, or writes the first one of a new database. That one may replace a lost
-// database, hence the doubt.
+// loadHead reads log_head, and initializes it in a new database. A new database starts with region.SuspectEmpty,
+// because it may replace a lost one.
 func (w *Session) loadHead(ctx context.Context) error {
 	h, sum := &w.head, []byte(nil)
 	_, err := w.conn.Exec(ctx, `insert into log_head (region, epoch, seq, ordinal, checksum, clock, cycle, writer, doubt)

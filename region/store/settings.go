@@ -8,12 +8,15 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// settings are those of every connection, whatever server, database and role have. Statements are
-// planned once, since to plan a read costs more than to run it, and perhaps while the tables are still
-// empty. So they must use indexes, in order: for a page of a log a bitmap scan would read all that follows.
-// That makes the plan of a table without an index, as log_head, look so expensive that Postgres up to 17 would
-// compile it at each commit (JIT), in 60 to 100 ms.
-// A snapshot takes hours if it is large, and its reader up to two minutes for a part of it.
+// connSettings returns the Postgres settings of every connection. They override the server's, database's and role's
+// defaults.
+//
+//   - Statements use generic plans, because planning a read costs more than running it.
+//   - A plan may be made while the tables are empty, so index scans are forced. A bitmap scan for one page of a log
+//     would read all later entries.
+//   - JIT is off. With sequential scans disabled, the plan for a table such as log_head looks so expensive that
+//     Postgres up to 17 would compile it at each commit, in 60 to 100 ms.
+//   - Timeouts are generous: a large snapshot takes hours, and its receiver up to two minutes per chunk.
 func settings() map[string]string {
 	return map[string]string{
 		"plan_cache_mode": "force_generic_plan", "enable_seqscan": "off", "enable_bitmapscan": "off", "jit": "off",
@@ -21,14 +24,16 @@ func settings() map[string]string {
 	}
 }
 
-// wholeTables begins a transaction that reads whole tables. Without it they are read in the same way, but beside the
-// cost of that all others vanish, and Postgres may sort rows where a hash table would do.
+// enableSeqScan is the first statement of a transaction that reads whole tables. Without it Postgres still scans
+// sequentially, but the cost penalty dwarfs all other costs, and the planner may sort where a hash table would do.
 const wholeTables = "set local enable_seqscan = on"
 
-// insist sets what cannot be a startup parameter: transaction_timeout, which older servers do not know, and
-// synchronous_commit, if commits would not wait for the disks of the server and its synchronous standby (I1). It also sets
-// the startup parameters that a pooler has dropped, and the isolation level: under a stricter one, concurrent transactions
-// would fail each other. That is no startup parameter, because PgBouncer refuses those that its configuration does not list.
+// enforceSettings applies, after connecting, the settings that startup parameters cannot guarantee:
+//
+//   - transaction_timeout, which older servers do not know;
+//   - synchronous_commit, if commits would not wait for the disks of the server and its synchronous standby (I1);
+//   - the isolation level, because stricter levels cause serialization failures, and PgBouncer rejects it at startup;
+//   - any of connSettings that a pooler has dropped.
 func insist(ctx context.Context, conn *pgx.Conn) error {
 	parameters := []string{"('default_transaction_isolation', 'read committed')"}
 	for name, value := range settings() {

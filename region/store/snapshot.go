@@ -13,8 +13,8 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// Snapshot is the region's whole state at one moment, and how far each log had come in
-// it: what another region joins. It is valid until the function that Store.Snapshot calls returns.
+// Snapshot is a consistent view of the region's state and log positions, for another region to install. It is valid
+// until the callback of Store.Snapshot returns.
 type Snapshot struct {
 	Header region.SnapshotHeader
 
@@ -26,8 +26,8 @@ type Snapshot struct {
 	pins region.Pins
 }
 
-// Snapshot calls use with a snapshot. Rows are read as they are asked for, so memory does not
-// grow with the state. To leave a sequence early ends the snapshot.
+// Snapshot calls use with a snapshot. Rows are streamed on demand, so memory does not grow with the state. Breaking out
+// of one of the snapshot's iterators invalidates the snapshot.
 func (s *Store) Snapshot(ctx context.Context, use func(*Snapshot) error) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
@@ -64,13 +64,13 @@ func (s *Snapshot) readHeader(donor string) error {
 	return err
 }
 
-// estimate is about how many rows there are.
+// rowEstimateSQL returns an SQL expression for the approximate number of rows in a snapshot.
 func (c *classes) estimate() string {
 	tables := c.sql(", ", func(l *layout) string { return "'" + l.table + "'" })
 	return "(select coalesce(sum(n_live_tup), 0)::bigint from pg_stat_user_tables where relname in ('life', " + tables + "))"
 }
 
-// format is the oldest one that has all classes with rows.
+// minFormatSQL returns an SQL expression for the oldest log format that supports all non-empty classes.
 func (c *classes) format() string {
 	return "greatest(1, " + c.sql(", ", func(l *layout) string {
 		if l.class.Format() == format.Initial {
@@ -80,7 +80,7 @@ func (c *classes) format() string {
 	}) + ")"
 }
 
-// Rows yields the state in the order of state.Row, tombstones included, without the keys that stay in this region.
+// Rows yields all rows in the order of state.Row. It includes tombstones, and omits keys pinned to this region.
 func (s *Snapshot) Rows() iter.Seq2[state.Row, error] {
 	return func(yield func(state.Row, error) bool) {
 		var tables []iter.Seq2[state.Row, error]
@@ -97,7 +97,8 @@ func (s *Snapshot) Rows() iter.Seq2[state.Row, error] {
 	}
 }
 
-// snapshotRows yields the rows of a class. toRow makes one of its value.
+// snapshotRows runs sql for a key range of class, and yields the unpinned rows. toRow converts a scanned value to a
+// state.Row.
 func snapshotRows[R any](s *Snapshot, class region.Class, keys span, sql string, scan scanner[R], toRow func(R) state.Row) iter.Seq2[state.Row, error] {
 	return func(yield func(state.Row, error) bool) {
 		rows, _ := s.tx.Query(s.ctx, sql, keys.after, keys.last)
@@ -115,11 +116,11 @@ func snapshotRows[R any](s *Snapshot, class region.Class, keys span, sql string,
 	}
 }
 
-// errStopped: the consumer of a sequence wants no more.
+// errStopped aborts a scan when the consumer of an iterator has stopped.
 var errStopped = errors.New("stopped")
 
-// more ends the snapshot unless its consumer wants more: the connection would only be free once it had
-// read all other rows.
+// stopUnless cancels the snapshot and returns errStopped if more is false. Without the cancellation, pgx would drain
+// all remaining rows before releasing the connection.
 func (s *Snapshot) more(wanted bool) error {
 	if wanted {
 		return nil
@@ -128,7 +129,7 @@ func (s *Snapshot) more(wanted bool) error {
 	return errStopped
 }
 
-// Waiting yields the entries of other logs that are stored and not applied.
+// UnappliedEntries yields the entries of other logs that are stored but not yet applied.
 func (s *Snapshot) Waiting() iter.Seq2[region.Record, error] {
 	return func(yield func(region.Record, error) bool) {
 		for _, log := range s.Header.Vector().Origins() {

@@ -10,19 +10,19 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// lifePage is about how many parts of lives a snapshot reads at once.
+// lifecyclePageSize is the approximate number of lifecycle rows that a snapshot reads at once.
 const lifePage = 1000
 
-// span is the keys after one, up to and including another; to the end if that is "".
+// keyRange is the range of keys (after, last]. An empty last means no upper bound.
 type span struct{ after, last string }
 
-// within selects the keys of a span, in a column of a table.
+// whereInRange returns a WHERE clause that limits column to the keyRange given as $1 and $2.
 func within(table, column string) string {
 	return fmt.Sprintf(" where %[2]s > $1 and %[2]s <= coalesce(nullif($2, ''), (select max(%[2]s) from %[1]s))", table, column)
 }
 
-// classRows yields the rows of a class, and among them the parts of its lives. A connection has one query at a time, so it
-// reads a page of these, and then the rows of the keys that the page spans.
+// classRows yields the data rows of a class, interleaved by key with its lifecycle rows. A connection runs one query at
+// a time, so classRows buffers a page of lifecycle rows, and then streams the data rows of the same key range.
 func (s *Snapshot) classRows(c class) iter.Seq2[state.Row, error] {
 	return func(yield func(state.Row, error) bool) {
 		for keys := (span{}); ; {
@@ -38,7 +38,7 @@ func (s *Snapshot) classRows(c class) iter.Seq2[state.Row, error] {
 	}
 }
 
-// interleave yields parts and rows in order, and reports whether more are wanted.
+// interleave yields parts and rows merged in key order, and reports whether the iteration should continue.
 func (s *Snapshot) interleave(parts []state.Row, rows iter.Seq2[state.Row, error], yield func(state.Row, error) bool) bool {
 	for row, err := range rows {
 		for ; len(parts) > 0 && err == nil && parts[0].Key <= row.Key; parts = parts[1:] {
@@ -58,7 +58,8 @@ func (s *Snapshot) interleave(parts []state.Row, rows iter.Seq2[state.Row, error
 	return true
 }
 
-// parts reads all parts of the lives of the next keys, and the span of these. It leaves out what is cleared, as the rows of tags do.
+// lifecyclePage returns the lifecycle rows of the next page of keys, and the key range of that page. It omits the
+// markers that hide deleted rows, because a snapshot omits the hidden rows too.
 func (s *Snapshot) parts(class region.Class, after string) (parts []state.Row, keys span, err error) {
 	keys.after = after
 	err = s.tx.QueryRow(s.ctx, "select coalesce((select key from life where class = $1 and key > $2 order by key offset $3 limit 1), '')",

@@ -9,9 +9,10 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// Floors is the first entry of each log that is kept, or one after the last if none is.
+// FirstRetained returns the sequence number of the oldest retained entry of each log, or the log's end plus one if no
+// entry is retained.
 func (s *Store) Floors(ctx context.Context) (crdt.Vector, error) {
-	// The ends come first, since entries may be added meanwhile.
+	// Read the ends of the logs first, because entries may be appended meanwhile.
 	floors, err := readVector(ctx, s.pool, "select origin, stored + 1 from vector")
 	if err != nil {
 		return nil, unavailable("read where the logs end", err)
@@ -46,14 +47,14 @@ func (s *Store) Floors(ctx context.Context) (crdt.Vector, error) {
 	return floors, nil
 }
 
-// beginnings caches the first entries of logs, by the name of the log's first partition.
+// firstSeqCache caches the first sequence number of each log, by the name of the log's first partition.
 type beginnings struct {
-	changes int64 // Store.changes, when they were read
+	changes int64 // value of Store.partitionChanges when the cache was filled
 	seq     map[string]uint64
 }
 
-// lowest is the first entry of a log, or end if it has none. To plan a query of all partitions takes
-// longer than to run it, so they are searched only if the first is empty, as after a join.
+// firstSeq returns the lowest stored sequence number of log, or end if the log is empty. Planning a query over all
+// partitions is slow, so they are searched only if the first partition is empty, as after a snapshot was installed.
 func (s *Store) lowest(ctx context.Context, log crdt.Origin, first partition, end uint64) (uint64, error) {
 	for _, table := range []string{first.name, first.table} {
 		var seq *uint64
@@ -67,17 +68,17 @@ func (s *Store) lowest(ctx context.Context, log crdt.Origin, first partition, en
 	return end, nil
 }
 
-// Counts are the rows of the tables from which old rows are deleted.
+// RowCounts holds the approximate row counts of the garbage-collected tables.
 type Counts struct {
-	Conflicts   int64 // the ids that they span
+	Conflicts   int64 // estimated from the range of conflict IDs
 	Idempotency int64
 	Tombstones  int64
 }
 
-// countedRows is how many rows are counted exactly. Above it, the last vacuum's estimate counts.
+// maxExactCount is the number of rows up to which a count is exact. Above it, the last vacuum's estimate is used.
 const countedRows = 10_000
 
-// conflictSpans counts the conflicts by the first and last id of each epoch (region.ConflictID).
+// conflictCountCTE estimates the number of conflicts from the first and last ID of each epoch (see region.ConflictID).
 const conflictSpans = `
 	with recursive spans as (
 		select min(id) as first from conflicts
@@ -86,7 +87,7 @@ const conflictSpans = `
 	counted as (
 		select coalesce(sum((select max(id) from conflicts where id <= (first | 4294967295)) - first + 1), 0)::bigint as n from spans)`
 
-// Counts counts rows without reading them all.
+// RowCounts estimates the number of conflicts, idempotency keys and tombstones, without scanning whole tables.
 func (s *Store) Counts(ctx context.Context) (c Counts, err error) {
 	about := func(index, rows string) string {
 		return fmt.Sprintf(`(select case when n < %[1]d then n
@@ -101,14 +102,14 @@ func (s *Store) Counts(ctx context.Context) (c Counts, err error) {
 	return c, unavailable("count rows", err)
 }
 
-// Sizes are in bytes.
+// Sizes holds the database's disk usage in bytes.
 type Sizes struct {
 	Database int64 // tables and indexes, logs included
 	WAL      int64 // write-ahead log; -1 if the role lacks the privilege to see it
-	Written  int64 // to the write-ahead log, since the cluster was made; 0 if the server does not tell
+	Written  int64 // total WAL written since the cluster was created; 0 if the server hides it
 }
 
-// Sizes measures the database. Of the write-ahead log it says what server and role permit.
+// Sizes measures the database and, as far as the server and the role permit, its write-ahead log.
 func (s *Store) Sizes(ctx context.Context) (z Sizes, err error) {
 	var mayLook bool
 	err = s.pool.QueryRow(ctx, "select pg_database_size(current_database()), has_function_privilege('pg_ls_waldir()', 'execute')").Scan(&z.Database, &mayLook)
@@ -125,15 +126,15 @@ func (s *Store) Sizes(ctx context.Context) (z Sizes, err error) {
 	return z, unavailable("measure the database", err)
 }
 
-// Forget deletes at most limit idempotency keys older than age.
+// PurgeIdempotencyKeys deletes at most limit idempotency keys older than age.
 func (s *Store) Forget(ctx context.Context, age time.Duration, limit int64) (int64, error) {
 	tag, err := s.pool.Exec(ctx, `delete from idempotency where ctid = any(array(
 		select ctid from idempotency where at < clock_timestamp() - $1::interval order by at limit $2))`, age, limit)
-	return tag.RowsAffected(), unavailable("forget old idempotency keys", err)
+	return tag.RowsAffected(), unavailable("purge old idempotency keys", err)
 }
 
-// Prune deletes at most limit conflicts, the oldest first, and leaves the newest keep. The ledger still
-// counts them (I9).
+// PurgeConflicts deletes at most limit conflicts, oldest first, and retains at least keep conflicts. The ledger still
+// counts the deleted ones (I9).
 func (s *Store) Prune(ctx context.Context, keep, limit int64) (int64, error) {
 	tag, err := s.pool.Exec(ctx, conflictSpans+`delete from conflicts where ctid = any(array(
 		select ctid from conflicts order by id limit (select least(greatest(n - $1, 0), $2) from counted)))`, keep, limit)

@@ -13,12 +13,12 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// spellings has the names of handles that older builds stored as they were written, and not folded. There are few, and new
-// claims add none.
+// legacySpellings indexes the handle names that older builds stored without Unicode normalization (region.Fold). There
+// are few, and new claims add none.
 type spellings struct {
 	loaded atomic.Bool
 	mu     sync.RWMutex
-	names  map[string][]string // by folded name, sorted; only those that differ from it
+	names  map[string][]string // sorted unnormalized names, by normalized name
 }
 
 func (s *spellings) add(name string) {
@@ -42,15 +42,16 @@ func (s *spellings) addAll(handles map[string]*state.Cell[crdt.Register]) {
 	}
 }
 
-// Spellings lists the names of rows that fold to a name and differ from it. It does not use the database.
+// Spellings returns the stored handle names, other than folded itself, that normalize to folded. It does not query the
+// database.
 func (s *Store) Spellings(folded string) []string {
 	s.spellings.mu.RLock()
 	defer s.spellings.mu.RUnlock()
 	return s.spellings.names[folded]
 }
 
-// loadSpellings reads the names that are not ASCII only, once in a process: nobody else writes the database meanwhile. It takes a
-// quarter of a second for a million handles.
+// loadSpellings builds the index of unnormalized handle names from all non-ASCII names. It runs once per process,
+// because no other process writes the database meanwhile. It takes 250 ms for a million handles.
 func (w *Session) loadSpellings(ctx context.Context) error {
 	s := &w.store.spellings
 	if s.loaded.Load() {

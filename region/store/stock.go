@@ -11,7 +11,8 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// stockTables are no new version of the schema: that begins with the first event of a stock.
+// createStockTables creates the tables for stock and for the region's escrow account. It leaves the schema version
+// unchanged; the first stock event raises the version.
 const stockTables = `create table if not exists stock (
 	key   text collate "C",
 	till  text collate "C",
@@ -28,7 +29,7 @@ create table if not exists till (
 	sure     boolean not null
 )`
 
-// piecesLeft sums crdt.Stock.Pieces for each key.
+// selectUnitsLeft selects the unsold units of each stock, summed over all escrow accounts.
 const piecesLeft = `select key, sum(greatest(pieces, 0)) as value from (
 	select key, sum(change) as pieces from stock, lateral (values
 		(till, case move when 'added' then total when 'counted' then 0 else -total end),
@@ -38,7 +39,7 @@ const piecesLeft = `select key, sum(greatest(pieces, 0)) as value from (
 func newStocks(s *Store) *table[string, crdt.Stock] {
 	const (
 		line   = "concat_ws(' ', till, move, nullif(other, ''), log, total)"
-		totals = "string_agg(" + line + ", ',' order by " + line + ")" // as crdt.Stock.String
+		totals = "string_agg(" + line + ", ',' order by " + line + ")" // the format of crdt.Stock.String
 	)
 	cells := func(r *state.Rows) map[string]*state.Cell[crdt.Stock] { return r.Stock }
 	cache := rowcache.Single(&s.cache, cells, rowcache.Values[crdt.Stock]{
@@ -48,7 +49,7 @@ func newStocks(s *Store) *table[string, crdt.Stock] {
 		layout: layout{
 			class: region.Stock, table: "stock", create: stockTables,
 			keys:   "select key from stock",
-			parts:  "select '', " + totals + ` collate "default" from stock where key = wanted group by key`, // as readItems has it
+			parts:  "select '', " + totals + ` collate "default" from stock where key = wanted group by key`, // the collation that readItems expects
 			report: piecesLeft,
 		},
 		batcher: batcher[string, crdt.Stock]{store: s, cache: cache, sql: "select key, " + totals + " from stock where key = any($1) group by key order by key", scan: scanStocks},
@@ -58,7 +59,8 @@ func newStocks(s *Store) *table[string, crdt.Stock] {
 	}
 }
 
-// Stock reads the totals of a stock, which the caller must not change. One that was never added to has none.
+// Stock returns the totals of the stock under key, which the caller must not modify. They are empty if no units were
+// ever added.
 func (s *Store) Stock(ctx context.Context, key string) (stock crdt.Stock, err error) {
 	err = s.classes.stock.each(ctx, key, func(_ string, found crdt.Stock) { stock = found })
 	return stock, err

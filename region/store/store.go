@@ -19,16 +19,16 @@ import (
 //go:embed schema/*.sql
 var schema embed.FS
 
-// Config says where the database is.
+// Config configures a Store.
 type Config struct {
-	// DSN of the database, a URL or keywords, as libpq understands it.
+	// DSN is the libpq connection string, as a URL or as keywords.
 	DSN string
 
-	// PasswordFile holds nothing but the password. Defaults to what the DSN, or PGPASSFILE, says. Each connection
-	// reads these files again.
+	// PasswordFile names a file that contains only the password. If it is empty, the DSN or PGPASSFILE supplies the
+	// password. The files are read again for each connection.
 	PasswordFile string
 
-	// Region is the database's owner. A new database gets it.
+	// Region names the region that owns the database. It is recorded in a new database, and checked in an existing one.
 	Region string
 
 	// PartitionEntries is the number of entries in one partition of a log. Defaults to 65,536.
@@ -41,29 +41,29 @@ type Config struct {
 // readConnections is how many connections serve reads.
 const readConnections = 8
 
-// Store is one region's database, as its readers see it.
+// Store is the connection pool and row cache of one region's database. It is safe for concurrent use.
 type Store struct {
 	cfg  Config
-	conn *pgx.ConnConfig // as it was at the start
+	conn *pgx.ConnConfig // connection settings as parsed by Open
 	pool *pgxpool.Pool
 
 	cache     rowcache.Cache
 	classes   classes
 	spellings spellings
-	loads     chan struct{} // one for each call of LoadTexts that may read
-	pages     chan struct{} // one for each page that is being read
+	loads     chan struct{} // semaphore that limits concurrent queries of LoadTexts
+	pages     chan struct{} // semaphore that limits concurrent multi-record reads
 	durable   atomic.Pointer[durable]
 	encoding  atomic.Pointer[string]
-	backend   atomic.Uint32 // the database's process for the last session
+	backend   atomic.Uint32 // process ID of the Postgres backend of the latest session
 
-	deletions atomic.Bool  // the database may have applied a deletion
-	changes   atomic.Int64 // of partitions and entries, but for commits and what DropBelow drops from a log's front
+	deletions atomic.Bool  // whether the database may have applied a deletion or expiry
+	changes   atomic.Int64 // invalidates cached log bounds; commits and drops of leading partitions do not count
 	begins    atomic.Pointer[beginnings]
-	hidden    atomic.Bool // the server does not tell the position of its write-ahead log
+	hidden    atomic.Bool // whether the server refuses to report its WAL position
 }
 
-// Open connects the readers. It does not wait for the database: one that is not
-// there yet answers each read with region.ErrUnavailable.
+// Open creates the readers' connection pool. It does not wait for the database; until the database is reachable, reads
+// return region.ErrUnavailable.
 func Open(ctx context.Context, cfg Config) (*Store, error) {
 	cfg.PartitionEntries = cmp.Or(cfg.PartitionEntries, 1<<16)
 	cfg.PartitionBytes = cmp.Or(cfg.PartitionBytes, 512<<20)
@@ -85,10 +85,10 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 	return s, nil
 }
 
-// Close ends the readers' connections, but no Session.
+// Close closes the readers' connections. It does not close any Session.
 func (s *Store) Close() { s.pool.Close() }
 
-// refuseOlderBuilds raises the version of the schema. A build that does not know that version refuses the database.
+// raiseSchemaVersion raises the schema version to $1. Builds that do not support that version then refuse the database.
 const refuseOlderBuilds = "update schema_version set version = $1 where version < $1"
 
 // migrateSchema brings the database to this build's schema. The caller holds the
@@ -109,7 +109,7 @@ func (s *Store) migrateSchema(ctx context.Context, conn *pgx.Conn) error {
 		return fmt.Errorf("load migrations: %w", err)
 	}
 	if len(m.Migrations) >= agreedSchema {
-		return fmt.Errorf("migration %d would not run: databases reach that version without it, so use layout.create", agreedSchema)
+		return fmt.Errorf("migration %d would not run: databases reach that version without it, so use tableLayout.createSQL", agreedSchema)
 	}
 	version, err := m.GetCurrentVersion(ctx)
 	if err != nil {
@@ -117,9 +117,9 @@ func (s *Store) migrateSchema(ctx context.Context, conn *pgx.Conn) error {
 	}
 	if known := s.classes.schema(); version > known {
 		return fmt.Errorf("the database's schema is version %d of a newer build; this build knows %d: start that build again, "+
-			"or give this one an empty database, and it joins a peer's snapshot", version, known)
+			"or give this one an empty database, and it installs a peer's snapshot", version, known)
 	}
-	if version >= agreedSchema { // reached by refuseOlderBuilds, not by migration
+	if version >= agreedSchema { // Later versions are set by raiseSchemaVersion, and have no migration.
 		return nil
 	}
 	if err := m.MigrateTo(ctx, agreedSchema-1); err != nil {

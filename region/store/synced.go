@@ -8,16 +8,16 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// syncedTable needs no new version of the schema. An older build does not update the row, but it begins an epoch when it
-// detects a restore, which makes the row invalid.
+// createSyncedTable creates the table behind Session.Synced. It needs no new schema version: an older build does not
+// update the row, but it begins an epoch when it detects a restore, which invalidates the row.
 const syncedTable = `create table if not exists synced (
 	only_row boolean primary key default true check (only_row),
 	epoch    bigint not null, -- of the own log. The row is invalid in any other epoch
 	synced   boolean not null,
-	stable   text not null default '' -- as in Session.StableUnmet. It stays valid in later epochs
+	stable   text not null default '' -- as in Session.StableUnsynced. It remains valid in later epochs
 )`
 
-// putSynced stores the flag for the present epoch, unless another process has written since the cycle $2.
+// upsertSynced stores the synced flag for the current epoch, provided that the commit count is still $2.
 const putSynced = `insert into synced (epoch, synced) select epoch, $1 from log_head where cycle = $2
 	on conflict (only_row) do update set epoch = excluded.epoch, synced = excluded.synced`
 
@@ -51,15 +51,16 @@ func (w *Session) SetSynced(ctx context.Context, synced bool) error {
 	return nil
 }
 
-// StableUnmet covers the entries of unmet logs that the region has ever known to be stable. The caller must not change it.
+// StableUnsynced returns the highest positions that the region has ever known to be stable in unsynced logs, which a
+// region writes before it has caught up with its peers. The caller must not modify the vector.
 func (w *Session) StableUnmet() crdt.Vector { return w.stableUnmet }
 
-// SetStableUnmet stores what StableUnmet returns.
+// SetStableUnsynced stores the vector that StableUnsynced returns.
 func (w *Session) SetStableUnmet(ctx context.Context, stable crdt.Vector) error {
 	_, err := w.conn.Exec(ctx, `insert into synced (epoch, synced, stable) values (0, false, $1)
 		on conflict (only_row) do update set stable = excluded.stable`, stable.String())
 	if err == nil {
 		w.stableUnmet = stable
 	}
-	return unavailable("save which unmet logs are stable", err)
+	return unavailable("save which unsynced logs are stable", err)
 }

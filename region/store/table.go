@@ -11,22 +11,24 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// table is a class whose rows are cells of a cycle. K names a row: a key, or a member of one.
+// table is the generic classStore, for classes whose rows a transaction holds as state.Cell values. K identifies a row
+// (a key or a state.Member), and R is the row's value.
 type table[K comparable, R any] struct {
 	layout
 	batcher[K, R]
 	cells func(*state.Rows) map[K]*state.Cell[R]
-	put   func(*pgx.Batch, map[K]*state.Cell[R]) // writes those that have changed
+	put   func(*pgx.Batch, map[K]*state.Cell[R]) // queues the writes of the changed cells
 	row   func(R) state.Row
 
-	some   string // reads the first rows of whole keys, and single rows; "" if a key has one row
-	all    string // reads the rows of a span in the order of state.Row
-	common string // reads what regions have in common of each row: the key, and all else as text
+	some   string // query built by selectMembersSQL; "" if each key has one row
+	all    string // query for the rows in a keyRange, in the order of state.Row
+	common string // query for each row's key, and a text form of the columns that are equal in all regions
 }
 
 func (t *table[K, R]) write(b *pgx.Batch, rows *state.Rows) { t.put(b, t.cells(rows)) }
 
-// fill reads the whole set or object of a tag or a field, unless that is large, so that readers find it in the cache.
+// fill implements classStore. For a tag or field it loads the whole record, unless the record is large, so that later
+// reads hit the cache.
 func (t *table[K, R]) fill(b *pgx.Batch, rows *state.Rows) {
 	cells := t.cells(rows)
 	if len(cells) == 0 {
@@ -50,10 +52,10 @@ func (t *table[K, R]) fill(b *pgx.Batch, rows *state.Rows) {
 	})
 }
 
-// pageKeys is how many rows are read for their keys at once, in about a millisecond.
+// keyScanPageSize is the number of rows that queueKeyScan reads at once, which takes about a millisecond.
 const pageKeys = 1000
 
-// queueKeys reads which keys a table has, a page each time, until the cache knows them all.
+// queueKeyScan queues a query for the next page of the table's keys, until the cache knows which keys exist.
 func (t *table[K, R]) queueKeys(b *pgx.Batch) {
 	after, more := t.cache.NextKeys()
 	if !more {

@@ -53,8 +53,7 @@ var (
 	withoutTags = without("tags", "key text, tag text, origin text")
 )
 
-// putTags writes the difference between the dots as read and as they are now. An origin has at
-// most one dot per tag.
+// putTags queues the inserts and deletes for the dots that changed in cells. An origin has at most one dot per tag.
 func putTags(b *pgx.Batch, cells map[state.Member]*state.Cell[crdt.Dots]) {
 	var put, gone struct {
 		keys, tags, origins []string
@@ -81,7 +80,7 @@ func putTags(b *pgx.Batch, cells map[state.Member]*state.Cell[crdt.Dots]) {
 	}
 }
 
-// scanTags takes the columns key, tag, origin, ordinal and seq.
+// scanTags is the scanner for tags. It expects the columns key, tag, origin, ordinal and seq.
 func scanTags(rows pgx.Rows, each func(key, tag string, dots crdt.Dots) error) error {
 	var (
 		key, tag, lastKey, lastTag string

@@ -12,7 +12,7 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// scanTexts takes textColumns, ordered by key.
+// scanTexts is the scanner for texts. It expects textColumns, ordered by key.
 func scanTexts(rows pgx.Rows, each func(key, name string, runs []text.Run) error) error {
 	var (
 		key, last            string
@@ -44,7 +44,7 @@ func scanTexts(rows pgx.Rows, each func(key, name string, runs []text.Run) error
 	return each(last, "", runs)
 }
 
-// vectors parses each vector once: all runs of an entry have the same one.
+// vectorCache caches parsed version vectors by their text. All rows written by one entry have the same vector.
 type vectors map[string]crdt.Vector
 
 func (p vectors) of(column pgtype.Text) (crdt.Vector, error) {
@@ -78,7 +78,7 @@ func parseLetter(s string) (id text.ID, err error) {
 	return id, err
 }
 
-// textRows collects rows of text_run as columns.
+// textRows collects rows of the text_run table, one slice per column, for a bulk statement.
 type textRows struct {
 	keys, origins, values []string
 	places                []int64
@@ -101,7 +101,7 @@ func (c *textRows) add(key string, r *text.Run) {
 	c.after = append(c.after, after)
 }
 
-// logName is "" for the start of a text, which is in no log.
+// logName returns the name of o, or "" for the zero Origin, which marks the start of a text.
 func logName(o crdt.Origin) string {
 	if o == (crdt.Origin{}) {
 		return ""
@@ -124,7 +124,7 @@ var (
 	withoutText = without("text_run", "key text, origin text, letter bigint")
 )
 
-// write writes the runs that have changed.
+// write queues the statements that store the changed text runs.
 func (t *texts) write(b *pgx.Batch, rows *state.Rows) {
 	var gone, put textRows
 	for key, doc := range rows.Text {

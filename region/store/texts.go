@@ -18,35 +18,35 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// textTable has the runs of texts, as package text describes them. Like worldTable it is no new version of the schema:
-// that begins with the first text. To look for an index would wait for others who use the table.
+// createTextTable creates the table of text runs (see package text). It leaves the schema version unchanged; the first
+// text raises the version. It avoids CREATE INDEX IF NOT EXISTS, which would wait for a table lock.
 const textTable = `do $$ begin if to_regclass('text_run') is null then
 create table text_run (
 	key     text collate "C" not null,
 	place   bigint not null,            -- orders the runs of a text
-	origin  text collate "C" not null,  -- log that numbers the letters; '' at the start of the text
+	origin  text collate "C" not null,  -- log that numbers the characters; '' at the start of the text
 	letter  bigint not null,            -- number of the first one
 	value   text   not null,
 	seq     bigint not null,            -- entry that inserted it
 	removed text,                       -- entries that removed it; null while it is in the text
-	after   text,                       -- letter after which it was inserted. Like seen it is null once every region has it
+	after   text,                       -- character after which it was inserted. Like seen it is null once every region has it
 	seen    text,                       -- what its writer had applied
 	primary key (key, origin, letter)
 ) with (fillfactor = 80);
 create index text_run_open on text_run (key) where ` + open + `;
 end if; end $$`
 
-// visibleRuns is the table text_run without the hidden rows of deleted texts.
+// visibleRunsSQL returns a subquery for text_run without the hidden rows of deleted texts.
 func visibleRuns() string {
 	return "(select * from text_run where " + visible(region.Text, "text_run") + ") text_run"
 }
 
-// textValues selects key and value of all texts.
+// textValuesSQL returns a query for the key and content of every text.
 func textValues() string {
 	return "select key, coalesce(string_agg(value, '' order by place) filter (where removed is null), '') as value from " + visibleRuns() + " group by key"
 }
 
-// open are the rows that text.Document.Collect may still change.
+// whereCollectable is the SQL condition for the text runs that text.Document.Collect may still compact.
 const open = `letter > 0 and (seen is not null or removed is not null and value <> ' ')`
 
 // textSchema is the version of the schema from which a database may have texts and pinned keys.
@@ -54,7 +54,7 @@ const textSchema = 7
 
 const textColumns = "key, place, origin, letter, value, seq, removed, after, seen"
 
-// texts are read as documents.
+// textStore is the classStore for texts. It loads each text as a whole text.Document.
 type texts struct {
 	layout
 	cache *rowcache.Texts
@@ -86,7 +86,8 @@ func (t *texts) snapshot(s *Snapshot, keys span) iter.Seq2[state.Row, error] {
 		func(runs []text.Run) state.Row { return state.Row{Runs: runs} })
 }
 
-// digest has each text once. Places and the borders of runs differ by region, letters do not.
+// digest calls visit once per text, with its characters and their IDs. Run positions and boundaries are left out,
+// because they differ between regions.
 func (t *texts) digest(ctx context.Context, tx pgx.Tx, see func(key, row string)) error {
 	rows, _ := tx.Query(ctx, "select "+textColumns+" from "+visibleRuns()+" where removed is null order by key, place")
 	return scanTexts(rows, func(key, _ string, runs []text.Run) error {
@@ -104,7 +105,7 @@ func (t *texts) digest(ctx context.Context, tx pgx.Tx, see func(key, row string)
 	})
 }
 
-// queueTexts reads documents. Those of texts without rows are new.
+// queueReadTexts queues a query that loads the documents of keys into texts. A key without rows gets an empty document.
 func queueTexts(b *pgx.Batch, keys []string, texts map[string]*text.Document) {
 	b.Queue("select "+textColumns+" from "+visibleRuns()+" where key = any($1) order by key", keys).Query(func(rows pgx.Rows) error {
 		err := scanTexts(rows, func(key, _ string, runs []text.Run) error {
@@ -120,7 +121,8 @@ func queueTexts(b *pgx.Batch, keys []string, texts map[string]*text.Document) {
 	})
 }
 
-// Text reads a text, and the vector that names exactly what it shows. One that was never edited is empty.
+// Text returns the content of a text, and the exact version vector of that content. A text that was never edited is
+// empty.
 func (s *Store) Text(ctx context.Context, key string) (value string, at crdt.Vector, err error) {
 	if value, at, ok := s.classes.text.cache.Read(key); ok {
 		return value, at, nil
@@ -141,8 +143,8 @@ func (s *Store) Text(ctx context.Context, key string) (value string, at crdt.Vec
 	return value, at, unavailable("read a text", err)
 }
 
-// LoadTexts sees to it that the writer finds texts in memory: to read a long one takes seconds. It returns about how many
-// bytes they take.
+// LoadTexts loads texts into the cache, so that the writer does not stall: reading a long text takes seconds. It
+// returns their approximate size in bytes.
 func (s *Store) LoadTexts(ctx context.Context, keys ...string) (size int, err error) {
 	if size, missing := s.classes.text.cache.Missing(keys); len(missing) == 0 {
 		return size, nil
@@ -168,7 +170,8 @@ func (s *Store) LoadTexts(ctx context.Context, keys ...string) (size int, err er
 	})
 }
 
-// OpenTexts lists texts after a key in which something may be left to collect, from the next limit rows of which that is so.
+// CollectableTexts returns the keys of texts that may need garbage collection, starting after the given key. It
+// examines at most limit candidate rows.
 func (s *Store) OpenTexts(ctx context.Context, after string, limit int) ([]string, error) {
 	rows, _ := s.pool.Query(ctx, "select key from text_run where "+open+" and key > $1 order by key limit $2", after, limit)
 	keys, err := pgx.CollectRows(rows, pgx.RowTo[string])

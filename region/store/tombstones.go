@@ -10,15 +10,17 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// Tombstone is a removed field of prefs.
+// FieldTombstone marks a removed field of a prefs record.
 type Tombstone struct {
 	Field state.Member
 	crdt.Register
-	// Last is set if the tombstone may be all that says that the object exists: it has no later field and none that is set, or it has hidden rows.
+	// MayBeLast is set if the tombstone may be the only row that keeps the record in existence: the record has neither
+	// a later field nor a live field, or it has hidden rows.
 	Last bool
 }
 
-// tombstonesAfter looks at no more rows than it returns, but for the fields of an object whose last one was removed.
+// selectFieldTombstones is the query of Store.FieldTombstones. It examines only the rows that it returns, except that
+// it scans a record whose last field was removed.
 const tombstonesAfter = `
 	select key, field, stamp, origin, seq, ordinal,
 		exists (select from life where class = 'prefs' and life.key = p.key and ` + hiding + `) or
@@ -26,7 +28,7 @@ const tombstonesAfter = `
 		and not exists (select from prefs q where q.key = p.key and not q.removed offset 0)
 	from prefs p where removed and (key, field) > ($1, $2) order by key, field limit $3`
 
-// Tombstones reads the next removed fields after one.
+// FieldTombstones returns up to limit removed prefs fields, starting behind the cursor after.
 func (s *Store) Tombstones(ctx context.Context, after state.Member, limit int) (page []Tombstone, err error) {
 	var t Tombstone
 	t.Null = true
@@ -38,15 +40,16 @@ func (s *Store) Tombstones(ctx context.Context, after state.Member, limit int) (
 	return page, unavailable("find tombstones", err)
 }
 
-// hiding are the rows of life that hide rows of a deleted record.
+// whereHidesRows is the SQL condition for the tombstones that hide the remaining rows of a deleted record.
 const hiding = "part like '" + state.ClearedPart + "%'"
 
-// hidingIndex lets Hidden skip all other tombstones. It is no new version of the schema.
+// createHidingIndex creates the partial index for Store.HidingTombstones. It leaves the schema version unchanged.
 const hidingIndex = `do $$ begin if to_regclass('life_hiding') is null then
 create index life_hiding on life (class, key) where ` + hiding + `;
 end if; end $$`
 
-// Hidden reads the next parts of lives, after those of a record, that hide rows. It exceeds limit to return all of the last record.
+// HidingTombstones returns about limit tombstones that hide rows of deleted records, starting after the given record.
+// It exceeds limit rather than split the tombstones of the last record.
 func (s *Store) Hidden(ctx context.Context, after region.Ref, limit int) ([]Part, error) {
 	const next = hiding + " and (class, key) > ($1, $2)"
 	return s.parts(ctx, next+` and (class, key) <= (

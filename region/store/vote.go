@@ -10,21 +10,21 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// voteTable has the region's vote (region.Vote), apart from the writer's tables: a join may hold those for
-// minutes. A database that is new, or known to be an older copy, has no row: it has forgotten its vote. One of a
-// build that did not vote gets an empty one.
+// createVoteTable creates the table for the region's Paxos state (region.Vote). It is separate from the writer's
+// tables, which a snapshot installation may lock for minutes. A new or rolled-back database has no row, meaning that an
+// earlier vote may be lost. A database from a build without elections gets an empty vote.
 const voteTable = `do $$ begin
 	if to_regclass('vote') is null then
 		create table vote (
 			one   boolean primary key default true check (one),
-			cycle bigint not null,   -- changes so far: only who has read the last one may make the next
+			cycle bigint not null,   -- revision, for compare-and-swap
 			vote  jsonb  not null
 		);
 		insert into vote (cycle, vote) select 1, '{}' where exists (select from log_head);
 	end if;
 end $$`
 
-// Vote reads the region's vote, and its cycle: 0 if there is none.
+// Vote returns the region's stored vote and its revision. The revision is 0 if no vote is stored.
 func (s *Store) Vote(ctx context.Context) (v region.Vote, cycle int64, err error) {
 	err = s.pool.QueryRow(ctx, "select cycle, vote from vote").Scan(&cycle, &v)
 	if errors.Is(err, pgx.ErrNoRows) {
@@ -33,12 +33,12 @@ func (s *Store) Vote(ctx context.Context) (v region.Vote, cycle int64, err error
 	return v, cycle, unavailable("read the vote", err)
 }
 
-// agreedSchema is the version of the schema from which regions agree on who decides about handles. Builds that
-// decide by topology.yaml alone refuse to start with it.
+// electionSchema is the schema version from which the owners of handles are elected. Builds that take the owners from
+// topology.yaml alone refuse to open such a database.
 const agreedSchema = 6
 
-// SaveVote replaces the vote that was read, or saved, with cycle. After an error that may have happened: read
-// it again, and save it once more before anybody is told of it.
+// SaveVote stores v if the stored vote still has the given revision (compare-and-swap). After an error the outcome is
+// unknown: read the vote and save it again before reporting it to any peer.
 func (s *Store) SaveVote(ctx context.Context, v region.Vote, cycle int64) error {
 	return unavailable("save the vote", pgx.BeginFunc(ctx, s.pool, func(tx pgx.Tx) error {
 		sql := "update vote set cycle = cycle + 1, vote = $2 where cycle = $1"
@@ -50,7 +50,7 @@ func (s *Store) SaveVote(ctx context.Context, v region.Vote, cycle int64) error 
 		case err != nil:
 			return err
 		case saved.RowsAffected() == 0:
-			return fmt.Errorf("%w: the vote is no longer at cycle %d", region.ErrFenced, cycle)
+			return fmt.Errorf("%w: the vote is no longer at revision %d", region.ErrFenced, cycle)
 		case v.Assignment.Leads():
 			_, err = tx.Exec(ctx, refuseOlderBuilds, agreedSchema)
 		}

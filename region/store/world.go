@@ -9,8 +9,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// worldTable, like voteTable, adds a table without a new version of the schema, so that an older build can be put
-// back. A new database gets a row; one of the first release has none.
+// createWorldTable creates the table behind Session.World. It leaves the schema version unchanged, so that a downgrade
+// remains possible. A new database gets a placeholder row; a database from the first release has no row.
 const worldTable = `create table if not exists world (
 	one     boolean primary key default true check (one),
 	digest  text   not null,
@@ -18,8 +18,8 @@ const worldTable = `create table if not exists world (
 );
 insert into world (digest, regions) select 'none', '{}' where not exists (select from log_head) on conflict do nothing`
 
-// loadWorld reads the world in which this database last decided about handles. Call it before loadHead: a
-// database without a head is new.
+// loadWorld creates the tables that no migration creates, and reads the stored membership. Call it before loadHead,
+// because it recognizes a new database by the empty log_head.
 func (w *Session) loadWorld(ctx context.Context) error {
 	create := w.store.classes.sql(";", func(l *layout) string { return l.create })
 	if _, err := w.conn.Exec(ctx, worldTable+";"+voteTable+";"+create+";"+pinTable+";"+lifeTable+";"+hidingIndex+";"+erasureTable+";"+claimantIndex, pgx.QueryExecModeSimpleProtocol); err != nil {
@@ -32,10 +32,10 @@ func (w *Session) loadWorld(ctx context.Context) error {
 	return unavailable("read the world", err)
 }
 
-// World is the one in which this database last decided about handles.
+// World returns the cluster membership under which this database last led handle shards.
 func (w *Session) World() region.World { return w.world }
 
-// SetWorld stores the world in which it decides from now on.
+// SetWorld stores the cluster membership under which this database leads handle shards from now on.
 func (w *Session) SetWorld(ctx context.Context, world region.World) error {
 	_, err := w.conn.Exec(ctx, `insert into world (digest, regions) values ($1, $2)
 		on conflict (one) do update set digest = excluded.digest, regions = excluded.regions`, world.Digest, world.Regions)

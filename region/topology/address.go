@@ -9,14 +9,14 @@ import (
 	"strings"
 )
 
-// listener is an address that something listens on.
+// listener is one listening address in the topology.
 type listener struct {
-	name    string // its place in the file
+	name    string // path of the address in topology.yaml, such as us.http
 	address string
 	set     func(address string)
 }
 
-// listeners lists all addresses on which parts of the world listen.
+// listeners returns the addresses of all regions, routers, databases, link proxies and the witness.
 func (t *Topology) listeners() []listener {
 	var all []listener
 	for i := range t.Regions {
@@ -55,7 +55,7 @@ func (t *Topology) validateAddresses() error {
 	return nil
 }
 
-// movePorts adds t.Ports to every port on this machine and sets it to 0.
+// applyPortOffset adds t.Ports to the port of every loopback address, and resets t.Ports to 0.
 func (t *Topology) movePorts() error {
 	if t.Ports == 0 {
 		return nil
@@ -67,7 +67,7 @@ func (t *Topology) movePorts() error {
 		if !isLocal(l.address) {
 			continue
 		}
-		host, port, _ := net.SplitHostPort(l.address) // Validate has checked it
+		host, port, _ := net.SplitHostPort(l.address) // Validate has checked the address.
 		n, err := strconv.Atoi(port)
 		if err != nil {
 			return fmt.Errorf("ports: cannot be added to %s: write %q as a number", l.name, port)
@@ -89,7 +89,7 @@ func (t *Topology) movePorts() error {
 
 func local(port int) string { return fmt.Sprintf("127.0.0.1:%d", port) }
 
-// isLocal reports whether only this machine can reach address.
+// isLoopback reports whether address is a host:port that only this machine can reach.
 func isLocal(address string) bool {
 	host, _, err := net.SplitHostPort(address)
 	return err == nil && !isDSN(address) && (host == "localhost" || net.ParseIP(host).IsLoopback())

@@ -9,29 +9,29 @@ import (
 	"strings"
 )
 
-// Clusters are the NATS clusters that keep the logs of some regions. The other regions embed a
+// Clusters configures the external NATS clusters that store regions' logs. A region without a cluster embeds a NATS
 // server.
 type Clusters struct {
 	URL         map[string]string `yaml:"url,omitempty"`         // by region: nats://a:4222,b:4222,c:4222, or tls://…
-	Credentials map[string]string `yaml:"credentials,omitempty"` // by region: a file, at the same path everywhere
-	// World begins the names of streams and subjects, for clusters that several worlds share.
+	Credentials map[string]string `yaml:"credentials,omitempty"` // credentials file by region; the path must be the same on every machine
+	// World is a prefix for stream and subject names, so that several deployments can share a NATS cluster.
 	World    string `yaml:"world,omitempty"`
 	Replicas int    `yaml:"replicas,omitempty"` // servers that store a log: 1, 3 or 5. Defaults to 3
 }
 
-// Cluster is one region's cluster.
+// Cluster is the external NATS cluster of one region.
 type Cluster struct {
 	Scheme      string   // nats or tls
 	Servers     []string // host:port
-	Credentials string   // a file, or ""
-	World       string   // as in Clusters
+	Credentials string   // path of the credentials file, or ""
+	World       string   // prefix for stream and subject names
 	Replicas    int
 }
 
-// URL is for clients in the cluster's own region.
+// URL returns the URL by which the cluster's own region connects to it.
 func (c Cluster) URL() string { return c.at(c.Servers) }
 
-// at returns the URL for clients that reach the servers at other addresses.
+// urlFor returns the cluster's URL with the given server addresses.
 func (c Cluster) at(addresses []string) string {
 	urls := make([]string, len(addresses))
 	for i, a := range addresses {
@@ -48,7 +48,7 @@ func (t *Topology) Cluster(region string) (Cluster, bool) {
 	}
 	c, err := parseCluster(url)
 	c.Credentials, c.World, c.Replicas = t.NATS.Credentials[region], t.NATS.World, cmp.Or(t.NATS.Replicas, 3)
-	return c, err == nil // Validate has reported it
+	return c, err == nil // Validate reports a parse error.
 }
 
 // parseCluster accepts nats://a:4222,b:4222 and nats://a:4222,nats://b:4222. Its errors do not show

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// defaults returns the sections that do not depend on the regions.
+// defaults returns a Topology with the default values that do not depend on the list of regions.
 func defaults() *Topology {
 	return &Topology{
 		Jitter:  10 * time.Millisecond,
@@ -25,7 +25,7 @@ func defaults() *Topology {
 	}
 }
 
-// fillRTT sets the missing distances.
+// fillRTT sets a default round-trip time for each pair of regions that has none.
 func (t *Topology) fillRTT() {
 	if t.RTT == nil {
 		t.RTT = map[string]time.Duration{}
@@ -40,8 +40,7 @@ func (t *Topology) fillRTT() {
 	}
 }
 
-// usualRTT is typical of data centers in the United States, Europe and Asia, and 100 ms between
-// regions of other names.
+// defaultRTT returns a typical round-trip time between the regions us, eu and ap, and 100 ms for other names.
 func usualRTT(a, b string) time.Duration {
 	switch min(a, b) + "-" + max(a, b) {
 	case "eu-us":
@@ -65,7 +64,7 @@ func (t *Topology) fillOwners() {
 	stay := slices.DeleteFunc(slices.Clone(t.Regions), func(r Region) bool { return r.Removed })
 	for i, r := range stay {
 		left := len(stay) - i
-		to := from + (t.Handles.Shards-from+left-1)/left // rounded up: the first regions have one more
+		to := from + (t.Handles.Shards-from+left-1)/left // Round up, so that the first regions get the extra shards.
 		if from < to {                                   // there may be fewer shards than regions
 			t.Handles.Owners[r.Name] = fmt.Sprintf("%d-%d", from, to-1)
 		}

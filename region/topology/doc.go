@@ -1,7 +1,7 @@
-// Package topology reads topology.yaml: the regions and their addresses, the distances and links
-// between them, who owns which handle shard, and how long logs are kept. Fixed is what a running region cannot change.
+// Package topology reads topology.yaml: the regions and their addresses, the round-trip times and links between them,
+// the home of each handle shard, and log retention. Topology.StartupSettings returns the part that needs a restart to
+// change.
 //
-// Everything but the names of the regions has a default. A file that is valid without defaults is
-// taken as it is: if it has no jitter, links or relay, there are none. A Topology is immutable once
-// loaded.
+// Everything but the region names has a default. A file that is valid without defaults gets none: if it omits jitter,
+// links or relay, they are off. A Topology is immutable once loaded.
 package topology

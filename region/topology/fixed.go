@@ -2,7 +2,8 @@ package topology
 
 import "time"
 
-// Fixed is what a region reads only when it starts. Changes of all else it applies while it runs.
+// StartupSettings returns the part of t that region reads only at startup. All other settings can be reloaded while it
+// runs.
 func (t *Topology) Fixed(region string) Topology {
 	fixed := *t
 	fixed.RTT, fixed.Jitter, fixed.Links, fixed.Handles, fixed.Router = nil, 0, Links{}, Handles{}, Router{}

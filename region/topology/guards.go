@@ -1,21 +1,22 @@
 package topology
 
-// Guards protect reads. Experiments switch them off to show what they prevent.
+// Guards are switches for the mechanisms that keep reads consistent. Experiments turn them off to show the resulting
+// anomalies.
 type Guards struct {
-	// CausalWait makes an entry wait for what its writer had seen (I6). Without it, an entry still
-	// waits for the tags that it removes, or regions would differ (I7). Defaults to true.
+	// CausalWait delays applying an entry until its causal dependencies are applied (I6). Even if it is off, a tag
+	// removal waits for the additions that it removes, or regions would diverge (I7). Defaults to true.
 	CausalWait *bool `yaml:"causal_wait,omitempty"`
-	// Readiness makes a region that returns catch up before it serves (I13). Defaults to true.
+	// Readiness makes a restarted region catch up before it serves clients (I13). Defaults to true.
 	Readiness *bool `yaml:"readiness,omitempty"`
 }
 
-// CausalWaitOff reports whether I6 is given up.
+// CausalWaitOff reports whether causal delivery (I6) is disabled.
 func (g Guards) CausalWaitOff() bool { return g.CausalWait != nil && !*g.CausalWait }
 
-// ReadinessOff reports whether I13 is given up.
+// ReadinessOff reports whether a region may serve before it has caught up, in violation of I13.
 func (g Guards) ReadinessOff() bool { return g.Readiness != nil && !*g.Readiness }
 
-// Off lists the guards that are off, by their names in topology.yaml.
+// Disabled returns the topology.yaml names of the guards that are off.
 func (g Guards) Off() []string {
 	var names []string
 	if g.CausalWaitOff() {

@@ -10,7 +10,7 @@ import (
 
 const maxShards = 1 << 16
 
-// Handles says which region owns which shard of the handles (I10).
+// Handles assigns each shard of the handle namespace to its home region (I10).
 type Handles struct {
 	Shards int               `yaml:"shards"`
 	Owners map[string]string `yaml:"owners"` // region -> "0-21" or "3" or "0-4,9"
@@ -21,7 +21,7 @@ func (h Handles) Shard(name string) int {
 	return int(crc32.ChecksumIEEE([]byte(name)) % uint32(h.Shards))
 }
 
-// Owner returns the region that decides who holds the handle.
+// Owner returns the region to which topology.yaml assigns the handle's shard.
 func (h Handles) Owner(name string) string {
 	shard := h.Shard(name)
 	for region, ranges := range h.Owners {

@@ -5,12 +5,12 @@ import (
 	"slices"
 )
 
-// OnNamedHosts returns t as it is in containers, where each part has a host of its own: region-us,
-// postgres-us, router-us, toxiproxy, and links-us for the links that us dials. The ports are the same.
+// ForContainers returns a copy of t in which each component has its container's host name: region-us, postgres-us,
+// router-us, toxiproxy, and links-us for the links that the region us dials. The ports are unchanged.
 func (t *Topology) OnNamedHosts() *Topology {
 	named := *t
 	named.Regions = slices.Clone(t.Regions)
-	named.Insecure = t.Insecure || t.Trust == "" // the networks are its own
+	named.Insecure = t.Insecure || t.Trust == "" // The container networks are private.
 	for i := range named.Regions {
 		r := &named.Regions[i]
 		for _, p := range t.parts(r) {
@@ -33,6 +33,6 @@ func (t *Topology) OnNamedHosts() *Topology {
 }
 
 func onHost(host, address string) string {
-	_, port, _ := net.SplitHostPort(address) // Load has checked it
+	_, port, _ := net.SplitHostPort(address) // Load has validated the address.
 	return net.JoinHostPort(host, port)
 }

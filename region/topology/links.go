@@ -10,7 +10,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Protocol is what a link carries.
+// Protocol is the network protocol of a link between regions.
 type Protocol string
 
 const (
@@ -18,7 +18,7 @@ const (
 	HTTP Protocol = "http" // requests, from dialer to target
 )
 
-// Links is toxiproxy's API and its listeners, by link name. Without listeners, regions connect
+// Links holds the address of toxiproxy's API, and its proxy addresses by link name. Without proxies, regions connect
 // directly.
 type Links struct {
 	API       string            `yaml:"api"`
@@ -29,9 +29,9 @@ type Links struct {
 type Link struct {
 	Dialer, Target string
 	Protocol       Protocol
-	Server         int    // in Target's cluster, from 0
+	Server         int    // index of the server in Target's NATS cluster
 	Listen         string // address of the proxy
-	Upstream       string // address behind it
+	Upstream       string // address to which the proxy forwards
 }
 
 // Name is the proxy's name in toxiproxy, such as us_eu_http, or us_eu_nats_2 for the second server of
@@ -44,7 +44,8 @@ func (l Link) Name() string {
 	return name
 }
 
-// AllLinks lists all links by name. A witness has none if the file gives them no listeners: it is dialed directly.
+// AllLinks returns all links, sorted by name. It omits the witness's links that have no proxy address, which are dialed
+// directly.
 func (t *Topology) AllLinks() []Link {
 	return slices.DeleteFunc(t.everyLink(), func(l Link) bool { return l.Listen == "" && l.witness() })
 }
@@ -62,12 +63,12 @@ func (t *Topology) everyLink() []Link {
 			}
 		}
 	}
-	links = slices.DeleteFunc(links, func(l Link) bool { return l.Protocol == HTTP && l.witness() }) // it needs reports only
+	links = slices.DeleteFunc(links, func(l Link) bool { return l.Protocol == HTTP && l.witness() }) // The witness only exchanges reports, over NATS.
 	slices.SortFunc(links, func(a, b Link) int { return cmp.Compare(a.Name(), b.Name()) })
 	return links
 }
 
-// ends are the regions, and the witness.
+// endpoints returns the regions, followed by the witness if there is one.
 func (t *Topology) ends() []Region {
 	if t.Witness == nil {
 		return t.Regions
@@ -75,7 +76,7 @@ func (t *Topology) ends() []Region {
 	return append(slices.Clone(t.Regions), Region{Name: region.Witness, NATS: t.Witness.NATS})
 }
 
-// Linked lists what links connect: the regions, and the witness if it has any.
+// LinkedNames returns the names of all regions, and of the witness if it has proxied links.
 func (t *Topology) Linked() []string {
 	names := t.Names()
 	if slices.ContainsFunc(t.AllLinks(), Link.witness) {
@@ -84,7 +85,7 @@ func (t *Topology) Linked() []string {
 	return names
 }
 
-// links returns those from one region to another, one for each server there.
+// linksBetween returns the links from dialer to target for protocol p, one per server of target.
 func (t *Topology) links(dialer string, target Region, p Protocol) (links []Link) {
 	for i, upstream := range t.servers(target, p) {
 		l := Link{Dialer: dialer, Target: target.Name, Protocol: p, Server: i, Upstream: upstream}
@@ -105,8 +106,8 @@ func (t *Topology) servers(r Region, p Protocol) []string {
 	return []string{r.NATS}
 }
 
-// Address returns where dialer reaches target, directly or by a link. For a cluster it is the URL of
-// all servers.
+// Address returns the address at which dialer reaches target, directly or through a proxy. For a NATS cluster it
+// returns a URL with all servers.
 func (t *Topology) Address(dialer, target string, p Protocol) string {
 	ends := t.ends()
 	at := slices.IndexFunc(ends, func(r Region) bool { return r.Name == target })
@@ -126,7 +127,7 @@ func (t *Topology) Address(dialer, target string, p Protocol) string {
 	return addresses[0]
 }
 
-// validateLinks checks that there are either all links or none.
+// validateLinks checks that either every link between regions has a proxy address, or none has.
 func (t *Topology) validateLinks() error {
 	if len(t.Links.Listeners) == 0 {
 		return nil

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Here returns the region with the addresses that it listens on, in place of those that others dial.
+// WithListenAddresses returns a copy of r whose advertised addresses are replaced by the addresses to bind.
 func (r Region) Here() Region {
 	for _, address := range []*string{&r.Router, &r.HTTP, &r.NATS, &r.Monitor} {
 		*address = listenOn(r.Listen, *address)
@@ -14,8 +14,8 @@ func (r Region) Here() Region {
 	return r
 }
 
-// Here returns the witness with the addresses that it listens on, in place of those that regions dial. Without a witness
-// it has none.
+// WithListenAddresses returns a copy of w whose advertised addresses are replaced by the addresses to bind. It returns
+// the zero Witness if w is nil.
 func (w *Witness) Here() Witness {
 	if w == nil {
 		return Witness{}
@@ -23,7 +23,8 @@ func (w *Witness) Here() Witness {
 	return Witness{HTTP: listenOn(w.Listen, w.HTTP), NATS: listenOn(w.Listen, w.NATS)}
 }
 
-// listenOn keeps an address that is for this machine alone.
+// bindAddress replaces the host of address by host. It leaves address unchanged if it is loopback or either argument is
+// empty.
 func listenOn(host, address string) string {
 	if host == "" || address == "" || isLocal(address) {
 		return address
@@ -31,7 +32,7 @@ func listenOn(host, address string) string {
 	return onHost(host, address)
 }
 
-// validateListen checks that listen is a host without a port.
+// validateListen checks that each "listen" setting is a host without a port.
 func (t *Topology) validateListen() error {
 	all := map[string]string{}
 	for _, r := range t.Regions {

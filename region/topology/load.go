@@ -19,7 +19,7 @@ func Load(path string) (*Topology, error) {
 	return Parse(path, text)
 }
 
-// Parse is Load for a content that is or will be in the file at path.
+// Parse is like Load, but takes the file's content. It uses path for error messages and relative paths.
 func Parse(path string, content []byte) (*Topology, error) {
 	text, err := textfile.Decode(content)
 	if err != nil {
@@ -27,10 +27,10 @@ func Parse(path string, content []byte) (*Topology, error) {
 	}
 	t := &Topology{}
 	if err := decode(text, t); err != nil {
-		// without the lines around it, which may contain a password
+		// Omit the source excerpt, which may contain a password.
 		return nil, fmt.Errorf("parse %s: %s", path, yaml.FormatError(err, false, false))
 	}
-	if t.Validate() != nil { // else it needs no defaults
+	if t.Validate() != nil { // A file that is already valid gets no defaults.
 		t, err = complete(text)
 	}
 	if err == nil {
@@ -49,8 +49,8 @@ func Parse(path string, content []byte) (*Topology, error) {
 	return t, nil
 }
 
-// complete reads text over the defaults, so that its zeros and false values count, and then adds the
-// defaults that depend on the regions.
+// decodeWithDefaults decodes text on top of the defaults, so that explicit zero and false values are preserved. It then
+// adds the defaults that depend on the regions, and validates the result.
 func complete(text []byte) (*Topology, error) {
 	t := defaults()
 	if err := decode(text, t); err != nil {

@@ -6,15 +6,16 @@ import (
 	"strings"
 )
 
-// maxLocal is the number of regions with default ports: a link's port has one digit for each end.
+// maxLocalRegions is the number of regions that get default ports. A link's port has one digit for each of its two
+// regions.
 const maxLocal = 9
 
-// part is a part of a region that listens.
+// service is one of a region's listening services, such as its router or database.
 type part struct {
-	key     string // in the file
-	host    string // in containers, before the region's name
+	key     string // key of the address in topology.yaml
+	host    string // container host name, without the region suffix
 	address *string
-	port    int // default for the first region; the next one has the next port
+	port    int // default port in the first region; each further region adds 1
 }
 
 func (t *Topology) parts(r *Region) []part {
@@ -25,7 +26,7 @@ func (t *Topology) parts(r *Region) []part {
 	return append(all, part{"postgres", "postgres", &r.Postgres, 5401})
 }
 
-// fillAddresses puts every part without an address on this machine.
+// fillAddresses assigns a default loopback address to every service that has no address.
 func (t *Topology) fillAddresses() error {
 	remote := t.remote()
 	for i := range t.Regions {
@@ -50,11 +51,11 @@ func (t *Topology) fillAddresses() error {
 	return nil
 }
 
-// Spread reports whether regions dial each other by addresses that are not loopback.
+// IsMultiHost reports whether regions dial each other at addresses that are not loopback.
 func (t *Topology) Spread() bool { return t.remote() != "" }
 
-// remote names an address that other regions dial and that is not on this machine, if there is one.
-// Such a region could not reach 127.0.0.1 here.
+// firstRemoteSetting returns the name, such as us.http, of the first peer-facing address that is not loopback, or "" if
+// there is none. A region at such an address could not reach the loopback defaults of the others.
 func (t *Topology) remote() string {
 	for _, r := range t.Regions {
 		if r.HTTP != "" && !isLocal(r.HTTP) {
@@ -67,8 +68,8 @@ func (t *Topology) remote() string {
 	return ""
 }
 
-// wantsLinks reports whether missing links get defaults: all regions are on this machine, and the
-// file has either some links or no address that other regions dial. listeners: {} means no links.
+// needsDefaultLinks reports whether missing links get default proxies. That requires all regions to be on this machine,
+// and the file to have either some links or no peer-facing address. "listeners: {}" disables links.
 func (t *Topology) wantsLinks() bool {
 	if len(t.Regions) < 2 || t.remote() != "" {
 		return false
@@ -79,8 +80,8 @@ func (t *Topology) wantsLinks() bool {
 	return !slices.ContainsFunc(t.Regions, func(r Region) bool { return r.HTTP != "" || r.NATS != "" })
 }
 
-// fillLinks adds the missing listeners. The last two digits of a port are the places of dialer and
-// target in the file: us_eu_nats has 21012, us_eu_http 21112, and us_eu_nats_2 21212. The witness has place 0.
+// fillLinks adds the missing proxy addresses. The last two digits of a port are the positions of dialer and target in
+// the file: us_eu_nats has 21012, us_eu_http 21112, and us_eu_nats_2 21212. The witness has position 0.
 func (t *Topology) fillLinks() {
 	if t.Links.API == "" {
 		t.Links.API = local(8474)

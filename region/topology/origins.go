@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// validateOrigins wants each origin as browsers write it: they are compared as text.
+// validateOrigins checks that each CORS origin is written exactly as browsers send it, because origins are compared as
+// strings.
 func (t *Topology) validateOrigins() error {
 	for _, origin := range t.Origins {
 		if !isOrigin(origin) {

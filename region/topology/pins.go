@@ -10,11 +10,11 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// validatePins wants prefixes that keys can have, of which a key has one at most.
+// validatePins checks that each pin has a valid prefix and a known home region, and that no key can match two pins.
 func validatePins(pins, unpin region.Pins, known map[string]bool) error {
 	for prefix, home := range unpin {
 		if home == "" || pins[prefix] == home {
-			return fmt.Errorf("unpin: %q: name the former home of the prefix, and remove that pin from pins", prefix)
+			return fmt.Errorf("unpin: %q: name the previous home of the prefix, and remove that pin from pins", prefix)
 		}
 	}
 	for prefix, home := range pins {
@@ -31,7 +31,7 @@ func validatePins(pins, unpin region.Pins, known map[string]bool) error {
 	return nil
 }
 
-// pinLines are for the digest of a world.
+// pinLines returns pins as sorted lines, the canonical form that Topology.World hashes.
 func pinLines(pins region.Pins) (lines []string) {
 	for prefix, home := range pins {
 		lines = append(lines, fmt.Sprintf("pin %q %s", prefix, home))

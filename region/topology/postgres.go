@@ -22,6 +22,6 @@ func withoutUser(address string) string {
 	return address[strings.LastIndexByte(address, '@')+1:]
 }
 
-// External reports whether the region's database is not Pangea's to start, stop or delete, because
-// topology.yaml has a connection string.
+// HasExternalDatabase reports whether topology.yaml gives a full connection string for the region. Pangea never starts,
+// stops or deletes such a database.
 func (r Region) External() bool { return isDSN(r.Postgres) }

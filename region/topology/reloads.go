@@ -14,7 +14,7 @@ type Reloads struct {
 	Refused atomic.Bool
 }
 
-// Refuse logs and records that the file is not applied.
+// Refuse logs and records that a reloaded topology.yaml was rejected because of err.
 func (r *Reloads) Refuse(log *slog.Logger, err error) {
 	if r != nil {
 		r.Refused.Store(true)

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// withdraw takes the regions out that are marked as removed, and all that the file says of them. They keep their
-// places in the file, and so the others their default ports. Their shards of handles go to the next region.
+// dropRemovedRegions deletes the regions marked as removed, and their settings, from t. Such regions remain in the file
+// so that the others keep their default ports. Their handle shards go to the next region.
 func (t *Topology) withdraw() error {
 	all := t.Regions
 	t.Regions = slices.DeleteFunc(slices.Clone(all), func(r Region) bool { return r.Removed })
@@ -31,7 +31,7 @@ func (t *Topology) withdraw() error {
 	return nil
 }
 
-// heir is the first region after the i-th that stays.
+// successor returns the first region after all[i] that is not removed, wrapping around at the end.
 func heir(all []Region, i int) string {
 	for _, r := range slices.Concat(all[i:], all[:i]) {
 		if !r.Removed {

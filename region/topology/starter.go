@@ -5,9 +5,9 @@ import (
 	"strings"
 )
 
-// Starter returns a topology.yaml for a new folder: the regions, by default us, eu and ap, and
-// examples of common changes as comments. Ports is added to every port on this machine. Load
-// validates both.
+// StarterFile returns the content of a new topology.yaml with the named regions (by default us, eu and ap) and
+// commented examples of common settings. ports is the offset for all loopback ports. The arguments are validated only
+// when the file is loaded.
 func Starter(ports int, names ...string) []byte {
 	if len(names) == 0 {
 		names = []string{"us", "eu", "ap"}
@@ -34,12 +34,12 @@ type example struct{ line, does string }
 func examples(names []string) []example {
 	all := []example{
 		{"retention: {peer_age: 72h}", "a region away for longer starts anew, from a copy of another"},
-		{"router: {policy: measured}", "clients go where answers are fastest, not where rtt is least"},
+		{"router: {policy: measured}", "clients go where responses are fastest, not where rtt is least"},
 		{"clock: {skew: {" + names[0] + ": -200ms}}", "an experiment: the clock of " + names[0] + " is late"},
 		{"guards: {readiness: false}", "an experiment: a region that returns serves before it has caught up"},
 	}
 	if len(names) == 1 {
-		return all // there is no distance
+		return all // A single region has no round-trip time.
 	}
 	rtt := example{"rtt: {" + names[0] + "-" + names[1] + ": 30ms}", "the round trip between two regions"}
 	return append([]example{rtt}, all...)

@@ -12,8 +12,8 @@ import (
 // Topology is the content of topology.yaml.
 type Topology struct {
 	Regions   []Region                 `yaml:"regions"`
-	RTT       map[string]time.Duration `yaml:"rtt"`    // by pair, "us-eu"
-	Jitter    time.Duration            `yaml:"jitter"` // plus or minus, on the round trip
+	RTT       map[string]time.Duration `yaml:"rtt"`    // round-trip time by pair of regions, such as "us-eu"
+	Jitter    time.Duration            `yaml:"jitter"` // maximum random deviation from the round-trip time
 	Links     Links                    `yaml:"links"`
 	Handles   Handles                  `yaml:"handles"`
 	Retention Retention                `yaml:"retention"`
@@ -22,23 +22,24 @@ type Topology struct {
 	Clock     Clock                    `yaml:"clock,omitempty"`
 	Router    Router                   `yaml:"router,omitempty"`
 	Guards    Guards                   `yaml:"guards,omitempty"`
-	Witness   *Witness                 `yaml:"witness,omitempty"` // nil: there is none
-	// Generation is raised when regions are lost for good: those in the file then decide without them.
+	Witness   *Witness                 `yaml:"witness,omitempty"` // nil if there is no witness
+	// Generation is raised by an operator when regions are permanently lost. The remaining regions then elect handle
+	// owners without them.
 	Generation uint64 `yaml:"generation,omitempty"`
-	// Ports is added to every port on this machine, so that two worlds run side by side. It is 0 once
-	// loaded.
+	// Ports is an offset for every loopback port, so that two worlds can run on one machine. Load applies it and resets
+	// it to 0.
 	Ports int `yaml:"ports,omitempty"`
 	// Trust is the directory of certificates and tokens (package trust); "" if the world has no TLS. See TrustDir.
 	Trust string `yaml:"trust,omitempty"`
-	// Insecure admits plain connections without credentials, beside TLS if there is any.
+	// Insecure allows plaintext connections without credentials, even if TLS is configured.
 	Insecure bool `yaml:"insecure,omitempty"`
-	// Dir is the directory of the file, if Trust is relative to it.
+	// Dir is the directory of topology.yaml. It is set only if Trust is a relative path.
 	Dir string `yaml:"-"`
-	// Pins are the keys that stay in one region, by prefix.
+	// Pins maps key prefixes to the only region that may store such keys.
 	Pins region.Pins `yaml:"pins,omitempty"`
-	// Unpin are former pins that are to end. Regions remember a pin that is merely missing from Pins.
+	// Unpin lists the pins to remove. Deleting a pin from Pins is not enough, because regions remember it.
 	Unpin region.Pins `yaml:"unpin,omitempty"`
-	// Origins are the sites whose pages may write, besides those of a region's or router's own host.
+	// Origins lists the web origins that may send cross-origin requests (CORS).
 	Origins []string `yaml:"origins,omitempty"`
 }
 
@@ -50,41 +51,42 @@ type Region struct {
 	HTTP     string `yaml:"http"`
 	NATS     string `yaml:"nats,omitempty"`
 	Monitor  string `yaml:"monitor,omitempty"`
-	Listen   string `yaml:"listen,omitempty"`  // the host on which it listens, if not on those addresses
+	Listen   string `yaml:"listen,omitempty"`  // host to bind, if it differs from the advertised addresses
 	Postgres string `yaml:"postgres"`          // host:port, or a libpq connection string
-	Removed  bool   `yaml:"removed,omitempty"` // it is no part of the world; false once loaded
+	Removed  bool   `yaml:"removed,omitempty"` // marks a decommissioned region; Load drops such regions
 }
 
 // Retention limits what a region keeps for its peers (I4) and its clients.
 type Retention struct {
-	PeerAge     time.Duration `yaml:"peer_age"`     // silence after which a peer is de-registered
-	PeerBytes   int64         `yaml:"peer_bytes"`   // size of the logs kept for one peer after which it is
-	StreamBytes int64         `yaml:"stream_bytes"` // size of the stream
-	Conflicts   int64         `yaml:"conflicts"`    // lost writes that can be looked up
-	Idempotency time.Duration `yaml:"idempotency"`  // life of an Idempotency-Key
+	PeerAge     time.Duration `yaml:"peer_age"`     // time without a report after which a peer is de-registered
+	PeerBytes   int64         `yaml:"peer_bytes"`   // size of the logs retained for a peer above which the peer is de-registered
+	StreamBytes int64         `yaml:"stream_bytes"` // size limit of the region's NATS stream
+	Conflicts   int64         `yaml:"conflicts"`    // number of conflict records to retain
+	Idempotency time.Duration `yaml:"idempotency"`  // how long an Idempotency-Key is retained
 
-	// LogAge is the age at which an entry that all registered peers have applied is gone. See Age for its default.
+	// LogAge is the age at which an entry is deleted, once all registered peers have applied it. See LogAgeOrDefault.
 	LogAge time.Duration `yaml:"log_age,omitempty"`
 }
 
-// Age is LogAge, or its default. That is not filled in, as builds up to 210faf3 refuse a file with the key.
+// LogAgeOrDefault returns LogAge, or one hour if it is unset. Load does not fill in this default, because builds up to
+// 210faf3 reject a file that has the key.
 func (r Retention) Age() time.Duration { return cmp.Or(r.LogAge, time.Hour) }
 
-// Relay says whether, and after which silence of its origin, a log is read from other regions.
+// Relay configures reading a log from a third region once its origin has been unreachable for the duration After.
 type Relay struct {
 	Enabled bool          `yaml:"enabled"`
 	After   time.Duration `yaml:"after"`
 }
 
-// Clock is the source of stamps. Only experiments change it.
+// Clock configures the clock that timestamps writes. Only experiments change it.
 type Clock struct {
 	Mode string                   `yaml:"mode,omitempty"` // hlc or wall. Defaults to hlc
-	Skew map[string]time.Duration `yaml:"skew,omitempty"` // by region, added to its physical clock
+	Skew map[string]time.Duration `yaml:"skew,omitempty"` // offset added to each region's physical clock
 }
 
-// Router is how routers choose a region.
+// Router configures how routers choose a region.
 type Router struct {
-	Policy string `yaml:"policy,omitempty"` // the nearest is: static, by rtt, or measured. Defaults to static
+	Policy string `yaml:"policy,omitempty"` // how to find the nearest region: "static" (the default) by RTT, or "measured"
 }
 
 // Region returns the region of that name.
@@ -106,7 +108,7 @@ func (t *Topology) Names() []string {
 	return names
 }
 
-// URLs returns the regions' own URLs by name, without routers and links.
+// URLs returns each region's direct URL, which bypasses routers and link proxies, by region name.
 func (t *Topology) URLs() map[string]string {
 	urls := map[string]string{}
 	for _, r := range t.Regions {

@@ -15,7 +15,7 @@ func (t *Topology) TrustDir() string {
 	return filepath.Join(t.Dir, t.Trust)
 }
 
-// Scheme is that of the URLs by which clients reach regions and routers.
+// Scheme returns the URL scheme of regions and routers: "https" or "http".
 func (t *Topology) Scheme() string {
 	if t.Trust != "" {
 		return "https"
@@ -23,7 +23,8 @@ func (t *Topology) Scheme() string {
 	return "http"
 }
 
-// Exposed names an address at which other machines reach the world without TLS, although the file has not allowed that; "" if there is none.
+// ExposedAddress describes the first address that other machines can reach without TLS. It returns "" if there is none,
+// or if Insecure allows that.
 func (t *Topology) Exposed() string {
 	if t.Trust != "" || t.Insecure {
 		return ""
@@ -36,7 +37,7 @@ func (t *Topology) Exposed() string {
 	return ""
 }
 
-// validateTrust checks that a world with TLS only has it for NATS clusters too.
+// validateTrust checks that a world that requires TLS also uses TLS and credentials for remote NATS clusters.
 func (t *Topology) validateTrust() error {
 	for _, r := range t.Regions {
 		c, clustered := t.Cluster(r.Name)

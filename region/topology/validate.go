@@ -51,7 +51,7 @@ func (t *Topology) validateNames() error {
 	return nil
 }
 
-// nameOK reports whether s can be part of the names of proxies and streams, and of version vectors.
+// isValidName reports whether s can be used in proxy names, stream names and version vectors.
 func nameOK(s string) bool {
 	if s == "" || len(s) > 16 || s[0] < 'a' || s[0] > 'z' {
 		return false
@@ -59,7 +59,7 @@ func nameOK(s string) bool {
 	return strings.Trim(s, "abcdefghijklmnopqrstuvwxyz0123456789") == ""
 }
 
-// validateRTT checks that every pair of regions has one distance.
+// validateRTT checks that every pair of regions has exactly one round-trip time.
 func (t *Topology) validateRTT(known map[string]bool) error {
 	for pair := range t.RTT {
 		a, b, _ := strings.Cut(pair, "-")
@@ -84,11 +84,11 @@ func (t *Topology) validateRTT(known map[string]bool) error {
 	return nil
 }
 
-// minPeerAge exceeds the silence after which a peer counts as unreachable. Otherwise one would be
-// registered and de-registered in turn.
+// minPeerAge is the lower limit of Retention.PeerAge. It exceeds the timeout after which a peer counts as unreachable;
+// otherwise a peer would flap between registered and de-registered.
 const minPeerAge = 6 * time.Second
 
-// minLogAge leaves time for a few rounds of reports and deletions.
+// minLogAge is the lower limit of Retention.LogAge. It leaves time for a few rounds of reports and garbage collection.
 const minLogAge = 5 * time.Second
 
 func (r Retention) validate() error {
@@ -96,7 +96,7 @@ func (r Retention) validate() error {
 		return errors.New("retention: peer_age, peer_bytes, stream_bytes, conflicts and idempotency must all be positive")
 	}
 	if r.PeerAge < minPeerAge {
-		return fmt.Errorf("retention: peer_age is %s, want at least %s: a peer that is silent for 5 s may only be slow", r.PeerAge, minPeerAge)
+		return fmt.Errorf("retention: peer_age is %s, want at least %s: a peer that has not reported for 5 s may only be slow", r.PeerAge, minPeerAge)
 	}
 	if r.Age() < minLogAge {
 		return fmt.Errorf("retention: log_age is %s, want at least %s", r.LogAge, minLogAge)
@@ -104,7 +104,7 @@ func (r Retention) validate() error {
 	return nil
 }
 
-// validateChoices checks relay, clock and router.
+// validateModes checks the sections relay, clock and router.
 func (t *Topology) validateChoices(known map[string]bool) error {
 	var errs []error
 	if t.Relay.Enabled && t.Relay.After <= 0 {

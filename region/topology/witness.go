@@ -1,13 +1,13 @@
 package topology
 
-// Witness is where regions reach the witness, which votes in a world of two regions.
+// Witness holds the addresses of the witness, the tie-breaking voter in a world of two regions.
 type Witness struct {
 	HTTP   string `yaml:"http"`
 	NATS   string `yaml:"nats"`
-	Listen string `yaml:"listen,omitempty"` // the host on which it listens, if not on those addresses
+	Listen string `yaml:"listen,omitempty"` // host to bind, if it differs from the advertised addresses
 }
 
-// fillWitness puts a witness without addresses on this machine.
+// fillWitness assigns default loopback addresses to a witness that has none.
 func (t *Topology) fillWitness() {
 	if t.Witness == nil {
 		return

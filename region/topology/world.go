@@ -9,16 +9,16 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// World returns what all regions must agree on to decide about handles.
+// World returns the membership and shard configuration on which regions must agree before they lead handle shards.
 func (t *Topology) World() region.World {
 	names := slices.Sorted(slices.Values(t.Names()))
 	digest := sha256.New()
 	fmt.Fprintln(digest, names, t.Handles.Shards)
-	owners, _ := t.Handles.owners() // Validate has checked them
+	owners, _ := t.Handles.owners() // Validate has checked the owners.
 	for _, owner := range owners {
 		fmt.Fprintln(digest, owner)
 	}
-	if t.Generation > 0 { // builds before it was introduced do not count it
+	if t.Generation > 0 { // Omit generation 0, so that the digest matches that of older builds.
 		fmt.Fprintln(digest, "generation", t.Generation)
 	}
 	if t.Witness != nil {

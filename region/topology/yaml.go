@@ -10,9 +10,9 @@ import (
 	"github.com/goccy/go-yaml/token"
 )
 
-// decode changes only what text mentions.
+// decode parses the YAML in text into t. Fields that text does not mention keep their values.
 func decode(text []byte, t *Topology) (err error) {
-	defer func() { // the library panics on some mistakes, and a running region reads the file at SIGHUP
+	defer func() { // The YAML library panics on some invalid input, which must not crash a region during a reload.
 		if p := recover(); p != nil {
 			err = fmt.Errorf("the YAML cannot be read: remove tags, which begin with !, or put their text in quotes (%v)", p)
 		}
@@ -24,7 +24,7 @@ func decode(text []byte, t *Topology) (err error) {
 	var content ast.Node
 	for _, document := range file.Docs {
 		switch {
-		case document.Body == nil: // only comments
+		case document.Body == nil: // The document has only comments.
 		case content != nil:
 			return mistake(document.Body, "this is a second document: remove the line --- before it")
 		default:
@@ -41,7 +41,8 @@ func decode(text []byte, t *Topology) (err error) {
 	return yaml.NodeToValue(content, t, yaml.Strict())
 }
 
-// reader has keys and numbers mean what people see: YAML makes 33 of the key 0041, and 4096 of 010000.
+// literalVisitor keeps map keys as written, and rejects numbers with a leading zero. YAML would read the key 0041 as
+// 33, and 010000 as 4096.
 type reader struct{ err error }
 
 // Visit implements ast.Visitor.
@@ -60,7 +61,8 @@ func (r *reader) Visit(node ast.Node) ast.Visitor {
 	return r
 }
 
-// readKey takes a key as it is written. An empty witness or listeners is refused: there is one with {}, and none without the key.
+// visitKey turns a map key into a string, exactly as written. It rejects "witness" or "listeners" without a value as
+// ambiguous, because {} and an absent key have opposite meanings.
 func (r *reader) readKey(n *ast.MappingValueNode) {
 	key := n.Key.GetToken()
 	if value := n.Value.GetToken(); value.Type == token.ImplicitNullType && (key.Value == "witness" || key.Value == "listeners") {
@@ -74,7 +76,7 @@ func (r *reader) readKey(n *ast.MappingValueNode) {
 	}
 }
 
-// mistake is an error at a place in the file.
+// errorAt returns an error prefixed with the line and column of a YAML node.
 func mistake(at ast.Node, what string) error {
 	p := at.GetToken().Position
 	return fmt.Errorf("[%d:%d] %s", p.Line, p.Column, what)

@@ -14,10 +14,11 @@ import (
 	"github.com/pangea-db/pangea/internal/problem"
 )
 
-// handshakeRecord is the first byte that a client of TLS sends. No request of HTTP begins with it.
+// handshakeRecord is the first byte that a TLS client sends. No HTTP request begins with it.
 const handshakeRecord = 0x16
 
-// Accept returns a client's connection that speaks TLS if the client does. The first Read finds that out, and shakes hands.
+// Accept wraps an accepted connection so that it serves both TLS and plaintext. The first Read detects TLS and performs
+// the handshake.
 func (t *Trust) Accept(c net.Conn) net.Conn {
 	if !t.Secures() {
 		return c
@@ -25,27 +26,29 @@ func (t *Trust) Accept(c net.Conn) net.Conn {
 	return &conn{Conn: c, trust: t}
 }
 
-// conn is a client's connection, for one reader.
+// serverConn is an accepted connection that detects TLS. Read must not be called concurrently.
 type conn struct {
 	net.Conn
 	trust   *Trust
 	begun   bool
-	secured atomic.Pointer[tls.Conn] // nil if it is plain
+	secured atomic.Pointer[tls.Conn] // nil on a plaintext connection
 
-	request atomic.Pointer[admission] // the latest; nil before the first
+	request atomic.Pointer[admission] // credentials of the latest request; nil before the first request
 
-	// These are set by the handshake.
+	// The TLS handshake sets the following fields.
 	keys   *keys
-	client *Chain // nil if it has shown no certificate
+	client *Chain // nil if the client presented no certificate
 	holder Holder
 	shown  time.Time
 }
 
-// connectionLife is how long a client may use a connection on which it has shown a certificate. So a renewed one comes into use.
+// maxConnectionAge limits the age of a connection with a client certificate, so that a renewed certificate comes into
+// use.
 const connectionLife = 10 * time.Minute
 
-// Aged reports whether a connection that Accept has returned is to be closed after the present request. That is also so once this
-// process has a new certificate, so that clients do not depend on the former one when its authority is removed.
+// ShouldClose reports whether a connection returned by Accept should be closed after the current request. That is the
+// case if it has a client certificate and is too old or no longer trusted. It is also the case once this process has a
+// new certificate, so that clients do not depend on the previous one when its CA is removed.
 func Aged(accepted net.Conn) bool {
 	c, ok := accepted.(*conn)
 	if !ok || c.keys == nil {
@@ -53,7 +56,7 @@ func Aged(accepted net.Conn) bool {
 	}
 	t := c.trust
 	if r := c.request.Load(); r != nil {
-		t = r.trust // a router gets another one with each topology.yaml
+		t = r.trust // A router creates a new Trust at each reload of topology.yaml.
 	}
 	return t.renewedSince(c.keys) || c.client != nil && (time.Since(c.shown) > connectionLife || t.Check(c.client) != nil)
 }
@@ -111,7 +114,7 @@ func (c *conn) Close() error {
 	return c.Conn.Close()
 }
 
-// Replay returns c with bytes put back that were read from it.
+// Unread returns a connection that first yields read, the bytes already consumed from c, and then continues with c.
 func Replay(c net.Conn, read []byte) net.Conn { return &replayed{c, read} }
 
 type replayed struct {
@@ -128,7 +131,7 @@ func (r *replayed) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// Serve is server.Serve for those who are admitted.
+// Serve is like server.Serve, but adds TLS and rejects unauthorized requests.
 func (t *Trust) Serve(server *http.Server, l net.Listener) error {
 	type key struct{}
 	next := server.Handler
@@ -164,7 +167,8 @@ func (l listener) Accept() (net.Conn, error) {
 	return l.trust.Accept(c), nil
 }
 
-// ServerConfig returns a configuration that shows the present certificate, for a server that shakes hands itself.
+// ServerConfig returns a TLS configuration that always presents the current certificate, for a server that performs its
+// own handshakes.
 func (t *Trust) ServerConfig() *tls.Config {
 	return &tls.Config{MinVersion: tls.VersionTLS13, GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) { return t.handshakeConfig(), nil }}
 }
@@ -172,12 +176,12 @@ func (t *Trust) ServerConfig() *tls.Config {
 func (t *Trust) handshakeConfig() *tls.Config {
 	return &tls.Config{
 		MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{t.keys.Load().own}, ClientCAs: t.access.Load().roots, ClientAuth: tls.VerifyClientCertIfGiven,
-		SessionTicketsDisabled: true, // a router takes a ticket for the end of a connection
+		SessionTicketsDisabled: true, // A router would mistake a session ticket for the close of an idle connection.
 	}
 }
 
-// AdmitReader returns the region or witness at the other end of a connection to the stream, which is plain if state is nil. The chain
-// is for later calls of Check. It is nil if anybody may use such a connection.
+// AdmitStreamPeer authenticates a NATS connection as a region or the witness. state is nil for a plaintext connection.
+// The returned chain is for later calls of Check; it is nil if a plaintext connection is allowed.
 func (t *Trust) AdmitReader(state *tls.ConnectionState) (h Holder, c *Chain, ok bool) {
 	if state == nil && t.cfg.Insecure {
 		return h, nil, true

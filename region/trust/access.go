@@ -15,28 +15,29 @@ import (
 	"github.com/pangea-db/pangea/internal/textfile"
 )
 
-// minToken is the length of the shortest token: shorter ones could be guessed.
+// minTokenLength is the minimum length of a token. Shorter tokens could be guessed.
 const minToken = 16
 
-// TokenFile is the file of a role's tokens.
+// TokenFile returns the path of the file with the tokens of role r.
 func TokenFile(dir string, r Role) string { return filepath.Join(dir, "tokens", r.String()) }
 
-// RevokedFile is the file of the certificates that are refused.
+// RevokedFile returns the path of the certificate revocation list.
 func RevokedFile(dir string) string { return filepath.Join(dir, "revoked") }
 
-// access is which authorities are trusted, who has which role, and who has lost it. It is immutable.
+// accessPolicy is an immutable snapshot of the trusted CAs, the tokens and the revoked certificates.
 type access struct {
-	files       map[string]string // the text of each, by name
+	files       map[string]string // contents of the source files, by path
 	authorities []*x509.Certificate
-	roots       *x509.CertPool             // of the authorities
-	roles       map[[sha256.Size]byte]Role // by the hash of a token, so that the time of a look-up tells nothing of it
-	revoked     map[string]bool            // by serial number or fingerprint
-	ambiguous   string                     // a short serial number among these
-	invalid     error                      // about the entries that were left out
+	roots       *x509.CertPool             // the authorities as a pool
+	roles       map[[sha256.Size]byte]Role // role by token hash; hashing keeps lookup timing from leaking a token
+	revoked     map[string]bool            // revoked serial numbers and fingerprints
+	ambiguous   string                     // a revoked serial number that is too short to be unique, or ""
+	invalid     error                      // describes the invalid entries that were skipped
 }
 
-// readLists returns the text of ca.pem, of revoked, and of the files of tokens if they are wanted. The last two may be missing.
-// A file that cannot be used is an error, and keeps its former text: it does not delay changes of the others.
+// readPolicyFiles returns the contents of ca.pem, the revocation list and, if tokens is set, the token files. Only
+// ca.pem must exist. An unusable file is reported in errs and keeps its previous content, so that it does not block
+// changes to the other files.
 func readLists(dir string, tokens bool, former map[string]string) (files map[string]string, errs error) {
 	names := []string{AuthorityFile(dir), RevokedFile(dir)}
 	if tokens {
@@ -56,13 +57,14 @@ func readLists(dir string, tokens bool, former map[string]string) (files map[str
 	return files, errs
 }
 
-// parseLists returns the valid entries of the files. While the file revoked has others, what it had before stays revoked.
+// parsePolicy builds a policy from the valid entries in files. While the revocation list has an invalid line, all
+// previously revoked certificates remain revoked.
 func parseLists(dir string, files map[string]string, former *access) *access {
 	a := &access{files: files, roles: map[[sha256.Size]byte]Role{}, revoked: map[string]bool{}}
 	if a.invalid = eachLine(files, RevokedFile(dir), a.revoke); a.invalid != nil {
 		maps.Copy(a.revoked, former.revoked)
 	}
-	for _, role := range []Role{Operator, Writer, Reader} { // of a token in two files, the lower role counts
+	for _, role := range []Role{Operator, Writer, Reader} { // A token that is in two files gets the lower role.
 		a.invalid = errors.Join(a.invalid, eachLine(files, TokenFile(dir, role), func(token string) error {
 			if !isToken(token) {
 				return fmt.Errorf("want a token of at least %d characters of ASCII without spaces, or a comment after #", minToken)
@@ -72,7 +74,7 @@ func parseLists(dir string, files map[string]string, former *access) *access {
 		}))
 	}
 	authorities, err := parseCertificates([]byte(files[AuthorityFile(dir)]))
-	if err != nil && len(authorities) > 0 { // readLists reports a file without any
+	if err != nil && len(authorities) > 0 { // readPolicyFiles reports a file without any certificate.
 		a.invalid = errors.Join(a.invalid, fmt.Errorf("%s: %w", AuthorityFile(dir), err))
 	}
 	a.authorities, a.roots = authorities, addTo(x509.NewCertPool(), authorities)
@@ -83,7 +85,8 @@ func isToken(line string) bool {
 	return len(line) >= minToken && !strings.ContainsFunc(line, func(r rune) bool { return r <= ' ' || r > '~' })
 }
 
-// eachLine calls take with each line of a file. Errors name the line by its number only.
+// eachLine calls parse for each line of file, and returns the first error. The error has the line's number but not its
+// content, which may be secret.
 func eachLine(files map[string]string, file string, take func(string) error) (err error) {
 	for n, line := range lines(files[file]) {
 		if bad := take(line); bad != nil && err == nil {
@@ -93,7 +96,7 @@ func eachLine(files map[string]string, file string, take func(string) error) (er
 	return err
 }
 
-// lines yields those of a text with their numbers, without comments and empty lines.
+// contentLines yields the lines of text with their numbers, without comments and blank lines.
 func lines(text string) iter.Seq2[int, string] {
 	return func(yield func(int, string) bool) {
 		for i, line := range strings.Split(text, "\n") {

@@ -11,27 +11,28 @@ import (
 	"time"
 )
 
-// Request is what Admit needs to know of one.
+// Request holds the parts of an HTTP request that Admit needs.
 type Request struct {
-	Conn          net.Conn // as Accept returned it
+	Conn          net.Conn // connection returned by Accept
 	Method, Path  string   // the path is as it was sent, without the query
 	Authorization []byte
 }
 
-// Caller is who has sent a request.
+// Caller is the authenticated sender of a request.
 type Caller struct {
 	Role   Role
-	Region string // if it has shown the certificate of one
-	anyone bool   // nobody is checked on its connection
+	Region string // region named by the client certificate, or ""
+	anyone bool   // whether authentication is disabled for the connection
 }
 
-// Is reports whether the caller may speak for a region.
+// MayActAs reports whether the caller may act on behalf of region.
 func (c Caller) Is(region string) bool { return c.anyone || c.Region != "" && c.Region == region }
 
-// CallerKey is the key under which the context of an admitted request may have its Caller.
+// CallerKey is the context key for the Caller of an authorized request.
 type CallerKey struct{}
 
-// RoleIn returns the role of the caller that the context of a request names; Nobody if it names none, and one is needed.
+// RoleFromContext returns the role of the Caller in ctx, or RoleNone if ctx has no Caller. Without TLS it returns
+// RoleOperator.
 func (t *Trust) RoleIn(ctx context.Context) Role {
 	if !t.Secures() {
 		return Operator
@@ -40,18 +41,18 @@ func (t *Trust) RoleIn(ctx context.Context) Role {
 	return caller.Role
 }
 
-// Refusal is why a request is not admitted. It has nothing of the credentials.
+// Refusal describes why a request was denied. It never contains credentials.
 type Refusal struct {
 	Status       int    // 401 or 403
-	Name, Detail string // of the problem
+	Name, Detail string // type name and detail of the problem response
 }
 
-// Challenges are the values of WWW-Authenticate that go with a 401. Browsers use the second.
+// Challenges returns the WWW-Authenticate values for a 401 response. Browsers use the Basic challenge.
 func Challenges() []string {
 	return []string{`Bearer realm="pangea"`, `Basic realm="pangea", charset="UTF-8"`}
 }
 
-// Admit returns who has sent a request, or why it is refused.
+// Admit authenticates and authorizes r. The Refusal is nil if the request is allowed.
 func (t *Trust) Admit(r Request) (Caller, *Refusal) {
 	if !t.Secures() {
 		return Caller{Role: Operator, anyone: true}, nil
@@ -68,7 +69,7 @@ func (t *Trust) Admit(r Request) (Caller, *Refusal) {
 	return caller, t.Forbid(fmt.Sprintf("Use the credentials of the role %s: these are of the role %s.", need, caller.role()))
 }
 
-// Forbid returns the refusal of a caller that is known, and counts it.
+// Forbid returns a 403 Refusal with the given detail, and counts it in the metrics.
 func (t *Trust) Forbid(detail string) *Refusal {
 	t.refused(beyondRole)
 	return &Refusal{http.StatusForbidden, "forbidden", detail}
@@ -81,7 +82,8 @@ func (c Caller) role() Role {
 	return c.Role
 }
 
-// identify returns the caller, or why it is nobody. A token counts before a certificate.
+// authenticate returns the caller of r, or the reason why authentication failed. A token takes precedence over a client
+// certificate.
 func (t *Trust) identify(r Request) (Caller, reason) {
 	c, _ := r.Conn.(*conn)
 	if c == nil || c.secured.Load() == nil {
@@ -97,7 +99,8 @@ func (t *Trust) identify(r Request) (Caller, reason) {
 	return caller, why
 }
 
-// admission is the credentials of a request, and whose they were when it arrived.
+// requestAuth records a request's credentials and the caller that they identified, so that they can be rechecked during
+// a long response.
 type admission struct {
 	trust   *Trust
 	at      time.Time
@@ -106,7 +109,8 @@ type admission struct {
 	caller  Caller
 }
 
-// withdrawn reports whether the caller has lost rights since. A request has a second to finish, so that a write gets its response.
+// isRevoked reports whether the caller has lost privileges since the request arrived. It returns false during the first
+// second, so that a write still gets its response.
 func (a *admission) withdrawn(c *conn) bool {
 	if a == nil || time.Since(a.at) < time.Second {
 		return false
@@ -133,7 +137,7 @@ func (a *admission) identify(c *conn) (Caller, reason) {
 	return Caller{Role: c.holder.Role()}, ""
 }
 
-// tokenIn returns the token of a header Authorization: that of Bearer, or the password of Basic. It is nil if there is none.
+// parseToken returns the Bearer token or the Basic password in an Authorization header, or nil if there is none.
 func tokenIn(header []byte) []byte {
 	scheme, rest, _ := bytes.Cut(header, []byte{' '})
 	switch rest = bytes.TrimSpace(rest); {
@@ -148,7 +152,7 @@ func tokenIn(header []byte) []byte {
 	return nil
 }
 
-// reason is why somebody is refused, as the metric names it.
+// refusalReason is a value of the label "reason" of pangea_refusals_total.
 type reason string
 
 const (

@@ -7,22 +7,23 @@ import (
 	"time"
 )
 
-// Chain is the certificates that the other side of a connection has sent. TLS verifies them once, and Check for as long as they are used.
+// Chain is the certificate chain that the remote side of a connection presented. TLS verifies it only during the
+// handshake; Trust.Check verifies it again while the connection is in use.
 type Chain struct {
 	sent     []*x509.Certificate
 	usage    x509.ExtKeyUsage
-	external bool // the system's authorities are trusted too
+	external bool // whether the operating system's CAs are trusted too
 	last     atomic.Pointer[verdict]
 }
 
-// verdict is the result of a verification. It holds until the files change, or the chain expires.
+// verifyResult is the cached result of verifying a Chain. It is valid until the policy changes or the chain expires.
 type verdict struct {
 	access  *access
 	expires time.Time
 	err     error
 }
 
-// Check returns why a chain is not trusted now.
+// Check returns an error if c is not currently trusted.
 func (t *Trust) Check(c *Chain) error {
 	a, v := t.access.Load(), c.last.Load()
 	if v == nil || v.access != a || v.err == nil && time.Now().After(v.expires) {
@@ -33,7 +34,8 @@ func (t *Trust) Check(c *Chain) error {
 	return v.err
 }
 
-// verify returns the path to an authority that lasts longest and has no revoked certificate. With an error it returns what was sent.
+// verify returns the certification path of c that expires last among those without a revoked certificate. On error it
+// returns the certificates as presented.
 func (a *access) verify(c *Chain) ([]*x509.Certificate, error) {
 	options := x509.VerifyOptions{Roots: a.roots, Intermediates: addTo(x509.NewCertPool(), c.sent[1:]), KeyUsages: []x509.ExtKeyUsage{c.usage}}
 	if c.external {
@@ -67,7 +69,7 @@ func addTo(pool *x509.CertPool, certificates []*x509.Certificate) *x509.CertPool
 
 func byExpiry(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) }
 
-// firstToExpire prefers an authority to a certificate that expires with it.
+// firstToExpire returns the certificate in path that expires first. On a tie it prefers a CA to the leaf.
 func firstToExpire(path []*x509.Certificate) *x509.Certificate {
 	return slices.MinFunc(slices.Concat(path[1:], path[:1]), byExpiry)
 }

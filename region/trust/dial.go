@@ -23,8 +23,8 @@ const handshakeTimeout = 5 * time.Second
 // Dial opens a connection, as a net.Dialer does.
 type Dial = func(ctx context.Context, network, address string) (net.Conn, error)
 
-// Dialer returns a Dial that connects by base to parts of a world, and secures the connection if the world has TLS. So who uses
-// it sends plain HTTP, to URLs with http. A handshake that fails is an error of dialing: nothing was sent.
+// Dialer wraps base so that connections to regions, routers and the witness use TLS if it is enabled. Callers therefore
+// use http:// URLs in both cases. A failed handshake is reported as a dial error, because no request was sent.
 func (t *Trust) Dialer(base Dial, world func() *topology.Topology) Dial {
 	if !t.Secures() {
 		return base
@@ -45,7 +45,8 @@ func (t *Trust) Dialer(base Dial, world func() *topology.Topology) Dial {
 	}
 }
 
-// at returns who answers HTTP at an address, directly or by a link; the zero Holder if nobody does.
+// identityAt returns the identity of the server at an HTTP address or link proxy address, or the zero Identity if the
+// address is unknown.
 func at(world *topology.Topology, address string) Holder {
 	for _, r := range world.Regions {
 		switch address {
@@ -66,8 +67,8 @@ func at(world *topology.Topology, address string) Holder {
 	return Holder{}
 }
 
-// Secure shakes hands as a client with one who must be the holder want. After an error c is closed. The connection breaks
-// when the certificate of the other side is no longer trusted.
+// ClientHandshake runs a TLS handshake on c, and verifies that the server has the identity want. It closes c on error.
+// The returned connection fails once the server's certificate is no longer trusted.
 func (t *Trust) Secure(ctx context.Context, c net.Conn, want Holder) (*tls.Conn, error) {
 	ctx, cancel := dial.Within(ctx, handshakeTimeout)
 	defer cancel()
@@ -75,7 +76,7 @@ func (t *Trust) Secure(ctx context.Context, c net.Conn, want Holder) (*tls.Conn,
 	secured := tls.Client(under, &tls.Config{
 		MinVersion:           tls.VersionTLS13,
 		GetClientCertificate: func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &under.keys.own, nil },
-		InsecureSkipVerify:   true, // it would check the host's name; VerifyConnection checks the chain and the holder
+		InsecureSkipVerify:   true, // Skip the host name check. VerifyConnection checks the chain and the identity.
 		VerifyConnection:     func(s tls.ConnectionState) error { return under.verifyServer(s.PeerCertificates, want) },
 	})
 	if err := secured.HandshakeContext(ctx); err != nil {
@@ -92,23 +93,24 @@ func (c *outgoing) verifyServer(sent []*x509.Certificate, want Holder) error {
 	return cmp.Or(c.accept(&Chain{sent: sent, usage: x509.ExtKeyUsageServerAuth}), checkHolder(sent[0], want))
 }
 
-// Rejected reports whether an error of reading is the other side's refusal of the certificate. In TLS 1.3 that comes after the
-// handshake seemed complete. The other side has read no request.
+// IsCertRejected reports whether a read error means that the server rejected the client certificate. In TLS 1.3 that
+// alert arrives after the handshake appears complete. The server has not read any request.
 func Rejected(err error) bool {
 	op, ok := errors.AsType[*net.OpError](err)
 	return ok && op.Op == "remote error"
 }
 
-// TokenVariable has the token of a tool. Without it, tools use the best one that they can read in the directory.
+// TokenVariable is the environment variable with the token for command-line tools. If it is unset, they use the most
+// privileged token that they can read in the trust directory.
 const TokenVariable = "PANGEA_TOKEN"
 
-// Tool is how a command reaches the parts of a world.
+// ToolAccess holds the dialer and credentials with which a command-line tool connects to regions and routers.
 type Tool struct {
 	Dial          Dial
-	Authorization string // the value of that header; "" without TLS, or without a token
+	Authorization string // value of the Authorization header; "" without TLS or without a token
 }
 
-// ToolFor returns the tool of a world. If its credentials cannot be read, Dial says so.
+// NewToolAccess returns the ToolAccess for world. If the credentials cannot be read, its Dial returns that error.
 func ToolFor(world *topology.Topology) Tool {
 	t, err := Open(In(world, Holder{}))
 	if err != nil {
@@ -125,7 +127,7 @@ func ToolFor(world *topology.Topology) Tool {
 	return tool
 }
 
-// Client returns a client that sends requests by a transport, whose DialContext it sets.
+// Client returns an HTTP client that uses transport and sends the token. It overwrites transport.DialContext.
 func (t Tool) Client(transport *http.Transport) *http.Client {
 	if transport.DialContext = t.Dial; t.Authorization == "" {
 		return &http.Client{Transport: transport}
@@ -133,7 +135,7 @@ func (t Tool) Client(transport *http.Transport) *http.Client {
 	return &http.Client{Transport: authorized{transport, t.Authorization}}
 }
 
-// Direct is request.Direct for the parts of a world that may have TLS.
+// DirectClient returns an HTTP client, without proxy or keep-alive, that uses the TLS settings and token of world.
 func Direct(world *topology.Topology) *http.Client {
 	return ToolFor(world).Client(&http.Transport{DisableKeepAlives: true})
 }
@@ -145,7 +147,7 @@ type authorized struct {
 
 func (a authorized) RoundTrip(r *http.Request) (*http.Response, error) {
 	r = r.Clone(httptrace.WithClientTrace(r.Context(), &httptrace.ClientTrace{GotConn: func(got httptrace.GotConnInfo) {
-		if _, secured := got.Conn.(*tls.Conn); secured { // with insecure: true it may be plain
+		if _, secured := got.Conn.(*tls.Conn); secured { // Never send the token in plaintext, to which "insecure: true" may fall back.
 			r.Header.Set("Authorization", a.authorization)
 		} else {
 			r.Header.Del("Authorization")

@@ -8,7 +8,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Role is what a caller may do. Each has the rights of those before it.
+// Role is a caller's level of privilege. Each role includes the privileges of the roles before it.
 type Role uint8
 
 const (
@@ -16,18 +16,18 @@ const (
 	Reader
 	Writer
 	Operator
-	Peers // no role: only other regions may
+	Peers // pseudo-role for routes that only other regions may use
 )
 
-// Roles lists those that people have.
+// Roles returns the roles that users can have, least privileged first.
 func Roles() []Role { return []Role{Reader, Writer, Operator} }
 
-// String is the role's name in files and answers.
+// String returns the role's name as used in file names and responses.
 func (r Role) String() string {
 	return [...]string{"nobody", "reader", "writer", "operator", "region"}[r]
 }
 
-// Kind is a part of a world, or the name of a person's Role.
+// Kind is the type of an Identity: a kind of server, or the name of a user's Role.
 type Kind string
 
 const (
@@ -36,7 +36,8 @@ const (
 	Witness Kind = "witness"
 )
 
-// Holder is whom a certificate is for. The subject has the kind as the organizational unit, after "pangea-", and the name as the common name.
+// Identity is the server or user that a certificate identifies. The certificate's subject has OU=pangea-<Kind> and
+// CN=<Name>.
 type Holder struct {
 	Kind Kind
 	Name string
@@ -44,7 +45,7 @@ type Holder struct {
 
 const unitPrefix = "pangea-"
 
-// Voter is the holder that has a name in reports: a region, or the witness.
+// PeerIdentity returns the identity of the region or witness with the given name.
 func Voter(name string) Holder {
 	if name == region.Witness {
 		return Holder{Witness, name}
@@ -52,7 +53,8 @@ func Voter(name string) Holder {
 	return Holder{Region, name}
 }
 
-// String names the holder, and its file: region-us, witness, or writer-shop.
+// String returns the identity's name, which is also the base name of its certificate file: region-us, witness, or
+// writer-shop.
 func (h Holder) String() string {
 	if h.Kind == Witness {
 		return string(Witness)
@@ -60,10 +62,11 @@ func (h Holder) String() string {
 	return string(h.Kind) + "-" + h.Name
 }
 
-// Serves reports whether the holder is a part of a world, and no person.
+// IsServer reports whether h is a region, a router or the witness, rather than a user.
 func (h Holder) Serves() bool { return h.Kind == Region || h.Kind == Router || h.Kind == Witness }
 
-// Role is that of a person. A router has checked its clients' roles itself, and is an Operator. Regions and the witness have none.
+// Role returns the role that h's certificate grants. A router gets RoleOperator, because it checks its clients' roles
+// itself. Regions and the witness get RoleNone.
 func (h Holder) Role() Role {
 	if at := slices.IndexFunc(Roles(), func(r Role) bool { return r.String() == string(h.Kind) }); at >= 0 {
 		return Roles()[at]
@@ -74,7 +77,7 @@ func (h Holder) Role() Role {
 	return Nobody
 }
 
-// HolderOf returns the zero Holder for a certificate that names no kind, or several.
+// IdentityOf returns the identity in c's subject, or the zero Identity if the subject names no kind or several.
 func HolderOf(c *x509.Certificate) (h Holder) {
 	for _, unit := range c.Subject.OrganizationalUnit {
 		if kind, ours := strings.CutPrefix(unit, unitPrefix); ours {

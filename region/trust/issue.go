@@ -20,19 +20,19 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// How long the certificates last that Pangea makes, unless it is told otherwise.
+// Default validity periods of the certificates that Pangea issues.
 const (
 	AuthorityLife   = 10 * 365 * 24 * time.Hour
 	CertificateLife = 365 * 24 * time.Hour
 )
 
-// clockSlack is how long before its making a certificate is valid, for machines whose clocks are behind.
+// clockSlack is how far a new certificate is backdated, for machines whose clocks are behind.
 const clockSlack = time.Hour
 
-// AuthorityKeyFile is the file of the key that signs certificates.
+// AuthorityKeyFile returns the path of the CA's private key.
 func AuthorityKeyFile(dir string) string { return filepath.Join(dir, "ca.key") }
 
-// MakeAuthority writes a new authority to a directory, in place of any other.
+// MakeAuthority creates a certificate authority in dir, replacing any existing one.
 func MakeAuthority(dir string) error {
 	certificate, key, err := sign(&x509.Certificate{
 		Subject: pkix.Name{CommonName: "Pangea " + rand.Text()[:8]}, NotAfter: time.Now().Add(AuthorityLife),
@@ -47,8 +47,8 @@ func MakeAuthority(dir string) error {
 	return replace(AuthorityFile(dir), certificate, 0o644)
 }
 
-// Issue writes a new certificate and key of a holder, signed by the directory's authority. Clients that are no part of the world
-// may reach it by the hosts. It expires with the authority at the latest.
+// Issue writes a new certificate and key for h, signed by the CA in dir. hosts become the subject alternative names,
+// which external clients verify. The certificate expires no later than the CA.
 func Issue(dir string, h Holder, hosts []string, life time.Duration) error {
 	authority, err := tls.LoadX509KeyPair(AuthorityFile(dir), AuthorityKeyFile(dir))
 	if err != nil {
@@ -80,7 +80,7 @@ func Issue(dir string, h Holder, hosts []string, life time.Duration) error {
 	return replace(CertificateFile(dir, h), append(certificate, key...), 0o600)
 }
 
-// sign makes a key and its certificate, both in PEM. Without an authority the key signs it itself.
+// newCertificate generates a key and its certificate, both in PEM. If authority is nil, the certificate is self-signed.
 func sign(template *x509.Certificate, authority *tls.Certificate) (certificate, key []byte, err error) {
 	private, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -98,7 +98,7 @@ func sign(template *x509.Certificate, authority *tls.Certificate) (certificate, 
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate}), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key}), err
 }
 
-// replace writes a file so that readers find the former content or the new one.
+// writeAtomically replaces file by a rename, so that readers see either the old or the new content.
 func replace(file string, content []byte, mode os.FileMode) error {
 	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
 		return err
@@ -115,7 +115,7 @@ func replace(file string, content []byte, mode os.FileMode) error {
 	return os.Rename(next.Name(), file)
 }
 
-// Parts returns the holders that a world has, each with the hosts by which clients reach it.
+// ServerHosts returns the identity of each server in world, with the host names that its certificate must cover.
 func Parts(world *topology.Topology) map[Holder][]string {
 	parts := map[Holder][]string{}
 	for h, host := range hostsOf(world) {
@@ -124,7 +124,7 @@ func Parts(world *topology.Topology) map[Holder][]string {
 	return parts
 }
 
-// hostsOf returns the host that topology.yaml gives each part.
+// hostsOf returns the host that topology.yaml configures for each server.
 func hostsOf(world *topology.Topology) map[Holder]string {
 	hosts := map[Holder]string{}
 	for _, r := range world.Regions {
@@ -137,8 +137,8 @@ func hostsOf(world *topology.Topology) map[Holder]string {
 	return hosts
 }
 
-// Complete makes what the directory of a world lacks: the authority, the certificate of each part, and a token for each role.
-// It returns the files that it has written.
+// CreateMissing creates the credentials that the trust directory lacks: the CA, a certificate for each server, and a
+// token for each role. It returns the paths of the new files.
 func Complete(world *topology.Topology) (made []string, err error) {
 	dir := world.TrustDir()
 	unless := func(file string, write func() error) {

@@ -17,19 +17,21 @@ import (
 	"github.com/pangea-db/pangea/internal/textfile"
 )
 
-// AuthorityFile is the file of the certificates that are trusted.
+// AuthorityFile returns the path of the file with the trusted CA certificates.
 func AuthorityFile(dir string) string { return filepath.Join(dir, "ca.pem") }
 
-// CertificateFile is the file of a holder's certificate.
+// CertificateFile returns the path of h's certificate.
 func CertificateFile(dir string, h Holder) string {
 	return filepath.Join(dir, "certs", h.String()+".pem")
 }
 
-// Description is what is known of a certificate and its chain.
+// CertStatus describes the expiry and revocation of a certificate and its chain.
 type Description struct {
-	Leaf    *x509.Certificate // nil if the file has none
-	Limit   *x509.Certificate // the first of the chain to expire
-	Due     time.Time         // when to renew: 30 days before that, or a third of the longer life of these two if that is less
+	Leaf  *x509.Certificate // nil if the file contains no certificate
+	Limit *x509.Certificate // the certificate in the chain that expires first
+	// RenewAt is when renewal is due: 30 days before the chain expires or, if that is less, a third of the longer
+	// validity period of Leaf and FirstToExpire.
+	Due     time.Time
 	Revoked bool
 }
 
@@ -39,7 +41,7 @@ func describe(path []*x509.Certificate, revoked bool) Description {
 	return Description{leaf, limit, limit.NotAfter.Add(-min(30*24*time.Hour, life/3)), revoked}
 }
 
-// Covers returns an error if clients that connect to a host would refuse the certificate.
+// CheckHost returns an error if the certificate is not valid for host.
 func (d Description) Covers(host string) error {
 	if host == "" || net.ParseIP(host).IsUnspecified() || d.Leaf.VerifyHostname(host) == nil {
 		return nil
@@ -47,7 +49,7 @@ func (d Description) Covers(host string) error {
 	return fmt.Errorf("its certificate lacks the host %s of topology.yaml, so clients refuse it", host)
 }
 
-// Authorities describes those of ca.pem.
+// Authorities returns the status of each CA certificate in ca.pem.
 func (t *Trust) Authorities() (list []Description) {
 	a := t.access.Load()
 	for _, c := range a.authorities {
@@ -56,23 +58,25 @@ func (t *Trust) Authorities() (list []Description) {
 	return list
 }
 
-// Inspect describes the certificate of a holder in the directory. The error says why a process would not start with it.
+// Inspect returns the status of h's certificate in the trust directory. It returns an error if a process could not
+// start with that certificate.
 func (t *Trust) Inspect(h Holder) (Description, error) {
 	k, err := t.readKeys(h, &keys{})
 	return k.Description, err
 }
 
-// keys are the own certificate and its key, as they were read at one time. They are immutable, and zero for a tool.
+// keyPair is an immutable snapshot of this process's certificate and private key. It is zero for a command-line tool.
 type keys struct {
 	Description
-	source []byte  // the content of the files
-	access *access // by which they were verified
+	source []byte  // contents of the certificate and key files
+	access *access // the policy against which the certificate was verified
 	own    tls.Certificate
 }
 
 func (t *Trust) renewedSince(former *keys) bool { return !t.keys.Load().Leaf.Equal(former.Leaf) }
 
-// readKeys returns former if the files are as they were then. With an error it returns what it has found out.
+// readKeys reads and verifies h's certificate and key. It returns previous if neither the files nor the policy have
+// changed. On error the result is partially filled.
 func (t *Trust) readKeys(h Holder, former *keys) (k *keys, err error) {
 	file, k := CertificateFile(t.cfg.Dir, h), &keys{access: t.access.Load()}
 	if k.source, err = readPair(file); err != nil {
@@ -100,7 +104,8 @@ func readPair(file string) ([]byte, error) {
 	return append(append(pair, '\n'), key...), err
 }
 
-// load parses and verifies the source. A person's key may be elsewhere.
+// load parses and verifies k.source. It requires the private key only for a server, because a user's key may be stored
+// elsewhere.
 func (k *keys) load(h Holder) error {
 	sent, err := parseCertificates(k.source)
 	if err != nil {
@@ -112,7 +117,7 @@ func (k *keys) load(h Holder) error {
 	}
 	k.Description = describe(path, errors.Is(err, ErrRevoked) || err != nil && k.access.revokes(sent))
 	if errors.Is(err, ErrRevoked) {
-		err = nil // the process runs, and reports it
+		err = nil // A process with a revoked certificate still starts, and reports a problem.
 	} else if errors.As(err, new(x509.UnknownAuthorityError)) {
 		err = fmt.Errorf("%w: add the certificate of %q to this file if it is an intermediate, or else to ca.pem", err, sent[len(sent)-1].Issuer)
 	}
@@ -132,7 +137,8 @@ func checkHolder(c *x509.Certificate, want Holder) error {
 	return nil
 }
 
-// parseCertificates returns the intact certificates of a file, and an error if there are others, or none.
+// parseCertificates returns the valid certificates in PEM text. It also returns an error if any is damaged, or if there
+// is none.
 func parseCertificates(text []byte) (list []*x509.Certificate, err error) {
 	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
 		if c, err := x509.ParseCertificate(block.Bytes); err == nil && block.Type == "CERTIFICATE" {

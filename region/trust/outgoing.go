@@ -6,15 +6,17 @@ import (
 	"net"
 )
 
-// outgoing is a connection to a server, under TLS. Reads and writes fail once the server's chain is no longer trusted.
+// clientConn is the transport beneath a TLS client connection. Reads and writes fail once the server's chain is no
+// longer trusted.
 type outgoing struct {
 	net.Conn
 	trust  *Trust
-	keys   *keys  // at the time of the handshake
-	server *Chain // nil until the server has sent it
+	keys   *keys  // this process's certificate at the time of the handshake
+	server *Chain // nil until the server's chain is verified
 }
 
-// accept keeps the server's chain if it is trusted. Otherwise TLS must still be able to send its alert.
+// acceptChain verifies and records the server's chain. An untrusted chain is not recorded, because Write would then
+// block the TLS alert.
 func (c *outgoing) accept(server *Chain) (err error) {
 	if err = c.trust.Check(server); err == nil {
 		c.server = server
@@ -44,7 +46,7 @@ func (c *outgoing) Write(p []byte) (int, error) {
 	return c.Conn.Write(p)
 }
 
-// Under returns the connection that Secure has secured; c itself if it is plain.
+// UnderlyingConn returns the connection that was passed to ClientHandshake, or c itself if c is plaintext.
 func Under(c net.Conn) net.Conn {
 	if secured, ok := c.(*tls.Conn); ok {
 		return secured.NetConn().(*outgoing).Conn
@@ -52,15 +54,15 @@ func Under(c net.Conn) net.Conn {
 	return c
 }
 
-// Stale reports whether a connection that Secure has returned should get no further request: its server is no longer trusted, or
-// this process has a new certificate.
+// IsStale reports whether a connection returned by ClientHandshake should not be reused: its server is no longer
+// trusted, or this process has a new certificate.
 func Stale(secured net.Conn) bool {
 	c := secured.(*tls.Conn).NetConn().(*outgoing)
 	return c.check() != nil || c.trust.renewedSince(c.keys)
 }
 
-// External prepares a connection to a server that is no part of the world. The caller runs TLS over the returned connection, with
-// config and the server's name.
+// PrepareExternal sets up c and config for TLS to a third-party server, such as a NATS cluster. The caller sets the
+// server name, and runs the handshake over the returned connection.
 func (t *Trust) External(c net.Conn, config *tls.Config) net.Conn {
 	under := &outgoing{Conn: c, trust: t}
 	config.RootCAs, config.Certificates = t.access.Load().externalRoots(), []tls.Certificate{t.keys.Load().own}

@@ -26,7 +26,7 @@ func (t *Trust) Problems() []region.Problem {
 	return problems
 }
 
-// faults returns the problems other than an expiry.
+// configProblems returns all credential problems except a renewal that is due.
 func (t *Trust) faults() (problems []region.Problem) {
 	add := func(kind string, err error, remedy string) {
 		if err != nil {
@@ -45,7 +45,7 @@ func (t *Trust) faults() (problems []region.Problem) {
 	return problems
 }
 
-// advise adds the remedy to the error of reading a file.
+// withRemedy adds advice for the operator to an error from reading a credential file.
 func advise(err error) error {
 	switch {
 	case errors.Is(err, fs.ErrPermission):

@@ -9,21 +9,23 @@ import (
 	"strings"
 )
 
-// ErrRevoked means that the file revoked names a certificate of a chain.
+// ErrRevoked means that a certificate in a chain is on the revocation list.
 var ErrRevoked = errors.New("its certificate is revoked, or that of its issuer")
 
-// longSerial is the number of digits from which a serial number is taken to be unique. Issuers that count from 1 or 1000 share shorter ones.
+// minUniqueSerialDigits is the length from which a serial number is assumed to be globally unique. CAs that count from
+// 1 or 1000 issue the same short numbers.
 const longSerial = 12
 
-// Serial is the serial number of a certificate, as the file revoked has it.
+// Serial returns c's serial number in hexadecimal, as used in the revocation list.
 func Serial(c *x509.Certificate) string { return c.SerialNumber.Text(16) }
 
-// Identifier returns the line of the file revoked that names a certificate, and none of another issuer.
+// RevocationID returns the revocation list entry that identifies c unambiguously: its serial number or, if that is
+// short, the fingerprint of its public key.
 func Identifier(c *x509.Certificate) string {
 	if serial := Serial(c); len(serial) >= longSerial {
 		return serial
 	}
-	return fingerprint(c.RawSubjectPublicKeyInfo) // a holder can alter an ECDSA signature, and with it the hash of the whole certificate
+	return fingerprint(c.RawSubjectPublicKeyInfo) // Hash only the key: ECDSA signatures are malleable, and so is the hash of the whole certificate.
 }
 
 func fingerprint(der []byte) string {
@@ -31,15 +33,15 @@ func fingerprint(der []byte) string {
 	return new(big.Int).SetBytes(sum[:]).Text(16)
 }
 
-// revoke adds a line of the file revoked. A long number of decimal digits counts in both bases, and the labels that
-// OpenSSL prints are ignored.
+// revoke adds one line of the revocation list to the policy. A long number with only decimal digits is revoked both as
+// decimal and as hexadecimal. The labels that OpenSSL prints are ignored.
 func (a *access) revoke(line string) error {
 	line = strings.ToLower(line)
 	for _, label := range []string{"serial=", "sha256 fingerprint=", "0x"} {
 		line = strings.TrimPrefix(line, label)
 	}
 	n, ok := new(big.Int).SetString(strings.ReplaceAll(line, ":", ""), 16)
-	if !ok || strings.ContainsAny(line, "+-") { // no certificate has a sign
+	if !ok || strings.ContainsAny(line, "+-") { // SetString accepts a sign, which no serial number has.
 		return errors.New("want a serial number or a SHA-256 fingerprint in hexadecimal, or a comment after #")
 	}
 	a.revoked[n.Text(16)] = true
@@ -51,8 +53,8 @@ func (a *access) revoke(line string) error {
 	return nil
 }
 
-// revokes reports whether a certificate of a path is revoked. A short serial number names only the first: an authority often has
-// the same one as a certificate that it has issued.
+// isPathRevoked reports whether any certificate in path is revoked. A short serial number matches only the leaf,
+// because a CA often has the same short number as a certificate that it issued.
 func (a *access) revokes(path []*x509.Certificate) bool {
 	return a.revoked[Serial(path[0])] || slices.ContainsFunc(path, a.names)
 }

@@ -5,14 +5,14 @@ import (
 	"strings"
 )
 
-// route says who may use a path and all below it.
+// accessRule gives the roles required for a path and all paths below it.
 type route struct {
 	path        string
-	read, write Role // for GET and HEAD, and for all other methods
-	peers       bool // other regions may use it too
+	read, write Role // roles required for GET and HEAD, and for all other methods
+	peers       bool // whether other regions may use the path too
 }
 
-// routes are those of regions, routers and the witness. The first that matches counts.
+// accessRules returns the rules for regions, routers and the witness. The first matching rule applies.
 func routes() []route {
 	return []route{
 		{"profile", Reader, Writer, false},
@@ -20,7 +20,7 @@ func routes() []route {
 		{"tags", Reader, Writer, false},
 		{"prefs", Reader, Writer, false},
 		{"text", Reader, Writer, false},
-		{"handle", Reader, Writer, true}, // they forward requests of their clients
+		{"handle", Reader, Writer, true}, // Peers forward their clients' requests to a handle's owner.
 		{"stock", Reader, Writer, false},
 		{"batch", Reader, Writer, false},
 		{"read", Reader, Reader, false},
@@ -54,8 +54,8 @@ func routes() []route {
 	}
 }
 
-// Needs returns the role that a request needs, and whether other regions may send it. known is false for a path that the table
-// lacks: there is no such route, and the role is that which may be told so.
+// RequiredRole returns the role that a request needs, and whether other regions may send it. If no rule matches, known
+// is false and role is the role needed to receive the 404.
 func Needs(method, path string) (role Role, peers, known bool) {
 	found := route{read: Reader, write: Writer}
 	path = strings.TrimPrefix(path, "/")

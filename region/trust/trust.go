@@ -17,36 +17,37 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Config says whose credentials are used, and where they are.
+// Config names a process's identity and the location of its credentials.
 type Config struct {
-	Dir        string // "" in a world without TLS
-	Insecure   bool   // plain connections are admitted too
-	Self       Holder // zero for a tool, which shows no certificate
-	Host       string // by which clients reach Self
+	Dir        string // trust directory; "" disables TLS
+	Insecure   bool   // whether plaintext connections are allowed too
+	Self       Holder // this process's identity; zero for a command-line tool, which has no certificate
+	Host       string // host name by which clients reach this process
 	Registerer prometheus.Registerer
-	Logger     *slog.Logger // defaults to none
+	Logger     *slog.Logger // nil disables logging
 }
 
-// In returns the configuration of a holder in a world.
+// ConfigFor returns the Config of the process self in world.
 func In(world *topology.Topology, self Holder) Config {
 	return Config{Dir: world.TrustDir(), Insecure: world.Insecure, Self: self, Host: hostsOf(world)[self]}
 }
 
-// Trust has the credentials of one process. A nil Trust is that of a world without TLS.
+// Trust holds the credentials and access policy of one process. A nil Trust means that TLS is disabled.
 type Trust struct {
 	cfg      Config
 	keys     atomic.Pointer[keys]
 	access   atomic.Pointer[access]
-	unusable atomic.Pointer[error] // about the files that would prevent a start
+	unusable atomic.Pointer[error] // error of the last reload; it would prevent a restart
 	refusals *prometheus.CounterVec
 
-	// These belong to Watch.
-	lists    map[string]string // as they were read last
+	// After Open, only the Watch goroutine uses the following fields.
+	lists    map[string]string // contents of the policy files at the last read
 	logged   []region.Problem
 	loggedAt time.Time
 }
 
-// Open reads the credentials, and registers the metrics. It fails if a file cannot be used. Invalid entries are left out, and are Problems.
+// Open reads the credentials and registers the metrics. It fails if a file is unusable. Invalid entries within a file
+// are skipped, and reported by Problems.
 func Open(cfg Config) (*Trust, error) {
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	t := &Trust{cfg: cfg}
@@ -60,13 +61,13 @@ func Open(cfg Config) (*Trust, error) {
 	return t, t.read()
 }
 
-// Secures reports whether the world has TLS.
+// TLSEnabled reports whether TLS is configured.
 func (t *Trust) Secures() bool { return t != nil && t.cfg.Dir != "" }
 
-// Strict reports whether it has TLS, and admits nothing else.
+// TLSRequired reports whether TLS is configured and plaintext access is not allowed.
 func (t *Trust) Strict() bool { return t.Secures() && !t.cfg.Insecure }
 
-// read reads all files, at the start and later. It returns an error for those that cannot be used, whose former content stays in use.
+// reload reads all credential files. It returns an error for unusable files, whose previous content remains in effect.
 func (t *Trust) read() error {
 	err := t.readAccess()
 	if former := t.keys.Load(); t.cfg.Self != (Holder{}) && len(t.access.Load().authorities) > 0 {
@@ -79,7 +80,7 @@ func (t *Trust) read() error {
 	return err
 }
 
-// readAccess takes up changed files once it has read the same twice: one that is being written is incomplete for a moment.
+// reloadPolicy applies changed policy files once two consecutive reads agree, so that a half-written file is not used.
 func (t *Trust) readAccess() error {
 	former := t.access.Load()
 	files, err := readLists(t.cfg.Dir, t.cfg.Self != Holder{}, former.files)
@@ -105,13 +106,13 @@ func (t *Trust) Watch(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-tick:
-			_ = t.read() // Problems has the error
+			_ = t.read() // Problems reports the error.
 			t.logProblems()
 		}
 	}
 }
 
-// logProblems logs them when they change, and once an hour.
+// logProblems logs the credential problems when they change, and repeats them once an hour.
 func (t *Trust) logProblems() {
 	problems := t.Problems()
 	if slices.Equal(problems, t.logged) && time.Since(t.loggedAt) < time.Hour {

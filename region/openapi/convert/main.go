@@ -1,4 +1,4 @@
-// Command convert makes openapi.json of the openapi.yaml in the directory it runs in.
+// Command convert generates openapi.json from openapi.yaml in the current directory.
 package main
 
 import (
@@ -28,7 +28,7 @@ func run() error {
 	return os.WriteFile("openapi.json", text, 0o644)
 }
 
-// convert keeps the order of members.
+// convert turns YAML into indented JSON, preserving the order of members.
 func convert(text []byte) ([]byte, error) {
 	compact, err := yaml.YAMLToJSON(text)
 	if err != nil {
