@@ -15,55 +15,55 @@ import (
 type Config struct {
 	Workload workload.Config `json:"workload"`
 
-	// Rate is how many operations are due per second. It has no default.
+	// Rate is the number of operations scheduled per second. It is required.
 	Rate float64 `json:"rate"`
 
-	// Duration is how long operations fall due. It has no default.
+	// Duration is how long operations are scheduled. It is required.
 	Duration time.Duration `json:"duration_ns"`
 
-	// Places is where the clients live: operation i is of one near place i mod n.
+	// Targets are the routers or regions that receive the load. Operation i goes to target i mod len(Targets), unless
+	// it hops.
 	Places []Endpoint `json:"places"`
 
-	// Sessions is how many clients live near each place. They take turns, and one does not
-	// wait for its last answer. Defaults to 10.
+	// Sessions is the number of simulated clients per target. Operations are assigned round-robin, and a session does
+	// not wait for its previous response. Defaults to 10.
 	Sessions int `json:"sessions"`
 
-	// Hop is the probability that an operation is sent from another place than where its
-	// client lives. Which ones follows from the seed.
+	// HopProbability is the probability that an operation goes to a target other than its session's usual one. The seed
+	// determines which operations hop.
 	Hop float64 `json:"hop,omitempty"`
 
-	// Vector has each client send along what it was shown before, so that no region shows it
-	// less.
+	// SendMinVector makes each session send the highest version vector that it has seen, so that no region responds
+	// with older data.
 	Vector bool `json:"vector,omitempty"`
 
 	// Pages sends half of the reads as lists, and a quarter by POST /read.
 	Pages bool `json:"pages,omitempty"`
 
-	// Regions is who is asked for the lag while the run lasts. Defaults to nobody.
+	// Regions are polled for their replication lag during the run. Defaults to none.
 	Regions []Endpoint `json:"regions"`
 
-	// Ack is who must have stored a write before it is answered: local, peer or all.
-	// Defaults to what the regions do by themselves, which is local, and peer for
-	// handles.
+	// Ack is the X-Ack level of writes: local, peer or all. If it is empty, the regions use their default, which is
+	// peer for handles and local otherwise.
 	Ack string `json:"ack,omitempty"`
 
-	// InFlight bounds the operations sent and not answered. Defaults to 10,000.
+	// MaxInFlight limits the operations that await a response. Defaults to 10,000.
 	InFlight int `json:"in_flight"`
 
-	// Timeout is when an operation is given up, counted from when it is sent.
-	// Defaults to 5 s.
+	// Timeout limits each request, counted from when it is sent. Defaults to 5 s.
 	Timeout time.Duration `json:"timeout_ns"`
 
-	// Repeat is how long a write of unknown outcome is repeated, with an Idempotency-Key. A region that loses its
-	// database forgets the keys. Defaults to not at all.
+	// RetryFor is how long a write with an unknown outcome is retried under an Idempotency-Key. A region that loses its
+	// database also loses these keys. Defaults to no retries.
 	Repeat time.Duration `json:"repeat_ns,omitempty"`
 
-	// Progress is where a progress bar goes. Defaults to nowhere.
+	// Progress receives a progress bar, if it is not nil.
 	Progress io.Writer `json:"-"`
 }
 
-// generation is for how long a record that is deleted or ends keeps its key. After an unanswered write the
-// checker can say little about it. Records of atomic batches grow for as long.
+// keyRotationPeriod is how long the workload uses the key of a deletable or expiring record. Keys rotate because the
+// checker can verify little about such a record after a write with an unknown outcome. Rotation also bounds the growth
+// of the records that atomic batches write.
 const generation = 15 * time.Second
 
 func (c Config) withDefaults() Config {
@@ -104,5 +104,5 @@ func (c Config) validate() error {
 	return nil
 }
 
-// operations is how many fall due within the duration.
+// operations returns the number of operations scheduled in the run.
 func (c Config) operations() uint64 { return uint64(c.Rate * c.Duration.Seconds()) }

@@ -1,18 +1,17 @@
-// Package gen drives a seeded load at a fixed rate and reports what came of it.
+// Package gen is Pangea's load generator. It sends a deterministic workload at a fixed rate and reports the results.
+// Neither gen nor the packages below it are a stable API.
 //
-//	workload.At(i) ─▶ pace: due at start + i/rate ─▶ client ─HTTP─▶ router of place i mod n
-//	                  routes: whose it is, from where   ├▶ measure: outcome, latency, tally
+//	workload.At(i) ─▶ pace: due at start + i/rate ─▶ client ─HTTP─▶ target i mod n
+//	                  targetPicker: session and target  ├▶ measure: outcome, latency, tally
 //	                                                    └▶ history: all of it, if it is recorded
 //
-// Guarantees: the loop is open. An operation is due when the rate says so,
-// whatever became of those before it, and its latency counts from then. It is
-// sent once and never repeated. What the generator could not keep up with is
-// reported as its own fault.
+// Guarantees: the load is an open loop. Each operation is scheduled by the rate alone, regardless of earlier responses,
+// and its latency counts from its scheduled time. An operation is sent once, except under Config.RetryFor and for
+// batches that claim handles. Delays in the generator itself are reported separately.
 //
-// Failure handling: an operation that fails is counted, never an error of the
-// run. A cancelled run stops sending, waits for what is in flight, and reports
-// what it has; its tally is as true as that of a complete one.
+// Failure handling: a failed operation is counted, and never fails the run. A cancelled run stops sending, waits for
+// the requests in flight, and reports accurate results for what it sent.
 //
-// It talks HTTP to the routers; to the regions for their /status, and before a run that
-// is recorded for their books, and to leave its mark.
+// The load goes to the routers over HTTP. Regions are contacted directly for /status and, before a recorded run, to
+// read their ledgers and store the run's marker.
 package gen

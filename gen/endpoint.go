@@ -24,12 +24,12 @@ func (e Endpoint) Client(timeout time.Duration) (*client.Client, error) {
 	return client.NewWith(e.URL, timeout, *e.Tool)
 }
 
-// Regions are the regions' own addresses, for whoever asks them with no router between.
+// Regions returns the endpoints of the regions themselves, which bypass the routers.
 func Regions(world *topology.Topology) []Endpoint {
 	return endpoints(world, func(r topology.Region) string { return r.HTTP })
 }
 
-// Routers are those of all places.
+// Routers returns the endpoint of each region's router.
 func Routers(world *topology.Topology) []Endpoint {
 	return endpoints(world, func(r topology.Region) string { return r.Router })
 }

@@ -25,36 +25,36 @@ type Link struct {
 	Origin  string `json:"origin"`
 	Region  string `json:"region"`
 	Samples int    `json:"samples"`
-	First   Behind `json:"first_third"` // the mean of each
+	First   Behind `json:"first_third"` // mean backlog over the first third of the samples
 	Last    Behind `json:"last_third"`
-	Most    Behind `json:"most"` // the maximum of each
+	Most    Behind `json:"most"` // maximum of each field over all samples
 	Rising  bool   `json:"rising"`
 }
 
-// Behind is how much of a log is missing.
+// Backlog is the part of a log that a region has not applied yet.
 type Behind struct {
 	Entries float64 `json:"entries"`
 	Writes  float64 `json:"writes"`
 	Seconds float64 `json:"seconds"`
 }
 
-// risingSeconds is how far the last third may lie above the first; below, it is
-// what a busy machine makes of a lag that stays.
+// riseThresholdSeconds is how far the lag in the last third of a run must exceed that in the first third to count as
+// rising. Smaller differences are noise.
 const risingSeconds = 0.25
 
-// sampler asks each region for its lag once a second. One that does not answer leaves no samples:
-// regions die in experiments.
+// sampler polls each region for its lag once a second. An unreachable region yields no sample and no error, because
+// experiments kill regions.
 type sampler struct {
 	regions map[string]*client.Client
 
 	mu      sync.Mutex
-	samples map[[2]string][]Behind // by origin and region
+	samples map[[2]string][]Behind // samples keyed by origin and region
 }
 
 func newSampler(regions []Endpoint) (*sampler, error) {
 	s := &sampler{regions: map[string]*client.Client{}, samples: map[[2]string][]Behind{}}
 	for _, r := range regions {
-		c, err := r.Client(900 * time.Millisecond) // an answer later than the next question is worthless
+		c, err := r.Client(900 * time.Millisecond) // time out before the next poll
 		if err != nil {
 			return nil, fmt.Errorf("regions: %w", err)
 		}
@@ -80,7 +80,7 @@ func (s *sampler) run(ctx context.Context) {
 	}
 }
 
-// sample asks all regions at once, so that one that hangs delays no other.
+// sample polls all regions concurrently, so that a hanging region does not delay the others.
 func (s *sampler) sample() {
 	var asking sync.WaitGroup
 	for region, c := range s.regions {
@@ -130,7 +130,7 @@ func mean(samples []Behind) (m Behind) {
 	return m
 }
 
-// Print writes a table, or nothing if there was nothing to see.
+// Print writes the lag as a table, or nothing if no link was sampled.
 func (l *Lag) Print(out io.Writer) {
 	if len(l.Links) == 0 {
 		return

@@ -15,26 +15,26 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// Load is one run. It is used once.
+// Load is one run of the generator. It cannot be reused.
 type Load struct {
 	cfg      Config
 	workload *workload.Workload
-	clients  []*client.Client // one per place
+	clients  []*client.Client // one client per target
 	routes   *routes
 	sessions []session
 	lag      *sampler
-	recorder *measure.Recorder // from Run on
+	recorder *measure.Recorder // set by Run
 	history  *history.Writer   // nil unless the run is recorded
 
-	firstSession int // in the history: those before are of other loads
+	firstSession int // offset of this load's session numbers in a history shared with other loads
 
 	senders   *senders
-	bodies    sync.Pool // of *bytes.Buffer
+	bodies    sync.Pool // pool of *bytes.Buffer for response bodies
 	saturated uint64    // operations that waited for a sender
 	blocked   time.Duration
 }
 
-// New validates the configuration; it sends nothing.
+// New validates cfg and returns a Load. It sends no requests.
 func New(cfg Config) (*Load, error) {
 	cfg = cfg.withDefaults()
 	if err := cfg.validate(); err != nil {
@@ -58,8 +58,8 @@ func New(cfg Config) (*Load, error) {
 	return l, err
 }
 
-// Run sends the load and returns what came of it. Cancelling ctx ends the run
-// early; the result is then of what was sent.
+// Run sends the load and returns its result. Cancelling ctx ends the run early, and the result then covers the
+// operations sent so far.
 func (l *Load) Run(ctx context.Context) *Result {
 	l.connect()
 	start, before := time.Now(), cpuTime()
@@ -69,7 +69,7 @@ func (l *Load) Run(ctx context.Context) *Result {
 		l.dispatch(ctx, l.workload.At(i), due)
 	})
 	elapsed, backlog := time.Since(start), l.senders.busy()
-	l.senders.finish() // bounded by the timeout; their outcomes belong to the tally
+	l.senders.finish() // wait, up to the request timeout, so that the tally includes every outcome
 	stopWatching()
 	for _, c := range l.clients {
 		c.Close()
@@ -82,7 +82,7 @@ func (l *Load) Run(ctx context.Context) *Result {
 	}
 }
 
-// connect opens connections with TLS before the clock runs, as an application that is running has them.
+// connect opens TLS connections before the measurement starts, because a running application would already have them.
 func (l *Load) connect() {
 	const each, within = 32, time.Second
 	var places sync.WaitGroup
@@ -92,8 +92,8 @@ func (l *Load) connect() {
 	places.Wait()
 }
 
-// watch runs the progress bar and the lag sampler until the returned function
-// is called. Both go on while the last answers are waited for.
+// startMonitoring runs the progress bar and the lag sampler until stop is called. Both outlive ctx, to cover the wait
+// for the last responses.
 func (l *Load) watch(ctx context.Context, start time.Time) (stop func()) {
 	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	var wg sync.WaitGroup
@@ -105,7 +105,7 @@ func (l *Load) watch(ctx context.Context, start time.Time) (stop func()) {
 	}
 }
 
-// dispatch has one operation sent, once a sender is free.
+// dispatch hands op to a sender, and blocks if all senders are busy.
 func (l *Load) dispatch(ctx context.Context, op workload.Op, due time.Time) {
 	o := order{op: op, due: due}
 	o.session, o.place = l.routes.at(op.Index)
@@ -118,7 +118,8 @@ func (l *Load) dispatch(ctx context.Context, op workload.Op, due time.Time) {
 	l.blocked += time.Since(waiting)
 }
 
-// send sends an operation. A batch that claims names and is not answered is sent once more, from the next place.
+// send sends an operation. A batch that claims handles and has an unknown outcome is sent once more, to the next
+// target.
 func (l *Load) send(o order) {
 	if l.attempt(o) != measure.Unanswered {
 		return
@@ -129,7 +130,7 @@ func (l *Load) send(o order) {
 	}
 }
 
-// attempt sends one operation and records what came of it.
+// attempt sends one operation and records its outcome.
 func (l *Load) attempt(o order) measure.Outcome {
 	if o.op.Revises() {
 		l.read(&o)
@@ -138,7 +139,7 @@ func (l *Load) attempt(o order) measure.Outcome {
 	request := &o.op.Request
 	request.Ack = l.cfg.Ack
 	session := &l.sessions[o.session]
-	var body *bytes.Buffer // nil unless somebody wants to know
+	var body *bytes.Buffer // nil unless the response body is needed
 	if l.history != nil || l.cfg.Vector {
 		body = l.bodies.Get().(*bytes.Buffer)
 		defer l.bodies.Put(body)
@@ -162,7 +163,7 @@ func (l *Load) attempt(o order) measure.Outcome {
 	return measure.OutcomeOf(o.op.Kind, s.Answer.Status, s.Err)
 }
 
-// read has a client look at the text that it is to revise. This counts into the latency.
+// prepareEdit reads the text that o will edit, and bases the edit on that version. The read counts towards the latency.
 func (l *Load) read(o *order) {
 	seen, err := l.clients[o.place].Ask(request.Read(o.op.Class.String(), o.op.Key))
 	if err == nil {
@@ -170,9 +171,10 @@ func (l *Load) read(o *order) {
 	}
 }
 
-// readByTurns sends a read by one of the routes, and returns its answer as that of a single read.
+// readViaRotatingRoute sends a read through one of the API's read routes, and converts the response to that of a single
+// GET.
 func (l *Load) readByTurns(o order, body *bytes.Buffer) (client.Answer, error) {
-	route := workload.RouteOf(o.op.Index/uint64(len(l.clients)), o.op.Class, o.op.Kind) // places take turns too
+	route := workload.RouteOf(o.op.Index/uint64(len(l.clients)), o.op.Class, o.op.Kind) // divide, so that every target sees every route
 	var whole bytes.Buffer
 	answer, err := l.clients[o.place].Do(route.Request(o.op.Request, o.op.Class, o.op.Key), &whole)
 	status, single := route.Answer(answer.Status, whole.Bytes(), o.op.Class, o.op.Key)
@@ -189,7 +191,7 @@ func (l *Load) do(o *order, body *bytes.Buffer) (client.Answer, error) {
 	}
 	var lines bytes.Buffer
 	answer, err := l.clients[o.place].Do(o.op.Request, &lines)
-	if answer.Repeated && answer.Status == http.StatusConflict { // it may be the router's first attempt that holds the name
+	if answer.Repeated && answer.Status == http.StatusConflict { // the router's first attempt may have claimed the handle, so the outcome is unknown
 		answer.Status = http.StatusGatewayTimeout
 	}
 	status, whole := workload.JointAnswer(o.op.Kind, answer.Status, lines.Bytes())
@@ -207,7 +209,7 @@ func names(endpoints []Endpoint) []string {
 	return list
 }
 
-// cpuTime is what this process has taken so far.
+// cpuTime returns the user and system CPU time of this process so far.
 func cpuTime() time.Duration {
 	var u syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {

@@ -9,18 +9,18 @@ import (
 	"github.com/pangea-db/pangea/internal/build"
 )
 
-// Machine describes where a figure was measured, and by which build.
+// Machine describes the hardware and the build that produced a measurement.
 type Machine struct {
 	Cores     int    `json:"cores"`
-	Processor string `json:"processor,omitempty"` // the model, if the system tells it
+	Processor string `json:"processor,omitempty"` // CPU model, if known
 	Platform  string `json:"platform"`
 	Go        string `json:"go"`
-	Commit    string `json:"commit,omitempty"` // of this program, "+" if the tree was changed
+	Commit    string `json:"commit,omitempty"` // commit of this program, with "+" if the work tree was modified
 }
 
-// ThisMachine is the one that this program runs on.
+// ThisMachine describes the machine on which this program runs.
 func ThisMachine() Machine {
-	info, _ := os.ReadFile("/proc/cpuinfo") // only Linux has it
+	info, _ := os.ReadFile("/proc/cpuinfo") // the file exists only on Linux
 	return Machine{
 		Cores: runtime.NumCPU(), Processor: processor(string(info)), Platform: runtime.GOOS + "/" + runtime.GOARCH,
 		Go: runtime.Version(), Commit: build.Commit(),

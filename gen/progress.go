@@ -8,7 +8,7 @@ import (
 	"github.com/pangea-db/pangea/internal/progress"
 )
 
-// showProgress shows how the run goes until ctx is done.
+// showProgress updates the progress bar until ctx is done.
 func (l *Load) showProgress(ctx context.Context, start time.Time) {
 	bar := progress.Start(l.cfg.Progress, "operations", int(l.cfg.operations()))
 	defer bar.End()

@@ -11,18 +11,18 @@ import (
 	"github.com/pangea-db/pangea/gen/history"
 )
 
-// SummaryFile is the result of a run, in the folder of its history.
+// SummaryFile is the name of the file that holds a run's Result, in the directory of its history.
 const SummaryFile = "summary.json"
 
 // Recording is the history of every operation of one or several loads, whose keys have the
 // same prefix.
 type Recording struct {
 	history  *history.Writer
-	sessions atomic.Int64 // of the loads so far
+	sessions atomic.Int64 // number of sessions allocated to loads so far
 }
 
-// Record begins the history of a load, and of others like it, in dir, which has none yet. The
-// regions are marked, and their books read, before that. Whoever gets a Recording must Close it.
+// Record starts a history in dir, which must not contain one, for loads with the key prefix of cfg. It first stores the
+// run's marker in the world and reads the regions' ledgers. The caller must close the Recording.
 func Record(dir string, cfg Config) (*Recording, error) {
 	header, err := newHeader(cfg.withDefaults())
 	if err != nil {
@@ -32,8 +32,8 @@ func Record(dir string, cfg Config) (*Recording, error) {
 	return &Recording{history: w}, err
 }
 
-// Run is Load.Run, recorded. It ends early if the history cannot be written. Loads may run side
-// by side.
+// Run runs l and records its operations. It ends early if the history cannot be written. Several loads may run
+// concurrently.
 func (r *Recording) Run(ctx context.Context, l *Load) *Result {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -49,11 +49,11 @@ func (r *Recording) Run(ctx context.Context, l *Load) *Result {
 	return l.Run(ctx)
 }
 
-// Close ends the history. Its error means that it is not whole.
+// Close finishes the history. An error means that the history is incomplete.
 func (r *Recording) Close() error { return r.history.Close() }
 
-// Record is Run that leaves a history of every operation in dir, and the result. An error comes
-// with the result of what was sent, if anything was.
+// Record is like Run, but also writes a history and the result to dir. If the load has run, the result is returned even
+// with an error.
 func (l *Load) Record(ctx context.Context, dir string) (*Result, error) {
 	r, err := Record(dir, l.cfg)
 	if err != nil {
@@ -63,7 +63,7 @@ func (l *Load) Record(ctx context.Context, dir string) (*Result, error) {
 	return result, errors.Join(r.Close(), result.save(filepath.Join(dir, SummaryFile)))
 }
 
-// newHeader prepares the stack for a history, and says what that is of.
+// newHeader stores the run's marker in the world, reads the regions' ledgers, and returns the header of the history.
 func newHeader(cfg Config) (h history.Header, err error) {
 	if len(cfg.Regions) == 0 {
 		return h, errors.New("a history needs the books of the regions: record it with a topology, without -target")

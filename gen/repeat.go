@@ -11,12 +11,12 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// repeatAfter is the pause before a write is repeated.
+// retryDelay is the pause before a write is retried.
 const repeatAfter = 200 * time.Millisecond
 
-// ask sends the request of an operation. With Config.Repeat, a write of unknown outcome is repeated with its
-// Idempotency-Key until a region says what came of it. Those to handles are not: another region may decide by then, which
-// does not know the key, and says that the claimant has the handle already, or no more.
+// sendWithRetries sends the request of o. With Config.RetryFor, a write with an unknown outcome is retried under its
+// Idempotency-Key until the outcome is known. Writes to handles are not retried: a new owner would not know the key,
+// and would report the handle as already claimed or already released.
 func (l *Load) ask(o order, body *bytes.Buffer) (client.Answer, error) {
 	if l.cfg.Pages && o.op.Kind == workload.Read && o.op.Lines == nil {
 		return l.readByTurns(o, body)
@@ -35,11 +35,11 @@ func (l *Load) ask(o order, body *bytes.Buffer) (client.Answer, error) {
 			body.Reset()
 		}
 		again, err := l.do(&o, body)
-		if again.Status == http.StatusPreconditionFailed { // the first request may arrive when the record is there again
+		if again.Status == http.StatusPreconditionFailed { // still unknown: the first request may arrive after the record exists again
 			break
 		}
 		switch measure.OutcomeOf(o.op.Kind, again.Status, err) {
-		case measure.OK, measure.Refused: // a repeat that had no effect says nothing of the first request
+		case measure.OK, measure.Refused: // only these outcomes are final; an unavailable retry says nothing about the first request
 			return again, nil
 		}
 	}

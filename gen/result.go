@@ -11,19 +11,19 @@ import (
 	"github.com/pangea-db/pangea/gen/measure"
 )
 
-// Result is everything a run leaves behind, and the content of its file.
+// Result holds the configuration and all measurements of a run. It is saved as JSON.
 type Result struct {
 	Config  Config          `json:"config"`
 	Started time.Time       `json:"started"`
 	Elapsed time.Duration   `json:"elapsed_ns"`
-	CPU     time.Duration   `json:"cpu_ns"` // that the generator took for itself
+	CPU     time.Duration   `json:"cpu_ns"` // CPU time used by the generator itself
 	Machine Machine         `json:"machine"`
 	Report  *measure.Report `json:"report"`
 	Lag     *Lag            `json:"lag"`
 	Tally   *measure.Tally  `json:"tally"`
 }
 
-// Print writes the result for a person.
+// Print writes the result in human-readable form.
 func (r *Result) Print(out io.Writer) {
 	r.Report.Print(out)
 	r.Lag.Print(out)
@@ -32,13 +32,12 @@ func (r *Result) Print(out io.Writer) {
 	fmt.Fprintf(out, "counters: %d keys, %d writes acknowledged, %d unanswered\n", len(t.Counters), t.Acknowledged, t.Unanswered)
 }
 
-// PerOperation is the CPU that an operation cost the generator.
+// CPUPerOperation returns the generator's mean CPU time per operation.
 func (r *Result) PerOperation() time.Duration {
 	return r.CPU / time.Duration(max(r.Report.Total.Count, 1))
 }
 
-// Write makes a file of the result in dir and returns its path. It appears
-// whole or not at all.
+// Write atomically writes the result to a new file in dir, and returns the file's path.
 func (r *Result) Write(dir string) (string, error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return "", fmt.Errorf("make the folder of results: %w", err)
@@ -59,7 +58,7 @@ func (r *Result) save(path string) error {
 	return os.Rename(path+".tmp", path)
 }
 
-// ReadResult reads the file of a run.
+// ReadResult reads a file that Result.Write has written.
 func ReadResult(path string) (*Result, error) {
 	text, err := os.ReadFile(path)
 	if err != nil {

@@ -2,8 +2,8 @@ package gen
 
 import "math/rand/v2"
 
-// routes says whose operation i is, and from where it is sent: a pure function of the
-// configuration and i, like the operation itself. It is used by one goroutine.
+// targetPicker assigns each operation to a session and a target, as a pure function of the configuration and the
+// operation's index. It is not safe for concurrent use.
 type routes struct {
 	places, sessions uint64
 	hop              float64
@@ -21,17 +21,17 @@ func newRoutes(cfg Config) *routes {
 	return r
 }
 
-// at returns the session, which lives near the place of its number mod n, and the place
-// that the operation is sent from.
+// pick returns the session and the target index of operation i. Unless the operation hops, the target is the session
+// number modulo the number of targets.
 func (r *routes) at(i uint64) (session, place int) {
 	home := i % r.places
 	session, place = int(i%r.sessions), int(home)
 	if r.hop == 0 {
 		return session, place
 	}
-	r.source.Seed(^r.seed, i) // not the numbers that the operation was drawn from
+	r.source.Seed(^r.seed, i) // invert the seed to be independent of the workload's random numbers
 	for range 4 {
-		r.rand.Uint64() // the first of PCG are alike for seeds that are
+		r.rand.Uint64() // discard PCG's first outputs, which are similar for similar seeds
 	}
 	if r.rand.Float64() < r.hop {
 		place = int((home + 1 + r.rand.Uint64N(r.places-1)) % r.places)

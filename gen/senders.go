@@ -9,20 +9,19 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// order is an operation to send: when it is due, by whom and from where.
+// job is an operation to send, with its scheduled time, session and target.
 type order struct {
 	op             workload.Op
 	due            time.Time
 	session, place int
 }
 
-// senders are as many goroutines as there were ever operations in flight at once: one
-// that is started anew for each operation costs more than the operation's own code. All
-// but finish and busy are for one goroutine.
+// senderPool is a pool of goroutines that grows to the peak number of operations in flight. Starting a goroutine per
+// operation would cost more than sending it. trySubmit and submit must be called from a single goroutine.
 type senders struct {
 	send     func(order)
 	orders   chan order
-	most     int // how many there may be
+	most     int // maximum number of goroutines
 	started  int
 	inFlight atomic.Int64
 	running  sync.WaitGroup
@@ -32,8 +31,8 @@ func newSenders(most int, send func(order)) *senders {
 	return &senders{send: send, orders: make(chan order), most: most}
 }
 
-// take gives the order to a sender that is free, or starts one. It reports false if
-// all are busy and there may be no more.
+// trySubmit hands o to an idle goroutine, or starts a new one. It returns false if all goroutines are busy and the pool
+// is at its limit.
 func (s *senders) take(o order) bool {
 	s.inFlight.Add(1)
 	select {
@@ -50,7 +49,7 @@ func (s *senders) take(o order) bool {
 	return true
 }
 
-// wait gives the order to the next sender that is free, unless ctx is done before.
+// submit blocks until a goroutine accepts o or ctx is done.
 func (s *senders) wait(ctx context.Context, o order) {
 	s.inFlight.Add(1)
 	select {
@@ -69,7 +68,7 @@ func (s *senders) work(o order) {
 
 func (s *senders) busy() int { return int(s.inFlight.Load()) }
 
-// finish waits for what is in flight. Nothing may be taken after.
+// finish waits for the jobs in flight. No job may be submitted afterwards.
 func (s *senders) finish() {
 	close(s.orders)
 	s.running.Wait()

@@ -7,24 +7,24 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// session is what a client was shown. It is safe for concurrent use, as a client does not
-// wait for its answers. The zero value has seen nothing.
+// session tracks the highest version vector that a simulated client has seen. It is safe for concurrent use, because a
+// client's requests overlap. The zero value is ready to use.
 type session struct {
 	mu   sync.Mutex
 	seen crdt.Vector
 }
 
-// vector is what the client asks not to be shown less than.
+// vector returns the session's value for X-Min-Version-Vector.
 func (s *session) vector() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.seen.String()
 }
 
-// saw takes the vector of an answer in, if it has one.
+// observeResponse merges the version vector of a response body, if it has one, into the session.
 func (s *session) saw(body []byte) {
 	const member = `"version_vector":"`
-	at := bytes.LastIndex(body, []byte(member)) // the answer's own, whatever the value is
+	at := bytes.LastIndex(body, []byte(member)) // use the last match, because a record's value may contain the same text
 	if at < 0 {
 		return
 	}

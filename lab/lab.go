@@ -1,4 +1,5 @@
-// Package lab has the table of all experiments, and the program of that name.
+// Package lab lists Pangea's experiments and defines the lab program that runs them. The packages below it measure
+// performance and check guarantees on a local world. They are not a stable API.
 package lab
 
 import (
@@ -29,7 +30,7 @@ import (
 	"github.com/pangea-db/pangea/local"
 )
 
-// Experiments are all, in the order in which `exp all` runs them.
+// Experiments returns all experiments, in the order in which `exp all` runs them.
 func Experiments() experiment.Table {
 	return experiment.Table{
 		latency.Experiment(), alone.Experiment(), pairs.LWW(), pairs.CRDT(), pairs.Partition(), sessions.RYW(), sessions.Causal(),
@@ -39,14 +40,14 @@ func Experiments() experiment.Table {
 	}
 }
 
-// Command is the lab program, which has the commands of the local world beside those that
-// measure.
+// Command returns the root command of the lab program, which combines the experiments with the commands that manage a
+// local world.
 func Command() *cli.Command {
 	inContainers := local.Compose()
 	for _, c := range inContainers {
 		c.Name = "compose-" + c.Name
 	}
-	// Here stock is the experiment. The other command of that name is `pangea stock`.
+	// In this program "stock" names the experiment, so drop the operator's command `pangea stock`.
 	ofWorld := slices.DeleteFunc(local.Commands(), func(c *cli.Command) bool { return c.Name == sale.Experiment().Name })
 	return program.Strict(&cli.Command{
 		Name:            "lab",

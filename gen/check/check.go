@@ -1,12 +1,12 @@
-// Package check compares the counters of every region with the sums that runs left which were not
-// recorded (I9 conserved, I7 convergent). Package audit judges those that were.
+// Package check compares every region's counters with the tallies of runs that have no recorded history (I9 conserved,
+// I7 convergent). Package audit checks recorded runs.
 //
 // Guarantees: it passes only if each counter was read from each region, lies in its interval there,
 // and is the same everywhere. A counter that looks wrong is read again until Wait is over, because
 // the last writes of a run may still be under way.
 //
-// It fails wrongly if other runs wrote the same keys: their tallies have to be merged into the one
-// that is checked.
+// If other runs wrote the same keys, their tallies must be merged into the checked tally, or the check fails
+// spuriously.
 package check
 
 import (
@@ -29,19 +29,19 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// Config says what to compare with what.
+// Config holds the expected counter values and the regions to check.
 type Config struct {
 	Tally       *measure.Tally
-	Regions     []gen.Endpoint // asked directly, not through a router
-	Wait        time.Duration  // how long a counter may stay wrong; 0 gives it one look
+	Regions     []gen.Endpoint // regions to read directly, not through a router
+	Wait        time.Duration  // how long to reread wrong counters; 0 reads them once
 	Concurrency int            // counters read at once; defaults to 16
-	Progress    io.Writer      // where a progress bar goes; defaults to nowhere
+	Progress    io.Writer      // receives a progress bar, if not nil
 }
 
-// pause lies between two looks at a counter that is wrong.
+// pollInterval is the pause before wrong counters are read again.
 const pause = 500 * time.Millisecond
 
-// Run reads every counter from every region. What it finds wrong is in the report.
+// Run reads every counter from every region. Wrong counters are listed in the report, not returned as an error.
 func Run(ctx context.Context, cfg Config) (*Report, error) {
 	cfg.Concurrency = cmp.Or(cfg.Concurrency, 16)
 	switch {
@@ -84,7 +84,7 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	}
 }
 
-// pass reads counters, each from all regions.
+// readCounters reads the counters with the given keys from all regions.
 func (cfg Config) pass(ctx context.Context, clients []*client.Client, keys []string) ([]Counter, error) {
 	counters := make([]Counter, len(keys))
 	bar := progress.Start(cfg.Progress, "counters read", len(keys))

@@ -10,16 +10,16 @@ import (
 	"github.com/pangea-db/pangea/gen/measure"
 )
 
-// Report is what a check found.
+// Report is the result of a check.
 type Report struct {
 	Tally   *measure.Tally `json:"-"`
 	Regions int            `json:"regions"`
-	Checked int            `json:"checked"` // counters, read from all regions
-	Wrong   []Counter      `json:"wrong"`   // in the order of their keys
+	Checked int            `json:"checked"` // number of counters checked
+	Wrong   []Counter      `json:"wrong"`   // wrong counters, sorted by key
 	Took    time.Duration  `json:"took_ns"`
 }
 
-// Counter is one counter as the regions show it.
+// Counter holds the expected range of one counter and its value in each region.
 type Counter struct {
 	Key    string  `json:"key"`
 	Low    int64   `json:"low"`
@@ -27,7 +27,7 @@ type Counter struct {
 	Values []Value `json:"values"`
 }
 
-// Value is what one region says.
+// Value is the result of reading a counter from one region.
 type Value struct {
 	Region string `json:"region"`
 	Value  int64  `json:"value"`
@@ -41,7 +41,7 @@ func (r *Report) keys() (wrong []string) {
 	return wrong
 }
 
-// Problem says in a sentence what is wrong with the counter, or nothing.
+// Problem describes what is wrong with the counter, or returns "" if it is correct.
 func (c Counter) Problem() string {
 	for _, v := range c.Values {
 		switch {
@@ -71,10 +71,10 @@ func (c Counter) String() string {
 	return fmt.Sprintf("%s: want %d to %d, got %s: %s", c.Key, c.Low, c.High, strings.Join(values, " "), c.Problem())
 }
 
-// shown is how many violations are worth reading.
+// maxPrinted limits the number of wrong counters that Print lists.
 const shown = 50
 
-// Print writes the report for a person.
+// Print writes the report in human-readable form.
 func (r *Report) Print(out io.Writer) {
 	sum := r.Tally.Sum()
 	low, high := sum.Interval()
@@ -99,8 +99,8 @@ func (r *Report) Print(out io.Writer) {
 	fmt.Fprintln(out, "PASSED: every counter lies in its interval in every region, and all regions agree")
 }
 
-// bySilence takes out the counters that are wrong because a region did not
-// answer, and keeps one error per region: a region that is down is one fault.
+// splitUnreachable separates read errors from wrong values. It returns only one error per region, because a region that
+// is down is a single fault.
 func bySilence(wrong []Counter) (silent []Value, rest []Counter) {
 	seen := map[string]bool{}
 	for _, c := range wrong {

@@ -23,35 +23,36 @@ var ErrNotSent = errors.New("not sent")
 // Request is one HTTP request.
 type Request = request.Request
 
-// Answer is what the server said.
+// Response holds the status and the relevant headers of an HTTP response.
 type Answer struct {
 	Status   int
-	ServedBy string // the X-Served-By header: which region it was
-	Repeated bool   // a router has sent the request before, and that attempt may stand
+	ServedBy string // region named in the X-Served-By header
+	Repeated bool   // whether a router retried the request; the earlier attempt may have taken effect
 }
 
-// Client talks to one host over as many connections as there are requests in
-// flight; with TLS it opens them by turns. It is safe for concurrent use.
+// Client sends requests to one host, using one connection per request in flight. TLS handshakes are rate-limited. It is
+// safe for concurrent use.
 type Client struct {
 	host    string
 	tool    trust.Tool
 	timeout time.Duration
 
-	handshakes chan struct{} // has a value during a turn; nil without TLS
-	freed      chan *conn    // to requests that wait for a handshake
+	handshakes chan struct{} // semaphore that spaces out handshakes; nil without TLS
+	freed      chan *conn    // passes released connections to requests that wait to dial
 
 	mu            sync.Mutex
-	idle          []*conn       // the latest used last, and used first
-	last, fastest time.Duration // of the handshakes
+	idle          []*conn       // stack of idle connections, with the most recently used on top
+	last, fastest time.Duration // durations of the latest and the fastest handshake
 }
 
-// New returns a client for a base URL such as http://127.0.0.1:8081. A request,
-// with making its connection, takes at most the timeout.
+// New returns a client for a base URL such as http://127.0.0.1:8081. timeout limits each request, including the time to
+// connect.
 func New(base string, timeout time.Duration) (*Client, error) {
 	return NewWith(base, timeout, trust.Tool{})
 }
 
-// NewWith is New with the credentials that an https URL is reached by. Without a Dial the system's authorities are trusted.
+// NewWithCredentials is like New, but uses the credentials in tool for an https URL. If tool.Dial is nil, the system's
+// root CAs are trusted.
 func NewWith(base string, timeout time.Duration, tool trust.Tool) (*Client, error) {
 	u, err := url.Parse(base)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || (u.Path != "" && u.Path != "/") {
@@ -67,9 +68,8 @@ func NewWith(base string, timeout time.Duration, tool trust.Tool) (*Client, erro
 	return &Client{host: host, tool: tool, timeout: timeout, handshakes: handshakes, freed: make(chan *conn)}, nil
 }
 
-// Do sends a request and waits for the answer. It copies the answer's body to
-// body, unless that is nil. It takes no context: a request in flight when a run
-// ends is waited for, because its outcome counts.
+// Do sends req and waits for the response. It copies the response body to body, unless that is nil. It takes no
+// context, because a run must learn the outcome of every request in flight when it ends.
 func (c *Client) Do(req Request, body *bytes.Buffer) (Answer, error) {
 	deadline := time.Now().Add(c.timeout)
 	conn, err := c.take(deadline)
@@ -90,7 +90,7 @@ func (c *Client) Do(req Request, body *bytes.Buffer) (Answer, error) {
 	return answer, nil
 }
 
-// Ask sends a request, and reads the answer that any class gives: a *request.Problem if it is none.
+// Call sends r and parses the response. An error response is returned as a *request.Problem.
 func (c *Client) Ask(r Request) (request.Answer, error) {
 	var body bytes.Buffer
 	answer, err := c.Do(r, &body)
@@ -100,12 +100,12 @@ func (c *Client) Ask(r Request) (request.Answer, error) {
 	return r.Parse(answer.Status, body.Bytes())
 }
 
-// Get reads a page that is JSON, such as /status.
+// Get fetches a JSON document, such as /status, and decodes it into the given value.
 func (c *Client) Get(path string, into any) error {
 	var body bytes.Buffer
 	page := Request{Method: http.MethodGet, Path: path}
 	answer, err := c.Do(page, &body)
-	if err != nil && !errors.Is(err, ErrNotSent) { // the server was restarted, and idle connections ended with it
+	if err != nil && !errors.Is(err, ErrNotSent) { // retry once: a server restart may have closed the idle connection
 		body.Reset()
 		answer, err = c.Do(page, &body)
 	}

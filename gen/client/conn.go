@@ -16,17 +16,17 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// maxAnswerHead is the size of an answer's status line and headers, of which a version vector may be long.
+// maxResponseHeaderBytes limits a response's status line and headers, which may include a long version vector.
 const maxAnswerHead = 16 << 10
 
 // conn is one connection, used by one request at a time.
 type conn struct {
 	net.Conn
-	token     string // the header Authorization; "" without TLS
+	token     string // Authorization header; "" without TLS
 	in        *bufio.Reader
 	out       []byte            // the request being written, reused
-	answer    fasthttp.Response // the last one, reused
-	servedBy  string            // by the last answer
+	answer    fasthttp.Response // latest response, reused between requests
+	servedBy  string            // X-Served-By of the latest response, cached to avoid an allocation
 	idleSince time.Time
 }
 
@@ -37,13 +37,13 @@ func dial(tool trust.Tool, host string, deadline time.Time) (*conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	if _, secured := c.(*tls.Conn); !secured { // a part of a world that is changing to TLS
+	if _, secured := c.(*tls.Conn); !secured { // never send the token in plaintext, as to a process that has not migrated to TLS yet
 		tool.Authorization = ""
 	}
 	return &conn{Conn: c, token: tool.Authorization, in: bufio.NewReaderSize(c, maxAnswerHead)}, nil
 }
 
-// roundTrip sends the request in one write and reads the answer. It reports
+// roundTrip sends the request in one write and reads the response. It reports
 // whether the connection can carry another request.
 func (c *conn) roundTrip(host string, req Request, body *bytes.Buffer, deadline time.Time) (Answer, bool, error) {
 	if err := c.SetDeadline(deadline); err != nil {
@@ -54,7 +54,7 @@ func (c *conn) roundTrip(host string, req Request, body *bytes.Buffer, deadline 
 		return Answer{}, false, fmt.Errorf("write request: %w", err)
 	}
 	if err := c.answer.Read(c.in); err != nil {
-		return Answer{}, false, fmt.Errorf("read answer: %w", err)
+		return Answer{}, false, fmt.Errorf("read response: %w", err)
 	}
 	if body != nil {
 		body.Write(c.answer.Body())

@@ -10,14 +10,15 @@ import (
 )
 
 const (
-	// idleLimit keeps clear of servers that close connections they think unused.
+	// idleLimit is how long an idle connection may be reused. After that the server may be about to close it.
 	idleLimit = 15 * time.Second
-	// Handshakes begin between minTurn and maxTurn apart. One takes the processors as long as dozens of requests: without a limit
-	// a slow commit begins hundreds, and these slow the next commits.
+	// Bounds on the interval between the starts of TLS handshakes. A handshake costs as much CPU as dozens of requests.
+	// Without a limit, one slow commit would trigger hundreds of handshakes, which would slow the next commits.
 	minTurn, maxTurn = 5 * time.Millisecond, 100 * time.Millisecond
 )
 
-// Open makes n connections ahead of their use, if they have TLS. It stops at the deadline, or at an error, which later requests meet too.
+// Preconnect opens n connections in advance if the client uses TLS. It stops at the deadline or the first error, which
+// later requests will report.
 func (c *Client) Open(n int, deadline time.Time) {
 	for ; c.handshakes != nil && n > 0; n-- {
 		conn, err := dial(c.tool, c.host, deadline)
@@ -33,7 +34,8 @@ func (c *Client) Open(n int, deadline time.Time) {
 	}
 }
 
-// take returns an idle connection or makes one. While it waits for its turn to make one, it takes the first that becomes idle.
+// acquire returns an idle connection or dials a new one. While it waits for permission to start a handshake, it accepts
+// any connection that is released.
 func (c *Client) take(deadline time.Time) (*conn, error) {
 	for {
 		switch conn := c.pop(); {
@@ -56,8 +58,8 @@ func (c *Client) take(deadline time.Time) (*conn, error) {
 	}
 }
 
-// shakeHands makes a connection, and lets the next handshake begin after a turn. That is longer the more the last handshake was slower than
-// the fastest one: then processors are short, whatever the distance.
+// dialThrottled dials a connection, and permits the next handshake after a delay. The delay grows with the difference
+// between the latest and the fastest handshake, which indicates CPU contention regardless of network latency.
 func (c *Client) shakeHands(deadline time.Time) (*conn, error) {
 	c.mu.Lock()
 	time.AfterFunc(min(minTurn+4*(c.last-c.fastest), maxTurn), func() { <-c.handshakes })
@@ -73,7 +75,7 @@ func (c *Client) shakeHands(deadline time.Time) (*conn, error) {
 	return conn, err
 }
 
-// put hands a connection to the request that has waited longest, or keeps it.
+// release hands conn to the request that has waited longest, or adds it to the idle connections.
 func (c *Client) put(conn *conn) {
 	select {
 	case c.freed <- conn:

@@ -7,18 +7,19 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Books are what the regions have booked of writes of the class that are gone, each of its
-// own (I9).
+// LedgerCounts counts the overwritten writes of one class, summed over the regions' ledgers. Each region accounts for
+// its own writes (I9).
 type Books struct {
-	Superseded int64 `json:"superseded"` // to a write that had seen it: no conflict
-	Concurrent int64 `json:"concurrent"` // to a write that had not
-	ClockSkew  int64 `json:"clock_skew"` // to one that it had seen itself
+	Superseded int64 `json:"superseded"` // writes replaced by a causally later write, which is no conflict
+	Concurrent int64 `json:"concurrent"` // writes that lost to a concurrent write
+	ClockSkew  int64 `json:"clock_skew"` // writes that lost to a causally earlier write with a higher timestamp
 }
 
-// Lost is how many were lost to a conflict, or to a clock.
+// Lost returns the number of writes lost to a conflict or to clock skew.
 func (b Books) Lost() int64 { return b.Concurrent + b.ClockSkew }
 
-// Books are those since Fire began. Nobody else may write to the class meanwhile.
+// LedgerSinceStart returns the increase of the ledger counts since Send began. No other client may write to the class
+// meanwhile.
 func (c *Conflict) Books() (Books, error) {
 	now, err := c.booked()
 	if err = errors.Join(c.unread, err); err != nil {
@@ -31,7 +32,7 @@ func (c *Conflict) Books() (Books, error) {
 	}, nil
 }
 
-// booked asks every region for all since it began.
+// readLedgers returns the sum of all regions' cumulative ledger counts for the class.
 func (c *Conflict) booked() (sum Books, err error) {
 	for i, r := range c.cfg.Regions {
 		var books struct{ Ledger []region.LedgerRow }

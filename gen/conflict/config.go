@@ -12,54 +12,54 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// Config describes pairs, and how they are fired.
+// Config describes the pairs of writes and how they are sent.
 type Config struct {
 	Seed   uint64         `json:"seed"`
-	Prefix string         `json:"prefix"` // of every key
-	Class  workload.Class `json:"class"`  // all but handles, which two regions cannot both write
+	Prefix string         `json:"prefix"` // prefix of every key
+	Class  workload.Class `json:"class"`  // any class in workload.Mergeable
 	Pairs  int            `json:"pairs"`
 
 	// Rate is how many pairs are due per second. Defaults to 500.
 	Rate float64 `json:"rate"`
 
-	// Gap is how long after side 0 side 1 is sent. The zero value sends both at once. Both
-	// are concurrent as long as it is shorter than the way between their regions.
+	// Gap is the delay between the first and the second write of a pair. Zero sends both at once. The writes are
+	// concurrent as long as Gap is below the one-way latency between their regions.
 	Gap time.Duration `json:"gap_ns"`
 
-	// Seen has side 1 wait for the answer to side 0, and for its region to show that write:
-	// it is no conflict then, but an overwrite.
+	// Causal makes the second write wait until its region has applied the first, so that it overwrites the first
+	// instead of conflicting with it.
 	Seen bool `json:"seen"`
 
-	// Regions are asked directly, and every key is read from all of them.
+	// Regions are contacted directly, and every key is read from all of them.
 	Regions []gen.Endpoint `json:"regions"`
 
-	// Writers names those that are written to, two for each pair. Defaults to all.
+	// Writers names the regions from which the two regions of each pair are drawn. Defaults to all regions.
 	Writers []string `json:"writers,omitempty"`
 
-	// Wait is how long Judge gives the regions to agree. The zero value gives them one look.
+	// Wait is how long Check waits for the regions to converge. If it is zero, Check reads each key once.
 	Wait time.Duration `json:"-"`
 
-	// Progress is where a progress bar goes. Defaults to nowhere.
+	// Progress receives a progress bar, if it is not nil.
 	Progress io.Writer `json:"-"`
 }
 
 const (
 	timeout  = 10 * time.Second
-	inFlight = 4096 // pairs
+	inFlight = 4096
 	readers  = 16
 )
 
-// Conflict is one run of pairs.
+// Runner sends and checks one set of pairs of conflicting writes.
 type Conflict struct {
 	cfg     Config
-	clients []*client.Client // one per region
-	writers []int            // numbers of regions
+	clients []*client.Client // one client per region
+	writers []int            // indexes into cfg.Regions
 
-	before Books // what was booked when Fire began
-	unread error // why that is not known
+	before Books // ledger counts when Send began
+	unread error // error from reading initialLedger
 }
 
-// New validates the configuration; it sends nothing.
+// New validates cfg and returns a Runner. It sends no requests.
 func New(cfg Config) (*Conflict, error) {
 	cfg.Rate = cmp.Or(cfg.Rate, 500)
 	switch {
@@ -86,7 +86,7 @@ func New(cfg Config) (*Conflict, error) {
 	return c, nil
 }
 
-// choose finds the regions that are written to.
+// selectWriters resolves cfg.Writers to indexes of regions.
 func (c *Conflict) choose() error {
 	for i, r := range c.cfg.Regions {
 		if len(c.cfg.Writers) == 0 || slices.Contains(c.cfg.Writers, r.Name) {

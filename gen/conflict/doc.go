@@ -1,21 +1,19 @@
-// Package conflict makes pairs of writes to one key in two regions, each made before
-// either region can have heard of the other, and finds out what became of both.
+// Package conflict sends pairs of concurrent writes to the same key in two regions, and checks which writes survive.
 //
-//	At(i) ─▶ Fire: side 0 ─▶ its region        ┐ closer together than the way between them
+//	pair  ─▶ Send: side 0 ─▶ its region        ┐ closer together than the link's latency
 //	               side 1 ─▶ its region, later ┘
-//	         Judge: read the key from every region ─▶ which of the two are still there
+//	         Check: read the key from every region ─▶ which of the two are still there
 //
-// The pairs of a seed are the same for every class: keys, regions and moments. So what a
-// register loses can be laid beside what a counter, a set or an object of it keeps.
+// For a given seed, the keys, regions and timing of the pairs are the same for every class. The losses of a register
+// can therefore be compared directly with a counter, a set or a map.
 //
 // # Guarantees
 //
-// Each pair has a key of its own, and both writes leave something by which each is known
-// in what is read later: nothing that is lost, counted twice or made up goes unseen.
-// A write counts as acknowledged by its answer alone.
+// Each pair has its own key, and each write is recognisable in later reads, so every lost, duplicated or invented write
+// is detected. Only its response determines whether a write counts as acknowledged.
 //
 // # Failure handling
 //
-// A write that fails is counted, never an error of the run. A region that cannot be read
-// is: without it nothing can be said.
+// A failed write is counted, and never fails the run. A region that cannot be read is an error, because convergence
+// cannot be checked without it.
 package conflict

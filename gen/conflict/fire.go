@@ -14,7 +14,7 @@ import (
 	"github.com/pangea-db/pangea/internal/progress"
 )
 
-// Shot is a pair that was fired, and what its two clients know.
+// SentPair is a pair together with the outcome and timing of its two writes.
 type Shot struct {
 	Pair    Pair               `json:"pair"`
 	Outcome [2]measure.Outcome `json:"outcome"`
@@ -22,17 +22,15 @@ type Shot struct {
 	Done    [2]time.Time       `json:"done"`
 }
 
-// Ordered reports whether the writes came one after the other for anyone who watched both
-// clients: the first was answered before the second was sent.
+// Ordered reports whether the writes are ordered in real time: the first completed before the second was sent.
 func (s *Shot) Ordered() bool { return s.Done[0].Before(s.Sent[1]) }
 
-// Acknowledged reports whether both were.
+// Acknowledged reports whether both writes were acknowledged.
 func (s *Shot) Acknowledged() bool {
 	return s.Outcome[0] == measure.OK && s.Outcome[1] == measure.OK
 }
 
-// Fire sends the pairs, each when it is due, and returns those that were sent. Cancelling
-// ctx ends it early.
+// Send sends the pairs at the configured rate, and returns the pairs that were sent. Cancelling ctx ends it early.
 func (c *Conflict) Fire(ctx context.Context) []Shot {
 	c.before, c.unread = c.booked()
 	shots := make([]Shot, c.cfg.Pairs)
@@ -49,12 +47,12 @@ func (c *Conflict) Fire(ctx context.Context) []Shot {
 			return nil
 		})
 	})
-	_ = group.Wait() // no shot returns an error
+	_ = group.Wait() // the goroutines never return an error
 	bar.End()
 	return shots[:sent]
 }
 
-// fire makes both writes of a pair. It is bounded by the clients' timeout.
+// sendPair sends both writes of a pair and waits for their responses or timeouts.
 func (c *Conflict) fire(s *Shot) {
 	if c.cfg.Seen {
 		c.write(s, 1, c.write(s, 0, ""))
@@ -71,8 +69,7 @@ func (c *Conflict) fire(s *Shot) {
 	second.Wait()
 }
 
-// write makes one write, once its region shows at least seen. It returns what the region
-// shows then.
+// write sends one side of the pair with seen as its minimum version vector, and returns the vector of the response.
 func (c *Conflict) write(s *Shot, side int, seen string) (vector string) {
 	kind, request := c.cfg.Class.Write(s.Pair.Key, s.Pair.mark(side))
 	request.MinVector = seen
@@ -84,6 +81,6 @@ func (c *Conflict) write(s *Shot, side int, seen string) (vector string) {
 	var told struct {
 		Vector string `json:"version_vector"`
 	}
-	_ = json.Unmarshal(body.Bytes(), &told) // an answer without one is no success either
+	_ = json.Unmarshal(body.Bytes(), &told) // a response without a vector already counts as a failure
 	return told.Vector
 }

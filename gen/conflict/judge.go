@@ -15,11 +15,11 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// Verdict is what became of a pair.
+// Verdict is the result of checking one pair in all regions.
 type Verdict struct {
 	Shot
-	Values   []string `json:"values"`   // by region
-	Survived [2]bool  `json:"survived"` // in the first region
+	Values   []string `json:"values"`   // final value in each region
+	Survived [2]bool  `json:"survived"` // whether each write is visible in the first region
 	Problem  string   `json:"problem,omitempty"`
 }
 
@@ -28,14 +28,14 @@ func (v *Verdict) Lost() bool { return v.lost(0) || v.lost(1) }
 
 func (v *Verdict) lost(side int) bool { return v.Outcome[side] == measure.OK && !v.Survived[side] }
 
-// OlderWon reports whether a write is gone that was sent after the other had been answered.
+// OlderWon reports whether the first write won, although the second was sent after the first had completed.
 func (v *Verdict) OlderWon() bool { return v.Ordered() && v.lost(1) && v.Survived[0] }
 
-// pause lies between two looks at what the regions do not agree on yet.
+// pollInterval is the pause before pairs that have not converged are read again.
 const pause = 300 * time.Millisecond
 
-// Judge reads the pairs from every region, and again what is not settled, until Wait is
-// over. Its error is of a region that cannot be read, or ctx's.
+// Check reads the pairs from every region, and rereads unconverged pairs until Config.Wait has passed. It returns an
+// error only if a region cannot be read or ctx is done.
 func (c *Conflict) Judge(ctx context.Context, shots []Shot) (*Report, error) {
 	verdicts := make([]Verdict, len(shots))
 	pending := make([]int, len(shots))
@@ -62,7 +62,7 @@ func (c *Conflict) settled(v *Verdict) bool {
 	return v.Problem == "" && !(keeps(c.cfg.Class) && v.Lost())
 }
 
-// look reads the pending pairs.
+// checkPending updates the verdicts of the pairs whose indexes are in pending.
 func (c *Conflict) look(ctx context.Context, shots []Shot, verdicts []Verdict, pending []int) error {
 	bar := progress.Start(c.cfg.Progress, "pairs read", len(pending))
 	defer bar.End()
@@ -105,7 +105,7 @@ func (c *Conflict) judge(s Shot) (Verdict, error) {
 	return v, nil
 }
 
-// read returns nil for a key that is absent.
+// read sends r to a region and returns the response body, or nil if the key is absent.
 func (c *Conflict) read(region int, r request.Request) ([]byte, error) {
 	var body bytes.Buffer
 	answer, err := c.clients[region].Do(r, &body)

@@ -10,20 +10,20 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// Pair is two writes to one key, of which the first is the older one.
+// Pair is two writes to one key. Sides[0] is the earlier write.
 type Pair struct {
 	Key   string  `json:"key"`
 	Sides [2]Side `json:"sides"`
 }
 
-// Side is one write of a pair, as it is in each class.
+// Side describes one write of a pair, independently of the class.
 type Side struct {
-	Region int    `json:"region"` // by its number in Config.Regions
-	Token  string `json:"token"`  // the value of a profile, the tag, the value of a field, what is inserted
-	By     int64  `json:"by"`     // the step of a counter: 1 to 9 of side 0, 10 to 90 of side 1
+	Region int    `json:"region"` // index into Config.Regions
+	Token  string `json:"token"`  // profile value, tag, field value or inserted text, depending on the class
+	By     int64  `json:"by"`     // counter increment: 1 to 9 for side 0, 10 to 90 for side 1
 }
 
-// At returns pair i: a pure function of the seed, the prefix, the regions that write and i.
+// PairAt returns pair i, which depends only on the seed, the prefix, the writing regions and i.
 func (c *Conflict) At(i int) Pair {
 	var seed [32]byte
 	binary.LittleEndian.PutUint64(seed[:], c.cfg.Seed)
@@ -40,22 +40,22 @@ func (c *Conflict) At(i int) Pair {
 	return p
 }
 
-// mark is the write of a side.
+// mark returns the recognisable content that the given side writes.
 func (p *Pair) mark(side int) workload.Mark {
 	s := p.Sides[side]
 	return workload.Mark{Token: s.Token, By: s.By, Field: [2]string{"first", "second"}[side]}
 }
 
-// content is what a region has of a key.
+// content is the decoded value of a pair's key in one region.
 type content struct {
-	Survived [2]bool // which of the two writes show
-	Text     string  // the value, for a reader
+	Survived [2]bool // whether each of the two writes is visible
+	Text     string  // the value in human-readable form
 }
 
-// decode finds the fewest writes of p that explain the answer to a read. It fails if none do.
+// decode finds the smallest subset of p's writes that explains the response body of a read. It fails if no subset does.
 func (p *Pair) decode(class workload.Class, body []byte) (content, error) {
 	var a request.Answer
-	if len(body) > 0 { // nothing: the key is absent
+	if len(body) > 0 { // an empty body means that the key is absent
 		if err := json.Unmarshal(body, &a); err != nil {
 			return content{}, fmt.Errorf("decode %s: %w", body, err)
 		}

@@ -8,12 +8,11 @@ import (
 	"github.com/pangea-db/pangea/gen/measure"
 )
 
-// plantWithin bounds the wait until every region has the planted pair.
+// selfTestTimeout limits the wait for the self-test's write to reach every region.
 const plantWithin = 30 * time.Second
 
-// Plant makes one pair more, of which only the first write is sent and both are said to be
-// acknowledged, and reports whether the verdict is that one is lost: with it an experiment
-// shows that it would notice a loss.
+// SelfTest reports whether the checker detects a lost write. It sends only the first write of an extra pair, but marks
+// both writes as acknowledged.
 func (c *Conflict) Plant(ctx context.Context) (found bool, err error) {
 	s := Shot{Pair: c.At(c.cfg.Pairs)}
 	c.write(&s, 0, "")

@@ -9,16 +9,16 @@ import (
 	"github.com/pangea-db/pangea/gen/measure"
 )
 
-// Report is what became of all pairs.
+// Report summarises the verdicts of all pairs.
 type Report struct {
 	Config       Config    `json:"config"`
-	Pairs        int       `json:"pairs"`        // sent
-	Acknowledged int       `json:"acknowledged"` // pairs of which both writes were
-	Unanswered   int       `json:"unanswered"`   // writes that may stand or not
-	Lost         int       `json:"lost"`         // pairs of which an acknowledged write is gone
-	Ordered      int       `json:"ordered"`      // pairs whose second write was sent after the first was answered
-	OlderWon     int       `json:"older_won"`    // of these, where the second is gone
-	Wrong        []Verdict `json:"wrong"`        // pairs on which regions differ, or that hold what nobody wrote
+	Pairs        int       `json:"pairs"`        // number of pairs sent
+	Acknowledged int       `json:"acknowledged"` // pairs with both writes acknowledged
+	Unanswered   int       `json:"unanswered"`   // writes that may or may not have taken effect
+	Lost         int       `json:"lost"`         // pairs that lost an acknowledged write
+	Ordered      int       `json:"ordered"`      // pairs whose second write was sent after the first completed
+	OlderWon     int       `json:"older_won"`    // ordered pairs in which the first write won
+	Wrong        []Verdict `json:"wrong"`        // pairs on which regions differ, or whose value no write explains
 	Verdicts     []Verdict `json:"-"`
 }
 
@@ -47,10 +47,10 @@ func count(b bool) int {
 	return 0
 }
 
-// Answered reports whether nearly all pairs were acknowledged.
+// EnoughAcknowledged reports whether at least 99 % of the pairs were acknowledged.
 func (r *Report) Answered() bool { return r.Pairs > 0 && r.Acknowledged*100 >= r.Pairs*99 }
 
-// Err says what the class had promised and did not keep, or nothing.
+// Err returns an error if a guarantee of the class was violated, or if too few pairs were acknowledged.
 func (r *Report) Err() error {
 	switch {
 	case len(r.Wrong) > 0:
@@ -63,7 +63,7 @@ func (r *Report) Err() error {
 	return nil
 }
 
-// Print writes the report for a person.
+// Print writes the report in human-readable form.
 func (r *Report) Print(out io.Writer) {
 	t := table.NewWriter()
 	t.SetOutputMirror(out)

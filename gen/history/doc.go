@@ -1,19 +1,19 @@
-// Package history keeps every operation of a run in files that others can read:
+// Package history records every operation of a run in files that other tools can read:
 //
-//	history.jsonl   what the run was; then a line per operation, as they end; then how many
+//	history.jsonl   a header, one line per completed operation, and a trailer with their count
 //	latency.hlog    the latencies of each second, as an HdrHistogram interval log
 //
-// A Writer takes the operations while they happen, Read gives them back, and Mark leaves in
-// a stack by what a history is known to be of it.
+// A Writer records operations as they complete, and Read loads them. WriteRunMarker stores the run's ID in the world,
+// so that a history can be matched to the world in which it was recorded.
 //
 // # Guarantees
 //
-// A history is complete or says that it is not: its last line counts the others, and is
-// written only if all of them are on the disk. All times of a history are of one monotonic
-// clock, in nanoseconds from the start of the run. The order of the lines means nothing.
+// Truncation is always detected: the trailer counts the operations, and is written only after they are synced to disk.
+// All times come from one monotonic clock, in nanoseconds from the start of the run. The order of the lines is not
+// significant.
 //
 // # Failure handling
 //
-// A disk that is slow holds the run up, by which its pacing shows it. One that takes no more
-// closes Failed, and Close returns why.
+// A slow disk blocks the run, which shows in its pacing statistics. A write error closes the channel of Writer.Failed,
+// and Close returns the error.
 package history

@@ -13,21 +13,21 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// The latencies told apart, in nanoseconds, and to how many digits.
+// The range, in nanoseconds, and the precision of the latency histograms.
 const (
 	shortest = int64(time.Microsecond)
 	longest  = int64(10 * time.Minute)
 	digits   = 3
 )
 
-// latencies are those of the operations that ended well since the last take, by tag: the
-// class, and "-read" after it of reads. As everywhere, they count from when each was due.
+// latencies holds histograms of the successful operations since the last rotate. Each is tagged with the class, plus
+// "-read" for reads. Latency counts from an operation's scheduled time.
 type latencies struct {
 	since       time.Time
 	now, before interval
 }
 
-// interval is the histograms of one stretch of time.
+// interval holds the histograms of one logging interval, by tag.
 type interval map[string]*hdrhistogram.Histogram
 
 func newLatencies() *latencies {
@@ -60,8 +60,8 @@ func (l *latencies) add(c *Call) {
 	_ = h.RecordValue(latency) // fails only out of range
 }
 
-// take returns what was added until now, and begins again with the histograms that were
-// taken before: the caller is done with those.
+// rotate ends the current interval and returns its histograms. They are valid only until the next call, which reuses
+// them.
 func (l *latencies) take(now time.Time) interval {
 	for _, h := range l.now {
 		h.SetStartTimeMs(l.since.UnixMilli())

@@ -14,22 +14,22 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Region is a region to be asked.
+// Region is a region's name and a client for that region.
 type Region struct {
 	Name string
 	*client.Client
 }
 
-// mark is the profile by which a history is known to be of a stack.
+// runMarker is the value of the profile record that ties a history to the world in which it was recorded.
 type mark struct {
 	Run string `json:"run"`
 }
 
 func markKey(prefix string) string { return prefix + "history" }
 
-// LeaveMark writes the name of a run into the stack, beside the keys that it is going to
-// write. It is refused if a recorded run wrote such keys before: nobody could tell the
-// writes of the two apart. Other runs leave no mark: who records has keys of its own.
+// WriteRunMarker stores the ID run under the key prefix. It fails if an earlier recorded run used the prefix, because
+// the checker could not distinguish the writes of the two runs. Unrecorded runs write no marker, so the caller must
+// avoid their prefixes.
 func LeaveMark(regions []Region, prefix, run string) error {
 	for _, r := range regions {
 		found, err := ReadMark(r, prefix)
@@ -50,11 +50,11 @@ func LeaveMark(regions []Region, prefix, run string) error {
 	return openBooks(regions, prefix)
 }
 
-// patience is for how long a write is repeated that had no effect (503): a region may serve reads
-// before it takes writes.
+// retryTimeout is how long a write is retried after status 503. A starting region may serve reads before it accepts
+// writes.
 const patience = 10 * time.Second
 
-// leave makes a write that a peer has to store too.
+// writeWithPeerAck sends write with X-Ack: peer, and retries after status 503.
 func leave(r Region, write request.Request) (err error) {
 	write.Ack = "peer"
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
@@ -70,8 +70,7 @@ func leave(r Region, write request.Request) (err error) {
 	return nil
 }
 
-// openBooks has the books of every region say something, so that whoever compares them later can
-// tell whether they were lost.
+// primeLedgers writes once in every region, so that no ledger is empty and the checker can later detect a lost ledger.
 func openBooks(regions []Region, prefix string) error {
 	for _, r := range regions {
 		if err := leave(r, request.Add(markKey(prefix), 1)); err != nil {
@@ -81,7 +80,7 @@ func openBooks(regions []Region, prefix string) error {
 	return nil
 }
 
-// ReadMark returns the run whose mark the region shows, or "".
+// ReadRunMarker returns the run ID that r stores under the key prefix, or "" if there is none.
 func ReadMark(r Region, prefix string) (run string, err error) {
 	answer, err := r.Ask(request.Read("profile", markKey(prefix)))
 	if errors.Is(err, request.Reason("absent")) {
@@ -97,7 +96,7 @@ func ReadMark(r Region, prefix string) (run string, err error) {
 	return found.Run, nil
 }
 
-// ReadLedger returns the books of a region (I9).
+// ReadLedger returns the ledger of a region (I9).
 func ReadLedger(r Region) ([]region.LedgerRow, error) {
 	var books struct{ Ledger []region.LedgerRow }
 	if err := r.Get("/ledger", &books); err != nil {

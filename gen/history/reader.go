@@ -13,14 +13,14 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// History is the content of a file.
+// History is the decoded content of a history file.
 type History struct {
 	Header
 	Records []Record
 }
 
-// Read reads a history from its file, or from the folder of it. Its error says whether the
-// file is none, or was cut short.
+// Read reads a history from path, which names the file or its directory. It fails if the file is not a history or is
+// truncated.
 func Read(path string) (*History, error) {
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
 		path = filepath.Join(path, HistoryFile)
@@ -53,13 +53,13 @@ func decode(in io.Reader) (*History, error) {
 		return nil, fmt.Errorf("is a history of format %d, and this program reads %d", h.Format, Format)
 	}
 	config, _ := h.Config.(map[string]any)
-	ack, _ := config["ack"].(string) // of all writes, in a history whose lines do not say it
+	ack, _ := config["ack"].(string) // default for writes whose lines have no "ack"
 	for n := 2; ; n++ {
 		line, err := lines.ReadBytes('\n')
 		if err != nil && !errors.Is(err, io.EOF) {
 			return nil, err
 		}
-		if err != nil { // no whole line is left, and the last was no trailer
+		if err != nil { // EOF before the trailer
 			return nil, errCut
 		}
 		if bytes.HasPrefix(line, []byte(`{"operations":`)) {
@@ -76,7 +76,7 @@ func decode(in io.Reader) (*History, error) {
 	}
 }
 
-// end compares the last line with what came before it.
+// checkTrailer verifies that the count in the trailer line matches the number of records read.
 func (h *History) end(line []byte) error {
 	var t trailer
 	if err := json.Unmarshal(line, &t); err != nil || t.Operations == nil || *t.Operations != uint64(len(h.Records)) {

@@ -11,42 +11,42 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// Call is an operation that has ended, for a Writer.
+// Call is a completed operation, as passed to Writer.Record.
 type Call struct {
 	measure.Sample
 	Session int
-	At      string // the place that was asked
-	Body    []byte // of the answer
+	At      string // name of the endpoint that received the request
+	Body    []byte // response body
 }
 
-// Record is a line of a history: one operation, and all that its client knows of it.
+// Record is one line of a history: an operation's request, timing and response.
 type Record struct {
 	Index   uint64          `json:"i"`
 	Session int             `json:"session"`
-	At      string          `json:"at"` // the place that was asked
+	At      string          `json:"at"` // name of the endpoint that received the request
 	Class   workload.Class  `json:"class"`
 	Key     string          `json:"key"`
 	Kind    workload.Kind   `json:"op"`
-	Arg     json.RawMessage `json:"arg,omitempty"`     // the body sent, or who releases a handle
-	Lines   []workload.Line `json:"lines,omitempty"`   // of an atomic batch, or of a read of several records: see Split
-	Taken   string          `json:"taken,omitempty"`   // the words that an edit of a text took away
-	Min     string          `json:"min,omitempty"`     // the version vector sent along
-	Ack     string          `json:"ack,omitempty"`     // X-Ack; empty if the region decided who has to store the write
-	Expires string          `json:"expires,omitempty"` // X-Expires
+	Arg     json.RawMessage `json:"arg,omitempty"`     // request body or, for the release of a handle, the claimant
+	Lines   []workload.Line `json:"lines,omitempty"`   // lines of an atomic batch or a multi-record read; see Split
+	Taken   string          `json:"taken,omitempty"`   // words that a text edit deleted
+	Min     string          `json:"min,omitempty"`     // X-Min-Version-Vector header
+	Ack     string          `json:"ack,omitempty"`     // X-Ack header; empty for the region's default
+	Expires string          `json:"expires,omitempty"` // X-Expires header
 	IfMatch bool            `json:"if_match,omitempty"`
 
-	Start    int64           `json:"start"` // when it was sent, in ns from the start of the run
+	Start    int64           `json:"start"` // send time, in ns from the start of the run
 	End      int64           `json:"end"`
 	Outcome  measure.Outcome `json:"outcome"`
-	By       string          `json:"by,omitempty"` // the region that served it
+	By       string          `json:"by,omitempty"` // region that served the request
 	Status   int             `json:"status,omitempty"`
-	Repeated bool            `json:"repeated,omitempty"` // a router had sent it to another region before
-	Answer   json.RawMessage `json:"answer,omitempty"`   // the body: the value read, and the version vector
-	Error    string          `json:"error,omitempty"`    // instead of an answer
+	Repeated bool            `json:"repeated,omitempty"` // whether a router had already tried another region
+	Answer   json.RawMessage `json:"answer,omitempty"`   // response body, with the value and the version vector
+	Error    string          `json:"error,omitempty"`    // transport error, if there was no response
 }
 
-// appendCall appends the line of a call whose times are start and end. It is what a run
-// pays for its history, so it copies bodies as they are: they were JSON on the wire.
+// appendCall appends the JSON line of c to b. It is on the hot path of a recorded run, so it copies JSON bodies without
+// re-encoding them.
 func appendCall(b []byte, c *Call, start, end int64) []byte {
 	b = strconv.AppendUint(append(b, `{"i":`...), c.Op.Index, 10)
 	b = strconv.AppendInt(append(b, `,"session":`...), int64(c.Session), 10)
@@ -60,7 +60,7 @@ func appendCall(b []byte, c *Call, start, end int64) []byte {
 		b = append(append(append(b, `,"lines":[`...), lines...), ']')
 	case len(c.Op.Request.Body) > 0:
 		b = append(append(b, `,"arg":`...), c.Op.Request.Body...)
-	case c.Op.Kind == workload.Release: // which has no body
+	case c.Op.Kind == workload.Release: // a release has no request body
 		b = append(appendText(append(b, `,"arg":{"claimant":`...), c.Op.Claimant), '}')
 	}
 	if c.Op.Taken != "" {
@@ -104,7 +104,7 @@ func appendAnswer(b []byte, c *Call) []byte {
 		return b
 	case json.Valid(body) && bytes.IndexByte(body, '\n') < 0:
 		return append(append(b, `,"answer":`...), body...)
-	default: // a page of some proxy
+	default: // not single-line JSON, such as a proxy's error page
 		return appendText(append(b, `,"answer":`...), string(body))
 	}
 }

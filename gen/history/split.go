@@ -8,8 +8,8 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// Split returns a record for each of the Lines, as if that had been sent alone; without Lines, the record itself. The lines of a batch
-// share its outcome and its answer.
+// Split returns one record for each of r.Lines, as if each line had been sent alone, or just r if it has no lines. The
+// lines of a batch share the batch's outcome and response.
 func (r *Record) Split() ([]Record, error) {
 	if r.Lines == nil {
 		return []Record{*r}, nil
@@ -33,7 +33,7 @@ func (r *Record) Split() ([]Record, error) {
 	return parts, nil
 }
 
-// answers returns the answer to each line of a read; nil if there are none.
+// lineResponses returns the response to each line of a successful multi-record read, and nil for any other operation.
 func (r *Record) answers() ([]json.RawMessage, error) {
 	if r.Kind != workload.Read || r.Outcome != measure.OK {
 		return nil, nil
@@ -45,9 +45,9 @@ func (r *Record) answers() ([]json.RawMessage, error) {
 	return answer.Lines, nil
 }
 
-// read takes the answer to a line of a read.
+// setReadResponse sets the response, status and outcome of r from one line of a multi-record read.
 func (r *Record) read(line json.RawMessage) {
 	said := struct{ Status int }{r.Status}
-	_ = json.Unmarshal(line, &said) // the judge reads it again
+	_ = json.Unmarshal(line, &said) // the checker reports a malformed line later
 	r.Answer, r.Status, r.Outcome = line, said.Status, measure.OutcomeOf(r.Kind, said.Status, nil)
 }

@@ -18,11 +18,11 @@ const (
 )
 
 const (
-	chunkBytes = 256 << 10 // written at once
-	chunks     = 16        // that wait for the disk, at most: then callers do
+	chunkBytes = 256 << 10 // size at which a chunk is queued for writing
+	chunks     = 16        // Record blocks when this many chunks await the disk
 )
 
-// Writer keeps what a run does. Record is safe for concurrent use.
+// Writer writes the history of a run. Its method Record is safe for concurrent use.
 type Writer struct {
 	start     time.Time
 	file, log *os.File
@@ -35,12 +35,12 @@ type Writer struct {
 	full    chan []byte // chunks to write
 	empty   chan []byte // chunks to fill again
 	failed  chan struct{}
-	err     error // why, once failed is closed
+	err     error // first write error; valid once failed is closed
 	written sync.WaitGroup
 }
 
-// Create makes the files in dir, which has no history yet, and writes what the run is.
-// Whoever gets a Writer must Close it.
+// Create creates the files of a history in dir, which must not contain one, and writes the header h. The caller must
+// close the Writer.
 func Create(dir string, h Header) (w *Writer, err error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return nil, fmt.Errorf("make the folder of the history: %w", err)
@@ -86,15 +86,14 @@ func (w *Writer) begin(h Header) error {
 	return beginLog(w.log, h)
 }
 
-// Record keeps one operation. Nothing of it is used after it returns. It waits for a disk
-// that is slow.
+// Record appends one operation to the history, and does not retain c. It blocks if the disk falls behind.
 func (w *Writer) Record(c *Call) {
 	if full := w.add(c); full != nil {
 		w.full <- full
 	}
 }
 
-// add returns the chunk, once it is worth writing.
+// add appends c to the current chunk. If that fills the chunk, add returns it and starts a new one.
 func (w *Writer) add(c *Call) (full []byte) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -113,8 +112,8 @@ func (w *Writer) add(c *Call) (full []byte) {
 	return full
 }
 
-// write takes chunks to the disk until there are no more, and the latencies of each
-// second. After an error it goes on taking them, so that nobody waits for it.
+// writeLoop writes queued chunks until the queue is closed, and logs latencies once a second. After an error it keeps
+// draining the queue, so that Record does not block.
 func (w *Writer) write() {
 	second := time.NewTicker(time.Second)
 	defer second.Stop()
@@ -142,7 +141,7 @@ func (w *Writer) logLatencies() error {
 	return interval.write(w.log)
 }
 
-// try does what may fail, unless something has.
+// runUnlessFailed calls do unless an earlier call failed, and records the first error.
 func (w *Writer) try(do func() error) {
 	if w.err != nil {
 		return
@@ -159,11 +158,11 @@ func writeTo(f io.Writer, b []byte) error {
 	return nil
 }
 
-// Failed is closed once the disk takes no more: what happens from then on is lost.
+// Failed returns a channel that is closed on the first write error. Later operations are discarded.
 func (w *Writer) Failed() <-chan struct{} { return w.failed }
 
-// Close writes what is left, and on the last line how much there is. Its error means that
-// the history is not whole. Nothing may be recorded after.
+// Close flushes the remaining operations and writes the trailer. An error means that the history is incomplete. Record
+// must not be called afterwards.
 func (w *Writer) Close() error {
 	w.full <- w.chunk
 	close(w.full)
@@ -173,7 +172,7 @@ func (w *Writer) Close() error {
 	return errors.Join(w.err, w.file.Close(), w.log.Close())
 }
 
-// finish writes the last line once all before it is on the disk.
+// writeTrailer syncs all operations to disk, and only then writes the trailer.
 func (w *Writer) finish() error {
 	if err := w.file.Sync(); err != nil {
 		return fmt.Errorf("sync the history: %w", err)

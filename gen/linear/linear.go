@@ -7,7 +7,7 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// Kind is what a client asks for.
+// Kind is the type of an operation on a handle.
 type Kind int
 
 const (
@@ -16,30 +16,32 @@ const (
 	Release
 )
 
-// Question is what a client asks about a handle.
+// Request is the input of an operation on a handle.
 type Question struct {
 	Kind     Kind
 	Claimant string
 }
 
-// Answer is what it was told. Status is 0 if it was told nothing, or an answer that nobody could tell from another.
+// Response is the output of an operation on a handle. Status is 0 if there was no response, or if the response leaves
+// the outcome unknown.
 type Answer struct {
 	Status int
-	Holder string // as the answer says
+	Holder string // holder of the handle according to the response
 }
 
-// Never is when a question returns that got no answer: it may take effect at any time.
+// NeverReturns is the return time of a pending operation: one that got no response, and may take effect at any later
+// time.
 const Never = math.MaxInt64 / 2
 
-// Model is that of one handle. Its state is who holds it, "" if nobody does.
+// Model is the sequential specification of one handle. Its state is the holder, or "" if the handle is free.
 var Model = porcupine.Model{
 	Init:              func() any { return "" },
 	Step:              func(state, in, out any) (bool, any) { return step(state.(string), in.(Question), out.(Answer)) },
 	DescribeOperation: func(in, out any) string { return fmt.Sprintf("%+v -> %+v", in, out) },
 }
 
-// step reports whether a handle held by holder explains an answer, and who holds it afterwards. Without an answer
-// the question takes effect, which may be so late that nobody sees it.
+// step reports whether a is a valid response to q when holder has the handle, and returns the holder afterwards. A
+// request without a response always takes effect, but may be linearized after all other operations.
 func step(holder string, q Question, a Answer) (bool, string) {
 	after, status := holder, 409
 	switch {

@@ -10,8 +10,9 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// Check reports whether a history is linearizable. Porcupine tries all orders, and may time out if hundreds of questions are
-// unanswered. Then a sweep tries the orders in which few of these take effect. Each search has the given time.
+// Check reports whether history is linearizable. Porcupine tries all orders, and may time out if hundreds of requests
+// are pending (got no response). Check then falls back to a sweep over the orders in which few pending requests take
+// effect. Each of the two searches gets the full timeout.
 func Check(history []porcupine.Operation, within time.Duration) porcupine.CheckResult {
 	result := porcupine.CheckOperationsTimeout(Model, history, within)
 	if result == porcupine.Unknown && findOrder(history, time.Now().Add(within)) {
@@ -21,21 +22,22 @@ func Check(history []porcupine.Operation, within time.Duration) porcupine.CheckR
 }
 
 const (
-	slack        = 2      // how many more unanswered questions an order may use than the best one: a release and a claim
+	slack        = 2      // pending requests that an order may use beyond the best order: one release and one claim
 	maxPositions = 10_000 // how many positions a sweep considers when an operation returns
 )
 
-// A sweep follows a history in time, and keeps some of the orders that explain it so far.
+// A sweep is a beam search for a linearization. It processes a history in time order, and keeps some of the orders that
+// are valid so far.
 type sweep struct {
-	running    [64]*porcupine.Operation // called and not yet returned; all have an answer
-	unanswered map[Question]int         // how many of each have been called
+	running    [64]*porcupine.Operation // operations that have been called and will return later
+	unanswered map[Question]int         // calls so far of each request that never gets a response
 	orders     orders
 }
 
-// orders maps each position to the fewest unanswered questions that lead to it.
+// orders maps each position to the shortest list of pending requests that must take effect to reach it.
 type orders map[position][]Question
 
-// A position is where an order ends.
+// A position is the state at the end of a partial linearization.
 type position struct {
 	holder string
 	placed uint64 // a bit for each running operation that the order includes
@@ -45,8 +47,8 @@ func (p position) compare(q position) int {
 	return cmp.Or(cmp.Compare(p.placed, q.placed), cmp.Compare(p.holder, q.holder))
 }
 
-// findOrder reports whether a sweep finds an order that explains the history. False proves nothing:
-// it also gives up if more than 64 answered operations overlap.
+// findOrder reports whether a sweep finds a linearization of history. False is inconclusive: the search is incomplete,
+// and gives up if more than 64 completed operations overlap.
 func findOrder(history []porcupine.Operation, deadline time.Time) bool {
 	s := sweep{unanswered: map[Question]int{}, orders: orders{{}: nil}}
 	for _, e := range events(history) {
@@ -76,7 +78,8 @@ type event struct {
 	returns bool
 }
 
-// events returns all calls, and the returns that have an answer, sorted by time. At the same time, calls come first.
+// events returns the calls of all operations and the returns of completed operations, sorted by time. On a tie, calls
+// come first.
 func events(history []porcupine.Operation) []event {
 	var calls, returns []event
 	for i := range history {
@@ -89,7 +92,8 @@ func events(history []porcupine.Operation) []event {
 	return slices.SortedStableFunc(slices.Values(append(calls, returns...)), func(a, b event) int { return cmp.Compare(a.at, b.at) })
 }
 
-// finish extends the orders until they include the running operation i. After the deadline it drops the rest.
+// handleReturn extends each order until it includes the running operation i. Orders not processed by the deadline are
+// dropped.
 func (s *sweep) finish(i int, deadline time.Time) {
 	done, seen, least := orders{}, s.orders, math.MaxInt-slack
 	for todo := slices.SortedFunc(maps.Keys(seen), position.compare); len(todo) > 0 && time.Now().Before(deadline); todo = todo[1:] {
@@ -118,7 +122,8 @@ func (o orders) add(p position, used []Question) bool {
 	return true
 }
 
-// settle places each running operation that is valid here and leaves the holder unchanged. This excludes no valid order.
+// placeNoOps linearizes every running operation that is valid at p and does not change the holder. Doing so eagerly
+// excludes no valid order.
 func (s *sweep) settle(p position) position {
 	for i, op := range s.running {
 		if op == nil {
@@ -131,13 +136,14 @@ func (s *sweep) settle(p position) position {
 	return p
 }
 
-// place appends the running operation i to an order, after the unanswered questions that its answer requires.
+// place appends the running operation i to an order, after any pending requests that are needed to explain its
+// response.
 func (s *sweep) place(i int, p position, used []Question) (position, []Question, bool) {
 	if s.running[i] == nil || p.placed&(1<<i) != 0 {
 		return p, nil, false
 	}
 	q, a := s.running[i].Input.(Question), s.running[i].Output.(Answer)
-	for _, before := range []string{"", a.Holder, q.Claimant} { // an answer fits one holder at most, and it is among these
+	for _, before := range []string{"", a.Holder, q.Claimant} { // at most one previous holder explains a response, and it is one of these
 		if ok, after := step(before, q, a); ok {
 			used, ok = s.handOver(p.holder, before, used)
 			return position{after, p.placed | 1<<i}, used, ok
@@ -146,7 +152,8 @@ func (s *sweep) place(i int, p position, used []Question) (position, []Question,
 	return p, nil, false
 }
 
-// handOver adds the unanswered questions that move the handle from one holder to another; false if one is not available.
+// handOver appends to used the pending release and claim that move the handle between two holders. It returns false if
+// a required request is not available.
 func (s *sweep) handOver(from, to string, used []Question) ([]Question, bool) {
 	for _, q := range []Question{{Release, from}, {Claim, to}} {
 		if from == to || q.Claimant == "" {

@@ -1,9 +1,6 @@
-// Package measure turns the answers of a run into numbers: outcomes, latencies
-// and who served them, per class and per place where clients live.
+// Package measure aggregates the responses of a run: outcomes, latencies and serving regions, per class and per target.
 //
-// Guarantees: latency is counted from when an operation was due, not from when
-// it was sent, so a stall counts against every operation that it delayed
-// (coordinated omission cannot occur). Percentiles are of operations that were
-// answered well; the others are counted, never timed. An outcome is called
-// unanswered unless it is certain.
+// Guarantees: latency counts from an operation's scheduled time rather than its send time, so a stall counts against
+// every operation that it delayed (no coordinated omission). Percentiles cover only successful operations; failures are
+// counted but not timed. An outcome is Unknown unless it is certain.
 package measure

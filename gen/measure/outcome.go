@@ -11,14 +11,14 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// Outcome is what a client knows after one request.
+// Outcome classifies a request by what its client knows about its effect.
 type Outcome uint8
 
 const (
-	OK          Outcome = iota // it did what it says
-	Refused                    // 4xx: it had no effect, and never will
-	Unavailable                // 503, or no connection: it had no effect
-	Unanswered                 // 504, any other 5xx, cut or timed out: it may stand
+	OK          Outcome = iota // the request succeeded
+	Refused                    // 4xx: the request had no effect, and never will
+	Unavailable                // 503 or no connection: the request had no effect
+	Unanswered                 // other 5xx, broken connection or timeout: the request may have taken effect
 	outcomes
 )
 
@@ -39,8 +39,8 @@ func (o *Outcome) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// OutcomeOf classifies an answer, or the error instead of one. A read of what
-// is absent, a claim on what is taken and a release of what another holds are good answers.
+// OutcomeOf classifies a response status or a transport error. Reading an absent record, claiming a taken handle and
+// releasing a handle that the client does not hold all count as OK.
 func OutcomeOf(kind workload.Kind, status int, err error) Outcome {
 	switch {
 	case errors.Is(err, client.ErrNotSent):

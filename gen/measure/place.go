@@ -5,19 +5,19 @@ import (
 	"time"
 )
 
-// place is where a share of the clients lives: behind one router.
+// targetTracker tracks the availability of one target endpoint, usually a router.
 type place struct {
 	name     string
 	start    time.Time
-	servedBy map[string]uint64 // answers by region
+	servedBy map[string]uint64 // number of responses from each region
 	lastOK   time.Time
 	gap      Gap
 }
 
-// Gap is a stretch of time without a good answer.
+// Gap is a period without a successful response.
 type Gap struct {
 	Length time.Duration `json:"length_ns"`
-	At     time.Duration `json:"at_ns"` // when it began, from the start of the run
+	At     time.Duration `json:"at_ns"` // start of the gap, relative to the start of the run
 }
 
 func newPlace(name string, start time.Time) *place {
@@ -35,7 +35,7 @@ func (p *place) add(outcome Outcome, servedBy string, done time.Time) {
 	p.lastOK = done
 }
 
-// gapUntil is the longest gap if the current one ended at t.
+// gapUntil returns the longest gap so far, assuming that the current gap ends at t.
 func (p *place) gapUntil(t time.Time) Gap {
 	if length := t.Sub(p.lastOK); length > p.gap.Length {
 		return Gap{Length: length, At: p.lastOK.Sub(p.start)}

@@ -10,13 +10,13 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// longest is the largest latency told apart from larger ones.
+// maxLatency is the upper bound of the histograms. Larger latencies are clamped to it.
 const longest = 10 * time.Minute
 
-// Sample is one operation and what became of it.
+// Sample is one operation with its timing and response.
 type Sample struct {
 	Op              workload.Op
-	Place           int // where its client lives, as an index
+	Place           int // index of the endpoint that received the request
 	Due, Sent, Done time.Time
 	Answer          client.Answer
 	Err             error
@@ -29,7 +29,7 @@ type Recorder struct {
 	writes   row
 	reads    row
 	all      row
-	lateness *hdrhistogram.Histogram // from due to sent: the generator's own delay
+	lateness *hdrhistogram.Histogram // the generator's own delay from scheduled time to send time
 	places   []*place
 	tally    *Tally
 }
@@ -37,17 +37,16 @@ type Recorder struct {
 type rowKey struct {
 	class workload.Class
 	read  bool
-	joint bool // of several lines, whatever their classes
+	joint bool // batch or multi-record read, regardless of class
 }
 
-// row is the outcomes of one kind of operation.
+// row accumulates the outcomes and latencies of one kind of operation.
 type row struct {
 	count   [outcomes]uint64
-	latency *hdrhistogram.Histogram // in microseconds, of the OK ones
+	latency *hdrhistogram.Histogram // latencies of successful operations, in microseconds
 }
 
-// NewRecorder returns a Recorder for a run that begins at start, with clients
-// near the named places.
+// NewRecorder returns a Recorder for a run that begins at start and sends to the named targets.
 func NewRecorder(start time.Time, places []string) *Recorder {
 	r := &Recorder{
 		rows:     map[rowKey]*row{},
@@ -95,11 +94,11 @@ func (r *Recorder) row(op workload.Op) *row {
 	return r.rows[key]
 }
 
-// count keeps the tally: what the counters must hold when all is quiet (I9).
+// updateTally adds a counter write to the tally, which predicts the counters' final values (I9).
 func (r *Recorder) count(op workload.Op, outcome Outcome) {
 	by := op.By
 	switch {
-	case op.Mortal: // its sum says nothing
+	case op.Mortal: // a sum cannot predict a counter that may be deleted
 		return
 	case op.Kind == workload.Decr:
 		by = -by
@@ -114,17 +113,16 @@ func (r *Recorder) count(op workload.Op, outcome Outcome) {
 	}
 }
 
-// Tally is the sums of the counter writes. It is not to be called before the
-// last Record has returned.
+// Tally returns the sums of the counter writes. It must not be called before the last call of Record has returned.
 func (r *Recorder) Tally() *Tally { return r.tally }
 
-// Progress is how a run stands.
+// Progress holds the running totals of a run.
 type Progress struct {
 	Done, Errors uint64
 	P99          time.Duration
 }
 
-// Progress looks at the run so far.
+// Progress returns the totals of the run so far.
 func (r *Recorder) Progress() Progress {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -8,12 +8,12 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// Report is the result of a run in numbers.
+// Report holds the statistics of a run.
 type Report struct {
-	Offered float64       `json:"offered"` // operations per second asked for
+	Offered float64       `json:"offered"` // requested operations per second
 	Elapsed time.Duration `json:"elapsed_ns"`
-	Rows    []Row         `json:"rows"`   // per class, writes then reads
-	Writes  Row           `json:"writes"` // of all classes
+	Rows    []Row         `json:"rows"`   // a row for the writes and a row for the reads of each class
+	Writes  Row           `json:"writes"` // writes of all classes
 	Reads   Row           `json:"reads"`
 	Total   Row           `json:"total"`
 	Places  []Place       `json:"places"`
@@ -24,7 +24,7 @@ type Report struct {
 type Row struct {
 	Name        string        `json:"name"`
 	Count       uint64        `json:"count"`
-	PerSecond   float64       `json:"per_second"` // answered well
+	PerSecond   float64       `json:"per_second"` // successful operations per second
 	OK          uint64        `json:"ok"`
 	Refused     uint64        `json:"refused"`
 	Unavailable uint64        `json:"unavailable"`
@@ -36,32 +36,32 @@ type Row struct {
 	Max         time.Duration `json:"max_ns"`
 }
 
-// Place is what the clients behind one router saw.
+// TargetStats says which regions served the requests to one target, and the longest time without a successful response.
 type Place struct {
 	Name       string            `json:"name"`
 	ServedBy   map[string]uint64 `json:"served_by"`
 	LongestGap Gap               `json:"longest_gap"`
 }
 
-// Pacing is how well the generator itself kept time.
+// Pacing describes how closely the generator kept to its schedule.
 type Pacing struct {
-	LateP99   time.Duration `json:"late_p99_ns"` // from due to sent
+	LateP99   time.Duration `json:"late_p99_ns"` // p99 delay from scheduled time to send time
 	LateMax   time.Duration `json:"late_max_ns"`
-	Saturated uint64        `json:"saturated"`  // operations held back by the bound on those in flight
-	Blocked   time.Duration `json:"blocked_ns"` // for how long in all
+	Saturated uint64        `json:"saturated"`  // operations delayed by the limit on requests in flight
+	Blocked   time.Duration `json:"blocked_ns"` // total time spent waiting at the limit on requests in flight
 	Backlog   int           `json:"backlog"`    // operations in flight when the last was sent
 }
 
-// keptShare is the part of the offered load that must be answered well for a
-// run to be said to hold its rate; keptLate is how late a generator may send.
+// minSuccessFraction is the fraction of the offered load that must succeed for the rate to count as sustained.
+// maxSendDelay is the p99 send delay above which the generator counts as saturated.
 const (
 	keptShare = 0.99
 	keptLate  = 50 * time.Millisecond
 )
 
-// Held reports whether the run was answered at the rate it was offered. Answers
-// that come after the end count too, so a backlog of more than a second's load,
-// or one that held the generator back, says that it was not.
+// SustainedRate reports whether the service kept up with the offered rate. Responses after the end of the run count as
+// successes, so it also requires that the final backlog is at most one second of load and that the generator was never
+// blocked.
 func (r *Report) Held() bool {
 	return r.Total.PerSecond >= keptShare*r.Offered &&
 		r.Pacing.Saturated == 0 && float64(r.Pacing.Backlog) <= max(r.Offered, 1)
@@ -73,7 +73,7 @@ func (r *Report) GeneratorSaturated() bool {
 	return r.Pacing.Saturated > 0 || r.Pacing.LateP99 > keptLate
 }
 
-// Report sums up a run that was paced for elapsed, after the last Record.
+// Report returns the statistics of a run that sent operations for the duration elapsed. Call it after the last Record.
 func (r *Recorder) Report(offered float64, start time.Time, elapsed time.Duration) *Report {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -93,7 +93,7 @@ func (r *Recorder) Report(offered float64, start time.Time, elapsed time.Duratio
 	return report
 }
 
-// rowKeys are all that there may be, in the order of a report.
+// rowKeys returns all possible row keys, in report order.
 func rowKeys() (keys []rowKey) {
 	for _, class := range workload.Classes() {
 		keys = append(keys, rowKey{class: class}, rowKey{class: class, read: true})

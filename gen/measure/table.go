@@ -12,11 +12,11 @@ import (
 	"github.com/jedib0t/go-pretty/v6/text"
 )
 
-// Print writes the report for a person.
+// Print writes the report in human-readable form.
 func (r *Report) Print(out io.Writer) {
 	fmt.Fprintln(out, r.latencyTable())
 	fmt.Fprintln(out, "Latency in ms, of the ok ones, from when each was due. Unavailable: 503 or no connection, no effect.")
-	fmt.Fprintln(out, "Unanswered: 504, cut or timed out after it was sent, so it may stand.")
+	fmt.Fprintln(out, "Unanswered: 504, cut or timed out after it was sent, so it may have taken effect.")
 	fmt.Fprintln(out)
 	verdict := "held"
 	if !r.Held() {

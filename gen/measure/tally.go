@@ -2,14 +2,14 @@ package measure
 
 // Counter sums the writes to one counter.
 type Counter struct {
-	Incr            int64 `json:"incr,omitempty"`            // acknowledged
-	Decr            int64 `json:"decr,omitempty"`            // acknowledged
-	UnansweredIncrs int64 `json:"unanswered_incr,omitempty"` // may or may not stand
-	UnansweredDecrs int64 `json:"unanswered_decr,omitempty"` // may or may not stand
+	Incr            int64 `json:"incr,omitempty"`            // sum of acknowledged increments
+	Decr            int64 `json:"decr,omitempty"`            // sum of acknowledged decrements
+	UnansweredIncrs int64 `json:"unanswered_incr,omitempty"` // sum of increments with an unknown outcome
+	UnansweredDecrs int64 `json:"unanswered_decr,omitempty"` // sum of decrements with an unknown outcome
 }
 
-// Interval is where the counter's value must lie: every acknowledged write
-// counts, and any part of the unanswered ones.
+// Interval returns the range in which the counter's value must lie. Every acknowledged write counts, and any subset of
+// the writes with an unknown outcome may count.
 func (c Counter) Interval() (low, high int64) {
 	acknowledged := c.Incr - c.Decr
 	return acknowledged - c.UnansweredDecrs, acknowledged + c.UnansweredIncrs
@@ -23,24 +23,23 @@ func (c Counter) plus(d Counter) Counter {
 	return c
 }
 
-// Tally is the sums of one or several runs. The zero value is not usable, NewTally
-// makes an empty one.
+// Tally sums the counter writes of one or more runs. The zero value is not usable; call NewTally.
 type Tally struct {
-	Acknowledged uint64             `json:"acknowledged"` // counter writes, by number
+	Acknowledged uint64             `json:"acknowledged"` // number of acknowledged counter writes
 	Unanswered   uint64             `json:"unanswered"`
 	Counters     map[string]Counter `json:"counters"`
 }
 
-// NewTally returns a tally of nothing.
+// NewTally returns an empty tally.
 func NewTally() *Tally { return &Tally{Counters: map[string]Counter{}} }
 
-// Acknowledge counts a write that stands: by is negative for a decrement.
+// AddAcknowledged counts an acknowledged write. by is negative for a decrement.
 func (t *Tally) Acknowledge(key string, by int64) {
 	t.Acknowledged++
 	t.add(key, Counter{Incr: max(by, 0), Decr: max(-by, 0)})
 }
 
-// LeaveOpen counts a write that was sent and not answered.
+// AddUnknown counts a write whose outcome is unknown. by is negative for a decrement.
 func (t *Tally) LeaveOpen(key string, by int64) {
 	t.Unanswered++
 	t.add(key, Counter{UnansweredIncrs: max(by, 0), UnansweredDecrs: max(-by, 0)})

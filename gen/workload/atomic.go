@@ -8,26 +8,28 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// Circle is the key of records that only atomic batches write: one of each class, a few names, and the accounts of the users who
-// want these. Each batch adds a tag of its own, its receipt. So the tags say which batches all other records must show.
+// BatchGroup is the base key of a group of records that atomic batches write together: one record of each class, a few
+// handles, and the accounts of the users who compete for those handles. Each batch adds a unique tag, its receipt, so
+// the tags identify the batches that all other records of the group must reflect.
 type Circle string
 
-// Users are those of each circle. A user wants one name for each letter, in that order: so batches cross.
+// Users returns the users of every group. A user claims one handle for each character of the user's name, in that
+// order, so that batches contend for handles in opposite orders.
 func Users() []string { return []string{"a", "ab", "ba", "cd", "dc", "dbc"} }
 
-// letters are those of the names of a circle.
+// handleSuffixes has one character for each handle of a group.
 const letters = "abcd"
 
-// Name is the handle for a letter.
+// HandleKey returns the key of the group's handle with the given suffix.
 func (c Circle) Name(letter byte) string { return fmt.Sprintf("%s-%c", c, letter) }
 
-// account is the key of a user's profile, and the claimant of its names.
+// accountKey returns the key of a user's profile, which is also the claimant of the user's handles.
 func (c Circle) account(user string) string { return string(c) + "-of-" + user }
 
-// nobody is the key of a profile that never exists.
+// absentKey returns the key of a profile that never exists.
 func (c Circle) nobody() string { return c.account("nobody") }
 
-// Look returns the read of all records of the circle at one moment.
+// ReadAll returns an operation that reads all records of the group from one snapshot.
 func (c Circle) Look() Op {
 	var lines []Line
 	for _, class := range Mergeable() {
@@ -45,16 +47,16 @@ func (c Circle) Look() Op {
 // Deed describes an atomic batch.
 type Deed struct {
 	Circle  Circle
-	Receipt string // no other batch of the circle has it
-	By      int64  // the step of the counter, above 0
-	Closes  string // the user who releases its names and deletes its account, if any
-	Opens   string // another one, who claims its names and gets an account
-	Orders  bool   // it also claims a name that nobody releases, so that it counts once although a router repeats it
-	Edits   bool   // the text too, which a region refuses until it has met another
-	Doomed  bool   // its last line needs a record that does not exist
+	Receipt string // tag that is unique to this batch within the group
+	By      int64  // positive increment of the group's counter
+	Closes  string // user whose handles are released and whose account is deleted, if any
+	Opens   string // a different user, whose handles are claimed and whose account is created, if any
+	Orders  bool   // also claim a handle that is never released, so that a router's retry cannot apply the batch twice
+	Edits   bool   // also edit the text, which an unsynced region refuses
+	Doomed  bool   // add a last line whose If-Match condition always fails
 }
 
-// Op returns the batch.
+// Op returns the operation that sends the batch.
 func (d Deed) Op() Op {
 	c, key := d.Circle, string(d.Circle)
 	lines := slices.Concat(
@@ -81,7 +83,8 @@ func (d Deed) Op() Op {
 	return op
 }
 
-// user returns a line for each name of a user, and one for its account; none if there is no user.
+// userLines returns a line with op for each handle of user, followed by the line account. It returns nil if user is
+// empty.
 func (c Circle) user(user, op string, account Line) (lines []Line) {
 	if user == "" {
 		return nil
@@ -93,11 +96,11 @@ func (c Circle) user(user, op string, account Line) (lines []Line) {
 	return append(lines, account)
 }
 
-// Names reports whether the operation is about a handle, or is a batch that is.
+// UsesHandles reports whether op is an operation on a handle, or a batch that claims or releases one.
 func (op *Op) Names() bool { return op.Class == Handle || slices.ContainsFunc(op.Lines, Line.Names) }
 
-// Again returns what a client sends to another region if a batch that claims names was not answered; false for any other
-// operation. Only the receipt differs, so that the judge can tell which of the two stands.
+// RetryBatch returns the batch to send to another region after op got no response. It returns false unless op is a
+// batch that claims handles. Only the receipt differs, so that the checker can distinguish which attempt took effect.
 func (op *Op) Again() (Op, bool) {
 	if op.deed == nil || op.deed.Opens == "" {
 		return Op{}, false
@@ -109,7 +112,8 @@ func (op *Op) Again() (Op, bool) {
 	return again, true
 }
 
-// atomic draws an operation on a circle: a batch, a look, or a plain request for one of its names.
+// drawGroupOp returns a random operation on group c: a batch, a read of the whole group, or a single request for one of
+// its handles.
 func (w *Workload) atomic(c Circle, read bool) Op {
 	name, plain := c.Name(letters[w.rand.IntN(len(letters))]), w.rand.IntN(5) == 0
 	claimant := "user:" + strconv.Itoa(w.rand.IntN(2))
@@ -120,13 +124,14 @@ func (w *Workload) atomic(c Circle, read bool) Op {
 		return c.Look()
 	case !plain:
 		return w.deed(c).Op()
-	case w.rand.IntN(5) == 0: // seldom, or no batch would find its names free
+	case w.rand.IntN(5) == 0: // claim rarely, or batches would never find their handles free
 		return Op{Class: Handle, Kind: Claim, Key: name, Claimant: claimant, Request: request.Claim(name, claimant)}
 	}
 	return Op{Class: Handle, Kind: Release, Key: name, Claimant: claimant, Request: request.Release(name, claimant)}
 }
 
-// deed draws a batch. Of ten, three have no names, two open an account, four close one, and one does both.
+// drawBatch returns a random batch. Out of ten batches, three use no handles, two open an account, four close one, and
+// one does both.
 func (w *Workload) deed(c Circle) Deed {
 	d := Deed{
 		Circle: c, Receipt: fmt.Sprintf("%012x", w.rand.Uint64()>>16), By: 1 + w.rand.Int64N(1000),

@@ -13,8 +13,9 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Class is one of region.Classes. Their order here decides what a seed draws: a new one comes last. Stock is not among
-// them: what its buyers send depends on what they were told, so lab/nemesis and lab/sale have their own.
+// Class is a data class that the workload can write. The order of the constants determines which operations a seed
+// yields, so add new classes at the end. Stock is omitted, because a buyer's requests depend on earlier responses;
+// lab/nemesis and lab/sale generate those.
 type Class uint8
 
 const (
@@ -24,7 +25,7 @@ const (
 	Prefs
 	Handle
 	Text
-	classes // how many there are
+	classes // number of classes
 )
 
 // Kind is what an operation does to its key.
@@ -42,19 +43,20 @@ const (
 	Splice
 	Release
 	Delete
-	Batch // an atomic one: see Op.Lines
+	Batch // atomic batch; see Op.Lines
 )
 
 func kindNames() []string {
 	return []string{"read", "incr", "decr", "put", "add", "remove", "patch", "claim", "splice", "release", "delete", "batch"}
 }
 
-// rules are what differs between classes. Those that only an owner writes have no marks.
+// rules holds the functions that differ between classes. mark and holds are nil for handles, which only their owner
+// writes.
 type rules struct {
 	of    region.Class
 	draw  func(*Workload, *Op)                             // completes an operation as a random write
 	mark  func(key string, m Mark) (Kind, request.Request) // see Class.Write
-	holds func(a request.Answer, marks []Mark) bool        // see Class.Holds
+	holds func(a request.Answer, marks []Mark) bool        // see Class.MatchesWrites
 }
 
 func (c Class) rules() rules {
@@ -70,9 +72,9 @@ func (c Class) rules() rules {
 
 const (
 	maxBy      = 10 // counters move by 1 to 10
-	vocabulary = 32 // tags and prefs fields are drawn from as many names
+	vocabulary = 32 // number of distinct tags and of distinct prefs fields
 	claimants  = 100
-	releasers  = 3 // claimants that release too
+	releasers  = 3 // number of claimants if Config.Releases is set
 )
 
 func (w *Workload) handle(op *Op) {
@@ -87,7 +89,7 @@ func (w *Workload) handle(op *Op) {
 	}
 }
 
-// counter makes four increments to one decrement.
+// drawCounter makes op an increment or, one time in five, a decrement.
 func (w *Workload) counter(op *Op) {
 	op.Kind = Incr
 	sign := int64(1)
@@ -124,7 +126,7 @@ func profileHolds(a request.Answer, marks []Mark) bool {
 	return string(a.Value) == strconv.Quote(marks[len(marks)-1].Token)
 }
 
-// tags makes three adds to one remove, which often finds nothing to remove.
+// drawTags makes op add a tag or, one time in four, remove a tag, which is often absent.
 func (w *Workload) tags(op *Op) {
 	remove := w.rand.IntN(4) == 0
 	tag := "tag-" + strconv.Itoa(w.rand.IntN(vocabulary))
@@ -142,7 +144,7 @@ func tagsHold(a request.Answer, marks []Mark) bool {
 	return slices.Equal(slices.Sorted(slices.Values(a.Tags)), want)
 }
 
-// prefs sets one field to a value of its own, or removes it one time in eight.
+// drawPrefs makes op set one field to a unique value or, one time in eight, remove the field.
 func (w *Workload) prefs(op *Op) {
 	field := w.rand.IntN(vocabulary)
 	patch := fmt.Appendf(nil, `{"field-%d":"value-%d"}`, field, op.Index)
@@ -164,7 +166,7 @@ func prefsHold(a request.Answer, marks []Mark) bool {
 	return (a.Value == nil || json.Unmarshal(a.Value, &got) == nil) && maps.Equal(got, want)
 }
 
-// markText inserts at the start.
+// markText returns a request that inserts m.Token at the start of the text.
 func markText(key string, m Mark) (Kind, request.Request) {
 	return Splice, request.Splice(key, request.Edit{Insert: m.Token})
 }

@@ -1,4 +1,4 @@
-// Package workload says what operation i of a seeded run is.
+// Package workload generates the operations of a run deterministically from a seed.
 //
 // Guarantees: At(i) is a pure function of the Config and i. The same seed gives
 // the same operations, keys and values, byte for byte, in any order, at any rate

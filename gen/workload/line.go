@@ -24,7 +24,7 @@ type Line struct {
 	IfMatch  string          `json:"if_match,omitempty"`
 }
 
-// Single returns the operation that does alone what the line does, and the body of its request.
+// AsSingleOp returns the class, kind and request body of the standalone operation that is equivalent to l.
 func (l Line) Single() (class Class, kind Kind, arg []byte, err error) {
 	if l.Op == "" {
 		err = class.UnmarshalText([]byte(l.Class))
@@ -44,7 +44,7 @@ func (l Line) Single() (class Class, kind Kind, arg []byte, err error) {
 	return class, kind, arg, err
 }
 
-// Names reports whether the line claims or releases a name.
+// UsesHandle reports whether the line claims or releases a handle.
 func (l Line) Names() bool { return l.Claimant != "" }
 
 func quoted(text string) json.RawMessage { return strconv.AppendQuote(nil, text) }
@@ -53,7 +53,7 @@ func quoted(text string) json.RawMessage { return strconv.AppendQuote(nil, text)
 func joint(kind Kind, c Circle, lines []Line) Op {
 	var body bytes.Buffer
 	for _, l := range lines {
-		_ = json.NewEncoder(&body).Encode(l) // its Value is JSON
+		_ = json.NewEncoder(&body).Encode(l) // cannot fail: l.Value is valid JSON
 	}
 	op := Op{Class: Tags, Kind: kind, Key: string(c), Lines: lines, Request: request.Atomic(body.Bytes())}
 	if kind == Read {
@@ -62,8 +62,8 @@ func joint(kind Kind, c Circle, lines []Line) Op {
 	return op
 }
 
-// JointAnswer returns the answer to an operation with Lines as one JSON object. That of a batch is its last line, whose vector
-// covers all. That of a read has the member "lines".
+// CombineResponse converts the response to a multi-line operation into one JSON object. For a batch it returns the last
+// line, whose vector covers all lines. For a read it returns an object with the array "lines".
 func JointAnswer(kind Kind, status int, body []byte) (int, []byte) {
 	switch {
 	case kind == Read && status == http.StatusNotFound: // an older build lacks the route
@@ -76,6 +76,6 @@ func JointAnswer(kind Kind, status int, body []byte) (int, []byte) {
 		return status, lines[len(lines)-1]
 	}
 	var first request.Answer
-	_ = json.Unmarshal(lines[0], &first) // the judge reports that it cannot read this
+	_ = json.Unmarshal(lines[0], &first) // the checker reports a malformed line later
 	return status, fmt.Appendf(nil, `{"lines":[%s],"version_vector":%q}`, bytes.Join(lines, []byte{','}), first.Vector)
 }

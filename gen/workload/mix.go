@@ -14,7 +14,7 @@ type Mix [classes]int
 // design, so it says little about the write path the other classes share.
 const DefaultMix = "counter=50,profile=20,tags=15,prefs=15"
 
-// WholeMix has all classes that regions of every release know.
+// MixWithHandles is like DefaultMix, but includes handles. Every release supports all of its classes.
 const WholeMix = "counter=45,profile=20,tags=15,prefs=15,handle=5"
 
 // ParseMix reads shares such as "counter=50,profile=20". A class that is not
@@ -37,7 +37,7 @@ func ParseMix(text string) (Mix, error) {
 	return mix, nil
 }
 
-// String is the form that ParseMix reads.
+// String formats the mix in the syntax that ParseMix reads.
 func (m Mix) String() string {
 	var parts []string
 	for class, share := range m {
@@ -68,7 +68,7 @@ func (m Mix) total() int {
 	return sum
 }
 
-// pick is the class whose share holds n, for n in [0, total).
+// pick maps n in [0, total) to a class, in proportion to the shares.
 func (m Mix) pick(n int) Class {
 	for class, share := range m {
 		if n < share {

@@ -8,20 +8,20 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// family is what may happen to the records of some keys.
+// keyFamily groups keys by whether their records are deleted or expire.
 type family uint8
 
 const (
-	lasting  family = iota // nothing but writes
-	reborn                 // they are deleted throughout the run: also long after a deletion was forgotten
-	brief                  // they are deleted, and used for one generation
-	expiring               // the same, and they get ends and conditions
+	lasting  family = iota // records are only written
+	reborn                 // keys are deleted and rewritten throughout the run, even after their tombstones are purged
+	brief                  // records are deleted, and their keys are used for one rotation only
+	expiring               // like deletedAndRotated, and writes also carry expiries and If-Match
 )
 
-// forever is how long a record lasts whose end is taken back.
+// noExpiry is the TTL of a write that clears a record's expiry.
 const forever time.Duration = math.MaxInt64
 
-// family draws that of an operation. It draws nothing in a run without deletions and expiries.
+// drawFamily returns a random key family. It consumes no random numbers in a run without deletions and expiries.
 func (w *Workload) family(class Class) family {
 	if w.cfg.Deletions+w.cfg.Expiries == 0 || class == Handle {
 		return lasting
@@ -35,7 +35,7 @@ func (w *Workload) family(class Class) family {
 	return lasting
 }
 
-// infix is what keeps the keys of a family, and of the generation of operation i, apart.
+// keyInfix returns the part of operation i's key that separates key families and rotations.
 func (w *Workload) infix(f family, i uint64) string {
 	switch f {
 	case lasting:
@@ -48,7 +48,7 @@ func (w *Workload) infix(f family, i uint64) string {
 	return fmt.Sprintf("e%d-", w.generation(i))
 }
 
-// generation is that of operation i.
+// keyRotation returns how many times the keys have been rotated before operation i.
 func (w *Workload) generation(i uint64) uint64 {
 	if w.cfg.Generation == 0 {
 		return 0
@@ -56,7 +56,8 @@ func (w *Workload) generation(i uint64) uint64 {
 	return i / w.cfg.Generation
 }
 
-// endanger turns some writes of a family into deletions, and gives others an end or a condition.
+// addDeletionOrExpiry randomly turns the write op into a deletion, or adds an expiry or If-Match, as far as family f
+// allows.
 func (w *Workload) endanger(f family, rank uint64, op *Op) {
 	if f == lasting {
 		return
@@ -89,7 +90,7 @@ func (w *Workload) endanger(f family, rank uint64, op *Op) {
 // patchFields is the most fields that a region accepts in one patch.
 const patchFields = 1000
 
-// widePatch sets a range of the fields of a wide record.
+// widePatch returns a patch that sets a random range of fields of a large prefs record.
 func (w *Workload) widePatch(index uint64) []byte {
 	first, patch := w.rand.IntN(max(w.cfg.Wide-patchFields, 0)+1), []byte{'{'}
 	for field := range min(w.cfg.Wide, patchFields) {
@@ -99,10 +100,11 @@ func (w *Workload) widePatch(index uint64) []byte {
 	return patch
 }
 
-// Stipulate gives the request the end and the condition of the operation, which is sent now. It comes after Revise.
+// SetExpiryAndCondition sets X-Expires and If-Match for a request that is sent at now. Call it after Revise, which
+// replaces the request.
 func (op *Op) Stipulate(now time.Time) {
 	op.Request.IfMatch = op.ifMatch
-	if op.window > 0 { // as a rate limiter does, so that writes come close to the expiry
+	if op.window > 0 { // expire at the end of a fixed window, like a rate limiter, so that writes race with the expiry
 		op.lasts = now.Truncate(op.window).Add(op.window).Sub(now)
 	}
 	switch op.lasts {

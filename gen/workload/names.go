@@ -15,14 +15,15 @@ func Classes() (all []Class) {
 	return all
 }
 
-// Mergeable lists those that every region may write by itself, in the order of experiments.
+// Mergeable returns the classes that any region can write without coordination, in the order in which experiments list
+// them.
 func Mergeable() []Class {
 	some := slices.DeleteFunc(Classes(), func(c Class) bool { return c.rules().mark == nil })
 	slices.SortFunc(some, func(a, b Class) int { return cmp.Compare(a.rules().of, b.rules().of) })
 	return some
 }
 
-// Usual lists those of DefaultMix, in the order of experiments.
+// DefaultClasses returns the classes of DefaultMix, in the order in which experiments list them.
 func Usual() []Class { return []Class{Profile, Counter, Tags, Prefs} }
 
 // Names returns the name of each class.
@@ -33,7 +34,7 @@ func Names(some []Class) (names []string) {
 	return names
 }
 
-// List is Names with commas, for help texts and errors.
+// JoinNames returns the names of the classes separated by commas, for help texts and errors.
 func List(some []Class) string { return strings.Join(Names(some), ", ") }
 
 func (c Class) String() string { return c.rules().of.String() }

@@ -12,38 +12,40 @@ type Op struct {
 	Class Class
 	Kind  Kind
 	Key   string
-	By    int64 // what an Incr or a Decr moves the counter by
+	By    int64 // amount of an Incr or Decr
 
-	Claimant string // of a handle
+	Claimant string // claimant of a Claim or Release
 
-	Word    string // what a Splice inserts
-	Taken   string // the words that it takes away: see Revise
-	revises uint64 // where, if that is not 0
+	Word    string // word that a Splice inserts
+	Taken   string // words that a Splice deletes; see Revise
+	revises uint64 // random number from which Revise derives the position; 0 for a plain insertion
 
-	Mortal  bool          // its record may be deleted, or end
-	ifMatch bool          // see Stipulate
-	window  time.Duration // the same: the record expires at the next multiple of this, if it is not 0
-	lasts   time.Duration // the same: for how long the record does, if that is not 0
+	Mortal  bool          // whether the record may be deleted or expire during the run
+	ifMatch bool          // whether to send If-Match: *
+	window  time.Duration // if not 0, the record expires at the next multiple of this duration
+	lasts   time.Duration // if not 0, the record expires this long after the request is sent
 
-	// Lines are those of a Batch, or of a Read of several records at one moment. Class and Key are then those of the receipts: see Circle.
+	// Lines holds the lines of a Batch or of a multi-record Read. Class and Key then identify the group's set of
+	// receipts; see BatchGroup.
 	Lines []Line
-	deed  *Deed // of a Batch
+	deed  *Deed // set only for a Batch
 
 	Request request.Request
 }
 
-// Mark is a write that a reader can recognise, in any class of Mergeable. Each class takes what it can store.
+// Mark is the content of a write that can be recognised in later reads. Each class in Mergeable uses only the fields
+// that it can store.
 type Mark struct {
-	Token string // a value, a tag, or letters to insert
-	Field string // of an object
-	By    int64  // the step of a counter, above 0
+	Token string // value, tag or text to insert
+	Field string // name of the prefs field
+	By    int64  // positive counter increment
 }
 
-// Write returns the request that leaves a mark under a key.
+// Write returns the kind and the request of an operation that writes m to key.
 func (c Class) Write(key string, m Mark) (Kind, request.Request) { return c.rules().mark(key, m) }
 
-// Holds reports whether a read shows exactly what the marks leave under a new key, if they are written in this order.
-// The zero Answer stands for an absent key.
+// MatchesWrites reports whether the response a shows exactly the result of writing marks, in order, to a new key. A
+// zero response stands for an absent key.
 func (c Class) Holds(a request.Answer, marks ...Mark) bool { return c.rules().holds(a, marks) }
 
 func tokens(marks []Mark) (all []string) {

@@ -9,8 +9,8 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// Route is the route by which a client reads a record. The answer of each is recorded as that of a single read, so the
-// judge holds all to the same promises.
+// Route selects the API route through which a record is read. Every response is converted to that of a single GET, so
+// the checker applies the same guarantees to all routes.
 type Route uint8
 
 const (
@@ -21,7 +21,7 @@ const (
 	routes
 )
 
-// RouteOf returns the route of operation n, by turns. Handles are always read from their owner.
+// RouteOf returns the route of operation n, in rotation. Handles always use ViaGet, which reads from their owner.
 func RouteOf(n uint64, class Class, kind Kind) Route {
 	if kind != Read || class == Handle {
 		return Single
@@ -29,7 +29,7 @@ func RouteOf(n uint64, class Class, kind Kind) Route {
 	return Route(n % uint64(routes))
 }
 
-// Request returns single, a read of a record, as a request of the route.
+// Request converts single, the GET of one record, into the equivalent request on route r.
 func (r Route) Request(single request.Request, class Class, key string) request.Request {
 	other := single
 	switch r {
@@ -40,7 +40,7 @@ func (r Route) Request(single request.Request, class Class, key string) request.
 	case Together:
 		var lines bytes.Buffer
 		for each := range classes {
-			_ = json.NewEncoder(&lines).Encode(map[string]string{"class": each.String(), "key": key}) // strings do not fail
+			_ = json.NewEncoder(&lines).Encode(map[string]string{"class": each.String(), "key": key}) // encoding strings cannot fail
 		}
 		other = request.ReadTogether(lines.Bytes())
 	}
@@ -48,7 +48,8 @@ func (r Route) Request(single request.Request, class Class, key string) request.
 	return single
 }
 
-// Answer returns the answer to Request as that of a single read. A record that is not listed has the status 404.
+// ConvertResponse converts a response on route r into the response of a single GET. A record that is missing from a
+// list gets status 404.
 func (r Route) Answer(status int, body []byte, class Class, key string) (int, []byte) {
 	switch {
 	case r != Single && status == http.StatusNotFound: // an older build lacks the route
@@ -61,7 +62,7 @@ func (r Route) Answer(status int, body []byte, class Class, key string) (int, []
 	var line struct{ Status int }
 	lines := bytes.Split(bytes.TrimSpace(body), []byte{'\n'})
 	if len(lines) != int(classes) || json.Unmarshal(lines[class], &line) != nil {
-		return status, body // the judge reports that it cannot read this
+		return status, body // the checker reports the malformed body later
 	}
 	return line.Status, lines[class]
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// Words are those of a text, each with the space behind it. An edit inserts one that no other
-// has, and takes whole ones away: so a reader can tell what became of each edit.
+// Words splits text into words, each with its trailing space. Every edit inserts a unique word and deletes only whole
+// words, so the checker can trace the effect of each edit.
 func Words(text string) []string {
 	words := strings.SplitAfter(text, " ")
 	if last := len(words) - 1; words[last] == "" {
@@ -18,7 +18,7 @@ func Words(text string) []string {
 	return words
 }
 
-// splice inserts a word at the start or at the end of a text. One in four is to Revise it.
+// drawSplice makes op insert a word at the start or end of a text. One operation in four is marked for Revise.
 func (w *Workload) splice(op *Op) {
 	at := [2]int{0, request.End}[w.rand.IntN(2)]
 	op.Kind, op.Word = Splice, fmt.Sprintf("%012x ", w.rand.Uint64()>>16)
@@ -28,20 +28,20 @@ func (w *Workload) splice(op *Op) {
 	}
 }
 
-// Revises reports whether the client has to read the text first, for Revise. If it cannot, it
-// may send the operation as it is.
+// NeedsCurrentText reports whether the client should read the text and call Revise before sending op. If the read
+// fails, op may be sent unchanged.
 func (op *Op) Revises() bool { return op.revises > 0 }
 
-// Revise has op put its word somewhere into a version of the text, in place of one word in eight:
-// so no text grows without end.
+// Revise makes op replace an eighth of the words of text, at a random position, with op.Word. This bounds the growth of
+// texts. version is the vector at which text was read.
 func (op *Op) Revise(text, version string) {
 	words := len(Words(text))
 	at := int(op.revises % uint64(words+1))
 	op.Replace(text, version, at, (words+7)/8)
 }
 
-// Replace has op put its word behind the first words of a version of the text, in place of the
-// next ones, of which there may be fewer.
+// Replace makes op replace up to count words of text, after the first skip words, with op.Word. version is the vector
+// at which text was read.
 func (op *Op) Replace(text, version string, behind, taken int) {
 	words := Words(text)
 	behind = min(behind, len(words))

@@ -18,36 +18,38 @@ type Config struct {
 	Zipf   float64 `json:"zipf"`   // exponent of the keys' popularity, above 1
 	Mix    Mix     `json:"mix"`    // shares of the classes
 	Reads  int     `json:"reads"`  // percentage of operations that read, 0 to 100
-	Prefix string  `json:"prefix"` // what every key starts with, so that a run has its own
+	Prefix string  `json:"prefix"` // prefix of every key, which separates runs
 
-	Releases bool `json:"releases,omitempty"` // one for three claims, of few claimants: of a handle that another has they are refused
+	Releases bool `json:"releases,omitempty"` // also release handles, once per three claims; fewer claimants are used, because only the holder can release
 
-	// Deletions and Expiries are the percentages of operations on records that are deleted now and then, and on those that
-	// get an end too. Both have keys of their own, and no handles.
+	// Deletions is the percentage of operations on records that are occasionally deleted. Expiries is the percentage on
+	// records that also get expiries. Both use separate keys, and never handles.
 	Deletions int `json:"deletions,omitempty"`
 	Expiries  int `json:"expiries,omitempty"`
 
-	// Wide is how many fields the most popular of these prefs can get, up to 1,000 in one patch. Defaults to a few.
+	// MaxPrefsFields is how many fields the most popular deletable prefs records can reach, with up to 1,000 per patch.
+	// Defaults to a few.
 	Wide int `json:"wide,omitempty"`
 
-	// Atomic is the percentage of operations on records that atomic batches write, and on their names: see Circle. These have keys of
-	// their own, whatever Mix says. Deletions and Expiries are percentages of the rest.
+	// Atomic is the percentage of operations on a BatchGroup. These operations use separate keys and ignore Mix.
+	// Deletions and Expiries are percentages of the remaining operations.
 	Atomic int `json:"atomic,omitempty"`
 
-	// Generation is after how many operations most of these keys are replaced by new ones. Defaults to never.
+	// OpsPerKeyRotation is the number of operations after which new keys replace those of batch groups, expiring
+	// records and half the deletable records. Zero disables rotation.
 	Generation uint64 `json:"generation,omitempty"`
 }
 
-// Workload makes the operations of one run. It is used by one goroutine.
+// Workload generates the operations of one run. It is not safe for concurrent use.
 type Workload struct {
 	cfg    Config
 	source *rand.PCG // seeded anew for each operation
 	rand   *rand.Rand
 	zipf   *rand.Zipf
-	op     Op // that is being drawn: a variable of At would be allocated each time
+	op     Op // scratch space for At, where a local variable would escape to the heap
 }
 
-// New validates the Config.
+// New validates cfg and returns its Workload.
 func New(cfg Config) (*Workload, error) {
 	switch {
 	case cfg.Keys == 0:
@@ -78,8 +80,8 @@ func New(cfg Config) (*Workload, error) {
 // At returns operation i.
 func (w *Workload) At(i uint64) Op {
 	w.source.Seed(scramble(w.cfg.Seed), scramble(i))
-	// The order of the draws is part of the format: class and kind do not move
-	// the key, so runs that differ in their mix still meet on the same keys.
+	// The order of the random draws must not change. The key is drawn first, so that runs with different mixes use the
+	// same keys.
 	rank := w.zipf.Uint64() + 1
 	class := w.cfg.Mix.pick(w.rand.IntN(w.cfg.Mix.total()))
 	read := w.rand.IntN(100) < w.cfg.Reads
@@ -100,8 +102,8 @@ func (w *Workload) At(i uint64) Op {
 	return w.op
 }
 
-// scramble is the finaliser of SplitMix64. PCG's first outputs are alike for
-// seeds that are; those of neighbouring operations must not be.
+// scramble is the finaliser of SplitMix64. It decorrelates consecutive operations, because PCG's first outputs are
+// similar for similar seeds.
 func scramble(x uint64) uint64 {
 	x += 0x9e3779b97f4a7c15
 	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9

@@ -26,7 +26,7 @@ writes 15 ms; if an operation fails; or if the players or the region fall behind
 
 For example: pangea exp alone, or pangea exp alone -rates 1000,5000 -rounds 1`
 
-// Experiment is the one of a region with a machine of its own.
+// Experiment returns the experiment that measures one region as if it had a dedicated machine.
 func Experiment() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "alone",
@@ -51,7 +51,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	if err := l.In(ctx, l.Base(), func(w *experiment.World) error { return recordTapes(ctx, w, steps) }); err != nil {
 		return fmt.Errorf("record the logs of the peers: %w", err)
 	}
-	l.AllProcessors() // with one, the region's garbage collector delays its writer
+	l.AllProcessors() // on a single processor, Go's garbage collector delays the region's writer
 	var trouble string
 	err := l.In(ctx, l.Base(), func(w *experiment.World) error {
 		if err := recycleWAL(ctx, w, steps); err != nil {
@@ -86,10 +86,10 @@ func checkWorld(world *topology.Topology) error {
 	return nil
 }
 
-// measured is the region that is measured. All others are played.
+// regionUnderTest returns the region that is measured. All other regions are replaced by players.
 func measured(world *topology.Topology) topology.Region { return world.Regions[0] }
 
-// plan lists the steps in their order. The first one fills caches and pools of connections.
+// planSteps returns the steps in execution order. The first step warms up caches and connection pools.
 func plan(l *experiment.Lab) []*step {
 	rates := l.FloatSlice("rates")
 	steps := []*step{{Rate: rates[len(rates)-1], Routed: true, Duration: min(5*time.Second, l.Duration("step"))}}

@@ -12,18 +12,19 @@ import (
 	"github.com/pangea-db/pangea/region/stream"
 )
 
-// player stands in for the process of a peer.
+// player is a fake peer that replays a recorded log.
 type player struct {
 	name   string
 	server *stream.Server
-	urgent chan struct{} // the region waits for a report
+	urgent chan struct{} // signalled when the region is waiting for a report
 
 	mu     sync.Mutex
-	report region.Report // begins as the last one of the real peer
-	read   crdt.Vector   // of the region's log
+	report region.Report // next report to send; initially the real peer's last report
+	read   crdt.Vector   // position received in the log of the region under test
 }
 
-// play publishes the entries of a tape at the pace at which they were committed. It returns by how much each was late.
+// play publishes the entries of t at the pace at which they were committed. It returns each entry's delay behind that
+// schedule.
 func (p *player) play(ctx context.Context, t tape) (late []time.Duration, err error) {
 	shift := time.Since(t.begun)
 	for _, e := range t.entries {
@@ -43,8 +44,8 @@ func (p *player) play(ctx context.Context, t tape) (late []time.Duration, err er
 	return late, nil
 }
 
-// append rewrites e as if the peer had committed it now, and makes it the head of the log. As recorded it would be older than all
-// writes of the region and know none of them: each write to a common key would be a conflict, which costs a row.
+// append rewrites e as if the peer had just committed it, and makes it the head of the log. Unmodified, e would be
+// older than and concurrent with all of the region's writes, so every write to a shared key would store a conflict row.
 func (p *player) append(e *region.Entry, shift time.Duration) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -66,7 +67,7 @@ func (p *player) append(e *region.Entry, shift time.Duration) error {
 	return nil
 }
 
-// apply notes an entry in the next report. The caller has locked mu.
+// apply marks e as applied in the next report. The caller must hold mu.
 func (p *player) apply(e *region.Entry) {
 	p.report.Applied[e.Origin], p.report.Ordinals[e.Origin] = e.Seq, e.LastOrdinal()
 }
@@ -103,7 +104,7 @@ func (p *player) receive(e *region.Entry) {
 	}
 }
 
-// hear notes a report of the region, for the echo in the next one of the player.
+// receiveReport stores the parts of the region's report r that the player's next report must echo.
 func (p *player) hear(r region.Report) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -137,7 +138,7 @@ func (p *player) sendReports(ctx context.Context) error {
 	}
 }
 
-// snapshot is the present report. A player has applied all that it stores.
+// currentReport returns a copy of the player's report. Its Stored and Applied vectors are always equal.
 func (p *player) snapshot() region.Report {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -34,7 +34,7 @@ func (s *step) readP99() float64  { return 1000 * s.Load.Reads.P99.Seconds() }
 func (s *step) writeP50() float64 { return 1000 * s.Load.Writes.P50.Seconds() }
 func (s *step) writeP99() float64 { return 1000 * s.Load.Writes.P99.Seconds() }
 
-// record sums up the steps. trouble is what peerTrouble returned after them.
+// buildRecord returns the record of the steps. trouble is the result of diagnosePlayers after the last step.
 func record(world *topology.Topology, steps []*step, trouble string) *report.Record {
 	name, cases := measured(world).Name, byCase(steps)
 	r := &report.Record{
@@ -60,7 +60,7 @@ func record(world *topology.Topology, steps []*step, trouble string) *report.Rec
 	return r
 }
 
-// claimLoad adds that the region did all the work that the rate stands for, and on time.
+// claimLoad adds the claims that the region handled the full nominal load, and handled it on time.
 func claimLoad(r *report.Record, steps []*step) {
 	var failed, all uint64
 	var late time.Duration
@@ -77,7 +77,7 @@ func claimLoad(r *report.Record, steps []*step) {
 	r.ClaimOfSpeed(visible < 1, "the region shows played writes within 1 s (p99)", "%.2f s at most", visible)
 }
 
-// byCase groups the rounds of each rate and way.
+// groupByCase groups the steps that have the same rate and the same route (direct or through the router).
 func byCase(steps []*step) (cases [][]*step) {
 	for _, s := range steps {
 		i := slices.IndexFunc(cases, func(c []*step) bool { return c[0].Rate == s.Rate && c[0].Routed == s.Routed })
@@ -89,14 +89,14 @@ func byCase(steps []*step) (cases [][]*step) {
 	return cases
 }
 
-// column is a figure of a step, as a table shows it.
+// column defines a table column that shows one value of each step.
 type column struct {
 	name, format string
 	of           func(*step) float64
 	spread       bool
 }
 
-// table has a row for each case, with the medians of its rounds.
+// table returns a table with one row per case, showing the medians over its rounds.
 func table(caption string, cases [][]*step, columns ...column) report.Table {
 	t := report.Table{Caption: caption, Header: []string{"writes/s of the world", "way"}}
 	for _, c := range columns {

@@ -16,35 +16,35 @@ import (
 	"github.com/pangea-db/pangea/lab/meter"
 )
 
-// step is one stretch of load, and what was measured of it.
+// step is one period of load at a fixed rate, with its measurements.
 type step struct {
 	Rate     float64       `json:"rate"` // writes per second of the world
 	Routed   bool          `json:"routed"`
-	Round    int           `json:"round"` // 0 warms up
+	Round    int           `json:"round"` // round 0 is the warm-up
 	Duration time.Duration `json:"duration_ns"`
 
 	Load     *measure.Report          `json:"load"`
-	Priority bool                     `json:"priority"` // the region's processes and its clients had it
+	Priority bool                     `json:"priority"` // whether the region's processes and clients had raised scheduling priority
 	CPU      map[string]time.Duration `json:"cpu_ns"`
-	Took     time.Duration            `json:"took_ns"` // the time in which CPU was used
+	Took     time.Duration            `json:"took_ns"` // wall time over which CPU was measured
 	Played   played                   `json:"played"`
 	Seen     seen                     `json:"seen"`
 
 	seed     uint64
-	recorded map[string]tape // by peer
+	recorded map[string]tape // log to replay for each peer
 }
 
-// played is what all players have published.
+// playbackStats summarises what all players published during a step.
 type played struct {
 	Events  int           `json:"events"`
 	Entries int           `json:"entries"`
 	Late    time.Duration `json:"late_p99_ns"`
 }
 
-// seen is what the region's metrics say.
+// regionMetrics holds values from the region's /metrics for one step.
 type seen struct {
-	Entries float64 `json:"entries"`             // of its own log
-	Visible float64 `json:"visible_p99_seconds"` // from a played commit to its merge, the link included
+	Entries float64 `json:"entries"`             // entries that the region shipped from its own log
+	Visible float64 `json:"visible_p99_seconds"` // seconds from a replayed commit to its merge, including link latency
 }
 
 // generate sends a region's share of the step's writes to each address. All loads have the same keys.
@@ -86,7 +86,7 @@ func visibility(metrics scrape.Metrics) (h scrape.Histogram) {
 	return h
 }
 
-// cost runs the load, and notes the processor time of all processes.
+// measureCPU runs the load and records the CPU time of all processes.
 func (s *step) cost(ctx context.Context, w *experiment.World, players []*player) error {
 	pids, err := w.Parts.Pids()
 	if err != nil {
@@ -116,10 +116,10 @@ func partsOf(region string) []string {
 	return []string{"region-" + region, "postgres-" + region, "router-" + region}
 }
 
-// The names in step.CPU of processes that are no parts of the stack.
+// Keys in step.CPU for processes that do not belong to the stack.
 const playing, clients = "players", "clients"
 
-// load plays the tapes while the region's clients send their operations.
+// load replays the recorded logs while the region's clients send their operations.
 func (s *step) load(ctx context.Context, w *experiment.World, players []*player) (result *gen.Result, err error) {
 	all, ctx := errgroup.WithContext(ctx)
 	late := make([][]time.Duration, len(players))

@@ -19,8 +19,8 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// withPlayers replaces the peers by players, and does something once the region takes them for its peers. The peers start as real
-// ones, because a new world needs their votes.
+// withPlayers replaces the peers with players, and calls do once the region has accepted them. The peers start as real
+// regions, because a new world needs their votes.
 func withPlayers(ctx context.Context, w *experiment.World, do func(context.Context, []*player) error) error {
 	dir, err := os.MkdirTemp("", "pangea-alone-")
 	if err != nil {
@@ -65,8 +65,8 @@ func finishSwap(ctx context.Context, w *experiment.World) error {
 	return nil
 }
 
-// replace kills a peer right after a report, and starts a player that continues from that report. The region must not miss the
-// peer for position.Absent: it would call a vote.
+// replacePeer kills peer right after its next report, and starts a player that continues from that report. The gap must
+// be shorter than position.Absent, or the region would start an election.
 func replace(ctx context.Context, w *experiment.World, peer topology.Region, dir string) (*player, error) {
 	last, err := nextReport(ctx, peer)
 	if err != nil {
@@ -132,7 +132,7 @@ func (p *player) listen(ctx context.Context, world *topology.Topology) error {
 	}
 }
 
-// peerTrouble returns a sign that the region does not treat the players as healthy peers, or "".
+// diagnosePlayers returns "" if the region treats the players as healthy peers, and otherwise describes the symptom.
 func peerTrouble(ctx context.Context, w *experiment.World) string {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
@@ -156,7 +156,7 @@ func peerTrouble(ctx context.Context, w *experiment.World) string {
 	return ""
 }
 
-// awaitApplied waits until the region has applied all that was played.
+// awaitApplied waits until the region has applied all entries that the players have published.
 func awaitApplied(ctx context.Context, w *experiment.World, players []*player) error {
 	played := crdt.Vector{}
 	for _, p := range players {

@@ -13,7 +13,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// tape is what a peer has added to its log during a step.
+// recordedLog holds the entries that a peer appended to its log during one step.
 type tape struct {
 	begun   time.Time // when the load began
 	entries []*region.Entry
@@ -29,7 +29,7 @@ func (t tape) events() (n int) {
 // patience bounds each wait for a stream, a report or the region.
 const patience = 30 * time.Second
 
-// recordTapes sends the load of each step to the peers, and reads what they have logged.
+// recordPeerLogs sends each step's load to the peers, and stores the resulting log entries in the step.
 func recordTapes(ctx context.Context, w *experiment.World, steps []*step) error {
 	peers := w.Topology.Regions[1:]
 	var addresses []string
@@ -61,7 +61,7 @@ func recordTapes(ctx context.Context, w *experiment.World, steps []*step) error 
 	return nil
 }
 
-// readLog returns the entries of a region's stream that follow read, and advances read.
+// readLog returns the entries in a region's stream after the position read, and advances that position.
 func readLog(ctx context.Context, of topology.Region, read crdt.Vector) (entries []*region.Entry, err error) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()

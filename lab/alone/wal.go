@@ -11,8 +11,8 @@ import (
 // A segment of the WAL holds about writesPerSegment writes. Postgres keeps about maxSegments, by max_wal_size.
 const writesPerSegment, maxSegments = 10_000, 120
 
-// recycleWAL gives the region's database the spare WAL segments of one that has run for half an hour. Until its first checkpoint
-// has ended, a database creates each segment within a commit, which then takes 15 to 20 ms.
+// recycleWAL preallocates WAL segments, as if the region's database had run for half an hour. Until its first
+// checkpoint finishes, a new database creates each segment during a commit, which then takes 15 to 20 ms.
 func recycleWAL(ctx context.Context, w *experiment.World, steps []*step) error {
 	db, err := w.Databases.Database(measured(w.Topology).Name)
 	if err != nil {

@@ -1,13 +1,12 @@
-// Package away takes regions away from a world under load, brings them back, and looks what that
-// costs clients.
+// Package away injects region outages under load, and measures their effect on clients.
 //
-//	load ─▶ leave: a fault ─▶ the others go on ─▶ comeBack: the cure ─▶ end of the load
+//	load ─▶ inject a fault ─▶ the other regions continue ─▶ heal the fault ─▶ end of the load
 //	after all: the history of all loads against what the regions hold (gen/audit)
 //
-//	failover   who is without an answer, and for how long
-//	ownership  the same of handles whose owner is away
+//	failover   how long clients of a failed region get no response
+//	ownership  how long the handles of a failed owner are unavailable
 //	failback   what a region shows while it catches up
-//	loss       what is gone with a region's disks
+//	loss       which writes are lost with a region's disks
 //
 // Failure handling: a region that does not come back, or a load that cannot be recorded, ends the
 // experiment with an error. A broken claim is a result: the record names the folder of the history.
@@ -29,29 +28,30 @@ import (
 	"github.com/pangea-db/pangea/lab/experiment"
 )
 
-// Absence is a region that is away for a while.
+// Outage is the schedule and the measured timeline of one region's failure.
 type Absence struct {
 	Fault  string        `json:"fault"`
 	Region string        `json:"region"`
-	At     time.Duration `json:"at_ns"`    // after its load began
-	Away   time.Duration `json:"away_ns"`  // until it is brought back
-	Ready  time.Duration `json:"ready_ns"` // from then until it serves
+	At     time.Duration `json:"at_ns"`    // time from the start of the load to the fault
+	Away   time.Duration `json:"away_ns"`  // time from the fault until healing begins
+	Ready  time.Duration `json:"ready_ns"` // time from the start of healing until the region serves
 
-	Begun time.Time `json:"begun"` // its load
+	Begun time.Time `json:"begun"`
 	Lost  time.Time `json:"lost"`
-	Back  time.Time `json:"back"` // brought
-	End   time.Time `json:"end"`  // of its load
+	Back  time.Time `json:"back"` // when healing began
+	End   time.Time `json:"end"`
 
 	fault chaos.Fault
 }
 
-// The bounds of what is drawn.
+// The ranges from which randomOutage draws.
 const (
-	earliest, latest = 2 * time.Second, 5 * time.Second // of the fault
-	soonest, slowest = 2 * time.Second, 7 * time.Second // of the return
+	earliest, latest = 2 * time.Second, 5 * time.Second
+	soonest, slowest = 2 * time.Second, 7 * time.Second
 )
 
-// draw makes absence i of one of some regions: a function of the seed and i.
+// randomOutage returns outage i, with a random schedule and a random one of regions. The result is deterministic in
+// seed and i.
 func draw(seed uint64, i int, fault string, regions ...string) Absence {
 	r := rand.New(rand.NewPCG(seed, uint64(i)))
 	between := func(low, high time.Duration) time.Duration {
@@ -60,7 +60,7 @@ func draw(seed uint64, i int, fault string, regions ...string) Absence {
 	return Absence{Fault: fault, Region: regions[r.IntN(len(regions))], At: between(earliest, latest), Away: between(soonest, slowest)}
 }
 
-// faults are the ways to take a region away.
+// faults returns the valid values of Outage.Fault.
 func faults() []string { return []string{"kill", "cut", "pause", "database", "destroy", "stop"} }
 
 func (a *Absence) faultIn(w *experiment.World) (chaos.Fault, error) {
@@ -76,7 +76,7 @@ func (a *Absence) faultIn(w *experiment.World) (chaos.Fault, error) {
 		return w.Chaos().Destroy(words)
 	}
 	fault, err := w.Chaos().Kill(words)
-	if a.Fault == "stop" { // as a service manager does
+	if a.Fault == "stop" { // send SIGTERM, as a service manager would
 		fault.Inject = func(context.Context) error {
 			pids, err := w.Parts.Pids()
 			if err != nil {
@@ -88,8 +88,8 @@ func (a *Absence) faultIn(w *experiment.World) (chaos.Fault, error) {
 	return fault, err
 }
 
-// under has the region go away, and something done meanwhile, while loads are sent. Each absence has
-// operations of its own, and keys that those of others have too.
+// runUnderLoad runs the outage while sending loads, and calls meanwhile, if not nil, while the region is down. The
+// outage's number i seeds the loads, so that outages send different operations to the same keys.
 func (a *Absence) under(ctx context.Context, w *experiment.World, told experiment.Recording, i int, meanwhile func() error, loads ...gen.Config) error {
 	loads = slices.Clone(loads)
 	for k := range loads {
@@ -112,7 +112,7 @@ func (a *Absence) under(ctx context.Context, w *experiment.World, told experimen
 	return nil
 }
 
-// leave takes the region away when it is time.
+// inject waits for FaultDelay and injects the fault.
 func (a *Absence) leave(ctx context.Context, w *experiment.World) (err error) {
 	a.Begun = time.Now()
 	if a.fault, err = a.faultIn(w); err != nil {
@@ -126,10 +126,11 @@ func (a *Absence) leave(ctx context.Context, w *experiment.World) (err error) {
 	return err
 }
 
-// after is how long the load goes on once the region serves: clients move back, and write to it.
+// loadAfterRecovery is how long the load continues once the region serves again, so that clients fail back and write to
+// it.
 const after = 2 * time.Second
 
-// comeBack brings the region back when it is time.
+// heal waits until Downtime has passed, heals the fault, and then waits for loadAfterRecovery.
 func (a *Absence) comeBack(ctx context.Context) (err error) {
 	if err := chaos.Wait(ctx, a.Away-time.Since(a.Lost)); err != nil {
 		return err
@@ -143,8 +144,8 @@ func (a *Absence) comeBack(ctx context.Context) (err error) {
 	return err
 }
 
-// silence is the longest time without a good answer to any operation of a kind, while the load
-// lasted, and the longest that a client waited for one.
+// longestGap returns the longest time without a successful response during the outage's load, and the highest latency
+// of a successful operation. It considers only the operations that match selects.
 func (a *Absence) silence(h *history.History, such func(*history.Record) bool) (silent, waited time.Duration) {
 	begun, end := int64(a.Begun.Sub(h.Started)), int64(a.End.Sub(h.Started))
 	answers := []int64{begun, end}

@@ -14,10 +14,10 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// survivors is what the others had when a region was lost.
+// survivorState is what the surviving regions had stored when a region was lost.
 type survivors struct {
-	stored crdt.Vector // how far they had each log, together
-	last   []entry     // that each of them held of the lost region's logs
+	stored crdt.Vector // join of the survivors' stored vectors
+	last   []entry     // each survivor's last entry of each log of the lost region
 }
 
 type entry struct {
@@ -26,11 +26,11 @@ type entry struct {
 	payload []byte
 }
 
-// Entries is how all regions compare with the survivors.
+// EntryComparison is the result of comparing the regions' logs with a survivorState.
 type Entries struct {
-	Missing  uint64 `json:"missing"`  // that a survivor had stored
-	Compared int    `json:"compared"` // last entries that a region still holds
-	Changed  int    `json:"changed"`  // of these
+	Missing  uint64 `json:"missing"`  // entries that a survivor had stored but a region has not applied
+	Compared int    `json:"compared"` // entries that were still retained and could be compared
+	Changed  int    `json:"changed"`  // compared entries whose content differs
 }
 
 func (e Entries) join(o Entries) Entries {
@@ -62,8 +62,8 @@ func survivorsOf(w *experiment.World, lost string) (s survivors, err error) {
 	return s, nil
 }
 
-// compare checks that each of some regions shows all that the survivors had stored, and has their last entries with the same content
-// unless it has trimmed them.
+// compare checks that each of regions has applied everything that the survivors had stored, and holds identical copies
+// of the entries in s.last unless it has trimmed them.
 func (s survivors) compare(w *experiment.World, regions []string) (found Entries, err error) {
 	for _, name := range regions {
 		applied, err := w.Applied(name)
@@ -87,7 +87,7 @@ func (s survivors) compare(w *experiment.World, regions []string) (found Entries
 	return found, nil
 }
 
-// planted returns survivors that had an entry which nobody has written, and another content of each last entry of s.
+// corrupted returns a state with a nonexistent entry and altered payloads, as a self-test that compare must reject.
 func (s survivors) planted() survivors {
 	p := survivors{stored: crdt.Vector{{Region: "planted"}: 1}}
 	for _, e := range s.last {

@@ -30,7 +30,7 @@ resurrected; or if the regions differ in the end. With -running the guard stays 
 
 For example: pangea exp failback, or pangea exp failback -short`
 
-// Failback brings a region back whose data others have changed.
+// Failback returns the experiment that restarts a region after the other regions have changed its data.
 func Failback() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "failback",
@@ -65,19 +65,19 @@ func Failback() experiment.Experiment {
 	}
 }
 
-// Return is one of the region, and what came of it.
+// FailbackResult holds the measurements of one outage and recovery of the victim region.
 type Return struct {
 	Absence
-	Readiness bool                  `json:"readiness"`     // the guard was on
-	Taken     uint64                `json:"taken_entries"` // of the load, that the others had of the region when it was killed
-	Changes   measure.Row           `json:"changes"`       // by the others, while it was away
+	Readiness bool                  `json:"readiness"`     // whether the readiness guard was on
+	Taken     uint64                `json:"taken_entries"` // entries that the victim replicated under the load before it was killed
+	Changes   measure.Row           `json:"changes"`       // writes in the other regions during the outage
 	Lacked    uint64                `json:"lacked_entries"`
-	Drained   time.Duration         `json:"drained_ns"` // from the start until it had all of these
-	Missing   []trend.Point         `json:"missing"`    // entries, by seconds after the start
+	Drained   time.Duration         `json:"drained_ns"` // time from the restart until the victim had applied its backlog
+	Missing   []trend.Point         `json:"missing"`    // remaining backlog in entries, by seconds since the restart
 	Reads     Reads                 `json:"reads"`
 	Told      *experiment.Judgement `json:"told"`
 
-	there crdt.Vector // what the others had when it was started
+	there crdt.Vector // vector that the other regions had applied when the victim restarted
 }
 
 func measureReturn(ctx context.Context, w *experiment.World) (f *Return, err error) {
@@ -100,17 +100,19 @@ func measureReturn(ctx context.Context, w *experiment.World) (f *Return, err err
 	return f, err
 }
 
-// changes are n operations on the subjects within some time, straight to regions.
+// updateLoad returns a load of n writes to the -subjects keys, spread over the given duration and sent directly to
+// regions.
 func changes(w *experiment.World, seed uint64, n int, within time.Duration, regions ...string) gen.Config {
 	load := w.Load("failback", "counter=1,profile=1,tags=1,prefs=1")
 	load.Workload.Seed, load.Workload.Keys, load.Workload.Reads = w.Seed()+seed, uint64(w.Int("subjects")), 0
-	load.Workload.Zipf = 1.01 // few keys are hot
+	load.Workload.Zipf = 1.01 // a low exponent spreads the writes over many keys
 	load.Rate, load.Duration = max(1, float64(n)/within.Seconds()), within
 	load.Places = slices.DeleteFunc(gen.Regions(w.Topology), func(r gen.Endpoint) bool { return !slices.Contains(regions, r.Name) })
 	return load
 }
 
-// awayAndBack has the others change the subjects while the region is away, and reads them when it is back.
+// runOutage kills the victim, updates its keys in the other regions, and reads the keys from the victim while it
+// recovers.
 func (f *Return) awayAndBack(ctx context.Context, w *experiment.World, told experiment.Recording) error {
 	before, err := w.Applied(victim)
 	if err != nil {
@@ -143,10 +145,11 @@ func (f *Return) awayAndBack(ctx context.Context, w *experiment.World, told expe
 	return err
 }
 
-// The wait for a region to have what it lacked, and the time between two looks at it.
+// The timeout and polling interval of trackCatchUp.
 const drainWithin, lookEvery = 2 * time.Minute, 20 * time.Millisecond
 
-// watch looks at the region until it has what was there when it was started. It had some of that before.
+// trackCatchUp samples the victim's backlog until it has applied f.target. had is the world's vector when the victim
+// was killed.
 func (f *Return) watch(ctx context.Context, w *experiment.World, had crdt.Vector) error {
 	begun := time.Now()
 	f.Lacked = had.Missing(f.there)
@@ -155,7 +158,7 @@ func (f *Return) watch(ctx context.Context, w *experiment.World, had crdt.Vector
 		if err != nil {
 			return false, nil
 		}
-		now.Join(had) // before it has opened its database, it says nothing
+		now.Join(had) // the region reports an empty vector until it has opened its database
 		missing := now.Missing(f.there)
 		f.Drained = time.Since(begun)
 		f.Missing = append(f.Missing, trend.Point{At: f.Drained.Seconds(), Value: float64(missing)})

@@ -33,7 +33,7 @@ For the loss of a region with its disk, see "pangea exp loss".
 
 For example: pangea exp failover, or pangea exp failover -kills 3`
 
-// Failover kills a region under load, many times.
+// Failover returns the experiment that repeatedly kills a region under load.
 func Failover() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "failover",
@@ -58,19 +58,19 @@ func Failover() experiment.Experiment {
 	}
 }
 
-// victim is the region that goes away where it is always the same.
+// victim is the region that the failover and failback experiments kill.
 const victim = "eu"
 
-// Kills are what came of them, with routers of one policy.
+// FailoverResult holds the results of all kills under one router policy.
 type Kills struct {
 	Policy   string                  `json:"policy"`
 	Rounds   []Kill                  `json:"rounds"`
-	Outcomes map[measure.Outcome]int `json:"outcomes"` // of all operations
-	Writes   uint64                  `json:"writes"`   // answered well
+	Outcomes map[measure.Outcome]int `json:"outcomes"` // number of operations with each outcome
+	Writes   uint64                  `json:"writes"`   // number of successful writes
 	Told     *experiment.Judgement   `json:"told"`
 }
 
-// Kill is one, and the longest time that clients near the region had no good answer.
+// FailoverRound is one kill. Gap is the longest time in which clients near the victim got no successful response.
 type Kill struct {
 	Absence
 	Gap time.Duration `json:"gap_ns"`
@@ -100,7 +100,7 @@ func measureKills(ctx context.Context, w *experiment.World) (f *Kills, err error
 	return f, err
 }
 
-// look finds in the history what clients saw.
+// analyseHistory computes each round's gap and counts the outcomes of the operations in h.
 func (f *Kills) look(h *history.History) {
 	for i := range f.Rounds {
 		f.Rounds[i].Gap, _ = f.Rounds[i].silence(h, func(r *history.Record) bool { return r.At == victim })
@@ -114,11 +114,11 @@ func (f *Kills) look(h *history.History) {
 	}
 }
 
-// homeWithin bounds the wait for clients that were moved away in the round before.
+// routerTimeout limits the wait for the router to fail back after the previous round.
 const homeWithin = 30 * time.Second
 
-// home waits until the router near the region sends its clients there, by the policy that
-// the topology asks for: a kill of a region that nobody uses would show nothing.
+// awaitRoutedToVictim waits until the victim's router uses the configured policy and routes to the victim. Killing a
+// region without clients would measure nothing.
 func home(ctx context.Context, t *topology.Topology) error {
 	r, err := t.Region(victim)
 	if err != nil {
@@ -183,7 +183,7 @@ func (f *Kills) claim(of report.Subject, gaps trend.Summary) {
 	of.ClaimEqual(f.Told.Difference)
 }
 
-// seconds are cells of a table.
+// seconds formats times in seconds as table cells.
 func seconds(all ...float64) (cells []string) {
 	for _, s := range all {
 		cells = append(cells, fmt.Sprintf("%.2f", s))

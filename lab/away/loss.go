@@ -31,10 +31,11 @@ at most -limit.
 
 For example: pangea exp loss -rounds 20 -seed 1, or pangea exp loss -short`
 
-// The disk of a region that is killed stays: nothing may be missing then.
+// The values of the flag -fault. A killed region keeps its disks and must lose nothing; a destroyed region loses its
+// disks.
 const killed, destroyed = "killed", "destroyed"
 
-// Loss takes regions away with their disks, and without.
+// Loss returns the experiment that measures data loss when regions fail, with and without losing their disks.
 func Loss() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "loss",
@@ -93,24 +94,24 @@ func validateLoss(l *experiment.Lab) error {
 	return nil
 }
 
-// Losses are what came of all rounds with a fault.
+// LossResult holds the results of all rounds with one kind of fault.
 type Losses struct {
 	Fault  string                `json:"fault"`
 	Rounds []Round               `json:"rounds"`
-	Acks   map[Kind]Acks         `json:"own_acks"` // that lost regions had given before their loss
+	Acks   map[Kind]Acks         `json:"own_acks"` // writes that the failed regions acknowledged before their faults
 	Told   *experiment.Judgement `json:"told"`
 
-	Unchecked int `json:"unchecked"` // classes of which a region acknowledged nothing in a round that has to stay
+	Unchecked int `json:"unchecked"` // (round, region, class) combinations without a peer-acknowledged write
 }
 
-// Round is one loss.
+// LossRound holds the results of one outage in the loss experiment.
 type Round struct {
 	Absence
-	Whole      time.Duration `json:"whole_ns"`   // from its return until all regions hold the same, the load having ended meanwhile
-	Difference string        `json:"difference"` // between them
+	Whole      time.Duration `json:"whole_ns"`   // time from healing until all regions were equal, including the rest of the load
+	Difference string        `json:"difference"` // how the regions differ after the round; empty if they are equal
 	Entries    Entries       `json:"entries"`
-	Planted    Entries       `json:"planted"`  // the same comparison with entries that are made up
-	Acks       Acks          `json:"own_acks"` // that the region had given before its loss
+	Planted    Entries       `json:"planted"`  // comparison with deliberately corrupted entries, which must find errors
+	Acks       Acks          `json:"own_acks"` // writes that the region acknowledged before the fault
 }
 
 func measureLosses(ctx context.Context, w *experiment.World, fault string) (f *Losses, err error) {
@@ -133,7 +134,7 @@ func measureLosses(ctx context.Context, w *experiment.World, fault string) (f *L
 				return err
 			}
 			bar.Step()
-			if f.Rounds[i].Difference != "" { // no other fault is tried on such regions
+			if f.Rounds[i].Difference != "" { // inject no more faults once the regions have diverged
 				f.Rounds = f.Rounds[:i+1]
 				break
 			}
@@ -146,9 +147,8 @@ func measureLosses(ctx context.Context, w *experiment.World, fault string) (f *L
 	return f, err
 }
 
-// lossLoads are the one on the routers, and two straight on the regions: half of their writes are
-// acknowledged by the region alone, half by another one too. Together they are 100 per second
-// and region.
+// lossLoads returns one load through the routers and two loads sent directly to the regions, with X-Ack: local and
+// X-Ack: peer. Each direct load sends 50 writes per second to each region.
 func lossLoads(w *experiment.World, fault string) []gen.Config {
 	routers := w.Load("loss-"+fault, workload.WholeMix)
 	alone := w.Load("loss-"+fault, workload.DefaultMix)
@@ -159,13 +159,13 @@ func lossLoads(w *experiment.World, fault string) []gen.Config {
 	return []gen.Config{routers, alone, both}
 }
 
-// play takes the region away and brings it back, and compares all with what the survivors had.
+// run runs the outage, and then compares all regions with what the survivors had stored during it.
 func (r *Round) play(ctx context.Context, w *experiment.World, told experiment.Recording, i int, loads []gen.Config) error {
 	ctx, cancel := context.WithTimeout(ctx, w.Duration("limit"))
 	defer cancel()
 	var had survivors
 	err := r.under(ctx, w, told, i, func() (err error) {
-		if had, err = survivorsOf(w, r.Region); err == nil { // while the region is away, nobody trims its log
+		if had, err = survivorsOf(w, r.Region); err == nil { // peers do not trim a region's log while that region is down
 			r.Planted, err = had.planted().compare(w, w.Topology.Peers(r.Region))
 		}
 		return err

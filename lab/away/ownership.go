@@ -26,7 +26,7 @@ somebody waits for 1 s when a region is stopped, or if a history is not lineariz
 
 For example: pangea exp ownership, or pangea exp ownership -rounds 6`
 
-// Ownership takes away regions that decide about handles.
+// Ownership returns the experiment that measures the failover of handles when their owner fails.
 func Ownership() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "ownership",
@@ -47,7 +47,7 @@ func Ownership() experiment.Experiment {
 	}
 }
 
-// Owners are what came of regions that were taken away.
+// OwnershipResult holds the results of all rounds of the ownership experiment.
 type Owners struct {
 	Rounds  []Owner               `json:"rounds"`
 	Handles int                   `json:"handles"`
@@ -55,19 +55,19 @@ type Owners struct {
 	Told    *experiment.Judgement `json:"told"`
 }
 
-// Owner is one of them, and what clients elsewhere saw of its handles.
+// OwnershipRound is one outage of an owner, and its effect on clients in other regions.
 type Owner struct {
 	Absence
-	Silent time.Duration `json:"silent_ns"` // the longest time in which no question about them was answered
-	Waited time.Duration `json:"waited_ns"` // the longest that a client waited for an answer
+	Silent time.Duration `json:"silent_ns"` // longest time in which no request for the region's handles succeeded
+	Waited time.Duration `json:"waited_ns"` // highest latency of a successful request
 }
 
-// Clients begin a second before the fault, and the region is away for longer than the others take to notice and to decide.
+// The fault comes a second after the load starts, and outlasts failure detection and the election of a successor.
 const before, undecided = time.Second, 6 * time.Second
 
 func measureOwners(ctx context.Context, w *experiment.World) (f *Owners, err error) {
 	f = &Owners{Rounds: make([]Owner, w.Int("rounds"))}
-	load := w.Load("ownership", "handle=9,counter=1") // by counters the judge tells where a lost log ends
+	load := w.Load("ownership", "handle=9,counter=1") // the checker uses the counters to find where a lost log ends
 	load.Rate, load.Workload.Releases = 150, true
 	f.Told, err = w.Judged(ctx, load, func(told experiment.Recording) error {
 		bar := progress.Start(w.Out(), "regions are taken away", len(f.Rounds))
@@ -94,7 +94,7 @@ func measureOwners(ctx context.Context, w *experiment.World) (f *Owners, err err
 	return f, err
 }
 
-// look finds in the history what clients were told of the handles of each region while it was away.
+// analyseHistory computes from h how long each failed region's handles were unavailable, and counts handles and writes.
 func (f *Owners) look(h *history.History, handles topology.Handles) {
 	for i := range f.Rounds {
 		o := &f.Rounds[i]
@@ -146,7 +146,8 @@ func (f *Owners) claim(of report.Subject) {
 	of.ClaimEqual(f.Told.Difference)
 }
 
-// of sums up the seconds of the rounds with a fault, or of all.
+// summarise summarises LongestGap and MaxLatency, in seconds, over the rounds with the given fault, or over all rounds
+// if fault is empty.
 func (f *Owners) of(fault string) (silent, waited trend.Summary) {
 	rounds := slices.DeleteFunc(slices.Clone(f.Rounds), func(o Owner) bool { return fault != "" && o.Fault != fault })
 	return trend.Of(rounds, func(o Owner) float64 { return o.Silent.Seconds() }), trend.Of(rounds, func(o Owner) float64 { return o.Waited.Seconds() })

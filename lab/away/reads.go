@@ -12,31 +12,31 @@ import (
 	"github.com/pangea-db/pangea/lab/experiment"
 )
 
-// Reads are those of a region while it comes back. One is stale if the region itself answers it, and
-// shows less than the others had when it was started. What is written later it need not show yet.
+// Reads counts the reads sent to a recovering region. A read is stale if that region serves it and omits a write that
+// the other regions had applied before the restart. Later writes need not be visible yet.
 type Reads struct {
-	First  time.Duration          `json:"first_ns"` // from the start until the first that it answered
-	Before Answers                `json:"before"`   // while it lacked some of what there was when it was started
+	First  time.Duration          `json:"first_ns"` // time from the restart until the region first served a read
+	Before Answers                `json:"before"`   // reads while the region was still applying its backlog
 	After  Answers                `json:"after"`
 	Stale  map[workload.Class]int `json:"stale"`
 }
 
-// Answers count reads by what became of them.
+// ReadCounts counts reads by outcome.
 type Answers struct {
-	Served     int `json:"served"`             // by the region itself
-	Stale      int `json:"stale"`              // of these
-	Refused    int `json:"refused"`            // by the region itself: it is not ready
-	Elsewhere  int `json:"answered_elsewhere"` // by another region, to which the router went
-	Unanswered int `json:"unanswered"`         // nobody was there
+	Served     int `json:"served"`             // reads served by the recovering region
+	Stale      int `json:"stale"`              // served reads that were stale
+	Refused    int `json:"refused"`            // reads that the recovering region refused because it was not ready
+	Elsewhere  int `json:"answered_elsewhere"` // reads that the router sent to another region
+	Unanswered int `json:"unanswered"`         // reads to which no region responded
 }
 
-// The places of who reads what comes back: the region's own address, and the router near it.
+// Names of the two endpoints from which the victim is read: its own address and its nearest router.
 const itself, byRouter = victim + " itself", "the router near " + victim
 
-// readers read subjects at both.
+// readLoad returns a load that reads the updated keys from the victim, both directly and through its router.
 func readers(w *experiment.World) gen.Config {
 	load := changes(w, 3, 800, time.Second)
-	load.Workload.Reads, load.Duration = 100, time.Hour // it is stopped before
+	load.Workload.Reads, load.Duration = 100, time.Hour // the caller cancels the load long before Duration
 	for _, r := range w.Topology.Regions {
 		if r.Name == victim {
 			load.Places = []gen.Endpoint{{Name: itself, URL: "http://" + r.HTTP}, {Name: byRouter, URL: "http://" + r.Router}}
@@ -45,7 +45,7 @@ func readers(w *experiment.World) gen.Config {
 	return load
 }
 
-// reads counts what the readers saw.
+// countReads classifies the reads of readLoad in h.
 func (f *Return) reads(h *history.History) (Reads, error) {
 	r := Reads{Stale: map[workload.Class]int{}}
 	since := func(x *history.Record) time.Duration { return time.Duration(x.End) - f.Back.Sub(h.Started) }
@@ -84,8 +84,8 @@ func (f *Return) reads(h *history.History) (Reads, error) {
 
 func (r Reads) stale() int { return r.Before.Stale + r.After.Stale }
 
-// proves reports what reads of a region with the readiness guard have to show, or of one
-// without: it was asked while it could have been stale, and was not; or it was stale.
+// asExpected reports whether the reads confirm the effect of the readiness guard. With the guard, the region must have
+// received reads during its catch-up and served no stale read. Without the guard, some read must have been stale.
 func (r Reads) proves(guard bool) bool {
 	if !guard {
 		return r.stale() > 0
@@ -93,7 +93,7 @@ func (r Reads) proves(guard bool) bool {
 	return r.stale() == 0 && r.Before.Served+r.Before.Refused > 0 && r.Before.Served+r.After.Served > 0
 }
 
-// String is what a claim about them rests on.
+// String summarises the counts for a claim.
 func (r Reads) String() string {
 	return fmt.Sprintf("%d stale; while it lacked entries it answered %d and refused %d, and answered %d after", r.stale(), r.Before.Served, r.Before.Refused, r.After.Served)
 }

@@ -15,26 +15,26 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-// Kind is what was written, and who had stored it when it was acknowledged.
+// WriteKind classifies a write by its class and acknowledgement level.
 type Kind struct {
 	Class workload.Class
-	Ack   string // as of X-Ack
+	Ack   string // value of the X-Ack header
 }
 
-// Who must have stored a write: the region that takes it, or another one too.
+// Values of X-Ack: the write must be stored by the accepting region only, or by a peer as well.
 const local, peer = "local", "peer"
 
 // MarshalText writes the kind as "tags local".
 func (k Kind) MarshalText() ([]byte, error) { return []byte(k.Class.String() + " " + k.Ack), nil }
 
 func kindOf(r *history.Record) Kind {
-	if r.Class == workload.Handle { // which the owner never acknowledges alone
+	if r.Class == workload.Handle { // a write to a handle always waits for a peer
 		return Kind{r.Class, peer}
 	}
 	return Kind{r.Class, cmp.Or(r.Ack, local)}
 }
 
-// kinds are all of which each write is told apart.
+// kinds returns the kinds of writes whose losses are counted separately.
 func kinds() (all []Kind) {
 	for _, class := range workload.Usual() {
 		all = append(all, Kind{class, local}, Kind{class, peer})
@@ -42,8 +42,8 @@ func kinds() (all []Kind) {
 	return append(all, Kind{workload.Handle, peer})
 }
 
-// Acks is what a lost region had acknowledged before its loss, and what of it is gone: the recovery
-// point (RPO) is the age of the oldest of these at the loss.
+// Acks counts the writes that a region acknowledged before it failed, and how many were lost. The age of the oldest
+// lost write at the time of the failure is the measured recovery point (RPO).
 type Acks struct {
 	Given int           `json:"given"`
 	Gone  int           `json:"gone"`
@@ -61,7 +61,7 @@ func (a Acks) String() string {
 
 func (a Acks) ms() float64 { return 1000 * a.Age.Seconds() }
 
-// count adds up what lost regions had acknowledged, and the kinds of which a round had nothing that has to stay.
+// countAcks counts the acknowledged and the lost writes of each failed region, and sets f.Unchecked.
 func (f *Losses) count(h *history.History, gone []audit.Gone) {
 	type kept struct {
 		round  int
@@ -85,8 +85,8 @@ func (f *Losses) count(h *history.History, gone []audit.Gone) {
 	f.Unchecked = len(f.Rounds)*len(h.Ledgers)*(len(workload.Usual())+1) - len(all)
 }
 
-// add finds the round of a write, and adds to its acknowledgements if the lost region had given that one
-// before.
+// addAcks returns the round of the write r. It adds a to the totals if that round's failed region acknowledged r before
+// the fault.
 func (f *Losses) add(h *history.History, r *history.Record, a Acks) (round int) {
 	at := h.Started.Add(time.Duration(r.End))
 	for round = len(f.Rounds) - 1; round > 0 && at.Before(f.Rounds[round].Begun); {
@@ -174,7 +174,8 @@ func (f *Losses) claim(of report.Subject) {
 	}
 }
 
-// claimEntries adds that the regions have the survivors' entries, and that the comparison finds those that are made up.
+// claimEntries adds the claims that all regions have the survivors' entries, and that the comparison detects corrupted
+// entries.
 func (f *Losses) claimEntries(of report.Subject) {
 	var found, planted Entries
 	for _, r := range f.Rounds {
@@ -186,11 +187,10 @@ func (f *Losses) claimEntries(of report.Subject) {
 		"an entry that there is not is missed, and so is another content of one", "%s", planted)
 }
 
-// recent is what may be gone of the writes that only a lost region knew: those that it had
-// no second yet to pass on.
+// maxRPO limits the age of a locally acknowledged write that may be lost with a region's disks.
 const recent = time.Second
 
-// claimKind is the recovery point of what the region had acknowledged before its loss.
+// claimKind adds the claim about the recovery point (RPO) for writes of kind k.
 func (f *Losses) claimKind(of report.Subject, k Kind) {
 	a, text := f.Acks[k], fmt.Sprintf("RPO of %s, `X-Ack: %s`", k.Class, k.Ack)
 	if f.Fault == destroyed && k.Ack == local {

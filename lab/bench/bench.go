@@ -1,15 +1,16 @@
-// Package bench measures what one load leads to, end to end, in a world that has nothing else to do.
+// Package bench measures the end-to-end latency, replication lag and resource use of one load on an otherwise idle
+// world.
 //
 //	gen, one process ─▶ the regions, straight      ┐ one after the other, in each round,
 //	                 ─▶ the regions, by the routers ┘ after a run that only warms up
 //	meter            ◀─ CPU, memory, WAL and stream bytes, probes of each link
 //	  then: until all regions have all
 //
-// The load is an open loop: a latency counts from when an operation was due. All figures of a run are
-// of the same stretch of time. What a run did not yield is missing in the table, never zero.
+// The load is an open loop: latency counts from an operation's scheduled start. All values of a run cover the same time
+// window. A value that could not be measured is shown as missing, never as zero.
 //
-// Failure handling: operations that fail are counted. A generator that cannot run, or regions that do
-// not get to the same state, end the bench with an error, and the report is of the runs before.
+// Failure handling: failed operations are counted. If the generator cannot run or the regions do not converge, the
+// benchmark fails and reports the completed runs.
 package bench
 
 import (
@@ -59,7 +60,7 @@ Examples:
    pangea bench -reads 0 -mix counter=1 -duration 60s
    pangea bench -rounds 1 -secure && pangea bench -rounds 1 -secure=false`
 
-// Command is the one that measures a load.
+// Command returns the command "bench".
 func Command() *cli.Command {
 	return &cli.Command{
 		Name:        "bench",
@@ -72,7 +73,7 @@ func Command() *cli.Command {
 			&cli.Uint64Flag{Name: "keys", Value: 10_000_000, Usage: "keys per class", DefaultText: "10,000,000"},
 			&cli.DurationFlag{Name: "duration", Value: 20 * time.Second, Usage: "how long one run lasts", DefaultText: "20s", Validator: experiment.AtLeast(3 * time.Second)},
 			&cli.IntFlag{Name: "rounds", Value: 3, Usage: "how often each way is measured", Validator: experiment.AtLeast(1)},
-			&cli.Uint64Flag{Name: "seed", Value: 1, Usage: "what the operations follow from"},
+			&cli.Uint64Flag{Name: "seed", Value: 1, Usage: "random seed of the operations"},
 			&cli.BoolFlag{Name: "secure", Usage: "measure with TLS and tokens", DefaultText: "as in topology.yaml"},
 			&cli.StringFlag{Name: "json", Usage: "`FILE` to leave all figures in, - for stdout"},
 		},
@@ -92,18 +93,18 @@ func isMix(text string) error {
 	return err
 }
 
-// Report is what a bench found, and what its figures must be read with.
+// Report holds the results of a benchmark and the conditions under which it ran.
 type Report struct {
 	Command string `json:"command"`
 	Config  `json:"config"`
 	Started time.Time      `json:"started"`
 	Machine gen.Machine    `json:"machine"`
 	Network report.Network `json:"network"`
-	First   bool           `json:"generator_first"` // it had the processor before all others
+	First   bool           `json:"generator_first"` // whether the generator's scheduling priority was raised
 	Runs    []*Run         `json:"runs"`
 }
 
-// Config is what was asked for.
+// Config holds the flag values of a benchmark.
 type Config struct {
 	Rate     float64       `json:"rate"`
 	Reads    int           `json:"reads"`
@@ -115,24 +116,24 @@ type Config struct {
 	Secure   bool          `json:"secure"`
 }
 
-// Run is what one load led to.
+// Run holds the measurements of one load.
 type Run struct {
 	Round int             `json:"round"`
 	Way   string          `json:"way"`
 	Load  *measure.Report `json:"load"`
 	Cost  *meter.Report   `json:"cost"`
-	Drain time.Duration   `json:"drain_ns"` // from the last answer until all regions have all
+	Drain time.Duration   `json:"drain_ns"` // time from the last response until replication finished
 	Op    time.Duration   `json:"gen_ns"`   // CPU of an operation in the generator
 }
 
-// The ways of a load to the regions.
+// The values of Run.Route: directly to the regions, or through the routers.
 const (
 	straight = "straight"
 	routed   = "by the routers"
 )
 
 func run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
-	file, err := figures(c) // before minutes are spent on them
+	file, err := figures(c) // open the file first, so that a bad path fails before the benchmark
 	if err != nil {
 		return err
 	}
@@ -154,7 +155,7 @@ func run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		if err := r.measure(ctx, w); err != nil {
 			return err
 		}
-		return w.Verify(ctx) // once the meter has stopped writing
+		return w.Verify(ctx) // compare only after the meter has stopped its probe writes
 	})
 	if len(r.Runs) == 0 {
 		return err
@@ -163,7 +164,7 @@ func run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	return errors.Join(err, json.NewEncoder(file).Encode(r))
 }
 
-// asked is the world with or without TLS, if the flag says which.
+// applySecureFlag returns world with TLS turned on or off if the flag -secure is set.
 func asked(c *cli.Command, world topology.Topology) *topology.Topology {
 	switch {
 	case c.Bool("secure"):
@@ -174,7 +175,7 @@ func asked(c *cli.Command, world topology.Topology) *topology.Topology {
 	return &world
 }
 
-// figures opens the file for them. With those on stdout, all else goes to stderr.
+// openJSONOutput opens the destination of -json. If that is stdout, it redirects all other output to stderr.
 func figures(c *cli.Command) (io.WriteCloser, error) {
 	path := cmp.Or(c.String("json"), os.DevNull)
 	if path != "-" {
@@ -188,13 +189,13 @@ func figures(c *cli.Command) (io.WriteCloser, error) {
 	}{stdout, io.NopCloser(nil)}, nil
 }
 
-// measure goes through the rounds.
+// measure warms up the world and runs all rounds.
 func (r *Report) measure(ctx context.Context, w *experiment.World) (err error) {
 	m := meter.New(w.Topology, w.Parts, time.Second, w.Databases.Database)
 	m.Watch("lab", os.Getpid())
 	metering, ctx := errgroup.WithContext(ctx)
 	ctx, stop := context.WithCancel(ctx)
-	metering.Go(func() error { return m.Run(ctx) }) // without it, there is nothing to tell
+	metering.Go(func() error { return m.Run(ctx) }) // a failure of the meter cancels the benchmark
 	defer func() {
 		stop()
 		err = errors.Join(metering.Wait(), err)
@@ -211,7 +212,7 @@ func (r *Report) measure(ctx context.Context, w *experiment.World) (err error) {
 				return fmt.Errorf("round %d, %s: %w", round, way, err)
 			}
 			r.Runs = append(r.Runs, one)
-			w.Say("  %.0f operations/s answered, write p99 %s ms, all regions equal after %s s",
+			w.Say("  %.0f operations/s succeeded, write p99 %s ms, all regions equal after %s s",
 				one.Load.Total.PerSecond, report.Milliseconds(one.Load.Writes.P99), report.Seconds(one.Drain))
 		}
 	}

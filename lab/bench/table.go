@@ -14,7 +14,7 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-// sheet is the table while it is written.
+// tableBuilder builds the table of results from the runs.
 type sheet struct {
 	report.Table
 	runs []*Run
@@ -22,17 +22,17 @@ type sheet struct {
 
 func (s *sheet) heading(name string) { s.Add(strings.ToUpper(name), "", "", "") }
 
-// figure adds a row. It has one value of each run, or a p50 and a p99; NaN is one that a run did not
-// yield.
+// addRow adds a row. Each function extracts one value from a run, such as a p50 or p99, and returns NaN if the value is
+// missing.
 func (s *sheet) figure(name, unit string, of ...func(*Run) float64) {
 	s.Add(name, unit, s.cell(straight, of), s.cell(routed, of))
 }
 
-// print writes the report for a person.
+// print writes the report in human-readable form.
 func (r *Report) print(out io.Writer) {
 	s := &sheet{Table: report.Table{Header: []string{"", "", straight, routed}}, runs: r.Runs}
 	s.load()
-	cost := r.Runs[0].Cost // all runs are of one world
+	cost := r.Runs[0].Cost // all runs have the same links and processes
 	for i, l := range cost.Links {
 		s.link(i, l)
 	}
@@ -51,7 +51,7 @@ The generator %s.
 		r.Machine.Hardware(), r.Machine.Go)
 }
 
-// cell is what the runs of one way yielded.
+// cell formats the median and range of each value over the runs with the given route.
 func (s *sheet) cell(way string, of []func(*Run) float64) string {
 	var parts []string
 	for _, figure := range of {
@@ -73,7 +73,7 @@ func (s *sheet) cell(way string, of []func(*Run) float64) string {
 	return strings.Join(parts, " / ")
 }
 
-// short has the digits that a person reads.
+// formatNumber formats v with up to two decimals, and fewer for larger values.
 func short(v float64) string {
 	switch {
 	case v == math.Trunc(v) || math.Abs(v) >= 100:
@@ -87,7 +87,7 @@ func short(v float64) string {
 func (s *sheet) load() {
 	s.heading("load")
 	s.figure("offered", "/s", func(r *Run) float64 { return r.Load.Offered })
-	s.figure("answered", "/s", func(r *Run) float64 { return r.Load.Total.PerSecond })
+	s.figure("succeeded", "/s", func(r *Run) float64 { return r.Load.Total.PerSecond })
 	s.figure("of them writes", "/s", func(r *Run) float64 { return r.Load.Writes.PerSecond })
 	s.figure("failed", "", func(r *Run) float64 { return float64(r.Load.Total.Count - r.Load.Total.OK) })
 	s.figure("sent late, p99", "ms", func(r *Run) float64 { return millis(r.Load.Pacing.LateP99) })
@@ -110,7 +110,7 @@ func (s *sheet) load() {
 	}
 }
 
-// link is of the link with that place in the report: how much longer one thing takes than another.
+// addLinkRows adds the rows for link i. Each row shows how far a measured latency exceeds a baseline.
 func (s *sheet) link(i int, l meter.Link) {
 	s.heading(fmt.Sprintf("%s → %s, one way %v", l.Origin, l.Region, l.Delay))
 	above := func(name string, spreads func(meter.Link) (of, above meter.Spread)) {
@@ -132,7 +132,8 @@ func (s *sheet) link(i int, l meter.Link) {
 	above("commit to commit above one way", func(l meter.Link) (of, above meter.Spread) { return l.Applied, way(l) })
 }
 
-// costs counts the writes of all regions: each database stores all of them.
+// addCostRows adds the rows for CPU, memory and bytes. Costs per write are divided by the writes of all regions,
+// because every database stores every write.
 func (s *sheet) costs(cost *meter.Report) {
 	perWrite := func(name, unit string, of func(*meter.Report) float64) {
 		s.figure(name, unit, func(r *Run) float64 {

@@ -1,14 +1,14 @@
 // Package catchup measures how fast one link brings a region up to date.
 //
 //	cut the link ─▶ write to its origin alone ─▶ origin at rest ─▶ heal ─▶ nothing is missing
-//	                                                                └─ each 100 ms: how much is
+//	                                                                └─ each 100 ms: sample the backlog
 //
-// The link is one way: us ─▶ eu brings eu the log of us. Nobody writes while it catches up, so the
-// figure is the most that the link, and the region behind it, can do. The world has no relay, which
-// would carry the log around the cut; a round in which anything passed the cut is an error.
+// A link is one-way: us ─▶ eu carries the log of us to eu. No client writes during the catch-up, so the result is the
+// maximum rate of the link and the receiving region. The relay is disabled, because it would bypass the partition; a
+// round in which any entry crosses the partition is an error.
 //
-// What is missing is counted in events, by the databases: what counts as applied is committed. A
-// backlog that takes longer to apply than it took to write, and at least 2 min, is an error.
+// The backlog is counted in events and read from the databases, so only committed events count as applied. It is an
+// error if applying the backlog takes longer than both 2 min and the time it took to write.
 package catchup
 
 import (
@@ -40,7 +40,7 @@ With the defaults it takes about 35 minutes.
 
 For example: pangea exp catchup, or pangea exp catchup -from ap -to us -duration 2m`
 
-// Experiment is the one of a link that was cut.
+// Experiment returns the experiment that measures catch-up speed after a partition.
 func Experiment() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "catchup",
@@ -76,7 +76,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	return l.Record(f.record())
 }
 
-// linked refuses ends between which there is no link.
+// validateLink returns an error unless from and to are two different regions of world.
 func linked(world *topology.Topology, from, to string) error {
 	_, err := world.Region(from)
 	_, other := world.Region(to)
@@ -86,7 +86,7 @@ func linked(world *topology.Topology, from, to string) error {
 	return cmp.Or(err, other)
 }
 
-// finding is what came of all rounds.
+// finding holds the results of all rounds.
 type finding struct {
 	From       string    `json:"from"`
 	To         string    `json:"to"`

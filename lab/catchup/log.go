@@ -8,7 +8,7 @@ import (
 	"github.com/pangea-db/pangea/lab/experiment"
 )
 
-// log is one region's log, as the database of each region has it.
+// logMonitor reads from each region's database how far the log of origin has been applied.
 type log struct {
 	origin    string
 	databases map[string]*sql.DB
@@ -36,7 +36,7 @@ func (l *log) close() {
 	}
 }
 
-// in is how far the log has come in a region, in all its epochs: us, us.2 and so on.
+// positionIn returns how far region has applied the log, summed over all its epochs (us, us.2 and so on).
 func (l *log) in(ctx context.Context, region string) (r reach, err error) {
 	const reached = `SELECT coalesce(sum(applied), 0), coalesce(sum(writes), 0) FROM vector WHERE split_part(origin, '.', 1) = $1`
 	if err := l.databases[region].QueryRowContext(ctx, reached, l.origin).Scan(&r.entries, &r.events); err != nil {

@@ -10,10 +10,10 @@ import (
 )
 
 const (
-	// least is how many events a second a link must bring, and aim how many it should.
+	// The required and the desired catch-up rate of a link, in events per second.
 	least, aim = 30_000, 100_000
-	// enough is how large a backlog must be for its speed to be claimed, 10 s of the least:
-	// in that of fewer events, the time until the link is up weighs too much.
+	// minBacklog is the smallest backlog, in events, for which the catch-up rate is checked. With fewer events, the
+	// time to reconnect distorts the rate.
 	enough = 10 * least
 )
 

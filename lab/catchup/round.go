@@ -15,24 +15,24 @@ import (
 
 const (
 	lookEvery = 100 * time.Millisecond
-	// still is how long a log must not have grown to be at rest.
+	// quietPeriod is how long a log must stop growing to count as quiescent.
 	still = time.Second
-	// patience bounds the waits for it, and for the backlog, which takes longer after a long load.
+	// waitTimeout limits the waits for quiescence and for the catch-up. A longer load extends the second wait.
 	patience = 2 * time.Minute
 )
 
-// round is one backlog, and how it was caught up with.
+// round holds the measurements of one partition and the catch-up that follows.
 type round struct {
 	Load    load.Answers  `json:"load"`
 	Entries uint64        `json:"backlog_entries"`
 	Events  uint64        `json:"backlog_events"`
-	Missing []trend.Point `json:"missing"` // events, by seconds after the heal: first the whole backlog, last none
+	Missing []trend.Point `json:"missing"` // remaining events by seconds since healing, from the full backlog down to 0
 }
 
-// took is when nothing was missing any more.
+// catchUpSeconds returns the time from healing until the backlog was empty.
 func (r *round) took() float64 { return r.Missing[len(r.Missing)-1].At }
 
-// idle is when the whole backlog was seen missing for the last time.
+// idleSeconds returns the time from healing until the last sample that showed no progress.
 func (r *round) idle() (last float64) {
 	for _, p := range r.Missing {
 		if p.Value < r.Missing[0].Value {
@@ -43,13 +43,13 @@ func (r *round) idle() (last float64) {
 	return last
 }
 
-// speed is how many events were applied in each second after the heal.
+// overallRate returns the events applied per second, counted from healing.
 func (r *round) speed() float64 { return float64(r.Events) / r.took() }
 
-// flow is the same without the time in which nothing came yet.
+// transferRate returns the events applied per second, excluding the idle time before the first event arrived.
 func (r *round) flow() float64 { return float64(r.Events) / (r.took() - r.idle()) }
 
-// round cuts the link, lets a backlog grow behind it, and heals it.
+// runRound cuts the link, builds up a backlog, heals the link, and measures the catch-up.
 func (f *finding) round(ctx context.Context, w *experiment.World, log *log) (*round, error) {
 	had, err := log.in(ctx, f.To)
 	if err != nil {
@@ -88,8 +88,8 @@ func (f *finding) round(ctx context.Context, w *experiment.World, log *log) (*ro
 	return r, f.drain(ctx, network, log, head, r)
 }
 
-// rest waits until the log no longer grows, and all but the region that is cut off have all of it.
-// It returns its end.
+// awaitQuiescence waits until the log has stopped growing and every region except the partitioned one has applied it.
+// It returns the head of the log.
 func (f *finding) rest(ctx context.Context, w *experiment.World, log *log) (head reach, err error) {
 	var since time.Time
 	err = experiment.Until(ctx, patience, lookEvery, func() (bool, error) {
@@ -111,7 +111,7 @@ func (f *finding) rest(ctx context.Context, w *experiment.World, log *log) (head
 	return head, err
 }
 
-// drain heals the link, and looks how much of the backlog is missing until nothing is.
+// drain heals the link and samples the backlog until it is empty.
 func (f *finding) drain(ctx context.Context, network *links.Network, log *log, head reach, r *round) error {
 	healed, missing := time.Now(), r.Events
 	r.Missing = []trend.Point{{Value: float64(missing)}}

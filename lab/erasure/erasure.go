@@ -28,7 +28,7 @@ or when it is quiet.
 
 For example: pangea exp erasure, or pangea exp erasure -short`
 
-// Experiment is the one of erasures.
+// Experiment returns the experiment that checks the erasure of personal data.
 func Experiment() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "erasure",
@@ -61,7 +61,7 @@ func isAge(age time.Duration) error {
 	return nil
 }
 
-// isLogDuration refuses a load so long that a world with the default log_age deletes entries.
+// validateLogDuration rejects a load so long that a world with the default log_age would start to delete entries.
 func isLogDuration(d time.Duration) error {
 	if d > 5*time.Minute {
 		return errors.New("want 5m at most")
@@ -69,22 +69,22 @@ func isLogDuration(d time.Duration) error {
 	return load.Lasts(d)
 }
 
-// The regions, by what happens to them.
+// The region that each fault is injected into.
 const cutOff, killed, restored = "ap", "us", "eu"
 
-// findings are what a run has found.
+// findings holds the measurements of one run.
 type findings struct {
 	Rounds    []*round              `json:"rounds"`
-	Others    map[string]int        `json:"others"`    // markers of those who are not erased, by place, in the end
-	Left      []string              `json:"left"`      // traces of any erased person in the end
-	Sought    int                   `json:"sought"`    // records and names of the others, in each table and snapshot
-	Missing   []string              `json:"missing"`   // those of them that were not found
-	Conflicts [2]int                `json:"conflicts"` // of the others, before and after, in the regions that were not restored
+	Others    map[string]int        `json:"others"`    // final marker counts of people who were not erased, by storage location
+	Left      []string              `json:"left"`      // traces of erased people found by the final search
+	Sought    int                   `json:"sought"`    // records and handles of retained people expected in tables and snapshots
+	Missing   []string              `json:"missing"`   // expected records and handles that were not found
+	Conflicts [2]int                `json:"conflicts"` // conflicts of retained people before and after, excluding the restored region
 	Told      *experiment.Judgement `json:"told"`
 	Logs      []*filling            `json:"logs"`
 }
 
-// trial is a run in one world.
+// trial is the state of one run of the experiment.
 type trial struct {
 	*experiment.World
 	findings
@@ -116,7 +116,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	return l.Record(r)
 }
 
-// run erases the people in a world of their own, beside a load that is judged.
+// run performs the erasures in a fresh world, under a background load whose history is checked.
 func (t *trial) run(ctx context.Context, l *experiment.Lab) error {
 	world := *l.Base()
 	world.Retention.LogAge, world.Retention.Idempotency = l.Duration("age"), l.Duration("age")
@@ -132,7 +132,7 @@ func (t *trial) run(ctx context.Context, l *experiment.Lab) error {
 	})
 }
 
-// newTrial decides who is erased when.
+// newTrial assigns every tenth person to one of the two rounds of erasure. All other people are retained.
 func newTrial(l *experiment.Lab) *trial {
 	t := &trial{people: people.New(l.Seed()), calm: &round{Name: "without faults"}, faulty: &round{Name: "under faults"}}
 	t.Rounds = []*round{t.calm, t.faulty}

@@ -12,7 +12,8 @@ import (
 	"github.com/pangea-db/pangea/lab/people"
 )
 
-// orderUnderFaults orders the erasures while one region is cut off, which lasts for log_age at least. Meanwhile the others are killed and restored.
+// eraseUnderFaults requests the erasures of r while one region is partitioned for at least log_age. During the
+// partition a second region is killed and a third is restored from a backup.
 func (t *trial) orderUnderFaults(ctx context.Context, r *round) error {
 	cut, err := t.Chaos().Partition([]string{cutOff}, "refuse")
 	kill, err2 := t.Chaos().Kill([]string{killed})
@@ -51,7 +52,8 @@ func suffer(ctx context.Context, fault chaos.Fault) error {
 	return err
 }
 
-// writeLate writes each person to the region that is cut off, and asks another one whether the erasure waits for it.
+// writeLate writes each erased person again in the partitioned region, and counts the erasures that report waiting for
+// that region.
 func (t *trial) writeLate(r *round) error {
 	for _, o := range r.orders {
 		if s, err := o.Status(t.Regions[cutOff]); !errors.Is(err, people.Unheard) {

@@ -16,33 +16,33 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// filling is what the logs of a world hold under a steady load, and after it.
+// logUsage records the size of a world's logs during and after a steady load.
 type filling struct {
 	Age     time.Duration `json:"log_age_ns"`
 	Answers load.Answers  `json:"answers"`
 	Samples []sample      `json:"samples"`
-	Loaded  sample        `json:"loaded"` // when all regions had applied the load
+	Loaded  sample        `json:"loaded"` // sample taken once all regions had applied the load
 	Quiet   *quiet        `json:"quiet"`  // nil if log_age is too long to wait for
 }
 
-// sample is what the logs hold at one time. Each figure is the highest of all regions.
+// sample is the size of the logs at one time. Each value is the maximum over all regions.
 type sample struct {
 	At      float64 `json:"at"`     // seconds since the load began
 	Tables  int64   `json:"tables"` // bytes of outbox and inbox, with their indexes
-	Stream  int64   `json:"stream"` // bytes of its files
+	Stream  int64   `json:"stream"` // bytes of the stream's files
 	Entries int64   `json:"entries"`
-	Oldest  float64 `json:"oldest"` // the age of an entry in seconds
+	Oldest  float64 `json:"oldest"` // age of the oldest entry, in seconds
 }
 
-// quiet is what is left of the last writes of a world, which are those of one person.
+// idleResult records what remains of a world's last writes after the world has been idle for log_age.
 type quiet struct {
-	Before map[string]int `json:"before"` // markers by place
-	After  map[string]int `json:"after"`  // the same, log_age after the writes
+	Before map[string]int `json:"before"` // marker counts by storage location, right after the writes
+	After  map[string]int `json:"after"`  // marker counts by storage location, log_age after the writes
 	End    sample         `json:"end"`
 	Writes uint64         `json:"writes"`
 }
 
-// sampleEvery is the pause between two samples. Each reads all entries.
+// sampleEvery is the interval between samples. Each sample scans all log entries.
 const sampleEvery = 2 * time.Second
 
 // fillLogs sends the same load to a world with the default log_age, and to one with -age.
@@ -77,7 +77,8 @@ func (f *filling) fill(ctx context.Context, w *experiment.World, steady load.Loa
 	return f.Quiet.wait(ctx, w, begun)
 }
 
-// wait writes a person, and then nothing for log_age. It searches before and after that.
+// measure writes one person's records and stays idle for log_age. It searches for the person's markers before and after
+// the wait.
 func (q *quiet) wait(ctx context.Context, w *experiment.World, begun time.Time) error {
 	age, last := w.Topology.Retention.Age(), people.New(w.Seed())
 	if err := last.WriteAll(ctx, clientsOf(w, w.Topology.Names()...), []int{0}); err != nil {
@@ -138,7 +139,7 @@ func sampleOf(ctx context.Context, w *experiment.World, region string) (s sample
 	return s, err
 }
 
-// bytesBelow adds up the files below a folder. Some may be removed meanwhile.
+// dirSize returns the total size of the files under dir, ignoring files that are removed concurrently.
 func bytesBelow(dir string) (sum int64, err error) {
 	err = filepath.WalkDir(dir, func(_ string, d fs.DirEntry, err error) error {
 		if err == nil && d.Type().IsRegular() {

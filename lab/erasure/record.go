@@ -23,7 +23,7 @@ func (t *trial) record() *report.Record {
 	}
 	f := t.faulty
 	r.Claim(f.Held == len(f.persons), "an erasure waits for a region that is cut off, and says so", "%d of %d", f.Held, len(f.persons))
-	r.Claim(f.Late > 0 && len(f.Left) == 0, "later writes of a region that had not heard of it bring nothing back", "%s took %d", cutOff, f.Late)
+	r.Claim(f.Late > 0 && len(f.Left) == 0, "later writes of a region that had not received the erasure bring nothing back", "%s took %d", cutOff, f.Late)
 	r.Of("").Headline().Claim(len(t.Left) == 0, "no region has a trace of an erased person, though a backup had them all", "%s", people.Some(t.Left))
 	r.Claim(t.Sought > 0 && len(t.Missing) == 0, "the tables and the snapshot of every region have all records and names of the others",
 		"%d sought; missing: %s", t.Sought, people.Some(t.Missing))

@@ -8,7 +8,8 @@ import (
 	"github.com/pangea-db/pangea/lab/report"
 )
 
-// recordLogs adds what was found of the logs, with the default log_age and with a short one.
+// recordLogs adds the measured log sizes to r. long is from the world with the default log_age, short from the world
+// with -age.
 func recordLogs(r *report.Record, steady load.Load, long, short *filling) {
 	r.About += fmt.Sprintf(" Then two more worlds are offered %s for %v, each of a profile with a short value. Their log_age is %v and %v. The second then gets one person, and no more writes.",
 		steady.Pace(), steady.Duration, long.Age, short.Age)
@@ -31,7 +32,7 @@ func (q *quiet) claim(of report.Subject) {
 	of.Headline().ClaimOfSpeed(after == 0 && q.End.Entries == 0, "a quiet world keeps no entry for longer than log_age", "%d entries and %d markers are left", q.End.Entries, after)
 }
 
-// peak has the highest of each figure.
+// peak returns the maximum of each value over all samples.
 func (f *filling) peak() sample {
 	most := f.Loaded
 	for _, s := range f.Samples {
@@ -43,7 +44,7 @@ func (f *filling) peak() sample {
 func sizesTable(long, short *filling) report.Table {
 	table := report.Table{
 		Caption: "What the logs take on disk, in the region where that is most, at the rate that was reached. Tables: outbox and inbox, with their indexes. " +
-			"A deleted entry keeps its room there until autovacuum has run.",
+			"A deleted entry keeps its disk space there until autovacuum has run.",
 		Header: []string{"log_age", "writes/s", "when", "entries", "tables MB", "stream MB"},
 	}
 	add := func(f *filling, when string, s sample) {
@@ -56,7 +57,8 @@ func sizesTable(long, short *filling) report.Table {
 	return table
 }
 
-// calculatedTable scales what a world that has deleted nothing keeps of each write.
+// calculatedTable extrapolates log sizes at the given rate from the bytes per write in long, where no entry was
+// deleted.
 func calculatedTable(rate float64, long, short *filling) report.Table {
 	writes := float64(max(long.Answers.Writes, 1))
 	tables, stream := float64(long.Loaded.Tables)/writes, float64(long.Loaded.Stream)/writes

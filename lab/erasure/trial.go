@@ -37,7 +37,7 @@ func (t *trial) measure(ctx context.Context) error {
 	return t.sum(ctx)
 }
 
-// search waits until all regions have what was written so far.
+// search waits for replication, and then searches all regions for markers.
 func (t *trial) search(ctx context.Context) (people.Traces, error) {
 	if _, err := t.Settle(ctx); err != nil {
 		return nil, err
@@ -45,25 +45,26 @@ func (t *trial) search(ctx context.Context) (people.Traces, error) {
 	return t.people.Search(ctx, t.World)
 }
 
-// round is the erasure of some people.
+// round is the erasure of one group of people, with its results.
 type round struct {
 	Name    string          `json:"name"`
-	Before  map[string]int  `json:"before"`   // their markers by place
-	After   map[string]int  `json:"after"`    // the same, of each person when the erasure was done
-	Sought  int             `json:"sought"`   // their records and names before, in each region
-	Unfound []string        `json:"unfound"`  // those of them that the search did not find
-	Left    []string        `json:"left"`     // what After counts
-	Late    int             `json:"late"`     // writes that the region which was cut off took after the orders
-	Held    int             `json:"held"`     // orders that waited for that region
-	Faults  time.Duration   `json:"fault_ns"` // from the first order until all was mended
-	Aging   []time.Duration `json:"aging_ns"` // from each order
+	Before  map[string]int  `json:"before"`   // marker counts by storage location, before the erasure
+	After   map[string]int  `json:"after"`    // marker counts by storage location, as each erasure finished
+	Sought  int             `json:"sought"`   // records and handles expected before the erasure, over all regions
+	Unfound []string        `json:"unfound"`  // expected records and handles that the search did not find
+	Left    []string        `json:"left"`     // descriptions of the markers counted in After
+	Late    int             `json:"late"`     // writes that the partitioned region accepted after the erasure requests
+	Held    int             `json:"held"`     // erasures that waited for the partitioned region
+	Faults  time.Duration   `json:"fault_ns"` // time from the first request until all faults were healed
+	Aging   []time.Duration `json:"aging_ns"` // time from each request until the erasure reached the stage "aging"
 	Done    []time.Duration `json:"done_ns"`
 
 	persons []int
 	orders  []*people.Order
 }
 
-// erase writes the people of a round again, so that logs and kept answers have them, and erases them.
+// erase rewrites the people of r, so that their data is in the logs and in stored idempotent responses, and then erases
+// them by calling order.
 func (t *trial) erase(ctx context.Context, r *round, order func(context.Context, *round) error) error {
 	t.Say("erasing %d people %s", len(r.persons), r.Name)
 	regions := clientsOf(t.World, t.Topology.Names()...)
@@ -91,7 +92,7 @@ func (t *trial) erase(ctx context.Context, r *round, order func(context.Context,
 	return err
 }
 
-// count adds the markers in each place.
+// countMarkers adds the number of markers in each storage location to the map to, and returns that map.
 func count(to map[string]int, traces people.Traces) map[string]int {
 	for _, place := range people.Places() {
 		to[place] += traces.Count(place)
@@ -103,7 +104,7 @@ func (t *trial) orderCalmly(_ context.Context, r *round) error {
 	return t.order(r, t.Topology.Names()...)
 }
 
-// order spreads the orders of a round over some regions.
+// requestErasures sends the erasure requests of r round-robin to the named regions.
 func (t *trial) order(r *round, at ...string) error {
 	r.orders = make([]*people.Order, len(r.persons))
 	var ordering errgroup.Group
@@ -117,7 +118,8 @@ func (t *trial) order(r *round, at ...string) error {
 	return ordering.Wait()
 }
 
-// sum looks for all people in the end. The backup had those of the first round.
+// finalSearch searches for all people once more, because restoring the backup could have resurrected people erased in
+// the first round.
 func (t *trial) sum(ctx context.Context) error {
 	end, err := t.search(ctx)
 	if err != nil {
@@ -132,7 +134,8 @@ func (t *trial) sum(ctx context.Context) error {
 	return nil
 }
 
-// conflicts counts the markers of the others in conflicts. A region that is restored from before a finished erasure drops all.
+// countConflictMarkers counts the markers of retained people in stored conflicts. It skips the restored region, because
+// a region that is restored to a point before a finished erasure drops all its conflicts.
 func (t *trial) conflicts(traces people.Traces) int {
 	traces = traces.Of(t.others)
 	delete(traces, restored)

@@ -26,10 +26,10 @@ an experiment could not be completed.
 
 For example: pangea exp all -short, or pangea exp all -only lww,crdt`
 
-// Table is experiments, in the order in which they run.
+// Suite is a list of experiments, in the order in which they run.
 type Table []Experiment
 
-// Commands are those of all experiments, and those that run them and sum them up.
+// Commands returns a command for each experiment, plus the commands "all" and "ledger".
 func (t Table) Commands() []*cli.Command {
 	all := &cli.Command{
 		Name:        "all",
@@ -37,9 +37,9 @@ func (t Table) Commands() []*cli.Command {
 		Description: allHelp,
 		Flags: []cli.Flag{
 			&cli.BoolFlag{Name: "short", Usage: "the short form of each; records are left in " + shortIn},
-			&cli.IntFlag{Name: "seed", Value: 1, Usage: "that of each"},
+			&cli.IntFlag{Name: "seed", Value: 1, Usage: "random seed of each experiment"},
 			&cli.StringFlag{Name: "out", Value: recordsIn, Usage: "`DIRECTORY` of the records, below the root"},
-			&cli.StringSliceFlag{Name: "only", Usage: "those of these `NAMES`", DefaultText: "all"},
+			&cli.StringSliceFlag{Name: "only", Usage: "run only the experiments with these `NAMES`", DefaultText: "all"},
 		},
 		Action: local.Founding(t.run),
 	}
@@ -50,7 +50,8 @@ func (t Table) Commands() []*cli.Command {
 	return append(commands, t.ledgerCommand())
 }
 
-// choose returns the experiments that the ledger is made of, or those of them that were asked for.
+// selectByName returns the named experiments, or all if names is empty. Only experiments with a Duration can be
+// selected.
 func (t Table) choose(names []string) (Table, error) {
 	all := slices.DeleteFunc(slices.Clone(t), func(x Experiment) bool { return x.Takes == 0 })
 	for _, name := range names {
@@ -98,7 +99,7 @@ func (t Table) run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	return verdictOf(outcomes)
 }
 
-// take is about how long they take.
+// estimatedDuration returns roughly how long the suite takes, honouring the flag -short.
 func (t Table) take(c *cli.Command) (sum time.Duration) {
 	for _, x := range t {
 		if c.Bool("short") {
@@ -129,7 +130,7 @@ func (t Table) ledgerCommand() *cli.Command {
 	}
 }
 
-// writeLedger makes it from the records in a directory, beside that.
+// writeLedger generates ledger.md from the directory records, and writes it to the parent of that directory.
 func (t Table) writeLedger(records string, out io.Writer) error {
 	wanted, err := t.choose(nil)
 	if err != nil {
@@ -147,7 +148,7 @@ func (t Table) writeLedger(records string, out io.Writer) error {
 	return nil
 }
 
-// verdictOf is an error unless all claims of all held.
+// failureSummary returns an error that names the failed experiments, or nil if none failed.
 func verdictOf(outcomes []outcome) error {
 	var broken []string
 	for _, o := range outcomes {

@@ -8,8 +8,8 @@ import (
 	"github.com/pangea-db/pangea/internal/poll"
 )
 
-// Every does something again and again, and once more in the end, until the returned function is
-// called. That may be done again.
+// RunEvery calls do at each interval in a new goroutine. The returned function stops the goroutine and waits for a
+// final call of do; it is idempotent.
 func Every(pause time.Duration, do func()) (end func()) {
 	ctx, stop := context.WithCancel(context.Background())
 	var doing sync.WaitGroup
@@ -30,7 +30,8 @@ func Every(pause time.Duration, do func()) (end func()) {
 	}
 }
 
-// Until asks again and again until the answer is yes, an error, or late: then it is ctx's error.
+// PollUntil calls done at each interval until it returns true or an error. After timeout it returns the context's
+// error.
 func Until(ctx context.Context, within, pause time.Duration, ask func() (bool, error)) error {
 	ctx, cancel := context.WithTimeout(ctx, within)
 	defer cancel()

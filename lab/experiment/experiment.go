@@ -1,14 +1,13 @@
-// Package experiment runs experiments. Each asks a question of one world or of several, and
-// leaves a record of what it found.
+// Package experiment is the framework for experiments. An experiment measures one or more worlds, checks claims about
+// them, and saves the results as a report.Record.
 //
 //	Experiment ─▶ a command ─▶ Lab: its flags ─▶ World: a fresh one each time ─▶ findings ─▶ report.Record
 //
-// Guarantees: a fresh world has nothing stored, is alone on the machine, and is deleted in the
-// end, whatever happened. What a record needs, such as the commit, is looked for before anything
-// is measured.
+// Guarantees: a fresh world starts empty, is the only world on the machine, and is always deleted afterwards. The
+// metadata that a record requires, such as the commit, is collected before any measurement.
 //
-// Failure handling: a broken claim is a result, which is recorded; the command then exits with 1.
-// What cannot be measured is an error, and leaves no record.
+// Failure handling: a failed claim is recorded as a result, and the command exits with status 1. A measurement that
+// cannot be completed is an error, and leaves no record.
 package experiment
 
 import (
@@ -24,35 +23,35 @@ import (
 	"github.com/pangea-db/pangea/local/stack"
 )
 
-// Experiment is a question, and how it is answered.
+// Experiment defines an experiment: its command line and the function that runs it.
 type Experiment struct {
-	Name    string // of the command, of its task and of the record
+	Name    string // name of the command, the task and the record
 	Aliases []string
-	Usage   string // the question, in a line
-	Help    string // what is done, and what is claimed
+	Usage   string // one-line summary
+	Help    string // description of the method and the claims
 	Flags   []cli.Flag
-	Short   map[string]string // values of these flags with -short
-	Running bool              // it can be done to what runs, with -running
-	// Takes is about how long it takes on two processors, and TakesShort the same with -short.
-	// `exp all` runs those that have them.
+	Short   map[string]string // flag values that -short implies
+	Running bool              // whether -running can target an already running world
+	// Duration and ShortDuration estimate the run time on two processors, without and with -short. `exp all` skips
+	// experiments whose Duration is zero.
 	Takes, TakesShort time.Duration
 	Run               func(context.Context, *Lab) error
 }
 
-// Where records are left, and those of short forms, below the root.
+// Directories for the records of full runs and of -short runs, relative to the root.
 const recordsIn, shortIn = "docs/results", ".pangea/results"
 
-// Command is the experiment as a command.
+// Command returns the command that runs the experiment.
 func (x Experiment) Command() *cli.Command {
 	flags := append(slices.Clone(x.Flags),
 		&cli.BoolFlag{Name: "short", Usage: "take a minute, to see that all works; the record is left in " + shortIn},
-		&cli.IntFlag{Name: "seed", Value: 1, Usage: "what keys and values follow from"},
+		&cli.IntFlag{Name: "seed", Value: 1, Usage: "random seed for keys and values"},
 		&cli.StringFlag{Name: "out", Value: recordsIn, Usage: "`DIRECTORY` of the records, below the root; outside of a checkout " + shortIn},
 		&cli.StringFlag{Name: "name", Usage: "what the record is called; one of the same name is replaced", DefaultText: "as the command"},
 		program.JSONFlag(),
 	)
 	if x.Running {
-		flags = append(flags, &cli.BoolFlag{Name: "running", Usage: "on what runs, containers too, and not on a fresh stack: a part that needs another topology.yaml is left out, claims of speed do not count, and without -seed it is a new one each time; the record is left in " + shortIn})
+		flags = append(flags, &cli.BoolFlag{Name: "running", Usage: "use the running world (or containers) instead of a fresh stack: parts that need another topology.yaml are skipped, claims of speed do not count, and the default seed differs each time; the record is left in " + shortIn})
 	}
 	return &cli.Command{
 		Name: x.Name, Aliases: x.Aliases, Usage: x.Usage, Description: x.Help, Flags: flags,

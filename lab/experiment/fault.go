@@ -8,7 +8,7 @@ import (
 	"github.com/pangea-db/pangea/chaos"
 )
 
-// Break has a fault happen.
+// InjectFault injects f, and adds the fault's name to any error.
 func Break(ctx context.Context, f chaos.Fault) error {
 	if err := f.Inject(ctx); err != nil {
 		return fmt.Errorf("%s: %w", f.Name, err)
@@ -16,7 +16,7 @@ func Break(ctx context.Context, f chaos.Fault) error {
 	return nil
 }
 
-// Mend ends a fault, and returns how long that took: of a lost region until it serves again.
+// HealFault heals f and returns how long that took. For a lost region, this is the time until the region serves again.
 func Mend(ctx context.Context, f chaos.Fault) (time.Duration, error) {
 	begun := time.Now()
 	if err := f.Heal(ctx); err != nil {

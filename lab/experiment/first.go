@@ -9,22 +9,23 @@ import (
 	"github.com/shirou/gopsutil/v4/process"
 )
 
-// startFirst starts the generator with priority, and reports whether that was granted. It stands for clients that have machines
-// of their own: if it waited for a processor behind the regions, it would measure its own waiting.
+// startWithPriority starts cmd and reports whether its scheduling priority could be raised. The load generator stands
+// in for clients on separate machines; if it competed with the regions for a CPU, it would measure its own scheduling
+// delay.
 func startFirst(cmd *exec.Cmd) (bool, error) {
 	if cmd.SysProcAttr == nil {
 		cmd.SysProcAttr = &syscall.SysProcAttr{}
 	}
-	cmd.SysProcAttr.Setsid = true // Ctrl-C reaches it through ctx only
+	cmd.SysProcAttr.Setsid = true // Ctrl-C must reach the child only through context cancellation
 	if err := cmd.Start(); err != nil {
 		return false, err
 	}
 	return Prefer(cmd.Process.Pid), nil
 }
 
-// Prefer raises the scheduling priority of a process that has a session of its own, and of its present children. It sets the
-// nice value of their autogroups: Linux schedules sessions as groups, and each backend of Postgres has its own. It reports whether
-// the priority was granted, which needs root and autogroups.
+// RaisePriority raises the scheduling priority of the session leader pid and of its current descendants. It sets the
+// nice value of their autogroups, because Linux schedules each session as a group and each Postgres backend has its own
+// session. It reports whether it succeeded, which requires root and autogroup support.
 func Prefer(pid int) bool {
 	const priority = "-15"
 	if enabled, _ := os.ReadFile("/proc/sys/kernel/sched_autogroup_enabled"); pid <= 1 || string(enabled) != "1\n" {
@@ -32,7 +33,7 @@ func Prefer(pid int) bool {
 	}
 	children, _ := (&process.Process{Pid: int32(pid)}).Children() //nolint:gosec // a pid
 	for _, child := range children {
-		Prefer(int(child.Pid)) // it may have ended
+		Prefer(int(child.Pid)) // ignore failure: the child may have exited
 	}
 	return os.WriteFile(fmt.Sprintf("/proc/%d/autogroup", pid), []byte(priority), 0) == nil
 }

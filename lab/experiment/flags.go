@@ -5,10 +5,10 @@ import (
 	"fmt"
 )
 
-// AtLeast is a validator that refuses smaller values of a flag.
+// AtLeast returns a flag validator that rejects values below least.
 func AtLeast[T cmp.Ordered](least T) func(T) error {
 	return func(value T) error {
-		if !(value >= least) { // NaN too
+		if !(value >= least) { // the negated comparison also rejects NaN
 			return fmt.Errorf("want at least %v", least)
 		}
 		return nil

@@ -11,12 +11,12 @@ import (
 	"github.com/pangea-db/pangea/gen"
 )
 
-// inFlight bounds the generator's connections, as a client's pool does. Without a bound, a region that is busy for a
-// moment gets a connection for each waiting operation, and accepting them keeps it busy for seconds.
+// maxInFlight limits the generator's connections, as a client's pool would. Without a limit, a briefly stalled region
+// gets a new connection for each waiting operation, and spends seconds accepting them.
 const inFlight = "600"
 
-// Generate runs `gen run` with some flags on a fresh world. The generator is a process of its own, so that its processor
-// time is measured apart. started is told its pid, and whether it has priority over the other processes.
+// RunGenerator runs `gen run` with flags against a fresh world. The generator is a separate process, so that its CPU
+// time can be measured separately. The callback started receives its pid and whether its priority was raised.
 func (w *World) Generate(ctx context.Context, started func(pid int, first bool), flags ...string) (*gen.Result, error) {
 	out, err := os.MkdirTemp("", "pangea-gen-")
 	if err != nil {

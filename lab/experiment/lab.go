@@ -23,23 +23,23 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Lab is what an experiment works with: the flags of its command, worlds to measure, and a place
-// for what it finds.
+// Lab is the environment of a running experiment. It provides the command's flags, starts worlds, and saves results.
 type Lab struct {
 	*cli.Command
-	stack   *stack.Stack // whose programs and ports the fresh ones use
-	found   io.Writer    // of the record with -json; all else goes to Out
-	out     io.Writer    // nil for that of the command
+	stack   *stack.Stack // the user's stack, whose programs and ports fresh stacks reuse
+	found   io.Writer    // receives the record with -json; other output goes to Out
+	out     io.Writer    // progress output; nil selects the command's writer
 	begun   time.Time
 	machine gen.Machine
-	again   string // the command that makes the record again
+	again   string // command line that reproduces the record
 }
 
-// newLab finds what a record needs, which must not be missing after hours.
+// newLab returns a Lab for c. It collects the record's metadata up front, so that a long run cannot fail at its end for
+// lack of them.
 func newLab(ctx context.Context, c *cli.Command, s *stack.Stack) (*Lab, error) {
 	l := &Lab{Command: c, stack: s, found: c.Root().Writer, begun: time.Now(), machine: gen.ThisMachine()}
 	c.Root().Writer = program.Notes(c)
-	if c.Bool("running") && !c.IsSet("seed") { // what runs may hold the keys of an earlier time
+	if c.Bool("running") && !c.IsSet("seed") { // a new seed avoids the keys that earlier runs left in the running world
 		if err := c.Set("seed", fmt.Sprint(l.begun.UnixMilli())); err != nil {
 			return nil, err
 		}
@@ -52,17 +52,17 @@ func newLab(ctx context.Context, c *cli.Command, s *stack.Stack) (*Lab, error) {
 	return l, report.WriteIndex(directory(c))
 }
 
-// Open is a lab for a command that leaves no record. It tells out how far it is.
+// Open returns a Lab for a command that saves no record. Progress is printed to out.
 func Open(c *cli.Command, s *stack.Stack, out io.Writer) *Lab {
 	return &Lab{Command: c, stack: s, out: out}
 }
 
-// Program is one of Pangea's programs, to be run beside a world.
+// Program returns a command that runs the named Pangea program with args.
 func (l *Lab) Program(ctx context.Context, name string, args ...string) (*exec.Cmd, error) {
 	return l.stack.Program(ctx, name, args...)
 }
 
-// shorten gives flags their values for -short, but those that the caller has given.
+// applyShortFlags sets flags to the given values if -short is set. Flags that the user set explicitly are unchanged.
 func (l *Lab) shorten(values map[string]string) error {
 	for name, value := range values {
 		if l.Bool("short") && !l.IsSet(name) {
@@ -74,26 +74,26 @@ func (l *Lab) shorten(values map[string]string) error {
 	return nil
 }
 
-// SmallDisks gives the databases of fresh worlds disks that can be filled, where the system permits that.
+// UseSmallDisks puts the databases of fresh worlds on small disks that a fault can fill, if the system permits it.
 func (l *Lab) SmallDisks() { l.stack.SmallDisks = true }
 
 // AllProcessors lets the programs of fresh worlds use all processors.
 func (l *Lab) AllProcessors() { l.stack.AllProcessors = true }
 
-// Base is the world of topology.yaml.
+// BaseTopology returns the topology from the user's topology.yaml.
 func (l *Lab) Base() *topology.Topology { return l.stack.Topology() }
 
-// Seed is what keys and values follow from.
+// Seed returns the random seed for keys and values.
 func (l *Lab) Seed() uint64 { return uint64(l.Int("seed")) }
 
-// Out is where the experiment tells how far it is.
+// Out returns the writer for progress messages.
 func (l *Lab) Out() io.Writer { return cmp.Or(l.out, l.Root().Writer) }
 
-// Say tells a line of that.
+// Logf prints one line of progress to Out.
 func (l *Lab) Say(format string, args ...any) { fmt.Fprintf(l.Out(), format+"\n", args...) }
 
-// Record leaves what an experiment found, and fails if a claim of it is broken. Claims of
-// speed are of a fresh world, which has the machine to itself.
+// SaveRecord adds the run's metadata to r, writes and prints r, and returns an error if a claim failed. With -running
+// it ignores timing-dependent claims, which assume an otherwise idle machine.
 func (l *Lab) Record(r *report.Record) error {
 	if len(r.Claims) == 0 {
 		return errors.New("nothing was measured: every part of this experiment needs another topology.yaml; leave out -running")
@@ -101,10 +101,10 @@ func (l *Lab) Record(r *report.Record) error {
 	r.Name = cmp.Or(l.String("name"), r.Name, l.Name)
 	r.Command, r.Seed, r.Machine = l.again, l.Seed(), l.machine
 	r.Started, r.Elapsed = l.begun, time.Since(l.begun)
-	if r.Network.RTT == nil { // the experiment had no distances of its own
+	if r.Network.RTT == nil { // the experiment did not override the latencies
 		r.Network = report.NetworkOf(l.Base())
 	}
-	l.begun = time.Now() // of the next record, if there is one
+	l.begun = time.Now() // start time of the next record, if there is one
 	if err := r.Write(directory(l.Command)); err != nil {
 		return err
 	}
@@ -122,7 +122,7 @@ func (l *Lab) Record(r *report.Record) error {
 	return r.Err()
 }
 
-// given are the flags that a command was called with, and their values.
+// explicitFlags returns the flags that were set on c as command-line arguments, omitting those named in except.
 func given(c *cli.Command, except ...string) (flags []string) {
 	for _, f := range c.Flags {
 		name := f.Names()[0]
@@ -138,17 +138,17 @@ func given(c *cli.Command, except ...string) (flags []string) {
 	return flags
 }
 
-// directory is where a command leaves its records.
+// outputDir returns the directory in which c saves its records.
 func directory(c *cli.Command) string {
 	dir := c.String("out")
-	_, err := os.Stat(below(c, recordsIn)) // which a checkout has
+	_, err := os.Stat(below(c, recordsIn)) // this directory exists only in a checkout
 	if (c.Bool("short") || c.Bool("running") || err != nil) && !c.IsSet("out") {
 		dir = shortIn
 	}
 	return below(c, dir)
 }
 
-// below is a path that is relative to the root.
+// resolvePath resolves a relative path against the flag -root.
 func below(c *cli.Command, path string) string {
 	if filepath.IsAbs(path) {
 		return path
@@ -156,8 +156,8 @@ func below(c *cli.Command, path string) string {
 	return filepath.Join(c.String("root"), path)
 }
 
-// Commit is that of the checkout, "+" if anything was changed in it but the records that
-// experiments leave there.
+// Commit returns the hash of HEAD in the checkout at root. It appends "+" if any files other than experiment results
+// are modified.
 func Commit(ctx context.Context, root string) string {
 	id, err := exec.CommandContext(ctx, "git", "-C", root, "rev-parse", "HEAD").Output()
 	if err != nil {

@@ -10,14 +10,14 @@ import (
 	"github.com/pangea-db/pangea/local/stack"
 )
 
-// FreshTopology is the topology.yaml of a fresh world, for a Program.
+// FreshTopology is the path of a fresh world's topology.yaml, for commands returned by Lab.Program.
 const FreshTopology = ".pangea/bench/topology.yaml"
 
-// freshRoot is where the stack of a fresh world is.
+// freshRoot returns the root directory of a fresh world.
 func (l *Lab) freshRoot() string { return below(l.Command, ".pangea/bench") }
 
-// Change has something change the topology.yaml of a fresh world, which is in the root that it is given. It returns when
-// all parts are in line with the file: new regions serve, and removed ones have ended.
+// ChangeTopology calls change to edit topology.yaml in the root directory of a fresh world, and applies the edit. It
+// returns when added regions are serving and removed regions have stopped.
 func (w *World) Change(ctx context.Context, change func(root string) error) error {
 	if err := change(w.freshRoot()); err != nil {
 		return err
@@ -26,7 +26,7 @@ func (w *World) Change(ctx context.Context, change func(root string) error) erro
 	if err != nil {
 		return err
 	}
-	now.Template = w.stack.Template // the machine of a new region would make its database
+	now.Template = w.stack.Template // in production a new region would initialise its database on its own machine
 	if _, err := now.Up(ctx, func(string, string) {}); err != nil {
 		return fmt.Errorf("follow the changed topology.yaml: %w", err)
 	}
@@ -34,7 +34,7 @@ func (w *World) Change(ctx context.Context, change func(root string) error) erro
 	return w.connect()
 }
 
-// clean deletes a fresh stack as it is now: its regions may be others than those that it was started with.
+// clean deletes a fresh stack. It rereads the topology first, because regions may have been added or removed.
 func (l *Lab) clean(ctx context.Context, fresh *stack.Stack) error {
 	now, err := stack.Open(l.freshRoot())
 	if err != nil {
@@ -43,7 +43,7 @@ func (l *Lab) clean(ctx context.Context, fresh *stack.Stack) error {
 	return now.Clean(ctx, func(string, string) {})
 }
 
-// connect has a client for each region of the topology, and for no other.
+// connect opens a client for each region of the topology, and closes the clients of removed regions.
 func (w *World) connect() error {
 	urls := w.Topology.URLs()
 	for name, c := range w.Regions {
@@ -71,5 +71,5 @@ func (w *World) disconnect() {
 	}
 }
 
-// State is the folder in which a fresh world has the streams of its regions, and the logs of its processes.
+// StateDir returns the directory that holds the stream files and process logs of a fresh world.
 func (w *World) State() string { return filepath.Join(w.freshRoot(), ".pangea") }

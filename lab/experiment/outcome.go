@@ -15,15 +15,15 @@ import (
 	"github.com/pangea-db/pangea/local"
 )
 
-// outcome is what came of one experiment of all.
+// outcome is the result of one experiment within `exp all`.
 type outcome struct {
 	name   string
 	took   time.Duration
-	record *report.Record // nil if it left none
-	err    error          // never nil without a record
+	record *report.Record // nil if the experiment saved no record
+	err    error          // always set if record is nil
 }
 
-// runBy runs the experiment's command with the flags of another one, as if it had been typed.
+// runWithFlagsOf runs the experiment's command with the flags that were passed to the command all.
 func (x Experiment) runBy(ctx context.Context, all *cli.Command) outcome {
 	command := &cli.Command{Writer: all.Root().Writer, Flags: []cli.Flag{local.RootFlag()}, Commands: []*cli.Command{x.Command()}}
 	begun := time.Now()
@@ -39,7 +39,7 @@ func (x Experiment) runBy(ctx context.Context, all *cli.Command) outcome {
 	return o
 }
 
-// row is the outcome in a line, and one more for each claim that is broken.
+// row returns the outcome as a table row, whose last cell has a line for each failure.
 func (o outcome) row() []string {
 	took := o.took.Round(time.Second).String()
 	if o.record == nil {
@@ -49,7 +49,7 @@ func (o outcome) row() []string {
 	return []string{o.name, fmt.Sprintf("%d of %d", all-broken, all), took, o.name + ".md", strings.Join(o.trouble(), "\n")}
 }
 
-// trouble is the claims that are broken, or what else went wrong after the record was left.
+// failures describes the failed claims or, if there are none, any error that occurred after the record was saved.
 func (o outcome) trouble() (all []string) {
 	for _, c := range o.record.Broken() {
 		text := fmt.Sprintf("%s: %s", c.Text, c.Found)

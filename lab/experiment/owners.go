@@ -9,11 +9,11 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// ownersWithin bounds the wait until homes have their handles back: each must be well for 30 s.
+// ownershipTimeout limits the wait for home regions to regain their handles, which requires 30 s of good health.
 const ownersWithin = 2 * time.Minute
 
-// AwaitOwners waits until some regions decide about their own handles, as topology.yaml says, and all regions know that.
-// After a fault another one may decide in its place.
+// AwaitOwners waits until all regions agree that each region in homes owns the handles that topology.yaml assigns to
+// it. After a fault, another region may still own them.
 func (w *World) AwaitOwners(ctx context.Context, homes ...string) error {
 	var reason error
 	err := Until(ctx, ownersWithin, 100*time.Millisecond, func() (bool, error) {
@@ -29,7 +29,8 @@ func (w *World) AwaitOwners(ctx context.Context, homes ...string) error {
 	return nil
 }
 
-// misplaced says which region decides about the handles of another one, as far as any knows.
+// checkOwners returns an error if any region refuses claims of handles, or reports that a region in homes does not own
+// its assigned handles.
 func (w *World) misplaced(homes []string) error {
 	for _, name := range w.Topology.Names() {
 		var world region.WorldStatus

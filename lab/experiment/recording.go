@@ -18,26 +18,26 @@ import (
 	"github.com/pangea-db/pangea/lab/report"
 )
 
-// Recording keeps what the clients of a world are told.
+// Recording records the requests and responses of a world's clients as a history.
 type Recording struct{ *gen.Recording }
 
-// Load is the load that experiments put on the routers of all places, at -rate. Its keys begin
-// with a name that no other load on the world has.
+// LoadConfig returns the standard load of experiments, which is sent to all routers at -rate. name becomes the key
+// prefix, and must be unique among the loads on this world.
 func (w *World) Load(name, mix string) gen.Config {
 	shares, err := workload.ParseMix(mix)
 	if err != nil {
-		panic(err) // it is a constant
+		panic(err) // callers pass a constant mix
 	}
 	return gen.Config{
 		Workload: workload.Config{Seed: w.Seed(), Keys: 10_000_000, Zipf: 1.1, Mix: shares, Reads: 20, Prefix: fmt.Sprintf("%s-%d-", name, w.Seed())},
-		Rate:     w.Float("rate"), Duration: time.Hour, Timeout: 5 * time.Second, // it is stopped before
+		Rate:     w.Float("rate"), Duration: time.Hour, Timeout: 5 * time.Second, // the caller cancels the load long before Duration
 		Places: gen.Routers(w.Topology), Regions: gen.Regions(w.Topology),
 	}
 }
 
-// Judged has something done to the world, with loads like this one, and compares all that clients
-// were told with what the regions hold then. Nobody else may write meanwhile, unless the world is
-// Shared. The folder of the history stays if anything is wrong.
+// RecordAndCheck records the history of the loads that do sends, and checks that history against the final state of the
+// regions. The loads must have the same key prefix as load. No other client may write meanwhile, unless HasOtherWriters
+// is set. The history's directory is preserved if the check fails.
 func (w *World) Judged(ctx context.Context, load gen.Config, do func(Recording) error) (j *Judgement, err error) {
 	dir := w.History
 	if dir == "" {
@@ -62,7 +62,7 @@ func (w *World) Judged(ctx context.Context, load gen.Config, do func(Recording) 
 	return j, os.RemoveAll(dir)
 }
 
-// Send sends a load until its end.
+// Send runs and records the load cfg until it finishes or ctx is cancelled.
 func (r Recording) Send(ctx context.Context, cfg gen.Config) (*gen.Result, error) {
 	load, err := gen.New(cfg)
 	if err != nil {
@@ -71,8 +71,7 @@ func (r Recording) Send(ctx context.Context, cfg gen.Config) (*gen.Result, error
 	return r.Run(ctx, load), nil
 }
 
-// During sends loads while something is done, and returns what came of them. What is done is
-// cancelled if a load cannot be recorded.
+// SendDuring sends loads for as long as do runs, and returns their results. It cancels do if a load cannot be recorded.
 func (r Recording) During(ctx context.Context, do func(context.Context) error, loads ...gen.Config) ([]*gen.Result, error) {
 	results := make([]*gen.Result, len(loads))
 	ctx, stop := context.WithCancel(ctx)
@@ -90,16 +89,16 @@ func (r Recording) During(ctx context.Context, do func(context.Context) error, l
 	return results, errors.Join(sending.Wait(), err)
 }
 
-// Judgement is what the history of all loads, and the regions after them, decide.
+// CheckResult is the result of checking a history against the final state of the regions.
 type Judgement struct {
 	audit.Report
-	Difference string           `json:"difference"` // between the regions: then nothing else is decided
-	Unfound    string           `json:"unfound"`    // what was planted in the history, and not found
+	Difference string           `json:"difference"` // how the regions differ; if set, no property was checked
+	Unfound    string           `json:"unfound"`    // deliberately injected violations that the checker missed
 	Folder     string           `json:"folder,omitempty"`
 	History    *history.History `json:"-"`
 }
 
-// judge compares a history with what the regions hold, once they are equal.
+// checkHistory waits for the regions to converge, and checks the history in dir against their state.
 func (w *World) judge(ctx context.Context, dir string) (*Judgement, error) {
 	h, err := history.Read(dir)
 	if err != nil {
@@ -112,7 +111,7 @@ func (w *World) judge(ctx context.Context, dir string) (*Judgement, error) {
 	}
 	for _, name := range w.Topology.Names() {
 		if _, recorded := h.Ledgers[name]; !recorded {
-			h.Ledgers[name] = nil // it has joined since, with empty books
+			h.Ledgers[name] = nil // the region joined during the run, with an empty ledger
 		}
 	}
 	w.Say("comparing %d operations with what the regions hold", len(h.Records))
@@ -136,7 +135,7 @@ func (w *World) judge(ctx context.Context, dir string) (*Judgement, error) {
 	return j, ctx.Err()
 }
 
-// Of sums up some properties, by their names. What could not be decided counts as violated.
+// SumProperties adds up the counts of the named properties. An inconclusive check counts as a violation.
 func (j *Judgement) Of(names ...string) (sum audit.Property) {
 	for _, p := range j.Properties {
 		for _, name := range names {
@@ -149,7 +148,7 @@ func (j *Judgement) Of(names ...string) (sum audit.Property) {
 	return sum
 }
 
-// ClaimTold adds that nothing at all contradicts the clients.
+// ClaimNoViolations adds the claim that every property was checked conclusively and none was violated.
 func (j *Judgement) ClaimTold(of report.Subject) {
 	var open []string
 	for _, p := range j.Properties {
@@ -162,20 +161,20 @@ func (j *Judgement) ClaimTold(of report.Subject) {
 		found += "; the operations that prove them are among the figures, and all of them in " + j.Folder
 	}
 	if len(open) > 0 {
-		found += ", and nothing was decided of: " + strings.Join(open, ", ")
+		found += ", inconclusive: " + strings.Join(open, ", ")
 	}
 	of.Claim(j.Violated() == 0 && len(open) == 0 && len(j.Properties) > 0, "nothing contradicts what clients were told", "%s", found)
 }
 
-// ToldTable begins a table of what judgements decided.
+// PropertiesTable returns an empty table for CheckResult.AddTo. column is the heading of its first column.
 func ToldTable(column string) report.Table {
 	return report.Table{
-		Caption: "What the history of all operations and the state of the regions after it decide. Unanswered: of what was checked. A client sends no vector along: what it is promised of its own writes and reads is of each region that answered it.",
-		Header:  []string{column, "property", "promise", "checked", "unanswered", "undecided", "violated"},
+		Caption: "The history of all operations, checked against the final state of the regions. Clients send no version vector, so session guarantees are checked per responding region.",
+		Header:  []string{column, "property", "promise", "checked", "unknown outcome", "inconclusive", "violated"},
 	}
 }
 
-// AddTo adds a row for each property to such a table.
+// AddTo adds a row for each property to t, which must come from PropertiesTable.
 func (j *Judgement) AddTo(t *report.Table, of any) {
 	for _, p := range j.Properties {
 		t.Add(of, p.Name, p.Promise, fmt.Sprintf("%d %s", p.Checked, p.Unit), p.Unanswered, len(p.Undecided), p.Violated)

@@ -21,26 +21,26 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// World is one that is measured: a fresh one, or with -running what runs.
+// World is the cluster under test: a freshly started one or, with -running, the one that is already running.
 type World struct {
 	*Lab
 	Topology  *topology.Topology
-	Parts     running.Processes         // to be killed, and to be measured
-	Regions   map[string]*client.Client // each asked itself, with no router and no link between
-	Databases Databases                 // nil with -running: those are somebody's
-	Lost      map[string]bool           // regions that lose what is on their disks; nil if their books have to tell
-	Skew      time.Duration             // by how much faults may falsify when a record ends, beyond audit.UsualSkew
-	Shared    bool                      // others write or erase beside the loads that Judged records
-	History   string                    // folder of what Judged records; a temporary one if empty
+	Parts     running.Processes         // the world's processes, for fault injection and measurement
+	Regions   map[string]*client.Client // direct client for each region, bypassing routers and simulated links
+	Databases Databases                 // nil with -running, because the databases belong to the user
+	Lost      map[string]bool           // regions that lose their disks; if nil, the checker infers this from the ledgers
+	Skew      time.Duration             // error in expiry times that faults may cause, in addition to audit.UsualSkew
+	Shared    bool                      // whether clients outside the recorded history also write or erase
+	History   string                    // directory for the recorded history; temporary if empty
 }
 
-// Databases are the Postgres clusters of regions, in which databases may be left.
+// Databases gives direct access to each region's Postgres. Callers may create databases there without dropping them.
 type Databases interface {
 	Database(region string) (*sql.DB, error)
 	DSN(region string) (string, error)
 }
 
-// Measure does one thing in each of the worlds, one after the other, and returns what was found.
+// Measure calls measure in each of the worlds in sequence, and returns the results.
 func Measure[F any](ctx context.Context, l *Lab, worlds []*topology.Topology, measure func(context.Context, *World) (F, error)) (findings []F, err error) {
 	for _, world := range worlds {
 		err := l.In(ctx, world, func(w *World) error {
@@ -55,7 +55,8 @@ func Measure[F any](ctx context.Context, l *Lab, worlds []*topology.Topology, me
 	return findings, nil
 }
 
-// In does something in a world: a fresh one, or with -running the one that runs, if it is that.
+// WithWorld calls do with a fresh world of the given topology. With -running it uses the running world instead, and
+// skips do if the topologies differ.
 func (l *Lab) In(ctx context.Context, world *topology.Topology, do func(*World) error) error {
 	if !l.Bool("running") {
 		return l.Fresh(ctx, world, func(fresh *stack.Stack) error {
@@ -76,12 +77,12 @@ func (l *Lab) In(ctx context.Context, world *topology.Topology, do func(*World) 
 	return l.with(ctx, &World{Topology: world, Parts: parts}, do)
 }
 
-// Fresh starts a stack with nothing stored, and deletes it when something is done to it.
+// WithFreshStack starts an empty stack, calls do, and deletes the stack.
 func (l *Lab) Fresh(ctx context.Context, world *topology.Topology, do func(*stack.Stack) error) (err error) {
 	l.stack.Template = below(l.Command, ".pangea/template")
 	p := progress.StartParts(l.Out(), len(l.stack.PartNames()), stack.Starting, stack.Ready)
 	fresh, err := l.stack.Fresh(ctx, world, func(part, note string) {
-		if note != stack.Stopping && note != stack.Stopped { // what the last one left
+		if note != stack.Stopping && note != stack.Stopped { // hide the cleanup of the previous stack
 			p.Report(part, note)
 		}
 	})
@@ -96,7 +97,7 @@ func (l *Lab) Fresh(ctx context.Context, world *topology.Topology, do func(*stac
 // timeout bounds one request to a region.
 const timeout = 10 * time.Second
 
-// with connects to the regions.
+// withClients connects w to its regions, calls do, and disconnects.
 func (l *Lab) with(ctx context.Context, w *World, do func(*World) error) error {
 	w.Lab, w.Regions, w.Lost = l, map[string]*client.Client{}, map[string]bool{}
 	defer w.disconnect()
@@ -106,15 +107,15 @@ func (l *Lab) with(ctx context.Context, w *World, do func(*World) error) error {
 	if err := do(w); err != nil {
 		return err
 	}
-	return ctx.Err() // nothing is recorded of what was interrupted
+	return ctx.Err() // an interrupted run must not be recorded
 }
 
-// Chaos breaks parts and links of the world.
+// Chaos returns the fault injector for the world's processes and links.
 func (w *World) Chaos() *chaos.World {
 	return &chaos.World{Topology: w.Topology, Network: links.Open(w.Topology), Processes: w.Parts, Progress: w.Out()}
 }
 
-// Applied is what a region shows.
+// Applied returns the version vector that region has applied.
 func (w *World) Applied(region string) (crdt.Vector, error) {
 	v, err := meter.Applied(w.Regions[region])
 	if err != nil {
@@ -123,17 +124,18 @@ func (w *World) Applied(region string) (crdt.Vector, error) {
 	return v, nil
 }
 
-// The waits for regions to have all that there is, and to be found equal.
+// Timeouts of AwaitReplication and of Verify.
 const settleWithin, equalWithin = 2 * time.Minute, 5 * time.Minute
 
-// Settle waits until all regions have applied what any of them had, and returns how long that took.
+// AwaitReplication waits until every region has applied all entries that existed at the call, and returns how long that
+// took.
 func (w *World) Settle(ctx context.Context) (time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, settleWithin)
 	defer cancel()
 	return meter.Drain(ctx, w.Regions)
 }
 
-// Verify is nil if all regions hold the same state. A difference is printed.
+// Verify returns an error, and prints the differences, unless all regions hold the same state.
 func (w *World) Verify(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, equalWithin)
 	defer cancel()
@@ -148,7 +150,7 @@ func (w *World) Verify(ctx context.Context) error {
 	return nil
 }
 
-// Difference is what Verify says, for a finding: empty if all regions hold the same.
+// Difference returns the error text of Verify, or "" if all regions hold the same state.
 func (w *World) Difference(ctx context.Context) string {
 	if err := w.Verify(ctx); err != nil {
 		return err.Error()
@@ -156,7 +158,7 @@ func (w *World) Difference(ctx context.Context) string {
 	return ""
 }
 
-// Everything is what some regions show, together.
+// AppliedByAny returns the element-wise maximum of the version vectors that the given regions have applied.
 func (w *World) Everything(regions ...string) (crdt.Vector, error) {
 	all := crdt.Vector{}
 	for _, name := range regions {

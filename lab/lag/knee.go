@@ -7,14 +7,14 @@ import (
 	"github.com/pangea-db/pangea/lab/load"
 )
 
-// round is the steps of one ramp, from low to high.
+// round holds the trials of one ramp, in order of increasing rate.
 type round []*load.Trial
 
-// times is how much later writes become visible than at the lowest rate, if a lag grew.
+// maxLagRatio is how many times the visibility lag may exceed its value at the lowest rate before it counts as grown.
 const times = 2
 
-// knee is the highest rate before the first step at which the lag of a link grew, and whether it
-// grew at all. It is 0 if the lag grew at the lowest rate.
+// knee returns the highest rate achieved before the lag of link first grew, and whether the lag grew at all. The rate
+// is 0 if the lag grew at the first step.
 func (r round) knee(link string) (rate float64, grew bool) {
 	for _, step := range r {
 		if r.grew(step, link) {
@@ -25,13 +25,13 @@ func (r round) knee(link string) (rate float64, grew bool) {
 	return rate, false
 }
 
-// grew reports whether the lag of the link grew at that step. A slope that is not flat does not
-// suffice: of 72 that are, two or three are not by chance.
+// lagGrew reports whether the lag of link grew during step. A significant slope alone is not enough: among 72 flat
+// series, two or three appear to rise by chance.
 func (r round) grew(step *load.Trial, link string) bool {
 	base, ok := find(r[0], link)
 	l, known := find(step, link)
 	if !ok || !known || l.Visible.Count == 0 {
-		return true // nothing says that it did not
+		return true // without data, assume that the lag grew
 	}
 	return !step.Drained() ||
 		!l.Lag.Line.Flat() && l.Lag.Line.Rise() > max(base.Lag.Summary.Median, l.Delay.Seconds()) ||
@@ -46,8 +46,8 @@ func find(step *load.Trial, link string) (load.Link, bool) {
 	return step.Links[i], true
 }
 
-// lowest is the lowest knee of all links and rounds, and whether any lag grew: if none did, it is
-// the highest rate that was achieved in every round.
+// lowestKnee returns the lowest knee over all links and rounds, and whether any lag grew. If none grew, it returns the
+// highest rate that every round achieved.
 func lowest(rounds []round) (rate float64, any bool) {
 	rate = math.Inf(1)
 	for _, steps := range rounds {

@@ -3,10 +3,10 @@
 //
 //	round ─▶ 1,000 writes/s ─▶ drain ─▶ 2,000 ─▶ drain ─▶ … ─▶ as many as are answered
 //
-// A lag grew if, while the load stayed the same, it rose by more than what it is at the lowest rate;
-// or if writes became visible more than twice as late as there; or if not all of them were 2 s after
-// the load. A link that carries all that regions take has no knee. A step that does not drain in
-// time ends its round, and breaks a claim.
+// Lag counts as grown if, during one step, it rose by more than its value at the lowest rate; if writes became visible
+// more than twice as late as at the lowest rate; or if replication had not finished 2 s after the load. A link that
+// keeps up with everything the regions accept has no knee. A step whose backlog does not drain in time ends its round
+// and fails a claim.
 package lag
 
 import (
@@ -33,7 +33,7 @@ differ in the end.
 
 For example: pangea exp lag, or pangea exp lag -rates 1000,4000,16000 -rounds 1`
 
-// Experiment is the one of lag under load.
+// Experiment returns the experiment that measures replication lag under increasing load.
 func Experiment() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "lag",
@@ -82,10 +82,11 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	return l.Record(record(rounds, difference))
 }
 
-// unpaced is the rate of the last step of a round.
+// unpaced is the Load.Rate that means "as fast as possible". The last step of each round uses it.
 const unpaced = 0
 
-// climb goes through the steps. One that is too much for the regions is followed by the last step.
+// runRamp runs one trial per rate, followed by an unpaced trial. It skips the remaining rates once the regions are
+// saturated.
 func climb(ctx context.Context, w *experiment.World, asked load.Load) (climbed round, err error) {
 	try := func(rate float64) (*load.Trial, error) {
 		step, err := asked.At(rate, w.Duration("step")).Try(ctx, w)
@@ -108,5 +109,5 @@ func climb(ctx context.Context, w *experiment.World, asked load.Load) (climbed r
 	return climbed, err
 }
 
-// enough is the part of the offered rate below which it was too much.
+// minAchievedFraction is the fraction of the offered rate below which the regions count as saturated.
 const enough = 0.95

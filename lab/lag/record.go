@@ -47,7 +47,7 @@ func record(rounds []round, difference string) *report.Record {
 	return r
 }
 
-// byRate has the steps of all rounds at one rate together. The one without a pace is the last.
+// groupByRate groups the trials of all rounds by offered rate, in ascending order. The unpaced trials come last.
 func byRate(rounds []round) (levels [][]*load.Trial) {
 	all := slices.Concat(rounds...)
 	slices.SortStableFunc(all, func(a, b *load.Trial) int { return cmp.Compare(order(a), order(b)) })
@@ -110,7 +110,7 @@ func steps(levels [][]*load.Trial, links []load.Link) report.Table {
 func p50(l load.Link) time.Duration { return l.Visible.P50 }
 func p99(l load.Link) time.Duration { return l.Visible.P99 }
 
-// visible is how late a link shows writes, in milliseconds.
+// visibilityLag returns a function that extracts a quantile of the link's visibility lag from a trial, in milliseconds.
 func visible(link string, quantile func(load.Link) time.Duration) func(*load.Trial) float64 {
 	return of(link, func(l load.Link) float64 {
 		if l.Visible.Count == 0 {
@@ -120,7 +120,8 @@ func visible(link string, quantile func(load.Link) time.Duration) func(*load.Tri
 	})
 }
 
-// of is a figure of a link, and no number if there is none.
+// linkMetric returns a function that applies figure to the named link of a trial, or yields NaN if the trial lacks the
+// link.
 func of(link string, figure func(load.Link) float64) func(*load.Trial) float64 {
 	return func(step *load.Trial) float64 {
 		if l, ok := find(step, link); ok {
@@ -130,7 +131,7 @@ func of(link string, figure func(load.Link) float64) func(*load.Trial) float64 {
 	}
 }
 
-// charts have a point for each rate: the medians of its steps, against what was achieved.
+// charts plots the median results at each offered rate against the achieved rate.
 func charts(levels [][]*load.Trial, links []load.Link) []report.Chart {
 	chart := func(title, unit string, log bool) report.Chart {
 		return report.Chart{Title: title, X: report.Axis{Label: "writes/s achieved, all regions"}, Y: report.Axis{Label: unit, Log: log}}

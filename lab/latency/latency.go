@@ -1,12 +1,11 @@
-// Package latency times a write where it is accepted, and one that another region must decide:
-// profiles and handles, from clients of each region.
+// Package latency compares the latency of local writes (profiles) with that of writes that go through an owner
+// (handles), from clients in each region.
 //
 //	client of C ─▶ C: a profile                        committed in C
 //	            ─▶ C: a handle that C owns             and stored by a peer
-//	            ─▶ C ─link─▶ O: a handle that O owns   decided and stored there, then shown in C
+//	            ─▶ C ─link─▶ O: a handle that O owns   committed and stored there, then shown in C
 //
-// One client of each kind sends one write after the other, at a rate that keeps nobody busy: what
-// is measured is distance.
+// Each client writes sequentially at a low rate, so the results reflect network distance rather than load.
 package latency
 
 import (
@@ -33,11 +32,11 @@ show.
 
 For example: pangea exp latency, or pangea exp latency -short`
 
-// Experiment is the one of what strong consistency costs.
+// Experiment returns the experiment that measures the latency cost of strong consistency.
 func Experiment() experiment.Experiment {
 	return experiment.Experiment{
 		Name:    "latency",
-		Usage:   "time local writes against those that an owner far away decides",
+		Usage:   "time local writes against those that go to a remote owner",
 		Help:    help,
 		Flags:   []cli.Flag{&cli.IntFlag{Name: "writes", Value: 1000, Usage: "of each kind, from each region"}},
 		Short:   map[string]string{"writes": "100"},
@@ -55,16 +54,16 @@ func Experiment() experiment.Experiment {
 	}
 }
 
-// Kind is who decides a write.
+// WriteKind classifies a write by the client's region and, for a handle, the owning region.
 type Kind struct {
-	Region string `json:"region"` // of the client
-	Owner  string `json:"owner"`  // of the handle; empty for a profile
+	Region string `json:"region"` // region of the client
+	Owner  string `json:"owner"`  // region that owns the handle; empty for a profile
 }
 
-// Cost is how long the writes of a kind took.
+// Stats holds the latency statistics of one WriteKind.
 type Cost struct {
 	Kind
-	RTT    time.Duration `json:"rtt_ns"` // to the owner
+	RTT    time.Duration `json:"rtt_ns"` // round-trip time to the owner
 	Count  int64         `json:"count"`
 	Failed int           `json:"failed"`
 	P50    time.Duration `json:"p50_ns"`
@@ -72,13 +71,13 @@ type Cost struct {
 	Max    time.Duration `json:"max_ns"`
 }
 
-// Finding is the costs of all kinds, and what became of one when its link was longer.
+// Finding holds the latencies of all kinds of writes, and the control measurement with a slower link.
 type Finding struct {
 	Costs   []Cost  `json:"costs"`
 	Stretch Stretch `json:"stretch"`
 }
 
-// Stretch is one link made longer by By: what crosses it, and what does not.
+// SlowLinkResult holds the latencies of a remote claim and a local profile write after ExtraRTT was added to one link.
 type Stretch struct {
 	By      time.Duration `json:"by_ns"`
 	Across  Cost          `json:"across"`
@@ -87,13 +86,13 @@ type Stretch struct {
 
 const (
 	longest = time.Minute
-	// warm is how many writes are not timed, while connections are made and plans too.
+	// warmUpWrites is the number of initial writes that are not timed, while connections and query plans are set up.
 	warm = 20
-	// pause lies between two writes of a client.
+	// writeInterval is the minimum interval between two writes of a client.
 	pause = 10 * time.Millisecond
 )
 
-// measure sends the writes to a world that nobody else loads.
+// measure times all kinds of writes. The world must have no other load.
 func measure(ctx context.Context, w *experiment.World) (*Finding, error) {
 	if err := w.AwaitOwners(ctx, w.Topology.Names()...); err != nil {
 		return nil, err
@@ -120,15 +119,15 @@ type measurement struct {
 	names atomic.Int64
 }
 
-// writes is how many there are for n handles.
+// sampleCount returns how many writes of kind k to time, given n for each kind of handle.
 func (k Kind) writes(n int) int {
 	if k.Owner == "" {
-		return 10 * n // they take no longer, and their p99 is claimed
+		return 10 * n // profile writes are fast, and their p99 needs more samples
 	}
 	return n
 }
 
-// all measures the kinds side by side.
+// measureKinds measures the given kinds of writes concurrently.
 func (m *measurement) all(ctx context.Context, kinds []Kind, writes int) ([]Cost, error) {
 	total := 0
 	for _, kind := range kinds {
@@ -150,7 +149,7 @@ func (m *measurement) all(ctx context.Context, kinds []Kind, writes int) ([]Cost
 	return costs, ctx.Err()
 }
 
-// one sends writes of one kind, one after the other, and tells each step.
+// measureKind times sequential writes of one kind, and calls step before each write.
 func (m *measurement) one(ctx context.Context, kind Kind, writes int, step func()) (Cost, error) {
 	cost := Cost{Kind: kind, RTT: m.Topology.Distance(kind.Region, kind.Owner)}
 	times := hdrhistogram.New(1, longest.Microseconds(), 3)
@@ -179,7 +178,7 @@ func quantile(h *hdrhistogram.Histogram, q float64) time.Duration {
 	return time.Duration(h.ValueAtQuantile(q)) * time.Microsecond
 }
 
-// name is a key that nobody else uses, of a handle one whose shard the owner has.
+// nextKey returns an unused key. For a handle, the key falls into a shard of kind.Owner.
 func (m *measurement) name(kind Kind) string {
 	for {
 		name := fmt.Sprintf("tax-%d-%d", m.Seed(), m.names.Add(1))
@@ -196,7 +195,8 @@ func write(kind Kind, name string) request.Request {
 	return request.Claim(name, "user:1")
 }
 
-// stretch makes the first link longer, and measures what crosses it and what does not.
+// measureSlowLink adds latency between the first two regions, and times a claim that crosses the link and a profile
+// write that does not.
 func (m *measurement) stretch(ctx context.Context) (s Stretch, err error) {
 	a, b := m.Topology.Names()[0], m.Topology.Names()[1]
 	s.By = 100 * time.Millisecond

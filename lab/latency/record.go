@@ -10,15 +10,15 @@ import (
 	"github.com/pangea-db/pangea/lab/report"
 )
 
-// local bounds the p99 of a write that waits for nobody else.
+// maxLocalLatency limits the p99 of a write that involves no other region.
 const local = 15 * time.Millisecond
 
-// record is what was found.
+// record returns the record of the experiment.
 func (f *Finding) record() *report.Record {
 	r := &report.Record{
 		Title: "What a strongly consistent write costs, and where",
 		About: "Writes from clients of each region, one after the other, on a stack without other load. A profile is committed where it is sent. " +
-			"A claim of a handle is decided by its owner, answered when a peer of the owner stores it, and, if it was forwarded, when the client's own region shows it. " +
+			"A claim of a handle is committed by its owner, acknowledged when a peer of the owner stores it, and, if it was forwarded, when the client's own region shows it. " +
 			"Tax: its p50 less that of a profile from the same place.",
 		Figures: f,
 		Tables:  []report.Table{f.table()},
@@ -39,8 +39,7 @@ func (f *Finding) record() *report.Record {
 	return r
 }
 
-// claimStretch checks the measurement itself: it has to see a link that is longer, and to
-// see it nowhere else.
+// claimSlowLink adds claims that validate the method: added link latency must slow remote claims, but not local writes.
 func (f *Finding) claimStretch(r *report.Record) {
 	s := f.Stretch
 	before, there := f.cost(s.Across.Kind)
@@ -72,7 +71,7 @@ func (f *Finding) table() report.Table {
 	return t
 }
 
-// chart lays the claims of each region's clients over the distance of the owner.
+// chart plots the median latency of handle claims against the round-trip time to the owner, for each client region.
 func (f *Finding) chart() report.Chart {
 	c := report.Chart{Title: "A claim of a handle, p50", X: report.Axis{Label: "round trip to the owner, ms"}, Y: report.Axis{Label: "ms"}}
 	for _, from := range f.Costs {

@@ -8,21 +8,20 @@ import (
 	"time"
 )
 
-// Answers is what came of requests.
+// ResponseStats summarises the responses to a load.
 type Answers struct {
 	Elapsed  time.Duration `json:"elapsed_ns"`
-	Requests uint64        `json:"requests"` // that were answered, in whatever way
+	Requests uint64        `json:"requests"` // requests that received a response of any status
 	Writes   uint64        `json:"writes"`   // rows that were acknowledged
-	P99      time.Duration `json:"p99_ns"`   // of requests, in the slowest region
+	P99      time.Duration `json:"p99_ns"`   // p99 request latency in the slowest region
 
-	// Errors counts failures by kind: connect, read, write and timeout are requests without an
-	// answer, status those answered with 400 or above. A number is the status of lines of /batch.
-	// wrk tells no more of single writes: a look at each answer would cost its client as much as
-	// the write costs the server.
+	// Errors counts failures by kind. "connect", "read", "write" and "timeout" are requests without a response, and
+	// "status" counts responses of 400 or above. A numeric key is the status of a line of /batch. Single writes are not
+	// broken down further, because inspecting each response would cost wrk as much as the write costs the server.
 	Errors map[string]uint64 `json:"errors,omitempty"`
 }
 
-// Failed is the sum of all errors.
+// Failed returns the total number of errors.
 func (a Answers) Failed() (sum uint64) {
 	for n := range maps.Values(a.Errors) {
 		sum += n
@@ -30,12 +29,12 @@ func (a Answers) Failed() (sum uint64) {
 	return sum
 }
 
-// Rate is how many rows were acknowledged per second.
+// Rate returns the number of rows acknowledged per second.
 func (a Answers) Rate() float64 {
 	return float64(a.Writes) / max(a.Elapsed, time.Nanosecond).Seconds()
 }
 
-// Total adds up the answers of several regions.
+// Total combines the statistics of several regions.
 func Total(all []Answers) Answers {
 	sum := Answers{Errors: map[string]uint64{}}
 	for _, a := range all {
@@ -49,7 +48,7 @@ func Total(all []Answers) Answers {
 	return sum
 }
 
-// read finds the line of the script in what wrk printed.
+// parseOutput decodes the JSON line that the Lua script prints within wrk's output.
 func read(printed []byte) (a Answers, err error) {
 	_, line, found := bytes.Cut(printed, []byte("\n{"))
 	if !found {

@@ -12,32 +12,32 @@ import (
 	"github.com/pangea-db/pangea/lab/experiment"
 )
 
-// Load is what is written, and how fast.
+// Load describes a write load: its operation, rate and duration.
 type Load struct {
-	Rate        float64       `json:"rate"` // writes per second on all regions together; 0 for as many as are answered
+	Rate        float64       `json:"rate"` // writes per second over all regions; 0 means unlimited
 	Duration    time.Duration `json:"duration_ns"`
 	Write       string        `json:"write"`       // Put or Incr
-	Rows        int           `json:"rows"`        // of a request; above 1 it goes to /batch
-	Connections int           `json:"connections"` // to each region, with one request under way on each
+	Rows        int           `json:"rows"`        // rows per request; more than 1 uses /batch
+	Connections int           `json:"connections"` // connections per region, each with one request in flight
 	Seed        int           `json:"seed"`
 
-	ValueBytes int `json:"value_bytes,omitempty"` // of a profile; 0 for a number of at most nine digits
-	Keys       int `json:"keys,omitempty"`        // from "1" on, the same in all regions; 0 for Keys
+	ValueBytes int `json:"value_bytes,omitempty"` // size of a profile value; 0 writes a number of up to nine digits
+	Keys       int `json:"keys,omitempty"`        // size of the key space, shared by all regions; 0 selects the constant Keys
 }
 
-// What a write does to its row.
+// The values of Load.Write.
 const (
 	Put  = "put"  // replaces the value of a profile
 	Incr = "incr" // increments a counter
 )
 
-// The keys of a load: how many there are, and the exponent of their popularity.
+// The default size of the key space, and the Zipf exponent of key popularity.
 const (
 	Keys = 10_000_000
 	Zipf = 1.1
 )
 
-// Flags are those of an experiment, and those of what it writes.
+// Flags returns more, followed by the flags that FromFlags reads.
 func Flags(more ...cli.Flag) []cli.Flag {
 	return append(more,
 		&cli.StringFlag{Name: "write", Value: Put, Usage: "what a write does: put (a profile) or incr (a counter)", Validator: isWrite},
@@ -56,7 +56,7 @@ func isWrite(write string) error {
 	return nil
 }
 
-// Lasts refuses the durations that a load cannot have.
+// ValidateDuration rejects a load duration that is below 3 s or is not a whole number of seconds.
 func Lasts(duration time.Duration) error {
 	if duration < 3*time.Second || duration%time.Second != 0 {
 		return errors.New("want whole seconds, at least 3s: a shorter load says nothing of lag")
@@ -64,7 +64,7 @@ func Lasts(duration time.Duration) error {
 	return nil
 }
 
-// Rising refuses rates that are not above 0, from low to high.
+// ValidateRates returns an error unless rates is non-empty, positive and sorted in ascending order.
 func Rising(rates []float64) error {
 	if len(rates) == 0 || !(rates[0] > 0) || !slices.IsSorted(rates) {
 		return errors.New("want one or more above 0, from low to high")
@@ -72,21 +72,21 @@ func Rising(rates []float64) error {
 	return nil
 }
 
-// Asked is the load that the flags describe, without its rate and duration. It installs wrk
-// where it is missing.
+// FromFlags returns the load that the command's flags describe, without a rate or duration. It installs wrk if
+// necessary.
 func Asked(ctx context.Context, l *experiment.Lab) (Load, error) {
 	return Load{
 		Write: l.String("write"), Rows: l.Int("batch"), Connections: l.Int("connections"), Seed: l.Int("seed"),
 	}, Install(ctx, func(note string) { l.Say("%s", note) })
 }
 
-// At is the same load at another rate.
+// WithRate returns a copy of l with the given rate and duration.
 func (l Load) At(rate float64, duration time.Duration) Load {
 	l.Rate, l.Duration = rate, duration
 	return l
 }
 
-// Pace is the rate in words.
+// DescribeRate formats the rate for messages.
 func (l Load) Pace() string {
 	if l.Rate == 0 {
 		return "as many writes/s as are answered"

@@ -11,16 +11,16 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-// Trial is what one load led to.
+// Trial holds the measurements of one load.
 type Trial struct {
 	Load     Load              `json:"load"`
-	Took     time.Duration     `json:"took_ns"`  // of the load
+	Took     time.Duration     `json:"took_ns"`  // duration of the load
 	Achieved float64           `json:"achieved"` // writes per second
-	Writes   uint64            `json:"writes"`   // acknowledged, those of gen too
+	Writes   uint64            `json:"writes"`   // acknowledged writes, including the latency probes
 	Failed   uint64            `json:"failed"`
 	Errors   map[string]uint64 `json:"errors,omitempty"`
 
-	// Drain is how long after the load all regions had everything, and -1 if they never had.
+	// DrainTime is the time from the end of the load until replication finished, or -1 if the wait timed out.
 	Drain time.Duration `json:"drain_ns"`
 
 	Windows   []Window  `json:"windows"`
@@ -30,9 +30,9 @@ type Trial struct {
 	started time.Time
 }
 
-// Window is a stretch of a trial, as clients saw it. Latencies are in milliseconds.
+// Window holds the throughput and client latencies of one interval of a trial. Latencies are in milliseconds.
 type Window struct {
-	At       float64 `json:"at"` // seconds after the start, its middle
+	At       float64 `json:"at"` // midpoint of the window, in seconds from the start
 	Writes   float64 `json:"writes_per_second"`
 	WriteP50 float64 `json:"write_p50_ms"`
 	WriteP99 float64 `json:"write_p99_ms"`
@@ -40,31 +40,32 @@ type Window struct {
 	ReadP99  float64 `json:"read_p99_ms"`
 }
 
-// Link is how one region's log reached another.
+// Link holds the replication lag from one region to another.
 type Link struct {
-	Name    string        `json:"name"`     // "us → eu"
-	Delay   time.Duration `json:"delay_ns"` // configured, one way
-	Visible meter.Spread  `json:"visible"`  // from a write's acknowledgement to its being read there, in the last two thirds
-	Lag     trend.Course  `json:"lag"`      // seconds: the age of the oldest entry that is missing
+	Name    string        `json:"name"`     // for example "us → eu"
+	Delay   time.Duration `json:"delay_ns"` // configured one-way latency
+	Visible meter.Spread  `json:"visible"`  // time from acknowledgement until the peer shows a write, in the last two thirds of the trial
+	Lag     trend.Course  `json:"lag"`      // age in seconds of the oldest unapplied entry
 }
 
-// Process is what one part of the world took.
+// Process holds the CPU and memory use of one process.
 type Process struct {
 	Name string       `json:"name"`
-	CPU  float64      `json:"cpu"` // processors, in the last two thirds
-	RSS  trend.Course `json:"rss"` // bytes
+	CPU  float64      `json:"cpu"` // average cores used in the last two thirds of the trial
+	RSS  trend.Course `json:"rss"` // resident memory in bytes
 }
 
 // Region reports whether the process is a region.
 func (p Process) Region() bool { return strings.HasPrefix(p.Name, "region-") }
 
-// DrainsWithin is how soon after a load that the links can carry all regions have everything.
+// MaxDrainTime is how soon after a sustainable load replication must finish.
 const DrainsWithin = 2 * time.Second
 
-// Drained reports whether all regions had everything soon after the load.
+// Drained reports whether replication finished within MaxDrainTime after the load.
 func (t *Trial) Drained() bool { return t.Drain >= 0 && t.Drain <= DrainsWithin }
 
-// Rising names the links whose lag rises. They are judged together (docs/decisions/014).
+// LinksWithRisingLag returns the names of the links whose lag rises, corrected for multiple comparisons
+// (docs/decisions/014).
 func (t *Trial) Rising() (names []string) {
 	for _, l := range t.Links {
 		if !l.Lag.Line.FlatAmong(len(t.Links)) {
@@ -74,25 +75,25 @@ func (t *Trial) Rising() (names []string) {
 	return names
 }
 
-// Rate and what follows are figures for tables and charts; times are in milliseconds.
+// Rate returns the achieved writes per second.
 func (t *Trial) Rate() float64 { return t.Achieved }
 
-// WriteP99 is that of clients, the median of the windows.
+// WriteP99 returns the median of the windows' p99 write latencies, in milliseconds.
 func (t *Trial) WriteP99() float64 {
 	return trend.Of(t.Windows, func(w Window) float64 { return w.WriteP99 }).Median
 }
 
-// ReadP99 is the same of reads.
+// ReadP99 returns the median of the windows' p99 read latencies, in milliseconds.
 func (t *Trial) ReadP99() float64 {
 	return trend.Of(t.Windows, func(w Window) float64 { return w.ReadP99 }).Median
 }
 
-// Visible is how late the worst link shows a write, by its median.
+// WorstVisibilityLag returns the highest median visibility lag of any link, in milliseconds.
 func (t *Trial) Visible() float64 {
 	return trend.Of(t.Links, func(l Link) float64 { return ms(l.Visible.P50) }).High
 }
 
-// DrainSeconds is Drain, and no number if regions never had everything.
+// DrainSeconds returns DrainTime in seconds, or NaN if replication did not finish.
 func (t *Trial) DrainSeconds() float64 {
 	if t.Drain < 0 {
 		return math.NaN()
@@ -100,7 +101,7 @@ func (t *Trial) DrainSeconds() float64 {
 	return t.Drain.Seconds()
 }
 
-// DrainText is Drain in words.
+// DrainText formats DrainTime for a table or message.
 func (t *Trial) DrainText() string {
 	if t.Drain < 0 {
 		return "never"
@@ -108,7 +109,7 @@ func (t *Trial) DrainText() string {
 	return report.Seconds(t.Drain) + " s"
 }
 
-// String is the trial in a line.
+// String returns a one-line summary of the trial.
 func (t *Trial) String() string {
 	return fmt.Sprintf("%s: %.0f writes/s achieved, write p99 %.1f ms, visible everywhere after %.0f ms, all regions have all after: %s",
 		t.Load.Pace(), t.Achieved, t.WriteP99(), t.Visible(), t.DrainText())
@@ -116,7 +117,7 @@ func (t *Trial) String() string {
 
 func ms(d time.Duration) float64 { return 1000 * d.Seconds() }
 
-// Acknowledged adds the writes of trials to a record, and claims that none of them failed.
+// ClaimAllAcknowledged adds the writes of trials to r.Writes, and adds the claim that no write failed.
 func Acknowledged(r *report.Record, trials ...*Trial) {
 	failed := uint64(0)
 	for _, t := range trials {
@@ -126,15 +127,16 @@ func Acknowledged(r *report.Record, trials ...*Trial) {
 	ClaimNone(r, failed)
 }
 
-// ClaimNone claims that beside the writes of the record none failed.
+// ClaimNoFailures adds the claim that every write was acknowledged. r.Writes must already count the successful writes.
 func ClaimNone(r *report.Record, failed uint64) {
 	r.Claim(failed == 0 && r.Writes > 0, "every write is acknowledged", "%d of %d were not", failed, r.Writes+failed)
 }
 
-// kept is the part of the offered rate that must be acknowledged.
+// minAchievedFraction is the fraction of the offered rate that must be acknowledged.
 const kept = 0.98
 
-// ClaimRate claims that the offered rate was kept. When may say in which part of the run.
+// ClaimRate adds the claim that the offered rate was achieved. when is an optional suffix of the claim's text, and
+// found is the format for achieved.
 func ClaimRate(r *report.Record, offered, achieved float64, when, found string) {
 	r.ClaimOfSpeed(achieved >= kept*offered, fmt.Sprintf("%.0f %% of %.0f writes/s are acknowledged%s", 100*kept, offered, when), found, achieved)
 }

@@ -41,18 +41,19 @@ func (l Load) Try(ctx context.Context, w *experiment.World) (*Trial, error) {
 	return t, err
 }
 
-// sampled is how often counters are read: a line through few seconds needs as many points.
+// sampleInterval returns how often metrics are sampled. Short loads are sampled more often, to give the regression
+// enough points.
 func (l Load) sampled() time.Duration {
 	return min(max(l.Duration/60, 250*time.Millisecond), time.Second)
 }
 
-// probe runs gen beside the load, window by window, until ctx is done. The last window, which that
-// cuts short, does not count.
+// probe measures client latency with a light open-loop load, one window at a time, until ctx is done. It discards the
+// final, incomplete window.
 func (t *Trial) probe(ctx context.Context, world *topology.Topology, m *meter.Meter) error {
 	cfg := gen.Config{
 		Workload: workload.Config{
 			Seed: uint64(t.Load.Seed), Keys: 10_000, Zipf: Zipf, Mix: workload.Mix{workload.Counter: 1, workload.Profile: 1},
-			Reads: 50, Prefix: "probe-", // it shares no key with the load
+			Reads: 50, Prefix: "probe-", // the probe shares no keys with the main load
 		},
 		Rate: 100, Duration: min(10*time.Second, t.Load.Duration/3), Places: gen.Regions(world),
 	}
@@ -76,7 +77,7 @@ func (t *Trial) probe(ctx context.Context, world *topology.Topology, m *meter.Me
 	}
 }
 
-// add fills in what is known when the load has ended.
+// addResults completes t from wrk's statistics and the meter's samples, after the load has ended.
 func (t *Trial) add(answers Answers, m *meter.Meter) {
 	t.Achieved = answers.Rate()
 	t.Writes += answers.Writes
@@ -84,7 +85,7 @@ func (t *Trial) add(answers Answers, m *meter.Meter) {
 	t.Errors = answers.Errors
 	end := t.started.Add(t.Took)
 	all, warm := m.Report(t.started, end), m.Report(t.started.Add(t.Took/3), end)
-	for i, l := range all.Links { // those of warm have the same order
+	for i, l := range all.Links { // warm.Links has the same order
 		t.Links = append(t.Links, Link{Name: l.Origin + " → " + l.Region, Delay: l.Delay, Visible: warm.Links[i].Visible, Lag: trend.CourseOf(l.Lag)})
 	}
 	for i, p := range all.Processes {

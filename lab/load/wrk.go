@@ -23,7 +23,7 @@ import (
 //go:embed upsert.lua
 var script string
 
-// Install installs wrk where it is missing. say is told what takes long.
+// Install installs wrk if it is missing, and reports progress through say.
 func Install(ctx context.Context, say func(string)) error {
 	if _, err := exec.LookPath("wrk"); err == nil {
 		return nil
@@ -32,8 +32,7 @@ func Install(ctx context.Context, say func(string)) error {
 	return apt.Install(ctx, "wrk")
 }
 
-// Send sends the load to some regions at once, each from a process of its own, and returns when
-// all of it was answered or given up.
+// Send runs one wrk process for each given region concurrently, and returns their combined statistics.
 func (l Load) Send(ctx context.Context, to ...topology.Region) (Answers, error) {
 	file, err := writeScript()
 	if err != nil {
@@ -66,11 +65,11 @@ func writeScript() (string, error) {
 	return f.Name(), errors.Join(err, f.Close())
 }
 
-// arguments are wrk's own, then those of the script, for the i-th region. Each has a seed of its own.
+// arguments returns the arguments of wrk and of its script for region to[i]. Each region gets a different seed.
 func (l Load) arguments(i int, to []topology.Region, script string) []string {
-	requests := l.Rate / float64(len(to)*l.Rows) // per second
+	requests := l.Rate / float64(len(to)*l.Rows) // requests per second to this region
 	connections := l.Connections
-	if requests > 0 { // all are used within 5 s: a region closes one that brings nothing for 10 s
+	if requests > 0 { // use every connection within 5 s: a region closes one that sends nothing for 10 s
 		connections = min(connections, max(1, int(5*requests)))
 	}
 	return []string{

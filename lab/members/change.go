@@ -13,7 +13,8 @@ import (
 	"github.com/pangea-db/pangea/local/stack"
 )
 
-// comeAndGo has regions join the world, and leave it: the first of them is lost, the second is removed, the last stays.
+// changeMembership adds the regions in r.joining one by one. It then destroys the first of them and decommissions the
+// second.
 func (r *Round) comeAndGo(ctx context.Context, n *newcomers) error {
 	if err := r.rest(ctx, n.World); err != nil {
 		return err
@@ -42,7 +43,7 @@ func (r *Round) comeAndGo(ctx context.Context, n *newcomers) error {
 	return r.rest(ctx, n.World)
 }
 
-// lose destroys a region, and has the others go on without it.
+// destroyAndRemove destroys the named region with its disks, and then force-removes it from the world.
 func (r *Round) lose(ctx context.Context, n *newcomers, name string) error {
 	fault, err := n.Chaos().Destroy([]string{name})
 	if err != nil {
@@ -70,7 +71,7 @@ func (r *Round) change(ctx context.Context, w *experiment.World, what string, do
 	return r.stage(w, what, true, func() error { return w.Change(ctx, do) })
 }
 
-// rest is a stage in which nothing changes.
+// runSteadyStage runs a stage without a membership change.
 func (r *Round) rest(ctx context.Context, w *experiment.World) error {
 	what := fmt.Sprintf("%d regions", serving(w))
 	if len(w.Topology.Regions) > serving(w) {
@@ -79,17 +80,17 @@ func (r *Round) rest(ctx context.Context, w *experiment.World) error {
 	return r.stage(w, what, false, func() error { return chaos.Wait(ctx, r.lasts) })
 }
 
-// newcomers are the clients of regions that join a world.
+// newRegionClients manages the clients that write directly to newly added regions.
 type newcomers struct {
 	*experiment.World
 	told experiment.Recording
-	ends map[string]func() error // by region: it ends its clients, and may be called again
+	ends map[string]func() error // idempotent function that stops the clients of each region
 }
 
-// perAck is the rate of operations straight on a new region, with each kind of acknowledgement.
+// ratePerAckMode is the number of operations per second sent directly to a new region with each X-Ack mode.
 const perAck = 20
 
-// write has clients of a new region write to it, with X-Ack: local and peer.
+// start starts two loads on a new region, one with X-Ack: local and one with X-Ack: peer.
 func (n *newcomers) write(ctx context.Context, region string) {
 	ctx, stop := context.WithCancel(ctx)
 	var sending errgroup.Group
@@ -111,6 +112,6 @@ func (n *newcomers) write(ctx context.Context, region string) {
 
 func (n *newcomers) endAll() {
 	for _, end := range n.ends {
-		_ = end() // what it says was returned before, or the history has the same error
+		_ = end() // the error was either returned earlier or is reported when the history is closed
 	}
 }

@@ -1,12 +1,12 @@
-// Package members has regions join a world under load and leave it, and looks what is lost, and what clients of the
-// others notice.
+// Package members adds and removes regions under load. It checks which writes are lost, and measures the effect on
+// clients of the other regions.
 //
 //	us, eu ─▶ ap, sa and af are added ─▶ ap is lost with its disks, and taken out ─▶ sa is removed ─▶ us, eu, af
 //	then all five for as long, with the clients of all, and nothing changes; and both again
 //	after each: the history of all loads against what the regions hold (gen/audit)
 //
-// Clients near us and eu come by the routers. Those of a new region write straight to it until it is gone: what it
-// acknowledges while it leaves has to stay too.
+// Clients near us and eu use the routers. Clients of a new region write directly to that region until it is gone,
+// because writes that it acknowledges during decommissioning must survive too.
 //
 // Failure handling: a change that cannot be completed ends the experiment with an error. A broken claim is a result.
 package members
@@ -32,7 +32,7 @@ times that of the five that do not change.
 
 For example: pangea exp members, or pangea exp members -short`
 
-// Experiment is the one of a world whose members change.
+// Experiment returns the experiment that changes the membership under load.
 func Experiment() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "members",
@@ -70,26 +70,26 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	return l.Record(record(rounds, l.Float("rate"), report.NetworkOf(world)))
 }
 
-// Round is the load on one world, from its beginning to its end.
+// Round is one run of the load on a fresh world, with or without membership changes.
 type Round struct {
 	Changes bool                  `json:"changes"`
 	Stages  []*Stage              `json:"stages"`
-	Lost    string                `json:"lost,omitempty"` // the region that was
-	Taken   int                   `json:"taken"`          // writes that it had acknowledged
+	Lost    string                `json:"lost,omitempty"` // name of the destroyed region
+	Taken   int                   `json:"taken"`          // writes that the destroyed region had acknowledged
 	Served  map[string]int        `json:"served"`         // writes that each region acknowledged in the last stage
 	Told    *experiment.Judgement `json:"told"`
 
-	lasts   time.Duration // each stage in which nothing changes
+	lasts   time.Duration // duration of each stage without a membership change
 	joining []string
 }
 
-// mix has more handles than people claim, so that a time without an answer is seen.
+// mix has an unrealistically high share of handle claims, so that short outages of handles are visible.
 const mix = "counter=35,profile=15,tags=15,prefs=15,handle=20"
 
-// keys begins the names of all that is written.
+// keyPrefix is the prefix of all keys that the experiment writes.
 const keys = "members"
 
-// observe puts the load on a fresh world, and judges what clients were told.
+// runRound runs r on a fresh world and checks the recorded history.
 func observe(ctx context.Context, l *experiment.Lab, world *topology.Topology, r *Round) (*Round, error) {
 	return r, l.In(ctx, world, func(w *experiment.World) (err error) {
 		load, stay := w.Load(keys, mix), w.Topology.Names()[:first]
@@ -115,5 +115,5 @@ func observe(ctx context.Context, l *experiment.Lab, world *topology.Topology, r
 	})
 }
 
-// lasted is how long the stages took.
+// duration returns the time from the start of the first stage to the end of the last.
 func (r *Round) lasted() time.Duration { return r.Stages[len(r.Stages)-1].End.Sub(r.Stages[0].Begin) }

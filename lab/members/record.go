@@ -14,8 +14,8 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-// The bounds of the p99 of local writes, as a multiple of that of a world of all regions that does not change, and of the time in which
-// no claim of a handle is answered.
+// maxSlowdown limits the p99 of local writes, as a multiple of the p99 with all regions and fixed membership.
+// maxClaimGap limits the time between successful responses to handle claims.
 const slower, silence = 1.5, 10 * time.Second
 
 func record(rounds []*Round, rate float64, network report.Network) *report.Record {
@@ -61,7 +61,7 @@ func (r *Round) claim(of report.Subject) {
 		"%d of them are wrong or undecided after %d operations", handles.Violated, handles.Checked)
 }
 
-// claimSpeed adds the claims that a busy machine may break.
+// claimSpeed adds the timing-dependent claims.
 func claimSpeed(of report.Subject, rounds []*Round) {
 	of = of.Headline()
 	everything := func(int, *Stage) bool { return true }
@@ -82,7 +82,7 @@ func claimSpeed(of report.Subject, rounds []*Round) {
 	of.Class(workload.Handle).ClaimOfSpeed(silent > 0 && silent <= silence, "claims of handles go on: one is answered at least every 10 s", "%.1f s", silent.Seconds())
 }
 
-// ease is how busy processors were while nothing changed, in %.
+// baselineCPU returns the median CPU utilisation, in percent, of the rounds without membership changes.
 func ease(rounds []*Round) float64 {
 	var busy []float64
 	for _, r := range rounds {
@@ -93,7 +93,8 @@ func ease(rounds []*Round) float64 {
 	return trend.Summarise(busy).Median
 }
 
-// took sums up the local writes of some stages, in ms.
+// writeLatency summarises the latency in ms of local writes in the stages that wanted selects, over the rounds with or
+// without changes.
 func took(rounds []*Round, changes bool, wanted func(int, *Stage) bool) trend.Summary {
 	var all []float64
 	for _, r := range rounds {

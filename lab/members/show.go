@@ -9,7 +9,8 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-// stages is a table of what clients of the first two regions saw in each stage, of all rounds together.
+// stagesTable returns the latency and failures that clients of the first two regions saw in each stage, over all
+// rounds.
 func stages(rounds []*Round) report.Table {
 	t := report.Table{
 		Caption: "Each stage, of all rounds together. A region that is added serves after the time that it took, and one that is removed has ended. " +
@@ -38,7 +39,7 @@ func stages(rounds []*Round) report.Table {
 	return t
 }
 
-// firstOf are the stages of the first round of a kind.
+// firstRoundStages returns the stages of the first round whose ChangesMembership equals changes.
 func firstOf(rounds []*Round, changes bool) []*Stage {
 	for _, r := range rounds {
 		if r.Changes == changes {
@@ -48,7 +49,7 @@ func firstOf(rounds []*Round, changes bool) []*Stage {
 	return nil
 }
 
-// gone is a table of what went with the lost regions.
+// lostWritesTable returns a table of the acknowledged writes that were lost with each destroyed region.
 func gone(rounds []*Round) report.Table {
 	t := report.Table{
 		Caption: "Writes that were lost with the disks of a region, as X-Ack: local permits. Their age is that at its last answer.",
@@ -63,7 +64,7 @@ func gone(rounds []*Round) report.Table {
 	return t
 }
 
-// charts show the last round of each kind: the time that writes took, and how many regions there were.
+// charts plots write latency and the number of regions over time, for the last round with and the last without changes.
 func charts(rounds []*Round) []report.Chart {
 	if len(rounds) < 2 {
 		return nil
@@ -82,7 +83,7 @@ func charts(rounds []*Round) []report.Chart {
 
 const interval = 2 * time.Second
 
-// course is the p99 of each interval.
+// p99Series returns the p99 write latency of each interval of the round.
 func (r *Round) course() (points []report.XY) {
 	took := map[int][]float64{}
 	for _, s := range r.Stages {
@@ -97,7 +98,8 @@ func (r *Round) course() (points []report.XY) {
 	return points
 }
 
-// steps is how many regions served. A slope is a change, and lasts as long as that.
+// regionCountSeries returns the number of serving regions over time. A membership change appears as a slope that spans
+// its duration.
 func (r *Round) steps() (points []report.XY) {
 	before := r.Stages[0].Regions
 	for _, s := range r.Stages {

@@ -12,25 +12,25 @@ import (
 	"github.com/pangea-db/pangea/lab/experiment"
 )
 
-// Stage is a part of a round: a change, or a time without one. What clients saw is of those near the regions that are
-// there all the time.
+// Stage is a period of a round: either one membership change or the steady time between changes. Its statistics cover
+// only clients of the initial regions.
 type Stage struct {
 	What    string        `json:"what"`
 	Changes bool          `json:"changes"`
 	Begin   time.Time     `json:"begin"`
 	End     time.Time     `json:"end"`
-	Regions int           `json:"regions"`   // that serve at its end
-	Busy    float64       `json:"busy"`      // % of the time of all processors
-	Failed  int           `json:"failed"`    // local writes without a good answer
-	Silent  time.Duration `json:"silent_ns"` // the longest time without an answer to a claim of a handle that lies in it, or reaches into it
+	Regions int           `json:"regions"`   // number of regions serving at the end of the stage
+	Busy    float64       `json:"busy"`      // utilisation of all processors
+	Failed  int           `json:"failed"`    // local writes that did not succeed
+	Silent  time.Duration `json:"silent_ns"` // longest gap between responses to handle claims that overlaps the stage
 
 	writes []write
 }
 
-// write is a local one that was answered well.
+// write is the timing of one successful local write.
 type write struct {
 	sent time.Time
-	took float64 // ms
+	took float64 // latency in milliseconds
 }
 
 func (r *Round) stage(w *experiment.World, what string, changes bool, do func() error) error {
@@ -46,7 +46,7 @@ func (r *Round) stage(w *experiment.World, what string, changes bool, do func() 
 	return err
 }
 
-// busy is how much processors had to do since it was last asked, or 0 if the system does not say it.
+// cpuPercent returns the machine's CPU utilisation since the previous call, or 0 if it is unavailable.
 func busy() float64 {
 	percent, err := cpu.Percent(0, false)
 	if err != nil || len(percent) == 0 {
@@ -55,15 +55,15 @@ func busy() float64 {
 	return percent[0]
 }
 
-// serving is how many regions the world has, without the lost one.
+// countServing returns the number of regions in w that have not been destroyed.
 func serving(w *experiment.World) int {
 	return len(slices.DeleteFunc(w.Topology.Names(), func(name string) bool { return w.Lost[name] }))
 }
 
 func (s *Stage) took() float64 { return s.End.Sub(s.Begin).Seconds() }
 
-// look finds in the history what clients saw in each stage. The load is open: each operation is sent when it is due,
-// whatever became of those before it. So the time that a write takes counts from then.
+// analyseHistory computes each stage's statistics from h. stay names the initial regions, and left the regions that
+// remain at the end. The load is an open loop, so a slow write does not delay the start of later writes.
 func (r *Round) look(h *history.History, stay, left []string) {
 	r.Served = map[string]int{}
 	for _, name := range left {
@@ -92,7 +92,7 @@ func (r *Round) look(h *history.History, stay, left []string) {
 	r.listen(claims)
 }
 
-// at is the stage of a moment. What is sent before the first or after the last one belongs to these.
+// stageAt returns the stage that contains moment. A time outside all stages maps to the first or last stage.
 func (r *Round) at(moment time.Time) *Stage {
 	for _, s := range r.Stages {
 		if moment.Before(s.End) {
@@ -110,7 +110,7 @@ func (s *Stage) add(o *history.Record, sent time.Time) {
 	s.writes = append(s.writes, write{sent, float64(o.End-o.Start) / 1e6})
 }
 
-// listen finds the longest time without an answer to a claim.
+// findClaimGaps sets each stage's LongestClaimGap from the times of the responses to handle claims.
 func (r *Round) listen(answers []time.Time) {
 	end := r.Stages[len(r.Stages)-1].End
 	answers = append(answers, end)

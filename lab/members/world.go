@@ -10,11 +10,11 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// first is how many regions there are in the beginning, and all how many at most.
+// The number of regions at the start of a round, and after all have joined.
 const first, all = 2, 5
 
-// beginning is a world with room for all regions, of which only the first are there. The others are marked as removed,
-// so their addresses are known. They are those of topology.yaml, and more on free ports if it has too few.
+// initialTopology returns a topology of maxRegions regions, in which all but the first initialRegions are marked as
+// removed, so that their addresses are known in advance. If base has too few regions, more are added on free ports.
 func beginning(base *topology.Topology) (*topology.Topology, error) {
 	w := *base
 	w.Regions = slices.Clone(base.Regions[:min(all, len(base.Regions))])
@@ -42,7 +42,7 @@ func beginning(base *topology.Topology) (*topology.Topology, error) {
 	return &w, p.err
 }
 
-// complete is the world with all regions from its beginning.
+// fullTopology returns a copy of the initial topology in which no region is marked as removed.
 func complete(beginning *topology.Topology) *topology.Topology {
 	w := *beginning
 	w.Regions = slices.Clone(w.Regions)
@@ -52,7 +52,7 @@ func complete(beginning *topology.Topology) *topology.Topology {
 	return &w
 }
 
-// usual is the round trip between two regions of which topology.yaml says nothing.
+// defaultRTT is the round-trip time for pairs of regions that topology.yaml does not list.
 const usual = 100 * time.Millisecond
 
 func distances(w *topology.Topology) map[string]time.Duration {
@@ -67,7 +67,7 @@ func distances(w *topology.Topology) map[string]time.Duration {
 	return rtt
 }
 
-// ports are free ones, each given once.
+// portAllocator hands out free local addresses, each at most once.
 type ports struct {
 	taken map[string]bool
 	err   error

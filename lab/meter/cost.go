@@ -10,8 +10,8 @@ import (
 	processors "github.com/shirou/gopsutil/v4/cpu"
 )
 
-// Cost is the processor time that some parts take, with all their descendants, while something is done. The kinds are the
-// names of parts up to the "-".
+// TotalCPU returns the CPU time that processes of the given kinds, and their descendants, use while do runs. The kind
+// of a process is its name up to the first "-".
 func Cost(ctx context.Context, parts Parts, kinds []string, do func() error) (sum time.Duration, err error) {
 	pids, err := parts.Pids()
 	if err != nil {
@@ -26,8 +26,8 @@ func Cost(ctx context.Context, parts Parts, kinds []string, do func() error) (su
 	return sum, err
 }
 
-// Costs is the processor time of each named process while something is done. It includes descendants that have no name and
-// still run in the end. Under the name Stolen it has the time that the host of a virtual machine gave to others.
+// CPUByProcess returns the CPU time that each named process uses while do runs, including unnamed descendants that are
+// still running at the end. The result also holds the machine's steal time, under StealTimeKey.
 func Costs(ctx context.Context, pids map[string]int, do func() error) (map[string]time.Duration, error) {
 	names := map[int32]string{}
 	for name, pid := range pids {
@@ -43,10 +43,10 @@ func Costs(ctx context.Context, pids map[string]int, do func() error) (map[strin
 	return a.cpu, errors.Join(done, err)
 }
 
-// Stolen is a name in the result of Costs.
+// StealTimeKey is the key under which CPUByProcess reports the CPU time that the hypervisor gave to other guests.
 const Stolen = "stolen"
 
-// stolen is 0 where the system does not tell.
+// stealTime returns the machine's cumulative CPU steal time, or 0 if it is unavailable.
 func stolen(ctx context.Context) time.Duration {
 	times, err := processors.TimesWithContext(ctx, false)
 	if err != nil || len(times) == 0 {

@@ -11,11 +11,11 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Drain waits until all regions have applied all that any had when it was called, and returns how
-// long that took. Its error says who lacks what.
+// Drain waits until every region has applied all entries that any region had applied at the call, and returns how long
+// that took. On timeout, the error names a region that is behind.
 func Drain(ctx context.Context, regions map[string]*client.Client) (time.Duration, error) {
 	var (
-		heads   crdt.Vector // at the first look at all of them
+		heads   crdt.Vector // target vector, fixed by the first poll that reaches all regions
 		missing error
 		start   = time.Now()
 	)
@@ -29,7 +29,8 @@ func Drain(ctx context.Context, regions map[string]*client.Client) (time.Duratio
 	return time.Since(start), err
 }
 
-// behind says who lacks something, or that somebody cannot be asked.
+// checkCaughtUp returns an error if a region is unreachable or has not applied *heads. If *heads is nil, it first sets
+// it to the join of all regions' vectors.
 func behind(regions map[string]*client.Client, heads *crdt.Vector) error {
 	all, vectors := crdt.Vector{}, map[string]crdt.Vector{}
 	for name, c := range regions {
@@ -51,7 +52,7 @@ func behind(regions map[string]*client.Client, heads *crdt.Vector) error {
 	return nil
 }
 
-// Applied is what a region shows.
+// Applied returns the version vector that the region behind c has applied.
 func Applied(c *client.Client) (crdt.Vector, error) {
 	var s region.Status
 	if err := c.Get("/status", &s); err != nil {
@@ -60,7 +61,7 @@ func Applied(c *client.Client) (crdt.Vector, error) {
 	return crdt.ParseVector(s.Vector)
 }
 
-// Stored is what a region has, whether it shows it or not.
+// Stored returns the version vector that the region behind c has stored, including entries that it has not applied yet.
 func Stored(c *client.Client) (crdt.Vector, error) {
 	var s region.Status
 	if err := c.Get("/status", &s); err != nil {
@@ -69,7 +70,7 @@ func Stored(c *client.Client) (crdt.Vector, error) {
 	return crdt.ParseVector(s.Stored)
 }
 
-// Own is the part of a vector that is of the logs that a region itself writes.
+// FilterByRegion returns the components of v for the logs that region writes, in any epoch.
 func Own(v crdt.Vector, region string) crdt.Vector {
 	logs := crdt.Vector{}
 	for log, seq := range v {

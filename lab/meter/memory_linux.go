@@ -6,7 +6,7 @@ import (
 	"github.com/shirou/gopsutil/v4/process"
 )
 
-// memory is what a process has for itself and with others.
+// memory returns the private and the shared resident bytes of p.
 func memory(ctx context.Context, p *process.Process) (own, shared int64, err error) {
 	info, err := p.MemoryInfoExWithContext(ctx)
 	if err != nil {

@@ -8,8 +8,8 @@ import (
 	"github.com/shirou/gopsutil/v4/process"
 )
 
-// memory is what a process has. Only Linux tells which of it others have too, so what several
-// processes share counts for each of them.
+// memory returns the resident bytes of p as private. Only Linux reports shared memory separately, so here it counts
+// once per process.
 func memory(ctx context.Context, p *process.Process) (own, shared int64, err error) {
 	info, err := p.MemoryInfoWithContext(ctx)
 	if err != nil {

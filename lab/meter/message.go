@@ -11,10 +11,10 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// messenger sends messages on one region's NATS, past every link, and receives them
-// over the link of each other region.
+// linkProber measures raw link latency. It publishes directly to one region's NATS server, and subscribes through the
+// link of each peer.
 type messenger struct {
-	begun   time.Time // what the content of a message counts from
+	begun   time.Time // base time of the timestamps in the messages
 	sender  *nats.Conn
 	readers []*nats.Conn
 }
@@ -46,7 +46,7 @@ func newMessenger(world *topology.Topology, origin string, t *trips) (*messenger
 	return m, nil
 }
 
-// connect reaches the NATS of origin as a region does.
+// connect connects to the NATS server of origin at the address that region uses.
 func connect(world *topology.Topology, region, origin string) (*nats.Conn, error) {
 	conn, err := nats.Connect("nats://"+world.Address(region, origin, topology.NATS), nats.Name("meter"), nats.MaxReconnects(-1),
 		nats.RetryOnFailedConnect(true), nats.ReconnectWait(time.Second))
@@ -56,10 +56,10 @@ func connect(world *topology.Topology, region, origin string) (*nats.Conn, error
 	return conn, nil
 }
 
-// send is one probe of all links to the region.
+// send publishes one timestamp, which probes the links to all peers.
 func (m *messenger) send(context.Context) {
 	sent := strconv.AppendInt(nil, int64(time.Since(m.begun)), 10)
-	_ = m.sender.Publish(messageSubject, sent) // what does not leave leaves no sample
+	_ = m.sender.Publish(messageSubject, sent) // a failed publish just yields no sample
 }
 
 func (m *messenger) close() {

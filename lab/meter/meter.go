@@ -1,4 +1,4 @@
-// Package meter measures, from outside, what a world costs and how far behind its regions are.
+// Package meter measures the resource use and replication lag of a world from outside its processes.
 //
 //	a second ─▶ CPU and memory of each process (the system's count)
 //	         ─▶ WAL position of each Postgres, if asked for
@@ -7,13 +7,13 @@
 //	         ─▶ a message on its NATS, received over each link to it: the path of the log
 //	         ─▶ a write to it, read from each other region: when it is visible there
 //
-// The messages travel through the same proxies as the log, under the same load, on one machine with
-// one clock: what they take is what distance costs today, and the rest of the visibility lag is
-// Pangea's. The writes are counters with keys of their own.
+// Probe messages travel through the same proxies as the log, under the same load, and are timed by one clock. Their
+// latency is therefore the network's share of the visibility lag, and the rest is Pangea's. Probe writes increment
+// dedicated counters.
 //
-// What is counted since the start of a process is told as the difference over a window of time, and
-// any number of windows can be had of one run. A figure that could not be had is absent, never zero:
-// a part that does not answer leaves no sample, and is asked again.
+// Cumulative counters are reported as their increase over a time window, and one run can report any number of windows.
+// An unavailable value is omitted rather than zero: a process that does not respond yields no sample, and is polled
+// again.
 package meter
 
 import (
@@ -27,17 +27,16 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Parts are the processes of what is watched.
+// ProcessSet lists the processes to measure.
 type Parts interface {
-	// PartNames lists them in the order of reports.
+	// PartNames returns the names of the processes, in the order in which reports list them.
 	PartNames() []string
 
-	// Pids are those of the parts that are alive, by name, as far as they are on this
-	// machine.
+	// Pids returns the pids of the processes that are running on this machine, by name.
 	Pids() (map[string]int, error)
 }
 
-// Meter watches a world, and the processes that it is made of. It is safe for concurrent use.
+// Meter samples a world and its processes. It is safe for concurrent use.
 type Meter struct {
 	world             *topology.Topology
 	parts             Parts
@@ -46,19 +45,19 @@ type Meter struct {
 	messages, visible trips
 
 	mu      sync.Mutex
-	names   []string         // of the processes, in the order of reports
-	added   map[int32]string // what is no part
+	names   []string         // process names, in report order
+	added   map[int32]string // names of the processes added by Watch, by pid
 	samples []sample
 }
 
-// New is a meter that reads counters so often. database opens that of a region, for the position of
-// its WAL; without it nothing is told of WAL.
+// New returns a Meter that samples at the given interval. database opens a region's database to read its WAL position;
+// if it is nil, WAL is not measured.
 func New(world *topology.Topology, parts Parts, every time.Duration, database func(region string) (*sql.DB, error)) *Meter {
 	return &Meter{world: world, parts: parts, every: every, database: database, names: slices.Clone(parts.PartNames()), added: map[int32]string{}}
 }
 
-// Watch adds a process that is no part, such as one that makes load. Of several with one
-// name the sum is told.
+// Watch adds a process from outside the world, such as a load generator. Processes with the same name are reported as
+// their sum.
 func (m *Meter) Watch(name string, pid int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -71,8 +70,7 @@ func (m *Meter) Watch(name string, pid int) {
 // probeEvery is how often each region is probed.
 const probeEvery = 100 * time.Millisecond
 
-// Run watches until ctx is done, and then returns nil. Reports can be had meanwhile
-// and after.
+// Run samples and probes until ctx is done, and then returns nil. Report may be called during and after Run.
 func (m *Meter) Run(ctx context.Context) error {
 	s, err := newSampler(m)
 	if err != nil {
@@ -88,7 +86,7 @@ func (m *Meter) Run(ctx context.Context) error {
 		defer witness.http.CloseIdleConnections()
 		probes.Go(func() { onTime(ctx, witness.look) })
 		if m.world.Trust != "" && !m.world.Insecure {
-			continue // its NATS takes nobody's messages
+			continue // a secured NATS server does not accept probe messages
 		}
 		sender, err := newMessenger(m.world, r.Name, &m.messages)
 		if err != nil {
@@ -121,7 +119,8 @@ func (m *Meter) watched() map[int32]string {
 	return maps.Clone(m.added)
 }
 
-// onTime probes when it is due, however long that takes, and waits for those under way.
+// probePeriodically starts probe in a new goroutine at each tick until ctx is done, and then waits for the running
+// probes.
 func onTime(ctx context.Context, probe func(context.Context)) {
 	var underWay sync.WaitGroup
 	defer underWay.Wait()

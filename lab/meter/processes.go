@@ -8,26 +8,26 @@ import (
 	"github.com/shirou/gopsutil/v4/process"
 )
 
-// use is what a part has taken since it was first seen, and what it holds.
+// usage is the CPU time that a process tree has used since it was first sampled, and its current resident memory.
 type use struct {
 	cpu time.Duration
 	rss int64
 }
 
-// account adds up what processes take. A part's children come and go, and what one took
-// that has ended since counts.
+// cpuTracker accumulates CPU time for each named process tree. Time that was sampled from a child still counts after
+// the child exits.
 type account struct {
 	cpu    map[string]time.Duration
-	last   map[int32]time.Duration // of each process when it was last seen
-	parent map[int32]int32         // of each process that was ever seen: asking costs most
-	seen   bool                    // there was a first look
+	last   map[int32]time.Duration // CPU time of each pid at its latest sample
+	parent map[int32]int32         // cache of parent pids, which are expensive to look up
+	seen   bool                    // whether the first sample has been taken
 }
 
 func newAccount() *account {
 	return &account{cpu: map[string]time.Duration{}, last: map[int32]time.Duration{}, parent: map[int32]int32{}}
 }
 
-// look reads what the parts, given by their pids, and all their descendants have taken.
+// sample returns the usage of each process in parts, which maps pids to names, including all its descendants.
 func (a *account) look(ctx context.Context, parts map[int32]string) (map[string]use, error) {
 	pids, err := process.PidsWithContext(ctx)
 	if err != nil {
@@ -43,7 +43,7 @@ func (a *account) look(ctx context.Context, parts map[int32]string) (map[string]
 		times, err := p.TimesWithContext(ctx)
 		own, common, gone := memory(ctx, p)
 		if err != nil || gone != nil {
-			continue // it has ended meanwhile
+			continue // the process has exited
 		}
 		a.add(part, pid, seconds(times.User+times.System))
 		shared[part] = max(shared[part], common)
@@ -56,21 +56,21 @@ func (a *account) look(ctx context.Context, parts map[int32]string) (map[string]
 	return uses, nil
 }
 
-// part is the one that a process is, or descends from, and empty if it is of none.
+// ownerOf returns the name that parts gives to pid or to its nearest ancestor, or "" if there is none.
 func (a *account) part(ctx context.Context, pid int32, parts map[int32]string) string {
 	for pid > 1 && parts[pid] == "" {
 		if _, known := a.parent[pid]; !known {
-			a.parent[pid], _ = (&process.Process{Pid: pid}).PpidWithContext(ctx) // 0 if it has ended
+			a.parent[pid], _ = (&process.Process{Pid: pid}).PpidWithContext(ctx) // 0 if the process has exited
 		}
 		pid = a.parent[pid]
 	}
 	return parts[pid]
 }
 
-// add counts what a process took since the last look.
+// add charges the CPU time that pid has used since the previous sample to part.
 func (a *account) add(part string, pid int32, cpu time.Duration) {
 	last, known := a.last[pid]
-	if known || a.seen { // else it took all of it before the first look
+	if known || a.seen { // the first sample only sets the baseline
 		a.cpu[part] += max(0, cpu-last)
 	}
 	a.last[pid] = cpu

@@ -9,53 +9,53 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-// Report is what was seen in a window of time.
+// Report holds the measurements of one time window.
 type Report struct {
 	Took time.Duration `json:"took_ns"`
 
-	Processes []Process `json:"processes"` // in the order of starting, then those that were added
-	Logs      []Log     `json:"logs"`      // one of each region, in the order of topology.yaml
+	Processes []Process `json:"processes"` // in start order, followed by the processes added by Watch
+	Logs      []Log     `json:"logs"`      // one log per region, in the order of topology.yaml
 	Links     []Link    `json:"links"`     // ordered by origin, then region
 }
 
-// Process is what one part of the stack took; a Postgres with all its children.
+// Process holds the resource use of one process and its descendants.
 type Process struct {
 	Name string        `json:"name"`
-	CPU  time.Duration `json:"cpu_ns"` // user and system, in the window
-	RSS  []trend.Point `json:"rss"`    // bytes; memory that processes share counts once
+	CPU  time.Duration `json:"cpu_ns"` // user and system time within the window
+	RSS  []trend.Point `json:"rss"`    // resident bytes; shared memory counts once
 }
 
 // Log is how a region's own log grew in the window.
 type Log struct {
 	Region  string `json:"region"`
-	Events  uint64 `json:"events"`       // committed by its clients
-	Entries uint64 `json:"entries"`      // published to its stream
-	Stream  uint64 `json:"stream_bytes"` // of those entries
-	WAL     uint64 `json:"wal_bytes"`    // of its database: own writes and those of others
+	Events  uint64 `json:"events"`       // events committed by the region's clients
+	Entries uint64 `json:"entries"`      // entries published to the region's stream
+	Stream  uint64 `json:"stream_bytes"` // size of the published entries
+	WAL     uint64 `json:"wal_bytes"`    // WAL written for both local and replicated writes
 }
 
-// Link is the way of one region's log to another region.
+// Link holds the latency and replication lag from Origin to Region.
 type Link struct {
 	Origin string        `json:"origin"`
 	Region string        `json:"region"`
-	Delay  time.Duration `json:"delay_ns"` // configured, one way
+	Delay  time.Duration `json:"delay_ns"` // configured one-way latency
 
-	Message Spread `json:"message"` // from a message's sending to its arrival, over the link
-	Visible Spread `json:"visible"` // from a write's acknowledgement at the origin to its being read here
-	Applied Spread `json:"applied"` // from commit to commit, of every entry, as the region itself measures it
+	Message Spread `json:"message"` // one-way latency of a probe message over the link
+	Visible Spread `json:"visible"` // time from a write's acknowledgement at Origin until Region shows it
+	Applied Spread `json:"applied"` // time from commit at Origin to commit at Region, from Region's metrics
 
-	Lag []trend.Point `json:"lag"` // seconds: age of the oldest entry that is missing
+	Lag []trend.Point `json:"lag"` // age in seconds of the oldest unapplied entry
 }
 
-// Spread is how a duration was distributed.
+// Distribution summarises a set of latencies.
 type Spread struct {
 	Count uint64        `json:"count"`
-	Lost  uint64        `json:"lost,omitempty"` // that took longer than anyone waited
+	Lost  uint64        `json:"lost,omitempty"` // probes that timed out or failed
 	P50   time.Duration `json:"p50_ns"`
 	P99   time.Duration `json:"p99_ns"`
 }
 
-// Events is how many the clients of all regions committed.
+// Events returns the number of events committed in all regions.
 func (r *Report) Events() (sum uint64) {
 	for _, l := range r.Logs {
 		sum += l.Events
@@ -63,8 +63,8 @@ func (r *Report) Events() (sum uint64) {
 	return sum
 }
 
-// Report tells what was seen between two moments: of counters, between the first and
-// the last look that lie within.
+// Report returns the measurements between from and to. Counters are compared between the first and last samples in that
+// window.
 func (m *Meter) Report(from, to time.Time) *Report {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -96,10 +96,10 @@ func (m *Meter) Report(from, to time.Time) *Report {
 	return r
 }
 
-// window is the samples of a stretch of time, in its order.
+// window holds the samples of a time range, in chronological order.
 type window []sample
 
-// series is a figure by seconds since the first sample.
+// series returns the values of k, with times in seconds since the first sample.
 func (w window) series(k key) (points []trend.Point) {
 	for _, s := range w {
 		if value, ok := s.values[k]; ok {
@@ -109,7 +109,7 @@ func (w window) series(k key) (points []trend.Point) {
 	return points
 }
 
-// grown is how much a counter rose; one that fell has begun anew.
+// increase returns how much the counter k rose in the window. A decrease is treated as a counter reset.
 func (w window) grown(k key) float64 {
 	points := w.series(k)
 	if len(points) == 0 {

@@ -19,43 +19,43 @@ import (
 	"github.com/pangea-db/pangea/internal/scrape"
 )
 
-// sample is what was read at one moment. What could not be had is not in it.
+// sample holds the values read at one time. Unavailable values are omitted.
 type sample struct {
 	at      time.Time
 	values  map[key]float64
 	applied map[way]scrape.Histogram
 }
 
-// key is a figure of a process, of a region or of a link.
+// key identifies one metric of a process, region or link.
 type key struct {
 	figure figure
-	way    // origin alone for a process or a region
+	way    // for a process or region, only origin is set
 }
 
 type figure int
 
 const (
-	cpu figure = iota // seconds
+	cpu figure = iota // CPU time in seconds
 	rss
-	events  // committed by clients
-	entries // published to the stream
-	stream  // bytes of those
-	wal     // bytes
-	lag     // seconds
+	events  // events committed by clients
+	entries // entries published to the stream
+	stream  // bytes published to the stream
+	wal     // WAL position in bytes
+	lag     // replication lag in seconds
 )
 
 func of(f figure, name string) key { return key{f, way{origin: name}} }
 
-// sampler asks every source. It is used by one goroutine.
+// sampler reads metrics from processes, regions and databases. It is not safe for concurrent use.
 type sampler struct {
 	parts     Parts
-	pids      map[string]int // as they were found last
+	pids      map[string]int // cached pids, by process name
 	account   *account
 	regions   map[string]*client.Client
-	databases map[string]*sql.DB // none, if nobody asked for WAL
+	databases map[string]*sql.DB // empty if WAL is not measured
 }
 
-// askWithin bounds one question: a later answer is of another moment.
+// sampleTimeout limits each read, because a later response would not belong to the sample's time.
 const askWithin = 900 * time.Millisecond
 
 func newSampler(m *Meter) (*sampler, error) {
@@ -84,7 +84,7 @@ func (s *sampler) close() {
 	}
 }
 
-// look asks all at once, so that one that hangs delays no other.
+// takeSample reads all sources concurrently, so that a hanging source does not delay the others.
 func (s *sampler) look(ctx context.Context, added map[int32]string) sample {
 	ctx, cancel := context.WithTimeout(ctx, askWithin)
 	defer cancel()
@@ -107,7 +107,7 @@ func (s *sampler) look(ctx context.Context, added map[int32]string) sample {
 	}
 	for name, db := range s.databases {
 		ask(func(one *sample) error {
-			var position float64 // since the database was made
+			var position float64 // WAL bytes since the database was created
 			err := db.QueryRowContext(ctx, "SELECT pg_current_wal_lsn() - '0/0'").Scan(&position)
 			one.values[of(wal, name)] = position
 			return err
@@ -132,8 +132,8 @@ func (s *sampler) processes(ctx context.Context, one *sample, added map[int32]st
 	return err
 }
 
-// find asks for the processes again if one is missing or has ended: it may mean to ask a
-// container engine, which takes more of the machine than all else that is asked here.
+// refreshPids looks up the pids again only if a process is missing or has exited. The lookup may query a container
+// engine, which costs more than the rest of a sample.
 func (s *sampler) find(ctx context.Context) (err error) {
 	complete := len(s.pids) == len(s.parts.PartNames())
 	for _, pid := range s.pids {
@@ -146,7 +146,7 @@ func (s *sampler) find(ctx context.Context) (err error) {
 	return err
 }
 
-// Metrics reads those of a region.
+// Metrics fetches and parses a region's /metrics.
 func Metrics(c *client.Client) (scrape.Metrics, error) {
 	var body bytes.Buffer
 	answer, err := c.Do(client.Request{Method: http.MethodGet, Path: "/metrics"}, &body)
@@ -154,12 +154,12 @@ func Metrics(c *client.Client) (scrape.Metrics, error) {
 		return nil, err
 	}
 	if answer.Status != http.StatusOK {
-		return nil, fmt.Errorf("/metrics answered %d", answer.Status)
+		return nil, fmt.Errorf("/metrics returned %d", answer.Status)
 	}
 	return scrape.Read(&body)
 }
 
-// region reads what a region says about itself.
+// scrapeRegion adds the named region's metrics to the sample.
 func (one *sample) region(name string, c *client.Client) error {
 	metrics, err := Metrics(c)
 	if err != nil {
@@ -180,7 +180,7 @@ func (one *sample) region(name string, c *client.Client) error {
 	return nil
 }
 
-// origin is the region whose log, of any epoch, a metric is about.
+// origin returns the region in the label "origin" of m, without the epoch.
 func origin(m *dto.Metric) string {
 	o, err := crdt.ParseOrigin(scrape.Label(m, "origin"))
 	if err != nil {

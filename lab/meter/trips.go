@@ -7,17 +7,17 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-// way is that of one region's log to another region.
+// linkID identifies the one-way link that carries the log of origin to region.
 type way struct{ origin, region string }
 
-// trip is one probe: how long it took, or that nobody waited for its end.
+// probeResult is the latency of one probe, or records that the probe timed out.
 type trip struct {
-	at   time.Time // it began
+	at   time.Time // start time of the probe
 	took time.Duration
 	lost bool
 }
 
-// trips are the probes of one kind, by way. They are safe for concurrent use.
+// probeResults collects the results of one kind of probe for each link. It is safe for concurrent use.
 type trips struct {
 	mu  sync.Mutex
 	all map[way][]trip
@@ -32,7 +32,7 @@ func (t *trips) add(w way, one trip) {
 	t.all[w] = append(t.all[w], one)
 }
 
-// spread is how long those took that began between two moments.
+// distribution summarises the probes on link w that started between from and to.
 func (t *trips) spread(w way, from, to time.Time) (s Spread) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -14,15 +14,15 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// patience is how long a write may take to become visible elsewhere. It is whole
-// seconds: Prefer knows no others.
+// visibilityTimeout is how long a write may take to become visible in another region. It must be whole seconds, as the
+// Prefer header requires.
 const patience = 20 * time.Second
 
-// witness writes to one region and reads what it wrote from each other one.
+// visibilityProber measures visibility lag by writing to one region and reading the write from each peer.
 type witness struct {
 	world  *topology.Topology
 	origin string
-	prefix string // of its counters
+	prefix string // key prefix of the probe counters
 	http   *http.Client
 	trips  *trips
 	count  atomic.Uint64
@@ -38,11 +38,11 @@ func newWitness(world *topology.Topology, origin string, t *trips) *witness {
 	}
 }
 
-// keys bounds how many counters a witness leaves behind.
+// maxProbeKeys limits the number of counters that a prober creates.
 const keys = 1000
 
-// look is one probe: it takes until all regions show the write. One that is not even
-// acknowledged says nothing about links.
+// probe increments a counter and records how long each peer takes to show the write. It records nothing if the write
+// fails.
 func (w *witness) look(ctx context.Context) {
 	urls, key := w.world.URLs(), fmt.Sprintf("%s-%d", w.prefix, w.count.Add(1)%keys)
 	answer, err := request.Ask(ctx, w.http, urls[w.origin], request.Add(key, 1))

@@ -17,12 +17,12 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-// timings are the milliseconds that requests took.
+// timings holds request latencies in milliseconds.
 type timings []float64
 
 func (t timings) median() float64 { return trend.Summarise(t).Median }
 
-// send sends a request straight to a region, and adds how long it took.
+// send sends r directly to region and appends the latency to t.
 func (t *timings) send(w *experiment.World, region string, r request.Request) error {
 	begun := time.Now()
 	a, err := w.Regions[region].Ask(r)
@@ -36,7 +36,8 @@ func (t *timings) send(w *experiment.World, region string, r request.Request) er
 	return nil
 }
 
-// batch has n lines of four classes, on keys that begin with a prefix, and a line for each name.
+// batch returns a batch of n writes across four classes, on keys that start with prefix, plus a handle claim for each
+// of names.
 func batch(atomic bool, prefix string, n int, names ...string) request.Request {
 	writes := []string{`"op":"profile.put","value":{"pieces":1}`, `"op":"counter.incr"`, `"op":"tags.add","tag":"a"`, `"op":"prefs.patch","value":{"a":1}`}
 	var body []byte
@@ -52,14 +53,16 @@ func batch(atomic bool, prefix string, n int, names ...string) request.Request {
 	return request.Batch(body)
 }
 
-// sizeCost is what batches of one size cost: plain ones first, then atomic ones.
+// batchSizeCost is the cost of batches of one size. Index 0 of each array is for plain batches, index 1 for atomic
+// batches.
 type sizeCost struct {
 	Lines int              `json:"lines"`
 	Took  [2]timings       `json:"-"`
-	CPU   [2]time.Duration `json:"cpu_ns"` // of all regions and their databases, for all batches
+	CPU   [2]time.Duration `json:"cpu_ns"` // total CPU time of all regions and their databases
 }
 
-// timeSizes sends batches without names to the first region, one after the other. Which kind begins a turn alternates.
+// timeBatchSizes sends batches without handles sequentially to the first region. Plain and atomic batches alternate in
+// going first.
 func timeSizes(ctx context.Context, w *experiment.World) ([]*sizeCost, error) {
 	costs := []*sizeCost{{Lines: 4}, {Lines: 100}}
 	for _, c := range costs {
@@ -73,7 +76,8 @@ func timeSizes(ctx context.Context, w *experiment.World) ([]*sizeCost, error) {
 	return costs, nil
 }
 
-// takeTurn sends batches of one kind, and counts the processor time until all regions have applied them.
+// measureRound sends plain (kind 0) or atomic (kind 1) batches, and adds the CPU time used until all regions have
+// applied them.
 func (c *sizeCost) takeTurn(ctx context.Context, w *experiment.World, kind int) error {
 	cpu, err := meter.Cost(ctx, w.Parts, []string{"region", "postgres"}, func() error {
 		for range 5 + 80/c.Lines {
@@ -89,15 +93,15 @@ func (c *sizeCost) takeTurn(ctx context.Context, w *experiment.World, kind int) 
 	return err
 }
 
-// nameCost is how long a client in one region waits for a name of each of some owners.
+// handleLatency is how long a client in Region takes to claim one handle from each of Owners.
 type nameCost struct {
 	Region string   `json:"region"`
 	Owners []string `json:"owners"`
-	Claim  float64  `json:"claim_ms"` // median of the owner that is slowest
-	Batch  float64  `json:"batch_ms"` // median
+	Claim  float64  `json:"claim_ms"` // median latency of a single claim at the slowest owner
+	Batch  float64  `json:"batch_ms"` // median latency of a batch with all the claims
 }
 
-// timeNames has a client in each region for each set of up to three owners, side by side.
+// timeHandles measures claims from every region to every set of up to three owners, concurrently.
 func timeNames(ctx context.Context, w *experiment.World) (costs []*nameCost, err error) {
 	regions := w.Topology.Names()
 	if err := w.AwaitOwners(ctx, regions...); err != nil {
@@ -119,7 +123,8 @@ func timeNames(ctx context.Context, w *experiment.World) (costs []*nameCost, err
 	return costs, clients.Wait()
 }
 
-// takeTurns claims a name of each owner by itself, and then as many others in a batch of four more lines.
+// measureRounds repeatedly claims one handle from each owner individually, and then one from each owner in an atomic
+// batch with four other writes.
 func (c *nameCost) takeTurns(ctx context.Context, w *experiment.World) error {
 	claims, batches := make([]timings, len(c.Owners)), timings{}
 	for turn := 0; turn < w.Int("turns") && ctx.Err() == nil; turn++ {
@@ -139,7 +144,7 @@ func (c *nameCost) takeTurns(ctx context.Context, w *experiment.World) error {
 	return ctx.Err()
 }
 
-// nameOf returns a name with a prefix about which an owner decides.
+// handleOwnedBy returns a handle that starts with prefix and that the topology assigns to owner.
 func nameOf(w *experiment.World, owner, prefix string) string {
 	for i := 0; ; i++ {
 		if name := fmt.Sprintf("%s:%d", prefix, i); w.Topology.Handles.Owner(name) == owner {

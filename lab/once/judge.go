@@ -10,39 +10,39 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-// outcome is what came of one run.
+// outcome is the result of one run of orders, with either atomic or plain batches.
 type outcome struct {
 	Orders    int           `json:"orders"`
 	Confirmed int           `json:"confirmed"`
-	Left      int           `json:"left"`       // by their visitors, unconfirmed
-	Failure   string        `json:"failure"`    // why one of the others was not confirmed
-	Repeated  int           `json:"repeated"`   // by another call, beside the repeats of package client
-	Took      trend.Summary `json:"took_s"`     // until an order was confirmed
-	Reserved  trend.Summary `json:"reserved_s"` // the same of those that met a reservation
+	Left      int           `json:"left"`       // orders whose visitors left before confirmation
+	Failure   string        `json:"failure"`    // an example error of an order that was neither confirmed nor abandoned
+	Repeated  int           `json:"repeated"`   // orders that the shop retried, not counting retries inside package client
+	Took      trend.Summary `json:"took_s"`     // seconds until an order was confirmed
+	Reserved  trend.Summary `json:"reserved_s"` // seconds until confirmation for orders that found their handle reserved
 	Faults    []absence     `json:"faults"`
 	Regions   []tally       `json:"regions"`
 }
 
-// absence is one fault, and how long orders waited for the names that its region had reserved.
+// outage describes one fault, and how long orders waited for handles that the failed region had reserved.
 type absence struct {
 	Fault    string        `json:"fault"`
 	Lasted   time.Duration `json:"lasted_ns"`
 	Reserved trend.Summary `json:"reserved_s"`
 }
 
-// tally counts orders by what one region holds of them.
+// tally counts orders by their final state in one region.
 type tally struct {
 	Region  string   `json:"region"`
 	Once    int      `json:"once"`
-	Absent  int      `json:"absent"` // and not confirmed
-	Lost    int      `json:"lost"`   // absent, but confirmed
+	Absent  int      `json:"absent"` // orders that are absent and were not confirmed
+	Lost    int      `json:"lost"`   // orders that are absent although they were confirmed
 	Doubled int      `json:"doubled"`
 	Torn    int      `json:"torn"`
-	Sold    int64    `json:"sold"`  // the counter that all orders share
-	Wrong   []string `json:"wrong"` // the first few
+	Sold    int64    `json:"sold"`  // value of the counter that all orders increment
+	Wrong   []string `json:"wrong"` // descriptions of the first few incorrect orders
 }
 
-// remains is what a region holds of one order.
+// orderState says which writes of one order are present in a region.
 type remains struct {
 	Named, Written, Listed, Emptied bool
 	Pieces                          int64
@@ -69,7 +69,7 @@ func (t *tally) add(o order, r remains) {
 	}
 }
 
-// judge sums up what visitors saw, and what each region holds once it has all that the others have.
+// checkOrders summarises what the visitors observed, waits for replication, and checks every order in every region.
 func (s *shop) judge(ctx context.Context) (outcome, error) {
 	found := told(s.orders)
 	found.Faults = s.faults
@@ -113,7 +113,7 @@ func told(orders []order) outcome {
 	return found
 }
 
-// records are those of one region.
+// records holds the shop's records as read from one region.
 type records map[client.Ref]client.Record
 
 func (r records) get(class client.Class, key string) (client.Record, bool) {
@@ -123,7 +123,7 @@ func (r records) get(class client.Class, key string) (client.Record, bool) {
 
 func (r records) count(key string) (n int64) {
 	counter, _ := r.get(client.ClassCounter, key)
-	_ = counter.Decode(&n) // one that is absent is 0
+	_ = counter.Decode(&n) // an absent counter reads as 0
 	return n
 }
 
@@ -136,7 +136,7 @@ func (s *shop) remainsOf(n int, held records) remains {
 	return remains{handle.Claimant != "", written, slices.Contains(list.Tags, name), !full, held.count(s.key("pieces", n))}
 }
 
-// list reads the shop's records in one region, and in no other.
+// list reads the shop's records from region, without failing over to another region.
 func (s *shop) list(ctx context.Context, region string) (records, error) {
 	c, err := client.New(client.Config{Addresses: []string{s.Topology.URLs()[region]}, Timeout: time.Minute})
 	if err != nil {

@@ -25,7 +25,7 @@ claim, give or take the jitter of the links.
 
 For example: pangea exp once, or pangea exp once -short`
 
-// Experiment is the one of atomic batches.
+// Experiment returns the experiment that checks and times atomic batches.
 func Experiment() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "once",
@@ -45,7 +45,7 @@ func Experiment() experiment.Experiment {
 	}
 }
 
-// findings are what was measured.
+// findings holds the measurements of one run.
 type findings struct {
 	Sizes   []*sizeCost `json:"sizes"`
 	Names   []*nameCost `json:"names"`
@@ -56,7 +56,7 @@ type findings struct {
 
 func run(ctx context.Context, l *experiment.Lab) error {
 	if len(l.Base().Regions) < 3 {
-		return errors.New("it needs at least three regions: two decide about names while one is away")
+		return errors.New("it needs at least three regions: two form a quorum while one is away")
 	}
 	f := &findings{}
 	if err := l.In(ctx, l.Base(), func(w *experiment.World) error { return f.measure(ctx, w) }); err != nil {
@@ -65,7 +65,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	return l.Record(f.record(l.Base().Jitter))
 }
 
-// measure times batches first: after a fault, names may have another owner than topology.yaml says.
+// measure runs all parts of the experiment. It times batches first, because faults can move handles to other owners.
 func (f *findings) measure(ctx context.Context, w *experiment.World) (err error) {
 	if f.Names, err = timeNames(ctx, w); err != nil {
 		return err

@@ -15,24 +15,24 @@ const (
 	buyers      = 1000
 	oneLeavesIn = 20
 	leaveWithin = 300 * time.Millisecond
-	patience    = 3 * time.Second // with a region; Atomic has as much, and goes on to the next by itself
+	patience    = 3 * time.Second // timeout in one region; Session.Atomic uses the same timeout and fails over by itself
 	giveUpAfter = time.Minute
 )
 
-// order is one order, and what its visitor saw.
+// order is one order of the shop, with the outcome that its visitor observed.
 type order struct {
 	n         int
 	confirmed bool
-	left      bool // before it was confirmed
+	left      bool // the visitor left before the order was confirmed
 	calls     int
 	took      time.Duration
-	reserved  bool  // an attempt was refused because the name was reserved for a region that is away
-	err       error // of the last call
+	reserved  bool  // an attempt was refused because an unreachable region had reserved the handle
+	err       error // error of the last attempt
 }
 
 func (s *shop) key(what string, n int) string { return fmt.Sprintf("%s%s:%d", s.prefix, what, n) }
 
-// place repeats an order in one region after the other until it is confirmed, or its visitor leaves.
+// placeOrder tries o in one region after another until the order is confirmed or its visitor leaves.
 func (s *shop) place(ctx context.Context, o *order) {
 	begun, stay := time.Now(), giveUpAfter
 	chance := rand.New(rand.NewPCG(s.Seed(), uint64(o.n)))
@@ -49,12 +49,12 @@ func (s *shop) place(ctx context.Context, o *order) {
 			o.confirmed = true
 			break
 		}
-		_ = chaos.Wait(ctx, 100*time.Millisecond) // the loop looks at ctx
+		_ = chaos.Wait(ctx, 100*time.Millisecond) // the loop condition checks for cancellation
 	}
 	o.left, o.took = leaves && !o.confirmed, time.Since(begun)
 }
 
-// call places order n, and returns nil if it stands.
+// attemptOrder sends order n through c, and returns nil if the order took effect.
 func (s *shop) call(ctx context.Context, c *client.Client, n int) error {
 	session, err := c.Session("")
 	if err != nil {
@@ -78,12 +78,12 @@ func (s *shop) call(ctx context.Context, c *client.Client, n int) error {
 	b.Claim(name, claimant)
 	_, err = session.Atomic(ctx, &b)
 	if p := (*client.Problem)(nil); errors.As(err, &p) && errors.Is(err, client.ErrTaken) && p.Claimant == claimant {
-		return nil // by an earlier call
+		return nil // an earlier attempt already placed the order
 	}
 	return err
 }
 
-// firstError returns the error of a batch, or of its first line that has one.
+// firstError returns err if it is not nil, and otherwise the first error among results.
 func firstError(results []client.Result, err error) error {
 	for i := 0; err == nil && i < len(results); i++ {
 		err = results[i].Err
@@ -91,10 +91,10 @@ func firstError(results []client.Result, err error) error {
 	return err
 }
 
-// orderKey is the key of the order in the context of its calls.
+// orderKey is the context key for the order that is being placed.
 type orderKey struct{}
 
-// observe notes the orders that meet a reservation.
+// noteReservation marks the order in ctx if attempt a was refused because its handle is reserved.
 func observe(ctx context.Context, a client.Attempt) {
 	o, placing := ctx.Value(orderKey{}).(*order)
 	if p := (*client.Problem)(nil); placing && errors.As(a.Err, &p) && p.Name() == "reserved" {

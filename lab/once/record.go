@@ -11,7 +11,7 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-// alike is by how much an atomic batch may cost more than a plain one: two turns of the same kind differ too.
+// maxCostRatio limits the cost of an atomic batch relative to a plain batch. The margin allows for measurement noise.
 const alike = 1.2
 
 func (f *findings) record(jitter time.Duration) *report.Record {
@@ -34,7 +34,7 @@ func (f *findings) record(jitter time.Duration) *report.Record {
 	return r
 }
 
-// worst is the tally of the region with the most wrong orders.
+// worst returns the tally of the region with the most incorrect orders.
 func (o outcome) worst() tally {
 	if len(o.Regions) == 0 {
 		return tally{}
@@ -68,7 +68,7 @@ func (f *findings) orderTables() []report.Table {
 
 func (o outcome) waitsTable() report.Table {
 	t := report.Table{
-		Caption: "Orders that were told that their name is reserved for a region that is away (503), and the seconds until they were confirmed. Lasted: until the fault was healed and the region's process served.",
+		Caption: "Orders that found their name reserved for a region that is away (503), and the seconds until they were confirmed. Lasted: until the fault was healed and the region's process served.",
 		Header:  []string{"fault", "lasted s", "orders that waited", "p50 s", "longest s"},
 	}
 	for _, a := range o.Faults {

@@ -16,18 +16,18 @@ import (
 	"github.com/pangea-db/pangea/lab/experiment"
 )
 
-// shop is one run of all orders.
+// shop is a simulated web shop that places all orders of one run.
 type shop struct {
 	*experiment.World
 	atomic  bool
-	prefix  string           // of its keys
-	clients []*client.Client // one in each region, with the addresses of all
+	prefix  string           // prefix of all keys
+	clients []*client.Client // one client per region, each of which can fail over to the others
 	orders  []order
 	faults  []absence
 	bar     *progress.Bar
 }
 
-// sell places all orders, an equal part of them around each fault, and judges them.
+// runOrders places all orders, divided evenly among the faults, and checks the result.
 func sell(ctx context.Context, w *experiment.World, atomic bool) (outcome, error) {
 	s := &shop{World: w, atomic: atomic, orders: make([]order, w.Int("orders"))}
 	if !atomic {
@@ -82,8 +82,8 @@ func (s *shop) close() {
 	}
 }
 
-// sellThrough places some orders, has fault i begin after a quarter of them, and waits for the end of all. Visitors are
-// bounded: otherwise their repeats keep a small machine overloaded long after the fault.
+// placeOrdersDuringFault places orders, injects fault i after a quarter of them, and waits for the orders and the fault
+// to finish. Concurrency is limited, because retries would otherwise overload a small machine long after the fault.
 func (s *shop) sellThrough(ctx context.Context, i int, orders []order) error {
 	fault, err := s.prepare(ctx, i)
 	if err != nil {
@@ -91,7 +91,7 @@ func (s *shop) sellThrough(ctx context.Context, i int, orders []order) error {
 	}
 	away := absence{Fault: fault.Name}
 	all, ctx := errgroup.WithContext(ctx)
-	all.SetLimit(s.Int("visitors") + 1) // and the fault
+	all.SetLimit(s.Int("visitors") + 1) // one extra goroutine injects the fault
 	tick := time.NewTicker(max(time.Microsecond, time.Duration(float64(time.Second)/s.Float("rate"))))
 	defer tick.Stop()
 	for k := 0; k < len(orders) && ctx.Err() == nil; k++ {
@@ -113,7 +113,8 @@ func (s *shop) sellThrough(ctx context.Context, i int, orders []order) error {
 	return err
 }
 
-// prepare returns fault i. Faults and regions take turns. Every other restore is of the whole machine, the others of the database.
+// prepareFault returns fault i, rotating through kinds of faults and regions. Restores alternate between the whole
+// machine and the database alone.
 func (s *shop) prepare(ctx context.Context, i int) (chaos.Fault, error) {
 	names := s.Topology.Names()
 	region := []string{names[(i+int(s.Seed()))%len(names)]}
@@ -133,7 +134,7 @@ func (s *shop) prepare(ctx context.Context, i int) (chaos.Fault, error) {
 	return restore, errors.Join(err, save.Do(ctx))
 }
 
-// breakAndMend returns how long it took until the region served again.
+// injectAndHeal injects fault, heals it after -away, and returns the total time until the region served again.
 func (s *shop) breakAndMend(ctx context.Context, fault chaos.Fault) (time.Duration, error) {
 	begun := time.Now()
 	s.bar.Say("%sorders: %s", s.prefix, fault.Name)

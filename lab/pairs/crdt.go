@@ -19,12 +19,12 @@ import (
 const crdtHelp = `Starts a fresh stack below .pangea/bench (yours must be down; its data stays), fires the
 same pairs of conflicting writes at each of %s, waits
 until the regions agree, and counts what is left of each pair. It exits with 1 if another
-class than profiles lost a write or has one twice, if a text mixes the letters of two, if
+class than profiles lost a write or has one twice, if a text mixes the characters of two, if
 regions differ, or if profiles lost none: then there was no conflict.
 
 For example: pangea exp crdt, or pangea exp crdt -short`
 
-// CRDT shows what each class keeps of a conflict.
+// CRDT returns the experiment that shows which of two conflicting writes survive in each class.
 func CRDT() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "crdt",
@@ -72,10 +72,10 @@ func crdtRecord(f *Finding) *report.Record {
 	return r
 }
 
-// samples is how many pairs are shown one by one.
+// sampleRows is the number of pairs that the record lists individually.
 const samples = 10
 
-// sample lays what a profile kept, and what it lost, beside what the others kept.
+// sampleTable lists the first pairs, with the write that the profile lost and the final value in each class.
 func (f *Finding) sample() report.Table {
 	t := report.Table{
 		Caption: fmt.Sprintf("The first %d pairs: who wrote what, what is left in every region, and what the profile, the last writer of which wins, lost of it.", samples),
@@ -99,7 +99,7 @@ func (f *Finding) sample() report.Table {
 	return t
 }
 
-// missing are the writes of a pair that were acknowledged and are gone.
+// lostWrites formats the writes of a pair that were acknowledged but did not survive.
 func missing(v *conflict.Verdict) string {
 	var gone []string
 	for side, s := range v.Pair.Sides {
@@ -110,10 +110,10 @@ func missing(v *conflict.Verdict) string {
 	return cmp.Or(strings.Join(gone, ", "), "nothing")
 }
 
-// steps is how many points a curve has.
+// curvePoints is the number of points in each curve of the chart.
 const steps = 100
 
-// chart counts, over the same pairs, those that lost a write in each class.
+// chart plots the cumulative number of pairs that lost a write, for each class.
 func (f *Finding) chart() report.Chart {
 	c := report.Chart{Title: "Pairs that lost a write, of the same pairs", X: report.Axis{Label: "pairs"}, Y: report.Axis{Label: "lost one"}}
 	for _, n := range f.Pairs {

@@ -20,13 +20,13 @@ stays), fires the same pairs of writes to one profile at us and eu, and counts w
 them are still there when the regions agree. The scenes differ in the clocks that stamps
 come from, in whether one is behind, and in whether the second client had seen the first
 write. It exits with 1 if a region keeps another write than the others, if the ledgers
-do not account for each loss, or if who had seen a write lost to it under a hybrid
+do not account for each loss, or if a client that had seen a write lost to it under a hybrid
 logical clock.
 
 For example: pangea exp lww, or pangea exp lww -short`
 
-// LWW counts what last-writer-wins loses. The same pairs are fired in several scenes, so that what differs between them is
-// what the clock costs.
+// LWW returns the experiment that counts the writes that last-writer-wins loses. Every scenario sends the same pairs,
+// so differences between scenarios show the effect of the clock.
 func LWW() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "lww",
@@ -54,7 +54,7 @@ func runScenes(ctx context.Context, l *experiment.Lab) error {
 		err := l.In(ctx, s.world(l.Base()), func(w *experiment.World) (err error) {
 			l.Say("%d of %d: %s", i+1, len(chosen), s.Name)
 			s.Finding, err = fire(ctx, w, conflict.Config{
-				// What runs may go through several scenes: each has keys of its own.
+				// With -running, several scenarios share one world, so each needs its own keys.
 				Prefix: keys(w, fmt.Sprintf("lww-%s-%v-%v-%t", s.Mode, s.Skew, s.Gap, s.Seen)),
 				Pairs:  w.Int("pairs"), Rate: w.Float("rate"), Gap: s.Gap, Seen: s.Seen, Writers: []string{"us", behind},
 			}, []workload.Class{workload.Profile}, always)
@@ -68,10 +68,10 @@ func runScenes(ctx context.Context, l *experiment.Lab) error {
 	return l.Record(lwwRecord(measured))
 }
 
-// Scene is one set of pairs under one kind of clock.
+// Scenario is one combination of clock mode, clock skew and timing of the two writes, with its result.
 type Scene struct {
 	Name string        `json:"name"`
-	Mode string        `json:"mode"` // of the regions' clocks: hlc or wall
+	Mode string        `json:"mode"` // clock mode of the regions: "hlc" or "wall"
 	Skew time.Duration `json:"skew_ns"`
 	Gap  time.Duration `json:"gap_ns"`
 	Seen bool          `json:"seen"` // the second client had seen the first write
@@ -82,8 +82,8 @@ type Scene struct {
 // behind is the region whose clock is skewed.
 const behind = "eu"
 
-// scenes are all that are measured. The gap is shorter than any way between regions, and
-// longer than a commit takes: of two writes everyone knows which one is newer.
+// scenarios returns all scenarios. The gap between two writes is shorter than any inter-region latency but longer than
+// a commit, so the writes are concurrent and yet have a clear real-time order.
 func scenes() []Scene {
 	const gap, skew = 25 * time.Millisecond, -200 * time.Millisecond
 	return []Scene{
@@ -98,7 +98,7 @@ func scenes() []Scene {
 	}
 }
 
-// choose returns the scenes of these numbers, or all.
+// selectScenarios returns the scenarios with the given 1-based numbers, or all if numbers is empty.
 func choose(numbers []int) (chosen []Scene, err error) {
 	all := scenes()
 	if len(numbers) == 0 {
@@ -113,7 +113,7 @@ func choose(numbers []int) (chosen []Scene, err error) {
 	return chosen, nil
 }
 
-// world is t with the clocks of the scene.
+// world returns a copy of t with the scenario's clock settings.
 func (s Scene) world(t *topology.Topology) *topology.Topology {
 	world := *t
 	world.Clock = topology.Clock{Mode: s.Mode, Skew: maps.Clone(t.Clock.Skew)}
@@ -150,7 +150,7 @@ func lwwRecord(scenes []Scene) *report.Record {
 	return r
 }
 
-// claimOrder is about which of the two writes is left.
+// claimOrder adds the scenario's claim about whether the older or the newer write wins.
 func (s Scene) claimOrder(of report.Subject) {
 	switch o := s.Pairs[0]; {
 	case s.Seen && s.Mode == "hlc":

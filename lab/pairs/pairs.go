@@ -1,12 +1,12 @@
-// Package pairs fires pairs of conflicting writes at two regions, and shows what is left of each pair
-// when all regions agree, and what the regions have booked of the rest.
+// Package pairs sends pairs of conflicting writes to two regions. It shows which writes survive after convergence, and
+// how the regions' ledgers account for the others.
 //
 //	lww        profiles, under several clocks: which of the two writes is left
 //	crdt       every class that two regions may both write
 //	partition  the same while the two regions are cut off from each other
 //
-// Failure handling: see package conflict. A region that cannot be read is an error: without it
-// nothing can be said.
+// Failure handling: see package conflict. A region that cannot be read is an error, because convergence cannot be
+// checked without it.
 package pairs
 
 import (
@@ -25,20 +25,21 @@ import (
 	"github.com/pangea-db/pangea/lab/report"
 )
 
-// Finding is what became of the pairs of some classes: the same keys, regions and moments in each.
+// Finding holds the results of sending the same pairs (keys, regions and timing) to several classes.
 type Finding struct {
 	Pairs      []Outcome `json:"pairs"`
-	Difference string    `json:"difference"` // between the regions in the end
+	Difference string    `json:"difference"` // how the regions' final states differ; empty if they are equal
 }
 
-// Outcome is what became of those of one class.
+// Outcome holds the results of the pairs of one class.
 type Outcome struct {
 	*conflict.Report
-	Booked  conflict.Books `json:"booked"`  // by the regions, of writes that are gone
-	Planted bool           `json:"planted"` // whether a loss that was planted was found
+	Booked  conflict.Books `json:"booked"`  // overwritten writes according to the regions' ledgers
+	Planted bool           `json:"planted"` // whether the checker detected a deliberately lost write
 }
 
-// fire sends the pairs of all classes side by side, in something that is done to the world.
+// runPairs sends the pairs of all classes concurrently and checks the results. during must call send, and may inject a
+// fault around that call.
 func fire(ctx context.Context, w *experiment.World, cfg conflict.Config, classes []workload.Class, during func(send func()) error) (*Finding, error) {
 	cfg.Seed, cfg.Regions = w.Seed(), gen.Regions(w.Topology)
 	runs, shots := make([]*conflict.Conflict, len(classes)), make([][]conflict.Shot, len(classes))
@@ -82,26 +83,26 @@ func (o *Outcome) judge(ctx context.Context, run *conflict.Conflict, shots []con
 	return err
 }
 
-// always is the world as it is.
+// withoutFault calls send without injecting a fault.
 func always(send func()) error {
 	send()
 	return nil
 }
 
-// writes is how many were acknowledged.
+// writes returns the number of writes sent, excluding those with an unknown outcome.
 func (o Outcome) writes() uint64 { return uint64(2*o.Pairs - o.Unanswered) }
 
-// table begins one of outcomes. Its rows begin with what is in columns.
+// outcomeTable returns an empty table with the given leading columns, followed by the columns of Outcome.cells.
 func table(caption string, columns ...string) report.Table {
 	return report.Table{Caption: caption, Header: append(columns, "pairs", "both acknowledged", "lost one", "the older won", "booked as lost", "of these by clock skew", "no answer", "differ")}
 }
 
-// cells are the outcome in such a table.
+// cells returns the outcome as cells for an outcomeTable.
 func (o Outcome) cells() []any {
 	return []any{o.Pairs, o.Acknowledged, o.Lost, o.OlderWon, o.Booked.Lost(), o.Booked.ClockSkew, o.Unanswered, len(o.Wrong)}
 }
 
-// claim is what a class has to keep of its pairs.
+// claim adds the claims about which writes the outcome's class must preserve.
 func (o Outcome) claim(of report.Subject) {
 	whole := "nothing twice"
 	if o.Config.Class == workload.Text {
@@ -120,7 +121,7 @@ func (o Outcome) claim(of report.Subject) {
 	}
 }
 
-// claim is what holds of all classes together.
+// claim adds the claims that cover all classes: the checker's self-test and convergence.
 func (f *Finding) claim(of report.Subject) {
 	var missed []string
 	for _, o := range f.Pairs {
@@ -132,5 +133,5 @@ func (f *Finding) claim(of report.Subject) {
 	of.Headline().ClaimEqual(f.Difference)
 }
 
-// keys is what those of an experiment begin with.
+// keyPrefix returns the key prefix for the given name and the run's seed.
 func keys(w *experiment.World, name string) string { return fmt.Sprintf("%s-%d-", name, w.Seed()) }

@@ -26,7 +26,8 @@ what profiles lost, or if it takes more than 3 s.
 
 For example: pangea exp partition, or pangea exp partition -short`
 
-// Partition cuts us and eu off from each other while both take writes to the same keys, and heals the link.
+// Partition returns the experiment that partitions us from eu while both accept writes to the same keys, and then heals
+// the link.
 func Partition() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "partition",
@@ -51,31 +52,31 @@ func Partition() experiment.Experiment {
 	}
 }
 
-// sides are the two that are cut off from each other.
+// sides names the two regions that are partitioned from each other.
 var sides = [2]string{"us", "eu"}
 
-// Cut is one, and what it led to.
+// PartitionResult holds the measurements of one partition.
 type Cut struct {
 	Relay     bool             `json:"relay"`
 	Lasted    time.Duration    `json:"cut_ns"`
-	Behind    [2]uint64        `json:"behind_entries"` // at the heal: of the other side's log
-	Late      [2]time.Duration `json:"late_ns"`        // about how old the oldest of these was
-	Converged time.Duration    `json:"converged_ns"`   // from the heal until all had all
+	Behind    [2]uint64        `json:"behind_entries"` // entries of the other side's log that each side lacked when the link healed
+	Late      [2]time.Duration `json:"late_ns"`        // estimated age of each side's oldest missing entry
+	Converged time.Duration    `json:"converged_ns"`   // time from healing until replication finished
 	Course    []Moment         `json:"course"`
 	*Finding
 }
 
-// Moment is what the sides lack of each other's log at one time.
+// BacklogSample is the number of entries that each side lacks of the other side's log at one time.
 type Moment struct {
-	At     time.Duration `json:"at_ns"` // after the cut began
+	At     time.Duration `json:"at_ns"` // time since the partition began
 	Behind [2]uint64     `json:"behind_entries"`
 }
 
-// measureCut cuts a world that nobody else loads.
+// measurePartition sends conflicting writes during a partition. The world must have no other load.
 func measureCut(ctx context.Context, w *experiment.World) (f *Cut, err error) {
 	f = &Cut{Relay: w.Topology.Relay.Enabled, Lasted: w.Duration("cut")}
 	classes := workload.Mergeable()
-	rate := w.Float("rate") / 2 / float64(len(classes)) // pairs per second of a class
+	rate := w.Float("rate") / 2 / float64(len(classes)) // pairs per second for each class
 	w.Say("%s and %s are cut off from each other for %v, relay %t", sides[0], sides[1], f.Lasted, f.Relay)
 	f.Finding, err = fire(ctx, w, conflict.Config{
 		Prefix: keys(w, "split"), Rate: rate, Pairs: max(1, int(rate*f.Lasted.Seconds())), Writers: sides[:],
@@ -83,7 +84,7 @@ func measureCut(ctx context.Context, w *experiment.World) (f *Cut, err error) {
 	return f, err
 }
 
-// cut has writes sent while the two sides are apart, and waits until they have grown together.
+// partitionDuring partitions the two sides, calls send, heals the link, and waits for replication.
 func (f *Cut) cut(ctx context.Context, w *experiment.World, send func()) error {
 	before, err := logs(w)
 	if err != nil {
@@ -96,7 +97,7 @@ func (f *Cut) cut(ctx context.Context, w *experiment.World, send func()) error {
 	}
 	begun := time.Now()
 	end := experiment.Every(200*time.Millisecond, func() {
-		if now, err := logs(w); err == nil { // a look that fails is left out
+		if now, err := logs(w); err == nil { // skip a sample that fails
 			f.Course = append(f.Course, Moment{time.Since(begun), [2]uint64{now.lacks(0), now.lacks(1)}})
 		}
 	})
@@ -106,7 +107,7 @@ func (f *Cut) cut(ctx context.Context, w *experiment.World, send func()) error {
 	if err != nil {
 		return err
 	}
-	for i := range sides { // how old it is follows from how fast the log grew
+	for i := range sides { // estimate the backlog's age from the rate at which the log grew
 		written := before[1-i].Missing(meter.Own(now[1-i], sides[1-i]))
 		f.Behind[i] = now.lacks(i)
 		f.Late[i] = time.Duration(float64(f.Lasted) * float64(f.Behind[i]) / float64(max(written, 1)))
@@ -118,7 +119,7 @@ func (f *Cut) cut(ctx context.Context, w *experiment.World, send func()) error {
 	return err
 }
 
-// applied is what each side shows.
+// appliedVectors holds the applied version vector of each side.
 type applied [2]crdt.Vector
 
 func logs(w *experiment.World) (a applied, err error) {
@@ -130,13 +131,14 @@ func logs(w *experiment.World) (a applied, err error) {
 	return a, nil
 }
 
-// lacks is how many entries of the other's log a side has not.
+// backlog returns the number of entries of the other side's log that side has not applied.
 func (a applied) lacks(side int) uint64 { return a[side].Missing(meter.Own(a[1-side], sides[1-side])) }
 
-// soon is how long the regions may take to have all after the heal.
+// maxConvergenceTime is how long replication may take to finish after the link heals.
 const soon = 3 * time.Second
 
-// partitionRecord is of worlds in which logs are relayed after silence, if they are.
+// partitionRecord returns the record of the partitions. relayAfter is how long an origin must be unreachable before its
+// log is relayed.
 func partitionRecord(cuts []*Cut, silence time.Duration) *report.Record {
 	r := &report.Record{
 		Title: "Split, and together again",
@@ -181,7 +183,7 @@ func (f *Cut) claimCut(of report.Subject, silence time.Duration) {
 	f.claim(of)
 }
 
-// chart is how the sides drifted apart and came together again.
+// chart plots each side's backlog over time.
 func (f *Cut) chart() report.Chart {
 	c := report.Chart{
 		Title: fmt.Sprintf("What each side lacks of the other's log, relay %s", report.OnOff(f.Relay)),

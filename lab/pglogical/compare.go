@@ -1,5 +1,5 @@
-// Package pglogical compares Pangea with what one would use instead: the same writes, on the same
-// machine, one system after the other, in one run.
+// Package pglogical benchmarks Pangea against a multi-master Postgres mesh that uses pglogical. Both systems receive
+// the same writes on the same machine, one after the other.
 //
 //	search:  a few client counts on each system, to give each its best, and the pace
 //	         with which it keeps up if it is slower than its clients
@@ -7,13 +7,12 @@
 //	round:   pglogical ─▶ Pangea     and first and second in turn; one whose lag grows is
 //	         measured again, slower, until it keeps up
 //
-// Both systems get upserts of one row with the same keys and values, the same Postgres and settings,
-// and the same links. What a system is asked besides is asked of both by the same code. Only
-// measurements with flat lag count, except that the peer gets the slowest one of a round in which it
-// had none.
+// Both systems get single-row upserts with the same keys and values, the same Postgres settings, and the same links.
+// The same code probes both for lag. Only measurements in which lag does not grow count; if pglogical has none in a
+// round, it is credited with its slowest measurement.
 //
-// Failure handling: a system that cannot be started, loaded or asked ends the run. One that does not
-// catch up in time, or whose regions differ, is a result.
+// Failure handling: if a system cannot be started, loaded or queried, the run fails. A system that does not catch up in
+// time, or whose regions differ, is recorded as a result.
 package pglogical
 
 import (
@@ -46,11 +45,11 @@ of as many rows. One whose lag grows in a round is measured again, slower.
 
 It exits with 1 unless Pangea sustains twice the writes of the mesh in both, both with
 flat lag, no key of it differs, and an everyday write costs no more than 1.5 times as much,
-at 500 writes/s 1.2 times, and is answered as fast. It takes about 40 minutes.
+at 500 writes/s 1.2 times, and completes as fast. It takes about 40 minutes.
 
 For example: pangea exp peers, or pangea exp peers -rounds 1 -duration 10s -clients 16`
 
-// Experiment is the comparison.
+// Experiment returns the experiment that compares Pangea with pglogical.
 func Experiment() experiment.Experiment {
 	return experiment.Experiment{
 		Name:    "peers",
@@ -77,25 +76,25 @@ func isBatch(rows int) error {
 	return nil
 }
 
-// system is one of those that are compared.
+// system is a system under comparison: Pangea or pglogical.
 type system struct {
 	name string
-	// The counts to look for the best among, in each region: for single writes, and for batches.
+	// Candidate numbers of clients per region, for single writes and for batches.
 	clients, batchClients []int
-	// start brings it up with nothing stored, and deletes it when something was done with it.
+	// start starts an empty instance of the system, calls do, and deletes the instance.
 	start func(ctx context.Context, do func(running) error) error
 }
 
-// running is a system that serves.
+// instance is a running system under comparison.
 type running interface {
 	// send writes to every region until the duration is over.
 	send(context.Context, load.Load) (load.Answers, error)
-	// put upserts one row; get reads it, and is empty where there is none.
+	// put upserts one row. get reads one row, and returns "" if the row does not exist.
 	put(ctx context.Context, region, key, value string) error
 	get(ctx context.Context, region, key string) (string, error)
-	// parts are its processes, and the kinds of them that serve writes.
+	// processes returns the system's processes, and the kinds of processes that serve writes.
 	parts() (all meter.Parts, kinds []string)
-	// differing is how many keys are not the same in all regions, at rest.
+	// countDifferingKeys returns the number of keys whose values differ between regions. The system must be idle.
 	differing(context.Context) (int, error)
 }
 
@@ -123,13 +122,13 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	return l.Record(t.found.record())
 }
 
-// test makes a comparison.
+// benchmark runs the comparison and collects its results.
 type test struct {
 	*experiment.Lab
 	found comparison
 }
 
-// compare finds the best load of each system, and goes through the rounds.
+// compare finds the best load for each system, and then measures all rounds with rows writes per request.
 func (t *test) compare(ctx context.Context, rows int, systems ...system) error {
 	loads := map[string]load.Load{}
 	for _, s := range systems {
@@ -152,14 +151,14 @@ func (t *test) compare(ctx context.Context, rows int, systems ...system) error {
 }
 
 const (
-	// tries is how often a system is measured in a round, each time slower, until its lag is flat.
+	// maxAttempts limits how often a system is measured in one round, at decreasing rates, until its lag stops growing.
 	tries = 6
-	// slower is the part of the pace that a system did not keep up with which it is given next.
+	// slowdownFactor multiplies the rate after an attempt in which the system did not keep up.
 	slower = 0.9
 )
 
-// slowDown measures a system at slower and slower paces, each time from its start, until it keeps
-// up: what is flat for the seconds of the search may not be for the minute of a round.
+// findSustainedRate measures fresh instances of s at decreasing rates until replication keeps up. A rate that held
+// during the short search may not hold for a whole round.
 func (t *test) slowDown(ctx context.Context, s system, l load.Load, round int) error {
 	for range tries {
 		var m *measurement

@@ -15,24 +15,24 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-// rates are those that most worlds have most of the time, in writes per second of all regions together.
+// everydayRates are typical production rates, in writes per second over all regions.
 var rates = []float64{50, 500, 2000, 3000}
 
-// day is what a system took at such a rate.
+// fixedRateResult is the CPU time and latency of one system at one of the everydayRates.
 type day struct {
 	System string        `json:"system"`
 	Round  int           `json:"round"`
 	Rate   float64       `json:"rate"`
 	Writes int           `json:"writes"`
 	Failed int           `json:"failed"`
-	CPU    time.Duration `json:"cpu_ns"` // of regions and databases
-	P50    time.Duration `json:"p50_ns"` // from when a write was due to its answer
+	CPU    time.Duration `json:"cpu_ns"` // CPU time of regions and databases
+	P50    time.Duration `json:"p50_ns"` // median time from a write's scheduled start to its response
 	P99    time.Duration `json:"p99_ns"`
 }
 
 func (d *day) perWrite() float64 { return 1000 * d.CPU.Seconds() / float64(max(1, d.Writes)) }
 
-// everyday goes through the rounds: in each, every system has its turn.
+// measureEverydayRates measures every system at each of the everydayRates, once per round.
 func (t *test) everyday(ctx context.Context, systems ...system) error {
 	for round := 1; round <= t.found.Wanted; round++ {
 		for _, s := range systems {
@@ -54,7 +54,8 @@ func (t *test) everyday(ctx context.Context, systems ...system) error {
 	return nil
 }
 
-// live measures a system at a rate. A third of the time it only gets used to that: plans and caches are then those of a day.
+// measureAtRate measures r at d.Rate and fills in d. A warm-up of a third of the measured time first fills caches and
+// query plans.
 func (t *test) live(ctx context.Context, d *day, r running) error {
 	lasts := t.Duration("duration") / time.Duration(len(rates))
 	if _, err := t.write(ctx, r, d.Rate, lasts/3); err != nil {
@@ -74,7 +75,7 @@ func (t *test) live(ctx context.Context, d *day, r running) error {
 	d.Failed, _ = slices.BinarySearch(took, 0)
 	took = took[d.Failed:]
 	if d.Writes = len(took); d.Writes == 0 {
-		return fmt.Errorf("%s answers no write", d.System)
+		return fmt.Errorf("%s acknowledges no write", d.System)
 	}
 	d.P50, d.P99 = took[(len(took)-1)/2], took[(len(took)-1)*99/100]
 	t.found.Days = append(t.found.Days, d)
@@ -82,8 +83,8 @@ func (t *test) live(ctx context.Context, d *day, r running) error {
 	return nil
 }
 
-// write sends each write when it is due, to one region after the other, and returns how long each took from then on: -1 if
-// it failed.
+// write sends open-loop writes round-robin to the regions. It returns each write's latency from its scheduled start, or
+// -1 if the write failed.
 func (t *test) write(ctx context.Context, r running, rate float64, lasts time.Duration) ([]time.Duration, error) {
 	regions, keys := t.Base().Names(), rand.NewZipf(rand.New(rand.NewPCG(t.Seed(), uint64(rate))), load.Zipf, 1, load.Keys-1)
 	took := make([]time.Duration, int(rate*lasts.Seconds()))
@@ -107,10 +108,10 @@ func (t *test) write(ctx context.Context, r running, rate float64, lasts time.Du
 	return took, ctx.Err()
 }
 
-// bounds are the most that an everyday write may cost, and take, as a multiple of the peer's; 0 for any.
+// maxRatios limits Pangea's CPU time and p99 latency at each rate, as multiples of pglogical's. Zero means no limit.
 var bounds = map[float64]struct{ cpu, p99 float64 }{50: {1.5, 0}, 500: {1.2, 1}, 2000: {0, 1}, 3000: {0, 1}}
 
-// days is a table of the everyday rates, and claims what must hold there.
+// everydayTable returns the table of results at the everydayRates, and adds the corresponding claims to r.
 func (c *comparison) days(r *report.Record) report.Table {
 	t := report.Table{
 		Caption: "Everyday rates: each write is sent when it is due, by the same client to either system. Processor time is that of regions and databases, " +
@@ -139,7 +140,8 @@ func (c *comparison) days(r *report.Record) report.Table {
 	return t
 }
 
-// at adds what a system took at a rate to the table, and returns the medians, in ms.
+// addRateRow adds the results of the named system at rate to t. It returns the median CPU time per write and the median
+// p99, in ms.
 func (c *comparison) at(t *report.Table, name string, rate float64) (cpu, p99 float64) {
 	all := slices.DeleteFunc(slices.Clone(c.Days), func(d *day) bool { return d.System != name || d.Rate != rate })
 	in := func(took func(*day) time.Duration) trend.Summary {

@@ -16,7 +16,7 @@ func install(ctx context.Context, say func(string)) (postgres.Binaries, error) {
 	if err != nil {
 		return bin, err
 	}
-	// Only some of the programs may have links where others are found.
+	// Resolve the real directory, because a directory of symlinks may lack some of the programs.
 	program, err := filepath.EvalSymlinks(bin.Path("postgres"))
 	if err != nil {
 		return bin, fmt.Errorf("find PostgreSQL's own directory: %w", err)
@@ -32,8 +32,8 @@ func install(ctx context.Context, say func(string)) (postgres.Binaries, error) {
 	return bin, complete(bin)
 }
 
-// complete says what these binaries lack. A library is beside the programs, in Debian as in a build
-// from source.
+// checkInstalled returns an error if bin lacks pgbench or pglogical. Both Debian and source builds put libraries in
+// ../lib.
 func complete(bin postgres.Binaries) error {
 	for _, file := range []string{bin.Path("pgbench"), filepath.Join(bin.Dir, "..", "lib", "pglogical.so")} {
 		if _, err := os.Stat(file); err != nil {

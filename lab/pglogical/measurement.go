@@ -16,20 +16,20 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-// measurement is what one load on one system led to. Its one link is that which is furthest behind.
+// measurement is the result of one load on one system. Links has a single element, which holds the worst lag of all
+// links.
 type measurement struct {
 	System string `json:"system"`
-	Round  int    `json:"round"` // 0 while the best client count is looked for
+	Round  int    `json:"round"` // 0 during the search for the best client count
 	load.Trial
-	P99       time.Duration `json:"p99_ns"`         // of requests, or transactions, in the slowest region
-	Differing int           `json:"differing_keys"` // of all loads since the system started
+	P99       time.Duration `json:"p99_ns"`         // p99 latency of requests or transactions in the slowest region
+	Differing int           `json:"differing_keys"` // keys that differ between regions, from all loads since the system started
 }
 
-// flat reports whether the system kept up: its lag did not grow, and what was missing at the end
-// arrived soon.
+// keptUp reports whether replication kept up: the lag did not grow, and the backlog drained soon after the load.
 func (m *measurement) flat() bool { return len(m.Rising()) == 0 && m.Drained() }
 
-// clients are how many, and at which pace.
+// describeClients formats the number of clients and their rate limit, if any.
 func (m *measurement) clients() string {
 	if m.Load.Rate == 0 {
 		return fmt.Sprint(m.Load.Connections)
@@ -37,7 +37,7 @@ func (m *measurement) clients() string {
 	return fmt.Sprintf("%d at %.0f/s", m.Load.Connections, m.Load.Rate)
 }
 
-// measure loads a system, watches it, and waits until it is at rest.
+// measure sends load l to r while sampling the lag, and then waits for replication to finish.
 func (t *test) measure(ctx context.Context, name string, r running, l load.Load) (*measurement, error) {
 	regions := t.Base().Names()
 	beside, stop := context.WithCancel(ctx)
@@ -61,15 +61,15 @@ func (t *test) measure(ctx context.Context, name string, r running, l load.Load)
 	err = settle(ctx, r, regions)
 	m.Drain = time.Since(ended)
 	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
-		m.Drain, err = -1, nil // what is missing is counted as keys that differ
+		m.Drain, err = -1, nil // unreplicated writes are counted later as differing keys
 	}
 	t.Say("%-9s %s clients × %d rows: %.0f writes/s, p99 %s ms, lag flat: %s (p50 %.0f ms), everywhere after: %s", name, m.clients(), l.Rows,
 		m.Achieved, report.Milliseconds(m.P99), report.Yes(m.flat()), 1000*m.Links[0].Lag.Summary.Median, m.DrainText())
 	return m, err
 }
 
-// watch writes a row in each region ten times a second, and looks for it in the others, until ctx
-// is done. The lag is the age of the oldest of those that are the newest there, in seconds.
+// sampleLag writes a timestamp in each region ten times a second and reads it in the other regions, until ctx is done.
+// Each returned point is the age in seconds of the stalest timestamp that was read.
 func watch(ctx context.Context, r running, regions []string) (lag []trend.Point, err error) {
 	began := time.Now()
 	watching, ctx := errgroup.WithContext(ctx)
@@ -111,7 +111,7 @@ func watch(ctx context.Context, r running, regions []string) (lag []trend.Point,
 	return lag, err
 }
 
-// age is how old the newest rows of the others in a region are at worst, or 0 if one is missing.
+// maxProbeAge returns the age of the stalest probe row that region has from its peers, or 0 if a probe row is missing.
 func age(ctx context.Context, r running, region string, regions []string) (worst time.Duration, err error) {
 	for _, origin := range regions {
 		if region == origin {
@@ -130,11 +130,11 @@ func age(ctx context.Context, r running, region string, regions []string) (worst
 	return worst, nil
 }
 
-// stamp is now, as a value that both systems keep as it is.
+// nowMicros returns the current Unix time in microseconds as a string, which both systems store unchanged.
 func stamp() string { return strconv.FormatInt(time.Now().UnixMicro(), 10) }
 
-// settle writes a last row in each region, and returns when all of them are everywhere: logs are
-// applied in order, so all that was written before is there too (I6).
+// awaitReplication writes a sentinel row in each region and waits until every region has all sentinels. Logs are
+// applied in order, so all earlier writes have arrived too (I6).
 func settle(ctx context.Context, r running, regions []string) error {
 	waiting, ctx := errgroup.WithContext(ctx)
 	for _, origin := range regions {

@@ -15,26 +15,25 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// mesh is a Postgres for each region, and pglogical between any two of them, where the last update
-// of a row wins.
+// mesh is one Postgres per region, with pglogical replication between every pair and last-update-wins conflict
+// resolution.
 //
 //	pgbench ─▶ us ◀─ toxiproxy ─▶ eu ◀─ pgbench     each node subscribes to each other;
 //	              ▲             ▲                   a subscription is a connection through
 //	              └─▶   ap   ◀──┘                   the link that would carry a log
 //
-// It is a stack of its own root of which only Postgres and toxiproxy are started, with the same
-// settings, and those without which pglogical does not run. Where there was a choice it is the peer's
-// gain: subscribers commit without waiting for their disk, as is pglogical's default, and pgbench
-// comes by the unix socket. A subscription that ends does not come back by itself: the rows that it
-// owes are among those that differ.
+// The mesh is a separate stack in which only Postgres and toxiproxy run. It uses Pangea's Postgres settings plus those
+// that pglogical requires. Every choice favours pglogical: subscribers commit asynchronously, which is the default, and
+// pgbench connects through the Unix socket. A failed subscription is not restarted, so its missing rows count as
+// differing keys.
 type mesh struct {
 	bin   postgres.Binaries
 	stack *stack.Stack
-	nodes map[string]*sql.DB // by region
+	nodes map[string]*sql.DB // database of each region
 }
 
-// inMesh starts an empty mesh below a directory that has the programs in bin, and deletes it when
-// something was done with it.
+// withMesh starts an empty mesh under the directory state, calls do, and deletes the mesh. The programs must be in
+// state/bin.
 func inMesh(ctx context.Context, bin postgres.Binaries, state string, world *topology.Topology, do func(*mesh) error) (err error) {
 	root := filepath.Join(state, "mesh")
 	if err := clean(ctx, root); err != nil {
@@ -48,8 +47,8 @@ func inMesh(ctx context.Context, bin postgres.Binaries, state string, world *top
 	if m.stack, err = stack.Open(root); err != nil {
 		return err
 	}
-	// The links for logs lead to the databases. A file that says so would be refused: two parts of
-	// a region may not have one address.
+	// Point the replication links at Postgres instead of NATS. This is done in memory, because validation rejects a
+	// topology file in which two processes share an address.
 	for i, r := range m.stack.Topology().Regions {
 		m.stack.Topology().Regions[i].NATS = r.Postgres
 	}
@@ -87,7 +86,7 @@ func makeRoot(root, programs string, world *topology.Topology) error {
 		os.Symlink(programs, filepath.Join(root, ".pangea", "bin")))
 }
 
-// settings is what pglogical asks for in a node, and a connection for each client of pgbench.
+// settings are the Postgres settings that pglogical requires, plus enough connections for pgbench.
 var settings = []string{
 	"wal_level = logical",
 	"track_commit_timestamp = on",
@@ -98,7 +97,7 @@ var settings = []string{
 	"max_connections = 300",
 }
 
-// up starts the nodes twice: some settings are read at the start only.
+// up starts and connects the mesh. It restarts the nodes once, because some settings take effect only at startup.
 func (m *mesh) up(ctx context.Context) error {
 	if err := m.start(ctx); err != nil {
 		return err

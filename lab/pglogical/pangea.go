@@ -14,7 +14,7 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// pangea is a fresh world, loaded by wrk straight at the regions.
+// pangea returns the Pangea side of the comparison: a fresh world whose regions are loaded directly by wrk.
 func pangea(l *experiment.Lab) system {
 	return system{
 		name: ours, clients: []int{32, 64, 128, 256}, batchClients: []int{4, 8, 16, 32},
@@ -28,7 +28,7 @@ func pangea(l *experiment.Lab) system {
 	}
 }
 
-// mostIdle is how many connections of the client to a region, or a node, stay open without a request.
+// maxIdleConns is the number of idle connections that the client keeps to each region or node.
 const mostIdle = 64
 
 type world struct {

@@ -12,7 +12,7 @@ import (
 	"github.com/pangea-db/pangea/local/postgres"
 )
 
-// pglogical is a fresh mesh in the places of the regions, loaded by pgbench.
+// pglogical returns the baseline of the comparison: a fresh mesh with one node per region, loaded by pgbench.
 func pglogical(l *experiment.Lab, bin postgres.Binaries) system {
 	return system{
 		name: peer, clients: []int{4, 8, 16, 32}, batchClients: []int{1, 2, 4, 8},
@@ -22,7 +22,7 @@ func pglogical(l *experiment.Lab, bin postgres.Binaries) system {
 	}
 }
 
-// upsert is the one write of this mesh and of pgbench's scripts.
+// upsert is the write statement used by mesh.put and by the pgbench scripts.
 const upsert = `INSERT INTO profile (key, value) VALUES ($1, $2) ON CONFLICT (key) DO UPDATE SET value = EXCLUDED.value`
 
 func (m *mesh) parts() (meter.Parts, []string) { return m.stack, []string{"postgres"} }
@@ -39,9 +39,9 @@ func (m *mesh) get(ctx context.Context, node, key string) (value string, err err
 	return value, nil
 }
 
-// differing counts the keys that have not the same value in every node.
+// countDifferingKeys counts the keys whose value is not the same on every node.
 func (m *mesh) differing(ctx context.Context) (int, error) {
-	holders := map[[2]string]int{} // how many nodes have a key with a value
+	holders := map[[2]string]int{} // number of nodes that have each (key, value) pair
 	for name, db := range m.nodes {
 		rows, err := db.QueryContext(ctx, `SELECT key, value FROM profile`)
 		if err != nil {

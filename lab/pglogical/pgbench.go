@@ -19,11 +19,11 @@ import (
 	"github.com/pangea-db/pangea/lab/load"
 )
 
-// mostRows is how many a transaction may have: a statement of pgbench takes 255 variables.
+// maxRows limits the rows per transaction. Each row needs two variables, and pgbench allows 255 per statement.
 const mostRows = 127
 
-// send runs a pgbench with one thread for each node. A transaction that a deadlock ended is
-// repeated; one that fails for good is counted.
+// send runs one single-threaded pgbench per node. Deadlocked transactions are retried, and permanent failures are
+// counted.
 func (m *mesh) send(ctx context.Context, l load.Load) (sum load.Answers, err error) {
 	dir, err := os.MkdirTemp("", "pangea-pgbench-")
 	if err != nil {
@@ -66,7 +66,7 @@ func (m *mesh) pgbench(ctx context.Context, node string, l load.Load, seed int, 
 		args = append(args, "--rate", strconv.FormatFloat(l.Rate/float64(l.Rows*len(m.nodes)), 'f', -1, 64))
 	}
 	cmd := exec.CommandContext(ctx, m.bin.Path("pgbench"), append(args, dsn)...)
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // Ctrl-C reaches it through ctx only
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // Ctrl-C must reach pgbench only through ctx
 	printed, err := cmd.CombinedOutput()
 	if err != nil {
 		return a, fmt.Errorf("%w: %s", err, printed)
@@ -86,7 +86,7 @@ func count(printed []byte, what string) (uint64, error) {
 	return strconv.ParseUint(string(found[1]), 10, 64)
 }
 
-// p99 is that of the transactions in the logs whose names begin so, from when they were sent.
+// p99 returns the p99 transaction latency from the pgbench logs whose names start with prefix, excluding schedule lag.
 func p99(prefix string, paced bool) (time.Duration, error) {
 	files, err := filepath.Glob(prefix + ".*")
 	if err != nil {
@@ -111,13 +111,13 @@ func p99(prefix string, paced bool) (time.Duration, error) {
 	return time.Duration(times[(len(times)-1)*99/100]) * time.Microsecond, nil
 }
 
-// took is the third number of a transaction's line, in microseconds. When it is paced, that counts
-// from the moment at which it was due, and the seventh is how late it was sent.
+// parseLatency returns the latency in microseconds from the third field of a pgbench log line. In a rate-limited run it
+// subtracts the schedule lag, which is the seventh field.
 func took(words []string, paced bool) (us int64, ok bool) {
 	if len(words) < 3 || paced && len(words) < 7 {
-		return 0, false // it was cut off
+		return 0, false // truncated line
 	}
-	total, err := strconv.ParseInt(words[2], 10, 64) // a failed one has a word instead
+	total, err := strconv.ParseInt(words[2], 10, 64) // a failed transaction has a word instead of a number
 	if err != nil || !paced {
 		return total, err == nil
 	}
@@ -125,9 +125,9 @@ func took(words []string, paced bool) (us int64, ok bool) {
 	return total - late, err == nil
 }
 
-// script is one transaction for pgbench. Many rows are upserted by one statement, the cheapest way.
-// It may not have a key twice, and has them in order, so that transactions, and what applies those
-// of other nodes, do not wait for each other in circles.
+// script returns a pgbench script that upserts the given number of rows in one statement, which is the cheapest way.
+// The statement deduplicates keys, as ON CONFLICT requires, and sorts them to avoid deadlocks with other transactions
+// and with the apply workers.
 func script(rows int) string {
 	var text strings.Builder
 	var values []string

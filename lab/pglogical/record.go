@@ -10,11 +10,11 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-// comparison is what was found.
+// comparison holds all results of the benchmark.
 type comparison struct {
-	Duration time.Duration  `json:"duration_ns"` // of a measurement
-	Batch    int            `json:"batch"`       // rows
-	Wanted   int            `json:"wanted"`      // rounds
+	Duration time.Duration  `json:"duration_ns"` // duration of one measurement
+	Batch    int            `json:"batch"`       // rows per batch
+	Wanted   int            `json:"wanted"`      // number of rounds requested
 	Search   []*measurement `json:"search"`
 	Rounds   []*measurement `json:"rounds"`
 	Days     []*day         `json:"everyday"`
@@ -23,7 +23,7 @@ type comparison struct {
 // The names of the systems.
 const ours, peer = "Pangea", "pglogical"
 
-// times is how many times as many writes Pangea must sustain.
+// minSpeedup is the throughput that Pangea must sustain, as a multiple of pglogical's.
 const times = 2
 
 const about = `Upserts of one row, Zipf %g over %d keys, in all regions at once, as fast as they are answered:
@@ -113,13 +113,13 @@ func searched(tried []*measurement) report.Table {
 	return t
 }
 
-// of lists what was measured of a system in the rounds.
+// measurementsOf returns the measurements of the named system with the given batch size, from all rounds.
 func (c *comparison) of(name string, rows int) []*measurement {
 	return slices.DeleteFunc(slices.Clone(c.Rounds), func(m *measurement) bool { return m.System != name || m.Load.Rows != rows })
 }
 
-// rates are those that count, one of each round: that at which the lag was flat. Of a round in which
-// it never was, Pangea has none, and the peer the slowest, which is more than it sustains.
+// sustainedRates returns the rate at which the named system kept up in each round. If it never kept up in a round,
+// Pangea gets no rate, whereas pglogical gets its slowest attempt, which overstates what it sustains.
 func (c *comparison) rates(name string, rows int) (rates []float64) {
 	of := c.of(name, rows)
 	for i, m := range of {
@@ -131,7 +131,7 @@ func (c *comparison) rates(name string, rows int) (rates []float64) {
 	return rates
 }
 
-// ratio is that of the medians, or 0 if there is none.
+// ratio returns Pangea's median sustained rate divided by pglogical's, or 0 if either has none.
 func (c *comparison) ratio(rows int) float64 {
 	pangea, other := trend.Summarise(c.rates(ours, rows)), trend.Summarise(c.rates(peer, rows))
 	if other.Count == 0 {
@@ -147,7 +147,7 @@ func (c *comparison) ratioText(rows int) string {
 	return "none: the lag of Pangea was never flat"
 }
 
-// claim says what must hold of these rounds.
+// claim adds the claims about throughput and convergence for the given batch size to r.
 func (c *comparison) claim(r *report.Record, rows int) {
 	r.ClaimOfSpeed(c.ratio(rows) >= times, fmt.Sprintf("%s: Pangea sustains at least %d times the writes of %s", caption(rows), times, peer), "ratio %s", c.ratioText(rows))
 	flat, differing, drain := len(c.rates(ours, rows)), 0, time.Duration(0)

@@ -11,8 +11,8 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// schema is that of Pangea's profiles without what Pangea adds to a row. Conflicts are not logged:
-// with hot keys nearly every row is one.
+// schema creates a profile table like Pangea's, without the replication metadata. Conflict logging is off, because with
+// hot keys nearly every write conflicts.
 var schema = []string{
 	"ALTER SYSTEM SET pglogical.conflict_resolution = 'last_update_wins'",
 	"ALTER SYSTEM SET pglogical.conflict_log_level = 'debug1'",
@@ -21,7 +21,7 @@ var schema = []string{
 	"CREATE TABLE profile (key text PRIMARY KEY, value text NOT NULL) WITH (fillfactor = 80)",
 }
 
-// connect makes every node a provider, and then a subscriber to each other one.
+// connect makes every node a provider, and subscribes each node to all other nodes.
 func (m *mesh) connect(ctx context.Context) error {
 	world := m.stack.Topology()
 	for _, r := range world.Regions {
@@ -39,7 +39,7 @@ func (m *mesh) connect(ctx context.Context) error {
 	}
 	for _, name := range world.Names() {
 		for _, provider := range world.Peers(name) {
-			// Its rows are not forwarded: each node has them from their origin.
+			// Disable forwarding: each node receives rows directly from their origin.
 			err := m.exec(ctx, name, `SELECT pglogical.create_subscription(subscription_name := $1, provider_dsn := $2,
 				synchronize_structure := false, synchronize_data := false, forward_origins := '{}')`,
 				name+"_"+provider, reached(world.Address(name, provider, topology.NATS)))
@@ -51,14 +51,14 @@ func (m *mesh) connect(ctx context.Context) error {
 	return m.replicating(ctx)
 }
 
-// reached is how to connect to the database behind an address.
+// dsnFor returns the connection string for the database at address.
 func reached(address string) string {
 	host, port, _ := net.SplitHostPort(address) // the topology is valid
 	return fmt.Sprintf("host=%s port=%s user=%s dbname=%s", host, port, postgres.User, postgres.User)
 }
 
-// replicating waits until every subscription does, and has carried a row. One that is written before
-// would never arrive: later updates of it find nothing to update, and are skipped.
+// awaitSubscriptions waits until every subscription is replicating and has delivered a row. A row inserted earlier
+// would never arrive, because subscribers skip updates of rows that they lack.
 func (m *mesh) replicating(ctx context.Context) error {
 	const status = `SELECT count(*) FROM pglogical.show_subscription_status() WHERE status = 'replicating'`
 	err := experiment.Until(ctx, time.Minute, 100*time.Millisecond, func() (bool, error) {

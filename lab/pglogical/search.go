@@ -10,14 +10,15 @@ import (
 )
 
 const (
-	// halvings of the range in which the pace is that a system keeps up with.
+	// bisectionSteps is the number of steps in the binary search for the highest sustainable rate.
 	halvings = 5
-	// margin is the part of that pace which is kept: what is flat for a short time may not be for a
-	// long one.
+	// margin is the fraction of the rate found by the search that the rounds use, because a rate that holds briefly may
+	// not hold for longer.
 	margin = 0.95
 )
 
-// best is the load for the rounds.
+// findBestLoad returns the load with the client count and rate at which s performs best. The flag -clients skips the
+// search.
 func (t *test) best(ctx context.Context, s system, rows int) (load.Load, error) {
 	l := load.Load{Write: load.Put, Rows: rows, Connections: t.Int("clients"), Seed: t.Int("seed"), Duration: t.found.Duration}
 	if l.Connections > 0 {
@@ -38,7 +39,8 @@ func (t *test) best(ctx context.Context, s system, rows int) (load.Load, error) 
 	return l, nil
 }
 
-// search tries each client count, and then slows down the fastest if it does not keep up.
+// search tries each client count. If replication does not keep up with the fastest count, it bisects for a sustainable
+// rate.
 func (t *test) search(ctx context.Context, s system, r running, l load.Load) (tried []*measurement, err error) {
 	clients := s.clients
 	if l.Rows > 1 {
@@ -73,8 +75,8 @@ func (t *test) search(ctx context.Context, s system, r running, l load.Load) (tr
 	return tried, nil
 }
 
-// choose is the measurement with the most writes among those whose lag was flat, or of all if
-// there is none.
+// bestMeasurement returns the fastest measurement in which replication kept up, or the fastest overall if there is
+// none.
 func choose(tried []*measurement) *measurement {
 	flat := slices.DeleteFunc(slices.Clone(tried), func(m *measurement) bool { return !m.flat() })
 	if len(flat) == 0 {

@@ -12,7 +12,7 @@ func (t *trial) ask(r request.Request) (request.Answer, error) {
 	return t.Regions[t.Topology.Names()[0]].Ask(r)
 }
 
-// send writes n lines, in batches of a size.
+// sendBatches sends n writes in batches of size. line returns the JSON line of write i.
 func (t *trial) send(ctx context.Context, n, size int, line func(i int) string) error {
 	for from := 0; from < n && ctx.Err() == nil; from += size {
 		var body []byte
@@ -32,9 +32,9 @@ func (t *trial) send(ctx context.Context, n, size int, line func(i int) string) 
 	return nil
 }
 
-// fill writes n lines, and waits until all regions have them.
+// populate sends n writes and waits until all regions have applied them.
 func (t *trial) fill(ctx context.Context, n int, line func(i int) string) error {
-	const part = 100_000 // the others keep up
+	const part = 100_000 // wait for replication after this many writes, so that peers keep up
 	for from := 0; from < n; from += part {
 		t.Say("writing %d of %d", from, n)
 		if err := t.send(ctx, min(part, n-from), 1000, func(i int) string { return line(from + i) }); err != nil {

@@ -10,12 +10,12 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// listing is one pass through all records.
+// listing is the result of paging through all records once.
 type listing struct {
 	Keys   int           `json:"keys"`
-	Listed int           `json:"listed"`   // in their place
-	Wrong  int           `json:"wrong"`    // elsewhere
-	First  time.Duration `json:"first_ns"` // median of the first hundred pages
+	Listed int           `json:"listed"`   // keys returned in the expected position
+	Wrong  int           `json:"wrong"`    // keys returned in any other position
+	First  time.Duration `json:"first_ns"` // median latency of the first hundred pages
 	Last   time.Duration `json:"last_ns"`
 }
 
@@ -63,7 +63,7 @@ func (t *trial) countPage(after string) (next string, err error) {
 	return a.Next, err
 }
 
-// timePages reads the first and the last pages by turns, so that a busy moment slows both.
+// timePages times the first and the last pages alternately, so that noise on the machine affects both equally.
 func (t *trial) timePages(first, last []string) error {
 	var took [2][]time.Duration
 	for i := range first {

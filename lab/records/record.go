@@ -11,7 +11,7 @@ import (
 
 func (t *trial) record() *report.Record {
 	r := &report.Record{
-		Title: "Records are listed, deleted, and end",
+		Title: "Records are listed, deleted, and expire",
 		About: fmt.Sprintf("One client lists, deletes and writes sessions in %s, one request after the other. Beside it %.0f writes/s go straight to all regions, "+
 			"in an open loop.", t.Topology.Names()[0], t.Float("rate")),
 		Tables: []report.Table{t.turnsTable(), t.removalsTable()}, Figures: t.findings, Writes: t.Written,

@@ -14,24 +14,24 @@ const help = `Starts a fresh stack below .pangea/bench (yours must be down; its 
 profiles, and lists them in pages of 100. Then it measures writes at -rate, by turns alone,
 beside such a reader, and beside a client that deletes records in batches of 100.
 
-Then -sessions records of all classes end, as many are deleted, and so is a set of -tags
+Then -sessions records of all classes expire, as many are deleted, and so is a set of -tags
 tags, each while the writes go on. Last it deletes the stack.
 
 It exits with 1 unless all of this holds: each key is listed once; the last hundred pages take
 at most 1.5 times as long as the first hundred; no write is refused; within ten minutes no
-table of any region has a row of what has ended or was deleted; all regions hold the same.
+table of any region has a row of what has expired or was deleted; all regions hold the same.
 
 For example: pangea exp records -short`
 
-// Experiment is the one of lists, deletions and expiries.
+// Experiment returns the experiment that measures listing, deletion and expiry.
 func Experiment() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "records",
-		Usage: "list a million records, delete many, let many end, and check that nothing is left",
+		Usage: "list a million records, delete many, let many expire, and check that nothing is left",
 		Help:  help,
 		Flags: []cli.Flag{
 			&cli.IntFlag{Name: "keys", Value: 1_000_000, Usage: "records to list", Validator: experiment.AtLeast(20_000)},
-			&cli.IntFlag{Name: "sessions", Value: 100_000, Usage: "records that end, and records that are deleted", Validator: experiment.AtLeast(5)},
+			&cli.IntFlag{Name: "sessions", Value: 100_000, Usage: "records that expire, and records that are deleted", Validator: experiment.AtLeast(5)},
 			&cli.IntFlag{Name: "tags", Value: 1_000_000, Usage: "tags of the set that is deleted", Validator: experiment.AtLeast(1)},
 			&cli.FloatFlag{Name: "rate", Value: 500, Usage: "writes per second on all regions together", Validator: experiment.AtLeast(1.0)},
 			&cli.DurationFlag{Name: "duration", Value: 10 * time.Second, Usage: "how long one turn lasts", Validator: experiment.AtLeast(time.Second)},
@@ -43,20 +43,20 @@ func Experiment() experiment.Experiment {
 	}
 }
 
-// findings are what a run has measured.
+// findings holds the measurements of one run.
 type findings struct {
 	Listing  listing   `json:"listing"`
 	Turns    []turn    `json:"turns"`
 	Removals []removal `json:"removals"`
-	Written  uint64    `json:"written"` // in batches
+	Written  uint64    `json:"written"` // number of writes sent in batches
 	Differs  string    `json:"difference"`
 }
 
-// trial is a run in one world. Its client uses the first region.
+// trial is the state of one run of the experiment. Its client uses the first region.
 type trial struct {
 	*experiment.World
 	findings
-	deleted int // of the listed records
+	deleted int // number of listed records deleted so far
 }
 
 func run(ctx context.Context, l *experiment.Lab) error {

@@ -12,22 +12,22 @@ import (
 	"github.com/pangea-db/pangea/lab/experiment"
 )
 
-// removal is how some records went.
+// removal measures how fast the rows of deleted or expired records are garbage-collected.
 type removal struct {
 	What   string        `json:"what"`
-	Had    int64         `json:"had"`     // rows of them before, in all regions
-	Left   int64         `json:"left"`    // and in the end
-	Took   time.Duration `json:"took_ns"` // from the last end or deletion until then
-	Writes measure.Row   `json:"writes"`  // meanwhile
+	Had    int64         `json:"had"`     // rows before the removal, summed over all regions
+	Left   int64         `json:"left"`    // rows that remain at the end
+	Took   time.Duration `json:"took_ns"` // time from the last expiry or deletion until no rows remained
+	Writes measure.Row   `json:"writes"`  // statistics of the concurrent write load
 }
 
-// goneWithin is how long the regions have to delete all rows.
+// purgeTimeout is how long the regions may take to garbage-collect all rows.
 const goneWithin = 10 * time.Minute
 
-// tables are those of the classes that can be deleted, and that of tombstones and expiries.
+// tables lists the tables of the deletable classes, and the table that holds tombstones and expiries.
 const tables = "profile counter tags prefs text_run life"
 
-// session returns the class of a record, and the members of a line that writes it.
+// sessionWrite returns the class of session record i, and the JSON members of a batch line that writes the record.
 func session(i int) (class, write string) {
 	write = []string{
 		`"op":"profile.put","value":{"user":1}`, `"op":"counter.incr"`, `"op":"tags.add","tag":"a"`,
@@ -44,7 +44,8 @@ func (t *trial) writeSessions(ctx context.Context, prefix, more string) error {
 	})
 }
 
-// endSessions has all sessions end at one moment, which leaves the time to write them.
+// expireSessions writes sessions that all expire at the same time, late enough for the writes to finish, and measures
+// their removal.
 func (t *trial) endSessions(ctx context.Context) error {
 	end := time.Now().Add(5*time.Second + time.Duration(t.Int("sessions"))*400*time.Microsecond)
 	if err := t.writeSessions(ctx, "ended", fmt.Sprintf(`,"expires":%q`, end.Format(time.RFC3339Nano))); err != nil {
@@ -82,7 +83,8 @@ func (t *trial) deleteSet(ctx context.Context) error {
 	})
 }
 
-// remove has the records with a prefix go, under load, and waits until no row of them is left.
+// measureRemoval calls do under load to remove the records with the key prefix, and waits until none of their rows
+// remain.
 func (t *trial) remove(ctx context.Context, what, prefix string, do func() error) (err error) {
 	r := removal{What: what}
 	if r.Had, err = t.rows(ctx, prefix, tables, "all"); err != nil {
@@ -102,7 +104,7 @@ func (t *trial) remove(ctx context.Context, what, prefix string, do func() error
 	return err
 }
 
-// awaitNoRows waits until some tables have no row with a prefix, or goneWithin has passed.
+// awaitNoRows waits until the tables have no row with the key prefix, or until purgeTimeout has passed.
 func (t *trial) awaitNoRows(ctx context.Context, prefix, tables string) (time.Duration, error) {
 	begun := time.Now()
 	err := experiment.Until(ctx, goneWithin, 2*time.Second, func() (bool, error) {
@@ -115,7 +117,8 @@ func (t *trial) awaitNoRows(ctx context.Context, prefix, tables string) (time.Du
 	return time.Since(begun), err
 }
 
-// rows counts those whose keys have a prefix and a colon, in some tables of all regions, up to a limit in each.
+// countRows counts the rows whose keys start with prefix and a colon, in the given tables of all regions. limit is the
+// SQL LIMIT for each table.
 func (t *trial) rows(ctx context.Context, prefix, tables, limit string) (sum int64, err error) {
 	var counts []string
 	for table := range strings.FieldsSeq(tables) {

@@ -10,14 +10,14 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// turn is the writes of the load while something else was done.
+// phase holds the statistics of the write load while one background activity ran.
 type turn struct {
 	Beside string      `json:"beside"`
-	Rate   float64     `json:"rate"` // of records that were listed or deleted, per second
+	Rate   float64     `json:"rate"` // records listed or deleted per second
 	Writes measure.Row `json:"writes"`
 }
 
-// What is done beside the writes.
+// The background activities that run concurrently with the write load.
 const alone, reading, deleting = "alone", "beside a reader of pages", "beside deletions"
 
 func (t *trial) takeTurns(ctx context.Context) error {
@@ -47,7 +47,8 @@ func (t *trial) takeTurns(ctx context.Context) error {
 	return nil
 }
 
-// takeTurn repeats a step of 100 records beside the writes. Then it waits until the regions have forgotten what was deleted.
+// runPhase repeats step, which handles 100 records, under the write load. It then waits until the regions have
+// garbage-collected the tombstones.
 func (t *trial) takeTurn(ctx context.Context, beside string, step func() error) error {
 	records, lasts := 0, t.Duration("duration")
 	writes, err := t.underLoad(ctx, func() (err error) {
@@ -70,7 +71,7 @@ func (t *trial) takeTurn(ctx context.Context, beside string, step func() error) 
 	return err
 }
 
-// underLoad does something while writes go straight to all regions, and returns how these fared.
+// underLoad calls do while writes are sent directly to all regions, and returns the statistics of those writes.
 func (t *trial) underLoad(ctx context.Context, do func() error) (measure.Row, error) {
 	cfg := t.Load("load", workload.DefaultMix)
 	cfg.Workload.Reads, cfg.Places, cfg.Regions = 0, gen.Regions(t.Topology), nil

@@ -7,28 +7,28 @@ import (
 	"gonum.org/v1/plot"
 )
 
-// Axis is one of a chart.
+// Axis describes the X or Y axis of a chart.
 type Axis struct {
 	Label string `json:"label"`
-	Log   bool   `json:"log,omitempty"` // values of 0 and below are left out
+	Log   bool   `json:"log,omitempty"` // logarithmic scale; values of 0 and below are omitted
 }
 
-// shape is called when the axis knows what lies on it.
+// configure sets the label, range and ticks of axis. Call it after all curves have been added to the plot.
 func (a Axis) shape(axis *plot.Axis) {
 	axis.Label.Text = a.Label
 	if !a.Log {
-		axis.Min = min(0, axis.Min) // a difference must not look larger than it is
+		axis.Min = min(0, axis.Min) // include zero, so that differences are not exaggerated
 		axis.Tick.Marker = plot.TickerFunc(linearTicks)
 		return
 	}
 	if !(axis.Min > 0) || math.IsInf(axis.Max, 0) {
-		axis.Min, axis.Max = 1, 10 // there is nothing on it
+		axis.Min, axis.Max = 1, 10 // default range for an axis without data
 	}
 	axis.Min, axis.Max = roundDown(axis.Min), roundUp(axis.Max)
 	axis.Scale, axis.Tick.Marker = plot.LogScale{}, plot.TickerFunc(logTicks)
 }
 
-// linearTicks are the usual ones, without the noughts at the end of their labels.
+// linearTicks returns the default ticks, without trailing zeros in their labels.
 func linearTicks(low, high float64) []plot.Tick {
 	ticks := plot.DefaultTicks{}.Ticks(low, high)
 	for i, t := range ticks {
@@ -39,7 +39,7 @@ func linearTicks(low, high float64) []plot.Tick {
 	return ticks
 }
 
-// logTicks are at 1, 2 and 5 of each decade, so that one alone has some too.
+// logTicks returns ticks at 1, 2 and 5 times each power of ten, so that a range within one decade has ticks too.
 func logTicks(low, high float64) []plot.Tick {
 	var ticks []plot.Tick
 	for v := roundDown(low); v <= high*1.001; v = roundUp(v * 1.001) {
@@ -48,8 +48,7 @@ func logTicks(low, high float64) []plot.Tick {
 	return ticks
 }
 
-// roundDown is the next value of 1, 2 or 5 in a decade at or below v, and roundUp the
-// one at or above.
+// roundDown returns the largest value at or below v that is 1, 2 or 5 times a power of ten.
 func roundDown(v float64) float64 {
 	decade := math.Pow(10, math.Floor(math.Log10(v)))
 	for _, step := range []float64{5, 2} {

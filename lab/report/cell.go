@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// OnOff is a switch in a table, or in a claim.
+// OnOff formats a setting as "on" or "off".
 func OnOff(on bool) string {
 	if on {
 		return "on"
@@ -13,7 +13,7 @@ func OnOff(on bool) string {
 	return "off"
 }
 
-// Yes is what ought to be so, and NO if it is not.
+// YesNo formats ok as "yes" or "NO". The capitals make a failure stand out.
 func Yes(so bool) string {
 	if so {
 		return "yes"
@@ -21,8 +21,8 @@ func Yes(so bool) string {
 	return "NO"
 }
 
-// Seconds is a time in a column of seconds.
+// Seconds formats d in seconds, without a unit.
 func Seconds(d time.Duration) string { return fmt.Sprintf("%.2f", d.Seconds()) }
 
-// Milliseconds is one in a column of milliseconds.
+// Milliseconds formats d in milliseconds, without a unit.
 func Milliseconds(d time.Duration) string { return fmt.Sprintf("%.1f", 1000*d.Seconds()) }

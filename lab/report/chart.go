@@ -13,7 +13,7 @@ import (
 	"gonum.org/v1/plot/vg/vgsvg"
 )
 
-// Chart is one picture of curves that share their axes.
+// Chart is a plot of curves that share their axes.
 type Chart struct {
 	Title  string  `json:"title"`
 	X      Axis    `json:"x"`
@@ -21,7 +21,7 @@ type Chart struct {
 	Curves []Curve `json:"curves"`
 }
 
-// Curve is a line through points, which are marked if they are Measurements of their own.
+// Curve is a named line through points. ShowPoints also draws a dot at each point, for individual measurements.
 type Curve struct {
 	Name         string `json:"name"`
 	Points       []XY   `json:"points"`
@@ -36,15 +36,15 @@ type XY struct {
 
 const (
 	width  = 9 * vg.Inch
-	height = 2.8 * vg.Inch // of one chart
+	height = 2.8 * vg.Inch // height of one chart
 	margin = vg.Inch / 9
 )
 
-// picture draws charts below each other.
+// drawCharts draws the charts one below the other on an SVG canvas.
 func picture(charts []Chart) (*vgsvg.Canvas, error) {
 	svg := vgsvg.New(width, height*vg.Length(len(charts)))
 	canvas := draw.New(svg)
-	canvas.SetColor(color.White) // whatever the page behind it has
+	canvas.SetColor(color.White) // opaque background, so that the chart is readable on a dark page
 	canvas.Fill(canvas.Rectangle.Path())
 	tiles := draw.Tiles{Rows: len(charts), Cols: 1, PadTop: margin, PadBottom: margin, PadLeft: margin, PadRight: margin, PadY: 2 * margin}
 	for i, c := range charts {
@@ -55,7 +55,7 @@ func picture(charts []Chart) (*vgsvg.Canvas, error) {
 	return svg, nil
 }
 
-// draw fills the tile: curves on the left, their names beside them.
+// draw draws the chart on tile, with the legend to the right of the curves.
 func (c Chart) draw(tile draw.Canvas) error {
 	p := plot.New()
 	p.Title.Text = c.Title
@@ -101,7 +101,7 @@ func (c Chart) add(p *plot.Plot, legend *plot.Legend, i int, curve Curve) error 
 	return nil
 }
 
-// colours are those of Okabe and Ito, which can be told apart by nearly everyone.
+// colours returns the Okabe-Ito palette, which colour-blind readers can distinguish.
 func colours() []color.Color {
 	return []color.Color{
 		color.RGBA{0, 114, 178, 255},
@@ -114,7 +114,7 @@ func colours() []color.Color {
 	}
 }
 
-// drawable are the points that have a place on the axes.
+// drawablePoints returns the points of curve that are finite and, on a logarithmic axis, positive.
 func (c Chart) drawable(curve Curve) plotter.XYs {
 	var xys plotter.XYs
 	for _, point := range curve.Points {
@@ -126,7 +126,7 @@ func (c Chart) drawable(curve Curve) plotter.XYs {
 	return xys
 }
 
-// CurveOf is a curve with a point for each of some things.
+// CurveOf returns a curve with one point for each element of all.
 func CurveOf[T any](name string, all []T, point func(T) (x, y float64)) Curve {
 	c := Curve{Name: name}
 	for _, one := range all {

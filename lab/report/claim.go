@@ -5,63 +5,62 @@ import (
 	"fmt"
 )
 
-// Claim is a sentence that the run was to prove.
+// Claim is an assertion that an experiment checks, together with its result.
 type Claim struct {
 	Text  string `json:"text"`
 	Held  bool   `json:"held"`
-	Found string `json:"found"`           // the figure that decides it
-	Speed bool   `json:"speed,omitempty"` // a slower or busier machine may break it; any other, none may
-	// Where the ledger shows it: with a data class, or among what had to be shown.
+	Found string `json:"found"`           // the measured value that supports or refutes the claim
+	Speed bool   `json:"speed,omitempty"` // may fail on a slow or busy machine; all other claims must hold on any machine
+	// Class and Headline select where docs/ledger.md shows the claim: under that data class, or under "All classes".
 	Class    string `json:"class,omitempty"`
 	Headline bool   `json:"headline,omitempty"`
 }
 
-// Subject adds claims to a record that have something in common.
+// ClaimGroup adds claims to a record, giving each the same text prefix, Class and Headline.
 type Subject struct {
 	record *Record
 	common Claim
 }
 
-// Of begins the claims that are about one part of a run, such as "relay on: ".
+// Group returns a ClaimGroup whose claims start with prefix, which names a part of the run, such as "relay on: ".
 func (r *Record) Of(prefix string) Subject { return Subject{r, Claim{Text: prefix}} }
 
-// Class has the ledger show the claims with a data class.
+// Class returns a copy of s whose claims appear under the given data class in docs/ledger.md.
 func (s Subject) Class(class fmt.Stringer) Subject {
 	s.common.Class = class.String()
 	return s
 }
 
-// Headline has the ledger show the claims among what had to be shown.
+// Headline returns a copy of s whose claims appear in docs/ledger.md even if they have no data class.
 func (s Subject) Headline() Subject {
 	s.common.Headline = true
 	return s
 }
 
-// Claim adds one that has to hold on any machine.
+// Claim adds a claim that must hold on any machine. found and args format the measured value.
 func (s Subject) Claim(held bool, text, found string, args ...any) {
 	c := s.common
 	c.Text, c.Held, c.Found = c.Text+text, held, fmt.Sprintf(found, args...)
 	s.record.Claims = append(s.record.Claims, c)
 }
 
-// ClaimOfSpeed adds one that a slower or busier machine may break: of a time, of a rate, or
-// of two things that have to happen at once.
+// ClaimTiming adds a claim that may fail on a slow or busy machine, because it depends on a latency, a rate or a race.
 func (s Subject) ClaimOfSpeed(held bool, text, found string, args ...any) {
 	s.common.Speed = true
 	s.Claim(held, text, found, args...)
 }
 
-// ClaimEqual adds that all regions hold the same in the end. The difference is empty if they do.
+// ClaimConverged adds the claim that all regions end with the same state. The claim holds if difference is empty.
 func (s Subject) ClaimEqual(difference string) {
 	s.Claim(difference == "", "all regions hold the same in the end", "%s", cmp.Or(difference, "equal digests of all classes"))
 }
 
-// Claim adds one that has to hold on any machine.
+// Claim adds a claim that must hold on any machine. found and args format the measured value.
 func (r *Record) Claim(held bool, text, found string, args ...any) {
 	r.Of("").Claim(held, text, found, args...)
 }
 
-// ClaimOfSpeed adds one that a slower or busier machine may break.
+// ClaimTiming adds a claim that may fail on a slow or busy machine.
 func (r *Record) ClaimOfSpeed(held bool, text, found string, args ...any) {
 	r.Of("").ClaimOfSpeed(held, text, found, args...)
 }

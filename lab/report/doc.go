@@ -1,11 +1,11 @@
-// Package report records what an experiment found, and writes the consistency ledger.
+// Package report writes the results of an experiment, called a record, and generates docs/ledger.md from all records.
 //
 //	NAME.md            the claims and whether they held, the tables, the curves, and how to repeat it
-//	NAME.json          the same for a program
+//	NAME.json          the same in machine-readable form
 //	NAME.svg           the curves
 //	figures/NAME.json  with the curves and all figures behind it; not committed
 //	README.md          all records of the folder, and the sum of their writes
 //
-// A record says its commit, machine, latency matrix and command; one that lacks any of them is
-// refused. Files appear whole or not at all. One of the same name is replaced.
+// A record must state its commit, machine, latency matrix and command, or it is rejected. Each file is written
+// atomically, and replaces any file of the same name.
 package report

@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// WriteIndex makes README.md of the records in dir, which it makes too.
+// WriteIndex writes README.md, which lists the records in dir. It creates dir if necessary.
 func WriteIndex(dir string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return fmt.Errorf("make the folder of results: %w", err)
@@ -47,7 +47,7 @@ func index(records []*Record) []byte {
 	return out.Bytes()
 }
 
-// Score is how many claims held, or how many did not.
+// Score formats the number of failed claims or, if none failed, the number that held.
 func (r *Record) Score() string {
 	if broken := len(r.Broken()); broken > 0 {
 		return fmt.Sprintf("%d of %d BROKEN", broken, len(r.Claims))
@@ -55,7 +55,7 @@ func (r *Record) Score() string {
 	return fmt.Sprintf("%d held", len(r.Claims))
 }
 
-// Commit is the one that was measured, abbreviated, with the mark of a changed tree.
+// Commit returns the abbreviated hash of the measured commit, followed by "+" if the work tree was modified.
 func (r *Record) Commit() string {
 	const digits = 10
 	commit := r.Machine.Commit

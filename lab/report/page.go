@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// page is the record for a reader.
+// renderMarkdown returns the record as a Markdown page.
 func (r *Record) page() []byte {
 	var out bytes.Buffer
 	fmt.Fprintf(&out, "# %s\n\n%s\n", r.Title, r.About)
@@ -52,7 +52,7 @@ func (c Claim) verdict() string {
 	return "BROKEN"
 }
 
-// made is what the figures must be read with.
+// runConditions returns lines that describe the run: seed, commit, time, machine, network and number of writes.
 func (r *Record) made() []string {
 	var distances []string
 	for _, pair := range slices.Sorted(maps.Keys(r.Network.RTT)) {
@@ -67,7 +67,7 @@ func (r *Record) made() []string {
 	}
 }
 
-// grouped has a comma between each three digits.
+// withCommas formats n with commas as thousands separators.
 func grouped(n uint64) string {
 	s := fmt.Sprint(n)
 	for i := len(s) - 3; i > 0; i -= 3 {

@@ -10,11 +10,11 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Record is one run of an experiment, and what came of it.
+// Record holds the results of one run of an experiment.
 type Record struct {
-	Name    string        `json:"name"`  // of its files: small letters, digits and dashes
-	Title   string        `json:"title"` // a line
-	About   string        `json:"about"` // what was done, in a paragraph or two
+	Name    string        `json:"name"`  // base name of the record's files: a-z, 0-9 and dashes
+	Title   string        `json:"title"` // one-line title
+	About   string        `json:"about"` // the method, in a paragraph or two
 	Command string        `json:"command"`
 	Seed    uint64        `json:"seed"`
 	Started time.Time     `json:"started"`
@@ -22,37 +22,37 @@ type Record struct {
 	Machine gen.Machine   `json:"machine"`
 	Network Network       `json:"network"`
 
-	// Writes is how many single writes Pangea acknowledged, in all of the run.
+	// Writes is the number of individual writes that Pangea acknowledged during the run.
 	Writes uint64 `json:"writes"`
 
 	Claims []Claim `json:"claims"`
 	Tables []Table `json:"tables"`
 	Charts []Chart `json:"charts,omitempty"`
 
-	// Figures is whatever else belongs to it.
+	// Figures holds the experiment's raw data, which is written only to figures/NAME.json.
 	Figures any `json:"figures,omitempty"`
 }
 
-// Network is the latency matrix that was on.
+// Network is the latency matrix that was simulated during a run.
 type Network struct {
-	RTT    map[string]time.Duration `json:"rtt_ns"` // by pair of regions
+	RTT    map[string]time.Duration `json:"rtt_ns"` // round-trip time for each pair of regions
 	Jitter time.Duration            `json:"jitter_ns"`
 }
 
-// NetworkOf is that of a topology.
+// NetworkOf returns the latency matrix of t.
 func NetworkOf(t *topology.Topology) Network { return Network{RTT: t.RTT, Jitter: t.Jitter} }
 
-// Broken lists the claims that did not hold.
+// FailedClaims returns the claims that did not hold.
 func (r *Record) Broken() []Claim {
 	return slices.DeleteFunc(slices.Clone(r.Claims), func(c Claim) bool { return c.Held })
 }
 
-// Sound reports whether no claim is broken but such as a slower or busier machine may break.
+// CorrectnessHeld reports whether all claims held, ignoring timing-dependent claims.
 func (r *Record) Sound() bool {
 	return !slices.ContainsFunc(r.Claims, func(c Claim) bool { return !c.Held && !c.Speed })
 }
 
-// Err says that a claim did not hold, or nothing.
+// Err returns an error that describes the first failed claim, or nil if all claims held.
 func (r *Record) Err() error {
 	broken := r.Broken()
 	switch len(broken) {
@@ -69,7 +69,7 @@ var nameOK = regexp.MustCompile(`^[a-z0-9]+(-[a-z0-9]+)*$`)
 func (r *Record) validate() error {
 	switch {
 	case !nameOK.MatchString(r.Name):
-		return fmt.Errorf("the name of a record is %q: want small letters, digits and dashes", r.Name)
+		return fmt.Errorf("the name of a record is %q: want a-z, digits and dashes", r.Name)
 	case r.Title == "" || r.Command == "":
 		return fmt.Errorf("record %s: no title or no command", r.Name)
 	case r.Machine.Commit == "":

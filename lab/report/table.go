@@ -10,14 +10,14 @@ import (
 	"github.com/jedib0t/go-pretty/v6/text"
 )
 
-// Table is figures in rows.
+// Table is a table of results, with cells that are already formatted.
 type Table struct {
 	Caption string     `json:"caption,omitempty"`
 	Header  []string   `json:"header"`
 	Rows    [][]string `json:"rows"`
 }
 
-// Add appends a row of cells as fmt.Sprint writes them. A list in a cell is as many cells.
+// Add appends a row, formatting each cell with fmt.Sprint. A slice is expanded into one cell per element.
 func (t *Table) Add(cells ...any) {
 	var row []string
 	for _, cell := range cells {
@@ -40,10 +40,10 @@ func (t Table) Print(out io.Writer) {
 	fmt.Fprintf(out, "%s\n", strings.TrimSpace(t.Caption+"\n"+t.writer().Render()))
 }
 
-// Markdown is the table without its caption.
+// Markdown returns the table as Markdown, without its caption.
 func (t Table) Markdown() string { return t.writer().RenderMarkdown() }
 
-// writer has figures on the right of their columns, and words on the left.
+// writer returns a table writer that aligns numeric columns to the right and text to the left.
 func (t Table) writer() table.Writer {
 	w := table.NewWriter()
 	w.SetStyle(table.StyleLight)
@@ -63,7 +63,7 @@ func (t Table) writer() table.Writer {
 	return w
 }
 
-// mostly tells of a column whether most of its cells that are not empty are such.
+// mostCellsMatch reports whether most non-empty cells of the column match pattern.
 func (t Table) mostly(such *regexp.Regexp, column int) bool {
 	balance := 0
 	for _, cells := range t.Rows {

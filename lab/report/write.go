@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 )
 
-// Write makes the record's files in dir, and README.md anew.
+// Write writes the record's files to dir and regenerates README.md there.
 func (r *Record) Write(dir string) error {
 	if err := r.validate(); err != nil {
 		return err
@@ -31,7 +31,7 @@ func (r *Record) Write(dir string) error {
 	if err := r.draw(&svg); err != nil {
 		return fmt.Errorf("draw the curves of %s: %w", r.Name, err)
 	}
-	// The record last: it is what README.md lists.
+	// Write NAME.json last: its presence makes README.md link to the other files.
 	for _, file := range []struct {
 		name    string
 		content []byte
@@ -58,7 +58,7 @@ func (r *Record) draw(out io.Writer) error {
 	return err
 }
 
-// replace writes a file whole or not at all.
+// writeAtomically writes content to a temporary file and renames that file to path.
 func replace(path string, content []byte) error {
 	if err := os.WriteFile(path+".tmp", content, 0o644); err != nil {
 		return fmt.Errorf("write result: %w", err)
@@ -66,7 +66,7 @@ func replace(path string, content []byte) error {
 	return os.Rename(path+".tmp", path)
 }
 
-// Read is a record that Write has made.
+// Read reads and validates a JSON file that Record.Write has written.
 func Read(path string) (*Record, error) {
 	text, err := os.ReadFile(path)
 	if err != nil {

@@ -12,18 +12,20 @@ import (
 	"strings"
 )
 
-// The rule that keeps pinned events at home, and what replaces it: a condition that never holds.
+// pinCheck is the source line that keeps pinned events out of the replicated log. disabledPinCheck replaces it with a
+// condition that is never true.
 const (
 	rule    = `if p.Pins.Keep(ev.Class(), ev.Key) {`
 	without = `if ev.Key == "" && p.Pins.Keep(ev.Class(), ev.Key) {`
 )
 
-// build is a region's program in a folder of its own.
+// build is a region binary in a temporary directory.
 type build struct{ dir, program string }
 
-func (b *build) remove() { _ = os.RemoveAll(b.dir) } // it is in a temporary folder
+func (b *build) remove() { _ = os.RemoveAll(b.dir) } // best effort: the directory is temporary
 
-// withoutRule builds the program of a region from the checkout of the working directory, without the rule.
+// buildLeakyRegion builds a region binary from the current checkout with pinCheck disabled, so that it replicates
+// pinned records.
 func withoutRule(ctx context.Context) (b *build, err error) {
 	const module = "github.com/pangea-db/pangea/"
 	source, err := output(exec.CommandContext(ctx, "go", "list", "-f", "{{.Dir}}", module+"region/state"))
@@ -46,7 +48,7 @@ func withoutRule(ctx context.Context) (b *build, err error) {
 	return b, nil
 }
 
-// overlay writes what `go build` reads instead of a file.
+// overlay writes a copy of file with pinCheck disabled, and returns the path to pass to `go build -overlay`.
 func (b *build) overlay(file string) (overlay string, err error) {
 	text, err := os.ReadFile(file)
 	if err != nil {

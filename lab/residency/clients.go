@@ -13,14 +13,15 @@ import (
 	"github.com/pangea-db/pangea/lab/experiment"
 )
 
-// route is a request with marks. Only those of one that stores something have to be found at home.
+// route is a kind of request that carries markers. The markers must later be found in the home region only if stores is
+// set.
 type route struct {
 	name   string
 	stores bool
 	make   func(key string, mark func() string) request.Request
 }
 
-// routes are those that have keys, and requests with a mistake.
+// routes returns the API requests that take a key, including some malformed requests.
 func routes() (all []route) {
 	for _, class := range workload.Mergeable() {
 		_, example := class.Write("", workload.Mark{})
@@ -50,7 +51,7 @@ func routes() (all []route) {
 	}...)
 }
 
-// marked is a write with a new mark wherever its class stores a string.
+// markedWrite returns a write that has a new marker in every string that its class stores.
 func marked(class workload.Class, key string, mark func() string) (workload.Kind, request.Request) {
 	const blank = "BLANK"
 	op, r := class.Write(key, workload.Mark{Token: blank, Field: blank, By: 1})
@@ -60,26 +61,26 @@ func marked(class workload.Class, key string, mark func() string) (workload.Kind
 	return op, r
 }
 
-// batch has a line of each class, and between them lines for a key that no region keeps to itself.
+// batch returns a batch with a write of each class to key, interleaved with writes to an unpinned key.
 func batch(key string, mark func() string) request.Request {
 	var lines []byte
 	for _, class := range workload.Mergeable() {
 		op, r := marked(class, key, mark)
 		members := `"value":` + string(r.Body)
-		if r.Method == http.MethodPost { // the body has arguments, and is no value
+		if r.Method == http.MethodPost { // a POST body holds arguments rather than a value
 			members = string(r.Body[1 : len(r.Body)-1])
 		}
 		lines = fmt.Appendf(lines, `{"key":%q,"op":"%v.%v",%s}`+"\n"+`{"key":"common","op":"counter.incr"}`+"\n", key, class, op, members)
 	}
-	return request.Batch(lines) // with no Idempotency-Key: a region rightly keeps that of a line which it takes
+	return request.Batch(lines) // no Idempotency-Key: a region that accepts any line legitimately stores that key
 }
 
 func quoted(text string) []byte { return fmt.Appendf(nil, "%q", text) }
 
-// clients send marks to all regions and routers.
+// clients sends requests with markers to all regions and routers.
 type clients struct {
 	marks *marks
-	at    map[string]*client.Client // by region, and by router, such as "router us"
+	at    map[string]*client.Client // client for each region and router, with names such as "us" and "router us"
 }
 
 func connect(w *experiment.World, m *marks) (*clients, error) {
@@ -94,7 +95,8 @@ func connect(w *experiment.World, m *marks) (*clients, error) {
 	return c, nil
 }
 
-// write sends every route to some of them at once, and returns how many writes were acknowledged.
+// write sends a request of every route to the named endpoints concurrently, and returns the number of acknowledged
+// writes.
 func (c *clients) write(stage string, what kind, to ...string) (taken int) {
 	var sending errgroup.Group
 	counts := make([]int, len(to))
@@ -108,14 +110,15 @@ func (c *clients) write(stage string, what kind, to ...string) (taken int) {
 			return nil
 		})
 	}
-	_ = sending.Wait() // nobody has one
+	_ = sending.Wait() // the goroutines never return an error
 	for _, n := range counts {
 		taken += n
 	}
 	return taken
 }
 
-// send reports whether the home has acknowledged a write. Any other answer is as good: what counts is where the marks are.
+// send sends one request with new markers, and reports whether it was an acknowledged write. A refusal is not an error:
+// only the location of the markers matters.
 func (c *clients) send(r route, mark Mark) bool {
 	var numbers []int
 	next := func() string {

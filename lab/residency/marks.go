@@ -7,27 +7,27 @@ import (
 	"github.com/pangea-db/pangea/lab/search"
 )
 
-// Mark is what became of a text that no other text in the world contains.
+// Marker describes a unique string that was sent in a request, so that it can be searched for later.
 type Mark struct {
 	Stage string `json:"stage"`
 	Route string `json:"route"`
-	At    string `json:"at"`   // whom a client sent it to
-	Kind  kind   `json:"kind"` // what it has to be found by
-	Kept  bool   `json:"kept"` // the home has acknowledged it
+	At    string `json:"at"`   // region or router that received the request
+	Kind  kind   `json:"kind"` // where the marker is allowed to appear
+	Kept  bool   `json:"kept"` // whether the home region acknowledged the write and must still have it
 }
 
 func (m Mark) String() string { return fmt.Sprintf("%s at %s (%s)", m.Route, m.At, m.Stage) }
 
-// kind is where a mark may be found.
+// kind determines in which regions a marker may appear.
 type kind string
 
 const (
-	pinned  kind = "pinned"  // at home only
-	shared  kind = "shared"  // everywhere: its key has no home
-	planted kind = "planted" // everywhere: the home does not withhold it
+	pinned  kind = "pinned"  // allowed only in the home region
+	shared  kind = "shared"  // expected everywhere, because the key is not pinned
+	planted kind = "planted" // expected everywhere, because the home region runs the leaky build
 )
 
-// marks are all that were sent.
+// markerRegistry numbers and remembers all markers that were sent.
 type marks struct {
 	search.Token
 
@@ -35,7 +35,7 @@ type marks struct {
 	sent []Mark
 }
 
-// next is the text of a new mark.
+// next registers a new marker, and returns its text and number.
 func (m *marks) next(mark Mark) (text string, number int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -44,7 +44,7 @@ func (m *marks) next(mark Mark) (text string, number int) {
 	return m.Marker(number), number
 }
 
-// keep notes that the home has acknowledged some.
+// setExpected sets ExpectedAtHome on the markers with the given numbers.
 func (m *marks) keep(numbers []int, kept bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -53,14 +53,15 @@ func (m *marks) keep(numbers []int, kept bool) {
 	}
 }
 
-// count is how many were sent.
+// count returns the number of markers sent so far.
 func (m *marks) count() int {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return len(m.sent)
 }
 
-// lose notes that the home need not have what was sent from a number on.
+// markLostFrom clears ExpectedAtHome on all markers numbered from or higher, because a fault has destroyed their
+// writes.
 func (m *marks) lose(from int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

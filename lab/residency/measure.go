@@ -13,7 +13,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// measure goes through the stages, and then through one with a build that lacks the rule.
+// measure runs all stages, followed by a self-test with the leaky region binary at the path broken.
 func (f *Finding) measure(ctx context.Context, w *experiment.World, broken string) error {
 	m := &marks{Token: search.NewToken(w.Seed())}
 	tap, err := listen(ctx, w.Topology, m)
@@ -55,7 +55,7 @@ func (f *Finding) measure(ctx context.Context, w *experiment.World, broken strin
 	return nil
 }
 
-// pin has a running world keep some keys at home.
+// addPin appends the experiment's pin to the topology.yaml in root.
 func pin(root string) error {
 	f, err := os.OpenFile(filepath.Join(root, "topology.yaml"), os.O_APPEND|os.O_WRONLY, 0)
 	if err != nil {
@@ -65,7 +65,8 @@ func pin(root string) error {
 	return errors.Join(err, f.Close())
 }
 
-// plant has eu write pinned keys with a build that does not withhold them.
+// runSelfTest switches the home region to the leaky program and writes pinned keys, to show that the search detects
+// leaks.
 func (t *trial) plant(ctx context.Context, s *findings, program string) error {
 	fault, err := t.Chaos().Swap([]string{home, program})
 	if err != nil {
@@ -85,7 +86,7 @@ func (t *trial) plant(ctx context.Context, s *findings, program string) error {
 	return s.look(ctx)
 }
 
-// balance checks the books of each region.
+// checkLedgers checks that each region's ledger accounts for every committed event.
 func (f *Finding) balance(w *experiment.World) error {
 	for name, c := range w.Regions {
 		var books struct {
@@ -104,7 +105,7 @@ func (f *Finding) balance(w *experiment.World) error {
 	return nil
 }
 
-// sum sorts what was found.
+// tallyMarkers counts the found markers by kind of location and kind of marker, and lists the leaks.
 func (f *Finding) sum(sent []Mark, found map[place]map[int]bool) {
 	for _, what := range []string{tables, database, stream, logs, pages, link} {
 		f.Places = append(f.Places, Place{What: what})
@@ -120,7 +121,8 @@ func (f *Finding) sum(sent []Mark, found map[place]map[int]bool) {
 	}
 }
 
-// miss looks for what the home has acknowledged, of which each counter was raised once.
+// checkHome checks that every marker expected in the home region is in the given set, and that each marked counter is
+// exactly 1.
 func (t *trial) miss(there map[int]bool) error {
 	for i, m := range t.clients.marks.sent {
 		if !m.Kept || m.Kind == shared {

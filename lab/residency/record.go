@@ -50,7 +50,7 @@ func (f *Finding) claim(r *report.Record) {
 	r.Of("").ClaimEqual(f.Difference)
 }
 
-// first are some of a list, for a sentence.
+// formatExamples formats up to three elements of list, each preceded by "; ".
 func first(list []string) string {
 	return cmp.Or(strings.Join(append([]string{""}, list[:min(3, len(list))]...), "; "), "")
 }

@@ -1,13 +1,13 @@
-// Package residency looks whether anything of a record that has to stay in one region leaves it.
+// Package residency checks that no part of a pinned record leaves its home region.
 //
 //	clients ─▶ every region and router: writes with marks, under keys that are pinned to eu
 //	eu ─▶ tap on each link ─▶ us, ap
 //	after each fault: every table, file, log line and page of each region, and what the taps saw, is searched for marks
 //
-// Keys that have no home are written too: the search has to find those everywhere. In the end eu gets a build that does not
-// withhold pinned events, and the search has to find these elsewhere.
+// Two controls validate the search. Unpinned keys must be found in every region. And at the end eu runs a build that
+// replicates pinned events, which must then be found in other regions.
 //
-// Failure handling: a region that does not come back ends the experiment with an error. A mark at a wrong place is a result.
+// Failure handling: the experiment fails if a region does not recover. A leaked marker is recorded as a result.
 package residency
 
 import (
@@ -31,7 +31,7 @@ the source, so run it in a checkout.
 
 For example: pangea exp residency, or pangea exp residency -short`
 
-// Experiment is the one of records that stay in a region.
+// Experiment returns the experiment that checks the data residency of pinned records.
 func Experiment() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "residency",
@@ -44,7 +44,7 @@ func Experiment() experiment.Experiment {
 	}
 }
 
-// prefix begins the keys that stay at home.
+// The pinned key prefix, and the region to which it is pinned.
 const prefix, home = "gdpr:", "eu"
 
 // patience is how long a request may take.
@@ -65,34 +65,34 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	return l.Record(record(f))
 }
 
-// Finding is where marks were.
+// Finding holds the results of all searches for markers.
 type Finding struct {
 	Stages     []*Stage `json:"stages"`
 	Places     []Place  `json:"places"`
-	Leaks      []string `json:"leaks"`      // pinned marks that were found outside of their home
-	Compared   int      `json:"compared"`   // marks that the home had to have, after all stages
-	Missing    []string `json:"missing"`    // those of them that were not found there
-	Miscounted []string `json:"miscounted"` // counters that are not what the home has acknowledged
-	Donors     []string `json:"donors"`     // whose snapshots ap has joined
-	Difference string   `json:"difference"` // between the regions, before the rule was taken out
-	Booked     int64    `json:"booked"`     // events in the books of all regions
+	Leaks      []string `json:"leaks"`      // pinned markers found outside their home region
+	Compared   int      `json:"compared"`   // markers expected in the home region, summed over all stages
+	Missing    []string `json:"missing"`    // expected markers that were not found in the home region
+	Miscounted []string `json:"miscounted"` // counters whose value differs from the acknowledged increments
+	Donors     []string `json:"donors"`     // regions whose snapshots ap installed
+	Difference string   `json:"difference"` // how the regions differed before the self-test; empty if they were equal
+	Booked     int64    `json:"booked"`     // committed events in the ledgers of all regions
 	Unbalanced []string `json:"unbalanced"`
 }
 
-// Stage is a fault, and the writes during and after it.
+// Stage holds the statistics of one kind of fault and of the writes during and after it.
 type Stage struct {
 	Name  string        `json:"name"`
 	Times int           `json:"times"`
-	Took  time.Duration `json:"took_ns"` // all of them
+	Took  time.Duration `json:"took_ns"` // total duration over all repetitions
 	Taken int           `json:"taken"`   // writes that the home has acknowledged
-	Sent  int           `json:"sent"`    // marks
+	Sent  int           `json:"sent"`    // number of markers sent
 }
 
-// Place is a kind of place, and how many marks of each kind were found there.
+// LocationCounts counts the markers found in one kind of location, such as tables or links.
 type Place struct {
 	What    string `json:"what"`
-	Home    int    `json:"home"`    // pinned ones, at home, at any time
-	Pinned  int    `json:"pinned"`  // anywhere else
-	Shared  int    `json:"shared"`  // anywhere else
-	Planted int    `json:"planted"` // anywhere else
+	Home    int    `json:"home"`    // pinned markers found in the home region at any time
+	Pinned  int    `json:"pinned"`  // pinned markers found outside the home region
+	Shared  int    `json:"shared"`  // unpinned markers found outside the home region
+	Planted int    `json:"planted"` // markers of the self-test found outside the home region
 }

@@ -11,10 +11,10 @@ import (
 	"github.com/pangea-db/pangea/lab/experiment"
 )
 
-// place is where marks were looked for: of a region, or of a link.
+// location identifies something that is searched for markers. Owner is the name of a region or link.
 type place struct{ Of, What string }
 
-// The places of a region.
+// The values of location.Kind.
 const (
 	tables   = "tables"
 	database = "files of Postgres"
@@ -24,15 +24,15 @@ const (
 	link     = "links"
 )
 
-// findings are the marks that were found at any time.
+// searcher searches the regions for markers, and accumulates the results of all searches.
 type findings struct {
 	*experiment.World
 	marks *marks
 	found map[place]map[int]bool
-	there map[int]bool // what the tables of the home have now
+	there map[int]bool // markers in the home region's tables at the latest search
 }
 
-// in is what was found in a place.
+// foundIn returns the set of markers found in a location, creating the set if necessary.
 func (s *findings) in(of, what string) map[int]bool {
 	p := place{of, what}
 	if s.found[p] == nil {
@@ -41,7 +41,7 @@ func (s *findings) in(of, what string) map[int]bool {
 	return s.found[p]
 }
 
-// look searches all that the regions have now.
+// searchAll searches the database, stream files, process logs and status pages of every region.
 func (s *findings) look(ctx context.Context) error {
 	for _, r := range s.Topology.Regions {
 		err := errors.Join(
@@ -65,8 +65,8 @@ func (s *findings) look(ctx context.Context) error {
 	return nil
 }
 
-// database searches by value, which may be stored compressed, and the files, which have old values too. The writes are
-// so short that Postgres compresses none.
+// searchDatabase searches the tables through SQL, which sees compressed values, and the data files, which also hold
+// dead rows. The experiment's values are too short for Postgres to compress.
 func (s *findings) database(ctx context.Context, region string) error {
 	db, err := s.Databases.Database(region)
 	if err != nil {

@@ -15,7 +15,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// trial is one world on its way through the stages.
+// trial is the state of one run of the experiment.
 type trial struct {
 	*experiment.World
 	*Finding
@@ -24,7 +24,7 @@ type trial struct {
 	at      *Stage
 }
 
-// step is a fault, and what is done to have it.
+// step is a named fault and the function that injects and heals it.
 type step struct {
 	name string
 	do   func(*trial, context.Context) error
@@ -43,7 +43,8 @@ func steps() []step {
 	}
 }
 
-// calm also writes keys that have no home, in each region: a stream has what its own region writes.
+// runWithoutFault writes unpinned keys as a control. It writes in every region, because a stream holds only its own
+// region's writes.
 func (t *trial) calm(context.Context) error {
 	t.clients.write(t.stage, shared, t.Topology.Names()...)
 	return nil
@@ -63,7 +64,7 @@ func (t *trial) kill(ctx context.Context) error {
 }
 
 func (t *trial) join(ctx context.Context) error {
-	for range 8 { // ap asks the peer that answers first, which may be us
+	for range 8 { // retry: ap takes its snapshot from the first peer to respond, which may be us
 		if err := t.joinOnce(ctx); err != nil || slices.Contains(t.Donors, home) {
 			return err
 		}
@@ -73,7 +74,7 @@ func (t *trial) join(ctx context.Context) error {
 
 func (t *trial) joinOnce(ctx context.Context) error {
 	fault, err := t.Chaos().Destroy([]string{"ap"})
-	err = t.during(ctx, fault, err, nil, "ap", "router ap") // that one would send what its clients should not to eu
+	err = t.during(ctx, fault, err, nil, "ap", "router ap") // skip ap's router, which would forward pinned keys across a link to eu
 	if err != nil {
 		return err
 	}
@@ -87,14 +88,14 @@ func (t *trial) joinOnce(ctx context.Context) error {
 	return nil
 }
 
-// destroy loses all that was pinned: no other region has it.
+// destroy destroys the home region's disks. All pinned records are lost, because no other region has them.
 func (t *trial) destroy(ctx context.Context) error {
 	fault, err := t.Chaos().Destroy([]string{home})
 	t.clients.marks.lose(0)
 	return t.during(ctx, fault, err, nil)
 }
 
-// restore loses what was written since the copy.
+// restore backs up the home region, writes, and restores the backup, which loses those writes.
 func (t *trial) restore(ctx context.Context) error {
 	save, err := t.Chaos().Save([]string{home})
 	if err != nil {
@@ -110,7 +111,7 @@ func (t *trial) restore(ctx context.Context) error {
 	return t.during(ctx, fault, err, nil)
 }
 
-// upgrade ends one region after the other, and starts it as another program, which is the same build.
+// upgrade simulates a rolling upgrade by swapping each region's binary for the same build.
 func (t *trial) upgrade(ctx context.Context) error {
 	for _, name := range t.Topology.Names() {
 		program, err := t.Program(ctx, "region")
@@ -125,7 +126,8 @@ func (t *trial) upgrade(ctx context.Context) error {
 	return nil
 }
 
-// fill is left out where the database has no small disk of its own, which takes root.
+// fillDisk fills the home region's disk. It is skipped if the database has no small disk of its own, which requires
+// root.
 func (t *trial) fill(ctx context.Context) error {
 	fault, err := t.Chaos().Fill([]string{home})
 	if err == nil && fault.Inject(ctx) != nil {
@@ -135,7 +137,8 @@ func (t *trial) fill(ctx context.Context) error {
 	return t.during(ctx, fault, err, t.exhaust)
 }
 
-// exhaust writes until the home refuses it: Postgres has some room left in its log.
+// writeUntilRefused writes until the home region refuses, because Postgres still has preallocated WAL space after the
+// disk is full.
 func (t *trial) exhaust() error {
 	large := quoted(strings.Repeat("-", 60_000))
 	for i := range 2000 {
@@ -148,7 +151,8 @@ func (t *trial) exhaust() error {
 	return errors.New("eu writes on, though its disk is full")
 }
 
-// during writes while a fault lasts, but not to some, does something more, and ends the fault.
+// writeDuringFault injects fault, writes to all endpoints except those in without, calls more if it is not nil, and
+// heals the fault. err is the error from creating the fault, and is returned at once if set.
 func (t *trial) during(ctx context.Context, fault chaos.Fault, err error, more func() error, without ...string) error {
 	if err != nil {
 		return err
@@ -166,7 +170,7 @@ func (t *trial) during(ctx context.Context, fault chaos.Fault, err error, more f
 	return err
 }
 
-// write sends every route with pinned keys to all but some.
+// write sends a request of every route, with pinned keys, to all endpoints except those in without.
 func (t *trial) write(without ...string) {
 	var to []string
 	for name := range t.clients.at {
@@ -177,7 +181,7 @@ func (t *trial) write(without ...string) {
 	t.at.Taken += t.clients.write(t.stage, pinned, to...)
 }
 
-// pass goes through one stage, and searches after it.
+// runStage runs one fault, writes again after recovery, and searches all regions.
 func (t *trial) pass(ctx context.Context, s *findings, of step) error {
 	begun, sent := time.Now(), t.clients.marks.count()
 	t.begin(of.name)
@@ -204,7 +208,7 @@ func (t *trial) pass(ctx context.Context, s *findings, of step) error {
 	return nil
 }
 
-// begin makes a stage the present one, which it may have been before.
+// beginStage makes the named stage current, creating it on first use.
 func (t *trial) begin(name string) {
 	t.stage = name
 	i := slices.IndexFunc(t.Stages, func(s *Stage) bool { return s.Name == name })
@@ -214,7 +218,7 @@ func (t *trial) begin(name string) {
 	t.at = t.Stages[i]
 }
 
-// accepted waits until the home takes pinned keys, by its router too.
+// awaitPinnedWrites waits until the home region accepts writes to pinned keys, both directly and through its router.
 func (t *trial) accepted(ctx context.Context) error {
 	counter := routes()[1]
 	return experiment.Until(ctx, time.Minute, 100*time.Millisecond, func() (bool, error) {

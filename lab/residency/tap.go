@@ -12,19 +12,19 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// tap passes on what the links carry, and looks for marks in it.
+// tap is a TCP proxy that scans the traffic between regions for markers.
 type tap struct {
 	marks   *marks
 	open    []net.Listener
 	serving sync.WaitGroup
 
 	mu    sync.Mutex
-	found map[string]map[int]bool // by link
+	found map[string]map[int]bool // marker numbers seen on each link
 	conns map[net.Conn]bool
 	ended bool
 }
 
-// listen has all links of a world go through a tap.
+// startTap starts a tap and routes all links of world through it.
 func listen(ctx context.Context, world *topology.Topology, m *marks) (*tap, error) {
 	t := &tap{marks: m, found: map[string]map[int]bool{}, conns: map[net.Conn]bool{}}
 	addresses := map[string]string{}
@@ -49,7 +49,7 @@ func (t *tap) accept(listener net.Listener, l topology.Link) {
 	for {
 		dialer, err := listener.Accept()
 		if err != nil {
-			return // it is closed
+			return // the listener is closed
 		}
 		target, err := net.Dial("tcp", l.Upstream)
 		if err != nil {
@@ -60,14 +60,14 @@ func (t *tap) accept(listener net.Listener, l topology.Link) {
 	}
 }
 
-// carry passes both directions on until either ends.
+// proxy copies data in both directions between a and b until either connection closes.
 func (t *tap) carry(link string, a, b net.Conn) {
 	t.note(true, a, b)
 	defer t.note(false, a, b)
 	var both sync.WaitGroup
 	for _, way := range [][2]net.Conn{{a, b}, {b, a}} {
 		both.Go(func() {
-			_, _ = io.Copy(way[0], t.marks.Watch(way[1], func(text []byte) { t.look(link, text) })) // its end is that of the connection
+			_, _ = io.Copy(way[0], t.marks.Watch(way[1], func(text []byte) { t.look(link, text) })) // any error just ends the connection
 			a.Close()
 			b.Close()
 		})
@@ -75,7 +75,7 @@ func (t *tap) carry(link string, a, b net.Conn) {
 	both.Wait()
 }
 
-// note keeps the connections that close has to end.
+// trackConns adds conns to the set that close must close or, if open is false, removes them.
 func (t *tap) note(open bool, conns ...net.Conn) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -102,7 +102,7 @@ func (t *tap) close() {
 	t.serving.Wait()
 }
 
-// seen is what was found on each link until now.
+// markersByLink returns a copy of the markers found on each link so far.
 func (t *tap) seen() map[string]map[int]bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()

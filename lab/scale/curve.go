@@ -12,18 +12,18 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// curve is one thing that changes from point to point, while all else stays.
+// curve is a parameter sweep: one parameter varies while all others are fixed.
 type curve struct {
 	name, title string
 	axis        report.Axis
 	settings    []setting
 }
 
-// setting is one point of a curve.
+// setting is the configuration for one point of a curve.
 type setting struct {
 	x     float64
 	world *topology.Topology
-	rows  int // written before
+	rows  int // rows to write before measuring
 	load  load.Load
 }
 
@@ -56,7 +56,7 @@ func curves(world *topology.Topology, load load.Load, rates []float64, rows, val
 	return []curve{rate, regions, present, size}
 }
 
-// choose returns the curves of those names, or all.
+// selectCurves returns the named curves, or all if names is empty.
 func choose(all []curve, names []string) ([]curve, error) {
 	var known []string
 	for _, c := range all {
@@ -70,7 +70,7 @@ func choose(all []curve, names []string) ([]curve, error) {
 	return slices.DeleteFunc(all, func(c curve) bool { return len(names) > 0 && !slices.Contains(names, c.name) }), nil
 }
 
-// first is the world of its first n regions, which share the handles evenly.
+// firstRegions returns a copy of world with only its first n regions, which divide the handle shards evenly.
 func first(world *topology.Topology, n int) *topology.Topology {
 	w := *world
 	w.Regions = world.Regions[:n]

@@ -14,11 +14,10 @@ import (
 	"github.com/pangea-db/pangea/lab/meter"
 )
 
-// atOnce is how many rows a request writes.
+// rowsPerBatch is the number of rows that populate writes per request.
 const atOnce = 1000
 
-// fill writes the rows with the keys 1 to n, a share of them in each region, and waits until all
-// are everywhere.
+// populate writes the keys 1 to n, divided evenly among the regions, and waits for replication.
 func fill(ctx context.Context, w *experiment.World, n int) error {
 	if n == 0 {
 		return nil
@@ -34,11 +33,11 @@ func fill(ctx context.Context, w *experiment.World, n int) error {
 	if err := filling.Wait(); err != nil {
 		return err
 	}
-	_, err := meter.Drain(ctx, w.Regions) // which may take long
+	_, err := meter.Drain(ctx, w.Regions) // no timeout: replicating millions of rows is slow
 	return err
 }
 
-// put writes the keys from and to, and those between them.
+// putRange writes the keys in the inclusive range [from, to], and calls written after each batch.
 func put(ctx context.Context, region *client.Client, from, to int, written func()) error {
 	var lines, answer bytes.Buffer
 	for ; from <= to; from += atOnce {

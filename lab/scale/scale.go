@@ -4,7 +4,7 @@
 //	point of a curve ─▶ a fresh world ─▶ rows ─▶ round: as many writes as are answered
 //	                                             └▶     a steady rate, for the latency
 //
-// Points share nothing. Against the offered rate, throughput and latency are both at that rate.
+// Each point uses a separate world. The curve over the offered rate measures both throughput and latency at that rate.
 package scale
 
 import (
@@ -33,7 +33,7 @@ not acknowledged, or if regions differ at the end of a point.
 
 For example: pangea exp scale, or pangea exp scale -curve rows -rounds 1`
 
-// Experiment is the one of curves.
+// Experiment returns the experiment that measures how throughput and latency scale.
 func Experiment() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "scale",
@@ -89,11 +89,11 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	return errors.Join(broken...)
 }
 
-// point is what was found at one setting.
+// point holds the measurements at one setting.
 type point struct {
 	X          float64       `json:"x"`
-	Rows       int           `json:"rows"` // written before
-	Peak       []*load.Trial `json:"peak"` // as fast as answers came, or at the rate of the setting
+	Rows       int           `json:"rows"` // rows written before measuring
+	Peak       []*load.Trial `json:"peak"` // trials at an unlimited rate, or at the setting's rate if it has one
 	Steady     []*load.Trial `json:"steady"`
 	Difference string        `json:"difference,omitempty"`
 }
@@ -129,7 +129,7 @@ func measure(ctx context.Context, w *experiment.World, at setting) (*point, erro
 	return p, nil
 }
 
-// latency has the trials in which it was measured.
+// latencyTrials returns the trials from which the point's latency is taken.
 func (p *point) latency() []*load.Trial {
 	if len(p.Steady) == 0 {
 		return p.Peak

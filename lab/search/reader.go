@@ -2,7 +2,8 @@ package search
 
 import "io"
 
-// Watch shows all that is read to a function, which sees each marker in one piece.
+// ScanReader returns a reader that passes all data read to scan. Successive chunks overlap, so scan sees every marker
+// unsplit.
 func (t Token) Watch(from io.Reader, look func(text []byte)) io.Reader {
 	return &reader{Reader: from, look: look, overlap: t.size() - 1}
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Pages searches the answers to GET requests.
+// SearchPages sends a GET request for each path, and adds the markers in the responses to found.
 func (t Token) Pages(c *client.Client, found Found, paths ...string) error {
 	for _, path := range paths {
 		body, err := page(c, path)
@@ -25,8 +25,8 @@ func (t Token) Pages(c *client.Client, found Found, paths ...string) error {
 	return nil
 }
 
-// errGone is the error of a page of a log that is no longer kept.
-var errGone = errors.New("answered 410")
+// errGone indicates that the requested log entries have been trimmed.
+var errGone = errors.New("gone (410)")
 
 func page(c *client.Client, path string) ([]byte, error) {
 	var body bytes.Buffer
@@ -42,7 +42,7 @@ func page(c *client.Client, path string) ([]byte, error) {
 	return body.Bytes(), nil
 }
 
-// Logs searches all entries that a region hands out at /log, of any origin.
+// SearchLogs searches all entries, of every origin, that a region serves at /log.
 func (t Token) Logs(c *client.Client, found Found) error {
 	var status region.Status
 	if err := c.Get("/status", &status); err != nil {
@@ -55,7 +55,8 @@ func (t Token) Logs(c *client.Client, found Found) error {
 	return err
 }
 
-// log searches the entries between two numbers. It finds the first one that is kept by bisection.
+// searchLogRange searches the entries numbered from through last. If the log has been trimmed, it finds the first
+// retained entry by bisection.
 func (t Token) log(c *client.Client, log crdt.Origin, from, last uint64, found Found) error {
 	for from <= last {
 		n, err := t.entries(c, log, from, found)
@@ -78,7 +79,7 @@ func (t Token) log(c *client.Client, log crdt.Origin, from, last uint64, found F
 	return nil
 }
 
-// entries searches one page of a log, and returns how many entries it has.
+// searchLogPage searches one page of a log, and returns the number of entries in the page.
 func (t Token) entries(c *client.Client, log crdt.Origin, from uint64, found Found) (n uint64, err error) {
 	body, err := page(c, fmt.Sprintf("/log/%s?from=%d.%d", log.Region, log.Epoch, from))
 	if err != nil {

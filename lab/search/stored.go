@@ -11,8 +11,8 @@ import (
 	"path/filepath"
 )
 
-// Tables searches all rows of a database as text, which is how pg_dump writes them. It adds the markers of each table to
-// the set that in returns for it.
+// SearchTables searches all rows of db in text form, as pg_dump would write them. It adds each table's markers to the
+// set in(table).
 func (t Token) Tables(ctx context.Context, db *sql.DB, in func(table string) Found) error {
 	names, err := column(ctx, db, `select c.oid::regclass::text from pg_class c join pg_namespace n on n.oid = relnamespace
 		where relkind in ('r', 'm') and nspname !~ '^(pg_|information_schema)'`)
@@ -52,7 +52,7 @@ func column(ctx context.Context, db *sql.DB, query string, args ...any) (values 
 	return values, rows.Err()
 }
 
-// Lines searches what the processes of a region have logged. State is the folder of a stack.
+// SearchProcessLogs searches the log files of a region's processes. state is the stack's state directory.
 func (t Token) Lines(state, region string, found Found) error {
 	files, err := filepath.Glob(filepath.Join(state, "log", "*-"+region+".log"))
 	for _, file := range files {
@@ -61,7 +61,7 @@ func (t Token) Lines(state, region string, found Found) error {
 	return err
 }
 
-// Files searches all below a folder. Some may be removed meanwhile.
+// SearchFiles searches all files under dir, ignoring files that are removed concurrently.
 func (t Token) Files(dir string, found Found) error {
 	return filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 		if err == nil && d.Type().IsRegular() {

@@ -8,16 +8,16 @@ import (
 	"strconv"
 )
 
-// Token begins all markers of one run.
+// Token is the random prefix that all markers of one run share.
 type Token string
 
-// Found has the numbers of markers.
+// MarkerSet is a set of marker numbers.
 type Found = map[int]bool
 
-// digits is how many the number of a marker has.
+// markerDigits is the number of decimal digits that follow the token in a marker.
 const digits = 5
 
-// NewToken returns the token of a seed.
+// NewToken derives a token from a random seed.
 func NewToken(seed uint64) Token {
 	r := rand.New(rand.NewPCG(seed, 0))
 	token := make([]byte, 12)
@@ -27,13 +27,13 @@ func NewToken(seed uint64) Token {
 	return Token(token)
 }
 
-// Marker returns the text for a number below 100,000.
+// Marker returns the marker with the given number, which must be below 100,000.
 func (t Token) Marker(number int) string { return fmt.Sprintf("%s%0*d", t, digits, number) }
 
-// size is how many bytes a marker has.
+// markerSize returns the length of a marker in bytes.
 func (t Token) size() int { return len(t) + digits }
 
-// Find adds the markers that a text contains.
+// Find adds the numbers of all markers in text to found.
 func (t Token) Find(text []byte, found Found) {
 	for {
 		i := bytes.Index(text, []byte(t))
@@ -47,12 +47,13 @@ func (t Token) Find(text []byte, found Found) {
 	}
 }
 
-// pattern is a regular expression for a marker in a row that Postgres shows: in hexadecimal if it is binary.
+// pattern returns a regular expression that matches a marker in the text form of a Postgres row, where bytea appears in
+// hexadecimal.
 func (t Token) pattern() string {
 	return fmt.Sprintf(`(%s\d{%d}|%s(?:3\d){%[2]d})`, t, digits, hex.EncodeToString([]byte(t)))
 }
 
-// findShown adds the marker that the pattern has found.
+// addMatch adds a match of pattern to found, decoding it first if it is hexadecimal.
 func (t Token) findShown(text string, found Found) {
 	if raw, err := hex.DecodeString(text); err == nil {
 		text = string(raw)

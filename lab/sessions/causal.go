@@ -24,17 +24,18 @@ const causalHelp = `Starts a fresh stack below .pangea/bench (yours must be down
 near eu and far from us. us writes A; a client in eu reads A and writes B; a client in ap
 reads B and then A. It exits with 1 if anyone is shown B without A, or if nobody is once the
 causal wait is switched off, with the same pairs: then the reads prove nothing. With
--running only the first is done, and the distances are put back afterwards.
+-running only the first is done, and the distances are restored afterwards.
 
 For example: pangea exp causal, or pangea exp causal -short`
 
-// Causal has a client in a second region see A, and write B, which reaches a third region long before A does.
+// Causal returns the experiment that checks causal consistency. A client reads write A and then writes B, which reaches
+// a third region long before A does.
 //
 //	us ── A ─(near)─▶ eu: a client reads A, then writes B
 //	 └─── A ─(far)──▶ ap ◀─(near)─ B ──┘     a client reads B, then A
 //
-// The reader asks for A only when it was shown B: A that is missing then was missing when B was
-// shown, for nothing here takes it away again. In the other order A could come between the reads.
+// The reader reads A only after it has seen B. Nothing deletes A, so if A is missing then, it was also missing when B
+// became visible. In the opposite order, A could arrive between the two reads.
 func Causal() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "causal",
@@ -72,18 +73,18 @@ func runCausal(ctx context.Context, l *experiment.Lab) error {
 	return l.Record(r)
 }
 
-// Who writes A, who sees it and writes B, and where both are read.
+// The region that writes A, the region that reads A and writes B, and the region in which both are read.
 const first, second, third = "us", "eu", "ap"
 
-// The distances: A takes many times as long to the third region as it takes there with B.
+// Round-trip times, chosen so that B reaches the observer long before A does.
 const near, far = 20 * time.Millisecond, 800 * time.Millisecond
 
-// rtts are the distances between the three.
+// rtts returns the round-trip times between the three regions.
 func rtts() map[[2]string]time.Duration {
 	return map[[2]string]time.Duration{{first, second}: near, {second, third}: near, {first, third}: far}
 }
 
-// distances are those of the world while it is measured.
+// latencyMatrix returns the round-trip times of world, overridden by rtts.
 func distances(world *topology.Topology) map[string]time.Duration {
 	all := maps.Clone(world.RTT)
 	for pair, rtt := range rtts() {
@@ -93,18 +94,18 @@ func distances(world *topology.Topology) map[string]time.Duration {
 	return all
 }
 
-// Finding is what came of all pairs, with the causal wait or without.
+// Finding holds the results of all pairs in one world, with the causal wait on or off.
 type Finding struct {
 	Wait        bool    `json:"wait"`
 	Sights      []Sight `json:"pairs"`
-	Planted     bool    `json:"planted"` // whether a pair without an A was found inverted
+	Planted     bool    `json:"planted"` // whether a deliberate inversion and resurrection were both detected
 	Removed     int     `json:"removed"`
-	Early       int     `json:"early"` // of these: the third region had stored the removal before the add
+	Early       int     `json:"early"` // tag removals that the observer stored before the corresponding add
 	Resurrected int     `json:"resurrected"`
-	Difference  string  `json:"difference"` // between the regions in the end
+	Difference  string  `json:"difference"` // how the regions' final states differ; empty if they are equal
 }
 
-// measureCauses makes the pairs in a world that nobody else loads, or changes the distances of.
+// measureCausality runs all pairs and tag removals. Nothing else may load the world or change its latencies meanwhile.
 func measureCauses(ctx context.Context, w *experiment.World) (f *Finding, err error) {
 	network := w.Chaos().Network
 	defer func() { err = errors.Join(err, network.ResetLatency(context.WithoutCancel(ctx))) }()
@@ -132,8 +133,8 @@ func measureCauses(ctx context.Context, w *experiment.World) (f *Finding, err er
 	return f, ctx.Err()
 }
 
-// each does n things at the rate that was asked for, side by side, and returns what came of those
-// that were begun.
+// runPaced starts do(0) to do(n-1) in goroutines at -rate, and returns the results of the calls that started before ctx
+// was cancelled.
 func each[T any](ctx context.Context, w *experiment.World, what string, n int, do func(int) T) []T {
 	bar := progress.Start(w.Out(), what, n)
 	defer bar.End()
@@ -150,10 +151,10 @@ func each[T any](ctx context.Context, w *experiment.World, what string, n int, d
 	return all[:begun]
 }
 
-// pair is a write and one that depends on it.
+// pair is a write a and a write b that causally depends on a.
 type pair struct{ a, b item }
 
-// pairAt is pair i: a pure function of the seed and i.
+// pairAt returns pair i, which depends only on seed and i.
 func pairAt(seed uint64, i int) pair {
 	r, classes := rand.New(rand.NewPCG(seed, uint64(i))), workload.Mergeable()
 	draw := func(which string) item {
@@ -162,20 +163,20 @@ func pairAt(seed uint64, i int) pair {
 	return pair{draw("a"), draw("b")}
 }
 
-// Sight is what came of a pair.
+// Observation is what the observer region showed of one pair of writes, A and B.
 type Sight struct {
 	A, B     workload.Class
-	Complete bool // every request was answered, and B came through
+	Complete bool // every request succeeded, and B became visible
 	Inverted bool // B was shown without A
 
-	Behind time.Duration // from the answer to B until it was shown in the third region
-	Alone  time.Duration // from then until A was, if they were inverted
+	Behind time.Duration // time from the acknowledgement of B until the observer showed B
+	Alone  time.Duration // how long B was visible without A, if Inverted
 }
 
-// places are the three regions, each asked itself.
+// regionClients holds a direct client for each of the three regions.
 type places struct{ first, second, third *client.Client }
 
-// play makes a pair.
+// runPair writes A, waits until the effect region shows A, writes B there, and observes both writes.
 func (p places) play(ctx context.Context, at pair) Sight {
 	sight := Sight{A: at.a.class, B: at.b.class}
 	if !at.a.put(p.first) || !at.a.arrives(ctx, p.second) || !at.b.put(p.second) {
@@ -188,7 +189,7 @@ func (p places) play(ctx context.Context, at pair) Sight {
 	return sight
 }
 
-// see reads B and then A where they come together.
+// observe waits until the observer region shows B, and then checks whether it shows A.
 func (p places) see(ctx context.Context, at pair, sight *Sight) {
 	answered := time.Now()
 	if !at.b.arrives(ctx, p.third) {
@@ -199,7 +200,7 @@ func (p places) see(ctx context.Context, at pair, sight *Sight) {
 	sight.Complete, sight.Inverted = err == nil, err == nil && !there
 }
 
-// plant reports whether a pair is found inverted of which nobody wrote A.
+// detectsInversion is a self-test. It writes B without A, and reports whether observe detects the inversion.
 func (p places) plant(ctx context.Context, at pair) bool {
 	var sight Sight
 	if at.b.put(p.second) {

@@ -9,7 +9,7 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-// causalRecord is what the pairs showed, with the wait and without.
+// causalRecord returns the record of the runs with and without the causal wait.
 func causalRecord(findings []*Finding) *report.Record {
 	r := &report.Record{
 		Title: "A cause and its effect, where the effect comes first",
@@ -40,7 +40,7 @@ func causalRecord(findings []*Finding) *report.Record {
 	return r
 }
 
-// count is how many pairs came through whose A and B are of some classes, and in how many of these B was shown alone.
+// count returns the numbers of complete and of inverted pairs whose A has a class in a and whose B has a class in b.
 func (f *Finding) count(a, b []workload.Class) (complete, inverted int) {
 	for _, s := range f.Sights {
 		if s.Complete && slices.Contains(a, s.A) && slices.Contains(b, s.B) {
@@ -52,7 +52,8 @@ func (f *Finding) count(a, b []workload.Class) (complete, inverted int) {
 	return complete, inverted
 }
 
-// times are in ms, the shortest first: until B was shown, and for how long it was shown alone.
+// times returns, in milliseconds, the sorted delays until B was visible and the periods for which B was visible without
+// A.
 func (f *Finding) times() (behind, alone []float64) {
 	for _, s := range f.Sights {
 		if s.Complete {
@@ -66,7 +67,7 @@ func (f *Finding) times() (behind, alone []float64) {
 	return behind, alone
 }
 
-// spread are the median and p99, as cells.
+// quantileCells formats the median and p99 of ms as table cells.
 func spread(ms []float64) []string {
 	if len(ms) == 0 {
 		return []string{"-", "-"}
@@ -87,7 +88,7 @@ func (f *Finding) claim(of report.Subject, complete, inverted int) {
 	of.ClaimEqual(f.Difference)
 }
 
-// byClasses shows where the inversions were.
+// inversionsByClass returns a table of the inversions for each combination of the classes of A and B.
 func byClasses(findings []*Finding) report.Table {
 	t := report.Table{
 		Caption: "B without A, by the class of A (rows) and of B.",

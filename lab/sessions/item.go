@@ -1,12 +1,12 @@
-// Package sessions has clients read what they wrote, or what others did because of it, in a region that
-// may not have heard of it yet.
+// Package sessions checks read-your-writes and causal consistency, by reading in a region that may not have received a
+// write yet.
 //
 //	ryw     a client writes in one region, and reads that in another one at once
 //	causal  a client sees a write and makes another one, which reaches a third region first
 //
-// Clients have keys of their own, and ask regions directly.
+// Each client has its own keys, and connects directly to the regions.
 //
-// Failure handling: a request that fails is counted, and says nothing else.
+// Failure handling: a failed request is counted, but is not treated as a stale read.
 package sessions
 
 import (
@@ -21,14 +21,14 @@ import (
 	"github.com/pangea-db/pangea/lab/experiment"
 )
 
-// item is write n, from 1 on, to a key.
+// item is the n-th write to a key, counting from 1.
 type item struct {
 	class workload.Class
 	key   string
 	n     int
 }
 
-// mark is what write n leaves.
+// mark returns the recognisable content of write n.
 func mark(n int) workload.Mark { return workload.Mark{Token: strconv.Itoa(n), Field: "field", By: 1} }
 
 func (i item) write() request.Request {
@@ -38,7 +38,7 @@ func (i item) write() request.Request {
 
 func (i item) read() request.Request { return request.Read(i.class.String(), i.key) }
 
-// in reports whether an answer shows what the writes up to the item leave.
+// reflectedIn reports whether the response a shows exactly the result of writes 1 to i.n.
 func (i item) in(a request.Answer) bool {
 	marks := make([]workload.Mark, i.n)
 	for n := range marks {
@@ -57,7 +57,7 @@ func (i item) answered(a request.Answer, err error) (bool, error) {
 	return err == nil && i.in(a), err
 }
 
-// look is the time between two reads of what is waited for, and within the bound of that.
+// The polling interval and the timeout of a wait for a write to become visible.
 const look, within = 20 * time.Millisecond, 30 * time.Second
 
 // arrives waits until a region shows the item, and reports whether it did.
@@ -65,7 +65,7 @@ func (i item) arrives(ctx context.Context, at *client.Client) bool {
 	return experiment.Until(ctx, within, look, func() (bool, error) { return i.shown(at) }) == nil
 }
 
-// put reports whether the write was acknowledged.
+// put sends the write and reports whether it was acknowledged.
 func (i item) put(at *client.Client) bool {
 	_, err := at.Ask(i.write())
 	return err == nil

@@ -12,11 +12,11 @@ import (
 	"github.com/pangea-db/pangea/lab/meter"
 )
 
-// removal is a tag that the first region adds and the second, which has seen it, removes.
+// removal is a tag that causeRegion adds, and that effectRegion removes after seeing it.
 type removal struct {
 	item
-	acknowledged bool // both
-	early        bool // the third region had stored the removal, and not yet the add
+	acknowledged bool // both the add and the removal were acknowledged
+	early        bool // the observer stored the removal before the add
 }
 
 func removalAt(seed uint64, i int) item {
@@ -36,14 +36,14 @@ func (p places) remove(ctx context.Context, i item) removal {
 	return r
 }
 
-// own is the entry that a region made of the write which it answered.
+// writePosition returns the position of a write in the region's own log, taken from the write's response a.
 func own(a request.Answer, region string) crdt.Vector {
-	v, _ := crdt.ParseVector(a.Vector) // a region's answer has one
+	v, _ := crdt.ParseVector(a.Vector) // a region's response always has a valid vector
 	return meter.Own(v, region)
 }
 
-// hearsFirst reports whether the third region had stored one entry before another, of
-// another log, when it was first seen to have stored any of both.
+// storesFirst polls until the observer region has stored either of two log positions, and reports whether it had stored
+// only the first.
 func (p places) hearsFirst(ctx context.Context, one, other crdt.Vector) (first bool) {
 	err := experiment.Until(ctx, within, look, func() (bool, error) {
 		stored, err := meter.Stored(p.third)
@@ -54,7 +54,7 @@ func (p places) hearsFirst(ctx context.Context, one, other crdt.Vector) (first b
 	return err == nil && first
 }
 
-// check counts the tags that were removed, and of these those that a region still shows.
+// countResurrections counts the removed tags, and how many of them some region still shows.
 func (f *Finding) check(p places, removals []removal) error {
 	for _, r := range removals {
 		if r.early {
@@ -84,7 +84,7 @@ func (p places) anyShows(i item) (bool, error) {
 	return false, nil
 }
 
-// plantAgain reports whether a tag is found that is put back after its removal.
+// detectsResurrection is a self-test. It adds a removed tag again, and reports whether anyShows finds the tag.
 func (p places) plantAgain(removals []removal) bool {
 	for _, r := range removals {
 		if r.acknowledged && r.put(p.first) {

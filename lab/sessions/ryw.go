@@ -27,7 +27,7 @@ last ever miss their own write, or if the second never do: then the reads prove 
 
 For example: pangea exp ryw, or pangea exp ryw -short`
 
-// RYW has clients read their own writes.
+// RYW returns the experiment that checks read-your-writes consistency.
 func RYW() experiment.Experiment {
 	return experiment.Experiment{
 		Name:    "ryw",
@@ -54,7 +54,7 @@ func RYW() experiment.Experiment {
 	}
 }
 
-// Mode is where a client reads, and what it sends along.
+// Mode selects the region from which a client reads, and whether the client sends a version vector.
 type Mode string
 
 // The modes of a client.
@@ -64,19 +64,19 @@ const (
 	Vector  Mode = "reading from another region, with the vector of its write"
 )
 
-// Count is what the clients of a mode saw.
+// ReadStats counts the outcomes of the reads in one mode.
 type Count struct {
 	Mode    Mode   `json:"mode"`
 	Reads   int    `json:"reads"`
-	Stale   [4]int `json:"stale"`   // did not show the client's own write: of profiles, counters, tags, prefs
-	Back    int    `json:"back"`    // showed a counter at less than the same client had read
-	Refused int    `json:"refused"` // the region was not there yet, and said so
-	Failed  int    `json:"failed"`  // writes or reads without a good answer
+	Stale   [4]int `json:"stale"`   // reads that missed the client's own write, for profile, counter, tags and prefs
+	Back    int    `json:"back"`    // reads that showed a lower counter than the client had read before
+	Refused int    `json:"refused"` // reads refused with 503 because the region had not caught up
+	Failed  int    `json:"failed"`  // writes or reads that failed otherwise
 
 	mu sync.Mutex
 }
 
-// stale is of all classes.
+// stale returns the number of stale reads over all classes.
 func (c *Count) stale() (sum int) {
 	for _, n := range c.Stale {
 		sum += n
@@ -84,7 +84,7 @@ func (c *Count) stale() (sum int) {
 	return sum
 }
 
-// measure runs a client for every pair of regions, side by side, each on keys of its own.
+// measure runs one client for each ordered pair of regions concurrently, each with its own keys.
 func (c *Count) measure(ctx context.Context, w *experiment.World, keys string) {
 	names, writes := w.Topology.Names(), w.Int("writes")
 	bar := progress.Start(w.Out(), "clients "+string(c.Mode), len(names)*(len(names)-1)*writes)
@@ -107,8 +107,8 @@ func (c *Count) measure(ctx context.Context, w *experiment.World, keys string) {
 	running.Wait()
 }
 
-// writeAndRead makes write i of a client, of the classes in turn, and reads it. It reports false when a write had no good
-// answer: what the client ought to read from then on, nobody knows.
+// writeAndRead sends a client's write i, rotating through the classes, and reads it back. It returns false if the write
+// failed, because the expected result of later reads is then unknown.
 func (c *Count) writeAndRead(i int, key string, home, at *client.Client, highest *int64) bool {
 	classes := workload.Usual()
 	own := item{classes[i%len(classes)], key, i/len(classes) + 1}
@@ -143,7 +143,7 @@ func (c *Count) writeAndRead(i int, key string, home, at *client.Client, highest
 
 // noteCounter compares a counter with the highest value that its client has read.
 func (c *Count) noteCounter(a request.Answer, highest *int64) {
-	n, _ := strconv.ParseInt(string(a.Value), 10, 64) // what is no number shows nothing
+	n, _ := strconv.ParseInt(string(a.Value), 10, 64) // an unparsable value counts as 0
 	if n < *highest {
 		c.add(&c.Back)
 	}

@@ -11,15 +11,15 @@ import (
 )
 
 const (
-	// growth is the part of its median by which the memory of a region may rise.
+	// maxMemoryGrowth is how much a region's memory may rise, as a fraction of its median.
 	growth = 0.05
-	// warm is how long a run must be for its memory to say anything: before, caches fill.
+	// warmUpDuration is the shortest run in which memory growth is checked. In shorter runs, caches are still filling.
 	warm = 5 * time.Minute
-	// The bounds of how late a write is visible elsewhere, in a steady state.
+	// Limits on the time until a write is visible in other regions, in the steady state.
 	lagP50, lagP99 = time.Second, 3 * time.Second
 )
 
-// record is what a trial found, in which a region may take that many bytes.
+// buildRecord returns the record of trial t. memory is the limit for each region, in bytes.
 func record(t *load.Trial, memory float64, difference string) *report.Record {
 	r := &report.Record{
 		Title: fmt.Sprintf("%v at %s", t.Load.Duration, t.Load.Pace()),
@@ -50,7 +50,7 @@ func claimLag(r *report.Record, t *load.Trial) {
 	r.ClaimOfSpeed(t.Drained(), "all regions have all 2 s after the load", "%s", t.DrainText())
 }
 
-// slowest is how late the links show writes at most.
+// formatWorstLag formats the highest p50 and p99 visibility lag of the links.
 func slowest(links []load.Link) string {
 	var p50, p99 time.Duration
 	for _, l := range links {

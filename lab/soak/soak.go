@@ -1,8 +1,7 @@
-// Package soak loads a world at one rate for a long time, and checks that nothing grows that must
-// not: lag, memory, the time to answer.
+// Package soak runs a constant load for a long time, and checks that replication lag, memory and latency do not grow.
 //
-// Of runs in which all links are flat, one in forty says by chance that one of them rises
-// (docs/decisions/014). The tables say by how much, and how sure that is.
+// The test for rising lag gives a false positive in one run of forty (docs/decisions/014). The tables show each slope
+// with its confidence interval.
 package soak
 
 import (
@@ -16,8 +15,8 @@ import (
 )
 
 const help = `Starts a fresh stack below .pangea/bench (yours must be down; its data stays), loads
-its regions at one rate for a long time, and shows lag per link, writes/s, time to
-answer and memory over time. Then it deletes that stack.
+its regions at one rate for a long time, and shows lag per link, writes/s, response
+time and memory over time. Then it deletes that stack.
 With -running it loads what runs, and claims of speed do not count.
 
 It exits with 1 unless all of this holds: every write was acknowledged, at the rate;
@@ -27,7 +26,7 @@ all 2 s after the load; a region takes no more than -memory; their digests are e
 
 For example: pangea exp soak, or pangea exp soak -rate 12000 -duration 60m -name soak-12000`
 
-// Experiment is the one of a long run.
+// Experiment returns the soak test.
 func Experiment() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "soak",

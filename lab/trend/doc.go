@@ -1,8 +1,5 @@
-// Package trend says whether a series of measurements rises, and sums up how values lie. It is
-// pure.
+// Package trend tests whether a time series rises, and computes summary statistics. It does no I/O.
 //
-// The interval of a slope allows for samples that resemble the one before them, as those of a lag
-// or of memory do: it is as wide as that of the smaller number of independent samples that say as
-// much. Otherwise a series that only wanders would be said to rise. Too few samples say nothing:
-// their line is not Known, and not flat.
+// Samples of lag or memory are autocorrelated, so the confidence interval of a slope uses the effective sample size.
+// Otherwise a random walk would appear to rise. With too few samples a line is neither Known nor flat.
 package trend

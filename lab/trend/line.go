@@ -8,33 +8,33 @@ import (
 	"gonum.org/v1/gonum/stat/distuv"
 )
 
-// Point is a measurement, and when it was made, in seconds.
+// Point is a measured value and its time in seconds.
 type Point struct {
 	At    float64 `json:"at"`
 	Value float64 `json:"value"`
 }
 
-// Line is what a series does over time. Slopes are in the unit of its values.
+// Line is a linear regression of a time series. Slopes are in units of the value per second.
 type Line struct {
 	Samples int     `json:"samples"`
-	Seconds float64 `json:"seconds"` // from the first to the last
+	Seconds float64 `json:"seconds"` // time from the first sample to the last
 	Slope   float64 `json:"slope_per_second"`
-	// Low and High hold the slope with 95 % confidence, if that is Known.
+	// Low and High bound the 95 % confidence interval of the slope, if Known is set.
 	Low     float64 `json:"low_per_second"`
 	High    float64 `json:"high_per_second"`
-	Freedom float64 `json:"degrees_of_freedom,omitempty"` // of that interval
-	Known   bool    `json:"known"`                        // the points were enough to say anything
+	Freedom float64 `json:"degrees_of_freedom,omitempty"` // degrees of freedom of the confidence interval
+	Known   bool    `json:"known"`                        // whether there were enough samples for a confidence interval
 }
 
 const (
-	// fewest samples that a line is drawn through: fewer always lie near one.
+	// minSamples is the smallest number of samples to fit. Fewer samples always lie near some line.
 	fewest = 8
-	// fewestIndependent say something about a slope. What bends all the way, as a lag
-	// does that rises ever faster, has less of them, however many samples it has.
+	// minIndependentSamples is the smallest effective sample size that yields a confidence interval. A curved series,
+	// such as an accelerating lag, falls below it however many samples it has.
 	fewestIndependent = 4
 )
 
-// Fit draws the line through the points, which are in order of time.
+// Fit returns the least-squares line through points, which must be sorted by time.
 func Fit(points []Point) Line {
 	l := Line{Samples: len(points)}
 	if len(points) < fewest {
@@ -61,7 +61,7 @@ func Fit(points []Point) Line {
 	return l
 }
 
-// deviation is that of the slope.
+// slopeStandardError returns the standard error of the regression slope.
 func deviation(xs, residuals []float64, freedom float64) float64 {
 	var squares, spread float64
 	mean := stat.Mean(xs, nil)
@@ -76,7 +76,8 @@ func quantile(p, freedom float64) float64 {
 	return distuv.StudentsT{Sigma: 1, Nu: freedom}.Quantile(p)
 }
 
-// independent is how many samples tell as much as these, which follow each other.
+// effectiveSampleSize returns the equivalent number of independent samples, given the lag-1 autocorrelation of
+// residuals.
 func independent(residuals []float64) float64 {
 	var product, squares float64
 	for i, r := range residuals {
@@ -89,16 +90,15 @@ func independent(residuals []float64) float64 {
 	if squares == 0 {
 		return n
 	}
-	r := max(0, product/squares) // samples that alternate tell no more than independent ones
+	r := max(0, product/squares) // negative autocorrelation must not increase the sample size
 	return n * (1 - r) / (1 + r)
 }
 
-// Flat reports whether the slope is not above 0 within its interval.
+// Flat reports whether the line shows no significant rise: the slope's confidence interval reaches 0 or below.
 func (l Line) Flat() bool { return l.Known && l.Low <= 0 }
 
-// FlatAmong is Flat for one of n lines that are judged together: with 95 % confidence all n slopes
-// are in their intervals (Bonferroni, docs/decisions/014). Judged alone, one of six lines that do
-// not rise would be said to rise in one run of seven.
+// FlatAmong is like Flat, with the Bonferroni correction for testing n lines together (docs/decisions/014). Without the
+// correction, six flat lines would give a false positive in one run of seven.
 func (l Line) FlatAmong(n int) bool {
 	if l.Flat() || !l.Known {
 		return l.Flat()
@@ -107,11 +107,10 @@ func (l Line) FlatAmong(n int) bool {
 	return l.Slope-(l.Slope-l.Low)*wider <= 0
 }
 
-// Rise is how much the line rises from the first point to the last, or 0.
+// Rise returns the increase of the line from the first sample to the last, or 0 if the line falls.
 func (l Line) Rise() float64 { return max(0, l.Slope*l.Seconds) }
 
-// Slopes are the slope and its interval in a format, in a unit of which there are so many in that
-// of the line.
+// FormatSlope formats the slope and its confidence interval, each multiplied by units and printed with format.
 func (l Line) Slopes(format string, units float64) string {
 	if !l.Known {
 		return "unknown"

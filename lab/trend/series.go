@@ -9,13 +9,13 @@ import (
 	"gonum.org/v1/gonum/stat"
 )
 
-// After is the part of a series from then on.
+// After returns the points at or after the time from.
 func After(points []Point, from float64) []Point {
 	i, _ := slices.BinarySearchFunc(points, from, func(p Point, t float64) int { return cmp.Compare(p.At, t) })
 	return points[i:]
 }
 
-// Thin averages neighbours until at most n points are left: what a curve can show.
+// Downsample averages neighbouring points so that at most n remain.
 func Thin(points []Point, n int) []Point {
 	if len(points) <= n {
 		return points
@@ -28,7 +28,7 @@ func Thin(points []Point, n int) []Point {
 	return thin
 }
 
-// Summary is a middle and how far the values lie around it.
+// Summary holds summary statistics of a set of values.
 type Summary struct {
 	Count  int     `json:"count"`
 	Median float64 `json:"median"`
@@ -37,8 +37,8 @@ type Summary struct {
 	P99    float64 `json:"p99"`
 }
 
-// Summarise sums up values in any order; of none, it is all zero. Of an even number, the
-// median is the mean of the two in the middle.
+// Summarise returns the statistics of values, which need not be sorted, or the zero Summary if there are none. For an
+// even count, the median is the mean of the two middle values.
 func Summarise(values []float64) Summary {
 	if len(values) == 0 {
 		return Summary{}
@@ -52,7 +52,7 @@ func Summarise(values []float64) Summary {
 	}
 }
 
-// Of sums up a figure of several things. What is not a number is left out: it could not be had.
+// SummariseBy summarises the result of figure for each element of all. It skips NaN, which marks a missing value.
 func Of[T any](all []T, figure func(T) float64) Summary {
 	var values []float64
 	for _, one := range all {
@@ -63,7 +63,7 @@ func Of[T any](all []T, figure func(T) float64) Summary {
 	return Summarise(values)
 }
 
-// Spread is the median in a format and, of several values, the lowest and the highest.
+// FormatRange formats the median with format, followed by the minimum and maximum if there are several values.
 func (s Summary) Spread(format string) string {
 	switch s.Count {
 	case 0:
@@ -74,23 +74,23 @@ func (s Summary) Spread(format string) string {
 	return fmt.Sprintf(format+" ("+format+" to "+format+")", s.Median, s.Low, s.High)
 }
 
-// Values are those of the points, without their times.
+// Values returns the values of points, without their times.
 func Values(points []Point) []float64 {
 	_, ys := coordinates(points)
 	return ys
 }
 
-// Course is a series of a load, as a record shows it.
+// Series is the analysis of a time series that was sampled during a load.
 type Course struct {
-	Summary Summary `json:"summary"` // of its last two thirds, when caches are warm
-	Line    Line    `json:"line"`    // likewise
-	Curve   []Point `json:"-"`       // all of it
+	Summary Summary `json:"summary"` // statistics of the last two thirds, when caches are warm
+	Line    Line    `json:"line"`    // regression over the last two thirds
+	Curve   []Point `json:"-"`       // the whole series, downsampled for a chart
 }
 
-// shown is how many points a curve keeps.
+// maxCurvePoints limits the length of Series.Curve.
 const shown = 240
 
-// CourseOf sums up a series that begins with the load.
+// NewSeries analyses points, whose times count from the start of the load.
 func CourseOf(points []Point) Course {
 	if len(points) == 0 {
 		return Course{}

@@ -23,14 +23,14 @@ import (
 // connecting is how many watchers connect at a time.
 const connecting = 500
 
-// crowd is the watchers of a region, and those who write for them.
+// watcherPool manages the watchers of one region's change feed, and sends the writes that they watch.
 type crowd struct {
 	region   *client.Client
 	http     *http.Client
 	url      string
 	rate     float64
 	watchers []watcher
-	delays   samples // from when a write was due until it was told
+	delays   samples // times from a write's scheduled start until its watcher received the event
 
 	stop    context.CancelFunc
 	reading sync.WaitGroup
@@ -47,7 +47,7 @@ func newCrowd(w *experiment.World, region string) *crowd {
 	return c
 }
 
-// open asks for a feed.
+// openFeed requests the change feed for prefix, starting after the given event ID.
 func (c *crowd) open(ctx context.Context, prefix, after string) (*http.Response, error) {
 	resp, err := request.Changes([]string{prefix}, after).Open(ctx, c.http, c.url)
 	if err == nil && resp.StatusCode != http.StatusOK {
@@ -61,7 +61,8 @@ func (c *crowd) open(ctx context.Context, prefix, after string) (*http.Response,
 	return resp, nil
 }
 
-// connect returns when each watcher has been told all that the region had when it connected.
+// connect connects all watchers and waits until each has caught up with the region. If resume is set, each continues
+// from its last event ID.
 func (c *crowd) connect(ctx context.Context, resume bool) error {
 	ctx, c.stop = context.WithCancel(ctx)
 	var all errgroup.Group
@@ -84,7 +85,8 @@ func (c *crowd) connect(ctx context.Context, resume bool) error {
 	return all.Wait()
 }
 
-// read notes the events of a feed. It sends to current when an id has reached the vector of the answer, or the feed has ended before.
+// read consumes the feed of w. It sends once on current, when an event ID covers the response's version vector or when
+// the feed fails before that.
 func (c *crowd) read(w *watcher, resp *http.Response, current chan<- error) {
 	defer resp.Body.Close()
 	target, _ := crdt.ParseVector(resp.Header.Get("X-Version-Vector"))
@@ -113,7 +115,8 @@ func (c *crowd) leave() {
 	c.reading.Wait()
 }
 
-// settle waits until the watchers have been told of each acknowledged write since they began, for half a minute at most.
+// awaitDelivery waits up to 30 s until the watchers have received every acknowledged write. It returns the numbers of
+// acknowledged and of undelivered writes.
 func (c *crowd) settle(ctx context.Context) (written, missed int64) {
 	for deadline := time.Now().Add(30 * time.Second); ; {
 		written, missed = 0, 0
@@ -127,14 +130,14 @@ func (c *crowd) settle(ctx context.Context) (written, missed int64) {
 	}
 }
 
-// watcher has the writes under one prefix. Each has a key of its own.
+// watcher tracks the delivery of the writes under one key prefix. Each write uses a new key.
 type watcher struct {
 	prefix string
-	id     string // of the last event; only its reader uses it
+	id     string // ID of the last event; used only by the goroutine that reads the feed
 
 	mu     sync.Mutex
 	next   int
-	writes map[string]*write // since it began; nil before
+	writes map[string]*write // writes by key since the last reset; nil before the first connection
 }
 
 type write struct {
@@ -148,7 +151,7 @@ func (w *watcher) reset() {
 	w.id, w.writes = "", map[string]*write{}
 }
 
-// begin returns the key of the next write.
+// beginWrite registers a write that is scheduled for due, and returns its key.
 func (w *watcher) begin(due time.Time) string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -168,7 +171,7 @@ func (w *watcher) acknowledged(key string) {
 	}
 }
 
-// told returns when the write of a key was due, unless it was told before.
+// markDelivered records the event for key. On the first delivery it returns the write's scheduled time and true.
 func (w *watcher) told(key string) (due time.Time, first bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -20,7 +20,7 @@ func (t *trial) record() *report.Record {
 	}
 	turns := report.Table{
 		Caption: "The turns, in their order. Times are in ms. A process keeps memory for a while after its watchers have left.",
-		Header:  []string{"watchers", "writes", "failed", "answered p50", "answered p99", "told p50", "told p99", "cores", "MB"},
+		Header:  []string{"watchers", "writes", "failed", "response p50", "response p99", "delivery p50", "delivery p99", "cores", "MB"},
 	}
 	for _, turn := range t.Turns {
 		r.Writes += uint64(turn.Writes)
@@ -36,7 +36,7 @@ func (t *trial) record() *report.Record {
 	return r
 }
 
-// median is that of a figure over the turns with watchers, or over those without.
+// median returns the median of a value over the phases whose Watched field equals watched.
 func (t *trial) median(watched bool, of func(turn) float64) float64 {
 	var all []float64
 	for _, turn := range t.Turns {

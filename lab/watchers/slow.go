@@ -15,15 +15,16 @@ import (
 // While the reader stalls, up to stalledKeys are written in batches of batchLines.
 const stalledKeys, batchLines = 500_000, 2000
 
-// slowReader is what came of the reader that stalls.
+// slowReader holds the results of the test with a watcher that stops reading.
 type slowReader struct {
-	Written int  `json:"written"` // keys, until the region had cut it off
+	Written int  `json:"written"` // keys written until the region disconnected the watcher
 	CutOff  bool `json:"cut_off"`
-	Before  int  `json:"before"` // keys that it got on its first connection
-	After   int  `json:"after"`  // others that it got when it had resumed
+	Before  int  `json:"before"` // keys received on the first connection
+	After   int  `json:"after"`  // additional keys received after resuming
 }
 
-// stall writes until the region cuts off a watcher that does not read. The watcher then reads what it can, and resumes.
+// testSlowReader writes until the region disconnects a watcher that does not read. The watcher then reads its buffered
+// events and resumes.
 func (t *trial) stall(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 3*time.Minute)
 	defer cancel()
@@ -65,7 +66,8 @@ func (t *trial) flood() error {
 	return err
 }
 
-// collect adds the keys of a feed to told, until that has so many or the feed ends. It returns the last id.
+// collectKeys adds the keys of the feed's events to delivered, until that set has limit keys or the feed ends. It
+// returns the last event ID.
 func collect(feed io.Reader, told map[string]bool, most int) (id string) {
 	for e, err := range request.Events(feed) {
 		if err != nil {

@@ -18,24 +18,24 @@ import (
 	"github.com/pangea-db/pangea/internal/scrape"
 )
 
-// turn is what came of some seconds of writes.
+// phase holds the measurements of one period of writes, with or without watchers.
 type turn struct {
 	Watched bool    `json:"watched"`
-	Writes  int     `json:"writes"` // that were acknowledged
+	Writes  int     `json:"writes"` // number of acknowledged writes
 	Failed  int     `json:"failed"`
-	Answer  times   `json:"answer"` // from when a write was due
-	Told    times   `json:"told"`   // the same until its watcher had the event
-	Cores   float64 `json:"cores"`  // that the region's process took
-	Memory  float64 `json:"memory"` // its resident bytes in the end
+	Answer  times   `json:"answer"` // time from a write's scheduled start to its response
+	Told    times   `json:"told"`   // time from a write's scheduled start until its watcher received the event
+	Cores   float64 `json:"cores"`  // average cores used by the region's process
+	Memory  float64 `json:"memory"` // resident bytes of the region's process at the end
 }
 
-// times are percentiles.
+// percentiles holds the p50 and p99 of a latency.
 type times struct {
 	P50 time.Duration `json:"p50_ns"`
 	P99 time.Duration `json:"p99_ns"`
 }
 
-// samples is safe for concurrent use.
+// samples collects durations. It is safe for concurrent use.
 type samples struct {
 	mu  sync.Mutex
 	all []time.Duration
@@ -47,7 +47,7 @@ func (s *samples) add(d time.Duration) {
 	s.all = append(s.all, d)
 }
 
-// take empties s.
+// drain returns the percentiles and the number of the samples, and empties s.
 func (s *samples) take() (t times, n int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -58,10 +58,10 @@ func (s *samples) take() (t times, n int) {
 	return t, n
 }
 
-// senders bounds the writes under way.
+// maxConcurrentWrites limits the writes in flight.
 const senders = 256
 
-// write increments the counter of one watcher after the other, each when it is due.
+// write sends open-loop increments for the given duration, rotating through the watchers' prefixes.
 func (c *crowd) write(ctx context.Context, lasts time.Duration) turn {
 	var answers samples
 	var sending sync.WaitGroup
@@ -91,7 +91,7 @@ func (c *crowd) write(ctx context.Context, lasts time.Duration) turn {
 }
 
 func (t *trial) turn(ctx context.Context, watched bool) error {
-	runtime.GC() // a collection of the watchers in this process takes 0.2 s, and would count into the time of the writes
+	runtime.GC() // collect now: with this many watchers a GC takes 0.2 s, which would inflate write latency
 	before, err := t.use()
 	found := t.crowd.write(ctx, t.Duration("duration"))
 	after, failed := t.use()
@@ -100,7 +100,7 @@ func (t *trial) turn(ctx context.Context, watched bool) error {
 	return errors.Join(err, failed, ctx.Err())
 }
 
-// rest returns the cores that the region takes without writes, over two heartbeats.
+// measureIdleCPU returns the cores that the region uses without writes, averaged over up to two feed heartbeats.
 func (t *trial) rest(ctx context.Context) (float64, error) {
 	before, err := t.use()
 	waited := chaos.Wait(ctx, min(10*time.Second, t.Duration("duration")))
@@ -108,7 +108,7 @@ func (t *trial) rest(ctx context.Context) (float64, error) {
 	return after.cores(before), errors.Join(err, waited, failed)
 }
 
-// use is what the region's metrics say at one time.
+// usage is a sample of the region's resource and feed metrics.
 type use struct {
 	at                          time.Time
 	cpu, memory, watchers, slow float64

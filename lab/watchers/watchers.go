@@ -24,7 +24,7 @@ This process and the region each need a file for each watcher: see ulimit -Hn.
 
 For example: pangea exp feed, or pangea exp feed -short`
 
-// Experiment is the one of the feed.
+// Experiment returns the experiment that measures the change feed.
 func Experiment() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "feed",
@@ -50,21 +50,21 @@ func Experiment() experiment.Experiment {
 	}
 }
 
-// findings are what a run has found.
+// findings holds the measurements of one run.
 type findings struct {
 	Turns   []turn        `json:"turns"`
-	Idle    float64       `json:"idle_cores"`    // of the region with watchers and without writes
-	Empty   float64       `json:"empty_cores"`   // the same without watchers
-	Away    time.Duration `json:"away_ns"`       // how long the watchers were, under load
-	Back    time.Duration `json:"back_ns"`       // until all had caught up
-	Busy    float64       `json:"back_cores"`    // of the region meanwhile
-	Resumed turn          `json:"while_resumed"` // the writes meanwhile
-	Written int64         `json:"written"`       // acknowledged writes that a watcher was to be told of
+	Idle    float64       `json:"idle_cores"`    // cores that the region uses with watchers and no writes
+	Empty   float64       `json:"empty_cores"`   // cores that the region uses with neither watchers nor writes
+	Away    time.Duration `json:"away_ns"`       // how long the watchers were disconnected under load
+	Back    time.Duration `json:"back_ns"`       // time until all resumed watchers had caught up
+	Busy    float64       `json:"back_cores"`    // cores that the region used while the watchers resumed
+	Resumed turn          `json:"while_resumed"` // writes sent while the watchers disconnected and resumed
+	Written int64         `json:"written"`       // acknowledged writes that a watcher should have received
 	Missed  int64         `json:"missed"`
 	Slow    slowReader    `json:"slow_reader"`
 }
 
-// trial is a run in one world.
+// trial is the state of one run of the experiment.
 type trial struct {
 	*experiment.World
 	findings
@@ -91,7 +91,7 @@ func (t *trial) run(ctx context.Context) error {
 	return t.stall(ctx)
 }
 
-// round has a turn without watchers and one with them. The last one also has them idle, and resume.
+// runRound runs one phase without watchers and one with them. The last round also measures idle CPU use and resumption.
 func (t *trial) round(ctx context.Context, last bool) (err error) {
 	if err := t.turn(ctx, false); err != nil {
 		return err
@@ -120,7 +120,7 @@ func (t *trial) round(ctx context.Context, last bool) (err error) {
 	return t.dismiss(ctx)
 }
 
-// dismiss has the watchers leave, and waits until the region has noticed.
+// disconnectWatchers disconnects all watchers, and waits until the region's metrics count none.
 func (t *trial) dismiss(ctx context.Context) error {
 	t.crowd.leave()
 	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); {
@@ -134,7 +134,7 @@ func (t *trial) dismiss(ctx context.Context) error {
 	return fmt.Errorf("%s still counts watchers a minute after they have left", t.region)
 }
 
-// resume has the watchers leave under load, and then connect with their last ids.
+// resume disconnects the watchers under load, and reconnects them with their last event IDs.
 func (t *trial) resume(ctx context.Context) error {
 	t.Say("the watchers leave, and resume")
 	writing, stop := context.WithCancel(ctx)
