@@ -17,8 +17,8 @@ import (
 	"github.com/pangea-db/pangea/region/openapi"
 )
 
-// An answer has no members and no headers but those in the file: so its objects are closed,
-// and each answer has a list of headers to compare with.
+// A response has no members and no headers but those in the file: so its objects are closed,
+// and each response has a list of headers to compare with.
 func TestAnswersAreClosed(t *testing.T) {
 	eachObject(t, func(at string, o map[string]any) {
 		_, closed := o["additionalProperties"]
@@ -53,13 +53,12 @@ func TestClasses(t *testing.T) {
 	}
 }
 
-// TestProblems: the names of problems in the code are those of the file, and each is of a
-// status there.
-func TestProblems(t *testing.T) {
-	var code []string
+// problemsInCode returns the names of the problem types that regions and routers return.
+func problemsInCode(t *testing.T) (code []string) {
+	t.Helper()
 	for pattern, named := range map[string]string{
-		"../api/problem.go":             `kind{\d+, "([a-z-]+)"`,
-		"../../router/*.go":             `refusal{\s*\d+,\s*"([a-z-]+)"`,
+		"../api/problem.go":             `{\d+, "([a-z-]+)"`,
+		"../../router/*.go":             `(?:{\s*[45]\d\d,\s*"|"/problems/)([a-z-]+)"`,
 		"../../dashboards/console/*.go": `problem\.Write\(w, \w+(?:\.\w+)?, "([a-z-]+)"`,
 	} {
 		found := inFiles(t, pattern, regexp.MustCompile(named))
@@ -68,7 +67,22 @@ func TestProblems(t *testing.T) {
 		}
 		code = append(code, found...)
 	}
-	names := map[bool][]string{} // of the answers, and of the schema Problem
+	return set(code)
+}
+
+func TestProblemsAreDocumented(t *testing.T) {
+	page := inFiles(t, "../../docs/problems.md", regexp.MustCompile("(?m)^\\| `([a-z-]+)` \\|"))
+	slices.Sort(page)
+	if diff := cmp.Diff(problemsInCode(t), page); diff != "" {
+		t.Errorf("problem types in the code and in docs/problems.md (-code +page):\n%s", diff)
+	}
+}
+
+// TestProblems checks that openapi.yaml has exactly the problem types of the code, both in the schema Problem and
+// in its responses.
+func TestProblems(t *testing.T) {
+	code := problemsInCode(t)
+	names := map[bool][]string{} // of the responses, and of the schema Problem
 	eachObject(t, func(at string, o map[string]any) {
 		all, _ := o["enum"].([]any)
 		for _, name := range all {
@@ -79,7 +93,7 @@ func TestProblems(t *testing.T) {
 		}
 	})
 	for whole, got := range names {
-		if diff := cmp.Diff(set(code), set(got)); diff != "" {
+		if diff := cmp.Diff(code, set(got)); diff != "" {
 			t.Errorf("names in the schema Problem: %v; code and openapi.yaml (-code +file):\n%s", whole, diff)
 		}
 	}
