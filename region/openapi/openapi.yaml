@@ -1,43 +1,43 @@
 # The HTTP interface of regions and routers. This file is written by hand; openapi.json, which
-# they serve, is made of it by `go generate ./region/openapi`. Tests compare both with the code
-# and with what is really sent.
+# they serve, is generated from it by `go generate ./region/openapi`. Tests compare both with the code
+# and with real requests and responses.
 openapi: 3.1.1
 info:
   title: Pangea
   version: '1'
-  summary: One service in many regions, each of which takes every read and write.
+  summary: A multi-region store in which every region accepts reads and writes.
   description: |
-    Every region serves the same routes, and every router passes them on to the nearest region that is ready.
-    Errors are problems as in RFC 9457: `type` is a name that stays, and `detail` says what to do.
+    Every region serves the same routes, and routers forward requests to the nearest region that is ready.
+    Errors are RFC 9457 problems: `type` is a stable name, and `detail` says what to do.
 
-    A body may be compressed, with `Content-Encoding: gzip`. Its limits hold packed and unpacked.
+    A body may be compressed with `Content-Encoding: gzip`. Size limits apply both before and after decompression.
 
-    With status 4xx and 503 nothing was written. With 504 the outcome is unknown: the write may stand.
+    After status 4xx or 503 nothing was written. After 504 the outcome is unknown: the write may have taken effect.
 
     A query parameter that a route does not take gets 400 if it resembles a name of this interface or `dry_run`, or if a write has it
     without a value. Most routes ignore others, such as cache busters. A write with a condition other than `If-Match: *` gets 400.
 
-    HEAD works wherever GET does. A path that is no route gets 404 `no-route`, and a method that a route does
-    not have gets 405 `wrong-method`, with the header `Allow`. What cannot be read as a request at all is a
+    HEAD works wherever GET does. An unknown path gets 404 `no-route`, and a method that a route does
+    not support gets 405 `wrong-method`, with the header `Allow`. Input that is not valid HTTP gets a
     problem too.
 
-    A world with TLS answers 401 `unauthorized` without credentials, and 403 `forbidden` beyond their role, for every route but
-    `/healthz` and `/readyz`. A world without TLS asks for none.
+    With TLS, missing credentials get 401 `unauthorized` and an insufficient role gets 403 `forbidden`, on every route but
+    `/healthz` and `/readyz`. Without TLS, no credentials are needed.
 
-    Pages of other sites may use this if `origins` in `topology.yaml` has their site: answers then have the headers
-    of CORS, and a preflight gets 204.
+    Cross-origin requests are allowed from the sites under `origins` in `topology.yaml`: responses then have
+    CORS headers, and a preflight gets 204.
 servers:
   - url: /
     description: The region or router that served this file.
 tags:
   - name: data
-    description: What clients store. Regions and routers serve it.
+    description: Application data. Regions and routers serve these routes.
   - name: accounts
-    description: What a region knows of itself. Regions and routers serve it.
+    description: Status and audit data of a region. Regions and routers serve these routes.
   - name: peers
-    description: What regions ask of each other, and operators of one certain region. A router answers 404.
+    description: Requests between regions, and operator requests to a specific region. A router responds with 404.
   - name: router
-    description: What a router answers itself.
+    description: Routes that a router serves itself.
 
 paths:
   /profile/{key}:
@@ -75,7 +75,7 @@ paths:
         - $ref: '#/components/parameters/Expires'
       requestBody:
         required: true
-        description: Any JSON value. It comes back as the bytes that were sent, white space aside.
+        description: Any JSON value. It is returned byte for byte, except for white space.
         content:
           application/json:
             schema: {$ref: '#/components/schemas/Value'}
@@ -98,7 +98,7 @@ paths:
     delete:
       operationId: deleteProfile
       tags: [data]
-      summary: Delete a profile. It wins over a write that has not seen it.
+      summary: Delete a profile. The deletion wins over a concurrent write.
       parameters:
         - $ref: '#/components/parameters/Ack'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -130,7 +130,7 @@ paths:
     get:
       operationId: getCounter
       tags: [data]
-      summary: Read a counter. One that nobody has counted on is 0.
+      summary: Read a counter. A counter that was never written is 0.
       responses:
         '200': {$ref: '#/components/responses/Counter'}
         '400': {$ref: '#/components/responses/Malformed'}
@@ -145,7 +145,7 @@ paths:
     delete:
       operationId: deleteCounter
       tags: [data]
-      summary: Delete a counter. What this region has not seen stays counted.
+      summary: Delete a counter. Increments that this region has not applied yet survive.
       parameters:
         - $ref: '#/components/parameters/Ack'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -216,7 +216,7 @@ paths:
     post:
       operationId: decrementCounter
       tags: [data]
-      summary: Take away from a counter, which may go below 0.
+      summary: Subtract from a counter, which may go below 0.
       requestBody: {$ref: '#/components/requestBodies/Amount'}
       responses:
         '200': {$ref: '#/components/responses/Counter'}
@@ -245,7 +245,7 @@ paths:
     get:
       operationId: getTags
       tags: [data]
-      summary: Read a set of tags. One that nobody has written is empty.
+      summary: Read a set of tags. A set that was never written is empty.
       responses:
         '200': {$ref: '#/components/responses/Tags'}
         '400': {$ref: '#/components/responses/Malformed'}
@@ -260,7 +260,7 @@ paths:
     delete:
       operationId: deleteTags
       tags: [data]
-      summary: Delete a set of tags. Those that this region has not seen stay.
+      summary: Delete a set of tags. Additions that this region has not applied yet survive.
       parameters:
         - $ref: '#/components/parameters/Ack'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -331,7 +331,7 @@ paths:
     post:
       operationId: removeTag
       tags: [data]
-      summary: Remove a tag. One that is not there is no error.
+      summary: Remove a tag. Removing an absent tag is not an error.
       requestBody: {$ref: '#/components/requestBodies/Tag'}
       responses:
         '200': {$ref: '#/components/responses/Tags'}
@@ -376,7 +376,7 @@ paths:
     patch:
       operationId: patchPrefs
       tags: [data]
-      summary: Change fields of prefs. Concurrent changes of different fields all stay.
+      summary: Change fields of prefs. Concurrent changes of different fields are all preserved.
       parameters:
         - $ref: '#/components/parameters/Ack'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -386,8 +386,8 @@ paths:
       requestBody:
         required: true
         description: |
-          The fields to change. Null removes one, and the others stay. Fields merge one level deep: a field that is an object
-          is replaced as a whole, and refused as `application/merge-patch+json`, which would have it merged.
+          The fields to change. Null removes a field, and omitted fields are unchanged. Fields merge one level deep: an object value
+          is replaced as a whole. With `application/merge-patch+json`, which implies a deep merge, an object value is rejected.
         content:
           application/json:
             schema: {$ref: '#/components/schemas/Patch'}
@@ -412,7 +412,7 @@ paths:
     delete:
       operationId: deletePrefs
       tags: [data]
-      summary: Delete prefs. It wins over a write that has not seen it.
+      summary: Delete prefs. The deletion wins over a concurrent write.
       parameters:
         - $ref: '#/components/parameters/Ack'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -444,7 +444,7 @@ paths:
     get:
       operationId: getText
       tags: [data]
-      summary: Read a text. One that nobody has written is empty.
+      summary: Read a text. A text that was never written is empty.
       responses:
         '200': {$ref: '#/components/responses/Text'}
         '400': {$ref: '#/components/responses/Malformed'}
@@ -459,7 +459,7 @@ paths:
     delete:
       operationId: deleteText
       tags: [data]
-      summary: Delete a text. It wins over an edit that has not seen it.
+      summary: Delete a text. The deletion wins over a concurrent edit.
       parameters:
         - $ref: '#/components/parameters/Ack'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -496,7 +496,7 @@ paths:
     post:
       operationId: spliceText
       tags: [data]
-      summary: Edit a text. Concurrent edits all stay, and none is mixed with another.
+      summary: Edit a text. Concurrent edits are all preserved, and are not interleaved.
       requestBody:
         required: true
         description: At most 256 KiB.
@@ -535,11 +535,11 @@ paths:
     get:
       operationId: getHandle
       tags: [data]
-      summary: Ask who holds a handle. The region that owns the handle answers.
+      summary: Read the claimant of a handle from the region that owns the handle.
       parameters:
         - name: consistency
           in: query
-          description: With `eventual` this region answers from its own copy.
+          description: With `eventual`, this region reads its local copy.
           schema: {type: string, enum: [strong, eventual], default: strong}
       responses:
         '200': {$ref: '#/components/responses/Handle'}
@@ -599,14 +599,14 @@ paths:
     delete:
       operationId: releaseHandle
       tags: [data]
-      summary: Give up a handle.
+      summary: Release a handle.
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/OnlyRegion'
         - name: claimant
           in: query
           required: true
-          description: Who gives it up. It must be the one who holds it.
+          description: The claimant that currently holds the handle.
           schema: {$ref: '#/components/schemas/Name'}
       responses:
         '200': {$ref: '#/components/responses/Handle'}
@@ -635,7 +635,7 @@ paths:
     get:
       operationId: getStock
       tags: [data]
-      summary: Read a stock. One that nobody has added to has no pieces.
+      summary: Read a stock. A stock that was never added to has no units.
       responses:
         '200': {$ref: '#/components/responses/Stock'}
         '400': {$ref: '#/components/responses/Malformed'}
@@ -661,7 +661,7 @@ paths:
     post:
       operationId: addStock
       tags: [data]
-      summary: Put pieces on sale. Each region in reach gets an equal share.
+      summary: Put units on sale. Each reachable region gets an equal share in escrow.
       requestBody: {$ref: '#/components/requestBodies/Pieces'}
       responses:
         '200': {$ref: '#/components/responses/Level'}
@@ -692,9 +692,9 @@ paths:
     post:
       operationId: takeStock
       tags: [data]
-      summary: Take all of the pieces, or none. No piece is taken twice in the world.
+      summary: Take all of the requested units, or none. No unit is ever taken twice.
       description: |
-        A region whose share is too small asks the others, for as long as `Prefer: wait` allows. Then it answers 409 `sold-out`, or
+        A region whose share is too small requests transfers for as long as `Prefer: wait` allows. Then it returns 409 `sold-out`, or
         503 `rights-away` with the `region` that has the rest. Both have `left`, `here` and `frozen`.
       requestBody: {$ref: '#/components/requestBodies/Pieces'}
       responses:
@@ -727,9 +727,9 @@ paths:
     post:
       operationId: releaseStock
       tags: [data]
-      summary: Put frozen pieces of a stock on sale, and drop the other frozen ones. It needs the role operator.
+      summary: Put some frozen units of a stock back on sale, and discard the rest. It needs the role operator.
       description: |
-        The region whose name sorts first does it, and only while no region is away. A pinned key is released by its home.
+        Only the region whose name sorts first may release, and only while all regions are reachable. A pinned key is released by its home.
         A router sends the request to its own region only.
       requestBody:
         required: true
@@ -740,7 +740,7 @@ paths:
               additionalProperties: false
               required: [by]
               properties:
-                by: {type: integer, format: int64, minimum: 0, maximum: 1000000000000, description: How many of the frozen pieces are really there.}
+                by: {type: integer, format: int64, minimum: 0, maximum: 1000000000000, description: The number of frozen units that are really unsold.}
               examples: [{by: 0}]
       responses:
         '200': {$ref: '#/components/responses/Level'}
@@ -837,7 +837,7 @@ paths:
     get:
       operationId: listPrefs
       tags: [data]
-      summary: List objects.
+      summary: List prefs.
       parameters:
         - $ref: '#/components/parameters/Prefix'
         - $ref: '#/components/parameters/After'
@@ -887,7 +887,7 @@ paths:
     get:
       operationId: listHandles
       tags: [data]
-      summary: List the handles that are held, by this region's copy.
+      summary: List the claimed handles, from this region's local copy.
       parameters:
         - $ref: '#/components/parameters/Prefix'
         - $ref: '#/components/parameters/After'
@@ -937,7 +937,7 @@ paths:
     post:
       operationId: read
       tags: [data]
-      summary: Read records of any classes at one moment. Handles are read from this region's copy.
+      summary: Read records of any classes from one snapshot. Handles are read from this region's local copy.
       parameters:
         - $ref: '#/components/parameters/MinVersionVector'
         - $ref: '#/components/parameters/Prefer'
@@ -945,7 +945,7 @@ paths:
         - $ref: '#/components/parameters/TraceState'
       requestBody:
         required: true
-        description: One JSON object a line. The schema is of the list of lines.
+        description: One JSON object per line. The schema describes the list of lines.
         content:
           application/x-ndjson:
             schema:
@@ -955,7 +955,7 @@ paths:
               items: {$ref: '#/components/schemas/ReadLine'}
       responses:
         '200':
-          description: One JSON object a line, in the order of the request, and at most 8 MiB. The schema is of the list of lines.
+          description: One JSON object per line, in the order of the request, and at most 8 MiB. The schema describes the list of lines.
           headers:
             X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -986,8 +986,8 @@ paths:
       tags: [data]
       summary: Watch which records change.
       description: |
-        No change is left out, and one may come twice. Read a record with the id of its event as `X-Min-Version-Vector`.
-        The feed may end at any time: go on with the last id, in any region. Pinned keys are told only by their home,
+        Each change is delivered at least once. Read a record with the id of its event as `X-Min-Version-Vector`.
+        The feed may end at any time: resume with the last id, in any region. Changes of pinned keys are sent only by their home,
         and only while the watcher is connected.
       parameters:
         - name: prefix
@@ -1019,7 +1019,7 @@ paths:
         '200':
           description: |
             Server-sent events. Every 5 seconds there is a heartbeat with an id. With `Accept: text/event-stream` it is the event
-            `heartbeat`, with empty data. The schema is of the list of events.
+            `heartbeat`, with empty data. The schema describes the list of events.
           headers:
             X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -1028,7 +1028,7 @@ paths:
               description: The homes of the pinned keys under the prefixes, if there are any.
               schema: {type: string, examples: ['eu,us']}
             X-Accel-Buffering:
-              description: Tells nginx to pass each event on at once.
+              description: Disables response buffering in nginx.
               schema: {type: string, enum: ['no']}
           content:
             text/event-stream:
@@ -1052,7 +1052,7 @@ paths:
                             properties:
                               version_vector: {$ref: '#/components/schemas/VersionVector'}
                               pinned:
-                                description: The prefixes that are not told, as they stay in other regions, and those regions.
+                                description: The prefixes that the feed omits because they are pinned to other regions, each with its home.
                                 type: object
                                 additionalProperties: {$ref: '#/components/schemas/Region'}
                     - type: object
@@ -1082,7 +1082,7 @@ paths:
         '403': {$ref: '#/components/responses/Forbidden'}
         '408': {$ref: '#/components/responses/TooSlow'}
         '410':
-          description: The logs no longer reach back to that vector. List the records, and go on from the list's vector.
+          description: The entries after that vector are no longer retained. List the records, and resume from the list's vector.
           headers:
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
             X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -1132,13 +1132,13 @@ paths:
     post:
       operationId: batch
       tags: [data]
-      summary: Make many writes. Each line is done, or refused, by itself, unless the batch is atomic.
+      summary: Submit many writes. Each line succeeds or fails independently, unless the batch is atomic.
       parameters:
         - name: atomic
           in: query
           description: |
-            All lines are written, or none, and every region shows them at one moment. There may be 2,000 lines of about 500 KiB in all, also
-            of handles. The answer to a refused line is that of the batch, with `line`. Builds whose `X-Format` is below 4 ignore it.
+            All lines are written, or none, and become visible together in every region. The limit is 2,000 lines and about 500 KiB, and lines may
+            claim handles. A rejected line fails the batch, and `line` identifies it. Builds whose `X-Format` is below 4 ignore this parameter.
           schema: {type: boolean, default: false}
         - $ref: '#/components/parameters/MinVersionVector'
         - $ref: '#/components/parameters/Prefer'
@@ -1151,7 +1151,7 @@ paths:
         - $ref: '#/components/parameters/Expires'
       requestBody:
         required: true
-        description: One JSON object a line, at most 100,000 lines of at most 64 KiB, or 256 KiB to edit a text, and 8 MiB in all. The schema is of the list of lines.
+        description: One JSON object per line, at most 100,000 lines of at most 64 KiB, or 256 KiB to edit a text, and 8 MiB in all. The schema describes the list of lines.
         content:
           application/x-ndjson:
             schema:
@@ -1160,10 +1160,10 @@ paths:
               items: {$ref: '#/components/schemas/BatchLine'}
       responses:
         '200':
-          description: One JSON object a line, in the order of the request. The schema is of the list of lines.
+          description: One JSON object per line, in the order of the request. The schema describes the list of lines.
           headers:
             X-Version-Vector:
-              description: What all lines show. Longer batches, of over 1,000 lines, have it in the trailer of the same name. The last line of the body always does.
+              description: A vector that covers all lines. Batches of over 1,000 lines send it as a trailer instead. The last line of the body always has it.
               schema: {$ref: '#/components/schemas/VersionVector'}
             X-Repeated: {$ref: '#/components/headers/Repeated'}
             Idempotency-Replayed: {$ref: '#/components/headers/IdempotencyReplayed'}
@@ -1205,7 +1205,7 @@ paths:
         - $ref: '#/components/parameters/TraceState'
       responses:
         '200':
-          description: Those that delete, and then those that age, the oldest first.
+          description: The erasures in the deleting stage, then those in the aging stage, oldest first.
           headers:
             X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -1218,7 +1218,7 @@ paths:
                 required: [erasures, more]
                 properties:
                   erasures: {type: array, items: {$ref: '#/components/schemas/ErasureStatus'}}
-                  more: {type: boolean, description: Some are left out.}
+                  more: {type: boolean, description: Whether the list is truncated.}
         '400': {$ref: '#/components/responses/Malformed'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
@@ -1232,8 +1232,8 @@ paths:
       tags: [data]
       summary: Order all regions to erase records, with their handles, conflicts and log entries. It needs the role operator.
       description: |
-        To order the same twice is harmless. An Idempotency-Key is not needed, and holds the erasure up for as long as it is kept.
-        The problem `not-acknowledged` has the `id` of the order, which stands.
+        Repeating an order is harmless. An Idempotency-Key is not needed, and delays the end of the erasure until the key expires.
+        The problem `not-acknowledged` has the `id` of the order, which is committed in this region.
       parameters:
         - $ref: '#/components/parameters/MinVersionVector'
         - $ref: '#/components/parameters/Prefer'
@@ -1249,7 +1249,7 @@ paths:
             schema: {$ref: '#/components/schemas/Subject'}
       responses:
         '202':
-          description: The order is written, and regions begin to follow it.
+          description: The order is committed, and regions begin to execute it.
           headers:
             Location: {required: true, description: The path of its status., schema: {type: string}}
             X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
@@ -1326,12 +1326,12 @@ paths:
     get:
       operationId: getErasure
       tags: [data]
-      summary: Say whether an erasure is done, or what it waits for. It needs the role operator.
+      summary: Get the progress of an erasure. It needs the role operator.
       parameters:
         - name: id
           in: path
           required: true
-          description: As the order was answered. A region that has not heard of it answers 404.
+          description: The id returned for the order. A region that has not received the order responds with 404.
           schema: {$ref: '#/components/schemas/ErasureID'}
         - $ref: '#/components/parameters/MinVersionVector'
         - $ref: '#/components/parameters/Prefer'
@@ -1339,7 +1339,7 @@ paths:
         - $ref: '#/components/parameters/TraceState'
       responses:
         '200':
-          description: How far it has come, as far as this region knows.
+          description: The progress of the erasure, as far as this region knows.
           headers:
             X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -1361,7 +1361,7 @@ paths:
     get:
       operationId: getDigest
       tags: [accounts]
-      summary: Sum up what the region holds, so that regions can be compared.
+      summary: Compute a digest of the region's data, so that regions can be compared.
       parameters:
         - $ref: '#/components/parameters/MinVersionVector'
         - $ref: '#/components/parameters/Prefer'
@@ -1369,15 +1369,15 @@ paths:
         - $ref: '#/components/parameters/TraceState'
         - name: class
           in: query
-          description: Sum up this class by bucket, too.
+          description: Return the digest of this class, with a digest per bucket.
           schema: {$ref: '#/components/schemas/Class'}
         - name: bucket
           in: query
-          description: Sum up this bucket of the class by key instead.
+          description: Return a digest per key for this bucket of the class.
           schema: {type: integer, minimum: 0, maximum: 255}
       responses:
         '200':
-          description: The digests, all of one moment.
+          description: The digests, all from one snapshot.
           headers:
             X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -1398,7 +1398,7 @@ paths:
     get:
       operationId: getLedger
       tags: [accounts]
-      summary: Say what became of every write.
+      summary: Get the ledger, which counts writes by outcome.
       parameters:
         - $ref: '#/components/parameters/MinVersionVector'
         - $ref: '#/components/parameters/Prefer'
@@ -1444,11 +1444,11 @@ paths:
         - $ref: '#/components/parameters/TraceState'
         - name: limit
           in: query
-          description: How many to list.
+          description: The maximum number of conflicts to return.
           schema: {type: integer, minimum: 1, maximum: 1000, default: 100}
         - name: before
           in: query
-          description: The id of the last one of the page before.
+          description: The id of the last conflict on the previous page.
           schema: {$ref: '#/components/schemas/ConflictID'}
       responses:
         '200':
@@ -1482,7 +1482,7 @@ paths:
     post:
       operationId: restoreConflict
       tags: [accounts]
-      summary: Make a lost write once more, as a new one. Only the region that the id names can do it.
+      summary: Submit a lost write again as a new write. Only the region that the id names can do so.
       parameters:
         - name: id
           in: path
@@ -1532,7 +1532,7 @@ paths:
     get:
       operationId: getStatus
       tags: [accounts]
-      summary: Say how the region is, and how far behind the others.
+      summary: Get the region's status and replication lag.
       responses:
         '200':
           description: The region's status.
@@ -1557,10 +1557,10 @@ paths:
     get:
       operationId: getWorld
       tags: [accounts]
-      summary: Say which region decides about which handles.
+      summary: Get the owner of each handle shard.
       responses:
         '200':
-          description: What the region knows of it.
+          description: This region's view of the shard assignment.
           headers:
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
             X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -1580,7 +1580,7 @@ paths:
     get:
       operationId: getReadiness
       tags: [accounts]
-      summary: Say whether clients may be sent here.
+      summary: Check whether the region is ready for clients.
       responses:
         '200':
           description: The region serves.
@@ -1598,11 +1598,11 @@ paths:
                 properties:
                   region: {$ref: '#/components/schemas/Region'}
                   ready: {const: true}
-                  isolated: {type: boolean, description: No other region is heard of.}
+                  isolated: {type: boolean, description: Whether all other regions are unreachable.}
                   stalled: {type: string, description: 'Why merges keep failing, if the region serves nevertheless.'}
                   silent:
                     type: array
-                    description: The regions that are not heard of.
+                    description: The unreachable regions.
                     items: {$ref: '#/components/schemas/Region'}
         '400': {$ref: '#/components/responses/Malformed'}
         '408': {$ref: '#/components/responses/TooSlow'}
@@ -1614,7 +1614,7 @@ paths:
     get:
       operationId: getHealth
       tags: [accounts, router]
-      summary: Say that the process is alive. A router answers for itself.
+      summary: Check that the process is alive. A router reports its own health.
       responses:
         '200':
           description: It is alive.
@@ -1648,7 +1648,7 @@ paths:
     get:
       operationId: getMetrics
       tags: [accounts, router]
-      summary: Show the metrics, for Prometheus. A router answers for itself.
+      summary: Get the Prometheus metrics. A router returns its own metrics.
       responses:
         '200':
           description: The metrics in Prometheus's text format, or in another one that `Accept` asks for.
@@ -1668,7 +1668,7 @@ paths:
     get:
       operationId: getDescription
       tags: [accounts, router]
-      summary: Describe this interface. A router answers for itself.
+      summary: Get this OpenAPI document. A router returns its own copy.
       responses:
         '200':
           description: This file.
@@ -1696,7 +1696,7 @@ paths:
         - name: region
           in: path
           required: true
-          description: Whose log it is.
+          description: The region that wrote the log.
           schema: {$ref: '#/components/schemas/Region'}
         - name: from
           in: query
@@ -1709,7 +1709,7 @@ paths:
           schema: {type: string, enum: ['1']}
       responses:
         '200':
-          description: Entries, each with its length before it, up to 8 MiB. None means that there is no later one.
+          description: Length-prefixed entries, up to 8 MiB. An empty body means that there are no further entries.
           headers:
             X-Log-Origin:
               description: The log, with its epoch from 2 on.
@@ -1723,7 +1723,7 @@ paths:
         '404': {$ref: '#/components/responses/NoRoute'}
         '408': {$ref: '#/components/responses/TooSlow'}
         '410':
-          description: The log no longer reaches back to that entry.
+          description: That entry is no longer retained.
           headers:
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
           content:
@@ -1740,16 +1740,16 @@ paths:
     get:
       operationId: getSnapshot
       tags: [peers]
-      summary: Read all that the region holds.
+      summary: Download a snapshot of the region's state.
       parameters:
         - name: for
           in: query
           required: true
-          description: The region that joins the snapshot.
+          description: The region that will install the snapshot.
           schema: {$ref: '#/components/schemas/Region'}
       responses:
         '200':
-          description: The snapshot. A connection that breaks is the sign of an error half-way.
+          description: The snapshot. An error during the transfer closes the connection.
           headers:
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
           content:
@@ -1767,11 +1767,11 @@ paths:
     post:
       operationId: reserveHandles
       tags: [peers]
-      summary: Have the owner of handles reserve them for an atomic batch.
+      summary: Reserve handles at their owner for an atomic batch (the prepare phase of two-phase commit).
       parameters:
         - name: to
           in: query
-          description: The region that is asked. Another one passes the request on.
+          description: The destination region. Any other region relays the request.
           schema: {$ref: '#/components/schemas/Region'}
       requestBody:
         required: true
@@ -1780,7 +1780,7 @@ paths:
             schema: {type: object}
       responses:
         '200':
-          description: The answer. Package region/handles has its members, and those of the request.
+          description: The response. Package region/handles has its members, and those of the request.
           headers:
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
           content:
@@ -1803,11 +1803,11 @@ paths:
     post:
       operationId: settleReservation
       tags: [peers]
-      summary: Have the region of an atomic batch end a reservation.
+      summary: Ask the region of an atomic batch to resolve a reservation.
       parameters:
         - name: to
           in: query
-          description: The region that is asked. Another one passes the request on.
+          description: The destination region. Any other region relays the request.
           schema: {$ref: '#/components/schemas/Region'}
       requestBody:
         required: true
@@ -1816,7 +1816,7 @@ paths:
             schema: {type: object}
       responses:
         '200':
-          description: The answer. Package region/handles has its members, and those of the request.
+          description: The response. Package region/handles has its members, and those of the request.
           headers:
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
           content:
@@ -1839,11 +1839,11 @@ paths:
     post:
       operationId: giveStock
       tags: [peers]
-      summary: Have a region give rights to a stock to another one.
+      summary: Ask a region to transfer units of a stock from its escrow.
       parameters:
         - name: to
           in: query
-          description: The region that is asked. Another one passes the request on.
+          description: The destination region. Any other region relays the request.
           schema: {$ref: '#/components/schemas/Region'}
       requestBody:
         required: true
@@ -1852,7 +1852,7 @@ paths:
             schema: {type: object}
       responses:
         '200':
-          description: The answer. Package region/escrow has its members, and those of the request.
+          description: The response. Package region/escrow has its members, and those of the request.
           headers:
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
           content:
@@ -1883,7 +1883,7 @@ paths:
         - $ref: '#/components/parameters/TraceState'
       responses:
         '200':
-          description: The region sells from a new till, which is empty.
+          description: The region now sells from a new, empty escrow account.
           headers:
             X-Served-By: {$ref: '#/components/headers/ServedBy'}
           content:
@@ -1894,7 +1894,7 @@ paths:
                 required: [region, frozen_till]
                 properties:
                   region: {$ref: '#/components/schemas/Region'}
-                  frozen_till: {type: string, description: 'The former till, by the log in which it was opened, such as us or us.2.'}
+                  frozen_till: {type: string, description: 'The frozen escrow account, named after the log in which it was opened, such as us or us.2.'}
         '400': {$ref: '#/components/responses/Malformed'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
@@ -1911,7 +1911,7 @@ paths:
     get:
       operationId: getRouterStatus
       tags: [router]
-      summary: Say where the router sends its clients, and how each region is.
+      summary: Get the router's current region, and the health of each region.
       responses:
         '200': {$ref: '#/components/responses/RouterStatus'}
         '400': {$ref: '#/components/responses/Malformed'}
@@ -1927,7 +1927,7 @@ paths:
     post:
       operationId: drainRegion
       tags: [router]
-      summary: Send the clients of a region elsewhere, until the DELETE or the router's end.
+      summary: Drain a region until the matching DELETE, or until the router stops.
       responses:
         '200': {$ref: '#/components/responses/RouterStatus'}
         '400': {$ref: '#/components/responses/Malformed'}
@@ -1947,7 +1947,7 @@ paths:
     delete:
       operationId: undrainRegion
       tags: [router]
-      summary: Let the region have clients again.
+      summary: Stop draining a region.
       responses:
         '200': {$ref: '#/components/responses/RouterStatus'}
         '400': {$ref: '#/components/responses/Malformed'}
@@ -2008,7 +2008,7 @@ paths:
       parameters:
         - name: Last-Event-ID
           in: header
-          description: The id of the last event that was seen. The stream goes on after it.
+          description: The id of the last event received. The stream resumes after it.
           schema: {type: string, pattern: '^[0-9]*$'}
         - name: follow
           in: query
@@ -2016,7 +2016,7 @@ paths:
           schema: {type: boolean, default: true}
       responses:
         '200':
-          description: Server-sent events, `world` once and then a `snapshot` each second. The schema is of the list of events.
+          description: Server-sent events, `world` once and then a `snapshot` each second. The schema describes the list of events.
           headers:
             X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
           content:
@@ -2124,7 +2124,7 @@ paths:
         - {name: key, in: query, required: true, schema: {type: string}}
       responses:
         '200':
-          description: The reply of each.
+          description: The reply of each region.
           headers:
             X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
           content:
@@ -2195,7 +2195,7 @@ paths:
     post:
       operationId: restoreConsoleLost
       tags: [router]
-      summary: Have its region repeat a lost write. It needs the role operator.
+      summary: Restore a lost write in its region. It needs the role operator.
       parameters:
         - {name: id, in: path, required: true, schema: {type: string}}
       responses:
@@ -2219,7 +2219,7 @@ paths:
       summary: Ask each region for `/world`.
       responses:
         '200':
-          description: The reply of each.
+          description: The reply of each region.
           headers:
             X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
           content:
@@ -2238,7 +2238,7 @@ paths:
       summary: Ask each region for `/erasures`. It needs the role operator.
       responses:
         '200':
-          description: The reply of each.
+          description: The reply of each region.
           headers:
             X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
           content:
@@ -2257,7 +2257,7 @@ paths:
       summary: Start five minutes of load, unless it runs. Only a router that was started with `-console-faults` does so.
       responses:
         '200':
-          description: It runs.
+          description: The load is running.
           headers:
             X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
           content:
@@ -2273,7 +2273,7 @@ paths:
       summary: Stop that load.
       responses:
         '200':
-          description: It has ended.
+          description: The load has stopped.
           headers:
             X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
           content:
@@ -2288,7 +2288,7 @@ paths:
     post:
       operationId: makeFault
       tags: [router]
-      summary: Break a local stack, or mend it. Only a router that was started with `-console-faults` does so.
+      summary: Inject or repair a fault in a local stack. The router must run with `-console-faults`.
       requestBody:
         required: true
         content:
@@ -2306,7 +2306,7 @@ paths:
               examples: [{verb: partition, words: [us, eu]}]
       responses:
         '200':
-          description: It is done.
+          description: The command succeeded.
           headers:
             X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
           content:
@@ -2316,14 +2316,14 @@ paths:
                 additionalProperties: false
                 required: [said]
                 properties:
-                  said: {type: string, description: What is true now.}
+                  said: {type: string, description: 'The last line of the command''s output.'}
         '400': {$ref: '#/components/responses/Malformed'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
         '404': {$ref: '#/components/responses/NoRoute'}
         '422': {$ref: '#/components/responses/Impossible'}
         '502':
-          description: It could not be done.
+          description: The command failed.
           headers:
             X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
           content:
@@ -2359,24 +2359,24 @@ components:
     Limit:
       name: limit
       in: query
-      description: The most records in the page.
+      description: The maximum number of records in the page.
       schema: {type: integer, minimum: 1, maximum: 1000, default: 100}
     Order:
       name: order
       in: query
-      description: By the bytes of the keys.
+      description: The sort order. Keys are compared bytewise.
       schema: {type: string, enum: [asc, desc], default: asc}
     MinVersionVector:
       name: X-Min-Version-Vector
       in: header
-      description: What the client has seen. The region waits until it has applied all of it, or answers 503 `not-caught-up`.
+      description: The version vector that the client has seen. The region waits until it has applied all of it, or responds with 503 `not-caught-up`.
       schema: {$ref: '#/components/schemas/VersionVector'}
     Prefer:
       name: Prefer
       in: header
       description: |
-        With `wait=N`, how many seconds each wait may take, at most 30. The default is 1 for a version vector and 2 for an acknowledgement or for rights to a stock.
-        With `return=minimal`, a write answers 204 without a body. Handles and batches ignore that.
+        With `wait=N`, how many seconds each wait may take, at most 30. The default is 1 for a version vector and 2 for an acknowledgement or for a transfer of stock.
+        With `return=minimal`, a write returns 204 without a body. Handles and batches ignore that.
       schema: {type: string, examples: [wait=5, return=minimal]}
     TraceParent:
       name: traceparent
@@ -2393,30 +2393,30 @@ components:
     Ack:
       name: X-Ack
       in: header
-      description: Who must have stored a write before it is answered. That is this region, one other region too, or all others too. Handles always wait for another region.
+      description: Which regions must store a write before it is acknowledged. That is this region, also one peer, or also all peers. Handles always wait for another region.
       schema: {type: string, enum: [local, peer, all], default: local}
     IdempotencyKey:
       name: Idempotency-Key
       in: header
-      description: A name for this write, kept for 24 hours. The write happens at most once in this region, and a repeat is answered as before.
+      description: A unique name for this write, retained for 24 hours. The write happens at most once in this region, and a retry gets the first result.
       schema: {$ref: '#/components/schemas/Name'}
     OnlyRegion:
       name: X-Only-Region
       in: header
-      description: The region that is to answer, as `X-Served-By` names it. Any other refuses the request with 412 `other-region`, and does nothing.
+      description: The region that must serve the request, as `X-Served-By` names it. Any other region returns 412 `other-region`, and does nothing.
       schema: {$ref: '#/components/schemas/Region'}
     IfMatch:
       name: If-Match
       in: header
       description: |
-        The write is refused with 412 `gone` unless the record exists in this region. Of a batch, it is the default of each line.
+        The write is refused with 412 `gone` unless the record exists in this region. In a batch, it is the default for each line.
         Builds that send no `X-Format` ignore it.
       schema: {$ref: '#/components/schemas/IfMatch'}
     Expires:
       name: X-Expires
       in: header
       description: |
-        When the record ends. Without it the time stays as it is. Of a batch, it is the default of each line.
+        When the record expires. Without it the expiry is unchanged. In a batch, it is the default for each line.
         Builds that send no `X-Format` ignore it.
       schema: {$ref: '#/components/schemas/Expiry'}
     File:
@@ -2427,28 +2427,28 @@ components:
 
   headers:
     VersionVector:
-      description: What the answer shows, at least.
+      description: The response reflects at least the writes that this vector covers.
       schema: {$ref: '#/components/schemas/VersionVector'}
     ServedBy:
-      description: The region that answered.
+      description: The region that served the request.
       schema: {$ref: '#/components/schemas/Region'}
     RoutedBy:
-      description: The router that the answer came by.
+      description: The router that forwarded the request.
       schema: {$ref: '#/components/schemas/Region'}
     IdempotencyReplayed:
       description: The write was made before, under the same Idempotency-Key.
       schema: {type: string, const: 'true'}
     Repeated:
-      description: A router has sent the batch to another region before. If a 409 has the claimant of its line, the batch has happened.
+      description: A router first sent the batch to another region. If a 409 names the line's own claimant, that first attempt took effect.
       schema: {type: boolean}
     PreferenceApplied:
       description: The preference that was followed.
       schema: {type: string, const: return=minimal}
     Expires:
-      description: When the record ends, if it does.
+      description: When the record expires, if it does.
       schema: {$ref: '#/components/schemas/End'}
     Format:
-      description: The newest format that the build knows. From 3 on it has deletions, `X-Expires` and `If-Match`, from 4 on atomic batches, from 5 on erasures, from 6 on stock, and from 7 on the present rules of expiry. Older builds send none.
+      description: The newest format that the build knows. From 3 on it has deletions, `X-Expires` and `If-Match`, from 4 on atomic batches, from 5 on erasures, from 6 on stock, and from 7 on the current rules of expiry. Older builds send none.
       schema: {type: integer, minimum: 3}
     RetryAfter:
       description: After how many seconds to try again.
@@ -2457,7 +2457,7 @@ components:
 
   requestBodies:
     Amount:
-      description: How much to count. Without a body that is 1.
+      description: The amount. Without a body it is 1.
       content:
         application/json:
           schema:
@@ -2467,7 +2467,7 @@ components:
               by: {$ref: '#/components/schemas/Amount'}
             examples: [{by: 5}]
     Pieces:
-      description: How many pieces. Without a body that is 1.
+      description: The number of units. Without a body it is 1.
       content:
         application/json:
           schema:
@@ -2593,7 +2593,7 @@ components:
         application/json:
           schema: {$ref: '#/components/schemas/Page'}
     Done:
-      description: The write was made, and the client prefers an answer without a body.
+      description: The write was made, and the client prefers a response without a body.
       headers:
         Preference-Applied: {$ref: '#/components/headers/PreferenceApplied'}
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
@@ -2628,7 +2628,7 @@ components:
           schema: {$ref: '#/components/schemas/Problem'}
 
     Malformed:
-      description: The request cannot be read, has a parameter or condition that the route does not take, or its key is not usable.
+      description: The request is malformed, has a parameter or condition that the route does not take, or has an invalid key.
       headers:
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -2652,7 +2652,7 @@ components:
               - $ref: '#/components/schemas/Problem'
               - properties: {type: {type: string, enum: [/problems/unauthorized]}}
     Forbidden:
-      description: The caller's role does not permit the request. Or it comes from a page of another site that `origins` in topology.yaml does not have, or asks a router of one machine by another name.
+      description: The caller's role does not permit the request, its origin is not under `origins` in topology.yaml, or it addresses a loopback router by another host name.
       headers:
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
         X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -2697,9 +2697,9 @@ components:
               - $ref: '#/components/schemas/Problem'
               - properties: {type: {type: string, enum: [/problems/no-region]}}
     WrongMethod:
-      description: The route has no such method. Any route may answer this.
+      description: The route does not support the method. Any route may return this.
       headers:
-        Allow: {required: true, description: The methods that it has., schema: {type: string}}
+        Allow: {required: true, description: The supported methods., schema: {type: string}}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
         X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
       content:
@@ -2720,7 +2720,7 @@ components:
               - $ref: '#/components/schemas/Problem'
               - properties: {type: {type: string, enum: [/problems/too-slow]}}
     Taken:
-      description: The handle is already claimed. The members `claimant` and `owner` say by whom, and which region decided.
+      description: The handle is already claimed. `claimant` names its holder, and `owner` the region that owns it.
       headers:
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -2734,7 +2734,7 @@ components:
               - required: [claimant, owner]
                 properties: {type: {type: string, enum: [/problems/taken]}}
     Erased:
-      description: An erasure takes the key. Nothing was written. Writes are accepted again when every region has deleted it.
+      description: The key is being erased. Nothing was written. Writes are accepted again when every region has deleted it.
       headers:
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -2746,7 +2746,7 @@ components:
               - $ref: '#/components/schemas/Problem'
               - properties: {type: {type: string, enum: [/problems/erased]}}
     SoldOut:
-      description: Fewer pieces are left, as far as this region knows. Nothing was taken.
+      description: Fewer units are left, as far as this region knows. Nothing was taken.
       headers:
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -2759,7 +2759,7 @@ components:
               - required: [left, here, frozen]
                 properties: {type: {type: string, enum: [/problems/sold-out]}}
     TakenOrErased:
-      description: Another claimant holds the handle, as `claimant` and `owner` say. Or an erasure takes the name or the claimant.
+      description: Another claimant holds the handle (see `claimant` and `owner`), or the name or the claimant is being erased.
       headers:
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -2776,8 +2776,8 @@ components:
                   - properties: {type: {type: string, enum: [/problems/erased]}}
     Outdated:
       description: |
-        Others have changed the text, and its version `seen` is forgotten. The members `text` and `version_vector` are the
-        present one. Or an erasure takes the key.
+        The version `seen` of the text has been garbage-collected. The members `text` and `version_vector` hold the
+        current version. Or the key is being erased.
       headers:
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -2805,7 +2805,7 @@ components:
               - $ref: '#/components/schemas/Problem'
               - properties: {type: {type: string, enum: [/problems/taken, /problems/outdated, /problems/sold-out, /problems/erased]}}
     TooLarge:
-      description: The request is too large. A body is at most 64 KiB, an edit of a text 256 KiB, a batch 8 MiB, and a text a million letters.
+      description: The request is too large. A body is at most 64 KiB, an edit of a text 256 KiB, a batch 8 MiB, and a text a million characters.
       headers:
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
         X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -2840,7 +2840,7 @@ components:
               - $ref: '#/components/schemas/Problem'
               - properties: {type: {type: string, enum: [/problems/not-owner]}}
     Pinned:
-      description: The key stays in another region, which the member `home` names. So do all with this `prefix`.
+      description: All keys with this `prefix` are pinned to another region, which `home` names.
       headers:
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
         X-Routed-By: {$ref: '#/components/headers/RoutedBy'}
@@ -2892,7 +2892,7 @@ components:
               - $ref: '#/components/schemas/Problem'
               - properties: {type: {type: string, enum: [/problems/other-region, /problems/gone]}}
     Impossible:
-      description: The request can be read, and cannot be done.
+      description: The request is well-formed but invalid.
       headers:
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -2923,7 +2923,7 @@ components:
               - $ref: '#/components/schemas/Problem'
               - properties: {type: {type: string, enum: [/problems/head-too-large]}}
     Fault:
-      description: The region has a fault. Its log says which.
+      description: The region had an internal error. Its log has the details.
       headers:
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -2961,7 +2961,7 @@ components:
                       - /problems/no-region-ready
                       - /problems/too-many-watchers
     Unknown:
-      description: The outcome is unknown, and a write may stand. Read before you repeat it.
+      description: The outcome is unknown, and a write may have taken effect. Read before you repeat it.
       headers:
         X-Version-Vector: {$ref: '#/components/headers/VersionVector'}
         X-Served-By: {$ref: '#/components/headers/ServedBy'}
@@ -3015,24 +3015,24 @@ components:
     Pieces:
       type: integer
       format: int64
-      description: How many pieces of a stock.
+      description: A number of units of a stock.
       minimum: 1
       maximum: 1000000000000
     Left:
       type: integer
-      description: The pieces of a stock that are left in the world, with the frozen ones, as far as this region knows.
+      description: The units of a stock that are left in the world, with the frozen ones, as far as this region knows.
       minimum: 0
     Here:
       type: integer
-      description: Those that this region can sell without asking another.
+      description: The units that this region can sell without a transfer.
       minimum: 0
     Frozen:
       type: integer
-      description: Those that no region sells until an operator has released them.
+      description: The units that no region sells until an operator has released them.
       minimum: 0
     Shares:
       type: object
-      description: Pieces by region. A region without any is left out.
+      description: Units by region. A region without any is left out.
       additionalProperties: {type: integer, minimum: 1}
     IfMatch:
       type: string
@@ -3040,12 +3040,12 @@ components:
       enum: ['*']
     Expiry:
       type: string
-      description: A time with UTC or a numeric offset, as in RFC 3339, ISO 8601 or HTTP, which is kept to the millisecond and may be past. `never` takes the time back.
+      description: A time with UTC or a numeric offset, as in RFC 3339, ISO 8601 or HTTP, which is kept to the millisecond and may be past. `never` removes the expiry.
       examples: ['2026-12-24T00:00:00Z', never]
     End:
       type: string
       format: date-time
-      description: When the record ends, in UTC. From then on it reads as deleted.
+      description: When the record expires, in UTC. From then on it reads as deleted.
 
     Problem:
       type: object
@@ -3100,12 +3100,12 @@ components:
             - /problems/unknown-outcome
             - /problems/not-acknowledged
             - /problems/not-done
-        title: {type: string, description: What the name means.}
+        title: {type: string, description: A short summary of the problem.}
         detail: {type: string, description: What to do.}
-        home: {$ref: '#/components/schemas/Region', description: The region that the key stays in.}
-        prefix: {type: string, description: The prefix of the keys that stay there.}
-        text: {type: string, description: The present text.}
-        owner: {$ref: '#/components/schemas/Region', description: 'The region that decides about the handle, or releases stock.'}
+        home: {$ref: '#/components/schemas/Region', description: The region to which the key is pinned.}
+        prefix: {type: string, description: The pinned key prefix.}
+        text: {type: string, description: The current text.}
+        owner: {$ref: '#/components/schemas/Region', description: 'The region that owns the handle, or that releases stock.'}
         claimant: {type: string, description: Who holds the handle.}
         region: {$ref: '#/components/schemas/Region', description: 'The region for whose batch the handle is reserved, or that has the rest of a stock.'}
         left: {$ref: '#/components/schemas/Left'}
@@ -3115,7 +3115,7 @@ components:
         id: {type: string, description: 'The id of the line of a batch, or of an erasure that was not acknowledged.'}
         class: {$ref: '#/components/schemas/Class', description: The class in the line of /read.}
         key: {type: string, description: The key in the line of /read.}
-        version_vector: {$ref: '#/components/schemas/VersionVector', description: 'In a batch, what the lines up to this one show.'}
+        version_vector: {$ref: '#/components/schemas/VersionVector', description: 'In a batch, a vector that covers this line and all earlier lines.'}
 
     Profile:
       type: object
@@ -3144,7 +3144,7 @@ components:
         here: {$ref: '#/components/schemas/Here'}
         frozen: {$ref: '#/components/schemas/Frozen'}
         shares: {$ref: '#/components/schemas/Shares', description: What each region can sell of a stock.}
-        frozen_in: {$ref: '#/components/schemas/Shares', description: Whose the frozen pieces were.}
+        frozen_in: {$ref: '#/components/schemas/Shares', description: 'The frozen units, by the region whose escrow held them.'}
         version_vector: {$ref: '#/components/schemas/VersionVector'}
     Level:
       type: object
@@ -3171,16 +3171,16 @@ components:
       properties:
         key: {type: string}
         text: {type: string}
-        version_vector: {$ref: '#/components/schemas/VersionVector', description: It names exactly what the text shows.}
+        version_vector: {$ref: '#/components/schemas/VersionVector', description: The exact version of the text.}
     Edit:
-      description: A change of a text. Places and lengths count its letters, which are code points.
+      description: An edit of a text. Positions and lengths count Unicode code points.
       type: object
       additionalProperties: false
       properties:
-        at: {type: integer, minimum: 0, maximum: 2147483647, description: How many letters stand before the change. Without it the change is at the end.}
-        delete: {type: integer, minimum: 0, maximum: 2147483647, default: 0, description: How many letters to remove there.}
+        at: {type: integer, minimum: 0, maximum: 2147483647, description: The number of characters before the edit. Defaults to the end of the text.}
+        delete: {type: integer, minimum: 0, maximum: 2147483647, default: 0, description: How many characters to remove there.}
         insert: {type: string, default: '', description: What to insert there.}
-        seen: {$ref: '#/components/schemas/VersionVector', description: The version that the two count in. Without it that is the present one.}
+        seen: {$ref: '#/components/schemas/VersionVector', description: The version to which `at` and `delete` refer. Defaults to the current version.}
       examples: [{at: 6, delete: 5, insert: world, seen: 'us=12'}]
     Patch:
       type: object
@@ -3218,11 +3218,11 @@ components:
       properties:
         name: {type: string, description: 'The name in normalization form C, without invisible characters.'}
         claimant: {type: [string, 'null'], description: Who holds it. Null means nobody.}
-        owner: {$ref: '#/components/schemas/Region', description: The region that decides about it.}
+        owner: {$ref: '#/components/schemas/Region', description: The region that owns the handle.}
         version_vector: {$ref: '#/components/schemas/VersionVector'}
 
     Page:
-      description: Records at one moment. A page ends after 1 MiB.
+      description: Records from one snapshot. A page ends after 1 MiB.
       type: object
       additionalProperties: false
       required: [items, version_vector]
@@ -3232,7 +3232,7 @@ components:
         next_region: {$ref: '#/components/schemas/Region', description: '`next` is a pinned key: send it to this region only.'}
         pinned:
           type: object
-          description: The prefixes whose keys are not listed here, each with the region in which they stay.
+          description: The prefixes that are omitted because they are pinned to other regions, each with its home.
           additionalProperties: {$ref: '#/components/schemas/Region'}
         version_vector: {$ref: '#/components/schemas/VersionVector', description: What the region had applied at the moment of the read.}
     Item:
@@ -3242,19 +3242,19 @@ components:
       required: [key]
       properties:
         key: {type: string}
-        value: {$ref: '#/components/schemas/Value', description: 'Of a profile, a counter or prefs.'}
+        value: {$ref: '#/components/schemas/Value', description: 'The value of a profile, a counter or prefs.'}
         exact: {$ref: '#/components/schemas/Exact'}
         tags: {type: array, description: Sorted., uniqueItems: true, items: {type: string}}
         text: {type: string}
         expires: {$ref: '#/components/schemas/End'}
-        name: {type: string, description: 'Of a handle, as are claimant and owner.'}
+        name: {type: string, description: 'The name of a handle. Only handles have name, claimant and owner.'}
         claimant: {type: string}
         owner: {$ref: '#/components/schemas/Region'}
         left: {$ref: '#/components/schemas/Left'}
         here: {$ref: '#/components/schemas/Here'}
         frozen: {$ref: '#/components/schemas/Frozen'}
         shares: {$ref: '#/components/schemas/Shares', description: What each region can sell of a stock.}
-        frozen_in: {$ref: '#/components/schemas/Shares', description: Whose the frozen pieces were.}
+        frozen_in: {$ref: '#/components/schemas/Shares', description: 'The frozen units, by the region whose escrow held them.'}
     ReadLine:
       description: A record to read.
       type: object
@@ -3264,7 +3264,7 @@ components:
         class: {$ref: '#/components/schemas/Class'}
         key: {$ref: '#/components/schemas/Name'}
     ReadDone:
-      description: The answer to a line whose record was read.
+      description: The response to a line whose record was read.
       type: object
       additionalProperties: false
       required: [status, class, key, version_vector]
@@ -3272,19 +3272,19 @@ components:
         status: {const: 200}
         class: {$ref: '#/components/schemas/Class'}
         key: {type: string}
-        value: {$ref: '#/components/schemas/Value', description: 'Of a profile, a counter or prefs.'}
+        value: {$ref: '#/components/schemas/Value', description: 'The value of a profile, a counter or prefs.'}
         exact: {$ref: '#/components/schemas/Exact'}
         tags: {type: array, description: Sorted., uniqueItems: true, items: {type: string}}
         text: {type: string}
         expires: {$ref: '#/components/schemas/End'}
-        name: {type: string, description: 'Of a handle, as are claimant and owner.'}
+        name: {type: string, description: 'The name of a handle. Only handles have name, claimant and owner.'}
         claimant: {type: string}
         owner: {$ref: '#/components/schemas/Region'}
         left: {$ref: '#/components/schemas/Left'}
         here: {$ref: '#/components/schemas/Here'}
         frozen: {$ref: '#/components/schemas/Frozen'}
         shares: {$ref: '#/components/schemas/Shares', description: What each region can sell of a stock.}
-        frozen_in: {$ref: '#/components/schemas/Shares', description: Whose the frozen pieces were.}
+        frozen_in: {$ref: '#/components/schemas/Shares', description: 'The frozen units, by the region whose escrow held them.'}
         version_vector: {$ref: '#/components/schemas/VersionVector', description: What the region had applied at the moment of the read.}
 
     BatchLine:
@@ -3369,7 +3369,7 @@ components:
             claimant: {$ref: '#/components/schemas/Name'}
             id: {$ref: '#/components/schemas/Name'}
     BatchDone:
-      description: The answer to a line whose write was made.
+      description: The response to a line whose write was made.
       type: object
       additionalProperties: false
       required: [status, version_vector]
@@ -3382,15 +3382,15 @@ components:
         here: {$ref: '#/components/schemas/Here'}
         frozen: {$ref: '#/components/schemas/Frozen'}
         replayed: {const: true, description: The line was done before.}
-        version_vector: {$ref: '#/components/schemas/VersionVector', description: What this line and those before it show.}
+        version_vector: {$ref: '#/components/schemas/VersionVector', description: A vector that covers this line and all earlier lines.}
 
     Subject:
-      description: What an erasure takes. It has 1 to 1,000 prefixes and keys, in at most 64 KiB. Those that are pinned have one home.
+      description: The data to erase, as 1 to 1,000 prefixes and keys in at most 64 KiB. All pinned prefixes and keys must have the same home.
       type: object
       additionalProperties: false
       properties:
         prefixes:
-          description: The records under them, and the handles whose name or claimant is under one, or whose claimant is one without its slash.
+          description: Matches the records under these prefixes, and the handles whose name or claimant is under a prefix, or whose claimant is a prefix without its slash.
           type: [array, 'null']
           maxItems: 1000
           items:
@@ -3417,9 +3417,9 @@ components:
         stage:
           type: string
           enum: [deleting, aging]
-          description: While it waits. Regions delete the subject and refuse writes to it, and then wait until their older logs and idempotency keys are gone.
-        waits_for: {type: array, description: The regions that hold it up., items: {$ref: '#/components/schemas/Region'}}
-        detail: {type: string, description: The same for people.}
+          description: The stage of an unfinished erasure. Regions delete the subject and reject writes to it, and then wait until their older logs and idempotency keys are gone.
+        waits_for: {type: array, description: The regions that the erasure is waiting for., items: {$ref: '#/components/schemas/Region'}}
+        detail: {type: string, description: A human-readable summary.}
         matched: {$ref: '#/components/schemas/Matched'}
         warning: {type: string, description: It is present if nothing matched.}
     Matched:
@@ -3457,7 +3457,7 @@ components:
         keys: {type: object, description: The digests of a bucket's keys., additionalProperties: {type: string}}
     LedgerRow:
       type: object
-      description: What became of the writes of one class in one log. `committed` is the sum of the others.
+      description: The outcomes of the writes of one class in one log. `committed` is the sum of the other counts.
       additionalProperties: false
       required: [class, origin, committed, live, merged, superseded, concurrent, clock_skew, removed, lost]
       properties:
@@ -3470,12 +3470,12 @@ components:
         origin: {type: string, description: 'The log, such as us or us.2.'}
         committed: {type: integer}
         live: {type: integer, description: Still stored.}
-        merged: {type: integer, description: In the sum of a counter or a stock.}
-        superseded: {type: integer, description: Overwritten by a write that had seen it.}
-        concurrent: {type: integer, description: Lost to a write that had not seen it.}
-        clock_skew: {type: integer, description: Lost to a write that it had seen itself.}
-        removed: {type: integer, description: Taken away on purpose.}
-        lost: {type: integer, description: 'Of keys that stay in their region, and gone with its database.'}
+        merged: {type: integer, description: Writes merged into the total of a counter or a stock.}
+        superseded: {type: integer, description: Writes overwritten by a causally later write.}
+        concurrent: {type: integer, description: Writes lost to a concurrent write.}
+        clock_skew: {type: integer, description: Writes lost to a causally earlier write with a higher timestamp.}
+        removed: {type: integer, description: Writes that were explicitly removed.}
+        lost: {type: integer, description: 'Writes of pinned keys that were lost with their region''s database.'}
     ConflictID:
       type: string
       description: The region, its epoch from 2 on, and a number.
@@ -3484,8 +3484,8 @@ components:
     Conflict:
       type: object
       description: |
-        A write that was lost, and the one that it lost to. If that is a deletion, `won.value` is null, and `lost.value` is of prefs
-        the object of the write's fields, and of a text the whole text.
+        A lost write and the write that won. If a deletion won, `won.value` is null, and `lost.value` holds
+        all fields of the write for prefs, or the whole text for a text.
       additionalProperties: false
       required: [id, at, class, key, reason, lost, won]
       properties:
@@ -3532,10 +3532,10 @@ components:
         region: {$ref: '#/components/schemas/Region'}
         epoch: {type: integer, description: How often the region has begun a new log. It is 0 while that is not known.}
         ready: {type: boolean, description: The region serves clients.}
-        reason: {type: string, description: Why it does not.}
-        isolated: {type: boolean, description: It serves without having heard of another region.}
+        reason: {type: string, description: Why the region is not ready.}
+        isolated: {type: boolean, description: Whether the region serves without having reached another region.}
         since: {type: string, format: date-time, description: When the process started.}
-        instance: {type: string, description: Which process it is.}
+        instance: {type: string, description: The ID of the process.}
         clock: {$ref: '#/components/schemas/Clock'}
         version_vector: {$ref: '#/components/schemas/VersionVector'}
         stored: {$ref: '#/components/schemas/VersionVector', description: How much of each log is stored.}
@@ -3555,7 +3555,7 @@ components:
         links: {type: array, items: {$ref: '#/components/schemas/Link'}}
         blocked_on:
           type: object
-          description: Of each log, what its next entry waits for.
+          description: For each log, the dependencies that its next entry waits for.
           additionalProperties: {type: string}
         lag:
           type: object
@@ -3582,7 +3582,7 @@ components:
       required: [mode, skew_seconds, lead_seconds]
       properties:
         mode: {type: string, enum: [hlc, wall]}
-        skew_seconds: {type: number, description: What an experiment has set.}
+        skew_seconds: {type: number, description: The clock offset that an experiment has configured.}
         lead_seconds: {type: number, description: By how much the clock is ahead of the others.}
     Head:
       type: object
@@ -3600,13 +3600,13 @@ components:
       required: [region, registered, reachable, ready, last_report_seconds, stored, applied, held_bytes]
       properties:
         region: {$ref: '#/components/schemas/Region'}
-        registered: {type: boolean, description: Entries are kept until it has them.}
+        registered: {type: boolean, description: Whether log entries are retained for the peer.}
         reachable: {type: boolean}
         ready: {type: boolean}
         last_report_seconds: {type: number, description: The age of the report. It is -1 if there never was one.}
-        stored: {type: integer, description: How much it has stored of this region's log.}
-        applied: {type: integer, description: How much it has applied of it.}
-        held_bytes: {type: integer, description: About how much is kept for it.}
+        stored: {type: integer, description: 'The last entry of this region''s log that the peer has stored.'}
+        applied: {type: integer, description: 'The last entry of this region''s log that the peer has applied.'}
+        held_bytes: {type: integer, description: The approximate size of the entries retained for the peer.}
     Link:
       type: object
       description: How this region reads another's log.
@@ -3623,31 +3623,31 @@ components:
         entries: {type: integer}
         writes: {type: integer}
         seconds: {type: number, description: The age of the oldest entry that is missing.}
-        seconds_left: {type: number, description: Until nothing is missing. It is -1 while that cannot be told.}
-        silent: {type: boolean, description: 'No region in reach hears the origin, and seconds is the time since the last contact.'}
-        via: {type: string, description: 'The peer that hears the origin, while this region does not.'}
+        seconds_left: {type: number, description: 'The estimated time to catch up, or -1 if unknown.'}
+        silent: {type: boolean, description: 'Whether no reachable region is in contact with the origin. If so, seconds is the time since the last contact.'}
+        via: {type: string, description: The peer that can reach the origin while this region cannot.}
     HandleStatus:
       type: object
       additionalProperties: false
       required: [shards, owned, durability, decides]
       properties:
-        shards: {type: integer, description: How many there are in the world.}
-        owned: {type: string, description: 'Those that this region decides about, such as 0-21.'}
-        durability: {type: string, enum: [peer, local], description: Who has stored a claim when it is answered.}
-        decides: {type: boolean, description: Without it claims get 503.}
-        reason: {type: string, description: Why the region does not decide.}
+        shards: {type: integer, description: The total number of shards.}
+        owned: {type: string, description: 'The shards that this region leads, such as 0-21.'}
+        durability: {type: string, enum: [peer, local], description: Where a claim is stored before it is acknowledged.}
+        decides: {type: boolean, description: 'Whether the region may act as leader of its shards. If not, claims get 503.'}
+        reason: {type: string, description: Why the region may not act as leader.}
     World:
       type: object
       additionalProperties: false
       required: [region, agreed, version, members, topology, decides, homes]
       properties:
         region: {$ref: '#/components/schemas/Region'}
-        agreed: {type: boolean, description: 'The regions have agreed on it. Otherwise topology.yaml says who decides.'}
-        version: {type: integer, description: Counts what they have agreed on. It is 0 if they never have.}
-        members: {type: array, items: {$ref: '#/components/schemas/Region'}, description: The regions that agree.}
+        agreed: {type: boolean, description: Whether the regions have elected this assignment. Otherwise it comes from topology.yaml.}
+        version: {type: integer, description: 'The version of the elected assignment, or 0 if there never was one.'}
+        members: {type: array, items: {$ref: '#/components/schemas/Region'}, description: The voting regions.}
         topology: {type: string, description: 'A hash of regions, shards and owners in this region''s topology.yaml.'}
-        decides: {type: boolean, description: Without it claims in this region get 503.}
-        reason: {type: string, description: Why they do.}
+        decides: {type: boolean, description: 'Whether this region may act as leader of its shards. If not, claims here get 503.'}
+        reason: {type: string, description: Why the region may not act as leader.}
         homes: {type: array, items: {$ref: '#/components/schemas/Home'}}
         pins: {type: object, additionalProperties: {type: string}, description: The home of each pinned prefix that the region honours.}
         problems: {type: array, description: Only the witness sends it., items: {$ref: '#/components/schemas/StatusProblem'}}
@@ -3658,8 +3658,8 @@ components:
       properties:
         home: {type: string, description: The region that topology.yaml gives the shards.}
         shards: {type: string, description: 'Such as 0-21.'}
-        owner: {type: string, description: The region that decides now.}
-        term: {type: integer, description: The version since which it does. It is 0 if topology.yaml says it.}
+        owner: {type: string, description: The region that currently leads the shards.}
+        term: {type: integer, description: 'The assignment version since which the owner leads, or 0 if topology.yaml assigns it.'}
     Space:
       type: object
       additionalProperties: false
@@ -3669,10 +3669,10 @@ components:
         size: {type: integer}
         unit: {type: string, enum: [bytes, rows]}
         limit: {type: integer, description: 0 if there is none.}
-        bounded_by: {type: string, description: What keeps it small.}
-        blocked_by: {type: string, description: The region that it is kept for. It is empty if there is none.}
+        bounded_by: {type: string, description: The mechanism that limits the size.}
+        blocked_by: {type: string, description: 'The region for which the data is retained, or empty.'}
         growth_per_second: {type: number}
-        runs_out_seconds: {type: number, description: Until the limit is reached. It is -1 if that is not coming.}
+        runs_out_seconds: {type: number, description: 'The estimated time until the limit is reached, or -1 if never.'}
     Job:
       type: object
       additionalProperties: false
@@ -3684,22 +3684,22 @@ components:
         waits_for: {type: string, description: 'What keeps the job from deleting them, in words.'}
     Seed:
       type: object
-      description: How the region takes over another's snapshot, if it needed one since it started.
+      description: The progress of bootstrapping from a peer's snapshot, if the region has needed one since it started.
       additionalProperties: false
       required: [rows, of, bytes, seconds, seconds_left]
       properties:
-        why: {type: string, description: Why it needs one now.}
+        why: {type: string, description: Why the region needs a snapshot now.}
         donor: {$ref: '#/components/schemas/Region'}
-        rows: {type: integer, description: How many it has read.}
-        of: {type: integer, description: About how many there are.}
+        rows: {type: integer, description: The number of rows received.}
+        of: {type: integer, description: The approximate total number of rows.}
         bytes: {type: integer}
         seconds: {type: number}
-        seconds_left: {type: number, description: It is -1 while that cannot be told.}
+        seconds_left: {type: number, description: 'The estimated remaining time, or -1 if unknown.'}
         failure: {type: string, description: How the last attempt failed.}
         last: {$ref: '#/components/schemas/SeedResult'}
     SeedResult:
       type: object
-      description: The last snapshot that was taken over.
+      description: The last snapshot that was installed.
       additionalProperties: false
       required: [donor, rows, seconds, at]
       properties:
@@ -3715,7 +3715,7 @@ components:
       properties:
         region: {$ref: '#/components/schemas/Region', description: Where the router is.}
         current: {type: string, description: The region that its clients are sent to. It is none if there is none.}
-        policy: {type: string, enum: [static, measured], description: What the nearest region is told by.}
+        policy: {type: string, enum: [static, measured], description: How the nearest region is determined.}
         regions: {type: array, description: The nearest first., items: {$ref: '#/components/schemas/RoutedRegion'}}
         problems: {type: array, description: What an operator has to act on. It is omitted if there is nothing., items: {$ref: '#/components/schemas/StatusProblem'}}
     RoutedRegion:
@@ -3735,26 +3735,26 @@ components:
       properties:
         region: {$ref: '#/components/schemas/Region'}
         address: {type: string}
-        distance_seconds: {type: number, description: The round trip that topology.yaml says.}
+        distance_seconds: {type: number, description: The round-trip time configured in topology.yaml.}
         rtt_seconds: {type: number, description: The round trip of the last good check.}
         smoothed_rtt_seconds: {type: number}
         ready: {type: boolean}
         reason: {type: string, description: Why it is not ready.}
-        held: {type: boolean, description: 'It is passed over for a while, as a move to it was called off.'}
+        held: {type: boolean, description: 'Whether the region is skipped for a while, because a move to it was cancelled.'}
         drained: {type: boolean}
         requests_under_way: {type: integer}
         consecutive_failures: {type: integer, description: Of checks.}
         last_check: {type: string, format: date-time}
-        demanded: {$ref: '#/components/schemas/VersionVector', description: What its answers must show.}
+        demanded: {$ref: '#/components/schemas/VersionVector', description: 'The minimum version vector that the router requires of the region''s responses.'}
         last_outage: {$ref: '#/components/schemas/Outage'}
     Outage:
       type: object
       additionalProperties: false
       required: [lost, detection_seconds]
       properties:
-        lost: {type: string, format: date-time, description: When the region gave its last good answer.}
+        lost: {type: string, format: date-time, description: When the region gave its last good response.}
         detection_seconds: {type: number, description: From then until the router stopped sending to it.}
-        reroute_seconds: {type: number, description: From then until another region had answered a client.}
+        reroute_seconds: {type: number, description: From then until another region had served a client.}
         return_seconds: {type: number, description: From its first good check until it was used again.}
 
     ConsoleWorld:
@@ -3766,11 +3766,11 @@ components:
         title: {type: string}
         regions: {type: array, items: {$ref: '#/components/schemas/Region'}}
         pairs: {type: array, items: {$ref: '#/components/schemas/ConsolePair'}}
-        faults: {type: boolean, description: The page has buttons.}
+        faults: {type: boolean, description: Whether the page can inject faults.}
         load: {type: boolean, description: The page can start load.}
-        role: {type: string, enum: [reader, writer, operator], description: Of who watches.}
-        relay_seconds: {type: number, description: The silence after which a third region passes writes on. It is 0 if none does.}
-        pins: {type: object, description: The home of each prefix that stays in one region., additionalProperties: {$ref: '#/components/schemas/Region'}}
+        role: {type: string, enum: [reader, writer, operator], description: The role of the viewer.}
+        relay_seconds: {type: number, description: 'How long a region must be unreachable before a third region relays its writes, or 0 if relaying is off.'}
+        pins: {type: object, description: The home of each pinned prefix., additionalProperties: {$ref: '#/components/schemas/Region'}}
     ConsoleLoad:
       type: object
       additionalProperties: false
@@ -3780,14 +3780,14 @@ components:
         error: {type: string, description: Why the last one could not run.}
     ConsoleReply:
       type: object
-      description: What a region has answered. Status 421 is for a pinned record of another region than the router's, 504 for a region that is silent.
+      description: A region's response. Status 421 means that the record is pinned to a region other than the router's, and 504 that the region is unreachable.
       additionalProperties: false
       required: [region, status, seconds, answer]
       properties:
         region: {$ref: '#/components/schemas/Region'}
         status: {type: integer}
         seconds: {type: number, description: How long it took.}
-        answer: {description: 'The JSON of the answer, or a problem with its detail.'}
+        answer: {description: 'The JSON of the response, or a problem with its detail.'}
         expires: {type: string, format: date-time, description: When the record expires.}
     ConsolePair:
       type: object
@@ -3799,7 +3799,7 @@ components:
         rtt_seconds: {type: number}
     ConsoleSnapshot:
       type: object
-      description: All regions, links and routers at one moment, as far as they answered.
+      description: All regions, links and routers at one moment, as far as they responded.
       additionalProperties: false
       required: [at, regions, links, routers, agreement, conflicts, events, load]
       properties:
@@ -3818,7 +3818,7 @@ components:
       required: [name, ready, isolated, version_vector, peers, reads, writes, failed_per_second, conflicts_per_second]
       properties:
         name: {$ref: '#/components/schemas/Region'}
-        error: {type: string, description: Why it says nothing.}
+        error: {type: string, description: 'Why the region''s status is unavailable.'}
         ready: {type: boolean}
         reason: {type: string, description: Why it is not ready.}
         isolated: {type: boolean}
@@ -3827,7 +3827,7 @@ components:
         peers: {type: array, items: {$ref: '#/components/schemas/ConsolePeer'}}
         reads: {$ref: '#/components/schemas/ConsoleTraffic'}
         writes: {$ref: '#/components/schemas/ConsoleTraffic'}
-        failed_per_second: {type: [number, 'null'], description: Answers with status 5xx.}
+        failed_per_second: {type: [number, 'null'], description: Responses with status 5xx.}
         conflicts_per_second: {type: [number, 'null'], description: The region's own writes that were lost.}
         problems: {type: array, items: {$ref: '#/components/schemas/StatusProblem'}}
     ConsolePeer:
@@ -3856,15 +3856,15 @@ components:
       properties:
         from: {$ref: '#/components/schemas/Region'}
         to: {$ref: '#/components/schemas/Region'}
-        state: {type: string, description: 'Healthy, or how the link fails, or down if one of its regions does not answer, or unknown.'}
+        state: {type: string, description: 'Healthy, the kind of fault, down if one of the regions does not respond, or unknown.'}
         rtt_seconds: {type: [number, 'null']}
         jitter_seconds: {type: [number, 'null']}
         up: {type: boolean}
         entries: {type: integer, description: Entries that have not arrived.}
         writes: {type: integer, description: About how many writes are in them.}
         lag_seconds: {type: [number, 'null'], description: The age of the oldest of them.}
-        silent: {type: boolean, description: 'No region in reach hears the writer, and lag_seconds is the time since the last contact.'}
-        via: {type: string, description: 'The region that hears the writer, while the reader does not.'}
+        silent: {type: boolean, description: 'Whether no reachable region is in contact with the writer. If so, lag_seconds is the time since the last contact.'}
+        via: {type: string, description: The region that can reach the writer while the reader cannot.}
         relayed: {type: boolean, description: That region passes the data on.}
     ConsoleRouter:
       type: object
@@ -3872,7 +3872,7 @@ components:
       required: [region, current]
       properties:
         region: {$ref: '#/components/schemas/Region'}
-        error: {type: string, description: Why it says nothing.}
+        error: {type: string, description: 'Why the region''s status is unavailable.'}
         current: {type: string, description: The region that its clients are sent to.}
     ConsoleAgreement:
       type: object

@@ -7,7 +7,7 @@ import type { paths } from './schema.js'
 const routers = process.argv.slice(2).map((baseUrl) => createClient<paths>({ baseUrl }))
 const [us, eu, ap] = routers
 
-// ok is what was answered, unless that is a problem.
+// ok is the response, unless that is a problem.
 async function ok<T>(answer: Promise<{ data?: T, error?: unknown }>): Promise<T> {
   const { data, error } = await answer
   assert(data !== undefined, JSON.stringify(error))
