@@ -99,7 +99,7 @@ func TestMetrics_Lint(t *testing.T) {
 	}
 }
 
-// What is refused is counted by why: load that is shed is told from outcomes that are open.
+// Errors are counted by problem type, which distinguishes shed load from unknown outcomes.
 func TestMetrics_CountProblems(t *testing.T) {
 	m := fakeregion.New("us")
 	base := serve(t, m)

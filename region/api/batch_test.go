@@ -19,7 +19,7 @@ import (
 	"github.com/pangea-db/pangea/region/api"
 )
 
-// A panic once answers are being sent breaks that connection, and gives the place back.
+// A panic while results are streaming closes that connection, and releases the batch slot.
 func TestAPI_BatchThatBreaksOff(t *testing.T) {
 	m := panicking{fakeregion.New("us")}
 	var said logtest.Log
@@ -39,8 +39,8 @@ func TestAPI_BatchThatBreaksOff(t *testing.T) {
 		resp, answer := ask(t, base, "POST /batch", good)
 		want(t, resp, answer, 200, "")
 	}
-	if n := strings.Count(said.String(), "answer aborted"); n != times {
-		t.Errorf("the log tells of it %d times, want %d", n, times)
+	if n := strings.Count(said.String(), "response aborted"); n != times {
+		t.Errorf("the log reports it %d times, want %d", n, times)
 	}
 }
 
@@ -109,7 +109,7 @@ func TestAPI_BatchesTakeTurns(t *testing.T) {
 	}
 }
 
-// A batch that finds no place in time is told to come back: nothing is wrong with the
+// A batch that finds no slot in time is asked to retry: nothing is wrong with the
 // database.
 func TestAPI_TooManyBatches(t *testing.T) {
 	m := standing{fakeregion.New("us"), make(chan struct{}), make(chan struct{})}
@@ -129,7 +129,7 @@ func TestAPI_TooManyBatches(t *testing.T) {
 	}
 }
 
-// Neither who sends a batch slowly nor who does not read its answers keeps others from theirs.
+// A client that sends a batch slowly, or does not read the results, does not block other batches.
 func TestAPI_SlowBatchesHoldNoPlace(t *testing.T) {
 	base := listen(t, build(t, fakeregion.New("us"), api.Config{Batches: 1, Timeout: time.Second}, func(*api.Parts) {}))
 	connect(t, base).send(t, "POST /batch HTTP/1.1\r\nContent-Length: 100\r\n"+end+"{")

@@ -52,7 +52,7 @@ func eachStage(b *testing.B, run func(b *testing.B, request string)) {
 }
 
 // BenchmarkAPI is one request through the handler, without a connection: decode, check,
-// encode. Its region answers at once.
+// encode. Its region responds at once.
 func BenchmarkAPI(b *testing.B) {
 	eachStage(b, func(b *testing.B, request string) {
 		a := newInstantAPI(b)
@@ -86,7 +86,7 @@ func BenchmarkServer(b *testing.B) {
 	})
 }
 
-// BenchmarkServer_Floor answers without reading what it is asked.
+// BenchmarkServer_Floor responds without reading what it is asked.
 func BenchmarkServer_Floor(b *testing.B) {
 	b.ReportAllocs()
 	roundTrips(b, canned(b), stages()["profile.put"])
@@ -124,13 +124,13 @@ func roundTrip(conn net.Conn, r *bufio.Reader, request string) error {
 	}
 	defer resp.Body.Close()
 	if resp.StatusCode != http.StatusOK {
-		return fmt.Errorf("answered %s", resp.Status)
+		return fmt.Errorf("got %s", resp.Status)
 	}
 	_, err = io.Copy(io.Discard, resp.Body)
 	return err
 }
 
-// canned is a server with one answer to everything that comes.
+// canned is a server with one response to everything that comes.
 func canned(b *testing.B) (address string) {
 	const answer = "HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nX-Served-By: us\r\n" +
 		"X-Version-Vector: ap=1234567,eu=2345678,us=3456789\r\nDate: Sun, 01 Mar 2026 00:00:00 GMT\r\nContent-Length: 2\r\n\r\n{}"

@@ -162,12 +162,12 @@ func TestAPI_MinVersionVectorWaits(t *testing.T) {
 	}()
 	select {
 	case body := <-done:
-		t.Fatalf("answered before eu=3 was applied: %s", body)
+		t.Fatalf("responded before eu=3 was applied: %s", body)
 	case <-time.After(20 * time.Millisecond):
 	}
 	m.Apply(crdt.Vector{{Region: "eu", Epoch: 1}: 3})
 	if body := <-done; !strings.Contains(body, `"version_vector":"eu=3"`) {
-		t.Errorf("got %s, want an answer at eu=3", body)
+		t.Errorf("got %s, want a response at eu=3", body)
 	}
 }
 
@@ -199,7 +199,7 @@ func TestAPI_Acknowledgements(t *testing.T) {
 		resp, body = ask(t, base, "POST /counter/a/incr", "", "X-Ack", ack, "Prefer", "wait=0")
 		want(t, resp, body, 504, "not-acknowledged")
 	}
-	// A removal that finds nothing rests on another, which no peer may have either.
+	// A removal that finds nothing depends on another, which no peer may have either.
 	resp, body = ask(t, base, "POST /tags/a/remove", `{"tag":"t"}`, "X-Ack", "peer", "Prefer", "wait=0")
 	want(t, resp, body, 504, "not-acknowledged")
 	for _, line := range []string{`{"op":"counter.incr","key":"a"}`, `{"op":"tags.remove","key":"a","tag":"t"}`} {

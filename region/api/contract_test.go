@@ -35,7 +35,7 @@ type contractCase struct {
 	Steps []step
 }
 
-// step is one request and what must come of it. In Do, Body and Answer, {key} stands
+// step is one request and what must come of it. In Do, Body and Response, {key} stands
 // for the case's key.
 type step struct {
 	Do     string // method and path
@@ -45,13 +45,13 @@ type step struct {
 
 	Status  int
 	Problem string            // the name in the problem's type
-	Answer  string            // JSON: members that the answer must have, among others
-	Raw     string            // text that must be in the answer as it is
-	Headers map[string]string // that the answer must have
+	Answer  string            // JSON: members that the response must have, among others
+	Raw     string            // text that must be in the response as it is
+	Headers map[string]string // that the response must have
 }
 
 // keepsContract runs every case against the region at base, and holds what is sent and
-// answered against the interface's description.
+// returned against the interface's description.
 func keepsContract(t *testing.T, base string) {
 	cases := slices.Concat(valueCases(), handleCases(), keyCases(), bodyCases(), routeCases(), headerCases(), onceCases(), batchCases(), listCases(), readCases(), accountCases(), erasureCases(), stockCases())
 	for i, c := range cases {

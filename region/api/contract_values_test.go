@@ -74,7 +74,7 @@ func valueCases() []contractCase {
 			{Do: "PATCH /prefs/{key}", Header: with("Content-Type", "Application/Merge-Patch+JSON; charset=utf-8"), Body: `{"a":{}}`, Status: 422, Problem: "impossible"},
 			{Do: "PATCH /prefs/{key}", Body: `{"b":{"c":1}}`, Status: 200, Answer: `{"value":{"a":1,"b":{"c":1},"d":"{}"}}`},
 		}},
-		{"text: insert, delete, append, letters are code points", []step{
+		{"text: insert, delete, append, characters are code points", []step{
 			{Do: "GET /text/{key}", Status: 200, Answer: `{"key":"{key}","text":""}`},
 			{Do: "POST /text/{key}/splice", Body: `{"insert":"wörld 👋"}`, Status: 200, Answer: `{"key":"{key}","text":"wörld 👋"}`},
 			{Do: "POST /text/{key}/splice", Body: `{"at":0,"insert":"hello "}`, Status: 200, Answer: `{"text":"hello wörld 👋"}`},

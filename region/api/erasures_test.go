@@ -55,7 +55,7 @@ func erasureCases() []contractCase {
 	)}}
 }
 
-// ordered sends an order that must get a status, and returns the id in the answer.
+// ordered sends an order that must get a status, and returns the id in the response.
 func ordered(t *testing.T, base string, status int, body string, header ...string) string {
 	t.Helper()
 	resp, answer := ask(t, base, order, body, header...)
@@ -97,7 +97,7 @@ func TestErasures_RefuseWritesToTheSubject(t *testing.T) {
 	gets(t, base, "GET /counter/other", "", 200, `"value":1,`)
 }
 
-// The answers of a real region are as the description says, also those of the ledger, and a repeat gets the first id.
+// The responses of a real region are as the description says, also those of the ledger, and a repeat gets the first id.
 func TestErasures_ARepeatIsReplayed(t *testing.T) {
 	t.Parallel()
 	base := regiontest.New(t, regiontest.Options{Regions: []string{"us"}}).URL("us", "")

@@ -16,7 +16,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Whatever path, query, headers and body a request has, the region has no fault, and its answer is JSON.
+// Whatever path, query, headers and body a request has, the region has no fault, and its response is JSON.
 func FuzzRequest(f *testing.F) {
 	for _, seed := range [][3]string{
 		{"PUT /profile/a%2Fb", "X-Expires: 2030-01-01T00:00:00Z\r\nIf-Match: *", `{"a":[1]}`},

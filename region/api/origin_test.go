@@ -27,7 +27,7 @@ func shared(t *testing.T) (base string, change func(origins ...string)) {
 	return listen(t, build(t, fakeregion.New("us"), api.Config{Topology: now.Load}, func(*api.Parts) {})), change
 }
 
-// sharing are the headers of an answer by which a browser lets a page read it.
+// sharing are the headers of a response by which a browser lets a page read it.
 func sharing(resp *http.Response) []string {
 	vary := slices.DeleteFunc(resp.Header["Vary"], func(name string) bool { return name != "Origin" })
 	return slices.Concat(resp.Header["Access-Control-Allow-Origin"], vary, resp.Header["Access-Control-Expose-Headers"])
@@ -81,7 +81,7 @@ func TestOrigins_Preflight(t *testing.T) {
 	base, _ := shared(t)
 	for path, methods := range map[string]string{
 		"/profile/a": "GET, HEAD, PUT, DELETE", "/counter/a/incr": "POST", "/batch": "POST", "/handle/a": "GET, HEAD, PUT, DELETE",
-		"/profile/a/b": "PUT", "/profile/%2e%2e": "GET, HEAD, PUT, DELETE", // the request itself then tells why not
+		"/profile/a/b": "PUT", "/profile/%2e%2e": "GET, HEAD, PUT, DELETE", // the request itself then reports why not
 	} {
 		resp, body, err := try(t.Context(), base, "OPTIONS "+path, "", "Origin", site, "Access-Control-Request-Method", "PUT", "Access-Control-Request-Headers", "content-type")
 		if err != nil || resp.StatusCode != 204 || body != "" || !slices.Equal(sharing(resp), open) {
@@ -109,7 +109,7 @@ func TestOrigins_Preflight(t *testing.T) {
 	}
 }
 
-// Who has not written a / as %2F is told.
+// A client that has not encoded a / as %2F gets a hint.
 func TestRoute_HintsAtASlashInAKey(t *testing.T) {
 	base, _ := shared(t)
 	for do, want := range map[string]bool{"PUT /profile/a/b": true, "GET /tags/a/b/c": true, "POST /counter/a/b/incr": true, "GET /nowhere/a/b": false, "GET /status/a": false, "GET /log": false} {

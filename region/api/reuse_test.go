@@ -12,7 +12,7 @@ import (
 	"github.com/pangea-db/pangea/region/api"
 )
 
-// hoarder keeps every write, and every key that is read, for as long as it lives.
+// hoarder keeps every write, and every key that is read, indefinitely.
 type hoarder struct {
 	*fakeregion.Region
 	mu     sync.Mutex
@@ -92,7 +92,7 @@ func TestAPI_NothingIsSharedWithTheNextRequest(t *testing.T) {
 	}
 }
 
-// name is one of a kind, of letters only, and of a length of its own.
+// name is one of a kind, of a-z only, and of a length of its own.
 func name(client, i int) string {
 	return strings.Repeat(string(rune('a'+client)), 1+i*7%41) + strings.Map(func(r rune) rune { return r - '0' + 'k' }, fmt.Sprint(i)) + "z"
 }

@@ -38,7 +38,7 @@ func route(t *testing.T, base string) string {
 	return "http://" + l.Addr().String()
 }
 
-// A router passes on what is compressed, and answers without a body, as they are.
+// A router passes on what is compressed, and responses without a body, as they are.
 func TestAPI_ByARouter(t *testing.T) {
 	base := route(t, serve(t, fakeregion.New("us")))
 	for _, c := range []struct {

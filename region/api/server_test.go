@@ -86,7 +86,7 @@ func (p punctual) Do(ctx context.Context, w region.Write) (region.Result, error)
 	return p.Region.Do(ctx, w)
 }
 
-// Who goes on reading gets the whole of a large answer.
+// Who goes on reading gets the whole of a large response.
 func TestServer_SteadyReader(t *testing.T) {
 	base := listen(t, build(t, fakeregion.New("us"), api.Config{WriteTimeout: 2 * time.Second}, func(*api.Parts) {}))
 	const fields, length = 50, 60_000
@@ -111,7 +111,7 @@ func TestServer_SteadyReader(t *testing.T) {
 	}
 }
 
-// impatient serves with all limits cut to a tenth of a second.
+// serveWithShortTimeouts serves with all timeouts cut to a tenth of a second.
 func impatient(t *testing.T) (base, address string) {
 	t.Helper()
 	m := fakeregion.New("us")
@@ -124,7 +124,7 @@ func hurried() api.Config {
 	return api.Config{HeadTimeout: limit, BodyTimeout: limit, WriteTimeout: limit, IdleTimeout: limit}
 }
 
-// A stop answers what is under way, closes every connection and takes no more.
+// A stop finishes the requests in progress, closes every connection and takes no more.
 func TestServer_Stop(t *testing.T) {
 	m := fakeregion.New("us")
 	base, stop := start(t, newAPI(t, m, nil))
@@ -132,7 +132,7 @@ func TestServer_Stop(t *testing.T) {
 	idle.send(t, "GET /healthz HTTP/1.1\r\n"+end)
 	idle.answer(t, "GET")
 	waiting.send(t, "GET /counter/a HTTP/1.1\r\nX-Min-Version-Vector: eu=3\r\nPrefer: wait=30\r\n"+end)
-	for m.Waits() == 0 { // a request that a stopping server has not read yet gets no answer
+	for m.Waits() == 0 { // a request that a stopping server has not read yet gets no response
 		time.Sleep(time.Millisecond)
 	}
 	stopped := make(chan error, 1)
@@ -140,7 +140,7 @@ func TestServer_Stop(t *testing.T) {
 	idle.ended(t)
 	m.Apply(crdt.Vector{{Region: "eu", Epoch: 1}: 3})
 	if resp, body := waiting.answer(t, "GET"); resp.StatusCode != 200 || !resp.Close {
-		t.Errorf("got %s %s, want an answer, the last one", resp.Status, body)
+		t.Errorf("got %s %s, want a response, the last one", resp.Status, body)
 	}
 	waiting.ended(t)
 	fresh.ended(t)
@@ -166,7 +166,7 @@ func TestServer_StopIsBounded(t *testing.T) {
 	}
 }
 
-// A handler that panics answers so, and harms no other.
+// A handler that panics returns an error, and harms no other.
 func TestServer_Panic(t *testing.T) {
 	for do, want := range map[string]string{"GET /counter/a": `"/problems/internal"`, "POST /counter/a/incr": `"/problems/unknown-outcome"`} {
 		m := panicking{fakeregion.New("us")}

@@ -72,7 +72,7 @@ func TestSnapshot_NotReady(t *testing.T) {
 	want(t, resp, body, 200, "")
 }
 
-// After the first byte an error breaks the connection: what came looks like no answer.
+// After the first byte an error breaks the connection: what came looks like no response.
 func TestSnapshot_BreaksHalfWay(t *testing.T) {
 	m := fakeregion.New("us")
 	base := listen(t, assemble(t, m, api.Config{}, func(_ context.Context, _ string, w io.Writer) error {
@@ -93,7 +93,7 @@ func TestSnapshot_BreaksHalfWay(t *testing.T) {
 	}
 }
 
-// A snapshot may take longer than the server lets a request or an answer take.
+// A snapshot may take longer than the server lets a request or a response take.
 func TestSnapshot_OutlastsTheServersLimits(t *testing.T) {
 	m := fakeregion.New("us")
 	const chunks = 10

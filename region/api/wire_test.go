@@ -39,7 +39,7 @@ func (c connection) send(t *testing.T, text string) {
 	}
 }
 
-// answer reads one answer, to a request of that method.
+// readResponse reads the response to a request with the given method.
 func (c connection) answer(t *testing.T, method string) (*http.Response, string) {
 	t.Helper()
 	resp, err := http.ReadResponse(c.answers, &http.Request{Method: method})
@@ -102,7 +102,7 @@ func TestWire_Refusals(t *testing.T) {
 	}
 }
 
-// A client that has not been read to the end gets its answer, not a reset.
+// A client that has not been read to the end gets its response, not a reset.
 func TestWire_RefusedWhileSending(t *testing.T) {
 	base := serve(t, fakeregion.New("us"))
 	client := connect(t, base)
@@ -173,7 +173,7 @@ func TestWire_KeepAlive(t *testing.T) {
 
 // HTTP/1.0 has no chunks and no trailers. What is streamed to others comes whole.
 func TestWire_HTTP10(t *testing.T) {
-	const n = 2500 // lines, which are answered in three parts
+	const n = 2500 // lines, which are committed in three parts
 	base, batch := serve(t, fakeregion.New("us")), strings.Repeat(`{"op":"counter.incr","key":"a"}`+"\n", n)
 	for request, last := range map[string]string{
 		fmt.Sprintf("POST /batch HTTP/1.0\r\nContent-Length: %d\r\n%s%s", len(batch), end, batch): fmt.Sprintf(`{"status":200,"value":%d,"version_vector":"us=%[1]d"}`+"\n", n),
@@ -198,7 +198,7 @@ func TestWire_Pipelined(t *testing.T) {
 	client.send(t, strings.Repeat("POST /counter/a/incr HTTP/1.1\r\nContent-Length: 8\r\n"+end+`{"by":2}`, n))
 	for i := range n {
 		if _, body := client.answer(t, "POST"); !strings.Contains(body, fmt.Sprintf(`"value":%d,`, 2*i+2)) {
-			t.Fatalf("answer %d: got %s", i, body)
+			t.Fatalf("response %d: got %s", i, body)
 		}
 	}
 }
@@ -267,7 +267,7 @@ func TestAPI_BodiesFromFilesOfWindows(t *testing.T) {
 	}
 }
 
-// A client that sends all before it reads is told that it was too much, however much it was.
+// A client that sends all before it reads gets 413, however large the body.
 func TestAPI_TooLargeIsToldWhoeverGoesOnSending(t *testing.T) {
 	base := serve(t, fakeregion.New("us"))
 	conn, err := net.Dial("tcp", strings.TrimPrefix(base, "http://"))

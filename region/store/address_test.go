@@ -102,7 +102,7 @@ func TestStore_AnyAddressAndPassword(t *testing.T) {
 		"no such file":       {DSN: bare, PasswordFile: filepath.Join(dir, "none")},
 		"a CRL":              {DSN: bare + " sslcrl=/x", PasswordFile: secret},
 		"an address too few": {DSN: strings.Replace(bare, "host="+host, "host=a,b,c hostaddr="+host+","+host, 1), PasswordFile: secret},
-		"hostaddr alone":     {DSN: strings.Replace(bare, "host=", "hostaddr=", 1), PasswordFile: secret}, // pgx would forget about TLS
+		"hostaddr alone":     {DSN: strings.Replace(bare, "host=", "hostaddr=", 1), PasswordFile: secret}, // pgx would skip TLS
 	} {
 		if err := acquire(t, cfg); err == nil || strings.Contains(err.Error(), "hunter2") {
 			t.Errorf("with %s: %v", what, err)

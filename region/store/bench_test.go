@@ -13,7 +13,7 @@ import (
 )
 
 // BenchmarkSession_GroupCommit is the database's part of a group commit, with the merge
-// in between: read the rows of a group, make events of it, write rows, books and entry
+// in between: read the rows of a group, make events of it, write rows, ledger and entry
 // in one transaction, with fsync.
 func BenchmarkSession_GroupCommit(b *testing.B) {
 	r := newStage(b)
@@ -67,7 +67,7 @@ type stage struct {
 	applied crdt.Vector
 }
 
-// parts is the time of each part of a cycle.
+// parts is the time of each part of a transaction.
 type parts struct{ read, merge, commit time.Duration }
 
 func (p *parts) report(b *testing.B, n int, unit string) {

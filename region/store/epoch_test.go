@@ -29,7 +29,7 @@ func TestEpoch_BeginsWhileADumpReads(t *testing.T) {
 	wantFloors(t, s, "ap=1,eu=1,us=1,us=2.1")
 }
 
-// A lock that somebody holds for long is told from an outage, and the session goes on.
+// A lock that somebody holds for long is distinguished from an outage, and the session goes on.
 func TestCommit_Busy(t *testing.T) {
 	dsn := database(t)
 	s, session := openAt(t, dsn, 4)

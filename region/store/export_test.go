@@ -10,7 +10,7 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// DuringCommit calls f between a commit of rows and its answer.
+// DuringCommit calls f between a commit of rows and its response.
 func (w *Session) DuringCommit(rows *state.Rows, f func()) {
 	f()
 	w.store.cache.Update(rows, nil)

@@ -39,7 +39,7 @@ func administer(t *testing.T, name string, statements ...string) {
 	}
 }
 
-// A hosted server has settings of its own for each role, and tells nothing of its write-ahead log. What the region relies on
+// A hosted server has settings of its own for each role, and reveals nothing of its write-ahead log. What the region relies on
 // is set for its sessions; what only informs is left out.
 func TestStore_AHostedServer(t *testing.T) {
 	host, port, user, name := guarded(t, "x")

@@ -16,7 +16,7 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// Who finds in the database what a commit did, since a set is too large to be remembered, hears of it
+// Who finds in the database what a commit did, since a set is too large to be remembered, learns of it
 // when the other rows have changed in memory too (I6).
 func TestSession_ReadersSeeNoEffectBeforeItsCause(t *testing.T) {
 	dsn := database(t)
@@ -53,7 +53,7 @@ func TestSession_LearnsWhichKeysThereAre(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 1))
 	for cycle := 0; !session.KnowsAllKeys(); cycle++ {
 		if cycle == 100 {
-			t.Fatal("after 100 cycles it does not know them yet")
+			t.Fatal("after 100 transactions it does not know them yet")
 		}
 		rows, key := state.NewRows(), fmt.Sprintf("k%dx%d", 10000+r.IntN(5000), cycle)
 		keys = append(keys, key)

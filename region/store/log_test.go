@@ -82,7 +82,7 @@ func entries(origin crdt.Origin, sizes ...int) []*region.Entry {
 	return log
 }
 
-// save commits a log: the own one entry by entry, another one in one cycle.
+// save commits a log: the own one entry by entry, another one in one transaction.
 func save(t *testing.T, s *store.Session, log []*region.Entry) {
 	t.Helper()
 	commits := []*store.Commit{commitOf(log)}

@@ -33,7 +33,7 @@ func TestCounts_AreExactWhileFew(t *testing.T) {
 }
 
 // What is written makes the database larger, and its write-ahead log longer; a role that
-// may not see the latter's directory is told the rest.
+// may not see the latter's directory gets the rest.
 func TestSizes_GrowWithWhatIsWritten(t *testing.T) {
 	dsn := database(t)
 	s, _ := openAt(t, dsn, 0)
@@ -59,7 +59,7 @@ func TestSizes_GrowWithWhatIsWritten(t *testing.T) {
 	}
 }
 
-// A key is forgotten when it is old enough, not before.
+// A key is purged when it is old enough, not before.
 func TestForget_ByAge(t *testing.T) {
 	dsn := database(t)
 	s, _ := openAt(t, dsn, 0)
@@ -67,7 +67,7 @@ func TestForget_ByAge(t *testing.T) {
 		select n::text, '', 1, '', '', '', 1, now() - make_interval(hours => n) from generate_series(1, 30) n`)
 	for _, want := range []int64{4, 3, 0} { // 24 to 30
 		if n, err := s.Forget(t.Context(), 24*time.Hour, 4); err != nil || n != want {
-			t.Errorf("forgot %d, %v; want %d", n, err, want)
+			t.Errorf("purged %d, %v; want %d", n, err, want)
 		}
 	}
 }

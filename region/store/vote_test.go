@@ -6,7 +6,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Builds that decide about handles by topology.yaml know 5 versions of the schema, and refuse one in which regions have agreed.
+// Builds that assign handles by topology.yaml know 5 versions of the schema, and refuse one in which regions have agreed.
 func TestVote_KeepsOlderBuildsOut(t *testing.T) {
 	dsn := database(t)
 	s, _ := openAt(t, dsn, 4)
@@ -19,7 +19,7 @@ func TestVote_KeepsOlderBuildsOut(t *testing.T) {
 	}
 }
 
-// A database of a build that did not vote has an empty vote, and not a forgotten one.
+// A database of a build that did not vote has an empty vote, and not a lost one.
 func TestVote_OfAnOlderBuild(t *testing.T) {
 	dsn := database(t)
 	_, session := openAt(t, dsn, 4)
@@ -27,6 +27,6 @@ func TestVote_OfAnOlderBuild(t *testing.T) {
 	exec(t, dsn, "drop table vote")
 	s, _ := openAt(t, dsn, 4)
 	if vote, cycle, err := s.Vote(t.Context()); err != nil || cycle != 1 || vote.Assignment != nil {
-		t.Errorf("read %+v, cycle %d, %v", vote, cycle, err)
+		t.Errorf("read %+v, revision %d, %v", vote, cycle, err)
 	}
 }

@@ -8,7 +8,7 @@ import (
 )
 
 // TestHandles_OwnerIsStable: who owns a name is a promise to the data (I10). A
-// different hash would let two regions decide the same handle.
+// different hash would let two regions own the same handle.
 func TestHandles_OwnerIsStable(t *testing.T) {
 	h := load(t).Handles
 	for name, want := range map[string]struct {

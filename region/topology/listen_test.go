@@ -7,7 +7,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// What others dial keeps its port where it is listened for, and what only this machine dials stays as it is.
+// What others dial keeps its port where it is listened for, and what only this machine dials is unchanged.
 func TestListen(t *testing.T) {
 	world, err := topology.Parse("topology.yaml", []byte(`
 regions:

@@ -26,7 +26,7 @@ func TestRegion_DSN(t *testing.T) {
 	}
 }
 
-// What is wrong with topology.yaml is told without what stands around it.
+// What is wrong with topology.yaml is reported without the surrounding lines.
 func TestLoad_ShowsNoPassword(t *testing.T) {
 	whole, err := os.ReadFile("../../topology.yaml")
 	if err != nil {

@@ -56,7 +56,7 @@ func (r rig) connect(secure func(net.Conn) (*tls.Conn, error)) (client, accepted
 	if client, err = secure(dialed); err != nil {
 		return nil, nil, err
 	}
-	_, _ = io.WriteString(client, "a") // the read tells
+	_, _ = io.WriteString(client, "a") // the read reports any error
 	return client, accepted, <-read
 }
 
@@ -163,7 +163,7 @@ func TestSecure_ChecksTheServer(t *testing.T) {
 		t.Errorf("a handshake with a revoked server: %v", err)
 	}
 	if _, err := clients[0].Read(make([]byte, 1)); err == nil {
-		t.Error("a revoked server is heard")
+		t.Error("a revoked server is still read from")
 	}
 	if _, err := io.WriteString(clients[1], "a"); err == nil {
 		t.Error("a revoked server gets a request")
