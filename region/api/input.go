@@ -41,12 +41,25 @@ func read(doc []byte, names ...string) (found values, err error) {
 	return found, nil
 }
 
+// readObject parses the request body as a JSON object that has only the named members.
+func (c *call) readObject(names ...string) (found values, err error) {
+	if c.doc, err = document(c.doc, c.raw); err != nil {
+		return found, err
+	}
+	return read(c.doc, names...)
+}
+
+// readAmount parses an optional request body whose only member is "by".
+func (c *call) readAmount() (values, error) {
+	if len(bytes.TrimSpace(c.raw)) == 0 {
+		return values{}, nil
+	}
+	return c.readObject("by")
+}
+
 // readName parses a request body with a single member, whose value must be a valid name.
 func (c *call) readName(member string) (name string, err error) {
-	if c.doc, err = document(c.doc, c.raw); err != nil {
-		return "", err
-	}
-	found, err := read(c.doc, member)
+	found, err := c.readObject(member)
 	if err != nil {
 		return "", err
 	}

@@ -1,7 +1,6 @@
 package api
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"net/http"
@@ -76,14 +75,9 @@ func (c *call) changeStock(op region.Op) (err error) {
 }
 
 func (c *call) readPieces(op region.Op) (n int64, err error) {
-	var in values
-	if len(bytes.TrimSpace(c.raw)) > 0 {
-		if c.doc, err = document(c.doc, c.raw); err != nil {
-			return 0, err
-		}
-		if in, err = read(c.doc, "by"); err != nil {
-			return 0, err
-		}
+	in, err := c.readAmount()
+	if err != nil {
+		return 0, err
 	}
 	switch {
 	case op != region.ReleaseStock:

@@ -52,10 +52,7 @@ func (c *call) readText() (string, error) {
 }
 
 func (c *call) spliceText() (err error) {
-	if c.doc, err = document(c.doc, c.raw); err != nil {
-		return err
-	}
-	in, err := read(c.doc, "at", "delete", "insert", "seen")
+	in, err := c.readObject("at", "delete", "insert", "seen")
 	if err != nil {
 		return err
 	}

@@ -1,7 +1,6 @@
 package api
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"net/http"
@@ -50,14 +49,9 @@ func (c *call) getCounter() error {
 
 // addToCounter adds the amount in the request body, multiplied by sign, to the counter.
 func (c *call) addToCounter(sign int64) (err error) {
-	var in values
-	if len(bytes.TrimSpace(c.raw)) > 0 {
-		if c.doc, err = document(c.doc, c.raw); err != nil {
-			return err
-		}
-		if in, err = read(c.doc, "by"); err != nil {
-			return err
-		}
+	in, err := c.readAmount()
+	if err != nil {
+		return err
 	}
 	by, err := step(in[0])
 	if err != nil {

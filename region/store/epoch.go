@@ -75,11 +75,8 @@ func (w *Session) SetDoubt(ctx context.Context, d region.Doubt) error {
 	tag, err := w.conn.Exec(ctx, `with peers as (update peer set registered = true where $4), votes as (delete from vote where $4)
 		update log_head set doubt = $1, identity = case when $4 then $5 else identity end where epoch = $2 and cycle = $3`,
 		d, w.head.Origin.Epoch, w.head.Cycle, d == region.Older, markedOlder)
-	switch {
-	case err != nil:
-		return unavailable("save the rollback suspicion", err)
-	case tag.RowsAffected() == 0:
-		return fmt.Errorf("save the rollback suspicion: %w", region.ErrFenced)
+	if err := checkFencedUpdate("save the rollback suspicion", tag, err); err != nil {
+		return err
 	}
 	w.doubt = d
 	return nil

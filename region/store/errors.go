@@ -86,6 +86,15 @@ func commitError(err error) error {
 	}
 }
 
+// checkFencedUpdate returns the error of a statement that is conditional on the session's commit count. If the
+// statement changed no row, another process has written.
+func checkFencedUpdate(action string, tag pgconn.CommandTag, err error) error {
+	if err == nil && tag.RowsAffected() == 0 {
+		return fmt.Errorf("%s: %w", action, region.ErrFenced)
+	}
+	return unavailable(action, err)
+}
+
 // commitOutcome is like commitError, but also treats a cancelled wait for the synchronous standby as an unknown
 // outcome. Postgres reports success in that case, and only sends a notice.
 func (w *Session) outcome(err error) error {

@@ -2,10 +2,8 @@ package store
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/region"
 )
 
 // createSyncedTable creates the table behind Session.Synced. It needs no new schema version: an older build does not
@@ -41,11 +39,8 @@ func (w *Session) Synced() bool { return w.synced }
 // SetSynced stores what Synced reports. It returns region.ErrFenced if another process has written.
 func (w *Session) SetSynced(ctx context.Context, synced bool) error {
 	tag, err := w.conn.Exec(ctx, putSynced, synced, w.head.Cycle)
-	switch {
-	case err != nil:
-		return unavailable("save whether the database is synced", err)
-	case tag.RowsAffected() == 0:
-		return fmt.Errorf("save whether the database is synced: %w", region.ErrFenced)
+	if err := checkFencedUpdate("save whether the database is synced", tag, err); err != nil {
+		return err
 	}
 	w.synced = synced
 	return nil

@@ -3,7 +3,6 @@ package store
 import (
 	"context"
 	"errors"
-	"fmt"
 
 	"github.com/jackc/pgx/v5"
 
@@ -32,11 +31,8 @@ func (w *Session) Till() region.Till { return w.till }
 // region.ErrFenced if another process has written.
 func (w *Session) SetSure(ctx context.Context, sure bool) error {
 	tag, err := w.conn.Exec(ctx, putTill, w.till.Name.Epoch, sure, w.head.Cycle)
-	switch {
-	case err != nil:
-		return unavailable("save the escrow account", err)
-	case tag.RowsAffected() == 0:
-		return fmt.Errorf("save the escrow account: %w", region.ErrFenced)
+	if err := checkFencedUpdate("save the escrow account", tag, err); err != nil {
+		return err
 	}
 	w.till.Sure = sure
 	return nil

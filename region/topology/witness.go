@@ -1,5 +1,7 @@
 package topology
 
+import "cmp"
+
 // Witness holds the addresses of the witness, the tie-breaking voter in a world of two regions.
 type Witness struct {
 	HTTP   string `yaml:"http"`
@@ -9,13 +11,8 @@ type Witness struct {
 
 // fillWitness assigns default loopback addresses to a witness that has none.
 func (t *Topology) fillWitness() {
-	if t.Witness == nil {
-		return
-	}
-	if t.Witness.HTTP == "" {
-		t.Witness.HTTP = local(8110)
-	}
-	if t.Witness.NATS == "" {
-		t.Witness.NATS = local(4210)
+	if w := t.Witness; w != nil {
+		w.HTTP = cmp.Or(w.HTTP, local(8110))
+		w.NATS = cmp.Or(w.NATS, local(4210))
 	}
 }
