@@ -142,3 +142,18 @@ func packages(t *testing.T) []goPackage {
 		all = append(all, p)
 	}
 }
+
+// Every application that imports the client inherits the requirements of go.mod.
+func TestModuleHasFewRequirements(t *testing.T) {
+	out, err := exec.CommandContext(t.Context(), "go", "mod", "edit", "-json").Output()
+	if err != nil {
+		t.Fatalf("go mod edit: %v", err)
+	}
+	var mod struct{ Require []struct{} }
+	if err := json.Unmarshal(out, &mod); err != nil {
+		t.Fatal(err)
+	}
+	if n := len(mod.Require); n == 0 || n >= 120 {
+		t.Errorf("go.mod has %d requirements, want 1 to 119: development tools belong in tools/go.mod", n)
+	}
+}

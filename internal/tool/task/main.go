@@ -1,0 +1,6 @@
+// Command task launches the version of task that tools/go.mod pins.
+package main
+
+import "github.com/pangea-db/pangea/internal/tool"
+
+func main() { tool.Exec("task") }
