@@ -14,10 +14,12 @@ import (
 	"github.com/pangea-db/pangea/local/stack"
 )
 
-// Commands are those for every day, in the order of their use.
-func Commands() []*cli.Command {
-	return append(stackCommands(), statusCommand(), logsCommand(), psqlCommand(), verifyCommand(), worldCommand(), certCommand(), drainCommand(),
-		eraseCommand(), stockCommand(), boardsCommand())
+// Commands returns TryCommands followed by OperateCommands.
+func Commands() []*cli.Command { return append(TryCommands(), OperateCommands()...) }
+
+// OperateCommands returns the operator's commands, which also apply to a world deployed on other machines.
+func OperateCommands() []*cli.Command {
+	return []*cli.Command{statusCommand(), logsCommand(), psqlCommand(), verifyCommand(), worldCommand(), certCommand(), drainCommand(), eraseCommand(), stockCommand()}
 }
 
 func RootFlag() cli.Flag {

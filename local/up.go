@@ -15,7 +15,8 @@ import (
 	"github.com/pangea-db/pangea/local/stack"
 )
 
-func stackCommands() []*cli.Command {
+// TryCommands returns the commands that start and stop a world on this machine.
+func TryCommands() []*cli.Command {
 	return []*cli.Command{
 		{
 			Name:  "up",
@@ -35,9 +36,10 @@ func stackCommands() []*cli.Command {
 			Action: Founding(upAsAsked),
 		},
 		demoCommand(),
-		{Name: "postgres", Usage: "find PostgreSQL, or install it, and print where its programs are", Action: findPostgres},
 		{Name: "down", Usage: "stop everything in order; data and logs stay", Action: WithStack(down)},
 		{Name: "clean", Usage: "stop everything and delete all data and logs, and the credentials of up --secure", Action: WithStack(clean)},
+		boardsCommand(),
+		{Name: "postgres", Usage: "find PostgreSQL, or install it, and print where its programs are", Action: findPostgres},
 	}
 }
 

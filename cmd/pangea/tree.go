@@ -64,16 +64,17 @@ func pangea() *cli.Command {
 		HideHelpCommand:       true,
 		Flags:                 []cli.Flag{local.RootFlag()},
 		Commands: slices.Concat(
-			in("the world on this machine", local.Commands()...),
-			in("load, faults and experiments", gen.New(), withoutRoot(chaos.New()), nemesis.Command(), bench.Command(),
-				group("exp", "measure on a fresh stack, and record what was found", lab.Experiments().Commands())),
-			in("one part of a world", region.New(), router.New(), witness.New(), toxiproxy.New(),
-				group("compose", "run the same in containers; needs a checkout", local.Compose())),
+			in("1. Try a world on this machine", append(local.TryCommands(),
+				group("compose", "run the world in containers; needs a checkout", local.Compose()))...),
+			in("2. Operate a world, local or deployed", local.OperateCommands()...),
+			in("3. Serve as one process of a world", region.New(), router.New(), witness.New()),
+			in("4. Test with load and faults", gen.New(), withoutRoot(chaos.New()), nemesis.Command(), bench.Command(),
+				group("exp", "run an experiment on a fresh stack, and record its results", lab.Experiments().Commands()), toxiproxy.New()),
 		),
 	})
 }
 
-// in puts commands under a heading of the help.
+// in lists commands under a heading of the help. Package cli sorts the headings, so they begin with a number.
 func in(category string, commands ...*cli.Command) []*cli.Command {
 	for _, c := range commands {
 		c.Category = category

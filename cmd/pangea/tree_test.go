@@ -1,6 +1,7 @@
 package main
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -74,6 +75,24 @@ func TestPangea_Help(t *testing.T) {
 		if code := program.Run(pangea(), args, &stdout, &stderr); code != 0 || !strings.Contains(stdout.String(), want) {
 			t.Errorf("pangea %s: exit code %d, want %q in\n%s%s", words, code, want, stdout.String(), stderr.String())
 		}
+	}
+}
+
+func TestPangea_HelpGroupsCommandsByPurpose(t *testing.T) {
+	var help strings.Builder
+	program.Run(pangea(), []string{"pangea", "--help"}, &help, &help)
+	_, list, _ := strings.Cut(help.String(), "COMMANDS:")
+	var firstWords []string
+	for _, match := range regexp.MustCompile(`(?m)^ +(?:\d\. )?(\w[\w-]*)`).FindAllStringSubmatch(list, -1) {
+		firstWords = append(firstWords, match[1])
+	}
+	want := strings.Fields(`
+		Try     up demo down clean boards postgres compose
+		Operate status logs psql verify world cert drain erase stock
+		Serve   region router witness
+		Test    gen chaos nemesis bench exp toxiproxy-server`)
+	if !slices.Equal(firstWords, want) {
+		t.Errorf("headings and commands are %v, want %v:\n%s", firstWords, want, help.String())
 	}
 }
 
