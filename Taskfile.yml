@@ -1,4 +1,4 @@
-# Every task of those who work on Pangea: `go tool task --list`. Those of the running stack are
+# Development tasks: `go tool task --list`. The tasks for the running stack are also
 # commands of pangea too, which needs no Task.
 version: '3'
 
@@ -9,7 +9,7 @@ vars:
   BIN: '{{.ROOT_DIR}}/.pangea/bin'
   NPM_CI: npm ci --ignore-scripts --no-audit --no-fund --loglevel error --prefer-offline --fetch-retries 0
 
-# Without the checkout's path in it, what one checkout has compiled serves all others.
+# With -trimpath, all checkouts share one build cache.
 env:
   GOFLAGS: -trimpath
 
@@ -20,17 +20,17 @@ tasks:
   # --- the local stack
 
   up:
-    desc: Build and start everything; may be repeated, brings dead parts back
+    desc: Build and start everything; repeat it to restart dead processes
     deps: [build]
     cmds: ['"{{.BIN}}/pangea" up {{.CLI_ARGS}}']
 
   down:
-    desc: Stop everything in order; data and logs stay
+    desc: Stop everything in order; data and logs are kept
     deps: [build]
     cmds: ['"{{.BIN}}/pangea" down {{.CLI_ARGS}}']
 
   status:
-    desc: Show every part, its address and pid, and whether it serves
+    desc: Show every process, its address and pid, and whether it is ready
     deps: [build]
     cmds: ['"{{.BIN}}/pangea" status {{.CLI_ARGS}}']
 
@@ -65,7 +65,7 @@ tasks:
     cmds: ['"{{.BIN}}/pangea" compose up {{.CLI_ARGS}}']
 
   compose:down:
-    desc: 'Stop the containers; data stays, except with `task compose:down -- -v`'
+    desc: 'Stop the containers; data is kept, except with `task compose:down -- -v`'
     deps: [build]
     cmds: ['"{{.BIN}}/pangea" compose down {{.CLI_ARGS}}']
 
@@ -77,7 +77,7 @@ tasks:
     cmds: ['"{{.BIN}}/pangea" gen {{.CLI_ARGS}}']
 
   chaos:
-    desc: 'Break and mend: `task chaos -- partition us eu`, latency, bandwidth, skew, stall, heal, kill, pause, destroy, save, restore, harm, fill, swap, await, start, play, status'
+    desc: 'Inject and heal faults: `task chaos -- partition us eu`, latency, bandwidth, skew, stall, heal, kill, pause, destroy, save, restore, harm, fill, swap, await, start, play, status'
     deps: [build]
     cmds: ['"{{.BIN}}/pangea" chaos {{.CLI_ARGS}}']
 
@@ -98,7 +98,7 @@ tasks:
     cmds: ['"{{.BIN}}/pangea" verify {{.CLI_ARGS}}']
 
   nemesis:
-    desc: 'Look for faults that break a promise, on fresh stacks: `task nemesis -- --duration 1h`'
+    desc: 'Search for faults that violate a guarantee, on fresh stacks: `task nemesis -- --duration 1h`'
     deps: [build]
     cmds: ['"{{.BIN}}/pangea" nemesis {{.CLI_ARGS}}']
 
@@ -124,7 +124,7 @@ tasks:
   # --- experiments on a fresh stack; each leaves a record in docs/results
 
   exp:all:
-    desc: 'Run them one after the other, and write the consistency ledger: `task exp:all -- -short`'
+    desc: 'Run all experiments, and write the consistency ledger: `task exp:all -- -short`'
     deps: [build]
     cmds: ['"{{.BIN}}/pangea" exp all {{.CLI_ARGS}}']
 
@@ -139,7 +139,7 @@ tasks:
     cmds: ['"{{.BIN}}/pangea" exp lag {{.CLI_ARGS}}']
 
   exp:soak:
-    desc: 'Load it for 30 min, and check that neither lag nor memory rises: `task exp:soak -- -rate 8000`'
+    desc: 'Run a load for 30 min, and check that neither lag nor memory rises: `task exp:soak -- -rate 8000`'
     deps: [build]
     cmds: ['"{{.BIN}}/pangea" exp soak {{.CLI_ARGS}}']
 
@@ -149,7 +149,7 @@ tasks:
     cmds: ['"{{.BIN}}/pangea" exp catchup {{.CLI_ARGS}}']
 
   exp:latency:
-    desc: 'Time local writes against those that an owner far away decides: `task exp:latency -- -short`'
+    desc: 'Time local writes against claims of handles with a remote owner: `task exp:latency -- -short`'
     deps: [build]
     cmds: ['"{{.BIN}}/pangea" exp latency {{.CLI_ARGS}}']
 
@@ -164,22 +164,22 @@ tasks:
     cmds: ['"{{.BIN}}/pangea" exp lww {{.CLI_ARGS}}']
 
   exp:crdt:
-    desc: 'Fire the same at every class, and show what each of them keeps: `task exp:crdt -- -short`'
+    desc: 'Fire conflicting writes at every class, and show what each keeps: `task exp:crdt -- -short`'
     deps: [build]
     cmds: ['"{{.BIN}}/pangea" exp crdt {{.CLI_ARGS}}']
 
   exp:failover:
-    desc: 'Kill eu under load, many times, and measure who is without an answer: `task exp:failover -- -short`'
+    desc: 'Kill eu under load, many times, and measure how long clients get no response: `task exp:failover -- -short`'
     deps: [build]
     cmds: ['"{{.BIN}}/pangea" exp failover {{.CLI_ARGS}}']
 
   exp:ownership:
-    desc: 'Take regions away that decide about handles, and measure when others do: `task exp:ownership -- -short`'
+    desc: 'Take down the owners of handles, and measure the failover time: `task exp:ownership -- -short`'
     deps: [build]
     cmds: ['"{{.BIN}}/pangea" exp ownership {{.CLI_ARGS}}']
 
   exp:members:
-    desc: 'Add, lose and remove regions under load, and look what is lost and who notices: `task exp:members -- -short`'
+    desc: 'Add, lose and remove regions under load, and measure lost writes and failed requests: `task exp:members -- -short`'
     deps: [build]
     cmds: ['"{{.BIN}}/pangea" exp members {{.CLI_ARGS}}']
 
@@ -205,7 +205,7 @@ tasks:
     cmds: ['"{{.BIN}}/pangea" exp loss {{.CLI_ARGS}}']
 
   exp:residency:
-    desc: 'Write records that have to stay in eu, break things, and search the others for them: `task exp:residency -- -short`'
+    desc: 'Write records pinned to eu, inject faults, and search the other regions for them: `task exp:residency -- -short`'
     deps: [build]
     cmds: ['"{{.BIN}}/pangea" exp residency {{.CLI_ARGS}}']
 
@@ -230,12 +230,12 @@ tasks:
     cmds: ['"{{.BIN}}/pangea" exp ryw {{.CLI_ARGS}}']
 
   exp:causal:
-    desc: 'Let effects come before their causes, and read both, with and without the wait: `task exp:causal -- -short`'
+    desc: 'Deliver writes before their dependencies, with and without the causal wait: `task exp:causal -- -short`'
     deps: [build]
     cmds: ['"{{.BIN}}/pangea" exp causal {{.CLI_ARGS}}']
 
   exp:failback:
-    desc: 'Bring a killed region back under load, and look what it shows and what is left: `task exp:failback -- -short`'
+    desc: 'Bring a killed region back under load, and check for stale reads and lost writes: `task exp:failback -- -short`'
     deps: [build]
     cmds: ['"{{.BIN}}/pangea" exp failback {{.CLI_ARGS}}']
 
@@ -278,14 +278,14 @@ tasks:
     cmds: [./test ./node]
 
   test:experiments:
-    desc: Run the experiments in small, and check that their claims hold; 6 minutes
+    desc: Run short versions of the experiments, and check that their claims hold; 6 minutes
     deps: [build]
     cmds:
       - '"{{.BIN}}/pangea" postgres'
       - go test -tags experiments -count 1 -timeout 20m -run 'Experiment|Loss|Mesh' ./lab ./lab/pglogical {{.CLI_ARGS}}
 
   test:boards:
-    desc: Check the boards by Grafana's types, and ask a real Prometheus all they ask, on a stack under load and faults; fetches both
+    desc: Check the dashboards against Grafana's types, and run their queries in a real Prometheus, on a stack under load and faults; fetches both
     deps: [build]
     cmds:
       - task: node
@@ -327,17 +327,17 @@ tasks:
     cmds: [local/postgres/versions, region/stream/versions]
 
   test:install:
-    desc: Install it in three ways, and run a world with each; 3 minutes or so, as root on Debian with systemd
+    desc: Install Pangea in three ways, and run a world with each; 3 minutes or so, as root on Debian with systemd
     cmds:
       - go run ./local/postgres/ensure
       - go test -tags install -count 1 -timeout 15m -v ./packaging {{.CLI_ARGS}}
 
   test:guide:
-    desc: Type the commands of docs/deploy.md and docs/operations.md on hosts made of namespaces; fetches Debian once; 15 minutes, as root on Debian
+    desc: Run the commands of docs/deploy.md and docs/operations.md on hosts made of namespaces; fetches Debian once; 15 minutes, as root on Debian
     cmds: ['go test -tags guide -count 1 -timeout 40m -v ./packaging/guide {{.CLI_ARGS}}']
 
   test:compose:
-    desc: Run the containers on stand-ins of their images, break and mend them; fetches Docker on Debian
+    desc: Run the containers on stand-ins of their images, inject and heal faults; fetches Docker on Debian
     deps: [build]
     cmds: [compose/test/run]
 
@@ -356,7 +356,7 @@ tasks:
       - go test -tags browser -count 1 -timeout 30m ./dashboards/console/browser {{.CLI_ARGS}}
 
   test:shop:
-    desc: Type the steps of docs/tutorial.md, and drive examples/shop in Chromium; after --, -pictures "$PWD/docs/images" takes the tutorial's picture
+    desc: Run the steps of docs/tutorial.md, and drive examples/shop in Chromium; after --, -pictures "$PWD/docs/images" takes the tutorial's picture
     cmds:
       - go test -tags shop -count 1 -timeout 20m ./examples/shoptest {{.CLI_ARGS}}
 
@@ -397,7 +397,7 @@ tasks:
       - '{{.NPM_CI}}'
       - node build.js
 
-  # The charts, and what looks for what cannot be used without seeing it, come with npm.
+  # npm provides the chart library and the accessibility checker.
   node:
     internal: true
     status: [command -v node, command -v npm]

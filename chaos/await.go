@@ -11,10 +11,11 @@ import (
 	"github.com/pangea-db/pangea/region/recovery"
 )
 
-// awaitPoll is short beside what a region does in a state, so that the next fault strikes during it.
+// awaitPollInterval is short compared with the time a region spends in any state, so that the next fault hits while the
+// region is still in that state.
 const awaitPoll = 15 * time.Millisecond
 
-// state is what a region can be waited for. One that does not answer is unready.
+// awaitableState is a region state that Await can wait for. A region that does not respond counts as unready.
 type state struct {
 	name, says string
 	holds      func(region.Status) bool
@@ -24,16 +25,16 @@ func states() []state {
 	return []state{
 		{"ready", "serves", func(s region.Status) bool { return s.Ready }},
 		{"unready", "does not serve", func(s region.Status) bool { return !s.Ready }},
-		{"joins", "joins a snapshot", func(s region.Status) bool { return s.Seed != nil && s.Seed.Donor != "" }},
-		{"salvages", "reads back what it had written", func(s region.Status) bool {
+		{"joins", "installs a snapshot", func(s region.Status) bool { return s.Seed != nil && s.Seed.Donor != "" }},
+		{"salvages", "replays its own log", func(s region.Status) bool {
 			return s.Recovery.Data == string(recovery.Replaying) || strings.HasPrefix(s.Reason, "it reads back") || // Older builds have only the reason.
 				lags(s, func(log string) bool { return log == s.Region || strings.HasPrefix(log, s.Region+".") })
 		}},
-		{"behind", "has not applied all that it knows of", func(s region.Status) bool { return lags(s, func(string) bool { return true }) }},
+		{"behind", "has unapplied entries", func(s region.Status) bool { return lags(s, func(string) bool { return true }) }},
 	}
 }
 
-// lags reports whether entries of such a log are known and not applied.
+// hasLag reports whether s shows unapplied entries in any log whose name satisfies matches.
 func lags(s region.Status, such func(log string) bool) bool {
 	for log, lag := range s.Lag {
 		if lag.Entries > 0 && such(log) {
@@ -43,7 +44,8 @@ func lags(s region.Status, such func(log string) bool) bool {
 	return false
 }
 
-// Await waits until a region is in a state ("eu joins"), or for so long. That is no error.
+// Await returns an action that waits until a region reaches a state, both named by words ("eu joins"). Reaching the
+// timeout first is not an error.
 func (w *World) Await(words []string, within time.Duration) (Act, error) {
 	var names []string
 	for _, s := range states() {
@@ -53,7 +55,7 @@ func (w *World) Await(words []string, within time.Duration) (Act, error) {
 		name, err := w.region(words[:1])
 		return Act{
 			Do:   func(ctx context.Context) error { return w.await(ctx, name, s, within) },
-			Says: fmt.Sprintf("%s was waited for until it %s, for %v at most", name, s.says, within),
+			Says: fmt.Sprintf("waited for %s until it %s, for %v at most", name, s.says, within),
 		}, err
 	}
 	return Act{}, misuse("name a region and a state, such as %s ready: the states are %s", w.Topology.Names()[0], strings.Join(names, ", "))
@@ -72,7 +74,7 @@ func (w *World) await(ctx context.Context, name string, want state, within time.
 			return nil
 		}
 		if err := Wait(limited, awaitPoll); errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
-			fmt.Fprintf(w.Progress, "%v are over, and it was not seen that %s %s: going on\n", within, name, want.says)
+			fmt.Fprintf(w.Progress, "timed out after %v without seeing that %s %s: continuing\n", within, name, want.says)
 			return nil
 		} else if err != nil {
 			return err

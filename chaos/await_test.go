@@ -21,7 +21,7 @@ func TestAwait(t *testing.T) {
 		{"eu", "joins", "that eu joins a snapshot: going on"},
 		{"us", "ready", "that us serves: going on"},
 		{"eu", "behind", ""},
-		{"ap", "salvages", "that ap reads back"},
+		{"ap", "salvages", "that ap replays"},
 		{"eu", "salvages", ""},
 	} {
 		var progress strings.Builder

@@ -204,7 +204,7 @@ func TestWorld_StartOfARegionStartsItsPostgres(t *testing.T) {
 	}
 }
 
-// told closes ready at the first word of progress.
+// signalWriter closes ready at the first word of progress.
 type told struct {
 	strings.Builder
 	ready chan struct{}
@@ -266,7 +266,7 @@ func TestStatus_ShowsLagAndWhatIsDead(t *testing.T) {
 	w.Network = links.Open(&dead)
 	picture = w.Status(t.Context()).String()
 	t.Log("\n" + picture)
-	if want := "toxiproxy is not answering on 127.0.0.1:1"; !strings.Contains(picture, want) || !strings.Contains(picture, "eu=7,us=4") {
+	if want := "toxiproxy is not responding on 127.0.0.1:1"; !strings.Contains(picture, want) || !strings.Contains(picture, "eu=7,us=4") {
 		t.Errorf("the picture does not say %q and the vectors", want)
 	}
 }

@@ -1,12 +1,12 @@
-// Package chaos injects faults into a running stack and heals them.
+// Package chaos injects faults into a running stack and heals them. It is not a stable API.
 //
 //	links    Partition, Latency, Bandwidth    ended by Heal
 //	clocks   Skew                             ended by Heal
 //	commits  Stall                            ended by Heal
 //	parts    Kill, Pause, Destroy             ended by Start
-//	disks    Restore, Harm                    ended by Start
+//	disks    Restore, DamageStream            ended by Start
 //
-// It keeps no state of its own: what is broken is read from toxiproxy, the regions and the
-// processes, so any program may heal what another one broke. Injecting or healing twice is the
-// same as once. A Misuse has changed nothing. A fault that fails may hold in part: see Status.
+// The package keeps no state. It reads the active faults from toxiproxy, the regions and the processes, so one program
+// can heal a fault that another injected. Injecting and healing are idempotent. After a UsageError nothing has changed;
+// after any other error a fault may be partly in effect, which Status shows.
 package chaos

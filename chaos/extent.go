@@ -8,15 +8,15 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// extent is the links between a region and one of its peers, or all of them.
+// linkSet selects the network links between one region and one or all of its peers.
 type extent struct {
 	region    string
 	peers     []string
-	all       bool            // peers are all others
-	direction links.Direction // OneWay is the region's data only
+	all       bool            // whether peers lists every other region
+	direction links.Direction // OneWay selects only the links that carry region's data
 }
 
-// parseExtent reads "us eu" (two words), "us>eu" or "eu" (one).
+// parseLinkSet parses a pair of regions ("us eu"), one direction ("us>eu"), or all links of one region ("eu").
 func parseExtent(topo *topology.Topology, words []string) (extent, error) {
 	if ends := topo.Linked(); len(words) == 1 && slices.Contains(ends, words[0]) {
 		peers := slices.DeleteFunc(ends, func(name string) bool { return name == words[0] })
@@ -26,7 +26,7 @@ func parseExtent(topo *topology.Topology, words []string) (extent, error) {
 	return extent{region: a, peers: []string{b}, direction: direction}, err
 }
 
-// parsePair ignores a backslash or quotes that were meant for the shell.
+// parsePair parses "us eu" or "us>eu". It ignores backslashes and quotes that were meant to escape ">" in a shell.
 func parsePair(topo *topology.Topology, words []string) (a, b string, d links.Direction, err error) {
 	known := strings.Join(topo.Linked(), ", ")
 	switch len(words) {
@@ -52,7 +52,7 @@ func parsePair(topo *topology.Topology, words []string) (a, b string, d links.Di
 	return a, b, d, nil
 }
 
-// ends names both ends in a sentence.
+// endpointNames returns the names of the two sides of the links, for use in messages.
 func (e extent) ends() (a, b string) {
 	if e.all {
 		return e.region, "all others"
@@ -60,7 +60,7 @@ func (e extent) ends() (a, b string) {
 	return e.region, e.peers[0]
 }
 
-// cure is the command that ends whatever was done to the links.
+// healCommand returns the chaos command that removes all faults from the selected links.
 func (e extent) cure() string {
 	if e.all {
 		return "heal " + e.region
@@ -68,7 +68,7 @@ func (e extent) cure() string {
 	return "heal " + e.region + " " + e.peers[0]
 }
 
-// each calls do for the region and each of the peers.
+// forEachPair calls do with the region and each selected peer, and stops at the first error.
 func (e extent) each(do func(a, b string) error) error {
 	for _, peer := range e.peers {
 		if err := do(e.region, peer); err != nil {
@@ -78,7 +78,7 @@ func (e extent) each(do func(a, b string) error) error {
 	return nil
 }
 
-// links counts those that carry data between them.
+// countLinks returns the number of links in topo that e selects.
 func (e extent) links(topo *topology.Topology) int {
 	return len(slices.DeleteFunc(topo.AllLinks(), func(l topology.Link) bool {
 		from := l.Target == e.region && slices.Contains(e.peers, l.Dialer)

@@ -5,32 +5,32 @@ import (
 	"fmt"
 )
 
-// Fault is one thing that can be wrong, and the way back from it.
+// Fault is a failure that can be injected and later healed.
 type Fault struct {
-	Name   string // as on the command line: "partition us>eu"
+	Name   string // the command that injects the fault, such as "partition us>eu"
 	Inject func(context.Context) error
 	Heal   func(context.Context) error
-	Broken string // what is true once it is injected
-	Cure   string // the command that heals it, or more: "heal us eu"
-	Slow   bool   // healing it waits until a part serves, which needs links
+	Broken string // description of the fault's effect, for the user
+	Cure   string // a command that heals this fault and possibly others, such as "heal us eu"
+	Slow   bool   // whether Heal waits for a process to become ready, which needs working links
 }
 
-// Act is what one command does: it injects a fault, or mends what others injected.
+// Action is a parsed chaos command, ready to run.
 type Act struct {
 	Do    func(context.Context) error
-	Says  string // what is true once it is done
-	Fault *Fault // nil if it mends
+	Says  string // description of the result of Do, for the user
+	Fault *Fault // the fault that Do injects; nil if it injects none
 }
 
-// Break is the act that injects f.
+// InjectAction returns the action that injects f.
 func (f Fault) Break() Act { return Act{Do: f.Inject, Says: f.Broken, Fault: &f} }
 
-// Misuse is a request that makes no sense. Its text says what is possible.
+// UsageError reports an invalid command. Its text lists the valid choices.
 type Misuse struct{ Text string }
 
 func (m *Misuse) Error() string { return m.Text }
 
-// Code is the exit code of a program that was asked for it.
+// Code returns the process exit code for a usage error.
 func (m *Misuse) Code() int { return 2 }
 
 func misuse(format string, args ...any) error {

@@ -2,13 +2,13 @@ package chaos
 
 import "context"
 
-// Fill has no room left on the disk of a region's database.
+// FillDisk returns a fault that uses up all free space on the disk of a region's database.
 func (w *World) Fill(words []string) (Fault, error) {
 	region, m, err := w.onMachine(words)
 	return Fault{
 		Name:   "fill " + region,
 		Inject: func(context.Context) error { return m.Fill(region) },
-		Heal: func(ctx context.Context) error { // without room for its log Postgres ends
+		Heal: func(ctx context.Context) error { // Postgres exits when it cannot write its WAL, so start it again
 			if err := m.Free(region); err != nil {
 				return err
 			}
@@ -20,7 +20,7 @@ func (w *World) Fill(words []string) (Fault, error) {
 	}, err
 }
 
-// free gives back what Fill has taken, where it can.
+// freeDisk undoes FillDisk. It does nothing for a stack in containers.
 func (w *World) free(region string) error {
 	if m, err := w.machine(); err == nil {
 		return m.Free(region)

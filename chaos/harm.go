@@ -2,17 +2,17 @@ package chaos
 
 import "context"
 
-// Harm is what becomes of a region's stream on disk.
+// StreamDamage is a way to damage the files of a region's NATS stream.
 type Harm string
 
 const (
 	HarmDelete Harm = "delete"
-	HarmCut    Harm = "cut"    // it loses its last bytes
-	HarmGarble Harm = "garble" // a byte of it is another one
-	HarmOld    Harm = "old"    // it is as it was saved
+	HarmCut    Harm = "cut"    // drop the last bytes of the stream
+	HarmGarble Harm = "garble" // flip one byte of the stream
+	HarmOld    Harm = "old"    // replace the stream with the copy made by Save
 )
 
-// Harm kills a region, harms its stream, and starts it again.
+// DamageStream returns a fault that kills a region, damages its stream files as mode says, and restarts the region.
 func (w *World) Harm(words []string, mode string) (Fault, error) {
 	how := Harm(mode)
 	effect, ok := map[Harm]string{

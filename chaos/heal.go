@@ -8,14 +8,14 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Heal makes links and clocks what the topology says, and lets databases commit: the links of a
-// pair ("us eu"), the links, the clock and the database of a region ("eu"), or without words all
-// of them. It starts no part, and brings no data back.
+// Heal returns an action that resets links and clocks to their configured values and ends database stalls. words
+// selects the links of a pair ("us eu"), the links, clock and database of one region ("eu"), or, if empty, everything.
+// The action neither starts processes nor restores data.
 func (w *World) Heal(words []string) (Act, error) {
 	if len(words) == 0 {
 		return Act{
 			Do:   w.healAll,
-			Says: "every link and every clock is as in topology.yaml, and no database is stalled; what was killed, paused or destroyed waits for its start",
+			Says: "every link and every clock is as in topology.yaml, and no database is stalled; killed, paused or destroyed parts still need a start",
 		}, nil
 	}
 	e, err := parseExtent(w.Topology, words)
@@ -52,7 +52,7 @@ func (w *World) healAll(ctx context.Context) error {
 	return nil
 }
 
-// mend undoes what was done to a region beside its links.
+// healRegion removes a region's non-network faults: a full disk, stalled commits and clock skew.
 func (w *World) mend(ctx context.Context, region string) error {
 	return errors.Join(w.free(region), w.unstall(ctx, region), w.unskew(ctx, region))
 }

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Kill ends one part of the stack suddenly; a region's name means its process.
+// Kill returns a fault that kills the process named by words with SIGKILL. "eu" is short for "region-eu".
 func (w *World) Kill(words []string) (Fault, error) {
 	part, err := w.part(words)
 	return w.stopped(part, Fault{
@@ -16,7 +16,8 @@ func (w *World) Kill(words []string) (Fault, error) {
 	}), err
 }
 
-// Pause suspends one part: it keeps and accepts connections, and answers nothing.
+// Pause returns a fault that suspends a process with SIGSTOP. Its sockets still accept connections, but it does not
+// respond.
 func (w *World) Pause(words []string) (Fault, error) {
 	part, err := w.part(words)
 	return w.stopped(part, Fault{
@@ -26,8 +27,8 @@ func (w *World) Pause(words []string) (Fault, error) {
 	}), err
 }
 
-// Destroy is the loss of a region with its disks: its process, its database and its log.
-// Its router stays. After the heal it has what its peers had stored, no more.
+// Destroy returns a fault that kills a region and deletes its database and stream. Its router keeps running. Once
+// healed, the region has only the writes that its peers had stored.
 func (w *World) Destroy(words []string) (Fault, error) {
 	region, err := w.region(words)
 	return w.stopped(regionPart(region), Fault{
@@ -37,14 +38,14 @@ func (w *World) Destroy(words []string) (Fault, error) {
 	}), err
 }
 
-// stopped completes a fault that a start of the part heals.
+// healedByStart returns f with its healing fields set to restart the process named part.
 func (w *World) stopped(part string, f Fault) Fault {
 	f.Heal = func(ctx context.Context) error { return w.start(ctx, part) }
 	f.Cure, f.Slow = "start "+strings.TrimPrefix(part, "region-"), true
 	return f
 }
 
-// part reads the name of one part.
+// parsePart returns the process that words names. A region name stands for that region's process.
 func (w *World) part(words []string) (string, error) {
 	parts := w.Processes.PartNames()
 	if len(words) == 1 && slices.Contains(w.Topology.Names(), words[0]) {
@@ -57,7 +58,7 @@ func (w *World) part(words []string) (string, error) {
 		strings.Join(words, " "), names(w.Topology), strings.Join(parts, ", "))
 }
 
-// region reads the name of one region.
+// parseRegion returns the region that words names, or a UsageError.
 func (w *World) region(words []string) (string, error) {
 	if len(words) == 1 && slices.Contains(w.Topology.Names(), words[0]) {
 		return words[0], nil

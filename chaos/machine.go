@@ -2,25 +2,26 @@ package chaos
 
 import "context"
 
-// Machine is what more can be done to Processes that run on this machine. Those in containers do not have it.
+// LocalProcesses is an optional extension of Processes, with operations that need direct access to processes and files.
+// A stack in containers does not implement it.
 type Machine interface {
-	// Launch starts or resumes a part, and returns once its process runs.
+	// Launch starts or resumes a process without waiting for it to become ready.
 	Launch(ctx context.Context, part string) error
-	// Stall has the commits of a region's database hang, until Unstall or until its Postgres starts again.
+	// Stall blocks or delays the commits of a region's database until Unstall is called or Postgres restarts.
 	Stall(ctx context.Context, region string, mode Stall) error
 	Unstall(ctx context.Context, region string) error
 	Stalled(region string) bool
-	// Save keeps a copy of a region's disks as of one moment.
+	// Save makes a point-in-time copy of a region's database and stream.
 	Save(ctx context.Context, region string) error
-	// Restore puts the saved database back under the running region; with machine also the stream, and the
-	// region starts again. It does not wait until they serve.
+	// Restore replaces a region's database with the saved copy while the region keeps running. If machine is set, it
+	// also restores the stream and restarts the region. It does not wait for readiness.
 	Restore(ctx context.Context, region string, machine bool) error
-	// Harm kills a region's process, harms its stream, and starts it again. It does not wait until it serves.
+	// DamageStream kills a region, damages its stream files, and restarts the region without waiting for readiness.
 	Harm(ctx context.Context, region string, how Harm) error
-	// Fill takes all room on the disk of a region's database, if nothing else uses that, until Free.
+	// FillDisk uses up the free space on a region's database disk until FreeDisk is called. It fails on a shared disk.
 	Fill(region string) error
 	Free(region string) error
-	// Swap starts a region again with another build of its program, or without one with its own.
+	// SwapBuild restarts a region with the executable program, or with the stack's own build if program is empty.
 	Swap(ctx context.Context, region, program string) error
 }
 
@@ -31,7 +32,8 @@ func (w *World) machine() (Machine, error) {
 	return nil, misuse("this works on the processes of `pangea up` only, and not on containers")
 }
 
-// onMachine reads the name of one region of this machine.
+// parseLocalRegion is like parseRegion, and also returns the stack's LocalProcesses. It fails for a stack in
+// containers.
 func (w *World) onMachine(words []string) (region string, m Machine, err error) {
 	if region, err = w.region(words); err == nil {
 		m, err = w.machine()

@@ -11,9 +11,8 @@ import (
 	"github.com/pangea-db/pangea/chaos/links"
 )
 
-// Partition keeps the data of two regions ("us eu") from reaching each other, of one from
-// reaching the other ("us>eu"), or a region from all others ("eu"). Healing it heals both
-// ways.
+// Partition returns a fault that cuts the links between two regions ("us eu"), in one direction ("us>eu"), or between
+// one region and all others ("eu"). Healing always restores both directions.
 func (w *World) Partition(words []string, mode string) (Fault, error) {
 	e, err := parseExtent(w.Topology, words)
 	if err != nil {
@@ -42,8 +41,8 @@ func (w *World) Partition(words []string, mode string) (Fault, error) {
 	}, nil
 }
 
-// Latency moves two regions apart: "us eu 300ms", and an optional jitter. Healing
-// it gives them back the distance of the topology.
+// Latency returns a fault that sets the round-trip time between two regions ("us eu 300ms"). jitter may be empty.
+// Healing restores the round-trip time of topology.yaml.
 func (w *World) Latency(words []string, jitter string) (Fault, error) {
 	if len(words) != 3 {
 		return Fault{}, misuse("name two of %s and their round trip, such as %s %s 300ms, or reset",
@@ -60,14 +59,14 @@ func (w *World) Latency(words []string, jitter string) (Fault, error) {
 	set := func(rtt, jitter time.Duration) func(context.Context) error {
 		return func(ctx context.Context) error { return w.Network.Latency(ctx, a, b, rtt, jitter) }
 	}
-	usual := w.Topology.Distance(a, b) // 0 if the file does not name the pair: it may have a jitter all the same
+	usual := w.Topology.Distance(a, b) // 0 if topology.yaml omits the pair, even when it sets a jitter
 	return Fault{
 		Name: "latency " + strings.Join(words, " "), Inject: set(rtt, plusMinus), Heal: set(usual, min(w.Topology.Jitter, usual)),
 		Broken: fmt.Sprintf("the round trip between %s and %s is %v ± %v", a, b, rtt, plusMinus), Cure: "latency reset",
 	}, nil
 }
 
-// parseLatency uses the usual jitter, as far as it fits, where none is given.
+// parseLatency parses a round-trip time and a jitter. An empty jitter defaults to usual, capped at the round-trip time.
 func parseLatency(rtt, jitter string, usual time.Duration) (d, j time.Duration, err error) {
 	if d, err = time.ParseDuration(rtt); err != nil || d < 0 {
 		return 0, 0, misuse("%q is not a round trip: write it as 300ms or 1.5s", rtt)
@@ -81,9 +80,8 @@ func parseLatency(rtt, jitter string, usual time.Duration) (d, j time.Duration, 
 	return d, j, nil
 }
 
-// Bandwidth limits what every connection carries between two regions ("us eu 512KB/s"),
-// from one to the other ("us>eu 512KB/s"), or of a region ("eu 512KB/s"). Healing it ends
-// the limit both ways.
+// Bandwidth returns a fault that limits the rate of each connection between two regions ("us eu 512KB/s"), in one
+// direction ("us>eu 512KB/s"), or of one region ("eu 512KB/s"). Healing removes the limit in both directions.
 func (w *World) Bandwidth(words []string) (Fault, error) {
 	if len(words) < 2 {
 		return Fault{}, misuse("name a pair of %s and a rate, such as %s %s 512KB/s",
@@ -114,7 +112,7 @@ func (w *World) Bandwidth(words []string) (Fault, error) {
 	}, nil
 }
 
-// parseRate is in kilobytes a second.
+// parseRate parses a rate such as "2MB/s" and returns it in kilobytes per second.
 func parseRate(word string) (int64, error) {
 	size, perSecond := strings.CutSuffix(word, "/s")
 	bytes, err := humanize.ParseBytes(size)

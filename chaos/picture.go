@@ -11,7 +11,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// String draws the regions, then the links in the direction of their data.
+// String renders s as two tables, one of regions and one of links.
 func (s Status) String() string {
 	if s.LinksError != "" {
 		return s.drawRegions() + "\n\nlinks unknown: " + s.LinksError + "\n"

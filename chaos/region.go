@@ -15,26 +15,26 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// RegionStatus is one region, as it says itself.
+// RegionStatus combines the state of a region's processes with the region's /status response.
 type RegionStatus struct {
 	Name     string        `json:"name"`
 	Process  PartState     `json:"process"`
 	Postgres PartState     `json:"postgres"`
 	Router   PartState     `json:"router"`
-	Ahead    time.Duration `json:"clock_ahead_ns"` // the skew that was set, else the measured one to the second
+	Ahead    time.Duration `json:"clock_ahead_ns"` // the injected skew, or else the measured offset rounded to seconds
 	Ready    bool          `json:"ready"`
-	Reason   string        `json:"reason,omitempty"` // why it is not ready
-	Error    string        `json:"error,omitempty"`  // why it does not answer; what it says itself is empty then
+	Reason   string        `json:"reason,omitempty"` // why the region is not ready
+	Error    string        `json:"error,omitempty"`  // why /status could not be read; the fields taken from it are then empty
 	Vector   string        `json:"version_vector"`
-	Lacks    crdt.Vector   `json:"lacks"` // entries that another region has and this one has not
+	Lacks    crdt.Vector   `json:"lacks"` // per log, how many entries the region is behind the most advanced region
 
-	NoData   bool          `json:"-"` // it has no database: it was destroyed, or never started
-	Isolated bool          `json:"-"` // ready without having heard any peer
-	Skew     time.Duration `json:"-"` // of its clock, as set
+	NoData   bool          `json:"-"` // the region has no database: it was destroyed or never started
+	Isolated bool          `json:"-"` // the region is ready although it has reached no peer
+	Skew     time.Duration `json:"-"` // the injected clock skew
 	applied  crdt.Vector
 }
 
-// askTimeout is for a process that was paused: it accepts connections.
+// statusTimeout bounds a /status request, because a paused process accepts connections but never responds.
 const askTimeout = 2 * time.Second
 
 func (w *World) ask(ctx context.Context, r topology.Region) (answer region.Status, err error) {
@@ -61,7 +61,7 @@ func (w *World) askRegion(ctx context.Context, r topology.Region) RegionStatus {
 	return s
 }
 
-// rootCause drops the address, which a reader has just named.
+// rootCause returns the innermost wrapped error, which omits the URL and address that the user already knows.
 func rootCause(err error) error {
 	for inner := errors.Unwrap(err); inner != nil; inner = errors.Unwrap(inner) {
 		err = inner
@@ -71,7 +71,7 @@ func rootCause(err error) error {
 
 func seconds(s float64) time.Duration { return time.Duration(math.Round(s * float64(time.Second))) }
 
-// reason adds how far the region is with a snapshot, which can take minutes.
+// notReadyReason returns s.Reason, with the progress of a snapshot installation if one is running.
 func reason(s region.Status) string {
 	if s.Ready || s.Seed == nil || s.Seed.Rows == 0 || s.Seed.Donor == "" {
 		return s.Reason

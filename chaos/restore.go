@@ -2,7 +2,7 @@ package chaos
 
 import "context"
 
-// Save keeps a copy of a region's disks as they are at one moment, for Restore.
+// Save returns an action that makes a point-in-time copy of a region's database and stream, for Restore.
 func (w *World) Save(words []string) (Act, error) {
 	region, m, err := w.onMachine(words)
 	return Act{
@@ -11,8 +11,8 @@ func (w *World) Save(words []string) (Act, error) {
 	}, err
 }
 
-// Restore puts the saved database back under a running region or, with machine, starts the region again
-// on all that was saved.
+// Restore returns a fault that replaces a running region's database with the copy made by Save. If machine is set, the
+// fault also restores the stream and restarts the region.
 func (w *World) Restore(words []string, machine bool) (Fault, error) {
 	region, m, err := w.onMachine(words)
 	broken := "the database of " + region + " is the one that was saved"

@@ -12,8 +12,8 @@ const (
 	skewPoll   = 50 * time.Millisecond
 )
 
-// Skew changes a region's clock: "eu -200ms" puts it behind. The skew outlives a restart of the
-// region. Healing it restores the clock of the topology.
+// Skew returns a fault that offsets a region's clock: "eu -200ms" sets it back. The offset survives a restart of the
+// region. Healing restores the offset configured in topology.yaml.
 func (w *World) Skew(words []string) (Fault, error) {
 	if len(words) != 2 || !slices.Contains(w.Topology.Names(), words[0]) {
 		return Fault{}, misuse("name one of %s and a time, such as %s -200ms", names(w.Topology), w.Topology.Names()[0])
@@ -44,8 +44,8 @@ func (w *World) unskew(ctx context.Context, region string) error {
 	return w.awaitSkew(ctx, region, w.Topology.Clock.Skew[region])
 }
 
-// awaitSkew waits until the region reports the skew. A region that does not answer reads it when
-// it continues.
+// awaitSkew waits until the region reports the clock skew want. It does not wait for a paused or unreachable region,
+// which reads the skew when it resumes.
 func (w *World) awaitSkew(ctx context.Context, region string, want time.Duration) error {
 	r, err := w.Topology.Region(region)
 	if err != nil {
@@ -71,7 +71,7 @@ func (w *World) awaitSkew(ctx context.Context, region string, want time.Duration
 	}
 }
 
-// ahead describes a clock.
+// formatOffset describes a clock offset, for example as "2s ahead".
 func ahead(by time.Duration) string {
 	switch {
 	case by > 0:

@@ -5,21 +5,21 @@ import (
 	"fmt"
 )
 
-// Stall is how the commits of a database hang.
+// StallMode selects how the commits of a database are blocked or delayed.
 type Stall string
 
 const (
-	StallWrite  Stall = "write"  // nothing that the region writes is committed
-	StallAnswer Stall = "answer" // what it writes is durable, and it is not told
+	StallWrite  Stall = "write"  // transactions block before they commit
+	StallAnswer Stall = "answer" // transactions become durable, but COMMIT does not return
 	StallSlow   Stall = "slow"   // each commit takes 100 ms more
 )
 
-// Stall has the commits of a region's database hang, while reads go on.
+// Stall returns a fault that blocks or delays the commits of a region's database. Reads continue.
 func (w *World) Stall(words []string, mode string) (Fault, error) {
 	how := Stall(mode)
 	effect, ok := map[Stall]string{
 		StallWrite:  "nothing that %s writes is committed",
-		StallAnswer: "what %s writes is committed, and it is not told",
+		StallAnswer: "what %s writes is committed, but not acknowledged to it",
 		StallSlow:   "each commit of %s takes 100 ms more",
 	}[how]
 	if !ok {
@@ -35,7 +35,7 @@ func (w *World) Stall(words []string, mode string) (Fault, error) {
 	}, err
 }
 
-// unstall heals a region's database where it can be stalled.
+// unstall undoes Stall. It does nothing for a stack in containers.
 func (w *World) unstall(ctx context.Context, region string) error {
 	if m, err := w.machine(); err == nil {
 		return m.Unstall(ctx, region)

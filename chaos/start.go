@@ -11,13 +11,13 @@ import (
 
 const progressEvery = time.Second
 
-// Start starts a part with the data it has left, or resumes it, and waits until it serves.
+// Start returns an action that starts or resumes a process with its existing data, and waits until it is ready.
 func (w *World) Start(words []string) (Act, error) {
 	part, err := w.part(words)
 	return Act{Do: func(ctx context.Context) error { return w.start(ctx, part) }, Says: part + " is up"}, err
 }
 
-// Launch is Start without the wait.
+// Launch is like Start, but its action does not wait for the process to become ready.
 func (w *World) Launch(words []string) (Act, error) {
 	m, err := w.machine()
 	if err != nil {
@@ -34,7 +34,8 @@ func (w *World) start(ctx context.Context, part string) error {
 	return w.withPostgres(ctx, part, w.startOne)
 }
 
-// withPostgres starts a region's Postgres before the region.
+// startWithPostgres calls start for part. If part is a region with a local database, it calls start for that Postgres
+// first.
 func (w *World) withPostgres(ctx context.Context, part string, start func(context.Context, string) error) error {
 	if r, ok := w.regionOf(part); ok && !r.External() {
 		if err := start(ctx, "postgres-"+r.Name); err != nil {
@@ -44,7 +45,7 @@ func (w *World) withPostgres(ctx context.Context, part string, start func(contex
 	return start(ctx, part)
 }
 
-// startOne tells each second what it waits for.
+// startOne starts one process and prints a progress line every second until the process is ready.
 func (w *World) startOne(ctx context.Context, part string) error {
 	started := make(chan error, 1)
 	go func() { started <- w.Processes.Start(ctx, part) }()
@@ -60,7 +61,8 @@ func (w *World) startOne(ctx context.Context, part string) error {
 	}
 }
 
-// unready is why a region is not ready, in its own words; other parts say nothing.
+// notReadySuffix returns ": " and the reason why a region is not ready, or "" if part is not a region or gives no
+// reason.
 func (w *World) unready(ctx context.Context, part string) string {
 	if r, ok := w.regionOf(part); ok {
 		if s := w.askRegion(ctx, r); s.Reason != "" {
@@ -70,7 +72,7 @@ func (w *World) unready(ctx context.Context, part string) string {
 	return ""
 }
 
-// regionOf is the region whose process the part is, if it is one.
+// regionOf returns the region for a process name such as "region-eu", and false for other processes.
 func (w *World) regionOf(part string) (topology.Region, bool) {
 	name, _ := strings.CutPrefix(part, "region-")
 	r, err := w.Topology.Region(name)

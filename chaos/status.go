@@ -14,12 +14,12 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Status is the state of the world at one moment, in JSON for programs.
+// Status is a snapshot of the state of all regions and links.
 type Status struct {
 	Regions    []RegionStatus `json:"regions"`
-	Witness    PartState      `json:"witness,omitempty"` // "" if there is none
+	Witness    PartState      `json:"witness,omitempty"` // empty if the world has no witness
 	Links      []LinkStatus   `json:"links"`
-	LinksError string         `json:"links_error,omitempty"` // why there are no Links
+	LinksError string         `json:"links_error,omitempty"` // the error from querying toxiproxy; Links is then empty
 }
 
 // PartState is the state of a process.
@@ -27,26 +27,26 @@ type PartState string
 
 const (
 	Up       PartState = "up"
-	Paused   PartState = "paused"  // it exists, and answers nothing
+	Paused   PartState = "paused"  // suspended by SIGSTOP
 	Stalled  PartState = "stalled" // a database whose commits hang
 	Dead     PartState = "dead"
 	External PartState = "external" // a database that is not part of the stack
 )
 
-// LinkStatus is how the data of From travels to To: the links by which To dials From.
+// LinkStatus describes the NATS and HTTP links that carry data from region From to region To. Region To dials them.
 type LinkStatus struct {
 	From   string        `json:"from"`
 	To     string        `json:"to"`
-	State  string        `json:"state"` // of both links, or of each where they differ
+	State  string        `json:"state"` // the health of the two links, listed separately if it differs
 	RTT    time.Duration `json:"rtt_ns"`
 	Jitter time.Duration `json:"jitter_ns"`
-	Limit  int64         `json:"limit_kb_per_s,omitempty"` // of the data on each connection; 0 is none
+	Limit  int64         `json:"limit_kb_per_s,omitempty"` // bandwidth limit per connection in KB/s; 0 means unlimited
 
 	NATS links.LinkState `json:"-"`
 	HTTP links.LinkState `json:"-"`
 }
 
-// Status asks every region, and toxiproxy. What is dead is part of the answer.
+// Status queries every region and toxiproxy. Failures to reach them are recorded in the result.
 func (w *World) Status(ctx context.Context) Status {
 	s := Status{Regions: make([]RegionStatus, len(w.Topology.Regions))}
 	var asking sync.WaitGroup
@@ -66,7 +66,7 @@ func (w *World) Status(ctx context.Context) Status {
 	return s
 }
 
-// look also shows what is left of a region that does not answer.
+// inspectRegion returns the status of r. The process states are filled in even if the region does not respond.
 func (w *World) look(ctx context.Context, r topology.Region) RegionStatus {
 	s := RegionStatus{Name: r.Name, Error: "paused: resume it with start"}
 	process := w.stateOf(regionPart(r.Name))
@@ -94,7 +94,7 @@ func (w *World) stateOf(part string) PartState {
 	return Up
 }
 
-// compare fills in what each region lacks of what the others have.
+// setMissingEntries computes how many entries of each log each region is behind the most advanced region.
 func compare(regions []RegionStatus) {
 	heads := crdt.Vector{}
 	for _, r := range regions {
@@ -110,7 +110,7 @@ func compare(regions []RegionStatus) {
 	}
 }
 
-// directed pairs up the links that carry one region's data to another. The witness has no http.
+// groupByDirection combines the NATS and HTTP link of each direction into one LinkStatus. The witness has no HTTP link.
 func directed(states []links.LinkState) []LinkStatus {
 	all := []LinkStatus{} // never null in JSON
 	for _, nats := range states {

@@ -2,8 +2,8 @@ package chaos
 
 import "context"
 
-// Swap runs a region with another build of its program ("eu ../old/region"), as an upgrade does, or without a
-// program with its own again.
+// SwapBuild returns a fault that restarts a region with another executable ("eu ../old/region"), as an upgrade does. If
+// words names no executable, the region returns to the stack's own build.
 func (w *World) Swap(words []string) (Fault, error) {
 	program, says := "", " starts again with its own build"
 	if len(words) == 2 {

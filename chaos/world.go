@@ -14,33 +14,33 @@ type World struct {
 	Topology  *topology.Topology
 	Network   *links.Network
 	Processes Processes
-	Progress  io.Writer // gets a line each second while a part starts
+	Progress  io.Writer // receives a line every second while a process starts
 }
 
-// Processes are the parts of the local stack: region-us, postgres-us, router-us
-// and so on, and toxiproxy.
+// Processes controls the processes of a stack. Each process is a "part" with a name such as region-us, postgres-us,
+// router-us or toxiproxy.
 type Processes interface {
 	PartNames() []string
-	// Kill ends a part as kill -9 does. Killing a dead part is no error.
+	// Kill sends SIGKILL to the named process. Killing a dead process is not an error.
 	Kill(part string) error
-	// Pause suspends a part as kill -STOP does. Pausing a dead part is an error.
+	// Pause suspends the named process. Pausing a dead process is an error.
 	Pause(ctx context.Context, part string) error
-	// Alive reports whether a part has a process, paused or not.
+	// Alive reports whether the named process exists, paused or not.
 	Alive(part string) bool
-	// Paused reports whether a part was paused.
+	// Paused reports whether the named process is suspended.
 	Paused(part string) bool
-	// Skew sets a region's clock skew instead of the topology's, also after a restart. Unskew ends that.
+	// Skew overrides the configured offset of a region's clock, across restarts, until Unskew is called.
 	Skew(region string, by time.Duration) error
 	Unskew(region string) error
-	// Destroy kills a region's process and its Postgres, and deletes their data. It may be repeated.
+	// Destroy kills a region's process and its Postgres, and deletes their data. It is idempotent.
 	Destroy(ctx context.Context, region string) error
 	// HasData reports whether a region has a database, running or not.
 	HasData(region string) bool
-	// Start starts or resumes a part with the data it has left, and waits until it serves.
+	// Start starts or resumes the named process with its existing data, and waits until it is ready.
 	Start(ctx context.Context, part string) error
 }
 
-// Wait returns after d, or earlier with the error of ctx.
+// Sleep waits for d. It returns ctx.Err() if ctx is done first.
 func Wait(ctx context.Context, d time.Duration) error {
 	timer := time.NewTimer(d)
 	defer timer.Stop()

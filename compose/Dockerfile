@@ -1,4 +1,4 @@
-# The programs of Pangea, in an image with nothing else in it: no shell, no user but theirs.
+# An image with only Pangea's executables: no shell, and a non-root user.
 FROM golang:1.26.8 AS build
 WORKDIR /src
 COPY . .

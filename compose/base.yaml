@@ -1,7 +1,7 @@
-# What every container of a kind has. Nothing here runs by itself.
+# Settings shared by the containers of each kind. These services are only extended, never run.
 services:
 
-  part:   # every container there is
+  part:   # all containers
     restart: unless-stopped
     read_only: true
     cap_drop: [ALL]
@@ -9,12 +9,12 @@ services:
     logging:
       driver: json-file
       options: {max-size: 10m, max-file: "5"}
-    # A check is a process in the container. Each 5 s, those of all took a third of a processor.
+    # Each health check starts a process. At 5 s intervals, the checks used a third of a processor.
     healthcheck: {start_interval: 2s, start_period: 1m, interval: 1m, timeout: 3s, retries: 3}
 
   program:   # a program of Pangea
     extends: {service: part}
-    image: pangea:local   # which the links build: two that did at a time would be in each other's way
+    image: pangea:local   # only the service links builds it, because concurrent builds would conflict
     pull_policy: never
     environment: {PANGEA_NAMED_HOSTS: "true"}
     user: "65532:65532"
@@ -40,17 +40,17 @@ services:
     volumes: ["../local/postgres/tuning.conf:/etc/postgresql/postgresql.conf:ro"]
     tmpfs: ["/tmp", "/var/run/postgresql:uid=999,gid=999,mode=0775"]
     shm_size: 128m
-    stop_signal: SIGINT   # to it, end sessions and stop
+    stop_signal: SIGINT   # Postgres's fast shutdown
     stop_grace_period: 60s
     healthcheck:
-      # By TCP: the server that makes a new cluster answers on the socket alone.
+      # Check over TCP: the temporary server that initializes a cluster listens only on the socket.
       test: [CMD, pg_isready, -q, -h, 127.0.0.1, -U, pangea]
     deploy: {resources: {limits: {cpus: "2", memory: 2g, pids: 200}}}
 
   region:
     extends: {service: program}
     command: [/region]
-    volumes: ["../.pangea/clock:/etc/pangea/clock:ro"]   # where chaos writes what skews a clock
+    volumes: ["../.pangea/clock:/etc/pangea/clock:ro"]   # the clock skew files that chaos writes
     environment:
       PANGEA_DATA: /var/lib/pangea
       PANGEA_POSTGRES_PASSWORD_FILE: /run/secrets/postgres-password
@@ -59,7 +59,7 @@ services:
       GOMEMLIMIT: 1700MiB
     healthcheck:
       test: [CMD, /region, -check]
-      start_period: 10m   # it may have to join a snapshot of any size, and to catch up
+      start_period: 10m   # a region may have to install a large snapshot and catch up
     deploy: {resources: {limits: {cpus: "2", memory: 2g, pids: 200}}}
 
   router:

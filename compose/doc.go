@@ -1,16 +1,16 @@
-// Package compose runs Pangea in containers, with the topology.yaml and the ports of the local stack.
+// Package compose runs Pangea in containers, with the same topology.yaml and ports as the local stack. It is not a
+// stable API.
 //
-//	compose.yaml            all of it
+//	compose.yaml            the whole project
 //	  us.yaml eu.yaml ap.yaml   postgres-us, region-us, in a network of their own
 //	  shared.yaml               toxiproxy, links, router-us…, prometheus, grafana
-//	    base.yaml               what every container of a kind has
+//	    base.yaml               settings shared by containers of one kind
 //	Dockerfile              region, router and chaos in an image without a shell
 //
-// Each region has a network with its Postgres, its router and toxiproxy, and no other region: all
-// that goes to another one takes a link. Inside, every part is on the host of its name
-// (topology.OnNamedHosts).
+// Each region has its own network, shared with its Postgres, its router and toxiproxy, so all traffic between regions
+// passes through toxiproxy. Inside these networks, each process's name is its host name (topology.OnNamedHosts).
 //
-// The containers are driven by `docker compose`, which needs Docker Engine 25 and Compose 2.24, or
-// newer. Their state is in the engine, so any number of programs may hold a Stack of the same root.
-// Up may be repeated, and restarts dead parts with their data. Package chaos can break a Stack.
+// The package calls `docker compose`, and needs at least Docker Engine 25 and Compose 2.24. All state is in the engine,
+// so several programs can open a Stack for the same root. Up is idempotent, and restarts dead containers with their
+// data. Package chaos can inject faults into a Stack.
 package compose

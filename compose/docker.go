@@ -12,24 +12,24 @@ import (
 	"strings"
 )
 
-// boards is the profile with Grafana, which is optional.
+// grafanaProfileEnv enables the optional Compose profile that contains Grafana.
 const boards = "COMPOSE_PROFILES=boards"
 
-// command is docker with the arguments.
+// dockerCommand returns a command that runs docker with args in the root of the checkout.
 func (s *Stack) command(ctx context.Context, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, "docker", args...)
 	cmd.Dir = s.root
-	cmd.Env = append([]string{boards}, os.Environ()...) // the caller's own value comes later, and counts
+	cmd.Env = append([]string{boards}, os.Environ()...) // a value in the caller's environment comes later and takes precedence
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
 	return cmd
 }
 
-// composed are the arguments of docker compose on the files of this checkout.
+// composeArgs prefixes args with the docker arguments that select this checkout's Compose file.
 func (s *Stack) composed(args ...string) []string {
 	return append([]string{"compose", "--file", filepath.Join(s.root, "compose", "compose.yaml")}, args...)
 }
 
-// show runs docker compose in front of the user.
+// streamCompose runs docker compose with its output connected to out and errs.
 func (s *Stack) show(ctx context.Context, out, errs io.Writer, args ...string) error {
 	if err := s.usable(ctx); err != nil {
 		return err
@@ -42,7 +42,7 @@ func (s *Stack) show(ctx context.Context, out, errs io.Writer, args ...string) e
 	return nil
 }
 
-// ask runs docker and returns what it prints.
+// runDocker runs docker and returns its standard output.
 func (s *Stack) ask(ctx context.Context, args ...string) (string, error) {
 	var errs bytes.Buffer
 	cmd := s.command(ctx, args...)
@@ -55,12 +55,12 @@ func (s *Stack) ask(ctx context.Context, args ...string) (string, error) {
 	return strings.TrimSpace(string(out)), nil
 }
 
-// compose runs docker compose and returns what it prints.
+// runCompose runs docker compose and returns its standard output.
 func (s *Stack) compose(ctx context.Context, args ...string) (string, error) {
 	return s.ask(ctx, s.composed(args...)...)
 }
 
-// usable says what is missing, and how to get it.
+// checkDocker returns an error with instructions if Docker or Compose is missing, or the engine is stopped or too old.
 func (s *Stack) usable(ctx context.Context) error {
 	if _, err := exec.LookPath("docker"); err != nil {
 		return errors.New("there is no docker: install Docker Engine 25 or newer with its plugin Compose, 2.24 or newer")

@@ -9,7 +9,8 @@ import (
 	"path/filepath"
 )
 
-// CheckMounts finds mounted files that the users of containers cannot read, as after a strict umask.
+// CheckMounts returns an error if a mounted file is not readable by the containers' users, as happens with a strict
+// umask.
 func (s *Stack) CheckMounts() error {
 	for _, mounted := range []string{"topology.yaml", "local/postgres/tuning.conf", "compose/prometheus.yml", "dashboards/prometheus", "dashboards/provisioning", "dashboards/grafana"} {
 		err := filepath.WalkDir(filepath.Join(s.root, mounted), func(path string, _ fs.DirEntry, err error) error {
@@ -32,12 +33,12 @@ func (s *Stack) CheckMounts() error {
 	return nil
 }
 
-// makeClock makes the directory of skewed clocks, which would belong to root if the engine made it.
+// makeClockDir creates the directory for clock skew files, which would belong to root if Docker created it.
 func (s *Stack) makeClock() error {
 	dir := filepath.Join(s.root, ".pangea", "clock")
 	err := os.MkdirAll(dir, 0o755)
 	if err == nil {
-		err = os.Chmod(dir, 0o755) // whatever the umask is: regions read it as another user
+		err = os.Chmod(dir, 0o755) // override the umask: regions read the directory as another user
 	}
 	if err != nil {
 		return fmt.Errorf("make the directory of skewed clocks: %w", err)
@@ -64,8 +65,8 @@ func (s *Stack) MakeSecrets() error {
 	return nil
 }
 
-// makeSecret writes a random password, unless there is one. Containers of several users read the file,
-// so its directory protects it from others on this machine.
+// makeSecret writes a random password to file, unless file exists. The file is world-readable because containers read
+// it as different users; the directory's mode protects it on the host.
 func makeSecret(file string) error {
 	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o444)
 	if errors.Is(err, os.ErrExist) {
@@ -75,5 +76,5 @@ func makeSecret(file string) error {
 		return err
 	}
 	_, err = f.WriteString(rand.Text())
-	return errors.Join(err, f.Chmod(0o444), f.Close()) // whatever the user's umask is
+	return errors.Join(err, f.Chmod(0o444), f.Close()) // Chmod overrides the umask
 }

@@ -13,7 +13,7 @@ import (
 )
 
 // What a container mounts and may not read is named before anything starts, and nothing that
-// the files mount is forgotten.
+// the files mount is omitted.
 func TestCheckMounts_NamesWhatOthersMayNotRead(t *testing.T) {
 	repository, root := absolute(t, ".."), t.TempDir()
 	var mounted []string

@@ -8,16 +8,17 @@ import (
 	"time"
 )
 
-// askWithin bounds a question to the engine, and the sudden death of a part.
+// dockerTimeout bounds a docker command that queries or kills a container.
 const askWithin = 20 * time.Second
 
-// startWithin bounds the wait for a part: a region may have to join a snapshot.
+// startTimeout bounds the wait for a container to become healthy. It is long because a region may have to install a
+// snapshot.
 const startWithin = 15 * time.Minute
 
 // project is the prefix of all containers, networks and volumes, as in compose.yaml.
 const project = "pangea"
 
-// PartNames lists the parts that can be broken, in starting order, named as in the local stack.
+// PartNames returns the services that faults can target, in starting order. The names match those of the local stack.
 func (s *Stack) PartNames() []string {
 	names := []string{"toxiproxy"}
 	for _, kind := range []string{"postgres-", "region-", "router-"} {
@@ -37,8 +38,7 @@ func (s *Stack) Exists(ctx context.Context) bool {
 	return err == nil && ids != ""
 }
 
-// Kill ends a part as kill -9 does. Killing a dead part is no error. The engine does not
-// restart it.
+// Kill sends SIGKILL to the named container, which Docker does not restart. Killing a dead container is not an error.
 func (s *Stack) Kill(part string) error {
 	state, err := s.state(part)
 	if err != nil || !alive(state) {
@@ -50,7 +50,7 @@ func (s *Stack) Kill(part string) error {
 	return err
 }
 
-// Pause stops a part where it stands. Pausing a dead part is an error.
+// Pause suspends the named container. Pausing a dead container is an error.
 func (s *Stack) Pause(ctx context.Context, part string) error {
 	if s.Paused(part) {
 		return nil
@@ -59,8 +59,7 @@ func (s *Stack) Pause(ctx context.Context, part string) error {
 	return err
 }
 
-// Start brings a part back with the data it has left, or lets a paused one go on, and
-// returns when it serves.
+// Start starts or resumes the named container with its existing data, and waits until it is healthy.
 func (s *Stack) Start(ctx context.Context, part string) error {
 	if s.Paused(part) {
 		if _, err := s.compose(ctx, "unpause", part); err != nil {
@@ -73,8 +72,8 @@ func (s *Stack) Start(ctx context.Context, part string) error {
 	return s.serves(ctx, part)
 }
 
-// serves waits until the part's health check succeeds. It runs the check itself: what the engine
-// knows of a part that ran before is minutes old.
+// waitHealthy waits until the container's health check succeeds. It runs the check itself, because Docker's cached
+// result can be minutes old.
 func (s *Stack) serves(ctx context.Context, part string) error {
 	ctx, cancel := context.WithTimeout(ctx, startWithin)
 	defer cancel()
@@ -95,7 +94,7 @@ func (s *Stack) serves(ctx context.Context, part string) error {
 	}
 }
 
-// check is the docker command that runs the health check of a part.
+// healthCheckArgs returns the docker arguments that run the health check of the named container.
 func (s *Stack) check(ctx context.Context, part string) ([]string, error) {
 	id, err := s.compose(ctx, "ps", "--all", "--quiet", part)
 	if err != nil {
@@ -112,14 +111,13 @@ func (s *Stack) check(ctx context.Context, part string) ([]string, error) {
 	return append([]string{"exec", id}, words[1:]...), nil
 }
 
-// Alive reports whether a part has a process, paused or not. Without an answer of the engine
-// it has none.
+// Alive reports whether the named container is running or paused. It returns false if Docker does not respond.
 func (s *Stack) Alive(part string) bool {
 	state, _ := s.state(part)
 	return alive(state)
 }
 
-// Paused reports whether a part was paused.
+// Paused reports whether the named container is suspended.
 func (s *Stack) Paused(part string) bool {
 	state, _ := s.state(part)
 	return state == "paused"
@@ -129,8 +127,8 @@ func alive(state string) bool {
 	return state == "running" || state == "restarting" || state == "paused"
 }
 
-// state is the engine's word for a part, or empty if it has no container. docker compose
-// would be slower: it reads all files first.
+// containerState returns Docker's state for the named container, such as "running", or "" if it does not exist. It
+// avoids docker compose, which is slower because it parses all files first.
 func (s *Stack) state(part string) (string, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), askWithin)
 	defer cancel()
@@ -168,7 +166,7 @@ func (s *Stack) HasData(region string) bool {
 	return err == nil
 }
 
-// volumes are what a region has on disk: its database, and its stream.
+// volumes returns the names of a region's database volume and stream volume, in that order.
 func volumes(region string) []string {
 	return []string{project + "_postgres-" + region, project + "_stream-" + region}
 }

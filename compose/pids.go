@@ -9,8 +9,8 @@ import (
 	"strings"
 )
 
-// Pids are the first processes of the parts that are alive, by name. They are missing if the engine
-// runs in a virtual machine.
+// Pids returns the host pid of each running container's main process, by service name. The map is empty if Docker runs
+// in a virtual machine.
 func (s *Stack) Pids() (map[string]int, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), askWithin)
 	defer cancel()
@@ -26,7 +26,8 @@ func (s *Stack) Pids() (map[string]int, error) {
 	return s.pids(found, contains)
 }
 
-// pids reads a line for each container: its service, pid and id. The pid is 0 if it has just ended.
+// parsePids parses one line per container, with service name, pid and container ID. A container that has just exited
+// has pid 0.
 func (s *Stack) pids(lines string, contains func(id string, pid int) bool) (map[string]int, error) {
 	known := map[string]bool{}
 	for _, name := range s.PartNames() {
@@ -46,7 +47,7 @@ func (s *Stack) pids(lines string, contains func(id string, pid int) bool) (map[
 	return pids, nil
 }
 
-// contains reports whether a process of this machine is in the container.
+// containerHasPid reports whether the host process pid belongs to the container id.
 func contains(id string, pid int) bool {
 	groups, err := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/cgroup")
 	return err == nil && bytes.Contains(groups, []byte(id))

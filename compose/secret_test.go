@@ -45,7 +45,7 @@ func TestMakeSecrets_MakesThoseOfTheFilesOnce(t *testing.T) {
 	}
 	passwords := slices.Sorted(maps.Values(first))
 	if len(slices.Compact(passwords)) != len(first) || len(passwords[0]) < 20 {
-		t.Errorf("%d passwords, want as many different ones of 20 letters or more", len(first))
+		t.Errorf("%d passwords, want as many different ones of 20 characters or more", len(first))
 	}
 	info, err := os.Stat(filepath.Join(root, "compose", "secrets"))
 	if err != nil || info.Mode().Perm() != 0o700 {

@@ -1,4 +1,4 @@
-# What the regions share: the links between them, a router near each, and what watches.
+# The shared services: the links between regions, one router per region, and monitoring.
 services:
 
   # It is the one container in more than one region's network, with a name of its own in
@@ -16,7 +16,7 @@ services:
     healthcheck: {test: [CMD, /toxiproxy-cli, list]}
     deploy: {resources: {limits: {cpus: "2", memory: 512m, pids: 200}}}
 
-  # Toxiproxy forgets its links when it restarts; this makes them again.
+  # Toxiproxy loses its links when it restarts; this service recreates them.
   links:
     extends: {file: base.yaml, service: program}
     build: {context: .., dockerfile: compose/Dockerfile}
@@ -48,8 +48,8 @@ services:
     networks: [ap]
     ports: ["127.0.0.1:8083:8083"]
 
-  # The page that the routers have too, from where all regions can be seen; nothing goes
-  # through it.
+  # The routers' web console, in a container that can reach all regions. It carries no
+  # client traffic.
   console:
     extends: {file: base.yaml, service: program}
     command: [/router, -console-only, ":8080"]
@@ -59,7 +59,7 @@ services:
     healthcheck: {test: [CMD, /router, -check, -console-only, "127.0.0.1:8080"]}
     deploy: {resources: {limits: {cpus: "1", memory: 256m, pids: 100}}}
 
-  # It reads the regions and routers in their own networks; nothing goes through it.
+  # Prometheus joins each region's network to scrape it, and forwards no traffic.
   prometheus:
     extends: {file: base.yaml, service: part}
     image: prom/prometheus:v3.5.0
@@ -79,7 +79,7 @@ services:
     healthcheck: {test: [CMD, promtool, query, instant, "http://127.0.0.1:9090", vector(1)]}
     deploy: {resources: {limits: {cpus: "1", memory: 1g, pids: 200}}}
 
-  # Everybody may look; to change something one needs the password of secrets/grafana.
+  # Viewing needs no login; editing needs the password in secrets/grafana.
   grafana:
     extends: {file: base.yaml, service: part}
     profiles: [boards]

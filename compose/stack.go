@@ -10,13 +10,13 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Stack is the containers of one checkout.
+// Stack controls the containers of one checkout.
 type Stack struct {
 	root string
 	topo *topology.Topology
 }
 
-// Open reads topology.yaml in root. It starts nothing, and asks no engine.
+// Open reads topology.yaml in root and returns its Stack. It does not contact Docker.
 func Open(root string) (*Stack, error) {
 	root, err := filepath.Abs(root)
 	if err != nil {
@@ -29,10 +29,10 @@ func Open(root string) (*Stack, error) {
 	return &Stack{root: root, topo: topo}, nil
 }
 
-// Topology is the content of topology.yaml: the addresses outside of the containers.
+// Topology returns the parsed topology.yaml, whose addresses are those published on the host.
 func (s *Stack) Topology() *topology.Topology { return s.topo }
 
-// Up builds Pangea's image, starts what does not run, and waits until every container is healthy.
+// Up builds Pangea's image, starts the containers that are not running, and waits until all are healthy.
 func (s *Stack) Up(ctx context.Context, out, errs io.Writer) error {
 	if s.topo.Trust != "" {
 		return errors.New("topology.yaml has the key trust, and the containers have no certificates: take the key out, or run this world with `pangea up`")

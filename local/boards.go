@@ -19,7 +19,7 @@ import (
 )
 
 const boardsHelp = `Runs Prometheus beside the stack until Ctrl-C, with the scrape file and the alerts of
-dashboards/prometheus. What it has seen stays in .pangea/prometheus for the next time.
+dashboards/prometheus. Its data is kept in .pangea/prometheus.
 Prometheus is fetched from Debian where it is missing, and not installed.
 
 The boards are for Grafana, which is not in Debian: "pangea compose up" brings one
@@ -56,12 +56,12 @@ func runBoards(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 }
 
 const watching = `Prometheus watches the stack until Ctrl-C:
-  %[1]s/targets  who is scraped
-  %[1]s/alerts   what is wrong
+  %[1]s/targets  scrape targets
+  %[1]s/alerts   active alerts
   %[1]s/graph    any expression of dashboards/grafana
 `
 
-// watcher prepares a Prometheus that scrapes s.
+// newPrometheus returns a Prometheus server configured to scrape s. It does not start the server.
 func watcher(ctx context.Context, c *cli.Command, s *stack.Stack) (*prometheus.Server, error) {
 	address := c.String("listen")
 	if err := process.CheckFree(ctx, address); err != nil {
@@ -82,10 +82,10 @@ func watcher(ctx context.Context, c *cli.Command, s *stack.Stack) (*prometheus.S
 	return prometheus.New(prometheus.Config{File: file, Dir: dir, Address: address}, programs)
 }
 
-// readyWithin bounds the start of Prometheus, which reads what it has stored.
+// prometheusStartTimeout bounds the startup of Prometheus, which includes loading its stored data.
 const readyWithin = time.Minute
 
-// untilReady waits until server answers. The end of ctx is no error.
+// waitForPrometheus waits until server is ready. It returns nil if ctx is canceled.
 func untilReady(ctx context.Context, server *prometheus.Server) error {
 	waiting, cancel := context.WithTimeout(ctx, readyWithin)
 	defer cancel()

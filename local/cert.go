@@ -34,14 +34,14 @@ func certCommand() *cli.Command {
 		Commands: []*cli.Command{
 			{
 				Name: "show", Usage: "show each certificate: its holder, serial number, hosts, expiry and state",
-				Description: "A certificate is due 30 days before its chain expires, or for the last third of a shorter life.",
+				Description: "A certificate is due 30 days before its chain expires, or for the last third of a shorter validity period.",
 				Flags:       []cli.Flag{program.JSONFlag()},
 				Action:      withCerts(showCerts),
 			},
 			{
 				Name: "renew", Usage: "replace the certificates that are due, expired or lack their host, or those named", ArgsUsage: "[NAME]...",
 				Description: "NAME is a holder of `pangea cert show`, such as region-us. The new certificate has a new key, and keeps\n" +
-					"the hosts. The former one is valid until it expires: if its key was lost, revoke it first.",
+					"the hosts. The previous one is valid until it expires: if its key was lost, revoke it first.",
 				Flags:  []cli.Flag{daysFlag(), &cli.StringSliceFlag{Name: "host", Usage: "one more `NAME` or address by which clients reach those named; repeatable"}},
 				Action: withCerts(renewCerts),
 			},
@@ -52,7 +52,7 @@ func certCommand() *cli.Command {
 				Action:      withCerts(issueCert),
 			},
 			{
-				Name: "revoke", Usage: "have a certificate refused", ArgsUsage: "NAME",
+				Name: "revoke", Usage: "revoke a certificate", ArgsUsage: "NAME",
 				Description: "NAME is a holder of `pangea cert show`. Its serial number is added to the file revoked.\n" +
 					"To revoke a token, take it out of its file in tokens.",
 				Action: withCerts(revokeCert),
@@ -70,7 +70,7 @@ func certCommand() *cli.Command {
 }
 
 func daysFlag() cli.Flag {
-	return &cli.IntFlag{Name: "days", Usage: "how long it is valid", Value: int(trust.CertificateLife / day), Validator: func(days int) error {
+	return &cli.IntFlag{Name: "days", Usage: "validity period, in days", Value: int(trust.CertificateLife / day), Validator: func(days int) error {
 		if most := int(trust.AuthorityLife / day); days < 1 || days > most {
 			return fmt.Errorf("want 1 to %d", most)
 		}
@@ -82,7 +82,7 @@ const day = 24 * time.Hour
 
 func life(c *cli.Command) time.Duration { return time.Duration(c.Int("days")) * day }
 
-// withCerts opens the directory of the key trust for an action.
+// withCerts returns a CLI action that opens the certificate directory named in topology.yaml and calls do.
 func withCerts(do func(*cli.Command, *topology.Topology, cert.Directory) error) cli.ActionFunc {
 	return WithStack(func(_ context.Context, c *cli.Command, s *stack.Stack) error {
 		d, err := cert.Open(s.Topology())
@@ -117,7 +117,7 @@ func date(t time.Time) string {
 	return t.Format(time.DateOnly)
 }
 
-// until returns the date of expiry, with the authority that limits it.
+// formatExpiry returns the expiry date of c, followed by c.Reason, such as a CA that expires earlier.
 func until(c cert.Certificate) string {
 	return strings.TrimSuffix(date(c.Expires)+" ("+c.Reason+")", " ()")
 }
@@ -135,7 +135,7 @@ func renewCerts(c *cli.Command, world *topology.Topology, d cert.Directory) erro
 		}
 		fmt.Fprintf(out, "%s is valid until %s: copy %s to its holder.\n", next.Name, until(next), typed(next.File))
 		if former.State == cert.Valid || former.State == cert.Due || former.State == cert.WrongHost {
-			fmt.Fprintf(out, "  The former one, with the serial number %s, is valid until %s. If others may have its key, add that number to %s.\n",
+			fmt.Fprintf(out, "  The previous one, with the serial number %s, is valid until %s. If others may have its key, add that number to %s.\n",
 				former.Serial, date(former.Expires), typed(trust.RevokedFile(world.TrustDir())))
 		}
 	}
@@ -145,7 +145,8 @@ func renewCerts(c *cli.Command, world *topology.Topology, d cert.Directory) erro
 	return nil
 }
 
-// toRenew returns the certificates that are named, or else those that are due. A revoked one has to be named.
+// certsToRenew returns the certificates named in the arguments, or else all that need renewal. A revoked certificate is
+// renewed only if it is named.
 func toRenew(c *cli.Command, d cert.Directory) (chosen []cert.Certificate, err error) {
 	for _, name := range c.Args().Slice() {
 		one, err := d.Find(name)

@@ -18,13 +18,13 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// completeCerts makes what the directory lacks, and says where its files belong.
+// createMissingCerts creates the missing certificates and tokens, and prints which files to copy to each machine.
 func completeCerts(c *cli.Command, world *topology.Topology, d cert.Directory) error {
 	made, err := stack.MakeCredentials(world)
 	if err == nil {
 		err = checkParts(world, d)
 	}
-	if err == nil && !d.Signs() { // the certificates are there, and tokens need no authority
+	if err == nil && !d.Signs() { // the certificates exist, and tokens can be created without the CA key
 		made, err = trust.Complete(world)
 	}
 	out := c.Root().Writer
@@ -41,7 +41,7 @@ func completeCerts(c *cli.Command, world *topology.Topology, d cert.Directory) e
 	return nil
 }
 
-// checkParts returns an error that says what to do, if a part has no certificate that it can use.
+// checkServerCerts returns an error with instructions if a region, router or witness has no usable certificate.
 func checkParts(world *topology.Topology, d cert.Directory) error {
 	list, err := d.List()
 	if err != nil {
@@ -64,7 +64,7 @@ func checkParts(world *topology.Topology, d cert.Directory) error {
 		"put each into its file with its chain and key (PEM), and repeat this:\n  %s", strings.Join(bad, "; "), strings.Join(requests, "\n  "))
 }
 
-// distribute says which files go to which machine.
+// printDistribution prints which credential files to copy to each machine.
 func distribute(out io.Writer, world *topology.Topology) {
 	fmt.Fprintf(out, "From %s, every machine gets ca.pem, tokens, and revoked if there is one, and its own certificates:\n", typed(world.TrustDir()))
 	files := filesByMachine(world)

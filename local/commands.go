@@ -1,5 +1,6 @@
-// Package local runs a world on this machine, and looks at it: the commands up, demo, down, status,
-// logs, psql, verify, world, cert, drain, erase, stock and boards, and the same world in containers.
+// Package local implements the commands that run a world on this machine (up, demo, down, clean, boards, postgres,
+// compose) and the operator's commands, which also apply to deployed worlds (status, logs, psql, verify, world, cert,
+// drain, erase, stock). It is not a stable API.
 package local
 
 import (
@@ -26,8 +27,8 @@ func RootFlag() cli.Flag {
 	return &cli.StringFlag{Name: "root", Usage: "`DIRECTORY` of topology.yaml; state goes to .pangea in it", Value: "."}
 }
 
-// WithStack opens the stack of --root for an action. A command that names no arguments in its
-// usage takes none.
+// WithStack returns a CLI action that opens the stack in --root and calls do. The action rejects arguments if the
+// command has no ArgsUsage.
 func WithStack(do func(context.Context, *cli.Command, *stack.Stack) error) cli.ActionFunc {
 	return func(ctx context.Context, c *cli.Command) error {
 		if c.ArgsUsage == "" && c.Args().Present() {
@@ -41,12 +42,13 @@ func WithStack(do func(context.Context, *cli.Command, *stack.Stack) error) cli.A
 	}
 }
 
-// deployed is the error of a command that is for the processes of `pangea up`, in a world that has none.
+// localOnlyError returns the error for a command that needs a local stack but was run on a deployed world. instead
+// describes the alternative.
 func deployed(instead string) error {
 	return errors.New("this world runs on the machines that topology.yaml names, and not by `pangea up`: " + instead)
 }
 
-// Founding is WithStack for commands that start one: it writes the topology.yaml that is missing.
+// WithInitializedStack is like WithStack, but first writes topology.yaml if it is missing, and applies --ports to it.
 func Founding(do func(context.Context, *cli.Command, *stack.Stack) error) cli.ActionFunc {
 	open := WithStack(do)
 	return func(ctx context.Context, c *cli.Command) error {

@@ -16,19 +16,19 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Compose are up and down, in containers.
+// ComposeCommands returns the subcommands of `pangea compose`.
 func Compose() []*cli.Command {
 	return []*cli.Command{
 		{
 			Name:  "up",
 			Usage: "build and start everything in containers, and wait until all of it is healthy",
-			Description: "Takes docker with its plugin Compose, and the ports of the local stack. May be repeated:\n" +
-				"what died is brought back with its data. COMPOSE_PROFILES= leaves Grafana out.",
+			Description: "Needs Docker with Compose, and uses the ports of the local stack. May be repeated:\n" +
+				"dead containers are restarted with their data. COMPOSE_PROFILES= leaves Grafana out.",
 			Action: WithStack(composeUp),
 		},
 		{
 			Name:   "down",
-			Usage:  "stop and remove the containers; data stays",
+			Usage:  "stop and remove the containers; data is kept",
 			Flags:  []cli.Flag{&cli.BoolFlag{Name: "v", Usage: "delete the data too"}},
 			Action: WithStack(composeDown),
 		},
@@ -38,7 +38,7 @@ func Compose() []*cli.Command {
 func composeUp(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	begun := time.Now()
 	if running.Any(s) {
-		return errors.New("the local stack is up, and containers need its ports: stop it with `pangea down`, its data stays")
+		return errors.New("the local stack is up, and containers need its ports: stop it with `pangea down`, its data is kept")
 	}
 	containers, err := compose.Open(c.String("root"))
 	if err != nil {

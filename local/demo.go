@@ -17,7 +17,7 @@ import (
 func demoCommand() *cli.Command {
 	return &cli.Command{
 		Name:  "demo",
-		Usage: "start a world, and open its console with a tour of cuts, conflicts and failures",
+		Usage: "start a world, and open its console with a tour of partitions, conflicts and failures",
 		Description: "Does what up does, prints the address of the console, and opens it where there is a browser: by the\n" +
 			"program in $BROWSER, or else the desktop's. The world runs on until pangea down or pangea clean.",
 		Flags: []cli.Flag{
@@ -45,7 +45,7 @@ func demo(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	return nil
 }
 
-// browser returns the program that opens an address; "" on a machine without a screen.
+// browserProgram returns the program that opens a URL, or "" on a machine without a display.
 func browser() string {
 	switch {
 	case os.Getenv("BROWSER") != "":
@@ -58,7 +58,7 @@ func browser() string {
 	return ""
 }
 
-// detach starts a program that may outlive this one, and its terminal.
+// startDetached starts cmd in a new session, so that it survives this process and its terminal.
 func detach(cmd *exec.Cmd) error {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	if err := cmd.Start(); err != nil {

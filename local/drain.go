@@ -21,17 +21,17 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// drainedWithin bounds the wait for requests under way: a router's own bound of them.
+// drainTimeout bounds the wait for active requests to finish. It matches the router's own request timeout.
 const drainedWithin = 75 * time.Second
 
 func drainCommand() *cli.Command {
 	return &cli.Command{
-		Name: "drain", Usage: "have all routers send the clients of a region elsewhere", ArgsUsage: "REGION",
-		Description: "Before maintenance: requests under way finish, new ones go to the next region, which shows\n" +
-			"clients no less than they have seen. It returns when nothing is under way any more.\n" +
-			"A router that starts anew has forgotten it. `drain -undo REGION` ends it.\n" +
+		Name: "drain", Usage: "make all routers send a region's clients to other regions", ArgsUsage: "REGION",
+		Description: "Before maintenance: active requests finish, and new ones go to the next region, which never\n" +
+			"serves older data than clients have seen. The command returns when no request is active.\n" +
+			"A drain does not survive a restart of the router. `drain -undo REGION` ends it.\n" +
 			"Routers that do not respond are left out, and named in a warning.",
-		Flags:         []cli.Flag{&cli.BoolFlag{Name: "undo", Usage: "send them there again"}},
+		Flags:         []cli.Flag{&cli.BoolFlag{Name: "undo", Usage: "end the drain"}},
 		Action:        WithStack(drain),
 		ShellComplete: stack.Complete,
 	}
@@ -71,13 +71,13 @@ func drain(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	return nil
 }
 
-// routers are the routers of some regions.
+// routerSet sends administrative requests to the routers of the listed regions.
 type routers struct {
 	via     *http.Client
 	regions []topology.Region
 }
 
-// where returns the routers at whose index keep is true.
+// filter returns the routers for whose index keep returns true.
 func (r routers) where(keep func(i int) bool) routers {
 	some := routers{via: r.via}
 	for i, region := range r.regions {
@@ -103,7 +103,7 @@ func (r routers) responding(ctx context.Context, warnings io.Writer) (routers, e
 	}), nil
 }
 
-// drain drains a region in all routers. If one refuses, it undoes what it has done.
+// drain drains region in all routers. If a router refuses, drain rolls back the routers that it has changed.
 func (r routers) drain(ctx context.Context, region string) error {
 	before, errs := r.ask(ctx, http.MethodGet, "/router/status")
 	if err := errors.Join(errs...); err != nil {
@@ -144,8 +144,8 @@ func (r routers) awaitDrained(ctx context.Context, out io.Writer, region string)
 	return err
 }
 
-// underWay counts the requests of all routers to a region, and the routers that still send clients
-// there because no other region has what they have seen.
+// countPending returns the number of active requests to region across all routers. It adds one for each router that
+// still uses region because no other region has caught up.
 func (r routers) underWay(ctx context.Context, region string) (n int, err error) {
 	responses, errs := r.ask(ctx, http.MethodGet, "/router/status")
 	for _, status := range responses {
@@ -157,7 +157,7 @@ func (r routers) underWay(ctx context.Context, region string) (n int, err error)
 	return n, errors.Join(errs...)
 }
 
-// routerStatus has the members of /router/status that matter here.
+// routerStatus is the subset of the /router/status response that drain needs.
 type routerStatus struct {
 	Current string         `json:"current"`
 	Regions []regionStatus `json:"regions"`
@@ -178,7 +178,7 @@ func (s routerStatus) of(region string) (found regionStatus) {
 	return found
 }
 
-// ask sends a request to all routers at once, and returns the response and the error of each.
+// broadcast sends a request to all routers concurrently, and returns each router's response and error.
 func (r routers) ask(ctx context.Context, method, path string) ([]routerStatus, []error) {
 	responses, errs := make([]routerStatus, len(r.regions)), make([]error, len(r.regions))
 	var asking sync.WaitGroup

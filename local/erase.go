@@ -21,22 +21,22 @@ import (
 func eraseCommand() *cli.Command {
 	return &cli.Command{
 		Name: "erase", Usage: "erase a person's records in all regions, with their handles, conflicts and log entries", ArgsUsage: "PREFIX/... KEY...",
-		Description: "What ends with / is a prefix, and takes all records under it. An erasure cannot be undone.\n" +
-			"It goes on without this command. Records are gone within seconds if all regions are in reach; it is\n" +
+		Description: "An argument that ends with / is a prefix, and selects all records under it. An erasure cannot be undone.\n" +
+			"It continues after this command exits. Records are gone within seconds if all regions are reachable; it is\n" +
 			"done when logs and idempotency keys from before are gone too, which may take a day.\n\n" +
 			"  pangea erase person/42/ --dry-run\n" +
 			"  pangea erase person/42/ cart:42 --wait\n" +
-			"  pangea erase --id ID              how far has it come?\n" +
-			"  pangea erase --from erased.txt    after a restore, once more",
+			"  pangea erase --id ID              show the progress of an erasure\n" +
+			"  pangea erase --from erased.txt    repeat erasures after a restore",
 		Flags: []cli.Flag{
-			&cli.BoolFlag{Name: "wait", Usage: "show what is waited for, and end when the erasure is done"},
-			&cli.StringSliceFlag{Name: "id", Usage: "order nothing, and show the erasure with this `ID`"},
+			&cli.BoolFlag{Name: "wait", Usage: "show progress until the erasure is done"},
+			&cli.StringSliceFlag{Name: "id", Usage: "only show the status of the erasure with this `ID`"},
 			&cli.StringFlag{Name: "from", Usage: "read prefixes and keys from `FILE`, one a line; - is standard input", OnlyOnce: true},
 			&cli.BoolFlag{Name: "literal", Usage: "accept lines of --from that look like mistakes, such as keys with commas or quotes"},
 			&cli.BoolFlag{Name: "dry-run", Usage: "count the records and handles that match, and erase nothing", OnlyOnce: true},
 			program.JSONFlag(),
 		},
-		HideHelpCommand: true, // help is a key
+		HideHelpCommand: true, // "help" is a valid record key
 		Action:          WithStack(erase),
 	}
 }
@@ -61,7 +61,7 @@ func erase(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	}
 	ordered, err := orderAll(ctx, program.Notes(c), s.Topology(), orders(all, s.Topology().Pins))
 	switch {
-	case errors.Is(err, client.ErrNotAcknowledged) && c.Bool("wait"): // done says more
+	case errors.Is(err, client.ErrNotAcknowledged) && c.Bool("wait"): // waiting for completion gives a stronger guarantee
 		fmt.Fprintln(program.Notes(c), err)
 	case err != nil:
 		return err
@@ -69,7 +69,7 @@ func erase(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	return showErasures(ctx, c, s.Topology(), append(ids, ordered...))
 }
 
-// regionsOf returns a client of one region, or of all if home is "".
+// newRegionClient returns a client for the region home, or for all regions if home is empty.
 func regionsOf(topo *topology.Topology, home string) (*client.Client, error) {
 	cfg := client.Config{HTTP: trust.Direct(topo)}
 	for _, r := range topo.Regions {
@@ -80,8 +80,9 @@ func regionsOf(topo *topology.Topology, home string) (*client.Client, error) {
 	return client.New(cfg)
 }
 
-// orderAll prints the id of each order. It sends pinned terms to their home only (I11). The error is ErrNotAcknowledged if all
-// orders stand, and one of them in a single region.
+// submitErasures submits each request and prints its erasure ID. Keys pinned to a region are sent only to that region
+// (I11). It returns the IDs with client.ErrNotAcknowledged if all requests took effect, but one may be stored in a
+// single region only.
 func orderAll(ctx context.Context, out io.Writer, topo *topology.Topology, all []order) (ids []string, lonely error) {
 	for i, o := range all {
 		regions, err := regionsOf(topo, o.home)
@@ -100,7 +101,7 @@ func orderAll(ctx context.Context, out io.Writer, topo *topology.Topology, all [
 	return ids, lonely
 }
 
-// previewAll shows what each order would match.
+// previewErasures prints how many records and handles each request would erase.
 func previewAll(ctx context.Context, c *cli.Command, topo *topology.Topology, all []order) error {
 	found := make([]client.Matched, len(all))
 	for i, o := range all {
@@ -150,7 +151,8 @@ func showErasures(ctx context.Context, c *cli.Command, topo *topology.Topology, 
 	return program.Show(c, found, func(io.Writer) {})
 }
 
-// follow fails if no region answers at first, and outlasts that later.
+// followErasure passes the status of erasure id to show and, if wait is set, each update until the erasure is done. It
+// fails if no region responds to the first request, but retries during later outages.
 func follow(ctx context.Context, regions *client.Client, id string, wait bool, show func(client.Erasure)) error {
 	e, err := regions.Erasure(ctx, id)
 	if err != nil {
@@ -172,7 +174,8 @@ func describe(e client.Erasure) string {
 	return fmt.Sprintf("erasure %s waits for %s: %s", e.ID, strings.Join(e.WaitsFor, ", "), e.Detail)
 }
 
-// whyNotShown is the error of a question about the first of the ids that are left.
+// erasureStatusError explains why the status of erasure remaining[0] could not be read. After an interrupt, it gives
+// the command that resumes waiting for all remaining IDs.
 func whyNotShown(ctx context.Context, c *cli.Command, left []string, err error) error {
 	again := "pangea erase --wait --id " + strings.Join(left, ",")
 	if root := c.String("root"); root != "." {
@@ -182,7 +185,7 @@ func whyNotShown(ctx context.Context, c *cli.Command, left []string, err error) 
 	case ctx.Err() != nil:
 		return fmt.Errorf("the erasure goes on without this command; to follow it: %s", again)
 	case errors.Is(err, client.ErrNotFound):
-		return fmt.Errorf("no region that answers knows the erasure %q: check the id, or order it again", left[0])
+		return fmt.Errorf("no region that responds knows the erasure %q: check the id, or order it again", left[0])
 	}
 	return fmt.Errorf("ask about erasure %q: %w", left[0], err)
 }

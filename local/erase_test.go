@@ -78,7 +78,7 @@ func erasesWithTrust(t *testing.T, root string) {
 	if err := json.Unmarshal([]byte(answer), &found); err != nil || len(found) != 1 || found[0].ID != id || found[0].Stage == "" {
 		t.Errorf("got %s, %v", answer, err)
 	}
-	refused(t, t.Context(), t.Output(), root, `no region that answers knows the erasure "none"`, "erase", "--id", "none", "--wait")
+	refused(t, t.Context(), t.Output(), root, `no region that responds knows the erasure "none"`, "erase", "--id", "none", "--wait")
 	t.Setenv("PANGEA_TOKEN", strings.TrimSpace(read(t, root, ".pangea", "tokens", "writer")))
 	refused(t, t.Context(), t.Output(), root, "operator", "erase", "person/5/")
 	t.Setenv("PANGEA_TOKEN", "")

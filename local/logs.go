@@ -17,15 +17,15 @@ import (
 
 func logsCommand() *cli.Command {
 	return &cli.Command{
-		Name: "logs", Usage: "show the logs of parts, in the order of time", ArgsUsage: "[REGION or PART]..., or with -trace [FILE]...",
+		Name: "logs", Usage: "show the logs of processes, merged by time", ArgsUsage: "[REGION or PART]..., or with -trace [FILE]...",
 		Description: "A region stands for its database, its own process and its router; no name, or all, for everything.\n" +
 			"Lines are colored on a terminal, unless NO_COLOR is set. The files are in .pangea/log.\n\n" +
-			"-trace shows the way of the requests that had a sampled traceparent, through routers and all regions. It reads\n" +
+			"-trace shows the path of the requests that had a sampled traceparent, through routers and all regions. It reads\n" +
 			"the logs of this folder, or the files that you name; - is standard input. For a world on other machines:\n" +
 			"  for h in us eu ap; do ssh $h \"journalctl -u 'pangea-*' -S -1h -o cat\"; done | pangea logs -trace ID -",
 		Flags: []cli.Flag{
 			&cli.BoolFlag{Name: "f", Usage: "print new lines as they are added, until Ctrl-C"},
-			&cli.IntFlag{Name: "n", Usage: "how many lines of each to show", Value: 50},
+			&cli.IntFlag{Name: "n", Usage: "how many lines of each log to show", Value: 50},
 			&cli.StringFlag{Name: "trace", Usage: "show the lines of this trace `ID`, or of a whole traceparent"},
 			program.JSONFlag(),
 		},
@@ -65,8 +65,7 @@ func logView(c *cli.Command, sources []logview.Source) *logview.View {
 	return logview.New(out, colored(out), c.Int("n"), sources)
 }
 
-// colored reports whether out is a terminal whose user did not refuse colors
-// (https://no-color.org).
+// useColor reports whether out is a terminal and NO_COLOR is unset (https://no-color.org).
 func colored(out io.Writer) bool {
 	f, ok := out.(*os.File)
 	return ok && os.Getenv("NO_COLOR") == "" && term.IsTerminal(int(f.Fd()))

@@ -21,7 +21,7 @@ func addRegion(ctx context.Context, c *cli.Command) error {
 		return err
 	}
 	if s.GivenUp(name) && !c.Bool("empty") {
-		return fmt.Errorf("%s was given up, and what is left of its data contradicts that of the others: say --empty to delete it", name)
+		return fmt.Errorf("%s was force-removed, and its remaining data conflicts with that of the other regions: say --empty to delete it", name)
 	}
 	if err := stack.AddRegion(c.String("root"), name); err != nil {
 		return err
@@ -52,7 +52,8 @@ func removeRegion(ctx context.Context, c *cli.Command) error {
 	return WithStack(up)(ctx, c)
 }
 
-// replaceRegion has a region that runs leave first, so that no write is lost.
+// replaceRegion deletes a region's data and restarts it. A running region is decommissioned first, so that no write is
+// lost.
 func replaceRegion(ctx context.Context, c *cli.Command) error {
 	s, name, err := existing(c)
 	if err != nil {
@@ -100,7 +101,7 @@ func recoverWorld(ctx context.Context, c *cli.Command) error {
 	return WithStack(up)(ctx, c)
 }
 
-// openMembers opens a stack whose regions can be started and ended from here.
+// openLocalStack opens the stack in --root. It fails for a world deployed on other machines.
 func openMembers(c *cli.Command) (*stack.Stack, error) {
 	s, err := stack.Open(c.String("root"))
 	if err == nil && s.Deployed() {
@@ -109,7 +110,7 @@ func openMembers(c *cli.Command) (*stack.Stack, error) {
 	return s, err
 }
 
-// existing is the region that the command names.
+// openWithRegionArg opens the local stack and returns the command's only argument, which must name an existing region.
 func existing(c *cli.Command) (s *stack.Stack, name string, err error) {
 	if s, err = openMembers(c); err != nil {
 		return nil, "", err

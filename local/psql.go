@@ -66,7 +66,8 @@ func psql(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	return syscall.Exec(program, append([]string{"psql", dsn}, args[1:]...), environment)
 }
 
-// psqlEnvironment returns the environment in which psql reaches the database of a region, or why it cannot.
+// psqlEnvironment returns the environment variables for running psql on a region's database. It fails if the database
+// is stopped or not reachable from this machine.
 func psqlEnvironment(s *stack.Stack, region string) ([]string, error) {
 	r, _ := s.Topology().Region(region)
 	switch {
@@ -93,8 +94,9 @@ func findPsql(ctx context.Context) (string, error) {
 	return "", fmt.Errorf("there is no psql in %s: install a PostgreSQL client", bin.Dir)
 }
 
-// isTyped reports whether a person gives the statements. A script that is run in a terminal inherits it, but its commands are in
-// the script's process group, whereas an interactive shell makes each command the leader of the terminal's foreground group.
+// isInteractive reports whether a person, rather than a script, supplies the SQL statements. A terminal alone does not
+// show that, because scripts inherit it. But an interactive shell makes each command the leader of the foreground
+// process group, and a script does not.
 func isTyped(args []string) bool {
 	hasStatements := slices.ContainsFunc(args, regexp.MustCompile(`^(--command|--file|-[aAbeEHnqsStwWxXz01]*[cf])`).MatchString)
 	leader, err := unix.IoctlGetInt(syscall.Stdin, unix.TIOCGPGRP)

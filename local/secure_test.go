@@ -96,7 +96,7 @@ func TestCert_KeepsADirectory(t *testing.T) {
 	has("cert renew --days 7 router-us", "router-us is valid")
 	has("cert show", "localhost shop.example 127.0.0.1")
 	fails("cert issue region eu", "no role")
-	fails("cert issue writer ../ada", "letters")
+	fails("cert issue writer ../ada", "characters")
 	has("cert issue writer ada", "--cert")
 	has("cert revoke writer-ada", "is revoked")
 	has("cert show --json", `"revoked"`)

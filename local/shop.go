@@ -22,18 +22,18 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// stockWithin bounds a request about stock. It is longer than a region takes to refuse one.
+// stockTimeout bounds one stock request. It exceeds the time after which a region itself rejects the request.
 const stockWithin = 15 * time.Second
 
-// shop asks regions about stock, each at its own address.
+// stockClient sends stock requests directly to regions, bypassing the routers.
 type shop struct {
 	topo   *topology.Topology
 	via    *http.Client
 	notes  io.Writer
-	passed map[string]bool // regions that have failed, and are asked again only if no other can answer
+	passed map[string]bool // regions whose request failed; they are retried only as the last resort
 }
 
-// stockRow is a stock as one region knows it.
+// stockRow is one region's view of a stock record.
 type stockRow struct {
 	Key      string           `json:"key"`
 	Left     int64            `json:"left"`
@@ -47,7 +47,8 @@ func newShop(topo *topology.Topology, notes io.Writer) *shop {
 	return &shop{topo: topo, via: trust.Direct(topo), notes: notes, passed: map[string]bool{}}
 }
 
-// regionsOf returns the regions that may be sent a key (I11). The first one releases it.
+// regionsForKey returns the regions that may receive key: its home region if it is pinned (I11), or else all. The first
+// region in the result is responsible for releasing frozen units.
 func (s *shop) regionsOf(key string) []string {
 	if _, home := s.topo.Pins.Find(key); home != "" {
 		return []string{home}
@@ -55,7 +56,7 @@ func (s *shop) regionsOf(key string) []string {
 	return slices.Sorted(slices.Values(s.topo.Names()))
 }
 
-// ask returns the answer of the first region that serves.
+// send tries r on each region in turn, until one succeeds or returns a client error.
 func (s *shop) ask(ctx context.Context, regions []string, r request.Request) (answer request.Answer, err error) {
 	for i, name := range regions {
 		last := i == len(regions)-1
@@ -82,7 +83,7 @@ func (s *shop) read(ctx context.Context, regions []string, key string) (stockRow
 	return stockRow{key, a.Left, a.Frozen, a.Shares, a.FrozenIn, a.Region}, err
 }
 
-// frozen returns the stocks that have frozen pieces. With an error it returns those that it has found.
+// listFrozen returns the stocks that have frozen units. On error it also returns the stocks found so far.
 func (s *shop) frozen(ctx context.Context) ([]stockRow, error) {
 	found := map[string]stockRow{}
 	err := s.list(ctx, "", found)
@@ -96,7 +97,7 @@ func (s *shop) frozen(ctx context.Context) ([]stockRow, error) {
 	return rows, err
 }
 
-// list adds the stocks under a prefix that have frozen pieces.
+// collectFrozen adds to found every stock under prefix that has frozen units.
 func (s *shop) list(ctx context.Context, prefix string, found map[string]stockRow) error {
 	for rest := (request.Range{Prefix: prefix, PageSize: 1000}); ; {
 		regions := s.regionsOf(prefix)
@@ -137,7 +138,7 @@ func showStocks(ctx context.Context, c *cli.Command, s *stack.Stack) (err error)
 		if len(rows) > 0 {
 			writeStocks(w, rows)
 		} else if err == nil {
-			fmt.Fprintln(w, "no stock has frozen pieces")
+			fmt.Fprintln(w, "no stock has frozen units")
 		}
 	}))
 }
@@ -151,11 +152,11 @@ func writeStocks(w io.Writer, rows []stockRow) {
 	}
 	fmt.Fprintln(w, t.Render())
 	if slices.ContainsFunc(rows, func(r stockRow) bool { return r.Frozen > 0 }) {
-		fmt.Fprintln(w, "Count how many of the frozen pieces are really there, and then: pangea stock release KEY N")
+		fmt.Fprintln(w, "Count how many of the frozen units are really there, and then: pangea stock release KEY N")
 	}
 }
 
-// byRegion lists pieces as in "eu 2, us 3".
+// formatByRegion formats unit counts per region, as in "eu 2, us 3".
 func byRegion(pieces map[string]int64) string {
 	if len(pieces) == 0 {
 		return "-"

@@ -21,7 +21,7 @@ import (
 func statusCommand() *cli.Command {
 	return &cli.Command{
 		Name:  "status",
-		Usage: "show whether each part serves, and what an operator has to do",
+		Usage: "show whether each process is ready, and what an operator has to do",
 		Description: "Exits with 1 if a part does not serve, or is degraded. A part is degraded by a topology.yaml that differs or is\n" +
 			"invalid, a wrong clock, a bad certificate or file of tokens, and merges or garbage collection that are stalled.\n" +
 			"Parts on other machines are asked at their addresses. They are also degraded if they cannot reach a region, are\n" +
@@ -36,7 +36,7 @@ func statusCommand() *cli.Command {
 	}
 }
 
-// status shows all parts, and fails unless each is in one of the accepted states.
+// status prints the state of all processes, and returns an error unless each is in one of the accepted states.
 func status(ctx context.Context, c *cli.Command, s *stack.Stack, accepted ...stack.State) error {
 	var parts []stack.PartStatus
 	until := time.Now().Add(c.Duration("wait"))
@@ -86,7 +86,7 @@ func tabulate(out io.Writer, parts []stack.PartStatus) {
 	advise(out, parts)
 }
 
-// advise prints each remedy once, with the parts that need it.
+// printRemedies prints each distinct remedy once, with the processes that need it.
 func advise(out io.Writer, parts []stack.PartStatus) {
 	var remedies []string
 	needs := map[string][]string{}
@@ -106,7 +106,8 @@ func advise(out io.Writer, parts []stack.PartStatus) {
 	}
 }
 
-// withoutControls replaces the characters that a terminal would interpret. An error of Postgres may quote a user's key.
+// replaceControlChars replaces non-printable characters with spaces. A Postgres error may quote a user's key, which
+// must not be interpreted by the terminal.
 func withoutControls(s string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsGraphic(r) {

@@ -19,10 +19,10 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-const stockHelp = `Shows how many pieces are left, how many of them each region can sell, and how many are
-frozen. Without a key it lists the stocks that have frozen pieces.
+const stockHelp = `Shows how many units are left, how many of them each region can sell, and how many are
+frozen. Without a key it lists the stocks that have frozen units.
 
-Pieces are frozen if a region may have sold them and lost the record of it, as after a
+Units are frozen if a region may have sold them and lost the record of it, as after a
 restore. Nobody sells them until you have counted and released them.
 
   pangea stock                      what is frozen?
@@ -31,24 +31,24 @@ restore. Nobody sells them until you have counted and released them.
 
 func stockCommand() *cli.Command {
 	command := program.Strict(&cli.Command{
-		Name: "stock", Usage: "show stocks, and release their frozen pieces", ArgsUsage: "[KEY]...", Description: stockHelp,
+		Name: "stock", Usage: "show stocks, and release their frozen units", ArgsUsage: "[KEY]...", Description: stockHelp,
 		Flags:           []cli.Flag{program.JSONFlag()},
-		HideHelpCommand: true, // help is a key
+		HideHelpCommand: true, // "help" is a valid record key
 		Commands: []*cli.Command{
 			{
 				Name: "show", Usage: "the same as without a command, also for the keys show, release and freeze", ArgsUsage: "[KEY]...",
 				HideHelpCommand: true, Action: WithStack(showStocks),
 			},
 			{
-				Name: "release", Usage: "put N of the frozen pieces on sale, and drop the other frozen ones", ArgsUsage: "KEY N",
-				Description: "N is the frozen pieces less the sales that were lost, and may be 0. If you count the shelf instead,\n" +
-					"subtract the pieces that are sold or on sale. No region may be away. A release cannot be undone.",
+				Name: "release", Usage: "put N of the frozen units on sale, and drop the other frozen ones", ArgsUsage: "KEY N",
+				Description: "N is the frozen units less the sales that were lost, and may be 0. If you count the shelf instead,\n" +
+					"subtract the units that are sold or on sale. All regions must be reachable. A release cannot be undone.",
 				HideHelpCommand: true, Action: WithStack(releaseStock),
 			},
 			{
 				Name: "freeze", Usage: "freeze a region's share of every stock", ArgsUsage: "REGION",
-				Description: "For a region whose files or machine were put back from a copy, and which has not noticed that.\n" +
-					"It then sells only what others give it. Each stock of which it had pieces needs a release.",
+				Description: "For a region whose files or machine were restored from a copy, and which has not noticed that.\n" +
+					"It then sells only units that other regions transfer to it. Each stock of which it had units needs a release.",
 				Action: WithStack(freezeStock), ShellComplete: stack.Complete,
 			},
 		},
@@ -61,7 +61,7 @@ func releaseStock(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	key := c.Args().First()
 	n, err := strconv.ParseInt(c.Args().Get(1), 10, 64)
 	if c.NArg() != 2 || err != nil || n < 0 || n > region.MaxPieces {
-		return errors.New("name a key, and how many of its frozen pieces are really there, as in `pangea stock release lamp 7`; that may be 0")
+		return errors.New("name a key, and how many of its frozen units are really there, as in `pangea stock release lamp 7`; that may be 0")
 	}
 	shop := newShop(s.Topology(), program.Notes(c))
 	releaser := shop.regionsOf(key)[:1]
@@ -70,7 +70,7 @@ func releaseStock(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	case err != nil:
 		return fmt.Errorf("nothing was released: %w", err)
 	case before.Frozen == 0:
-		return fmt.Errorf("no piece of %q is frozen: `pangea stock` lists the stocks that have some", key)
+		return fmt.Errorf("no unit of %q is frozen: `pangea stock` lists the stocks that have some", key)
 	}
 	answer, err := shop.ask(ctx, releaser, request.ReleaseStock(key, n))
 	if err != nil {
@@ -99,16 +99,16 @@ func freezeStock(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		return whyNotChanged(err, "frozen")
 	}
 	return program.Show(c, map[string]string{"frozen": r.Name}, func(w io.Writer) {
-		fmt.Fprintf(w, "the pieces that %s had are frozen: `pangea stock` lists them in a few seconds, when the others have heard of it\n", r.Name)
+		fmt.Fprintf(w, "the units that %s had are frozen: `pangea stock` lists them in a few seconds, when the others have received the change\n", r.Name)
 	})
 }
 
-// whyNotChanged tells a write that was refused from one that may stand.
+// stockWriteError wraps err with a message that says whether the write certainly failed or may have taken effect.
 func whyNotChanged(err error, what string) error {
 	p, answered := errors.AsType[*request.Problem](err)
 	refused := answered && !p.Foreign() && !slices.Contains([]int{http.StatusInternalServerError, http.StatusGatewayTimeout}, p.Status)
 	if dial, ok := errors.AsType[*net.OpError](err); refused || ok && dial.Op == "dial" {
 		return fmt.Errorf("nothing was %s: %w", what, err)
 	}
-	return fmt.Errorf("the pieces may have been %s, see `pangea stock`: %w", what, err)
+	return fmt.Errorf("the units may have been %s, see `pangea stock`: %w", what, err)
 }

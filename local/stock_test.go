@@ -36,7 +36,7 @@ func TestStock_RefusesWhatCannotBeMeant(t *testing.T) {
 	}
 }
 
-// soon repeats a step until it succeeds: regions hear of each other's tills within a moment.
+// soon repeats a step until it succeeds: regions learn of each other's escrow accounts within a moment.
 func soon(t *testing.T, step func() error) {
 	t.Helper()
 	begun := time.Now()
@@ -67,8 +67,8 @@ func releasesWithTrust(t *testing.T, root string) {
 		return nil
 	}
 	soon(t, func() error { return has("eu 5, us 5", "shop/lamp") })
-	soon(t, func() error { return has("no stock has frozen pieces") })
-	refused(t, t.Context(), t.Output(), root, "no piece", "stock", "release", "shop/lamp", "0")
+	soon(t, func() error { return has("no stock has frozen units") })
+	refused(t, t.Context(), t.Output(), root, "no unit", "stock", "release", "shop/lamp", "0")
 	says(t, root, "stock", "freeze", "us")
 	soon(t, func() error { return has("shop/lamp") })
 

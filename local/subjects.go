@@ -24,16 +24,16 @@ import (
 )
 
 const (
-	maxTerms   = state.MaxDeletingTerms // prefixes and keys in a list: regions refuse more until they have deleted these
-	maxTerm    = 256                    // bytes of one, as of any key
-	orderBytes = 63 << 10               // of those of one order, as JSON: a body has 64 KiB
+	maxTerms   = state.MaxDeletingTerms // prefixes and keys per list; regions refuse to erase more at a time
+	maxTerm    = 256                    // length limit of one prefix or key
+	orderBytes = 63 << 10               // JSON size of one request's prefixes and keys; the body limit is 64 KiB
 )
 
-// terms returns the prefixes and keys that erase was given, if all of them are valid.
+// parseSelectors returns the validated prefixes and keys to erase, from the arguments and from --from.
 func terms(c *cli.Command) ([]string, error) {
 	args := c.Args().Slice()
 	for _, arg := range args {
-		if strings.IndexAny(arg, "-–—") == 0 { // a flag may have become an argument: after --, or in a word processor
+		if strings.IndexAny(arg, "-–—") == 0 { // probably a flag that follows --, or whose dashes a word processor changed
 			return nil, fmt.Errorf("%q looks like a flag: give a key that begins with - in a list, and standard input as --from -", arg)
 		}
 		if err := checkTerm(arg); err != nil {
@@ -59,20 +59,22 @@ func terms(c *cli.Command) ([]string, error) {
 	return append(args, listed...), nil
 }
 
-// mistakes matches lines of a list that are probably more than a prefix or key. The name of each group says what it has found.
+// suspiciousLinePattern matches input lines that probably contain more than a bare prefix or key. The name of the
+// matching group is used in the error message.
 const mistakes = `(?P<a_comment>(?:^|[ /])#|^//|^--)|(?P<quotes_or_brackets>["\x60“”„«]|^['‘\[<(]|^[{}\]]$|['’]$)|(?P<several_columns>[,;]|(?:^|/)\|)|` +
 	`(?P<a_wildcard>\*|/(?:%|\.\.\.|…)$)|(?P<percent_encoding>%[[:xdigit:]]{2})|(?P<a_backslash>\\)|` +
 	`(?P<a_URL_or_its_path>^https?://|^localhost:\d+/|^/(?:profile|counter|tags|prefs|text|handle|stock)/)|` +
 	`(?P<a_note_beside_the_key>[^\pL\pM] | \PL)|(?P<a_heading>^(?i:keys?|prefix(?:es)?)$)|` +
 	`(?P<an_invisible_or_damaged_character>[\x{a0}\x{ad}\x{200b}\x{200e}\x{200f}\x{2028}-\x{202f}\x{2060}\x{feff}\x{fffd}])`
 
-// readTerms reads a prefix or a key from each line that is not blank, in UTF-8 or UTF-16. It refuses white space around one and,
-// unless literal is set, other likely mistakes: each would be another key, whose erasure is done while the person stays.
+// readSelectors reads one prefix or key from each non-blank line of list, in UTF-8 or UTF-16. It rejects surrounding
+// white space and, unless literal is set, other likely mistakes. Such a line would name a different key, so the erasure
+// would succeed while the person's data remained.
 func readTerms(list io.Reader, literal bool) (terms []string, err error) {
 	lines, n := bufio.NewScanner(transform.NewReader(list, encoding.BOMOverride(transform.Nop))), 1
 	mistake := regexp.MustCompile(mistakes)
 	for ; lines.Scan(); n++ {
-		line := strings.TrimPrefix(lines.Text(), "\ufeff") // lists may have been joined, each with its byte order mark
+		line := strings.TrimPrefix(lines.Text(), "\ufeff") // concatenated files may each begin with a byte order mark
 		switch trimmed := strings.TrimSpace(line); {
 		case trimmed == "":
 			continue
@@ -106,13 +108,14 @@ func checkTerm(term string) error {
 	return nil
 }
 
-// order is the subject of one erasure, and the region in which its terms stay; "" if they are not pinned.
+// erasureRequest holds the prefixes and keys of one erasure. home is the region they are pinned to, or empty.
 type order struct {
 	client.Subject
 	home string
 }
 
-// orders divides terms into as few orders as the limits allow, each with one home or none.
+// splitIntoRequests groups prefixes and keys by the region they are pinned to, and packs each group into as few
+// requests as the size limits allow.
 func orders(terms []string, pins region.Pins) (all []order) {
 	byHome := map[string][]string{}
 	for _, term := range slices.Compact(slices.Sorted(slices.Values(terms))) {
@@ -122,7 +125,7 @@ func orders(terms []string, pins region.Pins) (all []order) {
 	for _, home := range slices.Sorted(maps.Keys(byHome)) {
 		count, size := 0, 0
 		for i, term := range byHome[home] {
-			quoted, _ := json.Marshal(term) // no text fails
+			quoted, _ := json.Marshal(term) // encoding a string cannot fail
 			if i == 0 || count == region.MaxSubject || size+len(quoted) > orderBytes {
 				all, count, size = append(all, order{home: home}), 0, 0
 			}
@@ -141,7 +144,7 @@ func (o *order) add(term string) {
 	}
 }
 
-// String counts the terms, and names none: what is printed may be kept.
+// String returns the number of prefixes and keys. It omits their values, because the output may end up in logs.
 func (o order) String() string {
 	text := counted(len(o.Prefixes), "prefix", "prefixes") + " and " + counted(len(o.Keys), "key", "keys")
 	if o.home != "" {

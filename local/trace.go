@@ -14,7 +14,7 @@ import (
 	"github.com/pangea-db/pangea/local/stack"
 )
 
-// showTrace is logs with -trace. With files it needs no stack.
+// showTrace implements `pangea logs -trace`. It needs no local stack if log files are given as arguments.
 func showTrace(c *cli.Command) error {
 	if c.IsSet("f") || c.IsSet("n") {
 		return errors.New("-trace reads all lines that there are, and ends: leave out -f and -n")
@@ -43,7 +43,7 @@ func showTrace(c *cli.Command) error {
 	return explainTrace(logView(c, nil).ShowTrace(id, inputs), id, inputs)
 }
 
-// traceID takes an id, a traceparent, or the whole header.
+// traceID extracts the trace ID from a bare ID, a traceparent value, or a full traceparent header line.
 func traceID(given string) (string, error) {
 	text := strings.TrimPrefix(strings.ToLower(strings.TrimSpace(given)), "traceparent:")
 	if headers, ok := traceparent.Parse([]string{text}, nil); ok {
@@ -55,7 +55,7 @@ func traceID(given string) (string, error) {
 	return text, nil
 }
 
-// traceFiles are the arguments, or else the logs of the stack's regions and routers.
+// traceFiles returns the files to search: the arguments, or else the logs of the local regions and routers.
 func traceFiles(c *cli.Command) ([]string, error) {
 	if c.Args().Present() {
 		return c.Args().Slice(), nil

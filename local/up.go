@@ -20,14 +20,14 @@ func TryCommands() []*cli.Command {
 	return []*cli.Command{
 		{
 			Name:  "up",
-			Usage: "start what does not run, and wait until all of it serves",
+			Usage: "start the world, and wait until all its processes are ready",
 			Description: "Starts Postgres (installed first where it is missing), toxiproxy, the regions and the routers,\n" +
 				"in the background. Without a topology.yaml it writes one for three regions. May be repeated:\n" +
-				"a part that died is brought back with its data, one that topology.yaml has changed for starts\n" +
-				"again, and the others are left alone. The folder may be moved; before you copy it: pangea down.\n\n" +
+				"it restarts processes that died or whose settings in topology.yaml changed, with their data,\n" +
+				"and leaves the others alone. The folder may be moved; before you copy it: pangea down.\n\n" +
 				"--secure writes trust: .pangea into topology.yaml, and takes insecure: true out. The world then speaks\n" +
-				"HTTPS on the same ports, with the authority .pangea/ca.pem, and wants a token from .pangea/tokens.\n" +
-				"One that runs without starts again, with its data. It stays secure until pangea clean.",
+				"HTTPS on the same ports, with the authority .pangea/ca.pem, and requires a token from .pangea/tokens.\n" +
+				"A world that runs without TLS is restarted, with its data. It remains secure until pangea clean.",
 			Flags: []cli.Flag{
 				&cli.IntFlag{Name: "ports", Usage: "add `N` to every port, in topology.yaml too: +10000 is a second world beside the first"},
 				&cli.BoolFlag{Name: "secure", Usage: "use TLS and tokens, from now on"},
@@ -36,14 +36,14 @@ func TryCommands() []*cli.Command {
 			Action: Founding(upAsAsked),
 		},
 		demoCommand(),
-		{Name: "down", Usage: "stop everything in order; data and logs stay", Action: WithStack(down)},
+		{Name: "down", Usage: "stop everything in order; data and logs are kept", Action: WithStack(down)},
 		{Name: "clean", Usage: "stop everything and delete all data and logs, and the credentials of up --secure", Action: WithStack(clean)},
 		boardsCommand(),
 		{Name: "postgres", Usage: "find PostgreSQL, or install it, and print where its programs are", Action: findPostgres},
 	}
 }
 
-// upAsAsked is up, of a world that is secured first if the flag says so.
+// upWithFlags enables TLS if --secure is set, and then starts the stack.
 func upAsAsked(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if !c.Bool("secure") {
 		return up(ctx, c, s)
@@ -65,7 +65,7 @@ func up(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	return nil
 }
 
-// start starts what does not run, and says how that went.
+// start starts the processes that are not running, and prints progress and a summary.
 func start(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	begun := time.Now()
 	if warning := s.PortsAtRisk(); warning != "" {
@@ -73,7 +73,7 @@ func start(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	}
 	p := progress.StartParts(program.Notes(c), len(s.PartNames()), stack.Starting, stack.Ready)
 	started, err := s.Up(ctx, p.Report)
-	undecided := error(nil) // which is no failure: links may be cut, and up is repeated for a part that died
+	undecided := error(nil) // only a warning: up must also restart a dead process during a partition
 	if err == nil {
 		undecided = s.UntilDecided(ctx, p.Report)
 	}
@@ -88,7 +88,7 @@ func start(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		return err
 	}
 	if len(started) == 0 {
-		fmt.Fprintln(program.Notes(c), "Pangea is up, and was before.")
+		fmt.Fprintln(program.Notes(c), "Pangea is up already.")
 	} else {
 		fmt.Fprintf(program.Notes(c), "Pangea is up: %d of %d parts started in %.1fs.\n",
 			len(started), len(s.PartNames()), time.Since(begun).Seconds())

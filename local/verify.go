@@ -18,7 +18,7 @@ func verifyCommand() *cli.Command {
 		Name:  "verify",
 		Usage: "check that all regions hold the same state",
 		Description: "Waits until every region has applied the same writes, then compares digests of their\n" +
-			"state. It wants quiet writers. Exits with 1 if the regions differ, and names the keys.",
+			"state. Stop all writers first. Exits with 1 if the regions differ, and names the keys.",
 		Flags: []cli.Flag{
 			&cli.DurationFlag{Name: "timeout", Usage: "how long to wait for the writes to arrive everywhere", Value: time.Minute},
 			program.JSONFlag(),
@@ -27,7 +27,7 @@ func verifyCommand() *cli.Command {
 	}
 }
 
-// verifyRegions asks every region itself: no link and no router is in between.
+// verifyRegions compares the state of all regions. It contacts them directly, bypassing routers and toxiproxy.
 func verifyRegions(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	ctx, cancel := context.WithTimeout(ctx, c.Duration("timeout"))
 	defer cancel()

@@ -16,7 +16,7 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// addresses is a table of all addresses that clients and operators use.
+// addressTable renders a table of the addresses that clients and operators use.
 func addresses(topo *topology.Topology) string {
 	t := table.NewWriter()
 	t.SetStyle(table.StyleLight)
@@ -31,7 +31,7 @@ func addresses(topo *topology.Topology) string {
 	return t.Render()
 }
 
-// welcome lists the endpoints and some commands to try.
+// printWelcome prints the endpoints and some commands to try.
 func welcome(out io.Writer, s *stack.Stack) {
 	world := s.Topology()
 	first, last := world.Regions[0], world.Regions[len(world.Regions)-1]
@@ -53,7 +53,7 @@ func welcome(out io.Writer, s *stack.Stack) {
 	}
 }
 
-// logIn says how a browser gets into a world with TLS.
+// printLoginHint prints how to log in to the console from a browser, if the world uses TLS.
 func logIn(out io.Writer, world *topology.Topology) {
 	if dir := world.TrustDir(); dir != "" {
 		fmt.Fprintf(out, "  The browser must trust %s. Log in with any name, and a token from %s as the password.\n",
@@ -61,7 +61,7 @@ func logIn(out io.Writer, world *topology.Topology) {
 	}
 }
 
-// curl begins a command that has the credentials of a role.
+// curlCommand returns the start of a curl command line, with the CA and role's token if the world uses TLS.
 func curl(world *topology.Topology, role trust.Role) string {
 	dir := world.TrustDir()
 	if dir == "" {
@@ -72,7 +72,8 @@ func curl(world *topology.Topology, role trust.Role) string {
 
 var plainPath = regexp.MustCompile(`^[\w./][\w./-]*$`)
 
-// typed is a path as it is typed into a shell in the working directory.
+// shellPath formats path for pasting into a shell: relative to the working directory if it is below it, and quoted if
+// necessary.
 func typed(path string) string {
 	if here, err := os.Getwd(); err == nil {
 		if below, err := filepath.Rel(here, path); err == nil && filepath.IsLocal(below) {

@@ -21,10 +21,10 @@ import (
 
 func worldCommand() *cli.Command {
 	return program.Strict(&cli.Command{
-		Name: "world", Usage: "see what the regions have agreed on, and add or remove some", HideHelpCommand: true,
+		Name: "world", Usage: "show the membership, and add or remove regions", HideHelpCommand: true,
 		Commands: []*cli.Command{
 			{
-				Name: "show", Usage: "show which region decides about which handles",
+				Name: "show", Usage: "show which region owns which handles",
 				Description: "Each region is asked at its own address. Exits with 1 if claims are refused in one.",
 				Flags:       []cli.Flag{program.JSONFlag()},
 				Action:      WithStack(showWorld),
@@ -33,13 +33,13 @@ func worldCommand() *cli.Command {
 				Name: "add", Usage: "add a region to topology.yaml, and start it", ArgsUsage: "NAME",
 				Description: "The new region gets a copy of all data. The others serve meanwhile.",
 				Flags: []cli.Flag{program.JSONFlag(), &cli.BoolFlag{
-					Name: "empty", Usage: "delete what is left of the data of a region that was given up by recover",
+					Name: "empty", Usage: "delete the remaining data of a region that was force-removed by recover",
 				}},
 				Action: addRegion,
 			},
 			{
-				Name: "remove", Usage: "mark a region as removed in topology.yaml, and end it", ArgsUsage: "NAME",
-				Description: "It ends when all others have its writes. Its data stays on the disk, and `pangea world add` puts it back.",
+				Name: "remove", Usage: "mark a region as removed in topology.yaml, and decommission it", ArgsUsage: "NAME",
+				Description: "The region exits when all others have its writes. Its data is kept, and `pangea world add` adds it again.",
 				Flags:       []cli.Flag{program.JSONFlag()},
 				Action:      removeRegion,
 			},
@@ -47,14 +47,14 @@ func worldCommand() *cli.Command {
 				Name: "replace", Usage: "give a region empty disks, and a copy of all data", ArgsUsage: "NAME",
 				Description: "If it runs, the others get all its writes first.",
 				Flags: []cli.Flag{program.JSONFlag(), &cli.BoolFlag{
-					Name: "lost", Usage: "the region does not run, and what only it has may be deleted",
+					Name: "lost", Usage: "replace a stopped region, and accept the loss of its unreplicated writes",
 				}},
 				Action: replaceRegion,
 			},
 			{
-				Name: "recover", Usage: "go on without regions that are lost for good", ArgsUsage: "NAME...",
-				Description: "For when too few regions are left to decide about handles: those in topology.yaml then decide\n" +
-					"without the lost ones. If one of these is alive after all, what it decides meanwhile does not count.",
+				Name: "recover", Usage: "force-remove regions that are permanently lost", ArgsUsage: "NAME...",
+				Description: "Use it when the remaining regions have no quorum for handles. They then elect owners without the\n" +
+					"lost regions. If a lost region is still running, the claims and releases that it accepts are void.",
 				Flags:  []cli.Flag{program.JSONFlag()},
 				Action: recoverWorld,
 			},
@@ -62,7 +62,7 @@ func worldCommand() *cli.Command {
 	})
 }
 
-// askedFor bounds the question to one region.
+// worldStatusTimeout bounds the total time for fetching /world from all regions.
 const askedFor = 5 * time.Second
 
 func showWorld(ctx context.Context, c *cli.Command, s *stack.Stack) error {
@@ -74,7 +74,7 @@ func showWorld(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		var w region.WorldStatus
 		switch err := request.Page(ctx, trust.Direct(s.Topology()), "http://"+r.HTTP, "/world", &w); {
 		case err != nil:
-			troubles = append(troubles, fmt.Errorf("%s does not answer: %w", r.Name, err))
+			troubles = append(troubles, fmt.Errorf("%s does not respond: %w", r.Name, err))
 			continue
 		case !w.Decides:
 			troubles = append(troubles, fmt.Errorf("claims in %s get 503: %s", r.Name, w.Reason))
@@ -85,7 +85,7 @@ func showWorld(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	return errors.Join(append(troubles, err)...)
 }
 
-// printWorld shows the latest answer: a region that was cut off may not know it.
+// printWorld prints the response with the highest version, because a partitioned region may report a stale assignment.
 func printWorld(out io.Writer, answers []region.WorldStatus) {
 	if len(answers) == 0 {
 		return
@@ -99,7 +99,7 @@ func printWorld(out io.Writer, answers []region.WorldStatus) {
 	t := table.NewWriter()
 	t.SetOutputMirror(out)
 	t.SetStyle(table.StyleLight)
-	t.AppendHeader(table.Row{"handles of", "shards", "are decided by", "since version"})
+	t.AppendHeader(table.Row{"handles of", "shards", "owner", "since version"})
 	for _, home := range w.Homes {
 		t.AppendRow(table.Row{home.Home, home.Shards, home.Owner, home.Term})
 	}

@@ -20,7 +20,7 @@ import (
 
 // The ports of these worlds are clear of those that other tests draw, 10000 to 20000.
 
-// A world of two gets a third region, and the three agree on who decides about handles. One that is removed leaves
+// A world of two gets a third region, and the three agree on who owns handles. One that is removed leaves
 // its writes to the others, and may come back. When two of three are lost, the last one goes on by a person's word.
 func TestWorld_MembersComeAndGo(t *testing.T) {
 	root := stacktest.BuiltRoot(t, "us", "eu")
@@ -39,7 +39,7 @@ func TestWorld_MembersComeAndGo(t *testing.T) {
 		if err := run(t.Context(), t.Output(), root, words...); err != nil {
 			t.Fatalf("%v: %v", words, err)
 		}
-		for i := range 8 { // each region decides about some of them
+		for i := range 8 { // each region owns some of them
 			if status, answer := claim(t, fmt.Sprintf("%s/handle/%s-%d", us, strings.Join(words, "-"), i)); status >= 300 {
 				t.Errorf("%v has returned, and a claim gets %d: %s", words, status, answer)
 			}
@@ -84,7 +84,7 @@ func TestWorld_MembersComeAndGo(t *testing.T) {
 	bringsBackWhileALinkIsCut(t, root)
 }
 
-// bringsBackWhileALinkIsCut repeats up for a region that died and hears no other one. It serves, but cannot decide about handles.
+// bringsBackWhileALinkIsCut repeats up for a region that died and reaches no other one. It serves, but cannot lead handles.
 func bringsBackWhileALinkIsCut(t *testing.T, root string) {
 	t.Helper()
 	s, err := stack.Open(root)
@@ -110,7 +110,7 @@ func increment(t *testing.T, router string) {
 	response.Body.Close()
 }
 
-// shows waits until a router has the counter from a region, and the world is as it should be, and decides.
+// shows waits until a router has the counter from a region, and the world is as it should be, and accepts claims.
 func shows(t *testing.T, root, router, region string, value int, world string) {
 	t.Helper()
 	for deadline := time.Now().Add(30 * time.Second); ; time.Sleep(100 * time.Millisecond) {
@@ -121,12 +121,12 @@ func shows(t *testing.T, root, router, region string, value int, world string) {
 			return
 		}
 		if time.Now().After(deadline) {
-			t.Fatalf("%s answers %s; the world is %v\n%s", by, counter, shown, out.String())
+			t.Fatalf("%s responds %s; the world is %v\n%s", by, counter, shown, out.String())
 		}
 	}
 }
 
-// counterOf asks a router for the counter, and returns which region answered.
+// counterOf asks a router for the counter, and returns which region responded.
 func counterOf(t *testing.T, router string) (by, answer string) {
 	t.Helper()
 	response, err := http.Get(router + "/counter/a")
@@ -141,7 +141,7 @@ func counterOf(t *testing.T, router string) (by, answer string) {
 	return response.Header.Get("X-Served-By"), string(body)
 }
 
-// Of two regions one is lost. The other decides about its handles too, by the vote of the witness. Then the world gets TLS.
+// Of two regions one is lost. The other owns its handles too, by the vote of the witness. Then the world gets TLS.
 func TestWorld_OneOfTwoGoesOnByTheVoteOfAWitness(t *testing.T) {
 	root := stacktest.BuiltRoot(t, "us", "eu")
 	file := filepath.Join(root, "topology.yaml")
@@ -171,7 +171,7 @@ func TestWorld_OneOfTwoGoesOnByTheVoteOfAWitness(t *testing.T) {
 			time.Sleep(50 * time.Millisecond)
 		}
 	}
-	t.Logf("us decides about all handles after %s", time.Since(begun))
+	t.Logf("us owns all handles after %s", time.Since(begun))
 	becomesSecure(t, root, "http://127.0.0.1:9581")
 }
 

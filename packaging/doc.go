@@ -1,3 +1,4 @@
-// Package packaging has a test, run by `go tool task test:install`, that installs Pangea from source, archive and Debian
-// package, and runs a world with each.
+// Package packaging holds the scripts and systemd units for the release archive and the Debian package. It is not a
+// stable API. Its test, `go tool task test:install`, installs Pangea from source, archive and package, and runs a world
+// with each.
 package packaging

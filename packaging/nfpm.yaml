@@ -9,7 +9,7 @@ maintainer: Pangea <pangea-db@users.noreply.github.com>
 homepage: https://github.com/pangea-db/pangea
 description: |
   database in several regions, each of which takes every write
-  A region answers reads and writes by itself, ships its log to the others, and
+  A region serves reads and writes by itself, ships its log to the others, and
   all of them converge after any partition. Which consistency a write needs is
   chosen for each class of data.
   .

@@ -94,7 +94,7 @@ func use(t *testing.T, pangea func(args ...string) string) {
 	pangea("chaos", "heal")
 }
 
-// count is the value of a counter, as a router answers.
+// count is the value of a counter, as a router responds.
 func count(t *testing.T, method, url string) int {
 	t.Helper()
 	request, err := http.NewRequestWithContext(t.Context(), method, url, nil)

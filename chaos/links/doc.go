@@ -4,11 +4,11 @@
 //	us's applier ──▶ us_eu_nats ──▶ eu's log        data flows eu > us
 //	us's api     ──▶ us_eu_http ──▶ eu's api        data flows eu > us
 //
-// A link is named after who dials: us reads eu by us_eu_*. A one-way partition is named after the
-// data it stops: "us>eu" cuts the links that eu dials. Limits apply to each connection.
+// A link's name begins with the dialing region: us reads eu's data through us_eu_*. A one-way partition is named after
+// the data flow that it stops: "us>eu" cuts the links that eu dials. Bandwidth limits apply per connection.
 //
-// Every call may be repeated. A call that fails may have changed some of its links. After a restart
-// toxiproxy has no links until Lay creates them again.
+// All calls are idempotent. A call that fails may have changed some links. After a restart, toxiproxy has no links
+// until EnsureLinks creates them again.
 //
 // Cutting a connection with data in flight leaks goroutines of toxiproxy in the process that
 // serves it, (*ToxicStub).Run and (*ToxicLink).read: tests must not count them as leaks.

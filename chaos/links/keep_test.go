@@ -44,14 +44,14 @@ func TestKeep_LaysAgainWhatToxiproxyForgot(t *testing.T) {
 	}
 	stop()
 	if err := <-kept; err != nil {
-		t.Errorf("it ends with %v, want nil when it is told to stop", err)
+		t.Errorf("it ends with %v, want nil when it is canceled", err)
 	}
 	if got := said.String(); !strings.Contains(got, "every link is laid") {
 		t.Errorf("it says %q", got)
 	}
 }
 
-// forget deletes a link as a toxiproxy that restarts does.
+// deleteLink deletes a link as a toxiproxy that restarts does.
 func forget(t *testing.T, topo *topology.Topology, link string) {
 	t.Helper()
 	req, err := http.NewRequestWithContext(t.Context(), http.MethodDelete, "http://"+topo.Links.API+"/proxies/"+link, nil)
@@ -64,7 +64,7 @@ func forget(t *testing.T, topo *topology.Topology, link string) {
 	}
 	resp.Body.Close()
 	if resp.StatusCode != http.StatusNoContent {
-		t.Fatalf("toxiproxy answers %s", resp.Status)
+		t.Fatalf("toxiproxy responds %s", resp.Status)
 	}
 	http.DefaultClient.CloseIdleConnections()
 }

@@ -311,7 +311,7 @@ func TestNetwork_SaysWhatIsWrong(t *testing.T) {
 		{"unknown mode", "use refuse or blackhole", n.Partition(t.Context(), "us", "eu", links.BothWays, "melt")},
 		{"impossible jitter", "jitter <= round trip", n.Latency(t.Context(), "us", "eu", time.Second, time.Minute)},
 		{"impossible limit", "a limit of -1 KB/s", n.Limit(t.Context(), "us", "eu", links.OneWay, -1)},
-		{"no toxiproxy", "toxiproxy is not answering on 127.0.0.1:1: run `pangea up`", links.Open(&dead).Lay(t.Context())},
+		{"no toxiproxy", "toxiproxy is not responding on 127.0.0.1:1: run `pangea up`", links.Open(&dead).Lay(t.Context())},
 	}
 	for _, c := range cases {
 		if c.err == nil || !strings.Contains(c.err.Error(), c.want) {

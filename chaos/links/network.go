@@ -14,18 +14,18 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Network is the links of a topology, seen through toxiproxy's API.
+// Network controls the links between regions through toxiproxy's API.
 type Network struct {
 	topo   *topology.Topology
 	client *toxiproxy.Client
 }
 
-// Open is the network of topo. It connects to nothing yet.
+// Open returns the Network for topo. It does not connect to toxiproxy.
 func Open(topo *topology.Topology) *Network {
 	return &Network{topo: topo, client: toxiproxy.NewClient(topo.Links.API)}
 }
 
-// Lay creates every link of the topology that does not exist yet, or only in part.
+// EnsureLinks creates every link of the topology that is missing or incompletely configured.
 func (n *Network) Lay(ctx context.Context) error {
 	proxies, err := n.proxies()
 	if err != nil {
@@ -36,11 +36,11 @@ func (n *Network) Lay(ctx context.Context) error {
 			return err
 		}
 		p := proxies[l.Name()]
-		if p != nil && (p.Enabled || len(p.ActiveToxics) >= 2) { // one that is cut may be disabled, but it has its latency
+		if p != nil && (p.Enabled || len(p.ActiveToxics) >= 2) { // a disabled link with both latency toxics is cut, not incomplete
 			continue
 		}
 		if p != nil {
-			_ = p.Delete() // create fails if it is still there
+			_ = p.Delete() // if the deletion fails, create returns an error
 		}
 		if err := n.create(l); err != nil {
 			return fmt.Errorf("create link %s: %w", l.Name(), err)
@@ -49,10 +49,10 @@ func (n *Network) Lay(ctx context.Context) error {
 	return nil
 }
 
-// keepEvery bounds how long a restarted toxiproxy has no links.
+// maintainInterval is how often MaintainLinks runs, and so bounds how long a restarted toxiproxy has no links.
 const keepEvery = time.Second
 
-// Remove removes links by name, and ends their connections.
+// Remove deletes the named links and closes their connections.
 func (n *Network) Remove(ctx context.Context, names []string) error {
 	proxies, err := n.proxies()
 	if err != nil {
@@ -69,7 +69,7 @@ func (n *Network) Remove(ctx context.Context, names []string) error {
 	return ctx.Err()
 }
 
-// Keep repeats Lay until ctx is done, and writes its result to out whenever that changes.
+// MaintainLinks calls EnsureLinks periodically until ctx is done, and prints the result to out whenever it changes.
 func (n *Network) Keep(ctx context.Context, out io.Writer) error {
 	tick := time.NewTicker(keepEvery)
 	defer tick.Stop()
@@ -93,7 +93,7 @@ func (n *Network) Keep(ctx context.Context, out io.Writer) error {
 	}
 }
 
-// create enables the link only once it has its latency.
+// create adds the proxy for l, and enables it only after its latency is set.
 func (n *Network) create(l topology.Link) error {
 	if l.Listen == "" {
 		return errors.New("topology.yaml gives it no listener")
@@ -109,7 +109,7 @@ func (n *Network) create(l topology.Link) error {
 	return p.Enable()
 }
 
-// between calls do for each link between a and b.
+// forEachBetween calls do for each link between regions a and b.
 func (n *Network) between(ctx context.Context, a, b string, do func(topology.Link, *toxiproxy.Proxy) error) error {
 	for _, name := range []string{a, b} {
 		if known := n.topo.Linked(); !slices.Contains(known, name) {
@@ -125,7 +125,7 @@ func (n *Network) between(ctx context.Context, a, b string, do func(topology.Lin
 	return n.each(ctx, links, do)
 }
 
-// each calls do for each link and its proxy.
+// forEachLink calls do with each link and its proxy, and stops at the first error.
 func (n *Network) each(ctx context.Context, links []topology.Link, do func(topology.Link, *toxiproxy.Proxy) error) error {
 	proxies, err := n.proxies()
 	if err != nil {
@@ -149,7 +149,7 @@ func (n *Network) each(ctx context.Context, links []topology.Link, do func(topol
 func (n *Network) proxies() (map[string]*toxiproxy.Proxy, error) {
 	proxies, err := n.client.Proxies()
 	if transport := (*url.Error)(nil); errors.As(err, &transport) {
-		return nil, fmt.Errorf("toxiproxy is not answering on %s: run `pangea up` (%w)", n.topo.Links.API, transport.Err)
+		return nil, fmt.Errorf("toxiproxy is not responding on %s: run `pangea up` (%w)", n.topo.Links.API, transport.Err)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("list links: %w", err)

@@ -10,7 +10,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Direction is whose data a partition stops.
+// Direction selects whether a fault affects the data flow between two regions in one direction or in both.
 type Direction int
 
 const (
@@ -26,8 +26,8 @@ const (
 	Blackhole Mode = "blackhole" // connections stay open and are accepted, but bytes are dropped
 )
 
-// Partition cuts the links between a and b: all, or with OneWay those that b dials,
-// since they carry a's data.
+// Partition cuts the links between regions a and b. With OneWay it cuts only the links that b dials, which carry a's
+// data.
 func (n *Network) Partition(ctx context.Context, a, b string, d Direction, m Mode) error {
 	if m != Refuse && m != Blackhole {
 		return fmt.Errorf("unknown mode %q: use %s or %s", m, Refuse, Blackhole)
@@ -43,12 +43,13 @@ func (n *Network) Partition(ctx context.Context, a, b string, d Direction, m Mod
 	})
 }
 
-// Heal ends every cut between a and b. Connections that were in a blackhole are closed.
+// Heal ends any partition between regions a and b. It closes connections that were blackholed.
 func (n *Network) Heal(ctx context.Context, a, b string) error {
 	return n.between(ctx, a, b, heal)
 }
 
-// blackhole adds the toxics before it enables a refused link, so that nothing gets through.
+// blackhole makes p drop all bytes. It adds the toxics before it enables a disabled proxy, so that nothing gets
+// through.
 func blackhole(p *toxiproxy.Proxy) error {
 	for _, name := range []string{blackholeUp, blackholeDown} {
 		if has(p, name) {
@@ -76,17 +77,18 @@ func enable(p *toxiproxy.Proxy) error {
 	return p.Enable()
 }
 
-// Restore ends all that was done to the links between a and b: cuts, latencies and limits.
+// Restore removes all partitions, added latency and bandwidth limits between regions a and b.
 func (n *Network) Restore(ctx context.Context, a, b string) error {
 	return n.between(ctx, a, b, n.restore)
 }
 
-// RestoreAll restores every link.
+// RestoreAll removes all injected faults from all links.
 func (n *Network) RestoreAll(ctx context.Context) error {
 	return n.each(ctx, n.topo.AllLinks(), n.restore)
 }
 
-// restore ends the cut last, so that the link has its latency from the first byte on.
+// restore removes all faults from one link. It ends the partition last, so that the first byte already has the right
+// latency.
 func (n *Network) restore(l topology.Link, p *toxiproxy.Proxy) error {
 	return errors.Join(remove(p, limitUp), remove(p, limitDown), n.resetLatency(l, p), heal(l, p))
 }

@@ -24,8 +24,8 @@ type Server struct {
 	serving   sync.WaitGroup
 }
 
-// Serve starts toxiproxy and lays the links of topo. Port 0 is allowed for the
-// API and the listeners: Topology has the addresses in use. Close ends it.
+// Serve starts an in-process toxiproxy and creates the links of topo. Addresses in topo may have port 0;
+// Server.Topology returns the ports chosen. The caller must call Close.
 func Serve(ctx context.Context, topo *topology.Topology) (*Server, error) {
 	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", topo.Links.API)
 	if err != nil {
@@ -40,7 +40,8 @@ func Serve(ctx context.Context, topo *topology.Topology) (*Server, error) {
 	return s, nil
 }
 
-// lay returns topo with the addresses that toxiproxy listens on.
+// createLinks creates the links of topo in the toxiproxy at api, and returns a copy of topo with the actual listen
+// addresses.
 func lay(ctx context.Context, topo *topology.Topology, api string) (*topology.Topology, error) {
 	laid := *topo
 	laid.Links = topology.Links{API: api, Listeners: maps.Clone(topo.Links.Listeners)}
@@ -58,18 +59,18 @@ func lay(ctx context.Context, topo *topology.Topology, api string) (*topology.To
 	return &laid, nil
 }
 
-// Topology is the served topology with every address as it is in use.
+// Topology returns the topology with the addresses that the server actually listens on.
 func (s *Server) Topology() *topology.Topology { return s.topo }
 
-// Close ends the API, every link and every connection through one.
+// Close stops the API server and closes all links and their connections.
 func (s *Server) Close() error {
 	err := errors.Join(s.api.Close(), s.toxiproxy.Collection.Clear())
 	s.serving.Wait()
 	return err
 }
 
-// oneAtATime keeps toxiproxy race-free: it reads a proxy's fields for one
-// request while it changes them for another.
+// serializeRequests makes h handle one request at a time, because toxiproxy has data races between concurrent API
+// requests.
 func oneAtATime(h http.Handler) http.Handler {
 	var mu sync.Mutex
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -46,7 +46,7 @@ func serve(t *testing.T) (*links.Network, *topology.Topology) {
 	return links.Open(server.Topology()), server.Topology()
 }
 
-// clock serves TCP connections until the test ends. To every byte it answers
+// clock serves TCP connections until the test ends. To every byte it responds
 // with the time of its arrival.
 func clock(t *testing.T) string {
 	t.Helper()
@@ -93,12 +93,12 @@ func dial(t *testing.T, topo *topology.Topology, dialer, target string, p topolo
 	return conn, err
 }
 
-// trip is how long a byte took, and the answer to it.
+// trip is how long a byte took, and the response to it.
 type trip struct{ there, back time.Duration }
 
 func (t trip) round() time.Duration { return t.there + t.back }
 
-// ping is one round trip. Silence for the length of patience is context.DeadlineExceeded.
+// ping is one round trip. A timeout returns context.DeadlineExceeded.
 func ping(conn net.Conn, patience time.Duration) (trip, error) {
 	start := time.Now()
 	if err := conn.SetDeadline(start.Add(patience)); err != nil {
@@ -116,7 +116,7 @@ func ping(conn net.Conn, patience time.Duration) (trip, error) {
 	return trip{there: arrival.Sub(start), back: time.Since(arrival)}, err
 }
 
-// flood asks for n answers at once, and returns how long they took to come.
+// flood asks for n responses at once, and returns how long they took to come.
 func flood(t *testing.T, conn net.Conn, n int) time.Duration {
 	t.Helper()
 	start := time.Now()

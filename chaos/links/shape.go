@@ -11,7 +11,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Latency sets the round trip between a and b, plus or minus jitter. Connections stay open.
+// SetLatency sets the round-trip time between regions a and b to rtt ± jitter. Connections stay open.
 func (n *Network) Latency(ctx context.Context, a, b string, rtt, jitter time.Duration) error {
 	if rtt < 0 || jitter < 0 || jitter > rtt {
 		return fmt.Errorf("round trip %v with jitter %v: want 0 <= jitter <= round trip", rtt, jitter)
@@ -19,7 +19,7 @@ func (n *Network) Latency(ctx context.Context, a, b string, rtt, jitter time.Dur
 	return n.between(ctx, a, b, func(_ topology.Link, p *toxiproxy.Proxy) error { return delay(p, rtt, jitter) })
 }
 
-// ResetLatency gives every link the round trip of the topology.
+// ResetLatency restores the configured round-trip time of every link.
 func (n *Network) ResetLatency(ctx context.Context) error {
 	return n.each(ctx, n.topo.AllLinks(), n.resetLatency)
 }
@@ -28,7 +28,7 @@ func (n *Network) resetLatency(l topology.Link, p *toxiproxy.Proxy) error {
 	return delay(p, n.topo.Distance(l.Dialer, l.Target), n.topo.Jitter)
 }
 
-// delay puts half of the round trip on either direction; an odd millisecond goes down.
+// setLatency delays each direction of p by half of rtt. An odd millisecond is added to the downstream direction.
 func delay(p *toxiproxy.Proxy, rtt, jitter time.Duration) error {
 	up, upJitter := rtt.Milliseconds()/2, jitter.Milliseconds()/2
 	down, downJitter := rtt.Milliseconds()-up, jitter.Milliseconds()-upJitter
@@ -37,9 +37,9 @@ func delay(p *toxiproxy.Proxy, rtt, jitter time.Duration) error {
 		replace(p, latencyDown, "latency", toxiproxy.Attributes{"latency": down, "jitter": downJitter}))
 }
 
-// Limit sets how many kilobytes (1,000 bytes) a second each connection carries from a to b, and
-// with BothWays also from b to a. A rate of 0 removes the limit. Unlike a one-way partition, it
-// applies to all that a sends, whoever dialed.
+// LimitBandwidth limits each connection to rate kilobytes (1,000 bytes) per second from a to b, and with BothWays also
+// from b to a. A rate of 0 removes the limit. Unlike a one-way partition, the limit applies to all bytes that a sends,
+// whichever side dialed.
 func (n *Network) Limit(ctx context.Context, a, b string, d Direction, rate int64) error {
 	if rate < 0 {
 		return fmt.Errorf("a limit of %d KB/s: want 0 or more", rate)

@@ -21,13 +21,13 @@ const (
 
 // LinkState is the state of one link.
 type LinkState struct {
-	topology.Link               // Listen is the address in use
-	RTT, Jitter   time.Duration // of a round trip through the link
-	Up, Down      int64         // limits of what the target receives and sends, in KB/s; 0 is none
+	topology.Link               // Link.Listen holds the address that the proxy actually listens on
+	RTT, Jitter   time.Duration // the injected round-trip time and its jitter
+	Up, Down      int64         // bandwidth limits to and from the target, in KB/s; 0 means unlimited
 	Health        Health
 }
 
-// Status is the state of every link of the topology, ordered by name.
+// Status returns the state of every link, ordered by name.
 func (n *Network) Status(ctx context.Context) ([]LinkState, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err

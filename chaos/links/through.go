@@ -8,8 +8,8 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Through has each link connect to another address, which has to pass everything on to the link's Upstream. Its connections
-// end, and faults stay.
+// RedirectUpstreams points each link at address(link), which must forward all traffic to the link's Upstream. Open
+// connections are closed; injected faults remain.
 func (n *Network) Through(ctx context.Context, address func(topology.Link) string) error {
 	return n.each(ctx, n.topo.AllLinks(), func(l topology.Link, p *toxiproxy.Proxy) error {
 		p.Upstream = address(l)

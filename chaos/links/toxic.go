@@ -7,7 +7,8 @@ import (
 	toxiproxy "github.com/Shopify/toxiproxy/v2/client"
 )
 
-// The toxics of a link: *Up change what the dialer sends, *Down what it receives.
+// Names of a link's toxics, toxiproxy's fault filters. "Up" affects the bytes that the dialer sends, "Down" the bytes
+// it receives.
 const (
 	latencyUp     = "latency_up"
 	latencyDown   = "latency_down"
@@ -26,8 +27,8 @@ func add(p *toxiproxy.Proxy, name, kind string, attributes toxiproxy.Attributes)
 	return err
 }
 
-// replace removes and adds: toxiproxy's own update races with the connections
-// that read the toxic.
+// replaceToxic removes the named toxic and adds it again, because toxiproxy's update races with the connections that
+// read the toxic.
 func replace(p *toxiproxy.Proxy, name, kind string, attributes toxiproxy.Attributes) error {
 	if err := remove(p, name); err != nil {
 		return err
@@ -42,7 +43,7 @@ func remove(p *toxiproxy.Proxy, name string) error {
 	return p.RemoveToxic(name)
 }
 
-// has reports whether p had the toxic when it was listed.
+// hasToxic reports whether p had the named toxic when p was fetched from toxiproxy.
 func has(p *toxiproxy.Proxy, name string) bool {
 	return slices.ContainsFunc(p.ActiveToxics, func(t toxiproxy.Toxic) bool { return t.Name == name })
 }

@@ -1,5 +1,5 @@
-// Package script is the language of chaos: one table of verbs, for the command line and for
-// scenario files.
+// Package script parses and runs fault injection commands. The command line and scenario files share one table of
+// verbs.
 //
 //	# A region is lost and comes back.
 //	at 0s   kill eu
@@ -8,8 +8,8 @@
 // A line is a time since the beginning and a command as typed in a shell; # begins a comment.
 // Times do not decrease. There are no loops, conditions or variables.
 //
-// A file is checked whole before its first command runs, and every wrong line is reported.
-// Commands run one at a time, each at its time or as soon as the one before is done. A play ends
-// with its last line, an error or Ctrl-C, and then mends what it broke: links and clocks are as in
-// the topology, parts run. Destroyed data comes back as far as the region's peers have it.
+// The whole file is validated before the first command runs, and every invalid line is reported. Commands run one at a
+// time, each at its scheduled time or as soon as the previous one finishes. After the last line, an error or Ctrl-C,
+// all injected faults are healed: links and clocks are reset, and processes restarted. A destroyed region recovers the
+// data that its peers have.
 package script

@@ -11,14 +11,14 @@ import (
 	"github.com/pangea-db/pangea/chaos"
 )
 
-// mendWithin bounds the mending after a play: a region may have to catch up.
+// healTimeout bounds the healing of faults after a scenario. It is long because a region may have to catch up.
 const mendWithin = 5 * time.Minute
 
-// ErrNotMended is of a part that does not serve again after a play.
+// ErrNotRecovered means that a process did not become ready again after a scenario.
 var ErrNotMended = errors.New("a part does not serve again")
 
-// Play does the steps in order and reports each to out, speed times as fast as written.
-// Before it returns it mends what the steps broke. It is an error if ctx ends it.
+// Play runs the steps in order, with their times divided by speed, and prints each to out. It always heals the injected
+// faults before it returns. Cancellation of ctx is reported as an error.
 func (s *Scenario) Play(ctx context.Context, out io.Writer, speed float64) (err error) {
 	if speed <= 0 {
 		return &chaos.Misuse{Text: fmt.Sprintf("a speed of %v: it must be above 0, 2 is twice as fast", speed)}
@@ -35,7 +35,7 @@ func (s *Scenario) Play(ctx context.Context, out io.Writer, speed float64) (err 
 			return fmt.Errorf("interrupted before %q", step.Command)
 		}
 		if step.act.Fault != nil {
-			faults = append(faults, *step.act.Fault) // it may hold in part even if it fails
+			faults = append(faults, *step.act.Fault) // recorded first, because a failed injection may be partly in effect
 		}
 		err := step.act.Do(ctx)
 		switch {
@@ -53,8 +53,8 @@ func (s *Scenario) Play(ctx context.Context, out io.Writer, speed float64) (err 
 	return nil
 }
 
-// healAll heals the last fault first, and links before parts: a region that starts asks its
-// peers first.
+// healAll heals faults in reverse order. It restarts processes last, because a starting region needs working links to
+// its peers.
 func healAll(ctx context.Context, out io.Writer, faults []chaos.Fault) error {
 	ctx, cancel := context.WithTimeout(ctx, mendWithin)
 	defer cancel()
@@ -74,7 +74,7 @@ func healAll(ctx context.Context, out io.Writer, faults []chaos.Fault) error {
 		}
 	}
 	if len(failed) == 0 && len(faults) > 0 {
-		fmt.Fprintln(out, "what the scenario broke is mended")
+		fmt.Fprintln(out, "all faults of the scenario are healed")
 	}
 	return errors.Join(failed...)
 }

@@ -37,7 +37,7 @@ func TestPlay_OnARealStack(t *testing.T) {
 	count(t, s, http.MethodGet, "", `"value":1`)
 }
 
-// count asks the router near eu for the counter. The answer must have text.
+// count asks the router near eu for the counter. The response must have text.
 func count(t *testing.T, s *stack.Stack, method, path, text string) {
 	t.Helper()
 	req, err := http.NewRequestWithContext(t.Context(), method, "http://"+s.Topology().Regions[1].Router+"/counter/kept"+path, nil)
@@ -55,7 +55,7 @@ func count(t *testing.T, s *stack.Stack, method, path, text string) {
 	}
 }
 
-// Each of the faults is seen from outside, each command is told, and all is whole after it.
+// Each of the faults is seen from outside, each command is printed, and all is whole after it.
 func playLostRegion(t *testing.T, w *chaos.World, s *stack.Stack) {
 	scenario, err := script.Load("../scenarios/lost-region.txt", w)
 	if err != nil {
@@ -80,13 +80,13 @@ func playLostRegion(t *testing.T, w *chaos.World, s *stack.Stack) {
 	for _, step := range scenario.Steps {
 		var found bool
 		if _, rest, found = strings.Cut(rest, step.Command+": "); !found {
-			t.Errorf("%q was not told, or not in its turn", step.Command)
+			t.Errorf("%q was not printed, or not in its turn", step.Command)
 		}
 	}
 	whole(t, w)
 }
 
-// watch looks at the conditions until the returned function is called, which tells which
+// watch looks at the conditions until the returned function is called, which reports which
 // of them were ever true.
 func watch(t *testing.T, conditions map[string]func() bool) func() map[string]bool {
 	ctx, stop := context.WithCancel(t.Context())
@@ -109,7 +109,7 @@ func watch(t *testing.T, conditions map[string]func() bool) func() map[string]bo
 	}
 }
 
-// told calls then once text was written to it.
+// triggerWriter calls then once text was written to it.
 type told struct {
 	strings.Builder
 	text string

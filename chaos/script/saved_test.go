@@ -40,7 +40,7 @@ func restoreSaved(t *testing.T, w *chaos.World, s *stack.Stack) {
 	}
 }
 
-// refused has eu write. It returns the answer if eu does not.
+// refused has eu write. It returns the response if eu does not.
 func refused(t *testing.T, w *chaos.World, path string) string {
 	t.Helper()
 	resp, err := http.Post("http://"+w.Topology.Regions[1].HTTP+path, "", nil)
@@ -49,7 +49,7 @@ func refused(t *testing.T, w *chaos.World, path string) string {
 	}
 	defer resp.Body.Close()
 	if resp.StatusCode != http.StatusOK {
-		return "eu answers " + resp.Status
+		return "eu responds " + resp.Status
 	}
 	return ""
 }

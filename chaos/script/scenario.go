@@ -12,26 +12,26 @@ import (
 	"github.com/pangea-db/pangea/internal/textfile"
 )
 
-// Scenario is a file that was read and found right.
+// Scenario is a parsed and validated scenario file.
 type Scenario struct {
-	Title string    // its first comment
-	Load  string    // what follows "load": clients that "pangea nemesis" adds to the scenario
-	Steps []Step    // in the order of their times
-	GoOn  bool      // after a step that fails, such as one that suspends what is dead
-	Ended time.Time // when the last step of Play was done, and before anything was mended
+	Title string    // the first comment in the file
+	Load  string    // the arguments of the "load" line: the client load that "pangea nemesis" runs
+	Steps []Step    // the steps in chronological order
+	GoOn  bool      // whether Play continues after a step fails
+	Ended time.Time // when Play finished the last step, before healing began
 }
 
-// Step is one line.
+// Step is one timed command of a scenario.
 type Step struct {
-	At      time.Duration // after the beginning
-	Command string        // as written, in single spaces
-	Done    bool          // by Play
+	At      time.Duration // time since the start of the scenario
+	Command string        // the command text, with white space normalized
+	Done    bool          // whether Play has run the step successfully
 	act     chaos.Act
 	place   string // file:line
 }
 
-// Load reads the file at path, for a world to be played in. It changes nothing there, and
-// an error names every wrong line.
+// Load parses the scenario file at path and validates it against w, without running anything. The error lists every
+// invalid line.
 func Load(path string, w *chaos.World) (*Scenario, error) {
 	text, err := textfile.Read(path)
 	if err != nil {
@@ -40,7 +40,7 @@ func Load(path string, w *chaos.World) (*Scenario, error) {
 	return Parse(path, string(text), w)
 }
 
-// Parse is Load for a text. Errors call it name.
+// Parse is like Load, but takes the scenario as text. name is the file name used in errors.
 func Parse(name, text string, w *chaos.World) (*Scenario, error) {
 	s, wrong := &Scenario{}, []string{}
 	for i, content := range strings.Split(text, "\n") {
@@ -60,7 +60,7 @@ func Parse(name, text string, w *chaos.World) (*Scenario, error) {
 
 const example = "at 30s partition us eu"
 
-// add reads one line of the file.
+// parseLine parses one line of a scenario file and adds it to s.
 func (s *Scenario) add(w *chaos.World, place, text string) error {
 	command, comment, _ := strings.Cut(text, "#")
 	if s.Title == "" && len(s.Steps) == 0 {
@@ -92,7 +92,7 @@ func (s *Scenario) add(w *chaos.World, place, text string) error {
 	return nil
 }
 
-// parse reads a command as it stands in a file.
+// parseCommand parses the verb, arguments and flags of one step.
 func parse(w *chaos.World, words []string) (act chaos.Act, err error) {
 	root := Strict(&cli.Command{
 		Name: "chaos",
@@ -106,7 +106,7 @@ func parse(w *chaos.World, words []string) (act chaos.Act, err error) {
 	return act, root.Run(context.Background(), append([]string{root.Name}, words...))
 }
 
-// String is the timeline, with what each step makes true.
+// String lists the time, command and effect of each step.
 func (s *Scenario) String() string {
 	var b strings.Builder
 	if s.Title != "" {

@@ -15,7 +15,7 @@ import (
 
 const redraw = 200 * time.Millisecond
 
-// show prints each step as it is done and, on a terminal, a countdown to the next.
+// progressDisplay prints each finished step and, on a terminal, a countdown to the next step.
 type show struct {
 	scenario *Scenario
 	speed    float64
@@ -37,12 +37,12 @@ func newShow(out io.Writer, s *Scenario, speed float64) *show {
 	return sh
 }
 
-// after is the time from the beginning to step i.
+// stepOffset returns the time from the start of the scenario to step i, adjusted for the playback speed.
 func (sh *show) after(i int) time.Duration {
 	return time.Duration(float64(sh.scenario.Steps[i].At) / sh.speed)
 }
 
-// until waits for the time of step i.
+// waitForStep waits until step i is due.
 func (sh *show) until(ctx context.Context, i int) error {
 	command, due := sh.scenario.Steps[i].Command, sh.begun.Add(sh.after(i))
 	if left := time.Until(due); sh.bar == nil && left > time.Second {
@@ -56,7 +56,7 @@ func (sh *show) until(ctx context.Context, i int) error {
 		wait := left
 		if sh.bar != nil {
 			sh.bar.Describe(fmt.Sprintf("next in %.0fs: %s", left.Seconds(), command))
-			_ = sh.bar.Set64(min(int64(time.Since(sh.begun)), sh.bar.GetMax64()-1)) // a full bar would end
+			_ = sh.bar.Set64(min(int64(time.Since(sh.begun)), sh.bar.GetMax64()-1)) // the bar would stop rendering at its maximum
 			wait = min(left, redraw)
 		}
 		if err := chaos.Wait(ctx, wait); err != nil {
@@ -65,7 +65,7 @@ func (sh *show) until(ctx context.Context, i int) error {
 	}
 }
 
-// done tells what is true after step i, and when that was.
+// printStep prints the elapsed time and the effect of step i.
 func (sh *show) done(i int) {
 	sh.clear()
 	step := sh.scenario.Steps[i]
@@ -74,6 +74,6 @@ func (sh *show) done(i int) {
 
 func (sh *show) clear() {
 	if sh.bar != nil {
-		_ = sh.bar.Clear() // it is only a picture
+		_ = sh.bar.Clear() // a failure is only cosmetic
 	}
 }

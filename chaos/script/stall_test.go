@@ -49,10 +49,10 @@ func quick(t *testing.T, w *chaos.World, mode string, least time.Duration) strin
 	return ""
 }
 
-// patience is how long an answer is waited for.
+// responseTimeout bounds the wait for a response.
 const patience = 300 * time.Millisecond
 
-// took is how long eu takes to answer.
+// took is how long eu takes to respond.
 func took(t *testing.T, w *chaos.World, method, path string) time.Duration {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)

@@ -11,42 +11,42 @@ import (
 	"github.com/pangea-db/pangea/chaos"
 )
 
-// reader reads what follows a verb.
+// argsParser turns the arguments and flags of a verb into an action.
 type reader func(w *chaos.World, words []string, c *cli.Command) (chaos.Act, error)
 
-// verb is one word of the language.
+// verb defines one chaos subcommand, such as "partition".
 type verb struct {
 	name, words, usage string
 	flags              []cli.Flag
 	read               reader
 }
 
-// verbs makes the table anew: a flag remembers what it was set to.
+// verbs returns a new table of verbs on each call, because flags keep their parsed values.
 func verbs() []verb {
 	mode := &cli.StringFlag{Name: "mode", Usage: "refuse: connections are closed and refused; blackhole: they stay open, and bytes are dropped", Value: "refuse"}
-	hang := &cli.StringFlag{Name: "mode", Usage: "write: nothing is committed; answer: it is committed, and the region is not told; slow: each commit takes 100 ms more", Value: "write"}
-	jitter := &cli.StringFlag{Name: "jitter", Usage: "plus or minus, on the round trip (default: the topology's)"}
-	machine := &cli.BoolFlag{Name: "machine", Usage: "the stream too, and start the region again"}
-	damage := &cli.StringFlag{Name: "mode", Usage: "delete it; cut: it loses its last bytes; garble: a byte is wrong; old: it is as it was saved", Value: "delete"}
-	within := &cli.DurationFlag{Name: "within", Usage: "go on after this `TIME` at the latest", Value: 10 * time.Second}
-	now := &cli.BoolFlag{Name: "now", Usage: "do not wait until it serves"}
+	hang := &cli.StringFlag{Name: "mode", Usage: "write: nothing is committed; answer: commits are durable, but not acknowledged; slow: each commit takes 100 ms more", Value: "write"}
+	jitter := &cli.StringFlag{Name: "jitter", Usage: "random variation of the round-trip time (default: the topology's)"}
+	machine := &cli.BoolFlag{Name: "machine", Usage: "also restore the stream, and restart the region"}
+	damage := &cli.StringFlag{Name: "mode", Usage: "delete: remove the stream; cut: truncate it; garble: corrupt a byte; old: restore the saved copy", Value: "delete"}
+	within := &cli.DurationFlag{Name: "within", Usage: "stop waiting after this `TIME`", Value: 10 * time.Second}
+	now := &cli.BoolFlag{Name: "now", Usage: "do not wait until the process is ready"}
 	return []verb{
 		{"partition", "A B | 'A>B' | A", "cut the links between two regions, in one direction, or of one region", []cli.Flag{mode}, faultOf((*chaos.World).Partition)},
 		{"latency", "A B RTT | reset", "set the round trip between two regions", []cli.Flag{jitter}, latency},
 		{"bandwidth", "A B RATE | 'A>B' RATE | A RATE", "limit the rate of each connection, such as 512KB/s", nil, fault((*chaos.World).Bandwidth)},
 		{"skew", "REGION TIME", "set a region's clock ahead, or behind by -200ms", nil, fault((*chaos.World).Skew)},
-		{"stall", "REGION", "have the commits of a region's database hang, while reads go on", []cli.Flag{hang}, faultOf((*chaos.World).Stall)},
+		{"stall", "REGION", "block the commits of a region's database; reads continue", []cli.Flag{hang}, faultOf((*chaos.World).Stall)},
 		{"heal", "[A B | A]", "undo all changes to links, clocks and commits: of two regions, of one, or of all", nil, mend((*chaos.World).Heal)},
 		{"kill", "PART", "kill -9 a region, or its database, or its router", nil, fault((*chaos.World).Kill)},
-		{"pause", "PART", "suspend it (kill -STOP): it keeps its connections and does not answer", nil, fault((*chaos.World).Pause)},
+		{"pause", "PART", "suspend a process (kill -STOP): it keeps its connections and does not respond", nil, fault((*chaos.World).Pause)},
 		{"destroy", "REGION", "kill a region and its Postgres, and delete their data", nil, fault((*chaos.World).Destroy)},
-		{"save", "REGION", "keep a copy of a region's disks as they are at this moment", nil, mend((*chaos.World).Save)},
-		{"restore", "REGION", "put the saved database back under the running region", []cli.Flag{machine}, restore},
-		{"harm", "REGION", "kill a region, harm its stream on disk, and start it again", []cli.Flag{damage}, faultOf((*chaos.World).Harm)},
-		{"fill", "REGION", "have no room left on the disk of a region's database, if that has one of its own, as in `pangea nemesis`", nil, fault((*chaos.World).Fill)},
+		{"save", "REGION", "make a point-in-time copy of a region's database and stream", nil, mend((*chaos.World).Save)},
+		{"restore", "REGION", "restore the saved database while the region runs", []cli.Flag{machine}, restore},
+		{"harm", "REGION", "kill a region, damage its stream files, and restart it", []cli.Flag{damage}, faultOf((*chaos.World).Harm)},
+		{"fill", "REGION", "fill the disk of a region's database; needs a dedicated disk, as in `pangea nemesis`", nil, fault((*chaos.World).Fill)},
 		{"swap", "REGION [PROGRAM]", "run a region with another build of its program, or with its own again", nil, fault((*chaos.World).Swap)},
-		{"await", "REGION STATE", "wait until a region is ready, unready, joins, salvages or is behind", []cli.Flag{within}, await},
-		{"start", "PART", "start or resume it, and wait until it serves", []cli.Flag{now}, start},
+		{"await", "REGION STATE", "wait until a region is in a state: ready, unready, joins (installs a snapshot), salvages (replays its own log) or behind", []cli.Flag{within}, await},
+		{"start", "PART", "start or resume a process, and wait until it is ready", []cli.Flag{now}, start},
 		{"resume", "PART", "the same as start", []cli.Flag{now}, start},
 	}
 }
@@ -58,7 +58,7 @@ func fault(read func(*chaos.World, []string) (chaos.Fault, error)) reader {
 	}
 }
 
-// faultOf is for faults that have a mode.
+// faultParserWithMode is like faultParser, for faults that take the -mode flag.
 func faultOf(read func(w *chaos.World, words []string, mode string) (chaos.Fault, error)) reader {
 	return func(w *chaos.World, words []string, c *cli.Command) (chaos.Act, error) {
 		f, err := read(w, words, c.String("mode"))
@@ -94,8 +94,8 @@ func start(w *chaos.World, words []string, c *cli.Command) (chaos.Act, error) {
 	return w.Start(words)
 }
 
-// Commands are the verbs as commands of a program. Each reads its words for a world, and
-// passes take what they mean.
+// Commands returns one CLI command per verb. Each command calls world to open the stack, parses its arguments into an
+// action, and passes the action to handle.
 func Commands(world func(context.Context, *cli.Command) (*chaos.World, error), take func(context.Context, *cli.Command, chaos.Act) error) []*cli.Command {
 	var commands []*cli.Command
 	for _, v := range verbs() {
@@ -118,7 +118,7 @@ func Commands(world func(context.Context, *cli.Command) (*chaos.World, error), t
 	return commands
 }
 
-// Strict answers a wrong verb or flag with one sentence instead of a page of help.
+// WithShortUsageErrors makes root report an unknown verb or flag in one sentence instead of a page of help.
 func Strict(root *cli.Command) *cli.Command {
 	root.Action = noVerb
 	for _, c := range append(root.Commands, root) {

@@ -1,5 +1,4 @@
-// Command chaos breaks the local stack and mends it.
-// It is `pangea chaos` as a program of its own.
+// Command chaos injects faults into the local stack and heals them. It is a standalone build of `pangea chaos`.
 package main
 
 import (

@@ -1,5 +1,4 @@
-// Command gen drives a seeded load against Pangea and checks what became of it.
-// It is `pangea gen` as a program of its own.
+// Command gen generates a reproducible load and checks the results. It is a standalone build of `pangea gen`.
 package main
 
 import (

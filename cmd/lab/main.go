@@ -1,4 +1,4 @@
-// Command lab runs the local stack and what is done with it. Its commands are those of `pangea`.
+// Command lab runs the local stack and the experiments. All its commands are also available in `pangea`.
 package main
 
 import (

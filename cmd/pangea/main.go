@@ -1,5 +1,5 @@
-// Command pangea is region, router, load, faults, experiments, and the world on this machine,
-// in one program.
+// Command pangea contains all of Pangea: the servers, the operator's commands, the local stack, and the tools for load,
+// faults and experiments. The packages below cmd are not a stable API.
 package main
 
 import (

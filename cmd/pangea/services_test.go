@@ -14,7 +14,7 @@ import (
 	"github.com/pangea-db/pangea/internal/testkit/porttest"
 )
 
-// Each service listens where topology.yaml has it listen, whatever address others dial, and tells systemd when it does.
+// Each service listens where topology.yaml has it listen, whatever address others dial, and notifies systemd when it does.
 func TestServices_ListenBehindAnotherAddress(t *testing.T) {
 	systemd, err := net.ListenUnixgram("unixgram", &net.UnixAddr{Name: filepath.Join(t.TempDir(), "notify"), Net: "unixgram"})
 	if err != nil {
@@ -48,7 +48,7 @@ func TestServices_ListenBehindAnotherAddress(t *testing.T) {
 			_ = systemd.SetReadDeadline(time.Now().Add(30 * time.Second))
 			told := make([]byte, 100)
 			if n, err := systemd.Read(told); string(told[:n]) != "READY=1" {
-				t.Errorf("systemd was told %q, %v", told[:n], err)
+				t.Errorf("systemd received %q, %v", told[:n], err)
 			}
 			if err := probe.Ask(t.Context(), "http://"+own+"/metrics"); err != nil && strings.Contains(err.Error(), "refused") {
 				t.Errorf("nobody listens on %s: %v", own, err)

@@ -23,16 +23,16 @@ const description = `In an empty folder:
   pangea demo                        start three regions, and take a tour in the browser
   pangea up                          start three regions, their routers and databases
   curl -X POST localhost:8081/counter/a/incr
-  pangea chaos partition us eu       pull a plug
+  pangea chaos partition us eu       cut the network between two regions
   pangea chaos heal
-  pangea verify                      are all regions equal?
+  pangea verify                      check that all regions have the same data
   pangea clean                       stop it all, and delete it
 
-What runs is described by topology.yaml, which up writes if there is none. If it names other machines,
-status, verify, drain, world show and cert are for the world that runs there.`
+topology.yaml describes the world; up writes it if it is missing. If it names other machines,
+status, verify, drain, erase, stock, cert and world show act on the world deployed there.`
 
-// called is the command of a name by which the program can be called: up makes links of these
-// names in .pangea/bin, and starts the parts of the stack by them.
+// commandForName returns the command to run when the executable is invoked as name. `pangea up` creates symlinks with
+// these names in .pangea/bin, and starts the stack's processes through them.
 func called(name string) *cli.Command {
 	switch name {
 	case "region":
@@ -53,7 +53,7 @@ func called(name string) *cli.Command {
 	return pangea()
 }
 
-// pangea is the whole tree.
+// rootCommand returns the pangea command with all its subcommands.
 func pangea() *cli.Command {
 	return program.Strict(&cli.Command{
 		Name:                  "pangea",
@@ -86,7 +86,7 @@ func group(name, usage string, commands []*cli.Command) *cli.Command {
 	return program.Strict(&cli.Command{Name: name, Usage: usage, HideHelpCommand: true, Commands: commands})
 }
 
-// withoutRoot takes a flag away that the whole program has.
+// withoutRootFlag removes c's own -root flag, because the top-level command already defines it.
 func withoutRoot(c *cli.Command) *cli.Command {
 	c.Flags = slices.DeleteFunc(c.Flags, func(f cli.Flag) bool { return f.Names()[0] == "root" })
 	return c

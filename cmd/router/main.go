@@ -1,5 +1,4 @@
-// Command router sends the clients of one place to their nearest ready region.
-// It is `pangea router` as a program of its own.
+// Command router proxies client requests to the nearest ready region. It is a standalone build of `pangea router`.
 package main
 
 import (

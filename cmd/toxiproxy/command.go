@@ -1,5 +1,5 @@
-// Package toxiproxy has the command that runs toxiproxy, which makes the distances and the
-// faults between regions on one machine.
+// Package toxiproxy implements `pangea toxiproxy-server`, which simulates network latency and faults between regions on
+// one machine.
 package toxiproxy
 
 import (
@@ -16,21 +16,21 @@ import (
 	"github.com/urfave/cli/v3"
 )
 
-// New returns the command. It has the flags of toxiproxy's own server.
+// New returns the toxiproxy-server command, which accepts the same flags as the upstream program.
 func New() *cli.Command {
 	return &cli.Command{
 		Name:  "toxiproxy-server",
-		Usage: "run the links between regions: the server of toxiproxy",
+		Usage: "run toxiproxy, which simulates the network between regions",
 		Description: "It starts with no links: `pangea up` and `pangea chaos lay` make them, by its HTTP API.\n" +
 			"LOG_LEVEL bounds what it logs: trace, debug, info, warn or error.",
 		HideVersion: true,
 		Flags: []cli.Flag{
-			&cli.StringFlag{Name: "host", Usage: "of the API", Value: "localhost"},
-			&cli.StringFlag{Name: "port", Usage: "of the API", Value: "8474"},
+			&cli.StringFlag{Name: "host", Usage: "host of the API", Value: "localhost"},
+			&cli.StringFlag{Name: "port", Usage: "port of the API", Value: "8474"},
 			&cli.StringFlag{Name: "config", Usage: "JSON `FILE` with proxies to begin with"},
 			&cli.Int64Flag{Name: "seed", Usage: "accepted, and without effect, as in toxiproxy itself"},
-			&cli.BoolFlag{Name: "runtime-metrics", Usage: "show those of Go at /metrics"},
-			&cli.BoolFlag{Name: "proxy-metrics", Usage: "show those of the proxies at /metrics"},
+			&cli.BoolFlag{Name: "runtime-metrics", Usage: "serve Go runtime metrics at /metrics"},
+			&cli.BoolFlag{Name: "proxy-metrics", Usage: "serve proxy metrics at /metrics"},
 			&cli.BoolFlag{Name: "version", Usage: "print toxiproxy's version, and exit"},
 		},
 		Action: run,
@@ -67,7 +67,7 @@ func run(ctx context.Context, c *cli.Command) error {
 	return nil
 }
 
-// logger writes everything, or from the level of LOG_LEVEL on.
+// logger returns a logger with the level in $LOG_LEVEL. By default it logs everything.
 func logger() zerolog.Logger {
 	log := zerolog.New(os.Stdout).With().Timestamp().Logger()
 	level, err := zerolog.ParseLevel(cmp.Or(os.Getenv("LOG_LEVEL"), "trace"))

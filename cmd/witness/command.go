@@ -1,4 +1,4 @@
-// Package witness has the command that votes in a world of two regions.
+// Package witness implements `pangea witness`, the third voter in the leader elections of a world with two regions.
 package witness
 
 import (
@@ -15,16 +15,16 @@ import (
 	"github.com/pangea-db/pangea/region/witness"
 )
 
-// New returns the command.
+// New returns the witness command.
 func New() *cli.Command {
 	return &cli.Command{
 		Name:  "witness",
-		Usage: "vote in a world of two regions, so that one can decide about handles without the other",
+		Usage: "run the third voter of a world with two regions, so that handles can fail over",
 		Description: "Run it at a third place, from which both regions can be reached. It stores no data but its vote. It\n" +
-			"listens on the addresses under witness in topology.yaml; GET /world tells what has been agreed on.",
+			"listens on the addresses under witness in topology.yaml; GET /world shows the elected owners of handles.",
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "topology", Usage: "`file` that describes the world", Value: "topology.yaml"},
-			&cli.BoolFlag{Name: "named-hosts", Usage: "every part is on the host of its name, as in containers", Sources: cli.EnvVars("PANGEA_NAMED_HOSTS")},
+			&cli.BoolFlag{Name: "named-hosts", Usage: "use process names as host names, as in containers", Sources: cli.EnvVars("PANGEA_NAMED_HOSTS")},
 			&cli.StringFlag{Name: "data", Usage: "`directory` for the vote", Value: ".pangea/witness", Sources: cli.EnvVars("PANGEA_DATA")},
 			&cli.StringFlag{Name: "log-level", Usage: "debug, info, warn or error", Value: "info", Sources: cli.EnvVars("PANGEA_LOG_LEVEL")},
 		},

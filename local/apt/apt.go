@@ -10,8 +10,7 @@ import (
 	"github.com/pangea-db/pangea/local/process"
 )
 
-// Install adds the packages to the system, from what its package lists know. What is
-// installed already stays as it is.
+// Install updates the package lists and installs the packages with apt-get. It needs root.
 func Install(ctx context.Context, packages ...string) error {
 	if !Allowed() {
 		return fmt.Errorf("%s must be installed, and only root can do so by apt-get: install it and repeat", strings.Join(packages, " "))
@@ -22,7 +21,7 @@ func Install(ctx context.Context, packages ...string) error {
 	return run(ctx, "", append([]string{"install", "-q", "-y", "--no-install-recommends"}, packages...)...)
 }
 
-// Allowed reports whether this process may install packages here.
+// CanInstall reports whether apt-get exists and this process runs as root.
 func Allowed() bool {
 	_, err := exec.LookPath("apt-get")
 	return err == nil && os.Geteuid() == 0

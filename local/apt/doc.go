@@ -1,3 +1,3 @@
-// Package apt installs Debian packages, or unpacks their files without installing them. Without the
-// rights to do so, its error says what to install by hand.
+// Package apt installs Debian packages, or unpacks them without installing. If it lacks the privileges, its errors say
+// what to install by hand.
 package apt

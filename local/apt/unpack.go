@@ -12,10 +12,8 @@ import (
 	"github.com/pangea-db/pangea/local/process"
 )
 
-// Unpack puts a package's files below dir, all or none, and changes nothing else: no
-// service of the package is started, and nobody needs to be root where the package lists
-// are there. What the package depends on is not unpacked. A dir that is there stays as it
-// is.
+// Unpack downloads the named package, without its dependencies, and atomically extracts it to dir. An existing dir is
+// left unchanged. Unpack starts no services, and does not need root if the package lists are present.
 func Unpack(ctx context.Context, dir, name string) (err error) {
 	if _, err := exec.LookPath("apt-get"); err != nil {
 		return fmt.Errorf("%s must be installed, and there is no apt-get to fetch it with: install it and repeat", name)
@@ -27,7 +25,7 @@ func Unpack(ctx context.Context, dir, name string) (err error) {
 	}
 	work, err := os.MkdirTemp(filepath.Dir(dir), name+"-*")
 	if err != nil {
-		return fmt.Errorf("make room for %s: %w", name, err)
+		return fmt.Errorf("create a directory for %s: %w", name, err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(work)) }()
 	if err := run(ctx, work, "download", "-q", name); err != nil {

@@ -15,16 +15,16 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// Subject is that of a holder's certificate.
+// Subject returns the X.509 subject of h's certificate, in OpenSSL notation.
 func Subject(h trust.Holder) string { return fmt.Sprintf("/OU=pangea-%s/CN=%s", h.Kind, h.Name) }
 
-// Signs reports whether the authority's key is in the directory.
+// CanSign reports whether the directory contains the CA's private key.
 func (d Directory) Signs() bool {
 	_, err := os.Stat(trust.AuthorityKeyFile(d.path))
 	return !errors.Is(err, fs.ErrNotExist)
 }
 
-// Request says what to ask another authority for.
+// DescribeSigningRequest describes the certificate that an external CA must issue for h.
 func (d Directory) Request(h trust.Holder, hosts []string) string {
 	usages := "clientAuth"
 	if h.Serves() {
@@ -33,7 +33,7 @@ func (d Directory) Request(h trust.Holder, hosts []string) string {
 	return fmt.Sprintf("%s: subject %s, extended key usage %s", trust.CertificateFile(d.path, h), Subject(h), usages)
 }
 
-// Find returns the certificate that List has under a name.
+// Find returns the certificate with the given holder name, such as "region-us".
 func (d Directory) Find(name string) (Certificate, error) {
 	list, err := d.List()
 	if err != nil {
@@ -56,14 +56,14 @@ var (
 	hostName   = regexp.MustCompile(`^(\*\.)?[\w-]+(\.[\w-]+)*$`)
 )
 
-// Issue makes the first certificate of a person.
+// Issue creates a client certificate for a person or application. It fails if one exists already.
 func (d Directory) Issue(role, name string, life time.Duration) (Certificate, error) {
 	h := trust.Holder{Kind: trust.Kind(role), Name: name}
 	if h.Serves() || h.Role() == trust.Nobody {
 		return Certificate{}, fmt.Errorf("there is no role %q: use reader, writer or operator", role)
 	}
 	if !personName.MatchString(name) {
-		return Certificate{}, fmt.Errorf("name %q: want up to 64 letters, digits and _ . @ -", name)
+		return Certificate{}, fmt.Errorf("name %q: want up to 64 characters of A-Z a-z 0-9 _ . @ -", name)
 	}
 	if _, err := os.Stat(trust.CertificateFile(d.path, h)); err == nil {
 		return Certificate{}, fmt.Errorf("%s has a certificate: `pangea cert renew %[1]s` makes a new one", h)
@@ -71,7 +71,8 @@ func (d Directory) Issue(role, name string, life time.Duration) (Certificate, er
 	return d.Renew(Certificate{Holder: h}, nil, life)
 }
 
-// Renew replaces a certificate and its key. The new one has the hosts of the former, those of topology.yaml, and more.
+// Renew replaces previous with a new certificate and key. The new certificate covers the hosts of previous, the
+// holder's hosts in topology.yaml, and extraHosts.
 func (d Directory) Renew(former Certificate, more []string, life time.Duration) (Certificate, error) {
 	for _, host := range more {
 		if net.ParseIP(host) == nil && !hostName.MatchString(host) {
@@ -95,7 +96,7 @@ func (d Directory) Renew(former Certificate, more []string, life time.Duration) 
 	return next, err
 }
 
-// Revoke adds a certificate to those that are refused, unless it is among them.
+// Revoke adds c to the revocation list. It is idempotent.
 func (d Directory) Revoke(c Certificate) error {
 	if c.Serial == "" {
 		return fmt.Errorf("%s is %s: write the serial number into %s by hand", c.File, c.State, trust.RevokedFile(d.path))
@@ -112,7 +113,7 @@ func (d Directory) Revoke(c Certificate) error {
 		lines = append(lines, '\n')
 	}
 	lines = fmt.Appendf(lines, "%s # %s, expires %s\n", c.ID, c.Name, c.Expires.Format(time.DateOnly))
-	// Parts read it meanwhile, perhaps as another user.
+	// Replace the file atomically and keep it world-readable: running servers read it, possibly as another user.
 	if err := errors.Join(os.WriteFile(file+".next", lines, 0o644), os.Chmod(file+".next", 0o644)); err != nil {
 		return err
 	}

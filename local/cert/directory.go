@@ -20,35 +20,35 @@ type State string
 
 const (
 	Valid     State = "valid"
-	Due       State = "due" // valid, and to be renewed
+	Due       State = "due" // still valid, but close to expiry
 	Expired   State = "expired"
 	Revoked   State = "revoked"
 	Invalid   State = "invalid"
-	WrongHost State = "wrong-host" // other parts accept it, and clients do not
-	Missing   State = "missing"    // a part of the world has none
+	WrongHost State = "wrong-host" // lacks the server's host name: peers accept it, clients do not
+	Missing   State = "missing"    // a server in topology.yaml has no certificate file
 )
 
-// Certificate describes a file of the directory.
+// Certificate describes one certificate file in a Directory.
 type Certificate struct {
 	Name    string    `json:"holder"`
 	File    string    `json:"file"`
 	Serial  string    `json:"serial,omitempty"`
 	Hosts   []string  `json:"hosts,omitempty"`
-	Expires time.Time `json:"expires,omitzero"` // the earliest date of its chain
+	Expires time.Time `json:"expires,omitzero"` // the earliest expiry in the certificate chain
 	State   State     `json:"state"`
-	Reason  string    `json:"reason,omitempty"` // why it cannot be used, or which authority limits it
+	Reason  string    `json:"reason,omitempty"` // why the certificate is unusable, or which CA expires before it
 
-	Holder trust.Holder `json:"-"` // zero for an authority
-	ID     string       `json:"-"` // what names it in the file revoked
+	Holder trust.Holder `json:"-"` // the zero value for a CA certificate
+	ID     string       `json:"-"` // the certificate's identifier in the revocation list
 }
 
-// Directory is that of the key trust.
+// Directory is the credentials directory named by the "trust" key of topology.yaml.
 type Directory struct {
 	world *topology.Topology
 	path  string
 }
 
-// Open returns the directory of a world. It reads nothing.
+// Open returns the credentials directory of world without reading it. It fails if world does not use TLS.
 func Open(world *topology.Topology) (Directory, error) {
 	if world.Trust == "" {
 		return Directory{}, errors.New("this world has no TLS: write trust: DIRECTORY in topology.yaml, such as trust: credentials, and repeat this; on one machine `pangea up --secure` does it all")
@@ -56,7 +56,7 @@ func Open(world *topology.Topology) (Directory, error) {
 	return Directory{world, world.TrustDir()}, nil
 }
 
-// List returns the authorities, and then the certificates that are there or that the world needs, by name.
+// List returns the CA certificates, followed by all existing or required certificates, sorted by name.
 func (d Directory) List() ([]Certificate, error) {
 	t, err := trust.Open(trust.In(d.world, trust.Holder{}))
 	if err != nil {
@@ -73,7 +73,7 @@ func (d Directory) List() ([]Certificate, error) {
 	return list, err
 }
 
-// holders are the parts of the world, and those that files are named after.
+// holders returns, by name, the servers in topology.yaml and the holders of all existing certificate files.
 func (d Directory) holders() (map[string]trust.Holder, error) {
 	holders := map[string]trust.Holder{}
 	files, err := os.ReadDir(filepath.Dir(trust.CertificateFile(d.path, trust.Holder{})))
@@ -111,7 +111,7 @@ func (d Directory) inspect(t *trust.Trust, h trust.Holder) Certificate {
 	return c
 }
 
-// of adds what is known of a certificate and its chain.
+// withDetails returns c with the serial number, hosts, expiry and state taken from x.
 func (c Certificate) of(x trust.Description) Certificate {
 	c.Serial, c.ID, c.Expires, c.Hosts, c.State = trust.Serial(x.Leaf), trust.Identifier(x.Leaf), x.Limit.NotAfter, x.Leaf.DNSNames, Valid
 	for _, ip := range x.Leaf.IPAddresses {
@@ -131,7 +131,7 @@ func (c Certificate) of(x trust.Description) Certificate {
 	return c
 }
 
-// Condition is the state with its reason.
+// StateWithReason returns "state: reason", or only the state if there is no reason.
 func (c Certificate) Condition() string {
 	return strings.TrimSuffix(string(c.State)+": "+c.Reason, ": ")
 }

@@ -1,2 +1,2 @@
-// Package cert keeps the certificates in the directory of a world with TLS: it lists, issues, renews and revokes them.
+// Package cert lists, issues, renews and revokes the TLS certificates in a world's credentials directory.
 package cert

@@ -1,5 +1,5 @@
-// Package expiry has two slow tests of expiry under load, on a stack of three regions with the distances of `pangea up`. They need an
-// idle machine, and the build tag expiry:
+// Package expiry holds two slow tests of record expiry under load, on three regions with the default network latencies.
+// They need an idle machine and the build tag expiry:
 //
 //	go tool task test:expiry
 package expiry

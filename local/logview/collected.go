@@ -7,9 +7,9 @@ import (
 	"strings"
 )
 
-// parseCollected reads a line of a region or router as it comes from wherever logs are collected: as it was written, after
-// a prefix of journalctl or docker, as the MESSAGE of `journalctl -o json`, or as an object of `pangea logs -json`. The line
-// itself says whose it is.
+// parseCollected parses a region or router log line that may have passed through a log collector. It accepts the raw
+// line, the line with a journalctl or docker prefix, and the JSON of `journalctl -o json` or `pangea logs -json`. The
+// process name is derived from the line's attributes.
 func parseCollected(text string) line {
 	var journal struct {
 		Message string `json:"MESSAGE"`
@@ -29,7 +29,7 @@ func parseCollected(text string) line {
 	return l
 }
 
-// attr is the value of an attribute, "" if the line has none.
+// attr returns the value of the attribute key, or "" if the line lacks it.
 func (l line) attr(key string) string {
 	for _, a := range l.attrs {
 		if a.Key == key {
@@ -39,7 +39,7 @@ func (l line) attr(key string) string {
 	return ""
 }
 
-// entry names the entry that the line is about, "" if there is none.
+// entryID returns the origin, epoch and sequence number of the replication log entry that the line refers to, or "".
 func (l line) entry() string {
 	if l.attr("seq") == "" {
 		return ""

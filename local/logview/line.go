@@ -13,13 +13,13 @@ import (
 
 type line struct {
 	part  string
-	time  time.Time // zero if it does not say
+	time  time.Time // zero if the line has no timestamp
 	level slog.Level
 	text  string
 	attrs []slog.Attr
 }
 
-// parse reads a line in whichever form it is.
+// parse parses a log line in slog, Postgres or JSON format. Any other line is kept as plain text.
 func parse(part, text string) line {
 	for _, form := range []func(string) (line, bool){parseSlog, parsePostgres, parseJSON} {
 		if l, ok := form(text); ok {
@@ -52,7 +52,7 @@ func parseSlog(text string) (l line, ok bool) {
 	return l, !l.time.IsZero()
 }
 
-// cutValue takes the value, which may be quoted, from before a space.
+// cutValue splits text into the leading attribute value, unquoted if necessary, and the remainder.
 func cutValue(text string) (value, rest string, ok bool) {
 	if !strings.HasPrefix(text, `"`) {
 		value, rest, _ = strings.Cut(text, " ")
@@ -66,13 +66,13 @@ func cutValue(text string) (value, rest string, ok bool) {
 	return value, text[len(quoted):], err == nil
 }
 
-// set takes over what every line has; false if it is an attribute.
+// setStandardField stores value if key names the time, level or message, and reports whether it did.
 func (l *line) set(key, value string) bool {
 	switch key {
 	case "time":
 		l.time, _ = time.Parse(time.RFC3339Nano, value)
 	case "level":
-		_ = l.level.UnmarshalText([]byte(value)) // another word stays info
+		_ = l.level.UnmarshalText([]byte(value)) // an unknown level is treated as info
 	case "msg", "message":
 		l.text = value
 	default:
@@ -81,7 +81,7 @@ func (l *line) set(key, value string) bool {
 	return true
 }
 
-// postgres is a line by log_line_prefix '%m [%p] '.
+// postgresLine matches a Postgres log line written with log_line_prefix '%m [%p] '.
 var postgres = regexp.MustCompile(`^(\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{3}) UTC \[(\d+)\] (\w+):  (.*)$`)
 
 func parsePostgres(text string) (l line, ok bool) {
@@ -97,17 +97,17 @@ func parsePostgres(text string) (l line, ok bool) {
 	case "ERROR", "FATAL", "PANIC":
 		l.level = slog.LevelError
 	case "LOG", "INFO", "NOTICE":
-	default: // DETAIL, STATEMENT: of the line before
+	default: // labels such as DETAIL and STATEMENT continue the previous line
 		l.text = m[3] + ": " + l.text
 	}
 	return l, true
 }
 
-// parseJSON reads what zerolog, and so toxiproxy, writes.
+// parseJSON parses a line in zerolog's JSON format, which toxiproxy uses.
 func parseJSON(text string) (l line, ok bool) {
 	var fields map[string]any
 	decoder := json.NewDecoder(strings.NewReader(text))
-	decoder.UseNumber() // or seq 1000000 would be 1e+06
+	decoder.UseNumber() // otherwise 1000000 would print as 1e+06
 	if err := decoder.Decode(&fields); err != nil {
 		return l, false
 	}

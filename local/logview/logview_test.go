@@ -60,7 +60,7 @@ func sources(t *testing.T) (all []Source) {
 	return all
 }
 
-// The lines of all parts come in the order of time; one without a time stays behind the
+// The lines of all parts come in the order of time; one without a time remains behind the
 // one that it follows.
 func TestView_OrdersByTime(t *testing.T) {
 	var out bytes.Buffer

@@ -8,21 +8,21 @@ import (
 	"github.com/pangea-db/pangea/region/trace"
 )
 
-// placed is a line with the time at which it is shown, which may be later than its own.
+// sortableLine is a log line with the time used to sort it, which may be later than its timestamp.
 type placed struct {
 	line
 	at time.Time
 }
 
-// after moves p behind a time.
+// moveAfter makes p sort after t.
 func (p *placed) after(t time.Time) {
 	if !p.at.After(t) {
 		p.at = t.Add(time.Nanosecond)
 	}
 }
 
-// inOrder sorts the lines of a trace by time. Logs have milliseconds and clocks differ, so it also keeps the order in which each
-// process has logged the request, and the order of the stages of each entry.
+// sortCausally sorts the lines of a trace by time. Because timestamps have millisecond resolution and clocks differ, it
+// also preserves the order of lines within each process, and the order of each entry's replication stages.
 func inOrder(lines []line) []line {
 	slices.SortStableFunc(lines, func(a, b line) int { return a.time.Compare(b.time) })
 	all, last := make([]placed, len(lines)), map[string]time.Time{}
@@ -41,9 +41,10 @@ func inOrder(lines []line) []line {
 	return lines
 }
 
-// step is the usual place of a line among those of one millisecond.
+// stageRank returns the position of the line's message in the normal course of a request. It breaks ties between equal
+// timestamps.
 func (l line) step() int {
-	const routerAnswered = "the router has answered"
+	const routerAnswered = "the router has responded"
 	text := l.text
 	if text == trace.Answered && l.attr("router") != "" {
 		text = routerAnswered
@@ -51,7 +52,8 @@ func (l line) step() int {
 	return slices.Index([]string{trace.Routed, trace.Requested, region.Committed, trace.Answered, routerAnswered, region.Shipped, region.Received, region.Merged}, text)
 }
 
-// orderStages moves each stage of an entry behind the first line of the stages before it. all is sorted by time.
+// orderStages adjusts sort times so that each entry appears as committed, shipped, received and merged in that order.
+// all must be sorted by time.
 func orderStages(all []placed) {
 	type reached struct{ entry, stage, part string }
 	first := map[reached]time.Time{}

@@ -16,20 +16,20 @@ import (
 
 type Source struct{ Part, File string }
 
-// Exists reports whether the part has logged anything yet.
+// Exists reports whether the log file exists.
 func (s Source) Exists() bool {
 	_, err := os.Stat(s.File)
 	return err == nil
 }
 
-// reader reads one source, from its last lines on.
+// reader reads the end of one log file, and then follows it.
 type reader struct {
 	Source
-	end  int64     // of what was read
-	last time.Time // of the last line that had one
+	end  int64     // the number of bytes consumed by tail
+	last time.Time // the most recent timestamp parsed
 }
 
-// tail reads the last n lines. A line that is still being written is left to follow.
+// tail returns the last n complete lines. An incomplete last line is read later, by follow.
 func (r *reader) tail(n int) (lines []line, err error) {
 	content, err := os.ReadFile(r.File)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -46,7 +46,7 @@ func (r *reader) tail(n int) (lines []line, err error) {
 	return lines, nil
 }
 
-// parse gives a line without a time that of the one before it.
+// parse parses one line. A line without a timestamp inherits the previous line's.
 func (r *reader) parse(text string) line {
 	l := parse(r.Part, strings.TrimRight(text, "\r\n"))
 	if l.time.IsZero() {
@@ -56,7 +56,7 @@ func (r *reader) parse(text string) line {
 	return l
 }
 
-// follow shows the lines that are added, until ctx ends.
+// follow calls show for each line appended to the file, until ctx is done.
 func (r *reader) follow(ctx context.Context, show func(line) error) error {
 	cmd := exec.CommandContext(ctx, "tail", "-c", fmt.Sprintf("+%d", r.end+1), "-F", r.File)
 	added, err := cmd.StdoutPipe()

@@ -16,19 +16,20 @@ import (
 // ErrNoTrace means that no line has the trace id.
 var ErrNoTrace = errors.New("no line has the trace")
 
-// Limits of a search.
+// Limits of a search for a trace.
 const (
-	maxLine  = 64 << 10 // bytes; a longer line is skipped
-	maxFound = 100_000  // lines
+	maxLine  = 64 << 10 // longer lines are skipped
+	maxFound = 100_000  // a trace with more lines is an error
 )
 
-// Input is lines of any number of regions and routers, in any order.
+// Input is a named stream of log lines from any number of regions and routers, in any order.
 type Input struct {
 	Name string
 	io.Reader
 }
 
-// ShowTrace shows the lines of a trace, and those of the entries that they name, in order.
+// ShowTrace prints, in causal order, the lines with trace ID id and the lines about the replication of that trace's
+// writes.
 func (v *View) ShowTrace(id string, inputs []Input) error {
 	lines, err := find(id, inputs)
 	if err != nil {
@@ -38,7 +39,7 @@ func (v *View) ShowTrace(id string, inputs []Input) error {
 		v.width = max(v.width, len(l.part))
 	}
 	for _, l := range inOrder(lines) {
-		if !v.json { // the user has given the id, and the part says the others
+		if !v.json { // drop the attributes that repeat the trace ID or the process name
 			l.attrs = slices.DeleteFunc(l.attrs, func(a slog.Attr) bool { return a.Key == trace.Key || a.Key == "region" || a.Key == "router" })
 		}
 		l.time = l.time.Local()
@@ -49,22 +50,23 @@ func (v *View) ShowTrace(id string, inputs []Input) error {
 	return nil
 }
 
-// search collects the lines of a trace.
+// traceSearch collects the log lines of one trace.
 type search struct {
 	id      string
 	found   []line
-	entries map[string]bool // that the lines with the id name
+	entries map[string]bool // IDs of the replication log entries that the trace's lines refer to
 }
 
-// find reads each input once, as it may be a pipe. The line that names an entry may come after the other lines of that entry, so
-// these wait in a temporary file.
+// findTraceLines returns the log lines of trace id. It reads each input only once, because it may be a pipe. Lines
+// about a replication log entry can precede the line that links the entry to the trace, so they are spooled to a
+// temporary file for a second pass.
 func find(id string, inputs []Input) ([]line, error) {
 	later, err := os.CreateTemp("", "pangea-trace-")
 	if err != nil {
-		return nil, fmt.Errorf("make a temporary file: %w: set TMPDIR to a folder with room", err)
+		return nil, fmt.Errorf("make a temporary file: %w: set TMPDIR to a folder with free space", err)
 	}
 	defer later.Close()
-	_ = os.Remove(later.Name()) // it lasts while it is open
+	_ = os.Remove(later.Name()) // the open descriptor keeps the file usable
 	s, kept := &search{id: id, entries: map[string]bool{}}, bufio.NewWriter(later)
 	for _, in := range inputs {
 		if err := eachLine(in, func(text string) error { return s.byID(text, kept) }); err != nil {
@@ -75,7 +77,7 @@ func find(id string, inputs []Input) ([]line, error) {
 		return nil, ErrNoTrace
 	}
 	if err := kept.Flush(); err != nil {
-		return nil, fmt.Errorf("%w: set TMPDIR to a folder with room", err)
+		return nil, fmt.Errorf("%w: set TMPDIR to a folder with free space", err)
 	}
 	if _, err := later.Seek(0, io.SeekStart); err != nil {
 		return nil, err
@@ -84,11 +86,12 @@ func find(id string, inputs []Input) ([]line, error) {
 	return s.found, err
 }
 
-// byID takes a line that has the id, and keeps one for later that may be about an entry.
+// matchTraceID collects the line text if it has the trace ID. A line that may refer to a replication log entry is
+// written to later for the second pass.
 func (s *search) byID(text string, later *bufio.Writer) error {
 	if !strings.Contains(text, s.id) {
 		if strings.Contains(text, "seq") {
-			_, _ = later.WriteString(text + "\n") // Flush has the error
+			_, _ = later.WriteString(text + "\n") // Flush reports any write error
 		}
 		return nil
 	}
@@ -102,7 +105,8 @@ func (s *search) byID(text string, later *bufio.Writer) error {
 	return s.add(l)
 }
 
-// byEntry takes a line about an entry of the trace, except that of another trace, whose write is in the same entry.
+// matchEntry collects the line text if it refers to a replication log entry of the trace. It skips lines of other
+// traces whose writes share that entry.
 func (s *search) byEntry(text string) error {
 	if l := parseCollected(text); s.entries[l.entry()] && l.attr(trace.Key) == "" {
 		return s.add(l)

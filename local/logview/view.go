@@ -19,7 +19,7 @@ type View struct {
 	handler slog.Handler
 	json    bool
 	color   bool
-	width   int // of the longest part
+	width   int // the length of the longest process name
 }
 
 // New returns a view of the last lines of each source, which it writes to out.
@@ -32,14 +32,14 @@ func New(out io.Writer, color bool, lines int, sources []Source) *View {
 	return v
 }
 
-// NewJSON is New for programs: each line is an object, which names its part.
+// NewJSON is like New, but the view prints each line as a JSON object, with the process name in "part".
 func NewJSON(out io.Writer, lines int, sources []Source) *View {
 	v := New(out, false, lines, sources)
 	v.handler, v.json = slog.NewJSONHandler(out, &slog.HandlerOptions{Level: slog.LevelDebug}), true
 	return v
 }
 
-// Show shows what there is, and with follow what is added, until ctx ends.
+// Show prints the last lines of all sources. If follow is set, it then prints new lines until ctx is done.
 func (v *View) Show(ctx context.Context, follow bool) error {
 	var all []line
 	readers := make([]*reader, len(v.sources))
@@ -86,10 +86,10 @@ func (v *View) write(l line) error {
 	return v.handler.Handle(context.Background(), r)
 }
 
-// redundant reports whether an attribute repeats the part's name: region=eu of region-eu.
+// isRedundantAttr reports whether a only repeats the process name, as region=eu does for region-eu.
 func redundant(part string, a slog.Attr) bool { return part == a.Key+"-"+a.Value.String() }
 
-// colorOf gives all parts of a region one color.
+// colorOf returns the color for a process name. All processes of a region share one color.
 func colorOf(part string) text.Colors {
 	colors := []text.Color{text.FgCyan, text.FgMagenta, text.FgBlue, text.FgGreen, text.FgYellow}
 	_, region, found := strings.Cut(part, "-")

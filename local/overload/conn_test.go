@@ -20,7 +20,7 @@ type conn struct {
 	in      *bufio.Reader
 }
 
-// ask sends a request such as "GET /readyz" with the parts of a body, and then reads the answer, as simple clients do.
+// ask sends a request such as "GET /readyz" with the parts of a body, and then reads the response, as simple clients do.
 func (c *conn) ask(request string, parts ...[]byte) (resp *http.Response, body []byte, err error) {
 	if c.socket == nil {
 		err = c.open()

@@ -23,7 +23,7 @@ func TestMain(m *testing.M) {
 }
 
 // Each request is served, or refused with 503 and Retry-After, or with 413 if it is beyond a limit. What was acknowledged is in both
-// regions, and nothing else. Meanwhile /readyz answers and replication goes on. No process needs more memory than its container has.
+// regions, and nothing else. Meanwhile /readyz responds and replication goes on. No process needs more memory than its container has.
 func TestOverload_IsShed(t *testing.T) {
 	for _, scheme := range []string{"http", "https"} {
 		t.Run(scheme, func(t *testing.T) {
@@ -52,7 +52,7 @@ func (w *world) overload(t *testing.T, prefix, address string) {
 	}
 }
 
-// patience is the longest pause of /readyz and of replication that counts as going on.
+// maxPause is the longest pause of /readyz and of replication that counts as going on.
 const patience = 10 * time.Second
 
 // watchReady asks as a load balancer does, on a connection of its own.

@@ -22,7 +22,7 @@ const (
 	maxBody, maxBatch     = 64 << 10, 8 << 20
 
 	conns = 10 * usualConns
-	every = time.Second * conns / (10 * usualRate) // a client sends its next request then, or when it has its answer
+	every = time.Second * conns / (10 * usualRate) // a client sends its next request then, or when it has its response
 	phase = 6 * time.Second
 )
 
@@ -36,7 +36,7 @@ type storm struct {
 	answers map[answer]int
 }
 
-// answer is what came of a kind of request. The status is 0 if that is not one of the promised answers.
+// outcome is the result of a kind of request. The status is 0 if that is not one of the promised responses.
 type answer struct {
 	kind   string
 	status int
@@ -141,7 +141,7 @@ func (v *visitor) batch(kind string, size int) {
 	}
 }
 
-// ask counts the answer to a request, and returns its body.
+// ask counts the response to a request, and returns its body.
 func (v *visitor) ask(kind, request string, parts ...[]byte) (body []byte, served bool) {
 	resp, body, err := v.conn.ask(request, parts...)
 	a := answer{kind: kind}
@@ -173,7 +173,7 @@ func (s *storm) note(a answer, written ...string) {
 	}
 }
 
-// judge also checks that it was an overload, and that writes of each size were served in it.
+// check also checks that it was an overload, and that writes of each size were served in it.
 func (s *storm) judge(t *testing.T) {
 	shed := 0
 	for _, a := range slices.SortedFunc(maps.Keys(s.answers), func(a, b answer) int { return cmp.Or(cmp.Compare(a.kind, b.kind), a.status-b.status) }) {

@@ -18,8 +18,8 @@ import (
 // of this process.
 type account struct{ credential *syscall.Credential }
 
-// serverAccount is the user of this process unless that is root, which Postgres
-// refuses to run as.
+// serverAccount returns the user to run Postgres as: the current user or, because Postgres refuses to run as root,
+// "postgres" or "nobody".
 func serverAccount() (account, error) {
 	if os.Geteuid() != 0 {
 		return account{}, nil
@@ -34,8 +34,8 @@ func serverAccount() (account, error) {
 	return account{}, errors.New("root cannot run PostgreSQL, and there is no user postgres or nobody to run it: create one, or start as another user")
 }
 
-// command runs as the account, in the root directory: the account may have no access to that of this process. What
-// the user has set for the tools of Postgres, the language and the time zone does not count.
+// command returns a command that runs as the account. Its working directory is /, because the account may not have
+// access to the current one. The user's PG* variables, locale and time zone are not passed on.
 func (a account) command(ctx context.Context, path string, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, path, args...)
 	cmd.Dir = "/"
@@ -46,13 +46,13 @@ func (a account) command(ctx context.Context, path string, args ...string) *exec
 	return cmd
 }
 
-// Environment is that of this process without the variables by which libpq and the programs of Postgres are set, such as
-// PGSERVICE: a database of Cluster is reached by its DSN alone.
+// Environment returns the environment of this process without the PG* variables, such as PGSERVICE, so that the DSN
+// alone determines the connection to a Cluster.
 func Environment() []string {
 	return slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "PG") })
 }
 
-// own makes dir, if it is missing, and makes the account its owner.
+// makeOwnedDir creates dir if necessary, and makes the account its owner.
 func (a account) own(dir string) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err
@@ -63,7 +63,7 @@ func (a account) own(dir string) error {
 	return os.Chown(dir, int(a.credential.Uid), int(a.credential.Gid))
 }
 
-// uid is that of the account.
+// uid returns the account's numeric user ID.
 func (a account) uid() int {
 	if a.credential == nil {
 		return os.Geteuid()
@@ -71,10 +71,10 @@ func (a account) uid() int {
 	return int(a.credential.Uid)
 }
 
-// mayUse refuses clusters of another user, which Postgres would not read: those of a world that somebody else has made, or
-// that was restored on a machine with other numbers of users.
+// checkOwnership returns an error if a cluster in home belongs to another user, so that Postgres could not read it.
+// That happens if another user created the data, or if it was restored on a machine with different user IDs.
 func (a account) mayUse(home string) error {
-	clusters, _ := os.ReadDir(home) // there is none yet
+	clusters, _ := os.ReadDir(home) // the directory may not exist yet
 	for _, c := range clusters {
 		info, err := c.Info()
 		if err != nil {
@@ -88,8 +88,8 @@ func (a account) mayUse(home string) error {
 	return nil
 }
 
-// keeps reports whether the account can have its data in dir, which must belong to it. A file system may map owners, and
-// ignore own.
+// canStoreIn reports whether the account really owns dir and can write to it. Some file systems map owners and ignore
+// chown.
 func (a account) keeps(ctx context.Context, dir string) bool {
 	d, ok := a.doorTo(ctx, dir)
 	return ok && a.program(ctx, d, "/bin/sh", "-c", `[ -O "$0" ] && [ -w "$0" ]`, d.path(dir)).Run() == nil

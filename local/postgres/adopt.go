@@ -14,7 +14,8 @@ import (
 	"github.com/pangea-db/pangea/local/process"
 )
 
-// adopt copies the clusters to which a copied link leads to a new place, and removes the link. It may be repeated.
+// copyLinkedClusters gives a copied world folder its own data. It copies the clusters from the target of the symlink
+// link to the directory beside, and removes link. It can be retried after an interruption.
 func adopt(ctx context.Context, link, beside string, say func(string)) (home string, err error) {
 	from, err := os.Readlink(link)
 	if err != nil {
@@ -22,9 +23,9 @@ func adopt(ctx context.Context, link, beside string, say func(string)) (home str
 	}
 	clusters, err := os.ReadDir(from)
 	if err != nil {
-		return "", fmt.Errorf("this folder was copied or moved, and the data of its world is gone: put it back, or run `pangea clean` to start with an empty one: %w", err)
+		return "", fmt.Errorf("this folder was copied or moved, and the data of its world is gone: restore it, or run `pangea clean` to start with an empty one: %w", err)
 	}
-	say("copying the data from " + from + ", which stays: another copy of this folder may use it")
+	say("copying the data from " + from + ", which is kept: another copy of this folder may use it")
 	if home, err = Place(ctx, beside, say); err != nil {
 		return "", err
 	}
@@ -39,10 +40,10 @@ func adopt(ctx context.Context, link, beside string, say func(string)) (home str
 	return home, os.Remove(link)
 }
 
-// adoptCluster copies a stopped cluster, unless it is there.
+// copyCluster copies the data directory of a stopped cluster, unless the destination exists.
 func adoptCluster(ctx context.Context, from, to string) error {
 	if _, err := os.Stat(filepath.Join(from, "PG_VERSION")); err != nil {
-		return nil // a socket directory, or what was left of an interrupted start
+		return nil // a socket directory, or the remains of an interrupted start
 	}
 	if _, err := os.Stat(to); err == nil {
 		return nil
@@ -57,9 +58,10 @@ func adoptCluster(ctx context.Context, from, to string) error {
 	return os.Rename(next, to)
 }
 
-// postmaster is the process that runs on a cluster, or 0. Whoever started that has its pid file, and may be unknown.
+// postmasterPid returns the pid of the Postgres server running on the data directory dir, or 0. It reads Postgres's own
+// postmaster.pid, because another stack may have started the server.
 func postmaster(dir string) (pid int) {
-	note, _ := os.ReadFile(filepath.Join(dir, "postmaster.pid")) // there is none if it was stopped in order
+	note, _ := os.ReadFile(filepath.Join(dir, "postmaster.pid")) // a clean shutdown removes the file
 	first, _, _ := strings.Cut(string(note), "\n")
 	pid, err := strconv.Atoi(first)
 	if err != nil || errors.Is(syscall.Kill(pid, 0), syscall.ESRCH) {
@@ -68,7 +70,7 @@ func postmaster(dir string) (pid int) {
 	data, errData := os.Stat(dir)
 	works, err := os.Stat(fmt.Sprintf("/proc/%d/cwd", pid))
 	if errors.Join(errData, err) == nil && !os.SameFile(data, works) {
-		return 0 // it was killed, and another process has its number by now
+		return 0 // the server was killed, and its pid has been reused
 	}
 	return pid
 }

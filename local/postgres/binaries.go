@@ -22,7 +22,7 @@ var ErrNotFound = errors.New("no PostgreSQL 15 or newer found")
 // Binaries is a directory of Postgres programs.
 type Binaries struct {
 	Dir     string
-	Version int // major
+	Version int // the major version of Postgres
 	account account
 }
 
@@ -45,7 +45,7 @@ func Find(ctx context.Context) (Binaries, error) {
 	return Binaries{}, ErrNotFound
 }
 
-// places lists the directories to search, the most deliberate choice first.
+// searchDirs returns the directories to search for Postgres binaries, in order of preference.
 func places(ctx context.Context) []string {
 	var dirs []string
 	if path, err := exec.LookPath("postgres"); err == nil {
@@ -70,14 +70,13 @@ func places(ctx context.Context) []string {
 
 var digits = regexp.MustCompile(`\d+`)
 
-// number is the first number in s, the major version in a path or in the answer
-// of postgres --version.
+// firstNumber returns the first integer in s. It extracts the major version from a path or from `postgres --version`.
 func number(s string) int {
-	n, _ := strconv.Atoi(digits.FindString(s)) // no digits: 0
+	n, _ := strconv.Atoi(digits.FindString(s)) // yields 0 if s has no digits
 	return n
 }
 
-// inspect checks the programs in dir as the server's account, which may have no access to them.
+// inspectBinaries checks that dir holds a recent enough Postgres that the server's account can execute.
 func inspect(ctx context.Context, dir string) (Binaries, error) {
 	acct, err := serverAccount()
 	if err != nil {

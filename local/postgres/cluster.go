@@ -26,27 +26,27 @@ type Cluster struct {
 	host, port     string
 	maxConnections int
 	bin            Binaries
-	door           door         // to the directory of dir, for the programs of Postgres; known to Prepare
-	template       string       // a data directory that Init copies, and makes if it is missing; "" for none
-	remove         func() error // of a temporary cluster
+	door           door         // how Postgres programs reach the parent of dir; set by Prepare
+	template       string       // optional data directory that Init copies instead of running initdb
+	remove         func() error // deletes a temporary cluster; nil for other clusters
 }
 
-// New returns the cluster that has its data in dir, below a Place, and listens on address. It touches
-// nothing. A cluster without binaries can be asked, stopped and removed, not started.
+// New returns a cluster with the data directory dir, which must be below a DataRoot, and the given listen address. It
+// performs no I/O. With a zero bin, the cluster can be queried, stopped and removed, but not started.
 func New(dir, address string, bin Binaries) *Cluster {
-	host, port, _ := net.SplitHostPort(address) // a wrong one ends the server, with a line in its log
+	host, port, _ := net.SplitHostPort(address) // with an invalid address, the server logs an error and exits
 	return &Cluster{dir: dir, host: host, port: port, maxConnections: 60, bin: bin}
 }
 
-// DSN is the connection string of a database of the cluster, over its unix socket.
+// DSN returns the connection string for database, over the cluster's Unix socket.
 func (c *Cluster) DSN(database string) string {
 	return fmt.Sprintf("host=%s port=%s user=%s dbname=%s sslmode=disable", c.socketDir(), c.port, User, database)
 }
 
 func (c *Cluster) Dir() string { return c.dir }
 
-// From has Init copy a data directory, which it makes the first time: all clusters from it have the same
-// identifier, as if one had been cloned.
+// SetTemplate makes Init copy the data directory template, which is created on first use. All clusters copied from one
+// template share a system identifier, as clones do.
 func (c *Cluster) From(template string) {
 	if template != "" {
 		c.template = fmt.Sprintf("%s-%d", template, c.bin.Version)
@@ -56,8 +56,8 @@ func (c *Cluster) From(template string) {
 func (c *Cluster) pidFile() string { return c.dir + ".pid" }
 func (c *Cluster) logFile() string { return c.dir + ".log" }
 
-// Init makes the data directory with an empty database pangea, unless it is there.
-// An interrupted Init is repeated.
+// Init creates the data directory with an empty database "pangea", unless it exists. It can be retried after an
+// interruption.
 func (c *Cluster) Init(ctx context.Context) error {
 	written, err := os.ReadFile(filepath.Join(c.dir, "PG_VERSION"))
 	if err == nil {
@@ -78,7 +78,7 @@ func (c *Cluster) Init(ctx context.Context) error {
 	return os.Rename(fresh, c.dir)
 }
 
-// create makes a data directory, and the template if there is to be one.
+// create initializes a data directory in dir, and saves a copy as the template if one is configured.
 func (c *Cluster) create(ctx context.Context, dir string) error {
 	if err := c.bin.account.own(dir); err != nil {
 		return fmt.Errorf("make data directory: %w", err)
@@ -92,18 +92,18 @@ func (c *Cluster) create(ctx context.Context, dir string) error {
 	if err := process.Run(create); err != nil || c.template == "" {
 		return err
 	}
-	next := c.template + "." + c.port // others make one too
+	next := c.template + "." + c.port // a unique name, because other clusters may create the template concurrently
 	if err := errors.Join(os.RemoveAll(next), copyTree(ctx, dir, next)); err != nil {
 		return err
 	}
-	if os.Rename(next, c.template) != nil { // another was first
+	if os.Rename(next, c.template) != nil { // another cluster created the template first
 		return os.RemoveAll(next)
 	}
 	return nil
 }
 
-// copy copies the template, and waits until the disk has it, as initdb does. Otherwise a crash could lose files, and commits
-// would wait while the kernel writes them.
+// copyTemplate copies the template to dir and syncs it to disk, as initdb does. Otherwise a crash could lose files, and
+// commits would wait for the kernel's writeback.
 func (c *Cluster) copy(ctx context.Context, dir string) error {
 	if err := copyTree(ctx, c.template, dir); err != nil {
 		return err
@@ -111,7 +111,7 @@ func (c *Cluster) copy(ctx context.Context, dir string) error {
 	return process.Run(c.program(ctx, "initdb", "--sync-only", "-D", c.door.path(dir)))
 }
 
-// copyTree copies a directory with its owners.
+// copyTree copies a directory recursively, preserving ownership.
 func copyTree(ctx context.Context, from, to string) error {
 	return process.Run(exec.CommandContext(ctx, "cp", "-a", from, to))
 }
@@ -124,8 +124,8 @@ func (c *Cluster) checkVersion(written string) error {
 		c.dir, written, c.bin.Dir, c.bin.Version)
 }
 
-// Prepare does what must precede a start: Init, settings, and the removal of the files
-// of a killed postmaster. None may be running.
+// Prepare readies the cluster for a start: it calls Init, writes the configuration, and removes the stale files of a
+// killed server. The server must not be running.
 func (c *Cluster) Prepare(ctx context.Context) error {
 	home, ok := filepath.Dir(c.dir), false
 	if c.door, ok = c.bin.account.doorTo(ctx, home); !ok {
@@ -139,8 +139,8 @@ func (c *Cluster) Prepare(ctx context.Context) error {
 			return fmt.Errorf("write settings: %w", err)
 		}
 	}
-	// Postgres itself takes a pid file for live when any process of the same user,
-	// such as another region's postmaster, has that pid by now.
+	// Postgres would refuse to start if the old pid had been reused by any process of the same user, such as another
+	// region's postmaster.
 	if err := os.Remove(filepath.Join(c.dir, "postmaster.pid")); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return fmt.Errorf("remove stale postmaster.pid: %w", err)
 	}
@@ -150,7 +150,7 @@ func (c *Cluster) Prepare(ctx context.Context) error {
 	return c.bin.account.own(c.socketDir())
 }
 
-// Command is the postmaster, to be started after Prepare. It logs to stderr.
+// Command returns the command that runs the server, which logs to stderr. Call Prepare first.
 func (c *Cluster) Command() *exec.Cmd {
 	return c.program(context.Background(), "postgres", "-D", c.door.path(c.dir))
 }
@@ -162,8 +162,9 @@ func (c *Cluster) program(ctx context.Context, name string, args ...string) *exe
 // maxSocketPath is the longest path of a unix socket that every system accepts.
 const maxSocketPath = 103
 
-// socketDir is beside the data, which other users cannot enter, unless that path is too long, or not plain: a connection
-// string takes a comma in it for the end of a name.
+// socketDir returns the directory for the Unix socket. It is next to the data directory, which other users cannot
+// enter. It is in /tmp if that path is too long or has special characters, such as a comma, which separates hosts in a
+// connection string.
 func (c *Cluster) socketDir() string {
 	dir := c.dir + ".socket"
 	if len(dir)+len("/.s.PGSQL.65535") <= maxSocketPath && plain.MatchString(dir) {
@@ -172,7 +173,7 @@ func (c *Cluster) socketDir() string {
 	return "/tmp/pangea-" + short(c.dir)
 }
 
-// short is a name of 12 characters for a path.
+// pathHash returns a hash of path as 12 hexadecimal digits.
 func short(path string) string {
 	sum := sha256.Sum256([]byte(path))
 	return hex.EncodeToString(sum[:6])

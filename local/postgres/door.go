@@ -10,21 +10,22 @@ import (
 	"slices"
 )
 
-// held is where a program on Linux finds the first directory that it was started with, open. It may enter that even if
-// those above are closed to it, as below /root.
+// inheritedDirPath is the Linux path of the first extra descriptor that a child inherits. Through it, the child can
+// enter a directory even without access to the parent directories.
 const held = "/proc/self/fd/3"
 
-// plain paths mean the same everywhere: in a shell, a connection string and a list of directories.
+// shellSafePath matches paths that need no quoting in a shell, a connection string or a list of directories.
 var plain = regexp.MustCompile(`^[\w./-]+$`)
 
-// door is how programs of the server's account come to a directory: by its path or, if held, by an open descriptor.
+// dirAccess describes how a program running as the Postgres user reaches dir: by its path, or through an inherited
+// descriptor.
 type door struct {
 	dir  string
 	held bool
 }
 
-// doorTo finds how the account can enter dir, which may be possible in no way. Permissions do not tell: a directory above
-// may be closed, or the file system may map owners.
+// findDirAccess returns a way for the account to enter dir, or false if there is none. It tries each way in a shell,
+// because permission bits do not reveal inaccessible parents or file systems that map owners.
 func (a account) doorTo(ctx context.Context, dir string) (d door, ok bool) {
 	ways := []door{{dir: dir}, {dir: dir, held: true}}
 	if !plain.MatchString(dir) {
@@ -38,8 +39,8 @@ func (a account) doorTo(ctx context.Context, dir string) (d door, ok bool) {
 	return door{}, false
 }
 
-// program is a command that is given the directory, if it needs that. The file is closed when nobody refers to the command
-// any more.
+// commandWithAccess is like command, and passes d's directory as an open descriptor if d needs that. The descriptor is
+// closed when the command is garbage-collected.
 func (a account) program(ctx context.Context, d door, path string, args ...string) *exec.Cmd {
 	cmd := a.command(ctx, path, args...)
 	if d.held {
@@ -50,7 +51,8 @@ func (a account) program(ctx context.Context, d door, path string, args ...strin
 	return cmd
 }
 
-// path is how such a program writes a path: one below the directory begins with held.
+// path translates path for a child process. With descriptor access, a path below d.dir is rebased onto
+// inheritedDirPath.
 func (d door) path(path string) string {
 	if below, err := filepath.Rel(d.dir, path); d.held && err == nil && filepath.IsLocal(below) {
 		return filepath.Join(held, below)

@@ -8,11 +8,11 @@ import (
 	"strings"
 )
 
-// overrides is the line of postgresql.conf that Override writes below.
+// overridesMarker is the line in postgresql.conf below which OverrideSettings writes.
 const overrides = "\n# Until the next start.\n"
 
-// Override replaces the settings that it has added to those of the cluster. They count when the postmaster
-// is told to read its settings again, until it starts again.
+// OverrideSettings appends settings to postgresql.conf, replacing any earlier overrides. They take effect when the
+// server reloads its configuration, and last until the next start.
 func (c *Cluster) Override(settings string) error {
 	text, err := os.ReadFile(c.settingsFile())
 	if errors.Is(err, os.ErrNotExist) && settings == "" {
@@ -28,9 +28,9 @@ func (c *Cluster) Override(settings string) error {
 	return nil
 }
 
-// Overridden reports whether settings of Override count.
+// HasOverrides reports whether postgresql.conf contains settings written by OverrideSettings.
 func (c *Cluster) Overridden() bool {
-	text, _ := os.ReadFile(c.settingsFile()) // without a cluster there are none
+	text, _ := os.ReadFile(c.settingsFile()) // a missing file has no overrides
 	_, settings, _ := strings.Cut(string(text), overrides)
 	return settings != ""
 }

@@ -11,12 +11,13 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// systemPlace has what the server's account can keep in no folder of the user's, and what builds up to 210faf3 have put
-// there for worlds in closed folders.
+// systemDataDir holds the data that the Postgres user cannot own inside a world's folder. Builds up to 210faf3 also
+// used it whenever that user could not enter the folder.
 const systemPlace = "/var/lib/pangea"
 
-// Home is where the clusters of dir are, or will be. That is dir, unless it is a link that Place or an older build has made.
-// If it is a copy of such a link, as in a copy of a world's folder, it leads to somebody else's data, and Home is beside it.
+// DataRoot returns the directory that really holds the clusters of dir. That is dir itself, or its target if dir is a
+// symlink made by PrepareDataRoot or an older build. A copy of such a symlink points to another world's data, so in
+// that case the result is dir + ".own".
 func Home(dir string) string {
 	beside := dir + ".own"
 	if _, err := os.Lstat(beside); err == nil {
@@ -32,7 +33,7 @@ func Home(dir string) string {
 	return beside
 }
 
-// owns reports whether a link, and no copy of it, was made for the data in target.
+// linkOwnsTarget reports whether link is the original symlink created for target, rather than a copy.
 func owns(link, target string) bool {
 	owner, err := os.ReadFile(ownerFile(target))
 	if errors.Is(err, os.ErrNotExist) {
@@ -41,24 +42,25 @@ func owns(link, target string) bool {
 	return err == nil && string(owner) == identity(link)
 }
 
-// older reports whether a link was there before each cluster in target. Builds up to 210faf3, which note no owner, have made it
-// first, and a copy of it came later.
+// linkPredatesClusters reports whether link is older than every cluster in target. Builds up to 210faf3 wrote no owner
+// file, but created the original symlink before the clusters, so a newer symlink is a copy.
 func older(link, target string) bool {
 	var s unix.Stat_t
-	versions, err := filepath.Glob(filepath.Join(target, "*", "PG_VERSION")) // initdb writes it, and nobody changes it
+	versions, err := filepath.Glob(filepath.Join(target, "*", "PG_VERSION")) // initdb writes this file once, so it dates the cluster
 	if err != nil || unix.Lstat(link, &s) != nil {
 		return false
 	}
 	return !slices.ContainsFunc(versions, func(file string) bool {
 		info, err := os.Stat(file)
-		return err != nil || info.ModTime().UnixNano() <= s.Ctim.Nano() // a copy may have any other time of the original
+		return err != nil || info.ModTime().UnixNano() <= s.Ctim.Nano() // ctime is the only timestamp that a copy cannot preserve
 	})
 }
 
-// ownerFile has the identity of the link that was made for the data in target.
+// ownerFile returns the path of the file that stores the linkIdentity of target's original symlink.
 func ownerFile(target string) string { return target + ".owner" }
 
-// identity tells a link from its copies. It stays the same when a folder above is renamed.
+// linkIdentity returns the inode and device of a symlink. They distinguish it from copies, and survive the renaming of
+// a parent directory.
 func identity(link string) string {
 	var s unix.Stat_t
 	if unix.Lstat(link, &s) != nil {
@@ -67,8 +69,8 @@ func identity(link string) string {
 	return fmt.Sprintf("inode %d of device %d\n", s.Ino, s.Dev)
 }
 
-// Place makes dir usable for the directories of clusters, and returns its Home. If dir is a copy of a link, it copies the
-// data to which that leads. say reports what takes long.
+// PrepareDataRoot makes dir usable as the parent of data directories, and returns its DataRoot. If dir is a copied
+// symlink, it copies the data of the original. It calls progress before slow steps.
 func Place(ctx context.Context, dir string, say func(string)) (string, error) {
 	acct, err := serverAccount()
 	if err != nil {
@@ -92,20 +94,20 @@ func Place(ctx context.Context, dir string, say func(string)) (string, error) {
 	return moveOut(acct, home)
 }
 
-// keep notes that the data belongs to the link, wherever the folder is moved.
+// recordOwner records that target belongs to the symlink link, so that the world's folder can be moved.
 func keep(link, target string) error {
 	if _, err := os.Stat(target); err != nil {
-		return fmt.Errorf("the data of this world is gone: put it back, or run `pangea clean` to start with an empty one: %w", err)
+		return fmt.Errorf("the data of this world is gone: restore it, or run `pangea clean` to start with an empty one: %w", err)
 	}
 	return os.WriteFile(ownerFile(target), []byte(identity(link)), 0o644)
 }
 
-// moveOut makes dir, in which the account can own no files, a link to a new directory of systemPlace.
+// relocateToSystemDir replaces dir, in which acct cannot own files, with a symlink to a new directory in systemDataDir.
 func moveOut(acct account, dir string) (string, error) {
 	if err := os.Remove(dir); err != nil {
 		return "", fmt.Errorf("the user of PostgreSQL can keep no data in %s: %w", dir, err)
 	}
-	if err := errors.Join(os.MkdirAll(systemPlace, 0o755), os.Chmod(systemPlace, 0o755)); err != nil { // whatever the umask is
+	if err := errors.Join(os.MkdirAll(systemPlace, 0o755), os.Chmod(systemPlace, 0o755)); err != nil { // Chmod overrides the umask
 		return "", err
 	}
 	target, err := os.MkdirTemp(systemPlace, "world-")
@@ -118,7 +120,7 @@ func moveOut(acct account, dir string) (string, error) {
 	return target, keep(dir, target)
 }
 
-// Unplace removes what Place made, with everything in it.
+// RemoveDataRoot deletes the directories and symlinks that PrepareDataRoot created for dir, with all their data.
 func Unplace(dir string) error {
 	home := Home(dir)
 	for _, path := range []string{home, ownerFile(home), dir, dir + ".own"} {

@@ -60,7 +60,7 @@ func TestPlace_OfAnOlderBuild(t *testing.T) {
 
 	stop := occupy(t, filepath.Join(data, "us"))
 	if _, err := postgres.Place(t.Context(), filepath.Join(copied, "postgres"), silent); err == nil || !strings.Contains(err.Error(), "pangea down") {
-		t.Errorf("copied while the original runs: %v, want to be told to stop it", err)
+		t.Errorf("copied while the original runs: %v, want a hint to stop it", err)
 	}
 	stop()
 	wantKept(t, copied, filepath.Join(copied, "postgres.own"))

@@ -5,12 +5,14 @@ import (
 	_ "embed"
 )
 
-// reportRole is the administrator's step of docs/deploy.md, but for the password. It may run before or after the region has made its views.
+// reportGrantsSQL grants the role "report" access to the reporting views, as in docs/deploy.md but without a password.
+// It can run before or after the region creates the views.
 //
 //go:embed report.sql
 var reportRole string
 
-// AllowReports makes the role report, which reads the views of the schema report and nothing else. It writes nothing if that was done.
+// CreateReportRole creates the role "report", which can read only the views in the schema "report". It writes nothing
+// if the role is already set up.
 func (c *Cluster) AllowReports(ctx context.Context) error {
 	return c.exec(ctx, `DO $$ BEGIN
 		IF to_regrole('report') IS NULL THEN CREATE ROLE report; END IF;

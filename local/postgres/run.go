@@ -19,15 +19,14 @@ import (
 	"github.com/pangea-db/pangea/local/process"
 )
 
-// startWithin bounds how long a start may take, recovery after a crash included.
+// startTimeout bounds the startup of Postgres, including crash recovery.
 const startWithin = 60 * time.Second
 
-// StopSignal ends a postmaster fast: transactions are rolled back, nothing needs
+// StopSignal requests Postgres's fast shutdown: open transactions are rolled back, and the next start needs no
 // recovery.
 const StopSignal = syscall.SIGINT
 
-// Start runs the cluster in the background and returns when it answers. After a
-// kill it comes back with its data.
+// Start runs the server in the background on its existing data, if any, and waits until it accepts queries.
 func (c *Cluster) Start(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, startWithin)
 	defer cancel()
@@ -54,7 +53,7 @@ func (c *Cluster) Start(ctx context.Context) error {
 	return err
 }
 
-// Stop ends the cluster fast and in order.
+// Stop performs a fast, clean shutdown of the server.
 func (c *Cluster) Stop(ctx context.Context) error {
 	return process.Stop(ctx, c.pidFile(), StopSignal)
 }
@@ -65,16 +64,14 @@ func (c *Cluster) Kill(ctx context.Context) error {
 	return err
 }
 
-// Remove deletes the stopped cluster's data and its socket, and what a killed one has
-// left in the system's memory.
+// Remove deletes a stopped cluster's data and socket, and any shared memory that a killed server left behind.
 func (c *Cluster) Remove() error {
 	c.removeSegment()
 	return errors.Join(os.RemoveAll(c.dir), os.RemoveAll(c.socketDir()))
 }
 
-// removeSegment deletes the System V segment of a killed postmaster: the system has room for
-// only some thousands. Its key is in the seventh line of postmaster.pid, which is deleted when a
-// postmaster stops in order.
+// removeSharedMemory deletes the System V segment of a killed postmaster, because the system allows only a few thousand
+// segments. The segment's key is on the seventh line of postmaster.pid, a file that a clean shutdown removes.
 func (c *Cluster) removeSegment() {
 	note, err := os.ReadFile(filepath.Join(c.dir, "postmaster.pid"))
 	if err != nil {
@@ -83,24 +80,24 @@ func (c *Cluster) removeSegment() {
 	const line = 6
 	if lines := strings.Split(string(note), "\n"); len(lines) > line {
 		if segment := strings.Fields(lines[line]); len(segment) == 2 {
-			_ = exec.Command("ipcrm", "-M", segment[0]).Run() // it may be gone: nothing is lost
+			_ = exec.Command("ipcrm", "-M", segment[0]).Run() // the segment may already be gone
 		}
 	}
 }
 
-// Exists reports whether Init has made the data directory, and nobody removed it.
+// Exists reports whether the data directory exists.
 func (c *Cluster) Exists() bool {
 	_, err := os.Stat(c.dir)
 	return err == nil
 }
 
-// Interrupted reports whether the cluster runs, or was killed.
+// RunningOrCrashed reports whether the server was started and has not been shut down cleanly.
 func (c *Cluster) Interrupted() bool {
 	_, err := os.Stat(filepath.Join(c.dir, "postmaster.pid"))
 	return err == nil
 }
 
-// Ready returns nil once the cluster answers queries.
+// Ready returns nil if the server accepts queries.
 func (c *Cluster) Ready(ctx context.Context) error {
 	return c.exec(ctx, "SELECT 1")
 }
@@ -122,7 +119,8 @@ func (c *Cluster) exec(ctx context.Context, statement string) error {
 	return nil
 }
 
-// Open opens the first database. It does not connect yet, and reads no variables of libpq, as sql.Open would.
+// Open returns a handle for the database "pangea" without connecting. Unlike sql.Open, it ignores the PG* environment
+// variables.
 func (c *Cluster) Open() (*sql.DB, error) {
 	port, err := strconv.ParseUint(c.port, 10, 16)
 	if err != nil {

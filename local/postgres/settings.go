@@ -6,9 +6,8 @@ import (
 	"fmt"
 )
 
-// settings depend on the cluster and on the build of Postgres. With tuning they are the whole
-// postgresql.conf, which is written at each start, so that a cluster of an older checkout has
-// today's.
+// settingsTemplate is the cluster-specific part of postgresql.conf; tuning is the rest. The file is rewritten at every
+// start, so that clusters created by older builds get the current settings.
 const settings = `# Written by Pangea at every start: changes are lost.
 listen_addresses = '%[1]s'
 port = %[2]s
@@ -21,18 +20,19 @@ dynamic_shared_memory_type = mmap
 
 `
 
-// tuning is what every cluster of Pangea has, in a container too.
+// tuning holds the Postgres settings shared by all Pangea databases, including those in containers.
 //
 //go:embed tuning.conf
 var tuning string
 
-// access is the whole pg_hba.conf: no passwords, and no access from other machines.
+// hbaConf is the content of pg_hba.conf: no passwords, and no access from other machines.
 const access = `# Written by Pangea at every start: changes are lost.
 local all all trust
 host  all all 127.0.0.1/32 trust
 `
 
-// settingsText is the whole postgresql.conf. Not every build of Postgres has lz4.
+// settingsText returns the content of postgresql.conf. It falls back to pglz compression if Postgres was built without
+// lz4.
 func (c *Cluster) settingsText(ctx context.Context) string {
 	compression := "lz4"
 	if c.program(ctx, "postgres", "-D", c.door.path(c.dir), "-c", "wal_compression=lz4", "-C", "wal_compression").Run() != nil {

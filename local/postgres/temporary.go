@@ -12,9 +12,9 @@ import (
 	"github.com/pangea-db/pangea/local/process"
 )
 
-// Temporary starts a new cluster in a directory of its own below parent, which the server's account
-// must be able to enter, or else below the system's temporary directory. It installs Postgres if need
-// be, and takes about two seconds. Close deletes it.
+// Temporary starts a new cluster in a subdirectory of parent, or of the system's temporary directory if parent is
+// empty. The Postgres user needs access to parent. Temporary installs Postgres if necessary, and otherwise takes about
+// two seconds. Close deletes the cluster.
 func Temporary(ctx context.Context, parent string) (*Cluster, error) {
 	bin, err := Ensure(ctx, func(note string) { fmt.Fprintln(os.Stderr, note) })
 	if err != nil {
@@ -56,14 +56,14 @@ func startTemporary(ctx context.Context, dir string, bin Binaries) (*Cluster, er
 
 // Close ends a temporary cluster, and deletes it with all its data.
 func (c *Cluster) Close() error {
-	// At once, without a checkpoint, but not by SIGKILL: that leaves segments of memory behind.
+	// SIGQUIT stops the server without a checkpoint. SIGKILL would leak shared memory segments.
 	stopped := process.Stop(context.Background(), c.pidFile(), syscall.SIGQUIT)
 	return errors.Join(stopped, os.RemoveAll(c.pidFile()), c.remove())
 }
 
-// guardScript deletes a temporary cluster when the program that made it is done with it, however that
-// program ends. It is given the cluster's directory, its data and its socket directory. It waits for the
-// end of its input, then for that of the postmaster, if there is still a pid file.
+// cleanupScript deletes a temporary cluster when its standard input is closed, which also happens if the parent process
+// is killed. It first stops the postmaster, if there is still a pid file. Its arguments are the temporary directory,
+// the data root and the socket directory.
 const guardScript = `
 cat
 if [ -s "$2/data.pid" ] && kill -QUIT "$(cat "$2/data.pid")" 2>/dev/null; then
@@ -71,10 +71,11 @@ if [ -s "$2/data.pid" ] && kill -QUIT "$(cat "$2/data.pid")" 2>/dev/null; then
 fi
 rm -rf "$2" "$2.owner" "$1" "$3"`
 
-// guard runs guardScript in the background. remove ends its input, and waits until all is deleted.
+// startCleanupProcess runs cleanupScript in the background. The returned function triggers the cleanup and waits for
+// it.
 func guard(dir, home, sockets string) (remove func() error, err error) {
 	shell := exec.Command("/bin/sh", "-c", guardScript, "guard", dir, home, sockets)
-	shell.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // Ctrl-C is not for it
+	shell.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // the script must survive Ctrl-C
 	input, err := shell.StdinPipe()
 	if err == nil {
 		err = shell.Start()

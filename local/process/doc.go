@@ -1,9 +1,7 @@
-// Package process starts programs that outlive the one that started them, and
-// finds, pauses, stops and kills them again later, from any other process.
+// Package process starts background processes that outlive their parent, and lets any later process find, pause, stop
+// or kill them.
 //
-// A started process is known by its pid file. The file holds the pid, and the
-// process inherits an open, exclusively locked descriptor of it. The kernel keeps
-// that lock for as long as the process or any of its children lives. So a pid that
-// was reused after a crash or a reboot is never taken for ours, and a postmaster
-// that died counts as alive until its last backend is gone.
+// A process is identified by its pid file, and inherits an exclusively locked descriptor of that file. The kernel holds
+// the lock while the process or any of its children runs. So a pid reused after a crash or reboot is never mistaken for
+// the process, and a dead postmaster cannot be restarted until its last backend has exited.
 package process

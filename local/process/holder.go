@@ -12,11 +12,11 @@ import (
 	psutil "github.com/shirou/gopsutil/v4/process"
 )
 
-// TakenError says that an address cannot be listened on, as another process does.
+// AddressInUseError reports that another process is listening on an address.
 type TakenError struct {
 	Address string
-	Pid     int    // of that process, or 0 when the system does not show it
-	Command string // its command line, or empty
+	Pid     int    // the listening process, or 0 if unknown
+	Command string // the command line of the listening process, or empty if unknown
 }
 
 func (e *TakenError) Error() string {
@@ -29,7 +29,7 @@ func (e *TakenError) Error() string {
 	return fmt.Sprintf("%s is taken by pid %d (%s)", e.Address, e.Pid, e.Command)
 }
 
-// CheckFree returns a *TakenError if a process listens on address.
+// CheckAddressFree returns an *AddressInUseError if a process is listening on address.
 func CheckFree(ctx context.Context, address string) error {
 	l, err := (&net.ListenConfig{}).Listen(ctx, "tcp", address)
 	if err == nil {

@@ -12,23 +12,24 @@ import (
 	"github.com/pangea-db/pangea/internal/poll"
 )
 
-// Pause stops the process and its children by SIGSTOP, and returns when they stand still. It reports
+// Pause sends SIGSTOP to the process of pidFile and its children, and waits until they are suspended. It reports
 // whether the process was alive.
 func Pause(ctx context.Context, pidFile string) (bool, error) {
 	pid, alive, err := Find(pidFile)
 	if err != nil || !alive {
 		return false, err
 	}
-	if err := Halt(ctx, pid); err != nil { // so that it makes no further children
+	if err := Halt(ctx, pid); err != nil { // suspend the parent first, so that it cannot fork more children
 		return false, err
 	}
 	return true, Halt(ctx, children(ctx, pid)...)
 }
 
-// Still does something while processes and their children stand still. Those that did so before go on to.
+// WhilePaused suspends the processes of pidFiles and their children, calls do, and resumes them. Processes that were
+// already suspended remain so.
 func Still(ctx context.Context, pidFiles []string, do func() error) (err error) {
 	var stopped []int
-	defer func() { slices.Reverse(stopped); err = errors.Join(err, send(syscall.SIGCONT, stopped...)) }() // children first
+	defer func() { slices.Reverse(stopped); err = errors.Join(err, send(syscall.SIGCONT, stopped...)) }() // resume children before parents
 	stop := func(pids ...int) error {
 		pids = slices.DeleteFunc(pids, func(pid int) bool { return stateOf(ctx, pid) == psutil.Stop })
 		stopped = append(stopped, pids...)
@@ -49,7 +50,8 @@ func Still(ctx context.Context, pidFiles []string, do func() error) (err error) 
 	return do()
 }
 
-// Halt stops processes, and waits until each is stopped or gone: a signal takes a moment.
+// PausePids sends SIGSTOP to pids and, because signals are asynchronous, waits until each process is suspended or has
+// exited.
 func Halt(ctx context.Context, pids ...int) error {
 	if err := send(syscall.SIGSTOP, pids...); err != nil {
 		return err
@@ -58,12 +60,12 @@ func Halt(ctx context.Context, pids ...int) error {
 		return !slices.ContainsFunc(pids, func(pid int) bool { state := stateOf(ctx, pid); return state != psutil.Stop && state != "" }), nil
 	})
 	if err != nil {
-		return fmt.Errorf("wait for pids %v to stand still: %w", pids, err)
+		return fmt.Errorf("wait for pids %v to be suspended: %w", pids, err)
 	}
 	return nil
 }
 
-// stateOf is empty for a process that is gone.
+// stateOf returns the scheduler state of pid, or "" if the process has exited.
 func stateOf(ctx context.Context, pid int) string {
 	states, err := (&psutil.Process{Pid: int32(pid)}).StatusWithContext(ctx)
 	if err != nil || slices.Contains(states, psutil.Zombie) {
@@ -73,14 +75,14 @@ func stateOf(ctx context.Context, pid int) string {
 }
 
 func children(ctx context.Context, pid int) (pids []int) {
-	procs, _ := (&psutil.Process{Pid: int32(pid)}).ChildrenWithContext(ctx) // none if it is gone
+	procs, _ := (&psutil.Process{Pid: int32(pid)}).ChildrenWithContext(ctx) // a process that has exited has no children
 	for _, p := range procs {
 		pids = append(pids, int(p.Pid))
 	}
 	return pids
 }
 
-// Resume continues a paused process, and its children before it. It has no effect on a running one.
+// Resume sends SIGCONT to the children of the process, and then to the process. It has no effect on running processes.
 func Resume(ctx context.Context, pidFile string) error {
 	pid, alive, err := Find(pidFile)
 	if err != nil || !alive {
@@ -95,7 +97,7 @@ func Paused(ctx context.Context, pidFile string) (bool, error) {
 	return alive && stateOf(ctx, pid) == psutil.Stop, err
 }
 
-// Lamed reports whether the process runs, and a child of it is stopped by a signal.
+// HasPausedChild reports whether the process is running while one of its children is suspended by a signal.
 func Lamed(ctx context.Context, pidFile string) (bool, error) {
 	pid, alive, err := Find(pidFile)
 	return alive && stateOf(ctx, pid) != psutil.Stop &&

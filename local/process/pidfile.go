@@ -13,12 +13,10 @@ import (
 	"github.com/pangea-db/pangea/internal/poll"
 )
 
-// orphanWait bounds how long a start waits for the children of a process that was
-// killed, such as the backends of a postmaster.
+// orphanTimeout bounds how long Start waits for the children of a killed process, such as Postgres backends, to exit.
 const orphanWait = 10 * time.Second
 
-// Find returns the pid in the file, and whether that process is alive. No file
-// means that it was never started.
+// Find returns the pid in pidFile, and whether that process is alive. A missing file is not an error.
 func Find(pidFile string) (pid int, alive bool, err error) {
 	held, err := locked(pidFile)
 	if err != nil || !held {
@@ -35,7 +33,7 @@ func Find(pidFile string) (pid int, alive bool, err error) {
 	return pid, !errors.Is(syscall.Kill(pid, 0), syscall.ESRCH), nil
 }
 
-// locked reports whether the process or a child of it lives.
+// locked reports whether pidFile is locked, which means that its process or one of the children is still running.
 func locked(pidFile string) (bool, error) {
 	f, err := os.Open(pidFile)
 	if errors.Is(err, os.ErrNotExist) {
@@ -79,8 +77,8 @@ func lockPidFile(pidFile string) (*os.File, error) {
 	return f, nil
 }
 
-// TryLock locks a file until it is closed, by LOCK_EX or LOCK_SH. It reports false when another
-// descriptor holds the lock.
+// TryLock locks f without blocking, until f is closed. how is LOCK_EX or LOCK_SH. It returns false if another
+// descriptor holds a conflicting lock.
 func TryLock(f *os.File, how int) (bool, error) {
 	err := syscall.Flock(int(f.Fd()), how|syscall.LOCK_NB)
 	if errors.Is(err, syscall.EWOULDBLOCK) {

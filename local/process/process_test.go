@@ -42,7 +42,7 @@ func TestKillLeavesNoOrphan(t *testing.T) {
 	}
 	f.wantDead(t)
 	if state := stateOf(child); state != "" && state != psutil.Zombie {
-		t.Fatalf("the child %d lives on in state %s", child, state)
+		t.Fatalf("the child %d survives in state %s", child, state)
 	}
 	if killed, err := process.Kill(t.Context(), f.pid); err != nil || killed {
 		t.Fatalf("killed the dead: %v, %v", killed, err)
@@ -50,7 +50,7 @@ func TestKillLeavesNoOrphan(t *testing.T) {
 }
 
 // TestPauseHoldsTheChildrenToo: nothing of the process goes on before Resume, and Stop is
-// heard by one that is paused.
+// handled by one that is paused.
 func TestPauseHoldsTheChildrenToo(t *testing.T) {
 	f := files(t)
 	f.start(t, `trap 'echo told; exit' TERM; sh -c 'echo child $$; while :; do sleep 0.02; done' & while :; do sleep 0.02; done`)

@@ -10,8 +10,8 @@ import (
 
 var complaint = regexp.MustCompile(`(?i)\b(error|fatal|panic)\b`)
 
-// Run runs a program to its end. Its error has the line by which the program explains it: the last
-// that names an error, else the last of all.
+// Run runs cmd and waits for it. If cmd fails, the error includes the last output line that mentions an error, or else
+// the last line.
 func Run(cmd *exec.Cmd) error {
 	out, err := cmd.CombinedOutput()
 	if err == nil {

@@ -8,18 +8,17 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// timerSlack is how late the timers of a started program may be. The runtime of a busy Go program
-// wakes every 20 µs to look for long system calls (sysmon). For ten programs on two processors
-// that costs a sixth of the machine, and doubles the 99th percentile of a write. systemd has
-// TimerSlackNSec for it.
+// timerSlack is how long the kernel may delay the timers of started programs. The runtime of a busy Go program wakes
+// every 20 µs to look for long system calls (sysmon). With ten programs on two processors, that costs a sixth of the
+// CPU and doubles the p99 write latency. The systemd equivalent is TimerSlackNSec.
 const timerSlack = time.Millisecond
 
-// startSlack starts cmd with that slack, which a process inherits from the thread that starts it.
+// startSlack starts cmd with timerSlack. A process inherits the slack from the thread that starts it.
 func startSlack(cmd *exec.Cmd) error {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	if unix.Prctl(unix.PR_SET_TIMERSLACK, uintptr(timerSlack.Nanoseconds()), 0, 0, 0) == nil {
-		defer func() { _ = unix.Prctl(unix.PR_SET_TIMERSLACK, 0, 0, 0, 0) }() // as it was
+		defer func() { _ = unix.Prctl(unix.PR_SET_TIMERSLACK, 0, 0, 0, 0) }() // 0 restores the thread's default
 	}
 	return cmd.Start()
 }

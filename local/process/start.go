@@ -31,7 +31,7 @@ func Start(cmd *exec.Cmd, pidFile, logFile string) error {
 	if err := startSlack(cmd); err != nil {
 		return fmt.Errorf("start %s: %w", cmd.Path, err)
 	}
-	go cmd.Wait() // so that no zombie is left; the lock tells who lives
+	go cmd.Wait() // reap the child; liveness is tracked through the pid file's lock
 	if err := writePid(lock, cmd.Process.Pid); err != nil {
 		return errors.Join(err, cmd.Process.Kill())
 	}

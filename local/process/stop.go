@@ -10,7 +10,7 @@ import (
 	"github.com/pangea-db/pangea/internal/poll"
 )
 
-// pollEvery is how often the state of a process is looked at while waiting for it to change.
+// pollInterval is how often a process is checked while waiting for its state to change.
 const pollEvery = 10 * time.Millisecond
 
 // Stop sends the signal and waits until the process and its children are gone. A paused process is
@@ -31,8 +31,8 @@ func Stop(ctx context.Context, pidFile string, signal syscall.Signal) error {
 func Kill(ctx context.Context, pidFile string) (bool, error) {
 	pid, alive, err := Find(pidFile)
 	if err == nil && alive {
-		// A stopped process makes no further children and cannot lose track of those it
-		// has: killed first, it would leave orphans that nobody can find by their parent.
+		// Suspend the parent first, so that its set of children cannot change. Killing it first would leave orphans
+		// that can no longer be found by their parent pid.
 		err = Halt(ctx, pid)
 	}
 	if err == nil && alive {
@@ -53,7 +53,7 @@ func Signal(pidFile string, signal syscall.Signal) error {
 	return send(signal, pid)
 }
 
-// send treats a process that is already gone as one that got the signal.
+// sendSignal sends signal to each pid, and ignores processes that have already exited.
 func send(signal syscall.Signal, pids ...int) error {
 	var failed []error
 	for _, pid := range pids {

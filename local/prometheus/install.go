@@ -10,10 +10,10 @@ import (
 	"github.com/pangea-db/pangea/local/apt"
 )
 
-// Programs are the paths of Prometheus and of the tool that checks its files.
+// Programs holds the paths of the prometheus and promtool executables.
 type Programs struct{ Prometheus, Promtool string }
 
-// Ensure finds the programs on the PATH or in the cache, or fetches them. say reports what takes long.
+// Ensure finds the programs on the PATH or in the cache, or downloads them. It calls progress before a download.
 func Ensure(ctx context.Context, say func(string)) (Programs, error) {
 	if found, err := find(""); err == nil {
 		return found, nil
@@ -21,7 +21,7 @@ func Ensure(ctx context.Context, say func(string)) (Programs, error) {
 	return fetched(ctx, say)
 }
 
-// fetched finds the programs in the cache, which it fills if they are missing.
+// ensureCached returns the programs from the cache, and downloads them first if they are missing.
 func fetched(ctx context.Context, say func(string)) (Programs, error) {
 	dir := cache()
 	if found, err := find(filepath.Join(dir, "usr", "bin")); err == nil {
@@ -29,7 +29,7 @@ func fetched(ctx context.Context, say func(string)) (Programs, error) {
 	}
 	say("fetching Prometheus from Debian to " + dir + " (20 MB)")
 	if err := os.MkdirAll(filepath.Dir(dir), 0o755); err != nil {
-		return Programs{}, fmt.Errorf("make room for Prometheus: %w", err)
+		return Programs{}, fmt.Errorf("create a directory for Prometheus: %w", err)
 	}
 	if err := apt.Unpack(ctx, dir, "prometheus"); err != nil {
 		return Programs{}, err
@@ -37,7 +37,7 @@ func fetched(ctx context.Context, say func(string)) (Programs, error) {
 	return find(filepath.Join(dir, "usr", "bin"))
 }
 
-// find looks in dir, or on the PATH if that is empty.
+// find looks for the programs in dir, or on the PATH if dir is empty.
 func find(dir string) (p Programs, err error) {
 	for name, path := range map[string]*string{"prometheus": &p.Prometheus, "promtool": &p.Promtool} {
 		if *path, err = exec.LookPath(filepath.Join(dir, name)); err != nil {

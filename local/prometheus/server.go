@@ -15,9 +15,9 @@ import (
 )
 
 type Config struct {
-	File    string // its configuration
-	Dir     string // for what it stores and logs; made if it is not there
-	Address string // host:port that it listens on
+	File    string // path of the Prometheus configuration file
+	Dir     string // directory for data and the log; created if missing
+	Address string // listen address, as host:port
 }
 
 type Server struct {
@@ -34,11 +34,11 @@ func New(cfg Config, p Programs) (*Server, error) {
 }
 
 const (
-	retention = "7d"             // of what it stores
-	endWithin = 10 * time.Second // of its end, once it is told to
+	retention = "7d"             // how long Prometheus keeps samples
+	endWithin = 10 * time.Second // time between SIGTERM and SIGKILL
 )
 
-// Run runs until ctx is cancelled.
+// Run runs Prometheus until ctx is canceled, and returns an error if it exits earlier.
 func (s *Server) Run(ctx context.Context) error {
 	if err := os.MkdirAll(s.cfg.Dir, 0o755); err != nil {
 		return fmt.Errorf("make the directory of Prometheus: %w", err)
@@ -52,7 +52,7 @@ func (s *Server) Run(ctx context.Context) error {
 	cmd := exec.CommandContext(ctx, s.program, "--config.file="+s.cfg.File, "--web.listen-address="+s.cfg.Address,
 		"--storage.tsdb.path="+filepath.Join(s.cfg.Dir, "data"), "--storage.tsdb.retention.time="+retention)
 	cmd.Stdout, cmd.Stderr = log, log
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // Ctrl-C reaches it through ctx only
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // Ctrl-C must reach Prometheus only through ctx
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	cmd.WaitDelay = endWithin
 	err = cmd.Run()
@@ -62,12 +62,12 @@ func (s *Server) Run(ctx context.Context) error {
 	if err == nil {
 		err = errors.New("it stopped by itself")
 	}
-	said, _ := os.ReadFile(file) // without it the error tells less
+	said, _ := os.ReadFile(file) // best effort: the log only adds detail to the error
 	lines := bytes.Split(bytes.TrimSpace(said), []byte("\n"))
 	return fmt.Errorf("prometheus has ended: %w: %s", err, lines[len(lines)-1])
 }
 
-// Ready returns nil once queries are answered.
+// Ready returns nil if Prometheus is ready for queries.
 func (s *Server) Ready(ctx context.Context) error { return probe.Ask(ctx, s.URL()+"/-/ready") }
 
 func (s *Server) URL() string { return "http://" + s.cfg.Address }

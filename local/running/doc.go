@@ -1,3 +1,3 @@
-// Package running finds what runs of a checkout: the local stack, or the containers. Both have
-// the same parts on the same ports, so only one of them runs at a time.
+// Package running detects whether a checkout's world runs as local processes or as containers. Both use the same ports,
+// so only one can run at a time.
 package running

@@ -10,17 +10,16 @@ import (
 	"github.com/pangea-db/pangea/local/stack"
 )
 
-// Processes are parts that can be broken, and measured.
+// Processes gives access to a stack's processes, for fault injection and resource measurement.
 type Processes interface {
 	chaos.Processes
 
-	// Pids are those of the parts that are alive, by name, as far as they are on this
-	// machine.
+	// Pids returns the pids of the live processes on this machine, by process name.
 	Pids() (map[string]int, error)
 }
 
-// Parts are those of the local stack, unless none of them is alive and there are
-// containers instead. It need not be that any is alive.
+// Detect returns the containers if any exist and no local process is alive. Otherwise it returns the local stack, which
+// may be stopped.
 func Parts(ctx context.Context, local *stack.Stack, root string) (Processes, error) {
 	if Any(local) {
 		return local, nil
@@ -37,8 +36,8 @@ func Parts(ctx context.Context, local *stack.Stack, root string) (Processes, err
 
 func Any(parts chaos.Processes) bool { return slices.ContainsFunc(parts.PartNames(), parts.Alive) }
 
-// contained are the parts in containers. Their clocks follow the files that those of the
-// local stack follow.
+// containerProcesses implements Processes for containers. It delegates clock skew to the local stack, whose skew files
+// the containers mount.
 type contained struct {
 	*compose.Stack
 	clocks *stack.Stack

@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 )
 
-// Swap kills a region's process, and starts another build of its program; "" starts the stack's own again. It
-// does not wait until that serves.
+// SwapBuild kills a region's process and restarts it with the executable program, or with the stack's own build if
+// program is empty. It does not wait for readiness.
 func (s *Stack) Swap(ctx context.Context, region, program string) error {
 	if _, err := s.topo.Region(region); err != nil {
 		return err
@@ -39,11 +39,11 @@ func (s *Stack) Swap(ctx context.Context, region, program string) error {
 	})
 }
 
-// otherBuild is a link to the program that Swap has chosen for a region, if there is one. It is called region:
-// pangea is whatever it is called.
+// swappedBuildLink returns the path of the symlink to the executable chosen by SwapBuild. The symlink is named "region"
+// because pangea selects its command by the name it is invoked as.
 func (s *Stack) otherBuild(region string) string { return s.state("builds", region, "region") }
 
-// regionProgram is the program of a region.
+// regionCommand returns the command that runs a region, with the executable chosen by SwapBuild if there is one.
 func (s *Stack) regionProgram(ctx context.Context, region string, args ...string) (*exec.Cmd, error) {
 	cmd, err := s.Program(ctx, "region", args...)
 	other := s.otherBuild(region)

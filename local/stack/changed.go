@@ -13,13 +13,14 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// settings is what of topology.yaml a part runs with.
+// settings is the subset of topology.yaml that one process depends on.
 type settings struct {
-	fixed   any               // a change of it restarts the part
-	follows map[string]string // the part applies a change of these while it runs; nil if it cannot
+	fixed   any               // settings whose change requires a restart
+	follows map[string]string // settings that the running process can reload; nil if it cannot reload
 }
 
-// apart is between fixed and follows in a file. Builds that restart a part after each change write no such line.
+// settingsSeparator separates the static from the reloadable settings in a settings file. Older builds, which cannot
+// reload, do not write it.
 const apart = "---\n"
 
 func (s settings) fixedText() (string, error) {
@@ -36,12 +37,12 @@ func (s settings) text() (string, error) {
 	return fixed + apart + string(follows), err
 }
 
-// regionSettings are those of a region's process.
+// regionSettings returns the settings that the process of region r depends on.
 func regionSettings(r topology.Region, world topology.Topology) settings {
 	return settings{world.Fixed(r.Name), whole(others(world))}
 }
 
-// others is what a region or the witness has to know of all.
+// peerSettings returns the subset of world that a region or witness needs to work with its peers.
 func others(world topology.Topology) topology.Topology {
 	needed := topology.Topology{
 		RTT: world.RTT, Links: world.Links, Handles: world.Handles, NATS: world.NATS, Generation: world.Generation, Witness: world.Witness, Origins: world.Origins, Pins: world.Pins, Unpin: world.Unpin,
@@ -52,7 +53,7 @@ func others(world topology.Topology) topology.Topology {
 	return needed
 }
 
-// routerSettings are those of a router.
+// routerSettings returns the settings that the router of region r depends on.
 func routerSettings(r topology.Region, world topology.Topology) settings {
 	needed := topology.Topology{RTT: world.RTT, Links: world.Links, Router: world.Router, Origins: world.Origins, Pins: world.Pins, Unpin: world.Unpin}
 	for _, other := range world.Regions {
@@ -61,26 +62,26 @@ func routerSettings(r topology.Region, world topology.Topology) settings {
 	return settings{withSecurity(r.Here().Router, &world), whole(needed)}
 }
 
-// whole are settings that a part applies together.
+// asSingleSetting encodes world as one reloadable setting, for a process that reloads its whole configuration at once.
 func whole(world topology.Topology) map[string]string {
 	text, err := yaml.Marshal(world)
 	if err != nil {
-		panic(err) // it was read from YAML
+		panic(err) // a topology parsed from YAML can always be encoded
 	}
 	return map[string]string{"world": string(text)}
 }
 
-// change is how the settings of a live part differ from those that it was started with, or has applied since.
+// settingsChange describes how topology.yaml differs from the settings that a running process uses.
 type change struct {
 	restart bool
-	alone   bool              // it and the parts that have restarted cannot talk, as only one side has TLS
-	follow  bool              // without a restart
-	was     map[string]string // what it follows
+	alone   bool              // only one of the old and new settings has TLS, so a rolling restart is impossible
+	follow  bool              // the process can apply the change without a restart
+	was     map[string]string // the reloadable settings before the change
 }
 
 func (s *Stack) changed(p part) (c change, err error) {
 	then, err := os.ReadFile(s.settingsFile(p.name))
-	if errors.Is(err, os.ErrNotExist) { // an older build started it
+	if errors.Is(err, os.ErrNotExist) { // an older build, which wrote no settings file, started the process
 		return change{restart: newer(s.topologyFile(), s.pidFile(p.name))}, nil
 	}
 	if err != nil {
@@ -93,7 +94,7 @@ func (s *Stack) changed(p part) (c change, err error) {
 	fixed, follows, able := strings.Cut(string(then), apart)
 	if same, _ := p.settings.fixedText(); !able || fixed != same {
 		var was security
-		_ = yaml.Unmarshal([]byte(fixed), &was) // settings that are no mapping have none
+		_ = yaml.Unmarshal([]byte(fixed), &was) // settings that are not a YAML mapping have no TLS keys
 		now := securityOf(s.topo)
 		return change{restart: true, alone: strings.HasPrefix(p.name, "region-") && (was.excludes(now) || now.excludes(was))}, nil
 	}
@@ -107,20 +108,20 @@ func newer(a, b string) bool {
 	return errX == nil && errY == nil && x.ModTime().After(y.ModTime())
 }
 
-// keepSettings writes down the settings of a part that starts, or has taken them up, for changed.
+// saveSettings records the settings with which p was started or reloaded, for diffSettings to compare later.
 func (s *Stack) keepSettings(p part) error {
 	text, err := p.settings.text()
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(s.settingsFile(p.name), []byte(text), 0o600) // a password may be in it
+	return os.WriteFile(s.settingsFile(p.name), []byte(text), 0o600) // the settings may contain a password
 }
 
 const settingsSuffix = ".settings"
 
 func (s *Stack) settingsFile(part string) string { return s.state("run", part+settingsSuffix) }
 
-// endAll ends live parts that topology.yaml does not describe as they run.
+// stopOutdated stops the named processes, which were changed in or removed from topology.yaml, and reports the reason.
 func (s *Stack) endAll(ctx context.Context, names []string, report Report) error {
 	for _, name := range names {
 		switch {

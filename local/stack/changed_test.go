@@ -269,7 +269,7 @@ func TestFound_RuinsNoFile(t *testing.T) {
 	if got, err := os.ReadFile(file); err != nil || string(got) != text {
 		t.Errorf("the file is %q, %v", got, err)
 	}
-	if err := os.WriteFile(file, []byte("regions: [{name: us}]"), 0o600); err != nil { // the mode stays 0644
+	if err := os.WriteFile(file, []byte("regions: [{name: us}]"), 0o600); err != nil { // the mode remains 0644
 		t.Fatal(err)
 	}
 	if err := os.Chmod(file, 0o600); err != nil {

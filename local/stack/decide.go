@@ -14,11 +14,12 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// decideWithin bounds the wait until the regions, which all serve, have agreed on who decides about handles.
-// While links are cut they may be unable to.
+// electionTimeout bounds the wait for the regions to elect the leaders of handles. During a partition they may never
+// succeed.
 const decideWithin = 10 * time.Second
 
-// UntilDecided returns when claims of all handles can be decided in all regions, which serve, or says why some cannot.
+// WaitForLeaders waits until all regions agree on the leaders of handles and accept claims. The regions must already be
+// ready. On a timeout, the error gives the reason.
 func (s *Stack) UntilDecided(ctx context.Context, report Report) error {
 	waiting, cancel := context.WithTimeout(ctx, decideWithin)
 	defer cancel()
@@ -39,7 +40,8 @@ func (s *Stack) UntilDecided(ctx context.Context, report Report) error {
 	return err
 }
 
-// undecided says why a claim may be refused now. Regions do not agree while one has a build that does not tell.
+// checkLeaders returns an error if any region might currently refuse a claim of a handle. It returns nil if a region
+// runs an old build without /world, because no election takes place then.
 func (s *Stack) undecided(ctx context.Context) error {
 	var said []region.WorldStatus
 	for _, r := range s.topo.Regions {
@@ -49,7 +51,7 @@ func (s *Stack) undecided(ctx context.Context) error {
 			return nil
 		}
 		if err != nil {
-			return fmt.Errorf("%s does not answer: %w", r.Name, err)
+			return fmt.Errorf("%s does not respond: %w", r.Name, err)
 		}
 		if !w.Decides {
 			return fmt.Errorf("claims in %s get 503: %s", r.Name, w.Reason)
@@ -65,7 +67,7 @@ func (s *Stack) undecided(ctx context.Context) error {
 	return nil
 }
 
-// shards are those of each home.
+// shardsByHome maps each home region in w to its range of handle shards.
 func shards(w region.WorldStatus) map[string]string {
 	homes := map[string]string{}
 	for _, h := range w.Homes {

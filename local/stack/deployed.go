@@ -18,13 +18,16 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// farWithin bounds the questions to a part on another continent, with their look-ups and handshakes.
+// remoteStatusTimeout bounds the status requests to a deployed world, including DNS lookups and TLS handshakes across
+// continents.
 const farWithin = 8 * time.Second
 
-// Deployed reports whether the parts run on the machines that topology.yaml names: Up has started no region in this folder.
+// Deployed reports whether the world runs on other machines: topology.yaml names remote hosts, and Up has never started
+// a region in this folder.
 func (s *Stack) Deployed() bool { return s.topo.Spread() && !s.startedHere() }
 
-// mayBeServices reports whether something other than Up, such as systemd, may run the parts on this machine.
+// mayRunAsServices reports whether something other than Up, such as systemd, may be running the processes on this
+// machine.
 func (s *Stack) mayBeServices() bool {
 	return !s.startedHere() && !slices.ContainsFunc(s.topo.Regions, func(r topology.Region) bool { return !r.External() })
 }
@@ -36,8 +39,8 @@ func (s *Stack) startedHere() bool {
 	})
 }
 
-// DatabaseIsAway reports whether a region has its database on loopback, and is on another machine. That address would lead
-// to another database here.
+// DatabaseOnRemoteLoopback reports whether the named region runs on another machine and reaches its database over
+// loopback. From this machine, that address would lead to the wrong database.
 func (s *Stack) DatabaseIsAway(name string) bool {
 	r, _ := s.topo.Region(name)
 	if u, err := url.Parse(r.DSN()); r.External() && (err != nil || !loopback.Host(u.Host)) {
@@ -48,13 +51,13 @@ func (s *Stack) DatabaseIsAway(name string) bool {
 	return err != nil || own.Close() != nil
 }
 
-// deployedStatus asks the witness, the regions and the routers at their addresses.
+// deployedStatus fetches the status of the witness, the regions and the routers over HTTP.
 func (s *Stack) deployedStatus(ctx context.Context) []PartStatus {
 	ctx, cancel := context.WithTimeout(ctx, farWithin)
 	defer cancel()
 	via := trust.Direct(s.topo)
 	servers := slices.DeleteFunc(s.servers(), func(p server) bool {
-		return p.page == routerPage && s.topo.Spread() && loopback.Host(p.address) // Only its own machine reaches such a router.
+		return p.page == routerPage && s.topo.Spread() && loopback.Host(p.address) // A router on loopback is reachable only from its own machine.
 	})
 	all, read := make([]PartStatus, len(servers)), make([]*page, len(servers))
 	var asking sync.WaitGroup
@@ -74,7 +77,8 @@ func (s *Stack) deployedStatus(ctx context.Context) []PartStatus {
 	return all
 }
 
-// server is a part that describes itself on a page. In a deployed world, systemd runs it as a unit.
+// server is a process with an HTTP status endpoint: a region, router or witness. In a deployed world it runs as a
+// systemd unit.
 type server struct{ name, unit, address, page string }
 
 const regionPage, routerPage, witnessPage = "/status", "/router/status", "/world"
@@ -100,7 +104,8 @@ func (p server) read(ctx context.Context, via *http.Client) (*page, error) {
 	return read, nil
 }
 
-// status returns the state of a server without its problems, and its page, which is nil if it could not be read.
+// status returns the server's state, with Problems not yet set, and its status response, which is nil if the request
+// failed.
 func (p server) status(ctx context.Context, via *http.Client) (PartStatus, *page) {
 	status := PartStatus{Name: p.name, Address: p.address, State: StateReady, Log: "journalctl -u " + p.unit}
 	read, err := p.read(ctx, via)
@@ -112,13 +117,13 @@ func (p server) status(ctx context.Context, via *http.Client) (PartStatus, *page
 		status.State, status.Reason = failure(err)
 	case p.page == regionPage && !read.Ready:
 		status.State, status.Reason = StateNotReady, read.Reason
-	case p.page == routerPage && read.Current != read.Region: // as after a drain that was not undone
+	case p.page == routerPage && read.Current != read.Region: // for example, after a drain that was not undone
 		status.Reason = "sends its clients to " + read.Current
 	}
 	return status, read
 }
 
-// failure tells a part that does not answer from one that refuses.
+// classifyError returns StateNotReady for an error response and StateDown for any other error, with the reason.
 func failure(err error) (State, string) {
 	if problem, ok := errors.AsType[*request.Problem](err); ok {
 		return StateNotReady, problem.Detail

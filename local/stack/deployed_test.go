@@ -57,7 +57,7 @@ func TestProblems(t *testing.T) {
 	}
 	all := pages{"region-eu": {Status: region.Status{Ready: true}}, "region-ap": nil}
 	for p, want := range map[*page]string{
-		{Status: status}: "garbage collection of expired is 120 min behind, and waits for region ap; does not hear ap; " +
+		{Status: status}: "garbage collection of expired is 120 min behind, and waits for region ap; cannot reach ap; " +
 			"cannot reach eu at eu.example.com:4201, although eu.example.com:8101 responds; " +
 			"keeps no logs for sa; af is not ready; is 35 s behind ap; claims of handles get 503: too few",
 		{Upstreams: []upstream{{"eu", "eu:8101", "is silent", 2}, {"ap", "ap:8101", "is silent", 2}}}: "cannot use eu at eu:8101, although that region is ready: it is silent",

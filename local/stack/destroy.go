@@ -10,9 +10,8 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Destroy simulates the loss of a region with its disks: its process and its Postgres are killed,
-// and their data is deleted. Start, of Postgres first, brings them back with empty disks. The router
-// keeps running.
+// Destroy simulates the loss of a region with its disks: it kills the region's process and Postgres, and deletes their
+// data. The router keeps running. To bring the region back empty, call Start for Postgres and then for the region.
 func (s *Stack) Destroy(ctx context.Context, region string) error {
 	r, err := s.topo.Region(region)
 	if err != nil {
@@ -24,9 +23,10 @@ func (s *Stack) Destroy(ctx context.Context, region string) error {
 	return s.whileDead(ctx, []string{"region-" + region, "postgres-" + region}, func() error { return s.removeData(r) })
 }
 
-// whileDead kills parts, and does something while nobody can start them.
+// whileKilled kills the named processes and calls do while holding the stack's lock, so that no other command can
+// restart them.
 func (s *Stack) whileDead(ctx context.Context, names []string, do func() error) error {
-	// Before the lock: this also ends a start that is under way.
+	// Kill before locking, to abort any start of these processes that currently holds the lock.
 	if err := s.killAll(names); err != nil {
 		return err
 	}
@@ -35,7 +35,7 @@ func (s *Stack) whileDead(ctx context.Context, names []string, do func() error) 
 		return err
 	}
 	defer lock.Close()
-	if err := s.killAll(names); err != nil { // whoever had the lock may have started them
+	if err := s.killAll(names); err != nil { // the previous lock holder may have restarted them
 		return err
 	}
 	return do()
@@ -49,10 +49,11 @@ func (s *Stack) killAll(names []string) error {
 	return errors.Join(failed...)
 }
 
-// givenUp is a file that says that the others go on without what a region has.
+// forceRemovedFile returns the path of the marker file that MarkForceRemoved writes for region.
 func (s *Stack) givenUp(region string) string { return s.state(region, "given-up") }
 
-// GiveUp notes that the others go on without what some regions have.
+// MarkForceRemoved records that the regions were removed without handing over their writes, so their data must not be
+// reused.
 func (s *Stack) GiveUp(regions []string) error {
 	for _, name := range regions {
 		err := os.MkdirAll(s.state(name), 0o755)
@@ -60,7 +61,7 @@ func (s *Stack) GiveUp(regions []string) error {
 			err = os.WriteFile(s.givenUp(name), nil, 0o644)
 		}
 		if err == nil {
-			err = os.RemoveAll(s.settingsFile("region-" + name)) // nobody waits for its log any more
+			err = os.RemoveAll(s.settingsFile("region-" + name)) // cancels any pending decommissioning
 		}
 		if err != nil {
 			return err
@@ -69,7 +70,7 @@ func (s *Stack) GiveUp(regions []string) error {
 	return nil
 }
 
-// GivenUp reports whether the data of a region is from before it was given up.
+// IsForceRemoved reports whether the region's data on disk dates from before a forced removal.
 func (s *Stack) GivenUp(region string) bool {
 	_, err := os.Stat(s.givenUp(region))
 	return err == nil
@@ -84,7 +85,7 @@ func (s *Stack) HasData(region string) bool {
 	return s.cluster(r, postgres.Binaries{}).Exists()
 }
 
-// removeData deletes a region's log, and its database unless that is external.
+// removeData deletes a region's stream and, unless it is external, its database.
 func (s *Stack) removeData(r topology.Region) error {
 	if !r.External() {
 		if err := s.cluster(r, postgres.Binaries{}).Remove(); err != nil {

@@ -13,14 +13,15 @@ import (
 	"github.com/pangea-db/pangea/local/process"
 )
 
-// smallDisk is the size of a disk that Fill may fill: enough for a database of an experiment, and two copies.
+// tmpfsOptions are the mount options of a disk that FillDisk may fill. The size fits an experiment's database and two
+// copies.
 const smallDisk = "size=640m,mode=755"
 
-// diskOf is where a small disk of a region's database is mounted, if it has one.
+// mountPoint returns the directory where mountDisks mounts the tmpfs for a region's database.
 func (s *Stack) diskOf(region string) string { return filepath.Join(s.clusters(), "disk-"+region) }
 
-// mountDisks gives each database a small disk of its own, in memory. Where the system does not permit that, as in
-// many containers, there is none, and Fill is refused.
+// mountDisks mounts a small tmpfs for each region's database. If mounting is not permitted, as in many containers, it
+// succeeds without one, and FillDisk fails later.
 func (s *Stack) mountDisks(ctx context.Context) error {
 	if err := s.placeData(ctx, func(string) {}); err != nil {
 		return err
@@ -37,16 +38,16 @@ func (s *Stack) mountDisks(ctx context.Context) error {
 	return nil
 }
 
-// unmountDisks ends what mountDisks has made, also for regions that were removed since.
+// unmountDisks undoes mountDisks, including for regions that have since been removed.
 func (s *Stack) unmountDisks(ctx context.Context) error {
-	files, _ := os.ReadDir(s.clusters()) // there is none before the first start
+	files, _ := os.ReadDir(s.clusters()) // the directory does not exist before the first start
 	for _, file := range files {
 		region, isDisk := strings.CutPrefix(file.Name(), "disk-")
 		if !isDisk {
 			continue
 		}
 		dir := s.diskOf(region)
-		unmounted := process.Run(exec.CommandContext(ctx, "umount", "-l", dir)) // fails after a restart of the machine too
+		unmounted := process.Run(exec.CommandContext(ctx, "umount", "-l", dir)) // fails harmlessly if a reboot has unmounted the disk
 		if err := os.RemoveAll(dir); err != nil {
 			return errors.Join(fmt.Errorf("remove a small disk: %w", err), unmounted)
 		}
@@ -54,10 +55,10 @@ func (s *Stack) unmountDisks(ctx context.Context) error {
 	return nil
 }
 
-// Fill takes all room that is left on the disk of a region's database, until Free.
+// FillDisk uses up all free space on the disk of a region's database, until FreeDisk is called.
 func (s *Stack) Fill(region string) error {
 	if !mounted(s.diskOf(region)) {
-		return fmt.Errorf("the database of %s has no disk of its own, and others would have no room either: only `pangea nemesis` as root makes one", region)
+		return fmt.Errorf("the database of %s has no disk of its own, and filling a shared disk would affect other programs: only `pangea nemesis` as root makes one", region)
 	}
 	f, err := os.OpenFile(s.ballast(region), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
 	if err != nil {
@@ -74,13 +75,13 @@ func (s *Stack) Fill(region string) error {
 	return nil
 }
 
-// mounted reports whether a directory is on another disk than its parent.
+// isMountPoint reports whether dir is on a different device than its parent.
 func mounted(dir string) bool {
 	var own, parent syscall.Stat_t
 	return syscall.Stat(dir, &own) == nil && syscall.Stat(filepath.Dir(dir), &parent) == nil && own.Dev != parent.Dev
 }
 
-// Free gives back what Fill has taken.
+// FreeDisk releases the disk space taken by FillDisk.
 func (s *Stack) Free(region string) error {
 	if err := os.Remove(s.ballast(region)); !errors.Is(err, os.ErrNotExist) {
 		return err

@@ -5,16 +5,15 @@
 //	region-us    region-eu    region-ap
 //	router-us    router-eu    router-ap
 //
-// Up starts the rows from top to bottom, the parts of a row at once; Down goes the
-// other way. Every part runs in the background and outlives the program that
-// started it. All state is below .pangea in the root: logs in log, pid files in
-// run, programs in bin, data in postgres and in a directory for each region.
+// Each of these processes is called a part. Up starts the rows from top to bottom, and the parts of a row concurrently;
+// Down stops them in reverse. Parts run in the background and outlive the command that started them. All state is below
+// .pangea in the root directory: logs in log, pid files in run, executables in bin, and data in postgres and in one
+// directory per region.
 //
-// Up may be repeated, and restarts, with its data, any part that died or was paused.
-// Only Clean and Destroy delete data. One command at a time changes the stack of a
-// root, and never starts a part twice: see package process.
+// Up is idempotent: it restarts dead processes with their data, and resumes paused ones. Only Clean and Destroy delete
+// data. A file lock serializes the commands that change a stack, and pid file locks prevent a process from being
+// started twice (see package process).
 //
-// A port that another process holds is reported before anything is started. A part
-// that ends while it starts is reported at once, with the last line of its log.
-// Parts that were started before it stay up.
+// Port conflicts are reported before anything starts. A process that exits during startup is reported immediately, with
+// the last line of its log. Processes started before it keep running.
 package stack

@@ -14,17 +14,16 @@ import (
 	"github.com/pangea-db/pangea/local/process"
 )
 
-// stopWithin bounds the wait for one part to stop before it is killed.
+// stopTimeout is how long a process may take to stop before it is killed.
 const stopWithin = 20 * time.Second
 
-// The notes of every part that Down ends.
+// Progress messages that Down reports for each process.
 const (
 	Stopping = "stopping"
 	Stopped  = "stopped"
 )
 
-// Down stops every part, so that nothing has to be recovered. One that does not
-// stop in time is killed.
+// Down stops all processes gracefully, and kills any that exceed stopTimeout.
 func (s *Stack) Down(ctx context.Context, report Report) error {
 	lock, err := s.lock(ctx, report)
 	if err != nil {
@@ -34,16 +33,16 @@ func (s *Stack) Down(ctx context.Context, report Report) error {
 	if err := s.lower(ctx, oneAtATime(report)); err != nil {
 		return err
 	}
-	for _, region := range s.topo.Names() { // as toxiproxy forgets what was done to the links
+	for _, region := range s.topo.Names() { // clock faults end with the stack, as link faults do
 		if err := s.Unskew(region); err != nil {
 			return err
 		}
 	}
-	return os.RemoveAll(s.state("builds")) // of Swap
+	return os.RemoveAll(s.state("builds")) // undoes SwapBuild
 }
 
 func (s *Stack) lower(ctx context.Context, report Report) error {
-	for _, region := range s.topo.Names() { // which could not finish what it writes
+	for _, region := range s.topo.Names() { // a region with stalled commits could not shut down cleanly
 		if err := s.Unstall(ctx, region); err != nil {
 			return err
 		}
@@ -80,13 +79,14 @@ func (s *Stack) end(ctx context.Context, name string, report Report) error {
 		return fmt.Errorf("stop %s: %w", name, err)
 	}
 	report(name, Stopped)
-	if err := os.Remove(s.pidFile(name)); err != nil && !errors.Is(err, os.ErrNotExist) { // one that stays says that the part died
+	if err := os.Remove(s.pidFile(name)); err != nil && !errors.Is(err, os.ErrNotExist) { // Status reports a leftover pid file as a crash
 		return fmt.Errorf("remove pid file: %w", err)
 	}
 	return nil
 }
 
-// Clean is Down, and deletes all data and logs, and what Secure has begun. The built programs, and what a hunt has found, stay.
+// Clean stops the stack, deletes all data and logs, and undoes EnableTLS. It keeps the executables and the results of
+// fault searches.
 func (s *Stack) Clean(ctx context.Context, report Report) error {
 	lock, err := s.lock(ctx, report)
 	if err != nil {
@@ -105,7 +105,8 @@ func (s *Stack) Clean(ctx context.Context, report Report) error {
 	return s.forgetTrust()
 }
 
-// removeState deletes all below .pangea but the programs and the lock, which is held.
+// removeState deletes everything in .pangea except the executables, the results of fault searches and the lock file.
+// The caller must hold the lock.
 func (s *Stack) removeState() error {
 	for _, r := range s.topo.Regions {
 		if err := s.removeData(r); err != nil {

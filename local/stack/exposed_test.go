@@ -44,7 +44,7 @@ func TestAnExposedWorldSaysSo(t *testing.T) {
 	if err := errors.Join(s.Kill("region-us"), os.RemoveAll(filepath.Join(root, ".pangea", "us"))); err != nil {
 		t.Fatal(err)
 	}
-	starts("", "") // its database tells
+	starts("", "") // the database shows that the world is not new
 	starts("trust: .pangea", "")
 	starts("", "had TLS")
 	starts("insecure: true", "")

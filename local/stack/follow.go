@@ -16,10 +16,10 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// followWithin bounds how long a live part may take to apply a changed topology.yaml.
+// reloadTimeout bounds how long a running process may take to apply a changed topology.yaml.
 const followWithin = 30 * time.Second
 
-// catchUp has a live part apply what has changed since was.
+// reloadPart makes the running process p apply the current topology.yaml. previous holds its old reloadable settings.
 func (s *Stack) catchUp(ctx context.Context, p part, was map[string]string, report Report) error {
 	report(p.name, "applying the changed topology.yaml")
 	ctx, cancel := context.WithTimeout(ctx, followWithin)
@@ -31,7 +31,8 @@ func (s *Stack) catchUp(ctx context.Context, p part, was map[string]string, repo
 	return s.keepSettings(p)
 }
 
-// reload sends SIGHUP to a part, and returns when its page shows that it has read topology.yaml again.
+// sighupReloader returns a reload function that sends SIGHUP to a process, and then polls path at address until applied
+// returns true for the response.
 func reload[Page any](s *Stack, part, address, path string, read func(Page) bool) func(context.Context, map[string]string) error {
 	return func(ctx context.Context, _ map[string]string) error {
 		if err := process.Signal(s.pidFile(part), syscall.SIGHUP); err != nil {
@@ -62,7 +63,8 @@ func (s *Stack) reloadRouter(r topology.Region) func(context.Context, map[string
 	})
 }
 
-// layChanged lays links that are new or have changed. The others keep their faults.
+// updateLinks creates, recreates or removes the toxiproxy links whose settings differ from previous. Unchanged links
+// keep their injected faults.
 func (s *Stack) layChanged(ctx context.Context, was map[string]string) error {
 	var changed []string
 	now := s.linkSettings()

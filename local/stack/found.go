@@ -10,12 +10,12 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Found writes a topology.yaml to root if there is none. Unless ports is 0, it also sets ports in an
-// existing file. It reports whether it has written anything.
+// InitTopology writes a default topology.yaml to root if there is none. A nonzero port offset, ports, is also written
+// to an existing file. It reports whether it wrote the file.
 func Found(root string, ports int) (written bool, err error) {
 	file, mode := filepath.Join(root, "topology.yaml"), os.FileMode(0o644)
 	if info, err := os.Stat(file); err == nil {
-		mode = info.Mode().Perm() // a password may be in it
+		mode = info.Mode().Perm() // keep the mode, because the file may contain a password
 	}
 	text, err := os.ReadFile(file)
 	switch {
@@ -31,7 +31,7 @@ func Found(root string, ports int) (written bool, err error) {
 	if _, err := topology.Parse(file, text); err != nil {
 		return false, fmt.Errorf("%w: nothing was written", err)
 	}
-	// Whole, or not at all: another up may read it now.
+	// Replace the file atomically, because a concurrent `pangea up` may be reading it.
 	if err := replace(file, func(next string) error { return os.WriteFile(next, text, mode) }); err != nil {
 		return false, fmt.Errorf("write the topology: %w", err)
 	}
@@ -40,7 +40,7 @@ func Found(root string, ports int) (written bool, err error) {
 
 var portsLine = regexp.MustCompile(`(?m)^ports:.*$`)
 
-// withPorts sets the last key of a topology.yaml, and leaves all else as it is written.
+// withPorts returns the text of a topology.yaml with its "ports" key set, and everything else unchanged.
 func withPorts(text []byte, ports int) []byte {
 	line := fmt.Appendf(nil, "ports: %d   # added to every port on this machine", ports)
 	if portsLine.Match(text) {

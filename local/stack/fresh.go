@@ -14,12 +14,12 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// freshDir is the root of the fresh stack, below the state of the other.
+// freshDir is the directory below .pangea in which StartFresh creates its temporary stack.
 const freshDir = "bench"
 
-// Fresh starts an empty stack of the given world in .pangea/bench, so that each measurement
-// begins the same and touches no data of s. The caller ends it with Clean. It fails while s is up,
-// which has the same ports.
+// StartFresh starts an empty temporary stack for world in .pangea/bench, so that every measurement begins in the same
+// state and leaves the data of s alone. The caller must call Clean on the result. StartFresh fails while s is running,
+// because both use the same ports.
 func (s *Stack) Fresh(ctx context.Context, world *topology.Topology, report Report) (*Stack, error) {
 	if err := s.Idle(); err != nil {
 		return nil, err
@@ -53,18 +53,19 @@ func (s *Stack) Fresh(ctx context.Context, world *topology.Topology, report Repo
 	return fresh, nil
 }
 
-// Idle is an error while any part of s is up: a measurement needs its ports.
+// CheckStopped returns an error if any process of s is running, and thus holds ports that a measurement needs.
 func (s *Stack) Idle() error {
 	if slices.ContainsFunc(s.PartNames(), s.Alive) {
-		return errors.New("the stack is up, and the measurement needs its ports: stop it with `pangea down`, its data stays")
+		return errors.New("the stack is up, and the measurement needs its ports: stop it with `pangea down`, its data is kept")
 	}
 	return nil
 }
 
-// separate is a world without external databases: each such region gets one of the stack's own. So it is with credentials.
+// isolateTopology returns a copy of world in which external databases and credentials are replaced by local ones. It
+// fails if world uses an external NATS cluster.
 func separate(world *topology.Topology) (*topology.Topology, error) {
 	if len(world.NATS.URL) > 0 {
-		return nil, errors.New("a fresh stack has no NATS cluster, and takes nobody's: leave nats.url out of topology.yaml")
+		return nil, errors.New("a fresh stack cannot use an external NATS cluster: leave nats.url out of topology.yaml")
 	}
 	own := *world
 	if own.Trust != "" {
@@ -99,7 +100,7 @@ func (s *Stack) makeFresh(world *topology.Topology) error {
 	return replace(filepath.Join(state, "bin"), func(next string) error { return os.Symlink(s.state("bin"), next) })
 }
 
-// cleanFresh ends and deletes the fresh stack, if there is one.
+// cleanFresh stops and deletes the temporary stack created by StartFresh, if there is one.
 func (s *Stack) cleanFresh(ctx context.Context, report Report) error {
 	fresh, err := Open(s.state(freshDir))
 	if errors.Is(err, os.ErrNotExist) {

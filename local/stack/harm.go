@@ -11,8 +11,7 @@ import (
 	"github.com/pangea-db/pangea/chaos"
 )
 
-// Harm kills a region's process, harms its stream on disk, and starts it again. It does not wait until it
-// serves.
+// DamageStream kills a region's process, damages its stream files, and restarts it without waiting for readiness.
 func (s *Stack) Harm(ctx context.Context, region string, how chaos.Harm) error {
 	if _, err := s.topo.Region(region); err != nil {
 		return err
@@ -38,7 +37,7 @@ func (s *Stack) Harm(ctx context.Context, region string, how chaos.Harm) error {
 	})
 }
 
-// changeStream changes the newest file of a region's stream in which messages are, if there is one.
+// changeStream applies change to the content of the newest message block file of a region's stream, if there is one.
 func (s *Stack) changeStream(region string, change func([]byte) []byte) error {
 	blocks, err := filepath.Glob(s.state(region, "stream", "jetstream", "*", "streams", "*", "msgs", "*.blk"))
 	if err != nil || len(blocks) == 0 {
@@ -52,7 +51,7 @@ func (s *Stack) changeStream(region string, change func([]byte) []byte) error {
 	return os.WriteFile(newest, change(content), 0o600)
 }
 
-// cutEnd drops what a disk may lose of a file that was just written.
+// truncateTail drops the last 1,000 bytes of b, simulating writes lost in a power failure.
 func cutEnd(b []byte) []byte { return b[:max(0, len(b)-1000)] }
 
 func flipByte(b []byte) []byte {

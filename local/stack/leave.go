@@ -16,14 +16,15 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// ErrNotLeft means that a removed region has ended, and may have writes that no other region has.
+// ErrDecommissionIncomplete means that a removed region exited early, and may hold writes that no other region has.
 var ErrNotLeft = errors.New("it has ended before the others had its log")
 
-// leaving is in place of the settings of a removed region until the others have its log. After it stands how long its
-// process's log was when it was first asked to leave.
+// decommissionMarker replaces the content of a removed region's settings file until its peers have all its writes. It
+// is followed by the size of the region's log file when decommissioning began.
 const leaving = "leaving\n" + apart
 
-// abandoned are the live parts that topology.yaml does not have any more, and the regions that have not left yet.
+// removedParts returns the processes that are no longer in topology.yaml but are still running or have not finished
+// decommissioning.
 func (s *Stack) abandoned(pids map[string]int) []string {
 	names := slices.Collect(maps.Keys(pids))
 	for _, part := range s.recorded() {
@@ -35,9 +36,9 @@ func (s *Stack) abandoned(pids map[string]int) []string {
 	return slices.DeleteFunc(names, func(name string) bool { return slices.Contains(s.PartNames(), name) })
 }
 
-// recorded are the parts of which settings are written down.
+// partsWithSettings returns the names of the processes that have a settings file.
 func (s *Stack) recorded() (parts []string) {
-	files, _ := os.ReadDir(s.state("run")) // there is none before the first start
+	files, _ := os.ReadDir(s.state("run")) // the directory does not exist before the first start
 	for _, file := range files {
 		if part, is := strings.CutSuffix(file.Name(), settingsSuffix); is {
 			parts = append(parts, part)
@@ -46,8 +47,8 @@ func (s *Stack) recorded() (parts []string) {
 	return parts
 }
 
-// dismiss ends the parts of regions that topology.yaml does not have any more: routers first, and a region when all
-// others have its log.
+// stopRemoved stops the named processes, which are no longer in topology.yaml: first routers, then regions once their
+// peers have all their writes, then the rest.
 func (s *Stack) dismiss(ctx context.Context, names []string, report Report) error {
 	rank := func(name string) int {
 		return slices.IndexFunc([]string{"router-", "region-", ""}, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
@@ -66,7 +67,8 @@ func (s *Stack) dismiss(ctx context.Context, names []string, report Report) erro
 	return nil
 }
 
-// release asks a region to leave the world, and waits until it has. An older build cannot.
+// decommission signals a removed region to hand over its writes, and waits until it exits. It fails for older builds,
+// which do not support this.
 func (s *Stack) release(ctx context.Context, name string, report Report) error {
 	const back = "put it back into topology.yaml, run `pangea up`, and remove it then"
 	if !s.Alive(name) {
@@ -81,14 +83,15 @@ func (s *Stack) release(ctx context.Context, name string, report Report) error {
 			return fmt.Errorf("%s does not run, and may lack writes of %s: %s", part, name, back)
 		}
 	}
-	// If topology.yaml has the region again before it ends, it is restarted: these are the settings of none.
+	// The marker matches no real settings, so Up restarts the region if it is added back to topology.yaml before it
+	// exits.
 	if !strings.HasPrefix(string(settings), leaving) {
 		if err := os.WriteFile(s.settingsFile(name), fmt.Append([]byte(leaving), size(s.LogFile(name))), 0o600); err != nil {
 			return err
 		}
 	}
 	for _, needed := range []string{"postgres-" + strings.TrimPrefix(name, "region-"), name} {
-		if err := process.Resume(ctx, s.pidFile(needed)); err != nil { // no command knows what topology.yaml does not have
+		if err := process.Resume(ctx, s.pidFile(needed)); err != nil { // the user cannot resume a process that topology.yaml no longer lists
 			return err
 		}
 	}
@@ -99,7 +102,8 @@ func (s *Stack) release(ctx context.Context, name string, report Report) error {
 	return s.hasLeft(name, back)
 }
 
-// hasLeft returns nil if a region that has ended said that the others have its log, and forgets its settings then.
+// confirmDecommissioned checks that a stopped region logged the completed handover of its writes, and then deletes its
+// settings file. Otherwise it returns ErrDecommissionIncomplete.
 func (s *Stack) hasLeft(name, back string) error {
 	settings, err := os.ReadFile(s.settingsFile(name))
 	asked, _ := strconv.ParseInt(strings.TrimPrefix(string(settings), leaving), 10, 64)
@@ -113,7 +117,7 @@ func (s *Stack) hasLeft(name, back string) error {
 	return os.Remove(s.settingsFile(name))
 }
 
-// since is what a file has after its first bytes.
+// readFromOffset returns up to 1 MiB of file, beginning at byte start.
 func since(file string, first int64) (string, error) {
 	in, err := os.Open(file)
 	if err != nil {

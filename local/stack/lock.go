@@ -12,11 +12,11 @@ import (
 	"github.com/pangea-db/pangea/local/process"
 )
 
-// lockWithin bounds the wait for another command on the same stack.
+// lockTimeout bounds the wait for another command to release the stack's lock.
 const lockWithin = 5 * time.Minute
 
-// lock makes this the only Up, Start, Down, Clean or Destroy at work on the root, until the
-// returned file is closed or this program ends.
+// lock acquires the file lock that serializes Up, Start, Down, Clean and Destroy. Closing the returned file, or
+// exiting, releases it.
 func (s *Stack) lock(ctx context.Context, report Report) (*os.File, error) {
 	if err := errors.Join(os.MkdirAll(s.state("run"), 0o755), os.MkdirAll(s.state("log"), 0o755)); err != nil {
 		return nil, fmt.Errorf("make state directory: %w", err)

@@ -12,8 +12,8 @@ import (
 	"github.com/goccy/go-yaml/token"
 )
 
-// markRegion says in a topology.yaml whether a region is removed. ok is false if the file has no such region, or has
-// never said that of it and need not.
+// setRegionRemoved sets or clears the "removed" key of the named region in the text of a topology.yaml. ok is false if
+// the region is not listed, or if there is no key to clear.
 func markRegion(text []byte, name string, removed bool) (next []byte, ok bool) {
 	for _, region := range regionNodes(text) {
 		at := field(region, "name")
@@ -26,7 +26,7 @@ func markRegion(text []byte, name string, removed bool) (next []byte, ok bool) {
 			return text, false
 		case mark == nil:
 			return insert(text, at.Key.GetToken().Position, 0, said), true
-		case !removed && bytes.HasPrefix(text[offset(text, mark.Key.GetToken().Position):], []byte(said)): // older builds do not know it
+		case !removed && bytes.HasPrefix(text[offset(text, mark.Key.GetToken().Position):], []byte(said)): // delete the key, because older builds reject it
 			return insert(text, mark.Key.GetToken().Position, len(said), ""), true
 		default:
 			old := mark.Value.GetToken()
@@ -36,7 +36,7 @@ func markRegion(text []byte, name string, removed bool) (next []byte, ok bool) {
 	return text, false
 }
 
-// raiseGeneration adds 1 to what a topology.yaml says, or to 0.
+// incrementGeneration adds 1 to the "generation" key in the text of a topology.yaml. A missing key counts as 0.
 func raiseGeneration(text []byte) []byte {
 	if world := root(text); world != nil {
 		if last := field(world, "generation"); last != nil {
@@ -48,7 +48,8 @@ func raiseGeneration(text []byte) []byte {
 	return fmt.Appendf(bytes.TrimRight(text, "\r\n"), "%sgeneration: 1   # raised when regions are lost for good%[1]s", lineEnd(text))
 }
 
-// separator is what ends the field before another one.
+// fieldSeparator returns the text that must follow a field inserted before next: a comma in flow style, or else a
+// newline and indentation.
 func separator(text []byte, region *ast.MappingNode, next *ast.MappingValueNode) string {
 	if region.IsFlowStyle {
 		return ", "
@@ -56,7 +57,7 @@ func separator(text []byte, region *ast.MappingNode, next *ast.MappingValueNode)
 	return lineEnd(text) + strings.Repeat(" ", next.Key.GetToken().Position.Column-1)
 }
 
-// regionNodes are the regions in the text of a topology.yaml.
+// regionNodes returns the YAML nodes of the regions in the text of a topology.yaml.
 func regionNodes(text []byte) (regions []*ast.MappingNode) {
 	world := root(text)
 	if world == nil || field(world, "regions") == nil {
@@ -75,7 +76,7 @@ func regionNodes(text []byte) (regions []*ast.MappingNode) {
 }
 
 func root(text []byte) *ast.MappingNode {
-	file, err := parser.ParseBytes(bytes.ReplaceAll(text, []byte("\r"), nil), 0) // which it takes for a line
+	file, err := parser.ParseBytes(bytes.ReplaceAll(text, []byte("\r"), nil), 0) // the parser would count each CR as an extra line
 	if err != nil || len(file.Docs) == 0 {
 		return nil
 	}
@@ -92,13 +93,13 @@ func field(m *ast.MappingNode, key string) *ast.MappingValueNode {
 	return nil
 }
 
-// insert puts text at a position, in place of the next n bytes.
+// spliceAt returns a copy of text in which the n bytes at the given position are replaced.
 func insert(text []byte, at *token.Position, n int, with string) []byte {
 	i := offset(text, at)
 	return slices.Concat(text[:i], []byte(with), text[i+n:])
 }
 
-// offset is a position in bytes.
+// byteOffset converts a line and column in text to a byte offset.
 func offset(text []byte, at *token.Position) int {
 	lines := bytes.SplitAfter(text, []byte("\n"))
 	return len(bytes.Join(lines[:at.Line-1], nil)) + at.Column - 1

@@ -14,9 +14,8 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// AddRegion adds a region to the topology.yaml of root, or puts a removed one back, and leaves all else as it is
-// written. It writes nothing if the file would be no good afterwards, or another region would move to another
-// address: clients know that.
+// AddRegion adds a region to the topology.yaml in root, or re-adds a removed one, and preserves the file's formatting.
+// It writes nothing if the result would be invalid or would change another region's address, which clients depend on.
 func AddRegion(root, name string) error {
 	if name == region.Witness {
 		return errors.New("nothing was written: that is the name of the witness: for one on this machine write witness: {} into topology.yaml, and run `pangea up`")
@@ -30,8 +29,8 @@ func AddRegion(root, name string) error {
 	})
 }
 
-// RemoveRegion marks a region as removed in the topology.yaml of root, with the same care. It keeps its place in the
-// file, and the others their default ports.
+// RemoveRegion marks a region as removed in the topology.yaml in root, with the same checks as AddRegion. The entry
+// remains in the file, so that the other regions keep their default ports.
 func RemoveRegion(root, name string) error {
 	return changeRegions(root, -1, func(text []byte) ([]byte, string) {
 		next, _ := markRegion(text, name, true)
@@ -39,7 +38,8 @@ func RemoveRegion(root, name string) error {
 	})
 }
 
-// Recover marks lost regions as removed, and raises the generation of the world: the others decide without them.
+// ForceRemoveRegions marks the lost regions as removed in topology.yaml and increments its generation, so that the
+// remaining regions form a quorum without them.
 func Recover(root string, lost []string) error {
 	return changeRegions(root, -len(lost), func(text []byte) ([]byte, string) {
 		for _, name := range lost {
@@ -49,8 +49,8 @@ func Recover(root string, lost []string) error {
 	})
 }
 
-// changeRegions writes what change makes of the file, if that has n more regions and the others are as they were.
-// todo is what a person can do instead.
+// changeRegions applies change to topology.yaml, provided that the result has n more regions and leaves the remaining
+// regions unchanged. change also returns todo, the manual edit to suggest if the automatic edit fails.
 func changeRegions(root string, n int, change func(text []byte) (next []byte, todo string)) error {
 	file := filepath.Join(root, "topology.yaml")
 	text, err := textfile.Read(file)
@@ -89,7 +89,8 @@ var (
 	content   = regexp.MustCompile(`^\s*[^\s#]`)
 )
 
-// withRegion adds a region after the last one, written as the others are. Comments after these belong to what follows.
+// appendRegion adds a region to the end of the list in the text of a topology.yaml, in the style of the existing
+// entries. It inserts before any trailing comments, which belong to the next key.
 func withRegion(text []byte, name string) []byte {
 	if at := inOneLine.FindSubmatchIndex(text); at != nil {
 		return slices.Concat(text[:at[3]], fmt.Appendf(nil, ", {name: %s}", name), text[at[3]:])

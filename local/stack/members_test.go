@@ -11,7 +11,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// A region is added to a topology.yaml as people write it, and all else stays.
+// A region is added to a topology.yaml as people write it, and all else is unchanged.
 func TestAddRegion(t *testing.T) {
 	starter := string(topology.Starter(0))
 	for name, text := range map[string]string{

@@ -17,23 +17,23 @@ import (
 // part is one process of the stack.
 type part struct {
 	name      string
-	addresses []string // that it listens on
+	addresses []string // the addresses that the process listens on
 	settings  settings
 
-	// command does what must precede a start and returns the program to run. It
-	// reports what takes long.
+	// command prepares a start and returns the command to run. It calls report before slow steps.
 	command func(ctx context.Context, report func(note string)) (*exec.Cmd, error)
-	// ready returns nil once the part serves. It changes nothing.
+	// checkReady returns nil if the process is ready. It has no side effects.
 	ready func(ctx context.Context) error
-	// settle, unless nil, completes the start of a part that is ready. It may be repeated.
+	// postStart, if not nil, completes the setup of the process once it is ready. It is idempotent.
 	settle func(ctx context.Context) error
-	// awaited, unless nil, reports whether the part is of no use before it has settled.
+	// needsPostStart, if not nil, reports whether the process is unusable until postStart has run.
 	awaited func() bool
-	// follow, unless nil, has the live part apply a change of what it follows. was is what it followed before.
+	// reload, if not nil, makes the running process apply its new reloadable settings. previous holds the old ones.
 	follow func(ctx context.Context, was map[string]string) error
 }
 
-// layOut makes the rows of parts that start together.
+// planStartupStages groups the processes into stages that start in order: databases, toxiproxy and the witness; then
+// regions; then routers.
 func (s *Stack) layOut() [][]part {
 	var ground, regions, routers []part
 	for _, r := range s.topo.Regions {
@@ -53,7 +53,7 @@ func (s *Stack) layOut() [][]part {
 }
 
 func (s *Stack) postgresPart(r topology.Region) part {
-	cluster := func() *postgres.Cluster { return s.cluster(r, postgres.Binaries{}) } // the first start places its data
+	cluster := func() *postgres.Cluster { return s.cluster(r, postgres.Binaries{}) } // resolved on each call: the first start may relocate the data
 	return part{
 		name:      "postgres-" + r.Name,
 		addresses: []string{r.Postgres},
@@ -67,7 +67,8 @@ func (s *Stack) postgresPart(r topology.Region) part {
 	}
 }
 
-// postmaster prepares the region's cluster, whatever that takes.
+// postmasterCommand installs Postgres and initializes the region's cluster if necessary, and returns the command that
+// runs it.
 func (s *Stack) postmaster(ctx context.Context, r topology.Region, report func(string)) (*exec.Cmd, error) {
 	s.installing.Lock()
 	bin, err := postgres.Ensure(ctx, report)
@@ -91,8 +92,8 @@ func (s *Stack) placeData(ctx context.Context, report func(string)) error {
 	return err
 }
 
-// cluster is the region's, in the place where its data is or will be. To ask or
-// to stop it, it needs no binaries.
+// cluster returns the Postgres cluster of region r, which may not exist yet. bin may be zero unless the cluster is to
+// be started.
 func (s *Stack) cluster(r topology.Region, bin postgres.Binaries) *postgres.Cluster {
 	dir := filepath.Join(s.clusters(), r.Name)
 	if _, err := os.Stat(s.diskOf(r.Name)); err == nil {
@@ -101,12 +102,12 @@ func (s *Stack) cluster(r topology.Region, bin postgres.Binaries) *postgres.Clus
 	return postgres.New(dir, r.Postgres, bin)
 }
 
-// clusters is the directory of all clusters.
+// clustersDir returns the parent directory of all Postgres data directories.
 func (s *Stack) clusters() string { return postgres.Home(s.state("postgres")) }
 
 func (s *Stack) toxiproxyPart() part {
 	api := s.topo.Links.API
-	host, port, _ := net.SplitHostPort(api) // a bad address ends the part, with a line in its log
+	host, port, _ := net.SplitHostPort(api) // with an invalid address, toxiproxy logs an error and exits
 	addresses := []string{api}
 	for _, link := range s.topo.AllLinks() {
 		addresses = append(addresses, link.Listen)
@@ -132,11 +133,11 @@ func (s *Stack) toxiproxyPart() part {
 func (s *Stack) regionPart(r topology.Region) part {
 	return part{
 		name:      "region-" + r.Name,
-		addresses: slices.DeleteFunc([]string{r.HTTP, r.NATS, r.Monitor}, func(a string) bool { return a == "" }), // beside a NATS cluster
+		addresses: slices.DeleteFunc([]string{r.HTTP, r.NATS, r.Monitor}, func(a string) bool { return a == "" }), // the NATS addresses are empty with an external cluster
 		settings:  regionSettings(r, *s.topo),
 		command: func(ctx context.Context, _ func(string)) (*exec.Cmd, error) {
 			args := []string{"-region", r.Name, "-topology", s.topologyFile(), "-data", s.state(r.Name), "-clock-skew-file", s.skewFile(r.Name)}
-			if r.External() { // topology.yaml says where it is, and its password stays out of the list of processes
+			if r.External() { // the region reads the DSN from topology.yaml, so ps does not show the password
 				cmd, err := s.regionProgram(ctx, r.Name, args...)
 				if err == nil {
 					cmd.Env = s.shared(os.Environ())
@@ -164,7 +165,7 @@ func (s *Stack) witnessPart() part {
 	}
 }
 
-// routerPart is ready when a request gets through to a region that serves.
+// routerPart describes the router process of region r. A router is ready once it can reach a ready region.
 func (s *Stack) routerPart(r topology.Region) part {
 	return part{
 		name:      "router-" + r.Name,

@@ -13,7 +13,8 @@ import (
 	"github.com/pangea-db/pangea/local/process"
 )
 
-// inEachOthersWay reports whether a part needs an address that another one of ours holds.
+// hasAddressConflict reports whether one of parts needs an address that a different process holds. ours maps the
+// stack's running processes to their pids.
 func inEachOthersWay(ctx context.Context, parts []part, ours map[string]int) bool {
 	return slices.ContainsFunc(parts, func(p part) bool {
 		return slices.ContainsFunc(p.addresses, func(address string) bool {
@@ -23,8 +24,8 @@ func inEachOthersWay(ctx context.Context, parts []part, ours map[string]int) boo
 	})
 }
 
-// checkPorts names the first address that a part needs and another process holds, and says how
-// many there are: another checkout's stack holds them all. What ours hold does not count.
+// checkPorts returns an error if an address that parts need is held by a process whose pid is not in ours. The error
+// names only the first conflict and counts the rest, because a second stack would conflict on every port.
 func checkPorts(ctx context.Context, parts []part, ours map[string]int) error {
 	var taken []error
 	for _, p := range parts {
@@ -47,11 +48,11 @@ func checkPorts(ctx context.Context, parts []part, ours map[string]int) error {
 	return fmt.Errorf("%w, and %d more of the stack's addresses are taken: end what holds them, or run beside it with `pangea up --ports +10000`", taken[0], len(taken)-1)
 }
 
-// PortsAtRisk names ports of the stack that the system may give to an outgoing connection of any program, so that a part
-// cannot start then; "" if there are none.
+// EphemeralPortWarning returns a warning if any of the stack's ports is in the ephemeral range, where an outgoing
+// connection could occupy it. Otherwise it returns "".
 func (s *Stack) PortsAtRisk() string {
-	first, last := 49152, 65535                                                         // IANA's, which most systems use
-	if text, err := os.ReadFile("/proc/sys/net/ipv4/ip_local_port_range"); err == nil { // Linux has its own: ip(7)
+	first, last := 49152, 65535                                                         // the IANA range, which most systems use
+	if text, err := os.ReadFile("/proc/sys/net/ipv4/ip_local_port_range"); err == nil { // Linux has its own range; see ip(7)
 		_, _ = fmt.Sscan(string(text), &first, &last)
 	}
 	var risky []int

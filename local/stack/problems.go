@@ -12,13 +12,15 @@ import (
 )
 
 const (
-	// maxLag is that of the alert PangeaBehind, in seconds.
+	// maxLag is the replication lag, in seconds, above which a region is degraded. It matches the alert PangeaBehind.
 	maxLag = 10
-	// maxGarbageAge is that of the alert PangeaGarbageStays, in seconds.
+	// maxGarbageAge is the garbage collection delay, in seconds, above which a region is degraded. It matches the alert
+	// PangeaGarbageStays.
 	maxGarbageAge = 3600
 )
 
-// page has the members of a region's /status, a router's /router/status and the witness's /world that Status evaluates.
+// statusResponse holds the fields that Stack.Status needs from a region's /status, a router's /router/status or the
+// witness's /world.
 type page struct {
 	region.Status
 	Current   string     `json:"current"` // the region to which a router sends its clients
@@ -31,17 +33,17 @@ type upstream struct {
 	Failures                int `json:"consecutive_failures"`
 }
 
-// pages holds the page of each part that has responded, by the name of the part.
+// statusResponses maps process names to their status responses. The value is nil for a process that did not respond.
 type pages map[string]*page
 
-// problems collects the problems of one part.
+// problems collects the problems of one process.
 type problems []region.Problem
 
 func (p *problems) add(kind, remedy, format string, args ...any) {
 	*p = append(*p, region.Problem{Kind: kind, Detail: fmt.Sprintf(format, args...), Remedy: remedy})
 }
 
-// degrade records the problems of a part. If there are any, a part that is ready becomes degraded.
+// setProblems records found in p, and changes the state from ready to degraded unless found is empty.
 func (p *PartStatus) degrade(found problems) {
 	p.Problems = found
 	var reasons []string
@@ -59,11 +61,12 @@ func (p *PartStatus) degrade(found problems) {
 	}
 }
 
-// ownProblems returns the problems that a part reports, and the jobs of its garbage collector that are far behind.
+// ownProblems returns the problems that the process reports itself, plus one for each garbage collection job that is
+// far behind.
 func (p *page) ownProblems() problems {
 	found := problems(p.Problems)
 	for _, job := range p.GC {
-		if job.OldestSeconds > maxGarbageAge && job.Name != "erasures_aging" { // That stage takes a day by default.
+		if job.OldestSeconds > maxGarbageAge && job.Name != "erasures_aging" { // erasures_aging normally waits for a day
 			found.add("gc-behind", "Bring back what garbage collection waits for: see PangeaGarbageStays in the runbook.",
 				"garbage collection of %s is %.0f min behind, and waits for %s", job.Name, job.OldestSeconds/60, cmp.Or(job.WaitsFor, "nothing"))
 		}
@@ -71,7 +74,8 @@ func (p *page) ownProblems() problems {
 	return found
 }
 
-// networkProblems returns what a region or router lacks from the other regions.
+// networkProblems returns the problems that the region or router p has with other regions: unreachable peers,
+// replication lag and unavailable handles.
 func (all pages) networkProblems(topo *topology.Topology, p *page) (found problems) {
 	for _, u := range p.Upstreams {
 		if other := all["region-"+u.Region]; other != nil && other.Ready && u.Reason != "" && u.Failures > 0 {
@@ -106,9 +110,9 @@ func (p *problems) addPeer(topo *topology.Topology, peer region.PeerStatus, resp
 	case !peer.Reachable && responds:
 		p.add("unreachable", checkFirewall(stream), "cannot reach %s at %s, although %s responds", peer.Region, stream, r.HTTP)
 	case !peer.Reachable:
-		p.add("unreachable", "Start "+peer.Region+", or repair the network to its machine.", "does not hear %s", peer.Region)
+		p.add("unreachable", "Start "+peer.Region+", or repair the network to its machine.", "cannot reach %s", peer.Region)
 	case !peer.Registered:
-		p.add("deregistered", "Wait until "+peer.Region+" has joined a snapshot: see PangeaPeerDeregistered in the runbook.", "keeps no logs for %s", peer.Region)
+		p.add("deregistered", "Wait until "+peer.Region+" has installed a snapshot: see PangeaPeerDeregistered in the runbook.", "keeps no logs for %s", peer.Region)
 	case !peer.Ready:
 		p.add("peer-not-ready", "Wait until "+peer.Region+" is ready, or remove the cause that it names.", "%s is not ready", peer.Region)
 	}

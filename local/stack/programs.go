@@ -15,13 +15,13 @@ import (
 	"github.com/pangea-db/pangea/local/process"
 )
 
-// aliases are links to pangea, which runs the command of the name by which it is called.
+// aliases returns the names of the symlinks to pangea, which selects its command by the name it is invoked as.
 func aliases() []string {
 	return []string{"region", "router", "witness", "gen", "chaos", "lab", "toxiproxy-server"}
 }
 
-// link puts the program that runs now into .pangea/bin, from which parts are started. It does so only
-// if that is pangea: a test has put its own build there.
+// installExecutable puts the running executable and its aliases into .pangea/bin, from where the stack's processes are
+// started. It does nothing unless the executable is pangea, because tests put their own build there.
 func (s *Stack) link() error {
 	if info, ok := debug.ReadBuildInfo(); !ok || path.Base(info.Path) != "pangea" {
 		return nil
@@ -44,14 +44,15 @@ func (s *Stack) link() error {
 	return nil
 }
 
-// same reports whether two files are one, or one is a copy that install has made.
+// sameExecutable reports whether a and b are the same file, or have the same size and modification time.
 func same(a, b string) bool {
 	x, errX := os.Stat(a)
 	y, errY := os.Stat(b)
 	return errX == nil && errY == nil && (os.SameFile(x, y) || x.Size() == y.Size() && x.ModTime().Equal(y.ModTime()))
 }
 
-// replace replaces a file at once: another program may read or start it meanwhile.
+// replaceAtomically calls make to create a temporary file and renames it to file, so that readers never see partial
+// content.
 func replace(file string, make func(next string) error) error {
 	next := file + ".next"
 	if err := os.Remove(next); err != nil && !errors.Is(err, os.ErrNotExist) {
@@ -63,19 +64,20 @@ func replace(file string, make func(next string) error) error {
 	return os.Rename(next, file)
 }
 
-// install links to a program that is on the path, so that the stack follows its upgrades. Any other is
-// copied: `go run` deletes the one that it has built.
+// linkOrCopy makes file a symlink to program if program is on the PATH, so that the stack follows its upgrades.
+// Otherwise it copies program, because `go run` deletes its executable.
 func install(program, file string) error {
 	if found, err := exec.LookPath("pangea"); err == nil && same(found, program) {
 		return os.Symlink(program, file)
 	}
-	return process.Run(exec.Command("cp", "-p", program, file)) // with its time, by which same knows it
+	return process.Run(exec.Command("cp", "-p", program, file)) // -p keeps the modification time, which sameExecutable compares
 }
 
-// Executable is where the stack has pangea itself.
+// Executable returns the path of the pangea executable in .pangea/bin.
 func (s *Stack) Executable() string { return s.state("bin", "pangea") }
 
-// Program is a command of one of the programs, to be run in the root. The variables of libpq are not for databases of the stack.
+// Program returns a command that runs the named executable of .pangea/bin in the stack's root, without the user's PG*
+// variables.
 func (s *Stack) Program(_ context.Context, name string, args ...string) (*exec.Cmd, error) {
 	program := s.state("bin", name)
 	if _, err := os.Stat(program); errors.Is(err, os.ErrNotExist) {
@@ -86,12 +88,12 @@ func (s *Stack) Program(_ context.Context, name string, args ...string) (*exec.C
 	return cmd, nil
 }
 
-// shared adds settings to env for programs that share a machine with nine others: fewer threads,
-// and fewer garbage collections of small heaps. What env sets already stands.
+// withRuntimeDefaults adds Go runtime settings to env that suit ten processes sharing a machine: fewer threads and
+// fewer garbage collections. Values already in env take precedence.
 func (s *Stack) shared(env []string) []string {
 	defaults := []string{"GOGC=300"}
 	if !s.AllProcessors {
 		defaults = append(defaults, fmt.Sprint("GOMAXPROCS=", max(1, runtime.NumCPU()/2)))
 	}
-	return append(defaults, env...) // of two values the later counts
+	return append(defaults, env...) // exec.Cmd uses the last value of a duplicate variable
 }

@@ -15,26 +15,27 @@ import (
 )
 
 const (
-	// readyWithin bounds the wait for one part. Postgres may have to recover, and a
-	// region to join a peer's snapshot of any size, and to catch up from there (I13).
+	// readyTimeout bounds the wait for one process to become ready. Postgres may need crash recovery, and a region may
+	// have to install a large snapshot and then catch up (I13).
 	readyWithin = 10 * time.Minute
-	// noteEvery is how often a wait is explained; a shorter one needs no reason.
+	// progressInterval is how often waitReady reports why a process is not ready yet.
 	noteEvery = 2 * time.Second
 )
 
-// answers is ready when url is answered with 200.
+// httpProbe returns a readiness check that succeeds if a GET of url returns 200.
 func answers(url string) func(context.Context) error {
 	return func(ctx context.Context) error { return probe.Ask(ctx, url) }
 }
 
-// ask asks the part once.
+// probeOnce runs the readiness check of p once, with a timeout.
 func ask(ctx context.Context, p part) error {
 	ctx, cancel := context.WithTimeout(ctx, probe.Within)
 	defer cancel()
 	return p.ready(ctx)
 }
 
-// untilReady waits for a live part. logged is the size of its log before it started.
+// waitReady waits until the process p is ready, and fails if it exits. logOffset is the size of its log file before it
+// started.
 func (s *Stack) untilReady(ctx context.Context, p part, logged int64, note func(string)) error {
 	ctx, cancel := context.WithTimeout(ctx, readyWithin)
 	defer cancel()
@@ -45,7 +46,7 @@ func (s *Stack) untilReady(ctx context.Context, p part, logged int64, note func(
 		if now == nil {
 			return true, nil
 		}
-		if ctx.Err() == nil || reason == nil { // else it is only the end of the wait
+		if ctx.Err() == nil || reason == nil { // do not overwrite the real reason with a cancellation error
 			reason = now
 		}
 		if _, alive, err := process.Find(s.pidFile(p.name)); err != nil || !alive {
@@ -63,11 +64,12 @@ func (s *Stack) untilReady(ctx context.Context, p part, logged int64, note func(
 	return err
 }
 
-// crashed says why a part ended while it started: by the last line that it has logged since then.
+// startupCrashError returns the error for a process that exited during startup. It quotes the last log line written
+// after logOffset.
 func (s *Stack) crashed(p part, logged int64) error {
 	file, why := s.LogFile(p.name), "it logged nothing"
 	if size(file) > logged {
-		last, _ := exec.Command("tail", "-n", "1", file).Output() // without it the error says less
+		last, _ := exec.Command("tail", "-n", "1", file).Output() // best effort: the line only adds detail to the error
 		why = strings.TrimSpace(string(last))
 	}
 	return fmt.Errorf("%s ended while it started: %s (log: %s)", p.name, why, file)

@@ -10,7 +10,8 @@ import (
 	"github.com/pangea-db/pangea/local/postgres"
 )
 
-// rootFile has the path of the folder at its last Up, and its inode, by which a copy of the folder is known.
+// rootFile returns the file that records the path and inode of the stack's folder at the last Up, to detect moves and
+// copies.
 func (s *Stack) rootFile() string { return s.state("run", "root") }
 
 func (s *Stack) noteRoot() error {
@@ -23,29 +24,30 @@ func (s *Stack) noteRoot() error {
 
 func inode(folder os.FileInfo) uint64 { return folder.Sys().(*syscall.Stat_t).Ino }
 
-// former is the folder that was at the path of the last Up, if there is one now, and the inode that the folder had then.
+// previousRoot returns the folder's path at the last Up, the file now at that path (or nil), and the inode recorded
+// then.
 func (s *Stack) former() (path string, there os.FileInfo, was uint64) {
-	note, _ := os.ReadFile(s.rootFile()) // an older build has written none
+	note, _ := os.ReadFile(s.rootFile()) // older builds did not write this file
 	number, path, _ := strings.Cut(string(note), " ")
 	was, _ = strconv.ParseUint(number, 10, 64)
 	there, _ = os.Stat(path)
 	return path, there, was
 }
 
-// moved reports whether the folder is no longer where it was at the last Up. Parts that run since then would go on with
-// files in its former place.
+// rootMoved reports whether the stack's folder is not the one at the path of the last Up. Running processes would still
+// use the old path.
 func (s *Stack) moved() bool {
 	path, there, _ := s.former()
 	now, err := os.Stat(s.root)
 	return path != "" && err == nil && !os.SameFile(there, now)
 }
 
-// checkCopy returns an error if this folder may have been copied while its databases ran. Their files are then of different
-// moments, which Postgres does not always notice.
+// checkCopy returns an error if this folder may have been copied while its databases were running. Such a copy is
+// inconsistent, which Postgres does not always detect.
 func (s *Stack) checkCopy() error {
 	path, original, was := s.former()
 	if !s.moved() || original == nil || inode(original) != was {
-		return nil // it was moved, or the original is gone
+		return nil // the folder is not a copy, or its original is gone
 	}
 	for _, r := range s.topo.Regions {
 		if !r.External() && s.cluster(r, postgres.Binaries{}).Interrupted() {

@@ -14,8 +14,8 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Save keeps a copy of a region's disks as of one moment, in place of the last one: its processes stand
-// still meanwhile. Destroy does not delete it.
+// Save makes a point-in-time copy of a region's database and stream, replacing any earlier copy. It suspends the
+// region's processes while it copies. The copy survives Destroy.
 func (s *Stack) Save(ctx context.Context, region string) error {
 	r, err := s.withDatabase(region)
 	if err != nil {
@@ -42,13 +42,12 @@ func (s *Stack) Save(ctx context.Context, region string) error {
 	if err != nil {
 		return err
 	}
-	_ = os.Remove(filepath.Join(next, "database", "postmaster.pid")) // it names memory of the running one
+	_ = os.Remove(filepath.Join(next, "database", "postmaster.pid")) // the file refers to the running server's shared memory
 	return errors.Join(os.RemoveAll(saved), os.Rename(next, saved))
 }
 
-// Restore puts back a region's database as it was saved, and starts Postgres on it under the running
-// region. With machine the stream is put back too, and the region starts again. Restore does not wait
-// until they serve.
+// Restore restarts a region's Postgres on the copy made by Save, while the region keeps running. If machine is set, it
+// also restores the stream and restarts the region. It does not wait for readiness.
 func (s *Stack) Restore(ctx context.Context, region string, machine bool) error {
 	r, err := s.withDatabase(region)
 	if err != nil {
@@ -72,7 +71,8 @@ func (s *Stack) checkSaved(region string) error {
 	return nil
 }
 
-// restoreDatabase removes the present one only when the copy is whole.
+// restoreDatabase replaces the data directory with the saved copy. It deletes the current data only after copying
+// succeeds.
 func (s *Stack) restoreDatabase(ctx context.Context, r topology.Region) error {
 	cluster := s.cluster(r, postgres.Binaries{})
 	next := cluster.Dir() + ".next"
@@ -85,12 +85,13 @@ func (s *Stack) restoreDatabase(ctx context.Context, r topology.Region) error {
 	return os.Rename(next, cluster.Dir())
 }
 
-// restoreStream may leave half a copy, which the region mends.
+// restoreStream replaces the region's stream with the saved copy. A failure may leave a partial stream, which the
+// region repairs.
 func (s *Stack) restoreStream(ctx context.Context, region string) error {
 	return errors.Join(os.RemoveAll(s.state(region)), copyTree(ctx, s.state("saved", region, "stream"), s.state(region)))
 }
 
-// copyTree copies a directory with its owners, if there is one.
+// copyTree copies the directory from recursively, preserving ownership. It does nothing if from does not exist.
 func copyTree(ctx context.Context, from, to string) error {
 	if _, err := os.Stat(from); errors.Is(err, os.ErrNotExist) {
 		return nil
@@ -98,7 +99,7 @@ func copyTree(ctx context.Context, from, to string) error {
 	return process.Run(exec.CommandContext(ctx, "cp", "-a", from, to))
 }
 
-// operate kills parts, does something to their disks, and starts them again, also after an error.
+// restartAround kills the named processes, calls do, and restarts them even if do fails.
 func (s *Stack) operate(ctx context.Context, names []string, do func() error) error {
 	return s.whileDead(ctx, names, func() error {
 		failed := []error{do()}

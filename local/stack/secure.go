@@ -13,7 +13,8 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// ownTrust is the value of the key trust with which the credentials are state of the stack, and Clean deletes them.
+// localTrustDir is the value of "trust" in topology.yaml that keeps the credentials with the stack's state, where Clean
+// deletes them.
 const ownTrust = ".pangea"
 
 var (
@@ -21,7 +22,8 @@ var (
 	insecureLine = regexp.MustCompile(`(?m)^insecure:.*\n?`)
 )
 
-// Secure has the topology.yaml of root ask for TLS and credentials, and admit nothing else. A directory that it names stays.
+// EnableTLS edits the topology.yaml in root to require TLS and credentials. It keeps an already configured trust
+// directory.
 func Secure(root string) error {
 	return rewrite(root, func(text []byte, world *topology.Topology) []byte {
 		if world.Insecure {
@@ -37,7 +39,7 @@ func Secure(root string) error {
 	})
 }
 
-// forgetTrust takes the key trust out of topology.yaml, if the credentials were among the state.
+// removeTrustKey removes the "trust" key from topology.yaml if its value is localTrustDir.
 func (s *Stack) forgetTrust() error {
 	if s.topo.Trust != ownTrust {
 		return nil
@@ -45,7 +47,8 @@ func (s *Stack) forgetTrust() error {
 	return rewrite(s.root, func(text []byte, _ *topology.Topology) []byte { return trustLine.ReplaceAll(text, nil) })
 }
 
-// rewrite writes what change makes of the topology.yaml of root, unless that is no good.
+// rewriteTopology applies change to the topology.yaml in root. It writes nothing if the result is invalid, or if one of
+// checks rejects it.
 func rewrite(root string, change func([]byte, *topology.Topology) []byte) error {
 	file := filepath.Join(root, "topology.yaml")
 	text, err := textfile.Read(file)
@@ -70,8 +73,8 @@ func rewrite(root string, change func([]byte, *topology.Topology) []byte) error 
 	return replace(file, func(to string) error { return os.WriteFile(to, next, info.Mode().Perm()) })
 }
 
-// MakeCredentials makes what the directory of a world with TLS lacks, and returns the files. It makes nothing if the
-// authority's key is elsewhere.
+// MakeCredentials creates the missing certificates and tokens of world, and returns their paths. It does nothing if
+// world has no TLS, or if the CA's key is kept elsewhere.
 func MakeCredentials(world *topology.Topology) (made []string, err error) {
 	certificate, key := trust.AuthorityFile(world.TrustDir()), trust.AuthorityKeyFile(world.TrustDir())
 	switch {
@@ -88,7 +91,7 @@ func missing(file string) bool {
 	return errors.Is(err, os.ErrNotExist)
 }
 
-// security is what topology.yaml says of TLS.
+// tlsSettings holds the TLS keys of topology.yaml.
 type security struct {
 	Trust    string `yaml:"trust"`
 	Insecure bool   `yaml:"insecure"`
@@ -96,10 +99,11 @@ type security struct {
 
 func securityOf(world *topology.Topology) security { return security{world.Trust, world.Insecure} }
 
-// excludes reports whether parts with a take no connection of parts with b, which have no TLS.
+// rejects reports whether a process with settings a refuses connections from one with settings b, because a requires
+// TLS and b has none.
 func (a security) excludes(b security) bool { return a.Trust != "" && !a.Insecure && b.Trust == "" }
 
-// withSecurity adds that to the fixed settings of a part, which stay as they are in a world without TLS.
+// withTLSSettings adds the TLS settings of world to a process's static settings. Without TLS it returns them unchanged.
 func withSecurity(fixed any, world *topology.Topology) any {
 	if world.Trust == "" {
 		return fixed

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// Skew adds by to a region's clock, instead of what topology.yaml adds, until Unskew or
-// Down: at once if the region runs, and whenever it starts.
+// Skew overrides the configured offset of a region's clock until Unskew or Down is called. The offset applies to a
+// running region, and survives restarts.
 func (s *Stack) Skew(region string, by time.Duration) error {
 	if _, err := s.topo.Region(region); err != nil {
 		return err
@@ -18,13 +18,13 @@ func (s *Stack) Skew(region string, by time.Duration) error {
 	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
 		return fmt.Errorf("skew the clock of %s: %w", region, err)
 	}
-	return replace(file, func(next string) error { // the region never reads half of it
-		// Whatever the umask is: in a container another user reads it.
+	return replace(file, func(next string) error { // the region must never read a partial file
+		// Chmod overrides the umask, because a container reads the file as another user.
 		return errors.Join(os.WriteFile(next, []byte(by.String()+"\n"), 0o644), os.Chmod(next, 0o644))
 	})
 }
 
-// Unskew gives a region the clock that topology.yaml says.
+// Unskew restores the clock offset that topology.yaml configures for region.
 func (s *Stack) Unskew(region string) error {
 	if err := os.Remove(s.skewFile(region)); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return fmt.Errorf("end the skew of %s: %w", region, err)
@@ -32,5 +32,6 @@ func (s *Stack) Unskew(region string) error {
 	return nil
 }
 
-// skewFile is not among the region's data: a loss of disks does not mend its clock.
+// skewFile returns the file that holds a region's clock offset. It is outside the region's data directory, so that it
+// survives Destroy.
 func (s *Stack) skewFile(region string) string { return s.state("clock", region) }

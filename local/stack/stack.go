@@ -17,22 +17,22 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Stack is the local stack of one checkout. Its state is on disk and in the
-// processes: any number of programs may hold a Stack of the same root.
+// Stack controls the local processes of the world in one directory. All state is on disk and in the processes, so
+// several programs can open a Stack for the same directory.
 type Stack struct {
 	root string
-	file []byte // topology.yaml when it was read
+	file []byte // the content of topology.yaml when the stack was opened
 	topo *topology.Topology
-	rows [][]part // in the order of starting
+	rows [][]part // groups of processes, in starting order
 
-	// Template is a directory that the databases of a Fresh stack are copied from, and made the first time.
-	// SmallDisks gives each of them a disk of its own, which Fill may fill.
+	// Template is a Postgres data directory, created on first use, from which StartFresh copies its databases.
+	// SmallDisks makes StartFresh put each database on its own tmpfs, for FillDisk.
 	Template   string
 	SmallDisks bool
 	// AllProcessors lets each program use all processors, as on a machine of its own, instead of half of them.
 	AllProcessors bool
 
-	installing sync.Mutex // one search for Postgres at a time: it may install it
+	installing sync.Mutex // serializes the search for Postgres, which may install it
 }
 
 // Open reads topology.yaml in root. It starts nothing.
@@ -55,7 +55,8 @@ func Open(root string) (*Stack, error) {
 	return s, nil
 }
 
-// again is the stack as topology.yaml is now. What starts a part needs that: the part reads the file itself.
+// reopen returns a Stack for the current content of topology.yaml. It must be called before starting a process, because
+// the process reads the file itself.
 func (s *Stack) again() (*Stack, error) {
 	now, err := Open(s.root)
 	if err != nil {
@@ -70,7 +71,7 @@ func (s *Stack) again() (*Stack, error) {
 
 func (s *Stack) Topology() *topology.Topology { return s.topo }
 
-// PartNames lists the parts in the order of starting.
+// PartNames returns the names of the stack's processes, in starting order.
 func (s *Stack) PartNames() []string { return names(slices.Concat(s.rows...)) }
 
 func names(parts []part) (names []string) {
@@ -80,8 +81,8 @@ func names(parts []part) (names []string) {
 	return names
 }
 
-// Select lists the parts with the given names. The name of a region stands for its parts; all, or no
-// name, for every part.
+// SelectParts expands names to process names. A region's name selects that region's processes; "all" or an empty list
+// selects every process.
 func (s *Stack) Select(names []string) ([]string, error) {
 	if len(names) == 0 || slices.Contains(names, "all") {
 		return s.PartNames(), nil
@@ -101,15 +102,14 @@ func (s *Stack) Select(names []string) ([]string, error) {
 	return slices.Compact(parts), nil
 }
 
-// partsOf are those of a region: its database, unless that is external, its own process and its router.
+// partsOf returns the process names of a region: its Postgres (unless external), the region itself and its router.
 func (s *Stack) partsOf(region string) []string {
 	return slices.DeleteFunc(s.PartNames(), func(part string) bool { return !strings.HasSuffix(part, "-"+region) })
 }
 
 func (s *Stack) LogFile(part string) string { return s.state("log", part+".log") }
 
-// Kill ends a part by SIGKILL, and a postmaster's backends with it. Killing a
-// dead part is no error.
+// Kill sends SIGKILL to the named process and its children. Killing a dead process is not an error.
 func (s *Stack) Kill(name string) error {
 	if _, err := s.part(name); err != nil {
 		return err
@@ -126,8 +126,8 @@ func (s *Stack) kill(name string) error {
 	return nil
 }
 
-// Pause stops a part by SIGSTOP, and a postmaster's backends with it: it keeps its connections
-// and answers nothing until Start. Pausing a paused part is no error, pausing a dead one is.
+// Pause suspends the named process and its children with SIGSTOP, until Start is called. Connections stay open but get
+// no response. Pause is idempotent, and fails for a dead process.
 func (s *Stack) Pause(ctx context.Context, name string) error {
 	if _, err := s.part(name); err != nil {
 		return err
@@ -144,7 +144,7 @@ func (s *Stack) Pause(ctx context.Context, name string) error {
 	return nil
 }
 
-// DSN is the connection string of a region's database: over its unix socket, unless it is external.
+// DSN returns the connection string of a region's database. A local database is reached over its Unix socket.
 func (s *Stack) DSN(region string) (string, error) {
 	r, err := s.topo.Region(region)
 	if err != nil {
@@ -163,7 +163,7 @@ func (s *Stack) Database(region string) (*sql.DB, error) {
 		return nil, err
 	}
 	if r.External() {
-		return sql.Open("postgres", r.DSN()) // the driver of package postgres
+		return sql.Open("postgres", r.DSN()) // package postgres registers the driver
 	}
 	return s.cluster(r, postgres.Binaries{}).Open()
 }
@@ -177,7 +177,7 @@ func (s *Stack) part(name string) (part, error) {
 	return part{}, fmt.Errorf("no part %q: the parts are %s", name, strings.Join(s.PartNames(), ", "))
 }
 
-// state is a path below .pangea.
+// statePath joins elem to the stack's state directory, .pangea.
 func (s *Stack) state(elem ...string) string {
 	return filepath.Join(append([]string{s.root, ".pangea"}, elem...)...)
 }

@@ -75,7 +75,7 @@ func pausedGoesOn(t *testing.T, s *stack.Stack) {
 		t.Fatal(err)
 	}
 	if took := time.Since(begun); took > 15*time.Second {
-		t.Errorf("down took %v: what was paused did not hear it", took)
+		t.Errorf("down took %v: a paused process missed the signal", took)
 	}
 	if err := s.Pause(t.Context(), "region-us"); err == nil || !strings.Contains(err.Error(), "region-us does not run") {
 		t.Errorf("pause of what is down: %v", err)
@@ -258,7 +258,7 @@ func names(t *testing.T, s *stack.Stack, in stack.State) []string {
 	return names
 }
 
-// ask wants the answer 200. Headers come in pairs.
+// ask wants the response 200. Headers come in pairs.
 func ask(t *testing.T, method, url string, header ...string) string {
 	t.Helper()
 	req, err := http.NewRequestWithContext(t.Context(), method, url, nil)

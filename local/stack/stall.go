@@ -15,7 +15,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Stall has the commits of a region's database hang, until Unstall, or until its Postgres starts again.
+// Stall blocks or delays the commits of a region's database until Unstall is called or Postgres restarts.
 func (s *Stack) Stall(ctx context.Context, region string, mode chaos.Stall) error {
 	r, err := s.withDatabase(region)
 	if err != nil {
@@ -28,12 +28,12 @@ func (s *Stack) Stall(ctx context.Context, region string, mode chaos.Stall) erro
 	case chaos.StallAnswer:
 		return s.override(ctx, r, "synchronous_standby_names = 'nobody'\n")
 	case chaos.StallSlow:
-		return s.override(ctx, r, "commit_delay = 100000\ncommit_siblings = 0\n") // µs
+		return s.override(ctx, r, "commit_delay = 100000\ncommit_siblings = 0\n") // commit_delay is in microseconds
 	}
 	return s.haltWriter(ctx, region)
 }
 
-// withDatabase is the region, if its database is part of the stack.
+// regionWithLocalDatabase returns the named region, or an error if its database is external.
 func (s *Stack) withDatabase(region string) (topology.Region, error) {
 	r, err := s.topo.Region(region)
 	if err == nil && r.External() {
@@ -42,14 +42,14 @@ func (s *Stack) withDatabase(region string) (topology.Region, error) {
 	return r, err
 }
 
-// override changes settings of a region's Postgres while that runs. One that is starting would end by the
-// signal, so it must answer, or have nothing to change.
+// overridePostgresSettings applies settings to a region's running Postgres; an empty string removes earlier overrides.
+// SIGHUP would kill a server that is still starting, so new overrides require the server to be ready.
 func (s *Stack) override(ctx context.Context, r topology.Region, settings string) error {
 	cluster := s.cluster(r, postgres.Binaries{})
 	if settings == "" && !cluster.Overridden() {
 		return nil
 	}
-	if settings != "" { // a paused one would not answer, and can be healed
+	if settings != "" { // removing overrides must also work while the server is paused
 		if err := cluster.Ready(ctx); err != nil {
 			return err
 		}
@@ -60,7 +60,8 @@ func (s *Stack) override(ctx context.Context, r topology.Region, settings string
 	return process.Signal(s.pidFile("postgres-"+r.Name), syscall.SIGHUP)
 }
 
-// haltWriter stops the backend that serves the region's writer: who writes holds the one advisory lock.
+// pauseWriterBackend suspends the Postgres backend that serves the region's writer. That backend is the only one that
+// holds an advisory lock.
 func (s *Stack) haltWriter(ctx context.Context, region string) error {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
@@ -70,7 +71,7 @@ func (s *Stack) haltWriter(ctx context.Context, region string) error {
 	}
 	defer db.Close()
 	var pid int
-	err = poll.Until(ctx, 20*time.Millisecond, func() (bool, error) { // a region that lost its database comes back to it
+	err = poll.Until(ctx, 20*time.Millisecond, func() (bool, error) { // the region may still be reconnecting to its database
 		err := db.QueryRowContext(ctx, "select pid from pg_locks where locktype = 'advisory' and granted").Scan(&pid)
 		if errors.Is(err, sql.ErrNoRows) {
 			return false, nil
@@ -86,7 +87,7 @@ func (s *Stack) haltWriter(ctx context.Context, region string) error {
 	return process.Halt(ctx, pid)
 }
 
-// Unstall ends what Stall has done, whatever has happened to the region since. A paused Postgres stays so.
+// Unstall undoes Stall, in whatever state the region is. It does not resume a Postgres suspended by Pause.
 func (s *Stack) Unstall(ctx context.Context, region string) error {
 	r, err := s.topo.Region(region)
 	if err != nil || r.External() {
@@ -98,13 +99,13 @@ func (s *Stack) Unstall(ctx context.Context, region string) error {
 	return errors.Join(err, s.override(ctx, r, ""))
 }
 
-// Stalled reports whether Stall holds.
+// Stalled reports whether Stall is in effect for the region's database.
 func (s *Stack) Stalled(region string) bool {
 	r, err := s.topo.Region(region)
 	return err == nil && !r.External() && (s.cluster(r, postgres.Binaries{}).Overridden() || s.lamed(region))
 }
 
-// lamed reports whether a backend of the region's Postgres is stopped, and Postgres itself is not.
+// hasPausedBackend reports whether a backend of the region's Postgres is suspended while the postmaster is not.
 func (s *Stack) lamed(region string) bool {
 	lamed, err := process.Lamed(context.Background(), s.pidFile("postgres-"+region))
 	return err == nil && lamed

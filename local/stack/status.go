@@ -18,11 +18,11 @@ import (
 
 type PartStatus struct {
 	Name    string `json:"name"`
-	Address string `json:"address"`       // the first that it listens on
-	Pid     int    `json:"pid,omitempty"` // zero unless it is alive
+	Address string `json:"address"`       // the first address that the process listens on
+	Pid     int    `json:"pid,omitempty"` // zero unless the process is alive
 	State   State  `json:"state"`
-	Reason  string `json:"reason,omitempty"` // why it is not ready, or where a router sends its clients instead
-	Log     string `json:"log"`              // a file, or in a deployed world the command that shows it
+	Reason  string `json:"reason,omitempty"` // why the process is not ready, or the other region that a router uses
+	Log     string `json:"log"`              // the log file or, in a deployed world, the command that prints the log
 
 	Problems []region.Problem `json:"problems,omitempty"`
 }
@@ -33,13 +33,12 @@ const (
 	StateReady    State = "ready"
 	StateNotReady State = "not ready"
 	StatePaused   State = "paused"
-	StateDied     State = "died" // it was started, and nobody stopped it
+	StateDied     State = "died" // the process exited without being stopped
 	StateDown     State = "down"
-	StateDegraded State = "degraded" // it serves, and has problems
+	StateDegraded State = "degraded" // the process is ready, but has problems
 )
 
-// Status asks all parts at once. It answers within a few seconds, whatever state
-// they are in.
+// Status checks all processes concurrently. It returns within a few seconds even if some of them hang.
 func (s *Stack) Status(ctx context.Context) ([]PartStatus, error) {
 	if s.Deployed() || s.mayBeServices() {
 		all := s.deployedStatus(ctx)
@@ -76,14 +75,15 @@ func (s *Stack) statusOf(ctx context.Context, p part) (PartStatus, error) {
 	}
 	status.Pid, status.State = pid, StateReady
 	if s.Paused(p.name) {
-		status.State, status.Reason = StatePaused, "`pangea up` lets it go on"
+		status.State, status.Reason = StatePaused, "`pangea up` resumes it"
 	} else if err := ask(ctx, p); err != nil {
 		status.State, status.Reason = StateNotReady, err.Error()
 	}
 	return status, nil
 }
 
-// problemsOf returns the problems of a part on this machine. Its links are not judged, because only `pangea chaos` cuts them.
+// problemsOf returns the problems that a local process reports. It ignores network problems, because on one machine
+// only `pangea chaos` causes them.
 func (s *Stack) problemsOf(ctx context.Context, p PartStatus) (found problems) {
 	ctx, cancel := context.WithTimeout(ctx, probe.Within)
 	defer cancel()
@@ -113,8 +113,8 @@ func (s *Stack) Paused(name string) bool {
 	return err == nil && paused
 }
 
-// Pids are those of the parts that are alive, by name, those that topology.yaml does not have any
-// more too. A postmaster's children are not among them.
+// Pids returns the pids of the stack's live processes by name, including processes that topology.yaml no longer lists.
+// It omits child processes, such as Postgres backends.
 func (s *Stack) Pids() (map[string]int, error) {
 	files, err := os.ReadDir(s.state("run"))
 	if err != nil && !errors.Is(err, os.ErrNotExist) {

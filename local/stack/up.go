@@ -12,19 +12,19 @@ import (
 	"github.com/pangea-db/pangea/local/process"
 )
 
-// Report is told what a part is doing. Calls do not overlap.
+// ProgressFunc receives a progress message about the process named part. It is never called concurrently.
 type Report func(part, note string)
 
 func silent(string, string) {}
 
-// The notes of every part: the first, and the last when it serves.
+// The first and last progress message that Up reports for each process.
 const (
 	Starting = "starting"
 	Ready    = "ready"
 )
 
-// Up starts every part that does not run, restarts those that topology.yaml has changed for, and
-// returns when all are ready. It names the parts that it started.
+// Up starts every process that is not running, restarts or reloads those whose settings have changed, and waits until
+// all are ready. It returns the names of the processes that it started.
 func (s *Stack) Up(ctx context.Context, report Report) (started []string, err error) {
 	lock, err := s.lock(ctx, report)
 	if err != nil {
@@ -50,8 +50,8 @@ func (s *Stack) Up(ctx context.Context, report Report) (started []string, err er
 	return names(parts), nil
 }
 
-// raise brings the parts of a row up, all at once but for those that have to be restarted for the changed topology.yaml:
-// that happens one after the other, so that the others serve meanwhile.
+// startStage starts or reloads the processes of one startup stage concurrently. Processes that need a restart are
+// restarted one at a time, so that the others keep serving.
 func (s *Stack) raise(ctx context.Context, row []part, changes map[string]change, report Report) error {
 	g, ctx := errgroup.WithContext(ctx)
 	var renewed []part
@@ -81,8 +81,9 @@ func (s *Stack) raise(ctx context.Context, row []part, changes map[string]change
 	return g.Wait()
 }
 
-// prepare returns the parts to start, and how topology.yaml has changed for those that run. It ends these only if
-// another part needs an address of theirs, or TLS comes or goes at once, and nothing unless the ports of all are free.
+// prepareUp returns the processes to start, and the settings changes of those that are running. After checking for port
+// conflicts, it stops the processes that were removed from topology.yaml. It stops changed processes only if a rolling
+// restart is impossible: when an address moves between processes, or TLS is switched on or off in one step.
 func (s *Stack) prepare(ctx context.Context, report Report) (parts []part, changes map[string]change, err error) {
 	if err := s.link(); err != nil {
 		return nil, nil, err
@@ -127,23 +128,23 @@ func (s *Stack) prepare(ctx context.Context, report Report) (parts []part, chang
 		return nil, nil, err
 	}
 	alone := slices.ContainsFunc(outdated, func(name string) bool { return changes[name].alone })
-	if alone { // one after the other, each would wait for its peers in vain
+	if alone { // in a rolling restart, each region would wait for peers that it cannot connect to
 		maps.DeleteFunc(changes, func(_ string, c change) bool { return c.restart })
 	}
 	if alone || inEachOthersWay(ctx, parts, pids) {
-		slices.Reverse(outdated) // the last that was started ends first
+		slices.Reverse(outdated) // stop in reverse starting order
 		err = s.endAll(ctx, outdated, report)
 	}
 	return parts, changes, err
 }
 
-// Start brings up one part, unless it runs, and returns when it is ready. A paused one goes on.
+// Start starts or resumes the named process if necessary, and waits until it is ready.
 func (s *Stack) Start(ctx context.Context, name string) error {
 	return s.alone(ctx, name, func(s *Stack, p part) error { return s.bring(ctx, p, silent) })
 }
 
-// Launch is Start, and returns once the part's process runs. toxiproxy has no links before it is ready, and
-// a new database no role for reports, so these are waited for.
+// Launch is like Start, but does not wait for readiness. The exceptions are toxiproxy and a new database, which are
+// unusable until their links or the report role have been created.
 func (s *Stack) Launch(ctx context.Context, name string) error {
 	return s.alone(ctx, name, func(s *Stack, p part) error {
 		if p.awaited != nil && p.awaited() {
@@ -153,7 +154,8 @@ func (s *Stack) Launch(ctx context.Context, name string) error {
 	})
 }
 
-// alone starts one part by do, while no other command changes the stack.
+// startUnderLock locks the stack, rereads topology.yaml, checks the ports of the named process, and calls do to start
+// it.
 func (s *Stack) alone(ctx context.Context, name string, do func(*Stack, part) error) error {
 	lock, err := s.lock(ctx, silent)
 	if err != nil {
@@ -178,7 +180,7 @@ func (s *Stack) alone(ctx context.Context, name string, do func(*Stack, part) er
 	return do(s, p)
 }
 
-// together does something to all parts of a row at once. The first that fails ends the others' ctx.
+// forEachConcurrently calls do for all processes in row concurrently. The first error cancels the other calls.
 func together(ctx context.Context, row []part, do func(context.Context, part) error) error {
 	g, ctx := errgroup.WithContext(ctx)
 	for _, p := range row {
@@ -187,7 +189,7 @@ func together(ctx context.Context, row []part, do func(context.Context, part) er
 	return g.Wait()
 }
 
-// bring starts the part unless it is alive, and returns when it is ready. A paused one goes on.
+// ensureReady starts or resumes p if necessary, waits until it is ready, and runs its postStart hook.
 func (s *Stack) bring(ctx context.Context, p part, report Report) error {
 	note := func(text string) { report(p.name, text) }
 	logged := size(s.LogFile(p.name))
@@ -206,11 +208,11 @@ func (s *Stack) bring(ctx context.Context, p part, report Report) error {
 	return nil
 }
 
-// run is bring without the wait.
+// ensureRunning starts or resumes p if necessary, without waiting for readiness.
 func (s *Stack) run(ctx context.Context, p part, report Report) error {
 	_, alive, err := process.Find(s.pidFile(p.name))
 	switch {
-	case s.Paused(p.name): // else a child that stands still is stalled, and not paused
+	case s.Paused(p.name): // resuming unconditionally would also wake a backend suspended by Stall
 		err = process.Resume(ctx, s.pidFile(p.name))
 	case err == nil && !alive:
 		err = s.launch(ctx, p, func(text string) { report(p.name, text) })
@@ -233,7 +235,7 @@ func (s *Stack) launch(ctx context.Context, p part, note func(string)) error {
 	return process.Start(cmd, s.pidFile(p.name), s.LogFile(p.name))
 }
 
-// oneAtATime lets parts that start together share one Report.
+// serializeProgress wraps report in a mutex, so that concurrent goroutines can share it.
 func oneAtATime(report Report) Report {
 	var mu sync.Mutex
 	return func(part, note string) {

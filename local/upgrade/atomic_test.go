@@ -15,12 +15,12 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// clientSendsNoAtomic checks an address of the release, which would change the profile "stays".
+// clientSendsNoAtomic checks an address of the release, which would change the profile "survivor".
 func (w *world) clientSendsNoAtomic(t *testing.T, address string) {
 	t.Helper()
 	var plain, claiming client.Batch
-	plain.PutProfile("stays", "by an atomic batch")
-	claiming.PutProfile("stays", "by an atomic batch with a claim")
+	plain.PutProfile("survivor", "by an atomic batch")
+	claiming.PutProfile("survivor", "by an atomic batch with a claim")
 	claiming.Claim("waits", "attempt:1")
 	for _, b := range []*client.Batch{&plain, &claiming} {
 		if _, err := session(t, address).Atomic(w.ctx, b); !errors.Is(err, client.ErrOlderBuild) || !strings.Contains(err.Error(), address) {
@@ -30,10 +30,10 @@ func (w *world) clientSendsNoAtomic(t *testing.T, address string) {
 }
 
 // atomicBesideOlder checks an address of this build while a region runs the release: batches with handles wait, and others are
-// all or none. The older region itself would answer 200 to each, and change the profile "stays".
+// all or none. The older region itself would respond 200 to each, and change the profile "survivor".
 func (w *world) atomicBesideOlder(t *testing.T, at topology.Region) {
 	t.Helper()
-	const post, change = "POST /batch?atomic=true ", `{"op":"profile.put","key":"stays","value":"by an atomic batch"}` + "\n"
+	const post, change = "POST /batch?atomic=true ", `{"op":"profile.put","key":"survivor","value":"by an atomic batch"}` + "\n"
 	for lines, want := range map[string]int{
 		change + `{"op":"handle.put","key":"waits","claimant":"attempt:1"}`:                    http.StatusServiceUnavailable,
 		change + `{"op":"counter.incr","key":"goes-on","by":0}`:                                http.StatusUnprocessableEntity,

@@ -16,10 +16,10 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// data is what clients were told before the upgrade, and must still be told.
+// data holds the responses from before the upgrade, which must not change.
 type data struct {
 	rows map[string]string // by path
-	once string            // the answer to an increment with an idempotency key
+	once string            // the response to an increment with an idempotency key
 	lost string            // the id of a lost write
 }
 
@@ -55,7 +55,7 @@ func (w *world) once(t *testing.T) string {
 	return w.write(t, w.Topology().Regions[0], "POST /counter/once/incr", "Idempotency-Key", "once")
 }
 
-// conflict writes one profile in two regions that cannot hear each other, and returns the id that
+// conflict writes one profile in two regions that cannot reach each other, and returns the id that
 // a gives to the write that is lost.
 func (w *world) conflict(t *testing.T, a, b topology.Region) string {
 	t.Helper()
@@ -92,7 +92,7 @@ func (w *world) check(t *testing.T, d data) {
 		}
 	}
 	if again := w.once(t); again != d.once {
-		t.Errorf("an increment that was repeated is answered %s, was %s", again, d.once)
+		t.Errorf("an increment that was repeated returns %s, was %s", again, d.once)
 	}
 }
 
@@ -123,7 +123,7 @@ func (w *world) read(t *testing.T, r topology.Region, path string, header ...str
 
 var moving = regexp.MustCompile(`,"(version_vector|owner)":"[^"]*"`)
 
-// ask sends a region "METHOD PATH BODY", and returns its answer.
+// ask sends a region "METHOD PATH BODY", and returns its response.
 func (w *world) ask(t *testing.T, r topology.Region, request string, header ...string) (status int, body string) {
 	t.Helper()
 	method, request, _ := strings.Cut(request, " ")

@@ -23,13 +23,13 @@ func routerOf(r topology.Region) topology.Region {
 }
 
 // waitForOlder checks a world whose last region, with its router, is the only one of the release. It upgrades that router.
-// Nothing may delete the profile "stays", end it, or change it.
+// Nothing may delete the profile "survivor", expire it, or change it.
 func (w *world) waitForOlder(t *testing.T) {
 	t.Helper()
 	regions := w.Topology().Regions
 	us, older := regions[0], regions[len(regions)-1]
 	w.say(t, "deletions, expiries and batches with handles wait for %s", older.Name)
-	w.write(t, older, `PUT /profile/stays "as it was"`, "X-Ack", "all", "Prefer", "wait=30")
+	w.write(t, older, `PUT /profile/survivor "as it was"`, "X-Ack", "all", "Prefer", "wait=30")
 	for _, address := range []string{"http://" + older.HTTP, "http://" + older.Router} {
 		w.clientSendsNothing(t, address)
 		w.clientSendsNoAtomic(t, address)
@@ -44,19 +44,19 @@ func (w *world) waitForOlder(t *testing.T) {
 		w.atomicBesideOlder(t, at)
 	}
 	w.write(t, routerOf(older), "POST /counter/goes-on/incr")
-	w.check(t, data{once: w.once(t), rows: map[string]string{"/profile/stays": `{"key":"stays","value":"as it was"}` + "\n"}})
+	w.check(t, data{once: w.once(t), rows: map[string]string{"/profile/survivor": `{"key":"survivor","value":"as it was"}` + "\n"}})
 }
 
 func (w *world) clientSendsNothing(t *testing.T, address string) {
 	t.Helper()
 	s := session(t, address)
 	var b client.Batch
-	b.PutProfile("stays", "by a batch")
-	b.Delete(client.ClassProfile, "stays")
+	b.PutProfile("survivor", "by a batch")
+	b.Delete(client.ClassProfile, "survivor")
 	_, batch := s.Do(w.ctx, &b)
 	for _, err := range []error{
-		batch, s.Delete(w.ctx, client.ClassProfile, "stays"),
-		s.PutProfile(w.ctx, "stays", "with Until", client.Until(time.Now())), s.PutProfile(w.ctx, "stays", "with IfExists", client.IfExists()),
+		batch, s.Delete(w.ctx, client.ClassProfile, "survivor"),
+		s.PutProfile(w.ctx, "survivor", "with Until", client.Until(time.Now())), s.PutProfile(w.ctx, "survivor", "with IfExists", client.IfExists()),
 	} {
 		if !errors.Is(err, client.ErrOlderBuild) || !strings.Contains(err.Error(), address) {
 			t.Errorf("a client of %s got %v", address, err)
@@ -65,14 +65,14 @@ func (w *world) clientSendsNothing(t *testing.T, address string) {
 }
 
 // refusedFor checks that deletions and expiries name the older region, and that If-Match works. The older region itself would
-// answer 405, 400 or 200.
+// respond 405, 400 or 200.
 func (w *world) refusedFor(t *testing.T, at topology.Region, older string) {
 	t.Helper()
 	for _, r := range [][]string{
-		{"DELETE /profile/stays"},
-		{`PUT /profile/stays "with X-Expires"`, "X-Expires", "2000-01-01T00:00:00Z"},
-		{`POST /batch {"op":"profile.delete","key":"stays"}`},
-		{`POST /batch {"op":"profile.put","key":"stays","value":1,"expires":"2000-01-01T00:00:00Z"}`},
+		{"DELETE /profile/survivor"},
+		{`PUT /profile/survivor "with X-Expires"`, "X-Expires", "2000-01-01T00:00:00Z"},
+		{`POST /batch {"op":"profile.delete","key":"survivor"}`},
+		{`POST /batch {"op":"profile.put","key":"survivor","value":1,"expires":"2000-01-01T00:00:00Z"}`},
 	} {
 		_, body := w.ask(t, at, r[0], r[1:]...)
 		words := strings.FieldsFunc(body, func(c rune) bool { return strings.ContainsRune(` ,.:"`, c) })
@@ -95,11 +95,11 @@ func (w *world) deletes(t *testing.T) {
 			t.Fatalf("delete %s: %v", class, err)
 		}
 	}
-	if err := s.PutProfile(w.ctx, "stays", "for a second", client.Until(time.Now().Add(time.Second))); err != nil {
+	if err := s.PutProfile(w.ctx, "survivor", "for a second", client.Until(time.Now().Add(time.Second))); err != nil {
 		t.Fatal(err)
 	}
 	for _, r := range regions {
-		for _, list := range []string{"/profile?prefix=stays", "/profile?prefix=kept", "/prefs?prefix=kept", "/counter?prefix=kept", "/tags?prefix=kept", "/text?prefix=kept"} {
+		for _, list := range []string{"/profile?prefix=survivor", "/profile?prefix=kept", "/prefs?prefix=kept", "/counter?prefix=kept", "/tags?prefix=kept", "/text?prefix=kept"} {
 			regiontest.Eventually(t, time.Minute, func() string {
 				if page := w.read(t, r, list); !strings.Contains(page, `"items":[]`) {
 					return fmt.Sprintf("%s at %s: %s", list, r.Name, page)

@@ -1,6 +1,6 @@
-// Package upgrade has a test, run by `go tool task test:upgrade`, that upgrades a running stack of
-// each release to this build as docs/reference.md says: region after region, under load.
+// Package upgrade tests a rolling upgrade under load from each release to this build, following docs/reference.md. Run
+// it with `go tool task test:upgrade`.
 //
-// Guarantees: the stack is the test's own, on free ports and in a temporary directory, and is gone
-// when the test ends, by Ctrl-C too. Only kill -9 of the test leaves it running.
+// The test uses its own stack, on free ports and in a temporary directory, and removes it even after Ctrl-C. Only
+// SIGKILL leaves the stack running.
 package upgrade

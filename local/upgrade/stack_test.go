@@ -65,7 +65,7 @@ func start(t *testing.T, ctx context.Context, from release) *world {
 
 func (w *world) bin() string { return filepath.Join(w.root, ".pangea", "bin") }
 
-// say tells how far the test is.
+// say prints how far the test is.
 func (w *world) say(t *testing.T, format string, args ...any) {
 	t.Logf("%3.0f s  %s", time.Since(w.begun).Seconds(), fmt.Sprintf(format, args...))
 }

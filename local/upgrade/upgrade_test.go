@@ -35,7 +35,7 @@ func TestMain(m *testing.M) {
 const stay = 20 * time.Second
 
 // A world of a release is upgraded region after region, under load; before the last one, another goes
-// back, and forth again. Nothing that clients were told is contradicted, and then the regions agree.
+// back, and forth again. All responses to clients remain valid, and then the regions agree.
 // Features that the release lacks wait for the last region. Then the world changes to TLS.
 func TestUpgrade_FromARelease(t *testing.T) {
 	for _, from := range []release{{commit: "be7cf63"}, {commit: "210faf3", texts: true}, {commit: "528b526a", texts: true, deletions: true}} {
@@ -72,7 +72,7 @@ func upgrade(t *testing.T, from release) {
 	if world := w.read(t, w.Topology().Regions[0], "/world"); !strings.Contains(world, `"agreed":true`) {
 		t.Errorf("the regions have not agreed: %s", world)
 	}
-	w.say(t, "judging what clients were told")
+	w.say(t, "checking the clients' history")
 	h := end()
 	if !from.deletions {
 		h.Header.Ledgers["us"] = append(h.Header.Ledgers["us"], // what waitForOlder has written beside the load
@@ -87,7 +87,7 @@ func upgrade(t *testing.T, from release) {
 	w.claimsOnce(t)
 	w.lab(t, "verify")
 	if from.commit == "210faf3" {
-		w.write(t, w.Topology().Regions[0], "DELETE /profile/stays") // or a region would, while its books are compared with the next load
+		w.write(t, w.Topology().Regions[0], "DELETE /profile/survivor") // or a region would, while its ledger is compared with the next load
 		w.changesToTLS(t)
 	}
 	w.say(t, "done")
@@ -135,7 +135,7 @@ func (w *world) load(t *testing.T, prefix string) func() *history.History {
 	}
 }
 
-// judge compares the regions with what the clients of a load were told.
+// checkHistory compares the regions with the responses that the clients of a load received.
 func (w *world) judge(t *testing.T, h *history.History) {
 	t.Helper()
 	w.decided(t, h)

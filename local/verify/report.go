@@ -13,23 +13,23 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// listed is how many differences are printed one by one.
+// maxPrintedDifferences is the number of differing keys that Report.Write lists.
 const listed = 20
 
-// Report is the state of the regions at one vector.
+// Report is the result of comparing all regions at the same version vector.
 type Report struct {
 	Vector      string       `json:"version_vector"`
-	Classes     []Class      `json:"classes"`     // by name
-	Differences []Difference `json:"differences"` // none when every class is equal
+	Classes     []Class      `json:"classes"`     // sorted by class name
+	Differences []Difference `json:"differences"` // empty if all regions are equal
 }
 
 // Class is the size and digest of one data class in each region.
 type Class struct {
 	Name    string         `json:"name"`
-	Regions []RegionDigest `json:"regions"` // by name
+	Regions []RegionDigest `json:"regions"` // sorted by region name
 }
 
-// RegionDigest is one region's view of a class.
+// RegionDigest is the row count and digest of one data class in one region.
 type RegionDigest struct {
 	Region string `json:"region"`
 	Rows   int64  `json:"rows"`
@@ -68,7 +68,7 @@ func (c Class) equal() bool {
 	})
 }
 
-// Err is ErrDiverged, with what differs, unless every class is equal.
+// Err returns nil if all regions are equal, and otherwise ErrDiverged wrapped with the differing classes.
 func (r Report) Err() error {
 	var differ []string
 	for _, c := range r.Classes {
@@ -104,7 +104,7 @@ func (r Report) Write(out io.Writer) {
 	}
 }
 
-// String is the class, the key, and each region's digest of it.
+// String formats the class, the key, and each region's digest of the record.
 func (d Difference) String() string {
 	parts := []string{fmt.Sprintf("%s %q differs:", d.Class, d.Key)}
 	for i, name := range d.Regions {

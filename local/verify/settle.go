@@ -15,9 +15,9 @@ const (
 	pollEvery     = 100 * time.Millisecond
 	progressAfter = 2 * time.Second
 	progressEvery = 5 * time.Second
-	// quietAfter is how long a log does not grow once its writers have stopped.
+	// idleThreshold is how long a log must not grow before its writers are assumed to have stopped.
 	quietAfter = 3 * time.Second
-	// statusTimeout is after what a region counts as silent.
+	// statusTimeout is how long a region may take to respond before it counts as unreachable.
 	statusTimeout = 5 * time.Second
 )
 
@@ -30,7 +30,7 @@ func (v *verifier) settle(ctx context.Context) error {
 		if lacks == "" {
 			return true, nil
 		}
-		if ctx.Err() == nil || missing == "" { // else the end of ctx is why they do not answer
+		if ctx.Err() == nil || missing == "" { // do not overwrite the real reason with a cancellation error
 			missing = lacks
 			logs.watch(heads, time.Now())
 		}
@@ -46,8 +46,8 @@ func (v *verifier) settle(ctx context.Context) error {
 	return nil
 }
 
-// look asks every region for its vector. heads is the furthest position of any region in every
-// log; missing names the regions that do not answer or are behind, and by how much.
+// pollVectors fetches the version vector of every region. heads is their element-wise maximum. missing describes the
+// regions that are unreachable or behind, and is empty if all vectors are equal.
 func (v *verifier) look(ctx context.Context) (heads crdt.Vector, missing string) {
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
@@ -83,7 +83,7 @@ func behind(v, heads crdt.Vector) string {
 	return strings.Join(parts, ", ")
 }
 
-// growth tells which logs still have writers.
+// logActivity tracks when each region's log last grew, to detect clients that are still writing.
 type growth struct {
 	heads crdt.Vector
 	at    map[crdt.Origin]time.Time // when each log was last seen to grow
@@ -98,7 +98,7 @@ func (g growth) watch(heads crdt.Vector, now time.Time) {
 	g.heads.Join(heads)
 }
 
-// advice says what to do about vectors that do not become equal.
+// advice returns a hint for the user when the version vectors do not converge.
 func (g growth) advice(now time.Time) string {
 	var growing []string
 	for _, o := range g.heads.Origins() {

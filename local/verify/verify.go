@@ -51,7 +51,7 @@ func Compare(ctx context.Context, tool trust.Tool, regions map[string]string, ou
 	return report, nil
 }
 
-// verifier asks regions in the order of their names.
+// verifier fetches and compares the digests of regions. Its per-region results are in the order of names.
 type verifier struct {
 	regions map[string]string
 	names   []string
@@ -59,14 +59,14 @@ type verifier struct {
 	out     io.Writer
 }
 
-// settledDigests are those of all regions at one vector.
+// convergedDigests returns the digests of all regions, retrying until all were computed at the same version vector.
 func (v *verifier) settledDigests(ctx context.Context) ([]region.Digest, error) {
 	for {
 		if err := v.settle(ctx); err != nil {
 			return nil, err
 		}
 		digests, err := v.digests(ctx, "/digest")
-		if errors.Is(err, request.NotReady) { // a region noticed a restore while it read
+		if errors.Is(err, request.NotReady) { // a region detected a database restore while computing its digest
 			continue
 		}
 		if err != nil {
@@ -78,12 +78,12 @@ func (v *verifier) settledDigests(ctx context.Context) ([]region.Digest, error) 
 	}
 }
 
-// moved is the index of the first digest that is not of the vector, or -1.
+// indexOfVectorMismatch returns the index of the first digest computed at a version other than vector, or -1.
 func moved(digests []region.Digest, vector string) int {
 	return slices.IndexFunc(digests, func(d region.Digest) bool { return canonical(d.Vector) != canonical(vector) })
 }
 
-// canonical leaves out origins at 0, which some regions know and others do not.
+// canonicalVector removes the zero components from a version vector, because only some regions may list them.
 func canonical(vector string) string {
 	v, err := crdt.ParseVector(vector)
 	if err != nil {
@@ -92,7 +92,8 @@ func canonical(vector string) string {
 	return v.Canonical()
 }
 
-// drillDown names the keys of a class that differ between the regions.
+// findDifferences returns the keys of class that differ between regions. It compares bucket digests first, and then the
+// keys in each differing bucket.
 func (v *verifier) drillDown(ctx context.Context, class, vector string) ([]Difference, error) {
 	digests, err := v.digestsAt(ctx, vector, "/digest?class="+class)
 	if err != nil {
@@ -115,7 +116,8 @@ func (v *verifier) drillDown(ctx context.Context, class, vector string) ([]Diffe
 	return differences, nil
 }
 
-// digestsAt fails if a region has another vector: a write in between would look like a difference.
+// digestsAt fetches the digests at path from all regions. It fails if a region is no longer at vector, because a
+// concurrent write would look like divergence.
 func (v *verifier) digestsAt(ctx context.Context, vector, path string) ([]region.Digest, error) {
 	digests, err := v.digests(ctx, path)
 	if err != nil {
@@ -151,7 +153,7 @@ func (v *verifier) digests(ctx context.Context, path string) ([]region.Digest, e
 	return digests, errors.Join(errs...)
 }
 
-// askAll asks all regions at once. It returns an answer or an error for each, in the order of their names.
+// fetchAll fetches path from all regions concurrently, and returns the responses and errors in the order of v.names.
 func askAll[T any](ctx context.Context, v *verifier, path string) (answers []T, errs []error) {
 	answers, errs = make([]T, len(v.names)), make([]error, len(v.names))
 	var asking sync.WaitGroup
@@ -162,11 +164,11 @@ func askAll[T any](ctx context.Context, v *verifier, path string) (answers []T, 
 	return answers, errs
 }
 
-// ask decodes a region's answer. An error names the region.
+// fetch requests path from the named region and decodes the JSON response. Its errors include the region's name.
 func (v *verifier) ask(ctx context.Context, name, path string, answer any) error {
 	err := request.Page(ctx, v.client, v.regions[name], path, answer)
 	if transport := (*url.Error)(nil); errors.As(err, &transport) {
-		return fmt.Errorf("%s does not answer (%w)", name, transport.Err)
+		return fmt.Errorf("%s does not respond (%w)", name, transport.Err)
 	}
 	if err != nil {
 		return fmt.Errorf("ask %s for %s: %w", name, path, err)

@@ -26,7 +26,7 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// answers is what a region says: its vector, asked for the n-th time, and the
+// fakeRegion holds a region's responses: its vector, asked for the n-th time, and the
 // digest of every key by class.
 type answers struct {
 	vector func(n int) string
@@ -35,7 +35,7 @@ type answers struct {
 
 func always(vector string) func(int) string { return func(int) string { return vector } }
 
-// serve answers /status and /digest as a region does, over keys that the test chose.
+// serve handles /status and /digest as a region does, over keys that the test chose.
 func (a answers) serve(t *testing.T) string {
 	asked := 0
 	mux := http.NewServeMux()
@@ -211,9 +211,9 @@ func TestVerify_NamesTheSilentRegion(t *testing.T) {
 	defer cancel()
 	_, err := compare(ctx, map[string]string{"us": same.serve(t), "eu": "http://127.0.0.1:1"}, t.Output())
 	if err == nil {
-		t.Fatal("got no error for a region that does not answer")
+		t.Fatal("got no error for a region that does not respond")
 	}
-	wantAll(t, err.Error(), "eu does not answer (dial tcp 127.0.0.1:1: connect: connection refused)")
+	wantAll(t, err.Error(), "eu does not respond (dial tcp 127.0.0.1:1: connect: connection refused)")
 }
 
 func TestVerify_RefusesToCompareWhatMoves(t *testing.T) {

@@ -138,7 +138,7 @@ func (w *world) throughNginx(t *testing.T) {
 	}
 }
 
-// largeBatch sends nearly the largest one through nginx. Its answer begins while lines are still to be written.
+// largeBatch sends nearly the largest one through nginx. Its response begins while lines are still to be written.
 func (w *world) largeBatch(t *testing.T) {
 	const lines = 100_000
 	c, key := w.as(t, "writer"), strings.Repeat("b", 45)
@@ -154,7 +154,7 @@ func (w *world) largeBatch(t *testing.T) {
 		}
 	}
 	if written != lines || strings.Contains(early, fmt.Sprint(`"value":`, lines)) {
-		t.Fatalf("%s, and %d lines of %d were answered; at the first the counter was %s", response.Status, written, lines, early)
+		t.Fatalf("%s, and %d lines of %d were acknowledged; at the first the counter was %s", response.Status, written, lines, early)
 	}
 	w.want.add("counter/"+key, lines)
 	t.Logf("a batch of %.1f MB has passed nginx", float64(len(batch))/1e6)

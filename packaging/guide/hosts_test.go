@@ -131,7 +131,7 @@ func (n *network) dialer(from *host) func(context.Context, string, string) (net.
 		done := make(chan struct{})
 		go func() {
 			defer close(done)
-			runtime.LockOSThread() // and stays so: the thread ends with the goroutine
+			runtime.LockOSThread() // never unlocked: the thread ends with the goroutine
 			if err = unix.Setns(int(namespace.Fd()), unix.CLONE_NEWNET); err == nil {
 				c, err = new(net.Dialer).DialContext(ctx, "tcp", net.JoinHostPort(to.address, port))
 			}

@@ -21,7 +21,7 @@ func (w *world) night(t *testing.T) {
 	w.awaitPrometheus(t, `ALERTS{alertname="PangeaRegionDown", alertstate="firing"}`, `region="eu"`)
 	said, _ := w.typeOn(t, w.desk, blocks[0].script)
 	t.Logf("the workstation shows:\n%s", said)
-	says(t, said, "connection refused", "does not hear eu", "sends its clients to us", "eu does not answer", "PangeaRegionDown")
+	says(t, said, "connection refused", "cannot reach eu", "sends its clients to us", "eu does not respond", "PangeaRegionDown")
 	said, _ = w.typeOn(t, eu, blocks[1].script)
 	says(t, said, "inactive")
 	w.traced(t, w.typeBlock(t, blocks[2]), "ap")

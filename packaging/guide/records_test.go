@@ -46,7 +46,7 @@ func (c caller) send(method, url, body string) (*http.Response, error) {
 	return c.Do(r)
 }
 
-// ask returns the status and the body of the answer, or 0 and why there is none.
+// ask returns the status and the body of the response, or 0 and why there is none.
 func (c caller) ask(method, url, body string) (int, string) {
 	response, err := c.send(method, url, body)
 	if err != nil {
@@ -60,7 +60,7 @@ func (c caller) ask(method, url, body string) (int, string) {
 	return response.StatusCode, string(answer)
 }
 
-// gets fails unless the answer has a status, and returns its body.
+// gets fails unless the response has a status, and returns its body.
 func (c caller) gets(t *testing.T, want int, method, url, body string) string {
 	t.Helper()
 	status, answer := c.ask(method, url, body)

@@ -20,7 +20,7 @@ import (
 const forged = "a stranger's report"
 
 // triesStream asks a region's NATS for its stream and its reports, and publishes a report: in plain, by TLS without a certificate, and with
-// a foreign one. Meanwhile a peer's certificate does the same, which shows that the words are right, and hears all reports.
+// a foreign one. Meanwhile a peer's certificate does the same, which shows that the words are right, and receives all reports.
 func (w *world) triesStream(t *testing.T, from *host, region, foreign string) {
 	t.Helper()
 	peer := regions()[(slices.Index(regions(), region)+1)%len(regions())]
@@ -40,7 +40,7 @@ func (w *world) triesStream(t *testing.T, from *host, region, foreign string) {
 	}
 }
 
-// tell reads the greeting of a region's NATS, changes to TLS unless config is nil, and sends some words.
+// sendToNATS reads the greeting of a region's NATS, changes to TLS unless config is nil, and sends some words.
 func (w *world) tell(t *testing.T, from *host, region string, config *tls.Config, words string) net.Conn {
 	t.Helper()
 	c, err := w.dialer(from)(t.Context(), "tcp", region+domain+":4201")
@@ -60,7 +60,7 @@ func (w *world) tell(t *testing.T, from *host, region string, config *tls.Config
 	return c
 }
 
-// hear returns all that arrives within some time, and whether the connection is open then. It closes it.
+// receive returns all that arrives within some time, and whether the connection is open then. It closes it.
 func hear(t *testing.T, c net.Conn, within time.Duration) (heard string, open bool) {
 	t.Helper()
 	defer c.Close()

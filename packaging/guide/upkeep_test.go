@@ -120,13 +120,13 @@ func (w *world) rotateTokens(t *testing.T) {
 	w.watched(t)
 }
 
-// admitted waits until all parts answer a caller with a status.
+// admitted waits until all parts respond to a caller with a status.
 func (w *world) admitted(t *testing.T, c caller, want int) {
 	t.Helper()
 	for _, base := range parts() {
 		regiontest.Eventually(t, 10*time.Second, func() string {
 			if status, answer := c.ask("GET", base+"/counter/all", ""); status != want {
-				return fmt.Sprintf("%s answers %d, want %d: %s", base, status, want, answer)
+				return fmt.Sprintf("%s responds %d, want %d: %s", base, status, want, answer)
 			}
 			return ""
 		})
@@ -157,7 +157,7 @@ func (w *world) rotateCertificates(t *testing.T) {
 	w.showsCurrent(t)
 	for _, base := range parts() {
 		if status, _ := w.caller(t, w.desk, "", stolen).ask("GET", base+"/counter/all", ""); status != 0 && status != 401 {
-			t.Errorf("%s answers a revoked certificate with %d", base, status)
+			t.Errorf("%s responds to a revoked certificate with %d", base, status)
 		}
 	}
 	w.serves(t, "certificates")

@@ -1,4 +1,4 @@
-// Package command has the command that breaks what runs on this machine, and mends it.
+// Package command implements `pangea chaos`, which injects faults into the local stack and heals them.
 package command
 
 import (
@@ -17,7 +17,7 @@ import (
 	"github.com/pangea-db/pangea/local/stack"
 )
 
-const description = `Faults hold until they are healed; every command may be repeated.
+const description = `Faults last until they are healed; every command may be repeated.
 
 Links, of two regions, of one way ('us>eu' is us's data on its way to eu), or of one region:
   pangea chaos partition us eu            neither reaches the other; connections are refused
@@ -29,42 +29,42 @@ Clocks:
   pangea chaos skew eu -200ms             eu's clock is 200 ms behind, also after a kill
 Commits of a region's database, until it is healed or its Postgres starts again:
   pangea chaos stall eu                   nothing is committed; reads go on
-  pangea chaos stall eu -mode answer      it is committed, and the region is not told
+  pangea chaos stall eu -mode answer      commits are durable, but not acknowledged
   pangea chaos stall eu -mode slow        each commit takes 100 ms more
 pangea chaos heal, heal us eu, heal eu: undo all of these.
 
 Parts: eu is its region's process; postgres-eu, router-eu, toxiproxy:
   pangea chaos kill eu                    kill -9
-  pangea chaos pause postgres-eu          kill -STOP: it accepts connections and does not answer
+  pangea chaos pause postgres-eu          kill -STOP: it accepts connections and does not respond
   pangea chaos destroy eu                 the loss of a region with its disks
   pangea chaos start eu                   start or resume it, with its Postgres; after a destroy it
                                           gets its data from its peers
   pangea chaos start eu -now              does not wait until it serves
 
 Disks of a region, its database and its stream:
-  pangea chaos save eu                    keeps a copy of them as they are at this moment
-  pangea chaos restore eu                 puts the database back, under the running region
-  pangea chaos restore eu -machine        puts both back, and starts the region again
+  pangea chaos save eu                    makes a point-in-time copy of both
+  pangea chaos restore eu                 restores the database while the region runs
+  pangea chaos restore eu -machine        restores both, and restarts the region
   pangea chaos harm eu -mode cut          the stream loses its last bytes: delete, cut, garble, old (as saved)
   pangea chaos swap eu ../old/region      runs the region with another build; without one, with its own again
 
 Scenarios are files of such commands and their times:
-  pangea chaos await eu joins             returns when it does, or after 10 s: ready, unready, joins
-                                          (a snapshot), salvages (its own writes), behind
+  pangea chaos await eu joins             waits up to 10 s for a state: ready, unready, joins
+                                          (installs a snapshot), salvages (replays its own log), behind
   pangea chaos play chaos/scenarios/lost-region.txt
   pangea chaos status                     shows regions and links
   pangea chaos lay                        creates missing links in toxiproxy, as up does
 
 It also works on a stack that "pangea compose up" started, apart from commits, disks and start -now.`
 
-// New returns the command.
+// New returns the chaos command.
 func New() *cli.Command {
 	root := &cli.Command{
 		Name: "chaos", Usage: "inject faults into the running stack, and heal them", Description: description,
 		UsageText: "chaos VERB [WORDS] [FLAGS]",
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "root", Usage: "`DIR` with topology.yaml, where the stack runs", Value: "."},
-			&cli.BoolFlag{Name: "named-hosts", Usage: "every part is on the host of its name, toxiproxy or links-us, as in containers", Sources: cli.EnvVars("PANGEA_NAMED_HOSTS")},
+			&cli.BoolFlag{Name: "named-hosts", Usage: "use process names as host names, such as toxiproxy or links-us, as in containers", Sources: cli.EnvVars("PANGEA_NAMED_HOSTS")},
 		},
 		Commands: append(script.Commands(world, do), play(), status(), lay()),
 	}
@@ -74,7 +74,7 @@ func New() *cli.Command {
 	return script.Strict(root)
 }
 
-// do runs an act, and prints its effect and how to heal it.
+// runAction runs act, and prints its effect and the command that heals it.
 func do(ctx context.Context, c *cli.Command, act chaos.Act) error {
 	if err := act.Do(ctx); err != nil {
 		return err
@@ -93,7 +93,7 @@ func play() *cli.Command {
 		Description: "The file is checked before its first line runs. Ctrl-C stops it and undoes its faults; a second\n" +
 			"Ctrl-C stops that too. chaos/scenarios has examples.",
 		Flags: []cli.Flag{
-			&cli.BoolFlag{Name: "dry-run", Usage: "check it and print the timeline only"},
+			&cli.BoolFlag{Name: "dry-run", Usage: "only validate the file and print its timeline"},
 			&cli.FloatFlag{Name: "speed", Usage: "`TIMES` as fast as written", Value: 1},
 		},
 		Action: onWorld(1, "name one file, such as chaos/scenarios/lost-region.txt", func(ctx context.Context, c *cli.Command, w *chaos.World) error {
@@ -138,7 +138,8 @@ func lay() *cli.Command {
 	}
 }
 
-// onWorld is an action on the running stack. It refuses another number of words with usage.
+// withWorld returns a CLI action that opens the running stack and calls do. The action fails with the message usage
+// unless it gets exactly argCount arguments.
 func onWorld(words int, usage string, do func(context.Context, *cli.Command, *chaos.World) error) cli.ActionFunc {
 	return func(ctx context.Context, c *cli.Command) error {
 		if c.NArg() != words {
@@ -152,7 +153,7 @@ func onWorld(words int, usage string, do func(context.Context, *cli.Command, *ch
 	}
 }
 
-// world opens the stack of the directory that -root names.
+// openWorld opens the stack in the directory given by -root.
 func world(ctx context.Context, c *cli.Command) (*chaos.World, error) {
 	local, err := stack.Open(c.String("root"))
 	if err != nil {
@@ -161,7 +162,7 @@ func world(ctx context.Context, c *cli.Command) (*chaos.World, error) {
 	topo := local.Topology()
 	if c.Bool("named-hosts") {
 		topo = topo.OnNamedHosts()
-		if err := os.Setenv("NO_PROXY", "*"); err != nil { // toxiproxy's client goes by HTTP_PROXY, which containers have
+		if err := os.Setenv("NO_PROXY", "*"); err != nil { // toxiproxy's client would use the container's HTTP_PROXY
 			return nil, err
 		}
 	}

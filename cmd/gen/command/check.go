@@ -18,30 +18,29 @@ import (
 	"github.com/pangea-db/pangea/internal/program"
 )
 
-const checkHelp = `Compares what the regions hold with what the clients of runs were told, and exits with
-1 if anything contradicts that.
+const checkHelp = `Checks the data in the regions against the responses that clients received, and exits
+with 1 on any violation.
 
-RUN is the folder of a recorded run (gen run -record), or its history. Once the regions
-are equal, each operation of it is judged: no acknowledged increment, tag or value lost,
-none doubled, none back that was removed; own writes read, no read back in time, no effect
-before its cause, handles linearizable, and the books of the regions balanced. For each of
-these it says how many operations it rests on, and shows the first that contradict it.
-Handles with too many operations at once may stay undecided: it says so, and exits with 1
-too. "gen self-test" shows that it finds what it is to find.
+RUN is the folder of a recorded run (gen run -record), or its history file. Once the regions
+have converged, every operation is checked: no acknowledged increment, tag or value is lost,
+duplicated or resurrected; clients read their own writes; reads are monotonic and causal;
+handles are linearizable; and the regions' ledgers balance. For each property the report
+gives the number of operations checked, and the first violations. The check of a handle with
+too many concurrent operations may be inconclusive, which also exits with 1.
+"gen self-test" shows that the checker detects violations.
 
-Of a record that was deleted, exactly what its class keeps must be left. One with an end must
-be there until then, or until the later end that it got in time, and gone afterwards. That
-rests on the clocks: -skew says by how much the regions' time may have differed from gen's.
+A deleted record must keep exactly what its class specifies. A record with an expiry must
+exist until it expires, counting timely extensions, and be gone afterwards. That depends on
+the clocks: -skew is the largest tolerated difference between the regions' time and gen's.
 
-A region that lost its disks meanwhile (chaos destroy) has lost what only it had stored.
+A region that lost its disks (chaos destroy) has lost the writes that no peer had stored.
 X-Ack: local permits that: such writes are counted, and the age of the oldest is shown.
 
-RUN may also be results of runs that were not recorded; without any, all results in -out.
-Of these it knows the sums of the counters: each must lie in [acknowledged, acknowledged +
-unanswered], lower by the decrements left unanswered, and be the same everywhere. Runs
-of one seed (or -prefix) on one stack share their keys: a value above its interval
-may mean that the result of another run is missing here, one below it that the
-stack was cleaned since.
+RUN may also be result files of unrecorded runs; the default is all results in -out. Then
+only counters are checked: each must be equal in all regions, and match the sum of the
+acknowledged changes plus any of those with an unknown outcome. Runs with the same seed (or
+-prefix) on one stack share their keys. So a value that is too high may mean that a result
+file is missing, and one that is too low that the stack was cleaned after a run.
 
 Examples:
    gen check /tmp/run
@@ -51,12 +50,12 @@ Examples:
 func checkCommand() *cli.Command {
 	return &cli.Command{
 		Name:        "check",
-		Usage:       "compare what the regions hold with what the clients of runs were told",
+		Usage:       "check the regions' data against the responses that clients received",
 		Description: checkHelp,
 		ArgsUsage:   "[RUN…]",
 		Flags: []cli.Flag{
-			&cli.DurationFlag{Name: "wait", Value: 15 * time.Second, Usage: "how long the regions may take to become equal, and right"},
-			&cli.DurationFlag{Name: "skew", Value: audit.UsualSkew, Usage: "how wrong the time may have been by which a region ends records"},
+			&cli.DurationFlag{Name: "wait", Value: 15 * time.Second, Usage: "how long to wait for the regions to converge to the expected state"},
+			&cli.DurationFlag{Name: "skew", Value: audit.UsualSkew, Usage: "largest clock error to tolerate when checking expiries"},
 			&cli.IntFlag{Name: "concurrency", Value: 16, Usage: "keys read at once"},
 			&cli.StringSliceFlag{Name: "target", Usage: "base URL to read from instead of the regions; repeatable"},
 			caFlag(),
@@ -93,7 +92,7 @@ func runCheck(ctx context.Context, cmd *cli.Command) error {
 	return checkCounters(ctx, cmd, regions)
 }
 
-// checkCounters compares the counters with the results of runs.
+// checkCounters compares the counter values in the regions with the totals saved by earlier runs.
 func checkCounters(ctx context.Context, cmd *cli.Command, regions []gen.Endpoint) error {
 	sums, err := readTallies(cmd)
 	if err != nil {
@@ -109,12 +108,12 @@ func checkCounters(ctx context.Context, cmd *cli.Command, regions []gen.Endpoint
 		return err
 	}
 	if len(report.Wrong) > 0 {
-		return errors.New("the counters contradict what clients were told")
+		return errors.New("the counters do not match the responses that clients received")
 	}
 	return nil
 }
 
-// readTallies merges the tallies of the files named, or of all there are.
+// readTallies merges the counter totals of the result files given as arguments, or else of all result files in -out.
 func readTallies(cmd *cli.Command) (*measure.Tally, error) {
 	files := cmd.Args().Slice()
 	if len(files) == 0 {

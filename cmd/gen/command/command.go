@@ -1,4 +1,4 @@
-// Package command has the command that drives a seeded load against Pangea, and checks what became of it.
+// Package command implements `pangea gen`, which generates a reproducible load and checks the results.
 package command
 
 import (
@@ -8,11 +8,11 @@ import (
 	"github.com/urfave/cli/v3"
 )
 
-// New returns the command.
+// New returns the gen command.
 func New() *cli.Command {
 	root := &cli.Command{
 		Name:     "gen",
-		Usage:    "put a seeded load on the regions, and check what became of it",
+		Usage:    "put a reproducible load on the regions, and check the results",
 		Commands: []*cli.Command{runCommand(), checkCommand(), selfTestCommand(), conflictCommand()},
 	}
 	for _, command := range root.Commands {
@@ -21,7 +21,7 @@ func New() *cli.Command {
 	return root
 }
 
-// usageError keeps a mistake to one line, instead of the whole manual.
+// usageError reports a bad flag in one line instead of printing the full help.
 func usageError(_ context.Context, cmd *cli.Command, err error, _ bool) error {
 	return fmt.Errorf("%w: see %s --help", err, cmd.FullName())
 }

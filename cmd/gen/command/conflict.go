@@ -15,17 +15,17 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-const conflictHelp = `Each pair has a key of its own, and two of the regions, which are asked straight. Both
-writes are sent at once, or the second -gap later: as long as that is less than the
-way between the two, neither region has heard of the other's write. With -seen the
-second waits until its region shows the first, and is no conflict but an overwrite.
+const conflictHelp = `Each pair has its own key, and is sent directly to two regions. Both writes are sent at
+once, or the second -gap later. If the gap is shorter than the one-way latency, the writes
+are concurrent. With -seen the second write waits until its region shows the first, which
+makes it an overwrite instead of a conflict.
 
 Then every key is read from every region. A profile keeps one write of each pair and
 loses the other; every other class keeps both. It exits with 1 if the regions differ,
-hold what nobody wrote, or lose what the class keeps.
+hold a value that was never written, or lose a write that the class must keep.
 
-The same -seed gives the same keys, regions and moments in each class. Pairs that were
-fired before on the same stack are still there: take another -seed, or -prefix.
+The same -seed gives the same keys, regions and moments in each class. The keys of
+earlier runs remain on the stack: to repeat a run, use another -seed, or -prefix.
 
 Examples:
    gen conflict -class profile -pairs 10000
@@ -35,19 +35,19 @@ Examples:
 func conflictCommand() *cli.Command {
 	return &cli.Command{
 		Name:        "conflict",
-		Usage:       "fire pairs of writes at one key from two regions, and see what is left of them",
+		Usage:       "send pairs of conflicting writes from two regions, and report which writes survive",
 		Description: conflictHelp,
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "class", Value: "profile", Usage: "one of " + workload.List(workload.Mergeable())},
-			&cli.IntFlag{Name: "pairs", Value: 1000, Usage: "how many"},
+			&cli.IntFlag{Name: "pairs", Value: 1000, Usage: "number of pairs"},
 			&cli.FloatFlag{Name: "rate", Value: 500, Usage: "pairs per second"},
 			&cli.DurationFlag{Name: "gap", Usage: "how long after the first write the second is sent"},
-			&cli.BoolFlag{Name: "seen", Usage: "the second write is made by who has seen the first"},
-			&cli.StringFlag{Name: "only", Usage: "`REGIONS` to write to, with commas", DefaultText: "all"},
-			&cli.Uint64Flag{Name: "seed", Value: 1, Usage: "what the pairs follow from"},
-			&cli.StringFlag{Name: "prefix", Usage: "what every key starts with", DefaultText: "c<seed>-"},
+			&cli.BoolFlag{Name: "seen", Usage: "send the second write only after its region shows the first"},
+			&cli.StringFlag{Name: "only", Usage: "comma-separated `REGIONS` to write to", DefaultText: "all"},
+			&cli.Uint64Flag{Name: "seed", Value: 1, Usage: "random seed of the pairs"},
+			&cli.StringFlag{Name: "prefix", Usage: "prefix of every key", DefaultText: "c<seed>-"},
 			&cli.DurationFlag{Name: "wait", Value: 15 * time.Second, Usage: "how long the regions may take to agree"},
-			&cli.StringFlag{Name: "json", Usage: "`FILE` to leave each pair in, a line of JSON each"},
+			&cli.StringFlag{Name: "json", Usage: "write one line of JSON per pair to `FILE`"},
 			topologyFlag(),
 		},
 		Action: runConflict,

@@ -24,7 +24,7 @@ func outFlag() cli.Flag {
 	return &cli.StringFlag{Name: "out", Value: ".pangea/gen", Usage: "folder of the results of runs"}
 }
 
-// world is what -topology describes.
+// loadTopology loads the file given by -topology.
 func world(cmd *cli.Command) (*topology.Topology, error) {
 	return topology.Load(cmd.String("topology"))
 }
@@ -36,7 +36,7 @@ func caFlag() cli.Flag {
 	}
 }
 
-// targets lists the URLs of -target, under their own names.
+// targets returns one endpoint for each -target URL.
 func targets(cmd *cli.Command) (list []gen.Endpoint, err error) {
 	for _, url := range cmd.StringSlice("target") {
 		e := gen.Endpoint{Name: url, URL: url}
@@ -50,7 +50,8 @@ func targets(cmd *cli.Command) (list []gen.Endpoint, err error) {
 	return list, nil
 }
 
-// credentials are those for an https target. A token of the world's directory goes only to whom its authority vouches for.
+// credentials returns the TLS configuration and token for an https target. A token from the world's trust directory is
+// sent only to servers certified by that world's CA.
 func credentials(cmd *cli.Command) (*trust.Tool, error) {
 	file, token := cmd.String("ca"), strings.TrimSpace(os.Getenv(trust.TokenVariable))
 	if top, err := world(cmd); file == "" && err == nil && top.Trust != "" {

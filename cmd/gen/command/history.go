@@ -14,13 +14,13 @@ import (
 	"github.com/pangea-db/pangea/internal/program"
 )
 
-// isHistory reports whether a path is of a recorded run.
+// isHistory reports whether path names the folder or history file of a recorded run.
 func isHistory(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.IsDir() || filepath.Ext(path) == filepath.Ext(history.HistoryFile)
 }
 
-// checkHistory judges a recorded run.
+// checkHistory checks the history of a recorded run against the state of the regions.
 func checkHistory(ctx context.Context, cmd *cli.Command, regions []gen.Endpoint) error {
 	h, err := history.Read(cmd.Args().First())
 	if err != nil {

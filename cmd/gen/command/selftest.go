@@ -10,10 +10,9 @@ import (
 	"github.com/pangea-db/pangea/gen/audit"
 )
 
-const selfTestHelp = `Would "gen check" of a recorded run notice? It needs no stack: it judges short histories that
-it has, with one planted fault in each and with none, and exits with 1 unless each fault is
-found as what it is, and nothing else is accused. The seed decides the order of their lines,
-which must not matter.
+const selfTestHelp = `Tests the checker behind "gen check"; it needs no stack. It checks short built-in histories,
+with and without a planted fault, and exits with 1 unless exactly the planted faults are
+reported. The seed shuffles the lines of the histories, which must not change the result.
 
 Example:
    gen self-test -seed 7`
@@ -24,13 +23,13 @@ func selfTestCommand() *cli.Command {
 		Usage:       "see whether the check of recorded runs finds planted faults",
 		Description: selfTestHelp,
 		Flags: []cli.Flag{
-			&cli.Uint64Flag{Name: "seed", Value: 1, Usage: "what the order of the lines follows from"},
+			&cli.Uint64Flag{Name: "seed", Value: 1, Usage: "random seed of the order of the lines"},
 		},
 		Action: selfTest,
 	}
 }
 
-// selfTest shows that the judge finds what it is there to find.
+// selfTest verifies that the history checker detects planted violations.
 func selfTest(_ context.Context, cmd *cli.Command) error {
 	if cmd.Args().Present() {
 		return fmt.Errorf("%q: a self-test has its own histories: to check a recorded run take gen check", cmd.Args().First())

@@ -1,4 +1,4 @@
-// Package command has the command that runs one region: its API, its writer, its log and its appliers.
+// Package command implements `pangea region`, which runs the server process of one region.
 package command
 
 import (
@@ -17,26 +17,26 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// New returns the command.
+// New returns the region command.
 func New() *cli.Command {
 	return &cli.Command{
 		Name:  "region",
 		Usage: "run one region of the world that topology.yaml describes",
 		Description: "It listens on the region's addresses, keeps its state in the Postgres of that region and its\n" +
-			"stream below -data, and follows its peers' logs. GET /status tells how it is. With -check it asks\n" +
-			"the region that runs, and exits with 0 if that one serves. SIGHUP has it read topology.yaml again:\n" +
-			"it follows regions, links, and owners of handles that have changed. If it is not in the file any\n" +
-			"more, it ends when all others have its log.",
+			"stream below -data, and follows its peers' logs. GET /status reports its state. With -check it asks\n" +
+			"the running region, and exits with 0 if that is ready. On SIGHUP it reloads topology.yaml:\n" +
+			"it applies changes to regions, links and owners of handles. If the region has been removed from\n" +
+			"the file, it exits when all others have its log.",
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "region", Usage: "`name` of the region, as in topology.yaml", Required: true, Sources: cli.EnvVars("PANGEA_REGION")},
 			&cli.StringFlag{Name: "topology", Usage: "`file` that describes the world", Value: "topology.yaml"},
-			&cli.BoolFlag{Name: "named-hosts", Usage: "every part is on the host of its name, region-us or links-us, as in containers", Sources: cli.EnvVars("PANGEA_NAMED_HOSTS")},
+			&cli.BoolFlag{Name: "named-hosts", Usage: "use process names as host names, such as region-us or links-us, as in containers", Sources: cli.EnvVars("PANGEA_NAMED_HOSTS")},
 			&cli.StringFlag{Name: "data", Usage: "`directory` for the stream (default: .pangea/<region>)", Sources: cli.EnvVars("PANGEA_DATA")},
 			&cli.StringFlag{Name: "postgres", Usage: "database `address`, a URL or keywords as libpq understands them (default: as in topology.yaml)"},
 			&cli.StringFlag{Name: "postgres-password-file", Usage: "`file` with the database's password, read for each connection (default: as the address, or PGPASSFILE, says)", Sources: cli.EnvVars("PANGEA_POSTGRES_PASSWORD_FILE")},
-			&cli.StringFlag{Name: "clock", Usage: "where stamps come from: hlc, or wall to show what clock skew loses (default: as in topology.yaml, or hlc)"},
+			&cli.StringFlag{Name: "clock", Usage: "source of timestamps: hlc, or wall to show the writes lost to clock skew (default: as in topology.yaml, or hlc)"},
 			&cli.DurationFlag{Name: "clock-skew", Usage: "`time` added to the physical clock (default: as in topology.yaml, or none)"},
-			&cli.StringFlag{Name: "clock-skew-file", Usage: "`file` with a time that counts instead while it is there, and may change while the region runs", Sources: cli.EnvVars("PANGEA_CLOCK_SKEW_FILE")},
+			&cli.StringFlag{Name: "clock-skew-file", Usage: "`file` with a duration that overrides -clock-skew; it may change while the region runs", Sources: cli.EnvVars("PANGEA_CLOCK_SKEW_FILE")},
 			&cli.StringFlag{Name: "log-level", Usage: "debug, info, warn or error", Value: "info", Sources: cli.EnvVars("PANGEA_LOG_LEVEL")},
 			&cli.BoolFlag{Name: "check", Usage: "ask the running region whether it serves, and exit"},
 		},
@@ -94,7 +94,7 @@ func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topol
 	return run(ctx, n)
 }
 
-// handOver is how long a region that was told to stop may take to have others decide about its handles.
+// resignTimeout bounds how long a stopping region waits to transfer its leadership of handles to other regions.
 const handOver = 2 * time.Second
 
 func run(ctx context.Context, n *node.Node) error {

@@ -17,8 +17,9 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// checkExposure refuses to begin a world that other machines reach without TLS and credentials, or to take these from one that had
-// them, unless topology.yaml says so. A world that was founded without them goes on, and takes new regions (I16).
+// checkExposure returns an error if the region would be reachable from other machines without TLS and credentials, and
+// either the world is new or the region has used TLS before. "insecure: true" in topology.yaml disables the check. An
+// existing world without TLS keeps running and can add regions (I16).
 func checkExposure(ctx context.Context, cfg node.Config, data string) error {
 	exposed := cfg.Topology.Exposed()
 	if exposed == "" {
@@ -36,7 +37,7 @@ func checkExposure(ctx context.Context, cfg node.Config, data string) error {
 	return nil
 }
 
-// secureMark is a file in the directory of a region that has run with TLS only.
+// tlsMarkerFile, in a region's data directory, records that the region has run with TLS required.
 const secureMark = "secure"
 
 func markSecure(world *topology.Topology, data string) error {
@@ -49,7 +50,8 @@ func markSecure(world *topology.Topology, data string) error {
 	return os.WriteFile(filepath.Join(data, secureMark), []byte("This region has run with TLS. It needs insecure: true in topology.yaml to run without.\n"), 0o600)
 }
 
-// isFounded reports whether this region or another one has run before. It waits for the database, if only that can tell.
+// worldHasRun reports whether this region or any peer has run before. If neither a stream directory nor a peer shows
+// that, it waits until it can query the database.
 func isFounded(ctx context.Context, cfg node.Config) (bool, error) {
 	if _, err := os.Stat(cfg.StoreDir); err == nil {
 		return true, nil
@@ -73,7 +75,8 @@ func isFounded(ctx context.Context, cfg node.Config) (bool, error) {
 	}
 }
 
-// hasOpenPeer reports whether another region answers without credentials. One that demands them is an error.
+// hasInsecurePeer reports whether a peer responds to a request without credentials. It returns an error if a peer
+// demands them.
 func hasOpenPeer(ctx context.Context, cfg node.Config) (bool, error) {
 	for _, peer := range cfg.Topology.Peers(cfg.Region) {
 		asking, cancel := context.WithTimeout(ctx, probe.Within)
@@ -91,6 +94,6 @@ func hasOpenPeer(ctx context.Context, cfg node.Config) (bool, error) {
 }
 
 func waitForDatabase(log *slog.Logger, why error) {
-	log.Warn("waiting for the database, which tells whether the world is new: a new one needs TLS", "remedy", program.Remedy, "err", why)
+	log.Warn("waiting for the database, which shows whether the world is new: a new one needs TLS", "remedy", program.Remedy, "err", why)
 	program.Ready(log)
 }

@@ -1,4 +1,4 @@
-// Package command has the command that sends the clients of one place to their nearest ready region.
+// Package command implements `pangea router`, which proxies client requests to the nearest ready region.
 package command
 
 import (
@@ -18,22 +18,22 @@ import (
 	"github.com/pangea-db/pangea/router"
 )
 
-// New returns the command.
+// New returns the router command.
 func New() *cli.Command {
 	return &cli.Command{
 		Name:  "router",
-		Usage: "send the clients of one place to their nearest ready region",
+		Usage: "proxy client requests to the nearest ready region",
 		Description: "Listens on the region's router address in the topology. Regions are ordered by their\n" +
 			"distance, its own first, and checked by GET /readyz four times a second.\n" +
-			"GET /router/status shows what it thinks of them; /metrics is for Prometheus,\n" +
-			"/console for a browser. After SIGHUP it serves by the changed topology file.",
+			"GET /router/status shows their health; /metrics is for Prometheus,\n" +
+			"/console for a browser. On SIGHUP it reloads the topology file.",
 		Flags: []cli.Flag{
-			&cli.StringFlag{Name: "region", Usage: "`NAME` of the place whose clients it serves", Sources: cli.EnvVars("PANGEA_REGION")},
+			&cli.StringFlag{Name: "region", Usage: "`NAME` of the region near which the router runs", Sources: cli.EnvVars("PANGEA_REGION")},
 			&cli.StringFlag{Name: "topology", Usage: "`FILE` that describes the world", Value: "topology.yaml"},
-			&cli.BoolFlag{Name: "named-hosts", Usage: "every part is on the host of its name, router-us or links-us, as in containers", Sources: cli.EnvVars("PANGEA_NAMED_HOSTS")},
-			&cli.StringFlag{Name: "policy", Usage: "which region is the nearest: static, by the topology, or measured, by the checks (default: as in topology.yaml, or static)"},
+			&cli.BoolFlag{Name: "named-hosts", Usage: "use process names as host names, such as router-us or links-us, as in containers", Sources: cli.EnvVars("PANGEA_NAMED_HOSTS")},
+			&cli.StringFlag{Name: "policy", Usage: "how to find the nearest region: static, from the topology, or measured, from health checks (default: as in topology.yaml, or static)"},
 			&cli.StringFlag{Name: "console-faults", Usage: "give the console buttons that start load, and run this chaos `PROGRAM`; for a stack on this machine, and a loopback address only"},
-			&cli.StringFlag{Name: "console-only", Usage: "serve the console on this `ADDRESS`, and no clients; for a place from which all regions can be reached"},
+			&cli.StringFlag{Name: "console-only", Usage: "serve only the console, on this `ADDRESS`; for a host that can reach all regions"},
 			&cli.StringFlag{Name: "log-level", Usage: "debug, info, warn or error", Value: "info", Sources: cli.EnvVars("PANGEA_LOG_LEVEL")},
 			&cli.BoolFlag{Name: "check", Usage: "ask the running router whether a request gets through to a region, or the console of -console-only whether it serves, and exit"},
 		},
@@ -100,7 +100,7 @@ func listen(region topology.Region, file string) (net.Listener, error) {
 	return ln, nil
 }
 
-// together runs all of them until one fails or ctx ends.
+// runAll runs the actors concurrently and waits for them. The first error cancels the others, and is returned.
 func together(ctx context.Context, actors ...func(context.Context) error) error {
 	g, running := errgroup.WithContext(ctx)
 	for _, actor := range actors {

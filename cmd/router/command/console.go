@@ -18,8 +18,8 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// watch serves the console alone: in containers a router reaches its own region only, and this
-// program all of them.
+// serveConsoleOnly serves the web console without a router. In containers each router can reach only its own region
+// directly, so the console runs as a separate process that can reach all regions.
 func watch(ctx context.Context, c *cli.Command, address string, log *slog.Logger) error {
 	if c.String("console-faults") != "" {
 		return errors.New("-console-faults needs the router of a stack on this machine: leave out -console-only")
@@ -50,21 +50,21 @@ func watch(ctx context.Context, c *cli.Command, address string, log *slog.Logger
 	return together(ctx, page.Run, own.Watch,
 		func(context.Context) error { return own.Serve(server, ln) },
 		func(ctx context.Context) error {
-			<-ctx.Done() // then the page ends its streams
+			<-ctx.Done() // cancellation also makes the console close its event streams
 			closing, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
 			defer cancel()
 			return server.Shutdown(closing)
 		})
 }
 
-// consoleTrust has the credentials of the router that -region names, or of the first one.
+// consoleTrust loads the credentials of the router named by -region, or else of the first region's router.
 func consoleTrust(c *cli.Command, top *topology.Topology, log *slog.Logger) (*trust.Trust, error) {
 	credentials := trust.In(top, trust.Holder{Kind: trust.Router, Name: cmp.Or(c.String("region"), top.Regions[0].Name)})
 	credentials.Logger = log
 	return trust.Open(credentials)
 }
 
-// onlyConsole also redirects the root to the page, and answers health checks.
+// consoleHandler serves page under /console, redirects / to it, and responds to health checks.
 func onlyConsole(page http.Handler) http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("/console", page)

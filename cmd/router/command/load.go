@@ -10,8 +10,8 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// demoLoad returns what the console's button starts: a light load on all routers, with few keys, so that the two
-// sides of a cut meet on some.
+// demoLoad returns the function behind the console's load button. It sends a light load to all routers, with few enough
+// keys that writes on the two sides of a partition conflict.
 func demoLoad(top *topology.Topology) func(context.Context) error {
 	return func(ctx context.Context) error {
 		mix, err := workload.ParseMix(workload.DefaultMix)
@@ -21,7 +21,7 @@ func demoLoad(top *topology.Topology) func(context.Context) error {
 		load, err := gen.New(gen.Config{
 			Workload: workload.Config{Seed: rand.Uint64(), Keys: 2000, Zipf: 1.1, Mix: mix, Reads: 40, Prefix: "demo:"},
 			Rate:     240, InFlight: 500, Places: gen.Routers(top),
-			Duration: time.Hour, // the console ends it before
+			Duration: time.Hour, // the console cancels the load earlier
 		})
 		if err != nil {
 			return err

@@ -20,17 +20,17 @@ import (
 	"github.com/pangea-db/pangea/router"
 )
 
-// place is where clients are served, whatever the world around it is.
+// routerBuilder builds a router for each version of topology.yaml. It holds the state that outlives a reload.
 type place struct {
 	c       *cli.Command
-	region  topology.Region // as it was at the start
-	address net.Addr        // of the listener
+	region  topology.Region // the region's configuration at startup
+	address net.Addr        // the address of the client listener
 	log     *slog.Logger
 	reloads *topology.Reloads
-	secured bool // it has admitted nobody without credentials
+	secured bool // whether any router built so far has required credentials
 }
 
-// reload sends next a router of each changed topology.yaml.
+// watchReloads builds a router for each reloaded topology.yaml and sends it on next, until ctx is done.
 func (p *place) reload(ctx context.Context, next chan<- *router.Router) error {
 	for {
 		var top *topology.Topology
@@ -52,7 +52,8 @@ func (p *place) reload(ctx context.Context, next chan<- *router.Router) error {
 	}
 }
 
-// changed returns the next router, if this place can have it.
+// rebuild returns a router for the reloaded topology top. It fails if top changes the listen address, or drops TLS on a
+// non-loopback address without "insecure: true".
 func (p *place) changed(top *topology.Topology) (*router.Router, error) {
 	region, err := top.Region(p.region.Name)
 	if err != nil {
@@ -68,7 +69,7 @@ func (p *place) changed(top *topology.Topology) (*router.Router, error) {
 	return p.router(top)
 }
 
-// router returns the router of this place in the world of top, with a console.
+// build returns a router, with its console, for the topology top.
 func (p *place) router(top *topology.Topology) (r *router.Router, err error) {
 	reg := prometheus.NewRegistry()
 	reg.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))

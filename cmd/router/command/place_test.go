@@ -177,7 +177,7 @@ func until(t *testing.T, what string, condition func() bool) {
 	}
 }
 
-// fakeRegion answers checks with the status ready, and returns its address.
+// fakeRegion responds to checks with the status ready, and returns its address.
 func fakeRegion(t *testing.T, name string, ready int) string {
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("X-Served-By", name)
@@ -221,7 +221,7 @@ func (l *load) run(ctx context.Context) {
 	}
 }
 
-// since returns the answers to requests that were sent after start.
+// since returns the responses to requests that were sent after start.
 func (l *load) since(start time.Time) []string {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -33,7 +33,7 @@ func TestConsoleOnly_ServesThePageAndNoClients(t *testing.T) {
 		t.Errorf("the root leads to %d %.100s, want the console", status, page)
 	}
 	if status, _ := get(t, "http://"+address+"/counter/a"); status != http.StatusNotFound {
-		t.Errorf("a client is answered %d, want 404", status)
+		t.Errorf("a client gets %d, want 404", status)
 	}
 	hangUp(t)
 	if err := probe.Ready(t.Context(), address); err != nil {

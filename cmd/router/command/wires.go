@@ -11,13 +11,14 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// wires asks toxiproxy for the state of the links, or is nil in a world without it.
+// linkStatusFetcher returns a function that queries toxiproxy for the state of the links, or nil if top does not use
+// toxiproxy.
 func wires(top *topology.Topology) func(context.Context) ([]console.Wire, error) {
 	if len(top.Links.Listeners) == 0 {
 		return nil
 	}
 	network := links.Open(top)
-	var asking singleflight.Group // toxiproxy's client has no context: who gives up leaves a question behind
+	var asking singleflight.Group // toxiproxy's requests cannot be canceled, so keep abandoned ones from piling up
 	return func(ctx context.Context) ([]console.Wire, error) {
 		answered := asking.DoChan("", func() (any, error) { return network.Status(context.WithoutCancel(ctx)) })
 		select {
@@ -27,12 +28,12 @@ func wires(top *topology.Topology) func(context.Context) ([]console.Wire, error)
 			}
 			return directed(answer.Val.([]links.LinkState)), nil
 		case <-ctx.Done():
-			return nil, fmt.Errorf("toxiproxy on %s does not answer in time", top.Links.API)
+			return nil, fmt.Errorf("toxiproxy on %s does not respond in time", top.Links.API)
 		}
 	}
 }
 
-// directed turns links, named after who dials, into ways of the data.
+// toConsoleLinks converts link states to the console's type. Data flows from a link's target to its dialer.
 func directed(states []links.LinkState) []console.Wire {
 	var wires []console.Wire
 	for _, s := range states {

@@ -31,7 +31,7 @@ func TestWires_AskOneQuestionAtATime(t *testing.T) {
 	for range 5 {
 		ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 		if _, err := ask(ctx); err == nil {
-			t.Error("got an answer from nobody")
+			t.Error("got a response from nobody")
 		}
 		cancel()
 	}

@@ -1,4 +1,5 @@
-// Command ensure finds PostgreSQL, or installs it, before tests ask for it all at once.
+// Command ensure finds or installs PostgreSQL. It runs before the tests, so that parallel test packages do not all wait
+// for the installation.
 package main
 
 import (

@@ -1,5 +1,6 @@
 //go:build guide
 
-// Command systemctl stands in for systemd on the hosts of the guide's test, as systemctl and as journalctl. It starts what the units say, with
-// their user, environment and directories. It applies no sandbox, restarts nothing by itself, and fires no timer.
+// Command systemctl is a fake systemctl and journalctl for the test of the deployment guide. It runs the commands of
+// unit files with their configured user, environment and directories. It implements no sandboxing, automatic restarts
+// or timers.
 package main

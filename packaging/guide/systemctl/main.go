@@ -34,14 +34,14 @@ func systemctl(args []string) error {
 		return err
 	}
 	words := slices.DeleteFunc(slices.Clone(args), func(a string) bool { return strings.HasPrefix(a, "-") })
-	if len(words) == 0 || slices.Contains(words, "show") { // the scripts of packages do without an answer
+	if len(words) == 0 || slices.Contains(words, "show") { // package scripts tolerate empty output
 		return nil
 	}
 	verb, names := words[0], words[1:]
 	switch verb {
 	case "daemon-reload":
 		return generate()
-	case "enable", "disable", "is-enabled", "preset": // these only touch files, which the real program does without systemd
+	case "enable", "disable", "is-enabled", "preset": // these verbs only touch files, so the real systemctl works without systemd
 		if err := offline(args); err != nil || !slices.Contains(args, "--now") {
 			return err
 		}
@@ -57,7 +57,7 @@ func offline(args []string) error {
 	return c.Run()
 }
 
-// generate has Postgres say which clusters belong to its service.
+// runGenerator runs Postgres's systemd generator, which lists the clusters that belong to postgresql.service.
 func generate() error {
 	const generator = "/lib/systemd/system-generators/postgresql-generator"
 	if _, err := os.Stat(generator); err != nil {
@@ -66,7 +66,7 @@ func generate() error {
 	return errors.Join(os.RemoveAll(generated), os.MkdirAll(generated, 0o755), exec.Command(generator, generated).Run())
 }
 
-// each does something to units. A pattern stands for those that were started.
+// applyVerb applies a systemctl verb to the named units. A glob pattern matches the units that have been started.
 func each(verb string, names []string) error {
 	do := map[string]func(unit) error{
 		"start": unit.start, "stop": unit.stop, "restart": unit.restart, "try-restart": unit.tryRestart,
@@ -87,7 +87,8 @@ func each(verb string, names []string) error {
 	return nil
 }
 
-// expand completes names of units, and replaces patterns by the files of a folder that they match.
+// expandUnitNames adds ".service" to names without a unit suffix, and replaces glob patterns by the matching files in
+// folder.
 func expand(folder string, patterns []string) (names []string) {
 	for _, name := range patterns {
 		if !strings.HasSuffix(name, "*") && !slices.Contains([]string{".service", ".timer", ".target"}, filepath.Ext(name)) {
@@ -105,7 +106,8 @@ func expand(folder string, patterns []string) (names []string) {
 	return names
 }
 
-// journalctl knows -u UNIT and -n LINES, and ignores --since and -o. It shows one unit after the other, as -o cat does.
+// journalctl prints the logs of units one after another, in the format of -o cat. It supports -u and -n, and ignores
+// --since and -o.
 func journalctl(args []string) error {
 	lines, units := "+1", []string(nil)
 	for pair := range slices.Chunk(args, 2) {

@@ -16,13 +16,13 @@ import (
 
 const (
 	generated = "/run/systemd/generator"
-	state     = "/run/units" // a file for each that was started, with its main process if it has one
+	state     = "/run/units" // one file per started unit, holding the pid of its main process, if any
 	journal   = "/var/log/units"
 )
 
 type unit struct {
 	name string
-	keys map[string][]string // of all sections
+	keys map[string][]string // the values of each key in the unit file, regardless of section
 }
 
 func load(name string) (unit, error) {
@@ -51,12 +51,12 @@ func (u unit) get(key string) string {
 	return ""
 }
 
-// parts are the units that a generator has added to this one.
+// wantedUnits returns the units that a generator has added as dependencies of u.
 func (u unit) parts() []string {
 	return expand(filepath.Join(generated, u.name+".wants"), []string{"*"})
 }
 
-// pid is that of the main process, or 0 if there is none, or it has ended.
+// pid returns the pid of the unit's main process, or 0 if none is running.
 func (u unit) pid() int {
 	text, _ := os.ReadFile(cmp.Or(u.get("PIDFile"), filepath.Join(state, u.name)))
 	pid, _ := strconv.Atoi(strings.TrimSpace(string(text)))
@@ -71,7 +71,8 @@ func (u unit) active() bool {
 	return err == nil && (u.pid() != 0 || len(text) == 0 && u.get("PIDFile") == "")
 }
 
-// command runs a line of the unit by a shell, which reads its quotes and variables nearly as systemd does.
+// command returns a command that runs one Exec line through a shell, which treats quotes and variables nearly as
+// systemd does.
 func (u unit) command(line string) (*exec.Cmd, error) {
 	owner := cmp.Or(u.get("User"), "root")
 	script := append([]string{"set -a"}, u.keys["Environment"]...)
@@ -94,7 +95,7 @@ func (u unit) command(line string) (*exec.Cmd, error) {
 	return c, err
 }
 
-// run runs the lines of a key, each to its end.
+// run runs the commands listed under key, such as ExecStartPre, one after another.
 func (u unit) run(key string) error {
 	for _, line := range u.keys[key] {
 		c, err := u.command(line)

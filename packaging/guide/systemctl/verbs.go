@@ -14,7 +14,7 @@ import (
 	"time"
 )
 
-// within is systemd's limit of a start, and of a stop.
+// unitTimeout is systemd's default timeout for starting or stopping a unit.
 const within = 90 * time.Second
 
 func (u unit) start() error {
@@ -34,7 +34,7 @@ func (u unit) start() error {
 	return os.WriteFile(filepath.Join(state, u.name), nil, 0o644)
 }
 
-// spawn starts the main process. With Type=notify it waits until that says that it is ready.
+// spawn starts the unit's main process. With Type=notify it waits for the process to send READY=1.
 func (u unit) spawn() error {
 	c, err := u.command(u.get("ExecStart"))
 	if err != nil {
@@ -69,7 +69,7 @@ func awaitReady(socket *net.UnixConn) error {
 	return err
 }
 
-// stop fails where systemd would kill.
+// stop stops the unit. On a timeout it returns an error, where systemd would send SIGKILL.
 func (u unit) stop() error {
 	if err := each("stop", u.parts()); err != nil || !u.active() {
 		return err
@@ -78,7 +78,7 @@ func (u unit) stop() error {
 		return err
 	}
 	if pid := u.pid(); pid != 0 {
-		_ = syscall.Kill(pid, syscall.SIGTERM) // it may have ended just now
+		_ = syscall.Kill(pid, syscall.SIGTERM) // the process may already have exited
 	}
 	for begun := time.Now(); u.pid() != 0; time.Sleep(20 * time.Millisecond) {
 		if time.Since(begun) > within {
