@@ -53,8 +53,6 @@ func (w *World) awaitSkew(ctx context.Context, region string, want time.Duration
 	}
 	ctx, cancel := context.WithTimeout(ctx, skewWithin)
 	defer cancel()
-	tick := time.NewTicker(skewPoll)
-	defer tick.Stop()
 	for {
 		if w.Processes.Paused(regionPart(region)) {
 			return nil
@@ -63,10 +61,8 @@ func (w *World) awaitSkew(ctx context.Context, region string, want time.Duration
 		if s.Error != "" && ctx.Err() == nil || s.Error == "" && s.Skew == want {
 			return nil
 		}
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("the clock of %s did not step within %v: %w", region, skewWithin, ctx.Err())
-		case <-tick.C:
+		if err := Wait(ctx, skewPoll); err != nil {
+			return fmt.Errorf("the clock of %s did not step within %v: %w", region, skewWithin, err)
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -29,10 +30,6 @@ func (s *Stack) Pids() (map[string]int, error) {
 // parsePids parses one line per container, with service name, pid and container ID. A container that has just exited
 // has pid 0.
 func (s *Stack) pids(lines string, contains func(id string, pid int) bool) (map[string]int, error) {
-	known := map[string]bool{}
-	for _, name := range s.PartNames() {
-		known[name] = true
-	}
 	pids := map[string]int{}
 	for line := range strings.Lines(lines) {
 		var service, id string
@@ -40,7 +37,7 @@ func (s *Stack) pids(lines string, contains func(id string, pid int) bool) (map[
 		if _, err := fmt.Sscan(line, &service, &pid, &id); err != nil {
 			return nil, fmt.Errorf("the engine says %q of a container: %w", line, err)
 		}
-		if known[service] && contains(id, pid) {
+		if slices.Contains(s.PartNames(), service) && contains(id, pid) {
 			pids[service] = pid
 		}
 	}

@@ -26,14 +26,18 @@ func addRegion(ctx context.Context, c *cli.Command) error {
 	if err := stack.AddRegion(c.String("root"), name); err != nil {
 		return err
 	}
-	return WithStack(func(ctx context.Context, c *cli.Command, s *stack.Stack) error {
-		if s.GivenUp(name) {
-			if err := s.Destroy(ctx, name); err != nil {
-				return err
-			}
-		}
-		return up(ctx, c, s)
-	})(ctx, c)
+	if s.GivenUp(name) {
+		return WithStack(upEmpty)(ctx, c)
+	}
+	return WithStack(up)(ctx, c)
+}
+
+// upEmpty deletes the data of the region named by the command's argument, and then starts the stack.
+func upEmpty(ctx context.Context, c *cli.Command, s *stack.Stack) error {
+	if err := s.Destroy(ctx, c.Args().First()); err != nil {
+		return err
+	}
+	return up(ctx, c, s)
 }
 
 func removeRegion(ctx context.Context, c *cli.Command) error {
@@ -70,12 +74,7 @@ func replaceRegion(ctx context.Context, c *cli.Command) error {
 	if err != nil {
 		return err
 	}
-	return WithStack(func(ctx context.Context, c *cli.Command, s *stack.Stack) error {
-		if err := s.Destroy(ctx, name); err != nil {
-			return err
-		}
-		return up(ctx, c, s)
-	})(ctx, c)
+	return WithStack(upEmpty)(ctx, c)
 }
 
 func recoverWorld(ctx context.Context, c *cli.Command) error {

@@ -4,12 +4,10 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 
-	"github.com/pangea-db/pangea/internal/textfile"
 	"github.com/pangea-db/pangea/region"
 	"github.com/pangea-db/pangea/region/topology"
 )
@@ -52,33 +50,21 @@ func Recover(root string, lost []string) error {
 // changeRegions applies change to topology.yaml, provided that the result has n more regions and leaves the remaining
 // regions unchanged. change also returns todo, the manual edit to suggest if the automatic edit fails.
 func changeRegions(root string, n int, change func(text []byte) (next []byte, todo string)) error {
-	file := filepath.Join(root, "topology.yaml")
-	text, err := textfile.Read(file)
-	if err != nil {
-		return err
-	}
-	before, err := topology.Parse(file, text)
-	if err != nil {
-		return err
-	}
-	next, todo := change(text)
-	after, err := topology.Parse(file, next)
-	if err != nil {
-		return fmt.Errorf("nothing was written: afterwards %w", err)
-	}
-	if len(after.Regions) != len(before.Regions)+n {
-		return fmt.Errorf("nothing was written: %s in %s by hand, and run `pangea up`", todo, file)
-	}
-	for _, r := range before.Regions {
-		if now, err := after.Region(r.Name); err == nil && now != r {
-			return fmt.Errorf("nothing was written: %s would move from %s to %s; write its addresses into topology.yaml first", r.Name, r.Router, now.Router)
+	var todo string
+	return rewrite(root, func(text []byte, _ *topology.Topology) []byte {
+		text, todo = change(text)
+		return text
+	}, func(before, after *topology.Topology) error {
+		if len(after.Regions) != len(before.Regions)+n {
+			return fmt.Errorf("nothing was written: %s in %s by hand, and run `pangea up`", todo, filepath.Join(root, "topology.yaml"))
 		}
-	}
-	info, err := os.Stat(file)
-	if err != nil {
-		return err
-	}
-	return replace(file, func(to string) error { return os.WriteFile(to, next, info.Mode().Perm()) })
+		for _, r := range before.Regions {
+			if now, err := after.Region(r.Name); err == nil && now != r {
+				return fmt.Errorf("nothing was written: %s would move from %s to %s; write its addresses into topology.yaml first", r.Name, r.Router, now.Router)
+			}
+		}
+		return nil
+	})
 }
 
 var (

@@ -49,7 +49,7 @@ func (s *Stack) forgetTrust() error {
 
 // rewriteTopology applies change to the topology.yaml in root. It writes nothing if the result is invalid, or if one of
 // checks rejects it.
-func rewrite(root string, change func([]byte, *topology.Topology) []byte) error {
+func rewrite(root string, change func([]byte, *topology.Topology) []byte, checks ...func(before, after *topology.Topology) error) error {
 	file := filepath.Join(root, "topology.yaml")
 	text, err := textfile.Read(file)
 	if err != nil {
@@ -60,14 +60,17 @@ func rewrite(root string, change func([]byte, *topology.Topology) []byte) error 
 		return err
 	}
 	next := change(text, world)
-	if bytes.Equal(next, text) {
-		return nil
-	}
-	if _, err := topology.Parse(file, next); err != nil {
+	after, err := topology.Parse(file, next)
+	if err != nil {
 		return fmt.Errorf("nothing was written: afterwards %w", err)
 	}
+	for _, check := range checks {
+		if err := check(world, after); err != nil {
+			return err
+		}
+	}
 	info, err := os.Stat(file)
-	if err != nil {
+	if err != nil || bytes.Equal(next, text) {
 		return err
 	}
 	return replace(file, func(to string) error { return os.WriteFile(to, next, info.Mode().Perm()) })
