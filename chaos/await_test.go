@@ -17,9 +17,9 @@ func TestAwait(t *testing.T) {
 	for _, c := range []struct{ region, state, says string }{
 		{"eu", "ready", ""},
 		{"us", "unready", ""}, // it is dead
-		{"eu", "unready", "300ms are over, and it was not seen that eu does not serve: going on\n"},
-		{"eu", "joins", "that eu joins a snapshot: going on"},
-		{"us", "ready", "that us serves: going on"},
+		{"eu", "unready", "timed out after 300ms without seeing that eu does not serve: continuing\n"},
+		{"eu", "joins", "that eu installs a snapshot: continuing"},
+		{"us", "ready", "that us serves: continuing"},
 		{"eu", "behind", ""},
 		{"ap", "salvages", "that ap replays"},
 		{"eu", "salvages", ""},

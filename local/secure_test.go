@@ -58,7 +58,7 @@ func becomesSecure(t *testing.T, root, router string) {
 	}
 	erasesWithTrust(t, root)
 	releasesWithTrust(t, root)
-	if again := says(t, root, "up"); !strings.Contains(again, "and was before") || !strings.Contains(again, "https://") {
+	if again := says(t, root, "up"); !strings.Contains(again, "is up already") || !strings.Contains(again, "https://") {
 		t.Errorf("up once more says\n%s", again)
 	}
 	demoOpens(t, root, "https"+strings.TrimPrefix(router, "http")+"/")
@@ -92,7 +92,7 @@ func TestCert_KeepsADirectory(t *testing.T) {
 	}
 	has("cert", "this machine: certs/region-us.pem certs/router-us.pem")
 	has("cert", "Nothing is missing")
-	has("cert renew --host shop.example router-us", "The former one")
+	has("cert renew --host shop.example router-us", "The previous one")
 	has("cert renew --days 7 router-us", "router-us is valid")
 	has("cert show", "localhost shop.example 127.0.0.1")
 	fails("cert issue region eu", "no role")

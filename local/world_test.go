@@ -77,7 +77,7 @@ func TestWorld_MembersComeAndGo(t *testing.T) {
 	pangea("world", "recover", "eu", "ap")
 	shows(t, root, us, "us", 2, "as in topology.yaml")
 	if err := run(t.Context(), t.Output(), root, "world", "add", "eu"); err == nil || !strings.Contains(err.Error(), "--empty") {
-		t.Errorf("add a region that was given up: %v", err)
+		t.Errorf("add a region that was force-removed: %v", err)
 	}
 	pangea("world", "add", "--empty", "eu")
 	shows(t, root, eu, "eu", 2, "as in topology.yaml")

@@ -156,14 +156,14 @@ at 1h heal`), w)
 				t.Errorf("before the interrupt the picture says %q %d times, want %d:\n%s", text, got, want, broken)
 			}
 		}
-		if !strings.Contains(out.String(), "what the scenario broke is mended") {
-			t.Errorf("it does not say that all is mended:\n%s", out)
+		if !strings.Contains(out.String(), "all faults of the scenario are healed") {
+			t.Errorf("it does not say that all is healed:\n%s", out)
 		}
 		whole(t, w)
 	}
 }
 
-// A command that fails ends the play with its place, and what was broken before is mended.
+// A command that fails ends the play with its place, and what was broken before is healed.
 func playAndFail(t *testing.T, w *chaos.World) {
 	path := write(t, "at 0s partition us eu\nat 0s kill eu\nat 0s pause eu\nat 0s destroy us")
 	scenario, err := script.Load(path, w)

@@ -153,7 +153,7 @@ func (w *world) judge(t *testing.T, h *history.History) {
 	}
 }
 
-// decided checks that each region had its handles decided by each owner all the time, but for
+// checkHandlesAvailable checks that each region could claim handles of each owner all the time, but for
 // restarts.
 func (w *world) decided(t *testing.T, h *history.History) {
 	t.Helper()
