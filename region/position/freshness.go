@@ -39,7 +39,6 @@ func (t *Tracker) checkReadiness(v View) Readiness {
 	stalled := t.withdraw(v) // This may begin a new round, so it precedes the other facts.
 	in := v.dataInput(recovery.CheckReadiness)
 	in.Stalled, in.Target, in.Backlog = stalled, v.catchUpTarget, v.backlog
-	t.shadowStep(v, in) //shadow
 	t.data = t.data.Step(in)
 	r := &Readiness{
 		Ready: t.data.State.Permits(recovery.Serve), Log: in.Log, Data: t.data.State, Reason: t.data.Reason,

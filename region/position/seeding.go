@@ -28,7 +28,6 @@ func (t *Tracker) MayNeedSnapshot() bool {
 
 // snapshotReason returns why the region needs a snapshot, or "" if it does not.
 func (t *Tracker) need(v View) string {
-	t.shadowStep(v, v.dataInput(recovery.CheckSnapshot)) //shadow
 	t.data = t.data.Step(v.dataInput(recovery.CheckSnapshot))
 	return t.data.Gap.Reason
 }

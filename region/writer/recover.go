@@ -31,7 +31,6 @@ func storedFlags(s Session) recovery.Flags {
 // noteEvent steps the recovery state machine without I/O. Of the events that take this path, only SessionOpened has
 // actions, which the caller performs once the session is usable.
 func (w *Writer) noteEvent(event recovery.LogEvent, s Session) (a recovery.Actions) {
-	w.shadowNote(event, s) //shadow
 	w.ownLog, a = w.ownLog.Step(w.logInput(event, s, w.tracker.Look()))
 	return a
 }
@@ -51,7 +50,6 @@ func (w *Writer) stepRecovery(ctx context.Context, event recovery.LogEvent) (err
 			return err
 		}
 	}
-	w.shadowStep(ctx, in, view) //shadow
 	next, actions := w.ownLog.Step(in)
 	if err := w.enterState(ctx, next, actions); err != nil || actions.NewEpoch == "" {
 		return err
