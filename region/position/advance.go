@@ -17,7 +17,7 @@ func (t *Tracker) Advance(l *Local) {
 		t.compare(t.local, l)
 	}
 	if w := l.World.Digest; w != "" && w != t.agreement.world.Digest && (t.local == nil || t.local.Origin != l.Origin) {
-		t.agreement.behind = true // a database of the first release has no world, and counts as one of this world
+		t.agreement.behind = true // A database of the first release records no membership, and is assumed to match.
 	}
 	t.urgent = t.urgent || !l.Quiet && (t.local == nil || progressed(t.local, l))
 	lacks := t.local != nil && hasLost(t.local, l)
@@ -33,20 +33,21 @@ func (t *Tracker) Advance(l *Local) {
 	}
 }
 
-// hasLost reports whether the database lacks something that it had: entries, or the vote, which is deleted from an older copy.
+// hasLost reports whether the database has lost entries or its vote between two commits. The vote is deleted when a
+// rollback is detected.
 func hasLost(was, is *Local) bool {
 	older := is.Doubt == region.Older && (was.Doubt != region.Older || was.Origin != is.Origin)
 	return older || !is.Applied.Covers(was.Applied) || !is.Stored.Covers(was.Stored)
 }
 
-// compare handles a change of the database. If it has less than before, or may have, the region
-// asks its peers again, and they discard what it reported before.
+// handleDatabaseChange updates the tracker when the writer's state changes from was to is. If the database has lost
+// entries, or may have, the region begins a new round, which also makes its peers discard its earlier reports.
 func (t *Tracker) compare(was, is *Local) {
 	if !is.Stored.Covers(was.Stored) || was.Log == recovery.Verified && is.Log != recovery.Verified || was.Log.RollbackDetected() && was.Origin != is.Origin {
 		t.markStale("the database has changed")
 		t.meeting = meeting{}
 		for _, p := range t.peers {
-			p.stable = stability{} // it was settled by what the former database had applied
+			p.stable = stability{} // The stable positions relied on entries that the database may have lost.
 		}
 	}
 	if was.Origin == is.Origin {
@@ -56,11 +57,12 @@ func (t *Tracker) compare(was, is *Local) {
 		p.confirmed = 0
 	}
 	if t.data.Replay.Before == was.Origin && is.Origin.Epoch > was.Origin.Epoch && !was.Log.RollbackDetected() {
-		t.stepRecovery(recovery.DataInput{Event: recovery.Replayed, Replay: recovery.Replay{Before: is.Origin, Complete: t.data.Replay.Complete}}) // the stream has nothing of the ended log that the database lacks
+		// The log ended without a rollback, so the stream has none of its entries that the database lacks.
+		t.stepRecovery(recovery.DataInput{Event: recovery.Replayed, Replay: recovery.Replay{Before: is.Origin, Complete: t.data.Replay.Complete}})
 	}
 }
 
-// Beat records that the writer and its database are alive.
+// Heartbeat records that the writer and its database are alive.
 func (t *Tracker) Beat() {
 	t.lock()
 	defer t.mu.Unlock()
@@ -84,8 +86,8 @@ func (t *Tracker) SetFloors(floors crdt.Vector) {
 	t.floors = floors
 }
 
-// Salvaged records that the database has what the stream had of the logs before own: all of it, or all
-// that is available now, so that clients need not wait for the rest.
+// SetReplayed records that the entries of logs before own were replayed from the region's stream. If complete is false,
+// the remaining entries are unavailable for now, and the region may serve without them.
 func (t *Tracker) Salvaged(own crdt.Origin, whole bool) {
 	t.lock()
 	defer t.mu.Unlock()
@@ -94,7 +96,7 @@ func (t *Tracker) Salvaged(own crdt.Origin, whole bool) {
 	t.broadcast()
 }
 
-// Receive announces entries of peers that may be stored until done is called.
+// BeginDelivery records that entries of a peer were received, and may be stored at any time until done is called.
 func (t *Tracker) Receive() (done func()) {
 	t.lock()
 	defer t.mu.Unlock()
@@ -111,7 +113,7 @@ func (t *Tracker) Receive() (done func()) {
 	}
 }
 
-// CommitInDoubt records that a commit of peers' entries has an unknown outcome. The next Advance ends that.
+// CommitInDoubt records that a commit of peers' entries has an unknown outcome. The next Advance resolves it.
 func (t *Tracker) CommitInDoubt() {
 	t.lock()
 	defer t.mu.Unlock()

@@ -10,23 +10,23 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// agreement is whether the regions have the same topology.yaml (I10). Otherwise a handle might have two
-// owners, or an owner that does not know what the former one decided.
+// membership tracks the region's topology.yaml across changes (I10). Regions with different files could assign one
+// handle to two owners, or to an owner that lacks the decisions of its predecessor.
 type agreement struct {
-	world  region.World // of this region's topology.yaml
+	world  region.World // the membership in this region's topology.yaml
 	since  time.Time
-	former region.World // before; zero if there was none
-	behind bool         // decisions from another world may be missing here
-	target crdt.Vector  // what to apply to have them; nil until enough peers have reported
+	former region.World // the membership before the last change, or zero if there was none
+	behind bool         // whether decisions about handles from another membership may be missing here
+	target crdt.Vector  // the positions that cover those decisions, or nil until enough peers have reported
 }
 
-// World is the one of this region's topology.yaml.
+// World returns the membership in this region's topology.yaml.
 func (v View) World() region.World {
 	return v.agreement.world
 }
 
-// reportedWorld is the world that peers are told. They take over handles by it, so it is the one before until the
-// writer has committed what it decided in that.
+// reportedWorld returns the membership to put in reports. Peers take over handles once they see a new membership, so
+// the previous one is reported until the writer has committed all decisions that it made under that one.
 func (v View) reportedWorld() region.World {
 	if a := v.agreement; a.former.Digest != "" && !v.heartbeat.After(a.since) {
 		return a.former
@@ -34,13 +34,14 @@ func (v View) reportedWorld() region.World {
 	return v.agreement.world
 }
 
-// agrees reports whether a peer has the same world. One of the first release does not say, and counts.
+// sameTopology reports whether p has the same topology.yaml as this region. The first release does not report its
+// topology, and is assumed to match.
 func (v View) agrees(p *peer) bool {
 	return p.report.World == "" || p.report.World == v.agreement.world.Digest
 }
 
-// unknownToPeers says that no reachable region has this one in its topology.yaml. They would not read what is
-// written here, and might delete tombstones that it needs (I7).
+// whyUnlisted returns a reason not to serve if no reachable peer lists this region in its topology.yaml, and ""
+// otherwise. Such peers would not read this region's writes, and might delete tombstones that it needs (I7).
 func (v View) unknownToPeers() string {
 	name := ""
 	for _, p := range v.peers {
@@ -57,10 +58,10 @@ func (v View) unknownToPeers() string {
 	if name == "" {
 		return ""
 	}
-	return fmt.Sprintf("no reachable region has this one in its topology.yaml: give %s the present file, and restart it", name)
+	return fmt.Sprintf("no reachable region has this one in its topology.yaml: give %s the current file, and restart it", name)
 }
 
-// Disagreement says which reachable peers have another world; "" if none has.
+// TopologyMismatch describes the reachable peers whose topology.yaml differs from this region's, or returns "".
 func (v View) Disagreement() string {
 	others := v.which(func(p *peer) bool { return v.reachable(p) && !v.agrees(p) })
 	if len(others) == 0 {
@@ -69,19 +70,21 @@ func (v View) Disagreement() string {
 	return "regions, shards, owners or pins in topology.yaml differ from those of " + strings.Join(names(others), " and ")
 }
 
-// present reports whether a peer has answered this process, and has the same world.
+// inContact reports whether p is reachable, has acknowledged this process, and has the same topology.yaml.
 func (v View) present(p *peer) bool { return v.reachable(p) && v.answers(p) && v.agrees(p) }
 
-// outlasted is the silence after which a peer, too, considers itself cut off: the interval of reports and
-// their time on the way come on top.
+// isolationTimeout is how long a peer must have sent no report before it is certain to have noticed the partition too.
+// It adds the report interval and the network delay to ReportTimeout.
 const outlasted = Silence + reportEvery + 500*time.Millisecond
 
-// awaited lists the peers whose decisions may be missing here. One of several may be left out, if no other region
-// is gone that may have stored the same decisions. It must have been silent for so long that it, too,
-// considers itself cut off, and decides nothing. An only peer may have had a world of its own, and decided alone.
+// peersWithUnknownDecisions returns the peers that may store decisions about handles which are missing here.
+//
+// Each decision is stored by two regions, so one of several peers may be ignored, provided that no other region was
+// lost, and that the peer has been isolated long enough to have stopped deciding. A sole peer is never ignored, because
+// it may have run as a world of one region.
 func (v View) awaited() []string {
 	gone, missing := len(v.local.World.Lacks(v.agreement.world)), []*peer(nil)
-	if v.local.World.Digest != v.agreement.world.Digest { // the database may not have recorded a world of less than a second
+	if v.local.World.Digest != v.agreement.world.Digest { // The database may have missed a membership that lasted under a second.
 		gone = max(gone, len(v.agreement.former.Lacks(v.agreement.world)))
 	}
 	for _, p := range v.peers {
@@ -99,7 +102,7 @@ func (v View) awaited() []string {
 	return names(missing)
 }
 
-// undecided says why this region must not decide about handles; "" if it may.
+// whyNotLeading returns why this region must not claim or release handles as their fixed owner, or "" if it may.
 func (v View) undecided() string {
 	switch disagreement := v.Disagreement(); {
 	case v.local == nil:
@@ -107,7 +110,7 @@ func (v View) undecided() string {
 	case disagreement != "":
 		return disagreement
 	case v.cutOff():
-		return "no other region is in reach, and the others may have got another topology.yaml"
+		return "no other region is reachable, and the others may have another topology.yaml"
 	case !v.HasOwnDecisions():
 		return "a peer may know of decisions that this region's database lacks"
 	case v.agreement.behind && len(v.awaited()) > 0:
@@ -118,18 +121,18 @@ func (v View) undecided() string {
 	return ""
 }
 
-// cutOff reports whether two other regions may have taken over this region's handles: one decides, the
-// other confirms.
+// mayBeReplaced reports whether this region is isolated from two or more peers. They could have taken over its handles,
+// because a decision needs only an owner and one confirming peer.
 func (v View) cutOff() bool { return len(v.peers) > 1 && v.Alone() }
 
-// Alone reports whether peers are registered, and none is reachable that could confirm a decision.
+// Isolated reports whether the region has registered peers, but none that could confirm a decision now.
 func (v View) Alone() bool {
 	registered := v.registered()
 	return len(registered) > 0 && !slices.ContainsFunc(registered, func(p *peer) bool { return v.hears(p) && v.agrees(p) })
 }
 
-// SettledWorld is the world in which this region decides about handles, or the one that it leaves; none while decisions from
-// another world may be missing.
+// SettledWorld returns the membership that the database should record: the current one or, if the region is leaving,
+// the one that continues without it. It is zero while decisions from another membership may be missing.
 func (v View) SettledWorld() region.World {
 	if !v.leaving.IsZero() {
 		return v.without

@@ -7,20 +7,19 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// clock estimates a peer's clock as NTP does: from the recent exchange with the shortest round
-// trip (RFC 5905, section 8). It advances by the monotonic clock, so a step of this region's
-// clock does not change it.
+// peerClock estimates a peer's clock as NTP does, from the recent exchange with the shortest round trip (RFC 5905,
+// section 8). The estimate advances with the monotonic clock, so a step of this region's clock does not change it.
 type clock struct {
-	theirs time.Time // the peer's clock
-	at     time.Time // when it showed that; zero if unknown
+	theirs time.Time // the estimated reading of the peer's clock
+	at     time.Time // the local time of that reading, or zero if there is no estimate
 	rtt    time.Duration
 }
 
-// keepExchange is how long the best exchange is preferred to a worse one.
+// bestSampleTTL is how long the exchange with the shortest round trip is preferred to later, slower ones.
 const keepExchange = time.Minute
 
-// observe evaluates the exchange that r ends. received is its arrival by this region's clock. An
-// exchange that contradicts a better one replaces it: the peer's clock has stepped since.
+// observe updates the estimate from report r, which arrived at received by this region's clock. A slower exchange
+// replaces a faster one if the two are incompatible, because the peer's clock must then have stepped.
 func (c *clock) observe(r region.Report, self string, received time.Time) {
 	echo, ok := r.Echoes[self]
 	if !ok || echo.SentAt.IsZero() {
@@ -35,7 +34,8 @@ func (c *clock) observe(r region.Report, self string, received time.Time) {
 	c.theirs, c.at, c.rtt = theirs, time.Now(), rtt
 }
 
-// ahead is how far the peer's clock is ahead of one that shows now at the moment at; 0 if unknown.
+// offsetFrom returns how far the peer's clock is ahead of a clock that read now at the monotonic time at. It returns 0
+// if there is no estimate.
 func (c *clock) ahead(now, at time.Time) time.Duration {
 	if c.at.IsZero() {
 		return 0
@@ -53,8 +53,8 @@ func (v View) ClockOffset(name string) time.Duration {
 	return 0
 }
 
-// ClockLead is how far this region's clock is ahead of the median of all regions' clocks, of two of
-// the earlier one. It is 0 while no peer's clock is known.
+// ClockLead returns how far this region's clock is ahead of the median of all regions' clocks. With an even number of
+// clocks it uses the lower median. It returns 0 while no peer's clock is known.
 func (v View) ClockLead() time.Duration {
 	clocks := []time.Duration{0}
 	for _, p := range v.peers {
@@ -66,11 +66,12 @@ func (v View) ClockLead() time.Duration {
 	return -clocks[(len(clocks)-1)/2]
 }
 
-// estimateError is by how much the estimate of a peer's clock may be off on a path whose two directions differ.
+// estimateError bounds the error that an asymmetric network path causes in the estimate of a peer's clock.
 const estimateError = 50 * time.Millisecond
 
-// WorldClock is the time by which records expire: the median of all regions' clocks, as in ClockLead. Within estimateError of that
-// it is this region's own clock. Otherwise a client that writes just after an expiry, by clocks that all agree, could extend the old record.
+// WorldClock returns the time by which records expire, which is the median of all regions' clocks. If this region's
+// clock is within estimateError of the median, it is used instead. Otherwise the error of the estimate alone could let
+// a write just after an expiry extend the old record.
 func (v View) WorldClock() time.Time {
 	if lead := v.ClockLead(); lead.Abs() > estimateError {
 		return v.clock.Add(-lead)
@@ -78,7 +79,7 @@ func (v View) WorldClock() time.Time {
 	return v.clock
 }
 
-// EarliestClock is a time that has passed by the clock of every region.
+// EarliestClock returns a time that has already passed on the clock of every region.
 func (v View) EarliestClock() time.Time {
 	past := v.clock
 	for _, p := range v.peers {

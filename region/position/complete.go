@@ -8,9 +8,10 @@ import (
 	"github.com/pangea-db/pangea/region/recovery"
 )
 
-// writtenUntil is a time before which a ready peer has committed, and counted in r, every write that it has stamped. A write that is under
-// way has a stamp from after the writer's last beat, which is at most Silence ago. The time has passed by the clocks of both regions,
-// so one clock that is ahead does not raise it. It is zero if the peer has not heard this region.
+// writtenUntil returns a time such that r, the report of a ready peer, covers all of that peer's writes with earlier
+// stamps. A write in progress was stamped after the writer's last heartbeat, which is at most ReportTimeout old. The
+// result has passed on the clocks of both regions, so one fast clock cannot raise it. It is zero if r echoes no report
+// of self.
 func writtenUntil(r region.Report, self string) time.Time {
 	asked := r.Echoes[self].SentAt
 	if asked.IsZero() {
@@ -19,15 +20,15 @@ func writtenUntil(r region.Report, self string) time.Time {
 	return earlier(asked, r.SentAt.Add(-Silence-readyFor))
 }
 
-// begunBefore is a moment by this region's monotonic clock: the last report of a ready peer counts every write that the peer began
-// before it. Unlike writtenUntil it uses only differences of the peer's clock, which may be wrong. It is zero if the peer has not heard
-// this region.
+// begunBefore returns a time on this region's monotonic clock such that the last report of the ready peer p covers
+// every write that p began earlier. Unlike writtenUntil it uses only differences of the peer's clock, which may be set
+// wrongly. It is zero if p has echoed no report of this region.
 func (v View) begunBefore(p *peer) time.Time {
 	r, echo := &p.report, p.report.Echoes[v.self]
 	if p.madeAfter.IsZero() || echo.SentAt.IsZero() {
 		return time.Time{}
 	}
-	sinceBeat := Silence + readyFor // the most of a ready region, for builds that do not report it
+	sinceBeat := Silence + readyFor // This upper bound applies to builds that do not report their heartbeat.
 	if !r.Beat.IsZero() {
 		sinceBeat = r.SentAt.Sub(r.Beat)
 	}
@@ -36,14 +37,14 @@ func (v View) begunBefore(p *peer) time.Time {
 }
 
 func earlier(a, b time.Time) time.Time {
-	if b.Round(0).Before(a) { // by the wall clock
+	if b.Round(0).Before(a) { // Round(0) makes the comparison use the wall clock.
 		return b
 	}
 	return a
 }
 
-// Completeness says up to when the writes of each region are applied here. It rises with the reports of a peer, so also while that
-// writes nothing. Call it only when Local is not nil.
+// Completeness returns, for each region, the time up to which its writes are applied here. The times advance with every
+// report, even if the peer writes nothing. Local must not be nil.
 func (v View) Completeness() region.Completeness {
 	c := region.Completeness{Applied: v.local.Applied, Until: map[string]time.Time{v.self: v.ownUntil()}}
 	for _, p := range v.peers {
@@ -57,7 +58,8 @@ func (v View) Completeness() region.Completeness {
 	return c
 }
 
-// ownUntil is the writer's last beat, or zero if the database may lack something that this region has written.
+// ownWritesCompleteUntil returns the time of the writer's last heartbeat, or zero if the database may lack a write of
+// this region.
 func (v View) ownUntil() time.Time {
 	l := v.local
 	lacks := func(p *peer) bool { return !v.answers(p) || !l.Applied.Covers(v.formerLogs(p.report.Stored)) }
@@ -65,5 +67,5 @@ func (v View) ownUntil() time.Time {
 		!l.Applied.Covers(v.formerLogs(l.Stored)) || slices.ContainsFunc(v.peers, lacks) {
 		return time.Time{}
 	}
-	return earlier(v.clock, v.WorldClock()).Add(-v.at.Sub(v.heartbeat)).Truncate(time.Millisecond) // as stamps are
+	return earlier(v.clock, v.WorldClock()).Add(-v.at.Sub(v.heartbeat)).Truncate(time.Millisecond) // Stamps have this precision.
 }

@@ -1,14 +1,14 @@
 // Package position tracks which log entries each region has stored and applied.
 //
-//	writer ── Advance ──▶ ┌─────────┐ ── Look ──▶ View ──▶ writer, election, relay, retention, status
+//	writer ── Advance ──▶ ┌─────────┐ ── View ──▶ View ──▶ writer, election, relay, retention, status
 //	                      │ Tracker │ ── Wait… ──▶ api, handles
 //	peers ─── Observe ──▶ └─────────┘ ── Report ─▶ peers
 //
-// A Tracker records facts under a lock. A View is an immutable copy of them, and answers questions. A Tracker
-// uses views; a View has no access to its Tracker. No file has methods of both.
+// A Tracker records facts under a lock. A View is an immutable copy of them, on which all queries are evaluated. A View
+// has no access to its Tracker.
 //
-// Four questions are methods of Tracker, because asking them advances a state machine: Readiness,
-// SnapshotNeed, MayNeedSnapshot and WhyUndecided.
+// Readiness, SnapshotNeed, MayNeedSnapshot and WhyNotLeading are methods of Tracker, because they advance a state
+// machine. The rules of the first three are in package recovery.
 //
 // An entry is stored when it is in a region's database, and applied when readers there see it.
 //
@@ -24,7 +24,6 @@
 //
 // # Failure handling
 //
-// A peer that is silent for 5 s counts as unreachable: readiness does not wait for it, but
-// retention still counts its last report. Reports may be lost, repeated or reordered;
-// positions only rise within an epoch.
+// A peer that has sent no report for 5 s is unreachable: readiness does not wait for it, but log retention still
+// honours its last report. Reports may be lost, repeated or reordered. Within an epoch, positions only rise.
 package position

@@ -11,9 +11,10 @@ import (
 
 func (v View) yields() bool { return v.at.Before(v.data.GapSince) }
 
-// mayStopServing reports whether the region may stop serving: another one serves, and will go on to. Of several that
-// need a snapshot the first by name joins first, once all can know that it needs one. If all reachable peers are leaving, none
-// will serve again, and they wait for this region to join.
+// mayStopServing reports whether the region may stop serving in order to install a snapshot. Another region must be
+// serving, and must not be about to stop too: if several need a snapshot, they go in the order of their names, after a
+// delay in which each learns of the others. If all reachable peers are leaving, the region does not wait, because they
+// in turn wait for it to install the snapshot.
 func (v View) mayStopServing() bool {
 	reachable := v.which(v.reachable)
 	serves := len(reachable) > 0 && !slices.ContainsFunc(reachable, func(p *peer) bool { return !p.report.Leaving })
@@ -29,7 +30,7 @@ func (v View) mayStopServing() bool {
 	return serves && (v.yields() || v.at.Sub(v.data.GapSince) >= Silence)
 }
 
-// gap finds an entry that is missing here and that no reachable peer keeps.
+// findGap looks for an entry that is missing here and that no reachable peer still has in its log.
 func (v View) gap() recovery.Gap {
 	unstored := v.unstored()
 	if len(unstored) == 0 {
@@ -47,8 +48,8 @@ func (v View) gap() recovery.Gap {
 	return recovery.Gap{}
 }
 
-// donors lists the reachable peers whose snapshots have what is missing here. One that needs a snapshot
-// itself can still give one: two regions without each other's logs join each other's state.
+// donors returns the reachable peers whose snapshots would close the gap: ready ones first, and then the nearest. A
+// peer that needs a snapshot itself qualifies, because two regions may each lack the other's log.
 func (v View) donors() []string {
 	able := v.which(func(p *peer) bool { return v.reachable(p) && v.helps(p) })
 	slices.SortStableFunc(able, func(a, b *peer) int {
@@ -64,7 +65,7 @@ func (v View) donors() []string {
 	return names(able)
 }
 
-// helps reports whether a peer's snapshot has what is missing here.
+// closesGap reports whether a snapshot of p contains the entries that are missing here.
 func (v View) helps(p *peer) bool {
 	if at := v.data.Gap.First; at.Seq > 0 {
 		return p.report.Stored[at.Origin] >= at.Seq

@@ -8,19 +8,19 @@ import (
 	"github.com/pangea-db/pangea/region/recovery"
 )
 
-// Readiness is what /readyz says.
+// Readiness describes whether the region serves clients. GET /readyz returns it.
 type Readiness struct {
 	Ready     bool
 	Log, Data recovery.State
-	Reason    string   // why not
-	Isolated  bool     // no peer is reachable
+	Reason    string   // why the region is not ready
+	Isolated  bool     // whether all peers are unreachable
 	Silent    []string // unreachable peers, which the region does not wait for
 
 	at time.Time
 }
 
-// AllowStale switches I13 off: the region serves from a database that may be behind, though never
-// from one that is not the newest copy (I14).
+// AllowStale lets the region serve before it has caught up, which gives up I13. The region still does not serve a
+// database that was rolled back (I14).
 func (t *Tracker) AllowStale() {
 	t.lock()
 	defer t.mu.Unlock()
@@ -72,11 +72,11 @@ func (t *Tracker) recordHeartbeat() {
 	t.heartbeat, t.writerError = time.Now(), ""
 }
 
-// readyFor is how long Ready repeats an answer, unless a change is recorded before: only the silence of a
-// peer or of the writer changes it otherwise.
+// readinessTTL is how long Ready may return a cached result. Any recorded change clears the cache, so only timeouts are
+// noticed late.
 const readyFor = 10 * time.Millisecond
 
-// Ready is a cheap Readiness, for each request.
+// Ready returns the cached result of Readiness. It is cheap enough to call for each request.
 func (t *Tracker) Ready() (ok bool, reason string) {
 	if r := t.ready.Load(); r != nil && time.Since(r.at) < readyFor {
 		return r.Ready, r.Reason

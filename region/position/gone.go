@@ -7,11 +7,11 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// topology.yaml does not list all regions. One that was removed has left a log, and other regions' entries
-// depend on it. Of one that was added, peers with the new file may report before this region has the file.
+// Logs and reports may name regions that topology.yaml does not list. A removed region leaves a log on which other
+// regions' entries depend, and peers may report a new region before this region has the new file.
 
-// RegionExists reports whether this region or a peer has ever heard of a region of that name. It is true as
-// well while a registered peer, which may have, is unreachable.
+// RegionExists reports whether this region or a peer has ever known a region called name. It also returns true while a
+// registered peer is unreachable, because that peer may know the name.
 func (v View) RegionExists(name string) bool {
 	return v.local == nil || v.heardOf(name) || v.missesPeer()
 }
@@ -26,12 +26,12 @@ func (v View) heardOf(name string) bool {
 	})
 }
 
-// gone reports whether a region is not expected back, so that its logs have ended: it was removed from
-// topology.yaml, or it is de-registered, and no region hears it.
+// permanentlyGone reports whether the named region is not expected back, so that its logs have ended: it was removed
+// from topology.yaml or de-registered, and no region receives its reports.
 //
-// All registered peers must be reachable, and at least one must confirm it. If a region is only missing in
-// this topology.yaml, every peer that is heard must have the same file and never have heard it: it may be new.
-// A region that has de-registered all others may be the one that is cut off.
+// All registered peers must be reachable, and at least one must confirm the absence, because a region that has
+// de-registered all others may itself be the isolated one. A region that this topology.yaml does not list may be new,
+// so every reporting peer must then have the same file, and must never have received a report from it.
 func (v View) gone(name string) bool {
 	p := v.peer(name)
 	if name == v.self || !v.heardOf(name) || v.missesPeer() || p != nil && (p.registered || v.reachable(p)) {
@@ -51,13 +51,13 @@ func (v View) LogEnded(log crdt.Origin) bool {
 		return false
 	}
 	now := v.current(log.Region).Epoch
-	if log.Epoch > now && now > 0 && v.together() { // lost with its name: the region had begun it while nobody heard
+	if log.Epoch > now && now > 0 && v.together() { // The region began this epoch while isolated, and then lost its database.
 		return true
 	}
 	return log.Epoch < now || v.gone(log.Region)
 }
 
-// current is the log that a region writes by its last report; zero if there is none.
+// currentLog returns the log that the named region last reported as its own, or zero if it has not reported.
 func (v View) current(name string) crdt.Origin {
 	if name == v.self {
 		return v.local.Origin
@@ -68,8 +68,8 @@ func (v View) current(name string) crdt.Origin {
 	return crdt.Origin{}
 }
 
-// WithoutLost lowers vec, for each log that has ended, to the last entry that any region stores. It changes
-// nothing unless all registered peers have answered, and none is reading back its own stream.
+// WithoutLost returns vec with each ended log lowered to the last entry that any region stores. It returns vec
+// unchanged unless all registered peers have passed the barrier and no region is replaying its stream.
 func (v View) WithoutLost(vec crdt.Vector) crdt.Vector {
 	peers := v.registered()
 	if v.salvaging() || v.missesPeer() || !v.united(peers) || slices.ContainsFunc(peers, func(p *peer) bool { return p.report.Salvaging }) {
@@ -84,13 +84,13 @@ func (v View) WithoutLost(vec crdt.Vector) crdt.Vector {
 	return out
 }
 
-// lostAfter is how long every region must have reported that it lacks an entry: until then the
-// entry may be on its way from a process that had read it.
+// lostAfter is how long every region must have reported that it lacks an entry before the entry counts as lost. Until
+// then the entry may still be in transit.
 const lostAfter = 2 * Silence
 
-// LastRecoverable lowers seq to the last entry of a log that is not permanently lost. An entry is lost if its
-// log has ended, no region still reads it, and, for lostAfter, all regions were reachable and ready, de-registered ones too, and
-// none had it or was reading back its own stream. The caller learned of the entry at since.
+// LastRecoverable lowers seq to the last entry of log that is not permanently lost. An entry is lost if its log has
+// ended, no region still reads that log, and no region stores the entry although all regions, including de-registered
+// ones, have been ready for lostAfter. since is when the caller learned of the entry.
 func (v View) LastRecoverable(log crdt.Origin, seq uint64, since time.Time) uint64 {
 	if !v.LogEnded(log) || v.stillRead(log.Region) || !v.together() || v.mayBeNew(crdt.Vector{log: seq}, since) {
 		return seq
@@ -98,15 +98,15 @@ func (v View) LastRecoverable(log crdt.Origin, seq uint64, since time.Time) uint
 	return min(seq, max(v.local.Stored[log], v.known()[log]))
 }
 
-// mayBeNew reports whether a region may have begun a log of vec after its last report. Only a report that was made after
-// vec was seen, at since, shows that a later epoch than the reported one is lost.
+// mayNameNewEpoch reports whether vec names an epoch that a peer may have begun after its last report. Only a report
+// made after since, when vec was received, shows that such an epoch was lost.
 func (v View) mayBeNew(vec crdt.Vector, since time.Time) bool {
 	return slices.ContainsFunc(v.peers, func(p *peer) bool {
 		return v.hears(p) && lastEpoch(p.name, vec) > p.report.Origin.Epoch && p.madeAfter.Before(since)
 	})
 }
 
-// together reports whether all regions have been reachable and ready for lostAfter.
+// allReadyLongEnough reports whether all regions have been reachable and ready for lostAfter.
 func (v View) together() bool {
 	return !v.gathered.IsZero() && v.at.Sub(v.gathered) >= lostAfter && v.allReady()
 }

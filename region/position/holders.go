@@ -8,15 +8,15 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// Wanted is a log whose next entry no stream will bring, and the reachable peers that have it,
-// the one that stores most first.
+// RelayRequest names a log whose next entry no stream will deliver, and the reachable peers that store that entry.
+// Holders begins with the peer that stores most of the log.
 type Wanted struct {
 	Origin  crdt.Origin
 	Holders []string
 }
 
-// LogsToRelay lists the logs to read from their holders, in order: former epochs, logs whose origin no longer
-// keeps the next entry and, unless relayAfter is zero, those whose origin was silent for that long.
+// LogsToRelay returns the logs that must be read from a third region: earlier epochs, logs whose origin no longer
+// retains the next entry and, unless relayAfter is zero, logs whose origin has not reported for that long.
 func (v View) LogsToRelay(relayAfter time.Duration) []Wanted {
 	if v.local == nil {
 		return nil
@@ -34,7 +34,7 @@ func (v View) LogsToRelay(relayAfter time.Duration) []Wanted {
 	return wanted
 }
 
-// known is the last entry of each log that a reachable peer stores.
+// storedByPeers returns the last entry of each log that any reachable peer stores.
 func (v View) known() crdt.Vector {
 	known := crdt.Vector{}
 	for _, p := range v.peers {
@@ -45,7 +45,8 @@ func (v View) known() crdt.Vector {
 	return known
 }
 
-// unstored is the part of known that this region does not store. Most of the time it is empty, and costs no memory.
+// storedOnlyByPeers returns the members of storedByPeers that exceed this region's positions. It is usually nil, and
+// then allocates nothing.
 func (v View) unstored() (vec crdt.Vector) {
 	for _, p := range v.peers {
 		if !v.reachable(p) {
@@ -64,8 +65,8 @@ func (v View) unstored() (vec crdt.Vector) {
 	return vec
 }
 
-// available lowers target to what this or a reachable region stores, without entries whose
-// dependencies none of them has.
+// lowerToAvailable lowers target to the entries that this region can apply now: those that it or a reachable peer
+// stores, together with their dependencies.
 func (v View) available(target crdt.Vector) crdt.Vector {
 	can := v.known()
 	can.Join(v.local.Stored)
@@ -80,11 +81,11 @@ func (v View) available(target crdt.Vector) crdt.Vector {
 	return lower(target, can)
 }
 
-// relayed reports whether the stream of a log's origin will not bring the next entry.
+// needsRelay reports whether the origin's stream will not deliver entry next of log.
 func (v View) relayed(log crdt.Origin, next uint64, relayAfter time.Duration) bool {
 	p := v.peer(log.Region)
 	switch {
-	case p == nil: // a former log of this region, or one of a region that is not in topology.yaml
+	case p == nil: // The log is an earlier one of this region, or belongs to a region that topology.yaml does not list.
 		return true
 	case relayAfter > 0 && (v.silent(p) >= relayAfter || v.sought[log] >= next && v.silent(p) >= Absent):
 		return true
@@ -103,7 +104,7 @@ func (v View) holders(log crdt.Origin, seq uint64) []string {
 	return names(holders)
 }
 
-// has reports whether a reachable peer can serve an entry of a log.
+// canServe reports whether p is reachable and retains entry seq of log.
 func (v View) has(p *peer, log crdt.Origin, seq uint64) bool {
 	return v.reachable(p) && p.report.Stored[log] >= seq && p.report.Floors[log] <= seq
 }

@@ -26,8 +26,9 @@ func (v View) Survey() (s recovery.Survey) {
 	return s
 }
 
-// precedes reports whether a peer heard of the region's log when this database, which is empty, may not have existed.
-// A client may have seen an entry that was lost with the former one: the first write must not take its name.
+// epochMayBeReused reports whether this database is new, and p knew of its epoch before this process started. A lost
+// database may then have written entries under that epoch, which a client may have seen, so their numbers must not be
+// used again.
 func (v View) precedes(p *peer) bool {
 	return v.local.Doubt == region.Empty && v.local.Head.Seq == 0 && p.report.Echoes[v.self].Former >= v.local.Origin.Epoch
 }
@@ -42,8 +43,8 @@ func (v View) claim(p *peer) recovery.PeerRecord {
 	return c
 }
 
-// formerLogs is the part of vec about logs of this region to which it can no longer append: earlier ones,
-// and the present one if vec has more of it than the database.
+// ownEndedLogs returns the members of vec for logs of this region to which it can no longer append: earlier epochs, and
+// the current one if vec goes beyond the database.
 func (v View) formerLogs(vec crdt.Vector) crdt.Vector {
 	out := crdt.Vector{}
 	for log, seq := range vec {
@@ -54,11 +55,10 @@ func (v View) formerLogs(vec crdt.Vector) crdt.Vector {
 	return out
 }
 
-// empty reports whether the database has nothing but, at most, what this process, or one
-// that had heard of no peer, has written itself.
+// databaseEmpty reports whether the database has no entries other than those of its own verified log.
 func (v View) empty() bool {
 	if v.local.Head.Seq > 0 && v.local.Log != recovery.Verified {
-		return false // perhaps an older copy
+		return false // The database may be a restored copy.
 	}
 	for log, seq := range v.local.Stored {
 		if log != v.local.Origin && seq > 0 {
@@ -68,17 +68,18 @@ func (v View) empty() bool {
 	return true
 }
 
-// salvaging reports whether the region's own stream may have entries that no database has.
+// replayPending reports whether the region's stream may have entries that no database stores.
 func (v View) salvaging() bool { return v.data.ReplayPending(v.local.Origin, v.local.Doubt) }
 
-// HasOwnDecisions reports whether the region knows all its decisions about handles (I10).
+// HasOwnDecisions reports whether the database contains every claim and release of a handle that this region has made.
+// A region that lacks one could give the same handle to a second claimant (I10).
 func (v View) HasOwnDecisions() bool {
 	return v.local != nil && v.local.Log.Permits(recovery.Lead) && (v.local.Log == recovery.Verified && v.local.Doubt == region.NoDoubt || v.HasOwnWrites())
 }
 
-// HasOwnWrites reports whether all that the region's own stream or a peer stores of its former logs is
-// applied. If the database is new or an older copy, every registered peer must have answered. After any
-// other restart one answer is enough: only a restored copy of the whole machine gives no sign of itself.
+// HasOwnWrites reports whether the region has applied all entries of its earlier logs that its stream or a peer stores.
+// If the database is new or was rolled back, every registered peer must have acknowledged this process. After any other
+// restart one peer is enough, because only a restore of the whole machine goes undetected.
 func (v View) HasOwnWrites() bool {
 	if v.local == nil || v.salvaging() || !v.local.Applied.Covers(v.formerLogs(v.local.Stored)) {
 		return false

@@ -9,8 +9,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// marks records when a log was known to have reached which entry. They tell the age of a missing
-// entry. Views share the points, so none is overwritten.
+// headHistory records when a log was known to have reached each position, which gives the age of a missing entry. Views
+// share the points, so they are never overwritten.
 type marks struct{ points []mark }
 
 type mark struct {
@@ -19,7 +19,7 @@ type mark struct {
 	at     time.Time
 }
 
-// maxMarks bounds the memory: at ten reports a second it is several minutes.
+// maxHeadSamples bounds a headHistory. At ten reports a second it covers several minutes.
 const maxMarks = 4096
 
 func (m *marks) add(origin crdt.Origin, seq uint64, at time.Time) {
@@ -28,12 +28,12 @@ func (m *marks) add(origin crdt.Origin, seq uint64, at time.Time) {
 		return
 	}
 	if len(m.points) == maxMarks {
-		m.points = slices.Concat(m.points[:1], m.points[maxMarks/16:]) // the oldest missing one matters most
+		m.points = slices.Concat(m.points[:1], m.points[maxMarks/16:]) // The oldest sample is kept, because it determines the lag.
 	}
 	m.points = append(m.points, mark{origin, seq, at})
 }
 
-// after returns the marks of a log beyond seq.
+// after returns the history without the leading samples that are not beyond entry seq of origin.
 func (m marks) after(origin crdt.Origin, seq uint64) marks {
 	for len(m.points) > 0 && (m.points[0].origin != origin || m.points[0].seq <= seq) {
 		m.points = m.points[1:]
@@ -41,7 +41,7 @@ func (m marks) after(origin crdt.Origin, seq uint64) marks {
 	return m
 }
 
-// since is when the log was first known to go beyond seq; zero if it does not.
+// firstBeyond returns when the log origin was first known to go beyond seq, or zero if it does not.
 func (m marks) since(origin crdt.Origin, seq uint64) time.Time {
 	if m = m.after(origin, seq); len(m.points) > 0 {
 		return m.points[0].at
@@ -49,15 +49,16 @@ func (m marks) since(origin crdt.Origin, seq uint64) time.Time {
 	return time.Time{}
 }
 
-// Lag is how far this region is behind each log of the others. If a peer is silent, those that hear it
-// say how much of its log they store. If none does, it may have written anything, and the time since the last contact counts as age.
+// Lag returns how far this region is behind each log of the other regions. The head of an unreachable peer's log is
+// taken from the peers that still receive it. If there are none, that peer may have written anything, and the age is
+// the time since the last contact.
 func (v View) Lag() map[crdt.Origin]region.Lag {
 	lags := map[crdt.Origin]region.Lag{}
 	for o, head := range v.heads() {
 		lags[o] = v.lag(o, head)
 	}
 	for _, p := range v.peers {
-		if p.lastSeen.IsZero() && v.local != nil && v.silent(p) > Absent { // it has been away since this process began
+		if p.lastSeen.IsZero() && v.local != nil && v.silent(p) > Absent { // The peer has been unreachable since this process started.
 			o := crdt.Origin{Region: p.name, Epoch: max(1, lastEpoch(p.name, v.local.Stored), lastEpoch(p.name, v.known()))}
 			lags[o] = v.silenced(lags[o], p)
 		}
@@ -86,7 +87,7 @@ func (v View) lag(o crdt.Origin, head region.Head) region.Lag {
 	return v.silenced(lag, p)
 }
 
-// silenced completes the lag behind a peer that does not report to this region.
+// lagOfUnreachable adjusts lag for a peer p whose reports do not reach this region.
 func (v View) silenced(lag region.Lag, p *peer) region.Lag {
 	if near := v.between(p.name); len(near) > 0 {
 		lag.Via = near[0]
@@ -96,7 +97,7 @@ func (v View) silenced(lag region.Lag, p *peer) region.Lag {
 	return lag
 }
 
-// sinceContact is the time since this region, or a peer as far as it has reported, last heard a region.
+// sinceContact returns the time since any region is known to have received a report from p.
 func (v View) sinceContact(p *peer) time.Duration {
 	least := v.silent(p)
 	for _, other := range v.peers {
@@ -107,7 +108,8 @@ func (v View) sinceContact(p *peer) time.Duration {
 	return least
 }
 
-// missing is what of a log is not applied. An entry whose events are not known counts as one.
+// unapplied counts the entries and writes of log o up to head that are not applied here. An entry of unknown size
+// counts as one write.
 func (v View) missing(o crdt.Origin, head region.Head) region.Lag {
 	applied := v.local.Applied[o]
 	if head.Seq <= applied {
@@ -117,7 +119,7 @@ func (v View) missing(o crdt.Origin, head region.Head) region.Lag {
 	return region.Lag{Entries: entries, Writes: max(entries, head.Ordinal-min(head.Ordinal, v.local.Ordinals[o]))}
 }
 
-// heads is where the logs of others end, as far as peers report.
+// remoteHeads returns the head of each log other than this region's current one, according to the peers' reports.
 func (v View) heads() map[crdt.Origin]region.Head {
 	heads := map[crdt.Origin]region.Head{}
 	if v.local == nil {
@@ -146,7 +148,7 @@ func (v View) heads() map[crdt.Origin]region.Head {
 	return heads
 }
 
-// timeLeft says how long it will take to apply the next entries of a log; "" if that is unknown.
+// timeLeft returns a phrase that estimates the time to apply that many entries of log o, or "" if the rate is unknown.
 func (v View) timeLeft(o crdt.Origin, entries uint64) string {
 	lag, f, now := v.missing(o, v.heads()[o]), v.flows[o], v.at
 	if lag.Entries == 0 {

@@ -9,27 +9,29 @@ import (
 	"github.com/pangea-db/pangea/region/recovery"
 )
 
-// Local is what this region's writer last committed. It is immutable.
+// Local is the state of this region's database after the writer's last commit. It is immutable.
+//
+// Invariant: Stored covers Applied, and both have Head.Seq for Origin.
 type Local struct {
-	Origin   crdt.Origin // the own log
-	Till     crdt.Origin // from which the region sells stock (I18)
+	Origin   crdt.Origin // the log to which the region appends
+	Till     crdt.Origin // the escrow account from which the region sells stock (I18)
 	Head     region.Head
-	Stored   crdt.Vector // includes the own log, as do Applied and Ordinals
+	Stored   crdt.Vector // the last entry of each log that is in the database
 	Applied  crdt.Vector
-	Ordinals crdt.Vector                     // Applied, counted in events
-	Sums     map[crdt.Origin]region.Checksum // of the other logs, up to Stored
+	Ordinals crdt.Vector                     // the same positions as Applied, counted in events
+	Sums     map[crdt.Origin]region.Checksum // the checksum of each other log up to Stored
 	Waiting  map[crdt.Origin]Waiting
-	Rests    crdt.Vector      // dependencies of waiting entries that are not stored here
-	Causes   map[string]Cause // by region
+	Rests    crdt.Vector      // the entries on which waiting entries depend, and which are not stored here
+	Causes   map[string]Cause // by region, an applied entry of its latest log, for View.Shorten
 
-	Quiet   bool            // no peer waits for the positions that this commit has changed
-	Awaited region.Position // the last entry of the own log that peers report at once
-	World   region.World    // in which this database last decided about handles
-	Format  format.Version  // the newest one that an applied event needs, from format.Deletion on; else 0
-	Full    bool            // the database has no room, and takes no writes
+	Quiet   bool            // whether the report of this commit may be delayed, because no peer waits for it
+	Awaited region.Position // the last entry of the own log that peers must acknowledge without delay
+	World   region.World    // the membership under which this database last led handles
+	Format  format.Version  // the newest format that an applied event needs, or 0 if that precedes format.Deletion
+	Full    bool            // whether the database refuses writes because its disk is full
 	Log     recovery.State  // the recovery state of the own log (I14)
-	Synced  bool            // the database has caught up with other regions once, and nothing suggests a restore since
-	Doubt   region.Doubt    // whether a former log may be longer than any reachable region knows
+	Synced  bool            // whether the database has caught up once, and has shown no sign of a restore since
+	Doubt   region.Doubt    // the reason, if any, to suspect that the database lacks writes of this region
 }
 
 // Waiting describes the oldest entry of a log that is stored but not applied.
@@ -38,7 +40,7 @@ type Waiting struct {
 	Since time.Time
 }
 
-// Cause is an applied entry with its dependencies, as far as those are applied here.
+// Cause is the position of an applied entry, and those of its dependencies that are applied here.
 type Cause struct {
 	At   region.Position
 	Deps crdt.Vector

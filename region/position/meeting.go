@@ -6,11 +6,13 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// meeting is whether the region has applied, since its database was opened, what other regions had then. One that was put back
-// from an older copy may lack removed letters and deletions that all others have forgotten.
+// initialSync tracks whether the region has caught up with other regions since its database was opened. A restored
+// database may lack deletions and removed characters whose tombstones all other regions have garbage-collected.
 type meeting struct {
-	ready encounter // with a peer that is ready: until then the region must make no edit of a text (package text)
-	met   encounter // with a peer that is ready and has met others itself, or with all peers: see View.CaughtUp
+	// withReady is the catch-up with any ready peer. Until it is done, the region must not edit a text (package text).
+	ready encounter
+	// withSynced is the catch-up with a peer that is ready and has caught up itself, or with all peers together.
+	met encounter
 }
 
 func (m meeting) clone() meeting {
@@ -18,13 +20,15 @@ func (m meeting) clone() meeting {
 	return m
 }
 
-// encounter is whether the region has applied what one of some peers had.
+// catchUp tracks whether the region has reached the positions of at least one of several peers.
 type encounter struct {
-	had  map[string]crdt.Vector // by peer, what it had applied when it first counted; later, if it has lost some of that
+	// targets has the positions that each peer first reported. They stay fixed, so that they can be reached under load,
+	// unless the peer itself loses entries.
+	had  map[string]crdt.Vector
 	done bool
 }
 
-// compare takes up what a peer has applied, and what this region has.
+// update records the positions theirs of a peer, and marks e as done if this region's positions ours cover the target.
 func (e *encounter) compare(peer string, theirs, ours crdt.Vector) {
 	if e.done {
 		return
@@ -40,14 +44,14 @@ func (e *encounter) compare(peer string, theirs, ours crdt.Vector) {
 	}
 }
 
-// Met reports whether the region has applied every deletion that others may have garbage-collected. Until then it writes an
-// unmet epoch (crdt.Origin.Unmet).
+// Synced reports whether the region has applied every deletion whose tombstone its peers may have garbage-collected.
+// Until then it writes to an unsynced epoch.
 func (v View) Met() bool { return v.CaughtUp() || v.local != nil && v.local.Synced }
 
-// ReachedPeer reports whether the region has applied what one ready peer had, since its database was opened. A world of one region
-// needs no peer.
+// CaughtUpWithReadyPeer reports whether the region has reached the positions of a ready peer since its database was
+// opened. It is always true in a world of one region.
 func (v View) ReachedPeer() bool { return v.CaughtUp() || v.meeting.ready.done }
 
-// CaughtUp is Met without the database's own record, which is wrong after an undetected restore. Only this is reported to
-// peers, so that the error does not spread to a region that catches up with this one.
+// CaughtUp is like Synced, but ignores the flag in the database, which is wrong after an undetected restore. Reports
+// carry this value, so that such an error does not spread to a peer that catches up with this region.
 func (v View) CaughtUp() bool { return len(v.peers) == 0 || v.meeting.met.done }

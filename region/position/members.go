@@ -11,7 +11,7 @@ import (
 	"github.com/pangea-db/pangea/region/recovery"
 )
 
-// Believe sets the world of this region's topology.yaml. Its other regions are the peers.
+// SetMembership adopts the membership w from this region's topology.yaml, and adds and removes peers to match it.
 func (t *Tracker) Believe(w region.World) {
 	t.lock()
 	defer t.mu.Unlock()
@@ -39,10 +39,10 @@ func (t *Tracker) Believe(w region.World) {
 	t.stir()
 }
 
-// add adds a peer. Its progress holds back retention from now on.
+// addPeer adds a registered peer. From now on, log entries are retained until that peer has applied them.
 func (t *Tracker) add(name string) {
 	now := time.Now()
-	last := t.removed[name].Clone() // a region of that name must not use it again
+	last := t.removed[name].Clone() // A region that is added again must not reuse its last epoch.
 	t.peers = append(t.peers, &peer{
 		name: name, registered: true, added: now, reported: now, former: lastEpoch(name, last), stored: last, applied: crdt.Vector{},
 	})
@@ -51,8 +51,8 @@ func (t *Tracker) add(name string) {
 	delete(t.parting, name)
 }
 
-// remove forgets a peer but for its last log, which vectors may name. The others are asked again: what they have said may
-// lack what they are storing of that peer's writes.
+// removePeer discards all state of a peer except its last log, which version vectors may still name. The remaining
+// peers must report again, because they may have been storing entries of the removed peer.
 func (t *Tracker) remove(name string) {
 	t.removed[name], t.parting[name] = lastLog(name, t.peer(name).stored), stillRead
 	t.peers = slices.DeleteFunc(t.peers, func(p *peer) bool { return p.name == name })
@@ -75,15 +75,15 @@ func (t *Tracker) RestorePeer(name string, registered bool, reported time.Time, 
 	p.registered = registered || t.distrusted
 	p.stored = joined(p.stored, lastLog(name, stored))
 	p.former = max(p.former, lastEpoch(name, stored))
-	if p.lastSeen.IsZero() { // otherwise its own report is newer
+	if p.lastSeen.IsZero() { // Otherwise a report has arrived, which is newer than the database's record.
 		p.reported = reported
 		p.stored, p.applied = joined(p.stored, stored), joined(p.applied, applied)
 	}
 	t.broadcast()
 }
 
-// RegisterAll registers every peer again, whatever the database says: it is an older copy, and a
-// de-registered peer may have been registered again since (I10).
+// RegisterAll registers every peer, regardless of the database. It is called after a rollback, because a peer that the
+// restored database lists as de-registered may have been registered again since (I10).
 func (t *Tracker) RegisterAll() {
 	t.lock()
 	defer t.mu.Unlock()
@@ -94,8 +94,8 @@ func (t *Tracker) RegisterAll() {
 	t.broadcast()
 }
 
-// SetRegistered changes whether a peer's progress holds back retention (I4). Its silence is
-// counted from now on.
+// SetRegistered sets whether log entries are retained for the named peer (I4), and restarts the timeout after which it
+// is de-registered.
 func (t *Tracker) SetRegistered(name string, registered bool) {
 	t.lock()
 	defer t.mu.Unlock()
@@ -105,17 +105,18 @@ func (t *Tracker) SetRegistered(name string, registered bool) {
 	t.broadcast()
 }
 
-// WhyUndecided says why this region must not decide about handles now; "" if it may.
+// WhyNotLeading returns why this region must not claim or release handles as their fixed owner, or "" if it may.
 func (t *Tracker) WhyUndecided() string {
 	t.lock()
 	defer t.mu.Unlock()
 	v := t.view()
-	t.inherit(v) // a peer may have become silent since
+	t.inherit(v) // A peer may have timed out since the last update.
 	return v.undecided()
 }
 
-// Leave has the region accept no more writes, since topology.yaml does not have it any more. Its database records the world that
-// goes on without it, and so the region knows, if it is added again, that others have decided meanwhile.
+// Leave makes the region refuse writes, because topology.yaml no longer lists it. The writer then stores remaining, the
+// membership that continues. If the region is added again, that record shows that others have led its handles
+// meanwhile.
 func (t *Tracker) Leave(without region.World) {
 	t.lock()
 	defer t.mu.Unlock()
@@ -123,22 +124,22 @@ func (t *Tracker) Leave(without region.World) {
 	t.broadcast()
 }
 
-// WaitLeft seals the region, and returns when the peers that stay, but for de-registered ones, store all that it does, or
-// with ctx's error. That includes its former logs, and entries of others that it may have alone. After an error the region is
-// not sealed: a change of members may need it to store more before it tries again.
+// WaitLeft seals the region, and waits until the registered peers in stay store every entry that this region stores,
+// since it may have the only copy of some. If ctx ends first, WaitLeft unseals the region and returns the error: a
+// change of membership may need the region to store more entries before the next attempt.
 func (t *Tracker) WaitLeft(ctx context.Context, stay []string) error {
 	err := t.waitPeers(ctx, func() bool {
-		t.copied.Store(nil) // unlike other waits, this one changes facts
+		t.copied.Store(nil) // Unlike the conditions of other waits, this one changes the tracker's facts.
 		switch {
 		case t.local == nil:
 			return false
-		case t.local.Log.StreamUnchecked() || t.local.Log.RollbackDetected() || t.view().salvaging(): // it may have written more than its database has
+		case t.local.Log.StreamUnchecked() || t.local.Log.RollbackDetected() || t.view().salvaging(): // The region may have writes that its database lacks.
 			t.sealed = time.Time{}
 			return false
 		case t.sealed.IsZero():
 			t.sealed = time.Now()
 		}
-		if !t.heartbeat.After(t.sealed) || t.local.World.Digest != t.without.Digest { // the writer may not know yet
+		if !t.heartbeat.After(t.sealed) || t.local.World.Digest != t.without.Digest { // The writer may not have noticed the seal yet.
 			return false
 		}
 		heirs := t.which(func(p *peer) bool { return p.registered && slices.Contains(stay, p.name) })

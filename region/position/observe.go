@@ -8,7 +8,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Observe records a peer's report. One from an unknown region is ignored.
+// Observe records a peer's report. It ignores reports from unknown regions.
 func (t *Tracker) Observe(r region.Report) {
 	t.lock()
 	defer t.mu.Unlock()
@@ -27,7 +27,7 @@ func (t *Tracker) Observe(r region.Report) {
 		t.gathered = time.Time{}
 	}
 	if restarted && !p.lastSeen.IsZero() && v.cutOff() {
-		t.agreement.behind = true // the others may have had another topology.yaml meanwhile
+		t.agreement.behind = true // The peers may have used another topology.yaml during the partition.
 	}
 	if t.stirs(&p.report, &r) {
 		defer t.stir()
@@ -38,12 +38,12 @@ func (t *Tracker) Observe(r region.Report) {
 	if restarted {
 		p.former = lastEpoch(p.name, p.stored)
 	}
-	if restarted || r.Round > p.report.Round && !r.Stored.Covers(p.report.Stored) { // its database may have less than before
+	if restarted || r.Round > p.report.Round && !r.Stored.Covers(p.report.Stored) { // The peer's database may have lost entries.
 		p.stored, p.applied, p.confirmed, p.stable = lastLog(p.name, p.stored), crdt.Vector{}, 0, stability{}
 	}
 	p.observe(r)
 	t.learnPins(r.Pins, p.name)
-	if sent := r.Echoes[t.self].SentAt; !sent.IsZero() && !sent.After(v.clock) { // else this region's clock was set back
+	if sent := r.Echoes[t.self].SentAt; !sent.IsZero() && !sent.After(v.clock) { // A send time in the future means that this region's clock was set back.
 		p.madeAfter = v.at.Add(sent.Sub(v.clock))
 	}
 	if t.local != nil {
@@ -57,7 +57,7 @@ func (t *Tracker) Observe(r region.Report) {
 	t.update()
 }
 
-// stirs reports whether anything but positions has changed between two reports of a peer.
+// statusDiffers reports whether two reports of a peer differ in more than their positions.
 func (t *Tracker) stirs(was, is *region.Report) bool {
 	before, now := was.Echoes[t.self], is.Echoes[t.self]
 	heard := before.Instance == now.Instance && before.Round == now.Round && before.Ask == now.Ask && before.Promised == now.Promised
@@ -65,7 +65,7 @@ func (t *Tracker) stirs(was, is *region.Report) bool {
 		ballots(was) != ballots(is) || !maps.Equal(was.Resigned, is.Resigned)
 }
 
-// ballots are those that a report names: promised, accepted and proposed.
+// reportedBallots returns the promised, the accepted and the proposed ballot of r.
 func ballots(r *region.Report) (named [3]region.Ballot) {
 	if r.Vote != nil {
 		named[0], named[1] = r.Vote.Promised, r.Vote.Accepted
@@ -76,8 +76,8 @@ func ballots(r *region.Report) (named [3]region.Ballot) {
 	return named
 }
 
-// confirms is the entry of the own log up to which a peer's report acknowledges it; 0 if the peer stores
-// another history. A region of the first release sends no checksum: its number has to do.
+// acknowledgedSeq returns the entry up to which r acknowledges the own log, or 0 if its checksum shows that the peer
+// stores a different history. The first release sends no checksum, so its sequence number is trusted.
 func (t *Tracker) confirms(r region.Report) uint64 {
 	own := t.local.Origin
 	seq := r.Stored[own]
@@ -87,7 +87,8 @@ func (t *Tracker) confirms(r region.Report) uint64 {
 	}
 	entry := t.recent.entries[seq%recentLength]
 	same := entry.Checksum == sum
-	if entry.Seq != seq { // too old for another copy of this region to differ in it, unless the database is in doubt
+	// The checksum is no longer cached. Such an old entry can differ only after a rollback.
+	if entry.Seq != seq {
 		same = seq < t.local.Head.Seq && !t.local.Log.RollbackDetected()
 	}
 	if said && same {

@@ -5,13 +5,13 @@ import (
 	"slices"
 )
 
-// A region that is removed from topology.yaml may run on, and its log is read until its link is down. Until then it may
-// still commit a batch for which handles are reserved (I15).
+// A region that is removed from topology.yaml may continue to run, and its log is read until its link is closed. Until
+// then it may still commit a batch for which handles are reserved (I15).
 
-// stillRead is in facts.parting while the link to a removed region is open.
+// linkOpen is the value in facts.decommissioning while the link to a removed region is open.
 const stillRead = math.MaxUint64
 
-// Parted records that the log of a removed region is no longer read.
+// LinkClosed records that the log of the named removed region is no longer read.
 func (t *Tracker) Parted(name string) {
 	t.lock()
 	defer t.mu.Unlock()
@@ -20,7 +20,7 @@ func (t *Tracker) Parted(name string) {
 	}
 }
 
-// partingFrom lists the removed regions of which this one may still store entries that it has not got from a peer.
+// decommissioningRegions returns the removed regions from which this region may still store entries directly.
 func (v View) partingFrom() (names []string) {
 	for name, received := range v.parting {
 		if received == stillRead || !v.receipts.ended(received) {
@@ -31,14 +31,14 @@ func (v View) partingFrom() (names []string) {
 	return names
 }
 
-// stillRead reports whether this region, or a peer that it hears, may store more entries of a removed region.
+// stillRead reports whether this region or a reporting peer may yet store more entries of the named removed region.
 func (v View) stillRead(name string) bool {
 	reads := func(p *peer) bool { return v.hears(p) && slices.Contains(p.report.Parting, name) }
 	return slices.Contains(v.partingFrom(), name) || slices.ContainsFunc(v.peers, reads)
 }
 
-// Departed reports whether no region has one of that name in its topology.yaml or reads its log, and all is applied here that
-// any of them stores of its logs.
+// FullyRemoved reports whether no region lists the named region in its topology.yaml or reads its log, and all of its
+// entries that any region stores are applied here.
 func (v View) Departed(name string) bool {
 	if v.local == nil || name == v.self || v.peer(name) != nil || v.stillRead(name) || v.missesPeer() {
 		return false

@@ -8,29 +8,45 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// peer is what is known of one other region.
+// peer is this region's knowledge of one other region.
 type peer struct {
-	name       string
-	registered bool          // its progress holds back retention (I4)
-	former     uint32        // its last epoch that was known before its present process was heard
-	received   uint64        // receipts begun before its present process was heard of
-	answered   question      // the last one that a report to it answered
-	told       uint64        // the last of its Asks that a report answered
-	promised   region.Ballot // the highest that it was heard to promise
-	confirmed  uint64        // entries of this region's present log that it acknowledged
-	added      time.Time
-	lastSeen   time.Time     // zero if it never reported to this process
-	reported   time.Time     // lastSeen, or an earlier time from the database
-	report     region.Report // the last one
-	madeAfter  time.Time     // that report was made after this: it echoes one that this region sent then
-	stored     crdt.Vector   // highest it ever reported
-	applied    crdt.Vector
-	stable     stability
-	clock      clock
-	marks      marks // of its own log, by its clock
+	name string
+	// registered is true if log entries are retained until the peer has applied them (I4).
+	registered bool
+	// epochBeforeRestart is the peer's highest epoch that was known before its current process first reported. It is
+	// echoed, so that a peer with a new database does not reuse an epoch.
+	former uint32
+	// deliveriesBefore is the number of deliveries that had begun when the peer's current round was first seen. The
+	// round is acknowledged only after all of them have ended.
+	received uint64
+	// acknowledgedRound is the peer's last round that a report of this region has acknowledged.
+	answered question
+	// echoedProbe is the peer's last probe that a report of this region has echoed.
+	told uint64
+	// promised is the highest ballot that the peer has ever reported as promised. It is echoed if the peer loses its
+	// vote.
+	promised region.Ballot
+	// acknowledgedSeq is the last entry of this region's current log that the peer stores with a matching checksum.
+	confirmed uint64
+	added     time.Time
+	// lastSeen is when the peer's last report arrived, or zero if this process has received none.
+	lastSeen time.Time
+	// lastReported is like lastSeen, but is restored from the database after a restart.
+	reported time.Time
+	// report is the peer's last report.
+	report region.Report
+	// reportMadeAfter is when this region sent the report that the peer's last report echoes.
+	madeAfter time.Time
+	// stored and applied are the highest positions that the peer has reported. They only rise, so reordered reports do
+	// no harm. They are reset when the peer restarts or loses entries.
+	stored  crdt.Vector
+	applied crdt.Vector
+	stable  stability
+	clock   clock
+	marks   marks // when the peer's own log reached each position, by the peer's clock
 }
 
-// observe takes over what the peer reports of itself.
+// observe records the positions and the vote in the peer's report r.
 func (p *peer) observe(r region.Report) {
 	now := time.Now()
 	p.lastSeen, p.reported, p.report = now, now, r
@@ -41,7 +57,7 @@ func (p *peer) observe(r region.Report) {
 	}
 }
 
-// peer is nil for a region that is not in topology.yaml.
+// peer returns the named peer, or nil if topology.yaml does not list it.
 func (f *facts) peer(name string) *peer {
 	for _, p := range f.peers {
 		if p.name == name {
@@ -51,7 +67,7 @@ func (f *facts) peer(name string) *peer {
 	return nil
 }
 
-// which returns the peers that match, by name.
+// peersWhere returns the peers for which match is true, sorted by name.
 func (f *facts) which(match func(*peer) bool) (peers []*peer) {
 	for _, p := range f.peers {
 		if match(p) {
@@ -63,7 +79,7 @@ func (f *facts) which(match func(*peer) bool) (peers []*peer) {
 
 func (f *facts) registered() []*peer { return f.which(func(p *peer) bool { return p.registered }) }
 
-// voters are the peers, and the witness if there is one.
+// voters returns the peers, and the witness if there is one.
 func (f *facts) voters() []*peer {
 	if f.witness == nil {
 		return f.peers
@@ -83,14 +99,14 @@ func names(peers []*peer) (names []string) {
 	return names
 }
 
-// PeerState is a peer as the tracker knows it.
+// PeerState is a copy of the tracker's knowledge of a peer.
 type PeerState struct {
 	Region     string
 	Registered bool
 	Reachable  bool
 	Ready      bool
-	Heard      bool          // since this process started
-	Silent     time.Duration // since its last report
+	Heard      bool          // whether the peer has reported since this process started
+	Silent     time.Duration // the time since the peer's last report
 	Reported   time.Time
 	Head       region.Position
 	Stored     crdt.Vector
@@ -111,7 +127,7 @@ func (v View) Peers() []PeerState {
 	return states
 }
 
-// NumRegistered counts the peers whose progress holds back retention.
+// NumRegistered returns the number of peers for which log entries are retained.
 func (v View) NumRegistered() int {
 	return len(v.registered())
 }
@@ -125,11 +141,11 @@ func (v View) PeerHead(name string) region.Position {
 	return region.Position{Origin: p.report.Origin, Seq: p.report.Head.Seq}
 }
 
-// Heard is a peer by its last report.
+// VoterReport is the last report of a peer or of the witness.
 type Heard struct {
 	region.Report
-	Silent  time.Duration // since then, or since this process started
-	Answers bool          // it has answered this process
+	Silent  time.Duration // the time since the report arrived or, if none has, since this process started
+	Answers bool          // whether the report acknowledges this process
 }
 
 // Voters returns the last report of each peer and of the witness.

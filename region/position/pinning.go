@@ -7,13 +7,14 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// pinning is what a region knows of pins (I11). It honours each pin that its topology.yaml ever had or that a peer has reported,
-// until the file lists it under unpin and its home has given it up. The maps are replaced, and never changed.
+// pinState is the region's knowledge of pins (I11). The region honours each pin that its topology.yaml ever listed or
+// that a peer has reported, until the file lists the pin under unpin and the pin's home region has ended it. Views
+// share the maps, so they are replaced and never modified.
 type pinning struct {
-	known    region.Pins // all that the region honours; of two homes for a key, the earlier one
-	unlisted region.Pins // those of known that topology.yaml does not cover
-	own      region.Pins // those under which this region's database may have records
-	unpin    region.Pins // of topology.yaml
+	known    region.Pins // all pins that the region honours; if two conflict, the one learned first
+	unlisted region.Pins // the known pins that topology.yaml does not cover
+	own      region.Pins // the pins under which this region's database may have records
+	unpin    region.Pins // the pins that topology.yaml lists under unpin
 }
 
 // maxReportedPins bounds the pins of one report. If there are more, each report has a random part of them.
@@ -22,20 +23,21 @@ const maxReportedPins = 1000
 // Pins returns all pins that this region honours.
 func (v View) Pins() region.Pins { return v.pins.known }
 
-// UnlistedPins returns those that its topology.yaml lacks.
+// UnlistedPins returns the honoured pins that this region's topology.yaml does not list.
 func (v View) UnlistedPins() region.Pins { return v.pins.unlisted }
 
-// Unpins reports whether topology.yaml asks for the end of a pin.
+// Unpins reports whether topology.yaml lists the pin of prefix to home under unpin.
 func (v View) Unpins(prefix, home string) bool { return v.pins.unpin[prefix] == home }
 
-// SetUnpin records which pins topology.yaml ends. Believe must follow.
+// SetUnpin records the pins that topology.yaml lists under unpin. It takes effect with the next SetMembership.
 func (t *Tracker) SetUnpin(pins region.Pins) {
 	t.lock()
 	defer t.mu.Unlock()
 	t.pins.unpin = pins
 }
 
-// RestorePins records the pins under which the database may have records, and adds those that it remembers.
+// RestorePins loads pins from the database: own are those under which it may have records, and remembered are those
+// that the region has learned before.
 func (t *Tracker) RestorePins(own, remembered region.Pins) {
 	t.lock()
 	defer t.mu.Unlock()
@@ -43,7 +45,8 @@ func (t *Tracker) RestorePins(own, remembered region.Pins) {
 	t.setPins(remembered.Adopt(t.pins.known).With(own))
 }
 
-// learnPins adds the pins that a peer reports, and drops those that have ended. Only its home can bring back a pin that is to end.
+// learnPins adds the pins reported by the peer from, and drops the pins that have ended. A pin that is listed under
+// unpin is accepted only from its home region.
 func (t *Tracker) learnPins(reported region.Pins, from string) {
 	v, added, ends := t.view(), region.Pins{}, false
 	for prefix, home := range reported {
@@ -59,7 +62,7 @@ func (t *Tracker) learnPins(reported region.Pins, from string) {
 	}
 }
 
-// setPins has the region honour those of pins that have not ended, and those of topology.yaml.
+// setPins makes the region honour the pins of topology.yaml, and those in pins that have not ended.
 func (t *Tracker) setPins(pins region.Pins) {
 	listed := t.agreement.world.Pins
 	pins = maps.Clone(pins)
@@ -69,7 +72,7 @@ func (t *Tracker) setPins(pins region.Pins) {
 	t.pins.unlisted = pins
 }
 
-// pinEnded reports whether topology.yaml ends a pin, and its home has given it up or has left the world.
+// pinEnded reports whether topology.yaml lists a pin under unpin, and its home region has ended it or was removed.
 func (v View) pinEnded(prefix, home string) bool {
 	switch p := v.peer(home); {
 	case !v.Unpins(prefix, home):
@@ -81,7 +84,8 @@ func (v View) pinEnded(prefix, home string) bool {
 	}
 }
 
-// reportedPins omits the pins of topology.yaml while all reachable peers have the same file.
+// reportedPins returns the pins to put in a report. It omits those of topology.yaml while all reachable peers have the
+// same file.
 func (v View) reportedPins() region.Pins {
 	pins, some := v.pins.unlisted, region.Pins{}
 	if v.reportedWorld().Digest != v.World().Digest || v.Disagreement() != "" {
@@ -95,20 +99,20 @@ func (v View) reportedPins() region.Pins {
 	return some
 }
 
-// WhyUnpinnable says why another region may still accept, or have accepted, a key that is to stay in one; "" if none can. Each
-// region has the same topology.yaml, and what it had written before is applied here.
+// WhyUnpinnable returns why a prefix cannot be pinned yet, or "" if it can. Every peer must have the same
+// topology.yaml, so that it accepts no more keys under the prefix, and its earlier writes must be applied here.
 func (v View) WhyUnpinnable() string {
 	if v.local == nil || v.reportedWorld().Digest != v.agreement.world.Digest {
-		return "topology.yaml is being taken up"
+		return "topology.yaml is being applied"
 	}
 	for _, p := range v.peers {
 		switch {
 		case p.lastSeen.IsZero() || !v.answers(p):
-			return fmt.Sprintf("%s has not been in reach since this region started", p.name)
+			return fmt.Sprintf("%s has not been reachable since this region started", p.name)
 		case p.report.World != v.agreement.world.Digest:
 			return fmt.Sprintf("%s has another topology.yaml", p.name)
 		case !v.local.Applied.Covers(p.report.Stored):
-			return fmt.Sprintf("what %s has is still being applied", p.name)
+			return fmt.Sprintf("the entries that %s stores are still being applied", p.name)
 		}
 	}
 	return ""

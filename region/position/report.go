@@ -18,20 +18,20 @@ type Publisher interface {
 
 const (
 	reportEvery = time.Second
-	// askEvery is the interval while the region waits for its peers' answers (I13).
+	// unreadyReportInterval is the interval between reports while the region is not ready (I13).
 	askEvery = 200 * time.Millisecond
-	// calm is how long after the last change a report is sent that nobody waits for.
+	// reportDelay is how long after the last change a report is sent if no peer waits for it.
 	calm = 100 * time.Millisecond
-	// reportPause is the least time between reports. It delays acknowledgements by as much.
+	// minReportInterval is the minimum time between two reports. It may delay an acknowledgement by that long.
 	reportPause = 10 * time.Millisecond
 )
 
-// Report publishes this region's report each second, and sooner if it has stored or applied more of other logs: at once if
-// somebody may wait for that, or for an answer, and otherwise when no more follows. It does not repeat a report that
-// could not be sent: the next one replaces it.
+// Report publishes this region's report every second until ctx is cancelled. It publishes at once if a peer waits for
+// an acknowledgement, and reportDelay after any other change of positions. A report that cannot be sent is not retried,
+// because the next one replaces it.
 func (t *Tracker) Report(ctx context.Context, to Publisher) error {
-	var last, latest *Local // as last reported, and as last seen
-	var since time.Time     // of latest
+	var last, latest *Local // the state that was last reported, and the newest state
+	var since time.Time     // when the newest state was first seen
 	sent, every := time.Now(), time.Duration(0)
 	for ctx.Err() == nil {
 		t.mu.Lock()
@@ -67,10 +67,11 @@ func (t *Tracker) Report(ctx context.Context, to Publisher) error {
 	return nil
 }
 
-// pause is the least time between two reports.
+// minInterval returns the minimum time between two reports, which grows with the size of their vectors.
 func pause(l *Local) time.Duration { return reportPause * time.Duration(1+len(l.Applied)/longVector) }
 
-// progressed reports whether the positions of other logs have changed, or what waiting entries depend on.
+// progressed reports whether from and to differ in the positions of other regions' logs, or in their missing
+// dependencies.
 func progressed(from, to *Local) bool {
 	if !maps.Equal(from.Rests, to.Rests) {
 		return true
@@ -107,13 +108,15 @@ func (t *Tracker) report() region.Report {
 	for log, sum := range l.Sums {
 		p := t.peer(log.Region)
 		if p != nil && log.Epoch >= p.report.Origin.Epoch || p == nil && log.Epoch == lastEpoch(log.Region, l.Stored) {
-			r.Sums[log] = sum // also of a region that leaves, and waits for that: this process may never have known it as a peer
+			// A leaving region waits for this checksum too, although this process may never have known it as a peer.
+			r.Sums[log] = sum
 		}
 	}
 	return r
 }
 
-// echo answers a peer's last report. It names the peer's process only if that may be answered already.
+// echo returns the echo of the last report of p. It acknowledges the peer's process and round only if mayAcknowledge
+// allows that.
 func (t *Tracker) echo(p *peer, now time.Time) region.Echo {
 	e := region.Echo{SentAt: p.report.SentAt, ReceivedAt: now.Add(-time.Since(p.lastSeen)), Epoch: lastEpoch(p.name, p.stored), Former: p.former, Ask: p.report.Ask}
 	p.told = e.Ask

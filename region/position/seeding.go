@@ -4,9 +4,8 @@ import (
 	"github.com/pangea-db/pangea/region/recovery"
 )
 
-// SnapshotNeed says why the region needs a snapshot, "" if it does not, and which peers can give one
-// now, the nearest that serves first. While the region serves, it lists them only when it is the region's
-// turn to stop and join.
+// SnapshotNeed returns why the region needs a snapshot, or "" if it does not, and the peers that can provide one, best
+// first. While the region serves, donors is empty until the region may stop serving for the installation.
 func (t *Tracker) SnapshotNeed() (why string, donors []string) {
 	t.lock()
 	defer t.mu.Unlock()
@@ -18,7 +17,8 @@ func (t *Tracker) SnapshotNeed() (why string, donors []string) {
 	return why, v.donors()
 }
 
-// MayNeedSnapshot reports whether the database is empty and may need a snapshot. Nothing may be merged meanwhile.
+// MayNeedSnapshot reports whether the database is empty and may need a snapshot. The writer merges nothing while it
+// does.
 func (t *Tracker) MayNeedSnapshot() bool {
 	t.lock()
 	defer t.mu.Unlock()
@@ -40,7 +40,8 @@ func (t *Tracker) PostponeSnapshot() {
 	t.broadcast()
 }
 
-// SetDonor records that the region is joining a peer's snapshot; "" that this has failed.
+// SetDonor records that the region is installing the snapshot of donor. An empty donor records that the installation
+// has failed.
 func (t *Tracker) SetDonor(donor string) {
 	t.lock()
 	defer t.mu.Unlock()
@@ -52,12 +53,11 @@ func (t *Tracker) SetDonor(donor string) {
 	t.broadcast()
 }
 
-// SnapshotJoined records that a snapshot was joined. The region still has to catch up with what was
-// written since (I13).
+// SnapshotInstalled records that a snapshot was committed. The region must still catch up with later writes (I13).
 func (t *Tracker) SnapshotJoined() {
 	t.lock()
 	defer t.mu.Unlock()
-	clear(t.flows) // the speed of a snapshot says nothing about the logs
+	clear(t.flows) // The jump in positions would distort the measured rates.
 	t.measure(t.view())
 	t.stepRecovery(recovery.DataInput{Event: recovery.Installed})
 	t.broadcast()

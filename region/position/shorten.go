@@ -6,13 +6,13 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// longVector is how many logs a vector may name before Shorten shortens it. A hundred fit
-// 2 KiB, and most servers accept 8 KiB of headers.
+// maxVectorLogs is how many logs a vector may name before Shorten shortens it. A hundred fit in 2 KiB, and most servers
+// accept 8 KiB of headers.
 const longVector = 100
 
-// Shorten shortens vec for a header: each restart while a peer is away may end a log, and vec names them all. If
-// there are more than longVector, it omits former logs that an entry in vec depends on. Who has applied
-// that entry has applied them too (I6).
+// Shorten returns a vector that is equivalent to vec and fits in an HTTP header. Each restart during a partition may
+// add a log to vectors. If vec has more than maxVectorLogs, Shorten omits the ended logs on which another entry in vec
+// depends, because a region that has applied that entry has applied those logs too (I6).
 func (v View) Shorten(vec crdt.Vector) crdt.Vector {
 	local := v.local
 	if len(vec) <= longVector || local == nil {
@@ -40,7 +40,7 @@ func (v View) Shorten(vec crdt.Vector) crdt.Vector {
 	return brief
 }
 
-// Lengthen adds to vec what Shorten may have omitted, as far as this region can tell. It does not change vec.
+// Lengthen returns a copy of vec with the logs that Shorten may have omitted, as far as this region knows them.
 func (v View) Lengthen(vec crdt.Vector) crdt.Vector {
 	if v.local == nil {
 		return vec

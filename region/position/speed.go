@@ -6,25 +6,24 @@ import (
 )
 
 const (
-	// memory is the time constant of a speed: nearly all of it comes from the last 10 s.
+	// rateTimeConstant is the time constant of a movingRate: nearly all of the average comes from the last 10 s.
 	memory = 5 * time.Second
-	// enough is the weighted time, in seconds, from which a speed is known: about a second.
+	// minRateSeconds is the weighted observation time, in seconds, that a movingRate needs to give a result.
 	enough = 0.9
-	// standstill is how long a log may rest before its earlier speed is discarded.
+	// rateResetAfter is how long a log may make no progress before its measured rate is discarded.
 	standstill = 2 * time.Second
-	// unknown is -1 in seconds, as it is shown.
+	// unknownDuration marks an unknown estimate. GET /status shows it as -1 seconds.
 	unknown = -time.Second
-	// horizon is the longest time that is predicted.
+	// maxEstimate is the longest duration that is predicted.
 	horizon = 24 * time.Hour
 )
 
-// speed is how fast a count rises: an average that weighs an interval of a time ago
-// by e^(-ago/memory).
+// movingRate is the exponentially weighted moving average of the rate at which a count rises.
 type speed struct {
 	count uint64
 	at    time.Time // when count was last observed; zero before the first time
-	risen float64   // weighted
-	span  float64   // weighted, in seconds
+	risen float64   // the weighted sum of the count's increases
+	span  float64   // the weighted observation time, in seconds
 }
 
 func (s *speed) observe(count uint64, now time.Time) {
@@ -35,14 +34,14 @@ func (s *speed) observe(count uint64, now time.Time) {
 	elapsed, keep, weight := now.Sub(s.at).Seconds(), 1.0, 1.0
 	if elapsed > 0 {
 		keep = math.Exp(-elapsed / memory.Seconds())
-		weight = memory.Seconds() * (1 - keep) / elapsed // the interval's mean
+		weight = memory.Seconds() * (1 - keep) / elapsed // the mean weight over the elapsed interval
 	}
 	s.risen = s.risen*keep + float64(count-s.count)*weight
 	s.span = s.span*keep + elapsed*weight
 	s.count, s.at = count, now
 }
 
-// perSecond is the speed up to now; 0 if too little was observed.
+// perSecond returns the rate at now, or 0 if it was observed for less than minRateSeconds.
 func (s speed) perSecond(now time.Time) float64 {
 	s.observe(s.count, now)
 	if s.span < enough {
@@ -51,18 +50,18 @@ func (s speed) perSecond(now time.Time) float64 {
 	return s.risen / s.span
 }
 
-// flow is how fast a log grows and is applied here, in events.
+// logRates measures how many events per second are appended to a remote log, and how many are applied here.
 type flow struct {
 	head, applied speed
 	missing       marks // when this region learned of the entries that it lacks, by the monotonic clock
 }
 
 func (f *flow) observe(head, applied uint64, now time.Time) {
-	if head > f.head.count || f.head.at.IsZero() { // it grew evenly since the last report
+	if head > f.head.count || f.head.at.IsZero() { // The log is assumed to have grown evenly since the last report.
 		f.head.observe(head, now)
 	}
 	switch {
-	case applied == f.applied.count && !f.applied.at.IsZero(): // at stays when it last moved
+	case applied == f.applied.count && !f.applied.at.IsZero(): // Without progress, keep the time of the last progress.
 	case now.Sub(f.applied.at) > standstill:
 		f.applied = speed{count: applied, at: now}
 	default:
@@ -70,7 +69,7 @@ func (f *flow) observe(head, applied uint64, now time.Time) {
 	}
 }
 
-// applying is the events applied a second; 0 while the log stands still.
+// applyRate returns the events applied per second, or 0 while the log makes no progress.
 func (f *flow) applying(now time.Time) float64 {
 	if now.Sub(f.applied.at) > standstill {
 		return 0
@@ -78,8 +77,8 @@ func (f *flow) applying(now time.Time) float64 {
 	return f.applied.perSecond(now)
 }
 
-// left predicts when nothing will be missing. Events of the last two seconds are always on
-// their way, since a peer reports what it writes later: for so few the log's growth does not count.
+// timeToCatchUp estimates how long it takes until no events are missing. It subtracts the log's growth from the apply
+// rate, except for a backlog of under two seconds, which reporting delays alone can cause.
 func (f *flow) left(missing uint64, now time.Time) time.Duration {
 	applying := f.applying(now)
 	if float64(missing) > 2*applying {
@@ -88,7 +87,7 @@ func (f *flow) left(missing uint64, now time.Time) time.Duration {
 	return lasting(missing, applying)
 }
 
-// lasting is how long n events take at a speed.
+// durationAtRate returns how long n events take at perSecond, or unknownDuration.
 func lasting(n uint64, perSecond float64) time.Duration {
 	switch seconds := float64(n) / perSecond; {
 	case n == 0:

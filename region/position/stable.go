@@ -8,20 +8,23 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// stability is what a peer has applied and can no longer contradict. That it has applied an event is not
-// enough: an earlier, concurrent write of the peer may still be on its way. So a claim counts once this
-// region has applied the peer's log up to where it was when the peer made it, and all former logs. Claims of a
-// peer that is not ready, or still reads back its own stream, are ignored.
+// stability tracks the events that are causally stable with respect to one peer: the peer has applied them, and none of
+// its concurrent writes can still arrive.
+//
+// The peer's report that it has applied an event is not enough, because an earlier write of the peer may be in transit.
+// A report therefore stays pending until this region has applied the peer's logs up to the head in that report. Reports
+// of a peer that is not ready, or is replaying its stream, are ignored.
 type stability struct {
-	claimed crdt.Vector     // what the peer reported as applied; nil if nothing is pending
-	upTo    region.Position // end of its log at that moment
-	settled crdt.Vector     // the last claim that counts
+	claimed crdt.Vector     // the applied positions in the pending report, or nil if none is pending
+	upTo    region.Position // the head of the peer's log in the pending report
+	settled crdt.Vector     // the applied positions in the last report that is no longer pending
 
-	claimedBegun, settledBegun time.Time // they count all writes that the peer began before these, as in begunBefore
-	claimedUntil, settledUntil time.Time // they count all that the peer wrote before these, as in writtenUntil
+	claimedBegun, settledBegun time.Time // the result of begunBefore for each of the two reports
+	claimedUntil, settledUntil time.Time // the result of writtenUntil for each of the two reports
 }
 
-// observe keeps one claim at a time, so that claims settle however fast they arrive.
+// observe makes r the pending report unless one is pending already. Replacing that one would keep reports from ever
+// settling under load.
 func (s *stability) observe(r region.Report, begunBefore, until time.Time) {
 	if s.claimed == nil && r.Ready && !r.Salvaging {
 		s.claimed, s.upTo = r.Applied, region.Position{Origin: r.Origin, Seq: r.Head.Seq}
@@ -29,9 +32,9 @@ func (s *stability) observe(r region.Report, begunBefore, until time.Time) {
 	}
 }
 
-// conclusive reports whether the claims of all peers together exclude that something unknown arrives: of each log, what
-// any region stores is applied here, or its own region has said that it will come. A region whose database was lost, or
-// put back from a copy, may say less than others store.
+// reportsConclusive reports whether the peers' reports account for every entry that may still arrive: each entry that
+// any region stores is applied here, or is covered by the head that its origin reports. A region whose database was
+// lost or restored may report a lower head than others store.
 func (v View) conclusive() bool {
 	if !v.acquainted() || !v.united(v.peers) || v.salvaging() {
 		return false
@@ -43,18 +46,19 @@ func (v View) conclusive() bool {
 	return !slices.ContainsFunc(v.peers, func(p *peer) bool { return !coming.Covers(p.report.Stored) })
 }
 
-// Stable is the vector of causally stable events (Baquero et al., 2014): every peer has applied them, and
-// nothing concurrent can arrive any more. De-registered peers count too, since they may come back with
-// earlier writes. It is empty until every peer was heard.
+// Stable returns the vector of causally stable events (Baquero et al., 2014): every peer has applied them, and no
+// concurrent event can still arrive. De-registered peers count too, because they may return with earlier writes. The
+// vector is empty until every peer has reported.
 func (v View) Stable() crdt.Vector {
 	return v.lowest(v.peers, func(p *peer) crdt.Vector { return p.stable.settled })
 }
 
-// HearsAll reports whether every peer has reported lately. One that has not may have been restored since, and lack what is Stable.
+// AllReporting reports whether every peer has reported within ReportTimeout. A peer that has not may have been restored
+// since, and may lack events that Stable covers.
 func (v View) HearsAll() bool { return len(v.which(v.hears)) == len(v.peers) }
 
-// CompleteUntil is a time by WorldClock such that every write which a peer began before it is applied here, or has failed, however
-// long its commit took. It is the zero time until every peer was heard.
+// CompleteUntil returns a time on WorldClock such that every write that a peer began earlier is applied here or has
+// failed, however long its commit took. It is zero until every peer has reported.
 func (v View) CompleteUntil() time.Time {
 	var age time.Duration
 	for _, p := range v.peers {
@@ -66,8 +70,8 @@ func (v View) CompleteUntil() time.Time {
 	return v.WorldClock().Add(-age)
 }
 
-// PeerDelaying is the peer that keeps vec from being stable: of several, the one that was silent for
-// longest. It is empty if vec is stable.
+// PeerDelaying returns the peer that keeps vec from being stable, or "" if vec is stable. Of several it returns the one
+// whose last report is oldest.
 func (v View) PeerDelaying(vec crdt.Vector) (name string) {
 	longest := time.Duration(-1)
 	for _, p := range v.peers {
@@ -78,8 +82,8 @@ func (v View) PeerDelaying(vec crdt.Vector) (name string) {
 	return name
 }
 
-// AppliedByAll is, for each log, the last entry that every registered peer has applied. Later ones must be
-// kept (I4).
+// AppliedByAll returns the last entry of each log that every registered peer has applied. Later entries must be
+// retained (I4).
 func (v View) AppliedByAll() crdt.Vector {
 	return v.lowest(v.registered(), func(p *peer) crdt.Vector { return p.applied })
 }
@@ -92,7 +96,7 @@ func (v View) StoredByAll() uint64 {
 	return v.lowest(v.registered(), func(p *peer) crdt.Vector { return p.stored })[v.local.Origin]
 }
 
-// lowest is the elementwise minimum of what this region has applied and the peers' vectors.
+// minimumWith returns the elementwise minimum of this region's applied positions and of(p) for each of peers.
 func (v View) lowest(peers []*peer, of func(*peer) crdt.Vector) crdt.Vector {
 	if v.local == nil {
 		return crdt.Vector{}

@@ -7,16 +7,17 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// retriedWithin bounds the time between two attempts of a merge. If none follows, no peer offers the entries any more.
+// maxRetryInterval bounds the time between two attempts of a merge. If no attempt follows, no peer offers the entries
+// any more.
 const retriedWithin = time.Minute
 
-// stall describes merges that have failed. It ends when the region has what the first of them was to store and apply. The success of
-// another merge does not end it, because other logs may proceed.
+// mergeStall describes a series of failed merges. It ends when the region has stored and applied the entries of the
+// first failure. The success of another merge does not end it, because other logs may proceed.
 type stall struct {
-	first, last     time.Time // of the failures
-	err             string    // of the last one
+	first, last     time.Time // the times of the first and the last failure
+	err             string    // the error of the last failure
 	stored, applied crdt.Vector
-	withdrawn       bool // the region does not serve because of it
+	withdrawn       bool // whether the region has stopped serving because of the stall
 }
 
 func (s *stall) passed(stored, applied crdt.Vector) bool {
@@ -40,7 +41,7 @@ func (v View) MergeFails() bool {
 	return v.at.Sub(v.stall.last) < retriedWithin && !v.stall.passed(v.local.Stored, v.local.Applied)
 }
 
-// WhyStalled returns the database's error if merges have kept failing for Silence, and "" otherwise.
+// WhyStalled returns the database's error if merges have kept failing for ReportTimeout, and "" otherwise.
 func (v View) WhyStalled() string {
 	if !v.MergeFails() || v.stall.last.Sub(v.stall.first) < Silence {
 		return ""
@@ -48,8 +49,9 @@ func (v View) WhyStalled() string {
 	return fmt.Sprintf("the writes of other regions could not be merged for %s: %s", v.at.Sub(v.stall.first).Round(time.Second), v.stall.err)
 }
 
-// replaceable reports whether at least half of the reachable regions serve, merge, and have the entries that fail here. The origin of
-// an entry always has it, so one such region is not enough: a bad entry would send the clients of the whole world there.
+// healthyPeersSuffice reports whether most reporting peers are ready, are merging, and have the entries that fail here.
+// One such peer is not enough: the origin of an entry always has it, so a bad entry would send all clients to that one
+// region.
 func (v View) replaceable() bool {
 	healthy := v.which(func(p *peer) bool {
 		return v.hears(p) && p.report.Ready && !p.report.Stalled && v.stall.passed(p.report.Stored, p.report.Applied)
@@ -57,7 +59,8 @@ func (v View) replaceable() bool {
 	return 2*len(healthy) > len(v.which(v.hears))
 }
 
-// withdraw says why failing merges keep the region from serving; "" if they do not. A region with a full disk still serves reads.
+// updateWithdrawal returns why failing merges keep the region from serving, or "" if they do not. It marks the region
+// as stale when they resume. A region with a full disk still serves reads.
 func (t *Tracker) withdraw(v View) string {
 	why := v.WhyStalled()
 	if why == "" && t.stall.withdrawn {

@@ -9,7 +9,7 @@ import (
 	"github.com/pangea-db/pangea/region/recovery"
 )
 
-// Tills returns the present tills of all regions (I18).
+// EscrowAccounts returns the current escrow account of every region (I18).
 func (v View) Tills() region.Tills {
 	t := region.Tills{Peers: make([]region.PeerTill, len(v.peers))}
 	if v.local != nil {
@@ -24,7 +24,8 @@ func (v View) Tills() region.Tills {
 	return t
 }
 
-// Releaser is the one region that releases frozen stock: two might both put it on sale.
+// StockReleaser returns the only region that may release frozen stock. If two could, both might put the same units on
+// sale.
 func (v View) Releaser() string {
 	if len(v.peers) == 0 {
 		return v.self
@@ -32,8 +33,8 @@ func (v View) Releaser() string {
 	return min(v.self, v.peers[0].name)
 }
 
-// WhyUnreleased says why the region must not release frozen stock now; "" if it may. Any region may have sales or a release that
-// this one lacks.
+// WhyNotReleasing returns why the region must not release frozen stock now, or "" if it may. It needs all regions,
+// because any of them may store sales or a release that this region lacks.
 func (v View) WhyUnreleased() string {
 	if away := v.Away(); len(away) > 0 {
 		return fmt.Sprintf("a release of stock waits until %s is back, or removed from topology.yaml", strings.Join(away, " and "))

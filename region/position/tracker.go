@@ -15,21 +15,21 @@ type Tracker struct {
 
 	mu sync.Mutex
 	facts
-	floors     crdt.Vector // first entry kept here of each log
+	floors     crdt.Vector // the first entry of each log that this region retains
 	recent     recentEntries
-	standing   Standing // of this region
-	question   Question // the last one to the peers
-	urgent     bool     // the peers have not been told of one of these
-	distrusted bool     // the database's record of registered peers is outdated
+	standing   Standing // this region's election state, as sent in reports
+	question   Question // the last probe sent to the peers
+	urgent     bool     // whether a change must be reported without delay
+	distrusted bool     // whether the database's list of registered peers is outdated by a rollback
 
-	copied atomic.Pointer[facts]     // what views share; nil after a change
-	ready  atomic.Pointer[Readiness] // the last one; nil after a change
+	copied atomic.Pointer[facts]     // the copy of the facts that views share, or nil after a change
+	ready  atomic.Pointer[Readiness] // the last result of Readiness, or nil after a change
 }
 
 // New returns a tracker for the region self. No other process may ever have the same
 // instance. now is the region's clock, including a skew that was set for an experiment.
 func New(self, instance string, now func() time.Time) *Tracker {
-	t := &Tracker{now: now, question: Question{N: uint64(rand.Uint32())<<32 | 1}} // the number tells processes apart
+	t := &Tracker{now: now, question: Question{N: uint64(rand.Uint32())<<32 | 1}} // The random upper half distinguishes processes.
 	t.facts = facts{
 		self: self, instance: instance, removed: map[string]crdt.Vector{}, parting: map[string]uint64{}, flows: map[crdt.Origin]flow{},
 		changed: make(chan struct{}), stirred: make(chan struct{}),
@@ -38,9 +38,10 @@ func New(self, instance string, now func() time.Time) *Tracker {
 	return t
 }
 
-// Look returns a view of this moment. It takes no lock unless something has changed since the last call.
+// View returns an immutable view of the current state. It takes no lock unless the state has changed since the last
+// call.
 func (t *Tracker) Look() View {
-	at, clock := time.Now(), t.now() // before the facts, so that no peer seems to have been silent for longer than it was
+	at, clock := time.Now(), t.now() // The time is read first, so that the age of a report is never overestimated.
 	return View{t.published(), at, clock}
 }
 
@@ -57,13 +58,13 @@ func (t *Tracker) published() *facts {
 	return t.copied.Load()
 }
 
-// lock locks t for a change of its facts. Look waits until t is unlocked.
+// lockForUpdate locks t and discards the shared copy of its facts. View blocks until t is unlocked.
 func (t *Tracker) lock() {
 	t.mu.Lock()
 	t.copied.Store(nil)
 }
 
-// view returns a view that shares the facts with t. It is valid while t is locked.
+// lockedView returns a view that shares its facts with t. It is valid only while t is locked.
 func (t *Tracker) view() View { return View{&t.facts, time.Now(), t.now()} }
 
 func (t *Tracker) broadcast() {
@@ -72,7 +73,7 @@ func (t *Tracker) broadcast() {
 	t.changed = make(chan struct{})
 }
 
-// stir wakes everybody who waits for a change, including those who ignore changes of positions.
+// broadcastStatus wakes all waiters, including those that ignore changes of positions.
 func (t *Tracker) stir() {
 	close(t.stirred)
 	t.stirred = make(chan struct{})
@@ -82,8 +83,8 @@ func (t *Tracker) stir() {
 // Local is the last committed state; nil before the writer has opened the database.
 func (t *Tracker) Local() *Local { return t.published().local }
 
-// Vector is what the region has applied, for the X-Version-Vector of an answer. Callers
-// must take it before they read the row, and must not change it.
+// Vector returns the region's applied positions, for the X-Version-Vector of a response. Callers must call it before
+// they read the row, and must not modify the result.
 func (t *Tracker) Vector() crdt.Vector {
 	if l := t.Local(); l != nil {
 		return l.Applied
@@ -91,6 +92,6 @@ func (t *Tracker) Vector() crdt.Vector {
 	return crdt.Vector{}
 }
 
-// Replacements is how often the database was replaced by one that lacks something. A row that is read while this
-// changes may be older than a vector from before.
+// Replacements returns how often the database was replaced by a copy that lacks data. If the count changes during a
+// read, the row may be older than a vector taken before the read.
 func (t *Tracker) Replacements() uint64 { return t.published().replaced }

@@ -6,7 +6,7 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// update brings everything that is derived from positions up to date, and wakes whoever waits.
+// updateDerived recomputes all state that is derived from positions, and wakes the waiters.
 func (t *Tracker) update() {
 	v := t.view()
 	t.gather(v)
@@ -17,7 +17,7 @@ func (t *Tracker) update() {
 	t.broadcast()
 }
 
-// gather records since when all regions are reachable and ready.
+// updateAllReady records since when all regions have been reachable and ready.
 func (t *Tracker) gather(v View) {
 	switch {
 	case !v.allReady():
@@ -27,8 +27,8 @@ func (t *Tracker) gather(v View) {
 	}
 }
 
-// inherit finds out whether the region has applied all decisions from the world before. Each was stored by
-// its owner and by a peer.
+// updateHandover checks whether the region has applied all decisions about handles from the previous membership. Each
+// decision was stored by its owner and by one peer, so the positions of the peers in contact cover them all.
 func (t *Tracker) inherit(v View) {
 	a := &t.agreement
 	if !a.behind || t.local == nil {
@@ -49,7 +49,7 @@ func (t *Tracker) inherit(v View) {
 	}
 }
 
-// settle evaluates the claims of all peers.
+// updateStability settles each pending report whose log head is now applied here.
 func (t *Tracker) settle(v View) {
 	if t.local == nil || !v.conclusive() {
 		return
@@ -61,7 +61,7 @@ func (t *Tracker) settle(v View) {
 	}
 }
 
-// measure updates the speed of all logs.
+// updateRates updates the measured rates of all remote logs.
 func (t *Tracker) measure(v View) {
 	for o, head := range v.heads() {
 		f := t.flows[o]
@@ -76,7 +76,8 @@ func (t *Tracker) measure(v View) {
 	}
 }
 
-// meet compares this region with each peer, and with all together: of regions that start at once none has met another.
+// updateInitialSync compares this region's positions with those of each peer, and with their union. The union is needed
+// when all regions start together, because none of them is synced then.
 func (t *Tracker) meet(v View) {
 	m := &t.meeting
 	if m.ready.done && m.met.done || t.local == nil {

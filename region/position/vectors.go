@@ -32,8 +32,8 @@ func lastEpoch(name string, v crdt.Vector) (epoch uint32) {
 	return epoch
 }
 
-// lastLog is the last log of a region that v names, at 0 entries. A peer that has lost its database must
-// learn of it, so that it does not use the name again (I14).
+// lastLog returns a vector with only the named region's highest epoch in v, at position 0. That epoch is remembered so
+// that a peer that has lost its database does not reuse it (I14).
 func lastLog(name string, v crdt.Vector) crdt.Vector {
 	if epoch := lastEpoch(name, v); epoch > 0 {
 		return crdt.Vector{{Region: name, Epoch: epoch}: 0}

@@ -10,27 +10,28 @@ import (
 	"github.com/pangea-db/pangea/region/recovery"
 )
 
-// View is what a region knew of itself and its peers at one moment. It is immutable: its methods take no lock and
-// read no clock, so their answers are consistent with each other. Callers must not change the maps that they return.
+// View is a region's knowledge of itself and its peers at one moment. It is immutable: its methods take no lock and
+// read no clock, so their results are consistent with each other. Callers must not modify the maps that they return.
 type View struct {
 	*facts
-	at    time.Time // the moment, by the monotonic clock
-	clock time.Time // the same by the region's clock
+	at    time.Time // when the view was taken, by the monotonic clock
+	clock time.Time // when the view was taken, by the region's clock
 }
 
-// facts is what a Tracker has recorded. A vector or a report in it may be replaced, but is never changed.
+// facts is the state that a Tracker has recorded. Views share its vectors and reports, so these are replaced and never
+// modified.
 type facts struct {
 	self     string
-	instance string // this process, as peers echo it
+	instance string // the ID of this process, which peers echo
 
 	local    *Local
-	replaced uint64                 // as in Replacements
-	peers    []*peer                // by name
-	witness  *peer                  // it has no part in the data; nil if there is none
+	replaced uint64                 // how often the database was replaced by a copy that lacks data
+	peers    []*peer                // the other regions, sorted by name
+	witness  *peer                  // the voter that stores no data, or nil if there is none
 	removed  map[string]crdt.Vector // regions that are no longer in topology.yaml, and the last log of each
-	parting  map[string]uint64      // of those, the receipts that were begun when their link was closed, or stillRead
+	parting  map[string]uint64      // for each removed region, the deliveries begun when its link was closed, or linkOpen
 	flows    map[crdt.Origin]flow
-	sought   crdt.Vector // as in Tracker.RelayEarly
+	sought   crdt.Vector // the positions last passed to Tracker.RelayEarly
 
 	heartbeat   time.Time // when the writer last showed that it is alive
 	writerError string    // why the writer has no database, with a leading colon, or "" while it has one
@@ -42,13 +43,13 @@ type facts struct {
 	pins      pinning
 	stall     stall
 
-	leaving  time.Time    // since when the region leaves the world; zero if it does not
-	without  region.World // the world that it leaves
-	sealed   time.Time    // since when it is to store no more of what others write; zero if it is not
-	gathered time.Time    // since when all regions are ready and reachable; zero if they are not
+	leaving  time.Time    // when the region began to leave the world, or zero
+	without  region.World // the membership that continues after the region has left
+	sealed   time.Time    // when the region stopped storing the entries of others, or zero
+	gathered time.Time    // since when all regions have been reachable and ready, or zero
 
 	changed chan struct{} // closed and replaced whenever anything above changes
-	stirred chan struct{} // the same, but not for changes of positions alone
+	stirred chan struct{} // like changed, but not closed when only positions change
 }
 
 // clone returns a copy that later changes of f do not affect.
@@ -69,11 +70,11 @@ func (f *facts) clone() *facts {
 // Local is the last committed state; nil before the writer has opened the database.
 func (v View) Local() *Local { return v.local }
 
-// Replacements counts how often the database was replaced by one that lacks something.
+// Replacements returns how often the database was replaced by a copy that lacks data.
 func (v View) Replacements() uint64 { return v.replaced }
 
-// Changed is closed when the view is outdated.
+// Changed returns a channel that is closed when the view is outdated.
 func (v View) Changed() <-chan struct{} { return v.changed }
 
-// StatusChanged is closed when anything but positions has changed.
+// StatusChanged returns a channel that is closed when anything other than positions has changed.
 func (v View) StatusChanged() <-chan struct{} { return v.stirred }

@@ -8,26 +8,25 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Standing is what a region tells the others of its part in their agreement (package election). It travels in
-// reports.
+// ElectionState is a region's part in the election of handle leaders (package election). Reports carry it to the peers.
 type Standing struct {
 	Vote     *region.Vote
-	Blank    bool // its database has no vote
+	Blank    bool // whether the region's database has no stored vote
 	Proposes *region.Proposal
 	Able     bool
 	Resigned map[string]uint64
 }
 
-// Question is what peers are asked to answer at once.
+// Probe is a request that peers echo at once. An echo shows that the peer's report was made after Sent.
 type Question struct {
-	N    uint64    // the process, and the number of its question
-	Sent time.Time // or before
+	N    uint64    // a random process ID in the upper 32 bits, and a sequence number in the lower
+	Sent time.Time // a lower bound of the time at which the probe was sent
 }
 
-// AnsweredBy reports whether somebody whose last question was n has heard this one.
+// EchoedBy reports whether a peer that echoes probe number n has received q or a later probe of the same process.
 func (q Question) AnsweredBy(n uint64) bool { return n>>32 == q.N>>32 && n >= q.N }
 
-// SetStanding sends the peers a standing, if it is new.
+// SetElectionState reports s to the peers at once, unless it is unchanged.
 func (t *Tracker) SetStanding(s Standing) {
 	t.lock()
 	defer t.mu.Unlock()
@@ -38,7 +37,7 @@ func (t *Tracker) SetStanding(s Standing) {
 	t.stir()
 }
 
-// Ask asks all peers a question.
+// SendProbe sends a new probe to all peers, and returns it.
 func (t *Tracker) Ask() Question {
 	t.lock()
 	defer t.mu.Unlock()
@@ -51,10 +50,10 @@ func (t *Tracker) ask() Question {
 	return t.question
 }
 
-// inquireEvery is the least time between questions to the peers what they store.
+// minProbeInterval is the minimum time between two probes that request the peers' positions.
 const inquireEvery = 100 * time.Millisecond
 
-// RequestReports has the peers report what they store, unless they were just asked.
+// RequestReports asks the peers to report their positions, unless a probe was just sent.
 func (t *Tracker) RequestReports() {
 	t.lock()
 	defer t.mu.Unlock()
@@ -63,7 +62,7 @@ func (t *Tracker) RequestReports() {
 	}
 }
 
-// RelayEarly has entries up to v relayed as soon as their origin is Absent.
+// RelayEarly requests that entries up to v are relayed as soon as their origin has not reported for FailoverTimeout.
 func (t *Tracker) RelayEarly(v crdt.Vector) {
 	t.lock()
 	defer t.mu.Unlock()

@@ -6,22 +6,21 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// receipts counts the deliveries of peers' entries that are not stored yet.
+// deliveries tracks the entries of peers that were received and are not stored yet.
 //
-// A region that restarts asks its peers how much of its log they store (I14). A peer must not answer
-// while entries that it received before may still be stored: they would be missing from the answer. So a
-// report echoes a peer's new process only when all receipts have ended that were begun before that process
-// was heard of.
+// A region that restarts asks its peers how much of its log they store (I14). If a peer responded while it might still
+// store entries received earlier, the region could reuse their numbers. A report therefore acknowledges a peer's new
+// round only after all deliveries have ended that began before the round was first seen.
 type receipts struct {
 	begun  uint64
-	open   []uint64 // in ascending order
-	unsure bool     // a commit of peers' entries has an unknown outcome
+	open   []uint64 // the numbers of the deliveries in progress, in ascending order
+	unsure bool     // whether a commit of peers' entries has an unknown outcome
 }
 
-// ended reports whether the first n receipts have ended.
+// ended reports whether the first n deliveries have ended.
 func (r *receipts) ended(n uint64) bool { return !r.unsure && (len(r.open) == 0 || r.open[0] > n) }
 
-// question identifies what a peer asks: its process, and how often that has asked.
+// roundID identifies one request of a peer for current positions: the peer's process, and the number of its round.
 type question struct {
 	instance string
 	round    uint64
@@ -29,19 +28,19 @@ type question struct {
 
 func asked(r region.Report) question { return question{r.Instance, r.Round} }
 
-// vouches reports whether the peer's present process may be answered.
+// mayAcknowledge reports whether this region may acknowledge the current round of p.
 func (v View) vouches(p *peer) bool { return v.receipts.ended(p.received) }
 
-// owesAnswer reports whether a peer waits for an answer that can be given now.
+// owesAcknowledgement reports whether a peer waits for the echo of a round or probe that can be sent now.
 func (v View) owesAnswer() bool {
 	return slices.ContainsFunc(v.voters(), func(p *peer) bool {
 		return !p.lastSeen.IsZero() && (p.answered != asked(p.report) && v.vouches(p) || p.told != p.report.Ask)
 	})
 }
 
-// united reports whether each of the peers that were heard has answered this process and the present process
-// of every other one, and has the same topology.yaml. Then none will store anything that a former process
-// had sent and that is in no report.
+// passedBarrier reports whether this region and those of peers that have reported have all acknowledged each other's
+// current rounds, and have the same topology.yaml. After that, none of them can store an entry of an earlier process
+// that no report shows.
 func (v View) united(peers []*peer) bool {
 	for _, q := range peers {
 		if q.lastSeen.IsZero() {
@@ -59,7 +58,8 @@ func (v View) united(peers []*peer) bool {
 	return true
 }
 
-// answered reports whether p has answered the present process of q. If p never heard q, q must be gone.
+// hasAcknowledged reports whether p has acknowledged the current round of q. If p has never received a report from q,
+// it is true only if q is unreachable from here too.
 func (v View) answered(p, q *peer) bool {
 	echo, heard := p.report.Echoes[q.name]
 	if !heard {
@@ -68,8 +68,8 @@ func (v View) answered(p, q *peer) bool {
 	return echo.Instance == q.report.Instance && echo.Round >= q.report.Round
 }
 
-// acquainted reports whether every peer was heard, and has heard all others. Otherwise a peer may store writes that appear in
-// no report.
+// fullMeshSeen reports whether every peer has reported to this region and to every other peer. Otherwise a peer may
+// store writes that appear in no report.
 func (v View) acquainted() bool {
 	return !slices.ContainsFunc(v.peers, func(p *peer) bool {
 		return p.lastSeen.IsZero() || slices.ContainsFunc(v.peers, func(q *peer) bool {

@@ -25,18 +25,18 @@ func (t *Tracker) WaitApplied(ctx context.Context, v crdt.Vector) error {
 	})
 }
 
-// WaitEnd returns once the region writes another log than log, or ctx's error.
+// WaitLogEnded waits until the region has begun another log than log. It returns ctx's error if ctx ends first.
 func (t *Tracker) WaitEnd(ctx context.Context, log crdt.Origin) error {
 	return t.await(ctx, &t.stirred, func() bool { return t.local != nil && t.local.Origin != log })
 }
 
-// WaitStored returns once a registered peer has v in its database, or all of them have, or ctx's
-// error. If the region has peers and none is registered, it waits for one.
+// WaitStored waits until one registered peer has v in its database or, if all is true, until every one has. If the
+// region has peers but none is registered, it waits for one. It returns ctx's error if ctx ends first.
 func (t *Tracker) WaitStored(ctx context.Context, v crdt.Vector, all bool) error {
 	return t.waitStored(ctx, v, all, func(View, *peer) bool { return true })
 }
 
-// WaitConfirmed is WaitStored for a decision about a handle: peers with another world do not count.
+// WaitConfirmed is like WaitStored, but ignores peers with another topology.yaml. Decisions about handles use it.
 func (t *Tracker) WaitConfirmed(ctx context.Context, v crdt.Vector, all bool) error {
 	return t.waitStored(ctx, v, all, View.agrees)
 }
@@ -60,7 +60,8 @@ func (t *Tracker) waitStored(ctx context.Context, v crdt.Vector, all bool, count
 	})
 }
 
-// WaitAmong returns once enough regions that count store v, or ctx's error.
+// WaitStoredByQuorum waits until enough accepts the set of regions that store v. A peer belongs to the set only if
+// counts accepts its last report. It returns ctx's error if ctx ends first.
 func (t *Tracker) WaitAmong(ctx context.Context, v crdt.Vector, counts func(*region.Report) bool, enough func(func(name string) bool) bool) error {
 	return t.wait(ctx, func() bool {
 		return t.local != nil && enough(func(name string) bool {
@@ -73,7 +74,8 @@ func (t *Tracker) WaitAmong(ctx context.Context, v crdt.Vector, counts func(*reg
 	})
 }
 
-// WaitAppliedBy returns once the peers among regions have applied v or are Absent, or ctx's error.
+// WaitAppliedBy waits until each peer among regions has applied v, or has not reported for FailoverTimeout. It returns
+// ctx's error if ctx ends first.
 func (t *Tracker) WaitAppliedBy(ctx context.Context, v crdt.Vector, regions []string) error {
 	return t.wait(ctx, func() bool {
 		return !slices.ContainsFunc(t.peers, func(p *peer) bool {
@@ -82,7 +84,7 @@ func (t *Tracker) WaitAppliedBy(ctx context.Context, v crdt.Vector, regions []st
 	})
 }
 
-// waitPeers is wait for what peers report within a second, or at once if they are asked: it asks them.
+// waitProbing is like wait, but probes the peers meanwhile, because they would otherwise take up to a second to report.
 func (t *Tracker) waitPeers(ctx context.Context, done func() bool) error {
 	for every := time.Duration(0); ; every = inquireEvery {
 		soon, stop := context.WithTimeout(ctx, every)
@@ -100,7 +102,8 @@ func (t *Tracker) wait(ctx context.Context, done func() bool) error {
 	return t.await(ctx, &t.changed, done)
 }
 
-// await is wait, and looks again only after news: &t.changed, or &t.stirred for what no position changes.
+// waitOn blocks until done returns true. It calls done with t locked, and again whenever *signal is closed. signal is
+// &t.changed or &t.statusChanged.
 func (t *Tracker) await(ctx context.Context, news *chan struct{}, done func() bool) error {
 	for {
 		t.mu.Lock()

@@ -10,8 +10,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// stalls is how long the writer may stand still before its region is not able to decide. It shows that it is
-// alive each second.
+// heartbeatTimeout is how long the writer may send no heartbeat before its region is not eligible to lead handles. The
+// writer sends one every second.
 const stalls = 2500 * time.Millisecond
 
 // CanCommit reports whether the writer is alive, and has a database that takes writes.
@@ -19,10 +19,11 @@ func (v View) CanCommit() bool {
 	return v.local != nil && !v.local.Full && v.writerError == "" && v.at.Sub(v.heartbeat) < stalls
 }
 
-// CanSettle reports whether the writer would end a reservation for a batch of this region (I15).
+// CanSettle reports whether the writer could now commit or abort a reservation of handles for a batch of this region
+// (I15).
 func (v View) CanSettle() bool { return v.CanCommit() && v.WhyLeaving() == "" && v.HasOwnDecisions() }
 
-// WhyLeaving says why the region accepts no more writes; "" if it does.
+// WhyLeaving returns why the region accepts no more writes if it is leaving the world, and "" otherwise.
 func (v View) WhyLeaving() string {
 	if v.leaving.IsZero() {
 		return ""
@@ -30,17 +31,19 @@ func (v View) WhyLeaving() string {
 	return "topology.yaml does not have this region any more"
 }
 
-// Sealed reports whether the region stores no more of what others write, so that these do not count on it.
+// Sealed reports whether the leaving region has stopped storing the entries of others, so that it acknowledges no more
+// writes.
 func (v View) Sealed() bool {
 	return !v.sealed.IsZero()
 }
 
-// PeersWithout lists the regions whose build lacks a feature, as far as is known.
+// PeersWithout returns the peers whose last report shows that their build lacks a feature.
 func (v View) PeersWithout(than region.Feature) []string {
 	return names(v.which(func(p *peer) bool { return !p.lastSeen.IsZero() && !than(&p.report) }))
 }
 
-// newerBuild warns of a peer that may write entries which this build cannot read.
+// newerBuildHint returns advice to upgrade if the named peer may write entries that this build cannot read, and ""
+// otherwise.
 func (v View) newerBuild(name string) string {
 	if p := v.peer(name); p != nil && p.report.Format > format.Newest {
 		return fmt.Sprintf("; %s runs a newer build: if this goes on, start that build here too", name)
@@ -48,7 +51,8 @@ func (v View) newerBuild(name string) string {
 	return ""
 }
 
-// AllRead reports whether WhyUnread has no objection to a format. It is cheap enough for each commit.
+// AllReadFormat reports whether every peer can read entries of that version. Unlike WhyFormatUnavailable it is cheap
+// enough for each commit.
 func (v View) AllRead(version format.Version) bool {
 	inUse := v.local != nil && v.local.Format >= version
 	return !slices.ContainsFunc(v.peers, func(p *peer) bool {
@@ -59,8 +63,8 @@ func (v View) AllRead(version format.Version) bool {
 	})
 }
 
-// WhyUnread says why the region must not write an event of a format now, from format.Deletion on; "" if it may. what names
-// such events.
+// WhyFormatUnavailable returns why the region must not write events of a version yet, or "" if it may. version must be
+// format.Deletion or later, and what names such events in the message.
 func (v View) WhyUnread(version format.Version, what string) string {
 	switch older := v.PeersWithout(region.Reads(version)); {
 	case len(older) > 0:
@@ -74,9 +78,9 @@ func (v View) WhyUnread(version format.Version, what string) string {
 	return ""
 }
 
-// WhyUnwritable says why the region must not write to a class now; "" if it may.
+// WhyUnwritable returns why the region must not write to class now, or "" if it may.
 func (v View) WhyUnwritable(class region.Class) string {
-	if class.Format() == format.Initial { // every build knows it
+	if class.Format() == format.Initial { // Every build supports this class.
 		return ""
 	}
 	older := v.PeersWithout(region.Reads(class.Format()))
@@ -86,7 +90,7 @@ func (v View) WhyUnwritable(class region.Class) string {
 	case class != region.Text || len(v.peers) == 0 || v.meeting.ready.done:
 		return ""
 	case len(v.meeting.ready.had) == 0:
-		return "no other region has been in reach since this one started"
+		return "no other region has been reachable since this one started"
 	}
-	return "what other regions had when this one started is still being applied"
+	return "the writes that other regions had when this one started are still being applied"
 }

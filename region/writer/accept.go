@@ -11,25 +11,25 @@ import (
 	"github.com/pangea-db/pangea/region/trace"
 )
 
-// request is a caller's writes. They are committed in order, in one group or in several.
+// request holds the writes of one caller. They are committed in order, in one group or in several.
 type request struct {
 	writes  []region.Write
 	results []region.Result
 	errs    []error
 	trace   *trace.Request
-	done    chan struct{} // closed when every write is answered
+	done    chan struct{} // closed when every write has a result
 	queued  time.Time
-	after   uint64 // Writer.groups at that time
+	after   uint64 // the value of Writer.groupCount when the request was queued
 
 	mu        sync.Mutex
-	taken     int  // writes that are in a group, or refused
-	abandoned bool // the caller has gone: no more are taken
+	taken     int  // the number of writes that are in a group or were refused
+	abandoned bool // whether the caller has stopped waiting, so that no more writes are taken
 	answered  int
 }
 
-// Do makes one write and returns when it is committed, or refused. Its errors wrap
-// region.ErrUnavailable (certainly no effect), region.ErrUnknown (it may stand),
-// region.ErrOverflow, region.ErrGone, region.ErrReused, region.ErrLargeBatch or region.ErrRejected.
+// Do performs one write, and returns when it is committed or refused. Its errors wrap region.ErrUnavailable (the write
+// had no effect), region.ErrUnknown (it may have taken effect), region.ErrOverflow, region.ErrGone, region.ErrReused,
+// region.ErrLargeBatch or region.ErrRejected.
 func (w *Writer) Do(ctx context.Context, write region.Write) (region.Result, error) {
 	results, errs := w.DoAll(ctx, []region.Write{write})
 	return results[0], errs[0]
@@ -80,18 +80,20 @@ func (w *Writer) accept(r *request) error {
 
 var errCrowded = fmt.Errorf("%w: too many writes are waiting", region.ErrUnavailable)
 
-// A request is late once it has waited so long, and for so many groups: one slow commit is no overload.
+// A request is shed only after it has waited for both maxWait and maxGroups, because one slow commit is not an
+// overload.
 const maxWait, maxGroups = 3 * time.Second, 4
 
-// late reports whether r is to be refused for the sake of those behind it. In a full queue all would begin just before their callers
-// give up, who would then not know the outcome. A request that has begun goes on, however many groups it fills.
+// shouldShed reports whether r has waited so long that it is refused in favour of the requests behind it. Otherwise
+// every request in a full queue would begin just before its caller times out, and end with an unknown outcome. A
+// request that has begun is never shed.
 func (w *Writer) late(r *request) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.taken == 0 && len(w.requests) > 0 && w.groups.Load()-r.after > maxGroups && time.Since(r.queued) > maxWait
 }
 
-// take returns the index of the next write, if fits accepts it. more is false once none is left.
+// takeNext returns the index of the next write, if fits accepts that write. more is false once no write is left.
 func (r *request) take(fits func(*region.Write) bool) (i int, ok, more bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -114,7 +116,7 @@ func (r *request) answer(i int, result region.Result, err error) {
 	}
 }
 
-// refuse answers every write that is in no group.
+// refuse fails every write of r that is not in a group with err.
 func (r *request) refuse(err error) {
 	all := func(*region.Write) bool { return true }
 	for i, ok, _ := r.take(all); ok; i, ok, _ = r.take(all) {
@@ -122,8 +124,8 @@ func (r *request) refuse(err error) {
 	}
 }
 
-// abandon returns the answers so far. A write without one may stand if it is in a group, and
-// certainly does not otherwise.
+// abandon returns the results so far. A write without a result has an unknown outcome if it is in a group, and had no
+// effect otherwise.
 func (r *request) abandon(cause error) ([]region.Result, []error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

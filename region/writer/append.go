@@ -15,8 +15,8 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// appendWrites appends a group of accepted writes to the own log, if this process may do so (I14). With merges, what
-// can be merged goes along. It returns how many writes the group had.
+// appendWrites appends a group of accepted writes to the own log, if recovery permits that (I14). If merges is true,
+// the same transaction also merges delivered entries. It returns the number of writes in the group.
 func (w *Writer) appendWrites(ctx context.Context, merges bool) (writes int, err error) {
 	if !w.mayAppend() {
 		if err := w.stepRecovery(ctx, recovery.WriteWaiting); err != nil {
@@ -41,7 +41,7 @@ func (w *Writer) appendWrites(ctx context.Context, merges bool) (writes int, err
 	return len(g.members), w.appendGroup(ctx, g)
 }
 
-// appendGroup commits a group and answers its writes. An error means that the session cannot go on.
+// appendGroup commits g and reports the results to its callers. An error ends the session.
 func (w *Writer) appendGroup(ctx context.Context, g *group) error {
 	start := time.Now()
 	if start.Before(w.disk.retryAt) {
@@ -78,7 +78,8 @@ func (w *Writer) appendGroup(ctx context.Context, g *group) error {
 	return nil
 }
 
-// failed answers a group whose commit c, or the plan for it, ended with err. It repeats writes that may pass alone.
+// handleGroupError handles the error err from planning g or from committing c. If the outcome is unknown, the next
+// session resolves it. If the database refused a statement, the writes are retried one by one.
 func (w *Writer) failed(ctx context.Context, g *group, c *store.Commit, err error) error {
 	switch {
 	case errors.Is(err, store.ErrUnknownOutcome) && c.Entry != nil:
@@ -86,7 +87,7 @@ func (w *Writer) failed(ctx context.Context, g *group, c *store.Commit, err erro
 		return err
 	case store.NoRoom(err):
 		w.ranOut(err)
-		w.advance() // others are to decide about handles
+		w.advance() // The region is no longer eligible to lead handles.
 		g.fail(errNoRoom)
 	case store.Refused(err) && len(g.members) > 1:
 		return w.retryEach(ctx, g)
@@ -101,8 +102,8 @@ func (w *Writer) failed(ctx context.Context, g *group, c *store.Commit, err erro
 	return nil
 }
 
-// separate repeats a group without what went along with it, after an error that either may have caused. What the database has
-// refused may pass alone; for a lock or a full disk it is not tried again.
+// retrySeparately retries the local writes and the merged entries of g in separate transactions, after an error that
+// either may have caused. The merge is not retried after a lock timeout or on a full disk.
 func (w *Writer) separate(ctx context.Context, g *group, err error) error {
 	with := g.with
 	g.with = arrivals{}
@@ -116,8 +117,7 @@ func (w *Writer) separate(ctx context.Context, g *group, err error) error {
 	return w.appendGroup(ctx, g)
 }
 
-// retryEach commits the writes of a refused group one by one, so that only the offender
-// gets the error.
+// retryEach commits the writes of a refused group one by one, so that only the write that caused the error fails.
 func (w *Writer) retryEach(ctx context.Context, g *group) error {
 	for i := range g.members {
 		if err := w.appendGroup(ctx, &group{members: g.members[i : i+1]}); err != nil {
@@ -129,8 +129,8 @@ func (w *Writer) retryEach(ctx context.Context, g *group) error {
 	return nil
 }
 
-// plan applies what goes along with the group, and then its writes, to the rows that they touch, and makes an entry
-// of the writes' events. It returns nil if there is nothing to commit.
+// planCommit applies the merged entries of g and then its writes to the affected rows in memory, and builds a log entry
+// from the writes' events. It returns nil if there is nothing to commit.
 func (w *Writer) plan(ctx context.Context, g *group) (*store.Commit, error) {
 	view := w.tracker.Look()
 	now := view.WorldClock()
@@ -162,7 +162,8 @@ func (w *Writer) plan(ctx context.Context, g *group) (*store.Commit, error) {
 	return c, nil
 }
 
-// fill reads the rows that a group touches. A record with an expiry may take more: it is deleted first if it has expired.
+// readRows reads the rows that g touches. A record that has expired needs a second read, because it is deleted before
+// it is written.
 func (w *Writer) fill(ctx context.Context, g *group, now time.Time) (*state.Rows, error) {
 	rows, again := w.rowsOf(g.with), false
 	for i := range g.members {
@@ -180,7 +181,7 @@ func (w *Writer) fill(ctx context.Context, g *group, now time.Time) (*state.Rows
 	return rows, w.session.Fill(ctx, rows)
 }
 
-// appliedWith is what the region will have applied once the logs have moved.
+// appliedWith returns the positions that the region will have applied once the progress in moved is committed.
 func (w *Writer) appliedWith(moved map[crdt.Origin]region.Progress) crdt.Vector {
 	if len(moved) == 0 {
 		return w.applied
@@ -192,7 +193,8 @@ func (w *Writer) appliedWith(moved map[crdt.Origin]region.Progress) crdt.Vector 
 	return applied
 }
 
-// planWrite plans a write, unless the region must not make it now: that may have changed since it was accepted.
+// planWrite adds the write of m to p. It checks again that the write is permitted, because that may have changed since
+// it was accepted.
 func (w *Writer) planWrite(p *state.Plan, view position.View, m *member) {
 	if m.err = w.permit(view, m.write); m.err != nil {
 		return
@@ -203,6 +205,6 @@ func (w *Writer) planWrite(p *state.Plan, view position.View, m *member) {
 		write, err = &m.write.Lines[refusal.Line], &refusal.Err
 	}
 	if _, later := errors.AsType[*region.NotYet](*err); later && write.Class() == region.Text && p.Entry.Deps.Covers(view.WithoutLost(write.Seen)) {
-		*err = text.ErrSeen // the rest of that version is permanently lost
+		*err = text.ErrSeen // The version that the edit refers to includes entries that are permanently lost.
 	}
 }

@@ -9,15 +9,15 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// ErrGap: the entries delivered do not continue the stored log.
+// ErrGap is returned when delivered entries do not continue the stored log.
 var ErrGap = errors.New("entries do not continue the stored log")
 
-// arrivals is what one transaction stores of other regions' logs, and what it applies of them.
+// mergeBatch holds the entries of other regions' logs that one transaction stores and applies.
 type arrivals struct {
 	deliveries []*delivery
-	fresh      []*region.Entry                 // their entries that are not stored yet
-	moved      map[crdt.Origin]region.Progress // the logs that fresh continues
-	run        []*region.Entry                 // stored or fresh, to be applied
+	fresh      []*region.Entry                 // the delivered entries that are not stored yet
+	moved      map[crdt.Origin]region.Progress // the progress of each log once toStore is stored
+	run        []*region.Entry                 // the entries to apply, in causal order
 }
 
 func (a arrivals) empty() bool { return len(a.fresh) == 0 && len(a.run) == 0 }
@@ -29,12 +29,12 @@ func events(entries []*region.Entry) (n int) {
 	return n
 }
 
-// admit takes what was delivered. A delivery that does not continue a log is refused.
+// takeDeliveries moves the pending deliveries into a batch. It refuses a delivery that does not continue its log.
 func (w *Writer) admit() arrivals {
 	a := arrivals{moved: map[crdt.Origin]region.Progress{}}
 	for _, d := range w.arrived {
 		entries, err := w.check(d.entries, a.moved)
-		if err != nil || len(entries) == 0 { // all of it is stored
+		if err != nil || len(entries) == 0 { // Without an error, all entries were duplicates.
 			d.answer(err)
 			continue
 		}
@@ -44,7 +44,7 @@ func (w *Writer) admit() arrivals {
 	return a
 }
 
-// answer tells the callers of Deliver how the commit ended.
+// finishDeliveries reports err, the outcome of the commit, to the callers of Deliver.
 func (w *Writer) answer(a arrivals, err error) {
 	if errors.Is(err, store.ErrUnknownOutcome) {
 		w.tracker.CommitInDoubt()
@@ -54,8 +54,8 @@ func (w *Writer) answer(a arrivals, err error) {
 	}
 }
 
-// check returns the entries of a delivery that are not stored yet. They must continue the stored log, whose
-// new end it records in moved.
+// checkDelivery returns those of entries that are not stored yet, and records the log's new end in moved. It fails
+// unless they continue the stored log without a gap (I5).
 func (w *Writer) check(entries []*region.Entry, moved map[crdt.Origin]region.Progress) ([]*region.Entry, error) {
 	log := entries[0].Origin
 	if log == w.session.Head().Origin {
@@ -79,9 +79,8 @@ func (w *Writer) check(entries []*region.Entry, moved map[crdt.Origin]region.Pro
 	return fresh, nil
 }
 
-// unseen drops the entries that are stored already: two callers may deliver one log at a time. Where
-// the entries meet the stored log they must belong to the same history (I14); within a delivery the
-// caller has checked that.
+// dropDuplicates removes the entries that are stored already, since two callers may deliver the same log. It verifies
+// the checksum chain where entries join the stored log (I14). The caller of Deliver has verified the rest of the chain.
 func (w *Writer) unseen(entries []*region.Entry, p region.Progress) ([]*region.Entry, error) {
 	for len(entries) > 0 && entries[0].Seq <= p.Stored {
 		if e := entries[0]; e.Seq == p.Stored && e.Checksum != p.Checksum {
@@ -101,7 +100,7 @@ func forked(e *region.Entry, p region.Progress) error {
 		region.ErrFork, e.Seq, e.Origin, p.Stored, p.Checksum)
 }
 
-// progress is that of a log within this cycle.
+// progress returns the progress of log, including the uncommitted progress in moved.
 func (w *Writer) progress(log crdt.Origin, moved map[crdt.Origin]region.Progress) region.Progress {
 	if p, ok := moved[log]; ok {
 		return p

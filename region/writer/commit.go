@@ -13,8 +13,8 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// commit writes c, which applies the merged entries, in one transaction. Then it tells the tracker and, if c
-// has an entry of the own log, the shipper.
+// commit writes c, which applies the entries in merged, in one transaction. Only afterwards does it notify the tracker,
+// the feed and the shipper, so that no client or peer learns of an entry that is not durable (I1).
 func (w *Writer) commit(ctx context.Context, c *store.Commit, merged ...*region.Entry) error {
 	if c.Entry != nil && !w.mayAppend() {
 		return fmt.Errorf("invariant I14 is broken: entry %d would be appended to a log that is %s: %w", c.Entry.Seq, w.ownLog.State, recovery.ErrInvariant)
@@ -43,8 +43,10 @@ func (w *Writer) commit(ctx context.Context, c *store.Commit, merged ...*region.
 	}
 	w.advance(c.Inbox...)
 	w.cfg.Publish(w.applied, merged)
-	if e := c.Entry; e != nil { // after advance: no peer may report the entry before this region does
-		if !e.Traced { // else its group logs it
+	// The entry is shipped after the tracker has it. Otherwise a peer could report the entry first, which would look
+	// like a rollback.
+	if e := c.Entry; e != nil {
+		if !e.Traced { // The group logs a traced entry itself.
 			region.Follow(w.cfg.Logger, region.Committed, e.Origin, e.Seq, e.Seq)
 		}
 		w.ship(region.Record{Seq: e.Seq, Payload: e.Payload, Quiet: e.Quiet, Traced: e.Traced})
@@ -52,7 +54,8 @@ func (w *Writer) commit(ctx context.Context, c *store.Commit, merged ...*region.
 	return nil
 }
 
-// readApplied updates applied from the session. It replaces the vector, which others share.
+// readApplied rebuilds w.applied from the session. It allocates a new vector, because other goroutines share the old
+// one.
 func (w *Writer) readApplied() {
 	head, positions := w.session.Head(), w.session.Positions()
 	w.applied = make(crdt.Vector, len(positions)+1)
@@ -62,8 +65,9 @@ func (w *Writer) readApplied() {
 	}
 }
 
-// advance tells the tracker what is committed. Peers hear of it at once, unless all entries that it stores are quiet. If a
-// stored entry depends on more of the own log than there is, the log is no longer proven (I14).
+// publishState passes the committed state to the tracker. stores lists the entries of peers that the last commit
+// stored; the report to the peers is delayed only if all of them are quiet. If a stored entry depends on more of the
+// own log than the database has, the log loses its verification (I14).
 func (w *Writer) advance(stores ...*region.Entry) {
 	head, positions := w.session.Head(), w.session.Positions()
 	n := len(positions) + 1
@@ -88,8 +92,8 @@ func (w *Writer) advance(stores ...*region.Entry) {
 	})
 }
 
-// learn records, for each region, the first applied entry of its latest log. The region had applied all
-// its earlier logs when it wrote that entry (position.View.Shorten).
+// recordCauses records the first applied entry of each region's latest log. That entry depends on the region's earlier
+// logs, which lets position.View.Shorten omit them.
 func (w *Writer) learn(applied ...*region.Entry) {
 	for _, e := range applied {
 		if w.cfg.IgnoreDeps || e.Origin.Epoch <= w.causes[e.Origin.Region].At.Origin.Epoch {
@@ -97,15 +101,15 @@ func (w *Writer) learn(applied ...*region.Entry) {
 		}
 		deps := crdt.Vector{}
 		for log, seq := range e.Deps {
-			deps[log] = min(seq, w.applied[log]) // some may be permanently lost
+			deps[log] = min(seq, w.applied[log]) // Some dependencies may be permanently lost.
 		}
-		w.causes = maps.Clone(w.causes) // readers share the last one
+		w.causes = maps.Clone(w.causes) // Published views share the previous map.
 		w.causes[e.Origin.Region] = position.Cause{At: region.Position{Origin: e.Origin, Seq: e.Seq}, Deps: deps}
 	}
 }
 
-// relearn reads the last applied entry of each region from the database for learn. It ignores errors,
-// which only make vectors longer.
+// loadCauses rebuilds w.causes from the last applied entry of each region. It ignores errors, which only make version
+// vectors longer.
 func (w *Writer) relearn(ctx context.Context) {
 	w.causes = map[string]position.Cause{}
 	last := map[string]crdt.Origin{}
@@ -121,7 +125,8 @@ func (w *Writer) relearn(ctx context.Context) {
 	}
 }
 
-// ship hands an entry to the shipper. If that is behind, it will read the outbox.
+// ship passes an entry to the shipper without blocking. A shipper that is behind reads the entry from the outbox
+// instead.
 func (w *Writer) ship(r region.Record) {
 	select {
 	case w.commits <- r:
@@ -129,8 +134,8 @@ func (w *Writer) ship(r region.Record) {
 	}
 }
 
-// settle answers the group that the last session left open (I1). The new session holds the lock, and what it
-// has read is durable, so the answer is final.
+// resolveInDoubt reports the outcome of a commit that was in doubt when the previous session ended (I1). The result is
+// final, because the new session holds the lock, and everything that it has read is durable.
 func (w *Writer) settle() {
 	g := w.unsettled
 	if g == nil {

@@ -14,19 +14,18 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// Config is fixed for the life of a Writer. Region must be set.
+// Config configures a Writer, and cannot be changed later. Region must be set.
 type Config struct {
 	// Region is the region's name.
 	Region string
-	// LocalPace is the least time from the start of one group to the next. A transaction costs
-	// about the same for 2 writes as for 20, so under load a pause makes each worth more. An idle
-	// region commits at once. Defaults to 2ms.
+	// LocalPace is the minimum time from the start of one group commit to the next. A transaction costs about the same
+	// for 2 writes as for 20, so under load a pause raises throughput. An idle region commits at once. Defaults to 2ms.
 	LocalPace time.Duration
-	// MergePace is the same for merges that are not full. Defaults to 8ms.
+	// MergePace is the minimum time between merges of fewer than MaxRun events. Defaults to 8ms.
 	MergePace time.Duration
-	// MaxRun bounds the events of a merge; a single entry may exceed it. It decides how long a
-	// local write may wait in a catch-up: 2,000 events take some 30 ms. Larger runs write a hot
-	// key less often. Defaults to 2000.
+	// MaxRun bounds the events of one merge, although a single entry may exceed it. It determines how long a local
+	// write may wait during a catch-up: 2,000 events take about 30 ms. Larger merges write a hot key less often.
+	// Defaults to 2000.
 	MaxRun int
 	// MaxDropped bounds the rows of deleted prefs and texts that one transaction drops. Defaults to state.MaxDropped.
 	MaxDropped int
@@ -42,19 +41,19 @@ type Config struct {
 	Now func() time.Time
 	// Clock is where stamps come from. Defaults to state.HLC.
 	Clock state.ClockMode
-	// Evidence returns what is known outside a database whose log ends in head. It is called once for each database that is
-	// opened. Defaults to nothing.
+	// CheckStream compares the region's stream with a database whose log origin ends at head. It is called once for
+	// each database that is opened. By default the database counts as confirmed.
 	Evidence func(ctx context.Context, origin crdt.Origin, head region.Head) recovery.StreamCheck
-	// IgnoreDeps switches I6 off: a remote entry waits only for the adds of tags that it removes or
-	// replaces.
+	// IgnoreDeps disables causal ordering (I6): a remote entry waits only for the additions of the tags that it removes
+	// or replaces.
 	IgnoreDeps bool
-	// Publish is called after each commit and whenever the positions are read anew, once readers can see them. It gets the applied
-	// entries in their order, and must not wait. Defaults to nothing.
+	// Publish is called after each commit is visible to readers, with the applied entries in order, and without entries
+	// whenever the positions are reloaded. It must not block, and may be nil.
 	Publish func(applied crdt.Vector, entries []*region.Entry)
-	// Committed is called with the rows of each commit before the tracker learns of it, and with nil whenever the positions are read
-	// anew. It must not wait. Defaults to nothing.
+	// OnCommit is called with the rows of each commit before the tracker learns of it, and with nil whenever the
+	// positions are reloaded. It must not block, and may be nil.
 	Committed func(rows *state.Rows)
-	// Background runs during each session, and must return when ctx is cancelled. Defaults to nothing.
+	// Background runs during each database session, and must return when ctx is cancelled. It may be nil.
 	Background func(ctx context.Context)
 	// Logger and Registerer may be nil.
 	Logger     *slog.Logger

@@ -11,8 +11,8 @@ import (
 // delivery is a run of consecutive entries of one log.
 type delivery struct {
 	entries []*region.Entry
-	done    chan error // buffered: the caller may have gone
-	stored  func()     // ends the receipt
+	done    chan error // buffered, because the caller may have stopped waiting
+	stored  func()     // notifies the tracker that the delivery has ended
 }
 
 func (d *delivery) answer(err error) {
@@ -20,7 +20,7 @@ func (d *delivery) answer(err error) {
 	d.done <- err
 }
 
-// Stored is the last entry of another region's log in this database, applied or not.
+// Stored returns the sequence number and checksum of the last entry of log in this database, whether applied or not.
 func (w *Writer) Stored(log crdt.Origin) (uint64, region.Checksum) {
 	local := w.tracker.Local()
 	if local == nil {
@@ -29,11 +29,11 @@ func (w *Writer) Stored(log crdt.Origin) (uint64, region.Checksum) {
 	return local.Stored[log], local.Sums[log]
 }
 
-// Receive announces entries that are on their way to Deliver, until done is called.
+// BeginDelivery records that entries were received and may be passed to Deliver, until done is called.
 func (w *Writer) Receive() (done func()) { return w.tracker.Receive() }
 
-// Await returns once deliveries are accepted, or ctx's error. They are not while the database is away,
-// or may need a snapshot first.
+// WaitAccepting waits until the writer accepts deliveries, or returns ctx's error. It accepts none while the database
+// is unavailable, or may need a snapshot first.
 func (w *Writer) Await(ctx context.Context) error {
 	w.mu.Lock()
 	merging := w.merging
@@ -59,10 +59,10 @@ func (w *Writer) setMerging(merges bool) {
 	}
 }
 
-// Deliver stores consecutive entries of one log, at least one, that continue what Stored says. It drops
-// those that are stored already, and returns once all are in the database (I5), which acknowledges them.
-// They are applied when their dependencies are (I6). After an error any first part of them may be stored.
-// The error wraps ErrGap, or region.ErrFork if another history is stored (I14).
+// Deliver stores one or more consecutive entries of a log, which must continue the position that Stored returns. It
+// drops duplicates, and returns once all entries are in the database (I5), so that the caller may acknowledge them.
+// Each is applied after its dependencies (I6). After an error, any prefix of entries may be stored. The error wraps
+// ErrGap, or region.ErrFork if a different history is stored (I14).
 func (w *Writer) Deliver(ctx context.Context, entries []*region.Entry) error {
 	w.loadTexts(ctx, func(yield func(string) bool) {
 		for _, e := range entries {
@@ -88,8 +88,8 @@ func (w *Writer) Deliver(ctx context.Context, entries []*region.Entry) error {
 	}
 }
 
-// turnAway refuses all deliveries. The callers will read the entries again. If they were kept
-// here, this region could not answer their origin (position.Tracker.Receive).
+// refuseDeliveries fails all pending deliveries, whose callers will read the entries again. While they were pending,
+// this region could not acknowledge a restart of their origin (position.Tracker.BeginDelivery).
 func (w *Writer) turnAway() {
 	w.drain()
 	for _, d := range w.arrived {

@@ -8,19 +8,19 @@ import (
 )
 
 const (
-	// fullPause is the time between two attempts to write to a full disk. Each takes some of the
-	// room that Postgres has left for its own log, without which it ends.
+	// fullDiskBackoff is the time between two attempts to write to a full disk. Each attempt uses WAL space, and
+	// Postgres shuts down when that runs out.
 	fullPause = time.Second
-	// roomAfter is how long all writes must have succeeded before the disk counts as mended: a
-	// small one may succeed on a full disk.
+	// diskRecoveredAfter is how long all writes must have succeeded before the disk no longer counts as full. A single
+	// small write may succeed on a full disk.
 	roomAfter = 10 * time.Second
 )
 
 var errNoRoom = fmt.Errorf("%w: the database's disk is full", region.ErrUnavailable)
 
-// disk is whether the database's disk is full.
+// diskState tracks whether the database's disk is full.
 type disk struct {
-	since   time.Time // zero if it is not
+	since   time.Time // when the disk became full, or zero if it has space
 	retryAt time.Time
 }
 
@@ -36,7 +36,7 @@ func (w *Writer) ranOut(err error) {
 	}
 }
 
-// hasRoom records a successful write.
+// noteWriteSucceeded clears the full-disk state once writes have succeeded for diskRecoveredAfter.
 func (w *Writer) hasRoom() {
 	if !w.disk.since.IsZero() && time.Since(w.disk.retryAt) > roomAfter {
 		w.cfg.Logger.Info("the database's disk has room again", "after", time.Since(w.disk.since).Round(time.Second))

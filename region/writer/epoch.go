@@ -56,7 +56,7 @@ func (w *Writer) compareRecord(ctx context.Context, r recovery.PeerRecord) (stri
 	return fmt.Sprintf("%s stores another entry %d: its checksum is %s, here it is %s", r.Peer, r.Stored, r.Checksum, sum), nil
 }
 
-// sumAt is the checksum of a log at seq; known is false if that entry was deleted.
+// checksumAt returns the checksum of log up to seq. known is false if that entry was deleted.
 func (w *Writer) sumAt(ctx context.Context, log crdt.Origin, seq uint64) (sum region.Checksum, known bool, err error) {
 	if head := w.session.Head(); head.Origin == log && head.Seq == seq {
 		return head.Checksum, true, nil
@@ -92,7 +92,9 @@ func (w *Writer) beginEpoch(ctx context.Context, a recovery.Actions, peers recov
 	return w.load(ctx)
 }
 
-// nextEpoch returns an epoch after last that is unmet, or one that is not.
+// nextEpoch returns an epoch above last that is marked as unsynced exactly if unsynced is true. Unless all peers have
+// reported, a higher epoch may exist, and another copy of the database may be choosing one too, so a random step is
+// added.
 func nextEpoch(last uint32, all, unmet bool) uint32 {
 	next := crdt.Origin{Epoch: last + 1}
 	if unmet {

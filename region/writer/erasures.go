@@ -8,7 +8,7 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// loadErasures reads the subjects that are being deleted.
+// loadErasures reads the subjects of the erasures that are in the deleting stage.
 func (w *Writer) loadErasures(ctx context.Context) error {
 	w.erasing = region.Subjects{}
 	for after := (store.Erasure{}); w.session.Head().Format >= format.Erasure; {
@@ -23,7 +23,7 @@ func (w *Writer) loadErasures(ctx context.Context) error {
 	return nil
 }
 
-// noteErasures takes up what a commit has changed of them.
+// noteErasures updates w.erasing from the erasures that the commit c has changed.
 func (w *Writer) noteErasures(c *store.Commit) {
 	if c.Account.DropConflicts {
 		w.cfg.Logger.Warn("deleted all conflicts: this database has missed an erasure, and cannot tell which of them have its subject")

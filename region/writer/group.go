@@ -8,23 +8,25 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// group is the accepted writes that become one entry of the own log.
+// group holds the accepted writes that are committed together as one entry of the own log.
 type group struct {
 	members []member
 	bytes   int
-	logs    int      // that the region has applied
-	mayHide bool     // all regions read the format in which a deletion may hide rows
+	logs    int      // the number of logs in the region's version vector
+	mayHide bool     // whether all regions read the format in which a deletion may hide rows instead of dropping them
 	with    arrivals // entries of peers, merged in the same transaction
 
-	entry *region.Entry // and the head before it, for settle
+	// entry and the log's head before it are set if the commit is in doubt, so that the next session can find its
+	// outcome.
+	entry *region.Entry
 	head  store.Head
 }
 
-// member is one write of a group, and where its answer goes.
+// groupedWrite is one write of a group, and the request that receives its result.
 type member struct {
 	write  *region.Write
 	to     *request
-	index  int // of the write in its request
+	index  int // the index of the write in its request
 	result region.Result
 	err    error
 }
@@ -53,32 +55,34 @@ func (w *Writer) gather() *group {
 	return g
 }
 
-// fits reports whether a write may join the group. An atomic batch whose bound is too high is alone, and the plan measures it.
+// fits reports whether w may join the group. The first write always fits, so an atomic batch with a high size estimate
+// forms its own group, whose exact size is checked during planning.
 func (g *group) fits(w *region.Write) bool {
 	return len(g.members) == 0 || g.bytes+g.size(w) <= state.MaxEvents
 }
 
-// quiet reports whether nobody waits until peers store a write of the group.
+// noneAwaited reports whether no client waits for a peer to acknowledge a write of the group.
 func (g *group) quiet() bool {
 	return !slices.ContainsFunc(g.members, func(m member) bool { return m.write.Awaited || m.write.HasHandles() })
 }
 
-// size is an upper bound of what a write adds to an entry, in bytes. It is higher for a write that may take long.
+// estimateSize returns an upper bound of the bytes that w adds to an entry. The estimate is inflated for writes that
+// may be slow to plan.
 func (g *group) size(w *region.Write) int {
-	if w.Op == region.Atomic && w.ReeditedTexts() != nil { // to plan it may take as long as a whole group
+	if w.Op == region.Atomic && w.ReeditedTexts() != nil { // Planning this batch may take as long as a full group.
 		return state.MaxEvents
 	}
-	if w.Op.Deletes() && !g.mayHide && (w.Of == region.Prefs || w.Of == region.Text) { // it may drop any number of rows
+	if w.Op.Deletes() && !g.mayHide && (w.Of == region.Prefs || w.Of == region.Text) { // The deletion may drop any number of rows.
 		return state.MaxEvents / 4
 	}
 	const perEvent = 64 // kind, lengths, stamps, and the dots of a few origins
 	n := 4*perEvent + len(w.Key) + len(w.Member) + len(w.Value)
 	switch w.Class() {
-	case region.Counter: // its deletion lists each share
+	case region.Counter: // The deletion of a counter lists the share of each log.
 		n += 24 * max(0, g.logs-4)
-	case region.Handle: // the event may have the present claimant
+	case region.Handle: // The event may include the current claimant.
 		n += 256 + len(w.Handle.ReserveFor)
-	case region.Stock: // a total for each till
+	case region.Stock: // The event has a total for each escrow account.
 		n += 128 * (8 + g.logs)
 	case region.Erasures:
 		n += len(w.Erasure.String())
@@ -93,8 +97,8 @@ func (g *group) size(w *region.Write) int {
 	return n
 }
 
-// complete adds the vector of the whole group to its results and to the answers that are remembered
-// under idempotency keys. It reports whether there are new ones of these.
+// setVectors sets the version vector of the whole group in its results, and in the results that are stored under
+// idempotency keys. It reports whether any idempotency key is new.
 func (g *group) complete(p *state.Plan) (remembered bool) {
 	vector := p.Vector()
 	for i := range g.members {
@@ -117,7 +121,7 @@ func (g *group) answer() {
 	}
 }
 
-// fail answers every write of the group with err.
+// fail reports err as the result of every write of the group.
 func (g *group) fail(err error) {
 	for i := range g.members {
 		g.members[i].result, g.members[i].err = region.Result{}, err

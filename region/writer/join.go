@@ -14,19 +14,19 @@ import (
 )
 
 const (
-	joinRows  = 5000    // of a snapshot, written at once
-	joinBytes = 4 << 20 // of its waiting entries
+	joinRows  = 5000    // the number of a snapshot's rows that are written at once
+	joinBytes = 4 << 20 // the bytes of a snapshot's unapplied entries that are written at once
 )
 
-// joining is a snapshot to join, and where the outcome goes.
+// installRequest is a snapshot to install, and the channel that receives the outcome.
 type joining struct {
 	ctx      context.Context
 	snapshot *snapshot.Reader
 	done     chan error
 }
 
-// Join merges another region's snapshot into this region's state, and advances the positions, in one
-// transaction. Nothing else is written meanwhile. An error means that nothing has changed.
+// InstallSnapshot merges another region's snapshot into this region's state and advances the positions, in one
+// transaction. Nothing else is written meanwhile. After an error the snapshot is either installed whole or not at all.
 func (w *Writer) Join(ctx context.Context, s *snapshot.Reader) error {
 	j := &joining{ctx: ctx, snapshot: s, done: make(chan error, 1)}
 	select {
@@ -37,7 +37,7 @@ func (w *Writer) Join(ctx context.Context, s *snapshot.Reader) error {
 	return <-j.done
 }
 
-// join runs one join. An error means that the session cannot go on.
+// runInstall installs one snapshot on the writer's goroutine. An error ends the session.
 func (w *Writer) join(ctx context.Context, j *joining) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -48,7 +48,7 @@ func (w *Writer) join(ctx context.Context, j *joining) error {
 	if err != nil {
 		broken := w.session.Ping(alive)
 		if errors.Is(err, store.ErrUnknownOutcome) {
-			broken = err // the next session reads the outcome
+			broken = err // The next session reads the outcome.
 		}
 		if broken != nil {
 			w.tracker.CommitInDoubt()
@@ -56,7 +56,7 @@ func (w *Writer) join(ctx context.Context, j *joining) error {
 		j.done <- err
 		return broken
 	}
-	err = w.load(alive) // before the caller looks at the positions
+	err = w.load(alive) // The caller must see the new positions when it resumes.
 	j.done <- err
 	return err
 }
@@ -70,7 +70,7 @@ func (w *Writer) joinInto(ctx context.Context, ours Snapshot, theirs *snapshot.R
 	if err != nil {
 		return err
 	}
-	defer func() { // after the commit it does nothing
+	defer func() { // The rollback has no effect after a commit.
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
 		defer cancel()
 		tx.Rollback(ctx)
@@ -92,7 +92,7 @@ func (w *Writer) joinInto(ctx context.Context, ours Snapshot, theirs *snapshot.R
 	return tx.Commit(ctx, logs, max(w.session.Head().Floor, theirs.Header.Floor))
 }
 
-// joinLogs returns the progress of each log after the join.
+// mergeProgress returns the progress of each log after the snapshot is installed.
 func (w *Writer) joinLogs(ctx context.Context, ours, theirs region.SnapshotHeader) (map[crdt.Origin]region.Progress, error) {
 	logs := map[crdt.Origin]region.Progress{}
 	own := w.session.Head().Origin
@@ -113,8 +113,8 @@ func (w *Writer) joinLogs(ctx context.Context, ours, theirs region.SnapshotHeade
 	return logs, nil
 }
 
-// compare checks that a log that the donor has in part is the same history here (I14). joinWaiting
-// checks those of which the donor has more.
+// checkSameHistory verifies the donor's checksum of a log of which this region stores more (I14). installWaitingEntries
+// verifies the logs of which the donor stores more.
 func (w *Writer) compare(ctx context.Context, log crdt.Origin, ours, theirs region.Progress) error {
 	if theirs.Stored == 0 || theirs.Stored >= ours.Stored {
 		return nil
@@ -126,8 +126,8 @@ func (w *Writer) compare(ctx context.Context, log crdt.Origin, ours, theirs regi
 	return fmt.Errorf("%w: %s up to %d has checksum %s here and %s there", region.ErrFork, log, theirs.Stored, sum, theirs.Checksum)
 }
 
-// joinWaiting stores the entries that the donor has not applied and this region has not stored. Those of a log
-// must be one history, which continues the log here and ends as the donor says (I14).
+// installWaitingEntries stores the entries that the donor has not applied and this region has not stored. For each log
+// they must form one checksum chain from this region's position to the donor's (I14).
 func (w *Writer) joinWaiting(ctx context.Context, tx Join, theirs *snapshot.Reader) error {
 	var (
 		last  = map[crdt.Origin]*region.Entry{}

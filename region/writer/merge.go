@@ -14,14 +14,15 @@ import (
 	"github.com/pangea-db/pangea/region/trace"
 )
 
-// merge stores what was delivered, and applies stored entries whose dependencies are applied, in one
-// transaction. An error means that the session cannot go on.
+// merge stores the delivered entries, and applies the stored entries whose dependencies are applied, in one
+// transaction. An error ends the session.
 func (w *Writer) merge(ctx context.Context) error {
 	a := w.admit()
 	return w.endMerge(ctx, a, w.mergeRun(ctx, a))
 }
 
-// endMerge answers for a merge that ended with err. It returns an error if the session cannot go on.
+// finishMerge reports err, the outcome of a merge, to its callers, and pauses merging if the database refused it. It
+// returns an error if the session must end.
 func (w *Writer) endMerge(ctx context.Context, a arrivals, err error) error {
 	w.answer(a, err)
 	switch {
@@ -30,16 +31,16 @@ func (w *Writer) endMerge(ctx context.Context, a arrivals, err error) error {
 	case store.Busy(err):
 		w.pauseMerging("merging is paused: another session locks a table of the log", err)
 	case store.Failed(err):
-		// The entry passed at its origin, so this database has other rules, or a fault. Local writes must
-		// go on, and the entry must not be skipped (I5).
+		// The origin's database accepted the entry, so this one has other constraints or a fault. Local writes must
+		// continue, and the entry must not be skipped (I5).
 		w.pauseMerging("merging is paused: the database refuses an entry of a peer", err)
 	default:
 		return err
 	}
-	return w.load(ctx) // the queued entries are not stored
+	return w.load(ctx) // The entries queued in memory were not stored, and must be discarded.
 }
 
-// mergeRun commits a with the next run of entries to apply.
+// commitMerge chooses the next entries to apply, and commits them together with the deliveries in a.
 func (w *Writer) mergeRun(ctx context.Context, a arrivals) (err error) {
 	defer func() { w.noteMerge(a, err) }()
 	start := time.Now()
@@ -52,9 +53,10 @@ func (w *Writer) mergeRun(ctx context.Context, a arrivals) (err error) {
 	}
 	cycle, c, err := w.fillAndApply(ctx, a)
 	if err == nil && len(cycle.Account.Conflicts) > 0 && !w.mayAppend() {
-		// Conflicts are numbered in the own log: another copy of this region may have used the numbers.
+		// Conflict IDs belong to the current epoch, so they need a verified log too: another copy of this region may
+		// have used them.
 		if err = w.stepRecovery(ctx, recovery.WriteWaiting); err == nil && !w.mayAppend() {
-			w.more, w.mergeAt = true, time.Now().Add(w.tickEvery()) // the tick, which may end the log, comes first
+			w.more, w.mergeAt = true, time.Now().Add(w.tickEvery()) // Retry after the next tick, which may begin an epoch.
 			a.run = nil
 			_, c, err = w.fillAndApply(ctx, a)
 		}
@@ -69,14 +71,14 @@ func (w *Writer) mergeRun(ctx context.Context, a arrivals) (err error) {
 	return nil
 }
 
-// noteMerge tells the tracker if a merge has failed.
+// noteMergeError notifies the tracker if the merge of a has failed.
 func (w *Writer) noteMerge(a arrivals, err error) {
 	if err != nil && !a.empty() {
 		w.tracker.MergeFailed(ends(a.fresh), ends(a.run), err)
 	}
 }
 
-// ends returns the last of the entries of each log.
+// lastPositions returns the position of the last of entries in each log.
 func ends(entries []*region.Entry) crdt.Vector {
 	last := crdt.Vector{}
 	for _, e := range entries {
@@ -85,7 +87,7 @@ func ends(entries []*region.Entry) crdt.Vector {
 	return last
 }
 
-// basis is that of the next cycle.
+// basis returns the committed state on which the next transaction builds.
 func (w *Writer) basis() state.Basis {
 	return state.Basis{
 		Applied: w.applied, Stable: w.session.StableUnmet(), Format: w.session.Head().Format,
@@ -93,7 +95,7 @@ func (w *Writer) basis() state.Basis {
 	}
 }
 
-// rowsOf returns the rows that a.run touches, not filled.
+// readSet returns the rows that applying a touches. They have not been read yet.
 func (w *Writer) rowsOf(a arrivals) *state.Rows {
 	rows := state.NewRows()
 	rows.Basis = w.basis()
@@ -112,7 +114,7 @@ func (w *Writer) fillAndApply(ctx context.Context, a arrivals) (*state.Cycle, *s
 	return cycle, c, nil
 }
 
-// apply applies a.run to rows that are filled.
+// apply applies the entries of a to rows, which must have been read, and returns the transaction and its commit.
 func (w *Writer) apply(rows *state.Rows, a arrivals) (*state.Cycle, *store.Commit) {
 	moved := maps.Clone(a.moved)
 	cycle := state.NewCycle(w.cfg.Region, rows)
@@ -126,7 +128,7 @@ func (w *Writer) apply(rows *state.Rows, a arrivals) (*state.Cycle, *store.Commi
 	return cycle, &store.Commit{Inbox: a.fresh, Positions: moved, Rows: rows, Account: &cycle.Account}
 }
 
-// merged records that a is committed.
+// noteMerged logs and measures the committed merge a, and schedules the next one.
 func (w *Writer) merged(a arrivals, start time.Time) {
 	now := w.cfg.Now()
 	for _, e := range a.run {
@@ -141,7 +143,7 @@ func (w *Writer) merged(a arrivals, start time.Time) {
 	}
 }
 
-// pauseMerging stops merging for a second, and logs a new reason.
+// pauseMerging stops merging for a second, and logs the reason if it has changed.
 func (w *Writer) pauseMerging(why string, err error) {
 	w.mergeAt = time.Now().Add(time.Second)
 	if w.paused != why {

@@ -46,10 +46,10 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 			Name: "pangea_writer_stamps_ahead_total", Help: "Writes of other regions with a stamp more than a second ahead of this region's clock.",
 		}),
 		stopped: f.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "pangea_writer_stopped", Help: "1 while an origin's log stands still because an entry of it in the inbox cannot be read.",
+			Name: "pangea_writer_stopped", Help: "1 while an origin's log is stopped because an entry of it in the inbox cannot be read.",
 		}, []string{"origin"}),
 		diskFull: f.NewGauge(prometheus.GaugeOpts{
-			Name: "pangea_writer_disk_full", Help: "1 while the database has no room on its disk, and writes are refused.",
+			Name: "pangea_writer_disk_full", Help: "1 while the database's disk is full and writes are refused.",
 		}),
 		entries: f.NewCounterVec(prometheus.CounterOpts{
 			Name: "pangea_applied_entries_total", Help: "Entries of other regions applied, by origin region.",
@@ -59,7 +59,7 @@ func newMetrics(reg prometheus.Registerer) *metrics {
 		}, []string{"origin"}),
 		visibility: f.NewHistogramVec(prometheus.HistogramOpts{
 			Name: "pangea_visibility_lag_seconds", Help: "From the commit at the origin to the commit here, corrected for the clocks' difference, by origin region.",
-			Buckets: prometheus.ExponentialBuckets(0.02, 1.2, 46), // 20 ms to 73 s, a fifth apart: a link takes 40 ms and more
+			Buckets: prometheus.ExponentialBuckets(0.02, 1.2, 46), // The buckets span 20 ms to 73 s, since a link takes at least 40 ms.
 		}, []string{"origin"}),
 		verdicts: f.NewCounterVec(prometheus.CounterOpts{
 			Name: "pangea_verdicts_total", Help: "Events of this region that are no longer stored, by class and verdict; concurrent and clock-skew are conflicts lost.",
@@ -95,7 +95,7 @@ func (m *metrics) applied(e *region.Entry, now time.Time, offset time.Duration) 
 	}
 }
 
-// book adds a committed account to the counters.
+// countLedger adds the ledger delta of a committed transaction to the counters.
 func (m *metrics) book(a *state.Account) {
 	for book, t := range a.Tallies {
 		class := book.Class.String()

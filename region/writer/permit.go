@@ -9,7 +9,7 @@ import (
 	"github.com/pangea-db/pangea/region/position"
 )
 
-// permit returns an error if the region must not make a write now, or one of its lines.
+// checkPermitted returns an error if the region must not perform write now, or any line of it if it is a batch.
 func (w *Writer) permit(view position.View, write *region.Write) error {
 	if write.Op == region.Atomic {
 		for i := range write.Lines {
@@ -31,7 +31,8 @@ func (w *Writer) permit(view position.View, write *region.Write) error {
 	return nil
 }
 
-// notYet says why the region must not make a write of that kind yet; "" if it may.
+// whyPremature returns why the region cannot perform this kind of write yet, for example during an upgrade, or "" if it
+// can.
 func (w *Writer) notYet(view position.View, write *region.Write) string {
 	switch {
 	case write.Handle.ReserveFor != "":
@@ -50,7 +51,7 @@ func (w *Writer) notYet(view position.View, write *region.Write) string {
 	return cmp.Or(view.WhyUnread(format.Deletion, "deletions and expiries"), view.WhyUnwritable(write.Class()))
 }
 
-// refuses says why the region must not make a write now; "" if it may. For handles see I10.
+// whyUnavailable returns why the region must refuse write because it is leaving or must not lead handles (I10), or "".
 func (w *Writer) refuses(view position.View, write *region.Write) string {
 	why := view.WhyLeaving()
 	switch {

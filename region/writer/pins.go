@@ -14,13 +14,13 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// stays says why this region must not make a write to a key that stays in one region, by topology.yaml or because it has stayed
-// here until now; nil if it may.
+// checkPin returns an error if the key of write is pinned to another region, if its pin is not in effect yet, or if the
+// write asks a peer to acknowledge a pinned key (I11).
 func (w *Writer) stays(pins region.Pins, write *region.Write) error {
 	prefix, home := pins.Find(write.Key)
 	kept := w.session.Pins().Keep(write.Class(), write.Key)
 	switch {
-	case !write.Class().Pinnable() || write.Obeys != "": // an erasure takes what a region has, wherever it belongs
+	case !write.Class().Pinnable() || write.Obeys != "": // An erasure deletes the region's records regardless of pins.
 		return nil
 	case home != "" && home != w.cfg.Region:
 		return &region.Pinned{Prefix: prefix, Home: home}
@@ -35,8 +35,8 @@ func (w *Writer) stays(pins region.Pins, write *region.Write) error {
 // pinPrefixes bounds the prefixes that one transaction pins.
 const pinPrefixes = 100
 
-// pinSome makes keys stay here that topology.yaml wants to, as soon as no other region can have any. It takes a third of the
-// writer's time at most. An error means that the session cannot go on.
+// pinNextPrefixes puts some of the pins that topology.yaml assigns to this region into effect, once no other region can
+// have keys under them. It takes at most a third of the writer's time. An error ends the session.
 func (w *Writer) pinSome(ctx context.Context) error {
 	begun := time.Now()
 	if len(w.wanted) == 0 {
@@ -46,7 +46,7 @@ func (w *Writer) pinSome(ctx context.Context) error {
 		w.wanted = w.toPin()
 	}
 	some := w.wanted[:min(len(w.wanted), pinPrefixes)]
-	w.wanted, w.pinAt = w.wanted[len(some):], begun.Add(w.tickEvery()/2) // so that each tick finds it due
+	w.wanted, w.pinAt = w.wanted[len(some):], begun.Add(w.tickEvery()/2) // With half the interval, pinning is due at every tick.
 	if len(some) == 0 {
 		return nil
 	}
@@ -60,7 +60,8 @@ func (w *Writer) pinSome(ctx context.Context) error {
 	return err
 }
 
-// savePins stores the pins that the region honours, and ends some of its own if topology.yaml asks for that.
+// savePins stores the pins that the region honours, and ends those of its own pins that topology.yaml lists under
+// unpin.
 func (w *Writer) savePins(ctx context.Context) error {
 	view := w.tracker.Look()
 	if w.savedPins == nil || !maps.Equal(view.Pins(), w.savedPins) {
@@ -87,14 +88,14 @@ func (w *Writer) savePins(ctx context.Context) error {
 	return err
 }
 
-// wants reports whether topology.yaml pins a prefix to this region, and no earlier pin gives it another home.
+// assignedHere reports whether topology.yaml pins prefix to this region, and no earlier pin gives it another home.
 func (w *Writer) wants(view position.View, prefix string) bool {
 	_, home := view.Pins().Find(prefix)
 	return home == w.cfg.Region && view.World().Pins[prefix] == home
 }
 
-// toPin are the prefixes that topology.yaml wants to stay here, and do not yet. There are none while another region may have such
-// keys.
+// prefixesToPin returns the prefixes that topology.yaml pins to this region, and that are not in effect yet. It returns
+// none while another region may still have keys under them.
 func (w *Writer) toPin() (wanted []string) {
 	view := w.tracker.Look()
 	for prefix := range view.World().Pins {
@@ -115,7 +116,7 @@ func (w *Writer) toPin() (wanted []string) {
 	return wanted
 }
 
-// pin pins those of these prefixes that no key has. topology.yaml may have changed since they were chosen.
+// pin pins those of prefixes under which no key exists. It checks them again, because topology.yaml may have changed.
 func (w *Writer) pin(ctx context.Context, prefixes []string) error {
 	view := w.tracker.Look()
 	prefixes = slices.DeleteFunc(prefixes, func(prefix string) bool { return !w.wants(view, prefix) })
@@ -143,7 +144,8 @@ func (w *Writer) pin(ctx context.Context, prefixes []string) error {
 	return nil
 }
 
-// shared leaves out what a donor has of keys that stay here: a record of its own (state.Cycle).
+// withoutPinned filters out the donor's rows whose keys are pinned to this region. Those are separate records, which
+// must not be merged with the pinned ones.
 func (w *Writer) shared(rows iter.Seq2[state.Row, error]) iter.Seq2[state.Row, error] {
 	pins := w.session.Pins()
 	return func(yield func(state.Row, error) bool) {

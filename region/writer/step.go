@@ -5,10 +5,10 @@ import (
 	"time"
 )
 
-// cycleTimeout bounds a cycle. A commit takes that long only if the database, or its standby, does not answer.
+// txTimeout bounds one transaction. A commit takes that long only if the database or its standby does not respond.
 const cycleTimeout = 30 * time.Second
 
-// step runs the cycle that is due, or waits for one.
+// step runs the transaction that is due, or waits until one is.
 func (w *Writer) step(ctx context.Context) error {
 	w.drain()
 	w.setMerging(!w.tracker.Look().Sealed() && (w.merges || !w.tracker.MayNeedSnapshot()))
@@ -43,7 +43,7 @@ func (w *Writer) step(ctx context.Context) error {
 	}
 }
 
-// cycle finishes what it begins even if ctx ends, but does not take for ever.
+// withTxTimeout calls do with a context that ignores the cancellation of ctx, and expires after txTimeout.
 func cycle(ctx context.Context, do func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cycleTimeout)
 	defer cancel()
@@ -52,17 +52,17 @@ func cycle(ctx context.Context, do func(context.Context) error) error {
 
 func (w *Writer) mergeable() bool { return w.merges && (len(w.arrived) > 0 || w.more) }
 
-// maxLight bounds the events that are merged in the transaction of local writes: they take some 3 ms.
+// maxPiggybacked bounds the remote events that are merged in a transaction of local writes. That many take about 3 ms.
 const maxLight = 200
 
-// light reports whether there is something to merge that delays local writes by little.
+// canPiggyback reports whether the pending merge is small enough to share a transaction with local writes.
 func (w *Writer) light() bool {
 	if !w.mergeable() || w.full || w.paused != "" || !w.disk.since.IsZero() {
 		return false
 	}
 	for origin, p := range w.session.Positions() {
 		if log := w.log(origin); p.Stored > p.Applied && len(log.entries) == 0 && !log.stopped {
-			return false // the inbox has to be read
+			return false // The merge would have to read the inbox first.
 		}
 	}
 	n := 0
@@ -74,14 +74,14 @@ func (w *Writer) light() bool {
 
 // paceMerges sets the earliest start of the next merge, after one that began at start and stored or applied some events.
 func (w *Writer) paceMerges(events int, start time.Time) {
-	w.drain() // a write that came meanwhile has its turn
+	w.drain() // A write that arrived during the merge must count as waiting.
 	if at := nextRun(start, time.Now(), w.cfg.MergePace, events, w.full, w.current != nil); at.After(w.mergeAt) {
 		w.mergeAt = at
 	}
 }
 
-// intake is the queue of requests, or nil while one is current: the others wait in the queue, which
-// bounds them.
+// requestQueue returns the channel of requests, or nil while a request is being processed. The other requests then stay
+// in the channel, whose capacity bounds them.
 func (w *Writer) intake() <-chan *request {
 	if w.current != nil {
 		return nil
@@ -89,7 +89,7 @@ func (w *Writer) intake() <-chan *request {
 	return w.requests
 }
 
-// drain takes what has arrived, without waiting.
+// pollQueues receives the next request and all pending deliveries, without blocking.
 func (w *Writer) drain() {
 	for {
 		select {
@@ -103,7 +103,7 @@ func (w *Writer) drain() {
 	}
 }
 
-// idle waits until something arrives or becomes due.
+// waitForWork blocks until a request, delivery, snapshot or task arrives, or until a timer is due.
 func (w *Writer) idle(ctx context.Context, now time.Time) error {
 	due := w.tickAt
 	if w.current != nil && w.localAt.Before(due) {

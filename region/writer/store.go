@@ -13,8 +13,7 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// Store is the region's database. Its methods, and those of what they return, are documented in package
-// store.
+// Store is the region's database. Package store documents its methods, and those of the types that they return.
 type Store interface {
 	Acquire(ctx context.Context, patience time.Duration) (Session, error)
 	// Snapshot calls use with the region's state at one moment.
@@ -24,14 +23,14 @@ type Store interface {
 	Erasures(ctx context.Context, stage region.Stage, after store.Erasure, limit int) ([]store.Erasure, error)
 }
 
-// Snapshot is a store.Snapshot.
+// Snapshot is the region's state at one moment, as read by a store.Snapshot.
 type Snapshot struct {
 	Header  region.SnapshotHeader
 	Rows    iter.Seq2[state.Row, error]
 	Waiting iter.Seq2[region.Record, error]
 }
 
-// Session is a store.Session.
+// Session is the writer's exclusive connection to the database. See store.Session for its methods.
 type Session interface {
 	ID() uuid.UUID
 	LastWriter() uuid.UUID
@@ -69,7 +68,7 @@ type Session interface {
 	Close()
 }
 
-// Join is a store.Join.
+// Install is the transaction that installs a snapshot. See store.Install for its methods.
 type Join interface {
 	Rows(ctx context.Context, rows *state.Rows, account *state.Account) error
 	Inbox(ctx context.Context, entries []*region.Entry) error
@@ -77,7 +76,7 @@ type Join interface {
 	Rollback(ctx context.Context)
 }
 
-// Postgres makes a Store of the region's database.
+// Postgres adapts a store.Store to the Store interface.
 type Postgres struct{ *store.Store }
 
 // Acquire implements Store.

@@ -7,11 +7,11 @@ import (
 	"time"
 )
 
-// loadTimeout is enough for the longest text.
+// loadTimeout bounds the preloading of texts. It is enough for a text of the maximum size.
 const loadTimeout = 10 * time.Second
 
-// loadTexts has texts in memory before the writer needs them, so that others need not wait while it reads a long one. If that
-// fails or takes too long, the writer reads them.
+// preloadTexts reads texts into the cache on the caller's goroutine, so that a long text does not block the writer. If
+// that fails or times out, the writer reads the texts itself.
 func (w *Writer) loadTexts(ctx context.Context, keys iter.Seq[string]) {
 	if some := slices.Compact(slices.Sorted(keys)); len(some) > 0 {
 		ctx, cancel := context.WithTimeout(ctx, loadTimeout)

@@ -16,7 +16,7 @@ import (
 // probeEvery is the time between two attempts to write to a full disk without a client's write.
 const probeEvery = 10 * time.Second
 
-// tickEvery is short while the region starts.
+// tickInterval returns the time between two ticks, which is shorter while the region recovers.
 func (w *Writer) tickEvery() time.Duration {
 	if !w.merges || !w.mayAppend() {
 		return 100 * time.Millisecond
@@ -24,7 +24,8 @@ func (w *Writer) tickEvery() time.Duration {
 	return time.Second
 }
 
-// tick checks the log, the database, and whether a full disk has room.
+// tick does the writer's periodic work: it steps recovery, stores derived state, retries a full disk, and sends a
+// heartbeat.
 func (w *Writer) tick(ctx context.Context, now time.Time) error {
 	if err := w.stepRecovery(ctx, recovery.Tick); err != nil {
 		return err
@@ -41,7 +42,7 @@ func (w *Writer) tick(ctx context.Context, now time.Time) error {
 	if err := w.storeStableUnmet(ctx); err != nil {
 		return err
 	}
-	w.more = w.more || len(w.tracker.Local().Waiting) > 0 // dependencies may be permanently lost by now
+	w.more = w.more || len(w.tracker.Local().Waiting) > 0 // A missing dependency may count as permanently lost by now.
 	if !w.disk.since.IsZero() && !now.Before(w.probeAt) {
 		w.probeAt = now.Add(probeEvery)
 		err := w.commit(ctx, &store.Commit{Rows: state.NewRows(), Account: &state.Account{}})
@@ -56,7 +57,8 @@ func (w *Writer) tick(ctx context.Context, now time.Time) error {
 	return nil
 }
 
-// storeWorld records the world that the region has settled on. If that world lacks the region, it first gives up the till (I18).
+// storeWorld stores the current membership. If that lacks this region, the escrow account first loses its verification,
+// because an operator may then release its units (I18).
 func (w *Writer) storeWorld(ctx context.Context) error {
 	world := w.tracker.Look().SettledWorld()
 	if world.Digest == "" || world.Digest == w.session.World().Digest || w.logInput(recovery.Tick, w.session, w.tracker.Look()).Rejoined() {
@@ -74,8 +76,9 @@ func (w *Writer) storeWorld(ctx context.Context) error {
 	return nil
 }
 
-// storeStableUnmet stores how far the unmet logs are stable. The tracker knows nothing to be stable after a start until it has heard
-// all regions, and a deletion that may have to spare an unmet write drops all rows of its record at once (state.Basis).
+// storeStableUnsynced stores the stable positions of the unsynced logs. After a start the tracker knows no stable
+// positions until all regions have reported. Without the stored ones, each deletion would have to allow for unsynced
+// writes, and drop all rows of its record at once (state.Basis).
 func (w *Writer) storeStableUnmet(ctx context.Context) error {
 	stored := w.session.StableUnmet()
 	stable := w.tracker.Look().Stable().Clone()
@@ -84,7 +87,7 @@ func (w *Writer) storeStableUnmet(ctx context.Context) error {
 		return nil
 	}
 	stable.Join(stored)
-	if err := w.session.SetStableUnmet(ctx, stable); !store.NoRoom(err) { // otherwise the next tick tries again
+	if err := w.session.SetStableUnmet(ctx, stable); !store.NoRoom(err) { // If the disk is full, the next tick tries again.
 		return err
 	}
 	return nil

@@ -7,7 +7,7 @@ import (
 	"github.com/pangea-db/pangea/region/trace"
 )
 
-// traces are those of the logged requests that have a write in e, the entry of the group.
+// traces returns the traces of the logged requests that have a write in e, the group's entry.
 func (g *group) traces(e *region.Entry) (all []*trace.Request) {
 	for i := range g.members {
 		m := &g.members[i]
@@ -20,7 +20,8 @@ func (g *group) traces(e *region.Entry) (all []*trace.Request) {
 
 func placeOf(e *region.Entry) region.Position { return region.Position{Origin: e.Origin, Seq: e.Seq} }
 
-// markTraced marks the entry of a group before it is committed: from then on the shipper may find it in the outbox.
+// markTraced marks the entry e of g if it has a traced write. This precedes the commit, after which the shipper may
+// read e from the outbox.
 func (w *Writer) markTraced(g *group, e *region.Entry) {
 	if e.Traced = g.traces(e) != nil; e.Traced {
 		w.traced.Add(placeOf(e))
@@ -30,7 +31,7 @@ func (w *Writer) markTraced(g *group, e *region.Entry) {
 // Traced reports whether a recent entry of the own log has a write of a logged request.
 func (w *Writer) Traced(p region.Position) bool { return w.traced.Has(p) }
 
-// logCommitted joins the trace of each logged request to the committed entry of the group, which may be nil.
+// logCommitted logs the position of the committed entry e for each traced request of g. e may be nil.
 func (g *group) logCommitted(e *region.Entry) {
 	if e != nil && e.Traced {
 		for _, t := range g.traces(e) {

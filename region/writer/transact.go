@@ -9,15 +9,16 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// task is a short piece of work for the writer's goroutine.
+// task is a short function to run on the writer's goroutine.
 type task struct {
 	do   func(ctx context.Context) error
-	done chan error // buffered
+	done chan error // buffered, so that the writer never blocks on it
 }
 
-// Transact changes rows without an entry in the log, and returns for how long that occupied the writer. The writer reads rows, calls
-// change, and commits if that says so. floor is the highest stamp of a tombstone that change has dropped. Clients wait meanwhile, so
-// the caller must bound the rows, and pause between calls. Only Config.Background may call it.
+// Transact changes rows without a log entry, and returns how long that occupied the writer. It reads rows, calls
+// change, and commits if change returns true. floor is the highest stamp of a tombstone that change has dropped.
+// Clients wait meanwhile, so the caller must bound the rows and pause between calls. Only Config.Background may call
+// Transact.
 func (w *Writer) Transact(ctx context.Context, rows *state.Rows, change func(*state.Cycle) (floor crdt.Stamp, commit bool)) (time.Duration, error) {
 	t := &task{done: make(chan error, 1), do: func(ctx context.Context) error {
 		if err := w.session.Fill(ctx, rows); err != nil {
@@ -39,8 +40,8 @@ func (w *Writer) Transact(ctx context.Context, rows *state.Rows, change func(*st
 	return time.Since(begun), err
 }
 
-// take runs a task. An error means that the session cannot go on. A statement that fails is only the task's error, so that
-// clients can write while garbage collection is stalled.
+// runTask runs t, and returns an error if the session must end. A failed statement fails only the task, so that clients
+// can write while garbage collection is stalled.
 func (w *Writer) take(ctx context.Context, t *task) error {
 	if !w.disk.since.IsZero() {
 		t.done <- errNoRoom
@@ -51,7 +52,7 @@ func (w *Writer) take(ctx context.Context, t *task) error {
 	switch {
 	case store.NoRoom(err):
 		w.ranOut(err)
-		w.advance() // others are to decide about handles
+		w.advance() // The region is no longer eligible to lead handles.
 	case !store.Failed(err):
 		return err
 	}

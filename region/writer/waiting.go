@@ -10,14 +10,15 @@ import (
 	"github.com/pangea-db/pangea/region/position"
 )
 
-// waitingLog is the entries of a remote log that are stored and not applied. It has the first of them,
-// without a gap; the inbox may have more.
+// waitingLog holds entries of a remote log that are stored but not applied.
+//
+// Invariant: entries is consecutive, and begins with the next entry to apply. The inbox may have more.
 type waitingLog struct {
 	entries []*region.Entry
 	bytes   int
-	added   time.Time // when the last of entries was
+	added   time.Time // when the last entry was added
 	since   time.Time // when entries[0] was first found blocked
-	stopped bool      // the inbox has an entry that cannot be read
+	stopped bool      // whether the inbox has an entry that cannot be read
 }
 
 func (w *Writer) log(o crdt.Origin) *waitingLog {
@@ -51,7 +52,7 @@ func (w *Writer) refill(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if err := log.fill(records, p.Applied+1); err != nil { // the entry is never skipped (I5)
+		if err := log.fill(records, p.Applied+1); err != nil { // An unreadable entry is never skipped (I5).
 			log.stopped = true
 			w.metrics.stopped.WithLabelValues(origin.Region).Set(1)
 			w.cfg.Logger.Error("a log has stopped: an entry in the inbox cannot be read", region.EntryAttr(origin, p.Applied+1+uint64(len(log.entries))), "err", err)
@@ -60,7 +61,7 @@ func (w *Writer) refill(ctx context.Context) error {
 	return nil
 }
 
-// fill adds the records of the inbox, which have to begin with the entry first.
+// addRecords decodes records from the inbox and appends them. They must begin with sequence number first.
 func (l *waitingLog) fill(records []region.Record, first uint64) error {
 	if len(records) == 0 || records[0].Seq != first {
 		return errors.New("it is missing")
@@ -75,8 +76,9 @@ func (l *waitingLog) fill(records []region.Record, first uint64) error {
 	return nil
 }
 
-// schedule returns the entries to apply now: about most events, each log in order, and each entry after
-// its dependencies. It visits the logs until none can proceed, since they may depend on each other.
+// selectApplicable returns the entries to apply next, with about limit events in total. Each entry follows its
+// predecessor and its dependencies (I6). The logs are visited repeatedly until none can proceed, because they may
+// depend on each other.
 func (w *Writer) schedule(most int) []*region.Entry {
 	var run []*region.Entry
 	events, applied := 0, w.applied.Clone()
@@ -103,8 +105,8 @@ func (w *Writer) schedule(most int) []*region.Entry {
 	return run
 }
 
-// needs is what must be applied before e: everything that its writer had seen (I6). With IgnoreDeps
-// it is only what convergence requires (I7).
+// dependencies returns the positions that must be applied before e: all that its origin had applied (I6). With
+// IgnoreDeps it returns only those that convergence requires (I7).
 func (w *Writer) needs(e *region.Entry) crdt.Vector {
 	if w.cfg.IgnoreDeps {
 		return e.Removals()
@@ -112,7 +114,8 @@ func (w *Writer) needs(e *region.Entry) crdt.Vector {
 	return e.Deps
 }
 
-// met reports whether all dependencies are applied, except for permanently lost ones. They were known at since.
+// dependenciesApplied reports whether applied covers needs, ignoring entries that are permanently lost. since is when
+// this region learned of needs.
 func (w *Writer) met(needs, applied crdt.Vector, since time.Time) bool {
 	var lost region.Position
 	for log, seq := range needs {
@@ -132,7 +135,7 @@ func (w *Writer) met(needs, applied crdt.Vector, since time.Time) bool {
 	return true
 }
 
-// forget drops applied entries from memory, and returns what the next ones wait for.
+// pruneWaiting drops the applied entries from memory, and returns the missing dependency of each log that is blocked.
 func (w *Writer) forget() map[crdt.Origin]position.Waiting {
 	waiting := map[crdt.Origin]position.Waiting{}
 	for origin, log := range w.logs {
@@ -145,7 +148,7 @@ func (w *Writer) forget() map[crdt.Origin]position.Waiting {
 		if len(log.entries) == 0 {
 			log.entries = nil
 			p := w.session.Positions()[origin]
-			w.more = w.more || p.Stored > p.Applied && !log.stopped // the inbox has the rest
+			w.more = w.more || p.Stored > p.Applied && !log.stopped // The inbox has further entries.
 			continue
 		}
 		if on, blocked := missing(w.needs(log.entries[0]), w.applied); blocked {
@@ -158,7 +161,7 @@ func (w *Writer) forget() map[crdt.Origin]position.Waiting {
 	return waiting
 }
 
-// missing is a dependency that is not applied.
+// firstMissing returns the first position of needs that applied does not cover, if there is one.
 func missing(needs, applied crdt.Vector) (region.Position, bool) {
 	for _, origin := range needs.Origins() {
 		if applied[origin] < needs[origin] {
@@ -168,13 +171,13 @@ func missing(needs, applied crdt.Vector) (region.Position, bool) {
 	return region.Position{}, false
 }
 
-// rests returns the dependencies of waiting entries that are not stored here, as far as these entries are in
-// memory. Their origins may have lost them, and must not reuse their names (I14).
+// missingDeps returns the entries on which waiting entries in memory depend, and which are not stored here. Their
+// origins may have lost them, and must learn not to reuse their numbers (I14).
 func (w *Writer) rests(waiting map[crdt.Origin]position.Waiting, stored crdt.Vector) crdt.Vector {
 	rests := crdt.Vector{}
 	for origin := range waiting {
 		entries := w.logs[origin].entries
-		for o, seq := range entries[len(entries)-1].Deps { // dependencies only grow along a log
+		for o, seq := range entries[len(entries)-1].Deps { // The last entry suffices, because dependencies only grow along a log.
 			if seq > stored[o] {
 				rests[o] = max(rests[o], seq)
 			}

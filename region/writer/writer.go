@@ -18,8 +18,8 @@ import (
 	"github.com/pangea-db/pangea/region/trace"
 )
 
-// Writer is the one goroutine that changes a region's state. Create it with New,
-// then call Run once; the other methods may be called by anyone at any time.
+// Writer runs the only goroutine that changes a region's state. Create it with New, and call Run once. Its other
+// exported methods are safe for concurrent use.
 type Writer struct {
 	cfg     Config
 	store   Store
@@ -31,38 +31,38 @@ type Writer struct {
 	joins      chan *joining
 	tasks      chan *task
 	commits    chan region.Record
-	groups     atomic.Uint64 // how many were gathered
-	traced     trace.Recent  // entries of the own log
+	groups     atomic.Uint64 // the number of groups formed so far
+	traced     trace.Recent  // the recent entries of the own log that have a traced write
 
 	mu      sync.Mutex
-	open    bool          // writes are accepted
+	open    bool          // whether writes are accepted
 	merging chan struct{} // closed while deliveries are accepted
 	found   reportedRollback
 
-	// The rest belongs to Run's goroutine.
+	// Only the goroutine of Run uses the remaining fields.
 	session    Session
 	ownLog     recovery.Log
-	offered    crdt.Origin               // the last till with which the region has served
-	opened     bool                      // this process has had a session
-	applied    crdt.Vector               // the own log included; shared, so it is replaced and never changed
-	causes     map[string]position.Cause // as in position.Local
-	awaited    region.Position           // as in position.Local
-	current    *request                  // has writes that are in no group yet; nil if none waits
-	arrived    []*delivery               // not stored yet
+	offered    crdt.Origin               // the last escrow account with which the region has served
+	opened     bool                      // whether this process has opened a session before
+	applied    crdt.Vector               // the applied position of every log; shared with readers, so it is never modified
+	causes     map[string]position.Cause // published as position.Local.Causes
+	awaited    region.Position           // the last entry of the own log that peers must acknowledge without delay
+	current    *request                  // the request whose writes go into the next group, or nil
+	arrived    []*delivery               // the deliveries that are not stored yet
 	logs       map[crdt.Origin]*waitingLog
-	merges     bool              // deliveries are accepted; false while this database may need a snapshot first
-	more       bool              // waiting entries may be ready
-	full       bool              // the last merge ended at MaxRun
+	merges     bool              // whether deliveries are accepted; false while the database may need a snapshot
+	more       bool              // whether a waiting entry may have become applicable
+	full       bool              // whether the last merge reached its limit of events
 	paused     string            // why merging is paused, as logged
 	lost       region.Position   // the last permanently lost dependency, as logged
 	unpinnable string            // why no keys can be pinned yet, as logged
 	unpinned   map[string]string // by prefix, why its keys cannot be pinned, as logged
 	wanted     []string          // prefixes that are yet to be pinned
 	savedPins  region.Pins       // the known pins, as the database has them; nil after a failure to save them
-	unsettled  *group            // whose commit has an unknown outcome
+	unsettled  *group            // the group whose commit has an unknown outcome, or nil
 	disk       disk
 	collected  state.CollectedTexts
-	erasing    region.Subjects // of the erasures that are deleting
+	erasing    region.Subjects // the subjects of the erasures that are in the deleting stage
 	localAt    time.Time       // earliest start of the next group
 	mergeAt    time.Time       // earliest start of the next merge
 	tickAt     time.Time
@@ -85,13 +85,13 @@ func New(cfg Config, s Store, t *position.Tracker) *Writer {
 	}
 }
 
-// Commits carries each entry of the own log as it is committed, and a zero Record
-// when some may have been missed. When nobody receives, records are dropped: the
-// outbox has them.
+// Commits returns a channel that carries each entry of the own log as it is committed, and a zero Record when entries
+// may have been missed. If the channel is full, entries are dropped, and must be read from the outbox.
 func (w *Writer) Commits() <-chan region.Record { return w.commits }
 
-// Run opens sessions and works until ctx is cancelled, which is a clean stop, or
-// until another process has the database: region.ErrFenced.
+// Run opens database sessions and processes writes until ctx is cancelled, and then returns nil. It returns an error if
+// the database is unsuitable, if another process has taken it (region.ErrFenced), or if an invariant is broken
+// (recovery.ErrInvariant).
 func (w *Writer) Run(ctx context.Context) error {
 	const minPause, maxPause = 50 * time.Millisecond, time.Second
 	pause := minPause
@@ -126,7 +126,7 @@ func (w *Writer) Run(ctx context.Context) error {
 	}
 }
 
-// serve works on one session until it breaks.
+// runSession opens a database session, and processes writes until the session fails or ctx is cancelled.
 func (w *Writer) serve(ctx context.Context, again bool) error {
 	session, err := w.store.Acquire(ctx, w.cfg.LockPatience)
 	if err != nil {
@@ -136,11 +136,11 @@ func (w *Writer) serve(ctx context.Context, again bool) error {
 	actions := w.noteEvent(recovery.SessionOpened, session)
 	confirming, cancel := context.WithTimeout(ctx, cycleTimeout)
 	defer cancel()
-	if err := session.Confirm(confirming); err != nil { // no client or peer may learn of what is not durable
+	if err := session.Confirm(confirming); err != nil { // No client or peer may learn of a commit that is not durable.
 		return err
 	}
 	defer w.noteEvent(recovery.SessionClosed, session)
-	if till := session.Till(); till.Sure && !w.opened { // a former process may have served with it
+	if till := session.Till(); till.Sure && !w.opened { // An earlier process may have served with this account.
 		w.offered = till.Name
 	}
 	if w.savedPins, err = session.KnownPins(confirming); err != nil {
@@ -151,8 +151,8 @@ func (w *Writer) serve(ctx context.Context, again bool) error {
 	if err := w.load(ctx); err != nil {
 		return err
 	}
-	session.Share() // after the tracker knows which database this is
-	w.settle()      // after readers see what is answered
+	session.Share() // Readers are admitted only after the tracker has this database's positions.
+	w.settle()      // A write is acknowledged only after readers can see it.
 	if err := w.enterState(ctx, w.ownLog, actions); err != nil {
 		return err
 	}
@@ -174,8 +174,7 @@ func (w *Writer) serve(ctx context.Context, again bool) error {
 	return nil
 }
 
-// load reads the positions from the session and the waiting entries from the inbox, and tells the tracker
-// both together.
+// reload reads the positions from the session and the waiting entries from the inbox, and publishes both together.
 func (w *Writer) load(ctx context.Context) error {
 	if err := checkPositions(w.session.Positions()); err != nil {
 		return err
@@ -195,7 +194,7 @@ func (w *Writer) load(ctx context.Context) error {
 	}
 	w.more = true
 	w.setMerging(false)
-	if err := w.refill(ctx); err != nil && !store.Busy(err) { // the next merge tries again
+	if err := w.refill(ctx); err != nil && !store.Busy(err) { // After a lock timeout, the next merge tries again.
 		return err
 	}
 	w.advance()
@@ -210,7 +209,7 @@ func (w *Writer) setOpen(open bool) {
 	w.open = open
 }
 
-// refuse answers the writes that are accepted and in no group.
+// refuseWrites fails all accepted writes that are not in a group yet.
 func (w *Writer) refuse() {
 	for w.drain(); w.current != nil; w.drain() {
 		w.current.refuse(region.ErrUnavailable)
@@ -218,7 +217,7 @@ func (w *Writer) refuse() {
 	}
 }
 
-// close refuses all that waits when the session ends.
+// stopAccepting refuses all pending and future writes and deliveries. It is called when a session ends.
 func (w *Writer) close() {
 	w.setOpen(false)
 	w.setMerging(false)
