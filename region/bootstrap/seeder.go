@@ -80,7 +80,8 @@ func (s *Seeder) Run(ctx context.Context) error {
 // so that peers waiting for a snapshot from this region can go first.
 func (s *Seeder) round(ctx context.Context, donors []string, pause time.Duration) {
 	for i, donor := range donors {
-		err := s.try(ctx, donor)
+		err := s.fetch(ctx, donor)
+		s.end(err)
 		if err == nil {
 			clear(s.logged)
 		}
@@ -101,13 +102,7 @@ func (s *Seeder) round(ctx context.Context, donors []string, pause time.Duration
 	s.tracker.PostponeSnapshot()
 }
 
-// try installs one donor's snapshot.
-func (s *Seeder) try(ctx context.Context, donor string) error {
-	err := s.fetch(ctx, donor)
-	s.end(err)
-	return err
-}
-
+// fetchAndInstall downloads donor's snapshot, and installs it as it arrives.
 func (s *Seeder) fetch(ctx context.Context, donor string) error {
 	stream, err := s.open(ctx, donor)
 	if err != nil {

@@ -180,9 +180,9 @@ func (c *Election) save(ctx context.Context, next region.Vote) {
 		return
 	}
 	c.cycle++
-	if is, was := next.Assignment, c.vote.Assignment; is != was && is != nil {
+	if a := next.Assignment; a != c.vote.Assignment && a != nil {
 		c.wanted = time.Time{}
-		c.cfg.Logger.Info("accepted an assignment of handle leaders", "version", is.Version, "leaders", is.String())
+		c.cfg.Logger.Info("accepted an assignment of handle leaders", "version", a.Version, "leaders", a.String())
 	}
 	c.accept(next.Assignment, false)
 	c.update(func() { c.vote = next })
@@ -200,6 +200,6 @@ func (c *Election) update(change func()) {
 // abandonBallot discards this process's ballot and proposal.
 func (c *Election) backOff() { c.ballot, c.proposal = region.Ballot{}, nil }
 
-// backOff delays this region's next ballot by a random time, so that another region's ballot can finish. Proposers that
+// delayNextBallot delays this region's next ballot by a random time, so that another region's ballot can finish. Proposers that
 // keep outbidding each other would never succeed.
 func (c *Election) yield() { c.retryAt = time.Now().Add(turnAfter + rand.N(turnAfter/2)) }

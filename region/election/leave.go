@@ -88,7 +88,7 @@ func (v *view) lacksMajority() bool {
 	return lacks(v.vote.Assignment)
 }
 
-// canLeaveQuorum reports whether leaving costs a no quorum: either the members that remain in world include a reachable
+// canLeaveQuorum reports whether assignment a can spare this region: either the members that remain in world include a reachable
 // majority, or they are too few to ever form one.
 func (v *view) spares(a *region.Assignment, world region.World) bool {
 	stays := func(name string) bool { return staysIn(world, name) }

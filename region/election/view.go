@@ -1,6 +1,7 @@
 package election
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -37,14 +38,7 @@ type set map[string]bool
 
 func (s set) has(name string) bool { return s[name] }
 
-func (s set) hasAll(other set) bool {
-	for name := range other {
-		if !s[name] {
-			return false
-		}
-	}
-	return true
-}
+func (s set) hasAll(other set) bool { return s.hasEach(slices.Collect(maps.Keys(other))) }
 
 func (s set) hasEach(names []string) bool {
 	return !slices.ContainsFunc(names, func(name string) bool { return !s[name] })

@@ -1,6 +1,7 @@
 package election
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -53,17 +54,10 @@ func (c *Election) accepts(v *view, a, next *region.Assignment) bool {
 		case is.Region == v.self:
 			all = c.resign(home, is) && all
 		default:
-			all = all && v.over(home, is, later(c.started, c.listed[is.Region]))
+			all = all && v.over(home, is, cmp.Or(c.listed[is.Region], c.started))
 		}
 	}
 	return all
-}
-
-func later(a, b time.Time) time.Time {
-	if a.After(b) {
-		return a
-	}
-	return b
 }
 
 func leaders(a *region.Assignment) map[string]region.Leader {

@@ -212,11 +212,11 @@ func (c *Election) observe(v *view) {
 		c.listed[name] = time.Now()
 	}
 	for name := range c.listed {
-		_, is := v.Peers[name]
-		if !is && !c.dropped[name] { // the peer was removed at some time since the last step, so assume the latest
+		_, listed := v.Peers[name]
+		if !listed && !c.dropped[name] { // the peer was removed at some time since the last step, so assume the latest
 			c.listed[name] = time.Now()
 		}
-		c.dropped[name] = !is
+		c.dropped[name] = !listed
 	}
 	maps.DeleteFunc(c.able, func(name string, _ time.Time) bool { return name != v.self && v.Peers[name].Instance == "" })
 }

@@ -143,8 +143,8 @@ func (h *Handles) askBy(ctx context.Context, r Forwarded, ways []string, owner s
 	outcome, err = away, errors.New("it has not reported recently")
 	for _, way := range ways {
 		reply, outcome, err = h.ask(ctx, r, way, owner)
-		answers := outcome == relayed || way == owner && reply.Status != 0
-		if answers || outcome == broken && !reads(r.Method) || ctx.Err() != nil {
+		responded := outcome == relayed || way == owner && reply.Status != 0
+		if responded || outcome == broken && !reads(r.Method) || ctx.Err() != nil {
 			break
 		}
 	}

@@ -15,7 +15,7 @@
 // the sequence it must follow. A Session may miss entries: its reader checks the sequence.
 //
 // Failure handling: the stream is a cache of the outbox. JetStream may lose any part of it;
-// Tail detects that, Recreate starts over, and peers see the new stream only after Offer, when
+// Tail detects that, Recreate starts over, and peers see the new stream only after Expose, when
 // it is refilled. The oldest entries are deleted at StreamBytes. A broken link or consumer ends
 // the Session; the Peer reconnects forever. Reports may be dropped: the next one replaces them.
 //
