@@ -71,7 +71,7 @@ func TestApplier_GoesOnWhereItsDatabaseIs(t *testing.T) {
 	w.awaitAll(t)
 	eventually(t, "all is acknowledged", func() bool { return w.value(t, "applier_consumer_pending") == 0 })
 	stop()
-	// The database was restored: what JetStream was told means nothing.
+	// The database was restored: what was acknowledged to JetStream means nothing.
 	w.sink.restore(w.us.after(99, 1)[0])
 	w.publish(t, 10)
 	w.read(t, nil)
@@ -112,7 +112,7 @@ func TestApplier_ReadsFromTheLogWhatTheStreamSkips(t *testing.T) {
 	w.read(t, nil)
 	w.awaitAll(t)
 	if gaps := w.usHTTP.gapsAsked(); len(gaps) != 1 {
-		t.Errorf("us was told of gaps %v, want one", gaps)
+		t.Errorf("us was notified of gaps %v, want one", gaps)
 	}
 	if n := w.value(t, "applier_gaps_total"); n != 2 {
 		t.Errorf("%v gaps before the log was read, want 2", n)
@@ -215,7 +215,7 @@ func records(entries []region.Entry) (out []region.Record) {
 	return out
 }
 
-// Whatever the stream says, the origin's own record decides.
+// Whatever the stream says, the origin's own record counts.
 func TestApplier_StreamContradictsTheLog(t *testing.T) {
 	w := newWorld(t, time.Millisecond)
 	w.publish(t, 20)
@@ -227,7 +227,7 @@ func TestApplier_StreamContradictsTheLog(t *testing.T) {
 	w.us.commit(1)
 	w.awaitAll(t)
 	if gaps := w.usHTTP.gapsAsked(); !slices.Contains(gaps, 21) {
-		t.Errorf("us was not told of entry 21: %v", gaps)
+		t.Errorf("us was not notified of entry 21: %v", gaps)
 	}
 	if n := w.value(t, "applier_stopped", "fork"); n != 0 {
 		t.Error("the log counts as stopped")

@@ -20,7 +20,7 @@ import (
 const while = 2 * time.Second
 
 // Whatever keeps us's stream from being read, entries come, from us's own log, soon, at
-// the first pause and at the tenth; us is not told to check its stream.
+// the first pause and at the tenth; us is not asked to check its stream.
 func TestApplier_DoesWithoutAStream(t *testing.T) {
 	for name, harm := range map[string]func(t *testing.T, w *world){
 		"missing": func(t *testing.T, w *world) {
@@ -59,10 +59,10 @@ func TestApplier_DoesWithoutAStream(t *testing.T) {
 			w.us.commit(1)
 			w.awaitWithin(t, while)
 			if gaps := w.usHTTP.gapsAsked(); len(gaps) > 0 {
-				t.Errorf("us was told of gaps %v", gaps)
+				t.Errorf("us was notified of gaps %v", gaps)
 			}
 			if n := strings.Count(w.logged.String(), "reconnecting"); n > 3 {
-				t.Errorf("that is told %d times:\n%s", n, w.logged)
+				t.Errorf("that is logged %d times:\n%s", n, w.logged)
 			}
 		})
 	}
@@ -136,7 +136,7 @@ func TestApplier_ReadsFromTheLogWhatTheStreamKeepsBack(t *testing.T) {
 	w.read(t, nil)
 	w.awaitAll(t)
 	if gaps := w.usHTTP.gapsAsked(); len(gaps) != 1 || gaps[0] != 100 {
-		t.Errorf("us was told of gaps %v, want one at 100", gaps)
+		t.Errorf("us was notified of gaps %v, want one at 100", gaps)
 	}
 	if n := w.value(t, "applier_resets_total", "stalled"); n != 2 {
 		t.Errorf("%v stalls before the log was read, want 2", n)

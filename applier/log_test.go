@@ -58,7 +58,7 @@ func (h *history) after(seq uint64, n int) []region.Entry {
 	return h.entries[seq:min(int(seq)+n, len(h.entries))]
 }
 
-// logServer answers GET /log from histories, a hundred entries a page.
+// logServer serves GET /log from histories, a hundred entries a page.
 type logServer struct {
 	*httptest.Server
 
@@ -69,7 +69,7 @@ type logServer struct {
 	gaps  []uint64 // entries that were asked for with gap=1
 	early uint64   // how many entries too early a page begins
 	spoil func(seq uint64, payload []byte) []byte
-	stall func(log crdt.Origin) // before it answers
+	stall func(log crdt.Origin) // before it responds
 }
 
 func newLogServer(t testing.TB, logs ...*history) *logServer {

@@ -142,14 +142,14 @@ func TestRelay_ServesASilentRegionsLog(t *testing.T) {
 	w.publish(t, 50)
 	w.awaitAll(t)
 	if gaps := holder.gapsAsked(); len(gaps) != 0 {
-		t.Errorf("ap was told of gaps %v in a stream that is not its own", gaps)
+		t.Errorf("ap was notified of gaps %v in a stream that is not its own", gaps)
 	}
 	if problems, err := testutil.GatherAndLint(r.reg); err != nil || len(problems) > 0 {
 		t.Errorf("metrics: %v, %v", problems, err)
 	}
 }
 
-// A region that was never heard of is silent too. With the relay off it is left out.
+// A region that has never reported is unreachable too. With the relay off it is left out.
 func TestRelay_LogThatWasNeverRead(t *testing.T) {
 	for name, after := range map[string]time.Duration{"on": time.Millisecond, "off": 0} {
 		t.Run(name, func(t *testing.T) {
@@ -319,7 +319,7 @@ func TestRelay_StopsAtADamagedEntry(t *testing.T) {
 	eventually(t, "no alert", func() bool { return r.stopped(t) == 0 })
 }
 
-// A holder that does not answer costs no other log anything.
+// A holder that does not respond costs no other log anything.
 func TestRelay_AHolderThatHangs(t *testing.T) {
 	hangs, answers := newLogServer(t), newLogServer(t, filled(ap, 550), filled(crdt.Origin{Region: "eu", Epoch: 1}, 550))
 	release := make(chan struct{})

@@ -23,7 +23,7 @@ type sink struct {
 	failOn func(call int) bool // such a call stores half and fails
 	// shared: more than one delivers, and what is stored already is dropped.
 	shared bool
-	// tracker, if set, is told what is stored. Then more than one delivers too.
+	// tracker, if set, is notified of what is stored. Then more than one delivers too.
 	tracker *position.Tracker
 }
 

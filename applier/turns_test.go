@@ -38,7 +38,7 @@ func TestTurns_GoRound(t *testing.T) {
 	}
 }
 
-// A log that is being read, or that rests, is not due.
+// A log that is being read, or that is backing off, is not due.
 func TestTurns_OneAtATimeAndNotBeforeItIsDue(t *testing.T) {
 	a, now, logs := wanted("a"), time.Now(), turns{}
 	due := now.Add(time.Second)
@@ -55,14 +55,14 @@ func TestTurns_OneAtATimeAndNotBeforeItIsDue(t *testing.T) {
 	take(due, true)
 }
 
-// What is no longer wanted is forgotten, but not while it is read, or rests.
+// What is no longer wanted is pruned, but not while it is read, or is backing off.
 func TestTurns_Forget(t *testing.T) {
 	a, now, logs := wanted("a"), time.Now(), turns{}
 	due := now.Add(time.Second)
 	forget := func(wanted []position.Wanted, at time.Time, want int) {
 		t.Helper()
 		if got := logs.forget(wanted, at); len(got) != want {
-			t.Errorf("forgotten: %v, want %d", got, want)
+			t.Errorf("pruned: %v, want %d", got, want)
 		}
 	}
 	logs.take(a, now)

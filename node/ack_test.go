@@ -9,7 +9,7 @@ import (
 	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 )
 
-// X-Ack: peer and all answer once one, or every, peer has the write in its database.
+// X-Ack: peer and all respond once one, or every, peer has the write in its database.
 func TestAck_AnswersOnceStored(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{})
@@ -18,13 +18,13 @@ func TestAck_AnswersOnceStored(t *testing.T) {
 		for ack, want := range map[string]int{"peer": 1, "all": 2} {
 			w.OK(t, "us", "POST", "/counter/a/incr", "", "X-Ack", ack, "Prefer", "wait=10")
 			if got := storedAt(t, w); got < want {
-				t.Errorf("X-Ack: %s was answered when %d peers had stored it", ack, got)
+				t.Errorf("X-Ack: %s was acknowledged when %d peers had stored it", ack, got)
 			}
 		}
 	}
 }
 
-// Without the peers there is no such answer, only that the write stands (I1). It
+// Without the peers there is no such response, only that the write took effect (I1). It
 // reaches them after the heal.
 func TestAck_CutLinkIsNotAcknowledged(t *testing.T) {
 	t.Parallel()

@@ -71,7 +71,7 @@ func refuseBesideOthers(t *testing.T, w *regiontest.World) {
 	w.WaitConverged(t)
 	for _, name := range w.Names() {
 		if n, text := counter(t, w, name, "beside"), w.OK(t, name, "GET", "/text/beside", "").Field("text"); n != each || len(text) != each {
-			t.Errorf("%s counts %d and has %d letters, want %d", name, n, len(text), each)
+			t.Errorf("%s counts %d and has %d characters, want %d", name, n, len(text), each)
 		}
 		balanced(t, w, name)
 	}

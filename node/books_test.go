@@ -44,7 +44,7 @@ func outcomeOf(a regiontest.Answer, err error) outcome {
 	}
 }
 
-// books remember what clients were told of their writes, to be compared with what
+// clientLedger records the responses that clients got to their writes, to be compared with what
 // the regions show in the end (I9).
 type books struct {
 	mu       sync.Mutex
@@ -73,7 +73,7 @@ func newBooks() *books {
 	return &books{counters: map[string]*bounds{}, events: map[string]*bounds{}}
 }
 
-// send sends a write to a region and books its outcome, which it returns.
+// send sends a write to a region and records its outcome, which it returns.
 func (b *books) send(t testing.TB, w *regiontest.World, name string, x write) outcome {
 	a, err := w.Try(t, name, x.method, x.path, x.body)
 	if err == nil {
@@ -110,10 +110,10 @@ func incr(key string) write {
 	return write{method: "POST", path: "/counter/" + key + "/incr", class: "counter", counter: key, by: 1}
 }
 
-// check compares the books with every region, once all of them have converged.
+// check compares the ledger with every region, once all of them have converged.
 func (b *books) check(t testing.TB, w *regiontest.World) {
 	t.Helper()
-	t.Logf("writes acknowledged %d, refused %d, unanswered %d", b.told[done], b.told[refused], b.told[unknown])
+	t.Logf("writes acknowledged %d, refused %d, without a response %d", b.told[done], b.told[refused], b.told[unknown])
 	for _, name := range w.Names() {
 		w.WaitReady(t, name) // one whose writer stood still asks its peers again
 		for key, want := range b.counters {
@@ -185,7 +185,7 @@ func background(t testing.TB, loops ...func(context.Context)) (stop func()) {
 	return stop
 }
 
-// shows describes what is wrong if a region's answer does not have a field's value.
+// shows describes what is wrong if a region's response does not have a field's value.
 func shows(t testing.TB, w *regiontest.World, name, path, field, want string) string {
 	t.Helper()
 	if a := w.Do(t, name, "GET", path, ""); a.Status != 200 || a.Field(field) != want {

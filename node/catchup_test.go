@@ -114,7 +114,7 @@ func watchLag(t *testing.T, w *regiontest.World, name, log string) []sample {
 	regiontest.Eventually(t, regiontest.Patience, func() string {
 		lag := w.Status(t, name).Lag[log]
 		if lag.Writes == 0 && len(course) == 0 {
-			return name + " has not heard what it lacks"
+			return name + " has not learned what it lacks"
 		}
 		if lag.Writes == backlogEvents {
 			course = course[:0]
@@ -136,7 +136,7 @@ func checkForecast(t *testing.T, course []sample) {
 	for _, s := range course[half:] {
 		left := end.Sub(s.at).Seconds()
 		switch {
-		case s.left < 0 && left < 1: // so fast that there was nothing to tell it from
+		case s.left < 0 && left < 1: // so fast that there was nothing to estimate it from
 			return
 		case s.left < left/3-2 || s.left > 3*left+2:
 			t.Errorf("with %d events missing %.1f s were said to be left, and it took %.1f", s.writes, s.left, left)

@@ -20,8 +20,8 @@ func TestCausal_PairIsNeverSeenInverted(t *testing.T) {
 	}
 }
 
-// The same without the causal wait: it is what keeps the order. What eu removed stays
-// removed, though ap hears of that before it hears of the add (I7).
+// The same without the causal wait: it is what keeps the order. What eu removed remains
+// removed, though ap learns of that before it learns of the add (I7).
 func TestCausal_PairIsSeenInvertedWithoutTheWait(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Change: func(c *node.Config) {

@@ -12,7 +12,7 @@ import (
 	"github.com/pangea-db/pangea/node"
 )
 
-// The clock of us is an hour ahead for a moment, as after a bad answer of an NTP server, and is
+// The clock of us is an hour ahead for a moment, as after a bad response of an NTP server, and is
 // then right again. Nothing is left of that: of two writes that do not know of each other, the
 // later one wins.
 func TestClock_ThatWasAheadDecidesNothing(t *testing.T) {
@@ -44,7 +44,7 @@ func TestClock_ThatWasAheadDecidesNothing(t *testing.T) {
 	for _, name := range []string{"us", "eu"} {
 		w.OK(t, name, "PUT", "/profile/p", fmt.Sprintf("%q", name))
 		w.OK(t, name, "PATCH", "/prefs/p", fmt.Sprintf(`{"f":%q}`, name))
-		time.Sleep(time.Second) // the most that a clock may decide once it is right
+		time.Sleep(time.Second) // the most that a clock may affect once it is right
 	}
 	w.HealAll(t)
 	w.WaitConverged(t)

@@ -57,7 +57,7 @@ func TestCluster_LosesServersAndNothingElse(t *testing.T) {
 	})
 }
 
-// The cluster tells its clients where its servers are. A peer that went there would not
+// The cluster announces to its clients where its servers are. A peer that went there would not
 // notice that its link is cut.
 func TestCluster_ACutLinkIsNotBypassed(t *testing.T) {
 	t.Parallel()
@@ -173,7 +173,7 @@ func (c *clusterWorld) waitSeen(t *testing.T) {
 	}
 }
 
-// check has the clients pause, and compares what they were told with every region, and
+// check has the clients pause, and compares their responses with every region, and
 // the outbox with the stream. Then they go on.
 func (c *clusterWorld) check(t *testing.T) {
 	t.Helper()

@@ -22,7 +22,7 @@ func TestConflicts_ArePagedAndRestored(t *testing.T) {
 		path := fmt.Sprintf("/profile/%d", n)
 		w.OK(t, "us", "PUT", path, lost)
 		time.Sleep(2 * time.Millisecond)   // in which the same stamp ends
-		w.OK(t, "eu", "PUT", path, `"eu"`) // later, and it has not heard of the first
+		w.OK(t, "eu", "PUT", path, `"eu"`) // later, and it has not learned of the first
 	}
 	w.OK(t, "us", "PATCH", "/prefs/p", `{"raced":"us","kept":1}`)
 	time.Sleep(2 * time.Millisecond)

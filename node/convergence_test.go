@@ -17,7 +17,7 @@ import (
 // Random writes of every class in every region, while links are cut and healed,
 // regions go and come back and entries are delivered again: in the end all regions
 // hold the same (I7), no acknowledged write is missing, none counts twice (I1, I5),
-// and the books balance (I9). PANGEA_SEED repeats the choices of a run.
+// and the ledger balances (I9). PANGEA_SEED repeats the choices of a run.
 func TestWorld_ConvergesAfterAnyFaults(t *testing.T) {
 	t.Parallel()
 	seed := seed(t)

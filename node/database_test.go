@@ -60,7 +60,7 @@ func TestDatabase_OutagesLoseNothing(t *testing.T) {
 	b.check(t, w)
 }
 
-// unavailable describes an answer of us that is not a quick 503.
+// unavailable describes a response of us that is not a quick 503.
 func unavailable(t *testing.T, w *regiontest.World, method, path, body string) string {
 	begin := time.Now()
 	a := w.Do(t, "us", method, path, body)
@@ -71,7 +71,7 @@ func unavailable(t *testing.T, w *regiontest.World, method, path, body string) s
 }
 
 // A commit of us waits for a standby that is away, and somebody ends its connection: the database shows
-// it from then on. Neither clients nor peers hear of it before the standby has it (I1).
+// it from then on. Neither clients nor peers learn of it before the standby has it (I1).
 func TestDatabase_ACommitThatNoStandbyHasIsToldToNobody(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{OwnPostgres: "us"})

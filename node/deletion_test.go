@@ -76,7 +76,7 @@ func writeIfItExists(t *testing.T, w *regiontest.World) {
 		named := []string{"If-Match", "*", "Idempotency-Key", "match-" + r.name}
 		r.write(2, named...)
 		r.delete("If-Match", "*")
-		r.write(2, named...) // a repeat gets the first answer
+		r.write(2, named...) // a repeat gets the first response
 		r.wantProblem(r.try(3, "If-Match", "*"), 412, "gone")
 		r.wantProblem(w.Do(t, "us", "DELETE", r.path(), "", "If-Match", "*"), 412, "gone")
 		byLine := r.lines("/batch", r.lineOf(3, `,"if_match":"*"`))
@@ -123,7 +123,7 @@ func deleteAndRestart(t *testing.T, w *regiontest.World) {
 }
 
 // While us and eu are cut off from each other, us deletes three records of each class. eu, later, changes "raced", deletes and
-// fills "cart" as us has, and writes "login", of which us has never heard.
+// fills "cart" as us has, and writes "login", of which us has never learned.
 func TestDeletion_AgainstWritesAcrossACut(t *testing.T) {
 	t.Parallel()
 	w := deletingWorld(t, regiontest.Options{Regions: []string{"us", "eu"}})

@@ -17,7 +17,7 @@ import (
 const databaseDisk = 256 << 20
 
 // The disk of us's database is full: writes there get a quick 503, reads go on, the
-// other regions serve on and decide about its handles, and when there is room us resumes by itself. Nothing that was
+// other regions serve on and own its handles, and when there is disk space us resumes by itself. Nothing that was
 // acknowledged is lost (I1).
 func TestDisk_AFullDatabaseRefusesWritesOnly(t *testing.T) {
 	t.Parallel()
@@ -104,7 +104,7 @@ func TestDisk_AFullLogOfTheDatabaseLosesNothing(t *testing.T) {
 }
 
 // The disk of us's stream is full: us takes writes as ever, its peers get them, and when
-// there is room the stream is whole again.
+// there is disk space the stream is whole again.
 func TestDisk_AFullStreamHoldsNobodyUp(t *testing.T) {
 	t.Parallel()
 	disk := newDisk(t, 64<<20)
@@ -195,7 +195,7 @@ func exhaust(t *testing.T, w *regiontest.World, name string) {
 	_, _ = db.ExecContext(t.Context(), "select pg_logical_emit_message(false, 'x', repeat('x', 1 << 20))")
 }
 
-// serves describes an answer that is not 200.
+// serves describes a response that is not 200.
 func serves(t *testing.T, w *regiontest.World, name, path string) string {
 	if a := w.Do(t, name, "GET", path, ""); a.Status != 200 {
 		return fmt.Sprintf("%s at %s: %d %s", path, name, a.Status, a.Body)

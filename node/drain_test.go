@@ -15,7 +15,7 @@ import (
 	"github.com/pangea-db/pangea/router"
 )
 
-// ap was taken out of topology.yaml, and its name is in every answer. The clients of us, who send
+// ap was taken out of topology.yaml, and its name is in every response. The clients of us, who send
 // no vector themselves, do not notice that us is drained.
 func TestDrain_AfterARegionWasRemoved(t *testing.T) {
 	t.Parallel()
@@ -78,7 +78,7 @@ func routeWith(t *testing.T, topo *topology.Topology, log *slog.Logger) string {
 	return "http://" + ln.Addr().String()
 }
 
-// post fails the test unless the request is answered well, and by that region.
+// post fails the test unless the request succeeds, and by that region.
 func post(t *testing.T, url, by string) {
 	t.Helper()
 	req, err := http.NewRequestWithContext(t.Context(), http.MethodPost, url, nil)

@@ -14,7 +14,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// hasty makes a region forget entries and idempotency keys after a few seconds.
+// hasty makes a region purge entries and idempotency keys after a few seconds.
 func hasty(c *node.Config) {
 	c.KeepEvery = 100 * time.Millisecond
 	limit(c, func(r *topology.Retention) { r.LogAge, r.Idempotency = 5*time.Second, 2*time.Second })
@@ -59,7 +59,7 @@ func wantMarks(t *testing.T, w *regiontest.World, in ...string) {
 	}
 }
 
-// An erasure waits for a region that is cut off, takes what that has written meanwhile, and is done when no table, file or answer
+// An erasure waits for a region that is cut off, takes what that has written meanwhile, and is done when no table, file or response
 // has the person (I17). A copy from before loses the person again, and its conflicts.
 func TestErasure_LeavesNothing(t *testing.T) {
 	t.Parallel()
@@ -159,7 +159,7 @@ func wantOthers(t *testing.T, w *regiontest.World) {
 	}
 }
 
-// A pinned prefix is erased at its home, and does not leave it with the order (I11). An answer that is kept holds the erasure up.
+// A pinned prefix is erased at its home, and does not leave it with the order (I11). A response that is kept holds the erasure up.
 func TestErasure_OfPinnedKeys(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Pins: pinnedToEU(), Change: func(c *node.Config) {
@@ -178,7 +178,7 @@ func TestErasure_OfPinnedKeys(t *testing.T) {
 	}
 	subject := `{"prefixes":["gdpr:` + mark + `/"]}`
 	if a := w.Do(t, "us", "POST", "/erasures", subject); a.Status != 421 || a.Field("home") != "eu" {
-		t.Errorf("us answers %d %s", a.Status, a.Body)
+		t.Errorf("us responds with %d %s", a.Status, a.Body)
 	}
 	w.Exec(t, "us", w.Database("us"), `insert into conflicts (class, key, reason, lost_value, lost_stamp, lost_origin, lost_seq, lost_ordinal, won_stamp, won_origin, won_seq, won_ordinal)
 		select 'handle', name, 'concurrent', lost, 1, 'us', 1, 0, 2, 'eu', 1, 0 from (values ('a', 'gdpr:ada'), ('gdpr:ada/b', 'x'), ('c', 'other')) c(name, lost)`)

@@ -61,7 +61,7 @@ func setAndTakeBack(t *testing.T, w *regiontest.World) {
 	for _, r := range records {
 		set, kept := r.write(1, "X-Expires", "2100-01-02T05:04:05.678+02:00"), r.write(2, "Prefer", "return=minimal")
 		if !sameEnd(set.Header.Get("X-Expires"), end) || !sameEnd(kept.Header.Get("X-Expires"), end) {
-			t.Errorf("%s: writes are answered with %v and %v", r, set.Header, kept.Header)
+			t.Errorf("%s: writes return %v and %v", r, set.Header, kept.Header)
 		}
 	}
 	w.WaitConverged(t)
@@ -202,7 +202,7 @@ func TestExpiry_AnExtensionAcrossACutIsNotLost(t *testing.T) {
 	}
 }
 
-// extendAcrossACut returns records that end at us after life. If the machine is too slow to extend them by then, it gives others
+// extendAcrossACut returns records that expire at us after ttl. If the machine is too slow to extend them by then, it gives others
 // more time.
 func extendAcrossACut(t *testing.T, w *regiontest.World, life time.Duration, later string) []record {
 	end, records := time.Now().Add(life), recordsOf(t, w, "us", "for-"+life.String())

@@ -90,7 +90,7 @@ func (w *watcher) until(want string) {
 	}
 }
 
-// A watcher is told of every change, in whichever region it resumes (I19).
+// A watcher is notified of every change, in whichever region it resumes (I19).
 func TestFeed_TellsEveryChange(t *testing.T) {
 	t.Parallel()
 	w := deletingWorld(t, regiontest.Options{RelayAfter: 500 * time.Millisecond, Pins: pinnedToEU(), Change: func(c *node.Config) {
@@ -130,7 +130,7 @@ func resumeAfterALoss(t *testing.T, w *regiontest.World) {
 	moved.want("start")
 }
 
-// tellEachClass reads each record as soon as it is told, and allows no wait.
+// reportsEachClass reads each record as soon as it is reported, and allows no wait.
 func tellEachClass(t *testing.T, w *regiontest.World) {
 	live := watch(t, w.URL("us", "/changes?prefix=own:&prefix=each:")).want("start")
 	begun := live.id
@@ -154,7 +154,7 @@ func tellEachClass(t *testing.T, w *regiontest.World) {
 		told = append(told, write[1]+" each:1")
 		list := w.OK(t, "us", "GET", "/"+write[1]+"?prefix=each:", "", "X-Min-Version-Vector", live.id, "Prefer", "wait=0")
 		if !strings.Contains(list.Body, `"each:1"`) {
-			t.Errorf("%s was told at %s, and us lists %s", write[1], live.id, list.Body)
+			t.Errorf("%s was reported at %s, and us lists %s", write[1], live.id, list.Body)
 		}
 	}
 	again := watch(t, w.URL("ap", "/changes?prefix=each:&after=us=999999"), "Last-Event-ID", begun)
@@ -172,7 +172,7 @@ func tellDeletions(t *testing.T, w *regiontest.World) {
 		t.Helper()
 		live.want("profile "+key, "profile "+key)
 		if a := w.Do(t, "eu", "GET", "/profile/"+url.PathEscape(key), "", "X-Min-Version-Vector", live.id); a.Status != http.StatusNotFound {
-			t.Errorf("%s was told twice, and is %d %s", key, a.Status, a.Body)
+			t.Errorf("%s was reported twice, and is %d %s", key, a.Status, a.Body)
 		}
 	}
 	w.OK(t, "us", "PUT", "/profile/mortal:deleted", "1")
@@ -215,7 +215,7 @@ func tellRelayed(t *testing.T, w *regiontest.World) {
 	live.want("counter relayed")
 }
 
-// followTheRouter keeps one connection while its region stops and comes back. A feed with pinned keys stays in us.
+// followTheRouter keeps one connection while its region stops and comes back. A feed with pinned keys remains in us.
 func followTheRouter(t *testing.T, w *regiontest.World, router string) {
 	live := watch(t, router+"/changes?prefix=routed").want("start")
 	pinned, direct := watch(t, router+"/changes?prefix=gdpr:1").want("start"), watch(t, w.URL("us", "/changes?prefix=none")).want("start")

@@ -48,7 +48,7 @@ func TestLogs_FollowOneWriteThroughTheWorld(t *testing.T) {
 	}
 }
 
-// The password of the database is in no line, also of an outage, and in no answer.
+// The password of the database is in no line, also of an outage, and in no response.
 func TestLogs_NeverShowThePassword(t *testing.T) {
 	t.Parallel()
 	j := &logtest.Log{}

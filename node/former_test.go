@@ -16,7 +16,7 @@ const (
 		update log_head set epoch = 40000001, seq = 0, ordinal = 0, checksum = decode(repeat('00', 16), 'hex')`
 )
 
-// After a thousand restarts while a peer was away, an answer's vector still fits a header, and a
+// After a thousand restarts while a peer was away, a response's vector still fits a header, and a
 // client who takes it to another region sees no less there.
 func TestVector_IsShortAfterAThousandRestarts(t *testing.T) {
 	t.Parallel()
@@ -32,7 +32,7 @@ func TestVector_IsShortAfterAThousandRestarts(t *testing.T) {
 	for range 2 {
 		written := w.OK(t, "us", "PUT", "/profile/a", "2")
 		if v := written.Header.Get("X-Version-Vector"); len(v) > 100 || !strings.Contains(v, "us=40000001.") || v != written.Field("version_vector") {
-			t.Errorf("a write at us is answered with a vector of %d bytes: %.200s", len(v), v)
+			t.Errorf("a write at us returns a vector of %d bytes: %.200s", len(v), v)
 		}
 		read := w.OK(t, "eu", "GET", "/profile/a", "", "X-Min-Version-Vector", written.Header.Get("X-Version-Vector"), "Prefer", "wait=30")
 		if v := read.Header.Get("X-Version-Vector"); read.Field("value") != "2" || len(v) > 100 {

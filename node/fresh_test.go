@@ -34,12 +34,12 @@ func TestFresh_RestartedRegionServesNothingStale(t *testing.T) {
 			return ""
 		})
 		if got := first.Field("value"); got != want {
-			t.Errorf("the first answer of eu is %s, want %s", got, want)
+			t.Errorf("the first response of eu is %s, want %s", got, want)
 		}
 	}
 }
 
-// A region that hears of nobody waits for as long as a peer may be silent, then
+// A region that reaches no peer waits for as long as a peer may be silent, then
 // serves and says that it is alone (I13).
 func TestFresh_RegionWithoutPeersServesIsolated(t *testing.T) {
 	t.Parallel()
@@ -83,7 +83,7 @@ func TestFresh_WorldStartsTogether(t *testing.T) {
 	}
 }
 
-// The same without the guard: it is what keeps the stale answers back. The region loses
+// The same without the guard: it is what keeps the stale responses back. The region loses
 // nothing by it, and counts nothing twice (I5, I7).
 func TestFresh_RestartedRegionServesStaleWithoutTheGuard(t *testing.T) {
 	t.Parallel()
@@ -107,7 +107,7 @@ func TestFresh_RestartedRegionServesStaleWithoutTheGuard(t *testing.T) {
 		if a := w.Do(t, "eu", "GET", "/counter/a", ""); a.Status != 200 {
 			return a.Body
 		} else if got := a.Field("value"); got != "1" {
-			t.Errorf("the first answer of eu is %s: it was no stale one, and this test shows nothing", got)
+			t.Errorf("the first response of eu is %s: it was no stale one, and this test shows nothing", got)
 		}
 		return ""
 	})

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// The rate is that of the last measurements, and tells when a limit is reached.
+// The rate is that of the last measurements, and predicts when a limit is reached.
 func TestGrowth_ForecastsFromTheLastMeasurements(t *testing.T) {
 	g, at := growth{}, time.Unix(0, 0)
 	add := func(size int64) float64 {

@@ -17,8 +17,8 @@ import (
 )
 
 // Clients of all regions claim, release and read a few handles at once while links
-// are cut, so that answers are lost. What they were told fits one order of events for
-// each handle (I10); a question without an answer may take effect at any time, or never.
+// are cut, so that responses are lost. What they received fits one order of events for
+// each handle (I10); a question without a response may take effect at any time, or never.
 func TestHandles_HistoriesAreLinearizable(t *testing.T) {
 	t.Parallel()
 	seed := seed(t)
@@ -64,7 +64,7 @@ type question struct {
 	name string
 }
 
-// history is what clients asked and what they were told.
+// history is what clients asked and their responses.
 type history struct {
 	world *regiontest.World
 	begin time.Time
@@ -72,7 +72,7 @@ type history struct {
 	mu   sync.Mutex
 	ops  map[string][]porcupine.Operation // by handle
 	all  int
-	lost int // answers
+	lost int // responses
 }
 
 // ask sends a question to a region.
@@ -96,7 +96,7 @@ func (h *history) ask(t *testing.T, name string, client int, q question) {
 	defer h.mu.Unlock()
 	switch {
 	case a.Status == 503, q.Kind == linear.Read && op.Output == linear.Answer{}:
-		return // nothing was asked, or nothing was told
+		return // nothing was asked, or nothing was returned
 	case op.Output == linear.Answer{}:
 		h.lost++
 	}
@@ -106,7 +106,7 @@ func (h *history) ask(t *testing.T, name string, client int, q question) {
 
 func (h *history) check(t *testing.T) {
 	t.Helper()
-	t.Logf("%d questions, %d without an answer", h.all, h.lost)
+	t.Logf("%d questions, %d without a response", h.all, h.lost)
 	if h.all < 100 || h.lost == 0 {
 		t.Error("too little happened to show anything")
 	}
@@ -122,8 +122,8 @@ func (h *history) check(t *testing.T) {
 	}
 }
 
-// us is cut off from the others, and does not know it yet. What it decides now may be gone with it, and another region
-// may decide meanwhile: so nobody is told of it (I10).
+// us is cut off from the others, and does not know it yet. What it commits now may be gone with it, and another region
+// may lead meanwhile: so nobody is notified of it (I10).
 func TestHandles_AreDecidedByAMajority(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{})
@@ -149,7 +149,7 @@ func TestHandles_AreDecidedByAMajority(t *testing.T) {
 }
 
 // The database of us is replaced by an older copy while us runs. Whoever asks in the meantime is not
-// told that a handle is free which has been given away (I10).
+// informed that a handle is free which has been given away (I10).
 func TestHandles_AreNotFreeWhileTheDatabaseIsReplaced(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{OwnPostgres: "us"})
@@ -160,7 +160,7 @@ func TestHandles_AreNotFreeWhileTheDatabaseIsReplaced(t *testing.T) {
 	if a := w.Do(t, "us", "PUT", handle, `{"claimant":"ada"}`); a.Status != 201 {
 		t.Fatalf("%d %s", a.Status, a.Body)
 	}
-	w.OK(t, "us", "POST", "/counter/a/incr", "", "X-Ack", "peer", "Prefer", "wait=10") // the claim may be in the log of an heir
+	w.OK(t, "us", "POST", "/counter/a/incr", "", "X-Ack", "peer", "Prefer", "wait=10") // the claim may be in the log of a successor
 	var clients []func(context.Context)
 	for _, query := range []string{"", "?consistency=eventual"} {
 		clients = append(clients, func(ctx context.Context) {
@@ -176,7 +176,7 @@ func TestHandles_AreNotFreeWhileTheDatabaseIsReplaced(t *testing.T) {
 	regiontest.Eventually(t, regiontest.Patience, func() string {
 		a, err := w.Try(t, "us", "GET", handle, "")
 		if epoch := w.Status(t, "us").Epoch; err != nil || a.Status != 200 || epoch == 1 {
-			return fmt.Sprintf("in epoch %d the answer is %d %s, %v", epoch, a.Status, a.Body, err)
+			return fmt.Sprintf("in epoch %d the response is %d %s, %v", epoch, a.Status, a.Body, err)
 		}
 		return ""
 	})

@@ -119,7 +119,7 @@ func streamLeader(t testing.TB, w *regiontest.World, name string) (leader string
 	onStream(t, w, name, func(ctx context.Context, js jetstream.JetStream) error {
 		s, err := js.Stream(ctx, "LOG_"+name)
 		if err != nil {
-			return nil // nobody answers for it
+			return nil // nobody responds for it
 		}
 		cluster := s.CachedInfo().Cluster
 		leader = cluster.Leader

@@ -10,7 +10,7 @@ import (
 )
 
 // eu has seen what ap wrote, and us has not, when eu writes. Then eu and ap lose all they
-// had: what the entry of eu rests on is lost for good. us does not wait for it for ever, and
+// had: what the entry of eu depends on is lost for good. us does not wait for it for ever, and
 // neither does eu with its handles.
 func TestLost_NobodyWaitsForWhatIsLostForGood(t *testing.T) {
 	t.Parallel()
@@ -28,7 +28,7 @@ func TestLost_NobodyWaitsForWhatIsLostForGood(t *testing.T) {
 	w.RemoveStream(t, "ap")
 	w.HealAll(t)
 	if got := counter(t, w, "us", "b"); got != 0 {
-		t.Errorf("us shows what rests on what it has not seen: %d", got)
+		t.Errorf("us shows what depends on what it has not seen: %d", got)
 	}
 	w.Start(t, "eu")
 	w.Start(t, "ap")
@@ -40,7 +40,7 @@ func TestLost_NobodyWaitsForWhatIsLostForGood(t *testing.T) {
 }
 
 // eu has seen the first entry of us, and ap has not, when eu writes. Then us and eu lose all
-// they had. Nobody stores anything of the log of us, but ap has what rests on it: us must not
+// they had. Nobody stores anything of the log of us, but ap has what depends on it: us must not
 // give that name to another entry, which ap would take for the one that it waits for.
 func TestLost_TheNameOfALogOfWhichNobodyStoresAnything(t *testing.T) {
 	t.Parallel()
@@ -55,7 +55,7 @@ func TestLost_TheNameOfALogOfWhichNobodyStoresAnything(t *testing.T) {
 	w.RemoveStream(t, "us")
 	w.HealAll(t)
 	if got := counter(t, w, "ap", "b"); got != 0 {
-		t.Errorf("ap shows what rests on what it has not seen: %d", got)
+		t.Errorf("ap shows what depends on what it has not seen: %d", got)
 	}
 	w.Start(t, "us")
 	w.Start(t, "eu")
@@ -70,7 +70,7 @@ func TestLost_TheNameOfALogOfWhichNobodyStoresAnything(t *testing.T) {
 }
 
 // The first entry of us is lost for good, and eu has edited a text after it had seen that. A region that comes back empty gets
-// the text nevertheless, and a client that has seen what is lost is told to read again.
+// the text nevertheless, and a client that has seen what is lost is asked to read again.
 func TestLost_TextsGoOnWithoutWhatIsLost(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{})

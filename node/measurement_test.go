@@ -33,7 +33,7 @@ func at(name string, ofUs, ofEu uint64) position.PeerState {
 	}
 }
 
-// silent is a peer that was not heard of for so long.
+// silent is a peer that has not reported for so long.
 func silent(p position.PeerState, d time.Duration) position.PeerState {
 	p.Reachable, p.Silent, p.Reported = false, d, p.Reported.Add(-d)
 	return p
@@ -120,7 +120,7 @@ func TestMeasurement_JudgesAPeer(t *testing.T) {
 		{"away for too long", silent(at("ap", 199, 100), 61*time.Second), 1000, false},
 		{"away for as long as this process knows", listened, 1000, true},
 		{"out, up to date", out(at("ap", 199, 100)), 1000, true},
-		{"out, and not heard yet", unheard(out(at("ap", 199, 100))), 1000, false},
+		{"out, and no report yet", unheard(out(at("ap", 199, 100))), 1000, false},
 		{"out, at half the limit", out(at("ap", 149, 90)), 1200, true},
 		{"out, above half the limit", out(at("ap", 149, 90)), 1199, false},
 		{"out, lacks the first entry that is kept", out(at("ap", 99, 100)), 1 << 20, true},

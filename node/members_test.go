@@ -75,7 +75,7 @@ func steadily(t *testing.T, w *regiontest.World, b *books, name string) func(con
 	}
 }
 
-// waitMembers waits until some regions have agreed on who decides about handles, and that these are all members.
+// waitMembers waits until some regions have agreed on who owns handles, and that these are all members.
 func waitMembers(t *testing.T, w *regiontest.World, members ...string) {
 	t.Helper()
 	regiontest.Eventually(t, regiontest.Patience, func() string {
@@ -125,12 +125,12 @@ func TestMembers_WhatTheLostHaveDecidedDoesNotCount(t *testing.T) {
 func claimed(t *testing.T, w *regiontest.World, name, handle, claimant string) string {
 	t.Helper()
 	if a := w.Do(t, name, "PUT", handle, `{"claimant":"`+claimant+`"}`); a.Status != 201 && a.Status != 200 { // an earlier try may have timed out
-		return fmt.Sprintf("%s answers %s with %d %s", name, claimant, a.Status, a.Body)
+		return fmt.Sprintf("%s responds to %s with %d %s", name, claimant, a.Status, a.Body)
 	}
 	return ""
 }
 
-// In a world of two the owners of handles are swapped while us commits a claim. eu does not decide about the handle
+// In a world of two the owners of handles are swapped while us commits a claim. eu does not own the handle
 // before it has that.
 func TestMembers_AClaimUnderWayCounts(t *testing.T) {
 	t.Parallel()

@@ -48,7 +48,7 @@ func TestRegion_MetricsAreCleanAndComplete(t *testing.T) {
 	}
 }
 
-// eventful are there only while what they tell of is the case.
+// eventful are there only while what they describe is the case.
 var eventful = []string{"pangea_blocked_seconds", "pangea_relay_stopped", "pangea_writer_stopped"}
 
 func checkBoards(t *testing.T, text string) {

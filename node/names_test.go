@@ -85,7 +85,7 @@ func crossBatches(t *testing.T, w *regiontest.World) {
 		accounts := w.Number(t, "us", "select count(*) from profile where key like $1", fmt.Sprint("cross", round, "%"))
 		holders := w.Number(t, "us", "select count(distinct claimant) from handle where name like $1", fmt.Sprint("h", round, "-%"))
 		if strings.Count(fmt.Sprint(statuses), "200") != 1 || accounts != 1 || holders != 1 {
-			t.Errorf("answers %v, %d accounts, %d claimants: want one batch to win", statuses, accounts, holders)
+			t.Errorf("responses %v, %d accounts, %d claimants: want one batch to win", statuses, accounts, holders)
 		}
 	}
 }
@@ -125,7 +125,7 @@ func waitReserved(t *testing.T, w *regiontest.World, name string) {
 	})
 }
 
-// leaveReserved reserves a handle of eu as a batch of ap does, which then is not heard of again.
+// leaveReserved reserves a handle of eu as a batch of ap does, which then never reports again.
 func leaveReserved(t *testing.T, w *regiontest.World, n int) string {
 	t.Helper()
 	name := handleOf(w, "eu", n)

@@ -49,7 +49,7 @@ func TestOwners_AreChangedRegionByRegion(t *testing.T) {
 					knowsWhose(t, w, at, moved[0])
 				}
 				if a := w.Do(t, "us", "PUT", moved[i+1], `{"claimant":"user:1"}`); a.Status != 201 {
-					t.Errorf("with %s restarted, us answers %d %s", name, a.Status, a.Body)
+					t.Errorf("with %s restarted, us responds with %d %s", name, a.Status, a.Body)
 				}
 			}
 			waitAgreed(t, w, next.Handles)
@@ -63,7 +63,7 @@ func TestOwners_AreChangedRegionByRegion(t *testing.T) {
 	}
 }
 
-// waitAgreed waits until the regions have agreed on who owns which handles, and each decides about its own.
+// waitAgreed waits until the regions have agreed on who owns which handles, and each owns its own.
 func waitAgreed(t *testing.T, w *regiontest.World, h topology.Handles) {
 	t.Helper()
 	regiontest.Eventually(t, regiontest.Patience, func() string {
@@ -93,7 +93,7 @@ func withHandles(t *testing.T, topo *topology.Topology, change func(*topology.Ha
 	return &next
 }
 
-// eu gives a handle to user:1, which only ap stores, and is lost for good. us decides in its place, and first reads
+// eu gives a handle to user:1, which only ap stores, and is lost for good. us leads in its place, and first reads
 // from ap what eu had decided (I10).
 func TestOwners_TheHeirOfALostRegionKnowsWhatThatHadDecided(t *testing.T) {
 	t.Parallel()
@@ -147,7 +147,7 @@ func TestTombstone_IsKeptWhileARegionIsAdded(t *testing.T) {
 	regiontest.Eventually(t, regiontest.Patience, func() string { return shows(t, w, "eu", "/prefs/p", "value", "map[g:1]") })
 	regiontest.Throughout(t, 12*time.Second, func() string { // eu looks for tombstones each 10 s
 		if w.Number(t, "eu", "select count(*) from prefs where removed") == 0 {
-			return "eu has forgotten the removal"
+			return "eu has garbage-collected the removal"
 		}
 		return ""
 	})

@@ -9,7 +9,7 @@ import (
 )
 
 // The home joins the snapshot of a region that has none of its pinned keys, though it had applied the log that they are withheld
-// from: they are not removed, and stay booked.
+// from: they are not removed, and remain in the ledger.
 func TestPins_StayWhenTheHomeJoinsASnapshot(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Pins: pinnedToEU(), Change: forgetful})
@@ -41,7 +41,7 @@ func TestPins_StayWhenTheHomeJoinsASnapshot(t *testing.T) {
 	balanced(t, w, "eu")
 }
 
-// A prefix that is taken out of topology.yaml stays pinned, so no peer ever has such a key: nobody is told that one has.
+// A prefix that is taken out of topology.yaml remains pinned, so no peer ever has such a key: no response claims that one has.
 func TestPins_NoPeerAcknowledgesThemLater(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Pins: region.Pins{"gdpr:": "eu"}})
@@ -58,6 +58,6 @@ func TestPins_NoPeerAcknowledgesThemLater(t *testing.T) {
 	}
 	w.WaitReady(t, "eu")
 	if a := w.Do(t, "eu", "PUT", "/profile/gdpr:a", "1", "X-Ack", "peer"); a.Status != 422 {
-		t.Errorf("eu answers %d %s, want 422", a.Status, a.Body)
+		t.Errorf("eu responds with %d %s, want 422", a.Status, a.Body)
 	}
 }

@@ -15,7 +15,7 @@ func waitPut(t *testing.T, w *regiontest.World, name, key string, status int) {
 	t.Helper()
 	regiontest.Eventually(t, regiontest.Patience, func() string {
 		if a := w.Do(t, name, "PUT", "/profile/"+key, "1"); a.Status != status {
-			return name + " answers " + a.Body
+			return name + " responds " + a.Body
 		}
 		return ""
 	})
@@ -25,7 +25,7 @@ func wantPinned(t *testing.T, w *regiontest.World, name, when string) {
 	t.Helper()
 	for _, method := range []string{"PUT", "GET"} {
 		if a := w.Do(t, name, method, "/profile/gdpr:a", "1"); a.Status != 421 || a.Field("home") != "eu" {
-			t.Fatalf("%s, %s answers a %s with %d %s", when, name, method, a.Status, a.Body)
+			t.Fatalf("%s, %s responds to a %s with %d %s", when, name, method, a.Status, a.Body)
 		}
 	}
 }
@@ -65,7 +65,7 @@ func TestPins_AStaleFileCausesNoLeak(t *testing.T) {
 	}
 	resp.Body.Close()
 	if resp.StatusCode != 421 {
-		t.Errorf("the router of us answers %d while its region is away, want 421", resp.StatusCode)
+		t.Errorf("the router of us responds with %d while its region is away, want 421", resp.StatusCode)
 	}
 
 	w.Stop(t, "eu")

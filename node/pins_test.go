@@ -16,7 +16,7 @@ import (
 
 const mark = "MARIE-CURIE"
 
-// Keys that are pinned to eu are written there and nowhere else: no table, file or answer of another region has a byte of them,
+// Keys that are pinned to eu are written there and nowhere else: no table, file or response of another region has a byte of them,
 // not even after a region has joined eu's snapshot (I11). The same search finds them in eu.
 func TestPins_NothingLeavesTheHome(t *testing.T) {
 	t.Parallel()
@@ -136,7 +136,7 @@ func TestPins_ARestoredHomeBooksWhatIsLost(t *testing.T) {
 		lost += row.Lost
 	}
 	if lost != 3 {
-		t.Errorf("%d events are booked as lost, want 3", lost)
+		t.Errorf("%d events are recorded as lost, want 3", lost)
 	}
 }
 

@@ -47,7 +47,7 @@ func (r record) at(region string) record { r.region = region; return r }
 func (r record) path() string            { return "/" + r.name + "/" + r.key }
 func (r record) String() string          { return r.path() + " at " + r.region }
 
-// merges reports whether a write stays beside a deletion that has not seen it.
+// merges reports whether a write remains beside a deletion that has not seen it.
 func (r record) merges() bool { return r.name == "counter" || r.name == "tags" }
 
 // only is what a read shows if n is all that was written.
@@ -91,7 +91,7 @@ func (r record) content() string {
 	return a.Field(r.member)
 }
 
-// item is a record in a list, or a line of the answer to /read or /batch.
+// item is a record in a list, or a line of the response to /read or /batch.
 type item struct {
 	Key, Expires, Type string
 	Status             int
@@ -127,7 +127,7 @@ func (r record) wantEverywhere(content string) {
 	}
 }
 
-// lines sends lines to /batch or /read, and returns those of the answer.
+// lines sends lines to /batch or /read, and returns those of the response.
 func (r record) lines(path, body string, header ...string) (all []item) {
 	r.t.Helper()
 	for line := range strings.Lines(r.w.Do(r.t, r.region, "POST", path, body, header...).Body) {

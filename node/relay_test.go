@@ -13,7 +13,7 @@ import (
 )
 
 // us and eu are cut off from each other, ap reaches both and claims handles that it
-// owns all the time. With the relay off, the cut stays a cut: what ap writes after it
+// owns all the time. With the relay off, the cut remains a cut: what ap writes after it
 // has seen us waits at eu (I6). It is stored there nonetheless, so ap's claims go on.
 func TestCut_WithoutRelay(t *testing.T) {
 	t.Parallel()
@@ -137,7 +137,7 @@ type claims struct {
 }
 
 // claimAt claims one handle after the other at the region that owns them. Each must
-// be granted, once the regions have agreed on who decides.
+// be granted, once the regions have agreed on who leads.
 func claimAt(t *testing.T, w *regiontest.World, owner string) *claims {
 	t.Helper()
 	claimOnceDecided(t, w, owner, "/handle/"+handleOf(w, owner, 0), "user")

@@ -20,7 +20,7 @@ func (f files) change(c *node.Config) {
 	}
 }
 
-// ap is taken out of topology.yaml. Its name stays in the vectors that regions answer with, and
+// ap is taken out of topology.yaml. Its name remains in the vectors that regions respond with, and
 // that clients send along.
 func TestRemoved_AVectorMayStillNameTheRegion(t *testing.T) {
 	t.Parallel()

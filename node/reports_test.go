@@ -62,7 +62,7 @@ func TestReports_ShowEachClassAndWhatIsMissing(t *testing.T) {
 	w.Cut(t, "ap", "eu", links.BothWays, links.Refuse)
 	w.OK(t, "eu", "PUT", "/profile/order", `{"item":"bike"}`)
 	ordered := time.Now()
-	w.OK(t, "us", "PUT", "/profile/ended", "1", "X-Expires", "2001-01-01T00:00:00Z") // it stays while eu is away
+	w.OK(t, "us", "PUT", "/profile/ended", "1", "X-Expires", "2001-01-01T00:00:00Z") // it remains while eu is away
 	w.OK(t, "us", "POST", "/counter/ended/incr", "", "X-Expires", "1970-01-01T00:00:00Z")
 
 	awaitComplete(t, w, "us", ordered, "us", "ap") // ap has never written
@@ -83,7 +83,7 @@ func writeEachClass(t *testing.T, w *regiontest.World) {
 	t.Helper()
 	ok := func(name, method, path, body string, header ...string) {
 		t.Helper()
-		regiontest.Eventually(t, regiontest.Patience, func() string { // each is refused until the regions have heard each other
+		regiontest.Eventually(t, regiontest.Patience, func() string { // each is refused until the regions have exchanged reports
 			switch a := w.Do(t, name, method, path, body, header...); {
 			case a.Status == 503 || a.Status == 504:
 				return path + ": " + a.Body

@@ -118,10 +118,10 @@ func taken(t *testing.T, w *regiontest.World, handle string, want int) string {
 	get := w.Do(t, "us", "GET", handle, "")
 	put := w.Do(t, "us", "PUT", handle, `{"claimant":"user:2"}`)
 	if get.Status != 503 && get.Field("claimant") != "user:1" || put.Status != 503 && put.Status != 409 {
-		t.Fatalf("us answers %d %s and gives the handle to another with %d %s", get.Status, get.Body, put.Status, put.Body)
+		t.Fatalf("us responds with %d %s and gives the handle to another with %d %s", get.Status, get.Body, put.Status, put.Body)
 	}
 	if put.Status != want {
-		return fmt.Sprintf("us answers %d %s, want %d", put.Status, put.Body, want)
+		return fmt.Sprintf("us responds with %d %s, want %d", put.Status, put.Body, want)
 	}
 	return ""
 }
@@ -145,7 +145,7 @@ func TestRestore_ACopyOnASecondMachine(t *testing.T) {
 			for range 10 {
 				b.send(t, w, "us", incr("us"))
 				if a := second.Do(t, "us", "POST", "/counter/us/incr", ""); a.Status != 200 {
-					t.Fatalf("the copy answers %d %s", a.Status, a.Body)
+					t.Fatalf("the copy responds with %d %s", a.Status, a.Body)
 				}
 			}
 			if s := second.Status(t, "us"); s.Epoch < 2 {
@@ -166,7 +166,7 @@ func TestRestore_ACopyOnASecondMachine(t *testing.T) {
 	}
 }
 
-// The database of us is replaced by an older copy while us runs. No answer shows less than its version
+// The database of us is replaced by an older copy while us runs. No response shows less than its version
 // vector says: neither an older value, nor that there is none.
 func TestRestore_NoAnswerIsOlderThanItsVector(t *testing.T) {
 	t.Parallel()

@@ -92,13 +92,13 @@ func forgetful(c *node.Config) {
 }
 
 // A region that was down for longer than a peer may be away has not listened for that
-// long: its peers stay registered until it has. Nor does it forget where their logs ended.
+// long: its peers stay registered until it has. Nor does it lose track of where their logs ended.
 func TestRetention_ARegionThatWasDownKeepsItsPeers(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: smallPartitions})
 	writeEntries(t, w, 1)
 	w.WaitConverged(t)
-	w.Stop(t, "eu") // so that us does not hear of it at once
+	w.Stop(t, "eu") // so that us does not learn of it at once
 	w.Stop(t, "us")
 	w.Number(t, "us", "update peer set reported = now() - interval '2 days' where region = 'eu' returning 1") // PeerAge is one
 	w.Launch(t, "us")

@@ -60,7 +60,7 @@ func TestSalvage_IsRepeatedUntilAllIsStored(t *testing.T) {
 }
 
 // us has lost its database, and is alone. Its stream, which begins late, has what reached
-// no peer: when us hears of eu it joins a snapshot, and goes on from there with the stream.
+// no peer: when us learns of eu it joins a snapshot, and goes on from there with the stream.
 func TestSalvage_FollowsTheSnapshot(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: func(c *node.Config) {
@@ -121,7 +121,7 @@ func TestSalvage_ADatabaseThatChangesUnderARunningRegion(t *testing.T) {
 }
 
 // us is restored, and what comes before the rest of its stream is only at eu, which is away.
-// us serves meanwhile, and takes writes, but decides about no handle. When eu is back, all
+// us serves meanwhile, and takes writes, but owns no handle. When eu is back, all
 // that the stream had is there.
 func TestSalvage_WhatIsOutOfReachKeepsNobodyWaiting(t *testing.T) {
 	t.Parallel()
@@ -158,7 +158,7 @@ func TestSalvage_WhatIsOutOfReachKeepsNobodyWaiting(t *testing.T) {
 		t.Errorf("us: the counter is %d, want 10", got)
 	}
 	if w.Status(t, "us").Handles.Decides {
-		t.Error("us says that it decides about handles")
+		t.Error("us says that it owns handles")
 	}
 	writeEntries(t, w, 5)
 	regiontest.Eventually(t, regiontest.Patience, func() string { return shows(t, w, "ap", "/counter/a", "value", "15") })
@@ -169,7 +169,7 @@ func TestSalvage_WhatIsOutOfReachKeepsNobodyWaiting(t *testing.T) {
 }
 
 // us is restored while nobody can read its stream, which alone has what us wrote last. us
-// serves without that, and decides about no handle; then all is there.
+// serves without that, and owns no handle; then all is there.
 func TestSalvage_AStreamThatCannotBeReadYet(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Clustered: "us"})
@@ -193,7 +193,7 @@ func TestSalvage_AStreamThatCannotBeReadYet(t *testing.T) {
 		w.NATS.Start(t, w.NATS.Names()...)
 		regiontest.Throughout(t, time.Second, func() string {
 			if w.Status(t, "us").Handles.Decides {
-				return "us says that it decides about handles"
+				return "us says that it owns handles"
 			}
 			return ""
 		})

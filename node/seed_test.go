@@ -14,7 +14,7 @@ import (
 
 // eu's database and stream are gone. It comes back empty under a new epoch, joins a
 // snapshot while us and ap go on writing, and serves only when it has caught up. All
-// that a survivor had is there, handles and removed tags too, and the books balance.
+// that a survivor had is there, handles and removed tags too, and the ledger balances.
 func TestSeed_ALostRegionJoinsUnderLoad(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{})
@@ -87,7 +87,7 @@ func incrementing(t *testing.T, w *regiontest.World, b *books, name string) func
 	}
 }
 
-// servesNothingStale waits until a region serves; the first answer must have a field's
+// servesNothingStale waits until a region serves; the first response must have a field's
 // value.
 func servesNothingStale(t *testing.T, w *regiontest.World, name, path, field, want string) {
 	t.Helper()
@@ -116,7 +116,7 @@ func balanced(t *testing.T, w *regiontest.World, name string) {
 }
 
 // eu is cut off for so long that nobody keeps logs for it any more, nor it for them, and
-// all go on writing. The streams have forgotten too. When it is back both sides join each
+// all go on writing. The streams are trimmed too. When it is back both sides join each
 // other, one after the other, so that somebody serves: every write is there.
 func TestSeed_ADeregisteredPeerJoins(t *testing.T) {
 	t.Parallel()
@@ -225,7 +225,7 @@ func servedBySomebody(t *testing.T, w *regiontest.World) func(context.Context) {
 	}
 }
 
-// forgotten describes a region that still keeps what a peer lacks.
+// logsPurged describes a region that still keeps what a peer lacks.
 func forgotten(t *testing.T, w *regiontest.World, name, peer string) string {
 	for _, p := range w.Status(t, name).Peers {
 		if p.Region == peer && p.Registered {
@@ -287,7 +287,7 @@ func TestSeed_StartsOverWithoutHarm(t *testing.T) {
 	}
 }
 
-// eu has lost everything, has heard so, and is restarted where it reaches nobody before it
+// eu has lost everything, has learned that, and is restarted where it reaches nobody before it
 // has joined a snapshot: it does not serve an empty database (I13).
 func TestSeed_IsNeededByTheNextProcessToo(t *testing.T) {
 	t.Parallel()
@@ -338,7 +338,7 @@ func seedHalf(t *testing.T, w *regiontest.World, name string) (release func()) {
 	return release
 }
 
-// seeding describes a region that is not in the middle of a join.
+// bootstrapping describes a region that is not in the middle of a join.
 func seeding(t *testing.T, w *regiontest.World, name string) string {
 	s := w.Status(t, name)
 	if s.Seed == nil || s.Seed.Rows < joinedFirst {

@@ -27,7 +27,7 @@ func accesses(n int) []access {
 }
 
 // A client of one region reads each of its writes back at once, and elsewhere too if
-// it carries the vector of the answer there.
+// it carries the vector of the response there.
 func TestSession_ReadsItsWrites(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{RTT: 60 * time.Millisecond})
@@ -68,7 +68,7 @@ func TestSession_ReadsItsWritesUnderAFastForeignClock(t *testing.T) {
 	}
 }
 
-// readBack writes at us, and reads at us, then elsewhere with the answer's vector.
+// readBack writes at us, and reads at us, then elsewhere with the response's vector.
 func readBack(t *testing.T, w *regiontest.World, x access) {
 	t.Helper()
 	vector := w.OK(t, "us", x.method, x.write, x.body).Header.Get("X-Version-Vector")

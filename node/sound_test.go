@@ -12,8 +12,8 @@ import (
 )
 
 // eu gives a handle to user:1, which only us stores, and is lost. While us is out of
-// reach too, eu serves what ap has, but decides about no handle: it would give the same
-// one away again (I10). So it is also if ap has never heard of any log of eu.
+// reach too, eu serves what ap has, but owns no handle: it would give the same
+// one away again (I10). So it is also if ap has never learned of any log of eu.
 func TestSound_ALostOwnerDecidesNothingBeforeItKnows(t *testing.T) {
 	t.Parallel()
 	for name, writer := range map[string]string{"ap knows of eu": "eu", "ap knows nothing": "ap"} {
@@ -41,9 +41,9 @@ func losesItsOwner(t *testing.T, writer string) {
 	}
 	decidesNothing(t, w, handle, time.Second)
 	if w.Status(t, "eu").Handles.Decides {
-		t.Error("eu says that it decides about handles")
+		t.Error("eu says that it owns handles")
 	}
-	w.Stop(t, "eu") // and it has not forgotten why when it is restarted
+	w.Stop(t, "eu") // and it still knows why when it is restarted
 	w.Start(t, "eu")
 	decidesNothing(t, w, handle, 2*time.Second)
 	w.HealAll(t)
@@ -55,18 +55,18 @@ func decidesNothing(t *testing.T, w *regiontest.World, handle string, limit time
 	t.Helper()
 	regiontest.Throughout(t, limit, func() string {
 		if a := w.Do(t, "eu", "PUT", handle, `{"claimant":"user:2"}`); a.Status != 503 {
-			return fmt.Sprintf("eu answers %d %s", a.Status, a.Body)
+			return fmt.Sprintf("eu responds with %d %s", a.Status, a.Body)
 		}
 		return ""
 	})
 }
 
-// waitDecides waits until a region says that it decides about its handles.
+// waitLeads waits until a region says that it owns its handles.
 func waitDecides(t *testing.T, w *regiontest.World, name string) {
 	t.Helper()
 	regiontest.Eventually(t, regiontest.Patience, func() string {
 		if !w.Status(t, name).Handles.Decides {
-			return name + " decides about no handle"
+			return name + " owns no handle"
 		}
 		return ""
 	})
@@ -82,7 +82,7 @@ func knowsWhose(t *testing.T, w *regiontest.World, at, handle string) {
 		case 503:
 			return a.Body
 		default:
-			t.Fatalf("%s answers %d %s", at, a.Status, a.Body)
+			t.Fatalf("%s responds with %d %s", at, a.Status, a.Body)
 			return ""
 		}
 	})
@@ -90,7 +90,7 @@ func knowsWhose(t *testing.T, w *regiontest.World, at, handle string) {
 
 // A dump of eu was taken while ap was de-registered, and ap, which has come back since,
 // stores what eu gave away last. Restored from that dump, eu does not go by its old word:
-// while ap is away, it decides nothing (I10).
+// while ap is away, it leads nothing (I10).
 func TestSound_WhoIsRegisteredIsNotTakenFromADump(t *testing.T) {
 	t.Parallel()
 	age := 2 * time.Second

@@ -109,7 +109,7 @@ func TestSpace_LogsOfLargeEntriesStayWithinTheirLimit(t *testing.T) {
 	})
 }
 
-// A peer that is in reach but applies nothing holds the logs back only up to a size. It
+// A peer that is reachable but applies nothing holds the logs back only up to a size. It
 // alone is de-registered, and is taken back once it has what was kept.
 func TestRetention_DeregistersAPeerThatHoldsBackTooMuch(t *testing.T) {
 	t.Parallel()
@@ -220,7 +220,7 @@ func TestSpace_IdempotencyKeysAreForgotten(t *testing.T) {
 		return ""
 	})
 	if lived := time.Since(begin); lived < life {
-		t.Errorf("the key was forgotten after %s", lived)
+		t.Errorf("the key was purged after %s", lived)
 	}
 }
 
@@ -233,7 +233,7 @@ func TestSpace_TombstonesNameThePeerThatTheyAreKeptFor(t *testing.T) {
 	w.WaitConverged(t)
 	w.Stop(t, "ap")
 	w.OK(t, "us", "PATCH", "/prefs/p", `{"f":null}`)
-	w.OK(t, "us", "PATCH", "/prefs/q", `{"f":null}`) // stays, since q has no other
+	w.OK(t, "us", "PATCH", "/prefs/q", `{"f":null}`) // remains, since q has no other
 	kept := func(n int64, peer string) func() string {
 		return func() string {
 			if s := space(t, w, "us", "tombstones"); s.Size != n || s.Unit != "rows" {

@@ -31,7 +31,7 @@ func waitStock(t *testing.T, w *regiontest.World, name, key, want string) {
 func openShop(t *testing.T, w *regiontest.World, share int) {
 	t.Helper()
 	n := len(w.Names())
-	regiontest.Eventually(t, regiontest.Patience, func() string { // until us has heard that all serve
+	regiontest.Eventually(t, regiontest.Patience, func() string { // until us has learned that all serve
 		key := "/stock/" + strings.ToLower(rand.Text())
 		if a := w.Do(t, "us", "POST", key+"/add", by(n)); a.Field("here") != "1" {
 			return a.Body
@@ -72,7 +72,7 @@ func TestStock_IsSoldOnce(t *testing.T) {
 		})
 	}
 	if buyers.Wait(); sold.Load() != 60 {
-		t.Errorf("%d pieces were sold, want 60", sold.Load())
+		t.Errorf("%d units were sold, want 60", sold.Load())
 	}
 	w.WaitConverged(t)
 	wantProblem(t, w.Do(t, "ap", "POST", "/stock/lamp/take", ""), 409, "sold-out", "left", "0")
@@ -119,7 +119,7 @@ func TestStock_ACutOffRegionSellsItsShare(t *testing.T) {
 	})
 }
 
-// A region that alone sells gets most pieces long before its share is used up.
+// A region that alone sells gets most units long before its share is used up.
 func TestStock_SharesFollowTheSales(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{})
@@ -138,7 +138,7 @@ func TestStock_SharesFollowTheSales(t *testing.T) {
 	})
 }
 
-// A request that is repeated before its gift has arrived gets no second one.
+// A request that is repeated before its transfer has arrived gets no second one.
 func TestStock_IsGivenOnceForEachRequest(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}})
@@ -184,7 +184,7 @@ func TestStock_IsFrozenAfterALoss(t *testing.T) {
 	}
 }
 
-// All pieces of a pinned stock stay at its home, and so does its key (I11).
+// All units of a pinned stock stay at its home, and so does its key (I11).
 func TestStock_OfAPinnedKey(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Pins: region.Pins{"gdpr:": "us"}})

@@ -12,7 +12,7 @@ import (
 	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 )
 
-// transfers returns how often a region has asked a peer for pieces and got some.
+// transfers returns how often a region has asked a peer for units and got some.
 func transfers(t *testing.T, w *regiontest.World, to, from string) int {
 	t.Helper()
 	return int(metric(t, w, to, fmt.Sprintf(`pangea_stock_requests_total{outcome="given",peer=%q}`, from)))
@@ -27,7 +27,7 @@ func stockLines(writes ...string) (lines string) {
 	return lines
 }
 
-// addEverywhere adds pieces in us, and returns when each of three regions has its share.
+// addEverywhere adds units in us, and returns when each of three regions has its share.
 func addEverywhere(t *testing.T, w *regiontest.World, key string, share int) {
 	t.Helper()
 	w.OK(t, "us", "POST", "/stock/"+key+"/add", by(3*share))
@@ -41,7 +41,7 @@ func TestStock_OneBuyerTakesAllInOneExchange(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{})
 	openShop(t, w, 1)
 	for _, c := range []struct {
-		stocks     []string // each has 300,000 pieces
+		stocks     []string // each has 300,000 units
 		path, body string
 	}{
 		{[]string{"single"}, "/stock/single/take", by(300_000)},
@@ -79,7 +79,7 @@ func TestStock_OneBuyerTakesAllInOneExchange(t *testing.T) {
 	if eu, ap = transfers(t, w, "us", "eu")-eu, transfers(t, w, "us", "ap")-ap; resp.StatusCode != 200 || max(eu, ap) > 1 {
 		t.Errorf("a take through the router got %s after %d transfers from eu and %d from ap, want 200 after one each", resp.Status, eu, ap)
 	}
-	// A refusal counts the pieces that exist, without those that the batch would have added.
+	// A refusal counts the units that exist, without those that the batch would have added.
 	wantProblem(t, w.Do(t, "us", "POST", atomicBatch, stockLines("add lamp 5", "take lamp 9")), 409, "sold-out", "left", "3")
 	wantProblem(t, w.Do(t, "us", "POST", atomicBatch, stockLines("take lamp 4", "add lamp 5")), 409, "sold-out", "left", "3")
 }
@@ -118,7 +118,7 @@ func TestStock_OneOfSeveralLargeBuyersWins(t *testing.T) {
 	for _, to := range w.Names() {
 		for _, from := range w.Names() {
 			if n := transfers(t, w, to, from); n > 8 {
-				t.Errorf("%s got pieces from %s %d times", to, from, n)
+				t.Errorf("%s got units from %s %d times", to, from, n)
 			}
 		}
 	}

@@ -39,7 +39,7 @@ type harm struct {
 
 // The stream of us is harmed while us is stopped, and ap lacks most of what was in it.
 // Whatever the harm, ap completes and no other region waits; one line and one metric
-// tell of it, and nothing shows that ap lacks nothing while it does.
+// report it, and nothing shows that ap lacks nothing while it does.
 func TestStream_HarmedWhileStopped(t *testing.T) {
 	t.Parallel()
 	s := newStreamWorld(t, mediumStream)
@@ -101,7 +101,7 @@ func TestStream_FullWhileAPeerIsAway(t *testing.T) {
 	}
 }
 
-// streamWorld is one whose us tells a journal what happens to its stream.
+// streamWorld is one whose us logs to a journal what happens to its stream.
 type streamWorld struct {
 	w       *regiontest.World
 	books   *books
@@ -154,7 +154,7 @@ func (s *streamWorld) leaveBehind(t *testing.T) (stop func()) {
 }
 
 // suffer leaves ap behind, goes through a harm, and checks that all is well again and what
-// us told of it. What follows a failure would tell nothing.
+// us logged about it. What follows a failure would show nothing.
 func (s *streamWorld) suffer(t *testing.T, h harm, through func(*testing.T)) {
 	rebuilds := `pangea_shipper_rebuilds_total{cause="` + h.cause + `"}`
 	ok := t.Run(h.name, func(t *testing.T) {
@@ -258,7 +258,7 @@ func harmBlock(choose func(blocks []string) string, change func([]byte) []byte) 
 	}
 }
 
-// rollBack makes JetStream forget the end of the stream of us: without its index it
+// rollBack makes JetStream lose the end of the stream of us: without its index it
 // takes a block for as long as it can read it.
 func rollBack(t *testing.T, w *regiontest.World) {
 	blocks := streamBlocks(t, w, "us")

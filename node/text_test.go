@@ -11,13 +11,13 @@ import (
 
 func splice(insert string) string { return fmt.Sprintf(`{"insert":%q}`, insert) }
 
-// Two regions that are cut off from each other edit one text. All of both is there afterwards, in one piece each, and an edit
+// Two regions that are cut off from each other edit one text. All of both is there afterwards, each contiguous, and an edit
 // is for the version that its client has seen.
 func TestText_TwoRegionsEditAtOnce(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}})
 	var read regiontest.Answer
-	regiontest.Eventually(t, regiontest.Patience, func() string { // us makes no edit before it has met eu
+	regiontest.Eventually(t, regiontest.Patience, func() string { // us makes no edit before it has synced with eu
 		if read = w.Do(t, "us", "POST", "/text/note/splice", splice("Dear all, bye"), "X-Ack", "all"); read.Status == 503 {
 			return read.Body
 		}

@@ -11,7 +11,7 @@ import (
 )
 
 // The tombstone of a removed field goes once every peer has it, everywhere, and the
-// books still balance (I9).
+// ledger still balances (I9).
 func TestTombstone_IsCollected(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{})
@@ -25,7 +25,7 @@ func TestTombstone_IsCollected(t *testing.T) {
 
 // eu sets a field, not knowing that us removes it, and eu's write is under way to us
 // for long: us takes up remote entries only every 15 s. Meanwhile us
-// hears that eu has its tombstone, and looks for what to collect. It must keep this one:
+// learns that eu has its tombstone, and looks for what to collect. It must keep this one:
 // without it, eu's older write would bring the field back.
 func TestTombstone_IsKeptWhileAConcurrentSetIsUnderWay(t *testing.T) {
 	t.Parallel()

@@ -55,7 +55,7 @@ func TestTrust_AdmitsByRole(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.route(t)
-	t.Run("peers", w.keepsPeersToTheirRoutes) // while eu is sure to own its handles
+	t.Run("peers", w.keepsPeersToTheirRoutes) // while eu is certain to own its handles
 	t.Run("strangers", w.refusesStrangers)
 	t.Run("roles", w.keepsToRoles)
 	t.Run("changed files", w.followsFiles)
@@ -245,7 +245,7 @@ func (w secureWorld) seeds(t *testing.T) {
 	}
 }
 
-// Each region is restarted twice: with TLS beside plain connections, and then without those. After each, every region hears the others.
+// Each region is restarted twice: with TLS beside plain connections, and then without those. After each, every region reaches the others.
 func TestTrust_ComesRegionByRegion(t *testing.T) {
 	t.Parallel()
 	own := files{}

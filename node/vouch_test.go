@@ -44,8 +44,8 @@ func stalled(t *testing.T, w *regiontest.World, name string) bool {
 }
 
 // eu sets a field while it is cut off, and us removes it later. The entry of eu comes to ap, which
-// cannot store it for now, and to nobody else: eu loses its disks. us may forget the removal once it is
-// certain that ap has stored the entry or dropped it: the field stays removed everywhere (I7).
+// cannot store it for now, and to nobody else: eu loses its disks. us may garbage-collect the removal once it is
+// certain that ap has stored the entry or dropped it: the field remains removed everywhere (I7).
 func TestTombstone_IsKeptWhileAPeerMayStoreAConcurrentSet(t *testing.T) {
 	t.Parallel()
 	for name, hinder := range map[string]func(*testing.T, *regiontest.World) (release func()){
@@ -55,7 +55,7 @@ func TestTombstone_IsKeptWhileAPeerMayStoreAConcurrentSet(t *testing.T) {
 				regiontest.Throughout(t, 11*time.Second, func() string { // us looks for tombstones each 10 s
 					forgotten := w.Number(t, "us", "select count(*) from prefs where removed") == 0
 					if forgotten && stalled(t, w, "ap") { // a region gives a commit up after 30 s
-						return "us has forgotten the removal"
+						return "us has garbage-collected the removal"
 					}
 					return ""
 				})
@@ -134,7 +134,7 @@ func TestRestore_APeerThatIsStillStoringAnswersLater(t *testing.T) {
 	w.Start(t, "us")
 	w.Cut(t, "us", "ap", links.BothWays, links.Refuse)
 	if a := w.Do(t, "us", "POST", "/counter/new/incr", "", "X-Ack", "peer", "Prefer", "wait=1"); a.Status != 504 {
-		t.Errorf("no peer can have stored it, and the answer is %d %s", a.Status, a.Body)
+		t.Errorf("no peer can have stored it, and the response is %d %s", a.Status, a.Body)
 	}
 	release()
 	w.HealAll(t)
@@ -148,7 +148,7 @@ func TestRestore_APeerThatIsStillStoringAnswersLater(t *testing.T) {
 }
 
 // us is lost twice. In between it has written an entry that a client has seen and nobody has stored.
-// Peers have heard of that log, so its name is not given again (I14): the client's vector would be
+// Peers have learned of that log, so its name is not given again (I14): the client's vector would be
 // taken for one of other entries.
 func TestEpoch_ANameThatPeersHaveHeardOfIsNotGivenAgain(t *testing.T) {
 	t.Parallel()

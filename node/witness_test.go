@@ -15,8 +15,8 @@ import (
 	"github.com/pangea-db/pangea/region/witness"
 )
 
-// Two regions are cut off from each other, and a witness hears both. One of them decides about all handles, and the
-// other about none. Afterwards both know the same claimants, and decide again.
+// Two regions are cut off from each other, and a witness reaches both. One of them owns all handles, and the
+// other about none. Afterwards both know the same claimants, and lead again.
 func TestWitness_OneOfTwoRegionsThatAreCutApartDecides(t *testing.T) {
 	t.Parallel()
 	var all *topology.Topology
@@ -29,7 +29,7 @@ func TestWitness_OneOfTwoRegionsThatAreCutApartDecides(t *testing.T) {
 	waitMembers(t, w, "eu", "us", region.Witness)
 
 	w.Cut(t, "us", "eu", links.BothWays, links.Blackhole)
-	time.Sleep(4 * time.Second) // until then both may decide about their own
+	time.Sleep(4 * time.Second) // until then both may own their own
 	decider, n := "", 0
 	regiontest.Eventually(t, regiontest.Patience, func() string {
 		n++
@@ -39,7 +39,7 @@ func TestWitness_OneOfTwoRegionsThatAreCutApartDecides(t *testing.T) {
 			}
 		}
 		if decider == "" || w.World(t, decider).Homes[0].Owner != w.World(t, decider).Homes[1].Owner {
-			return "no region decides about all handles"
+			return "no region owns all handles"
 		}
 		return ""
 	})
@@ -52,7 +52,7 @@ func TestWitness_OneOfTwoRegionsThatAreCutApartDecides(t *testing.T) {
 	wantRefusal(t, w.Do(t, decider, "POST", atomicBatch, accountLine("bob")+claimLine("bob", "bob"), "X-Ack", "peer"), 504, "not-acknowledged", 0)
 	for _, name := range w.Names() {
 		if name != decider && claimed(t, w, name, "/handle/other", "user:1") == "" {
-			t.Errorf("%s decides, and %s too", decider, name)
+			t.Errorf("%s leads, and %s too", decider, name)
 		}
 	}
 	w.HealAll(t)

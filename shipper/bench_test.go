@@ -38,7 +38,7 @@ func BenchmarkShip(b *testing.B) {
 	}
 }
 
-// telling is a stream that says how many entries it has taken.
+// countingStream is a stream that says how many entries it has taken.
 type telling struct {
 	shipper.Stream
 	batches chan int

@@ -35,7 +35,7 @@ func TestShipper_CrashAnywhere(t *testing.T) {
 	}
 }
 
-// feed commits while the shipper lives and reports whether it was killed.
+// feed commits while the shipper runs and reports whether it was killed.
 func feed(t *testing.T, s *running, o *outbox, hit <-chan struct{}) bool {
 	t.Helper()
 	for range 5 {

@@ -18,7 +18,7 @@ import (
 )
 
 // stuckStream refuses entries so many times, or until it is made anew: as JetStream does
-// for ever once it met a full disk.
+// for ever once it hit a full disk.
 type stuckStream struct {
 	shipper.Stream
 	refusals atomic.Int64
@@ -26,7 +26,7 @@ type stuckStream struct {
 
 func (s *stuckStream) Publish(ctx context.Context, records []region.Record) error {
 	if s.refusals.Add(-1) >= 0 {
-		return errors.New("no answer")
+		return errors.New("no response")
 	}
 	return s.Stream.Publish(ctx, records)
 }
@@ -81,11 +81,11 @@ func TestShipper_RebuildsAStreamThatTakesNoMore(t *testing.T) {
 	}
 }
 
-// slowStream takes one entry at a time, and gives no answer in time.
+// slowStream takes one entry at a time, and gives no response in time.
 type slowStream struct{ shipper.Stream }
 
 func (s slowStream) Publish(ctx context.Context, records []region.Record) error {
-	return errors.Join(s.Stream.Publish(ctx, records[:1]), errors.New("no answer"))
+	return errors.Join(s.Stream.Publish(ctx, records[:1]), errors.New("no response"))
 }
 
 // Pauses grow only while nothing is shipped: a slow stream would never catch up.
@@ -110,12 +110,12 @@ type halfwayStream struct {
 func (s *halfwayStream) Recreate(ctx context.Context, first uint64) error {
 	if fail := s.fail; fail != nil {
 		s.fail = nil
-		return errors.Join(fail(ctx, first), errors.New("no answer"))
+		return errors.Join(fail(ctx, first), errors.New("no response"))
 	}
 	return s.Stream.Recreate(ctx, first)
 }
 
-// Why a stream is rebuilt is told once, and right, however often that is tried.
+// Why a stream is rebuilt is logged once, and right, however often that is tried.
 func TestShipper_TellsWhatWasWrongAtFirst(t *testing.T) {
 	srv := serve(t, t.TempDir())
 	l := openLog(t, srv, us)
@@ -137,7 +137,7 @@ func TestShipper_TellsWhatWasWrongAtFirst(t *testing.T) {
 		s.stop()
 		text := s.log.String()
 		if strings.Count(text, "rebuilding the stream") != 1 || !strings.Contains(text, "its message 1 is not entry 1") {
-			t.Errorf("%s, then no answer:\n%s", name, text)
+			t.Errorf("%s, then no response:\n%s", name, text)
 		}
 	}
 }

@@ -144,7 +144,7 @@ func TestShipper_ShipsWhatItFindsAndWhatIsCommitted(t *testing.T) {
 }
 
 // The writer drops a commit when the channel is full. If none comes after it, only
-// the full channel tells.
+// the full channel shows.
 func TestShipper_MissedAndRepeatedCommits(t *testing.T) {
 	l := openLog(t, serve(t, t.TempDir()), us)
 	o := newOutbox(us)

@@ -40,7 +40,7 @@ type world struct {
 	log      *logtest.Log
 }
 
-// begin starts the world, and the seeder.
+// begin starts the world, and the bootstrapper.
 func begin(t *testing.T, cfg bootstrap.Config, eu, ap give) *world {
 	t.Helper()
 	w := &world{registry: prometheus.NewRegistry(), log: new(logtest.Log)}
@@ -95,7 +95,7 @@ func (w *world) lay(t *testing.T, donors map[string]give) *topology.Topology {
 	return server.Topology()
 }
 
-// run lets the peers report, and the seeder run, until the test ends.
+// run lets the peers report, and the bootstrapper run, until the test ends.
 func (w *world) run(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	var running sync.WaitGroup

@@ -32,13 +32,13 @@ func TestElection_ReplacesALeaderThatIsLost(t *testing.T) {
 		w.restart("us", false)
 		time.Sleep(28 * time.Second)
 		if got := w.members["ap"].election.Leader(w.handle("us")); got != "ap" {
-			t.Errorf("%s decides after 28 s", got)
+			t.Errorf("%s leads after 28 s", got)
 		}
 		w.decided(t, 4*time.Second, self)
 	})
 }
 
-// A leader that hears nobody can confirm nothing. It is replaced, though everybody hears it.
+// A leader that receives no reports can confirm nothing. It is replaced, though its reports reach all regions.
 func TestElection_ReplacesALeaderThatIsDeaf(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "ap", "eu", "us")
@@ -54,7 +54,7 @@ func TestElection_ReplacesALeaderThatIsDeaf(t *testing.T) {
 	})
 }
 
-// A region that is told to stop hands its handles over first, without a pause of a second.
+// A region that is asked to stop hands its handles over first, without a pause of a second.
 func TestElection_HandsOver(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "ap", "eu", "us")
@@ -74,7 +74,7 @@ func TestElection_HandsOver(t *testing.T) {
 	})
 }
 
-// Nobody takes over from a leader that a third region still hears: only a link is cut.
+// Nobody takes over from a leader that a third region still reaches: only a link is cut.
 func TestElection_ACutLinkChangesNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "ap", "eu", "sa", "us")
@@ -92,7 +92,7 @@ func TestElection_ACutLinkChangesNothing(t *testing.T) {
 }
 
 // Regions are cut off, restarted and lost at random, and no handle is ever read in a term that is over. In the end
-// each home decides again. PANGEA_SIMULATE says how long to go on, such as 10m.
+// each home leads again. PANGEA_SIMULATE says how long to go on, such as 10m.
 func TestElection_NobodyReadsInATermThatIsOver(t *testing.T) {
 	lasts, err := time.ParseDuration(cmp.Or(os.Getenv("PANGEA_SIMULATE"), "0s"))
 	if err != nil {
@@ -124,7 +124,7 @@ func storm(t *testing.T, seed uint64) {
 			w.restart(name, false)
 		case 4:
 			w.do(func() { w.deaf[name] = true })
-		case 5: // the others hear both
+		case 5: // the others reach both
 			w.do(func() { w.severed = func(a, b string) bool { return a+b == "euus" || a+b == "useu" } })
 		default:
 			w.heal()
@@ -141,8 +141,8 @@ func storm(t *testing.T, seed uint64) {
 	}
 }
 
-// Of two regions one is lost, and the other decides alone by the vote of a witness, also after a restart. Once the first
-// one is back, and has what was decided meanwhile, it decides again.
+// Of two regions one is lost, and the other leads alone by the vote of a witness, also after a restart. Once the first
+// one is back, and has what was committed meanwhile, it leads again.
 func TestElection_TwoRegionsAndAWitness(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "eu", "us", region.Witness)
@@ -157,7 +157,7 @@ func TestElection_TwoRegionsAndAWitness(t *testing.T) {
 		w.do(func() { w.severed = func(a, b string) bool { return a != region.Witness && b != region.Witness } })
 		time.Sleep(8 * time.Second)
 		if w.undecided(always("eu")) != "" && w.undecided(always("us")) != "" {
-			t.Errorf("both are cut off from each other, and the witness lets neither decide: %s", w.undecided(always("eu")))
+			t.Errorf("both are cut off from each other, and the witness lets neither lead: %s", w.undecided(always("eu")))
 		}
 		if w.stale != "" {
 			t.Error(w.stale)
@@ -166,7 +166,7 @@ func TestElection_TwoRegionsAndAWitness(t *testing.T) {
 }
 
 // Of two regions that are cut off from each other both propose to go on alone. The one that the witness does not vote for
-// has answered nothing by its own proposal.
+// has acknowledged nothing by its own proposal.
 func TestElection_OneOfTwoProposalsHolds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "eu", "us", region.Witness)
@@ -184,7 +184,7 @@ func TestElection_OneOfTwoProposalsHolds(t *testing.T) {
 }
 
 // A world of two regions and a witness gets a third region, which makes the witness idle, and loses it again: all
-// decisions are known to whoever decides next.
+// decisions are known to whoever leads next.
 func TestElection_AWitnessIsNeededByTwoOnly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "eu", "us", region.Witness)
@@ -215,7 +215,7 @@ func TestElection_AWitnessIsNeededByTwoOnly(t *testing.T) {
 
 func always(name string) func(string) string { return func(string) string { return name } }
 
-// With one region of three left nobody decides, and the requests are told why.
+// With one region of three left nobody leads, and the requests get the reason.
 func TestElection_WithoutAMajority(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "ap", "eu", "us")
@@ -228,7 +228,7 @@ func TestElection_WithoutAMajority(t *testing.T) {
 		defer cancel()
 		if seat, err := us.Enter(ctx, w.handle("us")); err == nil {
 			if seat.Confirm(ctx, region.Position{}) == nil {
-				t.Error("a region that is cut off answers")
+				t.Error("a region that is cut off responds")
 			}
 			seat.Leave()
 		}
@@ -238,8 +238,8 @@ func TestElection_WithoutAMajority(t *testing.T) {
 	})
 }
 
-// Four of seven regions are lost, as a person says, and the other three decide without them. The four are alive after
-// all, and have decided meanwhile: once they hear the others, they do so no more.
+// Four of seven regions are lost, as a person says, and the other three lead without them. The four are alive after
+// all, and have led meanwhile: once they reach the others, they do so no more.
 func TestElection_GoesOnWithoutThoseThatAreLost(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "ap", "eu", "fr", "sa", "us", "za", "zz")
@@ -248,7 +248,7 @@ func TestElection_GoesOnWithoutThoseThatAreLost(t *testing.T) {
 		w.sever("sa", "us", "za", "zz")
 		time.Sleep(5 * time.Second)
 		if w.members["ap"].election.Undecided() == "" || w.members["us"].election.Undecided() != "" {
-			t.Error("not the majority decides")
+			t.Error("not the majority leads")
 		}
 		present := region.World{
 			Digest: "without the lost", Regions: []string{"ap", "eu", "fr"}, Shards: 7, Owners: map[string]string{"ap": "0-1", "eu": "2-3", "fr": "4-6"}, Generation: 1,
@@ -260,7 +260,7 @@ func TestElection_GoesOnWithoutThoseThatAreLost(t *testing.T) {
 		for _, name := range present.Regions {
 			c := w.members[name].election
 			if a := c.Assignment(); c.Undecided() != "" || a.Former != nil || !slices.Contains(present.Regions, a.Leader(name).Region) {
-				t.Errorf("%s decides by %+v: %s", name, a, c.Undecided())
+				t.Errorf("%s leads by %+v: %s", name, a, c.Undecided())
 			}
 		}
 		for _, name := range []string{"sa", "us", "za", "sa", "us", "za"} { // each time the others agree on other leaders
@@ -276,7 +276,7 @@ func TestElection_GoesOnWithoutThoseThatAreLost(t *testing.T) {
 		}
 		for name, m := range w.members {
 			if a := m.election.Assignment(); a.Generation != 1 || !slices.Equal(a.Members, present.Regions) {
-				t.Errorf("%s decides by %+v", name, a)
+				t.Errorf("%s leads by %+v", name, a)
 			}
 		}
 	})

@@ -18,7 +18,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// world has regions that do nothing but agree. It lives in a synctest bubble.
+// world has regions that do nothing but agree. It runs in a synctest bubble.
 type world struct {
 	topology *topology.Topology
 	running  sync.WaitGroup
@@ -26,13 +26,13 @@ type world struct {
 	mu       sync.Mutex
 	members  map[string]*member
 	cut      map[string]bool // from whom nothing comes and goes
-	deaf     map[string]bool // who hears nobody, and is heard
+	deaf     map[string]bool // regions that receive no reports, but still send theirs
 	severed  func(a, b string) bool
 	lags     func(from, to string) bool // reports arrive, and the log does not
 	delay    func() time.Duration
 	slowest  atomic.Int64 // nanoseconds that a vote may take to be saved
 	idle     atomic.Bool  // no client asks anything
-	stale    string       // the first answer that was older than another
+	stale    string       // the first response that was older than another
 	terms    map[string]uint64
 	answered map[string]crdt.Vector // by home, the decisions that clients know of
 	epochs   uint32                 // of all regions together
@@ -45,7 +45,7 @@ func (w *world) sever(some ...string) {
 	})
 }
 
-// heal lets all hear each other.
+// heal lets all reach each other.
 func (w *world) heal() {
 	w.sever()
 	w.do(func() { clear(w.cut); clear(w.deaf) })
@@ -187,7 +187,7 @@ func (m *member) PublishReport(r region.Report) error {
 	return nil
 }
 
-// store adds entries to the disk. With nil it tells the tracker what is there.
+// store adds entries to the disk. With nil it reports to the tracker what is there.
 func (m *member) store(entries crdt.Vector) {
 	m.disk.mu.Lock()
 	defer m.disk.mu.Unlock()
@@ -205,7 +205,7 @@ func (m *member) store(entries crdt.Vector) {
 	})
 }
 
-// decide appends a decision.
+// appendDecision appends a decision.
 func (m *member) decide() region.Position {
 	m.disk.mu.Lock()
 	p := region.Position{Origin: m.disk.own, Seq: m.disk.stored[m.disk.own] + 1}
@@ -220,7 +220,7 @@ func (m *member) stored() crdt.Vector {
 	return m.disk.stored
 }
 
-// ask reads a handle of each home all the time, or decides about it. An answer must not be of an earlier term than one that somebody had
+// ask reads a handle of each home all the time, or changes it. A response must not be of an earlier term than one that somebody had
 // before the question.
 func (m *member) ask() {
 	for i := 0; m.ctx.Err() == nil; i++ {
@@ -256,7 +256,7 @@ func (m *member) request(home string, decides bool) {
 	}
 	m.world.terms[home] = max(m.world.terms[home], seat.Term)
 	if !had.Covers(answered) && m.world.stale == "" {
-		m.world.stale = fmt.Sprintf("%s decides about handles of %s by %v, and lacks some of %v", m.name, home, had, answered)
+		m.world.stale = fmt.Sprintf("%s owns handles of %s by %v, and lacks some of %v", m.name, home, had, answered)
 	}
 	if decides {
 		answered.Join(m.world.answered[home])
@@ -303,7 +303,7 @@ func (w *world) end() {
 	time.Sleep(time.Second)
 }
 
-// decided is empty once each home has the owner that is wanted, and that has answered lately.
+// decided is empty once each home has the owner that is wanted, and that has responded lately.
 func (w *world) decided(t *testing.T, within time.Duration, owner func(home string) string) {
 	t.Helper()
 	why := ""

@@ -50,7 +50,7 @@ func TestElection_AWitnessLosesItsVote(t *testing.T) {
 }
 
 // Three regions become five at once, and the new ones get the logs late. A majority of the five that has not all decisions
-// does not decide.
+// does not lead.
 func TestElection_TwoRegionsAreAddedAtOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(1, "ap", "eu", "us")
@@ -151,7 +151,7 @@ func (w *world) five() region.World {
 	return region.World{Digest: "five", Regions: []string{"ap", "eu", "sa", "us", "za"}, Shards: 3, Owners: w.topology.World().Owners}
 }
 
-// Three regions become five. In that moment eu and us are cut off from the others, and decide about the handles of ap. Then us loses its
+// Three regions become five. In that moment eu and us are cut off from the others, and own the handles of ap. Then us loses its
 // disks, and reaches all but eu. It has voted for what eu knows alone, so it does not vote again without eu.
 func TestElection_AVoteIsLostWhileMembersChange(t *testing.T) {
 	for seed, divided := uint64(1), false; !divided; seed++ {
@@ -169,7 +169,7 @@ func TestElection_AVoteIsLostWhileMembersChange(t *testing.T) {
 			for w.vote("eu").Promised == before || w.vote("us").Promised == before {
 				time.Sleep(time.Millisecond)
 			}
-			w.do(func() { // their promises arrive, and they hear no proposal
+			w.do(func() { // their promises arrive, and they receive no proposal
 				w.severed = func(to, from string) bool {
 					return slices.Contains([]string{"eu", "us"}, to) && !slices.Contains([]string{"eu", "us"}, from)
 				}
@@ -189,7 +189,7 @@ func TestElection_AVoteIsLostWhileMembersChange(t *testing.T) {
 	}
 }
 
-// Three regions have become two, where topology.yaml says who decides. za was cut off, and missed that. It has promised a ballot in
+// Three regions have become two, where topology.yaml says who leads. za was cut off, and missed that. It has promised a ballot in
 // which nobody proposes anything.
 func TestElection_APromiseThatNobodyUses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -221,7 +221,7 @@ func TestElection_OneOfTwoLeavesAWitness(t *testing.T) {
 		w.believe(region.World{Digest: "one", Regions: []string{"eu"}, Shards: 2, Owners: map[string]string{"eu": "0-1"}, Witness: true}, "eu", region.Witness)
 		time.Sleep(10 * time.Second)
 		if a := w.members["eu"].election.Assignment(); a.Leads() {
-			t.Errorf("eu does not decide as topology.yaml says: %+v", a)
+			t.Errorf("eu does not lead as topology.yaml says: %+v", a)
 		}
 	})
 }
@@ -243,7 +243,7 @@ func TestElection_LeavesWhenAMajorityIsInReach(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		select {
 		case <-left:
-			t.Error("eu has left, and ap cannot decide alone")
+			t.Error("eu has left, and ap cannot lead alone")
 		default:
 		}
 		w.do(func() { w.cut["us"] = false })
@@ -251,7 +251,7 @@ func TestElection_LeavesWhenAMajorityIsInReach(t *testing.T) {
 	})
 }
 
-// us was cut off when ap and eu agreed that ap decides in its place. Then ap loses its disks, and eu has no room to save its vote. ap does
+// us was cut off when ap and eu agreed that ap leads in its place. Then ap loses its disks, and eu has no disk space to save its vote. ap does
 // not vote by what us knows.
 func TestElection_AVoteIsLostWhileAnotherIsWithheld(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

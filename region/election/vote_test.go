@@ -8,7 +8,7 @@ import (
 	"github.com/pangea-db/pangea/region/position"
 )
 
-// seen is what us sees of ap and eu, which have heard each other's present processes.
+// seen is what us sees of ap and eu, which have seen each other's present processes.
 func seen() *view {
 	heard := func(process string, others ...string) position.Heard {
 		r := region.Report{Instance: process, Vote: &region.Vote{}, Echoes: map[string]region.Echo{}}
@@ -31,19 +31,19 @@ func ledBy(process string, term uint64) *region.Assignment {
 	}
 }
 
-// A member that has heard a leader accepts no other one for longer than that may read without asking, unless
+// A member that has a report from a leader accepts no other one for longer than that may read without asking, unless
 // the leader has resigned, was restarted, or follows a later one itself.
 func TestFollow_WaitsUntilTheLeaderIsOver(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(eu *position.Heard)
 		wants  bool
 	}{
-		"heard now":          {func(*position.Heard) {}, false},
-		"heard in its lease": {func(eu *position.Heard) { eu.Silent = lease + 100*time.Millisecond }, false},
-		"silent":             {func(eu *position.Heard) { eu.Silent = follows }, true},
-		"resigned":           {func(eu *position.Heard) { eu.Resigned = map[string]uint64{"eu": 1} }, true},
-		"resigned before":    {func(eu *position.Heard) { eu.Resigned = map[string]uint64{"eu": 0} }, false},
-		"restarted":          {func(eu *position.Heard) { eu.Instance = "eu2" }, true},
+		"reported now":          {func(*position.Heard) {}, false},
+		"reported in its lease": {func(eu *position.Heard) { eu.Silent = lease + 100*time.Millisecond }, false},
+		"silent":                {func(eu *position.Heard) { eu.Silent = follows }, true},
+		"resigned":              {func(eu *position.Heard) { eu.Resigned = map[string]uint64{"eu": 1} }, true},
+		"resigned before":       {func(eu *position.Heard) { eu.Resigned = map[string]uint64{"eu": 0} }, false},
+		"restarted":             {func(eu *position.Heard) { eu.Instance = "eu2" }, true},
 		"follows another": {func(eu *position.Heard) {
 			eu.Vote = &region.Vote{Accepted: region.Ballot{N: 2}, Assignment: ledBy("ap1", 2)}
 		}, true},
@@ -80,7 +80,7 @@ func TestFollow_KeepsAPromise(t *testing.T) {
 	}
 }
 
-// A promise counts only if nobody in reach knows of a later process, which may have forgotten it.
+// A promise counts only if nobody reachable knows of a later process, which may have lost it.
 func TestBacking_IsOfPresentProcesses(t *testing.T) {
 	v := seen()
 	all := func(*region.Vote) bool { return true }
@@ -90,16 +90,16 @@ func TestBacking_IsOfPresentProcesses(t *testing.T) {
 	ap := v.Peers["ap"]
 	ap.Echoes["eu"] = region.Echo{Instance: "eu2"}
 	if got := v.backing(all); got["eu"] || len(got) != 2 {
-		t.Errorf("%v back it, and ap has heard a later process of eu", got)
+		t.Errorf("%v back it, and ap has seen a later process of eu", got)
 	}
 	ap.Silent = position.Absent
 	v.Peers["ap"] = ap
 	if got := v.backing(all); len(got) != 3 {
-		t.Errorf("%v back it, and what ap had heard is outdated", got)
+		t.Errorf("%v back it, and what ap had seen is outdated", got)
 	}
 }
 
-// Before the first assignment any region may decide by its topology.yaml, so all have to agree to it.
+// Before the first assignment any region may lead by its topology.yaml, so all have to agree to it.
 func TestEnough_IsAllAtFirst(t *testing.T) {
 	v, most := seen(), set{"ap": true, "us": true}
 	first := ledBy("eu1", 1)

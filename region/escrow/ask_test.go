@@ -13,7 +13,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// healed is us just after a cut: it has no pieces and believes that eu has 1,000. eu answers, but its log does not arrive.
+// healed is us just after a cut: it has no units and believes that eu has 1,000. eu responds, but its log does not arrive.
 type healed struct{}
 
 func (healed) Stock(context.Context, string) (crdt.Stock, error) {
@@ -89,7 +89,7 @@ func TestSell_AsksAnotherRegionIfOneFails(t *testing.T) {
 		r := New(Parts{Reader: threeRegions{}, Positions: threeRegions{}, Call: call}, nil)
 		_ = r.Sell(t.Context(), []region.Write{{Op: region.TakeStock, Key: "lamp", By: 80}}, time.Now().Add(time.Second), func() error {
 			if n := askedOfEU.Load(); n != 80 {
-				t.Errorf("eu was asked for %d pieces, want 80", n)
+				t.Errorf("eu was asked for %d units, want 80", n)
 			}
 			return nil
 		})

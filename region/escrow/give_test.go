@@ -10,7 +10,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// The requests are spelled as on the wire, where released builds read the least number of pieces from "takes".
+// The requests are spelled as on the wire, where released builds read the least number of units from "takes".
 func TestGive_KeepsPiecesForTheOwnTakes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := New(Parts{Reader: healed{}, Positions: healed{}, Call: func(context.Context, string, string, time.Duration, any, any) error { return nil }}, nil)
@@ -23,7 +23,7 @@ func TestGive_KeepsPiecesForTheOwnTakes(t *testing.T) {
 			}
 			_, err := r.Give(t.Context(), q, func(_ context.Context, w region.Write) (region.Result, error) { got = w; return region.Result{}, nil })
 			if err != nil || got.By != least || got.Stock.Limit != most {
-				t.Errorf("%s gets %d to %d pieces, want %d to %d: %v", body, got.By, got.Stock.Limit, least, most, err)
+				t.Errorf("%s gets %d to %d units, want %d to %d: %v", body, got.By, got.Stock.Limit, least, most, err)
 			}
 		}
 		const (

@@ -19,7 +19,7 @@ func TestShares_FollowTheSales(t *testing.T) {
 		"few sales, a third":         {share{pieces: 10}, share{pieces: 30}, 1, 0},
 		"few sales, a fifth":         {share{pieces: 10}, share{pieces: 50}, 1, 20},
 		"one large take":             {share{pieces: 200, sold: 100}, share{pieces: 300}, 100, 0},
-		"the last piece stays":       {share{sold: 900}, share{pieces: 1}, 1, 0},
+		"the last unit remains":      {share{sold: 900}, share{pieces: 1}, 1, 0},
 		"the busy one, equal shares": {share{pieces: 5000, sold: 8992}, share{pieces: 5000, sold: 992}, 1, 4000},
 		"the busy one, its part":     {share{pieces: 8900, sold: 8992}, share{pieces: 1100, sold: 992}, 1, 0},
 		"the quiet one, its part":    {share{pieces: 950, sold: 992}, share{pieces: 9050, sold: 8992}, 1, 0},
@@ -32,10 +32,10 @@ func TestShares_FollowTheSales(t *testing.T) {
 			asks = c.other.surplus(c.own, c.take)
 		}
 		if asks != c.asks {
-			t.Errorf("%s: asks for %d pieces, want %d", name, asks, c.asks)
+			t.Errorf("%s: asks for %d units, want %d", name, asks, c.asks)
 		}
 		if c.own.pieces, c.other.pieces = c.own.pieces+asks, c.other.pieces-asks; asks > 1 && c.own.outlasts(c.other, c.take) {
-			t.Errorf("%s: the giver asks for pieces back", name)
+			t.Errorf("%s: the donor asks for units back", name)
 		}
 	}
 }
@@ -73,7 +73,7 @@ func TestDonors_AreAsFewAsKeepHalf(t *testing.T) {
 			parts = append(parts, part)
 		}
 		if !slices.Equal(parts, want) {
-			t.Errorf("for %d pieces the regions are asked for %v, want %v", lacking, parts, want)
+			t.Errorf("for %d units the regions are asked for %v, want %v", lacking, parts, want)
 		}
 	}
 }

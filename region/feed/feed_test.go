@@ -158,7 +158,7 @@ func TestFeed_WatchersShareWhatIsReadAndKeepNothing(t *testing.T) {
 		s.logs = nil
 		time.Sleep(pageLife + time.Millisecond)
 		if _, err := s.try("us=0"); !errors.Is(err, region.ErrTrimmed) {
-			t.Errorf("entries that the log has lost are still told: %v", err)
+			t.Errorf("entries that the log has lost are still sent: %v", err)
 		}
 	})
 }

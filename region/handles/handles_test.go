@@ -129,7 +129,7 @@ func TestForward_OwnerDecides(t *testing.T) {
 
 	resp := eu.want(t, 201, `{"name":"x/y","claimant":"ada","owner":"us"`, "PUT /handle/x%2Fy", ada)
 	if got := resp.Header.Get("X-Served-By"); got != "eu" {
-		t.Errorf("got X-Served-By %q, want the region that answered", got)
+		t.Errorf("got X-Served-By %q, want the region that responded", got)
 	}
 	if got := resp.Header.Get("X-Version-Vector"); got != "us=1" {
 		t.Errorf("got vector %q, want the owner's", got)
@@ -155,7 +155,7 @@ func TestForward_PassesConditionsOn(t *testing.T) {
 	eu.want(t, 201, "", "PUT /handle/x", ada, "Idempotency-Key", "k")
 	resp := eu.want(t, 201, "", "PUT /handle/x", ada, "Idempotency-Key", "k")
 	if resp.Header.Get("Idempotency-Replayed") != "true" {
-		t.Error("the owner's replay was not told")
+		t.Error("the owner's replay was not reported")
 	}
 	us.want(t, 201, "", "PUT /handle/x", ada, "Idempotency-Key", "k") // the same request there
 	eu.want(t, 422, "idempotency-key-reused", "PUT /handle/x", bob, "Idempotency-Key", "k")
@@ -178,7 +178,7 @@ func TestForward_OnlyOnce(t *testing.T) {
 	eu.want(t, 421, "/problems/not-owner", "PUT /handle/x", ada, handles.ForwardedHeader, "us")
 }
 
-// The answer is held back until the region that forwarded shows the claim too.
+// The response is held back until the region that forwarded shows the claim too.
 func TestForward_WaitsForOwnCopy(t *testing.T) {
 	us, eu := twoRegions(t, "")
 	answered := make(chan error, 1)
@@ -186,7 +186,7 @@ func TestForward_WaitsForOwnCopy(t *testing.T) {
 	start := time.Now()
 	eu.want(t, 200, "", "GET /handle/x", "") // eu never applies us=1
 	if waited := time.Since(start); waited < 50*time.Millisecond {
-		t.Errorf("answered after %v, want the whole of Catchup", waited)
+		t.Errorf("responded after %v, want the whole of Catchup", waited)
 	}
 	eu.Apply(crdt.Vector{{Region: "us", Epoch: 1}: 1})
 	go func() {
@@ -199,7 +199,7 @@ func TestForward_WaitsForOwnCopy(t *testing.T) {
 			t.Error(err)
 		}
 	case <-time.After(5 * time.Second):
-		t.Error("no answer though us=1 was applied")
+		t.Error("no response though us=1 was applied")
 	}
 }
 
@@ -236,18 +236,18 @@ func closed(t *testing.T) string {
 	return l.Addr().String()
 }
 
-// The link from eu to us is down. ap passes requests on, and the answers are those of the owner.
+// The link from eu to us is down. ap passes requests on, and the responses are those of the owner.
 func TestForward_ByAThirdRegion(t *testing.T) {
 	us, eu := threeRegions(t, closed(t), "")
 	eu.want(t, 201, `{"name":"x/y","claimant":"ada","owner":"us"`, "PUT /handle/x%2Fy", ada, "Idempotency-Key", "k")
 	resp := eu.want(t, 201, "", "PUT /handle/x%2Fy", ada, "Idempotency-Key", "k")
 	if resp.Header.Get("Idempotency-Replayed") != "true" {
-		t.Error("the owner's replay was not told")
+		t.Error("the owner's replay was not reported")
 	}
 	start := time.Now()
 	eu.want(t, 409, `"claimant":"ada"`, "PUT /handle/x%2Fy", bob)
 	if waited := time.Since(start); waited < 50*time.Millisecond {
-		t.Errorf("answered after %v, and eu does not show the claim yet: want the whole of Catchup", waited)
+		t.Errorf("responded after %v, and eu does not show the claim yet: want the whole of Catchup", waited)
 	}
 	us.want(t, 200, `"claimant":"ada"`, "GET /handle/x%2Fy", "")
 	eu.want(t, 503, "not-caught-up", "GET /handle/x%2Fy", "", "X-Min-Version-Vector", "us=50", "Prefer", "wait=0")
@@ -315,12 +315,12 @@ func TestForward_OwnerIsNotReady(t *testing.T) {
 // Once a request may have been sent, a write may have happened.
 func TestForward_BrokenConnection(t *testing.T) {
 	for name, breakOff := range map[string]func(net.Conn){
-		"closed at once":              func(c net.Conn) {},
-		"closed after the request":    func(c net.Conn) { _, _ = c.Read(make([]byte, 4096)) },
-		"closed in the answer's head": respond("HTTP/1.1 201 Created\r\nContent-Le"),
-		"closed in the answer's body": respond("HTTP/1.1 201 Created\r\nContent-Length: 100\r\n\r\n{"),
-		"something before the owner":  respond("HTTP/1.1 503 Service Unavailable\r\nContent-Length: 4\r\n\r\nbusy"),
-		"no answer":                   func(c net.Conn) { _, _ = io.Copy(io.Discard, c) },
+		"closed at once":                func(c net.Conn) {},
+		"closed after the request":      func(c net.Conn) { _, _ = c.Read(make([]byte, 4096)) },
+		"closed in the response's head": respond("HTTP/1.1 201 Created\r\nContent-Le"),
+		"closed in the response's body": respond("HTTP/1.1 201 Created\r\nContent-Length: 100\r\n\r\n{"),
+		"something before the owner":    respond("HTTP/1.1 503 Service Unavailable\r\nContent-Length: 4\r\n\r\nbusy"),
+		"no response":                   func(c net.Conn) { _, _ = io.Copy(io.Discard, c) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, eu := twoRegions(t, brokenLink(t, breakOff))

@@ -8,7 +8,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Spellings of a name that look the same: with the accent apart, in one letter, and with an invisible character.
+// Spellings of a name that look the same: with the accent apart, in one character, and with an invisible character.
 const apart, composed, unseen = "zoe\u0308", "zo\u00eb", "zo\u200b\u00eb"
 
 func handleOf(name string) string { return " /handle/" + url.PathEscape(name) }

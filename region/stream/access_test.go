@@ -105,7 +105,7 @@ func TestAccess_ReportsAreThoseOfThePeer(t *testing.T) {
 		}
 	}
 	if name := <-heard; name != "us" || ap.Connected() {
-		t.Errorf("heard a report of %s; the server of us counts as that of ap: %t", name, ap.Connected())
+		t.Errorf("received a report of %s; the server of us counts as that of ap: %t", name, ap.Connected())
 	}
 }
 

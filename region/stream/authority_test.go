@@ -15,7 +15,7 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// endsWith connects eu to an address, and checks that remove ends the link. Meanwhile own publishes reports, which eu must hear at first.
+// endsWith connects eu to an address, and checks that remove ends the link. Meanwhile own publishes reports, which eu must receive at first.
 func endsWith(t *testing.T, remove func(), own *stream.Server, address string, ofEU *topology.Topology) {
 	heard := make(chan bool, 1000)
 	p, err := stream.Dial(stream.PeerConfig{

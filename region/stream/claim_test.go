@@ -57,7 +57,7 @@ func TestClaim_OneProcessHasTheNames(t *testing.T) {
 				return one == nil && two == nil && c.both || errors.Is(one, stream.ErrTaken) || errors.Is(two, stream.ErrTaken)
 			})
 			if c.ahead && one != nil || !c.both && (one == nil) == (two == nil) {
-				t.Errorf("the first is told %v, the second %v", one, two)
+				t.Errorf("the first gets %v, the second %v", one, two)
 			}
 			if lines := len(second.log.With("nats.world")) + len(first.log.With("nats.world")); lines == 0 && !c.both {
 				t.Error("nobody says what to set")

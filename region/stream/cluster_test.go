@@ -62,7 +62,7 @@ func TestCluster_ShowsItsCredentials(t *testing.T) {
 	}
 }
 
-// One line tells that no server can be reached, and one that one is again, however often
+// One line says that no server can be reached, and one that one is again, however often
 // it was tried.
 func TestCluster_TellsOnceThatItIsOutOfReach(t *testing.T) {
 	cfg := config(t)
@@ -77,9 +77,9 @@ func TestCluster_TellsOnceThatItIsOutOfReach(t *testing.T) {
 	if err := first.Close(); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "it is told", func() bool { return strings.Contains(log.String(), "unreachable") })
+	eventually(t, "it is logged", func() bool { return strings.Contains(log.String(), "unreachable") })
 	serve(t, cfg)
-	eventually(t, "it is told", func() bool { return strings.Contains(log.String(), "reachable again") })
+	eventually(t, "it is logged", func() bool { return strings.Contains(log.String(), "reachable again") })
 	eventually(t, "a report is sent", report)
 	if text := log.String(); strings.Count(text, "\n") != 2 {
 		t.Errorf("it took more than two lines:\n%s", text)

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// A report that is accepted can be passed on, and then stays as it is.
+// A report that is accepted can be passed on, and then remains as it is.
 func FuzzReport(f *testing.F) {
 	f.Add([]byte(`{"origin":"us.2","head":{"seq":3,"checksum":"000102030405060708090a0b0c0d0e0f"},"stored":"eu=1,us=2.3","sent_at":"2030-01-01T00:00:00Z",` +
 		`"echoes":{"eu":{"instance":"a","round":1}},"sums":{"eu":"000102030405060708090a0b0c0d0e0f"},"parting":["ap"],"vote":{"assignment":{"members":["us"]}}}`))

@@ -13,7 +13,7 @@ import (
 func TestFile(t *testing.T) {
 	f := file(filepath.Join(t.TempDir(), "vote.json"))
 	if v, cycle, err := f.Vote(t.Context()); err != nil || cycle != 0 || v.Assignment != nil {
-		t.Fatalf("a new file has %+v, cycle %d, %v", v, cycle, err)
+		t.Fatalf("a new file has %+v, revision %d, %v", v, cycle, err)
 	}
 	want := region.Vote{
 		Promised: region.Ballot{N: 7, By: "us-1"}, Accepted: region.Ballot{N: 6, By: "eu-1"},
@@ -25,7 +25,7 @@ func TestFile(t *testing.T) {
 		}
 	}
 	if got, cycle, err := f.Vote(t.Context()); err != nil || cycle != 2 || !reflect.DeepEqual(got, want) {
-		t.Errorf("got %+v, cycle %d, %v", got, cycle, err)
+		t.Errorf("got %+v, revision %d, %v", got, cycle, err)
 	}
 	if err := os.WriteFile(string(f), []byte("{"), 0o600); err != nil {
 		t.Fatal(err)

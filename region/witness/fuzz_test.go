@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// A file is refused, or has a vote that was saved: it does not pass for one that was never given, and stays as it is when it is saved again.
+// A file is refused, or has a vote that was saved: it does not pass for one that was never given, and remains as it is when it is saved again.
 func FuzzFile(f *testing.F) {
 	f.Add([]byte(`{"cycle":2,"vote":{"promised":{"n":7,"by":"us-1"},"accepted":{"n":6,"by":"eu-1"},"assignment":{"version":3,"world":"w",` +
 		`"members":["eu","us","witness"],"former":["us"],"holders":["us"],"shards":4,"owners":{"us":"0-3"},"leaders":{"us":{"region":"eu","process":"eu-1","term":2}}}}}`))
@@ -25,7 +25,7 @@ func FuzzFile(f *testing.F) {
 				return
 			}
 			if err != nil || cycle < 1 {
-				t.Fatalf("%s has the cycle %d: %v", text, cycle, err)
+				t.Fatalf("%s has the revision %d: %v", text, cycle, err)
 			}
 			text, _ = json.Marshal(saved{cycle, vote})
 			passed[i] = text
