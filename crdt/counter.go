@@ -2,19 +2,19 @@ package crdt
 
 import "math/big"
 
-// PN is one origin's share of a counter: everything it added and everything it
-// took away, both only growing.
+// PN is one origin's share of a counter: P is the sum of its increments, and N the sum of its decrements. Both only
+// grow.
 type PN struct{ P, N int64 }
 
-// MaxPN bounds each part of a share, so that sums over origins stay far from
-// overflow in any realistic number of epochs.
+// MaxPN is the upper bound of PN.P and PN.N. It keeps sums over all origins far from overflow for any realistic number
+// of epochs.
 const MaxPN = int64(1) << 60
 
 // Counter is a PN-Counter (Shapiro et al., 2011): a share per origin.
 type Counter map[Origin]PN
 
-// Put raises o's share to pn. Shares only grow, so the maximum is the newer one
-// and a repeat changes nothing. It reports whether it changed the counter.
+// Put raises the share of origin o to pn, and reports whether the counter changed. Shares only grow, so the maximum is
+// the newer value, and Put is idempotent.
 func (c Counter) Put(o Origin, pn PN) bool {
 	old := c[o]
 	c[o] = old.max(pn)
@@ -28,8 +28,8 @@ func (c Counter) Join(d Counter) {
 	}
 }
 
-// Add returns o's share after adding by (which may be negative), or false if a
-// part would pass MaxPN. It does not change c.
+// Add returns the share that origin o would have after adding by, which may be negative. It returns false if P or N
+// would exceed MaxPN. It does not modify c.
 func (c Counter) Add(o Origin, by int64) (PN, bool) { return c[o].add(by) }
 
 func (pn PN) add(by int64) (PN, bool) {
@@ -45,8 +45,7 @@ func (pn PN) add(by int64) (PN, bool) {
 	return pn, true
 }
 
-// Value is the sum of all shares. It is a big integer as sixteen full shares do
-// not fit an int64.
+// Value returns the sum of all shares. The result is a big integer because sixteen full shares overflow an int64.
 func (c Counter) Value() *big.Int {
 	sum, part := new(big.Int), new(big.Int)
 	for _, pn := range c {

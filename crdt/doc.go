@@ -1,28 +1,26 @@
-// Package crdt decides every merge in Pangea, and nothing else does: the writer
-// applies its verdicts to rows. It is pure. No I/O, no clock, no randomness, no
-// globals: time is an argument, state is a value.
+// Package crdt implements the conflict-free replicated data types (CRDTs) that determine the result of every merge in
+// Pangea. The package is pure: it uses no I/O, clock, randomness or global state, and takes the time as an argument.
 //
-//	Origin, Vector   who wrote, and what a region had applied when it wrote
-//	Stamp, Meta      when a write happened, as a total order over all writes
+//	Origin, Vector   the name of a log, and a version vector over logs
+//	Stamp, Meta      hybrid logical timestamps, and the total order of all writes
 //	Register         last writer wins (profile; one per field of prefs; handle)
 //	Counter          PN-Counter: one (p, n) per origin
 //	Shares           a Counter that can be deleted
-//	Life             which writes of a record its deletions have left
-//	Succession       which expiry deletions are the same one
+//	Lifecycle        the tombstone that begins a record's current generation
+//	Stock            a bounded counter with escrow, which never falls below 0
 //	Dots             a tag of an OR-Set: add wins, without tombstones
-//	Join…            two states, where no log leads from one to the other
-//	text.Document    a text that people edit at the same time
+//	Join…            state-based merges, used when a snapshot is installed
+//	text.Document    a sequence CRDT for collaborative text editing
 //
 // # Guarantees
 //
 // I8: merges commute, associate and are idempotent, and every tie is broken by a
 // total order, so two replicas that applied the same writes hold the same state.
 //
-// # What it relies on
+// # Assumptions
 //
-// Delivery is causal (I6) and, per origin, in order and exactly once (I5). Dots
-// need it: they keep no tombstones, since whoever applies a removal has applied
-// what it removes. Register needs it only to name the outcome of a conflict, never
-// to decide the winner. The joins of states need that each is causally closed, and
-// that its vector says all that was applied to it.
+// Delivery is causal (I6) and, per origin, in order and exactly once (I5). Dots depend on this: they need no
+// tombstones, because a replica that applies a removal has already applied the removed adds. Register uses causality
+// only to classify a conflict, never to choose the winner. The Join functions require that each state is causally
+// closed, and that its vector covers everything applied to it.
 package crdt

@@ -1,24 +1,24 @@
 package crdt
 
-// JoinRegister merges one register of two states, of which one has applied av and the
-// other bv. The loss is reported if what it was is certain: the winner's state has not
-// applied the loser, so neither had the winner's writer, all of whose causes that state
-// has applied. How a write ended that it had applied, only the logs could tell.
+// JoinRegister merges the registers a and b of two states whose version vectors are av and bv. It reports a loss only
+// if the two writes were certainly concurrent, that is, if the winner's state has not applied the loser. That state is
+// causally closed, so the winning write cannot have seen the loser either. In all other cases only the logs could show
+// why the loser was dropped.
 func JoinRegister(a, b Register, av, bv Vector) (Register, Loss, bool) {
 	winner, loser, applied := a, b, av
 	if a.Compare(b.Meta) < 0 {
 		winner, loser, applied = b, a, bv
 	}
-	if applied[loser.Origin] >= loser.Seq { // so it is if loser is empty, or the winner itself
+	if applied[loser.Origin] >= loser.Seq { // also true if loser is empty or equals winner
 		return winner, Loss{}, false
 	}
 	return winner, Loss{Loser: loser, Winner: winner, Verdict: Concurrent}, true
 }
 
-// JoinField is JoinRegister for a class whose tombstones are collected. A write that one
-// state holds and the other has applied, but holds no more, is gone. If that is so of both,
-// they lost to a tombstone which has been collected since. Nothing that could revive them
-// is under way, or the tombstone would still be there.
+// JoinField is like JoinRegister, for classes whose tombstones are garbage-collected. A write is dropped if the other
+// state has applied it but no longer stores it. If that is true of both writes, both lost to a tombstone that has since
+// been collected, and the result is empty. No write in flight can revive them, because the tombstone would otherwise
+// still exist.
 func JoinField(a, b Register, av, bv Vector) (Register, Loss, bool) {
 	goneA, goneB := bv[a.Origin] >= a.Seq, av[b.Origin] >= b.Seq
 	switch {
@@ -34,11 +34,11 @@ func JoinField(a, b Register, av, bv Vector) (Register, Loss, bool) {
 	return JoinRegister(a, b, av, bv)
 }
 
-// JoinDots merges one tag of two states, of which one has applied av and the other bv.
-// A dot in one of them only stays if the other has not applied its add; if it has, it
-// has seen the dot removed. That is the join of Bieniusa et al. (2012), with the vector
-// as the causal context of Almeida et al. (Delta State Replicated Data Types, 2018). Of
-// two dots of one origin the later stays: who has it has applied the earlier too.
+// JoinDots merges the dots a and b of one tag from two states whose version vectors are av and bv. A dot that only one
+// state stores survives if the other state has not applied its add; otherwise the other state has removed the dot. This
+// is the join of Bieniusa et al. (2012), with the vector as the causal context of Almeida et al. (Delta State
+// Replicated Data Types, 2018). Of two dots from one origin the later survives, because the state that stores it has
+// applied the earlier one too.
 func JoinDots(a, b Dots, av, bv Vector) Dots {
 	var joined Dots
 	for _, d := range a {

@@ -5,33 +5,38 @@ import (
 	"slices"
 )
 
-// Deletion is the deletion of a whole record. It ranks above each deletion of that record that its region had seen.
+// Deletion is the tombstone of a whole record. It ranks above every deletion of that record that the deleting region
+// had applied.
 type Deletion struct {
 	Meta
-	// Expired is set if the record had expired. Such deletions of equal rank are the same deletion, whoever made them.
+	// Expired is true if the record was deleted because it had expired. Expiry deletions of equal rank are equivalent,
+	// even if different regions wrote them.
 	Expired bool
-	// Deps is what its region had applied.
+	// Deps is the version vector that the deleting region had applied.
 	Deps Vector
-	// Succession is zero, except in an expiry deletion that ranks by the generation that it ends.
+	// ExpiryRank is set only for an expiry deletion that is ranked by the generation that it ends.
 	Succession
 }
 
-// Succession ranks an expiry deletion directly above the deletion that began the expired record. Regions that end the same record
-// therefore make the same deletion, even if they know different expiries of it, and none of them ends what another wrote afterwards.
+// ExpiryRank ranks an expiry deletion directly above the deletion that began the expired generation of the record.
+// Regions that expire the same generation therefore write equivalent deletions, even if they know different expiry
+// times, and none of these deletions removes what another region wrote to the next generation.
 //
-// The stamp of such a deletion is one above Life.Start of the generation that it ends. It is 0 if its region stored no earlier
-// deletion, because there was none or because its tombstone was collected. The rank then follows from the dependencies.
+// The stamp of such a deletion is one above Lifecycle.Start of the generation that it ends. The stamp is 0 if the
+// region stored no earlier deletion, because there was none or because its tombstone was collected. The rank then
+// follows from the dependencies.
 type Succession struct {
 	// Expiry is when the record expired, and thus when the next generation starts. It is not 0, and not below the deletion's stamp.
 	Expiry Stamp
-	// After is the entry with the deletion that began the expired record. It is zero if the stamp is 0.
+	// Previous is the log entry of the deletion that began the expired generation. It is zero if the deletion's stamp
+	// is 0.
 	After Dot
 }
 
-// Start is the stamp from which the generation that d begins counts.
+// Start returns the stamp at which the generation after d starts.
 func (d Deletion) Start() Stamp { return max(d.Stamp, d.Expiry) }
 
-// follows reports whether the region of d had applied e.
+// follows reports whether d causally follows e, that is, whether the region that wrote d had applied e.
 func (d Deletion) follows(e Deletion) bool {
 	if d.Origin == e.Origin {
 		return d.Ordinal > e.Ordinal
@@ -39,10 +44,10 @@ func (d Deletion) follows(e Deletion) bool {
 	return d.Saw(e.Meta)
 }
 
-// unranked reports whether the stamp of d does not say its rank.
+// unranked reports whether d has no stamp, so that its rank must be derived from its dependencies.
 func (d Deletion) unranked() bool { return d.Expiry != 0 && d.Stamp == 0 }
 
-// compare orders deletions by rank. It returns 0 if they are the same deletion.
+// compare orders deletions by rank. It returns 0 if d and e are equivalent.
 func (d Deletion) compare(e Deletion) int {
 	switch {
 	case !d.unranked() && !e.unranked():
@@ -59,12 +64,13 @@ func (d Deletion) compare(e Deletion) int {
 	case e.Expiry != 0 && d.Saw(Meta{Origin: e.After.Origin, Seq: e.After.Seq}):
 		return 0
 	}
-	// A tombstone is collected only when every region has it. So e, which is concurrent, has seen all deletions that d has seen, and
-	// it ends a later generation or is explicit.
+	// A tombstone is collected only after every region has applied it. The concurrent deletion e has therefore seen all
+	// deletions that d has seen, so e either ends a later generation or is an explicit deletion.
 	return -1
 }
 
-// tie orders the kinds of deletions that have one stamp.
+// tieBreak orders deletions with equal stamps: ranked expiry deletions first, then other expiry deletions, then
+// explicit ones.
 func (d Deletion) tie() int {
 	switch {
 	case d.Expiry != 0:
@@ -75,15 +81,16 @@ func (d Deletion) tie() int {
 	return 2
 }
 
-// Saw reports whether the region of d had seen a write.
+// Saw reports whether the deleting region had applied write when it wrote d.
 func (d Deletion) Saw(write Meta) bool { return write.SeenBy(d.Origin, d.Deps) }
 
-// Life names the present life of a record by the latest deletion: the record consists of the writes that had seen it. There are
-// several only if they are the same one, sorted by stamp and origin. The zero Life is that of a record that was never deleted, or whose
-// deletion is forgotten because nothing concurrent can come.
+// Lifecycle identifies the current generation of a record by the record's latest deletion. The generation consists of
+// the writes that had seen this deletion. The slice has several elements only if they are equivalent expiry deletions,
+// sorted by stamp and origin. It is empty if the record was never deleted, or if the tombstone was collected because no
+// concurrent write can still arrive.
 type Life []Deletion
 
-// Stamp is that of the deletion; 0 if there is none.
+// Stamp returns the stamp of the latest deletion, or 0 if there is none.
 func (l Life) Stamp() Stamp {
 	if len(l) == 0 {
 		return 0
@@ -101,10 +108,11 @@ func (l Life) Latest() (latest Deletion) {
 	return latest
 }
 
-// Start is the stamp from which the generation counts. A later deletion starts above it.
+// Start returns the stamp at which the current generation starts. Every later generation starts at a higher stamp.
 func (l Life) Start() Stamp { return l.Latest().Start() }
 
-// Compare orders lives by their deletions. It returns 0 if they are the same life.
+// Compare orders generations by the rank of the deletions that began them. It returns 0 if l and m are the same
+// generation.
 func (l Life) Compare(m Life) int {
 	if len(l) == 0 || len(m) == 0 {
 		return cmp.Compare(len(l), len(m))
@@ -112,7 +120,8 @@ func (l Life) Compare(m Life) int {
 	return l[0].compare(m[0])
 }
 
-// Join returns the later of two lives. It changes neither.
+// Join returns the later of the two generations, or the union of their deletions if they are the same. It modifies
+// neither l nor m.
 func (l Life) Join(m Life) Life {
 	switch order := l.Compare(m); {
 	case order > 0:
@@ -125,21 +134,24 @@ func (l Life) Join(m Life) Life {
 	return slices.CompactFunc(both, func(a, b Deletion) bool { return a.Origin == b.Origin })
 }
 
-// Admits reports whether a write belongs to the life. deps is what its region had applied.
+// Admits reports whether write belongs to the current generation. deps is the version vector that the writing region
+// had applied.
 func (l Life) Admits(write Meta, deps Vector) bool {
 	return len(l) == 0 || l.Spares(write) || slices.ContainsFunc(l, func(d Deletion) bool { return d.SeenBy(write.Origin, deps) })
 }
 
-// Spares reports whether a write belongs to the life although it had not seen the deletion: it is later, and of an unmet epoch.
-// Its region may have been restored from before deletions that others have forgotten, and those regions cannot refuse the write.
+// Spares reports whether write survives the deletion even without having seen it. That is the case if write has a later
+// stamp and comes from an unsynced epoch. The writing region may have been restored from a backup older than the
+// deletion. Regions that have collected the tombstone cannot reject such a write, so all regions must accept it in
+// order to converge.
 func (l Life) Spares(write Meta) bool { return write.Origin.Unmet() && write.Stamp > l.Stamp() }
 
-// Saw reports whether a write was seen by the deletion, or by one that is the same.
+// Saw reports whether write causally precedes any of the deletions in l.
 func (l Life) Saw(write Meta) bool {
 	return slices.ContainsFunc(l, func(d Deletion) bool { return d.Saw(write) })
 }
 
-// BegunIn reports whether the life has begun in a state that has applied v.
+// CoveredBy reports whether v covers the record's latest deletion. It returns true if there is no deletion.
 func (l Life) BegunIn(v Vector) bool {
 	return len(l) == 0 || slices.ContainsFunc(l, func(d Deletion) bool { return v[d.Origin] >= d.Seq })
 }

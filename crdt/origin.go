@@ -7,15 +7,14 @@ import (
 	"strings"
 )
 
-// Origin names one log: a region and the epoch of its database (I14). A database
-// that was lost, restored or copied goes on as a new epoch.
+// Origin identifies one log by its region and the epoch of that region's database (I14). A database that was lost,
+// restored or copied continues in a new epoch.
 type Origin struct {
 	Region string
-	Epoch  uint32 // from 1
+	Epoch  uint32 // starts at 1
 }
 
-// String is "us" for epoch 1 and "us.2" for a later one. It is the form stored
-// in the database.
+// String returns the form stored in the database: "us" for epoch 1, and "us.2" for epoch 2.
 func (o Origin) String() string {
 	if o.Epoch == 1 {
 		return o.Region
@@ -23,15 +22,16 @@ func (o Origin) String() string {
 	return o.Region + "." + strconv.FormatUint(uint64(o.Epoch), 10)
 }
 
-// FirstUnmet is the lowest epoch that is unmet.
+// FirstUnsynced is the lowest epoch number for which Origin.Unsynced is true.
 const FirstUnmet = 1 << 16
 
-// Unmet reports whether the region wrote this log before it had met another region: its database may have been an older copy,
-// which lacked deletions that all others had forgotten. See Life.Spares. These are the even epochs from FirstUnmet on, so
-// that builds without deletions read such a log too.
+// Unsynced reports whether the region wrote this log before it had synchronized with another region. Its database may
+// then have been restored from a backup, and lacked deletions whose tombstones all other regions had collected; see
+// Lifecycle.Spares. The flag is encoded in the epoch number (even, and at least FirstUnsynced), so that builds without
+// deletions can read such a log too.
 func (o Origin) Unmet() bool { return o.Epoch >= FirstUnmet && o.Epoch%2 == 0 }
 
-// ParseOrigin reads what String wrote.
+// ParseOrigin parses the output of Origin.String.
 func ParseOrigin(s string) (Origin, error) {
 	region, epoch, later := strings.Cut(s, ".")
 	if region == "" {
@@ -47,10 +47,10 @@ func ParseOrigin(s string) (Origin, error) {
 	return Origin{Region: region, Epoch: uint32(n)}, nil
 }
 
-// MarshalText makes an origin a key of JSON objects, as String writes it.
+// MarshalText encodes o as String does, so that an Origin can be a key in a JSON object.
 func (o Origin) MarshalText() ([]byte, error) { return []byte(o.String()), nil }
 
-// UnmarshalText reads what MarshalText wrote.
+// UnmarshalText parses the output of MarshalText.
 func (o *Origin) UnmarshalText(text []byte) (err error) {
 	*o, err = ParseOrigin(string(text))
 	return err

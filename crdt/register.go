@@ -1,8 +1,7 @@
 package crdt
 
-// Register is a last-writer-wins cell. Its zero value holds nothing and loses to
-// any write. Null marks a value that was taken away (a removed prefs field, a
-// released handle): a stamped tombstone, so that it wins and loses like a write.
+// Register is a last-writer-wins register. The zero value is empty and loses to any write. Null marks a tombstone, such
+// as a removed prefs field or a released handle. A tombstone has a stamp, and wins or loses like any other write.
 type Register struct {
 	Meta
 	Value string
@@ -20,25 +19,25 @@ func Merge(a, b Register) Register {
 	return b
 }
 
-// Verdict is how an event ended that is no longer stored (I9).
+// Verdict is the reason why a write is no longer stored (I9).
 type Verdict uint8
 
 const (
-	// Superseded: overwritten by a write that had seen it. No conflict.
+	// Superseded means that the write was overwritten by a write that had seen it. This is not a conflict.
 	Superseded Verdict = iota + 1
-	// Concurrent: lost to a write that had not seen it.
+	// Concurrent means that the write lost to a concurrent write.
 	Concurrent
-	// ClockSkew: lost to a write that it had itself seen; only possible when
-	// stamps are wall clock readings.
+	// ClockSkew means that the write lost to a write that causally preceded it. This is possible only with wall-clock
+	// stamps.
 	ClockSkew
-	// Removed: taken away on purpose (a tag), or a tombstone that every region holds.
+	// Removed means that the write was deleted on purpose, or was a tombstone that has been garbage-collected.
 	Removed
 )
 
 // Verdicts lists every verdict, in the order of the ledger's columns.
 func Verdicts() []Verdict { return []Verdict{Superseded, Concurrent, ClockSkew, Removed} }
 
-// String is the name used in the ledger, in metrics and in the conflicts table.
+// String returns the name used in the ledger, in metrics and in the conflicts table.
 func (v Verdict) String() string {
 	switch v {
 	case Superseded:
@@ -54,15 +53,15 @@ func (v Verdict) String() string {
 	}
 }
 
-// Loss is a write that a merge dropped, what it lost to, and why.
+// Loss describes a write that a merge dropped, the write that won, and the reason.
 type Loss struct {
 	Loser, Winner Register
 	Verdict       Verdict
 }
 
-// Put merges an arriving write, made by someone who had applied deps, into the
-// stored register. The second result is false if nothing was lost: the register
-// was empty, or the write is the stored one again.
+// Put merges the arriving write into the stored register and returns the winner. deps is the version vector that the
+// writing region had applied. The boolean result is false if no write was lost, because stored was empty or arriving is
+// a duplicate.
 func Put(stored, arriving Register, deps Vector) (Register, Loss, bool) {
 	winner := Merge(stored, arriving)
 	if stored.Empty() || stored.Meta == arriving.Meta {

@@ -2,8 +2,8 @@ package crdt
 
 import "slices"
 
-// Dot names one add of a tag: the event that made it. Seq is the entry that
-// carried the event; it says who had seen the dot.
+// Dot identifies the event that added a tag. Seq is the log entry that carried the event, so a version vector shows
+// whether a region has applied the add.
 type Dot struct {
 	Origin  Origin
 	Ordinal uint64
@@ -13,14 +13,13 @@ type Dot struct {
 // Same reports whether d and e are the same add.
 func (d Dot) Same(e Dot) bool { return d.Origin == e.Origin && d.Ordinal == e.Ordinal }
 
-// Dots are the live adds of one tag of an OR-Set. The tag is in the set iff there
-// is one. There are no tombstones: the region's applied vector is the causal
-// context (Bieniusa et al., 2012), and delivery is causal, so who applies a removal
-// has applied the adds that it removes.
+// Dots are the live adds of one tag of an OR-Set. The tag is in the set if it has at least one dot. There are no
+// tombstones: the region's applied vector is the causal context (Bieniusa et al., 2012), and causal delivery ensures
+// that a region applies an add before its removal.
 type Dots []Dot
 
-// Add puts d in place of the dots that its writer saw, and returns what is left
-// of the tag and the dots it replaced here. A dot added again changes nothing.
+// Add inserts d and removes the dots in replaces, which the writing region had observed. It returns the resulting dots
+// and the dots that it removed. Add is idempotent.
 func (ds Dots) Add(d Dot, replaces []Dot) (left, replaced Dots) {
 	left, replaced = ds.Remove(replaces)
 	if !left.has(d) {
@@ -29,8 +28,8 @@ func (ds Dots) Add(d Dot, replaces []Dot) (left, replaced Dots) {
 	return left, replaced
 }
 
-// Remove takes the dots away that its writer saw: others, added concurrently,
-// survive it (add wins). It returns what is left and what was taken away.
+// Remove removes the dots in seen, which the writing region had observed. Concurrently added dots survive (add wins).
+// It returns the remaining dots and the removed dots.
 func (ds Dots) Remove(seen []Dot) (left, removed Dots) {
 	for _, d := range ds {
 		if Dots(seen).has(d) {

@@ -5,17 +5,19 @@ import (
 	"math/big"
 )
 
-// Share is what one log has added to a counter that can be deleted. An event has the whole share, and a deletion says how much
-// of it its region had seen. A log that sees its share all taken begins a new one, from 0.
+// Share is one log's contribution to a deletable counter. Each write event carries the share's running totals, and a
+// deletion carries the totals that the deleting region had observed. A log that sees its share fully deleted starts a
+// new share from 0.
 type Share struct {
-	PN           // the whole share
-	Taken PN     // the part that deletions have taken
-	Born  uint64 // the entry of its first write; 0 if that is unknown and the log had no share before
-	// Ended has, by log, the first entry with a deletion that took all of the share; nil if something is left. It is never changed in place.
+	PN           // the running totals, including the deleted part
+	Taken PN     // the part of the totals that deletions have removed
+	Born  uint64 // the entry of the share's first write; 0 if it is unknown and the log had no earlier share
+	// Ended maps each log to its first entry that deleted the entire share. It is nil while part of the share remains.
+	// The map is never modified in place.
 	Ended Vector
 }
 
-// Left is the part of the share that counts.
+// Left returns the part of the share that has not been deleted.
 func (s Share) Left() PN { return PN{P: s.P - s.Taken.P, N: s.N - s.Taken.N} }
 
 // Equal reports whether two shares are the same.
@@ -23,7 +25,7 @@ func (s Share) Equal(t Share) bool {
 	return s.PN == t.PN && s.Taken == t.Taken && s.Born == t.Born && maps.Equal(s.Ended, t.Ended)
 }
 
-// endedFor reports whether an event of a log, which had applied deps, has seen the share all taken.
+// fullyDeletedFor reports whether an event in log with the dependencies deps has seen a deletion of the entire share.
 func (s Share) endedFor(log Origin, deps Vector) bool {
 	for o, seq := range s.Ended {
 		if o == log || deps[o] >= seq {
@@ -52,11 +54,11 @@ func (s Share) join(t Share) Share {
 
 func (pn PN) max(other PN) PN { return PN{P: max(pn.P, other.P), N: max(pn.N, other.N)} }
 
-// Shares are a Counter that can be deleted: a deletion takes what its region had seen, and concurrent writes stay. Delivery must
-// be causal (I6).
+// Shares is a Counter that can be deleted. A deletion removes the increments that the deleting region had observed, and
+// concurrent increments survive. Delivery must be causal (I6).
 type Shares map[Origin]Share
 
-// Live returns the whole shares of which something is left: what a deletion lists.
+// Live returns the running totals of all shares that are not fully deleted. A deletion event carries this value.
 func (c Shares) Live() Counter {
 	live := make(Counter, len(c))
 	for o, s := range c {
@@ -67,7 +69,7 @@ func (c Shares) Live() Counter {
 	return live
 }
 
-// Exists reports whether a write is left.
+// Exists reports whether any share is not fully deleted.
 func (c Shares) Exists() bool {
 	for _, s := range c {
 		if s.Ended == nil {
@@ -77,7 +79,7 @@ func (c Shares) Exists() bool {
 	return false
 }
 
-// Add is Counter.Add. It begins a new share if that of o is all taken.
+// Add is like Counter.Add, but starts a new share if the share of origin o is fully deleted.
 func (c Shares) Add(o Origin, by int64) (PN, bool) {
 	if c[o].Ended != nil {
 		return PN{}.add(by)
@@ -85,7 +87,8 @@ func (c Shares) Add(o Origin, by int64) (PN, bool) {
 	return c[o].add(by)
 }
 
-// Put merges a write that has the whole share of its log. deps is what that had applied.
+// Put merges a write whose log's share now has the running totals pn. deps is the version vector that the writing
+// region had applied.
 func (c Shares) Put(write Meta, pn PN, deps Vector) {
 	s, known := c[write.Origin]
 	if !known || s.endedFor(write.Origin, deps) {
@@ -94,7 +97,8 @@ func (c Shares) Put(write Meta, pn PN, deps Vector) {
 	c[write.Origin] = s.join(Share{PN: pn})
 }
 
-// Take merges a deletion that lists seen. It leaves a share alone whose first write it had not seen: it lists an earlier one.
+// Take merges a deletion that had observed the totals in seen. It skips a share whose first write the deletion had not
+// seen, because the totals in seen then belong to an earlier share of the same log.
 func (c Shares) Take(deletion Meta, seen Counter, deps Vector) {
 	for o, pn := range seen {
 		if s, known := c[o]; known && (o == deletion.Origin || deps[o] >= s.Born) {
@@ -103,7 +107,8 @@ func (c Shares) Take(deletion Meta, seen Counter, deps Vector) {
 	}
 }
 
-// Collect forgets the shares that every region has seen all taken, and reports whether such shares remain.
+// Collect discards the fully deleted shares whose deletion is covered by stable. It reports whether other fully deleted
+// shares remain.
 func (c Shares) Collect(stable Vector) (remain bool) {
 	for o, s := range c {
 		if s.endedFor(Origin{}, stable) {
@@ -115,7 +120,7 @@ func (c Shares) Collect(stable Vector) (remain bool) {
 	return remain
 }
 
-// Value is the sum of what is left of all shares.
+// Value returns the counter's value: the sum of the undeleted parts of all shares.
 func (c Shares) Value() *big.Int {
 	sum, part := new(big.Int), new(big.Int)
 	for _, s := range c {
@@ -125,7 +130,7 @@ func (c Shares) Value() *big.Int {
 	return sum
 }
 
-// Union merges two states of a counter that was never deleted. It changes neither.
+// Union merges two states of a counter that was never deleted. It modifies neither c nor d.
 func (c Shares) Union(d Shares) Shares {
 	both := Shares{}
 	maps.Copy(both, c)
@@ -135,8 +140,9 @@ func (c Shares) Union(d Shares) Shares {
 	return both
 }
 
-// JoinShares merges a counter of two states, of which one has applied av and the other bv. The state that has more of a log
-// knows that log's present share. A share that a state lacks, although it has all of its writes, was deleted and collected.
+// JoinShares merges the counters a and b of two states whose version vectors are av and bv. The state that has applied
+// more of a log has that log's current share. If a state lacks a share although it has applied all of the share's
+// writes, the share was deleted and garbage-collected.
 func JoinShares(a, b Shares, av, bv Vector) Shares {
 	joined := Shares{}
 	take := func(ahead, behind Shares, aheadAt, behindAt Vector) {

@@ -5,32 +5,32 @@ import (
 	"time"
 )
 
-// Stamp is a reading of the hybrid logical clock that each key has: 48 bits of
-// milliseconds since 1970 and 16 bits of counter (Kulkarni et al., 2014). Stamps compare
-// as integers. Those of different keys are never compared, so no region has a clock
-// besides the physical one, and one that was ahead leaves nothing behind.
+// Stamp is a hybrid logical timestamp: 48 bits of milliseconds since 1970 and a 16-bit counter (Kulkarni et al., 2014).
+// Stamps compare as integers. Each key has its own logical clock, and stamps of different keys are never compared. A
+// region therefore keeps no clock state, and a physical clock that ran ahead affects only the keys written during that
+// time.
 type Stamp int64
 
 const counterBits = 16
 
-// StampAt is the first stamp of t's millisecond. A clock before 1970 reads as
-// 1970: no stamp is negative, so that any write beats an empty register.
+// StampAt returns the first stamp in the millisecond of t. Times before 1970 map to 0: stamps are never negative, so
+// that any write wins against an empty register.
 func StampAt(t time.Time) Stamp { return Stamp(max(0, t.UnixMilli()) << counterBits) }
 
-// Time is the physical part of s.
+// Time returns the physical part of s.
 func (s Stamp) Time() time.Time { return time.UnixMilli(int64(s) >> counterBits) }
 
-// Next is the stamp of a write that replaces one with stamp s: past s, so that who saw a
-// write beats it whatever the clocks say, and not behind the physical clock.
+// Next returns the stamp for a write that replaces a write with stamp s. The result is not behind the physical clock,
+// and is greater than s, so a write wins against the writes that it has seen regardless of clock skew.
 //
-// If s is more than a second ahead of that clock, the clock that gave it was wrong. Until
-// time has passed s, the low bits of the next stamps count the milliseconds: of two
-// writes that both replace s, unaware of each other, the later one still wins.
+// If s is more than a second ahead of physical, the clock that produced s was wrong. Until real time passes s, the low
+// bits of the following stamps count milliseconds, so that the later of two concurrent writes that both replace s still
+// wins.
 func (s Stamp) Next(physical time.Time) Stamp {
 	const (
 		second = 1000 << counterBits
-		lap    = 1 << 24 // milliseconds until the low bits begin again: 4.7 hours
-		behind = 10_000  // milliseconds that the last writer's clock may have been ahead of this one
+		lap    = 1 << 24 // milliseconds until the low bits wrap around: 4.7 hours
+		behind = 10_000  // milliseconds by which the previous writer's clock may have been ahead of the local clock
 	)
 	next := max(s+1, StampAt(physical))
 	if next <= StampAt(physical)+second {
@@ -42,29 +42,30 @@ func (s Stamp) Next(physical time.Time) Stamp {
 	return next
 }
 
-// Decided is the stamp of a decision in a term that replaces one with stamp s: past s, and past those of all
-// earlier terms. Clocks have no part in it. Stamps of clocks stay below the first term until the year 4200.
+// NextInTerm returns the stamp for a claim or release of a handle in the given leader term, replacing a write with
+// stamp s. The result is greater than s and than all stamps of earlier terms, and does not depend on any clock.
+// Clock-based stamps remain below the first term until the year 4200.
 func (s Stamp) Decided(term uint64) Stamp { return max(s+1, termStamp(term)) }
 
-// After reports whether s is of a later term.
+// After reports whether s belongs to a leader term later than term.
 func (s Stamp) After(term uint64) bool { return s >= termStamp(term+1) }
 
-// Term returns the term of a stamp that Decided has made.
+// Term returns the leader term of a stamp that NextInTerm produced.
 func (s Stamp) Term() uint64 { return uint64(s-termStamp(0)) >> 32 }
 
-// termStamp is the first stamp of a term, which has room for 2^32 decisions about one key.
+// termStamp returns the first stamp of a leader term. Each term has 2^32 stamps for each key.
 func termStamp(term uint64) Stamp { return 1<<62 + Stamp(term)<<32 }
 
 // Meta identifies one write and places it in the total order of all writes.
 type Meta struct {
 	Stamp   Stamp
 	Origin  Origin
-	Seq     uint64 // entry of the origin's log that carried it
-	Ordinal uint64 // number of the event within that log
+	Seq     uint64 // the entry in the origin's log that carried the write
+	Ordinal uint64 // the number of the event within the origin's log
 }
 
-// Compare orders writes by (stamp, region, epoch, ordinal): a total order, as an
-// ordinal is used once in a log. It alone decides which of two writes survives (I8).
+// Compare orders writes by (stamp, region, epoch, ordinal). The order is total because ordinals are unique within a
+// log. This order alone determines which of two writes survives (I8).
 func (m Meta) Compare(o Meta) int {
 	return cmp.Or(
 		cmp.Compare(m.Stamp, o.Stamp),
@@ -73,8 +74,7 @@ func (m Meta) Compare(o Meta) int {
 	)
 }
 
-// SeenBy reports whether a write of origin by, whose region had applied deps, was
-// made by someone who had seen m.
+// SeenBy reports whether m causally precedes a write in the log by whose dependencies are deps.
 func (m Meta) SeenBy(by Origin, deps Vector) bool {
 	return m.Origin == by || deps[m.Origin] >= m.Seq
 }

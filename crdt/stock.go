@@ -8,33 +8,36 @@ import (
 	"strings"
 )
 
-// MaxTotal bounds each total of a Stock, so that JavaScript reads it right and sums do not overflow.
+// MaxTotal is the upper bound of each total in a Stock, so that JavaScript represents it exactly and sums do not
+// overflow.
 const MaxTotal = 1<<53 - 1
 
-// Move is what happens to pieces of a stock.
+// Move is a kind of change to the units in an escrow account.
 type Move string
 
 const (
-	Added   Move = "added"   // they came into the till
-	Taken   Move = "taken"   // they were sold from it
-	Given   Move = "given"   // it passed them to the other till
-	Counted Move = "counted" // it struck them from the other till, which is frozen
+	Added   Move = "added"   // units were added to the account
+	Taken   Move = "taken"   // units were sold from the account
+	Given   Move = "given"   // units were transferred to the account Line.Other
+	Counted Move = "counted" // units of the frozen account Line.Other were written off after a recount
 )
 
-// Line names a total of a Stock. A till holds the rights to a part of the pieces, and is named by the log in which it was opened. Only
-// the till's database raises the totals of its lines, each by one log: if two copies of it have sold, their sales add up.
+// Line identifies one running total of a Stock. An escrow account holds the right to sell part of the units, and is
+// named after the log in which it was opened. Only the database that owns the account raises the account's totals.
+// Totals are kept per log, so if two copies of that database have both sold units, their sales add up.
 type Line struct {
-	Till  Origin
+	Till  Origin // the escrow account
 	Move  Move
-	Other Origin // zero unless the move is Given or Counted
-	Log   Origin // that has the moves
+	Other Origin // the counterpart account; zero unless Move is Given or Counted
+	Log   Origin // the log that recorded the changes
 }
 
-// Stock is a counter that never falls below 0 (I18; a bounded counter, Balegas et al., 2015). Its totals only rise, and merge by their
-// maximum. A till takes and gives only what it has by the totals that it knows: others can only add to that.
+// Stock is a counter that never falls below 0 (I18; a bounded counter, Balegas et al., 2015). Its totals only rise, and
+// merge by maximum. An escrow account sells or transfers only the balance shown by the locally known totals. This is
+// safe because other accounts can only increase that balance.
 type Stock map[Line]int64
 
-// Join returns the higher of each total. It changes neither stock.
+// Join returns the elementwise maximum of s and t. It modifies neither.
 func (s Stock) Join(t Stock) Stock {
 	both := make(Stock, max(len(s), len(t)))
 	for _, side := range []Stock{s, t} {
@@ -45,7 +48,8 @@ func (s Stock) Join(t Stock) Stock {
 	return both
 }
 
-// Pieces returns what each till has, if it has any. A frozen till may have sold more than is known of it: then it has none.
+// Units returns the balance of each escrow account whose balance is positive. A frozen account can have a negative
+// balance if it sold more than was known when it was written off; it then counts as empty.
 func (s Stock) Pieces() map[Origin]int64 {
 	pieces := map[Origin]int64{}
 	for line, total := range s {
@@ -69,7 +73,7 @@ func (s Stock) Pieces() map[Origin]int64 {
 	return pieces
 }
 
-// Gifts returns how many pieces one till has given to another.
+// Transferred returns the total number of units that the escrow account from has transferred to the account to.
 func (s Stock) Gifts(from, to Origin) (n int64) {
 	for line, total := range s {
 		if line.Move == Given && line.Till == from && line.Other == to {
@@ -79,7 +83,7 @@ func (s Stock) Gifts(from, to Origin) (n int64) {
 	return n
 }
 
-// Sales returns how many pieces were taken from a till.
+// Sales returns the total number of units sold from an escrow account.
 func (s Stock) Sales(till Origin) (n int64) {
 	for line, total := range s {
 		if line.Move == Taken && line.Till == till {
@@ -89,7 +93,8 @@ func (s Stock) Sales(till Origin) (n int64) {
 	return n
 }
 
-// String lists the totals in order, as in "us added us 9,us given eu us.2 3": till, move, any other till, log and total.
+// String lists the totals in sorted order, as in "us added us 9,us given eu us.2 3". Each item has the account, the
+// move, the counterpart account if there is one, the log and the total.
 func (s Stock) String() string {
 	lines := make([]string, 0, len(s))
 	for line, total := range s {
@@ -103,13 +108,13 @@ func (s Stock) String() string {
 	return strings.Join(lines, ",")
 }
 
-// ParseStock reads what String returns for a stock with at least one total.
+// ParseStock parses the output of Stock.String. The stock must have at least one total.
 func ParseStock(text string) (Stock, error) {
 	s := Stock{}
 	for part := range strings.SplitSeq(text, ",") {
 		line, total, ok := parseLine(strings.Split(part, " "))
 		if !ok || s[line] > 0 {
-			return nil, fmt.Errorf("%.64q is no total of a stock", part)
+			return nil, fmt.Errorf("%.64q is not a valid stock total", part)
 		}
 		s[line] = total
 	}

@@ -9,12 +9,10 @@ import (
 	"strings"
 )
 
-// Vector says, for each log, up to which entry (inclusive) it was applied. An
-// absent origin is at 0. It is the version vector of the literature, over logs
-// instead of keys.
+// Vector is a version vector. It maps each log to the last applied entry of that log. A missing origin means 0.
 type Vector map[Origin]uint64
 
-// ErrVector marks a version vector that cannot be read.
+// ErrVector is wrapped by all errors of ParseVector.
 var ErrVector = errors.New("malformed version vector")
 
 // Covers reports whether every position of w has been reached in v.
@@ -27,7 +25,7 @@ func (v Vector) Covers(w Vector) bool {
 	return true
 }
 
-// Missing is how many entries of w were not applied in v.
+// Missing returns the number of entries that w covers and v does not.
 func (v Vector) Missing(w Vector) (n uint64) {
 	for o, seq := range w {
 		n += seq - min(seq, v[o])
@@ -54,8 +52,8 @@ func (v Vector) Origins() []Origin {
 	return slices.SortedFunc(maps.Keys(v), Origin.Compare)
 }
 
-// String is the form of the X-Version-Vector header: "ap=9,eu=2.17,us=12", where
-// 2.17 is entry 17 of epoch 2, and a bare number is of epoch 1.
+// String formats v for the X-Version-Vector header: "ap=9,eu=2.17,us=12". Here 2.17 is entry 17 of epoch 2, and a bare
+// number is an entry of epoch 1.
 func (v Vector) String() string {
 	b := make([]byte, 0, 16*len(v))
 	for i, o := range v.Origins() {
@@ -71,16 +69,15 @@ func (v Vector) String() string {
 	return string(b)
 }
 
-// Canonical is String without the origins at 0, which mean the same as absent ones:
-// vectors are equal exactly if their canonical texts are.
+// Canonical is like String but omits origins at 0. Two vectors are equal if and only if their canonical forms are
+// equal.
 func (v Vector) Canonical() string {
 	reached := v.Clone()
 	maps.DeleteFunc(reached, func(_ Origin, seq uint64) bool { return seq == 0 })
 	return reached.String()
 }
 
-// ParseVector reads what String wrote. The empty string is the zero vector. Its
-// errors wrap ErrVector.
+// ParseVector parses the output of Vector.String. The empty string is the zero vector. Errors wrap ErrVector.
 func ParseVector(s string) (Vector, error) {
 	v := Vector{}
 	if strings.TrimSpace(s) == "" {

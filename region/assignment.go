@@ -6,39 +6,42 @@ import (
 	"strings"
 )
 
-// Assignment says which region decides about which handles (I10). The regions agree on each version of it,
-// by package election.
+// Assignment states which region is the leader for which handles (I10). The regions agree on each version by Paxos; see
+// package election.
 type Assignment struct {
 	Version uint64 `json:"version"`
-	World   string `json:"world"` // digest of the topology.yaml that it was made of
-	// Generation is that of the topology.yaml. One of a later generation needs nobody of those before.
+	World   string `json:"world"` // the digest of the topology.yaml from which the assignment was derived
+	// Generation is the generation in topology.yaml. An assignment of a later generation needs no votes from the
+	// members of earlier ones.
 	Generation uint64   `json:"generation,omitempty"`
-	Members    []string `json:"members"`          // regions that vote, sorted
-	Former     []string `json:"former,omitempty"` // members of the version before, while a change of members is under way
-	// Holders are the regions that store each decision, if a witness votes: it stores none. Otherwise any majority does.
+	Members    []string `json:"members"`          // the voting regions, sorted
+	Former     []string `json:"former,omitempty"` // the members of the previous version; set only during a membership change
+	// Holders are the regions that must all store each claim or release if one voter is a witness, which stores no
+	// data. If Holders is empty, any majority suffices.
 	Holders []string `json:"holders,omitempty"`
-	// Joining is the holder that may lack earlier decisions. It decides nothing yet.
+	// Joining is a newly added holder that may lack earlier claims and releases. It cannot be a leader yet.
 	Joining string `json:"joining,omitempty"`
-	// Founding: the regions have just begun to agree. One that does not know this version yet decides by its
-	// topology.yaml, so all have to accept it before anything changes.
+	// Founding is true for the first assignment on which the regions vote. A region that does not know it yet still
+	// takes handle ownership from its topology.yaml, so all members must accept it before any owner changes.
 	Founding bool              `json:"founding,omitempty"`
 	Shards   int               `json:"shards"`
 	Owners   map[string]string `json:"owners"` // the home of each shard, as in topology.yaml
-	// Leaders decide about the handles of each home. A world that is too small for a majority has none.
+	// Leaders maps each home region to the leader for its handles. It is empty in a world that is too small to fail
+	// over by majority.
 	Leaders map[string]Leader `json:"leaders,omitempty"`
 }
 
-// Leader is the process that decides about the handles of a home.
+// Leader is the process that serializes claims and releases for the handles of one home region.
 type Leader struct {
 	Region  string `json:"region"`
 	Process string `json:"process"`
-	Term    uint64 `json:"term"` // the version with which it began: the decisions of a later one win
+	Term    uint64 `json:"term"` // the assignment version in which this leadership began; writes of a later term win
 }
 
-// Leads reports whether only leaders decide. Otherwise those do that topology.yaml names.
+// HasLeaders reports whether handles are owned by elected leaders rather than by the fixed owners in topology.yaml.
 func (a *Assignment) Leads() bool { return a != nil && (len(a.Leaders) > 0 || a.Former != nil) }
 
-// Leader is that of a home; zero if there is none.
+// Leader returns the leader for the handles of home, or the zero Leader if there is none.
 func (a *Assignment) Leader(home string) Leader {
 	if a == nil {
 		return Leader{}
@@ -46,7 +49,8 @@ func (a *Assignment) Leader(home string) Leader {
 	return a.Leaders[home]
 }
 
-// String lists the leaders, such as "ap by us, eu, us" if us decides for ap.
+// String lists the homes and their leaders. For example, "ap by us, eu, us" means that region us has taken over from
+// region ap.
 func (a *Assignment) String() string {
 	if !a.Leads() {
 		return "as in topology.yaml"
@@ -61,7 +65,7 @@ func (a *Assignment) String() string {
 	return strings.Join(all, ", ")
 }
 
-// Next is a copy with the next version.
+// Next returns a copy of a with the version incremented.
 func (a *Assignment) Next() *Assignment {
 	next := *a
 	next.Version++
@@ -69,12 +73,14 @@ func (a *Assignment) Next() *Assignment {
 	return &next
 }
 
-// Most reports whether most of the members have something.
+// HasQuorum reports whether the predicate has is true for a majority of the members. During a membership change it also
+// requires a majority of the previous members (joint consensus).
 func (a *Assignment) Most(has func(region string) bool) bool {
 	return most(a.Members, has) && (a.Former == nil || most(a.Former, has))
 }
 
-// Durable reports whether enough regions store a decision.
+// Durable reports whether enough regions store a claim or release: all Holders if there are any, and otherwise a
+// quorum.
 func (a *Assignment) Durable(stores func(region string) bool) bool {
 	if len(a.Holders) == 0 {
 		return a.Most(stores)
@@ -82,15 +88,17 @@ func (a *Assignment) Durable(stores func(region string) bool) bool {
 	return count(a.Holders, stores) == len(a.Holders)
 }
 
-// Informed reports whether a region may have all decisions, and so lead.
+// CanLead reports whether the named region is eligible to lead. If there are Holders, only a holder that is not Joining
+// has all claims and releases.
 func (a *Assignment) Informed(name string) bool {
 	return len(a.Holders) == 0 || name != a.Joining && slices.Contains(a.Holders, name)
 }
 
-// Changes reports whether a change of members or holders is under way.
+// Reconfiguring reports whether a change of members or holders is in progress.
 func (a *Assignment) Changes() bool { return a.Founding || a.Former != nil || a.Joining != "" }
 
-// Enough reports whether the members that have accepted the assignment suffice to make it valid.
+// IsChosen reports whether enough members have accepted the assignment for it to take effect: all for a founding
+// assignment, and otherwise a quorum.
 func (a *Assignment) Enough(has func(region string) bool) bool {
 	if a.Founding {
 		return count(a.Members, has) == len(a.Members)

@@ -7,20 +7,20 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// All processes log with the same attributes, so that one write can be followed through all
-// regions by the last three:
+// All processes log with the same attributes. The last three identify an entry, so that one write can be followed
+// through all regions:
 //
 //	region               the region that the process belongs to
 //	peer                 the other region concerned
 //	origin, epoch, seq   the entry; without seq the log
 
-// LogAttr is the attributes of a log: origin=us epoch=1.
+// LogAttr returns the slog attributes that identify a log: origin=us epoch=1.
 func LogAttr(o crdt.Origin) slog.Attr {
 	return slog.Group("", slog.String("origin", o.Region), slog.Uint64("epoch", uint64(o.Epoch)))
 }
 
-// EntryAttr is the attributes of an entry: origin=us epoch=1 seq=7. Of an unknown origin it is
-// empty.
+// EntryAttr returns the slog attributes that identify an entry: origin=us epoch=1 seq=7. The result is empty if o is
+// zero.
 func EntryAttr(o crdt.Origin, seq uint64) slog.Attr {
 	if o == (crdt.Origin{}) {
 		return slog.Attr{}
@@ -28,18 +28,19 @@ func EntryAttr(o crdt.Origin, seq uint64) slog.Attr {
 	return slog.Group("", LogAttr(o), slog.Uint64("seq", seq))
 }
 
-// Stages of an entry, for Follow.
+// The stages of an entry's replication, for LogEntryStage.
 const (
-	Committed = "committed" // at its origin (I1)
-	Shipped   = "shipped"   // to the origin's stream
-	Received  = "received"  // by a peer, from a stream or from a holder's /log
-	Merged    = "merged"    // into the peer's state, and so visible there
+	Committed = "committed" // committed in the region that wrote it (I1)
+	Shipped   = "shipped"   // published to the writing region's stream
+	Received  = "received"  // received by a peer, from a stream or from GET /log
+	Merged    = "merged"    // applied to the peer's state, and thus visible there
 )
 
-// Left is what a region that was removed logs when all others have its log.
+// DecommissionedMessage is logged by a removed region once all other regions have stored its whole log.
 const Left = "the others have the whole log of this region"
 
-// Follow logs, at level debug, that consecutive entries have reached a stage: a line for each.
+// LogEntryStage writes one debug line for each of the entries first to last of log o, stating that the entry has
+// reached stage.
 func Follow(l *slog.Logger, stage string, o crdt.Origin, first, last uint64, more ...slog.Attr) {
 	if !l.Enabled(context.Background(), slog.LevelDebug) {
 		return

@@ -8,10 +8,10 @@ import (
 	"strings"
 )
 
-// MaxLines is how many writes an atomic batch may have.
+// MaxBatchLines is the maximum number of writes in an atomic batch.
 const MaxLines = 2000
 
-// Each yields the lines of an atomic batch, or else w itself.
+// Each yields each write in w if w is an atomic batch, and otherwise w itself.
 func (w *Write) Each() iter.Seq[*Write] {
 	return func(yield func(*Write) bool) {
 		if w.Op != Atomic {
@@ -26,12 +26,13 @@ func (w *Write) Each() iter.Seq[*Write] {
 	}
 }
 
-// HasHandles reports whether w, or a line of it, is of a handle.
+// HasHandles reports whether w writes a handle, either directly or as part of an atomic batch.
 func (w *Write) HasHandles() bool {
 	return w.Class() == Handle || slices.ContainsFunc(w.Lines, func(line Write) bool { return line.Class() == Handle })
 }
 
-// ReeditedTexts returns the keys of the texts that a line of w edits and a later one needs; nil if there are none.
+// ReeditedTexts returns the keys of the texts that one write of the batch w edits and a later write uses again, or nil
+// if there are none.
 func (w *Write) ReeditedTexts() (keys map[string]bool) {
 	edited := map[string]bool{}
 	for i := range w.Lines {
@@ -50,28 +51,31 @@ func (w *Write) ReeditedTexts() (keys map[string]bool) {
 	return keys
 }
 
-// JoinValues is the Value of an atomic batch's Result: those of its lines that are counters or stock, and "" for the others.
+// JoinValues encodes the values of a batch's writes as one Result.Value. Only counters and stock have a value; the
+// others are "".
 func JoinValues(values []string) string { return strings.Join(values, ",") }
 
-// Values splits what JoinValues returned.
+// Values returns the value of each write in an atomic batch. It is the inverse of JoinValues.
 func (r *Result) Values() []string { return strings.Split(r.Value, ",") }
 
-// Refusal is the error of an atomic batch of which a line was refused. Nothing was written.
+// BatchLineError reports that one write of an atomic batch was rejected. Nothing was written.
 type Refusal struct {
-	Line int // from 0
+	Line int // the zero-based index of the rejected write
 	Err  error
 }
 
 func (e *Refusal) Error() string { return fmt.Sprintf("line %d: %v", e.Line+1, e.Err) }
 func (e *Refusal) Unwrap() error { return e.Err }
 
-// ErrContradicts is the error of a line about a handle that cannot succeed after the lines before it.
-var ErrContradicts = errors.New("the line contradicts an earlier one about the handle")
+// ErrInconsistentLines reports that a claim or release in a batch cannot succeed after the batch's earlier writes to
+// the same handle.
+var ErrContradicts = errors.New("the line conflicts with an earlier line for the same handle")
 
-// Denied is the error of a line that claims a handle which is not free, or releases one that its claimant does not hold.
+// HandleDeniedError reports that a batch claims a handle that is not free, or releases a handle that the claimant does
+// not hold.
 type Denied struct {
 	Name   string
-	Result Result // Taken or Free
+	Result Result // its Outcome is Taken or Free
 }
 
 func (e *Denied) Error() string {

@@ -14,18 +14,18 @@ const (
 	Counter                  // PN-Counter
 	Tags                     // OR-Set, add wins
 	Prefs                    // last writer wins per field of a JSON object
-	Handle                   // strong: decided by the owner region
-	Text                     // a sequence of letters, merged by package text
+	Handle                   // a unique name, strongly consistent through its owner region
+	Text                     // a sequence of characters, merged by package text
 	Stock                    // a counter that never falls below 0: each region sells from its share
 )
 
-// Erasures are written, stored and counted as a class is. They are no data class, and not among Classes.
+// Erasures is a pseudo-class: erasures are replicated, stored and counted like records, but Classes does not list them.
 const Erasures Class = 100
 
 // Classes lists every class, in the order used wherever they are shown.
 func Classes() []Class { return []Class{Profile, Counter, Tags, Prefs, Handle, Text, Stock} }
 
-// about returns zeros for a class that this build does not know.
+// nameAndFormat returns the name of c and the format that introduced it, or zero values if this build does not know c.
 func (c Class) about() (name string, since format.Version) {
 	switch c {
 	case Profile:
@@ -48,7 +48,7 @@ func (c Class) about() (name string, since format.Version) {
 	return "", 0
 }
 
-// String is the name of the class in routes, metrics and tables.
+// String returns the name of the class in routes, metrics and tables.
 func (c Class) String() string {
 	name, _ := c.about()
 	return cmp.Or(name, "unknown")
@@ -64,45 +64,46 @@ func ClassNamed(name string) Class {
 	return 0
 }
 
-// Format is the oldest format that has the class; 0 if there is none.
+// Format returns the format that introduced the class, or 0 if the class is unknown.
 func (c Class) Format() format.Version {
 	_, since := c.about()
 	return since
 }
 
-// Pinnable reports whether a key of the class may stay in one region: see Pins.
+// Pinnable reports whether keys of the class can be pinned to one region; see Pins.
 func (c Class) Pinnable() bool { return c != Handle && c != Erasures }
 
-// Deletable reports whether a record of the class may be deleted, and have an Expiry. A handle is released by its owner instead, and a stock is taken.
+// Deletable reports whether records of the class can be deleted and can expire. Handles are released instead, and stock
+// is sold.
 func (c Class) Deletable() bool { return c.Pinnable() && c != Stock && c.Format() > 0 }
 
-// Op is what a client asks a region to do.
+// Op is the operation of a Write. The comment on each constant names the fields of Write that the operation uses.
 type Op uint8
 
 const (
-	PutProfile      Op = iota + 1 // Key, Value
-	IncrCounter                   // Key, By (negative: decr)
-	AddTag                        // Key, Member
-	RemoveTag                     // Key, Member
-	PatchPrefs                    // Key, Fields
-	ClaimHandle                   // Key, Value: the claimant
-	ReleaseHandle                 // Key, Value: the claimant
-	SpliceText                    // Key, Value: the letters to insert, At, Remove, Seen
-	DeleteRecord                  // Of, Key
-	ExpireRecord                  // Of, Key, Value: an Expiry that has passed. The record is deleted if it still has that one, set by an entry that Seen covers
-	UnreserveHandle               // Key, Reserved
-	Atomic                        // Lines
-	OrderErasure                  // Key: its id, Erasure
-	FinishStage                   // Key, Erasure: the stage that this region has finished, as of Seen
-	BeginStage                    // Key, Erasure: the next stage, as all regions have finished the last one
-	AddStock                      // Key, By
-	TakeStock                     // Key, By
-	GiveStock                     // Key, To, Had: that till gets half of the own one, but Most pieces at most, and By at least
-	ReleaseStock                  // Key, By: so many of the frozen pieces go on sale, and the others are dropped
-	ReclaimExpiry                 // Of, Key: the expiry of an absent record is removed, if Seen covers the write that emptied the record
+	PutProfile      Op = iota + 1 // sets the profile Key to Value
+	IncrCounter                   // adds By, which may be negative, to the counter Key
+	AddTag                        // adds Member to the set Key
+	RemoveTag                     // removes Member from the set Key
+	PatchPrefs                    // merges Fields into the prefs Key
+	ClaimHandle                   // claims the handle Key for the claimant in Value
+	ReleaseHandle                 // releases the handle Key if the claimant in Value holds it
+	SpliceText                    // replaces the range Text in version Seen of the text Key with Value
+	DeleteRecord                  // deletes the record Key of RecordClass
+	ExpireRecord                  // like DeleteRecord, if the record's expiry still equals Value and Seen covers the entry that set it
+	UnreserveHandle               // aborts Handle.Reservation of the handle Key
+	Atomic                        // commits all writes in Lines, or none
+	OrderErasure                  // starts Erasure under the ID in Key
+	FinishStage                   // records that this region, at version Seen, has finished Erasure.Stage of the erasure Key
+	BeginStage                    // advances the erasure Key to Erasure.Stage, after all regions have finished the previous stage
+	AddStock                      // adds By units to the stock Key
+	TakeStock                     // sells By units of the stock Key
+	GiveStock                     // transfers half of the local units of Key to Stock.Recipient, capped by Stock.Limit but at least By
+	ReleaseStock                  // puts By frozen units of Key back on sale, and writes off the other frozen units
+	ReclaimExpiry                 // removes the expiry of the absent record Key of RecordClass, if Seen covers the write that emptied it
 )
 
-// Class is the data class that op changes; 0 if the write says which.
+// Class returns the data class that op changes, or 0 if op applies to several classes.
 func (op Op) Class() Class {
 	switch op {
 	case PutProfile:

@@ -17,12 +17,12 @@ import (
 //	log's own) · seq · deps, one per origin · first ordinal · committed_at in µs ·
 //	events (count, then each) · checksum
 //
-// Dots name their origin by its index in the table above. Every dot's origin is
-// there: a region only replaces what it has applied. An event on the same key as
-// the one before has an empty key, so that a patch of many fields stays small.
+// A dot refers to its origin by an index into the list of origins. The list contains every such origin, because a
+// region only replaces adds that it has applied. An event with the same key as the previous event is encoded with an
+// empty key, which keeps a patch of many fields small.
 
-// Encode sets e.Payload and e.Checksum, as the continuation of the log that ends
-// in prev. It reuses the capacity of buf.
+// Encode sets e.Format, e.Payload and e.Checksum. prev is the checksum of the preceding entry in the log. Encode reuses
+// the capacity of buf.
 func (e *Entry) Encode(buf []byte, prev Checksum) {
 	e.Format = e.format()
 	table := append(make([]crdt.Origin, 0, len(e.Deps)+1), e.Origin)
@@ -52,7 +52,7 @@ func (e *Entry) Encode(buf []byte, prev Checksum) {
 	e.Payload = append(b, e.Checksum[:]...)
 }
 
-// format is the oldest one that can have e's events.
+// requiredFormat returns the oldest format that can represent all events of e.
 func (e *Entry) format() format.Version {
 	oldest := format.Initial
 	for i := range e.Events {
@@ -79,8 +79,8 @@ func appendIndex(b []byte, o crdt.Origin, table []crdt.Origin) []byte {
 	return binary.AppendUvarint(b, uint64(at))
 }
 
-// Decode reads a payload. The entry's strings share one copy of it, and
-// e.Payload is payload itself. Whether it continues a log is for Follows to say.
+// Decode parses an encoded entry. The entry's strings share one copy of payload, and its Payload is payload itself.
+// Decode does not verify the checksum; use Entry.Follows for that.
 func Decode(payload []byte) (*Entry, error) {
 	if len(payload) == 0 {
 		return nil, fmt.Errorf("%w: empty", ErrCorrupt)
@@ -97,7 +97,7 @@ func Decode(payload []byte) (*Entry, error) {
 	r := wire.NewReader(string(payload[1:body]))
 	e.decode(&r)
 	if !r.Done() {
-		return nil, fmt.Errorf("%w: ends or differs in the middle", ErrCorrupt)
+		return nil, fmt.Errorf("%w: truncated or invalid content", ErrCorrupt)
 	}
 	return e, nil
 }
@@ -119,7 +119,7 @@ func (e *Entry) decode(r *wire.Reader) {
 	e.FirstOrdinal = r.Uint()
 	e.CommittedAt = time.UnixMicro(r.Int())
 	r.Expect(len(e.Deps) == len(table) && e.Seq > 0 && e.FirstOrdinal > 0)
-	e.Events = make([]Event, r.Count(4)) // a damaged count asks for little memory
+	e.Events = make([]Event, r.Count(4)) // an event takes at least 4 bytes, which bounds the allocation for a corrupt count
 	last := ""
 	for i := range e.Events {
 		e.Events[i].decode(r, table, last)
@@ -128,7 +128,7 @@ func (e *Entry) decode(r *wire.Reader) {
 	r.Expect(e.Format >= e.format())
 }
 
-// Format is the oldest format that can have the event.
+// Format returns the oldest format that can represent the event.
 func (ev *Event) Format() format.Version {
 	switch ev.Kind {
 	case Withheld:
@@ -150,7 +150,7 @@ func (ev *Event) append(b []byte, table []crdt.Origin, last string) []byte {
 		b[len(b)-1] += generationalKinds
 	}
 	if ev.Kind == Withheld {
-		return append(b, byte(ev.Of), 0, 0) // no event is shorter: see Entry.decode
+		return append(b, byte(ev.Of), 0, 0) // padded to the minimum event size that Entry.decode assumes
 	}
 	if ev.Key == last {
 		b = append(b, 0)

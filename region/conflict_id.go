@@ -17,7 +17,7 @@ type ConflictID struct {
 	Number int64 // counts from 1 in epoch 1, and from FirstConflict in a later one; below math.MaxInt64
 }
 
-// FirstConflict is the number of the first conflict of an epoch.
+// FirstConflict returns the number of the first conflict in an epoch.
 func FirstConflict(epoch uint32) int64 {
 	if epoch == 1 {
 		return 1
@@ -25,7 +25,7 @@ func FirstConflict(epoch uint32) int64 {
 	return int64(epoch)<<32 + 1
 }
 
-// String is what ParseConflictID reads.
+// String returns the text form, which ParseConflictID parses.
 func (id ConflictID) String() string {
 	if epoch := id.Number >> 32; epoch > 1 {
 		return fmt.Sprintf("%s-%d", crdt.Origin{Region: id.Region, Epoch: uint32(epoch)}, id.Number&math.MaxUint32)
@@ -53,7 +53,7 @@ func ParseConflictID(text string) (ConflictID, error) {
 	n, malformed := strconv.ParseUint(strings.TrimPrefix(text[at:], "-"), 10, bits)
 	id := ConflictID{log.Region, before + int64(n)}
 	if err != nil || malformed != nil || n == 0 || id.Number == math.MaxInt64 {
-		return ConflictID{}, fmt.Errorf("%.40q is no id of a conflict, such as us-17 or us.2-17", text)
+		return ConflictID{}, fmt.Errorf("%.40q is not a conflict id, such as us-17 or us.2-17", text)
 	}
 	return id, nil
 }

@@ -9,15 +9,15 @@ import (
 	"github.com/pangea-db/pangea/crdt/wire"
 )
 
-// A deletion is
+// A deletion event is encoded as
 //
-//	class · stamp · 1 if the record has expired, or 0 · shares that it takes (how many; origin, P and N of each)
+//	class · stamp · 1 if the record has expired, or 0 · deleted counter shares (count; origin, P and N of each)
 //
-// A generational one goes on with 0, or with 1 and its succession:
+// A generational deletion continues with 0, or with 1 and its crdt.ExpiryRank:
 //
-//	stamp of the expiry · entry of the deletion before, or 0 · the origin of that entry, unless it is 0
+//	stamp of the expiry · entry of the previous deletion, or 0 · the origin of that entry, unless it is 0
 //
-// An expiry is its class, and then as a field of prefs without a name.
+// An expiry event is encoded as its class, followed by a stamp and a nullable value.
 
 func (ev *Event) appendDeletion(b []byte, table []crdt.Origin) []byte {
 	b = binary.AppendVarint(append(b, byte(ev.Of)), int64(ev.Stamp))

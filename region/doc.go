@@ -1,28 +1,39 @@
-// Package region has the types that all other packages share.
+// Package region defines the types that the components of a region share. Its subpackages are those components. None of
+// them is a stable API: applications use package client.
 //
-//	Class     how concurrent writes merge        (class.go)
-//	Write     what a client asked for            (write.go)
-//	Event     what a committed write did         (event.go)
-//	Entry     one group commit, one log message  (entry.go, codec.go)
-//	Report    what a region tells its peers      (report.go)
+//	Class     the rule by which concurrent writes merge       (class.go)
+//	Write     a client's request to change state              (write.go)
+//	Event     one change that a committed write made          (event.go)
+//	Entry     the events of one group commit, as a log entry  (entry.go, codec.go)
+//	Report    the status that a region sends to its peers     (report.go)
 //
-// A write becomes events when it commits; a commit's events form one entry; the
-// entry is one outbox row, one JetStream message and one unit of apply. The code
-// that moves them:
+// The subpackages are:
 //
-//	region/api      HTTP in, Write out
-//	region/writer   the one goroutine that changes state
-//	region/store    the only package with SQL
-//	region/rowcache the rows that were used last
-//	region/stream   the only package of a region with NATS
-//	region/position who has applied what: waits, acknowledgements, freshness
-//	region/handles  ownership and forwarding
-//	region/snapshot all of a region's state on the wire
-//	region/bootstrap     a peer's snapshot, for a region that needs one
-//	shipper         outbox to stream
-//	applier         peers' streams to writer
-//	node            one region, put together
+//	api        the HTTP interface
+//	bootstrap  fetches a peer's snapshot for a region that needs one
+//	election   elects the leaders for handles, by Paxos
+//	eraser     carries out erasures
+//	escrow     transfers stock between regions
+//	feed       the change feed
+//	gc         garbage collection and retention
+//	handles    claims, releases and reservations of unique names
+//	openapi    the OpenAPI specification
+//	position   tracks what each region has stored and applied
+//	recovery   the state machine of recovery after a restart or a restore
+//	rowcache   caches recently used rows
+//	snapshot   the encoding of a region's whole state
+//	state      applies writes and entries to rows, in memory
+//	store      all access to Postgres
+//	stream     all access to NATS
+//	topology   loads and validates topology.yaml
+//	trace      logs the steps of traced requests
+//	trust      TLS, authentication and authorization
+//	witness    the tie-breaking voter for two regions
+//	writer     the single goroutine that commits changes
 //
-// This package does no I/O and keeps no state. The invariants I1 to I17, which the
-// code cites by number, are listed in docs/guarantees.md.
+// Package shipper publishes a region's log, package applier consumes the logs of its peers, and package node assembles all
+// components into one process.
+//
+// This package does no I/O and keeps no state. The invariants I1 to I19, which comments cite by number, are listed in
+// docs/guarantees.md.
 package region

@@ -1,12 +1,12 @@
 package region
 
-// Doubt says why a database may lack something that its region wrote (I14); a higher one is a
-// stronger reason. It is stored in the database, as it must survive a restart (I10, I13).
+// Suspicion is the reason why a database may lack writes that its own region has committed (I14). Higher values are
+// stronger reasons. It is stored in the database, because it must survive a restart (I10, I13).
 type Doubt int16
 
 const (
 	NoDoubt Doubt = iota
-	Unheard       // no reachable peer could tell whether a former log is longer than here
-	Empty         // it was created empty, perhaps in place of a lost one, and not all peers could tell
-	Older         // it is known to be an older copy, or empty: the rest must be fetched
+	Unheard       // no reachable peer could confirm that the database has all of the region's previous logs
+	Empty         // the database was created empty, perhaps to replace a lost one, and not all peers have ruled that out
+	Older         // the database is known to be rolled back or replaced, so the missing entries must be fetched
 )

@@ -11,21 +11,21 @@ import (
 	"github.com/pangea-db/pangea/internal/format"
 )
 
-// MaxEntry bounds an encoded entry, in bytes. The writer ends a group here, and a
-// JetStream message must hold one.
+// MaxEntryBytes is the maximum size of an encoded entry. The writer limits a group commit to this size, and an entry
+// must fit into one JetStream message.
 const MaxEntry = 512 << 10
 
-// Checksum identifies a log up to and including one entry: it is chained from the
-// entry before. Two histories under one name differ in it (I14).
+// Checksum is a hash chain over a log up to and including one entry. If a log has forked, the two branches have
+// different checksums (I14).
 type Checksum [16]byte
 
-// String is the checksum in hexadecimal.
+// String returns the checksum in hexadecimal.
 func (c Checksum) String() string { return hex.EncodeToString(c[:]) }
 
-// MarshalText makes a checksum a JSON string.
+// MarshalText encodes the checksum in hexadecimal.
 func (c Checksum) MarshalText() ([]byte, error) { return []byte(c.String()), nil }
 
-// UnmarshalText reads what MarshalText wrote.
+// UnmarshalText parses the output of MarshalText.
 func (c *Checksum) UnmarshalText(text []byte) error {
 	if len(text) != hex.EncodedLen(len(c)) {
 		return fmt.Errorf("checksum %q is not %d bytes in hexadecimal", text, len(c))
@@ -34,7 +34,7 @@ func (c *Checksum) UnmarshalText(text []byte) error {
 	return err
 }
 
-// Next is the checksum of a log that ends in c, after an entry encoded as body.
+// Next returns the checksum that results from appending the encoded entry body to a log whose checksum is c.
 func (c Checksum) Next(body []byte) Checksum {
 	h := sha256.New()
 	h.Write(c[:])
@@ -43,37 +43,38 @@ func (c Checksum) Next(body []byte) Checksum {
 	return Checksum(h.Sum(sum[:0])[:len(c)])
 }
 
-// Entry is one group commit: one outbox row, one JetStream message, one unit of
-// apply.
+// Entry is the log record of one group commit. It is stored as one outbox row, sent as one JetStream message, and
+// applied atomically.
 type Entry struct {
 	Origin       crdt.Origin
-	Seq          uint64      // dense from 1 within the origin (I2)
-	Deps         crdt.Vector // what the region had applied before this commit; its own part is Seq-1
-	FirstOrdinal uint64      // number of Events[0] within the log; the others follow
+	Seq          uint64      // the position in the origin's log, from 1 and without gaps (I2)
+	Deps         crdt.Vector // the version vector that the region had applied before this commit; Deps[Origin] is Seq-1
+	FirstOrdinal uint64      // the number of Events[0] within the log; later events are numbered consecutively
 	CommittedAt  time.Time   // the origin's physical clock, to the microsecond
 	Events       []Event
 
-	// Format is that of Payload. Encode and Decode set it.
+	// Format is the format version of Payload. Encode and Decode set it.
 	Format format.Version
 	// Payload is the encoded entry, checksum included. Encode and Decode set it.
 	Payload []byte
-	// Checksum is the chain's value at this entry, as the payload states it.
+	// Checksum is the log's hash chain at this entry, as recorded in Payload.
 	Checksum Checksum
 
-	// Quiet: nobody waits until other regions store the entry. It is not in the payload.
+	// Unawaited is true if no client waits for other regions to store the entry. It is not encoded.
 	Quiet bool
-	// Traced: the entry has a write of a request that is logged with its trace. It is not in the payload.
+	// Traced is true if the entry contains a write of a traced request. It is not encoded.
 	Traced bool
-	// Pinned are the records that the events of the kind Withheld have changed. Only the writer of the entry has them.
+	// Pinned lists the pinned records whose events were replaced by Withheld placeholders. It is set only in the
+	// writing region.
 	Pinned []Ref
 }
 
-// LastOrdinal is the number of the entry's last event.
+// LastOrdinal returns the number of the entry's last event.
 func (e *Entry) LastOrdinal() uint64 { return e.FirstOrdinal + uint64(len(e.Events)) - 1 }
 
-// Removals is the part of Deps that must be applied before e: the adds of other logs that e
-// replaces or removes. Sets have no tombstones, so an add that arrived after its removal would
-// stay (I7). An edit of a text, a deletion, an expiry and an erasure need all that their writer had seen.
+// RequiredDeps returns the part of Deps that must be applied before e for regions to converge: the tag adds from other
+// logs that e replaces or removes. Sets have no tombstones, so an add that arrived after its removal would survive
+// (I7). A text edit, a deletion, an expiry or an erasure requires all of Deps.
 func (e *Entry) Removals() crdt.Vector {
 	v := crdt.Vector{}
 	for i := range e.Events {
@@ -94,17 +95,16 @@ func (e *Entry) Follows(prev Checksum) bool {
 	return prev.Next(e.Payload[:len(e.Payload)-len(e.Checksum)]) == e.Checksum
 }
 
-// Errors of Decode. An entry that cannot be decoded stops its origin; it is never
-// skipped (I5).
+// Errors of Decode. An entry that cannot be decoded halts the replication of its log; it is never skipped (I5).
 var (
 	ErrCorrupt = errors.New("entry is corrupt")
 	ErrNewer   = errors.New("entry has a newer format: upgrade this region")
 )
 
-// Record is an entry as the log keeps it: still encoded.
+// EncodedEntry is an entry in its encoded form, as the log stores it.
 type Record struct {
 	Seq     uint64
 	Payload []byte
-	Quiet   bool // as in Entry, as far as is known
-	Traced  bool // the same
+	Quiet   bool // see Entry.Unawaited; false if unknown
+	Traced  bool // see Entry.Traced; false if unknown
 }

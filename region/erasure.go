@@ -10,41 +10,42 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// ErrErased is the error of a write to what is being erased. Nothing was written.
+// ErrErased rejects a write to a key that is being erased. Nothing was written.
 var ErrErased = errors.New("the key is being erased")
 
-// ErrMovedOn is the error of work for an erasure that is not in the stage which the worker saw.
-var ErrMovedOn = fmt.Errorf("%w: the erasure has moved on, or the database was replaced", ErrUnavailable)
+// ErrStageChanged rejects work for an erasure that is no longer in the stage that the caller observed.
+var ErrMovedOn = fmt.Errorf("%w: the erasure is in another stage, or the database was replaced", ErrUnavailable)
 
-// Stage is how far an erasure has come. It moves on when every region has finished the stage (I17).
+// Stage is the progress of an erasure. An erasure advances when every region has finished the current stage (I17).
 type Stage uint8
 
 const (
-	Deleting Stage = iota + 1 // regions refuse writes to the subject, and delete what they have of it
-	Aging                     // logs, streams and answers from before still have it
-	Erased                    // only the id and the counts are left
+	Deleting Stage = iota + 1 // regions reject writes to the erased keys, and delete their records
+	Aging                     // regions wait until older logs, streams and stored responses with the data have aged out
+	Erased                    // the erasure is complete; only its ID and its counts remain
 )
 
-// Erasure is the state of an order to erase a subject, or a step of it: regions join steps in any order. It is never changed. nil is
-// an erasure that is not known.
+// Erasure is the replicated state of a request to erase a Subject, or a delta (a step) of that state. Steps can be
+// joined in any order. An Erasure is immutable, and nil stands for an unknown erasure.
 type Erasure struct {
 	Stage    Stage         `json:"stage"`
-	Subject                // while Deleting
-	Traces   crdt.Vector   `json:"traces,omitempty"`   // while Aging: covers every entry that may have the subject
-	Finished []crdt.Origin `json:"finished,omitempty"` // the logs in which regions have said that they have finished the stage, in order
-	Matched  *Matched      `json:"matched,omitempty"`  // set by the order only, and kept in all stages; build 528b526a drops it
+	Subject                // the data to erase; set only in the stage Deleting
+	Traces   crdt.Vector   `json:"traces,omitempty"`   // in the stage Aging, a vector that covers every entry that may contain the erased data
+	Finished []crdt.Origin `json:"finished,omitempty"` // the logs in which regions have recorded that they finished Stage, sorted
+	Matched  *Matched      `json:"matched,omitempty"`  // set by the first step and kept in all stages; build 528b526a drops it
 }
 
-// Matched counts what one region stored of a subject when it got the order to erase it, or a request for a preview.
+// Matched counts the data of a Subject that one region stored when it received the request to erase or to preview it.
 type Matched struct {
 	Records int  `json:"records"`
 	Handles int  `json:"handles"`
 	More    bool `json:"more,omitempty"` // the count was cut short, so there may be more
-	// Unmatched is the number of prefixes and keys that matched nothing, if others did and the count is complete.
+	// Unmatched is the number of prefixes and keys that matched nothing. It is set only if something else matched and
+	// the count is complete.
 	Unmatched int `json:"unmatched,omitempty"`
 }
 
-// Warning returns a text for people if a prefix or key has matched nothing, and otherwise "".
+// Warning returns a human-readable warning if a prefix or key matched nothing, and otherwise "".
 func (m *Matched) Warning() string {
 	const advice = " in the region that received the request, which may lack the latest writes of others. Unless they were deleted before, check the spelling: a prefix ends with /."
 	switch {
@@ -57,15 +58,16 @@ func (m *Matched) Warning() string {
 	return ""
 }
 
-// In reports whether e is known, and in that stage.
+// InStage reports whether e is non-nil and in stage s.
 func (e *Erasure) In(s Stage) bool { return e != nil && e.Stage == s }
 
-// FinishedBy reports whether one of the logs of a region says that it has finished the stage.
+// FinishedBy reports whether the named region has recorded, in any of its logs, that it finished the current stage.
 func (e *Erasure) FinishedBy(name string) bool {
 	return slices.ContainsFunc(e.Finished, func(log crdt.Origin) bool { return log.Region == name })
 }
 
-// Join returns the later of two states, or the union of two of one stage. It keeps the counts of either.
+// Join returns the state with the later stage, or the union of e and f if their stages are equal. It keeps Matched from
+// either.
 func (e *Erasure) Join(f *Erasure) *Erasure {
 	switch {
 	case e == nil || f == nil:
@@ -87,20 +89,20 @@ func (e *Erasure) Join(f *Erasure) *Erasure {
 	return both
 }
 
-// Shared returns e without the prefixes and keys that stay in this region (I11).
+// WithoutPinned returns a copy of e without the pinned prefixes and keys, which must not leave this region (I11).
 func (e *Erasure) Shared(pins Pins) *Erasure {
 	shared, stays := *e, func(key string) bool { return pins.Keep(Profile, key) }
 	shared.Prefixes, shared.Keys = slices.DeleteFunc(slices.Clone(e.Prefixes), stays), slices.DeleteFunc(slices.Clone(e.Keys), stays)
 	return &shared
 }
 
-// String is e as entries, snapshots and the database have it: JSON.
+// String returns e as JSON, the form used in entries, snapshots and the database.
 func (e *Erasure) String() string {
-	text, _ := json.Marshal(e) // it has only strings and numbers
+	text, _ := json.Marshal(e) // cannot fail: e contains only strings and numbers
 	return string(text)
 }
 
-// ParseErasure reads what String returns.
+// ParseErasure parses and validates the output of Erasure.String.
 func ParseErasure(text string) (*Erasure, error) {
 	var e Erasure
 	if err := json.Unmarshal([]byte(text), &e); err != nil {
@@ -112,13 +114,13 @@ func ParseErasure(text string) (*Erasure, error) {
 	return &e, nil
 }
 
-// ErasureStatus is the answer of GET /erasures/{id}.
+// ErasureStatus is the response of GET /erasures/{id}.
 type ErasureStatus struct {
 	ID       string   `json:"id"`
 	Status   string   `json:"status"`              // "waiting" or "done"
-	Stage    string   `json:"stage,omitempty"`     // while it waits: "deleting" or "aging"
-	WaitsFor []string `json:"waits_for,omitempty"` // regions
-	Detail   string   `json:"detail,omitempty"`    // the same for people
-	Matched  *Matched `json:"matched,omitempty"`   // nil if it is not known
+	Stage    string   `json:"stage,omitempty"`     // "deleting" or "aging"; empty once the erasure is done
+	WaitsFor []string `json:"waits_for,omitempty"` // the regions that delay the erasure
+	Detail   string   `json:"detail,omitempty"`    // a human-readable explanation of the status
+	Matched  *Matched `json:"matched,omitempty"`   // nil if the counts are unknown
 	Warning  string   `json:"warning,omitempty"`
 }

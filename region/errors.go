@@ -5,8 +5,8 @@ import (
 	"fmt"
 )
 
-// Errors that callers tell apart. Of a write, ErrUnavailable promises that nothing
-// happened; ErrUnknown promises nothing: it may stand.
+// Sentinel errors. For a write, ErrUnavailable guarantees that nothing was written, whereas after ErrUnknownOutcome the
+// write may have taken effect.
 var (
 	ErrUnavailable = errors.New("the region's database is not available")
 	ErrUnknown     = errors.New("the outcome of the write is unknown")
@@ -17,26 +17,27 @@ var (
 	ErrReused      = errors.New("the idempotency key was used for another request")
 	ErrRejected    = errors.New("the database refused the write")
 	ErrTrimmed     = errors.New("the log no longer goes back that far")
-	ErrFork        = errors.New("two histories have one name")
+	ErrFork        = errors.New("the log has forked")
 	ErrFenced      = errors.New("another process writes this region's database")
 )
 
-// NotYet says why a region that serves does not make a write now: an edit of a text, a deletion, or a write to a key that is not pinned yet.
-// It wraps ErrUnavailable.
+// RetryLaterError explains why a region that is serving temporarily rejects a write, such as a text edit, a deletion,
+// or a write to a key whose pin is not in effect yet. It wraps ErrUnavailable.
 type NotYet struct{ Why string }
 
 func (e *NotYet) Error() string { return e.Why }
 
 func (e *NotYet) Unwrap() error { return ErrUnavailable }
 
-// LaterTerm refuses a decision about a handle whose last one is of a later term. It wraps ErrUnavailable: nothing was written.
+// StaleTermError rejects a claim or release because the handle was last written in a later leader term, given by Term.
+// It wraps ErrUnavailable: nothing was written.
 type LaterTerm struct {
 	Name string
 	Term uint64
 }
 
 func (e *LaterTerm) Error() string {
-	return fmt.Sprintf("the last decision about handle %q is of a later term than this region's", e.Name)
+	return fmt.Sprintf("handle %q was last written in a later term than this region's", e.Name)
 }
 
 func (e *LaterTerm) Unwrap() error { return ErrUnavailable }

@@ -9,31 +9,33 @@ import (
 	"github.com/pangea-db/pangea/crdt/wire"
 )
 
-// Kind says what an event does. The numbers are part of the wire format.
+// Kind is the type of an Event. The numbers are part of the wire format. The comment on each constant names the fields
+// of Event that it uses.
 type Kind uint8
 
 const (
-	ProfilePut Kind = 1 // Key, Value, Stamp
-	CounterSet Kind = 2 // Key, PN: the origin's whole share, not the difference
-	TagAdd     Kind = 3 // Key, Member, Dots: the adds that this one replaces
-	TagRemove  Kind = 4 // Key, Member, Dots: the adds that are taken away
-	PrefSet    Kind = 5 // Key, Member, Value or Null, Stamp
-	HandleSet  Kind = 6 // Key, Value (the claimant) or Null (released), Stamp
-	TextSplice Kind = 7 // Key, Splice
-	Withheld   Kind = 8 // Of: an event of a key that stays in its region (I11)
+	ProfilePut Kind = 1 // sets the profile Key to Value at Stamp
+	CounterSet Kind = 2 // sets the origin's share of the counter Key to the running totals PN
+	TagAdd     Kind = 3 // adds Member to the set Key, replacing the adds in Dots
+	TagRemove  Kind = 4 // removes the adds in Dots of Member from the set Key
+	PrefSet    Kind = 5 // sets the field Member of the prefs Key to Value or Null at Stamp
+	HandleSet  Kind = 6 // assigns the handle Key to the claimant in Value at Stamp, or releases it if Null
+	TextSplice Kind = 7 // applies Splice to the text Key
+	Withheld   Kind = 8 // a placeholder for an event on a pinned key; only RecordClass is set (I11)
 
-	RecordDelete Kind = 9  // Of, Key, Stamp, Expired, Taken
-	ExpirySet    Kind = 10 // Of, Key, Value (an Expiry) or Null, Stamp
+	RecordDelete Kind = 9  // deletes the record Key of RecordClass at Stamp; also uses Expired and DeletedShares
+	ExpirySet    Kind = 10 // sets the expiry of the record Key of RecordClass to Value or Null at Stamp
 
-	HandleReserve Kind = 11 // Key, Value (as Holding.Value), Stamp
-	ErasureStep   Kind = 12 // Key: its id, Erasure
-	StockSet      Kind = 13 // Key, Stock: the totals that have risen
+	HandleReserve Kind = 11 // reserves the handle Key at Stamp; Value is encoded by HandleState.Value
+	ErasureStep   Kind = 12 // joins Erasure into the erasure whose ID is Key
+	StockSet      Kind = 13 // raises the totals of the stock Key to those in Stock
 )
 
-// A RecordDelete or ExpirySet with Event.Generational is another kind on the wire, whose number is higher by generationalKinds.
+// generationalKindOffset is added to the encoded kind of a RecordDelete or ExpirySet event if Event.Generational is
+// set.
 const generationalKinds = 5
 
-// Class is the data class that events of kind k change; 0 if the event says which.
+// Class returns the data class that events of kind k change, or 0 if k applies to several classes.
 func (k Kind) Class() Class {
 	switch k {
 	case ProfilePut:
@@ -56,35 +58,35 @@ func (k Kind) Class() Class {
 	return 0
 }
 
-// Event is one committed change: the unit of accounting (I9). Which fields are
-// set depends on Kind.
+// Event is one committed change, and the unit that the ledger counts (I9). Kind determines which fields are set.
 type Event struct {
 	Kind    Kind
 	Key     string
-	Member  string     // a tag, or a field of prefs
-	Value   string     // JSON text as it was sent, compacted; of a handle, the claimant
-	Null    bool       // the field or the handle is given up
-	Stamp   crdt.Stamp // of last-writer-wins kinds
+	Member  string     // the tag, or the name of the prefs field
+	Value   string     // the client's JSON, compacted; for a handle, the claimant
+	Null    bool       // true if the field or expiry is removed, or the handle is released
+	Stamp   crdt.Stamp // the timestamp, for last-writer-wins kinds
 	PN      crdt.PN
 	Dots    []crdt.Dot
 	Splice  *text.Op
 	Erasure *Erasure
 	Stock   crdt.Stock
-	Of      Class // of a kind that all classes have
+	Of      Class // the record's class, if Kind applies to several classes
 
-	Expired    bool             // of a deletion, as in crdt.Deletion
-	Taken      crdt.Counter     // of the deletion of a counter: the shares that its region had seen
-	Succession *crdt.Succession // of a generational deletion that has one
+	Expired    bool             // true for a deletion that an expiry caused; see crdt.Deletion
+	Taken      crdt.Counter     // for the deletion of a counter, the shares that the deleting region had observed
+	Succession *crdt.Succession // the rank of a generational expiry deletion; may be nil
 
-	// Generational marks a RecordDelete or an ExpirySet of format.Generation. Such a deletion may hide rows, and if it is Expired, it
-	// begins a new generation also of a counter or a set. Such an expiry only tells each database that this format is in use.
+	// Generational marks a RecordDelete or ExpirySet event of format.Generation. Such a deletion may hide rows instead
+	// of dropping them, and if Expired is set it begins a new generation even of a counter or a set. On an ExpirySet
+	// event the flag only signals to each database that the format is in use.
 	Generational bool
 }
 
-// Class is the data class that an event changes.
+// Class returns the data class that ev changes.
 func (ev *Event) Class() Class { return cmp.Or(ev.Kind.Class(), ev.Of) }
 
-// appendFields appends what follows the kind and the key in an entry.
+// appendFields encodes the kind-specific fields of ev, which follow the kind and the key.
 func (ev *Event) appendFields(b []byte, table []crdt.Origin) []byte {
 	switch ev.Kind {
 	case ProfilePut:

@@ -2,23 +2,23 @@ package region
 
 import "time"
 
-// Expiry is when a record ends, in UTC to the millisecond: "2026-12-24T00:00:00.000Z". Expiries sort as their texts do, and Never
-// after all of them. The empty one is none.
+// Expiry is the time at which a record expires, in UTC with milliseconds: "2026-12-24T00:00:00.000Z". String order is
+// chronological, and Never sorts last. The empty string means no expiry.
 type Expiry string
 
-// Never takes an expiry back.
+// Never is the Expiry with which a write removes a record's expiry.
 const Never Expiry = "never"
 
 const expiryLayout = "2006-01-02T15:04:05.000Z"
 
-// ExpiryAt returns the expiry at a time of the years 0 to 9999.
+// ExpiryAt converts t, which must lie in the years 0 to 9999, to an Expiry.
 func ExpiryAt(t time.Time) Expiry { return Expiry(t.UTC().Format(expiryLayout)) }
 
-// Time is when the record ends; false if e is no time.
+// Time parses e. It returns false if e is empty, Never or malformed.
 func (e Expiry) Time() (time.Time, bool) {
 	t, err := time.Parse(expiryLayout, string(e))
 	return t, err == nil && len(e) == len(expiryLayout)
 }
 
-// Passed reports whether the record has ended by now.
+// Passed reports whether e is set and is not later than now.
 func (e Expiry) Passed(now time.Time) bool { return e != "" && e <= ExpiryAt(now) }

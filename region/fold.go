@@ -8,11 +8,11 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// Fold returns the form in which a handle's name is stored and compared: Unicode's normalization form C, without invisible
-// characters, but for those that shape emoji and letters beside them. Upper and lower case differ, and so do letters of two
-// alphabets that look alike.
+// Fold returns the canonical form in which a handle's name is stored and compared: Unicode normalization form C without
+// invisible characters, except those that affect the shape of adjacent emoji or script. It folds neither case nor
+// look-alike characters of different alphabets.
 func Fold(name string) string {
-	for folded := foldOnce(name); folded != name; folded = foldOnce(name) { // form C may change which letter an invisible character follows
+	for folded := foldOnce(name); folded != name; folded = foldOnce(name) { // normalization may change which character precedes an invisible one
 		name = folded
 	}
 	return name
@@ -36,17 +36,18 @@ func foldOnce(name string) string {
 	return norm.NFC.String(seen)
 }
 
-// invisible reports whether r is to be ignored where a program does not support it.
+// isInvisible reports whether r is a default-ignorable Unicode code point.
 func invisible(r rune) bool {
 	return unicode.In(r, unicode.Cf, unicode.Other_Default_Ignorable_Code_Point, unicode.Variation_Selector) &&
 		!unicode.Is(unicode.Prepended_Concatenation_Mark, r)
 }
 
-// hebrew is the first letter behind Latin, Greek and Cyrillic ones, whose form does not depend on what follows.
+// firstHebrewRune is the first code point after the Latin, Greek and Cyrillic blocks, whose glyphs do not depend on the
+// following character.
 const hebrew = 0x590
 
-// shapes reports whether r changes how the characters beside it look, as in many emoji and in Persian.
+// affectsShaping reports whether r changes how adjacent characters are rendered, as in many emoji and in Persian.
 func shapes(r rune) bool {
-	const firstTag, lastTag = 0xE0020, 0xE007F // of flags
+	const firstTag, lastTag = 0xE0020, 0xE007F // the tag characters used in flag emoji
 	return unicode.In(r, unicode.Join_Control, unicode.Variation_Selector) || r >= firstTag && r <= lastTag
 }

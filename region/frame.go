@@ -7,8 +7,8 @@ import (
 	"io"
 )
 
-// A page of GET /log/{origin} is a run of consecutive payloads, each after its
-// length as a varint. It ends with the body.
+// A response of GET /log/{origin} is a page of consecutive encoded entries, each prefixed with its length as a varint.
+// The page has no terminator.
 
 // WriteFrame appends one payload to a page.
 func WriteFrame(w io.Writer, payload []byte) error {
@@ -20,9 +20,9 @@ func WriteFrame(w io.Writer, payload []byte) error {
 	return err
 }
 
-// ReadFrame returns the next payload of a page, or io.EOF at its end. A page that
-// ends within a frame is io.ErrUnexpectedEOF, not ErrCorrupt: a link was cut, and
-// what is missing can be asked for again.
+// ReadFrame returns the next payload of a page, or io.EOF at the end of the page. A truncated frame yields
+// io.ErrUnexpectedEOF rather than ErrCorrupt, because the connection was interrupted and the caller can request the
+// rest again.
 func ReadFrame(r *bufio.Reader) ([]byte, error) {
 	n, err := binary.ReadUvarint(r)
 	if err == io.EOF {

@@ -7,7 +7,7 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// Ref names a record.
+// Ref identifies a record by class and key.
 type Ref struct {
 	Class Class
 	Key   string
@@ -16,12 +16,13 @@ type Ref struct {
 // Item is a record as clients see it.
 type Item struct {
 	Ref
-	// Exists is true of a profile, a counter or prefs that were written, of tags or a text that are not empty, and of
-	// a handle that is held.
+	// Exists is true for a profile, counter or prefs record that was written, a non-empty set or text, and a claimed
+	// handle.
 	Exists bool
-	// Parts are the fields of prefs, or tags, sorted by name. Other classes have one part without a name.
+	// Parts holds the fields of a prefs record or the tags of a set, sorted by name. Other classes have a single
+	// unnamed part.
 	Parts []Field
-	// Expires is when the record ends. The other fields do not depend on whether it has.
+	// Expires is the record's expiry. The other fields are filled even if it has passed.
 	Expires Expiry
 }
 
@@ -42,24 +43,25 @@ func (i *Item) Names() []string {
 	return names
 }
 
-// Page is several records at one moment.
+// Page is a consistent read of several records.
 type Page struct {
 	Items  []Item
-	More   bool        // a limit has ended the page early
-	Next   string      // of a list with More: the last key that the page covers. Its record need not be visible
-	Vector crdt.Vector // exactly what the region had applied at that moment
+	More   bool        // true if a limit cut the page short
+	Next   string      // if More is set on a listing, the last key scanned; its record may be absent from Items
+	Vector crdt.Vector // the exact version vector at which the records were read
 }
 
-// Range selects the records of a class that exist, in the order of their keys' bytes.
+// Range selects existing records of one class, in bytewise key order.
 type Range struct {
 	Class      Class
 	Prefix     string
-	After      string // the range begins after this key, in its direction; "" at its start
+	After      string // the exclusive start key, in scan direction; "" starts at the beginning
 	Descending bool
 	Limit      int
-	Now        time.Time // records that have ended by then are left out
-	// MaxSkipped bounds the rows that a page reads of records that it leaves out, such as expired or deleted ones that await garbage
-	// collection. The page ends with the record that reaches it, even if it has no items. It is at least 1.
+	Now        time.Time // records that have expired by this time are omitted
+	// MaxSkipped limits how many rows of omitted records one page may scan, such as expired or deleted records that
+	// await garbage collection. The page ends with the record that reaches the limit, even if it has no items.
+	// MaxSkipped must be at least 1.
 	MaxSkipped int
 }
 

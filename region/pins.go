@@ -13,12 +13,12 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// Pins are the keys that stay in one region, by prefix, and the name of that region (I11). Handles are not among them: a name
-// is one in the world.
+// Pins maps key prefixes to their home region, the only region that may store keys with that prefix (I11). Pins do not
+// apply to handles, because a handle must be unique across all regions.
 type Pins map[string]string
 
-// Find returns the prefix under which a key stays in one region, as the key spells it, and that region; "" if every region has
-// the key.
+// Find returns the longest pinned prefix of key, in the Unicode form that key uses, and its home region. Both are "" if
+// key is not pinned.
 func (p Pins) Find(key string) (prefix, home string) {
 	prefix, home = p.begin(key)
 	if home != "" || len(p) == 0 || !strings.ContainsFunc(key, func(r rune) bool { return r >= utf8.RuneSelf }) {
@@ -35,7 +35,7 @@ func (p Pins) Find(key string) (prefix, home string) {
 	return "", ""
 }
 
-// With returns the pins of both. If both have a prefix, more decides its home.
+// With returns the union of p and more. For a prefix that is in both, the home in more wins.
 func (p Pins) With(more Pins) Pins {
 	all := Pins{}
 	maps.Copy(all, p)
@@ -43,8 +43,8 @@ func (p Pins) With(more Pins) Pins {
 	return all
 }
 
-// Adopt returns the pins of both, except those of newer that would give a key of p another home. A shorter prefix gives none another
-// home, because the longest prefix of a key counts.
+// Adopt returns the union of p and newer, without those pins of newer that would move a key pinned by p to another
+// home. A shorter prefix never moves a key, because the longest matching prefix wins.
 func (p Pins) Adopt(newer Pins) Pins {
 	all := p.With(nil)
 	for prefix, home := range newer {
@@ -68,7 +68,7 @@ func (p Pins) Digest() string {
 	return fmt.Sprintf("%x", sum)
 }
 
-// Overlapping returns the pins that hold for some key with a prefix.
+// Overlapping returns the pins that match at least one key that starts with prefix.
 func (p Pins) Overlapping(prefix string) Pins {
 	found := Pins{}
 	for pinned, home := range p {
@@ -81,7 +81,8 @@ func (p Pins) Overlapping(prefix string) Pins {
 	return found
 }
 
-// begin looks up each beginning of a key, the longest first: there may be thousands of prefixes.
+// longestPrefix returns the longest pinned prefix of key and its home. It looks up each prefix of key rather than
+// scanning p, which may have thousands of pins.
 func (p Pins) begin(key string) (prefix, home string) {
 	for end := len(key); end > 0 && len(p) > 0; end-- {
 		if home := p[key[:end]]; home != "" {
@@ -91,26 +92,27 @@ func (p Pins) begin(key string) (prefix, home string) {
 	return "", ""
 }
 
-// Spellings are the normalization forms of a prefix or a key: keyboards send accents composed with their letters, or apart.
+// UnicodeForms returns the distinct NFC and NFD forms of a prefix or key. Keyboards send accented characters in either
+// form.
 func Spellings(prefix string) []string {
 	return slices.Compact([]string{norm.NFC.String(prefix), norm.NFD.String(prefix)})
 }
 
-// Keep reports whether the record of a class under a key stays in one region.
+// IsPinned reports whether the record with the given class and key is pinned to a region.
 func (p Pins) Keep(class Class, key string) bool {
 	_, home := p.Find(key)
 	return home != "" && class.Pinnable()
 }
 
-// ErrKept: peers were to store a write to a key that stays in one region. Nothing happened.
+// ErrPinnedPeerAck rejects a write to a pinned key that asks for a peer's acknowledgement. Nothing was written.
 var ErrKept = errors.New("no other region may store this key")
 
-// Pinned: the key stays in another region. Nothing happened.
+// PinnedError reports that a key is pinned to another region. Nothing was written.
 type Pinned struct{ Prefix, Home string }
 
 func (e *Pinned) Error() string {
-	return fmt.Sprintf("keys with the prefix %s stay in %s", e.Prefix, e.Home)
+	return fmt.Sprintf("keys with the prefix %s are pinned to %s", e.Prefix, e.Home)
 }
 
-// Unwrap makes it an ErrUnavailable.
+// Unwrap returns ErrUnavailable.
 func (e *Pinned) Unwrap() error { return ErrUnavailable }

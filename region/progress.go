@@ -5,31 +5,33 @@ import (
 	"github.com/pangea-db/pangea/internal/format"
 )
 
-// Progress is how far one log has come in a region.
+// Progress records how much of one log a region has stored and applied.
 type Progress struct {
 	Stored   uint64
-	Checksum Checksum // of the log up to Stored
-	Applied  uint64   // Invariant: Applied <= Stored
-	Ordinal  uint64   // last event applied
+	Checksum Checksum // the log's checksum at the entry Stored
+	Applied  uint64   // the last applied entry; never greater than Stored
+	Ordinal  uint64   // the number of the last applied event
 }
 
-// SnapshotHeader says whose state a snapshot is, and how far each log, the region's
-// own included, had come in it. Entries that were stored and not applied come with it.
+// SnapshotHeader names the region that produced a snapshot (the donor), and gives its progress in every log, including
+// its own. The snapshot also contains the entries that the donor had stored but not applied.
 type SnapshotHeader struct {
 	Donor string                   `json:"donor"`
 	Logs  map[crdt.Origin]Progress `json:"logs"`
-	Floor crdt.Stamp               `json:"clock"`           // no tombstone that the donor has collected has a higher stamp
-	Rows  int64                    `json:"rows"`            // an estimate
-	Texts bool                     `json:"texts,omitempty"` // Format is above 1
+	Floor crdt.Stamp               `json:"clock"`           // an upper bound on the stamps of the tombstones that the donor has collected
+	Rows  int64                    `json:"rows"`            // the estimated number of rows in the snapshot
+	Texts bool                     `json:"texts,omitempty"` // true if Format is format.Text or later
 
-	// Deletions: the donor has applied a deletion or an expiry, so a record that it lacks may have been deleted.
+	// Deletions is true if the donor has applied a deletion or an expiry, so that a record missing from the snapshot
+	// may have been deleted.
 	Deletions bool `json:"deletions,omitempty"`
 
-	// Format is one that has all classes of the rows, and with Deletions all events that the donor has applied.
+	// Format is a version that supports the classes of all rows. If Deletions is set, it also supports every event that
+	// the donor has applied.
 	Format format.Version `json:"-"`
 }
 
-// Vector is what had been applied.
+// Vector returns the version vector that the donor had applied.
 func (h SnapshotHeader) Vector() crdt.Vector {
 	v := crdt.Vector{}
 	for log, p := range h.Logs {
@@ -38,7 +40,8 @@ func (h SnapshotHeader) Vector() crdt.Vector {
 	return v
 }
 
-// Applied is a format that has all events that the donor has applied; 0 if those before format.Deletion do.
+// AppliedFormat returns a format that supports every event that the donor has applied, or 0 if a format before
+// format.Deletion suffices.
 func (h SnapshotHeader) Applied() format.Version {
 	if !h.Deletions {
 		return 0

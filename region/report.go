@@ -7,100 +7,99 @@ import (
 	"github.com/pangea-db/pangea/internal/format"
 )
 
-// Report is what a region tells every peer each second and after each apply. It
-// is the only message besides the log: liveness, retention, acknowledgements,
-// freshness and lag all come from it.
+// Report is the status message that a region sends to every peer each second and after it applies entries. It is the
+// only replication message besides the log: liveness, retention, acknowledgements, freshness and lag are all derived
+// from it.
 type Report struct {
-	Origin    crdt.Origin    // who reports, and its current log
-	Instance  string         // the process that reports: another may know less (I14)
-	Head      Head           // end of that log
-	Stored    crdt.Vector    // entries in its database, applied or not: this acknowledges
-	Applied   crdt.Vector    // entries it shows to readers
-	Rests     crdt.Vector    // entries it lacks, and that entries it stores depend on
-	Ordinals  crdt.Vector    // the same as Applied, counted in events
-	Floors    crdt.Vector    // first entry that it can still serve of each log
-	Ready     bool           // it serves clients
-	Needs     bool           // it needs a snapshot and can take one, though it may serve
-	Leaving   bool           // it is not in its topology.yaml any more, and waits until its peers store all that it does
-	Unproven  bool           // it asks what peers store of its log, to know whether it may continue it (I14)
-	Salvaging bool           // its stream may have entries of its former logs that no region stores
-	Doubtful  bool           // its database may lack decisions about handles that a peer knows
-	Unmet     bool           // it may lack deletions that others have forgotten
-	Stalled   bool           // a merge has failed, and has not succeeded since
-	Till      uint32         // the epoch that names the till from which it sells stock; older builds send 0
-	Round     uint64         // how often the process has started to ask its peers (I13)
-	Format    format.Version // the newest format of entries that it reads; older builds send 0, which means 1
-	SentAt    time.Time      // its physical clock
-	Beat      time.Time      // by that clock: Head has all writes that it had begun before. Older builds send none
+	Origin    crdt.Origin    // the sending region and its current epoch
+	Instance  string         // the ID of the sending process; a later process may have an older database (I14)
+	Head      Head           // the last entry of the sender's current log
+	Stored    crdt.Vector    // the entries in the sender's database, applied or not; this acknowledges them
+	Applied   crdt.Vector    // the entries that are visible to the sender's readers
+	Rests     crdt.Vector    // the entries that the sender lacks and on which its stored entries depend
+	Ordinals  crdt.Vector    // like Applied, but counted in events instead of entries
+	Floors    crdt.Vector    // the first entry of each log that the sender still retains
+	Ready     bool           // the sender serves clients
+	Needs     bool           // the sender needs a snapshot and can install one; it may still be serving
+	Leaving   bool           // the sender was removed from topology.yaml, and waits until its peers store all of its entries
+	Unproven  bool           // the sender is still checking with its peers whether it may continue its log (I14)
+	Salvaging bool           // the sender's stream may hold entries of its previous logs that no database stores
+	Doubtful  bool           // the sender's database may lack handle claims or releases that a peer stores
+	Unmet     bool           // the sender may lack deletions whose tombstones other regions have collected
+	Stalled   bool           // the sender's latest attempt to merge remote entries failed
+	Till      uint32         // the epoch that identifies the sender's escrow account for stock; older builds send 0
+	Round     uint64         // how many times the sender has started a freshness check with its peers (I13)
+	Format    format.Version // the newest entry format that the sender reads; older builds send 0, meaning format.Initial
+	SentAt    time.Time      // the send time, by the sender's physical clock
+	Beat      time.Time      // Head includes all writes begun before this time on the sender's clock; zero from older builds
 	Echoes    map[string]Echo
-	Parting   []string // regions that are no longer in its topology.yaml, and whose entries it may still store
+	Parting   []string // regions removed from the sender's topology.yaml whose entries it may still store
 
-	// Sums are the checksums of the peers' present logs, up to Stored.
+	// Checksums holds the checksum of each peer's current log at the entry given in Stored.
 	Sums map[crdt.Origin]Checksum
-	// World is the digest of the topology.yaml by which the region decides about handles. The
-	// first release sends none.
+	// WorldDigest is the digest of the topology.yaml from which the sender derives handle ownership. The first release
+	// sends none.
 	World string
-	// Pins are pins that the region honours. Those of its topology.yaml may be omitted. Older builds send none.
+	// Pins lists the pins that the sender enforces. Pins from its own topology.yaml may be omitted. Older builds send
+	// none.
 	Pins Pins
 
-	Vote     *Vote             // nil if it does not vote: an older build, or a database that has forgotten its vote
-	Withheld bool              // it may have a vote that it cannot confirm now, and that nobody may take for forgotten
-	Proposes *Proposal         // nil if it proposes nothing
-	Able     bool              // it could decide about handles
-	Resigned map[string]uint64 // by home, the last term in which it decides no more
-	Folds    bool              // it knows that the spellings of a handle are one name (Fold)
-	Ask      uint64            // a question that peers answer at once: an answer shows that they still follow the sender. Older builds send 0
+	Vote     *Vote             // the sender's Paxos acceptor state; nil from an older build, or if the database has lost it
+	Withheld bool              // the sender cannot confirm its vote now, so peers must not treat the vote as lost
+	Proposes *Proposal         // the sender's current Paxos proposal, or nil
+	Able     bool              // the sender is eligible to be a leader for handles
+	Resigned map[string]uint64 // for each home region, the latest term from which the sender has resigned as leader
+	Folds    bool              // the sender's build normalizes handle names with Fold
+	Ask      uint64            // a number that peers echo at once, to confirm that they still follow the sender; 0 from older builds
 }
 
-// Feature reports whether the build that sent a report has something that older ones lack. Regions
-// use it once all of them have it: see position.View.PeersWithout.
+// Feature reports whether the build that sent a report supports a capability that older builds lack. Regions use a
+// capability only once all of them support it; see position.View.PeersWithout.
 type Feature func(*Report) bool
 
-// Reads is that a build reads entries of a format.
+// ReadsFormat returns a Feature that reports whether the sender can read entries of the given version.
 func Reads(version format.Version) Feature {
 	return func(r *Report) bool { return r.Format >= version }
 }
 
-// FoldsNames is that the spellings of a handle are one name (Fold).
+// FoldsNames reports whether the sender of r normalizes handle names with Fold.
 func FoldsNames(r *Report) bool { return r.Folds }
 
-// Votes is that a region votes on who decides about handles.
+// SupportsElections reports whether the sender of r takes part in leader elections for handles.
 func Votes(r *Report) bool { return r.Ask > 0 }
 
-// Head is the end of a log.
+// Head identifies the last entry of a log.
 type Head struct {
 	Seq      uint64
 	Ordinal  uint64
 	Checksum Checksum
 }
 
-// Echo returns a report's round and send time to its sender, with the time it arrived,
-// both times by the clock of who reads them: enough to estimate the clocks' difference as
-// NTP does (RFC 5905, section 8).
+// Echo acknowledges a peer's latest report. It returns the report's round and send time together with its arrival time,
+// from which the peer estimates the clock offset as NTP does (RFC 5905, section 8).
 type Echo struct {
-	Instance   string    // which process of that region is answered; "" if none can be yet
-	Round      uint64    // and which of its questions
-	Epoch      uint32    // the last of that region's that was ever heard of; 0 if that is not known
-	Former     uint32    // the last one that was known before its present process was heard
-	Ask        uint64    // the question of its last report
-	Promised   Ballot    // a later one than its last report says, which it has promised before; zero if there is none
-	SentAt     time.Time // by the clock of the region it came from
-	ReceivedAt time.Time // by the clock of the region it came to
+	Instance   string    // the peer's process that is acknowledged; "" if none can be acknowledged yet
+	Round      uint64    // the Round of the acknowledged report
+	Epoch      uint32    // the peer's highest known epoch; 0 if unknown
+	Former     uint32    // the peer's highest epoch that was known before its current process first reported
+	Ask        uint64    // the Probe of the peer's latest report
+	Promised   Ballot    // a ballot that the peer promised earlier, if higher than the one that it now reports; otherwise zero
+	SentAt     time.Time // when the report was sent, by the clock of its sender
+	ReceivedAt time.Time // when the report arrived, by the clock of its receiver
 }
 
 // Lag is how far a region is behind one log.
 type Lag struct {
 	Entries uint64
 	Writes  uint64
-	// Age of the oldest entry not applied, corrected for the clocks' difference.
-	// Zero when nothing is missing.
+	// Age is the age of the oldest unapplied entry, corrected for clock offset. It is zero if all entries are applied.
 	Age time.Duration
-	// Silent means that no region in reach hears the log's origin, and that Age is the time since one last did.
+	// OriginUnreachable is true if no reachable region receives reports from the log's region. Age is then the time
+	// since the last contact.
 	Silent bool
-	// Via is the peer that says where the log ends, while its origin is silent here.
+	// Via is the peer that reports the log's head while the log's region is not directly reachable.
 	Via string
-	// Left is the time until nothing is missing, at the recent rates of writes and of applied
-	// entries. It is negative while unknown: in the first second, and when the lag does not
-	// shrink.
+	// TimeToCatchUp estimates when the lag will reach zero, from the recent write and apply rates. It is negative while
+	// unknown: during the first second, and while the lag is not shrinking.
 	Left time.Duration
 }

@@ -7,31 +7,32 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// A Batch names an atomic batch with handles: a number that grows with time, "@", and the region that writes it. Of two batches
-// that want each other's handles, the lower one goes on.
+// BatchID identifies an atomic batch that includes handles. It consists of a number that increases with time, "@", and
+// the coordinating region. If two batches wait for each other's handles, the lower ID wins.
 type Batch string
 
-// Region is the one that writes the batch.
+// Region returns the region that coordinates and writes the batch.
 func (b Batch) Region() string {
 	_, name, _ := strings.Cut(string(b), "@")
 	return name
 }
 
-// Holding is what the row of a handle says. While a handle is reserved, its owner decides nothing about it: the next decision
-// is that of the batch's region, which commits the batch or gives the reservation up (I15).
+// HandleState is the decoded row of a handle. A reservation is the prepared state of a two-phase commit: the owner
+// accepts no claim or release of the handle until the batch's region has committed the batch or aborted the reservation
+// (I15).
 type Holding struct {
-	Claimant string   // "" if the handle is free
-	Reserved Batch    // "" if it is not
-	At       Position // of the entry that wrote the row; zero if there is none
+	Claimant string   // the current holder; "" if the handle is free
+	Reserved Batch    // the batch for which the handle is reserved; "" if it is not reserved
+	At       Position // the log entry that wrote the row; zero if there is no row
 }
 
-// HoldingOf decodes the register of a handle.
+// ParseHandleState decodes the register of a handle.
 func HoldingOf(r crdt.Register) Holding {
-	claimant, batch, _ := strings.Cut(r.Value, "\t") // no claimant has a control character
+	claimant, batch, _ := strings.Cut(r.Value, "\t") // claimants never contain control characters
 	return Holding{claimant, Batch(batch), Position{r.Origin, r.Seq}}
 }
 
-// Value is that of the handle's register; "" if that is null.
+// Value encodes h as the value of the handle's register. It returns "" for a free, unreserved handle.
 func (h Holding) Value() string {
 	if h.Reserved == "" {
 		return h.Claimant
@@ -39,11 +40,12 @@ func (h Holding) Value() string {
 	return h.Claimant + "\t" + string(h.Reserved)
 }
 
-// Reservation is a handle that is reserved. As an error it says that nothing was decided about the handle, and wraps ErrUnavailable.
+// Reservation describes a handle that is reserved for an atomic batch. As an error it wraps ErrUnavailable, and means
+// that the reservation prevented a claim or release.
 type Reservation struct {
 	Name string
 	For  Batch
-	At   Position // of the entry that has reserved it
+	At   Position // the log entry that made the reservation
 }
 
 func (r *Reservation) Error() string {
@@ -52,7 +54,8 @@ func (r *Reservation) Error() string {
 
 func (r *Reservation) Unwrap() error { return ErrUnavailable }
 
-// Reservation returns that of the handle with this name; nil if there is none.
+// Reservation returns the reservation of the handle, whose name the caller supplies, or nil if the handle is not
+// reserved.
 func (h Holding) Reservation(name string) *Reservation {
 	if h.Reserved == "" {
 		return nil
@@ -60,5 +63,6 @@ func (h Holding) Reservation(name string) *Reservation {
 	return &Reservation{name, h.Reserved, h.At}
 }
 
-// ErrContended is the error of a batch that has lost a reservation, and of a request that meets one reservation after the other. It wraps ErrUnavailable.
-var ErrContended = fmt.Errorf("%w: too many want the handle at once", ErrUnavailable)
+// ErrContended reports that a batch lost one of its reservations, or that a request repeatedly found its handle
+// reserved. It wraps ErrUnavailable.
+var ErrContended = fmt.Errorf("%w: too many concurrent requests for the handle", ErrUnavailable)

@@ -2,25 +2,25 @@ package region
 
 import "time"
 
-// SeedStatus says how a region takes over a peer's snapshot, and how it last did. It
-// counts what was read of the present donor's.
+// BootstrapStatus reports the progress of installing a peer's snapshot, and the result of the previous installation.
+// The counts refer to the snapshot of the current donor.
 type SeedStatus struct {
-	Why         string  `json:"why,omitempty"`   // a snapshot is needed; "" once one was joined
-	Donor       string  `json:"donor,omitempty"` // "" while nobody gives one
+	Why         string  `json:"why,omitempty"`   // why a snapshot is needed; "" once one is installed
+	Donor       string  `json:"donor,omitempty"` // the peer that is sending the snapshot; "" if there is none
 	Rows        int64   `json:"rows"`
-	Of          int64   `json:"of"` // an estimate
+	Of          int64   `json:"of"` // the estimated total number of rows
 	Bytes       int64   `json:"bytes"`
 	Seconds     float64 `json:"seconds"`
-	SecondsLeft float64 `json:"seconds_left"` // -1 while there is nothing to tell it by
+	SecondsLeft float64 `json:"seconds_left"` // the estimated remaining time; -1 if unknown
 
-	Failure string      `json:"failure,omitempty"` // how the last attempt ended, unless it joined one
-	Last    *SeedResult `json:"last,omitempty"`    // since the process started
+	Failure string      `json:"failure,omitempty"` // the error of the last attempt; "" if it succeeded
+	Last    *SeedResult `json:"last,omitempty"`    // the latest snapshot that this process installed, or nil
 }
 
-// SeedResult is a snapshot that was joined.
+// BootstrapResult describes a snapshot that was installed.
 type SeedResult struct {
 	Donor   string    `json:"donor"`
 	Rows    int64     `json:"rows"`
 	Seconds float64   `json:"seconds"`
-	At      time.Time `json:"at"` // when that was done
+	At      time.Time `json:"at"` // when the installation finished
 }

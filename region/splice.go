@@ -9,13 +9,14 @@ import (
 	"github.com/pangea-db/pangea/crdt/wire"
 )
 
-// MaxEdit bounds the body of a client's edit of a text, in bytes. With all that it may remove, the edit fits into an entry.
+// MaxEditBytes is the maximum size of the request body of a text edit. It leaves enough of an entry for the ranges that
+// the edit removes.
 const MaxEdit = MaxEntry / 2
 
-// A splice is
+// A text edit is encoded as
 //
-//	removed letters (how many runs; origin, first number and count of each) ·
-//	inserted text · if there is any: its first number · 0, or 1 and the letter before it (origin and number)
+//	removed characters (number of ranges; origin, first number and count of each) ·
+//	inserted text · if there is any: its first number · 0, or 1 and the character before it (origin and number)
 
 func appendSplice(b []byte, op *text.Op, table []crdt.Origin) []byte {
 	b = binary.AppendUvarint(b, uint64(len(op.Remove)))
@@ -58,7 +59,7 @@ func letter(r *wire.Reader, table []crdt.Origin) text.ID {
 	return text.ID{Origin: r.OriginIn(table), N: number(r)}
 }
 
-// number is that of a letter. The sum of two of them, or of one and a count, does not overflow.
+// decodeCharNumber reads a character's number. It is bounded so that adding another number or a count cannot overflow.
 func number(r *wire.Reader) uint64 {
 	n := r.Uint()
 	r.Expect(n > 0 && n <= math.MaxInt64)

@@ -2,28 +2,27 @@ package region
 
 import "time"
 
-// Status is the answer of GET /status: what a person, or the verifier, wants to
-// know of a region first.
+// Status is the response of GET /status: an overview of a region for operators and for `pangea verify`.
 type Status struct {
 	Region   string         `json:"region"`
 	Epoch    uint32         `json:"epoch"`
 	Ready    bool           `json:"ready"`
-	Reason   string         `json:"reason,omitempty"` // why not ready
-	Isolated bool           `json:"isolated"`         // serves without having heard of any peer (I13)
+	Reason   string         `json:"reason,omitempty"` // why the region is not ready
+	Isolated bool           `json:"isolated"`         // the region serves although no peer has reported to it (I13)
 	Since    time.Time      `json:"since"`            // when the process started
-	Instance string         `json:"instance"`         // which process that is, as in its reports
+	Instance string         `json:"instance"`         // the ID of the process, as in Report.Instance
 	Clock    Clock          `json:"clock"`
-	Vector   string         `json:"version_vector"` // applied
-	Stored   string         `json:"stored"`         // in the database, applied or not
+	Vector   string         `json:"version_vector"` // the version vector of the applied entries
+	Stored   string         `json:"stored"`         // the version vector of the entries in the database, applied or not
 	Head     HeadStatus     `json:"head"`
 	Recovery RecoveryStatus `json:"recovery,omitzero"` // absent in the responses of older builds
 
 	Peers     []PeerStatus         `json:"peers"`
-	Links     []LinkStatus         `json:"links"`      // this region reading its peers' logs
-	BlockedOn map[string]string    `json:"blocked_on"` // by origin: what its next entry waits for (I6)
-	Lag       map[string]LagStatus `json:"lag"`        // by origin: behind what its head is known to be
+	Links     []LinkStatus         `json:"links"`      // this region's connections to its peers' streams
+	BlockedOn map[string]string    `json:"blocked_on"` // for each log, the dependency for which its next entry waits (I6)
+	Lag       map[string]LagStatus `json:"lag"`        // for each log, how far this region is behind its known head
 	Handles   HandleStatus         `json:"handles"`
-	GuardsOff []string             `json:"guards_off,omitempty"` // guards that topology.yaml switches off, for experiments
+	GuardsOff []string             `json:"guards_off,omitempty"` // the safety checks that topology.yaml disables for experiments
 	Space     []Space              `json:"space"`
 	GC        []JobStatus          `json:"gc,omitempty"`
 	Seed      *SeedStatus          `json:"seed,omitempty"` // nil if no snapshot was needed since the start
@@ -37,30 +36,30 @@ type Problem struct {
 	Remedy string `json:"remedy"` // what the operator should do
 }
 
-// Clock is the region's source of stamps.
+// Clock describes the clock from which the region takes its stamps.
 type Clock struct {
-	Mode        string  `json:"mode"`         // hlc or wall
-	SkewSeconds float64 `json:"skew_seconds"` // set for an experiment
-	LeadSeconds float64 `json:"lead_seconds"` // ahead of the clocks of the world, by their median
+	Mode        string  `json:"mode"`         // "hlc" (hybrid logical clock) or "wall"
+	SkewSeconds float64 `json:"skew_seconds"` // the artificial skew that an experiment has injected
+	LeadSeconds float64 `json:"lead_seconds"` // how far this clock is ahead of the median of all regions' clocks
 }
 
-// HeadStatus is the end of the region's own log.
+// HeadStatus identifies the last entry of the region's own log.
 type HeadStatus struct {
 	Seq      uint64 `json:"seq"`
 	Ordinal  uint64 `json:"ordinal"`
 	Checksum string `json:"checksum"`
 }
 
-// PeerStatus is a peer as its last report showed it.
+// PeerStatus is the state of a peer according to its latest report.
 type PeerStatus struct {
 	Region            string  `json:"region"`
-	Registered        bool    `json:"registered"` // its progress holds back retention (I4)
+	Registered        bool    `json:"registered"` // log entries are retained until this peer has applied them (I4)
 	Reachable         bool    `json:"reachable"`
 	Ready             bool    `json:"ready"`
-	LastReportSeconds float64 `json:"last_report_seconds"` // ago; -1 if it never reported
-	Stored            uint64  `json:"stored"`              // of this region's log
+	LastReportSeconds float64 `json:"last_report_seconds"` // the age of the latest report; -1 if the peer never reported
+	Stored            uint64  `json:"stored"`              // the last entry of this region's log that the peer has stored
 	Applied           uint64  `json:"applied"`
-	HeldBytes         int64   `json:"held_bytes"` // of outbox and inbox, kept for it: an estimate
+	HeldBytes         int64   `json:"held_bytes"` // the estimated size of the log entries retained for this peer
 }
 
 // LinkStatus is this region's connection to a peer's stream.
@@ -69,45 +68,45 @@ type LinkStatus struct {
 	Up     bool   `json:"up"`
 }
 
-// LagStatus is a Lag in JSON.
+// LagStatus is the JSON form of a Lag.
 type LagStatus struct {
 	Entries     uint64  `json:"entries"`
 	Writes      uint64  `json:"writes"`
 	Seconds     float64 `json:"seconds"`
-	SecondsLeft float64 `json:"seconds_left"`     // until nothing is missing; -1 when it does not shrink, or is not known yet
-	Silent      bool    `json:"silent,omitempty"` // Seconds is the time since the last contact
-	Via         string  `json:"via,omitempty"`    // the peer that hears the origin, while this region does not
+	SecondsLeft float64 `json:"seconds_left"`     // the estimated time to catch up; -1 if unknown or if the lag is not shrinking
+	Silent      bool    `json:"silent,omitempty"` // the log's region is unreachable, and Seconds is the time since the last contact
+	Via         string  `json:"via,omitempty"`    // a peer that can reach the log's region while this region cannot
 }
 
-// HandleStatus says what this region decides (I10), and how safe its answers are.
+// HandleStatus reports which handles this region owns (I10), and how durable an acknowledged claim is.
 type HandleStatus struct {
-	Shards     int    `json:"shards"`           // in the world
-	Owned      string `json:"owned"`            // here, as ranges: "0-21"
+	Shards     int    `json:"shards"`           // the total number of shards across all regions
+	Owned      string `json:"owned"`            // the shards that this region owns, as ranges such as "0-21"
 	Durability string `json:"durability"`       // "peer", or "local" while no peer is registered
-	Decides    bool   `json:"decides"`          // false: claims get 503
-	Reason     string `json:"reason,omitempty"` // why not
+	Decides    bool   `json:"decides"`          // if false, claims are rejected with 503
+	Reason     string `json:"reason,omitempty"` // why claims are rejected
 }
 
-// Space is a store that grows: what limits it, which peer delays its cleanup, and when the
-// limit is reached. It is measured every ten seconds.
+// Space reports the usage of one growing store: its limit, the peer that delays its cleanup, and when it will be full.
+// It is measured every ten seconds.
 type Space struct {
 	Name      string `json:"name"`
 	Size      int64  `json:"size"`
-	Unit      string `json:"unit"`       // of size and limit: bytes or rows
-	Limit     int64  `json:"limit"`      // 0 if it is not bounded by size
-	BoundedBy string `json:"bounded_by"` // in words
+	Unit      string `json:"unit"`       // the unit of Size and Limit: "bytes" or "rows"
+	Limit     int64  `json:"limit"`      // 0 if the store has no size limit
+	BoundedBy string `json:"bounded_by"` // a human-readable description of what limits the store
 	BlockedBy string `json:"blocked_by"` // the peer for which deletable data is kept; empty if none
 
-	GrowthPerSecond float64 `json:"growth_per_second"` // over the last five minutes; negative if it shrinks
-	RunsOutSeconds  float64 `json:"runs_out_seconds"`  // until the limit at this growth; -1 if it is not coming
+	GrowthPerSecond float64 `json:"growth_per_second"` // the average over the last five minutes; negative if the store shrinks
+	RunsOutSeconds  float64 `json:"runs_out_seconds"`  // the time until Limit is reached at this growth rate; -1 if never
 }
 
-// JobStatus is a job of the garbage collector, as its last step left it.
+// JobStatus is the state of a garbage collection job after its latest step.
 type JobStatus struct {
 	Name          string  `json:"name"`
 	Backlog       int     `json:"backlog"`             // items that the job has found and not deleted; there may be more
-	OldestSeconds float64 `json:"oldest_seconds"`      // for how long the oldest of them has been garbage; 0 if there is none
-	WaitsFor      string  `json:"waits_for,omitempty"` // in words
+	OldestSeconds float64 `json:"oldest_seconds"`      // how long the oldest backlog item has been garbage; 0 without a backlog
+	WaitsFor      string  `json:"waits_for,omitempty"` // a human-readable description of what blocks the job
 }
 
 // RecoveryStatus is the state of a region's recovery. Package recovery defines the values.

@@ -11,17 +11,19 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// MaxPieces is how many pieces one write may add to a stock, take or release.
+// MaxUnits is the maximum number of stock units that one write may add, take or release.
 const MaxPieces = 1_000_000_000_000
 
-// Till is that from which a database sells (I18).
+// EscrowAccount is the account from which a region's database sells stock without coordination (I18).
 type Till struct {
 	Name crdt.Origin
-	// Sure is that the database has all that the till has sold and given. Only then does its next epoch keep the till.
+	// Verified is true if the database is known to contain all sales and transfers of the account. Only a verified
+	// account carries over into the next epoch.
 	Sure bool
 }
 
-// After returns the till of a database that begins a log.
+// ForNewLog returns the account to use when the database begins log: t if it is verified, and otherwise a new account
+// named after log.
 func (t Till) After(log crdt.Origin) Till {
 	if t.Sure {
 		return t
@@ -29,34 +31,35 @@ func (t Till) After(log crdt.Origin) Till {
 	return Till{Name: log, Sure: true}
 }
 
-// Tills says whose the tills of a stock are, as far as a region knows.
+// EscrowAccounts is a region's knowledge of the current escrow account of every region.
 type Tills struct {
 	Own    crdt.Origin
-	Proven bool // the own log is: the next write opens no other till
+	Proven bool // this region's log is verified, so its next write will not open a new account
 	Peers  []PeerTill
 }
 
-// PeerTill is the present till of another region.
+// PeerAccount is the current escrow account of another region.
 type PeerTill struct {
 	Name   crdt.Origin
-	Log    uint32 // the epoch of the region's present log; 0 if it has not been heard
-	Proven bool   // as in Tills
-	Near   bool   // the region is in reach, and serves
+	Log    uint32 // the peer's current epoch; 0 if the peer has not reported
+	Proven bool   // the peer's log is verified, so its next write will not open a new account
+	Near   bool   // the peer is reachable and serves clients
 }
 
-// Frozen reports whether no region sells from a till: its region has another one, or is not in topology.yaml. One that is later than
-// the log which the region has reported has just been opened.
+// Frozen reports whether no region sells from account, because its region has opened another account or has left
+// topology.yaml. An account from a later epoch than its region has reported was just opened, and is not frozen.
 func (t Tills) Frozen(till crdt.Origin) bool {
 	return till != t.Own && !slices.ContainsFunc(t.Peers, func(p PeerTill) bool { return p.Name == till || p.Name.Region == till.Region && p.Log < till.Epoch })
 }
 
-// Reported reports whether a till is the present one of a peer, by its last report. Only such a till gets gifts (I18).
-// After a loss, a region could reuse the name of an unreported till, and sell its pieces again.
+// Reported reports whether account is a peer's current account according to that peer's latest report. Only such an
+// account may receive transfers (I18): after losing its database, a region could reuse the name of an unreported
+// account and sell its units twice.
 func (t Tills) Reported(till crdt.Origin) bool {
 	return slices.ContainsFunc(t.Peers, func(p PeerTill) bool { return p.Name == till })
 }
 
-// Level sums up the pieces of each till.
+// Level computes the stock level from the balance of each escrow account.
 func (t Tills) Level(pieces map[crdt.Origin]int64) Level {
 	l := Level{Here: pieces[t.Own]}
 	for till, n := range pieces {
@@ -67,7 +70,7 @@ func (t Tills) Level(pieces map[crdt.Origin]int64) Level {
 	return l
 }
 
-// Shortage returns the error of a take of more pieces than the own till has.
+// Shortage returns the error for a take of more units than this region's account holds.
 func (t Tills) Shortage(key string, want int64, pieces map[crdt.Origin]int64) *Shortage {
 	s := &Shortage{Key: key, Want: want, Level: t.Level(pieces)}
 	for _, blames := range []func(crdt.Origin) bool{
@@ -87,19 +90,20 @@ func (t Tills) Shortage(key string, want int64, pieces map[crdt.Origin]int64) *S
 	return s
 }
 
-// Level is how many pieces of a stock are left in the world, how many of them a region can sell, and how many no region can.
+// StockLevel counts the unsold units of a stock: Left in all regions, Here in this region's escrow account, and Frozen
+// in accounts from which no region can sell.
 type Level struct {
 	Left   int64 `json:"left"`
 	Here   int64 `json:"here"`
 	Frozen int64 `json:"frozen"`
 }
 
-// String is the Value in the Result of a write to a stock.
+// String encodes l as the Result.Value of a write to a stock.
 func (l Level) String() string {
 	return strconv.FormatInt(l.Left, 10) + " " + strconv.FormatInt(l.Here, 10) + " " + strconv.FormatInt(l.Frozen, 10)
 }
 
-// LevelOf reads what String returns.
+// ParseStockLevel parses the output of StockLevel.String.
 func LevelOf(value string) Level {
 	var n [3]int64
 	for i, word := range strings.SplitN(value, " ", len(n)) {
@@ -108,23 +112,25 @@ func LevelOf(value string) Level {
 	return Level{n[0], n[1], n[2]}
 }
 
-// Shortage is the error of a take for which the region lacks the rights. Nothing was written.
+// ShortageError rejects a take for which the region's escrow account has too few units. Nothing was written.
 type Shortage struct {
 	Key  string
 	Want int64
 	Level
-	Region string // that has most of what is lacking: frozen pieces if these are needed, else those out of reach, else any
+	// Region is the region that holds most of the missing units. Frozen accounts take precedence if their units are
+	// needed, and then the accounts of unreachable regions.
+	Region string
 }
 
-// SoldOut reports whether the world has too few pieces.
+// SoldOut reports whether all regions together have fewer units than requested.
 func (s *Shortage) SoldOut() bool { return s.Left < s.Want }
 
-// NeedsFrozen reports whether the pieces that are on sale do not suffice.
+// NeedsFrozen reports whether the take exceeds the units that are not frozen.
 func (s *Shortage) NeedsFrozen() bool { return s.Left-s.Frozen < s.Want }
 
 func (s *Shortage) Error() string {
-	return fmt.Sprintf("a take of %d finds %d pieces here, of %d", s.Want, s.Here, s.Left)
+	return fmt.Sprintf("cannot take %d units: this region holds %d of the remaining %d", s.Want, s.Here, s.Left)
 }
 
-// ErrNotFrozen is the error of a release of more pieces than are frozen.
-var ErrNotFrozen = errors.New("fewer pieces are frozen")
+// ErrNotFrozen rejects a release of more units than are frozen.
+var ErrNotFrozen = errors.New("fewer units are frozen")

@@ -6,20 +6,22 @@ import (
 	"strings"
 )
 
-// MaxSubject is how many prefixes and keys one erasure may have.
+// MaxSubjectPatterns is the maximum number of prefixes and keys in one erasure.
 const MaxSubject = 1000
 
-// Subject is what an erasure takes: the records under the prefixes and with the keys, in both Spellings. It also takes the
-// handles whose name or claimant is under a prefix, or whose claimant is a prefix without its slash.
+// Subject selects the data that an erasure removes: the records that match Prefixes or Keys, in either Unicode form. It
+// also selects the handles whose name or claimant starts with a prefix, or whose claimant equals a prefix without its
+// final slash.
 type Subject struct {
 	Prefixes []string `json:"prefixes,omitempty"`
 	Keys     []string `json:"keys,omitempty"`
 }
 
-// IsPrefix reports whether a subject may have the prefix. It ends with a slash, so that person/4/ does not take person/42/.
+// IsErasurePrefix reports whether s is a valid prefix for a Subject. It must end with a slash, so that person/4/ does
+// not match person/42/.
 func IsPrefix(s string) bool { return len(s) > 1 && strings.HasSuffix(s, "/") }
 
-// Join returns the union of two subjects, in order.
+// Join returns the sorted union of s and t.
 func (s Subject) Join(t Subject) Subject {
 	return Subject{sorted(slices.Concat(s.Prefixes, t.Prefixes)), sorted(slices.Concat(s.Keys, t.Keys))}
 }
@@ -29,7 +31,7 @@ func sorted(texts []string) []string {
 	return slices.Compact(texts)
 }
 
-// spelled returns s with all spellings of its prefixes and keys.
+// withUnicodeForms returns s extended by the NFC and NFD forms of its prefixes and keys.
 func (s Subject) spelled() Subject {
 	var more Subject
 	for _, prefix := range s.Prefixes {
@@ -41,13 +43,14 @@ func (s Subject) spelled() Subject {
 	return s.Join(more)
 }
 
-// Span is the strings from one on, and below another.
+// Span is the half-open range of strings [From, Below).
 type Span struct{ From, Below string }
 
-// Spans are what a database has to search for a subject. Each list is in order, and its spans do not overlap.
+// Spans holds the ranges of record keys, handle names and claimants that match a Subject. Each list is sorted and free
+// of overlaps.
 type Spans struct{ Keys, Names, Claimants []Span }
 
-// Spans returns those of s.
+// Spans returns the ranges that a database must scan to find the data of s.
 func (s Subject) Spans() Spans {
 	s = s.spelled()
 	var persons []string
@@ -67,39 +70,39 @@ func spans(prefixes, keys []string) (apart []Span) {
 	}
 	slices.SortFunc(all, func(a, b Span) int { return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(b.Below, a.Below)) })
 	for _, s := range all {
-		if len(apart) == 0 || apart[len(apart)-1].Below <= s.From { // else it is within the last one
+		if len(apart) == 0 || apart[len(apart)-1].Below <= s.From { // otherwise the previous span contains s
 			apart = append(apart, s)
 		}
 	}
 	return apart
 }
 
-// Remnant is a record or a handle of which a database has rows.
+// Remnant is a record or handle that matches an erasure and still has rows in the database.
 type Remnant struct {
 	Key      string
-	Claimant string // of a handle
-	Due      bool   // it has to be deleted or released. Otherwise it is, and its tombstone goes in time
+	Claimant string // set only for a handle
+	Due      bool   // true if it must still be deleted or released; false if only a tombstone awaits collection
 }
 
-// Subjects finds the erasures that take a key. The zero value has none.
+// ErasureIndex finds the erasures whose Subject matches a key. The zero value is an empty index.
 type Subjects struct {
-	prefixes, keys map[string][]string // the ids of erasures
+	prefixes, keys map[string][]string // the IDs of the erasures for each prefix and each key
 	count          int
 }
 
-// Len is the number of erasures.
+// Len returns the number of erasures in the index.
 func (x *Subjects) Len() int { return x.count }
 
-// Terms is the number of their prefixes and keys.
+// PatternCount returns the number of distinct prefixes and keys in the index.
 func (x *Subjects) Terms() int { return len(x.prefixes) + len(x.keys) }
 
-// Add adds the subject of an erasure.
+// Add indexes the subject s of the erasure id.
 func (x *Subjects) Add(id string, s Subject) {
 	x.count++
 	x.edit(s, func(ids []string) []string { return append(ids, id) })
 }
 
-// Remove takes back an Add.
+// Remove undoes a call of Add with the same arguments.
 func (x *Subjects) Remove(id string, s Subject) {
 	x.count--
 	x.edit(s, func(ids []string) []string {
@@ -123,7 +126,8 @@ func (x *Subjects) edit(s Subject, change func(ids []string) []string) {
 	each(x.keys, s.Keys)
 }
 
-// Of returns the ids of the erasures that take a record, or a handle with that claimant. An id may come twice.
+// Matching returns the IDs of the erasures that match a record, or a handle with the given claimant. The result may
+// contain duplicates.
 func (x *Subjects) Of(class Class, key, claimant string) []string {
 	switch {
 	case x.count == 0:

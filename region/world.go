@@ -2,23 +2,26 @@ package region
 
 import "slices"
 
-// World is what regions must have in common to decide about handles (I10): which regions there are,
-// and who owns which shard, as topology.yaml says.
+// World is the part of topology.yaml on which regions must agree before they accept claims of handles (I10): the set of
+// regions, and the owner of each shard.
 type World struct {
-	Digest  string            // of all of it; "" if nothing is known
-	Regions []string          // sorted
-	Shards  int               // of handles
-	Owners  map[string]string // by region, the shards that it owns
-	Witness bool              // there is one
+	Digest  string            // a hash of this configuration; "" if it is unknown
+	Regions []string          // the names of the regions, sorted
+	Shards  int               // the number of shards into which handles are hashed
+	Owners  map[string]string // the shards that each region owns
+	Witness bool              // true if a witness is configured
 	Pins    Pins
-	// Generation is raised by a person when regions are lost for good, so that the others decide without them.
+	// Generation is incremented by an operator when regions are permanently lost, so that the remaining regions form a
+	// quorum without them.
 	Generation uint64
 }
 
-// Witness votes where there are two regions, so that one of them can go on without the other. It stores no data.
+// Witness is the name of the tie-breaking voter in a world of two regions, which lets one region continue without the
+// other. It stores no data.
 const Witness = "witness"
 
-// Voters are those whose majority decides, sorted.
+// Voters returns the sorted names of the voters in leader elections: the regions, plus the witness if there are exactly
+// two regions.
 func (w World) Voters() []string {
 	if !w.Witness || len(w.Regions) != 2 {
 		return w.Regions
@@ -26,29 +29,29 @@ func (w World) Voters() []string {
 	return slices.Sorted(slices.Values(append(slices.Clone(w.Regions), Witness)))
 }
 
-// Lacks lists the regions that w had and next has not.
+// RemovedIn returns the regions that are in w but not in next.
 func (w World) Lacks(next World) []string {
 	return slices.DeleteFunc(slices.Clone(w.Regions), func(name string) bool { return slices.Contains(next.Regions, name) })
 }
 
-// WorldStatus is the answer of GET /world: who decides about handles, as far as a region knows.
+// WorldStatus is the response of GET /world: one region's view of which regions own which handles.
 type WorldStatus struct {
-	Region  string   `json:"region"`  // that answers
-	Agreed  bool     `json:"agreed"`  // by the regions; otherwise topology.yaml says it
-	Version uint64   `json:"version"` // of what they have agreed; 0 if they never have
-	Members []string `json:"members"` // those that agree
+	Region  string   `json:"region"`  // the responding region
+	Agreed  bool     `json:"agreed"`  // true if the owners were elected; false if they come from topology.yaml
+	Version uint64   `json:"version"` // the version of the agreed assignment; 0 if there has never been one
+	Members []string `json:"members"` // the voting members
 	// Topology is a hash of regions, shards and owners in this region's topology.yaml.
 	Topology string       `json:"topology"`
-	Decides  bool         `json:"decides"` // false: claims in this region get 503
+	Decides  bool         `json:"decides"` // if false, this region rejects claims with 503
 	Reason   string       `json:"reason,omitempty"`
 	Homes    []HomeStatus `json:"homes"`
-	Problems []Problem    `json:"problems,omitempty"` // only of the witness, which has no /status
+	Problems []Problem    `json:"problems,omitempty"` // set only by the witness, which has no /status
 }
 
-// HomeStatus says who decides about the handles of one home.
+// HomeStatus names the current owner of the handles of one home region.
 type HomeStatus struct {
 	Home   string `json:"home"`
-	Shards string `json:"shards"` // as ranges: "0-21"
-	Owner  string `json:"owner"`  // the region that decides now
-	Term   uint64 `json:"term"`   // since which version; 0 if topology.yaml says it
+	Shards string `json:"shards"` // the home's shards, as ranges such as "0-21"
+	Owner  string `json:"owner"`  // the region that currently accepts claims for these shards
+	Term   uint64 `json:"term"`   // the owner's leader term; 0 if the owner comes from topology.yaml
 }

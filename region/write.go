@@ -6,11 +6,11 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// Field is one member of a merge patch.
+// Field is one member of a JSON merge patch.
 type Field struct {
 	Name  string
-	Value string // JSON text
-	Null  bool   // remove the field
+	Value string // the field's value, as JSON
+	Null  bool   // true if the patch removes the field
 }
 
 // Write is one validated request to change state. The writer turns it into events. The constants of Op list the fields
@@ -74,31 +74,31 @@ type StockArgs struct {
 	Limit     int64       // the maximum number of units that Recipient needs; 0 means no limit
 }
 
-// Class is the data class that w changes.
+// Class returns the data class that w changes.
 func (w *Write) Class() Class { return cmp.Or(w.Op.Class(), w.Of) }
 
-// Deletes reports whether w deletes a record, now or later, or takes that back: see format.Deletion.
+// Deletes reports whether w deletes a record, or sets or removes an expiry. Such a write needs format.Deletion.
 func (w *Write) Deletes() bool {
 	return w.Op.Deletes() || w.Op == ReclaimExpiry || w.Expires != ""
 }
 
-// End is the place behind the last letter of a text.
+// EndOfText is the value of TextArgs.At that denotes the position after the last character.
 const End = -1
 
-// Idempotency is a client's name for one write, and a hash of the request that
-// came with it: the same name with another request is an error.
+// Idempotency holds a client's idempotency key and a hash of the request. Reusing the key for a different request is an
+// error.
 type Idempotency struct {
 	Key   string
 	Hash  Checksum
 	Terms Terms
 }
 
-// Terms are the parts of a request that its Hash leaves out: whether the record must exist, and whether the request sets an
-// expiry, removes it, or leaves it unchanged. They omit the time of an expiry, because a retry may compute that anew from a TTL.
-// The values are stored. Zero means unknown: builds up to 528b526a stored none.
+// RequestFlags encodes the parts of a request that Idempotency.Hash omits: whether the record must exist, and whether
+// the request sets, removes or keeps the expiry. The expiry time is excluded, because a retry may recompute it from a
+// TTL. The values are stored in the database. Zero means unknown: builds up to 528b526a stored none.
 type Terms uint8
 
-// TermsOf returns the terms of a request.
+// RequestFlagsOf returns the flags of a request with the given expiry and precondition.
 func TermsOf(expires Expiry, mustExist bool) Terms {
 	const keepsExpiry, removesExpiry, setsExpiry, ifExists Terms = 1, 2, 3, 4
 	terms := setsExpiry
@@ -114,37 +114,37 @@ func TermsOf(expires Expiry, mustExist bool) Terms {
 	return terms
 }
 
-// Outcome is how a write ended. Only Done and Created changed anything.
+// Outcome classifies the result of a write. Only Done and Created can have changed any state.
 type Outcome uint8
 
 const (
-	Done    Outcome = iota + 1 // committed, or nothing to change (an absent tag removed)
+	Done    Outcome = iota + 1 // the write committed, or was a no-op such as removing an absent tag
 	Created                    // a handle was claimed
 	Same                       // the claimant holds the handle already
 	Taken                      // another claimant holds the handle
 	Free                       // the handle to release is not claimed
 )
 
-// Result is the answer to a write.
+// Result is the result of a write.
 type Result struct {
 	Outcome Outcome
-	Value   string // of a counter: its value after the write; of a stock: its Level; of a handle: who holds it; of a batch: see Values
-	Expires Expiry // when the record ends; "" if it does not
-	// Vector is what the region had applied once this was committed.
+	Value   string // a counter's new value, a StockLevel, or a handle's holder; for a batch, see Values
+	Expires Expiry // the record's expiry; "" if it has none
+	// Vector is the region's applied version vector after the commit.
 	Vector crdt.Vector
-	// Position is the entry that this answer rests on: the write's own, or that of
-	// the row which decided it. Zero if the answer rests on nothing.
+	// Position is the log entry on which the result depends: the write's own entry, or the entry of the existing row
+	// that determined the outcome. It is zero if there is no such entry.
 	Position Position
-	Replayed bool // an earlier answer under the same idempotency key
+	Replayed bool // true if this is the stored result of an earlier request with the same idempotency key
 }
 
-// Position is a place in a log.
+// Position identifies an entry in a log.
 type Position struct {
 	Origin crdt.Origin `json:"origin"`
 	Seq    uint64      `json:"seq"`
 }
 
-// Vector is what has to be applied to have the entry.
+// Vector returns the smallest version vector that covers the entry.
 func (p Position) Vector() crdt.Vector {
 	if p.Seq == 0 {
 		return crdt.Vector{}

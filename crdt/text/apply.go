@@ -7,8 +7,8 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// Apply applies an op. by names the event, and seen is what its region had applied before the entry, its own
-// log included. d keeps seen.
+// Apply applies op to d. by identifies the event, and seen is the version vector that the writing region had applied
+// before the event's entry, including its own log. d retains seen, so the caller must not modify it.
 func (d *Document) Apply(op Op, by crdt.Dot, seen crdt.Vector) {
 	for _, l := range op.Remove {
 		d.remove(l, by.Origin, by.Seq)
@@ -32,8 +32,8 @@ func (d *Document) remove(l Letters, o crdt.Origin, seq uint64) {
 	}
 }
 
-// take inserts a run that d does not have. If the letter that it goes after was lost for good with a
-// region, it goes to the start of the text: so it does in every region.
+// integrate inserts the new run r at its position in the text. If the character r.After was permanently lost together
+// with a region, every region inserts r at the start of the text.
 func (d *Document) take(r Run) {
 	if r.After != (ID{}) {
 		d.split(ID{r.After.Origin, r.After.N + 1})
@@ -49,22 +49,23 @@ func (d *Document) take(r Run) {
 	}
 }
 
-// position returns the run behind which r goes, whose writer has put it right behind left. What stands there, and he
-// had not seen, was inserted at the same place at the same time.
+// findPredecessor returns the run after which r must be inserted. The author of r inserted it directly after left, so
+// any runs there that the author had not seen are concurrent insertions at the same position.
 //
-// The order is that of FugueMax. Of two insertions after the same letter, the one comes first that had the farther
-// letter to its right; if they had the same one, the one with the lower ID. What was inserted into either goes with it.
+// The order is that of FugueMax. Of two insertions after the same character, the one whose right neighbour was farther
+// away comes first. If both had the same right neighbour, the lower ID comes first. Text inserted inside either
+// insertion moves with it.
 //
-// The first two answers are for speed: they are those for who types on, forwards or backwards, while others do.
+// The two early returns are fast paths for an author who keeps typing, forwards or backwards, while others type too.
 func (d *Document) position(left *node, r *Run) *node {
 	if left.next == nil || !d.within(left.next, left) {
 		return left
 	}
 	right := left.seenBy(r)
 	if right != nil && d.within(right, left) && !right.prev.sees(&right.Run) {
-		return right.prev // nobody else has inserted anything right before right
+		return right.prev // there is no concurrent insertion directly before right
 	}
-	at, behind := left, false // whether n goes behind r, as far as is known
+	at, behind := left, false // behind is true while n tentatively sorts after r
 	for n := left.next; n != right && d.within(n, left); n = n.next {
 		if n.After == left.last() {
 			theirs := n.seenBy(&n.Run)
@@ -80,7 +81,8 @@ func (d *Document) position(left *node, r *Run) *node {
 	return at
 }
 
-// within reports whether n, which stands behind left, was inserted after its last letter, or after something that was.
+// descendsFrom reports whether n, which follows left in the list, was inserted after the last character of left,
+// directly or transitively.
 func (d *Document) within(n, left *node) bool {
 	if n.After == n.prev.last() || n.After == left.last() {
 		return true
@@ -89,7 +91,7 @@ func (d *Document) within(n, left *node) bool {
 	return after != nil && after.Place > left.Place
 }
 
-// seenBy returns the first run behind n that the writer of r had seen, or nil.
+// nextSeenBy returns the first run after n that the author of r had seen, or nil.
 func (n *node) seenBy(r *Run) *node {
 	for n = n.next; n != nil && !r.sees(&n.Run); {
 		switch b := n.block; {
@@ -104,7 +106,7 @@ func (n *node) seenBy(r *Run) *node {
 	return n
 }
 
-// seenBy reports whether the writer of r may have seen one of b's runs.
+// maybeSeenBy reports whether the author of r may have seen any run in b.
 func (b *block) seenBy(r *Run) bool {
 	return slices.ContainsFunc(b.oldest, func(d crdt.Dot) bool { return d.Origin == r.Origin || r.Seen[d.Origin] >= d.Seq })
 }

@@ -7,16 +7,17 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// Collect forgets what only versions below stable need. Whoever writes an op that has yet to be applied here must have
-// seen stable. It changes about most rows, and reports whether it has left some for the next time.
+// Collect discards the tombstones and metadata that only versions older than stable need. The author of every op that
+// has yet to be applied to d must have seen stable. Collect changes about limit rows, and reports whether work remains
+// for another call.
 //
-// A removed run goes if its removal is stable, and so are the insertions of both neighbours. No op that comes names
-// its letters, for its writer has seen them removed. And none needs it to find its place among insertions that its
-// writer had not seen, for there are none beside it. Of the last run of each log a blank stays, as the next letter is
-// numbered after it.
+// A removed run is discarded once its removal and the insertions of both neighbours are stable. No future op refers to
+// its characters, because the op's author has seen them removed. No future op needs it for ordering either, because
+// there is no concurrent insertion next to it. The last run of each log is kept as a one-character placeholder, because
+// the log's next character is numbered after it.
 //
-// Runs that go on with each other's numbers become one: letters that were typed one by one, or that something stood
-// between which is gone.
+// Adjacent runs with consecutive numbers are merged. They arise when characters are typed one by one, or when the run
+// between them is discarded.
 func (d *Document) Collect(stable crdt.Vector, most int) (more bool) {
 	if !d.asked.Covers(stable) && d.settle(stable) {
 		d.unfinished = true
@@ -39,8 +40,8 @@ func (d *Document) Collect(stable crdt.Vector, most int) (more bool) {
 	return d.unfinished
 }
 
-// settle raises the version that d's start has, below which everything is forgotten, to the last stable changes of
-// this text. It reports whether there are new ones.
+// raiseFloor raises d.start.Seen, the oldest version that can still be edited, to the latest changes of this text that
+// stable covers. It reports whether the version rose.
 func (d *Document) settle(stable crdt.Vector) bool {
 	d.asked = stable.Clone()
 	floor := d.start.Seen.Clone()
@@ -73,7 +74,8 @@ func (d *Document) settle(stable crdt.Vector) bool {
 	return true
 }
 
-// sweep collects in one block, and up to its new neighbour in the next one.
+// collectBlock garbage-collects the runs of b and the first run of the next block, whose left neighbour may have
+// changed.
 func (d *Document) sweep(b *block) {
 	b.settled = true
 	n := b.first
@@ -82,7 +84,7 @@ func (d *Document) sweep(b *block) {
 		switch {
 		case d.needless(n) && d.newest(n):
 			d.blank(n)
-			b.settled = false // until its log has a later letter
+			b.settled = false // the placeholder can be dropped once its log inserts a later character
 		case d.needless(n) || d.absorb(n):
 			d.drop(n)
 		case !d.forget(n):
@@ -92,7 +94,7 @@ func (d *Document) sweep(b *block) {
 	}
 }
 
-// collected reports whether nothing is left to collect in a block that was read.
+// isCollected reports whether the newly loaded block b contains no garbage.
 func (d *Document) collected(b *block) bool {
 	for n := range b.all() {
 		if !d.stable(n) || n.removed() || n != d.start && n.Seen != nil {
@@ -108,7 +110,8 @@ func (d *Document) drop(n *node) {
 	n.drop()
 }
 
-// unlist takes the dropped runs out of d.runs. It looks at no other ones, of which there may be a million.
+// unindexDropped removes the dropped runs from d.runs. It finds them by binary search, because d.runs may hold a
+// million runs.
 func (d *Document) unlist() {
 	gaps := map[crdt.Origin][]int{}
 	for _, n := range d.dropped {
@@ -131,7 +134,7 @@ func (d *Document) unlist() {
 	d.dropped = nil
 }
 
-// blank leaves only the number of n's last letter.
+// shrinkToPlaceholder reduces n to one blank character, which preserves only the number of its last character.
 func (d *Document) blank(n *node) {
 	const letter = " "
 	if n.Text == letter && n.After == (ID{}) && n.Seen == nil {
@@ -145,21 +148,23 @@ func (d *Document) blank(n *node) {
 	d.mark(n)
 }
 
-// stable reports whether every region has n, so that its place among its neighbours is certain.
+// isStable reports whether every region has applied the insertion of n, so that its position among its neighbours is
+// final.
 func (d *Document) stable(n *node) bool { return n == nil || d.start.Seen[n.Origin] >= n.Seq }
 
-// needless reports whether nobody will name a letter of n.
+// isGarbage reports whether n is removed and no future op can refer to it or depend on it for ordering.
 func (d *Document) needless(n *node) bool {
 	return n.removedIn(d.start.Seen) && d.stable(n) && d.stable(n.prev) && d.stable(n.next)
 }
 
-// newest reports whether n has the last letter of its log.
+// isLastOfLog reports whether n contains the highest-numbered character of its log.
 func (d *Document) newest(n *node) bool {
 	runs := d.runs[n.Origin]
 	return n == runs[len(runs)-1]
 }
 
-// absorb gives the letters of n to the run before it, if they go on with its numbers.
+// mergeIntoPrev appends the characters of n to the preceding run if their numbers are consecutive, and reports whether
+// it did.
 func (d *Document) absorb(n *node) bool {
 	p := n.prev
 	if p == nil || p.Origin != n.Origin || p.last().N+1 != n.N || p.letters+n.letters > maxRun ||
@@ -171,7 +176,8 @@ func (d *Document) absorb(n *node) bool {
 	return true
 }
 
-// forget clears what n has to find its place, if that is certain. It reports whether nothing is left to collect.
+// clearOrderingData clears n.After and n.Seen if the position of n is final. It reports whether n has nothing left to
+// collect.
 func (d *Document) forget(n *node) bool {
 	if !d.stable(n) || n.removed() {
 		return false

@@ -1,33 +1,35 @@
-// Package text merges texts that people edit at the same time in several regions. Like package crdt it is pure.
+// Package text is a sequence CRDT for texts that are edited concurrently in several regions. Like package crdt, it is
+// pure.
 //
-//	op, err := d.Splice(at, remove, insert, seen, us)   a client's edit of the version that it has seen
-//	d.Apply(op, dot, deps)                              the same in every region
-//	more := d.Collect(stable, most)                     forget what everybody has seen, a part at a time
+//	op, err := d.Splice(at, remove, insert, seen, us)   turn a client's edit of the version seen into an op
+//	d.Apply(op, dot, deps)                              apply the op, in every region
+//	more := d.Collect(stable, limit)                    garbage-collect tombstones incrementally
 //	gone, rows := d.Changes()                           rows to delete, and then to write, since the last call
-//	d = New(rows)                                       the document of these rows, in any order
-//	d = Join(d, e, dv, ev)                              two states, where no log leads from one to the other
+//	d = New(rows)                                       load a document from its rows, in any order
+//	d = Join(d, e, dv, ev)                              merge two states, when a snapshot is installed
 //
-// # Promises
+// # Guarantees
 //
-// An insertion stays whole. So does what somebody types letter by letter, forwards or backwards, while others type at the
-// same place. There is one exception: if he goes back to before his first letter, and has not looked at what has arrived
-// there from others, that stays between his letters.
+// Concurrent insertions at the same position are not interleaved, even if they are typed character by character,
+// forwards or backwards. There is one exception: if an author moves back before their own first character without
+// having read what others inserted there, that text ends up between the author's characters.
 //
-// A deletion removes the letters that its writer saw, and no others. Regions that applied the same ops have the same text.
+// A deletion removes exactly the characters that its author saw. Regions that have applied the same ops have the same
+// text.
 //
 // # Algorithm
 //
-// The order of letters is that of FugueMax (Weidner and Kleppmann, "The Art of the Fugue", 2023), which is proven to mix
-// letters as little as can be. RGA mixes what people typed backwards, and for YATA there is no such proof.
+// Characters are ordered as in FugueMax (Weidner and Kleppmann, "The Art of the Fugue", 2023), which provably minimizes
+// interleaving. RGA interleaves text that is typed backwards, and YATA has no such guarantee.
 //
-// FugueMax is published as a tree of letters, in which removed ones stay for ever. Here the letters are a list, and an
-// insertion goes where the tree would have it. To find that place it is enough to know, of the letters that some region
-// has yet to see, after which one each was inserted, and what its writer had seen. Of older ones that is forgotten, and
-// those that were removed are forgotten altogether.
+// FugueMax is published as a tree of characters that keeps tombstones for ever. This package keeps a list, and puts
+// each insertion where the tree would put it. That requires two facts about each character that some region has not yet
+// applied: the character after which it was inserted, and the version that its author had seen. For older characters
+// these facts are discarded, and so are their tombstones.
 //
 // # Rows
 //
-// A run is letters of one log with successive numbers, and one row:
+// A run is a sequence of consecutively numbered characters from one log. It is stored as one row:
 //
 //	 place         | origin | letter | value  | seq | removed | after | seen
 //	---------------+--------+--------+--------+-----+---------+-------+-----------
@@ -36,29 +38,31 @@
 //	 1250000000000 | eu     |      1 | , dear |   7 | ap=4    | us 5  | eu=6,us=1
 //	 2000000000000 | us     |      6 |  world |   1 |         |       |
 //
-// In the order of their places, the rows that are not removed are the text. The first row is always there. It says which
-// versions are too old for an edit. An edit writes the runs that it inserts, removes or splits. Where many were inserted
-// between two, it also gives new places to some neighbours now and then. Places are a region's own, and so is how letters
-// are divided into runs: to compare regions, compare texts.
+// The text consists of the rows that are not removed, sorted by place. The first row always exists, and records the
+// oldest version that can still be edited. An edit writes the runs that it inserts, removes or splits. After many
+// insertions at one position, it also renumbers the places of some neighbours. Places and run boundaries differ between
+// regions, so compare regions by their texts, not by their rows.
 //
 // # Cost
 //
-// An edit looks at some hundred runs, and at a summary of each 256 others. After two regions were cut off from each other,
-// and in each somebody typed 20,000 letters at the same place, an edit is applied in 1 to 20 µs.
+// An edit examines a few hundred runs, plus one summary for every 256 other runs. After a partition during which two
+// regions each inserted 20,000 characters at the same position, applying an edit takes 1 to 20 µs.
 //
-// One habit costs more: to read letter by letter what another has typed long ago, and after each letter to type one behind
-// it. Such an edit takes 10 ns for each run that the other had typed on by then: 0.1 ms for 10,000.
+// One pattern costs more: an author receives another author's old edits one character at a time, and inserts a
+// character after each. Such an edit takes 10 ns for each run that the other author has inserted since: 0.1 ms for
+// 10,000.
 //
-// # What it relies on
+// # Assumptions
 //
 // Delivery is causal (I6) and, per origin, in order and exactly once (I5).
 //
-// Whoever writes something that has yet to arrive has seen what Collect was told is stable. position.View.Stable returns
-// what every region has applied, and a region only loses that if its database is put back from an older copy. So a region
-// that starts must not call Splice before it has applied what another one had, which was not put back itself. Readiness
-// (I13) waits for that, but only for 5 s if no peer is in reach: then position.View.WhyUnwritable has edits refused until
-// one is, and the region has caught up with it.
+// The author of every op that has yet to arrive has seen the stable vector passed to Collect. position.View.Stable
+// returns what every region has applied, and a region falls behind that vector only if its database is restored from a
+// backup. A starting region must therefore not call Splice until it has caught up with a peer that was not restored
+// itself. Readiness (I13) waits for that, but only for 5 s if no peer is reachable. After that,
+// position.View.WhyUnwritable rejects edits until the region has reached a peer and caught up.
 //
-// The package cannot make up for it. An edit of so old a text looks like any other to a region that still has all letters,
-// and goes where they tell. A region that has collected them cannot know that place, and the texts would differ for good.
+// The package cannot detect a violation. A region that still has all tombstones would position an edit of such an old
+// version normally, while a region that has collected them cannot find that position, and the texts would diverge
+// permanently.
 package text

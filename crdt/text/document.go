@@ -10,25 +10,25 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// maxRun is how many letters a run may have, so that an edit within it writes small rows.
+// maxRunChars is the maximum number of characters in a run. It keeps the rows small that an edit inside a run rewrites.
 const maxRun = 1000
 
-// Document is a text in memory. One goroutine may use it at a time. It has no rows before something was inserted.
+// Document is a text in memory. It is not safe for concurrent use. It has no rows until the first insertion.
 type Document struct {
 	start      *node
-	runs       map[crdt.Origin][]*node // by number
-	asked      crdt.Vector             // what Collect was told last
-	unfinished bool                    // it has left something for the next time, or may have before d was read
+	runs       map[crdt.Origin][]*node // the runs of each log, sorted by character number
+	asked      crdt.Vector             // the stable vector most recently passed to Collect
+	unfinished bool                    // true if Collect may have work left; always true for a newly loaded document
 
-	// What Changes returns next.
+	// changed and deletedRows accumulate the results of the next call of Changes.
 	changed []*node
 	gone    []ID
-	dropped []*node // still in runs
+	dropped []*node // runs unlinked from the list but not yet removed from the runs index
 	edits   uint64
-	open    uint64 // edits that Collect has not seen
+	open    uint64 // the number of changes since Collect last finished
 }
 
-// New returns the document of these runs, which may be in any order. Without runs it is a new one.
+// New builds a document from runs, which may be in any order. Without runs it returns an empty document.
 func New(runs []Run) *Document {
 	nodes := make([]*node, len(runs))
 	for i, r := range runs {
@@ -63,7 +63,7 @@ func (d *Document) String() string {
 	return b.String()
 }
 
-// Len is how many letters the text has.
+// Len returns the number of characters in the text.
 func (d *Document) Len() (letters int) {
 	for b := d.start.block; b != nil; b = b.next {
 		letters += b.letters
@@ -71,7 +71,7 @@ func (d *Document) Len() (letters int) {
 	return letters
 }
 
-// LenAt is how many letters the version seen has.
+// LenAt returns the number of characters that the text had at the version seen.
 func (d *Document) LenAt(seen crdt.Vector) (letters int) {
 	for b := d.start.block; b != nil; b = b.next {
 		letters += b.count(seen)
@@ -79,16 +79,16 @@ func (d *Document) LenAt(seen crdt.Vector) (letters int) {
 	return letters
 }
 
-// Size is about how many bytes the document takes in memory, with what String returned.
+// Size returns the approximate memory use of the document in bytes, including the result of String.
 func (d *Document) Size() (bytes int) {
-	const run, copies = 200, 3 // letters are in runs, blocks and the whole text
+	const run, copies = 200, 3 // each character is held by its run, its block and the result of String
 	for b := d.start.block; b != nil; b = b.next {
 		bytes += run*b.runs + copies*b.bytes
 	}
 	return bytes
 }
 
-// Runs yields all runs in order, those that were removed too.
+// Runs yields all runs in text order, including removed runs.
 func (d *Document) Runs() iter.Seq[Run] {
 	return func(yield func(Run) bool) {
 		for n := d.start; n != nil && yield(n.Run); {
@@ -97,7 +97,7 @@ func (d *Document) Runs() iter.Seq[Run] {
 	}
 }
 
-// find returns the run that has the letter, or nil.
+// find returns the run that contains the character id, or nil.
 func (d *Document) find(id ID) *node {
 	if id == (ID{}) {
 		return d.start
@@ -109,16 +109,16 @@ func (d *Document) find(id ID) *node {
 	return nil
 }
 
-// above is the index of the first run that begins above number n.
+// firstRunAbove returns the index of the first run whose first character number is greater than n.
 func above(runs []*node, n uint64) int {
 	return sort.Search(len(runs), func(i int) bool { return runs[i].N > n })
 }
 
-// insert puts a run behind prev, and gives it a place.
+// insert links r into the list after prev, and assigns its Place.
 func (d *Document) insert(prev *node, r Run) *node {
 	r.Place = d.room(prev)
 	if len(d.runs) == 0 {
-		d.mark(d.start) // its first row
+		d.mark(d.start) // the first insertion also stores the start row
 	}
 	n := newNode(r)
 	n.put(prev)
@@ -127,7 +127,7 @@ func (d *Document) insert(prev *node, r Run) *node {
 	return n
 }
 
-// split sees to it that a run begins with this letter, if the document has it and the one before.
+// split splits the run that contains the character id, if there is one, so that a run begins at id.
 func (d *Document) split(id ID) {
 	n := d.find(id)
 	if n == nil || n.N == id.N {
@@ -152,7 +152,8 @@ func (d *Document) mark(n *node) {
 	}
 }
 
-// Changes returns the rows to delete, and then those to write, since it was last called.
+// Changes returns the rows to delete and the rows to write since the previous call. The caller must delete before it
+// writes.
 func (d *Document) Changes() (gone []ID, changed []Run) {
 	for _, n := range d.changed {
 		if n.block != nil {
@@ -164,8 +165,8 @@ func (d *Document) Changes() (gone []ID, changed []Run) {
 	return gone, changed
 }
 
-// Edits grows with each change.
+// Edits returns a counter that increases with every change to the document.
 func (d *Document) Edits() uint64 { return d.edits }
 
-// Uncollected is about how many changes Collect may be able to forget.
+// Uncollected returns the approximate number of changes that Collect has not yet processed.
 func (d *Document) Uncollected() uint64 { return d.open }

@@ -8,11 +8,11 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// Join returns the document that has applied what a or b has, where no log leads from one to the other. a has
-// applied av, and b bv. It is made of a and b, which must not be used any more.
+// Join merges the documents a and b, whose version vectors are av and bv, without using the logs. The result reuses
+// their memory, so a and b must not be used afterwards.
 //
-// One of them gets what it lacks as if it came by the log. That takes what Collect forgets. So if a lacks
-// something that b has forgotten, it is b that gets what it lacks from a. Changes then has all rows.
+// The edits that a lacks are replayed from b, which needs the ordering data that Collect discards. If b has already
+// discarded that data for such an edit, the roles are swapped, and the next call of Changes returns all rows.
 func Join(a, b *Document, av, bv crdt.Vector) *Document {
 	if !av.Covers(b.start.Seen) {
 		b.replace(a)
@@ -38,7 +38,7 @@ func Join(a, b *Document, av, bv crdt.Vector) *Document {
 	return a
 }
 
-// replace has Changes return the rows that make a table of d's from one of e's.
+// markReplacing makes the next call of d.Changes delete all rows of e and write all rows of d.
 func (d *Document) replace(e *Document) {
 	for n := d.start; n != nil; n = n.next {
 		d.mark(n)
@@ -48,8 +48,9 @@ func (d *Document) replace(e *Document) {
 	}
 }
 
-// entries is how many entries the writer of r had seen, of those in v: other ones are permanently lost, and some rows do not
-// name them. It is more than for any run that he had seen, so runs are in the order of their causes by it.
+// countSeenEntries returns how many of the entries covered by v the author of r had seen. Entries beyond v are ignored,
+// because they are permanently lost and some rows omit them. The count is higher than that of any run that the author
+// had seen, so sorting by it yields a causal order.
 func (r *Run) entries(v crdt.Vector) (n uint64) {
 	for o, seq := range r.Seen {
 		n += min(seq, v[o])
@@ -57,8 +58,8 @@ func (r *Run) entries(v crdt.Vector) (n uint64) {
 	return n
 }
 
-// Replace makes d the text that e is, of which it may have another life: the same IDs may name other letters. e must not be
-// used any more.
+// Replace replaces the contents of d with those of e. The two may be different generations of a record, in which equal
+// IDs denote different characters. e must not be used afterwards.
 func (d *Document) Replace(e *Document) {
 	gone, edits := d.gone, d.edits+1
 	if len(e.runs) > 0 {
@@ -72,7 +73,7 @@ func (d *Document) Replace(e *Document) {
 	d.gone, d.edits = append(gone, d.gone...), d.edits+edits
 }
 
-// AppliedIn reports whether v covers all edits of which d shows a trace.
+// AppliedIn reports whether v covers every insertion and removal that is recorded in d.
 func (d *Document) AppliedIn(v crdt.Vector) bool {
 	for r := range d.Runs() {
 		if v[r.Origin] < r.Seq || !v.Covers(r.Removed) {

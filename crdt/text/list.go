@@ -9,38 +9,39 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// maxBlock is how many runs a block may have: about the root of how many a long text has.
+// maxBlockRuns is the maximum number of runs in a block. It is about the square root of the number of runs in a long
+// text.
 const maxBlock = 256
 
 // node is a run in the list of all runs.
 type node struct {
 	Run
-	letters    int // in Text
+	letters    int // the number of characters in Text
 	prev, next *node
-	block      *block // nil once the run is gone
-	changed    bool   // since Document.changes was called
+	block      *block // nil after the run was dropped from the list
+	changed    bool   // true if the run was modified since the last call of Document.Changes
 }
 
-// block is neighbours in the list. With blocks, an edit and a collection need not look at every run.
+// block summarizes a range of adjacent runs, so that edits and garbage collection can skip the whole range.
 type block struct {
 	first      *node
 	runs       int
-	letters    int         // in the text
-	bytes      int         // of letters, removed ones too
-	newest     crdt.Vector // covers every change of these runs
-	oldest     []crdt.Dot  // of each log in b: no run is of an earlier entry
-	settled    bool        // nothing is left to collect, since the last change
-	text       string      // of these runs, unless changed is true
+	letters    int         // the number of characters that are not removed
+	bytes      int         // the size of all characters, including removed ones
+	newest     crdt.Vector // a vector that covers every insertion and removal in the block
+	oldest     []crdt.Dot  // for each log, a lower bound on the entries that inserted the block's runs
+	settled    bool        // true if the block contains no garbage; reset by every change
+	text       string      // the cached text of the block's runs; stale if changed is true
 	changed    bool
 	prev, next *block
 }
 
 func newNode(r Run) *node { return &node{Run: r, letters: utf8.RuneCountInString(r.Text)} }
 
-// last is the ID of the run's last letter.
+// lastID returns the ID of the run's last character.
 func (n *node) last() ID { return ID{n.Origin, n.N + uint64(max(n.letters, 1)) - 1} }
 
-// put inserts n behind prev.
+// linkAfter inserts n into the list after prev.
 func (n *node) put(prev *node) {
 	n.prev, n.next = prev, prev.next
 	prev.next = n
@@ -54,7 +55,7 @@ func (n *node) put(prev *node) {
 	}
 }
 
-// drop takes n out of the list. It is not the first one.
+// unlink removes n from the list. n must not be the first node.
 func (n *node) drop() {
 	b := n.block
 	n.prev.next = n.next
@@ -73,7 +74,7 @@ func (n *node) drop() {
 	}
 }
 
-// remove notes that an entry removed n. The first one of each log counts.
+// remove records that entry seq of log o removed n. Only the first removal from each log is kept.
 func (n *node) remove(o crdt.Origin, seq uint64) {
 	if n.Removed[o] > 0 {
 		return
@@ -84,12 +85,12 @@ func (n *node) remove(o crdt.Origin, seq uint64) {
 	n.Removed = n.Removed.Clone()
 	n.Removed[o] = seq
 	if n.Seen == nil {
-		n.Seen = crdt.Vector{} // there is something to collect
+		n.Seen = crdt.Vector{} // a non-nil Seen marks the run for garbage collection
 	}
 	n.block.note(o, seq)
 }
 
-// resize gives n another text.
+// setText replaces the text of n, and updates the counts of its block.
 func (n *node) resize(text string, letters int) {
 	if !n.removed() {
 		n.block.letters += letters - n.letters
@@ -98,10 +99,10 @@ func (n *node) resize(text string, letters int) {
 	n.Text, n.letters, n.block.changed = text, letters, true
 }
 
-// cut splits Text after k letters. The parts share no memory with it, as it may be long and soon gone.
+// splitText splits n.Text after k characters. The parts are copies, so that they do not keep a long string alive.
 func (n *node) cut(k int) (head, tail string) {
 	at := k
-	if len(n.Text) != n.letters { // not ASCII
+	if len(n.Text) != n.letters { // the text contains multi-byte characters
 		for at = 0; k > 0; k-- {
 			_, size := utf8.DecodeRuneInString(n.Text[at:])
 			at += size
@@ -110,12 +111,12 @@ func (n *node) cut(k int) (head, tail string) {
 	return strings.Clone(n.Text[:at]), strings.Clone(n.Text[at:])
 }
 
-// note tells b of a change by an entry.
+// recordChange records that entry seq of log o changed a run in b.
 func (b *block) note(o crdt.Origin, seq uint64) {
 	b.newest[o], b.settled, b.changed = max(b.newest[o], seq), false, true
 }
 
-// add notes that n is one of b's runs.
+// add assigns n to b, and updates the summary of b.
 func (b *block) add(n *node) {
 	n.block = b
 	b.runs++
@@ -134,7 +135,7 @@ func (b *block) add(n *node) {
 	}
 }
 
-// fill makes b the block of these runs.
+// rebuild resets b to summarize the given number of runs, starting at first.
 func (b *block) fill(first *node, runs int) {
 	*b = block{first: first, newest: crdt.Vector{}, prev: b.prev, next: b.next}
 	for n := first; b.runs < runs; n = n.next {
@@ -142,7 +143,7 @@ func (b *block) fill(first *node, runs int) {
 	}
 }
 
-// halve gives the second half of b's runs to a new block.
+// splitInHalf moves the second half of b's runs to a new block.
 func (b *block) halve() {
 	rest := &block{prev: b, next: b.next}
 	if b.next != nil {
@@ -157,7 +158,7 @@ func (b *block) halve() {
 	rest.fill(middle, runs-runs/2)
 }
 
-// merge makes b one with the block before it if both are small.
+// mergeIntoPrev merges b into the preceding block if both are small.
 func (b *block) merge() {
 	p := b.prev
 	if p == nil || b.runs == 0 || p.runs+b.runs > maxBlock/2 {
@@ -189,7 +190,7 @@ func (b *block) all() iter.Seq[*node] {
 	}
 }
 
-// read returns the text of b's runs.
+// visibleText returns the concatenated text of the runs in b that are not removed.
 func (b *block) read() string {
 	if !b.changed {
 		return b.text
@@ -205,7 +206,8 @@ func (b *block) read() string {
 	return b.text
 }
 
-// count is how many letters of b are in the text at the version seen, which has all that is settled.
+// lenAt returns the number of characters in b that are visible at the version seen. seen must cover all
+// garbage-collected changes.
 func (b *block) count(seen crdt.Vector) int {
 	if b.settled || seen.Covers(b.newest) {
 		return b.letters

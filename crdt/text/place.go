@@ -1,11 +1,11 @@
 package text
 
 const (
-	step      = 1_000_000_000_000 // between places, if there is room
-	lastPlace = 1 << 62           // above all places
+	step      = 1_000_000_000_000 // the preferred gap between the sort keys of adjacent runs
+	lastPlace = 1 << 62           // an upper bound on all sort keys
 )
 
-// place is that of n, or the end of the text if n is nil.
+// sortKey returns n.Place, or maxSortKey if n is nil and thus denotes the end of the text.
 func (n *node) place() int64 {
 	if n == nil {
 		return lastPlace
@@ -13,7 +13,8 @@ func (n *node) place() int64 {
 	return n.Place
 }
 
-// room returns a free place behind n. It is close to n, since most people type forwards.
+// allocateSortKey returns an unused sort key between n and the next run. The key is close to n, because most authors
+// type forwards.
 func (d *Document) room(n *node) int64 {
 	if n.next.place()-n.Place < 2 {
 		d.spread(n)
@@ -21,8 +22,8 @@ func (d *Document) room(n *node) int64 {
 	return n.Place + max(1, min(step, (n.next.place()-n.Place)/4))
 }
 
-// spread makes room behind n. It gives new places to the fewest runs around n that are far apart then: the more they
-// are, the farther, so that many insertions go by before so many get new ones again.
+// rebalanceSortKeys opens a gap after n by evenly respacing the smallest sufficient range of runs around n. A larger
+// range must yield wider gaps, so that large ranges are rarely rewritten.
 func (d *Document) spread(n *node) {
 	first, last, gaps := n, n.next, int64(1)
 	for (last.place()-first.Place)>>20 < gaps*gaps && (first.prev != nil || last != nil) {

@@ -6,38 +6,38 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// ID names a letter, which is a code point: each log numbers the letters that it inserts into
-// a text, from 1. The zero ID is the start of the text.
+// ID identifies a character (a Unicode code point). Each log numbers the characters that it inserts into a text,
+// starting at 1. The zero ID denotes the start of the text.
 type ID struct {
 	Origin crdt.Origin
 	N      uint64
 }
 
-// Compare orders letters by log, then number.
+// Compare orders IDs by log, then by number.
 func (id ID) Compare(o ID) int {
 	return cmp.Or(id.Origin.Compare(o.Origin), cmp.Compare(id.N, o.N))
 }
 
-// Letters are Count letters of one log with successive numbers, from ID on.
+// CharRange denotes Count consecutively numbered characters from one log, starting at ID.
 type Letters struct {
 	ID
 	Count int
 }
 
-// Run is letters with successive numbers that stand side by side: one row of a table. Its ID is
-// that of its first letter. A run without letters is the start of the text, and its Seen is what
-// Collect has forgotten.
+// Run is a sequence of adjacent, consecutively numbered characters, stored as one table row. Its ID is the ID of its
+// first character. The run without characters marks the start of the text; its Seen is the version up to which Collect
+// has discarded history.
 type Run struct {
 	ID
-	Place   int64 // orders the runs of a text. Each region gives its own places
+	Place   int64 // the sort key of the run within the text; each region assigns its own
 	Text    string
-	Seq     uint64      // entry that inserted its first letter
-	Removed crdt.Vector // entries that removed it; empty while it is in the text
+	Seq     uint64      // the log entry that inserted the first character
+	Removed crdt.Vector // the log entries that removed the run; empty while the run is visible
 
-	// These decide where the run goes among others that were inserted at the same place. They
-	// are empty once every region has it. Seen is nil if nothing of the run is left to collect.
-	After ID          // letter that it was inserted after
-	Seen  crdt.Vector // what its writer had applied
+	// After and Seen order the run among concurrent insertions at the same position. They are cleared once every region
+	// has applied the run. Seen is nil if the run needs no further garbage collection.
+	After ID          // the character after which the run was inserted
+	Seen  crdt.Vector // the version vector that the inserting region had applied
 }
 
 func (r *Run) removed() bool { return len(r.Removed) > 0 }
@@ -56,8 +56,8 @@ func (r *Run) removedIn(seen crdt.Vector) bool {
 	return false
 }
 
-// sees reports whether the writer of r had seen o inserted. Of its own log it had seen all letters so far, those of
-// the same entry too.
+// authorSaw reports whether the author of r had seen the insertion of o. An author has seen all earlier characters of
+// the same log, including those of the same entry.
 func (r *Run) sees(o *Run) bool {
 	if o.Origin == r.Origin {
 		return o.N < r.N

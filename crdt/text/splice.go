@@ -10,21 +10,20 @@ import (
 
 // Errors of Splice.
 var (
-	ErrPlace = errors.New("the text has no such place")
+	ErrPlace = errors.New("the text has no such position")
 	ErrSeen  = errors.New("the version is too old: read the text again")
 )
 
-// Op is one edit, as an event of the log has it. Every region applies it.
+// Op is one edit in the form that the log replicates to every region.
 type Op struct {
 	Remove []Letters
-	After  ID     // letter after which Insert goes
-	N      uint64 // number of the first letter of Insert
+	After  ID     // the character after which Insert is placed
+	N      uint64 // the number assigned to the first character of Insert
 	Insert string
 }
 
-// Splice returns the op of an edit by origin: it removes letters from a place on, and inserts others there. at
-// and remove count letters of the text at the version seen, all of which d must have applied. Splice does not
-// change d.
+// Splice returns the op for an edit in the log origin that deletes remove characters at the offset at, and puts insert
+// there. at and remove count characters at the version seen, which d must have fully applied. Splice does not modify d.
 func (d *Document) Splice(at, remove int, insert string, seen crdt.Vector, origin crdt.Origin) (Op, error) {
 	if !seen.Covers(d.start.Seen) {
 		return Op{}, ErrSeen
@@ -44,7 +43,8 @@ func (d *Document) Splice(at, remove int, insert string, seen crdt.Vector, origi
 	return op, nil
 }
 
-// locate finds a place in the text at the version seen: it is behind the first k letters of n.
+// locate resolves the offset at in the version seen. The position is after the first k characters of the run n. n is
+// nil if the offset is out of range.
 func (d *Document) locate(at int, seen crdt.Vector) (n *node, k int) {
 	if at < 0 {
 		return nil, 0
@@ -69,9 +69,9 @@ func (d *Document) locate(at int, seen crdt.Vector) (n *node, k int) {
 	return nil, 0
 }
 
-// visible returns the count letters that follow the first k of n at the version seen. It reports whether there
-// are so many. Those that others have removed since are among them: the next version that the client names may
-// have this edit, and not theirs.
+// visibleRanges returns the count characters that follow the first k characters of n at the version seen, and reports
+// whether that many exist. The result includes characters that other authors have removed since, because the client's
+// next version may include this edit but not theirs.
 func visible(n *node, k, count int, seen crdt.Vector) (letters []Letters, ok bool) {
 	for ; count > 0 && n != nil; n, k = n.next, 0 {
 		if !n.visible(seen) {
@@ -86,7 +86,7 @@ func visible(n *node, k, count int, seen crdt.Vector) (letters []Letters, ok boo
 	return letters, count == 0
 }
 
-// join appends some to letters, as one with the last ones if it goes on with their numbers.
+// appendRange appends next to chars, extending the last range instead if their numbers are consecutive.
 func join(letters []Letters, some Letters) []Letters {
 	if i := len(letters) - 1; i >= 0 {
 		if l := &letters[i]; l.Origin == some.Origin && l.N+uint64(l.Count) == some.N {
@@ -97,10 +97,10 @@ func join(letters []Letters, some Letters) []Letters {
 	return append(letters, some)
 }
 
-// maxLetters is how many letters one Letters may name: region reads no more.
+// maxRangeChars is the maximum Count of a CharRange. The entry decoder in package region rejects larger counts.
 const maxLetters = math.MaxInt32
 
-// condense makes one of letters between which their log has left none in the text.
+// coalesceRanges merges ranges from the same log if all characters numbered between them are already removed.
 func (d *Document) condense(letters []Letters) []Letters {
 	if len(letters) < 2 {
 		return letters
@@ -119,7 +119,7 @@ func (d *Document) condense(letters []Letters) []Letters {
 	return few
 }
 
-// removed reports whether no letter of a log, from one number up to before another, is in the text.
+// allRemoved reports whether all characters of log o with numbers in [from, to) are removed.
 func (d *Document) removed(o crdt.Origin, from, to uint64) bool {
 	runs := d.runs[o]
 	for _, n := range runs[max(above(runs, from)-1, 0):] {
@@ -133,7 +133,8 @@ func (d *Document) removed(o crdt.Origin, from, to uint64) bool {
 	return true
 }
 
-// Removes is how many letters op takes out of the text. Others may have removed some of those that it names.
+// Removes returns the number of characters by which op would shorten the text. Characters that are already removed do
+// not count.
 func (d *Document) Removes(op Op) (letters int) {
 	for _, l := range op.Remove {
 		end, runs := l.N+uint64(l.Count), d.runs[l.Origin]
@@ -149,8 +150,8 @@ func (d *Document) Removes(op Op) (letters int) {
 	return letters
 }
 
-// before returns the last letter of today's text that is not behind the first k of n. Other regions have it too:
-// nobody collects a letter before everybody has seen it removed.
+// insertionAnchor returns the last currently visible character at or before the k-th character of n. All other regions
+// still store that character, because none is collected before every region has applied its removal.
 func before(n *node, k int) ID {
 	for n.removed() {
 		n = n.prev
@@ -159,7 +160,8 @@ func before(n *node, k int) ID {
 	return ID{n.Origin, n.N + uint64(max(k, 1)) - 1}
 }
 
-// next is the number of the origin's next letter. Collect leaves its last one for this.
+// nextCharNumber returns the number for the next character that log o inserts. Collect keeps each log's last character
+// for this purpose.
 func (d *Document) next(o crdt.Origin) uint64 {
 	if runs := d.runs[o]; len(runs) > 0 {
 		return runs[len(runs)-1].last().N + 1

@@ -7,8 +7,8 @@ import (
 	"unicode/utf8"
 )
 
-// Valid reports whether runs from elsewhere are fit for New: they begin with the start of a text, and no two have a place or a
-// letter in common.
+// Valid reports whether untrusted runs can be passed to New: the first must mark the start of a text, and no two may
+// share a Place or a character.
 func Valid(runs []Run) bool {
 	if len(runs) == 0 {
 		return true

@@ -6,7 +6,7 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// AppendString appends s after its length.
+// AppendString appends s to b, prefixed with its length.
 func AppendString(b []byte, s string) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
 }

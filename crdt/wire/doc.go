@@ -1,7 +1,7 @@
-// Package wire puts the merge types into bytes, and takes them out of bytes that
-// nobody vouches for: log entries, which are stored for good, and snapshots. Numbers
-// are varints, strings follow their length.
+// Package wire encodes the types of package crdt for log entries and snapshots, and decodes them from untrusted input.
+// Entries are stored permanently, so the encoding must not change. Numbers are varints, and strings are
+// length-prefixed.
 //
-// It is pure. A Reader never panics, and takes no more memory than a fixed multiple
-// of the text it reads. What a run of values means is for its user to say.
+// The package is pure. A Reader never panics, and allocates at most a fixed multiple of the size of its input. The
+// caller defines the order and meaning of the values.
 package wire

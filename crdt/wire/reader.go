@@ -7,23 +7,23 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// Reader takes values off a text, front to back. After the first bad one it returns
-// zeros and stays bad, so that only the end needs a check. It believes no value that
-// a merge could not have made: stamps are never negative, a share stays in its bound,
-// a log has a name. The strings that it returns share the text, but for names of regions.
+// Reader decodes values sequentially from a string. Errors are sticky: after the first invalid value all reads return
+// zero, so the caller need check only at the end. It rejects values that no merge can produce, such as a negative
+// stamp, a counter total above crdt.MaxPN or an origin without a region. Returned strings share memory with the input,
+// except for region names.
 type Reader struct {
 	text string
 	at   int
 	bad  bool
 }
 
-// NewReader returns a reader at the front of text.
+// NewReader returns a Reader positioned at the start of text.
 func NewReader(text string) Reader { return Reader{text: text} }
 
-// Done reports whether everything was read, and was good.
+// Done reports whether the whole input was consumed without an error.
 func (r *Reader) Done() bool { return !r.bad && r.at == len(r.text) }
 
-// Bad reports whether a value was not good, or not there.
+// Bad reports whether a value was invalid or truncated.
 func (r *Reader) Bad() bool { return r.bad }
 
 func (r *Reader) fail() uint64 {
@@ -31,7 +31,7 @@ func (r *Reader) fail() uint64 {
 	return 0
 }
 
-// Expect makes r bad unless ok: the caller knows what values can be.
+// Expect marks the input as invalid unless ok is true. Callers use it for their own validation.
 func (r *Reader) Expect(ok bool) {
 	if !ok {
 		r.fail()
@@ -54,7 +54,7 @@ func (r *Reader) Bool() bool {
 	return b == 1
 }
 
-// Uint reads an unsigned varint; it mirrors binary.Uvarint, which wants bytes.
+// Uint reads an unsigned varint. It mirrors binary.Uvarint, which accepts only a byte slice.
 func (r *Reader) Uint() uint64 {
 	var v uint64
 	for shift := 0; shift < 64; shift += 7 {
@@ -76,7 +76,7 @@ func (r *Reader) Int() int64 {
 	return int64(u>>1) ^ -int64(u&1)
 }
 
-// Text reads what AppendString wrote.
+// Text reads a string encoded by AppendString.
 func (r *Reader) Text() string {
 	n := r.Uint()
 	if n > uint64(len(r.text)-r.at) {
@@ -87,8 +87,8 @@ func (r *Reader) Text() string {
 	return r.text[r.at-int(n) : r.at]
 }
 
-// Count reads the length of a list whose items take at least size bytes each, so
-// that a damaged length cannot ask for much more memory than the text's own.
+// Count reads the length of a list whose items occupy at least size bytes each. It rejects a length that the remaining
+// input cannot hold, so that corrupt input cannot cause a large allocation.
 func (r *Reader) Count(size int) int {
 	n := r.Uint()
 	if n > uint64((len(r.text)-r.at)/size) {
@@ -97,8 +97,8 @@ func (r *Reader) Count(size int) int {
 	return int(n)
 }
 
-// Origin reads what AppendOrigin wrote. Its name shares no text: it is kept for longer
-// than an entry.
+// Origin reads an origin encoded by AppendOrigin. The region name is interned rather than shared with the input,
+// because origins outlive the entry.
 func (r *Reader) Origin() crdt.Origin {
 	region, epoch := unique.Make(r.Text()).Value(), r.Uint()
 	r.Expect(region != "" && epoch > 0 && epoch <= math.MaxUint32)
@@ -112,7 +112,7 @@ func (r *Reader) Stamp() crdt.Stamp {
 	return crdt.Stamp(s)
 }
 
-// Part reads one half of a counter's share.
+// Part reads the P or the N of a crdt.PN.
 func (r *Reader) Part() int64 {
 	n := r.Uint()
 	r.Expect(n <= uint64(crdt.MaxPN))
