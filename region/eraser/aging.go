@@ -12,14 +12,16 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// agingJob finishes the stage for the erasures of which the region keeps no trace.
+// agingJob finishes the stage region.Aging for each erasure once this region retains no data old enough to contain the
+// erased records.
 type agingJob struct {
 	round
-	kept      *kept // as it was in this round before the samples were renewed
-	resampled bool  // in this round
+	kept      *kept // the oldest retained data, read once per round before the statistics are refreshed
+	resampled bool  // true if this round has refreshed the planner statistics
 }
 
-// step works on the next page. The round ends at an erasure that has traces: those after it are younger.
+// step processes the next page of erasures. The round ends at an erasure whose data is still retained, because all
+// following erasures are younger.
 func (r *agingJob) step(ctx context.Context) (gc.Progress, error) {
 	page, err := r.next(ctx)
 	more := len(page) > 0
@@ -60,7 +62,9 @@ func (r *agingJob) age(ctx context.Context, page []store.Erasure) (more bool, er
 	return more, r.write(ctx, writes)
 }
 
-// resample has the database renew its samples of rows, once in a round. It then pauses for 20 times as long, up to resampleEvery.
+// refreshStatistics makes Postgres rebuild its planner statistics, whose samples may contain erased values, and reports
+// whether that has happened in this round. The next refresh is delayed by 20 times the duration of this one, up to
+// maxAnalyzePause.
 func (r *agingJob) resample(ctx context.Context) (done bool, err error) {
 	if begun := time.Now(); !r.resampled && !begun.Before(r.rested) {
 		err = r.Store.Resample(ctx)
@@ -69,7 +73,7 @@ func (r *agingJob) resample(ctx context.Context) (done bool, err error) {
 	return r.resampled, err
 }
 
-// kept is the oldest of what a region keeps for a time.
+// retainedData describes the oldest log entries, tombstones and idempotency keys that the region still stores.
 type kept struct {
 	store.Leftovers
 	floors, collected crdt.Vector
@@ -83,13 +87,13 @@ func (e *Eraser) oldest(ctx context.Context) (k kept, err error) {
 	return k, err
 }
 
-// trace names what the database keeps that may have the subject of an erasure; "" if there is nothing.
+// blockingData describes retained data that may still contain the subject of e. It returns "" if there is none.
 func (k kept) trace(view position.View, e store.Erasure) string {
 	if !k.Answer.IsZero() && !k.Answer.After(e.Since) {
 		return "idempotency keys, until they are as old as retention.idempotency"
 	}
 	for log, last := range e.Traces {
-		if last = min(last, view.Local().Stored[log]); last > 0 && k.floors[log] <= last { // the rest is permanently lost
+		if last = min(last, view.Local().Stored[log]); last > 0 && k.floors[log] <= last { // entries beyond the stored position are permanently lost
 			return "log entries, for up to retention.log_age"
 		}
 	}

@@ -8,7 +8,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// countFor is the time after which Count reads only the first page of each class. Clients try the next region after 2 s.
+// countTimeLimit is the time after which Count reads only the first page of each class. Clients fail over to the next
+// region after 2 s.
 const countFor = time.Second
 
 // Count counts the records and handles of a subject that this region stores. It changes nothing.
@@ -26,7 +27,7 @@ func (e *Eraser) Count(ctx context.Context, subject region.Subject) (m region.Ma
 					found[term] = true
 				}
 				if class == region.Handle {
-					names[last.Key] = true // its name and its claimant may both match
+					names[last.Key] = true // a set, because a handle can match by both name and claimant
 				} else {
 					m.Records++
 				}
@@ -57,7 +58,7 @@ func (e *Eraser) Count(ctx context.Context, subject region.Subject) (m region.Ma
 	return m, err
 }
 
-// termsOf indexes each prefix and key as a subject of its own.
+// indexPatterns indexes each prefix and key of s under its own ID, so that Count can find those that match nothing.
 func termsOf(s region.Subject) *region.Subjects {
 	terms := &region.Subjects{}
 	for i, prefix := range s.Prefixes {

@@ -10,15 +10,17 @@ import (
 	"github.com/pangea-db/pangea/region/position"
 )
 
-// clearance is that this region has had nothing of a subject since it had applied a vector. That does not suffice, as more may be on
-// its way. Once the vector is stable, all regions know of the order, and all that they wrote before is here. Once a second one is, all
-// regions have the deletions, and none makes more.
+// cleanStreak tracks consecutive searches that found no data of an erasure. One empty search is not enough, because
+// writes may still be in flight, so the streak must pass two barriers. When the first vector since becomes stable, all
+// regions know of the erasure, and all their earlier writes have arrived here. When a second one becomes stable, all
+// regions have applied the deletions and will write no more.
 type clearance struct {
 	since  crdt.Vector
-	stable int // how many vectors have become stable
+	stable int // the number of barriers passed so far
 }
 
-// next returns the clearance after another search has found nothing. before and after are views from around it.
+// next returns the streak after one more search that found nothing. before and after are the views at the start and end
+// of that search.
 func (c clearance) next(before, after position.View) clearance {
 	switch {
 	case c.since == nil || !before.Local().Applied.Covers(c.since): // the database was replaced
@@ -31,16 +33,17 @@ func (c clearance) next(before, after position.View) clearance {
 
 func (c clearance) final() bool { return c.stable >= 2 }
 
-// deletingJob deletes what the region has of the subjects, and finishes the stage for those of which nothing more can come.
+// deletingJob deletes this region's data of each erasure, and finishes the stage region.Deleting once no more such data
+// can arrive.
 type deletingJob struct {
 	round
-	search *search         // that is under way
-	seen   map[string]bool // the erasures of this round
-	began  position.View   // when this round began
+	search *search         // the search in progress, or nil
+	seen   map[string]bool // the IDs of the erasures that this round has visited
+	began  position.View   // the view at the start of this round
 	at     time.Time
 }
 
-// step goes on with the search, or begins one for the next erasures.
+// step continues the current search, or starts a search for the next page of erasures.
 func (r *deletingJob) step(ctx context.Context) (gc.Progress, error) {
 	if r.search != nil && r.blocked(r.Tracker.Look()) == "" {
 		done, err := r.search.step(ctx)
@@ -61,7 +64,8 @@ func (r *deletingJob) step(ctx context.Context) (gc.Progress, error) {
 	return r.progress(len(page) > 0), err
 }
 
-// begin begins a round, unless it would probably repeat the last one.
+// beginRound starts a round and reports whether it did. It skips rounds for up to blockedSearchInterval while a region
+// is unreachable and nothing has changed.
 func (r *deletingJob) begin() bool {
 	view := r.Tracker.Look()
 	if time.Since(r.at) < awayEvery && view.Local() == r.began.Local() && len(view.Away()) > 0 && r.left.WaitsFor == gc.Away(view) {

@@ -28,35 +28,37 @@ type Store interface {
 	Floors(ctx context.Context) (crdt.Vector, error)
 }
 
-// Parts are what an Eraser works with.
+// Deps holds the dependencies of an Eraser.
 type Parts struct {
 	Store   Store
 	Writer  handles.Writer
 	Handles *handles.Handles
 	Tracker *position.Tracker
-	// Expunge reports whether the files of the region's stream are free of the entries up to one, and otherwise asks for that.
+	// Expunge reports whether the entries up to last have been removed from the files of the region's stream. If not,
+	// it requests their removal.
 	Expunge func(last region.Position) bool
-	// Collected covers entries of which the database has no tombstones.
+	// Collected returns a vector that covers the entries whose tombstones the database has deleted.
 	Collected func() crdt.Vector
 }
 
-// Eraser is that of one region.
+// Eraser carries out the erasures in one region.
 type Eraser struct {
 	Parts
-	// These belong to the jobs.
-	clear  map[string]clearance // by erasure
-	rested time.Time            // when the database may renew its samples again
+	// Each of the following fields is used by only one job, and needs no lock.
+	clear  map[string]clearance // keyed by erasure ID
+	rested time.Time            // the earliest time for the next refresh of the planner statistics
 }
 
-// New starts nothing.
+// New returns an Eraser. It does no background work until the caller runs its Jobs.
 func New(parts Parts) *Eraser { return &Eraser{Parts: parts, clear: map[string]clearance{}} }
 
 const (
-	// pageErasures is how many erasures are worked on at once.
+	// erasuresPerPage is the number of erasures that are processed together.
 	pageErasures = 100
-	// resampleTimeout bounds the analysis of all tables, and resampleEvery the pause between two.
+	// analyzeTimeout limits one ANALYZE of all tables, and maxAnalyzePause limits the pause before the next one.
 	resampleTimeout, resampleEvery = 5 * time.Minute, 20 * time.Second
-	// awayEvery is the pause between two searches for the same subjects while a region is away and nothing is applied.
+	// blockedSearchInterval is the pause between searches for the same erasures while a region is unreachable and no
+	// entries are applied.
 	awayEvery = 10 * time.Second
 )
 
@@ -69,9 +71,9 @@ func (e *Eraser) Jobs() []gc.Job {
 	}
 }
 
-// blocked says what the region waits for before it can work on erasures; "" if nothing. A region that has not synchronized with
-// another one since it started may not know that an erasure is over, and would delete what was written afterwards. Met does not
-// exclude that, because a restore may be undetected.
+// blockedReason returns what the region must wait for before it can work on erasures, or "" if it is not blocked. A
+// region that has not synchronized with a peer since it started may not know that an erasure is over, and would delete
+// data written afterwards. position.View.Met does not rule that out, because a restore can go undetected.
 func (e *Eraser) blocked(view position.View) string {
 	switch ready, why := e.Tracker.Ready(); {
 	case !ready:
@@ -88,12 +90,12 @@ func (e *Eraser) blocked(view position.View) string {
 type round struct {
 	*Eraser
 	stage region.Stage
-	after store.Erasure   // the last one that was read
-	left  gc.Progress     // those that were read
-	empty *position.Local // what was committed when the stage was last found to be empty
+	after store.Erasure   // the last erasure that the round has read
+	left  gc.Progress     // the backlog of erasures that the round has read
+	empty *position.Local // the region's committed state when no erasure was last found in this stage
 }
 
-// next reads the next erasures to work on. If there are none, the round is over.
+// nextPage reads the next page of erasures. An empty page ends the round.
 func (r *round) next(ctx context.Context) ([]store.Erasure, error) {
 	view := r.Tracker.Look()
 	if r.after.ID == "" {
@@ -129,8 +131,8 @@ func (r *round) progress(more bool) gc.Progress {
 	return p
 }
 
-// steps returns what follows when this region has finished the stage of an erasure, as of a vector: that it says so or, if all
-// regions have, the next stage.
+// stageWrites returns the next write for e after this region has completed the current stage at the vector finished.
+// That write records the completion or, once all regions have recorded theirs, begins the next stage.
 func steps(view position.View, e store.Erasure, finished crdt.Vector) []region.Write {
 	own, step := view.Local().Origin, region.Write{Key: e.ID, Seen: finished}
 	switch {
@@ -146,7 +148,7 @@ func steps(view position.View, e store.Erasure, finished crdt.Vector) []region.W
 	return []region.Write{step}
 }
 
-// write makes writes. Those that the region cannot make now are found again.
+// commitWrites commits writes. It ignores temporary rejections, because the next round generates these writes again.
 func (e *Eraser) write(ctx context.Context, writes []region.Write) error {
 	_, errs := e.Writer.DoAll(ctx, writes)
 	for _, err := range errs {

@@ -15,26 +15,28 @@ import (
 )
 
 const (
-	// pageRecords bounds the records that are deleted at once, and pageTexts the texts, which are read as a whole.
+	// recordsPerPage limits the records that one step deletes. textsPerPage is lower, because texts are loaded
+	// completely.
 	pageRecords, pageTexts = 250, 25
 	pageConflicts          = 10_000
-	// releaseAtOnce bounds the names that are being released at a time, and releaseWait how long each waits for peers.
+	// maxConcurrentReleases limits the handles that are released concurrently, and releaseTimeout how long each release
+	// waits for peers.
 	releaseAtOnce, releaseWait = 64, 3 * time.Second
 )
 
-// search finds and deletes the data of the subjects of some erasures.
+// search finds and deletes the data that matches one page of erasures.
 type search struct {
 	*Eraser
 	page     []store.Erasure
 	ids      []string
 	subjects region.Subjects
 	spans    region.Spans
-	before   position.View // when it began
+	before   position.View // the view at the start of the search
 
-	classes []region.Class  // that are left to search by key
-	claimed bool            // the search by claimant, which follows, is finished
-	after   region.Remnant  // the last one that was found
-	found   map[string]bool // the erasures of which something is left
+	classes []region.Class  // the classes that remain to be searched by key
+	claimed bool            // true once handles have also been searched by claimant
+	after   region.Remnant  // the last record or handle found, from which the next page continues
+	found   map[string]bool // the IDs of the erasures for which data was found
 }
 
 func (r *deletingJob) newSearch(page []store.Erasure) *search {
@@ -48,12 +50,13 @@ func (r *deletingJob) newSearch(page []store.Erasure) *search {
 	return s
 }
 
-// erasable returns the classes that an erasure deletes from.
+// erasableClasses returns the classes from which an erasure deletes data.
 func erasable() []region.Class {
 	return slices.DeleteFunc(slices.Clone(region.Classes()), func(class region.Class) bool { return class == region.Stock })
 }
 
-// step deletes the next page of records, or of conflicts. After the last one it evaluates the search.
+// step deletes the next page of records, handles or conflicts. After the last page it updates each erasure's
+// cleanStreak, and finishes the stage where possible.
 func (s *search) step(ctx context.Context) (done bool, err error) {
 	if len(s.classes) > 0 {
 		return false, s.records(ctx, s.classes[0])
@@ -62,7 +65,7 @@ func (s *search) step(ctx context.Context) (done bool, err error) {
 		return false, s.claims(ctx)
 	}
 	switch n, err := s.Store.EraseConflicts(ctx, s.ids, s.conflictSpans(), pageConflicts); {
-	case errors.Is(err, region.ErrMovedOn): // then this search proves nothing
+	case errors.Is(err, region.ErrMovedOn): // the result of this search is stale
 		return true, nil
 	case err != nil || n == pageConflicts:
 		return false, err
@@ -79,7 +82,7 @@ func (s *search) step(ctx context.Context) (done bool, err error) {
 	return true, s.write(ctx, writes)
 }
 
-// records deletes the next page of a class. What it fails to delete is found again in the next round.
+// deleteRecords deletes the next page of matching records of class. Failed deletions are retried in the next round.
 func (s *search) records(ctx context.Context, class region.Class) error {
 	limit, remove := pageRecords, s.write
 	switch class {
@@ -100,7 +103,7 @@ func (s *search) records(ctx context.Context, class region.Class) error {
 	return remove(ctx, s.removals(class, page))
 }
 
-// claims releases the next page of handles that a subject has claimed.
+// releaseClaimed releases the next page of handles whose claimant matches an erasure.
 func (s *search) claims(ctx context.Context) error {
 	page, err := s.Store.Claimed(ctx, s.spans.Claimants, s.after, pageRecords)
 	if err != nil {
@@ -112,8 +115,9 @@ func (s *search) claims(ctx context.Context) error {
 	return s.release(ctx, s.removals(region.Handle, page))
 }
 
-// conflictSpans adds to the subjects the names and claimants that are pinned to other regions. Only their home knows which of them
-// an erasure takes, so the conflicts of all such handles go.
+// conflictSpans returns the ranges in which conflicts must be deleted: those of the erasures, plus all handle names and
+// claimants under prefixes pinned to other regions. Only the home region knows which pinned prefixes an erasure
+// includes, so the conflicts of all such handles are deleted.
 func (s *search) conflictSpans() region.Spans {
 	var unknown region.Subject
 	for prefix, home := range s.before.Pins() {
@@ -125,7 +129,8 @@ func (s *search) conflictSpans() region.Spans {
 	return region.Spans{Keys: s.spans.Keys, Names: slices.Concat(s.spans.Names, more.Names), Claimants: slices.Concat(s.spans.Claimants, more.Claimants)}
 }
 
-// removals notes what is left, and returns the writes that remove what is due.
+// removalWrites marks the erasures that match page as unfinished, and returns the writes that delete or release the
+// live items in page.
 func (s *search) removals(class region.Class, page []region.Remnant) (writes []region.Write) {
 	for _, left := range page {
 		ids := s.subjects.Of(class, left.Key, left.Claimant)
@@ -144,8 +149,9 @@ func (s *search) removals(class region.Class, page []region.Remnant) (writes []r
 	return writes
 }
 
-// release releases the handles that this region owns. It also asks the owners of those that only it knows to be erased, as
-// their prefix is pinned. What is refused is found again.
+// releaseHandles releases the handles that this region owns. It also releases handles with a pinned name or claimant
+// through their owners, because only this region knows that they are being erased. Rejected releases are retried in the
+// next round.
 func (s *search) release(ctx context.Context, writes []region.Write) error {
 	pins, peers := s.Tracker.Look().Pins(), handles.Peers{Wait: releaseWait}
 	var all errgroup.Group

@@ -13,7 +13,8 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// Status says how far an erasure has come, as far as this region knows. known is false if it has not heard of it.
+// Status returns this region's view of the progress of the erasure id. known is false if the region has no record of
+// it.
 func (e *Eraser) Status(ctx context.Context, id string) (s region.ErasureStatus, known bool, err error) {
 	row, err := e.Store.Erasure(ctx, id)
 	if err != nil || row.Erasure == nil {
@@ -40,29 +41,30 @@ func (e *Eraser) Status(ctx context.Context, id string) (s region.ErasureStatus,
 	if away := view.Away(); len(away) > 0 {
 		s.Detail += fmt.Sprintf(" The erasure cannot end until %s is back, or removed from topology.yaml.", strings.Join(away, " and "))
 	} else if row.Stage == region.Deleting && time.Since(row.Since) > time.Minute {
-		s.Detail += " This takes long if there are many, if a name is reserved, or if a record was written by a clock that was ahead: its tombstone stays until that time."
+		s.Detail += " This takes long if there are many, if a name is reserved, or if a record was written by a clock that was ahead: its tombstone is kept until that time."
 	}
 	return s, true, nil
 }
 
-// waitsFor lists the regions that hold an erasure up. No region can finish deleting while one is away, so then it is only that one.
+// blockingRegions returns the regions that delay e. No region can finish the stage Deleting while a region is
+// unreachable, so only the unreachable regions are returned then.
 func waitsFor(view position.View, e store.Erasure) []string {
 	names := view.Away()
 	if len(names) == 0 || e.Stage == region.Aging {
 		names = append(names, view.Without(e.Finished)...)
 	}
-	if len(names) == 0 { // it is about to begin the next stage
+	if len(names) == 0 { // this region is about to begin the next stage
 		return []string{view.Local().Origin.Region}
 	}
 	slices.Sort(names)
 	return slices.Compact(names)
 }
 
-// maxListed is the most erasures that UnderWay lists.
+// maxListed is the maximum number of erasures that InProgress returns.
 const maxListed = 20
 
-// UnderWay lists the erasures that are not done: those that delete, and then those that age, the oldest first. more
-// is true if some are left out.
+// InProgress lists the unfinished erasures: first those in the stage Deleting, then those in Aging, oldest first within
+// each. more is true if the list was truncated.
 func (e *Eraser) UnderWay(ctx context.Context) (list []region.ErasureStatus, more bool, err error) {
 	var rows []store.Erasure
 	for _, stage := range []region.Stage{region.Deleting, region.Aging} {
@@ -78,7 +80,7 @@ func (e *Eraser) UnderWay(ctx context.Context) (list []region.ErasureStatus, mor
 			return nil, false, err
 		}
 		again := slices.ContainsFunc(list, func(l region.ErasureStatus) bool { return l.ID == s.ID })
-		if s.Status == "waiting" && !again { // it may have gone on meanwhile
+		if s.Status == "waiting" && !again { // the erasure may have advanced between the queries
 			list = append(list, s)
 		}
 	}

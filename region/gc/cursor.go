@@ -11,36 +11,36 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// cursor is the position of a job in the index of expiries, which is ordered by time. It moves forward with the time that is due, so
-// a job reads the expiries of other jobs only once, however many there are. Expiries that it has passed and that are still to be
-// deleted, as when a client sets one in the past, are read again in the next round.
+// expiryCursor is a job's position in the time-ordered index of expiries. It only moves forward, so a job scans the
+// expiries that belong to other jobs only once. Expiries behind the cursor that still need deleting, such as one that a
+// client set in the past, are rescanned in the next round.
 type cursor struct {
 	mu      sync.Mutex
-	pins    string        // the digest of the pins that have assigned the expiries to jobs
-	reached region.Expiry // the expiries up to this one are read, or in spans
-	spans   []span        // what this round has yet to read
-	missed  span          // covers the expiries to read again; zero if there are none
-	seen    crdt.Vector   // what was stable when missed was last read; nil if it is to be read in any case
-	stale   bool          // the next step begins at the first expiry
+	pins    string        // the digest of the pins by which expiries were assigned to jobs
+	reached region.Expiry // all expiries up to this time have been scanned or are in spans
+	spans   []span        // the ranges that the current round has yet to scan
+	missed  span          // a range that covers all expiries to rescan; zero if there are none
+	seen    crdt.Vector   // the stable vector at the last rescan; nil forces a rescan
+	stale   bool          // true if the next step must restart from the first expiry
 }
 
-// span is the expiries after one, up to a time.
+// span is a range in the index of expiries, from after (exclusive) to the time until (inclusive).
 type span struct {
 	after store.Part
 	until region.Expiry
 }
 
-// from returns the position in the index just before the expiries at a time.
+// positionBefore returns the index position just before all expiries with the time at.
 func from(at region.Expiry) store.Part { return store.Part{Register: crdt.Register{Value: string(at)}} }
 
-// reset has the job read all expiries again.
+// reset makes the job rescan all expiries.
 func (c *cursor) reset() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.stale = true
 }
 
-// next returns the span to read. If there is none it begins a round, which ends at until.
+// next returns the next range to scan. If none is pending, it begins a new round that ends at until.
 func (c *cursor) next(pins string, until time.Time, seen crdt.Vector) span {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -63,7 +63,8 @@ func (c *cursor) next(pins string, until time.Time, seen crdt.Vector) span {
 	return c.spans[0]
 }
 
-// advance moves past what was read of the span that next has returned, and reports whether the round goes on.
+// advance moves past the expiries in read, which came from the range that next returned. It reports whether the round
+// continues.
 func (c *cursor) advance(read []store.Part, finished bool) (more bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -82,7 +83,7 @@ func (c *cursor) passed(expiry store.Part) bool {
 	return region.Expiry(expiry.Value) <= c.reached
 }
 
-// revisit has an expiry read again once more has become stable.
+// rescanWhenStable schedules expiry to be scanned again once the stable vector has changed.
 func (c *cursor) revisit(expiry store.Part) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -90,7 +91,7 @@ func (c *cursor) revisit(expiry store.Part) {
 	c.missed = span{from(min(at, cmp.Or(region.Expiry(c.missed.after.Value), at))), max(at, c.missed.until)}
 }
 
-// retry has an expiry read again in the next round.
+// rescanNextRound schedules expiry to be scanned again in the next round.
 func (c *cursor) retry(expiry store.Part) {
 	c.revisit(expiry)
 	c.mu.Lock()

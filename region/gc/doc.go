@@ -5,7 +5,7 @@
 //	tombstones                                tombstones of records                         tombstones.go
 //	removed_fields, released_handles          tombstones of fields and of handles           fields.go, handles.go
 //	texts, edited_texts                       removed characters                            texts.go
-//	logs, idempotency_keys, conflicts         what retention no longer keeps                logs.go, retention.go
+//	logs, idempotency_keys, conflicts         data past its retention period                logs.go, retention.go
 //
 // Package eraser adds two jobs. One scheduler runs them all (scheduler.go).
 //

@@ -15,27 +15,30 @@ import (
 )
 
 const (
-	// clockMargin is by how much the regions may differ in the time at which they hide a record.
+	// clockMargin is the allowance for clock differences between regions in treating a record as expired.
 	clockMargin = time.Second
-	// remoteDelay is how long a region leaves an expired record to the region that set the expiry.
+	// remoteDelay is how long a region waits for the region that set an expiry to delete the record, before deleting it
+	// itself.
 	remoteDelay = 30 * time.Second
-	// stepRecords bounds the records that a step deletes. Texts are read as a whole, so transactionBytes bounds them too.
+	// maxRecordsPerStep limits the records that one step deletes. Texts are loaded completely, so transactionBytes
+	// limits them too.
 	stepRecords = 250
 )
 
-// expiryJob deletes expired records of one kind, by writes like those of a client. It waits until all regions have applied the expiry,
-// and until this region has applied all that they wrote before it passed. Otherwise it could delete a record whose extension is still
-// being replicated (expiry property 2). A pinned record needs no such wait, because only its home region writes it.
+// expiryJob deletes one category of expired records through ordinary writes. It waits until all regions have applied
+// the expiry, and until this region has applied everything that they wrote before the expiry time. Otherwise it could
+// delete a record whose extension is still being replicated (expiry property 2). A pinned record needs no such wait,
+// because only its home region writes it.
 type expiryJob struct {
 	*Collector
 	name   string
 	every  time.Duration
-	pinned bool          // it deletes the records that are pinned to this region
-	delay  time.Duration // if not zero, it deletes those whose expiry another region has set
+	pinned bool          // true for the job that deletes records pinned to this region
+	delay  time.Duration // non-zero for the job that deletes records whose expiry another region set
 
 	cursor  cursor
 	limit   int   // the size of the next page
-	failure error // the first of this round
+	failure error // the first error of the current round
 }
 
 func (c *Collector) expiryJobs() []*expiryJob {
@@ -46,7 +49,7 @@ func (c *Collector) expiryJobs() []*expiryJob {
 	}
 }
 
-// noteExpiry has an expiry that was just committed searched for, if it lies behind the cursor of its job.
+// noteExpiry schedules a rescan for a newly committed expiry if the responsible job's cursor has already passed it.
 func (c *Collector) noteExpiry(expiry store.Part) {
 	for _, j := range c.expiries {
 		if j.cursor.passed(expiry) && j.selects(c.Tracker.Look(), expiry) {
@@ -55,7 +58,7 @@ func (c *Collector) noteExpiry(expiry store.Part) {
 	}
 }
 
-// selects reports whether an expiry is of this job's kind.
+// isResponsibleFor reports whether expiry belongs to this job's category.
 func (j *expiryJob) selects(view position.View, expiry store.Part) bool {
 	if _, home := view.Pins().Find(expiry.Key); home != "" {
 		return j.pinned && home == j.Region
@@ -63,7 +66,8 @@ func (j *expiryJob) selects(view position.View, expiry store.Part) bool {
 	return !j.pinned && (expiry.Origin.Region != j.Region) == (j.delay > 0)
 }
 
-// due returns the latest expiry that may be due, and the vector that must cover it. until is zero if none is due.
+// dueBounds returns the latest expiry time that the job may act on, and the vector that must cover the entry that set
+// an expiry. until is zero if nothing can be due.
 func (j *expiryJob) due(view position.View) (until time.Time, seen crdt.Vector) {
 	if j.pinned {
 		return view.WorldClock(), view.Local().Applied
@@ -74,7 +78,7 @@ func (j *expiryJob) due(view position.View) (until time.Time, seen crdt.Vector) 
 	return until.Add(-clockMargin - j.delay), view.Stable()
 }
 
-// blocked says why the job can delete nothing now; "" if it can.
+// blockedReason returns what the job must wait for before it can delete anything, or "" if it is not blocked.
 func (j *expiryJob) blocked(view position.View) string {
 	switch ready, why := j.Tracker.Ready(); {
 	case !ready:
@@ -108,7 +112,7 @@ func (j *expiryJob) step(ctx context.Context) (Progress, error) {
 	} else {
 		j.failure = cmp.Or(j.failure, err)
 	}
-	err = j.failure // The later steps of a round report it too, because the records are still there.
+	err = j.failure // Later steps of the round report the error too, because the records still exist.
 	if !p.More {
 		j.failure = nil
 	}
@@ -130,7 +134,8 @@ func isHome(view position.View, name string) bool {
 	return false
 }
 
-// choose returns the first expiries of a page that are due, and how much of the page it has read for them.
+// selectDue returns the due expiries at the start of page, up to the limits of one step, and the number of items that
+// it consumed.
 func (j *expiryJob) choose(ctx context.Context, view position.View, page []store.Part, seen crdt.Vector) (due []store.Part, read int, p Progress) {
 	for texts := 0; read < len(page) && len(due) < stepRecords && texts < transactionBytes; read++ {
 		switch expiry := page[read]; {
@@ -142,7 +147,7 @@ func (j *expiryJob) choose(ctx context.Context, view position.View, page []store
 			p.Add(expiredSince(expiry))
 			if expiry.Class == region.Text {
 				size, err := j.Store.LoadTexts(ctx, expiry.Key)
-				if err != nil { // the writer tries again, and reports it
+				if err != nil { // the writer will retry the load and report the error
 					size = transactionBytes
 				}
 				texts += size
@@ -152,7 +157,8 @@ func (j *expiryJob) choose(ctx context.Context, view position.View, page []store
 	return due, read, p
 }
 
-// delete deletes records unless their expiry has changed. Those that it fails to delete are found again in the next round.
+// deleteRecords deletes the records in due, unless their expiry has changed. Failed deletions are retried in the next
+// round.
 func (j *expiryJob) delete(ctx context.Context, due []store.Part, seen crdt.Vector) (failure error) {
 	writes := make([]region.Write, len(due))
 	for i, expiry := range due {
@@ -168,7 +174,7 @@ func (j *expiryJob) delete(ctx context.Context, due []store.Part, seen crdt.Vect
 	return failure
 }
 
-// waiting reports the job's records among the oldest expired ones.
+// blockedProgress reports the backlog of a blocked job, estimated from one page of the oldest expired records.
 func (j *expiryJob) waiting(ctx context.Context, view position.View, why string) (p Progress, err error) {
 	page, err := j.Store.Ends(ctx, store.Part{}, region.ExpiryAt(view.WorldClock()), pageRows)
 	for _, expiry := range slices.DeleteFunc(page, func(e store.Part) bool { return !j.selects(view, e) }) {

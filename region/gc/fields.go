@@ -15,12 +15,13 @@ import (
 // region's clock. Deleting one raises the lower bound of this region's new stamps, which a single wrong clock must not do.
 type fieldJob struct {
 	worker
-	after  state.Member // the last field of this round
-	stable crdt.Vector  // when the round began; nil if some fields have to be read again in any case
-	left   Progress     // what the round had to leave
+	after  state.Member // the last field that the current round has scanned
+	stable crdt.Vector  // the stable vector at the start of the round; nil forces a full next round
+	left   Progress     // the tombstones that the round could not delete
 }
 
-// step works on the next page. If nothing has become stable since the last round, this one ends after a page.
+// step processes the next page of tombstones. If the stable vector has not changed since the previous round, the round
+// ends after one page.
 func (j *fieldJob) step(ctx context.Context) (Progress, error) {
 	if j.Clock == state.WallClock {
 		return Progress{}, nil
@@ -56,8 +57,8 @@ func (j *fieldJob) step(ctx context.Context) (Progress, error) {
 	return j.more(j.left, len(due)), err
 }
 
-// drop deletes tombstones, except those of fields that were written since they were found. Peers may keep them for
-// longer, so the floor rises to their stamps: the next write to such a field must have a later one.
+// drop deletes the tombstones in due, except for fields that were rewritten in the meantime. Peers may keep the
+// tombstones for longer, so it raises the lower bound of this region's new stamps above theirs.
 func (j *fieldJob) drop(ctx context.Context, due []store.Tombstone) error {
 	if len(due) == 0 {
 		return nil

@@ -39,22 +39,23 @@ type Writer interface {
 	Transact(ctx context.Context, rows *state.Rows, change func(*state.Cycle) (floor crdt.Stamp, commit bool)) (time.Duration, error)
 }
 
-// Config is fixed for the life of a Collector.
+// Config holds the dependencies and settings of a Collector. It must not change after New.
 type Config struct {
 	Region  string
 	Store   Store
 	Writer  Writer
 	Tracker *position.Tracker
-	// Clock is where the region's stamps come from.
+	// Clock selects how the region generates stamps.
 	Clock state.ClockMode
-	// Editable is how long removed characters are kept at least. A client can edit the version of a text that it has read
-	// for this long, even if others edit the text too. Defaults to 1m.
+	// EditWindow is the minimum time for which removed characters are kept. For this long a client can edit the version
+	// of a text that it has read, even if others edit the text too. It defaults to 1m.
 	Editable time.Duration
 	// Logger may be nil.
 	Logger *slog.Logger
 }
 
-// Collector is the garbage collector of one region. The writer must call Committed, and Run during each of its sessions.
+// Collector is the garbage collector of one region. The writer must call Committed after each commit, and Run during
+// each database session.
 type Collector struct {
 	Config
 	scheduler scheduler
@@ -62,12 +63,12 @@ type Collector struct {
 
 	expiries []*expiryJob
 	edited   editedTexts
-	hid      atomic.Bool // a commit has hidden rows since the last round through them began
+	hid      atomic.Bool // true if a commit has hidden rows since hiddenJob began its last round
 
-	tombstonesSwept, hiddenSwept atomic.Pointer[sweep] // by the last complete rounds
+	tombstonesSwept, hiddenSwept atomic.Pointer[sweep] // the watermarks of the two jobs' last complete rounds
 }
 
-// New starts nothing.
+// New returns a Collector. No job runs until Run or RunRetention is called.
 func New(cfg Config) *Collector {
 	cfg.Editable = cmp.Or(cfg.Editable, time.Minute)
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
@@ -76,7 +77,7 @@ func New(cfg Config) *Collector {
 	return c
 }
 
-// slowEvery is the interval between two rounds of a job whose delay clients do not notice.
+// slowInterval is the interval between rounds of the jobs whose delay is invisible to clients.
 const slowEvery = 10 * time.Second
 
 // Run runs the jobs that collect records and their tombstones, and the jobs in more, until ctx is cancelled.
@@ -95,7 +96,8 @@ func (c *Collector) Run(ctx context.Context, more ...Job) {
 	}, more))
 }
 
-// Committed notes the garbage that a commit has left, so that no job has to poll for it. nil means that any row may have changed.
+// Committed notifies the jobs of the garbage that a commit has produced, so that they need not poll. If rows is nil,
+// any row may have changed.
 func (c *Collector) Committed(rows *state.Rows) {
 	if rows == nil {
 		c.hid.Store(true)
@@ -117,7 +119,7 @@ func (c *Collector) Committed(rows *state.Rows) {
 	}
 }
 
-// Status reports on each job. It does not use the database.
+// Status returns the state of each job. It does not query the database.
 func (c *Collector) Status() []region.JobStatus { return c.scheduler.status() }
 
 // Problems reports the jobs that keep failing.

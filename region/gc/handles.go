@@ -11,15 +11,16 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// handleJob deletes the rows of handles whose release every region has applied. It begins with the first event of
-// format.Erasure or later, because older builds need these rows.
+// handleJob deletes the rows of handles whose release every region has applied. It is inactive until an event of
+// format.Erasure or later has been applied, because older builds need these rows.
 type handleJob struct {
 	worker
-	after string // the last name of this round
-	left  int    // how many the round had to leave
+	after string // the last handle that the current round has scanned
+	left  int    // the number of rows that the round could not delete
 }
 
-// step works on the next page. While a peer is unreachable none can be deleted, so the round ends after one page.
+// step processes the next page of released handles. Nothing can be deleted while a peer is unreachable, so the round
+// then ends after one page.
 func (j *handleJob) step(ctx context.Context) (Progress, error) {
 	if j.Tracker.Local().Format < format.Erasure {
 		return Progress{}, nil

@@ -9,20 +9,20 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// hiddenJob drops the rows that a deletion has only hidden, because a record may have too many for one transaction. It
-// waits for no other region.
+// hiddenJob drops the rows of deleted records that were too large to drop in the deleting transaction, and were only
+// hidden from reads. It does not depend on other regions.
 type hiddenJob struct {
 	worker
-	swept *sweep     // what this round will have achieved; nil between rounds
+	swept *sweep     // the watermark to publish when the round completes; nil between rounds
 	after region.Ref // the last record that the round has found
 
-	records map[region.Ref]crdt.Vector // found and not finished, all of after's class, with what is deleted of each
-	member  state.Member               // the last row of these that was dropped
+	records map[region.Ref]crdt.Vector // the records in progress, all of one class, with the vectors that hide their rows
+	member  state.Member               // the last row of these records that was dropped
 }
 
 func (j *hiddenJob) step(ctx context.Context) (Progress, error) {
 	if j.swept == nil {
-		swept := newSweep(j.Tracker.Look()) // first: a commit sets hid before the tracker learns of it
+		swept := newSweep(j.Tracker.Look()) // read before hasHiddenRows, which a commit sets before it updates the tracker
 		if !j.hid.Swap(false) {
 			j.hiddenSwept.Store(swept)
 			return Progress{}, nil
@@ -43,7 +43,7 @@ func (j *hiddenJob) step(ctx context.Context) (Progress, error) {
 	return j.more(Progress{}, len(j.records)), err
 }
 
-// find reads the next records of one class that have hidden rows.
+// findRecords loads the next page of records that have hidden rows, restricted to one class.
 func (j *hiddenJob) find(ctx context.Context) error {
 	page, err := j.Store.Hidden(ctx, j.after, pageRows)
 	if err != nil {
@@ -60,7 +60,8 @@ func (j *hiddenJob) find(ctx context.Context) error {
 	return nil
 }
 
-// drop deletes the next hidden rows of the records that were found. With the last rows it deletes the vectors that hide them.
+// drop deletes the next page of hidden rows of j.records. With the last page it also deletes the vectors that hid the
+// rows.
 func (j *hiddenJob) drop(ctx context.Context) error {
 	var keys []string
 	for ref := range j.records {

@@ -10,23 +10,25 @@ import (
 )
 
 const (
-	// shortAge is the log_age below which logs are trimmed in each round.
+	// shortLogAge is the value of retention.log_age below which logs are trimmed in every round instead of every tenth.
 	shortAge = 100 * time.Second
 	// trimEntries bounds the entries that one statement deletes.
 	trimEntries = 1000
 )
 
-// logJob deletes entries that every registered peer has applied (I4), and tells the tracker where the logs begin.
+// logJob deletes the log entries that every registered peer has applied (I4), and reports the first retained entry of
+// each log to the tracker.
 type logJob struct {
 	*Collector
 	retention Retention
 	marks     marks
-	rounds    int             // that were finished
-	floors    crdt.Vector     // the first entry of each log
-	local     *position.Local // what was committed when floors was read
+	rounds    int             // the number of completed rounds
+	floors    crdt.Vector     // the first retained entry of each log
+	local     *position.Local // the region's committed state when floors was read
 }
 
-// step continues after an error, because on a full disk the remaining deletions free space.
+// step trims the logs and refreshes their first retained entries. It continues after an error, because on a full disk
+// the remaining deletions free space.
 func (j *logJob) step(ctx context.Context) (Progress, error) {
 	view := j.Tracker.Look()
 	p, trim := heldBack(view), j.rounds%10 == 0 || j.retention.Age() < shortAge
@@ -88,7 +90,7 @@ func heldBack(view position.View) (p Progress) {
 	return p
 }
 
-// marks are what all regions had applied at some times, the oldest first.
+// appliedHistory holds samples of the vector that all regions had applied, oldest first.
 type marks []mark
 
 type mark struct {

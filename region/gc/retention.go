@@ -11,7 +11,7 @@ import (
 // retentionRows bounds the idempotency keys or conflicts that one statement deletes.
 const retentionRows = 10_000
 
-// Retention configures the jobs that delete what a region keeps for a time.
+// Retention configures the jobs that delete old log entries, idempotency keys and conflicts.
 type Retention struct {
 	topology.Retention
 	// Every is the interval of the job that trims logs. The jobs for idempotency keys and conflicts run at ten times that interval.
@@ -33,7 +33,8 @@ func (c *Collector) RunRetention(ctx context.Context, r Retention) {
 	})
 }
 
-// deleted returns the result of a step that has deleted n rows. If that is the limit, the backlog is taken to be as many again.
+// retentionProgress returns the result of a step that deleted n rows. If n reached the limit, it estimates the backlog
+// as another full page.
 func deleted(n int64, err error) (Progress, error) {
 	if n < retentionRows {
 		return Progress{}, err

@@ -14,14 +14,14 @@ import (
 )
 
 const (
-	// stepTimeout is the default limit of a step.
+	// stepTimeout is the default for Job.Timeout.
 	stepTimeout = 30 * time.Second
-	// exclusiveTime is how long a step keeps other jobs from beginning one. So jobs normally share one connection to the
-	// database, and a step that hangs delays the others only once.
+	// exclusiveTime is how long a running step prevents other jobs from starting a step. Jobs thus normally share one
+	// database connection, while a step that hangs delays the others only briefly.
 	exclusiveTime = 50 * time.Millisecond
 	// maxPause bounds the pause between two steps of a round, and between two transactions.
 	maxPause = time.Second
-	// stalledAfter is how long each step of a job must have failed before that is reported as a problem.
+	// stalledAfter is how long a job must fail continuously before it is reported as a problem.
 	stalledAfter = 30 * time.Second
 )
 
@@ -40,11 +40,11 @@ type Job struct {
 type Progress struct {
 	More     bool      // the round is not finished
 	Backlog  int       // items that are known to be left; there may be more
-	Oldest   time.Time // since when the oldest of them is garbage; zero if that is not known
-	WaitsFor string    // what keeps the job from deleting them; "" if nothing does
+	Oldest   time.Time // when the oldest backlog item became garbage; zero if unknown
+	WaitsFor string    // what prevents the job from deleting the backlog; "" if nothing does
 
-	writing time.Duration // the part of the step that the writer's budget has paced already
-	failing time.Time     // since when each step has failed; zero if this one has not
+	writing time.Duration // the part of the step's duration that writerBudget has already throttled
+	failing time.Time     // the start of the current series of failures; zero if this step succeeded
 }
 
 // Add counts an item of the backlog. since is when it became garbage, or zero if that is unknown.
@@ -58,17 +58,17 @@ func (p *Progress) Add(since time.Time) {
 // scheduler runs each job in a goroutine of its own, and keeps its last Progress.
 type scheduler struct {
 	logger *slog.Logger
-	slot   chan struct{} // holds a value for the first exclusiveTime of a step
+	slot   chan struct{} // a semaphore, held for at most exclusiveTime at the start of each step
 
 	mu   sync.Mutex
-	last map[string]Progress // by job
+	last map[string]Progress // the latest result of each job, by name
 }
 
 func newScheduler(logger *slog.Logger) scheduler {
 	return scheduler{logger: logger, slot: make(chan struct{}, 1), last: map[string]Progress{}}
 }
 
-// run returns when ctx is cancelled and all steps have returned.
+// run runs jobs until ctx is cancelled and all steps have returned.
 func (s *scheduler) run(ctx context.Context, jobs []Job) {
 	var all sync.WaitGroup
 	start := time.Now()
@@ -83,8 +83,8 @@ func (s *scheduler) run(ctx context.Context, jobs []Job) {
 	all.Wait()
 }
 
-// repeat runs the steps of a job. Within a round it pauses for as long as a step took. Rounds begin at multiples of Every after
-// start, so that an idle region wakes up once for all jobs.
+// runJob runs the steps of job until ctx is cancelled. Within a round it pauses for as long as the last step took.
+// Rounds begin at multiples of job.Every after start, so that an idle region wakes up once for all jobs.
 func (s *scheduler) repeat(ctx context.Context, job Job, start time.Time) {
 	for failed := false; ctx.Err() == nil; {
 		p, took, err := s.step(ctx, job)
@@ -125,8 +125,8 @@ func (s *scheduler) step(ctx context.Context, job Job) (p Progress, took time.Du
 	return p, time.Since(begun), err
 }
 
-// record keeps the result of a step. A job that fails keeps its backlog. If the age of the items is not known, it counts from
-// when the job began to work, wait or fail without a break.
+// record stores the result of a step. A failed step keeps the previous backlog. If the age of the backlog is unknown,
+// it is measured from when the job last stopped being idle.
 func (s *scheduler) record(name string, p Progress, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

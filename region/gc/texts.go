@@ -11,23 +11,24 @@ import (
 )
 
 const (
-	// manyEdits is the number of edits after which a text is collected regardless of Config.Editable, because edits would become slow.
+	// editThreshold is the number of edits after which a text is collected regardless of Config.EditWindow, because
+	// edits would become slow.
 	manyEdits = 20_000
-	// transactionBytes bounds the texts of a transaction, in memory, except for the last one.
+	// transactionBytes limits the in-memory size of the texts in one transaction. The last text may exceed the limit.
 	transactionBytes = 4 << 20
 )
 
-// textJob deletes the characters that every region has seen removed. A round goes through all texts in which something may be
-// left to collect, however long that takes: otherwise those that are edited all the time would keep it from the others.
+// textJob deletes the characters whose removal every region has applied. Each round visits all texts that may contain
+// garbage, however long that takes, so that constantly edited texts cannot starve the others.
 type textJob struct {
 	worker
 	began  time.Time   // when this round began
-	next   crdt.Vector // what was stable then, for the next round
-	stable crdt.Vector // what was stable when the round before began; nil if there was none
-	after  string      // the last text that was found
-	keys   []string    // texts that were found, and are not finished
+	next   crdt.Vector // the stable vector at the start of this round, to be used by the next round
+	stable crdt.Vector // the stable vector at the start of the previous round; nil in the first round
+	after  string      // the key of the last text that the round has listed
+	keys   []string    // the listed texts that are not yet fully collected
 	done   bool
-	left   Progress // the texts that wait for a region, if the round was skipped
+	left   Progress // the backlog that waits for an unreachable region, if the round was skipped
 }
 
 func (j *textJob) step(ctx context.Context) (_ Progress, err error) {
@@ -51,7 +52,8 @@ func (j *textJob) step(ctx context.Context) (_ Progress, err error) {
 	return j.more(Progress{}, len(j.keys)), err
 }
 
-// begin begins a round, which collects what was stable when the last one began. It is skipped if that has not changed.
+// beginRound starts a round that collects up to the vector that was stable when the previous round began. The round is
+// skipped if that vector has not changed.
 func (j *textJob) begin(ctx context.Context) error {
 	view := j.Tracker.Look()
 	next := view.Stable()
@@ -67,7 +69,7 @@ func (j *textJob) begin(ctx context.Context) error {
 	return err
 }
 
-// stepEdited deletes the removed characters of one text that has had more than manyEdits edits.
+// stepEdited deletes the removed characters of one text that has had more than editThreshold edits.
 func (j *textJob) stepEdited(ctx context.Context) (Progress, error) {
 	key := j.edited.next()
 	if key == "" {
@@ -108,13 +110,13 @@ func (j *textJob) collect(ctx context.Context, stable crdt.Vector, keys ...strin
 	return finished, nil
 }
 
-// editedTexts are texts that had many edits.
+// editedTexts is the set of texts that have more than editThreshold uncollected edits.
 type editedTexts struct {
 	mu   sync.Mutex
 	keys map[string]bool
 }
 
-// add adds the texts of a commit that have had more than manyEdits edits since they were last collected.
+// add adds the texts in rows that have had more than editThreshold edits since they were last collected.
 func (e *editedTexts) add(rows *state.Rows) {
 	for key, doc := range rows.Text {
 		if doc.Uncollected() > manyEdits {
@@ -125,7 +127,7 @@ func (e *editedTexts) add(rows *state.Rows) {
 	}
 }
 
-// next returns one of them; "" if there is none.
+// next returns an arbitrary key from the set, or "" if the set is empty.
 func (e *editedTexts) next() string {
 	e.mu.Lock()
 	defer e.mu.Unlock()

@@ -17,12 +17,13 @@ import (
 // tombstoneJob deletes the tombstones of records whose deletion every region has applied (I7).
 type tombstoneJob struct {
 	worker
-	after region.Ref // the last record of this round
-	swept *sweep     // so far; nil before the first page
-	left  Progress   // what this round had to leave
+	after region.Ref // the last record that the current round has scanned
+	swept *sweep     // the watermark of the current round so far; nil before the first page
+	left  Progress   // the tombstones that the round could not delete
 }
 
-// step works on the next page. While a peer is unreachable none can be deleted, so the round ends after one page.
+// step processes the next page of tombstones. Nothing can be deleted while a peer is unreachable, so the round then
+// ends after one page.
 func (j *tombstoneJob) step(ctx context.Context) (Progress, error) {
 	if j.swept == nil {
 		j.after, j.swept, j.left = region.Ref{}, newSweep(j.Tracker.Look()), Progress{}
@@ -53,11 +54,12 @@ func (j *tombstoneJob) step(ctx context.Context) (Progress, error) {
 	return j.more(j.left, len(due)), err
 }
 
-// choose returns the records with a tombstone that is within the horizon.
+// selectDue returns the records in page that have a tombstone covered by horizon, and counts the other tombstones as
+// backlog.
 func (j *tombstoneJob) choose(page []store.Part, view position.View, horizon state.Horizon) (due []region.Ref) {
 	for _, part := range page {
 		switch tombstone := state.TombstoneOf(part.Name, part.Register); {
-		case strings.HasPrefix(part.Name, state.ClearedPart): // hiddenJob deletes it
+		case strings.HasPrefix(part.Name, state.ClearedPart): // hiddenJob deletes these rows
 		case horizon.Covers(tombstone):
 			due = append(due, part.Ref)
 		case part.Name != state.ExpiresPart: // the stamp of a removed expiry does not say when it was removed
@@ -69,7 +71,7 @@ func (j *tombstoneJob) choose(page []store.Part, view position.View, horizon sta
 	return slices.Compact(due)
 }
 
-// reclaim removes the expiries of the records that this region has emptied, once that is stable.
+// reclaimExpiries removes the expiry of each record that a write of this region has emptied, once that write is stable.
 func (j *tombstoneJob) reclaim(ctx context.Context, page []store.Part, horizon state.Horizon) error {
 	var writes []region.Write
 	for _, part := range page {
@@ -79,14 +81,15 @@ func (j *tombstoneJob) reclaim(ctx context.Context, page []store.Part, horizon s
 	}
 	for some := range slices.Chunk(writes, stepRecords) {
 		_, errs := j.Writer.DoAll(ctx, some)
-		if err := cmp.Or(errs...); err != nil && (!errors.Is(err, region.ErrUnavailable) || store.Failed(err)) { // otherwise the next round finds them
+		if err := cmp.Or(errs...); err != nil && (!errors.Is(err, region.ErrUnavailable) || store.Failed(err)) { // temporary rejections are retried in the next round
 			return err
 		}
 	}
 	return nil
 }
 
-// drop deletes the tombstones of records. Some stay for hidden rows or for delayed writes, so j.swept is lowered to exclude them.
+// drop deletes the tombstones of the records in refs. Some tombstones must be kept for hidden rows or delayed writes,
+// so j.watermark is lowered to exclude them.
 func (j *tombstoneJob) drop(ctx context.Context, refs []region.Ref, horizon state.Horizon) error {
 	if len(refs) == 0 {
 		return nil
@@ -110,7 +113,8 @@ func (j *tombstoneJob) drop(ctx context.Context, refs []region.Ref, horizon stat
 	})
 }
 
-// keep counts a tombstone that has to stay, and notes what the oldest one waits for.
+// addBlocked counts a tombstone that cannot be deleted yet. If it is the oldest so far, WaitsFor is set to what blocks
+// it.
 func (p *Progress) keep(view position.View, tombstone crdt.Meta) {
 	oldest := p.Oldest
 	if p.Add(tombstone.Stamp.Time()); p.Oldest.Equal(oldest) {
@@ -126,10 +130,10 @@ func (p *Progress) keep(view position.View, tombstone crdt.Meta) {
 	}
 }
 
-// Away names the peers that are away as Progress.WaitsFor does; "" if there are none.
+// DescribeUnreachable formats the unreachable peers for Progress.WaitsFor. It returns "" if there are none.
 func Away(view position.View) string { return Regions(view.Away()) }
 
-// Regions names regions as Progress.WaitsFor does; "" if there are none.
+// DescribeRegions formats region names for Progress.WaitsFor. It returns "" if names is empty.
 func Regions(names []string) string {
 	if len(names) == 0 {
 		return ""
@@ -137,10 +141,10 @@ func Regions(names []string) string {
 	return "region " + strings.Join(names, " and region ")
 }
 
-// sweep is what a round has achieved: the garbage of the entries that a vector covers is deleted.
+// watermark is the result of a round: all garbage of the entries that upTo covers has been deleted.
 type sweep struct {
 	upTo     crdt.Vector
-	replaced uint64 // position.View.Replacements when the round began
+	replaced uint64 // the value of position.View.Replacements when the round began
 }
 
 func newSweep(view position.View) *sweep { return &sweep{view.Local().Applied, view.Replacements()} }
@@ -155,7 +159,7 @@ func (c *Collector) Collected() crdt.Vector {
 	return lower(tombstones.upTo, hidden.upTo)
 }
 
-// lower returns the elementwise minimum of two vectors, with the logs of the first.
+// minVector returns the elementwise minimum of a and b, restricted to the logs in a.
 func lower(a, b crdt.Vector) crdt.Vector {
 	low := make(crdt.Vector, len(a))
 	for log, seq := range a {

@@ -9,21 +9,21 @@ import (
 )
 
 const (
-	// transactionTime is how long a transaction of a job should take.
+	// targetTxDuration is how long one garbage collection transaction should take.
 	transactionTime = 4 * time.Millisecond
-	// A transaction changes from minRows to maxRows rows: as many as there is time for.
+	// The number of rows per transaction adapts between minRows and maxRows to match targetTxDuration.
 	minRows, maxRows = 200, 4000
 	// pageRows is how many rows a job reads at once to find records or to count its backlog.
 	pageRows = 500
 )
 
-// budget limits the transactions of all jobs together to a quarter of the writer's time.
+// writerBudget limits the transactions of all jobs together to a quarter of the writer's time.
 type budget struct {
-	lock   chan struct{} // holds a value during a transaction; a Mutex would stop a simulated clock
-	freeAt time.Time     // the earliest start of the next one
+	lock   chan struct{} // a semaphore held during a transaction; waiting on a Mutex would stop the simulation's clock
+	freeAt time.Time     // the earliest time at which the next transaction may start
 }
 
-// worker is the part of a job that runs transactions. It adapts their size to transactionTime.
+// worker runs the transactions of one job, and adapts their size to targetTxDuration.
 type worker struct {
 	*Collector
 	rows    int           // how many rows the next transaction may change
@@ -32,8 +32,8 @@ type worker struct {
 
 func (c *Collector) worker() worker { return worker{Collector: c, rows: minRows} }
 
-// transact has the writer read rows, call change, and commit. change returns the highest stamp of a tombstone that it has dropped,
-// and about how many rows it has changed.
+// transact makes the writer load rows, call change, and commit. change returns the highest stamp among the tombstones
+// that it dropped, and the approximate number of rows that it changed.
 func (w *worker) transact(ctx context.Context, rows *state.Rows, change func(*state.Cycle) (floor crdt.Stamp, changes int)) error {
 	begun := time.Now()
 	select {
@@ -59,7 +59,8 @@ func (w *worker) transact(ctx context.Context, rows *state.Rows, change func(*st
 	return err
 }
 
-// more returns the result of a step after which the round goes on. found is how many items the step has worked on.
+// continueRound returns the Progress of a step that does not end its round. found is the number of items that the step
+// processed.
 func (w *worker) more(left Progress, found int) Progress {
 	left.More, left.Backlog = true, left.Backlog+found
 	left.writing, w.writing = w.writing, 0

@@ -1,9 +1,8 @@
-// Package rowcache keeps in memory the rows that a region's writer and readers used last.
+// Package rowcache caches the rows that a region's writer and readers have used most recently.
 //
-// Only the writer changes the tables, while it holds the region's lock (I12). So a cached row
-// stays valid until the writer commits another, or its session ends. Handles are not cached:
-// who reads or decides one asks the database, and so learns whether this process still has the
-// lock (I10).
+// Only the writer changes the tables, and only while it holds the region's database lock (I12). A cached row is
+// therefore valid until the writer overwrites it or the writer's session ends. Handles are not cached: every read or
+// write of a handle queries the database, and thereby confirms that this process still holds the lock (I10).
 package rowcache
 
 import (
@@ -13,35 +12,35 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// Cache has a table for each cached class. The writer may always use it, readers while it is
-// shared.
+// Cache has one table for each cached class. The writer may always use it. Readers may use it only between
+// EnableReaders and Clear.
 type Cache struct {
 	tables []table
 
-	mu     sync.Mutex // of all tables: readers see a commit as a whole
+	mu     sync.Mutex // guards all tables, so that readers see each commit atomically
 	shared bool
 }
 
-// table is a Table or a Texts.
+// table is the interface that Table and Texts have in common.
 type table interface {
 	clear()
 	update(rows *state.Rows, at crdt.Vector)
 }
 
-// add adds an empty table, before anybody uses the cache.
+// addTable registers an empty table. It must be called before the cache is used.
 func (c *Cache) add(t table) {
 	t.clear()
 	c.tables = append(c.tables, t)
 }
 
-// Share lets readers use the cache.
+// EnableReaders lets readers use the cache.
 func (c *Cache) Share() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.shared = true
 }
 
-// Clear removes all rows, and keeps readers out until the cache is shared again.
+// Clear removes all rows, and disables the cache for readers until the next call of EnableReaders.
 func (c *Cache) Clear() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -51,7 +50,8 @@ func (c *Cache) Clear() {
 	}
 }
 
-// Update takes over the rows of a commit that succeeded. If there are texts, at is what the region has applied with it.
+// Update stores the rows of a successful commit. If rows contains texts, at must be the region's applied vector after
+// the commit.
 func (c *Cache) Update(rows *state.Rows, at crdt.Vector) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -3,21 +3,21 @@ package rowcache
 import "github.com/bits-and-blooms/bloom/v3"
 
 const (
-	// firstKeys is how many keys the first filter of a set is made for.
+	// initialFilterCapacity is the number of keys for which the first Bloom filter of a keyFilter is sized.
 	firstKeys = 1 << 14
-	// falsePositives is the rate of one filter.
+	// falsePositiveRate is the target false-positive rate of each Bloom filter.
 	falsePositives = 0.01
 )
 
-// keySet has the keys that a table has rows of, or had, so that nobody asks the database for
-// others. It is a scalable Bloom filter (Almeida et al., 2007), 10 bits for each key: each
-// filter has room for twice as many keys as the one before.
+// keyFilter is a superset of the keys that have rows in a table, so that lookups of other keys need no query. It is a
+// scalable Bloom filter (Almeida et al., 2007) with 10 bits per key, in which each filter has twice the capacity of the
+// previous one.
 type keySet struct {
 	filters        []*bloom.BloomFilter
-	room           int    // for keys in the last filter
-	read           string // the table's keys up to here are in it
-	complete       bool   // and so are all others
-	added, deleted int    // keys, and rows
+	room           int    // the number of keys that still fit into the last filter
+	read           string // the last key that the initial scan of the table has added
+	complete       bool   // true once the scan has added all keys of the table
+	added, deleted int    // the numbers of keys added and of rows deleted
 }
 
 func (s *keySet) add(key string) {
@@ -32,14 +32,15 @@ func (s *keySet) add(key string) {
 	s.filters[len(s.filters)-1].AddString(key)
 }
 
-// drop notes that a row was deleted. A filter cannot forget a key, so the set begins anew when most of its keys may be gone.
+// recordDeletion counts a deleted row. Keys cannot be removed from a Bloom filter, so the filter is rebuilt once most
+// of its keys may have been deleted.
 func (s *keySet) drop() {
 	if s.deleted++; s.complete && s.deleted > max(firstKeys, s.added/2) {
 		*s = keySet{}
 	}
 }
 
-// has may be wrong about a key that was never added, but not about one that was.
+// mayContain reports whether key may have been added. False positives are possible, false negatives are not.
 func (s *keySet) has(key string) bool {
 	for _, f := range s.filters {
 		if f.TestString(key) {
@@ -49,15 +50,16 @@ func (s *keySet) has(key string) bool {
 	return false
 }
 
-// none reports whether the table is known to be empty, as that of lives mostly is.
+// knownEmpty reports whether the table is known to be empty, as the table of lifecycles usually is.
 func (s *keySet) none() bool { return s.complete && s.added == 0 }
 
 func (s *keySet) lacks(key string) bool { return s.complete && !s.has(key) }
 
-// NextKeys returns the key after which the table's keys are not known yet, and false if all are.
+// KeyScanPosition returns the key after which the scan that fills the Bloom filter must continue. more is false if the
+// scan is complete.
 func (t *Table[K, R]) NextKeys() (after string, more bool) { return t.keys.read, !t.keys.complete }
 
-// AddKeys adds the keys that come next in the table, of which last are the last.
+// AddKeys adds the next page of the table's keys to the Bloom filter. last is true for the final page.
 func (t *Table[K, R]) AddKeys(keys []string, last bool) {
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()

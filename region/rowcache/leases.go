@@ -1,7 +1,7 @@
 package rowcache
 
-// leases are the readers that may cache what the database says of a key. A commit revokes them: the
-// answer may be older.
+// leases tracks which reader may cache the result of its query for a key. A commit to the key revokes the lease,
+// because the query's result may predate the commit.
 type leases struct {
 	of   map[string]uint64
 	last uint64
@@ -11,7 +11,7 @@ func (l *leases) clear() { l.of = map[string]uint64{} }
 
 func (l *leases) revoke(key string) { delete(l.of, key) }
 
-// take returns a lease of keys. The last one of a key counts.
+// acquire returns a new lease on keys, which replaces any earlier lease on them.
 func (l *leases) take(keys []string) (id uint64) {
 	l.last++
 	for _, key := range keys {
@@ -20,7 +20,7 @@ func (l *leases) take(keys []string) (id uint64) {
 	return l.last
 }
 
-// end ends the lease of a key, and reports whether it was valid.
+// release ends the lease id on key, and reports whether the lease was still valid.
 func (l *leases) end(id uint64, key string) bool {
 	if at, known := l.of[key]; !known || at != id {
 		return false

@@ -5,19 +5,22 @@ import (
 	"strings"
 )
 
-// MaxRows is how many rows of one key are cached. It bounds what it takes to add one.
+// MaxRows is the maximum number of rows of a cached key. It bounds the cost of inserting a row.
 const MaxRows = 256
 
-// rowBytes is what a row takes besides its name and value.
+// rowOverhead is the memory in bytes that a row uses in addition to its name and value.
 const rowBytes = 16
 
-// Values says how a table keeps the values of its rows.
+// ValueOps defines how a table measures and copies the values of its rows.
 type Values[R any] struct {
-	// Measure returns how many rows the database has of a value, 0 if there is none, and about how many bytes it takes.
+	// Measure returns the number of database rows that a value occupies, which is 0 for an absent value, and its
+	// approximate size in bytes.
 	Measure func(R) (rows, bytes int)
-	// Keep copies what a value shares with an entry. Defaults to nothing.
+	// Detach copies any memory that a value shares with a log entry, so that the cache does not keep the entry alive.
+	// If it is nil, nothing is copied.
 	Keep func(R) R
-	// Edit copies what a cycle changes in place: a cached value stays as it is if the commit fails. Defaults to nothing.
+	// CloneForWrite copies the parts of a value that a transaction modifies in place, so that a failed commit leaves
+	// the cached value intact. If it is nil, nothing is copied.
 	Edit func(R) R
 }
 
@@ -35,18 +38,18 @@ func (v Values[R]) edit(value R) R {
 	return v.Edit(value)
 }
 
-// Row is a row of a key: a tag, or a field. Where a key has one row, that has no name.
+// Row is one tag or field of a key. Name is empty in classes that have a single row per key.
 type Row[R any] struct {
 	Name  string
 	Value R
 }
 
-// Rows are all rows of some keys, by key and then in the order of their names.
+// Rows maps keys to all of their rows, sorted by name.
 type Rows[R any] map[string][]Row[R]
 
-// object is what is cached of one key: all of its rows or, if they are too large, none.
+// cachedRecord holds all rows of one key. If they exceed the size limits it holds none, and tooLarge is set.
 type object[R any] struct {
-	rows  []Row[R] // by name
+	rows  []Row[R] // sorted by name
 	bytes int
 	large bool
 }
@@ -62,7 +65,7 @@ func (o object[R]) find(name string) (at int, there bool) {
 	return slices.BinarySearchFunc(o.rows, name, func(r Row[R], name string) int { return strings.Compare(r.Name, name) })
 }
 
-// object copies rows, which a reader goes on to use.
+// newRecord builds a cachedRecord from a copy of rows, because the caller continues to use the slice.
 func (t *Table[K, R]) object(rows []Row[R]) object[R] {
 	o, stored := object[R]{rows: slices.Clone(rows)}, 0
 	for _, r := range rows {
@@ -80,7 +83,7 @@ func (o object[R]) bounded(rows int) object[R] {
 	return o
 }
 
-// with returns o with another row of that name. It changes o.
+// withRow returns o with the row name set to next, or removed if next is absent. It modifies the rows of o in place.
 func (t *Table[K, R]) with(o object[R], name string, next R) object[R] {
 	if o.large {
 		return o

@@ -9,34 +9,34 @@ import (
 )
 
 const (
-	// generationBytes bounds one generation of a table.
+	// generationBytes is the maximum size of each of a table's two generations.
 	generationBytes = 3 << 20
-	// maxKeyBytes bounds one key, which would otherwise evict many others.
+	// maxRecordBytes is the maximum size of the cached rows of one key. A larger record would evict many others.
 	maxKeyBytes = generationBytes / 16
-	// keyBytes is what a key takes besides its text.
+	// keyOverhead is the memory in bytes that a cached key uses in addition to the key string.
 	keyBytes = 64
-	// wholeKeys is how many sets or objects the writer reads as a whole at once.
+	// maxFullLoads is the maximum number of sets or prefs records that the writer loads completely in one query.
 	wholeKeys = 16
 )
 
-// Table caches the rows of one class. It has all rows of a key or none, and knows which keys
-// have no rows. K names a row: a key, or a member of one.
+// Table caches the rows of one class. It holds either all rows of a key or none, and also knows which keys have no
+// rows. K identifies a row: it is a key or a state.Member.
 //
-// It has two generations: when the young one is full, it replaces the old one.
+// Eviction approximates LRU with two generations: when the young generation is full, it replaces the old one.
 type Table[K comparable, R any] struct {
 	cache  *Cache
-	cells  func(*state.Rows) map[K]*state.Cell[R] // of the class
+	cells  func(*state.Rows) map[K]*state.Cell[R] // selects this class's cells from a transaction's rows
 	member func(K) state.Member
 	values Values[R]
-	single bool // a key has one row
+	single bool // true if each key has only one row
 
 	young, old map[string]object[R]
-	bytes      int // of young
+	bytes      int // the size of the young generation
 	keys       keySet
 	leases     leases
 }
 
-// Single adds a table of a class that has one row for each key.
+// NewKeyTable adds a table to c for a class that has one row per key.
 func Single[R any](c *Cache, cells func(*state.Rows) map[string]*state.Cell[R], values Values[R]) *Table[string, R] {
 	byKey := func(key string) state.Member { return state.Member{Key: key} }
 	t := &Table[string, R]{cache: c, cells: cells, member: byKey, values: values, single: true}
@@ -44,7 +44,7 @@ func Single[R any](c *Cache, cells func(*state.Rows) map[string]*state.Cell[R], 
 	return t
 }
 
-// Members adds a table of a class that has a row for each member of a key.
+// NewMemberTable adds a table to c for a class that has one row per tag or field.
 func Members[R any](c *Cache, cells func(*state.Rows) map[state.Member]*state.Cell[R], values Values[R]) *Table[state.Member, R] {
 	whole := func(m state.Member) state.Member { return m }
 	t := &Table[state.Member, R]{cache: c, cells: cells, member: whole, values: values}
@@ -58,16 +58,16 @@ func (t *Table[K, R]) clear() {
 	t.leases.clear()
 }
 
-// Missing are cells whose rows are not cached.
+// Missing lists the cache misses of a call of Fill.
 type Missing[R any] struct {
-	Keys, Names []string // of each row
-	Whole       []string // some of Keys, of which all rows should be read
+	Keys, Names []string // the key and the member name of each missing row
+	Whole       []string // the subset of Keys whose rows should all be loaded and cached
 
 	cells []*state.Cell[R]
 }
 
-// Fill sets the cells whose rows are cached, and returns the others. Only the writer calls it,
-// between commits.
+// Fill sets the cells whose rows are cached, and returns the cache misses. Only the writer may call it, between
+// commits.
 func (t *Table[K, R]) Fill(cells map[K]*state.Cell[R]) (missing Missing[R]) {
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
@@ -96,7 +96,7 @@ func (t *Table[K, R]) Fill(cells map[K]*state.Cell[R]) (missing Missing[R]) {
 	return missing
 }
 
-// Names returns the names of all rows of a key in order, and true if they are cached. Only the writer calls it.
+// Names returns the sorted names of all rows of key, and reports whether they are cached. Only the writer may call it.
 func (t *Table[K, R]) Names(key string) (names []string, known bool) {
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
@@ -107,7 +107,7 @@ func (t *Table[K, R]) Names(key string) (names []string, known bool) {
 	return names, known && !o.large
 }
 
-// FillMissing sets the missing cells from rows of the database, and caches the whole keys.
+// FillMissing sets the missing cells from the database rows in found, and caches the keys in missing.FullLoads.
 func (t *Table[K, R]) FillMissing(missing Missing[R], found Rows[R]) {
 	for i, cell := range missing.cells {
 		row := object[R]{rows: found[missing.Keys[i]]}.get(missing.Names[i])
@@ -140,8 +140,8 @@ func (t *Table[K, R]) update(rows *state.Rows, _ crdt.Vector) {
 	}
 }
 
-// Read calls see with each row of key, in the order of their names, and returns true if they are
-// cached. see must not change them.
+// Read calls visit for each row of key in name order, and reports whether the key is cached. visit must not modify the
+// rows.
 func (t *Table[K, R]) Read(key string, see func(name string, row R)) bool {
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
@@ -158,8 +158,8 @@ func (t *Table[K, R]) Read(key string, see func(name string, row R)) bool {
 	return true
 }
 
-// Load returns what query reads from the database, all rows of keys, and caches it. query must
-// return no commit that is not in the cache yet.
+// Load calls query, which must read all rows of keys from the database, and caches and returns the result. query must
+// not observe a commit that has not yet been passed to Cache.Update.
 func (t *Table[K, R]) Load(keys []string, query func() (Rows[R], error)) (Rows[R], error) {
 	lease := t.lease(keys)
 	found, err := query()
@@ -186,7 +186,8 @@ func (t *Table[K, R]) release(id uint64, keys []string, found Rows[R], err error
 	}
 }
 
-// get returns what is known of key. What is used moves to the young generation.
+// get returns the cached rows of key, and promotes them to the young generation. known is also true if the key
+// certainly has no rows.
 func (t *Table[K, R]) get(key string) (o object[R], known bool) {
 	if o, known = t.young[key]; !known {
 		if o, known = t.old[key]; known {

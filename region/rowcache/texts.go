@@ -6,34 +6,37 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// textBytes bounds one generation of documents. They are larger than rows, and slow to read again.
+// textGenerationBytes is the maximum size of one cache generation of texts. It exceeds generationBytes because
+// documents are large and slow to reload.
 const textBytes = 32 << 20
 
-// Texts caches documents for the writer and, for readers, their texts as they were committed.
+// Texts caches the mutable document of each text for the writer, and its last committed string for readers.
 type Texts struct {
 	cache      *Cache
 	young, old map[string]cachedText
-	bytes      int // of young
+	bytes      int // the size of the young generation
 	leases     leases
 }
 
 type cachedText struct {
-	doc   *text.Document
-	edits uint64 // of doc when it was committed, as all that follows: only the writer may look at doc
+	doc *text.Document
+	// The following fields describe doc as of its last commit. Readers use them, because only the writer may access
+	// doc.
+	edits uint64
 	size  int
 	value string
-	at    crdt.Vector // what the region had applied then
+	at    crdt.Vector // the region's applied vector at that commit
 }
 
-// NewTexts adds the table of texts.
+// NewTexts adds the table for texts to c.
 func NewTexts(c *Cache) *Texts {
 	t := &Texts{cache: c}
 	c.add(t)
 	return t
 }
 
-// Document returns the document of a text; nil if it is not cached. One that has changed since its commit is of a commit
-// that failed.
+// Document returns the cached document of the text key, or nil. It also returns nil if the document was modified after
+// its last commit, because those changes belong to a failed transaction.
 func (t *Texts) Document(key string) *text.Document {
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
@@ -43,7 +46,7 @@ func (t *Texts) Document(key string) *text.Document {
 	return nil
 }
 
-// Read returns a text and a vector that names what it shows, and true if it is cached.
+// Read returns the committed text of key and its version vector, and reports whether the text is cached.
 func (t *Texts) Read(key string) (value string, at crdt.Vector, ok bool) {
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
@@ -54,8 +57,8 @@ func (t *Texts) Read(key string) (value string, at crdt.Vector, ok bool) {
 	return c.value, c.at, known
 }
 
-// Missing returns which texts are not cached, and about how many bytes the others take. None is missing while the cache is not
-// shared, as it may take none of them.
+// Missing returns the approximate size in bytes of the cached texts among keys, and the keys that are not cached. It
+// returns no keys while readers are disabled, because loaded texts could not be cached then.
 func (t *Texts) Missing(keys []string) (size int, missing []string) {
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
@@ -76,8 +79,8 @@ func (t *Texts) missing(keys []string) (size int, missing []string) {
 	return size, missing
 }
 
-// Load caches the documents that query reads from the database, of those texts that are not cached. query must return no
-// commit that is not in the cache yet. It returns about how many bytes all of them take.
+// Load calls query for the keys that are not cached, and caches the returned documents. It returns the approximate size
+// in bytes of all texts in keys. query must not observe a commit that has not yet been passed to Cache.Update.
 func (t *Texts) Load(keys []string, query func(missing []string) (map[string]*text.Document, crdt.Vector, error)) (size int, err error) {
 	t.cache.mu.Lock()
 	size, missing := t.missing(keys)
@@ -117,7 +120,7 @@ func (t *Texts) update(rows *state.Rows, at crdt.Vector) {
 	}
 }
 
-// get returns what is known of key. What is used moves to the young generation.
+// get returns the cached text of key, and promotes it to the young generation.
 func (t *Texts) get(key string) (c cachedText, known bool) {
 	if c, known = t.young[key]; !known {
 		if c, known = t.old[key]; known {

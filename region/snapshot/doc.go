@@ -8,14 +8,15 @@
 //	entry   one payload that the donor stores and has not applied; any number
 //	end     how many rows and entries there were; the last frame, and nothing follows
 //
-// Numbers in a body are varints, strings follow their length, and an origin is its
-// index among the logs of the header, in order. row.go has the layout of a row of each class.
+// Numbers in a body are varints, and strings are length-prefixed. An origin is encoded as its index in the sorted list
+// of the header's logs. row.go documents the row layout of each class.
 //
 // # Guarantees
 //
-// The checksum of a frame is chained from the frame before, as that of an entry is. Who reads Rows and
-// then Waiting without an error has all that was written: a stream that ends early, is damaged, was put
-// together from two or has more data after its end is an error. Rows come in the order of state.Row.
+// Each frame's checksum is chained from the previous frame. A caller that reads Rows and then UnappliedEntries without
+// an error has therefore received the complete snapshot: a stream that is truncated, corrupt, spliced from two
+// snapshots or followed by more data yields an error. Rows are sorted by state.Row.Compare.
 //
-// Either side holds one frame in memory, of at most 2 MiB. A row or an entry must fit in one.
+// The writer and the reader each hold one frame of at most 2 MiB in memory. Each row and each entry must fit into one
+// frame.
 package snapshot

@@ -12,16 +12,17 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// magic begins a snapshot. Its format follows: requests do not say which ones the receiver reads, so it is the oldest possible.
+// magic is the start of every snapshot, and is followed by the format version. The sender uses the oldest possible
+// version, because a request does not state which versions the receiver reads.
 const magic = "pangea snapshot"
 
-// Errors of a Reader. A stream that ends early is io.ErrUnexpectedEOF.
+// Errors of a Reader. A truncated stream yields io.ErrUnexpectedEOF.
 var (
 	ErrDamaged = errors.New("snapshot is damaged")
 	ErrNewer   = errors.New("snapshot has a newer format: upgrade this region")
 )
 
-// kind says what a frame holds.
+// frameKind is the type of a frame's content.
 type kind byte
 
 const (
@@ -32,26 +33,26 @@ const (
 )
 
 const (
-	// maxFrame bounds what a damaged length can ask for. Rows and entries are much smaller.
+	// maxFrameBytes limits the allocation that a corrupt length can cause. Rows and entries are much smaller.
 	maxFrame = 4 * region.MaxEntry
-	prefix   = 5 // length and kind
+	prefix   = 5 // 4 bytes of length and 1 byte of kind
 )
 
-// frameWriter writes each frame with one Write.
+// frameWriter writes checksummed frames, each with a single call of Write.
 type frameWriter struct {
 	w   io.Writer
-	sum region.Checksum // of the last frame
+	sum region.Checksum // the checksum of the previous frame
 	out []byte
 }
 
-// newFrameWriter begins the stream. What comes before the first frame leaves with it.
+// newFrameWriter starts a stream. The magic string and the version are buffered, and written with the first frame.
 func newFrameWriter(w io.Writer, version format.Version) *frameWriter {
 	return &frameWriter{w: w, out: append([]byte(magic), byte(version))}
 }
 
 func (s *frameWriter) send(k kind, body []byte) error {
 	if len(body) > maxFrame {
-		return fmt.Errorf("a frame of %d bytes: the most is %d", len(body), maxFrame)
+		return fmt.Errorf("a frame of %d bytes: the limit is %d", len(body), maxFrame)
 	}
 	s.out = binary.BigEndian.AppendUint32(s.out, uint32(len(body)))
 	begin := len(s.out)
@@ -66,12 +67,12 @@ func (s *frameWriter) send(k kind, body []byte) error {
 // frameReader reads one frame at a time.
 type frameReader struct {
 	r       *bufio.Reader
-	sum     region.Checksum // of the last frame
+	sum     region.Checksum // the checksum of the last frame read
 	buf     []byte
-	bytes   atomic.Int64 // read so far
+	bytes   atomic.Int64 // the number of bytes read so far
 	version format.Version
 
-	// The last frame. The body is valid until the next.
+	// kind and body describe the last frame read. body is valid until the next frame is read.
 	kind kind
 	body []byte
 }
@@ -128,7 +129,7 @@ func (s *frameReader) fill(b []byte) error {
 	return nil
 }
 
-// atEnd returns an error unless the stream is over.
+// expectEOF returns an error unless the stream has ended.
 func (s *frameReader) atEnd() error {
 	switch _, err := s.r.ReadByte(); err {
 	case io.EOF:

@@ -16,8 +16,8 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// Reader reads a snapshot from a stream: first all of Rows, then all of Waiting, each once. Only
-// Progress may be called concurrently.
+// Reader decodes a snapshot from a stream. The caller must consume all of Rows and then all of UnappliedEntries, once
+// each. Only Progress may be called concurrently.
 type Reader struct {
 	Header region.SnapshotHeader
 
@@ -27,7 +27,7 @@ type Reader struct {
 	entries uint64
 }
 
-// NewReader reads the header.
+// NewReader reads and validates the snapshot's header from r.
 func NewReader(r io.Reader) (*Reader, error) {
 	s := &Reader{frames: frameReader{r: bufio.NewReaderSize(r, chunk)}}
 	if err := s.frames.open(); err != nil {
@@ -51,13 +51,13 @@ func NewReader(r io.Reader) (*Reader, error) {
 	return s, nil
 }
 
-// Progress is how many rows and bytes have been read.
+// Progress returns the number of rows and bytes read so far.
 func (s *Reader) Progress() (rows, bytes int64) { return s.rows.Load(), s.frames.bytes.Load() }
 
-// Rows yields the donor's rows in the order of state.Row. It ends with the first error.
+// Rows yields the snapshot's rows in the order of state.Row.Compare. It stops at the first error.
 func (s *Reader) Rows() iter.Seq2[state.Row, error] { return checked(whole(s.sent())) }
 
-// sent yields the rows as they were sent.
+// rawRows yields the rows as they appear in the stream, where a long text is split into several rows.
 func (s *Reader) sent() iter.Seq2[state.Row, error] {
 	return func(yield func(state.Row, error) bool) {
 		if s.frames.kind != headFrame {
@@ -77,7 +77,7 @@ func (s *Reader) sent() iter.Seq2[state.Row, error] {
 	}
 }
 
-// frameRows yields the rows of one frame, and returns false if no more are wanted.
+// yieldFrameRows yields the rows of the current frame. It returns false after an error, or if yield has returned false.
 func (s *Reader) frameRows(last *state.Row, yield func(state.Row, error) bool) bool {
 	d := decoder{Reader: wire.NewReader(string(s.frames.body)), table: s.table, format: s.frames.version}
 	for !d.Done() {
@@ -99,8 +99,8 @@ func (s *Reader) frameRows(last *state.Row, yield func(state.Row, error) bool) b
 	return true
 }
 
-// Waiting yields the entries that the donor had stored and not applied, those of each log in order. It
-// ends with the first error; without one, the snapshot was complete.
+// UnappliedEntries yields the entries that the donor had stored but not applied, in order within each log. It stops at
+// the first error. If it yields no error, the snapshot was complete.
 func (s *Reader) Waiting() iter.Seq2[*region.Entry, error] {
 	return func(yield func(*region.Entry, error) bool) {
 		stored := s.Header.Vector()
@@ -120,7 +120,8 @@ func (s *Reader) Waiting() iter.Seq2[*region.Entry, error] {
 	}
 }
 
-// entry decodes the last frame, which must be the next of its log after stored.
+// decodeEntry decodes the current frame as an entry, which must directly follow its log's position in stored, and
+// advances stored.
 func (s *Reader) entry(stored crdt.Vector) (*region.Entry, error) {
 	e, err := region.Decode(bytes.Clone(s.frames.body))
 	if err != nil {
@@ -134,7 +135,7 @@ func (s *Reader) entry(stored crdt.Vector) (*region.Entry, error) {
 	return e, nil
 }
 
-// finish checks that the last frame is the end, and that all is there.
+// checkComplete verifies that the current frame is the end frame, and that all rows and entries were received.
 func (s *Reader) finish(stored crdt.Vector) error {
 	counts := wire.NewReader(string(s.frames.body))
 	sent, entries := counts.Uint(), counts.Uint()

@@ -11,33 +11,34 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// encoder appends rows to the body of a frame. A row is
+// encoder appends rows to the body of a frame. A row is encoded as
 //
-//	class · key, empty if it is the one of the row before in the frame ·
+//	class · key, empty if it equals the key of the previous row in the frame ·
 //	profile, handle   register
 //	counter           number of shares, then origin, P and N of each
 //	tags              tag · number of dots, then origin, ordinal and seq of each
 //	prefs             field · register
-//	text              number of runs, then letter, place, text, seq, removed, after and seen of each
+//	text              number of runs, then character ID, place, text, seq, removed, after and seen of each
 //	stock             its totals as text, from version 6 on
 //	erasure           its state as JSON, from version 5 on
 //
-// From version 3 on, a share has also P and N that are taken, its first entry, and the vector of its end; and a part of a life is
+// From version 3 on, a share also has its deleted P and N, its first entry, and the vector of the entries that deleted
+// it. A part of a state.Life is encoded as
 //
 //	class + 128 · key · its name · register
 //
-// A register is stamp · origin · seq · ordinal · 1 if null, or 0 and the value. A text may be several rows, and makes the
-// stream one of version 2. Its letters are a number and, unless that is 0, an origin; its vectors 0, or 1 · number of logs ·
-// origin and seq of each.
+// A register is stamp · origin · seq · ordinal · 1 if null, or 0 and the value. A text may span several rows, and
+// requires version 2. A character ID is a number followed by an origin, which is omitted if the number is 0. A vector
+// is 0 if nil, or 1 · number of logs · origin and seq of each.
 type encoder struct {
-	index  map[crdt.Origin]uint64 // in the header
+	index  map[crdt.Origin]uint64 // each origin's index among the header's logs
 	body   []byte
-	last   string // key of the row before in the body
+	last   string // the key of the previous row in body
 	err    error
 	format format.Version
 }
 
-// ofLife marks the class of a part of a life.
+// lifecycleFlag is added to the class byte of a row that holds a part of a state.Life.
 const ofLife = 128
 
 func newEncoder(table []crdt.Origin, version format.Version) *encoder {
@@ -48,7 +49,7 @@ func newEncoder(table []crdt.Origin, version format.Version) *encoder {
 	return e
 }
 
-// add appends a row. An error means that no region can have such a row (I7).
+// add appends row to the body. An error means that the row is invalid, so that no region should have stored it (I7).
 func (e *encoder) add(row *state.Row) error {
 	if e.body = append(e.body, byte(row.Class)); row.Part != "" {
 		e.body[len(e.body)-1] += ofLife
@@ -148,7 +149,7 @@ func (e *encoder) string(s string) { e.body = wire.AppendString(e.body, s) }
 type decoder struct {
 	wire.Reader
 	table  []crdt.Origin
-	last   string // key of the row before in the body
+	last   string // the key of the previous row in the frame
 	format format.Version
 }
 

@@ -13,12 +13,12 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// partRuns is how many runs of a text are sent as one row: a text may be larger than a frame.
+// maxRunsPerRow is the number of text runs sent in one row. Texts are split because a text can be larger than a frame.
 const partRuns = 100
 
 func isText(row state.Row) bool { return row.Class == region.Text && row.Part == "" }
 
-// parts yields the rows that are sent for one.
+// splitText yields a text as rows of at most maxRunsPerRow runs. It yields any other row unchanged.
 func parts(row state.Row) iter.Seq[state.Row] {
 	return func(yield func(state.Row) bool) {
 		if !isText(row) {
@@ -33,7 +33,7 @@ func parts(row state.Row) iter.Seq[state.Row] {
 	}
 }
 
-// whole puts texts together again.
+// reassembleTexts joins the rows that splitText produced into one row per text.
 func whole(rows iter.Seq2[state.Row, error]) iter.Seq2[state.Row, error] {
 	return func(yield func(state.Row, error) bool) {
 		var text state.Row
@@ -60,7 +60,8 @@ func whole(rows iter.Seq2[state.Row, error]) iter.Seq2[state.Row, error] {
 	}
 }
 
-// checked ends with an error at a text that is none: the region would store it, and fail whenever it reads it.
+// validateTexts stops with an error at the first invalid text. The region would otherwise store the text, and then fail
+// on every read of it.
 func checked(rows iter.Seq2[state.Row, error]) iter.Seq2[state.Row, error] {
 	return func(yield func(state.Row, error) bool) {
 		for row, err := range rows {
@@ -88,7 +89,7 @@ func (e *encoder) runs(runs []text.Run) {
 	}
 }
 
-// letter appends a number and its log. The start of a text has the number 0 and no log.
+// charID appends a character's number and log. The start of a text has the number 0 and no log.
 func (e *encoder) letter(id text.ID) {
 	e.uint(id.N)
 	if id.N > 0 {
@@ -96,14 +97,14 @@ func (e *encoder) letter(id text.ID) {
 	}
 }
 
-// vector appends 0 if v is nil, and otherwise 1, how many logs it has, and these.
+// vector appends 0 if v is nil. Otherwise it appends 1, the number of logs, and the origin and seq of each log.
 func (e *encoder) vector(v crdt.Vector) {
 	if v == nil {
 		e.body = append(e.body, 0)
 		return
 	}
 	v = maps.Clone(v)
-	maps.DeleteFunc(v, func(o crdt.Origin, seq uint64) bool { _, known := e.index[o]; return seq == 0 || !known }) // it is permanently lost
+	maps.DeleteFunc(v, func(o crdt.Origin, seq uint64) bool { _, known := e.index[o]; return seq == 0 || !known }) // a log that the header lacks is permanently lost
 	e.body = append(e.body, 1)
 	e.uint(uint64(len(v)))
 	for o, seq := range v {

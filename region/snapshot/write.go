@@ -12,12 +12,11 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// chunk is how many bytes of rows make a frame.
+// targetFrameBytes is the size at which a frame of rows is flushed.
 const chunk = 64 << 10
 
-// Write sends a snapshot to w, each frame with one Write. Rows must come in the order of
-// state.Row, and the header must have the logs of all their origins. After an error, or one of the
-// iterators, a Reader rejects what was sent.
+// Write encodes a snapshot to w, with one call of w.Write per frame. rows must be sorted by state.Row.Compare, and h
+// must list every log that the rows refer to. If writing or either iterator fails, a Reader rejects the partial output.
 func Write(w io.Writer, h region.SnapshotHeader, rows iter.Seq2[state.Row, error], waiting iter.Seq2[region.Record, error]) error {
 	h.Texts = h.Format > format.Initial
 	about, err := json.Marshal(h)
@@ -48,7 +47,7 @@ func writeRows(out *frameWriter, e *encoder, from iter.Seq2[state.Row, error]) (
 		if err != nil {
 			return n, err
 		}
-		if row.Part != "" && e.format < format.Deletion { // a shadow: there was no deletion yet
+		if row.Part != "" && e.format < format.Deletion { // older formats cannot encode lifecycle rows; before any deletion these are only shadows
 			continue
 		}
 		for part := range parts(row) {

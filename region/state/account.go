@@ -5,21 +5,22 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Tally counts events of one log and class by how they ended (I9). All others are live: stored in a row.
+// Tally counts the events of one log and class by their outcome (I9). Committed events that are in no other count are
+// live, that is, still stored in a row.
 type Tally struct {
-	Committed  int64 // all of them
-	Merged     int64 // in rows that name no event: counters, tag removals, texts
+	Committed  int64 // all events, whatever their outcome
+	Merged     int64 // events that no row refers to individually: counter updates, tag removals, text edits
 	Superseded int64
 	Concurrent int64
 	ClockSkew  int64
 	Removed    int64
-	Lost       int64 // withheld from other regions, and gone with the database
+	Lost       int64 // events on pinned keys that were lost with the region's database
 }
 
-// End counts n events that ended with verdict v.
+// Add counts n more events that were dropped with verdict v.
 func (t *Tally) End(v crdt.Verdict, n int64) { *t.sum(v) += n }
 
-// Ended is the number of events that ended with verdict v.
+// Count returns the number of events that were dropped with verdict v.
 func (t *Tally) Ended(v crdt.Verdict) int64 { return *t.sum(v) }
 
 func (t *Tally) sum(v crdt.Verdict) *int64 {
@@ -35,22 +36,24 @@ func (t *Tally) sum(v crdt.Verdict) *int64 {
 	}
 }
 
-// Account is what a cycle adds to the ledger. Each region counts the events of its own logs only.
+// LedgerDelta holds the counts and conflicts that one transaction adds to the ledger. Each region counts only the
+// events of its own logs, so every event is counted exactly once (I9).
 type Account struct {
 	Tallies   map[Book]*Tally
 	Conflicts []Conflict
-	// DropConflicts deletes all that are listed, these too: the database has missed an erasure.
+	// DropConflicts makes the commit delete all recorded conflicts, including those in Conflicts. It is set if the
+	// database has missed an erasure, and can no longer determine which conflicts contain erased data.
 	DropConflicts bool
 }
 
-// Book names a row of the ledger.
+// LedgerKey identifies a row of the ledger.
 type Book struct {
 	Origin crdt.Origin
 	Class  region.Class
 }
 
-// Conflict is a write of this region that lost to a concurrent one or, by clock skew, to one that it had
-// seen.
+// Conflict is a write of this region that lost to a concurrent write or, through clock skew, to a causally earlier
+// write.
 type Conflict struct {
 	Class region.Class
 	Member

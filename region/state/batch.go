@@ -11,13 +11,16 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// MaxEvents bounds the events of an entry, in bytes. With its header the entry stays within region.MaxEntry.
+// MaxEventBytes is the maximum encoded size of the events in one entry. The remainder of region.MaxEntry is reserved
+// for the header.
 const MaxEvents = region.MaxEntry - 8<<10
 
-// ErrTorn says that a batch has passed on a copy of its rows, and failed on them. That is a defect, and the plan must not be committed.
+// ErrPartialBatch reports that an atomic batch passed its dry run but then failed on the real rows. This indicates a
+// bug. The rows hold part of the batch, so the plan must not be committed.
 var ErrTorn = errors.New("a part of an atomic batch was applied")
 
-// atomic plans all lines of a batch, or none. A line may be refused after others have changed rows, so they are tried on a copy first.
+// planAtomic plans all writes of the batch w, or none. A write can be rejected after earlier writes have changed rows,
+// and a Plan cannot undo changes, so the batch first runs on a copy of the rows.
 func (p *Plan) atomic(w *region.Write) (region.Result, error) {
 	if err := p.checkReserved(w); err != nil {
 		return region.Result{}, err
@@ -36,7 +39,7 @@ func (p *Plan) atomic(w *region.Write) (region.Result, error) {
 	return result, nil
 }
 
-// lines plans one line after the other, until one is refused.
+// planLines plans the writes of the batch w in order, and stops at the first error.
 func (p *Plan) lines(w *region.Write) (region.Result, error) {
 	p.inBatch = true
 	defer func() { p.inBatch = false }()
@@ -54,7 +57,7 @@ func (p *Plan) lines(w *region.Write) (region.Result, error) {
 	return all, nil
 }
 
-// trial returns a plan that goes on from p, on copies of the rows that a batch needs.
+// newDryRun returns a plan that continues from the current state of p, on copies of the rows that the batch w needs.
 func (p *Plan) trial(w *region.Write) *Plan {
 	rows := NewRows()
 	rows.Basis, rows.searched = p.Rows.Basis, p.Rows.searched
@@ -72,7 +75,8 @@ func (p *Plan) trial(w *region.Write) *Plan {
 	return &trial
 }
 
-// borrowTexts has a trial read the texts of other rows. To copy a long text takes long, so it copies only those that it has to change.
+// borrowTexts gives a dry run access to the texts in from. Copying a long text is slow, so only the texts in changed
+// are copied. The others are shared, and must not be modified.
 func (c *Cycle) borrowTexts(from *Rows, changed map[string]bool) {
 	c.borrowed = map[string]bool{}
 	for key := range c.Rows.Text {
@@ -82,7 +86,8 @@ func (c *Cycle) borrowTexts(from *Rows, changed map[string]bool) {
 	}
 }
 
-// wantListed adds to rows the tags and fields that it wants and cannot name, as far as the cycle has them.
+// addLoadedMembers adds to rows the tags and fields that this transaction has loaded for the records whose members rows
+// needs to list. It takes the place of Rows.ResolveMembers in a dry run, which cannot query the database.
 func (c *Cycle) wantListed(rows *Rows) {
 	refs := slices.AppendSeq(slices.Collect(maps.Keys(rows.unlisted)), maps.Keys(rows.dropping))
 	for key := range rows.clearing {
@@ -98,7 +103,8 @@ func (c *Cycle) wantListed(rows *Rows) {
 	}
 }
 
-// copy fills the rows of all classes but texts from others, so that a change of r leaves those as they are.
+// copyFrom fills the read set of r with copies of the rows in from, so that changes to r do not affect from. Texts are
+// not copied.
 func (r *Rows) copy(from *Rows) {
 	same := func(r crdt.Register) crdt.Register { return r }
 	copyCells(r.Profile, from.Profile, same)

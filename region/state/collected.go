@@ -7,18 +7,19 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// CollectedTexts remembers where the deletions of texts were whose tombstones are collected, so that an edit of a version from before
-// such a deletion is still refused. It stores no keys, and its size is bounded: texts share 65,536 vectors by a hash of their key. It
-// may therefore refuse an edit of an empty text that was never deleted, after which the client reads the text again.
+// CollectedTexts remembers the log positions of text deletions whose tombstones were garbage-collected, so that an edit
+// based on a version from before such a deletion is still rejected. To bound its size it stores no keys, and hashes
+// them into 65,536 shared vectors. A collision can reject an edit of an empty text that was never deleted; the client
+// then reads the text again.
 type CollectedTexts struct {
-	// Unknown covers the deletions that may have been collected before this value was made.
+	// Baseline covers all deletions whose tombstones may have been collected before this CollectedTexts was created.
 	Unknown crdt.Vector
 	buckets map[uint16]crdt.Vector
 }
 
 func bucketOf(key string) uint16 { return uint16(crc32.ChecksumIEEE([]byte(key))) }
 
-// Add records the tombstones of texts that a cycle has collected.
+// Add records the text tombstones that a transaction has removed from rows.
 func (c *CollectedTexts) Add(rows *Rows) {
 	for key, cell := range rows.Lives[region.Text] {
 		if len(cell.Was.Begun) == 0 || len(cell.Now.Begun) > 0 {
@@ -33,7 +34,8 @@ func (c *CollectedTexts) Add(rows *Rows) {
 	}
 }
 
-// MayLack reports whether a version of a text may lack a deletion whose tombstone is collected. c may be nil.
+// MayLack reports whether the version seen of the text key may predate a deletion whose tombstone was collected. c may
+// be nil.
 func (c *CollectedTexts) MayLack(seen crdt.Vector, key string) bool {
 	return c != nil && !(seen.Covers(c.Unknown) && seen.Covers(c.buckets[bucketOf(key)]))
 }

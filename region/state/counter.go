@@ -39,7 +39,7 @@ func (counter) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector)
 func (counter) join(j *joint, ours, theirs *Row) {
 	we, they := j.behind()
 	now := crdt.JoinShares(sharesLeft(ours.Counter, we), sharesLeft(theirs.Counter, they), j.ours, j.theirs)
-	if !j.deletions { // no share has ended
+	if !j.deletions { // without deletions, shares only grow
 		now = ours.Counter.Union(theirs.Counter)
 	}
 	if !maps.EqualFunc(now, ours.Counter, crdt.Share.Equal) {
@@ -47,7 +47,8 @@ func (counter) join(j *joint, ours, theirs *Row) {
 	}
 }
 
-// sharesLeft returns the shares that stay if a counter has expired: those of unmet epochs, which a deletion takes only if it has seen them.
+// survivingShares returns shares unchanged unless expired is true. An expiry drops all shares except those of unsynced
+// epochs, which a deletion removes only as far as it has observed them.
 func sharesLeft(shares crdt.Shares, expired bool) crdt.Shares {
 	if expired {
 		shares = maps.Clone(shares)

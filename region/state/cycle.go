@@ -6,24 +6,26 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Cycle applies events to rows. One serves one transaction.
+// Tx applies events to the in-memory rows of one database transaction, and accumulates the matching ledger changes. The
+// store must commit Rows and Ledger together, so that the ledger always agrees with the rows (I9).
 type Cycle struct {
 	Rows    *Rows
 	Account Account
 
-	// Pins are the keys that stay in this region. Others get no event of them, and change none (I11).
+	// Pins selects the keys that are pinned to this region. Events on these keys are never replicated, and events from
+	// other regions never change them (I11).
 	Pins region.Pins
 
-	self string      // the region whose events the account has
-	log  crdt.Origin // that a Plan appends to
+	self string      // the name of this region; Ledger counts only its events
+	log  crdt.Origin // the log to which a Plan appends; zero if the transaction has no Plan
 
-	members  map[region.Ref][]string // the names in Rows.Tags and Rows.Prefs, sorted; nil until they are needed
-	borrowed map[string]bool         // texts of another cycle, which this one must not change
-	dropped  int                     // rows of deleted texts
-	listed   map[entryOfKey]int      // indices of Account.Conflicts
+	members  map[region.Ref][]string // each record's sorted member names in Rows.Tags and Rows.Prefs; built lazily
+	borrowed map[string]bool         // texts shared with another transaction, which must not be modified
+	dropped  int                     // the number of rows of deleted texts dropped so far
+	listed   map[entryOfKey]int      // the index in Ledger.Conflicts that collects an entry's lost prefs fields
 }
 
-// NewCycle works on rows for the region of that name.
+// NewTx returns a transaction on rows for the region named self.
 func NewCycle(self string, rows *Rows) *Cycle {
 	return &Cycle{Rows: rows, Account: Account{Tallies: map[Book]*Tally{}}, self: self}
 }
@@ -35,13 +37,13 @@ func (c *Cycle) ApplyEntry(e *region.Entry) {
 	}
 }
 
-// apply merges one event into its row. at has everything but the stamp, which is in the event. An event
-// of this region counts as committed, even if it is of a former log and comes back from a peer: a
-// database restored from before that event lacks its counts too (I9).
+// apply merges one event into its row, and counts it in the ledger. at identifies the event, except for the stamp,
+// which is taken from ev. An event of this region counts as committed even if it belongs to a previous log and is
+// received from a peer, because a database that was restored from before the event lacks its ledger counts too (I9).
 func (c *Cycle) apply(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	class, own := ev.Class(), at.Origin.Region == c.self
 	if !own && c.Pins.Keep(class, ev.Key) {
-		return // a region that has, or had, another topology.yaml began a record of its own
+		return // the key is pinned here, but a region with a different topology.yaml wrote it
 	}
 	at.Stamp = ev.Stamp
 	named := c.change(ev, at, deps)
@@ -51,14 +53,15 @@ func (c *Cycle) apply(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	tally := c.Account.tally(at.Origin, class)
 	tally.Committed++
 	switch {
-	case ev.Kind == region.Withheld: // it comes back to a database from before it, and nobody else has it
+	case ev.Kind == region.Withheld: // a restored database receives only the placeholder; no other region has the data
 		tally.Lost++
 	case !named:
 		tally.Merged++
 	}
 }
 
-// change is rules.apply for an event of any kind.
+// applyToRows dispatches ev by its kind. Like classRules.apply, it reports whether the ledger tracks the event
+// individually.
 func (c *Cycle) change(ev *region.Event, at crdt.Meta, deps crdt.Vector) (named bool) {
 	if version := ev.Format(); version >= format.Deletion {
 		c.Rows.Format = max(c.Rows.Format, version)
@@ -79,7 +82,8 @@ func (c *Cycle) change(ev *region.Event, at crdt.Meta, deps crdt.Vector) (named 
 	return false
 }
 
-// put merges the event of a register into a record with that life.
+// putRegister merges a last-writer-wins event into cell, and records the losing write. An event that does not belong to
+// the record's current generation loses to the deletion that began that generation, whatever its stamp.
 func (c *Cycle) put(life *Life, cell *Cell[crdt.Register], ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	arriving, m := crdt.Register{Meta: at, Value: ev.Value, Null: ev.Null}, Member{ev.Key, ev.Member}
 	if !life.Begun.Admits(at, deps) {
@@ -94,7 +98,8 @@ func (c *Cycle) put(life *Life, cell *Cell[crdt.Register], ev *region.Event, at 
 	}
 }
 
-// lose records a lost write, if it is this region's. What others may not have is only counted: consoles list conflicts elsewhere.
+// recordLoss adds a lost write to the ledger if this region wrote it. A loss on a pinned key is counted but not listed
+// as a conflict, because consoles in other regions display conflicts with their values (I11).
 func (c *Cycle) lose(class region.Class, m Member, loss crdt.Loss) {
 	if loss.Loser.Origin.Region != c.self {
 		return
@@ -108,7 +113,8 @@ func (c *Cycle) lose(class region.Class, m Member, loss crdt.Loss) {
 	}
 }
 
-// Collect records a write that a deletion has taken, or a tombstone that is deleted because every region has it.
+// RecordRemoval counts a write of this region as removed in the ledger. The write was either deleted, or is a tombstone
+// that is being garbage-collected.
 func (c *Cycle) Collect(class region.Class, tombstone crdt.Register) {
 	if tombstone.Origin.Region == c.self {
 		c.Account.tally(tombstone.Origin, class).End(crdt.Removed, 1)

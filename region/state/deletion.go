@@ -9,17 +9,20 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// records are the rules of a class whose records can be deleted.
+// deletionRules is implemented by the classes whose records can be deleted.
 type records interface {
-	// wantDeletion adds the rows that a deletion needs. Unless mayHide is set, it has to drop all rows of the record at once.
+	// addDeletionReads adds the rows that a deletion of key needs to the read set. Unless mayHide is set, the deletion
+	// must drop all rows of the record in one transaction.
 	wantDeletion(r *Rows, key string, mayHide bool)
-	// wantExistence adds the rows that tell whether the record exists.
+	// addExistenceReads adds the rows that checkExists needs to the read set.
 	wantExistence(r *Rows, key string)
-	// missing returns nil if a record exists as in region.Item, and otherwise region.ErrGone; a region.NotYet if that is not known.
+	// checkExists returns nil if the record exists, as defined by region.Item, and region.ErrGone if it does not. It
+	// returns a region.NotYet if the loaded rows are inconclusive.
 	missing(c *Cycle, key string) error
-	// describe adds to a deletion the shares that it takes, and calls spare with each stored write that it might spare.
+	// prepareDeletion completes the deletion event ev with the counter shares that it removes, and calls spare for each
+	// stored write that might survive the deletion.
 	describe(p *Plan, ev *region.Event, spare func(crdt.Register))
-	// delete applies a deletion.
+	// applyDeletion applies d to the record's rows and lifecycle.
 	delete(c *Cycle, d *deletion)
 }
 
@@ -30,14 +33,14 @@ func goneUnless(exists bool) error {
 	return region.ErrGone
 }
 
-// deletion is an event that deletes a record, while it is being applied.
+// deletion holds the working state while a RecordDelete event is applied.
 type deletion struct {
 	region.Ref
 	crdt.Deletion
-	generational bool // as in region.Event
+	generational bool // see region.Event.Generational
 	taken        crdt.Counter
-	life         *Life // of the record
-	ended        Life  // as it was before the deletion; set by begin
+	life         *Life // the record's lifecycle, modified in place
+	ended        Life  // the lifecycle before the deletion; set by beginGeneration
 }
 
 func (c *Cycle) delete(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
@@ -49,12 +52,14 @@ func (c *Cycle) delete(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	recordsOf(ev.Of).delete(c, d)
 }
 
-// endsGeneration reports whether d also takes the writes that it had not seen.
+// endsGeneration reports whether d removes concurrent writes too, rather than only the writes that it had observed.
 func (d *deletion) endsGeneration() bool {
 	return hasLives(d.Class) || d.Expired && d.generational
 }
 
-// begin makes d the start of the record's generation, unless a later deletion or the same one is. It reports whether the generation is new.
+// beginGeneration starts a new generation of the record if d outranks the stored deletion, and reports whether it did.
+// An equivalent deletion is merged into the stored one, and a lower-ranked one is ignored, so all regions reach the
+// same generation in any delivery order (I7).
 func (d *deletion) begin() bool {
 	present, next := d.life.generation(d.Class), crdt.Life{d.Deletion}
 	if next.Compare(*present) <= 0 {
@@ -66,7 +71,8 @@ func (d *deletion) begin() bool {
 	return true
 }
 
-// survivor returns what the new generation keeps of a field that had r.
+// survivor returns the write that field has in the new generation, given that it held r before. A write survives only
+// if the deletion spares it and had not observed it. Otherwise the result is empty.
 func (d *deletion) survivor(field string, r crdt.Register) crdt.Register {
 	if kept := d.ended.survivor(field, r, crdt.Life{d.Deletion}); !d.Saw(kept.Meta) {
 		return kept
@@ -74,8 +80,9 @@ func (d *deletion) survivor(field string, r crdt.Register) crdt.Register {
 	return crdt.Register{}
 }
 
-// late returns the stamp after which a region has written the record without knowing that it had expired. It returns 0 if the
-// record had not expired, or if that region had set the expiry.
+// lateWriteThreshold returns the stamp above which writes of the named region were made without knowing that the record
+// had expired. Such writes are reported as conflicts. It returns 0 if d is not an expiry deletion, or if that region
+// set the expiry itself.
 func (d *deletion) late(name string) crdt.Stamp {
 	if !d.Expired || d.ended.Expiry.Origin.Region == name {
 		return 0
@@ -83,7 +90,8 @@ func (d *deletion) late(name string) crdt.Stamp {
 	return crdt.StampAt(d.Start().Time().Add(time.Millisecond)) - 1
 }
 
-// clear applies a deletion that has begun a generation to a register.
+// clearRegister applies the deletion d, which has begun a new generation, to the register of one field, and updates the
+// ledger.
 func (c *Cycle) clear(d *deletion, field string, cell *Cell[crdt.Register]) {
 	was := cell.Now
 	if cell.Now = d.survivor(field, was); cell.Now == was {
@@ -92,12 +100,13 @@ func (c *Cycle) clear(d *deletion, field string, cell *Cell[crdt.Register]) {
 	if !was.Empty() {
 		c.drop(d.Class, Member{d.Key, field}, was, d.life.Begun, d.late(c.self))
 	}
-	if back := cell.Now.Origin; back.Region == c.self { // a shadow, which has its verdict already
+	if back := cell.Now.Origin; back.Region == c.self { // a revived shadow was already counted as lost, so it counts as a new event
 		c.Account.tally(back, d.Class).Committed++
 	}
 }
 
-// drop records a write that a deletion has taken. It is a conflict if the deletion had not seen it, or if its stamp is after late.
+// recordDeleted adds a write that the deletion by has removed to the ledger. The write is a conflict if the deletion
+// had not observed it, or if late is set and the write's stamp is above it.
 func (c *Cycle) drop(class region.Class, m Member, write crdt.Register, by crdt.Life, late crdt.Stamp) {
 	if len(by) == 0 || by.Saw(write.Meta) && (late == 0 || write.Stamp <= late) {
 		c.Collect(class, write)
@@ -106,7 +115,7 @@ func (c *Cycle) drop(class region.Class, m Member, write crdt.Register, by crdt.
 	}
 }
 
-// loseToDeletion records a write that a deletion has taken without having seen it.
+// loseToDeletion counts and lists a write of this region that lost to the concurrent deletion by.
 func (c *Cycle) loseToDeletion(class region.Class, m Member, write crdt.Register, by crdt.Meta) {
 	if write.Origin.Region == c.self {
 		c.Account.tally(write.Origin, class).End(crdt.Concurrent, 1)
@@ -114,16 +123,18 @@ func (c *Cycle) loseToDeletion(class region.Class, m Member, write crdt.Register
 	}
 }
 
-// entryOfKey names what one entry has written to one record.
+// entryAndKey identifies the writes of one log entry to one record.
 type entryOfKey struct {
 	key string
 	region.Position
 }
 
-// maxListed is the size from which the fields of an entry go on in another conflict, in bytes.
+// maxConflictBytes is the size at which a conflict stops collecting lost prefs fields. Further fields start a new
+// conflict.
 const maxListed = 64 << 10
 
-// listDeleted lists a write of this region that lost to a deletion. The fields that one entry has written to an object are one conflict.
+// addDeletionConflict lists a write of this region that lost to the deletion by. All fields that one entry wrote to a
+// prefs record are combined into one conflict.
 func (c *Cycle) listDeleted(class region.Class, m Member, write crdt.Register, by crdt.Meta) {
 	if c.Pins.Keep(class, m.Key) {
 		return
@@ -153,6 +164,6 @@ func jsonMember(name string, r crdt.Register) string {
 }
 
 func jsonString(s string) string {
-	quoted, _ := jsontext.AppendQuote(nil, s) // the error is invalid UTF-8, which it replaces
+	quoted, _ := jsontext.AppendQuote(nil, s) // the only error is invalid UTF-8, which AppendQuote replaces
 	return string(quoted)
 }

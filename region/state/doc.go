@@ -1,28 +1,37 @@
-// Package state merges writes into rows, without a database. The store reads Rows before a
-// cycle of the writer and writes them afterwards.
+// Package state applies writes and log entries to rows in memory. It does no I/O: the store loads the rows before each
+// transaction of the writer, and writes them back afterwards.
 //
-//	rows := NewRows()            rows.Want(write)         which rows to read
-//	   store fills rows
-//	plan := NewPlan(cycle, …)    plan.Do(write)           a local write becomes events, and rows
-//	cycle := NewCycle(us, rows)  cycle.ApplyEntry(entry)  a remote entry becomes rows
-//	   store writes rows and account in one transaction
+//	rows := NewRows()
+//	rows.AddWriteReads(write)   declare the read set, which the store then loads
+//	tx := NewTx(self, rows)
+//	tx.ApplyEntry(entry)        apply a remote entry to the rows
+//	NewPlan(tx, …).Do(write)    turn a local write into events, and apply them
+//	                            the store commits tx.Rows and tx.Ledger atomically
 //
-//	Join(us, ours, theirs, …)    merges a peer's whole state, when its logs are no longer kept
+//	Join(self, ours, theirs, …) merges a peer's snapshot, when the logs are no longer retained
 //
-// Each class has a file with its rules. What all share is the Life of a record: deletion.go and expiry.go apply its events,
-// joinlife.go joins it, forget.go drops its tombstones, and sweep.go drops the rows that a deletion has only hidden.
+// Each class implements classRules in its own file. Local and remote events are applied by the same code, so every region
+// treats a write identically (I7). Package crdt determines the result of each merge. erasure.go stores erasures, and rejects
+// writes to the keys that they match.
 //
-// erasure.go keeps the orders to erase, and refuses writes to their subjects.
+// # Deletion
 //
-// Local and remote events are applied by the same code, so every region treats a write in the same
-// way (I7). Package crdt decides each merge.
+// The deletable classes share the Lifecycle of a record. deletion.go and expiry.go apply its events, join_lifecycle.go merges
+// it with a snapshot, collect.go garbage-collects its tombstones, and sweep.go drops hidden rows. They use these terms:
+//
+//   - A generation consists of the writes to a record between two deletions.
+//   - An entry is stable once every region has applied it and no concurrent write can still arrive.
+//   - The stamp floor is an upper bound on the stamps of all tombstones that the region has collected.
+//   - A row is hidden if it is logically deleted but not yet dropped from the database.
+//   - An unsynced epoch is written by a region that may have been restored from a backup, and may have missed deletions. A
+//     deletion spares its later writes. If such a write loses a merge, it is kept as a shadow; see Lifecycle.Shadows.
 //
 // # Guarantees
 //
-// I7: a joined state is the one that the logs would have made.
+// I7: joining a snapshot produces the same state as applying the logs would.
 //
-// I11: the event of a key that stays in this region gets into the rows here, and a placeholder into the entry.
+// I11: an event on a pinned key changes the local rows, but the log entry contains only a placeholder.
 //
-// I9: only this package drops events, and it records why: each event of this region's logs gets one
-// verdict, in the transaction that drops it. Join documents an exception.
+// I9: only this package drops events, and it records why. Each event of this region's logs gets exactly one verdict, in the
+// transaction that drops it. Join documents an exception.
 package state

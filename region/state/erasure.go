@@ -8,10 +8,11 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// A region refuses an order while so many erasures, or so many of their prefixes and keys, are in the stage region.Deleting.
+// A region rejects new erasures while MaxActiveErasures erasures, or MaxActivePatterns prefixes and keys, are in the
+// stage region.Deleting.
 const MaxDeleting, MaxDeletingTerms = 10_000, 200_000
 
-// erasures are the rules of region.Erasures (I17).
+// erasureRules implements classRules for region.Erasures (I17).
 type erasures struct{}
 
 func (erasures) want(r *Rows, w *region.Write)       { r.wantErasure(w.Key) }
@@ -24,7 +25,8 @@ func (r *Rows) wantErasure(id string) {
 	want(r.Erasures, id)
 }
 
-// plan orders an erasure, or takes a step of one.
+// plan starts an erasure or records its progress. Progress is rejected if the erasure has already advanced, or if the
+// database no longer covers the version w.Seen at which the caller checked it.
 func (erasures) plan(p *Plan, w *region.Write) (region.Result, error) {
 	step, now := *w.Erasure, p.Rows.Erasures[w.Key].Now
 	switch {
@@ -56,8 +58,12 @@ func (erasures) join(j *joint, ours, theirs *Row) {
 	j.Rows.Erasures[ours.Key] = cell
 }
 
-// advance joins a step. That this region has finished a stage counts only if this database says so: an older copy has to finish
-// it again. If the subject is forgotten before, the copy cannot tell which of its conflicts have it, and drops all.
+// joinErasureStep merges step into the erasure in cell. A mark that this region has finished the stage counts only if
+// this database is writing it now. If the mark comes back from a peer, the database was restored, and must do the work
+// again.
+//
+// The subject is discarded when the stage Deleting ends. If this database has not finished that stage by then, it
+// cannot determine which conflicts contain erased data, so it drops all of them (I17).
 func (c *Cycle) advance(cell *Cell[*region.Erasure], step *region.Erasure) {
 	heard, was := *step, cell.Now
 	heard.Finished = slices.DeleteFunc(slices.Clone(step.Finished), func(log crdt.Origin) bool { return log.Region == c.self && log != c.log })
@@ -67,8 +73,8 @@ func (c *Cycle) advance(cell *Cell[*region.Erasure], step *region.Erasure) {
 	}
 }
 
-// checkErasures refuses a write to what is being erased. It also refuses one for an erasure that has ceased to delete: clients may
-// have written anew since.
+// checkErasures rejects a write to a key that is being erased. It also rejects a deletion on behalf of an erasure that
+// has left the stage Deleting, because clients may have written new data under the key since then.
 func (p *Plan) checkErasures(w *region.Write) error {
 	if w.Obeys != "" {
 		if !p.Rows.Erasures[w.Obeys].Now.In(region.Deleting) {
@@ -83,7 +89,8 @@ func (p *Plan) checkErasures(w *region.Write) error {
 	return nil
 }
 
-// Unlist drops the conflicts about what is being erased. The ledger still counts them.
+// DropErasedConflicts removes the conflicts on keys that are being erased, because conflicts contain values. The ledger
+// still counts them.
 func (a *Account) Unlist(erasing *region.Subjects) {
 	if erasing.Len() == 0 {
 		return
@@ -94,8 +101,9 @@ func (a *Account) Unlist(erasing *region.Subjects) {
 	})
 }
 
-// Claimants returns those of a conflict about a handle. One of releases or reservations may have none. Its name may be anybody's, and
-// so each erasure takes it.
+// Claimants returns the losing and the winning claimant of a conflict on a handle. Both can be empty in a conflict
+// between releases or reservations. The handle's name could then belong to any person, so every erasure removes such a
+// conflict.
 func (c Conflict) Claimants() (lost, won string) {
 	return region.HoldingOf(c.Loser).Claimant, region.HoldingOf(c.Winner).Claimant
 }

@@ -13,15 +13,18 @@ import (
 
 // This file enforces the four properties of expiry. They are cited by their numbers in docs/guarantees.md, and model_test.go checks them.
 
-// nearExpiry is a little more than a write takes to reach all regions. A region that has yet to hear that the expiry of an absent
-// record was replaced or removed makes an expiry deletion when it passes, which ends a record that was begun meanwhile. So an expiry
-// that is this near is not removed, and a write that begins a record makes that same deletion first.
+// nearExpiryWindow is slightly longer than a write takes to reach all regions. It guards against the following race. An
+// absent record's expiry is replaced or removed just before it passes. A region that has not yet received that change
+// writes an expiry deletion, which would delete a record created in the meantime. An expiry within this window is
+// therefore never removed, and a write that creates the record first writes the equivalent expiry deletion itself.
 const nearExpiry = 500 * time.Millisecond
 
-// maxDelay is for how long after an expiry a write that carries it is recognized as a delayed write to the expired record.
+// delayedWriteWindow is how long after an expiry a write that carries the same expiry is treated as a delayed write to
+// the expired record.
 const maxDelay = 2 * time.Second
 
-// setExpiry applies an event of the kind region.ExpirySet. It ignores an expiry of an earlier generation (property 1).
+// applyExpiry applies a region.ExpirySet event. It ignores an expiry that was set for an earlier generation of the
+// record, so that the expiry cannot delete the current generation (expiry property 1).
 func (c *Cycle) setExpiry(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	life := c.Rows.life(region.Ref{Class: ev.Of, Key: ev.Key})
 	if !life.generation(ev.Of).Admits(at, deps) {
@@ -34,13 +37,15 @@ func (c *Cycle) setExpiry(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	}
 }
 
-// admitsAdd reports whether a write to a counter or a set belongs to the record's generation (property 2). A write by a region that
-// may have been restored always does, because regions that have collected the tombstone could not refuse it.
+// admitsAdd reports whether a write to a counter or a set belongs to the record's current generation (expiry property
+// 2). A write from an unsynced epoch always does, because regions that have collected the tombstone could not reject
+// it, and all regions must agree.
 func (c *Cycle) admitsAdd(ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
 	return at.Origin.Unmet() || c.Rows.life(region.Ref{Class: ev.Class(), Key: ev.Key}).Expired.Admits(at, deps)
 }
 
-// writeRecord plans a write to a record that may have expired, with its condition and its expiry.
+// writeRecord plans a write to a deletable record. It checks the write's precondition, and handles both the stored and
+// the requested expiry.
 func (p *Plan) writeRecord(w *region.Write) (result region.Result, err error) {
 	ref := region.Ref{Class: w.Class(), Key: w.Key}
 	life := p.Rows.life(ref)
@@ -61,23 +66,23 @@ func (p *Plan) writeRecord(w *region.Write) (result region.Result, err error) {
 			life.Emptied = crdt.Meta{}
 		}
 		return result, nil
-	case region.DeleteRecord: // The expiry stays for concurrent writes that survive the deletion (property 3).
+	case region.DeleteRecord: // The expiry is kept for concurrent writes that survive the deletion (expiry property 3).
 		result = p.deleteRecord(ref, false)
-		if w.Obeys != "" || !p.Rows.Basis.Generations { // an older build would let the next record inherit it
+		if w.Obeys != "" || !p.Rows.Basis.Generations { // an older build would let the next record inherit the expiry
 			p.removeExpiry(ref)
 		}
 	default:
 		result, err = p.update(w, ref, expired)
 	}
-	marks := max(p.Rows.Basis.Format, p.Rows.Format) >= format.Generation // an older build would never drop the mark
+	marks := max(p.Rows.Basis.Format, p.Rows.Format) >= format.Generation // an older build would never remove Lifecycle.Emptied
 	if err == nil && result.Position.Seq > 0 && life.Expires() != "" && marks && !p.exists(ref, w) {
 		life.Emptied = crdt.Meta{Stamp: crdt.StampAt(p.Now), Origin: p.Entry.Origin, Seq: p.Entry.Seq}
 	}
 	return result, err
 }
 
-// update plans a write other than a deletion, and then its expiry. An absent record gets no expiry, and a new record inherits
-// none (property 4).
+// planUpdate plans a write other than a deletion, followed by the change to its expiry. An absent record gets no
+// expiry, and a new record does not inherit the expiry of its predecessor (expiry property 4).
 func (p *Plan) update(w *region.Write, ref region.Ref, expired bool) (region.Result, error) {
 	if p.isOfExpired(w, ref) {
 		return p.tryOnEmpty(w)
@@ -87,7 +92,7 @@ func (p *Plan) update(w *region.Write, ref region.Ref, expired bool) (region.Res
 	inherits := !expired && stored != "" && (near || w.Expires == "") && creates(w) && !p.exists(ref, nil)
 	if expired || inherits && near {
 		if p.expiresAtOnce(w) {
-			return p.writeAnew(w) // It only deletes the record, so there is no expiry to set.
+			return p.writeAnew(w) // This call only deletes the record, so there is no expiry to set.
 		}
 		plan = (*Plan).writeAnew
 	}
@@ -102,20 +107,23 @@ func (p *Plan) update(w *region.Write, ref region.Ref, expired bool) (region.Res
 	return result, err
 }
 
-// expiresBy reports whether a write carries an expiry that is still to come, and is not later than the stored one. Such a write begins
-// no generation when the stored expiry is near: it would then show in the record that another region begins after it (property 2).
+// expiresBy reports whether w carries a future expiry that is not later than stored. Such a write must not begin a new
+// generation when stored is about to pass. Otherwise it would remain visible in the generation that another region
+// begins after the expiry (expiry property 2).
 func (p *Plan) expiresBy(w *region.Write, stored region.Expiry) bool {
 	return w.Expires != "" && w.Expires <= stored && !w.Expires.Passed(p.Now)
 }
 
-// expiresAtOnce reports whether a write that would begin a new record carries an expiry that has passed, as when it was sent just
-// before the old one. It then begins none: that expiry would end the records that other regions have begun meanwhile.
+// expiresAtOnce reports whether the expiry of w has already passed, for example because w was sent just before the
+// record expired. Such a write must not create a new record, because its expiry would also delete the records that
+// other regions have created in the meantime.
 func (p *Plan) expiresAtOnce(w *region.Write) bool {
 	return p.Rows.Basis.Generations && w.Expires.Passed(p.Now)
 }
 
-// isOfExpired reports whether a write carries the very expiry that has ended the previous record, as when a later request has
-// overtaken it. It then ends with that record and changes nothing: its expiry would end the new one (property 1).
+// targetsExpiredGeneration reports whether w carries exactly the expiry that ended the record's previous generation, as
+// happens when a later request overtakes w. The write then counts as part of that generation and changes nothing,
+// because its expiry would otherwise delete the new generation (expiry property 1).
 func (p *Plan) isOfExpired(w *region.Write, ref region.Ref) bool {
 	if !p.expiresAtOnce(w) || w.Expires.Passed(p.Now.Add(-maxDelay)) {
 		return false
@@ -124,7 +132,7 @@ func (p *Plan) isOfExpired(w *region.Write, ref region.Ref) bool {
 	return slices.ContainsFunc(*p.Rows.life(ref).generation(ref.Class), func(d crdt.Deletion) bool { return d.Expiry != 0 && d.Expiry == crdt.StampAt(end) })
 }
 
-// creates reports whether a record certainly exists after w.
+// ensuresExistence reports whether the record is certain to exist after w.
 func creates(w *region.Write) bool {
 	switch w.Op {
 	case region.PutProfile, region.IncrCounter, region.AddTag:
@@ -135,8 +143,9 @@ func creates(w *region.Write) bool {
 	return w.Op == region.SpliceText && w.Value != ""
 }
 
-// exists reports whether a record that has or gets an expiry exists. last is the write that was just made, or nil. If too many hidden
-// rows are in the way, the record counts as existing unless its expiry is from before the deletion that hides them.
+// exists reports whether a record exists. It is valid only for a record that has or receives an expiry, because the
+// necessary rows are loaded only then. last is the write that was just planned, or nil. If too many hidden rows make
+// the check inconclusive, the record counts as existing unless its expiry predates the deletion that hid the rows.
 func (p *Plan) exists(ref region.Ref, last *region.Write) bool {
 	if last != nil && (creates(last) || last.Op.Deletes() || last.Op == region.ReclaimExpiry) {
 		return creates(last)
@@ -155,9 +164,9 @@ func (p *Plan) checkExists(w *region.Write, ended bool) error {
 	return recordsOf(w.Class()).missing(p.Cycle, w.Key)
 }
 
-// writeAnew deletes an expired record, and then plans the write unless expiresAtOnce holds. A refused write must delete nothing,
-// because an extension may still arrive, so the write is first tried on an empty record. A write that changes nothing does delete
-// the record, because an extension would otherwise restore what the write was meant to remove.
+// recreateExpired deletes an expired record, and then plans w unless w expires at once. A rejected write must not
+// delete the record, because an extension of the expiry may still arrive, so w is first tried on an empty record. A
+// no-op write does delete the record, because an extension would otherwise restore the data that w was meant to remove.
 func (p *Plan) writeAnew(w *region.Write) (region.Result, error) {
 	result, err := p.tryOnEmpty(w)
 	if err != nil {
@@ -189,8 +198,9 @@ func (p *Plan) tryOnEmpty(w *region.Write) (region.Result, error) {
 	return result, err
 }
 
-// deleteRecord deletes a record. An unmet region makes an explicit deletion also of a record that has expired: it cannot know which
-// generation it ends, as it may lack deletions whose tombstones the others have collected.
+// deleteRecord emits a deletion whose rank is above the record's current generation. In an unsynced epoch it emits an
+// explicit deletion even for an expired record. The region may then lack deletions whose tombstones the other regions
+// have collected, so it cannot know which generation the expiry ends.
 func (p *Plan) deleteRecord(ref region.Ref, expired bool) region.Result {
 	life := p.Rows.life(ref)
 	ev := region.Event{Kind: region.RecordDelete, Of: ref.Class, Key: ref.Key, Expired: expired && !p.Entry.Origin.Unmet()}
@@ -203,24 +213,25 @@ func (p *Plan) deleteRecord(ref region.Ref, expired bool) region.Result {
 		ev.Stamp = max(above, life.Expiry.Stamp, p.floor).Next(p.Entry.CommittedAt)
 	case !ev.Generational:
 		ev.Stamp = max(above+1, life.nextStart())
-	case spared > 0: // its rank has to be a stamp, which must be above that of any collected deletion
+	case spared > 0: // the deletion must be ranked by a stamp, above the stamp of any collected deletion
 		ev.Stamp = max(above+1, life.nextStart(), p.floor+1)
 	default:
-		start := min(life.nextStart(), crdt.StampAt(p.Now)+1) // the expiry may only be near
+		start := min(life.nextStart(), crdt.StampAt(p.Now)+1) // the expiry may still lie slightly in the future
 		ev.Succession = &crdt.Succession{Expiry: max(start, life.Expiry.Stamp+1, previous.Start()+1)}
 		if latest := previous.Latest(); len(previous) > 0 {
 			ev.Stamp, ev.Succession.After = previous.Start()+1, crdt.Dot{Origin: latest.Origin, Seq: latest.Seq}
 		}
 	}
 	result := p.emit(ev)
-	if expired { // the deletion has left the expiry if it begins no generation
+	if expired { // a deletion that begins no new generation leaves the expiry in place
 		p.removeExpiry(ref)
 	}
 	return result
 }
 
-// describe completes a deletion. It returns the highest stamp of a write that the deletion would spare unless its own is higher, or 0.
-// A write that is stable does not count for an expiry deletion of format 7, since every concurrent deletion has seen it too.
+// prepareDeletion completes the deletion event ev. It returns the highest stamp among the record's writes from unsynced
+// epochs, or 0. The deletion needs a higher stamp, or these writes would survive it. A generational expiry deletion
+// ignores stable writes, because every concurrent deletion has observed them too.
 func (p *Plan) describe(ev *region.Event, life *Life) (spared crdt.Stamp) {
 	spare := func(write crdt.Register) {
 		stable := ev.Expired && ev.Generational && p.Rows.Basis.Stable[write.Origin] >= write.Seq
@@ -236,20 +247,23 @@ func (p *Plan) describe(ev *region.Event, life *Life) (spared crdt.Stamp) {
 	return spared
 }
 
-// nextStart is when the next generation starts, if the record expires. That is later than its expiry if this had passed when it was set.
+// nextGenerationStart returns the stamp at which the next generation starts if the record expires. That is the expiry
+// time, or the time when the expiry was set if that is later.
 func (l *Life) nextStart() crdt.Stamp {
 	end, _ := l.Expires().Time()
 	return max(crdt.StampAt(end), l.Expiry.Stamp+1)
 }
 
-// removeExpiry removes a stored expiry. It takes the least stamp for that, so that it loses to an expiry that is written concurrently.
+// removeExpiry removes the record's stored expiry, if any. It uses the lowest possible stamp, so that a concurrently
+// written expiry wins.
 func (p *Plan) removeExpiry(ref region.Ref) {
 	if life := p.Rows.life(ref); life.Expires() != "" {
 		p.emit(region.Event{Kind: region.ExpirySet, Of: ref.Class, Key: ref.Key, Null: true, Stamp: life.Expiry.Stamp + 1})
 	}
 }
 
-// expireAt sets the expiry of a record. Never is written also if there is none, because one may be on its way.
+// emitExpiry sets the expiry of a record. It writes region.Never even if no expiry is stored, because a concurrent
+// expiry may be in flight.
 func (p *Plan) expireAt(ref region.Ref, end region.Expiry) region.Result {
 	life := p.Rows.life(ref)
 	ev := region.Event{Kind: region.ExpirySet, Of: ref.Class, Key: ref.Key, Null: end == region.Never, Generational: p.Rows.Basis.Generations}

@@ -9,21 +9,27 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Horizon says which tombstones may be forgotten.
+// Horizon determines which tombstones may be garbage-collected.
 type Horizon struct {
-	Stable crdt.Vector // every region has applied this, and nothing concurrent can come
-	Past   crdt.Stamp  // every region's clock has passed this: one wrong clock must not raise the floor
+	// Stable covers the entries that every region has applied. No write concurrent with them can still arrive, so their
+	// tombstones have nothing left to suppress.
+	Stable crdt.Vector
+	// MinClock is a stamp that every region's clock has passed. Collecting a tombstone raises the lower bound of this
+	// region's new stamps, and a single clock that runs ahead must not move that bound into the future.
+	Past crdt.Stamp
 }
 
-// Covers reports whether a tombstone may be forgotten.
+// Covers reports whether the tombstone m may be garbage-collected.
 func (h Horizon) Covers(m crdt.Meta) bool { return h.Stable[m.Origin] >= m.Seq && m.Stamp <= h.Past }
 
-// AwaitsLateWrites reports whether d must stay because it names an expiry that a delayed write may still carry.
+// AwaitsLateWrites reports whether the tombstone d must be kept because a delayed write may still arrive with the
+// expiry that d records.
 func (h Horizon) AwaitsLateWrites(d crdt.Deletion) bool {
 	return d.Expiry != 0 && d.Expiry > crdt.StampAt(h.Past.Time().Add(-maxDelay))
 }
 
-// TombstoneOf returns a part of a Life as Horizon.Covers takes it. A deletion has the stamp from which its generation counts.
+// TombstoneOf converts the stored Lifecycle row named part into the argument for Horizon.Covers. For a deletion, the
+// stamp is the start of the generation that follows it.
 func TombstoneOf(part string, r crdt.Register) crdt.Meta {
 	if strings.HasPrefix(part, deletedPart) || strings.HasPrefix(part, expiredPart) {
 		r.Stamp = parseDeletion(r).Start()
@@ -31,7 +37,7 @@ func TombstoneOf(part string, r crdt.Register) crdt.Meta {
 	return r.Meta
 }
 
-// WantForget adds the rows that Forget needs.
+// AddCollectionReads adds the rows that Tx.CollectTombstones needs to the read set.
 func (r *Rows) WantForget(ref region.Ref) {
 	r.WantLife(ref)
 	if ref.Class == region.Counter {
@@ -39,8 +45,9 @@ func (r *Rows) WantForget(ref region.Ref) {
 	}
 }
 
-// Forget drops the tombstones of a record that are within the horizon: its deletion, with the shares that this took, shadows, and an
-// expiry that was taken back. Peers may keep them for longer, so it returns their highest stamp, to which the floor must rise.
+// CollectTombstones drops the tombstones of a record that h covers: its deletion, fully deleted counter shares,
+// shadows, and a removed expiry. It returns their highest stamp. Peers may keep these tombstones for longer, so the
+// caller must raise the region's stamp floor to that value, or a new local write could lose to a tombstone at a peer.
 func (c *Cycle) Forget(ref region.Ref, h Horizon) (floor crdt.Stamp) {
 	life := c.Rows.life(ref)
 	gone := func(m crdt.Meta) bool {
@@ -66,8 +73,9 @@ func (c *Cycle) Forget(ref region.Ref, h Horizon) (floor crdt.Stamp) {
 	return floor
 }
 
-// needsTombstone reports whether deletions that are stable must stay. Hidden fields need them for their verdicts. And the next
-// generation must start after this one, which the expiry alone does not ensure if its writer had not seen all of them.
+// needsTombstone reports whether deletions must be kept although they are stable. There are two reasons. Hidden prefs
+// fields need the deletion to determine their ledger verdicts. And the next generation must start after the current
+// one, which the expiry alone does not ensure if it was set without knowledge of all the deletions.
 func (l *Life) needsTombstone(class region.Class, deletions *crdt.Life) bool {
 	if deletions != l.generation(class) {
 		return false
@@ -75,7 +83,8 @@ func (l *Life) needsTombstone(class region.Class, deletions *crdt.Life) bool {
 	return class == region.Prefs && len(l.Cleared) > 0 || l.Expires() != "" && l.nextStart() <= deletions.Start()
 }
 
-// ForgetField drops the tombstone of a field, unless the field was written since or has a shadow. It reports whether it did.
+// CollectFieldTombstone drops the tombstone of a prefs field, and reports whether it did. It does nothing if the field
+// has been rewritten or has a shadow.
 func (c *Cycle) ForgetField(field Member, tombstone crdt.Meta) bool {
 	c.purge(region.Prefs, field)
 	cell := c.Rows.Prefs[field]

@@ -30,14 +30,16 @@ func (handle) plan(p *Plan, w *region.Write) (region.Result, error) {
 
 func (handle) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
 	cell := c.Rows.Handle[ev.Key]
-	if was := cell.Now; was.Null && was.SeenBy(at.Origin, deps) && was.Compare(at) > 0 { // the owner has forgotten the release, and its stamp
+	// An event that causally follows a release but has a lower stamp shows that the owner has collected the release's
+	// tombstone. Collect it here too, or it would win against the newer event.
+	if was := cell.Now; was.Null && was.SeenBy(at.Origin, deps) && was.Compare(at) > 0 {
 		c.ForgetName(ev.Key, was.Meta)
 	}
 	c.put(&Life{}, cell, ev, at, deps)
 	return true
 }
 
-// ForgetName drops the row of a released handle, unless it has changed since.
+// CollectReleasedHandle drops the tombstone of a released handle, unless the handle was written after release.
 func (c *Cycle) ForgetName(name string, release crdt.Meta) {
 	if cell := c.Rows.Handle[name]; cell.Now.Meta == release {
 		c.Collect(region.Handle, cell.Now)
@@ -47,7 +49,7 @@ func (c *Cycle) ForgetName(name string, release crdt.Meta) {
 
 func (handle) join(j *joint, ours, theirs *Row) {
 	merge := crdt.JoinRegister
-	if j.erasures { // a side may have forgotten a release
+	if j.erasures { // either side may have collected the tombstone of a release
 		merge = crdt.JoinField
 	}
 	now, loss, lost := merge(ours.Register, theirs.Register, j.ours, j.theirs)
@@ -73,8 +75,9 @@ func (p *Plan) claim(w *region.Write) (region.Result, error) {
 	}
 }
 
-// keep decides once more what was decided in an earlier term, if w asks for it. Otherwise a decision between the two terms,
-// which nobody here knows, would undo it when it arrives.
+// reconfirm writes the claim held again in the current term, if w requests that and the claim dates from an earlier
+// term. It returns the resulting register. Without this, a write from an intermediate term that this region has not yet
+// received would override the claim after a client had been shown it (I10).
 func (p *Plan) keep(w *region.Write, held crdt.Register) crdt.Register {
 	stamp := held.Stamp.Decided(w.Handle.Term)
 	if !w.Handle.Reconfirm || stamp == held.Stamp+1 {
@@ -98,7 +101,8 @@ func (p *Plan) release(w *region.Write) (region.Result, error) {
 	}
 }
 
-// decide gives a handle to somebody else, or to nobody, or reserves it for the batch that wants that.
+// emitHandleChange emits the claim or release ev, or a reservation instead if w reserves the handle for a batch. Terms
+// act as fencing tokens: the write fails if the handle was already written in a later term (I10).
 func (p *Plan) decide(w *region.Write, held crdt.Register, ev region.Event) (region.Result, error) {
 	if ev.Kind = region.HandleSet; w.Handle.ReserveFor != "" {
 		ev = region.Event{Kind: region.HandleReserve, Value: region.Holding{Claimant: held.Value, Reserved: w.Handle.ReserveFor}.Value()}
@@ -113,7 +117,8 @@ func (p *Plan) decide(w *region.Write, held crdt.Register, ev region.Event) (reg
 	return p.emit(ev), nil
 }
 
-// decided is an answer that an existing row determines (I10).
+// resultFromRow returns a result that the existing register r determines. The result carries the log position of r, so
+// that the caller can wait until r is durable before it responds (I10).
 func decided(o region.Outcome, r crdt.Register) region.Result {
 	return region.Result{Outcome: o, Value: r.Value, Position: region.Position{Origin: r.Origin, Seq: r.Seq}}
 }

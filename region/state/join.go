@@ -8,27 +8,29 @@ import (
 	"github.com/pangea-db/pangea/internal/format"
 )
 
-// Side is one of two states to join: what it has applied, without gaps (I6), and its rows in order.
+// JoinInput is one of the two states that Join merges: its causally closed version vector (I6), and its rows in the
+// order of Row.Compare.
 type Side struct {
 	Vector crdt.Vector
 	Rows   iter.Seq2[Row, error]
-	Format format.Version // as in Rows
+	Format format.Version // see Rows.Format
 }
 
-// Join merges theirs into ours row by row. It calls write with those of our rows that change, about size
-// at a time, and with the account of self's events; write may keep both. If only one side has a row, the
-// vector of the other tells whether that has removed it or never had it.
+// Join merges the state theirs into the local state ours, row by row. It calls write with the changed local rows, in
+// batches of about size, and with the ledger changes for the region self. write may retain both arguments. If only one
+// side has a row, the other side's vector shows whether that side has removed the row or never received it.
 //
-// An error ends the join. What was written until then is incomplete and must be rolled back.
+// After an error the rows written so far are incomplete, and the caller must roll them back.
 //
-// An object that either side has exists afterwards, whichever joins the other, unless a side has deleted it.
+// A prefs record that exists on either side exists afterwards, in both directions of the join, unless one side has
+// deleted it.
 //
-// The caller must take over the other side's floor if it is higher: the next write to a field whose
-// tombstone was collected must have a higher stamp.
+// The caller must adopt the other side's stamp floor if it is higher, because the next write to a field must have a
+// higher stamp than any collected tombstone of that field.
 //
-// The account is incomplete (I9). It has each certain loss once. It lacks own events that one side had
-// applied and the join drops, and those of own former logs that only the other side knows. Correct the
-// ledger by the rows afterwards.
+// The ledger changes are incomplete (I9). They count each write that certainly lost to a concurrent write once. They
+// omit this region's events that both sides had applied and the join drops, and events of its previous logs that only
+// the other side has. The caller must reconcile the ledger with the rows afterwards.
 func Join(self string, ours, theirs Side, size int, write func(*Rows, *Account) error) error {
 	j := &joint{Cycle: NewCycle(self, NewRows()), ours: ours.Vector, theirs: theirs.Vector, deletions: max(ours.Format, theirs.Format) > 0}
 	j.Rows.Format, j.erasures = theirs.Format, max(ours.Format, theirs.Format) >= format.Erasure
@@ -53,17 +55,18 @@ func Join(self string, ours, theirs Side, size int, write func(*Rows, *Account) 
 	return write(j.Rows, &j.Account)
 }
 
-// joint is a cycle that merges states instead of events.
+// joiner is a transaction that merges two states instead of applying events.
 type joint struct {
 	*Cycle
 	ours, theirs crdt.Vector
-	deletions    bool // a side may have applied one
-	erasures     bool // the same
-	letters      int  // in texts
+	deletions    bool // true if either side may have applied a deletion
+	erasures     bool // true if either side may have applied an erasure
+	letters      int  // the number of characters in the changed texts of this batch
 	record       record
 }
 
-// size is how much there is to write. A loss does not always change a row.
+// pendingSize estimates the size of the current batch, in rows. Conflicts count separately, because a lost write does
+// not always change a row.
 func (j *joint) size() int { return j.Rows.Len() + len(j.Account.Conflicts) + j.letters/10 }
 
 func (j *joint) join(p *pair) error {
@@ -90,7 +93,7 @@ func (j *joint) join(p *pair) error {
 	return nil
 }
 
-// change adds a register to the rows if it has changed.
+// setIfChanged adds a cell for key to cells if now differs from was.
 func change[K comparable](cells map[K]*Cell[crdt.Register], key K, was, now crdt.Register) {
 	if now != was {
 		cells[key] = &Cell[crdt.Register]{Was: was, Now: now}

@@ -7,20 +7,23 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// record is the one whose rows are being joined. The parts of its lives come first.
+// joinedRecord is the state of the record that is currently being joined. Lifecycle rows sort before a record's data
+// rows, so both lifecycles are complete when the first data row is merged.
 type record struct {
 	region.Ref
 	ours, theirs Life
 	now          Life
-	merged       bool // now is set
-	theyHave     bool // the other side has a row of it, beside its life
+	merged       bool // true once joined has been computed
+	theyHave     bool // true if the other side has a data row of this record
 }
 
 // generation returns the deletions that begin the record's generation after the join.
 func (r *record) generation() crdt.Life { return *r.now.generation(r.Class) }
 
-// mergeLives sets the record's life once both sides of it are complete. Tombstones that one side has collected are kept and collected
-// in their turn, except those that begin the generation. Life.Emptied is not kept, because the other side may have added something.
+// mergeLifecycles computes the record's joined lifecycle, once, after the lifecycle rows of both sides have been read.
+// A tombstone that only one side has collected is kept and collected again later, except for the deletion that begins
+// the generation; see tombstoneCollected. Lifecycle.Emptied is dropped, because the other side may have added data to
+// the record.
 func (j *joint) mergeLives() {
 	r := &j.record
 	if r.merged {
@@ -48,18 +51,21 @@ func (j *joint) mergeLives() {
 	}
 }
 
-// collected reports whether a side that has applied a vector and stores these deletions has collected the tombstone of a generation.
-// The join must then drop it, because that side may have collected a later one too. The next deletion would rank below that one.
+// tombstoneCollected reports whether one side has collected the tombstone of generation: its vector applied covers the
+// deletion, but stored is empty. The join must then drop the tombstone. That side may have collected a later deletion
+// too, and a new deletion ranked on the basis of the old tombstone would rank below that later deletion.
 func collected(generation, stored crdt.Life, applied crdt.Vector) bool {
 	return len(stored) == 0 && !slices.ContainsFunc(generation, func(d crdt.Deletion) bool { return applied[d.Origin] < d.Seq })
 }
 
-// behind reports which side has not applied the deletion that begins the record's life. Its rows are those of an earlier one.
+// staleSides reports, for each side, whether it lacks the deletion that begins the record's current generation. The
+// rows of such a side belong to an earlier generation.
 func (j *joint) behind() (ours, theirs bool) {
 	return !j.record.generation().BegunIn(j.ours), !j.record.generation().BegunIn(j.theirs)
 }
 
-// alive returns the two sides of a field as they would be with that deletion.
+// survivors returns both sides' registers for field, after applying the record's latest deletion to any side that lacks
+// it.
 func (j *joint) alive(field string, ours, theirs crdt.Register) (crdt.Register, crdt.Register) {
 	r := &j.record
 	we, they := j.behind()
@@ -72,7 +78,8 @@ func (j *joint) alive(field string, ours, theirs crdt.Register) (crdt.Register, 
 	return ours, theirs
 }
 
-// finish writes the life of the record whose rows have ended.
+// finishRecord adds the current record's lifecycle to the output if it has changed. It is called after the record's
+// last row.
 func (j *joint) finish() {
 	r := &j.record
 	j.mergeLives()
@@ -83,7 +90,8 @@ func (j *joint) finish() {
 	}
 }
 
-// field merges two registers of a profile or prefs. The result is empty if nothing is left.
+// joinRegister merges the two registers of a profile or of a prefs field, and records any loss. The result is empty if
+// neither write survives.
 func (j *joint) field(ours, theirs *Row) crdt.Register {
 	a, b := j.alive(ours.Name, ours.Register, theirs.Register)
 	if was := ours.Register; a != was && !j.record.now.Begun.Saw(was.Meta) {
@@ -96,7 +104,7 @@ func (j *joint) field(ours, theirs *Row) crdt.Register {
 	now, loss, lost := merge(a, b, j.ours, j.theirs)
 	if lost {
 		j.record.now.lost(ours.Name, loss)
-		if loss.Loser != a || a == ours.Register { // a shadow has its verdict already
+		if loss.Loser != a || a == ours.Register { // a revived shadow was already counted as lost
 			j.lose(ours.Class, ours.member(), loss)
 		}
 	}

@@ -11,42 +11,49 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Life is what a region keeps of a record beside its rows. Most records have the zero Life. All of it but an expiry that is set
-// is forgotten in time: see Cycle.Forget.
+// Lifecycle is the deletion and expiry metadata of a record. It is zero for most records. Everything in it except a
+// pending expiry is eventually garbage-collected; see Tx.CollectTombstones.
 type Life struct {
-	// Begun is the latest deletion of a profile, prefs or text. That of a counter only says that shares are left to collect.
+	// LastDeletion is the latest deletion of a profile, prefs record or text, and begins its current generation. For a
+	// counter it only marks that deleted shares await garbage collection.
 	Begun crdt.Life
-	// Expired is the latest expiry deletion of a counter or a set. Their other deletions begin no generation.
+	// LastExpiryDeletion is the latest expiry deletion of a counter or a set, and begins its current generation.
+	// Explicit deletions of these classes begin no generation, because concurrent writes survive them.
 	Expired crdt.Life
-	// Expiry has a region.Expiry. It belongs to the generation, as a field does.
+	// Expiry is a last-writer-wins register that holds a region.Expiry. Like a field of the record, it belongs to one
+	// generation.
 	Expiry crdt.Register
-	// Emptied is the write of this region that left the record absent with an expiry, unless something was added since. Once it is
-	// stable, no concurrent write can need the expiry any more, and region.ReclaimExpiry removes it.
+	// Emptied identifies the local write that left the record absent but with an expiry. Any later addition to the
+	// record resets it. Concurrent writes that survive must keep the expiry, so region.ReclaimExpiry removes the expiry
+	// only once this write is stable.
 	Emptied crdt.Meta
-	// Shadows are, by field, writes of unmet epochs that have lost to other writes. A deletion may yet take the winner and spare
-	// the loser, which then stands in the regions that applied the deletion first.
+	// Shadows holds, for each field, the latest write from an unsynced epoch that lost to another write. A deletion
+	// that arrives later may remove the winner and spare this loser. Regions that applied the deletion first then show
+	// the loser, so this region must keep it in order to converge (I7).
 	Shadows map[string]crdt.Register
-	// Cleared covers the deleted adds, fields or characters that may still have rows. A record may be too large to drop them at once.
+	// HiddenUpTo covers the deleted tag adds, fields or characters whose rows may still exist. A record can be too
+	// large to drop in one transaction, so reads ignore these rows until the garbage collector has dropped them.
 	Cleared crdt.Vector
-	// Late is the stamp after which the hidden fields of this region were written without knowing that the record had expired. It is 0
-	// if there can be none.
+	// LateWriteThreshold is the stamp above which this region wrote hidden fields without knowing that the record had
+	// expired. Such fields are reported as conflicts when they are dropped. It is 0 if there can be none.
 	Late crdt.Stamp
 }
 
-// A Life is stored as registers. These are their names, or how these begin.
+// A Lifecycle is stored as named registers, called parts. These constants are their names or name prefixes.
 const (
 	ExpiresPart = "expires"
 	EmptiedPart = "emptied"
-	ClearedPart = "cleared:" // and a log
-	expiredPart = "expired:" // and a log
-	deletedPart = "deleted:" // and a log
-	ShadowPart  = "shadow:"  // and a field
+	ClearedPart = "cleared:" // followed by the name of a log
+	expiredPart = "expired:" // followed by the name of a log
+	deletedPart = "deleted:" // followed by the name of a log
+	ShadowPart  = "shadow:"  // followed by the name of a field
 )
 
-// expiryField names the expiry among Shadows. No field has such a name.
+// expiryField is the key of the expiry in Lifecycle.Shadows. It is not a valid field name, so it cannot collide with
+// one.
 const expiryField = "\t"
 
-// generation returns the deletions that begin the present generation of a record of that class.
+// generation returns a pointer to the deletions that begin the current generation of a record of the given class.
 func (l *Life) generation(class region.Class) *crdt.Life {
 	if hasLives(class) {
 		return &l.Begun
@@ -54,7 +61,7 @@ func (l *Life) generation(class region.Class) *crdt.Life {
 	return &l.Expired
 }
 
-// Expires is when the record ends; "" if it does not.
+// Expires returns the record's expiry, or "" if it has none.
 func (l *Life) Expires() region.Expiry { return region.Expiry(l.Expiry.Value) }
 
 // Clone returns an independent copy.
@@ -63,12 +70,12 @@ func (l Life) Clone() Life {
 	return l
 }
 
-// Empty reports whether l is the zero Life.
+// Empty reports whether l is the zero Lifecycle.
 func (l *Life) Empty() bool {
 	return len(l.Begun)+len(l.Expired)+len(l.Shadows)+len(l.Cleared) == 0 && l.Expiry.Empty() && l.Emptied.Seq == 0
 }
 
-// Parts returns the registers of l by name.
+// Parts encodes l as named registers, the form used in the database and in snapshots.
 func (l *Life) Parts() map[string]crdt.Register {
 	if l.Empty() {
 		return nil
@@ -95,7 +102,7 @@ func (l *Life) Parts() map[string]crdt.Register {
 	return parts
 }
 
-// Add adds one of the registers that Parts returns.
+// AddPart decodes one of the registers that Parts returns, and merges it into l.
 func (l *Life) Add(part string, r crdt.Register) {
 	switch kind, field, _ := strings.Cut(part, ":"); kind + ":" {
 	case deletedPart:
@@ -114,8 +121,9 @@ func (l *Life) Add(part string, r crdt.Register) {
 	}
 }
 
-// deletionRegister stores a deletion. The value is its dependencies, after "expired " if the record had expired. A succession comes
-// between the two, as the stamp of the expiry, a space, the entry before as a vector, and a space.
+// deletionRegister encodes d as a register. The value is "DEPS" for an explicit deletion, "expired DEPS" for an expiry
+// deletion, and "expired STAMP PREVIOUS DEPS" for a deletion with a crdt.ExpiryRank. DEPS and PREVIOUS are version
+// vectors.
 func deletionRegister(d crdt.Deletion) crdt.Register {
 	r := crdt.Register{Meta: d.Meta, Value: d.Deps.Canonical()}
 	if d.Expiry != 0 {
@@ -127,7 +135,7 @@ func deletionRegister(d crdt.Deletion) crdt.Register {
 	return r
 }
 
-// parseDeletion reads what deletionRegister returns. It ignores errors, because only that function writes such values.
+// parseDeletion is the inverse of deletionRegister. It ignores errors, because only that function writes such values.
 func parseDeletion(r crdt.Register) crdt.Deletion {
 	words := strings.Split(r.Value, " ")
 	d := crdt.Deletion{Meta: r.Meta, Expired: len(words) > 1}
@@ -143,7 +151,8 @@ func parseDeletion(r crdt.Register) crdt.Deletion {
 	return d
 }
 
-// ChangedParts yields the registers that differ between two lives, as they are now: empty if they are gone.
+// ChangedParts yields the name and new value of each register that differs between was and now. A removed register is
+// yielded as empty.
 func ChangedParts(was, now *Life) iter.Seq2[string, crdt.Register] {
 	return func(yield func(string, crdt.Register) bool) {
 		before, after := was.Parts(), now.Parts()
@@ -160,7 +169,7 @@ func ChangedParts(was, now *Life) iter.Seq2[string, crdt.Register] {
 	}
 }
 
-// shade keeps the latest shadow of a field.
+// addShadow stores r as the shadow of field, unless the existing shadow is later.
 func (l *Life) shade(field string, r crdt.Register) {
 	if l.Shadows == nil {
 		l.Shadows = map[string]crdt.Register{}
@@ -168,14 +177,15 @@ func (l *Life) shade(field string, r crdt.Register) {
 	l.Shadows[field] = crdt.Merge(l.Shadows[field], r)
 }
 
-// lost keeps the loser of a merge if a deletion may spare it and not the winner.
+// shadowLoser keeps the loser of a merge in Shadows if a future deletion could spare the loser but not the winner.
 func (l *Life) lost(field string, loss crdt.Loss) {
 	if loss.Loser.Origin.Unmet() && !loss.Winner.Origin.Unmet() {
 		l.shade(field, loss.Loser)
 	}
 }
 
-// survivor returns what a later life keeps of a field that has r in this one; an empty register if nothing.
+// survivor returns the write of field that the deletion later spares: the field's current register r, or else its
+// shadow. It returns an empty register if neither survives.
 func (l *Life) survivor(field string, r crdt.Register, later crdt.Life) crdt.Register {
 	for _, write := range []crdt.Register{r, l.Shadows[field]} {
 		if later.Spares(write.Meta) {
@@ -185,7 +195,7 @@ func (l *Life) survivor(field string, r crdt.Register, later crdt.Life) crdt.Reg
 	return crdt.Register{}
 }
 
-// clear raises Cleared.
+// hideUpTo raises HiddenUpTo to cover v.
 func (l *Life) clear(v crdt.Vector) {
 	for log, seq := range v {
 		if seq > l.Cleared[log] {
@@ -197,8 +207,8 @@ func (l *Life) clear(v crdt.Vector) {
 	}
 }
 
-// Hides reports whether the row of a write is deleted, and has yet to be dropped.
+// Hides reports whether the row written by add is logically deleted and only awaits garbage collection.
 func (l *Life) Hides(add crdt.Dot) bool { return l.Cleared[add.Origin] >= add.Seq }
 
-// HidesField is Hides for the row of a field, which may be empty.
+// HidesField is like Hides for the register of a field. It returns false for an empty register.
 func (l *Life) HidesField(r crdt.Register) bool { return !r.Empty() && l.Cleared[r.Origin] >= r.Seq }

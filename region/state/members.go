@@ -10,17 +10,21 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// The rows of a set or of prefs are its members. A cycle names most of those that it needs. This file lists the others, as far
-// as one transaction may read them.
+// The members of a record are the tags of a set or the fields of a prefs record, with one row each. Most writes name
+// the members that they touch. Deletions and existence checks do not, so this file lists members for them, within the
+// limits of one transaction.
 
 const (
-	// fewMembers is how many rows of each deleted record a cycle may drop, however many records it deletes.
+	// minDroppedPerRecord is the number of rows that a transaction may drop for each deleted record, however many
+	// records it deletes.
 	fewMembers = 8
-	// The writer reads up to maxHidden hidden members of a record to find one that is not hidden, and maxSearched in a cycle.
+	// To find a visible member, the writer scans at most maxScanPerRecord hidden members of one record, and
+	// maxScanPerTx in one transaction.
 	maxHidden, maxSearched = 1000, 10_000
 )
 
-// wantMembers adds up to n members of a record, beside those that the cycle changes.
+// requestMembers asks ResolveMembers to add up to n members of the record to the read set, in addition to the members
+// that the transaction changes.
 func (r *Rows) wantMembers(ref region.Ref, n int) {
 	if r.whole[ref] {
 		return
@@ -31,7 +35,7 @@ func (r *Rows) wantMembers(ref region.Ref, n int) {
 	r.unlisted[ref] = max(r.unlisted[ref], n)
 }
 
-// mark adds a record to a set, which may be nil.
+// addToSet adds ref to *set, allocating the map if it is nil.
 func mark(set *map[region.Ref]bool, ref region.Ref) {
 	if *set == nil {
 		*set = map[region.Ref]bool{}
@@ -39,18 +43,20 @@ func mark(set *map[region.Ref]bool, ref region.Ref) {
 	(*set)[ref] = true
 }
 
-// maxDropped is the limit of this cycle.
+// maxDropped returns the approximate number of rows of deleted records that this transaction may drop.
 func (r *Rows) maxDropped() int { return cmp.Or(r.Basis.MaxDropped, MaxDropped) }
 
-// Lister names the rows of records, hidden ones too.
+// MemberLister lists the names of the stored tags or fields of records, including hidden ones.
 type Lister interface {
-	// FirstMembers returns the first members of each record in order: as many as it is asked for, or all.
+	// FirstMembers returns the first members of each record in sorted order, up to the record's limit.
 	FirstMembers(most map[region.Ref]int) (map[region.Ref][]string, error)
-	// FieldsAfter returns the fields of some prefs that a log has written after its entry in a vector, and those that have a shadow.
+	// FieldsAfter returns the fields of the given prefs records that a log in after wrote later than its position
+	// there, and the fields that have a shadow.
 	FieldsAfter(keys []string, after crdt.Vector) ([]Member, error)
 }
 
-// List adds the members that are wanted and have no name yet. The store calls it before it fills the rows.
+// ResolveMembers looks up the names of the members that were requested by record rather than by name, and adds them to
+// the read set. The store calls it before it loads the rows.
 func (r *Rows) List(from Lister) error {
 	if len(r.unlisted)+len(r.dropping) == 0 {
 		return nil
@@ -86,7 +92,8 @@ func (r *Rows) List(from Lister) error {
 	return err
 }
 
-// listUnseen adds the fields that a deletion may spare, or replace by their shadows.
+// resolveUnsyncedFields adds to the read set the prefs fields that may survive a deletion or be replaced by their
+// shadows. The deletion must examine these fields individually, and cannot just hide them.
 func (r *Rows) listUnseen(from Lister) error {
 	if len(r.unseen) == 0 || len(r.dropping) == 0 {
 		return nil
@@ -104,7 +111,7 @@ func (r *Rows) listUnseen(from Lister) error {
 	return err
 }
 
-// members returns the names in Tags and Prefs, sorted.
+// memberNames returns the sorted names of the tags and fields in the read set, by record.
 func (r *Rows) members() map[region.Ref][]string {
 	names := map[region.Ref][]string{}
 	for class, members := range map[region.Class]iter.Seq[Member]{region.Tags: maps.Keys(r.Tags), region.Prefs: maps.Keys(r.Prefs)} {
@@ -119,7 +126,7 @@ func (r *Rows) members() map[region.Ref][]string {
 	return names
 }
 
-// membersOf returns the tags or fields of a record that the cycle has.
+// membersOf returns the names of the record's tags or fields that the transaction has loaded.
 func (c *Cycle) membersOf(class region.Class, key string) []string {
 	if c.members == nil {
 		c.members = c.Rows.members()
@@ -127,7 +134,8 @@ func (c *Cycle) membersOf(class region.Class, key string) []string {
 	return c.members[region.Ref{Class: class, Key: key}]
 }
 
-// missingMembers is records.missing for a set or prefs. row reports whether a member is stored, and whether it is left of the record.
+// checkAnyMember implements deletionRules.checkExists for sets and prefs. The callback row reports whether a member was
+// stored when the transaction began, and whether it is still live.
 func (c *Cycle) missingMembers(ref region.Ref, row func(Member) (stored, left bool)) error {
 	rows := 0
 	for _, name := range c.membersOf(ref.Class, ref.Key) {
@@ -146,7 +154,8 @@ func (c *Cycle) missingMembers(ref region.Ref, row func(Member) (stored, left bo
 	return region.ErrGone
 }
 
-// purge drops what is hidden of a tag or a field.
+// purgeHidden drops the writes to the tag or field m that an earlier deletion has hidden, and records them in the
+// ledger. It must run before m is used, so that a deleted write never takes part in a merge.
 func (c *Cycle) purge(class region.Class, m Member) {
 	life := c.Rows.life(region.Ref{Class: class, Key: m.Key})
 	switch {

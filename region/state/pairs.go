@@ -6,14 +6,16 @@ import (
 	"iter"
 )
 
-// pair is the rows of one key in two states. A missing one has the key only.
+// rowPair holds the rows that two states have for the same key. If one state lacks the row, only the key fields of its
+// Row are set.
 type pair struct {
 	ours, theirs Row
-	theyHave     bool // this row of theirs, or a later one, is of the same record and no part of its life
+	theyHave     bool // true if the other side's current or next row is a data row of the same record
 }
 
-// pairs is the full outer join of two ordered sequences of rows. It ends with an error of either, or if
-// one is out of order: then a row of both states would look like a row of one, and might be dropped.
+// outerJoin yields the full outer join of two sorted sequences of rows. It stops with an error if either sequence fails
+// or is out of order. With unsorted input, a row of both states would appear to be missing from one, and could be
+// dropped as deleted.
 func pairs(ours, theirs iter.Seq2[Row, error]) iter.Seq2[pair, error] {
 	return func(yield func(pair, error) bool) {
 		a, stopOurs := open("our", ours)
@@ -32,7 +34,7 @@ func pairs(ours, theirs iter.Seq2[Row, error]) iter.Seq2[pair, error] {
 	}
 }
 
-// match takes the rows of the lowest remaining key.
+// nextPair consumes and returns the rows with the lowest remaining key.
 func match(a, b *cursor) pair {
 	switch order := a.compare(b); {
 	case order < 0:
@@ -47,7 +49,7 @@ func match(a, b *cursor) pair {
 	}
 }
 
-// cursor is a place in a sequence: before row, or at the end if that is nil.
+// cursor reads a sequence of rows with one row of lookahead. row is nil at the end of the sequence.
 type cursor struct {
 	whose string
 	pull  func() (Row, error, bool)
@@ -62,7 +64,7 @@ func open(whose string, rows iter.Seq2[Row, error]) (c *cursor, stop func()) {
 	return c, stop
 }
 
-// take returns the row and moves to the next.
+// advance returns the current row and moves to the next.
 func (c *cursor) take() (passed Row) {
 	if c.row != nil {
 		passed = *c.row
@@ -80,7 +82,7 @@ func (c *cursor) take() (passed Row) {
 	return passed
 }
 
-// compare orders the cursors by their rows. The end comes last.
+// compare orders cursors by their current rows. An exhausted cursor sorts last.
 func (c *cursor) compare(d *cursor) int {
 	switch {
 	case c.row == nil:

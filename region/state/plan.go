@@ -8,40 +8,41 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// ClockMode is where the stamps of last-writer-wins classes come from.
+// ClockMode selects how the stamps of last-writer-wins classes are generated.
 type ClockMode string
 
 const (
-	// HLC stamps are above the stamp of what they replace, so a write beats those it has seen.
+	// HLC uses a hybrid logical clock. A write's stamp exceeds the stamp that it replaces, so a write wins against all
+	// writes that it has seen.
 	HLC ClockMode = "hlc"
-	// WallClock stamps are those of the physical clock. Clock skew then loses writes, which
-	// experiments measure.
+	// WallClock uses the physical clock alone. Clock skew then loses writes; the mode exists so that experiments can
+	// measure this.
 	WallClock ClockMode = "wall"
 )
 
-// Plan turns a group of local writes into the events of one entry, and applies each at once, so that the
-// next write sees it.
+// Plan turns a group of local writes into the events of one log entry. It applies each event immediately, so that later
+// writes in the group see its effect.
 type Plan struct {
 	*Cycle
-	Entry     region.Entry    // grows by events
-	Now       time.Time       // by which records end
-	Erasing   region.Subjects // to which nothing may be written
+	Entry     region.Entry    // the entry under construction
+	Now       time.Time       // the time against which expiries are evaluated
+	Erasing   region.Subjects // the active erasures; writes to their keys are rejected
 	Tills     region.Tills
-	Collected *CollectedTexts // may be nil
+	Collected *CollectedTexts // the text deletions whose tombstones were collected; may be nil
 
 	floor   crdt.Stamp
 	mode    ClockMode
-	inBatch bool // the lines of an atomic batch are being planned
+	inBatch bool // true while the writes of an atomic batch are being planned
 }
 
-// NewPlan starts a group with an entry without events, whose CommittedAt is the physical time. No
-// collected tombstone has a stamp above floor.
+// NewPlan returns a plan that adds events to entry. The entry must have no events, and its CommittedAt must be the
+// physical time. floor is an upper bound on the stamps of all tombstones that this region has collected.
 func NewPlan(c *Cycle, entry region.Entry, floor crdt.Stamp, mode ClockMode) *Plan {
 	c.log = entry.Origin
 	return &Plan{Cycle: c, Entry: entry, Now: entry.CommittedAt, floor: floor, mode: mode}
 }
 
-// Vector is what the region will have applied once the entry is committed.
+// Vector returns the version vector that the region will have applied once the entry is committed.
 func (p *Plan) Vector() crdt.Vector {
 	v := p.Entry.Deps.Clone()
 	if len(p.Entry.Events) > 0 {
@@ -50,8 +51,8 @@ func (p *Plan) Vector() crdt.Vector {
 	return v
 }
 
-// Do plans one write. After an error but ErrTorn nothing has changed. Once the group is complete, the caller sets
-// the vector of each result that is no replay to Vector.
+// Do plans one write. After any error other than ErrPartialBatch the plan is unchanged. Once the group is complete, the
+// caller must set the Vector of each result that is not Replayed to p.Vector().
 func (p *Plan) Do(w *region.Write) (region.Result, error) {
 	if w.Op == region.Atomic {
 		return p.once(w, (*Plan).atomic)
@@ -70,7 +71,8 @@ func (p *Plan) Do(w *region.Write) (region.Result, error) {
 	return result, err
 }
 
-// once plans a write, unless its idempotency key has an answer.
+// planIdempotent returns the stored result if the idempotency key of w was used before. Otherwise it calls plan, and
+// stores the result in the same transaction as the write, so that a retry cannot apply the write twice.
 func (p *Plan) once(w *region.Write, plan func(*Plan, *region.Write) (region.Result, error)) (region.Result, error) {
 	once := p.Rows.Once[w.Once.Key]
 	if once != nil && once.Now.Used() {
@@ -90,8 +92,9 @@ func (p *Plan) once(w *region.Write, plan func(*Plan, *region.Write) (region.Res
 	return result, err
 }
 
-// replay is the answer to a repeated request: that of the first time. But a claim of which too few regions knew may
-// have lost to that of another claimant, who was told so.
+// replayResult returns the result for a retried request, which normally is the original result first. The exception is
+// a claim that never reached a quorum and then lost to another claimant. That claimant has been acknowledged, so the
+// retry must report the handle as taken (I10).
 func (p *Plan) replay(w *region.Write, first region.Result) region.Result {
 	if w.Handle.Term > 0 && first.Outcome == region.Created {
 		if held := region.HoldingOf(p.Rows.Handle[w.Key].Now); held.Claimant != "" && held.Claimant != w.Value {
@@ -101,7 +104,8 @@ func (p *Plan) replay(w *region.Write, first region.Result) region.Result {
 	return first
 }
 
-// emit gives ev the next ordinal and applies it. The entry has a placeholder for that of a key that stays in this region (I11).
+// emit appends ev to the entry and applies it to the rows. If the key is pinned, the entry gets only a placeholder, so
+// that the data never leaves this region (I11).
 func (p *Plan) emit(ev region.Event) region.Result {
 	e := &p.Entry
 	at := crdt.Meta{Origin: e.Origin, Seq: e.Seq, Ordinal: e.FirstOrdinal + uint64(len(e.Events))}
@@ -117,7 +121,7 @@ func (p *Plan) emit(ev region.Event) region.Result {
 	return region.Result{Outcome: region.Done, Position: region.Position{Origin: e.Origin, Seq: e.Seq}}
 }
 
-// stamp returns the stamp of a write that replaces r.
+// nextStamp returns the stamp for a write that replaces r.
 func (p *Plan) stamp(r crdt.Register) crdt.Stamp {
 	if p.mode == WallClock {
 		return crdt.StampAt(p.Entry.CommittedAt)

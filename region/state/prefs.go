@@ -17,8 +17,9 @@ func (prefs) want(r *Rows, w *region.Write) {
 
 func (prefs) wantEvent(r *Rows, ev *region.Event) { want(r.Prefs, Member{ev.Key, ev.Member}) }
 
-// plan makes an event for each field that changes. To remove a missing field changes nothing. To set one
-// must beat a tombstone that this region has collected and a peer may still have.
+// plan emits one event for each field that changes. Removing a missing field is a no-op. A write to a missing field
+// gets a stamp above the stamp floor, because it must win against any tombstone that this region has collected and a
+// peer still stores.
 func (prefs) plan(p *Plan, w *region.Write) (region.Result, error) {
 	result := region.Result{Outcome: region.Done}
 	for _, f := range w.Fields {
@@ -44,8 +45,9 @@ func (prefs) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) b
 	return true
 }
 
-// join keeps a tombstone in place of one that the other side has collected, unless that has deleted the object: the two sides
-// may have kept different ones to say that it exists.
+// join merges one field. If the other side has collected the field's tombstone, a replacement tombstone is kept, unless
+// that side has deleted the whole record. A record without fields exists only through its last tombstone, and the two
+// sides may have kept different ones, so dropping both would delete the record.
 func (prefs) join(j *joint, ours, theirs *Row) {
 	now := j.field(ours, theirs)
 	behind, _ := j.behind()
@@ -55,8 +57,9 @@ func (prefs) join(j *joint, ours, theirs *Row) {
 	change(j.Rows.Prefs, ours.member(), ours.Register, now)
 }
 
-// removed returns a tombstone for r. Its stamp is not above that of the collected one. If r may be of a life that has ended, the
-// floor says nothing about its stamp, so the tombstone gets the lowest.
+// replacementTombstone returns a tombstone that removes r, with a stamp no higher than that of the tombstone that the
+// other side collected. If r may belong to an earlier generation, the stamp floor does not bound its stamp, so the
+// tombstone gets stamp 0.
 func (j *joint) removed(r crdt.Register) crdt.Register {
 	switch {
 	case j.deletions:
@@ -95,7 +98,7 @@ func (prefs) describe(p *Plan, ev *region.Event, spare func(crdt.Register)) {
 
 func (prefs) delete(c *Cycle, d *deletion) {
 	fields := c.membersOf(region.Prefs, d.Key)
-	for _, field := range fields { // by the deletion that has hidden them
+	for _, field := range fields { // fields that are already hidden are attributed to the earlier deletion
 		c.purge(region.Prefs, Member{d.Key, field})
 	}
 	if !d.begin() {

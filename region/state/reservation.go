@@ -5,11 +5,13 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// A reserved handle (I15) has one next decision, which its owner has lent to the batch's region: give or unreserve. Both need the
-// row to be that very reservation, so only one of them happens. Their stamp is the next one: no owner uses it, as none decides
-// about a reserved handle, and all later terms begin with the reservation.
+// A reservation is the prepare phase of a two-phase commit (I15). With it, the handle's owner delegates exactly one
+// write to the batch's region, which either commits or aborts. Both require that the row still holds that reservation,
+// so only one of them can happen. The write uses the reservation's stamp plus one. No owner can use that stamp, because
+// owners never write a reserved handle, and the leader of every later term starts from the reservation.
 
-// checkReserved returns region.ErrContended unless each handle of a batch is reserved as its line says.
+// checkReserved returns region.ErrContended unless every handle in batch still holds the reservation that its write
+// names.
 func (p *Plan) checkReserved(batch *region.Write) error {
 	for line := range batch.Each() {
 		if line.Class() == region.Handle && !p.isReserved(line) {
@@ -24,7 +26,8 @@ func (p *Plan) isReserved(w *region.Write) bool {
 	return held.Reserved != "" && held.At == w.Handle.Reservation
 }
 
-// give claims or releases a handle for a line of a batch. Its owner has checked that the line may.
+// commitReservation claims or releases a reserved handle for a write in a batch. The owner validated the write when it
+// made the reservation.
 func (p *Plan) give(w *region.Write) region.Result {
 	if w.Op == region.ReleaseHandle {
 		return p.settle(w.Key, "")
@@ -32,7 +35,8 @@ func (p *Plan) give(w *region.Write) region.Result {
 	return p.settle(w.Key, w.Value)
 }
 
-// unreserve gives a reservation up, unless it is settled. Either way the result's position is that of the row afterwards.
+// abortReservation restores the handle's state from before the reservation, unless the reservation is already resolved.
+// In both cases the result carries the log position of the resulting row.
 func (p *Plan) unreserve(w *region.Write) region.Result {
 	held := region.HoldingOf(p.Rows.Handle[w.Key].Now)
 	if !p.isReserved(w) {
@@ -45,7 +49,8 @@ func (p *Plan) settle(name, claimant string) region.Result {
 	return p.emit(region.Event{Kind: region.HandleSet, Key: name, Value: claimant, Null: claimant == "", Stamp: p.Rows.Handle[name].Now.Stamp + 1})
 }
 
-// lostClaim leaves reservations out of a loss. One that loses is no conflict: no client was told of it.
+// stripReservations removes reservation data from a loss on a handle. A reservation that loses is not a conflict,
+// because it was never acknowledged to a client.
 func lostClaim(loss crdt.Loss) crdt.Loss {
 	if region.HoldingOf(loss.Loser).Reserved != "" {
 		loss.Verdict = crdt.Superseded

@@ -11,20 +11,22 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// rules are what becomes of the rows of one class. Each class has a file with its own.
+// classRules defines how writes, events and snapshots change the rows of one class. Each class implements it in its own
+// file.
 type rules interface {
-	// want adds the rows that planning a write needs, and wantEvent those that applying an event needs.
+	// addWriteReads and addEventReads extend the read set by the rows needed to plan w or to apply ev.
 	want(r *Rows, w *region.Write)
 	wantEvent(r *Rows, ev *region.Event)
-	// plan makes events of a write.
+	// plan turns the local write w into events.
 	plan(p *Plan, w *region.Write) (region.Result, error)
-	// apply merges an event into its row. It reports whether a row names the event from then on: otherwise that counts as merged.
+	// apply merges an event into its row. It reports whether the ledger tracks the event individually, as live or with
+	// a verdict. Otherwise the event counts as merged.
 	apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) (named bool)
 	// join merges two rows of one key, either of which may be empty.
 	join(j *joint, ours, theirs *Row)
 }
 
-// rulesOf returns nil for a class that this build does not know.
+// rulesOf returns the rules of class c, or nil if this build does not know the class.
 func rulesOf(c region.Class) rules {
 	switch c {
 	case region.Profile:
@@ -47,26 +49,29 @@ func rulesOf(c region.Class) rules {
 	return nil
 }
 
-// recordsOf returns the rules of a class that is region.Class.Deletable.
+// deletionRulesOf returns the deletion rules of class c, which must be deletable.
 func recordsOf(c region.Class) records { return rulesOf(c).(records) }
 
-// MaxDropped is about how many rows of deleted prefs and texts one transaction drops. The rows of wider records are hidden, and the
-// garbage collector drops them in steps.
+// MaxDropped is the approximate number of rows of deleted prefs and texts that one transaction drops. The rows of
+// larger records are only hidden, and the garbage collector drops them in steps, so that a deletion does not stall the
+// writer.
 const MaxDropped = 500
 
-// Basis is what a region knows of itself and its peers when a cycle begins.
+// TxContext is the replication state of the region at the start of a transaction.
 type Basis struct {
-	// Applied is what the region has applied, and Stable the part of it that every region has. Only the unmet logs of Stable matter.
+	// Applied is the region's applied version vector, and Stable is the part of it that every region has applied. Only
+	// the unsynced logs in Stable are used.
 	Applied, Stable crdt.Vector
-	// Format is the newest one that the database has applied, as in Rows.
+	// Format is the newest format that the database has applied; see Rows.Format.
 	Format format.Version
-	// Generations is set if every region reads format.Generation.
+	// GenerationsEnabled is true if every region reads format.Generation.
 	Generations bool
-	// MaxDropped replaces the constant of that name, unless it is 0.
+	// MaxDropped overrides the constant MaxDropped, unless it is 0.
 	MaxDropped int
 }
 
-// hideable returns the part of the applied writes whose rows a deletion may hide: all but those that it may spare.
+// hideable returns a vector that covers the applied writes whose rows d may hide. It excludes writes from unsynced
+// epochs that d had not observed, because they may survive d.
 func (b *Basis) hideable(d crdt.Deletion) crdt.Vector {
 	v := b.Applied.Clone()
 	for log := range v {
@@ -77,39 +82,42 @@ func (b *Basis) hideable(d crdt.Deletion) crdt.Vector {
 	return v
 }
 
-// Rows are those that a cycle reads and changes. A zero Cell is a row that does not exist.
+// Rows is the read set of a transaction, together with the transaction's changes. The caller adds the keys, the store
+// loads the values, and a Tx modifies them. A zero Cell stands for a row that does not exist.
 type Rows struct {
 	Profile  map[string]*Cell[crdt.Register]
 	Counter  map[string]*Cell[crdt.Shares]
 	Tags     map[Member]*Cell[crdt.Dots]
 	Prefs    map[Member]*Cell[crdt.Register]
 	Handle   map[string]*Cell[crdt.Register]
-	Text     map[string]*text.Document    // which know themselves what has changed
-	Stock    map[string]*Cell[crdt.Stock] // never changed in place
+	Text     map[string]*text.Document    // documents track their own changes, so they need no Cell
+	Stock    map[string]*Cell[crdt.Stock] // the values are replaced, never modified in place
 	Once     map[string]*Cell[Answer]
 	Lives    map[region.Class]map[string]*Cell[Life]
 	Erasures map[string]*Cell[*region.Erasure]
 
-	// Sweep has the ranges whose hidden rows the cycle drops. The cycle changes no other rows of that class.
+	// Sweep lists the ranges whose hidden rows the transaction drops. The transaction must not change any other rows of
+	// that class.
 	Sweep Sweep
 
-	// Format is the newest one that an applied event needs, from format.Deletion on; else 0. The database has needed it ever since.
+	// Format is the newest format among the applied events, or 0 if all are older than format.Deletion. After the
+	// commit, only builds that read this format can use the database.
 	Format format.Version
 
-	// Basis must be set before anything is wanted.
+	// Context must be set before any row is added to the read set.
 	Basis Basis
 
-	unlisted  map[region.Ref]int           // how many members of records are wanted
-	dropping  map[region.Ref]bool          // records that the cycle may delete, whose members are wanted as far as MaxDropped allows
-	searching map[region.Ref]bool          // records whose hidden members the cycle reads, to find one that is not hidden
-	searched  int                          // how many members of each of these it reads
-	unseen    crdt.Vector                  // by unmet log, the entry after which the cycle needs all fields of the records that it may delete
-	whole     map[region.Ref]bool          // records of which the cycle has all rows, or must drop all at once
-	clearing  map[string]bool              // sets that the cycle may delete
-	ends      map[region.Ref]region.Expiry // the earliest that a wanted write or event sets
+	unlisted  map[region.Ref]int           // the number of members that ResolveMembers must list for each record
+	dropping  map[region.Ref]bool          // records that may be deleted, whose members are listed up to MaxDropped
+	searching map[region.Ref]bool          // records whose hidden members are scanned to find a visible member
+	searched  int                          // the number of members scanned for each record in existenceScans
+	unseen    crdt.Vector                  // for each unsynced log, the entry after which all fields of deleted records must be loaded
+	whole     map[region.Ref]bool          // records whose rows are all loaded, or must all be dropped in this transaction
+	clearing  map[string]bool              // the keys of the sets that the transaction may delete
+	ends      map[region.Ref]region.Expiry // the earliest expiry that a write or event of the transaction sets on each record
 }
 
-// NewRows returns an empty set.
+// NewRows returns an empty read set.
 func NewRows() *Rows {
 	return &Rows{
 		Profile: map[string]*Cell[crdt.Register]{},
@@ -122,7 +130,7 @@ func NewRows() *Rows {
 	}
 }
 
-// Len is the number of rows. A text counts as one.
+// Len returns the number of rows. A whole text counts as one row.
 func (r *Rows) Len() (n int) {
 	for _, lives := range r.Lives {
 		n += len(lives)
@@ -130,21 +138,22 @@ func (r *Rows) Len() (n int) {
 	return n + len(r.Profile) + len(r.Counter) + len(r.Tags) + len(r.Prefs) + len(r.Handle) + len(r.Text) + len(r.Stock) + len(r.Once) + len(r.Erasures)
 }
 
-// Row is one row of a snapshot: a counter with every share, a tag with every dot, a whole text, or a part of a Life.
+// Row is one row of a snapshot, such as a counter with all shares, a tag with all dots, a whole text, or one part of a
+// Lifecycle.
 type Row struct {
 	Class    region.Class
 	Key      string
-	Name     string        // a tag, or a field of prefs
-	Part     string        // as in Life.Parts; "" if the row is none
-	Register crdt.Register // of profile, prefs, handle and a part
+	Name     string        // the tag, or the name of the prefs field
+	Part     string        // the name of the Lifecycle part; "" for a data row
+	Register crdt.Register // the value of a profile, prefs field, handle or Lifecycle part
 	Counter  crdt.Shares
 	Dots     crdt.Dots
-	Runs     []text.Run // of a text, all of them
+	Runs     []text.Run // all runs of a text
 	Stock    crdt.Stock
 	Erasure  *region.Erasure
 }
 
-// Compare orders rows by class, key and name, bytewise. The parts of a life come before the other rows of its key.
+// Compare orders rows bytewise by class, key and name. A record's Lifecycle rows sort before its data rows.
 func (r *Row) Compare(s *Row) int {
 	parts := strings.Compare(r.Part, s.Part)
 	if r.Part == "" || s.Part == "" {
@@ -153,17 +162,18 @@ func (r *Row) Compare(s *Row) int {
 	return cmp.Or(cmp.Compare(r.Class, s.Class), strings.Compare(r.Key, s.Key), parts, strings.Compare(r.Name, s.Name))
 }
 
-// String names the row in errors.
+// String identifies the row in error messages.
 func (r *Row) String() string { return fmt.Sprintf("%s %q %q", r.Class, r.Key, r.Part+r.Name) }
 
 func (r *Row) ref() region.Ref { return region.Ref{Class: r.Class, Key: r.Key} }
 
 func (r *Row) member() Member { return Member{r.Key, r.Name} }
 
-// blank is an empty row of the same key.
+// keyOnly returns a row with the same key as r and no value.
 func (r *Row) blank() Row { return Row{Class: r.Class, Key: r.Key, Name: r.Name, Part: r.Part} }
 
-// hasLives reports whether an explicit deletion wins against concurrent writes of a class. Otherwise it takes what its region had seen.
+// deletionWins reports whether an explicit deletion wins against concurrent writes in class. In the other classes, a
+// deletion removes only the writes that it had observed.
 func hasLives(class region.Class) bool {
 	return class == region.Profile || class == region.Prefs || class == region.Text
 }

@@ -8,7 +8,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// stocks are the rules of region.Stock (I18). A write makes one event, with the totals that it has raised.
+// stockRules implements classRules for region.Stock (I18). Each write emits one event, which carries the totals that it
+// raised.
 type stocks struct{}
 
 func (stocks) want(r *Rows, w *region.Write)       { r.wantStock(w.Key) }
@@ -43,7 +44,8 @@ func (stocks) plan(p *Plan, w *region.Write) (result region.Result, err error) {
 	return result, nil
 }
 
-// moves returns by how much a write raises each total. The caller sets Till and Log of the lines.
+// stockDeltas returns the amount by which w raises each total of the stock. It never lets the local escrow account
+// spend more than its balance (I18). The caller fills in the account and the log of each crdt.Line.
 func (p *Plan) moves(w *region.Write, stock crdt.Stock) (crdt.Stock, error) {
 	own, pieces := p.Tills.Own, stock.Pieces()
 	switch w.Op {
@@ -53,7 +55,7 @@ func (p *Plan) moves(w *region.Write, stock crdt.Stock) (crdt.Stock, error) {
 		}
 		return crdt.Stock{{Move: crdt.Taken}: w.By}, nil
 	case region.GiveStock:
-		if !p.Tills.Reported(w.Stock.Recipient) || stock.Gifts(own, w.Stock.Recipient) > w.Stock.Received { // the till is unknown, or the last gift has not arrived
+		if !p.Tills.Reported(w.Stock.Recipient) || stock.Gifts(own, w.Stock.Recipient) > w.Stock.Received { // the recipient is unknown, or has not received the previous transfer
 			return crdt.Stock{}, nil
 		}
 		return crdt.Stock{{Move: crdt.Given, Other: w.Stock.Recipient}: gift(w, pieces[own])}, nil
@@ -63,7 +65,7 @@ func (p *Plan) moves(w *region.Write, stock crdt.Stock) (crdt.Stock, error) {
 	return p.spread(w), nil
 }
 
-// gift is how many of its pieces a till gives.
+// transferAmount returns the number of units that an account with the given balance transfers for the request w.
 func gift(w *region.Write, has int64) int64 {
 	n := has / 2
 	if w.Stock.Limit > 0 {
@@ -72,7 +74,8 @@ func gift(w *region.Write, has int64) int64 {
 	return min(has, max(n, w.By))
 }
 
-// spread adds pieces, and gives each region in reach an equal part. An atomic batch keeps them, as its next line may take them.
+// distributeUnits adds w.By units, and transfers an equal part to each available peer. In an atomic batch all units
+// remain in the local account, because a later write of the batch may take them.
 func (p *Plan) spread(w *region.Write) crdt.Stock {
 	moves := crdt.Stock{{Move: crdt.Added}: w.By}
 	for _, peer := range p.Tills.Peers {
@@ -83,7 +86,7 @@ func (p *Plan) spread(w *region.Write) crdt.Stock {
 	return moves
 }
 
-// thaw strikes out all frozen pieces, and adds those that a person has counted.
+// releaseFrozen writes off all frozen units, and adds the w.By units that an operator has confirmed to be unsold.
 func (p *Plan) thaw(w *region.Write, pieces map[crdt.Origin]int64) (crdt.Stock, error) {
 	if frozen := p.Tills.Level(pieces).Frozen; frozen < w.By {
 		return nil, fmt.Errorf("%w: %d", region.ErrNotFrozen, frozen)

@@ -7,18 +7,19 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Sweep is a step of the garbage collector through the rows of deleted records of one class: tags, fields, or runs of a text. The
-// store reads and deletes them by ranges, which takes a fraction of the time that it takes for single rows.
+// Sweep describes one garbage collection step over the hidden rows of deleted records of one class: tags, fields, or
+// text runs. The store reads and deletes them by range, which is much faster than row by row.
 type Sweep struct {
 	Class  region.Class
 	Ranges []Range
 }
 
-// Range is the rows of a record from one name to another, both included. The name of a run of a text is its log, a space, and its
-// first number in 19 digits.
+// MemberRange selects the rows of the record Key with names from First to Last, inclusive. The name of a text run is
+// its log, a space, and its first character number in 19 digits.
 type Range struct{ Key, First, Last string }
 
-// WantSweep adds the ranges that contain some members, which are sorted. The store adds their tags or fields when it fills the rows.
+// AddSweepReads adds one range per record, covering the given members, to the read set. members must be sorted. The
+// store adds the tags or fields in these ranges when it loads the rows.
 func (r *Rows) WantSweep(class region.Class, members []Member) {
 	r.Sweep.Class = class
 	for i, m := range members {
@@ -30,10 +31,11 @@ func (r *Rows) WantSweep(class region.Class, members []Member) {
 	}
 }
 
-// Hidden returns what covers the hidden rows of a range, as the cycle has read it.
+// HiddenUpTo returns the vector that covered the hidden rows of the range's record at the start of the transaction.
 func (r *Rows) Hidden(of Range) crdt.Vector { return r.Lives[r.Sweep.Class][of.Key].Was.Cleared }
 
-// Sweep accounts for the hidden tags and fields that the store is to drop. Runs of texts are in no ledger.
+// Sweep records in the ledger the hidden tags and fields that the store is about to drop. The ledger does not track
+// text runs.
 func (c *Cycle) Sweep() {
 	for _, r := range c.Rows.Sweep.Ranges {
 		for _, name := range c.membersOf(c.Rows.Sweep.Class, r.Key) {
@@ -42,7 +44,8 @@ func (c *Cycle) Sweep() {
 	}
 }
 
-// Swept records that a record has no rows of the writes that cleared covers.
+// FinishSweep records that all hidden rows of the record that cleared covers have been dropped. Rows that a later
+// deletion hid remain hidden.
 func (c *Cycle) Swept(ref region.Ref, cleared crdt.Vector) {
 	life := c.Rows.life(ref)
 	maps.DeleteFunc(life.Cleared, func(log crdt.Origin, seq uint64) bool { return cleared[log] >= seq })

@@ -40,7 +40,7 @@ func (tags) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) (n
 	return named
 }
 
-// endAdds records how adds of this region have ended.
+// recordDroppedAdds counts this region's adds among gone in the ledger, with the given verdict.
 func (c *Cycle) endAdds(gone crdt.Dots, verdict crdt.Verdict) {
 	for _, d := range gone {
 		if d.Origin.Region == c.self {
@@ -49,7 +49,7 @@ func (c *Cycle) endAdds(gone crdt.Dots, verdict crdt.Verdict) {
 	}
 }
 
-// dropAdds removes the adds of a tag that are deleted.
+// dropAdds removes the adds from cell for which deleted returns true, and records them in the ledger.
 func (c *Cycle) dropAdds(cell *Cell[crdt.Dots], deleted func(crdt.Dot) bool) {
 	gone := slices.DeleteFunc(slices.Clone(cell.Now), func(d crdt.Dot) bool { return !deleted(d) })
 	cell.Now, gone = cell.Now.Remove(gone)
@@ -64,7 +64,7 @@ func (tags) join(j *joint, ours, theirs *Row) {
 	}
 }
 
-// addsLeft is sharesLeft for the adds of a tag.
+// survivingAdds returns adds unchanged unless expired is true. Only adds from unsynced epochs can survive an expiry.
 func addsLeft(adds crdt.Dots, expired bool) crdt.Dots {
 	if expired {
 		return slices.DeleteFunc(slices.Clone(adds), func(add crdt.Dot) bool { return !add.Origin.Unmet() })
@@ -91,7 +91,7 @@ func (tags) missing(c *Cycle, key string) error {
 
 func (tags) describe(*Plan, *region.Event, func(crdt.Register)) {}
 
-// delete drops the adds that are among the cycle's rows, and hides all others that it takes.
+// applyDeletion drops the deleted adds that the transaction has loaded, and hides the rest for the garbage collector.
 func (tags) delete(c *Cycle, d *deletion) {
 	begins, taken := d.endsGeneration() && d.begin(), d.Deps.Clone()
 	for log, seq := range c.Rows.Basis.Applied {

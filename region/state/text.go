@@ -10,9 +10,10 @@ import (
 )
 
 const (
-	// MaxText is how many letters a text may have.
+	// MaxTextChars is the maximum number of characters in a text.
 	MaxText = 1_000_000
-	// MaxRemoved bounds the runs of letters that one edit removes, as it must fit into an entry.
+	// MaxRemovedRanges is the maximum number of character ranges that one edit may remove, so that the edit fits into
+	// an entry.
 	MaxRemoved = 20_000
 )
 
@@ -21,7 +22,7 @@ type texts struct{}
 func (texts) want(r *Rows, w *region.Write)       { r.WantText(w.Key) }
 func (texts) wantEvent(r *Rows, ev *region.Event) { r.WantText(ev.Key) }
 
-// WantText adds a text.
+// AddTextRead adds the text key to the read set.
 func (r *Rows) WantText(key string) {
 	if _, there := r.Text[key]; !there {
 		r.Text[key] = nil
@@ -64,14 +65,15 @@ func (texts) delete(c *Cycle, d *deletion) {
 	doc := c.Rows.Text[d.Key]
 	c.loseText(d.Key, doc, d.Saw, d.Meta)
 	if !c.Rows.whole[d.Ref] && c.isWide(doc) {
-		doc = text.New(nil) // of its rows, only the one that marks the start of the text is dropped now
+		doc = text.New(nil) // only the text's start row is dropped now; the other rows are hidden
 		c.Rows.Text[d.Key] = doc
 		d.life.clear(c.Rows.Basis.Applied)
 	}
 	doc.Replace(text.New(nil))
 }
 
-// isWide reports whether a text has more rows than the cycle may still drop. Otherwise it counts them as dropped.
+// exceedsDropBudget reports whether doc has more rows than the transaction may still drop. If not, it charges the rows
+// to that budget.
 func (c *Cycle) isWide(doc *text.Document) bool {
 	rows, most := 0, max(c.Rows.maxDropped()-c.dropped, min(fewMembers, c.Rows.maxDropped()))
 	for range doc.Runs() {
@@ -83,7 +85,8 @@ func (c *Cycle) isWide(doc *text.Document) bool {
 	return false
 }
 
-// loseText lists a whole text as a conflict if it has letters of this region that its deletion had not seen.
+// addTextConflict lists the whole text as a conflict if it contains characters from this region that the deletion by
+// had not observed.
 func (c *Cycle) loseText(key string, doc *text.Document, saw func(crdt.Meta) bool, by crdt.Meta) {
 	for r := range doc.Runs() {
 		if at := (crdt.Meta{Origin: r.Origin, Seq: r.Seq}); r.Origin.Region == c.self && len(r.Removed) == 0 && !saw(at) {
@@ -93,8 +96,9 @@ func (c *Cycle) loseText(key string, doc *text.Document, saw func(crdt.Meta) boo
 	}
 }
 
-// join merges two texts of one life, and otherwise takes that of the later life. If a side has forgotten the deletion, it has
-// applied all of the earlier life, and has nothing or something new.
+// join merges two texts of the same generation. Otherwise it keeps the text of the later generation, because character
+// IDs are reused across generations. A side that has collected the deletion's tombstone is recognized by having applied
+// all edits of the other side's text, while it stores no text or a newer one.
 func (texts) join(j *joint, ours, theirs *Row) {
 	now, other := text.New(ours.Runs), text.New(theirs.Runs)
 	switch we, they := j.behind(); {
@@ -113,13 +117,13 @@ func (texts) join(j *joint, ours, theirs *Row) {
 	}
 }
 
-// plan edits a text. Its errors are those of text.Document.Splice, region.ErrTooLong and region.NotYet.
+// plan edits a text. It returns the errors of text.Document.Splice, region.ErrTooLong or a region.NotYet.
 func (texts) plan(p *Plan, w *region.Write) (region.Result, error) {
 	doc, at, seen := p.Rows.Text[w.Key], w.Text.At, w.Seen
 	switch {
 	case seen == nil:
 		seen = p.Entry.Deps.Clone()
-		seen[p.Entry.Origin] = p.Entry.Seq // with the edits before it in this group
+		seen[p.Entry.Origin] = p.Entry.Seq // include the earlier edits of this group commit
 	case !p.Entry.Deps.Covers(seen):
 		return region.Result{}, &region.NotYet{Why: "this region has not applied the version that the edit is for"}
 	case !p.isVersion(seen, w.Key) || p.mayPredateDeletion(seen, w.Key):
@@ -133,17 +137,18 @@ func (texts) plan(p *Plan, w *region.Write) (region.Result, error) {
 	case err != nil:
 		return region.Result{}, err
 	case w.Value != "" && doc.Len()-doc.Removes(op)+utf8.RuneCountInString(w.Value) > MaxText:
-		return region.Result{}, fmt.Errorf("%w: it may have %d letters", region.ErrTooLong, MaxText)
+		return region.Result{}, fmt.Errorf("%w: a text may have at most %d characters", region.ErrTooLong, MaxText)
 	case len(op.Remove) > MaxRemoved:
-		return region.Result{}, fmt.Errorf("%w: an edit may remove %d pieces", region.ErrTooLong, MaxRemoved)
+		return region.Result{}, fmt.Errorf("%w: an edit may remove at most %d separate ranges", region.ErrTooLong, MaxRemoved)
 	case op.Insert == "" && len(op.Remove) == 0:
 		return region.Result{Outcome: region.Done}, nil
 	}
 	return p.emit(region.Event{Kind: region.TextSplice, Key: w.Key, Splice: &op}), nil
 }
 
-// mayPredateDeletion reports whether a version of a text may be from before its latest deletion. If the tombstone is collected, a
-// version in which the text has characters is certainly later.
+// mayPredateDeletion reports whether the version seen may be older than the latest deletion of the text key. Once the
+// tombstone is collected this is known only approximately, but a version at which the current text has characters is
+// certainly newer.
 func (p *Plan) mayPredateDeletion(seen crdt.Vector, key string) bool {
 	if !p.Rows.life(region.Ref{Class: region.Text, Key: key}).Begun.BegunIn(seen) {
 		return true
@@ -151,9 +156,10 @@ func (p *Plan) mayPredateDeletion(seen crdt.Vector, key string) bool {
 	return p.Rows.Text[key].LenAt(seen) == 0 && p.Collected.MayLack(seen, key)
 }
 
-// isVersion reports whether seen, which is applied here, names exactly what a client has seen of a text. The vector of a header
-// may lack former logs that others in it imply (position.View.Shorten). A version of a pinned text names the present log, if
-// only at 0: an older one may have edits that were lost when the database was replaced, as no other region has them.
+// isExactVersion reports whether seen, which this region has applied, identifies exactly the text that the client read.
+// Offsets are meaningless otherwise. A vector from a response header is not exact if it omits previous logs that its
+// other elements imply (position.View.Shorten). For a pinned text, seen must mention the current log, even if at 0: a
+// version from an earlier epoch may include edits that were lost with the database, since no other region stores them.
 func (p *Plan) isVersion(seen crdt.Vector, key string) bool {
 	if _, present := seen[p.Entry.Origin]; !present && p.Pins.Keep(region.Text, key) {
 		return false

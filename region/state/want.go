@@ -8,23 +8,24 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Member names a tag of a set, or a field of prefs.
+// Member identifies one tag of a set, or one field of a prefs record.
 type Member struct{ Key, Name string }
 
-// Cell is a row, or the rows of one key, as read (Was) and as changed (Now).
+// Cell holds the value of a row, or of all rows of one key, as it was read (Old) and as the transaction has changed it
+// (New).
 type Cell[T any] struct{ Was, Now T }
 
-// Answer is stored under an idempotency key.
+// StoredResult is the result of a write, stored under the write's idempotency key.
 type Answer struct {
 	Hash   region.Checksum
 	Terms  region.Terms
 	Result region.Result
 }
 
-// Used reports whether a write was made under the key.
+// Used reports whether a write has already used the idempotency key.
 func (a Answer) Used() bool { return a.Result.Outcome != 0 }
 
-// Want adds the rows that planning w needs.
+// AddWriteReads adds the rows needed to plan w to the read set.
 func (r *Rows) Want(w *region.Write) {
 	for line := range w.Each() {
 		r.wantLine(line)
@@ -51,12 +52,13 @@ func (r *Rows) wantLine(w *region.Write) {
 	}
 }
 
-// wantOwnDeletion adds the rows that planning the deletion of a record needs.
+// addLocalDeletionReads adds the rows needed to plan a local deletion of the record to the read set.
 func (r *Rows) wantOwnDeletion(ref region.Ref) {
 	r.wantDeletion(ref, r.Basis.Generations, r.Basis.Stable)
 }
 
-// wantDeletion adds the rows that a deletion needs. It may spare writes of unmet logs that seen does not cover, so it cannot hide those.
+// addDeletionReads adds the rows that a deletion needs to the read set. Writes from unsynced logs that seen does not
+// cover may survive the deletion, so their rows must be loaded rather than hidden.
 func (r *Rows) wantDeletion(ref region.Ref, generational bool, seen crdt.Vector) {
 	recordsOf(ref.Class).wantDeletion(r, ref.Key, generational)
 	for log, applied := range r.Basis.Applied {
@@ -69,7 +71,7 @@ func (r *Rows) wantDeletion(ref region.Ref, generational bool, seen crdt.Vector)
 	}
 }
 
-// WantEntry adds the rows that applying e needs.
+// AddEntryReads adds the rows needed to apply e to the read set.
 func (r *Rows) WantEntry(e *region.Entry) {
 	for i := range e.Events {
 		ev := &e.Events[i]
@@ -88,8 +90,8 @@ func (r *Rows) WantEntry(e *region.Entry) {
 	}
 }
 
-// WantEnded adds the rows that w needs if its record has an expiry or hidden rows. Call it when the rows are filled. It reports
-// whether they must be filled again.
+// AddExpiryReads adds the further rows that w needs if its record has an expiry or hidden rows. That depends on the
+// record's Lifecycle, so call it after the rows have been loaded. It reports whether the store must load rows again.
 func (r *Rows) WantEnded(w *region.Write, now time.Time) bool {
 	for line := range w.Each() {
 		if line.Class().Deletable() {
@@ -134,7 +136,7 @@ func (r *Rows) mayEnd(ref region.Ref, end region.Expiry) {
 	r.ends[ref] = min(end, cmp.Or(r.ends[ref], end))
 }
 
-// WantLife adds the life of a record, if its class has any.
+// AddLifecycleRead adds the record's Lifecycle to the read set, if its class is deletable.
 func (r *Rows) WantLife(ref region.Ref) {
 	if !ref.Class.Deletable() {
 		return
@@ -150,7 +152,7 @@ func (r *Rows) WantLife(ref region.Ref) {
 
 func (r *Rows) life(ref region.Ref) *Life { return &r.Lives[ref.Class][ref.Key].Now }
 
-// WantMember adds a tag or a field, and the life of its record.
+// AddMemberRead adds the tag or field m, and the Lifecycle of its record, to the read set.
 func (r *Rows) WantMember(class region.Class, m Member) {
 	r.WantLife(region.Ref{Class: class, Key: m.Key})
 	if class == region.Tags {
