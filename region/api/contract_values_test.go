@@ -85,7 +85,7 @@ func valueCases() []contractCase {
 		}},
 		{"text: what makes no sense", []step{
 			{Do: "POST /text/{key}/splice", Body: `{"insert":"abc"}`, Status: 200},
-			{Do: "POST /text/{key}/splice", Body: `{"at":4,"insert":"x"}`, Status: 422, Problem: "impossible", Raw: "no such place"},
+			{Do: "POST /text/{key}/splice", Body: `{"at":4,"insert":"x"}`, Status: 422, Problem: "impossible", Raw: "no such position"},
 			{Do: "POST /text/{key}/splice", Body: `{"at":1,"delete":3}`, Status: 422, Problem: "impossible"},
 			{Do: "POST /text/{key}/splice", Body: `{"at":-1,"insert":"x"}`, Status: 422, Problem: "impossible", Raw: `\"at\"`},
 			{Do: "POST /text/{key}/splice", Body: `{"at":"1","insert":"x"}`, Status: 422, Problem: "impossible"},

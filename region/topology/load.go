@@ -72,7 +72,7 @@ func complete(text []byte) (*Topology, error) {
 	return t, t.Validate()
 }
 
-// dropEmpty replaces empty maps with nil, so that a Topology stays deeply equal when it is written and
+// dropEmpty replaces empty maps with nil, so that a Topology remains deeply equal when it is written and
 // loaded again.
 func (t *Topology) dropEmpty() {
 	dropEmpty(&t.RTT)
