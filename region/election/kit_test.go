@@ -303,7 +303,7 @@ func (w *world) end() {
 	time.Sleep(time.Second)
 }
 
-// decided is empty once each home has the owner that is wanted, and that has responded lately.
+// waitForLeaders waits until each home has the wanted owner, and that owner has responded lately.
 func (w *world) decided(t *testing.T, within time.Duration, owner func(home string) string) {
 	t.Helper()
 	why := ""

@@ -68,7 +68,7 @@ func homeOf(a *region.Assignment, name string) string {
 type Seat struct {
 	Term uint64
 	// MustRewrite is true if the term was opened without some member. That member may store an unacknowledged decision
-	// from an earlier term, which could win a later merge. So a decision from an earlier term must be written again in
+	// from an earlier term, which could win a later merge. So a claim from an earlier term must be written again in
 	// this term before a client sees it.
 	Doubtful bool
 

@@ -85,8 +85,8 @@ func (n names) permissions(reader trust.Holder) *server.Permissions {
 	for _, verb := range []string{"CREATE", "INFO", "DELETE", "MSG.NEXT"} {
 		p.Publish.Allow = append(p.Publish.Allow, fmt.Sprintf("$JS.API.CONSUMER.%s.%s.%s", verb, n.stream(), consumerOf(reader.Name)))
 	}
-	for _, former := range formerConsumersOf(reader.Name) {
-		p.Publish.Allow = append(p.Publish.Allow, fmt.Sprintf("$JS.API.CONSUMER.DELETE.%s.%s", n.stream(), former))
+	for _, legacy := range formerConsumersOf(reader.Name) {
+		p.Publish.Allow = append(p.Publish.Allow, fmt.Sprintf("$JS.API.CONSUMER.DELETE.%s.%s", n.stream(), legacy))
 	}
 	return p
 }

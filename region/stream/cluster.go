@@ -20,7 +20,7 @@ type ClusterConfig struct {
 	Region      string
 	World       string       // optional namespace for the names of the stream and its subjects
 	Instance    string       // id of this process, the same as in its reports
-	URL         string       // seed servers, such as nats://a:4222,nats://b:4222; further servers are discovered
+	URL         string       // initial servers, such as nats://a:4222,nats://b:4222; further servers are discovered
 	Credentials string       // path of a NATS credentials file, if the cluster requires one
 	Replicas    int          // number of servers that store the stream
 	StreamBytes int64        // size limit of the stream; the oldest entries are deleted first
