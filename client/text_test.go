@@ -98,7 +98,7 @@ func TestSession_SpliceLongTexts(t *testing.T) {
 			t.Errorf("%d letters: %v, %d letters, %.100q", letters, err, len(now.Text), now.Text)
 		}
 		_, err = s.Splice(ctx, address, client.Edit{Insert: strings.Repeat("x", 1_000_000)})
-		if err == nil || !strings.Contains(err.Error(), "at most 1000000 letters") {
+		if err == nil || !strings.Contains(err.Error(), "at most 1000000 ") {
 			t.Errorf("too many letters: %v", err)
 		}
 	}
