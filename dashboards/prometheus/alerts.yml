@@ -61,7 +61,7 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: Regions that have applied the same hold {{ $value }} different states of class {{ $labels.class }}.
+          summary: Regions that have applied the same entries hold {{ $value }} different states of class {{ $labels.class }}.
           runbook: docs/runbook.md#pangeadiverged
       - alert: PangeaForeignHistory
         expr: |
@@ -69,7 +69,7 @@ groups:
           or sum by (region, peer) (increase(pangea_applier_undecodable_total[10m])) > 0
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.region }} reads entries of {{ $labels.peer }} that contradict what it has, or that it cannot read."
+          summary: "{{ $labels.region }} reads entries of {{ $labels.peer }} that conflict with its stored history, or that it cannot decode."
           runbook: docs/runbook.md#pangeaforeignhistory
       - alert: PangeaLogStopped
         expr: |
@@ -91,7 +91,7 @@ groups:
         expr: sum by (region, cause) (increase(pangea_shipper_rebuilds_total{cause!="absent"}[10m])) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.region }} made its stream anew from the outbox: {{ $labels.cause }}."
+          summary: "{{ $labels.region }} rebuilt its stream from the outbox: {{ $labels.cause }}."
           runbook: docs/runbook.md#pangeastreamrebuilt
       - alert: PangeaTopologyDiffers
         expr: pangea_topology_differs > 0
@@ -122,21 +122,21 @@ groups:
         for: 15s
         labels: {severity: critical}
         annotations:
-          summary: The process of region {{ $labels.region }} does not answer.
+          summary: The process of region {{ $labels.region }} does not respond.
           runbook: docs/runbook.md#pangearegiondown
       - alert: PangeaRouterDown
         expr: up{job="router"} == 0
         for: 15s
         labels: {severity: critical}
         annotations:
-          summary: The router near {{ $labels.region }} does not answer.
+          summary: The router near {{ $labels.region }} does not respond.
           runbook: docs/runbook.md#pangearouterdown
       - alert: PangeaNotReady
         expr: pangea_ready == 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.region }} runs, and serves no clients."
+          summary: "{{ $labels.region }} is running, but serves no clients."
           runbook: docs/runbook.md#pangeanotready
       - alert: PangeaShedsLoad
         expr: sum by (region, problem) (rate(pangea_problems_total{problem=~"busy|unavailable"}[1m])) > 1
@@ -150,20 +150,20 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: '{{ $labels.region }} decides about no handle.'
+          summary: '{{ $labels.region }} is not the leader for any handle.'
           runbook: docs/runbook.md#pangeahandlesundecided
       - alert: PangeaOutcomesUnknown
         expr: sum by (region, problem) (rate(pangea_problems_total{problem=~"unknown-outcome|not-acknowledged"}[1m])) > 0.1
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.region }} cannot tell how {{ $value | humanize }} writes per second ended: {{ $labels.problem }}.'
+          summary: '{{ $labels.region }} does not know the outcome of {{ $value | humanize }} writes per second: {{ $labels.problem }}.'
           runbook: docs/runbook.md#pangeaoutcomesunknown
       - alert: PangeaSeedFails
         expr: increase(pangea_seed_joins_total{result="failed"}[10m]) > 2
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.region }} has failed to join a peer's snapshot {{ $value | humanize }} times."
+          summary: "{{ $labels.region }} has failed to install a peer's snapshot {{ $value | humanize }} times."
           runbook: docs/runbook.md#pangeaseedfails
 
   - name: last
@@ -172,7 +172,7 @@ groups:
         expr: pangea_writer_disk_full == 1
         labels: {severity: critical}
         annotations:
-          summary: The database of {{ $labels.region }} has no room on its disk, and writes are refused.
+          summary: The database of {{ $labels.region }} has no disk space left, and writes are refused.
           runbook: docs/runbook.md#pangeadiskfull
       - alert: PangeaSpaceRunsOut
         expr: pangea_space_runs_out_seconds < 86400
@@ -193,7 +193,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.region }} no longer keeps its logs for {{ $labels.peer }}, which must join a snapshot."
+          summary: "{{ $labels.region }} no longer keeps its logs for {{ $labels.peer }}, which must install a snapshot."
           runbook: docs/runbook.md#pangeapeerderegistered
       - alert: PangeaCredentialsInvalid
         expr: pangea_credential_problems > 0

@@ -91,7 +91,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, class: tags}
             exp_annotations:
-              summary: 'Regions that have applied the same hold 2 different states of class tags.'
+              summary: 'Regions that have applied the same entries hold 2 different states of class tags.'
               runbook: docs/runbook.md#pangeadiverged
   - interval: 15s
     input_series:
@@ -119,7 +119,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, class: tags}
             exp_annotations:
-              summary: 'Regions that have applied the same hold 2 different states of class tags.'
+              summary: 'Regions that have applied the same entries hold 2 different states of class tags.'
               runbook: docs/runbook.md#pangeadiverged
   - interval: 15s
     input_series:
@@ -132,7 +132,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, region: us, peer: eu}
             exp_annotations:
-              summary: 'us reads entries of eu that contradict what it has, or that it cannot read.'
+              summary: 'us reads entries of eu that conflict with its stored history, or that it cannot decode.'
               runbook: docs/runbook.md#pangeaforeignhistory
   - interval: 15s
     input_series:
@@ -181,7 +181,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, region: us, cause: damaged}
             exp_annotations:
-              summary: 'us made its stream anew from the outbox: damaged.'
+              summary: 'us rebuilt its stream from the outbox: damaged.'
               runbook: docs/runbook.md#pangeastreamrebuilt
   - interval: 15s
     input_series:
@@ -207,7 +207,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: region, region: eu}
             exp_annotations:
-              summary: 'The process of region eu does not answer.'
+              summary: 'The process of region eu does not respond.'
               runbook: docs/runbook.md#pangearegiondown
   - interval: 15s
     input_series:
@@ -220,7 +220,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: router, region: eu}
             exp_annotations:
-              summary: 'The router near eu does not answer.'
+              summary: 'The router near eu does not respond.'
               runbook: docs/runbook.md#pangearouterdown
   - interval: 15s
     input_series:
@@ -233,7 +233,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, region: eu}
             exp_annotations:
-              summary: 'eu runs, and serves no clients.'
+              summary: 'eu is running, but serves no clients.'
               runbook: docs/runbook.md#pangeanotready
   - interval: 15s
     input_series:
@@ -260,7 +260,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, region: eu, problem: unknown-outcome}
             exp_annotations:
-              summary: 'eu cannot tell how 1 writes per second ended: unknown-outcome.'
+              summary: 'eu does not know the outcome of 1 writes per second: unknown-outcome.'
               runbook: docs/runbook.md#pangeaoutcomesunknown
   - interval: 15s
     input_series:
@@ -272,7 +272,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, region: eu, result: failed}
             exp_annotations:
-              summary: 'eu has failed to join a peer''s snapshot 40 times.'
+              summary: 'eu has failed to install a peer''s snapshot 40 times.'
               runbook: docs/runbook.md#pangeaseedfails
   - interval: 15s
     input_series:
@@ -285,7 +285,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, region: eu}
             exp_annotations:
-              summary: 'The database of eu has no room on its disk, and writes are refused.'
+              summary: 'The database of eu has no disk space left, and writes are refused.'
               runbook: docs/runbook.md#pangeadiskfull
   - interval: 15s
     input_series:
@@ -311,7 +311,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, region: us}
             exp_annotations:
-              summary: 'us decides about no handle.'
+              summary: 'us is not the leader for any handle.'
               runbook: docs/runbook.md#pangeahandlesundecided
   - interval: 15s
     input_series:
@@ -324,7 +324,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, region: us, peer: eu}
             exp_annotations:
-              summary: 'us no longer keeps its logs for eu, which must join a snapshot.'
+              summary: 'us no longer keeps its logs for eu, which must install a snapshot.'
               runbook: docs/runbook.md#pangeapeerderegistered
   - interval: 15s
     input_series:

@@ -1,5 +1,5 @@
-// What a board of Grafana may say: its own types, but for two things. A JSON file has strings
-// where they have enums, and they leave open what belongs to one type of panel.
+// The type of a Grafana board. It is derived from Grafana's published types, with two changes: enums become strings, as
+// in JSON, and the options of each panel type are specified.
 import type { AnnotationQuery, Dashboard, GraphFieldConfig, OptionsWithLegend, OptionsWithTooltip, Panel } from '@grafana/schema'
 import type { FieldConfig as TimelineFieldConfig, Options as TimelineOptions } from './node_modules/@grafana/schema/dist/esm/raw/composable/statetimeline/panelcfg/x/StateTimelinePanelCfg_types.gen'
 

@@ -1,5 +1,4 @@
-// Compiles each board as a value of the type Board, so that Grafana knows every name and every
-// value in it. Unknown ones it would ignore, and show something else.
+// Type-checks each board as a value of the type Board. Grafana would silently ignore an unknown property or value.
 import { readdirSync, readFileSync } from 'node:fs'
 import path from 'node:path'
 import { fileURLToPath } from 'node:url'

@@ -12,7 +12,7 @@ function h(tag, properties, ...children) {
 }
 const row = (title, note, ...more) => h('li', {}, h('span', {}, h('b', {}, title), note && h('small', {}, note)), ...more)
 const button = (text, onclick, more) => h('button', {className: 'quiet', onclick, ...more}, text)
-const tell = text => $('message').replaceChildren(h('span', {}, text))
+const notify = text => $('message').replaceChildren(h('span', {}, text))
 
 // show replaces the children of an element if they differ, so that focus and clicks outlast a refresh.
 function show(id, children) {
@@ -21,16 +21,16 @@ function show(id, children) {
 }
 
 async function get(path, query) {
-  const response = await fetch(path + '?' + new URLSearchParams(query)), answer = await response.json()
-  if (response.headers.has('Shop-Behind')) tell('This region does not have your latest changes yet.')
-  if (!response.ok) throw new Error(answer.message)
-  return answer
+  const response = await fetch(path + '?' + new URLSearchParams(query)), result = await response.json()
+  if (response.headers.has('Shop-Behind')) notify('This region does not have your latest changes yet.')
+  if (!response.ok) throw new Error(result.message)
+  return result
 }
 
 async function post(path, form) {
-  const answer = await (await fetch(path, {method: 'POST', body: new URLSearchParams(form)})).json()
-  tell(answer.message)
-  erasure = answer.erasure ?? erasure
+  const result = await (await fetch(path, {method: 'POST', body: new URLSearchParams(form)})).json()
+  notify(result.message)
+  erasure = result.erasure ?? erasure
   listen()
 }
 
@@ -60,7 +60,7 @@ async function showShop() {
   page('accounts', accounts, p => row(p.name, '', p.email))
 }
 
-// showWorld shows what no feed tells: the cut, how complete the report is, and how far an erasure has come.
+// showWorld shows what the feed does not report: the cut, how complete the report is, and how far an erasure has come.
 async function showWorld() {
   const [{here, cut, regions}, {sold, missing}] = await Promise.all([get('world'), get('admin/report', {month: $('month').value})])
   show('regions', regions.map(r =>
@@ -72,10 +72,10 @@ async function showWorld() {
   show('erasure', e ? [e.done ? 'Your data are erased everywhere.' : `Your erasure is ${e.stage}. It waits for ${e.waits_for}.`] : [])
 }
 
-// refresh reads one answer after the other, and once for all changes that come meanwhile.
+// refresh reloads the page's data, one reload at a time. Changes that arrive meanwhile share the next reload.
 let reading = Promise.resolve(), due = false
 function refresh() {
-  if (!due) reading = reading.then(() => { due = false; return showShop().then(showWorld) }).catch(e => tell(e.message))
+  if (!due) reading = reading.then(() => { due = false; return showShop().then(showWorld) }).catch(e => notify(e.message))
   due = true
 }
 
@@ -88,7 +88,7 @@ function listen() {
 document.onsubmit = event => {
   const form = event.target
   event.preventDefault()
-  if (!form.dataset.ask || confirm(form.dataset.ask)) post(form.action, new FormData(form)).catch(e => tell(e.message))
+  if (!form.dataset.ask || confirm(form.dataset.ask)) post(form.action, new FormData(form)).catch(e => notify(e.message))
   if (form.password) form.password.value = ''
 }
 $('cut').onchange = event => post('world', {cut: event.target.checked})

@@ -57,7 +57,7 @@ func TestConsole_ShowsACutAndItsHeal(t *testing.T) {
 	p.until("no way is cut", `document.querySelectorAll('.way[data-state=cut]').length === 0`, 10*time.Second)
 	p.until("the lag falls below 1 s on both ways", lag("us", "eu")+` < 1 && `+lag("eu", "us")+` < 1`, 30*time.Second)
 	p.says("#conflicts", "lost to")
-	p.says("#verdict", "all regions hold the same") // the load still runs
+	p.says("#verdict", "all regions hold the same data") // the load still runs
 	p.quiet()
 }
 
@@ -117,7 +117,7 @@ func TestConsole_KillsAndStartsARegion(t *testing.T) {
 	p.accessible()
 
 	p.click(`[data-fault="kill eu"]`)
-	p.until("eu is silent", `document.querySelector('[aria-label="Region eu"]').dataset.state === 'silent'`, 10*time.Second)
+	p.until("eu is unreachable", `document.querySelector('[aria-label="Region eu"]').dataset.state === 'silent'`, 10*time.Second)
 	p.until("its clients are moved", `document.querySelector('#events ol').innerText.includes('clients near eu go to us')`, 20*time.Second)
 	p.says("#links", "eu is down")
 	p.picture(filepath.Join(t.ArtifactDir(), "phone.png"))
@@ -145,16 +145,16 @@ func TestConsole_TellsWhoIsSilent(t *testing.T) {
 	t.Cleanup(func() { _ = router.Wait() }) // it is killed with the test's context
 	answers(t, top.Regions[0].Router)
 	p := open(t, "http://"+top.Regions[0].Router+"/console")
-	p.until("two regions are said to be silent", `document.querySelectorAll('.card[data-state=silent]').length === 2`, 10*time.Second)
+	p.until("two regions are shown as unreachable", `document.querySelectorAll('.card[data-state=silent]').length === 2`, 10*time.Second)
 	p.until("the links are listed", `document.querySelectorAll('#links tbody tr').length === 2`, time.Second)
 	p.until("there are no buttons for faults", `![...document.querySelectorAll('[data-fault], [data-verb], #load, #tour')].some(b => b.checkVisibility())`, time.Second)
 	p.accessible()
 	p.picture(filepath.Join(t.ArtifactDir(), "silent.png"))
 
 	signal(t, router.Process, syscall.SIGSTOP) // its connections stay
-	p.until("the router's silence is told", `document.querySelector('#verdict').innerText.startsWith('no news for')`, 20*time.Second)
+	p.until("the hung router is reported", `document.querySelector('#verdict').innerText.startsWith('no update for')`, 20*time.Second)
 	signal(t, router.Process, syscall.SIGCONT)
-	p.until("it is over", `document.querySelector('#verdict').innerText.includes('us and eu silent')`, 10*time.Second)
+	p.until("it is over", `document.querySelector('#verdict').innerText.includes('us and eu unreachable')`, 10*time.Second)
 	p.quiet()
 }
 

@@ -173,7 +173,7 @@ func TestNote_IsEditedAsPeopleDo(t *testing.T) {
 	p.shows("eu", "")
 
 	p.click(`[data-fault="kill eu"]`)
-	p.until("eu is silent", `document.querySelector('[aria-label="Region eu"]').dataset.state === 'silent'`, 10*time.Second)
+	p.until("eu is unreachable", `document.querySelector('[aria-label="Region eu"]').dataset.state === 'silent'`, 10*time.Second)
 	p.click("#note-eu")
 	p.do(chromedp.KeyEvent("kept"))
 	p.until("that is told", `document.querySelector('#note-eu-trouble').innerText.includes('What you typed is kept')`, 5*time.Second)

@@ -81,7 +81,7 @@ func TestRecords_AreEditedAndRestored(t *testing.T) {
 	p.edit("us", "delete", "")
 	p.allHave("no text")
 	p.openRecord("profile", "gdpr/1")
-	p.allHave("stays in eu")
+	p.allHave("is pinned to eu")
 	p.restores()
 
 	if _, err := request.Ask(t.Context(), request.Direct(), router, request.Erase([]string{"person/4/"}, nil)); err != nil {
@@ -132,7 +132,7 @@ func TestRoles_SeeAndDoWhatTheyMay(t *testing.T) {
 		t.Run(role.String(), func(t *testing.T) {
 			p := open(t, loggedIn(t, top, role)+"/")
 			p.look(1440, 900, "light")
-			p.says("#verdict", "all regions hold the same")
+			p.says("#verdict", "all regions hold the same data")
 			p.openRecord("counter", "a")
 			if role >= trust.Writer {
 				p.edit("ap", "incr", "1")

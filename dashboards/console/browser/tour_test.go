@@ -81,7 +81,7 @@ func (p *page) beside(step int) {
 	switch step {
 	case 1:
 		p.says("#load", "Stop load")
-		p.says("#verdict", "all regions hold the same")
+		p.says("#verdict", "all regions hold the same data")
 	case 2:
 		p.says("#links", "cut, relayed by ap")
 		p.until("the lag is that of the writes", lag("us", "eu")+` < 2`, patience)

@@ -1,6 +1,5 @@
-// Bundles the charts and draws the land, into ../dist, which the router embeds. What is
-// built is committed, so that only who changes the charts needs Node. SHA256SUMS tells a
-// test whether it was built from the sources beside it.
+// Bundles the charts and draws the map background into ../dist, which the router embeds. The output is committed, so
+// that Node is needed only to change the charts. A test uses SHA256SUMS to check that the output is up to date.
 import { createHash } from 'node:crypto'
 import { readdir, readFile, writeFile } from 'node:fs/promises'
 import { fileURLToPath } from 'node:url'
@@ -19,7 +18,7 @@ await build({
 })
 await writeFile(root + 'dist/SHA256SUMS', await sums('charts', 'dist'))
 
-// sums is what sha256sum says of the sources and of what is built.
+// sums returns the checksums of the sources and the output, in the format of sha256sum.
 async function sums(...folders) {
   let lines = ''
   for (const folder of folders) {

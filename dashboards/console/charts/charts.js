@@ -1,5 +1,5 @@
-// The live charts. Each is a list of lines, and a line a colour, a dash and a way to read
-// its value from a snapshot.
+// The live charts. A chart is a list of lines. Each line has a colour, a dash pattern, and a function that reads its
+// value from a snapshot.
 import uPlot from 'uplot'
 import 'uplot/dist/uPlot.min.css'
 import './charts.css'
@@ -9,7 +9,7 @@ const most = 3600 // seconds that are kept
 const least = 60 // seconds that are shown at first
 
 export class Charts {
-  // span is a list of choices: how many seconds are shown.
+  // span is the select element that sets how many seconds are shown.
   constructor(world, root, span) {
     this.root = root
     this.span = span
@@ -26,7 +26,7 @@ export class Charts {
     const now = Date.parse(snapshot.at) / 1000
     const last = this.times.at(-1)
     if (now <= last) return
-    if (now - last > 5) this.push(last + 1, () => null) // nobody watched: a gap, not a line
+    if (now - last > 5) this.push(last + 1, () => null) // draw a gap where snapshots are missing
     this.push(now, line => line.value(snapshot))
     for (const e of snapshot.events) this.events.push({ at: Date.parse(e.at) / 1000, kind: e.kind })
     this.drop(now - most)
@@ -47,7 +47,7 @@ export class Charts {
     this.events = this.events.filter(e => e.at >= before)
   }
 
-  // paint makes the charts anew, in the colours that hold now.
+  // paint recreates the charts in the current colour scheme.
   paint() {
     for (const c of this.charts) {
       c.plot?.destroy()
@@ -82,8 +82,8 @@ function figure(root, { title }) {
   return f
 }
 
-// describe lists the charts of a world. Lines of links have the colour of the region
-// whose data is late, and a dash for each further reader.
+// describe returns the chart definitions. A link's line has the colour of its source region, and a dash pattern that
+// identifies its destination.
 function describe(world) {
   const region = (name, value, width, dash) => ({
     colour: 1 + world.regions.indexOf(name) % 6, width, dash, value: s => value(s.regions.find(r => r.name === name)),

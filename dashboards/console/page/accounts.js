@@ -1,9 +1,9 @@
-// What the regions have agreed and hold: members, owners of handles, pins, stock, and erasures under way.
+// The panels for membership, handle ownership, pinned prefixes, stock, and erasures in progress.
 import { chip, colour, element, find, redraw, table } from './dom.js'
-import { and, count, shorten } from './format.js'
+import { joinNames, count, shorten } from './format.js'
 import * as api from './api.js'
 
-const mostPins = 10
+const maxPins = 10
 
 const note = sentence => element('p', { class: 'note' }, sentence)
 
@@ -13,29 +13,29 @@ export function watchAccounts(world) {
   if (world.role === 'operator') watch('#erasures', api.erasures, erasures)
   else find('#erasures .body').append(note('Only operators see them.'))
   const pins = Object.entries(world.pins)
-  find('#pins').append(pins.length ? table(['Prefix', 'Stays in'], pins.slice(0, mostPins).map(([prefix, home]) => [element('code', {}, prefix), chip(world, home)]))
-    : note('No keys are pinned: every region has all records.'), ...pins.length > mostPins ? [note(`topology.yaml has ${pins.length - mostPins} more.`)] : [])
+  find('#pins').append(pins.length ? table(['Prefix', 'Pinned to'], pins.slice(0, maxPins).map(([prefix, home]) => [element('code', {}, prefix), chip(world, home)]))
+    : note('No keys are pinned: every region has all records.'), ...pins.length > maxPins ? [note(`topology.yaml has ${pins.length - maxPins} more.`)] : [])
 }
 
-function watch(section, ask, draw) {
+function watch(section, load, draw) {
   const body = find(`${section} .body`)
   const put = parts => redraw(body, parts.map(p => p.outerHTML), () => parts)
-  api.poll(find(section), 2000, async () => put(draw(await ask())), error => put([note(error.message)]))
+  api.poll(find(section), 2000, async () => put(draw(await load())), error => put([note(error.message)]))
 }
 
-// members shows the newest agreement that any region knows.
+// members renders the newest membership and handle assignment that any region knows.
 function members(world, replies) {
   const views = replies.filter(api.succeeded).map(r => r.answer), newest = views.toSorted((a, b) => b.version - a.version)[0]
-  if (!newest) return [note('No region answers.')]
-  const rows = newest.homes.map(h => [chip(world, h.home), h.shards || 'none', h.owner === h.home ? 'itself' : [chip(world, h.owner), ' stands in']])
-  return [element('p', {}, `${and(newest.members)} ${newest.agreed ? 'have agreed' : 'are named in topology.yaml'}.`),
-    table(['Home', 'Shards of handles', 'Who decides'], rows), ...views.filter(v => !v.decides).map(v => note(`${v.region} takes no claims: ${v.reason}`))]
+  if (!newest) return [note('No region responds.')]
+  const rows = newest.homes.map(h => [chip(world, h.home), h.shards || 'none', h.owner === h.home ? 'itself' : [chip(world, h.owner), ' has taken over']])
+  return [element('p', {}, `${joinNames(newest.members)} ${newest.agreed ? 'have agreed' : 'are named in topology.yaml'}.`),
+    table(['Home', 'Shards of handles', 'Leader'], rows), ...views.filter(v => !v.decides).map(v => note(`${v.region} takes no claims: ${v.reason}`))]
 }
 
 function stock(world, { region, answer: { items, next, detail } }) {
-  if (!items?.length) return [note(detail ?? 'There is none. Open a key of the class stock, and add pieces.')]
+  if (!items?.length) return [note(detail ?? 'There is none. Open a key of the class stock, and add units.')]
   const rows = items.map(s => [element('code', {}, shorten(s.key, 24)), count(s.left), bar(world, s)])
-  return [table(['Key', 'Left', 'Shares'], rows), note(`As ${region} knows it.${next ? ' Records has the others.' : ''}`)]
+  return [table(['Key', 'Left', 'Shares'], rows), note(`As ${region} knows it.${next ? ' See Records for the rest.' : ''}`)]
 }
 
 function bar(world, { shares = {}, frozen }) {
@@ -49,12 +49,12 @@ function bar(world, { shares = {}, frozen }) {
   return parts.length ? element('span', { class: 'bar' }, ...parts) : 'sold out'
 }
 
-// erasures lists those of all regions: one that is cut off knows others.
+// erasures renders the union of all regions' erasures, because a partitioned region may know different ones.
 function erasures(replies) {
-  const answers = replies.filter(api.succeeded).map(r => r.answer)
-  if (!answers.length) return [note(replies[0].answer.detail)]
-  const all = [...new Map(answers.flatMap(a => a.erasures).map(e => [e.id, e])).values()]
+  const bodies = replies.filter(api.succeeded).map(r => r.answer)
+  if (!bodies.length) return [note(replies[0].answer.detail)]
+  const all = [...new Map(bodies.flatMap(a => a.erasures).map(e => [e.id, e])).values()]
   if (!all.length) return [note('None is under way.')]
-  const rows = all.map(e => [element('code', { title: e.id }, e.id.slice(0, 8)), element('span', { title: e.detail }, e.stage), and(e.waits_for)])
-  return [table(['Id', 'Stage', 'Waits for'], rows), ...answers.some(a => a.more) ? [note('There are more.')] : []]
+  const rows = all.map(e => [element('code', { title: e.id }, e.id.slice(0, 8)), element('span', { title: e.detail }, e.stage), joinNames(e.waits_for)])
+  return [table(['Id', 'Stage', 'Waits for'], rows), ...bodies.some(a => a.more) ? [note('There are more.')] : []]
 }

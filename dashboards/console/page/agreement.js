@@ -1,10 +1,10 @@
-// Whether the regions hold the same at their common vector, and which records differ.
+// The panel that shows whether the regions hold the same data at their common version vector, and which records differ.
 import { element, find, text } from './dom.js'
-import { clock, count, and } from './format.js'
+import { clock, count, joinNames } from './format.js'
 
 const sentences = {
-  unknown: 'Not compared yet: two regions must answer.',
-  partly: '= Yes, as far as they answer.',
+  unknown: 'Not compared yet: two regions must respond.',
+  partly: '= Yes, among the regions that respond.',
   equal: '= Yes.',
   behind: '… Some lack writes. No difference was found in what all of them have.',
   broken: '✕ No. These records differ although all writes to them have arrived: run pangea verify.',
@@ -22,9 +22,9 @@ export class Agreement {
     if (agreement.at === this.shown) return
     this.shown = agreement.at
     const skipped = agreement.verdict === 'behind' && (!agreement.compared || agreement.skipped)
-    text(find('#agreement .answer'), skipped ? '… They are too far apart, or too busy, to be compared in every class.' : sentences[agreement.verdict])
+    text(find('#agreement .answer'), skipped ? '… They are too far apart, or too runAction, to be compared in every class.' : sentences[agreement.verdict])
     find('#agreement .answer').dataset.verdict = agreement.verdict
-    text(find('#agreement .note'), agreement.digests.length > 1 && !skipped ? extent(agreement) : '')
+    text(find('#agreement .note'), agreement.digests.length > 1 && !skipped ? describeCoverage(agreement) : '')
     const classes = [...new Set(agreement.digests.flatMap(d => Object.keys(d.classes)))].sort()
     find('#agreement tbody').replaceChildren(...classes.map(c => this.row(c, agreement)))
   }
@@ -38,11 +38,11 @@ export class Agreement {
   }
 }
 
-function extent(agreement) {
+function describeCoverage(agreement) {
   const share = Math.floor(100 * agreement.compared)
   const rest = share < 100 ? ` Writes under way hid ${100 - share} % of the keys this time.` : ''
   return `Compared ${compared(agreement)} at ${clock(agreement.at)}, as of the writes that each had applied.${rest}`
 }
 
-// compared names who was.
-export const compared = agreement => and(agreement.digests.map(d => d.region))
+// compared returns the names of the regions that were compared, as a phrase.
+export const compared = agreement => joinNames(agreement.digests.map(d => d.region))

@@ -1,21 +1,23 @@
-// The page's requests to its router, which asks the regions.
+// The page's requests to its router, which forwards them to the regions.
 
-const patience = 15000 // ms for an answer
+const timeout = 15000 // ms to wait for a response
 
-// exact keeps a number as it was written, where the browser can: a double would round 2^53+1.
-const exact = (_, value, { source } = {}) => typeof value === 'number' && JSON.rawJSON && source !== String(value) ? JSON.rawJSON(source) : value
+// keepExactNumbers is a JSON reviver that preserves numbers that a double would round, such as 2^53+1, if the browser
+// supports JSON.rawJSON.
+const keepExactNumbers = (_, value, { source } = {}) => typeof value === 'number' && JSON.rawJSON && source !== String(value) ? JSON.rawJSON(source) : value
 
-export const parse = json => JSON.parse(json, exact)
+export const parse = json => JSON.parse(json, keepExactNumbers)
 
-// call throws what the router says if it refuses. What a region refuses is in its reply: {region, status, seconds, answer}.
-async function call(method, path, body, within = patience) {
+// call sends a request, and throws if the router refuses it. A region's refusal is not thrown: it is returned in the
+// reply, whose member `answer` is the region's response body.
+async function call(method, path, body, timeoutMs = timeout) {
   const response = await fetch(`${location.origin}/console/${path}`, {
-    method, signal: within ? AbortSignal.timeout(within) : undefined,
+    method, signal: timeoutMs ? AbortSignal.timeout(timeoutMs) : undefined,
     ...body && { headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body) },
   })
-  const answer = parse(await response.text())
-  if (!response.ok) throw new Error(answer.detail)
-  return answer
+  const result = parse(await response.text())
+  if (!response.ok) throw new Error(result.detail)
+  return result
 }
 
 const get = (path, query = {}) => call('GET', `${path}?${new URLSearchParams(query)}`)
@@ -28,26 +30,26 @@ export const erasures = () => get('erasures')
 export const write = (region, line) => call('POST', `record/${encodeURIComponent(region)}`, line)
 export const restore = id => call('POST', `restore/${encodeURIComponent(id)}`)
 export const load = on => call(on ? 'POST' : 'DELETE', 'load')
-export const fault = (verb, ...words) => call('POST', 'faults', { verb, words }, 0) // the router bounds it
+export const fault = (verb, ...words) => call('POST', 'faults', { verb, words }, 0) // the router enforces the timeout
 
 export const succeeded = reply => reply.status < 300
 
 export const pause = ms => new Promise(done => setTimeout(done, ms))
 
-// poll calls look while an element is on the screen, one call at a time, and fail with what that throws. It returns a
-// function that has it look at once.
-export function poll(element, every, look, fail) {
-  let near = false, due = true, wake = () => {}
+// poll calls refresh every interval ms while element is on the screen, one call at a time, and passes errors to fail.
+// It returns a function that triggers an immediate refresh.
+export function poll(element, interval, refresh, fail) {
+  let onScreen = false, due = true, wake = () => {}
   const now = () => { due = true; wake() }
-  new IntersectionObserver(seen => { if ((near = seen.at(-1).isIntersecting)) now() }).observe(element)
+  new IntersectionObserver(seen => { if ((onScreen = seen.at(-1).isIntersecting)) now() }).observe(element)
   async function run() {
     for (;;) {
-      const wanted = due || near && !document.hidden
+      const wanted = due || onScreen && !document.hidden
       due = false
-      if (wanted) await look().catch(fail)
-      if (!due) await new Promise(done => setTimeout(wake = done, every))
+      if (wanted) await refresh().catch(fail)
+      if (!due) await new Promise(done => setTimeout(wake = done, interval))
     }
   }
-  queueMicrotask(run) // when the caller is ready
+  queueMicrotask(run) // start after the caller has finished initializing
   return now
 }

@@ -1,30 +1,30 @@
 // For each class: how it merges, what a record of it shows, and how it is edited.
 import { parse } from './api.js'
-import { and } from './format.js'
+import { joinNames } from './format.js'
 
-const json = (answer, indent) => JSON.stringify(answer.value, null, indent)
+const json = (body, indent) => JSON.stringify(body.value, null, indent)
 const value = input => ({ value: parse(input) })
 const by = input => ({ by: parse(input) })
 const tag = input => ({ tag: input })
 const claimant = input => ({ claimant: input })
-const shares = of => and(Object.entries(of ?? {}).map(([region, n]) => `${n} in ${region}`))
+const shares = of => joinNames(Object.entries(of ?? {}).map(([region, n]) => `${n} in ${region}`))
 
-// An edit is a button's label, an op, and what makes the other members of the line from the input.
+// Each edit is [button label, op, function that builds the other members of the batch line from the input].
 export const classes = {
   profile: { rule: 'the last write wins', show: json, input: 'Value, as JSON', filled: true, edits: [['Save', 'put', value], ['Delete', 'delete']] },
   prefs: { rule: 'the last write of each field wins', show: json, input: 'Fields, as JSON; null removes one', example: '{"theme":"dark"}', edits: [['Set', 'patch', value], ['Delete', 'delete']] },
-  counter: { rule: 'all steps count', show: a => a.exact ?? json(a), input: 'By', example: '1', edits: [['Add', 'incr', by], ['Subtract', 'decr', by], ['Delete', 'delete']] },
+  counter: { rule: 'all increments count', show: a => a.exact ?? json(a), input: 'By', example: '1', edits: [['Add', 'incr', by], ['Subtract', 'decr', by], ['Delete', 'delete']] },
   tags: { rule: 'an add wins over a removal', show: a => a.tags.join(', ') || 'no tags', input: 'Tag', edits: [['Add', 'add', tag], ['Remove', 'remove', tag], ['Delete', 'delete']] },
-  text: { rule: 'all edits stay', show: a => a.text || 'no text', input: 'Letters', edits: [['Append', 'splice', input => ({ insert: input })], ['Delete', 'delete']] },
-  handle: { rule: 'one region decides', show: a => `held by ${a.claimant}`, input: 'Claimant', example: 'user:1', edits: [['Claim', 'put', claimant], ['Release', 'delete', claimant]] },
+  text: { rule: 'all edits are kept', show: a => a.text || 'no text', input: 'Text', edits: [['Append', 'splice', input => ({ insert: input })], ['Delete', 'delete']] },
+  handle: { rule: 'the first claim to reach the leader wins', show: a => `held by ${a.claimant}`, input: 'Claimant', example: 'user:1', edits: [['Claim', 'put', claimant], ['Release', 'delete', claimant]] },
   stock: {
-    rule: 'each region sells its share', input: 'Pieces', example: '1', edits: [['Add', 'add', by], ['Take', 'take', by]],
+    rule: 'each region sells its share', input: 'Units', example: '1', edits: [['Add', 'add', by], ['Take', 'take', by]],
     show: a => [`${a.left} left`, shares(a.shares), a.frozen && `frozen: ${shares(a.frozen_in)}`].filter(Boolean).join('; '),
   },
 }
 
-// shown is what a region's reply to a read says.
-export function shown(kind, { status, answer }, indent) {
-  if (status === 200) return classes[kind].show(answer, indent)
-  return status === 404 ? 'nothing' : answer.detail
+// shown returns the text to display for a region's reply to a read.
+export function shown(kind, { status, answer: body }, indent) {
+  if (status === 200) return classes[kind].show(body, indent)
+  return status === 404 ? 'nothing' : body.detail
 }

@@ -1,12 +1,12 @@
 // Writes that lost to a concurrent one, with what differs, the newest first.
-import { busy, chip, element, find } from './dom.js'
+import { runAction, chip, element, find } from './dom.js'
 import { clock, shorten } from './format.js'
 import * as api from './api.js'
 
-const most = 4
+const maxItems = 4
 
 export class Conflicts {
-  // open shows a record.
+  // open is a callback that displays a record.
   constructor(world, open) {
     this.world = world
     this.open = open
@@ -14,17 +14,18 @@ export class Conflicts {
     this.waiting = []
   }
 
-  // show leaves the list alone while it is pointed at: a button must not move under a click.
+  // show adds the snapshot's conflicts. It defers that while the list is hovered or focused, so that no button moves
+  // under a click.
   show(snapshot) {
-    this.waiting = [...snapshot.conflicts, ...this.waiting].slice(0, most)
+    this.waiting = [...snapshot.conflicts, ...this.waiting].slice(0, maxItems)
     if (this.list.matches(':hover, :focus-within')) return
     this.list.prepend(...this.waiting.splice(0).map(c => lostWrite(this.world, c, find('#conflicts .said'), this.open)))
-    while (this.list.children.length > most) this.list.lastChild.remove()
+    while (this.list.children.length > maxItems) this.list.lastChild.remove()
     find('#conflicts .none').hidden = this.list.children.length > 0
   }
 }
 
-// lostWrite is an item of a list. With open it names its record.
+// lostWrite returns the list item for the conflict c. If the callback open is given, the item links to the record.
 export function lostWrite(world, c, said, open) {
   const head = element('p', { class: 'what' }, element('time', { datetime: c.at }, clock(c.at)))
   if (open) {
@@ -34,7 +35,7 @@ export function lostWrite(world, c, said, open) {
   }
   head.append(element('span', {}, chip(world, c.lost.origin), ' lost to ', chip(world, c.won.origin), c.reason === 'clock-skew' ? ', by its clock' : ''))
   const restore = element('button', { type: 'button', class: 'operates', 'data-restore': c.id, 'aria-label': `Restore lost write ${c.id}` }, 'Restore')
-  restore.addEventListener('click', () => busy(restore, said, async () => {
+  restore.addEventListener('click', () => runAction(restore, said, async () => {
     const reply = await api.restore(c.id)
     return api.succeeded(reply) ? `${reply.region} has written it again, as a new write.` : reply.answer.detail
   }))

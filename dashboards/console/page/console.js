@@ -1,6 +1,6 @@
 // The page: it polls the router and hands each snapshot to its parts.
 import { find, text, attribute } from './dom.js'
-import { and, clock } from './format.js'
+import { joinNames, clock } from './format.js'
 import { Picture, stateOf } from './map.js'
 import { Links } from './links.js'
 import { Regions } from './regions.js'
@@ -15,11 +15,12 @@ import { Tour } from './tour.js'
 import { pollSnapshots } from './snapshots.js'
 import { Charts } from '../dist/charts.js'
 
-const state = { world: null, parts: null, tour: null, paused: false, waiting: [], heard: Date.now() }
-const mostWaiting = 300 // five minutes
-const patience = 5000 // ms without news
+const state = { world: null, parts: null, tour: null, paused: false, waiting: [], lastSnapshotAt: Date.now() }
+const maxWaiting = 300 // five minutes of snapshots, buffered while the page is paused
+const timeout = 5000 // ms without a snapshot before the page shows a warning
 
-// layOut offers what the role permits. The router refuses the rest anyway.
+// layOut builds the page's panels, with only the controls that the viewer's role permits. The router enforces the role
+// too.
 function layOut(world) {
   const operates = world.role === 'operator', root = document.documentElement
   text(find('#title'), `console of ${world.title}${operates ? '' : `, for a ${world.role}`}`)
@@ -35,51 +36,51 @@ function layOut(world) {
 }
 
 function receive(snapshot) {
-  state.heard = Date.now()
+  state.lastSnapshotAt = Date.now()
   if (!state.parts) return
-  state.tour?.show(snapshot) // it goes on while the page is paused
+  state.tour?.show(snapshot) // the tour continues while the page is paused
   if (!state.paused) return show(snapshot)
-  state.waiting = [...state.waiting, snapshot].slice(-mostWaiting)
-  tell({ state: 'unknown', text: 'paused' })
+  state.waiting = [...state.waiting, snapshot].slice(-maxWaiting)
+  showVerdict({ state: 'unknown', text: 'paused' })
 }
 
 function show(snapshot) {
   for (const part of state.parts) part.show(snapshot)
   text(find('#clock'), clock(snapshot.at))
-  tell(judge(snapshot))
+  showVerdict(summarize(snapshot))
 }
 
-function tell(verdict) {
+function showVerdict(verdict) {
   text(find('#verdict'), verdict.text)
   attribute(find('#verdict'), 'data-state', verdict.state)
 }
 
-// attempt shows that a step has failed: then what is shown is not what is.
+// attempt runs step, and shows any exception in the header, because the page may then be out of date.
 function attempt(step) {
   try {
     step()
   } catch (error) {
     console.error(error)
-    tell({ state: 'bad', text: `the page has failed, load it again: ${error.message}` })
+    showVerdict({ state: 'bad', text: `the page has failed, load it again: ${error.message}` })
   }
 }
 
-// judge is the world in one line: the worst that is true of it.
-function judge(snapshot) {
-  const silent = snapshot.regions.filter(r => r.error).map(r => r.name)
+// summarize returns the header's one-line status: the most severe condition in the snapshot.
+function summarize(snapshot) {
+  const unreachable = snapshot.regions.filter(r => r.error).map(r => r.name)
   const waiting = snapshot.regions.filter(r => !r.error && !r.ready).map(r => r.name)
   const troubled = snapshot.regions.filter(r => r.problems?.length).map(r => r.name)
   const cut = snapshot.links.filter(l => stateOf(l) === 'cut')
   const late = snapshot.links.filter(l => l.lag_seconds > 2)
   if (snapshot.agreement.verdict === 'broken') return { state: 'bad', text: 'regions hold different data' }
-  if (silent.length) return { state: 'bad', text: `${silent.join(' and ')} silent` }
+  if (unreachable.length) return { state: 'bad', text: `${unreachable.join(' and ')} unreachable` }
   if (cut.length && cut.every(l => l.relayed)) return { state: 'warn', text: `${cut.length} of ${snapshot.links.length} links cut, and relayed` }
   if (cut.length) return { state: 'bad', text: `${cut.length} of ${snapshot.links.length} links cut` }
-  if (troubled.length) return { state: 'bad', text: `action needed in ${and(troubled)}` }
+  if (troubled.length) return { state: 'bad', text: `action needed in ${joinNames(troubled)}` }
   if (waiting.length) return { state: 'warn', text: `${waiting.join(' and ')} not ready` }
   if (late.length) return { state: 'warn', text: `catching up on ${late.length} links` }
-  if (snapshot.agreement.verdict === 'partly') return { state: 'warn', text: `${compared(snapshot.agreement)} hold the same` }
-  if (snapshot.agreement.verdict === 'equal') return { state: 'good', text: 'all regions hold the same' }
+  if (snapshot.agreement.verdict === 'partly') return { state: 'warn', text: `${compared(snapshot.agreement)} hold the same data` }
+  if (snapshot.agreement.verdict === 'equal') return { state: 'good', text: 'all regions hold the same data' }
   return { state: 'good', text: 'all regions serve' }
 }
 
@@ -96,10 +97,10 @@ function handle(name, data) {
   state.parts = layOut(JSON.parse(data))
 }
 
-// A router that hangs keeps its connections: only the time tells.
+// A hung router keeps its connections open, so only a timeout detects it.
 const watchdog = setInterval(() => {
-  const silence = Date.now() - state.heard
-  if (silence > patience) tell({ state: 'bad', text: `no news for ${Math.round(silence / 1000)} s` })
+  const age = Date.now() - state.lastSnapshotAt
+  if (age > timeout) showVerdict({ state: 'bad', text: `no update for ${Math.round(age / 1000)} s` })
 }, 1000)
 
 find('#pause').addEventListener('click', event => {
@@ -107,5 +108,5 @@ find('#pause').addEventListener('click', event => {
   attribute(event.target, 'aria-pressed', state.paused)
   if (!state.paused) attempt(() => state.waiting.splice(0).forEach(show))
 })
-pollSnapshots((name, data) => attempt(() => handle(name, data)), reason => tell({ state: 'bad', text: reason }))
+pollSnapshots((name, data) => attempt(() => handle(name, data)), reason => showVerdict({ state: 'bad', text: reason }))
   .then(() => clearInterval(watchdog))

@@ -1,7 +1,6 @@
-// The few things that are done to the page. Nothing is written as HTML: values of
-// clients are shown, and are never markup.
+// DOM helpers. None of them parses HTML, so stored values are always shown as text and never as markup.
 
-// element makes one: attributes, then text or children.
+// element creates an HTML element with the given attributes and children.
 export function element(name, attributes = {}, ...children) {
   return fill(document.createElement(name), attributes, children)
 }
@@ -16,7 +15,7 @@ function fill(e, attributes, children) {
   return e
 }
 
-// text changes what is there only if it differs, so that nothing is read out twice.
+// text sets the text of e only if it differs, so that screen readers do not announce it again.
 export function text(e, value) {
   if (e.textContent !== value) e.textContent = value
 }
@@ -32,7 +31,7 @@ export const colour = (world, region) => 1 + Math.max(0, world.regions.indexOf(r
 
 export const chip = (world, origin) => element('span', { class: `chip c${colour(world, origin.split('.')[0])}` }, origin)
 
-// table makes one whose rows begin with their heading.
+// table creates a table in which the first cell of each row is a row header.
 export function table(headings, rows) {
   return element('table', {}, element('thead', {}, element('tr', {}, ...headings.map(h => element('th', { scope: 'col' }, h)))),
     element('tbody', {}, ...rows.map(([first, ...cells]) =>
@@ -47,14 +46,15 @@ export function redraw(e, data, children) {
   e.replaceChildren(...[children()].flat())
 }
 
-// busy runs the action of a button, unless that still runs, and has said show its sentence or its failure.
-export async function busy(button, said, action) {
+// runAction runs a button's action unless it is already running, and shows the returned message or the error in the
+// element said.
+export async function runAction(button, said, action) {
   if (button.getAttribute('aria-busy') === 'true') return
   button.setAttribute('aria-busy', 'true')
   try {
     text(said, await action() ?? '')
   } catch (error) {
-    text(said, error instanceof TypeError ? `The router does not answer: ${error.message}` : error.message)
+    text(said, error instanceof TypeError ? `The router does not respond: ${error.message}` : error.message)
   } finally {
     button.removeAttribute('aria-busy')
   }

@@ -1,32 +1,32 @@
-// A text as a region has it, with what was typed since: that is sent edit by edit, each for the version that it was typed in,
-// so that the region knows its place whatever others did.
+// A Draft is a region's version of a text plus the local edits made since. Edits are sent one at a time, each with the
+// version on which it is based, so that the region can position it despite concurrent edits.
 import { add, apply, inverse, merge, moved, typed } from './edits.js'
 import { difference } from './difference.js'
 
-const mostLetters = 10000 // in an edit: older builds take 64 KiB, and a letter has up to 6 bytes
-const mostSteps = 200 // that can be undone
-const pause = 1000 // ms after which typing is another step
+const maxEditChars = 10000 // older builds accept 64 KiB per edit, and a character takes up to 6 bytes of JSON
+const maxSteps = 200 // the depth of the undo history
+const undoGap = 1000 // ms without typing after which a new undo step begins
 
-// ends has line ends as a textarea has them.
-const ends = text => text.replace(/\r\n?/g, '\n')
+// normalizeNewlines converts line endings to \n, as a textarea does.
+const normalizeNewlines = text => text.replace(/\r\n?/g, '\n')
 
 export class Draft {
-  // Where two regions type at the same place, the text of the one with the lower name comes first: that is the rule of
-  // crdt/text. By it the page knows whose letter is whose if both type the same one.
+  // crdt/text orders concurrent insertions at the same position by region name. theirsFirst is set if the other
+  // region's name sorts first, which identifies the local character when both users type the same one.
   theirsFirst = false
-  text = '' // of the region, and with the edit that is under way
-  shown = '' // text with edits
-  edits = [] // typed and not sent
-  sent = null // the edit under way
-  past = [] // what undoes each step, the last one last
-  future = [] // what was undone
+  text = '' // the region's text, with the edit in flight applied
+  shown = '' // text with the unsent edits applied, as the textarea shows it
+  edits = [] // the local edits that have not been sent
+  sent = null // the edit in flight
+  undoStack = [] // the inverse edits of each step, newest last
+  redoStack = [] // the edits that redo the undone steps
   last = { at: 0, caret: -1 }
 
-  get waits() {
+  get hasPendingEdits() {
     return this.sent !== null || this.edits.length > 0
   }
 
-  // write takes up edits of what is shown, and returns those that undo them.
+  // write applies local edits to the displayed text, and returns their inverse.
   write(edits) {
     const back = inverse(this.shown, edits)
     this.edits = edits.reduceRight(add, this.edits)
@@ -34,20 +34,20 @@ export class Draft {
     return back
   }
 
-  // type takes up what a textarea has now. Letters typed one after the other are one step to undo.
+  // type records the textarea's new value as a local edit. Consecutive keystrokes form one undo step.
   type(value, caret, selected, composes) {
     if (value === this.shown) return
     const edit = typed(this.shown, value, caret, selected), back = this.write([edit]), now = Date.now()
-    const goesOn = (composes || now - this.last.at < pause) && edit.at + edit.remove === this.last.caret && this.past.length
-    this.past.push(goesOn ? this.past.pop().reduceRight(add, back) : back)
-    this.past = this.past.slice(-mostSteps)
-    this.future = []
+    const goesOn = (composes || now - this.last.at < undoGap) && edit.at + edit.remove === this.last.caret && this.undoStack.length
+    this.undoStack.push(goesOn ? this.undoStack.pop().reduceRight(add, back) : back)
+    this.undoStack = this.undoStack.slice(-maxSteps)
+    this.redoStack = []
     this.last = { at: now, caret: edit.at + edit.insert.length }
   }
 
   // undo returns the edits that undo the last step, and redo those that do it again.
-  undo = () => this.step(this.past, this.future)
-  redo = () => this.step(this.future, this.past)
+  undo = () => this.step(this.undoStack, this.redoStack)
+  redo = () => this.step(this.redoStack, this.undoStack)
 
   step(from, to) {
     const edits = from.pop() ?? []
@@ -56,14 +56,15 @@ export class Draft {
     return edits
   }
 
-  // next is the body of the request for the next edit, if there is one. It is the same until that is settled.
+  // next returns the request body for the next edit, if any. It returns the same body until that edit is acknowledged
+  // or refused.
   next() {
     if (this.sent || !this.edits.length) return this.sent?.body
     const [first, ...others] = this.edits
-    const insert = [...first.insert].slice(0, mostLetters).join('')
+    const insert = [...first.insert].slice(0, maxEditChars).join('')
     const edit = { ...first, insert }, more = insert.length - first.remove
-    const at = letters(this.raw, first.at)
-    const body = { at, delete: letters(this.raw, first.at + first.remove) - at, insert: insert.replaceAll('\0', '').toWellFormed(), seen: this.version }
+    const at = codePointsBefore(this.raw, first.at)
+    const body = { at, delete: codePointsBefore(this.raw, first.at + first.remove) - at, insert: insert.replaceAll('\0', '').toWellFormed(), seen: this.version }
     const rest = { at: first.at + insert.length, remove: 0, insert: first.insert.slice(insert.length) }
     this.edits = [rest, ...others.map(e => ({ ...e, at: e.at + more }))].filter(e => e.insert || e.remove)
     this.text = apply(this.text, [edit])
@@ -71,37 +72,41 @@ export class Draft {
     return body
   }
 
-  // refuse takes back the edit under way, which the region has not made. The text must be read again before the next one.
+  // refuse puts the edit in flight back among the unsent edits, after the region has refused it. The text must be read
+  // again before the next edit is sent.
   refuse() {
     if (!this.sent) return
-    this.text = ends(this.raw)
+    this.text = normalizeNewlines(this.raw)
     this.edits = this.edits.reduceRight(add, [this.sent.edit])
     this.sent = null
     this.version = undefined
   }
 
-  // select is where a selection is after edits by others that were received. Who types goes on behind his last letter.
+  // select returns the range of a selection after the remote edits theirs. A typing user's caret remains right after
+  // the last typed character.
   select(start, end, theirs) {
     const behind = start === end && this.theirsFirst && moved(start, theirs) !== this.last.caret
     return [moved(start, theirs, behind || start < end), moved(end, theirs, behind)]
   }
 
-  // brings reports whether a text of the region has news.
-  brings = text => ends(text) !== this.text
+  // differsFrom reports whether a text received from the region contains remote changes.
+  differsFrom = text => normalizeNewlines(text) !== this.text
 
-  // receive takes up the text of the region, which has the edit under way, and returns the edits of others to what is shown.
+  // receive adopts the region's text, which includes the edit in flight. It returns the remote edits, relative to the
+  // displayed text.
   receive(text, version) {
-    const [mine, theirs] = merge(this.edits, difference(this.text, ends(text), this.theirsFirst))
-    Object.assign(this, { raw: text, text: ends(text), version, edits: mine, sent: null, shown: apply(this.shown, theirs) })
-    this.past = follow(this.past, theirs)
-    this.future = follow(this.future, theirs)
+    const [mine, theirs] = merge(this.edits, difference(this.text, normalizeNewlines(text), this.theirsFirst))
+    Object.assign(this, { raw: text, text: normalizeNewlines(text), version, edits: mine, sent: null, shown: apply(this.shown, theirs) })
+    this.undoStack = rebaseHistory(this.undoStack, theirs)
+    this.redoStack = rebaseHistory(this.redoStack, theirs)
     this.last.caret = moved(this.last.caret, theirs)
     return theirs
   }
 }
 
-// follow has the steps of a history, of which each is for the text after the later ones, know of edits by others.
-function follow(steps, theirs) {
+// rebaseHistory transforms an undo or redo stack over the remote edits theirs. Each step applies to the text that
+// results from the steps above it.
+function rebaseHistory(steps, theirs) {
   return steps.reduceRight((all, step) => {
     const [mine, later] = merge(step, theirs)
     theirs = later
@@ -109,13 +114,14 @@ function follow(steps, theirs) {
   }, [])
 }
 
-// letters is how many code points the region's text has before a place in a textarea, where \r\n is one unit.
-function letters(raw, place) {
+// codePointsBefore converts a textarea position into a count of code points in the region's text raw. A textarea counts
+// \r\n as one unit.
+function codePointsBefore(raw, place) {
   let n = 0
-  for (const [letter] of raw.matchAll(/\r\n|[\s\S]/gu)) {
+  for (const [char] of raw.matchAll(/\r\n|[\s\S]/gu)) {
     if (place <= 0) break
-    place -= letter === '\r\n' ? 1 : letter.length
-    n += letter === '\r\n' ? 2 : 1
+    place -= char === '\r\n' ? 1 : char.length
+    n += char === '\r\n' ? 2 : 1
   }
   return n
 }

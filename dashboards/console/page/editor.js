@@ -1,12 +1,12 @@
-// A textarea with the note as one region has it. What is typed is sent at once. What others write is asked for twice a second, and
-// only while the textarea is on the screen: a page that is hidden asks nothing.
+// A textarea that edits one region's copy of the note. Local edits are sent at once. Remote edits are polled twice a
+// second, but only while the textarea is visible.
 import { attribute, element, text } from './dom.js'
 import { Draft } from './draft.js'
 
-const every = 500 // ms between two questions
-const patience = 15000 // ms for an answer
+const pollInterval = 500 // ms between polls
+const timeout = 15000 // ms to wait for a response
 
-const name = () => crypto.getRandomValues(new Uint32Array(4)).join('-')
+const newIdempotencyKey = () => crypto.getRandomValues(new Uint32Array(4)).join('-')
 
 export class Editor {
   constructor(region, number) {
@@ -16,27 +16,27 @@ export class Editor {
     this.trouble = element('p', { id: `note-${region}-trouble`, class: 'trouble', role: 'status' })
     this.root = element('div', { class: `editor c${number}` },
       element('label', { for: this.area.id }, region, element('small', {}, ' type here')), this.area, this.trouble)
-    this.good = true
+    this.healthy = true
     this.listen()
-    new IntersectionObserver(seen => { this.near = seen.at(-1).isIntersecting }).observe(this.root)
+    new IntersectionObserver(seen => { this.onScreen = seen.at(-1).isIntersecting }).observe(this.root)
     this.run()
   }
 
   listen() {
     this.area.addEventListener('beforeinput', event => {
-      if (event.inputType === 'historyUndo') this.again(event, this.draft.undo)
-      else if (event.inputType === 'historyRedo') this.again(event, this.draft.redo)
+      if (event.inputType === 'historyUndo') this.applyHistory(event, this.draft.undo)
+      else if (event.inputType === 'historyRedo') this.applyHistory(event, this.draft.redo)
       else this.selected = this.area.selectionStart
     })
     this.area.addEventListener('input', event => {
-      this.take(event.isComposing && this.composes)
+      this.readInput(event.isComposing && this.composes)
       this.composes = event.isComposing
     })
     this.area.addEventListener('keydown', event => {
       const key = event.key.toLowerCase()
       if (event.isComposing || event.altKey || !(event.ctrlKey || event.metaKey)) return
-      if (key === 'z') this.again(event, event.shiftKey ? this.draft.redo : this.draft.undo)
-      if (key === 'y') this.again(event, this.draft.redo)
+      if (key === 'z') this.applyHistory(event, event.shiftKey ? this.draft.redo : this.draft.undo)
+      if (key === 'y') this.applyHistory(event, this.draft.redo)
     })
     this.area.addEventListener('compositionstart', () => {
       this.composes = false
@@ -44,15 +44,16 @@ export class Editor {
     })
   }
 
-  // take takes up what was typed. A word that is being composed is one step to undo.
-  take(composes) {
+  // readInput records the textarea's content in the draft. An IME composition forms one undo step.
+  readInput(composes) {
     this.draft.type(this.area.value, this.area.selectionEnd, this.selected, composes)
     this.selected = undefined
     this.wake?.()
   }
 
-  // again undoes or repeats a step. The browser's own way is broken once a script has changed the text: it repeats letters.
-  again(event, step) {
+  // applyHistory performs an undo or redo step. The browser's own history duplicates characters once a script has
+  // changed the text.
+  applyHistory(event, step) {
     event.preventDefault()
     const edits = step()
     if (!edits.length) return
@@ -62,7 +63,7 @@ export class Editor {
     this.wake?.()
   }
 
-  // show has the textarea show what others did, and leaves the selection at its letters.
+  // show displays the remote edits theirs, and keeps the same characters selected.
   show(theirs) {
     if (!theirs.length) return
     const { selectionStart, selectionEnd, selectionDirection, scrollTop } = this.area
@@ -73,51 +74,52 @@ export class Editor {
 
   async run() {
     for (;;) {
-      const seen = this.near && !document.hidden
-      if (seen || this.good && this.draft.waits) this.good = await this.talk()
+      const seen = this.onScreen && !document.hidden
+      if (seen || this.healthy && this.draft.hasPendingEdits) this.healthy = await this.sync()
       await new Promise(done => {
-        this.wake = this.good ? done : null
-        setTimeout(done, this.good && this.draft.waits ? 0 : every)
+        this.wake = this.healthy ? done : null
+        setTimeout(done, this.healthy && this.draft.hasPendingEdits ? 0 : pollInterval)
       })
     }
   }
 
-  // talk sends the next edit, or asks what is new. It reports whether the region did as asked.
-  async talk() {
+  // sync sends the next edit, or polls for remote edits if there is none. It reports whether the request succeeded.
+  async sync() {
     try {
       const known = this.draft.version !== undefined, edit = known ? this.draft.next() : undefined
-      const response = await this.ask(edit)
-      const answer = await response.json()
+      const response = await this.send(edit)
+      const body = await response.json()
       if (response.status >= 400 && response.status < 500) this.draft.refuse()
-      if (answer.text !== undefined) await this.receive(answer, known && !edit)
-      if (answer.text === undefined) this.tell(answer.detail.replace(/\. .*/s, '.'))
-      else if (edit || !this.draft.waits) this.tell('') // or else the edit that was refused is still to be made
+      if (body.text !== undefined) await this.receive(body, known && !edit)
+      if (body.text === undefined) this.showError(body.detail.replace(/\. .*/s, '.'))
+      else if (edit || !this.draft.hasPendingEdits) this.showError('') // keep the error while a refused edit is pending
     } catch (error) {
-      this.tell(`The console's router does not answer (${error.message}).`)
+      this.showError(`The console's router does not respond (${error.message}).`)
     }
     return !this.trouble.textContent
   }
 
-  // ask repeats an edit under the same name until it is answered, so that it is made once.
-  ask(edit) {
-    if (edit && edit !== this.named?.edit) this.named = { edit, name: name() }
+  // send sends edit, or a read if edit is undefined. Retries of an edit reuse its idempotency key, so that it is
+  // applied once.
+  send(edit) {
+    if (edit && edit !== this.named?.edit) this.named = { edit, name: newIdempotencyKey() }
     return fetch(`${location.origin}/console/note/${encodeURIComponent(this.region)}`, {
-      signal: AbortSignal.timeout(patience),
+      signal: AbortSignal.timeout(timeout),
       ...edit && { method: 'POST', headers: { 'Content-Type': 'application/json', 'Idempotency-Key': this.named.name }, body: JSON.stringify(edit) },
     })
   }
 
-  // receive waits for the end of a composition, which a change of the textarea would break off. News are left for later if
-  // something was typed meanwhile: the region knows best where that goes.
-  async receive(answer, news) {
-    if (this.draft.brings(answer.text)) await this.composed
-    this.take()
-    if (news && this.draft.waits) return
-    this.show(this.draft.receive(answer.text, answer.version_vector))
+  // receive shows the region's text. It first waits for any IME composition, which changing the textarea would abort.
+  // The result of a poll is dropped if local edits are pending, because the region merges those more accurately.
+  async receive(body, polled) {
+    if (this.draft.differsFrom(body.text)) await this.composed
+    this.readInput()
+    if (polled && this.draft.hasPendingEdits) return
+    this.show(this.draft.receive(body.text, body.version_vector))
   }
 
-  tell(trouble) {
-    text(this.trouble, trouble && `${trouble} ${this.draft.waits ? 'What you typed is kept, and sent when it can be.' : ''}`)
+  showError(trouble) {
+    text(this.trouble, trouble && `${trouble} ${this.draft.hasPendingEdits ? 'What you typed is kept, and sent when it can be.' : ''}`)
     attribute(this.root, 'data-state', trouble ? 'bad' : 'good')
   }
 }

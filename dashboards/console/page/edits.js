@@ -1,9 +1,9 @@
-// Edits of a text: {at, remove, insert}, in the units in which a textarea counts. In a list they are all of the same text, in
-// its order, and do not touch.
+// An edit of a text is {at, remove, insert}, counted in UTF-16 code units as in a textarea. The edits of a list refer
+// to the same base text, are sorted by position, and are not adjacent.
 
 export const apply = (text, edits) => edits.reduceRight((t, e) => t.slice(0, e.at) + e.insert + t.slice(e.at + e.remove), text)
 
-// inverse is the edits that undo others, which are of text.
+// inverse returns the edits that undo applying edits to text.
 export function inverse(text, edits) {
   let longer = 0
   return edits.map(e => {
@@ -13,20 +13,21 @@ export function inverse(text, edits) {
   })
 }
 
-// typed is what somebody did to a text, whose caret is now behind it. What he had selected, from there on, was replaced as a
-// whole, even if the new text begins like it: others may remove the old one.
+// typed returns the edit that turned before into after, given that it ends at caret. A selection that began at selected
+// counts as replaced entirely, even if the new text starts the same, because another user may concurrently remove the
+// old characters.
 export function typed(before, after, caret, selected = Infinity) {
   const shorter = Math.min(before.length, after.length)
   let tail = 0
   while (tail < Math.min(shorter, after.length - caret) && before.at(-1 - tail) === after.at(-1 - tail)) tail++
-  if (/^[\uDC00-\uDFFF]/.test(after.slice(after.length - tail))) tail-- // a letter outside the first plane has two units
+  if (/^[\uDC00-\uDFFF]/.test(after.slice(after.length - tail))) tail-- // do not split a surrogate pair
   let head = 0
   while (head < Math.min(shorter - tail, selected) && before[head] === after[head]) head++
   if (/[\uD800-\uDBFF]$/.test(after.slice(0, head))) head--
   return { at: head, remove: before.length - head - tail, insert: after.slice(head, after.length - tail) }
 }
 
-// add has a list followed by one more edit, which is of the text after the list.
+// add composes a list of edits with one more edit, whose position refers to the text after the list is applied.
 export function add(edits, { at, remove, insert }) {
   const before = [], after = [], end = at + remove
   let longer = 0, from = null, to = null
@@ -50,11 +51,12 @@ export function add(edits, { at, remove, insert }) {
   return [...before, { at: from, remove: to - from, insert }, ...after].filter(e => e.remove || e.insert)
 }
 
-// merge has two lists of the same text follow each other: it returns mine for the text after theirs, and theirs for the text
-// after mine. At the same place mine comes first, as it goes on from the letters before it.
+// merge transforms two concurrent lists of edits (operational transformation). It returns mine rebased on theirs, and
+// theirs rebased on mine. At the same position the local insertion comes first, because it continues the preceding
+// characters.
 export function merge(mine, theirs) {
   const places = [...new Set([...mine, ...theirs].flatMap(e => [e.at, e.at + e.remove]))].sort((a, b) => a - b)
-  const out = [[], []], longer = [0, 0] // by mine, by theirs
+  const out = [[], []], longer = [0, 0] // the change in length so far, by mine and by theirs
   places.forEach((place, i) => {
     const length = (places[i + 1] ?? place) - place
     const inserts = [mine, theirs].map(list => list.find(e => e.at === place)?.insert ?? '')
@@ -79,7 +81,8 @@ function push(edits, at, remove, insert) {
   } else edits.push({ at, remove, insert })
 }
 
-// moved is where a place of the text before the edits is after them: before what is inserted there, or behind it.
+// moved maps a position through edits. If text is inserted exactly there, the result lies after that text if behind is
+// set, and otherwise before it.
 export function moved(place, edits, behind = false) {
   let longer = 0
   for (const e of edits) {

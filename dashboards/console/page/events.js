@@ -1,9 +1,9 @@
-// What changed, the newest first.
+// The list of events, newest first.
 import { element, find } from './dom.js'
 import { clock } from './format.js'
 
 const signs = { cut: '✂', healed: '↔', slowed: '⌛', gone: '✕', back: '✓', moved: '⇢', agreed: '=', wrong: '≠' }
-const most = 100
+const maxItems = 100
 
 export class Events {
   show(snapshot) {
@@ -12,7 +12,7 @@ export class Events {
       list.prepend(element('li', { class: `event ${e.kind}` }, element('span', { class: 'sign', 'aria-hidden': 'true' }, signs[e.kind] ?? '·'),
         element('time', { datetime: e.at }, clock(e.at)), element('span', {}, e.text)))
     }
-    while (list.children.length > most) list.lastChild.remove()
+    while (list.children.length > maxItems) list.lastChild.remove()
     find('#events .note').hidden = list.children.length > 0
   }
 }

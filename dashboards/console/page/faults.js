@@ -1,12 +1,12 @@
-// The buttons that break and mend, and the one that starts load.
-import { busy, text, find } from './dom.js'
+// The buttons that inject and repair faults, and the button that starts load.
+import { runAction, text, find } from './dom.js'
 import * as api from './api.js'
 
 export class Faults {
-  // do asks for one fault, and shows chaos's own sentence, in the button's section if that has a place for it.
+  // do runs a chaos command, and shows its output in the button's section, or else in the page's status line.
   do(button, verb, ...words) {
     const said = button.closest('section').querySelector('.said') ?? find('#said')
-    return busy(button, said, async () => {
+    return runAction(button, said, async () => {
       text(said, `${verb} ${words.join(' ')} …`)
       return (await api.fault(verb, ...words)).said
     })
@@ -17,7 +17,7 @@ export class Load {
   constructor() {
     this.button = find('#load')
     this.button.hidden = false
-    this.button.addEventListener('click', () => busy(this.button, find('#said'), async () => this.show({ load: await api.load(!this.runs) })))
+    this.button.addEventListener('click', () => runAction(this.button, find('#said'), async () => this.show({ load: await api.load(!this.runs) })))
   }
 
   show({ load }) {

@@ -1,5 +1,5 @@
 // @ts-check
-// Numbers as a reader wants them. What is not known is a dash.
+// Formatting of numbers and times for display. An unknown value is shown as a dash.
 
 export const dash = '–'
 
@@ -41,13 +41,13 @@ export const expiry = at => at ? `expires ${at.slice(0, 10)} ${at.slice(11, 19)}
 /** @param {string} at */
 export const clock = at => new Date(at).toLocaleTimeString('en-GB')
 
-// shorten keeps long values from taking the page.
+// shorten truncates text to n characters, with an ellipsis.
 /** @param {string} text */
 export const shorten = (text, n = 40) => text.length > n ? text.slice(0, n - 1) + '…' : text
 
-// and lists names as a sentence does.
+// joinNames formats names as "a, b and c".
 /** @param {string[]} names */
-export const and = names => names.join(', ').replace(/, ([^,]*)$/, ' and $1')
+export const joinNames = names => names.join(', ').replace(/, ([^,]*)$/, ' and $1')
 
 /** @type {(n: number, noun: string) => string} */
 export const plural = (n, noun) => `${count(n)} ${noun}${n === 1 ? '' : 's'}`

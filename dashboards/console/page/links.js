@@ -1,6 +1,6 @@
-// The table of links: the same as the picture, in numbers, and what can be done to them.
+// The table of links, with their state, their lag, and the buttons that cut or slow them.
 import { element, text, attribute, find } from './dom.js'
-import { lag, seconds, milliseconds, count, and } from './format.js'
+import { lag, seconds, milliseconds, count, joinNames } from './format.js'
 import { stateOf } from './map.js'
 
 const slow = '500ms'
@@ -37,37 +37,37 @@ export class Links {
       text(behind, l.silent ? `no contact for ${seconds(l.lag_seconds)}` : lag(l.lag_seconds))
       text(writes, count(l.writes))
     }
-    for (const p of this.pairs) this.offer(p, snapshot.links.filter(l => [p.a, p.b].includes(l.from) && [p.a, p.b].includes(l.to)))
+    for (const p of this.pairs) this.updateButtons(p, snapshot.links.filter(l => [p.a, p.b].includes(l.from) && [p.a, p.b].includes(l.to)))
     text(find('#links-error'), snapshot.links_error ?? '')
     find('#links-error').hidden = !snapshot.links_error
   }
 
-  // offer names on each button what it would do now.
-  offer(p, ways) {
+  // updateButtons labels the buttons of the pair p for the current state of its links.
+  updateButtons(p, ways) {
     p.isCut = ways.some(l => stateOf(l) === 'cut')
     p.isSlow = ways.some(l => l.rtt_seconds > p.rtt_seconds + 0.001)
-    name(p.cut, p.isCut ? 'Heal' : 'Cut', `${p.isCut ? 'Heal' : 'Cut'} the links between ${p.a} and ${p.b}`)
-    name(p.slow, p.isSlow ? 'Usual' : 'Slow', p.isSlow ? `Usual distance between ${p.a} and ${p.b}` : `Slow: put ${p.a} and ${p.b} ${slow} apart`)
+    labelButton(p.cut, p.isCut ? 'Heal' : 'Cut', `${p.isCut ? 'Heal' : 'Cut'} the links between ${p.a} and ${p.b}`)
+    labelButton(p.slow, p.isSlow ? 'Usual' : 'Slow', p.isSlow ? `Usual distance between ${p.a} and ${p.b}` : `Slow: put ${p.a} and ${p.b} ${slow} apart`)
     attribute(p.cut, 'data-fault', `${p.isCut ? 'heal' : 'partition'} ${p.a} ${p.b}`)
     attribute(p.slow, 'data-fault', `${p.isSlow ? 'usual' : 'slow'} ${p.a} ${p.b}`)
   }
 }
 
-// describe is a link's state, the way that its data takes, and what that waits for: an entry that
-// depends on another log's is not applied before that (I6).
+// describe returns a link's state as text, with the relaying region and the log that it waits for, if any. An entry is
+// not applied before the entries on which it depends (I6).
 function describe(link, snapshot) {
   const down = snapshot.regions.filter(r => r.error && [link.from, link.to].includes(r.name)).map(r => r.name)
   const wire = { unknown: link.up ? 'connected' : 'not connected', healthy: 'healthy', down: '' }[link.state] ?? 'cut'
   const waits = link.lag_seconds > 1 && !link.silent && snapshot.regions.find(r => r.name === link.to).blocked_on?.[link.from]
-  return [wire, down.length && `${and(down)} ${down.length > 1 ? 'are' : 'is'} down`,
+  return [wire, down.length && `${joinNames(down)} ${down.length > 1 ? 'are' : 'is'} down`,
     link.via && (link.relayed ? `relayed by ${link.via}` : 'not relayed'),
     waits && `waits for writes of ${waits.split(/[.=]/)[0]}`].filter(Boolean).join(', ')
 }
 
 const button = () => element('button', { type: 'button' })
 
-// name is of a button that does something else each time; not while it does.
-export function name(button, short, long) {
+// labelButton sets the text and the accessible name of a toggle button, unless its action is running.
+export function labelButton(button, short, long) {
   if (button.getAttribute('aria-busy') === 'true') return
   text(button, short)
   attribute(button, 'aria-label', long)

@@ -1,13 +1,13 @@
-// The world as a picture: regions where they are, and a curve for each way of the data.
+// The world map: a marker for each region, and a curve for each direction of replication.
 import { svg, text, attribute, find, colour } from './dom.js'
 import { seconds, milliseconds, rate, lag } from './format.js'
 
 const places = { us: [-77, 38], eu: [8.7, 50], ap: [103.8, 1.3] } // longitude, latitude
 
-// project puts a place on the picture. charts/land.js draws the land by the same rule.
+// project converts geographic coordinates to SVG coordinates. charts/land.js uses the same projection.
 const project = ([longitude, latitude]) => [(longitude + 130) * 3.5, (66 - latitude) * 4.2]
 
-// place is where a region is drawn; one whose place is not known, on an ellipse.
+// place returns the position of a region on the map. Regions without known coordinates are placed on an ellipse.
 function place(name, i, n) {
   if (places[name]) return project(places[name])
   const angle = 2 * Math.PI * i / n
@@ -31,7 +31,7 @@ export class Picture {
     for (const r of world.regions) this.node(root, r, at[r], colour(world, r), centre)
   }
 
-  // draw bows each way to its own side of the pair's curve, which is its left.
+  // draw draws the link from one region to another, offset to the left so that the two directions do not overlap.
   draw(root, at, from, to, bend) {
     const bow = bend + 19
     const [cx, cy] = middle(at[from], at[to], 2 * bow)
@@ -40,14 +40,14 @@ export class Picture {
     const group = svg('g', { class: 'way', 'data-way': `${from}>${to}` })
     const label = svg('text', { class: 'lag', x: lx, y: ly + 5 })
     const [mx, my] = middle(at[from], at[to], bow)
-    if (Math.abs(lx - mx) > 9) label.style.textAnchor = lx > mx ? 'start' : 'end' // beside a steep way
+    if (Math.abs(lx - mx) > 9) label.style.textAnchor = lx > mx ? 'start' : 'end' // put the label beside a steep curve
     group.append(svg('path', { d: path, class: 'rail' }), svg('path', { d: path, class: 'flow' }),
       svg('path', { class: 'cross', d: `M${mx - 7},${my - 7} l14,14 m0,-14 l-14,14` }), label)
     root.append(group)
     this.ways[`${from}>${to}`] = { group, label }
   }
 
-  // node has its caption on the side that no way leaves by.
+  // node draws a region, with its caption facing away from the links.
   node(root, name, [x, y], number, [cx, cy]) {
     const under = svg('text', { x: x + Math.round((x - cx) / 10), y: y < cy ? y - 38 : y + 50, class: 'under' })
     const group = svg('g', { class: `node c${number}` }, svg('circle', { cx: x, cy: y, r: 27, class: 'ring' }),
@@ -69,12 +69,12 @@ export class Picture {
     for (const r of snapshot.regions) {
       const node = this.nodes[r.name]
       attribute(node.group, 'data-state', r.error ? 'silent' : r.ready ? 'ready' : 'waiting')
-      text(node.under, r.error ? '✕ silent' : r.ready ? `${rate(r.writes.per_second)} writes/s` : '… not ready')
+      text(node.under, r.error ? '✕ unreachable' : r.ready ? `${rate(r.writes.per_second)} writes/s` : '… not ready')
     }
   }
 }
 
-// label says how far behind a way is, unless that is too little to matter.
+// label returns the text for a link's lag, or '' if the lag is negligible.
 function label(link) {
   if (link.lag_seconds == null || link.state === 'down') return ''
   if (link.silent) return `no contact for ${seconds(link.lag_seconds)}`
@@ -82,8 +82,7 @@ function label(link) {
   return link.lag_seconds < 1 && stateOf(link) !== 'cut' ? '' : `${lag(link.lag_seconds)} behind`
 }
 
-// stateOf is how a way is drawn: down, cut, idle (nobody reads by it), late (what it carries is
-// over 2 s old), or fine.
+// stateOf returns a link's display state: down, cut, idle (not connected), late (more than 2 s of lag), or fine.
 export function stateOf(link) {
   if (link.state === 'down') return 'down'
   if (link.state !== 'healthy' && link.state !== 'unknown') return 'cut'
@@ -98,7 +97,7 @@ function outwards(a, b, centre) {
   return (from(middle(a, b, 9)) > from(middle(a, b, -9)) ? 1 : -1) * length * length / 5500
 }
 
-// middle is the point beside the middle of a line, so far to its left.
+// middle returns the point at the distance away to the left of a line's midpoint.
 function middle([ax, ay], [bx, by], away) {
   const length = Math.hypot(bx - ax, by - ay)
   return [Math.round((ax + bx) / 2 + away * (by - ay) / length), Math.round((ay + by) / 2 - away * (bx - ax) / length)]

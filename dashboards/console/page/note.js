@@ -1,7 +1,7 @@
 // One text that two regions edit side by side, and a button that cuts them apart.
 import { attribute, colour, element, find, text } from './dom.js'
 import { Editor } from './editor.js'
-import { name } from './links.js'
+import { labelButton } from './links.js'
 import { stateOf } from './map.js'
 
 export class Note {
@@ -17,7 +17,7 @@ export class Note {
     this.button = find('#note button')
     this.button.addEventListener('click', () => faults.do(this.button, this.apart ? 'heal' : 'partition', this.pair.b))
     find('#note').hidden = !world.pairs.length
-    addEventListener('beforeunload', event => { if (Object.values(this.editors).some(e => e.draft.waits)) event.preventDefault() })
+    addEventListener('beforeunload', event => { if (Object.values(this.editors).some(e => e.draft.hasPendingEdits)) event.preventDefault() })
     this.choose()
   }
 
@@ -38,15 +38,15 @@ export class Note {
     this.snapshot = snapshot
     const { a, b } = this.pair
     this.apart = !reaches(snapshot.links, a, b) || !reaches(snapshot.links, b, a)
-    const [state, sentence] = this.judge(a, b)
+    const [state, sentence] = this.summarize(a, b)
     text(find('#note .state'), sentence)
     attribute(find('#note .state'), 'data-state', state)
-    name(this.button, this.apart ? 'Heal' : 'Cut apart', this.apart ? `Heal all links of ${b}`
+    labelButton(this.button, this.apart ? 'Heal' : 'Cut apart', this.apart ? `Heal all links of ${b}`
       : `Cut apart: cut all links of ${b}, as another region would pass on what is written`)
   }
 
-  // judge compares what the regions have, not what is on its way to them.
-  judge(a, b) {
+  // summarize returns a state and a sentence that compare the texts of the regions a and b, ignoring unsent edits.
+  summarize(a, b) {
     const [one, other] = [a, b].map(region => this.editors[region].draft)
     const down = this.snapshot.regions.find(r => r.error && [a, b].includes(r.name))
     if (down) return ['down', `${down.name} is down.`]

@@ -1,12 +1,12 @@
 // One record as each region has it at this moment, its lost writes, and a form that edits it in a region.
-import { attribute, busy, colour, element, find, redraw, text } from './dom.js'
+import { attribute, runAction, colour, element, find, redraw, text } from './dom.js'
 import { expiry, milliseconds, shorten } from './format.js'
 import { classes, shown } from './classes.js'
 import { lostWrite } from './conflicts.js'
 import * as api from './api.js'
 
-const longest = 4000 // letters of a value that are shown
-const mostTold = 8 // lost writes in a snapshot: with so many, others may be left out
+const maxValueChars = 4000 // longer values are truncated for display
+const maxConflicts = 8 // a snapshot with this many conflicts may have omitted others
 
 export class Record {
   constructor(world, changed) {
@@ -39,14 +39,14 @@ export class Record {
     this.refresh()
   }
 
-  // button makes an edit. One that deletes wants a second click.
+  // button creates the button for one kind of edit. A deletion needs a second click as confirmation.
   button(kind, key, label, op, members) {
     const button = element('button', { type: 'button', 'data-op': op }, label)
     button.addEventListener('blur', () => text(button, label))
     button.addEventListener('click', () => {
       if (!members && button.textContent === label) return text(button, `${label} in all regions?`)
       text(button, label)
-      busy(button, this.said, () => this.write({ op: `${kind}.${op}`, key, ...members?.(this.input.value) }))
+      runAction(button, this.said, () => this.write({ op: `${kind}.${op}`, key, ...members?.(this.input.value) }))
     })
     return button
   }
@@ -72,7 +72,7 @@ export class Record {
     const replies = await api.read(opened.kind, opened.key)
     if (opened !== this.opened) return
     const values = replies.map(r => shown(opened.kind, r, 1))
-    values.forEach((value, i) => text(this.copies[i], shorten(value, longest)))
+    values.forEach((value, i) => text(this.copies[i], shorten(value, maxValueChars)))
     replies.forEach((r, i) => text(this.expiries[i], expiry(r.expires)))
     opened.expires ||= replies.some(r => r.expires)
     this.compare(values.map((value, i) => `${value}\n${replies[i].expires}`).filter((_, i) => [200, 404].includes(replies[i].status)), values.length)
@@ -83,7 +83,7 @@ export class Record {
   }
 
   compare(values, regions) {
-    const same = new Set(values).size === 1, who = values.length === regions ? 'all regions' : 'those that answer'
+    const same = new Set(values).size === 1, who = values.length === regions ? 'all regions' : 'the regions that respond'
     text(find('#record .state'), values.length < 2 ? '' : same ? `= the same in ${who}` : '≠ regions differ at this moment')
     attribute(find('#record .state'), 'data-state', same ? 'same' : 'late')
   }
@@ -96,6 +96,6 @@ export class Record {
 
   show({ conflicts }) {
     const opened = this.opened
-    if (opened && (conflicts.length >= mostTold || conflicts.some(c => c.class === opened.kind && c.key === opened.key))) opened.unsearched = true
+    if (opened && (conflicts.length >= maxConflicts || conflicts.some(c => c.class === opened.kind && c.key === opened.key))) opened.unsearched = true
   }
 }

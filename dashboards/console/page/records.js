@@ -1,6 +1,6 @@
 // The records of a class, a page at a time. One of them is open beside the list.
 import { attribute, element, find, redraw, text } from './dom.js'
-import { and, expiry, shorten } from './format.js'
+import { joinNames, expiry, shorten } from './format.js'
 import { classes } from './classes.js'
 import { Record } from './record.js'
 import * as api from './api.js'
@@ -34,7 +34,7 @@ export class Records {
     this.refresh()
   }
 
-  // asked names the page that is wanted now.
+  // asked returns a string that identifies the currently requested page.
   asked() {
     return [this.kind, this.input.value, this.after].join('\n')
   }
@@ -42,7 +42,7 @@ export class Records {
   async list() {
     const kind = this.kind, asked = this.asked(), reply = await api.list(kind, this.input.value, this.after)
     const { items = [], next, pinned = {}, detail } = reply.answer
-    if (!items.length && next && asked === this.asked()) return this.turn(next) // the page has only skipped records that are gone
+    if (!items.length && next && asked === this.asked()) return this.turn(next) // this page covered only deleted or expired records
     const rows = items.map(item => [item.key ?? item.name, shorten(classes[kind].show(item), 60)])
     redraw(find('#records .keys'), [kind, rows.map(([key]) => key)], () => rows.map(([key]) => this.item(kind, key)))
     find('#records .keys').querySelectorAll('.expiring').forEach((e, i) => {
@@ -53,8 +53,8 @@ export class Records {
     this.next = next
     find('#next-page').hidden = !next
     find('#first-page').hidden = !this.after
-    const away = Object.entries(pinned).slice(0, 3).map(([prefix, home]) => `${prefix} stays in ${home}`)
-    text(find('#records .listed'), detail ?? (rows.length ? `As ${reply.region} has them. ` : 'None. Type a key and open it to write one. ') + and(away))
+    const away = Object.entries(pinned).slice(0, 3).map(([prefix, home]) => `${prefix} is pinned to ${home}`)
+    text(find('#records .listed'), detail ?? (rows.length ? `As ${reply.region} has them. ` : 'None. Type a key and open it to write one. ') + joinNames(away))
   }
 
   item(kind, key) {

@@ -1,6 +1,6 @@
-// A card for each region: does it serve, how fast, and whose writes it lacks.
+// A card for each region, with its readiness, recovery state, latency, and missing writes.
 import { element, text, attribute, find, colour, redraw } from './dom.js'
-import { milliseconds, rate, plural, and } from './format.js'
+import { milliseconds, rate, plural, joinNames } from './format.js'
 
 export class Regions {
   constructor(world, faults) {
@@ -28,7 +28,7 @@ class Card {
     this.root = element('article', { class: `card c${number}`, 'aria-label': `Region ${name}` }, head, this.problems, this.speed(), this.list())
   }
 
-  // speed is the table behind the charts.
+  // speed creates the table of request rates and latencies.
   speed() {
     const row = kind => element('tr', {}, element('th', { scope: 'row' }, kind),
       ...['rate', 'p50', 'p99'].map(v => this.value(kind + v, element('td', { class: 'n' }))))
@@ -55,18 +55,18 @@ class Card {
     attribute(this.root, 'data-state', state)
     text(this.state, region.error ? `✕ ${region.error}` : region.ready ? (region.isolated ? '✓ serves, isolated' : '✓ serves') : `… ${region.reason}`)
     redraw(this.problems, region.problems, () => (region.problems ?? []).map(problemItem))
-    this.offer()
+    this.updateButtons()
     for (const kind of ['writes', 'reads']) {
       text(this.values[kind + 'rate'], this.alive ? rate(region[kind].per_second) : '–')
       text(this.values[kind + 'p50'], milliseconds(region[kind].p50_seconds))
       text(this.values[kind + 'p99'], milliseconds(region[kind].p99_seconds))
     }
     text(this.values['clients go to'], router.error ? `✕ its router: ${router.error}` : router.current)
-    text(this.values.lacks, and(links.filter(l => l.writes).map(l => `${plural(l.writes, 'write')} of ${l.from}`)) || (this.alive ? 'nothing' : '–'))
+    text(this.values.lacks, joinNames(links.filter(l => l.writes).map(l => `${plural(l.writes, 'write')} of ${l.from}`)) || (this.alive ? 'nothing' : '–'))
     text(this.values['lost · failed'], this.alive ? `${rate(region.conflicts_per_second)}/s · ${rate(region.failed_per_second)}/s` : '–')
   }
 
-  offer() {
+  updateButtons() {
     if (this.button.getAttribute('aria-busy') === 'true') return
     const verb = this.alive ? 'Kill' : 'Start'
     text(this.button, verb)

@@ -35,7 +35,7 @@ export async function pollSnapshots(receive, fail) {
         receive(event, data)
       }
     } catch {
-      fail('the router is silent')
+      fail('the router is unreachable')
     }
     await new Promise(done => setTimeout(done, interval))
   }

@@ -1,23 +1,23 @@
-// The steps of the tour. Each does something to the world, and returns what it saw and whether that is what was promised.
+// The steps of the tour. Each step acts on the regions, and returns its observation and whether the guarantee held.
 import { chip, element, table } from './dom.js'
-import { and, count, milliseconds, seconds } from './format.js'
+import { joinNames, count, milliseconds, seconds } from './format.js'
 import { classes, shown } from './classes.js'
 import { differences } from './conflicts.js'
 import * as api from './api.js'
 
-const patience = 45000 // ms for anything that is waited for
+const timeout = 45000 // ms to wait for any condition
 
-// until asks until the answer is something.
-async function until(what, ask) {
-  for (const end = Date.now() + patience; Date.now() < end; await api.pause(150)) {
-    const answer = await ask()
-    if (answer) return answer
+// until polls check until it returns a truthy value, and returns that value.
+async function until(what, check) {
+  for (const end = Date.now() + timeout; Date.now() < end; await api.pause(150)) {
+    const result = await check()
+    if (result) return result
   }
-  throw new Error(`For ${patience / 1000} s the tour has waited until ${what}. Look at the regions, and try again.`)
+  throw new Error(`For ${timeout / 1000} s the tour has waited until ${what}. Look at the regions, and try again.`)
 }
 
-// insist repeats a write while it is refused with 503, which has no effect.
-const insist = (region, line) => until(`${region} takes a write`, () => api.write(region, line).then(reply => reply.status !== 503 && reply))
+// writeWithRetry retries a write while it is refused with 503, which means that it had no effect.
+const writeWithRetry = (region, line) => until(`${region} takes a write`, () => api.write(region, line).then(reply => reply.status !== 503 && reply))
 
 function stopwatch() {
   const begun = performance.now()
@@ -28,7 +28,7 @@ const newKey = name => `tour:${name}-${crypto.getRandomValues(new Uint16Array(2)
 const code = value => element('code', {}, value)
 const same = values => new Set(values).size === 1
 
-// What each side writes while they are apart, and whether a record has what it should afterwards.
+// For each class: the write on each side of the partition, and a check of the merged record.
 const writes = {
   counter: { op: 'incr', sides: [{ by: 2 }, { by: 3 }], merged: a => a.value === 5 },
   tags: { op: 'add', sides: [{ tag: 'coffee' }, { tag: 'tea' }], merged: a => a.tags.length === 2 },
@@ -50,17 +50,17 @@ export class Story {
       { title: 'Put load on the world', action: 'Start load', run: () => this.load(),
         promise: 'Each region commits the writes of its clients by itself. None waits for another continent.' },
       { title: `Cut ${a} from ${b}`, action: `Cut ${a} from ${b}`, run: () => this.cut(),
-        promise: `Both go on taking writes. ${relay ? `After ${relay} s of silence a third region passes them on.` : 'This world has no relay, so they arrive after the cut.'}` },
+        promise: `Both go on taking writes. ${relay ? `After ${relay} s without contact a third region relays them.` : 'This world has no relay, so they arrive after the cut.'}` },
       { title: 'Write to both sides', action: `Cut ${b} off, and write to both sides`, run: () => this.diverge(),
         promise: `With all its links cut, ${b} still takes writes. A unique name still goes to one claimant only.` },
       { title: 'Heal, and watch each class merge', action: 'Heal', run: () => this.heal(),
-        promise: 'All regions end with the same. Only where the last writer wins is a write lost, and it is on record.' },
+        promise: 'All regions converge. Only where the last writer wins is a write lost, and it is on record.' },
       { title: 'Restore what was lost', action: 'Restore the lost write', run: () => this.restore(),
         promise: 'A lost write can be made again, and then reaches every region.' },
       { title: 'Kill the home of a handle', action: 'Claim a handle, and kill its home', run: () => this.kill(),
-        promise: 'Within seconds another region decides in its place, and knows who holds the name.' },
-      { title: 'Sell the last piece everywhere', action: 'Start it again, and sell the last piece', run: () => this.sell(),
-        promise: 'Buyers in all regions ask for the last piece at the same moment. It is not sold twice.' },
+        promise: 'Within seconds another region takes over as leader, and knows who holds the name.' },
+      { title: 'Sell the last unit everywhere', action: 'Start it again, and sell the last unit', run: () => this.sell(),
+        promise: 'Buyers in all regions ask for the last unit at the same moment. It is not sold twice.' },
     ]
   }
 
@@ -79,8 +79,8 @@ export class Story {
   async cut() {
     const { a, b } = this, key = newKey('cut')
     await api.fault('partition', a, b)
-    const replies = await Promise.all([a, b].map(r => insist(r, { op: 'counter.incr', key }))), since = stopwatch()
-    const kept = replies.every(api.succeeded), took = `${and(replies.map(r => `${r.region} ${api.succeeded(r) ? 'committed' : 'refused'} a write in ${milliseconds(r.seconds)}`))}.`
+    const replies = await Promise.all([a, b].map(r => writeWithRetry(r, { op: 'counter.incr', key }))), since = stopwatch()
+    const kept = replies.every(api.succeeded), took = `${joinNames(replies.map(r => `${r.region} ${api.succeeded(r) ? 'committed' : 'refused'} a write in ${milliseconds(r.seconds)}`))}.`
     if (!kept || !this.world.relay_seconds) return { kept, saw: took }
     await until('the writes are relayed', async () => (await api.read('counter', key)).every(r => r.answer.value === 2))
     const arrived = seconds(since()), via = await until('the relay is shown', () => this.now().links.find(l => l.from === a && l.to === b).via)
@@ -92,9 +92,9 @@ export class Story {
     await api.fault('partition', this.b)
     const replies = []
     for (const [i, region] of sides.entries()) {
-      replies.push(...await Promise.all(kinds.map(kind => insist(region, { op: `${kind}.${writes[kind].op}`, key, ...writes[kind].sides[i] }))))
+      replies.push(...await Promise.all(kinds.map(kind => writeWithRetry(region, { op: `${kind}.${writes[kind].op}`, key, ...writes[kind].sides[i] }))))
     }
-    const claims = [await insist(this.a, { op: 'handle.put', key, claimant: 'ada' }), await api.write(this.b, { op: 'handle.put', key, claimant: 'eve' })]
+    const claims = [await writeWithRetry(this.a, { op: 'handle.put', key, claimant: 'ada' }), await api.write(this.b, { op: 'handle.put', key, claimant: 'eve' })]
     const rows = await Promise.all(kinds.map(async kind => [kind, ...(await api.read(kind, key)).slice(0, 2).map(r => code(shown(kind, r)))]))
     rows.push(['handle', ...claims.map(c => api.succeeded(c) ? code(shown('handle', { ...c, status: 200 })) : `refused with ${c.status}`)])
     const committed = replies.filter(api.succeeded), given = claims.filter(api.succeeded).length
@@ -106,8 +106,8 @@ export class Story {
     }
   }
 
-  // agreed waits until all regions have a record alike, and returns the reply of one.
-  agreed(kind, key, wanted = () => true) {
+  // awaitConvergence waits until all regions have the same value of a record, and returns the first region's reply.
+  awaitConvergence(kind, key, wanted = () => true) {
     return until(`all regions have the same ${kind}`, async () => {
       const replies = await api.read(kind, key)
       return replies.every(api.succeeded) && same(replies.map(r => shown(kind, r))) && wanted(replies[0].answer) && replies[0]
@@ -117,11 +117,11 @@ export class Story {
   async heal() {
     await api.fault('heal')
     const since = stopwatch(), kinds = [...Object.keys(writes), 'handle']
-    const replies = await Promise.all(kinds.map(kind => this.agreed(kind, this.key))), took = seconds(since())
+    const replies = await Promise.all(kinds.map(kind => this.awaitConvergence(kind, this.key))), took = seconds(since())
     this.lost = await until('the lost write is on record', async () => (await api.lost('profile', this.key))[0])
     return {
       kept: kinds.every((kind, i) => writes[kind]?.merged(replies[i].answer) ?? replies[i].answer.claimant === 'ada'),
-      saw: `${took} after the heal all regions had the same. The profile from ${this.lost.region} has lost, and is on record as ${this.lost.id}.`,
+      saw: `${took} after the heal all regions had the same data. The profile from ${this.lost.region} has lost, and is on record as ${this.lost.id}.`,
       evidence: [table(['Class', 'All regions have', 'Rule'], kinds.map((kind, i) => [kind, code(shown(kind, replies[i])), classes[kind].rule]))],
     }
   }
@@ -129,7 +129,7 @@ export class Story {
   async restore() {
     const reply = await api.restore(this.lost.id), since = stopwatch()
     if (!api.succeeded(reply)) throw new Error(reply.answer.detail)
-    const now = await this.agreed('profile', this.key, a => a.value.city === JSON.parse(this.lost.lost.value).city)
+    const now = await this.awaitConvergence('profile', this.key, a => a.value.city === JSON.parse(this.lost.lost.value).city)
     return {
       kept: true, saw: `${reply.region} wrote it again, and ${seconds(since())} later every region had it.`,
       evidence: [table(['When', 'The profile'], [['In the merge', differences(this.lost)], ['Now', code(shown('profile', now))]])],
@@ -137,44 +137,44 @@ export class Story {
   }
 
   async kill() {
-    await this.mend()
-    const key = newKey('grace'), claim = (region, claimant) => insist(region, { op: 'handle.put', key, claimant })
-    await until('each home decides again', async () => (await api.owners()).every(r => r.answer.decides && r.answer.homes.every(h => h.owner === h.home)))
+    await this.repair()
+    const key = newKey('grace'), claim = (region, claimant) => writeWithRetry(region, { op: 'handle.put', key, claimant })
+    await until('each home leads its handles again', async () => (await api.owners()).every(r => r.answer.decides && r.answer.homes.every(h => h.owner === h.home)))
     const first = await claim(this.a, 'grace'), home = first.answer.owner
     if (!api.succeeded(first)) throw new Error(first.answer.detail)
     await api.fault('kill', home)
     const since = stopwatch(), other = this.world.regions.find(r => r !== home)
-    const rival = await until('another region decides', () => claim(other, 'eve').then(r => r.status < 500 && r)), took = seconds(since())
+    const rival = await until('another region takes over', () => claim(other, 'eve').then(r => r.status < 500 && r)), took = seconds(since())
     const again = await claim(other, 'grace'), row = (who, r) => [who, chip(this.world, r.region), `${r.status}, held by ${r.answer.claimant}`]
     return {
       kept: rival.status === 409 && again.status === 200 && again.answer.owner !== home,
-      saw: `${home} granted the name, and was killed. ${took} later ${again.answer.owner} answered for it, and ${api.succeeded(rival) ? 'gave it to' : 'refused'} a second claimant.`,
-      evidence: [table(['Claimant', 'Asks', 'Answer'], [row('grace, before', first), row('eve, after', rival), row('grace, after', again)])],
+      saw: `${home} granted the name, and was killed. ${took} later ${again.answer.owner} was its leader, and ${api.succeeded(rival) ? 'gave it to' : 'refused'} a second claimant.`,
+      evidence: [table(['Claimant', 'Asks', 'Response'], [row('grace, before', first), row('eve, after', rival), row('grace, after', again)])],
     }
   }
 
   async sell() {
-    await this.mend()
-    const key = newKey('lamp'), added = await insist(this.a, { op: 'stock.add', key, by: 1 })
+    await this.repair()
+    const key = newKey('lamp'), added = await writeWithRetry(this.a, { op: 'stock.add', key, by: 1 })
     if (!api.succeeded(added)) throw new Error(added.answer.detail)
-    await this.agreed('stock', key, a => a.left === 1)
+    await this.awaitConvergence('stock', key, a => a.left === 1)
     const replies = await Promise.all(this.world.regions.map(r => api.write(r, { op: 'stock.take', key }))), sold = replies.filter(api.succeeded)
-    const { answer } = await this.agreed('stock', key, a => a.left <= 1 - sold.length)
+    const { answer } = await this.awaitConvergence('stock', key, a => a.left <= 1 - sold.length)
     const said = r => api.succeeded(r) ? 'sold' : `${r.status} ${r.answer.type?.split('/').pop() ?? ''}`
     return {
       kept: sold.length === 1, saw: `${sold.length} of ${replies.length} buyers got it. All regions say that ${answer.left} are left.`,
-      evidence: [table(['Buyer in', 'Answer', 'After'], replies.map(r => [chip(this.world, r.region), said(r), milliseconds(r.seconds)]))],
+      evidence: [table(['Buyer in', 'Response', 'After'], replies.map(r => [chip(this.world, r.region), said(r), milliseconds(r.seconds)]))],
     }
   }
 
-  // mend heals all links, and starts the regions that are down.
-  async mend() {
+  // repair heals all links, and starts the regions that are down.
+  async repair() {
     await api.fault('heal')
     for (const r of await api.owners()) if (!api.succeeded(r)) await api.fault('start', r.region)
   }
 
   async end() {
     await api.load(false)
-    await this.mend()
+    await this.repair()
   }
 }

@@ -1,17 +1,17 @@
 // The tour: it runs the steps of story.js one by one, and shows what each promises beside what it has just seen.
-import { attribute, busy, element, find, text } from './dom.js'
+import { attribute, runAction, element, find, text } from './dom.js'
 import { Story } from './story.js'
 
 export class Tour {
-  // open shows a record.
+  // open is a callback that displays a record.
   constructor(world, open) {
     this.world = world
     this.open = open
     this.next = find('#tour-next')
     this.end = find('#tour-end')
     this.said = find('#tour .said')
-    this.next.addEventListener('click', () => this.alone(this.next, () => this.step()))
-    this.end.addEventListener('click', () => this.alone(this.end, () => this.story.end().then(() => this.begin())))
+    this.next.addEventListener('click', () => this.runExclusive(this.next, () => this.step()))
+    this.end.addEventListener('click', () => this.runExclusive(this.end, () => this.story.end().then(() => this.begin())))
     find('#tour').hidden = false
     find('main').classList.add('toured')
     this.begin()
@@ -24,15 +24,15 @@ export class Tour {
     this.items = this.steps.map(item)
     find('#tour ol').replaceChildren(...this.items.map(i => i.root))
     this.unfold(0)
-    this.offer()
+    this.updateButtons()
     this.end.hidden = true
   }
 
-  // alone runs what a button does, unless the other's still runs.
-  async alone(button, action) {
+  // runExclusive runs a button's action, unless an action of the tour is already running.
+  async runExclusive(button, action) {
     if (this.runs) return
     this.runs = true
-    await busy(button, this.said, action)
+    await runAction(button, this.said, action)
     this.runs = false
   }
 
@@ -47,11 +47,11 @@ export class Tour {
       mark(item, kept ? 'kept' : 'broken', saw)
       item.evidence.replaceChildren(...evidence)
     } catch (error) {
-      mark(item, 'ahead', 'It did not come to its end.')
+      mark(item, 'ahead', 'The step did not finish.')
       throw error
     }
     this.done++
-    this.offer()
+    this.updateButtons()
     if (this.next.hidden) this.end.focus({ preventScroll: true })
   }
 
@@ -59,7 +59,7 @@ export class Tour {
     this.items.forEach((item, i) => { item.details.open = i === n })
   }
 
-  offer() {
+  updateButtons() {
     this.next.hidden = this.done === this.steps.length
     text(this.next, this.steps[this.done]?.action ?? '')
   }

@@ -14,8 +14,8 @@ const words = n => Array.from({ length: random(n) }, () => ['a', 'b', ' ', '\n',
 function change(text) {
   let edits = []
   for (let i = random(4); i >= 0; i--) {
-    const letters = [...apply(text, edits)], at = random(letters.length + 1)
-    const edit = { at: letters.slice(0, at).join('').length, remove: letters.slice(at, at + random(4)).join('').length, insert: words(4) }
+    const chars = [...apply(text, edits)], at = random(chars.length + 1)
+    const edit = { at: chars.slice(0, at).join('').length, remove: chars.slice(at, at + random(4)).join('').length, insert: words(4) }
     const whole = apply(apply(text, edits), [edit])
     edits = add(edits, edit)
     assert.equal(apply(text, edits), whole)
@@ -51,12 +51,12 @@ test('what is typed is where the caret is', () => {
   assert.deepEqual(typed('😀', '😁', 2), { at: 0, remove: 2, insert: '😁' })
 })
 
-test('a caret stays at its letters', () => {
+test('a caret stays at its characters', () => {
   const edits = [{ at: 2, remove: 3, insert: 'x' }, { at: 8, remove: 0, insert: 'yy' }]
   assert.deepEqual([1, 2, 4, 5, 8, 9].map(place => moved(place, edits)), [1, 2, 2, 3, 6, 9])
 })
 
-test('letters typed while an edit is under way are sent next, and others stay whole', () => {
+test('characters typed while an edit is under way are sent next, and others stay whole', () => {
   const draft = new Draft()
   draft.receive('a\r\n😀', 'us=1')
   draft.type('a\n😀hel', 7)
@@ -68,7 +68,7 @@ test('letters typed while an edit is under way are sent next, and others stay wh
   assert.deepEqual(draft.next(), { at: 12, delete: 0, insert: 'lo', seen: 'eu=1,us=2' })
 })
 
-test('two people begin with the same letter, and each goes on behind his own', () => {
+test('two people begin with the same character, and each goes on behind his own', () => {
   for (const theirsFirst of [true, false]) {
     const draft = Object.assign(new Draft(), { theirsFirst })
     draft.receive('()', 'us=1')
@@ -79,7 +79,7 @@ test('two people begin with the same letter, and each goes on behind his own', (
   }
 })
 
-test('an edit that is refused is made again of the present text', () => {
+test('an edit that is refused is made again of the current text', () => {
   const draft = new Draft()
   draft.receive('one two', 'us=1')
   draft.type('one', 3)
@@ -96,7 +96,7 @@ test('a long text is sent in parts', () => {
   draft.receive('', '')
   draft.type(text, text.length)
   let region = ''
-  for (let n = 1; draft.waits; n++) {
+  for (let n = 1; draft.hasPendingEdits; n++) {
     const body = draft.next()
     assert.ok(new TextEncoder().encode(JSON.stringify(body)).length < 64 << 10)
     region = [...region].toSpliced(body.at, body.delete, body.insert).join('')
