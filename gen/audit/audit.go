@@ -15,35 +15,34 @@ import (
 	"github.com/pangea-db/pangea/gen/history"
 )
 
-// Config says what to compare with what.
+// Config names the history to check and the regions whose state is compared with it.
 type Config struct {
 	History *history.History
-	Regions []gen.Endpoint // asked directly, not through a router
+	Regions []gen.Endpoint // the regions to read directly, not through a router
 
-	// Wait is how long the regions may take to become equal. The zero value gives them one
-	// look.
+	// Wait is how long the regions may take to converge. With the zero value they are compared only once.
 	Wait time.Duration
 
 	// Concurrency is how many keys are read at once. Defaults to 16.
 	Concurrency int
 
-	// Progress is where a progress bar goes. Defaults to nowhere.
+	// Progress receives a progress bar. If it is nil, no bar is drawn.
 	Progress io.Writer
 }
 
 const (
 	timeout = 10 * time.Second
-	pause   = 500 * time.Millisecond // between two looks at regions that are not equal
+	pause   = 500 * time.Millisecond // the delay between two comparisons of regions that have not converged
 )
 
-// reader asks the regions.
+// stateReader reads the final state of the regions.
 type reader struct {
 	Config
 	regions []history.Region
 }
 
-// Read returns what the regions hold, once they are equal. Its error says why nothing can be
-// decided.
+// Read waits until the regions have converged and returns their state. An error means that the history cannot be
+// checked.
 func Read(ctx context.Context, cfg Config) (*State, error) {
 	cfg.Concurrency = cmp.Or(cfg.Concurrency, 16)
 	switch {

@@ -8,15 +8,16 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// circle is the batches that leave their receipts under one key. Nothing else writes their records, apart from names.
+// batchGroup is the set of atomic batches that add their receipts (unique tags) to the same key. No other operation
+// writes the records of a group, except for its handles.
 type circle struct {
 	key     string
 	batches []*joint
-	places  []place // that they write
+	places  []place // the records that the batches write
 	lines   map[place][]*operation
 }
 
-// instant is what one region showed of some records at one time.
+// atomicView holds the records that one region returned from a single point in time.
 type instant map[place]*answer
 
 func newCircles(batches []*joint) (all []*circle) {
@@ -38,8 +39,8 @@ func newCircles(batches []*joint) (all []*circle) {
 	return all
 }
 
-// judgeBatches: whoever shows the receipt of a batch shows all of its lines, and nobody else shows any. It notes which batches
-// stand in the end.
+// checkBatches checks atomicity: a read that shows the receipt of a batch must show all of the batch's writes, and any
+// other read none of them. It also records which batches are part of the final state.
 func (j *judgement) judgeBatches() {
 	looks, ends := map[string][]*joint{}, j.state.instants()
 	for _, look := range j.joints(workload.Read) {
@@ -57,7 +58,7 @@ func (j *judgement) judgeBatches() {
 	}
 }
 
-// judgeLook judges a read of a circle.
+// checkGroupRead checks one atomic read of the records of batch group c.
 func (j *judgement) judgeLook(c *circle, look *joint) {
 	shown := instant{}
 	for _, o := range look.lines {
@@ -70,7 +71,7 @@ func (j *judgement) judgeLook(c *circle, look *joint) {
 	}
 }
 
-// judgeLeft judges what the regions hold of a circle, and what its clients were told.
+// checkFinalGroup checks the final state of batch group c, and that no acknowledged batch with handles is lost.
 func (j *judgement) judgeLeft(c *circle, ends map[string]instant) {
 	for _, region := range j.state.Regions {
 		for b := range c.applied(ends[region]) {
@@ -91,7 +92,7 @@ func (j *judgement) judgeLeft(c *circle, ends map[string]instant) {
 	}
 }
 
-// instants are the answers of each region. They are of one moment, as nobody writes.
+// atomicViews returns the final reads of each region. They form a consistent view because all writers have stopped.
 func (s *State) instants() map[string]instant {
 	all := map[string]instant{}
 	for i := range s.Answers {
@@ -119,7 +120,8 @@ func (c *circle) applied(shown instant) map[*joint]bool {
 	return applied
 }
 
-// judge returns nil if each record shows what the batches leave whose receipts are shown. Unowned is State.Unowned.
+// check returns nil if each record in shown reflects exactly the batches whose receipts are in shown. The parameter
+// unowned is State.SkipHandles.
 func (c *circle) judge(shown instant, unowned bool) *fault {
 	applied := c.applied(shown)
 	if applied == nil {

@@ -10,9 +10,9 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// judgeBooks: in each region committed = live + merged + verdicts, and of each class
-// acknowledged ≤ committed ≤ acknowledged + unanswered since the run began (I9). Books that are
-// gone are left out.
+// checkLedgers checks the accounting of events (I9). In each region, committed = live + merged + replaced, removed or
+// lost. For each class, counted from the start of the run, acknowledged ≤ committed ≤ acknowledged + unknown outcome.
+// Ledgers that were lost are skipped.
 func (j *judgement) judgeBooks() {
 	for _, name := range j.state.Regions {
 		for _, row := range j.state.Ledgers[name] {
@@ -33,12 +33,13 @@ func (j *judgement) judgeBooks() {
 			j.books.violate(fmt.Sprintf("class %v: the regions have committed %d events, and at least %d were acknowledged", class, got, low))
 		}
 		if got > high && !j.state.Shared {
-			j.books.violate(fmt.Sprintf("class %v: the regions have committed %d events, and at most %d were sent: something counted twice, or somebody else wrote too", class, got, high))
+			j.books.violate(fmt.Sprintf("class %v: the regions have committed %d events, and at most %d were sent: something counted twice, or another client wrote too", class, got, high))
 		}
 	}
 }
 
-// events are how many a class must have made, and how many it may have.
+// eventBounds returns the minimum and maximum number of events that the history's operations on class can have
+// committed.
 func (j *judgement) events(class workload.Class) (low, high int64) {
 	gone := len(j.lost) > 0 || slices.ContainsFunc(j.state.Vector.Origins(), j.bookless)
 	for _, o := range j.ops {
@@ -47,7 +48,7 @@ func (j *judgement) events(class workload.Class) (low, high int64) {
 		}
 		if !o.write() || o.ok() && (o.Kind == workload.Claim && o.Status != 201 || o.Kind == workload.Release && o.Status != 200) {
 			if class == workload.Handle {
-				high++ // a new owner may have made an earlier decision again before it told of it
+				high++ // a new owner may commit an earlier decision again before it responds with that decision
 			}
 			continue
 		}
@@ -59,17 +60,19 @@ func (j *judgement) events(class workload.Class) (low, high int64) {
 		if class == workload.Prefs {
 			high += int64(max(len(fields(o.Arg))-1, 0))
 		}
-		if o.ok() && o.certain() && !(class == workload.Handle && gone) { // nobody knows in whose books a claim is
+		if o.ok() && o.certain() && !(class == workload.Handle && gone) { // the history does not say which region's ledger counts a claim
 			low++
 		}
 	}
 	return low, high
 }
 
-// reservations is how often a batch may reserve a name and give it up, whatever its answer: it tries again until its time is over.
+// maxReservations bounds how often one batch reserves a handle and aborts the reservation. A batch retries until its
+// deadline, whatever its final response is.
 const reservations = 32
 
-// unsent is how many events ends, deletions and reservations may have made in a class, beyond one for each write.
+// maxExtraEvents returns how many events expiries, deletions and reservations can have added to class, beyond one per
+// write.
 func (j *judgement) unsent(class workload.Class) (n int64) {
 	logs := int64(len(j.state.Vector) + len(j.state.Regions))
 	for key, m := range j.cells.mortals {
@@ -85,13 +88,13 @@ func (j *judgement) unsent(class workload.Class) (n int64) {
 	return n
 }
 
-// bookless reports whether the books of a log are gone: with the disks of its region, or because that has left the world.
+// ledgerLost reports whether the ledger of log is unavailable, because its region lost its disks or left the world.
 func (j *judgement) bookless(log crdt.Origin) bool {
 	_, lost := j.lost[log]
 	return lost || !slices.Contains(j.state.Regions, log.Region)
 }
 
-// committed is of a class, in all regions, each of which has the books of its own logs.
+// committedEvents returns the number of events of class that all regions have committed to their own logs.
 func (j *judgement) committed(books history.Ledgers, class workload.Class) (sum int64) {
 	for name, rows := range books {
 		for _, row := range rows {
@@ -104,7 +107,7 @@ func (j *judgement) committed(books history.Ledgers, class workload.Class) (sum 
 	return sum
 }
 
-// logOf is the log that a row of a region's books is about, and whether it is the region's own.
+// logOf returns the log that a ledger row describes, and whether that log belongs to the region called name.
 func logOf(row region.LedgerRow, name string) (log crdt.Origin, own bool) {
 	log, err := crdt.ParseOrigin(row.Origin)
 	return log, err == nil && log.Region == name

@@ -8,14 +8,14 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// log is the acknowledged writes of one log that certainly made events, in its order. Edits of texts are left out: their
-// answers may show more than their entries had seen.
+// logWrites holds, in log order, the acknowledged writes of one log that certainly produced events. Text edits are
+// excluded, because their responses may show more than their entries depend on.
 type log struct {
 	writes []*operation
-	latest []*operation // of writes[:i+1], the one that was sent last
+	latest []*operation // latest[i] is the write in writes[:i+1] that was sent last
 }
 
-// newLogs sorts the acknowledged writes by their logs.
+// groupByLog groups the acknowledged writes by the log that contains them.
 func newLogs(ops []*operation) map[crdt.Origin]*log {
 	logs := map[crdt.Origin]*log{}
 	for _, o := range ops {
@@ -40,8 +40,7 @@ func newLogs(ops []*operation) map[crdt.Origin]*log {
 	return logs
 }
 
-// upTo returns the last write of the log in its first seq entries, and of all of these the
-// one that was sent last.
+// upTo considers the writes in the first seq entries. It returns the last in log order and the most recently sent.
 func (l *log) upTo(seq uint64) (last, latest *operation) {
 	n, _ := slices.BinarySearchFunc(l.writes, seq+1, func(o *operation, seq uint64) int { return int(o.at.seq) - int(seq) })
 	if n == 0 {
@@ -50,8 +49,8 @@ func (l *log) upTo(seq uint64) (last, latest *operation) {
 	return l.writes[n-1], l.latest[n-1]
 }
 
-// judgeCauses: who claims to show an entry shows all that its writers had seen (I6), and
-// nobody shows what had not been sent.
+// checkCausality checks that a version vector which covers an entry also covers the entry's dependencies (I6), and that
+// no response shows a write before the write was sent.
 func (j *judgement) judgeCauses() {
 	logs := newLogs(j.ops)
 	for _, o := range j.ops {
@@ -65,12 +64,12 @@ func (j *judgement) judgeCauses() {
 				continue
 			}
 			last, latest := logs[origin].upTo(seq)
-			if last != nil && !o.seen.Covers(last.seen) && !o.undone.Covers(last.seen) && !o.seen.Covers(j.left(last.seen.Clone())) { // what is lost is not waited for
-				j.causes.violate(fmt.Sprintf("%v is answered with the vector %v, in which is entry %d of %v, but not all that had been seen by its writer: %v",
+			if last != nil && !o.seen.Covers(last.seen) && !o.undone.Covers(last.seen) && !o.seen.Covers(j.left(last.seen.Clone())) { // regions do not wait for lost entries
+				j.causes.violate(fmt.Sprintf("%v returns the vector %v, which covers entry %d of %v, but not all of its dependencies: %v",
 					o.place(), o.seen, last.at.seq, origin, last.seen), last, o)
 			}
 			if latest != nil && latest.Start >= o.End {
-				j.causes.violate(fmt.Sprintf("%v is answered with the vector %v, in which is a write that had not been sent", o.place(), o.seen), latest, o)
+				j.causes.violate(fmt.Sprintf("%v returns the vector %v, which covers a write that had not been sent", o.place(), o.seen), latest, o)
 			}
 		}
 		if o.read() {

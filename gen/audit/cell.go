@@ -10,16 +10,16 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// cell is the smallest thing that is written: a counter, a profile, one tag of a set, one
-// field of an object, one word of a text.
+// cell is the smallest unit of data that is checked: a counter, a profile, one tag of a set, one field of prefs, or one
+// word of a text.
 type cell struct {
 	place
-	writes []*write // in the order of their start
+	writes []*write // ordered by start time
 	logs   map[crdt.Origin][]*write
-	sums   []sum // of writes[:i], for counters
+	sums   []sum // for counters: sums[i] is the total of writes[:i]
 }
 
-// place names a cell.
+// cellID identifies a cell, or a whole record if member is empty.
 type place struct {
 	class       workload.Class
 	key, member string
@@ -36,28 +36,28 @@ func (p place) String() string {
 	return fmt.Sprintf("%v %s, %s", p.class, p.key, p.member)
 }
 
-// write is one that may stand: acknowledged, or of unknown outcome.
+// write is a write to one cell that may have taken effect: it was acknowledged, or its outcome is unknown.
 type write struct {
 	*operation
-	doubt bool   // a deletion may have taken it: it counts as unanswered
-	sets  bool   // rather than takes away
-	saw   bool   // it has seen what it takes away, whatever its vector says
-	value string // of a register
-	by    int64  // of a counter
-	upTo  sum    // of the acknowledged ones of its log, itself included
+	doubt bool   // whether a deletion may have removed the write, which then counts as of unknown outcome
+	sets  bool   // whether the write sets the cell rather than removes it
+	saw   bool   // whether the write is known to have observed what it removes, regardless of its vector
+	value string // the value written to a register
+	by    int64  // the amount added to a counter
+	upTo  sum    // the total of the acknowledged writes in the same log, up to and including this write
 }
 
 func (w *write) ok() bool   { return w.operation.ok() && !w.doubt }
 func (w *write) open() bool { return w.operation.open() || w.doubt }
 
-// cells are all that the history wrote, by place; members are those of one key.
+// cells indexes all cells that the history wrote.
 type cells struct {
 	at      map[place]*cell
-	members map[place][]*cell // by the place without its member
-	mortals map[place]*mortal // the same
+	members map[place][]*cell // the cells of each record
+	mortals map[place]*mortal // the records that are deleted or expire during the history
 }
 
-// newCells sorts the writes. Skew is State.Skew.
+// newCells groups the writes in ops by cell. The parameter skew is State.Skew.
 func newCells(ops []*operation, skew time.Duration) *cells {
 	all := &cells{at: map[place]*cell{}, members: map[place][]*cell{}, mortals: newMortals(ops, skew)}
 	for _, o := range ops {
@@ -84,7 +84,7 @@ func (all *cells) of(o *operation, member string) *cell {
 
 func (c *cell) append(w *write) { c.writes = append(c.writes, w) }
 
-// after returns the cell as deletions leave it.
+// afterDeletions returns a copy of the cell without the writes that are deleted in scenario f.
 func (c *cell) after(f fate) *cell {
 	left := &cell{place: c.place, logs: map[crdt.Origin][]*write{}}
 	for _, w := range c.writes {
@@ -98,7 +98,7 @@ func (c *cell) after(f fate) *cell {
 	return left
 }
 
-// index sorts the acknowledged writes by their logs.
+// index groups the acknowledged writes by log and computes their running totals.
 func (c *cell) index() {
 	c.sums = make([]sum, 1, len(c.writes)+1)
 	for _, w := range c.writes {
@@ -117,10 +117,11 @@ func (c *cell) index() {
 	}
 }
 
-// latest is the last acknowledged write of a log, of those wanted, that whoever claims a
-// vector must have seen; nil if there is none. All earlier ones of the log it has seen
-// itself. A removal that found nothing made no entry, and may have seen more than the one
-// that was the last then: so its whole vector must be claimed.
+// latest returns the last acknowledged write in log origin that satisfies wanted and that a response with the vector
+// claim must reflect, or nil. That write has observed all earlier writes of its log.
+//
+// The claim must cover the write's whole vector, not only its position: a removal that found nothing produces no entry,
+// and may have observed more than the entry whose position it shares.
 func (c *cell) latest(origin crdt.Origin, claim crdt.Vector, wanted func(*write) bool) *write {
 	log := c.logs[origin]
 	for i := reached(log, claim[origin]) - 1; i >= 0; i-- {
@@ -131,23 +132,23 @@ func (c *cell) latest(origin crdt.Origin, claim crdt.Vector, wanted func(*write)
 	return nil
 }
 
-// What latest may look for.
+// Predicates for cell.latest.
 func anyWrite(*write) bool { return true }
 
 func (w *write) isSet() bool     { return w.sets }
 func (w *write) isRemoval() bool { return !w.sets }
 
-// reached is how many of a log's writes are in entries up to seq.
+// countUpTo returns how many writes of log are in entries up to seq.
 func reached(log []*write, seq uint64) int {
 	n, _ := slices.BinarySearchFunc(log, seq+1, func(w *write, seq uint64) int { return int(w.at.seq) - int(seq) })
 	return n
 }
 
-// mustHaveSeen reports whether w was made where x was applied. Of two writes in one entry,
-// nobody can tell which came first.
+// mustHaveSeen reports whether the region had applied x when it executed w. It is false for two writes in the same
+// entry, whose order is unknown.
 func (w *write) mustHaveSeen(x *write) bool { return w.at != x.at && w.mayHaveSeen(x) }
 
-// mayHaveSeen is mustHaveSeen, or both are of one entry.
+// mayHaveSeen is like mustHaveSeen, but is also true for two writes in the same entry.
 func (w *write) mayHaveSeen(x *write) bool {
 	return w.saw || w.seen[x.at.origin] >= x.at.seq
 }

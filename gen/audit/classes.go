@@ -10,21 +10,21 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// rules are what the judge knows of a class. Handles have no cells: see judgeHandles.
+// rules describes how one data class is checked. Handles have no cells; see checkHandles.
 type rules struct {
-	property string                                 // under which faults of the final state are reported
+	property string                                 // the name of the Property under which errors in the final state are reported
 	split    func(*cells, *operation)               // adds a write to the cells that it changes
-	views    func(*answer) (map[string]view, error) // are the cells that an answer shows, by member
-	judge    func(*cell, view) *fault               // returns nil if some order of the writes that may stand explains the view
-	show     func(*answer) string                   // for a person
+	views    func(*answer) (map[string]view, error) // returns the cells that a response shows, by member
+	judge    func(*cell, view) *fault               // returns nil if some order of the cell's writes explains the view
+	show     func(*answer) string                   // formats a response for a message
 
-	// What follows is optional.
+	// The remaining fields are optional.
 
 	idle   func(*operation) bool                    // reports whether an acknowledged write may have made no event
-	across func(j *judgement, wrong map[place]bool) // judges what no single cell shows, of keys that are not wrong yet
-	opaque bool                                     // the body of a write is the client's own JSON, and no argument
-	lives  bool                                     // a deletion takes the writes that had not seen it, and not those that it had seen
-	ahead  bool                                     // the answer to a write may show later entries than its own
+	across func(j *judgement, wrong map[place]bool) // checks rules that span cells, skipping the records in wrong
+	opaque bool                                     // whether the body of a write is the client's own JSON value rather than arguments
+	lives  bool                                     // whether a deletion also removes concurrent writes, so that only later writes survive
+	ahead  bool                                     // whether the response to a write may show entries later than the write's own
 }
 
 func rulesOf(class workload.Class) rules {
@@ -54,33 +54,34 @@ func rulesOf(class workload.Class) rules {
 // PropertyOf names the property that is violated if a write to the class is lost.
 func PropertyOf(class workload.Class) string { return rulesOf(class).property }
 
-// finals are the properties of the final state.
+// finalProperties returns the properties that are checked against the final state.
 func finals() []Property {
 	return []Property{
 		{Name: "counters", Unit: "writes", Promise: "each acknowledged increment counts, once"},
 		{Name: "tags", Unit: "writes", Promise: "no added tag is lost, no removed one is back, none is made up"},
 		{Name: "registers", Unit: "writes", Promise: "no profile or field is back or made up, or lost but to concurrent writes"},
-		{Name: "texts", Unit: "writes", Promise: "inserted words stay whole and in their order until somebody who saw them takes them away"},
+		{Name: "texts", Unit: "writes", Promise: "inserted words stay whole and in their order until a client that saw them deletes them"},
 	}
 }
 
-// usualFinals is how many of them every report begins with. The others end the report of a run that has their class.
+// alwaysReported is the number of finalProperties that begin every report. The others are appended only if the run used
+// their class.
 const usualFinals = 3
 
-// argument is what any operation sends.
+// argument is the union of the request bodies of all operations.
 type argument struct {
 	By       int64
 	Tag      string
-	Insert   string // a word
+	Insert   string // the word that a text edit inserts
 	Claimant string
 }
 
-// answer is what any answer shows.
+// responseBody is the union of the response bodies of all operations.
 type answer struct {
 	Value    json.RawMessage
 	Tags     []string
 	Text     string
-	Expires  time.Time // in lists and at /read
+	Expires  time.Time // set only in responses of lists and of /read
 	Claimant *string
 	Vector   string `json:"version_vector"`
 }
@@ -93,7 +94,7 @@ func showValue(a *answer) string { return string(a.Value) }
 func showTags(a *answer) string  { return fmt.Sprint(a.Tags) }
 func showText(a *answer) string  { return strconv.Quote(a.Text) }
 
-// plants are the faults that FindsPlanted tries.
+// plantedFaults returns the faults that CheckPlanted injects.
 func plants() []plant {
 	always := func(arg string) func(*answer) string { return func(*answer) string { return arg } }
 	return []plant{

@@ -8,7 +8,7 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// sum is of the steps of writes to a counter, up and down apart.
+// counterTotals holds the separate totals of a counter's increments and decrements.
 type sum struct{ up, down int64 }
 
 func (s sum) plus(by int64) sum {
@@ -31,8 +31,8 @@ func counterViews(a *answer) (map[string]view, error) {
 	return map[string]view{"": {count: n}}, nil
 }
 
-// judgeCounter: every acknowledged write that the vector claims counts once, any other that
-// had been sent may.
+// checkCounter checks the counter's value. Every acknowledged write that the view's vector covers must count exactly
+// once, and any other write that had been sent may count.
 func (c *cell) judgeCounter(v view) *fault {
 	var must sum
 	for origin, log := range c.logs {

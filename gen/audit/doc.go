@@ -1,38 +1,40 @@
-// Package audit decides, from the history of a run and from what the regions hold after
-// it, whether every promise was kept that clients could see.
+// Package audit checks the guarantees that clients can observe. Check compares the history of a run with the final
+// state of the regions:
 //
-//	history ─▶ operations ─▶ cells: all that was written to one counter, value, tag, field or word
-//	                  │         └▶ what an answer may show that claims a version vector
-//	                  ├─ mortals: which writes of a record its deletions and expiries have left, in each generation
-//	                  ├─ sessions: own writes, reads that go back (what a client was promised)
-//	                  ├─ causes: vectors that claim a write without what it had seen (I6)
-//	                  ├─ circles: the receipts that an answer shows say which atomic batches all its records show
-//	                  └─ handles: linearizable (I10)
-//	state of the regions ─▶ the same cells, for a vector that claims all; the books (I9)
+//	history ─▶ operations ─▶ cells: all writes to one counter, value, tag, field or word
+//	                  │         └▶ what a response with a given version vector may show
+//	                  ├─ deletable records: which writes survive deletions and expiries, in each generation
+//	                  ├─ sessions: read-your-writes and monotonic reads
+//	                  ├─ causality: a vector that covers a write covers its dependencies (I6)
+//	                  ├─ batch groups: a response shows all writes of an atomic batch or none
+//	                  └─ handles: linearizability (I10)
+//	final state ─▶ the same cells, for a vector that covers every write; the ledgers (I9)
+//
+// Stock and erasures are not recorded in histories. The types Stock and Erasure hold their rules, and callers supply
+// the observations.
 //
 // # Guarantees
 //
-// It makes no use of the regions' own merges, stamps or digests: only of what clients were
-// told. A write of unknown outcome may have happened at any time from when it was sent, or
-// never. What it calls a violation is one, whatever the clocks of the regions did: of two
-// writes that had not seen each other either may stay, of two that had the later must.
+// The checker relies only on the responses that clients received, not on the regions' merges, stamps or digests. A
+// write of unknown outcome may take effect at any time after it was sent, or never. A reported violation is real
+// whatever the regions' clocks did: either of two concurrent writes may win, and a causally later write must win.
 //
-// A record that is deleted is judged by the writes that are left. If it is not known which of its deletions is the latest, one of
-// them must explain the whole answer. Only what is said of its end rests on clocks: see State.Skew.
+// A deleted record is checked against the writes that survive. If the latest deletion is not known, one of the
+// candidates must explain the whole response. Only the checks of expiry depend on clocks; see State.Skew.
 //
-// Each line of an atomic batch is an operation like any other. An unanswered batch has claimed and released its names if its receipt
-// is there in the end, and else it has not.
+// Each line of an atomic batch is checked as an operation. Each batch adds a unique tag, its receipt. A batch of
+// unknown outcome has claimed and released its handles exactly if its receipt is in the final state.
 //
-// A region that lost its disks may have lost what it alone had stored: X-Ack: local permits that. Such
-// writes are counted, and nobody is promised them any more. The books of the region, which begin
-// anew with its disks, tell that from a log that ended for another reason.
+// A region that loses its disks may lose the writes that only it stored, as X-Ack: local permits. Such writes are
+// counted, and later reads need not show them. The region's ledger restarts with its disks, which distinguishes this
+// case from an epoch that ended for another reason.
 //
-// So some faults go unseen: a wrong winner of two concurrent writes that is the same wrong
-// one everywhere, and what only an unanswered write explains.
+// Some faults therefore go undetected: the same wrong winner of two concurrent writes in all regions, and any value
+// that a write of unknown outcome could explain.
 //
 // # Failure handling
 //
-// Regions that are not equal yet, a history that is cut short, or one of another stack, are
-// errors: nothing is decided then. A handle with too many operations at once stays undecided
-// after 20 s, and is no violation. It only reads the regions, though an owner that is asked for a reserved name settles that.
+// Regions that have not converged, a truncated history and a history of another stack are errors, and nothing is
+// checked. A handle with too many concurrent operations is reported as inconclusive after 20 s, not as a violation.
+// The package only reads from the regions, although reading a reserved handle makes its owner resolve the reservation.
 package audit

@@ -9,13 +9,15 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// never is the end of a record that has none.
+// noExpiry is the expiry time of a record without a TTL.
 const never = math.MaxInt64
 
-// nearExpiry is how long before its time the expiry of an absent record counts as passed, by property 4 of docs/guarantees.md.
+// nearExpiry is the margin within which the expiry of an absent record already counts as passed (expiry property 4 in
+// docs/guarantees.md).
 const nearExpiry = 500 * time.Millisecond
 
-// parseEnd reads X-Expires, for a history that was started at a time.
+// parseExpiry parses the operation's X-Expires header and converts it to an offset from started, the start of the
+// history.
 func (o *operation) parseEnd(started time.Time) error {
 	if o.ends = never; o.Expires == "" || o.Expires == "never" {
 		return nil
@@ -28,8 +30,8 @@ func (o *operation) parseEnd(started time.Time) error {
 	return nil
 }
 
-// markDelayed marks the writes that may have arrived after their own expiry had ended the record, because another write had set the
-// same one. Such a write is acknowledged, but ends with that record and makes no event (decision 039).
+// markDelayed marks each write that may have arrived after its own expiry time, at a record for which another write had
+// set the same expiry. Such a write is acknowledged, but expires with that record and produces no event (decision 039).
 func markDelayed(ops []*operation, skew time.Duration) {
 	type expiry struct {
 		record place
@@ -49,7 +51,7 @@ func markDelayed(ops []*operation, skew time.Duration) {
 	}
 }
 
-// ends are the setters whose end may have hidden the record in a sight, or have had it deleted.
+// possiblyExpired returns the writes whose expiry may have hidden or deleted the record by the time of observation s.
 func (m *mortal) ends(s sight) (some []*operation) {
 	for _, setter := range m.setters {
 		if setter.Start < s.until && setter.ends <= s.to+m.skew && !m.isAverted(setter, s) {
@@ -59,8 +61,9 @@ func (m *mortal) ends(s sight) (some []*operation) {
 	return some
 }
 
-// isAverted reports whether an end was replaced in time, and nobody who did not know that has written after it. The regions
-// wait for such a replacement wherever it was made.
+// wasReplacedInTime reports whether the expiry written by setter was replaced before it passed, and no region that
+// lacked the replacement wrote after the expiry time. Regions wait for such a replacement, wherever it was written,
+// before they delete the record.
 func (m *mortal) isAverted(setter *operation, s sight) bool {
 	replacing := m.replacing(setter)
 	if unmet(setter) || !slices.ContainsFunc(replacing, func(x *operation) bool { return s.has(x) && !m.mayBeLate(x, setter) }) {
@@ -71,8 +74,8 @@ func (m *mortal) isAverted(setter *operation, s sight) bool {
 	})
 }
 
-// replacing returns the writes that remove the expiry of a setter. For a counter or a set that is not the deletion, but the
-// write that begins the next record.
+// expiryReplacements returns the writes that replace or remove the expiry written by setter. For a counter or a set, a
+// deletion keeps the expiry, and the write that recreates the record removes it.
 func (m *mortal) replacing(setter *operation) []*operation {
 	others := m.deletions
 	if !m.rules.lives {
@@ -88,7 +91,7 @@ func (m *mortal) recreates(w *operation) bool {
 	})
 }
 
-// mayBeLate reports whether the region of a write may have taken an end for past.
+// mayBeLate reports whether w may have been executed after the expiry written by setter, allowing for clock skew.
 func (m *mortal) mayBeLate(w, setter *operation) bool { return w.open() || w.End+m.skew >= setter.ends }
 
 // earlyRecreations returns the writes that may have found a counter or set absent within nearExpiry of its stored expiry. Such a write
@@ -103,12 +106,14 @@ func (m *mortal) earlyRecreations() []*operation {
 	})
 }
 
-// mayBeVoid reports whether a write may have found its record expired after its own expiry had passed too. It then sets none.
+// mayBeVoid reports whether w may have found its record expired at a time when w's own expiry had passed too. Such a
+// write sets no expiry.
 func (m *mortal) mayBeVoid(w *operation) bool {
 	return m.mayBeLate(w, w) && slices.ContainsFunc(m.setters, func(other *operation) bool { return other != w && m.mayBeLate(w, other) && w.mayKnow(other) })
 }
 
-// isOver reports whether a sight must be after an end that holds in a fate.
+// mustHaveExpired reports whether, in scenario f, the expiry written by setter is the effective one and passed before
+// observation s.
 func (m *mortal) isOver(setter *operation, s sight, f fate) bool {
 	if !s.has(setter) || setter.ends >= s.from-m.skew || f(setter) != stands || m.mayBeVoid(setter) {
 		return false
@@ -118,7 +123,7 @@ func (m *mortal) isOver(setter *operation, s sight, f fate) bool {
 	})
 }
 
-// judgeExpiry judges the expiry that a response shows: an absent record has none, and the next record inherits none.
+// checkExpiry checks the expiry that response a shows: an absent record has none, and a recreated record inherits none.
 func (m *mortal) judgeExpiry(f fate, a *answer, s sight) *fault {
 	if a.Expires.IsZero() || m.skew >= int64(AnySkew) {
 		return nil
@@ -136,7 +141,7 @@ func (m *mortal) judgeExpiry(f fate, a *answer, s sight) *fault {
 	return nil
 }
 
-// endsDuring reports whether an end may fall into a sight. The record may be nil.
+// mayExpireDuring reports whether the record may have expired during observation s. The receiver may be nil.
 func (m *mortal) endsDuring(s sight) bool {
 	return m != nil && slices.ContainsFunc(m.setters, func(setter *operation) bool {
 		return setter.ends >= s.from-m.skew && setter.ends <= s.to+m.skew

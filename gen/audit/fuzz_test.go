@@ -11,7 +11,7 @@ import (
 	"github.com/pangea-db/pangea/gen/history"
 )
 
-// A history's file is refused, or each of its operations is judged.
+// A history file is either rejected, or all of its operations are checked.
 func FuzzHistory(f *testing.F) {
 	var states []*State
 	for _, t := range trials(written) {
@@ -41,7 +41,7 @@ func FuzzHistory(f *testing.F) {
 			return
 		}
 		if report, err := Judge(h, states[int(state)%len(states)], nil); err == nil && report.Operations != len(h.Records) {
-			t.Errorf("%d of %d operations are judged", report.Operations, len(h.Records))
+			t.Errorf("%d of %d operations are checked", report.Operations, len(h.Records))
 		}
 	})
 }

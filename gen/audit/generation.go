@@ -6,10 +6,11 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// This file judges a record that may expire many times. Each expiry begins a generation, which no response names. So the functions
-// here report only what follows from vectors and times, and return false when in doubt.
+// This file checks records that may expire many times. Each expiry begins a new generation of the record, but responses
+// do not identify generations. The functions here therefore report only what follows from version vectors and times,
+// and are conservative otherwise. A "setter" is a write that sets an expiry.
 
-// maxWrites bounds the writes of a record whose generations are judged, as the time for that is cubic.
+// maxWrites is the largest number of writes for which a record's generations are checked. The check takes cubic time.
 const maxWrites = 300
 
 // relation is a memoized predicate of two operations.
@@ -36,8 +37,8 @@ func (m *mortal) memoize() {
 	}
 }
 
-// horizon returns the latest time at which the generation of a setter may expire, given the other setters that may be visible.
-// A setter that found the record expired is no extension.
+// latestExpiry returns the latest time at which the generation of setter may expire, counting extensions by the writes
+// for which visible returns true. A write that found the record already expired does not extend it.
 func (m *mortal) horizon(setter *operation, visible func(*operation) bool) int64 {
 	horizon := setter.ends
 	for grown := true; grown && horizon != never; {
@@ -52,36 +53,38 @@ func (m *mortal) horizon(setter *operation, visible func(*operation) bool) int64
 	return horizon
 }
 
-// didFindExpired reports whether the region of w had a setter, and each expiry of that generation which it may have had was past.
+// didFindExpired reports whether w certainly found the generation of setter expired: w's region had applied setter, and
+// every expiry of that generation that the region could have known had passed.
 func (m *mortal) didFindExpired(w, setter *operation) bool {
 	return w.Start-m.skew > setter.ends && w.knew(setter) && !unmet(setter) &&
 		w.Start-m.skew > m.horizon(setter, func(rival *operation) bool { return rival != w && w.mayKnow(rival) })
 }
 
-// didBeginAfter reports whether w is in a later generation than a setter because that has expired, and not because of a deletion.
+// didBeginAfter reports whether w is in a later generation than setter as the result of an expiry, not of a deletion.
 func (m *mortal) didBeginAfter(w, setter *operation) bool {
 	return m.foundExpired(w, setter) && m.isRegular(w) &&
 		!slices.ContainsFunc(m.removals, func(d *operation) bool { return !setter.saw(d) && !d.knew(w) })
 }
 
-// isRegular reports whether no write of an unmet epoch, whose deletions begin no generation, may precede w or be concurrent.
+// followsOnlySynced reports whether every write that may precede w, or be concurrent with w, is from a synced epoch.
+// Deletions in an unsynced epoch begin no generation.
 func (m *mortal) isRegular(w *operation) bool {
 	return !slices.ContainsFunc(m.writes, func(x *operation) bool { return (x.open() || unmet(x)) && !x.knew(w) })
 }
 
-// mayFollow reports whether w may be in a later generation than a setter because that has expired.
+// mayFollow reports whether w may be in a later generation than setter because setter's expiry had passed.
 func (m *mortal) mayFollow(w, setter *operation) bool {
 	return w != setter && setter.ends != never && m.mayBeLate(w, setter) && w.mayKnow(setter)
 }
 
-// mayHaveEnded reports whether w itself may have made the deletion for the expiry of a setter.
+// mayHaveDeleted reports whether w may be the write that found setter's expiry passed and deleted the record.
 func (m *mortal) mayHaveEnded(w, setter *operation) bool {
 	return !w.IfMatch && m.mayFollow(w, setter) &&
 		!slices.ContainsFunc(m.writes, func(x *operation) bool { return w.knew(x) && m.beganAfter(x, setter) })
 }
 
-// mayBeApart reports whether the region of w may have been apart from another one for more than a generation. The record of either
-// may then be lost.
+// mayHaveDiverged reports whether w's region may have been cut off from another region for more than one generation.
+// The record of either region may then be lost.
 func (m *mortal) mayBeApart(w *operation) bool {
 	return slices.ContainsFunc(m.setters, func(first *operation) bool {
 		return slices.ContainsFunc(m.setters, func(second *operation) bool { return m.mayFollow(second, first) && m.mayFollow(w, second) }) &&
@@ -89,7 +92,7 @@ func (m *mortal) mayBeApart(w *operation) bool {
 	})
 }
 
-// isNotAfter reports whether w is in the generation of a setter, or in an earlier one.
+// isNotAfter reports whether w is in the same generation as setter or in an earlier one.
 func (m *mortal) isNotAfter(w, setter *operation) bool {
 	if w == setter || setter.knew(w) {
 		return true
@@ -99,13 +102,15 @@ func (m *mortal) isNotAfter(w, setter *operation) bool {
 		m.isRegular(setter) && !m.mayBeApart(setter)
 }
 
-// doesEscape reports whether w is in a later generation than a setter, which its region need not have known.
+// isInLaterGeneration reports whether w is in a later generation than setter, even if w's region had not applied
+// setter.
 func (m *mortal) doesEscape(w, setter *operation) bool {
 	return m.beganAfter(w, setter) ||
 		slices.ContainsFunc(m.setters, func(known *operation) bool { return m.beganAfter(w, known) && m.isNotAfter(setter, known) })
 }
 
-// survives reports whether none of some expiries ends w: a new record is not ended by an expiry of the old one.
+// survives reports whether w certainly outlasts the expiries of all given setters. The expiry of an old generation does
+// not delete a newer one.
 func (m *mortal) survives(w *operation, ends []*operation) bool {
 	return len(m.writes) <= maxWrites && !slices.ContainsFunc(ends, func(setter *operation) bool { return !m.escapes(w, setter) }) && !m.mayBeApart(w)
 }
@@ -120,7 +125,7 @@ func (m *mortal) doesExpireWith(w, setter *operation) bool {
 	return !w.open() && !unmet(w) && m.isNotAfter(w, setter) && (m.rules.lives || !slices.ContainsFunc(m.writes, removesExpiry))
 }
 
-// expired returns the setters whose generation has certainly expired in a sight.
+// certainlyExpired returns the setters whose generation had certainly expired at observation s.
 func (m *mortal) expired(s sight) (some []*operation) {
 	for _, setter := range m.setters {
 		if len(m.writes) > maxWrites || setter.ends >= s.from-m.skew || !s.has(setter) || unmet(setter) {
@@ -134,7 +139,8 @@ func (m *mortal) expired(s sight) (some []*operation) {
 	return some
 }
 
-// without returns f without the writes that have expired with some setters: expired data stays expired.
+// withoutExpired returns a scenario like f in which the writes that expire with one of the setters in expired are
+// deleted. Expired data must not reappear.
 func (m *mortal) without(f fate, expired []*operation) fate {
 	return func(w *operation) standing {
 		if w.Kind != workload.Remove && slices.ContainsFunc(expired, func(setter *operation) bool { return m.expiresWith(w, setter) }) {

@@ -13,12 +13,11 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// handleWithin bounds each search for an order of the operations of one handle.
+// linearizationTimeout bounds each search for a linearization of one handle's operations.
 const handleWithin = 20 * time.Second
 
-// judgeHandles looks for an order of the operations of each handle in which one owner could
-// have answered them, one after the other, and that the regions' state is the end of.
-// A search that takes too long decides nothing.
+// checkHandles checks that the operations on each handle are linearizable and lead to the regions' final state (I10). A
+// search that times out is reported as inconclusive.
 func (j *judgement) judgeHandles() {
 	if j.state.Unowned {
 		return
@@ -45,42 +44,42 @@ func (j *judgement) judgeHandles() {
 	for key, h := range histories {
 		switch linear.Check(h, j.within) {
 		case porcupine.Illegal:
-			j.handles.violate(fmt.Sprintf("handle %s: no order of its %d operations explains their answers, and what the regions show: %s", key, len(proof[key]), j.state.shown(workload.Handle, key)), proof[key]...)
+			j.handles.violate(fmt.Sprintf("handle %s: no order of its %d operations explains their responses, and what the regions show: %s", key, len(proof[key]), j.state.shown(workload.Handle, key)), proof[key]...)
 		case porcupine.Unknown:
 			j.handles.leave(fmt.Sprintf("handle %s: two searches of %v found no order of its %d operations", key, j.within, len(proof[key])))
 		}
 	}
 }
 
-// question returns an operation as a part of the history of its handle; false if it is none.
+// modelOperation converts o to an operation of the linearizability model. It returns false if o must be left out.
 func (j *judgement) question(o *operation) (porcupine.Operation, bool) {
 	op, alone := o.handle(), j.alone(o)
 	switch {
 	case o.batched() && o.of.whole.Outcome == measure.Refused:
-		if o.Kind == workload.Claim && o.Status == http.StatusConflict { // also of its own claimant
+		if o.Kind == workload.Claim && o.Status == http.StatusConflict { // a batch gets 409 even if its own claimant holds the handle
 			op.Input, op.Output = linear.Question{}, linear.Answer{Status: http.StatusOK, Holder: o.got.holder()}
 		}
 		return op, !alone
-	case o.batched() && (alone || o.open()): // its receipt tells: it has had its whole effect, or none
+	case o.batched() && (alone || o.open()): // the receipt shows whether the whole batch took effect
 		op.Output, op.Return = linear.Answer{Status: http.StatusOK}, afterwards-1
 		if o.Kind == workload.Claim {
 			op.Output = linear.Answer{Status: http.StatusCreated, Holder: o.arg.Claimant}
 		}
 		return op, j.stands[o.of]
 	case alone:
-		op.Output, op.Return = linear.Answer{}, linear.Never // as if it were unanswered
+		op.Output, op.Return = linear.Answer{}, linear.Never // treat the outcome as unknown
 		return op, !o.read() && o.Status != http.StatusConflict
 	}
 	return op, true
 }
 
-// alone reports whether an answer about a handle rests on what a region has lost with its disks. By the vote of a witness it
-// may have decided alone.
+// dependsOnLostEntry reports whether the response to handle operation o depends on an entry that was lost with a
+// region's disks. That is permitted only with a witness, whose vote lets a single region lead without a second copy.
 func (j *judgement) alone(o *operation) bool {
 	if !j.state.Witness {
 		return false
 	}
-	shown, _ := crdt.ParseVector(o.got.Vector) // that of the region that decided
+	shown, _ := crdt.ParseVector(o.got.Vector) // the vector of the handle's owner
 	for log, end := range j.lost {
 		if shown[log] > end {
 			return true
@@ -89,7 +88,7 @@ func (j *judgement) alone(o *operation) bool {
 	return false
 }
 
-// An open claim returns after all else, the regions' state included.
+// finalReadTime is the model time at which the final state is read. Only operations of unknown outcome return later.
 const afterwards = linear.Never / 2
 
 func questions(k workload.Kind) linear.Kind {

@@ -26,23 +26,23 @@ func TestJudge_AnUndecidedHandleIsNoViolation(t *testing.T) {
 	j.judgeHandles()
 	report := j.report()
 	if report.Violated() != 0 || report.Undecided() != 1 {
-		t.Errorf("%d violations, %d undecided, want 0 and 1", report.Violated(), report.Undecided())
+		t.Errorf("%d violations, %d inconclusive, want 0 and 1", report.Violated(), report.Undecided())
 	}
-	if err := report.Err(); err == nil || !strings.HasPrefix(err.Error(), "not decided: ") {
-		t.Errorf("got %v, want that it is not decided", err)
+	if err := report.Err(); err == nil || !strings.HasPrefix(err.Error(), "inconclusive: ") {
+		t.Errorf("got %v, want that it is inconclusive", err)
 	}
 	var text strings.Builder
 	report.Print(&text)
-	if got := text.String(); strings.Contains(got, "PASSED") || !strings.Contains(got, "not decided: handle h") {
+	if got := text.String(); strings.Contains(got, "PASSED") || !strings.Contains(got, "inconclusive: handle h") {
 		t.Errorf("the report says:\n%s", got)
 	}
 	j.handles.violate("another handle is wrong")
-	if err := j.report().Err(); err == nil || !strings.Contains(err.Error(), "contradict") {
+	if err := j.report().Err(); err == nil || !strings.Contains(err.Error(), "inconsistent") {
 		t.Errorf("with a violation: got %v, want that said", err)
 	}
 }
 
-// A region that decides by the vote of a witness alone may lose that with its disks. A majority does not.
+// A region that leads with only the witness's vote may lose decisions with its disks. A majority of regions may not.
 func TestJudge_WhatARegionDecidedAlone(t *testing.T) {
 	log := crdt.Origin{Region: "eu", Epoch: 1}
 	claim := func(claimant string, at int64, seq uint64) *operation {
@@ -58,16 +58,16 @@ func TestJudge_WhatARegionDecidedAlone(t *testing.T) {
 		j.ops = []*operation{lost, claim("user:2", 3, 5)}
 		j.judgeHandles()
 		if got := j.report().Violated() == 0; got != witness {
-			t.Errorf("with a witness: %t, it is excused: %t", witness, got)
+			t.Errorf("with a witness: %t, it is permitted: %t", witness, got)
 		}
 		j.ops = []*operation{claim("user:2", 3, 5), claim("user:3", 5, 6), lost}
 		if j.judgeHandles(); j.report().Violated() == 0 {
-			t.Error("two claimants, whose claims have survived, are excused by a lost one")
+			t.Error("two claimants, whose claims have survived, are permitted because of a lost one")
 		}
 	}
 }
 
-// The holder is one of forty claimants who got no answer. Porcupine alone times out.
+// The holder is one of forty claimants who got no response. Porcupine alone times out.
 func TestJudge_DecidesAHandleWithManyUnansweredClaims(t *testing.T) {
 	t.Parallel()
 	j := &judgement{header: &history.Header{}, state: &State{}, within: 500 * time.Millisecond}
@@ -80,6 +80,6 @@ func TestJudge_DecidesAHandleWithManyUnansweredClaims(t *testing.T) {
 	j.ops = append(j.ops, &operation{Record: &read, got: answer{Claimant: &holder}})
 	j.judgeHandles()
 	if report := j.report(); report.Violated() != 0 || report.Undecided() != 0 {
-		t.Errorf("%d violations, %d undecided, want none", report.Violated(), report.Undecided())
+		t.Errorf("%d violations, %d inconclusive, want none", report.Violated(), report.Undecided())
 	}
 }

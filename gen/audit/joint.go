@@ -10,15 +10,15 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// joint is a request of several lines: an atomic batch, or a read of several records at one moment. Each line is an operation too,
-// and is judged as any other.
+// multiOp is a request with several lines: an atomic batch, or an atomic read of several records. Each line is also
+// checked as an operation of its own.
 type joint struct {
-	whole   *operation // with the lines in its record, as a proof
+	whole   *operation // the entire request, for quoting in violations
 	lines   []*operation
-	receipt string // the tag that a batch adds under its own key, and no other batch does
+	receipt string // the unique tag that a batch adds to its group's key, which shows that the batch was applied
 }
 
-// understandAll reads a record as one operation for each of its lines.
+// parseRecord converts a history record to one operation for each of its lines.
 func understandAll(r *history.Record, h *history.History) ([]*operation, error) {
 	if r.Lines == nil {
 		o, err := understandOne(r, h)
@@ -39,22 +39,22 @@ func understandAll(r *history.Record, h *history.History) ([]*operation, error) 
 		}
 		t.lines = append(t.lines, o)
 	}
-	if r.Kind == workload.Read { // it shows handles by the local copy
+	if r.Kind == workload.Read { // an atomic read shows the local copy of a handle, which is not linearizable
 		return slices.DeleteFunc(slices.Clone(t.lines), func(o *operation) bool { return o.Class == workload.Handle }), nil
 	}
 	t.answerNames()
 	return t.lines, nil
 }
 
-// answerNames gives the lines of names the answers that plain claims and releases get. Of a refused batch only the line that was
-// reported has one.
+// normalizeHandleLines gives the batch's handle lines the responses that single claims and releases would get. In a
+// refused batch, only the line that caused the refusal gets a response.
 func (t *joint) answerNames() {
 	var refusal struct {
 		Line int
 		answer
 	}
 	if t.whole.Status == http.StatusConflict || t.whole.Status == http.StatusNotFound {
-		_ = json.Unmarshal(t.whole.Answer, &refusal) // without a line it says nothing of names
+		_ = json.Unmarshal(t.whole.Answer, &refusal) // a refusal without a line number says nothing about handles
 	}
 	for i, o := range t.lines {
 		switch {
@@ -72,7 +72,7 @@ func (t *joint) answerNames() {
 // batched reports whether the operation is a line of a batch.
 func (o *operation) batched() bool { return o.of != nil && !o.read() }
 
-// name returns a line of the batch that claims or releases a name; nil if it has none.
+// firstHandleLine returns the first line that claims or releases a handle, or nil.
 func (t *joint) name() *operation {
 	if i := slices.IndexFunc(t.lines, func(o *operation) bool { return o.Class == workload.Handle }); i >= 0 {
 		return t.lines[i]
@@ -80,7 +80,7 @@ func (t *joint) name() *operation {
 	return nil
 }
 
-// joints returns the batches, or the reads of several records, in the order in which they were sent.
+// multiOps returns the atomic batches or atomic reads, as selected by kind, in the order in which they were sent.
 func (j *judgement) joints(kind workload.Kind) (all []*joint) {
 	seen := map[*joint]bool{}
 	for _, o := range j.ops {

@@ -13,34 +13,34 @@ import (
 	"github.com/pangea-db/pangea/internal/progress"
 )
 
-// judgement is a report in the making.
+// checker holds the inputs and the accumulated results of checking one history.
 type judgement struct {
 	header *history.Header
 	ops    []*operation
 	cells  *cells
 	state  *State
-	within time.Duration // bounds the search of judgeHandles for one handle
-	lost   crdt.Vector   // the logs of regions that lost their disks, up to where they end
-	absent crdt.Vector   // the same logs, up to where they ended until a copy of the disks came back
+	within time.Duration // the time limit of checkHandles for each handle
+	lost   crdt.Vector   // the last surviving entry of each log whose region lost its disks
+	absent crdt.Vector   // like lost, but without entries that a restored backup brought back later
 	gone   []Gone
-	stands map[*joint]bool // the batches that the regions hold
+	stands map[*joint]bool // the batches that are part of the final state
 
 	bar *progress.Bar
 
-	finals                 []Property // what is left at the end
-	answers, own, back     Property   // what was shown meanwhile
+	finals                 []Property // the properties of the final state
+	answers, own, back     Property   // the properties of responses during the run
 	causes, handles, books Property
 	conditions, batches    Property
 }
 
-// Judge compares a history with what the regions hold. A progress bar goes to out. Its
-// error is of a history, or an answer, that makes no sense.
+// Check compares history h with the regions' final state and writes a progress bar to out. Violations are listed in the
+// report; an error means that the history or a response is malformed.
 func Judge(h *history.History, state *State, out io.Writer) (*Report, error) {
 	j, err := newJudgement(h, state)
 	if err != nil {
 		return nil, err
 	}
-	j.bar = progress.Start(out, "operations judged", passes*len(j.ops))
+	j.bar = progress.Start(out, "operations checked", passes*len(j.ops))
 	defer j.bar.End()
 	for _, o := range j.ops {
 		if p := j.final(o.Class); p != nil && o.write() {
@@ -57,7 +57,7 @@ func Judge(h *history.History, state *State, out io.Writer) (*Report, error) {
 	j.judgeBooks()
 	j.judgeConditions()
 	report := j.report()
-	report.Operations = len(h.Records) // a batch is one
+	report.Operations = len(h.Records) // a batch counts as one operation
 	return report, nil
 }
 
@@ -81,10 +81,11 @@ func newJudgement(h *history.History, state *State) (*judgement, error) {
 	return j, nil
 }
 
-// passes over the operations take nearly all of the time: by answers, sessions and causes.
+// progressPasses is the number of passes over the operations that the progress bar counts: reads, sessions and
+// causality. They take nearly all of the time.
 const passes = 3
 
-// name says what is decided.
+// initProperties sets the name, unit and description of each property.
 func (j *judgement) name() {
 	j.finals = finals()
 	for p, words := range map[*Property][3]string{
@@ -111,7 +112,7 @@ func (j *judgement) report() *Report {
 	return &Report{Run: j.header.Run, Gone: j.gone, Properties: all}
 }
 
-// final is the property of what a class holds at the end; nil of handles.
+// finalProperty returns the property of the final state of class, or nil for handles.
 func (j *judgement) final(class workload.Class) *Property {
 	if class == workload.Handle {
 		return nil
@@ -119,15 +120,15 @@ func (j *judgement) final(class workload.Class) *Property {
 	return &j.finals[slices.IndexFunc(j.finals, func(p Property) bool { return p.Name == PropertyOf(class) })]
 }
 
-// judgeEnd judges the regions' state as answers that claim everything, and compares the
-// regions with each other (I7).
+// checkFinalState checks each final read as a response that must reflect every write, and compares the regions with
+// each other (I7).
 func (j *judgement) judgeEnd() {
 	all := j.state.Vector.Clone()
 	for _, o := range j.ops {
-		all.Join(o.seen) // what was claimed to be there must be there, or it is lost
+		all.Join(o.seen) // every entry that a response covered must still exist
 	}
 	last := j.lastSight(j.left(all))
-	wrong := map[place]bool{} // once is enough
+	wrong := map[place]bool{} // records that were already reported
 	for i := range j.state.Answers {
 		a := &j.state.Answers[i]
 		p, at := j.final(a.Class), place{a.Class, a.Key, ""}
@@ -147,13 +148,13 @@ func (j *judgement) judgeEnd() {
 	}
 }
 
-// lastSight is that of the regions' state.
+// finalObservation returns the observation that describes the final reads.
 func (j *judgement) lastSight(claim crdt.Vector) sight {
 	since := func(t time.Time) int64 { return int64(t.Sub(j.header.Started)) }
 	return sight{claim: claim, until: math.MaxInt64, from: since(j.state.From), to: since(j.state.To)}
 }
 
-// judgeEqual finds keys that the regions show differently, unless they may have ended while they were read.
+// checkRegionsEqual reports records that differ between regions, unless they may have expired while they were read.
 func (j *judgement) judgeEqual(wrong map[place]bool, last sight) {
 	first := map[place]*Answer{}
 	for i := range j.state.Answers {
@@ -171,7 +172,7 @@ func (j *judgement) judgeEqual(wrong map[place]bool, last sight) {
 	}
 }
 
-// judgeAnswers judges every read by the vector of its answer.
+// checkReads checks every read against the version vector of its response.
 func (j *judgement) judgeAnswers() {
 	for _, o := range j.ops {
 		j.bar.Step()
@@ -185,7 +186,7 @@ func (j *judgement) judgeAnswers() {
 	}
 }
 
-// judgeAnswer is of a read, for a vector that it claims.
+// checkRead checks that read o reflects all writes that the vector claim covers.
 func (j *judgement) judgeAnswer(o *operation, claim crdt.Vector) *fault {
 	return j.cells.judge(o.place(), &o.got, sight{claim: claim, until: o.End, from: o.Start, to: o.End})
 }

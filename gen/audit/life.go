@@ -6,8 +6,8 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// lives are the fates of a profile, prefs or a text: one for each deletion that may be the latest, one for an expiry, and one
-// for none at all. Only writes that had seen that deletion stand.
+// generationScenarios returns the possible scenarios for a profile, prefs or a text: one for each deletion that may be
+// the latest, one for an expiry, and one without any deletion. In each, only writes that observed the deletion survive.
 func (m *mortal) lives(s sight) (fates []fate) {
 	latest := m.latest(s)
 	if !slices.ContainsFunc(latest, s.has) {
@@ -17,7 +17,7 @@ func (m *mortal) lives(s sight) (fates []fate) {
 		fates = append(fates, lifeAfter(d))
 	}
 	ends := m.ends(s)
-	fates = slices.DeleteFunc(fates, func(f fate) bool { // a life that is over shows what its end leaves
+	fates = slices.DeleteFunc(fates, func(f fate) bool { // an expired generation is covered by the expiry scenario below
 		return slices.ContainsFunc(ends, func(setter *operation) bool { return m.isOver(setter, s, f) })
 	})
 	if len(ends) > 0 {
@@ -26,7 +26,7 @@ func (m *mortal) lives(s sight) (fates []fate) {
 	return fates
 }
 
-// lifeAfter is the fate in which d is the latest deletion.
+// scenarioAfterDeletion returns the scenario in which d is the latest deletion.
 func lifeAfter(d *operation) fate {
 	return func(w *operation) standing {
 		switch {
@@ -39,8 +39,8 @@ func lifeAfter(d *operation) fate {
 	}
 }
 
-// lifeAfterEnd is the fate in which the latest deletion is that for one of some expiries. No client sent it. The deletions are
-// those that certainly took effect.
+// scenarioAfterExpiry returns the scenario in which the latest deletion was caused by the expiry of one of the given
+// setters, not by a client. The parameter deletions lists the client deletions that certainly took effect.
 func (m *mortal) lifeAfterEnd(ends, deletions []*operation) fate {
 	return func(w *operation) standing {
 		switch {
@@ -55,11 +55,12 @@ func (m *mortal) lifeAfterEnd(ends, deletions []*operation) fate {
 	}
 }
 
-// outlived reports whether the answer to an edit of a text shows both its word and a deletion.
+// survivedDeletion reports whether the response to text edit o covers deletion d and still shows the word that o
+// inserted.
 func (o *operation) outlived(d *operation) bool {
 	return o.ahead() && o.ok() && d.placed() && o.seen.Covers(d.seen) && slices.Contains(workload.Words(o.got.Text), o.arg.Insert)
 }
 
-// unmet reports whether a write was made by a region that had met no other since its start. If its stamp is the later one, it
-// survives a deletion that had not seen it.
+// inUnsyncedEpoch reports whether w was written by a region that had not synced with any peer since it started. Such a
+// write survives a concurrent deletion if the write has the later stamp.
 func unmet(w *operation) bool { return w.at.origin.Unmet() }

@@ -13,14 +13,14 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// Gone is an acknowledged write that was lost with the disks of the only region that had it,
-// which X-Ack: local permits.
+// LostWrite is an acknowledged write that was lost with the disks of the only region that stored it. X-Ack: local
+// permits that.
 type Gone struct {
 	history.Record
-	Age time.Duration `json:"age_ns"` // since it was acknowledged, when the region last answered
+	Age time.Duration `json:"age_ns"` // the time from the acknowledgement to the region's last response before the loss
 }
 
-// lostLogs are the former logs that may have ended with disks, up to where they end.
+// lostLogs returns the last surviving entry of each previous log that State.Lost reports as possibly truncated.
 func (j *judgement) lostLogs() crdt.Vector {
 	lost := crdt.Vector{}
 	for _, o := range j.ops {
@@ -33,9 +33,9 @@ func (j *judgement) lostLogs() crdt.Vector {
 	return lost
 }
 
-// lostBooks finds the logs whose region has lost its disks since, up to where they end. The books
-// go with the disks: then a former log of the region has more increments than its books say.
-// Other ends of a log leave them alone.
+// inferLostLogs is like lostLogs, but infers the loss of disks from the ledgers. A region loses its ledger with its
+// disks, so a previous log then contains more increments than the ledger counts. An epoch that ends for any other
+// reason keeps its ledger.
 func (j *judgement) lostBooks() crdt.Vector {
 	missing := map[crdt.Origin]int64{}
 	for _, o := range j.ops {
@@ -63,8 +63,8 @@ func (j *judgement) lostBooks() crdt.Vector {
 	return lost
 }
 
-// absentLogs are the lost logs up to what other regions had shown of them when their region began the next one. An
-// older copy of its disks may have brought more back later.
+// lostLogsAtRecovery returns, for each lost log, the last entry that other regions had shown when the log's region
+// began its next epoch. A restored backup may have brought back more entries later.
 func (j *judgement) absentLogs() crdt.Vector {
 	ended, absent := map[crdt.Origin]int64{}, crdt.Vector{}
 	for log := range j.lost {
@@ -94,17 +94,18 @@ func lastEpoch(v crdt.Vector, region string) (epoch uint32) {
 	return epoch
 }
 
-// undo forgets what an older copy of a region's disks has undone, if the log went on under the same name: nobody else had
-// heard of it, and its numbers were used again. Such writes count as unanswered, and answers as if they had not shown it.
+// discardRolledBack handles restores after which a log continued in the same epoch and reused sequence numbers, because
+// no peer knew the rolled-back entries. It treats the writes in those entries as of unknown outcome, and removes the
+// entries from the vectors of responses.
 func undo(ops []*operation, state *State) {
-	byLog := map[crdt.Origin][]*operation{} // what its region answered
+	byLog := map[crdt.Origin][]*operation{} // the operations that the log's own region served
 	for _, o := range ops {
 		if o.seen != nil && state.Lost(o.at.origin) {
 			byLog[o.at.origin] = append(byLog[o.at.origin], o)
 		}
 	}
 	for log, answers := range byLog {
-		stands := uint64(math.MaxUint64) // the last entry that all later answers leave in place
+		stands := uint64(math.MaxUint64) // the last entry that no later response shows as rolled back
 		if log.Epoch == state.Epochs[log.Region] {
 			stands = state.Vector[log]
 		}
@@ -119,11 +120,11 @@ func undo(ops []*operation, state *State) {
 	}
 }
 
-// shownByOthers returns a function that tells the last entry of a log that other regions had shown before a time.
+// shownByOthers returns a function that gives the last entry of log that other regions had shown before a given time.
 func shownByOthers(ops []*operation, log crdt.Origin) func(before int64) uint64 {
 	ends, seqs := []int64{}, []uint64{0}
 	for _, o := range slices.SortedFunc(slices.Values(ops), func(a, b *operation) int { return cmp.Compare(a.End, b.End) }) {
-		if o.By != log.Region && o.Class != workload.Handle && o.seen[log] > seqs[len(ends)] { // a handle has its owner's vector
+		if o.By != log.Region && o.Class != workload.Handle && o.seen[log] > seqs[len(ends)] { // the response for a handle carries its owner's vector
 			ends, seqs = append(ends, o.End), append(seqs, o.seen[log])
 		}
 	}
@@ -133,7 +134,7 @@ func shownByOthers(ops []*operation, log crdt.Origin) func(before int64) uint64 
 	}
 }
 
-// before is the most that the log of o's region had when o was sent.
+// maxPriorSeq returns an upper bound for the length of the serving region's log when o was sent.
 func (o *operation) before() uint64 {
 	if o.certain() {
 		return o.at.seq - 1
@@ -141,14 +142,14 @@ func (o *operation) before() uint64 {
 	return o.at.seq
 }
 
-// undo forgets what o has of the log after the entry that stands.
+// truncateLog removes the entries of log after lastKept from o's vectors.
 func (o *operation) undo(log crdt.Origin, stands uint64) {
 	if o.at.seq <= stands {
 		return
 	}
 	o.undone = o.seen.Clone()
 	o.seen[log] = stands
-	if sent := o.sent(); sent[log] > stands { // the answer had that too
+	if sent := o.sent(); sent[log] > stands { // the client's minimum vector covered the removed entries too
 		sent[log] = stands
 		o.Min = sent.String()
 	}
@@ -157,9 +158,8 @@ func (o *operation) undo(log crdt.Origin, stands uint64) {
 	}
 }
 
-// judgeGone finds the acknowledged writes that were lost with disks. A peer had those with
-// X-Ack: peer, so they must still be there. The entry of an edit of a text may be an earlier one
-// than those that are lost.
+// checkLostWrites finds the acknowledged writes that were lost with disks. Losing a write with X-Ack: peer is a
+// violation, because a peer stored it. Text edits are exempt: their actual entry may precede the lost ones.
 func (j *judgement) judgeGone() {
 	last := map[crdt.Origin]int64{}
 	for _, o := range j.ops {
@@ -179,7 +179,7 @@ func (j *judgement) judgeGone() {
 	}
 }
 
-// left is v without what was lost with disks: nobody is promised that any more.
+// withoutLost lowers v, in place, to exclude entries that were lost with disks, and returns v.
 func (j *judgement) left(v crdt.Vector) crdt.Vector { return lower(v, j.lost) }
 
 func lower(v, ends crdt.Vector) crdt.Vector {

@@ -10,13 +10,13 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// mortal is a record that is deleted, or given an end, at some time. It has the operations that may stand, in the order of
-// their start.
+// deletableRecord is a record that is deleted or given an expiry during the history. Its slices hold the operations
+// that may have taken effect, ordered by start time.
 type mortal struct {
 	rules       rules
-	skew        int64        // State.Skew
-	writes      []*operation // deletions aside
-	setters     []*operation // those of the writes that have X-Expires
+	skew        int64        // State.Skew in nanoseconds
+	writes      []*operation // all writes except deletions
+	setters     []*operation // the writes that have X-Expires
 	deletions   []*operation
 	removals    []*operation // the deletions, and the removals of tags, which may leave the record absent
 	recreations []*operation // the writes to a counter or a set with expiries that certainly found it deleted
@@ -24,7 +24,7 @@ type mortal struct {
 	generations
 }
 
-// standing is what deletions have made of a write.
+// writeStatus says whether a write survives the deletions of its record.
 type standing uint8
 
 const (
@@ -33,10 +33,11 @@ const (
 	taken
 )
 
-// fate is one way in which the deletions of a record may have met its writes.
+// deletionScenario is one possible ordering of a record's deletions and writes. It returns the status of each write in
+// that ordering.
 type fate func(*operation) standing
 
-// endangers reports whether an operation makes its record mortal.
+// deletesOrExpires reports whether r deletes its record or sets an expiry.
 func endangers(r history.Record) bool { return r.Kind == workload.Delete || r.Expires != "" }
 
 func newMortals(ops []*operation, skew time.Duration) map[place]*mortal {
@@ -75,7 +76,7 @@ func (m *mortal) add(o *operation) {
 	}
 }
 
-// judge returns nil if one fate explains all that an answer shows of the record.
+// check returns nil if a single deletion scenario explains everything that response a shows of the record.
 func (m *mortal) judge(members []*cell, a *answer, s sight) (first *fault) {
 	for _, f := range m.fates(s) {
 		wrong := m.judgeFate(f, members, a, s)
@@ -86,7 +87,7 @@ func (m *mortal) judge(members []*cell, a *answer, s sight) (first *fault) {
 			first = wrong
 		}
 	}
-	first.text = "(without the writes that its deletions and ends have taken) " + first.text
+	first.text = "(without the writes that its deletions and expiries have removed) " + first.text
 	first.proof = slices.Concat(first.proof, m.latest(s), m.ends(s))
 	return first
 }
@@ -104,7 +105,7 @@ func (m *mortal) judgeFate(f fate, members []*cell, a *answer, s sight) *fault {
 	return cmp.Or(wrong, m.judgeExpiry(f, a, s))
 }
 
-// fates are those that a sight allows: at least one.
+// scenarios returns the deletion scenarios that are consistent with observation s. There is at least one.
 func (m *mortal) fates(s sight) []fate {
 	var fates []fate
 	if m.rules.lives {
@@ -119,7 +120,8 @@ func (m *mortal) fates(s sight) []fate {
 	return fates
 }
 
-// latest are the deletions that may be in a sight, without those that one had seen which must be in it.
+// latestDeletions returns the deletions that may be the latest in observation s. It omits a deletion if s must include
+// a causally later one.
 func (m *mortal) latest(s sight) (some []*operation) {
 	var sure []*operation
 	overtaken := func(d *operation) bool {
@@ -136,13 +138,14 @@ func (m *mortal) latest(s sight) (some []*operation) {
 	return slices.DeleteFunc(some, overtaken)
 }
 
-// observed is the fate of a counter or of tags: a deletion takes what its region had applied, and nothing else.
+// observedRemoveScenario returns the scenario for a counter or a set, where a deletion removes exactly the writes that
+// its region had applied.
 func (m *mortal) observed(s sight) fate {
 	sure := slices.DeleteFunc(m.latest(s), func(d *operation) bool { return !s.has(d) })
 	ends := m.ends(s)
 	return func(w *operation) standing {
 		switch {
-		case w.Kind == workload.Remove || w.Start >= s.until: // what a removal took stays away
+		case w.Kind == workload.Remove || w.Start >= s.until: // a deletion does not undo the removal of a tag
 			return stands
 		case slices.ContainsFunc(sure, func(d *operation) bool { return d.knew(w) }):
 			return taken
@@ -155,20 +158,22 @@ func (m *mortal) observed(s sight) fate {
 	}
 }
 
-// unsent is how many events the record may have cost beyond one for each write, if there were so many logs.
+// maxExtraEvents returns how many events the record can have produced beyond one per write, given the number of logs.
 func (m *mortal) unsent(logs int64) (n int64) {
-	if len(m.setters) > 0 { // the ends, a deletion and its end in each log, the same by who finds the record hidden, and leftover expiries
+	// Count each expiry; a deletion and a cleared expiry for each log, and for each write that finds the record
+	// expired; and the expiries that removals leave behind.
+	if len(m.setters) > 0 {
 		n = int64(len(m.setters))*(1+2*logs) + 2*int64(len(m.writes)+len(m.deletions)) + int64(len(m.removals))
 	}
 	for _, w := range m.writes {
-		if m.rules.lives && (w.open() || unmet(w)) { // it is committed again if it outlives what had replaced it
+		if m.rules.lives && (w.open() || unmet(w)) { // such a write is committed again if it survives a deletion of the value that replaced it
 			n += int64(len(m.deletions) + len(m.setters))
 		}
 	}
 	return n
 }
 
-// judgeConditions: a write with If-Match is acknowledged only if an earlier one may be left.
+// checkConditions checks that a write with If-Match was acknowledged only if its record may have existed.
 func (j *judgement) judgeConditions() {
 	for _, o := range j.ops {
 		m := j.cells.mortals[o.place()]
@@ -184,7 +189,7 @@ func (j *judgement) judgeConditions() {
 	}
 }
 
-// leaves reports whether a fate may leave a write that o had seen.
+// mayExistFor reports whether, in scenario f, a write that o may have observed can have survived.
 func (m *mortal) leaves(f fate, o *operation) bool {
 	return slices.ContainsFunc(m.writes, func(w *operation) bool { return w != o && o.mayKnow(w) && f(w) != taken })
 }

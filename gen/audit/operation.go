@@ -13,21 +13,21 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// operation is a line of the history, understood.
+// operation is a parsed record of the history.
 type operation struct {
 	*history.Record
-	seen    crdt.Vector // what the answer claims to show; nil unless it is good
-	undone  crdt.Vector // seen as it was answered, if undo has lowered it
-	at      dot         // where the log of the region was that answered; of an edit of a text, maybe later than its own entry
-	ends    int64       // when it has the record end, in the time of the history; never if it does not
-	expires time.Time   // the same as it was sent; zero for never
-	delayed bool        // see markDelayed
+	seen    crdt.Vector // the version vector of the response; nil unless the operation succeeded
+	undone  crdt.Vector // the original value of seen, if truncateLog has lowered it
+	at      dot         // the head of the serving region's log; for a text edit, possibly after the edit's own entry
+	ends    int64       // the expiry that the write sets, in nanoseconds since the history began, or noExpiry
+	expires time.Time   // the same expiry as an absolute time; zero if there is none
+	delayed bool        // whether the write may have arrived after its own expiry; see markDelayed
 	arg     argument
 	got     answer
-	of      *joint // that it is a line of; nil if it was sent alone
+	of      *joint // the batch or atomic read that contains the operation, or nil
 }
 
-// dot is a place in a log: an entry, which several writes may share.
+// entryID identifies an entry of a log. Several writes may share one entry.
 type dot struct {
 	origin crdt.Origin
 	seq    uint64
@@ -38,7 +38,7 @@ func (o *operation) read() bool  { return o.Kind == workload.Read }
 func (o *operation) open() bool  { return o.Outcome == measure.Unanswered }
 func (o *operation) write() bool { return !o.read() && (o.ok() || o.open()) }
 
-// understand reads the records, in the order in which they were sent.
+// parseHistory returns the operations of h in the order in which they were sent.
 func understand(h *history.History) ([]*operation, error) {
 	ops := make([]*operation, 0, len(h.Records))
 	for i := range h.Records {
@@ -68,9 +68,9 @@ func (o *operation) parse() error {
 		return nil
 	}
 	if err := json.Unmarshal(o.Answer, &o.got); err != nil {
-		return fmt.Errorf("its answer: %w", err)
+		return fmt.Errorf("its response: %w", err)
 	}
-	if o.Class == workload.Handle { // whose vector is the owner's, and proves nothing here
+	if o.Class == workload.Handle { // the response carries the owner's vector, not that of the serving region
 		return nil
 	}
 	var err error
@@ -82,26 +82,27 @@ func (o *operation) parse() error {
 			o.at = dot{origin, seq}
 		}
 	}
-	if o.write() && o.at.seq == 0 && o.certain() && o.Expires == "" { // one with an expiry may have been delayed
-		return fmt.Errorf("%s answered a write with the vector %q, in which it is not", o.By, o.got.Vector)
+	if o.write() && o.at.seq == 0 && o.certain() && o.Expires == "" { // a delayed write with an expiry produces no entry
+		return fmt.Errorf("%s acknowledged a write with the vector %q, which does not cover it", o.By, o.got.Vector)
 	}
 	return nil
 }
 
-// certain reports whether a write made an event if it was acknowledged: a removal of what is
-// not there makes none, nor does a delayed write.
+// producesEvent reports whether the write, if acknowledged, certainly produced an event. A removal may find nothing to
+// remove, and a delayed write produces no event.
 func (o *operation) certain() bool {
 	idle := rulesOf(o.Class).idle
 	return !o.read() && !o.delayed && (idle == nil || !idle(o))
 }
 
-// ahead reports whether the answer may show later entries than that of the write.
+// mayShowLater reports whether the response may show entries later than the write's own.
 func (o *operation) ahead() bool { return rulesOf(o.Class).ahead && o.Kind != workload.Delete }
 
-// placed reports whether the write is known to be in an entry up to o.at.
+// isLogged reports whether the write is known to be in an entry at or before o.logHead.
 func (o *operation) placed() bool { return o.ok() && o.certain() }
 
-// knew reports whether o was certainly made where x had been applied. Of two writes in one entry, nobody can tell which came first.
+// happenedAfter reports whether the region had certainly applied x when it executed o. It is false for two writes in
+// the same entry, whose order is unknown.
 func (o *operation) knew(x *operation) bool {
 	if !o.ok() || o.at == x.at || o.seen[x.at.origin] < x.at.seq || !x.placed() {
 		return false
@@ -109,12 +110,12 @@ func (o *operation) knew(x *operation) bool {
 	return !o.ahead() || o.at.origin == x.at.origin && x.End < o.Start || o.sent()[x.at.origin] >= x.at.seq
 }
 
-// saw is knew, also of an x that may have made no event.
+// observed is like happenedAfter, but also handles an x that may have produced no event.
 func (o *operation) saw(x *operation) bool {
 	return o.knew(x) || o.ok() && x.ok() && !o.ahead() && x.End < o.Start && o.seen.Covers(x.seen)
 }
 
-// mayKnow reports whether o may have been made where x had been applied.
+// mayHaveObserved reports whether the region may have applied x before it executed o.
 func (o *operation) mayKnow(x *operation) bool {
 	switch {
 	case o.open():

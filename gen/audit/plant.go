@@ -12,21 +12,20 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// plant is a write that nobody made. If clients are said to have made it, the state contradicts
-// them.
+// plantedFault describes a fictitious write. When it is added to a history, the checker must report a violation.
 type plant struct {
 	what  string
 	class workload.Class
 	kind  workload.Kind
-	arg   func(shown *answer) string // empty if it would change nothing that is shown
+	arg   func(shown *answer) string // returns the write's body, or "" if the write would not change shown
 }
 
-// FindsPlanted fails unless the judge finds faults that are planted in this very history: lost
-// writes of every class that it has, a doubled increment, a removed tag and a field that are back.
+// CheckPlanted tests the checker on history h. It returns an error unless each planted fault is detected: a lost write
+// for every class in h, a doubled increment, and a removed tag and field that reappear.
 func FindsPlanted(h *history.History, s *State) error {
 	writes := map[place][]history.Record{}
 	classes := map[workload.Class]bool{}
-	ofCircle := map[string]bool{} // no single record explains what these keys hold
+	ofCircle := map[string]bool{} // keys that atomic batches write, which cannot be checked in isolation
 	for _, r := range h.Records {
 		for _, l := range r.Lines {
 			ofCircle[l.Key] = true
@@ -49,7 +48,8 @@ func FindsPlanted(h *history.History, s *State) error {
 	return nil
 }
 
-// isFound tries the first key without a fault of which it is known what happened to it.
+// checkDetected plants the fault in the first suitable record, and returns an error if the checker misses it. A record
+// is suitable if it has no violation, no deletion and no write of unknown outcome.
 func (p plant) isFound(writes map[place][]history.Record, s *State) error {
 	for i := range s.Answers {
 		shown := &s.Answers[i]
@@ -68,7 +68,7 @@ func (p plant) isFound(writes map[place][]history.Record, s *State) error {
 	return fmt.Errorf("%s could not be planted: no key is fit for it", p.what)
 }
 
-// after is the write as a line of the history, after all others. Its region has seen everything.
+// asRecord returns the planted write as a history record that follows, and has observed, all other operations.
 func (p plant) after(other history.Record, shown *Answer, seen crdt.Vector) history.Record {
 	log := crdt.Origin{Region: other.By, Epoch: 1}
 	for o := range seen {
@@ -83,7 +83,7 @@ func (p plant) after(other history.Record, shown *Answer, seen crdt.Vector) hist
 	return other
 }
 
-// violates reports whether the state contradicts what was written to a key.
+// violates reports whether state s is inconsistent with records, which are the writes to one key.
 func violates(records []history.Record, s *State) bool {
 	of := *s
 	of.Answers = slices.DeleteFunc(slices.Clone(s.Answers), func(a Answer) bool { return a.Class != records[0].Class || a.Key != records[0].Key })

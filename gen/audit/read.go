@@ -20,8 +20,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// read reads regions again that moved while they were read, as a late write moves them, until Wait
-// is over.
+// read returns the final state. If a late write changes the regions while they are read, it retries until Wait has
+// passed.
 func (a *reader) read(ctx context.Context) (*State, error) {
 	select {
 	case <-ctx.Done():
@@ -43,7 +43,7 @@ func (a *reader) read(ctx context.Context) (*State, error) {
 	}
 }
 
-// untilQuiet is how long the regions may still delete records that end soon after the run.
+// untilQuiet returns how long to wait for the regions to delete the records that expire soon after the run.
 func (a *reader) untilQuiet() (wait time.Duration) {
 	const soon, deletedWithin = time.Minute, 3 * time.Second
 	for i := range a.History.Records {
@@ -54,8 +54,8 @@ func (a *reader) untilQuiet() (wait time.Duration) {
 	return wait
 }
 
-// errMoved is of regions that were not the same before and after they were read.
-var errMoved = errors.New("somebody writes")
+// errStateChanged means that the regions applied new writes while their state was being read.
+var errMoved = errors.New("a client is still writing")
 
 func (a *reader) look(ctx context.Context, begun time.Time) (*State, error) {
 	before, err := a.settle(ctx, begun)
@@ -92,10 +92,10 @@ func (a *reader) look(ctx context.Context, begun time.Time) (*State, error) {
 	return state, nil
 }
 
-// ErrNotEqual is of regions that have not applied the same, or hold different state.
+// ErrNotEqual means that the regions have different version vectors or different state.
 var ErrNotEqual = errors.New("the regions are not equal")
 
-// settle waits until the regions are equal, at most until Wait after begun.
+// awaitConvergence waits until the regions are equal, or until Wait has passed since begun.
 func (a *reader) settle(ctx context.Context, begun time.Time) (crdt.Vector, error) {
 	for {
 		v, err := a.equal()
@@ -110,8 +110,7 @@ func (a *reader) settle(ctx context.Context, begun time.Time) (crdt.Vector, erro
 	}
 }
 
-// equal returns the vector of all regions, if they have applied the same and hold the same
-// (I7).
+// commonVector returns the regions' version vector if all have the same vector and the same digests (I7).
 func (a *reader) equal() (crdt.Vector, error) {
 	var first region.Digest
 	var vector crdt.Vector
@@ -135,7 +134,7 @@ func (a *reader) equal() (crdt.Vector, error) {
 	return vector, nil
 }
 
-// recognise fails unless the run left its mark in this stack.
+// checkRunMarker returns an error unless every region holds the marker record that the history's run wrote.
 func (a *reader) recognise() error {
 	want := a.History.Run
 	for _, r := range a.regions {
@@ -180,7 +179,7 @@ func (a *reader) readKeys(ctx context.Context) ([]Answer, error) {
 	return answers, group.Wait()
 }
 
-// keys are those that the history names, in order.
+// keys returns the records that occur in the history, sorted.
 func (a *reader) keys() ([]place, error) {
 	named := map[place]bool{}
 	for i := range a.History.Records {
@@ -195,7 +194,7 @@ func (a *reader) keys() ([]place, error) {
 	return slices.SortedFunc(maps.Keys(named), place.compare), nil
 }
 
-// readKey asks for a handle's local copy: once the regions are equal it is the owner's.
+// readKey reads one record from r. For a handle it reads the local copy, which equals the owner's after convergence.
 func readKey(r history.Region, at place) (Answer, error) {
 	read := request.Read(at.class.String(), at.key)
 	if at.class == workload.Handle {
@@ -207,7 +206,7 @@ func readKey(r history.Region, at place) (Answer, error) {
 		return Answer{}, fmt.Errorf("read from %s: %w", r.Name, err)
 	}
 	if answer.Status != http.StatusOK && answer.Status != http.StatusNotFound {
-		return Answer{}, fmt.Errorf("%s answers %d to GET %s: look with `pangea status`", r.Name, answer.Status, read.Path)
+		return Answer{}, fmt.Errorf("%s responds with %d to GET %s: look with `pangea status`", r.Name, answer.Status, read.Path)
 	}
 	return NewAnswer(r.Name, at.class, at.key, answer.Status, body.Bytes())
 }

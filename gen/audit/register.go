@@ -19,7 +19,7 @@ func splitPatch(all *cells, o *operation) {
 	}
 }
 
-// removesField reports whether a patch takes its field away. The workload patches one at a time.
+// removesField reports whether patch o removes its field. The workload patches one field at a time.
 func removesField(o *operation) bool {
 	for _, value := range fields(o.Arg) {
 		return string(value) == "null"
@@ -35,18 +35,18 @@ func fieldViews(a *answer) (map[string]view, error) {
 	return views, nil
 }
 
-// fields are the members of an object. One that is none has none.
+// fields returns the members of a JSON object, or nil for any other value.
 func fields(object json.RawMessage) map[string]json.RawMessage {
 	var m map[string]json.RawMessage
 	_ = json.Unmarshal(object, &m)
 	return m
 }
 
-// judgeRegister: what is shown is a write, or nothing, that no write which the vector claims
-// had seen. Writes that had not seen each other may win or lose: that is for the stamps.
+// checkRegister checks that the view shows a value, or an absence, that no write covered by its vector has overwritten.
+// Either of two concurrent writes may win, because the checker does not know their stamps.
 func (c *cell) judgeRegister(v view) *fault {
 	var wrong *fault
-	for i := len(c.writes) - 1; i >= 0; i-- { // mostly it is one of the last
+	for i := len(c.writes) - 1; i >= 0; i-- { // the matching write is usually a recent one
 		w := c.writes[i]
 		if w.sets != v.set || v.set && w.value != v.value || !w.sets && !c.hadAnEffect(w) {
 			continue
@@ -68,7 +68,7 @@ func (c *cell) judgeRegister(v view) *fault {
 	return c.judgeEmpty(v, wrong)
 }
 
-// explains returns nil if w may be what is shown.
+// checkVisible returns nil if view v is allowed to show write w.
 func (c *cell) explains(w *write, v view) *fault {
 	if w.Start >= v.until {
 		return &fault{early: true, text: fmt.Sprintf("shows %s before that was sent", w.what()), proof: []*operation{w.operation}}
@@ -76,7 +76,7 @@ func (c *cell) explains(w *write, v view) *fault {
 	if w.open() {
 		return nil
 	}
-	replacing := (*write).isSet // of two removals either explains that nothing is shown
+	replacing := (*write).isSet // a later removal does not invalidate an earlier one: both explain an empty cell
 	if w.sets {
 		replacing = anyWrite
 	}
@@ -98,8 +98,8 @@ func (w *write) what() string {
 	return "nothing"
 }
 
-// judgeEmpty is of a cell that is shown without a value, which no removal explains: wrong
-// says why, if there was one. It may never have had a value.
+// checkEmpty checks a cell that is shown without a value although no removal explains that. This is correct only if the
+// view covers no write that set the cell. The parameter wrong is the reason why a removal was ruled out, or nil.
 func (c *cell) judgeEmpty(v view, wrong *fault) *fault {
 	for origin := range c.logs {
 		if w := c.latest(origin, v.claim, (*write).isSet); w != nil {
@@ -112,7 +112,7 @@ func (c *cell) judgeEmpty(v view, wrong *fault) *fault {
 	return nil
 }
 
-// hadAnEffect reports whether a removal may have found something to remove.
+// mayHaveRemoved reports whether removal may have found a value to remove.
 func (c *cell) hadAnEffect(removal *write) bool {
 	for _, w := range c.writes {
 		if !w.sets || w.Start >= removal.End && !removal.open() {

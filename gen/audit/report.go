@@ -15,39 +15,39 @@ import (
 	"github.com/pangea-db/pangea/gen/history"
 )
 
-// Report is what was decided.
+// Report is the result of checking a history.
 type Report struct {
 	Run        string     `json:"run"`
 	Operations int        `json:"operations"`
 	Properties []Property `json:"properties"`
-	Gone       []Gone     `json:"gone,omitempty"` // with disks, and no violation
+	Gone       []Gone     `json:"gone,omitempty"` // writes lost with disks, which are not violations
 }
 
-// Property is a promise, and how often it was seen kept.
+// Property is one guarantee, with the counts of its checks and violations.
 type Property struct {
 	Name       string      `json:"name"`
 	Promise    string      `json:"promise"`
-	Unit       string      `json:"unit"`       // of checked and unanswered
-	Checked    int         `json:"checked"`    // that rest on an answer, or may have happened without one
-	Unanswered int         `json:"unanswered"` // of these
+	Unit       string      `json:"unit"`       // what Checked and Unknown count, such as "reads"
+	Checked    int         `json:"checked"`    // the number of operations checked, including those of unknown outcome
+	Unanswered int         `json:"unanswered"` // the number of checked operations of unknown outcome
 	Violated   int         `json:"violated"`
-	First      []Violation `json:"first,omitempty"`     // some of them
-	Undecided  []string    `json:"undecided,omitempty"` // what, and why
+	First      []Violation `json:"first,omitempty"`     // the first few violations
+	Undecided  []string    `json:"undecided,omitempty"` // descriptions of the checks that timed out
 }
 
-// Violation is one, and the operations that prove it.
+// Violation describes one violation of a property and lists the operations that demonstrate it.
 type Violation struct {
 	Text    string           `json:"text"`
 	Records []history.Record `json:"records,omitempty"`
 }
 
-// How many violations of a property are worth reading, and operations of a violation.
+// Limits on the violations listed per property, and on the operations listed per violation.
 const (
 	shown        = 5
 	longestProof = 12
 )
 
-// count adds a write, or an answer, to what was checked.
+// count records that operation o was checked.
 func (p *Property) count(o *operation) {
 	p.Checked++
 	if o.open() {
@@ -55,7 +55,7 @@ func (p *Property) count(o *operation) {
 	}
 }
 
-// violate notes a violation.
+// addViolation records a violation and the operations that demonstrate it.
 func (p *Property) violate(text string, proof ...*operation) {
 	p.Violated++
 	if len(p.First) == shown {
@@ -68,10 +68,10 @@ func (p *Property) violate(text string, proof ...*operation) {
 	p.First = append(p.First, v)
 }
 
-// leave notes what could not be decided.
+// addInconclusive records a check that could not be completed.
 func (p *Property) leave(text string) { p.Undecided = append(p.Undecided, text) }
 
-// Violated is how many violations there are of all properties.
+// Violated returns the total number of violations of all properties.
 func (r *Report) Violated() (sum int) {
 	for _, p := range r.Properties {
 		sum += p.Violated
@@ -79,7 +79,7 @@ func (r *Report) Violated() (sum int) {
 	return sum
 }
 
-// Undecided is how many questions were left open, of all properties.
+// Inconclusive returns the total number of checks that could not be completed.
 func (r *Report) Undecided() (sum int) {
 	for _, p := range r.Properties {
 		sum += len(p.Undecided)
@@ -87,23 +87,23 @@ func (r *Report) Undecided() (sum int) {
 	return sum
 }
 
-// Err is nil if all was decided, and nothing contradicts what clients were told.
+// Err returns nil if every check was completed and found no violation.
 func (r *Report) Err() error {
 	switch {
 	case r.Violated() > 0:
-		return errors.New("the regions contradict what clients were told")
+		return errors.New("the regions are inconsistent with the responses that clients received")
 	case r.Undecided() > 0:
-		return errors.New("not decided: too many operations of one handle were under way at once: record a run with more -keys or a lower -rate")
+		return errors.New("inconclusive: too many operations of one handle were under way at once: record a run with more -keys or a lower -rate")
 	}
 	return nil
 }
 
-// Print writes the report for a person: a line for each property, then what is wrong.
+// Print writes a table with one row per property to out, followed by the violations.
 func (r *Report) Print(out io.Writer) {
 	t := table.NewWriter()
 	t.SetStyle(table.StyleLight)
 	t.Style().Format.Header = text.FormatDefault
-	t.AppendHeader(table.Row{"property", "promise", "checked", "unanswered", "undecided", "violated"})
+	t.AppendHeader(table.Row{"property", "promise", "checked", "no response", "inconclusive", "violated"})
 	for _, p := range r.Properties {
 		t.AppendRow(table.Row{p.Name, p.Promise, fmt.Sprintf("%d %s", p.Checked, p.Unit), p.Unanswered, len(p.Undecided), p.Violated})
 	}
@@ -120,16 +120,16 @@ func (r *Report) Print(out io.Writer) {
 	for _, p := range r.Properties {
 		p.printViolations(out)
 		for _, open := range p.Undecided {
-			fmt.Fprintf(out, "%s, not decided: %s\n", p.Name, open)
+			fmt.Fprintf(out, "%s, inconclusive: %s\n", p.Name, open)
 		}
 	}
 	switch violated, undecided := r.Violated(), r.Undecided(); {
 	case violated > 0:
 		fmt.Fprintf(out, "FAILED: %d violations\n", violated)
 	case undecided > 0:
-		fmt.Fprintf(out, "NOT DECIDED: %d handles; nothing else contradicts what clients were told\n", undecided)
+		fmt.Fprintf(out, "INCONCLUSIVE: %d handles; all other responses are consistent\n", undecided)
 	default:
-		fmt.Fprintln(out, "PASSED: nothing contradicts what clients were told")
+		fmt.Fprintln(out, "PASSED: all responses are consistent with the regions' state")
 	}
 }
 

@@ -13,8 +13,8 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// reserved asks the owners for all names of batches, and returns those that are still reserved when Wait is over. An owner that is
-// asked settles what was left behind, so this comes before the regions are read.
+// reservedHandles reads every handle that a batch used from its owner, and returns those still reserved after Wait.
+// Such a read makes the owner resolve an abandoned reservation, so this must run before the final state is read.
 func (a *reader) reserved(ctx context.Context) ([]string, error) {
 	left := a.names()
 	if len(left) == 0 {
@@ -34,7 +34,7 @@ func (a *reader) reserved(ctx context.Context) ([]string, error) {
 	}
 }
 
-// names are those that batches of the history claim or release, in order.
+// batchHandles returns the handles that batches in the history claim or release, sorted.
 func (a *reader) names() []string {
 	names := map[string]bool{}
 	for i := range a.History.Records {
@@ -47,7 +47,7 @@ func (a *reader) names() []string {
 	return slices.Sorted(maps.Keys(names))
 }
 
-// stillReserved returns those of the names whose owners say so.
+// stillReserved returns those of names that their owners report as reserved.
 func (a *reader) stillReserved(names []string) []string {
 	left := make([]string, len(names))
 	var group errgroup.Group
@@ -60,6 +60,6 @@ func (a *reader) stillReserved(names []string) []string {
 			return nil
 		})
 	}
-	_ = group.Wait() // none fails
+	_ = group.Wait() // the goroutines return no errors
 	return slices.DeleteFunc(left, func(name string) bool { return name == "" })
 }

@@ -11,25 +11,26 @@ import (
 	"github.com/jedib0t/go-pretty/v6/text"
 )
 
-// orders is how many histories SelfTest makes of each that is written: in each the lines are in another order.
+// shuffles is the number of random orders in which SelfTest checks the records of each example history.
 const orders = 20
 
-// SelfTestReport is what a self-test showed of the judge: a finding for each planted fault, and the last for histories
-// without any.
+// SelfTestReport is the result of SelfTest. It has one Finding per planted fault, and a last one for the correct
+// histories.
 type SelfTestReport struct {
 	Seed     uint64
 	Findings []Finding
 }
 
-// Finding is a fault, and in how many histories it was planted, was found, and had the judge accuse anything else.
+// Finding counts, for one kind of fault, the histories in which it was planted, in which it was detected, and in which
+// the checker raised a false alarm.
 type Finding struct {
 	Fault, Property           string
 	Planted, Found, Misjudged int
-	Misjudgement              string // the first
+	Misjudgement              string // the text of the first false alarm
 }
 
-// SelfTest sees whether Judge finds each fault of the written histories, and nothing else. The orders of their lines, which
-// mean nothing, follow from the seed.
+// SelfTest verifies that Check detects each fault in the example histories of written.txt and reports nothing else. The
+// seed determines how the records are shuffled, which must not affect the result.
 func SelfTest(seed uint64) (*SelfTestReport, error) { return selfTest(written, seed) }
 
 func selfTest(text string, seed uint64) (*SelfTestReport, error) {
@@ -51,7 +52,7 @@ func selfTest(text string, seed uint64) (*SelfTestReport, error) {
 	return r, nil
 }
 
-// judge judges a history, with its lines in several orders.
+// check checks the history of t in several random orders and adds the results to f.
 func (f *Finding) judge(t trial, random *rand.Rand) error {
 	sc, err := t.play()
 	if err != nil {
@@ -69,7 +70,7 @@ func (f *Finding) judge(t trial, random *rand.Rand) error {
 	return nil
 }
 
-// add compares what is broken with what the judge says of it.
+// add compares report with breaks, the names of the properties that should be violated, and updates the counts.
 func (f *Finding) add(breaks []string, report *Report) {
 	f.Planted++
 	found, wrong := 0, ""
@@ -94,30 +95,30 @@ func (f *Finding) add(breaks []string, report *Report) {
 	}
 }
 
-// Err says which fault was missed, or what was accused wrongly.
+// Err returns an error for the first missed fault or false alarm.
 func (r *SelfTestReport) Err() error {
 	for _, f := range r.Findings {
 		if f.Found < f.Planted {
-			return fmt.Errorf("the check is blind: %q was found in %d of %d histories", f.Fault, f.Found, f.Planted)
+			return fmt.Errorf("the checker misses a fault: %q was found in %d of %d histories", f.Fault, f.Found, f.Planted)
 		}
 		if f.Misjudged > 0 {
-			return fmt.Errorf("the check accuses what is right, in %d of %d histories with the fault %q: %s", f.Misjudged, f.Planted, f.Fault, f.Misjudgement)
+			return fmt.Errorf("the checker raises a false alarm in %d of %d histories with the fault %q: %s", f.Misjudged, f.Planted, f.Fault, f.Misjudgement)
 		}
 	}
 	return nil
 }
 
-// Print writes the report for a person.
+// Print writes the report to out as a table.
 func (r *SelfTestReport) Print(out io.Writer) {
 	t := table.NewWriter()
 	t.SetStyle(table.StyleLight)
 	t.Style().Format.Header = text.FormatDefault
-	t.AppendHeader(table.Row{"planted fault", "property", "histories", "found", "else accused"})
+	t.AppendHeader(table.Row{"planted fault", "property", "histories", "found", "false alarms"})
 	t.SetColumnConfigs([]table.ColumnConfig{{Number: 4, Align: text.AlignRight}})
 	for _, f := range r.Findings {
 		found := fmt.Sprint(f.Found)
 		if f.Property == "" {
-			found = "" // there is nothing to find
+			found = "" // the correct histories have no fault to find
 		}
 		t.AppendRow(table.Row{f.Fault, f.Property, f.Planted, found, f.Misjudged})
 	}

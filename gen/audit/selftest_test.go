@@ -9,7 +9,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// A judge that overlooks a fault is no use, nor one that accuses more than that.
+// The checker must detect each planted fault, and raise no false alarm.
 func TestJudge_FindsEachPlantedFault(t *testing.T) {
 	r, err := SelfTest(1)
 	if err != nil {
@@ -55,7 +55,7 @@ end counter -> `
 	}
 }
 
-// The books of a region that has left the world are gone. What it had written is still judged.
+// The ledger of a region that has left the world is unavailable, but the region's writes are still checked.
 func TestJudge_ARegionMayHaveLeft(t *testing.T) {
 	for shown, want := range map[string]bool{`{"tags":["a"]}`: false, `{"tags":[]}`: true} {
 		sc, err := trials(`ann ap tags add {"tag":"a"} -> ap=1

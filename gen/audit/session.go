@@ -9,22 +9,22 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// session is what one client knows at a moment of its life. Every promise to it is of a
-// region that answers it again, or of the vector that it sends along.
+// session is what one client has observed so far. Session guarantees apply when the client returns to the same region,
+// or sends a minimum version vector.
 type session struct {
-	shown map[string]crdt.Vector           // by region: the answers so far
-	wrote map[place]map[string]crdt.Vector // its own writes of a key, by region
-	logs  map[string]dot                   // by region: where its own log was at the last answer
+	shown map[string]crdt.Vector           // by region: the join of the vectors of all responses
+	wrote map[place]map[string]crdt.Vector // by record and region: the join of the vectors of the client's writes
+	logs  map[string]dot                   // by region: the head of the region's log at its last response
 }
 
-// moment is the start of an operation, or its end.
+// sessionEvent is the start or the end of an operation.
 type moment struct {
 	at    int64
 	start bool
 	*operation
 }
 
-// judgeSessions follows each client through its operations.
+// checkSessions replays each client's operations in time order, and checks read-your-writes and monotonic reads.
 func (j *judgement) judgeSessions() {
 	bySession := map[int][]moment{}
 	for _, o := range j.ops {
@@ -33,7 +33,7 @@ func (j *judgement) judgeSessions() {
 		}
 	}
 	for _, life := range bySession {
-		slices.SortStableFunc(life, func(a, b moment) int { // what ends as another starts is not before it
+		slices.SortStableFunc(life, func(a, b moment) int { // at equal times starts sort first, so the operations count as concurrent
 			return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.rank(), b.rank()))
 		})
 		s := &session{shown: map[string]crdt.Vector{}, wrote: map[place]map[string]crdt.Vector{}, logs: map[string]dot{}}
@@ -50,8 +50,9 @@ func (j *judgement) judgeSessions() {
 	}
 }
 
-// forget ends what a region has promised by itself, if it has lost its disks since its last answer: while it is cut off, it
-// serves what it has, and its log may still have the first name. What a client sends along is promised still.
+// resetAfterDiskLoss drops what session s has observed at o's region if that region has lost its disks since its last
+// response. While cut off, such a region serves the data that it has, possibly in the same epoch. The minimum vector
+// that a client sends must still be honoured.
 func (j *judgement) forget(s *session, o *operation) {
 	last, known := s.logs[o.By]
 	same := last.origin == o.at.origin && o.at.seq >= last.seq
@@ -91,8 +92,8 @@ func join(to map[string]crdt.Vector, region string, v crdt.Vector) {
 	to[region].Join(v)
 }
 
-// judgeOwn: a read shows the client's own writes that the same region took, or that the
-// vector covers which it sent along.
+// checkReadYourWrites checks that read o shows the client's earlier writes that the same region accepted, or that the
+// request's minimum vector covers.
 func (j *judgement) judgeOwn(s *session, o *operation) {
 	if !o.read() {
 		return
@@ -112,8 +113,8 @@ func (j *judgement) judgeOwn(s *session, o *operation) {
 	j.judgePromise(&j.own, o, promised, "the client's own write")
 }
 
-// judgeBack: an answer shows what the same region had shown the client before, and what it
-// was asked to show at least.
+// checkMonotonicReads checks that the response to o covers the same region's earlier responses to the client, and the
+// request's minimum vector.
 func (j *judgement) judgeBack(s *session, o *operation) {
 	promised := o.sent()
 	promised.Join(s.shown[o.By])
@@ -123,7 +124,7 @@ func (j *judgement) judgeBack(s *session, o *operation) {
 	}
 	j.back.Checked++
 	if !o.seen.Covers(promised) {
-		j.back.violate(fmt.Sprintf("%v is answered with the vector %v, after the client had been shown, or asked for, %v", o.place(), o.seen, promised), o)
+		j.back.violate(fmt.Sprintf("%v returns the vector %v, after the client had been shown, or asked for, %v", o.place(), o.seen, promised), o)
 		return
 	}
 	if o.read() {
@@ -131,14 +132,14 @@ func (j *judgement) judgeBack(s *session, o *operation) {
 	}
 }
 
-// judgePromise judges a read as if it claimed what was promised, and no more.
+// checkPromised checks read o against the vector promised instead of the vector of its response.
 func (j *judgement) judgePromise(p *Property, o *operation, promised crdt.Vector, what string) {
 	if f := j.judgeAnswer(o, promised); f != nil && !f.early {
 		p.violate(fmt.Sprintf("%v %s; it was promised %s, up to %v", o.place(), f.text, what, promised), append(f.proof, o)...)
 	}
 }
 
-// sent is the vector that went along, never nil.
+// minVector returns the X-Min-Version-Vector of the request. The result is never nil.
 func (o *operation) sent() crdt.Vector {
 	v, err := crdt.ParseVector(o.Min)
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 	"github.com/pangea-db/pangea/internal/progress"
 )
 
-// A region that lost its disks has nothing until it hears another one: a client that asks it again is promised
+// A region that lost its disks has nothing until it reaches another one: a client that asks it again is promised
 // nothing of before. A region that shows as little for another reason breaks its promise.
 func TestJudge_ExcusesARegionWithoutItsDisks(t *testing.T) {
 	const lines = `{"i":1,"session":1,"class":"counter","key":"a","op":"incr","arg":{"by":1},"start":1,"end":2,"outcome":"ok","by":"us","status":200,"answer":{"value":1,"version_vector":"eu=1,us=1"}}
@@ -28,13 +28,13 @@ func TestJudge_ExcusesARegionWithoutItsDisks(t *testing.T) {
 	}
 }
 
-// The same if all answers since the loss show an empty log, and so have undone what was shown of it.
+// The same if all responses since the loss show an empty log, and so have undone what was shown of it.
 func TestJudge_ExcusesAnEmptyLog(t *testing.T) {
 	const lines = `{"i":1,"session":1,"class":"counter","key":"a","op":"read","start":1,"end":2,"outcome":"ok","by":"us","status":200,"answer":{"value":0,"version_vector":"eu=3,us=2"}}
 {"i":2,"session":1,"class":"counter","key":"a","op":"read","start":3,"end":4,"outcome":"ok","by":"us","status":200,"answer":{"value":0,"version_vector":"us=0"}}`
 	state := &State{Vector: crdt.Vector{{Region: "eu", Epoch: 1}: 3}, Epochs: map[string]uint32{"us": 5}, Lost: func(crdt.Origin) bool { return true }}
 	if accused := judgeSessions(t, lines, state); accused > 0 {
-		t.Errorf("%d answers are accused", accused)
+		t.Errorf("%d responses are reported as violations", accused)
 	}
 }
 
@@ -132,7 +132,7 @@ func TestJudge_ExcusesWhoSawWhatACopyHasUndone(t *testing.T) {
 	}
 }
 
-// judgeSessions returns how many answers show less than before.
+// checkSessions returns how many responses violate monotonic reads.
 func judgeSessions(t *testing.T, lines string, state *State) int {
 	t.Helper()
 	j := read(t, lines, state)
@@ -142,7 +142,7 @@ func judgeSessions(t *testing.T, lines string, state *State) int {
 	return j.back.Violated
 }
 
-// read prepares to judge the records of a history.
+// read prepares to check the records of a history.
 func read(t *testing.T, lines string, state *State) *judgement {
 	t.Helper()
 	h := &history.History{}

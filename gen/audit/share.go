@@ -10,18 +10,19 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// share is the lines that batches have for one record, and which batches a region has applied.
+// batchWrites holds the batch lines that write one record, and the set of batches that a region has applied.
 type share struct {
 	lines   []*operation
 	applied map[*joint]bool
 }
 
-// restsOnNames reports whether the record is a name, or an account that batches with names put and delete in turn.
+// dependsOnHandles reports whether the record is a handle, or a profile whose creations and deletions are serialized by
+// handles.
 func (s share) restsOnNames() bool {
 	return slices.ContainsFunc(s.lines, func(o *operation) bool { return o.Class == workload.Handle || o.Kind == workload.Delete })
 }
 
-// judge returns nil if the record shows the lines of the applied batches, and no others.
+// check returns nil if response a reflects the lines of the applied batches and no others.
 func (s share) judge(a *answer) *fault {
 	switch s.lines[0].Class {
 	case workload.Counter:
@@ -34,7 +35,7 @@ func (s share) judge(a *answer) *fault {
 	return s.judgeMembers(a)
 }
 
-// fault has the applied batches as its proof, the last ones first.
+// mismatchf returns a mismatch that cites the applied batches, most recent first.
 func (s share) fault(format string, args ...any) *fault {
 	f := &fault{text: fmt.Sprintf(format, args...)}
 	for _, o := range slices.Backward(s.lines) {
@@ -58,7 +59,7 @@ func (s share) judgeSum(a *answer) *fault {
 	return nil
 }
 
-// judgeMembers is of tags, prefs and texts: each line adds a member of its own.
+// checkMembers checks a set, prefs or a text, to which each batch line adds a unique member.
 func (s share) judgeMembers(a *answer) *fault {
 	views, err := rulesOf(s.lines[0].Class).views(a)
 	if err != nil {
@@ -81,7 +82,8 @@ func (s share) judgeMembers(a *answer) *fault {
 	return nil
 }
 
-// judgeAccount: a profile exists if it was put more often than deleted, as names have these take turns. A put with If-Match begins none.
+// checkAccount checks that a profile exists exactly if it was created more often than deleted. Handles force creations
+// and deletions to alternate. A put with If-Match is not a creation.
 func (s share) judgeAccount(a *answer) *fault {
 	puts, deletions, changes, written := 0, 0, 0, false
 	for _, o := range s.lines {
@@ -108,8 +110,8 @@ func (s share) judgeAccount(a *answer) *fault {
 	return nil
 }
 
-// judgeName: batches have given the name to its holder once more than they took it away, and to any other claimant as often. Plain
-// claims have claimants of their own.
+// checkHandle checks that the applied batches contain one more claim than releases for the handle's holder, and equally
+// many for every other claimant. Claims outside batches use different claimants.
 func (s share) judgeName(a *answer) *fault {
 	given := map[string]int{}
 	for _, o := range s.lines {

@@ -23,7 +23,7 @@ import (
 )
 
 // A real stack under load of clients that hop: a cut, then the death of a region, and
-// nothing that they were told is contradicted.
+// all their responses are consistent.
 func TestAudit_FindsNothingAfterACutAndAKill(t *testing.T) {
 	s := start(t)
 	world := &chaos.World{Topology: s.Topology(), Network: links.Open(s.Topology()), Processes: s, Progress: io.Discard}
@@ -51,7 +51,7 @@ func TestAudit_FindsNothingAfterACutAndAKill(t *testing.T) {
 		t.Fatal(err)
 	}
 	if report.Violated() > 0 {
-		t.Error("the regions contradict what clients were told")
+		t.Error("the regions are inconsistent with the responses")
 	}
 	for _, p := range report.Properties {
 		if p.Checked == 0 {
@@ -96,11 +96,11 @@ func refuses(t *testing.T, s *stack.Stack, world *chaos.World, h *history.Histor
 	}
 }
 
-// findsOneMore: an increment that is not in the history is one too many, and in no book.
+// findsOneMore: an increment that is not in the history is one too many, and in no ledger.
 func findsOneMore(t *testing.T, s *stack.Stack, h *history.History) {
 	t.Helper()
 	i := slices.IndexFunc(h.Records, func(r history.Record) bool { return r.Kind == workload.Incr && r.Outcome == measure.OK })
-	more := 200 // than the writes that were not answered
+	more := 200 // more than the writes of unknown outcome
 	for _, r := range h.Records {
 		if r.Kind != workload.Read && r.Outcome == measure.Unanswered {
 			more += max(1, len(r.Lines))

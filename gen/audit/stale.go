@@ -6,8 +6,8 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// Stale returns the reads, of those wanted, that show less than there was up to a vector, whatever
-// they claim to show.
+// Stale returns the reads that satisfy wanted and miss a write covered by the vector required, regardless of the
+// vectors in their responses.
 func Stale(h *history.History, there crdt.Vector, wanted func(*history.Record) bool) (stale []*history.Record, err error) {
 	ops, err := understand(h)
 	if err != nil {

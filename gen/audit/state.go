@@ -12,45 +12,50 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// UsualSkew is State.Skew if no clock is wrong: what regions know of each other's clocks is less exact over slow links.
+// UsualSkew is the value of State.Skew when all clocks are correct. It allows for the error with which regions estimate
+// each other's clocks over slow links.
 const UsualSkew = time.Second
 
-// AnySkew is State.Skew if the rules of expiry are not promised, as while an older build runs or a region is not waited for.
+// AnySkew is the value of State.Skew when expiry times are not guaranteed, such as while an older build runs or peers
+// have stopped waiting for a region.
 const AnySkew = 24 * time.Hour
 
-// State is what the regions hold, once they are equal.
+// State is the final state of the regions after they have converged.
 type State struct {
 	Regions []string
-	Vector  crdt.Vector // that all of them have applied
-	Answers []Answer    // about each key of the history, by each region
+	Vector  crdt.Vector // the version vector that all regions have applied
+	Answers []Answer    // one read of each record of the history from each region
 	Ledgers history.Ledgers
-	Epochs  map[string]uint32 // of the log that each region writes now
+	Epochs  map[string]uint32 // the current epoch of each region
 
-	// Lost reports whether a log may have ended with its region's disks: nothing else excuses a write that is gone.
-	// If it is nil, the books tell.
+	// Lost reports whether a log may have been truncated by the loss of its region's disks, the only permitted cause of
+	// a lost write. If Lost is nil, this is inferred from the ledgers.
 	Lost func(crdt.Origin) bool
 
-	// Witness: one of two regions may decide about handles alone.
+	// Witness is true if the world has a witness, so that one of its two regions may lead handles alone.
 	Witness bool
 
-	// Unowned: nothing was promised of handles at some time. Their operations and books are not judged.
+	// SkipHandles is true if the guarantees for handles were suspended at some time. Their operations and ledger rows
+	// are then not checked.
 	Unowned bool
-	// Shared: others have written to other keys, or erased them, so the ledgers count more than the history has.
+	// Shared is true if clients outside the history wrote or erased other keys, so that the ledgers may count more
+	// events than the history explains.
 	Shared bool
 
-	// Reserved are the names that their owners still say are reserved for a batch.
+	// Reserved lists the handles that their owners still report as reserved for a batch.
 	Reserved []string
 
-	// From and To are when the answers were read.
+	// From and To bound the time during which the final reads were made.
 	From, To time.Time
 
-	// Skew is by how much the time by which a region ends records may have differed from that of the history.
+	// Skew is the largest possible difference between the clock by which a region expires records and the clock of the
+	// history.
 	Skew time.Duration
 
 	byKey map[place][]*Answer
 }
 
-// Answer is what a region shows of a key.
+// FinalRead is a region's response to a read of one record after the run.
 type Answer struct {
 	Region string
 	Class  workload.Class
@@ -59,16 +64,16 @@ type Answer struct {
 	got    answer
 }
 
-// NewAnswer reads the body of an answer.
+// NewFinalRead parses the response of a region to a read of the given record.
 func NewAnswer(region string, class workload.Class, key string, status int, body []byte) (Answer, error) {
 	a := Answer{Region: region, Class: class, Key: key, Status: status}
 	if err := json.Unmarshal(body, &a.got); err != nil {
-		return a, fmt.Errorf("answer of %s about %v %s: %w: %.200s", region, class, key, err, body)
+		return a, fmt.Errorf("response of %s about %v %s: %w: %.200s", region, class, key, err, body)
 	}
 	return a, nil
 }
 
-// shown is a key as each region shows it.
+// describeRecord formats the final value of a record in each region.
 func (s *State) shown(class workload.Class, key string) string {
 	if s.byKey == nil {
 		s.byKey = map[place][]*Answer{}

@@ -13,7 +13,7 @@ func splitTag(all *cells, o *operation) {
 
 func removesTag(o *operation) bool { return o.Kind == workload.Remove }
 
-// memberViews are the tags of a set, or the words of a text.
+// memberViews returns a view for each tag of a set, or each word of a text, that response a shows.
 func memberViews(a *answer) (map[string]view, error) {
 	views := map[string]view{}
 	for _, member := range slices.Concat(a.Tags, workload.Words(a.Text)) {
@@ -25,13 +25,14 @@ func memberViews(a *answer) (map[string]view, error) {
 	return views, nil
 }
 
-// judgeTag: a tag, or a word of a text, is shown if some add is left that no removal had seen, and only then.
+// checkTag checks add-wins semantics: a tag, or a word of a text, is shown exactly if it has an add that no removal
+// observed.
 func (c *cell) judgeTag(v view) *fault {
 	if v.set {
 		return c.judgePresent(v)
 	}
 	for origin := range c.logs {
-		// Of a log, the last add that must be seen decides: it replaced those before it.
+		// Only the last covered add of each log matters, because it supersedes the earlier ones.
 		if add := c.latest(origin, v.claim, (*write).isSet); add != nil && !c.mayBeRemoved(add, v) {
 			return &fault{text: "does not show what it claims to have seen, and what nobody removed: the add is lost", proof: []*operation{add.operation}}
 		}
@@ -71,7 +72,7 @@ func (c *cell) judgePresent(v view) *fault {
 	return wrong
 }
 
-// removedBy is a removal that must be seen, and that had seen the add; nil if there is none.
+// removedBy returns a removal that view v must reflect and that observed add, or nil.
 func (c *cell) removedBy(add *write, v view) *write {
 	for origin := range c.logs {
 		if r := c.latest(origin, v.claim, (*write).isRemoval); r != nil && r.mustHaveSeen(add) {

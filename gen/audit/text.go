@@ -13,8 +13,8 @@ func splitEdit(all *cells, o *operation) {
 	}
 }
 
-// judgeVersions: who names the same version of a text shows the same, and no two words ever
-// change places. Texts that are wrong anyway are left out.
+// checkTextVersions checks that responses with the same version show the same text, and that no two words ever swap
+// places. It skips the texts in wrong, which were already reported.
 func (j *judgement) judgeVersions(wrong map[place]bool) {
 	versions, order := map[place]*operation{}, j.state.order()
 	for _, o := range j.ops {
@@ -44,13 +44,14 @@ func (j *judgement) judgeVersions(wrong map[place]bool) {
 	}
 }
 
-// showsVersion reports whether an answer has the text that its vector names: nothing of it was undone, or hidden by an end.
+// showsVersion reports whether the response to o contains exactly the text at its version vector, with nothing rolled
+// back or hidden by an expiry.
 func (j *judgement) showsVersion(o *operation) bool {
 	m := j.cells.mortals[o.place()]
 	return o.Kind != workload.Delete && !o.batched() && o.seen.String() == o.got.Vector && (m == nil || len(m.setters) == 0)
 }
 
-// order numbers the words that are left of each text, from 1 on.
+// wordPositions returns the position of each word in the final texts, counted from 1.
 func (s *State) order() map[place]int {
 	order := map[place]int{}
 	for i := range s.Answers {

@@ -6,32 +6,32 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// sight is what is known of the state that an answer shows.
+// observation bounds the state that a response reflects. Times are nanoseconds since the history began.
 type sight struct {
-	claim    crdt.Vector // all that must be in it
-	until    int64       // nothing sent later can be in it
-	from, to int64       // it was looked at between these times
+	claim    crdt.Vector // the entries that the state must include
+	until    int64       // the state includes no write sent at or after this time
+	from, to int64       // the interval in which the state was read
 }
 
-// has reports whether a write must be in it.
+// mustInclude reports whether the observed state must include write o.
 func (s sight) has(o *operation) bool { return o.placed() && s.claim.Covers(o.seen) }
 
-// view is a cell as somebody was shown it.
+// cellView is the value of a cell in one response.
 type view struct {
 	sight
 	set   bool
 	value string
-	count int64 // of a counter
+	count int64 // the value of a counter
 }
 
-// fault is what is wrong with a view, and the writes that prove it.
+// mismatch describes why the history cannot explain a view, and lists the writes that demonstrate it.
 type fault struct {
-	early bool // it shows a write before that was sent
+	early bool // whether the view shows a write before the write was sent
 	text  string
 	proof []*operation
 }
 
-// judge judges an answer about a key.
+// check checks response a for the record key.
 func (all *cells) judge(key place, a *answer, s sight) *fault {
 	if m := all.mortals[key]; m != nil {
 		return m.judge(all.members[key], a, s)
@@ -39,8 +39,8 @@ func (all *cells) judge(key place, a *answer, s sight) *fault {
 	return judgeCells(rulesOf(key.class), all.members[key], a, s)
 }
 
-// judgeCells judges each cell of a key, also those that the answer shows nothing of. An early fault is returned only if there is
-// no other.
+// checkCells checks every cell of a record, including those absent from response a. A mismatch that is marked as
+// premature is returned only if there is no other.
 func judgeCells(rules rules, members []*cell, a *answer, s sight) (worst *fault) {
 	views, err := rules.views(a)
 	if err != nil {
@@ -57,7 +57,7 @@ func judgeCells(rules rules, members []*cell, a *answer, s sight) (worst *fault)
 			}
 		}
 	}
-	for member, v := range views { // of no cell
+	for member, v := range views { // the remaining members were never written
 		if v.set || v.count != 0 {
 			return &fault{text: fmt.Sprintf("shows %s%s, and nobody wrote it", member, v)}
 		}
@@ -65,7 +65,7 @@ func judgeCells(rules rules, members []*cell, a *answer, s sight) (worst *fault)
 	return worst
 }
 
-// String is what is seen of it.
+// String returns the value that the view shows.
 func (v view) String() string {
 	if v.count != 0 {
 		return fmt.Sprint(v.count)

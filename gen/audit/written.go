@@ -19,29 +19,29 @@ import (
 )
 
 //go:embed written.txt
-var written string // it says what the lines mean
+var written string // the example histories; the head of the file explains their syntax
 
-// line is one of a written history, with the answers that it may have.
+// exampleLine is one line of an example history: a request and its alternative responses.
 type line struct {
 	asked   string
 	answers []variant
 }
 
-// variant is an answer, and what is wrong with it.
+// variant is one alternative response, which is either correct or has a planted fault.
 type variant struct {
 	answer string
-	fault  string   // "" if nothing is
-	breaks []string // the properties that find it
+	fault  string   // a description of the fault; "" for a correct response
+	breaks []string // the names of the properties that must report the fault
 }
 
-// trial is a written history in which one line has any of its answers, and all others their first.
+// testCase is an example history in which one line has a chosen variant and all other lines have their first.
 type trial struct {
 	story   []line
 	changed int
 	variant
 }
 
-// trials reads written histories.
+// parseTestCases returns a test case for each variant in the example histories of text.
 func trials(text string) (all []trial) {
 	for block := range strings.SplitSeq(text, "\n\n") {
 		var story []line
@@ -62,7 +62,7 @@ func trials(text string) (all []trial) {
 		}
 		for i, l := range story {
 			for n, v := range l.answers {
-				if n > 0 || i == 0 { // all first answers together are one history
+				if n > 0 || i == 0 { // the history with only first variants is added once
 					all = append(all, trial{story, i, v})
 				}
 			}
@@ -71,13 +71,13 @@ func trials(text string) (all []trial) {
 	return all
 }
 
-// scene is a history, and what the regions hold after it.
+// fixture is a history and the final state of the regions.
 type scene struct {
 	history history.History
 	state   State
 }
 
-// play has the history happen.
+// build constructs the history and the final state of the test case.
 func (t trial) play() (*scene, error) {
 	sc := &scene{state: State{Regions: []string{"us", "eu", "ap"}, Vector: crdt.Vector{}, Ledgers: history.Ledgers{}}}
 	sc.state.From, sc.state.To = time.Time{}.Add(underWay), time.Time{}.Add(underWay)
@@ -103,10 +103,10 @@ func (t trial) play() (*scene, error) {
 	return sc, nil
 }
 
-// underWay is when operations end that are under way until the end.
+// exampleEnd is the time at which an example history ends, and with it the operations that are still in flight.
 const underWay = 1000
 
-// operate adds an operation that begins when those before it have ended.
+// addOperation appends an operation that starts after the previous one has ended.
 func (sc *scene) operate(words []string, answer string) error {
 	n := len(sc.history.Records)
 	r := history.Record{
@@ -125,7 +125,7 @@ func (sc *scene) operate(words []string, answer string) error {
 	} else {
 		r.Arg = json.RawMessage(words[4])
 		var edit struct{ Taken string }
-		_ = json.Unmarshal(r.Arg, &edit) // of a text; a profile is no object
+		_ = json.Unmarshal(r.Arg, &edit) // only text edits have this member; a profile need not be an object
 		r.Taken = edit.Taken
 	}
 	if answer != "" {
@@ -137,7 +137,8 @@ func (sc *scene) operate(words []string, answer string) error {
 	return nil
 }
 
-// linesOf reads those of a batch, such as "[tags.add:x handle.put:ann profile.put/if:x]", or of a read, such as "[tags handle]".
+// parseLines parses the lines of a batch, such as "[tags.add:x handle.put:ann profile.put/if:x]", or of an atomic read,
+// such as "[tags handle]".
 func linesOf(kind workload.Kind, text string) (lines []workload.Line) {
 	for _, word := range strings.Fields(strings.Trim(text, "[]")) {
 		op, arg, _ := strings.Cut(word, ":")
@@ -147,7 +148,7 @@ func linesOf(kind workload.Kind, text string) (lines []workload.Line) {
 		}
 		switch l.Op {
 		case "counter.incr":
-			l.By, _ = strconv.ParseInt(arg, 10, 64) // else it adds nothing
+			l.By, _ = strconv.ParseInt(arg, 10, 64) // an invalid number adds 0
 		case "tags.add":
 			l.Tag = arg
 		case "profile.put":
@@ -165,7 +166,7 @@ func linesOf(kind workload.Kind, text string) (lines []workload.Line) {
 	return lines
 }
 
-// stipulate reads an operation and its headers, such as "put/if/until=3".
+// parseKindAndHeaders parses an operation and its headers, such as "put/if/until=3", into r.
 func stipulate(r *history.Record, text string) error {
 	text, until, _ := strings.Cut(text, "/until=")
 	text, r.IfMatch = strings.CutSuffix(text, "/if")
@@ -176,7 +177,7 @@ func stipulate(r *history.Record, text string) error {
 	return r.Kind.UnmarshalText([]byte(text))
 }
 
-// tell adds what the client was told, and the event of a write to the books.
+// setResponse parses text as the response of r. For an acknowledged write it also adds an event to the region's ledger.
 func (sc *scene) tell(r *history.Record, text string) error {
 	vector, body, _ := strings.Cut(text, " ")
 	seen, err := crdt.ParseVector(vector)
@@ -185,7 +186,7 @@ func (sc *scene) tell(r *history.Record, text string) error {
 	}
 	sc.state.Vector.Join(seen)
 	r.Answer = fmt.Appendf(nil, `{"version_vector":%q,%s`, vector, cmp.Or(body, `{"key":"a"}`)[1:])
-	if r.Kind == workload.Read && r.Lines != nil { // each line has the vector
+	if r.Kind == workload.Read && r.Lines != nil { // every line of an atomic read carries the vector
 		lines := strings.ReplaceAll(" "+body, " {", fmt.Sprintf(`,{"version_vector":%q,`, vector))
 		r.Answer = fmt.Appendf(nil, `{"lines":[%s]}`, lines[1:])
 	}
@@ -201,14 +202,15 @@ func (sc *scene) tell(r *history.Record, text string) error {
 	return err
 }
 
-// statusOf is 200, unless an answer says something else.
+// statusOf returns the "status" member of body, or 200 if there is none.
 func statusOf(body []byte) int {
 	said := struct{ Status int }{200}
-	_ = json.Unmarshal(body, &said) // it is read again, and better, by the judge
+	_ = json.Unmarshal(body, &said) // the checker parses the body again and reports errors
 	return said.Status
 }
 
-// show adds what the regions hold of a key: the last answer is that of all that have none of their own.
+// addFinalReads adds each region's final value of a record. If text has fewer values than regions, the last value is
+// repeated.
 func (sc *scene) show(words []string, text string) error {
 	var class workload.Class
 	if err := class.UnmarshalText([]byte(words[1])); err != nil {
@@ -229,7 +231,7 @@ func (sc *scene) show(words []string, text string) error {
 	return nil
 }
 
-// book replaces the books of a region.
+// setLedger replaces the ledger of a region with the rows in text.
 func (sc *scene) book(words []string, text string) error {
 	sc.state.Ledgers[words[1]] = nil
 	for rows := json.NewDecoder(strings.NewReader(text)); rows.More(); {

@@ -11,8 +11,9 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// generateAlone makes the plan of a seed for a world of one region. Its database is restored at about the time when
-// the first erasures replace its stream. A restore may lose the last writes, so the load has no handles and no stock.
+// generateSingleRegion returns the plan of seed for a world of one region. The region's database is restored at about
+// the time when the first erasures replace its stream. A restore may lose the last writes, so the load has no handles
+// and no stock.
 func generateAlone(seed uint64, name string) plan {
 	g := &generator{Rand: rand.New(rand.NewPCG(seed, 0)), regions: []string{name}}
 	for _, backup := range []time.Duration{g.between(14*time.Second, 24*time.Second), 0}[:1+g.IntN(2)] {
@@ -40,14 +41,15 @@ func (o *operator) status(name string) (s region.Status) {
 	return s
 }
 
-// backup is the status of a region just before and just after it was saved.
+// backupStatus holds the status of a region just before and just after a backup.
 type backup struct{ before, after region.Status }
 
-// inFlight is how many of its last entries a region's stream may lack.
+// maxUnshipped is the number of most recent entries that a region's stream may lack.
 const inFlight = 50
 
-// restoreAlone restores the database of a world's only region. If the process has run since the backup, and the outbox still has
-// all later entries, then the stream has them too, and the region must recover at least the first of them.
+// restoreSingleRegion restores the database of a world's only region. If the process has not restarted since the backup
+// and the outbox still has all later entries, the stream has them too, and the region must recover at least the first
+// of them.
 func (o *operator) restoreAlone(ctx context.Context, name string) error {
 	b, now := o.backup, o.status(name)
 	log := crdt.Origin{Region: name, Epoch: now.Epoch}
@@ -68,7 +70,7 @@ func (o *operator) restoreAlone(ctx context.Context, name string) error {
 	return err
 }
 
-// keeps reports whether the outbox of a region has an entry.
+// hasEntry reports whether the outbox of log's region contains entry seq.
 func (o *operator) keeps(ctx context.Context, log crdt.Origin, seq uint64) (kept bool) {
 	db, err := o.Database(log.Region)
 	if err != nil {

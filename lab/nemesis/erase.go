@@ -20,24 +20,25 @@ import (
 	"github.com/pangea-db/pangea/lab/people"
 )
 
-// doneWithin is how long erasures may take once all is mended, and how long a region with old disks may have traces after that.
+// cleanupTimeout bounds how long erasures and garbage collection may take after all faults are repaired. A restored
+// region gets the same time again to delete erased data.
 const doneWithin = 2 * time.Minute
 
-// town is the people of a world.
+// erasureLoad writes and erases the data of test persons during a run.
 type town struct {
 	*people.People
 	plan    plan
 	out     io.Writer
 	begun   time.Time
 	names   []string
-	regions []*client.Client // its own: those of a world change with its regions
-	orders  []*people.Order  // by person; nil if none was acknowledged
+	regions []*client.Client // separate clients, because the world replaces its own when membership changes
+	orders  []*people.Order  // the acknowledged erasure of each person, or nil
 }
 
-// spared reports whether a person is never erased.
+// neverErased reports whether person is in the control group, whose data must remain.
 func spared(person int) bool { return person%3 == 0 }
 
-// erase writes and erases the people of a plan while its faults are played, and then judges what is left of them.
+// runWithErasures writes and erases persons while play injects the faults, and then checks what remains of their data.
 func (o *outcome) erase(ctx context.Context, w *experiment.World, p plan, play func() error) error {
 	if p.load.erasing.people == 0 {
 		return play()
@@ -69,7 +70,8 @@ func (t *town) say(format string, args ...any) {
 	fmt.Fprintf(t.out, "%.1fs  %s\n", time.Since(t.begun).Seconds(), fmt.Sprintf(format, args...))
 }
 
-// live writes a person at one moment, and orders the erasure at a later one, at any region that takes it.
+// writeAndErase writes the data of person at a random time. Later it requests the erasure from random regions until one
+// accepts it.
 func (t *town) live(ctx context.Context, person int) {
 	r, over := rand.New(rand.NewPCG(t.plan.load.seed, 2+uint64(person))), float64(t.plan.load.erasing.over)
 	written := over * r.Float64() * r.Float64()
@@ -94,7 +96,8 @@ func (t *town) live(ctx context.Context, person int) {
 	}
 }
 
-// writeLate writes to the regions that have not heard of an order. One with old disks may have forgotten it: what it takes is new.
+// writeLate writes more data of the erased person to the regions that have not received the erasure. It skips regions
+// that may be restored: they may have lost the erasure, so that their writes count as new data.
 func (t *town) writeLate(order *people.Order) {
 	var writing sync.WaitGroup
 	for i, c := range t.regions {
@@ -107,7 +110,7 @@ func (t *town) writeLate(order *people.Order) {
 	writing.Wait()
 }
 
-// judgeErasures searches the regions as soon as an erasure is done.
+// checkErasures waits for each erasure, and searches the regions for traces as soon as it is done.
 func (o *outcome) judgeErasures(ctx context.Context, w *experiment.World, t *town) error {
 	regions := slices.Collect(maps.Values(w.Regions))
 	orders, err := o.survivors(ctx, w, t)
@@ -131,7 +134,8 @@ func (o *outcome) judgeErasures(ctx context.Context, w *experiment.World, t *tow
 	return o.judgeRest(ctx, w, t, erased)
 }
 
-// survivors returns the orders that were not lost with the disks of the only region that had them.
+// survivingOrders returns the erasures that the regions still know. Only an erasure with X-Ack: local may be lost with
+// disks.
 func (o *outcome) survivors(ctx context.Context, w *experiment.World, t *town) (orders []*people.Order, err error) {
 	if _, err := w.Settle(ctx); err != nil {
 		return nil, err
@@ -151,7 +155,8 @@ func (o *outcome) survivors(ctx context.Context, w *experiment.World, t *town) (
 	return orders, nil
 }
 
-// judgeRest waits until regions with old disks have lost the erased persons again, and looks for those who were spared.
+// checkFinalTraces waits until restored regions have deleted the erased persons again, and checks that the data of all
+// other persons is intact.
 func (o *outcome) judgeRest(ctx context.Context, w *experiment.World, t *town, erased []int) error {
 	var traces people.Traces
 	var left []string

@@ -11,11 +11,11 @@ import (
 	"github.com/pangea-db/pangea/lab/people"
 )
 
-// erasing is the part of a load that writes people, and erases two of three.
+// erasureConfig configures the part of the load that writes persons and erases two thirds of them.
 type erasing struct {
-	people              int           // 0 if the world erases nothing
-	over                time.Duration // the time in which they are written and erased
-	logAge, idempotency time.Duration // the world's retention
+	people              int           // the number of persons; 0 disables erasures
+	over                time.Duration // the period in which persons are written and erased
+	logAge, idempotency time.Duration // the retention of logs and of idempotency keys
 }
 
 func (e erasing) String() string {
@@ -39,7 +39,7 @@ func (e erasing) check() error {
 	return nil
 }
 
-// withErasures returns the plan with people who are erased while its faults go on.
+// withErasures returns a copy of the plan in which persons are erased during the faults.
 func (p plan) withErasures() plan {
 	r := rand.New(rand.NewPCG(p.load.seed, 1))
 	p.title += " -erase"
@@ -60,7 +60,8 @@ func (p plan) withErasures() plan {
 	return p
 }
 
-// oldDisks reports whether a region may get back what was on its disks earlier, or comes back to the world with them.
+// mayGetOldDisks reports whether the plan rolls back region's database or stream, or lets the region rejoin the world
+// with old data.
 func (p plan) oldDisks(region string) bool {
 	return slices.ContainsFunc(p.steps, func(s step) bool {
 		old := strings.HasPrefix(s.command, "restore ") || strings.HasPrefix(s.command, "world remove ") || strings.HasSuffix(s.command, "-mode old")

@@ -18,7 +18,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// errand is a write to a stock, or an atomic batch of some.
+// stockRequest is one write to a stock, or an atomic batch of such writes.
 type errand struct {
 	at, ack string
 	lines   []line
@@ -45,15 +45,16 @@ func (e *errand) request() request.Request {
 	return r
 }
 
-// reply is what came of a request.
+// reply is the result of a stock request.
 type reply struct {
 	region.Level
 	fate    audit.WriteOutcome
-	short   bool // it was refused for a lack of pieces
-	soldOut bool // in the whole world
+	short   bool // whether the request was refused because too few units were available
+	soldOut bool // whether all regions together have too few units
 }
 
-// send books an errand and makes it, unless the shop is closed. It repeats one of unknown outcome as the other loads do.
+// send sends e and records its outcome, unless the shop is closed. Like the other loads, it retries a request of
+// unknown outcome with the same idempotency key.
 func (s *shop) send(ctx context.Context, e *errand) (told reply) {
 	if !s.enter(e) {
 		return told
@@ -74,7 +75,7 @@ func (s *shop) send(ctx context.Context, e *errand) (told reply) {
 		}
 		if again := s.ask(e.at, r); again.fate == audit.Durable {
 			told.fate = audit.Durable
-		} else if again.short { // the first may still arrive
+		} else if again.short { // the first attempt may still take effect
 			break
 		}
 	}
@@ -84,14 +85,14 @@ func (s *shop) send(ctx context.Context, e *errand) (told reply) {
 	return told
 }
 
-// ask sends a request once.
+// sendOnce sends r to region at without retrying, and classifies the response.
 func (s *shop) ask(at string, r request.Request) (told reply) {
 	var body bytes.Buffer
 	begun := time.Now()
 	answer, err := s.regions[at].Do(r, &body)
 	if err == nil {
 		_, err = r.Parse(answer.Status, body.Bytes())
-		_ = json.Unmarshal(body.Bytes(), &told.Level) // a batch has one in each line, and most problems have none
+		_ = json.Unmarshal(body.Bytes(), &told.Level) // responses to batches and most errors have no top-level stock level
 	}
 	told.soldOut = errors.Is(err, request.SoldOut)
 	told.short = told.soldOut || errors.Is(err, request.RightsAway)

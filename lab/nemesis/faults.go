@@ -6,20 +6,20 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// windows are states in which a region may draw a wrong conclusion. Each lasts for about d, and returns
-// when it ends.
+// lastingFaults create conditions in which a region may draw a wrong conclusion. Each function adds a fault that lasts
+// about d to the plan, and returns its end time.
 var windows = []func(g *generator, d time.Duration) time.Duration{
 	cut, cut, slowLink, hang, hang, pause, fill,
 }
 
-// strikes are what happens meanwhile. Each returns when it is over.
+// suddenFaults are injected while lastingFaults are active. Each function returns the end time of its fault.
 var strikes = []func(g *generator) time.Duration{
 	restart, restart, restartDatabase, lose, lose, lose, jump, flap, router,
 }
 
-var modes = []string{"refuse", "blackhole"} // in which a link fails
+var modes = []string{"refuse", "blackhole"} // the ways in which a link can fail
 
-// cut keeps regions apart: a pair, in one direction or both, or one from all others.
+// cutLink partitions two regions in one or both directions, or one region from all others.
 func cut(g *generator, d time.Duration) time.Duration {
 	mode := pick(g, modes)
 	i := g.Perm(len(g.linked))
@@ -38,7 +38,7 @@ func cut(g *generator, d time.Duration) time.Duration {
 	return g.now + d
 }
 
-// flap cuts a link again and again, so that connections end at any byte.
+// flapLink cuts and heals a link repeatedly, so that connections break at arbitrary bytes.
 func flap(g *generator) time.Duration {
 	i := g.Perm(len(g.linked))
 	a, b := g.linked[i[0]], g.linked[i[1]]
@@ -64,7 +64,7 @@ func slowLink(g *generator, d time.Duration) time.Duration {
 	return g.now + d
 }
 
-// hang keeps the commits of a region's database from being made, or from being answered.
+// stallCommits delays the commits of a region's database, or their acknowledgements.
 func hang(g *generator, d time.Duration) time.Duration {
 	region := g.free("", g.regions...)
 	if region == "" {
@@ -75,7 +75,7 @@ func hang(g *generator, d time.Duration) time.Duration {
 	return g.now + d
 }
 
-// fill leaves no room on the disk of a region's database.
+// fillDisk uses up the disk space of a region's database.
 func fill(g *generator, d time.Duration) time.Duration {
 	region := g.free("", g.regions...)
 	if region == "" {
@@ -83,11 +83,11 @@ func fill(g *generator, d time.Duration) time.Duration {
 	}
 	g.do(0, "fill %s", region)
 	g.do(d, "heal %s", region)
-	g.do(d, "start %s -now", region) // without room for its log Postgres ends
+	g.do(d, "start %s -now", region) // Postgres exits when it has no space for its WAL
 	return g.now + d
 }
 
-// pause suspends a region, or its database.
+// pauseProcess suspends the process of a region or of its database.
 func pause(g *generator, d time.Duration) time.Duration {
 	part := g.free(pick(g, []string{"region-", "postgres-"}), g.regions...)
 	if part == "" {
@@ -115,7 +115,7 @@ func (g *generator) kill(kind string) time.Duration {
 	return g.now + away
 }
 
-// lose takes from the victim what is on its disks, or some of it.
+// loseDisks destroys, restores or corrupts the disks of the victim region.
 func lose(g *generator) time.Duration {
 	if g.free("", g.victim) == "" {
 		return g.now
@@ -138,7 +138,7 @@ func lose(g *generator) time.Duration {
 	return g.now + away
 }
 
-// disturb strikes again while the victim comes back.
+// interruptRecovery injects more faults while the victim region recovers.
 func (g *generator) disturb(after time.Duration) time.Duration {
 	g.do(after, "await %s %s -within 3s", g.victim, pick(g, []string{"joins", "salvages", "behind", "unready"}))
 	other := g.free("", g.regions...)
@@ -170,7 +170,7 @@ func upgrade(g *generator) time.Duration {
 	return g.now + d
 }
 
-// silence keeps the witness from voting for some time.
+// disableWitness partitions, pauses or kills the witness for some time.
 func silence(g *generator) {
 	after := g.between(0, 4*time.Second)
 	end := after + g.length()
@@ -187,7 +187,7 @@ func silence(g *generator) {
 	}
 }
 
-// jump sets a clock ahead or back, for a moment or for longer.
+// skewClock sets a region's clock forward or back for a random duration.
 func jump(g *generator) time.Duration {
 	region, d := pick(g, g.regions), g.length()
 	by := pick(g, []time.Duration{-time.Hour, -5 * time.Second, -200 * time.Millisecond, 200 * time.Millisecond, 5 * time.Second, time.Hour})
@@ -196,7 +196,7 @@ func jump(g *generator) time.Duration {
 	return g.now + d
 }
 
-// reshape takes a region out of the world and puts it back, while another one is in trouble.
+// changeMembership removes a region from the world and adds it again, usually while another region is impaired.
 func (g *generator) reshape() {
 	begun, d := g.now, g.between(5*time.Second, 15*time.Second)
 	switch region := pick(g, g.regions); g.IntN(4) {

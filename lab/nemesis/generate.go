@@ -9,8 +9,9 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// draw returns the plan of a seed. Of five worlds one has a single region, and two have an absence, one of them with a pin.
-// An older build and a wrong clock set no bound on garbage collection, so their worlds have neither.
+// planForSeed returns the plan of seed. One in five worlds has a single region. Two in five check garbage collection
+// during an outage, half of them with pinned keys. Garbage collection has no time bound with an older build or a skewed
+// clock, so such worlds get neither variant.
 func draw(seed uint64, world *topology.Topology, other string) plan {
 	if seed%5 == 0 && other == "" {
 		return generateAlone(seed, world.Names()[0])
@@ -22,13 +23,13 @@ func draw(seed uint64, world *topology.Topology, other string) plan {
 	return p
 }
 
-// generate makes the plan of a seed for a world. It aims: single faults at random moments find nothing. What
-// broke promises was a region that lost its disks, or got older ones, while every other one was committing, coming
-// back or cut off. So an act opens windows, such as a commit that hangs, and strikes inside them.
+// generate returns the plan of seed for world. The faults are targeted, because single faults at random times find
+// nothing. Past bugs needed a region that lost its disks or was restored while its peers were committing, recovering or
+// cut off. Each round therefore starts lasting faults, such as a stalled commit, and injects sudden faults during them.
 //
-// Only one region loses what is on its disks, as often as it may: with X-Ack: peer nothing is lost then.
+// Only one region, the victim, ever loses its disks, so no write with X-Ack: peer may be lost.
 //
-// Other is another build of a region's program, to which some are upgraded and put back; "" if there is none.
+// The parameter other is the path of another build to which regions are temporarily switched, or "".
 func generate(seed uint64, world *topology.Topology, other string) plan {
 	g := &generator{Rand: rand.New(rand.NewPCG(seed, 0)), regions: world.Names(), linked: world.Linked(), other: other, busy: map[string]bool{}}
 	g.victim = pick(g, g.regions)
@@ -48,7 +49,7 @@ func generate(seed uint64, world *topology.Topology, other string) plan {
 		}
 		acts := []func(*generator){(*generator).siege, (*generator).siege, (*generator).act, (*generator).reshape}
 		if len(g.regions) < 3 {
-			acts = acts[:3] // a region that is alone promises nothing about its disks
+			acts = acts[:3] // no membership changes: a single remaining region cannot survive the loss of its disks
 		}
 		pick(g, acts)(g)
 	}
@@ -68,16 +69,16 @@ func generate(seed uint64, world *topology.Topology, other string) plan {
 type generator struct {
 	*rand.Rand
 	regions []string
-	linked  []string // these, and the witness if there is one
-	other   string   // build of a region
-	victim  string   // whose disks may be lost
+	linked  []string // the regions, and the witness if there is one
+	other   string   // the path of another build of the region program, or ""
+	victim  string   // the only region whose disks may be lost
 	now     time.Duration
-	busy    map[string]bool // parts that this act kills, pauses or replaces
+	busy    map[string]bool // the regions that the current round already kills, pauses or replaces
 	steps   []step
 }
 
-// siege has each other region in some trouble when something happens to the victim, and ends each trouble by
-// itself.
+// targetedRound impairs most peers of the victim, each for its own duration, and meanwhile injects a fault into the
+// victim.
 func (g *generator) siege() {
 	g.busy = map[string]bool{g.victim: true}
 	begun := g.now
@@ -97,7 +98,7 @@ func (g *generator) siege() {
 	g.now = end + g.between(0, 3*time.Second)
 }
 
-// trouble keeps a region from knowing, or from storing, what the victim writes.
+// impairPeer prevents region from receiving or storing the victim's writes for d, and returns the end time.
 func (g *generator) trouble(region string, d time.Duration) time.Duration {
 	switch g.IntN(6) {
 	case 0:
@@ -120,7 +121,7 @@ func (g *generator) trouble(region string, d time.Duration) time.Duration {
 	return g.now + d
 }
 
-// act opens one to three windows anywhere, strikes inside them, and closes them again.
+// randomRound starts one to three lasting faults in any regions, and injects sudden faults during them.
 func (g *generator) act() {
 	g.busy = map[string]bool{}
 	begun, end := g.now, g.now
@@ -134,11 +135,12 @@ func (g *generator) act() {
 		strike := pick(g, strikes)
 		end = max(end, strike(g))
 	}
-	// The next act may begin before this one has ended.
+	// The next round may begin before this one has ended.
 	g.now = begun + time.Duration(float64(end-begun)*(0.6+0.6*g.Float64()))
 }
 
-// length of a window: from a moment to longer than a region waits for a silent one.
+// faultDuration returns a log-uniform duration from 0.3 s to 12 s, which is longer than a region waits for an
+// unreachable peer.
 func (g *generator) length() time.Duration {
 	const least, most = 0.3, 12.0
 	return time.Duration(least * math.Pow(most/least, g.Float64()) * float64(time.Second))
@@ -152,7 +154,8 @@ func (g *generator) do(after time.Duration, format string, words ...any) {
 	g.steps = append(g.steps, step{(g.now + after).Round(10 * time.Millisecond), fmt.Sprintf(format, words...)})
 }
 
-// free takes a part that nothing else is done to in this act; "" if there is none.
+// reservePart picks one of regions that has no fault in this round, marks it busy, and returns its name after prefix.
+// It returns "" if all are busy.
 func (g *generator) free(prefix string, regions ...string) string {
 	for _, i := range g.Perm(len(regions)) {
 		if part := prefix + regions[i]; !g.busy[regions[i]] {

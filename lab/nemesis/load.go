@@ -15,22 +15,22 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// load is what clients do to a world. As text it is the flags that follow "load" in a scenario.
+// load configures the client traffic of a run. Its text form is the flags that follow "load" in a scenario.
 type load struct {
 	seed uint64
-	rate float64 // operations per second, half by the routers and half straight to the regions
-	keys uint64  // of each class: few, so that regions collide
+	rate float64 // operations per second, half through the routers and half directly to the regions
+	keys uint64  // keys per class; few, so that regions write the same keys concurrently
 	mix  string
-	ack  string // X-Ack
+	ack  string // the X-Ack header of writes
 
 	deletions, expiries, wide, atomic int // as in workload.Config
 
-	buyers   int // of stock, in each region
-	watchers int // of the feed
+	buyers   int // the number of stock buyers in each region
+	watchers int // the number of clients that watch the change feed
 	erasing  erasing
 
 	alone bool   // the world has only its first region
-	pin   string // the home of pinPrefix, if any
+	pin   string // the region to which keys under pinPrefix are pinned, if any
 	away  string // the region that is away for a while after the faults, if any
 }
 
@@ -49,7 +49,7 @@ func (l load) String() string {
 	return text
 }
 
-// world returns the world for the load, given that of topology.yaml.
+// world returns a copy of topology t that is adapted to the load.
 func (l load) world(t topology.Topology) *topology.Topology {
 	if e := l.erasing; e.people > 0 {
 		t.Retention.LogAge, t.Retention.Idempotency = e.logAge, e.idempotency
@@ -63,7 +63,7 @@ func (l load) world(t topology.Topology) *topology.Topology {
 	return &t
 }
 
-// parseLoad reads what String writes. What is left out has a default.
+// parseLoad parses the output of load.String. Omitted flags get their defaults.
 func parseLoad(text string) (l load, err error) {
 	flags := flag.NewFlagSet("load", flag.ContinueOnError)
 	flags.SetOutput(io.Discard)
@@ -104,7 +104,7 @@ func parseLoad(text string) (l load, err error) {
 	return l, nil
 }
 
-// wholeMix has every class, and more handles than people claim: their promise is the strictest.
+// defaultMix returns a mix of all classes. Handles are overrepresented because their guarantee is the strictest.
 func wholeMix() string {
 	mix := workload.Mix{workload.Counter: 30, workload.Profile: 15, workload.Tags: 20, workload.Prefs: 20, workload.Handle: 15}
 	for class, share := range mix {
@@ -113,16 +113,18 @@ func wholeMix() string {
 	return mix.String()
 }
 
-// keyPrefix begins the keys of the loads.
+// keyPrefix is the prefix of all keys that the loads write.
 const keyPrefix = "nemesis-"
 
 // clientTimeout is longer than any region takes to say that an outcome is unknown.
 const clientTimeout = 14 * time.Second
 
-// on are the loads on a world: by the routers, with clients that move and carry their vectors along, and
-// straight to each region. The latter repeat writes of unknown outcome with their Idempotency-Key, except at a region that
-// loses its database: the keys are lost with it. Nor do they in a world that erases, which forgets keys within seconds.
-// If builds are mixed they send no expiries and no atomic batches, which an older one would take for plain writes.
+// clientConfigs returns one load through the routers, whose clients move between regions and send their version
+// vectors, and one direct load per region.
+//
+// Direct loads retry writes of unknown outcome with an Idempotency-Key. They do not at regions in lost, whose keys are
+// lost with the database, nor in worlds with erasures, which purge keys within seconds. If builds are mixed, they send
+// no expiries or atomic batches, which an older build would treat as plain writes.
 func (l load) on(world *topology.Topology, lost map[string]bool, mixed bool) ([]gen.Config, error) {
 	mix, err := workload.ParseMix(l.mix)
 	if err != nil {
@@ -133,7 +135,7 @@ func (l load) on(world *topology.Topology, lost map[string]bool, mixed bool) ([]
 			Seed: l.seed, Keys: l.keys, Zipf: 1.1, Mix: mix, Reads: 35, Prefix: keyPrefix, Deletions: l.deletions, Expiries: l.expiries,
 			Wide: l.wide, Atomic: l.atomic,
 		},
-		Rate: l.rate / 2, Duration: time.Hour, Timeout: clientTimeout, // it is stopped before
+		Rate: l.rate / 2, Duration: time.Hour, Timeout: clientTimeout, // the run stops the load long before an hour
 		Places: gen.Routers(world), Regions: gen.Regions(world), Hop: 0.2, Vector: true, Pages: true, Ack: l.ack, Sessions: 4,
 	}
 	if l.alone {
@@ -156,5 +158,5 @@ func (l load) on(world *topology.Topology, lost map[string]bool, mixed bool) ([]
 	return loads, nil
 }
 
-// repeatFor is longer than most faults last.
+// retryPeriod is how long a write of unknown outcome is retried. It exceeds the duration of most faults.
 const repeatFor = 30 * time.Second

@@ -14,24 +14,25 @@ import (
 	"github.com/pangea-db/pangea/local/stack"
 )
 
-// ofWorld begins the steps that change which regions there are, as the commands of `pangea world` do.
+// worldPrefix begins the steps that change membership, as the commands of `pangea world` do.
 const ofWorld = "world "
 
-// idle is a step that changes nothing, at the time of another one.
+// placeholder returns a step without effect that has the same time as s.
 func (s step) idle() step {
 	words := strings.Fields(s.command)
 	return step{s.at, fmt.Sprintf("await %s ready -within 1ms", words[len(words)-1])}
 }
 
-// members changes the regions of a world beside the faults. A change waits for parts that these have stopped.
+// membershipChanger runs a plan's membership changes concurrently with its faults. A change waits for processes that
+// the faults have stopped.
 type members struct {
 	world *experiment.World
 	steps []step
-	done  []script.Step // those that could be done
+	done  []script.Step // the attempted changes, and whether each succeeded
 }
 
-// split returns the steps that are not of package chaos/script, and the plan without them. That lasts as long: at its end
-// all is mended.
+// split separates the membership changes, which chaos/script does not support, from the rest of the plan. The rest is
+// padded to the same duration, because all faults are repaired when it ends.
 func (p plan) split() (changes []step, faults plan) {
 	faults = p
 	faults.steps = nil
@@ -49,7 +50,8 @@ func (p plan) split() (changes []step, faults plan) {
 	return changes, faults
 }
 
-// parseChange reads a line such as "at 3s world add eu". is reports whether it is meant to be one.
+// parseChange parses a line such as "at 3s world add eu". The boolean result reports whether the line is a membership
+// change, even a malformed one.
 func parseChange(line string, regions []string) (s step, is bool, err error) {
 	line, _, _ = strings.Cut(line, "#")
 	words := strings.Fields(line)
@@ -67,8 +69,8 @@ func parseChange(line string, regions []string) (s step, is bool, err error) {
 	return s, true, nil
 }
 
-// begin makes the changes at their times. What it returns waits for the last one, and mends all that is left: the scenario
-// could not mend a region that was out of the world.
+// begin starts making the changes at their scheduled times. The returned function waits for the last change and repairs
+// the remaining faults, which the scenario could not repair while their region was removed.
 func (m *members) begin(ctx context.Context) (end func() error) {
 	ended, begun := make(chan struct{}), time.Now()
 	go func() {
@@ -96,7 +98,7 @@ func (m *members) begin(ctx context.Context) (end func() error) {
 	}
 }
 
-// change is what the command of that name does.
+// change performs the `pangea world` subcommand given by words.
 func (m *members) change(ctx context.Context, words []string) error {
 	name := words[1]
 	runs := m.world.Parts.Alive("region-" + name)
@@ -110,7 +112,7 @@ func (m *members) change(ctx context.Context, words []string) error {
 	case verb == "recover":
 		return m.follow(ctx, func(root string) error { return stack.Recover(root, []string{name}) })
 	case slices.ContainsFunc(m.world.Topology.Names(), func(other string) bool { return !m.world.Parts.Alive("region-" + other) }):
-		return errors.New("a region does not run") // it would start without the one that leaves, and not read the rest of its log
+		return errors.New("a region does not run") // it would restart without the removed region, and miss the end of that region's log
 	case verb == "remove":
 		return m.leave(ctx, remove, add)
 	}
@@ -129,7 +131,7 @@ func (m *members) change(ctx context.Context, words []string) error {
 	})
 }
 
-// leave removes a region. One that ended before it had handed its log over is put back.
+// leave decommissions a region. If the region exits before it has handed over its log, leave adds it again.
 func (m *members) leave(ctx context.Context, remove, add func(root string) error) error {
 	err := m.follow(ctx, remove)
 	if errors.Is(err, stack.ErrNotLeft) {
@@ -139,11 +141,13 @@ func (m *members) leave(ctx context.Context, remove, add func(root string) error
 }
 
 const (
-	// followWithin is how long a change may take, faults and all, and attemptWithin one attempt: others wait for its lock.
+	// changeTimeout bounds a membership change with all its retries. attemptTimeout bounds one attempt, which holds the
+	// stack's lock.
 	followWithin, attemptWithin = 4 * time.Minute, 40 * time.Second
 )
 
-// follow changes topology.yaml, and brings the world in line with it, again and again if a fault prevents that.
+// applyTopology edits topology.yaml by calling change, and applies the file to the running world. It retries while
+// faults prevent that.
 func (m *members) follow(ctx context.Context, change func(root string) error) error {
 	ctx, cancel := context.WithTimeout(ctx, followWithin)
 	defer cancel()

@@ -1,15 +1,15 @@
-// Package nemesis hunts for broken promises: it does to a world what a seed says, and has the judge of all
-// experiments compare what clients were told with what the regions hold.
+// Package nemesis searches for faults that break a guarantee. It runs a real world under a load and faults generated
+// from a seed, and has gen/audit compare the clients' responses with the regions' final state.
 //
 //	seed ─▶ plan: a load, and faults at their times ─▶ a fresh world ─▶ all heals ─▶ gen/audit
 //	        └◀─ a smaller plan that still fails ◀─ internal/shrink ◀─ a broken promise
 //
-// A plan is a scenario of package chaos/script with a line more, for the load, and steps such as "at 3s world remove eu",
-// which do what `pangea world remove eu` does. What was found is left as such a file, which plays it again, with the
-// histories and the logs of the regions beside it.
+// A plan is a scenario of package chaos/script, extended by a line for the load and by steps such as "at 3s world
+// remove eu", which do what `pangea world remove eu` does. A failing plan is saved as a file that can be replayed,
+// together with the histories and the regions' logs.
 //
-// Failure handling: a fault that cannot happen, such as one to a dead process, is left out. A region that does not serve
-// again after all faults were mended is a finding.
+// Failure handling: a fault that cannot be injected, such as pausing a dead process, is skipped. A region that does not
+// serve again after all faults are repaired is a violation.
 package nemesis
 
 import (
@@ -33,17 +33,17 @@ const help = `Starts fresh worlds below .pangea/bench, one after the other (your
 stays). In each, clients write all classes of data, delete records, let some expire every second, and send atomic
 batches with and without names, while regions are killed, suspended, cut off, restored and lost, or
 leave the world and come back, as a seed says.
-With two regions and witness: {} in topology.yaml the witness suffers too. Then all is mended, and it
-looks whether everyone serves again, whether all regions hold the same, and whether that and every
-answer agree.
+With two regions and witness: {} in topology.yaml the witness gets faults too. Then all faults are repaired, and it
+checks that all regions serve again and hold the same state, and that every response is
+consistent with that state.
 
-Buyers in every region take pieces of four stocks, and add more when these run out. No more may be
-sold than was added, and no piece may appear or vanish. After a restore of a whole machine nothing is
-sold until the region has had a sign of it, or the hunt has done what pangea stock freeze does. In the
-end it releases the frozen pieces that it can account for, and sells out. With --other nothing is sold.
+Buyers in every region take units of four stocks, and add more when these run out. No more may be
+sold than was added, and no unit may appear or vanish. After a restore of a whole machine nothing is
+sold until the region has detected it, or the search has done what pangea stock freeze does. In the
+end it releases the frozen units that it can account for, and sells out. With --other nothing is sold.
 
 Watchers follow GET /changes, and move between regions and routers every few seconds. Each must be
-told of every acknowledged write under its prefixes, but for those of a region that loses its disks.
+notified of every acknowledged write under its prefixes, but for those of a region that loses its disks.
 
 A third of the worlds keep their logs for seconds only, and erase some people meanwhile. Each erasure
 has to end, and then no region may have a trace of its person.
@@ -57,20 +57,20 @@ it. That is left in a file, which plays it again, with what led to it beside it.
 
 For example: pangea nemesis --duration 10m, or pangea nemesis .pangea/nemesis/seed-17.txt`
 
-// Command is the hunt.
+// Command returns the command `pangea nemesis`.
 func Command() *cli.Command {
 	return &cli.Command{
 		Name: "nemesis", Usage: "look for faults that break a promise", Description: help, ArgsUsage: "[FILE]",
 		Flags: []cli.Flag{
-			&cli.Uint64Flag{Name: "seed", Usage: "of the first world; the next has the next", DefaultText: "another one each time"},
-			&cli.DurationFlag{Name: "duration", Value: 10 * time.Minute, Usage: "begin worlds for so long"},
-			&cli.DurationFlag{Name: "shrink", Value: 15 * time.Minute, Usage: "look for a shorter sequence for so long"},
-			&cli.StringFlag{Name: "tally", Usage: "add what was done to `FILE`", DefaultText: ".pangea/nemesis/hunts.jsonl"},
-			&cli.StringSliceFlag{Name: "sum", Usage: "hunt nothing, and add up such `FILES`"},
-			&cli.IntFlag{Name: "ports", Usage: "add `N` to every port, in topology.yaml too: hunts with another --root and other ports run side by side"},
-			&cli.StringFlag{Name: "other", Usage: "another build of the `PROGRAM` region, to which regions are upgraded and put back"},
+			&cli.Uint64Flag{Name: "seed", Usage: "the seed of the first world; each further world adds 1", DefaultText: "another one each time"},
+			&cli.DurationFlag{Name: "duration", Value: 10 * time.Minute, Usage: "how long to keep starting new worlds"},
+			&cli.DurationFlag{Name: "shrink", Value: 15 * time.Minute, Usage: "how long to search for a shorter failing sequence"},
+			&cli.StringFlag{Name: "tally", Usage: "append a summary of the search to `FILE`", DefaultText: ".pangea/nemesis/hunts.jsonl"},
+			&cli.StringSliceFlag{Name: "sum", Usage: "run no search, and add up the summaries in `FILES`"},
+			&cli.IntFlag{Name: "ports", Usage: "add `N` to every port, in topology.yaml too: searches with another --root and other ports run side by side"},
+			&cli.StringFlag{Name: "other", Usage: "another build of the `PROGRAM` region, to which regions are switched for a while"},
 			&cli.BoolFlag{Name: "erase", Usage: "erase people in every world, or with --erase=false in none", DefaultText: "in a third, and in those of one region"},
-			&cli.IntFlag{Name: "times", Value: 1, Usage: "play FILE so often, or until a promise is broken"},
+			&cli.IntFlag{Name: "times", Value: 1, Usage: "play FILE this many times, or until a promise is broken"},
 		},
 		Action: local.Founding(run),
 	}
@@ -106,11 +106,11 @@ func run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	return errors.Join(err, h.tally.save(context.WithoutCancel(ctx), c))
 }
 
-// hunt is one run of the command.
+// faultSearch is one invocation of the command.
 type hunt struct {
 	command *cli.Command
 	stack   *stack.Stack
-	dir     string // of what is found
+	dir     string // the directory for failing plans and their logs
 	begun   time.Time
 	tally   tally
 }
@@ -119,7 +119,7 @@ func (h *hunt) say(format string, args ...any) {
 	fmt.Fprintf(h.command.Root().Writer, format+"\n", args...)
 }
 
-// worlds plays the plans of one seed after the other.
+// runSeeds runs the plans of consecutive seeds until the time is up or a guarantee is broken.
 func (h *hunt) worlds(ctx context.Context) error {
 	seed := h.command.Uint64("seed")
 	if !h.command.IsSet("seed") {
@@ -155,7 +155,7 @@ func (h *hunt) erases(p plan) bool {
 	return (p.load.seed%3 == 0 || p.load.alone) && h.command.String("other") == ""
 }
 
-// replay plays a file.
+// replay runs the plan in the file at path the given number of times, or until a guarantee is broken.
 func (h *hunt) replay(ctx context.Context, path string, times int) error {
 	text, err := textfile.Read(path)
 	if err != nil {

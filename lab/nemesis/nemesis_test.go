@@ -24,7 +24,7 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// hunted runs the command as it is typed.
+// runCommand runs the command as it is typed.
 func hunted(ctx context.Context, out io.Writer, root string, args ...string) error {
 	command := &cli.Command{Writer: out, Flags: []cli.Flag{local.RootFlag()}, Commands: []*cli.Command{Command()}}
 	return command.Run(ctx, append([]string{"pangea", "-root", root, "nemesis"}, args...))
@@ -40,16 +40,16 @@ func TestNemesis_FindsNothing(t *testing.T) {
 		if err := hunted(t.Context(), io.MultiWriter(&out, t.Output()), root, "-seed", seed, "-duration", "5s", "-shrink", "1s"); err != nil {
 			t.Fatalf("%v; play it again with `pangea nemesis -seed`, and the seed above, in a world of %v", err, names)
 		}
-		if !strings.Contains(out.String(), "pieces sold") {
+		if !strings.Contains(out.String(), "units sold") {
 			t.Errorf("nothing was sold in a world of %v", names)
 		}
-		if names[2] != region.Witness && !strings.Contains(out.String(), "changes told") {
-			t.Errorf("no watcher was told of anything in a world of %v", names)
+		if names[2] != region.Witness && !strings.Contains(out.String(), "changes received") {
+			t.Errorf("no watcher was notified of anything in a world of %v", names)
 		}
 	}
 }
 
-// A row that is changed behind a region's back breaks a promise: the hunt finds it, makes the plan small, and
+// A row that is changed behind a region's back breaks a promise: the fault search finds it, makes the plan small, and
 // leaves what can be played again.
 func TestNemesis_FindsAndLeavesWhatIsBroken(t *testing.T) {
 	t.Parallel()

@@ -14,16 +14,16 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// operator does faults to the parts of a world, and what has to follow them. A region whose database and stream are both behind
-// its sales may give no sign of that (I18). So the shop is closed until the region has had a sign, or the operator has frozen its
-// stock. A restore of the database alone gets no help.
+// operator injects faults into a stack and performs the manual steps that must follow them. A region whose database and
+// stream are both rolled back may not detect that it lacks sales (I18). The shop is therefore closed until the region
+// has detected the rollback or the operator has frozen its stock. A restore of only the database gets no such help.
 type operator struct {
 	*stack.Stack
 	shop             *shop
 	due              chan string // the regions to freeze
 	saved            map[string]bool
 	restored, harmed map[string]bool // the regions whose database, and whose stream, was replaced since they were saved
-	backup           backup          // the last one, in a world of one region
+	backup           backup          // the status around the latest backup; used only in a world of one region
 	found            error           // the first promise that a restore has broken
 }
 
@@ -31,7 +31,7 @@ func newOperator(parts *stack.Stack, s *shop) *operator {
 	return &operator{Stack: parts, shop: s, due: make(chan string, len(s.plan.steps)), saved: map[string]bool{}, restored: map[string]bool{}, harmed: map[string]bool{}}
 }
 
-// Save is that of chaos.Machine, as are Restore and Harm.
+// Save implements chaos.Machine, as do Restore and Harm.
 func (o *operator) Save(ctx context.Context, region string) error {
 	var b backup
 	if o.shop.plan.load.alone {
@@ -65,19 +65,21 @@ func (o *operator) Harm(ctx context.Context, region string, how chaos.Harm) erro
 	return o.Stack.Harm(ctx, region, how)
 }
 
-// Destroy is that of chaos.Processes.
+// Destroy implements chaos.Processes.
 func (o *operator) Destroy(ctx context.Context, region string) error {
 	o.harmed[region] = true
 	return o.Stack.Destroy(ctx, region)
 }
 
-// closeShop stops the buyers before a fault, and returns what follows the fault.
+// closeShop stops the buyers before a fault. The caller must call the returned function after the fault, to queue
+// region for freezing.
 func (o *operator) closeShop(region string) (after func()) {
 	o.shop.closed.Add(1)
 	return func() { o.due <- region }
 }
 
-// work freezes the regions that are due, until ctx ends.
+// runFreezes handles the queued regions until ctx ends. It freezes the stock of each region that has not detected its
+// rollback, and reopens the shop.
 func (o *operator) work(ctx context.Context) {
 	var freezing sync.WaitGroup
 	defer freezing.Wait()
@@ -97,8 +99,9 @@ func (o *operator) work(ctx context.Context) {
 	}
 }
 
-// watch returns when a region serves again, with the stocks of the takes that were under way just before. Sign is that the region
-// got later entries of its own log before it served. Then it knew that its database was old, and has to freeze its stock by itself.
+// awaitRestored waits until the named region serves again, and returns the stocks that had takes in flight just before.
+// The result sign is true if the region fetched later entries of its own log before it served. It has then detected the
+// rollback, and must freeze its stock by itself.
 func (o *operator) watch(ctx context.Context, name string) (pending []*account, sign bool) {
 	var first region.Status
 	pending = o.shop.taking()
@@ -106,7 +109,7 @@ func (o *operator) watch(ctx context.Context, name string) (pending []*account, 
 		var now region.Status
 		taking, asked := o.shop.taking(), time.Now()
 		if err := o.shop.regions[name].Get("/status", &now); err == nil && now.Ready {
-			stored, _ := crdt.ParseVector(now.Stored) // none is no sign
+			stored, _ := crdt.ParseVector(now.Stored) // an invalid vector counts as no detection
 			later := first.Epoch > 0 && now.Epoch != first.Epoch && stored[crdt.Origin{Region: name, Epoch: first.Epoch}] > first.Head.Seq
 			return pending, later && time.Since(unready) < justBefore
 		}
@@ -117,18 +120,21 @@ func (o *operator) watch(ctx context.Context, name string) (pending []*account, 
 	return nil, false
 }
 
-// justBefore is too short for a region to serve alone, meet a peer, and fetch entries.
+// detectionWindow is too short for a region to serve in isolation, reach a peer and fetch entries. Entries seen within
+// this time of becoming ready were therefore fetched before.
 const justBefore = 250 * time.Millisecond
 
-// excuse notes stocks whose takes may get pieces that the region has sold. The fault could not wait for them, as it has its time.
+// permitOversale marks the stocks in pending, whose in-flight takes may get units that region had already sold. The
+// fault has a fixed time and could not wait for those takes.
 func (o *operator) excuse(pending []*account, region string) {
 	for _, a := range pending {
-		o.shop.log.Printf("%s is excused: a take was under way when %s came back", a.Key, region)
+		o.shop.log.Printf("%s may be oversold: a take was under way when %s came back", a.Key, region)
 		a.MayOversell.Store(true)
 	}
 }
 
-// freeze takes its time, so that the other loads meet a region as it has come back.
+// freeze freezes the stock of region after a random delay, so that the other loads first use the region in its restored
+// state.
 func (o *operator) freeze(ctx context.Context, region string) {
 	for wait := rand.N(4 * time.Second); chaos.Wait(ctx, wait) == nil; wait = 300 * time.Millisecond {
 		if o.shop.ask(region, request.Freeze(region)).fate == audit.Durable {
@@ -137,7 +143,7 @@ func (o *operator) freeze(ctx context.Context, region string) {
 	}
 }
 
-// enter notes that an errand is under way, unless the shop is closed.
+// beginRequest records that e is in flight. It returns false if the shop is closed.
 func (s *shop) enter(e *errand) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -154,7 +160,7 @@ func (s *shop) leave(e *errand) {
 	delete(s.pending, e)
 }
 
-// taking returns the stocks of the takes that are under way.
+// stocksBeingTaken returns the stocks that have takes in flight.
 func (s *shop) taking() (stocks []*account) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -12,14 +12,14 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// plan is what happens to one world. As text it is a scenario of package chaos/script.
+// plan is the load and the faults of one run. Its text form is a scenario of package chaos/script.
 type plan struct {
 	title string
 	load  load
 	steps []step
 }
 
-// step is a command of chaos and its time.
+// step is a chaos command and the time at which it runs.
 type step struct {
 	at      time.Duration
 	command string
@@ -36,7 +36,7 @@ func (p plan) String() string {
 	return b.String()
 }
 
-// sort orders the steps by their times, and at one time those of the world first.
+// sort orders the steps by time. At equal times, membership changes come first.
 func (p plan) sort() {
 	slices.SortStableFunc(p.steps, func(a, b step) int {
 		first := func(s step) int { return strings.Index(s.command+ofWorld, ofWorld) }
@@ -44,7 +44,7 @@ func (p plan) sort() {
 	})
 }
 
-// faults counts the steps that have broken something, by their verbs.
+// countFaults counts the faults that were injected successfully, by kind.
 func faults(steps []script.Step) map[string]int {
 	count := map[string]int{}
 	for _, s := range steps {
@@ -55,7 +55,7 @@ func faults(steps []script.Step) map[string]int {
 	return count
 }
 
-// mends reports whether a command breaks nothing.
+// isRepair reports whether a command repairs a fault or is otherwise harmless.
 func mends(words []string) bool {
 	switch words[0] {
 	case "heal", "start", "resume", "save", "await":
@@ -66,7 +66,7 @@ func mends(words []string) bool {
 	return words[0] == "swap" && len(words) == 2
 }
 
-// kind is the first word of a command, and for a part of the world which one.
+// faultKind returns the category under which command is counted, such as "partition", "kill postgres" or "world add".
 func kind(command string) string {
 	words := strings.Fields(command)
 	if strings.HasPrefix(command, ofWorld) {
@@ -81,7 +81,7 @@ func kind(command string) string {
 	return words[0]
 }
 
-// lost are the regions that lose what is on their disks.
+// regionsLosingDisks returns the regions whose disks the plan destroys or restores.
 func (p plan) lost() map[string]bool {
 	regions := map[string]bool{}
 	for _, s := range p.steps {
@@ -94,13 +94,14 @@ func (p plan) lost() map[string]bool {
 	return regions
 }
 
-// has reports whether a step begins with a verb.
+// hasVerb reports whether any step begins with verb.
 func (p plan) has(verb string) bool {
 	return slices.ContainsFunc(p.steps, func(s step) bool { return strings.HasPrefix(s.command, verb+" ") })
 }
 
-// mayHideRestore reports whether a machine is restored, and may then serve without reaching a peer that would reveal the restore.
-// That takes a fault of each peer, or of its link, which is mended only after the region has stopped waiting.
+// mayHideRestore reports whether the plan restores a machine that may then serve without reaching a peer that would
+// reveal the restore. That requires a fault of every peer, or of its link, that lasts until the region has stopped
+// waiting.
 func (p plan) mayHideRestore(regions []string) bool {
 	return slices.ContainsFunc(p.steps, func(restore step) bool {
 		words := strings.Fields(restore.command)
@@ -114,13 +115,14 @@ func (p plan) mayHideRestore(regions []string) bool {
 	})
 }
 
-// skew is by how much the plan may falsify the time at which a record ends. A region may be wrong about its own clock, and about
-// two that it has compared. One that is not part of the world is not waited for, so its extension may be late by any time.
-// An older build has other rules of expiry.
+// maxExpirySkew returns how far the plan's faults may shift the time at which a record expires. Clock skew counts three
+// times: a region may be wrong about its own clock and about two that it compares. There is no bound with membership
+// changes, because peers do not wait for TTL extensions from a removed region, nor with an older build, which has other
+// rules of expiry.
 func (p plan) skew() (most time.Duration) {
 	for _, s := range p.steps {
 		words := strings.Fields(s.command)
-		by, _ := time.ParseDuration(words[len(words)-1]) // 0 if it is no time
+		by, _ := time.ParseDuration(words[len(words)-1]) // 0 if the last word is not a duration
 		switch {
 		case strings.HasPrefix(s.command, ofWorld), words[0] == "swap":
 			return audit.AnySkew

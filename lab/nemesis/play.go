@@ -18,18 +18,18 @@ import (
 	"github.com/pangea-db/pangea/local/stack"
 )
 
-// outcome is what came of a plan.
+// outcome is the result of running a plan.
 type outcome struct {
-	broken     string // the promise; "" if all were kept
-	proof      string // what shows it
-	folder     string // of the history and the logs, if a promise is broken
+	broken     string // the violated guarantee; "" if there is none
+	proof      string // the observations that show the violation
+	folder     string // the directory with the history and logs, kept only after a violation
 	operations int
-	erased     int // people of whom no trace was left
+	erased     int // the number of persons erased without a trace
 	sales      sales
 	watched    watched
-	undecided  int            // handles whose history was too long to judge
-	faults     map[string]int // that happened, by their kind
-	back       time.Duration  // from the last fault until all regions had all
+	undecided  int            // the number of handles whose linearizability check timed out
+	faults     map[string]int // the number of injected faults, by kind
+	back       time.Duration  // the time from the last fault until all regions had converged
 	lasted     time.Duration
 }
 
@@ -37,7 +37,7 @@ func (o *outcome) String() string {
 	if o.broken != "" {
 		return fmt.Sprintf("BROKEN: %s: %s\n  all of it is in %s", o.broken, o.proof, o.folder)
 	}
-	text := fmt.Sprintf("%.0f s, %d operations, whole again after %.1f s", o.lasted.Seconds(), o.operations, o.back.Seconds())
+	text := fmt.Sprintf("%.0f s, %d operations, converged after %.1f s", o.lasted.Seconds(), o.operations, o.back.Seconds())
 	if o.sales.Sold > 0 {
 		text += ", " + o.sales.String()
 	}
@@ -48,15 +48,15 @@ func (o *outcome) String() string {
 		text += fmt.Sprintf(", %d people erased", o.erased)
 	}
 	if o.undecided > 0 {
-		text += fmt.Sprintf("; %d handles are not decided", o.undecided)
+		text += fmt.Sprintf("; %d handles are inconclusive", o.undecided)
 	}
 	return text
 }
 
-// backWithin is how long the regions may take to serve again, and to have all, after the last fault.
+// recoveryTimeout is how long the regions may take to serve and converge after the last fault.
 const backWithin = time.Minute
 
-// play does the plan to a fresh world. What is broken is left in a folder of that name.
+// play runs plan p in a fresh world. After a violation, the history and logs remain in a folder called name.
 func (h *hunt) play(ctx context.Context, p plan, name string) (*outcome, error) {
 	o := &outcome{folder: filepath.Join(h.dir, name)}
 	if err := errors.Join(os.RemoveAll(o.folder), os.MkdirAll(o.folder, 0o755)); err != nil {
@@ -86,7 +86,7 @@ func (h *hunt) play(ctx context.Context, p plan, name string) (*outcome, error) 
 	return o, err
 }
 
-// suffer plays the faults under load, and judges.
+// runAndCheck injects the plan's faults under load and runs all checkers.
 func (o *outcome) suffer(ctx context.Context, w *experiment.World, p plan) error {
 	changes, faults := p.split()
 	shop, closeShop, err := openShop(w, p, o.folder)
@@ -117,7 +117,7 @@ func (o *outcome) suffer(ctx context.Context, w *experiment.World, p plan) error
 		})
 	})
 	switch {
-	case o.broken != "": // the rest cannot be judged
+	case o.broken != "": // the remaining checks need a complete run
 		return nil
 	case err != nil:
 		return err
@@ -128,7 +128,7 @@ func (o *outcome) suffer(ctx context.Context, w *experiment.World, p plan) error
 	return o.note(expiredGone(ctx, w, p, scenario.Ended))
 }
 
-// endure plays the scenario, and waits until the world is whole again.
+// injectFaults plays scenario s and waits until all regions serve and have converged.
 func (o *outcome) endure(ctx context.Context, m *members, op *operator, s *script.Scenario) error {
 	w, end, l := m.world, m.begin(ctx), op.shop.plan.load
 	if l.pin != "" {
@@ -155,24 +155,25 @@ func (o *outcome) endure(ctx context.Context, m *members, op *operator, s *scrip
 	settling, cancel := context.WithTimeout(ctx, backWithin)
 	defer cancel()
 	if _, err := w.Settle(settling); err != nil && ctx.Err() == nil {
-		return o.found("all regions have all again", err.Error())
+		return o.found("all regions converge", err.Error())
 	}
 	if o.back = time.Since(s.Ended); o.back > backWithin {
-		return o.found(fmt.Sprintf("all regions serve and have all again within %v", backWithin), fmt.Sprintf("it took %.0f s", o.back.Seconds()))
+		return o.found(fmt.Sprintf("all regions serve and converge within %v", backWithin), fmt.Sprintf("it took %.0f s", o.back.Seconds()))
 	}
 	if err := absence(ctx, w, l); err != nil {
 		return err
 	}
-	return chaos.Wait(ctx, time.Second) // clients see what came back
+	return chaos.Wait(ctx, time.Second) // let the clients read the recovered state
 }
 
-// found notes a broken promise, and ends the load.
+// fail records a broken promise and returns an error, which stops the load.
 func (o *outcome) found(promise, proof string) error {
 	o.broken, o.proof = promise, proof
 	return errors.New(promise)
 }
 
-// note returns err, and notes the broken promise if err is a finding.
+// recordIfBroken records err as the run's violation if it is an audit.BrokenPromise. The result is nil only if err is
+// nil.
 func (o *outcome) note(err error) error {
 	if f, ok := errors.AsType[*audit.BrokenPromise](err); ok {
 		return o.found(f.Promise, f.Detail)
@@ -194,7 +195,7 @@ func (o *outcome) judge(told *experiment.Judgement) {
 	}
 }
 
-// keep copies the logs of the world, before it is deleted.
+// saveArtifacts saves the plan and the world's logs before the world is deleted.
 func (o *outcome) keep(h *hunt, p plan) error {
 	logs := filepath.Join(h.command.String("root"), ".pangea", "bench", ".pangea", "log")
 	if err := os.CopyFS(filepath.Join(o.folder, "log"), os.DirFS(logs)); err != nil {
@@ -203,7 +204,7 @@ func (o *outcome) keep(h *hunt, p plan) error {
 	return os.WriteFile(o.folder+".txt", []byte(p.String()), 0o644)
 }
 
-// parse reads a plan, for the regions of a world.
+// parse parses the text of a plan and validates it against the regions of stack s.
 func parse(name, text string, s *stack.Stack) (p plan, err error) {
 	lines := strings.Split(text, "\n")
 	for i, line := range lines {

@@ -17,10 +17,12 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// pinPrefix begins the keys that are pinned to the region of -pin. Each write to one sets an expiry.
+// pinPrefix is the prefix of the keys that are pinned to the region given by -pin. Every write to such a key sets an
+// expiry.
 const pinPrefix = "pinned/"
 
-// withAbsence returns the plan with a region that is away after the faults. With pin, another one is the home of pinPrefix.
+// withAbsence returns a copy of the plan in which one region is down for a while after the faults. If pin is true,
+// pinPrefix is pinned to another region.
 func (p plan) withAbsence(regions []string, pin bool) plan {
 	r := rand.New(rand.NewPCG(p.load.seed, 3<<32))
 	p.load.away = regions[r.IntN(len(regions))]
@@ -28,14 +30,14 @@ func (p plan) withAbsence(regions []string, pin bool) plan {
 		leaves := func(s step) bool {
 			return strings.HasPrefix(s.command, ofWorld) && strings.HasSuffix(s.command, " "+home)
 		}
-		if pin && home != p.load.away && !slices.ContainsFunc(p.steps, leaves) { // a home cannot be removed
+		if pin && home != p.load.away && !slices.ContainsFunc(p.steps, leaves) { // a region with pinned keys cannot be removed
 			p.load.pin = home
 		}
 	}
 	return p
 }
 
-// expiring returns a write of some fields to prefs that expire after ttl.
+// expiringWrite returns a request that writes two fields of the prefs at key and lets the record expire after ttl.
 func expiring(key string, ttl time.Duration) request.Request {
 	r := request.PatchPrefs(key, fmt.Appendf(nil, `{"a":1,"f%d":1}`, rand.N(100)))
 	r.Expires = time.Now().Add(ttl).Format(time.RFC3339Nano)
@@ -45,11 +47,12 @@ func expiring(key string, ttl time.Duration) request.Request {
 // writePinned writes pinned records that soon expire, until ctx ends.
 func writePinned(ctx context.Context, home *client.Client) {
 	for chaos.Wait(ctx, 100*time.Millisecond) == nil {
-		_, _ = home.Ask(expiring(fmt.Sprint(pinPrefix, rand.N(8)), rand.N(1500*time.Millisecond))) // faults may refuse it
+		_, _ = home.Ask(expiring(fmt.Sprint(pinPrefix, rand.N(8)), rand.N(1500*time.Millisecond))) // errors are expected during faults
 	}
 }
 
-// absence kills a region of a world without faults. The others must delete what needs no other region, and it is then started again.
+// checkGCDuringOutage kills one region of a healthy world, checks that the others still collect the garbage that does
+// not depend on it, and restarts it.
 func absence(ctx context.Context, w *experiment.World, l load) error {
 	serving := w.Topology.Peers(l.away)
 	if w.Regions[l.away] == nil || len(serving) == 0 {
@@ -81,7 +84,7 @@ func absence(ctx context.Context, w *experiment.World, l load) error {
 	if err != nil {
 		return err
 	}
-	if err := kill.Inject(ctx); err != nil { // as in a scenario; what follows must hold either way
+	if err := kill.Inject(ctx); err != nil { // skip a failed fault, as scenarios do; the checks below must pass either way
 		w.Say("left out: %s: %v", kill.Name, err)
 	}
 	err = insist(ctx, at, request.Erase([]string{"absence/person/"}, nil), request.Delete("prefs", "absence/wide"), expiring(expired, time.Second))
@@ -100,7 +103,7 @@ func absence(ctx context.Context, w *experiment.World, l load) error {
 	return err
 }
 
-// insist repeats each write until the region acknowledges it.
+// writeWithRetry retries each write until the region acknowledges it.
 func insist(ctx context.Context, at *client.Client, writes ...request.Request) error {
 	for _, r := range writes {
 		err := patiently(ctx, "a region that serves accepts writes", func() (string, error) {
@@ -116,7 +119,8 @@ func insist(ctx context.Context, at *client.Client, writes ...request.Request) e
 	return nil
 }
 
-// expiredGone waits until no region has a pinned record, or one that expired before a time. A wrong clock may delay that for as long as it was wrong.
+// awaitExpiredDeleted waits until no region has a pinned record, or a record that expired before the given time. It
+// skips plans with another build or with clock skew, which may delay the deletion by the size of the skew.
 func expiredGone(ctx context.Context, w *experiment.World, p plan, before time.Time) error {
 	if p.has("skew") || p.has("swap") {
 		return nil
@@ -126,7 +130,7 @@ func expiredGone(ctx context.Context, w *experiment.World, p plan, before time.T
 		string(region.ExpiryAt(before)), pinPrefix)
 }
 
-// collected waits until a query for keys finds none in any of some regions. If that takes longer than doneWithin, the promise is broken.
+// awaitNoRows waits until query returns no keys in any of regions. After cleanupTimeout it reports promise as broken.
 func collected(ctx context.Context, w *experiment.World, regions []string, promise, query string, args ...any) error {
 	for _, name := range regions {
 		db, err := w.Databases.Database(name)

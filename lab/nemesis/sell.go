@@ -19,17 +19,18 @@ import (
 	"github.com/pangea-db/pangea/lab/experiment"
 )
 
-// maxBuyers bounds -buyers. Each may leave a write without an answer, which widens what the judge has to accept.
+// maxBuyers bounds -buyers. Each buyer may leave a write of unknown outcome, which widens the range that the checker
+// must accept.
 const maxBuyers = 16
 
-// shop is the stocks of a world, and their buyers.
+// shop holds the stocks of a run and the state that their buyers share.
 type shop struct {
 	plan     plan
 	log      *log.Logger
-	regions  map[string]*client.Client // its own: those of a world change with its regions
+	regions  map[string]*client.Client // separate clients, because the world replaces its own when membership changes
 	accounts []*account
-	closed   atomic.Int32           // by how many operators
-	odd      atomic.Pointer[string] // the first answer that no fault explains
+	closed   atomic.Int32           // the number of unresolved restores; buyers pause while it is positive
+	odd      atomic.Pointer[string] // the first response that no fault explains
 
 	mu      sync.Mutex
 	pending map[*errand]bool
@@ -41,7 +42,8 @@ type account struct {
 	lot int64 // the largest number of units that one write adds
 }
 
-// openShop has a stock that is mostly sold out, two that run out often, and one of which each region has some at any time.
+// openShop creates a shop with four stocks: one that is mostly sold out, two that run out often, and one of which every
+// region always has units.
 func openShop(w *experiment.World, p plan, folder string) (s *shop, end func(), err error) {
 	file, err := os.Create(filepath.Join(folder, "stock.log"))
 	if err != nil {
@@ -67,7 +69,7 @@ func openShop(w *experiment.World, p plan, folder string) (s *shop, end func(), 
 	}, nil
 }
 
-// sell has buyers in every region while the faults are played, and then takes stock.
+// runWithBuyers runs buyers in every region while play injects the faults, and then checks the stocks.
 func (o *outcome) sell(ctx context.Context, w *experiment.World, op *operator, play func() error) error {
 	s, regions := op.shop, w.Topology.Names()
 	if s.plan.load.buyers == 0 {
@@ -91,7 +93,8 @@ func (o *outcome) sell(ctx context.Context, w *experiment.World, op *operator, p
 	return o.takeStock(ctx, w, s)
 }
 
-// buy takes pieces at one region, alone and of two stocks at once. It may add to a stock that it finds empty.
+// buy takes units at one region until ctx ends, from one stock or atomically from two. It sometimes refills a stock
+// that it finds empty.
 func (s *shop) buy(ctx context.Context, at string, r *rand.Rand) {
 	for chaos.Wait(ctx, time.Duration(r.Int64N(int64(300*time.Millisecond)))) == nil {
 		e := &errand{at: at, ack: []string{"local", "local", s.plan.load.ack}[r.IntN(3)]}

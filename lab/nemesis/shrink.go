@@ -10,9 +10,9 @@ import (
 	"github.com/pangea-db/pangea/internal/shrink"
 )
 
-// shrink looks for a short plan that breaks the same promise, and leaves it in a file.
+// shrink searches for a shorter plan that breaks the same promise, and saves it to a file.
 func (h *hunt) shrink(ctx context.Context, p plan, o *outcome) error {
-	h.say("  looking for less that breaks it, for %v at most", h.command.Duration("shrink"))
+	h.say("  looking for a shorter plan that breaks it, for %v at most", h.command.Duration("shrink"))
 	s := &search{hunt: h, broken: o.broken, best: p}
 	searching, cancel := context.WithTimeout(ctx, h.command.Duration("shrink"))
 	defer cancel()
@@ -30,19 +30,19 @@ func (h *hunt) shrink(ctx context.Context, p plan, o *outcome) error {
 	return errors.Join(os.RemoveAll(trials), os.RemoveAll(trials+".txt"))
 }
 
-// search is for the smallest plan that breaks a promise.
+// shrinker holds the state of the search for the smallest plan that breaks a given promise.
 type search struct {
 	hunt   *hunt
 	broken string
 	best   plan
 	trials int
-	err    error // why worlds cannot be played any more
+	err    error // the error that prevents further runs
 }
 
-// tries is how often a plan is played before it counts as harmless: chance has a part in most failures.
+// attemptsPerPlan is how often a plan must pass before it counts as harmless. Most failures depend on timing.
 const tries = 2
 
-// breaks reports whether a plan breaks the promise too.
+// reproduces reports whether p breaks the same promise. If so, p becomes the best plan.
 func (s *search) breaks(ctx context.Context, p plan) bool {
 	if len(p.steps) == 0 {
 		return false // there is nothing to play
@@ -68,7 +68,7 @@ func (s *search) breaks(ctx context.Context, p plan) bool {
 	return false
 }
 
-// faults leaves out steps.
+// shrinkSteps removes the steps that the failure does not need.
 func (s *search) faults(ctx context.Context) {
 	p := s.best
 	shrink.Steps(p.steps, func(steps []step) bool {
@@ -77,7 +77,7 @@ func (s *search) faults(ctx context.Context) {
 	})
 }
 
-// load leaves out classes, and writes.
+// shrinkLoad tries to reduce the load to one class and to a lower rate.
 func (s *search) load(ctx context.Context) {
 	for _, class := range workload.Classes() {
 		p := s.best
@@ -93,7 +93,7 @@ func (s *search) load(ctx context.Context) {
 	}
 }
 
-// leave writes a plan to a file of its own.
+// savePlan writes p to a file beside the outcome's folder and returns the path.
 func (h *hunt) leave(p plan, o *outcome) (file string, err error) {
 	p.title += ": " + o.broken
 	file = o.folder + ".txt"

@@ -18,12 +18,12 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// sales are what became of the pieces of some stocks.
+// sales counts the units of one or more stocks that were sold, frozen and released.
 type sales struct {
-	Sold     int64 `json:"sold,omitempty"` // while the faults went on
+	Sold     int64 `json:"sold,omitempty"` // units sold during the faults
 	Frozen   int64 `json:"frozen,omitempty"`
 	Released int64 `json:"released,omitempty"`
-	Excused  int64 `json:"excused,omitempty"` // stocks of which more may be sold than was added
+	Excused  int64 `json:"excused,omitempty"` // the number of stocks for which overselling was a permitted anomaly
 }
 
 func (s *sales) add(t sales) {
@@ -31,21 +31,21 @@ func (s *sales) add(t sales) {
 }
 
 func (s sales) String() string {
-	text := fmt.Sprintf("%d pieces sold", s.Sold)
+	text := fmt.Sprintf("%d units sold", s.Sold)
 	if s.Frozen > 0 {
 		text += fmt.Sprintf(", %d frozen, %d released", s.Frozen, s.Released)
 	}
 	if s.Excused > 0 {
-		text += fmt.Sprintf(", %d stocks excused", s.Excused)
+		text += fmt.Sprintf(", %d stocks permitted to oversell", s.Excused)
 	}
 	return text
 }
 
-// takeStock judges each stock in a world that is whole again.
+// checkStocks checks every stock after all faults are repaired.
 func (o *outcome) takeStock(ctx context.Context, w *experiment.World, s *shop) error {
 	err := patiently(ctx, "a region freezes its stock", func() (string, error) {
 		if s.closed.Load() > 0 {
-			return "POST /freeze is not answered", nil
+			return "POST /freeze has not succeeded", nil
 		}
 		return "", nil
 	})
@@ -61,12 +61,13 @@ func (o *outcome) takeStock(ctx context.Context, w *experiment.World, s *shop) e
 		}
 	}
 	if odd := s.odd.Load(); odd != nil {
-		return o.found("a write to a stock gets an answer that faults explain", *odd)
+		return o.found("a write to a stock gets a response that faults explain", *odd)
 	}
 	return o.note(err)
 }
 
-// patiently repeats a step while it returns what it waits for. If that lasts, the promise is broken.
+// awaitOrFail polls step, which returns a description of what it still waits for, until that is empty. After
+// recoveryTimeout it reports promise as broken.
 func patiently(ctx context.Context, promise string, step func() (waits string, err error)) error {
 	var waits string
 	err := experiment.Until(ctx, backWithin, 50*time.Millisecond, func() (_ bool, err error) {
@@ -79,14 +80,15 @@ func patiently(ctx context.Context, promise string, step func() (waits string, e
 	return err
 }
 
-// stocktaking is the end of one stock.
+// stockCheck is the final check of one stock.
 type stocktaking struct {
 	shop *shop
 	*account
 	world *experiment.World
 }
 
-// run compares the stock with the account, releases what is frozen, sells all that is left, and compares again.
+// run checks the stock's level against the recorded writes, releases the frozen units, sells all remaining units, and
+// checks again.
 func (t *stocktaking) run(ctx context.Context, sum *sales) error {
 	l, err := t.level(ctx)
 	if err := cmp.Or(err, t.CheckBalance(l.Level), t.CheckFrozen(l, t.shop.plan.mayFreeze)); err != nil {
@@ -111,7 +113,7 @@ func (t *stocktaking) run(ctx context.Context, sum *sales) error {
 	return cmp.Or(err, audit.CheckSoldOut(t.Key, onSale, sold, l.Left), t.CheckBalance(l.Level))
 }
 
-// level waits until all regions have all, and say the same.
+// agreedLevel waits until the regions have converged and report the same level, and returns that level.
 func (t *stocktaking) level(ctx context.Context) (l audit.StockLevel, err error) {
 	err = patiently(ctx, "all regions agree on a stock", func() (string, error) {
 		if _, err := t.world.Settle(ctx); err != nil {
@@ -135,14 +137,15 @@ func (t *stocktaking) level(ctx context.Context) (l audit.StockLevel, err error)
 	return l, err
 }
 
-// mayFreeze reports whether a region loses its disks, gets older ones, has its stream harmed, or leaves the world.
+// mayFreeze reports whether the plan may freeze stock of region: by destroying or restoring its disks, damaging its
+// stream, or removing it.
 func (p plan) mayFreeze(region string) bool {
 	return p.lost()[region] || slices.ContainsFunc(p.steps, func(s step) bool {
 		return strings.HasPrefix(s.command, "harm "+region+" ") || s.command == "harm "+region || s.command == ofWorld+"remove "+region
 	})
 }
 
-// release puts the counted pieces on sale, and drops the other frozen ones.
+// release puts counted frozen units on sale, drops the other frozen units, and checks that onSale units are left.
 func (t *stocktaking) release(ctx context.Context, counted, onSale int64) error {
 	at := slices.Min(slices.Collect(maps.Keys(t.world.Regions)))
 	r := request.ReleaseStock(t.Key, counted)
@@ -160,7 +163,8 @@ func (t *stocktaking) release(ctx context.Context, counted, onSale int64) error 
 	return cmp.Or(err, t.CheckReleased(l.Level, onSale))
 }
 
-// sellOut has all regions take what they have, and then a piece more, until each says that nothing is left.
+// sellOut takes units in all regions concurrently until each reports the stock as sold out, and returns the units
+// taken.
 func (t *stocktaking) sellOut(ctx context.Context) (sold audit.Units, err error) {
 	before := t.Taken
 	var regions errgroup.Group

@@ -21,14 +21,14 @@ import (
 	"github.com/pangea-db/pangea/lab/report"
 )
 
-// tally is what a hunt did, and a line of the file that all hunts add to.
+// tally summarizes one fault search. It is stored as one line of hunts.jsonl.
 type tally struct {
-	Code       string    `json:"code"` // the last commit that changed a region or a router, "+" if anything is changed since
+	Code       string    `json:"code"` // the last commit that changed the region or router; "+" marks uncommitted changes
 	Begun      time.Time `json:"begun"`
 	Worlds     int       `json:"worlds"`
 	Seconds    float64   `json:"seconds"`
 	Operations int       `json:"operations"`
-	Erased     int       `json:"erased,omitempty"` // people
+	Erased     int       `json:"erased,omitempty"` // the number of erased persons
 	sales
 	Faults map[string]int `json:"faults"`
 	Broken []string       `json:"broken"`
@@ -42,7 +42,7 @@ func (t *tally) add(p plan, o *outcome) {
 	t.join(world)
 }
 
-// save adds the tally to a file: several hunts may do so at once.
+// save appends the tally to its file. Several searches may append concurrently.
 func (t *tally) save(ctx context.Context, c *cli.Command) error {
 	if t.Worlds == 0 {
 		return nil
@@ -55,19 +55,19 @@ func (t *tally) save(ctx context.Context, c *cli.Command) error {
 	path := cmp.Or(c.String("tally"), filepath.Join(c.String("root"), ".pangea", "nemesis", "hunts.jsonl"))
 	file, err := os.OpenFile(path, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {
-		return fmt.Errorf("record the hunt: %w", err)
+		return fmt.Errorf("record the fault search: %w", err)
 	}
 	_, err = file.Write(append(line, '\n'))
 	return errors.Join(err, file.Close())
 }
 
-// sum adds up the hunts of some files, and those since the last change of the code.
+// printTotals prints the sums of the tallies in files, both overall and for the most recent commit.
 func sum(out io.Writer, files []string) error {
 	var all, last tally
 	for _, file := range files {
 		text, err := os.ReadFile(file)
 		if err != nil {
-			return fmt.Errorf("read hunts: %w", err)
+			return fmt.Errorf("read tallies: %w", err)
 		}
 		for line := range strings.Lines(string(text)) {
 			var t tally
@@ -87,10 +87,10 @@ func sum(out io.Writer, files []string) error {
 	table.Add("worlds", all.Worlds, last.Worlds)
 	table.Add("operations", all.Operations, last.Operations)
 	table.Add("people erased", all.Erased, last.Erased)
-	table.Add("pieces sold under faults", all.Sold, last.Sold)
-	table.Add("pieces frozen", all.Frozen, last.Frozen)
-	table.Add("pieces released", all.Released, last.Released)
-	table.Add("stocks excused", all.Excused, last.Excused)
+	table.Add("units sold under faults", all.Sold, last.Sold)
+	table.Add("units frozen", all.Frozen, last.Frozen)
+	table.Add("units released", all.Released, last.Released)
+	table.Add("stocks permitted to oversell", all.Excused, last.Excused)
 	for _, kind := range slices.Sorted(maps.Keys(all.Faults)) {
 		table.Add(kind, all.Faults[kind], last.Faults[kind])
 	}
@@ -112,7 +112,7 @@ func (t *tally) join(other tally) {
 	t.Broken = append(t.Broken, other.Broken...)
 }
 
-// code is the last commit that changed what is hunted.
+// productCommit returns the last commit that changed the code under test.
 func code(ctx context.Context, root string) string {
 	product := []string{"--", "crdt", "region", "node", "shipper", "applier", "router", ":!*_test.go"}
 	git := func(args ...string) string {

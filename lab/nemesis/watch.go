@@ -22,26 +22,27 @@ import (
 // maxWatchers bounds -watchers.
 const maxWatchers = 16
 
-// toldAll is the promise of the feed.
-const toldAll = "a watcher is told of every change"
+// feedPromise names the guarantee of the change feed.
+const notifiedAll = "a watcher is notified of every change"
 
-// audience is the watchers of a world.
+// watcherGroup is the set of clients that watch the change feed during a run.
 type audience struct {
 	world    *experiment.World
 	log      *log.Logger
-	regions  []string // addresses, which change in a world with its regions
+	regions  []string // region addresses, copied because membership may change
 	routers  []string
 	watchers []*watcher
 }
 
-// watched is what the watchers of a world were told.
+// feedStats counts the changes that watchers received, their moves between regions, and their restarts.
 type watched struct{ changes, moves, restarts int }
 
 func (w watched) String() string {
-	return fmt.Sprintf("%d changes told over %d moves and %d restarts of watchers", w.changes, w.moves, w.restarts)
+	return fmt.Sprintf("%d changes received over %d moves and %d restarts of watchers", w.changes, w.moves, w.restarts)
 }
 
-// watch has watchers move through the world while it is played, and then compares what they were told with its history.
+// runWithWatchers runs watchers while play injects the faults, and then compares the changes that they received with
+// the history.
 func (o *outcome) watch(ctx context.Context, w *experiment.World, p plan, play func() (*experiment.Judgement, error)) (*experiment.Judgement, error) {
 	if p.load.watchers == 0 {
 		return play()
@@ -76,8 +77,9 @@ func urls(endpoints []gen.Endpoint) (all []string) {
 	return all
 }
 
-// roam watches at one place after the other: at a router, or at the regions in some order. It stays for up to 8 s, so that it
-// meets faults, or leaves after some changes, which may be within an entry. It may then pause, so that the logs have to tell.
+// watchAndMove repeatedly connects w to a random router or region until ctx ends. A connection lasts up to 8 s, so that
+// faults hit it, or ends after a random number of changes, possibly within an entry. A pause before reconnecting forces
+// the feed to resume from the logs.
 func (a *audience) roam(ctx context.Context, cfg client.Config, w *watcher, r *rand.Rand) {
 	for ctx.Err() == nil {
 		cfg.Addresses = slices.Clone(a.regions)
@@ -95,7 +97,7 @@ func (a *audience) roam(ctx context.Context, cfg client.Config, w *watcher, r *r
 	}
 }
 
-// visit notes up to so many changes.
+// watchOnce resumes the feed of w and records changes until it has the given number or ctx ends.
 func (a *audience) visit(ctx context.Context, cfg client.Config, w *watcher, most int) error {
 	cfg.Observe = func(_ context.Context, at client.Attempt) {
 		a.log.Printf("%s: asks %s: %d %s: %v", w.name, at.Address, at.Status, at.Region, at.Err)
@@ -105,7 +107,7 @@ func (a *audience) visit(ctx context.Context, cfg client.Config, w *watcher, mos
 	if err != nil {
 		return err
 	}
-	s, _ := c.Session("") // which is a vector
+	s, _ := c.Session("") // the empty version vector is always valid
 	for change, err := range s.WatchAfter(ctx, w.version(), w.prefixes...) {
 		if err != nil {
 			return err
@@ -118,7 +120,8 @@ func (a *audience) visit(ctx context.Context, cfg client.Config, w *watcher, mos
 	return nil
 }
 
-// judgeWatchers waits until each watcher has been told of each write, or has gone beyond one.
+// checkWatchers waits until every watcher has been notified of every write. It fails if a watcher skips a write or
+// times out.
 func (o *outcome) judgeWatchers(ctx context.Context, a *audience, p plan, told *experiment.Judgement) error {
 	all, err := a.world.Everything(a.world.Topology.Names()...)
 	if err != nil {

@@ -20,7 +20,7 @@ import (
 	"github.com/pangea-db/pangea/region/feed"
 )
 
-// write says that an entry has changed a record.
+// write identifies a record and the log entry that changed it.
 type write struct {
 	client.Ref
 	region.Position
@@ -30,8 +30,8 @@ func (w write) String() string {
 	return fmt.Sprintf("%s %s, changed by entry %d of %s", w.Class, w.Key, w.Seq, w.Origin)
 }
 
-// certainWrites returns the acknowledged writes whose answers name their entries, as far as the regions have these. It leaves out
-// those of forgetful regions, which may have used the number of an entry twice.
+// certainWrites returns the acknowledged writes whose responses identify their entries, if applied covers those
+// entries. It skips regions for which mayRollBack is true, because they may have reused a sequence number.
 func certainWrites(h *history.History, applied crdt.Vector, forgetful func(region string) bool) (writes []write, err error) {
 	for _, r := range h.Records {
 		if r.Kind == workload.Read || r.Outcome != measure.OK || r.Class == workload.Handle || forgetful(r.By) || slices.ContainsFunc(r.Lines, workload.Line.Names) {
@@ -51,7 +51,8 @@ func certainWrites(h *history.History, applied crdt.Vector, forgetful func(regio
 	return writes, nil
 }
 
-// alwaysChanges is false for a removal, which may find nothing, and for an edit of a text, whose answer may name a later entry.
+// alwaysChanges reports whether r certainly changed its record in the entry that its response names. A removal may find
+// nothing, and the response to a text edit may name a later entry.
 func alwaysChanges(r history.Record) bool {
 	if r.Kind == workload.Patch {
 		return !bytes.Contains(r.Arg, []byte("null"))
@@ -65,12 +66,12 @@ func mayBeDelayed(r history.Record, started time.Time) bool {
 	return err == nil && expiry.Before(started.Add(time.Duration(r.End)+audit.UsualSkew))
 }
 
-// entryOf is the last entry of the answering region in the vector of an answer.
+// entryOf returns the serving region's last entry in the version vector of r's response.
 func entryOf(r history.Record) (at region.Position) {
 	var answer struct {
 		Vector string `json:"version_vector"`
 	}
-	_ = json.Unmarshal(r.Answer, &answer) // the judge of the history has read both
+	_ = json.Unmarshal(r.Answer, &answer) // gen/audit has already validated the body and its vector
 	v, _ := crdt.ParseVector(answer.Vector)
 	for log, seq := range v {
 		if log.Region == r.By && seq > 0 && log.Epoch > at.Origin.Epoch {
@@ -80,24 +81,25 @@ func entryOf(r history.Record) (at region.Position) {
 	return at
 }
 
-// watcher is the record of one. It is safe for concurrent use.
+// watcher records the changes that one client of the feed has received. It is safe for concurrent use.
 type watcher struct {
 	name     string
 	prefixes []string
 
 	mu     sync.Mutex
-	last   string         // the version to go on after
-	region string         // that answered last
-	moves  int            // to another one
-	spans  []span         // one for each Start
-	told   map[write]bool // for each change, with each entry at which its id ends
+	last   string         // the version after which to resume
+	region string         // the region that responded last
+	moves  int            // how often the responding region changed
+	spans  []span         // one span for each Start event of the feed
+	told   map[write]bool // each changed record, paired with the last entry of every log in the change's ID
 	odd    error
 }
 
-// span is the entries that a watcher has gone through since a Start.
+// span is the range of entries that a watcher has passed since a Start event.
 type span struct{ after, upTo crdt.Vector }
 
-// newWatcher watches all keys of the load, or every other one some of them.
+// newWatcher returns watcher number i. Even-numbered watchers watch all keys of the load, and odd-numbered ones a
+// subset.
 func newWatcher(i int) *watcher {
 	w := &watcher{name: fmt.Sprint("watcher ", i), prefixes: []string{keyPrefix}, told: map[write]bool{}}
 	if i%2 == 1 {
@@ -124,7 +126,7 @@ func (w *watcher) wants(key string) bool {
 	return slices.ContainsFunc(w.prefixes, func(prefix string) bool { return strings.HasPrefix(key, prefix) })
 }
 
-// note records a change, or returns why no feed may send it.
+// recordChange records c. It returns an error if a correct feed could not have sent c.
 func (w *watcher) note(c client.Change) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -137,7 +139,7 @@ func (w *watcher) note(c client.Change) error {
 		w.spans = append(w.spans, span{whole, whole.Clone()})
 	default:
 		w.spans[len(w.spans)-1].upTo.Join(whole)
-		id, _ := crdt.ParseVector(c.Version) // ParseID has read it
+		id, _ := crdt.ParseVector(c.Version) // ParseID has validated the version
 		for log, seq := range id {
 			w.told[write{c.Ref, region.Position{Origin: log, Seq: seq}}] = true
 		}
@@ -146,15 +148,15 @@ func (w *watcher) note(c client.Change) error {
 	return nil
 }
 
-// verdict is what the record of a watcher says.
+// verdict is the result of checking one watcher.
 type verdict struct {
 	watched
-	missed  string // a write that it has gone beyond without being told
-	awaited string // one that it may still be told of
+	missed  string // describes a write that the feed skipped
+	awaited string // describes a write that the feed may still deliver
 }
 
-// judge wants the watcher to be told of each write after a Start, up to the last id before the next Start. What comes between, an
-// application reads at that Start.
+// check verifies that the watcher was notified of each write between a Start event and the last ID before the next
+// Start. Writes outside these spans need no notification, because an application rereads its data at each Start.
 func (w *watcher) judge(writes []write) (v verdict) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -172,9 +174,9 @@ func (w *watcher) judge(writes []write) (v verdict) {
 		case w.told[x]:
 			v.changes++
 		case slices.ContainsFunc(w.spans, passed):
-			return verdict{missed: fmt.Sprintf("%s has gone beyond %v, and was not told of it.", w.name, x)}
+			return verdict{missed: fmt.Sprintf("%s has gone beyond %v, and was not notified of it.", w.name, x)}
 		case x.Seq > w.spans[len(w.spans)-1].after[x.Origin]:
-			v.awaited = fmt.Sprintf("%s has stopped at %s, and was not told of %v.", w.name, w.last, x)
+			v.awaited = fmt.Sprintf("%s has stopped at %s, and was not notified of %v.", w.name, w.last, x)
 		}
 	}
 	return v

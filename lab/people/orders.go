@@ -24,12 +24,12 @@ type Order struct {
 	Person      int
 	ID          string
 	Sent        time.Time
-	Aging, Done time.Time // when Follow first saw these stages
+	Aging, Done time.Time // when AwaitDone first observed each stage
 }
 
-// Erase orders the erasure of a person, with that X-Ack.
+// Erase requests the erasure of person from the region at, with ack as the X-Ack header.
 func (p *People) Erase(person int, at *client.Client, ack string) (*Order, error) {
-	subject, _ := json.Marshal(region.Subject{Prefixes: []string{p.prefix(person)}, Keys: []string{cart(p.marker(person, ofKey))}}) // it has only strings
+	subject, _ := json.Marshal(region.Subject{Prefixes: []string{p.prefix(person)}, Keys: []string{cart(p.marker(person, ofKey))}}) // marshalling strings cannot fail
 	o := &Order{Person: person, Sent: time.Now()}
 	var answer struct {
 		ID string `json:"id"`
@@ -39,7 +39,7 @@ func (p *People) Erase(person int, at *client.Client, ack string) (*Order, error
 	return o, err
 }
 
-// Unheard is the error of Status at a region that has not heard of the order.
+// ErrUnknownErasure is returned by Order.Status if the region has not received the erasure.
 const Unheard = request.Reason("absent")
 
 // Status asks a region how far the erasure has come.
@@ -60,13 +60,14 @@ func ask(at *client.Client, r request.Request, into any) error {
 	return json.Unmarshal(body.Bytes(), into)
 }
 
-// ErrWaits is the error of an erasure that is not done in time.
+// ErrOverdue is returned by AwaitDone if an erasure is not done in time.
 var ErrWaits = errors.New("an erasure is not done")
 
-// askEvery is the pause between two questions about an order.
+// pollInterval is the delay between two status requests for an erasure.
 const askEvery = 300 * time.Millisecond
 
-// Follow asks the regions by turns until all orders are done. It calls done with the persons of those that have just become so.
+// AwaitDone polls the regions in turn until all orders are done. It calls done with the persons whose erasures have
+// just finished.
 func Follow(ctx context.Context, regions []*client.Client, orders []*Order, within time.Duration, done func(persons []int) error) error {
 	ended := make(chan int, len(orders))
 	both, ctx := errgroup.WithContext(ctx)
@@ -113,7 +114,7 @@ func watch(ctx context.Context, regions []*client.Client, open []*Order, within 
 	return err
 }
 
-// look notes the stage that a region reports, and says what the order waits for; "" if it is done.
+// poll records the stage that a region reports. It returns what the erasure waits for, or "" if it is done.
 func (o *Order) look(at *client.Client) string {
 	s, err := o.Status(at)
 	if s.Stage == "aging" || s.Status == "done" {

@@ -16,42 +16,42 @@ import (
 	"github.com/pangea-db/pangea/lab/search"
 )
 
-// Most is how many persons markers can tell apart. They are numbered from 0.
+// MaxPeople is the number of persons that markers can distinguish. Persons are numbered from 0.
 const Most = 5000
 
-// perPerson is how many markers are reserved for each.
+// markersPerPerson is the number of markers reserved for each person.
 const perPerson = 20
 
-// People are the persons of one world. It is safe for concurrent use.
+// People writes and tracks the test persons of one world. It is safe for concurrent use.
 type People struct {
 	token  search.Token
 	things []thing
-	writes atomic.Uint64 // acknowledged
+	writes atomic.Uint64 // the number of acknowledged writes
 
 	mu           sync.Mutex
 	acknowledged search.Found // markers that must stay unless their person is erased
 }
 
-// New returns people of whom nothing is written yet.
+// New returns a People whose markers derive from seed. It writes nothing.
 func New(seed uint64) *People {
 	return &People{token: search.NewToken(seed), things: things(), acknowledged: search.Found{}}
 }
 
-// thing is something that a person has.
+// dataItem is one kind of personal data, such as a profile or a tag.
 type thing struct {
 	name   string
-	stays  bool                                          // every region keeps its marker in the tables of records
-	writes func(prefix, marker string) []request.Request // in order; nil if others write its marker
+	stays  bool                                          // whether the marker must remain in every region's record tables
+	writes func(prefix, marker string) []request.Request // returns the requests that write the item; nil if it is written elsewhere
 }
 
-// The first things have a part of their own to play.
+// Indexes of the data items that have a special role.
 const (
 	ofPrefix = iota
 	ofKey
 	ofLate
 )
 
-// conflict is the name of the things that regions write to one key at once.
+// conflict is the name of the data items that several regions write to one key concurrently.
 const conflict = "a conflicting profile"
 
 func things() []thing {
@@ -76,7 +76,7 @@ func things() []thing {
 		{"a deleted part of a text", false, func(p, m string) all {
 			return all{request.Splice(p+"draft", request.Edit{Insert: m}), request.Splice(p+"draft", request.Edit{Delete: len(m)})}
 		}},
-		{"a kept answer", false, func(p, m string) all {
+		{"an idempotency key", false, func(p, m string) all {
 			r := request.Add(p+"visits", 1)
 			r.Once = m
 			return all{r}
@@ -93,8 +93,8 @@ func (p *People) marker(person, thing int) string { return p.token.Marker(person
 
 func (p *People) prefix(person int) string { return "person/" + p.marker(person, ofPrefix) + "/" }
 
-// Write writes all things of a person at once, spread over the regions, with that X-Ack. It returns the errors of those
-// that were not acknowledged.
+// Write writes all data items of person concurrently, spread over regions, with ack as the X-Ack header. It returns the
+// errors of the writes that were not acknowledged.
 func (p *People) Write(person int, regions []*client.Client, ack string) error {
 	var writing sync.WaitGroup
 	errs := make([]error, len(p.things))
@@ -138,7 +138,7 @@ func (p *People) WriteAll(ctx context.Context, regions []*client.Client, persons
 // Writes returns how many writes Write and WriteAll have had acknowledged.
 func (p *People) Writes() uint64 { return p.writes.Load() }
 
-// send ends at the first request that is not acknowledged.
+// send sends requests in order, and stops at the first that is not acknowledged.
 func (p *People) send(to *client.Client, ack string, requests []request.Request) error {
 	for _, r := range requests {
 		r.Ack = ack
@@ -150,8 +150,8 @@ func (p *People) send(to *client.Client, ack string, requests []request.Request)
 	return nil
 }
 
-// WriteLate writes to old and new records of a person, as a device does that knows nothing of an erasure. It returns how
-// many writes the region has acknowledged.
+// WriteLate writes to existing and new records of person, like a device that is unaware of the erasure. It returns the
+// number of acknowledged writes.
 func (p *People) WriteLate(person int, to *client.Client) (taken int) {
 	prefix, m := p.prefix(person), p.marker(person, ofLate)
 	for _, r := range []request.Request{

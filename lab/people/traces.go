@@ -14,7 +14,7 @@ import (
 	"github.com/pangea-db/pangea/lab/search"
 )
 
-// The places of a region that are searched. The first four are all its tables.
+// The places in a region that are searched. The first four together cover all of its tables.
 const (
 	Records   = "tables of records"
 	Conflicts = "table of conflicts"
@@ -26,7 +26,7 @@ const (
 	Lines     = "lines of processes"
 )
 
-// Places lists them.
+// Places returns all places that are searched.
 func Places() []string {
 	return []string{Records, Conflicts, Answers, Entries, Log, Stream, Snapshot, Lines}
 }
@@ -78,7 +78,7 @@ func placeOf(table string) string {
 	return Records
 }
 
-// served searches what a region hands to its peers.
+// searchServed searches the logs and the snapshot that region serves to its peers.
 func (p *People) served(w *experiment.World, region string, in map[string]search.Found) error {
 	peers := slices.DeleteFunc(w.Topology.Names(), func(name string) bool { return name == region })
 	if len(peers) == 0 {
@@ -87,7 +87,7 @@ func (p *People) served(w *experiment.World, region string, in map[string]search
 	return errors.Join(p.token.Logs(w.Regions[region], in[Log]), p.token.Pages(w.Regions[region], in[Snapshot], "/snapshot?for="+peers[0]))
 }
 
-// Of returns the traces of some persons.
+// ForPersons returns the traces that belong to the given persons.
 func (t Traces) Of(persons []int) Traces {
 	some := Traces{}
 	for region, places := range t {
@@ -104,7 +104,7 @@ func (t Traces) Of(persons []int) Traces {
 	return some
 }
 
-// Count returns how many markers are in a place. One that two regions have counts twice.
+// Count returns the number of markers found in place, summed over all regions.
 func (t Traces) Count(place string) (n int) {
 	for _, places := range t {
 		n += len(places[place])
@@ -112,7 +112,7 @@ func (t Traces) Count(place string) (n int) {
 	return n
 }
 
-// List describes each trace, in order.
+// List returns a sorted description of each trace in t.
 func (p *People) List(t Traces) (list []string) {
 	for region, places := range t {
 		for place, found := range places {
@@ -125,8 +125,8 @@ func (p *People) List(t Traces) (list []string) {
 	return list
 }
 
-// Missing describes the acknowledged records and names of some persons that a region lacks in a place. It also returns how
-// many it has looked for.
+// Missing describes the acknowledged records and handles of persons that some region lacks in place. It also returns
+// the number of markers that it looked for.
 func (p *People) Missing(t Traces, place string, persons []int) (missing []string, sought int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -150,7 +150,7 @@ func (p *People) describe(region, place string, number int) string {
 	return fmt.Sprintf("%s, %s: %s of person %d (%s)", region, place, p.things[number%perPerson].name, number/perPerson, p.token.Marker(number))
 }
 
-// Some counts a list of traces, and names the first ones.
+// Summarize returns the length of list and its first six elements as one line.
 func Some(list []string) string {
 	return strings.Join(append([]string{fmt.Sprintf("%d markers", len(list))}, list[:min(len(list), 6)]...), "; ")
 }

@@ -11,26 +11,26 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-// maxWaiting is how many buyers wait for an answer at a time. Later ones queue, which counts as waiting.
+// maxWaiting limits the requests in flight. Further buyers queue, and the time in the queue counts as latency.
 const maxWaiting = 2000
 
-// visit is what came of a buyer. Its times are since the first buyer was due.
+// purchase is the result of one buyer's request. Its times are relative to the scheduled arrival of the first buyer.
 type visit struct {
 	region        string
 	due, answered time.Duration
 	outcome       outcome
 }
 
-// crowd is buyers who come at a steady rate, however long the earlier ones wait.
+// buyerLoad is an open-loop load: buyers arrive at a constant rate, however long earlier buyers wait.
 type crowd struct {
 	begun time.Time
 
 	mu     sync.Mutex
-	visits []visit       // in the order of their answers
-	open   time.Duration // when a buyer was last told anything but that all is sold
+	visits []visit       // in the order of their responses
+	open   time.Duration // the time of the last response other than "sold out"
 }
 
-// come sends n buyers, or fewer if ctx ends, and waits for their answers.
+// run sends n buyers, or fewer if ctx ends, and waits for their responses.
 func (c *crowd) come(ctx context.Context, w *experiment.World, by way, rate float64, n int) {
 	var buyers sync.WaitGroup
 	r, waiting := rand.New(rand.NewPCG(w.Seed(), 0)), make(chan struct{}, maxWaiting)
@@ -46,7 +46,7 @@ func (c *crowd) come(ctx context.Context, w *experiment.World, by way, rate floa
 	buyers.Wait()
 }
 
-// regionOf is where the buyers of one percent are.
+// regionOf maps a number from 0 to 99 to a region, in the ratio 90:9:1.
 func regionOf(percent int) string {
 	switch {
 	case percent < 90:
@@ -66,23 +66,23 @@ func (c *crowd) note(v visit) {
 	c.visits = append(c.visits, v)
 }
 
-// soldOutFor is for how long all buyers have been told that all is sold.
+// soldOutFor returns how long every response has been "sold out".
 func (c *crowd) soldOutFor() time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return time.Since(c.begun) - c.open
 }
 
-// tally sums up some visits.
+// tally summarizes a set of purchases.
 type tally struct {
 	Buyers     int           `json:"buyers"`
 	Sold       int           `json:"sold"`
-	Needlessly int           `json:"refused_though_left"` // refused while a piece was neither sold nor in doubt
+	Needlessly int           `json:"refused_though_left"` // buyers refused while a unit was certainly unsold
 	Unanswered int           `json:"unanswered"`
-	Took       trend.Summary `json:"took_ms"` // of the sales, from when each buyer was due
+	Took       trend.Summary `json:"took_ms"` // the latency of successful purchases, from each buyer's scheduled arrival
 }
 
-// sum is of the visits that are picked, in a sale of so many pieces.
+// summarize returns the tally of the purchases for which picked is true, in a sale of the given number of units.
 func sum(visits []visit, pieces int, picked func(visit) bool) (t tally) {
 	var took []float64
 	for _, v := range visits {

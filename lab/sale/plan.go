@@ -17,22 +17,23 @@ import (
 	"github.com/pangea-db/pangea/lab/report"
 )
 
-// plan is the course of a sale.
+// plan holds the parameters of a sale.
 type plan struct {
 	pieces int
 	rate   float64
-	cut    time.Duration // 0 if there is none
+	cut    time.Duration // the duration of the partition; 0 for none
 }
 
-// demand is how long it takes until as many buyers have come as there are pieces.
+// sellOutTime returns the time after which as many buyers have arrived as there are units.
 func (p plan) demand() time.Duration {
 	return time.Duration(float64(p.pieces) / p.rate * float64(time.Second))
 }
 
-// cutBegins so that it lasts a little longer than the pieces would. That is when it does most harm.
+// partitionStart returns when the partition must start in order to end shortly after the units would run out, which is
+// the worst case.
 func (p plan) cutBegins() time.Duration { return p.demand() + p.cut/12 - p.cut }
 
-// scaled has the same times for another number of pieces.
+// scaled returns a plan with the same timing for a different number of units.
 func (p plan) scaled(pieces int) plan {
 	return plan{pieces, p.rate * float64(pieces) / float64(p.pieces), p.cut}
 }
@@ -45,12 +46,12 @@ const (
 	phases
 )
 
-// result is what came of a sale.
+// result holds the measurements of one sale.
 type result struct {
 	Way     string           `json:"way"`
 	Pieces  int              `json:"pieces"`
 	All     tally            `json:"all"`
-	Phases  [phases]tally    `json:"phases"` // by when a buyer was answered
+	Phases  [phases]tally    `json:"phases"` // purchases, by the phase in which their response arrived
 	Regions map[string]tally `json:"regions"`
 	Waited  [phases]uint64   `json:"waited"` // takes that waited for another region
 
@@ -58,9 +59,9 @@ type result struct {
 	curve report.Curve
 }
 
-// sell holds a sale.
+// sell runs one sale with the given strategy.
 func (p plan) sell(ctx context.Context, w *experiment.World, by way) (*result, error) {
-	w.Say("%s: selling %d pieces", by.name, p.pieces)
+	w.Say("%s: selling %d units", by.name, p.pieces)
 	if err := by.fill(ctx, w, p.pieces); err != nil {
 		return nil, err
 	}
@@ -88,7 +89,7 @@ func (p plan) sell(ctx context.Context, w *experiment.World, by way) (*result, e
 	return r, nil
 }
 
-// cutOff drops all that the region sends and is sent, and returns when the links are whole again.
+// runPartition drops all traffic to and from partitionedRegion for the planned time, and then heals the links.
 func (p plan) cutOff(ctx context.Context, w *experiment.World) error {
 	if p.cut == 0 {
 		return nil
@@ -100,7 +101,8 @@ func (p plan) cutOff(ctx context.Context, w *experiment.World) error {
 	return errors.Join(experiment.Break(ctx, cut), chaos.Wait(ctx, p.cut), cut.Heal(context.WithoutCancel(ctx)))
 }
 
-// pass goes through the phases, and notes when each ends and how many takes have waited in it.
+// runPhases runs steps in order. It records when each phase ends, and how many takes waited for another region during
+// it.
 func (r *result) pass(w *experiment.World, c *crowd, steps [phases]func() error) error {
 	earlier, err := waits(w)
 	if err != nil {
@@ -143,7 +145,8 @@ func (r *result) count(visits []visit) {
 	}
 }
 
-// waits is how many takes have waited for another region so far, by the metrics of all regions.
+// countWaitedTakes returns how many takes have waited for another region so far, summed over the metrics of all
+// regions.
 func waits(w *experiment.World) (n uint64, err error) {
 	for name, c := range w.Regions {
 		var body bytes.Buffer

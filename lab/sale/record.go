@@ -9,20 +9,21 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// The most that may wait for another region, of the takes outside the cut, and by how much a take's p99 may exceed an increment's.
+// maxWaitedFraction is the fraction of takes that may wait for another region outside the partition. maxLatencyRatio
+// bounds the p99 of a take relative to the p99 of an increment.
 const mayWait, noise = 0.01, 1.2
 
 func (f *findings) record(p plan) *report.Record {
 	results := []*result{f.Stock, f.Counter, f.Handles, f.Calm}
 	r := &report.Record{
 		Title: "A sale in three regions",
-		About: fmt.Sprintf("%.0f buyers a second want one of %d pieces each: 90 %% in %s, 9 %% in %s and 1 %% in %s, straight at their regions. Each asks once. "+
-			"%s is cut off for %v from second %.0f on, so over the moment at which the pieces would run out. Buyers come until all are told that nothing is left. "+
-			"The counter is decremented, and incremented again if the answer is below 0. With a handle for each piece there are %d pieces, and as many times fewer buyers; "+
-			"each is told the name of a free piece, so a sale is one claim. A real shop would have to search for one.",
+		About: fmt.Sprintf("%.0f buyers a second want one of %d units each: 90 %% in %s, 9 %% in %s and 1 %% in %s, straight at their regions. Each asks once. "+
+			"%s is cut off for %v from second %.0f on, so over the moment at which the units would run out. Buyers come until every response says that nothing is left. "+
+			"The counter is decremented, and incremented again if the result is below 0. With a handle for each unit there are %d units, and as many times fewer buyers; "+
+			"each is given the name of a free unit, so a sale is one claim. A real shop would have to search for one.",
 			p.rate, p.pieces, busy, cutOff, quiet, cutOff, p.cut, p.cutBegins().Seconds(), f.Handles.Pieces),
 		Tables: []report.Table{f.salesTable(), f.waitsTable(), f.Turns.table()}, Figures: f,
-		Charts: []report.Chart{{Title: "Pieces sold", X: report.Axis{Label: "seconds"}, Y: report.Axis{Label: "% of those that were there"}}},
+		Charts: []report.Chart{{Title: "Units sold", X: report.Axis{Label: "seconds"}, Y: report.Axis{Label: "% of those that were there"}}},
 	}
 	for _, one := range results {
 		r.Writes += uint64(one.All.Sold)
@@ -37,24 +38,25 @@ func (f *findings) record(p plan) *report.Record {
 
 func (f *findings) claim(of report.Subject) {
 	s, c, h := f.Stock, f.Counter, f.Handles
-	of.Claim(s.exact(f.Left) && f.Calm.exact(0), "a stock sells all its pieces and no more, though a region is cut off",
-		"%d of %d sold, %d takes unanswered; %d buyers refused although pieces were left, %d of them during the cut",
+	of.Claim(s.exact(f.Left) && f.Calm.exact(0), "a stock sells all its units and no more, though a region is cut off",
+		"%d of %d sold, %d takes without a response; %d buyers refused although units were left, %d of them during the cut",
 		s.All.Sold, s.Pieces, s.All.Unanswered, s.All.Needlessly, s.Phases[during].Needlessly)
 	of.ClaimOfSpeed(c.All.Sold > c.Pieces, "a counter sells more than it has", "%d of %d sold, %d too many", c.All.Sold, c.Pieces, c.All.Sold-c.Pieces)
-	of.ClaimOfSpeed(h.All.Took.Median > s.All.Took.Median, "a handle for each piece is slower",
+	of.ClaimOfSpeed(h.All.Took.Median > s.All.Took.Median, "a handle for each unit is slower",
 		"p50 %.1f ms and p99 %.0f ms, against %.1f ms and %.0f ms", h.All.Took.Median, h.All.Took.P99, s.All.Took.Median, s.All.Took.P99)
 	waited, takes := s.Waited[before]+s.Waited[after], s.Phases[before].Sold+s.Phases[after].Sold
 	of.ClaimOfSpeed(float64(waited) <= mayWait*float64(takes), "outside the cut at most 1 % of the takes wait for another region",
-		"%.2f %%: %d waited, and %d pieces were sold", 100*float64(waited)/float64(takes), waited, takes)
+		"%.2f %%: %d waited, and %d units were sold", 100*float64(waited)/float64(takes), waited, takes)
 	of.ClaimOfSpeed(float64(f.Calm.waitedInAll()) <= mayWait*float64(f.Calm.All.Sold), "without a cut at most 1 % of them wait",
-		"%.2f %%: %d waited; %d buyers refused although pieces were left", 100*float64(f.Calm.waitedInAll())/float64(f.Calm.All.Sold), f.Calm.waitedInAll(), f.Calm.All.Needlessly)
+		"%.2f %%: %d waited; %d buyers refused although units were left", 100*float64(f.Calm.waitedInAll())/float64(f.Calm.All.Sold), f.Calm.waitedInAll(), f.Calm.All.Needlessly)
 	take, increment := p99(f.Turns.Takes).Median, p99(f.Turns.Increments).Median
 	_, failed := acknowledged(slices.Concat(f.Turns.Takes, f.Turns.Increments))
-	of.ClaimOfSpeed(take <= noise*increment && failed == 0 && f.Turns.Waited == 0, "while a region has rights, the p99 of a take is at most 1.2 times that of an increment",
+	of.ClaimOfSpeed(take <= noise*increment && failed == 0 && f.Turns.Waited == 0, "while a region has units in escrow, the p99 of a take is at most 1.2 times that of an increment",
 		"%.2f times: %.1f ms and %.1f ms, by turns; %d failed, %d waited", take/increment, take, increment, failed, f.Turns.Waited)
 }
 
-// exact reports whether all pieces may have been sold, and no more were.
+// soldExactly reports whether every unit may have been sold and none twice. The parameter left is the final level of
+// the stock.
 func (r *result) exact(left int64) bool {
 	return audit.CheckSoldOut(r.Way, int64(r.Pieces), audit.Units{audit.Durable: int64(r.All.Sold), audit.Unknown: int64(r.All.Unanswered)}, left) == nil
 }
@@ -65,14 +67,14 @@ func phaseNames() [phases]string { return [...]string{"before the cut", "during 
 
 func (f *findings) salesTable() report.Table {
 	t := report.Table{
-		Caption: "The sales, by when and where buyers were answered. Times are of the sales, in ms from when each buyer was due.",
-		Header:  []string{"way", "part", "buyers", "sold", "refused although pieces were left", "unanswered", "p50", "p99", "longest"},
+		Caption: "The sales, by when and where buyers got their responses. Times are of the sales, in ms from when each buyer was due.",
+		Header:  []string{"way", "part", "buyers", "sold", "refused although units were left", "no response", "p50", "p99", "longest"},
 	}
 	for _, r := range []*result{f.Stock, f.Counter, f.Handles, f.Calm} {
 		add := func(part string, s tally) {
 			t.Add(r.Way, part, s.Buyers, s.Sold, s.Needlessly, s.Unanswered, fmt.Sprintf("%.1f", s.Took.Median), fmt.Sprintf("%.1f", s.Took.P99), fmt.Sprintf("%.1f", s.Took.High))
 		}
-		add(fmt.Sprintf("all %d pieces", r.Pieces), r.All)
+		add(fmt.Sprintf("all %d units", r.Pieces), r.All)
 		for phase, name := range phaseNames() {
 			if r != f.Calm {
 				add(name, r.Phases[phase])
@@ -87,7 +89,7 @@ func (f *findings) salesTable() report.Table {
 
 func (f *findings) waitsTable() report.Table {
 	t := report.Table{
-		Caption: "Takes that waited for the rights of another region, by pangea_stock_wait_seconds. Those that were refused in the end are among them.",
+		Caption: "Takes that waited for units from another region, by pangea_stock_wait_seconds. Those that were refused in the end are among them.",
 		Header:  []string{"part", "sold", "waited"},
 	}
 	for phase, name := range phaseNames() {

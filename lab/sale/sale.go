@@ -11,28 +11,28 @@ import (
 )
 
 const help = `Starts a fresh stack below .pangea/bench (yours must be down; its data stays). Buyers come at
--rate and want a piece each: 90 % in us, 9 % in eu and 1 % in ap. First it times takes from a
+-rate and want a unit each: 90 % in us, 9 % in eu and 1 % in ap. First it times takes from a
 large stock and increments of a counter, by turns.
 
-Then it sells -pieces from a stock, as many from a counter, and -handles pieces with a handle
+Then it sells -pieces from a stock, as many from a counter, and -handles units with a handle
 for each, at a rate that is lower in proportion. Each time eu is cut off for -cut, over the
-moment at which as many buyers have come as there are pieces. One more stock is sold without a cut.
+moment at which as many buyers have come as there are units. One more stock is sold without a cut.
 
-It exits with 1 unless all of this holds: the stock sells each piece, and none twice; the
+It exits with 1 unless all of this holds: the stock sells each unit, and none twice; the
 counter sells more than it has; outside the cut at most 1 % of the takes wait for another
 region; the p99 of a take is at most 1.2 times that of an increment.
 
 For example: pangea exp stock, or pangea exp stock -short`
 
-// Experiment is the one of the class stock.
+// Experiment returns the experiment `pangea exp stock`.
 func Experiment() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "stock",
-		Usage: "sell a stock while a region is cut off, beside a counter and a handle for each piece",
+		Usage: "sell a stock while a region is cut off, beside a counter and a handle for each unit",
 		Help:  help,
 		Flags: []cli.Flag{
-			&cli.IntFlag{Name: "pieces", Value: 100_000, Usage: "of the stock, and of the counter", Validator: arePieces},
-			&cli.IntFlag{Name: "handles", Value: 1000, Usage: "pieces that are sold by a handle each", Validator: arePieces},
+			&cli.IntFlag{Name: "pieces", Value: 100_000, Usage: "units in the stock, and in the counter", Validator: arePieces},
+			&cli.IntFlag{Name: "handles", Value: 1000, Usage: "units that are sold by a handle each", Validator: arePieces},
 			&cli.FloatFlag{Name: "rate", Value: 1000, Usage: "buyers per second in all regions together", Validator: experiment.AtLeast(1.0)},
 			&cli.DurationFlag{Name: "cut", Value: time.Minute, Usage: "how long eu is cut off", Validator: experiment.AtLeast(time.Second)},
 			&cli.IntFlag{Name: "turns", Value: 20, Usage: "how often takes and increments are timed, for two seconds each", Validator: experiment.AtLeast(1)},
@@ -50,19 +50,19 @@ func arePieces(n int) error {
 	return nil
 }
 
-// The regions, by their demand. The second is cut off.
+// The regions, in descending order of demand.
 const busy, cutOff, quiet = "us", "eu", "ap"
 
 func regions() []string { return []string{busy, cutOff, quiet} }
 
-// findings are what a run has measured.
+// findings holds the measurements of one run.
 type findings struct {
 	Turns   turns   `json:"turns"`
 	Calm    *result `json:"stock_without_a_cut"`
 	Stock   *result `json:"stock"`
 	Counter *result `json:"counter"`
 	Handles *result `json:"handles"`
-	Left    int64   `json:"left"` // of the stock, in the end
+	Left    int64   `json:"left"` // the units left in the stock after the sale
 	Differs string  `json:"difference"`
 }
 

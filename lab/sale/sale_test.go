@@ -28,7 +28,7 @@ func TestRecord_BreaksEachClaim(t *testing.T) {
 	for claim, spoil := range map[string]func(*findings){
 		"":                   func(*findings) {},
 		"and no more":        func(f *findings) { f.Stock.All.Sold++ },
-		"all its pieces":     func(f *findings) { f.Stock.All.Sold-- },
+		"all its units":     func(f *findings) { f.Stock.All.Sold-- },
 		"a stock sells":      func(f *findings) { f.Left = 1 },
 		"a counter":          func(f *findings) { f.Counter.All.Sold-- },
 		"a handle":           func(f *findings) { f.Handles.All.Took.Median = 2 },

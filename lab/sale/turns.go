@@ -11,24 +11,26 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-// turnLasts is how long one kind of write is sent at a time.
+// turnDuration is how long one kind of write is sent before switching to the other.
 const turnLasts = 2 * time.Second
 
-// turns are the times of increments, and of takes for which each region has the rights.
+// latencyComparison holds the latencies of counter increments and of takes that the local escrow covers, measured in
+// alternating turns.
 type turns struct {
 	Increments []tally `json:"increments"`
 	Takes      []tally `json:"takes"`
-	Waited     uint64  `json:"waited"` // takes that waited for another region all the same
+	Waited     uint64  `json:"waited"` // takes that nevertheless waited for another region
 }
 
-// take sends both to one key each, with the demand of a sale. Which kind begins a turn alternates.
+// measure sends increments and takes in alternating turns, each kind to a single key at the given rate. The kind that
+// goes first alternates too.
 func (t *turns) take(ctx context.Context, w *experiment.World, rate float64) (err error) {
 	w.Say("timing takes and increments by turns")
 	ways := []way{{buy: increment}, fromStock("turns")}
 	if err := ways[1].fill(ctx, w, math.MaxInt32); err != nil {
 		return err
 	}
-	for i := -2; i < 2*w.Int("turns"); i++ { // the first turn of each makes connections, and does not count
+	for i := -2; i < 2*w.Int("turns"); i++ { // the first turn of each kind is a warm-up that opens connections
 		kind, c := (i+i>>1)&1, &crowd{begun: time.Now()}
 		c.come(ctx, w, ways[kind], rate, int(rate*turnLasts.Seconds()))
 		if _, err := w.Settle(ctx); err != nil {
@@ -55,7 +57,7 @@ func p99(turns []tally) trend.Summary {
 	return trend.Of(turns, func(t tally) float64 { return t.Took.P99 })
 }
 
-// acknowledged is how many of the writes were acknowledged, and how many were not.
+// acknowledged returns how many writes in turns were acknowledged, and how many were not.
 func acknowledged(turns []tally) (yes, no int) {
 	for _, t := range turns {
 		yes, no = yes+t.Sold, no+t.Buyers-t.Sold

@@ -13,14 +13,14 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// outcome is what a buyer is told.
+// outcome classifies the response to a purchase.
 type outcome int
 
 const (
 	sold       outcome = iota
-	soldOut            // refused, as nothing seems to be left
+	soldOut            // refused because no units appear to be left
 	turnedAway         // refused for another reason
-	unanswered         // the piece may be sold
+	unanswered         // the outcome is unknown: the unit may be sold
 )
 
 func outcomeOf(err error) outcome {
@@ -36,14 +36,14 @@ func outcomeOf(err error) outcome {
 	return unanswered
 }
 
-// way is how a shop sells.
+// strategy is one way to implement a sale.
 type way struct {
 	name string
 	fill func(ctx context.Context, w *experiment.World, pieces int) error
 	buy  func(at *client.Client, buyer int) outcome
 }
 
-// written makes a write in the busy region, and waits until all have it.
+// writeAndSettle sends r to busyRegion and waits until all regions have applied it.
 func written(ctx context.Context, w *experiment.World, r request.Request) error {
 	if _, err := w.Regions[busy].Ask(r); err != nil {
 		return fmt.Errorf("%s %s: %w", r.Method, r.Path, err)
@@ -65,7 +65,7 @@ func fromStock(key string) way {
 	}
 }
 
-// left is the most that any region says is left of a stock.
+// unitsLeft returns the highest number of remaining units that any region reports for the stock key.
 func left(w *experiment.World, key string) (most int64, err error) {
 	for _, c := range w.Regions {
 		a, err := c.Ask(request.Read(region.Stock.String(), key))
@@ -77,7 +77,8 @@ func left(w *experiment.World, key string) (most int64, err error) {
 	return most, nil
 }
 
-// fromCounter subtracts a piece, and puts it back if the answer is below 0. In a single database that sells none twice.
+// fromCounter returns a strategy that decrements a counter, and increments it again if the result is negative. In a
+// single database this would never oversell.
 func fromCounter(key string) way {
 	return way{
 		name: "counter",
@@ -95,7 +96,8 @@ func fromCounter(key string) way {
 	}
 }
 
-// byHandles claims the name of a piece. Each buyer is told a free one, so a sale takes one claim: a real shop has to search.
+// byHandles returns a strategy that claims one handle per unit. Each buyer is given a free handle, so a sale costs one
+// claim; a real shop would have to search for one.
 func byHandles(prefix string) way {
 	var free chan string
 	return way{
