@@ -95,6 +95,9 @@ func (t *tables) totalsOf(name, key string) crdt.Stock {
 // sellOut has a person count and release what is frozen, and clients buy all that is on sale. That must not be more than there was (I18),
 // and no less unless disks were lost.
 func (w *World) sellOut() error {
+	if len(w.regions()) == 0 {
+		return nil // every region is lost
+	}
 	for _, key := range slices.Sorted(maps.Keys(w.shelves)) {
 		s, at := w.shelves[key], w.regions()[0]
 		s.MayLoseUnits = len(w.lost) > 0 || len(w.machines) > len(w.regions()) || len(w.given) > 0 || w.mayFreeze || w.unconfirmed
