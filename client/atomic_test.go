@@ -55,7 +55,7 @@ func (w shop) counted(t *testing.T, key, want string) {
 	}
 }
 
-// refusedLine checks that err tells a line and its reason, and nothing in doubt.
+// refusedLine checks that err names a line and its reason, and is not ErrUnknown.
 func refusedLine(t *testing.T, err, reason error, line int, key string) *client.Problem {
 	t.Helper()
 	l, p := (*client.LineError)(nil), (*client.Problem)(nil)
@@ -141,7 +141,7 @@ func (w shop) pinned(t *testing.T) {
 		asked = nil
 		home.have(m)
 		b := order(fmt.Sprint("pinned-", i))
-		b.Claim(fmt.Sprint("ccpa:", i), "a") // a handle stays nowhere
+		b.Claim(fmt.Sprint("ccpa:", i), "a") // a handle is never pinned
 		b.Add("gdpr:ada", 1)
 		if results, err := c.Atomic(t.Context(), b); err != nil || results[3].Count != int64(i+1) {
 			t.Fatalf("%v, %v", results, err)

@@ -28,7 +28,7 @@ func (r route) before(t *testing.T, m mishap) *client.Session {
 	}
 	t.Cleanup(c.Close)
 	s, _ := c.Session("")
-	if _, err := s.Counter(t.Context(), "a"); err != nil { // by which the client knows who answers there
+	if _, err := s.Counter(t.Context(), "a"); err != nil { // by which the client knows which region responds there
 		t.Fatal(err)
 	}
 	s.Forget()
@@ -114,7 +114,7 @@ func (w shop) refusedRepeat(t *testing.T) {
 	}
 }
 
-// Only the region that knows its Idempotency-Key can tell of a batch that leaves no handle taken.
+// Only the region that knows its Idempotency-Key knows the outcome of a batch that leaves no handle taken.
 func (w shop) withoutClaim(t *testing.T) {
 	for name, r := range w.routes(t) {
 		for i, names := range [][]string{nil, {"own", "own"}, {"zoe\u0308", "zo\u00eb"}} {
@@ -134,7 +134,7 @@ func (w shop) withoutClaim(t *testing.T) {
 	}
 }
 
-// A call ends without an answer. The next one with its name is a repeat.
+// A call ends without a response. The next one with its name is a repeat.
 func (w shop) repeatedByName(t *testing.T) {
 	r := w.routes(t)["client"]
 	s := r.before(t, answerLate)
@@ -187,7 +187,7 @@ func (w shop) silence(t *testing.T) {
 	w.counted(t, "silence", "1")
 }
 
-// The region has made the batch, and ends before its answer arrives. It stays away.
+// The region has made the batch, and ends before its response arrives. It remains down.
 func (w shop) regionEnds(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()

@@ -74,7 +74,7 @@ func TestSession_ReadsItsWritesInEveryRegion(t *testing.T) {
 		t.Errorf("of nobody: %v", err)
 	}
 
-	user = "us=4000000000000" // who has seen what no region has yet is told so by his deadline
+	user = "us=4000000000000" // a session that is ahead of all regions gets ErrBehind at its deadline
 	soon, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
 	if _, err := as("us").Counter(soon, "a/b"); !errors.Is(err, client.ErrBehind) {
@@ -137,8 +137,8 @@ func TestSession_Batch(t *testing.T) {
 	}
 }
 
-// Writes whose answer nobody reads ask for none, and the session still knows what it has seen. Regions
-// of before answer with a body all the same.
+// Writes whose response nobody reads ask for none, and the session still knows what it has seen. Regions
+// of before respond with a body all the same.
 func TestSession_AsksForNoMoreThanItReads(t *testing.T) {
 	for _, status := range []int{http.StatusNoContent, http.StatusOK} {
 		region := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

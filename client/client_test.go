@@ -17,15 +17,15 @@ import (
 	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 )
 
-// server answers as it is told to, and remembers the keys of the writes that reached it.
+// server responds as scripted, and remembers the keys of the writes that reached it.
 type server struct {
 	*httptest.Server
 	mu      sync.Mutex
-	answers []string // the first is next, the last stays
+	answers []string // the first is next, the last is repeated
 	keys    []string
 }
 
-// A server's answers.
+// A server's responses.
 const (
 	ok      = "ok"
 	routed  = "ok, by a router"
@@ -38,7 +38,7 @@ const (
 	behind  = "503, it has not what the user has seen"
 	silent  = "nothing for as long as the client waits"
 
-	soldOut  = "409, too few pieces are left"
+	soldOut  = "409, too few units are left"
 	noRights = "503, another region has them"
 )
 
@@ -113,7 +113,7 @@ func problem(w http.ResponseWriter, status int, name string) {
 // A write is repeated where that cannot make it happen twice, and nowhere else.
 func TestClient_RepeatsWhatMayBeRepeated(t *testing.T) {
 	for name, c := range map[string]struct {
-		first, second []string // answers of the two places; the first one serves a read before
+		first, second []string // responses of the two places; the first one serves a read before
 		want          error
 		asked         [2]int // writes that reached each
 	}{
@@ -153,7 +153,7 @@ func TestClient_RepeatsWhatMayBeRepeated(t *testing.T) {
 func TestOnce_IsRepeatedWhereItMayHaveHappened(t *testing.T) {
 	first, second := serve(t, ok, lost), serve(t, ok)
 	s := session(t, first.URL, second.URL)
-	_, _ = s.Counter(t.Context(), "a") // by which the client knows that a region answers there
+	_, _ = s.Counter(t.Context(), "a") // by which the client knows that a region responds there
 	for range 2 {
 		ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
 		if _, err := s.Add(ctx, "a", 1, client.Once("order-17")); !errors.Is(err, client.ErrUnknown) {

@@ -53,7 +53,7 @@ func TestErase_InAWorldOfTwo(t *testing.T) {
 	w.Stop(t, "eu")
 	id, err := c.Erase(ctx, subjectOf("4"))
 	if !errors.Is(err, client.ErrNotAcknowledged) {
-		t.Errorf("without a peer that answers: %v", err)
+		t.Errorf("without a peer that responds: %v", err)
 	}
 	if e, err := c.Erasure(ctx, id); err != nil || e.ID != id || e.Done || e.Stage != "deleting" {
 		t.Errorf("erasure %q: %+v, %v", id, e, err)
@@ -66,7 +66,7 @@ func TestErase_InAWorldOfTwo(t *testing.T) {
 	}
 }
 
-// inTurn is an address that gives its answers in turn, and then the last one again. A number is the status of a problem.
+// inTurn is an address that gives its responses in turn, and then the last one again. A number is the status of a problem.
 func inTurn(t *testing.T, answers ...any) string {
 	var asked atomic.Int64
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -88,10 +88,10 @@ func TestErase_IsRepeatedUntilItHasAnID(t *testing.T) {
 		t.Errorf("got %q, %v", id, err)
 	}
 	if id, err := clientOf(t, cfg, inTurn(t, 504, 503)).Erase(t.Context(), subjectOf("4")); !errors.Is(err, client.ErrUnknown) || id != "" {
-		t.Errorf("without an answer: %q, %v", id, err)
+		t.Errorf("without a response: %q, %v", id, err)
 	}
 	if _, err := clientOf(t, cfg, inTurn(t, `{}`)).Erase(t.Context(), subjectOf("4")); err == nil {
-		t.Error("an answer without an id is a success")
+		t.Error("a response without an id is a success")
 	}
 }
 
@@ -108,7 +108,7 @@ func TestErase_RefusesWhatCannotBeSent(t *testing.T) {
 	}
 }
 
-// Neither a region that has not heard of an erasure nor one that knows none has the last word.
+// Neither a region that does not know an erasure nor one that knows none has the last word.
 func TestErasure_IsAskedOfTheNextAddress(t *testing.T) {
 	older := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { problem(w, 404, "no-route") }))
 	defer older.Close()

@@ -22,8 +22,8 @@ import (
 
 func TestMain(m *testing.M) { regiontest.Main(m) }
 
-// The example's handler is used by ten visitors while the connections to the nearest region break, it stays away, and
-// comes back. Each visit is answered, and none shows its visitor less than the one before. Only
+// The example's handler is used by ten visitors while the connections to the nearest region break, it remains down, and
+// comes back. Each visit succeeds, and none shows its visitor less than the one before. Only
 // those that were under way at the loss may not be counted: one of each visitor.
 func TestExample_SurvivesTheLossOfARegion(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{})
@@ -49,7 +49,7 @@ func TestExample_SurvivesTheLossOfARegion(t *testing.T) {
 		until := counted.Load() + 200
 		regiontest.Eventually(t, time.Minute, func() string {
 			if n := counted.Load(); n < until {
-				return fmt.Sprintf("%d visits were answered, want %d", n, until)
+				return fmt.Sprintf("%d visits succeeded, want %d", n, until)
 			}
 			return ""
 		})
@@ -70,14 +70,14 @@ func TestExample_SurvivesTheLossOfARegion(t *testing.T) {
 		}
 		n, err := user.Counter(t.Context(), "visits")
 		if err != nil || n < counted.Load()-visitors || n > counted.Load() {
-			return fmt.Sprintf("%d visits were answered, and %d are counted (%v)", counted.Load(), n, err)
+			return fmt.Sprintf("%d visits succeeded, and %d are counted (%v)", counted.Load(), n, err)
 		}
-		t.Logf("%d visits were answered, %d are counted", counted.Load(), n)
+		t.Logf("%d visits succeeded, %d are counted", counted.Load(), n)
 		return ""
 	})
 }
 
-// visit comes again and again as one visitor, and counts each visit that is answered.
+// visit comes again and again as one visitor, and counts each visit that succeeds.
 func visit(ctx context.Context, t *testing.T, site string, counted *atomic.Int64) {
 	jar, err := cookiejar.New(nil)
 	if err != nil {

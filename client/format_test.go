@@ -18,7 +18,7 @@ import (
 type build struct {
 	url            string
 	older          atomic.Bool
-	loses          atomic.Bool // it goes back to the older build in place of answering a write
+	loses          atomic.Bool // it goes back to the older build instead of acknowledging a write
 	asked, written atomic.Int64
 }
 

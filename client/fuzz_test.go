@@ -13,10 +13,10 @@ import (
 	"github.com/pangea-db/pangea/client"
 )
 
-// parrot gives one answer to every request, and ends the call after some.
+// parrot gives one response to every request, and ends the call after some.
 type parrot struct {
 	answer string
-	status int // of the answer; 0 if it is no HTTP
+	status int // of the response; 0 if it is no HTTP
 	asked  int
 	end    func()
 }
@@ -33,7 +33,7 @@ func (p *parrot) RoundTrip(r *http.Request) (*http.Response, error) {
 	return resp, err
 }
 
-// Whatever a server answers, a call succeeds only after a status of success and with a result for each line, and its session can be continued.
+// Whatever a server responds, a call succeeds only after a status of success and with a result for each line, and its session can be continued.
 func FuzzAnswer(f *testing.F) {
 	calls := everyCall()
 	for call := range calls {
@@ -74,7 +74,7 @@ func one[R any](results []R, err error) error {
 
 func errorOf[R any](_ R, err error) error { return err }
 
-// everyCall has one call for each way to read an answer.
+// everyCall has one call for each way to read a response.
 func everyCall() []func(context.Context, *client.Session) error {
 	var add, claim client.Batch
 	add.Add("a", 1)

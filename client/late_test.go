@@ -135,7 +135,7 @@ func TestLateAttempt_ACertainRefusalIsNotUnknown(t *testing.T) {
 	}
 }
 
-// refuseRepeats is the address of a region that answers the first write with 504, and refuses the others.
+// refuseRepeats is the address of a region that responds to the first write with 504, and refuses the others.
 func refuseRepeats(t *testing.T, status int, name string) string {
 	var asked atomic.Bool
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

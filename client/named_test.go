@@ -25,7 +25,7 @@ func TestNamed_RemembersTheLastOnes(t *testing.T) {
 	n.end("long")
 	for _, name := range []string{"long", "repeated"} {
 		if n.begin(name).at != made {
-			t.Errorf("%s is forgotten", name)
+			t.Errorf("%s was evicted", name)
 		}
 		n.end(name)
 	}

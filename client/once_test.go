@@ -18,7 +18,7 @@ import (
 	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 )
 
-// The first call of a program is a named write without an answer: its repeat goes where it may have happened.
+// The first call of a program is a named write without a response: its repeat goes where it may have happened.
 func TestOnce_TheFirstCallIsRepeatedAtTheSameAddress(t *testing.T) {
 	for _, answer := range []string{broken, lost, silent} {
 		t.Run(answer, func(t *testing.T) {
@@ -58,7 +58,7 @@ func TestOnce_OneCallAtATime(t *testing.T) {
 	}
 }
 
-// The application's own transport may follow redirections, or not tell when it has a connection.
+// The application's own transport may follow redirections, or not report when it has a connection.
 func TestClient_RepeatsNoWriteByOtherTransports(t *testing.T) {
 	elsewhere := serve(t, ok)
 	redirects := httptest.NewServer(http.RedirectHandler(elsewhere.URL+"/profile/a", http.StatusTemporaryRedirect))
@@ -90,13 +90,13 @@ func (quiet) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 // An address may lead to another region from one request to the next: that of a router after a move, or a name with several
-// addresses. A write whose answer was lost is made once all the same.
+// addresses. A write whose response was lost is made once all the same.
 func TestOnce_AnAddressThatLeadsElsewhere(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}})
 	for key, router := range map[string]string{"a": "", "b": "us"} {
 		d := newDoor(t, router)
 		s := session(t, d.url)
-		if router != "" { // while no region is ready, its answers name none
+		if router != "" { // while no region is ready, its responses name none
 			ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
 			_, _ = s.Counter(ctx, key)
 			cancel()
@@ -127,7 +127,7 @@ func TestOnce_AnAddressThatLeadsElsewhere(t *testing.T) {
 	}
 }
 
-// Regions answer by turns at one address, as behind a balancer. A named write is made once all the same, though its first answers are
+// Regions respond by turns at one address, as behind a balancer. A named write is made once all the same, though its first responses are
 // lost, and a later call repeats it.
 func TestOnce_RegionsThatTakeTurns(t *testing.T) {
 	for regions := 1; regions <= 3; regions++ {
@@ -169,7 +169,7 @@ func TestOnce_RegionsThatTakeTurns(t *testing.T) {
 type door struct {
 	url   string
 	to    atomic.Pointer[httputil.ReverseProxy]
-	after func() // called once after the next write, whose answer is lost
+	after func() // called once after the next write, whose response is lost
 }
 
 func newDoor(t *testing.T, router string) *door {

@@ -16,7 +16,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Who writes a key that stays in eu is sent there once, and then goes there by himself.
+// Who writes a key that is pinned to eu is sent there once, and then goes there by himself.
 func TestSession_GoesToTheHomeOfAKey(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{Pins: region.Pins{"gdpr:": "eu"}})
 	var asked []string
@@ -58,7 +58,7 @@ func TestSession_GoesToTheHomeOfAKey(t *testing.T) {
 	}
 }
 
-// place is a region that answers only for keys of which it is the home.
+// place is a region that responds only for keys of which it is the home.
 func place(t *testing.T, name string, home *atomic.Value, answers ...int) string {
 	t.Helper()
 	var asked atomic.Int64

@@ -142,7 +142,7 @@ func followPins(t *testing.T, w *regiontest.World) {
 	}
 }
 
-// keepNextAtHome stops eu after a page that ends with a pinned key. us would answer, but must not be sent that key.
+// keepNextAtHome stops eu after a page that ends with a pinned key. us would respond, but must not be sent that key.
 func keepNextAtHome(t *testing.T, w *regiontest.World) {
 	s := session(t, w.URL("eu", ""), w.URL("us", ""))
 	if err := cmp.Or(s.AddTag(t.Context(), "gdpr:ada", "x"), s.AddTag(t.Context(), "guest", "x", client.With(client.All))); err != nil {

@@ -15,7 +15,7 @@ import (
 	"github.com/pangea-db/pangea/client"
 )
 
-// script is an address that gives atomic batches the answers it is told to, such as "503 reserved". The last one stays.
+// script is an address that gives atomic batches the responses of its script, such as "503 reserved". The last one is repeated.
 func script(t *testing.T, format string, answers ...string) (url string, asked *atomic.Int64) {
 	asked = new(atomic.Int64)
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -33,7 +33,7 @@ func script(t *testing.T, format string, answers ...string) (url string, asked *
 	return s.URL, asked
 }
 
-// What a caller is told of a batch with a claim, after answers that a healthy world does not give.
+// What a caller learns about a batch with a claim, after responses that a healthy world does not give.
 func TestAtomic_TellsNoMoreThanItKnows(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {

@@ -60,7 +60,7 @@ func TestStock_DoesNotEnd(t *testing.T) {
 	}
 }
 
-// A buyer does not wait out the call for pieces that nobody in reach has, and is not told that nothing was taken unless that is sure.
+// A buyer does not wait out the call for units that no reachable region has, and gets a definite refusal only if nothing was taken.
 func TestTakeStock_Repeats(t *testing.T) {
 	for name, c := range map[string]struct {
 		first, second []string

@@ -16,7 +16,7 @@ import (
 	"github.com/pangea-db/pangea/internal/testkit/regiontest"
 )
 
-// A user edits the version that he has read, while others go on with the text. Once that version is forgotten he gets the
+// A user edits the version that he has read, while others go on with the text. Once that version is garbage-collected he gets the
 // present one.
 func TestSession_Splice(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us"}})
@@ -95,11 +95,11 @@ func TestSession_SpliceLongTexts(t *testing.T) {
 		}
 		now, err := s.Splice(ctx, address, client.Edit{At: 1, Delete: 3, Insert: long.String(), Seen: read.Version})
 		if err != nil || now.Text != "before <"+long.String()+">" {
-			t.Errorf("%d letters: %v, %d letters, %.100q", letters, err, len(now.Text), now.Text)
+			t.Errorf("%d characters: %v, %d characters, %.100q", letters, err, len(now.Text), now.Text)
 		}
 		_, err = s.Splice(ctx, address, client.Edit{Insert: strings.Repeat("x", 1_000_000)})
 		if err == nil || !strings.Contains(err.Error(), "at most 1000000 ") {
-			t.Errorf("too many letters: %v", err)
+			t.Errorf("too many characters: %v", err)
 		}
 	}
 }

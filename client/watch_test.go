@@ -88,7 +88,7 @@ func endAtARefusal(t *testing.T, w *regiontest.World) {
 	c, _ := client.New(client.Config{Addresses: []string{"http://" + porttest.Address(t)}, Timeout: 100 * time.Millisecond})
 	s, _ := c.Session("")
 	if _, err, _ := watch(t, s, "").pull(); err == nil {
-		t.Error("a watch that nobody answers yields no error")
+		t.Error("a watch without any response yields no error")
 	}
 }
 

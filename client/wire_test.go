@@ -16,8 +16,8 @@ type mishap int32
 const (
 	none        mishap = iota
 	requestLost        // the connection ends before the region gets it
-	answerLost         // it ends when the answer begins
-	answerLate         // the answer never comes, and the connection stays
+	answerLost         // it ends when the response begins
+	answerLate         // the response never comes, and the connection remains open
 	requestLate        // the connection ends, and the region gets it by deliver
 )
 
@@ -86,7 +86,7 @@ func carryAnswers(near, far net.Conn, had *atomic.Int32) {
 	}
 }
 
-// deliver gives the region the request that is late, and returns the status of its answer.
+// deliver gives the region the request that is late, and returns the status of its response.
 func (w *wire) deliver(t *testing.T) string {
 	t.Helper()
 	far, err := net.Dial("tcp", w.to)

@@ -135,7 +135,7 @@ func (s *server) samples(t *testing.T, of string) model.Matrix {
 // may rise by the time that passes, and fall to nothing and rise again.
 func (s *server) agrees(t *testing.T, shown []console.Snapshot) {
 	t.Helper()
-	const slack = 1.0 // seconds between asking and being answered
+	const slack = 1.0 // seconds between request and response
 	compared, worst := 0, 0.0
 	for _, series := range s.samples(t, "pangea_lag_seconds") {
 		from, to := string(series.Metric["origin"]), string(series.Metric["region"])

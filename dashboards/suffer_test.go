@@ -102,7 +102,7 @@ func (w *world) batches(t *testing.T) {
 			t.Fatal(err)
 		}
 		if answer.Body.Close(); answer.StatusCode != http.StatusOK {
-			t.Fatalf("%s answers %s to a batch", r.Name, answer.Status)
+			t.Fatalf("%s responds with %s to a batch", r.Name, answer.Status)
 		}
 	}
 }

@@ -102,7 +102,7 @@ func (f *flight) keepWhole() bool {
 	switch {
 	case other.Home != "":
 		other.Problem = request.Problem{
-			Status: http.StatusUnprocessableEntity, Type: "/problems/impossible", Title: "The request makes no sense",
+			Status: http.StatusUnprocessableEntity, Type: "/problems/impossible", Title: "The request is well-formed but invalid",
 			Detail: "Send keys of one home in an atomic batch: this one has keys that are pinned to " + first.Home + " and to " + other.Home + ".",
 		}
 		refuseWith(f.req, other.Status, other)

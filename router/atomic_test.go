@@ -29,7 +29,7 @@ func (s *stage) play(handler http.HandlerFunc, regions ...string) {
 func TestAtomic_AnOlderRegionIsSentNone(t *testing.T) {
 	s := newStage(t, rarelyChecked)
 	s.region["us"].set(func(a *actor) { a.format = "3" })
-	s.servedBy(s.send(newWrites()[0]), "us") // the connection has told its format
+	s.servedBy(s.send(newWrites()[0]), "us") // the connection has reported its format
 	for query, want := range map[string]string{
 		"atomic=true": "eu", "atomic=1": "eu", "atomic=T": "eu", "a=b&%61tomic=%54RUE": "eu",
 		"atomic=false&atomic=true": "eu", "atomic=yes": "eu", "atomic": "eu", "atomic=true;": "eu", "Atomic=true": "eu",
@@ -82,7 +82,7 @@ func TestAtomic_OnlyABatchWithAClaimIsRepeated(t *testing.T) {
 	}
 }
 
-// The first attempt may stand, or may still arrive: no answer to its repeat may say that nothing was written.
+// The first attempt may stand, or may still arrive: no response to its repeat may say that nothing was written.
 func TestAtomic_ARepeatDecidesOrIs504(t *testing.T) {
 	s := newStage(t, rarelyChecked)
 	s.play(hangUp, "us")

@@ -76,7 +76,7 @@ func cpuTime(b *testing.B) time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// answering is a region that costs little: it answers whatever it reads.
+// cheapRegion is a region that costs little: it responds to whatever it reads.
 func answering(b *testing.B) (addr string) {
 	const answer = "HTTP/1.1 200 OK\r\nX-Served-By: us\r\nX-Version-Vector: ap=1234567,eu=2345678,us=3456789\r\n" +
 		"Content-Type: application/json\r\nDate: Sun, 01 Mar 2026 00:00:00 GMT\r\nContent-Length: 73\r\n\r\n" +

@@ -32,7 +32,7 @@ func (s *stage) change(regions ...string) (former *Router) {
 	return former
 }
 
-// A region leaves the world while clients are there: its drained neighbour stays drained, and the
+// A region leaves the world while clients are there: its drained neighbour remains drained, and the
 // third one must have what the clients saw.
 func TestChange_KeepsDrainsAndFreshReads(t *testing.T) {
 	s := newStage(t)
@@ -115,8 +115,8 @@ func TestChange_HoldsARegionThatIsBehind(t *testing.T) {
 	}
 }
 
-// The former router answers the request that it has, also by a region that has left, and is then
-// closed. What that answer shows is demanded of the others.
+// The previous router serves the request that it has, also by a region that has left, and is then
+// closed. What that response shows is demanded of the others.
 func TestChange_RequestsUnderWayFinish(t *testing.T) {
 	console := running{page: func(http.ResponseWriter, *http.Request) {}, ended: make(chan struct{}, 2)}
 	s := newStage(t, func(c *Config) { c.Console = console })
@@ -150,11 +150,11 @@ func TestChange_RequestsUnderWayFinish(t *testing.T) {
 	back(s)
 	s.servedBy(s.do("GET", "/counter/a", ""), "us")
 	if got, want := usLog.lastDemand(), "eu=10"; got != want {
-		t.Errorf("demanded %q after the late answer, want %q", got, want)
+		t.Errorf("demanded %q after the late response, want %q", got, want)
 	}
 }
 
-// running is a console that tells when it ends.
+// running is a console that reports when it ends.
 type running struct {
 	page
 	ended chan struct{}

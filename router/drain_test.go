@@ -11,7 +11,7 @@ import (
 )
 
 // New requests go elsewhere at once, and demand what clients were shown there (I13); the
-// one under way is answered by the drained region.
+// one under way is served by the drained region.
 func TestDrain_RequestsUnderWayFinishAndNewOnesGoElsewhere(t *testing.T) {
 	s := newStage(t)
 	keepLog(s, "us", "us=7")
@@ -80,7 +80,7 @@ func TestDrain_IsShown(t *testing.T) {
 	}
 }
 
-// A drain is a wish: it never makes a request fail that the region could answer.
+// A drain is a preference: it never makes a request fail that the region could respond.
 func TestDrain_ADrainedRegionServesRatherThanNone(t *testing.T) {
 	s := newStage(t)
 	keepLog(s, "us", "us=9")

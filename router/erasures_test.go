@@ -44,7 +44,7 @@ func TestErasures_PinnedOnesAreNotSentElsewhere(t *testing.T) {
 	}
 }
 
-// An older region would answer 404, as for an erasure that it has not heard of.
+// An older region would respond 404, as for an erasure that it does not know.
 func TestErasures_AreNotSentToAnOlderRegion(t *testing.T) {
 	s := newStage(t, rarelyChecked)
 	goBack := func(name string) {

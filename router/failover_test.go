@@ -90,7 +90,7 @@ func TestFailover_NoRegionReady(t *testing.T) {
 		t.Error("no Retry-After")
 	}
 	for name := range s.region {
-		if !strings.Contains(got.body, name+" answers 503: Waiting for eu") {
+		if !strings.Contains(got.body, name+" responds with 503: Waiting for eu") {
 			t.Errorf("%s is not explained: %s", name, got.body)
 		}
 	}
@@ -117,10 +117,10 @@ func TestRepeat_ByOutcome(t *testing.T) {
 		writeStatus int    // 200 is served by eu
 		writeName   string
 	}{
-		"503":         {answer(503, "unavailable"), "eu", 200, ""},
-		"504":         {answer(504, "not-acknowledged"), "eu", 504, "not-acknowledged"},
-		"hang up":     {hangUp, "eu", 504, "unknown-outcome"},
-		"half answer": {halfAnswer, "eu", 504, "unknown-outcome"},
+		"503":           {answer(503, "unavailable"), "eu", 200, ""},
+		"504":           {answer(504, "not-acknowledged"), "eu", 504, "not-acknowledged"},
+		"hang up":       {hangUp, "eu", 504, "unknown-outcome"},
+		"half response": {halfAnswer, "eu", 504, "unknown-outcome"},
 		"503 on the way": {func(w http.ResponseWriter, _ *http.Request) {
 			http.Error(w, "upstream connect error or disconnect/reset before headers", http.StatusServiceUnavailable)
 		}, "eu", 504, "unknown-outcome"},
@@ -143,7 +143,7 @@ func TestRepeat_ByOutcome(t *testing.T) {
 				}
 			}
 			if got := s.current(); got != "us" {
-				t.Errorf("clients were moved to %s by one answer", got)
+				t.Errorf("clients were moved to %s by one response", got)
 			}
 		})
 	}
@@ -228,7 +228,7 @@ func TestRepeat_ARegionThatClosesEachConnectionIsLeft(t *testing.T) {
 	}
 }
 
-// answerThen answers one request on conn, and ends it when there is another.
+// respondThen serves one request on conn, and ends it when there is another.
 func answerThen(conn net.Conn, end func()) {
 	defer conn.Close()
 	defer end()

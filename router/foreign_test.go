@@ -63,7 +63,7 @@ func TestRouter_ThatOthersCanReachHasAnyName(t *testing.T) {
 	}
 }
 
-// TestRoot_IsTheConsoleForBrowsers: programs get the answer of a region.
+// TestRoot_IsTheConsoleForBrowsers: programs get the response of a region.
 func TestRoot_IsTheConsoleForBrowsers(t *testing.T) {
 	const browser = "text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8"
 	s := newStage(t, func(c *Config) {

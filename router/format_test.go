@@ -142,7 +142,7 @@ func TestFormat_APinnedKeyWaitsForItsHome(t *testing.T) {
 	s.servedBy(s.send(batchOf(`{"op":"tags.delete","key":"a"}`)), "eu")
 }
 
-// A write is repeated if the question for the format gets no answer, and not if the write itself gets none.
+// A write is repeated if the question for the format gets no response, and not if the write itself gets none.
 func TestFormat_OnlyWhatWasNotSentIsRepeated(t *testing.T) {
 	s := newStage(t, rarelyChecked)
 	s.region["us"].set(func(a *actor) { a.handler = func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) } })

@@ -9,7 +9,7 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// replica is an actor that counts its writes, waits for what is demanded, and hears
+// replica is an actor that counts its writes, waits for what is demanded, and learns
 // of the other's writes when the test says so.
 type replica struct {
 	mu      sync.Mutex
@@ -58,7 +58,7 @@ func (l *replica) answers(o crdt.Origin, written func(crdt.Vector)) http.Handler
 	}
 }
 
-// Clients write and read without pause while us comes and goes, and us hears of eu's
+// Clients write and read without pause while us comes and goes, and us learns of eu's
 // writes with a lag: no client may get an error, or see less than it has seen.
 func TestMove_UnderLoadNobodySeesStaleState(t *testing.T) {
 	s := newStage(t, func(c *Config) { c.Hold = 50 * time.Millisecond })

@@ -5,13 +5,13 @@ import (
 	"time"
 )
 
-// slow makes a region answer its checks late.
+// slow makes a region respond to its checks late.
 func slow(s *stage, name string, by time.Duration) {
 	s.region[name].set(func(a *actor) { a.late = by })
 }
 
 // By the topology us is the nearest. What counts is what the checks measure, and the one
-// that is used stays while no other is much nearer.
+// that is used remains current while no other is much nearer.
 func TestMeasured_FollowsTheChecks(t *testing.T) {
 	s := newStage(t, func(c *Config) { c.Policy = Measured })
 	slow(s, "us", 100*time.Millisecond)

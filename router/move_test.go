@@ -9,7 +9,7 @@ import (
 	"github.com/pangea-db/pangea/crdt"
 )
 
-// log makes an actor answer like a region: with the vector it has applied, or
+// log makes an actor respond like a region: with the vector it has applied, or
 // not-caught-up if the request demands more.
 type log struct {
 	mu      sync.Mutex
@@ -125,7 +125,7 @@ func TestMove_FailoverDemandsNothing(t *testing.T) {
 	}
 }
 
-// An answer of the old region that is under way during the move shows its client
+// A response of the old region that is under way during the move shows its client
 // more than the new region has covered by then.
 func TestMove_AnswerUnderWayRaisesTheDemand(t *testing.T) {
 	s := newStage(t)
@@ -151,7 +151,7 @@ func TestMove_AnswerUnderWayRaisesTheDemand(t *testing.T) {
 	usLog.apply(t, "eu=10")
 	s.servedBy(s.do("GET", "/counter/a", ""), "us")
 	if got, want := usLog.lastDemand(), "eu=10"; got != want {
-		t.Errorf("demanded %q after the late answer, want %q", got, want)
+		t.Errorf("demanded %q after the late response, want %q", got, want)
 	}
 }
 
@@ -178,7 +178,7 @@ func TestMove_OneRepeatElsewhereIsFreshButNoMove(t *testing.T) {
 	}
 }
 
-// A handle's answer shows its owner's state, whoever passes it on.
+// A handle's response shows its owner's state, whoever passes it on.
 func TestMove_AHandlesAnswerDoesNotCoverTheRegion(t *testing.T) {
 	s := newStage(t)
 	usLog := keepLog(s, "us", "eu=9")
@@ -199,11 +199,11 @@ func TestMove_AHandlesAnswerDoesNotCoverTheRegion(t *testing.T) {
 	s.servedBy(s.do("GET", "/handle/ada", ""), "us")
 	s.servedBy(s.do("GET", "/counter/a", ""), "us")
 	if got, want := usLog.lastDemand(), "eu=9"; got != want {
-		t.Errorf("after the handle's answer %q is demanded, want %q", got, want)
+		t.Errorf("after the handle's response %q is demanded, want %q", got, want)
 	}
 }
 
-// A batch tells its last vector in a trailer: the client gets it, and a move demands it.
+// A batch reports its last vector in a trailer: the client gets it, and a move demands it.
 func TestMove_DemandsWhatATrailerShowed(t *testing.T) {
 	s := newStage(t)
 	usLog := keepLog(s, "us", "eu=9")

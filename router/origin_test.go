@@ -17,7 +17,7 @@ func shared(t *testing.T, adjust ...func(*Config)) *stage {
 	return s
 }
 
-// sharing are the headers of an answer by which a browser lets a page read it.
+// sharing are the headers of a response by which a browser lets a page read it.
 func (r reply) sharing() []string {
 	vary := slices.DeleteFunc(r.header["Vary"], func(name string) bool { return name != "Origin" })
 	return slices.Concat(r.header["Access-Control-Allow-Origin"], vary, r.header["Access-Control-Expose-Headers"])
@@ -25,7 +25,7 @@ func (r reply) sharing() []string {
 
 var open = []string{site, "Origin", "X-Version-Vector, X-Served-By, X-Routed-By, Idempotency-Replayed, Preference-Applied, Retry-After, X-Expires, X-Format, X-Repeated, X-Pinned-To"}
 
-// shares has a region answer as those do that have the same topology.yaml.
+// shares has a region respond as those do that have the same topology.yaml.
 func (s *stage) shares(region string, status int) {
 	s.region[region].set(func(a *actor) {
 		a.handler = func(w http.ResponseWriter, _ *http.Request) {
@@ -70,7 +70,7 @@ func TestOrigins_OtherPagesReadNothing(t *testing.T) {
 	}
 }
 
-// A browser that asks what a page may send gets an answer also where the request itself gets none: the page can then
+// A browser that asks what a page may send gets a response also where the request itself gets none: the page can then
 // read why.
 func TestOrigins_Preflight(t *testing.T) {
 	s := shared(t)

@@ -10,8 +10,8 @@ import (
 	dto "github.com/prometheus/client_model/go"
 )
 
-// What a loss costs is shown and counted: detection from the last good answer, the reroute
-// up to the first answer of another region, the return from the first good check.
+// What a loss costs is shown and counted: detection from the last good response, the reroute
+// up to the first response of another region, the return from the first good check.
 func TestOutage_IsMeasured(t *testing.T) {
 	const silence, interval = 300 * time.Millisecond, 20 * time.Millisecond
 	s := newStage(t, func(c *Config) { c.CheckInterval, c.CheckSlack = interval, silence })
@@ -24,19 +24,19 @@ func TestOutage_IsMeasured(t *testing.T) {
 	if o == nil {
 		t.Fatal("no outage is shown")
 	}
-	// Two checks in a row wait for a while each, and the last good answer was before them.
+	// Two checks in a row wait for a while each, and the last good response was before them.
 	if d := seconds(o.Detection); d < 2*silence || d > took+interval+time.Second || o.Reroute != 0 || o.Return != 0 {
 		t.Errorf("after %v of silence it shows %+v, want a detection of at least %v and no more", took, *o, 2*silence)
 	}
 
 	s.servedBy(s.do("GET", "/profile/a", ""), "eu")
 	if o = s.regionStatus("us").Outage; o.Reroute <= 0 || seconds(o.Reroute) > time.Since(before)-2*silence {
-		t.Errorf("after an answer of eu it shows %+v, want the time of the reroute", *o)
+		t.Errorf("after a response of eu it shows %+v, want the time of the reroute", *o)
 	}
 	first := o.Reroute
 	s.servedBy(s.do("GET", "/profile/a", ""), "eu")
 	if o = s.regionStatus("us").Outage; o.Reroute != first {
-		t.Errorf("a second answer of eu changed the reroute from %v to %v", first, o.Reroute)
+		t.Errorf("a second response of eu changed the reroute from %v to %v", first, o.Reroute)
 	}
 
 	s.region["us"].set(func(a *actor) { a.silent = false })
@@ -61,7 +61,7 @@ func TestOutage_IsMeasured(t *testing.T) {
 	}
 }
 
-// The loss of a region that no client uses moves nobody, and its last good answer was one
+// The loss of a region that no client uses moves nobody, and its last good response was one
 // to a check.
 func TestOutage_OfAnUnusedRegion(t *testing.T) {
 	const while = 1500 * time.Millisecond

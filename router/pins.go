@@ -75,8 +75,8 @@ func (f *flight) keep() bool {
 
 func pinned(prefix, home string) request.Problem {
 	return request.Problem{
-		Status: http.StatusMisdirectedRequest, Type: "/problems/pinned", Title: "The key stays in another region",
-		Detail: "Send the request to " + home + ", where keys with the prefix " + prefix + " stay.", Home: home, Prefix: prefix,
+		Status: http.StatusMisdirectedRequest, Type: "/problems/pinned", Title: "The key is pinned to another region",
+		Detail: "Send the request to " + home + ", to which keys with the prefix " + prefix + " are pinned.", Home: home, Prefix: prefix,
 	}
 }
 

@@ -57,7 +57,7 @@ func FuzzPinned(f *testing.F) {
 	})
 }
 
-// mayLeave reads a request as proxy and fly do.
+// mayLeave reads a request as proxy and tryRegions do.
 func mayLeave(f *flight) bool {
 	head := &f.req.Request.Header
 	_, f.path = httpserver.Target(string(head.RequestURI()))

@@ -11,7 +11,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// pin has the router take up pins, by which a key stays in another region. What regions have served until then does not count.
+// pin has the router take up pins, by which a key is pinned to another region. What regions have served until then does not count.
 func (s *stage) pin(pins data.Pins, elsewhere string) {
 	s.t.Helper()
 	s.top.Pins = pins
@@ -22,7 +22,7 @@ func (s *stage) pin(pins data.Pins, elsewhere string) {
 	}
 }
 
-// A key that stays in a region is asked for there or nowhere, by its router or by none.
+// A key that is pinned to a region is asked for there or nowhere, by its router or by none.
 func TestPins_OnlyTheHomeIsAsked(t *testing.T) {
 	s := newStage(t)
 	s.pin(data.Pins{"own:": "us", "gdpr:": "eu"}, "gdpr:a")
@@ -96,7 +96,7 @@ func TestPins_AreFoundInABatch(t *testing.T) {
 	}
 }
 
-// While the region of a router is away, no other one gets a request with a key that stays there: in the path, or in a line of a
+// While the region of a router is away, no other one gets a request with a key that is pinned there: in the path, or in a line of a
 // batch, however that is written.
 func TestPins_NothingIsSentElsewhere(t *testing.T) {
 	s := newStage(t)
@@ -141,7 +141,7 @@ func TestPins_NothingIsSentElsewhere(t *testing.T) {
 		before := s.region["eu"].served.Load()
 		got, text := s.raw(fmt.Sprintf("%s %s HTTP/1.1\r\nHost: h\r\nConnection: close\r\nContent-Length: %d\r\n\r\n%s", r.method, r.path, len(r.body), r.body))
 		if sent := s.region["eu"].served.Load() > before; sent != r.elsewhere {
-			t.Errorf("%s %s %s: sent elsewhere %t, want %t; answered %d %s", r.method, r.path, r.body, sent, r.elsewhere, got.StatusCode, text)
+			t.Errorf("%s %s %s: sent elsewhere %t, want %t; responded %d %s", r.method, r.path, r.body, sent, r.elsewhere, got.StatusCode, text)
 		}
 	}
 }

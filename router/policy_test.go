@@ -78,8 +78,8 @@ func TestMayRepeat(t *testing.T) {
 	}
 }
 
-// Each letter is a check and its want: lower case for not ready, upper case for ready.
-// g is good, u unanswered, d denied; fall is 2, rise 3.
+// Each character is a check and its want: lower case for not ready, upper case for ready.
+// g is good, u no response, d denied; fall is 2, rise 3.
 func TestHealth(t *testing.T) {
 	for name, checks := range map[string]string{
 		"first good check is believed":     "G",

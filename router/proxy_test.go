@@ -28,7 +28,7 @@ func (s *stage) connect() net.Conn {
 	return conn
 }
 
-// raw sends text as it is, and returns the answer.
+// raw sends text as it is, and returns the response.
 func (s *stage) raw(text string) (*http.Response, string) {
 	s.t.Helper()
 	conn := s.connect()
@@ -92,11 +92,11 @@ func TestProxy_Headers(t *testing.T) {
 	h := resp.Header
 	if resp.StatusCode != 201 || h.Get("X-Served-By") != "us" || h.Get("X-Routed-By") != "us" ||
 		h.Get("Keep-Alive") != "" || len(h["X-Twice"]) != 2 {
-		t.Errorf("answer: %d %v", resp.StatusCode, h)
+		t.Errorf("response: %d %v", resp.StatusCode, h)
 	}
 }
 
-// An answer without a body has no type.
+// A response without a body has no type.
 func TestProxy_NoContent(t *testing.T) {
 	s := newStage(t)
 	s.region["us"].set(func(a *actor) {
@@ -110,7 +110,7 @@ func TestProxy_NoContent(t *testing.T) {
 
 func TestProxy_BodiesAreWholeAndBounded(t *testing.T) {
 	s := newStage(t)
-	s.region["us"].set(func(a *actor) { // echoes the length it is told; the body was read before
+	s.region["us"].set(func(a *actor) { // echoes the length it is given; the body was read before
 		a.handler = func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, r.ContentLength) }
 	})
 	for _, c := range []struct {
@@ -225,7 +225,7 @@ func TestProxy_LargeAnswers(t *testing.T) {
 	}
 	whole = false
 	if got := s.do("POST", "/batch", "{}"); got.err == nil {
-		t.Errorf("an answer that broke off looks whole: %d bytes", len(got.body))
+		t.Errorf("a response that broke off looks whole: %d bytes", len(got.body))
 	}
 }
 

@@ -22,7 +22,7 @@ func TestSeen_LateAnswerOpensTheDemandAgain(t *testing.T) {
 	}
 	s.answer("eu", crdt.Vector{eu: 7}) // was under way during the move
 	if got := s.demand("us").String(); got != "eu=7" {
-		t.Fatalf("after a late answer of eu: demands %q, want eu=7", got)
+		t.Fatalf("after a late response of eu: demands %q, want eu=7", got)
 	}
 	s.answer("us", crdt.Vector{us: 2})
 	if got := s.demand("ap").String(); got != "eu=7,us=2" {
@@ -34,7 +34,7 @@ func TestSeen_LateAnswerOpensTheDemandAgain(t *testing.T) {
 	}
 }
 
-// The same vector is taken in again after what it said was forgotten, or another region answered.
+// The same vector is taken in again after what it said was discarded, or another region responded.
 func TestMemory_TheSameVectorAgain(t *testing.T) {
 	m := newMemory()
 	m.show("eu", []byte("eu=5"))
@@ -46,19 +46,19 @@ func TestMemory_TheSameVectorAgain(t *testing.T) {
 	m.show("us", []byte("eu=5,us=1")) // nothing is open any more
 	m.show("eu", []byte("eu=5"))
 	if got := m.seen.demand("us").String(); got != "eu=5" {
-		t.Errorf("us must cover %q after a late answer, want eu=5", got)
+		t.Errorf("us must cover %q after a late response, want eu=5", got)
 	}
 }
 
-// Over any interleaving of answers in flight, moves and replication between live
-// regions, no answer shows less than what was delivered before its request was sent.
+// Over any interleaving of responses in flight, moves and replication between live
+// regions, no response shows less than what was delivered before its request was sent.
 func TestSeen_NoClientGoesBackInTime(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		type flight struct {
 			region  int
 			demand  crdt.Vector
 			floor   crdt.Vector // what clients knew when it was sent
-			showing crdt.Vector // set once the region has answered
+			showing crdt.Vector // set once the region has responded
 		}
 		origins := []crdt.Origin{us, eu, ap}
 		applied := []crdt.Vector{{}, {}, {}}
@@ -81,7 +81,7 @@ func TestSeen_NoClientGoesBackInTime(t *testing.T) {
 				if len(flights) == 0 {
 					return
 				}
-				f := rapid.SampledFrom(flights).Draw(t, "flight")
+				f := rapid.SampledFrom(flights).Draw(t, "request")
 				if f.showing == nil && applied[f.region].Covers(f.demand) {
 					f.showing = applied[f.region].Clone()
 				}
@@ -90,7 +90,7 @@ func TestSeen_NoClientGoesBackInTime(t *testing.T) {
 				if len(flights) == 0 {
 					return
 				}
-				f := rapid.SampledFrom(flights).Draw(t, "flight")
+				f := rapid.SampledFrom(flights).Draw(t, "request")
 				if f.showing == nil {
 					return
 				}

@@ -33,11 +33,11 @@ type actor struct {
 
 	mu      sync.Mutex
 	ready   bool
-	silent  bool          // takes requests and never answers
+	silent  bool          // takes requests and never responds
 	cut     bool          // takes requests and hangs up, like a link whose far end is gone
-	older   bool          // is a build that tells no format
-	format  string        // that it tells otherwise; by default the newest
-	late    time.Duration // takes so long to answer a check
+	older   bool          // is a build that reports no format
+	format  string        // that it reports otherwise; by default the newest
+	late    time.Duration // takes so long to respond to a check
 	handler http.HandlerFunc
 }
 
@@ -134,7 +134,7 @@ func (s *stage) start(cfg Config) {
 			s.t.Errorf("Run: %v", err)
 		}
 	})
-	s.do("GET", "/healthz", "") // answered after the first checks
+	s.do("GET", "/healthz", "") // served after the first checks
 }
 
 // page is a console that needs no Run.
@@ -152,7 +152,7 @@ type reply struct {
 	err             error
 }
 
-// do sends one request on a connection of its own. If the router answers by itself, both must be as in openapi.yaml.
+// do sends one request on a connection of its own. If the router responds by itself, both must be as in openapi.yaml.
 func (s *stage) do(method, path, body string, header ...string) reply {
 	r := s.exchange(method, path, body, header...)
 	if r.err == nil && r.header.Get("X-Served-By") == "" && !strings.HasPrefix(path, "/console") {
@@ -180,7 +180,7 @@ func (s *stage) exchange(method, path, body string, header ...string) reply {
 	return reply{resp: resp, status: resp.StatusCode, header: resp.Header, trailer: resp.Trailer, body: string(text), err: err}
 }
 
-// servedBy fails the test unless the answer is a 200 of that region.
+// servedBy fails the test unless the response is a 200 of that region.
 func (s *stage) servedBy(r reply, region string) {
 	s.t.Helper()
 	if got := r.header.Get("X-Served-By"); r.err != nil || r.status != 200 || got != region {
@@ -188,7 +188,7 @@ func (s *stage) servedBy(r reply, region string) {
 	}
 }
 
-// problem fails the test unless the answer is that problem.
+// problem fails the test unless the response is that problem.
 func (s *stage) problem(r reply, status int, name string) {
 	s.t.Helper()
 	if got := readProblem([]byte(r.body)).Name(); r.status != status || got != name {

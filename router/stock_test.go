@@ -12,7 +12,7 @@ import (
 
 const takePath = "/stock/lamp/take"
 
-// rightsAre answers that a region has the 2 pieces that are left.
+// escrowHeldBy responds that a region has the 2 units that are left.
 func rightsAre(region string, frozen int) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/problem+json")
@@ -46,7 +46,7 @@ func TestStock_ATakeFollowsTheRightsOnce(t *testing.T) {
 		s.play(second, "ap")
 		got := s.do("POST", takePath, "")
 		if s.problem(got, 503, "rights-away"); got.header.Get("X-Served-By") != "us" {
-			t.Errorf("the answer is that of %s", got.header.Get("X-Served-By"))
+			t.Errorf("the response is that of %s", got.header.Get("X-Served-By"))
 		}
 		s.asked(1, 0, 1)
 	}
@@ -77,7 +77,7 @@ func TestStock_ARegionWithoutRightsIsNotDoubted(t *testing.T) {
 	before := us.lastGood.Load()
 	s.servedBy(s.do("POST", takePath, ""), "ap")
 	if s.current() != "us" || us.lastGood.Load() == before {
-		t.Errorf("clients go to %s, or the answer of us did not count as a good one", s.current())
+		t.Errorf("clients go to %s, or the response of us did not count as a good one", s.current())
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// A long answer is passed on as it comes, with the trailer that the region did not announce.
+// A long response is passed on as it comes, with the trailer that the region did not announce.
 func TestStream_LongAnswers(t *testing.T) {
 	s := newStage(t)
 	seen := make(chan struct{})
@@ -47,7 +47,7 @@ func TestStream_LongAnswers(t *testing.T) {
 	}
 }
 
-// Who goes on reading gets the whole of a large answer, however long that takes, and though the region is taken for
+// Who goes on reading gets the whole of a large response, however long that takes, and though the region is taken for
 // silent meanwhile.
 func TestStream_SteadyReader(t *testing.T) {
 	const limit, size = 300 * time.Millisecond, 3 << 20

@@ -93,7 +93,7 @@ func TestUpstream_WriteNeverMeetsAConnectionThatHasEnded(t *testing.T) {
 func TestUpstream_OneConnectionCarriesEveryKindOfAnswer(t *testing.T) {
 	s := newStage(t, func(c *Config) { c.CheckInterval = time.Hour })
 	large := strings.Repeat("line\n", 100_000)
-	lengthy := func(text string) http.HandlerFunc { // a HEAD without a length ends the connection: regions tell it
+	lengthy := func(text string) http.HandlerFunc { // a HEAD without a length ends the connection: regions report it
 		return func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Content-Length", fmt.Sprint(len(text)))
 			fmt.Fprint(w, text)
@@ -183,7 +183,7 @@ func TestUpstream_WriteNeverMeetsBytesNobodyAskedFor(t *testing.T) {
 	(<-conn).Close()
 }
 
-// sends makes a region answer with these bytes. It leaves the connection open.
+// sends makes a region respond with these bytes. It leaves the connection open.
 func (s *stage) sends(region, answer string) <-chan net.Conn {
 	conns := make(chan net.Conn, 2)
 	s.region[region].set(func(a *actor) {
@@ -213,7 +213,7 @@ func TestUpstream_AnswerCountsThoughTheBodyWasNotRead(t *testing.T) {
 	u.give(c, false)
 }
 
-// refusing is a region that answers a head with 503, and hangs up.
+// refusing is a region that responds to the headers with 503, and hangs up.
 func refusing(t *testing.T) (addr string) {
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -232,7 +232,7 @@ func refusing(t *testing.T) (addr string) {
 	return ln.Addr().String()
 }
 
-// The client hangs up, and the region answers after that: the write counts as answered to nobody.
+// The client hangs up, and the region responds after that: the write counts as abandoned by its client.
 func TestUpstream_OutlivesTheClient(t *testing.T) {
 	s := newStage(t, func(c *Config) { c.CheckInterval = time.Hour })
 	arrived, left := make(chan struct{}), make(chan struct{})
@@ -253,7 +253,7 @@ func TestUpstream_OutlivesTheClient(t *testing.T) {
 	gone := s.router.metrics.requests[0][0]
 	s.until("it is counted", func() bool { return testutil.ToFloat64(gone) == 1 })
 	if n := s.idle("us"); n != 1 {
-		t.Errorf("%d connections are kept, want the one that answered", n)
+		t.Errorf("%d connections are kept, want the one that responded", n)
 	}
 }
 

@@ -33,7 +33,7 @@ func (w wire) send(text string) {
 	}
 }
 
-// answer reads one answer, to a request of that method.
+// readResponse reads one response, to a request of that method.
 func (w wire) answer(method string) (*http.Response, string) {
 	w.Helper()
 	resp, err := http.ReadResponse(w.in, &http.Request{Method: method})
@@ -48,7 +48,7 @@ func (w wire) answer(method string) (*http.Response, string) {
 	return resp, string(body)
 }
 
-// echo has a region answer with what it was sent.
+// echo has a region respond with what it was sent.
 func (s *stage) echo(region string) {
 	s.region[region].set(func(a *actor) {
 		a.handler = func(w http.ResponseWriter, r *http.Request) { fmt.Fprint(w, r.Method, " ", r.RequestURI) }
@@ -96,7 +96,7 @@ func TestWire_Pipelined(t *testing.T) {
 	w.send(all.String())
 	for i := range 50 {
 		if _, body := w.answer("POST"); body != fmt.Sprintf("POST /%d", i) {
-			t.Fatalf("answer %d is %q", i, body)
+			t.Fatalf("response %d is %q", i, body)
 		}
 	}
 }
@@ -123,7 +123,7 @@ func TestWire_ABodyThatBreaksOffReachesNoRegion(t *testing.T) {
 	}
 }
 
-// A client that is refused while it sends gets its answer, not a reset.
+// A client that is refused while it sends gets its response, not a reset.
 func TestWire_RefusedWhileSending(t *testing.T) {
 	s := newStage(t)
 	w := s.wire()
@@ -151,7 +151,7 @@ func TestWire_WhatIsNoRequestIsAProblem(t *testing.T) {
 	}
 }
 
-// An answer of unknown length comes in chunks, which HTTP/1.0 does not have.
+// A response of unknown length comes in chunks, which HTTP/1.0 does not have.
 func TestWire_OldClientsGetLongAnswersWhole(t *testing.T) {
 	s := newStage(t)
 	for _, size := range []int{10, 100_000} {

@@ -47,7 +47,7 @@ func TestAgreement_IsOfTheCommonVector(t *testing.T) {
 		return s.Agreement.Verdict == console.Broken && slices.Equal(s.Agreement.Differences, want)
 	})
 	if !page.told(console.Wrong, `profile "`) {
-		t.Errorf("the difference is not told: %+v", page.events)
+		t.Errorf("the difference is not reported: %+v", page.events)
 	}
 
 	w.Exec(t, "us", w.Database("us"), "delete from entry")
@@ -101,11 +101,11 @@ func TestLinks_SayWhoRelays(t *testing.T) {
 		return l.Via == "ap" && l.Relayed && !l.Silent && l.Writes == 0 && is(l.Seconds, 0) && s.Agreement.Verdict == console.Equal
 	})
 	w.Stop(t, "us")
-	page.until("nobody hears us", func(s console.Snapshot) bool {
+	page.until("no region reaches us", func(s console.Snapshot) bool {
 		l := link(s, "us", "eu")
 		return l.Silent && !l.Relayed && *l.Seconds > 0 && link(s, "us", "ap").State == console.Down && link(s, "ap", "us").State == console.Down
 	})
 	if page.told(console.Cut, "ap") {
-		t.Errorf("a region that stops is told as a cut: %+v", page.events)
+		t.Errorf("a region that stops is reported as a cut: %+v", page.events)
 	}
 }

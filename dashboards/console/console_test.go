@@ -132,7 +132,7 @@ func (w *watcher) until(what string, wanted func(console.Snapshot) bool) console
 	return s
 }
 
-// told reports whether an event of that kind, with that text in it, was seen.
+// hasEvent reports whether an event of that kind, with that text in it, was seen.
 func (w *watcher) told(kind, text string) bool {
 	for _, e := range w.events {
 		if e.Kind == kind && strings.Contains(e.Text, text) {
@@ -143,7 +143,7 @@ func (w *watcher) told(kind, text string) bool {
 }
 
 // toldBoth is of what happens to both directions of a link, one after the other: a look
-// that comes in between tells of each.
+// that comes in between reports each.
 func (w *watcher) toldBoth(kind, together, there, back string) bool {
 	return w.told(kind, together) || w.told(kind, there) && w.told(kind, back)
 }
@@ -158,7 +158,7 @@ func link(s console.Snapshot, from, to string) console.Link {
 }
 
 // TestConsole_ShowsACutAndItsHeal: both sides of a cut stay visible, what one lacks is
-// counted while it lasts, and what the heal makes of it is told.
+// counted while it lasts, and what the heal makes of it is reported.
 func TestConsole_ShowsACutAndItsHeal(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{})
 	page := watch(t, serve(t, w))
@@ -177,7 +177,7 @@ func TestConsole_ShowsACutAndItsHeal(t *testing.T) {
 	})
 	page.until("vectors differ", func(s console.Snapshot) bool { return s.Agreement.Verdict == console.Behind })
 	if !page.toldBoth(console.Cut, "us and eu cannot reach each other (refused)", "us's data does not reach eu (refused)", "eu's data does not reach us (refused)") {
-		t.Errorf("the cut is not told: %+v", page.events)
+		t.Errorf("the cut is not reported: %+v", page.events)
 	}
 
 	w.Heal(t, "us", "eu")
@@ -185,7 +185,7 @@ func TestConsole_ShowsACutAndItsHeal(t *testing.T) {
 		return s.Agreement.Verdict == console.Equal && link(s, "us", "eu").Entries == 0 && *link(s, "us", "eu").Seconds == 0
 	})
 	if !page.toldBoth(console.Healed, "us and eu reach each other", "us's data reaches eu", "eu's data reaches us") || !page.told(console.Agreed, "") {
-		t.Errorf("the heal is not told: %+v", page.events)
+		t.Errorf("the heal is not reported: %+v", page.events)
 	}
 	page.until("the lost write is shown", func(console.Snapshot) bool { return len(page.lost) > 0 })
 	if len(page.lost) != 1 || page.lost[0].Key != "p" || page.lost[0].Lost.Value == page.lost[0].Won.Value {
@@ -214,7 +214,7 @@ func TestConsole_GoesOnWithoutARegion(t *testing.T) {
 		return s.Regions[1].Ready && link(s, "us", "eu").Entries == 0
 	})
 	if !page.told(console.Gone, "eu is silent") || !page.told(console.Back, "eu") {
-		t.Errorf("eu's absence is not told: %+v", page.events)
+		t.Errorf("eu's absence is not reported: %+v", page.events)
 	}
 }
 

@@ -58,7 +58,7 @@ func press(t *testing.T, c http.Handler, host, body string, header ...string) *h
 	return answer(t, c, r)
 }
 
-// answer is what c says to r, which must be as described.
+// respond returns the response of c to r, which must be as described.
 func answer(t *testing.T, c http.Handler, r *http.Request) *httptest.ResponseRecorder {
 	t.Helper()
 	w := httptest.NewRecorder()
@@ -154,7 +154,7 @@ func TestFaults_AreNotThereUnlessAskedFor(t *testing.T) {
 	}
 }
 
-// TestPage_LoadsNothingFromElsewhere: every route carries the policy, and answers.
+// TestPage_LoadsNothingFromElsewhere: every route carries the policy, and responds.
 func TestPage_LoadsNothingFromElsewhere(t *testing.T) {
 	c, _ := breakable(t)
 	for path, want := range map[string]struct {

@@ -54,7 +54,7 @@ func TestChanges_TellEachChangeOnce(t *testing.T) {
 		}
 	}
 	if got := new(last).changes(world(cut)); len(got) != 0 {
-		t.Errorf("the first snapshot tells %v, want nothing", got)
+		t.Errorf("the first snapshot reports %v, want nothing", got)
 	}
 }
 
@@ -66,7 +66,7 @@ func tell(events []Event) string {
 	return strings.Join(told, "; ")
 }
 
-// TestChanges_WhileNothingWasKnown are told when it is known again.
+// TestChanges_WhileNothingWasKnown are reported when it is known again.
 func TestChanges_WhileNothingWasKnown(t *testing.T) {
 	links := func(state string) []Link {
 		return []Link{{From: "us", To: "eu", State: state}, {From: "eu", To: "us", State: state}}

@@ -56,7 +56,7 @@ func TestNote_IsOfTheRegionThatThePathNames(t *testing.T) {
 		ask(t, c, "POST", "http://console.example/console/note/us", edit, "Idempotency-Key", "once"),
 	} {
 		if w.Code != http.StatusOK || !strings.Contains(w.Body.String(), `"text":"hello"`) {
-			t.Errorf("got %d %s, want the region's answer", w.Code, w.Body)
+			t.Errorf("got %d %s, want the region's response", w.Code, w.Body)
 		}
 	}
 	if got, want := strings.Join(*asked, "\n"), "GET /text/console:note \nPOST /text/console:note/splice once"+edit; got != want {

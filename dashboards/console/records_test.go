@@ -14,7 +14,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// got returns the answer of a route of the console, which must succeed.
+// got returns the response of a route of the console, which must succeed.
 func got[T any](t *testing.T, c http.Handler, method, path, body string) (answer T) {
 	t.Helper()
 	w := ask(t, c, method, "http://localhost/console/"+path, body)
@@ -64,12 +64,12 @@ func TestRecords_AreShownAsEachRegionHasThem(t *testing.T) {
 
 	w.OK(t, "eu", "PUT", "/profile/eu%2F1", `"secret"`)
 	replied(t, write("us", `{"op":"profile.put","key":"us/1","value":1}`), 200, "")
-	replied(t, write("eu", `{"op":"profile.put","key":"eu/1","KEY":"other","value":1}`), 421, "stays in eu")
-	replied(t, read("class=profile&key=eu%2F1")[1], 421, "stays in eu")
+	replied(t, write("eu", `{"op":"profile.put","key":"eu/1","KEY":"other","value":1}`), 421, "is pinned to eu")
+	replied(t, read("class=profile&key=eu%2F1")[1], 421, "is pinned to eu")
 	replied(t, got[console.Reply](t, c, "GET", "records?class=profile", ""), 200, `"us/1"`)
 	w.Stop(t, "us")
-	replied(t, got[console.Reply](t, c, "GET", "records?class=profile", ""), 504, "us does not answer") // eu would list its own
-	replied(t, got[console.Reply](t, c, "GET", "records?class=profile&prefix=u&after=us%2F1", ""), 504, "us does not answer")
+	replied(t, got[console.Reply](t, c, "GET", "records?class=profile", ""), 504, "us does not respond") // eu would list its own
+	replied(t, got[console.Reply](t, c, "GET", "records?class=profile&prefix=u&after=us%2F1", ""), 504, "us does not respond")
 	replied(t, got[console.Reply](t, c, "GET", "records?class=profile&prefix=a", ""), 200, `"a/b"`)
 }
 

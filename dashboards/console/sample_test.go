@@ -60,7 +60,7 @@ func TestSide_IsBounded(t *testing.T) {
 }
 
 // TestComparer_WaitsForTheAnsweringOnly: a region that took a scan's whole time, and did not
-// answer, does not make the next comparison late, and a slow one not for ever.
+// respond, does not make the next comparison late, and a slow one not for ever.
 func TestComparer_WaitsForTheAnsweringOnly(t *testing.T) {
 	for took, want := range map[time.Duration]time.Duration{0: 3 * time.Second, time.Second: 10 * time.Second, time.Minute: 5 * time.Minute} {
 		at := time.Now()
@@ -74,6 +74,6 @@ func TestComparer_WaitsForTheAnsweringOnly(t *testing.T) {
 	c := &comparer{sources: []*source{{}, {}}} // to ask one of them would panic
 	got := c.compare(context.Background(), comparison{}, []bool{false, false}, false)
 	if got.took != 0 || got.agreement.Verdict != Unknown {
-		t.Errorf("nobody answers: got %v after %v, want unknown after no time", got.agreement.Verdict, got.took)
+		t.Errorf("nobody responds: got %v after %v, want unknown after no time", got.agreement.Verdict, got.took)
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// post sends a form to the shop of a region, which must accept it or find the cart empty. It returns the cookies of the answer.
+// post sends a form to the shop of a region, which must accept it or find the cart empty. It returns the cookies of the response.
 func post(t *testing.T, region int, path, form, cookies string) (set string) {
 	t.Helper()
 	r, err := http.NewRequestWithContext(t.Context(), "POST", "http://"+address(region)+path, strings.NewReader(form))

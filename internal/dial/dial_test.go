@@ -32,7 +32,7 @@ func TestDialer_SlowAndSilentNameServers(t *testing.T) {
 	}
 }
 
-// A name has three addresses: one refuses connections, one is silent, one answers.
+// A name has three addresses: one refuses connections, one is silent, one responds.
 func TestDialer_TriesEveryAddress(t *testing.T) {
 	t.Parallel()
 	server := nameServer(t, [4]byte{127, 0, 0, 3}, [4]byte{127, 0, 0, 2}, [4]byte{127, 0, 0, 1})
@@ -90,7 +90,7 @@ func listen(t *testing.T, address string) (port string) {
 	return port
 }
 
-// silence makes an address that does not answer, as the queue of its listener is full.
+// silence makes an address that does not respond, as the queue of its listener is full.
 func silence(t *testing.T, address string) {
 	t.Helper()
 	ln, err := net.Listen("tcp", address)

@@ -30,7 +30,7 @@ func (*played) SetDeadline(time.Time) error      { return nil }
 func (*played) SetReadDeadline(time.Time) error  { return nil }
 func (*played) SetWriteDeadline(time.Time) error { return nil }
 
-// Whatever a client sends, bodies and waits keep their limits, the answers are HTTP, and the connection gives its room back.
+// Whatever a client sends, bodies and waits keep their limits, the responses are HTTP, and the connection gives its room back.
 func FuzzConnection(f *testing.F) {
 	const limit = 4 * small
 	packed := fasthttp.AppendGzipBytes(nil, make([]byte, 2*small))
@@ -79,7 +79,7 @@ func readHead(t *testing.T, req *fasthttp.RequestCtx) {
 		Permit(req)
 	}
 	if shared := req.Response.Header.Peek("Access-Control-Allow-Origin"); shared != nil && (string(shared) != origins[0] || origins.Check(req) != nil) {
-		t.Errorf("the answer is shared with %q", shared)
+		t.Errorf("the response is shared with %q", shared)
 	}
 }
 

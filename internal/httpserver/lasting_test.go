@@ -20,7 +20,7 @@ type endless struct{}
 
 func (endless) Read(p []byte) (int, error) { return len(p), nil }
 
-// Nobody reads these answers, so their writes block. The server would wait an hour for any other request.
+// Nobody reads these responses, so their writes block. The server would wait an hour for any other request.
 func TestLast_TakesNoPlaceOfOthersAndDelaysNoStop(t *testing.T) {
 	const limit = time.Hour
 	l, err := net.Listen("tcp", "127.0.0.1:0")

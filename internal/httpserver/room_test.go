@@ -18,8 +18,8 @@ import (
 	"github.com/pangea-db/pangea/internal/httpserver"
 )
 
-// serve reads each body, and answers with 503 if there is no room for it. It calls read once the body is there. A request without
-// one is answered with 3 MiB.
+// serve reads each body, and responds with 503 if there is no room for it. It calls read once the body is there. A request without
+// one gets 3 MiB.
 func serve(t *testing.T, room int64, bodyTimeout time.Duration, read func()) (address string) {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -59,7 +59,7 @@ func serve(t *testing.T, room int64, bodyTimeout time.Duration, read func()) (ad
 	return l.Addr().String()
 }
 
-// An answer that a slow client does not take holds room too, until others need it.
+// A response that a slow client does not take holds room too, until others need it.
 func TestHoldAnswer_SlowReadersAreCutOff(t *testing.T) {
 	const large = 3 << 20
 	address := serve(t, 4<<20, 300*time.Millisecond, func() {})
@@ -74,7 +74,7 @@ func TestHoldAnswer_SlowReadersAreCutOff(t *testing.T) {
 		time.Sleep(20 * time.Millisecond)
 		n, failed := io.CopyN(io.Discard, resp.Body, 16<<10)
 		if taken, err = taken+n, failed; taken == large {
-			t.Fatal("the slow client got the whole answer")
+			t.Fatal("the slow client got the whole response")
 		}
 	}
 	send(t, address, 0, 0).wants(200)
@@ -123,7 +123,7 @@ func (s sender) wants(status int) {
 	}
 }
 
-// Large bodies have a limit together, small ones always find room, and an answered request gives its room back.
+// Large bodies have a limit together, small ones always find room, and a finished request gives its room back.
 func TestReadBody_RoomIsShared(t *testing.T) {
 	const large, little = 3 << 20, 60 << 10
 	reads, answer := make(chan struct{}), make(chan struct{})
@@ -141,14 +141,14 @@ func TestReadBody_RoomIsShared(t *testing.T) {
 		}
 	}()
 	defer close(reads)
-	for limit := time.Now().Add(10 * time.Second); send(t, address, large, large).status() != 200; { // it is given back after the answer
+	for limit := time.Now().Add(10 * time.Second); send(t, address, large, large).status() != 200; { // it is given back after the response
 		if time.Now().After(limit) {
-			t.Fatal("there is no room after the answer")
+			t.Fatal("there is no room after the response")
 		}
 	}
 }
 
-// Small bodies have a quarter of the room. One too many is refused on a connection that stays, and a tiny one is not.
+// Small bodies have a quarter of the room. One too many is refused on a connection that remains open, and a tiny one is not.
 func TestReadBody_SmallBodiesShareRoomToo(t *testing.T) {
 	const little = 60 << 10
 	reads, answer := make(chan struct{}, 10), make(chan struct{})

@@ -19,8 +19,8 @@ func TestReady(t *testing.T) {
 	}{
 		"a part that serves":             {http.StatusOK, "", ""},
 		"one that says why it does not":  {http.StatusServiceUnavailable, `{"detail":"catching up with eu"}`, "not ready: catching up with eu"},
-		"one that does not say":          {http.StatusBadGateway, "<html>", "not ready: answers 502 Bad Gateway"},
-		"one that sends to another page": {http.StatusNotFound, "{}", "not ready: answers 404 Not Found"},
+		"one that does not say":          {http.StatusBadGateway, "<html>", "not ready: responds with 502 Bad Gateway"},
+		"one that sends to another page": {http.StatusNotFound, "{}", "not ready: responds with 404 Not Found"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

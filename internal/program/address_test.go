@@ -37,7 +37,7 @@ func TestWaitAddresses_UntilTheNameServerIsBack(t *testing.T) {
 	}()
 	told := make([]byte, 100)
 	if n, _, err := systemd.ReadFrom(told); err != nil || string(told[:n]) != "READY=1" {
-		t.Errorf("systemd was told %q, %v", told[:n], err)
+		t.Errorf("systemd received %q, %v", told[:n], err)
 	}
 	select {
 	case err := <-ended:

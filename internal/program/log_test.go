@@ -29,7 +29,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// service logs each line that it gets, and then answers it. The end of the lines is an error.
+// service logs each line that it gets, and then acknowledges it. The end of the lines is an error.
 func service() *cli.Command {
 	answer := func(_ context.Context, _ *cli.Command, log *slog.Logger, _ *topology.Reloads) error {
 		for in := bufio.NewScanner(os.Stdin); in.Scan(); {

@@ -39,7 +39,7 @@ func TestBar_WritesALineNowAndThen(t *testing.T) {
 	})
 }
 
-// A time passes by itself, and ends when it is over or told to.
+// A time passes by itself, and ends when it is over or stopped.
 func TestSeconds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var out bytes.Buffer

@@ -77,7 +77,7 @@ func TestAsk(t *testing.T) {
 		n, _ := far.Read(b)
 		_, _ = far.Write(b[:n])
 	}()
-	for _, want := range []string{"a", ""} { // the second one meets what was not read of the first answer
+	for _, want := range []string{"a", ""} { // the second one finds what was not read of the first response
 		sent, err := near.Ask([]byte("a"))
 		if sent != (want != "") || err != nil {
 			t.Errorf("got %t, %v", sent, err)
@@ -120,7 +120,7 @@ func TestConn_SeveralReadersAndWriters(t *testing.T) {
 	_ = far.SetDeadline(time.Now().Add(time.Minute))
 	for range callers {
 		if _, err := io.ReadFull(far, message); err != nil || bytes.Count(message, message[:1]) != size {
-			t.Fatalf("a write did not arrive in one piece: %v", err)
+			t.Fatalf("a write did not arrive whole: %v", err)
 		}
 		_, _ = far.Write(message)
 	}

@@ -37,7 +37,7 @@ func served(t *testing.T, origins ...string) topology.Region {
 	return start(t, root).Topology().Regions[0]
 }
 
-// used fails the test unless the answers to a client of testdata are right. The last one says what to do.
+// used fails the test unless the responses to a client of testdata are right. The last one says what to do.
 func used(t *testing.T, answers string) {
 	t.Helper()
 	want := regexp.MustCompile(`^us 200 {"key":"\w+","value":2,.*

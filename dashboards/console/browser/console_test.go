@@ -47,7 +47,7 @@ func TestConsole_ShowsACutAndItsHeal(t *testing.T) {
 	p.click(`[data-fault="partition us eu"]`)
 	p.until("both ways are cut", `document.querySelectorAll('.way[data-state=cut]').length === 2`, 10*time.Second)
 	p.until("the lag climbs to 10 s on both ways", lag("us", "eu")+` > 10 && `+lag("eu", "us")+` > 10`, 30*time.Second)
-	p.until("the cut is told", `[['us and eu cannot reach each other'], ["us's data does not reach eu", "eu's data does not reach us"]].some(all => all.every(what => document.querySelector('#events ol').innerText.includes(what)))`, time.Second)
+	p.until("the cut is reported", `[['us and eu cannot reach each other'], ["us's data does not reach eu", "eu's data does not reach us"]].some(all => all.every(what => document.querySelector('#events ol').innerText.includes(what)))`, time.Second)
 	p.says("#links", "cut, not relayed")
 	p.says(`[aria-label="Region eu"]`, "writes of us")
 	p.says("#agreement", "Some lack writes")
@@ -68,7 +68,7 @@ var (
 	stay  = flag.Duration("stay", 10*time.Second, "how long to watch it")
 )
 
-// TestConsole_ShowsALongRun: a page that stays open shows all that it has seen of the last
+// TestConsole_ShowsALongRun: a page that remains open shows all that it has seen of the last
 // hour, and not only of the last minutes. The picture of a run of somebody else's goes to
 // docs/images.
 func TestConsole_ShowsALongRun(t *testing.T) {
@@ -91,7 +91,7 @@ func TestConsole_ShowsALongRun(t *testing.T) {
 	p.quiet()
 }
 
-// hoursOfCharts draws two hours in charts of their own, and tells how much of it they show.
+// hoursOfCharts draws two hours in charts of their own, and reports how much of it they show.
 const hoursOfCharts = `(async () => {
 	const { Charts } = await import('/console/dist/charts.js')
 	const root = document.body.appendChild(document.createElement('div'))

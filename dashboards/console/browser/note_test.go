@@ -49,8 +49,8 @@ func (p *page) note(region string) string {
 // asksAgain is longer than the page waits until it asks for news.
 const asksAgain = time.Second
 
-// together types letter by letter in two browsers at once, from the same place on. People pause as they type: after the first
-// letter long enough for each page to show the other one's, which it never does while the regions are cut apart.
+// together types character by character in two browsers at once, from the same place on. People pause as they type: after the first
+// character long enough for each page to show the other one's, which it never does while the regions are cut apart.
 func together(at int, us *page, mine string, eu *page, theirs string) {
 	for _, p := range []*page{us, eu} {
 		evaluate[bool](p, fmt.Sprintf(`document.activeElement.setSelectionRange(%d, %d); true`, at, at))
@@ -66,7 +66,7 @@ func together(at int, us *page, mine string, eu *page, theirs string) {
 	}
 }
 
-// TestNote_TwoPeopleTypeAtOnce: at the same place, with the same first letters, each in his region and his browser; at first
+// TestNote_TwoPeopleTypeAtOnce: at the same place, with the same first characters, each in his region and his browser; at first
 // connected, and then cut apart. Both see the words of both, whole.
 func TestNote_TwoPeopleTypeAtOnce(t *testing.T) {
 	s := world(t)
@@ -96,7 +96,7 @@ func TestNote_TwoPeopleTypeAtOnce(t *testing.T) {
 
 	us.click("#note button")
 	us.shows("us", "Hello John Hello Mary "+both)
-	us.until("that is told", `document.querySelector('#note .state').dataset.state === 'same'`, 10*time.Second)
+	us.until("that is reported", `document.querySelector('#note .state').dataset.state === 'same'`, 10*time.Second)
 	eu.shows("eu", "Hello John Hello Mary "+both)
 	eu.do(chromedp.KeyEvent("! ")) // his caret is still behind his words
 	us.shows("us", "Hello John ! Hello Mary "+both)
@@ -147,7 +147,7 @@ func TestNote_IsEditedAsPeopleDo(t *testing.T) {
 	send(p, input.ImeSetComposition, input.ImeSetCompositionParams{Text: "か", SelectionStart: 1, SelectionEnd: 1})
 	write(0, "X")
 	p.shows("eu", "Xa\n😀 か")
-	time.Sleep(asksAgain) // The page has now heard of X, and must not show it yet.
+	time.Sleep(asksAgain) // The page has now received X, and must not show it yet.
 	send(p, input.ImeSetComposition, input.ImeSetCompositionParams{Text: "かん", SelectionStart: 2, SelectionEnd: 2})
 	if got := p.note("us"); got != "a\n😀 かん" {
 		t.Errorf("while a word is composed, us has %q, want what others wrote to come later", got)
@@ -176,7 +176,7 @@ func TestNote_IsEditedAsPeopleDo(t *testing.T) {
 	p.until("eu is unreachable", `document.querySelector('[aria-label="Region eu"]').dataset.state === 'silent'`, 10*time.Second)
 	p.click("#note-eu")
 	p.do(chromedp.KeyEvent("kept"))
-	p.until("that is told", `document.querySelector('#note-eu-trouble').innerText.includes('What you typed is kept')`, 5*time.Second)
+	p.until("that is reported", `document.querySelector('#note-eu-trouble').innerText.includes('What you typed is kept')`, 5*time.Second)
 	p.accessible()
 	p.picture(filepath.Join(t.ArtifactDir(), "note-away.png"))
 	p.click(`[data-fault="start eu"]`)

@@ -59,7 +59,7 @@ func installed(t *testing.T, program, from string) string {
 	return path
 }
 
-// patience bounds one step.
+// stepTimeout bounds one step.
 const patience = time.Minute
 
 func (p *page) do(steps ...chromedp.Action[chromedp.Void]) {

@@ -13,7 +13,7 @@ import (
 )
 
 // small redraws a picture in its 256 most frequent colours, which takes a third of the
-// bytes: a page has few, and shades of them at the edges of letters.
+// bytes: a page has few, and shades of them at the edges of characters.
 func small(text []byte) ([]byte, error) {
 	full, err := png.Decode(bytes.NewReader(text))
 	if err != nil {
