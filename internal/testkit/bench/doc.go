@@ -1,6 +1,5 @@
-// Package bench is what the benchmarks of the stages share, so that their figures
-// can be added up: the same writes, in groups of the same sizes, and a meter of
-// processor time for stages whose work is partly another process's.
+// Package bench provides common inputs for the benchmarks of the write path, so that the results of its stages can be
+// added up: the same writes, the same group sizes, and a CPU meter that includes the database's work.
 //
 // It is imported by tests only.
 package bench

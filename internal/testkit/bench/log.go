@@ -11,11 +11,11 @@ import (
 
 var start = time.UnixMicro(1_767_323_045_123_456)
 
-// Log is the log of a region that makes some writes again and again.
+// Log generates the log entries of a region that repeats a fixed sequence of writes.
 type Log struct {
 	origin crdt.Origin
 	writes *Writes
-	dots   map[state.Member]crdt.Dot // its own of each tag
+	dots   map[state.Member]crdt.Dot // the latest dot that this log has given each tag
 	last   *region.Entry
 }
 
@@ -23,7 +23,7 @@ func NewLog(origin crdt.Origin, writes []region.Write) *Log {
 	return &Log{origin: origin, writes: &Writes{all: writes}, dots: map[state.Member]crdt.Dot{}, last: &region.Entry{FirstOrdinal: 1}}
 }
 
-// Next is the next entry, of n events, as it comes off a stream: decoded.
+// Next returns the next entry, with n events, encoded and decoded as if it had been read from a stream.
 func (l *Log) Next(b *testing.B, n int) *region.Entry {
 	b.Helper()
 	e := region.Entry{
@@ -42,7 +42,7 @@ func (l *Log) Next(b *testing.B, n int) *region.Entry {
 	return decoded
 }
 
-// event is what a write becomes at its place in the log: it wins over those before.
+// event converts w to an event at the given log position, with a stamp that wins over all earlier events.
 func (l *Log) event(w region.Write, at crdt.Dot) region.Event {
 	stamp := crdt.StampAt(start) + crdt.Stamp(at.Ordinal)
 	switch w.Op {

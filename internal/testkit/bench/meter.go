@@ -8,16 +8,15 @@ import (
 	"time"
 )
 
-// Meter adds up the processor time of a benchmark's timed parts: of this process, with
-// its system calls, and of a database backend. On a shared machine it says more than the
-// elapsed time.
+// Meter measures the CPU time that this process and a Postgres backend use in the timed parts of a benchmark. On a
+// shared machine, that is more reliable than elapsed time.
 type Meter struct {
 	b             *testing.B
-	pid           int           // of the backend, or 0
-	own, database time.Duration // spent, less what was spent before the timed parts
+	pid           int           // the process ID of the backend, or 0
+	own, database time.Duration // the CPU time of this process and of the backend in the timed parts
 }
 
-// NewMeter begins the timed part of a benchmark. A backend of 0 is none.
+// NewMeter starts the timed part of a benchmark. The parameter backend is the process ID of a Postgres backend, or 0.
 func NewMeter(b *testing.B, backend int) *Meter {
 	m := &Meter{b: b, pid: backend}
 	b.ResetTimer()
@@ -36,8 +35,7 @@ func (m *Meter) Resume() {
 	m.b.StartTimer()
 }
 
-// Report ends the benchmark with the rate of units, of which each iteration had n, and
-// what one costs.
+// Report stops the meter and reports the throughput and the CPU time per unit, given n units per iteration.
 func (m *Meter) Report(n int, unit string) {
 	m.add(1)
 	units := float64(n * m.b.N)
@@ -48,14 +46,14 @@ func (m *Meter) Report(n int, unit string) {
 	}
 }
 
-// add adds, or with a sign of -1 subtracts, what was spent up to now.
+// add adds the CPU time used so far, multiplied by sign (1 or -1), to the totals.
 func (m *Meter) add(sign time.Duration) {
 	var u syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
 		m.b.Fatal(err)
 	}
 	m.own += sign * time.Duration(u.Utime.Nano()+u.Stime.Nano())
-	// Linux has it in nanoseconds; elsewhere the figure is left out.
+	// Only Linux provides the backend's CPU time, in nanoseconds. Other systems omit the figure.
 	if text, err := os.ReadFile(fmt.Sprintf("/proc/%d/schedstat", m.pid)); err == nil {
 		var spent time.Duration
 		_, _ = fmt.Sscan(string(text), (*int64)(&spent))

@@ -7,19 +7,19 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Sizes are those of groups: an idle region's, one of a few clients, one under load,
-// and a part of a batch.
+// Sizes lists the numbers of writes per group commit to benchmark: for an idle region, a few clients, a heavy load, and
+// a bulk batch.
 var Sizes = []int{1, 50, 200, 1000}
 
 const (
-	// Keys is how many keys a class has. Their popularity is Zipf's, as gen's is.
+	// Keys is the number of keys per class. They are chosen by a Zipf distribution, as in package gen.
 	Keys = 10_000_000
 	zipf = 1.1
 
 	// drawn is how many writes are made before a benchmark begins; then they repeat.
 	drawn = 1 << 16
 
-	// value is that of profiles and fields.
+	// value is the JSON value written to profiles and fields.
 	value = `{"name":"Ada Lovelace","mail":"ada@example.org"}`
 )
 
@@ -30,7 +30,7 @@ type Writes struct {
 	next int
 }
 
-// NewWrites makes the sequence of a seed.
+// NewWrites returns the sequence of writes that seed determines.
 func NewWrites(seed uint64) *Writes {
 	r := rand.New(rand.NewPCG(seed, seed))
 	keys := rand.NewZipf(r, zipf, 1, Keys-1)
@@ -41,7 +41,7 @@ func NewWrites(seed uint64) *Writes {
 	return w
 }
 
-// Key is the one of a rank.
+// Key returns the key with the given popularity rank.
 func Key(rank uint64) string { return "user:" + strconv.FormatUint(rank, 10) }
 
 func write(r *rand.Rand, key string) region.Write {
@@ -58,8 +58,8 @@ func write(r *rand.Rand, key string) region.Write {
 	}
 }
 
-// Group returns the next n writes, which are not to be changed. A group is never cut
-// short: the sequence begins again before one that does not fit.
+// Group returns the next n writes, which the caller must not modify. If fewer than n remain, the sequence restarts
+// first.
 func (w *Writes) Group(n int) []region.Write {
 	if w.next+n > len(w.all) {
 		w.next = 0
@@ -68,5 +68,5 @@ func (w *Writes) Group(n int) []region.Write {
 	return w.all[w.next-n : w.next]
 }
 
-// All is the sequence up to where it begins again.
+// All returns one full period of the sequence.
 func (w *Writes) All() []region.Write { return w.all }

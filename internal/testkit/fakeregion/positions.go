@@ -9,14 +9,14 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Vector is what r has applied.
+// Vector returns the version vector that r has applied.
 func (r *Region) Vector() crdt.Vector {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.vector
 }
 
-// Shorten is v: r has one log.
+// Shorten returns v unchanged, because r has only one log.
 func (r *Region) Shorten(v crdt.Vector) crdt.Vector { return v }
 
 // WaitApplied waits until r has applied v.
@@ -24,7 +24,7 @@ func (r *Region) WaitApplied(ctx context.Context, v crdt.Vector) error {
 	return r.wait(ctx, func() bool { return r.vector.Covers(v) })
 }
 
-// WaitStored waits until a registered peer, or each, stores v.
+// WaitStored waits until one registered peer stores v, or every registered peer if all is true.
 func (r *Region) WaitStored(ctx context.Context, v crdt.Vector, all bool) error {
 	return r.wait(ctx, func() bool {
 		peers := r.trouble.Registered
@@ -35,7 +35,7 @@ func (r *Region) WaitStored(ctx context.Context, v crdt.Vector, all bool) error 
 	})
 }
 
-// WaitConfirmed is WaitStored.
+// WaitConfirmed is equivalent to WaitStored.
 func (r *Region) WaitConfirmed(ctx context.Context, v crdt.Vector, all bool) error {
 	return r.WaitStored(ctx, v, all)
 }
@@ -43,13 +43,13 @@ func (r *Region) WaitConfirmed(ctx context.Context, v crdt.Vector, all bool) err
 // WaitAppliedBy does not wait: no peer reports to r.
 func (*Region) WaitAppliedBy(context.Context, crdt.Vector, []string) error { return nil }
 
-// CanSettle is always.
+// CanSettle always returns true.
 func (*Region) CanSettle() bool { return true }
 
-// Departed is never.
+// Departed always returns false.
 func (*Region) Departed(string) bool { return false }
 
-// Waits is how many waits have begun.
+// Waits returns the number of calls that have begun to wait.
 func (r *Region) Waits() int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -75,7 +75,7 @@ func (r *Region) wait(ctx context.Context, until func() bool) error {
 	}
 }
 
-// PeersWithout lists ap if a peer is older.
+// PeersWithout returns the region ap if Faults.OlderPeer is set, and nil otherwise.
 func (r *Region) PeersWithout(region.Feature) []string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -85,23 +85,23 @@ func (r *Region) PeersWithout(region.Feature) []string {
 	return nil
 }
 
-// WhyUndecided is never: nothing was lost, and nobody disagrees.
+// WhyUndecided always returns "": the fake region can always lead its handles.
 func (r *Region) WhyUndecided() string { return "" }
 
-// Alone is never.
+// Alone always returns false.
 func (r *Region) Alone() bool { return false }
 
-// Disagreement is never.
+// Disagreement always returns "".
 func (r *Region) Disagreement() string { return "" }
 
-// NumRegistered is the number of peers.
+// NumRegistered returns Faults.Registered.
 func (r *Region) NumRegistered() int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.trouble.Registered
 }
 
-// RoutesTo lists the region itself, if it is heard of, and those between.
+// RoutesTo returns the named region itself if it is reachable, followed by Faults.Relays.
 func (r *Region) RoutesTo(name string) (ways []string) {
 	if r.Reachable(name) {
 		ways = []string{name}
@@ -111,19 +111,19 @@ func (r *Region) RoutesTo(name string) (ways []string) {
 	return append(ways, r.trouble.Between...)
 }
 
-// Reachable reports whether the region is heard of.
+// Reachable reports whether name is absent from Faults.Unreachable.
 func (r *Region) Reachable(name string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return !slices.Contains(r.trouble.Unreachable, name)
 }
 
-// RegionExists reports whether a region is one of the usual three, or r has heard of it.
+// RegionExists reports whether name is us, eu or ap, or a region whose entries r has applied.
 func (r *Region) RegionExists(name string) bool {
 	return slices.Contains([]string{"us", "eu", "ap"}, name) || r.Vector()[crdt.Origin{Region: name, Epoch: 1}] > 0
 }
 
-// Replacements is 0: r has the same state for ever.
+// Replacements always returns 0, because r's state is never replaced.
 func (r *Region) Replacements() uint64 { return 0 }
 
 // Ready reports whether r serves clients.
@@ -133,5 +133,5 @@ func (r *Region) Ready() (bool, string) {
 	return r.trouble.NotReady == "", r.trouble.NotReady
 }
 
-// WorldClock is the clock of this machine.
+// WorldClock returns the local time.
 func (*Region) WorldClock() time.Time { return time.Now() }

@@ -55,7 +55,7 @@ func (r *Region) Reservations(_ context.Context, limit int) ([]region.Reservatio
 	return r.rows.Reservations(limit), r.trouble.ReadError
 }
 
-// Digest is of no rows.
+// Digest returns the digest of an empty database, whatever r holds.
 func (r *Region) Digest(_ context.Context, class region.Class, bucket int) (region.Digest, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -72,15 +72,15 @@ func (r *Region) Digest(_ context.Context, class region.Class, bucket int) (regi
 	return d, r.trouble.ReadError
 }
 
-// Ledger is empty: r keeps none.
+// Ledger returns no rows, because r keeps no ledger.
 func (r *Region) Ledger(context.Context) ([]region.LedgerRow, error) { return nil, r.trouble.ReadError }
 
-// Conflicts are none: r has no peers.
+// Conflicts returns no conflicts, because r has no peers.
 func (r *Region) Conflicts(context.Context, int64, int) ([]region.Conflict, error) {
 	return nil, r.trouble.ReadError
 }
 
-// Erasure says of each that was ordered that it waits for r.
+// Erasure reports every known erasure as waiting for r in the deleting stage.
 func (r *Region) Erasure(_ context.Context, id string) (s region.ErasureStatus, known bool, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -88,7 +88,7 @@ func (r *Region) Erasure(_ context.Context, id string) (s region.ErasureStatus, 
 	return s, r.rows.Erasure(id) != nil, r.trouble.ReadError
 }
 
-// Erasures lists none.
+// Erasures always returns an empty list.
 func (r *Region) Erasures(context.Context) (list []region.ErasureStatus, more bool, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -100,7 +100,7 @@ func (*Region) Count(context.Context, region.Subject) (region.Matched, error) {
 	return region.Matched{}, region.ErrUnavailable
 }
 
-// Log makes up entries of r's own log: their payload is their number.
+// Log returns fake entries of r's own log, whose payload is their sequence number.
 func (r *Region) Log(_ context.Context, origin crdt.Origin, from uint64, _ int) (records []region.Record, err error) {
 	for seq := from; origin == r.self && seq <= r.Vector()[r.self]; seq++ {
 		records = append(records, region.Record{Seq: seq, Payload: strconv.AppendUint(nil, seq, 10)})
@@ -108,7 +108,7 @@ func (r *Region) Log(_ context.Context, origin crdt.Origin, from uint64, _ int) 
 	return records, nil
 }
 
-// Snapshot writes how far r's log has come, and no rows.
+// Snapshot writes a snapshot with r's log positions and no rows.
 func (r *Region) Snapshot(_ context.Context, _ string, w io.Writer) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -122,7 +122,7 @@ func (r *Region) Snapshot(_ context.Context, _ string, w io.Writer) error {
 	return snapshot.Write(w, h, func(func(state.Row, error) bool) {}, func(func(region.Record, error) bool) {})
 }
 
-// Status says who r is, and whether it serves.
+// Status returns r's name, epoch, vector and readiness.
 func (r *Region) Status(context.Context) (region.Status, error) {
 	ok, reason := r.Ready()
 	return region.Status{
@@ -133,7 +133,7 @@ func (r *Region) Status(context.Context) (region.Status, error) {
 	}, nil
 }
 
-// Spellings lists the names of handles that fold to this one and differ from it.
+// Spellings returns the stored handles that normalize to folded but are spelled differently.
 func (r *Region) Spellings(folded string) (names []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

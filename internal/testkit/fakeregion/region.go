@@ -1,5 +1,5 @@
-// Package fakeregion is a region in memory, for tests of what answers from one: it plans and
-// applies writes as a real region does, and has no database, log or peers.
+// Package fakeregion provides an in-memory region for tests of the HTTP API and its clients. It plans and applies
+// writes as a real region does, but has no database, log or peers.
 package fakeregion
 
 import (
@@ -13,34 +13,34 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// Region is the writer, the reader, the positions and the books of an API.
+// Region implements the writer, reader, position and ledger interfaces that package api depends on.
 type Region struct {
 	memrows.Reader
 	self crdt.Origin
 
 	mu      sync.Mutex
-	frozen  uint32 // tills
+	frozen  uint32 // the number of escrow accounts that Freeze has closed
 	rows    memrows.Rows
 	once    map[string]*state.Cell[state.Answer]
-	erasing region.Subjects // for ever: r deletes nothing
+	erasing region.Subjects // the subjects of all requested erasures, which never finish
 	vector  crdt.Vector
-	events  uint64 // in this region's log
-	stored  uint64 // of this region's log, at storing peers
+	events  uint64 // the number of events in this region's log
+	stored  uint64 // the last entry of this region's log that storingPeers peers have stored
 	storing int
 	trouble Trouble
-	waits   int // that have begun
+	waits   int // the number of calls that have begun to wait
 }
 
-// Trouble is what a test makes a region suffer from.
+// Faults describes the failures and peers that a Region pretends to have.
 type Trouble struct {
-	NotReady    string   // the reason, or "" for ready
-	ReadError   error    // of every read
-	WriteError  error    // of every write, before it has an effect
-	Registered  int      // peers
-	Unreachable []string // regions not heard of
+	NotReady    string   // the reason why the region is not ready; "" if it is ready
+	ReadError   error    // the error that every read returns
+	WriteError  error    // the error that every write returns, without taking effect
+	Registered  int      // the number of registered peers
+	Unreachable []string // the peers that are unreachable
 	Between     []string // regions that can pass a request on
-	Older       bool     // a peer runs a build that stores names of handles as they are written
-	Sharing     []string // regions to which an add gives their share of a stock, and that never give it back
+	Older       bool     // whether a peer runs an older build that does not normalize handles
+	Sharing     []string // the peers that receive a share of added stock and never transfer it back
 }
 
 // New returns an empty region with no peers.
@@ -50,7 +50,7 @@ func New(name string) *Region {
 	return r
 }
 
-// Suffer replaces the trouble that r is in.
+// SetFaults replaces the faults of r.
 func (r *Region) Suffer(t Trouble) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -65,7 +65,7 @@ func (r *Region) Apply(v crdt.Vector) {
 	r.vector.Join(v)
 }
 
-// Acknowledge makes so many peers store r's log up to seq.
+// Acknowledge pretends that the given number of peers have stored r's log up to seq.
 func (r *Region) Acknowledge(seq uint64, peers int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -11,7 +11,7 @@ import (
 	"github.com/pangea-db/pangea/region/escrow"
 )
 
-// Rights returns those of r, to which no peer gives anything.
+// Rights returns an escrow manager for r, whose requests to peers always fail.
 func (r *Region) Rights() *escrow.Rights {
 	unanswered := func(context.Context, string, string, time.Duration, any, any) error {
 		return errors.New("the region has no link to its peers")
@@ -19,7 +19,7 @@ func (r *Region) Rights() *escrow.Rights {
 	return escrow.New(escrow.Parts{Reader: r, Positions: r, Call: unanswered}, nil)
 }
 
-// Tills are r's own, and those of Trouble.Sharing.
+// Tills returns the escrow accounts of r and of Faults.StockPeers.
 func (r *Region) Tills() region.Tills {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -35,14 +35,14 @@ func (r *Region) tills() region.Tills {
 	return t
 }
 
-// Releaser is the first of the regions that have a till.
+// Releaser returns the alphabetically first region that has an escrow account.
 func (r *Region) Releaser() string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return slices.Min(append([]string{r.self.Region}, r.trouble.Sharing...))
 }
 
-// Freeze opens a new till, and returns the former one.
+// Freeze opens a new escrow account and returns the previous one.
 func (r *Region) Freeze(context.Context) (crdt.Origin, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

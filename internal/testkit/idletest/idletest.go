@@ -1,4 +1,4 @@
-// Package idletest tells how long a server keeps a connection on which nobody asks, without waiting for it.
+// Package idletest measures a server's timeout for idle connections without waiting for it to pass.
 package idletest
 
 import (
@@ -11,7 +11,8 @@ import (
 	"time"
 )
 
-// Kept runs a server, asks it for /healthz, and returns how long it then waits for the next request.
+// IdleTimeout starts a server with run, requests /healthz, and returns how long the server will wait for the next
+// request.
 func Kept(t *testing.T, run func(context.Context, net.Listener) error) time.Duration {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -39,13 +40,13 @@ func Kept(t *testing.T, run func(context.Context, net.Listener) error) time.Dura
 		t.Fatal(err)
 	}
 	left := func() time.Duration { return time.Until(time.Unix(0, until.Load())) }
-	for limit := time.Now().Add(10 * time.Second); left() < time.Minute && time.Now().Before(limit); { // it is set after the answer
+	for limit := time.Now().Add(10 * time.Second); left() < time.Minute && time.Now().Before(limit); { // the server sets the idle deadline after it has responded
 		time.Sleep(time.Millisecond)
 	}
 	return left()
 }
 
-// listener notes until when its last connection is read.
+// listener records the latest read deadline set on any of its connections.
 type listener struct {
 	net.Listener
 	until *atomic.Int64

@@ -1,2 +1,2 @@
-// Package logtest keeps what a part logs, for tests that read it while the part goes on.
+// Package logtest captures log output so that a test can read it while the code under test is running.
 package logtest

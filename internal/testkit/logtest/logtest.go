@@ -6,8 +6,7 @@ import (
 	"sync"
 )
 
-// Log is what was written to it. Any number of goroutines may write and read; the zero value
-// is empty.
+// Log is an io.Writer that keeps everything written to it. It is safe for concurrent use, and the zero value is empty.
 type Log struct {
 	mu   sync.Mutex
 	text bytes.Buffer
@@ -25,7 +24,7 @@ func (l *Log) String() string {
 	return l.text.String()
 }
 
-// With returns the lines that have all of the words, in order; without words, all lines.
+// LinesWith returns the lines that contain all of words, in the order in which they were written.
 func (l *Log) With(words ...string) (lines []string) {
 	for line := range strings.Lines(l.String()) {
 		has := true

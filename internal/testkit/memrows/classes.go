@@ -79,7 +79,7 @@ func (handles) part(row state.Row) (region.Field, bool) {
 	return region.Field{Value: claimant}, claimant != ""
 }
 
-// Reservations is store.Store.Reservations.
+// Reservations is the in-memory equivalent of store.Store.Reservations.
 func (r Rows) Reservations(limit int) (found []region.Reservation) {
 	for _, row := range r.where(func(id ID) bool { return id.Class == region.Handle }) {
 		if reserved := region.HoldingOf(row.Register).Reservation(row.Key); reserved != nil {

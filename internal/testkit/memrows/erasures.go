@@ -10,7 +10,8 @@ import (
 
 type erasures struct{}
 
-// common leaves out who has finished: a restored region does not count its own word. It sorts the subject, as a join does.
+// comparablePart omits the list of finished regions, because a restored region ignores its own entry in that list. It
+// sorts the subject, as a merge does.
 func (erasures) common(row state.Row) any {
 	return region.Erasure{Stage: row.Erasure.Stage, Subject: row.Erasure.Subject.Join(region.Subject{}), Traces: row.Erasure.Traces}
 }
@@ -33,7 +34,7 @@ func (erasures) changes(rows *state.Rows, put putter) {
 	}
 }
 
-// Erasure returns one; nil if it is not known.
+// Erasure returns the erasure with the given ID, or nil.
 func (r Rows) Erasure(id string) *region.Erasure {
 	return r[ID{Class: region.Erasures, Key: id}].Erasure
 }
@@ -49,7 +50,7 @@ func (r Rows) Class(class region.Class) (rows []state.Row) {
 	return rows
 }
 
-// IsRelease reports whether a row only says that a handle is free.
+// IsRelease reports whether row is the tombstone of a released handle.
 func IsRelease(row state.Row) bool { return row.Class == region.Handle && row.Register.Null }
 
 // Within reports whether a text is in one of the spans.

@@ -12,7 +12,7 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// Life returns the life of a record.
+// Lifecycle returns the deletion and expiry state of the record ref.
 func (r Rows) Life(ref region.Ref) (life state.Life) {
 	for id, row := range r {
 		if id.Part != "" && id.Class == ref.Class && id.Key == ref.Key {
@@ -22,7 +22,7 @@ func (r Rows) Life(ref region.Ref) (life state.Life) {
 	return life
 }
 
-// Parts returns the parts of all lives, by record.
+// LifecycleRows returns the tombstone and expiry rows of all records, sorted by record.
 func (r Rows) Parts() (parts []state.Row) {
 	for id, row := range r {
 		if id.Part != "" {
@@ -33,10 +33,10 @@ func (r Rows) Parts() (parts []state.Row) {
 	return parts
 }
 
-// IsEnd reports whether a row says when a record ends. The other parts of a life are tombstones.
+// IsExpiry reports whether row holds a record's expiry. All other lifecycle rows are tombstones.
 func IsEnd(row state.Row) bool { return row.Part == state.ExpiresPart && !row.Register.Null }
 
-// visible returns a row without what is hidden, and whether a snapshot has it.
+// visible returns row without the content that a deletion hides, and whether the row belongs in a snapshot.
 func (r Rows) visible(row state.Row) (state.Row, bool) {
 	if row.Part != "" || row.Class != region.Tags && row.Class != region.Prefs && row.Class != region.Text {
 		return row, !strings.HasPrefix(row.Part, state.ClearedPart)
@@ -80,7 +80,7 @@ func (r Rows) Members(ref region.Ref) (names []string) {
 	return names
 }
 
-// FirstMembers is that of state.Lister.
+// FirstMembers implements state.Lister.
 func (r Rows) FirstMembers(most map[region.Ref]int) (map[region.Ref][]string, error) {
 	names := map[region.Ref][]string{}
 	for ref, n := range most {
@@ -90,7 +90,7 @@ func (r Rows) FirstMembers(most map[region.Ref]int) (map[region.Ref][]string, er
 	return names, nil
 }
 
-// FieldsAfter is that of state.Lister.
+// FieldsAfter implements state.Lister.
 func (r Rows) FieldsAfter(keys []string, after crdt.Vector) (fields []state.Member, _ error) {
 	for _, key := range keys {
 		ref := region.Ref{Class: region.Prefs, Key: key}
@@ -107,9 +107,10 @@ func (r Rows) FieldsAfter(keys []string, after crdt.Vector) (fields []state.Memb
 	return fields, nil
 }
 
-// fillLives sets the lives that a cycle wants, and adds the members that it cannot name.
+// fillLifecycles loads the lifecycles in a transaction's read set, and adds the members that can only be found by
+// listing a record.
 func (r Rows) fillLives(rows *state.Rows) {
-	_ = rows.List(r) // It returns only the errors of r.
+	_ = rows.List(r) // List returns only errors of r, which never fails
 	for _, swept := range rows.Sweep.Ranges {
 		for _, name := range r.Members(region.Ref{Class: rows.Sweep.Class, Key: swept.Key}) {
 			if within(swept, name) && rows.Sweep.Class != region.Text {
@@ -139,7 +140,7 @@ func lifeChanges(rows *state.Rows) (changes []Change) {
 	return changes
 }
 
-// Expires reads when a record ends.
+// Expires returns the expiry of the record ref, or "" if it has none.
 func (read Reader) Expires(ctx context.Context, ref region.Ref) (region.Expiry, error) {
 	rows, err := read(ctx, ref.Class, ref.Key)
 	if at := slices.IndexFunc(rows, IsEnd); at >= 0 {
@@ -148,7 +149,7 @@ func (read Reader) Expires(ctx context.Context, ref region.Ref) (region.Expiry, 
 	return "", err
 }
 
-// content reads the rows of a key, without the parts of its life.
+// content returns the data rows of a record, without its lifecycle rows.
 func (read Reader) content(ctx context.Context, class region.Class, key string) ([]state.Row, error) {
 	rows, err := read(ctx, class, key)
 	return slices.DeleteFunc(rows, func(row state.Row) bool { return row.Part != "" }), err

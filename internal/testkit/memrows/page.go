@@ -8,7 +8,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// List is store.Store.List, of a database that has applied at.
+// List is the in-memory equivalent of store.Store.List. The page gets the version vector at.
 func (r Rows) List(of region.Range, maxBytes int, at crdt.Vector) region.Page {
 	page, skipped := region.Page{Vector: at}, 0
 	for _, key := range r.keys(of) {
@@ -32,7 +32,7 @@ func (r Rows) List(of region.Range, maxBytes int, at crdt.Vector) region.Page {
 	return page
 }
 
-// stored returns how many rows a record has in the table of its class in Postgres, hidden ones too.
+// countStored returns how many rows the record would have in its Postgres table, including hidden rows.
 func (r Rows) stored(ref region.Ref) (n int) {
 	for id, row := range r {
 		if id.Class == ref.Class && id.Key == ref.Key && id.Part == "" {
@@ -42,7 +42,8 @@ func (r Rows) stored(ref region.Ref) (n int) {
 	return n
 }
 
-// keys returns the keys of a range that have rows, in its order. It does not use Bounds, which is tested against it.
+// keys returns the keys in a range that have rows, in the range's order. It avoids Range.Bounds, so that tests can
+// compare the two.
 func (r Rows) keys(of region.Range) (keys []string) {
 	for id := range r {
 		beyond := of.After == "" || id.Key != of.After && (id.Key < of.After) == of.Descending
@@ -56,7 +57,7 @@ func (r Rows) keys(of region.Range) (keys []string) {
 	return slices.Compact(keys)
 }
 
-// Read is store.Store.Read, of a database that has applied at.
+// Read is the in-memory equivalent of store.Store.Read. The page gets the version vector at.
 func (r Rows) Read(refs []region.Ref, maxBytes int, at crdt.Vector) region.Page {
 	page := region.Page{Vector: at}
 	for _, ref := range refs {

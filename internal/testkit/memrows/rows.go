@@ -13,14 +13,14 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// Rows are those of one database. No row is changed in place, so maps.Clone makes a copy.
+// Rows holds the rows of one database. Rows are never modified in place, so maps.Clone makes an independent copy.
 type Rows map[ID]state.Row
 
 // ID names a row.
 type ID struct {
 	Class     region.Class
 	Key, Name string
-	Part      string // as in state.Row
+	Part      string // the name of a lifecycle row; "" for a data row
 }
 
 // Change is what a commit does to a row.
@@ -32,16 +32,17 @@ type Change struct {
 // edit changes a row, and reports whether anything is left of it.
 type edit func(*state.Row) (left bool)
 
-// class is what differs between data classes.
+// class is the behaviour that differs between data classes.
 type class interface {
-	// fill sets the rows that a cycle wants, and changes reports what it has made of them.
+	// fill loads the rows in a transaction's read set, and changes reports the transaction's modifications.
 	fill(rows *state.Rows, get getter)
 	changes(rows *state.Rows, put putter)
-	// common is what regions have in common of a row (I7).
+	// comparablePart returns the part of row that must be equal in all regions (I7).
 	common(row state.Row) any
-	// part is what a row adds to its region.Item, unless it is Null, and whether the row makes the record exist.
+	// part returns the field that row contributes to its region.Item, which is omitted if Null, and whether row makes
+	// the record exist.
 	part(row state.Row) (part region.Field, exists bool)
-	// live has the log of each event that a row names (I9).
+	// liveOrigins returns the log of each event whose effect row still holds (I9).
 	live(row state.Row) []crdt.Origin
 }
 
@@ -51,13 +52,13 @@ type (
 	putter func(key, name string, e edit)
 )
 
-// Fill sets the rows that a cycle wants, except the answers under idempotency keys.
+// Fill loads the rows in a transaction's read set, except for the responses stored under idempotency keys.
 func (r Rows) Fill(rows *state.Rows) {
 	r.fillLives(rows)
 	for _, c := range append(region.Classes(), region.Erasures) {
 		classOf(c).fill(rows, func(key, name string) state.Row {
 			row := r[ID{Class: c, Key: key, Name: name}]
-			if c == region.Text { // hidden tags and fields are dropped by the cycle
+			if c == region.Text { // the transaction itself drops hidden tags and fields
 				row, _ = r.visible(row)
 			}
 			return row
@@ -65,7 +66,7 @@ func (r Rows) Fill(rows *state.Rows) {
 	}
 }
 
-// Changes are the difference between rows as they were read and as they are now. The caller may go on to use rows.
+// Changes returns the modifications made to rows since they were read. The caller may keep using rows.
 func Changes(rows *state.Rows) (changes []Change) {
 	for _, c := range append(region.Classes(), region.Erasures) {
 		classOf(c).changes(rows, func(key, name string, e edit) {
@@ -75,7 +76,7 @@ func Changes(rows *state.Rows) (changes []Change) {
 	return append(changes, lifeChanges(rows)...)
 }
 
-// Apply makes a change.
+// Apply applies c, and deletes the row if nothing is left of it.
 func (r Rows) Apply(c Change) {
 	row := r[c.ID]
 	row.Class, row.Key, row.Name, row.Part = c.Class, c.Key, c.Name, c.Part
@@ -84,10 +85,10 @@ func (r Rows) Apply(c Change) {
 	}
 }
 
-// Sorted are the rows of a snapshot, in its order.
+// Sorted returns the rows that a snapshot contains, in snapshot order.
 func (r Rows) Sorted() []state.Row { return r.where(func(ID) bool { return true }) }
 
-// Of are those of a key.
+// ForKey returns the visible rows of one record.
 func (r Rows) Of(class region.Class, key string) []state.Row {
 	return r.where(func(id ID) bool { return id.Class == class && id.Key == key })
 }
@@ -105,7 +106,8 @@ func (r Rows) where(match func(ID) bool) (rows []state.Row) {
 	return rows
 }
 
-// Common shows what regions with the same vector have in common (I7), in order. Of tombstones that is only that an object exists.
+// Comparable formats, in order, the rows that must be equal in regions with the same vector (I7). Tombstones are
+// omitted, except that a removed field still shows that its prefs exist.
 func (r Rows) Common() (shown []string) {
 	rows := r.Sorted()
 	forgets := len(rows) > 0 && rows[len(rows)-1].Class.Format() >= format.Erasure
@@ -132,7 +134,7 @@ func isTombstone(row state.Row) bool {
 
 func compare(a, b state.Row) int { return a.Compare(&b) }
 
-// Live counts the events that rows name, by log and class.
+// Live counts the events whose effects the rows still hold, by log and class.
 func (r Rows) Live() map[state.Book]int64 {
 	n := map[state.Book]int64{}
 	for _, row := range r {
@@ -146,7 +148,7 @@ func (r Rows) Live() map[state.Book]int64 {
 	return n
 }
 
-// Show is a row for comparison and for people.
+// Format returns row as text, for comparisons and messages.
 func Show(row state.Row) string {
 	if row.Part != "" {
 		return fmt.Sprint(&row, row.Register)
@@ -154,10 +156,11 @@ func Show(row state.Row) string {
 	return fmt.Sprint(&row, classOf(row.Class).common(row))
 }
 
-// Reader returns the rows of a key, as Rows.Of does. Its methods are those of api.Reader that need nothing but rows.
+// Reader returns the rows of a record, as Rows.ForKey does. It implements the methods of api.Reader that need only
+// rows.
 type Reader func(ctx context.Context, class region.Class, key string) ([]state.Row, error)
 
-// one reads a key that has at most one row.
+// singleRow reads a record that has at most one data row.
 func (read Reader) one(ctx context.Context, class region.Class, key string) (row state.Row, ok bool, err error) {
 	rows, err := read.content(ctx, class, key)
 	if len(rows) == 0 {

@@ -60,7 +60,8 @@ func (r Rows) Text(key string) string {
 	return text.New(row.Runs).String()
 }
 
-// letters are those of a text, each with its name. Places and the borders of runs differ by region.
+// charsWithIDs returns the visible characters of a text, each with its ID. Runs cannot be compared directly, because
+// their sort keys and boundaries differ between regions.
 func letters(runs []text.Run) (named []string) {
 	for r := range text.New(runs).Runs() {
 		for i, letter := range []rune(r.Text) {

@@ -18,12 +18,12 @@ import (
 	"github.com/getkin/kin-openapi/routers"
 )
 
-// refused is an answer to a request that is not as described.
+// invalidRequestProblem matches the problem types with which a server rejects a request that violates the description.
 var refused = regexp.MustCompile(`"/problems/(malformed|bad-key|cross-origin|foreign-host|no-route|no-region|wrong-method|too-slow|too-large|wrong-type|impossible|head-too-large)"`)
 
 const ndjson = "application/x-ndjson"
 
-// lines reads NDJSON as a list.
+// decodeNDJSON decodes an NDJSON body as a list of values.
 func lines(body io.Reader, _ http.Header, _ *openapi3.SchemaRef, _ openapi3filter.EncodingFn) (any, error) {
 	decoder, all := json.NewDecoder(body), []any{}
 	for {
@@ -37,7 +37,7 @@ func lines(body io.Reader, _ http.Header, _ *openapi3.SchemaRef, _ openapi3filte
 	}
 }
 
-// Value fails the test if a JSON text is not as the schema of that name says.
+// CheckValue fails the test if the JSON in text does not match the named schema.
 func (d *Description) Value(t testing.TB, schema, text string) {
 	t.Helper()
 	var value any
@@ -50,8 +50,8 @@ func (d *Description) Value(t testing.TB, schema, text string) {
 	}
 }
 
-// Check fails the test if the answer is not as described, or the request is not, unless it
-// was refused for that. The body of the answer has been read. A request must have GetBody.
+// Check fails the test if the response violates the description, or if the request does and was not rejected for that.
+// The parameter body is the body of resp. A request with a body must have GetBody.
 func (d *Description) Check(t testing.TB, sent *http.Request, resp *http.Response, body []byte) {
 	t.Helper()
 	if err := d.compare(sent, resp, body); err != nil {
@@ -64,7 +64,8 @@ func (d *Description) compare(sent *http.Request, resp *http.Response, body []by
 	if err != nil {
 		return err
 	}
-	// Members that are not in the file, its additionalProperties refuse; the rest is for extra.
+	// The schemas reject undocumented JSON members. Undocumented headers and query parameters are checked separately
+	// below.
 	in := &openapi3filter.RequestValidationInput{Request: req, Options: &openapi3filter.Options{
 		MultiError: true, SkipSettingDefaults: true, RejectWhenRequestBodyNotSpecified: true,
 		IncludeResponseStatus: true, ExcludeResponseBody: sent.Method == http.MethodHead,
@@ -77,8 +78,8 @@ func (d *Description) compare(sent *http.Request, resp *http.Response, body []by
 	return errors.Join(err, openapi3filter.ValidateResponse(req.Context(), out.SetBodyBytes(body)), extraOfAnswer(out))
 }
 
-// described is a request as the file has it: a HEAD is a GET there, a body of white space
-// none, and JSON is said to be JSON, which regions do not ask for.
+// normalizeRequest returns a copy of sent in the form that the description uses: HEAD becomes GET, a blank body is
+// dropped, and the Content-Type, which regions do not require, is set.
 func described(sent *http.Request) (*http.Request, error) {
 	req := sent.Clone(sent.Context())
 	if req.Method == http.MethodHead {
@@ -100,15 +101,14 @@ func described(sent *http.Request) (*http.Request, error) {
 	switch said := req.Header.Get("Content-Type"); {
 	case req.URL.Path == "/batch", req.URL.Path == "/read":
 		req.Header.Set("Content-Type", ndjson)
-	case said == "" || said == "application/x-www-form-urlencoded": // as curl has it
+	case said == "" || said == "application/x-www-form-urlencoded": // curl's default
 		req.Header.Set("Content-Type", "application/json")
 	}
 	return req, nil
 }
 
-// find returns the operation that was asked for, and the parameters in its path. Where there is
-// none, the answer can only say that there is no route, no method or, in place of the key,
-// nothing.
+// find returns the operation that req addresses, and its path parameters. If there is none, it returns an operation
+// that allows only the responses for an unknown route, a wrong method and a missing key.
 func (d *Description) find(req *http.Request, status int, body []byte) (*routers.Route, map[string]string) {
 	route, params, err := d.router.FindRoute(req)
 	noRoute := status == http.StatusNotFound && bytes.Contains(body, []byte(`"/problems/no-route"`))
@@ -126,7 +126,7 @@ func (d *Description) find(req *http.Request, status int, body []byte) (*routers
 	return route, params
 }
 
-// extraOfRequest finds headers and parts of the query that the file does not have.
+// checkUndocumentedRequest returns an error for request headers and query parameters that the description lacks.
 func extraOfRequest(in *openapi3filter.RequestValidationInput) error {
 	known := map[string][]string{}
 	for _, p := range slices.Concat(in.Route.PathItem.Parameters, in.Route.Operation.Parameters) {
@@ -135,11 +135,11 @@ func extraOfRequest(in *openapi3filter.RequestValidationInput) error {
 	return errors.Join(extra("request header", in.Request.Header, append(known["header"], ofHTTP()...)), extra("part of the query", in.Request.URL.Query(), known["query"]))
 }
 
-// extraOfAnswer finds headers that the file does not have.
+// checkUndocumentedResponse returns an error for response headers that the description lacks.
 func extraOfAnswer(out *openapi3filter.ResponseValidationInput) error {
 	answer := out.RequestValidationInput.Route.Operation.Responses.Status(out.Status)
 	if answer == nil {
-		return nil // which is an error already
+		return nil // ValidateResponse reports the undocumented status
 	}
 	known := ofHTTP()
 	for name := range answer.Value.Headers {
@@ -157,7 +157,7 @@ func extra(what string, got map[string][]string, known []string) (err error) {
 	return err
 }
 
-// ofHTTP are the headers of HTTP itself, and those between browsers and servers.
+// standardHeaders returns the generic HTTP and browser headers, which need not be documented.
 func ofHTTP() []string {
 	return []string{
 		"Accept", "Accept-Encoding", "Accept-Ranges", "Connection", "Content-Length", "Content-Type", "Date", "Trailer", "Transfer-Encoding", "User-Agent", "Vary",

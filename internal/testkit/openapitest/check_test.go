@@ -46,7 +46,7 @@ func TestCheckNotices(t *testing.T) {
 	}
 }
 
-// without is what a description like that says of a good request and its answer.
+// without is what a description like that says of a good request and its response.
 func without(t *testing.T, file map[string]any) error {
 	t.Helper()
 	text, err := json.Marshal(file)

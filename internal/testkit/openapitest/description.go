@@ -1,8 +1,8 @@
-// Package openapitest compares the description of the HTTP interface with what is true.
+// Package openapitest checks the OpenAPI description against the implementation.
 //
-//	description.go  the operations that it has
-//	type.go         the Go types that answers are made of
-//	check.go        a request that was sent, and its answer
+//	description.go  the operations that are described
+//	type.go         the Go types that responses are made of
+//	check.go        a request that was sent, and its response
 package openapitest
 
 import (
@@ -20,13 +20,13 @@ import (
 	"github.com/pangea-db/pangea/region/openapi"
 )
 
-// Description is openapi.json.
+// Description is the parsed openapi.json.
 type Description struct {
 	file   *openapi3.T
 	router routers.Router
 }
 
-// served is read once: that takes longer than most tests.
+// loadOnce parses the description once per process, because parsing takes longer than most tests.
 var served = sync.OnceValues(func() (*Description, error) {
 	openapi3filter.RegisterBodyDecoder(ndjson, lines)
 	return parse(openapi.JSON())
@@ -54,8 +54,7 @@ func parse(text string) (*Description, error) {
 	return &Description{file, router}, err
 }
 
-// Routes lists the operations with one of the tags, as in
-// "GET /profile/{}": what a parameter is called does not matter.
+// Routes lists the operations that have one of tags, without parameter names, as in "GET /profile/{}".
 func (d *Description) Routes(tags ...string) (all []string) {
 	name := regexp.MustCompile(`{\w+}`)
 	for path, item := range d.file.Paths.Map() {
@@ -69,7 +68,7 @@ func (d *Description) Routes(tags ...string) (all []string) {
 	return all
 }
 
-// schema is the one of that name.
+// schema returns the named schema, or fails the test.
 func (d *Description) schema(t testing.TB, name string) *openapi3.Schema {
 	t.Helper()
 	found := d.file.Components.Schemas[name]

@@ -12,8 +12,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// Type fails the test unless the schema of that name has exactly the members that a value
-// like v has in JSON, with their types, at any depth.
+// CheckType fails the test unless the named schema has exactly the members and types of the JSON encoding of v's type,
+// at every depth.
 func (d *Description) Type(t testing.TB, schema string, v any) {
 	t.Helper()
 	if diff := cmp.Diff(ofSchema(d.schema(t, schema)), ofType(reflect.TypeOf(v))); diff != "" {
@@ -21,8 +21,8 @@ func (d *Description) Type(t testing.TB, schema string, v any) {
 	}
 }
 
-// What a value is in JSON: a list of elements of one type, or an object of members by name.
-// A member that may be left out has a name that ends in "?", and any member of a map is "*".
+// These types describe the shape of a JSON value: an array, an object, or a nullable value. The name of an optional
+// member ends in "?", and "*" stands for any key of a map.
 type (
 	list    []any
 	members map[string]any
@@ -88,7 +88,7 @@ func ofFields(t reflect.Type) members {
 		name, options, _ := strings.Cut(field.Tag.Get("json"), ",")
 		omitted, is := strings.Contains(options, "omit"), field.Type
 		if omitted && is.Kind() == reflect.Pointer {
-			is = is.Elem() // it is never null
+			is = is.Elem() // a nil pointer is omitted, not encoded as null
 		}
 		if options == "string" {
 			is = reflect.TypeFor[string]()

@@ -1,6 +1,5 @@
 // Package porttest gives tests addresses to listen on.
 //
-// Until a test ends nobody else is given its addresses, neither another test of its process nor one
-// of another process, and the system gives none of them to a connection or to port 0. So a part that
-// comes back finds its old address free.
+// An address is reserved until its test ends. No other test in any process gets it, and the operating system does not
+// use it as an ephemeral port. A server that restarts therefore finds its address free.
 package porttest

@@ -7,11 +7,11 @@ import (
 	"testing"
 )
 
-// Ports are below those that the system gives to connections, and those of postgres.FreeAddress.
+// The port range lies below the ephemeral ports and below the range of postgres.FreeAddress.
 const firstPort, ports = 10_000, 6_000
 
-// Address is an address that nobody listens on, and that is the test's until it ends. It is reserved by
-// a UDP socket of the same port: no part uses UDP, and no other test can open it.
+// Address returns a free TCP address that is reserved until the test ends. The reservation is a UDP socket on the same
+// port, which no other test can open and no server needs.
 func Address(t testing.TB) string {
 	t.Helper()
 	for range 10 * ports {
@@ -20,8 +20,8 @@ func Address(t testing.TB) string {
 		if err != nil {
 			continue
 		}
-		// A killed test may have left a server running. Listening would tell too, but a child process that is just being started
-		// would keep that socket open for a moment.
+		// A killed test may have left a server running. Probe by dialing rather than listening, because a child process
+		// that is being forked would briefly inherit the listening socket.
 		if conn, err := net.Dial("tcp", address); err == nil {
 			conn.Close()
 			reserved.Close()

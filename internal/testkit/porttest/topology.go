@@ -9,8 +9,8 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Topology is a world of regions on free ports, each a round trip of rtt away from every other. If the last name is that of
-// the witness, there is one.
+// Topology returns a topology of the given regions on free ports, with the round-trip time rtt between any two. If the
+// last name is region.Witness, the topology has a witness.
 func Topology(t testing.TB, rtt time.Duration, regions ...string) *topology.Topology {
 	t.Helper()
 	const shards = 64

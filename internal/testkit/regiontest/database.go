@@ -24,7 +24,8 @@ func (w *World) createDatabases(t testing.TB) {
 	}
 }
 
-// temporary starts a Postgres below a directory, or the system's temporary one, until the end of the test.
+// startTempPostgres runs a Postgres until the test ends. Its files are below parent, or in the system's temporary
+// directory if parent is "".
 func temporary(t testing.TB, parent string) *postgres.Cluster {
 	t.Helper()
 	c, err := postgres.Temporary(t.Context(), parent)
@@ -37,7 +38,7 @@ func temporary(t testing.TB, parent string) *postgres.Cluster {
 	return c
 }
 
-// Cluster is the Postgres that has a region's database.
+// Cluster returns the Postgres cluster that holds the named region's database.
 func (w *World) Cluster(name string) *postgres.Cluster {
 	if name == w.opts.OwnPostgres {
 		return w.own
@@ -45,10 +46,10 @@ func (w *World) Cluster(name string) *postgres.Cluster {
 	return w.shared
 }
 
-// Database is the name of the database of a region.
+// Database returns the name of a region's database.
 func (w *World) Database(name string) string { return w.id + "_" + name + w.suffix }
 
-// DSN is the address of a region's database.
+// DSN returns the connection string of a region's database.
 func (w *World) DSN(name string) string { return w.Cluster(name).DSN(w.Database(name)) }
 
 func (w *World) Exec(t testing.TB, name, database, statement string) {
@@ -61,7 +62,7 @@ func (w *World) Exec(t testing.TB, name, database, statement string) {
 	}
 }
 
-// Number asks a region's database for one number.
+// QueryInt runs a query that returns one integer in the named region's database.
 func (w *World) Number(t testing.TB, name, query string, args ...any) (n int64) {
 	t.Helper()
 	db, err := sql.Open("postgres", w.DSN(name))
@@ -79,7 +80,7 @@ func (w *World) Lock(t testing.TB, name, table string) (release func()) {
 	return w.transaction(t, name, "lock table "+table+" in exclusive mode")
 }
 
-// Hold blocks inserts and updates whose new row satisfies a condition, until release is called.
+// BlockRows blocks inserts and updates of table whose new row satisfies condition, until release is called.
 func (w *World) Hold(t testing.TB, name, table, condition string) (release func()) {
 	t.Helper()
 	const key = 7
@@ -90,7 +91,7 @@ func (w *World) Hold(t testing.TB, name, table, condition string) (release func(
 	return release
 }
 
-// transaction begins one with a statement, and rolls it back when end is called.
+// transaction runs statement in a new transaction, which remains open until end rolls it back.
 func (w *World) transaction(t testing.TB, name, statement string) (end func()) {
 	t.Helper()
 	db, err := sql.Open("postgres", w.DSN(name))

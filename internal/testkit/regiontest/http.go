@@ -21,7 +21,7 @@ type Answer struct {
 	Body   string
 }
 
-// Field is a member of the answer's body, as text; "" if there is none.
+// Field returns the named member of the JSON body as text, or "" if it is absent.
 func (a Answer) Field(name string) string {
 	var body map[string]any
 	decoder := json.NewDecoder(strings.NewReader(a.Body))
@@ -32,11 +32,10 @@ func (a Answer) Field(name string) string {
 	return fmt.Sprint(body[name])
 }
 
-// URL is a path of a region's API.
+// URL returns the URL of path in the named region's API.
 func (w *World) URL(name, path string) string { return w.Topology.URLs()[name] + path }
 
-// Do sends one request to a region, with headers as pairs. It fails the test if
-// there is no answer.
+// Do sends one request to the named region, with header as name-value pairs. It fails the test if there is no response.
 func (w *World) Do(t testing.TB, name, method, path, body string, header ...string) Answer {
 	t.Helper()
 	a, err := w.Try(t, name, method, path, body, header...)
@@ -46,7 +45,7 @@ func (w *World) Do(t testing.TB, name, method, path, body string, header ...stri
 	return a
 }
 
-// Try is Do for a region that may be down. The end of the test does not cancel the request.
+// Try is like Do, but returns an error if there is no response. The end of the test does not cancel the request.
 func (w *World) Try(t testing.TB, name, method, path, body string, header ...string) (Answer, error) {
 	t.Helper()
 	req, err := http.NewRequestWithContext(context.WithoutCancel(t.Context()), method, w.URL(name, path), strings.NewReader(body))
@@ -65,11 +64,11 @@ func (w *World) Try(t testing.TB, name, method, path, body string, header ...str
 	return Answer{resp.StatusCode, resp.Header, string(text)}, err
 }
 
-// OK is Do for requests that must be answered with a 2xx status.
+// OK is like Do, but fails the test unless the status is 2xx.
 func (w *World) OK(t testing.TB, name, method, path, body string, header ...string) Answer {
 	t.Helper()
 	a := w.Do(t, name, method, path, body, header...)
-	if _, restored := w.restored.Load(name); restored && method == http.MethodGet && strings.Contains(a.Body, request.NotReady.Error()) { // it may notice the restore during a read
+	if _, restored := w.restored.Load(name); restored && method == http.MethodGet && strings.Contains(a.Body, request.NotReady.Error()) { // the region may detect the restore during a read
 		Eventually(t, Patience, func() string {
 			if a = w.Do(t, name, method, path, body, header...); a.Status == http.StatusServiceUnavailable {
 				return a.Body
@@ -88,7 +87,7 @@ func (w *World) OK(t testing.TB, name, method, path, body string, header ...stri
 	return a
 }
 
-// Puts repeats a batch until each of its lines succeeds. They must be idempotent.
+// RetryBatch sends a batch repeatedly until all of its lines succeed. The lines must be idempotent.
 func (w *World) Puts(t testing.TB, name, lines string) {
 	t.Helper()
 	Eventually(t, Patience, func() string {
@@ -97,13 +96,13 @@ func (w *World) Puts(t testing.TB, name, lines string) {
 		case a.Status != http.StatusOK:
 			return a.Body
 		case strings.Count(a.Body, "\n") < strings.Count(strings.TrimSpace(lines), "\n")+1:
-			return "fewer answers than lines: " + a.Body
+			return "fewer responses than lines: " + a.Body
 		}
 		return refused(a.Body)
 	})
 }
 
-// refused is the first line of the answer to a batch that has no 2xx status.
+// firstFailedLine returns the first line of a batch response whose status is not 2xx, or "".
 func refused(answers string) string {
 	for line := range strings.Lines(answers) {
 		var answer struct{ Status int }

@@ -7,8 +7,7 @@ import (
 	"testing"
 )
 
-// Destroy takes a region away with its database and its stream. Start brings it back
-// empty.
+// Destroy stops a region and deletes its database and its stream. Start restarts it empty.
 func (w *World) Destroy(t testing.TB, name string) {
 	t.Helper()
 	w.Stop(t, name)
@@ -16,8 +15,7 @@ func (w *World) Destroy(t testing.TB, name string) {
 	w.RemoveStream(t, name)
 }
 
-// LoseDatabase empties the database of a region that does not run. Its stream stays as
-// it is.
+// LoseDatabase empties the database of a stopped region, and leaves its stream unchanged.
 func (w *World) LoseDatabase(t testing.TB, name string) {
 	t.Helper()
 	w.dropDatabase(t, name, w.Database(name))
@@ -32,11 +30,10 @@ func (w *World) RemoveStream(t testing.TB, name string) {
 
 func (w *World) storeDir(name string) string { return w.dir + "/" + name }
 
-// dumped marks what Dump has kept.
+// dumpSuffix is appended to the names of the database and the directory that Dump creates.
 const dumped = "_dump"
 
-// Dump keeps the database of a region that does not run as it is now, for Restore, and
-// its stream too, if that is on this machine, for Second.
+// Dump copies the database of a stopped region, for Restore. It also copies an embedded stream, for StartClone.
 func (w *World) Dump(t testing.TB, name string) {
 	t.Helper()
 	w.createDatabase(t, name, w.Database(name)+dumped, w.Database(name))
@@ -45,8 +42,7 @@ func (w *World) Dump(t testing.TB, name string) {
 	}
 }
 
-// Restore gives a region that does not run the database that Dump has kept. Its stream
-// stays as it is.
+// Restore replaces the database of a stopped region with the copy that Dump made, and leaves its stream unchanged.
 func (w *World) Restore(t testing.TB, name string) {
 	t.Helper()
 	w.restored.Store(name, true)
@@ -54,7 +50,7 @@ func (w *World) Restore(t testing.TB, name string) {
 	w.createDatabase(t, name, w.Database(name), w.Database(name)+dumped)
 }
 
-// copyDir makes to a copy of from, owners included.
+// copyDir replaces the directory to with a copy of from, preserving file ownership.
 func copyDir(t testing.TB, from, to string) {
 	t.Helper()
 	must(t, os.RemoveAll(to))

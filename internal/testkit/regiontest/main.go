@@ -20,7 +20,7 @@ var Postgres = sync.OnceValues(func() (*postgres.Cluster, error) {
 	return postgres.Temporary(context.Background(), "")
 })
 
-var started bool // by the first test that needed it
+var started bool // whether any test has called Postgres
 
 // Main runs the tests of a package, ends what they share, and fails if a goroutine
 // is left over. It is for TestMain.

@@ -18,12 +18,12 @@ import (
 	"github.com/pangea-db/pangea/internal/testkit/porttest"
 )
 
-// natsKey is set in the environment of a process that is to be a NATS server: the path
-// of its configuration.
+// natsKey is the environment variable that makes the test binary run as a NATS server. Its value is the path of the
+// configuration.
 const natsKey = "PANGEA_TEST_NATS"
 
-// runNATS is the program of such a process, a server as anyone runs it. It ends with
-// its standard input, and so with whoever started it, however that ended.
+// runNATS runs a standard NATS server if natsKey is set, and reports whether it did. The server exits when its standard
+// input closes, so it never outlasts its parent.
 func runNATS() (code int, ok bool) {
 	path := os.Getenv(natsKey)
 	if path == "" {
@@ -50,8 +50,8 @@ func runNATS() (code int, ok bool) {
 // NATSCluster is three NATS servers with JetStream, each a process of its own.
 type NATSCluster struct {
 	addresses []string
-	configs   map[string]string    // files, by name of the server
-	running   map[string]*exec.Cmd // by name
+	configs   map[string]string    // the configuration file of each server
+	running   map[string]*exec.Cmd // the process of each running server
 }
 
 const natsConfig = `server_name: %[1]s
@@ -62,7 +62,7 @@ jetstream { store_dir: %[4]q, max_memory_store: 64MB, max_file_store: 2GB }
 cluster { name: test, listen: %[5]s, routes: [%[6]s] }
 `
 
-// newNATSCluster starts one, and waits until its servers know each other.
+// newNATSCluster starts a cluster and waits until all of its servers are healthy.
 func newNATSCluster(t testing.TB) *NATSCluster {
 	t.Helper()
 	c, dir := &NATSCluster{configs: map[string]string{}, running: map[string]*exec.Cmd{}}, t.TempDir()
@@ -89,7 +89,7 @@ func newNATSCluster(t testing.TB) *NATSCluster {
 	return c
 }
 
-// URL names all servers.
+// URL returns a NATS URL that lists all servers.
 func (c *NATSCluster) URL() string { return "nats://" + strings.Join(c.addresses, ",") }
 
 func (c *NATSCluster) Names() []string { return slices.Sorted(maps.Keys(c.configs)) }
@@ -99,17 +99,17 @@ func (c *NATSCluster) Kill(t testing.TB, names ...string) {
 	t.Helper()
 	for _, name := range names {
 		if cmd := c.running[name]; cmd != nil {
-			_, _ = cmd.Process.Kill(), cmd.Wait() // it may have ended
+			_, _ = cmd.Process.Kill(), cmd.Wait() // the process may have exited already
 			delete(c.running, name)
 		}
 	}
 }
 
-// Start starts servers, on the files that they have.
+// Start starts the named servers with their existing data.
 func (c *NATSCluster) Start(t testing.TB, names ...string) {
 	t.Helper()
 	for _, name := range names {
-		program := cmp.Or(os.Getenv("PANGEA_TEST_NATS_SERVER"), os.Args[0]) // another version, or this program
+		program := cmp.Or(os.Getenv("PANGEA_TEST_NATS_SERVER"), os.Args[0]) // an external nats-server, or this test binary
 		cmd := exec.Command(program, "-c", c.configs[name])                 //nolint:gosec // it is the caller's
 		cmd.Env = append(os.Environ(), natsKey+"="+c.configs[name])
 		cmd.Stderr = os.Stderr

@@ -13,7 +13,8 @@ import (
 	"github.com/pangea-db/pangea/local/apt"
 )
 
-// PgBouncer starts one with a configuration until the end of the test, and installs it if need be.
+// PgBouncer runs PgBouncer with config until the test ends, and returns its address. It installs the program if
+// necessary.
 func PgBouncer(t testing.TB, config string) (address string) {
 	t.Helper()
 	const program = "/usr/sbin/pgbouncer"
@@ -30,7 +31,7 @@ func PgBouncer(t testing.TB, config string) (address string) {
 	must(t, os.WriteFile(file, []byte(config), 0o600))
 	p := exec.CommandContext(t.Context(), program, "-q", file)
 	p.Stderr = os.Stderr
-	p.Cancel = func() error { return p.Process.Signal(syscall.SIGTERM) } // at once
+	p.Cancel = func() error { return p.Process.Signal(syscall.SIGTERM) } // request an immediate shutdown
 	must(t, p.Start())
 	t.Cleanup(func() { _ = p.Wait() })
 	Eventually(t, Patience, func() string {

@@ -9,10 +9,8 @@ import (
 	"github.com/pangea-db/pangea/internal/testkit/porttest"
 )
 
-// Second starts a second machine for a region, beside the first: on the database that
-// Dump has kept, with the stream of that time and with addresses of its own that nobody
-// else knows. It reaches the peers, unless its links are cut. It returns when the region
-// is ready there.
+// StartClone starts a second instance of the named region from the database and stream that Dump copied, and waits
+// until it is ready. The clone listens on addresses that its peers do not know. It can reach them unless cut is true.
 func (w *World) Second(t testing.TB, name string, cut bool) *World {
 	t.Helper()
 	topo := *w.Topology
@@ -44,8 +42,7 @@ func (w *World) Second(t testing.TB, name string, cut bool) *World {
 	return second
 }
 
-// Adopt makes the database and the stream of the second machine, which does not run any
-// more, those of the region itself.
+// AdoptClone replaces the region's database and stream with those of its stopped clone.
 func (w *World) Adopt(t testing.TB, name string) {
 	t.Helper()
 	w.dropDatabase(t, name, w.Database(name))

@@ -10,8 +10,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Without is topology.yaml after a person has taken a region out of it and given its shards
-// of handles to another.
+// WithoutRegion returns a copy of full in which the region gone is removed and successor owns its shards of handles.
 func Without(t testing.TB, full *topology.Topology, gone, heir string) *topology.Topology {
 	t.Helper()
 	topo := *full

@@ -11,7 +11,7 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// Patience bounds waits without a bound of their own. The machine may be busy with other tests.
+// Timeout is the default limit for waits. It is generous because other tests may load the machine.
 const Patience = 2 * time.Minute
 
 // must fails the test on an error.
@@ -22,9 +22,7 @@ func must(t testing.TB, err error) {
 	}
 }
 
-// Eventually polls until check returns "", and fails the test with what it returned
-// last if that takes longer than limit. It polls less and less often, to leave the processors to
-// what it waits for.
+// Eventually polls check, with backoff, until it returns "". After limit it fails the test with the last result.
 func Eventually(t testing.TB, limit time.Duration, check func() string) {
 	t.Helper()
 	const first, last = 20 * time.Millisecond, 200 * time.Millisecond
@@ -41,8 +39,8 @@ func Eventually(t testing.TB, limit time.Duration, check func() string) {
 	}
 }
 
-// Throughout polls for as long as limit, a quarter of the time at most, and fails the test
-// as soon as check does not return "".
+// Throughout polls check for the duration limit, and fails the test as soon as the result is not "". It spends at most
+// a quarter of the time in check.
 func Throughout(t testing.TB, limit time.Duration, check func() string) {
 	t.Helper()
 	for end := time.Now().Add(limit); time.Now().Before(end); {

@@ -10,21 +10,21 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// Wire carries connections to a database until it is cut: then it closes the
-// client's end, and leaves the server to find out by itself.
+// DBProxy is a TCP proxy in front of a database. It can cut connections on the client's side, so that the server must
+// detect the loss by itself.
 type Wire struct {
-	DSN      string // of the database, over the wire
+	DSN      string // the connection string that leads through the proxy
 	listener net.Listener
 
 	mu               sync.Mutex
 	network, address string // of the database
-	// budget is how many bytes may still pass in each direction; negative for no end.
+	// up and down are the numbers of bytes that may still pass to and from the server. Negative means unlimited.
 	up, down int
 	conns    map[net.Conn]bool
 	accepted int
 }
 
-// NewWire makes one to the database at dsn, until the end of the test.
+// NewDBProxy runs a proxy for the database at dsn until the test ends.
 func NewWire(t testing.TB, dsn string) *Wire {
 	t.Helper()
 	direct, err := pgx.ParseConfig(dsn)
@@ -56,7 +56,7 @@ func NewWire(t testing.TB, dsn string) *Wire {
 	return w
 }
 
-// Lead has new connections go to another server.
+// Redirect sends new connections to another server.
 func (w *Wire) Lead(network, address string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -119,16 +119,15 @@ func (w *Wire) spent(budget *int) bool {
 	return *budget == 0
 }
 
-// Limit lets only that many bytes more pass; negative for no end.
+// Limit sets how many more bytes may pass to and from the server. Negative means unlimited.
 func (w *Wire) Limit(up, down int) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.up, w.down = up, down
 }
 
-// Kill cuts every connection as the client's death does: nothing more gets through,
-// not even the cancel request that a living client sends. It returns when both that
-// and a reconnect were in vain.
+// Kill cuts every connection as if the client had crashed, so that even its cancel request is blocked. It returns after
+// the cancel request and a reconnect have both failed.
 func (w *Wire) Kill(t testing.TB) {
 	t.Helper()
 	w.Limit(0, 0)

@@ -19,33 +19,33 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Options shape a world. The zero value is three regions, 20 ms apart.
+// Options configures a World. The zero value gives three regions with round trips of 20 ms.
 type Options struct {
 	Regions     []string           // default us, eu and ap
-	RTT         time.Duration      // between any two, default 20 ms
-	RelayAfter  time.Duration      // silence after which a log is read from another holder, default never
-	Pins        region.Pins        // of topology.yaml
+	RTT         time.Duration      // the round-trip time between any two regions; default 20 ms
+	RelayAfter  time.Duration      // how long a region must be unreachable before peers relay its log; default never
+	Pins        region.Pins        // the pins in topology.yaml
 	Change      func(*node.Config) // adjusts a region's configuration before it starts; running regions share its Topology
-	Cold        bool               // the test starts the regions
+	Cold        bool               // whether the test, rather than New, starts the regions
 	OwnPostgres string             // region whose database is in a cluster of its own, which the test may stop
 	OwnDisk     string             // directory of that cluster, default the system's temporary one
 	Clustered   string             // region whose log is kept by a NATS cluster
 	Beside      *World             // another world that uses the same NATS cluster
-	Name        string             // of this world in the NATS cluster
+	Name        string             // the name of this world in the NATS cluster
 }
 
 // World is a set of regions in this process.
 type World struct {
 	Topology *topology.Topology
 	Links    *links.Network
-	NATS     *NATSCluster // of opts.Clustered
+	NATS     *NATSCluster // the NATS cluster of the region Options.Clustered
 
 	opts    Options
 	shared  *postgres.Cluster
-	own     *postgres.Cluster // of opts.OwnPostgres
+	own     *postgres.Cluster // the Postgres cluster of the region Options.OwnPostgres
 	dir     string
 	id      string
-	suffix  string // of the databases' names
+	suffix  string // the suffix of the database names
 	running map[string]*running
 
 	restored sync.Map // the names of regions whose database was restored
@@ -88,7 +88,7 @@ func New(t testing.TB, opts Options) *World {
 	return w
 }
 
-// layout is a world of free ports. A listener of each server of a cluster comes with its URL.
+// newTopology returns a topology on free ports, including a proxy listener for each server of a NATS cluster.
 func (w *World) layout(t testing.TB) *topology.Topology {
 	t.Helper()
 	topo := porttest.Topology(t, w.opts.RTT, w.opts.Regions...)
@@ -114,7 +114,7 @@ func (w *World) layout(t testing.TB) *topology.Topology {
 	return topo
 }
 
-// Config is what a region is started with.
+// Config returns the configuration with which the named region starts.
 func (w *World) Config(name string) node.Config {
 	c := node.Config{
 		Region: name, Topology: w.Topology, DSN: w.DSN(name), StoreDir: w.dir + "/" + name,
@@ -161,7 +161,7 @@ func (w *World) Launch(t testing.TB, name string) {
 	w.running[name] = r
 }
 
-// Stop stops a region and waits until it has gone.
+// Stop stops a region and waits until it has exited.
 func (w *World) Stop(t testing.TB, name string) {
 	t.Helper()
 	r := w.running[name]
@@ -182,7 +182,7 @@ func (w *World) Change(t testing.TB, name string, topo *topology.Topology) {
 	}
 }
 
-// WaitEnded waits until a region has gone.
+// WaitEnded waits until a region has exited.
 func (w *World) WaitEnded(t testing.TB, name string) {
 	t.Helper()
 	r := w.running[name]

@@ -7,8 +7,7 @@ import (
 	"github.com/pangea-db/pangea/lab/report"
 )
 
-// Breaks fails unless the claims that are broken are those, in their order; with none, all
-// must hold.
+// WantBroken fails the test unless the broken claims of r are exactly want, in order.
 func Breaks(t testing.TB, r *report.Record, want ...string) {
 	t.Helper()
 	var broken []string
@@ -20,7 +19,7 @@ func Breaks(t testing.TB, r *report.Record, want ...string) {
 	}
 }
 
-// HoldsNothing fails if any claim holds: of a record of nothing that was measured.
+// WantAllBroken fails the test if any claim of r holds. It is meant for a record without measurements.
 func HoldsNothing(t testing.TB, r *report.Record) {
 	t.Helper()
 	for _, c := range r.Claims {

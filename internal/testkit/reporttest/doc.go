@@ -1,4 +1,3 @@
-// Package reporttest checks that claims are about what they say: with everything as it
-// should be they hold, with one thing spoiled exactly the claim about that thing is broken, and
-// of nothing none holds.
+// Package reporttest helps to test the claims of an experiment's report: all must hold for good measurements, one bad
+// measurement must break exactly its own claim, and none may hold without measurements.
 package reporttest

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// outgrow keeps a region away until the others have dropped entries that it lacks: it joins a snapshot. Before that
-// objects are emptied, whose fields the regions forget at different times.
+// forceSnapshot partitions region at until its peers have dropped entries that it lacks, so that it must install a
+// snapshot. It first removes all fields of some prefs, whose tombstones the regions garbage-collect at different times.
 func (g *generator) outgrow(at string) {
 	g.add("heal")
 	for _, value := range []string{"v", "null"} {
@@ -28,7 +28,8 @@ func (g *generator) outgrow(at string) {
 	g.add("heal")
 }
 
-// erase has all regions forget what was removed from a text. A copy of a region's disks may still have it.
+// collectTextGarbage deletes words of a text and waits until all regions have garbage-collected them. A backup may
+// still contain them.
 func (g *generator) erase() {
 	for range 6 {
 		g.add("ask %d %s splice t %d 1 x", g.IntN(3), g.one(g.regions...), g.IntN(4))
@@ -37,8 +38,8 @@ func (g *generator) erase() {
 	g.now += 150 * time.Second
 }
 
-// succession has regions decide about the handles of another one, which is cut off. If the victim then loses its disks, the
-// witness is cut off too, as soon as the victim votes again: it may be the only one that knows what was decided.
+// handleFailover partitions a region so that others take over its handles. The victim may then lose its disks. As soon
+// as it votes again, its partner is partitioned too, although that may be the only region that knows the latest claims.
 func (g *generator) succession() {
 	owners := strings.Split(g.file[1], ",")
 	home := owners[len(owners)-1]
@@ -59,7 +60,8 @@ func (g *generator) succession() {
 	g.add("heal")
 }
 
-// handles are new ones that a region decides about, unless it is cut off. Those with a long history take long to judge.
+// freshHandles returns eight unused handles whose home is the given region. Unused handles keep the linearizability
+// check fast.
 func (g *generator) handles(home string) (names []string) {
 	for t := topologyOf(g.file); len(names) < 8; {
 		g.next++
@@ -70,7 +72,7 @@ func (g *generator) handles(home string) (names []string) {
 	return names
 }
 
-// claims has clients everywhere claim handles, and others read them at one region.
+// claimAndRead adds claims of handles in random regions, and reads of the same handles at region at.
 func (g *generator) claims(at string, handles []string, pause int) {
 	for range 40 {
 		g.next++

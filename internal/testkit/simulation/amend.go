@@ -8,7 +8,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// amend changes topology.yaml, and gives it to one party after the other. Mostly all are well when that begins.
+// changeTopology edits topology.yaml and rolls it out to one voter at a time. It usually repairs all faults first.
 func (g *voting) amend() {
 	was := g.parties()
 	well := g.maybe(6)
@@ -31,7 +31,7 @@ func (g *voting) amend() {
 		if len(g.regions) > 2 && g.maybe(3) {
 			g.dismiss(true)
 		}
-		verb = "change" // it leaves first
+		verb = "change" // a live change lets the removed region decommission first
 	default:
 		g.toggleWitness()
 	}
@@ -50,7 +50,8 @@ func (g *voting) amend() {
 	}
 }
 
-// hand gives a party the present topology.yaml.
+// deployTopology gives the current topology.yaml to the named voter by the command verb, or starts the voter if it is
+// not running.
 func (g *voting) hand(name, verb string, runs bool) {
 	if !runs {
 		verb = "configure"
@@ -58,7 +59,7 @@ func (g *voting) hand(name, verb string, runs bool) {
 	g.add("%s %s %s", verb, name, strings.Join(g.file, " "))
 }
 
-// reassign gives shards other homes.
+// reassign moves the shards of handles to other home regions.
 func (g *voting) reassign() {
 	owners := strings.Split(g.file[1], ",")
 	g.file[1] = strings.Join(append(owners[1:], owners[0]), ",")
@@ -67,7 +68,7 @@ func (g *voting) reassign() {
 	}
 }
 
-// admit adds a region, or one that has left.
+// addRegion adds a new or previously removed region to topology.yaml.
 func (g *voting) admit() {
 	i := slices.IndexFunc(g.all, func(name string) bool { return !slices.Contains(g.regions, name) })
 	g.regions = append(slices.Clone(g.regions), g.all[i])
@@ -77,7 +78,8 @@ func (g *voting) admit() {
 	}
 }
 
-// dismiss takes a region out of the file. It leaves, or is given up: then it is dead, or only out of reach.
+// removeRegion removes a random region from topology.yaml. The region is decommissioned, or force-removed while it is
+// dead or partitioned.
 func (g *voting) dismiss(well bool) {
 	i := g.IntN(len(g.regions))
 	gone := g.regions[i]
@@ -87,7 +89,7 @@ func (g *voting) dismiss(well bool) {
 	if !well && gone == g.victim && g.maybe(5) {
 		g.add("%s %s", g.one("kill", "destroy", "partition"), gone)
 		g.pause(100, 4000)
-		g.file[4] = fmt.Sprint(g.next) // a higher generation
+		g.file[4] = fmt.Sprint(g.next) // a higher generation force-removes the region
 	}
 }
 

@@ -9,8 +9,9 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// Away draws the schedule of a seed in which a region is away for long. The others may restart or stall meanwhile, and must still delete
-// what they can. After its return all expired records must go.
+// LongOutage returns a schedule in which one region is down or partitioned for a long time. The others may restart or
+// stall meanwhile, and must still collect the garbage that does not depend on it. After it returns, all expired records
+// must be deleted.
 func Away(seed uint64) []Step {
 	g := &living{generator: &generator{Rand: rand.New(rand.NewPCG(seed, 8)), regions: []string{"us", "eu", "ap"}}, classes: workload.Names(workload.Mergeable())}
 	g.Shuffle(len(g.regions), func(i, j int) { g.regions[i], g.regions[j] = g.regions[j], g.regions[i] })
@@ -37,7 +38,7 @@ func Away(seed uint64) []Step {
 	return g.steps
 }
 
-// found starts all regions. More are the last words of topology.yaml.
+// startRegions starts all regions. The words in more are appended to the description of topology.yaml.
 func (g *living) found(more ...string) {
 	all := strings.Join(g.regions, ",")
 	for _, name := range g.regions {
@@ -64,7 +65,7 @@ func (g *living) interrupt() {
 	g.now += 15 * time.Second
 }
 
-// litter leaves garbage of each kind, in shared and in pinned records.
+// createGarbage creates deleted records, expired records and idempotency keys, under both replicated and pinned keys.
 func (g *living) litter() {
 	at := g.anywhere()
 	for _, g.key = range []string{"m", pinPrefix(at) + "m"} {
@@ -80,7 +81,8 @@ func (g *living) litter() {
 	}
 }
 
-// Alone draws the schedule of a seed for a world of one region. It is written to while a person is erased, and is restored.
+// SingleRegion returns a schedule for a world of one region, which accepts writes during an erasure and is restored
+// from backups.
 func Alone(seed uint64) []Step {
 	g := &living{generator: &generator{Rand: rand.New(rand.NewPCG(seed, 9)), regions: []string{"us"}, victim: "us"}, classes: workload.Names(workload.Mergeable())[:2]}
 	g.found()

@@ -9,8 +9,8 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// Batches draws the schedule of a seed in which clients everywhere send atomic batches for the same few names. Faults are aimed at
-// the steps of a batch, and are those of Votes in between.
+// Batches returns a schedule in which clients in all regions send atomic batches that compete for a few handles. Faults
+// target the individual steps of a batch, and the faults of Votes occur in between.
 func Batches(seed uint64) []Step {
 	g := newVoting(seed, 11, 2, 3, 3, 3, 3, 3, 4, 5)
 	g.changes, g.circle = g.maybe(3), "b"
@@ -39,7 +39,7 @@ func Batches(seed uint64) []Step {
 	return g.steps
 }
 
-// enrol has clients in any regions send up to 2n requests about the circle.
+// batchRequests adds up to 2n requests for the records of the current batch group, in random regions.
 func (g *voting) enrol(n int) {
 	for range 1 + g.IntN(2*n) {
 		at, name := g.one(g.regions...), g.circle.Name("abcd"[g.IntN(4)])
@@ -60,7 +60,8 @@ func (g *voting) enrol(n int) {
 	}
 }
 
-// deed draws the words of a batch. Mostly it closes the account of a user who may have one, or opens one.
+// randomBatch returns the schedule text of a batch. If names is true, the batch opens or closes an account, and so
+// claims or releases handles.
 func (g *voting) deed(names bool) string {
 	words := []string{"batch", string(g.circle), fmt.Sprint("r", g.next)}
 	closes, opens := "", g.one(workload.Users()...)
@@ -79,8 +80,8 @@ func (g *voting) deed(names bool) string {
 	return strings.Join(words, " ")
 }
 
-// ambush has something happen to the region of a batch, or to the owner of one of its names, at one step of the batch. Others want the
-// names meanwhile.
+// faultDuringBatch injects a fault into the coordinator of a batch, or into the owner of one of its handles, at a
+// chosen step of the two-phase commit. Other clients compete for the handles meanwhile.
 func (g *voting) ambush() {
 	g.next++
 	deed := g.deed(true)
@@ -107,7 +108,8 @@ func (g *voting) ambush() {
 	g.resolve()
 }
 
-// contend has others want the names of a user: at once, and after they have been reserved for long.
+// contend adds competing requests for the handles of user, both immediately and after the handles have been reserved
+// for a long time.
 func (g *voting) contend(user string) {
 	for _, longest := range []int{300, 3000, 20000} {
 		g.pause(longest)
@@ -119,7 +121,7 @@ func (g *voting) contend(user string) {
 	}
 }
 
-// blow is a fault of a region. Only the victim loses its disks.
+// severeFault returns a command that injects a fault into region at. Only the victim may lose its disks.
 func (g *voting) blow(at string) string {
 	if at == g.victim && len(g.regions) > 1 && g.maybe(5) {
 		return g.one("destroy "+at, "destroy "+at, "restore "+at+" "+g.one("database", "dump", "machine"))
@@ -127,7 +129,8 @@ func (g *voting) blow(at string) string {
 	return g.one("kill "+at, "kill "+at, "partition "+at, "partition "+at, fmt.Sprintf("stall %s %ds", at, 1+g.IntN(20)), g.fault(at), g.fault(at))
 }
 
-// resolve mostly ends all faults. Or the victim is lost for good, and the others get a topology.yaml without it.
+// repairOrRemove usually repairs all faults. Otherwise the victim is lost permanently, and the other regions get a
+// topology.yaml without it.
 func (g *voting) resolve() {
 	if len(g.regions) < 3 || g.changes || !slices.Contains(g.regions, g.victim) || g.maybe(7) {
 		g.add("heal")
@@ -138,7 +141,7 @@ func (g *voting) resolve() {
 	g.revive(10)
 	how := g.one("kill", "destroy", "partition")
 	if how == "partition" || g.maybe(5) {
-		g.file[4] = fmt.Sprint(g.next) // a higher generation gives it up
+		g.file[4] = fmt.Sprint(g.next) // a higher generation force-removes the victim
 	}
 	g.add("heal")
 	g.add("%s %s", how, g.victim)

@@ -12,7 +12,8 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// write runs a transaction. The server finishes it, even if the connection breaks or ctx ends before.
+// write runs change as a transaction. As in Postgres, the server finishes the transaction even if the connection breaks
+// or ctx ends first.
 func (s *session) write(ctx context.Context, c *store.Commit, change func(*tables) error) error {
 	d := s.disk.database
 	broken, ended, result := false, false, error(nil)
@@ -21,7 +22,7 @@ func (s *session) write(ctx context.Context, c *store.Commit, change func(*table
 			return
 		}
 		s.writes++
-		if c != nil { // whatever becomes of it, partitions are made before
+		if c != nil { // partitions are created beforehand, even if the transaction fails
 			d.tables = d.tables.clone()
 			d.tables.extend(c.Inbox)
 			if c.Entry != nil {
@@ -44,7 +45,8 @@ func (s *session) write(ctx context.Context, c *store.Commit, change func(*table
 	return result
 }
 
-// fence lets only the session write that wrote last, or began after it (I12).
+// checkFence returns region.ErrFenced if another session has committed since this one last read or wrote the log head
+// (I12).
 func (s *session) fence(t *tables) error {
 	if t.head.Origin != s.head.Origin || t.head.Cycle != s.head.Cycle {
 		return region.ErrFenced

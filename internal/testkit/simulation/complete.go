@@ -12,7 +12,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// SaveCompleteness implements node.Store. It records the claim for the judge.
+// SaveCompleteness implements node.Store. It records c for checkCompleteness.
 func (d *disk) SaveCompleteness(_ context.Context, c region.Completeness) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -25,8 +25,8 @@ func (d *disk) SaveCompleteness(_ context.Context, c region.Completeness) error 
 	return nil
 }
 
-// complete judges what regions have claimed in report.complete: each claim covers the entries that were stamped before its time, but for
-// those that were lost. A clock that was wrong excuses as much.
+// checkCompleteness checks every watermark that a region has published in the view report.complete. The region must
+// have applied all surviving entries committed before that time, within the injected clock skew.
 func (w *World) complete() error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -50,7 +50,7 @@ func (w *World) complete() error {
 	return nil
 }
 
-// uncovered finds an entry that is kept, and that a claim should have had.
+// findUncovered returns an entry within kept that was committed before the watermark of c but that c has not applied.
 func (w *World) uncovered(c region.Completeness, kept crdt.Vector) (next region.Position, at time.Time, found bool) {
 	for log, last := range kept {
 		next = region.Position{Origin: log, Seq: c.Applied[log] + 1}
@@ -61,7 +61,7 @@ func (w *World) uncovered(c region.Completeness, kept crdt.Vector) (next region.
 	return next, at, false
 }
 
-// revive notes the entries of a backup that no database has any more.
+// noteRevived records the entries that a backup is about to bring back although no current database has them.
 func (w *World) revive(backup crdt.Vector) {
 	known := crdt.Vector{}
 	for _, m := range w.machines {
@@ -74,13 +74,13 @@ func (w *World) revive(backup crdt.Vector) {
 	}
 }
 
-// wasLost reports whether only a backup had an entry at some time.
+// wasLost reports whether entry existed only in a backup at some time.
 func (w *World) wasLost(entry region.Position) bool {
 	return slices.ContainsFunc(w.revived, func(end region.Position) bool { return end.Origin == entry.Origin && end.Seq < entry.Seq })
 }
 
-// differByRevived reports whether two regions differ only in fields and handles that a backup has brought back. One of them may have forgotten
-// a later removal. Excused records are not compared either.
+// differByRevived reports whether a and b differ only in fields and handles that a backup has brought back, or in
+// records that are permitted to diverge. One region may already have garbage-collected a later removal of such a row.
 func (w *World) differByRevived(a, b *tables) bool {
 	revived := map[string]bool{}
 	for _, row := range slices.Concat(a.rows.Sorted(), b.rows.Sorted()) {
@@ -89,7 +89,7 @@ func (w *World) differByRevived(a, b *tables) bool {
 			w.excused(row.Class.String(), row.Key)
 	}
 	for ref := range w.diverged {
-		revived[ref.Class.String()+" "+ref.Key] = true // the line that says that the record exists
+		revived[ref.Class.String()+" "+ref.Key] = true // the line of tables.comparableRows that marks the record's existence
 	}
 	rest := func(t *tables) []string {
 		return slices.DeleteFunc(t.common(), func(row string) bool { return revived[row] })

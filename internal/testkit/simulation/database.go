@@ -12,9 +12,9 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// database is a region's Postgres: what is on its disk, and what is wrong with it.
+// database simulates a region's Postgres server: its stored tables and its current faults.
 type database struct {
-	name  string // of the region
+	name  string // the name of the region
 	event func(what string, c *store.Commit)
 	drops func([]*region.Entry)
 
@@ -22,24 +22,24 @@ type database struct {
 	changed  chan struct{} // closed and replaced when anything below changes
 	tables   *tables       // nil in a new database
 	identity int           // changes when a dump is restored
-	run      int           // of the server; its transactions end with it
-	cuts     int           // of connections, which leave the server's transactions alone
+	run      int           // incremented by each restart, which aborts running transactions
+	cuts     int           // incremented when connections are cut, which does not abort running transactions
 	down     bool
 	full     bool
-	stalled  time.Time            // until when nothing is written
-	holder   *session             // has the region's lock
+	stalled  time.Time            // the time until which writes block
+	holder   *session             // the session that holds the region's writer lock
 	dropped  map[string]bool      // peers that were de-registered at some time
 	returned map[string]time.Time // when a peer was last saved as registered again
-	alone    bool                 // no peer was registered at some time
+	alone    bool                 // whether all peers were de-registered at some time
 
-	claims []region.Completeness // all that report.complete has shown
+	claims []region.Completeness // every watermark that was published in report.complete
 }
 
 func newDatabase(name string, event func(string, *store.Commit)) *database {
 	return &database{name: name, event: event, changed: make(chan struct{}), dropped: map[string]bool{}, returned: map[string]time.Time{}}
 }
 
-// change changes the database, and wakes who waits for that.
+// change calls do with the database locked, and wakes the goroutines in wait.
 func (d *database) change(do func()) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -48,7 +48,8 @@ func (d *database) change(do func()) {
 	d.changed = make(chan struct{})
 }
 
-// restart ends all connections and transactions, and may put other tables in place.
+// restart ends all connections and transactions. It calls restore, if not nil, to replace the tables, and leaves the
+// server stopped if down is true.
 func (d *database) restart(down bool, restore func()) {
 	d.change(func() {
 		if d.run++; restore != nil {
@@ -75,7 +76,7 @@ func (d *database) wait(ctx context.Context, ready func() bool) error {
 	}
 }
 
-// stall keeps anything from being written for a time.
+// stall blocks all writes for the given duration.
 func (d *database) stall(lasts time.Duration) {
 	d.change(func() { d.stalled = time.Now().Add(lasts) })
 	time.AfterFunc(lasts, func() { d.change(func() {}) })
@@ -88,12 +89,12 @@ const (
 
 var errDown = fmt.Errorf("%w: the connection to the database is refused or broken", region.ErrUnavailable)
 
-// noRoom is what Postgres says of a full disk.
+// diskFullError returns the error that Postgres reports when its disk is full.
 func noRoom() error {
 	return fmt.Errorf("commit: %w", &pgconn.PgError{Code: "53100", SeverityUnlocalized: "ERROR", Message: "no space left on device"})
 }
 
-// head is the end of the region's log.
+// head returns the head of the region's own log.
 func (d *database) head() (h store.Head) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -103,14 +104,14 @@ func (d *database) head() (h store.Head) {
 	return h
 }
 
-// now are the tables as they are, without a wait for the disk; nil in a new database.
+// current returns the tables without simulated latency or faults. It returns nil for a new database.
 func (d *database) now() *tables {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.tables
 }
 
-// read returns the tables as a query finds them.
+// read returns the tables after the simulated latency of a query, or an error if the server is down.
 func (d *database) read() (*tables, error) {
 	time.Sleep(readTime)
 	d.mu.Lock()
@@ -132,7 +133,8 @@ func (d *database) write(run int, c *store.Commit, change func(*tables) error) e
 	return err
 }
 
-// transact changes the tables once the disk takes that.
+// transact waits until the database is not stalled, and applies change atomically. It fails if the server has restarted
+// or the disk is full.
 func (d *database) transact(run int, change func(*tables) error) (err error) {
 	_ = d.wait(context.Background(), func() bool { return d.run != run || !time.Now().Before(d.stalled) })
 	d.change(func() {

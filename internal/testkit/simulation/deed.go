@@ -11,7 +11,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// parseDeed reads "CIRCLE RECEIPT [opens=USER] [closes=USER] [edits] [doomed]": see workload.Deed.
+// parseBatch parses "GROUP RECEIPT [opens=USER] [closes=USER] [edits] [doomed]"; see workload.Deed.
 func parseDeed(words []string) workload.Op {
 	d := workload.Deed{Circle: workload.Circle(words[0]), Receipt: words[1]}
 	for _, letter := range []byte(d.Receipt) {
@@ -34,12 +34,12 @@ func parseDeed(words []string) workload.Op {
 	return d.Op()
 }
 
-// join makes the question one of several lines.
+// setMultiOp turns q into the atomic batch or atomic read op.
 func (q *question) join(op workload.Op) {
 	q.class, q.kind, q.key, q.request, q.joint = op.Class, op.Kind, op.Key, op.Request, op
 }
 
-// repeat has a client send a batch that claims names to the next region, if it was not answered.
+// retryBatch resends a batch that claims handles to the next region if r shows that its outcome is unknown.
 func (w *World) repeat(c *client, r *history.Record, q question) {
 	again, is := q.joint.Again()
 	if !is || r.Outcome != measure.Unanswered {
@@ -52,10 +52,11 @@ func (w *World) repeat(c *client, r *history.Record, q question) {
 	w.send(c, regions[(slices.Index(regions, r.At)+1)%len(regions)], q)
 }
 
-// hasNames reports whether a record is of a batch that claims or releases names.
+// hasHandles reports whether r is a batch that claims or releases handles.
 func hasNames(r *history.Record) bool { return slices.ContainsFunc(r.Lines, workload.Line.Names) }
 
-// settled reads the names of all batches from their owners: none stays reserved, unless a region is lost for good and not given up.
+// checkNoReservations reads the handles of all batches from their owners. None may remain reserved, unless a region is
+// permanently lost and has not been force-removed.
 func (w *World) settled() error {
 	if len(w.regions()) < max(1, len(topologyOf(w.last).Regions)) || w.tooFew(w.regions()[0]) {
 		return nil
@@ -76,14 +77,14 @@ func (w *World) settled() error {
 	return nil
 }
 
-// decision names one about a handle.
+// decision identifies one claim or release of a handle.
 type decision struct {
 	name  string
 	stamp crdt.Stamp
 }
 
-// stepsOf returns which steps of batches with names a region's own entry takes: "reserves" as an owner, and as the region of a batch
-// "gives" for its commit and "yields" for a reservation that it gives up.
+// batchEvents returns the trigger events for the two-phase commit steps in entry e: "reserves" when an owner reserves a
+// handle, "gives" when the coordinator commits, and "yields" when it aborts.
 func (w *World) stepsOf(e *region.Entry) (taken []string) {
 	settles := "yields"
 	if slices.ContainsFunc(e.Events, func(ev region.Event) bool { return ev.Kind == region.TagAdd }) {

@@ -16,25 +16,26 @@ import (
 	"github.com/pangea-db/pangea/region/writer"
 )
 
-// disk is the database as one process of the region uses it. It implements node.Store.
+// simStore is one process's handle on the simulated database. It implements node.Store.
 type disk struct {
 	*database
 	memrows.Reader
-	partition uint64 // entries
+	partition uint64 // the number of entries per log partition
 
-	dead     bool // the process; with the database locked, as what follows
+	dead     bool // whether the process was killed; database.mu guards this field and those below
 	sessions int
 	shown    shown
 }
 
-// shown is the last commit that the writer knows to be durable.
+// visibleCommit is the last commit that the writer knows to be durable.
 type shown struct {
 	by     *session
 	tables *tables
 	cycle  int64
 }
 
-// durable reads what the writer knows to be durable, and no less than it knew when it was asked.
+// readDurable returns tables that the writer knows to be durable, and that include every commit known at the time of
+// the call.
 func (d *disk) durable(ctx context.Context) (t *tables, err error) {
 	time.Sleep(readTime)
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
@@ -58,7 +59,8 @@ func (d *disk) durable(ctx context.Context) (t *tables, err error) {
 	return t, err
 }
 
-// remembered reads what the region has in memory while its writer has a session.
+// readCached simulates the row cache: while the writer has a session, it returns the last commit without accessing the
+// database.
 func (d *disk) remembered(ctx context.Context) (*tables, error) {
 	d.mu.Lock()
 	now := d.shown
@@ -126,7 +128,7 @@ func sequence[T any](all []T) iter.Seq2[T, error] {
 	}
 }
 
-// reached reads the database, whatever of it is durable.
+// readLatest returns the current tables, even if the writer does not yet know that they are durable.
 func (d *disk) reached() (*tables, error) {
 	d.mu.Lock()
 	dead := d.dead
@@ -146,7 +148,7 @@ func (d *disk) Peers(_ context.Context, names []string) (peers []store.Peer, err
 			}
 		}
 		for _, p := range t.peers {
-			p.Head = region.Position{} // nobody reads it
+			p.Head = region.Position{} // no caller uses the head
 			peers = append(peers, p)
 		}
 	})
@@ -209,12 +211,12 @@ func (d *disk) SaveVote(ctx context.Context, v region.Vote, cycle int64) error {
 	}
 }
 
-// edit changes what belongs to others than the writer, without a wait for the disk.
+// edit changes tables that the writer does not own. Stalls and a full disk do not affect it.
 func (d *disk) edit(change func(*tables)) error {
 	if _, err := d.reached(); err != nil {
 		return err
 	}
-	lost := false // meanwhile
+	lost := false // whether the database was destroyed during the read above
 	d.change(func() {
 		if lost = d.tables == nil; lost {
 			return
@@ -246,7 +248,7 @@ func (d *disk) Forget(_ context.Context, age time.Duration, limit int64) (delete
 	return deleted, err
 }
 
-// What follows is measured only. It implements the rest of node.Store.
+// The remaining methods of node.Store are stubs, because the simulation does not model sizes.
 
 func (d *disk) Prune(context.Context, int64, int64) (int64, error)  { return 0, nil }
 func (d *disk) LogSize(context.Context, crdt.Origin) (int64, error) { return 0, nil }

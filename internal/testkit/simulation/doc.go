@@ -1,34 +1,37 @@
-// Package simulation plays a world of regions on a clock, a network and disks of its own, thousands of
-// schedules in the time that one takes on real ones.
+// Package simulation runs a world of regions on a simulated clock, network and disks. It runs thousands of fault
+// schedules in the time that one takes on real processes.
 //
 //	schedule ─▶ World ─┬─ clients ───HTTP──▶ node.Node, one per region ─▶ database, stream (simulated)
 //	                   └─ faults ──▶ links, databases, machines, clocks, topology.yaml
 //	history of the clients, state of the regions ─▶ gen/audit
 //
-// Each region is the real node.Node; a process implements node.Machine for it. All of a world lives in a
-// synctest bubble, so an hour of waiting takes no time.
+// Each region is a real node.Node, for which the type process implements node.Machine. A world runs in a synctest
+// bubble, so waiting takes no real time.
 //
-// The simulated database answers as region/store does on Postgres. TestStore makes the same calls to both, so it also
-// tests region/store.
+// The simulated database behaves like region/store on Postgres. TestStore makes the same calls to both and compares the
+// results, so it also tests region/store.
 //
 // # Schedules
 //
-// A schedule has a step a line, in the words of `pangea chaos` where that has them: see verbs. A step may wait
-// for an event: "at 2s when eu commits of us stall eu 20s". Generate draws schedules, Vary changes known ones,
-// Lives those with deletions and expiries, Away those that check garbage collection while a region is away, Alone worlds of one region,
-// Erasing adds people to erase, Selling a shop, and Shrink makes one that fails small enough to be read.
+// A schedule has one step per line, mostly in the syntax of `pangea chaos`; see commands. A step may wait for an event,
+// as in "at 2s when eu commits of us stall eu 20s". Generate, Votes, Partitions, Batches, Deletions, LongOutage and
+// SingleRegion derive schedules from a seed. Vary mutates a known schedule, WithErasures and WithSales add steps to
+// one, and Shrink minimizes one that fails.
 //
-// A person changes topology.yaml: regions get it by a restart ("configure") or while they run ("change"). One that it
-// lacks leaves first, and the others get the file when it has. With a higher generation it is given up instead.
+// Regions receive a changed topology.yaml through a restart ("configure") or while they run ("change"). A region that
+// the new file omits is decommissioned first, and the others get the file afterwards. If the file has a higher
+// generation, that region is force-removed instead.
 //
-// # Judgement
+// # Checks
 //
-// gen/audit judges what clients were told. Beyond that regions with equal vectors must hold equal rows at any
-// moment (I7), no entry may be applied before what its writer had seen (I6), no name may be given to two entries
-// that a region knows (I14), no stamp may be ahead of all clocks, and once all faults have ended all regions serve
-// everybody again, and forget what was deleted. What docs/guarantees.md does not promise is excused: see excuses.
-// A region that has left excuses nothing: the others have all that it had.
+// Package gen/audit checks the clients' responses, stock and erasures. In addition, regions with equal vectors must
+// hold equal rows at all times (I7), no entry may be applied before its dependencies (I6), no log position may be
+// reused while a region knows the earlier entry (I14), and no stamp may be ahead of all clocks. After all faults have
+// ended, every region must serve every client and garbage-collect deleted records.
 //
-// The seed decides how long messages take. What happens at one instant happens in any order, so a failure may
-// need a few repetitions.
+// Behaviour that docs/guarantees.md does not rule out is tolerated; see permittedAnomalies. Decommissioning a region
+// permits no data loss, because its peers have all of its entries.
+//
+// The seed determines message delays. Goroutines that wake at the same instant run in any order, so reproducing a
+// failure may take a few attempts.
 package simulation

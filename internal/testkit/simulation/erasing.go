@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// Erasing adds people to a schedule. Its regions write about them at any time, and one of them erases each, often in a hurry: just
-// before or after another step.
+// WithErasures adds writes of personal data and their erasures to the schedule base. Most are placed just before or
+// after one of its steps.
 func Erasing(seed uint64, base []Step) []Step {
 	g := &generator{Rand: rand.New(rand.NewPCG(seed, 6)), regions: strings.Split(base[0].Words[2], ",")}
 	for n := range 1 + g.IntN(3) {
@@ -33,12 +33,12 @@ func Erasing(seed uint64, base []Step) []Step {
 	return merged(base, g.steps)
 }
 
-// near is a time around one of the steps.
+// timeNear returns a random time within two seconds of one of steps.
 func (g *generator) near(steps []Step) time.Duration {
 	return max(0, steps[g.IntN(len(steps))].At+time.Duration(g.IntN(4000)-2000)*time.Millisecond)
 }
 
-// merged adds steps to a schedule, after those that found its world.
+// mergeSteps merges more into the schedule base, no earlier than the end of its initial "configure" steps.
 func merged(base, more []Step) []Step {
 	founded := slices.IndexFunc(base, func(s Step) bool { return s.Words[0] != "configure" })
 	if founded < 0 {
@@ -52,7 +52,7 @@ func merged(base, more []Step) []Step {
 	return steps
 }
 
-// tell has regions write about a person, some of them at once.
+// writePerson adds writes of the named person's data in random regions, some of them concurrent.
 func (g *generator) tell(name string) {
 	for range 1 + g.IntN(3) {
 		what := g.one("profile", "profile", "prefs", "prefs", "unset", "counter", "tags", "text", "delete", "cart", "claim", "claim", "release", "batch")

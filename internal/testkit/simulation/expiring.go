@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// brink has regions write and delete within a round trip of an expiry. Some send that expiry again, and some another one.
+// raceWithExpiry adds writes and deletions within a round trip of a record's expiry. Some writes repeat that expiry,
+// and some set another.
 func (g *living) brink() {
 	end := g.now + 2*time.Second
 	same := fmt.Sprint("until=", end)
@@ -34,7 +35,7 @@ func (g *living) brink() {
 	g.outlive()
 }
 
-// windows uses the records as a rate limiter does: each write has them expire at the end of the present window.
+// rateLimit uses the records as a rate limiter does: each write sets the expiry to the end of the current time window.
 func (g *living) windows() {
 	length := time.Duration(1+g.IntN(2)) * time.Second
 	g.removal = ""
@@ -59,7 +60,7 @@ func (g *living) windows() {
 	g.removal = "remove"
 }
 
-// survive has a write race with the deletion of records that have an expiry.
+// raceWithExpiringDeletion makes a write race with the deletion of records that have an expiry.
 func (g *living) survive() {
 	end := g.now + 3*time.Second
 	g.write(g.anywhere(), fmt.Sprint("until=", end))

@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// relieve ends what hinders somebody. Others may draw conclusions before.
+// endOutage ends the outage that blockStorage began. It may first wait so that other regions have time to react to the
+// outage.
 func (g *generator) relieve() {
 	if g.lasts > 10 && g.maybe(7) {
 		g.now += time.Duration(g.lasts-6) * time.Second
@@ -16,10 +17,10 @@ func (g *generator) relieve() {
 	g.lasts, g.relief = 0, ""
 }
 
-// isolate cuts the victim off from all but the witness, or another link, or makes a link slow.
+// isolate usually cuts the victim off from all regions but its partner. Otherwise it cuts or slows down another link.
 func (g *generator) isolate() {
 	how := g.one("", "", "", string(blackhole))
-	if (len(g.regions) > 3 || g.added != "") && g.maybe(5) { // the two of them
+	if (len(g.regions) > 3 || g.added != "") && g.maybe(5) { // cut off the victim and its partner together
 		for _, name := range g.regions[2:] {
 			g.add("partition %s %s %s", g.victim, name, how)
 			g.add("partition %s %s %s", g.witness, name, how)
@@ -31,10 +32,10 @@ func (g *generator) isolate() {
 		g.add("partition %s>%s %s", g.victim, g.other(), how)
 	case 1:
 		g.add("partition %s %s", g.other(), how)
-	case 2: // nothing
+	case 2: // no fault
 	case 3:
 		g.add("latency %s %s %ds", g.victim, g.other(), 1+g.IntN(8))
-	case 4, 5: // what it writes is late, and what it reports is not
+	case 4, 5: // delay the victim's entries but not its reports
 		g.add("stall stream-%s %ds", g.victim, 1+g.IntN(20))
 	default:
 		for _, name := range g.regions[2:] {
@@ -43,7 +44,7 @@ func (g *generator) isolate() {
 	}
 }
 
-// trap lets something happen as soon as a region commits, or reports.
+// triggeredFault adds a fault that is injected as soon as a region commits or sends a report.
 func (g *generator) trap() {
 	at, when := g.witness, g.one("commits of "+g.victim, "commits of "+g.victim, "commits of "+g.victim, "committed of "+g.victim, "reports")
 	if g.maybe(3) {
@@ -60,7 +61,7 @@ func (g *generator) trap() {
 	g.add("when %s %s %s", at, when, then)
 }
 
-// hinder returns a command that keeps a region from storing anything for a while.
+// blockStorage returns a command that prevents region at from storing anything for a while.
 func (g *generator) hinder(at string) string {
 	g.lasts = 1 + g.IntN(40)
 	switch g.IntN(7) {
@@ -77,7 +78,7 @@ func (g *generator) hinder(at string) string {
 	return fmt.Sprintf("stall %s %ds", at, g.lasts)
 }
 
-// strike is a fault of the victim, or a change of the world.
+// mainFault adds the central fault of a round: a fault of the victim or a membership change.
 func (g *generator) strike() {
 	kind := g.IntN(11)
 	switch {
@@ -113,7 +114,7 @@ func (g *generator) strike() {
 	}
 }
 
-// restart has a region miss what the others write, and maybe slow to store it when it is back.
+// restart kills region at while the others write, and restarts it, possibly with a stalled database.
 func (g *generator) restart(at string) {
 	g.add("kill %s", at)
 	if g.maybe(5) {
@@ -128,7 +129,7 @@ func (g *generator) restart(at string) {
 	g.reads(at, "counter a")
 }
 
-// reads are what a region shows as soon as it serves.
+// reads adds reads of keys at region at, to observe what the region shows as soon as it serves.
 func (g *generator) reads(at string, keys ...string) {
 	for range 8 {
 		g.next++

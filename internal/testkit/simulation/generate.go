@@ -7,26 +7,26 @@ import (
 	"time"
 )
 
-// generator draws schedules that aim where it hurts: a region, the victim, is in touch with one other, the
-// witness, or with nobody, and writes. Something happens to it while the witness, or the rest, draws a
-// conclusion. Afterwards the regions write to the same keys.
+// generator builds schedules with targeted faults. One region, the victim, writes while it reaches at most one other
+// region, its partner. A fault then hits the victim while the other regions act on incomplete knowledge. Afterwards all
+// regions write to the same keys.
 type generator struct {
 	*rand.Rand
 	now   time.Duration
 	steps []Step
 
 	regions []string
-	victim  string // the only one whose disks may be lost: a write with X-Ack: peer is on two
+	victim  string // the only region whose disks may be lost, so that writes with X-Ack: peer survive
 	witness string
-	file    []string // the words of topology.yaml
-	added   string   // a region that topology.yaml has later; "" if there is none
-	next    int      // makes values and keys unique
-	down    bool     // the victim does not run
-	lasts   int      // seconds for which somebody is hindered
-	relief  string   // what ends that; "" if it ends by itself
+	file    []string // topology.yaml, in the form that topologyOf parses
+	added   string   // a region that will be added to topology.yaml later, or ""
+	next    int      // a counter that makes values and keys unique
+	down    bool     // whether the victim is stopped
+	lasts   int      // the length in seconds of the outage that blockStorage began
+	relief  string   // the command that ends that outage; "" if it ends by itself
 }
 
-// Generate draws the schedule of a seed.
+// Generate returns the general-purpose fault schedule of seed.
 func Generate(seed uint64) []Step {
 	g := &generator{Rand: rand.New(rand.NewPCG(seed, 1)), regions: []string{"us", "eu", "ap"}}
 	if g.IntN(4) == 0 {
@@ -56,27 +56,26 @@ func Generate(seed uint64) []Step {
 	return g.steps
 }
 
-// add adds a step at the present time.
+// add appends a step at the generator's current time.
 func (g *generator) add(format string, args ...any) {
 	g.steps = append(g.steps, Step{g.now, strings.Fields(fmt.Sprintf(format, args...))})
 }
 
-// one returns one of some words.
+// pick returns one of words at random.
 func (g *generator) one(words ...string) string { return words[g.IntN(len(words))] }
 
-// other is a region beside the victim.
+// randomPeer returns a random region other than the victim.
 func (g *generator) other() string { return g.regions[1+g.IntN(len(g.regions)-1)] }
 
-// maybe is true n times in ten.
+// chanceInTen returns true with a probability of n/10.
 func (g *generator) maybe(n int) bool { return g.IntN(10) < n }
 
-// pause lets time pass: for a message, for some reports, until silence is noticed, or until a region forgets.
+// pause advances the time by a random duration. Its upper bound, in milliseconds, is picked at random from longest.
 func (g *generator) pause(longest ...int) {
 	g.now += time.Millisecond * time.Duration(1+g.IntN(longest[g.IntN(len(longest))]))
 }
 
-// round has something happen to the victim, while what it wrote is known to the witness only, or on its way
-// there.
+// round injects a fault into the victim while its latest writes are known only to its partner, or are still in transit.
 func (g *generator) round() {
 	if g.maybe(1) {
 		g.erase()
@@ -117,7 +116,7 @@ func (g *generator) round() {
 	g.relieve()
 }
 
-// prepare writes to keys of which nothing but a contest makes use, and returns their number.
+// prepareConflict writes a new field and a new tag for use by writeConflict, and returns the number in their names.
 func (g *generator) prepare() int {
 	g.next++
 	g.add("ask p%d %s patch o f%d v", g.next, g.witness, g.next)
@@ -126,7 +125,8 @@ func (g *generator) prepare() int {
 	return g.next
 }
 
-// contest has a region write to these keys, and then another one, which may not know of that, the opposite.
+// writeConflict makes region one set the field and tag numbered key and claim some handles. Region other then removes
+// the field and tag, possibly concurrently.
 func (g *generator) contest(key int, one, other string) {
 	g.add("ask p%d %s patch o f%d w", key, one, key)
 	g.add("ask p%d %s add s t%d", key, one, key)
@@ -138,7 +138,7 @@ func (g *generator) contest(key int, one, other string) {
 	g.add("ask q%d %s remove s t%d", key, other, key)
 }
 
-// writes are up to n requests, most of them to the same keys, at the victim and elsewhere.
+// randomRequests adds up to n requests for a few shared keys, at the victim and in other regions.
 func (g *generator) writes(n int) {
 	for range 1 + g.IntN(n) {
 		at := g.one(g.victim, g.witness, g.other())

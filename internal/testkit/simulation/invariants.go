@@ -8,14 +8,15 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// name notes the entry that a region has written. Only a name that no region knows may be given twice (I14).
+// checkSeqReuse records the new entry e. Its log position may have been used before only if no region knows the earlier
+// entry (I14).
 func (w *World) name(e *region.Entry) {
 	w.stamped[region.Position{Origin: e.Origin, Seq: e.Seq}] = e.CommittedAt
 	at := region.Position{Origin: e.Origin, Seq: e.Seq}
 	was, used := w.names[at]
 	w.names[at] = e.Checksum
 	t := w.machines[e.Origin.Region].topology
-	solo := t != nil && len(t.Regions) == 1 // it has nobody to ask
+	solo := t != nil && len(t.Regions) == 1 // a single region has no peer that could reveal a rollback
 	if solo {
 		w.solo[e.Origin] = e.Seq
 	}
@@ -28,21 +29,22 @@ func (w *World) name(e *region.Entry) {
 		}
 	}
 	if slices.ContainsFunc(w.destroyed[e.Origin], func(p *process) bool { return p.machine.runs == p }) && !solo {
-		w.fail("I14", "%s was lost, and has given a name again that peers had heard of: entry %d of %s", e.Origin.Region, e.Seq, e.Origin)
+		w.fail("I14", "%s was lost, and has reused a log that peers knew: entry %d of %s", e.Origin.Region, e.Seq, e.Origin)
 	}
-	clear(w.shown) // vectors of before mean something else
+	clear(w.shown) // earlier vectors now denote different entries
 	w.reused[e.Origin] = append(w.reused[e.Origin], reuse{e.Seq, w.now()})
 }
 
-// stamp looks for a write that wins over later ones though no clock was ahead when its cell was written.
+// checkStamps checks that no event of e has a stamp in the future, which would win over later writes, unless a clock
+// was ahead when the same cell was written.
 func (w *World) stamp(e *region.Entry) {
 	soon := time.Now().Add(time.Second)
 	for _, ev := range e.Events {
 		if ev.Kind.Class() == region.Handle {
-			continue // its stamp is of a term
+			continue // the stamp of a handle encodes an election term, not a time
 		}
 		cell := ev.Key + "/" + ev.Member
-		if ev.Kind == region.RecordDelete || ev.Kind == region.ExpirySet { // it may follow an end, or any forgotten deletion
+		if ev.Kind == region.RecordDelete || ev.Kind == region.ExpirySet { // the stamp may derive from an expiry or a garbage-collected deletion
 			w.ahead[ev.Key] = w.ahead[ev.Key] || ev.Stamp > crdt.StampAt(soon)
 			continue
 		}
@@ -65,7 +67,8 @@ func (d *database) entry(at region.Position) *region.Entry {
 	return nil
 }
 
-// expect notes what a region that starts must show, once it serves: all that its registered peers in reach have (I13).
+// expectCatchUp records what the starting process p must show once it serves: everything that its reachable registered
+// peers have applied (I13).
 func (w *World) expect(p *process) {
 	p.must = map[string]crdt.Vector{}
 	for _, name := range p.topology.Names() {
@@ -83,7 +86,7 @@ func (w *World) expect(p *process) {
 	}
 }
 
-// fresh compares an answer with that.
+// checkCaughtUp checks a response of the named region against the vectors that expectCatchUp recorded.
 func (w *World) fresh(name string, answer []byte) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -92,9 +95,9 @@ func (w *World) fresh(name string, answer []byte) {
 		return
 	}
 	for peer, had := range p.must {
-		dropped := !slices.Contains(w.regions(), peer) && !w.machines[peer].left // from topology.yaml, without a hand-over
+		dropped := !slices.Contains(w.regions(), peer) && !w.machines[peer].left // the peer was removed without handing over its log
 		if !dropped && !vectorOf(answer).Covers(had) {
-			w.fail("I13", "%s serves with %s: when it started, %s was in reach and had %s", name, vectorOf(answer), peer, had)
+			w.fail("I13", "%s serves with %s: when it started, %s was reachable and had %s", name, vectorOf(answer), peer, had)
 		}
 	}
 }

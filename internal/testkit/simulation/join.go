@@ -11,7 +11,7 @@ import (
 	"github.com/pangea-db/pangea/region/writer"
 )
 
-// join implements writer.Join. It collects changes for one transaction.
+// snapshotInstall implements writer.Join. It collects the changes of a snapshot and commits them in one transaction.
 type join struct {
 	session *session
 	changes []func(*tables)
@@ -43,7 +43,7 @@ func (j *join) Inbox(_ context.Context, entries []*region.Entry) error {
 
 // Commit implements writer.Join. Entries before a gap in a log are deleted.
 func (j *join) Commit(ctx context.Context, logs map[crdt.Origin]region.Progress, floor crdt.Stamp) error {
-	s, changes := j.session, j.changes // a commit that is under way is not rolled back
+	s, changes := j.session, j.changes // copied so that Rollback cannot affect a commit in progress
 	next := s.head
 	next.Floor, next.Cycle = floor, next.Cycle+1
 	err := s.write(ctx, &store.Commit{Positions: logs}, func(t *tables) error {

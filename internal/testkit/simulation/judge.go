@@ -17,7 +17,8 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// serveAll has every client write and read in every region: nobody may be refused for ever.
+// checkAvailability checks that every region eventually serves every client's session, and accepts writes, text edits
+// and claims.
 func (w *World) serveAll() error {
 	w.record.running.Wait()
 	w.do(w.forget)
@@ -37,7 +38,7 @@ func (w *World) serveAll() error {
 		if err := w.served("last", name, write); err != nil {
 			return err
 		}
-		if len(w.regions()) > 1 || len(topologyOf(w.last).Regions) == 1 { // who has met nobody since it started edits no texts
+		if len(w.regions()) > 1 || len(topologyOf(w.last).Regions) == 1 { // a region refuses text edits until it has synced with a peer
 			if err := w.served("last", name, "splice t 0 0 last"); err != nil {
 				return err
 			}
@@ -55,7 +56,7 @@ func (w *World) serveAll() error {
 	return w.settled()
 }
 
-// served repeats a request until it is answered.
+// retryUntilServed retries a request until it succeeds, and reports a violation after a minute.
 func (w *World) served(who, region, words string) error {
 	var r history.Record
 	for begun := time.Now(); time.Since(begun) < time.Minute; time.Sleep(time.Second) {
@@ -66,7 +67,7 @@ func (w *World) served(who, region, words string) error {
 	return audit.Brokenf("served again", "after all faults have ended, client %s is refused by %s: %s: %d %s %s", who, region, words, r.Status, r.Answer, r.Error)
 }
 
-// hold reads what the regions hold.
+// readFinalState reads the vectors, ledgers and records of all regions.
 func (w *World) hold() (*audit.State, error) {
 	state := &audit.State{Regions: w.regions(), Ledgers: history.Ledgers{}, Epochs: map[string]uint32{}, Lost: w.isLost, Skew: w.uncertainty(), From: time.Now(), Shared: len(w.people)+len(w.shelves) > 0}
 	for _, name := range state.Regions {
@@ -87,8 +88,8 @@ func (w *World) hold() (*audit.State, error) {
 	return state, nil
 }
 
-// judge compares what clients were told with what the regions hold. It runs outside the bubble, where time
-// passes while it thinks.
+// checkHistory compares the clients' history with the final state. It must run outside the synctest bubble, because the
+// checker's timeouts need real time.
 func (w *World) judge() error {
 	if w.state == nil {
 		return nil
@@ -105,13 +106,13 @@ func (w *World) judge() error {
 	}
 	for _, gone := range report.Gone {
 		if log := logOf(&gone.Record); !w.lost[log] {
-			return audit.Brokenf("I1", "a write is lost, though only the database of %s was put back, and not its stream: %s", log.Region, gone.Answer)
+			return audit.Brokenf("I1", "a write is lost, though only the database of %s was restored, and not its stream: %s", log.Region, gone.Answer)
 		}
 	}
 	return nil
 }
 
-// logOf is the log that an answer was given with.
+// logOf returns the log that the serving region was writing when it responded to r.
 func logOf(r *history.Record) (log crdt.Origin) {
 	for origin, seq := range vectorOf(r.Answer) {
 		if origin.Region == r.By && seq > 0 && origin.Epoch > log.Epoch {
@@ -121,7 +122,7 @@ func logOf(r *history.Record) (log crdt.Origin) {
 	return log
 }
 
-// read asks a region for every key of the history.
+// readRecords reads every record of the history from region and adds the responses to state.
 func (w *World) read(state *audit.State, region string) error {
 	asked := map[string]bool{}
 	var records []history.Record

@@ -47,7 +47,7 @@ func byName(a, b region.Ref) int {
 	return cmp.Or(cmp.Compare(a.Class.String(), b.Class.String()), cmp.Compare(a.Key, b.Key))
 }
 
-// parts returns the parts of lives that are ends, or those that are not.
+// lifecycleRows returns either the lifecycle rows that are expiries, or all the others.
 func (d *disk) parts(ctx context.Context, ends bool) (parts []store.Part, err error) {
 	t, err := d.durable(ctx)
 	if err != nil {

@@ -9,7 +9,7 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// waiting are the entries that are stored and not applied, those of a log in order.
+// unapplied returns the entries that are stored but not yet applied, in order within each log.
 func (t *tables) waiting() (records []region.Record) {
 	for _, log := range t.applied().Origins() {
 		if p, other := t.positions[log]; other {
@@ -21,7 +21,7 @@ func (t *tables) waiting() (records []region.Record) {
 	return records
 }
 
-// page are entries until they take maxBytes, and at least one if there is any.
+// page returns leading entries until their size reaches maxBytes, and at least one unless entries is empty.
 func page(entries []*region.Entry, maxBytes int) (records []region.Record) {
 	for _, e := range entries[:min(len(entries), 1000)] {
 		if len(records) > 0 && maxBytes <= 0 {

@@ -10,16 +10,17 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// living draws schedules in which records are deleted, written again, and end.
+// deletionGenerator builds schedules in which records are deleted, are written again, and expire.
 type living struct {
 	*generator
-	key     string   // of the records of a scene
-	classes []string // that have one
+	key     string   // the key of the records in the current scenario
+	classes []string // the classes that have a record under key
 	removal string   // "remove" if tags are removed
-	skews   bool     // clocks may be wrong; if not, the victim may lose its disks. Both together are not promised to converge
+	skews   bool     // whether clocks may be skewed; otherwise the victim may lose its disks. Convergence is not guaranteed with both
 }
 
-// Lives draws the schedule of a seed in which deletions and ends meet writes, each other, and regions that have missed them.
+// Deletions returns a schedule in which deletions and expiries race with writes and with each other, and some regions
+// miss them.
 func Lives(seed uint64) []Step {
 	g := &living{generator: &generator{Rand: rand.New(rand.NewPCG(seed, 4)), regions: []string{"us", "eu", "ap"}}, removal: "remove"}
 	g.Shuffle(len(g.regions), func(i, j int) { g.regions[i], g.regions[j] = g.regions[j], g.regions[i] })
@@ -37,7 +38,7 @@ func Lives(seed uint64) []Step {
 	return g.steps
 }
 
-// scene writes some records, has something happen to them, and writes them again when all is whole.
+// scenario writes some records, runs one random fault pattern on them, heals the network, and accesses them again.
 func (g *living) scene() {
 	if g.key == "" || g.maybe(6) {
 		g.next++
@@ -67,7 +68,7 @@ func (g *living) scene() {
 	g.pause(1000)
 }
 
-// race has regions delete and write, some of which do not hear each other, maybe for longer than a deletion is kept.
+// race adds concurrent deletions and writes during a partition, which may last longer than tombstones are usually kept.
 func (g *living) race() {
 	g.separate()
 	g.falsify()
@@ -85,7 +86,7 @@ func (g *living) race() {
 	g.rectify()
 }
 
-// separate cuts the victim off, has it hear nobody while the others hear it, or hinders it in another way.
+// separate partitions the victim completely, blocks only its incoming data, or calls isolate.
 func (g *living) separate() {
 	switch g.IntN(4) {
 	case 0, 1:
@@ -99,7 +100,8 @@ func (g *living) separate() {
 	}
 }
 
-// relapse restores the victim from before a deletion, which the others may have forgotten. It writes while it hears nobody.
+// restoreBeforeDeletion restores the victim from a backup that predates a deletion, which its peers may have
+// garbage-collected. The victim then writes while it is partitioned.
 func (g *living) relapse() {
 	if g.skews {
 		g.race()
@@ -122,7 +124,8 @@ func (g *living) relapse() {
 	}
 }
 
-// rejoin keeps the victim away until both sides join each other's snapshot. Either may have deletions, or have forgotten them.
+// rejoin partitions the victim until each side must install the other's snapshot. Either side may have tombstones, or
+// have garbage-collected them.
 func (g *living) rejoin() {
 	if g.maybe(3) {
 		g.refill(g.anywhere())
@@ -142,7 +145,8 @@ func (g *living) rejoin() {
 	g.pause(300, 30000)
 }
 
-// lapse gives the records an end. The region that has set it may not hear of an extension before that.
+// expireWithExtension sets an expiry on the records. The region that set it may not receive an extension before the
+// expiry passes.
 func (g *living) lapse() {
 	end := g.now + time.Duration(4+g.IntN(4))*time.Second
 	setter := g.anywhere()
@@ -165,7 +169,7 @@ func (g *living) lapse() {
 	g.rectify()
 }
 
-// outlive is what happens after an end.
+// afterExpiry adds writes, reads and possibly a crash after the records have expired.
 func (g *living) outlive() {
 	for range g.IntN(3) {
 		g.write(g.anywhere(), g.one("", "", "if"))
@@ -178,7 +182,7 @@ func (g *living) outlive() {
 	g.look(g.anywhere())
 }
 
-// hurt restarts the victim, or has it lose its disks.
+// crashVictim restarts the victim, possibly with empty disks.
 func (g *living) hurt() {
 	if g.skews || g.maybe(5) {
 		g.add("kill %s", g.victim)
@@ -190,7 +194,7 @@ func (g *living) hurt() {
 	g.pause(1500, 8000, 8000)
 }
 
-// falsify may set the clock of a region wrong, and rectify sets all right.
+// skewClock skews the clock of a random region if the schedule allows that. resetClocks undoes it.
 func (g *living) falsify() {
 	if g.skews {
 		g.add("skew %s %s", g.anywhere(), g.one("1h", "-1h", "3s", "-3s", "200ms"))

@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// network connects regions. Each link has its dialer's connections to a target: its requests, the target's
-// stream and the target's reports.
+// network simulates the links between regions. A link carries all connections from one dialer to one target: HTTP
+// requests, and the subscriptions to the target's stream and reports.
 type network struct {
 	mu      sync.Mutex
 	changed chan struct{} // closed and replaced when a link, or a process, changes
@@ -23,12 +23,12 @@ type network struct {
 // link carries data from target to dialer, and requests the other way.
 type link struct {
 	dialer, target string
-	delay          time.Duration // one way
-	chance         *rand.Rand    // for the network's owner
+	delay          time.Duration // the one-way latency
+	chance         *rand.Rand    // the source of jitter; guarded by network.mu
 	cut            mode
 }
 
-// mode is how a link fails.
+// failureMode is the way in which a link fails. It is empty for a healthy link.
 type mode string
 
 const (
@@ -44,29 +44,30 @@ func (n *network) change(do func()) {
 	n.changed = make(chan struct{})
 }
 
-// state returns how a link is, who runs at its target, and what is closed when that changes.
+// state returns the failure mode of l, the process running at its target, and a channel that is closed when either may
+// have changed.
 func (n *network) state(l *link) (cut mode, at *process, changed <-chan struct{}) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return l.cut, n.hosts[l.target], n.changed
 }
 
-// near reports whether a link brings answers within the 5 s for which a region that starts waits for them.
+// isResponsive reports whether l delivers responses well within the 5 s that a starting region waits for its peers.
 func (n *network) near(l *link) bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return l.cut == "" && l.delay < 500*time.Millisecond
 }
 
-// late is how long the next message takes: about delay, and never the same, so that a seed repeats the
-// order of messages.
+// nextDelay returns the latency of the next message on l. The jitter avoids ties, so that a seed reproduces the order
+// of messages.
 func (n *network) late(l *link) time.Duration {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return l.delay + time.Duration(l.chance.Int64N(int64(l.delay/8)+1000))
 }
 
-// cut changes how links fail, and closes their connections.
+// cut sets the failure mode of links, and closes their connections unless the mode is blackhole.
 func (n *network) cut(m mode, links ...*link) {
 	n.change(func() {
 		for _, l := range links {
@@ -110,7 +111,7 @@ func (n *network) dial(ctx context.Context, l *link) (net.Conn, error) {
 	return near, nil
 }
 
-// carry moves bytes until either end is closed.
+// forward copies bytes between two connections with the latency of l, until either is closed.
 func (n *network) carry(l *link, from, to net.Conn) {
 	defer func() { n.change(func() { n.close(from); n.close(to) }) }()
 	buffer := make([]byte, 4<<10)

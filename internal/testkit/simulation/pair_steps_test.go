@@ -143,7 +143,7 @@ func (w *pair) collectFields(p, other *party) {
 	w.commit(p, c)
 }
 
-// forgetLives purges some tags of deleted sets, and forgets the tombstones that both regions have.
+// purgeTombstones purges some tags of deleted sets, and the tombstones that both regions have.
 func (w *pair) forgetLives(p, other *party) {
 	ctx, rows, sets := context.Background(), state.NewRows(), []string{"B", "a", "a b", "é"}
 	page, err := p.store.Transients(ctx, region.Ref{Class: region.Class(w.chance.IntN(4)), Key: w.name()}, 100)
@@ -239,8 +239,8 @@ func (w *pair) epoch(p, _ *party) {
 func (w *pair) keep(p, other *party) {
 	ctx := context.Background()
 	doubts := []region.Doubt{region.NoDoubt, region.Unheard, region.Older}
-	w.tell("doubt: %v", failure(p.session.SetDoubt(ctx, doubts[w.chance.IntN(3)])))
-	w.tell("sure: %v", failure(p.session.SetSure(ctx, w.chance.IntN(2) == 0)))
+	w.tell("suspicion: %v", failure(p.session.SetDoubt(ctx, doubts[w.chance.IntN(3)])))
+	w.tell("escrow verified: %v", failure(p.session.SetSure(ctx, w.chance.IntN(2) == 0)))
 	w.tell("stable: %v", failure(p.session.SetStableUnmet(ctx, p.applied())))
 	w.tell("synced: %v", failure(p.session.SetSynced(ctx, w.chance.IntN(2) == 0)))
 	w.tell("world: %v", failure(p.session.SetWorld(ctx, region.World{Digest: w.name(), Regions: []string{"eu", "us"}})))

@@ -27,7 +27,7 @@ type pair struct {
 	now     time.Time
 	writers map[uuid.UUID]int
 	regions []*party
-	told    strings.Builder // of one step
+	told    strings.Builder // the results of the current step
 }
 
 // party is one of the regions.
@@ -39,7 +39,7 @@ type party struct {
 	session writer.Session
 }
 
-// play draws a history and returns what each step was told.
+// play draws a history and returns the results of each step.
 func play(t testing.TB, seed uint64, create func(testing.TB, string) server) (told []string) {
 	w := &pair{t: t, chance: rand.New(rand.NewPCG(seed, 0)), now: time.Unix(1000, 0).UTC(), writers: map[uuid.UUID]int{}}
 	for _, name := range []string{"us", "eu"} {
@@ -57,7 +57,7 @@ func play(t testing.TB, seed uint64, create func(testing.TB, string) server) (to
 		{"join", w.join, 3},
 		{"collect fields", w.collectFields, 3},
 		{"collect texts", w.collectTexts, 3},
-		{"forget lives", w.forgetLives, 4},
+		{"purge tombstones", w.forgetLives, 4},
 		{"trim", w.trim, 3},
 		{"erase", w.erase, 5},
 		{"keep", w.keep, 3},
@@ -88,7 +88,7 @@ func play(t testing.TB, seed uint64, create func(testing.TB, string) server) (to
 
 func (w *pair) tell(format string, args ...any) { fmt.Fprintf(&w.told, format+"\n", args...) }
 
-// failure is what callers tell errors apart by.
+// failure reduces an error to the part that callers distinguish.
 func failure(err error) (kinds []string) {
 	for _, kind := range []error{region.ErrFenced, region.ErrUnavailable, region.ErrTrimmed, store.ErrUnknownOutcome} {
 		if errors.Is(err, kind) {

@@ -7,8 +7,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// Parts draws the schedule of a seed in which the regions fall apart while they change topology.yaml, decide in both parts, lose the disks of
-// one, and meet again in other parts.
+// Partitions returns a schedule in which the world splits in two during a change of topology.yaml. Clients claim
+// handles on both sides, one region loses its disks, and the world splits again along other lines.
 func Parts(seed uint64) []Step {
 	g := newVoting(seed, 9, 2, 3, 3, 3, 4, 5)
 	for _, name := range g.parties() {
@@ -29,7 +29,7 @@ func Parts(seed uint64) []Step {
 			g.admit()
 		}
 	}
-	for _, name := range slices.Backward(g.parties()) { // new ones first
+	for _, name := range slices.Backward(g.parties()) { // new regions get the file first
 		g.hand(name, "change", slices.Contains(was, name))
 		g.pause(10, 50)
 	}
@@ -52,7 +52,7 @@ func Parts(seed uint64) []Step {
 	return g.steps
 }
 
-// divide cuts all links between two parts of the world, while clients ask in both.
+// splitWorld partitions the voters into two random groups, and adds handle requests on both sides.
 func (g *voting) divide() {
 	one, other := []string{}, []string{}
 	for _, name := range g.parties() {
@@ -75,7 +75,7 @@ func (g *voting) divide() {
 	}
 }
 
-// lose has a region, and maybe the witness, lose its disks.
+// crash destroys or kills the named region, sometimes destroys the witness too, and restarts them.
 func (g *voting) lose(name string) {
 	g.add("%s %s", g.one("destroy", "destroy", "destroy", "kill"), name)
 	if g.hasWitness() && g.maybe(3) {

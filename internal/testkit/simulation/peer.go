@@ -25,7 +25,7 @@ type peer struct {
 	last time.Time
 }
 
-// connect keeps the connection until the peer is closed.
+// connect connects and reconnects until the peer is closed.
 func (p *peer) connect() {
 	for p.ctx.Err() == nil {
 		cut, at, changed := p.net.state(p.link)
@@ -41,7 +41,7 @@ func (p *peer) connect() {
 	}
 }
 
-// hold is connected to a process until the link, or the process, breaks.
+// stayConnected maintains a connection to process at until the link fails or the process ends.
 func (p *peer) hold(at *process) {
 	conn, cut := context.WithCancel(p.ctx)
 	defer cut()
@@ -59,7 +59,7 @@ func (p *peer) hold(at *process) {
 		}
 		var patience <-chan time.Time
 		if how == blackhole {
-			patience = time.After(10 * time.Second) // that two pings are not answered
+			patience = time.After(10 * time.Second) // the time in which two pings go unacknowledged
 		}
 		select {
 		case <-changed:
@@ -76,7 +76,7 @@ func (p *peer) hold(at *process) {
 	}
 }
 
-// receive brings a report after the link's delay, in the order in which they were sent.
+// receive delivers report r after the link's latency, preserving the order of reports.
 func (p *peer) receive(conn context.Context, r region.Report) {
 	p.mu.Lock()
 	at := time.Now().Add(p.net.late(p.link))
@@ -127,7 +127,7 @@ func (p *peer) State(ctx context.Context) (stream.State, error) {
 	return stream.State{Origin: h.origin, First: h.first, Last: h.next() - 1}, nil
 }
 
-// pass waits, as for a message on its way.
+// transit waits for d to simulate a message in transit. It fails if the connection ends or the link drops the message.
 func (p *peer) pass(ctx, conn context.Context, d time.Duration) error {
 	select {
 	case <-time.After(d):

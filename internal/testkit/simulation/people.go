@@ -20,18 +20,19 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// person has records and names under a prefix, and may be erased once. They are in no history: the simulation searches the disks.
+// person is a data subject with records and handles under one prefix, which may be erased once. Its writes are not in
+// the history; the simulation searches the disks for them instead.
 type person struct {
 	name    string
 	ordered bool
-	id      string          // of the erasure, once a region has committed it
-	writes  int             // so far
-	closing bool            // a region has finished deleting: what is written from now on may stay
-	aged    map[string]bool // regions that have finished aging, and whether they still have the disks with which they did
+	id      string          // the ID of the erasure, once a region has committed it
+	writes  int             // the number of writes so far
+	closing bool            // whether a region has finished deleting, so that later writes may survive
+	aged    map[string]bool // the regions that have finished the aging stage; false if their disks were replaced since
 	anew    []string        // fields that were acknowledged after the deletion
 }
 
-// secret is in all that must go.
+// secret returns the marker that occurs in all of the person's data that must be erased.
 func (p *person) secret() string { return p.name + "-secret" }
 
 func (w *World) person(name string) *person {
@@ -41,7 +42,8 @@ func (w *World) person(name string) *person {
 	return w.people[name]
 }
 
-// tell has a region write something about a person: to a record of a class, or a name that it claims, releases, or claims in a batch.
+// writePerson implements the command "tell". It writes personal data to a record, or claims or releases a handle of the
+// person.
 func (w *World) tell(words []string) {
 	at, p, what := words[0], w.person(words[1]), words[2]
 	p.writes++
@@ -70,7 +72,8 @@ func (w *World) tell(words []string) {
 	w.record.running.Go(func() { w.call(at, ask) })
 }
 
-// resume writes to a person's record again. If the region knows that the deletion is over, the write must stay.
+// writeAfterErasure writes a new field for p at region at, if that region knows that the deleting stage is over. The
+// field must survive.
 func (w *World) resume(at string, p *person) {
 	t, field := w.machine(at).database.now(), fmt.Sprint("anew", p.writes)
 	if t == nil || t.rows.Erasure(p.id) == nil || t.rows.Erasure(p.id).In(region.Deleting) {
@@ -85,7 +88,7 @@ func (w *World) resume(at string, p *person) {
 	})
 }
 
-// erase has a region order the erasure of a person.
+// erase requests the erasure of a person at a region, unless it was requested before.
 func (w *World) erase(words []string) {
 	p := w.person(words[1])
 	if p.ordered {
@@ -102,7 +105,7 @@ func (w *World) erase(words []string) {
 	})
 }
 
-// call sends a request that is in no history, and returns the status of its answer; 0 if there is none.
+// call sends a request without recording it in the history. It returns the HTTP status, or 0 if there was no response.
 func (w *World) call(at string, ask request.Request) (status int) {
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
@@ -110,12 +113,12 @@ func (w *World) call(at string, ask request.Request) (status int) {
 	if err == nil {
 		status = resp.StatusCode
 	}
-	w.logger.Info("answer", "region", at, "ask", ask.Method+" "+ask.Path+" "+string(ask.Body), "status", status, "answer", string(body), "err", err)
+	w.logger.Info("response", "region", at, "ask", ask.Method+" "+ask.Path+" "+string(ask.Body), "status", status, "answer", string(body), "err", err)
 	return status
 }
 
-// follow notes the steps of erasures in a region's entry, and returns them as events for traps. At the last step no region may have
-// the person (I17), unless it got older disks after it had finished.
+// trackErasures records the erasure steps in a region's new entry and returns them as trigger events. When an erasure
+// is done, no region may hold the person's data (I17), unless it was restored after it had finished.
 func (w *World) follow(name string, c *store.Commit) (events []string) {
 	for _, ev := range c.Entry.Events {
 		if ev.Erasure == nil {
@@ -168,8 +171,8 @@ func (m *machine) tracesOf(p *person) []string {
 	return slices.DeleteFunc(all, func(text string) bool { return !strings.Contains(text, p.secret()) })
 }
 
-// erased waits until each erasure that a region knows is done everywhere, and nothing is left of its person but what was written anew.
-// A region that is lost for good holds erasures up.
+// checkErasures waits until every known erasure is done in all regions, and only data written afterwards remains. It is
+// skipped if a region is permanently lost, which blocks erasures.
 func (w *World) erased() error {
 	if len(w.regions()) < len(topologyOf(w.last).Regions) {
 		return nil
@@ -209,7 +212,8 @@ func (w *World) observeErasure(p *person) (seen audit.Erasure) {
 	return seen
 }
 
-// skewedAhead reports whether a tombstone of a person has the stamp of a clock that was far ahead. It stays until that time.
+// hasFutureTombstone reports whether a tombstone of p was stamped by a clock that was far ahead. Such a tombstone is
+// kept until that time.
 func (w *World) skewedAhead(rows memrows.Rows, p *person) bool {
 	return slices.ContainsFunc(rows.Parts(), func(part state.Row) bool {
 		return strings.Contains(part.Key, p.name) && !memrows.IsEnd(part) && part.Register.Stamp.Time().After(time.Now().Add(distant))

@@ -13,7 +13,8 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// withPins is a last word of topology.yaml. It pins the keys that begin with pinPrefix to each region.
+// withPins is an optional last word in the description of a topology. It pins the keys under pinPrefix(r) to each
+// region r.
 const withPins = "pins"
 
 func pinPrefix(home string) string { return "pin-" + home + "-" }
@@ -54,7 +55,7 @@ func (s *session) SetKnownPins(ctx context.Context, pins region.Pins) error {
 	return s.write(ctx, nil, func(t *tables) error { t.knownPins = pins; return nil })
 }
 
-// shared returns the rows that other regions have too.
+// replicatedRows returns the rows that are not pinned to this region.
 func (t *tables) shared() memrows.Rows {
 	if len(t.pins) == 0 {
 		return t.rows
@@ -64,7 +65,7 @@ func (t *tables) shared() memrows.Rows {
 	return rows
 }
 
-// checkPins looks for a row of a key that is pinned to another region.
+// checkPins checks that the named region stores no row of a key that is pinned to another region.
 func (w *World) checkPins(name string, t *tables) {
 	for _, row := range t.rows {
 		if home := homeOf(row.Key); home != "" && home != name {
@@ -73,7 +74,8 @@ func (w *World) checkPins(name string, t *tables) {
 	}
 }
 
-// staleFile gives a region a topology.yaml without pins for a while, and asks it to write a key of another home.
+// writeWithStalePins gives the named region a topology.yaml without pins for a while, and sends it a write to a key
+// that is pinned to home.
 func (g *living) staleFile(name, home string) {
 	all := strings.Join(g.regions, ",")
 	g.add("%s %s", g.one("partition", "heal"), name)
@@ -86,7 +88,7 @@ func (g *living) staleFile(name, home string) {
 	g.now += 8 * time.Second
 }
 
-// cutPins returns the words of topology.yaml without withPins, and whether they had it.
+// cutPins removes withPins from the description of a topology, and reports whether it was there.
 func cutPins(words []string) ([]string, bool) {
 	if at := slices.Index(words, withPins); at >= 0 {
 		return words[:at], true

@@ -12,17 +12,17 @@ import (
 )
 
 const (
-	// idempotency is how long idempotency keys are kept.
+	// idempotencyTTL is how long idempotency keys are kept.
 	idempotency = 5 * time.Second
-	// collectedWithin is how long garbage collection may take for what needs no other region.
+	// localGCTimeout bounds the garbage collection that needs no other region.
 	collectedWithin = 20 * time.Second
-	// expiredWithin is how long it may take for an expired record while all regions are up. A region leaves the record for 30 s
-	// to the one that has set the expiry.
+	// expiryGCTimeout bounds the deletion of an expired record while all regions are up. Other regions leave the
+	// deletion to the region that set the expiry for the first 30 s.
 	expiredWithin = 30*time.Second + collectedWithin
 )
 
-// progress checks that the regions have deleted what they can. The schedule has left them alone for collectedWithin, or for
-// expiredWithin if they are all regions.
+// checkGCProgress checks that the named regions have collected their garbage. The schedule must have been free of new
+// faults for localGCTimeout, or for expiryGCTimeout if names lists all regions.
 func (w *World) progress(names []string) {
 	for _, name := range names {
 		t := w.machine(name).database.now()
@@ -33,7 +33,7 @@ func (w *World) progress(names []string) {
 	}
 }
 
-// garbage names something that a region should have deleted; "" if there is nothing.
+// findGarbage describes an item in t that should have been deleted by now, or returns "".
 func (w *World) garbage(t *tables, allUp bool) string {
 	for key, at := range t.answered {
 		if time.Since(at) > idempotency+collectedWithin {
@@ -56,7 +56,7 @@ func (w *World) garbage(t *tables, allUp bool) string {
 	return ""
 }
 
-// isErasing reports whether a row is of a record that exists, although its erasure is in the stage deleting.
+// isErasing reports whether row belongs to a record that still exists although its erasure is in the deleting stage.
 func (w *World) isErasing(rows memrows.Rows, row state.Row) bool {
 	name, _, _ := strings.Cut(row.Key, "/")
 	p := w.people[name]
@@ -64,8 +64,8 @@ func (w *World) isErasing(rows memrows.Rows, row state.Row) bool {
 		rows.Read([]region.Ref{{Class: row.Class, Key: row.Key}}, 1<<30, nil).Items[0].Exists
 }
 
-// checkStream looks for an entry that is younger than a tenth of log_age, and that the rebuilt stream of a world of one region lacks.
-// It has room for that entry, which a restore of a backup of that age would lose.
+// checkStream checks that, in a world of one region, a rebuilt stream with spare capacity keeps all entries younger
+// than a tenth of log_age. Restoring a backup of that age would otherwise lose them.
 func (w *World) checkStream(m *machine, t *tables) {
 	if len(w.machines) > 1 || w.skewed > 0 || w.broken != nil {
 		return

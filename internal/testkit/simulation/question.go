@@ -11,25 +11,25 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// question is a request in the words of a schedule.
+// clientRequest is a request parsed from a step of a schedule.
 type question struct {
 	class   workload.Class
 	kind    workload.Kind
 	key     string
 	request request.Request
-	splice  []string // AT DELETE TEXT: the request follows from what the client has seen
+	splice  []string // AT DELETE TEXT of a text edit, which is resolved against the version that the client saw last
 	taken   string
-	arg     []byte // what it says in place of a body
+	arg     []byte // the argument to record in the history if the request has no body
 	ack     string
 	ifMatch bool
-	once    bool   // it has an idempotency key
-	until   string // the time of the schedule at which the record ends, or "never"
+	once    bool   // whether the request has an idempotency key
+	until   string // the schedule time at which the record expires, or "never"
 
-	joint    workload.Op   // if it has Lines
-	patience time.Duration // after which the client hangs up
+	joint    workload.Op   // the atomic batch or read; valid only if it has Lines
+	patience time.Duration // how long the client waits for the response
 }
 
-// options reads the last words of a write, and returns the others.
+// parseOptions parses the trailing options of a write, and returns the words before them.
 func (q *question) options(words []string) []string {
 	for ; ; words = words[:len(words)-1] {
 		switch last := words[len(words)-1]; {
@@ -49,7 +49,7 @@ func (q *question) options(words []string) []string {
 	}
 }
 
-// stipulate gives the request its headers, in a world that has begun at a time.
+// setHeaders sets the request's headers. Expiry times are relative to begun, the start of the world.
 func (q *question) stipulate(begun time.Time) {
 	q.request.Ack, q.request.IfMatch, q.request.Expires = q.ack, q.ifMatch, q.until
 	if q.until != "" && q.until != "never" {
@@ -57,10 +57,17 @@ func (q *question) stipulate(begun time.Time) {
 	}
 }
 
-// parse reads "read CLASS KEY", "delete CLASS KEY", "incr KEY N", "decr KEY N", "put KEY TEXT", "add KEY TAG", "remove KEY TAG",
-// "patch KEY FIELD[,FIELD…] TEXT|null", "claim KEY WHO", "release KEY WHO" and "splice KEY AT DELETE TEXT", where AT and DELETE count words; writes may
-// end in "peer" or "all", in "if" for If-Match, in "once" for an idempotency key, in "until=TIME|never" and in "patience=TIME". "batch CIRCLE RECEIPT …" is an atomic batch,
-// and "look CIRCLE" reads all of its records at one moment.
+// parseRequest parses one of these forms:
+//
+//   - "read CLASS KEY", "delete CLASS KEY"
+//   - "incr KEY N", "decr KEY N", "put KEY TEXT", "add KEY TAG", "remove KEY TAG"
+//   - "patch KEY FIELD[,FIELD…] TEXT|null"
+//   - "claim KEY WHO", "release KEY WHO"
+//   - "splice KEY AT DELETE TEXT", where AT and DELETE count words
+//   - "batch GROUP RECEIPT …", an atomic batch, and "look GROUP", an atomic read of the group's records
+//
+// A write may end in "peer" or "all" (X-Ack), "if" (If-Match), "once" (an idempotency key), "until=TIME|never"
+// (X-Expires) and "patience=TIME" (the client's timeout).
 func parse(words []string) (q question) {
 	q.patience = patience
 	if words[0] == "look" {
@@ -111,11 +118,11 @@ func parse(words []string) (q question) {
 	return q
 }
 
-// question draws the words of a request.
+// randomRequest returns the schedule text of a random request.
 func (g *generator) question() string {
 	ack := g.one("", "", "peer")
 	switch g.IntN(10) {
-	case 0, 1, 2: // nothing hides the loss of one
+	case 0, 1, 2: // increments are frequent because no later write can mask a lost one
 		return fmt.Sprintf("incr a 1 %s", ack)
 	case 3:
 		return fmt.Sprintf("patch q %s %s %s", g.one("f", "h"), g.one("null", fmt.Sprint("v", g.next)), ack)
@@ -132,7 +139,7 @@ func (g *generator) question() string {
 	}
 }
 
-// change draws a write to the record of a class.
+// randomWrite returns the schedule text of a random write to the current record of class.
 func (g *living) change(class string) string {
 	switch class {
 	case "counter":

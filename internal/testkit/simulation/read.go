@@ -9,14 +9,14 @@ import (
 	"github.com/pangea-db/pangea/region/stream"
 )
 
-// reading implements applier.Session.
+// streamReader reads a peer's simulated stream. It implements applier.Session.
 type reading struct {
 	*peer
 	ctx, conn context.Context
 	from      *jetstream
-	made      int // the stream that was opened
+	made      int // the incarnation of the stream that was opened
 	next      uint64
-	arrived   uint64 // what follows is on its way
+	arrived   uint64 // the first sequence number that is still in transit
 }
 
 // Open implements node.Peer.

@@ -35,7 +35,7 @@ func (g *generator) reconfigure() {
 	g.added = ""
 }
 
-// without takes regions out of the file. It returns those that stay.
+// removeFromTopology removes the regions in gone from topology.yaml, and returns the remaining names.
 func (g *generator) without(names []string, gone ...string) []string {
 	names = slices.DeleteFunc(names, func(name string) bool { return slices.Contains(gone, name) })
 	g.file[0] = strings.Join(names, ",")
@@ -43,15 +43,15 @@ func (g *generator) without(names []string, gone ...string) []string {
 	return names
 }
 
-// leave has a region leave the world. It may come back, with its disks or with empty ones.
+// leave decommissions a region. The region may be added again, with its old disks or with empty ones.
 func (g *generator) leave(names []string) {
-	if g.down { // all have to run
+	if g.down { // decommissioning needs all regions to run
 		g.add("start %s", g.victim)
 		g.down = false
 	}
 	leaves := g.one(names...)
 	if len(names) == 2 && slices.Contains(names, g.victim) {
-		leaves = g.victim // a region that is alone promises nothing about its disks
+		leaves = g.victim // the victim must not remain alone, because it may lose its disks
 	}
 	g.rollOut(g.without(names, leaves), "change")
 	if g.maybe(6) {
@@ -62,7 +62,8 @@ func (g *generator) leave(names []string) {
 	}
 }
 
-// recover gives regions up, dead or only out of reach: the victim, or all but one. One may come back.
+// forceRemove kills or partitions the victim, or all regions but one, and force-removes them. One of them may be added
+// again.
 func (g *generator) recover(names []string) {
 	lost := []string{g.victim}
 	if rest := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == g.victim }); g.maybe(6) {
@@ -88,8 +89,8 @@ func (g *generator) recover(names []string) {
 	}
 }
 
-// rollOut gives the regions the present topology.yaml, by a restart or while they run. Until the last one has it they
-// differ.
+// rollOut gives the current topology.yaml to one region at a time by the command verb. Clients write while the regions'
+// files differ.
 func (g *generator) rollOut(names []string, verb string) {
 	for _, name := range names {
 		if name == g.added {
@@ -108,8 +109,8 @@ func (g *generator) rollOut(names []string, verb string) {
 	g.duel(6)
 }
 
-// dispute cuts a region off while it contradicts another one. Meanwhile one that does not know of it may forget
-// what both of them need.
+// conflictDuringPartition partitions region at while it and another region make conflicting writes. A region that does
+// not yet know about at may meanwhile garbage-collect tombstones that the merge needs.
 func (g *generator) dispute(at string) {
 	key := g.prepare()
 	g.add("partition %s", at)
@@ -119,7 +120,7 @@ func (g *generator) dispute(at string) {
 	g.pause(1500)
 }
 
-// duel has everybody write to a key and claim the same handles, all at the same moment.
+// writeEverywhere makes all regions write one key, and claim the given number of handles, at the same instant.
 func (g *generator) duel(handles int) {
 	for _, name := range g.regions {
 		g.next++

@@ -5,10 +5,10 @@ import (
 	"time"
 )
 
-// anywhere is any region.
+// randomRegion returns a random region.
 func (g *living) anywhere() string { return g.one(g.regions...) }
 
-// mingle is a few deletions, writes and reads of the records, in any regions.
+// mixedRequests adds a few deletions, writes and reads of the current records in random regions.
 func (g *living) mingle() {
 	for range 2 + g.IntN(3) {
 		switch at := g.anywhere(); g.IntN(7) {
@@ -23,7 +23,7 @@ func (g *living) mingle() {
 	}
 }
 
-// refill has a region delete the records, and maybe write them again.
+// deleteRecords deletes the current records at region at, and in half of the cases writes them again.
 func (g *living) refill(at string) {
 	for _, class := range g.classes {
 		g.ask(at, class, fmt.Sprintf("delete %s %s", class, g.key))
@@ -33,14 +33,14 @@ func (g *living) refill(at string) {
 	}
 }
 
-// look has a region show the records.
+// readRecords reads the current records at region at.
 func (g *living) look(at string) {
 	for _, class := range g.classes {
 		g.ask(at, class, fmt.Sprintf("read %s %s", class, g.key))
 	}
 }
 
-// write has a region write to the records. Options are the last words of each request.
+// write writes the current records at region at. It appends options to each request.
 func (g *living) write(at, options string) {
 	for _, class := range g.classes {
 		g.next++
@@ -48,7 +48,8 @@ func (g *living) write(at, options string) {
 	}
 }
 
-// ask has the client that a region has for a class send a request. Some are so close together that they share an entry.
+// addRequest adds a request from the client dedicated to region at and class. Consecutive requests may be close enough
+// to share a log entry.
 func (g *living) ask(at, class, words string) {
 	g.add("ask %s-%s %s %s", at, class, at, words)
 	g.now += time.Duration(g.IntN(3)) * time.Millisecond

@@ -11,8 +11,9 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// uncertainty is by how much the time at which a record ends may have been wrong. A region may be wrong about its own clock, and
-// about two that it has compared. One that was de-registered or given up is not waited for, so its extension may be late by any time.
+// maxExpirySkew returns how far the time at which a record expires may be off. Clock skew counts three times: a region
+// may be wrong about its own clock and about two that it compares. There is no bound once a region was de-registered or
+// force-removed, because peers do not wait for its TTL extensions.
 func (w *World) uncertainty() time.Duration {
 	if len(w.given) > 0 || slices.ContainsFunc(w.regions(), w.dropped) {
 		return audit.AnySkew
@@ -23,11 +24,11 @@ func (w *World) uncertainty() time.Duration {
 	return audit.UsualSkew + 3*w.skewed + w.slowest
 }
 
-// distant is how far away a stamp or an end is for which nobody waits.
+// farFuture is the distance beyond which the final checks do not wait for a stamp or an expiry to pass.
 const distant = 90 * time.Second
 
-// decay waits until no region has anything left of a record that was deleted or has ended. A region that is lost for good keeps the
-// others from forgetting.
+// checkTombstonesCollected waits until no region has rows of deleted or expired records. It is skipped if a region is
+// permanently lost, which blocks garbage collection.
 func (w *World) decay() error {
 	if len(w.regions()) < len(topologyOf(w.last).Regions) {
 		return nil
@@ -36,8 +37,8 @@ func (w *World) decay() error {
 	return eventually(distant+whole, func() error { return w.remains(before) })
 }
 
-// remains names a tombstone of a record, or an end before a time, that a region has; "" if there is none. The rows of a deleted
-// record go before its tombstone does, or they are shown.
+// checkNoTombstones returns an error if a region has a record's tombstone, or an expiry earlier than before. Data rows
+// need no check here: if they outlasted their tombstone, reads would show them.
 func (w *World) remains(before time.Time) error {
 	for _, name := range w.regions() {
 		t := w.machines[name].database.now()

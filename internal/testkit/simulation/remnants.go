@@ -85,7 +85,7 @@ func takes(spans region.Spans, c state.Conflict) bool {
 	return lost+won == "" || memrows.Within(spans.Names, c.Key) || memrows.Within(spans.Claimants, lost) || memrows.Within(spans.Claimants, won)
 }
 
-// Leftovers has no answers: simulated clients send no idempotency keys about people.
+// Leftovers reports only released handles, because simulated clients send no idempotency keys with personal data.
 func (d *disk) Leftovers(ctx context.Context) (store.Leftovers, error) {
 	released, err := d.Released(ctx, "", 1<<30)
 	first := crdt.Vector{}

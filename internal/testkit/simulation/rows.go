@@ -12,7 +12,7 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// newDisk returns a process's access to a database.
+// newSimStore returns a new process's handle on db.
 func newDisk(db *database, partition uint64) *disk {
 	d := &disk{database: db, partition: partition}
 	d.Reader = func(ctx context.Context, class region.Class, key string) ([]state.Row, error) {
@@ -25,7 +25,7 @@ func newDisk(db *database, partition uint64) *disk {
 	return d
 }
 
-// Text returns the oldest vector that names what the text shows, as a region does that has it in memory.
+// Text returns a text and the oldest vector that identifies its content, like a region that has the text cached.
 func (d *disk) Text(ctx context.Context, key string) (string, crdt.Vector, error) {
 	t, err := d.remembered(ctx)
 	if err != nil {
@@ -73,7 +73,7 @@ func (d *disk) Reservations(ctx context.Context, limit int) ([]region.Reservatio
 	return t.rows.Reservations(limit), nil
 }
 
-// Spellings lists none: simulated clients write names in ASCII.
+// Spellings returns nil, because simulated clients use only ASCII handles.
 func (d *disk) Spellings(string) []string { return nil }
 
 // Tombstones, OpenTexts and LoadTexts implement writer.Store.

@@ -11,14 +11,16 @@ import (
 	"github.com/pangea-db/pangea/internal/shrink"
 )
 
-// repeats is how often a schedule is tried: the order of what happens at one instant is not the seed's.
+// shrinkAttempts is how often Shrink runs each candidate, because the seed does not determine the order of simultaneous
+// events.
 const repeats = 3
 
-// Shrink returns few steps that break the same promise as all of them, and how. It tries for at most a time.
+// Shrink searches, for at most within, for a small subset of steps that breaks the same promise as the error first. It
+// returns the subset and its error.
 func Shrink(t *testing.T, seed uint64, steps []Step, first error, within time.Duration) ([]Step, error) {
 	t.Helper()
 	last, begun := first, time.Now()
-	start := 0 // the regions begin as they did
+	start := 0 // the initial "configure" steps are always kept
 	for start < len(steps) && steps[start].Words[0] == "configure" {
 		start++
 	}
@@ -38,7 +40,7 @@ func Shrink(t *testing.T, seed uint64, steps []Step, first error, within time.Du
 	return slices.Concat(steps[:start], rest), last
 }
 
-// promise is the one that an error says is broken.
+// brokenPromise returns the name of the promise that err reports as broken, or "".
 func promise(err error) string {
 	if b := (*audit.BrokenPromise)(nil); errors.As(err, &b) {
 		return b.Promise

@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// Selling adds a shop to a schedule. Its regions add and take a few pieces at any time, often just before or after another step, so
-// that stocks run out and rights move.
+// WithSales adds writes to stocks to the schedule base, mostly just before or after one of its steps. The amounts are
+// small, so that stocks run out and units are transferred between regions.
 func Selling(seed uint64, base []Step) []Step {
 	g := &generator{Rand: rand.New(rand.NewPCG(seed, 7)), regions: strings.Split(base[0].Words[2], ",")}
 	keys := []string{"lamp", "desk"}[:1+g.IntN(2)]
@@ -21,7 +21,7 @@ func Selling(seed uint64, base []Step) []Step {
 		g.sell(g.one(keys...))
 	}
 	for _, s := range base {
-		if at := s.Words[len(s.Words)-1]; s.Words[0] == "copy" && slices.Contains(g.regions, at) { // sales that the copy lacks
+		if at := s.Words[len(s.Words)-1]; s.Words[0] == "copy" && slices.Contains(g.regions, at) { // add a sale that the backup lacks
 			g.now = s.At + 10*time.Millisecond
 			g.add("stock %s take %s 1", at, g.one(keys...))
 		}
@@ -29,7 +29,7 @@ func Selling(seed uint64, base []Step) []Step {
 	return merged(base, g.steps)
 }
 
-// sell has regions write to a stock, some of them at once.
+// sell adds writes to the stock key in random regions, some of them concurrent.
 func (g *generator) sell(key string) {
 	for range 1 + g.IntN(5) {
 		at := g.one(g.regions...)

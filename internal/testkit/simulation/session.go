@@ -20,11 +20,11 @@ import (
 type session struct {
 	disk      *disk
 	id        uuid.UUID
-	run, cuts int // of the database, when this was connected
-	nth       int // of the sessions that were shared; 0 if it was not
+	run, cuts int // the database's counters when the session connected
+	nth       int // the session's number among those shared with readers; 0 if it is not shared
 
 	head        store.Head
-	begun       int64 // head.Cycle at the start
+	begun       int64 // the commit count when the session began
 	positions   map[crdt.Origin]region.Progress
 	last        uuid.UUID
 	moved       string
@@ -35,9 +35,9 @@ type session struct {
 	world       region.World
 	pins        region.Pins
 
-	// With the database locked:
-	writes int     // that the server has not finished
-	latest *tables // after the last commit
+	// database.mu guards the fields below.
+	writes int     // the number of transactions that the server has not finished
+	latest *tables // the tables after the session's last commit
 	closed bool
 }
 
@@ -184,7 +184,7 @@ func (s *session) Share() {
 	s.advance(s.head)
 }
 
-// advance moves the head to that of a durable commit, which readers may see.
+// advance sets the session's head after a durable commit, and makes the commit visible to readers.
 func (s *session) advance(to store.Head) {
 	s.disk.change(func() {
 		if s.head = to; s.nth > 0 {

@@ -22,7 +22,8 @@ func (w *World) shelf(key string) *audit.Stock {
 	return w.shelves[key]
 }
 
-// stock has a region add or take pieces, or take them in a batch with a name. It may also release what is frozen, or freeze all that it has.
+// stockCommand implements the command "stock". It adds or takes units, takes them in a batch with a handle ("order"),
+// releases frozen units ("drop"), or freezes a region's stock.
 func (w *World) stock(words []string) {
 	at, what := words[0], words[1]
 	if what == "freeze" {
@@ -46,7 +47,7 @@ func (w *World) stock(words []string) {
 	w.record.running.Go(func() { w.sendStockWrite(at, ask, s.Begin(what == "add", n)) })
 }
 
-// thaw releases all frozen pieces if no write was lost, and else drops them.
+// releaseOrDrop puts all frozen units of key on sale if no write was lost, and drops them otherwise.
 func (w *World) thaw(at, key string, whole bool) {
 	var l audit.StockLevel
 	if whole {
@@ -55,7 +56,8 @@ func (w *World) thaw(at, key string, whole bool) {
 	w.call(at, stockWrite("/release/"+key, l.Frozen))
 }
 
-// missing reports whether topology.yaml lacks a region that has not left: only its disks may have its last sales.
+// hasUnfinishedRemoval reports whether topology.yaml omits a region that has not finished decommissioning. Its last
+// sales may exist only on its own disks.
 func (w *World) missing() bool {
 	names := topologyOf(w.last).Names()
 	for name, m := range w.machines {
@@ -75,7 +77,7 @@ func (w *World) sendStockWrite(at string, req request.Request, finish func(audit
 	finish(map[int]audit.WriteOutcome{200: audit.Durable, 0: audit.Unknown, 504: audit.Unknown}[w.call(at, req)])
 }
 
-// putBack notes the stocks of which a restore leaves no sign.
+// permitOversales marks the stocks that may be oversold because a restore of m rolls back their escrow undetectably.
 func (w *World) putBack(m *machine, how string) {
 	if m.detects(how) {
 		return
@@ -92,8 +94,8 @@ func (t *tables) totalsOf(name, key string) crdt.Stock {
 	return own
 }
 
-// sellOut has a person count and release what is frozen, and clients buy all that is on sale. That must not be more than there was (I18),
-// and no less unless disks were lost.
+// checkStocks releases the frozen units that are certainly unsold, and buys everything on sale. The total sold must not
+// exceed the total added (I18), and may be less only after a fault that loses or freezes units.
 func (w *World) sellOut() error {
 	if len(w.regions()) == 0 {
 		return nil // every region is lost
@@ -111,7 +113,8 @@ func (w *World) sellOut() error {
 	return nil
 }
 
-// release sends the same release to all regions at once, until nothing is frozen. A region that is lost for good prevents it.
+// release sends the same release of n units to all regions concurrently, until nothing is frozen. It does nothing if a
+// region is permanently lost, which blocks releases.
 func (w *World) release(key string, n int64) error {
 	for begun := time.Now(); len(w.regions()) == len(topologyOf(w.last).Regions); time.Sleep(3 * time.Second) {
 		l := w.level(w.regions()[0], key)
@@ -119,7 +122,7 @@ func (w *World) release(key string, n int64) error {
 			break
 		}
 		if time.Since(begun) > whole {
-			return audit.Brokenf("released", "%s stays frozen after all faults have ended: %+v", key, l)
+			return audit.Brokenf("released", "%s remains frozen after all faults have ended: %+v", key, l)
 		}
 		var all sync.WaitGroup
 		for _, name := range w.regions() {
@@ -130,7 +133,7 @@ func (w *World) release(key string, n int64) error {
 	return nil
 }
 
-// buyAll has one region sell all that the regions which run have.
+// buyAll takes, at region at, all units of key that the running regions hold.
 func (w *World) buyAll(at, key string) error {
 	for begun := time.Now(); ; time.Sleep(time.Second) {
 		l, n := w.level(at, key), int64(0)
@@ -141,7 +144,7 @@ func (w *World) buyAll(at, key string) error {
 			return nil
 		}
 		if time.Since(begun) > whole {
-			return audit.Brokenf("sold out", "%s cannot sell the last %d pieces of %s after all faults have ended: %+v", at, n, key, l)
+			return audit.Brokenf("sold out", "%s cannot sell the last %d units of %s after all faults have ended: %+v", at, n, key, l)
 		}
 		w.sendStockWrite(at, stockWrite("/stock/"+key+"/take", n), w.shelves[key].Begin(false, n))
 	}
@@ -154,7 +157,7 @@ func (w *World) level(at, key string) (l audit.StockLevel) {
 	return l
 }
 
-// gifts returns the event for traps if an entry gives pieces to another till.
+// transferEvents returns the trigger event "donates" if e transfers units to another escrow account.
 func gifts(e *region.Entry) []string {
 	for _, ev := range e.Events {
 		for line := range ev.Stock {

@@ -24,7 +24,7 @@ func both(t *testing.T, test func(t *testing.T, create func(t testing.TB, name s
 	})
 }
 
-// Whatever two regions do, and whatever happens to them, the simulated database answers each call as Postgres does.
+// Whatever two regions do, and whatever happens to them, the simulated database responds to each call as Postgres does.
 func TestStore_TheSimulatedOneAnswersAsPostgres(t *testing.T) {
 	for seed := range uint64(2) {
 		var answers [][]string
@@ -66,16 +66,16 @@ func TestStore_HasOneWriter(t *testing.T) {
 		b, _ := server.start()
 		session := acquire(t, a)
 		if _, err := a.Acquire(ctx, 100*time.Millisecond); !errors.Is(err, region.ErrUnavailable) || errors.Is(err, region.ErrFenced) {
-			t.Errorf("the process of the last session is told %v, want %v", err, region.ErrUnavailable)
+			t.Errorf("the process of the last session gets %v, want %v", err, region.ErrUnavailable)
 		}
 		if _, err := b.Acquire(ctx, 100*time.Millisecond); !errors.Is(err, region.ErrFenced) {
-			t.Errorf("another process is told %v, want %v", err, region.ErrFenced)
+			t.Errorf("another process gets %v, want %v", err, region.ErrFenced)
 		}
 		server.overtake()
 		_, errJoin := session.BeginJoin(ctx)
 		for what, err := range map[string]error{
 			"commit": session.Commit(ctx, put("k", "old")), "epoch": session.BeginEpoch(ctx, 2, region.NoDoubt),
-			"doubt": session.SetDoubt(ctx, region.Older), "join": errJoin,
+			"suspicion": session.SetDoubt(ctx, region.Older), "join": errJoin,
 		} {
 			if !errors.Is(err, region.ErrFenced) {
 				t.Errorf("%s: %v, want %v", what, err, region.ErrFenced)
@@ -84,7 +84,7 @@ func TestStore_HasOneWriter(t *testing.T) {
 		kill()
 		next := acquire(t, b)
 		if value, ok, err := b.Profile(ctx, "k"); ok || err != nil || next.Head().Origin.Epoch != 1 || next.Doubt() == region.Older {
-			t.Errorf("the old session has written %q, %v, epoch %d, doubt %v", value, err, next.Head().Origin.Epoch, next.Doubt())
+			t.Errorf("the old session has written %q, %v, epoch %d, suspicion %v", value, err, next.Head().Origin.Epoch, next.Doubt())
 		}
 		next.Close()
 	})

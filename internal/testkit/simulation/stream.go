@@ -15,27 +15,27 @@ import (
 	"github.com/pangea-db/pangea/region/stream"
 )
 
-// jetstream is a region's stream, on its disk.
+// jetstream simulates the stored NATS stream of a region.
 type jetstream struct {
 	mu      sync.Mutex
 	changed chan struct{}
 	held    held
-	stalled time.Time // until when it takes nothing
+	stalled time.Time // the time until which the stream refuses writes
 }
 
-// held is what a stream has. It is replaced and never changed, so that a copy of the machine may keep it.
+// streamState is the content of a stream. It is replaced rather than modified, so that a backup can share it.
 type held struct {
 	origin  crdt.Origin
 	exists  bool
-	refill  bool   // peers do not see it yet
+	refill  bool   // whether the stream is being refilled and is hidden from peers
 	first   uint64 // the oldest sequence
-	begun   uint64 // the one that it was created with
+	begun   uint64 // the sequence number with which the stream was created
 	records []region.Record
-	residue []byte // the entries about people that it has ever had, as its files may
+	residue []byte // every entry with personal data that the stream has held, as real files may retain
 	made    int    // changes with each Recreate
 }
 
-// capacity is how many entries a stream keeps. It drops the oldest.
+// streamCapacity is the number of entries that a stream keeps before it drops the oldest.
 const capacity = 8
 
 func (h *held) next() uint64 { return h.first + uint64(len(h.records)) }
@@ -50,7 +50,7 @@ func (j *jetstream) look() (held, <-chan struct{}) {
 	return j.held, j.changed
 }
 
-// change replaces what the stream holds.
+// change applies do to a copy of the stream's state, and installs the copy unless do fails.
 func (j *jetstream) change(do func(*held) error) error {
 	j.mu.Lock()
 	defer j.mu.Unlock()
@@ -64,7 +64,7 @@ func (j *jetstream) change(do func(*held) error) error {
 	return nil
 }
 
-// stall keeps the stream from taking anything for a time. The region's reports go on.
+// stall makes the stream refuse writes for the given duration. The region's reports are not affected.
 func (j *jetstream) stall(lasts time.Duration) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
@@ -77,7 +77,7 @@ func (j *jetstream) until() time.Time {
 	return j.stalled
 }
 
-// log implements node.Log: the stream as its region's process uses it.
+// streamLog is a process's handle on its own stream. It implements node.Log.
 type log struct {
 	*process
 	origin crdt.Origin
@@ -155,7 +155,7 @@ func (l log) change(do func(*held) error) error {
 		return err
 	}
 	if time.Now().Before(l.machine.stream.until()) {
-		return errors.New("the stream does not answer")
+		return errors.New("the stream does not respond")
 	}
 	return l.machine.stream.change(do)
 }
@@ -166,7 +166,5 @@ func (l log) Records(_ context.Context, from uint64) iter.Seq2[region.Record, er
 	return sequence(h.from(from))
 }
 
-// reconnectEvery is the time between two attempts.
+// reconnectInterval is the time between two attempts to connect to a peer's stream.
 const reconnectEvery = 200 * time.Millisecond
-
-// Name, Up, Connected and Close implement node.Peer.

@@ -17,14 +17,14 @@ import (
 	"github.com/pangea-db/pangea/region/store"
 )
 
-// tables are the content of a region's database after a commit. They are never changed: a commit makes new
-// ones, so that a backup, a snapshot and a reader may keep them.
+// tables is the content of a region's database after a commit. It is immutable: each commit makes a copy, so that
+// backups, snapshots and readers can keep a reference.
 type tables struct {
 	head        store.Head
-	writer      uuid.UUID // who wrote last
-	identity    int       // of the database that the log was begun in
+	writer      uuid.UUID // the session that committed last
+	identity    int       // the identity of the database in which the log was begun
 	doubt       region.Doubt
-	till        region.Till // zero until it is stored
+	till        region.Till // the escrow account; zero until it is first stored
 	synced      bool
 	stableUnmet crdt.Vector
 	rolledBack  crdt.Vector // what the database had applied before restores that the region has not detected
@@ -36,16 +36,16 @@ type tables struct {
 	entries     map[crdt.Origin][]*region.Entry
 	room        map[crdt.Origin]uint64 // the last entry of a log for which there is a partition
 	rows        memrows.Rows
-	edited      map[string]crdt.Vector // what had been applied with the last change of a text
+	edited      map[string]crdt.Vector // the applied vector at the last change of each text
 	once        map[string]state.Answer
 	ledger      map[state.Book]state.Tally
 	conflicts   []state.Conflict
 	peers       map[string]store.Peer
 	vote        region.Vote
-	votes       int64 // its cycle
+	votes       int64 // the number of times the vote was saved, for fencing
 }
 
-// created is a new database of a region, as its first session leaves it.
+// newTables returns the tables of a new database, as the region's first session creates them.
 func created(name string, by uuid.UUID, identity int) *tables {
 	t := (&tables{writer: by, identity: identity, doubt: region.Empty, world: region.World{Digest: "none"}}).clone()
 	t.head.Origin = crdt.Origin{Region: name, Epoch: 1}
@@ -67,7 +67,7 @@ func copied[K comparable, V any](m map[K]V) map[K]V {
 	return maps.Clone(m)
 }
 
-// extend makes the partitions that entries need.
+// createPartitions creates the log partitions that entries need.
 func (t *tables) extend(entries []*region.Entry) {
 	for _, e := range entries {
 		t.room[e.Origin] = max(t.room[e.Origin], e.Seq)
@@ -82,14 +82,14 @@ func (t *tables) append(entries ...*region.Entry) {
 	}
 }
 
-// after are the entries of a log from one on.
+// entriesFrom returns the entries of log with a sequence number of at least from.
 func (t *tables) after(log crdt.Origin, from uint64) []*region.Entry {
 	kept := t.entries[log]
 	i, _ := slices.BinarySearchFunc(kept, from, func(e *region.Entry, seq uint64) int { return int(e.Seq) - int(seq) })
 	return kept[i:]
 }
 
-// applied is the region's version vector.
+// applied returns the region's version vector.
 func (t *tables) applied() crdt.Vector {
 	v := crdt.Vector{t.head.Origin: t.head.Seq}
 	for log, p := range t.positions {
@@ -98,7 +98,7 @@ func (t *tables) applied() crdt.Vector {
 	return v
 }
 
-// stored is what the region has of each log, applied or not; nothing in a new database.
+// stored returns the last stored entry of each log, whether applied or not. The receiver may be nil.
 func (t *tables) stored() crdt.Vector {
 	if t == nil {
 		return crdt.Vector{}
@@ -110,7 +110,7 @@ func (t *tables) stored() crdt.Vector {
 	return v
 }
 
-// fill sets the rows that a cycle wants.
+// fill loads the rows in a transaction's read set.
 func (t *tables) fill(rows *state.Rows) {
 	t.rows.Fill(rows)
 	for key, cell := range rows.Once {
@@ -118,8 +118,8 @@ func (t *tables) fill(rows *state.Rows) {
 	}
 }
 
-// changes are those of a commit that has set the positions, taken when they are sent: the writer goes on to use its rows while
-// the disk is slow.
+// captureChanges returns a function that applies a commit's changes to tables whose positions are already updated. It
+// copies the changes at once, because the writer reuses rows while a slow commit is in progress.
 func changes(rows *state.Rows, account *state.Account) func(*tables) {
 	sent, version := memrows.Changes(rows), rows.Format
 	once := map[string]state.Answer{}
@@ -161,7 +161,8 @@ func (t *tables) book(book state.Book, tally state.Tally) {
 	t.ledger[book] = sum
 }
 
-// balance makes the books of a region's logs agree with the rows after a join, as store.Join does.
+// balanceLedger makes the ledger of the named region's logs agree with the rows after a snapshot is installed, as
+// store.Join does.
 func (t *tables) balance(name string) {
 	live := t.rows.Live()
 	for book := range t.ledger {
@@ -180,8 +181,8 @@ func (t *tables) balance(name string) {
 
 var digests = maphash.MakeSeed()
 
-// common shows what regions with the same vector must share. From the format of erasures on, each region collects released handles
-// in its own time.
+// comparableRows formats the rows that must be equal in regions with the same vector. From the format that supports
+// erasures on, released handles are excluded, because each region garbage-collects them at its own pace.
 func (t *tables) common() []string {
 	rows := t.shared()
 	if t.head.Format >= format.Erasure {
@@ -191,7 +192,7 @@ func (t *tables) common() []string {
 	return rows.Common()
 }
 
-// digest sums up all that regions with the same vector must share (I7).
+// digest returns a hash of the rows that must be equal in regions with the same vector (I7).
 func (t *tables) digest() (sum uint64) {
 	for _, row := range t.common() {
 		sum += maphash.String(digests, row)

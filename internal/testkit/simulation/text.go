@@ -11,14 +11,14 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-// version is a text as a client was shown it.
+// textVersion is a text as a client last saw it, with the time of that request.
 type version struct {
 	request.Answer
 	asked int64
 }
 
-// reload has the client forget a version that names an entry whose name was given to another since: docs/guarantees.md promises
-// nothing about an edit of it.
+// discardStaleText discards the client's version of a text if it covers an entry whose sequence number was reused.
+// Nothing is guaranteed for an edit of such a version (docs/guarantees.md).
 func (c *client) reload(key string, reused map[crdt.Origin][]reuse) {
 	shown := c.texts[key]
 	seen, err := crdt.ParseVector(shown.Vector)
@@ -32,7 +32,7 @@ func (c *client) reload(key string, reused map[crdt.Origin][]reuse) {
 	}
 }
 
-// edit makes the request of an edit, of the version that the client was shown last. No other has the same word.
+// buildEdit completes q as an edit of the version that the client saw last. The inserted word is unique.
 func (c *client) edit(q *question, now int64) {
 	at, err := strconv.Atoi(q.splice[0])
 	if err != nil {
@@ -47,7 +47,8 @@ func (c *client) edit(q *question, now int64) {
 	q.request, q.taken = op.Request, op.Taken
 }
 
-// look remembers a text. An edit of a version that is forgotten is answered with the present one.
+// rememberText stores the text in a response. A 409, for an edit of a garbage-collected version, also carries the
+// current text.
 func (c *client) look(q question, status int, body []byte, asked int64) {
 	if status != http.StatusOK && status != http.StatusConflict {
 		return

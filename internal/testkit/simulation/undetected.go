@@ -7,7 +7,8 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// detects reports whether a restore of the backup leaves a sign: it is a dump, or the stream has entries that it lacks.
+// detectsRestore reports whether the region can detect a restore of kind how: the backup is a dump, or the stream has
+// entries that the backup lacks.
 func (m *machine) detects(how string) bool {
 	h, _ := m.stream.look()
 	was := m.backup.tables.head
@@ -23,7 +24,8 @@ func (m *machine) noteApplied() {
 	}
 }
 
-// restored returns the tables of the backup. If the restore leaves no sign, they record what it has rolled back.
+// restoredTables returns the tables of the backup. If the restore is undetectable, they record the vector that it rolls
+// back.
 func (m *machine) restored(how string) *tables {
 	m.noteApplied()
 	t := m.backup.tables.clone()
@@ -33,8 +35,8 @@ func (m *machine) restored(how string) *tables {
 	return t
 }
 
-// noteDeletions records the deletions of an entry. It excuses a record that a region writes after an undetected restore, if that
-// has rolled back a deletion of the record: other regions may have garbage-collected the deletion.
+// noteDeletions records the deletions in e. It permits a record to diverge if e writes it after an undetected restore
+// has rolled back its deletion, because other regions may have garbage-collected the tombstone.
 func (w *World) noteDeletions(e *region.Entry) {
 	var rolledBack crdt.Vector
 	if t := w.machines[e.Origin.Region].database.now(); t != nil && !e.Origin.Unmet() {
@@ -54,7 +56,7 @@ func (w *World) noteDeletions(e *region.Entry) {
 	}
 }
 
-// excused reports whether nothing is promised of a record.
+// mayDiverge reports whether the given record is exempt from all checks; see noteDeletions.
 func (w *World) excused(class, key string) bool {
 	for ref := range w.diverged {
 		if ref.Key == key && ref.Class.String() == class {
@@ -64,17 +66,18 @@ func (w *World) excused(class, key string) bool {
 	return false
 }
 
-// checkSynced looks for an unmet epoch of a region that was synced, and has had no reason to suspect a restore since.
+// checkSynced checks that a region that was synced writes an unsynced epoch only if it had a reason to suspect a
+// rollback.
 func (w *World) checkSynced(e *region.Entry) {
 	name := e.Origin.Region
 	suspects := w.replaced(name) || w.machines[name].refilling || w.mayFreeze || len(w.given) > 0
 	if e.Origin.Unmet() && w.machines[name].synced && !suspects {
-		w.fail("synced", "%s writes the unmet epoch %d, although it was never restored", name, e.Origin.Epoch)
+		w.fail("synced", "%s writes the unsynced epoch %d, although it was never restored", name, e.Origin.Epoch)
 	}
 }
 
-// noteStart records that a region starts with a stream that cannot confirm its database. One that is being refilled does not
-// show that the database is synced either.
+// noteStart records whether m starts with a stream that cannot verify its database. A stream that is being refilled
+// also cannot show that the database is synced.
 func (w *World) noteStart(m *machine) {
 	if h, _ := m.stream.look(); h.exists {
 		w.unconfirmed = w.unconfirmed || h.refill || h.origin != m.database.head().Origin

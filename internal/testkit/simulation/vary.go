@@ -8,11 +8,11 @@ import (
 	"time"
 )
 
-// Vary draws a schedule near another one: of what broke a promise once, something similar may break another.
-// Regions change places, steps are left out or come sooner or later, and others come in between.
+// Vary returns a mutation of the schedule from, because schedules similar to a past failure tend to find new ones. It
+// permutes the regions, omits or shifts steps, and inserts random steps.
 func Vary(seed uint64, from []Step) []Step {
 	chance := rand.New(rand.NewPCG(seed, 2))
-	near := 1 + chance.IntN(5) // the more, the less is changed
+	near := 1 + chance.IntN(5) // a higher value means fewer mutations
 	names := strings.Split(from[0].Words[2], ",")
 	swap := shuffled(chance, names)
 	extra := Generate(seed)
@@ -22,7 +22,7 @@ func Vary(seed uint64, from []Step) []Step {
 	for at, s := range from {
 		now += time.Duration(float64(s.At-last) * []float64{0.3, 0.7, 1.5, 4, 1}[min(4, chance.IntN(8*near))])
 		last = s.At
-		founds := at < len(names) && s.Words[0] == "configure" // a world decides nothing until each of its regions has run
+		founds := at < len(names) && s.Words[0] == "configure" // always kept: no handle has a leader until every region has run
 		if s.At > 0 && !founds && chance.IntN(12*near) == 0 {
 			continue
 		}
@@ -30,13 +30,13 @@ func Vary(seed uint64, from []Step) []Step {
 		for i := range words[1:] {
 			words[i+1] = swap(words[i+1])
 		}
-		if words[0] == "must" { // with another schedule that region may have to refuse it
+		if words[0] == "must" { // in the mutated schedule the region may rightly refuse the request
 			words = append([]string{"ask", "must"}, words[1:]...)
 		}
 		steps = append(steps, Step{now, words})
 		if s.At > 0 && chance.IntN(6*near) == 0 {
 			other := extra[chance.IntN(len(extra))]
-			if !slices.Contains([]string{"configure", "change", "copy", "restore", "destroy"}, other.Words[0]) { // one region may lose its disks
+			if !slices.Contains([]string{"configure", "change", "copy", "restore", "destroy"}, other.Words[0]) { // only one region may lose its disks
 				steps = append(steps, Step{now, other.Words})
 			}
 		}
@@ -44,7 +44,8 @@ func Vary(seed uint64, from []Step) []Step {
 	return steps
 }
 
-// shuffled returns a function that makes the regions in an argument change places. It leaves "freeze" alone if one is called "fr".
+// regionPermutation returns a function that permutes the region names in an argument. It matches whole words, so a
+// region "fr" does not affect "freeze".
 func shuffled(chance *rand.Rand, names []string) func(string) string {
 	others := slices.Clone(names)
 	chance.Shuffle(len(others), func(i, j int) { others[i], others[j] = others[j], others[i] })

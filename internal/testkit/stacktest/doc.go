@@ -1,3 +1,3 @@
-// Package stacktest makes roots for tests of the local stack: directories with a topology.yaml of free
-// ports, and the real programs, which are built once per process.
+// Package stacktest creates root directories for tests of the local stack. Each has a topology.yaml with free ports
+// and, optionally, the real programs, which are built once per process.
 package stacktest

@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// BuiltRoot is Root with the programs.
+// BuiltRoot is like Root, but also provides the compiled programs.
 func BuiltRoot(t testing.TB, regions ...string) string {
 	t.Helper()
 	dir, err := programs()
@@ -25,7 +25,7 @@ func BuiltRoot(t testing.TB, regions ...string) string {
 	return root
 }
 
-// programs builds the real one, with the names by which parts are started, in a directory that Close removes.
+// programs builds pangea, and a symlink for each service name, in a directory that Close removes.
 var programs = sync.OnceValues(func() (dir string, err error) {
 	built = true
 	dir, err = os.MkdirTemp("", "pangea-programs-")
@@ -44,7 +44,7 @@ var programs = sync.OnceValues(func() (dir string, err error) {
 	return dir, nil
 })
 
-var built bool // by the first test that needed it
+var built bool // whether any test has called programs
 
 // Close removes the programs, if any test had them built. It is for TestMain.
 func Close() {

@@ -13,7 +13,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Root is a directory with a world of its own, but no programs.
+// Root returns a temporary directory with a topology.yaml for the given regions, but without programs.
 func Root(t testing.TB, regions ...string) string {
 	t.Helper()
 	root := t.TempDir()

@@ -17,13 +17,14 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// Issued is a certificate of an authority other than Pangea's, which may have intermediates. The zero value issues roots.
+// Issued is a certificate from an external certificate authority, possibly with intermediates. Calling Issue on the
+// zero value creates a root.
 type Issued struct {
 	tls.Certificate
 	Chain, Key string // in PEM
 }
 
-// Issue returns the certificate of a holder for 127.0.0.1, or of an authority if the holder has only a name.
+// Issue signs a certificate for holder h and 127.0.0.1. If h has no Kind, the result is a CA certificate.
 func (by Issued) Issue(t testing.TB, h trust.Holder, serial int64, life time.Duration) Issued {
 	t.Helper()
 	key, _ := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -50,7 +51,7 @@ func (by Issued) Issue(t testing.TB, h trust.Holder, serial int64, life time.Dur
 	return c
 }
 
-// Write replaces a file, and returns what it had.
+// Write replaces the content of file and returns the previous content.
 func Write(t testing.TB, file, content string) string {
 	t.Helper()
 	former, _ := os.ReadFile(file)
@@ -60,7 +61,7 @@ func Write(t testing.TB, file, content string) string {
 	return string(former)
 }
 
-// AddRoot adds a new authority to a directory. It returns that, and a function that removes it.
+// AddRoot adds a new root CA to the trusted authorities in dir. It returns the CA and a function that removes it.
 func AddRoot(t testing.TB, dir string) (root Issued, remove func()) {
 	t.Helper()
 	root, file := Issued{}.Issue(t, trust.Holder{Name: "root"}, 1<<60, trust.AuthorityLife), trust.AuthorityFile(dir)

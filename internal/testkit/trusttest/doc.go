@@ -1,2 +1,2 @@
-// Package trusttest makes the credentials of a world, and clients that show some of them.
+// Package trusttest creates the certificates and tokens of a test world, and TLS configurations for its clients.
 package trusttest

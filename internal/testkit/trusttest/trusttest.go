@@ -23,7 +23,7 @@ func Secure(t testing.TB, world *topology.Topology) *topology.Topology {
 	return &secure
 }
 
-// Open returns the credentials of a part.
+// Open loads the credentials of the holder self.
 func Open(t testing.TB, world *topology.Topology, self trust.Holder) *trust.Trust {
 	t.Helper()
 	own, err := trust.Open(trust.In(world, self))
@@ -33,7 +33,7 @@ func Open(t testing.TB, world *topology.Topology, self trust.Holder) *trust.Trus
 	return own
 }
 
-// Watch is Open for credentials that follow their files until the test ends.
+// Watch is like Open, but reloads the credentials when their files change, until the test ends.
 func Watch(t testing.TB, world *topology.Topology, self trust.Holder) *trust.Trust {
 	t.Helper()
 	own, ended := Open(t, world, self), make(chan error)
@@ -42,7 +42,7 @@ func Watch(t testing.TB, world *topology.Topology, self trust.Holder) *trust.Tru
 	return own
 }
 
-// Copy returns the world as another machine has it, with a copy of the credentials.
+// Copy returns a copy of world with its own copy of the credentials, as on another machine.
 func Copy(t testing.TB, world *topology.Topology) *topology.Topology {
 	t.Helper()
 	other := *world
@@ -53,7 +53,7 @@ func Copy(t testing.TB, world *topology.Topology) *topology.Topology {
 	return &other
 }
 
-// Revoke makes the certificate of a holder the only one in the file revoked.
+// Revoke replaces the world's revocation list with the certificate of h.
 func Revoke(t testing.TB, world *topology.Topology, h trust.Holder) {
 	t.Helper()
 	own, _ := As(t, world, world.Trust, h).GetClientCertificate(nil)
@@ -62,13 +62,13 @@ func Revoke(t testing.TB, world *topology.Topology, h trust.Holder) {
 	}
 }
 
-// Token returns that of a role.
+// Token returns the access token of role.
 func Token(t testing.TB, world *topology.Topology, role trust.Role) string {
 	t.Helper()
 	return strings.TrimSpace(string(read(t, trust.TokenFile(world.Trust, role))))
 }
 
-// TLS is the configuration of an ordinary client that trusts the world's authority.
+// TLS returns the configuration of a client without a certificate that trusts the world's authority.
 func TLS(t testing.TB, world *topology.Topology) *tls.Config {
 	t.Helper()
 	roots := x509.NewCertPool()
@@ -76,8 +76,8 @@ func TLS(t testing.TB, world *topology.Topology) *tls.Config {
 	return &tls.Config{RootCAs: roots, ServerName: "localhost"}
 }
 
-// As is TLS with the certificate of a holder from the directory issuer, where it is made if it is missing. The client shows it,
-// whichever authorities the server asks for.
+// ClientTLS is like TLS, but presents the certificate of h from the directory issuer, creating it if necessary. The
+// certificate is sent whichever authorities the server asks for.
 func As(t testing.TB, world *topology.Topology, issuer string, h trust.Holder) *tls.Config {
 	t.Helper()
 	file := trust.CertificateFile(issuer, h)
