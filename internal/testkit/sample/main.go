@@ -1,6 +1,6 @@
 // Command sample prints 60 declared names and 60 comments, drawn at random from Go files, for a review of their clarity.
 //
-//	git ls-files '*.go' | grep -v _test.go | xargs go run tools/sample/main.go -seed 1
+//	git ls-files '*.go' | grep -v _test.go | xargs go run ./internal/testkit/sample -seed 1
 package main
 
 import (
