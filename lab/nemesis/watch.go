@@ -23,7 +23,7 @@ import (
 const maxWatchers = 16
 
 // feedPromise names the guarantee of the change feed.
-const notifiedAll = "a watcher is notified of every change"
+const toldAll = "a watcher is notified of every change"
 
 // watcherGroup is the set of clients that watch the change feed during a run.
 type audience struct {
