@@ -170,9 +170,9 @@ func (w *world) decided(t *testing.T, h *history.History) {
 		for _, owner := range w.Topology().Names() {
 			pair := at + " by " + owner
 			gap := time.Duration(max(longest[pair], end-last[pair]))
-			w.say(t, "handles decided at %s: longest pause %s", pair, gap.Round(time.Millisecond))
+			w.say(t, "handles claimed at %s: longest pause %s", pair, gap.Round(time.Millisecond))
 			if gap >= stay {
-				t.Errorf("no handle was decided at %s for %s", pair, gap)
+				t.Errorf("no handle was claimed at %s for %s", pair, gap)
 			}
 		}
 	}
