@@ -19,8 +19,8 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// region is an HTTP server that counts as a region does and answers as badly
-// as one can: the answers to some writes never come, after or before they count.
+// region is an HTTP server that counts as a region does and responds as badly
+// as one can: the responses to some writes never come, after or before they count.
 type region struct {
 	*httptest.Server
 	mu       sync.Mutex
@@ -110,11 +110,11 @@ func TestLoad_CountsWhatClientsWereTold(t *testing.T) {
 		t.Errorf("sent %d, the server saw %d, want 1000 each", total.Count, r.requests)
 	}
 	if int(total.Unanswered) != r.cut || int(total.Unavailable) != r.refused || total.Refused != 0 {
-		t.Errorf("got %d unanswered, %d unavailable, %d refused; the server cut %d, answered 503 to %d",
+		t.Errorf("got %d with unknown outcome, %d unavailable, %d refused; the server cut %d, responded 503 to %d",
 			total.Unanswered, total.Unavailable, total.Refused, r.cut, r.refused)
 	}
 	if got := int(result.Tally.Unanswered); got != r.cut {
-		t.Errorf("the tally has %d unanswered, want %d", got, r.cut)
+		t.Errorf("the tally has %d with unknown outcome, want %d", got, r.cut)
 	}
 	for key, value := range r.applied {
 		if low, high := result.Tally.Counters[key].Interval(); value < low || value > high {
@@ -126,7 +126,7 @@ func TestLoad_CountsWhatClientsWereTold(t *testing.T) {
 		served += p.ServedBy["us"]
 	}
 	if want := uint64(r.requests - r.cut); served != want {
-		t.Errorf("served by us: got %d answers, want %d", served, want)
+		t.Errorf("served by us: got %d responses, want %d", served, want)
 	}
 }
 
@@ -159,7 +159,7 @@ func TestLoad_SameSeedSameWrites(t *testing.T) {
 	}
 }
 
-// A server that answers nothing for a while must show in the latencies of all
+// A server that does not respond for a while must show in the latencies of all
 // the operations that were due meanwhile, and in the longest gap.
 func TestLoad_SaturationIsReported(t *testing.T) {
 	release := make(chan struct{})
@@ -189,7 +189,7 @@ func TestLoad_CancelledRunReports(t *testing.T) {
 	defer server.Close()
 	result := newLoad(t, counters(t, 100, time.Hour, server.URL)).Run(ctx)
 	if n := result.Report.Total.OK; n == 0 || n > 1000 {
-		t.Errorf("got %d operations answered, want a few", n)
+		t.Errorf("got %d operations completed, want a few", n)
 	}
 }
 

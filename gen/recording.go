@@ -66,7 +66,7 @@ func (l *Load) Record(ctx context.Context, dir string) (*Result, error) {
 // newHeader stores the run's marker in the world, reads the regions' ledgers, and returns the header of the history.
 func newHeader(cfg Config) (h history.Header, err error) {
 	if len(cfg.Regions) == 0 {
-		return h, errors.New("a history needs the books of the regions: record it with a topology, without -target")
+		return h, errors.New("a history needs the ledgers of the regions: record it with a topology, without -target")
 	}
 	h = history.Header{
 		Run:  fmt.Sprintf("%d-%d", cfg.Workload.Seed, time.Now().UnixNano()),

@@ -19,7 +19,7 @@ import (
 	"github.com/pangea-db/pangea/gen/workload"
 )
 
-// keepBooks has the region answer what is asked of it before a run is recorded.
+// keepBooks has the region respond to what is asked of it before a run is recorded.
 func (r *region) keepBooks(mux *http.ServeMux) {
 	var mark atomic.Value // of the body that was put
 	mux.HandleFunc("GET /profile/{key}", func(w http.ResponseWriter, _ *http.Request) {
@@ -68,7 +68,7 @@ func TestRecord_SameSeedSameHistory(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, r := range h.Records { // what is of the operation, not of its answer
+		for _, r := range h.Records { // what is of the operation, not of its response
 			lines[i] = append(lines[i], history.Record{
 				Index: r.Index, Session: r.Session, At: r.At, Class: r.Class, Key: r.Key, Kind: r.Kind, Arg: r.Arg,
 			})

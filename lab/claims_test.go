@@ -61,7 +61,7 @@ func holdTheirClaims(t *testing.T, experiments [][]string) {
 func controlOf(experiment string) string {
 	switch experiment {
 	case "failback":
-		return "some that it answers are stale"
+		return "a recovering region serves some stale reads"
 	case "erasure":
 		return "finds markers in conflicts"
 	case "once":
@@ -69,7 +69,7 @@ func controlOf(experiment string) string {
 	case "stock":
 		return "a counter sells more"
 	case "ryw":
-		return "one that hops does not, in any class"
+		return "gets stale reads in every class"
 	}
 	return ""
 }

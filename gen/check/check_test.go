@@ -26,7 +26,7 @@ type world struct {
 	writes  int
 	values  []map[string]int64 // per region
 	fault   func(w *world, key string, by int64)
-	late    int // reads to answer with 0 first
+	late    int // reads to respond to with 0 first
 }
 
 func newWorld(t *testing.T) *world {

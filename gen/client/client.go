@@ -113,10 +113,10 @@ func (c *Client) Get(path string, into any) error {
 		return err
 	}
 	if answer.Status != http.StatusOK {
-		return fmt.Errorf("GET %s is answered %d: %.200s", path, answer.Status, bytes.TrimSpace(body.Bytes()))
+		return fmt.Errorf("GET %s returned %d: %.200s", path, answer.Status, bytes.TrimSpace(body.Bytes()))
 	}
 	if err := json.Unmarshal(body.Bytes(), into); err != nil {
-		return fmt.Errorf("read the answer to GET %s: %w", path, err)
+		return fmt.Errorf("read the response to GET %s: %w", path, err)
 	}
 	return nil
 }

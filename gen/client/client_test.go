@@ -162,7 +162,7 @@ func TestClient_BrokenConnectionEmptiesThePool(t *testing.T) {
 		t.Fatalf("%d connections idle, want 2", len(c.idle))
 	}
 	if _, err := c.Do(Request{Method: "GET", Path: "/broken"}, nil); err == nil {
-		t.Fatal("got an answer over a connection that was cut")
+		t.Fatal("got a response over a connection that was cut")
 	}
 	if len(c.idle) != 0 {
 		t.Errorf("%d connections idle after one broke, want none", len(c.idle))

@@ -20,7 +20,7 @@ func TestMain(m *testing.M) { regiontest.Main(m) }
 
 func regions(w *regiontest.World) []gen.Endpoint { return gen.Regions(w.Topology) }
 
-// fire fires pairs, does what comes between, and judges them.
+// fire fires pairs, does what comes between, and checks them.
 func fire(t *testing.T, cfg conflict.Config, between ...func()) (*conflict.Conflict, []conflict.Shot, *conflict.Report) {
 	t.Helper()
 	c, err := conflict.New(cfg)
@@ -40,7 +40,7 @@ func fire(t *testing.T, cfg conflict.Config, between ...func()) (*conflict.Confl
 }
 
 // Of concurrent writes a register keeps one, and every other class both. What a client was
-// told falsely is found.
+// reported falsely is found.
 func TestConflict_OnlyARegisterLoses(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{RTT: 200 * time.Millisecond})
@@ -59,7 +59,7 @@ func TestConflict_OnlyARegisterLoses(t *testing.T) {
 		}
 		books, err := c.Books()
 		if err != nil || int(books.Lost()+books.Superseded) != want {
-			t.Errorf("%s: booked %+v, %v, want %d lost", class, books, err, want)
+			t.Errorf("%s: the ledgers count %+v, %v, want %d lost", class, books, err, want)
 		}
 	}
 }
@@ -82,7 +82,7 @@ func TestConflict_ClockSkew(t *testing.T) {
 				}
 			}})
 			cfg := conflict.Config{Seed: 5, Prefix: "s-", Class: workload.Profile, Pairs: 60, Rate: 40, Regions: regions(w), Wait: regiontest.Patience, Seen: test.seen}
-			if !test.seen { // the first write is answered, and does not arrive
+			if !test.seen { // the first write is acknowledged, and does not arrive
 				cfg.Gap = 3 * time.Second
 				w.Cut(t, "us", "eu", links.BothWays, links.Blackhole)
 			}

@@ -115,7 +115,7 @@ func (c *Conflict) read(region int, r request.Request) ([]byte, error) {
 	case answer.Status == http.StatusNotFound:
 		return nil, nil
 	case answer.Status != http.StatusOK:
-		return nil, fmt.Errorf("%s answers %d to GET %s: %s", c.cfg.Regions[region].Name, answer.Status, r.Path, bytes.TrimSpace(body.Bytes()))
+		return nil, fmt.Errorf("%s responded %d to GET %s: %s", c.cfg.Regions[region].Name, answer.Status, r.Path, bytes.TrimSpace(body.Bytes()))
 	}
 	return body.Bytes(), nil
 }

@@ -71,9 +71,9 @@ func (r *Report) Print(out io.Writer) {
 	t.AppendRows([]table.Row{
 		{"pairs of writes to one key", r.Pairs},
 		{"both acknowledged", r.Acknowledged},
-		{"writes without an answer", r.Unanswered},
+		{"writes with unknown outcome", r.Unanswered},
 		{map[bool]string{false: "pairs that lost an acknowledged write", true: "pairs with one write left, as it should be"}[r.Config.Seen], r.Lost},
-		{"second sent after the first was answered", r.Ordered},
+		{"second sent after the first completed", r.Ordered},
 		{"of these, the second is gone", r.OlderWon},
 		{"keys that differ or are wrong", len(r.Wrong)},
 	})

@@ -38,7 +38,7 @@ func header() Header {
 	}
 }
 
-// call is operation i, which was due at i ms, sent 1 ms later and answered 2 ms after that.
+// call is operation i, which was due at i ms, sent 1 ms later and completed 2 ms after that.
 func call(i uint64, body string) *Call {
 	at := func(ms uint64) time.Time { return begun.Add(time.Duration(ms) * time.Millisecond) }
 	c := &Call{

@@ -40,7 +40,7 @@ func (r *Record) answers() ([]json.RawMessage, error) {
 	}
 	var answer struct{ Lines []json.RawMessage }
 	if json.Unmarshal(r.Answer, &answer) != nil || len(answer.Lines) != len(r.Lines) {
-		return nil, fmt.Errorf("its answer does not have %d lines: %.200s", len(r.Lines), r.Answer)
+		return nil, fmt.Errorf("its response does not have %d lines: %.200s", len(r.Lines), r.Answer)
 	}
 	return answer.Lines, nil
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// draw returns a linearizable history of n operations, of which about eight overlap. One in lost gets no answer,
+// draw returns a linearizable history of n operations, of which about eight overlap. One in lost gets no response,
 // and of these one in four takes effect.
 func draw(chance *rand.Rand, n, lost int) (history []porcupine.Operation) {
 	holder := ""
@@ -62,7 +62,7 @@ func TestFindOrder_FollowsALongHistory(t *testing.T) {
 	}
 }
 
-// alter gives an operation an answer or a time that may be wrong.
+// alter gives an operation a response or a time that may be wrong.
 func alter(chance *rand.Rand, op *porcupine.Operation) {
 	q, other := op.Input.(Question), []string{"", "a", "b"}[chance.IntN(3)]
 	_, after := step(other, q, Answer{})

@@ -52,7 +52,7 @@ func newRun() run {
 	return run{NewRecorder(start, []string{"us", "eu"}), start}
 }
 
-// sample records an operation that was due at a time and answered after a while.
+// sample records an operation that was due at a time and completed after a while.
 func (r run) sample(op workload.Op, place int, due, latency time.Duration, status int, err error) {
 	s := Sample{Op: op, Place: place, Due: r.start.Add(due), Err: err}
 	s.Sent, s.Done = s.Due.Add(time.Millisecond), s.Due.Add(latency)
@@ -102,7 +102,7 @@ func TestRecorder_PercentilesAreOfGoodAnswers(t *testing.T) {
 		}
 	}
 	if row.Count != 1001 || row.OK != 1000 || row.Unanswered != 1 || row.PerSecond != 100 {
-		t.Errorf("got %+v, want 1001 operations, 1000 ok at 100/s, 1 unanswered", row)
+		t.Errorf("got %+v, want 1001 operations, 1000 ok at 100/s, 1 with unknown outcome", row)
 	}
 }
 
@@ -124,7 +124,7 @@ func TestRecorder_LongestGapPerPlace(t *testing.T) {
 	r := newRun()
 	const ms = time.Millisecond
 	r.sample(incr, 0, 900*ms, 100*ms, 200, nil)
-	r.sample(incr, 0, 2000*ms, 100*ms, 503, nil) // no good answer: the gap goes on
+	r.sample(incr, 0, 2000*ms, 100*ms, 503, nil) // no successful response: the gap goes on
 	r.sample(incr, 0, 2100*ms, 100*ms, 0, errors.ErrUnsupported)
 	r.sample(incr, 0, 3400*ms, 100*ms, 200, nil)
 	r.sample(incr, 0, 3500*ms, 100*ms, 200, nil)

@@ -16,7 +16,7 @@ import (
 func (r *Report) Print(out io.Writer) {
 	fmt.Fprintln(out, r.latencyTable())
 	fmt.Fprintln(out, "Latency in ms, of the ok ones, from when each was due. Unavailable: 503 or no connection, no effect.")
-	fmt.Fprintln(out, "Unanswered: 504, cut or timed out after it was sent, so it may have taken effect.")
+	fmt.Fprintln(out, "Unknown: 504, cut or timed out after it was sent, so it may have taken effect.")
 	fmt.Fprintln(out)
 	verdict := "held"
 	if !r.Held() {
@@ -37,7 +37,7 @@ func (r *Report) latencyTable() string {
 	t.SetStyle(table.StyleLight)
 	t.Style().Format.Header = text.FormatDefault
 	t.Style().Format.Footer = text.FormatDefault
-	header := table.Row{"class", "count", "ok/s", "ok", "refused", "unavailable", "unanswered", "p50", "p95", "p99", "p99.9", "max"}
+	header := table.Row{"class", "count", "ok/s", "ok", "refused", "unavailable", "unknown", "p50", "p95", "p99", "p99.9", "max"}
 	t.AppendHeader(header)
 	for _, row := range r.Rows {
 		t.AppendRow(row.cells())

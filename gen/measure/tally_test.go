@@ -12,7 +12,7 @@ func TestTally_Interval(t *testing.T) {
 		t.Errorf("got [%d, %d], want [5, 11]", low, high)
 	}
 	if tally.Acknowledged != 2 || tally.Unanswered != 2 {
-		t.Errorf("got %d acknowledged, %d unanswered, want 2 and 2", tally.Acknowledged, tally.Unanswered)
+		t.Errorf("got %d acknowledged, %d with unknown outcome, want 2 and 2", tally.Acknowledged, tally.Unanswered)
 	}
 }
 
@@ -30,6 +30,6 @@ func TestTally_MergeAddsUp(t *testing.T) {
 		t.Errorf("sum: got %+v, want %+v", got, want)
 	}
 	if one.Acknowledged != 2 || one.Unanswered != 2 {
-		t.Errorf("got %d acknowledged, %d unanswered, want 2 and 2", one.Acknowledged, one.Unanswered)
+		t.Errorf("got %d acknowledged, %d with unknown outcome, want 2 and 2", one.Acknowledged, one.Unanswered)
 	}
 }

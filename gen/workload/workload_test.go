@@ -137,7 +137,7 @@ func TestWorkload_ZipfShape(t *testing.T) {
 		t.Errorf("chi-squared %.1f, want at most 37.7: got %v", got, observed)
 	}
 	if wrong := chiSquared(observed, masses(bounds, 1.12), samples); wrong < 37.7 {
-		t.Errorf("chi-squared %.1f against exponent 1.12: the test cannot tell it from 1.1", wrong)
+		t.Errorf("chi-squared %.1f against exponent 1.12: the test cannot distinguish it from 1.1", wrong)
 	}
 }
 

@@ -117,7 +117,7 @@ func table(caption string, cases [][]*step, columns ...column) report.Table {
 }
 
 func latencies(cases [][]*step) report.Table {
-	return table("Time to answer in ms: the median of the rounds (and their spread).", cases,
+	return table("Latency in ms: the median of the rounds (and their spread).", cases,
 		column{"read p50", "%.1f", (*step).readP50, false}, column{"read p99", "%.1f", (*step).readP99, true},
 		column{"write p50", "%.1f", (*step).writeP50, false}, column{"write p99", "%.1f", (*step).writeP99, true})
 }

@@ -13,7 +13,7 @@ import (
 
 func TestMain(m *testing.M) { regiontest.Main(m) }
 
-// flawless is a judgement that found nothing wrong.
+// flawless is a check result that found nothing wrong.
 func flawless() *experiment.Judgement {
 	j := &experiment.Judgement{}
 	for _, name := range []string{"counters", "tags", "registers", "handles"} {
@@ -22,7 +22,7 @@ func flawless() *experiment.Judgement {
 	return j
 }
 
-// The time until the first answer counts, and that after the last one. Answers of other times do not, nor do others'.
+// The time until the first response counts, and that after the last one. Responses of other times do not, nor do others'.
 func TestAbsence_Silence(t *testing.T) {
 	h := &history.History{Header: history.Header{Started: time.Now()}}
 	for _, r := range []struct {
@@ -37,7 +37,7 @@ func TestAbsence_Silence(t *testing.T) {
 	for _, c := range []struct{ begun, end, want time.Duration }{{12, 18, 4}, {8, 18, 5}, {12, 29, 12}, {18, 29, 11}} {
 		a := Absence{Begun: h.Started.Add(c.begun * time.Second), End: h.Started.Add(c.end * time.Second)}
 		if silent, waited := a.silence(h, eu); silent != c.want*time.Second || waited > 17 {
-			t.Errorf("from %d s to %d s nobody was answered for %v, and waited for %v; want %d s, and 17 ns at most", c.begun, c.end, silent, waited, c.want)
+			t.Errorf("from %d s to %d s there was no response for %v, and waited for %v; want %d s, and 17 ns at most", c.begun, c.end, silent, waited, c.want)
 		}
 	}
 }

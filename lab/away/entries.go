@@ -107,11 +107,11 @@ func readEntry(w *experiment.World, from string, log crdt.Origin, seq uint64) ([
 	case answer.Status == http.StatusGone, answer.Status == http.StatusOK && body.Len() == 0:
 		return nil, nil
 	case answer.Status != http.StatusOK:
-		return nil, fmt.Errorf("%s answers %d to GET %s: %s", from, answer.Status, page.Path, bytes.TrimSpace(body.Bytes()))
+		return nil, fmt.Errorf("%s responded %d to GET %s: %s", from, answer.Status, page.Path, bytes.TrimSpace(body.Bytes()))
 	}
 	payload, err := region.ReadFrame(bufio.NewReader(&body))
 	if err != nil {
-		return nil, fmt.Errorf("read the answer of %s to GET %s: %w", from, page.Path, err)
+		return nil, fmt.Errorf("read the response of %s to GET %s: %w", from, page.Path, err)
 	}
 	return payload, nil
 }

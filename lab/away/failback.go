@@ -24,7 +24,7 @@ import (
 
 const failbackHelp = `Starts a fresh stack below .pangea/bench (yours must be down; its data stays), kills eu under
 load, has us and ap change and delete what eu holds, and starts eu again under reads: once
-with the readiness guard on, and once with it off. It exits with 1 if a read that eu answers
+with the readiness guard on, and once with it off. It exits with 1 if a read that eu serves
 is stale, or none is without the guard; if anything acknowledged is lost, counts twice or is
 resurrected; or if the regions differ in the end. With -running the guard stays on.
 
@@ -175,13 +175,13 @@ func failbackRecord(findings []*Return, rate float64) *report.Record {
 		Title: "A region comes back",
 		About: fmt.Sprintf("%s is killed (kill -9) under %.0f operations/s. While it is away, the others change what it holds, both at once: they delete tags and fields, add others, "+
 			"overwrite profiles and raise counters. It is started under reads of all that, at its own address and by the router near it. "+
-			"Stale: it answers, and shows less than was acknowledged elsewhere before it was started. Refused: it says that it is not ready (503).", victim, rate),
+			"Stale: it responds, and shows less than was acknowledged elsewhere before it was started. Refused: it says that it is not ready (503).", victim, rate),
 		Figures: findings,
 	}
-	back := report.Table{Header: []string{"readiness guard", "lacked entries", "first answer after s", "ready after s", "had all after s", "entries/s"}}
+	back := report.Table{Header: []string{"readiness guard", "lacked entries", "first response after s", "ready after s", "had all after s", "entries/s"}}
 	reads := report.Table{
 		Caption: "Reads while it lacked some of what there was at its start, and after. Elsewhere: the router went to another region.",
-		Header:  []string{"readiness guard", "it lacked some", "answered", "stale", "refused", "elsewhere", "nobody was there"},
+		Header:  []string{"readiness guard", "it lacked some", "served", "stale", "refused", "elsewhere", "nobody was there"},
 	}
 	stale := report.Table{Caption: "Stale reads by class.", Header: []string{"readiness guard"}}
 	for _, class := range workload.Usual() {
@@ -216,14 +216,14 @@ func failbackRecord(findings []*Return, rate float64) *report.Record {
 func (f *Return) claim(of report.Subject) {
 	of.Claim(f.Taken > 0, "it had taken writes of the load when it was killed", "%d entries", f.Taken)
 	if f.Readiness {
-		of.Headline().Claim(f.Reads.proves(true), "no read that the returned region answers is stale", "%s", f.Reads)
+		of.Headline().Claim(f.Reads.proves(true), "a recovering region serves no stale read", "%s", f.Reads)
 	} else {
-		of.Headline().ClaimOfSpeed(f.Reads.proves(false), "some that it answers are stale: it is the guard that keeps them back", "%s", f.Reads)
+		of.Headline().ClaimOfSpeed(f.Reads.proves(false), "a recovering region serves some stale reads", "%s", f.Reads)
 	}
-	of.Headline().ClaimOfSpeed(f.Lacked > 0 && f.Drained > 0 && f.Drained <= 10*time.Second, "it has what it lacked within 10s", "%d entries in %.2f s", f.Lacked, f.Drained.Seconds())
+	of.Headline().ClaimOfSpeed(f.Lacked > 0 && f.Drained > 0 && f.Drained <= 10*time.Second, "a recovering region catches up within 10s", "%d entries in %.2f s", f.Lacked, f.Drained.Seconds())
 	of.ClaimOfSpeed(f.Changes.OK == f.Changes.Count && f.Changes.Count > 0, "every change is acknowledged", "%d of %d", f.Changes.OK, f.Changes.Count)
 	left := f.Told.Of("counters", "tags", "registers")
-	of.Headline().Claim(left.Violated == 0 && left.Checked > left.Unanswered, "nothing acknowledged is lost, doubled or resurrected, in any region", "%d violations in %d writes, %d of them unanswered", left.Violated, left.Checked, left.Unanswered)
+	of.Headline().Claim(left.Violated == 0 && left.Checked > left.Unanswered, "nothing acknowledged is lost, doubled or resurrected, in any region", "%d violations in %d writes, %d with unknown outcome", left.Violated, left.Checked, left.Unanswered)
 	of.Claim(f.Told.Unfound == "", "what is lost, doubled and resurrected on purpose is found", "%s", cmp.Or(f.Told.Unfound, "true"))
 	of.ClaimEqual(f.Told.Difference)
 }

@@ -38,15 +38,15 @@ func TestFailback_Claims(t *testing.T) {
 		spoil func(on, off *Return)
 		want  []string
 	}{
-		{func(on, _ *Return) { on.Reads.After.Stale = 1 }, []string{on + "no read that the returned region answers is stale"}},
-		{func(_, off *Return) { off.Reads.Before.Stale = 0 }, []string{off + "some that it answers are stale: it is the guard that keeps them back"}},
-		{func(on, _ *Return) { on.Drained = 11 * time.Second }, []string{on + "it has what it lacked within 10s"}},
+		{func(on, _ *Return) { on.Reads.After.Stale = 1 }, []string{on + "a recovering region serves no stale read"}},
+		{func(_, off *Return) { off.Reads.Before.Stale = 0 }, []string{off + "a recovering region serves some stale reads"}},
+		{func(on, _ *Return) { on.Drained = 11 * time.Second }, []string{on + "a recovering region catches up within 10s"}},
 		{func(_, off *Return) { off.Taken = 0 }, []string{off + "it had taken writes of the load when it was killed"}},
 		{func(_, off *Return) { off.Changes.OK-- }, []string{off + "every change is acknowledged"}},
 		{func(on, _ *Return) { on.Told.Properties[1].Violated = 1 }, []string{on + left}},
 		{func(_, off *Return) { off.Told.Properties[0].Violated = 1 }, []string{off + left}},
 		{func(_, off *Return) { off.Told.Unfound = "a lost tag" }, []string{off + "what is lost, doubled and resurrected on purpose is found"}},
-		{func(_, off *Return) { off.Told.Difference = "eu differs" }, []string{off + "all regions hold the same in the end"}},
+		{func(_, off *Return) { off.Told.Difference = "eu differs" }, []string{off + "all regions converge"}},
 	} {
 		found := returns()
 		test.spoil(found[0], found[1])
@@ -60,7 +60,7 @@ func TestFailback_ClaimsOfNothingAreBroken(t *testing.T) {
 	reporttest.HoldsNothing(t, failbackRecord([]*Return{{Readiness: true, Told: nothing}, {Told: nothing}}, 500))
 }
 
-// Only what the region itself answers may be stale: less than was there when it was started, by
+// Only what the region itself serves may be stale: less than was there when it was started, by
 // what it shows, whatever it claims.
 func TestReads_AreOfTheRegionItself(t *testing.T) {
 	started := time.Now()

@@ -21,9 +21,9 @@ import (
 
 const failoverHelp = `Starts a fresh stack below .pangea/bench (yours must be down; its data stays), and kills eu
 under load, again and again at random moments, bringing it back each time. It measures
-for how long the clients near it are without an answer. It records every operation, and
-compares what clients were told with what the regions hold. It exits with 1 if those
-clients wait 2 s (p50) or 5 s, if anything contradicts what they were told, or if the
+for how long the clients near it are without a response. It records every operation, and
+compares the client history with what the regions hold. It exits with 1 if those
+clients wait 2 s (p50) or 5 s, if the history has a violation, or if the
 regions differ in the end. It does so with routers that go by the distances of the
 topology, and with those that go by what their checks take.
 
@@ -37,7 +37,7 @@ For example: pangea exp failover, or pangea exp failover -kills 3`
 func Failover() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "failover",
-		Usage: "kill eu under load, many times, and measure who is without an answer for how long",
+		Usage: "kill eu under load, many times, and measure who is without a response for how long",
 		Help:  failoverHelp,
 		Flags: []cli.Flag{
 			&cli.IntFlag{Name: "kills", Value: 20, Usage: "how many, with routers of each policy", Validator: experiment.AtLeast(1)},
@@ -143,17 +143,17 @@ func failoverRecord(findings []*Kills, rate float64) *report.Record {
 	r := &report.Record{
 		Title: "A region is killed under load",
 		About: fmt.Sprintf("kill -9 of %s at random moments, under %.0f operations/s by the routers of all places, which choose the nearest region by the topology (static) or by what their checks take (measured). "+
-			"Without an answer: the longest time of the round in which no client near it had a good answer, whether that was the kill's or the return's. "+
+			"Without a response: the longest time of the round in which no client near it had a successful response, whether that was the kill's or the return's. "+
 			"Return: from its start until it serves; it has caught up then.", victim, rate),
 		Figures: findings,
 	}
-	times := report.Table{Header: []string{"policy", "kills", "without an answer: least s", "p50 s", "most s", "return: least s", "p50 s", "most s"}}
+	times := report.Table{Header: []string{"policy", "kills", "without a response: least s", "p50 s", "most s", "return: least s", "p50 s", "most s"}}
 	counts := report.Table{
 		Caption: "Operations of all rounds.",
-		Header:  []string{"policy", "answered well", "refused", "503, no effect", "no answer, may stand"},
+		Header:  []string{"policy", "succeeded", "refused", "503, no effect", "unknown outcome"},
 	}
 	kept := experiment.ToldTable("policy")
-	chart := report.Chart{Title: "Clients near the killed region: time without an answer", X: report.Axis{Label: "kill"}, Y: report.Axis{Label: "s"}}
+	chart := report.Chart{Title: "Clients near the killed region: time without a response", X: report.Axis{Label: "kill"}, Y: report.Axis{Label: "s"}}
 	for _, f := range findings {
 		gaps := trend.Of(f.Rounds, func(k Kill) float64 { return k.Gap.Seconds() })
 		returns := trend.Of(f.Rounds, func(k Kill) float64 { return k.Ready.Seconds() })
@@ -173,13 +173,13 @@ func failoverRecord(findings []*Kills, rate float64) *report.Record {
 }
 
 func (f *Kills) claim(of report.Subject, gaps trend.Summary) {
-	of.Headline().ClaimOfSpeed(gaps.Count > 0 && gaps.Median < 2, "its clients are served again within 2 s, half of the times", "%.2f s", gaps.Median)
+	of.Headline().ClaimOfSpeed(gaps.Count > 0 && gaps.Median < 2, "a killed region's clients are served again within 2 s (median)", "%.2f s", gaps.Median)
 	of.Headline().ClaimOfSpeed(gaps.Count > 0 && gaps.High <= 5, "and within 5 s, always", "%.2f s", gaps.High)
 	c := f.Told.Of("counters")
 	of.Headline().Class(workload.Counter).Claim(c.Violated == 0 && c.Checked > c.Unanswered, "no acknowledged increment is lost, and none counts twice",
-		"%d counters wrong after %d writes, %d of them unanswered", c.Violated, c.Checked, c.Unanswered)
+		"%d counters wrong after %d writes, %d with unknown outcome", c.Violated, c.Checked, c.Unanswered)
 	f.Told.ClaimTold(of)
-	of.Claim(f.Told.Unfound == "", "an increment that was planted in what clients were told is missed", "%s", cmp.Or(f.Told.Unfound, "so is a planted write of every class"))
+	of.Claim(f.Told.Unfound == "", "an increment that was planted in the history is found missing", "%s", cmp.Or(f.Told.Unfound, "so is a planted write of every class"))
 	of.ClaimEqual(f.Told.Difference)
 }
 

@@ -20,10 +20,10 @@ func kills() *Kills {
 func TestFailover_Claims(t *testing.T) {
 	reporttest.Breaks(t, failoverRecord([]*Kills{kills()}, 500))
 	const (
-		half   = "its clients are served again within 2 s, half of the times"
+		half   = "a killed region's clients are served again within 2 s (median)"
 		always = "and within 5 s, always"
 		counts = "no acknowledged increment is lost, and none counts twice"
-		told   = "nothing contradicts what clients were told"
+		told   = "the client history has no violation"
 	)
 	for _, test := range []struct {
 		want  string
@@ -35,8 +35,8 @@ func TestFailover_Claims(t *testing.T) {
 		{told, func(f *Kills) { f.Told.Properties[1].Checked = 0 }},
 		{told, func(f *Kills) { f.Told.Properties[1].Undecided = []string{"one"} }},
 		{counts, func(f *Kills) { f.Told.Properties[0].Unanswered = 100 }},
-		{"an increment that was planted in what clients were told is missed", func(f *Kills) { f.Told.Unfound = "a lost increment" }},
-		{"all regions hold the same in the end", func(f *Kills) { f.Told.Difference = "they differ" }},
+		{"an increment that was planted in the history is found missing", func(f *Kills) { f.Told.Unfound = "a lost increment" }},
+		{"all regions converge", func(f *Kills) { f.Told.Difference = "they differ" }},
 	} {
 		f := kills()
 		test.spoil(f)

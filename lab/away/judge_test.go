@@ -105,6 +105,6 @@ func TestJudge_ExcusesWhatWentWithTheDisksOnly(t *testing.T) {
 		h.Records[i].Ack = peer
 	}
 	if report := s.judge(h); report.Violated() < 100 || len(report.Gone) > 0 {
-		t.Errorf("had a peer stored them: %d violations, %d excused", report.Violated(), len(report.Gone))
+		t.Errorf("had a peer stored them: %d violations, %d permitted anomalies", report.Violated(), len(report.Gone))
 	}
 }

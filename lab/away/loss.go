@@ -20,7 +20,7 @@ const lossHelp = `Starts a fresh stack below .pangea/bench (yours must be down; 
 each round: load on the routers and on each region; at a random moment one region is
 killed, in other rounds destroyed, database and log and all; a few seconds later it is
 brought back. Then the digests of all regions are compared, and the entries that survivors
-had stored at the loss. In the end all that clients were told is compared with what the
+had stored at the loss. In the end the client history is compared with what the
 regions hold. It exits with 1 if a write is missing that was acknowledged with X-Ack: peer,
 or by a region alone that was not destroyed after, or if a round had none of a kind.
 Writes that a destroyed region had acknowledged by itself may be: how many of each

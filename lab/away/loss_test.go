@@ -30,7 +30,7 @@ func TestLoss_Claims(t *testing.T) {
 		spoil func(*Losses)
 		want  []string
 	}{
-		{func(f *Losses) { f.Told.Properties[1].Violated = 1 }, []string{"destroyed: no write is missing that was acknowledged to stay", "destroyed: RPO of tags, `X-Ack: peer`"}},
+		{func(f *Losses) { f.Told.Properties[1].Violated = 1 }, []string{"destroyed: no write acknowledged as durable is missing", "destroyed: RPO of tags, `X-Ack: peer`"}},
 		{func(f *Losses) { f.Rounds[0].Entries.Missing = 1 }, []string{entries}},
 		{func(f *Losses) { f.Rounds[0].Entries.Changed = 1 }, []string{entries}},
 		{func(f *Losses) { f.Rounds[0].Planted.Missing = 0 }, []string{madeUp}},
@@ -40,7 +40,7 @@ func TestLoss_Claims(t *testing.T) {
 		{func(f *Losses) { f.Told.Difference = "they differ" }, []string{"destroyed: all regions hold the same after each round"}},
 		{func(f *Losses) { f.Unchecked = 1 }, []string{"destroyed: each round had some of every class to miss, from every region"}},
 		{func(f *Losses) { f.Told.Unfound = "a lost tag" }, []string{planted}},
-		{func(f *Losses) { f.Acks[Kind{workload.Tags, local}] = Acks{2, 1, time.Second} }, []string{"destroyed: what only the lost region knew, and is gone, was younger than 1s", "destroyed: RPO of tags, `X-Ack: local`"}},
+		{func(f *Losses) { f.Acks[Kind{workload.Tags, local}] = Acks{2, 1, time.Second} }, []string{"destroyed: lost unreplicated writes were younger than 1s", "destroyed: RPO of tags, `X-Ack: local`"}},
 	} {
 		f := losses()
 		test.spoil(f)

@@ -18,10 +18,10 @@ import (
 )
 
 const ownershipHelp = `Starts a fresh stack below .pangea/bench (yours must be down; its data stays), and takes away
-the region that decides about some handles, again and again: killed, cut off, suspended, without its
+the region that owns some handles, again and again: killed, cut off, suspended, without its
 database, destroyed with its disks, and stopped. Meanwhile clients of the other regions claim, release and
-read these handles. It measures when they are answered again, and looks for an order of all operations on
-each handle that explains the answers. It exits with 1 if they are not served within 3 s (p50) or 10 s, if
+read these handles. It measures when they are served again, and looks for an order of all operations on
+each handle that explains the responses. It exits with 1 if they are not served within 3 s (p50) or 10 s, if
 somebody waits for 1 s when a region is stopped, or if a history is not linearizable.
 
 For example: pangea exp ownership, or pangea exp ownership -rounds 6`
@@ -30,7 +30,7 @@ For example: pangea exp ownership, or pangea exp ownership -rounds 6`
 func Ownership() experiment.Experiment {
 	return experiment.Experiment{
 		Name:  "ownership",
-		Usage: "take regions away that decide about handles, and measure when others do",
+		Usage: "fail the regions that own handles, and measure the failover",
 		Help:  ownershipHelp,
 		Flags: []cli.Flag{
 			&cli.IntFlag{Name: "rounds", Value: 48, Usage: "how many regions are taken away, in turn by each fault", Validator: experiment.AtLeast(1)},
@@ -116,13 +116,13 @@ func (f *Owners) look(h *history.History, handles topology.Handles) {
 
 func ownershipRecord(f *Owners) *report.Record {
 	r := &report.Record{
-		Title: "Regions that decide about handles are taken away",
+		Title: "Regions that own handles are taken away",
 		About: "In turn each region is killed, cut off, suspended, left without its database, destroyed with its disks, and stopped, " +
-			"while clients of the other regions claim, release and read the handles of which it is the home. Without an answer: the longest time in " +
-			"which none of these clients got one. Another region decides meanwhile; the home has its handles back before it is taken away again.",
+			"while clients of the other regions claim, release and read the handles of which it is the home. Without a response: the longest time in " +
+			"which none of these clients got one. Another region leads meanwhile; the home has its handles back before it is taken away again.",
 		Figures: f, Writes: f.Writes,
 	}
-	times := report.Table{Header: []string{"fault", "regions", "without an answer: least s", "p50 s", "most s", "longest wait of a client s"}}
+	times := report.Table{Header: []string{"fault", "regions", "without a response: least s", "p50 s", "most s", "longest wait of a client s"}}
 	for _, fault := range faults() {
 		if silent, waited := f.of(fault); silent.Count > 0 {
 			times.Add(fault, silent.Count, seconds(silent.Low, silent.Median, silent.High, waited.High))
@@ -135,14 +135,14 @@ func ownershipRecord(f *Owners) *report.Record {
 
 func (f *Owners) claim(of report.Subject) {
 	all, _ := f.of("")
-	of.ClaimOfSpeed(all.Count > 0 && all.Median <= 3, "handles of a lost region are decided by another one within 3 s, half of the times", "%.2f s", all.Median)
+	of.ClaimOfSpeed(all.Count > 0 && all.Median <= 3, "handles of a lost region fail over within 3 s (median)", "%.2f s", all.Median)
 	of.ClaimOfSpeed(all.Count > 0 && all.High <= 10, "and within 10 s, always", "%.2f s", all.High)
 	if _, waited := f.of("stop"); waited.Count > 0 {
 		of.ClaimOfSpeed(waited.High <= 1, "when a region is stopped, no client waits for more than 1 s", "%.2f s", waited.High)
 	}
 	told := f.Told.Of("handles")
 	of.Claim(told.Checked > told.Unanswered && told.Violated == 0, "the history of every handle is linearizable, and none has two claimants",
-		"%d of %d handles are wrong or undecided, after %d operations, %d of them unanswered", told.Violated, f.Handles, told.Checked, told.Unanswered)
+		"%d of %d handles are wrong or inconclusive, after %d operations, %d with unknown outcome", told.Violated, f.Handles, told.Checked, told.Unanswered)
 	of.ClaimEqual(f.Told.Difference)
 }
 

@@ -24,7 +24,7 @@ func TestOwnership_Claims(t *testing.T) {
 		want  string
 		spoil func(*Owners)
 	}{
-		{"handles of a lost region are decided by another one within 3 s, half of the times", func(f *Owners) {
+		{"handles of a lost region fail over within 3 s (median)", func(f *Owners) {
 			for i := range f.Rounds {
 				f.Rounds[i].Silent = 4 * time.Second
 			}
@@ -34,7 +34,7 @@ func TestOwnership_Claims(t *testing.T) {
 		{linearizable, func(f *Owners) { f.Told.Properties[3].Violated = 1 }},
 		{linearizable, func(f *Owners) { f.Told.Properties[3].Undecided = []string{"one"} }},
 		{linearizable, func(f *Owners) { f.Told.Properties[3].Checked = 0 }},
-		{"all regions hold the same in the end", func(f *Owners) { f.Told.Difference = "they differ" }},
+		{"all regions converge", func(f *Owners) { f.Told.Difference = "they differ" }},
 	} {
 		f := owners()
 		test.spoil(f)

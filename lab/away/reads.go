@@ -95,5 +95,5 @@ func (r Reads) proves(guard bool) bool {
 
 // String summarises the counts for a claim.
 func (r Reads) String() string {
-	return fmt.Sprintf("%d stale; while it lacked entries it answered %d and refused %d, and answered %d after", r.stale(), r.Before.Served, r.Before.Refused, r.After.Served)
+	return fmt.Sprintf("%d stale; while catching up it served %d and refused %d, and served %d after", r.stale(), r.Before.Served, r.Before.Refused, r.After.Served)
 }

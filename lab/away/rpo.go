@@ -102,7 +102,7 @@ func lossRecord(findings []*Losses) *report.Record {
 	r := &report.Record{
 		Title: "A region is lost, and comes back",
 		About: "At random moments a random region is killed (its disk stays) or destroyed (database, log and all), under load by the routers and 100 writes/s to each region, half of them with X-Ack: local and half with X-Ack: peer. " +
-			"Some seconds later it is started again; when it serves, the load ends, and the digests of all regions are compared. In the end, what clients were told in all rounds is compared with what the regions hold. " +
+			"Some seconds later it is started again; when it serves, the load ends, and the digests of all regions are compared. In the end, the client history of all rounds is compared with what the regions hold. " +
 			"Serves and whole: from its start until it serves, and until all regions hold the same. " +
 			"Gone: what it had acknowledged before the loss and no region has; the age is that of the oldest at the loss.",
 		Figures: findings,
@@ -157,7 +157,7 @@ func (f *Losses) claim(of report.Subject) {
 		}
 	}
 	left := f.Told.Of("counters", "tags", "registers", "handles")
-	of.Headline().Claim(left.Violated == 0 && left.Checked > left.Unanswered, "no write is missing that was acknowledged to stay", "%d violations in %d writes, %d of them unanswered", left.Violated, left.Checked, left.Unanswered)
+	of.Headline().Claim(left.Violated == 0 && left.Checked > left.Unanswered, "no write acknowledged as durable is missing", "%d violations in %d writes, %d with unknown outcome", left.Violated, left.Checked, left.Unanswered)
 	f.claimEntries(of)
 	of.Claim(difference == "" && n > 0, "all regions hold the same after each round", "%d of %d; %s", equal, n, cmp.Or(difference, "and in the end"))
 	of.Claim(f.Unchecked == 0 && n > 0, "each round had some of every class to miss, from every region", "%d kinds were not there", f.Unchecked)
@@ -167,7 +167,7 @@ func (f *Losses) claim(of report.Subject) {
 		for _, class := range workload.Usual() {
 			alone = alone.join(f.Acks[Kind{class, local}])
 		}
-		of.Headline().ClaimOfSpeed(alone.Age < recent && alone.Given > 0, "what only the lost region knew, and is gone, was younger than 1s", "%s", alone)
+		of.Headline().ClaimOfSpeed(alone.Age < recent && alone.Given > 0, "lost unreplicated writes were younger than 1s", "%s", alone)
 	}
 	for _, k := range kinds() {
 		f.claimKind(of.Class(k.Class), k)

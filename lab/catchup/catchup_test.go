@@ -41,7 +41,7 @@ func (d databases) Database(region string) (*sql.DB, error) {
 }
 func (d databases) DSN(region string) (string, error) { return d.World.DSN(region), nil }
 
-// What a round tells is all that was written, from its being missing to its being there.
+// What a round reports is all that was written, from its being missing to its being there.
 func TestRun_CountsTheWholeBacklog(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{})
 	w.OK(t, "us", "PUT", "/profile/before", "1") // is not missing
@@ -113,7 +113,7 @@ func TestClaims(t *testing.T) {
 		"every write is acknowledged":                                        func(f *finding) { f.Rounds[0].Load.Errors = map[string]uint64{"status": 1} },
 		"98 % of 3000 writes/s are acknowledged in every round":              func(f *finding) { f.Rounds[2].Load.Writes = 293_000 },
 		"eu applies at least 30000 events/s from the heal on, in the median": func(f *finding) { f.Rounds[0].Missing[1].At = 10.1 },
-		"all regions hold the same in the end":                               func(f *finding) { f.Difference = "they differ" },
+		"all regions converge":                               func(f *finding) { f.Difference = "they differ" },
 	} {
 		f := flawless()
 		spoil(f)
@@ -121,7 +121,7 @@ func TestClaims(t *testing.T) {
 	}
 }
 
-// What decides whether a speed is claimed is what was to be written, not what was found.
+// What determines whether a speed is claimed is what was to be written, not what was found.
 func TestClaims_OfALittleSayNothingOfSpeed(t *testing.T) {
 	for duration, want := range map[time.Duration]int{100 * time.Second: 4, 99 * time.Second: 3} {
 		f := flawless()

@@ -14,7 +14,7 @@ import (
 
 const help = `Starts a fresh stack below .pangea/bench (yours must be down; its data stays), whose log_age and
 idempotency are -age. Under load it writes -people with records of every class, names, conflicts and
-kept answers, each with a marker that occurs nowhere else, and makes a backup of eu. It erases every
+stored responses, each with a marker that occurs nowhere else, and makes a backup of eu. It erases every
 tenth person: half of them without faults, and half while ap is cut off and takes more writes for
 them, us is killed, and eu is restored from the backup.
 

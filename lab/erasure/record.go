@@ -12,7 +12,7 @@ import (
 func (t *trial) record() *report.Record {
 	r := &report.Record{
 		Title: "People are erased",
-		About: fmt.Sprintf("%d people have records of every class, names, conflicts and kept answers, each with a marker: a text that occurs nowhere else. "+
+		About: fmt.Sprintf("%d people have records of every class, names, conflicts and stored responses, each with a marker: a text that occurs nowhere else. "+
 			"log_age and idempotency are %v, and other clients send %.0f operations/s. %d people are erased without faults. %d more are erased while %s is cut off for longer than that age, "+
 			"%s is killed, and %s is restored from a backup that has everybody. Tables are searched row by row as text, as pg_dump writes them.",
 			t.Int("people"), t.Duration("age"), t.Float("rate"), len(t.calm.persons), len(t.faulty.persons), cutOff, killed, restored),
@@ -38,13 +38,13 @@ func (r *round) claim(of report.Subject) {
 	places := slices.DeleteFunc(people.Places(), func(place string) bool { return place == people.Lines })
 	empty := slices.DeleteFunc(slices.Clone(places), func(place string) bool { return r.Before[place] > 0 })
 	of.Claim(r.Sought > 0 && len(r.Unfound) == 0, "before the order the search finds all records and names of a person", "%d sought; missing: %s", r.Sought, people.Some(r.Unfound))
-	of.ClaimOfSpeed(len(empty) == 0, "before the order it finds markers in conflicts, answers, logs, streams and snapshots too", "in %d of %d places", len(places)-len(empty), len(places))
+	of.ClaimOfSpeed(len(empty) == 0, "before the order it finds markers in conflicts, responses, logs, streams and snapshots too", "in %d of %d places", len(places)-len(empty), len(places))
 	of.Claim(len(r.Left) == 0, "when an erasure is done, no region has a marker of its person", "%s", people.Some(r.Left))
 }
 
 func (t *trial) placesTable() report.Table {
 	table := report.Table{
-		Caption: "Markers by the place where they were found. One that is in three regions counts three times. By the end the logs and answers of the others have aged too. " +
+		Caption: "Markers by the place where they were found. One that is in three regions counts three times. By the end the logs and responses of the others have aged too. " +
 			"A region that is restored from before a finished erasure drops all its conflicts.",
 		Header: []string{"place", "without faults: before", "at done", "under faults: before", "at done", "of the others, in the end"},
 	}

@@ -35,14 +35,14 @@ func (w *World) misplaced(homes []string) error {
 	for _, name := range w.Topology.Names() {
 		var world region.WorldStatus
 		if err := w.Regions[name].Get("/world", &world); err != nil {
-			return fmt.Errorf("ask %s who decides about handles: %w", name, err)
+			return fmt.Errorf("read the owners of handles from %s: %w", name, err)
 		}
 		if !world.Decides {
-			return fmt.Errorf("%s decides about no handle: %s", name, world.Reason)
+			return fmt.Errorf("%s is not the leader for any handle: %s", name, world.Reason)
 		}
 		for _, h := range world.Homes {
 			if h.Owner != h.Home && slices.Contains(homes, h.Home) {
-				return fmt.Errorf("%s decides about the handles of %s", h.Owner, h.Home)
+				return fmt.Errorf("%s owns the handles of %s", h.Owner, h.Home)
 			}
 		}
 	}

@@ -163,7 +163,7 @@ func (j *Judgement) ClaimTold(of report.Subject) {
 	if len(open) > 0 {
 		found += ", inconclusive: " + strings.Join(open, ", ")
 	}
-	of.Claim(j.Violated() == 0 && len(open) == 0 && len(j.Properties) > 0, "nothing contradicts what clients were told", "%s", found)
+	of.Claim(j.Violated() == 0 && len(open) == 0 && len(j.Properties) > 0, "the client history has no violation", "%s", found)
 }
 
 // PropertiesTable returns an empty table for CheckResult.AddTo. column is the heading of its first column.

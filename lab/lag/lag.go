@@ -1,7 +1,7 @@
 // Package lag raises the load on a world step by step, and finds for each link the knee: the
 // highest rate before the first step at which its lag grew.
 //
-//	round ─▶ 1,000 writes/s ─▶ drain ─▶ 2,000 ─▶ drain ─▶ … ─▶ as many as are answered
+//	round ─▶ 1,000 writes/s ─▶ drain ─▶ 2,000 ─▶ drain ─▶ … ─▶ as many as possible
 //
 // Lag counts as grown if, during one step, it rose by more than its value at the lowest rate; if writes became visible
 // more than twice as late as at the lowest rate; or if replication had not finished 2 s after the load. A link that
@@ -22,7 +22,7 @@ import (
 )
 
 const help = `Starts a fresh stack below .pangea/bench (yours must be down; its data stays), and
-raises the load on its regions step by step, up to as many writes as they answer. It
+raises the load on its regions step by step, up to as many writes as they accept. It
 shows the lag of each link against the rate, and the knee of each: the highest rate
 before the first step at which its lag grew. Then it deletes that stack.
 With -running it loads what runs, and claims of speed do not count.

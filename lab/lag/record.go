@@ -17,8 +17,8 @@ func record(rounds []round, difference string) *report.Record {
 	levels, links := byRate(rounds), rounds[0][0].Links
 	r := &report.Record{
 		Title: "Replication lag against the rate of writes",
-		About: fmt.Sprintf("Regions under a load that rises in steps of %v, %d times from the lowest to what the regions answer "+
-			"without a pace, by wrk straight at the regions. Each step is judged by its last two thirds, and starts when all regions have all.",
+		About: fmt.Sprintf("Regions under a load that rises in steps of %v, %d times from the lowest to what the regions accept "+
+			"without a pace, by wrk straight at the regions. Each step is evaluated over its last two thirds, and starts when all regions have all.",
 			rounds[0][0].Load.Duration, len(rounds)),
 		Tables:  []report.Table{knees(rounds, links), steps(levels, links)},
 		Charts:  charts(levels, links),
@@ -154,7 +154,7 @@ func charts(levels [][]*load.Trial, links []load.Link) []report.Chart {
 		add(&late, l.Name, visible(l.Name, p99))
 		add(&rising, l.Name, of(l.Name, func(l load.Link) float64 { return 1000 * l.Lag.Line.Slope }))
 	}
-	answers := chart("Time to answer in the client's region: p99", "ms", true)
+	answers := chart("Latency in the client's region: p99", "ms", true)
 	add(&answers, "write", (*load.Trial).WriteP99)
 	add(&answers, "read", (*load.Trial).ReadP99)
 	return []report.Chart{middle, late, rising, answers}

@@ -29,9 +29,9 @@ func (f *Finding) record() *report.Record {
 		of := r.Of(fmt.Sprintf("from %s: ", c.Region))
 		switch {
 		case c.Owner == "":
-			of.Class(workload.Profile).ClaimOfSpeed(c.Failed == 0 && c.Count > 0 && c.P99 < local, "a profile is answered within 15 ms (p99)", "%s ms, %d failed", report.Milliseconds(c.P99), c.Failed)
+			of.Class(workload.Profile).ClaimOfSpeed(c.Failed == 0 && c.Count > 0 && c.P99 < local, "a profile write completes within 15 ms (p99)", "%s ms, %d failed", report.Milliseconds(c.P99), c.Failed)
 		case c.Owner != c.Region:
-			of.Class(workload.Handle).Claim(c.Failed == 0 && c.Count > 0 && c.P50 >= c.RTT, fmt.Sprintf("a handle of %s takes at least the %v to there and back", c.Owner, c.RTT),
+			of.Class(workload.Handle).Claim(c.Failed == 0 && c.Count > 0 && c.P50 >= c.RTT, fmt.Sprintf("a handle of %s takes at least the %v round trip", c.Owner, c.RTT),
 				"%s ms (p50), %d failed", report.Milliseconds(c.P50), c.Failed)
 		}
 	}

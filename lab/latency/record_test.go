@@ -29,8 +29,8 @@ func sound() *Finding {
 func TestRecord_Claims(t *testing.T) {
 	reporttest.Breaks(t, sound().record())
 	const (
-		local   = "from us: a profile is answered within 15 ms (p99)"
-		forward = "from us: a handle of eu takes at least the 80ms to there and back"
+		local   = "from us: a profile write completes within 15 ms (p99)"
+		forward = "from us: a handle of eu takes at least the 80ms round trip"
 		longer  = "with the link 100ms longer, a claim across it takes longer by most of that"
 		same    = "and a profile does not"
 	)

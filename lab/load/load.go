@@ -89,7 +89,7 @@ func (l Load) At(rate float64, duration time.Duration) Load {
 // DescribeRate formats the rate for messages.
 func (l Load) Pace() string {
 	if l.Rate == 0 {
-		return "as many writes/s as are answered"
+		return "as many writes/s as possible"
 	}
 	return fmt.Sprintf("%.0f writes/s", l.Rate)
 }

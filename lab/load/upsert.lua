@@ -12,9 +12,9 @@ function init(args)
   math.randomseed(tonumber(args[6]))
   local head = "Host: " .. wrk.host .. ":" .. wrk.port .. "\r\nContent-Length: "
   tail = " HTTP/1.1\r\n" .. head
-  statuses = {} -- of the lines of batches
+  statuses = {} -- number of batch lines with each status
   if rows > 1 then
-    request, response = batch, answer
+    request, response = batch, count_statuses
   elseif write == "put" then
     request = put
   else
@@ -70,8 +70,8 @@ function batch()
   return "POST /batch" .. tail .. #body .. "\r\n\r\n" .. body
 end
 
--- answer counts the lines of a batch's answer by status.
-function answer(status, _, body)
+-- count_statuses counts the lines of a batch's response by status.
+function count_statuses(status, _, body)
   if status ~= 200 then return end
   for s in string.gmatch(body, '"status":(%d+)') do
     statuses[s] = (statuses[s] or 0) + 1

@@ -78,7 +78,7 @@ func TestLoad_WritesAreInTheLog(t *testing.T) {
 	}
 }
 
-// serve answers with the status and counts the requests.
+// serve responds with the status and counts the requests.
 func serve(t *testing.T, status int, body string) (address string, served *atomic.Uint64) {
 	t.Helper()
 	served = &atomic.Uint64{}

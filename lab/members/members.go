@@ -25,9 +25,9 @@ import (
 const help = `Starts a fresh stack of two regions below .pangea/bench (yours must be down; its data stays), and
 has three more join under load, one after the other. One of them is lost with its disks and taken
 out, another one is removed. Then all five stay as they are under the same load, for as long. It
-exits with 1 if anything contradicts what clients were told, apart from what only the lost region
+exits with 1 if the client history has a violation, apart from what only the lost region
 had acknowledged; if the regions that are left differ, or one does not serve; if claims of handles
-are not answered for 10 s; or if the p99 of local writes at the first two regions is more than 1.5
+get no response for 10 s; or if the p99 of local writes at the first two regions is more than 1.5
 times that of the five that do not change.
 
 For example: pangea exp members, or pangea exp members -short`

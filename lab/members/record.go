@@ -58,7 +58,7 @@ func (r *Round) claim(of report.Subject) {
 	of.Headline().Claim(all, "and all of them serve", "writes after the last change: %s", cmp.Or(strings.Join(served, ", "), "none"))
 	handles := r.Told.Of("handles")
 	of.Headline().Class(workload.Handle).Claim(handles.Violated == 0 && handles.Checked > handles.Unanswered, "no handle has two claimants",
-		"%d of them are wrong or undecided after %d operations", handles.Violated, handles.Checked)
+		"%d of them are wrong or inconclusive after %d operations", handles.Violated, handles.Checked)
 }
 
 // claimSpeed adds the timing-dependent claims.
@@ -78,8 +78,8 @@ func claimSpeed(of report.Subject, rounds []*Round) {
 			}
 		}
 	}
-	of.ClaimOfSpeed(changing.Count > 0 && failed == 0, "and each of them is answered", "%d of %d are not", failed, changing.Count+failed)
-	of.Class(workload.Handle).ClaimOfSpeed(silent > 0 && silent <= silence, "claims of handles go on: one is answered at least every 10 s", "%.1f s", silent.Seconds())
+	of.ClaimOfSpeed(changing.Count > 0 && failed == 0, "every local write is acknowledged", "%d of %d are not", failed, changing.Count+failed)
+	of.Class(workload.Handle).ClaimOfSpeed(silent > 0 && silent <= silence, "claims of handles continue: one completes at least every 10 s", "%.1f s", silent.Seconds())
 }
 
 // baselineCPU returns the median CPU utilisation, in percent, of the rounds without membership changes.

@@ -38,7 +38,7 @@ func TestRecord_Claims(t *testing.T) {
 		return record([]*Round{changing, still}, 200, report.Network{})
 	}
 	reporttest.Breaks(t, of(func(_, _ *Round) {}))
-	const told = "nothing contradicts what clients were told"
+	const told = "the client history has no violation"
 	const slow = "the p99 of local writes at the first two regions is at most 1.5 times that of five regions that do not change"
 	for _, test := range []struct {
 		spoil func(changing, still *Round)
@@ -48,12 +48,12 @@ func TestRecord_Claims(t *testing.T) {
 		{func(_, s *Round) { s.Told.Properties[1].Violated = 1 }, []string{"round 1, nothing changes: " + told}},
 		{func(c, _ *Round) { c.Told.Properties[3].Violated = 1 }, []string{"round 1: " + told, "round 1: no handle has two claimants"}},
 		{func(c, _ *Round) { c.Told.Unfound = "a lost tag" }, []string{"round 1: what is lost on purpose is found"}},
-		{func(c, _ *Round) { c.Told.Difference = "eu differs" }, []string{"round 1: all regions hold the same in the end"}},
+		{func(c, _ *Round) { c.Told.Difference = "eu differs" }, []string{"round 1: all regions converge"}},
 		{func(c, _ *Round) { c.Taken = 0 }, []string{"round 1: the lost region had acknowledged writes"}},
 		{func(c, _ *Round) { c.Served["us"] = 0 }, []string{"round 1: and all of them serve"}},
 		{func(c, _ *Round) { c.Stages[1].writes[0].took = 15.1 }, []string{slow}},
-		{func(c, _ *Round) { c.Stages[1].Failed = 1 }, []string{"and each of them is answered"}},
-		{func(c, _ *Round) { c.Stages[1].Silent = 11 * time.Second }, []string{"claims of handles go on: one is answered at least every 10 s"}},
+		{func(c, _ *Round) { c.Stages[1].Failed = 1 }, []string{"every local write is acknowledged"}},
+		{func(c, _ *Round) { c.Stages[1].Silent = 11 * time.Second }, []string{"claims of handles continue: one completes at least every 10 s"}},
 	} {
 		reporttest.Breaks(t, of(test.spoil), test.want...)
 	}

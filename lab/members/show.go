@@ -15,7 +15,7 @@ func stages(rounds []*Round) report.Table {
 	t := report.Table{
 		Caption: "Each stage, of all rounds together. A region that is added serves after the time that it took, and one that is removed has ended. " +
 			"Local writes are those near the first two regions.",
-		Header: []string{"stage", "took s", "processors busy %", "local writes", "p50 ms", "p99 ms", "not answered", "longest without a claim s"},
+		Header: []string{"stage", "took s", "processors busy %", "local writes", "p50 ms", "p99 ms", "failed", "longest without a claim s"},
 	}
 	for _, changes := range []bool{true, false} {
 		for i, first := range firstOf(rounds, changes) {
@@ -52,7 +52,7 @@ func firstOf(rounds []*Round, changes bool) []*Stage {
 // lostWritesTable returns a table of the acknowledged writes that were lost with each destroyed region.
 func gone(rounds []*Round) report.Table {
 	t := report.Table{
-		Caption: "Writes that were lost with the disks of a region, as X-Ack: local permits. Their age is that at its last answer.",
+		Caption: "Writes that were lost with the disks of a region, as X-Ack: local permits. Their age is that at its last response.",
 		Header:  []string{"lost region", "had acknowledged", "gone", "the oldest ms"},
 	}
 	for _, r := range rounds {

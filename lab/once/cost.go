@@ -39,7 +39,7 @@ func (t *timings) send(w *experiment.World, region string, r request.Request) er
 // batch returns a batch of n writes across four classes, on keys that start with prefix, plus a handle claim for each
 // of names.
 func batch(atomic bool, prefix string, n int, names ...string) request.Request {
-	writes := []string{`"op":"profile.put","value":{"pieces":1}`, `"op":"counter.incr"`, `"op":"tags.add","tag":"a"`, `"op":"prefs.patch","value":{"a":1}`}
+	writes := []string{`"op":"profile.put","value":{"units":1}`, `"op":"counter.incr"`, `"op":"tags.add","tag":"a"`, `"op":"prefs.patch","value":{"a":1}`}
 	var body []byte
 	for i := range n {
 		body = fmt.Appendf(body, `{"key":"%s:%d",%s}`+"\n", prefix, i, writes[i%len(writes)])

@@ -133,7 +133,7 @@ func (s *shop) remainsOf(n int, held records) remains {
 	_, written := held.get(client.ClassProfile, name)
 	list, _ := held.get(client.ClassTags, s.key("buyer", n%buyers))
 	_, full := held.get(client.ClassPrefs, s.key("cart", n))
-	return remains{handle.Claimant != "", written, slices.Contains(list.Tags, name), !full, held.count(s.key("pieces", n))}
+	return remains{handle.Claimant != "", written, slices.Contains(list.Tags, name), !full, held.count(s.key("units", n))}
 }
 
 // list reads the shop's records from region, without failing over to another region.
@@ -151,7 +151,7 @@ func (s *shop) list(ctx context.Context, region string) (records, error) {
 	for _, of := range []client.Ref{
 		{Class: client.ClassHandle, Key: "order"},
 		{Class: client.ClassProfile, Key: "order"},
-		{Class: client.ClassCounter, Key: "pieces"},
+		{Class: client.ClassCounter, Key: "units"},
 		{Class: client.ClassCounter, Key: "sold"},
 		{Class: client.ClassTags, Key: "buyer"},
 		{Class: client.ClassPrefs, Key: "cart"},

@@ -15,7 +15,7 @@ times atomic batches against plain ones, and those with names against claims of 
 
 Then clients place -orders orders while regions are killed, paused, cut off and restored
 from a backup, and repeat in another region what is not confirmed. One visitor in 20 leaves
-midway. An order claims its name, writes itself, counts a piece, joins the buyer's list and
+midway. An order claims its name, writes itself, counts a unit, joins the buyer's list and
 empties the cart: as one atomic batch, and in a second run as a claim and a plain batch.
 
 It exits with 1 unless all of this holds: with atomic batches no order is doubled, torn or

@@ -30,11 +30,11 @@ func TestRecord_Claims(t *testing.T) {
 		{exactlyOnce, func(f *findings) { f.Atomic.Regions[1].Sold++ }},
 		{exactlyOnce, func(f *findings) { f.Atomic.Regions = nil }},
 		{"without atomic batches some are doubled or torn", func(f *findings) { f.Plain = f.Atomic }},
-		{"each order whose visitor stays is confirmed within a minute", func(f *findings) { f.Atomic.Confirmed-- }},
+		{"each order that is not abandoned is confirmed within a minute", func(f *findings) { f.Atomic.Confirmed-- }},
 		{sizes, func(f *findings) { f.Sizes[0].Took[1][0] = 2.5 }},
 		{sizes, func(f *findings) { f.Sizes[0].CPU[1] = 125 }},
 		{"a batch with names takes at most twice as long as a claim of the slowest, give or take the jitter", func(f *findings) { f.Names[0].Batch = 171 }},
-		{"all regions hold the same in the end", func(f *findings) { f.Differs = "they differ" }},
+		{"all regions converge", func(f *findings) { f.Differs = "they differ" }},
 	} {
 		f := sound()
 		test.spoil(f)

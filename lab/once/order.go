@@ -62,8 +62,8 @@ func (s *shop) call(ctx context.Context, c *client.Client, n int) error {
 	}
 	name, claimant := s.key("order", n), s.key("cart", n)
 	var b client.Batch
-	b.PutProfile(name, map[string]int{"buyer": n % buyers, "pieces": 1})
-	b.Add(s.key("pieces", n), 1)
+	b.PutProfile(name, map[string]int{"buyer": n % buyers, "units": 1})
+	b.Add(s.key("units", n), 1)
 	b.Add(s.key("sold", 0), 1)
 	b.AddTag(s.key("buyer", n%buyers), name)
 	b.Delete(client.ClassPrefs, s.key("cart", n))

@@ -18,7 +18,7 @@ func (f *findings) record(jitter time.Duration) *report.Record {
 	r := &report.Record{
 		Title: "An order counts once",
 		About: fmt.Sprintf("Clients of package client place orders in all regions, with X-Ack: peer, while one region after the other is killed, paused, cut off or restored from a backup. "+
-			"An order claims its name, writes itself, counts a piece in a counter of its own and in one of all, joins the buyer's list and empties the cart. "+
+			"An order claims its name, writes itself, counts a unit in a counter of its own and in one of all, joins the buyer's list and empties the cart. "+
 			"That is one atomic batch, or in the plain run a claim and then a batch. What is not confirmed within %v is repeated in the next region. "+
 			"One visitor in %d leaves within %v, and repeats nothing from then on.", patience, oneLeavesIn, leaveWithin),
 		Tables: f.orderTables(), Figures: f, Writes: uint64(6 * (f.Atomic.Confirmed + f.Plain.Confirmed)),
@@ -26,7 +26,7 @@ func (f *findings) record(jitter time.Duration) *report.Record {
 	a, wrong := f.Atomic, func(t tally) bool { return t.Doubled+t.Torn+t.Lost > 0 || t.Sold != int64(t.Once) }
 	r.Of("").Headline().Claim(a.worst().Once > 0 && !slices.ContainsFunc(a.Regions, wrong), "with atomic batches each order counts exactly once, in every region", "%s", a)
 	r.Of("").Headline().ClaimOfSpeed(f.Plain.worst().Doubled+f.Plain.worst().Torn > 0, "without atomic batches some are doubled or torn", "%s", f.Plain)
-	r.Claim(a.Orders > 0 && a.Confirmed+a.Left == a.Orders, "each order whose visitor stays is confirmed within a minute", "%d of %d; %s", a.Confirmed, a.Orders-a.Left,
+	r.Claim(a.Orders > 0 && a.Confirmed+a.Left == a.Orders, "each order that is not abandoned is confirmed within a minute", "%d of %d; %s", a.Confirmed, a.Orders-a.Left,
 		cmp.Or(a.Failure, fmt.Sprintf("%d waited for a reserved name, %.1f s at most", a.Reserved.Count, a.Reserved.High)))
 	f.addSizes(r)
 	f.addNames(r, jitter)
@@ -44,13 +44,13 @@ func (o outcome) worst() tally {
 
 func (o outcome) String() string {
 	t := o.worst()
-	return fmt.Sprintf("of %d orders %d doubled, %d torn, %d lost; %d whole, and %d pieces sold", o.Orders, t.Doubled, t.Torn, t.Lost, t.Once, t.Sold)
+	return fmt.Sprintf("of %d orders %d doubled, %d torn, %d lost; %d whole, and %d units sold", o.Orders, t.Doubled, t.Torn, t.Lost, t.Once, t.Sold)
 }
 
 func (f *findings) orderTables() []report.Table {
 	held := report.Table{
-		Caption: "Orders by what a region holds of them in the end. Absent: nothing, and it was not confirmed. Lost: nothing, but it was. Doubled: more than one piece. Torn: some parts only.",
-		Header:  []string{"batches", "region", "once", "absent", "lost", "doubled", "torn", "pieces sold"},
+		Caption: "Orders by what a region holds of them in the end. Absent: nothing, and it was not confirmed. Lost: nothing, but it was. Doubled: more than one unit. Torn: some parts only.",
+		Header:  []string{"batches", "region", "once", "absent", "lost", "doubled", "torn", "units sold"},
 	}
 	told := report.Table{
 		Caption: "What visitors saw, and the seconds until an order was confirmed. Repeated: by the shop, beside what the client repeats by itself.",

@@ -65,7 +65,7 @@ func (s *shop) open(ctx context.Context) error {
 		var carts client.Batch
 		for n := from; n < min(from+1000, len(s.orders)); n++ {
 			s.orders[n].n = n
-			carts.PatchPrefs(s.key("cart", n), map[string]int{"pieces": 1})
+			carts.PatchPrefs(s.key("cart", n), map[string]int{"units": 1})
 		}
 		err = firstError(session.Do(ctx, &carts))
 	}

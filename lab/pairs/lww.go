@@ -93,8 +93,8 @@ func scenes() []Scene {
 		{Name: "one after the other, wall clocks", Mode: "wall", Gap: gap},
 		{Name: "the same, eu 200 ms behind, hybrid clocks", Mode: "hlc", Gap: gap, Skew: skew},
 		{Name: "the same, eu 200 ms behind, wall clocks", Mode: "wall", Gap: gap, Skew: skew},
-		{Name: "by who has seen the first, eu 200 ms behind, hybrid clocks", Mode: "hlc", Seen: true, Skew: skew},
-		{Name: "by who has seen the first, eu 200 ms behind, wall clocks", Mode: "wall", Seen: true, Skew: skew},
+		{Name: "after reading the first, eu 200 ms behind, hybrid clocks", Mode: "hlc", Seen: true, Skew: skew},
+		{Name: "after reading the first, eu 200 ms behind, wall clocks", Mode: "wall", Seen: true, Skew: skew},
 	}
 }
 
@@ -127,9 +127,9 @@ func lwwRecord(scenes []Scene) *report.Record {
 	r := &report.Record{
 		Title: "What last-writer-wins loses",
 		About: "Pairs of writes to one profile, from us and eu, each on a key of its own, and at the same moments in every scene. " +
-			"At once: both are sent together. One after the other: the second 25 ms after the first, which was answered before, so that everyone knows which is newer; " +
-			"neither region has heard of the other's write. By who has seen the first: the second is made by a client whose region shows the first one. " +
-			"Booked as lost: writes that are gone without having been overwritten by who had seen them, as the regions' ledgers have it; what is left is read from every region. The older won: pairs whose newer write is gone.",
+			"At once: both are sent together. One after the other: the second 25 ms after the first, which was acknowledged before, so that everyone knows which is newer; " +
+			"neither region has received the other's write. After reading the first: the second is made by a client whose region shows the first one. " +
+			"Lost by the ledgers: writes that are gone without having been overwritten by a client that had seen them, as the regions' ledgers have it; what is left is read from every region. The older won: pairs whose newer write is gone.",
 		Figures: scenes,
 	}
 	t := table("", "scene")
@@ -154,7 +154,7 @@ func lwwRecord(scenes []Scene) *report.Record {
 func (s Scene) claimOrder(of report.Subject) {
 	switch o := s.Pairs[0]; {
 	case s.Seen && s.Mode == "hlc":
-		of.Claim(o.OlderWon == 0 && o.Booked.Lost() == 0 && o.Ordered > 0, "who has seen a write beats it", "%d of %d lost to it", o.OlderWon, o.Ordered)
+		of.Claim(o.OlderWon == 0 && o.Booked.Lost() == 0 && o.Ordered > 0, "the causally later write wins", "%d of %d lost to it", o.OlderWon, o.Ordered)
 	case s.Skew != 0:
 		of.ClaimOfSpeed(o.OlderWon > 0, "some older writes beat newer ones", "%d of %d", o.OlderWon, o.Ordered)
 	case s.Gap > 0:

@@ -35,7 +35,7 @@ func TestLWW_SoundScenesHold(t *testing.T) {
 
 func TestLWW_Claims(t *testing.T) {
 	atOnce, after, skewed, seen := scenes()[0], scenes()[2], scenes()[5], scenes()[6]
-	const same, booked = "every region shows the same of every pair, and nothing twice", "each write that is gone is booked once"
+	const same, booked = "all regions agree on every pair, and show nothing twice", "the ledgers count each overwritten write once"
 	for _, test := range []struct {
 		scene Scene
 		want  string
@@ -50,8 +50,8 @@ func TestLWW_Claims(t *testing.T) {
 		{after, "no older write beats a newer one", func(o *Outcome) { o.OlderWon = 1 }},
 		{after, "no older write beats a newer one", func(o *Outcome) { o.Ordered = 0 }},
 		{skewed, "some older writes beat newer ones", func(o *Outcome) { o.OlderWon = 0 }},
-		{seen, "who has seen a write beats it", func(o *Outcome) { o.OlderWon = 1 }},
-		{seen, "who has seen a write beats it", func(o *Outcome) { o.Booked = conflict.Books{Superseded: 99, ClockSkew: 1} }},
+		{seen, "the causally later write wins", func(o *Outcome) { o.OlderWon = 1 }},
+		{seen, "the causally later write wins", func(o *Outcome) { o.Booked = conflict.Books{Superseded: 99, ClockSkew: 1} }},
 	} {
 		s := sound(test.scene)
 		test.spoil(&s.Pairs[0])
@@ -59,7 +59,7 @@ func TestLWW_Claims(t *testing.T) {
 	}
 }
 
-// A write without an answer may be gone or not.
+// A write without a response may be gone or not.
 func TestLWW_TheUnansweredMayBeBookedOrNot(t *testing.T) {
 	s := sound(scenes()[0])
 	s.Pairs[0].Unanswered, s.Pairs[0].Lost = 1, 99

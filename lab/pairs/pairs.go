@@ -94,7 +94,7 @@ func (o Outcome) writes() uint64 { return uint64(2*o.Pairs - o.Unanswered) }
 
 // outcomeTable returns an empty table with the given leading columns, followed by the columns of Outcome.cells.
 func table(caption string, columns ...string) report.Table {
-	return report.Table{Caption: caption, Header: append(columns, "pairs", "both acknowledged", "lost one", "the older won", "booked as lost", "of these by clock skew", "no answer", "differ")}
+	return report.Table{Caption: caption, Header: append(columns, "pairs", "both acknowledged", "lost one", "the older won", "lost by the ledgers", "of these by clock skew", "no response", "differ")}
 }
 
 // cells returns the outcome as cells for an outcomeTable.
@@ -106,16 +106,16 @@ func (o Outcome) cells() []any {
 func (o Outcome) claim(of report.Subject) {
 	whole := "nothing twice"
 	if o.Config.Class == workload.Text {
-		whole = "each insertion once, in one piece"
+		whole = "each insertion once, without interleaving"
 	}
-	of.Claim(len(o.Wrong) == 0 && o.Answered(), "every region shows the same of every pair, and "+whole, "%d of %d keys do not, %d pairs acknowledged", len(o.Wrong), o.Pairs, o.Acknowledged)
+	of.Claim(len(o.Wrong) == 0 && o.Answered(), "all regions agree on every pair, and show "+whole, "%d of %d keys differ, %d pairs acknowledged", len(o.Wrong), o.Pairs, o.Acknowledged)
 	if o.Config.Class != workload.Profile {
-		of.Claim(o.Lost == 0 && o.Acknowledged > 0, "no write is lost", "%d of %d pairs lost one, %d writes without an answer", o.Lost, o.Pairs, o.Unanswered)
+		of.Claim(o.Lost == 0 && o.Acknowledged > 0, "no write is lost", "%d of %d pairs lost one, %d writes with unknown outcome", o.Lost, o.Pairs, o.Unanswered)
 		return
 	}
 	lost, gone := o.Booked.Lost(), int64(o.Lost)
 	booked := lost + o.Booked.Superseded
-	of.Claim(o.Pairs > 0 && max(booked-gone, gone-booked) <= int64(o.Unanswered), "each write that is gone is booked once", "%d booked, %d gone", booked, gone)
+	of.Claim(o.Pairs > 0 && max(booked-gone, gone-booked) <= int64(o.Unanswered), "the ledgers count each overwritten write once", "%d counted, %d gone", booked, gone)
 	if !o.Config.Seen {
 		of.ClaimOfSpeed(o.Acknowledged > 0 && lost*100 >= int64(o.Acknowledged)*95, "nearly every pair was a conflict, and lost one write", "%d of %d", lost, o.Acknowledged)
 	}

@@ -142,13 +142,13 @@ const soon = 3 * time.Second
 func partitionRecord(cuts []*Cut, silence time.Duration) *report.Record {
 	r := &report.Record{
 		Title: "Split, and together again",
-		About: "us and eu are cut off from each other while both take pairs of writes to the same keys, and ap is in reach of both. " +
-			"Without the relay neither hears of the other before the heal; with it, ap passes their logs on. " +
+		About: "us and eu are cut off from each other while both take pairs of writes to the same keys, and ap is reachable from both. " +
+			"Without the relay neither receives the other's writes before the heal; with it, ap passes their logs on. " +
 			"Behind: what each lacked of the other's log at the heal. Converged: from the heal until every region had all that any had.",
 		Figures: cuts,
 	}
 	times := report.Table{Header: []string{"relay", "cut", "us lacks of eu", "eu lacks of us", "which is about", "converged after s"}}
-	classes := table("What became of the pairs. Booked: how many writes the regions' ledgers call lost to a concurrent one.", "relay", "class")
+	classes := table("What became of the pairs. Lost by the ledgers: how many writes the regions' ledgers call lost to a concurrent one.", "relay", "class")
 	for _, f := range cuts {
 		relay := report.OnOff(f.Relay)
 		times.Add(relay, f.Lasted, f.Behind[0], f.Behind[1], f.late(), report.Seconds(f.Converged))
@@ -177,9 +177,9 @@ func (f *Cut) claimCut(of report.Subject, silence time.Duration) {
 	if f.Relay {
 		of.ClaimOfSpeed(f.Lasted > 0 && max(f.Late[0], f.Late[1]) <= silence+soon, fmt.Sprintf("neither side is behind by more than %v", silence+soon), "%s", f.late())
 	} else {
-		of.ClaimOfSpeed(f.Lasted > 0 && min(f.Late[0], f.Late[1]) >= f.Lasted*9/10, "neither side hears of the other", "they are %s behind, of %v", f.late(), f.Lasted)
+		of.ClaimOfSpeed(f.Lasted > 0 && min(f.Late[0], f.Late[1]) >= f.Lasted*9/10, "neither side receives the other's writes", "they are %s behind, of %v", f.late(), f.Lasted)
 	}
-	of.Headline().ClaimOfSpeed(f.Converged > 0 && f.Converged <= soon, "all regions have all within 3 s of the heal", "%.2f s", f.Converged.Seconds())
+	of.Headline().ClaimOfSpeed(f.Converged > 0 && f.Converged <= soon, "all regions converge within 3 s of healing", "%.2f s", f.Converged.Seconds())
 	f.claim(of)
 }
 

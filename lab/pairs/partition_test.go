@@ -34,17 +34,17 @@ func TestPartition_Claims(t *testing.T) {
 		want  string
 		spoil func(*Cut)
 	}{
-		{false, "relay off: profile: every region shows the same of every pair, and nothing twice", func(f *Cut) { f.Pairs[0].Wrong = make([]conflict.Verdict, 1) }},
-		{false, "relay off: profile: each write that is gone is booked once", func(f *Cut) { f.Pairs[0].Booked.Concurrent-- }},
+		{false, "relay off: profile: all regions agree on every pair, and show nothing twice", func(f *Cut) { f.Pairs[0].Wrong = make([]conflict.Verdict, 1) }},
+		{false, "relay off: profile: the ledgers count each overwritten write once", func(f *Cut) { f.Pairs[0].Booked.Concurrent-- }},
 		{false, "relay off: counter: no write is lost", func(f *Cut) { f.Pairs[1].Lost = 1 }},
-		{false, "relay off: tags: every region shows the same of every pair, and nothing twice", func(f *Cut) { f.Pairs[2].Wrong = make([]conflict.Verdict, 1) }},
+		{false, "relay off: tags: all regions agree on every pair, and show nothing twice", func(f *Cut) { f.Pairs[2].Wrong = make([]conflict.Verdict, 1) }},
 		{false, "relay off: both sides take every write", func(f *Cut) { f.Pairs[3].Acknowledged-- }},
-		{false, "relay off: neither side hears of the other", func(f *Cut) { f.Late[1] = 50 * time.Second }},
+		{false, "relay off: neither side receives the other's writes", func(f *Cut) { f.Late[1] = 50 * time.Second }},
 		{true, "relay on: neither side is behind by more than 8s", func(f *Cut) { f.Late[0] = 9 * time.Second }},
-		{true, "relay on: all regions have all within 3 s of the heal", func(f *Cut) { f.Converged = 4 * time.Second }},
-		{true, "relay on: all regions have all within 3 s of the heal", func(f *Cut) { f.Converged = 0 }},
+		{true, "relay on: all regions converge within 3 s of healing", func(f *Cut) { f.Converged = 4 * time.Second }},
+		{true, "relay on: all regions converge within 3 s of healing", func(f *Cut) { f.Converged = 0 }},
 		{true, "relay on: a loss that was planted in each class is found", func(f *Cut) { f.Pairs[2].Planted = false }},
-		{true, "relay on: all regions hold the same in the end", func(f *Cut) { f.Difference = "they differ" }},
+		{true, "relay on: all regions converge", func(f *Cut) { f.Difference = "they differ" }},
 	} {
 		f := cut(test.relay)
 		test.spoil(f)

@@ -129,7 +129,7 @@ func (c *comparison) days(r *report.Record) report.Table {
 				failed += d.Failed
 			}
 		}
-		of.ClaimOfSpeed(failed == 0, "each write is answered", "%d are not", failed)
+		of.ClaimOfSpeed(failed == 0, "each write is acknowledged", "%d are not", failed)
 		if most := bounds[rate].cpu; most > 0 {
 			of.ClaimOfSpeed(cpu <= most, fmt.Sprintf("a write costs at most %g times the processor time of %s", most, peer), "%.2f times", cpu)
 		}

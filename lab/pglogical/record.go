@@ -26,7 +26,7 @@ const ours, peer = "Pangea", "pglogical"
 // minSpeedup is the throughput that Pangea must sustain, as a multiple of pglogical's.
 const times = 2
 
-const about = `Upserts of one row, Zipf %g over %d keys, in all regions at once, as fast as they are answered:
+const about = `Upserts of one row, Zipf %g over %d keys, in all regions at once, as fast as possible:
 Pangea by wrk straight at the regions, and a mesh of pglogical (last_update_wins) by pgbench, with the client
 count that is best for each. In a round a system that does not keep up with its clients is measured again at nine tenths of its pace,
 until it does, %d times at most. Both have the same Postgres with the same settings, to which the mesh adds

@@ -38,7 +38,7 @@ func (t *trial) record() *report.Record {
 
 func (t *trial) turnsTable() report.Table {
 	table := report.Table{
-		Caption: fmt.Sprintf("Time to answer a write, by turns of %v. The reader and the deletions go as fast as they are answered.", t.Duration("duration")),
+		Caption: fmt.Sprintf("Write latency, by turns of %v. The reader and the deletions go as fast as possible.", t.Duration("duration")),
 		Header:  []string{"writes", "records/s beside them", "p50 ms", "p99 ms", "p99 of each round"},
 	}
 	for _, beside := range []string{alone, reading, deleting} {
@@ -60,7 +60,7 @@ func (t *trial) turnsTable() report.Table {
 
 func (t *trial) removalsTable() report.Table {
 	table := report.Table{
-		Caption: "Rows of all regions, tombstones included, and the time to answer a write until none was left.",
+		Caption: "Rows of all regions, tombstones included, and the write latency until none was left.",
 		Header:  []string{"after", "rows", "gone after s", "p50 ms", "p99 ms", "longest ms"},
 	}
 	for _, r := range t.Removals {

@@ -51,7 +51,7 @@ func (t *trial) endSessions(ctx context.Context) error {
 	if err := t.writeSessions(ctx, "ended", fmt.Sprintf(`,"expires":%q`, end.Format(time.RFC3339Nano))); err != nil {
 		return err
 	}
-	return t.remove(ctx, fmt.Sprintf("%d sessions have ended", t.Int("sessions")), "ended", func() error {
+	return t.remove(ctx, fmt.Sprintf("%d sessions have expired", t.Int("sessions")), "ended", func() error {
 		select {
 		case <-ctx.Done():
 		case <-time.After(time.Until(end)):

@@ -52,7 +52,7 @@ func (s Subject) ClaimOfSpeed(held bool, text, found string, args ...any) {
 
 // ClaimConverged adds the claim that all regions end with the same state. The claim holds if difference is empty.
 func (s Subject) ClaimEqual(difference string) {
-	s.Claim(difference == "", "all regions hold the same in the end", "%s", cmp.Or(difference, "equal digests of all classes"))
+	s.Claim(difference == "", "all regions converge", "%s", cmp.Or(difference, "equal digests of all classes"))
 }
 
 // Claim adds a claim that must hold on any machine. found and args format the measured value.

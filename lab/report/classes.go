@@ -48,7 +48,7 @@ func classes() []class {
 				"that was typed separately, and deleted characters that are kept until every region has seen the deletion. For texts of one author, a profile is cheaper.",
 		},
 		{
-			name: region.Handle, model: "linearizable: one region owns each shard and decides",
+			name: region.Handle, model: "linearizable: one region leads each shard",
 			promises: "two clients never hold one name, and the loss of one region cannot undo an acknowledged claim",
 			concedes: "the round trip to the owner, and one more until a peer stores the write; when the owner is lost, claims wait for 2 to 3 s; without a quorum they get 503",
 			why: "Two users of one name cannot be merged: one would lose it after a successful claim. Names are claimed once and read " +

@@ -145,7 +145,7 @@ func TestRecord_RefusesWhatCannotBeRepeated(t *testing.T) {
 		"no command":    func(r *Record) { r.Command = "" },
 		"no latency":    func(r *Record) { r.Network.RTT = nil },
 		"no time":       func(r *Record) { r.Started = time.Time{} },
-		"small letters": func(r *Record) { r.Name = "../soak" },
+		"a-z": func(r *Record) { r.Name = "../soak" },
 	} {
 		dir, r := t.TempDir(), record("soak", 1)
 		spoil(r)

@@ -42,11 +42,11 @@ func (f *Finding) claim(r *report.Record) {
 	r.Of("").Headline().Claim(r.Writes > 0 && len(f.Leaks) == 0, "nothing of a pinned record leaves its region", "%d marks elsewhere%s", len(f.Leaks), first(f.Leaks))
 	r.Claim(f.Compared > 0 && len(f.Missing) == 0, "the same search finds all that eu has acknowledged there", "%d of %d are missing%s", len(f.Missing), f.Compared, first(f.Missing))
 	r.Claim(f.Compared > 0 && len(f.Miscounted) == 0, "eu shows every counter as it has acknowledged it", "%d differ%s", len(f.Miscounted), first(f.Miscounted))
-	r.Claim(slices.Contains(f.Donors, home), "a region with empty disks has joined a snapshot of eu", "ap joined those of: %s", strings.Join(f.Donors, ", "))
+	r.Claim(slices.Contains(f.Donors, home), "a region with empty disks has installed a snapshot of eu", "ap joined those of: %s", strings.Join(f.Donors, ", "))
 	r.Claim(min(at[tables].Shared, at[database].Shared, at[stream].Shared, at[link].Shared) > 0, "it finds keys without a home in tables, files and streams of others, and on links",
 		"%d, %d, %d and %d", at[tables].Shared, at[database].Shared, at[stream].Shared, at[link].Shared)
 	r.Claim(min(at[tables].Planted, at[link].Planted) > 0, "it finds pinned keys elsewhere once they are not withheld", "%d in tables, %d on links", at[tables].Planted, at[link].Planted)
-	r.Claim(f.Booked > 0 && len(f.Unbalanced) == 0, "the books of all regions balance", "%d events%s", f.Booked, first(f.Unbalanced))
+	r.Claim(f.Booked > 0 && len(f.Unbalanced) == 0, "the ledgers of all regions balance", "%d events%s", f.Booked, first(f.Unbalanced))
 	r.Of("").ClaimEqual(f.Difference)
 }
 

@@ -26,11 +26,11 @@ func TestRecord_Claims(t *testing.T) {
 		{[]string{"nothing of a pinned record leaves its region"}, func(_ *Finding, found map[place]map[int]bool) { found[place{"us_eu_http", link}][0] = true }},
 		{[]string{"the same search finds all that eu has acknowledged there"}, func(f *Finding, _ map[place]map[int]bool) { f.Missing = []string{"a mark"} }},
 		{[]string{"eu shows every counter as it has acknowledged it"}, func(f *Finding, _ map[place]map[int]bool) { f.Miscounted = []string{"a counter"} }},
-		{[]string{"a region with empty disks has joined a snapshot of eu"}, func(f *Finding, _ map[place]map[int]bool) { f.Donors = []string{"us"} }},
+		{[]string{"a region with empty disks has installed a snapshot of eu"}, func(f *Finding, _ map[place]map[int]bool) { f.Donors = []string{"us"} }},
 		{[]string{"it finds keys without a home in tables, files and streams of others, and on links"}, func(_ *Finding, found map[place]map[int]bool) { delete(found, place{"us", stream}) }},
 		{[]string{"it finds pinned keys elsewhere once they are not withheld"}, func(_ *Finding, found map[place]map[int]bool) { delete(found[place{"us", tables}], 2) }},
-		{[]string{"the books of all regions balance"}, func(f *Finding, _ map[place]map[int]bool) { f.Unbalanced = []string{"a row"} }},
-		{[]string{"all regions hold the same in the end"}, func(f *Finding, _ map[place]map[int]bool) { f.Difference = "they differ" }},
+		{[]string{"the ledgers of all regions balance"}, func(f *Finding, _ map[place]map[int]bool) { f.Unbalanced = []string{"a row"} }},
+		{[]string{"all regions converge"}, func(f *Finding, _ map[place]map[int]bool) { f.Difference = "they differ" }},
 	} {
 		f, sent, found := sound()
 		test.spoil(f, found)

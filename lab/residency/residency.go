@@ -25,7 +25,7 @@ region and router, while links are cut, eu is killed, restored from a copy of it
 its disk is full, regions are replaced as in an upgrade, and one joins with empty disks. Each key and
 value has a mark that is nowhere else. After each fault it searches all tables, files, log lines and
 pages of each region, and what went over the links. It exits with 1 if a mark is found outside of eu,
-or one that eu has acknowledged is not found there; if regions differ or books do not balance; or if
+or one that eu has acknowledged is not found there; if regions differ or ledgers do not balance; or if
 it does not find marks elsewhere once eu runs a build that does not withhold them. That build takes
 the source, so run it in a checkout.
 

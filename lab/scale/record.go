@@ -12,9 +12,9 @@ import (
 
 func record(c curve, points []*point, steady float64) *report.Record {
 	r := &report.Record{
-		Name: "scale-" + c.name, Title: "Throughput and time to answer against " + c.title,
+		Name: "scale-" + c.name, Title: "Throughput and latency against " + c.title,
 		About: fmt.Sprintf("Each point is a fresh stack, measured %d times by trials of %v, with wrk straight at the regions. Throughput is of a load "+
-			"without a pace, unless the rate is what changes. The time to answer is that of an open loop of 100 operations/s beside a load of "+
+			"without a pace, unless the rate is what changes. The latency is that of an open loop of 100 operations/s beside a load of "+
 			"%.0f writes/s, or of the rate that changes.", len(points[0].Peak), points[0].Peak[0].Load.Duration, steady),
 		Tables: []report.Table{figures(c, points)}, Charts: charts(c, points), Figures: points,
 	}
@@ -64,7 +64,7 @@ func charts(c curve, points []*point) []report.Chart {
 			curve("lowest", func(p *point) float64 { return peak(p).Low }),
 			curve("highest", func(p *point) float64 { return peak(p).High }),
 		}},
-		{Title: "Time to answer in the client's region", X: c.axis, Y: report.Axis{Label: "ms, p99", Log: true}, Curves: []report.Curve{
+		{Title: "Latency in the client's region", X: c.axis, Y: report.Axis{Label: "ms, p99", Log: true}, Curves: []report.Curve{
 			curve("write", func(p *point) float64 { return trend.Of(p.latency(), (*load.Trial).WriteP99).Median }),
 			curve("read", func(p *point) float64 { return trend.Of(p.latency(), (*load.Trial).ReadP99).Median }),
 		}},

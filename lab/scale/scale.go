@@ -1,7 +1,7 @@
 // Package scale measures throughput and latency as curves: against the rate that is offered, the
 // number of regions, the rows that are present, and the size of a value.
 //
-//	point of a curve ─▶ a fresh world ─▶ rows ─▶ round: as many writes as are answered
+//	point of a curve ─▶ a fresh world ─▶ rows ─▶ round: as many writes as possible
 //	                                             └▶     a steady rate, for the latency
 //
 // Each point uses a separate world. The curve over the offered rate measures both throughput and latency at that rate.
@@ -19,15 +19,15 @@ import (
 	"github.com/pangea-db/pangea/lab/load"
 )
 
-const help = `Measures throughput and time to answer against one thing at a time:
+const help = `Measures throughput and latency against one thing at a time:
 
-   rate      what is offered, up to and past what the regions answer
+   rate      what is offered, up to and past what the regions accept
    regions   how many there are, from 1 to all
    rows      how many are present before
    values    the size of a value
 
 Each point has a fresh stack below .pangea/bench (yours must be down; its data
-stays), and -rounds of two trials: as many writes as are answered, and -steady ones
+stays), and -rounds of two trials: as many writes as possible, and -steady ones
 a second, for the latency. Each curve leaves a record. It exits with 1 if a write is
 not acknowledged, or if regions differ at the end of a point.
 

@@ -37,7 +37,7 @@ func page(c *client.Client, path string) ([]byte, error) {
 	case answer.Status == http.StatusGone:
 		return nil, fmt.Errorf("GET %s is %w", path, errGone)
 	case answer.Status != http.StatusOK:
-		return nil, fmt.Errorf("GET %s is answered %d: %.200s", path, answer.Status, body.Bytes())
+		return nil, fmt.Errorf("GET %s returned %d: %.200s", path, answer.Status, body.Bytes())
 	}
 	return body.Bytes(), nil
 }

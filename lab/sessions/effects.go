@@ -15,14 +15,14 @@ func causalRecord(findings []*Finding) *report.Record {
 		Title: "A cause and its effect, where the effect comes first",
 		About: fmt.Sprintf("A is written in %s; a client in %s reads it, and then writes B; a client in %s reads B as soon as it is shown, and then A. "+
 			"A takes half of %v to get there, and the way by %s half of %v twice. "+
-			"Behind: from the answer to B until %s shows it: what the causal wait costs. Alone: how long B is shown without A. "+
-			"The removals are of tags that %s added and %s saw and removed, and %s hears of them first: a check of what merges make of another order (I7), wait or no wait. "+
+			"Behind: from the acknowledgement of B until %s shows it: what the causal wait costs. Alone: how long B is shown without A. "+
+			"The removals are of tags that %s added and %s saw and removed, and %s receives the removals first: a check of what merges make of another order (I7), wait or no wait. "+
 			"The switch does not reach them: an entry always waits for the adds that it takes away, since a set keeps no trace of what is removed.",
 			first, second, third, far, second, near, third, first, second, third),
 		Figures: findings,
 	}
-	pairs := report.Table{Header: []string{"causal wait", "pairs", "came through", "B without A", "behind: p50 ms", "p99 ms", "alone: p50 ms", "p99 ms", "removals", "heard of first", "resurrected"}}
-	chart := report.Chart{Title: "From the answer to B until " + third + " shows it", X: report.Axis{Label: "% of the pairs"}, Y: report.Axis{Label: "ms"}}
+	pairs := report.Table{Header: []string{"causal wait", "pairs", "came through", "B without A", "behind: p50 ms", "p99 ms", "alone: p50 ms", "p99 ms", "removals", "arrived first", "resurrected"}}
+	chart := report.Chart{Title: "From the acknowledgement of B until " + third + " shows it", X: report.Axis{Label: "% of the pairs"}, Y: report.Axis{Label: "ms"}}
 	for _, f := range findings {
 		complete, inverted := f.count(workload.Mergeable(), workload.Mergeable())
 		behind, alone := f.times()
@@ -79,12 +79,12 @@ func spread(ms []float64) []string {
 func (f *Finding) claim(of report.Subject, complete, inverted int) {
 	of.ClaimOfSpeed(complete == len(f.Sights) && complete > 0, "every pair comes through", "%d of %d", complete, len(f.Sights))
 	if f.Wait {
-		of.Headline().Claim(inverted == 0 && complete > 0, "nobody is shown B without A", "%d of %d", inverted, complete)
+		of.Headline().Claim(inverted == 0 && complete > 0, "no client sees an effect before its cause", "%d of %d", inverted, complete)
 	} else {
-		of.Headline().Claim(inverted > 0, "somebody is shown B without A: it is the wait that keeps the order", "%d of %d", inverted, complete)
+		of.Headline().Claim(inverted > 0, "some clients see an effect before its cause", "%d of %d", inverted, complete)
 	}
-	of.Claim(f.Planted, "a B whose A nobody wrote is found, and a tag that is put back", "%t", f.Planted)
-	of.Headline().Claim(f.Resurrected == 0 && f.Early > 0, "what was removed stays removed, in every region, also where the removal is heard of first", "%d of %d came back, %d were heard of first", f.Resurrected, f.Removed, f.Early)
+	of.Claim(f.Planted, "a B whose A nobody wrote is found, and a tag that is added again", "%t", f.Planted)
+	of.Headline().Claim(f.Resurrected == 0 && f.Early > 0, "no removed tag reappears, even where the removal arrives before the add", "%d of %d came back, %d arrived first", f.Resurrected, f.Removed, f.Early)
 	of.ClaimEqual(f.Difference)
 }
 

@@ -160,8 +160,8 @@ func rywRecord(counts []*Count) *report.Record {
 	r := &report.Record{
 		Title: "Reading one's own writes, in one region and across two",
 		About: "Each client writes a profile, a counter, a tag and a field in turn, on keys of its own, and reads each at once: " +
-			"one for every ordered pair of regions. Stale: the read does not show the write that was answered just before. " +
-			"Back: a counter shows less than the same client had read. Refused: the region says that it has not caught up (503), instead of answering.",
+			"one for every ordered pair of regions. Stale: the read does not show the write that was acknowledged just before. " +
+			"Back: a counter shows less than the same client had read. Refused: the region says that it has not caught up (503), instead of serving the read.",
 		Figures: counts,
 	}
 	t := report.Table{Header: []string{"client", "reads", "stale", "back", "refused", "failed"}}
@@ -179,12 +179,12 @@ func (c *Count) claim(r report.Subject) {
 	sound := c.stale() == 0 && c.Reads > 0 && c.Failed == 0
 	switch c.Mode {
 	case Pinned:
-		r.Claim(sound && c.Refused == 0, "a client that is pinned to its region reads its own write, always", "stale: %s", found(c.stale()))
+		r.Claim(sound && c.Refused == 0, "a client that uses one region always reads its own writes", "stale: %s", found(c.stale()))
 	case Hopping:
-		r.ClaimOfSpeed(!slices.Contains(c.Stale[:], 0), "one that hops does not, in any class: the reads can tell", "stale: %v of %d", c.Stale, c.Reads)
+		r.ClaimOfSpeed(!slices.Contains(c.Stale[:], 0), "a client that switches regions gets stale reads in every class", "stale: %v of %d", c.Stale, c.Reads)
 	case Vector:
-		r.Claim(sound, "with the vector of the write it does, always", "stale: %s", found(c.stale()))
-		r.ClaimOfSpeed(c.Reads > 0 && c.Refused*100 <= c.Reads, "and is refused for it at most once in a hundred times", "%d of %d", c.Refused, c.Reads+c.Refused)
+		r.Claim(sound, "a client that sends its version vector always reads its own writes", "stale: %s", found(c.stale()))
+		r.ClaimOfSpeed(c.Reads > 0 && c.Refused*100 <= c.Reads, "at most 1 % of reads with a vector are refused", "%d of %d", c.Refused, c.Reads+c.Refused)
 	}
 }
 

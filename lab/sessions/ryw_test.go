@@ -18,10 +18,10 @@ func sound() []*Count {
 func TestRYW_Claims(t *testing.T) {
 	reporttest.Breaks(t, rywRecord(sound()))
 	const (
-		pinned  = "a client that is pinned to its region reads its own write, always"
-		hopping = "one that hops does not, in any class: the reads can tell"
-		vector  = "with the vector of the write it does, always"
-		refused = "and is refused for it at most once in a hundred times"
+		pinned  = "a client that uses one region always reads its own writes"
+		hopping = "a client that switches regions gets stale reads in every class"
+		vector  = "a client that sends its version vector always reads its own writes"
+		refused = "at most 1 % of reads with a vector are refused"
 	)
 	for _, test := range []struct {
 		want  string

@@ -24,7 +24,7 @@ func record(t *load.Trial, memory float64, difference string) *report.Record {
 	r := &report.Record{
 		Title: fmt.Sprintf("%v at %s", t.Load.Duration, t.Load.Pace()),
 		About: fmt.Sprintf("Regions under one load for %v: %s on all regions together, by wrk straight at the regions, and beside it 100 operations/s "+
-			"in an open loop, whose latency is what is shown. Lag and memory are judged by the last two thirds.", t.Load.Duration, t.Load.Pace()),
+			"in an open loop, whose latency is what is shown. Lag and memory are evaluated over the last two thirds.", t.Load.Duration, t.Load.Pace()),
 		Tables: []report.Table{links(t), processes(t), latencies(t)}, Charts: charts(t), Figures: t,
 	}
 	load.Acknowledged(r, t)

@@ -33,7 +33,7 @@ func Experiment() experiment.Experiment {
 		Usage: "load a fresh stack for 30 min, and check that neither lag nor memory rises",
 		Help:  help,
 		Flags: load.Flags(
-			&cli.FloatFlag{Name: "rate", Value: 8000, Usage: "writes per second on all regions together; 0 for as many as are answered", Validator: experiment.AtLeast(0.0)},
+			&cli.FloatFlag{Name: "rate", Value: 8000, Usage: "writes per second on all regions together; 0 for as many as possible", Validator: experiment.AtLeast(0.0)},
 			&cli.DurationFlag{Name: "duration", Value: 30 * time.Minute, Usage: "how long the load lasts, in whole seconds", Validator: load.Lasts},
 			&cli.FloatFlag{Name: "memory", Value: 300, Usage: "what a region may take, in `MB`", Validator: experiment.AtLeast(0.0)},
 		),

@@ -32,7 +32,7 @@ func recordOf(t *load.Trial) *report.Record { return record(t, 300e6, "") }
 
 func TestClaims(t *testing.T) {
 	reporttest.Breaks(t, recordOf(flawless()))
-	reporttest.Breaks(t, record(flawless(), 300e6, "they differ"), "all regions hold the same in the end")
+	reporttest.Breaks(t, record(flawless(), 300e6, "they differ"), "all regions converge")
 	for want, spoil := range map[string]func(*load.Trial){
 		"every write is acknowledged":                                 func(t *load.Trial) { t.Failed = 1 },
 		"98 % of 8000 writes/s are acknowledged":                      func(t *load.Trial) { t.Achieved = 7800 },

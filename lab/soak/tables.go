@@ -37,7 +37,7 @@ func processes(t *load.Trial) report.Table {
 
 func latencies(t *load.Trial) report.Table {
 	table := report.Table{
-		Caption: fmt.Sprintf("Time to answer beside the load, in ms: of %d windows the one in the middle, the best and the worst.", len(t.Windows)),
+		Caption: fmt.Sprintf("Latency beside the load, in ms: of %d windows the one in the middle, the best and the worst.", len(t.Windows)),
 		Header:  []string{"", "median", "best", "worst"},
 	}
 	add := func(name string, of func(load.Window) float64) {
@@ -65,7 +65,7 @@ func charts(t *load.Trial) []report.Chart {
 	return []report.Chart{
 		lag,
 		{Title: "Writes", X: seconds, Y: report.Axis{Label: "writes/s"}, Curves: []report.Curve{writes}},
-		{Title: "Time to answer in the client's region", X: seconds, Y: report.Axis{Label: "ms"}, Curves: []report.Curve{
+		{Title: "Latency in the client's region", X: seconds, Y: report.Axis{Label: "ms"}, Curves: []report.Curve{
 			report.CurveOf("write p99", t.Windows, func(w load.Window) (x, y float64) { return w.At, w.WriteP99 }),
 			report.CurveOf("read p99", t.Windows, func(w load.Window) (x, y float64) { return w.At, w.ReadP99 }),
 		}},

@@ -52,7 +52,7 @@ func (t *trial) costs() report.Table {
 	n, cores := float64(t.Int("watchers")), func(u turn) float64 { return u.Cores }
 	costs := report.Table{Caption: "What a watcher costs the region's process.", Header: []string{"figure", "found", "how"}}
 	costs.Add("processor time under load", fmt.Sprintf("%.1f µs/s", 1e6*(t.median(true, cores)-t.median(false, cores))/n),
-		fmt.Sprintf("median of the turns with watchers, less that of those without; each is told of %.2f changes a second", t.Float("rate")/n))
+		fmt.Sprintf("median of the turns with watchers, less that of those without; each receives %.2f changes a second", t.Float("rate")/n))
 	costs.Add("processor time without writes", fmt.Sprintf("%.1f µs/s", 1e6*(t.Idle-t.Empty)/n), "heartbeats")
 	costs.Add("memory", fmt.Sprintf("%.1f KB", (t.median(true, func(u turn) float64 { return u.Memory })-t.Turns[0].Memory)/n/1e3),
 		"median of the turns with watchers, less the first turn")
@@ -60,7 +60,7 @@ func (t *trial) costs() report.Table {
 }
 
 func (t *trial) claim(r report.Subject) {
-	r.Claim(t.Written > 0 && t.Missed == 0, "each watcher is told of every write under its prefix, also after it was away", "%d of %d writes were not told", t.Missed, t.Written)
+	r.Claim(t.Written > 0 && t.Missed == 0, "each watcher receives every write under its prefix, also after reconnecting", "%d of %d writes were not delivered", t.Missed, t.Written)
 	s := t.Slow
 	r.Claim(s.CutOff && s.After > 0 && s.Before+s.After == s.Written, "a reader that stalls is cut off, resumes, and misses nothing",
 		"of %d changes it got %d before it was cut off, and %d after", s.Written, s.Before, s.After)

@@ -15,10 +15,10 @@ import (
 const help = `Starts a fresh stack below .pangea/bench (yours must be down; its data stays), and sends -rate writes
 a second to its first region, by turns without and with -watchers of GET /changes there. Each has
 a prefix of its own, and each write is for one of them. It measures how long writes take, how long until
-they are told, and the processor time and memory of the region's process.
+they are delivered, and the processor time and memory of the region's process.
 
 Then all watchers leave while the writes go on, and resume at the same moment. In the end a reader
-stops reading until the region has cut it off, and resumes. It exits with 1 if a change is not told.
+stops reading until the region has cut it off, and resumes. It exits with 1 if a change is not delivered.
 
 This process and the region each need a file for each watcher: see ulimit -Hn.
 
