@@ -80,8 +80,8 @@ func (w *Writer) begin(h Header) error {
 	if err != nil {
 		return fmt.Errorf("encode the head of the history: %w", err)
 	}
-	if _, err := w.file.Write(append(line, '\n')); err != nil {
-		return fmt.Errorf("write the history: %w", err)
+	if err := writeTo(w.file, append(line, '\n')); err != nil {
+		return err
 	}
 	return beginLog(w.log, h)
 }

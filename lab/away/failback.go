@@ -183,10 +183,7 @@ func failbackRecord(findings []*Return, rate float64) *report.Record {
 		Caption: "Reads while it lacked some of what there was at its start, and after. Elsewhere: the router went to another region.",
 		Header:  []string{"readiness guard", "it lacked some", "served", "stale", "refused", "elsewhere", "nobody was there"},
 	}
-	stale := report.Table{Caption: "Stale reads by class.", Header: []string{"readiness guard"}}
-	for _, class := range workload.Usual() {
-		stale.Header = append(stale.Header, class.String())
-	}
+	stale := report.Table{Caption: "Stale reads by class.", Header: append([]string{"readiness guard"}, workload.Names(workload.Usual())...)}
 	left := experiment.ToldTable("readiness guard")
 	chart := report.Chart{Title: "Entries that " + victim + " lacked", X: report.Axis{Label: "s after its start"}, Y: report.Axis{Label: "entries"}}
 	for _, f := range findings {
@@ -201,10 +198,7 @@ func failbackRecord(findings []*Return, rate float64) *report.Record {
 		}
 		stale.Add(row)
 		f.Told.AddTo(&left, guard)
-		curve := report.Curve{Name: "readiness guard " + guard}
-		for _, p := range trend.Thin(f.Missing, 200) {
-			curve.Points = append(curve.Points, report.XY{X: p.At, Y: p.Value})
-		}
+		curve := report.CurveOf("readiness guard "+guard, trend.Thin(f.Missing, 200), func(p trend.Point) (x, y float64) { return p.At, p.Value })
 		chart.Curves = append(chart.Curves, curve)
 		r.Writes += uint64(f.Told.Of("counters", "tags", "registers").Checked)
 		f.claim(r.Of("readiness guard " + guard + ": "))

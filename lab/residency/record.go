@@ -1,7 +1,6 @@
 package residency
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -52,5 +51,5 @@ func (f *Finding) claim(r *report.Record) {
 
 // formatExamples formats up to three elements of list, each preceded by "; ".
 func first(list []string) string {
-	return cmp.Or(strings.Join(append([]string{""}, list[:min(3, len(list))]...), "; "), "")
+	return strings.Join(append([]string{""}, list[:min(3, len(list))]...), "; ")
 }

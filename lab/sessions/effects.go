@@ -92,12 +92,9 @@ func (f *Finding) claim(of report.Subject, complete, inverted int) {
 func byClasses(findings []*Finding) report.Table {
 	t := report.Table{
 		Caption: "B without A, by the class of A (rows) and of B.",
-		Header:  []string{"causal wait", "A"},
+		Header:  append([]string{"causal wait", "A"}, workload.Names(workload.Mergeable())...),
 	}
 	classes := workload.Mergeable()
-	for _, b := range classes {
-		t.Header = append(t.Header, b.String())
-	}
 	for _, f := range findings {
 		for _, a := range classes {
 			row := []string{report.OnOff(f.Wait), a.String()}

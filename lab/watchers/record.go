@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pangea-db/pangea/lab/report"
+	"github.com/pangea-db/pangea/lab/trend"
 )
 
 func (t *trial) record() *report.Record {
@@ -44,8 +45,7 @@ func (t *trial) median(watched bool, of func(turn) float64) float64 {
 			all = append(all, of(turn))
 		}
 	}
-	slices.Sort(all)
-	return (all[(len(all)-1)/2] + all[len(all)/2]) / 2
+	return trend.Summarise(all).Median
 }
 
 func (t *trial) costs() report.Table {
