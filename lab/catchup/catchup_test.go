@@ -113,7 +113,7 @@ func TestClaims(t *testing.T) {
 		"every write is acknowledged":                                        func(f *finding) { f.Rounds[0].Load.Errors = map[string]uint64{"status": 1} },
 		"98 % of 3000 writes/s are acknowledged in every round":              func(f *finding) { f.Rounds[2].Load.Writes = 293_000 },
 		"eu applies at least 30000 events/s from the heal on, in the median": func(f *finding) { f.Rounds[0].Missing[1].At = 10.1 },
-		"all regions converge":                               func(f *finding) { f.Difference = "they differ" },
+		"all regions converge":                                               func(f *finding) { f.Difference = "they differ" },
 	} {
 		f := flawless()
 		spoil(f)

@@ -32,15 +32,15 @@ func kept() *Finding {
 func TestCRDT_Claims(t *testing.T) {
 	reporttest.Breaks(t, crdtRecord(kept()))
 	for want, spoil := range map[string]func(*Finding){
-		"profile: all regions agree on every pair, and show nothing twice": func(f *Finding) { f.Pairs[0].Wrong = make([]conflict.Verdict, 1) },
-		"profile: nearly every pair was a conflict, and lost one write":         func(f *Finding) { f.Pairs[0].Lost, f.Pairs[0].Booked.Concurrent = 180, 180 },
-		"counter: all regions agree on every pair, and show nothing twice": func(f *Finding) { f.Pairs[1].Acknowledged = 197 },
-		"counter: no write is lost":                      func(f *Finding) { f.Pairs[1].Lost = 1 },
-		"tags: no write is lost":                         func(f *Finding) { f.Pairs[2].Lost = 1 },
-		"a loss that was planted in each class is found": func(f *Finding) { f.Pairs[3].Planted = false },
+		"profile: all regions agree on every pair, and show nothing twice":                          func(f *Finding) { f.Pairs[0].Wrong = make([]conflict.Verdict, 1) },
+		"profile: nearly every pair was a conflict, and lost one write":                             func(f *Finding) { f.Pairs[0].Lost, f.Pairs[0].Booked.Concurrent = 180, 180 },
+		"counter: all regions agree on every pair, and show nothing twice":                          func(f *Finding) { f.Pairs[1].Acknowledged = 197 },
+		"counter: no write is lost":                                                                 func(f *Finding) { f.Pairs[1].Lost = 1 },
+		"tags: no write is lost":                                                                    func(f *Finding) { f.Pairs[2].Lost = 1 },
+		"a loss that was planted in each class is found":                                            func(f *Finding) { f.Pairs[3].Planted = false },
 		"text: all regions agree on every pair, and show each insertion once, without interleaving": func(f *Finding) { f.Pairs[4].Wrong = make([]conflict.Verdict, 1) },
-		"text: no write is lost":               func(f *Finding) { f.Pairs[4].Lost = 1 },
-		"all regions converge": func(f *Finding) { f.Difference = "they differ" },
+		"text: no write is lost":                                                                    func(f *Finding) { f.Pairs[4].Lost = 1 },
+		"all regions converge":                                                                      func(f *Finding) { f.Difference = "they differ" },
 	} {
 		f := kept()
 		spoil(f)

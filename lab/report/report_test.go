@@ -141,11 +141,11 @@ func TestIndex_AddsUpAllRecords(t *testing.T) {
 
 func TestRecord_RefusesWhatCannotBeRepeated(t *testing.T) {
 	for want, spoil := range map[string]func(*Record){
-		"no commit":     func(r *Record) { r.Machine.Commit = "" },
-		"no command":    func(r *Record) { r.Command = "" },
-		"no latency":    func(r *Record) { r.Network.RTT = nil },
-		"no time":       func(r *Record) { r.Started = time.Time{} },
-		"a-z": func(r *Record) { r.Name = "../soak" },
+		"no commit":  func(r *Record) { r.Machine.Commit = "" },
+		"no command": func(r *Record) { r.Command = "" },
+		"no latency": func(r *Record) { r.Network.RTT = nil },
+		"no time":    func(r *Record) { r.Started = time.Time{} },
+		"a-z":        func(r *Record) { r.Name = "../soak" },
 	} {
 		dir, r := t.TempDir(), record("soak", 1)
 		spoil(r)

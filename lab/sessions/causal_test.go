@@ -34,13 +34,13 @@ func flawless() []*Finding {
 func TestCausal_Claims(t *testing.T) {
 	for want, spoil := range map[string]func(on, off *Finding){
 		"": func(_, _ *Finding) {},
-		"causal wait on: every pair comes through":                                                                   func(on, _ *Finding) { on.Sights[0].Complete = false },
-		"causal wait on: no client sees an effect before its cause":                                                                func(on, _ *Finding) { on.Sights[0].Inverted = true },
-		"causal wait off: some clients see an effect before its cause":                        func(_, off *Finding) { off.Sights = sights(true) },
-		"causal wait on: a B whose A nobody wrote is found, and a tag that is added again":                              func(on, _ *Finding) { on.Planted = false },
+		"causal wait on: every pair comes through":                                                 func(on, _ *Finding) { on.Sights[0].Complete = false },
+		"causal wait on: no client sees an effect before its cause":                                func(on, _ *Finding) { on.Sights[0].Inverted = true },
+		"causal wait off: some clients see an effect before its cause":                             func(_, off *Finding) { off.Sights = sights(true) },
+		"causal wait on: a B whose A nobody wrote is found, and a tag that is added again":         func(on, _ *Finding) { on.Planted = false },
 		"causal wait off: no removed tag reappears, even where the removal arrives before the add": func(_, off *Finding) { off.Resurrected = 1 },
 		"causal wait on: no removed tag reappears, even where the removal arrives before the add":  func(on, _ *Finding) { on.Early = 0 },
-		"causal wait off: all regions converge":                                                      func(_, off *Finding) { off.Difference = "eu differs" },
+		"causal wait off: all regions converge":                                                    func(_, off *Finding) { off.Difference = "eu differs" },
 	} {
 		found := flawless()
 		spoil(found[0], found[1])
