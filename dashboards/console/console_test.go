@@ -193,7 +193,7 @@ func TestConsole_ShowsACutAndItsHeal(t *testing.T) {
 	}
 }
 
-// TestConsole_GoesOnWithoutARegion: what is silent is said to be, and the rest is shown.
+// TestConsole_GoesOnWithoutARegion: an unreachable region is reported, and the rest is shown.
 func TestConsole_GoesOnWithoutARegion(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{})
 	page := watch(t, serve(t, w))
@@ -202,7 +202,7 @@ func TestConsole_GoesOnWithoutARegion(t *testing.T) {
 	})
 	w.Stop(t, "eu")
 	w.OK(t, "us", "POST", "/counter/a/incr", "")
-	page.until("eu is silent, and lacks what us has written", func(s console.Snapshot) bool {
+	page.until("eu is unreachable, and lacks what us has written", func(s console.Snapshot) bool {
 		l := link(s, "us", "eu")
 		return strings.Contains(s.Regions[1].Error, "refused") && s.Regions[0].Ready && l.Seconds == nil && l.Entries == 1
 	})
@@ -213,7 +213,7 @@ func TestConsole_GoesOnWithoutARegion(t *testing.T) {
 	page.until("eu serves and lacks nothing", func(s console.Snapshot) bool {
 		return s.Regions[1].Ready && link(s, "us", "eu").Entries == 0
 	})
-	if !page.told(console.Gone, "eu is silent") || !page.told(console.Back, "eu") {
+	if !page.told(console.Gone, "eu is unreachable") || !page.told(console.Back, "eu") {
 		t.Errorf("eu's absence is not reported: %+v", page.events)
 	}
 }
@@ -255,7 +255,7 @@ func TestConsole_TellsALostWriteOnce(t *testing.T) {
 	loser := page.lost[0].Region
 	serves := func(s console.Snapshot) bool { return s.Regions[0].Ready && s.Regions[1].Ready }
 	w.Stop(t, loser)
-	page.until("it is silent", func(s console.Snapshot) bool { return !serves(s) })
+	page.until("it is unreachable", func(s console.Snapshot) bool { return !serves(s) })
 	w.Start(t, loser)
 	page.until("it serves", func(s console.Snapshot) bool {
 		return serves(s) && s.Regions[0].Conflicts != nil && s.Regions[1].Conflicts != nil

@@ -37,14 +37,14 @@ func TestChanges_TellEachChangeOnce(t *testing.T) {
 		{whole, oneWay, "cut: eu's data does not reach us (blackholed)"},
 		{oneWay, whole, "healed: eu's data reaches us"},
 		{whole, func(s *Snapshot) { s.Links[0].RTT, s.Links[1].RTT = new(.5), new(.5) }, "slowed: the round trip between us and eu is 500 ms, before 80 ms"},
-		{whole, func(s *Snapshot) { s.Regions[1] = Region{Name: "eu", Error: "refused"} }, "gone: eu is silent: refused"},
+		{whole, func(s *Snapshot) { s.Regions[1] = Region{Name: "eu", Error: "refused"} }, "gone: eu is unreachable: refused"},
 		{func(s *Snapshot) { s.Regions[1] = Region{Name: "eu", Error: "refused"} }, whole, "back: eu serves"},
 		{whole, func(s *Snapshot) { s.Routers[1].Current = "us" }, "moved: clients near eu go to us, before to eu"},
 		{cut, func(s *Snapshot) { s.LinksError = "toxiproxy is gone" }, ""},
 		{whole, func(s *Snapshot) {
 			s.Agreement = Agreement{Verdict: Broken, Differences: []Difference{{Class: "tags", Key: "a"}}}
 		}, `wrong: regions differ in tags "a": run pangea verify`},
-		{func(s *Snapshot) { s.Agreement.Verdict = Behind }, whole, "agreed: all regions hold the same again"},
+		{func(s *Snapshot) { s.Agreement.Verdict = Behind }, whole, "agreed: all regions hold the same data again"},
 	}
 	for i, c := range cases {
 		var known last
@@ -78,7 +78,7 @@ func TestChanges_WhileNothingWasKnown(t *testing.T) {
 		{Snapshot{Links: links(Healthy), Agreement: Agreement{Verdict: Behind}}, ""},
 		{Snapshot{Links: links("unknown"), LinksError: "toxiproxy is gone", Agreement: Agreement{Verdict: Partly}}, ""},
 		{Snapshot{Links: links("refused"), Agreement: Agreement{Verdict: Unknown}}, "cut: us and eu cannot reach each other (refused)"},
-		{Snapshot{Links: links("refused"), Agreement: Agreement{Verdict: Equal}}, "agreed: all regions hold the same again"},
+		{Snapshot{Links: links("refused"), Agreement: Agreement{Verdict: Equal}}, "agreed: all regions hold the same data again"},
 		{Snapshot{Links: links("refused"), Agreement: Agreement{Verdict: Partly}}, ""},
 		{Snapshot{Links: links("refused"), Agreement: Agreement{Verdict: Equal}}, ""},
 	}

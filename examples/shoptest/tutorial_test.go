@@ -24,7 +24,7 @@ var ports = flag.Int("ports", 0, "add `N` to every port, if the shop's own are t
 func address(region int) string { return fmt.Sprint("127.0.0.1:", 8091+region+*ports) }
 
 // start types a command that starts the shops, with their world in root. It returns what was printed when all three
-// response. stop presses Ctrl-C, and waits until the world is down.
+// respond. stop presses Ctrl-C, and waits until the world is down.
 func start(t *testing.T, root, command string) (printed string, stop func()) {
 	t.Helper()
 	log, err := os.Create(filepath.Join(t.TempDir(), "log"))

@@ -26,7 +26,7 @@ func TestConsole_WorksInEightTabs(t *testing.T) {
 		tab.quiet()
 	}
 	shown := evaluate[string](first, `document.querySelector('#clock').textContent`)
-	first.until("the first tab is still updated", fmt.Sprintf(`document.querySelector('#clock').textContent !== %q`, shown), patience)
+	first.until("the first tab is still updated", fmt.Sprintf(`document.querySelector('#clock').textContent !== %q`, shown), stepTimeout)
 }
 
 func TestConsole_ShowsTheProblemsOfARegion(t *testing.T) {
@@ -68,7 +68,7 @@ func TestRecords_KeepTheirExpiry(t *testing.T) {
 		p.view(t.ArtifactDir() + "/" + c.class + ".png")
 
 		expireIn("2000")
-		p.until("the record has expired", `!document.querySelector('.copy small').innerText`, patience)
+		p.until("the record has expired", `!document.querySelector('.copy small').innerText`, stepTimeout)
 		p.click(`#record [data-op="` + c.op + `"]`)
 		p.says("#record .said", "Not saved")
 

@@ -60,11 +60,11 @@ func installed(t *testing.T, program, from string) string {
 }
 
 // stepTimeout bounds one step.
-const patience = time.Minute
+const stepTimeout = time.Minute
 
 func (p *page) do(steps ...chromedp.Action[chromedp.Void]) {
 	p.t.Helper()
-	ctx, cancel := context.WithTimeout(p.ctx, patience)
+	ctx, cancel := context.WithTimeout(p.ctx, stepTimeout)
 	defer cancel()
 	if err := chromedp.Do(ctx, steps...); err != nil {
 		p.t.Fatal(err)
@@ -74,7 +74,7 @@ func (p *page) do(steps ...chromedp.Action[chromedp.Void]) {
 // evaluate returns what an expression of the page's is, or what it promises.
 func evaluate[T any](p *page, expression string) T {
 	p.t.Helper()
-	ctx, cancel := context.WithTimeout(p.ctx, patience)
+	ctx, cancel := context.WithTimeout(p.ctx, stepTimeout)
 	defer cancel()
 	value, err := chromedp.Run(ctx, chromedp.Evaluate[T](expression, chromedp.EvalAwaitPromise))
 	if err != nil {
@@ -102,7 +102,7 @@ func (p *page) until(what, expression string, limit time.Duration) {
 // says waits until an element shows a text.
 func (p *page) says(selector, text string) {
 	p.t.Helper()
-	p.until(selector+" says "+text, fmt.Sprintf(`document.querySelector(%q)?.innerText.includes(%q)`, selector, text), patience)
+	p.until(selector+" says "+text, fmt.Sprintf(`document.querySelector(%q)?.innerText.includes(%q)`, selector, text), stepTimeout)
 }
 
 // look sets how the page is looked at.
@@ -131,7 +131,7 @@ func (p *page) view(file string) {
 
 func (p *page) shoot(file string, shot chromedp.Action[[]byte]) {
 	p.t.Helper()
-	ctx, cancel := context.WithTimeout(p.ctx, patience)
+	ctx, cancel := context.WithTimeout(p.ctx, stepTimeout)
 	defer cancel()
 	full, err := chromedp.Run(ctx, shot)
 	if err != nil {

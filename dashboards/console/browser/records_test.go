@@ -47,7 +47,7 @@ func (p *page) edit(in, op, input string) {
 
 func (p *page) allHave(text string) {
 	p.t.Helper()
-	p.until("all regions have "+text, fmt.Sprintf(`[...document.querySelectorAll('.copy pre')].every(e => e.innerText.includes(%q))`, text), patience)
+	p.until("all regions have "+text, fmt.Sprintf(`[...document.querySelectorAll('.copy pre')].every(e => e.innerText.includes(%q))`, text), stepTimeout)
 }
 
 func (p *page) scrollTo(selector string) {
@@ -101,7 +101,7 @@ func TestRecords_AreEditedAndRestored(t *testing.T) {
 func (p *page) restores() {
 	p.click(`[data-fault="partition us eu"]`)
 	p.click(`[data-fault="partition eu ap"]`)
-	p.until("eu is cut off", `document.querySelectorAll('.way[data-state=cut]').length === 4`, patience)
+	p.until("eu is cut off", `document.querySelectorAll('.way[data-state=cut]').length === 4`, stepTimeout)
 	p.openRecord("profile", "ada")
 	p.edit("us", "put", `{"name":"Ada","city":"Boston","plan":"team"}`)
 	p.edit("eu", "put", `{"name":"Ada","city":"Berlin","plan":"free"}`)

@@ -84,9 +84,9 @@ func (p *page) beside(step int) {
 		p.says("#verdict", "all regions hold the same data")
 	case 2:
 		p.says("#links", "cut, relayed by ap")
-		p.until("the lag is that of the writes", lag("us", "eu")+` < 2`, patience)
+		p.until("the lag is that of the writes", lag("us", "eu")+` < 2`, stepTimeout)
 	case 3:
-		p.until("us and ap miss eu", `document.querySelector('#links').innerText.split('no contact for').length > 2`, patience)
+		p.until("us and ap miss eu", `document.querySelector('#links').innerText.split('no contact for').length > 2`, stepTimeout)
 		p.says("#record", "regions differ")
 	case 6:
 		p.says("#links", "is down")
