@@ -8,7 +8,6 @@ import (
 	"net/http"
 
 	"github.com/pangea-db/pangea/crdt"
-	"github.com/pangea-db/pangea/internal/format"
 	"github.com/pangea-db/pangea/internal/request"
 )
 
@@ -32,8 +31,7 @@ func (s *Session) Atomic(ctx context.Context, b *Batch, changes ...Option) ([]Re
 	if b.err != nil || b.count == 0 {
 		return nil, b.err
 	}
-	r := request.Batch(b.lines.Bytes())
-	r.Path, r.LineFormat = atomicPath, format.Atomic
+	r := request.Atomic(b.lines.Bytes())
 	claims := b.claims()
 	t := &try{request: r, keys: b.keys, anywhere: len(claims) > 0}
 	answer, err := s.run(ctx, t, changes)

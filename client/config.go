@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -87,9 +88,7 @@ func (c Config) withDefaults() (Config, error) {
 	if c.Timeout < 0 {
 		return c, fmt.Errorf("client: Timeout is %v, want more than 0", c.Timeout)
 	}
-	if c.Timeout == 0 {
-		c.Timeout = 10 * time.Second
-	}
+	c.Timeout = cmp.Or(c.Timeout, 10*time.Second)
 	if c.HTTP != nil && (c.TLS != nil || c.CAFile != "") {
 		return c, errors.New("client: TLS and CAFile have no effect on HTTP: set TLSClientConfig of its transport")
 	}
@@ -121,10 +120,7 @@ func direct(via http.Client) *http.Client {
 
 // withoutKeepAlives returns a copy of the HTTP client that opens a new connection for each request.
 func fresh(via http.Client) *http.Client {
-	if via.Transport == nil {
-		via.Transport = http.DefaultTransport
-	}
-	if t, ok := via.Transport.(*http.Transport); ok {
+	if t, ok := cmp.Or(via.Transport, http.DefaultTransport).(*http.Transport); ok {
 		t = t.Clone()
 		t.DisableKeepAlives = true
 		via.Transport = t

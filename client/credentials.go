@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net"
@@ -87,10 +88,7 @@ func (t *token) current() string {
 
 // wrapClient returns a copy of the HTTP client that adds the token to its requests.
 func (t *token) sentBy(via http.Client) *http.Client {
-	if via.Transport == nil {
-		via.Transport = http.DefaultTransport
-	}
-	via.Transport = bearer{via.Transport, t}
+	via.Transport = bearer{cmp.Or(via.Transport, http.DefaultTransport), t}
 	return &via
 }
 

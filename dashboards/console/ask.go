@@ -61,7 +61,7 @@ func refused(region string, status int, format string, args ...any) Reply {
 }
 
 // forEachRegion calls do concurrently for all regions, and returns the results in the order of regions.
-func inEach[T any](regions []topology.Region, do func(topology.Region) T) []T {
+func inEach[R, T any](regions []R, do func(R) T) []T {
 	results := make([]T, len(regions))
 	var asking sync.WaitGroup
 	for i, r := range regions {

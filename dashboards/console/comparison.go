@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"sync"
 
 	"github.com/pangea-db/pangea/region"
 )
@@ -134,12 +133,7 @@ func (c comparison) keys(ctx context.Context, class region.Class, bucket int) (f
 // digestsAndWrites fetches a digest from all regions concurrently, and finds the keys of class that were written after
 // their common version vector.
 func (c comparison) look(ctx context.Context, class region.Class, query string) (digests []region.Digest, written map[string]bool, ok bool) {
-	answers := make([]*region.Digest, len(c.sources))
-	var asking sync.WaitGroup
-	for i, s := range c.sources {
-		asking.Go(func() { answers[i] = s.digest(ctx, query) })
-	}
-	asking.Wait()
+	answers := inEach(c.sources, func(s *source) *region.Digest { return s.digest(ctx, query) })
 	if slices.Contains(answers, nil) {
 		return nil, nil, false
 	}

@@ -48,13 +48,10 @@ func (g *gatherer) gather(ctx context.Context) *Snapshot {
 	asked, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 	s := &Snapshot{At: time.Now()}
-	answers := make([]answer, len(g.sources))
 	var wires []Wire
 	var asking sync.WaitGroup
 	asking.Go(func() { wires, s.LinksError = g.askLinks(asked) })
-	for i, source := range g.sources {
-		asking.Go(func() { answers[i] = source.ask(asked) })
-	}
+	answers := inEach(g.sources, func(from *source) answer { return from.ask(asked) })
 	asking.Wait()
 	answering := make([]bool, len(answers))
 	for i, a := range answers {

@@ -1,6 +1,7 @@
 package dial
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net"
@@ -55,11 +56,7 @@ func (d *Dialer) lookUp(ctx context.Context, host string) ([]string, error) {
 func (d *Dialer) ask(ctx context.Context, host string, n *name) {
 	ctx, cancel := context.WithTimeout(ctx, lookupLimit)
 	defer cancel()
-	resolver := d.Resolver
-	if resolver == nil {
-		resolver = net.DefaultResolver
-	}
-	hosts, err := resolver.LookupHost(ctx, host)
+	hosts, err := cmp.Or(d.Resolver, net.DefaultResolver).LookupHost(ctx, host)
 	missing, ok := errors.AsType[*net.DNSError](err)
 	gone := ok && missing.IsNotFound
 	d.mu.Lock()

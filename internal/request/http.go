@@ -37,14 +37,11 @@ func (r Request) Open(ctx context.Context, via *http.Client, base string) (*http
 	// retry the request by itself, and a router might send the retry to another region.
 	for name, value := range map[string]string{
 		"X-Ack": r.Ack, "X-Min-Version-Vector": r.MinVector, "X-Only-Region": r.Region, "idempotency-key": r.Once,
-		"traceparent": r.TraceParent, "tracestate": r.TraceState,
+		"X-Expires": r.Expires, "traceparent": r.TraceParent, "tracestate": r.TraceState,
 	} {
 		if value != "" {
 			req.Header[name] = []string{value}
 		}
-	}
-	if r.Expires != "" {
-		req.Header.Set("X-Expires", r.Expires)
 	}
 	if r.IfMatch {
 		req.Header.Set("If-Match", "*")
