@@ -200,6 +200,9 @@ func TestConsole_GoesOnWithoutARegion(t *testing.T) {
 	page.until("three regions serve", func(s console.Snapshot) bool {
 		return s.Regions[0].Ready && s.Regions[1].Ready && s.Regions[2].Ready
 	})
+	page.until("the recovery state of eu is shown", func(s console.Snapshot) bool {
+		return s.Regions[1].Recovery.Log == "verified" && s.Regions[1].Recovery.Data == "ready"
+	})
 	w.Stop(t, "eu")
 	w.OK(t, "us", "POST", "/counter/a/incr", "")
 	page.until("eu is unreachable, and lacks what us has written", func(s console.Snapshot) bool {

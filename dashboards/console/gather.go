@@ -85,7 +85,7 @@ func (s *source) show(a answer) Region {
 		r.Error = reason(a.err)
 		return r
 	}
-	r.Ready, r.Reason, r.Isolated = a.status.Ready, a.status.Reason, a.status.Isolated
+	r.Ready, r.Reason, r.Isolated, r.Recovery = a.status.Ready, a.status.Reason, a.status.Isolated, a.status.Recovery
 	r.Vector, r.BlockedOn, r.Problems = a.status.Vector, a.status.BlockedOn, a.status.Problems
 	for _, p := range a.status.Peers {
 		behind := a.status.Head.Seq - min(p.Applied, a.status.Head.Seq)

@@ -40,19 +40,20 @@ type Snapshot struct {
 
 // Region is the state that one region reports about itself.
 type Region struct {
-	Name      string            `json:"name"`
-	Error     string            `json:"error,omitempty"` // why the region's status could not be read; the following fields are then empty
-	Ready     bool              `json:"ready"`
-	Reason    string            `json:"reason,omitempty"` // why the region is not ready
-	Isolated  bool              `json:"isolated"`
-	Vector    string            `json:"version_vector"`
-	BlockedOn map[string]string `json:"blocked_on,omitempty"`
-	Problems  []region.Problem  `json:"problems,omitempty"`
-	Peers     []Peer            `json:"peers"`
-	Reads     Traffic           `json:"reads"`
-	Writes    Traffic           `json:"writes"`
-	Failed    *float64          `json:"failed_per_second"`    // the rate of 5xx responses
-	Conflicts *float64          `json:"conflicts_per_second"` // the rate of the region's own writes that lost a conflict
+	Name      string                `json:"name"`
+	Error     string                `json:"error,omitempty"` // why the region's status could not be read; the following fields are then empty
+	Ready     bool                  `json:"ready"`
+	Reason    string                `json:"reason,omitempty"`  // why the region is not ready
+	Recovery  region.RecoveryStatus `json:"recovery,omitzero"` // absent for a region of an older build
+	Isolated  bool                  `json:"isolated"`
+	Vector    string                `json:"version_vector"`
+	BlockedOn map[string]string     `json:"blocked_on,omitempty"`
+	Problems  []region.Problem      `json:"problems,omitempty"`
+	Peers     []Peer                `json:"peers"`
+	Reads     Traffic               `json:"reads"`
+	Writes    Traffic               `json:"writes"`
+	Failed    *float64              `json:"failed_per_second"`    // the rate of 5xx responses
+	Conflicts *float64              `json:"conflicts_per_second"` // the rate of the region's own writes that lost a conflict
 }
 
 // Peer is one region's view of another region.

@@ -40,6 +40,7 @@ func TestConsole_ShowsACutAndItsHeal(t *testing.T) {
 	p.look(1440, 900, "light")
 	p.until("three regions serve", `document.querySelectorAll('.card[data-state=ready]').length === 3`, 20*time.Second)
 	p.until("writes are counted in every region", `[...document.querySelectorAll('.card tbody td:nth-child(2)')].every(e => parseFloat(e.innerText) > 5)`, 20*time.Second)
+	p.says(`[aria-label="Region eu"]`, "verified · ready")
 	p.until("the charts are drawn", `document.querySelectorAll('#charts canvas').length === 6`, 5*time.Second)
 	p.until("each link with writes in transit shows their age", `(rows => rows.length > 3 && rows.every(r => /^[1-9]\d* ms$/.test(r.cells[3].innerText)))(
 		[...document.querySelectorAll('#links tbody tr')].filter(r => r.cells[4].innerText !== '0'))`, stepTimeout)

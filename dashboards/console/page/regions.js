@@ -38,7 +38,7 @@ class Card {
 
   list() {
     const list = element('dl')
-    for (const term of ['clients go to', 'lacks', 'lost · failed']) {
+    for (const term of ['log · data', 'clients go to', 'lacks', 'lost · failed']) {
       list.append(element('div', {}, element('dt', {}, term), this.value(term, element('dd'))))
     }
     return list
@@ -61,6 +61,7 @@ class Card {
       text(this.values[kind + 'p50'], milliseconds(region[kind].p50_seconds))
       text(this.values[kind + 'p99'], milliseconds(region[kind].p99_seconds))
     }
+    text(this.values['log · data'], region.recovery ? `${region.recovery.log} · ${region.recovery.data}` : '–')
     text(this.values['clients go to'], router.error ? `✕ its router: ${router.error}` : router.current)
     text(this.values.lacks, joinNames(links.filter(l => l.writes).map(l => `${plural(l.writes, 'write')} of ${l.from}`)) || (this.alive ? 'nothing' : '–'))
     text(this.values['lost · failed'], this.alive ? `${rate(region.conflicts_per_second)}/s · ${rate(region.failed_per_second)}/s` : '–')
