@@ -52,7 +52,7 @@ func (s *Session) WatchAfter(ctx context.Context, version string, prefixes ...st
 // errStopped means that the caller has broken out of its range loop.
 var errStopped = errors.New("the caller has stopped")
 
-// watcher is the state of one Watch iteration, across any number of connections.
+// watchState is the state of one Watch iteration, across any number of connections.
 type watch struct {
 	session  *Session
 	prefixes []string

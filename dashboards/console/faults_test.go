@@ -55,11 +55,11 @@ func press(t *testing.T, c http.Handler, host, body string, header ...string) *h
 	for i := 0; i < len(header); i += 2 {
 		r.Header.Set(header[i], header[i+1])
 	}
-	return answer(t, c, r)
+	return respond(t, c, r)
 }
 
 // respond returns the response of c to r, which must be as described.
-func answer(t *testing.T, c http.Handler, r *http.Request) *httptest.ResponseRecorder {
+func respond(t *testing.T, c http.Handler, r *http.Request) *httptest.ResponseRecorder {
 	t.Helper()
 	w := httptest.NewRecorder()
 	c.ServeHTTP(w, r)
@@ -168,7 +168,7 @@ func TestPage_LoadsNothingFromElsewhere(t *testing.T) {
 		"/console/nothing":         {404, "application/problem+json"},
 		"/console/faults":          {405, "application/problem+json"},
 	} {
-		w := answer(t, c, httptest.NewRequest(http.MethodGet, path, nil))
+		w := respond(t, c, httptest.NewRequest(http.MethodGet, path, nil))
 		if w.Code != want.status || !strings.HasPrefix(w.Header().Get("Content-Type"), want.contentType) {
 			t.Errorf("GET %s: %d %s, want %d %s", path, w.Code, w.Header().Get("Content-Type"), want.status, want.contentType)
 		}

@@ -43,7 +43,7 @@ func ask(t *testing.T, c http.Handler, method, url, body string, header ...strin
 	for i := 0; i < len(header); i += 2 {
 		r.Header.Set(header[i], header[i+1])
 	}
-	return answer(t, c, r)
+	return respond(t, c, r)
 }
 
 const edit = `{"at":5,"insert":"!","seen":"us=1"}`
