@@ -3540,17 +3540,7 @@ components:
         version_vector: {$ref: '#/components/schemas/VersionVector'}
         stored: {$ref: '#/components/schemas/VersionVector', description: How much of each log is stored.}
         head: {$ref: '#/components/schemas/Head'}
-        recovery:
-          type: object
-          description: The state of the region's recovery. See docs/protocols.md.
-          additionalProperties: false
-          required: [log, data, permits]
-          properties:
-            log: {type: string, enum: [unchecked, restored, verifying, verified, rolled-back]}
-            data:
-              type: string
-              enum: [closed, blocked, leaving, installing, outdated, replaying, needs-snapshot, unlisted, stalled, awaiting-peers, catching-up, ready]
-            permits: {type: array, items: {type: string, enum: [ship, append, serve, sell, lead]}}
+        recovery: {$ref: '#/components/schemas/Recovery'}
         peers: {type: array, items: {$ref: '#/components/schemas/Peer'}}
         links: {type: array, items: {$ref: '#/components/schemas/Link'}}
         blocked_on:
@@ -3567,6 +3557,17 @@ components:
         gc: {type: array, items: {$ref: '#/components/schemas/Job'}, description: The jobs of the garbage collector. Older builds omit it.}
         seed: {$ref: '#/components/schemas/Seed'}
         problems: {type: array, description: What an operator has to act on. It is omitted if there is nothing., items: {$ref: '#/components/schemas/StatusProblem'}}
+    Recovery:
+      type: object
+      description: The state of the region's recovery. See docs/protocols.md.
+      additionalProperties: false
+      required: [log, data, permits]
+      properties:
+        log: {type: string, enum: [unchecked, restored, verifying, verified, rolled-back]}
+        data:
+          type: string
+          enum: [closed, blocked, leaving, installing, outdated, replaying, needs-snapshot, unlisted, stalled, awaiting-peers, catching-up, ready]
+        permits: {type: array, items: {type: string, enum: [ship, append, serve, sell, lead]}}
     StatusProblem:
       type: object
       description: A condition of a region or router that lasts until an operator acts.
@@ -3821,6 +3822,7 @@ components:
         error: {type: string, description: 'Why the region''s status is unavailable.'}
         ready: {type: boolean}
         reason: {type: string, description: Why it is not ready.}
+        recovery: {$ref: '#/components/schemas/Recovery'}
         isolated: {type: boolean}
         version_vector: {$ref: '#/components/schemas/VersionVector'}
         blocked_on: {type: object, additionalProperties: {type: string}}
