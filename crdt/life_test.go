@@ -52,8 +52,8 @@ func TestLife_Admits(t *testing.T) {
 		"never deleted":                        {nil, crdt.Meta{Origin: ap}, nil, true},
 		"after the deletion":                   {one, crdt.Meta{Origin: ap}, crdt.Vector{us: 5}, true},
 		"concurrent, and later":                {one, crdt.Meta{Origin: ap, Stamp: 99}, crdt.Vector{us: 4}, false},
-		"unmet, and later":                     {one, crdt.Meta{Origin: unmet, Stamp: 11}, nil, true},
-		"unmet, and earlier":                   {one, crdt.Meta{Origin: unmet, Stamp: 10}, nil, false},
+		"unsynced, and later":                  {one, crdt.Meta{Origin: unmet, Stamp: 11}, nil, true},
+		"unsynced, and earlier":                {one, crdt.Meta{Origin: unmet, Stamp: 10}, nil, false},
 		"after the earlier of two":             {two, crdt.Meta{Origin: us, Stamp: 99}, nil, false},
 		"after the later of two":               {two, crdt.Meta{Origin: eu}, nil, true},
 		"after one of two in one moment":       {one.Join(deletion(eu, 10, false)), crdt.Meta{Origin: eu}, nil, false},
@@ -108,7 +108,7 @@ func worth(history []counterEvent, applied crdt.Vector) (sum int64) {
 	return sum
 }
 
-// step has a region write, delete, apply an event of another, or forget what all have.
+// step has a region write, delete, apply an event of another, or collect what all have applied.
 func (c counted) step(t *rapid.T, log crdt.Origin, all []counted, history *[]counterEvent) {
 	e := counterEvent{Meta: crdt.Meta{Origin: log, Seq: c.applied[log] + 1}, deps: c.applied.Clone()}
 	lacks := func(e counterEvent) bool { return c.applied[e.Origin] < e.Seq }

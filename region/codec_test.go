@@ -117,7 +117,7 @@ func TestEntry_WireFormat2(t *testing.T) {
 	}
 }
 
-// TestEntry_RemovesFarLetters: regions can read an edit that removes letters between which a log has had billions.
+// TestEntry_RemovesFarLetters: regions can read an edit that removes characters between which a log has had billions.
 func TestEntry_RemovesFarLetters(t *testing.T) {
 	us := crdt.Origin{Region: "us", Epoch: 1}
 	doc, applied := text.New(nil), crdt.Vector{}
@@ -213,8 +213,8 @@ func TestDecode_ImpossibleValues(t *testing.T) {
 		"a dot of an unlisted origin":  head + "\x01" + "\x03" + "\x01k" + "\x01t" + "\x01" + "\x01\x01\x01",
 		"more dots than bytes":         head + "\x01" + "\x03" + "\x01k" + "\x01t" + big,
 		"a null that is neither":       head + "\x01" + "\x06" + "\x01k" + "\x00" + "\x02" + "\x00",
-		"letters of number 0":          "\x02" + head[1:] + "\x01" + "\x07" + "\x01n" + "\x01" + "\x00\x00\x01" + "\x00",
-		"no letters":                   "\x02" + head[1:] + "\x01" + "\x07" + "\x01n" + "\x01" + "\x00\x01\x00" + "\x00",
+		"characters of number 0":       "\x02" + head[1:] + "\x01" + "\x07" + "\x01n" + "\x01" + "\x00\x00\x01" + "\x00",
+		"no characters":                "\x02" + head[1:] + "\x01" + "\x07" + "\x01n" + "\x01" + "\x00\x01\x00" + "\x00",
 		"a splice in format 1":         head + "\x01" + "\x07" + "\x01n" + "\x01" + "\x00\x01\x01" + "\x00",
 		"bytes after the last event":   head + "\x00" + "\x00",
 		"a version and nothing else":   "\x01",

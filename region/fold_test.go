@@ -8,21 +8,21 @@ import (
 
 func TestFold(t *testing.T) {
 	for name, c := range map[string]struct{ spelled, want string }{
-		"plain":                      {"Jose/1", "Jose/1"},
-		"accents apart":              {"Jose\u0301", "Jos\u00e9"},
-		"accents in another order":   {"a\u0323\u0307", "\u1ea1\u0307"},
-		"hangul in parts":            {"\u1112\u1161\u11ab", "\ud55c"},
-		"a space without width":      {"jo\u200bse", "jose"},
-		"a mark of the order":        {"\ufeffjose\u200f", "jose"},
-		"joined emoji":               {"\U0001f468\u200d\U0001f469", "\U0001f468\u200d\U0001f469"},
-		"a flag":                     {"\U0001f3f4\U000e0067\U000e007f", "\U0001f3f4\U000e0067\U000e007f"},
-		"persian":                    {"\u0645\u06cc\u200c\u062e", "\u0645\u06cc\u200c\u062e"},
-		"joined latin":               {"jo\u200dse\ufe0f", "jose"},
-		"a tag and a soft hyphen":    {"jo\u00ad\U000e0041se", "jose"},
-		"an accent after an unseen":  {"e\u200d\u0301", "\u00e9"},
-		"other letters":              {"\u0458ose", "\u0458ose"},
-		"nothing that can be seen":   {"\u200b", "\u200b"},
-		"wide letters are different": {"\uff4a", "\uff4a"},
+		"plain":                         {"Jose/1", "Jose/1"},
+		"accents apart":                 {"Jose\u0301", "Jos\u00e9"},
+		"accents in another order":      {"a\u0323\u0307", "\u1ea1\u0307"},
+		"hangul in parts":               {"\u1112\u1161\u11ab", "\ud55c"},
+		"a space without width":         {"jo\u200bse", "jose"},
+		"a mark of the order":           {"\ufeffjose\u200f", "jose"},
+		"joined emoji":                  {"\U0001f468\u200d\U0001f469", "\U0001f468\u200d\U0001f469"},
+		"a flag":                        {"\U0001f3f4\U000e0067\U000e007f", "\U0001f3f4\U000e0067\U000e007f"},
+		"persian":                       {"\u0645\u06cc\u200c\u062e", "\u0645\u06cc\u200c\u062e"},
+		"joined latin":                  {"jo\u200dse\ufe0f", "jose"},
+		"a tag and a soft hyphen":       {"jo\u00ad\U000e0041se", "jose"},
+		"an accent after an unseen":     {"e\u200d\u0301", "\u00e9"},
+		"other characters":              {"\u0458ose", "\u0458ose"},
+		"nothing that can be seen":      {"\u200b", "\u200b"},
+		"wide characters are different": {"\uff4a", "\uff4a"},
 	} {
 		if got := region.Fold(c.spelled); got != c.want {
 			t.Errorf("%s: got %+q, want %+q", name, got, c.want)

@@ -95,7 +95,7 @@ func aSplice() *rapid.Generator[*text.Op] {
 	return rapid.Custom(func(t *rapid.T) *text.Op {
 		op := &text.Op{Insert: rapid.String().Draw(t, "insert")}
 		for range rapid.IntRange(0, 3).Draw(t, "removals") {
-			op.Remove = append(op.Remove, text.Letters{ID: aLetter().Draw(t, "letter"), Count: rapid.IntRange(1, 1<<31-1).Draw(t, "count")})
+			op.Remove = append(op.Remove, text.Letters{ID: aLetter().Draw(t, "character"), Count: rapid.IntRange(1, 1<<31-1).Draw(t, "count")})
 		}
 		if op.Insert != "" {
 			op.N = rapid.Uint64Range(1, 1<<63-1).Draw(t, "number")

@@ -29,7 +29,7 @@ func FuzzNames(f *testing.F) {
 			t.Errorf("the handle %q becomes %q, and then %q", name, folded, region.Fold(folded))
 		}
 		if prefix, home := (region.Pins{"é:": "eu"}).Find(name); !strings.HasPrefix(name, prefix) || (home != "") != (strings.HasPrefix(name, "é:") || strings.HasPrefix(name, "e\u0301:")) {
-			t.Errorf("%q stays in %q, by the prefix %q", name, home, prefix)
+			t.Errorf("%q is pinned to %q, by the prefix %q", name, home, prefix)
 		}
 	})
 }

@@ -14,7 +14,7 @@ func TestPins_FindAPrefixInEachSpelling(t *testing.T) {
 		{composed, apart + "ada", apart},
 		{apart, composed + "ada", composed},
 		{apart, apart + "ada", apart},
-		{"Mu", composed, ""}, // ü is another letter
+		{"Mu", composed, ""}, // ü is another character
 		{"Muller:", composed, ""},
 		{composed, "Muller:", ""},
 		{"a:", "ab:", ""},

@@ -10,8 +10,8 @@ import (
 	"github.com/pangea-db/pangea/crdt/text"
 )
 
-// BenchmarkDocument_Edit edits a text of 100,000 letters that has seen a million edits. Somebody types, corrects himself,
-// and goes elsewhere after 20 letters or so. What is stable is collected after each thousand edits, as part of them.
+// BenchmarkDocument_Edit edits a text of 100,000 characters that has seen a million edits. Somebody types, corrects himself,
+// and goes elsewhere after 20 characters or so. What is stable is collected after each thousand edits, as part of them.
 func BenchmarkDocument_Edit(b *testing.B) {
 	us := crdt.Origin{Region: "us", Epoch: 1}
 	d, seen, chance := text.New(nil), crdt.Vector{us: 0}, rand.New(rand.NewPCG(1, 2))

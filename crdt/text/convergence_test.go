@@ -15,7 +15,7 @@ import (
 )
 
 // TestDocument_EqualsTheModel edits, delivers, collects, joins and rebuilds at random, and compares each text
-// with the model that only ever gets the letters one by one.
+// with the model that only ever gets the characters one by one.
 func TestDocument_EqualsTheModel(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		w := newWorld("ap", "eu", "us")
@@ -75,8 +75,8 @@ func (w *world) edit(t *rapid.T) {
 	w.commit(r, e)
 }
 
-// checkSplice: of the text only the letters are gone that the client removed, and what it inserted
-// stands in one piece between those to its left and to its right.
+// checkSplice: of the text only the characters are gone that the client removed, and what it inserted
+// is contiguous between those to its left and to its right.
 func checkSplice(t *rapid.T, before, after string, left, removed, right []rune, insert string) {
 	kept := strings.Map(func(l rune) rune {
 		if slices.Contains(removed, l) {
@@ -134,7 +134,7 @@ func checkCollected(t rapid.TB, d *text.Document) {
 	for r := range d.Runs() {
 		highest[r.Origin] = max(highest[r.Origin], r.N)
 	}
-	var next text.ID // of a letter that goes on with the run before
+	var next text.ID // of a character that goes on with the run before
 	before := 0
 	for r := range d.Runs() {
 		size := utf8.RuneCountInString(r.Text)

@@ -9,10 +9,10 @@ import (
 	"github.com/pangea-db/pangea/crdt/text"
 )
 
-// middle is where two people type while their regions are cut off from each other: a text had twice as many letters before.
+// middle is where two people type while their regions are cut off from each other: a text had twice as many characters before.
 const middle = 1000
 
-// habits are the i-th edits of people, in a text that has size letters by now.
+// habits are the i-th edits of people, in a text that has size characters by now.
 var habits = map[string]func(i, size int) patch{
 	"forwards":  func(i, _ int) patch { return patch{at: middle + i, insert: "x"} },
 	"backwards": func(int, int) patch { return patch{at: middle, insert: "x"} },

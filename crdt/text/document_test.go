@@ -87,7 +87,7 @@ func TestDocument_EditsWriteFewRows(t *testing.T) {
 		`us 12 "!", entry 3`)
 }
 
-// TestCollect_JoinsRuns: letters that were typed one by one become one row, also after something between them was removed.
+// TestCollect_JoinsRuns: characters that were typed one by one become one row, also after something between them was removed.
 func TestCollect_JoinsRuns(t *testing.T) {
 	r := newWorld("us").replicas[0]
 	for i, letter := range "héllo" {
@@ -104,7 +104,7 @@ func TestCollect_JoinsRuns(t *testing.T) {
 		`us 8 "!", entry 8`)
 }
 
-// TestCollect_LeavesTheLastNumber: a number that was given to a removed letter is not given again.
+// TestCollect_LeavesTheLastNumber: a number that was given to a removed character is not given again.
 func TestCollect_LeavesTheLastNumber(t *testing.T) {
 	r := newWorld("us").replicas[0]
 	r.splice(t, 0, 0, "gone")
@@ -149,7 +149,7 @@ func TestCollect_GoesOnAfterARestart(t *testing.T) {
 	checkCollected(t, r.doc)
 }
 
-// TestCollect_LeavesNoFormerBlank: once a log has a later letter, wherever that is, the blank of the one before goes.
+// TestCollect_LeavesNoFormerBlank: once a log has a later character, wherever that is, the blank of the one before goes.
 func TestCollect_LeavesNoFormerBlank(t *testing.T) {
 	r := newWorld("us").replicas[0]
 	for range 400 { // more than a block
@@ -173,15 +173,15 @@ func TestDocument_LongTextsHaveSeveralRows(t *testing.T) {
 	}
 	for run := range r.doc.Runs() {
 		if n := utf8.RuneCountInString(run.Text); n > 1000 {
-			t.Errorf("a run has %d letters", n)
+			t.Errorf("a run has %d characters", n)
 		}
 	}
 	if at := strings.Index(long, "fghi𝄞äbcde") + 500*len("äbcdefghi𝄞"); r.doc.String() != long[:at]+"x"+long[at:] {
-		t.Error("x is not behind the letter 5005")
+		t.Error("x is not behind the character 5005")
 	}
 }
 
-// TestDocument_Size: letters count as the bytes that they take, and until they are collected removed ones too.
+// TestDocument_Size: characters count as the bytes that they take, and until they are collected removed ones too.
 func TestDocument_Size(t *testing.T) {
 	r := newWorld("us").replicas[0]
 	long := strings.Repeat("語", 10_000)
@@ -216,11 +216,11 @@ func TestSplice_Refuses(t *testing.T) {
 	r.splice(t, 0, 1, "")
 	r.doc.Collect(r.applied, all)
 	if _, err := r.doc.Splice(3, 0, "x", old, r.origin); !errors.Is(err, text.ErrSeen) {
-		t.Errorf("what the client saw is forgotten, but: %v", err)
+		t.Errorf("what the client saw is collected, but: %v", err)
 	}
 }
 
-// TestDocument_EditsWriteFewRowsOnAverage: where many letters go between two, some of them get new places now and then.
+// TestDocument_EditsWriteFewRowsOnAverage: where many characters go between two, some of them get new places now and then.
 func TestDocument_EditsWriteFewRowsOnAverage(t *testing.T) {
 	for name, at := range map[string]func(i int) int{
 		"forwards":  func(i int) int { return 1 + i },
@@ -261,7 +261,7 @@ func TestCollect_LongSelections(t *testing.T) {
 	}
 }
 
-// TestApply_WithoutALostLetter: what two people typed after a letter that was lost for good is in the same order everywhere.
+// TestApply_WithoutALostLetter: what two people typed after a character that was lost for good is in the same order everywhere.
 func TestApply_WithoutALostLetter(t *testing.T) {
 	w := newWorld("eu", "ap", "us")
 	lost := w.change(t, w.replicas[0], 0, 0, "lost")

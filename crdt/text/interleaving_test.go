@@ -28,16 +28,16 @@ func (w *world) changeOld(t rapid.TB, r *replica, seen crdt.Vector, at, remove i
 	return e
 }
 
-// TestDocument_KeepsWholeWhatOnePersonTyped: three people type letter by letter at the same place, each of them forwards,
-// backwards, and in between his own letters. Either they are cut off from each other, or nobody looks at what arrives from
-// the others; then they do not go back to before their first letter.
+// TestDocument_KeepsWholeWhatOnePersonTyped: three people type character by character at the same place, each of them forwards,
+// backwards, and in between his own characters. Either they are cut off from each other, or nobody looks at what arrives from
+// the others; then they do not go back to before their first character.
 func TestDocument_KeepsWholeWhatOnePersonTyped(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		w := newWorld("ap", "eu", "us")
 		w.change(t, w.replicas[0], 0, 0, "()")
 		w.settle()
 		cut, typed, seen := rapid.Bool().Draw(t, "cut"), map[*replica]string{}, map[*replica]crdt.Vector{}
-		for range rapid.IntRange(1, 20).Draw(t, "letters") {
+		for range rapid.IntRange(1, 20).Draw(t, "characters") {
 			r, letter := w.pick(t), w.fresh(1)
 			size, first := utf8.RuneCountInString(typed[r]), 0
 			if !cut {
@@ -64,7 +64,7 @@ func TestDocument_KeepsWholeWhatOnePersonTyped(t *testing.T) {
 }
 
 // TestCollect_LeavesWhatOrdersOthers: x and y were inserted at the same time at the same place. x is removed, and
-// everybody knows. Then somebody inserts z there who has not seen y. Only by x can it be told where z goes.
+// everybody knows. Then somebody inserts z there who has not seen y. Only x determines where z goes.
 func TestCollect_LeavesWhatOrdersOthers(t *testing.T) {
 	for _, regions := range [][]string{{"us", "eu", "ap"}, {"ap", "eu", "us"}} {
 		w := newWorld(regions...)
@@ -89,7 +89,7 @@ func TestCollect_LeavesWhatOrdersOthers(t *testing.T) {
 	}
 }
 
-// TestSplice_CountsWhatTheClientSaw: somebody removes a letter that another has removed before, which he has not seen, and
+// TestSplice_CountsWhatTheClientSaw: somebody removes a character that another has removed before, which he has not seen, and
 // types on. His places still count from what he sees.
 func TestSplice_CountsWhatTheClientSaw(t *testing.T) {
 	w := newWorld("eu", "us")

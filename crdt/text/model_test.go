@@ -8,7 +8,7 @@ import (
 )
 
 // model is FugueMax as its authors published it (Weidner and Kleppmann, "The Art of the Fugue", 2023):
-// a tree with one node for each letter, which is never forgotten. The text is the tree from left to right.
+// a tree with one node for each character, which is never collected. The text is the tree from left to right.
 type model struct {
 	root  *letter
 	nodes map[text.ID]*letter
@@ -20,13 +20,13 @@ type letter struct {
 	removed       bool
 }
 
-// insertion is the message that the model sends for a new letter.
+// insertion is the message that the model sends for a new character.
 type insertion struct {
 	id     text.ID
 	value  rune
 	parent text.ID
 	right  bool    // it is a right child
-	next   text.ID // of a right child: the letter to its right; the root if there is none
+	next   text.ID // of a right child: the character to its right; the root if there is none
 }
 
 func newModel() *model {
@@ -34,7 +34,7 @@ func newModel() *model {
 	return &model{root: root, nodes: map[text.ID]*letter{{}: root}}
 }
 
-// letters walks the tree, removed letters included.
+// chars walks the tree, removed characters included.
 func (m *model) letters() []*letter {
 	var all []*letter
 	var walk func(*letter)
@@ -61,7 +61,7 @@ func (m *model) String() string {
 	return string(s)
 }
 
-// insert makes the message for a letter at place i of the text, and applies it.
+// insert makes the message for a character at place i of the text, and applies it.
 func (m *model) insert(i int, value rune, id text.ID) insertion {
 	all := m.letters()
 	left := slices.Index(all, m.root)
@@ -104,7 +104,7 @@ func (m *model) apply(msg insertion) {
 	})
 }
 
-// remove removes the letters of the text from place i to j, and returns their IDs.
+// remove removes the characters of the text from place i to j, and returns their IDs.
 func (m *model) remove(i, j int) []text.ID {
 	var ids []text.ID
 	at := 0

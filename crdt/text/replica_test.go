@@ -41,7 +41,7 @@ type event struct {
 	removed    []text.ID
 }
 
-// world has the logs of all replicas. No letter is inserted twice, so that texts tell letters apart.
+// world has the logs of all replicas. No character is inserted twice, so that each character is identifiable.
 type world struct {
 	replicas []*replica
 	entries  []*entry // each after those that it depends on
@@ -60,7 +60,7 @@ func newWorld(regions ...string) *world {
 
 func (w *world) pick(t *rapid.T) *replica { return rapid.SampledFrom(w.replicas).Draw(t, "replica") }
 
-// fresh returns n letters that were never used.
+// fresh returns n characters that were never used.
 func (w *world) fresh(n int) string {
 	var s strings.Builder
 	for range n {
@@ -91,7 +91,7 @@ func (r *replica) entry() *entry {
 	return &entry{origin: r.origin, seq: r.applied[r.origin] + 1, deps: r.applied.Clone()}
 }
 
-// edit applies a splice to the document, and the same change of letters to the model.
+// edit applies a splice to the document, and the same change of characters to the model.
 func (r *replica) edit(e *entry, at, remove int, insert string, seen crdt.Vector) error {
 	op, err := r.doc.Splice(at, remove, insert, seen, r.origin)
 	if err != nil {

@@ -102,7 +102,7 @@ func TestCache_ShowsACommitAsAWhole(t *testing.T) {
 	}
 }
 
-// What a reader was told by the database is cached, unless a commit may have changed it
+// The result of a reader's query is cached, unless a commit may have changed it
 // since it asked: whoever reads it next would go back.
 func TestTable_DoesNotCacheWhatACommitChangesMeanwhile(t *testing.T) {
 	before := Rows[crdt.Register]{"k": {{Name: "f", Value: written("1")}}}
@@ -112,9 +112,9 @@ func TestTable_DoesNotCacheWhatACommitChangesMeanwhile(t *testing.T) {
 		meanwhile, after func(c *classes)
 		want             string // "" is that it must be asked for
 	}{
-		"no commit":                 {want: "1"},
-		"a commit":                  {meanwhile: func(c *classes) { c.Update(commit, nil) }},
-		"a commit after the answer": {after: func(c *classes) { c.Update(commit, nil) }, want: "2"},
+		"no commit":                {want: "1"},
+		"a commit":                 {meanwhile: func(c *classes) { c.Update(commit, nil) }},
+		"a commit after the query": {after: func(c *classes) { c.Update(commit, nil) }, want: "2"},
 		"a commit, and somebody else asked after it": {meanwhile: func(c *classes) {
 			c.Update(commit, nil)
 			c.Prefs.lease([]string{"k"})
@@ -193,7 +193,7 @@ func TestTable_DoesNotCacheAGiant(t *testing.T) {
 		put("giant", fmt.Sprint(i), strings.Repeat("v", 64<<10))
 	}
 	if o, known := c.Prefs.get("small"); !known || o.get("f").Empty() {
-		t.Error("the small one is forgotten")
+		t.Error("the small one was evicted")
 	}
 	if c.Prefs.bytes > 2*maxKeyBytes {
 		t.Errorf("%d bytes are kept", c.Prefs.bytes)
@@ -210,7 +210,7 @@ func TestTable_IsBounded(t *testing.T) {
 			c.Update(profiles(value[:len(value)>>round], string(rune('a'+i%26))+strings.Repeat("k", i/26)), nil)
 		}
 		if missing := c.Profile.Fill(map[string]*state.Cell[crdt.Register]{"often": {}}); len(missing.Keys) > 0 {
-			t.Fatalf("after %d rows the one that is used all the time is forgotten", i)
+			t.Fatalf("after %d rows the one that is used all the time was evicted", i)
 		}
 		total := 0
 		for key, o := range c.Profile.young {

@@ -28,7 +28,7 @@ func commit(c *classes, key string, d *text.Document, seq uint64) {
 	c.Update(rows, crdt.Vector{us: seq})
 }
 
-// newText commits a text of so many times ten letters.
+// newText commits a text of so many times ten characters.
 func newText(c *classes, key string, tens uint64) *text.Document {
 	d := text.New(nil)
 	letters := strings.Repeat("x", 10*int(min(tens, 5000))) // an edit has no more

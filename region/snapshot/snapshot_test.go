@@ -82,7 +82,7 @@ func aRow(origins []crdt.Origin, text *rapid.Generator[string]) *rapid.Generator
 			}), 0, 4).Draw(t, "dots")
 			return row
 		case region.Stock:
-			row.Stock = crdt.Stock{{Till: origin.Draw(t, "till"), Move: crdt.Taken, Log: origin.Draw(t, "log")}: rapid.Int64Range(1, crdt.MaxTotal).Draw(t, "total")}
+			row.Stock = crdt.Stock{{Till: origin.Draw(t, "account"), Move: crdt.Taken, Log: origin.Draw(t, "log")}: rapid.Int64Range(1, crdt.MaxTotal).Draw(t, "total")}
 			return row
 		case region.Text:
 			row.Runs = manyRuns(rapid.IntRange(0, 300).Draw(t, "runs"))
@@ -165,7 +165,7 @@ func TestReader_TwoHalves(t *testing.T) {
 	}
 }
 
-// Testdata has what GET /snapshot?for=eu of each release answered: each class, and with be7cf63 a tombstone and an entry that waits.
+// Testdata has what GET /snapshot?for=eu of each release returned: each class, and with be7cf63 a tombstone and an entry that waits.
 func TestReader_ReadsEachRelease(t *testing.T) {
 	first := []string{`profile both  "kept" false`, `profile kept  {"name":"Ada"} false`, `counter kept   false`, `counter once   false`, `tags kept go  false`}
 	last := []string{`prefs kept theme "dark" false`, `handle free   true`, `handle kept  user:1 false`}

@@ -35,6 +35,6 @@ func TestAtomic_DoesNotCopyATextThatItEditsOnce(t *testing.T) {
 		}
 	})
 	if allocations > runs/4 || rows.Text["t"].Len() != runs || rows.Text["u"].Len() != 1 || len(plan.Entry.Events) != runs+1 {
-		t.Errorf("%.0f allocations; the texts have %d and %d letters, the entry %d events", allocations, rows.Text["t"].Len(), rows.Text["u"].Len(), len(plan.Entry.Events))
+		t.Errorf("%.0f allocations; the texts have %d and %d characters, the entry %d events", allocations, rows.Text["t"].Len(), rows.Text["u"].Len(), len(plan.Entry.Events))
 	}
 }

@@ -14,7 +14,7 @@ import (
 
 // TestReplicas_ConvergeAndAccountForEveryEvent makes random writes to few keys in
 // three regions with skewed clocks, delivers their logs in random causal orders, and
-// expects equal states (I7) and books that balance at every origin (I9).
+// expects equal states (I7) and a ledger that balances at every origin (I9).
 func TestReplicas_ConvergeAndAccountForEveryEvent(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) { converge(t, false) })
 }
@@ -80,7 +80,7 @@ func checkBooks(t *rapid.T, r *replica, mode state.ClockMode) {
 	for book := range books {
 		sum := r.ledger[book]
 		if book.Origin.Region != r.origin.Region {
-			t.Errorf("%s books events of %s", r.origin, book.Origin)
+			t.Errorf("%s records events of %s", r.origin, book.Origin)
 		}
 		ended := sum.Merged + live[book] + r.owed[book]
 		for _, v := range crdt.Verdicts() {

@@ -34,7 +34,7 @@ func newHistory(mode state.ClockMode) *history {
 func (h *history) actions() map[string]func(*rapid.T) {
 	return map[string]func(*rapid.T){
 		"write": h.write, "deliver": h.deliver, "catch up": h.catchUp, "meet": h.meet,
-		"sweep": h.sweep, "forget": h.forget,
+		"sweep": h.sweep, "empty": h.forget,
 		"join": h.join, "copy": h.copy, "restore": h.restore, "laws": h.laws,
 	}
 }
@@ -76,7 +76,7 @@ func (h *history) sweep(t *rapid.T) {
 	}
 }
 
-// forget removes an object's fields where all is known everywhere, and collects the
+// emptyObject removes an object's fields where all is known everywhere, and collects the
 // tombstones in one region alone.
 func (h *history) forget(t *rapid.T) {
 	if h.mode == state.WallClock {
@@ -90,7 +90,7 @@ func (h *history) forget(t *rapid.T) {
 }
 
 // collect deletes the tombstones of r that its writer would, and more: those that are ahead of
-// the clocks. The last row of an object stays.
+// the clocks. The last row of an object is kept.
 func (h *history) collect(r *replica) {
 	stable, rows := h.stable(r), state.NewRows()
 	cycle := state.NewCycle(r.origin.Region, rows)
@@ -147,7 +147,7 @@ func (h *history) joinAs(t *rapid.T, r, donor *replica) {
 	}
 	inOrder := cmpopts.SortSlices(func(a, b crdt.Loss) int { return a.Loser.Compare(b.Loser.Meta) })
 	if diff := cmp.Diff(want, got, inOrder, cmpopts.EquateEmpty()); diff != "" {
-		t.Errorf("%s joins %s and books (- is missing):\n%s", r.origin, donor.origin, diff)
+		t.Errorf("%s joins %s and records (- is missing):\n%s", r.origin, donor.origin, diff)
 	}
 }
 

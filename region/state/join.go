@@ -29,7 +29,7 @@ type Side struct {
 // higher stamp than any collected tombstone of that field.
 //
 // The ledger changes are incomplete (I9). They count each write that certainly lost to a concurrent write once. They
-// omit this region's events that both sides had applied and the join drops, and events of its previous logs that only
+// omit this region's events that one side had applied and the join drops, and events of its previous logs that only
 // the other side has. The caller must reconcile the ledger with the rows afterwards.
 func Join(self string, ours, theirs Side, size int, write func(*Rows, *Account) error) error {
 	j := &joint{Cycle: NewCycle(self, NewRows()), ours: ours.Vector, theirs: theirs.Vector, deletions: max(ours.Format, theirs.Format) > 0}

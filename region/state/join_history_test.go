@@ -17,7 +17,7 @@ import (
 
 // TestJoin_EqualsTheLogs expects of replicas which joined each other's states at any
 // moment, and went on by the logs from there, the state of one that only applied logs
-// (I7), and books that miss or double nothing that a join can know (I9).
+// (I7), and a ledger that misses or doubles nothing that a join can know (I9).
 func TestJoin_EqualsTheLogs(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		h := newHistory(rapid.SampledFrom([]state.ClockMode{state.HLC, state.WallClock}).Draw(t, "clock"))

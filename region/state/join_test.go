@@ -98,7 +98,7 @@ func TestJoin_Rows(t *testing.T) {
 	}
 }
 
-// Of events of its own region, a join books those that it alone can know to have lost
+// Of events of its own region, a join records those that it alone can know to have lost
 // to a write that had not seen them.
 func TestJoin_OwnConcurrentLossIsBookedOnce(t *testing.T) {
 	now := time.UnixMilli(1_700_000_000_000)
@@ -111,16 +111,16 @@ func TestJoin_OwnConcurrentLossIsBookedOnce(t *testing.T) {
 	book := state.Book{Origin: us, Class: region.Profile}
 	want := state.Tally{Committed: 1, Concurrent: 1}
 	if got := here.ledger[book]; got != want || len(here.lost) != 1 || here.lost[0].Key != "p" || here.lost[0].Loser.Value != `"us"` {
-		t.Errorf("us books %+v and %+v", got, here.lost)
+		t.Errorf("us records %+v and %+v", got, here.lost)
 	}
 	here.join(t, there, 10)
 	deliver(there, here)
 	here.join(t, there, 10)
 	if got := here.ledger[book]; got != want || len(here.lost) != 1 {
-		t.Errorf("again, us books %+v and %+v", got, here.lost)
+		t.Errorf("again, us records %+v and %+v", got, here.lost)
 	}
 	if got := there.ledger[state.Book{Origin: eu, Class: region.Profile}]; got != (state.Tally{Committed: 1}) {
-		t.Errorf("eu books %+v", got)
+		t.Errorf("eu records %+v", got)
 	}
 }
 
@@ -139,14 +139,14 @@ func TestJoin_OwnFormerLossIsBooked(t *testing.T) {
 	deliver(here, third)
 	here.join(t, donor, 10)
 	if got := here.ledger[state.Book{Origin: us, Class: region.Profile}]; got != (state.Tally{Concurrent: 1}) || len(here.lost) != 1 {
-		t.Errorf("us books %+v and %+v", got, here.lost)
+		t.Errorf("us records %+v and %+v", got, here.lost)
 	}
 	if got := here.rows.Profile["p"].Now.Value; got != `"ap"` {
 		t.Errorf("us shows %s", got)
 	}
 }
 
-// What the donor has applied may have been superseded there: the sums tell later.
+// What the donor has applied may have been superseded there: the sums show that later.
 func TestJoin_ALossTheDonorHasAppliedIsNotBooked(t *testing.T) {
 	now := time.UnixMilli(1_700_000_000_000)
 	put := func(v string) region.Write { return region.Write{Op: region.PutProfile, Key: "p", Value: v} }
@@ -158,7 +158,7 @@ func TestJoin_ALossTheDonorHasAppliedIsNotBooked(t *testing.T) {
 	here.join(t, there, 10)
 	book := state.Book{Origin: us, Class: region.Profile}
 	if got := here.ledger[book]; got != (state.Tally{Committed: 1}) || len(here.lost) != 0 || here.owed[book] != 1 {
-		t.Errorf("us books %+v and %+v, owes %d", got, here.lost, here.owed[book])
+		t.Errorf("us records %+v and %+v, owes %d", got, here.lost, here.owed[book])
 	}
 }
 

@@ -19,7 +19,7 @@ import (
 	"github.com/pangea-db/pangea/region/state"
 )
 
-// I7 and I9 hold for deletions and expiries, in whatever order regions apply entries, forget tombstones, join each other's
+// I7 and I9 hold for deletions and expiries, in whatever order regions apply entries, collect tombstones, join each other's
 // snapshots and are restored. In the end nothing is left of deleted records.
 func TestLives_ConvergeAndLeaveNothing(t *testing.T) {
 	seeds := []uint64{15443} // A snapshot is joined with a tombstone that is older than one which the donor has collected.
@@ -53,7 +53,7 @@ func histories(usual uint64) uint64 {
 	return cmp.Or(n, usual)
 }
 
-// keeper is a region whose rows are in memory.
+// memRegion is a region whose rows are in memory.
 type keeper struct {
 	origin  crdt.Origin
 	rows    memrows.Rows
@@ -62,7 +62,7 @@ type keeper struct {
 	deletes format.Version
 	open    map[state.Book]int64 // own events without a verdict
 	skew    time.Duration
-	meets   crdt.Vector // what an unmet region has to apply
+	meets   crdt.Vector // what an unsynced region has to apply
 	claim   struct{ applied, heads crdt.Vector }
 	backup  *keeper
 	format  format.Version // that it takes all regions to read
@@ -229,7 +229,7 @@ func (w *livesWorld) catchUp(k *keeper) {
 	}
 }
 
-// forget forgets what is stable, as package position finds that out: all had applied it, and what they had written by then is here.
+// collectStable collects what is stable, as package position finds that out: all had applied it, and what they had written by then is here.
 func (w *livesWorld) forget(k *keeper) {
 	if k.claim.applied == nil {
 		k.claim.applied, k.claim.heads = w.heads(), w.heads()
@@ -240,7 +240,7 @@ func (w *livesWorld) forget(k *keeper) {
 		}
 	}
 	if k.meets == nil && k.applied.Covers(k.claim.heads) {
-		w.tell("%s forgets %s", k.origin, k.claim.applied)
+		w.tell("%s collects %s", k.origin, k.claim.applied)
 		k.stable = k.claim.applied
 		if life := k.rows.Life(region.Ref{Class: w.class, Key: "k"}); life.Emptied.Seq > 0 && k.stable[life.Emptied.Origin] >= life.Emptied.Seq {
 			w.reclaim(k, region.Write{Op: region.ReclaimExpiry, Of: w.class, Key: "k", Seen: k.stable})

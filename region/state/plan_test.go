@@ -56,7 +56,7 @@ func TestPlan_HandleBelongsToItsFirstClaimant(t *testing.T) {
 		write region.Write
 		want  region.Outcome
 		held  string
-		seq   uint64 // of the entry that the answer rests on
+		seq   uint64 // the entry on which the result depends
 	}{
 		{release("a"), region.Free, "", 0},
 		{claim("a"), region.Created, "a", 1},
@@ -79,7 +79,7 @@ func TestPlan_HandleBelongsToItsFirstClaimant(t *testing.T) {
 }
 
 // A claim of which too few regions knew is lost to that of another claimant, in a later term. Repeated with its key, it
-// is not answered as before: two would hold the handle.
+// does not get its original result: two would hold the handle.
 func TestPlan_AClaimThatWasLostIsNotRepeated(t *testing.T) {
 	us, eu := newReplica("us", state.HLC), newReplica("eu", state.HLC)
 	claim := region.Write{Op: region.ClaimHandle, Key: "h", Value: "a", Handle: region.HandleArgs{Term: 1}, Once: region.Idempotency{Key: "k", Hash: region.Checksum{1}}}
@@ -88,7 +88,7 @@ func TestPlan_AClaimThatWasLostIsNotRepeated(t *testing.T) {
 	deliver(us, eu)
 	claim.Handle.Term = 3
 	if results, errs := us.write(time.Now(), claim); errs[0] != nil || results[0].Outcome != region.Taken || results[0].Value != "b" {
-		t.Errorf("it is answered %+v, %v", results[0], errs[0])
+		t.Errorf("the result is %+v, %v", results[0], errs[0])
 	}
 }
 
@@ -122,7 +122,7 @@ func TestPlan_RemovingNothingIsNoEvent(t *testing.T) {
 	}
 }
 
-// A database restored from before some events gets them back from a peer, and books
+// A database restored from before some events gets them back from a peer, and records
 // them as it did when it wrote them.
 func TestCycle_FormerLogIsBookedAsItWas(t *testing.T) {
 	r := newReplica("us", state.HLC)
@@ -141,15 +141,15 @@ func TestCycle_FormerLogIsBookedAsItWas(t *testing.T) {
 		t.Fatal("the entry was not applied")
 	}
 	if diff := cmp.Diff(r.ledger, restored.ledger); diff != "" {
-		t.Errorf("the books differ:\n%s", diff)
+		t.Errorf("the ledgers differ:\n%s", diff)
 	}
 	if got := r.ledger[state.Book{Origin: r.origin, Class: region.Tags}]; got != (state.Tally{Committed: 3, Merged: 1, Superseded: 1, Removed: 1}) {
-		t.Errorf("tags are booked as %+v", got)
+		t.Errorf("tags are recorded as %+v", got)
 	}
 }
 
-// Two leaders decide about one handle: the first, whose clock is an hour ahead, does not know yet that its term is
-// over. The decision of the later term wins in every region, and the first one decides no more once it has heard of it.
+// Two leaders write one handle: the first, whose clock is an hour ahead, does not know yet that its term is
+// over. The decision of the later term wins in every region, and the first one rejects writes once it has applied it.
 func TestPlan_DecisionsOfALaterTermWin(t *testing.T) {
 	now := time.Now()
 	us, eu := newReplica("us", state.HLC), newReplica("eu", state.HLC)
@@ -170,11 +170,11 @@ func TestPlan_DecisionsOfALaterTermWin(t *testing.T) {
 	}
 	us.write(now, decide(region.ReleaseHandle, "b", 7))
 	if _, errs := us.write(now, decide(region.ClaimHandle, "a", 6)); !errors.Is(errs[0], region.ErrUnavailable) {
-		t.Errorf("a leader whose term is over decides: %v", errs[0])
+		t.Errorf("a leader whose term is over accepts a write: %v", errs[0])
 	}
 }
 
-// A new leader that does not know all that was decided before it tells of a holder only after it has decided for him again: a
+// A new leader that does not know all earlier claims reports a holder only after it has reconfirmed the claim: a
 // decision of a term between the two comes too late then.
 func TestPlan_AnEarlierDecisionIsKept(t *testing.T) {
 	now := time.Now()

@@ -97,7 +97,7 @@ func (h *modelRun) step(start time.Time, words []string) {
 	h.commit(h.keepers[strings.Index("ap eu us", words[1])/3], w)
 }
 
-// summary is the letters that a region shows, and the expiry.
+// summary is the characters that a region shows, and the expiry.
 func (h *modelRun) summary(k *keeper, start time.Time) (shown string) {
 	item := k.rows.Read([]region.Ref{{Class: h.class, Key: "k"}}, 1<<20, nil).Items[0]
 	if item.Expires.Passed(h.now) {

@@ -13,14 +13,14 @@ import (
 )
 
 // replica is a region without a database: it keeps its rows in maps, and stores what
-// a cycle changed as the store does.
+// a transaction changed as the store does.
 type replica struct {
 	origin  crdt.Origin
 	mode    state.ClockMode
 	rows    *state.Rows
 	ledger  map[state.Book]state.Tally
 	lost    []state.Conflict
-	owed    map[state.Book]int64 // own events that joins dropped and did not book, less those that they brought
+	owed    map[state.Book]int64 // own events that joins dropped and did not record, less those that they brought
 	applied crdt.Vector
 	log     []*region.Entry
 	ordinal uint64

@@ -21,7 +21,7 @@ func TestRules_EveryClassHasThem(t *testing.T) {
 // A join writes nothing if Len is 0.
 func TestRows_LenCountsEveryClass(t *testing.T) {
 	for op := range region.Op(255) {
-		if op == region.ReclaimExpiry { // it needs only the life
+		if op == region.ReclaimExpiry { // it needs only the lifecycle
 			continue
 		}
 		rows := NewRows()
@@ -45,7 +45,7 @@ func (endless) FirstMembers(most map[region.Ref]int) (map[region.Ref][]string, e
 	return names, nil
 }
 
-// Conditional writes to many deleted records share the hidden rows that a cycle reads.
+// Conditional writes to many deleted records share the hidden rows that a transaction reads.
 func TestRows_ACycleSearchesBoundedHiddenRows(t *testing.T) {
 	for records, want := range map[int]int{1: maxHidden, 250: maxSearched} {
 		rows := NewRows()
@@ -56,7 +56,7 @@ func TestRows_ACycleSearchesBoundedHiddenRows(t *testing.T) {
 			rows.WantEnded(w, time.Now())
 		}
 		if err := rows.List(endless{}); err != nil || len(rows.Prefs) != want {
-			t.Errorf("%d records: the cycle reads %d rows, want %d: %v", records, len(rows.Prefs), want, err)
+			t.Errorf("%d records: the transaction reads %d rows, want %d: %v", records, len(rows.Prefs), want, err)
 		}
 		if _, later := errors.AsType[*region.NotYet](hiddenOnly(rows)); !later {
 			t.Errorf("%d records: one whose rows were not all read does not get NotYet", records)

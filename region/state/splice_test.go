@@ -27,16 +27,16 @@ func TestPlan_TextsHaveALimit(t *testing.T) {
 		}
 	}
 	if err := write(region.Write{Value: "x"}); !errors.Is(err, region.ErrTooLong) {
-		t.Errorf("one more letter: %v", err)
+		t.Errorf("one more character: %v", err)
 	}
 	replace := region.Write{Text: region.TextArgs{Remove: size}, Value: letters, Seen: r.applied.Clone()}
 	if err := write(replace); err != nil {
-		t.Errorf("as many letters in place of others: %v", err)
+		t.Errorf("as many characters in place of others: %v", err)
 	}
 	if err := write(replace); !errors.Is(err, region.ErrTooLong) {
 		t.Errorf("and again, by somebody who has not seen that: %v", err)
 	}
 	if err := write(region.Write{Text: region.TextArgs{Remove: size}}); err != nil {
-		t.Errorf("fewer letters: %v", err)
+		t.Errorf("fewer characters: %v", err)
 	}
 }
