@@ -3,6 +3,7 @@ package crdt
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -65,11 +66,7 @@ func (s Stock) Pieces() map[Origin]int64 {
 			pieces[line.Other] -= total
 		}
 	}
-	for till, n := range pieces {
-		if n <= 0 {
-			delete(pieces, till)
-		}
-	}
+	maps.DeleteFunc(pieces, func(_ Origin, n int64) bool { return n <= 0 })
 	return pieces
 }
 

@@ -2,7 +2,7 @@
 // stages:
 //
 //	deleting   regions refuse writes to the subject; each deletes its records, handles and conflicts   deleting.go, search.go
-//	aging      the subject is discarded; each waits for older logs and stored responses to age out      aging.go
+//	aging      the subject is discarded; each waits for older logs and stored responses to age out     aging.go
 //	erased     only the id and the counts are left
 //
 // A region records in its log that it has finished a stage. Any region begins the next stage once the current logs of

@@ -60,9 +60,6 @@ func (j *fieldJob) step(ctx context.Context) (Progress, error) {
 // drop deletes the tombstones in due, except for fields that were rewritten in the meantime. Peers may keep the
 // tombstones for longer, so it raises the lower bound of this region's new stamps above theirs.
 func (j *fieldJob) drop(ctx context.Context, due []store.Tombstone) error {
-	if len(due) == 0 {
-		return nil
-	}
 	rows := state.NewRows()
 	for _, t := range due {
 		rows.WantMember(region.Prefs, t.Field)

@@ -45,9 +45,6 @@ func (j *handleJob) step(ctx context.Context) (Progress, error) {
 }
 
 func (j *handleJob) drop(ctx context.Context, due []store.Part) error {
-	if len(due) == 0 {
-		return nil
-	}
 	rows := state.NewRows()
 	for _, p := range due {
 		rows.Want(&region.Write{Op: region.ReleaseHandle, Key: p.Key})

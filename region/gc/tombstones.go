@@ -91,9 +91,6 @@ func (j *tombstoneJob) reclaim(ctx context.Context, page []store.Part, horizon s
 // drop deletes the tombstones of the records in refs. Some tombstones must be kept for hidden rows or delayed writes,
 // so j.watermark is lowered to exclude them.
 func (j *tombstoneJob) drop(ctx context.Context, refs []region.Ref, horizon state.Horizon) error {
-	if len(refs) == 0 {
-		return nil
-	}
 	rows := state.NewRows()
 	for _, ref := range refs {
 		rows.WantForget(ref)

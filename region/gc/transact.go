@@ -34,7 +34,11 @@ func (c *Collector) worker() worker { return worker{Collector: c, rows: minRows}
 
 // transact makes the writer load rows, call change, and commit. change returns the highest stamp among the tombstones
 // that it dropped, and the approximate number of rows that it changed.
+// If rows is empty, transact does nothing.
 func (w *worker) transact(ctx context.Context, rows *state.Rows, change func(*state.Cycle) (floor crdt.Stamp, changes int)) error {
+	if rows.Len() == 0 {
+		return nil
+	}
 	begun := time.Now()
 	select {
 	case w.budget.lock <- struct{}{}:

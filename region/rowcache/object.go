@@ -24,18 +24,12 @@ type Values[R any] struct {
 	Edit func(R) R
 }
 
-func (v Values[R]) keep(value R) R {
-	if v.Keep == nil {
+// copyWith returns clone(value), or value itself if clone is nil.
+func copyWith[R any](clone func(R) R, value R) R {
+	if clone == nil {
 		return value
 	}
-	return v.Keep(value)
-}
-
-func (v Values[R]) edit(value R) R {
-	if v.Edit == nil {
-		return value
-	}
-	return v.Edit(value)
+	return clone(value)
 }
 
 // Row is one tag or field of a key. Name is empty in classes that have a single row per key.
@@ -99,9 +93,9 @@ func (t *Table[K, R]) with(o object[R], name string, next R) object[R] {
 		o.rows = slices.Delete(o.rows, at, at+1)
 	case rows == 0:
 	case there:
-		o.rows[at].Value = t.values.keep(next)
+		o.rows[at].Value = copyWith(t.values.Keep, next)
 	default:
-		o.rows = slices.Insert(o.rows, at, Row[R]{Name: strings.Clone(name), Value: t.values.keep(next)})
+		o.rows = slices.Insert(o.rows, at, Row[R]{Name: strings.Clone(name), Value: copyWith(t.values.Keep, next)})
 	}
 	if rows > 0 {
 		o.bytes += rowBytes + len(name) + bytes

@@ -79,7 +79,7 @@ func (t *Table[K, R]) Fill(cells map[K]*state.Cell[R]) (missing Missing[R]) {
 		o, known := t.get(m.Key)
 		if known && !o.large {
 			row := o.get(m.Name)
-			cell.Was, cell.Now = row, t.values.edit(row)
+			cell.Was, cell.Now = row, copyWith(t.values.Edit, row)
 			continue
 		}
 		missing.cells = append(missing.cells, cell)
@@ -111,7 +111,7 @@ func (t *Table[K, R]) Names(key string) (names []string, known bool) {
 func (t *Table[K, R]) FillMissing(missing Missing[R], found Rows[R]) {
 	for i, cell := range missing.cells {
 		row := object[R]{rows: found[missing.Keys[i]]}.get(missing.Names[i])
-		cell.Was, cell.Now = row, t.values.edit(row)
+		cell.Was, cell.Now = row, copyWith(t.values.Edit, row)
 	}
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()

@@ -90,9 +90,7 @@ func (c *Cycle) borrowTexts(from *Rows, changed map[string]bool) {
 // needs to list. It takes the place of Rows.ResolveMembers in a dry run, which cannot query the database.
 func (c *Cycle) wantListed(rows *Rows) {
 	refs := slices.AppendSeq(slices.Collect(maps.Keys(rows.unlisted)), maps.Keys(rows.dropping))
-	for key := range rows.clearing {
-		refs = append(refs, region.Ref{Class: region.Tags, Key: key})
-	}
+	refs = slices.AppendSeq(refs, maps.Keys(rows.clearing))
 	for _, ref := range refs {
 		if c.Rows.whole[ref] {
 			mark(&rows.whole, ref)

@@ -113,7 +113,7 @@ type Rows struct {
 	searched  int                          // the number of members scanned for each record in existenceScans
 	unseen    crdt.Vector                  // for each unsynced log, the entry after which all fields of deleted records must be loaded
 	whole     map[region.Ref]bool          // records whose rows are all loaded, or must all be dropped in this transaction
-	clearing  map[string]bool              // the keys of the sets that the transaction may delete
+	clearing  map[region.Ref]bool          // the sets that the transaction may delete
 	ends      map[region.Ref]region.Expiry // the earliest expiry that a write or event of the transaction sets on each record
 }
 

@@ -73,10 +73,7 @@ func addsLeft(adds crdt.Dots, expired bool) crdt.Dots {
 }
 
 func (tags) wantDeletion(r *Rows, key string, _ bool) {
-	if r.clearing == nil {
-		r.clearing = map[string]bool{}
-	}
-	r.clearing[key] = true
+	mark(&r.clearing, region.Ref{Class: region.Tags, Key: key})
 }
 
 func (tags) wantExistence(r *Rows, key string) {

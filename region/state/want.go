@@ -120,7 +120,7 @@ func (r *Rows) wantEnded(w *region.Write, now time.Time) {
 	if !w.MustExist {
 		rules.wantExistence(r, w.Key)
 	}
-	if len(life.Cleared) > 0 && ref.Class != region.Text || ref.Class == region.Tags && r.clearing[w.Key] {
+	if len(life.Cleared) > 0 && ref.Class != region.Text || r.clearing[ref] {
 		r.wantMembers(ref, 0)
 		mark(&r.searching, ref)
 	}
