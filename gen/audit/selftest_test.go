@@ -40,9 +40,9 @@ func TestSelfTest_SaysWhatTheJudgeMissed(t *testing.T) {
 end counter -> `
 	for text, want := range map[string]string{
 		`{"value":1}`: "",
-		`{"value":2}`: "accuses what is right",
-		"{\"value\":1}\nnot -> {\"value\":1} // counters: none":         "blind",
-		"{\"value\":1}\nnot -> {\"value\":2} // tags: a tag is lost":    "blind",
+		`{"value":2}`: "raises a false alarm",
+		"{\"value\":1}\nnot -> {\"value\":1} // counters: none":         "misses a fault",
+		"{\"value\":1}\nnot -> {\"value\":2} // tags: a tag is lost":    "misses a fault",
 		"{\"value\":1}\nnot -> {\"value\":2} // counters: one too many": "",
 	} {
 		r, err := selfTest(story+text, 1)

@@ -44,7 +44,7 @@ func TestJudge_UndoesNothingThatOthersHaveShown(t *testing.T) {
 {"i":2,"session":2,"class":"counter","key":"a","op":"read","start":3,"end":4,"outcome":"ok","by":"us","status":200,"answer":{"value":1,"version_vector":"eu=1,us=2"}}
 {"i":3,"session":2,"class":"counter","key":"a","op":"read","start":5,"end":6,"outcome":"ok","by":"us","status":200,"answer":{"value":0,"version_vector":"us=0"}}`
 	us := crdt.Origin{Region: "us", Epoch: 1}
-	for _, end := range []string{"2", "9"} { // eu may answer its write only after the loss
+	for _, end := range []string{"2", "9"} { // eu may acknowledge its write only after the loss
 		j := read(t, strings.Replace(lines, "%s", end, 1), &State{Vector: crdt.Vector{us: 2}, Epochs: map[string]uint32{"us": 5}, Lost: func(log crdt.Origin) bool { return log == us }})
 		j.bar = progress.Start(io.Discard, "operations", len(j.ops))
 		defer j.bar.End()
@@ -87,7 +87,7 @@ func TestJudge_ExcusesWhatWasSentAlongBeforeACopyCameBack(t *testing.T) {
 	us := crdt.Origin{Region: "us", Epoch: 1}
 	state := &State{Vector: crdt.Vector{us: 1}, Epochs: map[string]uint32{"us": 1}, Lost: func(crdt.Origin) bool { return true }}
 	if accused := judgeSessions(t, lines, state); accused > 0 {
-		t.Errorf("%d answers are accused", accused)
+		t.Errorf("%d responses are reported as violations", accused)
 	}
 }
 

@@ -196,7 +196,7 @@ func (s *session) advance(to store.Head) {
 // Close implements writer.Session.
 func (s *session) Close() { s.disk.change(func() { s.closed = true }) }
 
-// ID, LastWriter, Moved, Doubt, World, Head and Positions implement writer.Session.
+// The accessors below implement writer.Session.
 
 func (s *session) ID() uuid.UUID                              { return s.id }
 func (s *session) LastWriter() uuid.UUID                      { return s.last }
