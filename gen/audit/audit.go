@@ -31,12 +31,12 @@ type Config struct {
 }
 
 const (
-	timeout = 10 * time.Second
-	pause   = 500 * time.Millisecond // the delay between two comparisons of regions that have not converged
+	timeout      = 10 * time.Second
+	pollInterval = 500 * time.Millisecond // the delay between two comparisons of regions that have not converged
 )
 
 // stateReader reads the final state of the regions.
-type reader struct {
+type stateReader struct {
 	Config
 	regions []history.Region
 }
@@ -53,7 +53,7 @@ func Read(ctx context.Context, cfg Config) (*State, error) {
 	case cfg.Concurrency < 0:
 		return nil, fmt.Errorf("concurrency: %d: want at least 1", cfg.Concurrency)
 	}
-	r := &reader{Config: cfg}
+	r := &stateReader{Config: cfg}
 	var names []string
 	for _, at := range cfg.Regions {
 		c, err := at.Client(timeout)

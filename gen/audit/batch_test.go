@@ -17,7 +17,7 @@ func TestJudge_ABatchWithNamesSurvivesTheDisks(t *testing.T) {
 		{"[tags.add:x handle.put:ann]", false, true},
 		{"[tags.add:x handle.put:ann]", true, false},
 	} {
-		sc, err := trials(strings.Join([]string{"ann us tags batch " + c.lines + " -> us=1", `end tags -> {"tags":[]}`, "books us"}, "\n"))[0].play()
+		sc, err := parseTestCases(strings.Join([]string{"ann us tags batch " + c.lines + " -> us=1", `end tags -> {"tags":[]}`, "books us"}, "\n"))[0].build()
 		if err != nil {
 			t.Fatal(err)
 		}

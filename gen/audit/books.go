@@ -18,49 +18,49 @@ func (j *judgement) judgeBooks() {
 		for _, row := range j.state.Ledgers[name] {
 			ended := row.Live + row.Merged + row.Superseded + row.Concurrent + row.ClockSkew + row.Removed + row.Lost
 			if _, own := logOf(row, name); own && row.Committed != ended {
-				j.books.violate(fmt.Sprintf("%s has committed %d events of class %s in its log %s, and accounts for %d", name, row.Committed, row.Class, row.Origin, ended))
+				j.books.addViolation(fmt.Sprintf("%s has committed %d events of class %s in its log %s, and accounts for %d", name, row.Committed, row.Class, row.Origin, ended))
 			}
 		}
 	}
 	for _, class := range workload.Classes() {
-		if class == workload.Handle && j.state.Unowned {
+		if class == workload.Handle && j.state.SkipHandles {
 			continue
 		}
-		low, high := j.events(class)
-		high += j.unsent(class)
-		got := j.committed(j.state.Ledgers, class) - j.committed(j.header.Ledgers, class)
+		low, high := j.eventBounds(class)
+		high += j.maxExtraEvents(class)
+		got := j.committedEvents(j.state.Ledgers, class) - j.committedEvents(j.header.Ledgers, class)
 		if got < low {
-			j.books.violate(fmt.Sprintf("class %v: the regions have committed %d events, and at least %d were acknowledged", class, got, low))
+			j.books.addViolation(fmt.Sprintf("class %v: the regions have committed %d events, and at least %d were acknowledged", class, got, low))
 		}
 		if got > high && !j.state.Shared {
-			j.books.violate(fmt.Sprintf("class %v: the regions have committed %d events, and at most %d were sent: something counted twice, or another client wrote too", class, got, high))
+			j.books.addViolation(fmt.Sprintf("class %v: the regions have committed %d events, and at most %d were sent: something counted twice, or another client wrote too", class, got, high))
 		}
 	}
 }
 
 // eventBounds returns the minimum and maximum number of events that the history's operations on class can have
 // committed.
-func (j *judgement) events(class workload.Class) (low, high int64) {
+func (j *judgement) eventBounds(class workload.Class) (low, high int64) {
 	gone := len(j.lost) > 0 || slices.ContainsFunc(j.state.Vector.Origins(), j.bookless)
 	for _, o := range j.ops {
 		if o.Class != class {
 			continue
 		}
-		if !o.write() || o.ok() && (o.Kind == workload.Claim && o.Status != 201 || o.Kind == workload.Release && o.Status != 200) {
+		if !o.mayHaveWritten() || o.ok() && (o.Kind == workload.Claim && o.Status != 201 || o.Kind == workload.Release && o.Status != 200) {
 			if class == workload.Handle {
 				high++ // a new owner may commit an earlier decision again before it responds with that decision
 			}
 			continue
 		}
 		j.books.count(o)
-		if o.ok() && class != workload.Handle && j.bookless(o.at.origin) {
+		if o.ok() && class != workload.Handle && j.bookless(o.logHead.origin) {
 			continue
 		}
 		high++
 		if class == workload.Prefs {
 			high += int64(max(len(fields(o.Arg))-1, 0))
 		}
-		if o.ok() && o.certain() && !(class == workload.Handle && gone) { // the history does not say which region's ledger counts a claim
+		if o.ok() && o.producesEvent() && !(class == workload.Handle && gone) { // the history does not say which region's ledger counts a claim
 			low++
 		}
 	}
@@ -69,20 +69,20 @@ func (j *judgement) events(class workload.Class) (low, high int64) {
 
 // maxReservations bounds how often one batch reserves a handle and aborts the reservation. A batch retries until its
 // deadline, whatever its final response is.
-const reservations = 32
+const maxReservations = 32
 
 // maxExtraEvents returns how many events expiries, deletions and reservations can have added to class, beyond one per
 // write.
-func (j *judgement) unsent(class workload.Class) (n int64) {
+func (j *judgement) maxExtraEvents(class workload.Class) (n int64) {
 	logs := int64(len(j.state.Vector) + len(j.state.Regions))
 	for key, m := range j.cells.mortals {
 		if key.class == class {
-			n += m.unsent(logs)
+			n += m.maxExtraEvents(logs)
 		}
 	}
 	for _, o := range j.ops {
 		if class == workload.Handle && o.Class == class && o.batched() {
-			n += 2 * reservations
+			n += 2 * maxReservations
 		}
 	}
 	return n
@@ -95,7 +95,7 @@ func (j *judgement) bookless(log crdt.Origin) bool {
 }
 
 // committedEvents returns the number of events of class that all regions have committed to their own logs.
-func (j *judgement) committed(books history.Ledgers, class workload.Class) (sum int64) {
+func (j *judgement) committedEvents(books history.Ledgers, class workload.Class) (sum int64) {
 	for name, rows := range books {
 		for _, row := range rows {
 			log, own := logOf(row, name)

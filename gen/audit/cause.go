@@ -10,25 +10,25 @@ import (
 
 // logWrites holds, in log order, the acknowledged writes of one log that certainly produced events. Text edits are
 // excluded, because their responses may show more than their entries depend on.
-type log struct {
+type logWrites struct {
 	writes []*operation
 	latest []*operation // latest[i] is the write in writes[:i+1] that was sent last
 }
 
 // groupByLog groups the acknowledged writes by the log that contains them.
-func newLogs(ops []*operation) map[crdt.Origin]*log {
-	logs := map[crdt.Origin]*log{}
+func groupByLog(ops []*operation) map[crdt.Origin]*logWrites {
+	logs := map[crdt.Origin]*logWrites{}
 	for _, o := range ops {
-		if o.ok() && o.Class != workload.Handle && !rulesOf(o.Class).ahead && o.certain() {
-			if logs[o.at.origin] == nil {
-				logs[o.at.origin] = &log{}
+		if o.ok() && o.Class != workload.Handle && !rulesOf(o.Class).mayShowLater && o.producesEvent() {
+			if logs[o.logHead.origin] == nil {
+				logs[o.logHead.origin] = &logWrites{}
 			}
-			l := logs[o.at.origin]
+			l := logs[o.logHead.origin]
 			l.writes = append(l.writes, o)
 		}
 	}
 	for _, l := range logs {
-		slices.SortStableFunc(l.writes, func(a, b *operation) int { return int(a.at.seq) - int(b.at.seq) })
+		slices.SortStableFunc(l.writes, func(a, b *operation) int { return int(a.logHead.seq) - int(b.logHead.seq) })
 		var latest *operation
 		for _, o := range l.writes {
 			if latest == nil || o.Start > latest.Start {
@@ -40,9 +40,9 @@ func newLogs(ops []*operation) map[crdt.Origin]*log {
 	return logs
 }
 
-// upTo considers the writes in the first seq entries. It returns the last in log order and the most recently sent.
-func (l *log) upTo(seq uint64) (last, latest *operation) {
-	n, _ := slices.BinarySearchFunc(l.writes, seq+1, func(o *operation, seq uint64) int { return int(o.at.seq) - int(seq) })
+// runningTotal considers the writes in the first seq entries. It returns the last in log order and the most recently sent.
+func (l *logWrites) upTo(seq uint64) (last, latest *operation) {
+	n, _ := slices.BinarySearchFunc(l.writes, seq+1, func(o *operation, seq uint64) int { return int(o.logHead.seq) - int(seq) })
 	if n == 0 {
 		return nil, nil
 	}
@@ -52,29 +52,29 @@ func (l *log) upTo(seq uint64) (last, latest *operation) {
 // checkCausality checks that a version vector which covers an entry also covers the entry's dependencies (I6), and that
 // no response shows a write before the write was sent.
 func (j *judgement) judgeCauses() {
-	logs := newLogs(j.ops)
+	logs := groupByLog(j.ops)
 	for _, o := range j.ops {
 		j.bar.Step()
 		if !o.ok() || o.Class == workload.Handle {
 			continue
 		}
-		j.causes.Checked++
+		j.causality.Checked++
 		for origin, seq := range o.seen {
 			if logs[origin] == nil {
 				continue
 			}
 			last, latest := logs[origin].upTo(seq)
-			if last != nil && !o.seen.Covers(last.seen) && !o.undone.Covers(last.seen) && !o.seen.Covers(j.left(last.seen.Clone())) { // regions do not wait for lost entries
-				j.causes.violate(fmt.Sprintf("%v returns the vector %v, which covers entry %d of %v, but not all of its dependencies: %v",
-					o.place(), o.seen, last.at.seq, origin, last.seen), last, o)
+			if last != nil && !o.seen.Covers(last.seen) && !o.originalSeen.Covers(last.seen) && !o.seen.Covers(j.withoutLost(last.seen.Clone())) { // regions do not wait for lost entries
+				j.causality.addViolation(fmt.Sprintf("%v returns the vector %v, which covers entry %d of %v, but not all of its dependencies: %v",
+					o.recordID(), o.seen, last.logHead.seq, origin, last.seen), last, o)
 			}
 			if latest != nil && latest.Start >= o.End {
-				j.causes.violate(fmt.Sprintf("%v returns the vector %v, which covers a write that had not been sent", o.place(), o.seen), latest, o)
+				j.causality.addViolation(fmt.Sprintf("%v returns the vector %v, which covers a write that had not been sent", o.recordID(), o.seen), latest, o)
 			}
 		}
-		if o.read() {
-			if f := j.judgeAnswer(o, o.seen); f != nil && f.early {
-				j.causes.violate(fmt.Sprintf("%v %s", o.place(), f.text), append(f.proof, o)...)
+		if o.isRead() {
+			if f := j.judgeAnswer(o, o.seen); f != nil && f.premature {
+				j.causality.addViolation(fmt.Sprintf("%v %s", o.recordID(), f.text), append(f.proof, o)...)
 			}
 		}
 	}

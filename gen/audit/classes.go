@@ -12,40 +12,40 @@ import (
 
 // rules describes how one data class is checked. Handles have no cells; see checkHandles.
 type rules struct {
-	property string                                 // the name of the Property under which errors in the final state are reported
-	split    func(*cells, *operation)               // adds a write to the cells that it changes
-	views    func(*answer) (map[string]view, error) // returns the cells that a response shows, by member
-	judge    func(*cell, view) *fault               // returns nil if some order of the cell's writes explains the view
-	show     func(*answer) string                   // formats a response for a message
+	property string                                     // the name of the Property under which errors in the final state are reported
+	split    func(*cells, *operation)                   // adds a write to the cells that it changes
+	views    func(*answer) (map[string]cellView, error) // returns the cells that a response shows, by member
+	judge    func(*cell, cellView) *mismatch            // returns nil if some order of the cell's writes explains the view
+	format   func(*answer) string                       // formats a response for a message
 
 	// The remaining fields are optional.
 
-	idle   func(*operation) bool                    // reports whether an acknowledged write may have made no event
-	across func(j *judgement, wrong map[place]bool) // checks rules that span cells, skipping the records in wrong
-	opaque bool                                     // whether the body of a write is the client's own JSON value rather than arguments
-	lives  bool                                     // whether a deletion also removes concurrent writes, so that only later writes survive
-	ahead  bool                                     // whether the response to a write may show entries later than the write's own
+	mayBeNoOp        func(*operation) bool                     // reports whether an acknowledged write may have made no event
+	checkAcrossCells func(j *judgement, wrong map[cellID]bool) // checks rules that span cells, skipping the records in wrong
+	opaqueBody       bool                                      // whether the body of a write is the client's own JSON value rather than arguments
+	lives            bool                                      // whether a deletion also removes concurrent writes, so that only later writes survive
+	mayShowLater     bool                                      // whether the response to a write may show entries later than the write's own
 }
 
 func rulesOf(class workload.Class) rules {
 	switch class {
 	case workload.Counter:
-		return rules{property: "counters", split: splitStep, views: counterViews, judge: (*cell).judgeCounter, show: showValue}
+		return rules{property: "counters", split: splitIncrement, views: counterViews, judge: (*cell).judgeCounter, format: showValue}
 	case workload.Profile:
-		return rules{property: "registers", split: splitPut, views: profileViews, judge: (*cell).judgeRegister, show: showValue, opaque: true, lives: true}
+		return rules{property: "registers", split: splitPut, views: profileViews, judge: (*cell).judgeRegister, format: showValue, opaqueBody: true, lives: true}
 	case workload.Tags:
-		return rules{property: "tags", split: splitTag, views: memberViews, judge: (*cell).judgeTag, show: showTags, idle: removesTag}
+		return rules{property: "tags", split: splitTag, views: memberViews, judge: (*cell).judgeTag, format: showTags, mayBeNoOp: removesTag}
 	case workload.Prefs:
 		return rules{
-			property: "registers", split: splitPatch, views: fieldViews, judge: (*cell).judgeRegister, show: showValue,
-			idle: removesField, opaque: true, lives: true,
+			property: "registers", split: splitPatch, views: fieldViews, judge: (*cell).judgeRegister, format: showValue,
+			mayBeNoOp: removesField, opaqueBody: true, lives: true,
 		}
 	case workload.Handle:
-		return rules{property: "handles", show: (*answer).holder}
+		return rules{property: "handles", format: (*answer).holder}
 	case workload.Text:
 		return rules{
-			property: "texts", split: splitEdit, views: memberViews, judge: (*cell).judgeTag, show: showText,
-			across: (*judgement).judgeVersions, ahead: true, lives: true,
+			property: "texts", split: splitEdit, views: memberViews, judge: (*cell).judgeTag, format: showText,
+			checkAcrossCells: (*judgement).judgeVersions, mayShowLater: true, lives: true,
 		}
 	}
 	panic("audit: no rules for class " + class.String())
@@ -55,7 +55,7 @@ func rulesOf(class workload.Class) rules {
 func PropertyOf(class workload.Class) string { return rulesOf(class).property }
 
 // finalProperties returns the properties that are checked against the final state.
-func finals() []Property {
+func finalProperties() []Property {
 	return []Property{
 		{Name: "counters", Unit: "writes", Promise: "each acknowledged increment counts, once"},
 		{Name: "tags", Unit: "writes", Promise: "no added tag is lost, no removed one is back, none is made up"},
@@ -66,7 +66,7 @@ func finals() []Property {
 
 // alwaysReported is the number of finalProperties that begin every report. The others are appended only if the run used
 // their class.
-const usualFinals = 3
+const alwaysReported = 3
 
 // argument is the union of the request bodies of all operations.
 type argument struct {
@@ -87,7 +87,7 @@ type answer struct {
 }
 
 func (a *Answer) same(b *Answer) bool {
-	return a.Status == b.Status && string(a.got.Value) == string(b.got.Value) && a.got.Text == b.got.Text && slices.Equal(a.got.Tags, b.got.Tags)
+	return a.Status == b.Status && string(a.body.Value) == string(b.body.Value) && a.body.Text == b.body.Text && slices.Equal(a.body.Tags, b.body.Tags)
 }
 
 func showValue(a *answer) string { return string(a.Value) }
@@ -95,9 +95,9 @@ func showTags(a *answer) string  { return fmt.Sprint(a.Tags) }
 func showText(a *answer) string  { return strconv.Quote(a.Text) }
 
 // plantedFaults returns the faults that CheckPlanted injects.
-func plants() []plant {
+func plantedFaults() []plantedFault {
 	always := func(arg string) func(*answer) string { return func(*answer) string { return arg } }
-	return []plant{
+	return []plantedFault{
 		{"a lost increment", workload.Counter, workload.Incr, always(`{"by":1}`)},
 		{"a doubled increment", workload.Counter, workload.Decr, always(`{"by":1}`)},
 		{"a lost profile", workload.Profile, workload.Put, always(`"planted"`)},

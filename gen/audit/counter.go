@@ -9,46 +9,46 @@ import (
 )
 
 // counterTotals holds the separate totals of a counter's increments and decrements.
-type sum struct{ up, down int64 }
+type counterTotals struct{ up, down int64 }
 
-func (s sum) plus(by int64) sum {
-	return sum{s.up + max(by, 0), s.down + max(-by, 0)}
+func (s counterTotals) plus(by int64) counterTotals {
+	return counterTotals{s.up + max(by, 0), s.down + max(-by, 0)}
 }
 
-func splitStep(all *cells, o *operation) {
+func splitIncrement(all *cells, o *operation) {
 	by := o.arg.By
 	if o.Kind == workload.Decr {
 		by = -by
 	}
-	all.of(o, "").append(&write{operation: o, sets: true, by: by})
+	all.cellFor(o, "").append(&write{operation: o, sets: true, delta: by})
 }
 
-func counterViews(a *answer) (map[string]view, error) {
+func counterViews(a *answer) (map[string]cellView, error) {
 	var n int64
 	if err := json.Unmarshal(a.Value, &n); err != nil && a.Value != nil { // a counter that is not listed is 0
 		return nil, fmt.Errorf("shows %s, which is no number", a.Value)
 	}
-	return map[string]view{"": {count: n}}, nil
+	return map[string]cellView{"": {count: n}}, nil
 }
 
 // checkCounter checks the counter's value. Every acknowledged write that the view's vector covers must count exactly
 // once, and any other write that had been sent may count.
-func (c *cell) judgeCounter(v view) *fault {
-	var must sum
+func (c *cell) judgeCounter(v cellView) *mismatch {
+	var must counterTotals
 	for origin, log := range c.logs {
-		if n := reached(log, v.claim[origin]); n > 0 {
-			must.up += log[n-1].upTo.up
-			must.down += log[n-1].upTo.down
+		if n := countUpTo(log, v.vector[origin]); n > 0 {
+			must.up += log[n-1].runningTotal.up
+			must.down += log[n-1].runningTotal.down
 		}
 	}
-	sent := c.sums[sort.Search(len(c.writes), func(i int) bool { return c.writes[i].Start >= v.until })]
+	sent := c.sums[sort.Search(len(c.writes), func(i int) bool { return c.writes[i].Start >= v.sentBefore })]
 	low := must.up - max(sent.down, must.down)
 	high := max(sent.up, must.up) - must.down
 	switch {
 	case v.count < low:
-		return &fault{text: fmt.Sprintf("shows %d, %d less than it must: an increment is lost, or a decrement counted twice", v.count, low-v.count)}
+		return &mismatch{text: fmt.Sprintf("shows %d, %d less than it must: an increment is lost, or a decrement counted twice", v.count, low-v.count)}
 	case v.count > high:
-		return &fault{text: fmt.Sprintf("shows %d, %d more than it may: an increment counted twice, or nobody made it", v.count, v.count-high)}
+		return &mismatch{text: fmt.Sprintf("shows %d, %d more than it may: an increment counted twice, or nobody made it", v.count, v.count-high)}
 	}
 	return nil
 }

@@ -34,27 +34,27 @@ func (o *operation) parseEnd(started time.Time) error {
 // set the same expiry. Such a write is acknowledged, but expires with that record and produces no event (decision 039).
 func markDelayed(ops []*operation, skew time.Duration) {
 	type expiry struct {
-		record place
+		record cellID
 		at     int64
 	}
 	setters := map[expiry][]*operation{}
 	for _, o := range ops {
-		if o.write() && o.Expires != "" && o.ends != never {
-			key := expiry{o.place(), o.ends}
+		if o.mayHaveWritten() && o.Expires != "" && o.ends != never {
+			key := expiry{o.recordID(), o.ends}
 			setters[key] = append(setters[key], o)
 		}
 	}
 	for _, same := range setters {
 		for _, w := range same {
-			w.delayed = w.End+int64(skew) >= w.ends && slices.ContainsFunc(same, func(x *operation) bool { return x != w && w.mayKnow(x) })
+			w.delayed = w.End+int64(skew) >= w.ends && slices.ContainsFunc(same, func(x *operation) bool { return x != w && w.mayHaveObserved(x) })
 		}
 	}
 }
 
 // possiblyExpired returns the writes whose expiry may have hidden or deleted the record by the time of observation s.
-func (m *mortal) ends(s sight) (some []*operation) {
-	for _, setter := range m.setters {
-		if setter.Start < s.until && setter.ends <= s.to+m.skew && !m.isAverted(setter, s) {
+func (m *mortal) ends(s observation) (some []*operation) {
+	for _, setter := range m.expirySetters {
+		if setter.Start < s.sentBefore && setter.ends <= s.to+m.skew && !m.wasReplacedInTime(setter, s) {
 			some = append(some, setter)
 		}
 	}
@@ -64,44 +64,46 @@ func (m *mortal) ends(s sight) (some []*operation) {
 // wasReplacedInTime reports whether the expiry written by setter was replaced before it passed, and no region that
 // lacked the replacement wrote after the expiry time. Regions wait for such a replacement, wherever it was written,
 // before they delete the record.
-func (m *mortal) isAverted(setter *operation, s sight) bool {
-	replacing := m.replacing(setter)
-	if unmet(setter) || !slices.ContainsFunc(replacing, func(x *operation) bool { return s.has(x) && !m.mayBeLate(x, setter) }) {
+func (m *mortal) wasReplacedInTime(setter *operation, s observation) bool {
+	replacing := m.expiryReplacements(setter)
+	if unmet(setter) || !slices.ContainsFunc(replacing, func(x *operation) bool { return s.mustInclude(x) && !m.mayBeLate(x, setter) }) {
 		return false
 	}
 	return !slices.ContainsFunc(slices.Concat(m.writes, m.deletions), func(w *operation) bool {
-		return w != setter && !w.IfMatch && w.Start < s.until && m.mayBeLate(w, setter) && w.mayKnow(setter) && !slices.ContainsFunc(replacing, w.knew)
+		return w != setter && !w.IfMatch && w.Start < s.sentBefore && m.mayBeLate(w, setter) && w.mayHaveObserved(setter) && !slices.ContainsFunc(replacing, w.happenedAfter)
 	})
 }
 
 // expiryReplacements returns the writes that replace or remove the expiry written by setter. For a counter or a set, a
 // deletion keeps the expiry, and the write that recreates the record removes it.
-func (m *mortal) replacing(setter *operation) []*operation {
+func (m *mortal) expiryReplacements(setter *operation) []*operation {
 	others := m.deletions
 	if !m.rules.lives {
 		others = m.recreations
 	}
-	return slices.DeleteFunc(slices.Concat(m.setters, others), func(x *operation) bool { return !x.knew(setter) })
+	return slices.DeleteFunc(slices.Concat(m.expirySetters, others), func(x *operation) bool { return !x.happenedAfter(setter) })
 }
 
 // recreates reports whether a write certainly found the record deleted.
 func (m *mortal) recreates(w *operation) bool {
 	return slices.ContainsFunc(m.deletions, func(d *operation) bool {
-		return w.knew(d) && !slices.ContainsFunc(m.writes, func(x *operation) bool { return x != w && w.mayKnow(x) && !d.saw(x) })
+		return w.happenedAfter(d) && !slices.ContainsFunc(m.writes, func(x *operation) bool { return x != w && w.mayHaveObserved(x) && !d.observed(x) })
 	})
 }
 
 // mayBeLate reports whether w may have been executed after the expiry written by setter, allowing for clock skew.
-func (m *mortal) mayBeLate(w, setter *operation) bool { return w.open() || w.End+m.skew >= setter.ends }
+func (m *mortal) mayBeLate(w, setter *operation) bool {
+	return w.outcomeUnknown() || w.End+m.skew >= setter.ends
+}
 
 // earlyRecreations returns the writes that may have found a counter or set absent within nearExpiry of its stored expiry. Such a write
 // begins the next generation, unless it carries that expiry or an earlier one, and so ends the writes that are concurrent with it.
 func (m *mortal) earlyRecreations() []*operation {
 	return slices.DeleteFunc(slices.Clone(m.writes), func(w *operation) bool {
-		return w.IfMatch || w.Kind == workload.Remove || !slices.ContainsFunc(m.setters, func(setter *operation) bool {
+		return w.IfMatch || w.Kind == workload.Remove || !slices.ContainsFunc(m.expirySetters, func(setter *operation) bool {
 			near := !m.mayBeLate(w, setter) && w.End+m.skew+int64(nearExpiry) >= setter.ends
-			return near && w.mayKnow(setter) && (w.ends > setter.ends || m.mayBeLate(w, w)) &&
-				slices.ContainsFunc(m.removals, func(d *operation) bool { return w.mayKnow(d) && d.mayKnow(setter) })
+			return near && w.mayHaveObserved(setter) && (w.ends > setter.ends || m.mayBeLate(w, w)) &&
+				slices.ContainsFunc(m.removals, func(d *operation) bool { return w.mayHaveObserved(d) && d.mayHaveObserved(setter) })
 		})
 	})
 }
@@ -109,41 +111,43 @@ func (m *mortal) earlyRecreations() []*operation {
 // mayBeVoid reports whether w may have found its record expired at a time when w's own expiry had passed too. Such a
 // write sets no expiry.
 func (m *mortal) mayBeVoid(w *operation) bool {
-	return m.mayBeLate(w, w) && slices.ContainsFunc(m.setters, func(other *operation) bool { return other != w && m.mayBeLate(w, other) && w.mayKnow(other) })
+	return m.mayBeLate(w, w) && slices.ContainsFunc(m.expirySetters, func(other *operation) bool { return other != w && m.mayBeLate(w, other) && w.mayHaveObserved(other) })
 }
 
 // mustHaveExpired reports whether, in scenario f, the expiry written by setter is the effective one and passed before
 // observation s.
-func (m *mortal) isOver(setter *operation, s sight, f fate) bool {
-	if !s.has(setter) || setter.ends >= s.from-m.skew || f(setter) != stands || m.mayBeVoid(setter) {
+func (m *mortal) mustHaveExpired(setter *operation, s observation, f deletionScenario) bool {
+	if !s.mustInclude(setter) || setter.ends >= s.from-m.skew || f(setter) != writeSurvives || m.mayBeVoid(setter) {
 		return false
 	}
-	return !slices.ContainsFunc(m.setters, func(rival *operation) bool {
-		return rival != setter && rival.Start < s.until && !setter.knew(rival) && f(rival) != taken
+	return !slices.ContainsFunc(m.expirySetters, func(rival *operation) bool {
+		return rival != setter && rival.Start < s.sentBefore && !setter.happenedAfter(rival) && f(rival) != writeDeleted
 	})
 }
 
 // checkExpiry checks the expiry that response a shows: an absent record has none, and a recreated record inherits none.
-func (m *mortal) judgeExpiry(f fate, a *answer, s sight) *fault {
+func (m *mortal) judgeExpiry(f deletionScenario, a *answer, s observation) *mismatch {
 	if a.Expires.IsZero() || m.skew >= int64(AnySkew) {
 		return nil
 	}
-	left := func(w *operation) bool { return w.Kind != workload.Remove && w.Start < s.until && f(w) != taken }
-	if len(a.Value)+len(a.Tags)+len(a.Text) == 0 || !slices.ContainsFunc(m.writes, left) {
-		return &fault{text: fmt.Sprintf("shows the expiry %v of an absent record", a.Expires)}
+	left := func(w *operation) bool {
+		return w.Kind != workload.Remove && w.Start < s.sentBefore && f(w) != writeDeleted
 	}
-	if !slices.ContainsFunc(m.setters, func(setter *operation) bool {
+	if len(a.Value)+len(a.Tags)+len(a.Text) == 0 || !slices.ContainsFunc(m.writes, left) {
+		return &mismatch{text: fmt.Sprintf("shows the expiry %v of an absent record", a.Expires)}
+	}
+	if !slices.ContainsFunc(m.expirySetters, func(setter *operation) bool {
 		return setter.expires.Sub(a.Expires).Abs() < time.Millisecond && setter.ends >= s.from-m.skew &&
-			(unmet(setter) || !slices.ContainsFunc(m.replacing(setter), s.has))
+			(unmet(setter) || !slices.ContainsFunc(m.expiryReplacements(setter), s.mustInclude))
 	}) {
-		return &fault{text: fmt.Sprintf("shows the expiry %v, which nobody wrote, or which was replaced or has passed", a.Expires)}
+		return &mismatch{text: fmt.Sprintf("shows the expiry %v, which nobody wrote, or which was replaced or has passed", a.Expires)}
 	}
 	return nil
 }
 
 // mayExpireDuring reports whether the record may have expired during observation s. The receiver may be nil.
-func (m *mortal) endsDuring(s sight) bool {
-	return m != nil && slices.ContainsFunc(m.setters, func(setter *operation) bool {
+func (m *mortal) endsDuring(s observation) bool {
+	return m != nil && slices.ContainsFunc(m.expirySetters, func(setter *operation) bool {
 		return setter.ends >= s.from-m.skew && setter.ends <= s.to+m.skew
 	})
 }

@@ -14,11 +14,11 @@ import (
 // A history file is either rejected, or all of its operations are checked.
 func FuzzHistory(f *testing.F) {
 	var states []*State
-	for _, t := range trials(written) {
-		if t.changed > 0 || t.answer != t.story[0].answers[0].answer {
+	for _, t := range parseTestCases(exampleHistories) {
+		if t.variedLine > 0 || t.answer != t.lines[0].answers[0].answer {
 			continue
 		}
-		sc, err := t.play()
+		sc, err := t.build()
 		if err != nil {
 			f.Fatal(err)
 		}

@@ -14,21 +14,21 @@ import (
 )
 
 // linearizationTimeout bounds each search for a linearization of one handle's operations.
-const handleWithin = 20 * time.Second
+const linearizationTimeout = 20 * time.Second
 
 // checkHandles checks that the operations on each handle are linearizable and lead to the regions' final state (I10). A
 // search that times out is reported as inconclusive.
 func (j *judgement) judgeHandles() {
-	if j.state.Unowned {
+	if j.state.SkipHandles {
 		return
 	}
 	histories := map[string][]porcupine.Operation{}
 	proof := map[string][]*operation{}
 	for _, o := range j.ops {
-		if o.Class != workload.Handle || !o.write() && !(o.read() && o.ok()) {
+		if o.Class != workload.Handle || !o.mayHaveWritten() && !(o.isRead() && o.ok()) {
 			continue
 		}
-		op, counts := j.question(o)
+		op, counts := j.modelOperation(o)
 		if !counts {
 			continue
 		}
@@ -38,48 +38,48 @@ func (j *judgement) judgeHandles() {
 	}
 	for _, a := range j.state.Answers {
 		if a.Class == workload.Handle {
-			histories[a.Key] = append(histories[a.Key], a.handle())
+			histories[a.Key] = append(histories[a.Key], a.linearOperation())
 		}
 	}
 	for key, h := range histories {
-		switch linear.Check(h, j.within) {
+		switch linear.Check(h, j.searchTimeout) {
 		case porcupine.Illegal:
-			j.handles.violate(fmt.Sprintf("handle %s: no order of its %d operations explains their responses, and what the regions show: %s", key, len(proof[key]), j.state.shown(workload.Handle, key)), proof[key]...)
+			j.handles.addViolation(fmt.Sprintf("handle %s: no order of its %d operations explains their responses, and what the regions show: %s", key, len(proof[key]), j.state.describeRecord(workload.Handle, key)), proof[key]...)
 		case porcupine.Unknown:
-			j.handles.leave(fmt.Sprintf("handle %s: two searches of %v found no order of its %d operations", key, j.within, len(proof[key])))
+			j.handles.addInconclusive(fmt.Sprintf("handle %s: two searches of %v found no order of its %d operations", key, j.searchTimeout, len(proof[key])))
 		}
 	}
 }
 
 // modelOperation converts o to an operation of the linearizability model. It returns false if o must be left out.
-func (j *judgement) question(o *operation) (porcupine.Operation, bool) {
-	op, alone := o.handle(), j.alone(o)
+func (j *judgement) modelOperation(o *operation) (porcupine.Operation, bool) {
+	op, alone := o.linearOperation(), j.dependsOnLostEntry(o)
 	switch {
-	case o.batched() && o.of.whole.Outcome == measure.Refused:
+	case o.batched() && o.parent.request.Outcome == measure.Refused:
 		if o.Kind == workload.Claim && o.Status == http.StatusConflict { // a batch gets 409 even if its own claimant holds the handle
-			op.Input, op.Output = linear.Question{}, linear.Answer{Status: http.StatusOK, Holder: o.got.holder()}
+			op.Input, op.Output = linear.Question{}, linear.Answer{Status: http.StatusOK, Holder: o.body.holder()}
 		}
 		return op, !alone
-	case o.batched() && (alone || o.open()): // the receipt shows whether the whole batch took effect
-		op.Output, op.Return = linear.Answer{Status: http.StatusOK}, afterwards-1
+	case o.batched() && (alone || o.outcomeUnknown()): // the receipt shows whether the whole batch took effect
+		op.Output, op.Return = linear.Answer{Status: http.StatusOK}, finalReadTime-1
 		if o.Kind == workload.Claim {
 			op.Output = linear.Answer{Status: http.StatusCreated, Holder: o.arg.Claimant}
 		}
-		return op, j.stands[o.of]
+		return op, j.appliedBatches[o.parent]
 	case alone:
 		op.Output, op.Return = linear.Answer{}, linear.Never // treat the outcome as unknown
-		return op, !o.read() && o.Status != http.StatusConflict
+		return op, !o.isRead() && o.Status != http.StatusConflict
 	}
 	return op, true
 }
 
 // dependsOnLostEntry reports whether the response to handle operation o depends on an entry that was lost with a
 // region's disks. That is permitted only with a witness, whose vote lets a single region lead without a second copy.
-func (j *judgement) alone(o *operation) bool {
+func (j *judgement) dependsOnLostEntry(o *operation) bool {
 	if !j.state.Witness {
 		return false
 	}
-	shown, _ := crdt.ParseVector(o.got.Vector) // the vector of the handle's owner
+	shown, _ := crdt.ParseVector(o.body.Vector) // the vector of the handle's owner
 	for log, end := range j.lost {
 		if shown[log] > end {
 			return true
@@ -89,9 +89,9 @@ func (j *judgement) alone(o *operation) bool {
 }
 
 // finalReadTime is the model time at which the final state is read. Only operations of unknown outcome return later.
-const afterwards = linear.Never / 2
+const finalReadTime = linear.Never / 2
 
-func questions(k workload.Kind) linear.Kind {
+func modelKind(k workload.Kind) linear.Kind {
 	switch k {
 	case workload.Claim:
 		return linear.Claim
@@ -101,21 +101,21 @@ func questions(k workload.Kind) linear.Kind {
 	return linear.Read
 }
 
-func (o *operation) handle() porcupine.Operation {
+func (o *operation) linearOperation() porcupine.Operation {
 	op := porcupine.Operation{
-		Input: linear.Question{Kind: questions(o.Kind), Claimant: o.arg.Claimant}, Output: linear.Answer{Status: o.Status, Holder: o.got.holder()},
+		Input: linear.Question{Kind: modelKind(o.Kind), Claimant: o.arg.Claimant}, Output: linear.Answer{Status: o.Status, Holder: o.body.holder()},
 		Call: o.Start, Return: o.End,
 	}
-	if o.open() {
+	if o.outcomeUnknown() {
 		op.Output, op.Return = linear.Answer{}, linear.Never
 	}
 	return op
 }
 
-func (a *Answer) handle() porcupine.Operation {
+func (a *Answer) linearOperation() porcupine.Operation {
 	return porcupine.Operation{
-		Input: linear.Question{}, Output: linear.Answer{Status: a.Status, Holder: a.got.holder()},
-		Call: afterwards, Return: afterwards + 1,
+		Input: linear.Question{}, Output: linear.Answer{Status: a.Status, Holder: a.body.holder()},
+		Call: finalReadTime, Return: finalReadTime + 1,
 	}
 }
 

@@ -15,14 +15,14 @@ import (
 // Forty claims that may have happened in any order, and a holder who is none of the
 // claimants: there are 2^40 sets of them to try, and no time for that.
 func TestJudge_AnUndecidedHandleIsNoViolation(t *testing.T) {
-	j := &judgement{header: &history.Header{}, state: &State{}, within: time.Millisecond}
-	j.name()
+	j := &judgement{header: &history.Header{}, state: &State{}, searchTimeout: time.Millisecond}
+	j.initProperties()
 	line := history.Record{Class: workload.Handle, Key: "h", Kind: workload.Claim, Start: 1, End: 2, Outcome: measure.Unanswered}
 	for i := range 40 {
 		j.ops = append(j.ops, &operation{Record: &line, arg: argument{Claimant: fmt.Sprint("user:", i)}})
 	}
 	holder, read := "nobody", history.Record{Class: workload.Handle, Key: "h", Start: 3, End: 4, Outcome: measure.OK, Status: 200}
-	j.ops = append(j.ops, &operation{Record: &read, got: answer{Claimant: &holder}})
+	j.ops = append(j.ops, &operation{Record: &read, body: answer{Claimant: &holder}})
 	j.judgeHandles()
 	report := j.report()
 	if report.Violated() != 0 || report.Undecided() != 1 {
@@ -36,7 +36,7 @@ func TestJudge_AnUndecidedHandleIsNoViolation(t *testing.T) {
 	if got := text.String(); strings.Contains(got, "PASSED") || !strings.Contains(got, "inconclusive: handle h") {
 		t.Errorf("the report says:\n%s", got)
 	}
-	j.handles.violate("another handle is wrong")
+	j.handles.addViolation("another handle is wrong")
 	if err := j.report().Err(); err == nil || !strings.Contains(err.Error(), "inconsistent") {
 		t.Errorf("with a violation: got %v, want that said", err)
 	}
@@ -48,13 +48,13 @@ func TestJudge_WhatARegionDecidedAlone(t *testing.T) {
 	claim := func(claimant string, at int64, seq uint64) *operation {
 		return &operation{
 			Record: &history.Record{Class: workload.Handle, Key: "h", Kind: workload.Claim, Start: at, End: at + 1, Outcome: measure.OK, Status: 201},
-			arg:    argument{Claimant: claimant}, got: answer{Claimant: &claimant, Vector: crdt.Vector{log: seq}.String()},
+			arg:    argument{Claimant: claimant}, body: answer{Claimant: &claimant, Vector: crdt.Vector{log: seq}.String()},
 		}
 	}
 	lost := claim("user:1", 1, 8)
 	for _, witness := range []bool{true, false} {
-		j := &judgement{header: &history.Header{}, state: &State{Witness: witness}, within: time.Second, lost: crdt.Vector{log: 7}}
-		j.name()
+		j := &judgement{header: &history.Header{}, state: &State{Witness: witness}, searchTimeout: time.Second, lost: crdt.Vector{log: 7}}
+		j.initProperties()
 		j.ops = []*operation{lost, claim("user:2", 3, 5)}
 		j.judgeHandles()
 		if got := j.report().Violated() == 0; got != witness {
@@ -70,14 +70,14 @@ func TestJudge_WhatARegionDecidedAlone(t *testing.T) {
 // The holder is one of forty claimants who got no response. Porcupine alone times out.
 func TestJudge_DecidesAHandleWithManyUnansweredClaims(t *testing.T) {
 	t.Parallel()
-	j := &judgement{header: &history.Header{}, state: &State{}, within: 500 * time.Millisecond}
-	j.name()
+	j := &judgement{header: &history.Header{}, state: &State{}, searchTimeout: 500 * time.Millisecond}
+	j.initProperties()
 	for i := range int64(40) {
 		claim := history.Record{Class: workload.Handle, Key: "h", Kind: workload.Claim, Start: i, End: i + 1, Outcome: measure.Unanswered}
 		j.ops = append(j.ops, &operation{Record: &claim, arg: argument{Claimant: fmt.Sprint("user:", i)}})
 	}
 	holder, read := "user:7", history.Record{Class: workload.Handle, Key: "h", Start: 50, End: 51, Outcome: measure.OK, Status: 200}
-	j.ops = append(j.ops, &operation{Record: &read, got: answer{Claimant: &holder}})
+	j.ops = append(j.ops, &operation{Record: &read, body: answer{Claimant: &holder}})
 	j.judgeHandles()
 	if report := j.report(); report.Violated() != 0 || report.Undecided() != 0 {
 		t.Errorf("%d violations, %d inconclusive, want none", report.Violated(), report.Undecided())

@@ -15,22 +15,22 @@ import (
 
 // checker holds the inputs and the accumulated results of checking one history.
 type judgement struct {
-	header *history.Header
-	ops    []*operation
-	cells  *cells
-	state  *State
-	within time.Duration // the time limit of checkHandles for each handle
-	lost   crdt.Vector   // the last surviving entry of each log whose region lost its disks
-	absent crdt.Vector   // like lost, but without entries that a restored backup brought back later
-	gone   []Gone
-	stands map[*joint]bool // the batches that are part of the final state
+	header         *history.Header
+	ops            []*operation
+	cells          *cells
+	state          *State
+	searchTimeout  time.Duration // the time limit of checkHandles for each handle
+	lost           crdt.Vector   // the last surviving entry of each log whose region lost its disks
+	lostAtRecovery crdt.Vector   // like lost, but without entries that a restored backup brought back later
+	lostWrites     []LostWrite
+	appliedBatches map[*multiOp]bool // the batches that are part of the final state
 
 	bar *progress.Bar
 
-	finals                 []Property // the properties of the final state
-	answers, own, back     Property   // the properties of responses during the run
-	causes, handles, books Property
-	conditions, batches    Property
+	finalProperties                         []Property // the properties of the final state
+	answers, readYourWrites, monotonicReads Property   // the properties of responses during the run
+	causality, handles, books               Property
+	conditions, batches                     Property
 }
 
 // Check compares history h with the regions' final state and writes a progress bar to out. Violations are listed in the
@@ -40,10 +40,10 @@ func Judge(h *history.History, state *State, out io.Writer) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	j.bar = progress.Start(out, "operations checked", passes*len(j.ops))
+	j.bar = progress.Start(out, "operations checked", progressPasses*len(j.ops))
 	defer j.bar.End()
 	for _, o := range j.ops {
-		if p := j.final(o.Class); p != nil && o.write() {
+		if p := j.finalProperty(o.Class); p != nil && o.mayHaveWritten() {
 			p.count(o)
 		}
 	}
@@ -62,62 +62,62 @@ func Judge(h *history.History, state *State, out io.Writer) (*Report, error) {
 }
 
 func newJudgement(h *history.History, state *State) (*judgement, error) {
-	ops, err := understand(h)
+	ops, err := parseHistory(h)
 	if err != nil {
 		return nil, err
 	}
 	markDelayed(ops, state.Skew)
 	if state.Lost != nil {
-		undo(ops, state)
+		discardRolledBack(ops, state)
 	}
-	j := &judgement{header: &h.Header, ops: ops, cells: newCells(ops, state.Skew), state: state, within: handleWithin}
+	j := &judgement{header: &h.Header, ops: ops, cells: newCells(ops, state.Skew), state: state, searchTimeout: linearizationTimeout}
 	if state.Lost == nil {
 		j.lost = j.lostBooks()
 	} else {
 		j.lost = j.lostLogs()
 	}
-	j.absent = j.absentLogs()
-	j.name()
+	j.lostAtRecovery = j.lostLogsAtRecovery()
+	j.initProperties()
 	return j, nil
 }
 
 // progressPasses is the number of passes over the operations that the progress bar counts: reads, sessions and
 // causality. They take nearly all of the time.
-const passes = 3
+const progressPasses = 3
 
 // initProperties sets the name, unit and description of each property.
-func (j *judgement) name() {
-	j.finals = finals()
+func (j *judgement) initProperties() {
+	j.finalProperties = finalProperties()
 	for p, words := range map[*Property][3]string{
-		&j.answers:    {"answers", "reads", "a read shows all that its version vector claims"},
-		&j.own:        {"own writes", "reads", "clients read what they wrote"},
-		&j.back:       {"reads go on", "answers", "clients are never shown less than before"},
-		&j.causes:     {"causes", "answers", "no effect is seen before its cause"},
-		&j.handles:    {"handles", "operations", "the operations on a handle are linearizable"},
-		&j.books:      {"books", "writes", "the events committed are those acknowledged, and accounted for"},
-		&j.conditions: {"conditions", "writes", "a write with If-Match is refused if its record is gone"},
-		&j.batches:    {"batches", "batches", "all lines of a batch are shown or none, names and their accounts too"},
+		&j.answers:        {"answers", "reads", "a read shows all that its version vector claims"},
+		&j.readYourWrites: {"own writes", "reads", "clients read what they wrote"},
+		&j.monotonicReads: {"reads go on", "answers", "clients are never shown less than before"},
+		&j.causality:      {"causes", "answers", "no effect is seen before its cause"},
+		&j.handles:        {"handles", "operations", "the operations on a handle are linearizable"},
+		&j.books:          {"books", "writes", "the events committed are those acknowledged, and accounted for"},
+		&j.conditions:     {"conditions", "writes", "a write with If-Match is refused if its record is gone"},
+		&j.batches:        {"batches", "batches", "all lines of a batch are shown or none, names and their accounts too"},
 	} {
 		p.Name, p.Unit, p.Promise = words[0], words[1], words[2]
 	}
 }
 
 func (j *judgement) report() *Report {
-	all := slices.Concat(j.finals[:usualFinals], []Property{j.answers, j.own, j.back, j.causes, j.handles, j.books})
-	for _, p := range slices.Concat(j.finals[usualFinals:], []Property{j.conditions, j.batches}) {
+	all := slices.Concat(j.finalProperties[:alwaysReported], []Property{j.answers, j.readYourWrites, j.monotonicReads, j.causality, j.handles, j.books})
+	for _, p := range slices.Concat(j.finalProperties[alwaysReported:], []Property{j.conditions, j.batches}) {
 		if p.Checked > 0 || p.Violated > 0 {
 			all = append(all, p)
 		}
 	}
-	return &Report{Run: j.header.Run, Gone: j.gone, Properties: all}
+	return &Report{Run: j.header.Run, LostWrites: j.lostWrites, Properties: all}
 }
 
 // finalProperty returns the property of the final state of class, or nil for handles.
-func (j *judgement) final(class workload.Class) *Property {
+func (j *judgement) finalProperty(class workload.Class) *Property {
 	if class == workload.Handle {
 		return nil
 	}
-	return &j.finals[slices.IndexFunc(j.finals, func(p Property) bool { return p.Name == PropertyOf(class) })]
+	return &j.finalProperties[slices.IndexFunc(j.finalProperties, func(p Property) bool { return p.Name == PropertyOf(class) })]
 }
 
 // checkFinalState checks each final read as a response that must reflect every write, and compares the regions with
@@ -127,47 +127,47 @@ func (j *judgement) judgeEnd() {
 	for _, o := range j.ops {
 		all.Join(o.seen) // every entry that a response covered must still exist
 	}
-	last := j.lastSight(j.left(all))
-	wrong := map[place]bool{} // records that were already reported
+	last := j.finalObservation(j.withoutLost(all))
+	wrong := map[cellID]bool{} // records that were already reported
 	for i := range j.state.Answers {
 		a := &j.state.Answers[i]
-		p, at := j.final(a.Class), place{a.Class, a.Key, ""}
+		p, at := j.finalProperty(a.Class), cellID{a.Class, a.Key, ""}
 		if p == nil || wrong[at] {
 			continue
 		}
-		if f := j.cells.judge(at, &a.got, last); f != nil {
+		if f := j.cells.judge(at, &a.body, last); f != nil {
 			wrong[at] = true
-			p.violate(fmt.Sprintf("%v: %s %s; all show %s", at, a.Region, f.text, j.state.shown(a.Class, a.Key)), f.proof...)
+			p.addViolation(fmt.Sprintf("%v: %s %s; all show %s", at, a.Region, f.text, j.state.describeRecord(a.Class, a.Key)), f.proof...)
 		}
 	}
 	j.judgeEqual(wrong, last)
 	for _, class := range workload.Classes() {
-		if across := rulesOf(class).across; across != nil {
+		if across := rulesOf(class).checkAcrossCells; across != nil {
 			across(j, wrong)
 		}
 	}
 }
 
 // finalObservation returns the observation that describes the final reads.
-func (j *judgement) lastSight(claim crdt.Vector) sight {
+func (j *judgement) finalObservation(claim crdt.Vector) observation {
 	since := func(t time.Time) int64 { return int64(t.Sub(j.header.Started)) }
-	return sight{claim: claim, until: math.MaxInt64, from: since(j.state.From), to: since(j.state.To)}
+	return observation{vector: claim, sentBefore: math.MaxInt64, from: since(j.state.From), to: since(j.state.To)}
 }
 
 // checkRegionsEqual reports records that differ between regions, unless they may have expired while they were read.
-func (j *judgement) judgeEqual(wrong map[place]bool, last sight) {
-	first := map[place]*Answer{}
+func (j *judgement) judgeEqual(wrong map[cellID]bool, last observation) {
+	first := map[cellID]*Answer{}
 	for i := range j.state.Answers {
 		a := &j.state.Answers[i]
-		at := place{a.Class, a.Key, ""}
-		p := j.final(a.Class)
+		at := cellID{a.Class, a.Key, ""}
+		p := j.finalProperty(a.Class)
 		switch {
 		case p == nil || wrong[at] || j.cells.mortals[at].endsDuring(last):
 		case first[at] == nil:
 			first[at] = a
 		case !first[at].same(a):
 			wrong[at] = true
-			p.violate(fmt.Sprintf("%v: the regions differ: %s", at, j.state.shown(a.Class, a.Key)))
+			p.addViolation(fmt.Sprintf("%v: the regions differ: %s", at, j.state.describeRecord(a.Class, a.Key)))
 		}
 	}
 }
@@ -176,17 +176,17 @@ func (j *judgement) judgeEqual(wrong map[place]bool, last sight) {
 func (j *judgement) judgeAnswers() {
 	for _, o := range j.ops {
 		j.bar.Step()
-		if !o.read() || !o.ok() || o.Class == workload.Handle {
+		if !o.isRead() || !o.ok() || o.Class == workload.Handle {
 			continue
 		}
 		j.answers.Checked++
-		if f := j.judgeAnswer(o, o.seen); f != nil && !f.early {
-			j.answers.violate(fmt.Sprintf("%v %s; its vector is %v", o.place(), f.text, o.seen), append(f.proof, o)...)
+		if f := j.judgeAnswer(o, o.seen); f != nil && !f.premature {
+			j.answers.addViolation(fmt.Sprintf("%v %s; its vector is %v", o.recordID(), f.text, o.seen), append(f.proof, o)...)
 		}
 	}
 }
 
 // checkRead checks that read o reflects all writes that the vector claim covers.
-func (j *judgement) judgeAnswer(o *operation, claim crdt.Vector) *fault {
-	return j.cells.judge(o.place(), &o.got, sight{claim: claim, until: o.End, from: o.Start, to: o.End})
+func (j *judgement) judgeAnswer(o *operation, claim crdt.Vector) *mismatch {
+	return j.cells.judge(o.recordID(), &o.body, observation{vector: claim, sentBefore: o.End, from: o.Start, to: o.End})
 }

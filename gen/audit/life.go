@@ -8,59 +8,59 @@ import (
 
 // generationScenarios returns the possible scenarios for a profile, prefs or a text: one for each deletion that may be
 // the latest, one for an expiry, and one without any deletion. In each, only writes that observed the deletion survive.
-func (m *mortal) lives(s sight) (fates []fate) {
-	latest := m.latest(s)
-	if !slices.ContainsFunc(latest, s.has) {
-		fates = append(fates, func(*operation) standing { return stands })
+func (m *mortal) lives(s observation) (fates []deletionScenario) {
+	latest := m.latestDeletions(s)
+	if !slices.ContainsFunc(latest, s.mustInclude) {
+		fates = append(fates, func(*operation) writeStatus { return writeSurvives })
 	}
 	for _, d := range latest {
 		fates = append(fates, lifeAfter(d))
 	}
 	ends := m.ends(s)
-	fates = slices.DeleteFunc(fates, func(f fate) bool { // an expired generation is covered by the expiry scenario below
-		return slices.ContainsFunc(ends, func(setter *operation) bool { return m.isOver(setter, s, f) })
+	fates = slices.DeleteFunc(fates, func(f deletionScenario) bool { // an expired generation is covered by the expiry scenario below
+		return slices.ContainsFunc(ends, func(setter *operation) bool { return m.mustHaveExpired(setter, s, f) })
 	})
 	if len(ends) > 0 {
-		fates = append(fates, m.lifeAfterEnd(ends, slices.DeleteFunc(latest, func(d *operation) bool { return !s.has(d) })))
+		fates = append(fates, m.lifeAfterEnd(ends, slices.DeleteFunc(latest, func(d *operation) bool { return !s.mustInclude(d) })))
 	}
 	return fates
 }
 
 // scenarioAfterDeletion returns the scenario in which d is the latest deletion.
-func lifeAfter(d *operation) fate {
-	return func(w *operation) standing {
+func lifeAfter(d *operation) deletionScenario {
+	return func(w *operation) writeStatus {
 		switch {
-		case w.knew(d) || w.outlived(d):
-			return stands
-		case w.mayKnow(d) || unmet(w) && !d.knew(w):
+		case w.happenedAfter(d) || w.survivedDeletion(d):
+			return writeSurvives
+		case w.mayHaveObserved(d) || unmet(w) && !d.happenedAfter(w):
 			return doubtful
 		}
-		return taken
+		return writeDeleted
 	}
 }
 
 // scenarioAfterExpiry returns the scenario in which the latest deletion was caused by the expiry of one of the given
 // setters, not by a client. The parameter deletions lists the client deletions that certainly took effect.
-func (m *mortal) lifeAfterEnd(ends, deletions []*operation) fate {
-	return func(w *operation) standing {
+func (m *mortal) lifeAfterEnd(ends, deletions []*operation) deletionScenario {
+	return func(w *operation) writeStatus {
 		switch {
-		case slices.ContainsFunc(deletions, func(d *operation) bool { return d.knew(w) }):
-			return taken
+		case slices.ContainsFunc(deletions, func(d *operation) bool { return d.happenedAfter(w) }):
+			return writeDeleted
 		case m.survives(w, ends):
-			return stands
-		case w.open() || unmet(w) || slices.ContainsFunc(ends, func(setter *operation) bool { return m.mayFollow(w, setter) }):
+			return writeSurvives
+		case w.outcomeUnknown() || unmet(w) || slices.ContainsFunc(ends, func(setter *operation) bool { return m.mayFollow(w, setter) }):
 			return doubtful
 		}
-		return taken
+		return writeDeleted
 	}
 }
 
 // survivedDeletion reports whether the response to text edit o covers deletion d and still shows the word that o
 // inserted.
-func (o *operation) outlived(d *operation) bool {
-	return o.ahead() && o.ok() && d.placed() && o.seen.Covers(d.seen) && slices.Contains(workload.Words(o.got.Text), o.arg.Insert)
+func (o *operation) survivedDeletion(d *operation) bool {
+	return o.mayShowLater() && o.ok() && d.isLogged() && o.seen.Covers(d.seen) && slices.Contains(workload.Words(o.body.Text), o.arg.Insert)
 }
 
 // inUnsyncedEpoch reports whether w was written by a region that had not synced with any peer since it started. Such a
 // write survives a concurrent deletion if the write has the later stamp.
-func unmet(w *operation) bool { return w.at.origin.Unmet() }
+func unmet(w *operation) bool { return w.logHead.origin.Unmet() }

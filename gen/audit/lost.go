@@ -15,7 +15,7 @@ import (
 
 // LostWrite is an acknowledged write that was lost with the disks of the only region that stored it. X-Ack: local
 // permits that.
-type Gone struct {
+type LostWrite struct {
 	history.Record
 	Age time.Duration `json:"age_ns"` // the time from the acknowledgement to the region's last response before the loss
 }
@@ -39,8 +39,8 @@ func (j *judgement) lostLogs() crdt.Vector {
 func (j *judgement) lostBooks() crdt.Vector {
 	missing := map[crdt.Origin]int64{}
 	for _, o := range j.ops {
-		if o.ok() && o.Class == workload.Counter && o.write() && o.at.seq <= j.state.Vector[o.at.origin] {
-			missing[o.at.origin]++
+		if o.ok() && o.Class == workload.Counter && o.mayHaveWritten() && o.logHead.seq <= j.state.Vector[o.logHead.origin] {
+			missing[o.logHead.origin]++
 		}
 	}
 	book := func(books history.Ledgers, sign int64) {
@@ -65,7 +65,7 @@ func (j *judgement) lostBooks() crdt.Vector {
 
 // lostLogsAtRecovery returns, for each lost log, the last entry that other regions had shown when the log's region
 // began its next epoch. A restored backup may have brought back more entries later.
-func (j *judgement) absentLogs() crdt.Vector {
+func (j *judgement) lostLogsAtRecovery() crdt.Vector {
 	ended, absent := map[crdt.Origin]int64{}, crdt.Vector{}
 	for log := range j.lost {
 		ended[log], absent[log] = math.MaxInt64, 0
@@ -97,25 +97,25 @@ func lastEpoch(v crdt.Vector, region string) (epoch uint32) {
 // discardRolledBack handles restores after which a log continued in the same epoch and reused sequence numbers, because
 // no peer knew the rolled-back entries. It treats the writes in those entries as of unknown outcome, and removes the
 // entries from the vectors of responses.
-func undo(ops []*operation, state *State) {
+func discardRolledBack(ops []*operation, state *State) {
 	byLog := map[crdt.Origin][]*operation{} // the operations that the log's own region served
 	for _, o := range ops {
-		if o.seen != nil && state.Lost(o.at.origin) {
-			byLog[o.at.origin] = append(byLog[o.at.origin], o)
+		if o.seen != nil && state.Lost(o.logHead.origin) {
+			byLog[o.logHead.origin] = append(byLog[o.logHead.origin], o)
 		}
 	}
 	for log, answers := range byLog {
-		stands := uint64(math.MaxUint64) // the last entry that no later response shows as rolled back
+		lastKept := uint64(math.MaxUint64) // the last entry that no later response shows as rolled back
 		if log.Epoch == state.Epochs[log.Region] {
-			stands = state.Vector[log]
+			lastKept = state.Vector[log]
 		}
 		shown := shownByOthers(ops, log)
 		later := slices.SortedFunc(slices.Values(answers), func(a, b *operation) int { return cmp.Compare(b.Start, a.Start) })
 		for _, o := range slices.SortedFunc(slices.Values(answers), func(a, b *operation) int { return cmp.Compare(b.End, a.End) }) {
 			for ; later[0].Start > o.End; later = later[1:] { // o itself is never later
-				stands = min(stands, max(later[0].before(), shown(later[0].Start)))
+				lastKept = min(lastKept, max(later[0].maxPriorSeq(), shown(later[0].Start)))
 			}
-			o.undo(log, stands)
+			o.truncateLog(log, lastKept)
 		}
 	}
 }
@@ -135,25 +135,25 @@ func shownByOthers(ops []*operation, log crdt.Origin) func(before int64) uint64 
 }
 
 // maxPriorSeq returns an upper bound for the length of the serving region's log when o was sent.
-func (o *operation) before() uint64 {
-	if o.certain() {
-		return o.at.seq - 1
+func (o *operation) maxPriorSeq() uint64 {
+	if o.producesEvent() {
+		return o.logHead.seq - 1
 	}
-	return o.at.seq
+	return o.logHead.seq
 }
 
 // truncateLog removes the entries of log after lastKept from o's vectors.
-func (o *operation) undo(log crdt.Origin, stands uint64) {
-	if o.at.seq <= stands {
+func (o *operation) truncateLog(log crdt.Origin, lastKept uint64) {
+	if o.logHead.seq <= lastKept {
 		return
 	}
-	o.undone = o.seen.Clone()
-	o.seen[log] = stands
-	if sent := o.sent(); sent[log] > stands { // the client's minimum vector covered the removed entries too
-		sent[log] = stands
+	o.originalSeen = o.seen.Clone()
+	o.seen[log] = lastKept
+	if sent := o.minVector(); sent[log] > lastKept { // the client's minimum vector covered the removed entries too
+		sent[log] = lastKept
 		o.Min = sent.String()
 	}
-	if o.write() && cmp.Or(o.Ack, "local") == "local" {
+	if o.mayHaveWritten() && cmp.Or(o.Ack, "local") == "local" {
 		o.Outcome = measure.Unanswered
 	}
 }
@@ -163,26 +163,26 @@ func (o *operation) undo(log crdt.Origin, stands uint64) {
 func (j *judgement) judgeGone() {
 	last := map[crdt.Origin]int64{}
 	for _, o := range j.ops {
-		last[o.at.origin] = max(last[o.at.origin], o.End)
+		last[o.logHead.origin] = max(last[o.logHead.origin], o.End)
 	}
 	for _, o := range j.ops {
-		end, lost := j.lost[o.at.origin]
+		end, lost := j.lost[o.logHead.origin]
 		switch {
-		case !lost || o.at.seq <= end || !o.write():
-		case o.Class == workload.Handle || rulesOf(o.Class).ahead || cmp.Or(o.Ack, "local") == "local":
-			if o.certain() {
-				j.gone = append(j.gone, Gone{Record: *o.Record, Age: time.Duration(last[o.at.origin] - o.End)})
+		case !lost || o.logHead.seq <= end || !o.mayHaveWritten():
+		case o.Class == workload.Handle || rulesOf(o.Class).mayShowLater || cmp.Or(o.Ack, "local") == "local":
+			if o.producesEvent() {
+				j.lostWrites = append(j.lostWrites, LostWrite{Record: *o.Record, Age: time.Duration(last[o.logHead.origin] - o.End)})
 			}
 		default:
-			j.final(o.Class).violate(fmt.Sprintf("%v: a write with X-Ack: %s is lost with the disks of %s", o.place(), o.Ack, o.By), o)
+			j.finalProperty(o.Class).addViolation(fmt.Sprintf("%v: a write with X-Ack: %s is lost with the disks of %s", o.recordID(), o.Ack, o.By), o)
 		}
 	}
 }
 
 // withoutLost lowers v, in place, to exclude entries that were lost with disks, and returns v.
-func (j *judgement) left(v crdt.Vector) crdt.Vector { return lower(v, j.lost) }
+func (j *judgement) withoutLost(v crdt.Vector) crdt.Vector { return clampVector(v, j.lost) }
 
-func lower(v, ends crdt.Vector) crdt.Vector {
+func clampVector(v, ends crdt.Vector) crdt.Vector {
 	for log, end := range ends {
 		if v[log] > end {
 			v[log] = end

@@ -13,17 +13,17 @@ import (
 )
 
 // plantedFault describes a fictitious write. When it is added to a history, the checker must report a violation.
-type plant struct {
-	what  string
-	class workload.Class
-	kind  workload.Kind
-	arg   func(shown *answer) string // returns the write's body, or "" if the write would not change shown
+type plantedFault struct {
+	description string
+	class       workload.Class
+	kind        workload.Kind
+	arg         func(shown *answer) string // returns the write's body, or "" if the write would not change shown
 }
 
 // CheckPlanted tests the checker on history h. It returns an error unless each planted fault is detected: a lost write
 // for every class in h, a doubled increment, and a removed tag and field that reappear.
-func FindsPlanted(h *history.History, s *State) error {
-	writes := map[place][]history.Record{}
+func CheckPlanted(h *history.History, s *State) error {
+	writes := map[cellID][]history.Record{}
 	classes := map[workload.Class]bool{}
 	ofCircle := map[string]bool{} // keys that atomic batches write, which cannot be checked in isolation
 	for _, r := range h.Records {
@@ -33,15 +33,15 @@ func FindsPlanted(h *history.History, s *State) error {
 	}
 	for _, r := range h.Records {
 		if r.Kind != workload.Read && !ofCircle[r.Key] {
-			writes[place{r.Class, r.Key, ""}] = append(writes[place{r.Class, r.Key, ""}], r)
+			writes[cellID{r.Class, r.Key, ""}] = append(writes[cellID{r.Class, r.Key, ""}], r)
 			classes[r.Class] = true
 		}
 	}
-	for _, p := range plants() {
+	for _, p := range plantedFaults() {
 		if !classes[p.class] {
 			continue
 		}
-		if err := p.isFound(writes, s); err != nil {
+		if err := p.checkDetected(writes, s); err != nil {
 			return err
 		}
 	}
@@ -50,26 +50,26 @@ func FindsPlanted(h *history.History, s *State) error {
 
 // checkDetected plants the fault in the first suitable record, and returns an error if the checker misses it. A record
 // is suitable if it has no violation, no deletion and no write of unknown outcome.
-func (p plant) isFound(writes map[place][]history.Record, s *State) error {
+func (p plantedFault) checkDetected(writes map[cellID][]history.Record, s *State) error {
 	for i := range s.Answers {
 		shown := &s.Answers[i]
-		records := writes[place{shown.Class, shown.Key, ""}]
+		records := writes[cellID{shown.Class, shown.Key, ""}]
 		acknowledged := slices.IndexFunc(records, func(r history.Record) bool { return r.Outcome == measure.OK && slices.Contains(s.Regions, r.By) })
 		unanswered := slices.ContainsFunc(records, func(r history.Record) bool { return r.Outcome == measure.Unanswered })
-		mortal := slices.ContainsFunc(records, endangers)
-		if shown.Class != p.class || shown.Status != http.StatusOK || acknowledged < 0 || unanswered || mortal || p.arg(&shown.got) == "" || violates(records, s) {
+		mortal := slices.ContainsFunc(records, deletesOrExpires)
+		if shown.Class != p.class || shown.Status != http.StatusOK || acknowledged < 0 || unanswered || mortal || p.arg(&shown.body) == "" || violates(records, s) {
 			continue
 		}
-		if planted := p.after(records[acknowledged], shown, s.Vector.Clone()); !violates(append(records, planted), s) {
-			return fmt.Errorf("%s was planted in %v %s, and not found", p.what, p.class, shown.Key)
+		if planted := p.asRecord(records[acknowledged], shown, s.Vector.Clone()); !violates(append(records, planted), s) {
+			return fmt.Errorf("%s was planted in %v %s, and not found", p.description, p.class, shown.Key)
 		}
 		return nil
 	}
-	return fmt.Errorf("%s could not be planted: no key is fit for it", p.what)
+	return fmt.Errorf("%s could not be planted: no key is fit for it", p.description)
 }
 
 // asRecord returns the planted write as a history record that follows, and has observed, all other operations.
-func (p plant) after(other history.Record, shown *Answer, seen crdt.Vector) history.Record {
+func (p plantedFault) asRecord(other history.Record, shown *Answer, seen crdt.Vector) history.Record {
 	log := crdt.Origin{Region: other.By, Epoch: 1}
 	for o := range seen {
 		if o.Region == log.Region {
@@ -77,9 +77,9 @@ func (p plant) after(other history.Record, shown *Answer, seen crdt.Vector) hist
 		}
 	}
 	seen[log]++
-	other.Kind, other.Arg, other.Status = p.kind, json.RawMessage(p.arg(&shown.got)), http.StatusCreated
+	other.Kind, other.Arg, other.Status = p.kind, json.RawMessage(p.arg(&shown.body)), http.StatusCreated
 	other.Answer = fmt.Appendf(nil, `{"claimant":"planted","version_vector":%q}`, seen)
-	other.Start, other.End = afterwards-2, afterwards-1
+	other.Start, other.End = finalReadTime-2, finalReadTime-1
 	return other
 }
 

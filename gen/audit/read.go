@@ -22,29 +22,29 @@ import (
 
 // read returns the final state. If a late write changes the regions while they are read, it retries until Wait has
 // passed.
-func (a *reader) read(ctx context.Context) (*State, error) {
+func (a *stateReader) read(ctx context.Context) (*State, error) {
 	select {
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	case <-time.After(a.untilQuiet()):
 	}
-	reserved, err := a.reserved(ctx)
+	reserved, err := a.reservedHandles(ctx)
 	if err != nil {
 		return nil, err
 	}
 	for begun := time.Now(); ; {
-		state, err := a.look(ctx, begun)
+		state, err := a.readOnce(ctx, begun)
 		if err == nil {
 			state.Reserved = reserved
 		}
-		if !errors.Is(err, errMoved) || time.Since(begun) >= a.Wait {
+		if !errors.Is(err, errStateChanged) || time.Since(begun) >= a.Wait {
 			return state, err
 		}
 	}
 }
 
 // untilQuiet returns how long to wait for the regions to delete the records that expire soon after the run.
-func (a *reader) untilQuiet() (wait time.Duration) {
+func (a *stateReader) untilQuiet() (wait time.Duration) {
 	const soon, deletedWithin = time.Minute, 3 * time.Second
 	for i := range a.History.Records {
 		if end, err := time.Parse(time.RFC3339, a.History.Records[i].Expires); err == nil && time.Until(end) < soon {
@@ -55,14 +55,14 @@ func (a *reader) untilQuiet() (wait time.Duration) {
 }
 
 // errStateChanged means that the regions applied new writes while their state was being read.
-var errMoved = errors.New("a client is still writing")
+var errStateChanged = errors.New("a client is still writing")
 
-func (a *reader) look(ctx context.Context, begun time.Time) (*State, error) {
-	before, err := a.settle(ctx, begun)
+func (a *stateReader) readOnce(ctx context.Context, begun time.Time) (*State, error) {
+	before, err := a.awaitConvergence(ctx, begun)
 	if err != nil {
 		return nil, err
 	}
-	if err := a.recognise(); err != nil {
+	if err := a.checkRunMarker(); err != nil {
 		return nil, err
 	}
 	state := &State{Vector: before, Ledgers: history.Ledgers{}, Epochs: map[string]uint32{}, From: time.Now(), Skew: UsualSkew}
@@ -80,14 +80,14 @@ func (a *reader) look(ctx context.Context, begun time.Time) (*State, error) {
 		return nil, err
 	}
 	state.To = time.Now()
-	after, err := a.equal()
+	after, err := a.commonVector()
 	switch {
 	case errors.Is(err, ErrNotEqual):
-		return nil, fmt.Errorf("%w: the regions moved from %v while they were read: stop the writers and repeat", errMoved, before)
+		return nil, fmt.Errorf("%w: the regions moved from %v while they were read: stop the writers and repeat", errStateChanged, before)
 	case err != nil:
 		return nil, err
 	case !before.Covers(after):
-		return nil, fmt.Errorf("%w: the regions moved from %v to %v while they were read: stop the writers and repeat", errMoved, before, after)
+		return nil, fmt.Errorf("%w: the regions moved from %v to %v while they were read: stop the writers and repeat", errStateChanged, before, after)
 	}
 	return state, nil
 }
@@ -96,22 +96,22 @@ func (a *reader) look(ctx context.Context, begun time.Time) (*State, error) {
 var ErrNotEqual = errors.New("the regions are not equal")
 
 // awaitConvergence waits until the regions are equal, or until Wait has passed since begun.
-func (a *reader) settle(ctx context.Context, begun time.Time) (crdt.Vector, error) {
+func (a *stateReader) awaitConvergence(ctx context.Context, begun time.Time) (crdt.Vector, error) {
 	for {
-		v, err := a.equal()
+		v, err := a.commonVector()
 		if err == nil || time.Since(begun) >= a.Wait {
 			return v, err
 		}
 		select {
 		case <-ctx.Done():
 			return nil, ctx.Err()
-		case <-time.After(pause):
+		case <-time.After(pollInterval):
 		}
 	}
 }
 
 // commonVector returns the regions' version vector if all have the same vector and the same digests (I7).
-func (a *reader) equal() (crdt.Vector, error) {
+func (a *stateReader) commonVector() (crdt.Vector, error) {
 	var first region.Digest
 	var vector crdt.Vector
 	for i, r := range a.regions {
@@ -135,7 +135,7 @@ func (a *reader) equal() (crdt.Vector, error) {
 }
 
 // checkRunMarker returns an error unless every region holds the marker record that the history's run wrote.
-func (a *reader) recognise() error {
+func (a *stateReader) checkRunMarker() error {
 	want := a.History.Run
 	for _, r := range a.regions {
 		got, err := history.ReadMark(r, a.History.Prefix)
@@ -152,7 +152,7 @@ func (a *reader) recognise() error {
 }
 
 // readKeys asks every region for every key of the history.
-func (a *reader) readKeys(ctx context.Context) ([]Answer, error) {
+func (a *stateReader) readKeys(ctx context.Context) ([]Answer, error) {
 	keys, err := a.keys()
 	if err != nil {
 		return nil, err
@@ -180,22 +180,22 @@ func (a *reader) readKeys(ctx context.Context) ([]Answer, error) {
 }
 
 // keys returns the records that occur in the history, sorted.
-func (a *reader) keys() ([]place, error) {
-	named := map[place]bool{}
+func (a *stateReader) keys() ([]cellID, error) {
+	named := map[cellID]bool{}
 	for i := range a.History.Records {
 		parts, err := a.History.Records[i].Split()
 		if err != nil {
 			return nil, fmt.Errorf("operation %d of the history: %w", a.History.Records[i].Index, err)
 		}
 		for _, r := range parts {
-			named[place{r.Class, r.Key, ""}] = true
+			named[cellID{r.Class, r.Key, ""}] = true
 		}
 	}
-	return slices.SortedFunc(maps.Keys(named), place.compare), nil
+	return slices.SortedFunc(maps.Keys(named), cellID.compare), nil
 }
 
 // readKey reads one record from r. For a handle it reads the local copy, which equals the owner's after convergence.
-func readKey(r history.Region, at place) (Answer, error) {
+func readKey(r history.Region, at cellID) (Answer, error) {
 	read := request.Read(at.class.String(), at.key)
 	if at.class == workload.Handle {
 		read = request.Local(at.key)

@@ -6,16 +6,16 @@ import (
 )
 
 func splitPut(all *cells, o *operation) {
-	all.of(o, "").append(&write{operation: o, sets: true, value: string(o.Arg)})
+	all.cellFor(o, "").append(&write{operation: o, sets: true, value: string(o.Arg)})
 }
 
-func profileViews(a *answer) (map[string]view, error) {
-	return map[string]view{"": {set: len(a.Value) > 0, value: string(a.Value)}}, nil
+func profileViews(a *answer) (map[string]cellView, error) {
+	return map[string]cellView{"": {set: len(a.Value) > 0, value: string(a.Value)}}, nil
 }
 
 func splitPatch(all *cells, o *operation) {
 	for field, value := range fields(o.Arg) {
-		all.of(o, field).append(&write{operation: o, sets: string(value) != "null", value: string(value)})
+		all.cellFor(o, field).append(&write{operation: o, sets: string(value) != "null", value: string(value)})
 	}
 }
 
@@ -27,10 +27,10 @@ func removesField(o *operation) bool {
 	return false
 }
 
-func fieldViews(a *answer) (map[string]view, error) {
-	views := map[string]view{}
+func fieldViews(a *answer) (map[string]cellView, error) {
+	views := map[string]cellView{}
 	for field, value := range fields(a.Value) {
-		views[field] = view{set: true, value: string(value)}
+		views[field] = cellView{set: true, value: string(value)}
 	}
 	return views, nil
 }
@@ -44,24 +44,24 @@ func fields(object json.RawMessage) map[string]json.RawMessage {
 
 // checkRegister checks that the view shows a value, or an absence, that no write covered by its vector has overwritten.
 // Either of two concurrent writes may win, because the checker does not know their stamps.
-func (c *cell) judgeRegister(v view) *fault {
-	var wrong *fault
+func (c *cell) judgeRegister(v cellView) *mismatch {
+	var wrong *mismatch
 	for i := len(c.writes) - 1; i >= 0; i-- { // the matching write is usually a recent one
 		w := c.writes[i]
-		if w.sets != v.set || v.set && w.value != v.value || !w.sets && !c.hadAnEffect(w) {
+		if w.sets != v.set || v.set && w.value != v.value || !w.sets && !c.mayHaveRemoved(w) {
 			continue
 		}
-		f := c.explains(w, v)
+		f := c.checkVisible(w, v)
 		if f == nil {
 			return nil
 		}
-		if wrong == nil || wrong.early {
+		if wrong == nil || wrong.premature {
 			wrong = f
 		}
 	}
 	switch {
 	case v.set && wrong == nil:
-		return &fault{text: fmt.Sprintf("shows %s, which nobody wrote", v.value)}
+		return &mismatch{text: fmt.Sprintf("shows %s, which nobody wrote", v.value)}
 	case v.set:
 		return wrong
 	}
@@ -69,11 +69,11 @@ func (c *cell) judgeRegister(v view) *fault {
 }
 
 // checkVisible returns nil if view v is allowed to show write w.
-func (c *cell) explains(w *write, v view) *fault {
-	if w.Start >= v.until {
-		return &fault{early: true, text: fmt.Sprintf("shows %s before that was sent", w.what()), proof: []*operation{w.operation}}
+func (c *cell) checkVisible(w *write, v cellView) *mismatch {
+	if w.Start >= v.sentBefore {
+		return &mismatch{premature: true, text: fmt.Sprintf("shows %s before that was sent", w.describeValue()), proof: []*operation{w.operation}}
 	}
-	if w.open() {
+	if w.outcomeUnknown() {
 		return nil
 	}
 	replacing := (*write).isSet // a later removal does not invalidate an earlier one: both explain an empty cell
@@ -81,9 +81,9 @@ func (c *cell) explains(w *write, v view) *fault {
 		replacing = anyWrite
 	}
 	for origin := range c.logs {
-		if later := c.latest(origin, v.claim, replacing); later != nil && later.mustHaveSeen(w) {
-			return &fault{
-				text:  fmt.Sprintf("shows %s, though the %s that it claims to have seen had replaced that", w.what(), later.Kind),
+		if later := c.latest(origin, v.vector, replacing); later != nil && later.mustHaveSeen(w) {
+			return &mismatch{
+				text:  fmt.Sprintf("shows %s, though the %s that it claims to have seen had replaced that", w.describeValue(), later.Kind),
 				proof: []*operation{w.operation, later.operation},
 			}
 		}
@@ -91,7 +91,7 @@ func (c *cell) explains(w *write, v view) *fault {
 	return nil
 }
 
-func (w *write) what() string {
+func (w *write) describeValue() string {
 	if w.sets {
 		return w.value
 	}
@@ -100,25 +100,25 @@ func (w *write) what() string {
 
 // checkEmpty checks a cell that is shown without a value although no removal explains that. This is correct only if the
 // view covers no write that set the cell. The parameter wrong is the reason why a removal was ruled out, or nil.
-func (c *cell) judgeEmpty(v view, wrong *fault) *fault {
+func (c *cell) judgeEmpty(v cellView, wrong *mismatch) *mismatch {
 	for origin := range c.logs {
-		if w := c.latest(origin, v.claim, (*write).isSet); w != nil {
+		if w := c.latest(origin, v.vector, (*write).isSet); w != nil {
 			if wrong != nil {
 				return wrong
 			}
-			return &fault{text: "does not show what it claims to have seen: the write is lost", proof: []*operation{w.operation}}
+			return &mismatch{text: "does not show what it claims to have seen: the write is lost", proof: []*operation{w.operation}}
 		}
 	}
 	return nil
 }
 
 // mayHaveRemoved reports whether removal may have found a value to remove.
-func (c *cell) hadAnEffect(removal *write) bool {
+func (c *cell) mayHaveRemoved(removal *write) bool {
 	for _, w := range c.writes {
-		if !w.sets || w.Start >= removal.End && !removal.open() {
+		if !w.sets || w.Start >= removal.End && !removal.outcomeUnknown() {
 			continue
 		}
-		if w.open() || removal.open() || removal.mayHaveSeen(w) {
+		if w.outcomeUnknown() || removal.outcomeUnknown() || removal.mayHaveSeen(w) {
 			return true
 		}
 	}

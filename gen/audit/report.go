@@ -17,10 +17,10 @@ import (
 
 // Report is the result of checking a history.
 type Report struct {
-	Run        string     `json:"run"`
-	Operations int        `json:"operations"`
-	Properties []Property `json:"properties"`
-	Gone       []Gone     `json:"gone,omitempty"` // writes lost with disks, which are not violations
+	Run        string      `json:"run"`
+	Operations int         `json:"operations"`
+	Properties []Property  `json:"properties"`
+	LostWrites []LostWrite `json:"gone,omitempty"` // writes lost with disks, which are not violations
 }
 
 // Property is one guarantee, with the counts of its checks and violations.
@@ -43,22 +43,22 @@ type Violation struct {
 
 // Limits on the violations listed per property, and on the operations listed per violation.
 const (
-	shown        = 5
-	longestProof = 12
+	maxListedViolations = 5
+	longestProof        = 12
 )
 
 // count records that operation o was checked.
 func (p *Property) count(o *operation) {
 	p.Checked++
-	if o.open() {
+	if o.outcomeUnknown() {
 		p.Unanswered++
 	}
 }
 
 // addViolation records a violation and the operations that demonstrate it.
-func (p *Property) violate(text string, proof ...*operation) {
+func (p *Property) addViolation(text string, proof ...*operation) {
 	p.Violated++
-	if len(p.First) == shown {
+	if len(p.First) == maxListedViolations {
 		return
 	}
 	v := Violation{Text: text}
@@ -69,7 +69,7 @@ func (p *Property) violate(text string, proof ...*operation) {
 }
 
 // addInconclusive records a check that could not be completed.
-func (p *Property) leave(text string) { p.Undecided = append(p.Undecided, text) }
+func (p *Property) addInconclusive(text string) { p.Undecided = append(p.Undecided, text) }
 
 // Violated returns the total number of violations of all properties.
 func (r *Report) Violated() (sum int) {
@@ -113,9 +113,9 @@ func (r *Report) Print(out io.Writer) {
 	}
 	t.SetColumnConfigs(right)
 	fmt.Fprintf(out, "run %s, %d operations\n%s\n", r.Run, r.Operations, t.Render())
-	if len(r.Gone) > 0 {
-		oldest := slices.MaxFunc(r.Gone, func(a, b Gone) int { return cmp.Compare(a.Age, b.Age) })
-		fmt.Fprintf(out, "%d acknowledged writes are lost with the disks of their region, the oldest %v old, as X-Ack: local permits\n", len(r.Gone), oldest.Age.Round(time.Millisecond))
+	if len(r.LostWrites) > 0 {
+		oldest := slices.MaxFunc(r.LostWrites, func(a, b LostWrite) int { return cmp.Compare(a.Age, b.Age) })
+		fmt.Fprintf(out, "%d acknowledged writes are lost with the disks of their region, the oldest %v old, as X-Ack: local permits\n", len(r.LostWrites), oldest.Age.Round(time.Millisecond))
 	}
 	for _, p := range r.Properties {
 		p.printViolations(out)

@@ -15,18 +15,18 @@ import (
 
 // reservedHandles reads every handle that a batch used from its owner, and returns those still reserved after Wait.
 // Such a read makes the owner resolve an abandoned reservation, so this must run before the final state is read.
-func (a *reader) reserved(ctx context.Context) ([]string, error) {
-	left := a.names()
+func (a *stateReader) reservedHandles(ctx context.Context) ([]string, error) {
+	left := a.batchHandles()
 	if len(left) == 0 {
 		return nil, nil
 	}
-	if _, err := a.settle(ctx, time.Now()); err != nil {
+	if _, err := a.awaitConvergence(ctx, time.Now()); err != nil {
 		return nil, err
 	}
-	if err := a.recognise(); err != nil {
+	if err := a.checkRunMarker(); err != nil {
 		return nil, err
 	}
-	for begun := time.Now(); ; time.Sleep(pause) {
+	for begun := time.Now(); ; time.Sleep(pollInterval) {
 		left = a.stillReserved(left)
 		if len(left) == 0 || time.Since(begun) >= a.Wait || ctx.Err() != nil {
 			return left, ctx.Err()
@@ -35,7 +35,7 @@ func (a *reader) reserved(ctx context.Context) ([]string, error) {
 }
 
 // batchHandles returns the handles that batches in the history claim or release, sorted.
-func (a *reader) names() []string {
+func (a *stateReader) batchHandles() []string {
 	names := map[string]bool{}
 	for i := range a.History.Records {
 		for _, l := range a.History.Records[i].Lines {
@@ -48,7 +48,7 @@ func (a *reader) names() []string {
 }
 
 // stillReserved returns those of names that their owners report as reserved.
-func (a *reader) stillReserved(names []string) []string {
+func (a *stateReader) stillReserved(names []string) []string {
 	left := make([]string, len(names))
 	var group errgroup.Group
 	group.SetLimit(a.Concurrency)

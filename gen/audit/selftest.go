@@ -12,7 +12,7 @@ import (
 )
 
 // shuffles is the number of random orders in which SelfTest checks the records of each example history.
-const orders = 20
+const shuffles = 20
 
 // SelfTestReport is the result of SelfTest. It has one Finding per planted fault, and a last one for the correct
 // histories.
@@ -31,11 +31,11 @@ type Finding struct {
 
 // SelfTest verifies that Check detects each fault in the example histories of written.txt and reports nothing else. The
 // seed determines how the records are shuffled, which must not affect the result.
-func SelfTest(seed uint64) (*SelfTestReport, error) { return selfTest(written, seed) }
+func SelfTest(seed uint64) (*SelfTestReport, error) { return selfTest(exampleHistories, seed) }
 
 func selfTest(text string, seed uint64) (*SelfTestReport, error) {
 	r, none, random := &SelfTestReport{Seed: seed}, Finding{Fault: "none"}, rand.New(rand.NewPCG(seed, 1))
-	for _, t := range trials(text) {
+	for _, t := range parseTestCases(text) {
 		if t.fault == "" {
 			if err := none.judge(t, random); err != nil {
 				return nil, err
@@ -53,17 +53,17 @@ func selfTest(text string, seed uint64) (*SelfTestReport, error) {
 }
 
 // check checks the history of t in several random orders and adds the results to f.
-func (f *Finding) judge(t trial, random *rand.Rand) error {
-	sc, err := t.play()
+func (f *Finding) judge(t testCase, random *rand.Rand) error {
+	sc, err := t.build()
 	if err != nil {
 		return err
 	}
 	lines := sc.history.Records
-	for range orders {
+	for range shuffles {
 		random.Shuffle(len(lines), func(i, j int) { lines[i], lines[j] = lines[j], lines[i] })
 		report, err := Judge(&sc.history, &sc.state, nil)
 		if err != nil {
-			return fmt.Errorf("%s -> %s: %w", t.story[t.changed].asked, t.answer, err)
+			return fmt.Errorf("%s -> %s: %w", t.lines[t.variedLine].request, t.answer, err)
 		}
 		f.add(t.breaks, report)
 	}

@@ -28,7 +28,7 @@ func TestWritten_HasAFaultOfEveryClass(t *testing.T) {
 		if class == region.Stock { // no history has it: see workload.Class
 			continue
 		}
-		if !slices.ContainsFunc(trials(written), func(t trial) bool { return t.fault != "" && t.story[t.changed].asked == "end "+class.String() }) {
+		if !slices.ContainsFunc(parseTestCases(exampleHistories), func(t testCase) bool { return t.fault != "" && t.lines[t.variedLine].request == "end "+class.String() }) {
 			t.Errorf("no fault of %v: add one to written.txt, and its rules to classes.go", class)
 		}
 	}
@@ -58,8 +58,8 @@ end counter -> `
 // The ledger of a region that has left the world is unavailable, but the region's writes are still checked.
 func TestJudge_ARegionMayHaveLeft(t *testing.T) {
 	for shown, want := range map[string]bool{`{"tags":["a"]}`: false, `{"tags":[]}`: true} {
-		sc, err := trials(`ann ap tags add {"tag":"a"} -> ap=1
-end tags -> ` + shown)[0].play()
+		sc, err := parseTestCases(`ann ap tags add {"tag":"a"} -> ap=1
+end tags -> ` + shown)[0].build()
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -86,17 +86,17 @@ end tags -> {"tags":["a"]}
 end text -> {"text":"a "}
 end prefs -> {"value":{"f":"a"}}
 end handle -> {"claimant":"ann"}`
-	sc, err := trials(whole)[0].play()
+	sc, err := parseTestCases(whole)[0].build()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := FindsPlanted(&sc.history, &sc.state); err != nil {
+	if err := CheckPlanted(&sc.history, &sc.state); err != nil {
 		t.Error(err)
 	}
 	for _, class := range workload.Classes() {
 		unfit := sc.state
 		unfit.byKey, unfit.Answers = nil, slices.DeleteFunc(slices.Clone(unfit.Answers), func(a Answer) bool { return a.Class == class })
-		if err := FindsPlanted(&sc.history, &unfit); err == nil || !strings.Contains(err.Error(), "no key is fit") {
+		if err := CheckPlanted(&sc.history, &unfit); err == nil || !strings.Contains(err.Error(), "no key is fit") {
 			t.Errorf("no region shows a %v: got %v, want that said", class, err)
 		}
 	}

@@ -12,13 +12,13 @@ import (
 // session is what one client has observed so far. Session guarantees apply when the client returns to the same region,
 // or sends a minimum version vector.
 type session struct {
-	shown map[string]crdt.Vector           // by region: the join of the vectors of all responses
-	wrote map[place]map[string]crdt.Vector // by record and region: the join of the vectors of the client's writes
-	logs  map[string]dot                   // by region: the head of the region's log at its last response
+	shown map[string]crdt.Vector            // by region: the join of the vectors of all responses
+	wrote map[cellID]map[string]crdt.Vector // by record and region: the join of the vectors of the client's writes
+	logs  map[string]entryID                // by region: the head of the region's log at its last response
 }
 
 // sessionEvent is the start or the end of an operation.
-type moment struct {
+type sessionEvent struct {
 	at    int64
 	start bool
 	*operation
@@ -26,17 +26,17 @@ type moment struct {
 
 // checkSessions replays each client's operations in time order, and checks read-your-writes and monotonic reads.
 func (j *judgement) judgeSessions() {
-	bySession := map[int][]moment{}
+	bySession := map[int][]sessionEvent{}
 	for _, o := range j.ops {
 		if o.Class != workload.Handle && o.ok() {
-			bySession[o.Session] = append(bySession[o.Session], moment{o.Start, true, o}, moment{o.End, false, o})
+			bySession[o.Session] = append(bySession[o.Session], sessionEvent{o.Start, true, o}, sessionEvent{o.End, false, o})
 		}
 	}
 	for _, life := range bySession {
-		slices.SortStableFunc(life, func(a, b moment) int { // at equal times starts sort first, so the operations count as concurrent
+		slices.SortStableFunc(life, func(a, b sessionEvent) int { // at equal times starts sort first, so the operations count as concurrent
 			return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.rank(), b.rank()))
 		})
-		s := &session{shown: map[string]crdt.Vector{}, wrote: map[place]map[string]crdt.Vector{}, logs: map[string]dot{}}
+		s := &session{shown: map[string]crdt.Vector{}, wrote: map[cellID]map[string]crdt.Vector{}, logs: map[string]entryID{}}
 		for _, m := range life {
 			if m.start {
 				j.bar.Step()
@@ -44,7 +44,7 @@ func (j *judgement) judgeSessions() {
 				j.judgeOwn(s, m.operation)
 				j.judgeBack(s, m.operation)
 			} else {
-				s.learn(m.operation)
+				s.recordResponse(m.operation)
 			}
 		}
 	}
@@ -55,7 +55,7 @@ func (j *judgement) judgeSessions() {
 // that a client sends must still be honoured.
 func (j *judgement) forget(s *session, o *operation) {
 	last, known := s.logs[o.By]
-	same := last.origin == o.at.origin && o.at.seq >= last.seq
+	same := last.origin == o.logHead.origin && o.logHead.seq >= last.seq
 	if _, lost := j.lost[last.origin]; !known || same || !lost {
 		return
 	}
@@ -65,20 +65,20 @@ func (j *judgement) forget(s *session, o *operation) {
 	}
 }
 
-func (m moment) rank() int {
+func (m sessionEvent) rank() int {
 	if m.start {
 		return 0
 	}
 	return 1
 }
 
-func (s *session) learn(o *operation) {
+func (s *session) recordResponse(o *operation) {
 	join(s.shown, o.By, o.seen)
-	s.logs[o.By] = o.at
-	if o.read() {
+	s.logs[o.By] = o.logHead
+	if o.isRead() {
 		return
 	}
-	key := place{o.Class, o.Key, ""}
+	key := cellID{o.Class, o.Key, ""}
 	if s.wrote[key] == nil {
 		s.wrote[key] = map[string]crdt.Vector{}
 	}
@@ -95,52 +95,52 @@ func join(to map[string]crdt.Vector, region string, v crdt.Vector) {
 // checkReadYourWrites checks that read o shows the client's earlier writes that the same region accepted, or that the
 // request's minimum vector covers.
 func (j *judgement) judgeOwn(s *session, o *operation) {
-	if !o.read() {
+	if !o.isRead() {
 		return
 	}
 	promised := crdt.Vector{}
-	sent := o.sent()
-	for region, v := range s.wrote[place{o.Class, o.Key, ""}] {
+	sent := o.minVector()
+	for region, v := range s.wrote[cellID{o.Class, o.Key, ""}] {
 		if region == o.By || sent.Covers(v) {
 			promised.Join(v)
 		}
 	}
-	promised = lower(promised, j.absent)
+	promised = clampVector(promised, j.lostAtRecovery)
 	if len(promised) == 0 {
 		return
 	}
-	j.own.Checked++
-	j.judgePromise(&j.own, o, promised, "the client's own write")
+	j.readYourWrites.Checked++
+	j.judgePromise(&j.readYourWrites, o, promised, "the client's own write")
 }
 
 // checkMonotonicReads checks that the response to o covers the same region's earlier responses to the client, and the
 // request's minimum vector.
 func (j *judgement) judgeBack(s *session, o *operation) {
-	promised := o.sent()
+	promised := o.minVector()
 	promised.Join(s.shown[o.By])
-	promised = lower(promised, j.absent)
+	promised = clampVector(promised, j.lostAtRecovery)
 	if len(promised) == 0 {
 		return
 	}
-	j.back.Checked++
+	j.monotonicReads.Checked++
 	if !o.seen.Covers(promised) {
-		j.back.violate(fmt.Sprintf("%v returns the vector %v, after the client had been shown, or asked for, %v", o.place(), o.seen, promised), o)
+		j.monotonicReads.addViolation(fmt.Sprintf("%v returns the vector %v, after the client had been shown, or asked for, %v", o.recordID(), o.seen, promised), o)
 		return
 	}
-	if o.read() {
-		j.judgePromise(&j.back, o, promised, "what the client was shown before")
+	if o.isRead() {
+		j.judgePromise(&j.monotonicReads, o, promised, "what the client was shown before")
 	}
 }
 
 // checkPromised checks read o against the vector promised instead of the vector of its response.
 func (j *judgement) judgePromise(p *Property, o *operation, promised crdt.Vector, what string) {
-	if f := j.judgeAnswer(o, promised); f != nil && !f.early {
-		p.violate(fmt.Sprintf("%v %s; it was promised %s, up to %v", o.place(), f.text, what, promised), append(f.proof, o)...)
+	if f := j.judgeAnswer(o, promised); f != nil && !f.premature {
+		p.addViolation(fmt.Sprintf("%v %s; it was promised %s, up to %v", o.recordID(), f.text, what, promised), append(f.proof, o)...)
 	}
 }
 
 // minVector returns the X-Min-Version-Vector of the request. The result is never nil.
-func (o *operation) sent() crdt.Vector {
+func (o *operation) minVector() crdt.Vector {
 	v, err := crdt.ParseVector(o.Min)
 	if err != nil {
 		return crdt.Vector{}
@@ -148,4 +148,4 @@ func (o *operation) sent() crdt.Vector {
 	return v
 }
 
-func (o *operation) place() place { return place{o.Class, o.Key, ""} }
+func (o *operation) recordID() cellID { return cellID{o.Class, o.Key, ""} }

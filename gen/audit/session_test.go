@@ -49,8 +49,8 @@ func TestJudge_UndoesNothingThatOthersHaveShown(t *testing.T) {
 		j.bar = progress.Start(io.Discard, "operations", len(j.ops))
 		defer j.bar.End()
 		j.judgeSessions()
-		if j.judgeCauses(); j.causes.Violated+j.back.Violated > 0 {
-			t.Errorf("accused of %d effects before their causes, and of %d reads that go back", j.causes.Violated, j.back.Violated)
+		if j.judgeCauses(); j.causality.Violated+j.monotonicReads.Violated > 0 {
+			t.Errorf("accused of %d effects before their causes, and of %d reads that go back", j.causality.Violated, j.monotonicReads.Violated)
 		}
 	}
 }
@@ -58,8 +58,8 @@ func TestJudge_UndoesNothingThatOthersHaveShown(t *testing.T) {
 // A region that lost its disks may begin a log, and go on with one that it had begun before.
 func TestUnderstand_AWriteIsInALogThatHasEntries(t *testing.T) {
 	records := []history.Record{{Class: workload.Counter, Kind: workload.Incr, Outcome: measure.OK, By: "us", Answer: json.RawMessage(`{"version_vector":"us=5.2,us=7.0,eu=9.1"}`)}}
-	ops, err := understand(&history.History{Records: records})
-	if want := (dot{crdt.Origin{Region: "us", Epoch: 5}, 2}); err != nil || ops[0].at != want {
+	ops, err := parseHistory(&history.History{Records: records})
+	if want := (entryID{crdt.Origin{Region: "us", Epoch: 5}, 2}); err != nil || ops[0].logHead != want {
 		t.Errorf("the write is at %v, %v", ops, err)
 	}
 }
@@ -100,11 +100,11 @@ func TestJudge_ExcusesWhatACopyHasUndone(t *testing.T) {
 		for _, lost := range []bool{true, false} {
 			state := &State{
 				Regions: []string{"us"}, Vector: crdt.Vector{us: 1}, Epochs: map[string]uint32{"us": 1}, Lost: func(crdt.Origin) bool { return lost },
-				Answers: []Answer{{Region: "us", Class: workload.Counter, Key: "a", got: answer{Value: json.RawMessage("2")}}},
+				Answers: []Answer{{Region: "us", Class: workload.Counter, Key: "a", body: answer{Value: json.RawMessage("2")}}},
 			}
 			j := read(t, strings.Replace(lines, "%s", ack, 1), state)
 			j.judgeEnd()
-			if accused := j.final(workload.Counter).Violated > 0; accused != (!lost || ack == "peer") {
+			if accused := j.finalProperty(workload.Counter).Violated > 0; accused != (!lost || ack == "peer") {
 				t.Errorf("disks lost %t, acknowledged by %s: accused %t", lost, ack, accused)
 			}
 		}
@@ -125,7 +125,7 @@ func TestJudge_ExcusesWhoSawWhatACopyHasUndone(t *testing.T) {
 			j.judgeSessions()
 			j.judgeCauses()
 			j.bar.End()
-			if back, causes := j.back.Violated > 0, j.causes.Violated > 0; back == lost || causes == lost {
+			if back, causes := j.monotonicReads.Violated > 0, j.causality.Violated > 0; back == lost || causes == lost {
 				t.Errorf("epoch %d, disks lost %t: accused of less than before %t, of an effect before its cause %t", epoch, lost, back, causes)
 			}
 		}
@@ -139,7 +139,7 @@ func judgeSessions(t *testing.T, lines string, state *State) int {
 	j.bar = progress.Start(io.Discard, "operations", len(j.ops))
 	defer j.bar.End()
 	j.judgeSessions()
-	return j.back.Violated
+	return j.monotonicReads.Violated
 }
 
 // read prepares to check the records of a history.

@@ -8,15 +8,15 @@ import (
 
 // Stale returns the reads that satisfy wanted and miss a write covered by the vector required, regardless of the
 // vectors in their responses.
-func Stale(h *history.History, there crdt.Vector, wanted func(*history.Record) bool) (stale []*history.Record, err error) {
-	ops, err := understand(h)
+func Stale(h *history.History, required crdt.Vector, wanted func(*history.Record) bool) (stale []*history.Record, err error) {
+	ops, err := parseHistory(h)
 	if err != nil {
 		return nil, err
 	}
 	j := &judgement{cells: newCells(ops, UsualSkew)}
 	for _, o := range ops {
-		if o.read() && o.ok() && o.Class != workload.Handle && wanted(o.Record) {
-			if f := j.judgeAnswer(o, there); f != nil && !f.early {
+		if o.isRead() && o.ok() && o.Class != workload.Handle && wanted(o.Record) {
+			if f := j.judgeAnswer(o, required); f != nil && !f.premature {
 				stale = append(stale, o.Record)
 			}
 		}

@@ -37,7 +37,7 @@ type State struct {
 
 	// SkipHandles is true if the guarantees for handles were suspended at some time. Their operations and ledger rows
 	// are then not checked.
-	Unowned bool
+	SkipHandles bool
 	// Shared is true if clients outside the history wrote or erased other keys, so that the ledgers may count more
 	// events than the history explains.
 	Shared bool
@@ -52,7 +52,7 @@ type State struct {
 	// history.
 	Skew time.Duration
 
-	byKey map[place][]*Answer
+	byKey map[cellID][]*Answer
 }
 
 // FinalRead is a region's response to a read of one record after the run.
@@ -61,30 +61,30 @@ type Answer struct {
 	Class  workload.Class
 	Key    string
 	Status int
-	got    answer
+	body   answer
 }
 
 // NewFinalRead parses the response of a region to a read of the given record.
 func NewAnswer(region string, class workload.Class, key string, status int, body []byte) (Answer, error) {
 	a := Answer{Region: region, Class: class, Key: key, Status: status}
-	if err := json.Unmarshal(body, &a.got); err != nil {
+	if err := json.Unmarshal(body, &a.body); err != nil {
 		return a, fmt.Errorf("response of %s about %v %s: %w: %.200s", region, class, key, err, body)
 	}
 	return a, nil
 }
 
 // describeRecord formats the final value of a record in each region.
-func (s *State) shown(class workload.Class, key string) string {
+func (s *State) describeRecord(class workload.Class, key string) string {
 	if s.byKey == nil {
-		s.byKey = map[place][]*Answer{}
+		s.byKey = map[cellID][]*Answer{}
 		for i := range s.Answers {
 			a := &s.Answers[i]
-			at := place{a.Class, a.Key, ""}
+			at := cellID{a.Class, a.Key, ""}
 			s.byKey[at] = append(s.byKey[at], a)
 		}
 	}
 	var parts []string
-	for _, a := range s.byKey[place{class, key, ""}] {
+	for _, a := range s.byKey[cellID{class, key, ""}] {
 		parts = append(parts, a.Region+"="+a.text())
 	}
 	return strings.Join(parts, " ")
@@ -94,5 +94,5 @@ func (a *Answer) text() string {
 	if a.Status == http.StatusNotFound {
 		return "nothing"
 	}
-	return rulesOf(a.Class).show(&a.got)
+	return rulesOf(a.Class).format(&a.body)
 }

@@ -8,74 +8,74 @@ import (
 )
 
 func splitTag(all *cells, o *operation) {
-	all.of(o, o.arg.Tag).append(&write{operation: o, sets: o.Kind == workload.Add})
+	all.cellFor(o, o.arg.Tag).append(&write{operation: o, sets: o.Kind == workload.Add})
 }
 
 func removesTag(o *operation) bool { return o.Kind == workload.Remove }
 
 // memberViews returns a view for each tag of a set, or each word of a text, that response a shows.
-func memberViews(a *answer) (map[string]view, error) {
-	views := map[string]view{}
+func memberViews(a *answer) (map[string]cellView, error) {
+	views := map[string]cellView{}
 	for _, member := range slices.Concat(a.Tags, workload.Words(a.Text)) {
 		if views[member].set {
 			return nil, fmt.Errorf("shows %q twice", member)
 		}
-		views[member] = view{set: true}
+		views[member] = cellView{set: true}
 	}
 	return views, nil
 }
 
 // checkTag checks add-wins semantics: a tag, or a word of a text, is shown exactly if it has an add that no removal
 // observed.
-func (c *cell) judgeTag(v view) *fault {
+func (c *cell) judgeTag(v cellView) *mismatch {
 	if v.set {
 		return c.judgePresent(v)
 	}
 	for origin := range c.logs {
 		// Only the last covered add of each log matters, because it supersedes the earlier ones.
-		if add := c.latest(origin, v.claim, (*write).isSet); add != nil && !c.mayBeRemoved(add, v) {
-			return &fault{text: "does not show what it claims to have seen, and what nobody removed: the add is lost", proof: []*operation{add.operation}}
+		if add := c.latest(origin, v.vector, (*write).isSet); add != nil && !c.mayBeRemoved(add, v) {
+			return &mismatch{text: "does not show what it claims to have seen, and what nobody removed: the add is lost", proof: []*operation{add.operation}}
 		}
 	}
 	return nil
 }
 
-func (c *cell) judgePresent(v view) *fault {
-	var wrong *fault
+func (c *cell) judgePresent(v cellView) *mismatch {
+	var wrong *mismatch
 	for i := len(c.writes) - 1; i >= 0; i-- {
 		add := c.writes[i]
 		switch {
 		case !add.sets:
 			continue
-		case add.Start >= v.until:
+		case add.Start >= v.sentBefore:
 			if wrong == nil {
-				wrong = &fault{early: true, text: "shows it before it was added", proof: []*operation{add.operation}}
+				wrong = &mismatch{premature: true, text: "shows it before it was added", proof: []*operation{add.operation}}
 			}
 			continue
-		case add.open():
+		case add.outcomeUnknown():
 			return nil
 		}
 		removal := c.removedBy(add, v)
 		if removal == nil {
 			return nil
 		}
-		if wrong == nil || wrong.early {
-			wrong = &fault{
+		if wrong == nil || wrong.premature {
+			wrong = &mismatch{
 				text:  "shows it, though it claims to have seen that every add of it was removed: it is back",
 				proof: []*operation{add.operation, removal.operation},
 			}
 		}
 	}
 	if wrong == nil {
-		return &fault{text: "shows it, and nobody added it"}
+		return &mismatch{text: "shows it, and nobody added it"}
 	}
 	return wrong
 }
 
 // removedBy returns a removal that view v must reflect and that observed add, or nil.
-func (c *cell) removedBy(add *write, v view) *write {
+func (c *cell) removedBy(add *write, v cellView) *write {
 	for origin := range c.logs {
-		if r := c.latest(origin, v.claim, (*write).isRemoval); r != nil && r.mustHaveSeen(add) {
+		if r := c.latest(origin, v.vector, (*write).isRemoval); r != nil && r.mustHaveSeen(add) {
 			return r
 		}
 	}
@@ -83,9 +83,9 @@ func (c *cell) removedBy(add *write, v view) *write {
 }
 
 // mayBeRemoved reports whether a removal may have seen the add.
-func (c *cell) mayBeRemoved(add *write, v view) bool {
+func (c *cell) mayBeRemoved(add *write, v cellView) bool {
 	for _, r := range c.writes {
-		if !r.sets && r.Start < v.until && (r.open() || r.mayHaveSeen(add)) {
+		if !r.sets && r.Start < v.sentBefore && (r.outcomeUnknown() || r.mayHaveSeen(add)) {
 			return true
 		}
 	}

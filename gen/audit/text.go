@@ -7,36 +7,36 @@ import (
 )
 
 func splitEdit(all *cells, o *operation) {
-	all.of(o, o.arg.Insert).append(&write{operation: o, sets: true})
+	all.cellFor(o, o.arg.Insert).append(&write{operation: o, sets: true})
 	for _, word := range workload.Words(o.Taken) {
-		all.of(o, word).append(&write{operation: o, saw: true})
+		all.cellFor(o, word).append(&write{operation: o, observedTarget: true})
 	}
 }
 
 // checkTextVersions checks that responses with the same version show the same text, and that no two words ever swap
 // places. It skips the texts in wrong, which were already reported.
-func (j *judgement) judgeVersions(wrong map[place]bool) {
-	versions, order := map[place]*operation{}, j.state.order()
+func (j *judgement) judgeVersions(wrong map[cellID]bool) {
+	versions, order := map[cellID]*operation{}, j.state.wordPositions()
 	for _, o := range j.ops {
-		if o.Class != workload.Text || !o.ok() || wrong[o.place()] || !j.showsVersion(o) {
+		if o.Class != workload.Text || !o.ok() || wrong[o.recordID()] || !j.showsVersion(o) {
 			continue
 		}
-		version := place{o.Class, o.Key, o.got.Vector}
+		version := cellID{o.Class, o.Key, o.body.Vector}
 		other := versions[version]
 		switch {
 		case other == nil:
 			versions[version] = o
-		case other.got.Text != o.got.Text:
-			wrong[o.place()] = true
-			j.final(o.Class).violate(fmt.Sprintf("%v: the version %s was shown as %q and as %q", o.place(), o.got.Vector, other.got.Text, o.got.Text), other, o)
+		case other.body.Text != o.body.Text:
+			wrong[o.recordID()] = true
+			j.finalProperty(o.Class).addViolation(fmt.Sprintf("%v: the version %s was shown as %q and as %q", o.recordID(), o.body.Vector, other.body.Text, o.body.Text), other, o)
 			continue
 		}
 		last := 0
-		for _, word := range workload.Words(o.got.Text) {
-			now := order[place{o.Class, o.Key, word}]
+		for _, word := range workload.Words(o.body.Text) {
+			now := order[cellID{o.Class, o.Key, word}]
 			if now > 0 && now < last {
-				wrong[o.place()] = true
-				j.final(o.Class).violate(fmt.Sprintf("%v: %s has changed places: %s", o.place(), word, j.state.shown(o.Class, o.Key)), o)
+				wrong[o.recordID()] = true
+				j.finalProperty(o.Class).addViolation(fmt.Sprintf("%v: %s has changed places: %s", o.recordID(), word, j.state.describeRecord(o.Class, o.Key)), o)
 				break
 			}
 			last = max(last, now)
@@ -47,17 +47,17 @@ func (j *judgement) judgeVersions(wrong map[place]bool) {
 // showsVersion reports whether the response to o contains exactly the text at its version vector, with nothing rolled
 // back or hidden by an expiry.
 func (j *judgement) showsVersion(o *operation) bool {
-	m := j.cells.mortals[o.place()]
-	return o.Kind != workload.Delete && !o.batched() && o.seen.String() == o.got.Vector && (m == nil || len(m.setters) == 0)
+	m := j.cells.mortals[o.recordID()]
+	return o.Kind != workload.Delete && !o.batched() && o.seen.String() == o.body.Vector && (m == nil || len(m.expirySetters) == 0)
 }
 
 // wordPositions returns the position of each word in the final texts, counted from 1.
-func (s *State) order() map[place]int {
-	order := map[place]int{}
+func (s *State) wordPositions() map[cellID]int {
+	order := map[cellID]int{}
 	for i := range s.Answers {
 		if a := &s.Answers[i]; a.Class == workload.Text {
-			for n, word := range workload.Words(a.got.Text) {
-				order[place{a.Class, a.Key, word}] = n + 1
+			for n, word := range workload.Words(a.body.Text) {
+				order[cellID{a.Class, a.Key, word}] = n + 1
 			}
 		}
 	}

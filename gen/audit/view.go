@@ -7,32 +7,32 @@ import (
 )
 
 // observation bounds the state that a response reflects. Times are nanoseconds since the history began.
-type sight struct {
-	claim    crdt.Vector // the entries that the state must include
-	until    int64       // the state includes no write sent at or after this time
-	from, to int64       // the interval in which the state was read
+type observation struct {
+	vector     crdt.Vector // the entries that the state must include
+	sentBefore int64       // the state includes no write sent at or after this time
+	from, to   int64       // the interval in which the state was read
 }
 
 // mustInclude reports whether the observed state must include write o.
-func (s sight) has(o *operation) bool { return o.placed() && s.claim.Covers(o.seen) }
+func (s observation) mustInclude(o *operation) bool { return o.isLogged() && s.vector.Covers(o.seen) }
 
 // cellView is the value of a cell in one response.
-type view struct {
-	sight
+type cellView struct {
+	observation
 	set   bool
 	value string
 	count int64 // the value of a counter
 }
 
 // mismatch describes why the history cannot explain a view, and lists the writes that demonstrate it.
-type fault struct {
-	early bool // whether the view shows a write before the write was sent
-	text  string
-	proof []*operation
+type mismatch struct {
+	premature bool // whether the view shows a write before the write was sent
+	text      string
+	proof     []*operation
 }
 
 // check checks response a for the record key.
-func (all *cells) judge(key place, a *answer, s sight) *fault {
+func (all *cells) judge(key cellID, a *answer, s observation) *mismatch {
 	if m := all.mortals[key]; m != nil {
 		return m.judge(all.members[key], a, s)
 	}
@@ -41,16 +41,16 @@ func (all *cells) judge(key place, a *answer, s sight) *fault {
 
 // checkCells checks every cell of a record, including those absent from response a. A mismatch that is marked as
 // premature is returned only if there is no other.
-func judgeCells(rules rules, members []*cell, a *answer, s sight) (worst *fault) {
+func judgeCells(rules rules, members []*cell, a *answer, s observation) (worst *mismatch) {
 	views, err := rules.views(a)
 	if err != nil {
-		return &fault{text: err.Error()}
+		return &mismatch{text: err.Error()}
 	}
 	for _, c := range members {
 		v := views[c.member]
 		delete(views, c.member)
-		v.sight = s
-		if f := rules.judge(c, v); f != nil && (worst == nil || worst.early) {
+		v.observation = s
+		if f := rules.judge(c, v); f != nil && (worst == nil || worst.premature) {
 			worst = f
 			if c.member != "" {
 				worst.text = c.member + ": " + f.text
@@ -59,14 +59,14 @@ func judgeCells(rules rules, members []*cell, a *answer, s sight) (worst *fault)
 	}
 	for member, v := range views { // the remaining members were never written
 		if v.set || v.count != 0 {
-			return &fault{text: fmt.Sprintf("shows %s%s, and nobody wrote it", member, v)}
+			return &mismatch{text: fmt.Sprintf("shows %s%s, and nobody wrote it", member, v)}
 		}
 	}
 	return worst
 }
 
 // String returns the value that the view shows.
-func (v view) String() string {
+func (v cellView) String() string {
 	if v.count != 0 {
 		return fmt.Sprint(v.count)
 	}

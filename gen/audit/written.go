@@ -19,11 +19,11 @@ import (
 )
 
 //go:embed written.txt
-var written string // the example histories; the head of the file explains their syntax
+var exampleHistories string // the example histories; the head of the file explains their syntax
 
 // exampleLine is one line of an example history: a request and its alternative responses.
-type line struct {
-	asked   string
+type exampleLine struct {
+	request string
 	answers []variant
 }
 
@@ -35,16 +35,16 @@ type variant struct {
 }
 
 // testCase is an example history in which one line has a chosen variant and all other lines have their first.
-type trial struct {
-	story   []line
-	changed int
+type testCase struct {
+	lines      []exampleLine
+	variedLine int
 	variant
 }
 
 // parseTestCases returns a test case for each variant in the example histories of text.
-func trials(text string) (all []trial) {
+func parseTestCases(text string) (all []testCase) {
 	for block := range strings.SplitSeq(text, "\n\n") {
-		var story []line
+		var story []exampleLine
 		for text := range strings.Lines(block) {
 			text, note, _ := strings.Cut(strings.TrimSpace(text), " // ")
 			asked, answer, _ := strings.Cut(text, " -> ")
@@ -52,7 +52,7 @@ func trials(text string) (all []trial) {
 				continue
 			}
 			if asked != "or" && asked != "not" {
-				story = append(story, line{asked: asked})
+				story = append(story, exampleLine{request: asked})
 			}
 			v, last := variant{answer: answer}, &story[len(story)-1]
 			if breaks, fault, wrong := strings.Cut(note, ": "); wrong {
@@ -63,7 +63,7 @@ func trials(text string) (all []trial) {
 		for i, l := range story {
 			for n, v := range l.answers {
 				if n > 0 || i == 0 { // the history with only first variants is added once
-					all = append(all, trial{story, i, v})
+					all = append(all, testCase{story, i, v})
 				}
 			}
 		}
@@ -72,54 +72,54 @@ func trials(text string) (all []trial) {
 }
 
 // fixture is a history and the final state of the regions.
-type scene struct {
+type fixture struct {
 	history history.History
 	state   State
 }
 
 // build constructs the history and the final state of the test case.
-func (t trial) play() (*scene, error) {
-	sc := &scene{state: State{Regions: []string{"us", "eu", "ap"}, Vector: crdt.Vector{}, Ledgers: history.Ledgers{}}}
-	sc.state.From, sc.state.To = time.Time{}.Add(underWay), time.Time{}.Add(underWay)
-	for i, l := range t.story {
+func (t testCase) build() (*fixture, error) {
+	sc := &fixture{state: State{Regions: []string{"us", "eu", "ap"}, Vector: crdt.Vector{}, Ledgers: history.Ledgers{}}}
+	sc.state.From, sc.state.To = time.Time{}.Add(exampleEnd), time.Time{}.Add(exampleEnd)
+	for i, l := range t.lines {
 		answer := l.answers[0].answer
-		if i == t.changed {
+		if i == t.variedLine {
 			answer = t.answer
 		}
-		words := append(strings.SplitN(l.asked, " ", 5), "", "", "")
-		do := sc.operate
+		words := append(strings.SplitN(l.request, " ", 5), "", "", "")
+		do := sc.addOperation
 		switch words[0] {
 		case "end":
-			do = sc.show
+			do = sc.addFinalReads
 		case "books":
 			do = sc.book
 		case "reserved":
 			do = func(_ []string, names string) error { sc.state.Reserved = strings.Fields(names); return nil }
 		}
 		if err := do(words, answer); err != nil {
-			return nil, fmt.Errorf("%s -> %s: %w", l.asked, answer, err)
+			return nil, fmt.Errorf("%s -> %s: %w", l.request, answer, err)
 		}
 	}
 	return sc, nil
 }
 
 // exampleEnd is the time at which an example history ends, and with it the operations that are still in flight.
-const underWay = 1000
+const exampleEnd = 1000
 
 // addOperation appends an operation that starts after the previous one has ended.
-func (sc *scene) operate(words []string, answer string) error {
+func (sc *fixture) addOperation(words []string, answer string) error {
 	n := len(sc.history.Records)
 	r := history.Record{
 		Index: uint64(n), Session: int(words[0][0]), By: words[1], Key: "a", Start: int64(10 * n), End: int64(10*n + 5), Outcome: measure.Unanswered,
 	}
-	if err := errors.Join(r.Class.UnmarshalText([]byte(words[2])), stipulate(&r, words[3])); err != nil {
+	if err := errors.Join(r.Class.UnmarshalText([]byte(words[2])), parseKindAndHeaders(&r, words[3])); err != nil {
 		return err
 	}
 	if strings.HasSuffix(words[0], "~") {
-		r.End = underWay
+		r.End = exampleEnd
 	}
 	if words[2] == workload.Tags.String() && strings.HasPrefix(words[4], "[") {
-		r.Lines = linesOf(r.Kind, words[4])
+		r.Lines = parseLines(r.Kind, words[4])
 	} else if r.Kind == workload.Read {
 		r.Min = words[4]
 	} else {
@@ -139,7 +139,7 @@ func (sc *scene) operate(words []string, answer string) error {
 
 // parseLines parses the lines of a batch, such as "[tags.add:x handle.put:ann profile.put/if:x]", or of an atomic read,
 // such as "[tags handle]".
-func linesOf(kind workload.Kind, text string) (lines []workload.Line) {
+func parseLines(kind workload.Kind, text string) (lines []workload.Line) {
 	for _, word := range strings.Fields(strings.Trim(text, "[]")) {
 		op, arg, _ := strings.Cut(word, ":")
 		l := workload.Line{Op: strings.TrimSuffix(op, "/if"), Key: "a"}
@@ -167,7 +167,7 @@ func linesOf(kind workload.Kind, text string) (lines []workload.Line) {
 }
 
 // parseKindAndHeaders parses an operation and its headers, such as "put/if/until=3", into r.
-func stipulate(r *history.Record, text string) error {
+func parseKindAndHeaders(r *history.Record, text string) error {
 	text, until, _ := strings.Cut(text, "/until=")
 	text, r.IfMatch = strings.CutSuffix(text, "/if")
 	if n, err := strconv.Atoi(until); err == nil {
@@ -178,7 +178,7 @@ func stipulate(r *history.Record, text string) error {
 }
 
 // setResponse parses text as the response of r. For an acknowledged write it also adds an event to the region's ledger.
-func (sc *scene) tell(r *history.Record, text string) error {
+func (sc *fixture) tell(r *history.Record, text string) error {
 	vector, body, _ := strings.Cut(text, " ")
 	seen, err := crdt.ParseVector(vector)
 	if err != nil {
@@ -211,7 +211,7 @@ func statusOf(body []byte) int {
 
 // addFinalReads adds each region's final value of a record. If text has fewer values than regions, the last value is
 // repeated.
-func (sc *scene) show(words []string, text string) error {
+func (sc *fixture) addFinalReads(words []string, text string) error {
 	var class workload.Class
 	if err := class.UnmarshalText([]byte(words[1])); err != nil {
 		return err
@@ -232,7 +232,7 @@ func (sc *scene) show(words []string, text string) error {
 }
 
 // setLedger replaces the ledger of a region with the rows in text.
-func (sc *scene) book(words []string, text string) error {
+func (sc *fixture) book(words []string, text string) error {
 	sc.state.Ledgers[words[1]] = nil
 	for rows := json.NewDecoder(strings.NewReader(text)); rows.More(); {
 		var row region.LedgerRow

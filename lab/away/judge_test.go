@@ -92,11 +92,11 @@ func TestJudge_ExcusesWhatWentWithTheDisksOnly(t *testing.T) {
 		t.Fatal(err)
 	}
 	report := s.judge(h)
-	if report.Violated() > 0 || len(report.Gone) < 100 {
+	if report.Violated() > 0 || len(report.LostWrites) < 100 {
 		report.Print(t.Output())
-		t.Fatalf("%d violations, and %d writes are gone; want those of a second, and no violation", report.Violated(), len(report.Gone))
+		t.Fatalf("%d violations, and %d writes are gone; want those of a second, and no violation", report.Violated(), len(report.LostWrites))
 	}
-	for _, g := range report.Gone {
+	for _, g := range report.LostWrites {
 		if g.By != "eu" || g.Age < 0 || g.Age > 2*time.Second {
 			t.Errorf("gone is %+v", g)
 		}
@@ -104,7 +104,7 @@ func TestJudge_ExcusesWhatWentWithTheDisksOnly(t *testing.T) {
 	for i := range h.Records {
 		h.Records[i].Ack = peer
 	}
-	if report := s.judge(h); report.Violated() < 100 || len(report.Gone) > 0 {
-		t.Errorf("had a peer stored them: %d violations, %d permitted anomalies", report.Violated(), len(report.Gone))
+	if report := s.judge(h); report.Violated() < 100 || len(report.LostWrites) > 0 {
+		t.Errorf("had a peer stored them: %d violations, %d permitted anomalies", report.Violated(), len(report.LostWrites))
 	}
 }

@@ -142,7 +142,7 @@ func measureLosses(ctx context.Context, w *experiment.World, fault string) (f *L
 		return nil
 	})
 	if err == nil {
-		f.count(f.Told.History, f.Told.Gone)
+		f.count(f.Told.History, f.Told.LostWrites)
 	}
 	return f, err
 }

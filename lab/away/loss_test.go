@@ -67,7 +67,7 @@ func TestLosses_Count(t *testing.T) {
 	f.count(&history.History{
 		Header:  history.Header{Started: begun, Ledgers: history.Ledgers{"us": nil, "eu": nil}},
 		Records: []history.Record{of(1, "eu", ""), of(2, "eu", peer), of(3, "us", peer), of(6, "eu", ""), of(12, "eu", ""), of(14, "us", local)},
-	}, []audit.Gone{{Record: of(1, "eu", ""), Age: 4 * time.Second}})
+	}, []audit.LostWrite{{Record: of(1, "eu", ""), Age: 4 * time.Second}})
 	if first, second := f.Rounds[0].Acks, f.Rounds[1].Acks; first != (Acks{2, 1, 4 * time.Second}) || second != (Acks{Given: 1}) {
 		t.Errorf("got %+v and %+v", first, second)
 	}

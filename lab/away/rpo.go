@@ -62,7 +62,7 @@ func (a Acks) String() string {
 func (a Acks) ms() float64 { return 1000 * a.Age.Seconds() }
 
 // countAcks counts the acknowledged and the lost writes of each failed region, and sets f.Unchecked.
-func (f *Losses) count(h *history.History, gone []audit.Gone) {
+func (f *Losses) count(h *history.History, gone []audit.LostWrite) {
 	type kept struct {
 		round  int
 		class  workload.Class

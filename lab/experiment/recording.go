@@ -129,7 +129,7 @@ func (w *World) judge(ctx context.Context, dir string) (*Judgement, error) {
 		return nil, err
 	}
 	j.Report = *found
-	if err := audit.FindsPlanted(h, state); err != nil {
+	if err := audit.CheckPlanted(h, state); err != nil {
 		j.Unfound = err.Error()
 	}
 	return j, ctx.Err()

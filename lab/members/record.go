@@ -49,7 +49,7 @@ func (r *Round) claim(of report.Subject) {
 		return
 	}
 	of.Claim(r.Told.Unfound == "", "what is lost on purpose is found", "%s", cmp.Or(r.Told.Unfound, "true"))
-	of.Claim(r.Taken > 0, "the lost region had acknowledged writes", "%d, of which %d are gone", r.Taken, len(r.Told.Gone))
+	of.Claim(r.Taken > 0, "the lost region had acknowledged writes", "%d, of which %d are gone", r.Taken, len(r.Told.LostWrites))
 	of.Headline().ClaimEqual(r.Told.Difference)
 	served, all := []string{}, len(r.Served) > 0
 	for _, name := range slices.Sorted(maps.Keys(r.Served)) {

@@ -57,8 +57,8 @@ func gone(rounds []*Round) report.Table {
 	}
 	for _, r := range rounds {
 		if r.Lost != "" {
-			oldest := trend.Of(r.Told.Gone, func(g audit.Gone) float64 { return 1000 * g.Age.Seconds() })
-			t.Add(r.Lost, r.Taken, len(r.Told.Gone), fmt.Sprintf("%.1f", oldest.High))
+			oldest := trend.Of(r.Told.LostWrites, func(g audit.LostWrite) float64 { return 1000 * g.Age.Seconds() })
+			t.Add(r.Lost, r.Taken, len(r.Told.LostWrites), fmt.Sprintf("%.1f", oldest.High))
 		}
 	}
 	return t

@@ -104,7 +104,7 @@ func (w *World) judge() error {
 		wrong := slices.IndexFunc(report.Properties, func(p audit.Property) bool { return p.Violated > 0 })
 		return audit.Brokenf(report.Properties[wrong].Name, "%s", b.String())
 	}
-	for _, gone := range report.Gone {
+	for _, gone := range report.LostWrites {
 		if log := logOf(&gone.Record); !w.lost[log] {
 			return audit.Brokenf("I1", "a write is lost, though only the database of %s was restored, and not its stream: %s", log.Region, gone.Answer)
 		}

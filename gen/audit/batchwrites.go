@@ -11,19 +11,19 @@ import (
 )
 
 // batchWrites holds the batch lines that write one record, and the set of batches that a region has applied.
-type share struct {
+type batchWrites struct {
 	lines   []*operation
-	applied map[*joint]bool
+	applied map[*multiOp]bool
 }
 
 // dependsOnHandles reports whether the record is a handle, or a profile whose creations and deletions are serialized by
 // handles.
-func (s share) restsOnNames() bool {
+func (s batchWrites) restsOnNames() bool {
 	return slices.ContainsFunc(s.lines, func(o *operation) bool { return o.Class == workload.Handle || o.Kind == workload.Delete })
 }
 
 // check returns nil if response a reflects the lines of the applied batches and no others.
-func (s share) judge(a *answer) *fault {
+func (s batchWrites) judge(a *answer) *mismatch {
 	switch s.lines[0].Class {
 	case workload.Counter:
 		return s.judgeSum(a)
@@ -36,34 +36,34 @@ func (s share) judge(a *answer) *fault {
 }
 
 // mismatchf returns a mismatch that cites the applied batches, most recent first.
-func (s share) fault(format string, args ...any) *fault {
-	f := &fault{text: fmt.Sprintf(format, args...)}
+func (s batchWrites) mismatchf(format string, args ...any) *mismatch {
+	f := &mismatch{text: fmt.Sprintf(format, args...)}
 	for _, o := range slices.Backward(s.lines) {
-		if s.applied[o.of] {
-			f.proof = append(f.proof, o.of.whole)
+		if s.applied[o.parent] {
+			f.proof = append(f.proof, o.parent.request)
 		}
 	}
 	return f
 }
 
-func (s share) judgeSum(a *answer) *fault {
+func (s batchWrites) judgeSum(a *answer) *mismatch {
 	var sum int64
 	for _, o := range s.lines {
-		if s.applied[o.of] {
+		if s.applied[o.parent] {
 			sum += o.arg.By
 		}
 	}
 	if got := cmp.Or(string(a.Value), "0"); got != strconv.FormatInt(sum, 10) {
-		return s.fault("%s, and the receipts of batches that add %d", got, sum)
+		return s.mismatchf("%s, and the receipts of batches that add %d", got, sum)
 	}
 	return nil
 }
 
 // checkMembers checks a set, prefs or a text, to which each batch line adds a unique member.
-func (s share) judgeMembers(a *answer) *fault {
+func (s batchWrites) judgeMembers(a *answer) *mismatch {
 	views, err := rulesOf(s.lines[0].Class).views(a)
 	if err != nil {
-		return &fault{text: err.Error()}
+		return &mismatch{text: err.Error()}
 	}
 	for _, o := range s.lines {
 		member := cmp.Or(o.arg.Tag, o.arg.Insert)
@@ -73,10 +73,10 @@ func (s share) judgeMembers(a *answer) *fault {
 			}
 		}
 		switch shown := views[member].set; {
-		case shown && !s.applied[o.of]:
-			return &fault{text: fmt.Sprintf("%q, and not the receipt of its batch", member), proof: []*operation{o.of.whole}}
-		case !shown && s.applied[o.of]:
-			return &fault{text: fmt.Sprintf("no %q, and the receipt of its batch", member), proof: []*operation{o.of.whole}}
+		case shown && !s.applied[o.parent]:
+			return &mismatch{text: fmt.Sprintf("%q, and not the receipt of its batch", member), proof: []*operation{o.parent.request}}
+		case !shown && s.applied[o.parent]:
+			return &mismatch{text: fmt.Sprintf("no %q, and the receipt of its batch", member), proof: []*operation{o.parent.request}}
 		}
 	}
 	return nil
@@ -84,11 +84,11 @@ func (s share) judgeMembers(a *answer) *fault {
 
 // checkAccount checks that a profile exists exactly if it was created more often than deleted. Handles force creations
 // and deletions to alternate. A put with If-Match is not a creation.
-func (s share) judgeAccount(a *answer) *fault {
+func (s batchWrites) judgeAccount(a *answer) *mismatch {
 	puts, deletions, changes, written := 0, 0, 0, false
 	for _, o := range s.lines {
 		switch {
-		case !s.applied[o.of]:
+		case !s.applied[o.parent]:
 			continue
 		case o.Kind == workload.Delete:
 			deletions++
@@ -101,29 +101,29 @@ func (s share) judgeAccount(a *answer) *fault {
 	}
 	switch exists := len(a.Value) > 0; {
 	case changes > 0 && puts == 0:
-		return s.fault("%s, and the receipt of a batch with If-Match, though there was no such record", a.Value)
+		return s.mismatchf("%s, and the receipt of a batch with If-Match, though there was no such record", a.Value)
 	case exists != (puts > deletions):
-		return s.fault("%s, and the receipts of %d batches that put it and %d that delete it", cmp.Or(string(a.Value), "nothing"), puts, deletions)
+		return s.mismatchf("%s, and the receipts of %d batches that put it and %d that delete it", cmp.Or(string(a.Value), "nothing"), puts, deletions)
 	case exists && !written:
-		return s.fault("%s, and not the receipt of its batch", a.Value)
+		return s.mismatchf("%s, and not the receipt of its batch", a.Value)
 	}
 	return nil
 }
 
 // checkHandle checks that the applied batches contain one more claim than releases for the handle's holder, and equally
 // many for every other claimant. Claims outside batches use different claimants.
-func (s share) judgeName(a *answer) *fault {
+func (s batchWrites) judgeName(a *answer) *mismatch {
 	given := map[string]int{}
 	for _, o := range s.lines {
 		step := 0
-		if s.applied[o.of] {
+		if s.applied[o.parent] {
 			step = map[workload.Kind]int{workload.Claim: 1, workload.Release: -1}[o.Kind]
 		}
 		given[o.arg.Claimant] += step
 	}
 	for _, claimant := range slices.Sorted(maps.Keys(given)) {
 		if n, holds := given[claimant], claimant == a.holder(); holds && n != 1 || !holds && n != 0 {
-			return s.fault("%s, and the receipts of batches that give it to %s %d times more than they take it away", cmp.Or(a.holder(), "nobody"), claimant, n)
+			return s.mismatchf("%s, and the receipts of batches that give it to %s %d times more than they take it away", cmp.Or(a.holder(), "nobody"), claimant, n)
 		}
 	}
 	return nil

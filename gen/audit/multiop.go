@@ -12,29 +12,29 @@ import (
 
 // multiOp is a request with several lines: an atomic batch, or an atomic read of several records. Each line is also
 // checked as an operation of its own.
-type joint struct {
-	whole   *operation // the entire request, for quoting in violations
+type multiOp struct {
+	request *operation // the entire request, for quoting in violations
 	lines   []*operation
 	receipt string // the unique tag that a batch adds to its group's key, which shows that the batch was applied
 }
 
 // parseRecord converts a history record to one operation for each of its lines.
-func understandAll(r *history.Record, h *history.History) ([]*operation, error) {
+func parseRecord(r *history.Record, h *history.History) ([]*operation, error) {
 	if r.Lines == nil {
-		o, err := understandOne(r, h)
+		o, err := parseOperation(r, h)
 		return []*operation{o}, err
 	}
 	parts, err := r.Split()
 	if err != nil {
 		return nil, err
 	}
-	t := &joint{whole: &operation{Record: r}}
+	t := &multiOp{request: &operation{Record: r}}
 	for i := range parts {
-		o, err := understandOne(&parts[i], h)
+		o, err := parseOperation(&parts[i], h)
 		if err != nil {
 			return nil, err
 		}
-		if o.of = t; o.Kind == workload.Add && o.Key == r.Key {
+		if o.parent = t; o.Kind == workload.Add && o.Key == r.Key {
 			t.receipt = o.arg.Tag
 		}
 		t.lines = append(t.lines, o)
@@ -48,32 +48,32 @@ func understandAll(r *history.Record, h *history.History) ([]*operation, error) 
 
 // normalizeHandleLines gives the batch's handle lines the responses that single claims and releases would get. In a
 // refused batch, only the line that caused the refusal gets a response.
-func (t *joint) answerNames() {
+func (t *multiOp) answerNames() {
 	var refusal struct {
 		Line int
 		answer
 	}
-	if t.whole.Status == http.StatusConflict || t.whole.Status == http.StatusNotFound {
-		_ = json.Unmarshal(t.whole.Answer, &refusal) // a refusal without a line number says nothing about handles
+	if t.request.Status == http.StatusConflict || t.request.Status == http.StatusNotFound {
+		_ = json.Unmarshal(t.request.Answer, &refusal) // a refusal without a line number says nothing about handles
 	}
 	for i, o := range t.lines {
 		switch {
 		case o.Class != workload.Handle:
 		case o.ok() && o.Kind == workload.Claim:
-			o.Status, o.got.Claimant = http.StatusCreated, &o.arg.Claimant
+			o.Status, o.body.Claimant = http.StatusCreated, &o.arg.Claimant
 		case o.ok():
-			o.got.Claimant = nil
+			o.body.Claimant = nil
 		case o.Outcome == measure.Refused && refusal.Line == i+1:
-			o.Outcome, o.got = measure.OK, refusal.answer
+			o.Outcome, o.body = measure.OK, refusal.answer
 		}
 	}
 }
 
 // batched reports whether the operation is a line of a batch.
-func (o *operation) batched() bool { return o.of != nil && !o.read() }
+func (o *operation) batched() bool { return o.parent != nil && !o.isRead() }
 
 // firstHandleLine returns the first line that claims or releases a handle, or nil.
-func (t *joint) name() *operation {
+func (t *multiOp) firstHandleLine() *operation {
 	if i := slices.IndexFunc(t.lines, func(o *operation) bool { return o.Class == workload.Handle }); i >= 0 {
 		return t.lines[i]
 	}
@@ -81,11 +81,11 @@ func (t *joint) name() *operation {
 }
 
 // multiOps returns the atomic batches or atomic reads, as selected by kind, in the order in which they were sent.
-func (j *judgement) joints(kind workload.Kind) (all []*joint) {
-	seen := map[*joint]bool{}
+func (j *judgement) multiOps(kind workload.Kind) (all []*multiOp) {
+	seen := map[*multiOp]bool{}
 	for _, o := range j.ops {
-		if o.of != nil && o.of.whole.Kind == kind && !seen[o.of] {
-			all, seen[o.of] = append(all, o.of), true
+		if o.parent != nil && o.parent.request.Kind == kind && !seen[o.parent] {
+			all, seen[o.parent] = append(all, o.parent), true
 		}
 	}
 	return all
