@@ -22,10 +22,10 @@ import (
 
 // cleanupTimeout bounds how long erasures and garbage collection may take after all faults are repaired. A restored
 // region gets the same time again to delete erased data.
-const doneWithin = 2 * time.Minute
+const cleanupTimeout = 2 * time.Minute
 
 // erasureLoad writes and erases the data of test persons during a run.
-type town struct {
+type erasureLoad struct {
 	*people.People
 	plan    plan
 	out     io.Writer
@@ -36,14 +36,14 @@ type town struct {
 }
 
 // neverErased reports whether person is in the control group, whose data must remain.
-func spared(person int) bool { return person%3 == 0 }
+func neverErased(person int) bool { return person%3 == 0 }
 
 // runWithErasures writes and erases persons while play injects the faults, and then checks what remains of their data.
-func (o *outcome) erase(ctx context.Context, w *experiment.World, p plan, play func() error) error {
+func (o *outcome) runWithErasures(ctx context.Context, w *experiment.World, p plan, play func() error) error {
 	if p.load.erasing.people == 0 {
 		return play()
 	}
-	t := &town{People: people.New(p.load.seed), plan: p, out: w.Out(), begun: time.Now(), orders: make([]*people.Order, p.load.erasing.people)}
+	t := &erasureLoad{People: people.New(p.load.seed), plan: p, out: w.Out(), begun: time.Now(), orders: make([]*people.Order, p.load.erasing.people)}
 	for _, r := range gen.Regions(w.Topology) {
 		c, err := r.Client(clientTimeout)
 		if err != nil {
@@ -63,32 +63,32 @@ func (o *outcome) erase(ctx context.Context, w *experiment.World, p plan, play f
 	if err != nil {
 		return err
 	}
-	return o.note(o.judgeErasures(ctx, w, t))
+	return o.recordIfBroken(o.judgeErasures(ctx, w, t))
 }
 
-func (t *town) say(format string, args ...any) {
+func (t *erasureLoad) logf(format string, args ...any) {
 	fmt.Fprintf(t.out, "%.1fs  %s\n", time.Since(t.begun).Seconds(), fmt.Sprintf(format, args...))
 }
 
 // writeAndErase writes the data of person at a random time. Later it requests the erasure from random regions until one
 // accepts it.
-func (t *town) live(ctx context.Context, person int) {
-	r, over := rand.New(rand.NewPCG(t.plan.load.seed, 2+uint64(person))), float64(t.plan.load.erasing.over)
+func (t *erasureLoad) live(ctx context.Context, person int) {
+	r, over := rand.New(rand.NewPCG(t.plan.load.seed, 2+uint64(person))), float64(t.plan.load.erasing.period)
 	written := over * r.Float64() * r.Float64()
 	ordered := written + (over-written)*r.Float64()*r.Float64()
 	if chaos.Wait(ctx, time.Duration(written)) != nil {
 		return
 	}
 	ack := t.plan.load.ack
-	if spared(person) && !t.plan.load.alone {
+	if neverErased(person) && !t.plan.load.singleRegion {
 		ack = "peer"
 	}
 	err := t.Write(person, t.regions, ack)
-	t.say("person %d is written, wholly: %v", person, err == nil)
-	for wait := time.Duration(ordered) - time.Since(t.begun); !spared(person) && chaos.Wait(ctx, wait) == nil; wait = time.Second {
+	t.logf("person %d is written, wholly: %v", person, err == nil)
+	for wait := time.Duration(ordered) - time.Since(t.begun); !neverErased(person) && chaos.Wait(ctx, wait) == nil; wait = time.Second {
 		at := r.IntN(len(t.regions))
 		if order, err := t.Erase(person, t.regions[at], ack); err == nil {
-			t.say("%s takes the erasure %s of person %d", t.names[at], order.ID, person)
+			t.logf("%s takes the erasure %s of person %d", t.names[at], order.ID, person)
 			t.orders[person] = order
 			t.writeLate(order)
 			return
@@ -98,12 +98,12 @@ func (t *town) live(ctx context.Context, person int) {
 
 // writeLate writes more data of the erased person to the regions that have not received the erasure. It skips regions
 // that may be restored: they may have lost the erasure, so that their writes count as new data.
-func (t *town) writeLate(order *people.Order) {
+func (t *erasureLoad) writeLate(order *people.Order) {
 	var writing sync.WaitGroup
 	for i, c := range t.regions {
 		writing.Go(func() {
-			if _, err := order.Status(c); errors.Is(err, people.Unheard) && !t.plan.oldDisks(t.names[i]) {
-				t.say("%s takes %d late writes of person %d", t.names[i], t.WriteLate(order.Person, c), order.Person)
+			if _, err := order.Status(c); errors.Is(err, people.Unheard) && !t.plan.mayGetOldDisks(t.names[i]) {
+				t.logf("%s takes %d late writes of person %d", t.names[i], t.WriteLate(order.Person, c), order.Person)
 			}
 		})
 	}
@@ -111,18 +111,18 @@ func (t *town) writeLate(order *people.Order) {
 }
 
 // checkErasures waits for each erasure, and searches the regions for traces as soon as it is done.
-func (o *outcome) judgeErasures(ctx context.Context, w *experiment.World, t *town) error {
+func (o *outcome) judgeErasures(ctx context.Context, w *experiment.World, t *erasureLoad) error {
 	regions := slices.Collect(maps.Values(w.Regions))
-	orders, err := o.survivors(ctx, w, t)
+	orders, err := o.survivingOrders(ctx, w, t)
 	if err != nil {
 		return err
 	}
 	var erased []int
-	err = people.Follow(ctx, regions, orders, doneWithin, func(persons []int) error {
-		t.say("the erasures of persons %v are done", persons)
+	err = people.Follow(ctx, regions, orders, cleanupTimeout, func(persons []int) error {
+		t.logf("the erasures of persons %v are done", persons)
 		erased = append(erased, persons...)
 		traces, err := t.Search(ctx, w)
-		maps.DeleteFunc(traces, func(region string, _ map[string]map[int]bool) bool { return t.plan.oldDisks(region) })
+		maps.DeleteFunc(traces, func(region string, _ map[string]map[int]bool) bool { return t.plan.mayGetOldDisks(region) })
 		return cmp.Or(err, audit.Erasure{Traces: t.List(traces.Of(erased))}.Check())
 	})
 	if errors.Is(err, people.ErrWaits) {
@@ -136,7 +136,7 @@ func (o *outcome) judgeErasures(ctx context.Context, w *experiment.World, t *tow
 
 // survivingOrders returns the erasures that the regions still know. Only an erasure with X-Ack: local may be lost with
 // disks.
-func (o *outcome) survivors(ctx context.Context, w *experiment.World, t *town) (orders []*people.Order, err error) {
+func (o *outcome) survivingOrders(ctx context.Context, w *experiment.World, t *erasureLoad) (orders []*people.Order, err error) {
 	if _, err := w.Settle(ctx); err != nil {
 		return nil, err
 	}
@@ -148,7 +148,7 @@ func (o *outcome) survivors(ctx context.Context, w *experiment.World, t *town) (
 		switch {
 		case !errors.Is(err, people.Unheard):
 			orders = append(orders, order)
-		case t.plan.load.ack != "local" || len(t.plan.lost()) == 0:
+		case t.plan.load.ack != "local" || len(t.plan.regionsLosingDisks()) == 0:
 			return nil, audit.Erasure{LostID: order.ID}.Check()
 		}
 	}
@@ -157,10 +157,10 @@ func (o *outcome) survivors(ctx context.Context, w *experiment.World, t *town) (
 
 // checkFinalTraces waits until restored regions have deleted the erased persons again, and checks that the data of all
 // other persons is intact.
-func (o *outcome) judgeRest(ctx context.Context, w *experiment.World, t *town, erased []int) error {
+func (o *outcome) judgeRest(ctx context.Context, w *experiment.World, t *erasureLoad, erased []int) error {
 	var traces people.Traces
 	var left []string
-	err := experiment.Until(ctx, doneWithin, 2*time.Second, func() (_ bool, err error) {
+	err := experiment.Until(ctx, cleanupTimeout, 2*time.Second, func() (_ bool, err error) {
 		traces, err = t.Search(ctx, w)
 		left = t.List(traces.Of(erased))
 		return len(left) == 0, err
@@ -170,7 +170,7 @@ func (o *outcome) judgeRest(ctx context.Context, w *experiment.World, t *town, e
 	}
 	var others []int
 	for person := range t.orders {
-		if spared(person) && !t.plan.load.alone { // without a peer, a restore may lose any write
+		if neverErased(person) && !t.plan.load.singleRegion { // without a peer, a restore may lose any write
 			others = append(others, person)
 		}
 	}

@@ -12,28 +12,28 @@ import (
 )
 
 // erasureConfig configures the part of the load that writes persons and erases two thirds of them.
-type erasing struct {
+type erasureConfig struct {
 	people              int           // the number of persons; 0 disables erasures
-	over                time.Duration // the period in which persons are written and erased
+	period              time.Duration // the period in which persons are written and erased
 	logAge, idempotency time.Duration // the retention of logs and of idempotency keys
 }
 
-func (e erasing) String() string {
+func (e erasureConfig) String() string {
 	if e.people == 0 {
 		return ""
 	}
-	return fmt.Sprintf(" -people %d -over %v -log-age %v -idempotency %v", e.people, e.over, e.logAge, e.idempotency)
+	return fmt.Sprintf(" -people %d -over %v -log-age %v -idempotency %v", e.people, e.period, e.logAge, e.idempotency)
 }
 
-func (e *erasing) define(flags *flag.FlagSet) {
+func (e *erasureConfig) defineFlags(flags *flag.FlagSet) {
 	flags.IntVar(&e.people, "people", 0, "")
-	flags.DurationVar(&e.over, "over", 0, "")
+	flags.DurationVar(&e.period, "over", 0, "")
 	flags.DurationVar(&e.logAge, "log-age", 0, "")
 	flags.DurationVar(&e.idempotency, "idempotency", 0, "")
 }
 
-func (e erasing) check() error {
-	if e != (erasing{}) && (e.people < 1 || e.people > people.Most || min(e.over, e.logAge, e.idempotency) <= 0) {
+func (e erasureConfig) check() error {
+	if e != (erasureConfig{}) && (e.people < 1 || e.people > people.Most || min(e.period, e.logAge, e.idempotency) <= 0) {
 		return fmt.Errorf("give 1 to %d -people, and times for -over, -log-age and -idempotency", people.Most)
 	}
 	return nil
@@ -43,16 +43,16 @@ func (e erasing) check() error {
 func (p plan) withErasures() plan {
 	r := rand.New(rand.NewPCG(p.load.seed, 1))
 	p.title += " -erase"
-	p.load.erasing = erasing{
-		people: 12, over: 5 * time.Second,
+	p.load.erasing = erasureConfig{
+		people: 12, period: 5 * time.Second,
 		logAge: time.Duration(10+r.IntN(11)) * time.Second, idempotency: time.Duration(1+r.IntN(15)) * time.Second,
 	}
-	if p.load.alone { // the outbox must keep what was written since a backup
+	if p.load.singleRegion { // the outbox must keep what was written since a backup
 		p.load.erasing.logAge = 20 * time.Second
 	}
 	p.steps = slices.Clone(p.steps)
 	for i, s := range p.steps {
-		p.load.erasing.over = max(p.load.erasing.over, s.at)
+		p.load.erasing.period = max(p.load.erasing.period, s.at)
 		if strings.HasPrefix(s.command, "skew ") { // an erasure waits until the stamps of a clock that was ahead have passed
 			p.steps[i].command = strings.Replace(s.command, " 1h0m0s", " 20s", 1)
 		}
@@ -62,7 +62,7 @@ func (p plan) withErasures() plan {
 
 // mayGetOldDisks reports whether the plan rolls back region's database or stream, or lets the region rejoin the world
 // with old data.
-func (p plan) oldDisks(region string) bool {
+func (p plan) mayGetOldDisks(region string) bool {
 	return slices.ContainsFunc(p.steps, func(s step) bool {
 		old := strings.HasPrefix(s.command, "restore ") || strings.HasPrefix(s.command, "world remove ") || strings.HasSuffix(s.command, "-mode old")
 		return old && slices.Contains(strings.Fields(s.command), region)

@@ -8,46 +8,46 @@ import (
 
 // lastingFaults create conditions in which a region may draw a wrong conclusion. Each function adds a fault that lasts
 // about d to the plan, and returns its end time.
-var windows = []func(g *generator, d time.Duration) time.Duration{
-	cut, cut, slowLink, hang, hang, pause, fill,
+var lastingFaults = []func(g *generator, d time.Duration) time.Duration{
+	cutLink, cutLink, slowLink, stallCommits, stallCommits, pauseProcess, fillDisk,
 }
 
 // suddenFaults are injected while lastingFaults are active. Each function returns the end time of its fault.
-var strikes = []func(g *generator) time.Duration{
-	restart, restart, restartDatabase, lose, lose, lose, jump, flap, router,
+var suddenFaults = []func(g *generator) time.Duration{
+	restart, restart, restartDatabase, loseDisks, loseDisks, loseDisks, skewClock, flapLink, restartRouter,
 }
 
-var modes = []string{"refuse", "blackhole"} // the ways in which a link can fail
+var partitionModes = []string{"refuse", "blackhole"} // the ways in which a link can fail
 
 // cutLink partitions two regions in one or both directions, or one region from all others.
-func cut(g *generator, d time.Duration) time.Duration {
-	mode := pick(g, modes)
+func cutLink(g *generator, d time.Duration) time.Duration {
+	mode := pick(g, partitionModes)
 	i := g.Perm(len(g.linked))
 	a, b := g.linked[i[0]], g.linked[i[1]]
 	switch g.IntN(3) {
 	case 0:
-		g.do(0, "partition %s -mode %s", a, mode)
-		g.do(d, "heal %s", a)
+		g.addStep(0, "partition %s -mode %s", a, mode)
+		g.addStep(d, "heal %s", a)
 	case 1:
-		g.do(0, "partition %s>%s -mode %s", a, b, mode)
-		g.do(d, "heal %s %s", a, b)
+		g.addStep(0, "partition %s>%s -mode %s", a, b, mode)
+		g.addStep(d, "heal %s %s", a, b)
 	default:
-		g.do(0, "partition %s %s -mode %s", a, b, mode)
-		g.do(d, "heal %s %s", a, b)
+		g.addStep(0, "partition %s %s -mode %s", a, b, mode)
+		g.addStep(d, "heal %s %s", a, b)
 	}
 	return g.now + d
 }
 
 // flapLink cuts and heals a link repeatedly, so that connections break at arbitrary bytes.
-func flap(g *generator) time.Duration {
+func flapLink(g *generator) time.Duration {
 	i := g.Perm(len(g.linked))
 	a, b := g.linked[i[0]], g.linked[i[1]]
 	at := time.Duration(0)
 	for range 2 + g.IntN(5) {
-		g.do(at, "partition %s %s", a, b)
-		at += g.between(50*time.Millisecond, 800*time.Millisecond)
-		g.do(at, "heal %s %s", a, b)
-		at += g.between(50*time.Millisecond, 800*time.Millisecond)
+		g.addStep(at, "partition %s %s", a, b)
+		at += g.randomDuration(50*time.Millisecond, 800*time.Millisecond)
+		g.addStep(at, "heal %s %s", a, b)
+		at += g.randomDuration(50*time.Millisecond, 800*time.Millisecond)
 	}
 	return g.now + at
 }
@@ -56,45 +56,45 @@ func slowLink(g *generator, d time.Duration) time.Duration {
 	i := g.Perm(len(g.linked))
 	a, b := g.linked[i[0]], g.linked[i[1]]
 	if g.IntN(2) == 0 {
-		g.do(0, "latency %s %s %dms", a, b, 200+g.IntN(1500))
+		g.addStep(0, "latency %s %s %dms", a, b, 200+g.IntN(1500))
 	} else {
-		g.do(0, "bandwidth %s %s %dKB/s", a, b, 4+g.IntN(60))
+		g.addStep(0, "bandwidth %s %s %dKB/s", a, b, 4+g.IntN(60))
 	}
-	g.do(d, "heal %s %s", a, b)
+	g.addStep(d, "heal %s %s", a, b)
 	return g.now + d
 }
 
 // stallCommits delays the commits of a region's database, or their acknowledgements.
-func hang(g *generator, d time.Duration) time.Duration {
-	region := g.free("", g.regions...)
+func stallCommits(g *generator, d time.Duration) time.Duration {
+	region := g.reservePart("", g.regions...)
 	if region == "" {
 		return g.now
 	}
-	g.do(0, "stall %s -mode %s", region, pick(g, []string{"write", "write", "answer", "slow"}))
-	g.do(d, "heal %s", region)
+	g.addStep(0, "stall %s -mode %s", region, pick(g, []string{"write", "write", "answer", "slow"}))
+	g.addStep(d, "heal %s", region)
 	return g.now + d
 }
 
 // fillDisk uses up the disk space of a region's database.
-func fill(g *generator, d time.Duration) time.Duration {
-	region := g.free("", g.regions...)
+func fillDisk(g *generator, d time.Duration) time.Duration {
+	region := g.reservePart("", g.regions...)
 	if region == "" {
 		return g.now
 	}
-	g.do(0, "fill %s", region)
-	g.do(d, "heal %s", region)
-	g.do(d, "start %s -now", region) // Postgres exits when it has no space for its WAL
+	g.addStep(0, "fill %s", region)
+	g.addStep(d, "heal %s", region)
+	g.addStep(d, "start %s -now", region) // Postgres exits when it has no space for its WAL
 	return g.now + d
 }
 
 // pauseProcess suspends the process of a region or of its database.
-func pause(g *generator, d time.Duration) time.Duration {
-	part := g.free(pick(g, []string{"region-", "postgres-"}), g.regions...)
+func pauseProcess(g *generator, d time.Duration) time.Duration {
+	part := g.reservePart(pick(g, []string{"region-", "postgres-"}), g.regions...)
 	if part == "" {
 		return g.now
 	}
-	g.do(0, "pause %s", part)
-	g.do(d, "resume %s -now", part)
+	g.addStep(0, "pause %s", part)
+	g.addStep(d, "resume %s -now", part)
 	return g.now + d
 }
 
@@ -102,22 +102,22 @@ func restart(g *generator) time.Duration { return g.kill("region-") }
 
 func restartDatabase(g *generator) time.Duration { return g.kill("postgres-") }
 
-func router(g *generator) time.Duration { return g.kill("router-") }
+func restartRouter(g *generator) time.Duration { return g.kill("router-") }
 
 func (g *generator) kill(kind string) time.Duration {
-	part := g.free(kind, g.regions...)
+	part := g.reservePart(kind, g.regions...)
 	if part == "" {
 		return g.now
 	}
-	away := g.between(0, 3*time.Second)
-	g.do(0, "kill %s", part)
-	g.do(away, "start %s -now", part)
+	away := g.randomDuration(0, 3*time.Second)
+	g.addStep(0, "kill %s", part)
+	g.addStep(away, "start %s -now", part)
 	return g.now + away
 }
 
 // loseDisks destroys, restores or corrupts the disks of the victim region.
-func lose(g *generator) time.Duration {
-	if g.free("", g.victim) == "" {
+func loseDisks(g *generator) time.Duration {
+	if g.reservePart("", g.victim) == "" {
 		return g.now
 	}
 	how := []string{
@@ -126,94 +126,94 @@ func lose(g *generator) time.Duration {
 	}
 	away := time.Duration(0)
 	if g.IntN(3) > 0 {
-		g.do(0, pick(g, how), g.victim)
+		g.addStep(0, pick(g, how), g.victim)
 	} else {
-		away = g.between(0, 2*time.Second)
-		g.do(0, "destroy %s", g.victim)
-		g.do(away, "start %s -now", g.victim)
+		away = g.randomDuration(0, 2*time.Second)
+		g.addStep(0, "destroy %s", g.victim)
+		g.addStep(away, "start %s -now", g.victim)
 	}
 	if g.IntN(2) == 0 {
-		return g.disturb(away)
+		return g.interruptRecovery(away)
 	}
 	return g.now + away
 }
 
 // interruptRecovery injects more faults while the victim region recovers.
-func (g *generator) disturb(after time.Duration) time.Duration {
-	g.do(after, "await %s %s -within 3s", g.victim, pick(g, []string{"joins", "salvages", "behind", "unready"}))
-	other := g.free("", g.regions...)
+func (g *generator) interruptRecovery(after time.Duration) time.Duration {
+	g.addStep(after, "await %s %s -within 3s", g.victim, pick(g, []string{"joins", "salvages", "behind", "unready"}))
+	other := g.reservePart("", g.regions...)
 	if other == "" {
 		other = g.victim
 	}
 	for range 1 + g.IntN(2) {
-		g.do(after, "%s", pick(g, []string{
+		g.addStep(after, "%s", pick(g, []string{
 			"kill region-" + other, "kill postgres-" + other, "stall " + other + " -mode write", "stall " + other + " -mode answer",
 			"partition " + other, "partition " + other + " -mode blackhole", "destroy " + g.victim,
 		}))
 	}
-	after += g.length() / 2
-	g.do(after, "heal %s", other)
-	g.do(after, "start %s -now", other)
-	g.do(after, "start %s -now", g.victim)
+	after += g.faultDuration() / 2
+	g.addStep(after, "heal %s", other)
+	g.addStep(after, "start %s -now", other)
+	g.addStep(after, "start %s -now", g.victim)
 	return g.now + after
 }
 
 // upgrade runs a region with another build for some time.
 func upgrade(g *generator) time.Duration {
-	region := g.free("", g.regions...)
+	region := g.reservePart("", g.regions...)
 	if region == "" {
 		return g.now
 	}
-	d := g.length()
-	g.do(0, "swap %s %s", region, g.other)
-	g.do(d, "swap %s", region)
+	d := g.faultDuration()
+	g.addStep(0, "swap %s %s", region, g.otherBuild)
+	g.addStep(d, "swap %s", region)
 	return g.now + d
 }
 
 // disableWitness partitions, pauses or kills the witness for some time.
-func silence(g *generator) {
-	after := g.between(0, 4*time.Second)
-	end := after + g.length()
+func disableWitness(g *generator) {
+	after := g.randomDuration(0, 4*time.Second)
+	end := after + g.faultDuration()
 	switch g.IntN(3) {
 	case 0:
-		g.do(after, "partition %s -mode %s", region.Witness, pick(g, modes))
-		g.do(end, "heal %s", region.Witness)
+		g.addStep(after, "partition %s -mode %s", region.Witness, pick(g, partitionModes))
+		g.addStep(end, "heal %s", region.Witness)
 	case 1:
-		g.do(after, "pause %s", region.Witness)
-		g.do(end, "start %s", region.Witness)
+		g.addStep(after, "pause %s", region.Witness)
+		g.addStep(end, "start %s", region.Witness)
 	default:
-		g.do(after, "kill %s", region.Witness)
-		g.do(end, "start %s", region.Witness)
+		g.addStep(after, "kill %s", region.Witness)
+		g.addStep(end, "start %s", region.Witness)
 	}
 }
 
 // skewClock sets a region's clock forward or back for a random duration.
-func jump(g *generator) time.Duration {
-	region, d := pick(g, g.regions), g.length()
+func skewClock(g *generator) time.Duration {
+	region, d := pick(g, g.regions), g.faultDuration()
 	by := pick(g, []time.Duration{-time.Hour, -5 * time.Second, -200 * time.Millisecond, 200 * time.Millisecond, 5 * time.Second, time.Hour})
-	g.do(0, "skew %s %v", region, by)
-	g.do(d, "skew %s 0s", region)
+	g.addStep(0, "skew %s %v", region, by)
+	g.addStep(d, "skew %s 0s", region)
 	return g.now + d
 }
 
 // changeMembership removes a region from the world and adds it again, usually while another region is impaired.
-func (g *generator) reshape() {
-	begun, d := g.now, g.between(5*time.Second, 15*time.Second)
+func (g *generator) changeMembership() {
+	begun, d := g.now, g.randomDuration(5*time.Second, 15*time.Second)
 	switch region := pick(g, g.regions); g.IntN(4) {
 	case 0, 1:
-		g.do(0, "world remove %s", region)
-		g.do(d, "world add %s", region)
+		g.addStep(0, "world remove %s", region)
+		g.addStep(d, "world add %s", region)
 	case 2:
-		g.do(0, "world replace %s", g.victim)
+		g.addStep(0, "world replace %s", g.victim)
 	default:
-		g.do(0, "destroy %s", g.victim)
-		g.do(d/3, "world recover %s", g.victim)
-		g.do(d, "world add %s", g.victim)
+		g.addStep(0, "destroy %s", g.victim)
+		g.addStep(d/3, "world recover %s", g.victim)
+		g.addStep(d, "world add %s", g.victim)
 	}
 	g.busy = map[string]bool{g.victim: true}
-	if other := g.free("", g.regions...); other != "" && g.IntN(4) > 0 {
-		g.now += g.between(0, d)
-		d = max(d, g.trouble(other, g.length())-begun)
+	if other := g.reservePart("", g.regions...); other != "" && g.IntN(4) > 0 {
+		g.now += g.randomDuration(0, d)
+		d = max(d, g.impairPeer(other, g.faultDuration())-begun)
 	}
 	g.now = begun + d
 }

@@ -12,12 +12,12 @@ import (
 // planForSeed returns the plan of seed. One in five worlds has a single region. Two in five check garbage collection
 // during an outage, half of them with pinned keys. Garbage collection has no time bound with an older build or a skewed
 // clock, so such worlds get neither variant.
-func draw(seed uint64, world *topology.Topology, other string) plan {
+func planForSeed(seed uint64, world *topology.Topology, other string) plan {
 	if seed%5 == 0 && other == "" {
-		return generateAlone(seed, world.Names()[0])
+		return generateSingleRegion(seed, world.Names()[0])
 	}
 	p := generate(seed, world, other)
-	if (seed%5 == 2 || seed%5 == 3) && other == "" && !p.has("skew") {
+	if (seed%5 == 2 || seed%5 == 3) && other == "" && !p.hasVerb("skew") {
 		return p.withAbsence(world.Names(), seed%5 == 2)
 	}
 	return p
@@ -31,11 +31,11 @@ func draw(seed uint64, world *topology.Topology, other string) plan {
 //
 // The parameter other is the path of another build to which regions are temporarily switched, or "".
 func generate(seed uint64, world *topology.Topology, other string) plan {
-	g := &generator{Rand: rand.New(rand.NewPCG(seed, 0)), regions: world.Names(), linked: world.Linked(), other: other, busy: map[string]bool{}}
+	g := &generator{Rand: rand.New(rand.NewPCG(seed, 0)), regions: world.Names(), linked: world.Linked(), otherBuild: other, busy: map[string]bool{}}
 	g.victim = pick(g, g.regions)
 	p := plan{
 		title: fmt.Sprintf("pangea nemesis -seed %d", seed),
-		load:  load{seed: seed, rate: float64(pick(g, []int{40, 100, 200})), keys: uint64(pick(g, []int{3, 12, 60})), mix: wholeMix(), ack: pick(g, []string{"peer", "peer", "local"})},
+		load:  load{seed: seed, rate: float64(pick(g, []int{40, 100, 200})), keys: uint64(pick(g, []int{3, 12, 60})), mix: defaultMix(), ack: pick(g, []string{"peer", "peer", "local"})},
 	}
 	if other != "" {
 		p.title += " -other " + other
@@ -45,9 +45,9 @@ func generate(seed uint64, world *topology.Topology, other string) plan {
 			upgrade(g)
 		}
 		if world.Witness != nil && g.IntN(2) == 0 {
-			silence(g)
+			disableWitness(g)
 		}
-		acts := []func(*generator){(*generator).siege, (*generator).siege, (*generator).act, (*generator).reshape}
+		acts := []func(*generator){(*generator).targetedRound, (*generator).targetedRound, (*generator).randomRound, (*generator).changeMembership}
 		if len(g.regions) < 3 {
 			acts = acts[:3] // no membership changes: a single remaining region cannot survive the loss of its disks
 		}
@@ -60,7 +60,7 @@ func generate(seed uint64, world *topology.Topology, other string) plan {
 		p.load.buyers, p.load.watchers = 2, 4
 	}
 	// A restored region may write against a deletion that the others have garbage-collected, if its clock is behind or it does not detect the restore.
-	if (!p.has("skew") || len(p.lost()) == 0) && !p.mayHideRestore(g.regions) {
+	if (!p.hasVerb("skew") || len(p.regionsLosingDisks()) == 0) && !p.mayHideRestore(g.regions) {
 		p.load.deletions, p.load.expiries, p.load.wide = 20, 20, pick(g, []int{0, 3000})
 	}
 	return p
@@ -68,71 +68,71 @@ func generate(seed uint64, world *topology.Topology, other string) plan {
 
 type generator struct {
 	*rand.Rand
-	regions []string
-	linked  []string // the regions, and the witness if there is one
-	other   string   // the path of another build of the region program, or ""
-	victim  string   // the only region whose disks may be lost
-	now     time.Duration
-	busy    map[string]bool // the regions that the current round already kills, pauses or replaces
-	steps   []step
+	regions    []string
+	linked     []string // the regions, and the witness if there is one
+	otherBuild string   // the path of another build of the region program, or ""
+	victim     string   // the only region whose disks may be lost
+	now        time.Duration
+	busy       map[string]bool // the regions that the current round already kills, pauses or replaces
+	steps      []step
 }
 
 // targetedRound impairs most peers of the victim, each for its own duration, and meanwhile injects a fault into the
 // victim.
-func (g *generator) siege() {
+func (g *generator) targetedRound() {
 	g.busy = map[string]bool{g.victim: true}
 	begun := g.now
 	if g.IntN(3) > 0 {
-		g.do(g.between(0, time.Second), "save %s", g.victim)
+		g.addStep(g.randomDuration(0, time.Second), "save %s", g.victim)
 	}
 	end := begun
 	for _, other := range g.regions {
 		if other != g.victim && g.IntN(5) > 0 {
-			g.now = begun + g.between(time.Second, 3*time.Second)
-			end = max(end, g.trouble(other, g.length()))
+			g.now = begun + g.randomDuration(time.Second, 3*time.Second)
+			end = max(end, g.impairPeer(other, g.faultDuration()))
 		}
 	}
-	g.now = begun + g.between(2*time.Second, 5*time.Second)
+	g.now = begun + g.randomDuration(2*time.Second, 5*time.Second)
 	g.busy = map[string]bool{}
-	end = max(end, pick(g, []func(*generator) time.Duration{lose, lose, lose, lose, restart, jump})(g))
-	g.now = end + g.between(0, 3*time.Second)
+	end = max(end, pick(g, []func(*generator) time.Duration{loseDisks, loseDisks, loseDisks, loseDisks, restart, skewClock})(g))
+	g.now = end + g.randomDuration(0, 3*time.Second)
 }
 
 // impairPeer prevents region from receiving or storing the victim's writes for d, and returns the end time.
-func (g *generator) trouble(region string, d time.Duration) time.Duration {
+func (g *generator) impairPeer(region string, d time.Duration) time.Duration {
 	switch g.IntN(6) {
 	case 0:
-		g.do(0, "partition %s>%s -mode %s", g.victim, region, pick(g, modes))
-		g.do(d, "heal %s %s", g.victim, region)
+		g.addStep(0, "partition %s>%s -mode %s", g.victim, region, pick(g, partitionModes))
+		g.addStep(d, "heal %s %s", g.victim, region)
 	case 1:
-		g.do(0, "partition %s %s -mode %s", g.victim, region, pick(g, modes))
-		g.do(d, "heal %s %s", g.victim, region)
+		g.addStep(0, "partition %s %s -mode %s", g.victim, region, pick(g, partitionModes))
+		g.addStep(d, "heal %s %s", g.victim, region)
 	case 2, 3:
-		g.do(0, "stall %s -mode write", region)
-		g.do(d, "heal %s", region)
+		g.addStep(0, "stall %s -mode write", region)
+		g.addStep(d, "heal %s", region)
 	case 4:
-		g.do(0, "stall %s -mode answer", region)
-		g.do(d, "heal %s", region)
+		g.addStep(0, "stall %s -mode answer", region)
+		g.addStep(d, "heal %s", region)
 	default:
 		part := pick(g, []string{"region-", "postgres-"}) + region
-		g.do(0, "%s %s", pick(g, []string{"kill", "pause"}), part)
-		g.do(d, "start %s -now", part)
+		g.addStep(0, "%s %s", pick(g, []string{"kill", "pause"}), part)
+		g.addStep(d, "start %s -now", part)
 	}
 	return g.now + d
 }
 
 // randomRound starts one to three lasting faults in any regions, and injects sudden faults during them.
-func (g *generator) act() {
+func (g *generator) randomRound() {
 	g.busy = map[string]bool{}
 	begun, end := g.now, g.now
 	for range 1 + g.IntN(3) {
-		g.now = begun + g.between(0, 1500*time.Millisecond)
-		window := pick(g, windows)
-		end = max(end, window(g, g.length()))
+		g.now = begun + g.randomDuration(0, 1500*time.Millisecond)
+		window := pick(g, lastingFaults)
+		end = max(end, window(g, g.faultDuration()))
 	}
 	for range 1 + g.IntN(2) {
-		g.now = begun + g.between(300*time.Millisecond, 4*time.Second)
-		strike := pick(g, strikes)
+		g.now = begun + g.randomDuration(300*time.Millisecond, 4*time.Second)
+		strike := pick(g, suddenFaults)
 		end = max(end, strike(g))
 	}
 	// The next round may begin before this one has ended.
@@ -141,22 +141,22 @@ func (g *generator) act() {
 
 // faultDuration returns a log-uniform duration from 0.3 s to 12 s, which is longer than a region waits for an
 // unreachable peer.
-func (g *generator) length() time.Duration {
+func (g *generator) faultDuration() time.Duration {
 	const least, most = 0.3, 12.0
 	return time.Duration(least * math.Pow(most/least, g.Float64()) * float64(time.Second))
 }
 
-func (g *generator) between(low, high time.Duration) time.Duration {
+func (g *generator) randomDuration(low, high time.Duration) time.Duration {
 	return low + time.Duration(g.Int64N(int64(high-low)))
 }
 
-func (g *generator) do(after time.Duration, format string, words ...any) {
+func (g *generator) addStep(after time.Duration, format string, words ...any) {
 	g.steps = append(g.steps, step{(g.now + after).Round(10 * time.Millisecond), fmt.Sprintf(format, words...)})
 }
 
 // reservePart picks one of regions that has no fault in this round, marks it busy, and returns its name after prefix.
 // It returns "" if all are busy.
-func (g *generator) free(prefix string, regions ...string) string {
+func (g *generator) reservePart(prefix string, regions ...string) string {
 	for _, i := range g.Perm(len(regions)) {
 		if part := prefix + regions[i]; !g.busy[regions[i]] {
 			g.busy[regions[i]] = true

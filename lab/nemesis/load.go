@@ -27,24 +27,24 @@ type load struct {
 
 	buyers   int // the number of stock buyers in each region
 	watchers int // the number of clients that watch the change feed
-	erasing  erasing
+	erasing  erasureConfig
 
-	alone bool   // the world has only its first region
-	pin   string // the region to which keys under pinPrefix are pinned, if any
-	away  string // the region that is away for a while after the faults, if any
+	singleRegion bool   // the world has only its first region
+	pinHome      string // the region to which keys under pinPrefix are pinned, if any
+	absentRegion string // the region that is away for a while after the faults, if any
 }
 
 func (l load) String() string {
 	text := fmt.Sprintf("-seed %d -rate %g -keys %d -mix %s -ack %s -deletions %d -expiries %d -wide %d -atomic %d -buyers %d -watchers %d",
 		l.seed, l.rate, l.keys, l.mix, l.ack, l.deletions, l.expiries, l.wide, l.atomic, l.buyers, l.watchers) + l.erasing.String()
-	if l.alone {
+	if l.singleRegion {
 		text += " -alone"
 	}
-	if l.pin != "" {
-		text += " -pin " + l.pin
+	if l.pinHome != "" {
+		text += " -pin " + l.pinHome
 	}
-	if l.away != "" {
-		text += " -away " + l.away
+	if l.absentRegion != "" {
+		text += " -away " + l.absentRegion
 	}
 	return text
 }
@@ -54,11 +54,11 @@ func (l load) world(t topology.Topology) *topology.Topology {
 	if e := l.erasing; e.people > 0 {
 		t.Retention.LogAge, t.Retention.Idempotency = e.logAge, e.idempotency
 	}
-	if l.alone {
+	if l.singleRegion {
 		t.Regions, t.Witness, t.RTT, t.Links.Listeners, t.Handles.Owners, t.Clock.Skew, t.Pins = t.Regions[:1], nil, nil, nil, nil, nil, nil
 	}
-	if l.pin != "" {
-		t.Pins = region.Pins{pinPrefix: l.pin}
+	if l.pinHome != "" {
+		t.Pins = region.Pins{pinPrefix: l.pinHome}
 	}
 	return &t
 }
@@ -70,7 +70,7 @@ func parseLoad(text string) (l load, err error) {
 	flags.Uint64Var(&l.seed, "seed", 1, "")
 	flags.Float64Var(&l.rate, "rate", 60, "")
 	flags.Uint64Var(&l.keys, "keys", 12, "")
-	flags.StringVar(&l.mix, "mix", wholeMix(), "")
+	flags.StringVar(&l.mix, "mix", defaultMix(), "")
 	flags.StringVar(&l.ack, "ack", "peer", "")
 	flags.IntVar(&l.deletions, "deletions", 0, "")
 	flags.IntVar(&l.expiries, "expiries", 0, "")
@@ -78,10 +78,10 @@ func parseLoad(text string) (l load, err error) {
 	flags.IntVar(&l.atomic, "atomic", 0, "")
 	flags.IntVar(&l.buyers, "buyers", 0, "")
 	flags.IntVar(&l.watchers, "watchers", 0, "")
-	flags.BoolVar(&l.alone, "alone", false, "")
-	flags.StringVar(&l.pin, "pin", "", "")
-	flags.StringVar(&l.away, "away", "", "")
-	l.erasing.define(flags)
+	flags.BoolVar(&l.singleRegion, "alone", false, "")
+	flags.StringVar(&l.pinHome, "pin", "", "")
+	flags.StringVar(&l.absentRegion, "away", "", "")
+	l.erasing.defineFlags(flags)
 	if err = flags.Parse(strings.Fields(text)); err == nil && flags.NArg() > 0 {
 		err = fmt.Errorf("unknown word %q", flags.Arg(0))
 	}
@@ -91,7 +91,7 @@ func parseLoad(text string) (l load, err error) {
 	if err == nil && (l.watchers < 0 || l.watchers > maxWatchers) {
 		err = fmt.Errorf("give 0 to %d -watchers", maxWatchers)
 	}
-	if err == nil && l.pin != "" && l.pin == l.away {
+	if err == nil && l.pinHome != "" && l.pinHome == l.absentRegion {
 		err = errors.New("give different regions for -pin and -away")
 	}
 	if err == nil {
@@ -105,7 +105,7 @@ func parseLoad(text string) (l load, err error) {
 }
 
 // defaultMix returns a mix of all classes. Handles are overrepresented because their guarantee is the strictest.
-func wholeMix() string {
+func defaultMix() string {
 	mix := workload.Mix{workload.Counter: 30, workload.Profile: 15, workload.Tags: 20, workload.Prefs: 20, workload.Handle: 15}
 	for class, share := range mix {
 		mix[class] = cmp.Or(share, 10)
@@ -125,7 +125,7 @@ const clientTimeout = 14 * time.Second
 // Direct loads retry writes of unknown outcome with an Idempotency-Key. They do not at regions in lost, whose keys are
 // lost with the database, nor in worlds with erasures, which purge keys within seconds. If builds are mixed, they send
 // no expiries or atomic batches, which an older build would treat as plain writes.
-func (l load) on(world *topology.Topology, lost map[string]bool, mixed bool) ([]gen.Config, error) {
+func (l load) clientConfigs(world *topology.Topology, lost map[string]bool, mixed bool) ([]gen.Config, error) {
 	mix, err := workload.ParseMix(l.mix)
 	if err != nil {
 		return nil, err
@@ -138,7 +138,7 @@ func (l load) on(world *topology.Topology, lost map[string]bool, mixed bool) ([]
 		Rate: l.rate / 2, Duration: time.Hour, Timeout: clientTimeout, // the run stops the load long before an hour
 		Places: gen.Routers(world), Regions: gen.Regions(world), Hop: 0.2, Vector: true, Pages: true, Ack: l.ack, Sessions: 4,
 	}
-	if l.alone {
+	if l.singleRegion {
 		routed.Hop = 0
 	}
 	loads := []gen.Config{routed}
@@ -148,7 +148,7 @@ func (l load) on(world *topology.Topology, lost map[string]bool, mixed bool) ([]
 		straight.Workload.Seed, straight.Hop, straight.Vector = l.seed+uint64(i)+1, 0, false
 		straight.Rate /= float64(len(world.Regions))
 		if !lost[region.Name] && l.erasing.people == 0 {
-			straight.Repeat = repeatFor
+			straight.Repeat = retryPeriod
 		}
 		if mixed {
 			straight.Workload.Expiries, straight.Workload.Atomic = 0, 0
@@ -159,4 +159,4 @@ func (l load) on(world *topology.Topology, lost map[string]bool, mixed bool) ([]
 }
 
 // retryPeriod is how long a write of unknown outcome is retried. It exceeds the duration of most faults.
-const repeatFor = 30 * time.Second
+const retryPeriod = 30 * time.Second

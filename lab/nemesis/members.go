@@ -15,17 +15,17 @@ import (
 )
 
 // worldPrefix begins the steps that change membership, as the commands of `pangea world` do.
-const ofWorld = "world "
+const worldPrefix = "world "
 
 // placeholder returns a step without effect that has the same time as s.
-func (s step) idle() step {
+func (s step) placeholder() step {
 	words := strings.Fields(s.command)
 	return step{s.at, fmt.Sprintf("await %s ready -within 1ms", words[len(words)-1])}
 }
 
 // membershipChanger runs a plan's membership changes concurrently with its faults. A change waits for processes that
 // the faults have stopped.
-type members struct {
+type membershipChanger struct {
 	world *experiment.World
 	steps []step
 	done  []script.Step // the attempted changes, and whether each succeeded
@@ -37,14 +37,14 @@ func (p plan) split() (changes []step, faults plan) {
 	faults = p
 	faults.steps = nil
 	for _, s := range p.steps {
-		if strings.HasPrefix(s.command, ofWorld) {
+		if strings.HasPrefix(s.command, worldPrefix) {
 			changes = append(changes, s)
 		} else {
 			faults.steps = append(faults.steps, s)
 		}
 	}
 	if n := len(changes); n > 0 {
-		faults.steps = append(faults.steps, changes[n-1].idle())
+		faults.steps = append(faults.steps, changes[n-1].placeholder())
 		faults.sort()
 	}
 	return changes, faults
@@ -55,7 +55,7 @@ func (p plan) split() (changes []step, faults plan) {
 func parseChange(line string, regions []string) (s step, is bool, err error) {
 	line, _, _ = strings.Cut(line, "#")
 	words := strings.Fields(line)
-	if len(words) < 3 || words[0] != "at" || words[2]+" " != ofWorld {
+	if len(words) < 3 || words[0] != "at" || words[2]+" " != worldPrefix {
 		return s, false, nil
 	}
 	s.command = strings.Join(words[2:], " ")
@@ -71,7 +71,7 @@ func parseChange(line string, regions []string) (s step, is bool, err error) {
 
 // begin starts making the changes at their scheduled times. The returned function waits for the last change and repairs
 // the remaining faults, which the scenario could not repair while their region was removed.
-func (m *members) begin(ctx context.Context) (end func() error) {
+func (m *membershipChanger) begin(ctx context.Context) (end func() error) {
 	ended, begun := make(chan struct{}), time.Now()
 	go func() {
 		defer close(ended)
@@ -94,23 +94,23 @@ func (m *members) begin(ctx context.Context) (end func() error) {
 		if err == nil {
 			err = heal.Do(ctx)
 		}
-		return errors.Join(err, m.follow(ctx, nil))
+		return errors.Join(err, m.applyTopology(ctx, nil))
 	}
 }
 
 // change performs the `pangea world` subcommand given by words.
-func (m *members) change(ctx context.Context, words []string) error {
+func (m *membershipChanger) change(ctx context.Context, words []string) error {
 	name := words[1]
 	runs := m.world.Parts.Alive("region-" + name)
 	remove := func(root string) error { return stack.RemoveRegion(root, name) }
 	add := func(root string) error { return stack.AddRegion(root, name) }
 	switch verb := words[0]; {
 	case verb == "add":
-		return m.follow(ctx, add)
+		return m.applyTopology(ctx, add)
 	case runs == (verb == "recover"):
 		return fmt.Errorf("%s runs: %v", name, runs)
 	case verb == "recover":
-		return m.follow(ctx, func(root string) error { return stack.Recover(root, []string{name}) })
+		return m.applyTopology(ctx, func(root string) error { return stack.Recover(root, []string{name}) })
 	case slices.ContainsFunc(m.world.Topology.Names(), func(other string) bool { return !m.world.Parts.Alive("region-" + other) }):
 		return errors.New("a region does not run") // it would restart without the removed region, and miss the end of that region's log
 	case verb == "remove":
@@ -119,7 +119,7 @@ func (m *members) change(ctx context.Context, words []string) error {
 	if err := m.leave(ctx, remove, add); err != nil {
 		return err
 	}
-	return m.follow(ctx, func(root string) error {
+	return m.applyTopology(ctx, func(root string) error {
 		if err := add(root); err != nil {
 			return err
 		}
@@ -132,10 +132,10 @@ func (m *members) change(ctx context.Context, words []string) error {
 }
 
 // leave decommissions a region. If the region exits before it has handed over its log, leave adds it again.
-func (m *members) leave(ctx context.Context, remove, add func(root string) error) error {
-	err := m.follow(ctx, remove)
+func (m *membershipChanger) leave(ctx context.Context, remove, add func(root string) error) error {
+	err := m.applyTopology(ctx, remove)
 	if errors.Is(err, stack.ErrNotLeft) {
-		err = errors.Join(err, m.follow(ctx, add))
+		err = errors.Join(err, m.applyTopology(ctx, add))
 	}
 	return err
 }
@@ -143,16 +143,16 @@ func (m *members) leave(ctx context.Context, remove, add func(root string) error
 const (
 	// changeTimeout bounds a membership change with all its retries. attemptTimeout bounds one attempt, which holds the
 	// stack's lock.
-	followWithin, attemptWithin = 4 * time.Minute, 40 * time.Second
+	changeTimeout, attemptTimeout = 4 * time.Minute, 40 * time.Second
 )
 
 // applyTopology edits topology.yaml by calling change, and applies the file to the running world. It retries while
 // faults prevent that.
-func (m *members) follow(ctx context.Context, change func(root string) error) error {
-	ctx, cancel := context.WithTimeout(ctx, followWithin)
+func (m *membershipChanger) applyTopology(ctx context.Context, change func(root string) error) error {
+	ctx, cancel := context.WithTimeout(ctx, changeTimeout)
 	defer cancel()
 	for changed := change == nil; ; {
-		attempt, cancel := context.WithTimeout(ctx, attemptWithin)
+		attempt, cancel := context.WithTimeout(ctx, attemptTimeout)
 		err := m.world.Change(attempt, func(root string) error {
 			if changed {
 				return nil

@@ -89,7 +89,7 @@ func run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		}
 	}
 	if files := c.StringSlice("sum"); len(files) > 0 {
-		return sum(c.Root().Writer, files)
+		return printTotals(c.Root().Writer, files)
 	}
 	h := &hunt{command: c, stack: s, dir: filepath.Join(c.String("root"), ".pangea", "nemesis"), begun: time.Now(), tally: tally{Begun: time.Now()}}
 	if err := os.MkdirAll(h.dir, 0o755); err != nil {
@@ -97,12 +97,12 @@ func run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	}
 	s.Template = filepath.Join(h.dir, "..", "template")
 	if s.SmallDisks = os.Getuid() == 0; !s.SmallDisks {
-		h.say("no disk will be full: that takes a mount, and so root")
+		h.logf("no disk will be full: that takes a mount, and so root")
 	}
 	if c.NArg() == 1 {
 		return h.replay(ctx, c.Args().First(), c.Int("times"))
 	}
-	err := h.worlds(ctx)
+	err := h.runSeeds(ctx)
 	return errors.Join(err, h.tally.save(context.WithoutCancel(ctx), c))
 }
 
@@ -115,18 +115,18 @@ type hunt struct {
 	tally   tally
 }
 
-func (h *hunt) say(format string, args ...any) {
+func (h *hunt) logf(format string, args ...any) {
 	fmt.Fprintf(h.command.Root().Writer, format+"\n", args...)
 }
 
 // runSeeds runs the plans of consecutive seeds until the time is up or a guarantee is broken.
-func (h *hunt) worlds(ctx context.Context) error {
+func (h *hunt) runSeeds(ctx context.Context) error {
 	seed := h.command.Uint64("seed")
 	if !h.command.IsSet("seed") {
 		seed = uint64(h.begun.UnixMilli())
 	}
 	for ; time.Since(h.begun) < h.command.Duration("duration"); seed++ {
-		p := draw(seed, h.stack.Topology(), h.command.String("other"))
+		p := planForSeed(seed, h.stack.Topology(), h.command.String("other"))
 		if h.erases(p) {
 			p = p.withErasures()
 		}
@@ -138,12 +138,12 @@ func (h *hunt) worlds(ctx context.Context) error {
 			return fmt.Errorf("seed %d: %w", seed, err)
 		}
 		h.tally.add(p, o)
-		h.say("seed %d  %s", seed, o)
-		if o.broken != "" {
-			return errors.Join(h.shrink(ctx, p, o), fmt.Errorf("a promise is broken: %s", o.broken))
+		h.logf("seed %d  %s", seed, o)
+		if o.brokenPromise != "" {
+			return errors.Join(h.shrink(ctx, p, o), fmt.Errorf("a promise is broken: %s", o.brokenPromise))
 		}
 	}
-	h.say("nothing was broken in %d worlds", h.tally.Worlds)
+	h.logf("nothing was broken in %d worlds", h.tally.Worlds)
 	return nil
 }
 
@@ -152,7 +152,7 @@ func (h *hunt) erases(p plan) bool {
 	if h.command.IsSet("erase") {
 		return h.command.Bool("erase")
 	}
-	return (p.load.seed%3 == 0 || p.load.alone) && h.command.String("other") == ""
+	return (p.load.seed%3 == 0 || p.load.singleRegion) && h.command.String("other") == ""
 }
 
 // replay runs the plan in the file at path the given number of times, or until a guarantee is broken.
@@ -171,9 +171,9 @@ func (h *hunt) replay(ctx context.Context, path string, times int) error {
 		if err != nil {
 			return err
 		}
-		h.say("%d of %d  %s", i+1, times, o)
-		if o.broken != "" {
-			return errors.New("a promise is broken: " + o.broken)
+		h.logf("%d of %d  %s", i+1, times, o)
+		if o.brokenPromise != "" {
+			return errors.New("a promise is broken: " + o.brokenPromise)
 		}
 	}
 	return nil

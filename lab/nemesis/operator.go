@@ -20,21 +20,21 @@ import (
 type operator struct {
 	*stack.Stack
 	shop             *shop
-	due              chan string // the regions to freeze
+	toFreeze         chan string // the regions to freeze
 	saved            map[string]bool
 	restored, harmed map[string]bool // the regions whose database, and whose stream, was replaced since they were saved
-	backup           backup          // the status around the latest backup; used only in a world of one region
-	found            error           // the first promise that a restore has broken
+	backup           backupStatus    // the status around the latest backup; used only in a world of one region
+	violation        error           // the first promise that a restore has broken
 }
 
 func newOperator(parts *stack.Stack, s *shop) *operator {
-	return &operator{Stack: parts, shop: s, due: make(chan string, len(s.plan.steps)), saved: map[string]bool{}, restored: map[string]bool{}, harmed: map[string]bool{}}
+	return &operator{Stack: parts, shop: s, toFreeze: make(chan string, len(s.plan.steps)), saved: map[string]bool{}, restored: map[string]bool{}, harmed: map[string]bool{}}
 }
 
 // Save implements chaos.Machine, as do Restore and Harm.
 func (o *operator) Save(ctx context.Context, region string) error {
-	var b backup
-	if o.shop.plan.load.alone {
+	var b backupStatus
+	if o.shop.plan.load.singleRegion {
 		b.before = o.status(region)
 	}
 	err := o.Stack.Save(ctx, region)
@@ -52,8 +52,8 @@ func (o *operator) Restore(ctx context.Context, region string, machine bool) err
 	if o.restored[region] = o.saved[region]; o.saved[region] && (machine || o.harmed[region]) {
 		defer o.closeShop(region)()
 	}
-	if o.shop.plan.load.alone && !machine {
-		return o.restoreAlone(ctx, region)
+	if o.shop.plan.load.singleRegion && !machine {
+		return o.restoreSingleRegion(ctx, region)
 	}
 	return o.Stack.Restore(ctx, region, machine)
 }
@@ -74,26 +74,26 @@ func (o *operator) Destroy(ctx context.Context, region string) error {
 // closeShop stops the buyers before a fault. The caller must call the returned function after the fault, to queue
 // region for freezing.
 func (o *operator) closeShop(region string) (after func()) {
-	o.shop.closed.Add(1)
-	return func() { o.due <- region }
+	o.shop.closures.Add(1)
+	return func() { o.toFreeze <- region }
 }
 
 // runFreezes handles the queued regions until ctx ends. It freezes the stock of each region that has not detected its
 // rollback, and reopens the shop.
-func (o *operator) work(ctx context.Context) {
+func (o *operator) runFreezes(ctx context.Context) {
 	var freezing sync.WaitGroup
 	defer freezing.Wait()
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case region := <-o.due:
+		case region := <-o.toFreeze:
 			freezing.Go(func() {
-				if pending, sign := o.watch(ctx, region); !sign {
+				if pending, sign := o.awaitRestored(ctx, region); !sign {
 					o.excuse(pending, region)
 					o.freeze(ctx, region)
 				}
-				o.shop.closed.Add(-1)
+				o.shop.closures.Add(-1)
 			})
 		}
 	}
@@ -102,16 +102,16 @@ func (o *operator) work(ctx context.Context) {
 // awaitRestored waits until the named region serves again, and returns the stocks that had takes in flight just before.
 // The result sign is true if the region fetched later entries of its own log before it served. It has then detected the
 // rollback, and must freeze its stock by itself.
-func (o *operator) watch(ctx context.Context, name string) (pending []*account, sign bool) {
+func (o *operator) awaitRestored(ctx context.Context, name string) (pending []*shopStock, sign bool) {
 	var first region.Status
-	pending = o.shop.taking()
+	pending = o.shop.stocksBeingTaken()
 	for unready := time.Now(); chaos.Wait(ctx, 20*time.Millisecond) == nil; {
 		var now region.Status
-		taking, asked := o.shop.taking(), time.Now()
+		taking, asked := o.shop.stocksBeingTaken(), time.Now()
 		if err := o.shop.regions[name].Get("/status", &now); err == nil && now.Ready {
 			stored, _ := crdt.ParseVector(now.Stored) // an invalid vector counts as no detection
 			later := first.Epoch > 0 && now.Epoch != first.Epoch && stored[crdt.Origin{Region: name, Epoch: first.Epoch}] > first.Head.Seq
-			return pending, later && time.Since(unready) < justBefore
+			return pending, later && time.Since(unready) < detectionWindow
 		}
 		if pending, unready = taking, asked; first.Epoch == 0 {
 			first = now
@@ -122,11 +122,11 @@ func (o *operator) watch(ctx context.Context, name string) (pending []*account, 
 
 // detectionWindow is too short for a region to serve in isolation, reach a peer and fetch entries. Entries seen within
 // this time of becoming ready were therefore fetched before.
-const justBefore = 250 * time.Millisecond
+const detectionWindow = 250 * time.Millisecond
 
 // permitOversale marks the stocks in pending, whose in-flight takes may get units that region had already sold. The
 // fault has a fixed time and could not wait for those takes.
-func (o *operator) excuse(pending []*account, region string) {
+func (o *operator) excuse(pending []*shopStock, region string) {
 	for _, a := range pending {
 		o.shop.log.Printf("%s may be oversold: a take was under way when %s came back", a.Key, region)
 		a.MayOversell.Store(true)
@@ -137,37 +137,37 @@ func (o *operator) excuse(pending []*account, region string) {
 // state.
 func (o *operator) freeze(ctx context.Context, region string) {
 	for wait := rand.N(4 * time.Second); chaos.Wait(ctx, wait) == nil; wait = 300 * time.Millisecond {
-		if o.shop.ask(region, request.Freeze(region)).fate == audit.Durable {
+		if o.shop.sendOnce(region, request.Freeze(region)).outcome == audit.Durable {
 			return
 		}
 	}
 }
 
 // beginRequest records that e is in flight. It returns false if the shop is closed.
-func (s *shop) enter(e *errand) bool {
+func (s *shop) beginRequest(e *stockRequest) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.closed.Load() > 0 {
+	if s.closures.Load() > 0 {
 		return false
 	}
 	s.pending[e] = true
 	return true
 }
 
-func (s *shop) leave(e *errand) {
+func (s *shop) endRequest(e *stockRequest) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delete(s.pending, e)
 }
 
 // stocksBeingTaken returns the stocks that have takes in flight.
-func (s *shop) taking() (stocks []*account) {
+func (s *shop) stocksBeingTaken() (stocks []*shopStock) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for e := range s.pending {
 		for _, l := range e.lines {
 			if l.verb == "take" {
-				stocks = append(stocks, l.account)
+				stocks = append(stocks, l.shopStock)
 			}
 		}
 	}

@@ -39,24 +39,24 @@ func (p plan) String() string {
 // sort orders the steps by time. At equal times, membership changes come first.
 func (p plan) sort() {
 	slices.SortStableFunc(p.steps, func(a, b step) int {
-		first := func(s step) int { return strings.Index(s.command+ofWorld, ofWorld) }
+		first := func(s step) int { return strings.Index(s.command+worldPrefix, worldPrefix) }
 		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(min(first(a), 1), min(first(b), 1)))
 	})
 }
 
 // countFaults counts the faults that were injected successfully, by kind.
-func faults(steps []script.Step) map[string]int {
+func countFaults(steps []script.Step) map[string]int {
 	count := map[string]int{}
 	for _, s := range steps {
-		if s.Done && !mends(strings.Fields(s.Command)) {
-			count[kind(s.Command)]++
+		if s.Done && !isRepair(strings.Fields(s.Command)) {
+			count[faultKind(s.Command)]++
 		}
 	}
 	return count
 }
 
 // isRepair reports whether a command repairs a fault or is otherwise harmless.
-func mends(words []string) bool {
+func isRepair(words []string) bool {
 	switch words[0] {
 	case "heal", "start", "resume", "save", "await":
 		return true
@@ -67,10 +67,10 @@ func mends(words []string) bool {
 }
 
 // faultKind returns the category under which command is counted, such as "partition", "kill postgres" or "world add".
-func kind(command string) string {
+func faultKind(command string) string {
 	words := strings.Fields(command)
-	if strings.HasPrefix(command, ofWorld) {
-		return ofWorld + words[1]
+	if strings.HasPrefix(command, worldPrefix) {
+		return worldPrefix + words[1]
 	}
 	if len(words) > 1 && (words[0] == "kill" || words[0] == "pause") {
 		if part, _, is := strings.Cut(words[1], "-"); is || part == region.Witness {
@@ -82,10 +82,10 @@ func kind(command string) string {
 }
 
 // regionsLosingDisks returns the regions whose disks the plan destroys or restores.
-func (p plan) lost() map[string]bool {
+func (p plan) regionsLosingDisks() map[string]bool {
 	regions := map[string]bool{}
 	for _, s := range p.steps {
-		words := strings.Fields(strings.TrimPrefix(s.command, ofWorld))
+		words := strings.Fields(strings.TrimPrefix(s.command, worldPrefix))
 		if slices.Contains([]string{"destroy", "restore", "replace", "recover"}, words[0]) {
 			words = slices.DeleteFunc(words[1:], func(word string) bool { return strings.HasPrefix(word, "-") })
 			regions[words[0]] = true
@@ -95,7 +95,7 @@ func (p plan) lost() map[string]bool {
 }
 
 // hasVerb reports whether any step begins with verb.
-func (p plan) has(verb string) bool {
+func (p plan) hasVerb(verb string) bool {
 	return slices.ContainsFunc(p.steps, func(s step) bool { return strings.HasPrefix(s.command, verb+" ") })
 }
 
@@ -108,7 +108,7 @@ func (p plan) mayHideRestore(regions []string) bool {
 		return words[len(words)-1] == "-machine" && !slices.ContainsFunc(regions, func(peer string) bool {
 			return peer != words[1] && !slices.ContainsFunc(p.steps, func(s step) bool {
 				after := s.at - restore.at
-				return after > 4*time.Second && after < 15*time.Second && mends(strings.Fields(s.command)) &&
+				return after > 4*time.Second && after < 15*time.Second && isRepair(strings.Fields(s.command)) &&
 					(strings.Contains(s.command, peer) || s.command == "heal "+words[1])
 			})
 		})
@@ -119,12 +119,12 @@ func (p plan) mayHideRestore(regions []string) bool {
 // times: a region may be wrong about its own clock and about two that it compares. There is no bound with membership
 // changes, because peers do not wait for TTL extensions from a removed region, nor with an older build, which has other
 // rules of expiry.
-func (p plan) skew() (most time.Duration) {
+func (p plan) maxExpirySkew() (most time.Duration) {
 	for _, s := range p.steps {
 		words := strings.Fields(s.command)
 		by, _ := time.ParseDuration(words[len(words)-1]) // 0 if the last word is not a duration
 		switch {
-		case strings.HasPrefix(s.command, ofWorld), words[0] == "swap":
+		case strings.HasPrefix(s.command, worldPrefix), words[0] == "swap":
 			return audit.AnySkew
 		case words[0] == "skew":
 			most = max(most, 3*by.Abs())

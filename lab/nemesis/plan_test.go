@@ -23,7 +23,7 @@ func TestGenerate_MakesPlansThatCanBePlayed(t *testing.T) {
 	kinds := map[string]int{}
 	for seed := range uint64(500) {
 		s := worlds[seed/2%2]
-		p := draw(seed, s.Topology(), []string{"", "/old/region"}[seed%2])
+		p := planForSeed(seed, s.Topology(), []string{"", "/old/region"}[seed%2])
 		if seed%6 == 0 {
 			p = p.withErasures()
 		}
@@ -34,14 +34,14 @@ func TestGenerate_MakesPlansThatCanBePlayed(t *testing.T) {
 		if !reflect.DeepEqual(p, again) {
 			t.Fatalf("seed %d reads back as\n%s\nand not as\n%s", seed, again, p)
 		}
-		if len(p.lost()) > 1 {
-			t.Errorf("seed %d: %v lose their disks: nothing is promised then", seed, p.lost())
+		if len(p.regionsLosingDisks()) > 1 {
+			t.Errorf("seed %d: %v lose their disks: nothing is promised then", seed, p.regionsLosingDisks())
 		}
 		for _, flag := range strings.Fields(p.load.String()) {
 			kinds[flag]++
 		}
 		for _, s := range p.steps {
-			kinds[kind(s.command)]++
+			kinds[faultKind(s.command)]++
 		}
 	}
 	for _, kind := range strings.Split("partition,latency,bandwidth,skew,stall,restore,destroy,harm,fill,swap,kill witness,pause witness,world add,world remove,world replace,world recover,-alone,-pin,-away", ",") {

@@ -20,29 +20,29 @@ import (
 
 // outcome is the result of running a plan.
 type outcome struct {
-	broken     string // the violated guarantee; "" if there is none
-	proof      string // the observations that show the violation
-	folder     string // the directory with the history and logs, kept only after a violation
-	operations int
-	erased     int // the number of persons erased without a trace
-	sales      sales
-	watched    watched
-	undecided  int            // the number of handles whose linearizability check timed out
-	faults     map[string]int // the number of injected faults, by kind
-	back       time.Duration  // the time from the last fault until all regions had converged
-	lasted     time.Duration
+	brokenPromise string // the violated guarantee; "" if there is none
+	proof         string // the observations that show the violation
+	folder        string // the directory with the history and logs, kept only after a violation
+	operations    int
+	erased        int // the number of persons erased without a trace
+	sales         sales
+	feedStats     feedStats
+	undecided     int            // the number of handles whose linearizability check timed out
+	faults        map[string]int // the number of injected faults, by kind
+	recoveryTime  time.Duration  // the time from the last fault until all regions had converged
+	duration      time.Duration
 }
 
 func (o *outcome) String() string {
-	if o.broken != "" {
-		return fmt.Sprintf("BROKEN: %s: %s\n  all of it is in %s", o.broken, o.proof, o.folder)
+	if o.brokenPromise != "" {
+		return fmt.Sprintf("BROKEN: %s: %s\n  all of it is in %s", o.brokenPromise, o.proof, o.folder)
 	}
-	text := fmt.Sprintf("%.0f s, %d operations, converged after %.1f s", o.lasted.Seconds(), o.operations, o.back.Seconds())
+	text := fmt.Sprintf("%.0f s, %d operations, converged after %.1f s", o.duration.Seconds(), o.operations, o.recoveryTime.Seconds())
 	if o.sales.Sold > 0 {
 		text += ", " + o.sales.String()
 	}
-	if o.watched.changes > 0 {
-		text += ", " + o.watched.String()
+	if o.feedStats.changes > 0 {
+		text += ", " + o.feedStats.String()
 	}
 	if o.erased > 0 {
 		text += fmt.Sprintf(", %d people erased", o.erased)
@@ -54,7 +54,7 @@ func (o *outcome) String() string {
 }
 
 // recoveryTimeout is how long the regions may take to serve and converge after the last fault.
-const backWithin = time.Minute
+const recoveryTimeout = time.Minute
 
 // play runs plan p in a fresh world. After a violation, the history and logs remain in a folder called name.
 func (h *hunt) play(ctx context.Context, p plan, name string) (*outcome, error) {
@@ -71,23 +71,23 @@ func (h *hunt) play(ctx context.Context, p plan, name string) (*outcome, error) 
 	begun := time.Now()
 	lab := experiment.Open(h.command, h.stack, log)
 	err = lab.In(ctx, p.load.world(*h.stack.Topology()), func(w *experiment.World) error {
-		w.Lost, w.Skew, w.History = p.lost(), p.skew(), filepath.Join(o.folder, "history")
-		w.Shared = p.load.erasing.people > 0 || p.load.pin != "" || p.load.away != ""
-		err := o.suffer(ctx, w, p)
-		if o.broken != "" {
-			return o.keep(h, p)
+		w.Lost, w.Skew, w.History = p.regionsLosingDisks(), p.maxExpirySkew(), filepath.Join(o.folder, "history")
+		w.Shared = p.load.erasing.people > 0 || p.load.pinHome != "" || p.load.absentRegion != ""
+		err := o.runAndCheck(ctx, w, p)
+		if o.brokenPromise != "" {
+			return o.saveArtifacts(h, p)
 		}
 		return err
 	})
-	o.lasted = time.Since(begun)
-	if err == nil && o.broken == "" || ctx.Err() != nil {
+	o.duration = time.Since(begun)
+	if err == nil && o.brokenPromise == "" || ctx.Err() != nil {
 		err = errors.Join(err, os.RemoveAll(o.folder))
 	}
 	return o, err
 }
 
 // runAndCheck injects the plan's faults under load and runs all checkers.
-func (o *outcome) suffer(ctx context.Context, w *experiment.World, p plan) error {
+func (o *outcome) runAndCheck(ctx context.Context, w *experiment.World, p plan) error {
 	changes, faults := p.split()
 	shop, closeShop, err := openShop(w, p, o.folder)
 	if err != nil {
@@ -101,38 +101,38 @@ func (o *outcome) suffer(ctx context.Context, w *experiment.World, p plan) error
 		return err
 	}
 	scenario.GoOn = true
-	m := &members{world: w, steps: changes}
-	loads, err := p.load.on(w.Topology, w.Lost, p.has("swap"))
+	m := &membershipChanger{world: w, steps: changes}
+	loads, err := p.load.clientConfigs(w.Topology, w.Lost, p.hasVerb("swap"))
 	if err != nil {
 		return err
 	}
-	told, err := o.watch(ctx, w, p, func() (*experiment.Judgement, error) {
+	told, err := o.runWithWatchers(ctx, w, p, func() (*experiment.Judgement, error) {
 		return w.Judged(ctx, loads[0], func(told experiment.Recording) error {
-			return o.erase(ctx, w, p, func() error {
-				return o.sell(ctx, w, op, func() error {
-					_, err := told.During(ctx, func(ctx context.Context) error { return o.endure(ctx, m, op, scenario) }, loads...)
-					return o.note(err)
+			return o.runWithErasures(ctx, w, p, func() error {
+				return o.runWithBuyers(ctx, w, op, func() error {
+					_, err := told.During(ctx, func(ctx context.Context) error { return o.injectFaults(ctx, m, op, scenario) }, loads...)
+					return o.recordIfBroken(err)
 				})
 			})
 		})
 	})
 	switch {
-	case o.broken != "": // the remaining checks need a complete run
+	case o.brokenPromise != "": // the remaining checks need a complete run
 		return nil
 	case err != nil:
 		return err
 	}
-	if o.judge(told); o.broken != "" {
+	if o.judge(told); o.brokenPromise != "" {
 		return nil
 	}
-	return o.note(expiredGone(ctx, w, p, scenario.Ended))
+	return o.recordIfBroken(awaitExpiredDeleted(ctx, w, p, scenario.Ended))
 }
 
 // injectFaults plays scenario s and waits until all regions serve and have converged.
-func (o *outcome) endure(ctx context.Context, m *members, op *operator, s *script.Scenario) error {
+func (o *outcome) injectFaults(ctx context.Context, m *membershipChanger, op *operator, s *script.Scenario) error {
 	w, end, l := m.world, m.begin(ctx), op.shop.plan.load
-	if l.pin != "" {
-		go writePinned(ctx, op.shop.regions[l.pin]) // ctx ends with the loads
+	if l.pinHome != "" {
+		go writePinned(ctx, op.shop.regions[l.pinHome]) // ctx ends with the loads
 	}
 	err := s.Play(ctx, w.Out(), 1)
 	if len(m.steps) > 0 {
@@ -141,42 +141,42 @@ func (o *outcome) endure(ctx context.Context, m *members, op *operator, s *scrip
 		}
 		s.Ended = time.Now()
 	}
-	o.faults = faults(slices.Concat(s.Steps, m.done))
+	o.faults = countFaults(slices.Concat(s.Steps, m.done))
 	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()
-	case op.found != nil:
-		return op.found
+	case op.violation != nil:
+		return op.violation
 	case errors.Is(err, script.ErrNotMended):
-		return o.found("a region serves again", err.Error())
+		return o.fail("a region serves again", err.Error())
 	case err != nil:
 		return err
 	}
-	settling, cancel := context.WithTimeout(ctx, backWithin)
+	settling, cancel := context.WithTimeout(ctx, recoveryTimeout)
 	defer cancel()
 	if _, err := w.Settle(settling); err != nil && ctx.Err() == nil {
-		return o.found("all regions converge", err.Error())
+		return o.fail("all regions converge", err.Error())
 	}
-	if o.back = time.Since(s.Ended); o.back > backWithin {
-		return o.found(fmt.Sprintf("all regions serve and converge within %v", backWithin), fmt.Sprintf("it took %.0f s", o.back.Seconds()))
+	if o.recoveryTime = time.Since(s.Ended); o.recoveryTime > recoveryTimeout {
+		return o.fail(fmt.Sprintf("all regions serve and converge within %v", recoveryTimeout), fmt.Sprintf("it took %.0f s", o.recoveryTime.Seconds()))
 	}
-	if err := absence(ctx, w, l); err != nil {
+	if err := checkGCDuringOutage(ctx, w, l); err != nil {
 		return err
 	}
 	return chaos.Wait(ctx, time.Second) // let the clients read the recovered state
 }
 
 // fail records a broken promise and returns an error, which stops the load.
-func (o *outcome) found(promise, proof string) error {
-	o.broken, o.proof = promise, proof
+func (o *outcome) fail(promise, proof string) error {
+	o.brokenPromise, o.proof = promise, proof
 	return errors.New(promise)
 }
 
 // recordIfBroken records err as the run's violation if it is an audit.BrokenPromise. The result is nil only if err is
 // nil.
-func (o *outcome) note(err error) error {
+func (o *outcome) recordIfBroken(err error) error {
 	if f, ok := errors.AsType[*audit.BrokenPromise](err); ok {
-		return o.found(f.Promise, f.Detail)
+		return o.fail(f.Promise, f.Detail)
 	}
 	return err
 }
@@ -184,19 +184,19 @@ func (o *outcome) note(err error) error {
 func (o *outcome) judge(told *experiment.Judgement) {
 	o.operations, o.undecided = told.Operations, told.Undecided()
 	if told.Difference != "" {
-		o.broken, o.proof = "all regions hold the same", told.Difference
+		o.brokenPromise, o.proof = "all regions hold the same", told.Difference
 		return
 	}
 	for _, p := range told.Properties {
 		if p.Violated > 0 {
-			o.broken, o.proof = p.Promise, p.First[0].Text
+			o.brokenPromise, o.proof = p.Promise, p.First[0].Text
 			return
 		}
 	}
 }
 
 // saveArtifacts saves the plan and the world's logs before the world is deleted.
-func (o *outcome) keep(h *hunt, p plan) error {
+func (o *outcome) saveArtifacts(h *hunt, p plan) error {
 	logs := filepath.Join(h.command.String("root"), ".pangea", "bench", ".pangea", "log")
 	if err := os.CopyFS(filepath.Join(o.folder, "log"), os.DirFS(logs)); err != nil {
 		return fmt.Errorf("keep the logs: %w", err)
@@ -218,7 +218,7 @@ func parse(name, text string, s *stack.Stack) (p plan, err error) {
 	}
 	nothing := len(p.steps) > 0 && !slices.ContainsFunc(lines, func(line string) bool { return strings.HasPrefix(line, "at ") })
 	if nothing {
-		lines = append(lines, p.steps[0].idle().String())
+		lines = append(lines, p.steps[0].placeholder().String())
 	}
 	scenario, err := script.Parse(name, strings.Join(lines, "\n"), &chaos.World{Topology: s.Topology(), Network: links.Open(s.Topology()), Processes: s})
 	if err != nil {

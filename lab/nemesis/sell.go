@@ -25,21 +25,21 @@ const maxBuyers = 16
 
 // shop holds the stocks of a run and the state that their buyers share.
 type shop struct {
-	plan     plan
-	log      *log.Logger
-	regions  map[string]*client.Client // separate clients, because the world replaces its own when membership changes
-	accounts []*account
-	closed   atomic.Int32           // the number of unresolved restores; buyers pause while it is positive
-	odd      atomic.Pointer[string] // the first response that no fault explains
+	plan       plan
+	log        *log.Logger
+	regions    map[string]*client.Client // separate clients, because the world replaces its own when membership changes
+	stocks     []*shopStock
+	closures   atomic.Int32           // the number of unresolved restores; buyers pause while it is positive
+	unexpected atomic.Pointer[string] // the first response that no fault explains
 
 	mu      sync.Mutex
-	pending map[*errand]bool
+	pending map[*stockRequest]bool
 }
 
 // shopStock is one stock of the shop, with the record of the writes to it.
-type account struct {
+type shopStock struct {
 	audit.Stock
-	lot int64 // the largest number of units that one write adds
+	maxRestock int64 // the largest number of units that one write adds
 }
 
 // openShop creates a shop with four stocks: one that is mostly sold out, two that run out often, and one of which every
@@ -51,10 +51,10 @@ func openShop(w *experiment.World, p plan, folder string) (s *shop, end func(), 
 	}
 	s = &shop{
 		plan: p, log: log.New(file, "", log.Lmicroseconds|log.LUTC), regions: map[string]*client.Client{},
-		pending: map[*errand]bool{},
+		pending: map[*stockRequest]bool{},
 	}
 	for _, lot := range []int64{4, 30, 150, 2000} {
-		s.accounts = append(s.accounts, &account{Stock: audit.Stock{Key: fmt.Sprintf("nemesis-lot-%d", lot)}, lot: lot})
+		s.stocks = append(s.stocks, &shopStock{Stock: audit.Stock{Key: fmt.Sprintf("nemesis-lot-%d", lot)}, maxRestock: lot})
 	}
 	for _, r := range gen.Regions(w.Topology) {
 		if s.regions[r.Name], err = r.Client(clientTimeout); err != nil {
@@ -70,7 +70,7 @@ func openShop(w *experiment.World, p plan, folder string) (s *shop, end func(), 
 }
 
 // runWithBuyers runs buyers in every region while play injects the faults, and then checks the stocks.
-func (o *outcome) sell(ctx context.Context, w *experiment.World, op *operator, play func() error) error {
+func (o *outcome) runWithBuyers(ctx context.Context, w *experiment.World, op *operator, play func() error) error {
 	s, regions := op.shop, w.Topology.Names()
 	if s.plan.load.buyers == 0 {
 		return play()
@@ -79,7 +79,7 @@ func (o *outcome) sell(ctx context.Context, w *experiment.World, op *operator, p
 	defer worker.Wait()
 	ctx, end := context.WithCancel(ctx)
 	defer end()
-	worker.Go(func() { op.work(ctx) })
+	worker.Go(func() { op.runFreezes(ctx) })
 	buying, stop := context.WithCancel(ctx)
 	for i := range s.plan.load.buyers * len(regions) {
 		r := rand.New(rand.NewPCG(s.plan.load.seed, 1<<32+uint64(i)))
@@ -90,21 +90,21 @@ func (o *outcome) sell(ctx context.Context, w *experiment.World, op *operator, p
 	if buyers.Wait(); err != nil {
 		return err
 	}
-	return o.takeStock(ctx, w, s)
+	return o.checkStocks(ctx, w, s)
 }
 
 // buy takes units at one region until ctx ends, from one stock or atomically from two. It sometimes refills a stock
 // that it finds empty.
 func (s *shop) buy(ctx context.Context, at string, r *rand.Rand) {
 	for chaos.Wait(ctx, time.Duration(r.Int64N(int64(300*time.Millisecond)))) == nil {
-		e := &errand{at: at, ack: []string{"local", "local", s.plan.load.ack}[r.IntN(3)]}
-		for _, i := range r.Perm(len(s.accounts))[:1+r.IntN(4)/3] {
-			e.lines = append(e.lines, line{s.accounts[i], "take", 1 + r.Int64N(3)})
+		e := &stockRequest{region: at, ack: []string{"local", "local", s.plan.load.ack}[r.IntN(3)]}
+		for _, i := range r.Perm(len(s.stocks))[:1+r.IntN(4)/3] {
+			e.lines = append(e.lines, stockLine{s.stocks[i], "take", 1 + r.Int64N(3)})
 		}
 		told := s.send(ctx, e)
-		if first := e.lines[0]; len(e.lines) == 1 && told.short && told.Left-told.Frozen < first.by && r.IntN(2) == 0 {
-			add := line{first.account, "add", first.lot/2 + r.Int64N(first.lot/2)}
-			s.send(ctx, &errand{at: at, ack: s.plan.load.ack, lines: []line{add}})
+		if first := e.lines[0]; len(e.lines) == 1 && told.insufficient && told.Left-told.Frozen < first.units && r.IntN(2) == 0 {
+			add := stockLine{first.shopStock, "add", first.maxRestock/2 + r.Int64N(first.maxRestock/2)}
+			s.send(ctx, &stockRequest{region: at, ack: s.plan.load.ack, lines: []stockLine{add}})
 		}
 	}
 }

@@ -12,26 +12,26 @@ import (
 
 // shrink searches for a shorter plan that breaks the same promise, and saves it to a file.
 func (h *hunt) shrink(ctx context.Context, p plan, o *outcome) error {
-	h.say("  looking for a shorter plan that breaks it, for %v at most", h.command.Duration("shrink"))
-	s := &search{hunt: h, broken: o.broken, best: p}
+	h.logf("  looking for a shorter plan that breaks it, for %v at most", h.command.Duration("shrink"))
+	s := &shrinker{hunt: h, broken: o.brokenPromise, best: p}
 	searching, cancel := context.WithTimeout(ctx, h.command.Duration("shrink"))
 	defer cancel()
-	s.faults(searching)
-	s.load(searching)
-	file, err := h.leave(s.best, o)
+	s.shrinkSteps(searching)
+	s.shrinkLoad(searching)
+	file, err := h.savePlan(s.best, o)
 	if err != nil {
 		return err
 	}
 	if s.err != nil {
-		h.say("  stopped: %v", s.err)
+		h.logf("  stopped: %v", s.err)
 	}
-	h.say("  %d of %d steps are left: play them again with `pangea nemesis %s`\n%s", len(s.best.steps), len(p.steps), file, s.best)
+	h.logf("  %d of %d steps are left: play them again with `pangea nemesis %s`\n%s", len(s.best.steps), len(p.steps), file, s.best)
 	trials := filepath.Join(h.dir, "smaller")
 	return errors.Join(os.RemoveAll(trials), os.RemoveAll(trials+".txt"))
 }
 
 // shrinker holds the state of the search for the smallest plan that breaks a given promise.
-type search struct {
+type shrinker struct {
 	hunt   *hunt
 	broken string
 	best   plan
@@ -40,14 +40,14 @@ type search struct {
 }
 
 // attemptsPerPlan is how often a plan must pass before it counts as harmless. Most failures depend on timing.
-const tries = 2
+const attemptsPerPlan = 2
 
 // reproduces reports whether p breaks the same promise. If so, p becomes the best plan.
-func (s *search) breaks(ctx context.Context, p plan) bool {
+func (s *shrinker) reproduces(ctx context.Context, p plan) bool {
 	if len(p.steps) == 0 {
 		return false // there is nothing to play
 	}
-	for range tries {
+	for range attemptsPerPlan {
 		if ctx.Err() != nil || s.err != nil {
 			return false
 		}
@@ -59,9 +59,9 @@ func (s *search) breaks(ctx context.Context, p plan) bool {
 		case err != nil:
 			s.err = err
 			return false
-		case o.broken == s.broken:
+		case o.brokenPromise == s.broken:
 			s.best = p
-			s.hunt.say("  trial %d: %d steps break it too", s.trials, len(p.steps))
+			s.hunt.logf("  trial %d: %d steps break it too", s.trials, len(p.steps))
 			return true
 		}
 	}
@@ -69,33 +69,33 @@ func (s *search) breaks(ctx context.Context, p plan) bool {
 }
 
 // shrinkSteps removes the steps that the failure does not need.
-func (s *search) faults(ctx context.Context) {
+func (s *shrinker) shrinkSteps(ctx context.Context) {
 	p := s.best
 	shrink.Steps(p.steps, func(steps []step) bool {
 		p.steps = steps
-		return s.breaks(ctx, p)
+		return s.reproduces(ctx, p)
 	})
 }
 
 // shrinkLoad tries to reduce the load to one class and to a lower rate.
-func (s *search) load(ctx context.Context) {
+func (s *shrinker) shrinkLoad(ctx context.Context) {
 	for _, class := range workload.Classes() {
 		p := s.best
-		if p.load.mix = class.String() + "=1"; s.breaks(ctx, p) {
+		if p.load.mix = class.String() + "=1"; s.reproduces(ctx, p) {
 			break
 		}
 	}
 	for s.best.load.rate > 1 {
 		p := s.best
-		if p.load.rate /= 3; !s.breaks(ctx, p) {
+		if p.load.rate /= 3; !s.reproduces(ctx, p) {
 			return
 		}
 	}
 }
 
 // savePlan writes p to a file beside the outcome's folder and returns the path.
-func (h *hunt) leave(p plan, o *outcome) (file string, err error) {
-	p.title += ": " + o.broken
+func (h *hunt) savePlan(p plan, o *outcome) (file string, err error) {
+	p.title += ": " + o.brokenPromise
 	file = o.folder + ".txt"
 	return file, os.WriteFile(file, []byte(p.String()), 0o644)
 }

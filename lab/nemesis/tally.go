@@ -23,7 +23,7 @@ import (
 
 // tally summarizes one fault search. It is stored as one line of hunts.jsonl.
 type tally struct {
-	Code       string    `json:"code"` // the last commit that changed the region or router; "+" marks uncommitted changes
+	Commit     string    `json:"code"` // the last commit that changed the region or router; "+" marks uncommitted changes
 	Begun      time.Time `json:"begun"`
 	Worlds     int       `json:"worlds"`
 	Seconds    float64   `json:"seconds"`
@@ -35,11 +35,11 @@ type tally struct {
 }
 
 func (t *tally) add(p plan, o *outcome) {
-	world := tally{Worlds: 1, Seconds: o.lasted.Seconds(), Operations: o.operations, Erased: o.erased, sales: o.sales, Faults: o.faults}
-	if o.broken != "" {
-		world.Broken = []string{fmt.Sprintf("seed %d: %s", p.load.seed, o.broken)}
+	world := tally{Worlds: 1, Seconds: o.duration.Seconds(), Operations: o.operations, Erased: o.erased, sales: o.sales, Faults: o.faults}
+	if o.brokenPromise != "" {
+		world.Broken = []string{fmt.Sprintf("seed %d: %s", p.load.seed, o.brokenPromise)}
 	}
-	t.join(world)
+	t.merge(world)
 }
 
 // save appends the tally to its file. Several searches may append concurrently.
@@ -47,7 +47,7 @@ func (t *tally) save(ctx context.Context, c *cli.Command) error {
 	if t.Worlds == 0 {
 		return nil
 	}
-	t.Code = code(ctx, c.String("root"))
+	t.Commit = productCommit(ctx, c.String("root"))
 	line, err := json.Marshal(t)
 	if err != nil {
 		return err
@@ -62,7 +62,7 @@ func (t *tally) save(ctx context.Context, c *cli.Command) error {
 }
 
 // printTotals prints the sums of the tallies in files, both overall and for the most recent commit.
-func sum(out io.Writer, files []string) error {
+func printTotals(out io.Writer, files []string) error {
 	var all, last tally
 	for _, file := range files {
 		text, err := os.ReadFile(file)
@@ -74,15 +74,15 @@ func sum(out io.Writer, files []string) error {
 			if err := json.Unmarshal([]byte(line), &t); err != nil {
 				return fmt.Errorf("%s: %w", file, err)
 			}
-			if all.join(t); t.Code != last.Code && t.Begun.After(last.Begun) {
-				last = tally{Code: t.Code, Begun: t.Begun}
+			if all.merge(t); t.Commit != last.Commit && t.Begun.After(last.Begun) {
+				last = tally{Commit: t.Commit, Begun: t.Begun}
 			}
-			if t.Code == last.Code {
-				last.join(t)
+			if t.Commit == last.Commit {
+				last.merge(t)
 			}
 		}
 	}
-	table := report.Table{Header: []string{"", "all", "since commit " + last.Code[:min(len(last.Code), 7)]}}
+	table := report.Table{Header: []string{"", "all", "since commit " + last.Commit[:min(len(last.Commit), 7)]}}
 	table.Add("hours", fmt.Sprintf("%.1f", all.Seconds/3600), fmt.Sprintf("%.1f", last.Seconds/3600))
 	table.Add("worlds", all.Worlds, last.Worlds)
 	table.Add("operations", all.Operations, last.Operations)
@@ -99,7 +99,7 @@ func sum(out io.Writer, files []string) error {
 	return err
 }
 
-func (t *tally) join(other tally) {
+func (t *tally) merge(other tally) {
 	if t.Faults == nil {
 		t.Faults = map[string]int{}
 	}
@@ -113,7 +113,7 @@ func (t *tally) join(other tally) {
 }
 
 // productCommit returns the last commit that changed the code under test.
-func code(ctx context.Context, root string) string {
+func productCommit(ctx context.Context, root string) string {
 	product := []string{"--", "crdt", "region", "node", "shipper", "applier", "router", ":!*_test.go"}
 	git := func(args ...string) string {
 		out, err := exec.CommandContext(ctx, "git", append([]string{"-C", root}, append(args, product...)...)...).Output()

@@ -26,7 +26,7 @@ const maxWatchers = 16
 const toldAll = "a watcher is notified of every change"
 
 // watcherGroup is the set of clients that watch the change feed during a run.
-type audience struct {
+type watcherGroup struct {
 	world    *experiment.World
 	log      *log.Logger
 	regions  []string // region addresses, copied because membership may change
@@ -35,15 +35,15 @@ type audience struct {
 }
 
 // feedStats counts the changes that watchers received, their moves between regions, and their restarts.
-type watched struct{ changes, moves, restarts int }
+type feedStats struct{ changes, moves, restarts int }
 
-func (w watched) String() string {
+func (w feedStats) String() string {
 	return fmt.Sprintf("%d changes received over %d moves and %d restarts of watchers", w.changes, w.moves, w.restarts)
 }
 
 // runWithWatchers runs watchers while play injects the faults, and then compares the changes that they received with
 // the history.
-func (o *outcome) watch(ctx context.Context, w *experiment.World, p plan, play func() (*experiment.Judgement, error)) (*experiment.Judgement, error) {
+func (o *outcome) runWithWatchers(ctx context.Context, w *experiment.World, p plan, play func() (*experiment.Judgement, error)) (*experiment.Judgement, error) {
 	if p.load.watchers == 0 {
 		return play()
 	}
@@ -52,7 +52,7 @@ func (o *outcome) watch(ctx context.Context, w *experiment.World, p plan, play f
 		return nil, err
 	}
 	defer file.Close()
-	a := &audience{world: w, log: log.New(file, "", log.Lmicroseconds|log.LUTC), regions: urls(gen.Regions(w.Topology)), routers: urls(gen.Routers(w.Topology))}
+	a := &watcherGroup{world: w, log: log.New(file, "", log.Lmicroseconds|log.LUTC), regions: urls(gen.Regions(w.Topology)), routers: urls(gen.Routers(w.Topology))}
 	var watching sync.WaitGroup
 	defer watching.Wait()
 	ctx, stop := context.WithCancel(ctx)
@@ -61,7 +61,7 @@ func (o *outcome) watch(ctx context.Context, w *experiment.World, p plan, play f
 	for i := range p.load.watchers {
 		one, r := newWatcher(i), rand.New(rand.NewPCG(p.load.seed, 2<<32+uint64(i)))
 		a.watchers = append(a.watchers, one)
-		watching.Go(func() { a.roam(ctx, base, one, r) })
+		watching.Go(func() { a.watchAndMove(ctx, base, one, r) })
 	}
 	told, err := play()
 	if err != nil || told.Difference != "" || told.Err() != nil {
@@ -80,7 +80,7 @@ func urls(endpoints []gen.Endpoint) (all []string) {
 // watchAndMove repeatedly connects w to a random router or region until ctx ends. A connection lasts up to 8 s, so that
 // faults hit it, or ends after a random number of changes, possibly within an entry. A pause before reconnecting forces
 // the feed to resume from the logs.
-func (a *audience) roam(ctx context.Context, cfg client.Config, w *watcher, r *rand.Rand) {
+func (a *watcherGroup) watchAndMove(ctx context.Context, cfg client.Config, w *watcher, r *rand.Rand) {
 	for ctx.Err() == nil {
 		cfg.Addresses = slices.Clone(a.regions)
 		r.Shuffle(len(cfg.Addresses), func(i, j int) { cfg.Addresses[i], cfg.Addresses[j] = cfg.Addresses[j], cfg.Addresses[i] })
@@ -88,7 +88,7 @@ func (a *audience) roam(ctx context.Context, cfg client.Config, w *watcher, r *r
 			cfg.Addresses = []string{a.routers[r.IntN(len(a.routers))]}
 		}
 		visit, leave := context.WithTimeout(ctx, time.Second+time.Duration(r.Int64N(int64(7*time.Second))))
-		err := a.visit(visit, cfg, w, 1<<r.IntN(12)+r.IntN(4))
+		err := a.watchOnce(visit, cfg, w, 1<<r.IntN(12)+r.IntN(4))
 		leave()
 		if err != nil {
 			a.log.Printf("%s: %v", w.name, err)
@@ -98,10 +98,10 @@ func (a *audience) roam(ctx context.Context, cfg client.Config, w *watcher, r *r
 }
 
 // watchOnce resumes the feed of w and records changes until it has the given number or ctx ends.
-func (a *audience) visit(ctx context.Context, cfg client.Config, w *watcher, most int) error {
+func (a *watcherGroup) watchOnce(ctx context.Context, cfg client.Config, w *watcher, most int) error {
 	cfg.Observe = func(_ context.Context, at client.Attempt) {
 		a.log.Printf("%s: asks %s: %d %s: %v", w.name, at.Address, at.Status, at.Region, at.Err)
-		w.asked(at)
+		w.recordAttempt(at)
 	}
 	c, err := client.New(cfg)
 	if err != nil {
@@ -113,7 +113,7 @@ func (a *audience) visit(ctx context.Context, cfg client.Config, w *watcher, mos
 			return err
 		}
 		a.log.Printf("%s: %+v at %s", w.name, change.Ref, change.Version)
-		if most--; w.note(change) != nil || most == 0 {
+		if most--; w.recordChange(change) != nil || most == 0 {
 			break
 		}
 	}
@@ -122,16 +122,16 @@ func (a *audience) visit(ctx context.Context, cfg client.Config, w *watcher, mos
 
 // checkWatchers waits until every watcher has been notified of every write. It fails if a watcher skips a write or
 // times out.
-func (o *outcome) judgeWatchers(ctx context.Context, a *audience, p plan, told *experiment.Judgement) error {
+func (o *outcome) judgeWatchers(ctx context.Context, a *watcherGroup, p plan, told *experiment.Judgement) error {
 	all, err := a.world.Everything(a.world.Topology.Names()...)
 	if err != nil {
 		return err
 	}
-	writes, err := certainWrites(told.History, all, func(region string) bool { return p.lost()[region] || p.oldDisks(region) })
+	writes, err := certainWrites(told.History, all, func(region string) bool { return p.regionsLosingDisks()[region] || p.mayGetOldDisks(region) })
 	if err != nil {
 		return err
 	}
-	deadline := time.Now().Add(backWithin)
+	deadline := time.Now().Add(recoveryTimeout)
 	for _, w := range a.watchers {
 		v := w.judge(writes)
 		for ; v.missed == "" && v.awaited != "" && time.Now().Before(deadline); v = w.judge(writes) {
@@ -140,9 +140,9 @@ func (o *outcome) judgeWatchers(ctx context.Context, a *audience, p plan, told *
 			}
 		}
 		if proof := strings.TrimSpace(v.missed + " " + v.awaited); proof != "" {
-			return o.found(toldAll, proof+" See feed.log.")
+			return o.fail(toldAll, proof+" See feed.log.")
 		}
-		o.watched = watched{o.watched.changes + v.changes, o.watched.moves + v.moves, o.watched.restarts + v.restarts}
+		o.feedStats = feedStats{o.feedStats.changes + v.changes, o.feedStats.moves + v.moves, o.feedStats.restarts + v.restarts}
 	}
 	return nil
 }

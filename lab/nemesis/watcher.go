@@ -86,13 +86,13 @@ type watcher struct {
 	name     string
 	prefixes []string
 
-	mu     sync.Mutex
-	last   string         // the version after which to resume
-	region string         // the region that responded last
-	moves  int            // how often the responding region changed
-	spans  []span         // one span for each Start event of the feed
-	told   map[write]bool // each changed record, paired with the last entry of every log in the change's ID
-	odd    error
+	mu          sync.Mutex
+	lastVersion string         // the version after which to resume
+	region      string         // the region that responded last
+	moves       int            // how often the responding region changed
+	spans       []span         // one span for each Start event of the feed
+	told        map[write]bool // each changed record, paired with the last entry of every log in the change's ID
+	unexpected  error
 }
 
 // span is the range of entries that a watcher has passed since a Start event.
@@ -111,10 +111,10 @@ func newWatcher(i int) *watcher {
 func (w *watcher) version() string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.last
+	return w.lastVersion
 }
 
-func (w *watcher) asked(at client.Attempt) {
+func (w *watcher) recordAttempt(at client.Attempt) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if at.Err == nil && at.Region != w.region {
@@ -122,19 +122,19 @@ func (w *watcher) asked(at client.Attempt) {
 	}
 }
 
-func (w *watcher) wants(key string) bool {
+func (w *watcher) watches(key string) bool {
 	return slices.ContainsFunc(w.prefixes, func(prefix string) bool { return strings.HasPrefix(key, prefix) })
 }
 
 // recordChange records c. It returns an error if a correct feed could not have sent c.
-func (w *watcher) note(c client.Change) error {
+func (w *watcher) recordChange(c client.Change) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	whole, err := feed.ParseID(c.Version)
 	switch {
-	case err != nil, !c.Start && (len(w.spans) == 0 || !w.wants(c.Key)):
-		w.odd = cmp.Or(w.odd, fmt.Errorf("%s of %q was sent %+v", w.name, w.prefixes, c))
-		return w.odd
+	case err != nil, !c.Start && (len(w.spans) == 0 || !w.watches(c.Key)):
+		w.unexpected = cmp.Or(w.unexpected, fmt.Errorf("%s of %q was sent %+v", w.name, w.prefixes, c))
+		return w.unexpected
 	case c.Start:
 		w.spans = append(w.spans, span{whole, whole.Clone()})
 	default:
@@ -144,13 +144,13 @@ func (w *watcher) note(c client.Change) error {
 			w.told[write{c.Ref, region.Position{Origin: log, Seq: seq}}] = true
 		}
 	}
-	w.last = c.Version
+	w.lastVersion = c.Version
 	return nil
 }
 
 // verdict is the result of checking one watcher.
 type verdict struct {
-	watched
+	feedStats
 	missed  string // describes a write that the feed skipped
 	awaited string // describes a write that the feed may still deliver
 }
@@ -161,8 +161,8 @@ func (w *watcher) judge(writes []write) (v verdict) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	switch {
-	case w.odd != nil:
-		return verdict{missed: w.odd.Error() + "."}
+	case w.unexpected != nil:
+		return verdict{missed: w.unexpected.Error() + "."}
 	case len(w.spans) == 0:
 		return verdict{awaited: w.name + " has never begun."}
 	}
@@ -170,13 +170,13 @@ func (w *watcher) judge(writes []write) (v verdict) {
 	for _, x := range writes {
 		passed := func(s span) bool { return s.after[x.Origin] < x.Seq && x.Seq <= s.upTo[x.Origin] }
 		switch {
-		case !w.wants(x.Key):
+		case !w.watches(x.Key):
 		case w.told[x]:
 			v.changes++
 		case slices.ContainsFunc(w.spans, passed):
 			return verdict{missed: fmt.Sprintf("%s has gone beyond %v, and was not notified of it.", w.name, x)}
 		case x.Seq > w.spans[len(w.spans)-1].after[x.Origin]:
-			v.awaited = fmt.Sprintf("%s has stopped at %s, and was not notified of %v.", w.name, w.last, x)
+			v.awaited = fmt.Sprintf("%s has stopped at %s, and was not notified of %v.", w.name, w.lastVersion, x)
 		}
 	}
 	return v

@@ -30,7 +30,7 @@ func TestWatcher_IsJudgedByItsRecord(t *testing.T) {
 	} {
 		w := newWatcher(0)
 		for words := strings.Fields(record); len(words) > 0; words = words[2:] {
-			_ = w.note(client.Change{Ref: changed(words[0], 0).Ref, Start: words[0] == "start", Version: words[1]})
+			_ = w.recordChange(client.Change{Ref: changed(words[0], 0).Ref, Start: words[0] == "start", Version: words[1]})
 		}
 		if v := w.judge(writes); (v.missed != "") != (want == "missed") || (v.awaited != "") != (want == "awaited") {
 			t.Errorf("%s: got %q and %q, want it %s", record, v.missed, v.awaited, want)

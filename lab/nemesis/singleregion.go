@@ -14,22 +14,22 @@ import (
 // generateSingleRegion returns the plan of seed for a world of one region. The region's database is restored at about
 // the time when the first erasures replace its stream. A restore may lose the last writes, so the load has no handles
 // and no stock.
-func generateAlone(seed uint64, name string) plan {
+func generateSingleRegion(seed uint64, name string) plan {
 	g := &generator{Rand: rand.New(rand.NewPCG(seed, 0)), regions: []string{name}}
-	for _, backup := range []time.Duration{g.between(14*time.Second, 24*time.Second), 0}[:1+g.IntN(2)] {
+	for _, backup := range []time.Duration{g.randomDuration(14*time.Second, 24*time.Second), 0}[:1+g.IntN(2)] {
 		for range 1 + g.IntN(2) {
 			g.busy = map[string]bool{}
-			g.now += g.between(time.Second, 3*time.Second)
-			g.now = pick(g, []func(*generator) time.Duration{restart, restartDatabase, func(g *generator) time.Duration { return pause(g, g.length()/2) }})(g)
+			g.now += g.randomDuration(time.Second, 3*time.Second)
+			g.now = pick(g, []func(*generator) time.Duration{restart, restartDatabase, func(g *generator) time.Duration { return pauseProcess(g, g.faultDuration()/2) }})(g)
 		}
 		g.now = max(backup, g.now+3*time.Second)
-		g.do(0, "save %s", name)
-		g.now += g.between(4*time.Second, 9*time.Second)
-		g.do(0, "restore %s", name)
+		g.addStep(0, "save %s", name)
+		g.now += g.randomDuration(4*time.Second, 9*time.Second)
+		g.addStep(0, "restore %s", name)
 	}
 	return plan{title: fmt.Sprintf("pangea nemesis -seed %d", seed), steps: g.steps, load: load{
 		seed: seed, rate: 100, keys: uint64(pick(g, []int{3, 12, 60})), mix: "counter=30,profile=15,tags=20,prefs=20,text=10", ack: "local",
-		deletions: 20, expiries: 20, watchers: 2, alone: true, pin: pick(g, []string{"", name}),
+		deletions: 20, expiries: 20, watchers: 2, singleRegion: true, pinHome: pick(g, []string{"", name}),
 	}}
 }
 
@@ -42,7 +42,7 @@ func (o *operator) status(name string) (s region.Status) {
 }
 
 // backupStatus holds the status of a region just before and just after a backup.
-type backup struct{ before, after region.Status }
+type backupStatus struct{ before, after region.Status }
 
 // maxUnshipped is the number of most recent entries that a region's stream may lack.
 const inFlight = 50
@@ -50,11 +50,11 @@ const inFlight = 50
 // restoreSingleRegion restores the database of a world's only region. If the process has not restarted since the backup
 // and the outbox still has all later entries, the stream has them too, and the region must recover at least the first
 // of them.
-func (o *operator) restoreAlone(ctx context.Context, name string) error {
+func (o *operator) restoreSingleRegion(ctx context.Context, name string) error {
 	b, now := o.backup, o.status(name)
 	log := crdt.Origin{Region: name, Epoch: now.Epoch}
 	promised := b.before.Ready && b.after.Ready && b.before.Instance == now.Instance && b.before.Epoch == now.Epoch &&
-		!o.harmed[name] && now.Head.Seq > b.after.Head.Seq+inFlight && o.keeps(ctx, log, b.before.Head.Seq)
+		!o.harmed[name] && now.Head.Seq > b.after.Head.Seq+inFlight && o.hasEntry(ctx, log, b.before.Head.Seq)
 	o.shop.log.Printf("the restore of %s must recover writes: %v", name, promised)
 	if err := o.Stack.Restore(ctx, name, false); err != nil || !promised {
 		return err
@@ -66,12 +66,12 @@ func (o *operator) restoreAlone(ctx context.Context, name string) error {
 		}
 		return fmt.Sprintf("%v had %d entries after the backup and %d before the restore, and %s now has %q", log, b.after.Head.Seq, now.Head.Seq, name, s.Stored), nil
 	})
-	o.found = cmp.Or(o.found, err)
+	o.violation = cmp.Or(o.violation, err)
 	return err
 }
 
 // hasEntry reports whether the outbox of log's region contains entry seq.
-func (o *operator) keeps(ctx context.Context, log crdt.Origin, seq uint64) (kept bool) {
+func (o *operator) hasEntry(ctx context.Context, log crdt.Origin, seq uint64) (kept bool) {
 	db, err := o.Database(log.Region)
 	if err != nil {
 		return false

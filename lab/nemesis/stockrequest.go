@@ -19,26 +19,26 @@ import (
 )
 
 // stockRequest is one write to a stock, or an atomic batch of such writes.
-type errand struct {
-	at, ack string
-	lines   []line
+type stockRequest struct {
+	region, ack string
+	lines       []stockLine
 }
 
-type line struct {
-	*account
-	verb string // add or take
-	by   int64
+type stockLine struct {
+	*shopStock
+	verb  string // add or take
+	units int64
 }
 
-func (e *errand) request() request.Request {
+func (e *stockRequest) request() request.Request {
 	var lines []byte
 	for _, l := range e.lines {
-		lines = fmt.Appendf(lines, "{\"op\":\"stock.%s\",\"key\":%q,\"by\":%d}\n", l.verb, l.Key, l.by)
+		lines = fmt.Appendf(lines, "{\"op\":\"stock.%s\",\"key\":%q,\"by\":%d}\n", l.verb, l.Key, l.units)
 	}
 	r := request.Atomic(lines)
 	if l := e.lines[0]; len(e.lines) == 1 {
-		if r = request.TakeStock(l.Key, l.by); l.verb == "add" {
-			r = request.AddStock(l.Key, l.by)
+		if r = request.TakeStock(l.Key, l.units); l.verb == "add" {
+			r = request.AddStock(l.Key, l.units)
 		}
 	}
 	r.Ack = e.ack
@@ -48,45 +48,45 @@ func (e *errand) request() request.Request {
 // reply is the result of a stock request.
 type reply struct {
 	region.Level
-	fate    audit.WriteOutcome
-	short   bool // whether the request was refused because too few units were available
-	soldOut bool // whether all regions together have too few units
+	outcome      audit.WriteOutcome
+	insufficient bool // whether the request was refused because too few units were available
+	soldOut      bool // whether all regions together have too few units
 }
 
 // send sends e and records its outcome, unless the shop is closed. Like the other loads, it retries a request of
 // unknown outcome with the same idempotency key.
-func (s *shop) send(ctx context.Context, e *errand) (told reply) {
-	if !s.enter(e) {
+func (s *shop) send(ctx context.Context, e *stockRequest) (told reply) {
+	if !s.beginRequest(e) {
 		return told
 	}
-	defer s.leave(e)
+	defer s.endRequest(e)
 	for _, l := range e.lines {
-		end := l.Begin(l.verb == "add", l.by)
-		defer func() { end(told.fate) }()
+		end := l.Begin(l.verb == "add", l.units)
+		defer func() { end(told.outcome) }()
 	}
-	r, loses := e.request(), s.plan.lost()[e.at]
+	r, loses := e.request(), s.plan.regionsLosingDisks()[e.region]
 	if !loses && s.plan.load.erasing.people == 0 {
 		r.Once = fmt.Sprintf("stock-%x", rand.Uint64())
 	}
-	told = s.ask(e.at, r)
-	for until := time.Now().Add(repeatFor); told.fate == audit.Unknown && r.Once != "" && time.Now().Before(until); {
-		if chaos.Wait(ctx, 300*time.Millisecond) != nil || s.closed.Load() > 0 {
+	told = s.sendOnce(e.region, r)
+	for until := time.Now().Add(retryPeriod); told.outcome == audit.Unknown && r.Once != "" && time.Now().Before(until); {
+		if chaos.Wait(ctx, 300*time.Millisecond) != nil || s.closures.Load() > 0 {
 			break
 		}
-		if again := s.ask(e.at, r); again.fate == audit.Durable {
-			told.fate = audit.Durable
-		} else if again.short { // the first attempt may still take effect
+		if again := s.sendOnce(e.region, r); again.outcome == audit.Durable {
+			told.outcome = audit.Durable
+		} else if again.insufficient { // the first attempt may still take effect
 			break
 		}
 	}
-	if told.fate == audit.Durable && loses && e.ack == "local" {
-		told.fate = audit.Losable
+	if told.outcome == audit.Durable && loses && e.ack == "local" {
+		told.outcome = audit.Losable
 	}
 	return told
 }
 
 // sendOnce sends r to region at without retrying, and classifies the response.
-func (s *shop) ask(at string, r request.Request) (told reply) {
+func (s *shop) sendOnce(at string, r request.Request) (told reply) {
 	var body bytes.Buffer
 	begun := time.Now()
 	answer, err := s.regions[at].Do(r, &body)
@@ -95,16 +95,16 @@ func (s *shop) ask(at string, r request.Request) (told reply) {
 		_ = json.Unmarshal(body.Bytes(), &told.Level) // responses to batches and most errors have no top-level stock level
 	}
 	told.soldOut = errors.Is(err, request.SoldOut)
-	told.short = told.soldOut || errors.Is(err, request.RightsAway)
+	told.insufficient = told.soldOut || errors.Is(err, request.RightsAway)
 	text := fmt.Sprintf("%s: %s %q, X-Ack: %s %s: after %d ms %d %q: %v", at, r.Path, r.Body, r.Ack, r.Once, time.Since(begun).Milliseconds(), answer.Status, body.Bytes(), err)
 	switch {
 	case err == nil:
-		told.fate = audit.Durable
-	case told.short, errors.Is(err, client.ErrNotSent), answer.Status == http.StatusServiceUnavailable:
+		told.outcome = audit.Durable
+	case told.insufficient, errors.Is(err, client.ErrNotSent), answer.Status == http.StatusServiceUnavailable:
 	case slices.Contains([]int{0, http.StatusRequestTimeout, http.StatusGatewayTimeout}, answer.Status):
-		told.fate = audit.Unknown
+		told.outcome = audit.Unknown
 	default:
-		s.odd.CompareAndSwap(nil, &text)
+		s.unexpected.CompareAndSwap(nil, &text)
 	}
 	s.log.Print(text)
 	return told

@@ -42,35 +42,35 @@ func (s sales) String() string {
 }
 
 // checkStocks checks every stock after all faults are repaired.
-func (o *outcome) takeStock(ctx context.Context, w *experiment.World, s *shop) error {
+func (o *outcome) checkStocks(ctx context.Context, w *experiment.World, s *shop) error {
 	err := patiently(ctx, "a region freezes its stock", func() (string, error) {
-		if s.closed.Load() > 0 {
+		if s.closures.Load() > 0 {
 			return "POST /freeze has not succeeded", nil
 		}
 		return "", nil
 	})
 	if err == nil {
-		sold := make([]sales, len(s.accounts))
+		sold := make([]sales, len(s.stocks))
 		var stocks errgroup.Group
-		for i, a := range s.accounts {
-			stocks.Go(func() error { return (&stocktaking{s, a, w}).run(ctx, &sold[i]) })
+		for i, a := range s.stocks {
+			stocks.Go(func() error { return (&stockCheck{s, a, w}).run(ctx, &sold[i]) })
 		}
 		err = stocks.Wait()
 		for _, one := range sold {
 			o.sales.add(one)
 		}
 	}
-	if odd := s.odd.Load(); odd != nil {
-		return o.found("a write to a stock gets a response that faults explain", *odd)
+	if odd := s.unexpected.Load(); odd != nil {
+		return o.fail("a write to a stock gets a response that faults explain", *odd)
 	}
-	return o.note(err)
+	return o.recordIfBroken(err)
 }
 
 // awaitOrFail polls step, which returns a description of what it still waits for, until that is empty. After
 // recoveryTimeout it reports promise as broken.
 func patiently(ctx context.Context, promise string, step func() (waits string, err error)) error {
 	var waits string
-	err := experiment.Until(ctx, backWithin, 50*time.Millisecond, func() (_ bool, err error) {
+	err := experiment.Until(ctx, recoveryTimeout, 50*time.Millisecond, func() (_ bool, err error) {
 		waits, err = step()
 		return waits == "", err
 	})
@@ -81,16 +81,16 @@ func patiently(ctx context.Context, promise string, step func() (waits string, e
 }
 
 // stockCheck is the final check of one stock.
-type stocktaking struct {
+type stockCheck struct {
 	shop *shop
-	*account
+	*shopStock
 	world *experiment.World
 }
 
 // run checks the stock's level against the recorded writes, releases the frozen units, sells all remaining units, and
 // checks again.
-func (t *stocktaking) run(ctx context.Context, sum *sales) error {
-	l, err := t.level(ctx)
+func (t *stockCheck) run(ctx context.Context, sum *sales) error {
+	l, err := t.agreedLevel(ctx)
 	if err := cmp.Or(err, t.CheckBalance(l.Level), t.CheckFrozen(l, t.shop.plan.mayFreeze)); err != nil {
 		return err
 	}
@@ -108,13 +108,13 @@ func (t *stocktaking) run(ctx context.Context, sum *sales) error {
 	if err != nil {
 		return err
 	}
-	l, err = t.level(ctx)
+	l, err = t.agreedLevel(ctx)
 	t.MayLoseUnits = true // the release may have dropped frozen units
 	return cmp.Or(err, audit.CheckSoldOut(t.Key, onSale, sold, l.Left), t.CheckBalance(l.Level))
 }
 
 // agreedLevel waits until the regions have converged and report the same level, and returns that level.
-func (t *stocktaking) level(ctx context.Context) (l audit.StockLevel, err error) {
+func (t *stockCheck) agreedLevel(ctx context.Context) (l audit.StockLevel, err error) {
 	err = patiently(ctx, "all regions agree on a stock", func() (string, error) {
 		if _, err := t.world.Settle(ctx); err != nil {
 			return "", err
@@ -140,18 +140,18 @@ func (t *stocktaking) level(ctx context.Context) (l audit.StockLevel, err error)
 // mayFreeze reports whether the plan may freeze stock of region: by destroying or restoring its disks, damaging its
 // stream, or removing it.
 func (p plan) mayFreeze(region string) bool {
-	return p.lost()[region] || slices.ContainsFunc(p.steps, func(s step) bool {
-		return strings.HasPrefix(s.command, "harm "+region+" ") || s.command == "harm "+region || s.command == ofWorld+"remove "+region
+	return p.regionsLosingDisks()[region] || slices.ContainsFunc(p.steps, func(s step) bool {
+		return strings.HasPrefix(s.command, "harm "+region+" ") || s.command == "harm "+region || s.command == worldPrefix+"remove "+region
 	})
 }
 
 // release puts counted frozen units on sale, drops the other frozen units, and checks that onSale units are left.
-func (t *stocktaking) release(ctx context.Context, counted, onSale int64) error {
+func (t *stockCheck) release(ctx context.Context, counted, onSale int64) error {
 	at := slices.Min(slices.Collect(maps.Keys(t.world.Regions)))
 	r := request.ReleaseStock(t.Key, counted)
 	r.Once = "release-" + t.Key
 	err := patiently(ctx, "frozen stock can be released", func() (string, error) {
-		if t.shop.ask(at, r).fate != audit.Durable && t.shop.odd.Load() == nil {
+		if t.shop.sendOnce(at, r).outcome != audit.Durable && t.shop.unexpected.Load() == nil {
 			return at + " does not release " + t.Key, nil
 		}
 		return "", nil
@@ -159,13 +159,13 @@ func (t *stocktaking) release(ctx context.Context, counted, onSale int64) error 
 	if err != nil {
 		return err
 	}
-	l, err := t.level(ctx)
+	l, err := t.agreedLevel(ctx)
 	return cmp.Or(err, t.CheckReleased(l.Level, onSale))
 }
 
 // sellOut takes units in all regions concurrently until each reports the stock as sold out, and returns the units
 // taken.
-func (t *stocktaking) sellOut(ctx context.Context) (sold audit.Units, err error) {
+func (t *stockCheck) sellOut(ctx context.Context) (sold audit.Units, err error) {
 	before := t.Taken
 	var regions errgroup.Group
 	for at := range t.world.Regions {
@@ -173,7 +173,7 @@ func (t *stocktaking) sellOut(ctx context.Context) (sold audit.Units, err error)
 			var told reply
 			return patiently(ctx, "what is on sale can be sold", func() (string, error) {
 				by := max(1, told.Here)
-				told = t.shop.send(ctx, &errand{at: at, ack: "local", lines: []line{{t.account, "take", by}}})
+				told = t.shop.send(ctx, &stockRequest{region: at, ack: "local", lines: []stockLine{{t.shopStock, "take", by}}})
 				if told.soldOut && told.Left == 0 {
 					return "", nil
 				}
