@@ -15,32 +15,32 @@ import (
 const maxWaiting = 2000
 
 // purchase is the result of one buyer's request. Its times are relative to the scheduled arrival of the first buyer.
-type visit struct {
+type purchase struct {
 	region        string
 	due, answered time.Duration
 	outcome       outcome
 }
 
 // buyerLoad is an open-loop load: buyers arrive at a constant rate, however long earlier buyers wait.
-type crowd struct {
+type buyerLoad struct {
 	begun time.Time
 
-	mu     sync.Mutex
-	visits []visit       // in the order of their responses
-	open   time.Duration // the time of the last response other than "sold out"
+	mu             sync.Mutex
+	purchases      []purchase    // in the order of their responses
+	lastNotSoldOut time.Duration // the time of the last response other than "sold out"
 }
 
 // run sends n buyers, or fewer if ctx ends, and waits for their responses.
-func (c *crowd) come(ctx context.Context, w *experiment.World, by way, rate float64, n int) {
+func (c *buyerLoad) run(ctx context.Context, w *experiment.World, by strategy, rate float64, n int) {
 	var buyers sync.WaitGroup
 	r, waiting := rand.New(rand.NewPCG(w.Seed(), 0)), make(chan struct{}, maxWaiting)
 	gen.Pace(ctx, c.begun, rate, uint64(n), func(i uint64, due time.Time) {
-		v := visit{region: regionOf(r.IntN(100)), due: due.Sub(c.begun)}
+		v := purchase{region: regionOf(r.IntN(100)), due: due.Sub(c.begun)}
 		waiting <- struct{}{}
 		buyers.Go(func() {
 			v.outcome = by.buy(w.Regions[v.region], int(i))
 			<-waiting
-			c.note(v)
+			c.record(v)
 		})
 	})
 	buyers.Wait()
@@ -50,40 +50,40 @@ func (c *crowd) come(ctx context.Context, w *experiment.World, by way, rate floa
 func regionOf(percent int) string {
 	switch {
 	case percent < 90:
-		return busy
+		return busyRegion
 	case percent < 99:
-		return cutOff
+		return partitionedRegion
 	}
-	return quiet
+	return quietRegion
 }
 
-func (c *crowd) note(v visit) {
+func (c *buyerLoad) record(v purchase) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if v.answered = time.Since(c.begun); v.outcome != soldOut {
-		c.open = v.answered
+		c.lastNotSoldOut = v.answered
 	}
-	c.visits = append(c.visits, v)
+	c.purchases = append(c.purchases, v)
 }
 
 // soldOutFor returns how long every response has been "sold out".
-func (c *crowd) soldOutFor() time.Duration {
+func (c *buyerLoad) soldOutFor() time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return time.Since(c.begun) - c.open
+	return time.Since(c.begun) - c.lastNotSoldOut
 }
 
 // tally summarizes a set of purchases.
 type tally struct {
-	Buyers     int           `json:"buyers"`
-	Sold       int           `json:"sold"`
-	Needlessly int           `json:"refused_though_left"` // buyers refused while a unit was certainly unsold
-	Unanswered int           `json:"unanswered"`
-	Took       trend.Summary `json:"took_ms"` // the latency of successful purchases, from each buyer's scheduled arrival
+	Buyers              int           `json:"buyers"`
+	Sold                int           `json:"sold"`
+	RefusedDespiteStock int           `json:"refused_though_left"` // buyers refused while a unit was certainly unsold
+	Unanswered          int           `json:"unanswered"`
+	Latency             trend.Summary `json:"took_ms"` // the latency of successful purchases, from each buyer's scheduled arrival
 }
 
 // summarize returns the tally of the purchases for which picked is true, in a sale of the given number of units.
-func sum(visits []visit, pieces int, picked func(visit) bool) (t tally) {
+func summarize(visits []purchase, pieces int, picked func(purchase) bool) (t tally) {
 	var took []float64
 	for _, v := range visits {
 		if v.outcome == sold || v.outcome == unanswered {
@@ -98,11 +98,11 @@ func sum(visits []visit, pieces int, picked func(visit) bool) (t tally) {
 		case v.outcome == unanswered:
 			t.Unanswered++
 		case pieces > 0:
-			t.Needlessly++
+			t.RefusedDespiteStock++
 		}
 	}
-	t.Took = trend.Summarise(took)
+	t.Latency = trend.Summarise(took)
 	return t
 }
 
-func everyone(visit) bool { return true }
+func everyone(purchase) bool { return true }

@@ -25,13 +25,13 @@ type plan struct {
 }
 
 // sellOutTime returns the time after which as many buyers have arrived as there are units.
-func (p plan) demand() time.Duration {
+func (p plan) sellOutTime() time.Duration {
 	return time.Duration(float64(p.pieces) / p.rate * float64(time.Second))
 }
 
 // partitionStart returns when the partition must start in order to end shortly after the units would run out, which is
 // the worst case.
-func (p plan) cutBegins() time.Duration { return p.demand() + p.cut/12 - p.cut }
+func (p plan) partitionStart() time.Duration { return p.sellOutTime() + p.cut/12 - p.cut }
 
 // scaled returns a plan with the same timing for a different number of units.
 func (p plan) scaled(pieces int) plan {
@@ -40,41 +40,41 @@ func (p plan) scaled(pieces int) plan {
 
 // The phases of a sale.
 const (
-	before = iota
-	during
-	after
-	phases
+	beforePartition = iota
+	duringPartition
+	afterPartition
+	numPhases
 )
 
 // result holds the measurements of one sale.
 type result struct {
-	Way     string           `json:"way"`
-	Pieces  int              `json:"pieces"`
-	All     tally            `json:"all"`
-	Phases  [phases]tally    `json:"phases"` // purchases, by the phase in which their response arrived
-	Regions map[string]tally `json:"regions"`
-	Waited  [phases]uint64   `json:"waited"` // takes that waited for another region
+	Strategy string            `json:"way"`
+	Pieces   int               `json:"pieces"`
+	All      tally             `json:"all"`
+	Phases   [numPhases]tally  `json:"phases"` // purchases, by the phase in which their response arrived
+	Regions  map[string]tally  `json:"regions"`
+	Waited   [numPhases]uint64 `json:"waited"` // takes that waited for another region
 
-	ends  [phases]time.Duration
-	curve report.Curve
+	phaseEnds [numPhases]time.Duration
+	curve     report.Curve
 }
 
 // sell runs one sale with the given strategy.
-func (p plan) sell(ctx context.Context, w *experiment.World, by way) (*result, error) {
+func (p plan) sell(ctx context.Context, w *experiment.World, by strategy) (*result, error) {
 	w.Say("%s: selling %d units", by.name, p.pieces)
 	if err := by.fill(ctx, w, p.pieces); err != nil {
 		return nil, err
 	}
-	r, c := &result{Way: by.name, Pieces: p.pieces, Regions: map[string]tally{}}, &crowd{begun: time.Now()}
-	open, closeShop := context.WithTimeout(ctx, 3*p.demand())
+	r, c := &result{Strategy: by.name, Pieces: p.pieces, Regions: map[string]tally{}}, &buyerLoad{begun: time.Now()}
+	open, closeShop := context.WithTimeout(ctx, 3*p.sellOutTime())
 	var buyers sync.WaitGroup
-	buyers.Go(func() { c.come(open, w, by, p.rate, 3*p.pieces) })
+	buyers.Go(func() { c.run(open, w, by, p.rate, 3*p.pieces) })
 	end := func() { closeShop(); buyers.Wait() }
 	defer end()
-	err := r.pass(w, c, [phases]func() error{
-		before: func() error { return chaos.Wait(ctx, p.cutBegins()) },
-		during: func() error { return p.cutOff(ctx, w) },
-		after: func() error {
+	err := r.runPhases(w, c, [numPhases]func() error{
+		beforePartition: func() error { return chaos.Wait(ctx, p.partitionStart()) },
+		duringPartition: func() error { return p.runPartition(ctx, w) },
+		afterPartition: func() error {
 			for chaos.Wait(open, time.Second) == nil && c.soldOutFor() < 3*time.Second {
 			}
 			end()
@@ -85,16 +85,16 @@ func (p plan) sell(ctx context.Context, w *experiment.World, by way) (*result, e
 	if err != nil {
 		return nil, err
 	}
-	r.count(c.visits)
+	r.count(c.purchases)
 	return r, nil
 }
 
 // runPartition drops all traffic to and from partitionedRegion for the planned time, and then heals the links.
-func (p plan) cutOff(ctx context.Context, w *experiment.World) error {
+func (p plan) runPartition(ctx context.Context, w *experiment.World) error {
 	if p.cut == 0 {
 		return nil
 	}
-	cut, err := w.Chaos().Partition([]string{cutOff}, string(links.Blackhole))
+	cut, err := w.Chaos().Partition([]string{partitionedRegion}, string(links.Blackhole))
 	if err != nil {
 		return err
 	}
@@ -103,8 +103,8 @@ func (p plan) cutOff(ctx context.Context, w *experiment.World) error {
 
 // runPhases runs steps in order. It records when each phase ends, and how many takes waited for another region during
 // it.
-func (r *result) pass(w *experiment.World, c *crowd, steps [phases]func() error) error {
-	earlier, err := waits(w)
+func (r *result) runPhases(w *experiment.World, c *buyerLoad, steps [numPhases]func() error) error {
+	earlier, err := countWaitedTakes(w)
 	if err != nil {
 		return err
 	}
@@ -112,8 +112,8 @@ func (r *result) pass(w *experiment.World, c *crowd, steps [phases]func() error)
 		if err := step(); err != nil {
 			return err
 		}
-		r.ends[phase] = time.Since(c.begun)
-		now, err := waits(w)
+		r.phaseEnds[phase] = time.Since(c.begun)
+		now, err := countWaitedTakes(w)
 		if err != nil {
 			return err
 		}
@@ -122,17 +122,17 @@ func (r *result) pass(w *experiment.World, c *crowd, steps [phases]func() error)
 	return nil
 }
 
-func (r *result) count(visits []visit) {
-	r.All = sum(visits, r.Pieces, everyone)
+func (r *result) count(visits []purchase) {
+	r.All = summarize(visits, r.Pieces, everyone)
 	for _, name := range regions() {
-		r.Regions[name] = sum(visits, r.Pieces, func(v visit) bool { return v.region == name })
+		r.Regions[name] = summarize(visits, r.Pieces, func(v purchase) bool { return v.region == name })
 	}
 	begins := time.Duration(0)
-	for phase, ends := range r.ends {
-		r.Phases[phase] = sum(visits, r.Pieces, func(v visit) bool { return begins <= v.answered && v.answered < ends })
+	for phase, ends := range r.phaseEnds {
+		r.Phases[phase] = summarize(visits, r.Pieces, func(v purchase) bool { return begins <= v.answered && v.answered < ends })
 		begins = ends
 	}
-	r.curve.Name = r.Way
+	r.curve.Name = r.Strategy
 	n, next := 0, time.Duration(0)
 	for _, v := range visits {
 		if v.outcome == sold {
@@ -147,7 +147,7 @@ func (r *result) count(visits []visit) {
 
 // countWaitedTakes returns how many takes have waited for another region so far, summed over the metrics of all
 // regions.
-func waits(w *experiment.World) (n uint64, err error) {
+func countWaitedTakes(w *experiment.World) (n uint64, err error) {
 	for name, c := range w.Regions {
 		var body bytes.Buffer
 		if _, err := c.Do(client.Request{Method: http.MethodGet, Path: "/metrics"}, &body); err != nil {

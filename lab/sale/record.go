@@ -11,17 +11,17 @@ import (
 
 // maxWaitedFraction is the fraction of takes that may wait for another region outside the partition. maxLatencyRatio
 // bounds the p99 of a take relative to the p99 of an increment.
-const mayWait, noise = 0.01, 1.2
+const maxWaitedFraction, maxLatencyRatio = 0.01, 1.2
 
 func (f *findings) record(p plan) *report.Record {
-	results := []*result{f.Stock, f.Counter, f.Handles, f.Calm}
+	results := []*result{f.Stock, f.Counter, f.Handles, f.NoPartition}
 	r := &report.Record{
 		Title: "A sale in three regions",
 		About: fmt.Sprintf("%.0f buyers a second want one of %d units each: 90 %% in %s, 9 %% in %s and 1 %% in %s, straight at their regions. Each asks once. "+
 			"%s is cut off for %v from second %.0f on, so over the moment at which the units would run out. Buyers come until every response says that nothing is left. "+
 			"The counter is decremented, and incremented again if the result is below 0. With a handle for each unit there are %d units, and as many times fewer buyers; "+
 			"each is given the name of a free unit, so a sale is one claim. A real shop would have to search for one.",
-			p.rate, p.pieces, busy, cutOff, quiet, cutOff, p.cut, p.cutBegins().Seconds(), f.Handles.Pieces),
+			p.rate, p.pieces, busyRegion, partitionedRegion, quietRegion, partitionedRegion, p.cut, p.partitionStart().Seconds(), f.Handles.Pieces),
 		Tables: []report.Table{f.salesTable(), f.waitsTable(), f.Turns.table()}, Figures: f,
 		Charts: []report.Chart{{Title: "Units sold", X: report.Axis{Label: "seconds"}, Y: report.Axis{Label: "% of those that were there"}}},
 	}
@@ -38,45 +38,47 @@ func (f *findings) record(p plan) *report.Record {
 
 func (f *findings) claim(of report.Subject) {
 	s, c, h := f.Stock, f.Counter, f.Handles
-	of.Claim(s.exact(f.Left) && f.Calm.exact(0), "a stock sells all its units and no more, though a region is cut off",
+	of.Claim(s.soldExactly(f.Left) && f.NoPartition.soldExactly(0), "a stock sells all its units and no more, though a region is cut off",
 		"%d of %d sold, %d takes without a response; %d buyers refused although units were left, %d of them during the cut",
-		s.All.Sold, s.Pieces, s.All.Unanswered, s.All.Needlessly, s.Phases[during].Needlessly)
+		s.All.Sold, s.Pieces, s.All.Unanswered, s.All.RefusedDespiteStock, s.Phases[duringPartition].RefusedDespiteStock)
 	of.ClaimOfSpeed(c.All.Sold > c.Pieces, "a counter sells more than it has", "%d of %d sold, %d too many", c.All.Sold, c.Pieces, c.All.Sold-c.Pieces)
-	of.ClaimOfSpeed(h.All.Took.Median > s.All.Took.Median, "a handle for each unit is slower",
-		"p50 %.1f ms and p99 %.0f ms, against %.1f ms and %.0f ms", h.All.Took.Median, h.All.Took.P99, s.All.Took.Median, s.All.Took.P99)
-	waited, takes := s.Waited[before]+s.Waited[after], s.Phases[before].Sold+s.Phases[after].Sold
-	of.ClaimOfSpeed(float64(waited) <= mayWait*float64(takes), "outside the cut at most 1 % of the takes wait for another region",
+	of.ClaimOfSpeed(h.All.Latency.Median > s.All.Latency.Median, "a handle for each unit is slower",
+		"p50 %.1f ms and p99 %.0f ms, against %.1f ms and %.0f ms", h.All.Latency.Median, h.All.Latency.P99, s.All.Latency.Median, s.All.Latency.P99)
+	waited, takes := s.Waited[beforePartition]+s.Waited[afterPartition], s.Phases[beforePartition].Sold+s.Phases[afterPartition].Sold
+	of.ClaimOfSpeed(float64(waited) <= maxWaitedFraction*float64(takes), "outside the cut at most 1 % of the takes wait for another region",
 		"%.2f %%: %d waited, and %d units were sold", 100*float64(waited)/float64(takes), waited, takes)
-	of.ClaimOfSpeed(float64(f.Calm.waitedInAll()) <= mayWait*float64(f.Calm.All.Sold), "without a cut at most 1 % of them wait",
-		"%.2f %%: %d waited; %d buyers refused although units were left", 100*float64(f.Calm.waitedInAll())/float64(f.Calm.All.Sold), f.Calm.waitedInAll(), f.Calm.All.Needlessly)
+	of.ClaimOfSpeed(float64(f.NoPartition.totalWaited()) <= maxWaitedFraction*float64(f.NoPartition.All.Sold), "without a cut at most 1 % of them wait",
+		"%.2f %%: %d waited; %d buyers refused although units were left", 100*float64(f.NoPartition.totalWaited())/float64(f.NoPartition.All.Sold), f.NoPartition.totalWaited(), f.NoPartition.All.RefusedDespiteStock)
 	take, increment := p99(f.Turns.Takes).Median, p99(f.Turns.Increments).Median
 	_, failed := acknowledged(slices.Concat(f.Turns.Takes, f.Turns.Increments))
-	of.ClaimOfSpeed(take <= noise*increment && failed == 0 && f.Turns.Waited == 0, "while a region has units in escrow, the p99 of a take is at most 1.2 times that of an increment",
+	of.ClaimOfSpeed(take <= maxLatencyRatio*increment && failed == 0 && f.Turns.Waited == 0, "while a region has units in escrow, the p99 of a take is at most 1.2 times that of an increment",
 		"%.2f times: %.1f ms and %.1f ms, by turns; %d failed, %d waited", take/increment, take, increment, failed, f.Turns.Waited)
 }
 
 // soldExactly reports whether every unit may have been sold and none twice. The parameter left is the final level of
 // the stock.
-func (r *result) exact(left int64) bool {
-	return audit.CheckSoldOut(r.Way, int64(r.Pieces), audit.Units{audit.Durable: int64(r.All.Sold), audit.Unknown: int64(r.All.Unanswered)}, left) == nil
+func (r *result) soldExactly(left int64) bool {
+	return audit.CheckSoldOut(r.Strategy, int64(r.Pieces), audit.Units{audit.Durable: int64(r.All.Sold), audit.Unknown: int64(r.All.Unanswered)}, left) == nil
 }
 
-func (r *result) waitedInAll() uint64 { return r.Waited[before] + r.Waited[during] + r.Waited[after] }
+func (r *result) totalWaited() uint64 {
+	return r.Waited[beforePartition] + r.Waited[duringPartition] + r.Waited[afterPartition]
+}
 
-func phaseNames() [phases]string { return [...]string{"before the cut", "during it", "after it"} }
+func phaseNames() [numPhases]string { return [...]string{"before the cut", "during it", "after it"} }
 
 func (f *findings) salesTable() report.Table {
 	t := report.Table{
 		Caption: "The sales, by when and where buyers got their responses. Times are of the sales, in ms from when each buyer was due.",
 		Header:  []string{"way", "part", "buyers", "sold", "refused although units were left", "no response", "p50", "p99", "longest"},
 	}
-	for _, r := range []*result{f.Stock, f.Counter, f.Handles, f.Calm} {
+	for _, r := range []*result{f.Stock, f.Counter, f.Handles, f.NoPartition} {
 		add := func(part string, s tally) {
-			t.Add(r.Way, part, s.Buyers, s.Sold, s.Needlessly, s.Unanswered, fmt.Sprintf("%.1f", s.Took.Median), fmt.Sprintf("%.1f", s.Took.P99), fmt.Sprintf("%.1f", s.Took.High))
+			t.Add(r.Strategy, part, s.Buyers, s.Sold, s.RefusedDespiteStock, s.Unanswered, fmt.Sprintf("%.1f", s.Latency.Median), fmt.Sprintf("%.1f", s.Latency.P99), fmt.Sprintf("%.1f", s.Latency.High))
 		}
 		add(fmt.Sprintf("all %d units", r.Pieces), r.All)
 		for phase, name := range phaseNames() {
-			if r != f.Calm {
+			if r != f.NoPartition {
 				add(name, r.Phases[phase])
 			}
 		}
@@ -95,13 +97,13 @@ func (f *findings) waitsTable() report.Table {
 	for phase, name := range phaseNames() {
 		t.Add(name, f.Stock.Phases[phase].Sold, f.Stock.Waited[phase])
 	}
-	t.Add("the sale without a cut", f.Calm.All.Sold, f.Calm.waitedInAll())
+	t.Add("the sale without a cut", f.NoPartition.All.Sold, f.NoPartition.totalWaited())
 	return t
 }
 
-func (t *turns) table() report.Table {
+func (t *latencyComparison) table() report.Table {
 	table := report.Table{
-		Caption: fmt.Sprintf("Writes to one key at the rate of the sale, in %d turns of %v each. Times are in ms: the median of the turns, and their range.", len(t.Takes), turnLasts),
+		Caption: fmt.Sprintf("Writes to one key at the rate of the sale, in %d turns of %v each. Times are in ms: the median of the turns, and their range.", len(t.Takes), turnDuration),
 		Header:  []string{"write", "acknowledged", "not", "p50", "p99"},
 	}
 	for i, of := range [][]tally{t.Takes, t.Increments} {

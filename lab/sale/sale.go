@@ -51,19 +51,19 @@ func arePieces(n int) error {
 }
 
 // The regions, in descending order of demand.
-const busy, cutOff, quiet = "us", "eu", "ap"
+const busyRegion, partitionedRegion, quietRegion = "us", "eu", "ap"
 
-func regions() []string { return []string{busy, cutOff, quiet} }
+func regions() []string { return []string{busyRegion, partitionedRegion, quietRegion} }
 
 // findings holds the measurements of one run.
 type findings struct {
-	Turns   turns   `json:"turns"`
-	Calm    *result `json:"stock_without_a_cut"`
-	Stock   *result `json:"stock"`
-	Counter *result `json:"counter"`
-	Handles *result `json:"handles"`
-	Left    int64   `json:"left"` // the units left in the stock after the sale
-	Differs string  `json:"difference"`
+	Turns       latencyComparison `json:"turns"`
+	NoPartition *result           `json:"stock_without_a_cut"`
+	Stock       *result           `json:"stock"`
+	Counter     *result           `json:"counter"`
+	Handles     *result           `json:"handles"`
+	Left        int64             `json:"left"` // the units left in the stock after the sale
+	Differs     string            `json:"difference"`
 }
 
 func run(ctx context.Context, l *experiment.Lab) error {
@@ -73,7 +73,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 		}
 	}
 	p := plan{pieces: l.Int("pieces"), rate: l.Float("rate"), cut: l.Duration("cut")}
-	if p.cutBegins() <= 0 {
+	if p.partitionStart() <= 0 {
 		return errors.New("the cut is longer than the sale: give a shorter -cut, more -pieces or a lower -rate")
 	}
 	f := &findings{}
@@ -84,18 +84,18 @@ func run(ctx context.Context, l *experiment.Lab) error {
 }
 
 func (f *findings) measure(ctx context.Context, w *experiment.World, p plan) (err error) {
-	if err = f.Turns.take(ctx, w, p.rate); err != nil {
+	if err = f.Turns.measure(ctx, w, p.rate); err != nil {
 		return err
 	}
 	calm := fromStock("calm")
 	calm.name += " without a cut"
-	if f.Calm, err = (plan{pieces: p.pieces, rate: p.rate}).sell(ctx, w, calm); err != nil {
+	if f.NoPartition, err = (plan{pieces: p.pieces, rate: p.rate}).sell(ctx, w, calm); err != nil {
 		return err
 	}
 	if f.Stock, err = p.sell(ctx, w, fromStock("sale")); err != nil {
 		return err
 	}
-	if f.Left, err = left(w, "sale"); err != nil {
+	if f.Left, err = unitsLeft(w, "sale"); err != nil {
 		return err
 	}
 	if f.Counter, err = p.sell(ctx, w, fromCounter("sale")); err != nil {

@@ -12,11 +12,11 @@ import (
 )
 
 // turnDuration is how long one kind of write is sent before switching to the other.
-const turnLasts = 2 * time.Second
+const turnDuration = 2 * time.Second
 
 // latencyComparison holds the latencies of counter increments and of takes that the local escrow covers, measured in
 // alternating turns.
-type turns struct {
+type latencyComparison struct {
 	Increments []tally `json:"increments"`
 	Takes      []tally `json:"takes"`
 	Waited     uint64  `json:"waited"` // takes that nevertheless waited for another region
@@ -24,23 +24,23 @@ type turns struct {
 
 // measure sends increments and takes in alternating turns, each kind to a single key at the given rate. The kind that
 // goes first alternates too.
-func (t *turns) take(ctx context.Context, w *experiment.World, rate float64) (err error) {
+func (t *latencyComparison) measure(ctx context.Context, w *experiment.World, rate float64) (err error) {
 	w.Say("timing takes and increments by turns")
-	ways := []way{{buy: increment}, fromStock("turns")}
+	ways := []strategy{{buy: increment}, fromStock("turns")}
 	if err := ways[1].fill(ctx, w, math.MaxInt32); err != nil {
 		return err
 	}
 	for i := -2; i < 2*w.Int("turns"); i++ { // the first turn of each kind is a warm-up that opens connections
-		kind, c := (i+i>>1)&1, &crowd{begun: time.Now()}
-		c.come(ctx, w, ways[kind], rate, int(rate*turnLasts.Seconds()))
+		kind, c := (i+i>>1)&1, &buyerLoad{begun: time.Now()}
+		c.run(ctx, w, ways[kind], rate, int(rate*turnDuration.Seconds()))
 		if _, err := w.Settle(ctx); err != nil {
 			return err
 		}
 		if of := []*[]tally{&t.Increments, &t.Takes}[kind]; i >= 0 {
-			*of = append(*of, sum(c.visits, math.MaxInt32, everyone))
+			*of = append(*of, summarize(c.purchases, math.MaxInt32, everyone))
 		}
 	}
-	t.Waited, err = waits(w)
+	t.Waited, err = countWaitedTakes(w)
 	return err
 }
 
@@ -50,11 +50,11 @@ func increment(at *client.Client, _ int) outcome {
 }
 
 func p50(turns []tally) trend.Summary {
-	return trend.Of(turns, func(t tally) float64 { return t.Took.Median })
+	return trend.Of(turns, func(t tally) float64 { return t.Latency.Median })
 }
 
 func p99(turns []tally) trend.Summary {
-	return trend.Of(turns, func(t tally) float64 { return t.Took.P99 })
+	return trend.Of(turns, func(t tally) float64 { return t.Latency.P99 })
 }
 
 // acknowledged returns how many writes in turns were acknowledged, and how many were not.

@@ -19,7 +19,7 @@ type outcome int
 const (
 	sold       outcome = iota
 	soldOut            // refused because no units appear to be left
-	turnedAway         // refused for another reason
+	refused            // refused for another reason
 	unanswered         // the outcome is unknown: the unit may be sold
 )
 
@@ -31,32 +31,32 @@ func outcomeOf(err error) outcome {
 	case errors.Is(err, request.SoldOut):
 		return soldOut
 	case errors.Is(err, client.ErrNotSent), answered && (p.Status < 500 || p.Status == http.StatusServiceUnavailable):
-		return turnedAway
+		return refused
 	}
 	return unanswered
 }
 
 // strategy is one way to implement a sale.
-type way struct {
+type strategy struct {
 	name string
 	fill func(ctx context.Context, w *experiment.World, pieces int) error
 	buy  func(at *client.Client, buyer int) outcome
 }
 
 // writeAndSettle sends r to busyRegion and waits until all regions have applied it.
-func written(ctx context.Context, w *experiment.World, r request.Request) error {
-	if _, err := w.Regions[busy].Ask(r); err != nil {
+func writeAndSettle(ctx context.Context, w *experiment.World, r request.Request) error {
+	if _, err := w.Regions[busyRegion].Ask(r); err != nil {
 		return fmt.Errorf("%s %s: %w", r.Method, r.Path, err)
 	}
 	_, err := w.Settle(ctx)
 	return err
 }
 
-func fromStock(key string) way {
-	return way{
+func fromStock(key string) strategy {
+	return strategy{
 		name: "stock",
 		fill: func(ctx context.Context, w *experiment.World, pieces int) error {
-			return written(ctx, w, request.AddStock(key, int64(pieces)))
+			return writeAndSettle(ctx, w, request.AddStock(key, int64(pieces)))
 		},
 		buy: func(at *client.Client, _ int) outcome {
 			_, err := at.Ask(request.TakeStock(key, 1))
@@ -66,7 +66,7 @@ func fromStock(key string) way {
 }
 
 // unitsLeft returns the highest number of remaining units that any region reports for the stock key.
-func left(w *experiment.World, key string) (most int64, err error) {
+func unitsLeft(w *experiment.World, key string) (most int64, err error) {
 	for _, c := range w.Regions {
 		a, err := c.Ask(request.Read(region.Stock.String(), key))
 		if err != nil {
@@ -79,11 +79,11 @@ func left(w *experiment.World, key string) (most int64, err error) {
 
 // fromCounter returns a strategy that decrements a counter, and increments it again if the result is negative. In a
 // single database this would never oversell.
-func fromCounter(key string) way {
-	return way{
+func fromCounter(key string) strategy {
+	return strategy{
 		name: "counter",
 		fill: func(ctx context.Context, w *experiment.World, pieces int) error {
-			return written(ctx, w, request.Add(key, int64(pieces)))
+			return writeAndSettle(ctx, w, request.Add(key, int64(pieces)))
 		},
 		buy: func(at *client.Client, _ int) outcome {
 			a, err := at.Ask(request.Add(key, -1))
@@ -98,9 +98,9 @@ func fromCounter(key string) way {
 
 // byHandles returns a strategy that claims one handle per unit. Each buyer is given a free handle, so a sale costs one
 // claim; a real shop would have to search for one.
-func byHandles(prefix string) way {
+func byHandles(prefix string) strategy {
 	var free chan string
-	return way{
+	return strategy{
 		name: "handles",
 		fill: func(ctx context.Context, w *experiment.World, pieces int) error {
 			free = make(chan string, pieces)
@@ -113,7 +113,7 @@ func byHandles(prefix string) way {
 			select {
 			case name := <-free:
 				_, err := at.Ask(request.Claim(name, "buyer:"+strconv.Itoa(buyer)))
-				if outcomeOf(err) == turnedAway {
+				if outcomeOf(err) == refused {
 					free <- name
 				}
 				return outcomeOf(err)
