@@ -48,7 +48,7 @@ func Experiment() experiment.Experiment {
 }
 
 func arePeople(n int) error {
-	if n < 20 || n > people.Most {
+	if n < 20 || n > people.MaxPeople {
 		return errors.New("want 20 to 5000")
 	}
 	return nil

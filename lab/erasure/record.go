@@ -24,9 +24,9 @@ func (t *trial) record() *report.Record {
 	f := t.faulty
 	r.Claim(f.Held == len(f.persons), "an erasure waits for a region that is cut off, and says so", "%d of %d", f.Held, len(f.persons))
 	r.Claim(f.Late > 0 && len(f.Left) == 0, "later writes of a region that had not received the erasure bring nothing back", "%s took %d", cutOff, f.Late)
-	r.Of("").Headline().Claim(len(t.Left) == 0, "no region has a trace of an erased person, though a backup had them all", "%s", people.Some(t.Left))
+	r.Of("").Headline().Claim(len(t.Left) == 0, "no region has a trace of an erased person, though a backup had them all", "%s", people.Summarize(t.Left))
 	r.Claim(t.Sought > 0 && len(t.Missing) == 0, "the tables and the snapshot of every region have all records and names of the others",
-		"%d sought; missing: %s", t.Sought, people.Some(t.Missing))
+		"%d sought; missing: %s", t.Sought, people.Summarize(t.Missing))
 	r.Claim(t.Conflicts[0] > 0 && t.Conflicts[1] == t.Conflicts[0], "the regions that were not restored have all conflicts of the others",
 		"%d markers before, %d after", t.Conflicts[0], t.Conflicts[1])
 	t.Told.ClaimTold(r.Of(""))
@@ -35,11 +35,11 @@ func (t *trial) record() *report.Record {
 }
 
 func (r *round) claim(of report.Subject) {
-	places := slices.DeleteFunc(people.Places(), func(place string) bool { return place == people.Lines })
+	places := slices.DeleteFunc(people.Places(), func(place string) bool { return place == people.ProcessLogs })
 	empty := slices.DeleteFunc(slices.Clone(places), func(place string) bool { return r.Before[place] > 0 })
-	of.Claim(r.Sought > 0 && len(r.Unfound) == 0, "before the order the search finds all records and names of a person", "%d sought; missing: %s", r.Sought, people.Some(r.Unfound))
+	of.Claim(r.Sought > 0 && len(r.Unfound) == 0, "before the order the search finds all records and names of a person", "%d sought; missing: %s", r.Sought, people.Summarize(r.Unfound))
 	of.ClaimOfSpeed(len(empty) == 0, "before the order it finds markers in conflicts, responses, logs, streams and snapshots too", "in %d of %d places", len(places)-len(empty), len(places))
-	of.Claim(len(r.Left) == 0, "when an erasure is done, no region has a marker of its person", "%s", people.Some(r.Left))
+	of.Claim(len(r.Left) == 0, "when an erasure is done, no region has a marker of its person", "%s", people.Summarize(r.Left))
 }
 
 func (t *trial) placesTable() report.Table {

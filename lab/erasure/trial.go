@@ -75,14 +75,14 @@ func (t *trial) erase(ctx context.Context, r *round, order func(context.Context,
 	if err != nil {
 		return err
 	}
-	r.Before, r.After = count(map[string]int{}, before.Of(r.persons)), map[string]int{}
+	r.Before, r.After = count(map[string]int{}, before.ForPersons(r.persons)), map[string]int{}
 	r.Unfound, r.Sought = t.people.Missing(before, people.Records, r.persons)
 	if err := order(ctx, r); err != nil {
 		return fmt.Errorf("order the erasures %s: %w", r.Name, err)
 	}
-	err = people.Follow(ctx, regions, r.orders, 3*time.Minute+2*t.Duration("age"), func(persons []int) error {
+	err = people.AwaitDone(ctx, regions, r.orders, 3*time.Minute+2*t.Duration("age"), func(persons []int) error {
 		after, err := t.people.Search(ctx, t.World)
-		after = after.Of(persons)
+		after = after.ForPersons(persons)
 		r.After, r.Left = count(r.After, after), append(r.Left, t.people.List(after)...)
 		return err
 	})
@@ -125,8 +125,8 @@ func (t *trial) sum(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	t.Left = t.people.List(end.Of(slices.Concat(t.calm.persons, t.faulty.persons)))
-	t.Others, t.Conflicts[1] = count(map[string]int{}, end.Of(t.others)), t.conflicts(end)
+	t.Left = t.people.List(end.ForPersons(slices.Concat(t.calm.persons, t.faulty.persons)))
+	t.Others, t.Conflicts[1] = count(map[string]int{}, end.ForPersons(t.others)), t.conflicts(end)
 	for _, place := range []string{people.Records, people.Snapshot} {
 		missing, sought := t.people.Missing(end, place, t.others)
 		t.Missing, t.Sought = append(t.Missing, missing...), t.Sought+sought
@@ -137,7 +137,7 @@ func (t *trial) sum(ctx context.Context) error {
 // countConflictMarkers counts the markers of retained people in stored conflicts. It skips the restored region, because
 // a region that is restored to a point before a finished erasure drops all its conflicts.
 func (t *trial) conflicts(traces people.Traces) int {
-	traces = traces.Of(t.others)
+	traces = traces.ForPersons(t.others)
 	delete(traces, restored)
 	return traces.Count(people.Conflicts)
 }

@@ -118,14 +118,14 @@ func (o *outcome) judgeErasures(ctx context.Context, w *experiment.World, t *era
 		return err
 	}
 	var erased []int
-	err = people.Follow(ctx, regions, orders, cleanupTimeout, func(persons []int) error {
+	err = people.AwaitDone(ctx, regions, orders, cleanupTimeout, func(persons []int) error {
 		t.logf("the erasures of persons %v are done", persons)
 		erased = append(erased, persons...)
 		traces, err := t.Search(ctx, w)
 		maps.DeleteFunc(traces, func(region string, _ map[string]map[int]bool) bool { return t.plan.mayGetOldDisks(region) })
-		return cmp.Or(err, audit.Erasure{Traces: t.List(traces.Of(erased))}.Check())
+		return cmp.Or(err, audit.Erasure{Traces: t.List(traces.ForPersons(erased))}.Check())
 	})
-	if errors.Is(err, people.ErrWaits) {
+	if errors.Is(err, people.ErrOverdue) {
 		return audit.Erasure{Overdue: err.Error()}.Check()
 	}
 	if err != nil {
@@ -162,7 +162,7 @@ func (o *outcome) judgeRest(ctx context.Context, w *experiment.World, t *erasure
 	var left []string
 	err := experiment.Until(ctx, cleanupTimeout, 2*time.Second, func() (_ bool, err error) {
 		traces, err = t.Search(ctx, w)
-		left = t.List(traces.Of(erased))
+		left = t.List(traces.ForPersons(erased))
 		return len(left) == 0, err
 	})
 	if err != nil && (len(left) == 0 || !errors.Is(err, context.DeadlineExceeded)) {

@@ -33,8 +33,8 @@ func (e *erasureConfig) defineFlags(flags *flag.FlagSet) {
 }
 
 func (e erasureConfig) check() error {
-	if e != (erasureConfig{}) && (e.people < 1 || e.people > people.Most || min(e.period, e.logAge, e.idempotency) <= 0) {
-		return fmt.Errorf("give 1 to %d -people, and times for -over, -log-age and -idempotency", people.Most)
+	if e != (erasureConfig{}) && (e.people < 1 || e.people > people.MaxPeople || min(e.period, e.logAge, e.idempotency) <= 0) {
+		return fmt.Errorf("give 1 to %d -people, and times for -over, -log-age and -idempotency", people.MaxPeople)
 	}
 	return nil
 }

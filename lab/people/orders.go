@@ -29,12 +29,12 @@ type Order struct {
 
 // Erase requests the erasure of person from the region at, with ack as the X-Ack header.
 func (p *People) Erase(person int, at *client.Client, ack string) (*Order, error) {
-	subject, _ := json.Marshal(region.Subject{Prefixes: []string{p.prefix(person)}, Keys: []string{cart(p.marker(person, ofKey))}}) // marshalling strings cannot fail
+	subject, _ := json.Marshal(region.Subject{Prefixes: []string{p.prefix(person)}, Keys: []string{cart(p.marker(person, keyItem))}}) // marshalling strings cannot fail
 	o := &Order{Person: person, Sent: time.Now()}
 	var answer struct {
 		ID string `json:"id"`
 	}
-	err := ask(at, request.Request{Method: http.MethodPost, Path: "/erasures", Body: subject, Ack: ack}, &answer)
+	err := requestJSON(at, request.Request{Method: http.MethodPost, Path: "/erasures", Body: subject, Ack: ack}, &answer)
 	o.ID = answer.ID
 	return o, err
 }
@@ -44,11 +44,11 @@ const Unheard = request.Reason("absent")
 
 // Status asks a region how far the erasure has come.
 func (o *Order) Status(at *client.Client) (s region.ErasureStatus, err error) {
-	err = ask(at, request.Request{Method: http.MethodGet, Path: "/erasures/" + o.ID}, &s)
+	err = requestJSON(at, request.Request{Method: http.MethodGet, Path: "/erasures/" + o.ID}, &s)
 	return s, err
 }
 
-func ask(at *client.Client, r request.Request, into any) error {
+func requestJSON(at *client.Client, r request.Request, into any) error {
 	var body bytes.Buffer
 	answer, err := at.Do(r, &body)
 	if err == nil {
@@ -61,19 +61,19 @@ func ask(at *client.Client, r request.Request, into any) error {
 }
 
 // ErrOverdue is returned by AwaitDone if an erasure is not done in time.
-var ErrWaits = errors.New("an erasure is not done")
+var ErrOverdue = errors.New("an erasure is not done")
 
 // pollInterval is the delay between two status requests for an erasure.
-const askEvery = 300 * time.Millisecond
+const pollInterval = 300 * time.Millisecond
 
 // AwaitDone polls the regions in turn until all orders are done. It calls done with the persons whose erasures have
 // just finished.
-func Follow(ctx context.Context, regions []*client.Client, orders []*Order, within time.Duration, done func(persons []int) error) error {
+func AwaitDone(ctx context.Context, regions []*client.Client, orders []*Order, within time.Duration, done func(persons []int) error) error {
 	ended := make(chan int, len(orders))
 	both, ctx := errgroup.WithContext(ctx)
 	both.Go(func() error {
 		defer close(ended)
-		return watch(ctx, regions, slices.Clone(orders), within, ended)
+		return pollUntilDone(ctx, regions, slices.Clone(orders), within, ended)
 	})
 	both.Go(func() error {
 		for first := range ended {
@@ -90,13 +90,13 @@ func Follow(ctx context.Context, regions []*client.Client, orders []*Order, with
 	return both.Wait()
 }
 
-func watch(ctx context.Context, regions []*client.Client, open []*Order, within time.Duration, ended chan<- int) error {
+func pollUntilDone(ctx context.Context, regions []*client.Client, open []*Order, within time.Duration, ended chan<- int) error {
 	turn, why := 0, ""
-	err := experiment.Until(ctx, within, askEvery, func() (bool, error) {
+	err := experiment.Until(ctx, within, pollInterval, func() (bool, error) {
 		turn++
 		var persons []int
 		open = slices.DeleteFunc(open, func(o *Order) bool {
-			if waits := o.look(regions[turn%len(regions)]); waits != "" {
+			if waits := o.poll(regions[turn%len(regions)]); waits != "" {
 				why = waits
 				return false
 			}
@@ -109,13 +109,13 @@ func watch(ctx context.Context, regions []*client.Client, open []*Order, within 
 		return len(open) == 0, nil
 	})
 	if err != nil && ctx.Err() == nil {
-		return fmt.Errorf("%w after %v: %s", ErrWaits, within, why)
+		return fmt.Errorf("%w after %v: %s", ErrOverdue, within, why)
 	}
 	return err
 }
 
 // poll records the stage that a region reports. It returns what the erasure waits for, or "" if it is done.
-func (o *Order) look(at *client.Client) string {
+func (o *Order) poll(at *client.Client) string {
 	s, err := o.Status(at)
 	if s.Stage == "aging" || s.Status == "done" {
 		o.Aging = cmp.Or(o.Aging, time.Now())

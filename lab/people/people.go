@@ -17,15 +17,15 @@ import (
 )
 
 // MaxPeople is the number of persons that markers can distinguish. Persons are numbered from 0.
-const Most = 5000
+const MaxPeople = 5000
 
 // markersPerPerson is the number of markers reserved for each person.
-const perPerson = 20
+const markersPerPerson = 20
 
 // People writes and tracks the test persons of one world. It is safe for concurrent use.
 type People struct {
 	token  search.Token
-	things []thing
+	items  []dataItem
 	writes atomic.Uint64 // the number of acknowledged writes
 
 	mu           sync.Mutex
@@ -34,11 +34,11 @@ type People struct {
 
 // New returns a People whose markers derive from seed. It writes nothing.
 func New(seed uint64) *People {
-	return &People{token: search.NewToken(seed), things: things(), acknowledged: search.Found{}}
+	return &People{token: search.NewToken(seed), items: dataItems(), acknowledged: search.Found{}}
 }
 
 // dataItem is one kind of personal data, such as a profile or a tag.
-type thing struct {
+type dataItem struct {
 	name   string
 	stays  bool                                          // whether the marker must remain in every region's record tables
 	writes func(prefix, marker string) []request.Request // returns the requests that write the item; nil if it is written elsewhere
@@ -46,21 +46,21 @@ type thing struct {
 
 // Indexes of the data items that have a special role.
 const (
-	ofPrefix = iota
-	ofKey
-	ofLate
+	prefixItem = iota
+	keyItem
+	lateItem
 )
 
 // conflict is the name of the data items that several regions write to one key concurrently.
 const conflict = "a conflicting profile"
 
-func things() []thing {
+func dataItems() []dataItem {
 	type all = []request.Request
-	rival := thing{conflict, false, func(p, m string) all { return all{request.PutProfile(p+"address", quoted(m))} }}
-	return []thing{
-		ofPrefix: {"the prefix", false, nil},
-		ofKey:    {"a key outside of the prefix", true, func(_, m string) all { return all{request.AddTag(cart(m), "book")} }},
-		ofLate:   {"a late write", false, nil},
+	rival := dataItem{conflict, false, func(p, m string) all { return all{request.PutProfile(p+"address", quoted(m))} }}
+	return []dataItem{
+		prefixItem: {"the prefix", false, nil},
+		keyItem:    {"a key outside of the prefix", true, func(_, m string) all { return all{request.AddTag(cart(m), "book")} }},
+		lateItem:   {"a late write", false, nil},
 		rival, rival, rival,
 		{"a profile", true, func(p, m string) all { return all{request.PutProfile(p+"profile", quoted(m))} }},
 		{"a counter", true, func(p, m string) all { return all{request.Add(p+m, 1)} }},
@@ -89,16 +89,18 @@ func field(name string) []byte      { return fmt.Appendf(nil, "{%q:%[1]q}", name
 func cart(marker string) string     { return "cart:" + marker }
 func claimant(prefix string) string { return prefix[:len(prefix)-1] }
 
-func (p *People) marker(person, thing int) string { return p.token.Marker(person*perPerson + thing) }
+func (p *People) marker(person, thing int) string {
+	return p.token.Marker(person*markersPerPerson + thing)
+}
 
-func (p *People) prefix(person int) string { return "person/" + p.marker(person, ofPrefix) + "/" }
+func (p *People) prefix(person int) string { return "person/" + p.marker(person, prefixItem) + "/" }
 
 // Write writes all data items of person concurrently, spread over regions, with ack as the X-Ack header. It returns the
 // errors of the writes that were not acknowledged.
 func (p *People) Write(person int, regions []*client.Client, ack string) error {
 	var writing sync.WaitGroup
-	errs := make([]error, len(p.things))
-	for i, t := range p.things {
+	errs := make([]error, len(p.items))
+	for i, t := range p.items {
 		if t.writes == nil {
 			continue
 		}
@@ -107,7 +109,7 @@ func (p *People) Write(person int, regions []*client.Client, ack string) error {
 			if errs[i] == nil && t.stays {
 				p.mu.Lock()
 				defer p.mu.Unlock()
-				p.acknowledged[person*perPerson+i] = true
+				p.acknowledged[person*markersPerPerson+i] = true
 			}
 		})
 	}
@@ -153,10 +155,10 @@ func (p *People) send(to *client.Client, ack string, requests []request.Request)
 // WriteLate writes to existing and new records of person, like a device that is unaware of the erasure. It returns the
 // number of acknowledged writes.
 func (p *People) WriteLate(person int, to *client.Client) (taken int) {
-	prefix, m := p.prefix(person), p.marker(person, ofLate)
+	prefix, m := p.prefix(person), p.marker(person, lateItem)
 	for _, r := range []request.Request{
 		request.PutProfile(prefix+"address", quoted(m)), request.PatchPrefs(prefix+"prefs", field(m)), request.Add(prefix+m, 1),
-		request.AddTag(cart(p.marker(person, ofKey)), m), request.Splice(prefix+"text", request.Edit{At: request.End, Insert: m}),
+		request.AddTag(cart(p.marker(person, keyItem)), m), request.Splice(prefix+"text", request.Edit{At: request.End, Insert: m}),
 	} {
 		if _, err := to.Ask(r); err != nil {
 			break

@@ -16,19 +16,19 @@ import (
 
 // The places in a region that are searched. The first four together cover all of its tables.
 const (
-	Records   = "tables of records"
-	Conflicts = "table of conflicts"
-	Answers   = "table of answers"
-	Entries   = "tables of logs"
-	Log       = "GET /log"
-	Stream    = "files of the stream"
-	Snapshot  = "GET /snapshot"
-	Lines     = "lines of processes"
+	Records     = "tables of records"
+	Conflicts   = "table of conflicts"
+	Answers     = "table of answers"
+	Entries     = "tables of logs"
+	Log         = "GET /log"
+	Stream      = "files of the stream"
+	Snapshot    = "GET /snapshot"
+	ProcessLogs = "lines of processes"
 )
 
 // Places returns all places that are searched.
 func Places() []string {
-	return []string{Records, Conflicts, Answers, Entries, Log, Stream, Snapshot, Lines}
+	return []string{Records, Conflicts, Answers, Entries, Log, Stream, Snapshot, ProcessLogs}
 }
 
 // Traces are the markers that one search has found, by region and place.
@@ -45,7 +45,7 @@ func (p *People) Search(ctx context.Context, w *experiment.World) (Traces, error
 		}
 		traces[name] = in
 		all.Go(func() error {
-			if err := errors.Join(p.stored(ctx, w, name, in), p.served(w, name, in)); err != nil {
+			if err := errors.Join(p.searchStored(ctx, w, name, in), p.searchServed(w, name, in)); err != nil {
 				return fmt.Errorf("search %s: %w", name, err)
 			}
 			return nil
@@ -54,7 +54,7 @@ func (p *People) Search(ctx context.Context, w *experiment.World) (Traces, error
 	return traces, all.Wait()
 }
 
-func (p *People) stored(ctx context.Context, w *experiment.World, region string, in map[string]search.Found) error {
+func (p *People) searchStored(ctx context.Context, w *experiment.World, region string, in map[string]search.Found) error {
 	db, err := w.Databases.Database(region)
 	if err != nil {
 		return err
@@ -63,7 +63,7 @@ func (p *People) stored(ctx context.Context, w *experiment.World, region string,
 	return errors.Join(
 		p.token.Files(filepath.Join(w.State(), region), in[Stream]),
 		p.token.Tables(ctx, db, func(table string) search.Found { return in[placeOf(table)] }),
-		p.token.Lines(w.State(), region, in[Lines]))
+		p.token.Lines(w.State(), region, in[ProcessLogs]))
 }
 
 func placeOf(table string) string {
@@ -79,7 +79,7 @@ func placeOf(table string) string {
 }
 
 // searchServed searches the logs and the snapshot that region serves to its peers.
-func (p *People) served(w *experiment.World, region string, in map[string]search.Found) error {
+func (p *People) searchServed(w *experiment.World, region string, in map[string]search.Found) error {
 	peers := slices.DeleteFunc(w.Topology.Names(), func(name string) bool { return name == region })
 	if len(peers) == 0 {
 		return nil
@@ -88,14 +88,14 @@ func (p *People) served(w *experiment.World, region string, in map[string]search
 }
 
 // ForPersons returns the traces that belong to the given persons.
-func (t Traces) Of(persons []int) Traces {
+func (t Traces) ForPersons(persons []int) Traces {
 	some := Traces{}
 	for region, places := range t {
 		some[region] = map[string]search.Found{}
 		for place, found := range places {
 			some[region][place] = search.Found{}
 			for number := range found {
-				if slices.Contains(persons, number/perPerson) {
+				if slices.Contains(persons, number/markersPerPerson) {
 					some[region][place][number] = true
 				}
 			}
@@ -132,7 +132,7 @@ func (p *People) Missing(t Traces, place string, persons []int) (missing []strin
 	defer p.mu.Unlock()
 	for region, places := range t {
 		for _, person := range persons {
-			for number := person * perPerson; number < (person+1)*perPerson; number++ {
+			for number := person * markersPerPerson; number < (person+1)*markersPerPerson; number++ {
 				if !p.acknowledged[number] {
 					continue
 				}
@@ -147,10 +147,10 @@ func (p *People) Missing(t Traces, place string, persons []int) (missing []strin
 }
 
 func (p *People) describe(region, place string, number int) string {
-	return fmt.Sprintf("%s, %s: %s of person %d (%s)", region, place, p.things[number%perPerson].name, number/perPerson, p.token.Marker(number))
+	return fmt.Sprintf("%s, %s: %s of person %d (%s)", region, place, p.items[number%markersPerPerson].name, number/markersPerPerson, p.token.Marker(number))
 }
 
 // Summarize returns the length of list and its first six elements as one line.
-func Some(list []string) string {
+func Summarize(list []string) string {
 	return strings.Join(append([]string{fmt.Sprintf("%d markers", len(list))}, list[:min(len(list), 6)]...), "; ")
 }
