@@ -12,37 +12,37 @@ import (
 // LongOutage returns a schedule in which one region is down or partitioned for a long time. The others may restart or
 // stall meanwhile, and must still collect the garbage that does not depend on it. After it returns, all expired records
 // must be deleted.
-func Away(seed uint64) []Step {
+func LongOutage(seed uint64) []Step {
 	g := &living{generator: &generator{Rand: rand.New(rand.NewPCG(seed, 8)), regions: []string{"us", "eu", "ap"}}, classes: workload.Names(workload.Mergeable())}
 	g.Shuffle(len(g.regions), func(i, j int) { g.regions[i], g.regions[j] = g.regions[j], g.regions[i] })
 	all, away := g.regions, g.regions[0]
-	g.found(withPins)
+	g.startRegions(withPins)
 	if seed%3 == 0 {
-		g.staleFile(all[1], all[2])
+		g.writeWithStalePins(all[1], all[2])
 	}
 	g.add("erase %s nobody", away) // the first erasure needs all regions
 	g.tell("person")
 	g.now += 2 * time.Second
-	g.add("%s %s", g.one("kill", "partition"), away)
+	g.add("%s %s", g.pick("kill", "partition"), away)
 	g.regions = all[1:]
 	g.interrupt()
 	g.tell("person")
-	g.add("erase %s person", g.anywhere())
-	g.litter()
-	g.now += 5*time.Second + idempotency + collectedWithin
+	g.add("erase %s person", g.randomRegion())
+	g.createGarbage()
+	g.now += 5*time.Second + idempotencyTTL + localGCTimeout
 	g.add("progress %s", strings.Join(g.regions, " "))
 	g.add("heal")
 	g.add("start %s", away)
-	g.now += expiredWithin
+	g.now += expiryGCTimeout
 	g.add("progress %s", strings.Join(all, " "))
 	return g.steps
 }
 
 // startRegions starts all regions. The words in more are appended to the description of topology.yaml.
-func (g *living) found(more ...string) {
+func (g *living) startRegions(more ...string) {
 	all := strings.Join(g.regions, ",")
 	for _, name := range g.regions {
-		g.add("configure %s %s %s 6 %s %s", name, all, all, never, strings.Join(more, " "))
+		g.add("configure %s %s %s 6 %s %s", name, all, all, longPeerAge, strings.Join(more, " "))
 	}
 	g.now += 4 * time.Second
 }
@@ -66,26 +66,26 @@ func (g *living) interrupt() {
 }
 
 // createGarbage creates deleted records, expired records and idempotency keys, under both replicated and pinned keys.
-func (g *living) litter() {
-	at := g.anywhere()
+func (g *living) createGarbage() {
+	at := g.randomRegion()
 	for _, g.key = range []string{"m", pinPrefix(at) + "m"} {
 		g.widen(at)
-		g.refill(at)
+		g.deleteRecords(at)
 		g.key += "e"
 		g.widen(at)
 		for range 1 + g.IntN(3) {
 			g.write(at, fmt.Sprint("once until=", g.now+time.Second))
 			g.pause(300, 1500)
-			g.look(at)
+			g.readRecords(at)
 		}
 	}
 }
 
 // SingleRegion returns a schedule for a world of one region, which accepts writes during an erasure and is restored
 // from backups.
-func Alone(seed uint64) []Step {
+func SingleRegion(seed uint64) []Step {
 	g := &living{generator: &generator{Rand: rand.New(rand.NewPCG(seed, 9)), regions: []string{"us"}, victim: "us"}, classes: workload.Names(workload.Mergeable())[:2]}
-	g.found()
+	g.startRegions()
 	g.key = "m"
 	g.tell("person")
 	g.add("erase us person")
@@ -96,12 +96,12 @@ func Alone(seed uint64) []Step {
 		}
 		g.add("copy us")
 		for range 1 + g.IntN(3) {
-			g.write("us", g.one("", fmt.Sprint("until=", g.now+time.Second)))
+			g.write("us", g.pick("", fmt.Sprint("until=", g.now+time.Second)))
 			g.pause(300, 1500)
 		}
-		g.add("restore us %s", g.one("database", "dump", "dump"))
+		g.add("restore us %s", g.pick("database", "dump", "dump"))
 		g.pause(3000)
-		g.look("us")
+		g.readRecords("us")
 	}
 	return g.steps
 }

@@ -21,12 +21,12 @@ func (s *session) write(ctx context.Context, c *store.Commit, change func(*table
 		if broken = s.broken(); broken {
 			return
 		}
-		s.writes++
+		s.pendingWrites++
 		if c != nil { // partitions are created beforehand, even if the transaction fails
 			d.tables = d.tables.clone()
-			d.tables.extend(c.Inbox)
+			d.tables.createPartitions(c.Inbox)
 			if c.Entry != nil {
-				d.tables.extend([]*region.Entry{c.Entry})
+				d.tables.createPartitions([]*region.Entry{c.Entry})
 			}
 		}
 	})
@@ -34,8 +34,8 @@ func (s *session) write(ctx context.Context, c *store.Commit, change func(*table
 		return errLost
 	}
 	go func() {
-		err := d.write(s.run, c, change)
-		d.change(func() { s.writes, ended, result = s.writes-1, true, err })
+		err := d.write(s.restarts, c, change)
+		d.change(func() { s.pendingWrites, ended, result = s.pendingWrites-1, true, err })
 	}()
 	err := d.wait(ctx, func() bool { broken = s.broken(); return ended || broken })
 	if err != nil || broken || errors.Is(result, errDown) {
@@ -47,7 +47,7 @@ func (s *session) write(ctx context.Context, c *store.Commit, change func(*table
 
 // checkFence returns region.ErrFenced if another session has committed since this one last read or wrote the log head
 // (I12).
-func (s *session) fence(t *tables) error {
+func (s *session) checkFence(t *tables) error {
 	if t.head.Origin != s.head.Origin || t.head.Cycle != s.head.Cycle {
 		return region.ErrFenced
 	}
@@ -62,9 +62,9 @@ func (s *session) Commit(ctx context.Context, c *store.Commit) error {
 	if c.Entry != nil {
 		next.Head = region.Head{Seq: c.Entry.Seq, Ordinal: c.Entry.LastOrdinal(), Checksum: c.Entry.Checksum}
 	}
-	change := changes(c.Rows, c.Account)
+	change := captureChanges(c.Rows, c.Account)
 	err := s.write(ctx, c, func(t *tables) error {
-		if err := s.fence(t); err != nil {
+		if err := s.checkFence(t); err != nil {
 			return err
 		}
 		t.head, t.writer = next, s.id
@@ -102,7 +102,7 @@ func (s *session) BeginEpoch(ctx context.Context, epoch uint32, doubt region.Dou
 	}
 	till := s.till.After(next.Origin)
 	err := s.write(ctx, nil, func(t *tables) error {
-		if err := s.fence(t); err != nil {
+		if err := s.checkFence(t); err != nil {
 			return err
 		}
 		t.head, t.writer, t.doubt, t.identity, t.till = next, s.id, doubt, s.disk.identity, till
@@ -122,13 +122,13 @@ func (s *session) SetDoubt(ctx context.Context, doubt region.Doubt) error {
 	err := s.write(ctx, nil, func(t *tables) error {
 		t.doubt = doubt
 		if doubt == region.Older {
-			t.vote, t.votes, t.identity, t.rolledBack = region.Vote{}, 0, -1, nil
+			t.vote, t.voteVersion, t.identity, t.rolledBack = region.Vote{}, 0, -1, nil
 		}
 		for name, p := range t.peers {
 			p.Registered = p.Registered || doubt == region.Older
 			t.peers[name] = p
 		}
-		return s.fence(t)
+		return s.checkFence(t)
 	})
 	if err == nil {
 		s.doubt = doubt
@@ -139,7 +139,7 @@ func (s *session) SetDoubt(ctx context.Context, doubt region.Doubt) error {
 // SetSure implements writer.Session.
 func (s *session) SetSure(ctx context.Context, sure bool) error {
 	till := region.Till{Name: s.till.Name, Sure: sure}
-	err := s.write(ctx, nil, func(t *tables) error { t.till = till; return s.fence(t) })
+	err := s.write(ctx, nil, func(t *tables) error { t.till = till; return s.checkFence(t) })
 	if err == nil {
 		s.till = till
 	}
@@ -148,7 +148,7 @@ func (s *session) SetSure(ctx context.Context, sure bool) error {
 
 // SetSynced implements writer.Session.
 func (s *session) SetSynced(ctx context.Context, synced bool) error {
-	err := s.write(ctx, nil, func(t *tables) error { t.synced = synced; return s.fence(t) })
+	err := s.write(ctx, nil, func(t *tables) error { t.synced = synced; return s.checkFence(t) })
 	if err == nil {
 		s.synced = synced
 	}

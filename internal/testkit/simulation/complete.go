@@ -13,35 +13,35 @@ import (
 )
 
 // SaveCompleteness implements node.Store. It records c for checkCompleteness.
-func (d *disk) SaveCompleteness(_ context.Context, c region.Completeness) error {
+func (d *simStore) SaveCompleteness(_ context.Context, c region.Completeness) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.down || d.dead || d.tables == nil {
 		return errDown
 	}
 	if d.tables.applied().Covers(c.Applied) {
-		d.claims = append(d.claims, c)
+		d.watermarks = append(d.watermarks, c)
 	}
 	return nil
 }
 
 // checkCompleteness checks every watermark that a region has published in the view report.complete. The region must
 // have applied all surviving entries committed before that time, within the injected clock skew.
-func (w *World) complete() error {
+func (w *World) checkCompleteness() error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	kept := crdt.Vector{}
 	for _, name := range w.regions() {
-		if t := w.machine(name).database.now(); t != nil {
+		if t := w.machine(name).database.current(); t != nil {
 			kept.Join(t.applied())
 		}
 	}
 	for m := range maps.Values(w.machines) {
 		m.database.mu.Lock()
-		claims := m.database.claims
+		claims := m.database.watermarks
 		m.database.mu.Unlock()
 		for _, c := range claims {
-			if missing, at, found := w.uncovered(c, kept); found {
+			if missing, at, found := w.findUncovered(c, kept); found {
 				return audit.Brokenf("report.complete", "%s has claimed the writes of %s until %s without entry %d of %s, which is of %s",
 					m.name, missing.Origin.Region, c.Until[missing.Origin.Region].Sub(w.begun), missing.Seq, missing.Origin, at.Sub(w.begun))
 			}
@@ -51,10 +51,10 @@ func (w *World) complete() error {
 }
 
 // findUncovered returns an entry within kept that was committed before the watermark of c but that c has not applied.
-func (w *World) uncovered(c region.Completeness, kept crdt.Vector) (next region.Position, at time.Time, found bool) {
+func (w *World) findUncovered(c region.Completeness, kept crdt.Vector) (next region.Position, at time.Time, found bool) {
 	for log, last := range kept {
 		next = region.Position{Origin: log, Seq: c.Applied[log] + 1}
-		if at = w.stamped[next]; next.Seq <= last && !w.wasLost(next) && at.Add(2*w.skewed).Before(c.Until[log.Region]) {
+		if at = w.commitTimes[next]; next.Seq <= last && !w.wasLost(next) && at.Add(2*w.maxSkew).Before(c.Until[log.Region]) {
 			return next, at, true
 		}
 	}
@@ -62,10 +62,10 @@ func (w *World) uncovered(c region.Completeness, kept crdt.Vector) (next region.
 }
 
 // noteRevived records the entries that a backup is about to bring back although no current database has them.
-func (w *World) revive(backup crdt.Vector) {
+func (w *World) noteRevived(backup crdt.Vector) {
 	known := crdt.Vector{}
 	for _, m := range w.machines {
-		known.Join(m.database.now().stored())
+		known.Join(m.database.current().stored())
 	}
 	for log, seq := range backup {
 		if seq > known[log] {
@@ -92,7 +92,7 @@ func (w *World) differByRevived(a, b *tables) bool {
 		revived[ref.Class.String()+" "+ref.Key] = true // the line of tables.comparableRows that marks the record's existence
 	}
 	rest := func(t *tables) []string {
-		return slices.DeleteFunc(t.common(), func(row string) bool { return revived[row] })
+		return slices.DeleteFunc(t.comparableRows(), func(row string) bool { return revived[row] })
 	}
 	return slices.Equal(rest(a), rest(b))
 }

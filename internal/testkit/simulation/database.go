@@ -14,29 +14,29 @@ import (
 
 // database simulates a region's Postgres server: its stored tables and its current faults.
 type database struct {
-	name  string // the name of the region
-	event func(what string, c *store.Commit)
-	drops func([]*region.Entry)
+	name    string // the name of the region
+	onEvent func(what string, c *store.Commit)
+	onDrop  func([]*region.Entry)
 
-	mu       sync.Mutex
-	changed  chan struct{} // closed and replaced when anything below changes
-	tables   *tables       // nil in a new database
-	identity int           // changes when a dump is restored
-	run      int           // incremented by each restart, which aborts running transactions
-	cuts     int           // incremented when connections are cut, which does not abort running transactions
-	down     bool
-	full     bool
-	stalled  time.Time            // the time until which writes block
-	holder   *session             // the session that holds the region's writer lock
-	dropped  map[string]bool      // peers that were de-registered at some time
-	returned map[string]time.Time // when a peer was last saved as registered again
-	alone    bool                 // whether all peers were de-registered at some time
+	mu              sync.Mutex
+	changed         chan struct{} // closed and replaced when anything below changes
+	tables          *tables       // nil in a new database
+	identity        int           // changes when a dump is restored
+	restarts        int           // incremented by each restart, which aborts running transactions
+	disconnects     int           // incremented when connections are cut, which does not abort running transactions
+	down            bool
+	full            bool
+	stalledUntil    time.Time            // the time until which writes block
+	lockHolder      *session             // the session that holds the region's writer lock
+	deregistered    map[string]bool      // peers that were de-registered at some time
+	reregisteredAt  map[string]time.Time // when a peer was last saved as registered again
+	ranWithoutPeers bool                 // whether all peers were de-registered at some time
 
-	claims []region.Completeness // every watermark that was published in report.complete
+	watermarks []region.Completeness // every watermark that was published in report.complete
 }
 
 func newDatabase(name string, event func(string, *store.Commit)) *database {
-	return &database{name: name, event: event, changed: make(chan struct{}), dropped: map[string]bool{}, returned: map[string]time.Time{}}
+	return &database{name: name, onEvent: event, changed: make(chan struct{}), deregistered: map[string]bool{}, reregisteredAt: map[string]time.Time{}}
 }
 
 // change calls do with the database locked, and wakes the goroutines in wait.
@@ -52,7 +52,7 @@ func (d *database) change(do func()) {
 // server stopped if down is true.
 func (d *database) restart(down bool, restore func()) {
 	d.change(func() {
-		if d.run++; restore != nil {
+		if d.restarts++; restore != nil {
 			restore()
 		}
 		d.down = down
@@ -78,7 +78,7 @@ func (d *database) wait(ctx context.Context, ready func() bool) error {
 
 // stall blocks all writes for the given duration.
 func (d *database) stall(lasts time.Duration) {
-	d.change(func() { d.stalled = time.Now().Add(lasts) })
+	d.change(func() { d.stalledUntil = time.Now().Add(lasts) })
 	time.AfterFunc(lasts, func() { d.change(func() {}) })
 }
 
@@ -90,7 +90,7 @@ const (
 var errDown = fmt.Errorf("%w: the connection to the database is refused or broken", region.ErrUnavailable)
 
 // diskFullError returns the error that Postgres reports when its disk is full.
-func noRoom() error {
+func diskFullError() error {
 	return fmt.Errorf("commit: %w", &pgconn.PgError{Code: "53100", SeverityUnlocalized: "ERROR", Message: "no space left on device"})
 }
 
@@ -105,7 +105,7 @@ func (d *database) head() (h store.Head) {
 }
 
 // current returns the tables without simulated latency or faults. It returns nil for a new database.
-func (d *database) now() *tables {
+func (d *database) current() *tables {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.tables
@@ -125,10 +125,10 @@ func (d *database) read() (*tables, error) {
 // write runs a transaction of the writer on the server.
 func (d *database) write(run int, c *store.Commit, change func(*tables) error) error {
 	time.Sleep(commitTime)
-	d.event("commits", c)
+	d.onEvent("commits", c)
 	err := d.transact(run, change)
 	if err == nil {
-		d.event("committed", c)
+		d.onEvent("committed", c)
 	}
 	return err
 }
@@ -136,13 +136,13 @@ func (d *database) write(run int, c *store.Commit, change func(*tables) error) e
 // transact waits until the database is not stalled, and applies change atomically. It fails if the server has restarted
 // or the disk is full.
 func (d *database) transact(run int, change func(*tables) error) (err error) {
-	_ = d.wait(context.Background(), func() bool { return d.run != run || !time.Now().Before(d.stalled) })
+	_ = d.wait(context.Background(), func() bool { return d.restarts != run || !time.Now().Before(d.stalledUntil) })
 	d.change(func() {
 		switch {
-		case d.run != run:
+		case d.restarts != run:
 			err = errDown
 		case d.full:
-			err = noRoom()
+			err = diskFullError()
 		default:
 			next := d.tables.clone()
 			if err = change(next); err == nil {

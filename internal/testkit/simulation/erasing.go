@@ -11,35 +11,35 @@ import (
 
 // WithErasures adds writes of personal data and their erasures to the schedule base. Most are placed just before or
 // after one of its steps.
-func Erasing(seed uint64, base []Step) []Step {
+func WithErasures(seed uint64, base []Step) []Step {
 	g := &generator{Rand: rand.New(rand.NewPCG(seed, 6)), regions: strings.Split(base[0].Words[2], ",")}
 	for n := range 1 + g.IntN(3) {
 		name := fmt.Sprint("person", n)
 		for range 2 + g.IntN(4) {
-			g.now = g.near(base)
+			g.now = g.timeNear(base)
 			g.tell(name)
 		}
-		g.now = g.near(base)
-		g.add("erase %s %s", g.one(g.regions...), name)
-		if g.maybe(3) {
-			at := g.one(g.regions...)
-			g.add("when %s erases %s %s", at, g.one("sever", "partition", "kill"), at)
+		g.now = g.timeNear(base)
+		g.add("erase %s %s", g.pick(g.regions...), name)
+		if g.chanceInTen(3) {
+			at := g.pick(g.regions...)
+			g.add("when %s erases %s %s", at, g.pick("sever", "partition", "kill"), at)
 		}
 		for range 1 + g.IntN(5) {
 			g.pause(100, 2000, 8000)
 			g.tell(name)
 		}
 	}
-	return merged(base, g.steps)
+	return mergeSteps(base, g.steps)
 }
 
 // timeNear returns a random time within two seconds of one of steps.
-func (g *generator) near(steps []Step) time.Duration {
+func (g *generator) timeNear(steps []Step) time.Duration {
 	return max(0, steps[g.IntN(len(steps))].At+time.Duration(g.IntN(4000)-2000)*time.Millisecond)
 }
 
 // mergeSteps merges more into the schedule base, no earlier than the end of its initial "configure" steps.
-func merged(base, more []Step) []Step {
+func mergeSteps(base, more []Step) []Step {
 	founded := slices.IndexFunc(base, func(s Step) bool { return s.Words[0] != "configure" })
 	if founded < 0 {
 		return base
@@ -55,9 +55,9 @@ func merged(base, more []Step) []Step {
 // writePerson adds writes of the named person's data in random regions, some of them concurrent.
 func (g *generator) tell(name string) {
 	for range 1 + g.IntN(3) {
-		what := g.one("profile", "profile", "prefs", "prefs", "unset", "counter", "tags", "text", "delete", "cart", "claim", "claim", "release", "batch")
+		what := g.pick("profile", "profile", "prefs", "prefs", "unset", "counter", "tags", "text", "delete", "cart", "claim", "claim", "release", "batch")
 		for range 1 + g.IntN(2) {
-			g.add("tell %s %s %s", g.one(g.regions...), name, what)
+			g.add("tell %s %s %s", g.pick(g.regions...), name, what)
 		}
 		g.pause(5, 300)
 	}

@@ -8,35 +8,35 @@ import (
 
 // raceWithExpiry adds writes and deletions within a round trip of a record's expiry. Some writes repeat that expiry,
 // and some set another.
-func (g *living) brink() {
+func (g *living) raceWithExpiry() {
 	end := g.now + 2*time.Second
 	same := fmt.Sprint("until=", end)
-	g.write(g.anywhere(), same)
-	if g.maybe(3) {
+	g.write(g.randomRegion(), same)
+	if g.chanceInTen(3) {
 		g.now += 500 * time.Millisecond
 		g.separate()
 	}
 	options := []string{"", same, same}
-	if g.maybe(4) {
+	if g.chanceInTen(4) {
 		options = append(options, "if", "until=never", fmt.Sprint("until=", end+time.Second), "delete")
 	}
 	for g.now = end - time.Duration(20+g.IntN(100))*time.Millisecond; g.now < end-10*time.Millisecond; g.pause(60) {
-		if option := g.one(options...); option == "delete" {
-			g.refill(g.anywhere())
+		if option := g.pick(options...); option == "delete" {
+			g.deleteRecords(g.randomRegion())
 		} else {
-			g.write(g.anywhere(), option)
+			g.write(g.randomRegion(), option)
 		}
 	}
 	g.now = max(g.now, end+2*time.Millisecond)
 	for range 1 + g.IntN(3) {
-		g.write(g.anywhere(), g.one("", "", "until=9000h"))
+		g.write(g.randomRegion(), g.pick("", "", "until=9000h"))
 		g.pause(60)
 	}
-	g.outlive()
+	g.afterExpiry()
 }
 
 // rateLimit uses the records as a rate limiter does: each write sets the expiry to the end of the current time window.
-func (g *living) windows() {
+func (g *living) rateLimit() {
 	length := time.Duration(1+g.IntN(2)) * time.Second
 	g.removal = ""
 	for range 3 + g.IntN(3) {
@@ -48,27 +48,27 @@ func (g *living) windows() {
 			g.add("heal")
 		}
 		for ; g.now < end; g.pause(60, 700, 700) {
-			if g.maybe(3) {
-				g.look(g.anywhere())
+			if g.chanceInTen(3) {
+				g.readRecords(g.randomRegion())
 			} else {
-				g.write(g.anywhere(), fmt.Sprint("until=", end))
+				g.write(g.randomRegion(), fmt.Sprint("until=", end))
 			}
 		}
 	}
 	g.now += 300 * time.Millisecond
-	g.write(g.anywhere(), "until=9000h")
+	g.write(g.randomRegion(), "until=9000h")
 	g.removal = "remove"
 }
 
 // raceWithExpiringDeletion makes a write race with the deletion of records that have an expiry.
-func (g *living) survive() {
+func (g *living) raceWithExpiringDeletion() {
 	end := g.now + 3*time.Second
-	g.write(g.anywhere(), fmt.Sprint("until=", end))
+	g.write(g.randomRegion(), fmt.Sprint("until=", end))
 	g.now += 500 * time.Millisecond
-	g.write(g.victim, g.one("", fmt.Sprint("until=", end)))
-	g.refill(g.witness)
+	g.write(g.victim, g.pick("", fmt.Sprint("until=", end)))
+	g.deleteRecords(g.partner)
 	g.pause(1500)
-	g.look(g.anywhere())
+	g.readRecords(g.randomRegion())
 	g.now = end + time.Second
 }
 
@@ -78,11 +78,11 @@ func (g *living) widen(at string) {
 	for i := range fields {
 		fields[i] = fmt.Sprint("w", i)
 	}
-	g.next++
-	g.ask(at, "prefs", fmt.Sprintf("patch %s %s v%d", g.key, strings.Join(fields, ","), g.next))
+	g.nextID++
+	g.addRequest(at, "prefs", fmt.Sprintf("patch %s %s v%d", g.key, strings.Join(fields, ","), g.nextID))
 	for i := range maxDropped + 2 {
-		g.ask(at, "text", fmt.Sprintf("splice %s 0 0 x", g.key))
-		g.ask(at, "tags", fmt.Sprintf("add %s w%d", g.key, i))
+		g.addRequest(at, "text", fmt.Sprintf("splice %s 0 0 x", g.key))
+		g.addRequest(at, "tags", fmt.Sprintf("add %s w%d", g.key, i))
 	}
 	g.pause(100)
 }

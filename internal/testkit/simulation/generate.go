@@ -15,15 +15,15 @@ type generator struct {
 	now   time.Duration
 	steps []Step
 
-	regions []string
-	victim  string // the only region whose disks may be lost, so that writes with X-Ack: peer survive
-	witness string
-	file    []string // topology.yaml, in the form that topologyOf parses
-	added   string   // a region that will be added to topology.yaml later, or ""
-	next    int      // a counter that makes values and keys unique
-	down    bool     // whether the victim is stopped
-	lasts   int      // the length in seconds of the outage that blockStorage began
-	relief  string   // the command that ends that outage; "" if it ends by itself
+	regions       []string
+	victim        string // the only region whose disks may be lost, so that writes with X-Ack: peer survive
+	partner       string
+	topologyArgs  []string // topology.yaml, in the form that topologyOf parses
+	regionToAdd   string   // a region that will be added to topology.yaml later, or ""
+	nextID        int      // a counter that makes values and keys unique
+	victimDown    bool     // whether the victim is stopped
+	outageSeconds int      // the length in seconds of the outage that blockStorage began
+	repairCommand string   // the command that ends that outage; "" if it ends by itself
 }
 
 // Generate returns the general-purpose fault schedule of seed.
@@ -33,21 +33,21 @@ func Generate(seed uint64) []Step {
 		g.regions = append(g.regions, "sa")
 	}
 	g.Shuffle(len(g.regions), func(i, j int) { g.regions[i], g.regions[j] = g.regions[j], g.regions[i] })
-	g.victim, g.witness = g.regions[0], g.regions[1]
+	g.victim, g.partner = g.regions[0], g.regions[1]
 	present := g.regions
-	if g.maybe(2) {
-		g.added = present[len(present)-1]
+	if g.chanceInTen(2) {
+		g.regionToAdd = present[len(present)-1]
 		present = present[:len(present)-1]
 	}
 	all := strings.Join(present, ",")
-	g.file = []string{all, all, "6", g.one("24h", "24h", "24h", "12s")}
+	g.topologyArgs = []string{all, all, "6", g.pick("24h", "24h", "24h", "12s")}
 	for _, name := range present {
-		g.add("configure %s %s", name, strings.Join(g.file, " "))
+		g.add("configure %s %s", name, strings.Join(g.topologyArgs, " "))
 		g.pause(10, 5000)
 	}
 	g.now += time.Second
-	g.add("ask 0 %s patch o g v0", g.witness)
-	g.writes(2)
+	g.add("ask 0 %s patch o g v0", g.partner)
+	g.randomRequests(2)
 	g.now += 300 * time.Millisecond
 	g.add("copy %s", g.victim)
 	for range 1 + g.IntN(3) {
@@ -62,13 +62,13 @@ func (g *generator) add(format string, args ...any) {
 }
 
 // pick returns one of words at random.
-func (g *generator) one(words ...string) string { return words[g.IntN(len(words))] }
+func (g *generator) pick(words ...string) string { return words[g.IntN(len(words))] }
 
 // randomPeer returns a random region other than the victim.
-func (g *generator) other() string { return g.regions[1+g.IntN(len(g.regions)-1)] }
+func (g *generator) randomPeer() string { return g.regions[1+g.IntN(len(g.regions)-1)] }
 
 // chanceInTen returns true with a probability of n/10.
-func (g *generator) maybe(n int) bool { return g.IntN(10) < n }
+func (g *generator) chanceInTen(n int) bool { return g.IntN(10) < n }
 
 // pause advances the time by a random duration. Its upper bound, in milliseconds, is picked at random from longest.
 func (g *generator) pause(longest ...int) {
@@ -77,57 +77,57 @@ func (g *generator) pause(longest ...int) {
 
 // round injects a fault into the victim while its latest writes are known only to its partner, or are still in transit.
 func (g *generator) round() {
-	if g.maybe(1) {
-		g.erase()
+	if g.chanceInTen(1) {
+		g.collectTextGarbage()
 	}
-	key := g.prepare()
-	late := g.maybe(5)
+	key := g.prepareConflict()
+	late := g.chanceInTen(5)
 	if late {
-		g.add("partition %s %s", g.victim, g.one("", "", string(blackhole)))
+		g.add("partition %s %s", g.victim, g.pick("", "", string(blackhole)))
 	} else {
 		g.isolate()
 	}
 	g.pause(20, 200)
-	g.contest(key, g.victim, g.regions[len(g.regions)-1])
-	g.writes(2)
+	g.writeConflict(key, g.victim, g.regions[len(g.regions)-1])
+	g.randomRequests(2)
 	g.pause(200, 1500)
-	if g.maybe(7) {
-		g.trap()
+	if g.chanceInTen(7) {
+		g.triggeredFault()
 	}
-	if late && g.maybe(8) {
-		g.add("heal %s %s", g.victim, g.witness)
+	if late && g.chanceInTen(8) {
+		g.add("heal %s %s", g.victim, g.partner)
 		g.pause(1500)
 	}
-	g.writes(2)
+	g.randomRequests(2)
 	g.pause(50, 300, 1500, 7000)
-	g.strike()
+	g.mainFault()
 	g.pause(50, 1500)
-	if g.maybe(8) {
+	if g.chanceInTen(8) {
 		g.add("heal")
 	}
-	if g.down && g.maybe(9) {
+	if g.victimDown && g.chanceInTen(9) {
 		g.add("start %s", g.victim)
-		g.down = false
+		g.victimDown = false
 	}
 	g.pause(1500, 3000, 8000)
-	g.writes(4)
-	g.duel(1)
+	g.randomRequests(4)
+	g.writeEverywhere(1)
 	g.pause(300, 3000)
-	g.relieve()
+	g.endOutage()
 }
 
 // prepareConflict writes a new field and a new tag for use by writeConflict, and returns the number in their names.
-func (g *generator) prepare() int {
-	g.next++
-	g.add("ask p%d %s patch o f%d v", g.next, g.witness, g.next)
-	g.add("ask p%d %s add s t%d", g.next, g.witness, g.next)
+func (g *generator) prepareConflict() int {
+	g.nextID++
+	g.add("ask p%d %s patch o f%d v", g.nextID, g.partner, g.nextID)
+	g.add("ask p%d %s add s t%d", g.nextID, g.partner, g.nextID)
 	g.now += 300 * time.Millisecond
-	return g.next
+	return g.nextID
 }
 
 // writeConflict makes region one set the field and tag numbered key and claim some handles. Region other then removes
 // the field and tag, possibly concurrently.
-func (g *generator) contest(key int, one, other string) {
+func (g *generator) writeConflict(key int, one, other string) {
 	g.add("ask p%d %s patch o f%d w", key, one, key)
 	g.add("ask p%d %s add s t%d", key, one, key)
 	for handle := range 6 {
@@ -139,11 +139,11 @@ func (g *generator) contest(key int, one, other string) {
 }
 
 // randomRequests adds up to n requests for a few shared keys, at the victim and in other regions.
-func (g *generator) writes(n int) {
+func (g *generator) randomRequests(n int) {
 	for range 1 + g.IntN(n) {
-		at := g.one(g.victim, g.witness, g.other())
-		g.next++
-		g.add("ask %d %s %s", g.IntN(3), at, g.question())
+		at := g.pick(g.victim, g.partner, g.randomPeer())
+		g.nextID++
+		g.add("ask %d %s %s", g.IntN(3), at, g.randomRequest())
 		g.pause(5, 40)
 	}
 }

@@ -10,15 +10,15 @@ import (
 
 // checkSeqReuse records the new entry e. Its log position may have been used before only if no region knows the earlier
 // entry (I14).
-func (w *World) name(e *region.Entry) {
-	w.stamped[region.Position{Origin: e.Origin, Seq: e.Seq}] = e.CommittedAt
+func (w *World) checkSeqReuse(e *region.Entry) {
+	w.commitTimes[region.Position{Origin: e.Origin, Seq: e.Seq}] = e.CommittedAt
 	at := region.Position{Origin: e.Origin, Seq: e.Seq}
-	was, used := w.names[at]
-	w.names[at] = e.Checksum
+	was, used := w.checksums[at]
+	w.checksums[at] = e.Checksum
 	t := w.machines[e.Origin.Region].topology
 	solo := t != nil && len(t.Regions) == 1 // a single region has no peer that could reveal a rollback
 	if solo {
-		w.solo[e.Origin] = e.Seq
+		w.singleRegionHeads[e.Origin] = e.Seq
 	}
 	if !used || was == e.Checksum {
 		return
@@ -28,16 +28,16 @@ func (w *World) name(e *region.Entry) {
 			w.fail("I14", "%s has written two entries %d of %s, and %s stores the first one", e.Origin.Region, e.Seq, e.Origin, m.name)
 		}
 	}
-	if slices.ContainsFunc(w.destroyed[e.Origin], func(p *process) bool { return p.machine.runs == p }) && !solo {
+	if slices.ContainsFunc(w.destroyed[e.Origin], func(p *process) bool { return p.machine.running == p }) && !solo {
 		w.fail("I14", "%s was lost, and has reused a log that peers knew: entry %d of %s", e.Origin.Region, e.Seq, e.Origin)
 	}
-	clear(w.shown) // earlier vectors now denote different entries
-	w.reused[e.Origin] = append(w.reused[e.Origin], reuse{e.Seq, w.now()})
+	clear(w.stateByVector) // earlier vectors now denote different entries
+	w.reused[e.Origin] = append(w.reused[e.Origin], seqReuse{e.Seq, w.now()})
 }
 
 // checkStamps checks that no event of e has a stamp in the future, which would win over later writes, unless a clock
 // was ahead when the same cell was written.
-func (w *World) stamp(e *region.Entry) {
+func (w *World) checkStamps(e *region.Entry) {
 	soon := time.Now().Add(time.Second)
 	for _, ev := range e.Events {
 		if ev.Kind.Class() == region.Handle {
@@ -45,11 +45,11 @@ func (w *World) stamp(e *region.Entry) {
 		}
 		cell := ev.Key + "/" + ev.Member
 		if ev.Kind == region.RecordDelete || ev.Kind == region.ExpirySet { // the stamp may derive from an expiry or a garbage-collected deletion
-			w.ahead[ev.Key] = w.ahead[ev.Key] || ev.Stamp > crdt.StampAt(soon)
+			w.stampedAhead[ev.Key] = w.stampedAhead[ev.Key] || ev.Stamp > crdt.StampAt(soon)
 			continue
 		}
-		w.ahead[cell] = w.ahead[cell] || w.ahead[ev.Key] || e.CommittedAt.After(soon)
-		if ev.Stamp > crdt.StampAt(soon) && !w.ahead[cell] {
+		w.stampedAhead[cell] = w.stampedAhead[cell] || w.stampedAhead[ev.Key] || e.CommittedAt.After(soon)
+		if ev.Stamp > crdt.StampAt(soon) && !w.stampedAhead[cell] {
 			w.fail("time", "entry %d of %s writes %s with the stamp %v, though no clock was ahead", e.Seq, e.Origin, cell, ev.Stamp)
 		}
 	}
@@ -61,7 +61,7 @@ func (d *database) entry(at region.Position) *region.Entry {
 	if d.tables == nil {
 		return nil
 	}
-	if found := d.tables.after(at.Origin, at.Seq); len(found) > 0 && found[0].Seq == at.Seq {
+	if found := d.tables.entriesFrom(at.Origin, at.Seq); len(found) > 0 && found[0].Seq == at.Seq {
 		return found[0]
 	}
 	return nil
@@ -69,32 +69,32 @@ func (d *database) entry(at region.Position) *region.Entry {
 
 // expectCatchUp records what the starting process p must show once it serves: everything that its reachable registered
 // peers have applied (I13).
-func (w *World) expect(p *process) {
-	p.must = map[string]crdt.Vector{}
+func (w *World) expectCatchUp(p *process) {
+	p.mustCover = map[string]crdt.Vector{}
 	for _, name := range p.topology.Names() {
-		if own := p.database.now(); own != nil && !own.peers[name].Registered && own.peers[name].Region != "" {
+		if own := p.database.current(); own != nil && !own.peers[name].Registered && own.peers[name].Region != "" {
 			continue
 		}
 		m := w.machine(name)
-		near := w.net.near(w.link(p.name, name)) && w.net.near(w.link(name, p.name))
+		near := w.net.isResponsive(w.link(p.name, name)) && w.net.isResponsive(w.link(name, p.name))
 		d := m.database
 		d.mu.Lock()
-		if near && m.runs != nil && !d.down && !d.full && time.Now().After(d.stalled) && d.tables != nil {
-			p.must[name] = d.tables.applied()
+		if near && m.running != nil && !d.down && !d.full && time.Now().After(d.stalledUntil) && d.tables != nil {
+			p.mustCover[name] = d.tables.applied()
 		}
 		d.mu.Unlock()
 	}
 }
 
 // checkCaughtUp checks a response of the named region against the vectors that expectCatchUp recorded.
-func (w *World) fresh(name string, answer []byte) {
+func (w *World) checkCaughtUp(name string, answer []byte) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	p := w.machines[name].runs
+	p := w.machines[name].running
 	if p == nil {
 		return
 	}
-	for peer, had := range p.must {
+	for peer, had := range p.mustCover {
 		dropped := !slices.Contains(w.regions(), peer) && !w.machines[peer].left // the peer was removed without handing over its log
 		if !dropped && !vectorOf(answer).Covers(had) {
 			w.fail("I13", "%s serves with %s: when it started, %s was reachable and had %s", name, vectorOf(answer), peer, had)

@@ -21,7 +21,7 @@ type join struct {
 func (s *session) BeginJoin(context.Context) (writer.Join, error) {
 	t, err := s.read()
 	if err == nil {
-		err = s.fence(t)
+		err = s.checkFence(t)
 	}
 	if err != nil {
 		return nil, err
@@ -31,7 +31,7 @@ func (s *session) BeginJoin(context.Context) (writer.Join, error) {
 
 // Rows implements writer.Join.
 func (j *join) Rows(_ context.Context, rows *state.Rows, account *state.Account) error {
-	j.changes = append(j.changes, changes(rows, account))
+	j.changes = append(j.changes, captureChanges(rows, account))
 	return nil
 }
 
@@ -47,7 +47,7 @@ func (j *join) Commit(ctx context.Context, logs map[crdt.Origin]region.Progress,
 	next := s.head
 	next.Floor, next.Cycle = floor, next.Cycle+1
 	err := s.write(ctx, &store.Commit{Positions: logs}, func(t *tables) error {
-		if err := s.fence(t); err != nil {
+		if err := s.checkFence(t); err != nil {
 			return err
 		}
 		for log, p := range logs {
@@ -60,7 +60,7 @@ func (j *join) Commit(ctx context.Context, logs map[crdt.Origin]region.Progress,
 		for _, change := range changes {
 			change(t)
 		}
-		t.balance(s.head.Origin.Region)
+		t.balanceLedger(s.head.Origin.Region)
 		s.latest, next.Format = t, t.head.Format
 		return nil
 	})

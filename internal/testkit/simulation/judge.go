@@ -19,15 +19,15 @@ import (
 
 // checkAvailability checks that every region eventually serves every client's session, and accepts writes, text edits
 // and claims.
-func (w *World) serveAll() error {
+func (w *World) checkAvailability() error {
 	w.record.running.Wait()
-	w.do(w.forget)
+	w.withLock(w.forget)
 	for i, name := range w.regions() {
 		for _, who := range slices.Sorted(maps.Keys(w.clients)) {
 			if len(w.clients[who].seen) == 0 {
 				continue
 			}
-			if err := w.served(who, name, "read counter a"); err != nil {
+			if err := w.retryUntilServed(who, name, "read counter a"); err != nil {
 				return err
 			}
 		}
@@ -35,32 +35,32 @@ func (w *World) serveAll() error {
 		if len(w.regions()) == 1 {
 			write = "incr a 1" // no peer can store it
 		}
-		if err := w.served("last", name, write); err != nil {
+		if err := w.retryUntilServed("last", name, write); err != nil {
 			return err
 		}
-		if len(w.regions()) > 1 || len(topologyOf(w.last).Regions) == 1 { // a region refuses text edits until it has synced with a peer
-			if err := w.served("last", name, "splice t 0 0 last"); err != nil {
+		if len(w.regions()) > 1 || len(topologyOf(w.latestTopology).Regions) == 1 { // a region refuses text edits until it has synced with a peer
+			if err := w.retryUntilServed("last", name, "splice t 0 0 last"); err != nil {
 				return err
 			}
 		}
 		for n := range 2 {
 			handle := fmt.Sprintf("last%d-%d", i, n)
-			if w.gone[topologyOf(w.last).Handles.Owner(handle)] || w.tooFew(name) {
+			if w.permanentlyLost[topologyOf(w.latestTopology).Handles.Owner(handle)] || w.lacksQuorum(name) {
 				continue
 			}
-			if err := w.served("last", name, "claim "+handle+" last"); err != nil {
+			if err := w.retryUntilServed("last", name, "claim "+handle+" last"); err != nil {
 				return err
 			}
 		}
 	}
-	return w.settled()
+	return w.checkNoReservations()
 }
 
 // retryUntilServed retries a request until it succeeds, and reports a violation after a minute.
-func (w *World) served(who, region, words string) error {
+func (w *World) retryUntilServed(who, region, words string) error {
 	var r history.Record
 	for begun := time.Now(); time.Since(begun) < time.Minute; time.Sleep(time.Second) {
-		if r = w.send(w.client(who), region, parse(strings.Fields(words))); r.Outcome == measure.OK {
+		if r = w.send(w.client(who), region, parseRequest(strings.Fields(words))); r.Outcome == measure.OK {
 			return nil
 		}
 	}
@@ -68,8 +68,8 @@ func (w *World) served(who, region, words string) error {
 }
 
 // readFinalState reads the vectors, ledgers and records of all regions.
-func (w *World) hold() (*audit.State, error) {
-	state := &audit.State{Regions: w.regions(), Ledgers: history.Ledgers{}, Epochs: map[string]uint32{}, Lost: w.isLost, Skew: w.uncertainty(), From: time.Now(), Shared: len(w.people)+len(w.shelves) > 0}
+func (w *World) readFinalState() (*audit.State, error) {
+	state := &audit.State{Regions: w.regions(), Ledgers: history.Ledgers{}, Epochs: map[string]uint32{}, Lost: w.isLost, Skew: w.maxExpirySkew(), From: time.Now(), Shared: len(w.people)+len(w.stocks) > 0}
 	for _, name := range state.Regions {
 		m := w.machines[name]
 		t, err := m.database.read()
@@ -77,10 +77,10 @@ func (w *World) hold() (*audit.State, error) {
 			return nil, err
 		}
 		state.Vector, state.Epochs[name] = t.applied(), t.head.Origin.Epoch
-		if state.Ledgers[name], err = m.runs.disk.Ledger(context.Background()); err != nil {
+		if state.Ledgers[name], err = m.running.disk.Ledger(context.Background()); err != nil {
 			return nil, err
 		}
-		if err := w.read(state, name); err != nil {
+		if err := w.readRecords(state, name); err != nil {
 			return nil, err
 		}
 	}
@@ -105,7 +105,7 @@ func (w *World) judge() error {
 		return audit.Brokenf(report.Properties[wrong].Name, "%s", b.String())
 	}
 	for _, gone := range report.LostWrites {
-		if log := logOf(&gone.Record); !w.lost[log] {
+		if log := logOf(&gone.Record); !w.lostLogs[log] {
 			return audit.Brokenf("I1", "a write is lost, though only the database of %s was restored, and not its stream: %s", log.Region, gone.Answer)
 		}
 	}
@@ -123,7 +123,7 @@ func logOf(r *history.Record) (log crdt.Origin) {
 }
 
 // readRecords reads every record of the history from region and adds the responses to state.
-func (w *World) read(state *audit.State, region string) error {
+func (w *World) readRecords(state *audit.State, region string) error {
 	asked := map[string]bool{}
 	var records []history.Record
 	for i := range w.record.records {
@@ -142,7 +142,7 @@ func (w *World) read(state *audit.State, region string) error {
 			continue
 		}
 		asked[ask.Path] = true
-		resp, body, err := ask.Send(context.Background(), w.via(region), "http://"+region)
+		resp, body, err := ask.Send(context.Background(), w.httpClient(region), "http://"+region)
 		if err != nil {
 			return err
 		}

@@ -13,15 +13,15 @@ import (
 )
 
 // Transients implements gc.Store.
-func (d *disk) Transients(ctx context.Context, after region.Ref, limit int) ([]store.Part, error) {
-	parts, err := d.parts(ctx, false)
+func (d *simStore) Transients(ctx context.Context, after region.Ref, limit int) ([]store.Part, error) {
+	parts, err := d.lifecycleRows(ctx, false)
 	slices.SortStableFunc(parts, func(a, b store.Part) int { return byName(a.Ref, b.Ref) })
 	parts = slices.DeleteFunc(parts, func(p store.Part) bool { return after.Class != 0 && byName(p.Ref, after) <= 0 })
 	return parts[:min(len(parts), limit)], err
 }
 
 // Hidden implements gc.Store.
-func (d *disk) Hidden(ctx context.Context, after region.Ref, limit int) ([]store.Part, error) {
+func (d *simStore) Hidden(ctx context.Context, after region.Ref, limit int) ([]store.Part, error) {
 	parts, err := d.Transients(ctx, after, 1<<30)
 	parts = slices.DeleteFunc(parts, func(p store.Part) bool { return !strings.HasPrefix(p.Name, state.ClearedPart) })
 	for limit < len(parts) && parts[limit].Ref == parts[limit-1].Ref {
@@ -31,9 +31,9 @@ func (d *disk) Hidden(ctx context.Context, after region.Ref, limit int) ([]store
 }
 
 // Ends implements gc.Store.
-func (d *disk) Ends(ctx context.Context, after store.Part, by region.Expiry, limit int) ([]store.Part, error) {
+func (d *simStore) Ends(ctx context.Context, after store.Part, by region.Expiry, limit int) ([]store.Part, error) {
 	order := func(a, b store.Part) int { return cmp.Or(cmp.Compare(a.Value, b.Value), byName(a.Ref, b.Ref)) }
-	parts, err := d.parts(ctx, true)
+	parts, err := d.lifecycleRows(ctx, true)
 	slices.SortFunc(parts, order)
 	parts = slices.DeleteFunc(parts, func(p store.Part) bool { return order(p, after) <= 0 || p.Value > string(by) })
 	return parts[:min(len(parts), limit)], err
@@ -48,8 +48,8 @@ func byName(a, b region.Ref) int {
 }
 
 // lifecycleRows returns either the lifecycle rows that are expiries, or all the others.
-func (d *disk) parts(ctx context.Context, ends bool) (parts []store.Part, err error) {
-	t, err := d.durable(ctx)
+func (d *simStore) lifecycleRows(ctx context.Context, ends bool) (parts []store.Part, err error) {
+	t, err := d.readDurable(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -62,8 +62,8 @@ func (d *disk) parts(ctx context.Context, ends bool) (parts []store.Part, err er
 }
 
 // MembersOf implements gc.Store.
-func (d *disk) MembersOf(ctx context.Context, class region.Class, keys []string, after state.Member, limit int) (members []state.Member, err error) {
-	t, err := d.durable(ctx)
+func (d *simStore) MembersOf(ctx context.Context, class region.Class, keys []string, after state.Member, limit int) (members []state.Member, err error) {
+	t, err := d.readDurable(ctx)
 	if err != nil {
 		return nil, err
 	}

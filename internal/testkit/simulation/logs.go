@@ -10,10 +10,10 @@ import (
 )
 
 // unapplied returns the entries that are stored but not yet applied, in order within each log.
-func (t *tables) waiting() (records []region.Record) {
+func (t *tables) unapplied() (records []region.Record) {
 	for _, log := range t.applied().Origins() {
 		if p, other := t.positions[log]; other {
-			for _, e := range t.after(log, p.Applied+1) {
+			for _, e := range t.entriesFrom(log, p.Applied+1) {
 				records = append(records, region.Record{Seq: e.Seq, Payload: e.Payload})
 			}
 		}
@@ -34,12 +34,12 @@ func page(entries []*region.Entry, maxBytes int) (records []region.Record) {
 }
 
 // Log implements node.Store.
-func (d *disk) Log(_ context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.Record, error) {
-	t, err := d.reached()
+func (d *simStore) Log(_ context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.Record, error) {
+	t, err := d.readLatest()
 	if err != nil {
 		return nil, err
 	}
-	records, stored := page(t.after(log, from), maxBytes), t.positions[log].Stored
+	records, stored := page(t.entriesFrom(log, from), maxBytes), t.positions[log].Stored
 	if log == t.head.Origin {
 		stored = t.head.Seq
 	}
@@ -50,8 +50,8 @@ func (d *disk) Log(_ context.Context, log crdt.Origin, from uint64, maxBytes int
 }
 
 // Floors implements node.Store.
-func (d *disk) Floors(context.Context) (crdt.Vector, error) {
-	t, err := d.reached()
+func (d *simStore) Floors(context.Context) (crdt.Vector, error) {
+	t, err := d.readLatest()
 	if err != nil {
 		return nil, err
 	}
@@ -68,7 +68,7 @@ func (d *disk) Floors(context.Context) (crdt.Vector, error) {
 }
 
 // DropBelow implements node.Store. A log is dropped by partitions.
-func (d *disk) DropBelow(_ context.Context, log crdt.Origin, keep uint64, ended bool) (dropped int, err error) {
+func (d *simStore) DropBelow(_ context.Context, log crdt.Origin, keep uint64, ended bool) (dropped int, err error) {
 	var had, has []*region.Entry
 	err = d.edit(func(t *tables) {
 		kept, keep := t.entries[log], t.keepFrom(log, keep)
@@ -76,19 +76,19 @@ func (d *disk) DropBelow(_ context.Context, log crdt.Origin, keep uint64, ended 
 		defer func() { has = t.entries[log] }()
 		if ended && t.positions[log].Stored < keep && log != t.head.Origin {
 			delete(t.entries, log)
-			delete(t.room, log)
+			delete(t.partitionedUpTo, log)
 			return
 		}
 		for len(kept) > 0 {
-			next := (kept[0].Seq/d.partition + 1) * d.partition
-			if next > keep || t.room[log] < next {
+			next := (kept[0].Seq/d.partitionSize + 1) * d.partitionSize
+			if next > keep || t.partitionedUpTo[log] < next {
 				break
 			}
-			kept = t.after(log, next)
+			kept = t.entriesFrom(log, next)
 			t.entries[log] = kept
 		}
 	})
-	d.drops(had[:len(had)-len(has)])
+	d.onDrop(had[:len(had)-len(has)])
 	return 0, err
 }
 
@@ -101,7 +101,7 @@ func (t *tables) keepFrom(log crdt.Origin, keep uint64) uint64 {
 }
 
 // DeleteAged implements node.Store.
-func (d *disk) DeleteAged(_ context.Context, log crdt.Origin, keep uint64, from, until time.Time, limit int64) (int64, error) {
+func (d *simStore) DeleteAged(_ context.Context, log crdt.Origin, keep uint64, from, until time.Time, limit int64) (int64, error) {
 	var aged []*region.Entry
 	err := d.edit(func(t *tables) {
 		for _, e := range t.entries[log] {
@@ -114,6 +114,6 @@ func (d *disk) DeleteAged(_ context.Context, log crdt.Origin, keep uint64, from,
 			t.entries[log] = t.entries[log][len(aged):]
 		}
 	})
-	d.drops(aged)
+	d.onDrop(aged)
 	return int64(len(aged)), err
 }

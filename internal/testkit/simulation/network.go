@@ -24,16 +24,16 @@ type network struct {
 type link struct {
 	dialer, target string
 	delay          time.Duration // the one-way latency
-	chance         *rand.Rand    // the source of jitter; guarded by network.mu
-	cut            mode
+	jitter         *rand.Rand    // the source of jitter; guarded by network.mu
+	cut            failureMode
 }
 
 // failureMode is the way in which a link fails. It is empty for a healthy link.
-type mode string
+type failureMode string
 
 const (
-	refuse    mode = "refuse"    // connections are closed, and new ones refused
-	blackhole mode = "blackhole" // connections stay open, and bytes are dropped
+	refuse    failureMode = "refuse"    // connections are closed, and new ones refused
+	blackhole failureMode = "blackhole" // connections stay open, and bytes are dropped
 )
 
 func (n *network) change(do func()) {
@@ -46,14 +46,14 @@ func (n *network) change(do func()) {
 
 // state returns the failure mode of l, the process running at its target, and a channel that is closed when either may
 // have changed.
-func (n *network) state(l *link) (cut mode, at *process, changed <-chan struct{}) {
+func (n *network) state(l *link) (cut failureMode, at *process, changed <-chan struct{}) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return l.cut, n.hosts[l.target], n.changed
 }
 
 // isResponsive reports whether l delivers responses well within the 5 s that a starting region waits for its peers.
-func (n *network) near(l *link) bool {
+func (n *network) isResponsive(l *link) bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return l.cut == "" && l.delay < 500*time.Millisecond
@@ -61,14 +61,14 @@ func (n *network) near(l *link) bool {
 
 // nextDelay returns the latency of the next message on l. The jitter avoids ties, so that a seed reproduces the order
 // of messages.
-func (n *network) late(l *link) time.Duration {
+func (n *network) nextDelay(l *link) time.Duration {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return l.delay + time.Duration(l.chance.Int64N(int64(l.delay/8)+1000))
+	return l.delay + time.Duration(l.jitter.Int64N(int64(l.delay/8)+1000))
 }
 
 // cut sets the failure mode of links, and closes their connections unless the mode is blackhole.
-func (n *network) cut(m mode, links ...*link) {
+func (n *network) cut(m failureMode, links ...*link) {
 	n.change(func() {
 		for _, l := range links {
 			if l.cut == m {
@@ -91,7 +91,7 @@ func (n *network) close(conn net.Conn) {
 
 // dial connects to a region's HTTP interface.
 func (n *network) dial(ctx context.Context, l *link) (net.Conn, error) {
-	time.Sleep(2 * n.late(l))
+	time.Sleep(2 * n.nextDelay(l))
 	cut, at, _ := n.state(l)
 	if cut == refuse || at == nil {
 		return nil, &net.OpError{Op: "dial", Net: "tcp", Err: syscall.ECONNREFUSED}
@@ -106,13 +106,13 @@ func (n *network) dial(ctx context.Context, l *link) (net.Conn, error) {
 	case <-ctx.Done():
 		return nil, &net.OpError{Op: "dial", Net: "tcp", Err: ctx.Err()}
 	}
-	go n.carry(l, in, out)
-	go n.carry(l, out, in)
+	go n.forward(l, in, out)
+	go n.forward(l, out, in)
 	return near, nil
 }
 
 // forward copies bytes between two connections with the latency of l, until either is closed.
-func (n *network) carry(l *link, from, to net.Conn) {
+func (n *network) forward(l *link, from, to net.Conn) {
 	defer func() { n.change(func() { n.close(from); n.close(to) }) }()
 	buffer := make([]byte, 4<<10)
 	for {
@@ -120,7 +120,7 @@ func (n *network) carry(l *link, from, to net.Conn) {
 		if err != nil {
 			return
 		}
-		time.Sleep(n.late(l))
+		time.Sleep(n.nextDelay(l))
 		if cut, _, _ := n.state(l); cut == blackhole {
 			continue
 		}

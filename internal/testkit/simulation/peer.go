@@ -18,11 +18,11 @@ type peer struct {
 	ctx   context.Context
 	close context.CancelFunc
 
-	mu   sync.Mutex
-	up   chan struct{} // closed while connected
-	conn context.Context
-	to   *process // nil while disconnected
-	last time.Time
+	mu           sync.Mutex
+	up           chan struct{} // closed while connected
+	conn         context.Context
+	to           *process // nil while disconnected
+	lastDelivery time.Time
 }
 
 // connect connects and reconnects until the peer is closed.
@@ -30,8 +30,8 @@ func (p *peer) connect() {
 	for p.ctx.Err() == nil {
 		cut, at, changed := p.net.state(p.link)
 		if cut == "" && at != nil {
-			time.Sleep(2*p.net.late(p.link) + reconnectEvery/2)
-			p.hold(at)
+			time.Sleep(2*p.net.nextDelay(p.link) + reconnectInterval/2)
+			p.stayConnected(at)
 			continue
 		}
 		select {
@@ -42,7 +42,7 @@ func (p *peer) connect() {
 }
 
 // stayConnected maintains a connection to process at until the link fails or the process ends.
-func (p *peer) hold(at *process) {
+func (p *peer) stayConnected(at *process) {
 	conn, cut := context.WithCancel(p.ctx)
 	defer cut()
 	for connected := false; ; connected = true {
@@ -55,7 +55,7 @@ func (p *peer) hold(at *process) {
 			p.conn, p.to = conn, at
 			close(p.up)
 			p.mu.Unlock()
-			at.listen(p, conn)
+			at.subscribe(p, conn)
 		}
 		var patience <-chan time.Time
 		if how == blackhole {
@@ -79,11 +79,11 @@ func (p *peer) hold(at *process) {
 // receive delivers report r after the link's latency, preserving the order of reports.
 func (p *peer) receive(conn context.Context, r region.Report) {
 	p.mu.Lock()
-	at := time.Now().Add(p.net.late(p.link))
-	if !at.After(p.last) {
-		at = p.last.Add(time.Microsecond)
+	at := time.Now().Add(p.net.nextDelay(p.link))
+	if !at.After(p.lastDelivery) {
+		at = p.lastDelivery.Add(time.Microsecond)
 	}
-	p.last = at
+	p.lastDelivery = at
 	p.mu.Unlock()
 	time.AfterFunc(time.Until(at), func() {
 		if cut, _, _ := p.net.state(p.link); cut == "" && conn.Err() == nil {
@@ -117,18 +117,18 @@ func (p *peer) State(ctx context.Context) (stream.State, error) {
 	if to == nil {
 		return stream.State{}, stream.ErrLinkLost
 	}
-	if err := p.pass(ctx, conn, 2*p.net.late(p.link)); err != nil {
+	if err := p.transit(ctx, conn, 2*p.net.nextDelay(p.link)); err != nil {
 		return stream.State{}, err
 	}
-	h, _ := to.machine.stream.look()
-	if !h.exists || h.refill {
+	h, _ := to.machine.stream.snapshot()
+	if !h.exists || h.refilling {
 		return stream.State{}, stream.ErrNoLog
 	}
 	return stream.State{Origin: h.origin, First: h.first, Last: h.next() - 1}, nil
 }
 
 // transit waits for d to simulate a message in transit. It fails if the connection ends or the link drops the message.
-func (p *peer) pass(ctx, conn context.Context, d time.Duration) error {
+func (p *peer) transit(ctx, conn context.Context, d time.Duration) error {
 	select {
 	case <-time.After(d):
 	case <-ctx.Done():

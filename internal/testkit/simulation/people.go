@@ -23,13 +23,13 @@ import (
 // person is a data subject with records and handles under one prefix, which may be erased once. Its writes are not in
 // the history; the simulation searches the disks for them instead.
 type person struct {
-	name    string
-	ordered bool
-	id      string          // the ID of the erasure, once a region has committed it
-	writes  int             // the number of writes so far
-	closing bool            // whether a region has finished deleting, so that later writes may survive
-	aged    map[string]bool // the regions that have finished the aging stage; false if their disks were replaced since
-	anew    []string        // fields that were acknowledged after the deletion
+	name             string
+	erasureRequested bool
+	erasureID        string          // the ID of the erasure, once a region has committed it
+	writes           int             // the number of writes so far
+	deletionFinished bool            // whether a region has finished deleting, so that later writes may survive
+	aged             map[string]bool // the regions that have finished the aging stage; false if their disks were replaced since
+	laterFields      []string        // fields that were acknowledged after the deletion
 }
 
 // secret returns the marker that occurs in all of the person's data that must be erased.
@@ -47,8 +47,8 @@ func (w *World) person(name string) *person {
 func (w *World) tell(words []string) {
 	at, p, what := words[0], w.person(words[1]), words[2]
 	p.writes++
-	if p.closing {
-		w.resume(at, p)
+	if p.deletionFinished {
+		w.writeAfterErasure(at, p)
 		return
 	}
 	key, value := p.name+"/"+p.secret(), fmt.Sprint(p.secret(), p.writes)
@@ -74,16 +74,16 @@ func (w *World) tell(words []string) {
 
 // writeAfterErasure writes a new field for p at region at, if that region knows that the deleting stage is over. The
 // field must survive.
-func (w *World) resume(at string, p *person) {
-	t, field := w.machine(at).database.now(), fmt.Sprint("anew", p.writes)
-	if t == nil || t.rows.Erasure(p.id) == nil || t.rows.Erasure(p.id).In(region.Deleting) {
+func (w *World) writeAfterErasure(at string, p *person) {
+	t, field := w.machine(at).database.current(), fmt.Sprint("anew", p.writes)
+	if t == nil || t.rows.Erasure(p.erasureID) == nil || t.rows.Erasure(p.erasureID).In(region.Deleting) {
 		return
 	}
 	ask := request.PatchPrefs(p.name+"/plain", fmt.Appendf(nil, `{%q:1}`, field))
 	ask.Ack = "peer"
 	w.record.running.Go(func() {
 		if w.call(at, ask) == 200 {
-			w.do(func() { p.anew = append(p.anew, field) })
+			w.withLock(func() { p.laterFields = append(p.laterFields, field) })
 		}
 	})
 }
@@ -91,10 +91,10 @@ func (w *World) resume(at string, p *person) {
 // erase requests the erasure of a person at a region, unless it was requested before.
 func (w *World) erase(words []string) {
 	p := w.person(words[1])
-	if p.ordered {
+	if p.erasureRequested {
 		return
 	}
-	p.ordered = true
+	p.erasureRequested = true
 	body, _ := json.Marshal(region.Subject{Prefixes: []string{p.name + "/"}, Keys: []string{"cart:" + p.secret()}})
 	w.record.running.Go(func() {
 		for begun := time.Now(); time.Since(begun) < patience; time.Sleep(time.Second) {
@@ -109,7 +109,7 @@ func (w *World) erase(words []string) {
 func (w *World) call(at string, ask request.Request) (status int) {
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
-	resp, body, err := ask.Send(ctx, w.via(at), "http://"+at)
+	resp, body, err := ask.Send(ctx, w.httpClient(at), "http://"+at)
 	if err == nil {
 		status = resp.StatusCode
 	}
@@ -119,26 +119,26 @@ func (w *World) call(at string, ask request.Request) (status int) {
 
 // trackErasures records the erasure steps in a region's new entry and returns them as trigger events. When an erasure
 // is done, no region may hold the person's data (I17), unless it was restored after it had finished.
-func (w *World) follow(name string, c *store.Commit) (events []string) {
+func (w *World) trackErasures(name string, c *store.Commit) (events []string) {
 	for _, ev := range c.Entry.Events {
 		if ev.Erasure == nil {
 			continue
 		}
 		if len(ev.Erasure.Prefixes) > 0 {
-			w.person(strings.TrimSuffix(ev.Erasure.Prefixes[0], "/")).id = ev.Key
+			w.person(strings.TrimSuffix(ev.Erasure.Prefixes[0], "/")).erasureID = ev.Key
 		}
 		events = append(events, "erases")
 		for _, p := range w.people {
-			if p.id == ev.Key {
-				w.stepOf(p, name, ev.Erasure)
+			if p.erasureID == ev.Key {
+				w.noteErasureStep(p, name, ev.Erasure)
 			}
 		}
 	}
 	return events
 }
 
-func (w *World) stepOf(p *person, name string, step *region.Erasure) {
-	p.closing = p.closing || len(step.Finished) > 0
+func (w *World) noteErasureStep(p *person, name string, step *region.Erasure) {
+	p.deletionFinished = p.deletionFinished || len(step.Finished) > 0
 	if step.In(region.Aging) && len(step.Finished) > 0 {
 		p.aged[name] = true
 	}
@@ -147,7 +147,7 @@ func (w *World) stepOf(p *person, name string, step *region.Erasure) {
 	}
 	for _, other := range w.machines[name].topology.Names() {
 		if same, finished := p.aged[other]; (same || !finished) && !w.givenUp(other) {
-			w.broken = cmp.Or(w.broken, audit.Erasure{Traces: w.machine(other).tracesOf(p)}.Check())
+			w.violation = cmp.Or(w.violation, audit.Erasure{Traces: w.machine(other).tracesOf(p)}.Check())
 		}
 	}
 }
@@ -155,10 +155,10 @@ func (w *World) stepOf(p *person, name string, step *region.Erasure) {
 // tracesOf describes each place on the machine's disks that contains the secret of p.
 func (m *machine) tracesOf(p *person) []string {
 	var all []string
-	if h, _ := m.stream.look(); bytes.Contains(h.residue, []byte(p.secret())) {
+	if h, _ := m.stream.snapshot(); bytes.Contains(h.residue, []byte(p.secret())) {
 		all = append(all, m.name+": "+p.secret()+" in the files of the stream")
 	}
-	t := cmp.Or(m.database.now(), &tables{})
+	t := cmp.Or(m.database.current(), &tables{})
 	for _, row := range t.rows {
 		all = append(all, m.name+": "+memrows.Show(row))
 	}
@@ -173,12 +173,12 @@ func (m *machine) tracesOf(p *person) []string {
 
 // checkErasures waits until every known erasure is done in all regions, and only data written afterwards remains. It is
 // skipped if a region is permanently lost, which blocks erasures.
-func (w *World) erased() error {
-	if len(w.regions()) < len(topologyOf(w.last).Regions) {
+func (w *World) checkErasures() error {
+	if len(w.regions()) < len(topologyOf(w.latestTopology).Regions) {
 		return nil
 	}
-	return eventually(3*whole, func() (err error) {
-		w.do(func() {
+	return eventually(3*recoveryTimeout, func() (err error) {
+		w.withLock(func() {
 			for _, name := range slices.Sorted(maps.Keys(w.people)) {
 				err = cmp.Or(err, w.observeErasure(w.people[name]).Check())
 			}
@@ -193,18 +193,18 @@ func (w *World) observeErasure(p *person) (seen audit.Erasure) {
 	}
 	for _, name := range w.regions() {
 		m := w.machines[name]
-		rows := m.database.now().rows
-		switch e := rows.Erasure(p.id); {
+		rows := m.database.current().rows
+		switch e := rows.Erasure(p.erasureID); {
 		case e == nil: // the erasure was lost with a region's disks, or the regions have not converged
 			continue
-		case !e.In(region.Erased) && (w.tooFew(name) || w.skewedAhead(rows, p)):
+		case !e.In(region.Erased) && (w.lacksQuorum(name) || w.hasFutureTombstone(rows, p)):
 			return seen
 		case !e.In(region.Erased):
 			return audit.Erasure{Overdue: fmt.Sprintf("%s has the erasure of %s as %s, and the traces %q", name, p.name, e, m.tracesOf(p))}
 		}
 		seen.Traces = append(seen.Traces, m.tracesOf(p)...)
-		for _, field := range p.anew {
-			if rows[memrows.ID{Class: region.Prefs, Key: p.name + "/plain", Name: field}].Register.Empty() && len(w.given) == 0 && !w.lostSolo() {
+		for _, field := range p.laterFields {
+			if rows[memrows.ID{Class: region.Prefs, Key: p.name + "/plain", Name: field}].Register.Empty() && len(w.given) == 0 && !w.lostSingleRegionLog() {
 				seen.Missing = append(seen.Missing, fmt.Sprintf("%s: %s of %s, written after the deletion", name, field, p.name))
 			}
 		}
@@ -214,8 +214,8 @@ func (w *World) observeErasure(p *person) (seen audit.Erasure) {
 
 // hasFutureTombstone reports whether a tombstone of p was stamped by a clock that was far ahead. Such a tombstone is
 // kept until that time.
-func (w *World) skewedAhead(rows memrows.Rows, p *person) bool {
+func (w *World) hasFutureTombstone(rows memrows.Rows, p *person) bool {
 	return slices.ContainsFunc(rows.Parts(), func(part state.Row) bool {
-		return strings.Contains(part.Key, p.name) && !memrows.IsEnd(part) && part.Register.Stamp.Time().After(time.Now().Add(distant))
+		return strings.Contains(part.Key, p.name) && !memrows.IsEnd(part) && part.Register.Stamp.Time().After(time.Now().Add(farFuture))
 	})
 }

@@ -32,7 +32,7 @@ func (s *session) Pins() region.Pins { return s.pins }
 
 // Pin implements writer.Session. No schedule writes a key before it is pinned.
 func (s *session) Pin(ctx context.Context, prefixes []string) (shared map[string]string, err error) {
-	pins := region.Pins(copied(s.pins))
+	pins := region.Pins(cloneMap(s.pins))
 	for _, prefix := range prefixes {
 		pins[prefix] = s.disk.name
 	}
@@ -47,7 +47,7 @@ func (s *session) Unpin(context.Context, []string) error { return errors.ErrUnsu
 
 // KnownPins implements writer.Session.
 func (s *session) KnownPins(context.Context) (region.Pins, error) {
-	return copied(s.latest.knownPins), nil
+	return cloneMap(s.latest.knownPins), nil
 }
 
 // SetKnownPins implements writer.Session.
@@ -56,7 +56,7 @@ func (s *session) SetKnownPins(ctx context.Context, pins region.Pins) error {
 }
 
 // replicatedRows returns the rows that are not pinned to this region.
-func (t *tables) shared() memrows.Rows {
+func (t *tables) replicatedRows() memrows.Rows {
 	if len(t.pins) == 0 {
 		return t.rows
 	}
@@ -76,15 +76,15 @@ func (w *World) checkPins(name string, t *tables) {
 
 // writeWithStalePins gives the named region a topology.yaml without pins for a while, and sends it a write to a key
 // that is pinned to home.
-func (g *living) staleFile(name, home string) {
+func (g *living) writeWithStalePins(name, home string) {
 	all := strings.Join(g.regions, ",")
-	g.add("%s %s", g.one("partition", "heal"), name)
-	g.add("%s %s %s %s 6 %s", g.one("configure", "change"), name, all, all, never)
+	g.add("%s %s", g.pick("partition", "heal"), name)
+	g.add("%s %s %s %s 6 %s", g.pick("configure", "change"), name, all, all, longPeerAge)
 	g.now += 8 * time.Second
 	g.add("ask 0 %s put %sstale v", name, pinPrefix(home))
 	g.now += time.Second
 	g.add("heal")
-	g.add("change %s %s %s 6 %s %s", name, all, all, never, withPins)
+	g.add("change %s %s %s 6 %s %s", name, all, all, longPeerAge, withPins)
 	g.now += 8 * time.Second
 }
 

@@ -13,38 +13,38 @@ import (
 
 const (
 	// idempotencyTTL is how long idempotency keys are kept.
-	idempotency = 5 * time.Second
+	idempotencyTTL = 5 * time.Second
 	// localGCTimeout bounds the garbage collection that needs no other region.
-	collectedWithin = 20 * time.Second
+	localGCTimeout = 20 * time.Second
 	// expiryGCTimeout bounds the deletion of an expired record while all regions are up. Other regions leave the
 	// deletion to the region that set the expiry for the first 30 s.
-	expiredWithin = 30*time.Second + collectedWithin
+	expiryGCTimeout = 30*time.Second + localGCTimeout
 )
 
 // checkGCProgress checks that the named regions have collected their garbage. The schedule must have been free of new
 // faults for localGCTimeout, or for expiryGCTimeout if names lists all regions.
-func (w *World) progress(names []string) {
+func (w *World) checkGCProgress(names []string) {
 	for _, name := range names {
-		t := w.machine(name).database.now()
+		t := w.machine(name).database.current()
 		w.checkPins(name, t)
-		if left := w.garbage(t, len(names) == len(w.regions())); left != "" {
+		if left := w.findGarbage(t, len(names) == len(w.regions())); left != "" {
 			w.fail("progress", "at %s, with %s up, %s still has %s", time.Since(w.begun), names, name, left)
 		}
 	}
 }
 
 // findGarbage describes an item in t that should have been deleted by now, or returns "".
-func (w *World) garbage(t *tables, allUp bool) string {
+func (w *World) findGarbage(t *tables, allUp bool) string {
 	for key, at := range t.answered {
-		if time.Since(at) > idempotency+collectedWithin {
+		if time.Since(at) > idempotencyTTL+localGCTimeout {
 			return "the idempotency key " + key
 		}
 	}
 	for _, row := range t.rows {
 		expiry := region.Expiry(row.Register.Value)
 		switch {
-		case memrows.IsEnd(row) && t.pins.Keep(row.Class, row.Key) && expiry.Passed(time.Now().Add(-collectedWithin)),
-			memrows.IsEnd(row) && allUp && expiry.Passed(time.Now().Add(-expiredWithin)):
+		case memrows.IsEnd(row) && t.pins.Keep(row.Class, row.Key) && expiry.Passed(time.Now().Add(-localGCTimeout)),
+			memrows.IsEnd(row) && allUp && expiry.Passed(time.Now().Add(-expiryGCTimeout)):
 			return fmt.Sprintf("the expired record %s %s", row.Class, row.Key)
 		case row.Part != "" || !row.Class.Deletable():
 		case !slices.ContainsFunc(t.rows.Of(row.Class, row.Key), func(r state.Row) bool { return memrows.Show(r) == memrows.Show(row) }):
@@ -60,19 +60,19 @@ func (w *World) garbage(t *tables, allUp bool) string {
 func (w *World) isErasing(rows memrows.Rows, row state.Row) bool {
 	name, _, _ := strings.Cut(row.Key, "/")
 	p := w.people[name]
-	return p != nil && rows.Erasure(p.id) != nil && rows.Erasure(p.id).In(region.Deleting) &&
+	return p != nil && rows.Erasure(p.erasureID) != nil && rows.Erasure(p.erasureID).In(region.Deleting) &&
 		rows.Read([]region.Ref{{Class: row.Class, Key: row.Key}}, 1<<30, nil).Items[0].Exists
 }
 
 // checkStream checks that, in a world of one region, a rebuilt stream with spare capacity keeps all entries younger
 // than a tenth of log_age. Restoring a backup of that age would otherwise lose them.
 func (w *World) checkStream(m *machine, t *tables) {
-	if len(w.machines) > 1 || w.skewed > 0 || w.broken != nil {
+	if len(w.machines) > 1 || w.maxSkew > 0 || w.violation != nil {
 		return
 	}
-	h, _ := m.stream.look()
-	at, written := w.stamped[region.Position{Origin: h.origin, Seq: h.begun - 1}]
-	if written && h.origin == t.head.Origin && max(t.head.Seq+1, h.next())-h.begun <= capacity/2 && time.Since(at) < w.logAge()/10 {
-		w.fail("stream", "the stream of %s begins with entry %d, and the one before is only %s old", m.name, h.begun, time.Since(at))
+	h, _ := m.stream.snapshot()
+	at, written := w.commitTimes[region.Position{Origin: h.origin, Seq: h.initialSeq - 1}]
+	if written && h.origin == t.head.Origin && max(t.head.Seq+1, h.next())-h.initialSeq <= streamCapacity/2 && time.Since(at) < w.logAge()/10 {
+		w.fail("stream", "the stream of %s begins with entry %d, and the one before is only %s old", m.name, h.initialSeq, time.Since(at))
 	}
 }

@@ -10,13 +10,13 @@ import (
 )
 
 // streamReader reads a peer's simulated stream. It implements applier.Session.
-type reading struct {
+type streamReader struct {
 	*peer
-	ctx, conn context.Context
-	from      *jetstream
-	made      int // the incarnation of the stream that was opened
-	next      uint64
-	arrived   uint64 // the first sequence number that is still in transit
+	ctx, conn   context.Context
+	from        *jetstream
+	incarnation int // the incarnation of the stream that was opened
+	next        uint64
+	arrived     uint64 // the first sequence number that is still in transit
 }
 
 // Open implements node.Peer.
@@ -30,28 +30,28 @@ func (p *peer) Open(ctx context.Context, state stream.State, after uint64) (appl
 	if to == nil {
 		return nil, stream.ErrLinkLost
 	}
-	if err := p.pass(ctx, conn, 2*p.net.late(p.link)); err != nil {
+	if err := p.transit(ctx, conn, 2*p.net.nextDelay(p.link)); err != nil {
 		return nil, err
 	}
-	h, _ := to.machine.stream.look()
-	return &reading{peer: p, ctx: ctx, conn: conn, from: to.machine.stream, made: h.made, next: after + 1}, nil
+	h, _ := to.machine.stream.snapshot()
+	return &streamReader{peer: p, ctx: ctx, conn: conn, from: to.machine.stream, incarnation: h.incarnation, next: after + 1}, nil
 }
 
 // Next implements applier.Session.
-func (r *reading) Next(wait time.Duration) (m stream.Message, ok bool, err error) {
+func (r *streamReader) Next(wait time.Duration) (m stream.Message, ok bool, err error) {
 	until := time.NewTimer(wait)
 	defer until.Stop()
 	for {
-		h, more := r.from.look()
+		h, more := r.from.snapshot()
 		cut, _, changed := r.net.state(r.link)
 		switch {
 		case r.Err() != nil:
 			return m, false, r.Err()
-		case h.made != r.made:
+		case h.incarnation != r.incarnation:
 			return m, false, stream.ErrDeleted
 		case cut == "" && len(h.from(r.next)) > 0:
 			if r.next >= r.arrived {
-				if err := r.pass(r.ctx, r.conn, r.net.late(r.link)); err != nil {
+				if err := r.transit(r.ctx, r.conn, r.net.nextDelay(r.link)); err != nil {
 					return m, false, err
 				}
 				r.arrived = h.next()
@@ -76,7 +76,7 @@ func (r *reading) Next(wait time.Duration) (m stream.Message, ok bool, err error
 }
 
 // Err implements applier.Session.
-func (r *reading) Err() error {
+func (r *streamReader) Err() error {
 	if r.ctx.Err() != nil {
 		return r.ctx.Err()
 	}
@@ -87,4 +87,4 @@ func (r *reading) Err() error {
 }
 
 // Close implements applier.Session.
-func (r *reading) Close() {}
+func (r *streamReader) Close() {}

@@ -8,19 +8,19 @@ import (
 
 // reconfigure changes the regions, the shards or the owners in topology.yaml.
 func (g *generator) reconfigure() {
-	names, owners := strings.Split(g.file[0], ","), strings.Split(g.file[1], ",")
-	g.file = slices.Clone(g.file)
+	names, owners := strings.Split(g.topologyArgs[0], ","), strings.Split(g.topologyArgs[1], ",")
+	g.topologyArgs = slices.Clone(g.topologyArgs)
 	switch kind := g.IntN(7); {
-	case g.added != "":
-		names = append(names, g.added)
-		g.file[0] = strings.Join(names, ",")
+	case g.regionToAdd != "":
+		names = append(names, g.regionToAdd)
+		g.topologyArgs[0] = strings.Join(names, ",")
 		g.Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
 	case kind == 0 || len(names) == 1:
-		g.file[2] = g.one("4", "5", "9")
+		g.topologyArgs[2] = g.pick("4", "5", "9")
 	case kind == 1:
-		names = g.without(names, g.victim)
-		g.add("%s %s", g.one("destroy", "kill"), g.victim)
-		g.down, g.relief = false, ""
+		names = g.removeFromTopology(names, g.victim)
+		g.add("%s %s", g.pick("destroy", "kill"), g.victim)
+		g.victimDown, g.repairCommand = false, ""
 	case kind == 2, kind == 3:
 		g.leave(names)
 		return
@@ -29,33 +29,33 @@ func (g *generator) reconfigure() {
 		return
 	default:
 		heir := g.IntN(len(owners))
-		g.file[1] = strings.Join(slices.Concat(owners[heir:], owners[:heir]), ",")
+		g.topologyArgs[1] = strings.Join(slices.Concat(owners[heir:], owners[:heir]), ",")
 	}
-	g.rollOut(names, g.one("configure", "change"))
-	g.added = ""
+	g.rollOut(names, g.pick("configure", "change"))
+	g.regionToAdd = ""
 }
 
 // removeFromTopology removes the regions in gone from topology.yaml, and returns the remaining names.
-func (g *generator) without(names []string, gone ...string) []string {
+func (g *generator) removeFromTopology(names []string, gone ...string) []string {
 	names = slices.DeleteFunc(names, func(name string) bool { return slices.Contains(gone, name) })
-	g.file[0] = strings.Join(names, ",")
-	g.file[1] = g.file[0]
+	g.topologyArgs[0] = strings.Join(names, ",")
+	g.topologyArgs[1] = g.topologyArgs[0]
 	return names
 }
 
 // leave decommissions a region. The region may be added again, with its old disks or with empty ones.
 func (g *generator) leave(names []string) {
-	if g.down { // decommissioning needs all regions to run
+	if g.victimDown { // decommissioning needs all regions to run
 		g.add("start %s", g.victim)
-		g.down = false
+		g.victimDown = false
 	}
-	leaves := g.one(names...)
+	leaves := g.pick(names...)
 	if len(names) == 2 && slices.Contains(names, g.victim) {
 		leaves = g.victim // the victim must not remain alone, because it may lose its disks
 	}
-	g.rollOut(g.without(names, leaves), "change")
-	if g.maybe(6) {
-		if g.added = leaves; g.maybe(5) {
+	g.rollOut(g.removeFromTopology(names, leaves), "change")
+	if g.chanceInTen(6) {
+		if g.regionToAdd = leaves; g.chanceInTen(5) {
 			g.add("when %s left destroy %s", leaves, leaves)
 		}
 		g.reconfigure()
@@ -66,25 +66,25 @@ func (g *generator) leave(names []string) {
 // again.
 func (g *generator) recover(names []string) {
 	lost := []string{g.victim}
-	if rest := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == g.victim }); g.maybe(6) {
-		left := g.one(rest...)
+	if rest := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == g.victim }); g.chanceInTen(6) {
+		left := g.pick(rest...)
 		lost = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == left })
 	}
 	for _, name := range lost {
-		g.add("%s %s", g.one("kill", "kill", "partition"), name)
+		g.add("%s %s", g.pick("kill", "kill", "partition"), name)
 	}
 	g.pause(300, 8000)
-	g.down, g.relief = false, ""
+	g.victimDown, g.repairCommand = false, ""
 	generation := 1
-	if len(g.file) > 4 {
-		generation, _ = strconv.Atoi(g.file[4])
+	if len(g.topologyArgs) > 4 {
+		generation, _ = strconv.Atoi(g.topologyArgs[4])
 		generation++
 	}
-	names = g.without(names, lost...)
-	g.file = append(g.file[:4:4], strconv.Itoa(generation))
-	g.rollOut(names, g.one("configure", "change"))
-	if g.maybe(5) {
-		g.added = g.one(lost...)
+	names = g.removeFromTopology(names, lost...)
+	g.topologyArgs = append(g.topologyArgs[:4:4], strconv.Itoa(generation))
+	g.rollOut(names, g.pick("configure", "change"))
+	if g.chanceInTen(5) {
+		g.regionToAdd = g.pick(lost...)
 		g.reconfigure()
 	}
 }
@@ -93,43 +93,43 @@ func (g *generator) recover(names []string) {
 // files differ.
 func (g *generator) rollOut(names []string, verb string) {
 	for _, name := range names {
-		if name == g.added {
-			g.add("configure %s %s", name, strings.Join(g.file, " "))
+		if name == g.regionToAdd {
+			g.add("configure %s %s", name, strings.Join(g.topologyArgs, " "))
 		} else {
-			g.add("%s %s %s", verb, name, strings.Join(g.file, " "))
+			g.add("%s %s %s", verb, name, strings.Join(g.topologyArgs, " "))
 		}
 		g.pause(300, 3000, 8000)
-		if g.maybe(3) {
-			g.dispute(name)
+		if g.chanceInTen(3) {
+			g.conflictDuringPartition(name)
 		} else {
-			g.duel(2)
+			g.writeEverywhere(2)
 		}
 	}
 	g.pause(300, 8000)
-	g.duel(6)
+	g.writeEverywhere(6)
 }
 
 // conflictDuringPartition partitions region at while it and another region make conflicting writes. A region that does
 // not yet know about at may meanwhile garbage-collect tombstones that the merge needs.
-func (g *generator) dispute(at string) {
-	key := g.prepare()
+func (g *generator) conflictDuringPartition(at string) {
+	key := g.prepareConflict()
 	g.add("partition %s", at)
-	g.contest(key, at, g.other())
+	g.writeConflict(key, at, g.randomPeer())
 	g.pause(300, 20000)
 	g.add("heal %s", at)
 	g.pause(1500)
 }
 
 // writeEverywhere makes all regions write one key, and claim the given number of handles, at the same instant.
-func (g *generator) duel(handles int) {
+func (g *generator) writeEverywhere(handles int) {
 	for _, name := range g.regions {
-		g.next++
-		g.add("ask d%d %s put p v%d", g.next, name, g.next)
+		g.nextID++
+		g.add("ask d%d %s put p v%d", g.nextID, name, g.nextID)
 	}
 	for _, handle := range g.Perm(6)[:handles] {
 		for _, name := range g.regions {
-			g.next++
-			g.add("ask d%d %s claim h%d u%d", g.next, name, handle, g.next)
+			g.nextID++
+			g.add("ask d%d %s claim h%d u%d", g.nextID, name, handle, g.nextID)
 		}
 	}
 }

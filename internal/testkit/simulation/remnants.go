@@ -13,16 +13,16 @@ import (
 )
 
 // Erasure implements eraser.Store, as the next methods do. Simulated databases keep no times, so erasures are in the order of their ids.
-func (d *disk) Erasure(_ context.Context, id string) (store.Erasure, error) {
-	t, err := d.reached()
+func (d *simStore) Erasure(_ context.Context, id string) (store.Erasure, error) {
+	t, err := d.readLatest()
 	if err != nil {
 		return store.Erasure{}, err
 	}
 	return store.Erasure{ID: id, Erasure: t.rows.Erasure(id)}, nil
 }
 
-func (d *disk) Erasures(_ context.Context, stage region.Stage, after store.Erasure, limit int) (page []store.Erasure, err error) {
-	t, err := d.reached()
+func (d *simStore) Erasures(_ context.Context, stage region.Stage, after store.Erasure, limit int) (page []store.Erasure, err error) {
+	t, err := d.readLatest()
 	if err != nil {
 		return nil, err
 	}
@@ -34,8 +34,8 @@ func (d *disk) Erasures(_ context.Context, stage region.Stage, after store.Erasu
 	return page, nil
 }
 
-func (d *disk) Remnants(_ context.Context, class region.Class, spans region.Spans, after string, limit int) ([]region.Remnant, error) {
-	t, err := d.reached()
+func (d *simStore) Remnants(_ context.Context, class region.Class, spans region.Spans, after string, limit int) ([]region.Remnant, error) {
+	t, err := d.readLatest()
 	if err != nil {
 		return nil, err
 	}
@@ -43,8 +43,8 @@ func (d *disk) Remnants(_ context.Context, class region.Class, spans region.Span
 	return found[:min(len(found), limit)], nil
 }
 
-func (d *disk) Claimed(_ context.Context, spans []region.Span, after region.Remnant, limit int) ([]region.Remnant, error) {
-	t, err := d.reached()
+func (d *simStore) Claimed(_ context.Context, spans []region.Span, after region.Remnant, limit int) ([]region.Remnant, error) {
+	t, err := d.readLatest()
 	if err != nil {
 		return nil, err
 	}
@@ -56,7 +56,7 @@ func (d *disk) Claimed(_ context.Context, spans []region.Span, after region.Remn
 	return found[:min(len(found), limit)], nil
 }
 
-func (d *disk) EraseConflicts(_ context.Context, ids []string, spans region.Spans, limit int64) (erased int64, err error) {
+func (d *simStore) EraseConflicts(_ context.Context, ids []string, spans region.Spans, limit int64) (erased int64, err error) {
 	var movedOn error
 	err = d.edit(func(t *tables) {
 		if slices.ContainsFunc(ids, func(id string) bool { e := t.rows.Erasure(id); return e != nil && e.Stage > region.Deleting }) {
@@ -64,7 +64,7 @@ func (d *disk) EraseConflicts(_ context.Context, ids []string, spans region.Span
 			return
 		}
 		t.conflicts = slices.DeleteFunc(slices.Clone(t.conflicts), func(c state.Conflict) bool {
-			gone := erased < limit && takes(spans, c)
+			gone := erased < limit && spansCoverConflict(spans, c)
 			if gone {
 				erased++
 			}
@@ -75,9 +75,9 @@ func (d *disk) EraseConflicts(_ context.Context, ids []string, spans region.Span
 }
 
 // Resample has nothing to do: simulated databases have no planner.
-func (d *disk) Resample(context.Context) error { return nil }
+func (d *simStore) Resample(context.Context) error { return nil }
 
-func takes(spans region.Spans, c state.Conflict) bool {
+func spansCoverConflict(spans region.Spans, c state.Conflict) bool {
 	if c.Class != region.Handle {
 		return memrows.Within(spans.Keys, c.Key)
 	}
@@ -86,7 +86,7 @@ func takes(spans region.Spans, c state.Conflict) bool {
 }
 
 // Leftovers reports only released handles, because simulated clients send no idempotency keys with personal data.
-func (d *disk) Leftovers(ctx context.Context) (store.Leftovers, error) {
+func (d *simStore) Leftovers(ctx context.Context) (store.Leftovers, error) {
 	released, err := d.Released(ctx, "", 1<<30)
 	first := crdt.Vector{}
 	for _, r := range released {
@@ -98,8 +98,8 @@ func (d *disk) Leftovers(ctx context.Context) (store.Leftovers, error) {
 }
 
 // Released implements gc.Store.
-func (d *disk) Released(_ context.Context, after string, limit int) (page []store.Part, err error) {
-	t, err := d.reached()
+func (d *simStore) Released(_ context.Context, after string, limit int) (page []store.Part, err error) {
+	t, err := d.readLatest()
 	if err != nil {
 		return nil, err
 	}

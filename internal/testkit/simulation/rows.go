@@ -13,10 +13,10 @@ import (
 )
 
 // newSimStore returns a new process's handle on db.
-func newDisk(db *database, partition uint64) *disk {
-	d := &disk{database: db, partition: partition}
+func newSimStore(db *database, partition uint64) *simStore {
+	d := &simStore{database: db, partitionSize: partition}
 	d.Reader = func(ctx context.Context, class region.Class, key string) ([]state.Row, error) {
-		t, err := d.remembered(ctx)
+		t, err := d.readCached(ctx)
 		if err != nil {
 			return nil, err
 		}
@@ -26,8 +26,8 @@ func newDisk(db *database, partition uint64) *disk {
 }
 
 // Text returns a text and the oldest vector that identifies its content, like a region that has the text cached.
-func (d *disk) Text(ctx context.Context, key string) (string, crdt.Vector, error) {
-	t, err := d.remembered(ctx)
+func (d *simStore) Text(ctx context.Context, key string) (string, crdt.Vector, error) {
+	t, err := d.readCached(ctx)
 	if err != nil {
 		return "", nil, err
 	}
@@ -39,8 +39,8 @@ func (d *disk) Text(ctx context.Context, key string) (string, crdt.Vector, error
 }
 
 // List implements api.Reader.
-func (d *disk) List(ctx context.Context, of region.Range, maxBytes int) (region.Page, error) {
-	t, err := d.durable(ctx)
+func (d *simStore) List(ctx context.Context, of region.Range, maxBytes int) (region.Page, error) {
+	t, err := d.readDurable(ctx)
 	if err != nil {
 		return region.Page{}, err
 	}
@@ -48,8 +48,8 @@ func (d *disk) List(ctx context.Context, of region.Range, maxBytes int) (region.
 }
 
 // Read implements api.Reader.
-func (d *disk) Read(ctx context.Context, refs []region.Ref, maxBytes int) (region.Page, error) {
-	t, err := d.durable(ctx)
+func (d *simStore) Read(ctx context.Context, refs []region.Ref, maxBytes int) (region.Page, error) {
+	t, err := d.readDurable(ctx)
 	if err != nil {
 		return region.Page{}, err
 	}
@@ -57,16 +57,16 @@ func (d *disk) Read(ctx context.Context, refs []region.Ref, maxBytes int) (regio
 }
 
 // Handle and Reservations implement handles.Reader.
-func (d *disk) Handle(ctx context.Context, name string) (region.Holding, error) {
-	t, err := d.durable(ctx)
+func (d *simStore) Handle(ctx context.Context, name string) (region.Holding, error) {
+	t, err := d.readDurable(ctx)
 	if err != nil {
 		return region.Holding{}, err
 	}
 	return region.HoldingOf(t.rows[memrows.ID{Class: region.Handle, Key: name}].Register), nil
 }
 
-func (d *disk) Reservations(ctx context.Context, limit int) ([]region.Reservation, error) {
-	t, err := d.durable(ctx)
+func (d *simStore) Reservations(ctx context.Context, limit int) ([]region.Reservation, error) {
+	t, err := d.readDurable(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -74,12 +74,12 @@ func (d *disk) Reservations(ctx context.Context, limit int) ([]region.Reservatio
 }
 
 // Spellings returns nil, because simulated clients use only ASCII handles.
-func (d *disk) Spellings(string) []string { return nil }
+func (d *simStore) Spellings(string) []string { return nil }
 
 // Tombstones, OpenTexts and LoadTexts implement writer.Store.
 
-func (d *disk) Tombstones(ctx context.Context, after state.Member, limit int) (page []store.Tombstone, err error) {
-	t, err := d.durable(ctx)
+func (d *simStore) Tombstones(ctx context.Context, after state.Member, limit int) (page []store.Tombstone, err error) {
+	t, err := d.readDurable(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -98,8 +98,8 @@ func (d *disk) Tombstones(ctx context.Context, after state.Member, limit int) (p
 	return page, nil
 }
 
-func (d *disk) OpenTexts(ctx context.Context, after string, limit int) (keys []string, err error) {
-	t, err := d.durable(ctx)
+func (d *simStore) OpenTexts(ctx context.Context, after string, limit int) (keys []string, err error) {
+	t, err := d.readDurable(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -114,4 +114,4 @@ func (d *disk) OpenTexts(ctx context.Context, after string, limit int) (keys []s
 	return slices.Compact(keys[:min(len(keys), limit)]), nil
 }
 
-func (d *disk) LoadTexts(context.Context, ...string) (size int, err error) { return 0, nil }
+func (d *simStore) LoadTexts(context.Context, ...string) (size int, err error) { return 0, nil }

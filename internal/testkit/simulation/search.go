@@ -13,7 +13,7 @@ import (
 
 // shrinkAttempts is how often Shrink runs each candidate, because the seed does not determine the order of simultaneous
 // events.
-const repeats = 3
+const shrinkAttempts = 3
 
 // Shrink searches, for at most within, for a small subset of steps that breaks the same promise as the error first. It
 // returns the subset and its error.
@@ -26,11 +26,11 @@ func Shrink(t *testing.T, seed uint64, steps []Step, first error, within time.Du
 	}
 	rest := shrink.Steps(steps[start:], func(some []Step) bool {
 		some = slices.Concat(steps[:start], some)
-		for range repeats {
+		for range shrinkAttempts {
 			if time.Since(begun) > within {
 				return false
 			}
-			if err := Run(t, seed, some, slog.New(slog.DiscardHandler)); promise(err) == promise(first) {
+			if err := Run(t, seed, some, slog.New(slog.DiscardHandler)); brokenPromise(err) == brokenPromise(first) {
 				last = err
 				return true
 			}
@@ -41,7 +41,7 @@ func Shrink(t *testing.T, seed uint64, steps []Step, first error, within time.Du
 }
 
 // brokenPromise returns the name of the promise that err reports as broken, or "".
-func promise(err error) string {
+func brokenPromise(err error) string {
 	if b := (*audit.BrokenPromise)(nil); errors.As(err, &b) {
 		return b.Promise
 	}

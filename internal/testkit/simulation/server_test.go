@@ -40,14 +40,14 @@ func newSimulated(_ testing.TB, name string) server {
 }
 
 func (s simulated) start() (node.Store, func()) {
-	d := newDisk(s.database, partition)
-	s.drops = func([]*region.Entry) {}
+	d := newSimStore(s.database, partition)
+	s.onDrop = func([]*region.Entry) {}
 	return d, func() { s.change(func() { d.dead = true }) }
 }
 
 func (s simulated) stall() func() {
-	s.change(func() { s.stalled = time.Now().Add(time.Hour) })
-	return func() { s.change(func() { s.stalled = time.Time{} }) }
+	s.change(func() { s.stalledUntil = time.Now().Add(time.Hour) })
+	return func() { s.change(func() { s.stalledUntil = time.Time{} }) }
 }
 
 func (s simulated) waits()         { time.Sleep(time.Second) }

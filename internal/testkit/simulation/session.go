@@ -18,31 +18,31 @@ import (
 
 // session implements writer.Session.
 type session struct {
-	disk      *disk
-	id        uuid.UUID
-	run, cuts int // the database's counters when the session connected
-	nth       int // the session's number among those shared with readers; 0 if it is not shared
+	disk                  *simStore
+	id                    uuid.UUID
+	restarts, disconnects int // the database's counters when the session connected
+	shareNumber           int // the session's number among those shared with readers; 0 if it is not shared
 
-	head        store.Head
-	begun       int64 // the commit count when the session began
-	positions   map[crdt.Origin]region.Progress
-	last        uuid.UUID
-	moved       string
-	doubt       region.Doubt
-	till        region.Till
-	synced      bool
-	stableUnmet crdt.Vector
-	world       region.World
-	pins        region.Pins
+	head               store.Head
+	initialCommitCount int64 // the commit count when the session began
+	positions          map[crdt.Origin]region.Progress
+	lastWriter         uuid.UUID
+	moved              string
+	doubt              region.Doubt
+	till               region.Till
+	synced             bool
+	stableUnmet        crdt.Vector
+	world              region.World
+	pins               region.Pins
 
 	// database.mu guards the fields below.
-	writes int     // the number of transactions that the server has not finished
-	latest *tables // the tables after the session's last commit
-	closed bool
+	pendingWrites int     // the number of transactions that the server has not finished
+	latest        *tables // the tables after the session's last commit
+	closed        bool
 }
 
 // Acquire implements writer.Store.
-func (d *disk) Acquire(ctx context.Context, patience time.Duration) (writer.Session, error) {
+func (d *simStore) Acquire(ctx context.Context, patience time.Duration) (writer.Session, error) {
 	time.Sleep(commitTime)
 	s := &session{disk: d, id: uuid.New()}
 	limited, cancel := context.WithTimeout(ctx, patience)
@@ -50,12 +50,12 @@ func (d *disk) Acquire(ctx context.Context, patience time.Duration) (writer.Sess
 	down := false
 	var holder *session
 	err := d.wait(limited, func() bool {
-		s.run, s.cuts, down = d.run, d.cuts, d.down || d.dead
-		if holder = d.holder; holder != nil && (holder.run != d.run || holder.broken() && holder.writes == 0) {
+		s.restarts, s.disconnects, down = d.restarts, d.disconnects, d.down || d.dead
+		if holder = d.lockHolder; holder != nil && (holder.restarts != d.restarts || holder.broken() && holder.pendingWrites == 0) {
 			holder = nil
 		}
 		if holder == nil && !down {
-			d.holder = s
+			d.lockHolder = s
 		}
 		return holder == nil || down
 	})
@@ -79,11 +79,11 @@ func (s *session) load() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.tables == nil {
-		d.tables = created(d.name, s.id, d.identity)
+		d.tables = newTables(d.name, s.id, d.identity)
 	}
 	t := d.tables
 	s.latest, s.pins = t, t.pins
-	s.head, s.begun, s.positions, s.last, s.doubt, s.world = t.head, t.head.Cycle, maps.Clone(t.positions), t.writer, t.doubt, t.world
+	s.head, s.initialCommitCount, s.positions, s.lastWriter, s.doubt, s.world = t.head, t.head.Cycle, maps.Clone(t.positions), t.writer, t.doubt, t.world
 	s.till, s.synced = cmp.Or(t.till, region.Till{Name: t.head.Origin}), t.synced
 	s.stableUnmet = t.stableUnmet
 	if t.identity != d.identity {
@@ -93,7 +93,7 @@ func (s *session) load() {
 
 // broken reports whether the connection has ended. The caller has locked the database.
 func (s *session) broken() bool {
-	return s.closed || s.disk.dead || s.disk.run != s.run || s.disk.cuts != s.cuts
+	return s.closed || s.disk.dead || s.disk.restarts != s.restarts || s.disk.disconnects != s.disconnects
 }
 
 var errLost = fmt.Errorf("%w: the connection to the database broke", store.ErrUnknownOutcome)
@@ -125,7 +125,7 @@ func (s *session) Fill(_ context.Context, rows *state.Rows) (err error) {
 	s.disk.mu.Lock()
 	t := s.latest
 	s.disk.mu.Unlock()
-	if s.nth == 0 || len(rows.Handle)+len(rows.Once) > 0 {
+	if s.shareNumber == 0 || len(rows.Handle)+len(rows.Once) > 0 {
 		t, err = s.read()
 	}
 	if err == nil {
@@ -140,7 +140,7 @@ func (s *session) Inbox(_ context.Context, log crdt.Origin, from uint64, maxByte
 	if err != nil {
 		return nil, err
 	}
-	return page(t.after(log, from), maxBytes), nil
+	return page(t.entriesFrom(log, from), maxBytes), nil
 }
 
 // Sum implements writer.Session.
@@ -158,7 +158,7 @@ func (s *session) Entry(_ context.Context, log crdt.Origin, seq uint64) (*region
 	if err != nil {
 		return nil, false, err
 	}
-	if found := t.after(log, seq); len(found) > 0 && found[0].Seq == seq {
+	if found := t.entriesFrom(log, seq); len(found) > 0 && found[0].Seq == seq {
 		return found[0], true, nil
 	}
 	return nil, false, nil
@@ -177,9 +177,9 @@ func (s *session) Wrote(e *region.Entry, head store.Head) (bool, error) {
 
 // Share implements writer.Session.
 func (s *session) Share() {
-	if s.nth == 0 {
+	if s.shareNumber == 0 {
 		s.disk.sessions++
-		s.nth = s.disk.sessions
+		s.shareNumber = s.disk.sessions
 	}
 	s.advance(s.head)
 }
@@ -187,8 +187,8 @@ func (s *session) Share() {
 // advance sets the session's head after a durable commit, and makes the commit visible to readers.
 func (s *session) advance(to store.Head) {
 	s.disk.change(func() {
-		if s.head = to; s.nth > 0 {
-			s.disk.shown = shown{s, s.latest, to.Cycle}
+		if s.head = to; s.shareNumber > 0 {
+			s.disk.visible = visibleCommit{s, s.latest, to.Cycle}
 		}
 	})
 }
@@ -199,7 +199,7 @@ func (s *session) Close() { s.disk.change(func() { s.closed = true }) }
 // The accessors below implement writer.Session.
 
 func (s *session) ID() uuid.UUID                              { return s.id }
-func (s *session) LastWriter() uuid.UUID                      { return s.last }
+func (s *session) LastWriter() uuid.UUID                      { return s.lastWriter }
 func (s *session) Moved() string                              { return s.moved }
 func (s *session) Doubt() region.Doubt                        { return s.doubt }
 func (s *session) World() region.World                        { return s.world }

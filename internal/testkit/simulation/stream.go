@@ -19,46 +19,46 @@ import (
 type jetstream struct {
 	mu      sync.Mutex
 	changed chan struct{}
-	held    held
+	state   streamState
 	stalled time.Time // the time until which the stream refuses writes
 }
 
 // streamState is the content of a stream. It is replaced rather than modified, so that a backup can share it.
-type held struct {
-	origin  crdt.Origin
-	exists  bool
-	refill  bool   // whether the stream is being refilled and is hidden from peers
-	first   uint64 // the oldest sequence
-	begun   uint64 // the sequence number with which the stream was created
-	records []region.Record
-	residue []byte // every entry with personal data that the stream has held, as real files may retain
-	made    int    // changes with each Recreate
+type streamState struct {
+	origin      crdt.Origin
+	exists      bool
+	refilling   bool   // whether the stream is being refilled and is hidden from peers
+	first       uint64 // the oldest sequence
+	initialSeq  uint64 // the sequence number with which the stream was created
+	records     []region.Record
+	residue     []byte // every entry with personal data that the stream has held, as real files may retain
+	incarnation int    // changes with each Recreate
 }
 
 // streamCapacity is the number of entries that a stream keeps before it drops the oldest.
-const capacity = 8
+const streamCapacity = 8
 
-func (h *held) next() uint64 { return h.first + uint64(len(h.records)) }
+func (h *streamState) next() uint64 { return h.first + uint64(len(h.records)) }
 
-func (h *held) from(seq uint64) []region.Record {
+func (h *streamState) from(seq uint64) []region.Record {
 	return h.records[min(max(seq, h.first)-h.first, uint64(len(h.records))):]
 }
 
-func (j *jetstream) look() (held, <-chan struct{}) {
+func (j *jetstream) snapshot() (streamState, <-chan struct{}) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	return j.held, j.changed
+	return j.state, j.changed
 }
 
 // change applies do to a copy of the stream's state, and installs the copy unless do fails.
-func (j *jetstream) change(do func(*held) error) error {
+func (j *jetstream) change(do func(*streamState) error) error {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	next := j.held
+	next := j.state
 	if err := do(&next); err != nil {
 		return err
 	}
-	j.held = next
+	j.state = next
 	close(j.changed)
 	j.changed = make(chan struct{})
 	return nil
@@ -71,26 +71,26 @@ func (j *jetstream) stall(lasts time.Duration) {
 	j.stalled = time.Now().Add(lasts)
 }
 
-func (j *jetstream) until() time.Time {
+func (j *jetstream) stalledUntil() time.Time {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	return j.stalled
 }
 
 // streamLog is a process's handle on its own stream. It implements node.Log.
-type log struct {
+type streamLog struct {
 	*process
 	origin crdt.Origin
 }
 
 // Tail implements node.Log.
-func (l log) Tail(context.Context) (stream.Tail, error) {
+func (l streamLog) Tail(context.Context) (stream.Tail, error) {
 	time.Sleep(readTime)
-	h, _ := l.machine.stream.look()
+	h, _ := l.machine.stream.snapshot()
 	if !h.exists {
 		return stream.Tail{Damage: "there is no stream"}, l.alive()
 	}
-	t := stream.Tail{Origin: h.origin, First: h.first, Begun: h.begun, Next: h.next(), Refill: h.refill, Full: len(h.records) > capacity/2}
+	t := stream.Tail{Origin: h.origin, First: h.first, Begun: h.initialSeq, Next: h.next(), Refill: h.refilling, Full: len(h.records) > streamCapacity/2}
 	if len(h.records) > 0 {
 		t.Last = h.records[len(h.records)-1]
 	}
@@ -101,8 +101,8 @@ func (l log) Tail(context.Context) (stream.Tail, error) {
 }
 
 // Read implements node.Log.
-func (l log) Read(_ context.Context, seq uint64) (region.Record, error) {
-	h, _ := l.machine.stream.look()
+func (l streamLog) Read(_ context.Context, seq uint64) (region.Record, error) {
+	h, _ := l.machine.stream.snapshot()
 	if found := h.from(seq); len(found) > 0 && found[0].Seq == seq {
 		return found[0], nil
 	}
@@ -110,9 +110,9 @@ func (l log) Read(_ context.Context, seq uint64) (region.Record, error) {
 }
 
 // Publish implements node.Log.
-func (l log) Publish(_ context.Context, records []region.Record) error {
+func (l streamLog) Publish(_ context.Context, records []region.Record) error {
 	time.Sleep(readTime)
-	return l.change(func(h *held) error {
+	return l.change(func(h *streamState) error {
 		for _, r := range records {
 			if !h.exists || r.Seq != h.next() {
 				return fmt.Errorf("publish entry %d: the stream waits for %d", r.Seq, h.next())
@@ -122,7 +122,7 @@ func (l log) Publish(_ context.Context, records []region.Record) error {
 				h.residue = slices.Concat(h.residue, r.Payload)
 			}
 		}
-		if more := len(h.records) - capacity; more > 0 {
+		if more := len(h.records) - streamCapacity; more > 0 {
 			h.records, h.first = h.records[more:], h.first+uint64(more)
 		}
 		return nil
@@ -130,41 +130,41 @@ func (l log) Publish(_ context.Context, records []region.Record) error {
 }
 
 // Trim implements node.Log.
-func (l log) Trim(_ context.Context, first uint64) error {
-	return l.change(func(h *held) error {
+func (l streamLog) Trim(_ context.Context, first uint64) error {
+	return l.change(func(h *streamState) error {
 		h.records, h.first = h.from(first), min(max(first, h.first), h.next())
 		return nil
 	})
 }
 
 // Recreate implements node.Log.
-func (l log) Recreate(_ context.Context, first uint64) error {
-	return l.change(func(h *held) error {
-		*h = held{origin: l.origin, exists: true, refill: true, first: first, begun: first, made: h.made + 1}
+func (l streamLog) Recreate(_ context.Context, first uint64) error {
+	return l.change(func(h *streamState) error {
+		*h = streamState{origin: l.origin, exists: true, refilling: true, first: first, initialSeq: first, incarnation: h.incarnation + 1}
 		return nil
 	})
 }
 
 // Offer implements node.Log.
-func (l log) Offer(context.Context) error {
-	return l.change(func(h *held) error { h.refill = false; return nil })
+func (l streamLog) Offer(context.Context) error {
+	return l.change(func(h *streamState) error { h.refilling = false; return nil })
 }
 
-func (l log) change(do func(*held) error) error {
+func (l streamLog) change(do func(*streamState) error) error {
 	if err := l.alive(); err != nil {
 		return err
 	}
-	if time.Now().Before(l.machine.stream.until()) {
+	if time.Now().Before(l.machine.stream.stalledUntil()) {
 		return errors.New("the stream does not respond")
 	}
 	return l.machine.stream.change(do)
 }
 
 // Records implements node.Log.
-func (l log) Records(_ context.Context, from uint64) iter.Seq2[region.Record, error] {
-	h, _ := l.machine.stream.look()
+func (l streamLog) Records(_ context.Context, from uint64) iter.Seq2[region.Record, error] {
+	h, _ := l.machine.stream.snapshot()
 	return sequence(h.from(from))
 }
 
 // reconnectInterval is the time between two attempts to connect to a peer's stream.
-const reconnectEvery = 200 * time.Millisecond
+const reconnectInterval = 200 * time.Millisecond

@@ -20,33 +20,33 @@ import (
 // tables is the content of a region's database after a commit. It is immutable: each commit makes a copy, so that
 // backups, snapshots and readers can keep a reference.
 type tables struct {
-	head        store.Head
-	writer      uuid.UUID // the session that committed last
-	identity    int       // the identity of the database in which the log was begun
-	doubt       region.Doubt
-	till        region.Till // the escrow account; zero until it is first stored
-	synced      bool
-	stableUnmet crdt.Vector
-	rolledBack  crdt.Vector // what the database had applied before restores that the region has not detected
-	world       region.World
-	pins        region.Pins
-	knownPins   region.Pins
-	answered    map[string]time.Time // when each idempotency key was stored
-	positions   map[crdt.Origin]region.Progress
-	entries     map[crdt.Origin][]*region.Entry
-	room        map[crdt.Origin]uint64 // the last entry of a log for which there is a partition
-	rows        memrows.Rows
-	edited      map[string]crdt.Vector // the applied vector at the last change of each text
-	once        map[string]state.Answer
-	ledger      map[state.Book]state.Tally
-	conflicts   []state.Conflict
-	peers       map[string]store.Peer
-	vote        region.Vote
-	votes       int64 // the number of times the vote was saved, for fencing
+	head            store.Head
+	writer          uuid.UUID // the session that committed last
+	identity        int       // the identity of the database in which the log was begun
+	doubt           region.Doubt
+	till            region.Till // the escrow account; zero until it is first stored
+	synced          bool
+	stableUnmet     crdt.Vector
+	rolledBack      crdt.Vector // what the database had applied before restores that the region has not detected
+	world           region.World
+	pins            region.Pins
+	knownPins       region.Pins
+	answered        map[string]time.Time // when each idempotency key was stored
+	positions       map[crdt.Origin]region.Progress
+	entries         map[crdt.Origin][]*region.Entry
+	partitionedUpTo map[crdt.Origin]uint64 // the last entry of a log for which there is a partition
+	rows            memrows.Rows
+	edited          map[string]crdt.Vector // the applied vector at the last change of each text
+	idempotency     map[string]state.Answer
+	ledger          map[state.Book]state.Tally
+	conflicts       []state.Conflict
+	peers           map[string]store.Peer
+	vote            region.Vote
+	voteVersion     int64 // the number of times the vote was saved, for fencing
 }
 
 // newTables returns the tables of a new database, as the region's first session creates them.
-func created(name string, by uuid.UUID, identity int) *tables {
+func newTables(name string, by uuid.UUID, identity int) *tables {
 	t := (&tables{writer: by, identity: identity, doubt: region.Empty, world: region.World{Digest: "none"}}).clone()
 	t.head.Origin = crdt.Origin{Region: name, Epoch: 1}
 	return t
@@ -54,13 +54,13 @@ func created(name string, by uuid.UUID, identity int) *tables {
 
 func (t *tables) clone() *tables {
 	c := *t
-	c.positions, c.entries, c.rows = copied(t.positions), copied(t.entries), copied(t.rows)
-	c.once, c.ledger, c.peers = copied(t.once), copied(t.ledger), copied(t.peers)
-	c.edited, c.room, c.answered = copied(t.edited), copied(t.room), copied(t.answered)
+	c.positions, c.entries, c.rows = cloneMap(t.positions), cloneMap(t.entries), cloneMap(t.rows)
+	c.idempotency, c.ledger, c.peers = cloneMap(t.idempotency), cloneMap(t.ledger), cloneMap(t.peers)
+	c.edited, c.partitionedUpTo, c.answered = cloneMap(t.edited), cloneMap(t.partitionedUpTo), cloneMap(t.answered)
 	return &c
 }
 
-func copied[K comparable, V any](m map[K]V) map[K]V {
+func cloneMap[K comparable, V any](m map[K]V) map[K]V {
 	if m == nil {
 		return map[K]V{}
 	}
@@ -68,22 +68,22 @@ func copied[K comparable, V any](m map[K]V) map[K]V {
 }
 
 // createPartitions creates the log partitions that entries need.
-func (t *tables) extend(entries []*region.Entry) {
+func (t *tables) createPartitions(entries []*region.Entry) {
 	for _, e := range entries {
-		t.room[e.Origin] = max(t.room[e.Origin], e.Seq)
+		t.partitionedUpTo[e.Origin] = max(t.partitionedUpTo[e.Origin], e.Seq)
 	}
 }
 
 // append adds entries to their logs.
 func (t *tables) append(entries ...*region.Entry) {
-	t.extend(entries)
+	t.createPartitions(entries)
 	for _, e := range entries {
 		t.entries[e.Origin] = append(slices.Clip(t.entries[e.Origin]), e)
 	}
 }
 
 // entriesFrom returns the entries of log with a sequence number of at least from.
-func (t *tables) after(log crdt.Origin, from uint64) []*region.Entry {
+func (t *tables) entriesFrom(log crdt.Origin, from uint64) []*region.Entry {
 	kept := t.entries[log]
 	i, _ := slices.BinarySearchFunc(kept, from, func(e *region.Entry, seq uint64) int { return int(e.Seq) - int(seq) })
 	return kept[i:]
@@ -114,13 +114,13 @@ func (t *tables) stored() crdt.Vector {
 func (t *tables) fill(rows *state.Rows) {
 	t.rows.Fill(rows)
 	for key, cell := range rows.Once {
-		cell.Was, cell.Now = t.once[key], t.once[key]
+		cell.Was, cell.Now = t.idempotency[key], t.idempotency[key]
 	}
 }
 
 // captureChanges returns a function that applies a commit's changes to tables whose positions are already updated. It
 // copies the changes at once, because the writer reuses rows while a slow commit is in progress.
-func changes(rows *state.Rows, account *state.Account) func(*tables) {
+func captureChanges(rows *state.Rows, account *state.Account) func(*tables) {
 	sent, version := memrows.Changes(rows), rows.Format
 	once := map[string]state.Answer{}
 	for key, cell := range rows.Once {
@@ -144,7 +144,7 @@ func changes(rows *state.Rows, account *state.Account) func(*tables) {
 		}
 		t.head.Format = max(t.head.Format, version)
 		for key, answer := range once {
-			t.once[key], t.answered[key] = answer, cmp.Or(t.answered[key], time.Now())
+			t.idempotency[key], t.answered[key] = answer, cmp.Or(t.answered[key], time.Now())
 		}
 		for book, tally := range tallies {
 			t.book(book, tally)
@@ -163,7 +163,7 @@ func (t *tables) book(book state.Book, tally state.Tally) {
 
 // balanceLedger makes the ledger of the named region's logs agree with the rows after a snapshot is installed, as
 // store.Join does.
-func (t *tables) balance(name string) {
+func (t *tables) balanceLedger(name string) {
 	live := t.rows.Live()
 	for book := range t.ledger {
 		live[book] += 0
@@ -179,12 +179,12 @@ func (t *tables) balance(name string) {
 	}
 }
 
-var digests = maphash.MakeSeed()
+var digestSeed = maphash.MakeSeed()
 
 // comparableRows formats the rows that must be equal in regions with the same vector. From the format that supports
 // erasures on, released handles are excluded, because each region garbage-collects them at its own pace.
-func (t *tables) common() []string {
-	rows := t.shared()
+func (t *tables) comparableRows() []string {
+	rows := t.replicatedRows()
 	if t.head.Format >= format.Erasure {
 		rows = maps.Clone(rows)
 		maps.DeleteFunc(rows, func(_ memrows.ID, row state.Row) bool { return memrows.IsRelease(row) })
@@ -194,8 +194,8 @@ func (t *tables) common() []string {
 
 // digest returns a hash of the rows that must be equal in regions with the same vector (I7).
 func (t *tables) digest() (sum uint64) {
-	for _, row := range t.common() {
-		sum += maphash.String(digests, row)
+	for _, row := range t.comparableRows() {
+		sum += maphash.String(digestSeed, row)
 	}
 	return sum
 }

@@ -12,28 +12,28 @@ import (
 )
 
 // textVersion is a text as a client last saw it, with the time of that request.
-type version struct {
+type textVersion struct {
 	request.Answer
-	asked int64
+	requestedAt int64
 }
 
 // discardStaleText discards the client's version of a text if it covers an entry whose sequence number was reused.
 // Nothing is guaranteed for an edit of such a version (docs/guarantees.md).
-func (c *client) reload(key string, reused map[crdt.Origin][]reuse) {
+func (c *client) discardStaleText(key string, reused map[crdt.Origin][]seqReuse) {
 	shown := c.texts[key]
 	seen, err := crdt.ParseVector(shown.Vector)
 	if err != nil {
 		panic(err)
 	}
 	for log, reuses := range reused {
-		if slices.ContainsFunc(reuses, func(r reuse) bool { return seen[log] >= r.from && shown.asked < r.at }) {
+		if slices.ContainsFunc(reuses, func(r seqReuse) bool { return seen[log] >= r.from && shown.requestedAt < r.at }) {
 			delete(c.texts, key)
 		}
 	}
 }
 
 // buildEdit completes q as an edit of the version that the client saw last. The inserted word is unique.
-func (c *client) edit(q *question, now int64) {
+func (c *client) buildEdit(q *clientRequest, now int64) {
 	at, err := strconv.Atoi(q.splice[0])
 	if err != nil {
 		panic(err)
@@ -44,12 +44,12 @@ func (c *client) edit(q *question, now int64) {
 	}
 	op := workload.Op{Key: q.key, Word: fmt.Sprintf("%s-%d-%d ", q.splice[2], c.session, now)}
 	op.Replace(c.texts[q.key].Text, c.texts[q.key].Vector, at, taken)
-	q.request, q.taken = op.Request, op.Taken
+	q.request, q.deletedText = op.Request, op.Taken
 }
 
 // rememberText stores the text in a response. A 409, for an edit of a garbage-collected version, also carries the
 // current text.
-func (c *client) look(q question, status int, body []byte, asked int64) {
+func (c *client) rememberText(q clientRequest, status int, body []byte, asked int64) {
 	if status != http.StatusOK && status != http.StatusConflict {
 		return
 	}
@@ -57,5 +57,5 @@ func (c *client) look(q question, status int, body []byte, asked int64) {
 	if err != nil {
 		panic(err)
 	}
-	c.texts[q.key] = version{shown, asked}
+	c.texts[q.key] = textVersion{shown, asked}
 }

@@ -9,8 +9,8 @@ import (
 
 // detectsRestore reports whether the region can detect a restore of kind how: the backup is a dump, or the stream has
 // entries that the backup lacks.
-func (m *machine) detects(how string) bool {
-	h, _ := m.stream.look()
+func (m *machine) detectsRestore(how string) bool {
+	h, _ := m.stream.snapshot()
 	was := m.backup.tables.head
 	shows := h.origin.Epoch > was.Origin.Epoch || h.origin == was.Origin && h.next() > was.Seq+1
 	return how == "dump" || how == "database" && shows
@@ -18,7 +18,7 @@ func (m *machine) detects(how string) bool {
 
 // noteApplied records what the database has applied, before it is replaced.
 func (m *machine) noteApplied() {
-	if t := m.database.now(); t != nil {
+	if t := m.database.current(); t != nil {
 		m.applied = m.applied.Clone()
 		m.applied.Join(t.applied())
 	}
@@ -26,10 +26,10 @@ func (m *machine) noteApplied() {
 
 // restoredTables returns the tables of the backup. If the restore is undetectable, they record the vector that it rolls
 // back.
-func (m *machine) restored(how string) *tables {
+func (m *machine) restoredTables(how string) *tables {
 	m.noteApplied()
 	t := m.backup.tables.clone()
-	if !m.detects(how) && t.synced {
+	if !m.detectsRestore(how) && t.synced {
 		t.rolledBack = m.applied
 	}
 	return t
@@ -39,7 +39,7 @@ func (m *machine) restored(how string) *tables {
 // has rolled back its deletion, because other regions may have garbage-collected the tombstone.
 func (w *World) noteDeletions(e *region.Entry) {
 	var rolledBack crdt.Vector
-	if t := w.machines[e.Origin.Region].database.now(); t != nil && !e.Origin.Unmet() {
+	if t := w.machines[e.Origin.Region].database.current(); t != nil && !e.Origin.Unmet() {
 		rolledBack = t.rolledBack
 	}
 	missed := func(d region.Position) bool {
@@ -70,7 +70,7 @@ func (w *World) excused(class, key string) bool {
 // rollback.
 func (w *World) checkSynced(e *region.Entry) {
 	name := e.Origin.Region
-	suspects := w.replaced(name) || w.machines[name].refilling || w.mayFreeze || len(w.given) > 0
+	suspects := w.disksReplaced(name) || w.machines[name].refilling || w.mayFreeze || len(w.given) > 0
 	if e.Origin.Unmet() && w.machines[name].synced && !suspects {
 		w.fail("synced", "%s writes the unsynced epoch %d, although it was never restored", name, e.Origin.Epoch)
 	}
@@ -79,8 +79,8 @@ func (w *World) checkSynced(e *region.Entry) {
 // noteStart records whether m starts with a stream that cannot verify its database. A stream that is being refilled
 // also cannot show that the database is synced.
 func (w *World) noteStart(m *machine) {
-	if h, _ := m.stream.look(); h.exists {
-		w.unconfirmed = w.unconfirmed || h.refill || h.origin != m.database.head().Origin
-		m.refilling = m.refilling || h.refill
+	if h, _ := m.stream.snapshot(); h.exists {
+		w.unconfirmed = w.unconfirmed || h.refilling || h.origin != m.database.head().Origin
+		m.refilling = m.refilling || h.refilling
 	}
 }

@@ -14,7 +14,7 @@ func Vary(seed uint64, from []Step) []Step {
 	chance := rand.New(rand.NewPCG(seed, 2))
 	near := 1 + chance.IntN(5) // a higher value means fewer mutations
 	names := strings.Split(from[0].Words[2], ",")
-	swap := shuffled(chance, names)
+	swap := regionPermutation(chance, names)
 	extra := Generate(seed)
 	extra = extra[len(names)+1:]
 	var steps []Step
@@ -46,7 +46,7 @@ func Vary(seed uint64, from []Step) []Step {
 
 // regionPermutation returns a function that permutes the region names in an argument. It matches whole words, so a
 // region "fr" does not affect "freeze".
-func shuffled(chance *rand.Rand, names []string) func(string) string {
+func regionPermutation(chance *rand.Rand, names []string) func(string) string {
 	others := slices.Clone(names)
 	chance.Shuffle(len(others), func(i, j int) { others[i], others[j] = others[j], others[i] })
 	name := regexp.MustCompile(`\b(` + strings.Join(names, "|") + `)\b`)

@@ -14,34 +14,34 @@ import (
 // maxExpirySkew returns how far the time at which a record expires may be off. Clock skew counts three times: a region
 // may be wrong about its own clock and about two that it compares. There is no bound once a region was de-registered or
 // force-removed, because peers do not wait for its TTL extensions.
-func (w *World) uncertainty() time.Duration {
-	if len(w.given) > 0 || slices.ContainsFunc(w.regions(), w.dropped) {
+func (w *World) maxExpirySkew() time.Duration {
+	if len(w.given) > 0 || slices.ContainsFunc(w.regions(), w.wasDeregistered) {
 		return audit.AnySkew
 	}
-	if w.skewed+w.slowest == 0 {
+	if w.maxSkew+w.maxRTT == 0 {
 		return time.Millisecond // each region uses its own clock, which is exact
 	}
-	return audit.UsualSkew + 3*w.skewed + w.slowest
+	return audit.UsualSkew + 3*w.maxSkew + w.maxRTT
 }
 
 // farFuture is the distance beyond which the final checks do not wait for a stamp or an expiry to pass.
-const distant = 90 * time.Second
+const farFuture = 90 * time.Second
 
 // checkTombstonesCollected waits until no region has rows of deleted or expired records. It is skipped if a region is
 // permanently lost, which blocks garbage collection.
-func (w *World) decay() error {
-	if len(w.regions()) < len(topologyOf(w.last).Regions) {
+func (w *World) checkTombstonesCollected() error {
+	if len(w.regions()) < len(topologyOf(w.latestTopology).Regions) {
 		return nil
 	}
-	before := time.Now().Add(distant)
-	return eventually(distant+whole, func() error { return w.remains(before) })
+	before := time.Now().Add(farFuture)
+	return eventually(farFuture+recoveryTimeout, func() error { return w.checkNoTombstones(before) })
 }
 
 // checkNoTombstones returns an error if a region has a record's tombstone, or an expiry earlier than before. Data rows
 // need no check here: if they outlasted their tombstone, reads would show them.
-func (w *World) remains(before time.Time) error {
+func (w *World) checkNoTombstones(before time.Time) error {
 	for _, name := range w.regions() {
-		t := w.machines[name].database.now()
+		t := w.machines[name].database.current()
 		if t == nil {
 			continue
 		}

@@ -12,25 +12,25 @@ import (
 )
 
 // clientRequest is a request parsed from a step of a schedule.
-type question struct {
-	class   workload.Class
-	kind    workload.Kind
-	key     string
-	request request.Request
-	splice  []string // AT DELETE TEXT of a text edit, which is resolved against the version that the client saw last
-	taken   string
-	arg     []byte // the argument to record in the history if the request has no body
-	ack     string
-	ifMatch bool
-	once    bool   // whether the request has an idempotency key
-	until   string // the schedule time at which the record expires, or "never"
+type clientRequest struct {
+	class       workload.Class
+	kind        workload.Kind
+	key         string
+	request     request.Request
+	splice      []string // AT DELETE TEXT of a text edit, which is resolved against the version that the client saw last
+	deletedText string
+	arg         []byte // the argument to record in the history if the request has no body
+	ack         string
+	ifMatch     bool
+	idempotent  bool   // whether the request has an idempotency key
+	expires     string // the schedule time at which the record expires, or "never"
 
-	joint    workload.Op   // the atomic batch or read; valid only if it has Lines
+	multiOp  workload.Op   // the atomic batch or read; valid only if it has Lines
 	patience time.Duration // how long the client waits for the response
 }
 
 // parseOptions parses the trailing options of a write, and returns the words before them.
-func (q *question) options(words []string) []string {
+func (q *clientRequest) parseOptions(words []string) []string {
 	for ; ; words = words[:len(words)-1] {
 		switch last := words[len(words)-1]; {
 		case last == "peer" || last == "all":
@@ -38,11 +38,11 @@ func (q *question) options(words []string) []string {
 		case last == "if":
 			q.ifMatch = true
 		case last == "once":
-			q.once = true
+			q.idempotent = true
 		case strings.HasPrefix(last, "until="):
-			q.until = strings.TrimPrefix(last, "until=")
+			q.expires = strings.TrimPrefix(last, "until=")
 		case strings.HasPrefix(last, "patience="):
-			q.patience = duration(strings.TrimPrefix(last, "patience="))
+			q.patience = mustParseDuration(strings.TrimPrefix(last, "patience="))
 		default:
 			return words
 		}
@@ -50,10 +50,10 @@ func (q *question) options(words []string) []string {
 }
 
 // setHeaders sets the request's headers. Expiry times are relative to begun, the start of the world.
-func (q *question) stipulate(begun time.Time) {
-	q.request.Ack, q.request.IfMatch, q.request.Expires = q.ack, q.ifMatch, q.until
-	if q.until != "" && q.until != "never" {
-		q.request.Expires = begun.Add(duration(q.until)).UTC().Format(time.RFC3339Nano)
+func (q *clientRequest) setHeaders(begun time.Time) {
+	q.request.Ack, q.request.IfMatch, q.request.Expires = q.ack, q.ifMatch, q.expires
+	if q.expires != "" && q.expires != "never" {
+		q.request.Expires = begun.Add(mustParseDuration(q.expires)).UTC().Format(time.RFC3339Nano)
 	}
 }
 
@@ -68,16 +68,16 @@ func (q *question) stipulate(begun time.Time) {
 //
 // A write may end in "peer" or "all" (X-Ack), "if" (If-Match), "once" (an idempotency key), "until=TIME|never"
 // (X-Expires) and "patience=TIME" (the client's timeout).
-func parse(words []string) (q question) {
+func parseRequest(words []string) (q clientRequest) {
 	q.patience = patience
 	if words[0] == "look" {
-		q.join(workload.Circle(words[1]).Look())
+		q.setMultiOp(workload.Circle(words[1]).Look())
 		return q
 	}
 	if err := q.kind.UnmarshalText([]byte(words[0])); err != nil {
 		panic(err)
 	}
-	words = q.options(words)
+	words = q.parseOptions(words)
 	q.key = words[1]
 	switch q.kind {
 	case workload.Read, workload.Delete:
@@ -109,7 +109,7 @@ func parse(words []string) (q question) {
 	case workload.Splice:
 		q.class, q.splice = workload.Text, words[2:]
 	case workload.Batch:
-		q.join(parseDeed(words[1:]))
+		q.setMultiOp(parseBatch(words[1:]))
 	case workload.Claim:
 		q.class, q.request = workload.Handle, request.Claim(q.key, words[2])
 	case workload.Release:
@@ -119,40 +119,40 @@ func parse(words []string) (q question) {
 }
 
 // randomRequest returns the schedule text of a random request.
-func (g *generator) question() string {
-	ack := g.one("", "", "peer")
+func (g *generator) randomRequest() string {
+	ack := g.pick("", "", "peer")
 	switch g.IntN(10) {
 	case 0, 1, 2: // increments are frequent because no later write can mask a lost one
 		return fmt.Sprintf("incr a 1 %s", ack)
 	case 3:
-		return fmt.Sprintf("patch q %s %s %s", g.one("f", "h"), g.one("null", fmt.Sprint("v", g.next)), ack)
+		return fmt.Sprintf("patch q %s %s %s", g.pick("f", "h"), g.pick("null", fmt.Sprint("v", g.nextID)), ack)
 	case 4:
-		return fmt.Sprintf("claim h%d u%d", g.IntN(3), g.next)
+		return fmt.Sprintf("claim h%d u%d", g.IntN(3), g.nextID)
 	case 5:
-		return fmt.Sprintf("%s s t %s", g.one("add", "remove"), ack)
+		return fmt.Sprintf("%s s t %s", g.pick("add", "remove"), ack)
 	case 6:
-		return fmt.Sprintf("put p v%d %s", g.next, ack)
+		return fmt.Sprintf("put p v%d %s", g.nextID, ack)
 	case 7, 8:
-		return fmt.Sprintf("splice t %d %s é %s", g.IntN(4), g.one("0", "0", "1", "2"), ack)
+		return fmt.Sprintf("splice t %d %s é %s", g.IntN(4), g.pick("0", "0", "1", "2"), ack)
 	default:
-		return "read " + g.one("counter a", "profile p", "tags s", "prefs q", "handle h1", "text t")
+		return "read " + g.pick("counter a", "profile p", "tags s", "prefs q", "handle h1", "text t")
 	}
 }
 
 // randomWrite returns the schedule text of a random write to the current record of class.
-func (g *living) change(class string) string {
+func (g *living) randomWrite(class string) string {
 	switch class {
 	case "counter":
-		return fmt.Sprintf("%s %s %d", g.one("incr", "incr", "incr", "decr"), g.key, 1+g.IntN(99))
+		return fmt.Sprintf("%s %s %d", g.pick("incr", "incr", "incr", "decr"), g.key, 1+g.IntN(99))
 	case "profile":
-		return fmt.Sprintf("put %s v%d", g.key, g.next)
+		return fmt.Sprintf("put %s v%d", g.key, g.nextID)
 	case "tags":
-		return fmt.Sprintf("%s %s t%d", g.one("add", "add", "add", "add", cmp.Or(g.removal, "add")), g.key, g.IntN(5))
+		return fmt.Sprintf("%s %s t%d", g.pick("add", "add", "add", "add", cmp.Or(g.removal, "add")), g.key, g.IntN(5))
 	case "prefs":
-		value := fmt.Sprint("v", g.next)
-		return fmt.Sprintf("patch %s f%d %s", g.key, g.IntN(4), g.one(value, value, value, value, "null"))
+		value := fmt.Sprint("v", g.nextID)
+		return fmt.Sprintf("patch %s f%d %s", g.key, g.IntN(4), g.pick(value, value, value, value, "null"))
 	case "text":
-		return fmt.Sprintf("splice %s %d %s x", g.key, g.IntN(3), g.one("0", "0", "1"))
+		return fmt.Sprintf("splice %s %d %s x", g.key, g.IntN(3), g.pick("0", "0", "1"))
 	}
 	panic("no write is drawn for the class " + class)
 }

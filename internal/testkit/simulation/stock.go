@@ -15,40 +15,40 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-func (w *World) shelf(key string) *audit.Stock {
-	if w.shelves[key] == nil {
-		w.shelves[key] = &audit.Stock{Key: key}
+func (w *World) stockFor(key string) *audit.Stock {
+	if w.stocks[key] == nil {
+		w.stocks[key] = &audit.Stock{Key: key}
 	}
-	return w.shelves[key]
+	return w.stocks[key]
 }
 
 // stockCommand implements the command "stock". It adds or takes units, takes them in a batch with a handle ("order"),
 // releases frozen units ("drop"), or freezes a region's stock.
-func (w *World) stock(words []string) {
+func (w *World) stockCommand(words []string) {
 	at, what := words[0], words[1]
 	if what == "freeze" {
-		w.mayFreeze, w.machine(at).frozen = true, time.Now()
+		w.mayFreeze, w.machine(at).frozenAt = true, time.Now()
 		w.record.running.Go(func() { w.call(at, request.Request{Method: "POST", Path: "/freeze"}) })
 		return
 	}
 	key := words[2]
 	n, _ := strconv.ParseInt(words[3], 10, 64)
-	s := w.shelf(key)
+	s := w.stockFor(key)
 	ask := stockWrite("/stock/"+key+"/"+what, n)
 	switch what {
 	case "order":
 		ask = request.Request{Method: "POST", Path: "/batch?atomic=true", Body: fmt.Appendf(nil,
 			`{"op":"stock.take","key":%q,"by":%d}`+"\n"+`{"op":"handle.put","key":"order:%s:%d","claimant":"x"}`, key, n, key, w.now())}
 	case "drop":
-		whole := len(w.lost)+len(w.given) == 0 && w.restored.IsZero() && !w.missing()
-		w.record.running.Go(func() { w.thaw(at, key, whole) })
+		whole := len(w.lostLogs)+len(w.given) == 0 && w.lastMachineRestore.IsZero() && !w.hasUnfinishedRemoval()
+		w.record.running.Go(func() { w.releaseOrDrop(at, key, whole) })
 		return
 	}
 	w.record.running.Go(func() { w.sendStockWrite(at, ask, s.Begin(what == "add", n)) })
 }
 
 // releaseOrDrop puts all frozen units of key on sale if no write was lost, and drops them otherwise.
-func (w *World) thaw(at, key string, whole bool) {
+func (w *World) releaseOrDrop(at, key string, whole bool) {
 	var l audit.StockLevel
 	if whole {
 		_ = w.getJSON(at, "/stock/"+key, &l) // if the read fails, the frozen units are dropped
@@ -58,10 +58,10 @@ func (w *World) thaw(at, key string, whole bool) {
 
 // hasUnfinishedRemoval reports whether topology.yaml omits a region that has not finished decommissioning. Its last
 // sales may exist only on its own disks.
-func (w *World) missing() bool {
-	names := topologyOf(w.last).Names()
+func (w *World) hasUnfinishedRemoval() bool {
+	names := topologyOf(w.latestTopology).Names()
 	for name, m := range w.machines {
-		if m.slip == nil && !m.left && !slices.Contains(names, name) {
+		if m.voteFile == nil && !m.left && !slices.Contains(names, name) {
 			return true
 		}
 	}
@@ -78,12 +78,12 @@ func (w *World) sendStockWrite(at string, req request.Request, finish func(audit
 }
 
 // permitOversales marks the stocks that may be oversold because a restore of m rolls back their escrow undetectably.
-func (w *World) putBack(m *machine, how string) {
-	if m.detects(how) {
+func (w *World) permitOversales(m *machine, how string) {
+	if m.detectsRestore(how) {
 		return
 	}
-	was, is := m.backup.tables, m.database.now()
-	for key, s := range w.shelves {
+	was, is := m.backup.tables, m.database.current()
+	for key, s := range w.stocks {
 		s.MayOversell.Store(s.MayOversell.Load() || is == nil || is.till != was.till || !maps.Equal(is.totalsOf(m.name, key), was.totalsOf(m.name, key)))
 	}
 }
@@ -96,14 +96,14 @@ func (t *tables) totalsOf(name, key string) crdt.Stock {
 
 // checkStocks releases the frozen units that are certainly unsold, and buys everything on sale. The total sold must not
 // exceed the total added (I18), and may be less only after a fault that loses or freezes units.
-func (w *World) sellOut() error {
+func (w *World) checkStocks() error {
 	if len(w.regions()) == 0 {
 		return nil // every region is lost
 	}
-	for _, key := range slices.Sorted(maps.Keys(w.shelves)) {
-		s, at := w.shelves[key], w.regions()[0]
-		s.MayLoseUnits = len(w.lost) > 0 || len(w.machines) > len(w.regions()) || len(w.given) > 0 || w.mayFreeze || w.unconfirmed
-		l := w.level(at, key)
+	for _, key := range slices.Sorted(maps.Keys(w.stocks)) {
+		s, at := w.stocks[key], w.regions()[0]
+		s.MayLoseUnits = len(w.lostLogs) > 0 || len(w.machines) > len(w.regions()) || len(w.given) > 0 || w.mayFreeze || w.unconfirmed
+		l := w.stockLevel(at, key)
 		err := s.CheckFrozen(l, func(string) bool { return s.MayLoseUnits })
 		// After buyAll nothing is on sale, so the writes must balance with the zero level.
 		if err := cmp.Or(err, w.release(key, s.Releasable(l.Level)), w.buyAll(at, key), s.CheckBalance(region.Level{})); err != nil {
@@ -116,12 +116,12 @@ func (w *World) sellOut() error {
 // release sends the same release of n units to all regions concurrently, until nothing is frozen. It does nothing if a
 // region is permanently lost, which blocks releases.
 func (w *World) release(key string, n int64) error {
-	for begun := time.Now(); len(w.regions()) == len(topologyOf(w.last).Regions); time.Sleep(3 * time.Second) {
-		l := w.level(w.regions()[0], key)
+	for begun := time.Now(); len(w.regions()) == len(topologyOf(w.latestTopology).Regions); time.Sleep(3 * time.Second) {
+		l := w.stockLevel(w.regions()[0], key)
 		if l.Frozen == 0 {
 			break
 		}
-		if time.Since(begun) > whole {
+		if time.Since(begun) > recoveryTimeout {
 			return audit.Brokenf("released", "%s remains frozen after all faults have ended: %+v", key, l)
 		}
 		var all sync.WaitGroup
@@ -136,23 +136,23 @@ func (w *World) release(key string, n int64) error {
 // buyAll takes, at region at, all units of key that the running regions hold.
 func (w *World) buyAll(at, key string) error {
 	for begun := time.Now(); ; time.Sleep(time.Second) {
-		l, n := w.level(at, key), int64(0)
+		l, n := w.stockLevel(at, key), int64(0)
 		for _, name := range w.regions() {
 			n += l.Shares[name]
 		}
 		if n == 0 {
 			return nil
 		}
-		if time.Since(begun) > whole {
+		if time.Since(begun) > recoveryTimeout {
 			return audit.Brokenf("sold out", "%s cannot sell the last %d units of %s after all faults have ended: %+v", at, n, key, l)
 		}
-		w.sendStockWrite(at, stockWrite("/stock/"+key+"/take", n), w.shelves[key].Begin(false, n))
+		w.sendStockWrite(at, stockWrite("/stock/"+key+"/take", n), w.stocks[key].Begin(false, n))
 	}
 }
 
-func (w *World) level(at, key string) (l audit.StockLevel) {
-	if err := eventually(whole, func() error { return w.getJSON(at, "/stock/"+key, &l) }); err != nil {
-		w.do(func() { w.fail("served again", "cannot read the stock %s: %v", key, err) })
+func (w *World) stockLevel(at, key string) (l audit.StockLevel) {
+	if err := eventually(recoveryTimeout, func() error { return w.getJSON(at, "/stock/"+key, &l) }); err != nil {
+		w.withLock(func() { w.fail("served again", "cannot read the stock %s: %v", key, err) })
 	}
 	return l
 }

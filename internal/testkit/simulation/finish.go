@@ -17,103 +17,103 @@ import (
 )
 
 // recoveryTimeout is how long the regions may take to serve and converge after all faults have ended.
-const whole = 2 * time.Minute
+const recoveryTimeout = 2 * time.Minute
 
 // finish repairs all faults, runs the final checks, and reads the regions' final state.
-func (w *World) end() (err error) {
-	if w.last == nil {
+func (w *World) finish() (err error) {
+	if w.latestTopology == nil {
 		return nil
 	}
-	w.do(w.mend)
+	w.withLock(w.repairAll)
 	if err := w.converge(); err != nil {
 		return err
 	}
-	if err := w.serveAll(); err != nil {
+	if err := w.checkAvailability(); err != nil {
 		return err
 	}
 	w.record.running.Wait()
-	if err := w.decay(); err != nil {
+	if err := w.checkTombstonesCollected(); err != nil {
 		return err
 	}
-	if err := w.sellOut(); err != nil {
+	if err := w.checkStocks(); err != nil {
 		return err
 	}
-	if err := w.erased(); err != nil {
+	if err := w.checkErasures(); err != nil {
 		return err
 	}
 	if err := cmp.Or(w.converge(), w.firstViolation()); err != nil {
 		return err
 	}
-	for begun := time.Now(); w.elected() != ""; time.Sleep(500 * time.Millisecond) {
-		if time.Since(begun) > whole {
-			return audit.Brokenf("owners", "not %s after all faults have ended: %s", whole, w.elected())
+	for begun := time.Now(); w.whyNotElected() != ""; time.Sleep(500 * time.Millisecond) {
+		if time.Since(begun) > recoveryTimeout {
+			return audit.Brokenf("owners", "not %s after all faults have ended: %s", recoveryTimeout, w.whyNotElected())
 		}
 	}
-	if err := cmp.Or(w.firstViolation(), w.complete()); err != nil {
+	if err := cmp.Or(w.firstViolation(), w.checkCompleteness()); err != nil {
 		return err
 	}
-	w.state, err = w.hold()
+	w.state, err = w.readFinalState()
 	return err
 }
 
 // repairAll ends all faults. Every region in the latest topology.yaml then runs with that file, as soon as the regions
 // that it omits are decommissioned.
-func (w *World) mend() {
-	w.traps = nil
+func (w *World) repairAll() {
+	w.triggers = nil
 	w.heal(nil)
 	// Decommissioning needs a quorum of the remaining regions, so a destroyed region is then restarted with empty
 	// disks.
-	leaves := slices.ContainsFunc(slices.Collect(maps.Values(w.machines)), func(m *machine) bool { return m.leaving && !m.left && m.runs != nil })
+	leaves := slices.ContainsFunc(slices.Collect(maps.Values(w.machines)), func(m *machine) bool { return m.leaving && !m.left && m.running != nil })
 	for _, name := range w.regions() {
-		w.gone[name] = w.machine(name).destroyed() && w.last[3] != never && !leaves
+		w.permanentlyLost[name] = w.machine(name).destroyed() && w.latestTopology[3] != longPeerAge && !leaves
 	}
 	for _, name := range slices.Sorted(maps.Keys(w.machines)) {
 		m := w.machines[name]
 		if !slices.Contains(w.regions(), name) && !w.canLeave(m) {
 			if !m.left {
-				w.lose(m, true)
+				w.noteDiskLoss(m, true)
 			}
 			m.stop()
 			continue
 		}
 		m.skew.Store(0)
 		d := m.database
-		d.change(func() { d.down, d.full, d.stalled = false, false, time.Time{} })
+		d.change(func() { d.down, d.full, d.stalledUntil = false, false, time.Time{} })
 		if m.topology != nil {
 			m.start()
 		}
 	}
-	if m := w.witness; m != nil && topologyOf(w.last).Witness == nil {
+	if m := w.witness; m != nil && topologyOf(w.latestTopology).Witness == nil {
 		m.stop()
-	} else if topologyOf(w.last).Witness != nil {
-		m := w.voter()
+	} else if topologyOf(w.latestTopology).Witness != nil {
+		m := w.witnessMachine()
 		m.skew.Store(0)
 		if m.topology == nil {
-			m.topology = topologyOf(w.last)
+			m.topology = topologyOf(w.latestTopology)
 		}
 		m.start()
-		if !w.current(m) {
-			w.change(append([]string{region.Witness}, w.last...))
+		if !w.hasLatestTopology(m) {
+			w.change(append([]string{region.Witness}, w.latestTopology...))
 		}
 	}
 	for _, name := range w.regions() {
 		if m := w.machine(name); m.topology == nil {
-			w.configure(append([]string{name}, w.last...))
-		} else if !w.current(m) || m.leaving {
-			w.change(append([]string{name}, w.last...))
+			w.configure(append([]string{name}, w.latestTopology...))
+		} else if !w.hasLatestTopology(m) || m.leaving {
+			w.change(append([]string{name}, w.latestTopology...))
 		}
 	}
 }
 
 // whyNotElected returns "" if all regions agree on the membership in topology.yaml and every home leads its own shards,
 // or if no election is possible. Otherwise it describes the difference.
-func (w *World) elected() string {
-	world := topologyOf(w.last).World()
+func (w *World) whyNotElected() string {
+	world := topologyOf(w.latestTopology).World()
 	if len(world.Voters()) < 3 || len(w.regions()) < len(world.Regions) {
 		return ""
 	}
 	for _, name := range w.regions() {
-		if w.tooFew(name) {
+		if w.lacksQuorum(name) {
 			return ""
 		}
 		var is region.WorldStatus
@@ -132,31 +132,31 @@ func (w *World) elected() string {
 }
 
 // hasLatestTopology reports whether m has the latest topology.yaml.
-func (w *World) current(m *machine) bool {
-	return m.topology.World().Digest == topologyOf(w.last).World().Digest
+func (w *World) hasLatestTopology(m *machine) bool {
+	return m.topology.World().Digest == topologyOf(w.latestTopology).World().Digest
 }
 
 // regions returns the regions of the latest topology.yaml that are not permanently lost.
 func (w *World) regions() []string {
-	return slices.DeleteFunc(strings.Split(w.last[0], ","), func(name string) bool { return w.gone[name] })
+	return slices.DeleteFunc(strings.Split(w.latestTopology[0], ","), func(name string) bool { return w.permanentlyLost[name] })
 }
 
 // converge waits until all regions are ready and have the same version vector.
 func (w *World) converge() error {
 	why := ""
-	for begun := time.Now(); time.Since(begun) < whole; time.Sleep(500 * time.Millisecond) {
-		if why = w.unequal(); why == "" {
+	for begun := time.Now(); time.Since(begun) < recoveryTimeout; time.Sleep(500 * time.Millisecond) {
+		if why = w.whyNotConverged(); why == "" {
 			return nil
 		}
 	}
-	return audit.Brokenf("convergence", "not %s after all faults have ended: %s", whole, why)
+	return audit.Brokenf("convergence", "not %s after all faults have ended: %s", recoveryTimeout, why)
 }
 
 // whyNotConverged returns "" if all regions are ready and have the same version vector, and the reason otherwise.
-func (w *World) unequal() string {
+func (w *World) whyNotConverged() string {
 	var first, next crdt.Vector
 	for _, name := range w.regions() {
-		if m := w.machines[name]; !w.current(m) {
+		if m := w.machines[name]; !w.hasLatestTopology(m) {
 			return fmt.Sprintf("%s waits for a region of %s to leave", name, m.topology.Names())
 		}
 		if err := w.getJSON(name, "/readyz", nil); err != nil {
@@ -180,7 +180,7 @@ func (w *World) unequal() string {
 func (w *World) getJSON(at, path string, v any) error {
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
-	resp, body, err := request.Request{Method: "GET", Path: path}.Send(ctx, w.via(at), "http://"+at)
+	resp, body, err := request.Request{Method: "GET", Path: path}.Send(ctx, w.httpClient(at), "http://"+at)
 	if err != nil || resp.StatusCode != 200 || v != nil && json.Unmarshal(body, v) != nil {
 		return fmt.Errorf("%s: %s %v", at, body, err)
 	}
@@ -198,10 +198,10 @@ func eventually(timeout time.Duration, check func() error) error {
 
 // fail records a broken promise unless an earlier one is recorded. The caller must hold w.mu.
 func (w *World) fail(promise, format string, args ...any) {
-	w.broken = cmp.Or(w.broken, audit.Brokenf(promise, format, args...))
+	w.violation = cmp.Or(w.violation, audit.Brokenf(promise, format, args...))
 }
 
 func (w *World) firstViolation() (err error) {
-	w.do(func() { err = w.broken })
+	w.withLock(func() { err = w.violation })
 	return err
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // parseBatch parses "GROUP RECEIPT [opens=USER] [closes=USER] [edits] [doomed]"; see workload.Deed.
-func parseDeed(words []string) workload.Op {
+func parseBatch(words []string) workload.Op {
 	d := workload.Deed{Circle: workload.Circle(words[0]), Receipt: words[1]}
 	for _, letter := range []byte(d.Receipt) {
 		d.By = 1 + (d.By*31+int64(letter))%1000
@@ -35,30 +35,30 @@ func parseDeed(words []string) workload.Op {
 }
 
 // setMultiOp turns q into the atomic batch or atomic read op.
-func (q *question) join(op workload.Op) {
-	q.class, q.kind, q.key, q.request, q.joint = op.Class, op.Kind, op.Key, op.Request, op
+func (q *clientRequest) setMultiOp(op workload.Op) {
+	q.class, q.kind, q.key, q.request, q.multiOp = op.Class, op.Kind, op.Key, op.Request, op
 }
 
 // retryBatch resends a batch that claims handles to the next region if r shows that its outcome is unknown.
-func (w *World) repeat(c *client, r *history.Record, q question) {
-	again, is := q.joint.Again()
+func (w *World) retryBatch(c *client, r *history.Record, q clientRequest) {
+	again, is := q.multiOp.Again()
 	if !is || r.Outcome != measure.Unanswered {
 		return
 	}
 	var regions []string
-	w.do(func() { regions = w.regions() })
-	q.join(again)
+	w.withLock(func() { regions = w.regions() })
+	q.setMultiOp(again)
 	q.patience = patience
 	w.send(c, regions[(slices.Index(regions, r.At)+1)%len(regions)], q)
 }
 
 // hasHandles reports whether r is a batch that claims or releases handles.
-func hasNames(r *history.Record) bool { return slices.ContainsFunc(r.Lines, workload.Line.Names) }
+func hasHandles(r *history.Record) bool { return slices.ContainsFunc(r.Lines, workload.Line.Names) }
 
 // checkNoReservations reads the handles of all batches from their owners. None may remain reserved, unless a region is
 // permanently lost and has not been force-removed.
-func (w *World) settled() error {
-	if len(w.regions()) < max(1, len(topologyOf(w.last).Regions)) || w.tooFew(w.regions()[0]) {
+func (w *World) checkNoReservations() error {
+	if len(w.regions()) < max(1, len(topologyOf(w.latestTopology).Regions)) || w.lacksQuorum(w.regions()[0]) {
 		return nil
 	}
 	at := w.regions()[0]
@@ -69,7 +69,7 @@ func (w *World) settled() error {
 				continue
 			}
 			asked[l.Key] = true
-			if err := w.served("last", at, "read handle "+l.Key); err != nil {
+			if err := w.retryUntilServed("last", at, "read handle "+l.Key); err != nil {
 				return err
 			}
 		}
@@ -85,7 +85,7 @@ type decision struct {
 
 // batchEvents returns the trigger events for the two-phase commit steps in entry e: "reserves" when an owner reserves a
 // handle, "gives" when the coordinator commits, and "yields" when it aborts.
-func (w *World) stepsOf(e *region.Entry) (taken []string) {
+func (w *World) batchEvents(e *region.Entry) (taken []string) {
 	settles := "yields"
 	if slices.ContainsFunc(e.Events, func(ev region.Event) bool { return ev.Kind == region.TagAdd }) {
 		settles = "gives"
@@ -93,8 +93,8 @@ func (w *World) stepsOf(e *region.Entry) (taken []string) {
 	for _, ev := range e.Events {
 		switch {
 		case ev.Kind == region.HandleReserve:
-			taken, w.lent[decision{ev.Key, ev.Stamp + 1}] = append(taken, "reserves"), true
-		case ev.Kind == region.HandleSet && w.lent[decision{ev.Key, ev.Stamp}]:
+			taken, w.delegated[decision{ev.Key, ev.Stamp + 1}] = append(taken, "reserves"), true
+		case ev.Kind == region.HandleSet && w.delegated[decision{ev.Key, ev.Stamp}]:
 			taken = append(taken, settles)
 		}
 	}

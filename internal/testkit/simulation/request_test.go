@@ -13,7 +13,7 @@ func TestQuestions_ReadAndWriteEveryClass(t *testing.T) {
 	g := &generator{Rand: rand.New(rand.NewPCG(1, 1))}
 	reads, writes := map[string]bool{}, map[string]bool{}
 	for range 10_000 {
-		if q := parse(strings.Fields(g.question())); q.kind == workload.Read {
+		if q := parseRequest(strings.Fields(g.randomRequest())); q.kind == workload.Read {
 			reads[q.class.String()] = true
 		} else {
 			writes[q.class.String()] = true

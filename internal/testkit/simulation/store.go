@@ -17,40 +17,40 @@ import (
 )
 
 // simStore is one process's handle on the simulated database. It implements node.Store.
-type disk struct {
+type simStore struct {
 	*database
 	memrows.Reader
-	partition uint64 // the number of entries per log partition
+	partitionSize uint64 // the number of entries per log partition
 
 	dead     bool // whether the process was killed; database.mu guards this field and those below
 	sessions int
-	shown    shown
+	visible  visibleCommit
 }
 
 // visibleCommit is the last commit that the writer knows to be durable.
-type shown struct {
-	by     *session
-	tables *tables
-	cycle  int64
+type visibleCommit struct {
+	session *session
+	tables  *tables
+	cycle   int64
 }
 
 // readDurable returns tables that the writer knows to be durable, and that include every commit known at the time of
 // the call.
-func (d *disk) durable(ctx context.Context) (t *tables, err error) {
+func (d *simStore) readDurable(ctx context.Context) (t *tables, err error) {
 	time.Sleep(readTime)
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	d.mu.Lock()
-	asked := d.shown
+	asked := d.visible
 	d.mu.Unlock()
 	waited := d.wait(ctx, func() bool {
 		t = d.tables
-		switch now := d.shown; {
-		case d.down || d.dead || t == nil || now.by == nil, now.by != asked.by && now.by.begun < asked.cycle:
+		switch now := d.visible; {
+		case d.down || d.dead || t == nil || now.session == nil, now.session != asked.session && now.session.initialCommitCount < asked.cycle:
 			err = errDown
 			return true
 		default:
-			return t.writer == now.by.id && asked.cycle <= t.head.Cycle && t.head.Cycle <= now.cycle
+			return t.writer == now.session.id && asked.cycle <= t.head.Cycle && t.head.Cycle <= now.cycle
 		}
 	})
 	if err == nil && waited != nil {
@@ -61,30 +61,30 @@ func (d *disk) durable(ctx context.Context) (t *tables, err error) {
 
 // readCached simulates the row cache: while the writer has a session, it returns the last commit without accessing the
 // database.
-func (d *disk) remembered(ctx context.Context) (*tables, error) {
+func (d *simStore) readCached(ctx context.Context) (*tables, error) {
 	d.mu.Lock()
-	now := d.shown
-	known := now.by != nil && !now.by.closed
+	now := d.visible
+	known := now.session != nil && !now.session.closed
 	d.mu.Unlock()
 	if known {
 		return now.tables, nil
 	}
-	return d.durable(ctx)
+	return d.readDurable(ctx)
 }
 
 // Digest, Ledger and Conflicts implement api.Books.
 
-func (d *disk) Digest(ctx context.Context, _ region.Class, _ int) (region.Digest, error) {
-	t, err := d.durable(ctx)
+func (d *simStore) Digest(ctx context.Context, _ region.Class, _ int) (region.Digest, error) {
+	t, err := d.readDurable(ctx)
 	if err != nil {
 		return region.Digest{}, err
 	}
-	all := region.ClassDigest{Rows: int64(len(t.shared())), Digest: strconv.FormatUint(t.digest(), 16)}
+	all := region.ClassDigest{Rows: int64(len(t.replicatedRows())), Digest: strconv.FormatUint(t.digest(), 16)}
 	return region.Digest{Region: d.name, Vector: t.applied().String(), Classes: map[string]region.ClassDigest{"all": all}}, nil
 }
 
-func (d *disk) Ledger(ctx context.Context) (rows []region.LedgerRow, err error) {
-	t, err := d.durable(ctx)
+func (d *simStore) Ledger(ctx context.Context) (rows []region.LedgerRow, err error) {
+	t, err := d.readDurable(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -98,15 +98,15 @@ func (d *disk) Ledger(ctx context.Context) (rows []region.LedgerRow, err error) 
 	return rows, nil
 }
 
-func (d *disk) Conflicts(context.Context, int64, int) ([]region.Conflict, error) { return nil, nil }
+func (d *simStore) Conflicts(context.Context, int64, int) ([]region.Conflict, error) { return nil, nil }
 
 // Snapshot implements writer.Store.
-func (d *disk) Snapshot(ctx context.Context, use func(writer.Snapshot) error) error {
-	t, err := d.durable(ctx)
+func (d *simStore) Snapshot(ctx context.Context, use func(writer.Snapshot) error) error {
+	t, err := d.readDurable(ctx)
 	if err != nil {
 		return err
 	}
-	head := region.SnapshotHeader{Donor: d.name, Logs: copied(t.positions), Floor: t.head.Floor, Rows: int64(len(t.rows)), Format: format.Initial}
+	head := region.SnapshotHeader{Donor: d.name, Logs: cloneMap(t.positions), Floor: t.head.Floor, Rows: int64(len(t.rows)), Format: format.Initial}
 	own := t.head
 	head.Logs[own.Origin] = region.Progress{Stored: own.Seq, Checksum: own.Checksum, Applied: own.Seq, Ordinal: own.Ordinal}
 	for at := range t.rows {
@@ -115,7 +115,7 @@ func (d *disk) Snapshot(ctx context.Context, use func(writer.Snapshot) error) er
 		}
 	}
 	head.Format, head.Deletions = max(head.Format, own.Format), own.Format > 0
-	return use(writer.Snapshot{Header: head, Rows: sequence(t.shared().Sorted()), Waiting: sequence(t.waiting())})
+	return use(writer.Snapshot{Header: head, Rows: sequence(t.replicatedRows().Sorted()), Waiting: sequence(t.unapplied())})
 }
 
 func sequence[T any](all []T) iter.Seq2[T, error] {
@@ -129,7 +129,7 @@ func sequence[T any](all []T) iter.Seq2[T, error] {
 }
 
 // readLatest returns the current tables, even if the writer does not yet know that they are durable.
-func (d *disk) reached() (*tables, error) {
+func (d *simStore) readLatest() (*tables, error) {
 	d.mu.Lock()
 	dead := d.dead
 	d.mu.Unlock()
@@ -140,7 +140,7 @@ func (d *disk) reached() (*tables, error) {
 }
 
 // Peers implements node.Store.
-func (d *disk) Peers(_ context.Context, names []string) (peers []store.Peer, err error) {
+func (d *simStore) Peers(_ context.Context, names []string) (peers []store.Peer, err error) {
 	err = d.edit(func(t *tables) {
 		for _, name := range names {
 			if _, known := t.peers[name]; !known {
@@ -156,55 +156,55 @@ func (d *disk) Peers(_ context.Context, names []string) (peers []store.Peer, err
 }
 
 // SavePeers implements node.Store.
-func (d *disk) SavePeers(_ context.Context, peers []store.Peer) error {
+func (d *simStore) SavePeers(_ context.Context, peers []store.Peer) error {
 	return d.edit(func(t *tables) {
 		for _, p := range peers {
 			if p.Head.Origin == (crdt.Origin{}) {
 				p.Head = t.peers[p.Region].Head
 			}
-			if p.Registered && d.dropped[p.Region] && !t.peers[p.Region].Registered {
-				d.returned[p.Region] = time.Now()
+			if p.Registered && d.deregistered[p.Region] && !t.peers[p.Region].Registered {
+				d.reregisteredAt[p.Region] = time.Now()
 			}
 			t.peers[p.Region] = p
 			if !p.Registered {
-				d.dropped[p.Region] = true
+				d.deregistered[p.Region] = true
 			}
 		}
-		d.alone = d.alone || len(peers) > 0 && !slices.ContainsFunc(peers, func(p store.Peer) bool { return p.Registered })
+		d.ranWithoutPeers = d.ranWithoutPeers || len(peers) > 0 && !slices.ContainsFunc(peers, func(p store.Peer) bool { return p.Registered })
 	})
 }
 
 // Vote implements election.Store.
-func (d *disk) Vote(context.Context) (region.Vote, int64, error) {
-	t, err := d.reached()
+func (d *simStore) Vote(context.Context) (region.Vote, int64, error) {
+	t, err := d.readLatest()
 	if err != nil {
 		return region.Vote{}, 0, err
 	}
-	return t.vote, t.votes, nil
+	return t.vote, t.voteVersion, nil
 }
 
 // SaveVote implements election.Store.
-func (d *disk) SaveVote(ctx context.Context, v region.Vote, cycle int64) error {
+func (d *simStore) SaveVote(ctx context.Context, v region.Vote, cycle int64) error {
 	d.mu.Lock()
-	run := d.run
+	run := d.restarts
 	d.mu.Unlock()
-	if _, err := d.reached(); err != nil {
+	if _, err := d.readLatest(); err != nil {
 		return err
 	}
 	done := make(chan error, 1)
 	go func() {
 		time.Sleep(commitTime)
 		done <- d.transact(run, func(t *tables) error {
-			if t.votes != cycle {
+			if t.voteVersion != cycle {
 				return fmt.Errorf("%w: %w", region.ErrUnavailable, region.ErrFenced)
 			}
-			t.vote, t.votes = v, cycle+1
+			t.vote, t.voteVersion = v, cycle+1
 			return nil
 		})
 	}()
 	select {
 	case err := <-done:
-		d.event("votes", nil)
+		d.onEvent("votes", nil)
 		return err
 	case <-ctx.Done():
 		return ctx.Err()
@@ -212,8 +212,8 @@ func (d *disk) SaveVote(ctx context.Context, v region.Vote, cycle int64) error {
 }
 
 // edit changes tables that the writer does not own. Stalls and a full disk do not affect it.
-func (d *disk) edit(change func(*tables)) error {
-	if _, err := d.reached(); err != nil {
+func (d *simStore) edit(change func(*tables)) error {
+	if _, err := d.readLatest(); err != nil {
 		return err
 	}
 	lost := false // whether the database was destroyed during the read above
@@ -232,14 +232,14 @@ func (d *disk) edit(change func(*tables)) error {
 }
 
 // Forget implements gc.Store.
-func (d *disk) Forget(_ context.Context, age time.Duration, limit int64) (deleted int64, err error) {
-	if t, err := d.reached(); err != nil || len(t.answered) == 0 {
+func (d *simStore) Forget(_ context.Context, age time.Duration, limit int64) (deleted int64, err error) {
+	if t, err := d.readLatest(); err != nil || len(t.answered) == 0 {
 		return 0, err
 	}
 	err = d.edit(func(t *tables) {
 		for key, at := range t.answered {
 			if time.Since(at) > age && deleted < limit {
-				delete(t.once, key)
+				delete(t.idempotency, key)
 				delete(t.answered, key)
 				deleted++
 			}
@@ -250,13 +250,13 @@ func (d *disk) Forget(_ context.Context, age time.Duration, limit int64) (delete
 
 // The remaining methods of node.Store are stubs, because the simulation does not model sizes.
 
-func (d *disk) Prune(context.Context, int64, int64) (int64, error)  { return 0, nil }
-func (d *disk) LogSize(context.Context, crdt.Origin) (int64, error) { return 0, nil }
-func (d *disk) Counts(context.Context) (store.Counts, error)        { return store.Counts{}, nil }
+func (d *simStore) Prune(context.Context, int64, int64) (int64, error)  { return 0, nil }
+func (d *simStore) LogSize(context.Context, crdt.Origin) (int64, error) { return 0, nil }
+func (d *simStore) Counts(context.Context) (store.Counts, error)        { return store.Counts{}, nil }
 
-func (d *disk) Sizes(context.Context) (store.Sizes, error) { return store.Sizes{WAL: -1}, nil }
-func (d *disk) Address() string                            { return d.name }
-func (d *disk) Close()                                     {}
+func (d *simStore) Sizes(context.Context) (store.Sizes, error) { return store.Sizes{WAL: -1}, nil }
+func (d *simStore) Address() string                            { return d.name }
+func (d *simStore) Close()                                     {}
 
 // Problems implements node.Store.
-func (d *disk) Problems() []region.Problem { return nil }
+func (d *simStore) Problems() []region.Problem { return nil }

@@ -1,0 +1,102 @@
+package simulation
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/pangea-db/pangea/region"
+)
+
+// changeTopology edits topology.yaml and rolls it out to one voter at a time. It usually repairs all faults first.
+func (g *electionGenerator) changeTopology() {
+	was := g.voters()
+	well := g.chanceInTen(6)
+	if well {
+		g.add("heal")
+		g.repairSome(10)
+		g.pause(100, 3000, 8000)
+	}
+	g.topologyArgs = slices.Clone(g.topologyArgs)
+	verb := g.pick("change", "change", "configure")
+	switch kind := g.IntN(8); {
+	case kind < 2:
+		g.reassign()
+	case kind == 2:
+		g.topologyArgs[2] = fmt.Sprint(1 + g.IntN(9))
+	case kind < 5 && len(g.regions) < 5:
+		g.addRegion()
+	case kind < 7 && len(g.regions) > 1:
+		g.removeRegion(well)
+		if len(g.regions) > 2 && g.chanceInTen(3) {
+			g.removeRegion(true)
+		}
+		verb = "change" // a live change lets the removed region decommission first
+	default:
+		g.toggleWitness()
+	}
+	parties := g.voters()
+	if !g.hasWitness() && slices.Contains(was, region.Witness) && g.chanceInTen(5) {
+		parties = append(parties, region.Witness)
+	}
+	g.Shuffle(len(parties), func(i, j int) { parties[i], parties[j] = parties[j], parties[i] })
+	for _, name := range parties {
+		g.deployTopology(name, verb, slices.Contains(was, name))
+		g.pause(10, 300, 3000, 6000)
+		g.handleRequests(2)
+		if g.chanceInTen(1) {
+			g.add("%s", g.fault(g.pick(g.voters()...)))
+		}
+	}
+}
+
+// deployTopology gives the current topology.yaml to the named voter by the command verb, or starts the voter if it is
+// not running.
+func (g *electionGenerator) deployTopology(name, verb string, runs bool) {
+	if !runs {
+		verb = "configure"
+	}
+	g.add("%s %s %s", verb, name, strings.Join(g.topologyArgs, " "))
+}
+
+// reassign moves the shards of handles to other home regions.
+func (g *electionGenerator) reassign() {
+	owners := strings.Split(g.topologyArgs[1], ",")
+	g.topologyArgs[1] = strings.Join(append(owners[1:], owners[0]), ",")
+	if g.chanceInTen(3) {
+		g.topologyArgs[1] = owners[0]
+	}
+}
+
+// addRegion adds a new or previously removed region to topology.yaml.
+func (g *electionGenerator) addRegion() {
+	i := slices.IndexFunc(g.allRegions, func(name string) bool { return !slices.Contains(g.regions, name) })
+	g.regions = append(slices.Clone(g.regions), g.allRegions[i])
+	g.topologyArgs[0] = strings.Join(g.regions, ",")
+	if g.chanceInTen(7) {
+		g.topologyArgs[1] = g.topologyArgs[0]
+	}
+}
+
+// removeRegion removes a random region from topology.yaml. The region is decommissioned, or force-removed while it is
+// dead or partitioned.
+func (g *electionGenerator) removeRegion(well bool) {
+	i := g.IntN(len(g.regions))
+	gone := g.regions[i]
+	g.regions = slices.Delete(slices.Clone(g.regions), i, i+1)
+	g.topologyArgs[0] = strings.Join(g.regions, ",")
+	g.topologyArgs[1] = g.topologyArgs[0]
+	if !well && gone == g.victim && g.chanceInTen(5) {
+		g.add("%s %s", g.pick("kill", "destroy", "partition"), gone)
+		g.pause(100, 4000)
+		g.topologyArgs[4] = fmt.Sprint(g.nextID) // a higher generation force-removes the region
+	}
+}
+
+func (g *electionGenerator) toggleWitness() {
+	if g.hasWitness() {
+		g.topologyArgs = g.topologyArgs[:5]
+	} else {
+		g.topologyArgs = append(g.topologyArgs, region.Witness)
+	}
+}
