@@ -103,7 +103,7 @@ func TestMetrics_Lint(t *testing.T) {
 func TestMetrics_CountProblems(t *testing.T) {
 	m := fakeregion.New("us")
 	base := serve(t, m)
-	m.Suffer(fakeregion.Trouble{NotReady: "it is behind"})
+	m.SetFaults(fakeregion.Faults{NotReady: "it is behind"})
 	ask(t, base, "GET /counter/a", "")
 	ask(t, base, "POST /counter/a/incr", "")
 	_, page := ask(t, base, "GET /metrics", "")

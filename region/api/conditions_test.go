@@ -75,7 +75,7 @@ var stateRequests = []struct{ do, body string }{
 func TestAPI_NotReadyRefusesStateOnly(t *testing.T) {
 	m := fakeregion.New("us")
 	base := serve(t, m)
-	m.Suffer(fakeregion.Trouble{NotReady: "still 7 entries behind eu", Unreachable: []string{"eu"}})
+	m.SetFaults(fakeregion.Faults{NotReady: "still 7 entries behind eu", Unreachable: []string{"eu"}})
 	for _, r := range stateRequests {
 		resp, body := ask(t, base, r.do, r.body)
 		want(t, resp, body, 503, "not-ready")
@@ -94,7 +94,7 @@ func TestAPI_NotReadyRefusesStateOnly(t *testing.T) {
 		resp, body := ask(t, base, do, "")
 		want(t, resp, body, 200, "")
 	}
-	m.Suffer(fakeregion.Trouble{Unreachable: []string{"eu"}})
+	m.SetFaults(fakeregion.Faults{Unreachable: []string{"eu"}})
 	if _, body := ask(t, base, "GET /readyz", ""); !strings.Contains(body, `"isolated":true,"silent":["eu"]`) {
 		t.Errorf("got %s, want isolated from eu", body)
 	}
@@ -118,7 +118,7 @@ func TestAPI_ErrorsOfParts(t *testing.T) {
 		{region.ErrRejected, 0, 422, "", "rejected"}, // no read is
 		{errors.New("the disk sings"), 500, 504, "internal", "unknown-outcome"},
 	} {
-		m.Suffer(fakeregion.Trouble{ReadError: c.err, WriteError: c.err})
+		m.SetFaults(fakeregion.Faults{ReadError: c.err, WriteError: c.err})
 		for _, r := range stateRequests {
 			if c.read == 0 && strings.HasPrefix(r.do, "GET ") {
 				continue
@@ -139,12 +139,12 @@ func TestAPI_ErrorsOfParts(t *testing.T) {
 func TestAPI_ReadBackFailsAfterCommit(t *testing.T) {
 	m := fakeregion.New("us")
 	base := serve(t, m)
-	m.Suffer(fakeregion.Trouble{ReadError: region.ErrUnavailable})
+	m.SetFaults(fakeregion.Faults{ReadError: region.ErrUnavailable})
 	resp, body := ask(t, base, "POST /tags/a/add", `{"tag":"x"}`)
 	want(t, resp, body, 504, "unknown-outcome")
 	resp, body = ask(t, base, "PATCH /prefs/a", `{"a":1}`)
 	want(t, resp, body, 504, "unknown-outcome")
-	m.Suffer(fakeregion.Trouble{})
+	m.SetFaults(fakeregion.Faults{})
 	if _, body := ask(t, base, "GET /tags/a", ""); !strings.Contains(body, `["x"]`) {
 		t.Errorf("got %s, want the tag", body)
 	}
@@ -193,7 +193,7 @@ func TestAPI_Acknowledgements(t *testing.T) {
 	base := serve(t, m)
 	resp, body := ask(t, base, "POST /counter/a/incr", "", "X-Ack", "all") // of no peers
 	want(t, resp, body, 200, "")
-	m.Suffer(fakeregion.Trouble{Registered: 1})
+	m.SetFaults(fakeregion.Faults{Registered: 1})
 	m.Acknowledge(0, 1)
 	for _, ack := range []string{"peer", "all"} {
 		resp, body = ask(t, base, "POST /counter/a/incr", "", "X-Ack", ack, "Prefer", "wait=0")
@@ -217,7 +217,7 @@ func TestAPI_Acknowledgements(t *testing.T) {
 	if _, body = ask(t, base, "GET /counter/a", ""); !strings.Contains(body, `"value":4`) {
 		t.Errorf("got %s, want every write to stand", body)
 	}
-	m.Suffer(fakeregion.Trouble{Registered: 2})
+	m.SetFaults(fakeregion.Faults{Registered: 2})
 	m.Acknowledge(100, 1)
 	for ack, status := range map[string]int{"peer": 200, "all": 504} {
 		resp, body = ask(t, base, "PUT /handle/a", `{"claimant":"x"}`, "X-Ack", ack, "Prefer", "wait=0")

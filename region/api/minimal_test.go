@@ -11,7 +11,7 @@ import (
 func TestAPI_MinimalAnswers(t *testing.T) {
 	m := fakeregion.New("us")
 	base := serve(t, m)
-	m.Suffer(fakeregion.Trouble{ReadError: errors.New("nothing may be read")})
+	m.SetFaults(fakeregion.Faults{ReadError: errors.New("nothing may be read")})
 	for _, c := range []struct{ do, body, vector string }{
 		{"PUT /profile/a", `1`, "us=1"},
 		{"POST /counter/a/incr", ``, "us=2"},

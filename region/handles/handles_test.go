@@ -123,7 +123,7 @@ const ada, bob = `{"claimant":"ada"}`, `{"claimant":"bob"}`
 
 func TestForward_OwnerDecides(t *testing.T) {
 	us, eu := twoRegions(t, "")
-	us.Suffer(fakeregion.Trouble{Registered: 1})
+	us.SetFaults(fakeregion.Faults{Registered: 1})
 	us.Acknowledge(100, 1)
 	eu.Apply(crdt.Vector{{Region: "us", Epoch: 1}: 100})
 
@@ -161,7 +161,7 @@ func TestForward_PassesConditionsOn(t *testing.T) {
 	eu.want(t, 422, "idempotency-key-reused", "PUT /handle/x", bob, "Idempotency-Key", "k")
 	eu.want(t, 503, "not-caught-up", "GET /handle/x", "", "X-Min-Version-Vector", "us=50", "Prefer", "wait=0")
 	eu.want(t, 400, "malformed", "GET /handle/x", "", "X-Ack", "quorum")
-	us.Suffer(fakeregion.Trouble{Registered: 1})
+	us.SetFaults(fakeregion.Faults{Registered: 1})
 	for _, do := range []string{"GET /handle/x", "DELETE /handle/x?claimant=bob"} {
 		eu.want(t, 504, "not-acknowledged", do, "", "Prefer", "wait=0")
 	}
@@ -224,7 +224,7 @@ func threeRegions(t *testing.T, link, broken string) (us, eu *site) {
 	for _, name := range names {
 		sites[name] = start(t, topo, name, listeners[name])
 	}
-	sites["eu"].Suffer(fakeregion.Trouble{Between: []string{"ap"}})
+	sites["eu"].SetFaults(fakeregion.Faults{Relays: []string{"ap"}})
 	return sites["us"], sites["eu"]
 }
 
@@ -251,7 +251,7 @@ func TestForward_ByAThirdRegion(t *testing.T) {
 	}
 	us.want(t, 200, `"claimant":"ada"`, "GET /handle/x%2Fy", "")
 	eu.want(t, 503, "not-caught-up", "GET /handle/x%2Fy", "", "X-Min-Version-Vector", "us=50", "Prefer", "wait=0")
-	us.Suffer(fakeregion.Trouble{WriteError: region.ErrUnavailable})
+	us.SetFaults(fakeregion.Faults{WriteError: region.ErrUnavailable})
 	eu.want(t, 503, "owner-away", "PUT /handle/z", ada)
 }
 
@@ -294,7 +294,7 @@ func TestForward_OwnerAway(t *testing.T) {
 		eu.want(t, 503, "owner-away", "PUT /handle/x", ada)
 		eu.want(t, 503, "owner-away", "DELETE /handle/x?claimant=ada", "")
 		eu.want(t, 404, "absent", "GET /handle/x?consistency=eventual", "")
-		eu.Suffer(fakeregion.Trouble{Unreachable: []string{"us"}}) // now it is not even tried
+		eu.SetFaults(fakeregion.Faults{Unreachable: []string{"us"}}) // now it is not even tried
 	}
 }
 
@@ -302,13 +302,13 @@ func TestForward_OwnerAway(t *testing.T) {
 // that one for not ready, and its clients to another.
 func TestForward_OwnerIsNotReady(t *testing.T) {
 	us, eu := twoRegions(t, "")
-	for _, trouble := range []fakeregion.Trouble{{NotReady: "catching up"}, {ReadError: region.ErrUnavailable, WriteError: region.ErrUnavailable}} {
-		us.Suffer(trouble)
+	for _, trouble := range []fakeregion.Faults{{NotReady: "catching up"}, {ReadError: region.ErrUnavailable, WriteError: region.ErrUnavailable}} {
+		us.SetFaults(trouble)
 		eu.want(t, 503, "owner-away", "GET /handle/x", "")
 		eu.want(t, 503, "owner-away", "PUT /handle/x", ada)
 		eu.want(t, 503, "owner-away", "DELETE /handle/x?claimant=ada", "")
 	}
-	us.Suffer(fakeregion.Trouble{})
+	us.SetFaults(fakeregion.Faults{})
 	eu.want(t, 503, "not-caught-up", "GET /handle/x", "", "X-Min-Version-Vector", "us=50", "Prefer", "wait=0") // the client's own condition
 }
 

@@ -27,11 +27,11 @@ func (r *Region) WaitApplied(ctx context.Context, v crdt.Vector) error {
 // WaitStored waits until one registered peer stores v, or every registered peer if all is true.
 func (r *Region) WaitStored(ctx context.Context, v crdt.Vector, all bool) error {
 	return r.wait(ctx, func() bool {
-		peers := r.trouble.Registered
+		peers := r.faults.Registered
 		if !all {
 			peers = min(peers, 1)
 		}
-		return peers == 0 || r.storing >= peers && v[r.self] <= r.stored
+		return peers == 0 || r.storingPeers >= peers && v[r.self] <= r.stored
 	})
 }
 
@@ -79,7 +79,7 @@ func (r *Region) wait(ctx context.Context, until func() bool) error {
 func (r *Region) PeersWithout(region.Feature) []string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.trouble.Older {
+	if r.faults.OlderPeer {
 		return []string{"ap"}
 	}
 	return nil
@@ -98,7 +98,7 @@ func (r *Region) Disagreement() string { return "" }
 func (r *Region) NumRegistered() int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.trouble.Registered
+	return r.faults.Registered
 }
 
 // RoutesTo returns the named region itself if it is reachable, followed by Faults.Relays.
@@ -108,14 +108,14 @@ func (r *Region) RoutesTo(name string) (ways []string) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return append(ways, r.trouble.Between...)
+	return append(ways, r.faults.Relays...)
 }
 
 // Reachable reports whether name is absent from Faults.Unreachable.
 func (r *Region) Reachable(name string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return !slices.Contains(r.trouble.Unreachable, name)
+	return !slices.Contains(r.faults.Unreachable, name)
 }
 
 // RegionExists reports whether name is us, eu or ap, or a region whose entries r has applied.
@@ -130,7 +130,7 @@ func (r *Region) Replacements() uint64 { return 0 }
 func (r *Region) Ready() (bool, string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.trouble.NotReady == "", r.trouble.NotReady
+	return r.faults.NotReady == "", r.faults.NotReady
 }
 
 // WorldClock returns the local time.

@@ -17,42 +17,42 @@ import (
 func (r *Region) read(_ context.Context, class region.Class, key string) ([]state.Row, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.rows.Of(class, key), r.trouble.ReadError
+	return r.rows.Of(class, key), r.faults.ReadError
 }
 
 // Text reads a text.
 func (r *Region) Text(_ context.Context, key string) (value string, at crdt.Vector, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.rows.Text(key), r.vector.Clone(), r.trouble.ReadError
+	return r.rows.Text(key), r.vector.Clone(), r.faults.ReadError
 }
 
 // List implements api.Reader.
 func (r *Region) List(_ context.Context, of region.Range, maxBytes int) (region.Page, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.rows.List(of, maxBytes, r.vector), r.trouble.ReadError
+	return r.rows.List(of, maxBytes, r.vector), r.faults.ReadError
 }
 
 // Read implements api.Reader.
 func (r *Region) Read(_ context.Context, refs []region.Ref, maxBytes int) (region.Page, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.rows.Read(refs, maxBytes, r.vector), r.trouble.ReadError
+	return r.rows.Read(refs, maxBytes, r.vector), r.faults.ReadError
 }
 
 // Handle reads a handle.
 func (r *Region) Handle(_ context.Context, name string) (region.Holding, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return region.HoldingOf(r.rows[memrows.ID{Class: region.Handle, Key: name}].Register), r.trouble.ReadError
+	return region.HoldingOf(r.rows[memrows.ID{Class: region.Handle, Key: name}].Register), r.faults.ReadError
 }
 
 // Reservations implements handles.Reader.
 func (r *Region) Reservations(_ context.Context, limit int) ([]region.Reservation, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.rows.Reservations(limit), r.trouble.ReadError
+	return r.rows.Reservations(limit), r.faults.ReadError
 }
 
 // Digest returns the digest of an empty database, whatever r holds.
@@ -69,15 +69,15 @@ func (r *Region) Digest(_ context.Context, class region.Class, bucket int) (regi
 		}
 		d.Classes[each.String()] = of
 	}
-	return d, r.trouble.ReadError
+	return d, r.faults.ReadError
 }
 
 // Ledger returns no rows, because r keeps no ledger.
-func (r *Region) Ledger(context.Context) ([]region.LedgerRow, error) { return nil, r.trouble.ReadError }
+func (r *Region) Ledger(context.Context) ([]region.LedgerRow, error) { return nil, r.faults.ReadError }
 
 // Conflicts returns no conflicts, because r has no peers.
 func (r *Region) Conflicts(context.Context, int64, int) ([]region.Conflict, error) {
-	return nil, r.trouble.ReadError
+	return nil, r.faults.ReadError
 }
 
 // Erasure reports every known erasure as waiting for r in the deleting stage.
@@ -85,14 +85,14 @@ func (r *Region) Erasure(_ context.Context, id string) (s region.ErasureStatus, 
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	s = region.ErasureStatus{ID: id, Status: "waiting", Stage: "deleting", WaitsFor: []string{r.self.Region}}
-	return s, r.rows.Erasure(id) != nil, r.trouble.ReadError
+	return s, r.rows.Erasure(id) != nil, r.faults.ReadError
 }
 
 // Erasures always returns an empty list.
 func (r *Region) Erasures(context.Context) (list []region.ErasureStatus, more bool, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return nil, false, r.trouble.ReadError
+	return nil, false, r.faults.ReadError
 }
 
 // Count always fails.
@@ -112,8 +112,8 @@ func (r *Region) Log(_ context.Context, origin crdt.Origin, from uint64, _ int) 
 func (r *Region) Snapshot(_ context.Context, _ string, w io.Writer) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.trouble.ReadError != nil {
-		return r.trouble.ReadError
+	if r.faults.ReadError != nil {
+		return r.faults.ReadError
 	}
 	h := region.SnapshotHeader{Donor: r.self.Region, Logs: map[crdt.Origin]region.Progress{}}
 	for log, seq := range r.vector {

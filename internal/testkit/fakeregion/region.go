@@ -18,29 +18,29 @@ type Region struct {
 	memrows.Reader
 	self crdt.Origin
 
-	mu      sync.Mutex
-	frozen  uint32 // the number of escrow accounts that Freeze has closed
-	rows    memrows.Rows
-	once    map[string]*state.Cell[state.Answer]
-	erasing region.Subjects // the subjects of all requested erasures, which never finish
-	vector  crdt.Vector
-	events  uint64 // the number of events in this region's log
-	stored  uint64 // the last entry of this region's log that storingPeers peers have stored
-	storing int
-	trouble Trouble
-	waits   int // the number of calls that have begun to wait
+	mu           sync.Mutex
+	freezes      uint32 // the number of escrow accounts that Freeze has closed
+	rows         memrows.Rows
+	once         map[string]*state.Cell[state.Answer]
+	erasing      region.Subjects // the subjects of all requested erasures, which never finish
+	vector       crdt.Vector
+	events       uint64 // the number of events in this region's log
+	stored       uint64 // the last entry of this region's log that storingPeers peers have stored
+	storingPeers int
+	faults       Faults
+	waits        int // the number of calls that have begun to wait
 }
 
 // Faults describes the failures and peers that a Region pretends to have.
-type Trouble struct {
+type Faults struct {
 	NotReady    string   // the reason why the region is not ready; "" if it is ready
 	ReadError   error    // the error that every read returns
 	WriteError  error    // the error that every write returns, without taking effect
 	Registered  int      // the number of registered peers
 	Unreachable []string // the peers that are unreachable
-	Between     []string // regions that can pass a request on
-	Older       bool     // whether a peer runs an older build that does not normalize handles
-	Sharing     []string // the peers that receive a share of added stock and never transfer it back
+	Relays      []string // regions that can pass a request on
+	OlderPeer   bool     // whether a peer runs an older build that does not normalize handles
+	StockPeers  []string // the peers that receive a share of added stock and never transfer it back
 }
 
 // New returns an empty region with no peers.
@@ -51,10 +51,10 @@ func New(name string) *Region {
 }
 
 // SetFaults replaces the faults of r.
-func (r *Region) Suffer(t Trouble) {
+func (r *Region) SetFaults(t Faults) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.trouble = t
+	r.faults = t
 }
 
 // Apply makes r have applied v, as if it had come from peers.
@@ -69,15 +69,15 @@ func (r *Region) Apply(v crdt.Vector) {
 func (r *Region) Acknowledge(seq uint64, peers int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.stored, r.storing = seq, peers
+	r.stored, r.storingPeers = seq, peers
 }
 
 // Do commits one write, in an entry of its own.
 func (r *Region) Do(_ context.Context, w region.Write) (region.Result, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.trouble.WriteError != nil {
-		return region.Result{}, r.trouble.WriteError
+	if r.faults.WriteError != nil {
+		return region.Result{}, r.faults.WriteError
 	}
 	rows := state.NewRows()
 	rows.Once, rows.Basis = r.once, state.Basis{Applied: r.vector, Generations: true}

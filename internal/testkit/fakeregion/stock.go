@@ -27,9 +27,9 @@ func (r *Region) Tills() region.Tills {
 }
 
 func (r *Region) tills() region.Tills {
-	t := region.Tills{Own: crdt.Origin{Region: r.self.Region, Epoch: r.self.Epoch + r.frozen}, Proven: true}
-	for _, name := range r.trouble.Sharing {
-		near := !slices.Contains(r.trouble.Unreachable, name)
+	t := region.Tills{Own: crdt.Origin{Region: r.self.Region, Epoch: r.self.Epoch + r.freezes}, Proven: true}
+	for _, name := range r.faults.StockPeers {
+		near := !slices.Contains(r.faults.Unreachable, name)
 		t.Peers = append(t.Peers, region.PeerTill{Name: crdt.Origin{Region: name, Epoch: 1}, Log: 1, Near: near, Proven: true})
 	}
 	return t
@@ -39,7 +39,7 @@ func (r *Region) tills() region.Tills {
 func (r *Region) Releaser() string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return slices.Min(append([]string{r.self.Region}, r.trouble.Sharing...))
+	return slices.Min(append([]string{r.self.Region}, r.faults.StockPeers...))
 }
 
 // Freeze opens a new escrow account and returns the previous one.
@@ -47,6 +47,6 @@ func (r *Region) Freeze(context.Context) (crdt.Origin, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	former := r.tills().Own
-	r.frozen++
+	r.freezes++
 	return former, nil
 }
