@@ -105,7 +105,7 @@ func TestHead_AbsoluteFormOfAHandle(t *testing.T) {
 
 // Load balancers keep idle connections for up to 600 s, and must be the first to close them.
 func TestRouter_KeepsIdleConnections(t *testing.T) {
-	if kept := idletest.Kept(t, newStage(t).change("us").Run); kept <= 600*time.Second {
+	if kept := idletest.IdleTimeout(t, newStage(t).change("us").Run); kept <= 600*time.Second {
 		t.Errorf("an idle connection is closed after %s", kept)
 	}
 }

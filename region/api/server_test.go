@@ -252,7 +252,7 @@ func TestServer_PeersDoNotWaitForEver(t *testing.T) {
 
 // Load balancers keep idle connections for up to 600 s, and must be the first to close them.
 func TestServer_KeepsIdleConnections(t *testing.T) {
-	if kept := idletest.Kept(t, newAPI(t, fakeregion.New("us"), nil).Run); kept <= 600*time.Second {
+	if kept := idletest.IdleTimeout(t, newAPI(t, fakeregion.New("us"), nil).Run); kept <= 600*time.Second {
 		t.Errorf("an idle connection is closed after %s", kept)
 	}
 }

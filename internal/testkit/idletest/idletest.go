@@ -13,7 +13,7 @@ import (
 
 // IdleTimeout starts a server with run, requests /healthz, and returns how long the server will wait for the next
 // request.
-func Kept(t *testing.T, run func(context.Context, net.Listener) error) time.Duration {
+func IdleTimeout(t *testing.T, run func(context.Context, net.Listener) error) time.Duration {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -49,20 +49,20 @@ func Kept(t *testing.T, run func(context.Context, net.Listener) error) time.Dura
 // listener records the latest read deadline set on any of its connections.
 type listener struct {
 	net.Listener
-	until *atomic.Int64
+	readDeadline *atomic.Int64
 }
 
 func (l listener) Accept() (net.Conn, error) {
 	c, err := l.Listener.Accept()
-	return conn{c, l.until}, err
+	return conn{c, l.readDeadline}, err
 }
 
 type conn struct {
 	net.Conn
-	until *atomic.Int64
+	readDeadline *atomic.Int64
 }
 
 func (c conn) SetReadDeadline(t time.Time) error {
-	c.until.Store(t.UnixNano())
+	c.readDeadline.Store(t.UnixNano())
 	return c.Conn.SetReadDeadline(t)
 }
