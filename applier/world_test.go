@@ -22,7 +22,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m, leaktest.Lasting()...) }
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m, leaktest.KnownLeaks()...) }
 
 var us = crdt.Origin{Region: "us", Epoch: 1}
 

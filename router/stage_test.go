@@ -22,7 +22,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m, leaktest.Lasting()...) }
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m, leaktest.KnownLeaks()...) }
 
 // actor plays a region: a real HTTP server whose readiness and behaviour a test sets.
 type actor struct {

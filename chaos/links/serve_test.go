@@ -18,7 +18,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m, leaktest.Lasting()...) }
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m, leaktest.KnownLeaks()...) }
 
 // serve lays the links of us, eu and ap, each of which is one clock.
 func serve(t *testing.T) (*links.Network, *topology.Topology) {

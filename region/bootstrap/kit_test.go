@@ -27,7 +27,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m, leaktest.Lasting()...) }
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m, leaktest.KnownLeaks()...) }
 
 // world is a region, us, that has lost its database, and two donors behind real links:
 // eu, which is asked first, and ap.

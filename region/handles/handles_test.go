@@ -24,7 +24,7 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m, leaktest.Lasting()...) }
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m, leaktest.KnownLeaks()...) }
 
 // site is one region: its state, and where it listens.
 type site struct {

@@ -4,7 +4,7 @@ package leaktest
 import "go.uber.org/goleak"
 
 // KnownLeaks returns goleak options that ignore those goroutines.
-func Lasting() []goleak.Option {
+func KnownLeaks() []goleak.Option {
 	return []goleak.Option{
 		// fasthttp keeps one Date updater per process, and its cleaner of idle workers exits seconds after the server.
 		goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.updateServerDate.func1"),

@@ -37,7 +37,7 @@ func Main(m *testing.M) {
 			}
 		}
 	}
-	if err := goleak.Find(leaktest.Lasting()...); err != nil && code == 0 {
+	if err := goleak.Find(leaktest.KnownLeaks()...); err != nil && code == 0 {
 		fmt.Fprintln(os.Stderr, "left over:", err)
 		code = 1
 	}
