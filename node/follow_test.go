@@ -59,7 +59,7 @@ func TestLogs_NeverShowThePassword(t *testing.T) {
 	w.Exec(t, "us", w.Database("us"), `select pg_terminate_backend(pid) from pg_stat_activity
 		where datname = current_database() and application_name = 'region-us'`)
 	regiontest.Eventually(t, regiontest.Patience, func() string {
-		if len(j.With("the database is open again")) == 0 {
+		if len(j.LinesWith("the database is open again")) == 0 {
 			return "no outage was noticed: " + j.String()
 		}
 		return ""

@@ -222,7 +222,7 @@ func (s *streamWorld) lie(t *testing.T) string {
 
 // ownLines are those of a log that are the region's word, and not its NATS server's.
 func ownLines(log *logtest.Log) []string {
-	return slices.DeleteFunc(log.With(), func(line string) bool { return strings.Contains(line, "part=nats-server") })
+	return slices.DeleteFunc(log.LinesWith(), func(line string) bool { return strings.Contains(line, "part=nats-server") })
 }
 
 func deleteDirectory(t *testing.T, w *regiontest.World) {

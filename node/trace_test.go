@@ -54,7 +54,7 @@ func TestTrace_FollowsARequestThroughTheWorld(t *testing.T) {
 	t.Run("pinned", w.tracePinned)
 	t.Run("no route", w.traceNoRoute)
 	t.Run("from the outbox", w.traceFromOutbox)
-	if leaked := w.log.With(secret); leaked != nil {
+	if leaked := w.log.LinesWith(secret); leaked != nil {
 		t.Errorf("a key, a value or a tracestate is in the log: %q", leaked)
 	}
 }
@@ -132,7 +132,7 @@ func (w *tracedWorld) ignoreHeaders(t *testing.T) {
 		t.Errorf("with a trace that is no header: %v", err)
 	}
 	w.WaitConverged(t)
-	if lines := append(w.log.With("trace="), w.log.With("msg=merged")...); lines != nil {
+	if lines := append(w.log.LinesWith("trace="), w.log.LinesWith("msg=merged")...); lines != nil {
 		t.Errorf("logged: %q", lines)
 	}
 }

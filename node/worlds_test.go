@@ -25,7 +25,7 @@ func TestCluster_TwoWorldsDoNotTouchEachOther(t *testing.T) {
 	}})
 	for name, journal := range journals {
 		regiontest.Eventually(t, regiontest.Patience, func() string {
-			if len(journal.With("level=ERROR", "set nats.world")) != 1 {
+			if len(journal.LinesWith("level=ERROR", "set nats.world")) != 1 {
 				return name + " does not say what to set:\n" + journal.String()
 			}
 			return ""

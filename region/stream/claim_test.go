@@ -59,7 +59,7 @@ func TestClaim_OneProcessHasTheNames(t *testing.T) {
 			if c.ahead && one != nil || !c.both && (one == nil) == (two == nil) {
 				t.Errorf("the first gets %v, the second %v", one, two)
 			}
-			if lines := len(second.log.With("nats.world")) + len(first.log.With("nats.world")); lines == 0 && !c.both {
+			if lines := len(second.log.LinesWith("nats.world")) + len(first.log.LinesWith("nats.world")); lines == 0 && !c.both {
 				t.Error("nobody says what to set")
 			}
 		})

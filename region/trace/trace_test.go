@@ -50,7 +50,7 @@ func TestTracer_LogsTenRequestsASecond(t *testing.T) {
 		tracer := trace.New(l)
 		others, burst := logged(tracer, notSampled, 500), logged(tracer, sampled, 500)
 		time.Sleep(time.Second)
-		if later := logged(tracer, sampled, 500); others != 0 || burst != 100 || later != 10 || len(log.With("too many requests are traced")) != 1 {
+		if later := logged(tracer, sampled, 500); others != 0 || burst != 100 || later != 10 || len(log.LinesWith("too many requests are traced")) != 1 {
 			t.Errorf("logged %d that are not sampled, %d at once, %d a second later, and says %q", others, burst, later, log)
 		}
 	})
@@ -87,7 +87,7 @@ func TestLimited_DropsOnlyLinesAboutEntries(t *testing.T) {
 			}
 			time.Sleep(time.Second)
 		}
-		if merged, other, told := len(log.With("merged")), len(log.With("another")), len(log.With("too many entries")); merged != 1100 || other != 4000 || told != 1 {
+		if merged, other, told := len(log.LinesWith("merged")), len(log.LinesWith("another")), len(log.LinesWith("too many entries")); merged != 1100 || other != 4000 || told != 1 {
 			t.Errorf("%d lines about entries, %d others, and %d about the limit", merged, other, told)
 		}
 	})

@@ -25,7 +25,7 @@ func (l *Log) String() string {
 }
 
 // LinesWith returns the lines that contain all of words, in the order in which they were written.
-func (l *Log) With(words ...string) (lines []string) {
+func (l *Log) LinesWith(words ...string) (lines []string) {
 	for line := range strings.Lines(l.String()) {
 		has := true
 		for _, word := range words {
