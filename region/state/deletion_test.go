@@ -43,8 +43,8 @@ func TestEnded_IsDeletedByARemoval(t *testing.T) {
 	ap := w.keepers[0]
 	w.do(ap, region.Write{Op: region.AddTag, Key: "k", Member: "a", Expires: region.ExpiryAt(w.now)})
 	w.now = w.now.Add(time.Second)
-	if w.do(ap, region.Write{Op: region.RemoveTag, Key: "k", Member: "a"}); len(ap.rows.Common()) > 0 {
-		t.Errorf("the removal has left %q", ap.rows.Common())
+	if w.do(ap, region.Write{Op: region.RemoveTag, Key: "k", Member: "a"}); len(ap.rows.Comparable()) > 0 {
+		t.Errorf("the removal has left %q", ap.rows.Comparable())
 	}
 }
 

@@ -327,7 +327,7 @@ func (w *livesWorld) restore(k *keeper) {
 }
 
 func (w *livesWorld) check(k *keeper) {
-	at, is := k.applied.Canonical(), k.rows.Common()
+	at, is := k.applied.Canonical(), k.rows.Comparable()
 	if was, known := w.shown[at]; known && !slices.Equal(was, is) {
 		w.fail("at %s a region had\n%q, and %s has\n%q\n%+v", at, was, k.origin, is, k.rows.Sorted())
 	}

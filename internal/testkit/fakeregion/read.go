@@ -17,7 +17,7 @@ import (
 func (r *Region) read(_ context.Context, class region.Class, key string) ([]state.Row, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.rows.Of(class, key), r.faults.ReadError
+	return r.rows.ForKey(class, key), r.faults.ReadError
 }
 
 // Text reads a text.

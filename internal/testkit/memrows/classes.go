@@ -37,8 +37,8 @@ func classOf(c region.Class) class {
 // registers is a class with one register for each key.
 type registers func(*state.Rows) map[string]*state.Cell[crdt.Register]
 
-func (registers) common(row state.Row) any         { return row.Register }
-func (registers) live(row state.Row) []crdt.Origin { return []crdt.Origin{row.Register.Origin} }
+func (registers) comparablePart(row state.Row) any        { return row.Register }
+func (registers) liveOrigins(row state.Row) []crdt.Origin { return []crdt.Origin{row.Register.Origin} }
 
 func (registers) part(row state.Row) (region.Field, bool) {
 	return region.Field{Value: row.Register.Value}, !row.Register.Null
@@ -68,7 +68,7 @@ func (put putter) register(key, name string, cell *state.Cell[crdt.Register]) {
 
 // Profile reads a profile.
 func (read Reader) Profile(ctx context.Context, key string) (string, bool, error) {
-	row, ok, err := read.one(ctx, region.Profile, key)
+	row, ok, err := read.singleRow(ctx, region.Profile, key)
 	return row.Register.Value, ok, err
 }
 
@@ -92,7 +92,7 @@ func (r Rows) Reservations(limit int) (found []region.Reservation) {
 
 type counters struct{}
 
-func (counters) common(row state.Row) any {
+func (counters) comparablePart(row state.Row) any {
 	left := crdt.Counter{}
 	for log := range row.Counter.Live() {
 		left[log] = row.Counter[log].Left()
@@ -100,7 +100,7 @@ func (counters) common(row state.Row) any {
 	return left
 }
 
-func (counters) live(state.Row) []crdt.Origin { return nil }
+func (counters) liveOrigins(state.Row) []crdt.Origin { return nil }
 
 func (counters) part(row state.Row) (region.Field, bool) {
 	return region.Field{Value: row.Counter.Value().String()}, row.Counter.Exists()
@@ -129,7 +129,7 @@ func (counters) changes(rows *state.Rows, put putter) {
 
 // Counter reads a counter.
 func (read Reader) Counter(ctx context.Context, key string) (string, error) {
-	row, _, err := read.one(ctx, region.Counter, key)
+	row, _, err := read.singleRow(ctx, region.Counter, key)
 	if !row.Counter.Exists() {
 		return "", err
 	}
@@ -138,9 +138,9 @@ func (read Reader) Counter(ctx context.Context, key string) (string, error) {
 
 type tags struct{}
 
-func (tags) common(row state.Row) any { return row.Dots }
+func (tags) comparablePart(row state.Row) any { return row.Dots }
 
-func (tags) live(row state.Row) (logs []crdt.Origin) {
+func (tags) liveOrigins(row state.Row) (logs []crdt.Origin) {
 	for _, dot := range row.Dots {
 		logs = append(logs, dot.Origin)
 	}
@@ -183,8 +183,8 @@ func (read Reader) Tags(ctx context.Context, key string) (tags []string, err err
 
 type prefs struct{}
 
-func (prefs) common(row state.Row) any         { return row.Register }
-func (prefs) live(row state.Row) []crdt.Origin { return []crdt.Origin{row.Register.Origin} }
+func (prefs) comparablePart(row state.Row) any        { return row.Register }
+func (prefs) liveOrigins(row state.Row) []crdt.Origin { return []crdt.Origin{row.Register.Origin} }
 
 func (prefs) part(row state.Row) (region.Field, bool) {
 	return region.Field{Name: row.Name, Value: row.Register.Value, Null: row.Register.Null}, true

@@ -12,11 +12,11 @@ type erasures struct{}
 
 // comparablePart omits the list of finished regions, because a restored region ignores its own entry in that list. It
 // sorts the subject, as a merge does.
-func (erasures) common(row state.Row) any {
+func (erasures) comparablePart(row state.Row) any {
 	return region.Erasure{Stage: row.Erasure.Stage, Subject: row.Erasure.Subject.Join(region.Subject{}), Traces: row.Erasure.Traces}
 }
 
-func (erasures) live(state.Row) []crdt.Origin        { return nil }
+func (erasures) liveOrigins(state.Row) []crdt.Origin { return nil }
 func (erasures) part(state.Row) (region.Field, bool) { return region.Field{}, false }
 
 func (erasures) fill(rows *state.Rows, get getter) {
@@ -66,13 +66,13 @@ func (r Rows) Remnants(class region.Class, spans region.Spans) (found []region.R
 		case class == region.Handle && (Within(spans.Names, row.Key) || Within(spans.Claimants, claimant)):
 			found = append(found, region.Remnant{Key: row.Key, Claimant: claimant, Due: !IsRelease(row)})
 		case class != region.Handle && Within(spans.Keys, row.Key):
-			found = append(found, region.Remnant{Key: row.Key, Due: r.due(region.Ref{Class: class, Key: row.Key})})
+			found = append(found, region.Remnant{Key: row.Key, Due: r.needsDeletion(region.Ref{Class: class, Key: row.Key})})
 		}
 	}
 	return slices.Compact(found)
 }
 
-func (r Rows) due(ref region.Ref) bool {
+func (r Rows) needsDeletion(ref region.Ref) bool {
 	life := r.Life(ref)
 	return life.Empty() || life.Expires() != "" || r.Read([]region.Ref{ref}, 1<<30, nil).Items[0].Exists
 }

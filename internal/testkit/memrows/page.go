@@ -17,7 +17,7 @@ func (r Rows) List(of region.Range, maxBytes int, at crdt.Vector) region.Page {
 		case item.Expires.Passed(of.Now):
 			skipped++
 		case !item.Exists:
-			skipped += r.stored(item.Ref)
+			skipped += r.countStored(item.Ref)
 		case len(page.Items) == of.Limit || maxBytes < 0:
 			page.More, page.Next = true, page.Items[len(page.Items)-1].Key
 			return page
@@ -33,7 +33,7 @@ func (r Rows) List(of region.Range, maxBytes int, at crdt.Vector) region.Page {
 }
 
 // countStored returns how many rows the record would have in its Postgres table, including hidden rows.
-func (r Rows) stored(ref region.Ref) (n int) {
+func (r Rows) countStored(ref region.Ref) (n int) {
 	for id, row := range r {
 		if id.Class == ref.Class && id.Key == ref.Key && id.Part == "" {
 			n += max(1, len(row.Counter), len(row.Dots), len(row.Runs))
@@ -72,7 +72,7 @@ func (r Rows) Read(refs []region.Ref, maxBytes int, at crdt.Vector) region.Page 
 func (r Rows) item(ref region.Ref) (item region.Item, size int) {
 	life := r.Life(ref)
 	item.Ref, item.Expires = ref, life.Expires()
-	for _, row := range r.Of(ref.Class, ref.Key) {
+	for _, row := range r.ForKey(ref.Class, ref.Key) {
 		if row.Part != "" {
 			continue
 		}

@@ -38,12 +38,12 @@ type class interface {
 	fill(rows *state.Rows, get getter)
 	changes(rows *state.Rows, put putter)
 	// comparablePart returns the part of row that must be equal in all regions (I7).
-	common(row state.Row) any
+	comparablePart(row state.Row) any
 	// part returns the field that row contributes to its region.Item, which is omitted if Null, and whether row makes
 	// the record exist.
 	part(row state.Row) (part region.Field, exists bool)
 	// liveOrigins returns the log of each event whose effect row still holds (I9).
-	live(row state.Row) []crdt.Origin
+	liveOrigins(row state.Row) []crdt.Origin
 }
 
 // A getter reads a row of a class, and a putter notes a change of one.
@@ -89,7 +89,7 @@ func (r Rows) Apply(c Change) {
 func (r Rows) Sorted() []state.Row { return r.where(func(ID) bool { return true }) }
 
 // ForKey returns the visible rows of one record.
-func (r Rows) Of(class region.Class, key string) []state.Row {
+func (r Rows) ForKey(class region.Class, key string) []state.Row {
 	return r.where(func(id ID) bool { return id.Class == class && id.Key == key })
 }
 
@@ -108,7 +108,7 @@ func (r Rows) where(match func(ID) bool) (rows []state.Row) {
 
 // Comparable formats, in order, the rows that must be equal in regions with the same vector (I7). Tombstones are
 // omitted, except that a removed field still shows that its prefs exist.
-func (r Rows) Common() (shown []string) {
+func (r Rows) Comparable() (shown []string) {
 	rows := r.Sorted()
 	forgets := len(rows) > 0 && rows[len(rows)-1].Class.Format() >= format.Erasure
 	for _, row := range rows {
@@ -119,7 +119,7 @@ func (r Rows) Common() (shown []string) {
 			shown = append(shown, object)
 		}
 		if !isTombstone(row) {
-			shown = append(shown, Show(row))
+			shown = append(shown, Format(row))
 		}
 	}
 	return shown
@@ -141,7 +141,7 @@ func (r Rows) Live() map[state.Book]int64 {
 		if row.Part != "" {
 			continue
 		}
-		for _, log := range classOf(row.Class).live(row) {
+		for _, log := range classOf(row.Class).liveOrigins(row) {
 			n[state.Book{Origin: log, Class: row.Class}]++
 		}
 	}
@@ -149,11 +149,11 @@ func (r Rows) Live() map[state.Book]int64 {
 }
 
 // Format returns row as text, for comparisons and messages.
-func Show(row state.Row) string {
+func Format(row state.Row) string {
 	if row.Part != "" {
 		return fmt.Sprint(&row, row.Register)
 	}
-	return fmt.Sprint(&row, classOf(row.Class).common(row))
+	return fmt.Sprint(&row, classOf(row.Class).comparablePart(row))
 }
 
 // Reader returns the rows of a record, as Rows.ForKey does. It implements the methods of api.Reader that need only
@@ -161,7 +161,7 @@ func Show(row state.Row) string {
 type Reader func(ctx context.Context, class region.Class, key string) ([]state.Row, error)
 
 // singleRow reads a record that has at most one data row.
-func (read Reader) one(ctx context.Context, class region.Class, key string) (row state.Row, ok bool, err error) {
+func (read Reader) singleRow(ctx context.Context, class region.Class, key string) (row state.Row, ok bool, err error) {
 	rows, err := read.content(ctx, class, key)
 	if len(rows) == 0 {
 		return row, false, err

@@ -11,8 +11,8 @@ import (
 
 type stocks struct{}
 
-func (stocks) common(row state.Row) any     { return row.Stock }
-func (stocks) live(state.Row) []crdt.Origin { return nil }
+func (stocks) comparablePart(row state.Row) any    { return row.Stock }
+func (stocks) liveOrigins(state.Row) []crdt.Origin { return nil }
 
 func (stocks) part(row state.Row) (region.Field, bool) {
 	return region.Field{Value: row.Stock.String()}, true
@@ -35,7 +35,7 @@ func (stocks) changes(rows *state.Rows, put putter) {
 
 // Stock reads a stock.
 func (read Reader) Stock(ctx context.Context, key string) (crdt.Stock, error) {
-	row, _, err := read.one(ctx, region.Stock, key)
+	row, _, err := read.singleRow(ctx, region.Stock, key)
 	return row.Stock, err
 }
 

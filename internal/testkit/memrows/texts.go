@@ -13,8 +13,8 @@ import (
 
 type texts struct{}
 
-func (texts) common(row state.Row) any     { return letters(row.Runs) }
-func (texts) live(state.Row) []crdt.Origin { return nil }
+func (texts) comparablePart(row state.Row) any    { return letters(row.Runs) }
+func (texts) liveOrigins(state.Row) []crdt.Origin { return nil }
 
 func (texts) part(row state.Row) (region.Field, bool) {
 	value := text.New(row.Runs).String()

@@ -85,7 +85,7 @@ func (w *World) differByRevived(a, b *tables) bool {
 	revived := map[string]bool{}
 	for _, row := range slices.Concat(a.rows.Sorted(), b.rows.Sorted()) {
 		removable := row.Class == region.Prefs || row.Class == region.Handle
-		revived[memrows.Show(row)] = removable && w.wasLost(region.Position{Origin: row.Register.Origin, Seq: row.Register.Seq}) ||
+		revived[memrows.Format(row)] = removable && w.wasLost(region.Position{Origin: row.Register.Origin, Seq: row.Register.Seq}) ||
 			w.excused(row.Class.String(), row.Key)
 	}
 	for ref := range w.diverged {

@@ -160,7 +160,7 @@ func (m *machine) tracesOf(p *person) []string {
 	}
 	t := cmp.Or(m.database.current(), &tables{})
 	for _, row := range t.rows {
-		all = append(all, m.name+": "+memrows.Show(row))
+		all = append(all, m.name+": "+memrows.Format(row))
 	}
 	for _, c := range t.conflicts {
 		all = append(all, fmt.Sprint(m.name, ": the conflict ", c))

@@ -69,7 +69,7 @@ func (t *tables) replicatedRows() memrows.Rows {
 func (w *World) checkPins(name string, t *tables) {
 	for _, row := range t.rows {
 		if home := homeOf(row.Key); home != "" && home != name {
-			w.fail("pins", "%s stores %s", name, memrows.Show(row))
+			w.fail("pins", "%s stores %s", name, memrows.Format(row))
 		}
 	}
 }

@@ -47,10 +47,10 @@ func (w *World) findGarbage(t *tables, allUp bool) string {
 			memrows.IsEnd(row) && allUp && expiry.Passed(time.Now().Add(-expiryGCTimeout)):
 			return fmt.Sprintf("the expired record %s %s", row.Class, row.Key)
 		case row.Part != "" || !row.Class.Deletable():
-		case !slices.ContainsFunc(t.rows.Of(row.Class, row.Key), func(r state.Row) bool { return memrows.Show(r) == memrows.Show(row) }):
-			return "the hidden row " + memrows.Show(row)
+		case !slices.ContainsFunc(t.rows.ForKey(row.Class, row.Key), func(r state.Row) bool { return memrows.Format(r) == memrows.Format(row) }):
+			return "the hidden row " + memrows.Format(row)
 		case w.isErasing(t.rows, row):
-			return "the erased row " + memrows.Show(row)
+			return "the erased row " + memrows.Format(row)
 		}
 	}
 	return ""

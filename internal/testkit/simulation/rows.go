@@ -20,7 +20,7 @@ func newSimStore(db *database, partition uint64) *simStore {
 		if err != nil {
 			return nil, err
 		}
-		return t.rows.Of(class, key), nil
+		return t.rows.ForKey(class, key), nil
 	}
 	return d
 }

@@ -189,7 +189,7 @@ func (t *tables) comparableRows() []string {
 		rows = maps.Clone(rows)
 		maps.DeleteFunc(rows, func(_ memrows.ID, row state.Row) bool { return memrows.IsRelease(row) })
 	}
-	return rows.Common()
+	return rows.Comparable()
 }
 
 // digest returns a hash of the rows that must be equal in regions with the same vector (I7).
