@@ -23,7 +23,7 @@ func TestOwnRoutes_AreThoseOfTheDescription(t *testing.T) {
 	if diff := cmp.Diff(described, own); diff != "" {
 		t.Errorf("openapi.yaml and the router (-file +code):\n%s", diff)
 	}
-	file.Type(t, "RouterStatus", status{})
+	file.CheckType(t, "RouterStatus", status{})
 }
 
 // TestDescription: a router has it without any region.

@@ -105,7 +105,7 @@ func (w *watcher) next(name string) string {
 // check holds an event against the description.
 func (w *watcher) check(name, data string) {
 	w.t.Helper()
-	openapitest.Read(w.t).Value(w.t, map[string]string{"world": "ConsoleWorld", "snapshot": "ConsoleSnapshot"}[name], data)
+	openapitest.Read(w.t).CheckValue(w.t, map[string]string{"world": "ConsoleWorld", "snapshot": "ConsoleSnapshot"}[name], data)
 }
 
 func (w *watcher) snapshot() console.Snapshot {

@@ -23,7 +23,7 @@ func TestRoutes_AreThoseOfTheDescription(t *testing.T) {
 	if diff := cmp.Diff(described, own); diff != "" {
 		t.Errorf("openapi.yaml and the console (-file +code):\n%s", diff)
 	}
-	file.Type(t, "ConsoleWorld", World{})
-	file.Type(t, "ConsoleSnapshot", Snapshot{})
-	file.Type(t, "ConsoleReply", Reply{})
+	file.CheckType(t, "ConsoleWorld", World{})
+	file.CheckType(t, "ConsoleSnapshot", Snapshot{})
+	file.CheckType(t, "ConsoleReply", Reply{})
 }

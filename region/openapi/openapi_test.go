@@ -34,11 +34,11 @@ func TestAnswersAreClosed(t *testing.T) {
 
 func TestTypes(t *testing.T) {
 	f := openapitest.Read(t)
-	f.Type(t, "Status", region.Status{})
-	f.Type(t, "Digest", region.Digest{})
-	f.Type(t, "LedgerRow", region.LedgerRow{})
-	f.Type(t, "Conflict", region.Conflict{})
-	f.Type(t, "ErasureStatus", region.ErasureStatus{})
+	f.CheckType(t, "Status", region.Status{})
+	f.CheckType(t, "Digest", region.Digest{})
+	f.CheckType(t, "LedgerRow", region.LedgerRow{})
+	f.CheckType(t, "Conflict", region.Conflict{})
+	f.CheckType(t, "ErasureStatus", region.ErasureStatus{})
 }
 
 func TestClasses(t *testing.T) {

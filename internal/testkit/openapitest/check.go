@@ -19,12 +19,12 @@ import (
 )
 
 // invalidRequestProblem matches the problem types with which a server rejects a request that violates the description.
-var refused = regexp.MustCompile(`"/problems/(malformed|bad-key|cross-origin|foreign-host|no-route|no-region|wrong-method|too-slow|too-large|wrong-type|impossible|head-too-large)"`)
+var invalidRequestProblem = regexp.MustCompile(`"/problems/(malformed|bad-key|cross-origin|foreign-host|no-route|no-region|wrong-method|too-slow|too-large|wrong-type|impossible|head-too-large)"`)
 
 const ndjson = "application/x-ndjson"
 
 // decodeNDJSON decodes an NDJSON body as a list of values.
-func lines(body io.Reader, _ http.Header, _ *openapi3.SchemaRef, _ openapi3filter.EncodingFn) (any, error) {
+func decodeNDJSON(body io.Reader, _ http.Header, _ *openapi3.SchemaRef, _ openapi3filter.EncodingFn) (any, error) {
 	decoder, all := json.NewDecoder(body), []any{}
 	for {
 		var line any
@@ -38,7 +38,7 @@ func lines(body io.Reader, _ http.Header, _ *openapi3.SchemaRef, _ openapi3filte
 }
 
 // CheckValue fails the test if the JSON in text does not match the named schema.
-func (d *Description) Value(t testing.TB, schema, text string) {
+func (d *Description) CheckValue(t testing.TB, schema, text string) {
 	t.Helper()
 	var value any
 	err := json.Unmarshal([]byte(text), &value)
@@ -60,7 +60,7 @@ func (d *Description) Check(t testing.TB, sent *http.Request, resp *http.Respons
 }
 
 func (d *Description) compare(sent *http.Request, resp *http.Response, body []byte) error {
-	req, err := described(sent)
+	req, err := normalizeRequest(sent)
 	if err != nil {
 		return err
 	}
@@ -71,8 +71,8 @@ func (d *Description) compare(sent *http.Request, resp *http.Response, body []by
 		IncludeResponseStatus: true, ExcludeResponseBody: sent.Method == http.MethodHead,
 	}}
 	in.Route, in.PathParams = d.find(req, resp.StatusCode, body)
-	if resp.StatusCode != http.StatusMethodNotAllowed && !refused.Match(body) {
-		err = errors.Join(openapi3filter.ValidateRequest(req.Context(), in), extraOfRequest(in))
+	if resp.StatusCode != http.StatusMethodNotAllowed && !invalidRequestProblem.Match(body) {
+		err = errors.Join(openapi3filter.ValidateRequest(req.Context(), in), checkUndocumentedRequest(in))
 	}
 	out := &openapi3filter.ResponseValidationInput{RequestValidationInput: in, Status: resp.StatusCode, Header: resp.Header, Options: in.Options}
 	return errors.Join(err, openapi3filter.ValidateResponse(req.Context(), out.SetBodyBytes(body)), extraOfAnswer(out))
@@ -80,7 +80,7 @@ func (d *Description) compare(sent *http.Request, resp *http.Response, body []by
 
 // normalizeRequest returns a copy of sent in the form that the description uses: HEAD becomes GET, a blank body is
 // dropped, and the Content-Type, which regions do not require, is set.
-func described(sent *http.Request) (*http.Request, error) {
+func normalizeRequest(sent *http.Request) (*http.Request, error) {
 	req := sent.Clone(sent.Context())
 	if req.Method == http.MethodHead {
 		req.Method = http.MethodGet
@@ -127,12 +127,12 @@ func (d *Description) find(req *http.Request, status int, body []byte) (*routers
 }
 
 // checkUndocumentedRequest returns an error for request headers and query parameters that the description lacks.
-func extraOfRequest(in *openapi3filter.RequestValidationInput) error {
+func checkUndocumentedRequest(in *openapi3filter.RequestValidationInput) error {
 	known := map[string][]string{}
 	for _, p := range slices.Concat(in.Route.PathItem.Parameters, in.Route.Operation.Parameters) {
 		known[p.Value.In] = append(known[p.Value.In], p.Value.Name)
 	}
-	return errors.Join(extra("request header", in.Request.Header, append(known["header"], ofHTTP()...)), extra("part of the query", in.Request.URL.Query(), known["query"]))
+	return errors.Join(checkKnownNames("request header", in.Request.Header, append(known["header"], standardHeaders()...)), checkKnownNames("part of the query", in.Request.URL.Query(), known["query"]))
 }
 
 // checkUndocumentedResponse returns an error for response headers that the description lacks.
@@ -141,14 +141,14 @@ func extraOfAnswer(out *openapi3filter.ResponseValidationInput) error {
 	if answer == nil {
 		return nil // ValidateResponse reports the undocumented status
 	}
-	known := ofHTTP()
+	known := standardHeaders()
 	for name := range answer.Value.Headers {
 		known = append(known, name)
 	}
-	return extra("header", out.Header, known)
+	return checkKnownNames("header", out.Header, known)
 }
 
-func extra(what string, got map[string][]string, known []string) (err error) {
+func checkKnownNames(what string, got map[string][]string, known []string) (err error) {
 	for name := range got {
 		if !slices.ContainsFunc(known, func(k string) bool { return strings.EqualFold(k, name) }) {
 			err = errors.Join(err, fmt.Errorf("there is no %s %s", what, name))
@@ -158,7 +158,7 @@ func extra(what string, got map[string][]string, known []string) (err error) {
 }
 
 // standardHeaders returns the generic HTTP and browser headers, which need not be documented.
-func ofHTTP() []string {
+func standardHeaders() []string {
 	return []string{
 		"Accept", "Accept-Encoding", "Accept-Ranges", "Connection", "Content-Length", "Content-Type", "Date", "Trailer", "Transfer-Encoding", "User-Agent", "Vary",
 		"Access-Control-Allow-Origin", "Access-Control-Expose-Headers", "Cache-Control", "Content-Security-Policy", "Origin", "Referrer-Policy", "Sec-Fetch-Site", "X-Content-Type-Options",

@@ -27,15 +27,15 @@ type Description struct {
 }
 
 // loadOnce parses the description once per process, because parsing takes longer than most tests.
-var served = sync.OnceValues(func() (*Description, error) {
-	openapi3filter.RegisterBodyDecoder(ndjson, lines)
+var loadOnce = sync.OnceValues(func() (*Description, error) {
+	openapi3filter.RegisterBodyDecoder(ndjson, decodeNDJSON)
 	return parse(openapi.JSON())
 })
 
 // Read returns the description that programs serve.
 func Read(t testing.TB) *Description {
 	t.Helper()
-	d, err := served()
+	d, err := loadOnce()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,9 +14,9 @@ import (
 
 // CheckType fails the test unless the named schema has exactly the members and types of the JSON encoding of v's type,
 // at every depth.
-func (d *Description) Type(t testing.TB, schema string, v any) {
+func (d *Description) CheckType(t testing.TB, schema string, v any) {
 	t.Helper()
-	if diff := cmp.Diff(ofSchema(d.schema(t, schema)), ofType(reflect.TypeOf(v))); diff != "" {
+	if diff := cmp.Diff(shapeOfSchema(d.schema(t, schema)), shapeOfType(reflect.TypeOf(v))); diff != "" {
 		t.Errorf("%s in openapi.yaml and in Go (-file +code):\n%s", schema, diff)
 	}
 }
@@ -29,19 +29,19 @@ type (
 	orNull  []any
 )
 
-func ofSchema(s *openapi3.Schema) any {
+func shapeOfSchema(s *openapi3.Schema) any {
 	var is any
 	switch {
 	case s.Type.IsEmpty():
 		return "anything"
 	case s.Type.Includes("array"):
-		is = list{ofSchema(s.Items.Value)}
+		is = list{shapeOfSchema(s.Items.Value)}
 	case s.AdditionalProperties.Schema != nil:
-		is = members{"*": ofSchema(s.AdditionalProperties.Schema.Value)}
+		is = members{"*": shapeOfSchema(s.AdditionalProperties.Schema.Value)}
 	case s.Type.Includes("object"):
 		all := members{}
 		for name, property := range s.Properties {
-			all[optional(name, !slices.Contains(s.Required, name))] = ofSchema(property.Value)
+			all[optional(name, !slices.Contains(s.Required, name))] = shapeOfSchema(property.Value)
 		}
 		is = all
 	default:
@@ -60,10 +60,10 @@ func optional(name string, is bool) string {
 	return name
 }
 
-func ofType(t reflect.Type) any {
+func shapeOfType(t reflect.Type) any {
 	switch kind := t.Kind(); {
 	case kind == reflect.Pointer:
-		return orNull{ofType(t.Elem())}
+		return orNull{shapeOfType(t.Elem())}
 	case t == reflect.TypeFor[json.RawMessage]():
 		return "anything"
 	case kind == reflect.String || t.Implements(reflect.TypeFor[encoding.TextMarshaler]()):
@@ -73,16 +73,16 @@ func ofType(t reflect.Type) any {
 	case kind == reflect.Float64:
 		return "number"
 	case kind == reflect.Slice:
-		return list{ofType(t.Elem())}
+		return list{shapeOfType(t.Elem())}
 	case kind == reflect.Map:
-		return members{"*": ofType(t.Elem())}
+		return members{"*": shapeOfType(t.Elem())}
 	case kind == reflect.Struct:
-		return ofFields(t)
+		return shapeOfStruct(t)
 	}
 	return "integer"
 }
 
-func ofFields(t reflect.Type) members {
+func shapeOfStruct(t reflect.Type) members {
 	all := members{}
 	for field := range t.Fields() {
 		name, options, _ := strings.Cut(field.Tag.Get("json"), ",")
@@ -93,7 +93,7 @@ func ofFields(t reflect.Type) members {
 		if options == "string" {
 			is = reflect.TypeFor[string]()
 		}
-		all[optional(name, omitted)] = ofType(is)
+		all[optional(name, omitted)] = shapeOfType(is)
 	}
 	return all
 }
