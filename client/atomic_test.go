@@ -20,7 +20,7 @@ func TestAtomic(t *testing.T) {
 	t.Parallel()
 	w := shop{regiontest.New(t, regiontest.Options{Pins: region.Pins{"gdpr:": "eu", "ccpa:": "us"}})}
 	for _, name := range w.Names() {
-		w.Puts(t, name, `{"op":"text.delete","key":"first"}`)
+		w.RetryBatch(t, name, `{"op":"text.delete","key":"first"}`)
 	}
 	t.Run("all or none", w.allOrNone)
 	t.Run("the examples", w.examples)

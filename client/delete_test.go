@@ -21,7 +21,7 @@ func TestDeleteAndUntil(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Pins: region.Pins{"gdpr:": "eu"}})
 	for _, name := range w.Names() {
-		w.Puts(t, name, `{"op":"text.delete","key":"first"}`)
+		w.RetryBatch(t, name, `{"op":"text.delete","key":"first"}`)
 	}
 	s := session(t, routerOfUS(t, w), w.URL("eu", ""))
 	t.Run("each class", func(t *testing.T) { deleteEachClass(t, s) })

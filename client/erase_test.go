@@ -40,7 +40,7 @@ func TestErase_InAWorldOfTwo(t *testing.T) {
 	if id, err := c.Erase(ctx, pinned); err != nil || id == "" {
 		t.Fatalf("a pinned key: %q, %v", id, err)
 	}
-	if n := w.Number(t, "eu", "select count(*) from idempotency"); n > 0 {
+	if n := w.QueryInt(t, "eu", "select count(*) from idempotency"); n > 0 {
 		t.Error("the order has left an idempotency key")
 	}
 	if id, err := clientOf(t, client.Config{}, us).Erase(ctx, pinned); !errors.Is(err, client.ErrPinned) || id != "" {

@@ -41,7 +41,7 @@ func TestErasure_CountsWhatItMatches(t *testing.T) {
 			t.Errorf("the preview of %v is %+v, %v, want %+v", subject, got, err, want)
 		}
 	}
-	if n := w.Number(t, "us", "select count(*) from erasure"); n != 0 {
+	if n := w.QueryInt(t, "us", "select count(*) from erasure"); n != 0 {
 		t.Errorf("previews have ordered %d erasures", n)
 	}
 	for want, subject := range subjects {

@@ -96,7 +96,7 @@ func watchAtHome(t *testing.T, w *regiontest.World) {
 	s := session(t, w.URL("us", ""), w.URL("eu", ""))
 	changes := watch(t, s, "", "gdpr:1")
 	changes.expect("")
-	w.Puts(t, "eu", `{"op":"profile.put","key":"gdpr:1","value":1}`)
+	w.RetryBatch(t, "eu", `{"op":"profile.put","key":"gdpr:1","value":1}`)
 	again := watch(t, s, changes.expect("gdpr:1").Version, "gdpr:1")
 	again.expect("") // what came between is in no log
 }

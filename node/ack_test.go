@@ -13,7 +13,7 @@ import (
 func TestAck_AnswersOnceStored(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{})
-	w.Slow(t, "us", "ap", 400*time.Millisecond)
+	w.SetRTT(t, "us", "ap", 400*time.Millisecond)
 	for range 5 {
 		for ack, want := range map[string]int{"peer": 1, "all": 2} {
 			w.OK(t, "us", "POST", "/counter/a/incr", "", "X-Ack", ack, "Prefer", "wait=10")
@@ -61,9 +61,9 @@ func notAcknowledged(t *testing.T, w *regiontest.World, ack, path, body string) 
 
 // storedAt counts the peers that have all of us's log in their databases.
 func storedAt(t *testing.T, w *regiontest.World) int {
-	head, n := w.Number(t, "us", "select seq from log_head"), 0
+	head, n := w.QueryInt(t, "us", "select seq from log_head"), 0
 	for _, name := range []string{"eu", "ap"} {
-		if w.Number(t, name, "select coalesce(max(seq), 0) from inbox where origin = 'us'") >= head {
+		if w.QueryInt(t, name, "select coalesce(max(seq), 0) from inbox where origin = 'us'") >= head {
 			n++
 		}
 	}

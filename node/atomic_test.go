@@ -95,8 +95,8 @@ func keepLimits(t *testing.T, w *regiontest.World) {
 	}
 	w.WaitConverged(t)
 	const count = "select count(%s) from profile where key like '%s:%%'"
-	rows, entries := w.Number(t, "eu", fmt.Sprintf(count, "*", "fits")), w.Number(t, "eu", fmt.Sprintf(count, "distinct seq", "fits"))
-	if refused := w.Number(t, "eu", fmt.Sprintf(count, "*", "no")); rows != region.MaxLines || entries != 1 || refused != 0 {
+	rows, entries := w.QueryInt(t, "eu", fmt.Sprintf(count, "*", "fits")), w.QueryInt(t, "eu", fmt.Sprintf(count, "distinct seq", "fits"))
+	if refused := w.QueryInt(t, "eu", fmt.Sprintf(count, "*", "no")); rows != region.MaxLines || entries != 1 || refused != 0 {
 		t.Errorf("eu has %d rows of %d entries, and %d of refused batches", rows, entries, refused)
 	}
 }
@@ -127,11 +127,11 @@ func writeAtHome(t *testing.T, w *regiontest.World) {
 		t.Errorf("got %s, want the home", a.Body)
 	}
 	wantRefusal(t, w.Do(t, "eu", "POST", atomicBatch, lines+accountLine("pipl:u")), 422, "impossible", 4)
-	w.Puts(t, "eu", accountLine("gdpr:first"))
+	w.RetryBatch(t, "eu", accountLine("gdpr:first"))
 	w.OK(t, "eu", "POST", atomicBatch, lines)
 	w.WaitConverged(t)
 	wantHolder(t, w, "gdpr:name", "u")
-	if n := w.Number(t, "us", "select count(*) from profile where key in ('gdpr:u', 'anywhere')"); n != 1 {
+	if n := w.QueryInt(t, "us", "select count(*) from profile where key in ('gdpr:u', 'anywhere')"); n != 1 {
 		t.Errorf("us has %d of the two records, want the one that is not pinned", n)
 	}
 }

@@ -141,7 +141,7 @@ func (b *books) checkLedger(t testing.TB, w *regiontest.World, name string) {
 			t.Errorf("%s: %s committed %d events, acknowledged and possible are %d to %d", name, class, n, want.low, want.high)
 		}
 	}
-	if rows := w.Number(t, name, "select count(*) from conflicts"); rows != lost {
+	if rows := w.QueryInt(t, name, "select count(*) from conflicts"); rows != lost {
 		t.Errorf("%s: %d conflicts written down, %d counted", name, rows, lost)
 	}
 }

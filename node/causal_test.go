@@ -45,7 +45,7 @@ func TestCausal_PairIsSeenInvertedWithoutTheWait(t *testing.T) {
 // inversions counts the rounds in which ap, which is so far from us, showed B and not A,
 // until there were enough. eu also removes a tag that us had added with A.
 func inversions(t *testing.T, w *regiontest.World, rtt time.Duration, rounds, enough int) int {
-	w.Slow(t, "us", "ap", rtt)
+	w.SetRTT(t, "us", "ap", rtt)
 	inverted := 0
 	for i := 0; i < rounds && inverted < enough; i++ {
 		a, b, tag := fmt.Sprintf("/profile/a%d", i), fmt.Sprintf("/profile/b%d", i), fmt.Sprintf(`{"tag":"t%d"}`, i)

@@ -55,7 +55,7 @@ func TestWorld_LongCutLosesAndRepeatsNothing(t *testing.T) {
 // beyond describes a region that has not applied more than n entries of each log.
 func beyond(t testing.TB, w *regiontest.World, n int64) string {
 	for _, name := range w.Names() {
-		if got := w.Number(t, name, "select min(applied) from vector"); got <= n {
+		if got := w.QueryInt(t, name, "select min(applied) from vector"); got <= n {
 			return name + " is behind"
 		}
 	}
@@ -67,13 +67,13 @@ func beyond(t testing.TB, w *regiontest.World, n int64) string {
 func checkLogs(t testing.TB, w *regiontest.World) {
 	t.Helper()
 	for _, origin := range w.Names() {
-		head := w.Number(t, origin, "select seq from log_head")
+		head := w.QueryInt(t, origin, "select seq from log_head")
 		for _, name := range w.Names() {
 			if name == origin {
 				continue
 			}
 			// A slow start may have begun a later epoch of it (I14).
-			held := w.Number(t, name, "select count(*) from inbox where (origin = $1 or origin like $1 || '.%') and seq between 1 and $2", origin, head)
+			held := w.QueryInt(t, name, "select count(*) from inbox where (origin = $1 or origin like $1 || '.%') and seq between 1 and $2", origin, head)
 			if held != head {
 				t.Errorf("%s holds %d entries of %s, want %d", name, held, origin, head)
 			}

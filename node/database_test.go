@@ -92,9 +92,9 @@ func TestDatabase_ACommitThatNoStandbyHasIsToldToNobody(t *testing.T) {
 	standby("away")
 	var head uint64
 	regiontest.Eventually(t, regiontest.Patience, func() string {
-		w.Number(t, "us", "select count(pg_terminate_backend(pid)) from pg_stat_activity where wait_event = 'SyncRep'")
+		w.QueryInt(t, "us", "select count(pg_terminate_backend(pid)) from pg_stat_activity where wait_event = 'SyncRep'")
 		head = w.Status(t, "us").Head.Seq
-		if last := w.Number(t, "us", "select max(seq) from outbox"); last != int64(head)+1 { //nolint:gosec // few
+		if last := w.QueryInt(t, "us", "select max(seq) from outbox"); last != int64(head)+1 { //nolint:gosec // few
 			return fmt.Sprintf("the database shows entry %d, us knows of %d", last, head)
 		}
 		return ""

@@ -21,7 +21,7 @@ func recreateDatabase(t *testing.T, w *regiontest.World, name, options string) {
 // The collation of eu ignores punctuation and sorts digits as numbers, unlike the order of bytes.
 func TestDatabases_WithDifferentSettingsConverge(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Cold: true})
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, ManualStart: true})
 	recreateDatabase(t, w, "us", "encoding SQL_ASCII")
 	recreateDatabase(t, w, "eu", "locale_provider icu icu_locale 'de-u-ka-shifted-kn'")
 	w.Exec(t, "eu", w.Database("eu"), "create publication cdc for all tables; alter database "+w.Database("eu")+" set default_transaction_isolation = serializable")
@@ -35,7 +35,7 @@ func TestDatabases_WithDifferentSettingsConverge(t *testing.T) {
 	w.OK(t, "us", "DELETE", "/profile/B", "")
 	w.WaitConverged(t)
 	for _, name := range w.Names() {
-		if w.Number(t, name, "select count(*) from report.prefs where value->>'ä' = '€'") != 1 {
+		if w.QueryInt(t, name, "select count(*) from report.prefs where value->>'ä' = '€'") != 1 {
 			t.Errorf("report.prefs of %s lacks a field", name)
 		}
 		list := w.OK(t, name, "GET", "/profile", "").Body
@@ -55,7 +55,7 @@ func TestDatabases_AReleaseInLatin1OpensWithAProblem(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := regiontest.New(t, regiontest.Options{Regions: []string{"us"}, Cold: true})
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us"}, ManualStart: true})
 	recreateDatabase(t, w, "us", "encoding LATIN1")
 	w.Exec(t, "us", w.Database("us"), strings.ReplaceAll(string(release), `"Ada"`, `"Zoë"`))
 	w.Start(t, "us")

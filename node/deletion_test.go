@@ -90,7 +90,7 @@ func writeIfItExists(t *testing.T, w *regiontest.World) {
 
 func deletePinned(t *testing.T, w *regiontest.World) {
 	for _, r := range recordsOf(t, w, "eu", "gdpr:ada") {
-		w.Puts(t, "eu", r.lineOf(1, ""))
+		w.RetryBatch(t, "eu", r.lineOf(1, ""))
 		r.wantProblem(w.Do(t, "us", "DELETE", r.path(), ""), 421, "pinned")
 		r.want(r.only(1))
 		r.delete()

@@ -26,9 +26,9 @@ func TestDisk_AFullDatabaseRefusesWritesOnly(t *testing.T) {
 	b := newBooks()
 	stop := background(t, loads(t, w, b)...)
 	large := fmt.Sprintf("%q", strings.Repeat("x", 40_000)) // a small write may yet find room in a page
-	session := w.Number(t, "us", writerSession)
+	session := w.QueryInt(t, "us", writerSession)
 	for round := range 2 {
-		w.Number(t, "us", "select 1 from pg_switch_wal()") // the log itself does not run out
+		w.QueryInt(t, "us", "select 1 from pg_switch_wal()") // the log itself does not run out
 		wrote(t, w, "us", 50)
 		disk.fill(t)
 		regiontest.Eventually(t, regiontest.Patience, func() string { return unavailable(t, w, "PUT", "/profile/b", large) })
@@ -54,7 +54,7 @@ func TestDisk_AFullDatabaseRefusesWritesOnly(t *testing.T) {
 	stop()
 	w.WaitConverged(t)
 	b.check(t, w)
-	if w.Number(t, "us", writerSession) != session {
+	if w.QueryInt(t, "us", writerSession) != session {
 		t.Error("the writer has given up its session")
 	}
 	regiontest.Eventually(t, regiontest.Patience, func() string {

@@ -31,8 +31,8 @@ func TestDrain_AfterARegionWasRemoved(t *testing.T) {
 func TestDrain_WhileARegionIsAdded(t *testing.T) {
 	t.Parallel()
 	own := files{}
-	w := regiontest.New(t, regiontest.Options{Cold: true, Change: own.change})
-	own["eu"] = regiontest.Without(t, w.Topology, "ap", "eu")
+	w := regiontest.New(t, regiontest.Options{ManualStart: true, Change: own.change})
+	own["eu"] = regiontest.WithoutRegion(t, w.Topology, "ap", "eu")
 	w.StartAll(t)
 	w.OK(t, "ap", "POST", "/counter/a/incr", "")
 	w.WaitConverged(t)

@@ -89,7 +89,7 @@ func TestErasure_LeavesNothing(t *testing.T) {
 	enrol(t, w, "us", "person/4/", mark)
 	w.HealAll(t)
 	w.WaitConverged(t)
-	if n := w.Number(t, "ap", "select count(*) from conflicts"); n == 0 {
+	if n := w.QueryInt(t, "ap", "select count(*) from conflicts"); n == 0 {
 		t.Fatal("ap has no conflicts to erase")
 	}
 	w.Stop(t, "ap")
@@ -194,10 +194,10 @@ func TestErasure_OfPinnedKeys(t *testing.T) {
 	waitErasure(t, w, "eu", path, "status", "done")
 	wantMarks(t, w)
 	w.OK(t, "eu", "GET", "/counter/gdpr:a", "")
-	if n := w.Number(t, "us", "select count(*) from conflicts"); n != 1 {
+	if n := w.QueryInt(t, "us", "select count(*) from conflicts"); n != 1 {
 		t.Errorf("us has %d conflicts of handles, want only the one that names no pinned key", n)
 	}
-	if n := w.Number(t, "us", "select count(*) from handle"); n != 0 {
+	if n := w.QueryInt(t, "us", "select count(*) from handle"); n != 0 {
 		t.Errorf("us has %d handles of the person", n)
 	}
 }
@@ -214,15 +214,15 @@ func TestErasure_OfManyRecords(t *testing.T) {
 	// ANALYZE keeps the samples of an empty table, which autovacuum may have analyzed while it had rows: see docs/residency.md.
 	const samples = `select count(*) from pg_stats join pg_class on relname = tablename
 		where reltuples > 0 and concat(histogram_bounds, most_common_vals) similar to '%(person/4/|` + mark + `)%'`
-	if w.Number(t, "us", samples) == 0 {
+	if w.QueryInt(t, "us", samples) == 0 {
 		t.Fatal("Postgres has no samples of the person")
 	}
 	waitErasure(t, w, "us", erase(t, w, "us", `{"prefixes":["person/4/"]}`), "status", "done")
 	wantMarks(t, w)
-	if left, others := w.Number(t, "us", samples), w.Number(t, "us", "select count(*) from profile"); left > 0 || others != 60 {
+	if left, others := w.QueryInt(t, "us", samples), w.QueryInt(t, "us", "select count(*) from profile"); left > 0 || others != 60 {
 		t.Errorf("%d columns have samples of the person, and %d profiles are left of 60", left, others)
 	}
-	if n := w.Number(t, "us", "select count(*) from conflicts"); n != 1 {
+	if n := w.QueryInt(t, "us", "select count(*) from conflicts"); n != 1 {
 		t.Errorf("%d conflicts are left, want that of person/42", n)
 	}
 }

@@ -131,7 +131,7 @@ func endAndMakeAnew(t *testing.T, w *regiontest.World) {
 func expirePinned(t *testing.T, w *regiontest.World) {
 	end := endIn(time.Hour)
 	for _, r := range recordsOf(t, w, "eu", "gdpr:ada") {
-		w.Puts(t, "eu", r.lineOf(1, `,"expires":"`+end+`"`))
+		w.RetryBatch(t, "eu", r.lineOf(1, `,"expires":"`+end+`"`))
 		r.wantEnd(end)
 		r.write(2, "X-Expires", endIn(-time.Minute))
 		r.want("")

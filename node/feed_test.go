@@ -190,7 +190,7 @@ func tellPinned(t *testing.T, w *regiontest.World, router string) {
 	if e, _, _ := away.next(); !strings.Contains(e.Data, `"pinned":{"gdpr:":"eu"}`) || away.Header.Get("X-Pinned-To") != "eu" {
 		t.Errorf("us begins with %+v and %v", e, away.Header)
 	}
-	w.Puts(t, "eu", `{"op":"profile.put","key":"gdpr:1","value":1}`)
+	w.RetryBatch(t, "eu", `{"op":"profile.put","key":"gdpr:1","value":1}`)
 	w.OK(t, "eu", "PUT", "/profile/global", "1")
 	home.want("profile gdpr:1", "profile global")
 	away.want("profile global")

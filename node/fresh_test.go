@@ -69,7 +69,7 @@ func TestFresh_RegionWithoutPeersServesIsolated(t *testing.T) {
 // Regions that start together do not wait for each other (I13).
 func TestFresh_WorldStartsTogether(t *testing.T) {
 	t.Parallel()
-	w := regiontest.New(t, regiontest.Options{Cold: true})
+	w := regiontest.New(t, regiontest.Options{ManualStart: true})
 	var begin time.Time
 	for _, name := range w.Names() {
 		begin = time.Now()

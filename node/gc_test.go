@@ -14,7 +14,7 @@ import (
 func waitCollected(t *testing.T, w *regiontest.World, name, rows string) {
 	t.Helper()
 	regiontest.Eventually(t, regiontest.Patience, func() string {
-		if n := w.Number(t, name, "select count(*) from "+rows); n > 0 {
+		if n := w.QueryInt(t, name, "select count(*) from "+rows); n > 0 {
 			return fmt.Sprintf("%s has %d rows of %s; its jobs are %+v", name, n, rows, w.Status(t, name).GC)
 		}
 		return ""
@@ -42,7 +42,7 @@ func TestCollector_DeletesExpiredRecordsBesidePins(t *testing.T) {
 	for i := range 600 {
 		fmt.Fprintf(&lines, `{"op":"profile.put","key":"s%d","value":1,"expires":%q}`+"\n", i, endIn(time.Duration(i)*time.Millisecond))
 	}
-	w.Puts(t, "eu", lines.String())
+	w.RetryBatch(t, "eu", lines.String())
 	waitCollected(t, w, "eu", "profile")
 	w.OK(t, "eu", "PUT", "/profile/past", "1", "X-Expires", "2001-01-01T00:00:00Z")
 	waitCollected(t, w, "eu", "profile")
@@ -53,8 +53,8 @@ func TestCollector_DeletesExpiredRecordsBesidePins(t *testing.T) {
 func TestCollector_GoesOnWhileARegionIsAway(t *testing.T) {
 	t.Parallel()
 	w := deletingWorld(t, regiontest.Options{Regions: []string{"us", "eu"}, Pins: pinnedToEU()})
-	w.Puts(t, "eu", `{"op":"profile.put","key":"gdpr:first","value":1}`)
-	w.Puts(t, "eu", numbered(1200, `{"op":"tags.add","key":"set","tag":"%d"}`))
+	w.RetryBatch(t, "eu", `{"op":"profile.put","key":"gdpr:first","value":1}`)
+	w.RetryBatch(t, "eu", numbered(1200, `{"op":"tags.add","key":"set","tag":"%d"}`))
 	w.WaitConverged(t)
 	w.Stop(t, "us")
 	path := erase(t, w, "eu", `{"keys":["nobody"]}`)
@@ -67,7 +67,7 @@ func TestCollector_GoesOnWhileARegionIsAway(t *testing.T) {
 	w.WaitReady(t, "eu")
 
 	for _, expiry := range []string{endIn(500 * time.Millisecond), "2001-01-01T00:00:00Z"} {
-		w.Puts(t, "eu", `{"op":"profile.put","key":"gdpr:login","value":1,"expires":"`+expiry+`"}`)
+		w.RetryBatch(t, "eu", `{"op":"profile.put","key":"gdpr:login","value":1,"expires":"`+expiry+`"}`)
 		waitCollected(t, w, "eu", "profile where key = 'gdpr:login'")
 	}
 	w.OK(t, "eu", "DELETE", "/tags/set", "")
@@ -77,7 +77,7 @@ func TestCollector_GoesOnWhileARegionIsAway(t *testing.T) {
 	if a := w.OK(t, "eu", "GET", path, ""); !strings.Contains(a.Field("detail"), "to synchronize") {
 		t.Errorf("the erasure says %s", a.Body)
 	}
-	if n := w.Number(t, "eu", "select count(*) from life where key like 's%' and part = 'expires'"); n != 20000 {
+	if n := w.QueryInt(t, "eu", "select count(*) from life where key like 's%' and part = 'expires'"); n != 20000 {
 		t.Errorf("%d of 20000 expired records are left, though us may have extended them", n)
 	}
 }

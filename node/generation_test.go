@@ -107,7 +107,7 @@ func TestExpiry_AnAbsentRecordHasNone(t *testing.T) {
 func waitForRows(t *testing.T, w *regiontest.World, name, from string) {
 	t.Helper()
 	regiontest.Eventually(t, regiontest.Patience, func() string {
-		if n := w.Number(t, name, "select count(*) from "+from); n > 0 {
+		if n := w.QueryInt(t, name, "select count(*) from "+from); n > 0 {
 			return fmt.Sprintf("%s has %d rows in %s", name, n, from)
 		}
 		return ""
@@ -153,9 +153,9 @@ func TestDeletion_HidesWideRecords(t *testing.T) {
 		r.wantEverywhere(r.only(2))
 	}
 	for _, name := range w.Names() {
-		shown := w.Number(t, name, `select (select count(*) from report.prefs where value = '{"2":true}') + (select count(*) from report.text where value = '2') +
+		shown := w.QueryInt(t, name, `select (select count(*) from report.prefs where value = '{"2":true}') + (select count(*) from report.text where value = '2') +
 			(select count(*) from text_value where value = '2')`)
-		if hidden := w.Number(t, name, "select least((select count(*) from prefs), (select count(*) from text_run))"); shown != 3 || hidden < 30 {
+		if hidden := w.QueryInt(t, name, "select least((select count(*) from prefs), (select count(*) from text_run))"); shown != 3 || hidden < 30 {
 			t.Errorf("%s: %d of 3 views show the new records, beside %d rows", name, shown, hidden)
 		}
 		if d := w.Digest(t, name).Classes["prefs"]; d.Rows != 1 {

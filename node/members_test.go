@@ -19,8 +19,8 @@ import (
 func TestMembers_ChangeWhileAllServe(t *testing.T) {
 	t.Parallel()
 	own := files{}
-	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu", "ap", "sa"}, Cold: true, RelayAfter: time.Second, Change: own.change})
-	small := regiontest.Without(t, w.Topology, "sa", "us")
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu", "ap", "sa"}, ManualStart: true, RelayAfter: time.Second, Change: own.change})
+	small := regiontest.WithoutRegion(t, w.Topology, "sa", "us")
 	for _, name := range []string{"us", "eu", "ap"} {
 		own[name] = small
 		w.Launch(t, name)
@@ -43,7 +43,7 @@ func TestMembers_ChangeWhileAllServe(t *testing.T) {
 	waitMembers(t, w, "ap", "eu", "sa", "us")
 	b.send(t, w, "sa", incr("sa"))
 
-	without := regiontest.Without(t, w.Topology, "ap", "sa")
+	without := regiontest.WithoutRegion(t, w.Topology, "ap", "sa")
 	w.Change(t, "ap", without)
 	w.WaitEnded(t, "ap")
 	leaves()
@@ -102,7 +102,7 @@ func TestMembers_WhatTheLostHaveDecidedDoesNotCount(t *testing.T) {
 	handle := "/handle/" + handleOf(w, "eu", 1)
 	regiontest.Eventually(t, regiontest.Patience, func() string { return claimed(t, w, "eu", handle, "user:2") })
 
-	alone := *regiontest.Without(t, regiontest.Without(t, w.Topology, "eu", "us"), "ap", "us")
+	alone := *regiontest.WithoutRegion(t, regiontest.WithoutRegion(t, w.Topology, "eu", "us"), "ap", "us")
 	alone.Generation = 1
 	w.Change(t, "us", &alone)
 	regiontest.Eventually(t, regiontest.Patience, func() string { return claimed(t, w, "us", handle, "user:1") })

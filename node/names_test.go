@@ -32,7 +32,7 @@ func wantHolder(t *testing.T, w *regiontest.World, name, claimant string) {
 }
 
 func reservations(t *testing.T, w *regiontest.World, at string) int64 {
-	return w.Number(t, at, "select count(*) from handle where reserved is not null")
+	return w.QueryInt(t, at, "select count(*) from handle where reserved is not null")
 }
 
 func signUp(t *testing.T, w *regiontest.World) {
@@ -82,8 +82,8 @@ func crossBatches(t *testing.T, w *regiontest.World) {
 		}
 		all.Wait()
 		w.WaitConverged(t)
-		accounts := w.Number(t, "us", "select count(*) from profile where key like $1", fmt.Sprint("cross", round, "%"))
-		holders := w.Number(t, "us", "select count(distinct claimant) from handle where name like $1", fmt.Sprint("h", round, "-%"))
+		accounts := w.QueryInt(t, "us", "select count(*) from profile where key like $1", fmt.Sprint("cross", round, "%"))
+		holders := w.QueryInt(t, "us", "select count(distinct claimant) from handle where name like $1", fmt.Sprint("h", round, "-%"))
 		if strings.Count(fmt.Sprint(statuses), "200") != 1 || accounts != 1 || holders != 1 {
 			t.Errorf("responses %v, %d accounts, %d claimants: want one batch to win", statuses, accounts, holders)
 		}
@@ -93,7 +93,7 @@ func crossBatches(t *testing.T, w *regiontest.World) {
 func claimManyNames(t *testing.T, w *regiontest.World) {
 	w.OK(t, "us", "POST", atomicBatch, numbered(region.MaxLines, `{"op":"handle.put","key":"many:%d","claimant":"many"}`), "Prefer", "wait=30")
 	w.WaitConverged(t)
-	if n := w.Number(t, "ap", "select count(*) from handle where claimant = 'many'"); n != region.MaxLines {
+	if n := w.QueryInt(t, "ap", "select count(*) from handle where claimant = 'many'"); n != region.MaxLines {
 		t.Errorf("%d names are given", n)
 	}
 }
@@ -144,13 +144,13 @@ func TestReserved_UntilTheBatchsRegionIsBack(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{})
 	waitAgreed(t, w, w.Topology.Handles)
-	name, release := handleOf(w, "eu", 1), w.Hold(t, "ap", "profile", "new.key = 'ada'")
+	name, release := handleOf(w, "eu", 1), w.BlockRows(t, "ap", "profile", "new.key = 'ada'")
 	var batch sync.WaitGroup
 	batch.Go(func() {
 		wantRefusal(t, w.Do(t, "ap", "POST", atomicBatch, claimLine(name, "ada")+accountLine("ada")), 504, "not-acknowledged", 0)
 	})
 	regiontest.Eventually(t, regiontest.Patience, func() string {
-		return strings.Repeat("ap does not commit", 1-int(w.Number(t, "ap", "select count(*) from pg_stat_activity where datname = current_database() and wait_event = 'advisory'")))
+		return strings.Repeat("ap does not commit", 1-int(w.QueryInt(t, "ap", "select count(*) from pg_stat_activity where datname = current_database() and wait_event = 'advisory'")))
 	})
 	w.Cut(t, "ap", "us", links.BothWays, links.Refuse)
 	w.Cut(t, "ap", "eu", links.BothWays, links.Refuse)
@@ -184,7 +184,7 @@ func TestReserved_IsGivenUpByTheBatchsRegion(t *testing.T) {
 	leaveReserved(t, w, 4) // for which nobody asks
 	waitReserved(t, w, name)
 	for _, at := range []string{"us", "eu"} {
-		w.Change(t, at, regiontest.Without(t, w.Topology, "ap", "eu"))
+		w.Change(t, at, regiontest.WithoutRegion(t, w.Topology, "ap", "eu"))
 	}
 	regiontest.Eventually(t, regiontest.Patience, func() string { return claimed(t, w, "us", "/handle/"+name, "bob") })
 	regiontest.Eventually(t, regiontest.Patience, func() string { return strings.Repeat("it is reserved", int(reservations(t, w, "eu"))) })

@@ -123,12 +123,12 @@ func TestTombstone_IsKeptWhileARegionIsAdded(t *testing.T) {
 	t.Parallel()
 	var before *topology.Topology
 	full := map[string]bool{}
-	w := regiontest.New(t, regiontest.Options{Cold: true, RelayAfter: time.Second, Change: func(c *node.Config) {
+	w := regiontest.New(t, regiontest.Options{ManualStart: true, RelayAfter: time.Second, Change: func(c *node.Config) {
 		if !full[c.Region] {
 			c.Topology = before
 		}
 	}})
-	before = regiontest.Without(t, w.Topology, "ap", "eu")
+	before = regiontest.WithoutRegion(t, w.Topology, "ap", "eu")
 	w.Launch(t, "us")
 	w.Start(t, "eu")
 	w.WaitReady(t, "us")
@@ -146,7 +146,7 @@ func TestTombstone_IsKeptWhileARegionIsAdded(t *testing.T) {
 	w.OK(t, "us", "PATCH", "/prefs/p", `{"f":null}`)
 	regiontest.Eventually(t, regiontest.Patience, func() string { return shows(t, w, "eu", "/prefs/p", "value", "map[g:1]") })
 	regiontest.Throughout(t, 12*time.Second, func() string { // eu looks for tombstones each 10 s
-		if w.Number(t, "eu", "select count(*) from prefs where removed") == 0 {
+		if w.QueryInt(t, "eu", "select count(*) from prefs where removed") == 0 {
 			return "eu has garbage-collected the removal"
 		}
 		return ""

@@ -52,7 +52,7 @@ func TestPins_AStaleFileCausesNoLeak(t *testing.T) {
 	w.Start(t, "us")
 	wantPinned(t, w, "us", "with a new database")
 	regiontest.Eventually(t, regiontest.Patience, func() string {
-		if w.Number(t, "us", "select count(*) from known_pin") == 0 {
+		if w.QueryInt(t, "us", "select count(*) from known_pin") == 0 {
 			return "us has not saved the pin"
 		}
 		return ""

@@ -69,10 +69,10 @@ func TestPins_NothingLeavesTheHome(t *testing.T) {
 // marks counts the tables and files of a region that have the mark.
 func marks(t *testing.T, w *regiontest.World, name string) (n int) {
 	t.Helper()
-	n = int(w.Number(t, name, `select count(*) from pg_class c cross join lateral (
+	n = int(w.QueryInt(t, name, `select count(*) from pg_class c cross join lateral (
 		select query_to_xml(format('select * from %s', c.oid::regclass), false, true, '')::text as content) t
 		where relkind = 'r' and relnamespace = 'public'::regnamespace and content like '%`+mark+`%'`))
-	n += int(w.Number(t, name, "select count(*) from entry where position('"+mark+"'::bytea in payload) > 0"))
+	n += int(w.QueryInt(t, name, "select count(*) from entry where position('"+mark+"'::bytea in payload) > 0"))
 	err := filepath.WalkDir(w.Config(name).StoreDir, func(path string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err

@@ -28,7 +28,7 @@ func TestSalvage_AfterAnErasure(t *testing.T) {
 			path := erase(t, w, "us", `{"prefixes":["person/4/"]}`)
 			waitErasure(t, w, "us", path, "stage", "aging")
 			regiontest.Eventually(t, regiontest.Patience, func() string {
-				if w.Number(t, "us", "select count(*) from entry") > 0 {
+				if w.QueryInt(t, "us", "select count(*) from entry") > 0 {
 					return "us keeps entries"
 				}
 				return ""

@@ -153,7 +153,7 @@ func deletingWorld(t *testing.T, opts regiontest.Options) *regiontest.World {
 	t.Helper()
 	w := regiontest.New(t, opts)
 	for _, name := range w.Names() {
-		w.Puts(t, name, `{"op":"text.delete","key":"first"}`)
+		w.RetryBatch(t, name, `{"op":"text.delete","key":"first"}`)
 	}
 	return w
 }

@@ -167,7 +167,7 @@ func claimOnceDecided(t *testing.T, w *regiontest.World, at, path, claimant stri
 }
 
 func (c *claims) count(t *testing.T) int64 {
-	return c.world.Number(t, c.owner, "select count(*) from handle")
+	return c.world.QueryInt(t, c.owner, "select count(*) from handle")
 }
 
 // check compares what the regions hold.
@@ -175,7 +175,7 @@ func (c *claims) check(t *testing.T) {
 	t.Helper()
 	want := c.count(t)
 	for _, name := range c.world.Names() {
-		if got := c.world.Number(t, name, "select count(*) from handle where claimant = 'user'"); got != want || got == 0 {
+		if got := c.world.QueryInt(t, name, "select count(*) from handle where claimant = 'user'"); got != want || got == 0 {
 			t.Errorf("%s has %d claims, want %d", name, got, want)
 		}
 	}

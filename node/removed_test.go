@@ -41,7 +41,7 @@ func remove(t *testing.T, w *regiontest.World, own files, gone string) {
 	for _, name := range w.Names() {
 		w.Stop(t, name)
 	}
-	own["us"] = regiontest.Without(t, w.Topology, gone, "eu")
+	own["us"] = regiontest.WithoutRegion(t, w.Topology, gone, "eu")
 	own["eu"] = own["us"]
 	w.Launch(t, "us")
 	w.Launch(t, "eu")
@@ -62,7 +62,7 @@ func TestRemoved_ASurvivorThatWasDownGetsWhatTheRegionWrote(t *testing.T) {
 	regiontest.Eventually(t, regiontest.Patience, func() string { return shows(t, w, "eu", "/counter/a", "value", "2") })
 	w.Destroy(t, "ap")
 	w.Stop(t, "eu")
-	own["us"] = regiontest.Without(t, w.Topology, "ap", "eu")
+	own["us"] = regiontest.WithoutRegion(t, w.Topology, "ap", "eu")
 	own["eu"] = own["us"]
 	w.Launch(t, "eu")
 	w.Start(t, "us")
@@ -71,7 +71,7 @@ func TestRemoved_ASurvivorThatWasDownGetsWhatTheRegionWrote(t *testing.T) {
 	}
 	for _, name := range []string{"us", "eu"} {
 		regiontest.Eventually(t, regiontest.Patience, func() string {
-			if n := w.Number(t, name, "select count(*) from inbox where origin = 'ap'"); n > 0 {
+			if n := w.QueryInt(t, name, "select count(*) from inbox where origin = 'ap'"); n > 0 {
 				return fmt.Sprintf("%s keeps %d entries of ap that everybody has", name, n)
 			}
 			return ""

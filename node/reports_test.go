@@ -20,7 +20,7 @@ func reportsAsLists(t *testing.T, w *regiontest.World, name string) {
 		if err := json.Unmarshal([]byte(w.OK(t, name, "GET", "/"+class.String()+"?prefix=", "").Body), &list); err != nil {
 			t.Fatal(err)
 		}
-		differ := w.Number(t, name, `select count(*) from (select * from report.`+class.String()+` where not hidden) viewed
+		differ := w.QueryInt(t, name, `select count(*) from (select * from report.`+class.String()+` where not hidden) viewed
 			full join (select item->>'key' as key, item from jsonb_array_elements($1::jsonb) item) listed using (key)
 			where to_jsonb(value) is distinct from coalesce(item->$2::text, item->'value') or expires is distinct from (item->>'expires')::timestamptz`,
 			string(list.Items), members[class])
@@ -33,7 +33,7 @@ func reportsAsLists(t *testing.T, w *regiontest.World, name string) {
 // holds fails unless a condition in SQL is true in a region.
 func holds(t *testing.T, w *regiontest.World, name, condition string, args ...any) {
 	t.Helper()
-	if w.Number(t, name, "select coalesce(("+condition+")::int, 0)", args...) != 1 {
+	if w.QueryInt(t, name, "select coalesce(("+condition+")::int, 0)", args...) != 1 {
 		t.Errorf("in %s this is not true: %s %v", name, condition, args)
 	}
 }
@@ -43,7 +43,7 @@ func awaitComplete(t *testing.T, w *regiontest.World, name string, until time.Ti
 	t.Helper()
 	for _, other := range of {
 		regiontest.Eventually(t, regiontest.Patience, func() string {
-			if w.Number(t, name, "select count(*) from report.complete where region = $1 and until >= $2", other, until) != 1 {
+			if w.QueryInt(t, name, "select count(*) from report.complete where region = $1 and until >= $2", other, until) != 1 {
 				return fmt.Sprintf("%s does not have the writes of %s until %s", name, other, until)
 			}
 			return ""

@@ -104,7 +104,7 @@ func restored(t *testing.T, r restore, cut bool) {
 		if tags := w.OK(t, name, "GET", "/tags/a", "").Field("tags"); tags != "[us3 us5 us7 us9]" {
 			t.Errorf("%s: tags %s", name, tags)
 		}
-		if applied := w.Number(t, name, "select applied from vector where origin = 'us'"); uint64(applied) != before.Head.Seq {
+		if applied := w.QueryInt(t, name, "select applied from vector where origin = 'us'"); uint64(applied) != before.Head.Seq {
 			t.Errorf("%s has applied the former log up to %d, want %d", name, applied, before.Head.Seq)
 		}
 	}
@@ -141,7 +141,7 @@ func TestRestore_ACopyOnASecondMachine(t *testing.T) {
 			w.Dump(t, "us")
 			w.Start(t, "us")
 
-			second := w.Second(t, "us", cut)
+			second := w.StartClone(t, "us", cut)
 			for range 10 {
 				b.send(t, w, "us", incr("us"))
 				if a := second.Do(t, "us", "POST", "/counter/us/incr", ""); a.Status != 200 {
@@ -154,7 +154,7 @@ func TestRestore_ACopyOnASecondMachine(t *testing.T) {
 			second.Stop(t, "us")
 			regiontest.Eventually(t, 30*time.Second, func() string { return shows(t, w, "eu", "/counter/us", "value", "30") })
 			w.Stop(t, "us")
-			w.Adopt(t, "us") // the copy, at the address of us
+			w.AdoptClone(t, "us") // the copy, at the address of us
 			w.Start(t, "us")
 			w.WaitConverged(t)
 			for _, name := range w.Names() {

@@ -32,9 +32,9 @@ func TestRetention_KeepsWhatAPeerNeeds(t *testing.T) {
 	writeEntries(t, w, 5*partitionEntries)
 	w.WaitConverged(t)
 	regiontest.Throughout(t, position.Silence+2*time.Second, func() string { // until ap counts as unreachable
-		needed := w.Number(t, "ap", "select applied + 1 from vector where origin = 'us'")
+		needed := w.QueryInt(t, "ap", "select applied + 1 from vector where origin = 'us'")
 		for name, table := range map[string]string{"us": "outbox", "eu": "inbox"} {
-			if oldest := w.Number(t, name, "select min(seq) from "+table); oldest > needed {
+			if oldest := w.QueryInt(t, name, "select min(seq) from "+table); oldest > needed {
 				return fmt.Sprintf("%s has dropped what ap needs: its %s starts at %d, not %d", name, table, oldest, needed)
 			}
 		}
@@ -51,7 +51,7 @@ func TestRetention_KeepsWhatAPeerNeeds(t *testing.T) {
 func TestRetention_DeregistersALostPeer(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Change: forgetful})
-	release := w.Hold(t, "us", "peer", "not new.registered") // first: the writes may take longer than ap may be away
+	release := w.BlockRows(t, "us", "peer", "not new.registered") // first: the writes may take longer than ap may be away
 	w.Stop(t, "ap")
 	writeEntries(t, w, 5*partitionEntries)
 	for _, name := range []string{"us", "eu"} {
@@ -68,14 +68,14 @@ func TestRetention_DeregistersALostPeer(t *testing.T) {
 		}
 	}
 	regiontest.Throughout(t, time.Second, func() string {
-		if n := w.Number(t, "us", "select count(*) from outbox"); n < 5*partitionEntries {
+		if n := w.QueryInt(t, "us", "select count(*) from outbox"); n < 5*partitionEntries {
 			return fmt.Sprintf("us has dropped all but %d entries, and its database says that ap is registered", n)
 		}
 		return ""
 	})
 	release()
 	regiontest.Eventually(t, regiontest.Patience, func() string { return held(t, w, partitionEntries) })
-	if n := w.Number(t, "us", "select count(*) from peer where not registered and region = 'ap'"); n != 1 {
+	if n := w.QueryInt(t, "us", "select count(*) from peer where not registered and region = 'ap'"); n != 1 {
 		t.Error("us's database does not remember that ap is not registered")
 	}
 
@@ -100,7 +100,7 @@ func TestRetention_ARegionThatWasDownKeepsItsPeers(t *testing.T) {
 	w.WaitConverged(t)
 	w.Stop(t, "eu") // so that us does not learn of it at once
 	w.Stop(t, "us")
-	w.Number(t, "us", "update peer set reported = now() - interval '2 days' where region = 'eu' returning 1") // PeerAge is one
+	w.QueryInt(t, "us", "update peer set reported = now() - interval '2 days' where region = 'eu' returning 1") // PeerAge is one
 	w.Launch(t, "us")
 	regiontest.Eventually(t, regiontest.Patience, func() string {
 		if metric(t, w, "us", `pangea_space_bytes{store="outbox"}`) == 0 {
@@ -114,7 +114,7 @@ func TestRetention_ARegionThatWasDownKeepsItsPeers(t *testing.T) {
 		}
 		return ""
 	})
-	if w.Number(t, "us", "select count(*) from peer where head = ''") != 0 {
+	if w.QueryInt(t, "us", "select count(*) from peer where head = ''") != 0 {
 		t.Error("the database of us does not remember any more where the log of eu ended")
 	}
 	w.Start(t, "eu")
@@ -133,7 +133,7 @@ func writeEntries(t *testing.T, w *regiontest.World, n int) {
 // held describes a log of us that has more than n entries, somewhere that runs.
 func held(t *testing.T, w *regiontest.World, n int64) string {
 	for name, table := range map[string]string{"us": "outbox", "eu": "inbox"} {
-		if got := w.Number(t, name, "select count(*) from "+table); got > n {
+		if got := w.QueryInt(t, name, "select count(*) from "+table); got > n {
 			return fmt.Sprintf("the %s of %s has %d entries", table, name, got)
 		}
 	}
@@ -150,7 +150,7 @@ func TestRetention_ByAge(t *testing.T) {
 	w.Stop(t, "eu")
 	writeEntries(t, w, 3)
 	regiontest.Throughout(t, 6*time.Second, func() string {
-		if n := w.Number(t, "us", "select count(*) from outbox"); n != 3 {
+		if n := w.QueryInt(t, "us", "select count(*) from outbox"); n != 3 {
 			return fmt.Sprintf("us keeps %d entries for eu", n)
 		}
 		return ""
@@ -176,7 +176,7 @@ func TestRetention_AnEmptyStreamIsEvidence(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us"}, Change: hasty})
 	writeEntries(t, w, 3)
 	regiontest.Eventually(t, regiontest.Patience, func() string {
-		if n := streamed(t, w, "us") + uint64(w.Number(t, "us", "select count(*) from outbox")); n > 0 {
+		if n := streamed(t, w, "us") + uint64(w.QueryInt(t, "us", "select count(*) from outbox")); n > 0 {
 			return fmt.Sprintf("%d entries are left", n)
 		}
 		return ""
@@ -184,7 +184,7 @@ func TestRetention_AnEmptyStreamIsEvidence(t *testing.T) {
 	w.Stop(t, "us")
 	w.Exec(t, "us", w.Database("us"), "update log_head set seq = 1") // as in a copy of its files
 	w.Start(t, "us")
-	w.Puts(t, "us", accountLine("ada")) // us refuses it while it ends its log
+	w.RetryBatch(t, "us", accountLine("ada")) // us refuses it while it ends its log
 	if epoch := w.Status(t, "us").Epoch; epoch == 1 {
 		t.Error("us uses the numbers of its log again")
 	}

@@ -39,7 +39,7 @@ func TestSalvage_IsRepeatedUntilAllIsStored(t *testing.T) {
 		when (new.origin = 'us' and new.stored > 280) execute function refuse()`)
 	w.Launch(t, "us")
 	regiontest.Eventually(t, regiontest.Patience, func() string {
-		if tries := w.Number(t, "us", "select last_value from tries"); tries < 3 {
+		if tries := w.QueryInt(t, "us", "select last_value from tries"); tries < 3 {
 			return fmt.Sprintf("it was tried %d times", tries)
 		}
 		return ""
@@ -91,7 +91,7 @@ func TestSalvage_FollowsTheSnapshot(t *testing.T) {
 	if n := metric(t, w, "us", `pangea_seed_joins_total{result="joined"}`); n != 1 {
 		t.Errorf("us has joined %v snapshots, want 1", n)
 	}
-	if applied := w.Number(t, "eu", "select applied from vector where origin = 'us'"); uint64(applied) != head {
+	if applied := w.QueryInt(t, "eu", "select applied from vector where origin = 'us'"); uint64(applied) != head {
 		t.Errorf("eu has applied the former log up to %d, want %d", applied, head)
 	}
 }

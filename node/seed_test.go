@@ -232,7 +232,7 @@ func forgotten(t *testing.T, w *regiontest.World, name, peer string) string {
 			return name + " still has " + peer + " registered"
 		}
 	}
-	if kept := w.Number(t, name, "select count(*) from outbox"); kept > 2*partitionEntries {
+	if kept := w.QueryInt(t, name, "select count(*) from outbox"); kept > 2*partitionEntries {
 		return fmt.Sprintf("%s still keeps %d entries", name, kept)
 	}
 	return ""
@@ -264,7 +264,7 @@ func TestSeed_StartsOverWithoutHarm(t *testing.T) {
 	release := seedHalf(t, w, "eu")
 	w.Stop(t, "eu")
 	release()
-	if n := w.Number(t, "eu", "select (select count(*) from counter) + (select count(*) from profile)"); n != 0 {
+	if n := w.QueryInt(t, "eu", "select (select count(*) from counter) + (select count(*) from profile)"); n != 0 {
 		t.Errorf("%d rows of half a snapshot are left", n)
 	}
 	release = seedHalf(t, w, "eu")
@@ -279,7 +279,7 @@ func TestSeed_StartsOverWithoutHarm(t *testing.T) {
 	w.HealAll(t)
 	w.StartAll(t)
 	w.WaitConverged(t)
-	if n := w.Number(t, "eu", "select count(*) from profile"); n != joinedFirst+large {
+	if n := w.QueryInt(t, "eu", "select count(*) from profile"); n != joinedFirst+large {
 		t.Errorf("eu has %d profiles, want %d", n, joinedFirst+large)
 	}
 	if s := w.Status(t, "eu"); s.Epoch != 2 {
@@ -328,7 +328,7 @@ const joinedFirst = 5000
 func seedHalf(t *testing.T, w *regiontest.World, name string) (release func()) {
 	w.Launch(t, name)
 	regiontest.Eventually(t, regiontest.Patience, func() string {
-		if w.Number(t, name, "select count(*) from pg_class where relname = 'profile'") == 0 {
+		if w.QueryInt(t, name, "select count(*) from pg_class where relname = 'profile'") == 0 {
 			return name + " has no tables"
 		}
 		return ""

@@ -62,7 +62,7 @@ func TestSession_ReadsItsWritesUnderAFastForeignClock(t *testing.T) {
 		if problem := shows(t, w, name, "/profile/p", "value", "us 10"); problem != "" {
 			t.Error(problem)
 		}
-		if lost := w.Number(t, name, "select count(*) from conflicts"); lost > 0 {
+		if lost := w.QueryInt(t, name, "select count(*) from conflicts"); lost > 0 {
 			t.Errorf("%s lost %d writes", name, lost)
 		}
 	}

@@ -67,10 +67,10 @@ func randomLines(random *rand.ChaCha8, op string, value, lines int) string {
 func sizes(b *testing.B, w *regiontest.World) map[string]int64 {
 	b.Helper()
 	return map[string]int64{
-		"rows":   w.Number(b, "eu", "select pg_total_relation_size('profile') + pg_total_relation_size('counter')"),
-		"log":    w.Number(b, "eu", "select sum(pg_total_relation_size(relid))::bigint from pg_partition_tree('entry') where isleaf"),
-		"once":   w.Number(b, "us", "select pg_total_relation_size('idempotency')"),
-		"wal":    w.Number(b, "eu", "select (pg_current_wal_lsn() - '0/0')::bigint"),
+		"rows":   w.QueryInt(b, "eu", "select pg_total_relation_size('profile') + pg_total_relation_size('counter')"),
+		"log":    w.QueryInt(b, "eu", "select sum(pg_total_relation_size(relid))::bigint from pg_partition_tree('entry') where isleaf"),
+		"once":   w.QueryInt(b, "us", "select pg_total_relation_size('idempotency')"),
+		"wal":    w.QueryInt(b, "eu", "select (pg_current_wal_lsn() - '0/0')::bigint"),
 		"stream": streamBytes(b, w),
 		"link":   sentBytes(b, w),
 	}

@@ -187,7 +187,7 @@ func TestSpace_ConflictsAreBounded(t *testing.T) {
 		}
 		return blockedBy(t, w, "us", "conflicts", "", false)
 	})
-	if last := w.Number(t, "us", "select min(id) from conflicts"); last != races-keep+1 {
+	if last := w.QueryInt(t, "us", "select min(id) from conflicts"); last != races-keep+1 {
 		t.Errorf("the oldest conflict is %d", last)
 	}
 	for _, row := range w.Ledger(t, "us") {

@@ -86,7 +86,7 @@ func TestStall_ADeletionThatTheDatabaseRefusesIsReported(t *testing.T) {
 	})
 	w.Exec(t, "us", w.Database("us"), "drop trigger keep on profile")
 	regiontest.Eventually(t, regiontest.Patience, func() string {
-		if a := w.Do(t, "us", "GET", "/status", ""); strings.Contains(a.Body, failing) || w.Number(t, "us", "select count(*) from profile") > 0 {
+		if a := w.Do(t, "us", "GET", "/status", ""); strings.Contains(a.Body, failing) || w.QueryInt(t, "us", "select count(*) from profile") > 0 {
 			return a.Body
 		}
 		return ""

@@ -209,7 +209,7 @@ func TestStock_AFrozenRegionVotesAgain(t *testing.T) {
 	waitAgreed(t, w, w.Topology.Handles)
 	w.OK(t, "ap", "POST", "/freeze", "")
 	regiontest.Eventually(t, regiontest.Patience, func() string {
-		if w.Number(t, "ap", "select count(*) from vote") == 0 {
+		if w.QueryInt(t, "ap", "select count(*) from vote") == 0 {
 			return "ap has no vote"
 		}
 		return ""

@@ -140,11 +140,11 @@ func (s *streamWorld) leaveBehind(t *testing.T) (stop func()) {
 		for i := range batch {
 			fmt.Fprintf(&lines, line, from+i)
 		}
-		s.w.Puts(t, "us", lines.String())
+		s.w.RetryBatch(t, "us", lines.String())
 	}
 	head := s.w.Status(t, "us").Head.Seq
 	regiontest.Eventually(t, regiontest.Patience, func() string {
-		noted := s.w.Number(t, "us", `select coalesce(substring(stored from 'us=(\d+)')::bigint, 0) from peer where region = 'eu'`)
+		noted := s.w.QueryInt(t, "us", `select coalesce(substring(stored from 'us=(\d+)')::bigint, 0) from peer where region = 'eu'`)
 		if uint64(noted) < head {
 			return fmt.Sprintf("us has noted that eu has %d of %d entries", noted, head)
 		}

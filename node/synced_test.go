@@ -97,7 +97,7 @@ func TestDeletion_WinsAgainstARestartedRegion(t *testing.T) {
 func TestExpiry_OfAPinAfterARestartWithARegionDown(t *testing.T) {
 	t.Parallel()
 	w := deletingWorld(t, regiontest.Options{Regions: []string{"us", "eu"}, Pins: pinnedToEU()})
-	w.Puts(t, "eu", `{"op":"counter.incr","key":"gdpr:first"}`) // the first pin needs all regions
+	w.RetryBatch(t, "eu", `{"op":"counter.incr","key":"gdpr:first"}`) // the first pin needs all regions
 	waitSynced(t, w, "eu")
 	w.Stop(t, "us")
 	w.Stop(t, "eu")
@@ -114,7 +114,7 @@ func waitSynced(t *testing.T, w *regiontest.World, name string) {
 func waitCount(t *testing.T, w *regiontest.World, name, query string, want int64) {
 	t.Helper()
 	regiontest.Eventually(t, regiontest.Patience, func() string {
-		if got := w.Number(t, name, query); got != want {
+		if got := w.QueryInt(t, name, query); got != want {
 			return fmt.Sprintf("%s: %s is %d, want %d", name, query, got, want)
 		}
 		return ""

@@ -53,7 +53,7 @@ func TestTombstone_IsKeptWhileAConcurrentSetIsUnderWay(t *testing.T) {
 		}
 		return ""
 	})
-	if got := w.Number(t, "us", "select applied from vector where origin = 'eu'"); got != 1 {
+	if got := w.QueryInt(t, "us", "select applied from vector where origin = 'eu'"); got != 1 {
 		t.Fatalf("us has applied eu's log up to %d: the write was not under way", got)
 	}
 	w.WaitConverged(t)
@@ -64,7 +64,7 @@ func TestTombstone_IsKeptWhileAConcurrentSetIsUnderWay(t *testing.T) {
 
 func tombstones(t *testing.T, w *regiontest.World) string {
 	for _, name := range w.Names() {
-		if n := w.Number(t, name, "select count(*) from prefs where value is null"); n != 0 {
+		if n := w.QueryInt(t, name, "select count(*) from prefs where value is null"); n != 0 {
 			return fmt.Sprintf("%s has %d tombstones", name, n)
 		}
 	}

@@ -174,9 +174,9 @@ func (w *tracedWorld) traceGroup(t *testing.T) {
 
 func (w *tracedWorld) traceBatch(t *testing.T) {
 	id, parent := newTrace()
-	before := w.Number(t, "us", "select seq from log_head")
+	before := w.QueryInt(t, "us", "select seq from log_head")
 	w.OK(t, "us", "POST", "/batch", strings.Repeat(`{"op":"counter.incr","key":"`+secret+`"}`+"\n", 2500), "traceparent", parent)
-	entries := int(w.Number(t, "us", "select seq from log_head") - before)
+	entries := int(w.QueryInt(t, "us", "select seq from log_head") - before)
 	steps := w.want(t, id, slices.Repeat([]string{"region-eu merged us"}, entries), slices.Repeat([]string{"region-ap merged us"}, entries),
 		slices.Repeat([]string{"region-us shipped us"}, entries), []string{"region-us answered 200"})
 	if entries < 3 || len(steps) != 2+6*entries {

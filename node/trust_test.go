@@ -38,7 +38,7 @@ type secureWorld struct {
 func TestTrust_AdmitsByRole(t *testing.T) {
 	t.Parallel()
 	own := files{}
-	w := secureWorld{World: regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Cold: true, Change: func(c *node.Config) {
+	w := secureWorld{World: regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, ManualStart: true, Change: func(c *node.Config) {
 		own.change(c)
 		c.Heartbeat = 200 * time.Millisecond
 	}})}

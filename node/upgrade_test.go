@@ -27,7 +27,7 @@ import (
 func TestUpgrade_TextsBeginWithTheLastRegion(t *testing.T) {
 	t.Parallel()
 	former := formerBuild(t)
-	w := regiontest.New(t, regiontest.Options{Cold: true})
+	w := regiontest.New(t, regiontest.Options{ManualStart: true})
 	stop := map[string]func(){}
 	for _, name := range w.Names() {
 		stop[name] = runBuild(t, w, former, name)
@@ -125,8 +125,8 @@ func TestUpgrade_PutBackAfterAMigration(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}})
 	w.Stop(t, "us")
-	was := w.Number(t, "us", "select version from schema_version")
-	newer := w.Number(t, "us", "update schema_version set version = $1 returning version", int(format.Newest)+6) // that of the next format
+	was := w.QueryInt(t, "us", "select version from schema_version")
+	newer := w.QueryInt(t, "us", "update schema_version set version = $1 returning version", int(format.Newest)+6) // that of the next format
 	w.Launch(t, "us")
 	want := fmt.Sprintf("version %d of a newer build; this build knows %d", newer, newer-1)
 	regiontest.Eventually(t, regiontest.Patience, func() string {
@@ -138,7 +138,7 @@ func TestUpgrade_PutBackAfterAMigration(t *testing.T) {
 	if reason := w.Status(t, "us").Reason; !strings.Contains(reason, want) {
 		t.Errorf("/status says %q", reason)
 	}
-	w.Number(t, "us", fmt.Sprintf("update schema_version set version = %d returning version", was))
+	w.QueryInt(t, "us", fmt.Sprintf("update schema_version set version = %d returning version", was))
 	w.WaitReady(t, "us")
 }
 
@@ -177,7 +177,7 @@ func readsRelease(t *testing.T, commit string, kinds int, reads map[string]strin
 	if len(found) != kinds {
 		t.Errorf("%s: events of kinds %v were read, want all %d", commit, found, kinds)
 	}
-	w := regiontest.New(t, regiontest.Options{Regions: []string{"us"}, Cold: true})
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us"}, ManualStart: true})
 	w.Exec(t, "us", w.Database("us"), string(dump))
 	w.Start(t, "us")
 	for path, want := range reads {

@@ -40,7 +40,7 @@ func waitStalled(t *testing.T, w *regiontest.World, name string) {
 
 func stalled(t *testing.T, w *regiontest.World, name string) bool {
 	t.Helper()
-	return w.Number(t, name, "select count(*) from pg_stat_activity where datname = current_database() and wait_event = 'PgSleep'") > 0
+	return w.QueryInt(t, name, "select count(*) from pg_stat_activity where datname = current_database() and wait_event = 'PgSleep'") > 0
 }
 
 // eu sets a field while it is cut off, and us removes it later. The entry of eu comes to ap, which
@@ -53,7 +53,7 @@ func TestTombstone_IsKeptWhileAPeerMayStoreAConcurrentSet(t *testing.T) {
 			release := stall(t, w, "ap", "eu")
 			return func() {
 				regiontest.Throughout(t, 11*time.Second, func() string { // us looks for tombstones each 10 s
-					forgotten := w.Number(t, "us", "select count(*) from prefs where removed") == 0
+					forgotten := w.QueryInt(t, "us", "select count(*) from prefs where removed") == 0
 					if forgotten && stalled(t, w, "ap") { // a region gives a commit up after 30 s
 						return "us has garbage-collected the removal"
 					}
@@ -161,7 +161,7 @@ func TestEpoch_ANameThatPeersHaveHeardOfIsNotGivenAgain(t *testing.T) {
 	own := crdt.Origin{Region: "us", Epoch: w.Status(t, "us").Epoch}
 	for _, name := range []string{"eu", "ap"} {
 		regiontest.Eventually(t, regiontest.Patience, func() string {
-			if w.Number(t, name, "select count(*) from peer where stored like $1", "%us=%"+fmt.Sprint(own.Epoch)+".%") == 0 {
+			if w.QueryInt(t, name, "select count(*) from peer where stored like $1", "%us=%"+fmt.Sprint(own.Epoch)+".%") == 0 {
 				return name + " does not remember " + own.String()
 			}
 			return ""

@@ -20,7 +20,7 @@ import (
 func TestWitness_OneOfTwoRegionsThatAreCutApartDecides(t *testing.T) {
 	t.Parallel()
 	var all *topology.Topology
-	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Cold: true, Change: func(c *node.Config) { c.Topology = all }})
+	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, ManualStart: true, Change: func(c *node.Config) { c.Topology = all }})
 	with := *w.Topology
 	with.Witness = &topology.Witness{HTTP: porttest.Address(t), NATS: porttest.Address(t)}
 	all = &with

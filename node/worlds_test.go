@@ -20,7 +20,7 @@ func TestCluster_TwoWorldsDoNotTouchEachOther(t *testing.T) {
 	first := newClusterWorld(t)
 	first.waitSeen(t)
 	journals := map[string]*logtest.Log{"us": {}, "eu": {}, "ap": {}}
-	second := regiontest.New(t, regiontest.Options{Clustered: "us", Beside: first.w, Change: func(c *node.Config) {
+	second := regiontest.New(t, regiontest.Options{Clustered: "us", ShareNATSWith: first.w, Change: func(c *node.Config) {
 		c.Logger = slog.New(slog.NewTextHandler(journals[c.Region], nil))
 	}})
 	for name, journal := range journals {
@@ -46,7 +46,7 @@ func TestCluster_TwoWorldsDoNotTouchEachOther(t *testing.T) {
 		}
 	}
 
-	named := regiontest.New(t, regiontest.Options{Clustered: "us", Beside: first.w, Name: "staging"})
+	named := regiontest.New(t, regiontest.Options{Clustered: "us", ShareNATSWith: first.w, Name: "staging"})
 	named.OK(t, "us", "PUT", "/profile/named", "1", "X-Ack", "all", "Prefer", "wait=30")
 	named.WaitConverged(t)
 	first.check(t)

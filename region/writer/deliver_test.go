@@ -40,7 +40,7 @@ func TestDeliver_WaitsForWhatAnEntryDependsOn(t *testing.T) {
 		t.Run(fmt.Sprint("restart=", restart), func(t *testing.T) {
 			tight := func(c *writer.Config) { c.MaxBlocked, c.MaxRun, c.MergePace = 1, 3, time.Millisecond }
 			r := &rig{dsn: newDatabase(t)}
-			r.wire = regiontest.NewWire(t, r.dsn)
+			r.wire = regiontest.NewDBProxy(t, r.dsn)
 			r.store, r.tracker, r.writer = r.open(t, r.wire.DSN, tight)
 			stop := r.start(t, r.writer)
 			eu, ap := newRemote("eu"), newRemote("ap")

@@ -29,7 +29,7 @@ func newRigWithPeer(t *testing.T) *rig {
 
 func rigWithPeer(t *testing.T, dsn string) *rig {
 	t.Helper()
-	r := &rig{dsn: dsn, wire: regiontest.NewWire(t, dsn)}
+	r := &rig{dsn: dsn, wire: regiontest.NewDBProxy(t, dsn)}
 	r.store, r.tracker, r.writer = r.open(t, r.wire.DSN, nil)
 	r.tracker.Believe(region.World{Regions: []string{"eu"}})
 	return r

@@ -23,7 +23,7 @@ func TestMain(m *testing.M) { regiontest.Main(m) }
 // rig is a writer on a database of its own, reached through a wire that can be cut.
 type rig struct {
 	dsn     string // straight to the database
-	wire    *regiontest.Wire
+	wire    *regiontest.DBProxy
 	store   *store.Store
 	tracker *position.Tracker
 	writer  *writer.Writer
@@ -46,7 +46,7 @@ func newTextRig(t testing.TB, editable time.Duration) *rig {
 func (r *rig) connect(t testing.TB, change func(*writer.Config)) *rig {
 	t.Helper()
 	r.dsn = newDatabase(t)
-	r.wire = regiontest.NewWire(t, r.dsn)
+	r.wire = regiontest.NewDBProxy(t, r.dsn)
 	r.store, r.tracker, r.writer = r.open(t, r.wire.DSN, change)
 	r.run(t, r.writer)
 	return r

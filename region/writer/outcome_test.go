@@ -34,7 +34,7 @@ func TestOutcome_IsNoSuccessWithoutTheStandby(t *testing.T) {
 	} {
 		passed := t.Run(c.name, func(t *testing.T) {
 			r := &rig{dsn: newDatabaseAt(t, pair.primary)}
-			r.wire = regiontest.NewWire(t, r.dsn)
+			r.wire = regiontest.NewDBProxy(t, r.dsn)
 			r.store, r.tracker, r.writer = r.open(t, r.wire.DSN, nil)
 			r.run(t, r.writer)
 			r.write(t)
@@ -52,7 +52,7 @@ func TestOutcome_IsNoSuccessWithoutTheStandby(t *testing.T) {
 			want := "2"
 			if c.failOver {
 				pair.failOver(t)
-				r.wire.Lead(pgconn.NetworkAddress(r.address(t, pair.standby.DSN("postgres"))))
+				r.wire.Redirect(pgconn.NetworkAddress(r.address(t, pair.standby.DSN("postgres"))))
 				want = "1"
 			} else {
 				pair.startStandby(t)

@@ -24,7 +24,7 @@ func TestWriter_AReadOnlyDatabaseHasNoRoom(t *testing.T) {
 		}
 	})
 	r := &rig{dsn: newDatabaseAt(t, cluster)}
-	r.wire = regiontest.NewWire(t, r.dsn)
+	r.wire = regiontest.NewDBProxy(t, r.dsn)
 	r.store, r.tracker, r.writer = r.open(t, r.wire.DSN, nil)
 	r.run(t, r.writer)
 	r.write(t)

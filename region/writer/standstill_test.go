@@ -17,7 +17,7 @@ import (
 // until somebody repairs it; other logs and local writes go on, and a metric says so.
 func TestInbox_AnUnreadableEntryStopsItsLogOnly(t *testing.T) {
 	r := &rig{dsn: newDatabase(t)}
-	r.wire = regiontest.NewWire(t, r.dsn)
+	r.wire = regiontest.NewDBProxy(t, r.dsn)
 	r.store, r.tracker, r.writer = r.open(t, r.wire.DSN, nil)
 	stop := r.start(t, r.writer)
 	eu, ap := newRemote("eu"), newRemote("ap")

@@ -17,7 +17,7 @@ func (w *World) createDatabases(t testing.TB) {
 		t.Fatalf("start Postgres: %v", err)
 	}
 	if w.opts.OwnPostgres != "" {
-		w.own = temporary(t, w.opts.OwnDisk)
+		w.own = startTempPostgres(t, w.opts.OwnDisk)
 	}
 	for _, name := range w.opts.Regions {
 		w.createDatabase(t, name, w.Database(name), "template1")
@@ -26,7 +26,7 @@ func (w *World) createDatabases(t testing.TB) {
 
 // startTempPostgres runs a Postgres until the test ends. Its files are below parent, or in the system's temporary
 // directory if parent is "".
-func temporary(t testing.TB, parent string) *postgres.Cluster {
+func startTempPostgres(t testing.TB, parent string) *postgres.Cluster {
 	t.Helper()
 	c, err := postgres.Temporary(t.Context(), parent)
 	must(t, err)
@@ -63,7 +63,7 @@ func (w *World) Exec(t testing.TB, name, database, statement string) {
 }
 
 // QueryInt runs a query that returns one integer in the named region's database.
-func (w *World) Number(t testing.TB, name, query string, args ...any) (n int64) {
+func (w *World) QueryInt(t testing.TB, name, query string, args ...any) (n int64) {
 	t.Helper()
 	db, err := sql.Open("postgres", w.DSN(name))
 	must(t, err)
@@ -81,7 +81,7 @@ func (w *World) Lock(t testing.TB, name, table string) (release func()) {
 }
 
 // BlockRows blocks inserts and updates of table whose new row satisfies condition, until release is called.
-func (w *World) Hold(t testing.TB, name, table, condition string) (release func()) {
+func (w *World) BlockRows(t testing.TB, name, table, condition string) (release func()) {
 	t.Helper()
 	const key = 7
 	release = w.transaction(t, name, fmt.Sprintf("select pg_advisory_xact_lock(%d)", key))

@@ -80,7 +80,7 @@ func (w *World) OK(t testing.TB, name, method, path, body string, header ...stri
 		t.Fatalf("%s %s at %s: %d %s", method, path, name, a.Status, a.Body)
 	}
 	if path == "/batch" {
-		if line := refused(a.Body); line != "" {
+		if line := firstFailedLine(a.Body); line != "" {
 			t.Fatalf("a line of a batch at %s: %s", name, line)
 		}
 	}
@@ -88,7 +88,7 @@ func (w *World) OK(t testing.TB, name, method, path, body string, header ...stri
 }
 
 // RetryBatch sends a batch repeatedly until all of its lines succeed. The lines must be idempotent.
-func (w *World) Puts(t testing.TB, name, lines string) {
+func (w *World) RetryBatch(t testing.TB, name, lines string) {
 	t.Helper()
 	Eventually(t, Patience, func() string {
 		a := w.Do(t, name, "POST", "/batch", lines)
@@ -98,12 +98,12 @@ func (w *World) Puts(t testing.TB, name, lines string) {
 		case strings.Count(a.Body, "\n") < strings.Count(strings.TrimSpace(lines), "\n")+1:
 			return "fewer responses than lines: " + a.Body
 		}
-		return refused(a.Body)
+		return firstFailedLine(a.Body)
 	})
 }
 
 // firstFailedLine returns the first line of a batch response whose status is not 2xx, or "".
-func refused(answers string) string {
+func firstFailedLine(answers string) string {
 	for line := range strings.Lines(answers) {
 		var answer struct{ Status int }
 		if err := json.Unmarshal([]byte(line), &answer); err != nil || answer.Status/100 != 2 {

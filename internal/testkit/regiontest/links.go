@@ -27,7 +27,7 @@ func (w *World) HealAll(t testing.TB) {
 }
 
 // SetRTT sets the round-trip time between regions a and b.
-func (w *World) Slow(t testing.TB, a, b string, rtt time.Duration) {
+func (w *World) SetRTT(t testing.TB, a, b string, rtt time.Duration) {
 	t.Helper()
 	must(t, w.Links.Latency(t.Context(), a, b, rtt, 0))
 }

@@ -31,14 +31,14 @@ func (w *World) RemoveStream(t testing.TB, name string) {
 func (w *World) storeDir(name string) string { return w.dir + "/" + name }
 
 // dumpSuffix is appended to the names of the database and the directory that Dump creates.
-const dumped = "_dump"
+const dumpSuffix = "_dump"
 
 // Dump copies the database of a stopped region, for Restore. It also copies an embedded stream, for StartClone.
 func (w *World) Dump(t testing.TB, name string) {
 	t.Helper()
-	w.createDatabase(t, name, w.Database(name)+dumped, w.Database(name))
+	w.createDatabase(t, name, w.Database(name)+dumpSuffix, w.Database(name))
 	if _, err := os.Stat(w.storeDir(name)); err == nil {
-		copyDir(t, w.storeDir(name), w.storeDir(name)+dumped)
+		copyDir(t, w.storeDir(name), w.storeDir(name)+dumpSuffix)
 	}
 }
 
@@ -47,7 +47,7 @@ func (w *World) Restore(t testing.TB, name string) {
 	t.Helper()
 	w.restored.Store(name, true)
 	w.dropDatabase(t, name, w.Database(name))
-	w.createDatabase(t, name, w.Database(name), w.Database(name)+dumped)
+	w.createDatabase(t, name, w.Database(name), w.Database(name)+dumpSuffix)
 }
 
 // copyDir replaces the directory to with a copy of from, preserving file ownership.

@@ -11,7 +11,7 @@ import (
 )
 
 // WithoutRegion returns a copy of full in which the region gone is removed and successor owns its shards of handles.
-func Without(t testing.TB, full *topology.Topology, gone, heir string) *topology.Topology {
+func WithoutRegion(t testing.TB, full *topology.Topology, gone, heir string) *topology.Topology {
 	t.Helper()
 	topo := *full
 	topo.Regions = slices.DeleteFunc(slices.Clone(full.Regions), func(r topology.Region) bool { return r.Name == gone })

@@ -21,17 +21,17 @@ import (
 
 // Options configures a World. The zero value gives three regions with round trips of 20 ms.
 type Options struct {
-	Regions     []string           // default us, eu and ap
-	RTT         time.Duration      // the round-trip time between any two regions; default 20 ms
-	RelayAfter  time.Duration      // how long a region must be unreachable before peers relay its log; default never
-	Pins        region.Pins        // the pins in topology.yaml
-	Change      func(*node.Config) // adjusts a region's configuration before it starts; running regions share its Topology
-	Cold        bool               // whether the test, rather than New, starts the regions
-	OwnPostgres string             // region whose database is in a cluster of its own, which the test may stop
-	OwnDisk     string             // directory of that cluster, default the system's temporary one
-	Clustered   string             // region whose log is kept by a NATS cluster
-	Beside      *World             // another world that uses the same NATS cluster
-	Name        string             // the name of this world in the NATS cluster
+	Regions       []string           // default us, eu and ap
+	RTT           time.Duration      // the round-trip time between any two regions; default 20 ms
+	RelayAfter    time.Duration      // how long a region must be unreachable before peers relay its log; default never
+	Pins          region.Pins        // the pins in topology.yaml
+	Change        func(*node.Config) // adjusts a region's configuration before it starts; running regions share its Topology
+	ManualStart   bool               // whether the test, rather than New, starts the regions
+	OwnPostgres   string             // region whose database is in a cluster of its own, which the test may stop
+	OwnDisk       string             // directory of that cluster, default the system's temporary one
+	Clustered     string             // region whose log is kept by a NATS cluster
+	ShareNATSWith *World             // another world that uses the same NATS cluster
+	Name          string             // the name of this world in the NATS cluster
 }
 
 // World is a set of regions in this process.
@@ -68,7 +68,7 @@ func New(t testing.TB, opts Options) *World {
 	}
 	w := &World{opts: opts, dir: t.TempDir(), id: "world_" + strings.ToLower(rand.Text()), running: map[string]*running{}}
 	w.createDatabases(t)
-	server, err := links.Serve(t.Context(), w.layout(t))
+	server, err := links.Serve(t.Context(), w.newTopology(t))
 	if err != nil {
 		t.Fatalf("start toxiproxy: %v", err)
 	}
@@ -82,14 +82,14 @@ func New(t testing.TB, opts Options) *World {
 			t.Errorf("stop toxiproxy: %v", err)
 		}
 	})
-	if !opts.Cold {
+	if !opts.ManualStart {
 		w.StartAll(t)
 	}
 	return w
 }
 
 // newTopology returns a topology on free ports, including a proxy listener for each server of a NATS cluster.
-func (w *World) layout(t testing.TB) *topology.Topology {
+func (w *World) newTopology(t testing.TB) *topology.Topology {
 	t.Helper()
 	topo := porttest.Topology(t, w.opts.RTT, w.opts.Regions...)
 	topo.Relay = topology.Relay{Enabled: w.opts.RelayAfter > 0, After: w.opts.RelayAfter}
@@ -98,8 +98,8 @@ func (w *World) layout(t testing.TB) *topology.Topology {
 	if name == "" {
 		return topo
 	}
-	if w.opts.Beside != nil {
-		w.NATS = w.opts.Beside.NATS
+	if w.opts.ShareNATSWith != nil {
+		w.NATS = w.opts.ShareNATSWith.NATS
 	} else {
 		w.NATS = newNATSCluster(t)
 	}

@@ -95,7 +95,7 @@ func (p *inPostgres) create(template string) {
 }
 
 func (p *inPostgres) start() (node.Store, func()) {
-	wire := regiontest.NewWire(p.t, p.dsn)
+	wire := regiontest.NewDBProxy(p.t, p.dsn)
 	s, err := store.Open(context.Background(), store.Config{DSN: wire.DSN, Region: p.name, PartitionEntries: partition})
 	must(p.t, err)
 	p.t.Cleanup(s.Close)

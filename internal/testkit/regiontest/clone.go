@@ -11,7 +11,7 @@ import (
 
 // StartClone starts a second instance of the named region from the database and stream that Dump copied, and waits
 // until it is ready. The clone listens on addresses that its peers do not know. It can reach them unless cut is true.
-func (w *World) Second(t testing.TB, name string, cut bool) *World {
+func (w *World) StartClone(t testing.TB, name string, cut bool) *World {
 	t.Helper()
 	topo := *w.Topology
 	topo.Regions = slices.Clone(topo.Regions)
@@ -28,11 +28,11 @@ func (w *World) Second(t testing.TB, name string, cut bool) *World {
 	}
 	second := &World{
 		Topology: &topo, Links: w.Links,
-		opts: w.opts, shared: w.shared, own: w.own, id: w.id, suffix: dumped, running: map[string]*running{},
+		opts: w.opts, shared: w.shared, own: w.own, id: w.id, suffix: dumpSuffix, running: map[string]*running{},
 		dir: w.dir + "/second",
 	}
 	must(t, os.MkdirAll(second.dir, 0o755))
-	copyDir(t, w.storeDir(name)+dumped, second.storeDir(name))
+	copyDir(t, w.storeDir(name)+dumpSuffix, second.storeDir(name))
 	t.Cleanup(func() {
 		for name := range second.running {
 			second.Stop(t, name)
@@ -43,9 +43,9 @@ func (w *World) Second(t testing.TB, name string, cut bool) *World {
 }
 
 // AdoptClone replaces the region's database and stream with those of its stopped clone.
-func (w *World) Adopt(t testing.TB, name string) {
+func (w *World) AdoptClone(t testing.TB, name string) {
 	t.Helper()
 	w.dropDatabase(t, name, w.Database(name))
-	w.Exec(t, name, "postgres", "alter database "+w.Database(name)+dumped+" rename to "+w.Database(name))
+	w.Exec(t, name, "postgres", "alter database "+w.Database(name)+dumpSuffix+" rename to "+w.Database(name))
 	copyDir(t, w.dir+"/second/"+name, w.storeDir(name))
 }

@@ -12,7 +12,7 @@ import (
 
 // DBProxy is a TCP proxy in front of a database. It can cut connections on the client's side, so that the server must
 // detect the loss by itself.
-type Wire struct {
+type DBProxy struct {
 	DSN      string // the connection string that leads through the proxy
 	listener net.Listener
 
@@ -25,14 +25,14 @@ type Wire struct {
 }
 
 // NewDBProxy runs a proxy for the database at dsn until the test ends.
-func NewWire(t testing.TB, dsn string) *Wire {
+func NewDBProxy(t testing.TB, dsn string) *DBProxy {
 	t.Helper()
 	direct, err := pgx.ParseConfig(dsn)
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := &Wire{up: -1, down: -1, conns: map[net.Conn]bool{}}
-	w.Lead(pgconn.NetworkAddress(direct.Host, direct.Port))
+	w := &DBProxy{up: -1, down: -1, conns: map[net.Conn]bool{}}
+	w.Redirect(pgconn.NetworkAddress(direct.Host, direct.Port))
 	if w.listener, err = net.Listen("tcp", "127.0.0.1:0"); err != nil {
 		t.Fatal(err)
 	}
@@ -45,7 +45,7 @@ func NewWire(t testing.TB, dsn string) *Wire {
 			if err != nil {
 				return
 			}
-			carrying.Go(func() { w.carry(client) })
+			carrying.Go(func() { w.forward(client) })
 		}
 	})
 	t.Cleanup(func() {
@@ -57,13 +57,13 @@ func NewWire(t testing.TB, dsn string) *Wire {
 }
 
 // Redirect sends new connections to another server.
-func (w *Wire) Lead(network, address string) {
+func (w *DBProxy) Redirect(network, address string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.network, w.address = network, address
 }
 
-func (w *Wire) carry(client net.Conn) {
+func (w *DBProxy) forward(client net.Conn) {
 	defer client.Close()
 	w.mu.Lock()
 	network, address := w.network, w.address
@@ -84,7 +84,7 @@ func (w *Wire) carry(client net.Conn) {
 }
 
 // pump copies until either end closes or the budget is spent, and then closes both.
-func (w *Wire) pump(to, from net.Conn, budget *int) {
+func (w *DBProxy) pump(to, from net.Conn, budget *int) {
 	defer to.Close()
 	defer from.Close()
 	buf := make([]byte, 32<<10)
@@ -102,7 +102,7 @@ func (w *Wire) pump(to, from net.Conn, budget *int) {
 }
 
 // spend takes n bytes off the budget and returns how many of them may pass.
-func (w *Wire) spend(budget *int, n int) int {
+func (w *DBProxy) spend(budget *int, n int) int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if *budget < 0 {
@@ -113,14 +113,14 @@ func (w *Wire) spend(budget *int, n int) int {
 	return n
 }
 
-func (w *Wire) spent(budget *int) bool {
+func (w *DBProxy) spent(budget *int) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return *budget == 0
 }
 
 // Limit sets how many more bytes may pass to and from the server. Negative means unlimited.
-func (w *Wire) Limit(up, down int) {
+func (w *DBProxy) Limit(up, down int) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.up, w.down = up, down
@@ -128,7 +128,7 @@ func (w *Wire) Limit(up, down int) {
 
 // Kill cuts every connection as if the client had crashed, so that even its cancel request is blocked. It returns after
 // the cancel request and a reconnect have both failed.
-func (w *Wire) Kill(t testing.TB) {
+func (w *DBProxy) Kill(t testing.TB) {
 	t.Helper()
 	w.Limit(0, 0)
 	w.mu.Lock()
@@ -147,7 +147,7 @@ func (w *Wire) Kill(t testing.TB) {
 }
 
 // Cut closes every client's connection.
-func (w *Wire) Cut() {
+func (w *DBProxy) Cut() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for c := range w.conns {
