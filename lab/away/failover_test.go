@@ -18,7 +18,7 @@ func kills() *Kills {
 }
 
 func TestFailover_Claims(t *testing.T) {
-	reporttest.Breaks(t, failoverRecord([]*Kills{kills()}, 500))
+	reporttest.WantBroken(t, failoverRecord([]*Kills{kills()}, 500))
 	const (
 		half   = "a killed region's clients are served again within 2 s (median)"
 		always = "and within 5 s, always"
@@ -40,14 +40,14 @@ func TestFailover_Claims(t *testing.T) {
 	} {
 		f := kills()
 		test.spoil(f)
-		reporttest.Breaks(t, failoverRecord([]*Kills{f}, 500), "static routers: "+test.want)
+		reporttest.WantBroken(t, failoverRecord([]*Kills{f}, 500), "static routers: "+test.want)
 	}
 	f := kills()
 	f.Told.Properties[0].Violated = 1
-	reporttest.Breaks(t, failoverRecord([]*Kills{f}, 500), "static routers: "+counts, "static routers: "+told)
+	reporttest.WantBroken(t, failoverRecord([]*Kills{f}, 500), "static routers: "+counts, "static routers: "+told)
 }
 
 // What was not measured holds no claim.
 func TestFailover_OfNothingHoldsNothing(t *testing.T) {
-	reporttest.HoldsNothing(t, failoverRecord([]*Kills{{Policy: "static", Told: &experiment.Judgement{Difference: "?", Unfound: "?"}}}, 500))
+	reporttest.WantAllBroken(t, failoverRecord([]*Kills{{Policy: "static", Told: &experiment.Judgement{Difference: "?", Unfound: "?"}}}, 500))
 }

@@ -23,7 +23,7 @@ func losses() *Losses {
 }
 
 func TestLoss_Claims(t *testing.T) {
-	reporttest.Breaks(t, lossRecord([]*Losses{losses()}))
+	reporttest.WantBroken(t, lossRecord([]*Losses{losses()}))
 	const planted = "destroyed: what there is not is missed: a write of each class, and an increment"
 	const entries, madeUp = "destroyed: no entry is missing that a survivor had stored", "destroyed: an entry that there is not is missed, and so is another content of one"
 	for _, test := range []struct {
@@ -44,13 +44,13 @@ func TestLoss_Claims(t *testing.T) {
 	} {
 		f := losses()
 		test.spoil(f)
-		reporttest.Breaks(t, lossRecord([]*Losses{f}), test.want...)
+		reporttest.WantBroken(t, lossRecord([]*Losses{f}), test.want...)
 	}
 }
 
 // Of nothing, no claim holds.
 func TestLoss_OfNoRounds(t *testing.T) {
-	reporttest.HoldsNothing(t, lossRecord([]*Losses{{Fault: destroyed, Told: &experiment.Judgement{Unfound: "?"}}}))
+	reporttest.WantAllBroken(t, lossRecord([]*Losses{{Fault: destroyed, Told: &experiment.Judgement{Unfound: "?"}}}))
 }
 
 // A round counts what its region had acknowledged before it was lost, and what is gone of that.

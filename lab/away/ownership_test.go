@@ -18,7 +18,7 @@ func owners() *Owners {
 }
 
 func TestOwnership_Claims(t *testing.T) {
-	reporttest.Breaks(t, ownershipRecord(owners()))
+	reporttest.WantBroken(t, ownershipRecord(owners()))
 	const linearizable = "the history of every handle is linearizable, and none has two claimants"
 	for _, test := range []struct {
 		want  string
@@ -38,11 +38,11 @@ func TestOwnership_Claims(t *testing.T) {
 	} {
 		f := owners()
 		test.spoil(f)
-		reporttest.Breaks(t, ownershipRecord(f), test.want)
+		reporttest.WantBroken(t, ownershipRecord(f), test.want)
 	}
 }
 
 // What was not measured holds no claim.
 func TestOwnership_OfNothingHoldsNothing(t *testing.T) {
-	reporttest.HoldsNothing(t, ownershipRecord(&Owners{Told: &experiment.Judgement{Difference: "?"}}))
+	reporttest.WantAllBroken(t, ownershipRecord(&Owners{Told: &experiment.Judgement{Difference: "?"}}))
 }

@@ -108,7 +108,7 @@ func flawless() *finding {
 }
 
 func TestClaims(t *testing.T) {
-	reporttest.Breaks(t, flawless().record())
+	reporttest.WantBroken(t, flawless().record())
 	for want, spoil := range map[string]func(*finding){
 		"every write is acknowledged":                                        func(f *finding) { f.Rounds[0].Load.Errors = map[string]uint64{"status": 1} },
 		"98 % of 3000 writes/s are acknowledged in every round":              func(f *finding) { f.Rounds[2].Load.Writes = 293_000 },
@@ -117,7 +117,7 @@ func TestClaims(t *testing.T) {
 	} {
 		f := flawless()
 		spoil(f)
-		reporttest.Breaks(t, f.record(), want)
+		reporttest.WantBroken(t, f.record(), want)
 	}
 }
 

@@ -27,7 +27,7 @@ func sound() *Finding {
 }
 
 func TestRecord_Claims(t *testing.T) {
-	reporttest.Breaks(t, sound().record())
+	reporttest.WantBroken(t, sound().record())
 	const (
 		local   = "from us: a profile write completes within 15 ms (p99)"
 		forward = "from us: a handle of eu takes at least the 80ms round trip"
@@ -49,12 +49,12 @@ func TestRecord_Claims(t *testing.T) {
 	} {
 		f := sound()
 		test.spoil(f)
-		reporttest.Breaks(t, f.record(), test.want)
+		reporttest.WantBroken(t, f.record(), test.want)
 	}
 }
 
 // What was not measured holds no claim.
 func TestRecord_OfNothingHoldsNothing(t *testing.T) {
 	nothing := &Finding{Costs: []Cost{{Kind: Kind{Region: "us"}}, {Kind: Kind{"us", "eu"}, RTT: 80 * milli}}}
-	reporttest.HoldsNothing(t, nothing.record())
+	reporttest.WantAllBroken(t, nothing.record())
 }

@@ -37,7 +37,7 @@ func TestRecord_Claims(t *testing.T) {
 		spoil(changing, still)
 		return record([]*Round{changing, still}, 200, report.Network{})
 	}
-	reporttest.Breaks(t, of(func(_, _ *Round) {}))
+	reporttest.WantBroken(t, of(func(_, _ *Round) {}))
 	const told = "the client history has no violation"
 	const slow = "the p99 of local writes at the first two regions is at most 1.5 times that of five regions that do not change"
 	for _, test := range []struct {
@@ -55,7 +55,7 @@ func TestRecord_Claims(t *testing.T) {
 		{func(c, _ *Round) { c.Stages[1].Failed = 1 }, []string{"every local write is acknowledged"}},
 		{func(c, _ *Round) { c.Stages[1].Silent = 11 * time.Second }, []string{"claims of handles continue: one completes at least every 10 s"}},
 	} {
-		reporttest.Breaks(t, of(test.spoil), test.want...)
+		reporttest.WantBroken(t, of(test.spoil), test.want...)
 	}
 }
 
@@ -64,5 +64,5 @@ func TestRecord_OfNothingHoldsNothing(t *testing.T) {
 	nothing := func(changes bool) *Round {
 		return &Round{Changes: changes, Told: &experiment.Judgement{Difference: "?", Unfound: "?"}, Stages: []*Stage{{}}}
 	}
-	reporttest.HoldsNothing(t, record([]*Round{nothing(true), nothing(false)}, 200, report.Network{}))
+	reporttest.WantAllBroken(t, record([]*Round{nothing(true), nothing(false)}, 200, report.Network{}))
 }

@@ -21,7 +21,7 @@ func sound() *findings {
 const exactlyOnce = "with atomic batches each order counts exactly once, in every region"
 
 func TestRecord_Claims(t *testing.T) {
-	reporttest.Breaks(t, sound().record(10*time.Millisecond))
+	reporttest.WantBroken(t, sound().record(10*time.Millisecond))
 	const sizes = "4 lines: an atomic batch without names costs what a plain one does"
 	for _, test := range []struct {
 		want  string
@@ -38,7 +38,7 @@ func TestRecord_Claims(t *testing.T) {
 	} {
 		f := sound()
 		test.spoil(f)
-		reporttest.Breaks(t, f.record(10*time.Millisecond), test.want)
+		reporttest.WantBroken(t, f.record(10*time.Millisecond), test.want)
 	}
 }
 
@@ -56,6 +56,6 @@ func TestTally_FindsEachWrongOrder(t *testing.T) {
 	} {
 		f := sound()
 		f.Atomic.Regions[1].add(order{confirmed: true}, r)
-		reporttest.Breaks(t, f.record(10*time.Millisecond), exactlyOnce)
+		reporttest.WantBroken(t, f.record(10*time.Millisecond), exactlyOnce)
 	}
 }

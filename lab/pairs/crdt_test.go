@@ -30,7 +30,7 @@ func kept() *Finding {
 }
 
 func TestCRDT_Claims(t *testing.T) {
-	reporttest.Breaks(t, crdtRecord(kept()))
+	reporttest.WantBroken(t, crdtRecord(kept()))
 	for want, spoil := range map[string]func(*Finding){
 		"profile: all regions agree on every pair, and show nothing twice":                          func(f *Finding) { f.Pairs[0].Wrong = make([]conflict.Verdict, 1) },
 		"profile: nearly every pair was a conflict, and lost one write":                             func(f *Finding) { f.Pairs[0].Lost, f.Pairs[0].Booked.Concurrent = 180, 180 },
@@ -44,7 +44,7 @@ func TestCRDT_Claims(t *testing.T) {
 	} {
 		f := kept()
 		spoil(f)
-		reporttest.Breaks(t, crdtRecord(f), want)
+		reporttest.WantBroken(t, crdtRecord(f), want)
 	}
 }
 

@@ -30,7 +30,7 @@ func TestLWW_SoundScenesHold(t *testing.T) {
 	for _, s := range scenes() {
 		all = append(all, sound(s))
 	}
-	reporttest.Breaks(t, lwwRecord(all))
+	reporttest.WantBroken(t, lwwRecord(all))
 }
 
 func TestLWW_Claims(t *testing.T) {
@@ -55,7 +55,7 @@ func TestLWW_Claims(t *testing.T) {
 	} {
 		s := sound(test.scene)
 		test.spoil(&s.Pairs[0])
-		reporttest.Breaks(t, lwwRecord([]Scene{s}), test.scene.Name+": "+test.want)
+		reporttest.WantBroken(t, lwwRecord([]Scene{s}), test.scene.Name+": "+test.want)
 	}
 }
 
@@ -63,7 +63,7 @@ func TestLWW_Claims(t *testing.T) {
 func TestLWW_TheUnansweredMayBeBookedOrNot(t *testing.T) {
 	s := sound(scenes()[0])
 	s.Pairs[0].Unanswered, s.Pairs[0].Lost = 1, 99
-	reporttest.Breaks(t, lwwRecord([]Scene{s}))
+	reporttest.WantBroken(t, lwwRecord([]Scene{s}))
 }
 
 // nothing is a finding of what was not measured.
@@ -78,10 +78,10 @@ func nothing(classes ...workload.Class) *Finding {
 func TestRecords_OfNothingHoldNothing(t *testing.T) {
 	for _, s := range scenes() {
 		s.Finding = nothing(workload.Profile)
-		reporttest.HoldsNothing(t, lwwRecord([]Scene{s}))
+		reporttest.WantAllBroken(t, lwwRecord([]Scene{s}))
 	}
-	reporttest.HoldsNothing(t, crdtRecord(nothing(workload.Mergeable()...)))
+	reporttest.WantAllBroken(t, crdtRecord(nothing(workload.Mergeable()...)))
 	for _, relay := range []bool{false, true} {
-		reporttest.HoldsNothing(t, partitionRecord([]*Cut{{Relay: relay, Finding: nothing(workload.Mergeable()...)}}, silence))
+		reporttest.WantAllBroken(t, partitionRecord([]*Cut{{Relay: relay, Finding: nothing(workload.Mergeable()...)}}, silence))
 	}
 }

@@ -28,7 +28,7 @@ func cut(relay bool) *Cut {
 func one(f *Cut) *report.Record { return partitionRecord([]*Cut{f}, silence) }
 
 func TestPartition_Claims(t *testing.T) {
-	reporttest.Breaks(t, partitionRecord([]*Cut{cut(false), cut(true)}, silence))
+	reporttest.WantBroken(t, partitionRecord([]*Cut{cut(false), cut(true)}, silence))
 	for _, test := range []struct {
 		relay bool
 		want  string
@@ -48,7 +48,7 @@ func TestPartition_Claims(t *testing.T) {
 	} {
 		f := cut(test.relay)
 		test.spoil(f)
-		reporttest.Breaks(t, one(f), test.want)
+		reporttest.WantBroken(t, one(f), test.want)
 	}
 }
 

@@ -35,10 +35,10 @@ func TestRecord_Claims(t *testing.T) {
 		f, sent, found := sound()
 		test.spoil(f, found)
 		f.sum(sent, found)
-		reporttest.Breaks(t, record(f), test.want...)
+		reporttest.WantBroken(t, record(f), test.want...)
 	}
 }
 
 func TestRecord_OfNothingHoldsNothing(t *testing.T) {
-	reporttest.HoldsNothing(t, record(&Finding{Difference: "?"}))
+	reporttest.WantAllBroken(t, record(&Finding{Difference: "?"}))
 }

@@ -84,10 +84,10 @@ func TestRecord(t *testing.T) {
 		{X: 1000, Rows: 1000, Peak: []*load.Trial{trial(800)}, Steady: []*load.Trial{trial(100)}},
 	}
 	r := record(curve{name: "rows"}, points, 100)
-	reporttest.Breaks(t, r)
+	reporttest.WantBroken(t, r)
 	if r.Writes != 1050 || r.Name != "scale-rows" || r.Charts[0].Curves[0].Points[1] != (report.XY{X: 1000, Y: 800}) {
 		t.Errorf("got %s, %d writes and %+v", r.Name, r.Writes, r.Charts[0].Curves[0])
 	}
 	points[1].Steady[0].Failed, points[0].Difference = 1, "they differ"
-	reporttest.Breaks(t, record(curve{name: "rows"}, points, 100), "every write is acknowledged", "all regions hold the same at the end of each point")
+	reporttest.WantBroken(t, record(curve{name: "rows"}, points, 100), "every write is acknowledged", "all regions hold the same at the end of each point")
 }

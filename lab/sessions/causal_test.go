@@ -45,9 +45,9 @@ func TestCausal_Claims(t *testing.T) {
 		found := flawless()
 		spoil(found[0], found[1])
 		if want == "" {
-			reporttest.Breaks(t, causalRecord(found))
+			reporttest.WantBroken(t, causalRecord(found))
 		} else {
-			reporttest.Breaks(t, causalRecord(found), want)
+			reporttest.WantBroken(t, causalRecord(found), want)
 		}
 	}
 }
@@ -55,7 +55,7 @@ func TestCausal_Claims(t *testing.T) {
 // What was not measured holds no claim.
 func TestCausal_Claims_OfNothingAreBroken(t *testing.T) {
 	on, off := &Finding{Wait: true, Difference: "?"}, &Finding{Difference: "?"}
-	reporttest.HoldsNothing(t, causalRecord([]*Finding{on, off}))
+	reporttest.WantAllBroken(t, causalRecord([]*Finding{on, off}))
 }
 
 func TestCausal_SumsUpByClasses(t *testing.T) {

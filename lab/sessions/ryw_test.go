@@ -16,7 +16,7 @@ func sound() []*Count {
 }
 
 func TestRYW_Claims(t *testing.T) {
-	reporttest.Breaks(t, rywRecord(sound()))
+	reporttest.WantBroken(t, rywRecord(sound()))
 	const (
 		pinned  = "a client that uses one region always reads its own writes"
 		hopping = "a client that switches regions gets stale reads in every class"
@@ -39,12 +39,12 @@ func TestRYW_Claims(t *testing.T) {
 	} {
 		f := sound()
 		test.spoil(f[test.mode])
-		reporttest.Breaks(t, rywRecord(f), test.want)
+		reporttest.WantBroken(t, rywRecord(f), test.want)
 	}
 }
 
 // What was not measured holds no claim.
 func TestRYW_OfNothingHoldsNothing(t *testing.T) {
 	nothing := []*Count{{Mode: Pinned}, {Mode: Hopping}, {Mode: Vector}}
-	reporttest.HoldsNothing(t, rywRecord(nothing))
+	reporttest.WantAllBroken(t, rywRecord(nothing))
 }

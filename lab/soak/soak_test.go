@@ -31,8 +31,8 @@ func flawless() *load.Trial {
 func recordOf(t *load.Trial) *report.Record { return record(t, 300e6, "") }
 
 func TestClaims(t *testing.T) {
-	reporttest.Breaks(t, recordOf(flawless()))
-	reporttest.Breaks(t, record(flawless(), 300e6, "they differ"), "all regions converge")
+	reporttest.WantBroken(t, recordOf(flawless()))
+	reporttest.WantBroken(t, record(flawless(), 300e6, "they differ"), "all regions converge")
 	for want, spoil := range map[string]func(*load.Trial){
 		"every write is acknowledged":                                 func(t *load.Trial) { t.Failed = 1 },
 		"98 % of 8000 writes/s are acknowledged":                      func(t *load.Trial) { t.Achieved = 7800 },
@@ -44,13 +44,13 @@ func TestClaims(t *testing.T) {
 	} {
 		found := flawless()
 		spoil(found)
-		reporttest.Breaks(t, recordOf(found), want)
+		reporttest.WantBroken(t, recordOf(found), want)
 	}
 }
 
 // What was not measured holds no claim.
 func TestClaims_OfNothingAreBroken(t *testing.T) {
-	reporttest.HoldsNothing(t, record(&load.Trial{
+	reporttest.WantAllBroken(t, record(&load.Trial{
 		Load: flawless().Load, Drain: -1, Processes: []load.Process{{Name: "region-us"}},
 	}, 300e6, "they were not compared"))
 }

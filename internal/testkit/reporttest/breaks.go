@@ -8,7 +8,7 @@ import (
 )
 
 // WantBroken fails the test unless the broken claims of r are exactly want, in order.
-func Breaks(t testing.TB, r *report.Record, want ...string) {
+func WantBroken(t testing.TB, r *report.Record, want ...string) {
 	t.Helper()
 	var broken []string
 	for _, c := range r.Broken() {
@@ -20,7 +20,7 @@ func Breaks(t testing.TB, r *report.Record, want ...string) {
 }
 
 // WantAllBroken fails the test if any claim of r holds. It is meant for a record without measurements.
-func HoldsNothing(t testing.TB, r *report.Record) {
+func WantAllBroken(t testing.TB, r *report.Record) {
 	t.Helper()
 	for _, c := range r.Claims {
 		if c.Held {
