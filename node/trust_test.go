@@ -83,7 +83,7 @@ func (w secureWorld) withToken(t *testing.T, token string) visitor {
 }
 
 func (w secureWorld) as(t *testing.T, kind trust.Kind, name string, header ...string) visitor {
-	return visitor{trusttest.As(t, w.topo, w.topo.Trust, trust.Holder{Kind: kind, Name: name}), header}
+	return visitor{trusttest.ClientTLS(t, w.topo, w.topo.Trust, trust.Holder{Kind: kind, Name: name}), header}
 }
 
 // ask returns the status of a request such as "GET /status", or 0 and the error.
@@ -141,7 +141,7 @@ func (w secureWorld) refusesStrangers(t *testing.T) {
 				}
 			}
 		}
-		forged := visitor{tls: trusttest.As(t, w.topo, trusttest.Secure(t, w.topo).Trust, trust.Holder{Kind: trust.Region, Name: "eu"})}
+		forged := visitor{tls: trusttest.ClientTLS(t, w.topo, trusttest.Secure(t, w.topo).Trust, trust.Holder{Kind: trust.Region, Name: "eu"})}
 		old := visitor{tls: trusttest.TLS(t, w.topo), header: operator}
 		old.tls.MaxVersion = tls.VersionTLS12
 		forged.want(t, 0, address, "GET /status", "")

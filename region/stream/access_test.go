@@ -35,9 +35,9 @@ func TestAccess_IsForRegionsAndTheWitness(t *testing.T) {
 	s, world := securedServer(t)
 	for who, config := range map[string]*tls.Config{
 		"no certificate":    trusttest.TLS(t, world),
-		"an operator":       trusttest.As(t, world, world.Trust, trust.Holder{Kind: "operator", Name: "eu"}),
-		"a router":          trusttest.As(t, world, world.Trust, trust.Holder{Kind: trust.Router, Name: "eu"}),
-		"another authority": trusttest.As(t, world, trusttest.Secure(t, world).Trust, trust.Voter("eu")),
+		"an operator":       trusttest.ClientTLS(t, world, world.Trust, trust.Holder{Kind: "operator", Name: "eu"}),
+		"a router":          trusttest.ClientTLS(t, world, world.Trust, trust.Holder{Kind: trust.Router, Name: "eu"}),
+		"another authority": trusttest.ClientTLS(t, world, trusttest.Secure(t, world).Trust, trust.Voter("eu")),
 	} {
 		if conn, err := nats.Connect(s.Address(), nats.Secure(config), nats.NoReconnect()); err == nil {
 			conn.Close()
@@ -54,7 +54,7 @@ func TestAccess_APeerOnlyReads(t *testing.T) {
 		region.Witness: {"position.us", "$JS.API.STREAM.INFO.LOG_us", "$JS.API.CONSUMER.CREATE.LOG_us.witness-session"},
 	} {
 		refused := make(chan error, 1)
-		conn, err := nats.Connect(s.Address(), nats.Secure(trusttest.As(t, world, world.Trust, trust.Voter(reader))),
+		conn, err := nats.Connect(s.Address(), nats.Secure(trusttest.ClientTLS(t, world, world.Trust, trust.Voter(reader))),
 			nats.ErrorHandler(func(_ *nats.Conn, _ *nats.Subscription, err error) { refused <- err }))
 		if err != nil {
 			t.Fatal(err)

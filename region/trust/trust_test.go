@@ -106,7 +106,7 @@ func TestAdmit_UntilACertificateIsRevokedOrExpires(t *testing.T) {
 	r, ada, bob := newRig(t), trust.Holder{Kind: "writer", Name: "ada"}, trust.Holder{Kind: "writer", Name: "bob"}
 	ends := time.Now().Add(6 * time.Second)
 	r.must(trust.Issue(r.world.Trust, bob, nil, time.Until(ends)))
-	ofBob, ofAda := r.visit(trusttest.As(t, r.world, r.world.Trust, bob)), r.visit(trusttest.As(t, r.world, r.world.Trust, ada))
+	ofBob, ofAda := r.visit(trusttest.ClientTLS(t, r.world, r.world.Trust, bob)), r.visit(trusttest.ClientTLS(t, r.world, r.world.Trust, ada))
 	want := func(c net.Conn, status int, when string) {
 		t.Helper()
 		if got := r.status(c, ""); got != status || trust.Aged(c) != (status == 401) {
@@ -127,7 +127,7 @@ func TestAdmit_UntilACertificateIsRevokedOrExpires(t *testing.T) {
 func TestCaller_SpeaksForItsOwnRegionOnly(t *testing.T) {
 	r := newRig(t)
 	for h, want := range map[trust.Holder]bool{trust.Voter("eu"): true, trust.Voter("ap"): false, {Kind: trust.Router, Name: "eu"}: false, {Kind: "operator", Name: "eu"}: false} {
-		caller, refusal := r.us.Admit(trust.Request{Conn: r.visit(trusttest.As(t, r.world, r.world.Trust, h)), Method: "GET", Path: "/handle/a"})
+		caller, refusal := r.us.Admit(trust.Request{Conn: r.visit(trusttest.ClientTLS(t, r.world, r.world.Trust, h)), Method: "GET", Path: "/handle/a"})
 		if refusal != nil || caller.Is("eu") != want || caller.Is("") {
 			t.Errorf("%s is taken for %+v: %v", h, caller, refusal)
 		}

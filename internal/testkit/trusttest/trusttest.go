@@ -56,7 +56,7 @@ func Copy(t testing.TB, world *topology.Topology) *topology.Topology {
 // Revoke replaces the world's revocation list with the certificate of h.
 func Revoke(t testing.TB, world *topology.Topology, h trust.Holder) {
 	t.Helper()
-	own, _ := As(t, world, world.Trust, h).GetClientCertificate(nil)
+	own, _ := ClientTLS(t, world, world.Trust, h).GetClientCertificate(nil)
 	if err := os.WriteFile(trust.RevokedFile(world.Trust), []byte(trust.Serial(own.Leaf)), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -78,7 +78,7 @@ func TLS(t testing.TB, world *topology.Topology) *tls.Config {
 
 // ClientTLS is like TLS, but presents the certificate of h from the directory issuer, creating it if necessary. The
 // certificate is sent whichever authorities the server asks for.
-func As(t testing.TB, world *topology.Topology, issuer string, h trust.Holder) *tls.Config {
+func ClientTLS(t testing.TB, world *topology.Topology, issuer string, h trust.Holder) *tls.Config {
 	t.Helper()
 	file := trust.CertificateFile(issuer, h)
 	if _, err := os.Stat(file); err != nil {
