@@ -42,12 +42,12 @@ func JoinField(a, b Register, av, bv Vector) (Register, Loss, bool) {
 func JoinDots(a, b Dots, av, bv Vector) Dots {
 	var joined Dots
 	for _, d := range a {
-		if b.has(d) || bv[d.Origin] < d.Seq {
+		if b.contains(d) || bv[d.Origin] < d.Seq {
 			joined = append(joined, d)
 		}
 	}
 	for _, d := range b {
-		if !a.has(d) && av[d.Origin] < d.Seq {
+		if !a.contains(d) && av[d.Origin] < d.Seq {
 			joined = append(joined, d)
 		}
 	}

@@ -15,7 +15,7 @@ type Deletion struct {
 	// Deps is the version vector that the deleting region had applied.
 	Deps Vector
 	// ExpiryRank is set only for an expiry deletion that is ranked by the generation that it ends.
-	Succession
+	ExpiryRank
 }
 
 // ExpiryRank ranks an expiry deletion directly above the deletion that began the expired generation of the record.
@@ -25,12 +25,12 @@ type Deletion struct {
 // The stamp of such a deletion is one above Lifecycle.Start of the generation that it ends. The stamp is 0 if the
 // region stored no earlier deletion, because there was none or because its tombstone was collected. The rank then
 // follows from the dependencies.
-type Succession struct {
+type ExpiryRank struct {
 	// Expiry is when the record expired, and thus when the next generation starts. It is not 0, and not below the deletion's stamp.
 	Expiry Stamp
 	// Previous is the log entry of the deletion that began the expired generation. It is zero if the deletion's stamp
 	// is 0.
-	After Dot
+	Previous Dot
 }
 
 // Start returns the stamp at which the generation after d starts.
@@ -51,7 +51,7 @@ func (d Deletion) unranked() bool { return d.Expiry != 0 && d.Stamp == 0 }
 func (d Deletion) compare(e Deletion) int {
 	switch {
 	case !d.unranked() && !e.unranked():
-		if order := cmp.Or(cmp.Compare(d.Stamp, e.Stamp), cmp.Compare(d.tie(), e.tie())); order != 0 || d.Expired {
+		if order := cmp.Or(cmp.Compare(d.Stamp, e.Stamp), cmp.Compare(d.tieBreak(), e.tieBreak())); order != 0 || d.Expired {
 			return order
 		}
 		return d.Compare(e.Meta)
@@ -61,7 +61,7 @@ func (d Deletion) compare(e Deletion) int {
 		return 1
 	case e.follows(d):
 		return -1
-	case e.Expiry != 0 && d.Saw(Meta{Origin: e.After.Origin, Seq: e.After.Seq}):
+	case e.Expiry != 0 && d.Saw(Meta{Origin: e.Previous.Origin, Seq: e.Previous.Seq}):
 		return 0
 	}
 	// A tombstone is collected only after every region has applied it. The concurrent deletion e has therefore seen all
@@ -71,7 +71,7 @@ func (d Deletion) compare(e Deletion) int {
 
 // tieBreak orders deletions with equal stamps: ranked expiry deletions first, then other expiry deletions, then
 // explicit ones.
-func (d Deletion) tie() int {
+func (d Deletion) tieBreak() int {
 	switch {
 	case d.Expiry != 0:
 		return 0

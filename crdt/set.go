@@ -22,7 +22,7 @@ type Dots []Dot
 // and the dots that it removed. Add is idempotent.
 func (ds Dots) Add(d Dot, replaces []Dot) (left, replaced Dots) {
 	left, replaced = ds.Remove(replaces)
-	if !left.has(d) {
+	if !left.contains(d) {
 		left = append(left, d)
 	}
 	return left, replaced
@@ -32,7 +32,7 @@ func (ds Dots) Add(d Dot, replaces []Dot) (left, replaced Dots) {
 // It returns the remaining dots and the removed dots.
 func (ds Dots) Remove(seen []Dot) (left, removed Dots) {
 	for _, d := range ds {
-		if Dots(seen).has(d) {
+		if Dots(seen).contains(d) {
 			removed = append(removed, d)
 		} else {
 			left = append(left, d)
@@ -41,4 +41,4 @@ func (ds Dots) Remove(seen []Dot) (left, removed Dots) {
 	return left, removed
 }
 
-func (ds Dots) has(d Dot) bool { return slices.ContainsFunc(ds, d.Same) }
+func (ds Dots) contains(d Dot) bool { return slices.ContainsFunc(ds, d.Same) }

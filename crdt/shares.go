@@ -26,7 +26,7 @@ func (s Share) Equal(t Share) bool {
 }
 
 // fullyDeletedFor reports whether an event in log with the dependencies deps has seen a deletion of the entire share.
-func (s Share) endedFor(log Origin, deps Vector) bool {
+func (s Share) fullyDeletedFor(log Origin, deps Vector) bool {
 	for o, seq := range s.Ended {
 		if o == log || deps[o] >= seq {
 			return true
@@ -91,7 +91,7 @@ func (c Shares) Add(o Origin, by int64) (PN, bool) {
 // region had applied.
 func (c Shares) Put(write Meta, pn PN, deps Vector) {
 	s, known := c[write.Origin]
-	if !known || s.endedFor(write.Origin, deps) {
+	if !known || s.fullyDeletedFor(write.Origin, deps) {
 		s = Share{Born: write.Seq}
 	}
 	c[write.Origin] = s.join(Share{PN: pn})
@@ -111,7 +111,7 @@ func (c Shares) Take(deletion Meta, seen Counter, deps Vector) {
 // shares remain.
 func (c Shares) Collect(stable Vector) (remain bool) {
 	for o, s := range c {
-		if s.endedFor(Origin{}, stable) {
+		if s.fullyDeletedFor(Origin{}, stable) {
 			delete(c, o)
 		} else if s.Ended != nil {
 			remain = true

@@ -28,15 +28,15 @@ func (s Stamp) Time() time.Time { return time.UnixMilli(int64(s) >> counterBits)
 // wins.
 func (s Stamp) Next(physical time.Time) Stamp {
 	const (
-		second = 1000 << counterBits
-		lap    = 1 << 24 // milliseconds until the low bits wrap around: 4.7 hours
-		behind = 10_000  // milliseconds by which the previous writer's clock may have been ahead of the local clock
+		second        = 1000 << counterBits
+		wrapMillis    = 1 << 24 // milliseconds until the low bits wrap around: 4.7 hours
+		maxSkewMillis = 10_000  // milliseconds by which the previous writer's clock may have been ahead of the local clock
 	)
 	next := max(s+1, StampAt(physical))
 	if next <= StampAt(physical)+second {
 		return next
 	}
-	if late := (Stamp(physical.UnixMilli()) - next) & (lap - 1); late < lap-behind {
+	if late := (Stamp(physical.UnixMilli()) - next) & (wrapMillis - 1); late < wrapMillis-maxSkewMillis {
 		next += late
 	}
 	return next

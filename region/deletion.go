@@ -35,15 +35,15 @@ func (ev *Event) appendDeletion(b []byte, table []crdt.Origin) []byte {
 	return b
 }
 
-func appendSuccession(b []byte, s *crdt.Succession, table []crdt.Origin) []byte {
+func appendSuccession(b []byte, s *crdt.ExpiryRank, table []crdt.Origin) []byte {
 	if s == nil {
 		return append(b, 0)
 	}
-	b = binary.AppendUvarint(binary.AppendVarint(append(b, 1), int64(s.Expiry)), s.After.Seq)
-	if s.After.Seq == 0 {
+	b = binary.AppendUvarint(binary.AppendVarint(append(b, 1), int64(s.Expiry)), s.Previous.Seq)
+	if s.Previous.Seq == 0 {
 		return b
 	}
-	return appendIndex(b, s.After.Origin, table)
+	return appendIndex(b, s.Previous.Origin, table)
 }
 
 func (ev *Event) decodeDeletion(r *wire.Reader, table []crdt.Origin) {
@@ -60,9 +60,9 @@ func (ev *Event) decodeDeletion(r *wire.Reader, table []crdt.Origin) {
 	if !ev.Generational || !r.Bool() {
 		return
 	}
-	s := &crdt.Succession{Expiry: r.Stamp(), After: crdt.Dot{Seq: r.Uint()}}
-	if s.After.Seq > 0 {
-		s.After.Origin = r.OriginIn(table)
+	s := &crdt.ExpiryRank{Expiry: r.Stamp(), Previous: crdt.Dot{Seq: r.Uint()}}
+	if s.Previous.Seq > 0 {
+		s.Previous.Origin = r.OriginIn(table)
 	}
 	ev.Succession = s
 	r.Expect(ev.Expired && s.Expiry > 0 && s.Expiry >= ev.Stamp)

@@ -75,7 +75,7 @@ type Event struct {
 
 	Expired    bool             // true for a deletion that an expiry caused; see crdt.Deletion
 	Taken      crdt.Counter     // for the deletion of a counter, the shares that the deleting region had observed
-	Succession *crdt.Succession // the rank of a generational expiry deletion; may be nil
+	Succession *crdt.ExpiryRank // the rank of a generational expiry deletion; may be nil
 
 	// Generational marks a RecordDelete or ExpirySet event of format.Generation. Such a deletion may hide rows instead
 	// of dropping them, and if Expired is set it begins a new generation even of a counter or a set. On an ExpirySet

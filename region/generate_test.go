@@ -76,7 +76,7 @@ func anEvent(k region.Kind) *rapid.Generator[region.Event] {
 			ev.Of, ev.Expired, ev.Generational = region.Prefs, rapid.Bool().Draw(t, "expired"), rapid.Bool().Draw(t, "generational")
 			if ev.Expired && ev.Generational {
 				after := crdt.Dot{Origin: rapid.SampledFrom(origins).Draw(t, "origin"), Seq: rapid.Uint64Min(1).Filter(func(n uint64) bool { return n < 1<<63 }).Draw(t, "after")}
-				ev.Succession = rapid.SampledFrom([]*crdt.Succession{nil, {Expiry: 1 << 50}, {Expiry: 7, After: after}}).Draw(t, "succession")
+				ev.Succession = rapid.SampledFrom([]*crdt.ExpiryRank{nil, {Expiry: 1 << 50}, {Expiry: 7, Previous: after}}).Draw(t, "succession")
 			}
 			return ev
 		case region.PrefSet:

@@ -47,7 +47,7 @@ func (c *Cycle) delete(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	ref := region.Ref{Class: ev.Of, Key: ev.Key}
 	d := &deletion{Ref: ref, Deletion: crdt.Deletion{Meta: at, Expired: ev.Expired, Deps: deps}, generational: ev.Generational, taken: ev.Taken, life: c.Rows.life(ref)}
 	if ev.Succession != nil {
-		d.Succession = *ev.Succession
+		d.ExpiryRank = *ev.Succession
 	}
 	recordsOf(ev.Of).delete(c, d)
 }

@@ -217,9 +217,9 @@ func (p *Plan) deleteRecord(ref region.Ref, expired bool) region.Result {
 		ev.Stamp = max(above+1, life.nextStart(), p.floor+1)
 	default:
 		start := min(life.nextStart(), crdt.StampAt(p.Now)+1) // the expiry may still lie slightly in the future
-		ev.Succession = &crdt.Succession{Expiry: max(start, life.Expiry.Stamp+1, previous.Start()+1)}
+		ev.Succession = &crdt.ExpiryRank{Expiry: max(start, life.Expiry.Stamp+1, previous.Start()+1)}
 		if latest := previous.Latest(); len(previous) > 0 {
-			ev.Stamp, ev.Succession.After = previous.Start()+1, crdt.Dot{Origin: latest.Origin, Seq: latest.Seq}
+			ev.Stamp, ev.Succession.Previous = previous.Start()+1, crdt.Dot{Origin: latest.Origin, Seq: latest.Seq}
 		}
 	}
 	result := p.emit(ev)

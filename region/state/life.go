@@ -127,7 +127,7 @@ func (l *Life) Add(part string, r crdt.Register) {
 func deletionRegister(d crdt.Deletion) crdt.Register {
 	r := crdt.Register{Meta: d.Meta, Value: d.Deps.Canonical()}
 	if d.Expiry != 0 {
-		r.Value = fmt.Sprintf("%d %s %s", d.Expiry, crdt.Vector{d.After.Origin: d.After.Seq}.Canonical(), r.Value)
+		r.Value = fmt.Sprintf("%d %s %s", d.Expiry, crdt.Vector{d.Previous.Origin: d.Previous.Seq}.Canonical(), r.Value)
 	}
 	if d.Expired {
 		r.Value = "expired " + r.Value
@@ -145,7 +145,7 @@ func parseDeletion(r crdt.Register) crdt.Deletion {
 		after, _ := crdt.ParseVector(words[2])
 		d.Expiry = crdt.Stamp(expiry)
 		for log, seq := range after {
-			d.After = crdt.Dot{Origin: log, Seq: seq}
+			d.Previous = crdt.Dot{Origin: log, Seq: seq}
 		}
 	}
 	return d
