@@ -14,7 +14,7 @@ func (d *Document) Apply(op Op, by crdt.Dot, seen crdt.Vector) {
 		d.remove(l, by.Origin, by.Seq)
 	}
 	if op.Insert != "" {
-		d.take(Run{ID: ID{by.Origin, op.N}, Text: strings.Clone(op.Insert), Seq: by.Seq, After: op.After, Seen: seen})
+		d.integrate(Run{ID: ID{by.Origin, op.N}, Text: strings.Clone(op.Insert), Seq: by.Seq, After: op.After, Seen: seen})
 	}
 }
 
@@ -23,18 +23,18 @@ func (d *Document) remove(l Letters, o crdt.Origin, seq uint64) {
 	d.split(l.ID)
 	d.split(ID{l.Origin, end})
 	runs := d.runs[l.Origin]
-	for _, n := range runs[above(runs, l.N-1):] {
+	for _, n := range runs[firstRunAbove(runs, l.N-1):] {
 		if n.N >= end {
 			break
 		}
 		n.remove(o, seq)
-		d.mark(n)
+		d.markChanged(n)
 	}
 }
 
 // integrate inserts the new run r at its position in the text. If the character r.After was permanently lost together
 // with a region, every region inserts r at the start of the text.
-func (d *Document) take(r Run) {
+func (d *Document) integrate(r Run) {
 	if r.After != (ID{}) {
 		d.split(ID{r.After.Origin, r.After.N + 1})
 	}
@@ -42,9 +42,9 @@ func (d *Document) take(r Run) {
 	if left == nil {
 		left, r.After = d.start, ID{}
 	}
-	n := d.insert(d.position(left, &r), r)
-	for n.letters > maxRun {
-		d.split(ID{n.Origin, n.N + maxRun})
+	n := d.insert(d.findPredecessor(left, &r), r)
+	for n.letters > maxRunChars {
+		d.split(ID{n.Origin, n.N + maxRunChars})
 		n = n.next
 	}
 }
@@ -57,22 +57,22 @@ func (d *Document) take(r Run) {
 // insertion moves with it.
 //
 // The two early returns are fast paths for an author who keeps typing, forwards or backwards, while others type too.
-func (d *Document) position(left *node, r *Run) *node {
-	if left.next == nil || !d.within(left.next, left) {
+func (d *Document) findPredecessor(left *node, r *Run) *node {
+	if left.next == nil || !d.descendsFrom(left.next, left) {
 		return left
 	}
-	right := left.seenBy(r)
-	if right != nil && d.within(right, left) && !right.prev.sees(&right.Run) {
+	right := left.nextSeenBy(r)
+	if right != nil && d.descendsFrom(right, left) && !right.prev.authorSaw(&right.Run) {
 		return right.prev // there is no concurrent insertion directly before right
 	}
 	at, behind := left, false // behind is true while n tentatively sorts after r
-	for n := left.next; n != right && d.within(n, left); n = n.next {
-		if n.After == left.last() {
-			theirs := n.seenBy(&n.Run)
+	for n := left.next; n != right && d.descendsFrom(n, left); n = n.next {
+		if n.After == left.lastID() {
+			theirs := n.nextSeenBy(&n.Run)
 			if theirs == right && r.Compare(n.ID) < 0 {
 				break
 			}
-			behind = theirs.place() < right.place()
+			behind = theirs.sortKey() < right.sortKey()
 		}
 		if !behind {
 			at = n
@@ -83,8 +83,8 @@ func (d *Document) position(left *node, r *Run) *node {
 
 // descendsFrom reports whether n, which follows left in the list, was inserted after the last character of left,
 // directly or transitively.
-func (d *Document) within(n, left *node) bool {
-	if n.After == n.prev.last() || n.After == left.last() {
+func (d *Document) descendsFrom(n, left *node) bool {
+	if n.After == n.prev.lastID() || n.After == left.lastID() {
 		return true
 	}
 	after := d.find(n.After)
@@ -92,10 +92,10 @@ func (d *Document) within(n, left *node) bool {
 }
 
 // nextSeenBy returns the first run after n that the author of r had seen, or nil.
-func (n *node) seenBy(r *Run) *node {
-	for n = n.next; n != nil && !r.sees(&n.Run); {
+func (n *node) nextSeenBy(r *Run) *node {
+	for n = n.next; n != nil && !r.authorSaw(&n.Run); {
 		switch b := n.block; {
-		case n != b.first || b.seenBy(r):
+		case n != b.first || b.maybeSeenBy(r):
 			n = n.next
 		case b.next == nil:
 			return nil
@@ -107,6 +107,6 @@ func (n *node) seenBy(r *Run) *node {
 }
 
 // maybeSeenBy reports whether the author of r may have seen any run in b.
-func (b *block) seenBy(r *Run) bool {
+func (b *block) maybeSeenBy(r *Run) bool {
 	return slices.ContainsFunc(b.oldest, func(d crdt.Dot) bool { return d.Origin == r.Origin || r.Seen[d.Origin] >= d.Seq })
 }

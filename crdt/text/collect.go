@@ -18,32 +18,32 @@ import (
 //
 // Adjacent runs with consecutive numbers are merged. They arise when characters are typed one by one, or when the run
 // between them is discarded.
-func (d *Document) Collect(stable crdt.Vector, most int) (more bool) {
-	if !d.asked.Covers(stable) && d.settle(stable) {
-		d.unfinished = true
+func (d *Document) Collect(stable crdt.Vector, limit int) (more bool) {
+	if !d.lastStable.Covers(stable) && d.raiseFloor(stable) {
+		d.collectPending = true
 	}
-	if !d.unfinished {
+	if !d.collectPending {
 		return false
 	}
-	d.unfinished = false
-	for b := d.start.block; b != nil && !d.unfinished; b = b.next {
-		if !b.settled && b.runs > 0 {
-			d.sweep(b)
-			b.merge()
-			d.unfinished = len(d.changed)+len(d.gone) >= most
+	d.collectPending = false
+	for b := d.start.block; b != nil && !d.collectPending; b = b.next {
+		if !b.collected && b.runCount > 0 {
+			d.collectBlock(b)
+			b.mergeIntoPrev()
+			d.collectPending = len(d.changed)+len(d.deletedRows) >= limit
 		}
 	}
-	d.unlist()
-	if !d.unfinished {
-		d.open = 0
+	d.unindexDropped()
+	if !d.collectPending {
+		d.uncollected = 0
 	}
-	return d.unfinished
+	return d.collectPending
 }
 
 // raiseFloor raises d.start.Seen, the oldest version that can still be edited, to the latest changes of this text that
 // stable covers. It reports whether the version rose.
-func (d *Document) settle(stable crdt.Vector) bool {
-	d.asked = stable.Clone()
+func (d *Document) raiseFloor(stable crdt.Vector) bool {
+	d.lastStable = stable.Clone()
 	floor := d.start.Seen.Clone()
 	raise := func(o crdt.Origin, seq uint64) {
 		if seq > floor[o] && seq <= stable[o] {
@@ -52,7 +52,7 @@ func (d *Document) settle(stable crdt.Vector) bool {
 	}
 	for b := d.start.block; b != nil; b = b.next {
 		switch {
-		case b.settled:
+		case b.collected:
 		case stable.Covers(b.newest):
 			for o, seq := range b.newest {
 				raise(o, seq)
@@ -70,52 +70,52 @@ func (d *Document) settle(stable crdt.Vector) bool {
 		return false
 	}
 	d.start.Seen = floor
-	d.mark(d.start)
+	d.markChanged(d.start)
 	return true
 }
 
 // collectBlock garbage-collects the runs of b and the first run of the next block, whose left neighbour may have
 // changed.
-func (d *Document) sweep(b *block) {
-	b.settled = true
+func (d *Document) collectBlock(b *block) {
+	b.collected = true
 	n := b.first
-	for i := b.runs; i >= 0 && n != nil; i-- {
+	for i := b.runCount; i >= 0 && n != nil; i-- {
 		next := n.next
 		switch {
-		case d.needless(n) && d.newest(n):
-			d.blank(n)
-			b.settled = false // the placeholder can be dropped once its log inserts a later character
-		case d.needless(n) || d.absorb(n):
-			d.drop(n)
+		case d.isGarbage(n) && d.isLastOfLog(n):
+			d.shrinkToPlaceholder(n)
+			b.collected = false // the placeholder can be dropped once its log inserts a later character
+		case d.isGarbage(n) || d.mergeIntoPrev(n):
+			d.dropRun(n)
 		case !d.forget(n):
-			b.settled = false
+			b.collected = false
 		}
 		n = next
 	}
 }
 
 // isCollected reports whether the newly loaded block b contains no garbage.
-func (d *Document) collected(b *block) bool {
+func (d *Document) isCollected(b *block) bool {
 	for n := range b.all() {
-		if !d.stable(n) || n.removed() || n != d.start && n.Seen != nil {
+		if !d.isStable(n) || n.removed() || n != d.start && n.Seen != nil {
 			return false
 		}
 	}
 	return true
 }
 
-func (d *Document) drop(n *node) {
-	d.gone, d.dropped = append(d.gone, n.ID), append(d.dropped, n)
+func (d *Document) dropRun(n *node) {
+	d.deletedRows, d.dropped = append(d.deletedRows, n.ID), append(d.dropped, n)
 	d.edits++
-	n.drop()
+	n.unlink()
 }
 
 // unindexDropped removes the dropped runs from d.runs. It finds them by binary search, because d.runs may hold a
 // million runs.
-func (d *Document) unlist() {
+func (d *Document) unindexDropped() {
 	gaps := map[crdt.Origin][]int{}
 	for _, n := range d.dropped {
-		gaps[n.Origin] = append(gaps[n.Origin], above(d.runs[n.Origin], n.N)-1)
+		gaps[n.Origin] = append(gaps[n.Origin], firstRunAbove(d.runs[n.Origin], n.N)-1)
 	}
 	for o, at := range gaps {
 		slices.Sort(at)
@@ -135,56 +135,56 @@ func (d *Document) unlist() {
 }
 
 // shrinkToPlaceholder reduces n to one blank character, which preserves only the number of its last character.
-func (d *Document) blank(n *node) {
+func (d *Document) shrinkToPlaceholder(n *node) {
 	const letter = " "
 	if n.Text == letter && n.After == (ID{}) && n.Seen == nil {
 		return
 	}
 	if n.letters > 1 {
-		d.gone = append(d.gone, n.ID)
+		d.deletedRows = append(d.deletedRows, n.ID)
 	}
-	n.ID, n.After, n.Seen = n.last(), ID{}, nil
-	n.resize(letter, 1)
-	d.mark(n)
+	n.ID, n.After, n.Seen = n.lastID(), ID{}, nil
+	n.setText(letter, 1)
+	d.markChanged(n)
 }
 
 // isStable reports whether every region has applied the insertion of n, so that its position among its neighbours is
 // final.
-func (d *Document) stable(n *node) bool { return n == nil || d.start.Seen[n.Origin] >= n.Seq }
+func (d *Document) isStable(n *node) bool { return n == nil || d.start.Seen[n.Origin] >= n.Seq }
 
 // isGarbage reports whether n is removed and no future op can refer to it or depend on it for ordering.
-func (d *Document) needless(n *node) bool {
-	return n.removedIn(d.start.Seen) && d.stable(n) && d.stable(n.prev) && d.stable(n.next)
+func (d *Document) isGarbage(n *node) bool {
+	return n.removedIn(d.start.Seen) && d.isStable(n) && d.isStable(n.prev) && d.isStable(n.next)
 }
 
 // isLastOfLog reports whether n contains the highest-numbered character of its log.
-func (d *Document) newest(n *node) bool {
+func (d *Document) isLastOfLog(n *node) bool {
 	runs := d.runs[n.Origin]
 	return n == runs[len(runs)-1]
 }
 
 // mergeIntoPrev appends the characters of n to the preceding run if their numbers are consecutive, and reports whether
 // it did.
-func (d *Document) absorb(n *node) bool {
+func (d *Document) mergeIntoPrev(n *node) bool {
 	p := n.prev
-	if p == nil || p.Origin != n.Origin || p.last().N+1 != n.N || p.letters+n.letters > maxRun ||
-		p.removed() || n.removed() || !d.stable(p) || !d.stable(n) {
+	if p == nil || p.Origin != n.Origin || p.lastID().N+1 != n.N || p.letters+n.letters > maxRunChars ||
+		p.removed() || n.removed() || !d.isStable(p) || !d.isStable(n) {
 		return false
 	}
-	p.resize(p.Text+n.Text, p.letters+n.letters)
-	d.mark(p)
+	p.setText(p.Text+n.Text, p.letters+n.letters)
+	d.markChanged(p)
 	return true
 }
 
 // clearOrderingData clears n.After and n.Seen if the position of n is final. It reports whether n has nothing left to
 // collect.
 func (d *Document) forget(n *node) bool {
-	if !d.stable(n) || n.removed() {
+	if !d.isStable(n) || n.removed() {
 		return false
 	}
 	if n != d.start && (n.Seen != nil || n.After != ID{}) {
 		n.After, n.Seen = ID{}, nil
-		d.mark(n)
+		d.markChanged(n)
 	}
 	return true
 }

@@ -11,21 +11,21 @@ import (
 )
 
 // maxRunChars is the maximum number of characters in a run. It keeps the rows small that an edit inside a run rewrites.
-const maxRun = 1000
+const maxRunChars = 1000
 
 // Document is a text in memory. It is not safe for concurrent use. It has no rows until the first insertion.
 type Document struct {
-	start      *node
-	runs       map[crdt.Origin][]*node // the runs of each log, sorted by character number
-	asked      crdt.Vector             // the stable vector most recently passed to Collect
-	unfinished bool                    // true if Collect may have work left; always true for a newly loaded document
+	start          *node
+	runs           map[crdt.Origin][]*node // the runs of each log, sorted by character number
+	lastStable     crdt.Vector             // the stable vector most recently passed to Collect
+	collectPending bool                    // true if Collect may have work left; always true for a newly loaded document
 
 	// changed and deletedRows accumulate the results of the next call of Changes.
-	changed []*node
-	gone    []ID
-	dropped []*node // runs unlinked from the list but not yet removed from the runs index
-	edits   uint64
-	open    uint64 // the number of changes since Collect last finished
+	changed     []*node
+	deletedRows []ID
+	dropped     []*node // runs unlinked from the list but not yet removed from the runs index
+	edits       uint64
+	uncollected uint64 // the number of changes since Collect last finished
 }
 
 // New builds a document from runs, which may be in any order. Without runs it returns an empty document.
@@ -38,17 +38,17 @@ func New(runs []Run) *Document {
 	if len(nodes) == 0 {
 		nodes = append(nodes, newNode(Run{}))
 	}
-	d := &Document{start: nodes[0], runs: map[crdt.Origin][]*node{}, unfinished: true}
-	new(block).fill(d.start, 1)
+	d := &Document{start: nodes[0], runs: map[crdt.Origin][]*node{}, collectPending: true}
+	new(block).rebuild(d.start, 1)
 	for i, n := range nodes[1:] {
-		n.put(nodes[i])
+		n.linkAfter(nodes[i])
 		d.runs[n.Origin] = append(d.runs[n.Origin], n)
 	}
 	for _, runs := range d.runs {
 		slices.SortFunc(runs, func(a, b *node) int { return a.Compare(b.ID) })
 	}
 	for b := d.start.block; b != nil; b = b.next {
-		b.settled = d.collected(b)
+		b.collected = d.isCollected(b)
 	}
 	return d
 }
@@ -58,7 +58,7 @@ func (d *Document) String() string {
 	var b strings.Builder
 	b.Grow(d.Len())
 	for block := d.start.block; block != nil; block = block.next {
-		b.WriteString(block.read())
+		b.WriteString(block.visibleText())
 	}
 	return b.String()
 }
@@ -74,7 +74,7 @@ func (d *Document) Len() (letters int) {
 // LenAt returns the number of characters that the text had at the version seen.
 func (d *Document) LenAt(seen crdt.Vector) (letters int) {
 	for b := d.start.block; b != nil; b = b.next {
-		letters += b.count(seen)
+		letters += b.lenAt(seen)
 	}
 	return letters
 }
@@ -83,7 +83,7 @@ func (d *Document) LenAt(seen crdt.Vector) (letters int) {
 func (d *Document) Size() (bytes int) {
 	const run, copies = 200, 3 // each character is held by its run, its block and the result of String
 	for b := d.start.block; b != nil; b = b.next {
-		bytes += run*b.runs + copies*b.bytes
+		bytes += run*b.runCount + copies*b.bytes
 	}
 	return bytes
 }
@@ -103,27 +103,27 @@ func (d *Document) find(id ID) *node {
 		return d.start
 	}
 	runs := d.runs[id.Origin]
-	if i := above(runs, id.N); i > 0 && id.N <= runs[i-1].last().N {
+	if i := firstRunAbove(runs, id.N); i > 0 && id.N <= runs[i-1].lastID().N {
 		return runs[i-1]
 	}
 	return nil
 }
 
 // firstRunAbove returns the index of the first run whose first character number is greater than n.
-func above(runs []*node, n uint64) int {
+func firstRunAbove(runs []*node, n uint64) int {
 	return sort.Search(len(runs), func(i int) bool { return runs[i].N > n })
 }
 
 // insert links r into the list after prev, and assigns its Place.
 func (d *Document) insert(prev *node, r Run) *node {
-	r.Place = d.room(prev)
+	r.Place = d.allocateSortKey(prev)
 	if len(d.runs) == 0 {
-		d.mark(d.start) // the first insertion also stores the start row
+		d.markChanged(d.start) // the first insertion also stores the start row
 	}
 	n := newNode(r)
-	n.put(prev)
-	d.runs[n.Origin] = slices.Insert(d.runs[n.Origin], above(d.runs[n.Origin], n.N), n)
-	d.mark(n)
+	n.linkAfter(prev)
+	d.runs[n.Origin] = slices.Insert(d.runs[n.Origin], firstRunAbove(d.runs[n.Origin], n.N), n)
+	d.markChanged(n)
 	return n
 }
 
@@ -135,18 +135,18 @@ func (d *Document) split(id ID) {
 	}
 	rest, k := n.Run, int(id.N-n.N)
 	rest.ID = id
-	if !d.stable(n) {
+	if !d.isStable(n) {
 		rest.After = ID{id.Origin, id.N - 1}
 	}
-	head, tail := n.cut(k)
-	n.resize(head, k)
+	head, tail := n.splitText(k)
+	n.setText(head, k)
 	rest.Text = tail
-	d.mark(n)
+	d.markChanged(n)
 	d.insert(n, rest)
 }
 
-func (d *Document) mark(n *node) {
-	d.edits, d.open = d.edits+1, d.open+1
+func (d *Document) markChanged(n *node) {
+	d.edits, d.uncollected = d.edits+1, d.uncollected+1
 	if !n.changed {
 		n.changed, d.changed = true, append(d.changed, n)
 	}
@@ -161,7 +161,7 @@ func (d *Document) Changes() (gone []ID, changed []Run) {
 		}
 		n.changed = false
 	}
-	gone, d.gone, d.changed = d.gone, nil, nil
+	gone, d.deletedRows, d.changed = d.deletedRows, nil, nil
 	return gone, changed
 }
 
@@ -169,4 +169,4 @@ func (d *Document) Changes() (gone []ID, changed []Run) {
 func (d *Document) Edits() uint64 { return d.edits }
 
 // Uncollected returns the approximate number of changes that Collect has not yet processed.
-func (d *Document) Uncollected() uint64 { return d.open }
+func (d *Document) Uncollected() uint64 { return d.uncollected }

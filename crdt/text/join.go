@@ -15,7 +15,7 @@ import (
 // discarded that data for such an edit, the roles are swapped, and the next call of Changes returns all rows.
 func Join(a, b *Document, av, bv crdt.Vector) *Document {
 	if !av.Covers(b.start.Seen) {
-		b.replace(a)
+		b.markReplacing(a)
 		a, b, av, bv = b, a, bv, av
 	}
 	var missing []Run
@@ -24,9 +24,11 @@ func Join(a, b *Document, av, bv crdt.Vector) *Document {
 			missing = append(missing, r)
 		}
 	}
-	slices.SortFunc(missing, func(r, s Run) int { return cmp.Or(cmp.Compare(r.entries(bv), s.entries(bv)), r.Compare(s.ID)) })
+	slices.SortFunc(missing, func(r, s Run) int {
+		return cmp.Or(cmp.Compare(r.countSeenEntries(bv), s.countSeenEntries(bv)), r.Compare(s.ID))
+	})
 	for _, r := range missing {
-		a.take(r)
+		a.integrate(r)
 	}
 	for r := range b.Runs() {
 		for o, seq := range r.Removed {
@@ -39,19 +41,19 @@ func Join(a, b *Document, av, bv crdt.Vector) *Document {
 }
 
 // markReplacing makes the next call of d.Changes delete all rows of e and write all rows of d.
-func (d *Document) replace(e *Document) {
+func (d *Document) markReplacing(e *Document) {
 	for n := d.start; n != nil; n = n.next {
-		d.mark(n)
+		d.markChanged(n)
 	}
 	for r := range e.Runs() {
-		d.gone = append(d.gone, r.ID)
+		d.deletedRows = append(d.deletedRows, r.ID)
 	}
 }
 
 // countSeenEntries returns how many of the entries covered by v the author of r had seen. Entries beyond v are ignored,
 // because they are permanently lost and some rows omit them. The count is higher than that of any run that the author
 // had seen, so sorting by it yields a causal order.
-func (r *Run) entries(v crdt.Vector) (n uint64) {
+func (r *Run) countSeenEntries(v crdt.Vector) (n uint64) {
 	for o, seq := range r.Seen {
 		n += min(seq, v[o])
 	}
@@ -61,16 +63,16 @@ func (r *Run) entries(v crdt.Vector) (n uint64) {
 // Replace replaces the contents of d with those of e. The two may be different generations of a record, in which equal
 // IDs denote different characters. e must not be used afterwards.
 func (d *Document) Replace(e *Document) {
-	gone, edits := d.gone, d.edits+1
+	gone, edits := d.deletedRows, d.edits+1
 	if len(e.runs) > 0 {
-		e.replace(d)
+		e.markReplacing(d)
 	} else {
 		for r := range d.Runs() {
-			e.gone = append(e.gone, r.ID)
+			e.deletedRows = append(e.deletedRows, r.ID)
 		}
 	}
 	*d = *e
-	d.gone, d.edits = append(gone, d.gone...), d.edits+edits
+	d.deletedRows, d.edits = append(gone, d.deletedRows...), d.edits+edits
 }
 
 // AppliedIn reports whether v covers every insertion and removal that is recorded in d.

@@ -11,7 +11,7 @@ import (
 
 // maxBlockRuns is the maximum number of runs in a block. It is about the square root of the number of runs in a long
 // text.
-const maxBlock = 256
+const maxBlockRuns = 256
 
 // node is a run in the list of all runs.
 type node struct {
@@ -25,12 +25,12 @@ type node struct {
 // block summarizes a range of adjacent runs, so that edits and garbage collection can skip the whole range.
 type block struct {
 	first      *node
-	runs       int
+	runCount   int
 	letters    int         // the number of characters that are not removed
 	bytes      int         // the size of all characters, including removed ones
 	newest     crdt.Vector // a vector that covers every insertion and removal in the block
 	oldest     []crdt.Dot  // for each log, a lower bound on the entries that inserted the block's runs
-	settled    bool        // true if the block contains no garbage; reset by every change
+	collected  bool        // true if the block contains no garbage; reset by every change
 	text       string      // the cached text of the block's runs; stale if changed is true
 	changed    bool
 	prev, next *block
@@ -39,10 +39,10 @@ type block struct {
 func newNode(r Run) *node { return &node{Run: r, letters: utf8.RuneCountInString(r.Text)} }
 
 // lastID returns the ID of the run's last character.
-func (n *node) last() ID { return ID{n.Origin, n.N + uint64(max(n.letters, 1)) - 1} }
+func (n *node) lastID() ID { return ID{n.Origin, n.N + uint64(max(n.letters, 1)) - 1} }
 
 // linkAfter inserts n into the list after prev.
-func (n *node) put(prev *node) {
+func (n *node) linkAfter(prev *node) {
 	n.prev, n.next = prev, prev.next
 	prev.next = n
 	if n.next != nil {
@@ -50,13 +50,13 @@ func (n *node) put(prev *node) {
 	}
 	b := prev.block
 	b.add(n)
-	if b.runs > maxBlock {
-		b.halve()
+	if b.runCount > maxBlockRuns {
+		b.splitInHalf()
 	}
 }
 
 // unlink removes n from the list. n must not be the first node.
-func (n *node) drop() {
+func (n *node) unlink() {
 	b := n.block
 	n.prev.next = n.next
 	if n.next != nil {
@@ -67,7 +67,7 @@ func (n *node) drop() {
 	}
 	b.bytes -= len(n.Text)
 	n.block, b.changed = nil, true
-	if b.runs--; b.runs == 0 {
+	if b.runCount--; b.runCount == 0 {
 		b.unlink()
 	} else if b.first == n {
 		b.first = n.next
@@ -87,11 +87,11 @@ func (n *node) remove(o crdt.Origin, seq uint64) {
 	if n.Seen == nil {
 		n.Seen = crdt.Vector{} // a non-nil Seen marks the run for garbage collection
 	}
-	n.block.note(o, seq)
+	n.block.recordChange(o, seq)
 }
 
 // setText replaces the text of n, and updates the counts of its block.
-func (n *node) resize(text string, letters int) {
+func (n *node) setText(text string, letters int) {
 	if !n.removed() {
 		n.block.letters += letters - n.letters
 	}
@@ -100,7 +100,7 @@ func (n *node) resize(text string, letters int) {
 }
 
 // splitText splits n.Text after k characters. The parts are copies, so that they do not keep a long string alive.
-func (n *node) cut(k int) (head, tail string) {
+func (n *node) splitText(k int) (head, tail string) {
 	at := k
 	if len(n.Text) != n.letters { // the text contains multi-byte characters
 		for at = 0; k > 0; k-- {
@@ -112,14 +112,14 @@ func (n *node) cut(k int) (head, tail string) {
 }
 
 // recordChange records that entry seq of log o changed a run in b.
-func (b *block) note(o crdt.Origin, seq uint64) {
-	b.newest[o], b.settled, b.changed = max(b.newest[o], seq), false, true
+func (b *block) recordChange(o crdt.Origin, seq uint64) {
+	b.newest[o], b.collected, b.changed = max(b.newest[o], seq), false, true
 }
 
 // add assigns n to b, and updates the summary of b.
 func (b *block) add(n *node) {
 	n.block = b
-	b.runs++
+	b.runCount++
 	b.bytes += len(n.Text)
 	if !n.removed() {
 		b.letters += n.letters
@@ -129,44 +129,44 @@ func (b *block) add(n *node) {
 	} else {
 		b.oldest[i].Seq = min(b.oldest[i].Seq, n.Seq)
 	}
-	b.note(n.Origin, n.Seq)
+	b.recordChange(n.Origin, n.Seq)
 	for o, seq := range n.Removed {
-		b.note(o, seq)
+		b.recordChange(o, seq)
 	}
 }
 
 // rebuild resets b to summarize the given number of runs, starting at first.
-func (b *block) fill(first *node, runs int) {
+func (b *block) rebuild(first *node, runs int) {
 	*b = block{first: first, newest: crdt.Vector{}, prev: b.prev, next: b.next}
-	for n := first; b.runs < runs; n = n.next {
+	for n := first; b.runCount < runs; n = n.next {
 		b.add(n)
 	}
 }
 
 // splitInHalf moves the second half of b's runs to a new block.
-func (b *block) halve() {
+func (b *block) splitInHalf() {
 	rest := &block{prev: b, next: b.next}
 	if b.next != nil {
 		b.next.prev = rest
 	}
 	b.next = rest
-	middle, runs := b.first, b.runs
+	middle, runs := b.first, b.runCount
 	for range runs / 2 {
 		middle = middle.next
 	}
-	b.fill(b.first, runs/2)
-	rest.fill(middle, runs-runs/2)
+	b.rebuild(b.first, runs/2)
+	rest.rebuild(middle, runs-runs/2)
 }
 
 // mergeIntoPrev merges b into the preceding block if both are small.
-func (b *block) merge() {
+func (b *block) mergeIntoPrev() {
 	p := b.prev
-	if p == nil || b.runs == 0 || p.runs+b.runs > maxBlock/2 {
+	if p == nil || b.runCount == 0 || p.runCount+b.runCount > maxBlockRuns/2 {
 		return
 	}
-	settled := p.settled && b.settled
-	p.fill(p.first, p.runs+b.runs)
-	p.settled = settled
+	settled := p.collected && b.collected
+	p.rebuild(p.first, p.runCount+b.runCount)
+	p.collected = settled
 	b.unlink()
 }
 
@@ -181,7 +181,7 @@ func (b *block) unlink() {
 func (b *block) all() iter.Seq[*node] {
 	return func(yield func(*node) bool) {
 		n := b.first
-		for range b.runs {
+		for range b.runCount {
 			if !yield(n) {
 				return
 			}
@@ -191,7 +191,7 @@ func (b *block) all() iter.Seq[*node] {
 }
 
 // visibleText returns the concatenated text of the runs in b that are not removed.
-func (b *block) read() string {
+func (b *block) visibleText() string {
 	if !b.changed {
 		return b.text
 	}
@@ -208,8 +208,8 @@ func (b *block) read() string {
 
 // lenAt returns the number of characters in b that are visible at the version seen. seen must cover all
 // garbage-collected changes.
-func (b *block) count(seen crdt.Vector) int {
-	if b.settled || seen.Covers(b.newest) {
+func (b *block) lenAt(seen crdt.Vector) int {
+	if b.collected || seen.Covers(b.newest) {
 		return b.letters
 	}
 	letters := 0

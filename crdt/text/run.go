@@ -58,7 +58,7 @@ func (r *Run) removedIn(seen crdt.Vector) bool {
 
 // authorSaw reports whether the author of r had seen the insertion of o. An author has seen all earlier characters of
 // the same log, including those of the same entry.
-func (r *Run) sees(o *Run) bool {
+func (r *Run) authorSaw(o *Run) bool {
 	if o.Origin == r.Origin {
 		return o.N < r.N
 	}

@@ -32,13 +32,13 @@ func (d *Document) Splice(at, remove int, insert string, seen crdt.Vector, origi
 	if n == nil || remove < 0 {
 		return Op{}, ErrPlace
 	}
-	letters, ok := visible(n, k, remove, seen)
+	letters, ok := visibleRanges(n, k, remove, seen)
 	if !ok {
 		return Op{}, ErrPlace
 	}
-	op := Op{Remove: d.condense(letters)}
+	op := Op{Remove: d.coalesceRanges(letters)}
 	if insert != "" {
-		op.After, op.N, op.Insert = before(n, k), d.next(origin), insert
+		op.After, op.N, op.Insert = insertionAnchor(n, k), d.nextCharNumber(origin), insert
 	}
 	return op, nil
 }
@@ -51,7 +51,7 @@ func (d *Document) locate(at int, seen crdt.Vector) (n *node, k int) {
 	}
 	b := d.start.block
 	for b.next != nil {
-		letters := b.count(seen)
+		letters := b.lenAt(seen)
 		if at <= letters {
 			break
 		}
@@ -72,7 +72,7 @@ func (d *Document) locate(at int, seen crdt.Vector) (n *node, k int) {
 // visibleRanges returns the count characters that follow the first k characters of n at the version seen, and reports
 // whether that many exist. The result includes characters that other authors have removed since, because the client's
 // next version may include this edit but not theirs.
-func visible(n *node, k, count int, seen crdt.Vector) (letters []Letters, ok bool) {
+func visibleRanges(n *node, k, count int, seen crdt.Vector) (letters []Letters, ok bool) {
 	for ; count > 0 && n != nil; n, k = n.next, 0 {
 		if !n.visible(seen) {
 			continue
@@ -80,28 +80,28 @@ func visible(n *node, k, count int, seen crdt.Vector) (letters []Letters, ok boo
 		some := min(count, n.letters-k)
 		count -= some
 		if some > 0 {
-			letters = join(letters, Letters{ID{n.Origin, n.N + uint64(k)}, some})
+			letters = appendRange(letters, Letters{ID{n.Origin, n.N + uint64(k)}, some})
 		}
 	}
 	return letters, count == 0
 }
 
 // appendRange appends next to chars, extending the last range instead if their numbers are consecutive.
-func join(letters []Letters, some Letters) []Letters {
+func appendRange(letters []Letters, next Letters) []Letters {
 	if i := len(letters) - 1; i >= 0 {
-		if l := &letters[i]; l.Origin == some.Origin && l.N+uint64(l.Count) == some.N {
-			l.Count += some.Count
+		if l := &letters[i]; l.Origin == next.Origin && l.N+uint64(l.Count) == next.N {
+			l.Count += next.Count
 			return letters
 		}
 	}
-	return append(letters, some)
+	return append(letters, next)
 }
 
 // maxRangeChars is the maximum Count of a CharRange. The entry decoder in package region rejects larger counts.
 const maxLetters = math.MaxInt32
 
 // coalesceRanges merges ranges from the same log if all characters numbered between them are already removed.
-func (d *Document) condense(letters []Letters) []Letters {
+func (d *Document) coalesceRanges(letters []Letters) []Letters {
 	if len(letters) < 2 {
 		return letters
 	}
@@ -110,7 +110,7 @@ func (d *Document) condense(letters []Letters) []Letters {
 	for _, l := range letters[1:] {
 		last := &few[len(few)-1]
 		count := l.N - last.N + uint64(l.Count)
-		if last.Origin == l.Origin && count <= maxLetters && d.removed(l.Origin, last.N+uint64(last.Count), l.N) {
+		if last.Origin == l.Origin && count <= maxLetters && d.allRemoved(l.Origin, last.N+uint64(last.Count), l.N) {
 			last.Count = int(count)
 		} else {
 			few = append(few, l)
@@ -120,13 +120,13 @@ func (d *Document) condense(letters []Letters) []Letters {
 }
 
 // allRemoved reports whether all characters of log o with numbers in [from, to) are removed.
-func (d *Document) removed(o crdt.Origin, from, to uint64) bool {
+func (d *Document) allRemoved(o crdt.Origin, from, to uint64) bool {
 	runs := d.runs[o]
-	for _, n := range runs[max(above(runs, from)-1, 0):] {
+	for _, n := range runs[max(firstRunAbove(runs, from)-1, 0):] {
 		if n.N >= to {
 			break
 		}
-		if n.last().N >= from && !n.Run.removed() {
+		if n.lastID().N >= from && !n.Run.removed() {
 			return false
 		}
 	}
@@ -138,12 +138,12 @@ func (d *Document) removed(o crdt.Origin, from, to uint64) bool {
 func (d *Document) Removes(op Op) (letters int) {
 	for _, l := range op.Remove {
 		end, runs := l.N+uint64(l.Count), d.runs[l.Origin]
-		for _, n := range runs[max(above(runs, l.N)-1, 0):] {
+		for _, n := range runs[max(firstRunAbove(runs, l.N)-1, 0):] {
 			if n.N >= end {
 				break
 			}
-			if !n.removed() && n.last().N >= l.N {
-				letters += int(min(end, n.last().N+1) - max(l.N, n.N))
+			if !n.removed() && n.lastID().N >= l.N {
+				letters += int(min(end, n.lastID().N+1) - max(l.N, n.N))
 			}
 		}
 	}
@@ -152,7 +152,7 @@ func (d *Document) Removes(op Op) (letters int) {
 
 // insertionAnchor returns the last currently visible character at or before the k-th character of n. All other regions
 // still store that character, because none is collected before every region has applied its removal.
-func before(n *node, k int) ID {
+func insertionAnchor(n *node, k int) ID {
 	for n.removed() {
 		n = n.prev
 		k = n.letters
@@ -162,9 +162,9 @@ func before(n *node, k int) ID {
 
 // nextCharNumber returns the number for the next character that log o inserts. Collect keeps each log's last character
 // for this purpose.
-func (d *Document) next(o crdt.Origin) uint64 {
+func (d *Document) nextCharNumber(o crdt.Origin) uint64 {
 	if runs := d.runs[o]; len(runs) > 0 {
-		return runs[len(runs)-1].last().N + 1
+		return runs[len(runs)-1].lastID().N + 1
 	}
 	return 1
 }

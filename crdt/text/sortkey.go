@@ -1,32 +1,32 @@
 package text
 
 const (
-	step      = 1_000_000_000_000 // the preferred gap between the sort keys of adjacent runs
-	lastPlace = 1 << 62           // an upper bound on all sort keys
+	sortKeyGap = 1_000_000_000_000 // the preferred gap between the sort keys of adjacent runs
+	maxSortKey = 1 << 62           // an upper bound on all sort keys
 )
 
 // sortKey returns n.Place, or maxSortKey if n is nil and thus denotes the end of the text.
-func (n *node) place() int64 {
+func (n *node) sortKey() int64 {
 	if n == nil {
-		return lastPlace
+		return maxSortKey
 	}
 	return n.Place
 }
 
 // allocateSortKey returns an unused sort key between n and the next run. The key is close to n, because most authors
 // type forwards.
-func (d *Document) room(n *node) int64 {
-	if n.next.place()-n.Place < 2 {
-		d.spread(n)
+func (d *Document) allocateSortKey(n *node) int64 {
+	if n.next.sortKey()-n.Place < 2 {
+		d.rebalanceSortKeys(n)
 	}
-	return n.Place + max(1, min(step, (n.next.place()-n.Place)/4))
+	return n.Place + max(1, min(sortKeyGap, (n.next.sortKey()-n.Place)/4))
 }
 
 // rebalanceSortKeys opens a gap after n by evenly respacing the smallest sufficient range of runs around n. A larger
 // range must yield wider gaps, so that large ranges are rarely rewritten.
-func (d *Document) spread(n *node) {
+func (d *Document) rebalanceSortKeys(n *node) {
 	first, last, gaps := n, n.next, int64(1)
-	for (last.place()-first.Place)>>20 < gaps*gaps && (first.prev != nil || last != nil) {
+	for (last.sortKey()-first.Place)>>20 < gaps*gaps && (first.prev != nil || last != nil) {
 		if first.prev != nil {
 			first, gaps = first.prev, gaps+1
 		}
@@ -34,9 +34,9 @@ func (d *Document) spread(n *node) {
 			last, gaps = last.next, gaps+1
 		}
 	}
-	gap := min(step, (last.place()-first.Place)/gaps)
+	gap := min(sortKeyGap, (last.sortKey()-first.Place)/gaps)
 	for n := first.next; n != last; n = n.next {
 		n.Place = n.prev.Place + gap
-		d.mark(n)
+		d.markChanged(n)
 	}
 }
