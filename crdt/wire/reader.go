@@ -12,22 +12,22 @@ import (
 // stamp, a counter total above crdt.MaxPN or an origin without a region. Returned strings share memory with the input,
 // except for region names.
 type Reader struct {
-	text string
-	at   int
-	bad  bool
+	input  string
+	offset int
+	failed bool
 }
 
 // NewReader returns a Reader positioned at the start of text.
-func NewReader(text string) Reader { return Reader{text: text} }
+func NewReader(text string) Reader { return Reader{input: text} }
 
 // Done reports whether the whole input was consumed without an error.
-func (r *Reader) Done() bool { return !r.bad && r.at == len(r.text) }
+func (r *Reader) Done() bool { return !r.failed && r.offset == len(r.input) }
 
 // Bad reports whether a value was invalid or truncated.
-func (r *Reader) Bad() bool { return r.bad }
+func (r *Reader) Bad() bool { return r.failed }
 
 func (r *Reader) fail() uint64 {
-	r.bad, r.at = true, len(r.text)
+	r.failed, r.offset = true, len(r.input)
 	return 0
 }
 
@@ -40,11 +40,11 @@ func (r *Reader) Expect(ok bool) {
 
 // Byte reads one byte.
 func (r *Reader) Byte() byte {
-	if r.at == len(r.text) {
+	if r.offset == len(r.input) {
 		return byte(r.fail())
 	}
-	r.at++
-	return r.text[r.at-1]
+	r.offset++
+	return r.input[r.offset-1]
 }
 
 // Bool reads a byte that is 0 or 1.
@@ -79,19 +79,19 @@ func (r *Reader) Int() int64 {
 // Text reads a string encoded by AppendString.
 func (r *Reader) Text() string {
 	n := r.Uint()
-	if n > uint64(len(r.text)-r.at) {
+	if n > uint64(len(r.input)-r.offset) {
 		r.fail()
 		return ""
 	}
-	r.at += int(n)
-	return r.text[r.at-int(n) : r.at]
+	r.offset += int(n)
+	return r.input[r.offset-int(n) : r.offset]
 }
 
 // Count reads the length of a list whose items occupy at least size bytes each. It rejects a length that the remaining
 // input cannot hold, so that corrupt input cannot cause a large allocation.
 func (r *Reader) Count(size int) int {
 	n := r.Uint()
-	if n > uint64((len(r.text)-r.at)/size) {
+	if n > uint64((len(r.input)-r.offset)/size) {
 		return int(r.fail())
 	}
 	return int(n)
