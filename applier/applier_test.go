@@ -208,9 +208,9 @@ func TestApplier_AnotherTakesItsMessages(t *testing.T) {
 	t.Logf("%v gaps, %v stalls", w.value(t, "applier_gaps_total"), w.value(t, "applier_resets_total", "stalled"))
 }
 
-func records(entries []region.Entry) (out []region.Record) {
+func records(entries []region.Entry) (out []region.EncodedEntry) {
 	for _, e := range entries {
-		out = append(out, region.Record{Seq: e.Seq, Payload: e.Payload})
+		out = append(out, region.EncodedEntry{Seq: e.Seq, Payload: e.Payload})
 	}
 	return out
 }

@@ -28,7 +28,7 @@ type batch struct {
 
 // fill adds records from next until the batch is full or an error occurs. next returns io.EOF if no more records are
 // available now.
-func (b *batch) fill(maxEvents int, next func() (region.Record, error)) error {
+func (b *batch) fill(maxEvents int, next func() (region.EncodedEntry, error)) error {
 	for b.events < maxEvents && b.bytes < maxBytes {
 		r, err := next()
 		if err != nil {
@@ -41,12 +41,12 @@ func (b *batch) fill(maxEvents int, next func() (region.Record, error)) error {
 	return nil
 }
 
-func (b *batch) add(r region.Record) error {
+func (b *batch) add(r region.EncodedEntry) error {
 	e, err := region.Decode(r.Payload)
 	if err != nil {
 		return fmt.Errorf("entry after %d of %s: %w", b.end.seq, b.origin, err)
 	}
-	e.Quiet, e.Traced = r.Quiet, r.Traced
+	e.Unawaited, e.Traced = r.Unawaited, r.Traced
 	if e.Origin != b.origin {
 		return fmt.Errorf("%w: got one of %s in the log of %s", errForeign, e.Origin, b.origin)
 	}

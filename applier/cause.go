@@ -52,7 +52,7 @@ func (e *stopError) cure() string {
 	switch {
 	case errors.Is(e, region.ErrFork):
 		return "one of the two databases was restored or copied: destroy the region that is wrong and start it empty"
-	case errors.Is(e, region.ErrNewer):
+	case errors.Is(e, region.ErrNewerFormat):
 		return "upgrade this region to the origin's version"
 	default:
 		return "the log in the database of " + e.holder + " is damaged: destroy that region and start it empty"
@@ -61,7 +61,7 @@ func (e *stopError) cure() string {
 
 // isBadEntry reports whether err means that an entry is forked, corrupt, or in a format that this build cannot read.
 func unusable(err error) bool {
-	return errors.Is(err, region.ErrFork) || errors.Is(err, region.ErrCorrupt) || errors.Is(err, region.ErrNewer)
+	return errors.Is(err, region.ErrFork) || errors.Is(err, region.ErrCorrupt) || errors.Is(err, region.ErrNewerFormat)
 }
 
 func causeOf(err error) string {
@@ -80,7 +80,7 @@ func causeOf(err error) string {
 		{errGap, gapped},
 		{region.ErrFork, forked},
 		{region.ErrCorrupt, undecodable},
-		{region.ErrNewer, undecodable},
+		{region.ErrNewerFormat, undecodable},
 		{errForeign, foreign},
 		{errDeliver, refused},
 		{region.ErrTrimmed, trimmed},

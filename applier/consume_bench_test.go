@@ -68,10 +68,10 @@ func publish(b *testing.B, log *stream.Log, entries, n int) {
 	const atOnce = 100
 	written := bench.NewLog(us, bench.NewWrites(1).All())
 	for left := entries; left > 0; left -= atOnce {
-		var records []region.Record
+		var records []region.EncodedEntry
 		for range min(left, atOnce) {
 			e := written.Next(b, n)
-			records = append(records, region.Record{Seq: e.Seq, Payload: e.Payload})
+			records = append(records, region.EncodedEntry{Seq: e.Seq, Payload: e.Payload})
 		}
 		if err := log.Publish(b.Context(), records); err != nil {
 			b.Fatal(err)

@@ -25,10 +25,10 @@ func newHistory(origin crdt.Origin, salt string) *history {
 	return &history{origin: origin, salt: salt}
 }
 
-func (h *history) commit(n int) []region.Record {
+func (h *history) commit(n int) []region.EncodedEntry {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	var out []region.Record
+	var out []region.EncodedEntry
 	for range n {
 		var prev region.Checksum
 		if last := len(h.entries); last > 0 {
@@ -40,7 +40,7 @@ func (h *history) commit(n int) []region.Record {
 		}}
 		e.Encode(nil, prev)
 		h.entries = append(h.entries, e)
-		out = append(out, region.Record{Seq: seq, Payload: e.Payload})
+		out = append(out, region.EncodedEntry{Seq: seq, Payload: e.Payload})
 	}
 	return out
 }

@@ -69,7 +69,7 @@ func TestBatch_TakesOnlyTheContinuation(t *testing.T) {
 			if rapid.IntRange(0, 9).Draw(t, "damage") == 0 {
 				payload[rapid.IntRange(0, len(payload)-1).Draw(t, "byte")] ^= 1 << rapid.IntRange(0, 7).Draw(t, "bit")
 			}
-			if err := b.add(region.Record{Payload: payload}); err == nil {
+			if err := b.add(region.EncodedEntry{Payload: payload}); err == nil {
 				taken = len(b.entries)
 			}
 			if len(b.entries) > 0 && b.end != at(b.entries[len(b.entries)-1]) {

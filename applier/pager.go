@@ -71,7 +71,7 @@ func (p *pager) read(ctx context.Context, holder string, log crdt.Origin, at tai
 	frames := bufio.NewReader(page)
 	for {
 		b := batch{origin: log, end: at}
-		failed := b.fill(p.maxEvents, func() (r region.Record, err error) {
+		failed := b.fill(p.maxEvents, func() (r region.EncodedEntry, err error) {
 			r.Payload, err = region.ReadFrame(frames)
 			return r, err
 		})

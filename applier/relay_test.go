@@ -89,7 +89,7 @@ func (r *relay) report() {
 // says lets a region report what it stores of others' logs, and from which entries on.
 func (r *relay) says(from crdt.Origin, stored, floors crdt.Vector) {
 	r.mu.Lock()
-	r.reports[from.Region] = region.Report{Origin: from, Stored: stored, Floors: floors}
+	r.reports[from.Region] = region.Report{Origin: from, Stored: stored, FirstRetained: floors}
 	r.mu.Unlock()
 	r.report()
 }

@@ -100,7 +100,7 @@ func (a *Applier) step(ctx context.Context, s Session, b batch) (tail, error) {
 	var last stream.Message
 	received := func() {}
 	defer func() { received() }()
-	failed := b.fill(a.cfg.BatchEvents, func() (region.Record, error) {
+	failed := b.fill(a.cfg.BatchEvents, func() (region.EncodedEntry, error) {
 		wait, end := linger, io.EOF
 		switch last.Seq {
 		case 0:
@@ -110,19 +110,19 @@ func (a *Applier) step(ctx context.Context, s Session, b batch) (tail, error) {
 		}
 		m, ok, err := s.Next(wait)
 		if err != nil {
-			return region.Record{}, err
+			return region.EncodedEntry{}, err
 		}
 		if !ok {
-			return region.Record{}, end
+			return region.EncodedEntry{}, end
 		}
 		if last.Seq == 0 {
 			received = a.sink.Receive()
 			if err := s.Err(); err != nil { // drop the message: this region may already have confirmed its position to the restarted peer
-				return region.Record{}, err
+				return region.EncodedEntry{}, err
 			}
 		}
 		last = m
-		return m.Record, nil
+		return m.EncodedEntry, nil
 	})
 	if err := a.deliver(ctx, a.cfg.Peer, &b); err != nil {
 		return start, err

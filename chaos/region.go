@@ -76,7 +76,7 @@ func reason(s region.Status) string {
 	if s.Ready || s.Seed == nil || s.Seed.Rows == 0 || s.Seed.Donor == "" {
 		return s.Reason
 	}
-	text := fmt.Sprintf("%s: %d of about %d rows", s.Reason, s.Seed.Rows, s.Seed.Of)
+	text := fmt.Sprintf("%s: %d of about %d rows", s.Reason, s.Seed.Rows, s.Seed.TotalRows)
 	if s.Seed.SecondsLeft < 0 {
 		return text
 	}

@@ -126,7 +126,7 @@ func orders(terms []string, pins region.Pins) (all []order) {
 		count, size := 0, 0
 		for i, term := range byHome[home] {
 			quoted, _ := json.Marshal(term) // encoding a string cannot fail
-			if i == 0 || count == region.MaxSubject || size+len(quoted) > orderBytes {
+			if i == 0 || count == region.MaxSubjectPatterns || size+len(quoted) > orderBytes {
 				all, count, size = append(all, order{home: home}), 0, 0
 			}
 			all[len(all)-1].add(term)
@@ -137,7 +137,7 @@ func orders(terms []string, pins region.Pins) (all []order) {
 }
 
 func (o *order) add(term string) {
-	if region.IsPrefix(term) {
+	if region.IsErasurePrefix(term) {
 		o.Prefixes = append(o.Prefixes, term)
 	} else {
 		o.Keys = append(o.Keys, term)

@@ -66,7 +66,7 @@ func TestOrders_KeepToTheLimitsAndToOneHome(t *testing.T) {
 	for _, o := range orders(append(terms, terms[:10]...), pins) {
 		body := request.Erase(o.Prefixes, o.Keys).Body
 		subject, ok := api.SubjectIn(body)
-		if !ok || len(body) > 64<<10 || slices.ContainsFunc(subject.Keys, region.IsPrefix) {
+		if !ok || len(body) > 64<<10 || slices.ContainsFunc(subject.Keys, region.IsErasurePrefix) {
 			t.Fatalf("an order of %s and %d bytes is wrong", o, len(body))
 		}
 		for _, term := range slices.Concat(subject.Prefixes, subject.Keys) {

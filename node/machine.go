@@ -39,7 +39,7 @@ type Store interface {
 	election.Store
 	eraser.Store
 	gc.Store
-	Log(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.Record, error)
+	Log(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error)
 	Peers(ctx context.Context, names []string) ([]store.Peer, error)
 	SavePeers(ctx context.Context, peers []store.Peer) error
 	SaveCompleteness(ctx context.Context, c region.Completeness) error
@@ -63,7 +63,7 @@ type Stream interface {
 // Log reads and writes the region's own stream. It is implemented by stream.Log.
 type Log interface {
 	shipper.Stream
-	Records(ctx context.Context, from uint64) iter.Seq2[region.Record, error]
+	Records(ctx context.Context, from uint64) iter.Seq2[region.EncodedEntry, error]
 }
 
 // Peer is the connection to a peer's stream.

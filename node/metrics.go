@@ -64,7 +64,7 @@ func (c collector) logs(gauge gaugeFunc) {
 		gauge("lag_entries", "Entries of another log that are not applied here.", float64(lag.Entries), origin)
 		gauge("lag_writes", "Events of another log that are not applied here.", float64(lag.Writes), origin)
 		gauge("lag_seconds", "Age of the oldest entry of another log that is not applied here, corrected for the clocks' difference. If no reachable region has had a report from its origin for 2 s, at least the time since the last contact.", lag.Age.Seconds(), origin)
-		gauge("lag_seconds_left", "Time until nothing of another log is missing here, at the recent rates of applying and writing; -1 if that is unknown, as when the lag does not shrink.", lag.Left.Seconds(), origin)
+		gauge("lag_seconds_left", "Time until nothing of another log is missing here, at the recent rates of applying and writing; -1 if that is unknown, as when the lag does not shrink.", lag.TimeToCatchUp.Seconds(), origin)
 	}
 	local := c.node.tracker.Local()
 	if local == nil {

@@ -13,7 +13,7 @@ import (
 // readLog reads entries of log from the database. For the region's current log it returns only entries that the writer
 // knows to be durable. The database can show an entry earlier, while its write may still be reported to the client as
 // failed (I1).
-func (n *Node) log(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.Record, error) {
+func (n *Node) log(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error) {
 	records, err := n.store.Log(ctx, log, from, maxBytes)
 	local := n.tracker.Local()
 	switch {
@@ -22,7 +22,7 @@ func (n *Node) log(ctx context.Context, log crdt.Origin, from uint64, maxBytes i
 	case local == nil:
 		return nil, fmt.Errorf("%w: it is not open yet", region.ErrUnavailable)
 	case log == local.Origin:
-		records = slices.DeleteFunc(records, func(r region.Record) bool { return r.Seq > local.Head.Seq })
+		records = slices.DeleteFunc(records, func(r region.EncodedEntry) bool { return r.Seq > local.Head.Seq })
 	}
 	return records, nil
 }
@@ -33,7 +33,7 @@ type outbox struct {
 	origin crdt.Origin
 }
 
-func (o outbox) After(ctx context.Context, seq uint64, maxBytes int) ([]region.Record, error) {
+func (o outbox) After(ctx context.Context, seq uint64, maxBytes int) ([]region.EncodedEntry, error) {
 	records, err := o.node.log(ctx, o.origin, seq+1, maxBytes)
 	for i, r := range records {
 		records[i].Traced = o.node.writer.Traced(region.Position{Origin: o.origin, Seq: r.Seq})

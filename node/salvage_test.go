@@ -64,10 +64,10 @@ func TestSalvage_IsRepeatedUntilAllIsStored(t *testing.T) {
 func TestSalvage_FollowsTheSnapshot(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Regions: []string{"us", "eu"}, Change: func(c *node.Config) {
-		limit(c, func(r *topology.Retention) { r.StreamBytes = 4 * region.MaxEntry })
+		limit(c, func(r *topology.Retention) { r.StreamBytes = 4 * region.MaxEntryBytes })
 	}})
 	large := fmt.Sprintf("%q", strings.Repeat("x", 60_000))
-	for n := range 2 * 4 * region.MaxEntry / 60_000 {
+	for n := range 2 * 4 * region.MaxEntryBytes / 60_000 {
 		w.OK(t, "us", "PUT", fmt.Sprintf("/profile/%d", n), large)
 	}
 	w.WaitConverged(t)
@@ -126,7 +126,7 @@ func TestSalvage_ADatabaseThatChangesUnderARunningRegion(t *testing.T) {
 func TestSalvage_WhatIsOutOfReachKeepsNobodyWaiting(t *testing.T) {
 	t.Parallel()
 	w := regiontest.New(t, regiontest.Options{Change: func(c *node.Config) {
-		limit(c, func(r *topology.Retention) { r.StreamBytes = 4 * region.MaxEntry })
+		limit(c, func(r *topology.Retention) { r.StreamBytes = 4 * region.MaxEntryBytes })
 	}})
 	writeEntries(t, w, 10)
 	w.WaitConverged(t)
@@ -136,7 +136,7 @@ func TestSalvage_WhatIsOutOfReachKeepsNobodyWaiting(t *testing.T) {
 	w.Cut(t, "eu", "ap", links.BothWays, links.Refuse)
 	w.Start(t, "us")
 	large := fmt.Sprintf("%q", strings.Repeat("x", 60_000))
-	for n := range 2 * 4 * region.MaxEntry / 60_000 {
+	for n := range 2 * 4 * region.MaxEntryBytes / 60_000 {
 		w.OK(t, "us", "PUT", fmt.Sprintf("/profile/%d", n), large)
 	}
 	has := w.Status(t, "us").Vector

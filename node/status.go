@@ -41,7 +41,7 @@ func (n *Node) Status(context.Context) (region.Status, error) {
 	}
 	for origin, lag := range view.Lag() {
 		s.Lag[origin.String()] = region.LagStatus{
-			Entries: lag.Entries, Writes: lag.Writes, Seconds: lag.Age.Seconds(), SecondsLeft: lag.Left.Seconds(), Silent: lag.Silent, Via: lag.Via,
+			Entries: lag.Entries, Writes: lag.Writes, Seconds: lag.Age.Seconds(), SecondsLeft: lag.TimeToCatchUp.Seconds(), Silent: lag.Silent, Via: lag.Via,
 		}
 	}
 	s.Seed = n.seeder.Status()
@@ -65,7 +65,7 @@ func (n *Node) World() region.WorldStatus {
 		Reason: n.undecided(), Homes: n.election.Homes(),
 	}
 	if a := n.election.Assignment(); a != nil {
-		s.Agreed, s.Version, s.Members = a.Leads() && !a.Founding, a.Version, a.Members
+		s.Agreed, s.Version, s.Members = a.HasLeaders() && !a.Founding, a.Version, a.Members
 	}
 	s.Decides = s.Reason == ""
 	return s

@@ -24,7 +24,7 @@ const mediumStream = 30 << 20
 
 // bigWrites is how many writes, of 60 KiB each, ap lacks: more than two blocks. They come
 // in bigEntries at least.
-const bigWrites, bigEntries = 180, bigWrites * 60 << 10 / region.MaxEntry
+const bigWrites, bigEntries = 180, bigWrites * 60 << 10 / region.MaxEntryBytes
 
 // standstill is how long a region that is not concerned may wait: its reader asks for
 // the log each 500 ms, by way of the stream or without.
@@ -85,7 +85,7 @@ func TestStream_HarmedWhileRunning(t *testing.T) {
 // from it at /log, and us does not say a word.
 func TestStream_FullWhileAPeerIsAway(t *testing.T) {
 	t.Parallel()
-	s := newStreamWorld(t, 4*region.MaxEntry)
+	s := newStreamWorld(t, 4*region.MaxEntryBytes)
 	stop := s.leaveBehind(t)
 	s.watch(t, 6*time.Second) // longer than between two checks
 	s.w.HealAll(t)

@@ -9,13 +9,13 @@ import (
 // Assignment states which region is the leader for which handles (I10). The regions agree on each version by Paxos; see
 // package election.
 type Assignment struct {
-	Version uint64 `json:"version"`
-	World   string `json:"world"` // the digest of the topology.yaml from which the assignment was derived
+	Version     uint64 `json:"version"`
+	WorldDigest string `json:"world"` // the digest of the topology.yaml from which the assignment was derived
 	// Generation is the generation in topology.yaml. An assignment of a later generation needs no votes from the
 	// members of earlier ones.
-	Generation uint64   `json:"generation,omitempty"`
-	Members    []string `json:"members"`          // the voting regions, sorted
-	Former     []string `json:"former,omitempty"` // the members of the previous version; set only during a membership change
+	Generation      uint64   `json:"generation,omitempty"`
+	Members         []string `json:"members"`          // the voting regions, sorted
+	PreviousMembers []string `json:"former,omitempty"` // the members of the previous version; set only during a membership change
 	// Holders are the regions that must all store each claim or release if one voter is a witness, which stores no
 	// data. If Holders is empty, any majority suffices.
 	Holders []string `json:"holders,omitempty"`
@@ -39,7 +39,9 @@ type Leader struct {
 }
 
 // HasLeaders reports whether handles are owned by elected leaders rather than by the fixed owners in topology.yaml.
-func (a *Assignment) Leads() bool { return a != nil && (len(a.Leaders) > 0 || a.Former != nil) }
+func (a *Assignment) HasLeaders() bool {
+	return a != nil && (len(a.Leaders) > 0 || a.PreviousMembers != nil)
+}
 
 // Leader returns the leader for the handles of home, or the zero Leader if there is none.
 func (a *Assignment) Leader(home string) Leader {
@@ -52,7 +54,7 @@ func (a *Assignment) Leader(home string) Leader {
 // String lists the homes and their leaders. For example, "ap by us, eu, us" means that region us has taken over from
 // region ap.
 func (a *Assignment) String() string {
-	if !a.Leads() {
+	if !a.HasLeaders() {
 		return "as in topology.yaml"
 	}
 	var all []string
@@ -75,39 +77,43 @@ func (a *Assignment) Next() *Assignment {
 
 // HasQuorum reports whether the predicate has is true for a majority of the members. During a membership change it also
 // requires a majority of the previous members (joint consensus).
-func (a *Assignment) Most(has func(region string) bool) bool {
-	return most(a.Members, has) && (a.Former == nil || most(a.Former, has))
+func (a *Assignment) HasQuorum(has func(region string) bool) bool {
+	return isMajority(a.Members, has) && (a.PreviousMembers == nil || isMajority(a.PreviousMembers, has))
 }
 
 // Durable reports whether enough regions store a claim or release: all Holders if there are any, and otherwise a
 // quorum.
 func (a *Assignment) Durable(stores func(region string) bool) bool {
 	if len(a.Holders) == 0 {
-		return a.Most(stores)
+		return a.HasQuorum(stores)
 	}
-	return count(a.Holders, stores) == len(a.Holders)
+	return countMatching(a.Holders, stores) == len(a.Holders)
 }
 
 // CanLead reports whether the named region is eligible to lead. If there are Holders, only a holder that is not Joining
 // has all claims and releases.
-func (a *Assignment) Informed(name string) bool {
+func (a *Assignment) CanLead(name string) bool {
 	return len(a.Holders) == 0 || name != a.Joining && slices.Contains(a.Holders, name)
 }
 
 // Reconfiguring reports whether a change of members or holders is in progress.
-func (a *Assignment) Changes() bool { return a.Founding || a.Former != nil || a.Joining != "" }
+func (a *Assignment) Reconfiguring() bool {
+	return a.Founding || a.PreviousMembers != nil || a.Joining != ""
+}
 
 // IsChosen reports whether enough members have accepted the assignment for it to take effect: all for a founding
 // assignment, and otherwise a quorum.
-func (a *Assignment) Enough(has func(region string) bool) bool {
+func (a *Assignment) IsChosen(has func(region string) bool) bool {
 	if a.Founding {
-		return count(a.Members, has) == len(a.Members)
+		return countMatching(a.Members, has) == len(a.Members)
 	}
-	return a.Most(has)
+	return a.HasQuorum(has)
 }
 
-func most(names []string, has func(string) bool) bool { return 2*count(names, has) > len(names) }
+func isMajority(names []string, has func(string) bool) bool {
+	return 2*countMatching(names, has) > len(names)
+}
 
-func count(names []string, has func(string) bool) int {
+func countMatching(names []string, has func(string) bool) int {
 	return len(slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !has(name) }))
 }

@@ -41,7 +41,7 @@ const Left = "the others have the whole log of this region"
 
 // LogEntryStage writes one debug line for each of the entries first to last of log o, stating that the entry has
 // reached stage.
-func Follow(l *slog.Logger, stage string, o crdt.Origin, first, last uint64, more ...slog.Attr) {
+func LogEntryStage(l *slog.Logger, stage string, o crdt.Origin, first, last uint64, more ...slog.Attr) {
 	if !l.Enabled(context.Background(), slog.LevelDebug) {
 		return
 	}

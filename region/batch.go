@@ -9,7 +9,7 @@ import (
 )
 
 // MaxBatchLines is the maximum number of writes in an atomic batch.
-const MaxLines = 2000
+const MaxBatchLines = 2000
 
 // Each yields each write in w if w is an atomic batch, and otherwise w itself.
 func (w *Write) Each() iter.Seq[*Write] {
@@ -59,13 +59,13 @@ func JoinValues(values []string) string { return strings.Join(values, ",") }
 func (r *Result) Values() []string { return strings.Split(r.Value, ",") }
 
 // BatchLineError reports that one write of an atomic batch was rejected. Nothing was written.
-type Refusal struct {
+type BatchLineError struct {
 	Line int // the zero-based index of the rejected write
 	Err  error
 }
 
-func (e *Refusal) Error() string { return fmt.Sprintf("line %d: %v", e.Line+1, e.Err) }
-func (e *Refusal) Unwrap() error { return e.Err }
+func (e *BatchLineError) Error() string { return fmt.Sprintf("line %d: %v", e.Line+1, e.Err) }
+func (e *BatchLineError) Unwrap() error { return e.Err }
 
 // ErrInconsistentLines reports that a claim or release in a batch cannot succeed after the batch's earlier writes to
 // the same handle.
@@ -73,11 +73,11 @@ var ErrContradicts = errors.New("the line conflicts with an earlier line for the
 
 // HandleDeniedError reports that a batch claims a handle that is not free, or releases a handle that the claimant does
 // not hold.
-type Denied struct {
+type HandleDeniedError struct {
 	Name   string
 	Result Result // its Outcome is Taken or Free
 }
 
-func (e *Denied) Error() string {
+func (e *HandleDeniedError) Error() string {
 	return fmt.Sprintf("handle %q has the claimant %q", e.Name, e.Result.Value)
 }

@@ -26,7 +26,7 @@ const Erasures Class = 100
 func Classes() []Class { return []Class{Profile, Counter, Tags, Prefs, Handle, Text, Stock} }
 
 // nameAndFormat returns the name of c and the format that introduced it, or zero values if this build does not know c.
-func (c Class) about() (name string, since format.Version) {
+func (c Class) nameAndFormat() (name string, since format.Version) {
 	switch c {
 	case Profile:
 		return "profile", format.Initial
@@ -50,7 +50,7 @@ func (c Class) about() (name string, since format.Version) {
 
 // String returns the name of the class in routes, metrics and tables.
 func (c Class) String() string {
-	name, _ := c.about()
+	name, _ := c.nameAndFormat()
 	return cmp.Or(name, "unknown")
 }
 
@@ -66,7 +66,7 @@ func ClassNamed(name string) Class {
 
 // Format returns the format that introduced the class, or 0 if the class is unknown.
 func (c Class) Format() format.Version {
-	_, since := c.about()
+	_, since := c.nameAndFormat()
 	return since
 }
 
@@ -81,26 +81,26 @@ func (c Class) Deletable() bool { return c.Pinnable() && c != Stock && c.Format(
 type Op uint8
 
 const (
-	PutProfile      Op = iota + 1 // sets the profile Key to Value
-	IncrCounter                   // adds By, which may be negative, to the counter Key
-	AddTag                        // adds Member to the set Key
-	RemoveTag                     // removes Member from the set Key
-	PatchPrefs                    // merges Fields into the prefs Key
-	ClaimHandle                   // claims the handle Key for the claimant in Value
-	ReleaseHandle                 // releases the handle Key if the claimant in Value holds it
-	SpliceText                    // replaces the range Text in version Seen of the text Key with Value
-	DeleteRecord                  // deletes the record Key of RecordClass
-	ExpireRecord                  // like DeleteRecord, if the record's expiry still equals Value and Seen covers the entry that set it
-	UnreserveHandle               // aborts Handle.Reservation of the handle Key
-	Atomic                        // commits all writes in Lines, or none
-	OrderErasure                  // starts Erasure under the ID in Key
-	FinishStage                   // records that this region, at version Seen, has finished Erasure.Stage of the erasure Key
-	BeginStage                    // advances the erasure Key to Erasure.Stage, after all regions have finished the previous stage
-	AddStock                      // adds By units to the stock Key
-	TakeStock                     // sells By units of the stock Key
-	GiveStock                     // transfers half of the local units of Key to Stock.Recipient, capped by Stock.Limit but at least By
-	ReleaseStock                  // puts By frozen units of Key back on sale, and writes off the other frozen units
-	ReclaimExpiry                 // removes the expiry of the absent record Key of RecordClass, if Seen covers the write that emptied it
+	PutProfile         Op = iota + 1 // sets the profile Key to Value
+	IncrCounter                      // adds By, which may be negative, to the counter Key
+	AddTag                           // adds Member to the set Key
+	RemoveTag                        // removes Member from the set Key
+	PatchPrefs                       // merges Fields into the prefs Key
+	ClaimHandle                      // claims the handle Key for the claimant in Value
+	ReleaseHandle                    // releases the handle Key if the claimant in Value holds it
+	SpliceText                       // replaces the range Text in version Seen of the text Key with Value
+	DeleteRecord                     // deletes the record Key of RecordClass
+	ExpireRecord                     // like DeleteRecord, if the record's expiry still equals Value and Seen covers the entry that set it
+	UnreserveHandle                  // aborts Handle.Reservation of the handle Key
+	Atomic                           // commits all writes in Lines, or none
+	StartErasure                     // starts Erasure under the ID in Key
+	FinishErasureStage               // records that this region, at version Seen, has finished Erasure.Stage of the erasure Key
+	BeginErasureStage                // advances the erasure Key to Erasure.Stage, after all regions have finished the previous stage
+	AddStock                         // adds By units to the stock Key
+	TakeStock                        // sells By units of the stock Key
+	GiveStock                        // transfers half of the local units of Key to Stock.Recipient, capped by Stock.Limit but at least By
+	ReleaseStock                     // puts By frozen units of Key back on sale, and writes off the other frozen units
+	ReclaimExpiry                    // removes the expiry of the absent record Key of RecordClass, if Seen covers the write that emptied it
 )
 
 // Class returns the data class that op changes, or 0 if op applies to several classes.
@@ -118,7 +118,7 @@ func (op Op) Class() Class {
 		return Text
 	case AddStock, TakeStock, GiveStock, ReleaseStock:
 		return Stock
-	case OrderErasure, FinishStage, BeginStage:
+	case StartErasure, FinishErasureStage, BeginErasureStage:
 		return Erasures
 	case DeleteRecord, ExpireRecord, ReclaimExpiry, Atomic:
 		return 0

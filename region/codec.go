@@ -24,7 +24,7 @@ import (
 // Encode sets e.Format, e.Payload and e.Checksum. prev is the checksum of the preceding entry in the log. Encode reuses
 // the capacity of buf.
 func (e *Entry) Encode(buf []byte, prev Checksum) {
-	e.Format = e.format()
+	e.Format = e.requiredFormat()
 	table := append(make([]crdt.Origin, 0, len(e.Deps)+1), e.Origin)
 	for _, o := range e.Deps.Origins() {
 		if o != e.Origin {
@@ -53,7 +53,7 @@ func (e *Entry) Encode(buf []byte, prev Checksum) {
 }
 
 // requiredFormat returns the oldest format that can represent all events of e.
-func (e *Entry) format() format.Version {
+func (e *Entry) requiredFormat() format.Version {
 	oldest := format.Initial
 	for i := range e.Events {
 		oldest = max(oldest, e.Events[i].Format())
@@ -64,14 +64,14 @@ func (e *Entry) format() format.Version {
 func appendDots(b []byte, dots []crdt.Dot, table []crdt.Origin) []byte {
 	b = binary.AppendUvarint(b, uint64(len(dots)))
 	for _, d := range dots {
-		b = appendIndex(b, d.Origin, table)
+		b = appendOriginIndex(b, d.Origin, table)
 		b = binary.AppendUvarint(b, d.Ordinal)
 		b = binary.AppendUvarint(b, d.Seq)
 	}
 	return b
 }
 
-func appendIndex(b []byte, o crdt.Origin, table []crdt.Origin) []byte {
+func appendOriginIndex(b []byte, o crdt.Origin, table []crdt.Origin) []byte {
 	at := slices.Index(table, o)
 	if at < 0 {
 		panic(fmt.Sprintf("%v was never applied: %v", o, table))
@@ -86,7 +86,7 @@ func Decode(payload []byte) (*Entry, error) {
 		return nil, fmt.Errorf("%w: empty", ErrCorrupt)
 	}
 	if format.Version(payload[0]) > format.Newest {
-		return nil, fmt.Errorf("%w: version %d, this build reads %d", ErrNewer, payload[0], format.Newest)
+		return nil, fmt.Errorf("%w: version %d, this build reads %d", ErrNewerFormat, payload[0], format.Newest)
 	}
 	e := &Entry{Format: format.Version(payload[0]), Payload: payload}
 	body := len(payload) - len(e.Checksum)
@@ -125,19 +125,19 @@ func (e *Entry) decode(r *wire.Reader) {
 		e.Events[i].decode(r, table, last)
 		last = e.Events[i].Key
 	}
-	r.Expect(e.Format >= e.format())
+	r.Expect(e.Format >= e.requiredFormat())
 }
 
 // Format returns the oldest format that can represent the event.
 func (ev *Event) Format() format.Version {
 	switch ev.Kind {
 	case Withheld:
-		return max(format.Text, ev.Of.Format())
+		return max(format.Text, ev.RecordClass.Format())
 	case RecordDelete, ExpirySet:
 		if ev.Generational {
 			return format.Generation
 		}
-		return max(format.Deletion, ev.Of.Format())
+		return max(format.Deletion, ev.RecordClass.Format())
 	case HandleReserve:
 		return format.Atomic
 	}
@@ -147,10 +147,10 @@ func (ev *Event) Format() format.Version {
 func (ev *Event) append(b []byte, table []crdt.Origin, last string) []byte {
 	b = append(b, byte(ev.Kind))
 	if ev.Generational {
-		b[len(b)-1] += generationalKinds
+		b[len(b)-1] += generationalKindOffset
 	}
 	if ev.Kind == Withheld {
-		return append(b, byte(ev.Of), 0, 0) // padded to the minimum event size that Entry.decode assumes
+		return append(b, byte(ev.RecordClass), 0, 0) // padded to the minimum event size that Entry.decode assumes
 	}
 	if ev.Key == last {
 		b = append(b, 0)
@@ -170,11 +170,11 @@ func (ev *Event) appendNullable(b []byte) []byte {
 
 func (ev *Event) decode(r *wire.Reader, table []crdt.Origin, last string) {
 	if ev.Kind = Kind(r.Byte()); ev.Kind == Withheld {
-		ev.Of = Class(r.Byte())
-		r.Expect(slices.Contains(Classes(), ev.Of) && r.Byte() == 0 && r.Byte() == 0)
+		ev.RecordClass = Class(r.Byte())
+		r.Expect(slices.Contains(Classes(), ev.RecordClass) && r.Byte() == 0 && r.Byte() == 0)
 		return
 	}
-	if kind := ev.Kind - generationalKinds; kind == RecordDelete || kind == ExpirySet {
+	if kind := ev.Kind - generationalKindOffset; kind == RecordDelete || kind == ExpirySet {
 		ev.Kind, ev.Generational = kind, true
 	}
 	ev.Key = r.Text()

@@ -27,7 +27,7 @@ func FuzzDecode(f *testing.F) {
 	f.Fuzz(func(t *testing.T, payload []byte) {
 		e, err := region.Decode(payload)
 		if err != nil {
-			if !errors.Is(err, region.ErrCorrupt) && !errors.Is(err, region.ErrNewer) {
+			if !errors.Is(err, region.ErrCorrupt) && !errors.Is(err, region.ErrNewerFormat) {
 				t.Fatalf("%v is neither ErrCorrupt nor ErrNewer", err)
 			}
 			return
@@ -50,7 +50,7 @@ func FuzzDecode(f *testing.F) {
 // TestDecode_MemoryIsBounded decodes what asks for the most memory: lists as long
 // as their bytes allow.
 func TestDecode_MemoryIsBounded(t *testing.T) {
-	const size, most = region.MaxEntry, 48
+	const size, most = region.MaxEntryBytes, 48
 	filler := bytes.Repeat([]byte{0}, size)
 	const head = "\x01" + "\x01" + "\x02us\x01" + "\x01" + "\x00" + "\x01" + "\x00"
 	count := "\x80\x80\x08" // 2^17, a quarter of the filler

@@ -148,7 +148,7 @@ func TestDecode_FlippedBits(t *testing.T) {
 			if err == nil && got.Follows(region.Checksum{7}) {
 				t.Fatalf("bit %d of byte %d is not noticed", bit, at)
 			}
-			if err != nil && !errors.Is(err, region.ErrCorrupt) && !errors.Is(err, region.ErrNewer) {
+			if err != nil && !errors.Is(err, region.ErrCorrupt) && !errors.Is(err, region.ErrNewerFormat) {
 				t.Fatalf("bit %d of byte %d: %v", bit, at, err)
 			}
 		}
@@ -176,7 +176,7 @@ func TestDecode_Truncated(t *testing.T) {
 // read, as the rest may have any form.
 func TestDecode_Newer(t *testing.T) {
 	for _, payload := range [][]byte{{byte(format.Newest + 1)}, {255, 1, 2, 3}} {
-		if _, err := region.Decode(payload); !errors.Is(err, region.ErrNewer) {
+		if _, err := region.Decode(payload); !errors.Is(err, region.ErrNewerFormat) {
 			t.Errorf("% x: %v", payload, err)
 		}
 	}

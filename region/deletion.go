@@ -20,22 +20,22 @@ import (
 // An expiry event is encoded as its class, followed by a stamp and a nullable value.
 
 func (ev *Event) appendDeletion(b []byte, table []crdt.Origin) []byte {
-	b = binary.AppendVarint(append(b, byte(ev.Of)), int64(ev.Stamp))
+	b = binary.AppendVarint(append(b, byte(ev.RecordClass)), int64(ev.Stamp))
 	if b = append(b, 0); ev.Expired {
 		b[len(b)-1] = 1
 	}
-	b = binary.AppendUvarint(b, uint64(len(ev.Taken)))
-	for _, o := range slices.SortedFunc(maps.Keys(ev.Taken), crdt.Origin.Compare) {
-		b = binary.AppendUvarint(appendIndex(b, o, table), uint64(ev.Taken[o].P))
-		b = binary.AppendUvarint(b, uint64(ev.Taken[o].N))
+	b = binary.AppendUvarint(b, uint64(len(ev.DeletedShares)))
+	for _, o := range slices.SortedFunc(maps.Keys(ev.DeletedShares), crdt.Origin.Compare) {
+		b = binary.AppendUvarint(appendOriginIndex(b, o, table), uint64(ev.DeletedShares[o].P))
+		b = binary.AppendUvarint(b, uint64(ev.DeletedShares[o].N))
 	}
 	if ev.Generational {
-		return appendSuccession(b, ev.Succession, table)
+		return appendExpiryRank(b, ev.ExpiryRank, table)
 	}
 	return b
 }
 
-func appendSuccession(b []byte, s *crdt.ExpiryRank, table []crdt.Origin) []byte {
+func appendExpiryRank(b []byte, s *crdt.ExpiryRank, table []crdt.Origin) []byte {
 	if s == nil {
 		return append(b, 0)
 	}
@@ -43,20 +43,20 @@ func appendSuccession(b []byte, s *crdt.ExpiryRank, table []crdt.Origin) []byte 
 	if s.Previous.Seq == 0 {
 		return b
 	}
-	return appendIndex(b, s.Previous.Origin, table)
+	return appendOriginIndex(b, s.Previous.Origin, table)
 }
 
 func (ev *Event) decodeDeletion(r *wire.Reader, table []crdt.Origin) {
-	ev.Of, ev.Stamp, ev.Expired = Class(r.Byte()), r.Stamp(), r.Bool()
+	ev.RecordClass, ev.Stamp, ev.Expired = Class(r.Byte()), r.Stamp(), r.Bool()
 	n := r.Count(3)
 	if n > 0 {
-		ev.Taken = make(crdt.Counter, n)
+		ev.DeletedShares = make(crdt.Counter, n)
 	}
 	for range n {
 		o := r.OriginIn(table)
-		ev.Taken[o] = crdt.PN{P: r.Part(), N: r.Part()}
+		ev.DeletedShares[o] = crdt.PN{P: r.Part(), N: r.Part()}
 	}
-	r.Expect(ev.Of.Deletable() && len(ev.Taken) == n && (n == 0 || ev.Of == Counter))
+	r.Expect(ev.RecordClass.Deletable() && len(ev.DeletedShares) == n && (n == 0 || ev.RecordClass == Counter))
 	if !ev.Generational || !r.Bool() {
 		return
 	}
@@ -64,13 +64,13 @@ func (ev *Event) decodeDeletion(r *wire.Reader, table []crdt.Origin) {
 	if s.Previous.Seq > 0 {
 		s.Previous.Origin = r.OriginIn(table)
 	}
-	ev.Succession = s
+	ev.ExpiryRank = s
 	r.Expect(ev.Expired && s.Expiry > 0 && s.Expiry >= ev.Stamp)
 }
 
 func (ev *Event) decodeExpiry(r *wire.Reader) {
-	ev.Of = Class(r.Byte())
+	ev.RecordClass = Class(r.Byte())
 	ev.decodeNullable(r)
 	_, isTime := Expiry(ev.Value).Time()
-	r.Expect(ev.Of.Deletable() && (ev.Null || isTime))
+	r.Expect(ev.RecordClass.Deletable() && (ev.Null || isTime))
 }

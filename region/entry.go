@@ -13,7 +13,7 @@ import (
 
 // MaxEntryBytes is the maximum size of an encoded entry. The writer limits a group commit to this size, and an entry
 // must fit into one JetStream message.
-const MaxEntry = 512 << 10
+const MaxEntryBytes = 512 << 10
 
 // Checksum is a hash chain over a log up to and including one entry. If a log has forked, the two branches have
 // different checksums (I14).
@@ -61,7 +61,7 @@ type Entry struct {
 	Checksum Checksum
 
 	// Unawaited is true if no client waits for other regions to store the entry. It is not encoded.
-	Quiet bool
+	Unawaited bool
 	// Traced is true if the entry contains a write of a traced request. It is not encoded.
 	Traced bool
 	// Pinned lists the pinned records whose events were replaced by Withheld placeholders. It is set only in the
@@ -75,7 +75,7 @@ func (e *Entry) LastOrdinal() uint64 { return e.FirstOrdinal + uint64(len(e.Even
 // RequiredDeps returns the part of Deps that must be applied before e for regions to converge: the tag adds from other
 // logs that e replaces or removes. Sets have no tombstones, so an add that arrived after its removal would survive
 // (I7). A text edit, a deletion, an expiry or an erasure requires all of Deps.
-func (e *Entry) Removals() crdt.Vector {
+func (e *Entry) RequiredDeps() crdt.Vector {
 	v := crdt.Vector{}
 	for i := range e.Events {
 		if kind := e.Events[i].Kind; kind == TextSplice || kind == RecordDelete || kind == ExpirySet || kind == ErasureStep {
@@ -97,14 +97,14 @@ func (e *Entry) Follows(prev Checksum) bool {
 
 // Errors of Decode. An entry that cannot be decoded halts the replication of its log; it is never skipped (I5).
 var (
-	ErrCorrupt = errors.New("entry is corrupt")
-	ErrNewer   = errors.New("entry has a newer format: upgrade this region")
+	ErrCorrupt     = errors.New("entry is corrupt")
+	ErrNewerFormat = errors.New("entry has a newer format: upgrade this region")
 )
 
 // EncodedEntry is an entry in its encoded form, as the log stores it.
-type Record struct {
-	Seq     uint64
-	Payload []byte
-	Quiet   bool // see Entry.Unawaited; false if unknown
-	Traced  bool // see Entry.Traced; false if unknown
+type EncodedEntry struct {
+	Seq       uint64
+	Payload   []byte
+	Unawaited bool // see Entry.Unawaited; false if unknown
+	Traced    bool // see Entry.Traced; false if unknown
 }

@@ -14,7 +14,7 @@ import (
 var ErrErased = errors.New("the key is being erased")
 
 // ErrStageChanged rejects work for an erasure that is no longer in the stage that the caller observed.
-var ErrMovedOn = fmt.Errorf("%w: the erasure is in another stage, or the database was replaced", ErrUnavailable)
+var ErrStageChanged = fmt.Errorf("%w: the erasure is in another stage, or the database was replaced", ErrUnavailable)
 
 // Stage is the progress of an erasure. An erasure advances when every region has finished the current stage (I17).
 type Stage uint8
@@ -28,11 +28,11 @@ const (
 // Erasure is the replicated state of a request to erase a Subject, or a delta (a step) of that state. Steps can be
 // joined in any order. An Erasure is immutable, and nil stands for an unknown erasure.
 type Erasure struct {
-	Stage    Stage         `json:"stage"`
-	Subject                // the data to erase; set only in the stage Deleting
-	Traces   crdt.Vector   `json:"traces,omitempty"`   // in the stage Aging, a vector that covers every entry that may contain the erased data
-	Finished []crdt.Origin `json:"finished,omitempty"` // the logs in which regions have recorded that they finished Stage, sorted
-	Matched  *Matched      `json:"matched,omitempty"`  // set by the first step and kept in all stages; build 528b526a drops it
+	Stage           Stage         `json:"stage"`
+	Subject                       // the data to erase; set only in the stage Deleting
+	AffectedEntries crdt.Vector   `json:"traces,omitempty"`   // in the stage Aging, a vector that covers every entry that may contain the erased data
+	Finished        []crdt.Origin `json:"finished,omitempty"` // the logs in which regions have recorded that they finished Stage, sorted
+	Matched         *Matched      `json:"matched,omitempty"`  // set by the first step and kept in all stages; build 528b526a drops it
 }
 
 // Matched counts the data of a Subject that one region stored when it received the request to erase or to preview it.
@@ -59,7 +59,7 @@ func (m *Matched) Warning() string {
 }
 
 // InStage reports whether e is non-nil and in stage s.
-func (e *Erasure) In(s Stage) bool { return e != nil && e.Stage == s }
+func (e *Erasure) InStage(s Stage) bool { return e != nil && e.Stage == s }
 
 // FinishedBy reports whether the named region has recorded, in any of its logs, that it finished the current stage.
 func (e *Erasure) FinishedBy(name string) bool {
@@ -82,9 +82,9 @@ func (e *Erasure) Join(f *Erasure) *Erasure {
 	both := &Erasure{Stage: e.Stage, Subject: e.Subject.Join(f.Subject), Finished: slices.Concat(e.Finished, f.Finished), Matched: cmp.Or(e.Matched, f.Matched)}
 	slices.SortFunc(both.Finished, crdt.Origin.Compare)
 	both.Finished = slices.Compact(both.Finished)
-	if len(e.Traces)+len(f.Traces) > 0 {
-		both.Traces = e.Traces.Clone()
-		both.Traces.Join(f.Traces)
+	if len(e.AffectedEntries)+len(f.AffectedEntries) > 0 {
+		both.AffectedEntries = e.AffectedEntries.Clone()
+		both.AffectedEntries.Join(f.AffectedEntries)
 	}
 	return both
 }
@@ -108,7 +108,7 @@ func ParseErasure(text string) (*Erasure, error) {
 	if err := json.Unmarshal([]byte(text), &e); err != nil {
 		return nil, err
 	}
-	if e.Stage < Deleting || e.Stage > Erased || slices.ContainsFunc(e.Prefixes, func(p string) bool { return !IsPrefix(p) }) {
+	if e.Stage < Deleting || e.Stage > Erased || slices.ContainsFunc(e.Prefixes, func(p string) bool { return !IsErasurePrefix(p) }) {
 		return nil, errors.New("the erasure has an unknown stage, or a prefix that does not end with a slash")
 	}
 	return &e, nil

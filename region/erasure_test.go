@@ -12,7 +12,7 @@ import (
 // The writer's index and the database's spans take the same keys, names and claimants.
 func TestSubject_Takes(t *testing.T) {
 	subject := region.Subject{Prefixes: []string{"person/4/", "person/4/cart/", "zoe\u0308/"}, Keys: []string{"cart:4", "person/4/", "person/4/a"}}
-	var index region.Subjects
+	var index region.ErasureIndex
 	index.Add("other", region.Subject{Prefixes: subject.Prefixes})
 	index.Add("e", subject)
 	index.Remove("other", region.Subject{Prefixes: subject.Prefixes})
@@ -38,7 +38,7 @@ func TestSubject_Takes(t *testing.T) {
 		{region.Handle, "ada", "person/42", false},
 		{region.Handle, "cart:4", "cart:4", false},
 	} {
-		ids, searched := index.Of(c.class, c.key, c.claimant), within(spans.Keys, c.key)
+		ids, searched := index.Matching(c.class, c.key, c.claimant), within(spans.Keys, c.key)
 		if c.class == region.Handle {
 			searched = within(spans.Names, c.key) || within(spans.Claimants, c.claimant)
 		}
@@ -55,8 +55,8 @@ func TestErasure_JoinLaws(t *testing.T) {
 		nil,
 		{Stage: region.Deleting, Subject: region.Subject{Prefixes: []string{"a/"}}, Matched: &region.Matched{Records: 2}},
 		{Stage: region.Deleting, Subject: region.Subject{Keys: []string{"k"}}, Finished: []crdt.Origin{us}},
-		{Stage: region.Aging, Traces: crdt.Vector{us: 3}, Finished: []crdt.Origin{eu}},
-		{Stage: region.Aging, Traces: crdt.Vector{us: 2, eu: 1}, Finished: []crdt.Origin{us}},
+		{Stage: region.Aging, AffectedEntries: crdt.Vector{us: 3}, Finished: []crdt.Origin{eu}},
+		{Stage: region.Aging, AffectedEntries: crdt.Vector{us: 2, eu: 1}, Finished: []crdt.Origin{us}},
 		{Stage: region.Erased},
 	}
 	for _, a := range steps {

@@ -8,36 +8,36 @@ import (
 // Sentinel errors. For a write, ErrUnavailable guarantees that nothing was written, whereas after ErrUnknownOutcome the
 // write may have taken effect.
 var (
-	ErrUnavailable = errors.New("the region's database is not available")
-	ErrUnknown     = errors.New("the outcome of the write is unknown")
-	ErrOverflow    = errors.New("the counter would pass 2^60")
-	ErrTooLong     = errors.New("the edit is too large")
-	ErrLargeBatch  = errors.New("the batch does not fit into one entry")
-	ErrGone        = errors.New("the record does not exist")
-	ErrReused      = errors.New("the idempotency key was used for another request")
-	ErrRejected    = errors.New("the database refused the write")
-	ErrTrimmed     = errors.New("the log no longer goes back that far")
-	ErrFork        = errors.New("the log has forked")
-	ErrFenced      = errors.New("another process writes this region's database")
+	ErrUnavailable          = errors.New("the region's database is not available")
+	ErrUnknownOutcome       = errors.New("the outcome of the write is unknown")
+	ErrOverflow             = errors.New("the counter would pass 2^60")
+	ErrEditTooLarge         = errors.New("the edit is too large")
+	ErrLargeBatch           = errors.New("the batch does not fit into one entry")
+	ErrNotFound             = errors.New("the record does not exist")
+	ErrIdempotencyKeyReused = errors.New("the idempotency key was used for another request")
+	ErrRejected             = errors.New("the database refused the write")
+	ErrTrimmed              = errors.New("the log no longer goes back that far")
+	ErrFork                 = errors.New("the log has forked")
+	ErrFenced               = errors.New("another process writes this region's database")
 )
 
 // RetryLaterError explains why a region that is serving temporarily rejects a write, such as a text edit, a deletion,
 // or a write to a key whose pin is not in effect yet. It wraps ErrUnavailable.
-type NotYet struct{ Why string }
+type RetryLaterError struct{ Reason string }
 
-func (e *NotYet) Error() string { return e.Why }
+func (e *RetryLaterError) Error() string { return e.Reason }
 
-func (e *NotYet) Unwrap() error { return ErrUnavailable }
+func (e *RetryLaterError) Unwrap() error { return ErrUnavailable }
 
 // StaleTermError rejects a claim or release because the handle was last written in a later leader term, given by Term.
 // It wraps ErrUnavailable: nothing was written.
-type LaterTerm struct {
+type StaleTermError struct {
 	Name string
 	Term uint64
 }
 
-func (e *LaterTerm) Error() string {
+func (e *StaleTermError) Error() string {
 	return fmt.Sprintf("handle %q was last written in a later term than this region's", e.Name)
 }
 
-func (e *LaterTerm) Unwrap() error { return ErrUnavailable }
+func (e *StaleTermError) Unwrap() error { return ErrUnavailable }

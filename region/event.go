@@ -33,7 +33,7 @@ const (
 
 // generationalKindOffset is added to the encoded kind of a RecordDelete or ExpirySet event if Event.Generational is
 // set.
-const generationalKinds = 5
+const generationalKindOffset = 5
 
 // Class returns the data class that events of kind k change, or 0 if k applies to several classes.
 func (k Kind) Class() Class {
@@ -60,22 +60,22 @@ func (k Kind) Class() Class {
 
 // Event is one committed change, and the unit that the ledger counts (I9). Kind determines which fields are set.
 type Event struct {
-	Kind    Kind
-	Key     string
-	Member  string     // the tag, or the name of the prefs field
-	Value   string     // the client's JSON, compacted; for a handle, the claimant
-	Null    bool       // true if the field or expiry is removed, or the handle is released
-	Stamp   crdt.Stamp // the timestamp, for last-writer-wins kinds
-	PN      crdt.PN
-	Dots    []crdt.Dot
-	Splice  *text.Op
-	Erasure *Erasure
-	Stock   crdt.Stock
-	Of      Class // the record's class, if Kind applies to several classes
+	Kind        Kind
+	Key         string
+	Member      string     // the tag, or the name of the prefs field
+	Value       string     // the client's JSON, compacted; for a handle, the claimant
+	Null        bool       // true if the field or expiry is removed, or the handle is released
+	Stamp       crdt.Stamp // the timestamp, for last-writer-wins kinds
+	PN          crdt.PN
+	Dots        []crdt.Dot
+	Splice      *text.Op
+	Erasure     *Erasure
+	Stock       crdt.Stock
+	RecordClass Class // the record's class, if Kind applies to several classes
 
-	Expired    bool             // true for a deletion that an expiry caused; see crdt.Deletion
-	Taken      crdt.Counter     // for the deletion of a counter, the shares that the deleting region had observed
-	Succession *crdt.ExpiryRank // the rank of a generational expiry deletion; may be nil
+	Expired       bool             // true for a deletion that an expiry caused; see crdt.Deletion
+	DeletedShares crdt.Counter     // for the deletion of a counter, the shares that the deleting region had observed
+	ExpiryRank    *crdt.ExpiryRank // the rank of a generational expiry deletion; may be nil
 
 	// Generational marks a RecordDelete or ExpirySet event of format.Generation. Such a deletion may hide rows instead
 	// of dropping them, and if Expired is set it begins a new generation even of a counter or a set. On an ExpirySet
@@ -84,7 +84,7 @@ type Event struct {
 }
 
 // Class returns the data class that ev changes.
-func (ev *Event) Class() Class { return cmp.Or(ev.Kind.Class(), ev.Of) }
+func (ev *Event) Class() Class { return cmp.Or(ev.Kind.Class(), ev.RecordClass) }
 
 // appendFields encodes the kind-specific fields of ev, which follow the kind and the key.
 func (ev *Event) appendFields(b []byte, table []crdt.Origin) []byte {
@@ -108,7 +108,7 @@ func (ev *Event) appendFields(b []byte, table []crdt.Origin) []byte {
 	case RecordDelete:
 		b = ev.appendDeletion(b, table)
 	case ExpirySet:
-		b = ev.appendNullable(append(b, byte(ev.Of)))
+		b = ev.appendNullable(append(b, byte(ev.RecordClass)))
 	case ErasureStep:
 		b = wire.AppendString(b, ev.Erasure.String())
 	case StockSet:

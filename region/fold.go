@@ -24,7 +24,7 @@ func foldOnce(name string) string {
 	}
 	last := rune(0)
 	seen := strings.Map(func(r rune) rune {
-		if invisible(r) && (!shapes(r) || last < hebrew) {
+		if isInvisible(r) && (!affectsShaping(r) || last < firstHebrewRune) {
 			return -1
 		}
 		last = r
@@ -37,17 +37,17 @@ func foldOnce(name string) string {
 }
 
 // isInvisible reports whether r is a default-ignorable Unicode code point.
-func invisible(r rune) bool {
+func isInvisible(r rune) bool {
 	return unicode.In(r, unicode.Cf, unicode.Other_Default_Ignorable_Code_Point, unicode.Variation_Selector) &&
 		!unicode.Is(unicode.Prepended_Concatenation_Mark, r)
 }
 
 // firstHebrewRune is the first code point after the Latin, Greek and Cyrillic blocks, whose glyphs do not depend on the
 // following character.
-const hebrew = 0x590
+const firstHebrewRune = 0x590
 
 // affectsShaping reports whether r changes how adjacent characters are rendered, as in many emoji and in Persian.
-func shapes(r rune) bool {
+func affectsShaping(r rune) bool {
 	const firstTag, lastTag = 0xE0020, 0xE007F // the tag characters used in flag emoji
 	return unicode.In(r, unicode.Join_Control, unicode.Variation_Selector) || r >= firstTag && r <= lastTag
 }

@@ -31,7 +31,7 @@ func ReadFrame(r *bufio.Reader) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the length of a frame: %w", err)
 	}
-	if n > 2*MaxEntry {
+	if n > 2*MaxEntryBytes {
 		return nil, fmt.Errorf("%w: a frame of %d bytes", ErrCorrupt, n)
 	}
 	payload := make([]byte, n)

@@ -65,7 +65,7 @@ func TestReadFrame_KeepsTheCause(t *testing.T) {
 }
 
 func TestReadFrame_TooLong(t *testing.T) {
-	for _, n := range []uint64{2*region.MaxEntry + 1, 1<<64 - 1} {
+	for _, n := range []uint64{2*region.MaxEntryBytes + 1, 1<<64 - 1} {
 		r := bufio.NewReader(bytes.NewReader(binary.AppendUvarint(nil, n)))
 		if _, err := region.ReadFrame(r); !errors.Is(err, region.ErrCorrupt) {
 			t.Errorf("a frame of %d bytes: %v", n, err)

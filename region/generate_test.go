@@ -54,7 +54,7 @@ func anEvent(k region.Kind) *rapid.Generator[region.Event] {
 		ev := region.Event{Kind: k, Key: rapid.SampledFrom([]string{"a", "b", "käse/%2F"}).Draw(t, "key")}
 		switch k {
 		case region.Withheld:
-			return region.Event{Kind: k, Of: rapid.SampledFrom(region.Classes()).Draw(t, "class")}
+			return region.Event{Kind: k, RecordClass: rapid.SampledFrom(region.Classes()).Draw(t, "class")}
 		case region.CounterSet:
 			part := rapid.Int64Range(0, crdt.MaxPN)
 			ev.PN = crdt.PN{P: part.Draw(t, "p"), N: part.Draw(t, "n")}
@@ -70,13 +70,13 @@ func anEvent(k region.Kind) *rapid.Generator[region.Event] {
 			ev.Splice = aSplice().Draw(t, "splice")
 			return ev
 		case region.ExpirySet:
-			ev.Of, ev.Value, ev.Generational = region.Tags, "2026-12-24T00:00:00.000Z", rapid.Bool().Draw(t, "generational")
+			ev.RecordClass, ev.Value, ev.Generational = region.Tags, "2026-12-24T00:00:00.000Z", rapid.Bool().Draw(t, "generational")
 			return ev
 		case region.RecordDelete:
-			ev.Of, ev.Expired, ev.Generational = region.Prefs, rapid.Bool().Draw(t, "expired"), rapid.Bool().Draw(t, "generational")
+			ev.RecordClass, ev.Expired, ev.Generational = region.Prefs, rapid.Bool().Draw(t, "expired"), rapid.Bool().Draw(t, "generational")
 			if ev.Expired && ev.Generational {
 				after := crdt.Dot{Origin: rapid.SampledFrom(origins).Draw(t, "origin"), Seq: rapid.Uint64Min(1).Filter(func(n uint64) bool { return n < 1<<63 }).Draw(t, "after")}
-				ev.Succession = rapid.SampledFrom([]*crdt.ExpiryRank{nil, {Expiry: 1 << 50}, {Expiry: 7, Previous: after}}).Draw(t, "succession")
+				ev.ExpiryRank = rapid.SampledFrom([]*crdt.ExpiryRank{nil, {Expiry: 1 << 50}, {Expiry: 7, Previous: after}}).Draw(t, "succession")
 			}
 			return ev
 		case region.PrefSet:
@@ -151,7 +151,7 @@ func ofKind(ev region.Event) region.Event {
 	only := region.Event{Kind: ev.Kind, Key: ev.Key}
 	switch ev.Kind {
 	case region.Withheld:
-		only = region.Event{Kind: ev.Kind, Of: region.Tags}
+		only = region.Event{Kind: ev.Kind, RecordClass: region.Tags}
 	case region.CounterSet:
 		only.PN = ev.PN
 	case region.TagAdd, region.TagRemove:

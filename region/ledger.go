@@ -25,18 +25,18 @@ type LedgerRow struct {
 
 // Conflict records a write that lost to a concurrent write, together with the winner.
 type Conflict struct {
-	ID     ConflictID `json:"id"`
-	At     time.Time  `json:"at"` // when this region merged the two writes
-	Class  string     `json:"class"`
-	Key    string     `json:"key"`
-	Field  string     `json:"field,omitempty"` // the prefs field; empty if the write lost to a deletion
-	Reason string     `json:"reason"`          // the name of a crdt.Verdict
-	Lost   Side       `json:"lost"`
-	Won    Side       `json:"won"`
+	ID     ConflictID   `json:"id"`
+	At     time.Time    `json:"at"` // when this region merged the two writes
+	Class  string       `json:"class"`
+	Key    string       `json:"key"`
+	Field  string       `json:"field,omitempty"` // the prefs field; empty if the write lost to a deletion
+	Reason string       `json:"reason"`          // the name of a crdt.Verdict
+	Lost   ConflictSide `json:"lost"`
+	Won    ConflictSide `json:"won"`
 }
 
 // ConflictSide is one of the two writes in a Conflict.
-type Side struct {
+type ConflictSide struct {
 	Value   json.RawMessage `json:"value"`        // the written value; null if the write removed the field or deleted the record
 	Stamp   int64           `json:"stamp,string"` // encoded as a string, because it does not fit a double
 	Origin  string          `json:"origin"`

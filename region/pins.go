@@ -20,13 +20,13 @@ type Pins map[string]string
 // Find returns the longest pinned prefix of key, in the Unicode form that key uses, and its home region. Both are "" if
 // key is not pinned.
 func (p Pins) Find(key string) (prefix, home string) {
-	prefix, home = p.begin(key)
+	prefix, home = p.longestPrefix(key)
 	if home != "" || len(p) == 0 || !strings.ContainsFunc(key, func(r rune) bool { return r >= utf8.RuneSelf }) {
 		return prefix, home
 	}
-	for _, form := range Spellings(key) {
-		prefix, home := p.begin(form)
-		for _, spelled := range Spellings(prefix) {
+	for _, form := range UnicodeForms(key) {
+		prefix, home := p.longestPrefix(form)
+		for _, spelled := range UnicodeForms(prefix) {
 			if home != "" && strings.HasPrefix(key, spelled) {
 				return spelled, home
 			}
@@ -72,7 +72,7 @@ func (p Pins) Digest() string {
 func (p Pins) Overlapping(prefix string) Pins {
 	found := Pins{}
 	for pinned, home := range p {
-		for _, spelled := range append(Spellings(pinned), pinned) {
+		for _, spelled := range append(UnicodeForms(pinned), pinned) {
 			if strings.HasPrefix(spelled, prefix) || strings.HasPrefix(prefix, spelled) {
 				found[spelled] = home
 			}
@@ -83,7 +83,7 @@ func (p Pins) Overlapping(prefix string) Pins {
 
 // longestPrefix returns the longest pinned prefix of key and its home. It looks up each prefix of key rather than
 // scanning p, which may have thousands of pins.
-func (p Pins) begin(key string) (prefix, home string) {
+func (p Pins) longestPrefix(key string) (prefix, home string) {
 	for end := len(key); end > 0 && len(p) > 0; end-- {
 		if home := p[key[:end]]; home != "" {
 			return key[:end], home
@@ -94,7 +94,7 @@ func (p Pins) begin(key string) (prefix, home string) {
 
 // UnicodeForms returns the distinct NFC and NFD forms of a prefix or key. Keyboards send accented characters in either
 // form.
-func Spellings(prefix string) []string {
+func UnicodeForms(prefix string) []string {
 	return slices.Compact([]string{norm.NFC.String(prefix), norm.NFD.String(prefix)})
 }
 

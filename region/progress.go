@@ -16,11 +16,11 @@ type Progress struct {
 // SnapshotHeader names the region that produced a snapshot (the donor), and gives its progress in every log, including
 // its own. The snapshot also contains the entries that the donor had stored but not applied.
 type SnapshotHeader struct {
-	Donor string                   `json:"donor"`
-	Logs  map[crdt.Origin]Progress `json:"logs"`
-	Floor crdt.Stamp               `json:"clock"`           // an upper bound on the stamps of the tombstones that the donor has collected
-	Rows  int64                    `json:"rows"`            // the estimated number of rows in the snapshot
-	Texts bool                     `json:"texts,omitempty"` // true if Format is format.Text or later
+	Donor      string                   `json:"donor"`
+	Logs       map[crdt.Origin]Progress `json:"logs"`
+	StampFloor crdt.Stamp               `json:"clock"`           // an upper bound on the stamps of the tombstones that the donor has collected
+	Rows       int64                    `json:"rows"`            // the estimated number of rows in the snapshot
+	Texts      bool                     `json:"texts,omitempty"` // true if Format is format.Text or later
 
 	// Deletions is true if the donor has applied a deletion or an expiry, so that a record missing from the snapshot
 	// may have been deleted.
@@ -42,7 +42,7 @@ func (h SnapshotHeader) Vector() crdt.Vector {
 
 // AppliedFormat returns a format that supports every event that the donor has applied, or 0 if a format before
 // format.Deletion suffices.
-func (h SnapshotHeader) Applied() format.Version {
+func (h SnapshotHeader) AppliedFormat() format.Version {
 	if !h.Deletions {
 		return 0
 	}

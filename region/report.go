@@ -11,46 +11,46 @@ import (
 // only replication message besides the log: liveness, retention, acknowledgements, freshness and lag are all derived
 // from it.
 type Report struct {
-	Origin    crdt.Origin    // the sending region and its current epoch
-	Instance  string         // the ID of the sending process; a later process may have an older database (I14)
-	Head      Head           // the last entry of the sender's current log
-	Stored    crdt.Vector    // the entries in the sender's database, applied or not; this acknowledges them
-	Applied   crdt.Vector    // the entries that are visible to the sender's readers
-	Rests     crdt.Vector    // the entries that the sender lacks and on which its stored entries depend
-	Ordinals  crdt.Vector    // like Applied, but counted in events instead of entries
-	Floors    crdt.Vector    // the first entry of each log that the sender still retains
-	Ready     bool           // the sender serves clients
-	Needs     bool           // the sender needs a snapshot and can install one; it may still be serving
-	Leaving   bool           // the sender was removed from topology.yaml, and waits until its peers store all of its entries
-	Unproven  bool           // the sender is still checking with its peers whether it may continue its log (I14)
-	Salvaging bool           // the sender's stream may hold entries of its previous logs that no database stores
-	Doubtful  bool           // the sender's database may lack handle claims or releases that a peer stores
-	Unmet     bool           // the sender may lack deletions whose tombstones other regions have collected
-	Stalled   bool           // the sender's latest attempt to merge remote entries failed
-	Till      uint32         // the epoch that identifies the sender's escrow account for stock; older builds send 0
-	Round     uint64         // how many times the sender has started a freshness check with its peers (I13)
-	Format    format.Version // the newest entry format that the sender reads; older builds send 0, meaning format.Initial
-	SentAt    time.Time      // the send time, by the sender's physical clock
-	Beat      time.Time      // Head includes all writes begun before this time on the sender's clock; zero from older builds
-	Echoes    map[string]Echo
-	Parting   []string // regions removed from the sender's topology.yaml whose entries it may still store
+	Origin        crdt.Origin    // the sending region and its current epoch
+	Instance      string         // the ID of the sending process; a later process may have an older database (I14)
+	Head          Head           // the last entry of the sender's current log
+	Stored        crdt.Vector    // the entries in the sender's database, applied or not; this acknowledges them
+	Applied       crdt.Vector    // the entries that are visible to the sender's readers
+	Rests         crdt.Vector    // the entries that the sender lacks and on which its stored entries depend
+	Ordinals      crdt.Vector    // like Applied, but counted in events instead of entries
+	FirstRetained crdt.Vector    // the first entry of each log that the sender still retains
+	Ready         bool           // the sender serves clients
+	Needs         bool           // the sender needs a snapshot and can install one; it may still be serving
+	Leaving       bool           // the sender was removed from topology.yaml, and waits until its peers store all of its entries
+	Unproven      bool           // the sender is still checking with its peers whether it may continue its log (I14)
+	Salvaging     bool           // the sender's stream may hold entries of its previous logs that no database stores
+	Doubtful      bool           // the sender's database may lack handle claims or releases that a peer stores
+	Unmet         bool           // the sender may lack deletions whose tombstones other regions have collected
+	Stalled       bool           // the sender's latest attempt to merge remote entries failed
+	Till          uint32         // the epoch that identifies the sender's escrow account for stock; older builds send 0
+	Round         uint64         // how many times the sender has started a freshness check with its peers (I13)
+	Format        format.Version // the newest entry format that the sender reads; older builds send 0, meaning format.Initial
+	SentAt        time.Time      // the send time, by the sender's physical clock
+	Beat          time.Time      // Head includes all writes begun before this time on the sender's clock; zero from older builds
+	Echoes        map[string]Echo
+	Parting       []string // regions removed from the sender's topology.yaml whose entries it may still store
 
 	// Checksums holds the checksum of each peer's current log at the entry given in Stored.
-	Sums map[crdt.Origin]Checksum
+	Checksums map[crdt.Origin]Checksum
 	// WorldDigest is the digest of the topology.yaml from which the sender derives handle ownership. The first release
 	// sends none.
-	World string
+	WorldDigest string
 	// Pins lists the pins that the sender enforces. Pins from its own topology.yaml may be omitted. Older builds send
 	// none.
 	Pins Pins
 
-	Vote     *Vote             // the sender's Paxos acceptor state; nil from an older build, or if the database has lost it
-	Withheld bool              // the sender cannot confirm its vote now, so peers must not treat the vote as lost
-	Proposes *Proposal         // the sender's current Paxos proposal, or nil
-	Able     bool              // the sender is eligible to be a leader for handles
-	Resigned map[string]uint64 // for each home region, the latest term from which the sender has resigned as leader
-	Folds    bool              // the sender's build normalizes handle names with Fold
-	Ask      uint64            // a number that peers echo at once, to confirm that they still follow the sender; 0 from older builds
+	Vote         *Vote             // the sender's Paxos acceptor state; nil from an older build, or if the database has lost it
+	VoteWithheld bool              // the sender cannot confirm its vote now, so peers must not treat the vote as lost
+	Proposal     *Proposal         // the sender's current Paxos proposal, or nil
+	Able         bool              // the sender is eligible to be a leader for handles
+	Resigned     map[string]uint64 // for each home region, the latest term from which the sender has resigned as leader
+	FoldsNames   bool              // the sender's build normalizes handle names with Fold
+	Ask          uint64            // a number that peers echo at once, to confirm that they still follow the sender; 0 from older builds
 }
 
 // Feature reports whether the build that sent a report supports a capability that older builds lack. Regions use a
@@ -58,15 +58,15 @@ type Report struct {
 type Feature func(*Report) bool
 
 // ReadsFormat returns a Feature that reports whether the sender can read entries of the given version.
-func Reads(version format.Version) Feature {
+func ReadsFormat(version format.Version) Feature {
 	return func(r *Report) bool { return r.Format >= version }
 }
 
 // FoldsNames reports whether the sender of r normalizes handle names with Fold.
-func FoldsNames(r *Report) bool { return r.Folds }
+func FoldsNames(r *Report) bool { return r.FoldsNames }
 
 // SupportsElections reports whether the sender of r takes part in leader elections for handles.
-func Votes(r *Report) bool { return r.Ask > 0 }
+func SupportsElections(r *Report) bool { return r.Ask > 0 }
 
 // Head identifies the last entry of a log.
 type Head struct {
@@ -101,5 +101,5 @@ type Lag struct {
 	Via string
 	// TimeToCatchUp estimates when the lag will reach zero, from the recent write and apply rates. It is negative while
 	// unknown: during the first second, and while the lag is not shrinking.
-	Left time.Duration
+	TimeToCatchUp time.Duration
 }

@@ -5,10 +5,10 @@ import "time"
 // BootstrapStatus reports the progress of installing a peer's snapshot, and the result of the previous installation.
 // The counts refer to the snapshot of the current donor.
 type SeedStatus struct {
-	Why         string  `json:"why,omitempty"`   // why a snapshot is needed; "" once one is installed
+	Reason      string  `json:"why,omitempty"`   // why a snapshot is needed; "" once one is installed
 	Donor       string  `json:"donor,omitempty"` // the peer that is sending the snapshot; "" if there is none
 	Rows        int64   `json:"rows"`
-	Of          int64   `json:"of"` // the estimated total number of rows
+	TotalRows   int64   `json:"of"` // the estimated total number of rows
 	Bytes       int64   `json:"bytes"`
 	Seconds     float64 `json:"seconds"`
 	SecondsLeft float64 `json:"seconds_left"` // the estimated remaining time; -1 if unknown

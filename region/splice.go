@@ -11,7 +11,7 @@ import (
 
 // MaxEditBytes is the maximum size of the request body of a text edit. It leaves enough of an entry for the ranges that
 // the edit removes.
-const MaxEdit = MaxEntry / 2
+const MaxEditBytes = MaxEntryBytes / 2
 
 // A text edit is encoded as
 //
@@ -21,7 +21,7 @@ const MaxEdit = MaxEntry / 2
 func appendSplice(b []byte, op *text.Op, table []crdt.Origin) []byte {
 	b = binary.AppendUvarint(b, uint64(len(op.Remove)))
 	for _, l := range op.Remove {
-		b = binary.AppendUvarint(appendIndex(b, l.Origin, table), l.N)
+		b = binary.AppendUvarint(appendOriginIndex(b, l.Origin, table), l.N)
 		b = binary.AppendUvarint(b, uint64(l.Count))
 	}
 	b = wire.AppendString(b, op.Insert)
@@ -32,7 +32,7 @@ func appendSplice(b []byte, op *text.Op, table []crdt.Origin) []byte {
 	if op.After == (text.ID{}) {
 		return append(b, 0)
 	}
-	return binary.AppendUvarint(appendIndex(append(b, 1), op.After.Origin, table), op.After.N)
+	return binary.AppendUvarint(appendOriginIndex(append(b, 1), op.After.Origin, table), op.After.N)
 }
 
 func decodeSplice(r *wire.Reader, table []crdt.Origin) *text.Op {
@@ -48,7 +48,7 @@ func decodeSplice(r *wire.Reader, table []crdt.Origin) *text.Op {
 	if op.Insert = r.Text(); op.Insert == "" {
 		return op
 	}
-	op.N = number(r)
+	op.N = decodeCharNumber(r)
 	if r.Bool() {
 		op.After = letter(r, table)
 	}
@@ -56,11 +56,11 @@ func decodeSplice(r *wire.Reader, table []crdt.Origin) *text.Op {
 }
 
 func letter(r *wire.Reader, table []crdt.Origin) text.ID {
-	return text.ID{Origin: r.OriginIn(table), N: number(r)}
+	return text.ID{Origin: r.OriginIn(table), N: decodeCharNumber(r)}
 }
 
 // decodeCharNumber reads a character's number. It is bounded so that adding another number or a count cannot overflow.
-func number(r *wire.Reader) uint64 {
+func decodeCharNumber(r *wire.Reader) uint64 {
 	n := r.Uint()
 	r.Expect(n > 0 && n <= math.MaxInt64)
 	return n

@@ -41,7 +41,7 @@ type Tills struct {
 // PeerAccount is the current escrow account of another region.
 type PeerTill struct {
 	Name   crdt.Origin
-	Log    uint32 // the peer's current epoch; 0 if the peer has not reported
+	Epoch  uint32 // the peer's current epoch; 0 if the peer has not reported
 	Proven bool   // the peer's log is verified, so its next write will not open a new account
 	Near   bool   // the peer is reachable and serves clients
 }
@@ -49,7 +49,7 @@ type PeerTill struct {
 // Frozen reports whether no region sells from account, because its region has opened another account or has left
 // topology.yaml. An account from a later epoch than its region has reported was just opened, and is not frozen.
 func (t Tills) Frozen(till crdt.Origin) bool {
-	return till != t.Own && !slices.ContainsFunc(t.Peers, func(p PeerTill) bool { return p.Name == till || p.Name.Region == till.Region && p.Log < till.Epoch })
+	return till != t.Own && !slices.ContainsFunc(t.Peers, func(p PeerTill) bool { return p.Name == till || p.Name.Region == till.Region && p.Epoch < till.Epoch })
 }
 
 // Reported reports whether account is a peer's current account according to that peer's latest report. Only such an
@@ -60,8 +60,8 @@ func (t Tills) Reported(till crdt.Origin) bool {
 }
 
 // Level computes the stock level from the balance of each escrow account.
-func (t Tills) Level(pieces map[crdt.Origin]int64) Level {
-	l := Level{Here: pieces[t.Own]}
+func (t Tills) Level(pieces map[crdt.Origin]int64) StockLevel {
+	l := StockLevel{Here: pieces[t.Own]}
 	for till, n := range pieces {
 		if l.Left += n; t.Frozen(till) {
 			l.Frozen += n
@@ -71,8 +71,8 @@ func (t Tills) Level(pieces map[crdt.Origin]int64) Level {
 }
 
 // Shortage returns the error for a take of more units than this region's account holds.
-func (t Tills) Shortage(key string, want int64, pieces map[crdt.Origin]int64) *Shortage {
-	s := &Shortage{Key: key, Want: want, Level: t.Level(pieces)}
+func (t Tills) Shortage(key string, requested int64, pieces map[crdt.Origin]int64) *ShortageError {
+	s := &ShortageError{Key: key, Requested: requested, StockLevel: t.Level(pieces)}
 	for _, blames := range []func(crdt.Origin) bool{
 		func(till crdt.Origin) bool { return !t.Frozen(till) },
 		func(till crdt.Origin) bool {
@@ -80,10 +80,10 @@ func (t Tills) Shortage(key string, want int64, pieces map[crdt.Origin]int64) *S
 		},
 		func(till crdt.Origin) bool { return t.Frozen(till) && s.NeedsFrozen() },
 	} {
-		var most int64
+		var largest int64
 		for _, till := range slices.SortedFunc(maps.Keys(pieces), crdt.Origin.Compare) {
-			if till != t.Own && blames(till) && pieces[till] > most {
-				s.Region, most = till.Region, pieces[till]
+			if till != t.Own && blames(till) && pieces[till] > largest {
+				s.Region, largest = till.Region, pieces[till]
 			}
 		}
 	}
@@ -92,44 +92,44 @@ func (t Tills) Shortage(key string, want int64, pieces map[crdt.Origin]int64) *S
 
 // StockLevel counts the unsold units of a stock: Left in all regions, Here in this region's escrow account, and Frozen
 // in accounts from which no region can sell.
-type Level struct {
+type StockLevel struct {
 	Left   int64 `json:"left"`
 	Here   int64 `json:"here"`
 	Frozen int64 `json:"frozen"`
 }
 
 // String encodes l as the Result.Value of a write to a stock.
-func (l Level) String() string {
+func (l StockLevel) String() string {
 	return strconv.FormatInt(l.Left, 10) + " " + strconv.FormatInt(l.Here, 10) + " " + strconv.FormatInt(l.Frozen, 10)
 }
 
 // ParseStockLevel parses the output of StockLevel.String.
-func LevelOf(value string) Level {
+func ParseStockLevel(value string) StockLevel {
 	var n [3]int64
 	for i, word := range strings.SplitN(value, " ", len(n)) {
 		n[i], _ = strconv.ParseInt(word, 10, 64)
 	}
-	return Level{n[0], n[1], n[2]}
+	return StockLevel{n[0], n[1], n[2]}
 }
 
 // ShortageError rejects a take for which the region's escrow account has too few units. Nothing was written.
-type Shortage struct {
-	Key  string
-	Want int64
-	Level
+type ShortageError struct {
+	Key       string
+	Requested int64
+	StockLevel
 	// Region is the region that holds most of the missing units. Frozen accounts take precedence if their units are
 	// needed, and then the accounts of unreachable regions.
 	Region string
 }
 
 // SoldOut reports whether all regions together have fewer units than requested.
-func (s *Shortage) SoldOut() bool { return s.Left < s.Want }
+func (s *ShortageError) SoldOut() bool { return s.Left < s.Requested }
 
 // NeedsFrozen reports whether the take exceeds the units that are not frozen.
-func (s *Shortage) NeedsFrozen() bool { return s.Left-s.Frozen < s.Want }
+func (s *ShortageError) NeedsFrozen() bool { return s.Left-s.Frozen < s.Requested }
 
-func (s *Shortage) Error() string {
-	return fmt.Sprintf("cannot take %d units: this region holds %d of the remaining %d", s.Want, s.Here, s.Left)
+func (s *ShortageError) Error() string {
+	return fmt.Sprintf("cannot take %d units: this region holds %d of the remaining %d", s.Requested, s.Here, s.Left)
 }
 
 // ErrNotFrozen rejects a release of more units than are frozen.

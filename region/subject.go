@@ -7,7 +7,7 @@ import (
 )
 
 // MaxSubjectPatterns is the maximum number of prefixes and keys in one erasure.
-const MaxSubject = 1000
+const MaxSubjectPatterns = 1000
 
 // Subject selects the data that an erasure removes: the records that match Prefixes or Keys, in either Unicode form. It
 // also selects the handles whose name or claimant starts with a prefix, or whose claimant equals a prefix without its
@@ -19,26 +19,26 @@ type Subject struct {
 
 // IsErasurePrefix reports whether s is a valid prefix for a Subject. It must end with a slash, so that person/4/ does
 // not match person/42/.
-func IsPrefix(s string) bool { return len(s) > 1 && strings.HasSuffix(s, "/") }
+func IsErasurePrefix(s string) bool { return len(s) > 1 && strings.HasSuffix(s, "/") }
 
 // Join returns the sorted union of s and t.
 func (s Subject) Join(t Subject) Subject {
-	return Subject{sorted(slices.Concat(s.Prefixes, t.Prefixes)), sorted(slices.Concat(s.Keys, t.Keys))}
+	return Subject{sortedUnique(slices.Concat(s.Prefixes, t.Prefixes)), sortedUnique(slices.Concat(s.Keys, t.Keys))}
 }
 
-func sorted(texts []string) []string {
+func sortedUnique(texts []string) []string {
 	slices.Sort(texts)
 	return slices.Compact(texts)
 }
 
 // withUnicodeForms returns s extended by the NFC and NFD forms of its prefixes and keys.
-func (s Subject) spelled() Subject {
+func (s Subject) withUnicodeForms() Subject {
 	var more Subject
 	for _, prefix := range s.Prefixes {
-		more.Prefixes = append(more.Prefixes, Spellings(prefix)...)
+		more.Prefixes = append(more.Prefixes, UnicodeForms(prefix)...)
 	}
 	for _, key := range s.Keys {
-		more.Keys = append(more.Keys, Spellings(key)...)
+		more.Keys = append(more.Keys, UnicodeForms(key)...)
 	}
 	return s.Join(more)
 }
@@ -52,15 +52,15 @@ type Spans struct{ Keys, Names, Claimants []Span }
 
 // Spans returns the ranges that a database must scan to find the data of s.
 func (s Subject) Spans() Spans {
-	s = s.spelled()
+	s = s.withUnicodeForms()
 	var persons []string
 	for _, prefix := range s.Prefixes {
 		persons = append(persons, strings.TrimSuffix(prefix, "/"))
 	}
-	return Spans{spans(s.Prefixes, s.Keys), spans(s.Prefixes, nil), spans(s.Prefixes, persons)}
+	return Spans{disjointSpans(s.Prefixes, s.Keys), disjointSpans(s.Prefixes, nil), disjointSpans(s.Prefixes, persons)}
 }
 
-func spans(prefixes, keys []string) (apart []Span) {
+func disjointSpans(prefixes, keys []string) (apart []Span) {
 	var all []Span
 	for _, prefix := range prefixes {
 		all = append(all, Span{prefix, prefixEnd(prefix)})
@@ -81,36 +81,36 @@ func spans(prefixes, keys []string) (apart []Span) {
 type Remnant struct {
 	Key      string
 	Claimant string // set only for a handle
-	Due      bool   // true if it must still be deleted or released; false if only a tombstone awaits collection
+	Live     bool   // true if it must still be deleted or released; false if only a tombstone awaits collection
 }
 
 // ErasureIndex finds the erasures whose Subject matches a key. The zero value is an empty index.
-type Subjects struct {
+type ErasureIndex struct {
 	prefixes, keys map[string][]string // the IDs of the erasures for each prefix and each key
 	count          int
 }
 
 // Len returns the number of erasures in the index.
-func (x *Subjects) Len() int { return x.count }
+func (x *ErasureIndex) Len() int { return x.count }
 
 // PatternCount returns the number of distinct prefixes and keys in the index.
-func (x *Subjects) Terms() int { return len(x.prefixes) + len(x.keys) }
+func (x *ErasureIndex) PatternCount() int { return len(x.prefixes) + len(x.keys) }
 
 // Add indexes the subject s of the erasure id.
-func (x *Subjects) Add(id string, s Subject) {
+func (x *ErasureIndex) Add(id string, s Subject) {
 	x.count++
-	x.edit(s, func(ids []string) []string { return append(ids, id) })
+	x.updateIDs(s, func(ids []string) []string { return append(ids, id) })
 }
 
 // Remove undoes a call of Add with the same arguments.
-func (x *Subjects) Remove(id string, s Subject) {
+func (x *ErasureIndex) Remove(id string, s Subject) {
 	x.count--
-	x.edit(s, func(ids []string) []string {
+	x.updateIDs(s, func(ids []string) []string {
 		return slices.DeleteFunc(ids, func(other string) bool { return other == id })
 	})
 }
 
-func (x *Subjects) edit(s Subject, change func(ids []string) []string) {
+func (x *ErasureIndex) updateIDs(s Subject, change func(ids []string) []string) {
 	if x.prefixes == nil {
 		x.prefixes, x.keys = map[string][]string{}, map[string][]string{}
 	}
@@ -121,24 +121,24 @@ func (x *Subjects) edit(s Subject, change func(ids []string) []string) {
 			}
 		}
 	}
-	s = s.spelled()
+	s = s.withUnicodeForms()
 	each(x.prefixes, s.Prefixes)
 	each(x.keys, s.Keys)
 }
 
 // Matching returns the IDs of the erasures that match a record, or a handle with the given claimant. The result may
 // contain duplicates.
-func (x *Subjects) Of(class Class, key, claimant string) []string {
+func (x *ErasureIndex) Matching(class Class, key, claimant string) []string {
 	switch {
 	case x.count == 0:
 		return nil
 	case class == Handle:
-		return append(x.under(key), x.under(claimant+"/")...)
+		return append(x.matchingPrefixes(key), x.matchingPrefixes(claimant+"/")...)
 	}
-	return append(x.under(key), x.keys[key]...)
+	return append(x.matchingPrefixes(key), x.keys[key]...)
 }
 
-func (x *Subjects) under(key string) (ids []string) {
+func (x *ErasureIndex) matchingPrefixes(key string) (ids []string) {
 	for i := range len(key) {
 		if key[i] == '/' {
 			ids = append(ids, x.prefixes[key[:i+1]]...)

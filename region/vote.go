@@ -4,12 +4,14 @@ import "cmp"
 
 // Ballot is a Paxos ballot number. It includes the ID of the proposing process, so ballots are unique.
 type Ballot struct {
-	N  uint64 `json:"n"`
-	By string `json:"by"` // the ID of the proposing process
+	N        uint64 `json:"n"`
+	Proposer string `json:"by"` // the ID of the proposing process
 }
 
 // Compare orders ballots.
-func (b Ballot) Compare(o Ballot) int { return cmp.Or(cmp.Compare(b.N, o.N), cmp.Compare(b.By, o.By)) }
+func (b Ballot) Compare(o Ballot) int {
+	return cmp.Or(cmp.Compare(b.N, o.N), cmp.Compare(b.Proposer, o.Proposer))
+}
 
 // Proposal is an assignment that a region asks the acceptors to accept, after a quorum has promised its ballot (phase 2
 // of Paxos).

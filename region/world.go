@@ -30,7 +30,7 @@ func (w World) Voters() []string {
 }
 
 // RemovedIn returns the regions that are in w but not in next.
-func (w World) Lacks(next World) []string {
+func (w World) RemovedIn(next World) []string {
 	return slices.DeleteFunc(slices.Clone(w.Regions), func(name string) bool { return slices.Contains(next.Regions, name) })
 }
 

@@ -16,14 +16,14 @@ type Field struct {
 // Write is one validated request to change state. The writer turns it into events. The constants of Op list the fields
 // that each operation uses.
 type Write struct {
-	Op     Op
-	Of     Class // the record's class, if Op applies to several classes
-	Key    string
-	Member string // the tag to add or remove
-	Value  string
-	By     int64 // the amount by which a counter or a stock changes
-	Fields []Field
-	Lines  []Write // the writes of an atomic batch, which commit together or not at all
+	Op          Op
+	RecordClass Class // the record's class, if Op applies to several classes
+	Key         string
+	Member      string // the tag to add or remove
+	Value       string
+	By          int64 // the amount by which a counter or a stock changes
+	Fields      []Field
+	Lines       []Write // the writes of an atomic batch, which commit together or not at all
 	// Seen is the version on which the caller has based the write. For a text edit, nil means the current version.
 	Seen crdt.Vector
 
@@ -31,8 +31,8 @@ type Write struct {
 	Handle HandleArgs
 	Stock  StockArgs
 
-	Erasure *Erasure // the erasure step to record
-	Obeys   string   // the ID of the erasure that requires this deletion or release; "" for a client's write
+	Erasure   *Erasure // the erasure step to record
+	ErasureID string   // the ID of the erasure that requires this deletion or release; "" for a client's write
 
 	// Expires is the record's new expiry. The empty value leaves the stored expiry unchanged.
 	Expires Expiry
@@ -41,8 +41,8 @@ type Write struct {
 	// Awaited is true if the caller waits until other regions have stored the write. Handle writes are always treated so.
 	Awaited bool
 
-	// Once makes the write take effect at most once in this region, if its Key is set.
-	Once Idempotency
+	// Idempotency makes the write take effect at most once in this region, if its Key is set.
+	Idempotency Idempotency
 }
 
 // TextArgs are the arguments of a text edit. They count characters of the version Write.Seen.
@@ -62,7 +62,7 @@ type HandleArgs struct {
 	// Reconfirm writes the current holder's claim again in Term if that claim dates from an earlier term.
 	Reconfirm bool
 	// ReserveFor makes the owner only reserve the handle for this atomic batch. A claim then requires a free handle.
-	ReserveFor Batch
+	ReserveFor BatchID
 	// Reservation is the log position of the reservation that this write commits or aborts.
 	Reservation Position
 }
@@ -75,7 +75,7 @@ type StockArgs struct {
 }
 
 // Class returns the data class that w changes.
-func (w *Write) Class() Class { return cmp.Or(w.Op.Class(), w.Of) }
+func (w *Write) Class() Class { return cmp.Or(w.Op.Class(), w.RecordClass) }
 
 // Deletes reports whether w deletes a record, or sets or removes an expiry. Such a write needs format.Deletion.
 func (w *Write) Deletes() bool {
@@ -83,24 +83,24 @@ func (w *Write) Deletes() bool {
 }
 
 // EndOfText is the value of TextArgs.At that denotes the position after the last character.
-const End = -1
+const EndOfText = -1
 
 // Idempotency holds a client's idempotency key and a hash of the request. Reusing the key for a different request is an
 // error.
 type Idempotency struct {
 	Key   string
 	Hash  Checksum
-	Terms Terms
+	Flags RequestFlags
 }
 
 // RequestFlags encodes the parts of a request that Idempotency.Hash omits: whether the record must exist, and whether
 // the request sets, removes or keeps the expiry. The expiry time is excluded, because a retry may recompute it from a
 // TTL. The values are stored in the database. Zero means unknown: builds up to 528b526a stored none.
-type Terms uint8
+type RequestFlags uint8
 
 // RequestFlagsOf returns the flags of a request with the given expiry and precondition.
-func TermsOf(expires Expiry, mustExist bool) Terms {
-	const keepsExpiry, removesExpiry, setsExpiry, ifExists Terms = 1, 2, 3, 4
+func RequestFlagsOf(expires Expiry, mustExist bool) RequestFlags {
+	const keepsExpiry, removesExpiry, setsExpiry, ifExists RequestFlags = 1, 2, 3, 4
 	terms := setsExpiry
 	switch expires {
 	case "":
@@ -118,11 +118,11 @@ func TermsOf(expires Expiry, mustExist bool) Terms {
 type Outcome uint8
 
 const (
-	Done    Outcome = iota + 1 // the write committed, or was a no-op such as removing an absent tag
-	Created                    // a handle was claimed
-	Same                       // the claimant holds the handle already
-	Taken                      // another claimant holds the handle
-	Free                       // the handle to release is not claimed
+	Done        Outcome = iota + 1 // the write committed, or was a no-op such as removing an absent tag
+	Created                        // a handle was claimed
+	AlreadyHeld                    // the claimant holds the handle already
+	Taken                          // another claimant holds the handle
+	Free                           // the handle to release is not claimed
 )
 
 // Result is the result of a write.

@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	maxBody  = data.MaxEdit // the largest body of a single write; regions enforce the lower limits of other routes
+	maxBody  = data.MaxEditBytes // the largest body of a single write; regions enforce the lower limits of other routes
 	maxBatch = 8 << 20
 )
 

@@ -27,7 +27,7 @@ func BenchmarkShip(b *testing.B) {
 			b.SetBytes(int64(len(payload)))
 			m := bench.NewMeter(b, 0)
 			for seq := uint64(1); b.Loop(); seq++ {
-				s.commits <- region.Record{Seq: seq, Payload: payload}
+				s.commits <- region.EncodedEntry{Seq: seq, Payload: payload}
 				if got := <-shipped.batches; got != 1 {
 					b.Fatalf("%d entries at once", got)
 				}
@@ -44,7 +44,7 @@ type telling struct {
 	batches chan int
 }
 
-func (t *telling) Publish(ctx context.Context, records []region.Record) error {
+func (t *telling) Publish(ctx context.Context, records []region.EncodedEntry) error {
 	err := t.Stream.Publish(ctx, records)
 	t.batches <- len(records)
 	return err

@@ -20,7 +20,7 @@ type Log struct {
 type Outbox interface {
 	// ReadAfter returns about maxBytes of consecutive entries after seq, and at least one if any exists. It returns
 	// region.ErrTrimmed if entry seq+1 was deleted.
-	After(ctx context.Context, seq uint64, maxBytes int) ([]region.Record, error)
+	After(ctx context.Context, seq uint64, maxBytes int) ([]region.EncodedEntry, error)
 	// Bounds returns the range of entries that the stream should hold.
 	Needs(ctx context.Context) (Needs, error)
 }
@@ -37,8 +37,8 @@ type Needs struct {
 // Stream is the cache of the log that peers read. It is implemented by stream.Log.
 type Stream interface {
 	Tail(ctx context.Context) (stream.Tail, error)
-	Read(ctx context.Context, seq uint64) (region.Record, error)
-	Publish(ctx context.Context, records []region.Record) error
+	Read(ctx context.Context, seq uint64) (region.EncodedEntry, error)
+	Publish(ctx context.Context, records []region.EncodedEntry) error
 	Trim(ctx context.Context, first uint64) error
 	Recreate(ctx context.Context, first uint64) error
 	Offer(ctx context.Context) error

@@ -34,10 +34,10 @@ func otherHistory() *outbox {
 }
 
 // commit appends n entries and returns them.
-func (o *outbox) commit(n int) []region.Record {
+func (o *outbox) commit(n int) []region.EncodedEntry {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	var out []region.Record
+	var out []region.EncodedEntry
 	for range n {
 		var prev region.Checksum
 		if last := len(o.entries); last > 0 {
@@ -49,7 +49,7 @@ func (o *outbox) commit(n int) []region.Record {
 		}}
 		e.Encode(nil, prev)
 		o.entries = append(o.entries, e)
-		out = append(out, region.Record{Seq: seq, Payload: e.Payload})
+		out = append(out, region.EncodedEntry{Seq: seq, Payload: e.Payload})
 	}
 	return out
 }
@@ -73,23 +73,23 @@ func (o *outbox) payload(seq uint64) []byte {
 }
 
 // records are entries first to last.
-func (o *outbox) records(first, last uint64) (out []region.Record) {
+func (o *outbox) records(first, last uint64) (out []region.EncodedEntry) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for _, e := range o.entries[first-1 : last] {
-		out = append(out, region.Record{Seq: e.Seq, Payload: e.Payload})
+		out = append(out, region.EncodedEntry{Seq: e.Seq, Payload: e.Payload})
 	}
 	return out
 }
 
-func (o *outbox) After(_ context.Context, seq uint64, maxBytes int) (out []region.Record, err error) {
+func (o *outbox) After(_ context.Context, seq uint64, maxBytes int) (out []region.EncodedEntry, err error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if seq+1 < o.floor {
 		return nil, region.ErrTrimmed
 	}
 	for i, size := seq, 0; i < uint64(len(o.entries)) && size < maxBytes && len(out) < 16; i++ {
-		out = append(out, region.Record{Seq: i + 1, Payload: o.entries[i].Payload})
+		out = append(out, region.EncodedEntry{Seq: i + 1, Payload: o.entries[i].Payload})
 		size += len(o.entries[i].Payload)
 	}
 	return out, nil
@@ -118,7 +118,7 @@ type gatedStream struct {
 	gate sync.Mutex
 }
 
-func (s *gatedStream) Publish(ctx context.Context, records []region.Record) error {
+func (s *gatedStream) Publish(ctx context.Context, records []region.EncodedEntry) error {
 	s.gate.Lock()
 	defer s.gate.Unlock()
 	return s.Stream.Publish(ctx, records)
@@ -165,7 +165,7 @@ type faultyOutbox struct {
 	faults *faults
 }
 
-func (o *faultyOutbox) After(ctx context.Context, seq uint64, maxBytes int) (out []region.Record, err error) {
+func (o *faultyOutbox) After(ctx context.Context, seq uint64, maxBytes int) (out []region.EncodedEntry, err error) {
 	err = o.faults.around(func() error { out, err = o.Outbox.After(ctx, seq, maxBytes); return err })
 	return out, err
 }
@@ -186,7 +186,7 @@ func (s *faultyStream) Tail(ctx context.Context) (tail stream.Tail, err error) {
 	return tail, err
 }
 
-func (s *faultyStream) Publish(ctx context.Context, records []region.Record) error {
+func (s *faultyStream) Publish(ctx context.Context, records []region.EncodedEntry) error {
 	half := len(records) / 2
 	return s.faults.around(func() error {
 		if err := s.Stream.Publish(ctx, records[:half]); err != nil {

@@ -59,7 +59,7 @@ func TestRebuild_AfterHarmKeepsAllThatTheOutboxHas(t *testing.T) {
 	same := newOutbox(us).commit(50)
 	for name, c := range map[string]struct {
 		first   uint64 // of the harmed stream
-		records []region.Record
+		records []region.EncodedEntry
 	}{
 		"contradicted":      {1, otherHistory().commit(40)},
 		"emptied":           {51, nil},
@@ -134,7 +134,7 @@ type restoredOutbox struct {
 	last uint64
 }
 
-func (o restoredOutbox) After(ctx context.Context, seq uint64, _ int) ([]region.Record, error) {
+func (o restoredOutbox) After(ctx context.Context, seq uint64, _ int) ([]region.EncodedEntry, error) {
 	if seq >= o.last {
 		return nil, nil
 	}
@@ -172,7 +172,7 @@ func (d smallDisk) Tail(ctx context.Context) (stream.Tail, error) {
 	return d.Log.Tail(ctx)
 }
 
-func (d smallDisk) Publish(ctx context.Context, records []region.Record) error {
+func (d smallDisk) Publish(ctx context.Context, records []region.EncodedEntry) error {
 	tail, err := d.Tail(ctx)
 	if err != nil {
 		return err

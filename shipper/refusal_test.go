@@ -24,7 +24,7 @@ type stuckStream struct {
 	refusals atomic.Int64
 }
 
-func (s *stuckStream) Publish(ctx context.Context, records []region.Record) error {
+func (s *stuckStream) Publish(ctx context.Context, records []region.EncodedEntry) error {
 	if s.refusals.Add(-1) >= 0 {
 		return errors.New("no response")
 	}
@@ -84,7 +84,7 @@ func TestShipper_RebuildsAStreamThatTakesNoMore(t *testing.T) {
 // slowStream takes one entry at a time, and gives no response in time.
 type slowStream struct{ shipper.Stream }
 
-func (s slowStream) Publish(ctx context.Context, records []region.Record) error {
+func (s slowStream) Publish(ctx context.Context, records []region.EncodedEntry) error {
 	return errors.Join(s.Stream.Publish(ctx, records[:1]), errors.New("no response"))
 }
 
@@ -129,7 +129,7 @@ func TestShipper_TellsWhatWasWrongAtFirst(t *testing.T) {
 		"created": l.Recreate,
 	} {
 		check(t, l.Recreate(t.Context(), 1))
-		check(t, l.Publish(t.Context(), []region.Record{{Seq: 1, Payload: []byte("hello")}}))
+		check(t, l.Publish(t.Context(), []region.EncodedEntry{{Seq: 1, Payload: []byte("hello")}}))
 		o := newOutbox(us)
 		o.commit(50)
 		s := start(t, o, &halfwayStream{l, fail}, us)

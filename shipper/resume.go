@@ -121,7 +121,7 @@ func checkLength(tail stream.Tail, needs Needs, next uint64) *flaw {
 
 // compareWithOutbox returns a defect if the stream's record r differs from the outbox. Only the stream's last entry
 // must be known to the outbox. Earlier entries may have been deleted after every peer applied them.
-func (s *Shipper) compare(ctx context.Context, tail stream.Tail, needs Needs, r region.Record) (*flaw, error) {
+func (s *Shipper) compare(ctx context.Context, tail stream.Tail, needs Needs, r region.EncodedEntry) (*flaw, error) {
 	e, err := region.Decode(r.Payload)
 	if err != nil || e.Origin != s.log.Origin || e.Seq != r.Seq {
 		return &flaw{contradicted, fmt.Sprintf("its message %d is not entry %d of %s", r.Seq, r.Seq, s.log.Origin)}, nil

@@ -48,7 +48,7 @@ func TestShipper_RebuildsAStreamThatContradictsTheOutbox(t *testing.T) {
 		},
 		"not entries": func(t *testing.T, l *stream.Log, _ *stream.Server, o *outbox) {
 			check(t, l.Recreate(t.Context(), 1))
-			check(t, l.Publish(t.Context(), []region.Record{{Seq: 1, Payload: []byte("hello")}}))
+			check(t, l.Publish(t.Context(), []region.EncodedEntry{{Seq: 1, Payload: []byte("hello")}}))
 		},
 		"empty and ahead": func(t *testing.T, l *stream.Log, _ *stream.Server, _ *outbox) {
 			check(t, l.Recreate(t.Context(), 70))
@@ -226,7 +226,7 @@ func TestShipper_LooksAtTheStreamAgainAndAgain(t *testing.T) {
 			s := create(t, 10*time.Millisecond)
 			s.run(t, shipper.Log{Origin: us, Outbox: o, Stream: l})
 			o.commit(1)
-			s.commits <- region.Record{}
+			s.commits <- region.EncodedEntry{}
 			awaitStream(t, l, o, c.first, 101)
 			s.stop()
 			if want := min(len(c.why), 1); strings.Count(s.log.String(), "level=WARN") != want || !strings.Contains(s.log.String(), c.why) {

@@ -15,7 +15,7 @@ import (
 // Shipper publishes a region's log to its stream.
 type Shipper struct {
 	cfg      Config
-	commits  <-chan region.Record
+	commits  <-chan region.EncodedEntry
 	suspects chan uint64
 	metrics  *metrics
 	files    files
@@ -38,7 +38,7 @@ type Shipper struct {
 
 // New returns a shipper that is not running. The writer sends each committed entry to commits, or
 // drops it if the channel is full: the shipper then reads it from the outbox.
-func New(cfg Config, commits <-chan region.Record, reg prometheus.Registerer) (*Shipper, error) {
+func New(cfg Config, commits <-chan region.EncodedEntry, reg prometheus.Registerer) (*Shipper, error) {
 	if cap(commits) == 0 {
 		return nil, errors.New("shipper: the channel of commits must have a buffer")
 	}
@@ -163,7 +163,7 @@ func (s *Shipper) follow(ctx context.Context, next uint64) (suspect uint64, err 
 // collectBatch returns r and the queued commits as a consecutive batch that starts at next, skipping entries that are
 // already published. missed means that the outbox must be read, because there is a gap, or because the channel was full
 // and the writer may have dropped a commit.
-func (s *Shipper) gather(next uint64, r region.Record) (batch []region.Record, missed bool) {
+func (s *Shipper) gather(next uint64, r region.EncodedEntry) (batch []region.EncodedEntry, missed bool) {
 	for size := 0; ; r = <-s.commits {
 		missed = missed || len(s.commits) >= cap(s.commits)-1
 		switch {
@@ -181,7 +181,7 @@ func (s *Shipper) gather(next uint64, r region.Record) (batch []region.Record, m
 }
 
 // publish appends records, whose first sequence is next, to the stream. It returns the next sequence to publish.
-func (s *Shipper) publish(ctx context.Context, next uint64, records []region.Record) (uint64, error) {
+func (s *Shipper) publish(ctx context.Context, next uint64, records []region.EncodedEntry) (uint64, error) {
 	if len(records) == 0 {
 		return next, nil
 	}

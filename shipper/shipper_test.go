@@ -43,7 +43,7 @@ func openLog(t testing.TB, s *stream.Server, o crdt.Origin) *stream.Log {
 // running is a shipper that runs until stop.
 type running struct {
 	*shipper.Shipper
-	commits chan region.Record
+	commits chan region.EncodedEntry
 	reg     *prometheus.Registry
 	log     *bytes.Buffer // read it after stop
 	stop    func()
@@ -64,7 +64,7 @@ func create(t testing.TB, checkEvery time.Duration) *running {
 
 func createRenewing(t testing.TB, checkEvery, renewEvery time.Duration) *running {
 	t.Helper()
-	r := &running{commits: make(chan region.Record, 64), reg: prometheus.NewRegistry(), log: &bytes.Buffer{}}
+	r := &running{commits: make(chan region.EncodedEntry, 64), reg: prometheus.NewRegistry(), log: &bytes.Buffer{}}
 	var err error
 	r.Shipper, err = shipper.New(shipper.Config{
 		RenewEvery: renewEvery, CheckEvery: checkEvery, RetryMin: time.Millisecond, RetryMax: 10 * time.Millisecond,
@@ -179,7 +179,7 @@ func TestShipper_AZeroRecordMakesItReadTheOutbox(t *testing.T) {
 	awaitStream(t, l, o, 1, 10)
 	eventually(t, "it follows", func() bool { return value(t, s.reg, "pangea_shipper_next_seq") == 11 })
 	o.commit(5)
-	s.commits <- region.Record{}
+	s.commits <- region.EncodedEntry{}
 	awaitStream(t, l, o, 1, 15)
 	s.stop()
 }
@@ -198,7 +198,7 @@ func TestShipper_RetriesWhileTheOutboxIsAway(t *testing.T) {
 }
 
 func TestShipper_RefusesWhatCannotWork(t *testing.T) {
-	if _, err := shipper.New(shipper.Config{}, make(chan region.Record), nil); err == nil {
+	if _, err := shipper.New(shipper.Config{}, make(chan region.EncodedEntry), nil); err == nil {
 		t.Error("an unbuffered channel was accepted")
 	}
 	s := create(t, time.Hour)

@@ -24,9 +24,9 @@ func (c *Console) readNote(w http.ResponseWriter, r *http.Request) {
 
 // editNote edits the shared demo text in one region. The body is the same as for POST /text/{key}/splice.
 func (c *Console) editNote(w http.ResponseWriter, r *http.Request) {
-	edit, err := io.ReadAll(http.MaxBytesReader(w, r.Body, data.MaxEdit))
+	edit, err := io.ReadAll(http.MaxBytesReader(w, r.Body, data.MaxEditBytes))
 	if err != nil {
-		problem.Write(w, http.StatusRequestEntityTooLarge, "too-large", fmt.Sprintf("Send an edit of at most %d bytes.", data.MaxEdit))
+		problem.Write(w, http.StatusRequestEntityTooLarge, "too-large", fmt.Sprintf("Send an edit of at most %d bytes.", data.MaxEditBytes))
 		return
 	}
 	splice := request.Splice(noteKey, request.Edit{})

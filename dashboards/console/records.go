@@ -125,8 +125,8 @@ func (c *Console) write(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	var asked line
-	if json.NewDecoder(http.MaxBytesReader(w, r.Body, region.MaxEdit)).Decode(&asked) != nil || asked.text("key") == "" {
-		problem.Write(w, http.StatusBadRequest, "malformed", fmt.Sprintf(`Send a line of a batch, such as {"op":"counter.incr","key":"a"}, of at most %d bytes.`, region.MaxEdit))
+	if json.NewDecoder(http.MaxBytesReader(w, r.Body, region.MaxEditBytes)).Decode(&asked) != nil || asked.text("key") == "" {
+		problem.Write(w, http.StatusBadRequest, "malformed", fmt.Sprintf(`Send a line of a batch, such as {"op":"counter.incr","key":"a"}, of at most %d bytes.`, region.MaxEditBytes))
 		return
 	}
 	class, _, _ := strings.Cut(asked.text("op"), ".")

@@ -31,7 +31,7 @@ func (u Units) String() string {
 
 // StockLevel is a region's response to a read of a stock.
 type StockLevel struct {
-	region.Level
+	region.StockLevel
 	Shares   map[string]int64 // units on sale, by region
 	FrozenIn map[string]int64 `json:"frozen_in"` // frozen units, by region
 }
@@ -74,7 +74,7 @@ func (s *Stock) String() string {
 
 // CheckBalance checks that the recorded writes explain level l, and that sales never exceeded additions. The units of
 // a sale that was lost with disks may reappear as frozen, but never on sale.
-func (s *Stock) CheckBalance(l region.Level) error {
+func (s *Stock) CheckBalance(l region.StockLevel) error {
 	switch {
 	case l.Left+s.Taken.upperBound() < s.Added[Durable] && !s.MayLoseUnits:
 		return Brokenf("no unit of a stock vanishes without a cause", "%v; %d left, %d frozen", s, l.Left, l.Frozen)
@@ -101,12 +101,12 @@ func (s *Stock) CheckFrozen(l StockLevel, mayFreeze func(region string) bool) er
 }
 
 // Releasable returns how many frozen units of l can safely go on sale, assuming that every possible sale happened.
-func (s *Stock) Releasable(l region.Level) int64 {
+func (s *Stock) Releasable(l region.StockLevel) int64 {
 	return max(0, min(l.Frozen, s.Added.Acknowledged()-s.Taken.upperBound()-(l.Left-l.Frozen)))
 }
 
 // CheckReleased checks that l, the level after a release, has exactly onSale units and no frozen ones.
-func (s *Stock) CheckReleased(l region.Level, onSale int64) error {
+func (s *Stock) CheckReleased(l region.StockLevel, onSale int64) error {
 	if l.Left != onSale || l.Frozen > 0 {
 		return Brokenf("a release puts on sale what was counted", "%s: %d left and %d frozen, want %d and 0", s.Key, l.Left, l.Frozen, onSale)
 	}

@@ -36,7 +36,7 @@ func (p *player) play(ctx context.Context, t tape) (late []time.Duration, err er
 		if err := p.append(e, shift); err != nil {
 			return nil, err
 		}
-		if err := p.server.Log(e.Origin).Publish(ctx, []region.Record{{Seq: e.Seq, Payload: e.Payload, Quiet: e.Quiet}}); err != nil {
+		if err := p.server.Log(e.Origin).Publish(ctx, []region.EncodedEntry{{Seq: e.Seq, Payload: e.Payload, Unawaited: e.Unawaited}}); err != nil {
 			return nil, fmt.Errorf("play the log of %s: %w", p.name, err)
 		}
 		late = append(late, time.Since(e.CommittedAt))
@@ -98,8 +98,8 @@ func (p *player) receive(e *region.Entry) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.apply(e)
-	p.read, p.report.Sums[e.Origin] = crdt.Vector{e.Origin: e.Seq}, e.Checksum
-	if !e.Quiet {
+	p.read, p.report.Checksums[e.Origin] = crdt.Vector{e.Origin: e.Seq}, e.Checksum
+	if !e.Unawaited {
 		p.hurry()
 	}
 }
@@ -144,6 +144,6 @@ func (p *player) snapshot() region.Report {
 	defer p.mu.Unlock()
 	r := p.report
 	r.SentAt, r.Applied, r.Ordinals = time.Now(), r.Applied.Clone(), r.Ordinals.Clone()
-	r.Stored, r.Sums, r.Echoes = r.Applied, maps.Clone(r.Sums), maps.Clone(r.Echoes)
+	r.Stored, r.Checksums, r.Echoes = r.Applied, maps.Clone(r.Checksums), maps.Clone(r.Echoes)
 	return r
 }

@@ -85,7 +85,7 @@ func replace(ctx context.Context, w *experiment.World, peer topology.Region, dir
 	if err := errors.Join(log.Recreate(ctx, 1), log.Offer(ctx)); err != nil {
 		return nil, errors.Join(err, server.Close())
 	}
-	last.Sums = map[crdt.Origin]region.Checksum{}
+	last.Checksums = map[crdt.Origin]region.Checksum{}
 	return &player{name: peer.Name, server: server, urgent: make(chan struct{}, 1), report: last}, nil
 }
 

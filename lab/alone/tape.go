@@ -103,7 +103,7 @@ func next(session *stream.Session, seq uint64) (*region.Entry, error) {
 		}
 		e, err := region.Decode(m.Payload)
 		if err == nil {
-			e.Quiet = m.Quiet
+			e.Unawaited = m.Unawaited
 		}
 		return e, err
 	}

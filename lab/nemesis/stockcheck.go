@@ -91,10 +91,10 @@ type stockCheck struct {
 // checks again.
 func (t *stockCheck) run(ctx context.Context, sum *sales) error {
 	l, err := t.agreedLevel(ctx)
-	if err := cmp.Or(err, t.CheckBalance(l.Level), t.CheckFrozen(l, t.shop.plan.mayFreeze)); err != nil {
+	if err := cmp.Or(err, t.CheckBalance(l.StockLevel), t.CheckFrozen(l, t.shop.plan.mayFreeze)); err != nil {
 		return err
 	}
-	*sum = sales{Sold: t.Taken.Acknowledged(), Frozen: l.Frozen, Released: t.Releasable(l.Level)}
+	*sum = sales{Sold: t.Taken.Acknowledged(), Frozen: l.Frozen, Released: t.Releasable(l.StockLevel)}
 	if t.MayOversell.Load() {
 		sum.Excused = 1
 	}
@@ -110,7 +110,7 @@ func (t *stockCheck) run(ctx context.Context, sum *sales) error {
 	}
 	l, err = t.agreedLevel(ctx)
 	t.MayLoseUnits = true // the release may have dropped frozen units
-	return cmp.Or(err, audit.CheckSoldOut(t.Key, onSale, sold, l.Left), t.CheckBalance(l.Level))
+	return cmp.Or(err, audit.CheckSoldOut(t.Key, onSale, sold, l.Left), t.CheckBalance(l.StockLevel))
 }
 
 // agreedLevel waits until the regions have converged and report the same level, and returns that level.
@@ -160,7 +160,7 @@ func (t *stockCheck) release(ctx context.Context, counted, onSale int64) error {
 		return err
 	}
 	l, err := t.agreedLevel(ctx)
-	return cmp.Or(err, t.CheckReleased(l.Level, onSale))
+	return cmp.Or(err, t.CheckReleased(l.StockLevel, onSale))
 }
 
 // sellOut takes units in all regions concurrently until each reports the stock as sold out, and returns the units

@@ -47,7 +47,7 @@ func (e *stockRequest) request() request.Request {
 
 // reply is the result of a stock request.
 type reply struct {
-	region.Level
+	region.StockLevel
 	outcome      audit.WriteOutcome
 	insufficient bool // whether the request was refused because too few units were available
 	soldOut      bool // whether all regions together have too few units
@@ -92,7 +92,7 @@ func (s *shop) sendOnce(at string, r request.Request) (told reply) {
 	answer, err := s.regions[at].Do(r, &body)
 	if err == nil {
 		_, err = r.Parse(answer.Status, body.Bytes())
-		_ = json.Unmarshal(body.Bytes(), &told.Level) // responses to batches and most errors have no top-level stock level
+		_ = json.Unmarshal(body.Bytes(), &told.StockLevel) // responses to batches and most errors have no top-level stock level
 	}
 	told.soldOut = errors.Is(err, request.SoldOut)
 	told.insufficient = told.soldOut || errors.Is(err, request.RightsAway)

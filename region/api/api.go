@@ -23,7 +23,7 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// Writer commits writes. After region.ErrUnavailable the write had no effect; after region.ErrUnknown it may have taken
+// Writer commits writes. After region.ErrUnavailable the write had no effect; after region.ErrUnknownOutcome it may have taken
 // effect.
 type Writer interface {
 	Do(ctx context.Context, w region.Write) (region.Result, error)
@@ -119,7 +119,7 @@ type Parts struct {
 	Feed      *feed.Feed
 	// Log reads about maxBytes of any stored log, starting at sequence number from. It returns region.ErrTrimmed if
 	// that entry is no longer retained.
-	Log func(ctx context.Context, origin crdt.Origin, from uint64, maxBytes int) ([]region.Record, error)
+	Log func(ctx context.Context, origin crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error)
 	// Snapshot writes the region's state to w in the format of package snapshot. An error before the first write
 	// becomes an error response. A later error truncates the snapshot, and the peer starts over.
 	Snapshot func(ctx context.Context, peer string, w io.Writer) error

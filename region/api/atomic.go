@@ -37,8 +37,8 @@ func (b *batch) atomically() error {
 		}
 		defer func() { <-b.api.batches }()
 	}
-	if b.next(region.MaxLines); len(b.rest) > 0 {
-		return tooLarge.because("Send at most %d lines in an atomic batch.", region.MaxLines)
+	if b.next(region.MaxBatchLines); len(b.rest) > 0 {
+		return tooLarge.because("Send at most %d lines in an atomic batch.", region.MaxBatchLines)
 	}
 	all, err := b.asOne()
 	if err != nil {
@@ -52,7 +52,7 @@ func (b *batch) atomically() error {
 	if err == nil {
 		err = b.waitFor(&result) // Needed even with handles: with a witness, their quorum may include no peer.
 	}
-	if refusal, ok := errors.AsType[*region.Refusal](err); ok {
+	if refusal, ok := errors.AsType[*region.BatchLineError](err); ok {
 		return b.refusal(refusal.Line, refusal.Err)
 	}
 	if result.Vector != nil {
@@ -72,7 +72,7 @@ func (b *batch) atomically() error {
 // atomicWrite combines the lines into one write. It fails if any line is invalid or cannot be written in this region.
 func (b *batch) asOne() (region.Write, error) {
 	b.identifyAs("POST /batch?atomic=true")
-	all := region.Write{Op: region.Atomic, Lines: make([]region.Write, len(b.lines)), Once: b.cond.once, Awaited: b.cond.ack.byPeers()}
+	all := region.Write{Op: region.Atomic, Lines: make([]region.Write, len(b.lines)), Idempotency: b.cond.once, Awaited: b.cond.ack.byPeers()}
 	size := 0
 	for i := range b.lines {
 		if err := b.lines[i].err; err != nil {
@@ -85,7 +85,7 @@ func (b *batch) asOne() (region.Write, error) {
 	if b.cond.mustExist && !slices.ContainsFunc(all.Lines, func(w region.Write) bool { return w.MustExist }) {
 		return all, malformed.because("Leave out If-Match: it does not apply to handles and stock, and the batch has no other line.")
 	}
-	if size > region.MaxEntry { // Reject the batch before the writer spends time loading its rows.
+	if size > region.MaxEntryBytes { // Reject the batch before the writer spends time loading its rows.
 		return all, region.ErrLargeBatch
 	}
 	return all, b.checkHome()
@@ -129,7 +129,7 @@ func (b *batch) commitAsOne(all region.Write) (region.Result, error) {
 
 // lineProblem returns the problem for an atomic batch whose line i (zero-based) failed with err.
 func (b *batch) refusal(i int, err error) *problem {
-	if denied, ok := errors.AsType[*region.Denied](err); ok {
+	if denied, ok := errors.AsType[*region.HandleDeniedError](err); ok {
 		shown := b.api.Positions.Vector().Clone()
 		shown.Join(denied.Result.Position.Vector())
 		b.at(shown)

@@ -189,7 +189,7 @@ func (b *batch) answer(l *line) {
 			out = appendCount(append(out, `,"value":`...), l.res.Value)
 		}
 		if l.w.Class() == region.Stock {
-			out = appendLevel(out, region.LevelOf(l.res.Value))
+			out = appendLevel(out, region.ParseStockLevel(l.res.Value))
 		}
 		if l.res.Replayed {
 			out = append(out, `,"replayed":true`...)

@@ -15,7 +15,7 @@ var byteOrderMark = []byte("\ufeff")
 // bodyLimit returns the maximum size of a request body or batch line. Text edits may be larger than other writes.
 func limit(edit bool) int {
 	if edit {
-		return region.MaxEdit
+		return region.MaxEditBytes
 	}
 	return maxBody
 }
@@ -97,6 +97,6 @@ func (c *call) identify() {
 func (c *call) identifyAs(request string) {
 	if c.cond.once.Key != "" {
 		c.cond.once.Hash = region.Checksum{}.Next([]byte(request)).Next(c.raw)
-		c.cond.once.Terms = region.TermsOf(c.cond.expires, c.cond.mustExist)
+		c.cond.once.Flags = region.RequestFlagsOf(c.cond.expires, c.cond.mustExist)
 	}
 }

@@ -108,7 +108,7 @@ func opWrite(op []byte, in *values) (w region.Write, err error) {
 		}
 		w.Value, err = named("claimant", in.take(lineClaimant))
 	default:
-		if w.Of = deletionOf(op); w.Of == 0 {
+		if w.RecordClass = deletionOf(op); w.RecordClass == 0 {
 			return w, impossible.because(`Send "op" as %s.`, lineOps)
 		}
 		w.Op = region.DeleteRecord

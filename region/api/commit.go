@@ -18,7 +18,7 @@ func (c *call) commit(w region.Write) (region.Result, error) {
 
 // commitLocally commits w in this region, without waiting for peers.
 func (c *call) commitLocally(w region.Write) (region.Result, error) {
-	w.Key, w.Once, w.Awaited = c.key, c.cond.once, c.cond.ack.byPeers()
+	w.Key, w.Idempotency, w.Awaited = c.key, c.cond.once, c.cond.ack.byPeers()
 	w.Expires, w.MustExist = c.cond.expires, c.cond.mustExist
 	result, err := c.api.Writer.Do(c.ctx, w)
 	if err != nil {

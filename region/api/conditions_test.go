@@ -114,7 +114,7 @@ func TestAPI_ErrorsOfParts(t *testing.T) {
 		{fmt.Errorf("dial: %w", region.ErrUnavailable), 503, 503, "unavailable", "unavailable"},
 		{region.ErrFenced, 503, 503, "unavailable", "unavailable"},
 		{context.DeadlineExceeded, 503, 504, "unavailable", "unknown-outcome"},
-		{fmt.Errorf("commit: %w", region.ErrUnknown), 504, 504, "unknown-outcome", "unknown-outcome"},
+		{fmt.Errorf("commit: %w", region.ErrUnknownOutcome), 504, 504, "unknown-outcome", "unknown-outcome"},
 		{region.ErrRejected, 0, 422, "", "rejected"}, // no read is
 		{errors.New("the disk sings"), 500, 504, "internal", "unknown-outcome"},
 	} {

@@ -22,7 +22,7 @@ func (c *call) orderErasure() error {
 		return err
 	}
 	c.key = uuid.NewString()
-	result, err := c.commit(region.Write{Op: region.OrderErasure, Erasure: &region.Erasure{Stage: region.Deleting, Subject: subject, Matched: c.matched(subject)}})
+	result, err := c.commit(region.Write{Op: region.StartErasure, Erasure: &region.Erasure{Stage: region.Deleting, Subject: subject, Matched: c.matched(subject)}})
 	if p := (*problem)(nil); errors.As(err, &p) && p.kind == notConfirmed {
 		p.id, p.detail = result.Value, "The order is committed here, but too few peers have stored it in time: it is lost if this region is. Ask for it by its id, or order it again."
 	}
@@ -94,10 +94,10 @@ func subjectOf(doc []byte) (s region.Subject, err error) {
 	if s.Keys, err = namesIn("keys", found[1]); err != nil {
 		return s, err
 	}
-	if n := len(s.Prefixes) + len(s.Keys); n == 0 || n > region.MaxSubject {
-		return s, impossible.because(`Send 1 to %d prefixes and keys, such as {"prefixes":["person/42/"],"keys":["cart:42"]}.`, region.MaxSubject)
+	if n := len(s.Prefixes) + len(s.Keys); n == 0 || n > region.MaxSubjectPatterns {
+		return s, impossible.because(`Send 1 to %d prefixes and keys, such as {"prefixes":["person/42/"],"keys":["cart:42"]}.`, region.MaxSubjectPatterns)
 	}
-	if at := slices.IndexFunc(s.Prefixes, func(p string) bool { return !region.IsPrefix(p) }); at >= 0 {
+	if at := slices.IndexFunc(s.Prefixes, func(p string) bool { return !region.IsErasurePrefix(p) }); at >= 0 {
 		return s, impossible.because("Send prefixes that end with a / after something else, unlike %.64q: person/4 would also match person/42.", s.Prefixes[at])
 	}
 	return s, nil

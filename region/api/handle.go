@@ -73,7 +73,7 @@ func parseQuery(raw string) (url.Values, error) {
 func (c *call) decide(op region.Op, claimant string) error {
 	c.claim = claim{op, claimant}
 	return c.askOwner(func(peers handles.Peers) (region.Result, error) {
-		return c.api.Handles.Decide(c.ctx, region.Write{Op: op, Key: c.key, Value: claimant, Once: c.cond.once}, peers)
+		return c.api.Handles.Decide(c.ctx, region.Write{Op: op, Key: c.key, Value: claimant, Idempotency: c.cond.once}, peers)
 	})
 }
 

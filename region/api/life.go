@@ -28,7 +28,7 @@ func (c *call) deleteRecord(class region.Class) error {
 	if query, err := c.query(); err != nil || len(query) > 0 {
 		return malformed.because("Send no query: DELETE deletes the whole record. Write a ? within a key as %%3F.")
 	}
-	if _, err := c.commit(region.Write{Op: region.DeleteRecord, Of: class}); err != nil {
+	if _, err := c.commit(region.Write{Op: region.DeleteRecord, RecordClass: class}); err != nil {
 		return err
 	}
 	if c.cond.minimal {

@@ -42,7 +42,7 @@ func (b *batch) parse(raw []byte) (l line) {
 	case err == nil && b.cond.mustExist && !l.w.MustExist:
 		l.err = malformed.because(`Leave out If-Match, which does not apply to stock, and send "if_match" in the lines that need it.`)
 	case err == nil:
-		l.w.Once, l.err = b.once(l.id, raw, &l.w), b.api.stays(l.w.Key)
+		l.w.Idempotency, l.err = b.once(l.id, raw, &l.w), b.api.stays(l.w.Key)
 	}
 	return l
 }
@@ -79,7 +79,7 @@ func (b *batch) once(id string, raw []byte, w *region.Write) region.Idempotency 
 	if id == "" {
 		id = strconv.Itoa(b.taken)
 	}
-	return region.Idempotency{Key: b.cond.once.Key + "/" + id, Hash: region.Checksum{}.Next(raw), Terms: region.TermsOf(w.Expires, w.MustExist)}
+	return region.Idempotency{Key: b.cond.once.Key + "/" + id, Hash: region.Checksum{}.Next(raw), Flags: region.RequestFlagsOf(w.Expires, w.MustExist)}
 }
 
 // lineWrite builds a write from the JSON members of a batch line.

@@ -47,7 +47,7 @@ func (c *call) getLog() error {
 	return c.parts(func(w io.Writer) error { return writePage(w, records) })
 }
 
-func writePage(w io.Writer, records []region.Record) error {
+func writePage(w io.Writer, records []region.EncodedEntry) error {
 	page := bufio.NewWriterSize(w, pageChunk)
 	for _, record := range records {
 		if err := region.WriteFrame(page, record.Payload); err != nil {

@@ -73,9 +73,9 @@ type problem struct {
 	detail string
 	// For a handle: the region that owns it, and its current claimant.
 	owner, claimant string
-	region          string        // region whose batch reserved the handle, or that holds the remaining stock
-	level           *region.Level // stock level, after a failed take
-	line            int           // rejected line of an atomic batch, counted from 1
+	region          string             // region whose batch reserved the handle, or that holds the remaining stock
+	level           *region.StockLevel // stock level, after a failed take
+	line            int                // rejected line of an atomic batch, counted from 1
 	id              string
 	prefix, home    string  // prefix and home region of a pinned key
 	text            *string // current text, after an outdated edit
@@ -94,7 +94,7 @@ func (c *call) asProblem(err error) *problem {
 	switch {
 	case errors.Is(err, handles.ErrNotAcknowledged):
 		return notConfirmed.because("Too few peers have stored the write in time, and it may have taken effect: read the key, or repeat the request, later.")
-	case errors.Is(err, region.ErrUnknown):
+	case errors.Is(err, region.ErrUnknownOutcome):
 		return unknown.because("The write may have taken effect: read the key, or repeat the request if it is safe to repeat.")
 	case errors.Is(err, handles.ErrOwnerAway):
 		return ownerAway.because("Nothing was written: try again later, or read the local copy with ?consistency=eventual.")
@@ -103,14 +103,14 @@ func (c *call) asProblem(err error) *problem {
 	case errors.Is(err, region.ErrUnavailable), errors.Is(err, region.ErrFenced):
 		return unavailable.because("Nothing was written: try again in a second, here or in another region.")
 	case errors.Is(err, region.ErrLargeBatch):
-		return tooLarge.because("Nothing was written: keys and values of an atomic batch may take about %d KiB. Send fewer lines, or smaller values.", region.MaxEntry>>10-12)
-	case errors.Is(err, region.ErrGone):
+		return tooLarge.because("Nothing was written: keys and values of an atomic batch may take about %d KiB. Send fewer lines, or smaller values.", region.MaxEntryBytes>>10-12)
+	case errors.Is(err, region.ErrNotFound):
 		return gone.because("Nothing was written: the record was deleted, has expired, or has not reached this region. Leave out If-Match to write a new one.")
 	case errors.Is(err, region.ErrErased):
 		return erased.because("Nothing was written: this key or claimant is being erased. Writes are accepted again when every region has deleted it.")
 	case errors.Is(err, region.ErrOverflow):
 		return overflow.because("This region has added, or taken away, 2^60 in total, or 2^53 of a stock, and can do no more: use another key.")
-	case errors.Is(err, region.ErrReused):
+	case errors.Is(err, region.ErrIdempotencyKeyReused):
 		return reused.because("Use a new Idempotency-Key for each request, and the same one only to repeat it unchanged.")
 	case errors.Is(err, region.ErrRejected):
 		return rejected.because("The database rejects this write: change the key or the value.")

@@ -13,8 +13,8 @@ import (
 func (c *call) reserve() error {
 	return answerPeer(c, func(wishes handles.Wishes) (any, error) {
 		unfit := func(w handles.Wish) bool { return !isText(w.Name) || !isText(w.Claimant) }
-		if !isText(string(wishes.For)) || len(wishes.Names) > region.MaxLines || slices.ContainsFunc(wishes.Names, unfit) {
-			return nil, impossible.because("Send a batch and up to %d names with claimants, each 1 to %d bytes of UTF-8 without control characters.", region.MaxLines, maxText)
+		if !isText(string(wishes.For)) || len(wishes.Names) > region.MaxBatchLines || slices.ContainsFunc(wishes.Names, unfit) {
+			return nil, impossible.because("Send a batch and up to %d names with claimants, each 1 to %d bytes of UTF-8 without control characters.", region.MaxBatchLines, maxText)
 		}
 		return c.api.Handles.Reserve(c.ctx, wishes, c.cond.ackWait), nil
 	})

@@ -74,7 +74,7 @@ func TestAPI_NothingIsSharedWithTheNextRequest(t *testing.T) {
 		if !known[w.Key] {
 			t.Fatalf("the key of %+v was never sent", w)
 		}
-		about := w.Once.Key + w.Value + w.Member
+		about := w.Idempotency.Key + w.Value + w.Member
 		for _, f := range w.Fields {
 			about += f.Name + f.Value
 		}

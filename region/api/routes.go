@@ -57,7 +57,7 @@ const (
 	writeText               // allows a larger body
 )
 
-// maxBody limits the size of a request body or batch line. Text edits are limited by region.MaxEdit instead.
+// maxBody limits the size of a request body or batch line. Text edits are limited by region.MaxEditBytes instead.
 const maxBody = 64 << 10
 
 // route declares the handler for a method and path pattern.

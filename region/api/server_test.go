@@ -233,7 +233,7 @@ func (c *crowded) Accept() (net.Conn, error) {
 func TestServer_PeersDoNotWaitForEver(t *testing.T) {
 	limit := 100 * time.Millisecond
 	base := listen(t, build(t, fakeregion.New("us"), api.Config{Timeout: limit, ChunkTimeout: limit}, func(p *api.Parts) {
-		p.Log = func(ctx context.Context, _ crdt.Origin, _ uint64, _ int) ([]region.Record, error) {
+		p.Log = func(ctx context.Context, _ crdt.Origin, _ uint64, _ int) ([]region.EncodedEntry, error) {
 			<-ctx.Done()
 			return nil, ctx.Err()
 		}

@@ -41,7 +41,7 @@ func appendSums(b []byte, sums map[string]int64) []byte {
 	return append(b, text...)
 }
 
-func appendLevel(b []byte, l region.Level) []byte {
+func appendLevel(b []byte, l region.StockLevel) []byte {
 	b = strconv.AppendInt(append(b, `,"left":`...), l.Left, 10)
 	b = strconv.AppendInt(append(b, `,"here":`...), l.Here, 10)
 	return strconv.AppendInt(append(b, `,"frozen":`...), l.Frozen, 10)
@@ -70,7 +70,7 @@ func (c *call) changeStock(op region.Op) (err error) {
 	if c.cond.minimal {
 		return c.done()
 	}
-	c.out = appendLevel(appendString(append(c.out[:0], `{"key":`...), c.key), region.LevelOf(result.Value))
+	c.out = appendLevel(appendString(append(c.out[:0], `{"key":`...), c.key), region.ParseStockLevel(result.Value))
 	return c.finish(http.StatusOK)
 }
 
@@ -110,8 +110,8 @@ func (c *call) releaseStock() error {
 		return p
 	}
 	err := c.changeStock(region.ReleaseStock)
-	if later, ok := errors.AsType[*region.NotYet](err); ok {
-		return notYet.because("Nothing was released: %s. Repeat it here later.", later.Why)
+	if later, ok := errors.AsType[*region.RetryLaterError](err); ok {
+		return notYet.because("Nothing was released: %s. Repeat it here later.", later.Reason)
 	}
 	return err
 }
@@ -146,7 +146,7 @@ func stockProblem(err error) *problem {
 	if errors.Is(err, region.ErrNotFrozen) {
 		return impossible.because("Nothing was written, as %v. Release at most these, and add any others.", err)
 	}
-	s, ok := errors.AsType[*region.Shortage](err)
+	s, ok := errors.AsType[*region.ShortageError](err)
 	if !ok {
 		return nil
 	}
@@ -159,7 +159,7 @@ func stockProblem(err error) *problem {
 	default:
 		p = rightsAway.because("Nothing was taken: this region can sell %d units, and %s has not transferred more. Try again, there or with a longer Prefer: wait.", s.Here, s.Region)
 	}
-	if p.level = &s.Level; !s.SoldOut() {
+	if p.level = &s.StockLevel; !s.SoldOut() {
 		p.region = s.Region
 	}
 	return p

@@ -65,7 +65,7 @@ func (c *call) spliceText() (err error) {
 
 // appendText commits an edit that appends chars, a JSON string, to the text.
 func (c *call) appendText(letters []byte) error {
-	if len(letters) > region.MaxEdit {
+	if len(letters) > region.MaxEditBytes {
 		return tooLarge.because("The text is too long for one edit: read it from GET /conflicts, and insert it in parts.")
 	}
 	w, err := splice(nil, nil, letters, nil)
@@ -107,7 +107,7 @@ func (c *call) tooOld() error {
 // parseSplice builds a text edit from the raw JSON members of a request.
 func splice(at, remove, insert, seen []byte) (w region.Write, err error) {
 	w.Op = region.SpliceText
-	if w.Text.At, err = place("at", at, region.End); err != nil {
+	if w.Text.At, err = place("at", at, region.EndOfText); err != nil {
 		return w, err
 	}
 	if w.Text.Remove, err = place("delete", remove, 0); err != nil {
@@ -140,17 +140,17 @@ func place(name string, raw []byte, otherwise int) (int, error) {
 	return int(n), nil
 }
 
-// editProblem maps the errors of text edits, and region.NotYet, to problems. It returns nil for other errors.
+// editProblem maps the errors of text edits, and region.RetryLaterError, to problems. It returns nil for other errors.
 func editProblem(err error) *problem {
-	later := (*region.NotYet)(nil)
+	later := (*region.RetryLaterError)(nil)
 	switch {
 	case errors.As(err, &later):
-		return notYet.because("Nothing was written: %s. Try again later, or another region.", later.Why)
+		return notYet.because("Nothing was written: %s. Try again later, or another region.", later.Reason)
 	case errors.Is(err, text.ErrPlace):
 		return impossible.because("The text has no such position in that version: count its characters (code points), and send as seen the version_vector that came with it.")
 	case errors.Is(err, text.ErrSeen):
 		return outdated.because("Nothing was written: read the text again, and redo the edit on that version.")
-	case errors.Is(err, region.ErrTooLong):
+	case errors.Is(err, region.ErrEditTooLarge):
 		return tooLarge.because("A text has at most %d characters, and an edit removes at most %d separate ranges.", state.MaxText, state.MaxRemoved)
 	}
 	return nil

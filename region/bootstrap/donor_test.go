@@ -70,11 +70,11 @@ func profiles() iter.Seq2[state.Row, error] {
 	}
 }
 
-func waiting() iter.Seq2[region.Record, error] {
-	return func(yield func(region.Record, error) bool) {
+func waiting() iter.Seq2[region.EncodedEntry, error] {
+	return func(yield func(region.EncodedEntry, error) bool) {
 		e := region.Entry{Origin: ap, Seq: 11, Deps: crdt.Vector{ap: 10}, FirstOrdinal: 11, CommittedAt: time.Now()}
 		e.Encode(nil, region.Checksum{})
-		yield(region.Record{Seq: 11, Payload: e.Payload}, nil)
+		yield(region.EncodedEntry{Seq: 11, Payload: e.Payload}, nil)
 	}
 }
 

@@ -32,7 +32,7 @@ func TestSeeder_JoinsTheFirstDonor(t *testing.T) {
 	})
 	eventually(t, func() string {
 		s := w.seeder.Status()
-		if s.Why != "" || s.Donor != "" || s.Last == nil || s.Last.Donor != "eu" || s.Last.Rows != rows {
+		if s.Reason != "" || s.Donor != "" || s.Last == nil || s.Last.Donor != "eu" || s.Last.Rows != rows {
 			return fmt.Sprintf("status %+v, last %+v", s, s.Last)
 		}
 		return ""
@@ -135,10 +135,10 @@ func TestSeeder_TellsHowFarItIs(t *testing.T) {
 	w := begin(t, bootstrap.Config{ProgressEvery: 20 * time.Millisecond}, eu, whole("ap"))
 	eventually(t, func() string {
 		s := w.seeder.Status()
-		if s == nil || s.Donor != "eu" || s.Rows < rows/4 || s.Of != rows || s.Bytes < int64(len(stream)/4) || s.Seconds <= 0 || s.SecondsLeft <= 0 || s.Why == "" {
+		if s == nil || s.Donor != "eu" || s.Rows < rows/4 || s.TotalRows != rows || s.Bytes < int64(len(stream)/4) || s.Seconds <= 0 || s.SecondsLeft <= 0 || s.Reason == "" {
 			return fmt.Sprintf("status %+v", s)
 		}
-		if left := s.Seconds * float64(s.Of-s.Rows) / float64(s.Rows); math.Abs(left-s.SecondsLeft) > 1e-6 {
+		if left := s.Seconds * float64(s.TotalRows-s.Rows) / float64(s.Rows); math.Abs(left-s.SecondsLeft) > 1e-6 {
 			t.Errorf("%v s left, want %v", s.SecondsLeft, left)
 		}
 		return ""
@@ -207,7 +207,7 @@ func TestSeeder_NeverGivesUp(t *testing.T) {
 		}
 		return ""
 	})
-	if s := w.seeder.Status(); s.Why == "" || s.Failure == "" || s.Last != nil {
+	if s := w.seeder.Status(); s.Reason == "" || s.Failure == "" || s.Last != nil {
 		t.Errorf("status %+v", s)
 	}
 	if <-said {

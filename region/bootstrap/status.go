@@ -21,7 +21,7 @@ func (a *attempt) status() region.SeedStatus {
 	if rows > 0 {
 		left = took * float64(of-rows) / float64(rows)
 	}
-	return region.SeedStatus{Donor: a.donor, Rows: rows, Of: of, Bytes: bytes, Seconds: took, SecondsLeft: left}
+	return region.SeedStatus{Donor: a.donor, Rows: rows, TotalRows: of, Bytes: bytes, Seconds: took, SecondsLeft: left}
 }
 
 // logAttrs returns the attempt's progress as log attributes.
@@ -32,7 +32,7 @@ func (a *attempt) progress() []any {
 		left = seconds(s.SecondsLeft).Round(time.Second).String()
 	}
 	return []any{
-		"peer", s.Donor, "rows", s.Rows, "of_about", s.Of, "mb", s.Bytes >> 20,
+		"peer", s.Donor, "rows", s.Rows, "of_about", s.TotalRows, "mb", s.Bytes >> 20,
 		"rows_per_s", int64(float64(s.Rows) / s.Seconds), "left", left,
 	}
 }
@@ -104,6 +104,6 @@ func (s *Seeder) Status() *region.SeedStatus {
 	} else if s.why != "" {
 		is.SecondsLeft = -1
 	}
-	is.Why, is.Failure, is.Last = s.why, s.failure, s.last
+	is.Reason, is.Failure, is.Last = s.why, s.failure, s.last
 	return &is
 }

@@ -127,7 +127,7 @@ func (c *Election) Run(ctx context.Context) error {
 // entries to be replicated, so Run must then wake on every change of log positions.
 func (c *Election) busy() bool {
 	a := c.vote.Assignment
-	return !c.votes || !c.valid || c.reason != "" || !c.wanted.IsZero() || c.ballot != (region.Ballot{}) || a != nil && a.Changes()
+	return !c.votes || !c.valid || c.reason != "" || !c.wanted.IsZero() || c.ballot != (region.Ballot{}) || a != nil && a.Reconfiguring()
 }
 
 // idleTimeout returns how long an idle election may sleep: until the next peer would count as absent, and at most

@@ -202,7 +202,7 @@ func TestElection_AWitnessIsNeededByTwoOnly(t *testing.T) {
 			time.Sleep(5 * time.Second)
 			for _, name := range world.Regions {
 				a := w.members[name].election.Assignment()
-				if why := w.members[name].election.Undecided(); why != "" || a.Changes() || !slices.Equal(a.Members, world.Voters()) || (len(a.Holders) == 2) != (len(world.Regions) == 2) {
+				if why := w.members[name].election.Undecided(); why != "" || a.Reconfiguring() || !slices.Equal(a.Members, world.Voters()) || (len(a.Holders) == 2) != (len(world.Regions) == 2) {
 					t.Errorf("with %v, %s has %+v: %s", world.Regions, name, *a, why)
 				}
 			}
@@ -259,7 +259,7 @@ func TestElection_GoesOnWithoutThoseThatAreLost(t *testing.T) {
 		time.Sleep(5 * time.Second)
 		for _, name := range present.Regions {
 			c := w.members[name].election
-			if a := c.Assignment(); c.Undecided() != "" || a.Former != nil || !slices.Contains(present.Regions, a.Leader(name).Region) {
+			if a := c.Assignment(); c.Undecided() != "" || a.PreviousMembers != nil || !slices.Contains(present.Regions, a.Leader(name).Region) {
 				t.Errorf("%s leads by %+v: %s", name, a, c.Undecided())
 			}
 		}

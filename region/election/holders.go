@@ -36,7 +36,7 @@ func (c *Election) hold(v *view, next *region.Assignment) {
 	reached := slices.DeleteFunc(slices.Clone(next.Holders), func(name string) bool { return !c.isAble(name) })
 	switch {
 	case len(next.Holders) == 0 || next.Founding:
-	case !slices.ContainsFunc(reached, next.Informed): // no eligible holder has all decisions
+	case !slices.ContainsFunc(reached, next.CanLead): // no eligible holder has all decisions
 	case len(reached) < len(next.Holders):
 		next.Holders = reached
 		if !slices.Contains(reached, next.Joining) {
@@ -55,7 +55,7 @@ func (c *Election) hold(v *view, next *region.Assignment) {
 // allHaveDecisions reports whether every region that is both a member of a and listed in topology.yaml has all
 // decisions.
 func (v *view) informed(a *region.Assignment) bool {
-	return !slices.ContainsFunc(v.World.Regions, func(name string) bool { return slices.Contains(a.Members, name) && !a.Informed(name) })
+	return !slices.ContainsFunc(v.World.Regions, func(name string) bool { return slices.Contains(a.Members, name) && !a.CanLead(name) })
 }
 
 // holderUnavailable reports whether another holder is unreachable or ineligible, so that decisions may not become

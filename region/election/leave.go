@@ -45,13 +45,13 @@ func (c *Election) Leave(ctx context.Context, world region.World) {
 			return err == nil && cycle == 0
 		}
 		a := vote.Assignment
-		if !a.Leads() || world.Generation > a.Generation || v.lacksMajority() {
+		if !a.HasLeaders() || world.Generation > a.Generation || v.lacksMajority() {
 			return true
 		}
 		// The regions may be about to vote on an earlier change of topology.yaml, and would need this region for it.
 		// Their reports can show a new file up to 2 s late.
-		pending := a.World != v.World.Digest && (waited < position.Silence || waited < leavePatience && v.sameWorld() && v.informed(a))
-		return !needed && !pending && !a.Changes() && v.spares(a, world)
+		pending := a.WorldDigest != v.World.Digest && (waited < position.Silence || waited < leavePatience && v.sameWorld() && v.informed(a))
+		return !needed && !pending && !a.Reconfiguring() && v.spares(a, world)
 	})
 }
 
@@ -67,7 +67,7 @@ func (v *view) awaitsRemoved(world region.World, votes bool) bool {
 	}
 	forgot := func(name string) bool { return name != v.self && v.present(name) && v.Peers[name].Vote == nil }
 	a := v.vote.Assignment
-	return a.Leads() && !a.Enough(func(name string) bool { return !gone(name) && !forgot(name) })
+	return a.HasLeaders() && !a.IsChosen(func(name string) bool { return !gone(name) && !forgot(name) })
 }
 
 func staysIn(world region.World, name string) bool {
@@ -78,10 +78,10 @@ func staysIn(world region.World, name string) bool {
 // later assignment that a peer has accepted.
 func (v *view) lacksMajority() bool {
 	lacks := func(a *region.Assignment) bool {
-		return a.Leads() && !a.Most(func(name string) bool { return slices.Contains(v.World.Voters(), name) })
+		return a.HasLeaders() && !a.HasQuorum(func(name string) bool { return slices.Contains(v.World.Voters(), name) })
 	}
 	for _, p := range v.Peers {
-		if p.Vote != nil && p.Vote.Accepted.Compare(v.vote.Accepted) > 0 && p.World == v.World.Digest && lacks(p.Vote.Assignment) {
+		if p.Vote != nil && p.Vote.Accepted.Compare(v.vote.Accepted) > 0 && p.WorldDigest == v.World.Digest && lacks(p.Vote.Assignment) {
 			return true
 		}
 	}
@@ -92,7 +92,7 @@ func (v *view) lacksMajority() bool {
 // majority, or they are too few to ever form one.
 func (v *view) spares(a *region.Assignment, world region.World) bool {
 	stays := func(name string) bool { return staysIn(world, name) }
-	return !a.Most(stays) || a.Most(func(name string) bool { return stays(name) && v.present(name) })
+	return !a.HasQuorum(stays) || a.HasQuorum(func(name string) bool { return stays(name) && v.present(name) })
 }
 
 func (c *Election) resignUntil(ctx context.Context, done func() bool) {

@@ -177,7 +177,7 @@ func TestElection_AVoteIsLostWhileMembersChange(t *testing.T) {
 			time.Sleep(200 * time.Millisecond)
 			w.sever("eu", "us")
 			time.Sleep(7 * time.Second)
-			divided = w.vote("eu").Assignment.Former == nil && w.vote("ap").Assignment.Former != nil
+			divided = w.vote("eu").Assignment.PreviousMembers == nil && w.vote("ap").Assignment.PreviousMembers != nil
 			w.sever("eu")
 			w.restart("us", true)
 			w.believe(w.five(), "us")
@@ -196,14 +196,14 @@ func TestElection_APromiseThatNobodyUses(t *testing.T) {
 		w := newWorld(1, "fr", "za")
 		defer w.end()
 		world := w.topology.World()
-		changes := &region.Assignment{Version: 4, World: world.Digest, Members: world.Regions, Former: []string{"eu", "fr", "za"}, Shards: world.Shards, Owners: world.Owners}
+		changes := &region.Assignment{Version: 4, WorldDigest: world.Digest, Members: world.Regions, PreviousMembers: []string{"eu", "fr", "za"}, Shards: world.Shards, Owners: world.Owners}
 		complete := changes.Next()
-		complete.Former = nil
-		ballot := func(n uint64) region.Ballot { return region.Ballot{N: n, By: "fr-1"} }
+		complete.PreviousMembers = nil
+		ballot := func(n uint64) region.Ballot { return region.Ballot{N: n, Proposer: "fr-1"} }
 		w.replace("fr", region.Vote{Promised: ballot(5), Accepted: ballot(5), Assignment: complete})
 		w.replace("za", region.Vote{Promised: ballot(6), Accepted: ballot(4), Assignment: changes})
 		time.Sleep(10 * time.Second)
-		if a := w.members["za"].election.Assignment(); a.Leads() {
+		if a := w.members["za"].election.Assignment(); a.HasLeaders() {
 			t.Errorf("za still waits for the change: %+v", a)
 		}
 	})
@@ -220,7 +220,7 @@ func TestElection_OneOfTwoLeavesAWitness(t *testing.T) {
 		w.members["us"].kill()
 		w.believe(region.World{Digest: "one", Regions: []string{"eu"}, Shards: 2, Owners: map[string]string{"eu": "0-1"}, Witness: true}, "eu", region.Witness)
 		time.Sleep(10 * time.Second)
-		if a := w.members["eu"].election.Assignment(); a.Leads() {
+		if a := w.members["eu"].election.Assignment(); a.HasLeaders() {
 			t.Errorf("eu does not lead as topology.yaml says: %+v", a)
 		}
 	})

@@ -91,7 +91,7 @@ func (c *Election) learn(v *view, vote *region.Vote) bool {
 		if !p.Answers || !v.present(name) {
 			continue
 		}
-		answers[name], withheld = true, withheld || p.Withheld
+		answers[name], withheld = true, withheld || p.VoteWithheld
 		promised := []region.Ballot{p.Echoes[v.self].Promised}
 		if p.Vote != nil {
 			voters[name] = true
@@ -116,8 +116,8 @@ func (c *Election) learn(v *view, vote *region.Vote) bool {
 // During a membership change, that includes majorities of the previous members.
 func (v *view) meets(a *region.Assignment, voters set) bool {
 	groups := [][]string{v.World.Voters()}
-	if a.Leads() {
-		groups = [][]string{a.Members, a.Former}
+	if a.HasLeaders() {
+		groups = [][]string{a.Members, a.PreviousMembers}
 	}
 	return !slices.ContainsFunc(groups, func(members []string) bool {
 		known := slices.DeleteFunc(slices.Clone(members), func(name string) bool { return !voters[name] })

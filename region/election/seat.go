@@ -23,7 +23,7 @@ var (
 func (c *Election) Leads() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.vote.Assignment.Leads() || !c.votes && len(c.tracker.Look().World().Voters()) >= fewest
+	return c.vote.Assignment.HasLeaders() || !c.votes && len(c.tracker.Look().World().Voters()) >= fewest
 }
 
 // Assignment returns the last assignment that this region has accepted, or nil. The caller must not modify it.

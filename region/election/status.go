@@ -21,10 +21,10 @@ func (c *Election) trouble(v *view) (why string, elects bool) {
 		}
 		return "the region is still learning what the others have agreed on", true
 	}
-	if !a.Leads() {
+	if !a.HasLeaders() {
 		return "", true
 	}
-	if !a.Most(v.present) {
+	if !a.HasQuorum(v.present) {
 		return fmt.Sprintf("too few of the regions %s are reachable", strings.Join(a.Members, ", ")), false
 	}
 	for home, is := range a.Leaders {
@@ -82,7 +82,7 @@ func (c *Election) Owned() string {
 func (c *Election) Homes() []region.HomeStatus {
 	a := c.Assignment()
 	owners := c.tracker.Look().World().Owners
-	if a.Leads() {
+	if a.HasLeaders() {
 		owners = a.Owners
 	}
 	var homes []region.HomeStatus

@@ -103,7 +103,7 @@ func (c *Election) lead(v *view) {
 		}
 		followers := v.backing(func(o *region.Vote) bool { return o.Assignment.Leader(home) == is })
 		maps.DeleteFunc(followers, func(name string, _ bool) bool { return !v.present(name) })
-		if !v.vote.Assignment.Most(followers.has) {
+		if !v.vote.Assignment.HasQuorum(followers.has) {
 			continue
 		}
 		// A term opens only after its assignment is chosen. Until then, a competing proposal may give the same term
@@ -150,7 +150,7 @@ func (c *Election) prove(v *view, home string, is region.Leader, followers set) 
 		if !q.Sent.After(proved) {
 			return
 		}
-		if v.vote.Assignment.Most(answered) {
+		if v.vote.Assignment.HasQuorum(answered) {
 			c.update(func() { c.terms[home].proved, c.terms[home].provedAt = q.Sent, q.at })
 			return
 		}

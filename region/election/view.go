@@ -89,7 +89,7 @@ func (v *view) unanimous() bool {
 // allHaveSameTopology reports whether every voter in topology.yaml is reachable and has the same file.
 func (v *view) sameWorld() bool {
 	return !slices.ContainsFunc(v.World.Voters(), func(name string) bool {
-		return name != v.self && (!v.present(name) || v.Peers[name].World != v.World.Digest)
+		return name != v.self && (!v.present(name) || v.Peers[name].WorldDigest != v.World.Digest)
 	})
 }
 
@@ -97,7 +97,7 @@ func (v *view) sameWorld() bool {
 // followerTimeout. If not, only a link may be down, and the other members would refuse to replace that region as
 // leader.
 func (v *view) unheard(a *region.Assignment, lost string) bool {
-	return a.Enough(func(name string) bool {
+	return a.IsChosen(func(name string) bool {
 		if name == v.self {
 			return true
 		}

@@ -33,8 +33,8 @@ func (c *Election) proposals(v *view) (all []region.Proposal) {
 		all = append(all, *c.proposal)
 	}
 	for _, p := range v.Peers {
-		if p.Proposes != nil {
-			all = append(all, *p.Proposes)
+		if p.Proposal != nil {
+			all = append(all, *p.Proposal)
 		}
 		if p.Vote != nil && p.Vote.Assignment != nil {
 			all = append(all, region.Proposal{Ballot: p.Vote.Accepted, Assignment: p.Vote.Assignment})
@@ -75,7 +75,7 @@ func (c *Election) propose(v *view, next region.Vote) region.Vote {
 	switch {
 	case c.ballot == region.Ballot{}:
 		if time.Now().After(c.retryAt) && c.wants(v, next) {
-			c.ballot = region.Ballot{N: next.Promised.N + 1, By: v.process}
+			c.ballot = region.Ballot{N: next.Promised.N + 1, Proposer: v.process}
 			if v.recovers(next.Assignment) {
 				c.ballot.N += generation
 			}
@@ -129,8 +129,8 @@ func (v *view) recovers(a *region.Assignment) bool {
 // topology.yaml. The same holds for a new generation. In both cases, voters that topology.yaml no longer lists are
 // exempt.
 func (v *view) enough(a *region.Assignment, some set) bool {
-	if !a.Leads() || v.recovers(a) {
+	if !a.HasLeaders() || v.recovers(a) {
 		a = &region.Assignment{Members: v.World.Voters(), Founding: true}
 	}
-	return a.Enough(func(name string) bool { return some[name] || a.Founding && !slices.Contains(v.World.Voters(), name) })
+	return a.IsChosen(func(name string) bool { return some[name] || a.Founding && !slices.Contains(v.World.Voters(), name) })
 }

@@ -54,7 +54,7 @@ func TestFollow_WaitsUntilTheLeaderIsOver(t *testing.T) {
 		c.change(&eu)
 		v.Peers["eu"] = eu
 		ap := v.Peers["ap"]
-		ap.Proposes = &region.Proposal{Ballot: region.Ballot{N: 3}, Assignment: ledBy("us1", 3)}
+		ap.Proposal = &region.Proposal{Ballot: region.Ballot{N: 3}, Assignment: ledBy("us1", 3)}
 		v.Peers["ap"] = ap
 		next := New(Config{Region: "us", Process: "us1"}, nil, nil).follow(v)
 		if accepts := next.Accepted.N == 3; accepts != c.wants {
@@ -68,13 +68,13 @@ func TestFollow_KeepsAPromise(t *testing.T) {
 	v := seen()
 	v.vote.Promised = region.Ballot{N: 5}
 	ap := v.Peers["ap"]
-	ap.Proposes = &region.Proposal{Ballot: region.Ballot{N: 4}, Assignment: ledBy("eu1", 1)}
+	ap.Proposal = &region.Proposal{Ballot: region.Ballot{N: 4}, Assignment: ledBy("eu1", 1)}
 	v.Peers["ap"] = ap
 	c := New(Config{Region: "us", Process: "us1"}, nil, nil)
 	if next := c.follow(v); next != v.vote {
 		t.Errorf("after a promise of %+v it accepts %+v", v.vote.Promised, next)
 	}
-	ap.Proposes.Ballot.N = 5
+	ap.Proposal.Ballot.N = 5
 	if next := c.follow(v); next.Accepted.N != 5 {
 		t.Errorf("it does not accept what it has promised: %+v", next)
 	}

@@ -17,20 +17,20 @@ const fewest = 3
 func (c *Election) wish(v *view, latest region.Vote) *region.Assignment {
 	a := latest.Assignment
 	switch {
-	case !a.Leads():
+	case !a.HasLeaders():
 		if len(v.World.Voters()) >= fewest && v.unanimous() && c.allAble(v) {
 			return c.assign(v, a)
 		}
 		return nil
 	case v.recovers(a) && v.unanimous(): // checked first, because an unfinished membership change may need the lost regions
 		return c.assign(v, a)
-	case a.Changes():
+	case a.Reconfiguring():
 		if c.complete(v, latest) {
 			next := a.Next()
-			next.Former, next.Founding, next.Joining = nil, false, ""
+			next.PreviousMembers, next.Founding, next.Joining = nil, false, ""
 			return next
 		}
-	case a.World != v.World.Digest && v.unanimous() && v.informed(a):
+	case a.WorldDigest != v.World.Digest && v.unanimous() && v.informed(a):
 		return c.assign(v, a)
 	}
 	return c.succeed(v, a)
@@ -74,15 +74,15 @@ func (v *view) strands(latest region.Vote) bool {
 // the members differ, the result keeps the previous members too, and needs a majority of both sets (joint consensus).
 func (c *Election) assign(v *view, a *region.Assignment) *region.Assignment {
 	next := &region.Assignment{
-		Version: c.versionAfter(v, a), World: v.World.Digest, Generation: v.World.Generation,
+		Version: c.versionAfter(v, a), WorldDigest: v.World.Digest, Generation: v.World.Generation,
 		Members: v.World.Voters(), Shards: v.World.Shards, Owners: v.World.Owners,
 	}
-	next.Founding = !a.Leads() || v.recovers(a)
+	next.Founding = !a.HasLeaders() || v.recovers(a)
 	switch {
 	case v.recovers(a):
 		next.Version += generation
-	case a.Leads() && !slices.Equal(a.Members, next.Members):
-		next.Former = a.Members
+	case a.HasLeaders() && !slices.Equal(a.Members, next.Members):
+		next.PreviousMembers = a.Members
 	}
 	if len(next.Members) < fewest {
 		return next
@@ -171,14 +171,14 @@ const steadyAfter = 30 * time.Second
 func (c *Election) successor(v *view, a *region.Assignment, home, leader string) string {
 	since := c.able[home]
 	switch {
-	case !since.IsZero() && time.Since(since) >= steadyAfter && a.Informed(home):
+	case !since.IsZero() && time.Since(since) >= steadyAfter && a.CanLead(home):
 		return home
-	case a.Informed(leader) && (c.isAble(leader) || !v.present(leader) && !v.unheard(a, leader)):
+	case a.CanLead(leader) && (c.isAble(leader) || !v.present(leader) && !v.unheard(a, leader)):
 		return leader
 	}
 	at := max(0, slices.Index(a.Members, home))
 	for _, name := range slices.Concat(a.Members[at:], a.Members[:at]) {
-		if c.isAble(name) && a.Informed(name) {
+		if c.isAble(name) && a.CanLead(name) {
 			return name
 		}
 	}
@@ -199,7 +199,7 @@ const unableFor = time.Second
 // updateEligibility records which regions are eligible to lead and since when, and which peers topology.yaml lists.
 func (c *Election) observe(v *view) {
 	a := c.vote.Assignment
-	if v.Able && c.votes && (!a.Leads() || a.Most(v.present)) {
+	if v.Able && c.votes && (!a.HasLeaders() || a.HasQuorum(v.present)) {
 		c.wasAble = time.Now()
 	}
 	c.unable = time.Since(c.wasAble) >= unableFor
@@ -235,7 +235,7 @@ func (c *Election) isAble(name string) bool { return !c.able[name].IsZero() }
 // successorAvailable reports whether another member is eligible to lead in place of this region.
 func (c *Election) relieved(v *view) bool {
 	a := v.vote.Assignment
-	return a.Leads() && slices.ContainsFunc(a.Members, func(name string) bool { return name != v.self && a.Informed(name) && c.isAble(name) })
+	return a.HasLeaders() && slices.ContainsFunc(a.Members, func(name string) bool { return name != v.self && a.CanLead(name) && c.isAble(name) })
 }
 
 func (c *Election) allAble(v *view) bool {

@@ -48,13 +48,13 @@ func (r *agingJob) age(ctx context.Context, page []store.Erasure) (more bool, er
 	view := r.Tracker.Look()
 	more, own := true, view.Local().Origin
 	for _, e := range page {
-		if r.kept.trace(view, e) != "" || !r.Expunge(region.Position{Origin: own, Seq: e.Traces[own]}) {
+		if r.kept.trace(view, e) != "" || !r.Expunge(region.Position{Origin: own, Seq: e.AffectedEntries[own]}) {
 			more = false
 			continue
 		}
 		writes = append(writes, steps(view, e, view.Local().Applied)...)
 	}
-	if slices.ContainsFunc(writes, func(w region.Write) bool { return w.Op == region.FinishStage }) {
+	if slices.ContainsFunc(writes, func(w region.Write) bool { return w.Op == region.FinishErasureStage }) {
 		if done, err := r.resample(ctx); !done {
 			return false, err
 		}
@@ -92,18 +92,18 @@ func (k kept) trace(view position.View, e store.Erasure) string {
 	if !k.Answer.IsZero() && !k.Answer.After(e.Since) {
 		return "idempotency keys, until they are as old as retention.idempotency"
 	}
-	for log, last := range e.Traces {
+	for log, last := range e.AffectedEntries {
 		if last = min(last, view.Local().Stored[log]); last > 0 && k.floors[log] <= last { // entries beyond the stored position are permanently lost
 			return "log entries, for up to retention.log_age"
 		}
 	}
-	for log, last := range e.Traces { // a database that was restored may have tombstones of the subject again
+	for log, last := range e.AffectedEntries { // a database that was restored may have tombstones of the subject again
 		if k.collected[log] < min(last, view.Local().Stored[log]) {
 			return "tombstones, until every region has applied the deletion"
 		}
 	}
 	for log, first := range k.Released {
-		if first <= e.Traces[log] {
+		if first <= e.AffectedEntries[log] {
 			return "rows of released handles, until every region has applied the release"
 		}
 	}

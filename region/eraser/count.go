@@ -20,10 +20,10 @@ func (e *Eraser) Count(ctx context.Context, subject region.Subject) (m region.Ma
 		for last := (region.Remnant{}); ; {
 			page, err := next(last)
 			for _, last = range page {
-				if !last.Due {
+				if !last.Live {
 					continue
 				}
-				for _, term := range terms.Of(class, last.Key, last.Claimant) {
+				for _, term := range terms.Matching(class, last.Key, last.Claimant) {
 					found[term] = true
 				}
 				if class == region.Handle {
@@ -59,8 +59,8 @@ func (e *Eraser) Count(ctx context.Context, subject region.Subject) (m region.Ma
 }
 
 // indexPatterns indexes each prefix and key of s under its own ID, so that Count can find those that match nothing.
-func termsOf(s region.Subject) *region.Subjects {
-	terms := &region.Subjects{}
+func termsOf(s region.Subject) *region.ErasureIndex {
+	terms := &region.ErasureIndex{}
 	for i, prefix := range s.Prefixes {
 		terms.Add(strconv.Itoa(i), region.Subject{Prefixes: []string{prefix}})
 	}

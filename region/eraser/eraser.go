@@ -137,13 +137,13 @@ func steps(view position.View, e store.Erasure, finished crdt.Vector) []region.W
 	own, step := view.Local().Origin, region.Write{Key: e.ID, Seen: finished}
 	switch {
 	case !slices.Contains(e.Finished, own):
-		step.Op, step.Erasure = region.FinishStage, &region.Erasure{Stage: e.Stage}
+		step.Op, step.Erasure = region.FinishErasureStage, &region.Erasure{Stage: e.Stage}
 	case len(view.Without(e.Finished))+len(view.Away()) > 0:
 		return nil
 	case e.Stage == region.Deleting:
-		step.Op, step.Erasure = region.BeginStage, &region.Erasure{Stage: region.Aging, Traces: finished}
+		step.Op, step.Erasure = region.BeginErasureStage, &region.Erasure{Stage: region.Aging, AffectedEntries: finished}
 	default:
-		step.Op, step.Erasure = region.BeginStage, &region.Erasure{Stage: region.Erased}
+		step.Op, step.Erasure = region.BeginErasureStage, &region.Erasure{Stage: region.Erased}
 	}
 	return []region.Write{step}
 }

@@ -29,7 +29,7 @@ type search struct {
 	*Eraser
 	page     []store.Erasure
 	ids      []string
-	subjects region.Subjects
+	subjects region.ErasureIndex
 	spans    region.Spans
 	before   position.View // the view at the start of the search
 
@@ -65,7 +65,7 @@ func (s *search) step(ctx context.Context) (done bool, err error) {
 		return false, s.claims(ctx)
 	}
 	switch n, err := s.Store.EraseConflicts(ctx, s.ids, s.conflictSpans(), pageConflicts); {
-	case errors.Is(err, region.ErrMovedOn): // the result of this search is stale
+	case errors.Is(err, region.ErrStageChanged): // the result of this search is stale
 		return true, nil
 	case err != nil || n == pageConflicts:
 		return false, err
@@ -133,17 +133,17 @@ func (s *search) conflictSpans() region.Spans {
 // live items in page.
 func (s *search) removals(class region.Class, page []region.Remnant) (writes []region.Write) {
 	for _, left := range page {
-		ids := s.subjects.Of(class, left.Key, left.Claimant)
+		ids := s.subjects.Matching(class, left.Key, left.Claimant)
 		for _, id := range ids {
 			s.found[id] = true
 			delete(s.clear, id)
 		}
 		switch {
-		case !left.Due || len(ids) == 0:
+		case !left.Live || len(ids) == 0:
 		case class == region.Handle:
-			writes = append(writes, region.Write{Op: region.ReleaseHandle, Key: left.Key, Value: left.Claimant, Obeys: ids[0]})
+			writes = append(writes, region.Write{Op: region.ReleaseHandle, Key: left.Key, Value: left.Claimant, ErasureID: ids[0]})
 		default:
-			writes = append(writes, region.Write{Op: region.DeleteRecord, Of: class, Key: left.Key, Obeys: ids[0]})
+			writes = append(writes, region.Write{Op: region.DeleteRecord, RecordClass: class, Key: left.Key, ErasureID: ids[0]})
 		}
 	}
 	return writes

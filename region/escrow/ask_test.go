@@ -21,7 +21,7 @@ func (healed) Stock(context.Context, string) (crdt.Stock, error) {
 }
 
 func (healed) Tills() region.Tills {
-	return region.Tills{Own: us, Proven: true, Peers: []region.PeerTill{{Name: eu, Log: 1, Proven: true, Near: true}}}
+	return region.Tills{Own: us, Proven: true, Peers: []region.PeerTill{{Name: eu, Epoch: 1, Proven: true, Near: true}}}
 }
 
 func (healed) WaitApplied(ctx context.Context, _ crdt.Vector) error {
@@ -44,7 +44,7 @@ func TestSell_OnlyTakesThatMayGetPiecesWait(t *testing.T) {
 			for range 1200 {
 				takes.Go(func() {
 					_ = r.Sell(t.Context(), []region.Write{{Op: region.TakeStock, Key: "lamp", By: 1}}, time.Now().Add(time.Second), func() error {
-						return &region.Shortage{Key: "lamp", Want: 1}
+						return &region.ShortageError{Key: "lamp", Requested: 1}
 					})
 				})
 				synctest.Wait()

@@ -15,6 +15,6 @@
 // is debited before the recipient is credited. A lost or repeated request can therefore distribute units badly, but
 // cannot oversell.
 //
-// A take fails with a *region.Shortage if the reachable regions have too few units, if their transfers do not arrive in
+// A take fails with a *region.ShortageError if the reachable regions have too few units, if their transfers do not arrive in
 // time, or if earlier takes are already waiting for all of the units.
 package escrow

@@ -61,7 +61,7 @@ func New(parts Parts, metrics prometheus.Registerer) *Rights {
 }
 
 // Sell obtains the units for all takes in the atomic batch writes, and calls commit. Units are not reserved, so a
-// concurrent take may use them first. Sell therefore retries until deadline while commit returns a *region.Shortage
+// concurrent take may use them first. Sell therefore retries until deadline while commit returns a *region.ShortageError
 // that peers can cover. Peers' transfer requests may be declined while commit runs, so commit should not wait for peer
 // acknowledgements.
 func (r *Rights) Sell(ctx context.Context, writes []region.Write, deadline time.Time, commit func() error) error {
@@ -140,10 +140,10 @@ func (r *Rights) possible(ctx context.Context, writes []region.Write) map[string
 	return wants
 }
 
-// recomputeShortage rewrites a *region.Shortage in err to describe what the whole batch needs of that stock, because a
+// recomputeShortage rewrites a *region.ShortageError in err to describe what the whole batch needs of that stock, because a
 // refused batch writes none of its lines.
 func (r *Rights) recomputeShortage(ctx context.Context, err error, wants map[string]int64) {
-	if short, ok := errors.AsType[*region.Shortage](err); ok {
+	if short, ok := errors.AsType[*region.ShortageError](err); ok {
 		if stock, err := r.Reader.Stock(ctx, short.Key); err == nil {
 			*short = *r.Positions.Tills().Shortage(short.Key, wants[short.Key], stock.Pieces())
 		}
@@ -200,8 +200,8 @@ func await(ctx context.Context, changes []<-chan struct{}, deadline time.Time) t
 // shouldRetry reports whether err is a shortage, deadline has not passed, and this region and its reachable peers
 // together have enough units.
 func (r *Rights) mayEnd(ctx context.Context, err error, deadline time.Time) bool {
-	short, ok := errors.AsType[*region.Shortage](err)
-	return ok && ctx.Err() == nil && time.Now().Before(deadline) && r.look(ctx, short.Key).all >= short.Want
+	short, ok := errors.AsType[*region.ShortageError](err)
+	return ok && ctx.Err() == nil && time.Now().Before(deadline) && r.look(ctx, short.Key).all >= short.Requested
 }
 
 // afterSale records the waiting time, and starts background refills for the stocks that are running low.

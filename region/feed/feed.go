@@ -18,7 +18,7 @@ const maxQueued = 1 << 17
 // Config configures a Feed. ReadLog and Positions are required.
 type Config struct {
 	// ReadLog returns about maxBytes of log's entries, starting at sequence from, or region.ErrTrimmed.
-	Log       func(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.Record, error)
+	Log       func(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error)
 	Positions Positions
 	// Heartbeat is the longest time without a message to a watcher. Defaults to 5s.
 	Heartbeat  time.Duration

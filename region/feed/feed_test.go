@@ -26,7 +26,7 @@ func TestFeed_TellsWhatAReadCanShow(t *testing.T) {
 	play(t, func(s *stage) {
 		all, accented := s.watch(""), s.watch("", "e\u0301")
 		e := s.apply("us",
-			region.Event{Kind: region.HandleReserve, Key: "reserved"}, region.Event{Kind: region.Withheld, Of: region.Profile},
+			region.Event{Kind: region.HandleReserve, Key: "reserved"}, region.Event{Kind: region.Withheld, RecordClass: region.Profile},
 			region.Event{Kind: region.HandleSet, Key: "\u00e9va"}, region.Event{Kind: region.CounterSet, Key: "\u00e9clair"},
 			region.Event{Kind: region.ErasureStep, Key: "erasure", Erasure: &region.Erasure{}})
 		e.Pinned = []region.Ref{{Class: region.Profile, Key: "gdpr:1"}}

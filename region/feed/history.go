@@ -25,7 +25,7 @@ const (
 // history reads and caches pages of the logs for resuming watchers. It uses one database connection at a time, which
 // leaves the rest of the pool to clients' reads.
 type history struct {
-	log  func(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.Record, error)
+	log  func(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error)
 	turn chan struct{}
 
 	mu    sync.Mutex
@@ -40,7 +40,7 @@ type page struct {
 	expires  time.Time
 }
 
-func newHistory(log func(context.Context, crdt.Origin, uint64, int) ([]region.Record, error)) *history {
+func newHistory(log func(context.Context, crdt.Origin, uint64, int) ([]region.EncodedEntry, error)) *history {
 	return &history{log: log, turn: make(chan struct{}, 1)}
 }
 

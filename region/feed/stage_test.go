@@ -24,13 +24,13 @@ type stage struct {
 	applied crdt.Vector
 
 	mu    sync.Mutex
-	logs  map[crdt.Origin][]region.Record
+	logs  map[crdt.Origin][]region.EncodedEntry
 	reads int
 }
 
 func play(t *testing.T, test func(*stage)) {
 	synctest.Test(t, func(t *testing.T) {
-		s := &stage{T: t, applied: crdt.Vector{origin("us"): 0}, logs: map[crdt.Origin][]region.Record{}}
+		s := &stage{T: t, applied: crdt.Vector{origin("us"): 0}, logs: map[crdt.Origin][]region.EncodedEntry{}}
 		s.Feed = New(Config{Log: s.log, Positions: whole{}})
 		s.Publish(s.applied, nil)
 		test(s)
@@ -49,11 +49,11 @@ func origin(name string) crdt.Origin {
 	return log
 }
 
-func (s *stage) log(_ context.Context, log crdt.Origin, from uint64, _ int) ([]region.Record, error) {
+func (s *stage) log(_ context.Context, log crdt.Origin, from uint64, _ int) ([]region.EncodedEntry, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.reads++
-	i := slices.IndexFunc(s.logs[log], func(r region.Record) bool { return r.Seq == from })
+	i := slices.IndexFunc(s.logs[log], func(r region.EncodedEntry) bool { return r.Seq == from })
 	if i < 0 {
 		return nil, region.ErrTrimmed
 	}
@@ -68,7 +68,7 @@ func (s *stage) apply(log string, events ...region.Event) *region.Entry {
 	s.applied[e.Origin] = e.Seq
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.logs[e.Origin] = append(s.logs[e.Origin], region.Record{Seq: e.Seq, Payload: e.Payload})
+	s.logs[e.Origin] = append(s.logs[e.Origin], region.EncodedEntry{Seq: e.Seq, Payload: e.Payload})
 	return e
 }
 

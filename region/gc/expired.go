@@ -162,7 +162,7 @@ func (j *expiryJob) choose(ctx context.Context, view position.View, page []store
 func (j *expiryJob) delete(ctx context.Context, due []store.Part, seen crdt.Vector) (failure error) {
 	writes := make([]region.Write, len(due))
 	for i, expiry := range due {
-		writes[i] = region.Write{Op: region.ExpireRecord, Of: expiry.Class, Key: expiry.Key, Value: expiry.Value, Seen: seen}
+		writes[i] = region.Write{Op: region.ExpireRecord, RecordClass: expiry.Class, Key: expiry.Key, Value: expiry.Value, Seen: seen}
 	}
 	_, errs := j.Writer.DoAll(ctx, writes)
 	for i, err := range errs {

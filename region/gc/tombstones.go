@@ -76,7 +76,7 @@ func (j *tombstoneJob) reclaim(ctx context.Context, page []store.Part, horizon s
 	var writes []region.Write
 	for _, part := range page {
 		if part.Name == state.EmptiedPart && horizon.Covers(part.Meta) {
-			writes = append(writes, region.Write{Op: region.ReclaimExpiry, Of: part.Class, Key: part.Key, Seen: horizon.Stable})
+			writes = append(writes, region.Write{Op: region.ReclaimExpiry, RecordClass: part.Class, Key: part.Key, Seen: horizon.Stable})
 		}
 	}
 	for some := range slices.Chunk(writes, stepRecords) {

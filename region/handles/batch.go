@@ -14,10 +14,10 @@ import (
 
 // Commit writes an atomic batch that claims or releases handles, as the coordinator of a two-phase commit (I15). First
 // the owners reserve the handles. Then this region commits all lines in one log entry, so every region applies all of
-// them or none. A refused line is returned as a *region.Refusal. Commit modifies batch.Lines.
+// them or none. A refused line is returned as a *region.BatchLineError. Commit modifies batch.Lines.
 func (h *Handles) Commit(ctx context.Context, batch region.Write, peers Peers) (region.Result, error) {
-	if older := h.parts.Positions.PeersWithout(region.Reads(format.Atomic)); len(older) > 0 {
-		return region.Result{}, &region.NotYet{Why: "an older build, which lacks batches with handles, runs in " + strings.Join(older, " and ")}
+	if older := h.parts.Positions.PeersWithout(region.ReadsFormat(format.Atomic)); len(older) > 0 {
+		return region.Result{}, &region.RetryLaterError{Reason: "an older build, which lacks batches with handles, runs in " + strings.Join(older, " and ")}
 	}
 	if !h.parts.Positions.CanSettle() { // reservations that this region cannot resolve would block the handles everywhere
 		return region.Result{}, &Undecided{"this region cannot commit decisions now"}
@@ -39,13 +39,13 @@ func (h *Handles) Commit(ctx context.Context, batch region.Write, peers Peers) (
 
 // tryCommit reserves the handles and commits the batch. It aborts the reservations if the batch fails or is an
 // idempotent replay.
-func (h *Handles) attempt(ctx context.Context, id region.Batch, batch region.Write, names []*name, peers Peers) (result region.Result, err error) {
+func (h *Handles) attempt(ctx context.Context, id region.BatchID, batch region.Write, names []*name, peers Peers) (result region.Result, err error) {
 	defer h.running.begin(id)()
 	if err = h.reserveAll(ctx, id, names, peers.Wait); err == nil {
 		lend(batch.Lines, names)
 		result, err = h.parts.Writer.Do(ctx, batch)
-	} else if batch.Once.Key != "" { // without reservations the writer commits nothing, but can replay the result for the idempotency key
-		if earlier, why := h.parts.Writer.Do(ctx, batch); why == nil || errors.Is(why, region.ErrReused) {
+	} else if batch.Idempotency.Key != "" { // without reservations the writer commits nothing, but can replay the result for the idempotency key
+		if earlier, why := h.parts.Writer.Do(ctx, batch); why == nil || errors.Is(why, region.ErrIdempotencyKeyReused) {
 			result, err = earlier, why
 		}
 	}
@@ -57,7 +57,7 @@ func (h *Handles) attempt(ctx context.Context, id region.Batch, batch region.Wri
 
 // reserveAll is the prepare phase. It returns nil once all handles are reserved and this region has applied the
 // reservations, which the writer checks in its own rows when it commits. It retries during a change of owner.
-func (h *Handles) reserveAll(ctx context.Context, id region.Batch, names []*name, wait time.Duration) error {
+func (h *Handles) reserveAll(ctx context.Context, id region.BatchID, names []*name, wait time.Duration) error {
 	for missing, since := names, time.Now(); ; {
 		h.askOwners(ctx, id, missing, wait)
 		missing = slices.DeleteFunc(slices.Clone(missing), (*name).reserved)
@@ -69,7 +69,7 @@ func (h *Handles) reserveAll(ctx context.Context, id region.Batch, names []*name
 			return h.denial(ctx, first)
 		}
 		if !h.Again(ctx, first.err, since) {
-			return &region.Refusal{Line: first.line(), Err: first.err}
+			return &region.BatchLineError{Line: first.line(), Err: first.err}
 		}
 	}
 	applying, cancel := context.WithTimeout(ctx, h.cfg.Patience)
@@ -88,7 +88,7 @@ func (h *Handles) denial(ctx context.Context, n *name) error {
 	if n.Outcome == Free {
 		result.Outcome = region.Free
 	}
-	return &region.Refusal{Line: n.line(), Err: &region.Denied{Name: n.Name, Result: result}}
+	return &region.BatchLineError{Line: n.line(), Err: &region.HandleDeniedError{Name: n.Name, Result: result}}
 }
 
 // abortReservations aborts the reservations of a batch. That is safe even if the outcome of the commit is unknown,

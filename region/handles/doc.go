@@ -28,7 +28,7 @@
 //
 //   - The owner is unreachable, refuses the connection, or cannot serve handles now: ErrOwnerUnavailable, with no
 //     effect.
-//   - The link breaks after the request was sent: region.ErrUnknown for a write, ErrOwnerUnavailable for a read.
+//   - The link breaks after the request was sent: region.ErrUnknownOutcome for a write, ErrOwnerUnavailable for a read.
 //   - Too few peers store the entry in time: ErrNotAcknowledged. The claim may have taken effect.
 //   - The handle is reserved and the coordinator is unreachable: *region.Reservation, with no effect.
 //   - A forwarded request reaches a region that is not the owner: ErrNotOwner, unless the request has OnwardHeader.

@@ -153,13 +153,13 @@ func (h *Handles) askBy(ctx context.Context, r Forwarded, ways []string, owner s
 
 func reads(method string) bool { return method == http.MethodGet || method == http.MethodHead }
 
-// forwardError wraps err in region.ErrUnknown for a write that may have taken effect, and otherwise in
+// forwardError wraps err in region.ErrUnknownOutcome for a write that may have taken effect, and otherwise in
 // ErrOwnerUnavailable.
 func forwardError(owner, outcome, method string, err error) error {
 	if outcome == away || reads(method) {
 		return fmt.Errorf("%w: ask %s: %w", ErrOwnerAway, owner, err)
 	}
-	return fmt.Errorf("%w: ask %s: %w", region.ErrUnknown, owner, err)
+	return fmt.Errorf("%w: ask %s: %w", region.ErrUnknownOutcome, owner, err)
 }
 
 // sendVia sends r to hop, which is the owner or a region that forwards to the owner. It returns the reply, its outcome,

@@ -33,7 +33,7 @@ type Writer interface {
 
 // Reader reads the local copy of handles.
 type Reader interface {
-	Handle(ctx context.Context, name string) (region.Holding, error)
+	Handle(ctx context.Context, name string) (region.HandleState, error)
 	// Reservations lists up to limit handles that are reserved.
 	Reservations(ctx context.Context, limit int) ([]region.Reservation, error)
 	// Spellings returns the other stored handle names that region.Fold maps to folded.
@@ -198,7 +198,7 @@ func (h *Handles) peek(ctx context.Context, name string) (region.Result, *region
 		return region.Result{}, nil, fmt.Errorf("read handle %q: %w", name, err)
 	}
 	if result.Value, result.Position = held.Claimant, held.At; held.Claimant != "" {
-		result.Outcome = region.Same
+		result.Outcome = region.AlreadyHeld
 	}
 	return result, held.Reservation(name), nil
 }

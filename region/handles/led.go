@@ -35,7 +35,7 @@ func (l led) get(ctx context.Context, name string, peers Peers) (region.Result, 
 		held, err := l.read(ctx, name)
 		if err == nil && seat.Doubtful && held.Value != "" { // repeat the claim in this term, so that no unseen older decision can override it
 			held, err = l.parts.Writer.Do(ctx, region.Write{Op: region.ClaimHandle, Key: name, Value: held.Value, Handle: region.HandleArgs{Term: seat.Term, OnlyIfHeld: true, Reconfirm: true}})
-			held.Outcome = region.Same
+			held.Outcome = region.AlreadyHeld
 		}
 		return held, err
 	})
@@ -58,7 +58,7 @@ func (l led) answer(ctx context.Context, name string, peers Peers, ask func(*ele
 	}
 	defer seat.Leave()
 	result, err := ask(seat)
-	if later, ok := errors.AsType[*region.LaterTerm](err); ok {
+	if later, ok := errors.AsType[*region.StaleTermError](err); ok {
 		seat.Overtaken(later.Term)
 		return region.Result{}, &Undecided{later.Error()}
 	}

@@ -35,7 +35,7 @@ func (h *Handles) namesOf(ctx context.Context, lines []region.Write) (names []*n
 			byRow[w.Key] = &name{Wish: Wish{Name: w.Key, Claimant: w.Value, Release: after == ""}, first: i}
 			names = append(names, byRow[w.Key])
 		} else if n.after != before {
-			return nil, &region.Refusal{Line: i, Err: region.ErrContradicts}
+			return nil, &region.BatchLineError{Line: i, Err: region.ErrContradicts}
 		}
 		w.Handle.Reservation, byRow[w.Key].last, byRow[w.Key].after = region.Position{}, i, after
 	}

@@ -14,8 +14,8 @@ import (
 
 // ReserveRequest is the body of POST /reserve. It lists the handles that a batch needs from one owner.
 type Wishes struct {
-	For   region.Batch `json:"for"`
-	Names []Wish       `json:"names"`
+	For   region.BatchID `json:"for"`
+	Names []Wish         `json:"names"`
 }
 
 // An Intent is the first claim or release of one handle in a batch. The owner checks it before reserving the handle.
@@ -50,7 +50,7 @@ const (
 )
 
 // reserveAtOwners sends reservation requests to all owners in parallel, and records each handle's result in names.
-func (h *Handles) askOwners(ctx context.Context, id region.Batch, names []*name, wait time.Duration) {
+func (h *Handles) askOwners(ctx context.Context, id region.BatchID, names []*name, wait time.Duration) {
 	rule, owned := h.rule(), map[string][]*name{}
 	for _, n := range names {
 		n.owner = rule.owner(n.Name)
@@ -80,7 +80,7 @@ func (n *name) take(a Answer) {
 	case Erased:
 		n.err = region.ErrErased
 	case Blocked:
-		n.err = &region.Reservation{Name: n.Name, For: region.Batch(a.Holder), At: a.At}
+		n.err = &region.Reservation{Name: n.Name, For: region.BatchID(a.Holder), At: a.At}
 	default:
 		n.err = fmt.Errorf("%w: %s cannot act as the owner of %q now", ErrOwnerAway, n.owner, n.Name)
 	}
@@ -123,7 +123,7 @@ func (h *Handles) Reserve(ctx context.Context, wishes Wishes, wait time.Duration
 	return answers
 }
 
-func (h *Handles) reserve(ctx context.Context, id region.Batch, wish Wish, wait time.Duration) Answer {
+func (h *Handles) reserve(ctx context.Context, id region.BatchID, wish Wish, wait time.Duration) Answer {
 	_, unknown := h.cfg.Topology().Region(id.Region()) // an unknown coordinator could never be asked for the outcome
 	if row, err := h.Row(ctx, wish.Name); err != nil || row != wish.Name || unknown != nil {
 		return Answer{Outcome: Away}

@@ -14,7 +14,7 @@ import (
 type Question struct {
 	Name string          `json:"name"`
 	At   region.Position `json:"at"`           // log position of the reservation
-	By   region.Batch    `json:"by,omitempty"` // the batch that is waiting for the handle; "" for a single request
+	By   region.BatchID  `json:"by,omitempty"` // the batch that is waiting for the handle; "" for a single request
 }
 
 // SettleResponse is the response to a SettleRequest.
@@ -33,7 +33,7 @@ const (
 // retryWhileReserved calls op, and whenever op finds a reservation, resolves the reservation and calls op again. It
 // returns the reservation as the error if it cannot be resolved, and region.ErrContended if reservations keep appearing
 // for settleTimeout.
-func (h *Handles) unreserved(ctx context.Context, by region.Batch, ask func(rule) (region.Result, error)) (region.Result, error) {
+func (h *Handles) unreserved(ctx context.Context, by region.BatchID, ask func(rule) (region.Result, error)) (region.Result, error) {
 	for until, again := time.Now().Add(settling), false; ; again = true {
 		rule, begun := h.rule(), time.Now()
 		result, err := ask(rule)
@@ -57,7 +57,7 @@ func (h *Handles) unreserved(ctx context.Context, by region.Batch, ask func(rule
 // a reservation, and there is no timeout, because an unreachable coordinator may already have committed the batch. The
 // exception is a removed coordinator whose surviving entries are all applied here: no commit can arrive any more, so
 // the owner aborts.
-func (h *Handles) end(ctx context.Context, r *region.Reservation, by region.Batch) (err error) {
+func (h *Handles) end(ctx context.Context, r *region.Reservation, by region.BatchID) (err error) {
 	var settled Settled
 	switch q, from := (Question{r.Name, r.At, by}), r.For.Region(); {
 	case from == h.cfg.Region:
@@ -83,11 +83,11 @@ func (h *Handles) Settle(ctx context.Context, q Question) (Settled, error) {
 		return Settled{}, fmt.Errorf("%w: the reservation has not arrived: %w", region.ErrUnavailable, err)
 	}
 	held, err := h.parts.Reader.Handle(ctx, q.Name)
-	if err != nil || held.At != q.At || held.Reserved.Region() != h.cfg.Region {
+	if err != nil || held.At != q.At || held.ReservedFor.Region() != h.cfg.Region {
 		return Settled{held.At}, err
 	}
-	if q.By == "" || q.By > held.Reserved {
-		h.running.wait(ctx, held.Reserved, finishing)
+	if q.By == "" || q.By > held.ReservedFor {
+		h.running.wait(ctx, held.ReservedFor, finishing)
 	}
 	result, err := h.parts.Writer.Do(ctx, unreserving(q.Name, q.At))
 	return Settled{result.Position}, err
@@ -101,7 +101,7 @@ func unreserving(name string, reservation region.Position) region.Write {
 // crash, and reservations that removed regions have left on handles owned here. Otherwise the next request for such a
 // handle would need the coordinator as well as the owner.
 func (h *Handles) Sweep(ctx context.Context) error {
-	found, err := h.parts.Reader.Reservations(ctx, region.MaxLines)
+	found, err := h.parts.Reader.Reservations(ctx, region.MaxBatchLines)
 	var writes []region.Write
 	for _, r := range found {
 		if of := r.For.Region(); of == h.cfg.Region && h.running.find(r.For) == nil || h.Owns(r.Name) && h.parts.Positions.Departed(of) {

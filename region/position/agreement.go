@@ -37,7 +37,7 @@ func (v View) reportedWorld() region.World {
 // sameTopology reports whether p has the same topology.yaml as this region. The first release does not report its
 // topology, and is assumed to match.
 func (v View) agrees(p *peer) bool {
-	return p.report.World == "" || p.report.World == v.agreement.world.Digest
+	return p.report.WorldDigest == "" || p.report.WorldDigest == v.agreement.world.Digest
 }
 
 // whyUnlisted returns a reason not to serve if no reachable peer lists this region in its topology.yaml, and ""
@@ -83,9 +83,9 @@ const outlasted = Silence + reportEvery + 500*time.Millisecond
 // lost, and that the peer has been isolated long enough to have stopped deciding. A sole peer is never ignored, because
 // it may have run as a world of one region.
 func (v View) awaited() []string {
-	gone, missing := len(v.local.World.Lacks(v.agreement.world)), []*peer(nil)
+	gone, missing := len(v.local.World.RemovedIn(v.agreement.world)), []*peer(nil)
 	if v.local.World.Digest != v.agreement.world.Digest { // The database may have missed a membership that lasted under a second.
-		gone = max(gone, len(v.agreement.former.Lacks(v.agreement.world)))
+		gone = max(gone, len(v.agreement.former.RemovedIn(v.agreement.world)))
 	}
 	for _, p := range v.peers {
 		switch present := v.present(p); {

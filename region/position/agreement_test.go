@@ -89,7 +89,7 @@ func TestDisagreement(t *testing.T) {
 		l.World, l.Log = world("old", "ap", "eu", "us"), recovery.Verified
 		tracker.Advance(l)
 		other := report(eu, 0, crdt.Vector{us: 7})
-		other.World, other.Sums = "new", map[crdt.Origin]region.Checksum{us: {}}
+		other.WorldDigest, other.Checksums = "new", map[crdt.Origin]region.Checksum{us: {}}
 		tracker.Observe(other)
 		if tracker.WhyUndecided() == "" || tracker.Look().Disagreement() == "" {
 			t.Error("us decides beside another file")
@@ -157,7 +157,7 @@ func TestReadiness_WaitsUntilARegionKnowsThisOne(t *testing.T) {
 		tracker.Advance(has(us, 0, nil))
 		hear := func(origin crdt.Origin, world string, knows bool) {
 			r := report(origin, 0, nil)
-			if r.World = world; !knows {
+			if r.WorldDigest = world; !knows {
 				delete(r.Echoes, "us")
 			}
 			tracker.Observe(r)

@@ -92,7 +92,7 @@ func (v View) relayed(log crdt.Origin, next uint64, relayAfter time.Duration) bo
 	case p.lastSeen.IsZero():
 		return false
 	default:
-		return p.report.Origin != log || p.report.Floors[log] > next
+		return p.report.Origin != log || p.report.FirstRetained[log] > next
 	}
 }
 
@@ -106,5 +106,5 @@ func (v View) holders(log crdt.Origin, seq uint64) []string {
 
 // canServe reports whether p is reachable and retains entry seq of log.
 func (v View) has(p *peer, log crdt.Origin, seq uint64) bool {
-	return v.reachable(p) && p.report.Stored[log] >= seq && p.report.Floors[log] <= seq
+	return v.reachable(p) && p.report.Stored[log] >= seq && p.report.FirstRetained[log] <= seq
 }

@@ -73,7 +73,7 @@ func TestWanted_WhatTheOriginHasDropped(t *testing.T) {
 	tracker := track("us", 0, "eu", "ap")
 	tracker.Advance(has(us, 3, crdt.Vector{eu: 4}))
 	dropped := report(eu, 9, nil)
-	dropped.Floors = crdt.Vector{eu: 6}
+	dropped.FirstRetained = crdt.Vector{eu: 6}
 	tracker.Observe(dropped)
 	tracker.Observe(report(ap, 0, crdt.Vector{eu: 9}))
 	wantWanted(t, tracker, 0, position.Wanted{Origin: eu, Holders: []string{"ap"}})
@@ -104,7 +104,7 @@ func TestWanted_TheHolders(t *testing.T) {
 		tracker.Observe(report(eu2, 0, nil))
 		tracker.Observe(report(af, 0, crdt.Vector{eu: 3}))
 		trimmed := report(ap, 0, crdt.Vector{eu: 5})
-		trimmed.Floors = crdt.Vector{eu: 3}
+		trimmed.FirstRetained = crdt.Vector{eu: 3}
 		tracker.Observe(trimmed)
 		for stored, want := range []string{"af", "af", "ap af", "ap", "ap", ""} {
 			tracker.Advance(has(us, 3, crdt.Vector{eu: uint64(stored)}))

@@ -39,7 +39,7 @@ func (v View) claim(p *peer) recovery.PeerRecord {
 		Peer: p.name, Epoch: max(lastEpoch(v.self, p.report.Stored), lastEpoch(v.self, p.report.Rests), p.report.Echoes[v.self].Epoch),
 		Stored: p.report.Stored[own], Referenced: p.report.Rests[own], Acknowledged: v.answers(p), EpochReused: v.precedes(p),
 	}
-	c.Checksum, c.HasChecksum = p.report.Sums[own]
+	c.Checksum, c.HasChecksum = p.report.Checksums[own]
 	return c
 }
 

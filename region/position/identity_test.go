@@ -34,7 +34,7 @@ func TestClaims(t *testing.T) {
 		tracker.Advance(has(us, 3, nil))
 		want(0, false, false)
 		r := report(eu, 1, crdt.Vector{us: 2, us2: 5})
-		r.Sums = map[crdt.Origin]region.Checksum{us: sum}
+		r.Checksums = map[crdt.Origin]region.Checksum{us: sum}
 		tracker.Observe(r)
 		want(1, false, false)
 		if claims, _, _ := survey(tracker); claims[0].Peer != "eu" || claims[0].Stored != 2 || claims[0].Epoch != 2 ||

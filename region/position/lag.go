@@ -69,7 +69,7 @@ func (v View) Lag() map[crdt.Origin]region.Lag {
 func (v View) lag(o crdt.Origin, head region.Head) region.Lag {
 	lag := v.missing(o, head)
 	if f, measured := v.flows[o]; lag.Entries > 0 && measured {
-		lag.Left = f.left(lag.Writes, v.at)
+		lag.TimeToCatchUp = f.left(lag.Writes, v.at)
 		if since := f.missing.since(o, v.local.Applied[o]); !since.IsZero() {
 			lag.Age = v.at.Sub(since)
 		}

@@ -45,7 +45,7 @@ func TestLag_AgeIsOfTheOldestMissingEntry(t *testing.T) {
 			tracker.Advance(has(us, 0, crdt.Vector{eu: applied}))
 			lag, want := tracker.Look().Lag()[eu], region.Lag{}
 			if applied < 10 {
-				want = region.Lag{Entries: 10 - applied, Writes: 10 * (10 - applied), Age: time.Duration(9-applied) * time.Second, Left: -time.Second}
+				want = region.Lag{Entries: 10 - applied, Writes: 10 * (10 - applied), Age: time.Duration(9-applied) * time.Second, TimeToCatchUp: -time.Second}
 			}
 			if lag != want {
 				t.Errorf("%d applied: %+v, want %+v", applied, lag, want)
@@ -101,7 +101,7 @@ func TestLag_AgeInANewEpoch(t *testing.T) {
 		again := crdt.Origin{Region: "eu", Epoch: 2}
 		tracker.Observe(report(again, 1, nil))
 		time.Sleep(time.Second)
-		if lag := tracker.Look().Lag()[again]; lag != (region.Lag{Entries: 1, Writes: 10, Age: time.Second, Left: -time.Second}) {
+		if lag := tracker.Look().Lag()[again]; lag != (region.Lag{Entries: 1, Writes: 10, Age: time.Second, TimeToCatchUp: -time.Second}) {
 			t.Errorf("an entry of a second ago: %+v", lag)
 		}
 		if lag := tracker.Look().Lag()[eu]; lag != (region.Lag{}) {
@@ -111,10 +111,10 @@ func TestLag_AgeInANewEpoch(t *testing.T) {
 		tracker.Observe(report(again, 1, crdt.Vector{eu: 8, former: 2, us: 4}))
 		time.Sleep(time.Second)
 		lags := tracker.Look().Lag()
-		if lag := lags[eu]; lag != (region.Lag{Entries: 3, Writes: 30, Age: 3 * time.Second, Left: -time.Second}) {
+		if lag := lags[eu]; lag != (region.Lag{Entries: 3, Writes: 30, Age: 3 * time.Second, TimeToCatchUp: -time.Second}) {
 			t.Errorf("of the former log, once eu has more of it: %+v", lag)
 		}
-		if lag := lags[former]; lag != (region.Lag{Entries: 2, Writes: 20, Age: time.Second, Left: -time.Second}) {
+		if lag := lags[former]; lag != (region.Lag{Entries: 2, Writes: 20, Age: time.Second, TimeToCatchUp: -time.Second}) {
 			t.Errorf("of a former log of this region: %+v", lag)
 		}
 		if lag, ok := lags[us]; ok {

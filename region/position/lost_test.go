@@ -27,7 +27,7 @@ func TestLastRecoverable(t *testing.T) {
 		"eu is not ready":         {seconds: 20, want: 7, eu: func(r *region.Report) { r.Ready = false }},
 		"eu has more to read":     {seconds: 20, want: 7, eu: func(r *region.Report) { r.Salvaging = true }},
 		"eu does not hear us":     {seconds: 20, want: 7, eu: func(r *region.Report) { r.Echoes = nil }},
-		"eu has another file":     {seconds: 20, want: 7, eu: func(r *region.Report) { r.World = "with one more region" }},
+		"eu has another file":     {seconds: 20, want: 7, eu: func(r *region.Report) { r.WorldDigest = "with one more region" }},
 		"eu is another each time": {seconds: 20, want: 7, eu: func(r *region.Report) { r.Instance = time.Now().String() }},
 		"eu is away":              {seconds: 20, want: 7, eu: func(r *region.Report) { r.Origin.Region = "xx" }},
 		"eu is away, and de-registered": {

@@ -80,7 +80,7 @@ func TestWaitApplied_DoesNotWaitForARegionThatIsGone(t *testing.T) {
 		"removed, and eu is de-registered":        {[]string{"eu"}, lost, forget("eu"), nil, errWaiting},
 		"removed":                                 {[]string{"eu"}, lost, forget(), neverHeard, nil},
 		"removed, and eu has the old file still":  {[]string{"eu"}, lost, forget(), hears("ap", time.Hour), errWaiting},
-		"removed, and eu has another file":        {[]string{"eu"}, lost, forget(), func(r *region.Report) { neverHeard(r); r.World = "another" }, errWaiting},
+		"removed, and eu has another file":        {[]string{"eu"}, lost, forget(), func(r *region.Report) { neverHeard(r); r.WorldDigest = "another" }, errWaiting},
 		"removed, and eu has just started":        {[]string{"eu"}, lost, forget(), func(r *region.Report) { neverHeard(r); r.Ready = false }, errWaiting},
 		"removed, as are all others":              {nil, lost, forget(), nil, nil},
 		"never heard of":                          {[]string{"eu"}, crdt.Vector{sa: 1}, forget(), neverHeard, errWaiting},
@@ -118,7 +118,7 @@ func TestWaitApplied_WaitsForRegionsThatOnlyAPeerKnows(t *testing.T) {
 		tracker := track("us", 0, "eu")
 		tracker.Advance(has(us, 1, crdt.Vector{eu: 5}))
 		ahead := report(eu2, 1, crdt.Vector{eu: 5})
-		ahead.World = "with one more region"
+		ahead.WorldDigest = "with one more region"
 		tracker.Observe(ahead)
 		w := waitFor(func() error { return tracker.WaitApplied(t.Context(), crdt.Vector{eu: 6}) })
 		w.want(t, errWaiting)

@@ -61,7 +61,7 @@ func (t *Tracker) Observe(r region.Report) {
 func (t *Tracker) stirs(was, is *region.Report) bool {
 	before, now := was.Echoes[t.self], is.Echoes[t.self]
 	heard := before.Instance == now.Instance && before.Round == now.Round && before.Ask == now.Ask && before.Promised == now.Promised
-	return !heard || was.Instance != is.Instance || was.World != is.World || was.Able != is.Able || was.Ready != is.Ready ||
+	return !heard || was.Instance != is.Instance || was.WorldDigest != is.WorldDigest || was.Able != is.Able || was.Ready != is.Ready ||
 		ballots(was) != ballots(is) || !maps.Equal(was.Resigned, is.Resigned)
 }
 
@@ -70,8 +70,8 @@ func ballots(r *region.Report) (named [3]region.Ballot) {
 	if r.Vote != nil {
 		named[0], named[1] = r.Vote.Promised, r.Vote.Accepted
 	}
-	if r.Proposes != nil {
-		named[2] = r.Proposes.Ballot
+	if r.Proposal != nil {
+		named[2] = r.Proposal.Ballot
 	}
 	return named
 }
@@ -81,8 +81,8 @@ func ballots(r *region.Report) (named [3]region.Ballot) {
 func (t *Tracker) confirms(r region.Report) uint64 {
 	own := t.local.Origin
 	seq := r.Stored[own]
-	sum, said := r.Sums[own]
-	if !said && r.World == "" {
+	sum, said := r.Checksums[own]
+	if !said && r.WorldDigest == "" {
 		return seq
 	}
 	entry := t.recent.entries[seq%recentLength]

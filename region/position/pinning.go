@@ -80,7 +80,7 @@ func (v View) pinEnded(prefix, home string) bool {
 	case p == nil:
 		return v.pins.own[prefix] != home
 	default:
-		return v.hears(p) && p.report.World == v.World().Digest && len(p.report.Pins) < maxReportedPins && p.report.Pins[prefix] != home
+		return v.hears(p) && p.report.WorldDigest == v.World().Digest && len(p.report.Pins) < maxReportedPins && p.report.Pins[prefix] != home
 	}
 }
 
@@ -109,7 +109,7 @@ func (v View) WhyUnpinnable() string {
 		switch {
 		case p.lastSeen.IsZero() || !v.answers(p):
 			return fmt.Sprintf("%s has not been reachable since this region started", p.name)
-		case p.report.World != v.agreement.world.Digest:
+		case p.report.WorldDigest != v.agreement.world.Digest:
 			return fmt.Sprintf("%s has another topology.yaml", p.name)
 		case !v.local.Applied.Covers(p.report.Stored):
 			return fmt.Sprintf("the entries that %s stores are still being applied", p.name)

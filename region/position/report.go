@@ -90,13 +90,13 @@ func (t *Tracker) report() region.Report {
 	v, l := t.view(), t.local
 	ready := t.checkReadiness(v).Ready
 	r := region.Report{
-		Origin: l.Origin, Instance: t.instance, Head: l.Head, Stored: l.Stored, Applied: l.Applied, Ordinals: l.Ordinals, Rests: l.Rests, Floors: t.floors,
+		Origin: l.Origin, Instance: t.instance, Head: l.Head, Stored: l.Stored, Applied: l.Applied, Ordinals: l.Ordinals, Rests: l.Rests, FirstRetained: t.floors,
 		Ready: ready, Needs: t.need(v) != "" && !v.yields(), Leaving: !v.leaving.IsZero(),
 		Unproven: l.Log != recovery.Verified, Salvaging: v.salvaging(), Doubtful: !v.HasOwnDecisions(),
-		Round: t.data.Round, SentAt: t.now(), Echoes: map[string]region.Echo{}, Sums: map[crdt.Origin]region.Checksum{},
-		Format: format.Newest, Till: l.Till.Epoch, World: v.reportedWorld().Digest,
-		Vote: t.standing.Vote, Proposes: t.standing.Proposes, Able: t.standing.Able, Resigned: t.standing.Resigned, Folds: true, Ask: t.question.N,
-		Withheld: t.standing.Vote == nil && !t.standing.Blank, Unmet: !v.CaughtUp(), Parting: v.partingFrom(),
+		Round: t.data.Round, SentAt: t.now(), Echoes: map[string]region.Echo{}, Checksums: map[crdt.Origin]region.Checksum{},
+		Format: format.Newest, Till: l.Till.Epoch, WorldDigest: v.reportedWorld().Digest,
+		Vote: t.standing.Vote, Proposal: t.standing.Proposes, Able: t.standing.Able, Resigned: t.standing.Resigned, FoldsNames: true, Ask: t.question.N,
+		VoteWithheld: t.standing.Vote == nil && !t.standing.Blank, Unmet: !v.CaughtUp(), Parting: v.partingFrom(),
 		Stalled: v.MergeFails(), Pins: v.reportedPins(),
 	}
 	r.Beat, t.urgent = r.SentAt.Add(-time.Since(t.heartbeat)), false
@@ -109,7 +109,7 @@ func (t *Tracker) report() region.Report {
 		p := t.peer(log.Region)
 		if p != nil && log.Epoch >= p.report.Origin.Epoch || p == nil && log.Epoch == lastEpoch(log.Region, l.Stored) {
 			// A leaving region waits for this checksum too, although this process may never have known it as a peer.
-			r.Sums[log] = sum
+			r.Checksums[log] = sum
 		}
 	}
 	return r

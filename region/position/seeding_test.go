@@ -23,7 +23,7 @@ func wantNeed(t *testing.T, tracker *position.Tracker, why string, donors ...str
 }
 
 func keeps(r region.Report, floors crdt.Vector) region.Report {
-	r.Floors = floors
+	r.FirstRetained = floors
 	return r
 }
 
@@ -122,7 +122,7 @@ func TestNeed_Donors(t *testing.T) {
 			report(crdt.Origin{Region: "af", Epoch: 1}, 0, crdt.Vector{eu: 9}), report(crdt.Origin{Region: "sa", Epoch: 1}, 0, crdt.Vector{eu: 1})
 		unready.Ready = false
 		for r, rtt := range map[*region.Report]time.Duration{&far: 200 * time.Millisecond, &near: 50 * time.Millisecond, &unready: 0, &behind: 0} {
-			r.Floors = crdt.Vector{eu: 5}
+			r.FirstRetained = crdt.Vector{eu: 5}
 			time.AfterFunc(rtt, func() { tracker.Observe(*r) })
 		}
 		time.Sleep(time.Second)

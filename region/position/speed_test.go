@@ -29,7 +29,7 @@ func (c *catchUp) run(d time.Duration) {
 	}
 }
 
-func (c *catchUp) left() time.Duration { return c.tracker.Look().Lag()[eu].Left }
+func (c *catchUp) left() time.Duration { return c.tracker.Look().Lag()[eu].TimeToCatchUp }
 
 // want is that the estimate is right by a tenth, or a second.
 func (c *catchUp) want(t *testing.T, when string, want time.Duration) {

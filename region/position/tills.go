@@ -17,7 +17,7 @@ func (v View) Tills() region.Tills {
 	}
 	for i, p := range v.peers {
 		t.Peers[i] = region.PeerTill{
-			Name: crdt.Origin{Region: p.name, Epoch: p.report.Till}, Log: p.report.Origin.Epoch, Proven: !p.report.Unproven,
+			Name: crdt.Origin{Region: p.name, Epoch: p.report.Till}, Epoch: p.report.Origin.Epoch, Proven: !p.report.Unproven,
 			Near: v.reachable(p) && p.report.Ready && p.report.Till > 0,
 		}
 	}

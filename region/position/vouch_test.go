@@ -65,19 +65,19 @@ func TestWaitStored_IsForTheEntryAndNotForItsNumber(t *testing.T) {
 		ours, theirs := has(us, 7, nil), report(eu, 0, crdt.Vector{us: 7})
 		ours.Head.Checksum = region.Checksum{1}
 		tracker.Advance(ours)
-		theirs.World = "of a build that sends checksums"
+		theirs.WorldDigest = "of a build that sends checksums"
 		stored := waitFor(func() error { return tracker.WaitStored(t.Context(), crdt.Vector{us: 7}, false) })
 		for _, sums := range []map[crdt.Origin]region.Checksum{nil, {us: {2}}} {
-			theirs.Sums = sums
+			theirs.Checksums = sums
 			tracker.Observe(theirs)
 			stored.want(t, errWaiting)
 		}
-		theirs.Sums = map[crdt.Origin]region.Checksum{us: {1}}
+		theirs.Checksums = map[crdt.Origin]region.Checksum{us: {1}}
 		tracker.Observe(theirs)
 		stored.want(t, nil)
 
 		behind := report(eu, 0, crdt.Vector{us: 2})
-		behind.Instance, behind.World, behind.Sums = "another", theirs.World, map[crdt.Origin]region.Checksum{us: {9}}
+		behind.Instance, behind.WorldDigest, behind.Checksums = "another", theirs.WorldDigest, map[crdt.Origin]region.Checksum{us: {9}}
 		tracker.Observe(behind) // of so long ago no region has two entries
 		waitFor(func() error { return tracker.WaitStored(t.Context(), crdt.Vector{us: 2}, false) }).want(t, nil)
 	})

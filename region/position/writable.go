@@ -66,7 +66,7 @@ func (v View) AllRead(version format.Version) bool {
 // WhyFormatUnavailable returns why the region must not write events of a version yet, or "" if it may. version must be
 // format.Deletion or later, and what names such events in the message.
 func (v View) WhyUnread(version format.Version, what string) string {
-	switch older := v.PeersWithout(region.Reads(version)); {
+	switch older := v.PeersWithout(region.ReadsFormat(version)); {
 	case len(older) > 0:
 		return fmt.Sprintf("an older build, which lacks %s, runs in %s", what, strings.Join(older, " and "))
 	case v.local != nil && v.local.Format >= version:
@@ -83,7 +83,7 @@ func (v View) WhyUnwritable(class region.Class) string {
 	if class.Format() == format.Initial { // Every build supports this class.
 		return ""
 	}
-	older := v.PeersWithout(region.Reads(class.Format()))
+	older := v.PeersWithout(region.ReadsFormat(class.Format()))
 	switch {
 	case len(older) > 0:
 		return fmt.Sprintf("an older build, which lacks the class %s, runs in %s", class, strings.Join(older, " and "))

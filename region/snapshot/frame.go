@@ -34,7 +34,7 @@ const (
 
 const (
 	// maxFrameBytes limits the allocation that a corrupt length can cause. Rows and entries are much smaller.
-	maxFrame = 4 * region.MaxEntry
+	maxFrame = 4 * region.MaxEntryBytes
 	prefix   = 5 // 4 bytes of length and 1 byte of kind
 )
 

@@ -66,7 +66,7 @@ func FuzzReader(f *testing.F) {
 // read reads a stream without an end, whose errors are of the kinds that are promised.
 func read(t *testing.T, stream []byte) (rows []state.Row, h region.SnapshotHeader) {
 	check := func(err error) {
-		if !errors.Is(err, ErrDamaged) && !errors.Is(err, io.ErrUnexpectedEOF) && !errors.Is(err, region.ErrCorrupt) && !errors.Is(err, region.ErrNewer) {
+		if !errors.Is(err, ErrDamaged) && !errors.Is(err, io.ErrUnexpectedEOF) && !errors.Is(err, region.ErrCorrupt) && !errors.Is(err, region.ErrNewerFormat) {
 			t.Fatalf("an error of no kind: %v", err)
 		}
 	}

@@ -37,14 +37,14 @@ func each[T any](items []T, err error) iter.Seq2[T, error] {
 }
 
 // log is entries of one origin from one seq up to another.
-func log(origin crdt.Origin, from, to uint64) (records []region.Record) {
+func log(origin crdt.Origin, from, to uint64) (records []region.EncodedEntry) {
 	for seq := from; seq <= to; seq++ {
 		e := region.Entry{
 			Origin: origin, Seq: seq, Deps: crdt.Vector{origin: seq - 1}, FirstOrdinal: seq, CommittedAt: time.UnixMicro(1),
 			Events: []region.Event{{Kind: region.ProfilePut, Key: "k", Stamp: 1, Value: "7"}},
 		}
 		e.Encode(nil, region.Checksum{})
-		records = append(records, region.Record{Seq: seq, Payload: e.Payload})
+		records = append(records, region.EncodedEntry{Seq: seq, Payload: e.Payload})
 	}
 	return records
 }
@@ -53,7 +53,7 @@ func log(origin crdt.Origin, from, to uint64) (records []region.Record) {
 type content struct {
 	header  region.SnapshotHeader
 	rows    []state.Row
-	waiting []region.Record
+	waiting []region.EncodedEntry
 }
 
 // sample has a row of each class, n profiles more, and waiting entries of two logs.
@@ -124,7 +124,7 @@ func decode(stream []byte) (c content, err error) {
 		if err != nil {
 			return c, err
 		}
-		c.waiting = append(c.waiting, region.Record{Seq: e.Seq, Payload: e.Payload})
+		c.waiting = append(c.waiting, region.EncodedEntry{Seq: e.Seq, Payload: e.Payload})
 	}
 	return c, nil
 }

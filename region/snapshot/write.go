@@ -17,7 +17,7 @@ const chunk = 64 << 10
 
 // Write encodes a snapshot to w, with one call of w.Write per frame. rows must be sorted by state.Row.Compare, and h
 // must list every log that the rows refer to. If writing or either iterator fails, a Reader rejects the partial output.
-func Write(w io.Writer, h region.SnapshotHeader, rows iter.Seq2[state.Row, error], waiting iter.Seq2[region.Record, error]) error {
+func Write(w io.Writer, h region.SnapshotHeader, rows iter.Seq2[state.Row, error], waiting iter.Seq2[region.EncodedEntry, error]) error {
 	h.Texts = h.Format > format.Initial
 	about, err := json.Marshal(h)
 	if err != nil {
@@ -70,7 +70,7 @@ func writeRows(out *frameWriter, e *encoder, from iter.Seq2[state.Row, error]) (
 	return n, out.send(rowsFrame, e.body)
 }
 
-func writeWaiting(out *frameWriter, from iter.Seq2[region.Record, error]) (n uint64, err error) {
+func writeWaiting(out *frameWriter, from iter.Seq2[region.EncodedEntry, error]) (n uint64, err error) {
 	for r, err := range from {
 		if err != nil {
 			return n, err

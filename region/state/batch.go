@@ -11,9 +11,9 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-// MaxEventBytes is the maximum encoded size of the events in one entry. The remainder of region.MaxEntry is reserved
+// MaxEventBytes is the maximum encoded size of the events in one entry. The remainder of region.MaxEntryBytes is reserved
 // for the header.
-const MaxEvents = region.MaxEntry - 8<<10
+const MaxEvents = region.MaxEntryBytes - 8<<10
 
 // ErrPartialBatch reports that an atomic batch passed its dry run but then failed on the real rows. This indicates a
 // bug. The rows hold part of the batch, so the plan must not be committed.
@@ -47,7 +47,7 @@ func (p *Plan) lines(w *region.Write) (region.Result, error) {
 	for i := range w.Lines {
 		result, err := p.Do(&w.Lines[i])
 		if err != nil {
-			return region.Result{}, &region.Refusal{Line: i, Err: err}
+			return region.Result{}, &region.BatchLineError{Line: i, Err: err}
 		}
 		if values[i] = result.Value; result.Position.Seq > 0 {
 			all.Position = result.Position

@@ -15,7 +15,7 @@ import (
 func TestAtomic_DoesNotCopyATextThatItEditsOnce(t *testing.T) {
 	const runs = 2000
 	edit := region.Write{Op: region.SpliceText, Key: "t", Value: "x"}
-	batch := region.Write{Op: region.Atomic, Lines: []region.Write{edit, {Op: region.DeleteRecord, Of: region.Text, Key: "u"}, {Op: region.PutProfile, Key: "p", MustExist: true}}}
+	batch := region.Write{Op: region.Atomic, Lines: []region.Write{edit, {Op: region.DeleteRecord, RecordClass: region.Text, Key: "u"}, {Op: region.PutProfile, Key: "p", MustExist: true}}}
 	rows := state.NewRows()
 	rows.Want(&batch)
 	rows.Text["t"], rows.Text["u"] = text.New(nil), text.New(nil)
@@ -30,7 +30,7 @@ func TestAtomic_DoesNotCopyATextThatItEditsOnce(t *testing.T) {
 		}
 	}
 	allocations := testing.AllocsPerRun(1, func() {
-		if _, err := plan.Do(&batch); !errors.Is(err, region.ErrGone) {
+		if _, err := plan.Do(&batch); !errors.Is(err, region.ErrNotFound) {
 			t.Errorf("got %v, want the last line refused", err)
 		}
 	})

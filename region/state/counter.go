@@ -64,7 +64,7 @@ func (counter) missing(c *Cycle, key string) error {
 }
 
 func (counter) describe(p *Plan, ev *region.Event, _ func(crdt.Register)) {
-	ev.Taken = sharesLeft(p.Rows.Counter[ev.Key].Now, ev.Expired && ev.Generational).Live()
+	ev.DeletedShares = sharesLeft(p.Rows.Counter[ev.Key].Now, ev.Expired && ev.Generational).Live()
 }
 
 func (counter) delete(c *Cycle, d *deletion) {

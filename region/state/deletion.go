@@ -16,8 +16,8 @@ type records interface {
 	wantDeletion(r *Rows, key string, mayHide bool)
 	// addExistenceReads adds the rows that checkExists needs to the read set.
 	wantExistence(r *Rows, key string)
-	// checkExists returns nil if the record exists, as defined by region.Item, and region.ErrGone if it does not. It
-	// returns a region.NotYet if the loaded rows are inconclusive.
+	// checkExists returns nil if the record exists, as defined by region.Item, and region.ErrNotFound if it does not. It
+	// returns a region.RetryLaterError if the loaded rows are inconclusive.
 	missing(c *Cycle, key string) error
 	// prepareDeletion completes the deletion event ev with the counter shares that it removes, and calls spare for each
 	// stored write that might survive the deletion.
@@ -30,7 +30,7 @@ func goneUnless(exists bool) error {
 	if exists {
 		return nil
 	}
-	return region.ErrGone
+	return region.ErrNotFound
 }
 
 // deletion holds the working state while a RecordDelete event is applied.
@@ -44,12 +44,12 @@ type deletion struct {
 }
 
 func (c *Cycle) delete(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
-	ref := region.Ref{Class: ev.Of, Key: ev.Key}
-	d := &deletion{Ref: ref, Deletion: crdt.Deletion{Meta: at, Expired: ev.Expired, Deps: deps}, generational: ev.Generational, taken: ev.Taken, life: c.Rows.life(ref)}
-	if ev.Succession != nil {
-		d.ExpiryRank = *ev.Succession
+	ref := region.Ref{Class: ev.RecordClass, Key: ev.Key}
+	d := &deletion{Ref: ref, Deletion: crdt.Deletion{Meta: at, Expired: ev.Expired, Deps: deps}, generational: ev.Generational, taken: ev.DeletedShares, life: c.Rows.life(ref)}
+	if ev.ExpiryRank != nil {
+		d.ExpiryRank = *ev.ExpiryRank
 	}
-	recordsOf(ev.Of).delete(c, d)
+	recordsOf(ev.RecordClass).delete(c, d)
 }
 
 // endsGeneration reports whether d removes concurrent writes too, rather than only the writes that it had observed.

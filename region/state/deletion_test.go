@@ -23,7 +23,7 @@ func TestJoin_ListsWhatADeletionHadNotSeen(t *testing.T) {
 			if w.do(ap, write); seen {
 				w.catchUp(eu)
 			}
-			w.do(eu, region.Write{Op: region.DeleteRecord, Of: write.Class(), Key: "k"})
+			w.do(eu, region.Write{Op: region.DeleteRecord, RecordClass: write.Class(), Key: "k"})
 			w.catchUp(eu)
 			var lost []state.Conflict
 			err := state.Join("ap", ap.side(), eu.side(), 100, func(_ *state.Rows, account *state.Account) error {
@@ -54,7 +54,7 @@ func TestMustExist_OfADeletedSet(t *testing.T) {
 		deleted int
 		newer   bool
 		want    error
-	}{{10, false, region.ErrGone}, {10, true, nil}, {1200, true, region.ErrUnavailable}} {
+	}{{10, false, region.ErrNotFound}, {10, true, nil}, {1200, true, region.ErrUnavailable}} {
 		w := newLivesWorld(t, 0)
 		ap := w.keepers[0]
 		var writes []region.Write
@@ -62,7 +62,7 @@ func TestMustExist_OfADeletedSet(t *testing.T) {
 			writes = append(writes, region.Write{Op: region.AddTag, Key: "k", Member: fmt.Sprint(i)})
 		}
 		w.do(ap, writes...)
-		if w.do(ap, region.Write{Op: region.DeleteRecord, Of: region.Tags, Key: "k"}); c.newer {
+		if w.do(ap, region.Write{Op: region.DeleteRecord, RecordClass: region.Tags, Key: "k"}); c.newer {
 			w.do(ap, region.Write{Op: region.AddTag, Key: "k", Member: "z"})
 		}
 		write, rows := region.Write{Op: region.AddTag, Key: "k", Member: "y", MustExist: true}, state.NewRows()

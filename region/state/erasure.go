@@ -30,12 +30,12 @@ func (r *Rows) wantErasure(id string) {
 func (erasures) plan(p *Plan, w *region.Write) (region.Result, error) {
 	step, now := *w.Erasure, p.Rows.Erasures[w.Key].Now
 	switch {
-	case w.Op == region.OrderErasure && (p.Erasing.Len() >= MaxDeleting || p.Erasing.Terms() >= MaxDeletingTerms):
-		return region.Result{}, &region.NotYet{Why: fmt.Sprintf("%d erasures with %d prefixes and keys are still deleting", p.Erasing.Len(), p.Erasing.Terms())}
-	case w.Op == region.OrderErasure:
+	case w.Op == region.StartErasure && (p.Erasing.Len() >= MaxDeleting || p.Erasing.PatternCount() >= MaxDeletingTerms):
+		return region.Result{}, &region.RetryLaterError{Reason: fmt.Sprintf("%d erasures with %d prefixes and keys are still deleting", p.Erasing.Len(), p.Erasing.PatternCount())}
+	case w.Op == region.StartErasure:
 	case now == nil || now.Stage > step.Stage || !p.Entry.Deps.Covers(w.Seen):
-		return region.Result{}, region.ErrMovedOn
-	case w.Op == region.FinishStage:
+		return region.Result{}, region.ErrStageChanged
+	case w.Op == region.FinishErasureStage:
 		step.Finished = []crdt.Origin{p.Entry.Origin}
 	}
 	result := p.emit(region.Event{Kind: region.ErasureStep, Key: w.Key, Erasure: &step})
@@ -50,7 +50,7 @@ func (erasures) apply(c *Cycle, ev *region.Event, _ crdt.Meta, _ crdt.Vector) bo
 
 func (erasures) join(j *joint, ours, theirs *Row) {
 	cell := &Cell[*region.Erasure]{Was: ours.Erasure, Now: ours.Erasure}
-	if theirs.Erasure == nil || ours.Erasure.In(region.Erased) {
+	if theirs.Erasure == nil || ours.Erasure.InStage(region.Erased) {
 		return
 	}
 	j.advance(cell, theirs.Erasure)
@@ -68,7 +68,7 @@ func (c *Cycle) advance(cell *Cell[*region.Erasure], step *region.Erasure) {
 	heard, was := *step, cell.Now
 	heard.Finished = slices.DeleteFunc(slices.Clone(step.Finished), func(log crdt.Origin) bool { return log.Region == c.self && log != c.log })
 	cell.Now = was.Join(&heard)
-	if step.Stage > region.Deleting && (was == nil || was.In(region.Deleting) && !was.FinishedBy(c.self)) {
+	if step.Stage > region.Deleting && (was == nil || was.InStage(region.Deleting) && !was.FinishedBy(c.self)) {
 		c.Account.DropConflicts = true
 	}
 }
@@ -76,14 +76,14 @@ func (c *Cycle) advance(cell *Cell[*region.Erasure], step *region.Erasure) {
 // checkErasures rejects a write to a key that is being erased. It also rejects a deletion on behalf of an erasure that
 // has left the stage Deleting, because clients may have written new data under the key since then.
 func (p *Plan) checkErasures(w *region.Write) error {
-	if w.Obeys != "" {
-		if !p.Rows.Erasures[w.Obeys].Now.In(region.Deleting) {
-			return region.ErrMovedOn
+	if w.ErasureID != "" {
+		if !p.Rows.Erasures[w.ErasureID].Now.InStage(region.Deleting) {
+			return region.ErrStageChanged
 		}
 		return nil
 	}
 	adds := w.Class().Deletable() && w.Op != region.ExpireRecord && w.Op != region.ReclaimExpiry || w.Op == region.ClaimHandle && !w.Handle.OnlyIfHeld
-	if adds && len(p.Erasing.Of(w.Class(), w.Key, w.Value)) > 0 {
+	if adds && len(p.Erasing.Matching(w.Class(), w.Key, w.Value)) > 0 {
 		return region.ErrErased
 	}
 	return nil
@@ -91,13 +91,13 @@ func (p *Plan) checkErasures(w *region.Write) error {
 
 // DropErasedConflicts removes the conflicts on keys that are being erased, because conflicts contain values. The ledger
 // still counts them.
-func (a *Account) Unlist(erasing *region.Subjects) {
+func (a *Account) Unlist(erasing *region.ErasureIndex) {
 	if erasing.Len() == 0 {
 		return
 	}
 	a.Conflicts = slices.DeleteFunc(a.Conflicts, func(c Conflict) bool {
 		lost, won := c.Claimants()
-		return c.Class == region.Handle && lost+won == "" || len(erasing.Of(c.Class, c.Key, lost))+len(erasing.Of(c.Class, c.Key, won)) > 0
+		return c.Class == region.Handle && lost+won == "" || len(erasing.Matching(c.Class, c.Key, lost))+len(erasing.Matching(c.Class, c.Key, won)) > 0
 	})
 }
 
@@ -105,5 +105,5 @@ func (a *Account) Unlist(erasing *region.Subjects) {
 // between releases or reservations. The handle's name could then belong to any person, so every erasure removes such a
 // conflict.
 func (c Conflict) Claimants() (lost, won string) {
-	return region.HoldingOf(c.Loser).Claimant, region.HoldingOf(c.Winner).Claimant
+	return region.ParseHandleState(c.Loser).Claimant, region.ParseHandleState(c.Winner).Claimant
 }

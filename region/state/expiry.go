@@ -26,8 +26,8 @@ const maxDelay = 2 * time.Second
 // applyExpiry applies a region.ExpirySet event. It ignores an expiry that was set for an earlier generation of the
 // record, so that the expiry cannot delete the current generation (expiry property 1).
 func (c *Cycle) setExpiry(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
-	life := c.Rows.life(region.Ref{Class: ev.Of, Key: ev.Key})
-	if !life.generation(ev.Of).Admits(at, deps) {
+	life := c.Rows.life(region.Ref{Class: ev.RecordClass, Key: ev.Key})
+	if !life.generation(ev.RecordClass).Admits(at, deps) {
 		return
 	}
 	winner, loss, lost := crdt.Put(life.Expiry, crdt.Register{Meta: at, Value: ev.Value, Null: ev.Null}, deps)
@@ -68,7 +68,7 @@ func (p *Plan) writeRecord(w *region.Write) (result region.Result, err error) {
 		return result, nil
 	case region.DeleteRecord: // The expiry is kept for concurrent writes that survive the deletion (expiry property 3).
 		result = p.deleteRecord(ref, false)
-		if w.Obeys != "" || !p.Rows.Basis.Generations { // an older build would let the next record inherit the expiry
+		if w.ErasureID != "" || !p.Rows.Basis.Generations { // an older build would let the next record inherit the expiry
 			p.removeExpiry(ref)
 		}
 	default:
@@ -151,7 +151,7 @@ func (p *Plan) exists(ref region.Ref, last *region.Write) bool {
 		return creates(last)
 	}
 	err, life := recordsOf(ref.Class).missing(p.Cycle, ref.Key), p.Rows.life(ref)
-	return err == nil || !errors.Is(err, region.ErrGone) && !life.HidesField(life.Expiry)
+	return err == nil || !errors.Is(err, region.ErrNotFound) && !life.HidesField(life.Expiry)
 }
 
 func (p *Plan) checkExists(w *region.Write, ended bool) error {
@@ -159,7 +159,7 @@ func (p *Plan) checkExists(w *region.Write, ended bool) error {
 	case !w.MustExist:
 		return nil
 	case ended:
-		return region.ErrGone
+		return region.ErrNotFound
 	}
 	return recordsOf(w.Class()).missing(p.Cycle, w.Key)
 }
@@ -203,7 +203,7 @@ func (p *Plan) tryOnEmpty(w *region.Write) (region.Result, error) {
 // have collected, so it cannot know which generation the expiry ends.
 func (p *Plan) deleteRecord(ref region.Ref, expired bool) region.Result {
 	life := p.Rows.life(ref)
-	ev := region.Event{Kind: region.RecordDelete, Of: ref.Class, Key: ref.Key, Expired: expired && !p.Entry.Origin.Unmet()}
+	ev := region.Event{Kind: region.RecordDelete, RecordClass: ref.Class, Key: ref.Key, Expired: expired && !p.Entry.Origin.Unmet()}
 	ev.Generational = p.Rows.Basis.Generations
 	spared := p.describe(&ev, life)
 	previous := *life.generation(ref.Class)
@@ -217,9 +217,9 @@ func (p *Plan) deleteRecord(ref region.Ref, expired bool) region.Result {
 		ev.Stamp = max(above+1, life.nextStart(), p.floor+1)
 	default:
 		start := min(life.nextStart(), crdt.StampAt(p.Now)+1) // the expiry may still lie slightly in the future
-		ev.Succession = &crdt.ExpiryRank{Expiry: max(start, life.Expiry.Stamp+1, previous.Start()+1)}
+		ev.ExpiryRank = &crdt.ExpiryRank{Expiry: max(start, life.Expiry.Stamp+1, previous.Start()+1)}
 		if latest := previous.Latest(); len(previous) > 0 {
-			ev.Stamp, ev.Succession.Previous = previous.Start()+1, crdt.Dot{Origin: latest.Origin, Seq: latest.Seq}
+			ev.Stamp, ev.ExpiryRank.Previous = previous.Start()+1, crdt.Dot{Origin: latest.Origin, Seq: latest.Seq}
 		}
 	}
 	result := p.emit(ev)
@@ -243,7 +243,7 @@ func (p *Plan) describe(ev *region.Event, life *Life) (spared crdt.Stamp) {
 	for _, shadow := range life.Shadows {
 		spare(shadow)
 	}
-	recordsOf(ev.Of).describe(p, ev, spare)
+	recordsOf(ev.RecordClass).describe(p, ev, spare)
 	return spared
 }
 
@@ -258,7 +258,7 @@ func (l *Life) nextStart() crdt.Stamp {
 // written expiry wins.
 func (p *Plan) removeExpiry(ref region.Ref) {
 	if life := p.Rows.life(ref); life.Expires() != "" {
-		p.emit(region.Event{Kind: region.ExpirySet, Of: ref.Class, Key: ref.Key, Null: true, Stamp: life.Expiry.Stamp + 1})
+		p.emit(region.Event{Kind: region.ExpirySet, RecordClass: ref.Class, Key: ref.Key, Null: true, Stamp: life.Expiry.Stamp + 1})
 	}
 }
 
@@ -266,7 +266,7 @@ func (p *Plan) removeExpiry(ref region.Ref) {
 // expiry may be in flight.
 func (p *Plan) expireAt(ref region.Ref, end region.Expiry) region.Result {
 	life := p.Rows.life(ref)
-	ev := region.Event{Kind: region.ExpirySet, Of: ref.Class, Key: ref.Key, Null: end == region.Never, Generational: p.Rows.Basis.Generations}
+	ev := region.Event{Kind: region.ExpirySet, RecordClass: ref.Class, Key: ref.Key, Null: end == region.Never, Generational: p.Rows.Basis.Generations}
 	ev.Stamp = max(life.generation(ref.Class).Start(), life.Expiry.Stamp+1, p.floor).Next(p.Entry.CommittedAt)
 	if !ev.Null {
 		ev.Value = string(end)

@@ -13,7 +13,7 @@ func (handle) want(r *Rows, w *region.Write)       { want(r.Handle, w.Key) }
 func (handle) wantEvent(r *Rows, ev *region.Event) { want(r.Handle, ev.Key) }
 
 func (handle) plan(p *Plan, w *region.Write) (region.Result, error) {
-	switch reserved := region.HoldingOf(p.Rows.Handle[w.Key].Now).Reservation(w.Key); {
+	switch reserved := region.ParseHandleState(p.Rows.Handle[w.Key].Now).Reservation(w.Key); {
 	case w.Op == region.UnreserveHandle:
 		return p.unreserve(w), nil
 	case w.Handle.Reservation != region.Position{}:
@@ -69,7 +69,7 @@ func (p *Plan) claim(w *region.Write) (region.Result, error) {
 		result.Outcome, result.Value = region.Created, w.Value
 		return result, err
 	case held.Value == w.Value && w.Handle.ReserveFor == "":
-		return decided(region.Same, p.keep(w, held)), nil
+		return decided(region.AlreadyHeld, p.keep(w, held)), nil
 	default:
 		return decided(region.Taken, p.keep(w, held)), nil
 	}
@@ -105,12 +105,12 @@ func (p *Plan) release(w *region.Write) (region.Result, error) {
 // act as fencing tokens: the write fails if the handle was already written in a later term (I10).
 func (p *Plan) decide(w *region.Write, held crdt.Register, ev region.Event) (region.Result, error) {
 	if ev.Kind = region.HandleSet; w.Handle.ReserveFor != "" {
-		ev = region.Event{Kind: region.HandleReserve, Value: region.Holding{Claimant: held.Value, Reserved: w.Handle.ReserveFor}.Value()}
+		ev = region.Event{Kind: region.HandleReserve, Value: region.HandleState{Claimant: held.Value, ReservedFor: w.Handle.ReserveFor}.Value()}
 	}
 	ev.Key, ev.Stamp = w.Key, p.stamp(held)
 	if w.Handle.Term > 0 {
 		if held.Stamp.After(w.Handle.Term) {
-			return region.Result{}, &region.LaterTerm{Name: w.Key, Term: held.Stamp.Term()}
+			return region.Result{}, &region.StaleTermError{Name: w.Key, Term: held.Stamp.Term()}
 		}
 		ev.Stamp = held.Stamp.Decided(w.Handle.Term)
 	}

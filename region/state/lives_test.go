@@ -142,13 +142,13 @@ func (w *livesWorld) draw(k *keeper) region.Write {
 	life := k.rows.Life(region.Ref{Class: w.class, Key: "k"})
 	switch n := w.IntN(12); {
 	case n < 3:
-		write.Op, write.Of = region.DeleteRecord, w.class
+		write.Op, write.RecordClass = region.DeleteRecord, w.class
 	case n < 5:
 		write.Expires = region.ExpiryAt(w.now.Add(time.Duration(w.IntN(8)-1) * time.Second))
 	case n == 5:
 		write.Expires = region.Never
 	case n == 6 && life.Expires().Passed(w.now) && k.meets == nil:
-		write = region.Write{Op: region.ExpireRecord, Of: w.class, Key: "k", Value: life.Expiry.Value, Seen: k.applied.Clone()}
+		write = region.Write{Op: region.ExpireRecord, RecordClass: w.class, Key: "k", Value: life.Expiry.Value, Seen: k.applied.Clone()}
 	}
 	return write
 }
@@ -243,7 +243,7 @@ func (w *livesWorld) forget(k *keeper) {
 		w.tell("%s collects %s", k.origin, k.claim.applied)
 		k.stable = k.claim.applied
 		if life := k.rows.Life(region.Ref{Class: w.class, Key: "k"}); life.Emptied.Seq > 0 && k.stable[life.Emptied.Origin] >= life.Emptied.Seq {
-			w.reclaim(k, region.Write{Op: region.ReclaimExpiry, Of: w.class, Key: "k", Seen: k.stable})
+			w.reclaim(k, region.Write{Op: region.ReclaimExpiry, RecordClass: w.class, Key: "k", Seen: k.stable})
 		}
 		k.forget(region.Ref{Class: w.class, Key: "k"}, state.Horizon{Stable: k.claim.applied, Past: crdt.StampAt(w.now) - 1})
 		k.claim.applied = nil
@@ -352,11 +352,11 @@ func (w *livesWorld) deleteAll() {
 			}
 		}
 		if life := w.keepers[0].rows.Life(region.Ref{Class: w.class, Key: "k"}); round == 1 && life.Expires() != "" {
-			w.do(w.keepers[0], region.Write{Op: region.ExpireRecord, Of: w.class, Key: "k", Value: life.Expiry.Value, Seen: w.heads()})
+			w.do(w.keepers[0], region.Write{Op: region.ExpireRecord, RecordClass: w.class, Key: "k", Value: life.Expiry.Value, Seen: w.heads()})
 			w.now = w.now.Add(24 * time.Hour)
 		}
 		if round == 0 {
-			w.do(w.keepers[0], region.Write{Op: region.DeleteRecord, Of: w.class, Key: "k"})
+			w.do(w.keepers[0], region.Write{Op: region.DeleteRecord, RecordClass: w.class, Key: "k"})
 			w.now = w.now.Add(24 * time.Hour)
 		}
 	}

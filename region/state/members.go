@@ -149,9 +149,9 @@ func (c *Cycle) missingMembers(ref region.Ref, row func(Member) (stored, left bo
 		}
 	}
 	if rows >= cmp.Or(c.Rows.searched, maxHidden) && !c.Rows.whole[ref] && len(c.Rows.life(ref).Cleared) > 0 {
-		return &region.NotYet{Why: "the rows of the deleted record are still being dropped, and may hide newer ones"}
+		return &region.RetryLaterError{Reason: "the rows of the deleted record are still being dropped, and may hide newer ones"}
 	}
-	return region.ErrGone
+	return region.ErrNotFound
 }
 
 // purgeHidden drops the writes to the tag or field m that an earlier deletion has hidden, and records them in the

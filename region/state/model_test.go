@@ -72,7 +72,7 @@ func newModelWrite(w region.Write, at region.Position, now time.Time, applied []
 	case w.MustExist && before.shown(now) == "absent":
 		return nil
 	case w.Op == region.DeleteRecord:
-		if w.Of != region.Counter && w.Of != region.Tags {
+		if w.RecordClass != region.Counter && w.RecordClass != region.Tags {
 			m.rank, m.start = m.time, m.time
 		}
 		return m

@@ -128,7 +128,7 @@ func (h *modelRun) commit(k *keeper, writes ...region.Write) {
 
 func (h *modelRun) drawWrite(k *keeper, nth int) region.Write {
 	record := evaluate(h.appliedIn(k.applied))
-	w := region.Write{Key: "k", Value: fmt.Sprint(len(h.story), nth), Member: fmt.Sprint(h.IntN(2)), By: 1 + h.Int64N(1000), Text: region.TextArgs{At: region.End}, MustExist: h.IntN(8) == 0}
+	w := region.Write{Key: "k", Value: fmt.Sprint(len(h.story), nth), Member: fmt.Sprint(h.IntN(2)), By: 1 + h.Int64N(1000), Text: region.TextArgs{At: region.EndOfText}, MustExist: h.IntN(8) == 0}
 	removes := h.IntN(4) == 0
 	switch h.class {
 	case region.Profile:
@@ -150,7 +150,7 @@ func (h *modelRun) drawWrite(k *keeper, nth int) region.Write {
 	}
 	switch n := h.IntN(14); {
 	case n < 2:
-		w = region.Write{Op: region.DeleteRecord, Of: h.class, Key: "k"}
+		w = region.Write{Op: region.DeleteRecord, RecordClass: h.class, Key: "k"}
 	case n < 5: // a fixed window, which may have ended while the request was under way
 		w.Expires = region.ExpiryAt(h.now.Truncate(time.Second).Add(time.Duration(min(1, h.IntN(4))) * time.Second))
 	case n < 8: // a sliding one, which may have passed
@@ -158,7 +158,7 @@ func (h *modelRun) drawWrite(k *keeper, nth int) region.Write {
 	case n == 8:
 		w.Expires = []region.Expiry{region.Never, region.ExpiryAt(h.now.Add(time.Hour))}[h.IntN(2)]
 	case n == 9 && nth == 0 && record.expiry().Passed(h.now):
-		w = region.Write{Op: region.ExpireRecord, Of: h.class, Key: "k", Value: string(record.expiry()), Seen: k.applied.Clone()}
+		w = region.Write{Op: region.ExpireRecord, RecordClass: h.class, Key: "k", Value: string(record.expiry()), Seen: k.applied.Clone()}
 	}
 	return w
 }

@@ -24,9 +24,9 @@ const (
 // writes in the group see its effect.
 type Plan struct {
 	*Cycle
-	Entry     region.Entry    // the entry under construction
-	Now       time.Time       // the time against which expiries are evaluated
-	Erasing   region.Subjects // the active erasures; writes to their keys are rejected
+	Entry     region.Entry        // the entry under construction
+	Now       time.Time           // the time against which expiries are evaluated
+	Erasing   region.ErasureIndex // the active erasures; writes to their keys are rejected
 	Tills     region.Tills
 	Collected *CollectedTexts // the text deletions whose tombstones were collected; may be nil
 
@@ -74,10 +74,10 @@ func (p *Plan) Do(w *region.Write) (region.Result, error) {
 // planIdempotent returns the stored result if the idempotency key of w was used before. Otherwise it calls plan, and
 // stores the result in the same transaction as the write, so that a retry cannot apply the write twice.
 func (p *Plan) once(w *region.Write, plan func(*Plan, *region.Write) (region.Result, error)) (region.Result, error) {
-	once := p.Rows.Once[w.Once.Key]
+	once := p.Rows.Once[w.Idempotency.Key]
 	if once != nil && once.Now.Used() {
-		if once.Now.Hash != w.Once.Hash || once.Now.Terms != 0 && once.Now.Terms != w.Once.Terms {
-			return region.Result{}, fmt.Errorf("%w: %q", region.ErrReused, w.Once.Key)
+		if once.Now.Hash != w.Idempotency.Hash || once.Now.Terms != 0 && once.Now.Terms != w.Idempotency.Flags {
+			return region.Result{}, fmt.Errorf("%w: %q", region.ErrIdempotencyKeyReused, w.Idempotency.Key)
 		}
 		return p.replay(w, once.Now.Result), nil
 	}
@@ -86,7 +86,7 @@ func (p *Plan) once(w *region.Write, plan func(*Plan, *region.Write) (region.Res
 	}
 	result, err := plan(p, w)
 	if err == nil && once != nil {
-		once.Now = Answer{Hash: w.Once.Hash, Terms: w.Once.Terms, Result: result}
+		once.Now = Answer{Hash: w.Idempotency.Hash, Terms: w.Idempotency.Flags, Result: result}
 		once.Now.Result.Replayed = true
 	}
 	return result, err
@@ -97,7 +97,7 @@ func (p *Plan) once(w *region.Write, plan func(*Plan, *region.Write) (region.Res
 // retry must report the handle as taken (I10).
 func (p *Plan) replay(w *region.Write, first region.Result) region.Result {
 	if w.Handle.Term > 0 && first.Outcome == region.Created {
-		if held := region.HoldingOf(p.Rows.Handle[w.Key].Now); held.Claimant != "" && held.Claimant != w.Value {
+		if held := region.ParseHandleState(p.Rows.Handle[w.Key].Now); held.Claimant != "" && held.Claimant != w.Value {
 			return region.Result{Outcome: region.Taken, Value: held.Claimant, Position: held.At}
 		}
 	}
@@ -113,7 +113,7 @@ func (p *Plan) emit(ev region.Event) region.Result {
 	last := &e.Events[len(e.Events)-1]
 	p.apply(last, at, e.Deps)
 	if p.Pins.Keep(ev.Class(), ev.Key) {
-		*last = region.Event{Kind: region.Withheld, Of: ev.Class()}
+		*last = region.Event{Kind: region.Withheld, RecordClass: ev.Class()}
 		e.Pinned = append(e.Pinned, region.Ref{Class: ev.Class(), Key: ev.Key})
 	} else if ev.Erasure != nil {
 		last.Erasure = ev.Erasure.Shared(p.Pins)

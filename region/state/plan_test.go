@@ -14,12 +14,12 @@ import (
 
 func TestPlan_IdempotencyKeyIsUsedOnce(t *testing.T) {
 	r := newReplica("us", state.HLC)
-	incr := region.Write{Op: region.IncrCounter, Key: "a", By: 1, Once: region.Idempotency{Key: "k", Hash: region.Checksum{1}}}
+	incr := region.Write{Op: region.IncrCounter, Key: "a", By: 1, Idempotency: region.Idempotency{Key: "k", Hash: region.Checksum{1}}}
 	other := incr
-	other.Once.Hash = region.Checksum{2}
+	other.Idempotency.Hash = region.Checksum{2}
 
 	results, errs := r.write(time.Now(), incr, incr, other)
-	if errs[0] != nil || errs[1] != nil || !errors.Is(errs[2], region.ErrReused) {
+	if errs[0] != nil || errs[1] != nil || !errors.Is(errs[2], region.ErrIdempotencyKeyReused) {
 		t.Fatalf("errors %v", errs)
 	}
 	if results[0].Replayed || !results[1].Replayed || results[1].Value != "1" {
@@ -60,7 +60,7 @@ func TestPlan_HandleBelongsToItsFirstClaimant(t *testing.T) {
 	}{
 		{release("a"), region.Free, "", 0},
 		{claim("a"), region.Created, "a", 1},
-		{claim("a"), region.Same, "a", 1},
+		{claim("a"), region.AlreadyHeld, "a", 1},
 		{claim("b"), region.Taken, "a", 1},
 		{release("b"), region.Taken, "a", 1},
 		{release("a"), region.Done, "", 2},
@@ -82,7 +82,7 @@ func TestPlan_HandleBelongsToItsFirstClaimant(t *testing.T) {
 // does not get its original result: two would hold the handle.
 func TestPlan_AClaimThatWasLostIsNotRepeated(t *testing.T) {
 	us, eu := newReplica("us", state.HLC), newReplica("eu", state.HLC)
-	claim := region.Write{Op: region.ClaimHandle, Key: "h", Value: "a", Handle: region.HandleArgs{Term: 1}, Once: region.Idempotency{Key: "k", Hash: region.Checksum{1}}}
+	claim := region.Write{Op: region.ClaimHandle, Key: "h", Value: "a", Handle: region.HandleArgs{Term: 1}, Idempotency: region.Idempotency{Key: "k", Hash: region.Checksum{1}}}
 	us.write(time.Now(), claim)
 	eu.write(time.Now(), region.Write{Op: region.ClaimHandle, Key: "h", Value: "b", Handle: region.HandleArgs{Term: 2}})
 	deliver(us, eu)
@@ -186,7 +186,7 @@ func TestPlan_AnEarlierDecisionIsKept(t *testing.T) {
 	eu.write(now, claim("b", 2, false))
 	for i, w := range []region.Write{claim("a", 3, false), claim("c", 3, true), claim("a", 3, true)} {
 		results, errs := us.write(now, w)
-		want := []region.Outcome{region.Same, region.Taken, region.Same}[i]
+		want := []region.Outcome{region.AlreadyHeld, region.Taken, region.AlreadyHeld}[i]
 		if errs[0] != nil || results[0].Outcome != want || results[0].Value != "a" || len(us.log) != 1+min(i, 1) {
 			t.Errorf("claim %d: %+v, %v, with %d entries", i, results[0], errs[0], len(us.log))
 		}

@@ -74,7 +74,7 @@ func (h *modelRun) step(start time.Time, words []string) {
 	}
 	h.now = after(words[0])
 	name, expiry, expires := strings.Cut(strings.TrimPrefix(words[2], "+"), "@")
-	w := region.Write{Key: "k", Member: name, Value: name, Text: region.TextArgs{At: region.End}}
+	w := region.Write{Key: "k", Member: name, Value: name, Text: region.TextArgs{At: region.EndOfText}}
 	w.Op = map[region.Class]region.Op{region.Prefs: region.PatchPrefs, region.Tags: region.AddTag, region.Text: region.SpliceText}[h.class]
 	switch {
 	case name == "read":
@@ -85,7 +85,7 @@ func (h *modelRun) step(start time.Time, words []string) {
 		}
 		return
 	case name == "delete":
-		w = region.Write{Op: region.DeleteRecord, Of: h.class, Key: "k"}
+		w = region.Write{Op: region.DeleteRecord, RecordClass: h.class, Key: "k"}
 	case name != "":
 		w.Fields = []region.Field{{Name: name, Value: "1"}}
 	case h.class == region.Tags:

@@ -117,7 +117,7 @@ func (r *replica) write(now time.Time, writes ...region.Write) ([]region.Result,
 func (r *replica) receive(e *region.Entry) bool {
 	needs := e.Deps
 	if r.careless {
-		needs = e.Removals()
+		needs = e.RequiredDeps()
 	}
 	if r.applied[e.Origin] != e.Seq-1 || !r.applied.Covers(needs) {
 		return false

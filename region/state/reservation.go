@@ -22,8 +22,8 @@ func (p *Plan) checkReserved(batch *region.Write) error {
 }
 
 func (p *Plan) isReserved(w *region.Write) bool {
-	held := region.HoldingOf(p.Rows.Handle[w.Key].Now)
-	return held.Reserved != "" && held.At == w.Handle.Reservation
+	held := region.ParseHandleState(p.Rows.Handle[w.Key].Now)
+	return held.ReservedFor != "" && held.At == w.Handle.Reservation
 }
 
 // commitReservation claims or releases a reserved handle for a write in a batch. The owner validated the write when it
@@ -38,7 +38,7 @@ func (p *Plan) give(w *region.Write) region.Result {
 // abortReservation restores the handle's state from before the reservation, unless the reservation is already resolved.
 // In both cases the result carries the log position of the resulting row.
 func (p *Plan) unreserve(w *region.Write) region.Result {
-	held := region.HoldingOf(p.Rows.Handle[w.Key].Now)
+	held := region.ParseHandleState(p.Rows.Handle[w.Key].Now)
 	if !p.isReserved(w) {
 		return region.Result{Outcome: region.Done, Position: held.At}
 	}
@@ -52,10 +52,10 @@ func (p *Plan) settle(name, claimant string) region.Result {
 // stripReservations removes reservation data from a loss on a handle. A reservation that loses is not a conflict,
 // because it was never acknowledged to a client.
 func lostClaim(loss crdt.Loss) crdt.Loss {
-	if region.HoldingOf(loss.Loser).Reserved != "" {
+	if region.ParseHandleState(loss.Loser).ReservedFor != "" {
 		loss.Verdict = crdt.Superseded
 	}
-	loss.Winner.Value = region.HoldingOf(loss.Winner).Claimant
+	loss.Winner.Value = region.ParseHandleState(loss.Winner).Claimant
 	loss.Winner.Null = loss.Winner.Value == ""
 	return loss
 }

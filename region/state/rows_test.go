@@ -25,7 +25,7 @@ func TestRows_LenCountsEveryClass(t *testing.T) {
 			continue
 		}
 		rows := NewRows()
-		rows.Want(&region.Write{Op: op, Of: region.Profile, Key: "k", Fields: []region.Field{{Name: "f"}}, Lines: []region.Write{{Op: region.PutProfile}}})
+		rows.Want(&region.Write{Op: op, RecordClass: region.Profile, Key: "k", Fields: []region.Field{{Name: "f"}}, Lines: []region.Write{{Op: region.PutProfile}}})
 		if rows.Lives = nil; rows.Len() == 0 {
 			t.Errorf("Len lacks the rows of %s", op.Class())
 		}
@@ -58,7 +58,7 @@ func TestRows_ACycleSearchesBoundedHiddenRows(t *testing.T) {
 		if err := rows.List(endless{}); err != nil || len(rows.Prefs) != want {
 			t.Errorf("%d records: the transaction reads %d rows, want %d: %v", records, len(rows.Prefs), want, err)
 		}
-		if _, later := errors.AsType[*region.NotYet](hiddenOnly(rows)); !later {
+		if _, later := errors.AsType[*region.RetryLaterError](hiddenOnly(rows)); !later {
 			t.Errorf("%d records: one whose rows were not all read does not get NotYet", records)
 		}
 	}

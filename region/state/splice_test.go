@@ -26,14 +26,14 @@ func TestPlan_TextsHaveALimit(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := write(region.Write{Value: "x"}); !errors.Is(err, region.ErrTooLong) {
+	if err := write(region.Write{Value: "x"}); !errors.Is(err, region.ErrEditTooLarge) {
 		t.Errorf("one more character: %v", err)
 	}
 	replace := region.Write{Text: region.TextArgs{Remove: size}, Value: letters, Seen: r.applied.Clone()}
 	if err := write(replace); err != nil {
 		t.Errorf("as many characters in place of others: %v", err)
 	}
-	if err := write(replace); !errors.Is(err, region.ErrTooLong) {
+	if err := write(replace); !errors.Is(err, region.ErrEditTooLarge) {
 		t.Errorf("and again, by somebody who has not seen that: %v", err)
 	}
 	if err := write(region.Write{Text: region.TextArgs{Remove: size}}); err != nil {

@@ -117,7 +117,7 @@ func (texts) join(j *joint, ours, theirs *Row) {
 	}
 }
 
-// plan edits a text. It returns the errors of text.Document.Splice, region.ErrTooLong or a region.NotYet.
+// plan edits a text. It returns the errors of text.Document.Splice, region.ErrEditTooLarge or a region.RetryLaterError.
 func (texts) plan(p *Plan, w *region.Write) (region.Result, error) {
 	doc, at, seen := p.Rows.Text[w.Key], w.Text.At, w.Seen
 	switch {
@@ -125,11 +125,11 @@ func (texts) plan(p *Plan, w *region.Write) (region.Result, error) {
 		seen = p.Entry.Deps.Clone()
 		seen[p.Entry.Origin] = p.Entry.Seq // include the earlier edits of this group commit
 	case !p.Entry.Deps.Covers(seen):
-		return region.Result{}, &region.NotYet{Why: "this region has not applied the version that the edit is for"}
+		return region.Result{}, &region.RetryLaterError{Reason: "this region has not applied the version that the edit is for"}
 	case !p.isVersion(seen, w.Key) || p.mayPredateDeletion(seen, w.Key):
 		return region.Result{}, text.ErrSeen
 	}
-	if at == region.End {
+	if at == region.EndOfText {
 		at = doc.LenAt(seen)
 	}
 	op, err := doc.Splice(at, w.Text.Remove, w.Value, seen, p.Entry.Origin)
@@ -137,9 +137,9 @@ func (texts) plan(p *Plan, w *region.Write) (region.Result, error) {
 	case err != nil:
 		return region.Result{}, err
 	case w.Value != "" && doc.Len()-doc.Removes(op)+utf8.RuneCountInString(w.Value) > MaxText:
-		return region.Result{}, fmt.Errorf("%w: a text may have at most %d characters", region.ErrTooLong, MaxText)
+		return region.Result{}, fmt.Errorf("%w: a text may have at most %d characters", region.ErrEditTooLarge, MaxText)
 	case len(op.Remove) > MaxRemoved:
-		return region.Result{}, fmt.Errorf("%w: an edit may remove at most %d separate ranges", region.ErrTooLong, MaxRemoved)
+		return region.Result{}, fmt.Errorf("%w: an edit may remove at most %d separate ranges", region.ErrEditTooLarge, MaxRemoved)
 	case op.Insert == "" && len(op.Remove) == 0:
 		return region.Result{Outcome: region.Done}, nil
 	}

@@ -18,7 +18,7 @@ type Cell[T any] struct{ Was, Now T }
 // StoredResult is the result of a write, stored under the write's idempotency key.
 type Answer struct {
 	Hash   region.Checksum
-	Terms  region.Terms
+	Terms  region.RequestFlags
 	Result region.Result
 }
 
@@ -30,8 +30,8 @@ func (r *Rows) Want(w *region.Write) {
 	for line := range w.Each() {
 		r.wantLine(line)
 	}
-	if w.Once.Key != "" {
-		want(r.Once, w.Once.Key)
+	if w.Idempotency.Key != "" {
+		want(r.Once, w.Idempotency.Key)
 	}
 }
 
@@ -39,8 +39,8 @@ func (r *Rows) wantLine(w *region.Write) {
 	ref, deletes := region.Ref{Class: w.Class(), Key: w.Key}, w.Op.Deletes()
 	r.WantLife(ref)
 	r.mayEnd(ref, w.Expires)
-	if w.Obeys != "" {
-		r.wantErasure(w.Obeys)
+	if w.ErasureID != "" {
+		r.wantErasure(w.ErasureID)
 	}
 	if deletes {
 		r.wantOwnDeletion(ref)
@@ -112,7 +112,7 @@ func (r *Rows) wantEnded(w *region.Write, now time.Time) {
 	if near && !w.Op.Deletes() {
 		r.wantOwnDeletion(ref)
 	}
-	replays := r.Once[w.Once.Key] != nil && r.Once[w.Once.Key].Now.Used()
+	replays := r.Once[w.Idempotency.Key] != nil && r.Once[w.Idempotency.Key].Now.Used()
 	expires := life.Expires() != "" || r.ends[ref] != ""
 	if !w.MustExist && (!expires || !replays && (w.Op.Deletes() || w.Expires != "" && creates(w) && !near)) {
 		return

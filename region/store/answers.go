@@ -37,7 +37,7 @@ func queueAnswers(b *pgx.Batch, cells map[string]*state.Cell[state.Answer]) {
 			}
 			a := state.Answer{Hash: region.Checksum(hash), Result: r}
 			if len(hash) > len(a.Hash) {
-				a.Terms = region.Terms(hash[len(a.Hash)])
+				a.Terms = region.RequestFlags(hash[len(a.Hash)])
 			}
 			*cells[key] = state.Cell[state.Answer]{Was: a, Now: a}
 			return nil
@@ -47,7 +47,7 @@ func queueAnswers(b *pgx.Batch, cells map[string]*state.Cell[state.Answer]) {
 }
 
 // queueWriteIdempotency queues an insert of the result for each newly used idempotency key. The request's conditions
-// (region.Terms) are stored as one byte after the request hash, where older builds ignore them.
+// (region.RequestFlags) are stored as one byte after the request hash, where older builds ignore them.
 func queueNewAnswers(b *pgx.Batch, cells map[string]*state.Cell[state.Answer]) {
 	for key, cell := range cells {
 		if cell.Was.Used() || !cell.Now.Used() {

@@ -24,7 +24,7 @@ end if; end $$`
 // whereReleased is the SQL condition for the tombstones of released handles.
 const released = "claimant is null and reserved is null"
 
-// selectHandles selects handles in the form that scanRegisters expects. The value column encodes a region.Holding.
+// selectHandles selects handles in the form that scanRegisters expects. The value column encodes a region.HandleState.
 const handleRows = "select name, '', nullif(concat(claimant, chr(9) || reserved), ''), stamp, origin, seq, ordinal from handle"
 
 // handleStore is the classStore for handles. Handles are never cached, so that every read or claim reaches the database
@@ -70,12 +70,12 @@ func putHandles(b *pgx.Batch, cells map[string]*state.Cell[crdt.Register]) {
 		claimants, reserved []*string
 	)
 	for name, cell := range cells {
-		switch held := region.HoldingOf(cell.Now); {
+		switch held := region.ParseHandleState(cell.Now); {
 		case cell.Now.Empty():
 			gone.add(name, "", cell)
 		case cell.Now.Meta != cell.Was.Meta:
 			c.add(name, "", cell)
-			claimants, reserved = append(claimants, nullIfEmpty(held.Claimant)), append(reserved, nullIfEmpty(string(held.Reserved)))
+			claimants, reserved = append(claimants, nullIfEmpty(held.Claimant)), append(reserved, nullIfEmpty(string(held.ReservedFor)))
 		}
 	}
 	if len(gone.keys) > 0 {
@@ -89,8 +89,8 @@ func putHandles(b *pgx.Batch, cells map[string]*state.Cell[crdt.Register]) {
 func nullIfEmpty(s string) *string { return nullable(crdt.Register{Value: s, Null: s == ""}) }
 
 // Handle reads the claimant and reservation of a handle. It returns the zero value if the handle has no row.
-func (s *Store) Handle(ctx context.Context, name string) (held region.Holding, err error) {
-	err = s.classes.handle.each(ctx, name, func(_ string, r crdt.Register) { held = region.HoldingOf(r) })
+func (s *Store) Handle(ctx context.Context, name string) (held region.HandleState, err error) {
+	err = s.classes.handle.each(ctx, name, func(_ string, r crdt.Register) { held = region.ParseHandleState(r) })
 	return held, err
 }
 
@@ -98,7 +98,7 @@ func (s *Store) Handle(ctx context.Context, name string) (held region.Holding, e
 func (s *Store) Reservations(ctx context.Context, limit int) (found []region.Reservation, err error) {
 	rows, _ := s.pool.Query(ctx, handleRows+" where reserved is not null order by reserved, name limit $1", limit)
 	err = scanRegisters(rows, func(name, _ string, r crdt.Register) error {
-		found = append(found, *region.HoldingOf(r).Reservation(name))
+		found = append(found, *region.ParseHandleState(r).Reservation(name))
 		return nil
 	})
 	return found, unavailable("list reserved handles", err)

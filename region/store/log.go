@@ -14,10 +14,10 @@ import (
 
 // Log reads a page of log, starting at sequence number from. The page holds about maxBytes, and at least one entry if
 // any exists. Log returns region.ErrTrimmed if the first entry is no longer retained.
-func (s *Store) Log(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.Record, error) {
+func (s *Store) Log(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error) {
 	var (
 		stored  uint64
-		records []region.Record
+		records []region.EncodedEntry
 	)
 	// Read the end of the log first. An entry up to that point that the second query misses must have been trimmed.
 	batch := &pgx.Batch{}
@@ -40,7 +40,7 @@ func (s *Store) Log(ctx context.Context, log crdt.Origin, from uint64, maxBytes 
 }
 
 // ReadInbox reads a page of another region's log like Store.Log, but on the writer's connection.
-func (w *Session) Inbox(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.Record, error) {
+func (w *Session) Inbox(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error) {
 	rows, _ := w.conn.Query(ctx, pageOf(log), from, maxBytes)
 	records, err := pgx.CollectRows(rows, scanRecord)
 	return records, unavailable("read the inbox", err)
@@ -87,7 +87,7 @@ func entryOf(log crdt.Origin) string {
 	return "entry where origin = '" + strings.ReplaceAll(log.String(), "'", "''") + "'"
 }
 
-func scanRecord(row pgx.CollectableRow) (r region.Record, err error) {
+func scanRecord(row pgx.CollectableRow) (r region.EncodedEntry, err error) {
 	err = row.Scan(&r.Seq, &r.Payload)
 	return r, err
 }

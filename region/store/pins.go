@@ -108,7 +108,7 @@ func (w *Session) SetKnownPins(ctx context.Context, pins region.Pins) error {
 func (w *Session) usedPrefixes(ctx context.Context, prefixes []string) (map[string]string, error) {
 	var of, spelled []string
 	for _, prefix := range prefixes {
-		for _, s := range append(region.Spellings(prefix), prefix) {
+		for _, s := range append(region.UnicodeForms(prefix), prefix) {
 			of, spelled = append(of, prefix), append(spelled, s)
 		}
 	}

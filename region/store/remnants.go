@@ -76,7 +76,7 @@ func handleRemnants() string {
 }
 
 // EraseConflicts deletes up to limit conflicts that are within spans, or concern a handle without a claimant. If any
-// erasure in ids is past its deleting stage, it deletes nothing and returns region.ErrMovedOn.
+// erasure in ids is past its deleting stage, it deletes nothing and returns region.ErrStageChanged.
 func (s *Store) EraseConflicts(ctx context.Context, ids []string, spans region.Spans, limit int64) (erased int64, err error) {
 	keys, keysEnd := bounds(spans.Keys)
 	names, namesEnd := bounds(spans.Names)
@@ -95,7 +95,7 @@ func (s *Store) EraseConflicts(ctx context.Context, ids []string, spans region.S
 		select count(*), exists (select from moved) from gone`,
 		ids, limit, keys, keysEnd, names, namesEnd, claimants, claimantsEnd).Scan(&erased, &movedOn)
 	if movedOn {
-		return 0, region.ErrMovedOn
+		return 0, region.ErrStageChanged
 	}
 	return erased, unavailable("erase conflicts", err)
 }

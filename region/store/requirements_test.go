@@ -85,7 +85,7 @@ func TestPublication_EveryTableHasAReplicaIdentity(t *testing.T) {
 	exec(t, dsn, "create publication cdc for all tables; create table other (n int)")
 	_, session := openAt(t, dsn, 2)
 	for range 5 {
-		mustCommit(t, session, edit("a", region.End, 0, "x"))
+		mustCommit(t, session, edit("a", region.EndOfText, 0, "x"))
 	}
 	inEachTable("delete from %I where false")
 
@@ -100,9 +100,9 @@ func TestPublication_EveryTableHasAReplicaIdentity(t *testing.T) {
 func TestPublication_ARegionStartsDuringABackup(t *testing.T) {
 	dsn := database(t)
 	_, session := openAt(t, dsn, 2)
-	mustCommit(t, session, edit("a", region.End, 0, "x"))
+	mustCommit(t, session, edit("a", region.EndOfText, 0, "x"))
 	exec(t, dsn, "alter table schema_version replica identity default; create publication cdc for all tables")
-	mustCommit(t, session, edit("a", region.End, 0, "y"))
+	mustCommit(t, session, edit("a", region.EndOfText, 0, "y"))
 	session.Close()
 	backup := begin(t, dsn)
 	defer func() { _ = backup.Rollback() }()
@@ -110,7 +110,7 @@ func TestPublication_ARegionStartsDuringABackup(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, session = openAt(t, dsn, 2)
-	mustCommit(t, session, edit("a", region.End, 0, "z"))
+	mustCommit(t, session, edit("a", region.EndOfText, 0, "z"))
 }
 
 func TestErrors_ARefusedStatementIsNotAnOutage(t *testing.T) {

@@ -59,7 +59,7 @@ func (s *Snapshot) readHeader(donor string) error {
 	}
 	h, applied := &s.Header, format.Version(0)
 	err = s.tx.QueryRow(s.ctx, "select clock, "+s.classes.estimate()+", "+s.classes.format()+", ("+appliedFormat()+") from log_head").
-		Scan(&h.Floor, &h.Rows, &h.Format, &applied)
+		Scan(&h.StampFloor, &h.Rows, &h.Format, &applied)
 	h.Format, h.Deletions = max(h.Format, applied), applied > 0
 	return err
 }
@@ -130,18 +130,18 @@ func (s *Snapshot) more(wanted bool) error {
 }
 
 // UnappliedEntries yields the entries of other logs that are stored but not yet applied.
-func (s *Snapshot) Waiting() iter.Seq2[region.Record, error] {
-	return func(yield func(region.Record, error) bool) {
+func (s *Snapshot) Waiting() iter.Seq2[region.EncodedEntry, error] {
+	return func(yield func(region.EncodedEntry, error) bool) {
 		for _, log := range s.Header.Vector().Origins() {
 			p := s.Header.Logs[log]
 			if p.Stored == p.Applied {
 				continue
 			}
 			rows, _ := s.tx.Query(s.ctx, "select seq, payload from "+entryOf(log)+" and seq > $1 order by seq", p.Applied)
-			var r region.Record
+			var r region.EncodedEntry
 			_, err := pgx.ForEachRow(rows, []any{&r.Seq, &r.Payload}, func() error { return s.more(yield(r, nil)) })
 			if err != nil && err != errStopped {
-				yield(region.Record{}, unavailable("read waiting entries", err))
+				yield(region.EncodedEntry{}, unavailable("read waiting entries", err))
 			}
 			if err != nil {
 				return

@@ -39,7 +39,7 @@ func TestTexts_AreRows(t *testing.T) {
 		}
 		return rows
 	}
-	write(edit("a", region.End, 0, "Hello you"), edit("b", region.End, 0, "gone"))
+	write(edit("a", region.EndOfText, 0, "Hello you"), edit("b", region.EndOfText, 0, "gone"))
 	write(edit("a", 5, 1, ", "), edit("b", 0, 4, ""))
 	if n := number(t, dsn, "select count(*) from text_value where (key, value) in (('a', 'Hello, you'), ('b', ''))"); n != 2 {
 		t.Errorf("text_value has %d of 2 texts", n)

@@ -51,7 +51,7 @@ func (s *Store) SaveVote(ctx context.Context, v region.Vote, cycle int64) error 
 			return err
 		case saved.RowsAffected() == 0:
 			return fmt.Errorf("%w: the vote is no longer at revision %d", region.ErrFenced, cycle)
-		case v.Assignment.Leads():
+		case v.Assignment.HasLeaders():
 			_, err = tx.Exec(ctx, refuseOlderBuilds, agreedSchema)
 		}
 		return err

@@ -104,7 +104,7 @@ func (c Config) options() (*server.Options, error) {
 		JetStreamMaxMemory:     16 << 20,
 		JetStreamMaxStore:      2 * c.StreamBytes,
 		SyncInterval:           time.Minute, // frequent syncs would slow Postgres on the same disk; after a power loss the outbox refills the stream
-		MaxPayload:             2 * region.MaxEntry,
+		MaxPayload:             2 * region.MaxEntryBytes,
 		MaxPending:             64 << 20,
 		WriteDeadline:          10 * time.Second,
 		PingInterval:           5 * time.Second,
@@ -123,8 +123,8 @@ func (c Config) options() (*server.Options, error) {
 }
 
 func validateBytes(streamBytes int64) error {
-	if streamBytes < 4*region.MaxEntry {
-		return fmt.Errorf("StreamBytes is %d, want at least %d", streamBytes, 4*region.MaxEntry)
+	if streamBytes < 4*region.MaxEntryBytes {
+		return fmt.Errorf("StreamBytes is %d, want at least %d", streamBytes, 4*region.MaxEntryBytes)
 	}
 	return nil
 }

@@ -22,7 +22,7 @@ const (
 	refillKey = "refill"
 )
 
-// quietHeader is the message header that carries region.Record.Quiet: the reader need not acknowledge the entry at
+// quietHeader is the message header that carries region.EncodedEntry.Unawaited: the reader need not acknowledge the entry at
 // once. Older builds ignore it.
 const quietKey = "Pangea-Quiet"
 
@@ -38,14 +38,14 @@ type Log struct {
 // Publish appends consecutive records, and returns once JetStream has stored them all (in a cluster, on a majority of
 // replicas). After an error some records may still be stored, so the caller must read Tail again. Publishing a record
 // twice is safe, because each message states the sequence that it must follow (I3).
-func (l *Log) Publish(ctx context.Context, records []region.Record) error {
+func (l *Log) Publish(ctx context.Context, records []region.EncodedEntry) error {
 	if _, err := l.server.claim.use(); err != nil {
 		return err
 	}
 	acks := make([]jetstream.PubAckFuture, 0, len(records))
 	for _, r := range records {
 		m := &nats.Msg{Subject: l.server.names.log(), Data: r.Payload, Header: nats.Header{}}
-		if r.Quiet {
+		if r.Unawaited {
 			m.Header.Set(quietKey, "1")
 		}
 		if r.Traced {
@@ -141,7 +141,7 @@ func (l *Log) config(first uint64) jetstream.StreamConfig {
 		Retention:   jetstream.LimitsPolicy,
 		Discard:     jetstream.DiscardOld, // peers read deleted entries from /log
 		MaxBytes:    l.server.streamBytes,
-		MaxMsgSize:  2 * region.MaxEntry,
+		MaxMsgSize:  2 * region.MaxEntryBytes,
 		FirstSeq:    first,
 		Duplicates:  2 * time.Second, // unused: entries have no message id
 		DenyDelete:  true,

@@ -82,11 +82,11 @@ func encodeReport(r region.Report, since time.Time) ([]byte, error) {
 	w := report{
 		Origin: r.Origin, Instance: r.Instance, Head: head(r.Head),
 		Stored: vector(r.Stored), Applied: vector(r.Applied), Ordinals: vector(r.Ordinals),
-		Rests: vector(r.Rests), Floors: vector(r.Floors),
+		Rests: vector(r.Rests), Floors: vector(r.FirstRetained),
 		Ready: r.Ready, Needs: r.Needs, Leaving: r.Leaving, Unproven: r.Unproven, Salvaging: r.Salvaging, Doubtful: r.Doubtful, Unmet: r.Unmet, Till: r.Till,
 		Round: r.Round, Format: r.Format, SentAt: r.SentAt, Beat: r.Beat, Since: since,
-		Echoes: make(map[string]echo, len(r.Echoes)), Parting: r.Parting, Sums: r.Sums, World: r.World, Pins: r.Pins, Stalled: r.Stalled,
-		Vote: r.Vote, Withheld: r.Withheld, Proposes: r.Proposes, Able: r.Able, Resigned: r.Resigned, Folds: r.Folds, Ask: r.Ask,
+		Echoes: make(map[string]echo, len(r.Echoes)), Parting: r.Parting, Sums: r.Checksums, World: r.WorldDigest, Pins: r.Pins, Stalled: r.Stalled,
+		Vote: r.Vote, Withheld: r.VoteWithheld, Proposes: r.Proposal, Able: r.Able, Resigned: r.Resigned, Folds: r.FoldsNames, Ask: r.Ask,
 	}
 	for peer, e := range r.Echoes {
 		w.Echoes[peer] = echo(e)
@@ -105,11 +105,11 @@ func decodeReport(payload []byte) (region.Report, error) {
 	r := region.Report{
 		Origin: w.Origin, Instance: w.Instance, Head: region.Head(w.Head),
 		Stored: crdt.Vector(w.Stored), Applied: crdt.Vector(w.Applied), Ordinals: crdt.Vector(w.Ordinals),
-		Rests: crdt.Vector(w.Rests), Floors: crdt.Vector(w.Floors),
+		Rests: crdt.Vector(w.Rests), FirstRetained: crdt.Vector(w.Floors),
 		Ready: w.Ready, Needs: w.Needs, Leaving: w.Leaving, Unproven: w.Unproven, Salvaging: w.Salvaging, Doubtful: w.Doubtful, Unmet: w.Unmet, Till: w.Till,
 		Round: w.Round, Format: w.Format, SentAt: w.SentAt, Beat: w.Beat,
-		Echoes: make(map[string]region.Echo, len(w.Echoes)), Parting: w.Parting, Sums: w.Sums, World: w.World, Pins: w.Pins, Stalled: w.Stalled,
-		Vote: w.Vote, Withheld: w.Withheld, Proposes: w.Proposes, Able: w.Able, Resigned: w.Resigned, Folds: w.Folds, Ask: w.Ask,
+		Echoes: make(map[string]region.Echo, len(w.Echoes)), Parting: w.Parting, Checksums: w.Sums, WorldDigest: w.World, Pins: w.Pins, Stalled: w.Stalled,
+		Vote: w.Vote, VoteWithheld: w.Withheld, Proposal: w.Proposes, Able: w.Able, Resigned: w.Resigned, FoldsNames: w.Folds, Ask: w.Ask,
 	}
 	for peer, e := range w.Echoes {
 		r.Echoes[peer] = region.Echo(e)

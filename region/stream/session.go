@@ -56,11 +56,11 @@ type received struct {
 
 // maxBufferedMessages is how many messages are buffered for the reader in addition to the flow-control window: 16 MB at
 // most.
-const maxReceived = 16 << 20 / region.MaxEntry
+const maxReceived = 16 << 20 / region.MaxEntryBytes
 
 // Message is one message of a peer's stream.
 type Message struct {
-	region.Record
+	region.EncodedEntry
 	Last uint64 // the stream's last sequence at the time this message was sent
 }
 
@@ -173,8 +173,8 @@ func (s *Session) Next(d time.Duration) (m Message, ok bool, err error) {
 		return Message{}, false, fmt.Errorf("read a message's metadata: %w", err)
 	}
 	seq, header := meta.Sequence.Stream, r.Headers()
-	record := region.Record{Seq: seq, Payload: r.Data(), Quiet: header.Get(quietKey) != "", Traced: header.Get(tracedKey) != ""}
-	return Message{Record: record, Last: seq + meta.NumPending}, true, nil
+	record := region.EncodedEntry{Seq: seq, Payload: r.Data(), Unawaited: header.Get(quietKey) != "", Traced: header.Get(tracedKey) != ""}
+	return Message{EncodedEntry: record, Last: seq + meta.NumPending}, true, nil
 }
 
 func (s *Session) await(d time.Duration) (r received, ok bool) {

@@ -49,9 +49,9 @@ func openLog(t testing.TB, s *stream.Server, o crdt.Origin) *stream.Log {
 }
 
 // records are entries from first to last of one log; size pads each.
-func records(o crdt.Origin, first, last uint64, size int) []region.Record {
+func records(o crdt.Origin, first, last uint64, size int) []region.EncodedEntry {
 	var sum region.Checksum
-	var out []region.Record
+	var out []region.EncodedEntry
 	for seq := uint64(1); seq <= last; seq++ {
 		e := region.Entry{Origin: o, Seq: seq, FirstOrdinal: seq, Events: []region.Event{
 			{Kind: region.ProfilePut, Key: "k", Value: strings.Repeat("x", size)},
@@ -59,7 +59,7 @@ func records(o crdt.Origin, first, last uint64, size int) []region.Record {
 		e.Encode(nil, sum)
 		sum = e.Checksum
 		if seq >= first {
-			out = append(out, region.Record{Seq: seq, Payload: e.Payload})
+			out = append(out, region.EncodedEntry{Seq: seq, Payload: e.Payload})
 		}
 	}
 	return out
@@ -84,7 +84,7 @@ func recreate(t testing.TB, l *stream.Log, first uint64) {
 	}
 }
 
-func publish(t testing.TB, l *stream.Log, rs []region.Record) {
+func publish(t testing.TB, l *stream.Log, rs []region.EncodedEntry) {
 	t.Helper()
 	if err := l.Publish(t.Context(), rs); err != nil {
 		t.Fatal(err)
@@ -291,7 +291,7 @@ func TestPeer_ReportArrivesWhole(t *testing.T) {
 	want := region.Report{
 		Origin: us, Head: region.Head{Seq: 7, Ordinal: 70, Checksum: region.Checksum{1, 2, 255}},
 		Stored: crdt.Vector{us: 7, eu: 3}, Applied: crdt.Vector{us: 7, eu: 3}, Ordinals: crdt.Vector{us: 70},
-		Rests: crdt.Vector{eu: 4}, Floors: crdt.Vector{us: 2},
+		Rests: crdt.Vector{eu: 4}, FirstRetained: crdt.Vector{us: 2},
 		Ready: true, Needs: true, Unproven: true, Salvaging: true, Round: 3, Format: 2, SentAt: at,
 		Echoes: map[string]region.Echo{"eu": {Instance: "a", Round: 5, SentAt: at, ReceivedAt: at.Add(time.Second)}},
 	}
@@ -332,7 +332,7 @@ func TestPeer_ReadsAReportOfTheFirstRelease(t *testing.T) {
 		<-time.After(10 * time.Millisecond)
 	}
 	r, eu := <-got, crdt.Origin{Region: "eu", Epoch: 1}
-	if !r.Ready || r.Origin != us || r.Head.Ordinal != 14 || r.Stored[us] != 13 || r.Applied[eu] != 1 || r.Floors[eu] != 1 || r.Echoes["eu"].Round != 1 {
+	if !r.Ready || r.Origin != us || r.Head.Ordinal != 14 || r.Stored[us] != 13 || r.Applied[eu] != 1 || r.FirstRetained[eu] != 1 || r.Echoes["eu"].Round != 1 {
 		t.Errorf("got %+v", r)
 	}
 }

@@ -17,15 +17,15 @@ import (
 
 // Tail describes the last entry, the bounds and the health of a region's own stream.
 type Tail struct {
-	Origin crdt.Origin   // the log that the stream holds, according to its metadata; zero if unknown
-	Last   region.Record // the last readable message; Seq 0 if there is none
-	First  uint64        // the oldest sequence; earlier ones were deleted
-	Begun  uint64        // the sequence with which the stream was created: its files have no earlier entry
-	Fixed  bool          // the stream refuses Trim, because a build up to 210faf3 created it
-	Full   bool          // the stream is above half of its size limit, so it may have evicted its oldest entries
-	Next   uint64        // the sequence of the next message; 0 if there is no stream
-	Refill bool          // the stream is being refilled, and is hidden from peers
-	Damage string        // why the stream cannot be continued; "" if it can
+	Origin crdt.Origin         // the log that the stream holds, according to its metadata; zero if unknown
+	Last   region.EncodedEntry // the last readable message; Seq 0 if there is none
+	First  uint64              // the oldest sequence; earlier ones were deleted
+	Begun  uint64              // the sequence with which the stream was created: its files have no earlier entry
+	Fixed  bool                // the stream refuses Trim, because a build up to 210faf3 created it
+	Full   bool                // the stream is above half of its size limit, so it may have evicted its oldest entries
+	Next   uint64              // the sequence of the next message; 0 if there is no stream
+	Refill bool                // the stream is being refilled, and is hidden from peers
+	Damage string              // why the stream cannot be continued; "" if it can
 }
 
 // Tail returns the state of the stream, whichever log it holds. It also reads the last message, because JetStream's
@@ -94,14 +94,14 @@ func originOf(name string, metadata map[string]string) (o crdt.Origin, refill bo
 
 // toRecord converts the result of a JetStream message lookup. A missing or unreadable message yields a record with Seq
 // 0. Other errors, such as those of a starting cluster, are returned, because the message may exist.
-func record(m *jetstream.RawStreamMsg, err error) (region.Record, error) {
+func record(m *jetstream.RawStreamMsg, err error) (region.EncodedEntry, error) {
 	if refused := (*jetstream.APIError)(nil); errors.As(err, &refused) && refused.Code == 404 || errors.Is(err, jetstream.ErrMsgNotFound) {
-		return region.Record{}, nil
+		return region.EncodedEntry{}, nil
 	}
 	if err != nil {
-		return region.Record{}, fmt.Errorf("read the stream: %w", err)
+		return region.EncodedEntry{}, fmt.Errorf("read the stream: %w", err)
 	}
-	return region.Record{Seq: m.Sequence, Payload: m.Data}, nil
+	return region.EncodedEntry{Seq: m.Sequence, Payload: m.Data}, nil
 }
 
 // describeDamage returns why the stream cannot be continued, or "" if it can. It checks the directory too, because
@@ -126,24 +126,24 @@ func (l *Log) damage(s jetstream.StreamState, t Tail) string {
 }
 
 // Read returns one record of the stream; Seq 0 if it is missing or unreadable.
-func (l *Log) Read(ctx context.Context, seq uint64) (region.Record, error) {
+func (l *Log) Read(ctx context.Context, seq uint64) (region.EncodedEntry, error) {
 	s, err := l.stream(ctx)
 	if err != nil {
-		return region.Record{}, fmt.Errorf("look up the stream: %w", err)
+		return region.EncodedEntry{}, fmt.Errorf("look up the stream: %w", err)
 	}
 	return record(s.GetMsg(ctx, seq))
 }
 
 // Records yields the stream's readable records, starting at sequence from, whichever log the stream holds. It stops at
 // the current end or after the first error.
-func (l *Log) Records(ctx context.Context, from uint64) iter.Seq2[region.Record, error] {
-	return func(yield func(region.Record, error) bool) {
+func (l *Log) Records(ctx context.Context, from uint64) iter.Seq2[region.EncodedEntry, error] {
+	return func(yield func(region.EncodedEntry, error) bool) {
 		s, err := l.stream(ctx)
 		if errors.Is(err, jetstream.ErrStreamNotFound) {
 			return
 		}
 		if err != nil {
-			yield(region.Record{}, fmt.Errorf("look up the stream: %w", err))
+			yield(region.EncodedEntry{}, fmt.Errorf("look up the stream: %w", err))
 			return
 		}
 		held, next := s.CachedInfo().State, jetstream.WithGetMsgSubject(l.server.names.log())

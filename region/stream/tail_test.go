@@ -115,7 +115,7 @@ func TestLog_RecordsOfNoStream(t *testing.T) {
 	}
 }
 
-func collect(t *testing.T, l *stream.Log, from uint64) (got []region.Record) {
+func collect(t *testing.T, l *stream.Log, from uint64) (got []region.EncodedEntry) {
 	t.Helper()
 	for r, err := range l.Records(t.Context(), from) {
 		if err != nil {

@@ -13,7 +13,7 @@ import (
 // debug.
 func Follow(l *slog.Logger, traced bool, stage string, o crdt.Origin, seq uint64, more ...slog.Attr) {
 	if !traced {
-		region.Follow(l, stage, o, seq, seq, more...)
+		region.LogEntryStage(l, stage, o, seq, seq, more...)
 		return
 	}
 	l.LogAttrs(aboutEntry(), slog.LevelInfo, stage, append([]slog.Attr{region.EntryAttr(o, seq)}, more...)...)

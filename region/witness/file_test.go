@@ -16,7 +16,7 @@ func TestFile(t *testing.T) {
 		t.Fatalf("a new file has %+v, revision %d, %v", v, cycle, err)
 	}
 	want := region.Vote{
-		Promised: region.Ballot{N: 7, By: "us-1"}, Accepted: region.Ballot{N: 6, By: "eu-1"},
+		Promised: region.Ballot{N: 7, Proposer: "us-1"}, Accepted: region.Ballot{N: 6, Proposer: "eu-1"},
 		Assignment: &region.Assignment{Version: 3, Members: []string{"eu", "us", region.Witness}, Holders: []string{"us"}},
 	}
 	for cycle := range int64(2) {

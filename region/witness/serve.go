@@ -32,7 +32,7 @@ func (w *Witness) world() region.WorldStatus {
 	world := w.voter.tracker.Look().World()
 	s := region.WorldStatus{Region: region.Witness, Members: world.Voters(), Topology: world.Digest, Reason: w.voter.election.Undecided(), Homes: w.voter.election.Homes()}
 	if a := w.voter.election.Assignment(); a != nil {
-		s.Agreed, s.Version, s.Members = a.Leads() && !a.Founding, a.Version, a.Members
+		s.Agreed, s.Version, s.Members = a.HasLeaders() && !a.Founding, a.Version, a.Members
 	}
 	s.Problems = append(w.cfg.Reloads.Problems(), w.trust.Problems()...)
 	return s

@@ -51,7 +51,7 @@ func TestWitness_ReportsTheTopologyThatItHasTakenUp(t *testing.T) {
 		for patience := time.After(10 * time.Second); last != want; {
 			select {
 			case r := <-reports:
-				last = r.World
+				last = r.WorldDigest
 			case <-patience:
 				t.Fatalf("it reports the topology %q, want %q", last, want)
 			}

@@ -28,7 +28,7 @@ type request struct {
 }
 
 // Do performs one write, and returns when it is committed or refused. Its errors wrap region.ErrUnavailable (the write
-// had no effect), region.ErrUnknown (it may have taken effect), region.ErrOverflow, region.ErrGone, region.ErrReused,
+// had no effect), region.ErrUnknownOutcome (it may have taken effect), region.ErrOverflow, region.ErrNotFound, region.ErrIdempotencyKeyReused,
 // region.ErrLargeBatch or region.ErrRejected.
 func (w *Writer) Do(ctx context.Context, write region.Write) (region.Result, error) {
 	results, errs := w.DoAll(ctx, []region.Write{write})
@@ -135,7 +135,7 @@ func (r *request) abandon(cause error) ([]region.Result, []error) {
 		switch {
 		case results[i].Outcome != 0 || errs[i] != nil:
 		case i < r.taken:
-			errs[i] = fmt.Errorf("%w: %w", region.ErrUnknown, cause)
+			errs[i] = fmt.Errorf("%w: %w", region.ErrUnknownOutcome, cause)
 		default:
 			errs[i] = fmt.Errorf("%w: %w", region.ErrUnavailable, cause)
 		}

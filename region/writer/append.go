@@ -55,7 +55,7 @@ func (w *Writer) appendGroup(ctx context.Context, g *group) error {
 	c, err := w.plan(ctx, g)
 	if err == nil && c != nil {
 		if c.Entry != nil {
-			c.Entry.Quiet = g.quiet()
+			c.Entry.Unawaited = g.quiet()
 			w.markTraced(g, c.Entry)
 		}
 		if err = w.commit(ctx, c, g.with.run...); err == nil {
@@ -201,10 +201,10 @@ func (w *Writer) planWrite(p *state.Plan, view position.View, m *member) {
 	}
 	m.result, m.err = p.Do(m.write)
 	write, err := m.write, &m.err
-	if refusal, ok := errors.AsType[*region.Refusal](m.err); ok {
+	if refusal, ok := errors.AsType[*region.BatchLineError](m.err); ok {
 		write, err = &m.write.Lines[refusal.Line], &refusal.Err
 	}
-	if _, later := errors.AsType[*region.NotYet](*err); later && write.Class() == region.Text && p.Entry.Deps.Covers(view.WithoutLost(write.Seen)) {
+	if _, later := errors.AsType[*region.RetryLaterError](*err); later && write.Class() == region.Text && p.Entry.Deps.Covers(view.WithoutLost(write.Seen)) {
 		*err = text.ErrSeen // The version that the edit refers to includes entries that are permanently lost.
 	}
 }

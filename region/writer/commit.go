@@ -38,7 +38,7 @@ func (w *Writer) commit(ctx context.Context, c *store.Commit, merged ...*region.
 		merged = append(merged, c.Entry)
 	}
 	w.learn(merged...)
-	if e := c.Entry; e != nil && !e.Quiet {
+	if e := c.Entry; e != nil && !e.Unawaited {
 		w.awaited = region.Position{Origin: e.Origin, Seq: e.Seq}
 	}
 	w.advance(c.Inbox...)
@@ -47,9 +47,9 @@ func (w *Writer) commit(ctx context.Context, c *store.Commit, merged ...*region.
 	// like a rollback.
 	if e := c.Entry; e != nil {
 		if !e.Traced { // The group logs a traced entry itself.
-			region.Follow(w.cfg.Logger, region.Committed, e.Origin, e.Seq, e.Seq)
+			region.LogEntryStage(w.cfg.Logger, region.Committed, e.Origin, e.Seq, e.Seq)
 		}
-		w.ship(region.Record{Seq: e.Seq, Payload: e.Payload, Quiet: e.Quiet, Traced: e.Traced})
+		w.ship(region.EncodedEntry{Seq: e.Seq, Payload: e.Payload, Unawaited: e.Unawaited, Traced: e.Traced})
 	}
 	return nil
 }
@@ -87,7 +87,7 @@ func (w *Writer) advance(stores ...*region.Entry) {
 		Waiting: waiting, Rests: rests, Causes: w.causes, World: w.session.World(),
 		Log: state, Doubt: w.ownLog.Suspicion, Synced: w.session.Synced() && !state.StreamUnchecked() && !state.RollbackDetected(),
 		Full: !w.disk.since.IsZero(), Format: head.Format,
-		Quiet:   len(stores) > 0 && !slices.ContainsFunc(stores, func(e *region.Entry) bool { return !e.Quiet }),
+		Quiet:   len(stores) > 0 && !slices.ContainsFunc(stores, func(e *region.Entry) bool { return !e.Unawaited }),
 		Awaited: w.awaited,
 	})
 }
@@ -127,7 +127,7 @@ func (w *Writer) relearn(ctx context.Context) {
 
 // ship passes an entry to the shipper without blocking. A shipper that is behind reads the entry from the outbox
 // instead.
-func (w *Writer) ship(r region.Record) {
+func (w *Writer) ship(r region.EncodedEntry) {
 	select {
 	case w.commits <- r:
 	default:
@@ -144,7 +144,7 @@ func (w *Writer) settle() {
 	wrote, err := w.session.Wrote(g.entry, g.head)
 	switch {
 	case err != nil:
-		g.fail(fmt.Errorf("%w: %w", region.ErrUnknown, err))
+		g.fail(fmt.Errorf("%w: %w", region.ErrUnknownOutcome, err))
 	case wrote:
 		g.logCommitted(g.entry)
 		g.answer()

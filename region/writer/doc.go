@@ -36,7 +36,7 @@
 //     reconnects.
 //   - If the disk is full, they get the same error, but reads continue. One write a second is attempted.
 //   - If the connection breaks during a commit, the callers wait until the next session knows the outcome, or time out
-//     with region.ErrUnknown.
+//     with region.ErrUnknownOutcome.
 //   - If a statement is refused, entries of peers are merged separately, and the writes are retried one by one.
 //   - If another process has taken the database, Run returns region.ErrFenced. If an invariant is broken, it returns
 //     recovery.ErrInvariant.

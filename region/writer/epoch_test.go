@@ -41,8 +41,8 @@ func (r *rig) claim(stored uint64, sum region.Checksum) {
 	now := time.Now()
 	r.tracker.Observe(region.Report{
 		Origin: eu, Stored: crdt.Vector{us: stored}, Applied: crdt.Vector{us: stored}, SentAt: now,
-		Sums:   map[crdt.Origin]region.Checksum{us: sum},
-		Echoes: map[string]region.Echo{"us": {Instance: "us", Round: math.MaxUint64, SentAt: now, ReceivedAt: now}},
+		Checksums: map[crdt.Origin]region.Checksum{us: sum},
+		Echoes:    map[string]region.Echo{"us": {Instance: "us", Round: math.MaxUint64, SentAt: now, ReceivedAt: now}},
 	})
 }
 

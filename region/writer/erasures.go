@@ -10,7 +10,7 @@ import (
 
 // loadErasures reads the subjects of the erasures that are in the deleting stage.
 func (w *Writer) loadErasures(ctx context.Context) error {
-	w.erasing = region.Subjects{}
+	w.erasing = region.ErasureIndex{}
 	for after := (store.Erasure{}); w.session.Head().Format >= format.Erasure; {
 		page, err := w.store.Erasures(ctx, region.Deleting, after, 1000)
 		if err != nil || len(page) == 0 {
@@ -29,10 +29,10 @@ func (w *Writer) noteErasures(c *store.Commit) {
 		w.cfg.Logger.Warn("deleted all conflicts: this database has missed an erasure, and cannot tell which of them have its subject")
 	}
 	for id, cell := range c.Rows.Erasures {
-		if cell.Was != cell.Now && cell.Was.In(region.Deleting) {
+		if cell.Was != cell.Now && cell.Was.InStage(region.Deleting) {
 			w.erasing.Remove(id, cell.Was.Subject)
 		}
-		if cell.Was != cell.Now && cell.Now.In(region.Deleting) {
+		if cell.Was != cell.Now && cell.Now.InStage(region.Deleting) {
 			w.erasing.Add(id, cell.Now.Subject)
 		}
 	}

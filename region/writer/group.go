@@ -72,7 +72,7 @@ func (g *group) size(w *region.Write) int {
 	if w.Op == region.Atomic && w.ReeditedTexts() != nil { // Planning this batch may take as long as a full group.
 		return state.MaxEvents
 	}
-	if w.Op.Deletes() && !g.mayHide && (w.Of == region.Prefs || w.Of == region.Text) { // The deletion may drop any number of rows.
+	if w.Op.Deletes() && !g.mayHide && (w.RecordClass == region.Prefs || w.RecordClass == region.Text) { // The deletion may drop any number of rows.
 		return state.MaxEvents / 4
 	}
 	const perEvent = 64 // kind, lengths, stamps, and the dots of a few origins

@@ -76,8 +76,8 @@ func (w *Writer) joinInto(ctx context.Context, ours Snapshot, theirs *snapshot.R
 		tx.Rollback(ctx)
 	}()
 	err = state.Join(w.cfg.Region,
-		state.Side{Vector: ours.Header.Vector(), Rows: ours.Rows, Format: ours.Header.Applied()},
-		state.Side{Vector: theirs.Header.Vector(), Rows: w.shared(theirs.Rows()), Format: theirs.Header.Applied()},
+		state.Side{Vector: ours.Header.Vector(), Rows: ours.Rows, Format: ours.Header.AppliedFormat()},
+		state.Side{Vector: theirs.Header.Vector(), Rows: w.shared(theirs.Rows()), Format: theirs.Header.AppliedFormat()},
 		joinRows, func(rows *state.Rows, account *state.Account) error {
 			account.Unlist(&w.erasing)
 			w.noteLostTills(rows)
@@ -89,7 +89,7 @@ func (w *Writer) joinInto(ctx context.Context, ours Snapshot, theirs *snapshot.R
 	if err := w.joinWaiting(ctx, tx, theirs); err != nil {
 		return err
 	}
-	return tx.Commit(ctx, logs, max(w.session.Head().Floor, theirs.Header.Floor))
+	return tx.Commit(ctx, logs, max(w.session.Head().Floor, theirs.Header.StampFloor))
 }
 
 // mergeProgress returns the progress of each log after the snapshot is installed.

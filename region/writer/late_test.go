@@ -23,7 +23,7 @@ func TestDo_ALongQueueIsShed(t *testing.T) {
 	var made atomic.Int64
 	for i := range writes {
 		clients.Go(func() {
-			w := region.Write{Op: region.PutProfile, Key: "late" + strconv.Itoa(i), Value: `"` + strings.Repeat("a", region.MaxEntry/2) + `"`}
+			w := region.Write{Op: region.PutProfile, Key: "late" + strconv.Itoa(i), Value: `"` + strings.Repeat("a", region.MaxEntryBytes/2) + `"`}
 			if _, err := r.writer.Do(t.Context(), w); err == nil {
 				made.Add(1)
 			} else if !errors.Is(err, region.ErrUnavailable) {
@@ -44,7 +44,7 @@ func TestDoAll_ALongRequestIsNotShed(t *testing.T) {
 	r.write(t)
 	var writes []region.Write
 	for i := range 20 {
-		writes = append(writes, region.Write{Op: region.PutProfile, Key: "long" + strconv.Itoa(i), Value: `"` + strings.Repeat("a", region.MaxEntry/2) + `"`})
+		writes = append(writes, region.Write{Op: region.PutProfile, Key: "long" + strconv.Itoa(i), Value: `"` + strings.Repeat("a", region.MaxEntryBytes/2) + `"`})
 	}
 	var behind sync.WaitGroup
 	defer behind.Wait()

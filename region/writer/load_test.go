@@ -17,7 +17,7 @@ import (
 func TestWriter_MergesBetweenGroupsThatNeverPause(t *testing.T) {
 	r := newRig(t, func(c *writer.Config) { c.LocalPace, c.MergePace = time.Nanosecond, time.Nanosecond })
 	const groups = 10 // at least: more writes than fit into fewer entries
-	writes := slices.Repeat([]region.Write{incr("a")}, groups*region.MaxEntry/200)
+	writes := slices.Repeat([]region.Write{incr("a")}, groups*region.MaxEntryBytes/200)
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan struct{})
 	go func() {

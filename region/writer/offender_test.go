@@ -66,7 +66,7 @@ func TestWriter_CrashAnywhere(t *testing.T) {
 					switch {
 					case err == nil:
 						acknowledged++
-					case errors.Is(err, region.ErrUnknown):
+					case errors.Is(err, region.ErrUnknownOutcome):
 						unanswered++
 					case !errors.Is(err, region.ErrUnavailable):
 						t.Fatalf("at %d bytes: %v", bytes, err)
@@ -94,7 +94,7 @@ func (r *rig) waitWritable(t *testing.T, acknowledged *int64) {
 			*acknowledged++
 			return ""
 		}
-		if errors.Is(err, region.ErrUnknown) {
+		if errors.Is(err, region.ErrUnknownOutcome) {
 			t.Fatal(err)
 		}
 		return err.Error()

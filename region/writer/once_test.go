@@ -12,7 +12,7 @@ func TestWriter_AKeyIsStoredWithItsWrite(t *testing.T) {
 	r := newRig(t, nil)
 	conn := r.sql(t)
 	write := incr("a")
-	write.Once = region.Idempotency{Key: "k", Hash: region.Checksum{1}}
+	write.Idempotency = region.Idempotency{Key: "k", Hash: region.Checksum{1}}
 	if _, err := conn.Exec(t.Context(), "alter table idempotency add constraint refused check (key <> 'k')"); err != nil {
 		t.Fatal(err)
 	}

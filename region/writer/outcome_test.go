@@ -57,7 +57,7 @@ func TestOutcome_IsNoSuccessWithoutTheStandby(t *testing.T) {
 			} else {
 				pair.startStandby(t)
 			}
-			if err := <-answer; c.failOver != errors.Is(err, region.ErrUnknown) || !c.failOver && err != nil {
+			if err := <-answer; c.failOver != errors.Is(err, region.ErrUnknownOutcome) || !c.failOver && err != nil {
 				t.Errorf("the answer is %v", err)
 			}
 			if count, err := r.store.Counter(t.Context(), "a"); err != nil || count != want {
@@ -84,8 +84,8 @@ func TestOutcome_IsUnknownToAnOlderDatabase(t *testing.T) {
 		want error
 	}{
 		"the same":         {without + "1", region.ErrUnavailable},
-		"an older copy":    {without + "2", region.ErrUnknown},
-		"another database": {without + "1, identity = 'the former primary'", region.ErrUnknown},
+		"an older copy":    {without + "2", region.ErrUnknownOutcome},
+		"another database": {without + "1, identity = 'the former primary'", region.ErrUnknownOutcome},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

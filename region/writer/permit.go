@@ -14,7 +14,7 @@ func (w *Writer) permit(view position.View, write *region.Write) error {
 	if write.Op == region.Atomic {
 		for i := range write.Lines {
 			if err := w.permit(view, &write.Lines[i]); err != nil {
-				return &region.Refusal{Line: i, Err: err}
+				return &region.BatchLineError{Line: i, Err: err}
 			}
 		}
 		return nil
@@ -26,7 +26,7 @@ func (w *Writer) permit(view position.View, write *region.Write) error {
 		return err
 	}
 	if why := w.notYet(view, write); why != "" {
-		return &region.NotYet{Why: why}
+		return &region.RetryLaterError{Reason: why}
 	}
 	return nil
 }

@@ -20,12 +20,12 @@ func (w *Writer) stays(pins region.Pins, write *region.Write) error {
 	prefix, home := pins.Find(write.Key)
 	kept := w.session.Pins().Keep(write.Class(), write.Key)
 	switch {
-	case !write.Class().Pinnable() || write.Obeys != "": // An erasure deletes the region's records regardless of pins.
+	case !write.Class().Pinnable() || write.ErasureID != "": // An erasure deletes the region's records regardless of pins.
 		return nil
 	case home != "" && home != w.cfg.Region:
 		return &region.Pinned{Prefix: prefix, Home: home}
 	case home != "" && !kept:
-		return &region.NotYet{Why: fmt.Sprintf("keys with the prefix %q are not pinned yet: %s", prefix, cmp.Or(w.unpinnable, w.unpinned[prefix], "this takes a second once all regions have the pin in topology.yaml; if it is a mistake, list it under unpin"))}
+		return &region.RetryLaterError{Reason: fmt.Sprintf("keys with the prefix %q are not pinned yet: %s", prefix, cmp.Or(w.unpinnable, w.unpinned[prefix], "this takes a second once all regions have the pin in topology.yaml; if it is a mistake, list it under unpin"))}
 	case kept && write.Awaited:
 		return region.ErrKept
 	}

@@ -27,7 +27,7 @@ type Store interface {
 type Snapshot struct {
 	Header  region.SnapshotHeader
 	Rows    iter.Seq2[state.Row, error]
-	Waiting iter.Seq2[region.Record, error]
+	Waiting iter.Seq2[region.EncodedEntry, error]
 }
 
 // Session is the writer's exclusive connection to the database. See store.Session for its methods.
@@ -47,7 +47,7 @@ type Session interface {
 	Wrote(e *region.Entry, head store.Head) (bool, error)
 
 	Fill(ctx context.Context, rows *state.Rows) error
-	Inbox(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.Record, error)
+	Inbox(ctx context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error)
 	Sum(ctx context.Context, log crdt.Origin, seq uint64) (region.Checksum, bool, error)
 	Entry(ctx context.Context, log crdt.Origin, seq uint64) (*region.Entry, bool, error)
 

@@ -26,7 +26,7 @@ func TestTexts_AreCollected(t *testing.T) {
 		key := fmt.Sprint(i)
 		edit(key, 0, 0, "secret")
 		for _, letter := range "typed" {
-			edit(key, region.End, 0, string(letter))
+			edit(key, region.EndOfText, 0, string(letter))
 		}
 		edit(key, 0, 6, "")
 	}
@@ -51,7 +51,7 @@ func TestTexts_AreNotCollectedWhileTheyAreLocked(t *testing.T) {
 	t.Parallel()
 	const round = time.Second
 	r := newTextRig(t, round)
-	if _, err := r.writer.Do(t.Context(), region.Write{Op: region.SpliceText, Key: "a", Text: region.TextArgs{At: region.End}, Value: "x"}); err != nil {
+	if _, err := r.writer.Do(t.Context(), region.Write{Op: region.SpliceText, Key: "a", Text: region.TextArgs{At: region.EndOfText}, Value: "x"}); err != nil {
 		t.Fatal(err)
 	}
 	session := r.lastWriter(t)
@@ -107,7 +107,7 @@ func TestTexts_AreAllCollected(t *testing.T) {
 	r := newTextRig(t, time.Second)
 	typed := func(key string) {
 		t.Helper()
-		if _, err := r.writer.Do(t.Context(), region.Write{Op: region.SpliceText, Key: key, Text: region.TextArgs{At: region.End}, Value: "x"}); err != nil {
+		if _, err := r.writer.Do(t.Context(), region.Write{Op: region.SpliceText, Key: key, Text: region.TextArgs{At: region.EndOfText}, Value: "x"}); err != nil {
 			t.Fatal(err)
 		}
 	}

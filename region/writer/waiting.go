@@ -62,7 +62,7 @@ func (w *Writer) refill(ctx context.Context) error {
 }
 
 // addRecords decodes records from the inbox and appends them. They must begin with sequence number first.
-func (l *waitingLog) fill(records []region.Record, first uint64) error {
+func (l *waitingLog) fill(records []region.EncodedEntry, first uint64) error {
 	if len(records) == 0 || records[0].Seq != first {
 		return errors.New("it is missing")
 	}
@@ -109,7 +109,7 @@ func (w *Writer) schedule(most int) []*region.Entry {
 // IgnoreDeps it returns only those that convergence requires (I7).
 func (w *Writer) needs(e *region.Entry) crdt.Vector {
 	if w.cfg.IgnoreDeps {
-		return e.Removals()
+		return e.RequiredDeps()
 	}
 	return e.Deps
 }

@@ -30,7 +30,7 @@ type Writer struct {
 	deliveries chan *delivery
 	joins      chan *joining
 	tasks      chan *task
-	commits    chan region.Record
+	commits    chan region.EncodedEntry
 	groups     atomic.Uint64 // the number of groups formed so far
 	traced     trace.Recent  // the recent entries of the own log that have a traced write
 
@@ -62,9 +62,9 @@ type Writer struct {
 	unsettled  *group            // the group whose commit has an unknown outcome, or nil
 	disk       disk
 	collected  state.CollectedTexts
-	erasing    region.Subjects // the subjects of the erasures that are in the deleting stage
-	localAt    time.Time       // earliest start of the next group
-	mergeAt    time.Time       // earliest start of the next merge
+	erasing    region.ErasureIndex // the subjects of the erasures that are in the deleting stage
+	localAt    time.Time           // earliest start of the next group
+	mergeAt    time.Time           // earliest start of the next merge
 	tickAt     time.Time
 	pinAt      time.Time
 	probeAt    time.Time // when a full disk is tried again
@@ -80,14 +80,14 @@ func New(cfg Config, s Store, t *position.Tracker) *Writer {
 		deliveries: make(chan *delivery, 16),
 		joins:      make(chan *joining),
 		tasks:      make(chan *task),
-		commits:    make(chan region.Record, 256),
+		commits:    make(chan region.EncodedEntry, 256),
 		merging:    make(chan struct{}),
 	}
 }
 
 // Commits returns a channel that carries each entry of the own log as it is committed, and a zero Record when entries
 // may have been missed. If the channel is full, entries are dropped, and must be read from the outbox.
-func (w *Writer) Commits() <-chan region.Record { return w.commits }
+func (w *Writer) Commits() <-chan region.EncodedEntry { return w.commits }
 
 // Run opens database sessions and processes writes until ctx is cancelled, and then returns nil. It returns an error if
 // the database is unsuitable, if another process has taken it (region.ErrFenced), or if an invariant is broken
@@ -100,7 +100,7 @@ func (w *Writer) Run(ctx context.Context) error {
 		err := w.serve(ctx, down)
 		if ctx.Err() != nil {
 			if w.unsettled != nil {
-				w.unsettled.fail(fmt.Errorf("%w: the region is stopping", region.ErrUnknown))
+				w.unsettled.fail(fmt.Errorf("%w: the region is stopping", region.ErrUnknownOutcome))
 			}
 			return nil
 		}
@@ -199,7 +199,7 @@ func (w *Writer) load(ctx context.Context) error {
 	}
 	w.advance()
 	w.cfg.Publish(w.applied, nil)
-	w.ship(region.Record{})
+	w.ship(region.EncodedEntry{})
 	return nil
 }
 

@@ -42,10 +42,10 @@ func (r *Region) Read(_ context.Context, refs []region.Ref, maxBytes int) (regio
 }
 
 // Handle reads a handle.
-func (r *Region) Handle(_ context.Context, name string) (region.Holding, error) {
+func (r *Region) Handle(_ context.Context, name string) (region.HandleState, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return region.HoldingOf(r.rows[memrows.ID{Class: region.Handle, Key: name}].Register), r.faults.ReadError
+	return region.ParseHandleState(r.rows[memrows.ID{Class: region.Handle, Key: name}].Register), r.faults.ReadError
 }
 
 // Reservations implements handles.Reader.
@@ -101,9 +101,9 @@ func (*Region) Count(context.Context, region.Subject) (region.Matched, error) {
 }
 
 // Log returns fake entries of r's own log, whose payload is their sequence number.
-func (r *Region) Log(_ context.Context, origin crdt.Origin, from uint64, _ int) (records []region.Record, err error) {
+func (r *Region) Log(_ context.Context, origin crdt.Origin, from uint64, _ int) (records []region.EncodedEntry, err error) {
 	for seq := from; origin == r.self && seq <= r.Vector()[r.self]; seq++ {
-		records = append(records, region.Record{Seq: seq, Payload: strconv.AppendUint(nil, seq, 10)})
+		records = append(records, region.EncodedEntry{Seq: seq, Payload: strconv.AppendUint(nil, seq, 10)})
 	}
 	return records, nil
 }
@@ -119,7 +119,7 @@ func (r *Region) Snapshot(_ context.Context, _ string, w io.Writer) error {
 	for log, seq := range r.vector {
 		h.Logs[log] = region.Progress{Stored: seq, Applied: seq}
 	}
-	return snapshot.Write(w, h, func(func(state.Row, error) bool) {}, func(func(region.Record, error) bool) {})
+	return snapshot.Write(w, h, func(func(state.Row, error) bool) {}, func(func(region.EncodedEntry, error) bool) {})
 }
 
 // Status returns r's name, epoch, vector and readiness.

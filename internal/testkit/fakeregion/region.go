@@ -22,7 +22,7 @@ type Region struct {
 	freezes      uint32 // the number of escrow accounts that Freeze has closed
 	rows         memrows.Rows
 	once         map[string]*state.Cell[state.Answer]
-	erasing      region.Subjects // the subjects of all requested erasures, which never finish
+	erasing      region.ErasureIndex // the subjects of all requested erasures, which never finish
 	vector       crdt.Vector
 	events       uint64 // the number of events in this region's log
 	stored       uint64 // the last entry of this region's log that storingPeers peers have stored
@@ -96,12 +96,12 @@ func (r *Region) Do(_ context.Context, w region.Write) (region.Result, error) {
 	for _, c := range memrows.Changes(rows) {
 		r.rows.Apply(c)
 	}
-	if w.Op == region.OrderErasure {
+	if w.Op == region.StartErasure {
 		r.erasing.Add(w.Key, w.Erasure.Subject)
 	}
 	r.vector, r.events = plan.Vector(), r.events+uint64(len(plan.Entry.Events))
 	result.Vector = r.vector
-	if once := r.once[w.Once.Key]; once != nil {
+	if once := r.once[w.Idempotency.Key]; once != nil {
 		once.Now.Result.Vector = r.vector
 	}
 	return result, nil

@@ -30,7 +30,7 @@ func (r *Region) tills() region.Tills {
 	t := region.Tills{Own: crdt.Origin{Region: r.self.Region, Epoch: r.self.Epoch + r.freezes}, Proven: true}
 	for _, name := range r.faults.StockPeers {
 		near := !slices.Contains(r.faults.Unreachable, name)
-		t.Peers = append(t.Peers, region.PeerTill{Name: crdt.Origin{Region: name, Epoch: 1}, Log: 1, Near: near, Proven: true})
+		t.Peers = append(t.Peers, region.PeerTill{Name: crdt.Origin{Region: name, Epoch: 1}, Epoch: 1, Near: near, Proven: true})
 	}
 	return t
 }

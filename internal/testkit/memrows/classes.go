@@ -75,14 +75,14 @@ func (read Reader) Profile(ctx context.Context, key string) (string, bool, error
 type handles struct{ registers }
 
 func (handles) part(row state.Row) (region.Field, bool) {
-	claimant := region.HoldingOf(row.Register).Claimant
+	claimant := region.ParseHandleState(row.Register).Claimant
 	return region.Field{Value: claimant}, claimant != ""
 }
 
 // Reservations is the in-memory equivalent of store.Store.Reservations.
 func (r Rows) Reservations(limit int) (found []region.Reservation) {
 	for _, row := range r.where(func(id ID) bool { return id.Class == region.Handle }) {
-		if reserved := region.HoldingOf(row.Register).Reservation(row.Key); reserved != nil {
+		if reserved := region.ParseHandleState(row.Register).Reservation(row.Key); reserved != nil {
 			found = append(found, *reserved)
 		}
 	}

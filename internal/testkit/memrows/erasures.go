@@ -13,7 +13,7 @@ type erasures struct{}
 // comparablePart omits the list of finished regions, because a restored region ignores its own entry in that list. It
 // sorts the subject, as a merge does.
 func (erasures) comparablePart(row state.Row) any {
-	return region.Erasure{Stage: row.Erasure.Stage, Subject: row.Erasure.Subject.Join(region.Subject{}), Traces: row.Erasure.Traces}
+	return region.Erasure{Stage: row.Erasure.Stage, Subject: row.Erasure.Subject.Join(region.Subject{}), AffectedEntries: row.Erasure.AffectedEntries}
 }
 
 func (erasures) liveOrigins(state.Row) []crdt.Origin { return nil }
@@ -61,12 +61,12 @@ func Within(spans []region.Span, text string) bool {
 // Remnants returns all records of a class that are within the spans and have any row, in order.
 func (r Rows) Remnants(class region.Class, spans region.Spans) (found []region.Remnant) {
 	for _, row := range r.Class(class) {
-		claimant := region.HoldingOf(row.Register).Claimant
+		claimant := region.ParseHandleState(row.Register).Claimant
 		switch {
 		case class == region.Handle && (Within(spans.Names, row.Key) || Within(spans.Claimants, claimant)):
-			found = append(found, region.Remnant{Key: row.Key, Claimant: claimant, Due: !IsRelease(row)})
+			found = append(found, region.Remnant{Key: row.Key, Claimant: claimant, Live: !IsRelease(row)})
 		case class != region.Handle && Within(spans.Keys, row.Key):
-			found = append(found, region.Remnant{Key: row.Key, Due: r.needsDeletion(region.Ref{Class: class, Key: row.Key})})
+			found = append(found, region.Remnant{Key: row.Key, Live: r.needsDeletion(region.Ref{Class: class, Key: row.Key})})
 		}
 	}
 	return slices.Compact(found)

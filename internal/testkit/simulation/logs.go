@@ -10,11 +10,11 @@ import (
 )
 
 // unapplied returns the entries that are stored but not yet applied, in order within each log.
-func (t *tables) unapplied() (records []region.Record) {
+func (t *tables) unapplied() (records []region.EncodedEntry) {
 	for _, log := range t.applied().Origins() {
 		if p, other := t.positions[log]; other {
 			for _, e := range t.entriesFrom(log, p.Applied+1) {
-				records = append(records, region.Record{Seq: e.Seq, Payload: e.Payload})
+				records = append(records, region.EncodedEntry{Seq: e.Seq, Payload: e.Payload})
 			}
 		}
 	}
@@ -22,19 +22,19 @@ func (t *tables) unapplied() (records []region.Record) {
 }
 
 // page returns leading entries until their size reaches maxBytes, and at least one unless entries is empty.
-func page(entries []*region.Entry, maxBytes int) (records []region.Record) {
+func page(entries []*region.Entry, maxBytes int) (records []region.EncodedEntry) {
 	for _, e := range entries[:min(len(entries), 1000)] {
 		if len(records) > 0 && maxBytes <= 0 {
 			break
 		}
 		maxBytes -= len(e.Payload)
-		records = append(records, region.Record{Seq: e.Seq, Payload: e.Payload})
+		records = append(records, region.EncodedEntry{Seq: e.Seq, Payload: e.Payload})
 	}
 	return records
 }
 
 // Log implements node.Store.
-func (d *simStore) Log(_ context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.Record, error) {
+func (d *simStore) Log(_ context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error) {
 	t, err := d.readLatest()
 	if err != nil {
 		return nil, err

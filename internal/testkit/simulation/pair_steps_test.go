@@ -59,7 +59,7 @@ func (w *pair) merge(p, other *party) {
 	w.commit(p, c)
 }
 
-func (w *pair) decode(records []region.Record) (entries []*region.Entry) {
+func (w *pair) decode(records []region.EncodedEntry) (entries []*region.Entry) {
 	for _, r := range records {
 		e, err := region.Decode(r.Payload)
 		must(w.t, err)
@@ -100,10 +100,10 @@ func (w *pair) join(p, other *party) {
 			tx, err := p.session.BeginJoin(ctx)
 			must(w.t, err)
 			defer tx.Rollback(ctx)
-			must(w.t, state.Join(p.name, state.Side{Vector: ours.Header.Vector(), Rows: ours.Rows, Format: ours.Header.Applied()},
-				state.Side{Vector: theirs.Header.Vector(), Rows: theirs.Rows, Format: theirs.Header.Applied()}, 3,
+			must(w.t, state.Join(p.name, state.Side{Vector: ours.Header.Vector(), Rows: ours.Rows, Format: ours.Header.AppliedFormat()},
+				state.Side{Vector: theirs.Header.Vector(), Rows: theirs.Rows, Format: theirs.Header.AppliedFormat()}, 3,
 				func(rows *state.Rows, account *state.Account) error { return tx.Rows(ctx, rows, account) }))
-			var waiting []region.Record
+			var waiting []region.EncodedEntry
 			for r, err := range theirs.Waiting {
 				must(w.t, err)
 				waiting = append(waiting, r)
@@ -117,7 +117,7 @@ func (w *pair) join(p, other *party) {
 			case 1:
 				p.server.crash()
 			}
-			return tx.Commit(ctx, logs, max(p.session.Head().Floor, theirs.Header.Floor))
+			return tx.Commit(ctx, logs, max(p.session.Head().Floor, theirs.Header.StampFloor))
 		})
 	})
 	w.tell("joined %d: %v", end, failure(err))
@@ -222,9 +222,9 @@ func (w *pair) erase(p, _ *party) {
 	open, errOpen := p.store.Erasures(ctx, region.Deleting, store.Erasure{}, 10)
 	w.tell("%d conflicts, released %+v from %s, erasure %v of %d, %v", n, released, left.Released, known.Erasure, len(open),
 		failure(cmp.Or(err, errReleased, errLeft, errKnown, errOpen)))
-	step := region.Write{Op: region.OrderErasure, Key: id, Erasure: &region.Erasure{Stage: region.Deleting, Subject: subject}}
+	step := region.Write{Op: region.StartErasure, Key: id, Erasure: &region.Erasure{Stage: region.Deleting, Subject: subject}}
 	if known.Erasure != nil {
-		step.Op, step.Erasure = region.FinishStage, &region.Erasure{Stage: min(known.Stage+region.Stage(w.chance.IntN(2)), region.Erased)}
+		step.Op, step.Erasure = region.FinishErasureStage, &region.Erasure{Stage: min(known.Stage+region.Stage(w.chance.IntN(2)), region.Erased)}
 	}
 	w.commit(p, w.plan(p, step))
 }
@@ -251,7 +251,7 @@ func (w *pair) keep(p, other *party) {
 	w.tell("peers: %v", failure(p.store.SavePeers(ctx, peers)))
 	_, cycle, err := p.store.Vote(ctx)
 	w.tell("vote: %d, %v", cycle, failure(err))
-	vote := region.Vote{Promised: region.Ballot{N: uint64(w.chance.IntN(9)), By: "me"}, Assignment: &region.Assignment{Version: 3, Members: []string{"eu", "us"}}}
+	vote := region.Vote{Promised: region.Ballot{N: uint64(w.chance.IntN(9)), Proposer: "me"}, Assignment: &region.Assignment{Version: 3, Members: []string{"eu", "us"}}}
 	for _, at := range []int64{cycle + 1, cycle} {
 		w.tell("vote at %d: %v", at, failure(p.store.SaveVote(ctx, vote, at)))
 	}

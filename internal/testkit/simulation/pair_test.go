@@ -185,11 +185,11 @@ func (w *pair) plan(p *party, group ...region.Write) *store.Commit {
 	plan := state.NewPlan(state.NewCycle(p.name, rows), region.Entry{
 		Origin: head.Origin, Seq: head.Seq + 1, Deps: p.applied(), FirstOrdinal: head.Ordinal + 1, CommittedAt: w.now,
 	}, head.Floor, state.HLC)
-	plan.Tills = region.Tills{Own: p.session.Till().Name, Peers: []region.PeerTill{{Name: crdt.Origin{Region: "ap", Epoch: 1}, Log: 1, Near: true, Proven: true}}}
+	plan.Tills = region.Tills{Own: p.session.Till().Name, Peers: []region.PeerTill{{Name: crdt.Origin{Region: "ap", Epoch: 1}, Epoch: 1, Near: true, Proven: true}}}
 	for i := range group {
 		for line := range group[i].Each() {
 			if line.Op == region.UnreserveHandle || line.Class() == region.Handle && group[i].Op == region.Atomic {
-				line.Handle.Reservation = region.HoldingOf(rows.Handle[line.Key].Now).At
+				line.Handle.Reservation = region.ParseHandleState(rows.Handle[line.Key].Now).At
 			}
 		}
 		result, err := plan.Do(&group[i])
@@ -223,26 +223,26 @@ func (w *pair) draw() region.Write {
 		}
 	}
 	if w.chance.IntN(3) == 0 {
-		op.Once = region.Idempotency{Key: fmt.Sprint(w.chance.IntN(20)), Hash: region.Checksum{1}}
+		op.Idempotency = region.Idempotency{Key: fmt.Sprint(w.chance.IntN(20)), Hash: region.Checksum{1}}
 	}
 	return op
 }
 
 func (w *pair) drawLine() region.Write {
 	op := region.Write{Op: region.Op(1 + w.chance.IntN(int(region.Atomic))), Key: w.name(), Member: w.name(), Value: fmt.Sprint(w.chance.IntN(3)), By: int64(w.chance.IntN(9) - 4)}
-	op.Text.At, op.Text.Remove = w.chance.IntN(3)+region.End, w.chance.IntN(2)
+	op.Text.At, op.Text.Remove = w.chance.IntN(3)+region.EndOfText, w.chance.IntN(2)
 	op.Fields = []region.Field{{Name: w.name(), Value: op.Value}, {Name: w.name(), Null: true}}
 	if w.chance.IntN(8) == 0 {
 		return region.Write{Op: region.AddStock + region.Op(w.chance.IntN(4)), Key: op.Key, By: 1 + w.chance.Int64N(9), Stock: region.StockArgs{Recipient: crdt.Origin{Region: "ap", Epoch: 2}, Received: 3}}
 	}
 	if w.chance.IntN(8) == 0 {
-		op.Op, op.Of = region.DeleteRecord, region.Classes()[w.chance.IntN(len(region.Classes()))]
+		op.Op, op.RecordClass = region.DeleteRecord, region.Classes()[w.chance.IntN(len(region.Classes()))]
 	}
 	switch n := w.chance.IntN(12); {
-	case op.Class() == 0 || op.Of != 0 && !op.Of.Deletable():
-		op.Op, op.Of = region.DeleteRecord, region.Tags
+	case op.Class() == 0 || op.RecordClass != 0 && !op.RecordClass.Deletable():
+		op.Op, op.RecordClass = region.DeleteRecord, region.Tags
 	case op.Class() == region.Handle:
-		op.Handle.ReserveFor = []region.Batch{"", "", region.Batch(op.Key + "@us"), region.Batch(op.Key + "@eu")}[n%4]
+		op.Handle.ReserveFor = []region.BatchID{"", "", region.BatchID(op.Key + "@us"), region.BatchID(op.Key + "@eu")}[n%4]
 	case n < 2:
 		op.MustExist = true
 	case n < 4:

@@ -76,7 +76,7 @@ func (w *World) tell(words []string) {
 // field must survive.
 func (w *World) writeAfterErasure(at string, p *person) {
 	t, field := w.machine(at).database.current(), fmt.Sprint("anew", p.writes)
-	if t == nil || t.rows.Erasure(p.erasureID) == nil || t.rows.Erasure(p.erasureID).In(region.Deleting) {
+	if t == nil || t.rows.Erasure(p.erasureID) == nil || t.rows.Erasure(p.erasureID).InStage(region.Deleting) {
 		return
 	}
 	ask := request.PatchPrefs(p.name+"/plain", fmt.Appendf(nil, `{%q:1}`, field))
@@ -139,10 +139,10 @@ func (w *World) trackErasures(name string, c *store.Commit) (events []string) {
 
 func (w *World) noteErasureStep(p *person, name string, step *region.Erasure) {
 	p.deletionFinished = p.deletionFinished || len(step.Finished) > 0
-	if step.In(region.Aging) && len(step.Finished) > 0 {
+	if step.InStage(region.Aging) && len(step.Finished) > 0 {
 		p.aged[name] = true
 	}
-	if !step.In(region.Erased) {
+	if !step.InStage(region.Erased) {
 		return
 	}
 	for _, other := range w.machines[name].topology.Names() {
@@ -197,9 +197,9 @@ func (w *World) observeErasure(p *person) (seen audit.Erasure) {
 		switch e := rows.Erasure(p.erasureID); {
 		case e == nil: // the erasure was lost with a region's disks, or the regions have not converged
 			continue
-		case !e.In(region.Erased) && (w.lacksQuorum(name) || w.hasFutureTombstone(rows, p)):
+		case !e.InStage(region.Erased) && (w.lacksQuorum(name) || w.hasFutureTombstone(rows, p)):
 			return seen
-		case !e.In(region.Erased):
+		case !e.InStage(region.Erased):
 			return audit.Erasure{Overdue: fmt.Sprintf("%s has the erasure of %s as %s, and the traces %q", name, p.name, e, m.tracesOf(p))}
 		}
 		seen.Traces = append(seen.Traces, m.tracesOf(p)...)

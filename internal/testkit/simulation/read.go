@@ -56,7 +56,7 @@ func (r *streamReader) Next(wait time.Duration) (m stream.Message, ok bool, err 
 				}
 				r.arrived = h.next()
 			}
-			m.Record = h.from(r.next)[0]
+			m.EncodedEntry = h.from(r.next)[0]
 			m.Last = h.next() - 1
 			r.next = m.Seq + 1
 			return m, true, nil

@@ -27,7 +27,7 @@ func (d *simStore) Erasures(_ context.Context, stage region.Stage, after store.E
 		return nil, err
 	}
 	for _, row := range t.rows.Class(region.Erasures) {
-		if row.Erasure.In(stage) && row.Key > after.ID && len(page) < limit {
+		if row.Erasure.InStage(stage) && row.Key > after.ID && len(page) < limit {
 			page = append(page, store.Erasure{ID: row.Key, Erasure: row.Erasure})
 		}
 	}
@@ -60,7 +60,7 @@ func (d *simStore) EraseConflicts(_ context.Context, ids []string, spans region.
 	var movedOn error
 	err = d.edit(func(t *tables) {
 		if slices.ContainsFunc(ids, func(id string) bool { e := t.rows.Erasure(id); return e != nil && e.Stage > region.Deleting }) {
-			movedOn = region.ErrMovedOn
+			movedOn = region.ErrStageChanged
 			return
 		}
 		t.conflicts = slices.DeleteFunc(slices.Clone(t.conflicts), func(c state.Conflict) bool {

@@ -57,12 +57,12 @@ func (d *simStore) Read(ctx context.Context, refs []region.Ref, maxBytes int) (r
 }
 
 // Handle and Reservations implement handles.Reader.
-func (d *simStore) Handle(ctx context.Context, name string) (region.Holding, error) {
+func (d *simStore) Handle(ctx context.Context, name string) (region.HandleState, error) {
 	t, err := d.readDurable(ctx)
 	if err != nil {
-		return region.Holding{}, err
+		return region.HandleState{}, err
 	}
-	return region.HoldingOf(t.rows[memrows.ID{Class: region.Handle, Key: name}].Register), nil
+	return region.ParseHandleState(t.rows[memrows.ID{Class: region.Handle, Key: name}].Register), nil
 }
 
 func (d *simStore) Reservations(ctx context.Context, limit int) ([]region.Reservation, error) {

@@ -135,7 +135,7 @@ func (s *session) Fill(_ context.Context, rows *state.Rows) (err error) {
 }
 
 // Inbox implements writer.Session.
-func (s *session) Inbox(_ context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.Record, error) {
+func (s *session) Inbox(_ context.Context, log crdt.Origin, from uint64, maxBytes int) ([]region.EncodedEntry, error) {
 	t, err := s.read()
 	if err != nil {
 		return nil, err

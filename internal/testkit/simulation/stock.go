@@ -106,7 +106,7 @@ func (w *World) checkStocks() error {
 		l := w.stockLevel(at, key)
 		err := s.CheckFrozen(l, func(string) bool { return s.MayLoseUnits })
 		// After buyAll nothing is on sale, so the writes must balance with the zero level.
-		if err := cmp.Or(err, w.release(key, s.Releasable(l.Level)), w.buyAll(at, key), s.CheckBalance(region.Level{})); err != nil {
+		if err := cmp.Or(err, w.release(key, s.Releasable(l.StockLevel)), w.buyAll(at, key), s.CheckBalance(region.StockLevel{})); err != nil {
 			return err
 		}
 	}

@@ -106,7 +106,7 @@ func (d *simStore) Snapshot(ctx context.Context, use func(writer.Snapshot) error
 	if err != nil {
 		return err
 	}
-	head := region.SnapshotHeader{Donor: d.name, Logs: cloneMap(t.positions), Floor: t.head.Floor, Rows: int64(len(t.rows)), Format: format.Initial}
+	head := region.SnapshotHeader{Donor: d.name, Logs: cloneMap(t.positions), StampFloor: t.head.Floor, Rows: int64(len(t.rows)), Format: format.Initial}
 	own := t.head
 	head.Logs[own.Origin] = region.Progress{Stored: own.Seq, Checksum: own.Checksum, Applied: own.Seq, Ordinal: own.Ordinal}
 	for at := range t.rows {

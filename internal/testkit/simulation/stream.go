@@ -30,7 +30,7 @@ type streamState struct {
 	refilling   bool   // whether the stream is being refilled and is hidden from peers
 	first       uint64 // the oldest sequence
 	initialSeq  uint64 // the sequence number with which the stream was created
-	records     []region.Record
+	records     []region.EncodedEntry
 	residue     []byte // every entry with personal data that the stream has held, as real files may retain
 	incarnation int    // changes with each Recreate
 }
@@ -40,7 +40,7 @@ const streamCapacity = 8
 
 func (h *streamState) next() uint64 { return h.first + uint64(len(h.records)) }
 
-func (h *streamState) from(seq uint64) []region.Record {
+func (h *streamState) from(seq uint64) []region.EncodedEntry {
 	return h.records[min(max(seq, h.first)-h.first, uint64(len(h.records))):]
 }
 
@@ -101,16 +101,16 @@ func (l streamLog) Tail(context.Context) (stream.Tail, error) {
 }
 
 // Read implements node.Log.
-func (l streamLog) Read(_ context.Context, seq uint64) (region.Record, error) {
+func (l streamLog) Read(_ context.Context, seq uint64) (region.EncodedEntry, error) {
 	h, _ := l.machine.stream.snapshot()
 	if found := h.from(seq); len(found) > 0 && found[0].Seq == seq {
 		return found[0], nil
 	}
-	return region.Record{}, l.alive()
+	return region.EncodedEntry{}, l.alive()
 }
 
 // Publish implements node.Log.
-func (l streamLog) Publish(_ context.Context, records []region.Record) error {
+func (l streamLog) Publish(_ context.Context, records []region.EncodedEntry) error {
 	time.Sleep(readTime)
 	return l.change(func(h *streamState) error {
 		for _, r := range records {
@@ -161,7 +161,7 @@ func (l streamLog) change(do func(*streamState) error) error {
 }
 
 // Records implements node.Log.
-func (l streamLog) Records(_ context.Context, from uint64) iter.Seq2[region.Record, error] {
+func (l streamLog) Records(_ context.Context, from uint64) iter.Seq2[region.EncodedEntry, error] {
 	h, _ := l.machine.stream.snapshot()
 	return sequence(h.from(from))
 }
