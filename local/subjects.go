@@ -24,9 +24,9 @@ import (
 )
 
 const (
-	maxTerms   = state.MaxDeletingTerms // prefixes and keys per list; regions refuse to erase more at a time
-	maxTerm    = 256                    // length limit of one prefix or key
-	orderBytes = 63 << 10               // JSON size of one request's prefixes and keys; the body limit is 64 KiB
+	maxTerms   = state.MaxActivePatterns // prefixes and keys per list; regions refuse to erase more at a time
+	maxTerm    = 256                     // length limit of one prefix or key
+	orderBytes = 63 << 10                // JSON size of one request's prefixes and keys; the body limit is 64 KiB
 )
 
 // parseSelectors returns the validated prefixes and keys to erase, from the arguments and from --from.

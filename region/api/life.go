@@ -44,7 +44,7 @@ func (c *call) hasBody() bool {
 	return len(doc) > 0 && string(doc) != "{}"
 }
 
-// parseDeleteOp returns the class of a batch operation such as "profile.delete", or 0 if op is not a deletion.
+// parseDeleteOp returns the class of a batch operation such as "profile.applyDeletion", or 0 if op is not a deletion.
 func deletionOf(op []byte) region.Class {
 	name, _ := nameIn(op)
 	if name, deletes := strings.CutSuffix(name, ".delete"); deletes && region.ClassNamed(name).Deletable() {

@@ -151,7 +151,7 @@ func editProblem(err error) *problem {
 	case errors.Is(err, text.ErrSeen):
 		return outdated.because("Nothing was written: read the text again, and redo the edit on that version.")
 	case errors.Is(err, region.ErrEditTooLarge):
-		return tooLarge.because("A text has at most %d characters, and an edit removes at most %d separate ranges.", state.MaxText, state.MaxRemoved)
+		return tooLarge.because("A text has at most %d characters, and an edit removes at most %d separate ranges.", state.MaxTextChars, state.MaxRemovedRanges)
 	}
 	return nil
 }

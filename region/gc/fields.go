@@ -27,7 +27,7 @@ func (j *fieldJob) step(ctx context.Context) (Progress, error) {
 		return Progress{}, nil
 	}
 	view, unchanged := j.Tracker.Look(), false
-	horizon := state.Horizon{Stable: view.Stable(), Past: crdt.StampAt(view.EarliestClock())}
+	horizon := state.Horizon{Stable: view.Stable(), MinClock: crdt.StampAt(view.EarliestClock())}
 	if j.after == (state.Member{}) {
 		unchanged = j.stable != nil && maps.Equal(horizon.Stable, j.stable)
 		j.stable, j.left = horizon.Stable, Progress{}
@@ -38,7 +38,7 @@ func (j *fieldJob) step(ctx context.Context) (Progress, error) {
 		return j.left, err
 	}
 	due := slices.DeleteFunc(slices.Clone(page), func(t store.Tombstone) bool {
-		if t.Stamp > horizon.Past {
+		if t.Stamp > horizon.MinClock {
 			j.stable = nil
 		}
 		if !t.Last && !horizon.Covers(t.Meta) {

@@ -109,10 +109,10 @@ func (c *Collector) Committed(rows *state.Rows) {
 	c.edited.add(rows)
 	for class, lives := range rows.Lives {
 		for key, cell := range lives {
-			if !cell.Was.Cleared.Covers(cell.Now.Cleared) {
+			if !cell.Old.HiddenUpTo.Covers(cell.New.HiddenUpTo) {
 				c.hid.Store(true)
 			}
-			if expiry := cell.Now.Expiry; expiry.Value != "" && expiry != cell.Was.Expiry {
+			if expiry := cell.New.Expiry; expiry.Value != "" && expiry != cell.Old.Expiry {
 				c.noteExpiry(store.Part{Ref: region.Ref{Class: region.Class(class), Key: key}, Register: expiry})
 			}
 		}

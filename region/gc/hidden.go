@@ -98,7 +98,7 @@ func (j *hiddenJob) purge(ctx context.Context, class region.Class, members []sta
 	return j.transact(ctx, rows, func(cycle *state.Cycle) (floor crdt.Stamp, changes int) {
 		cycle.Sweep()
 		for ref, cleared := range finished {
-			cycle.Swept(ref, cleared)
+			cycle.FinishSweep(ref, cleared)
 		}
 		return 0, len(members) + len(finished)
 	})

@@ -38,7 +38,7 @@ func (j *tombstoneJob) step(ctx context.Context) (Progress, error) {
 		return j.left, nil
 	}
 	view := j.Tracker.Look()
-	horizon := state.Horizon{Stable: view.Stable(), Past: crdt.StampAt(view.EarliestClock())}
+	horizon := state.Horizon{Stable: view.Stable(), MinClock: crdt.StampAt(view.EarliestClock())}
 	if !view.HearsAll() {
 		horizon.Stable = nil
 	}
@@ -59,7 +59,7 @@ func (j *tombstoneJob) step(ctx context.Context) (Progress, error) {
 func (j *tombstoneJob) choose(page []store.Part, view position.View, horizon state.Horizon) (due []region.Ref) {
 	for _, part := range page {
 		switch tombstone := state.TombstoneOf(part.Name, part.Register); {
-		case strings.HasPrefix(part.Name, state.ClearedPart): // hiddenJob deletes these rows
+		case strings.HasPrefix(part.Name, state.HiddenPart): // hiddenJob deletes these rows
 		case horizon.Covers(tombstone):
 			due = append(due, part.Ref)
 		case part.Name != state.ExpiresPart: // the stamp of a removed expiry does not say when it was removed
@@ -98,9 +98,9 @@ func (j *tombstoneJob) drop(ctx context.Context, refs []region.Ref, horizon stat
 	return j.transact(ctx, rows, func(cycle *state.Cycle) (floor crdt.Stamp, changes int) {
 		for _, ref := range refs {
 			floor = max(floor, cycle.Forget(ref, horizon))
-			life := rows.Lives[ref.Class][ref.Key].Now
+			life := rows.Lives[ref.Class][ref.Key].New
 			for _, kept := range slices.Concat(life.Begun, life.Expired) {
-				if ref.Class == region.Prefs && len(life.Cleared) > 0 || horizon.AwaitsLateWrites(kept) {
+				if ref.Class == region.Prefs && len(life.HiddenUpTo) > 0 || horizon.AwaitsLateWrites(kept) {
 					j.swept.upTo = j.swept.upTo.Clone()
 					j.swept.upTo[kept.Origin] = min(j.swept.upTo[kept.Origin], kept.Seq-1)
 				}

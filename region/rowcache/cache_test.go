@@ -41,7 +41,7 @@ func newShared() *classes {
 func profiles(value string, keys ...string) *state.Rows {
 	rows := state.NewRows()
 	for _, key := range keys {
-		rows.Profile[key] = &state.Cell[crdt.Register]{Now: written(value)}
+		rows.Profile[key] = &state.Cell[crdt.Register]{New: written(value)}
 	}
 	return rows
 }
@@ -83,7 +83,7 @@ func TestCache_ShowsACommitAsAWhole(t *testing.T) {
 		for i := range 2000 {
 			rows := state.NewRows()
 			for _, field := range []string{"a", "b", "c"} {
-				rows.Prefs[state.Member{Key: "k", Name: field}] = &state.Cell[crdt.Register]{Now: written(fmt.Sprint(i))}
+				rows.Prefs[state.Member{Key: "k", Name: field}] = &state.Cell[crdt.Register]{New: written(fmt.Sprint(i))}
 			}
 			c.Update(rows, nil)
 		}
@@ -107,7 +107,7 @@ func TestCache_ShowsACommitAsAWhole(t *testing.T) {
 func TestTable_DoesNotCacheWhatACommitChangesMeanwhile(t *testing.T) {
 	before := Rows[crdt.Register]{"k": {{Name: "f", Value: written("1")}}}
 	commit := state.NewRows()
-	commit.Prefs[state.Member{Key: "k", Name: "f"}] = &state.Cell[crdt.Register]{Now: written("2")}
+	commit.Prefs[state.Member{Key: "k", Name: "f"}] = &state.Cell[crdt.Register]{New: written("2")}
 	for name, c := range map[string]struct {
 		meanwhile, after func(c *classes)
 		want             string // "" is that it must be asked for
@@ -151,7 +151,7 @@ func TestTable_HasAllMembersOfAKey(t *testing.T) {
 	c := newShared()
 	put := func(i int, row crdt.Register) {
 		rows := state.NewRows()
-		rows.Prefs[state.Member{Key: "k", Name: fmt.Sprintf("%03d", i)}] = &state.Cell[crdt.Register]{Now: row}
+		rows.Prefs[state.Member{Key: "k", Name: fmt.Sprintf("%03d", i)}] = &state.Cell[crdt.Register]{New: row}
 		c.Update(rows, nil)
 	}
 	want := func(when string, n int) {
@@ -184,7 +184,7 @@ func TestTable_DoesNotCacheAGiant(t *testing.T) {
 	c := newShared()
 	put := func(key, field, value string) {
 		rows := state.NewRows()
-		rows.Prefs[state.Member{Key: key, Name: field}] = &state.Cell[crdt.Register]{Now: written(value)}
+		rows.Prefs[state.Member{Key: key, Name: field}] = &state.Cell[crdt.Register]{New: written(value)}
 		c.Update(rows, nil)
 	}
 	load(c, "small", "giant")

@@ -79,7 +79,7 @@ func (t *Table[K, R]) Fill(cells map[K]*state.Cell[R]) (missing Missing[R]) {
 		o, known := t.get(m.Key)
 		if known && !o.large {
 			row := o.get(m.Name)
-			cell.Was, cell.Now = row, copyWith(t.values.Edit, row)
+			cell.Old, cell.New = row, copyWith(t.values.Edit, row)
 			continue
 		}
 		missing.cells = append(missing.cells, cell)
@@ -111,7 +111,7 @@ func (t *Table[K, R]) Names(key string) (names []string, known bool) {
 func (t *Table[K, R]) FillMissing(missing Missing[R], found Rows[R]) {
 	for i, cell := range missing.cells {
 		row := object[R]{rows: found[missing.Keys[i]]}.get(missing.Names[i])
-		cell.Was, cell.Now = row, copyWith(t.values.Edit, row)
+		cell.Old, cell.New = row, copyWith(t.values.Edit, row)
 	}
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
@@ -122,20 +122,20 @@ func (t *Table[K, R]) FillMissing(missing Missing[R], found Rows[R]) {
 
 func (t *Table[K, R]) update(rows *state.Rows, _ crdt.Vector) {
 	for name, cell := range t.cells(rows) {
-		n, _ := t.values.Measure(cell.Now)
+		n, _ := t.values.Measure(cell.New)
 		if n == 0 && t.keys.none() {
 			continue
 		}
 		m := t.member(name)
 		t.leases.revoke(m.Key)
 		o, known := t.get(m.Key)
-		if was, _ := t.values.Measure(cell.Was); n == 0 && was > 0 {
+		if was, _ := t.values.Measure(cell.Old); n == 0 && was > 0 {
 			t.keys.drop()
 		} else if n > 0 && len(o.rows) == 0 {
 			t.keys.add(m.Key)
 		}
 		if known || t.single {
-			t.put(m.Key, t.with(o, m.Name, cell.Now))
+			t.put(m.Key, t.with(o, m.Name, cell.New))
 		}
 	}
 }

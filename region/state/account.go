@@ -18,12 +18,12 @@ type Tally struct {
 }
 
 // Add counts n more events that were dropped with verdict v.
-func (t *Tally) End(v crdt.Verdict, n int64) { *t.sum(v) += n }
+func (t *Tally) Add(v crdt.Verdict, n int64) { *t.counterFor(v) += n }
 
 // Count returns the number of events that were dropped with verdict v.
-func (t *Tally) Ended(v crdt.Verdict) int64 { return *t.sum(v) }
+func (t *Tally) Count(v crdt.Verdict) int64 { return *t.counterFor(v) }
 
-func (t *Tally) sum(v crdt.Verdict) *int64 {
+func (t *Tally) counterFor(v crdt.Verdict) *int64 {
 	switch v {
 	case crdt.Superseded:
 		return &t.Superseded

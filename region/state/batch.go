@@ -13,34 +13,34 @@ import (
 
 // MaxEventBytes is the maximum encoded size of the events in one entry. The remainder of region.MaxEntryBytes is reserved
 // for the header.
-const MaxEvents = region.MaxEntryBytes - 8<<10
+const MaxEventBytes = region.MaxEntryBytes - 8<<10
 
 // ErrPartialBatch reports that an atomic batch passed its dry run but then failed on the real rows. This indicates a
 // bug. The rows hold part of the batch, so the plan must not be committed.
-var ErrTorn = errors.New("a part of an atomic batch was applied")
+var ErrPartialBatch = errors.New("a part of an atomic batch was applied")
 
 // planAtomic plans all writes of the batch w, or none. A write can be rejected after earlier writes have changed rows,
 // and a Plan cannot undo changes, so the batch first runs on a copy of the rows.
-func (p *Plan) atomic(w *region.Write) (region.Result, error) {
+func (p *Plan) planAtomic(w *region.Write) (region.Result, error) {
 	if err := p.checkReserved(w); err != nil {
 		return region.Result{}, err
 	}
-	trial := p.trial(w)
-	if _, err := trial.lines(w); err != nil {
+	trial := p.newDryRun(w)
+	if _, err := trial.planLines(w); err != nil {
 		return region.Result{}, err
 	}
-	if trial.Entry.Encode(nil, region.Checksum{}); len(trial.Entry.Payload) > MaxEvents {
-		return region.Result{}, fmt.Errorf("%w: it takes %d bytes of the log, and may take %d", region.ErrLargeBatch, len(trial.Entry.Payload), MaxEvents)
+	if trial.Entry.Encode(nil, region.Checksum{}); len(trial.Entry.Payload) > MaxEventBytes {
+		return region.Result{}, fmt.Errorf("%w: it takes %d bytes of the log, and may take %d", region.ErrLargeBatch, len(trial.Entry.Payload), MaxEventBytes)
 	}
-	result, err := p.lines(w)
+	result, err := p.planLines(w)
 	if err != nil {
-		return result, fmt.Errorf("%w: %v", ErrTorn, err)
+		return result, fmt.Errorf("%w: %v", ErrPartialBatch, err)
 	}
 	return result, nil
 }
 
 // planLines plans the writes of the batch w in order, and stops at the first error.
-func (p *Plan) lines(w *region.Write) (region.Result, error) {
+func (p *Plan) planLines(w *region.Write) (region.Result, error) {
 	p.inBatch = true
 	defer func() { p.inBatch = false }()
 	all, values := region.Result{Outcome: region.Done}, make([]string, len(w.Lines))
@@ -58,18 +58,18 @@ func (p *Plan) lines(w *region.Write) (region.Result, error) {
 }
 
 // newDryRun returns a plan that continues from the current state of p, on copies of the rows that the batch w needs.
-func (p *Plan) trial(w *region.Write) *Plan {
+func (p *Plan) newDryRun(w *region.Write) *Plan {
 	rows := NewRows()
-	rows.Basis, rows.searched = p.Rows.Basis, p.Rows.searched
+	rows.Context, rows.scanLimit = p.Rows.Context, p.Rows.scanLimit
 	rows.Want(w)
 	for class, lives := range rows.Lives {
 		copyCells(lives, p.Rows.Lives[class], Life.Clone)
 	}
 	rows.WantEnded(w, p.Now)
 	p.wantListed(rows)
-	rows.copy(p.Rows)
+	rows.copyFrom(p.Rows)
 	trial := *p
-	trial.Cycle, trial.Entry.Events = NewCycle(p.self, rows), nil
+	trial.Cycle, trial.Entry.Events = NewCycle(p.localRegion, rows), nil
 	trial.Pins, trial.Entry.FirstOrdinal = p.Pins, p.Entry.FirstOrdinal+uint64(len(p.Entry.Events))
 	trial.borrowTexts(p.Rows, w.ReeditedTexts())
 	return &trial
@@ -78,9 +78,9 @@ func (p *Plan) trial(w *region.Write) *Plan {
 // borrowTexts gives a dry run access to the texts in from. Copying a long text is slow, so only the texts in changed
 // are copied. The others are shared, and must not be modified.
 func (c *Cycle) borrowTexts(from *Rows, changed map[string]bool) {
-	c.borrowed = map[string]bool{}
+	c.borrowedTexts = map[string]bool{}
 	for key := range c.Rows.Text {
-		if c.Rows.Text[key], c.borrowed[key] = from.Text[key], !changed[key]; changed[key] {
+		if c.Rows.Text[key], c.borrowedTexts[key] = from.Text[key], !changed[key]; changed[key] {
 			c.Rows.Text[key] = text.New(slices.Collect(from.Text[key].Runs()))
 		}
 	}
@@ -89,11 +89,11 @@ func (c *Cycle) borrowTexts(from *Rows, changed map[string]bool) {
 // addLoadedMembers adds to rows the tags and fields that this transaction has loaded for the records whose members rows
 // needs to list. It takes the place of Rows.ResolveMembers in a dry run, which cannot query the database.
 func (c *Cycle) wantListed(rows *Rows) {
-	refs := slices.AppendSeq(slices.Collect(maps.Keys(rows.unlisted)), maps.Keys(rows.dropping))
-	refs = slices.AppendSeq(refs, maps.Keys(rows.clearing))
+	refs := slices.AppendSeq(slices.Collect(maps.Keys(rows.membersToList)), maps.Keys(rows.pendingDeletions))
+	refs = slices.AppendSeq(refs, maps.Keys(rows.pendingSetDeletions))
 	for _, ref := range refs {
-		if c.Rows.whole[ref] {
-			mark(&rows.whole, ref)
+		if c.Rows.fullyLoaded[ref] {
+			addToSet(&rows.fullyLoaded, ref)
 		}
 		for _, name := range c.membersOf(ref.Class, ref.Key) {
 			rows.WantMember(ref.Class, Member{ref.Key, name})
@@ -103,7 +103,7 @@ func (c *Cycle) wantListed(rows *Rows) {
 
 // copyFrom fills the read set of r with copies of the rows in from, so that changes to r do not affect from. Texts are
 // not copied.
-func (r *Rows) copy(from *Rows) {
+func (r *Rows) copyFrom(from *Rows) {
 	same := func(r crdt.Register) crdt.Register { return r }
 	copyCells(r.Profile, from.Profile, same)
 	copyCells(r.Counter, from.Counter, maps.Clone)
@@ -116,6 +116,6 @@ func (r *Rows) copy(from *Rows) {
 
 func copyCells[K comparable, T any](to, from map[K]*Cell[T], clone func(T) T) {
 	for key, cell := range to {
-		cell.Was, cell.Now = from[key].Was, clone(from[key].Now)
+		cell.Old, cell.New = from[key].Old, clone(from[key].New)
 	}
 }

@@ -84,7 +84,7 @@ func checkBooks(t *rapid.T, r *replica, mode state.ClockMode) {
 		}
 		ended := sum.Merged + live[book] + r.owed[book]
 		for _, v := range crdt.Verdicts() {
-			ended += sum.Ended(v)
+			ended += sum.Count(v)
 		}
 		if sum.Committed != ended {
 			t.Errorf("%s %s of %s: committed %d, accounted for %d (%+v, live %d, dropped by joins %d)",

@@ -16,18 +16,18 @@ type Cycle struct {
 	// other regions never change them (I11).
 	Pins region.Pins
 
-	self string      // the name of this region; Ledger counts only its events
-	log  crdt.Origin // the log to which a Plan appends; zero if the transaction has no Plan
+	localRegion string      // the name of this region; Ledger counts only its events
+	log         crdt.Origin // the log to which a Plan appends; zero if the transaction has no Plan
 
-	members  map[region.Ref][]string // each record's sorted member names in Rows.Tags and Rows.Prefs; built lazily
-	borrowed map[string]bool         // texts shared with another transaction, which must not be modified
-	dropped  int                     // the number of rows of deleted texts dropped so far
-	listed   map[entryOfKey]int      // the index in Ledger.Conflicts that collects an entry's lost prefs fields
+	members         map[region.Ref][]string // each record's sorted member names in Rows.Tags and Rows.Prefs; built lazily
+	borrowedTexts   map[string]bool         // texts shared with another transaction, which must not be modified
+	droppedTextRows int                     // the number of rows of deleted texts dropped so far
+	conflictIndex   map[entryAndKey]int     // the index in Ledger.Conflicts that collects an entry's lost prefs fields
 }
 
 // NewTx returns a transaction on rows for the region named self.
 func NewCycle(self string, rows *Rows) *Cycle {
-	return &Cycle{Rows: rows, Account: Account{Tallies: map[Book]*Tally{}}, self: self}
+	return &Cycle{Rows: rows, Account: Account{Tallies: map[Book]*Tally{}}, localRegion: self}
 }
 
 // ApplyEntry applies the events of e, in order.
@@ -41,12 +41,12 @@ func (c *Cycle) ApplyEntry(e *region.Entry) {
 // which is taken from ev. An event of this region counts as committed even if it belongs to a previous log and is
 // received from a peer, because a database that was restored from before the event lacks its ledger counts too (I9).
 func (c *Cycle) apply(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
-	class, own := ev.Class(), at.Origin.Region == c.self
+	class, own := ev.Class(), at.Origin.Region == c.localRegion
 	if !own && c.Pins.Keep(class, ev.Key) {
 		return // the key is pinned here, but a region with a different topology.yaml wrote it
 	}
 	at.Stamp = ev.Stamp
-	named := c.change(ev, at, deps)
+	tracked := c.applyToRows(ev, at, deps)
 	if !own {
 		return
 	}
@@ -55,14 +55,14 @@ func (c *Cycle) apply(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	switch {
 	case ev.Kind == region.Withheld: // a restored database receives only the placeholder; no other region has the data
 		tally.Lost++
-	case !named:
+	case !tracked:
 		tally.Merged++
 	}
 }
 
 // applyToRows dispatches ev by its kind. Like classRules.apply, it reports whether the ledger tracks the event
 // individually.
-func (c *Cycle) change(ev *region.Event, at crdt.Meta, deps crdt.Vector) (named bool) {
+func (c *Cycle) applyToRows(ev *region.Event, at crdt.Meta, deps crdt.Vector) (tracked bool) {
 	if version := ev.Format(); version >= format.Deletion {
 		c.Rows.Format = max(c.Rows.Format, version)
 	}
@@ -70,9 +70,9 @@ func (c *Cycle) change(ev *region.Event, at crdt.Meta, deps crdt.Vector) (named 
 	case region.Withheld:
 		return false
 	case region.RecordDelete:
-		c.delete(ev, at, deps)
+		c.applyDeletion(ev, at, deps)
 	case region.ExpirySet:
-		c.setExpiry(ev, at, deps)
+		c.applyExpiry(ev, at, deps)
 	default:
 		if ev.Class().Deletable() && ev.Kind != region.TagRemove {
 			c.Rows.life(region.Ref{Class: ev.Class(), Key: ev.Key}).Emptied = crdt.Meta{}
@@ -84,30 +84,30 @@ func (c *Cycle) change(ev *region.Event, at crdt.Meta, deps crdt.Vector) (named 
 
 // putRegister merges a last-writer-wins event into cell, and records the losing write. An event that does not belong to
 // the record's current generation loses to the deletion that began that generation, whatever its stamp.
-func (c *Cycle) put(life *Life, cell *Cell[crdt.Register], ev *region.Event, at crdt.Meta, deps crdt.Vector) {
+func (c *Cycle) putRegister(life *Life, cell *Cell[crdt.Register], ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	arriving, m := crdt.Register{Meta: at, Value: ev.Value, Null: ev.Null}, Member{ev.Key, ev.Member}
 	if !life.Begun.Admits(at, deps) {
 		c.loseToDeletion(ev.Class(), m, arriving, life.Begun[0].Meta)
 		return
 	}
-	winner, loss, lost := crdt.Put(cell.Now, arriving, deps)
-	cell.Now = winner
+	winner, loss, lost := crdt.Put(cell.New, arriving, deps)
+	cell.New = winner
 	if lost {
-		life.lost(m.Name, loss)
-		c.lose(ev.Class(), m, loss)
+		life.shadowLoser(m.Name, loss)
+		c.recordLoss(ev.Class(), m, loss)
 	}
 }
 
 // recordLoss adds a lost write to the ledger if this region wrote it. A loss on a pinned key is counted but not listed
 // as a conflict, because consoles in other regions display conflicts with their values (I11).
-func (c *Cycle) lose(class region.Class, m Member, loss crdt.Loss) {
-	if loss.Loser.Origin.Region != c.self {
+func (c *Cycle) recordLoss(class region.Class, m Member, loss crdt.Loss) {
+	if loss.Loser.Origin.Region != c.localRegion {
 		return
 	}
 	if class == region.Handle {
-		loss = lostClaim(loss)
+		loss = stripReservations(loss)
 	}
-	c.Account.tally(loss.Loser.Origin, class).End(loss.Verdict, 1)
+	c.Account.tally(loss.Loser.Origin, class).Add(loss.Verdict, 1)
 	if loss.Verdict != crdt.Superseded && !c.Pins.Keep(class, m.Key) {
 		c.Account.Conflicts = append(c.Account.Conflicts, Conflict{Class: class, Member: m, Loss: loss})
 	}
@@ -115,8 +115,8 @@ func (c *Cycle) lose(class region.Class, m Member, loss crdt.Loss) {
 
 // RecordRemoval counts a write of this region as removed in the ledger. The write was either deleted, or is a tombstone
 // that is being garbage-collected.
-func (c *Cycle) Collect(class region.Class, tombstone crdt.Register) {
-	if tombstone.Origin.Region == c.self {
-		c.Account.tally(tombstone.Origin, class).End(crdt.Removed, 1)
+func (c *Cycle) RecordRemoval(class region.Class, tombstone crdt.Register) {
+	if tombstone.Origin.Region == c.localRegion {
+		c.Account.tally(tombstone.Origin, class).Add(crdt.Removed, 1)
 	}
 }

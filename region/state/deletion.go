@@ -10,23 +10,23 @@ import (
 )
 
 // deletionRules is implemented by the classes whose records can be deleted.
-type records interface {
+type deletionRules interface {
 	// addDeletionReads adds the rows that a deletion of key needs to the read set. Unless mayHide is set, the deletion
 	// must drop all rows of the record in one transaction.
 	wantDeletion(r *Rows, key string, mayHide bool)
-	// addExistenceReads adds the rows that checkExists needs to the read set.
+	// addExistenceReads adds the rows that checkMustExist needs to the read set.
 	wantExistence(r *Rows, key string)
-	// checkExists returns nil if the record exists, as defined by region.Item, and region.ErrNotFound if it does not. It
+	// checkMustExist returns nil if the record exists, as defined by region.Item, and region.ErrNotFound if it does not. It
 	// returns a region.RetryLaterError if the loaded rows are inconclusive.
-	missing(c *Cycle, key string) error
+	checkExists(c *Cycle, key string) error
 	// prepareDeletion completes the deletion event ev with the counter shares that it removes, and calls spare for each
 	// stored write that might survive the deletion.
-	describe(p *Plan, ev *region.Event, spare func(crdt.Register))
+	prepareDeletion(p *Plan, ev *region.Event, spare func(crdt.Register))
 	// applyDeletion applies d to the record's rows and lifecycle.
-	delete(c *Cycle, d *deletion)
+	applyDeletion(c *Cycle, d *deletion)
 }
 
-func goneUnless(exists bool) error {
+func notFoundUnless(exists bool) error {
 	if exists {
 		return nil
 	}
@@ -37,19 +37,19 @@ func goneUnless(exists bool) error {
 type deletion struct {
 	region.Ref
 	crdt.Deletion
-	generational bool // see region.Event.Generational
-	taken        crdt.Counter
-	life         *Life // the record's lifecycle, modified in place
-	ended        Life  // the lifecycle before the deletion; set by beginGeneration
+	generational  bool // see region.Event.Generational
+	deletedShares crdt.Counter
+	life          *Life // the record's lifecycle, modified in place
+	previous      Life  // the lifecycle before the deletion; set by beginGeneration
 }
 
-func (c *Cycle) delete(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
+func (c *Cycle) applyDeletion(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	ref := region.Ref{Class: ev.RecordClass, Key: ev.Key}
-	d := &deletion{Ref: ref, Deletion: crdt.Deletion{Meta: at, Expired: ev.Expired, Deps: deps}, generational: ev.Generational, taken: ev.DeletedShares, life: c.Rows.life(ref)}
+	d := &deletion{Ref: ref, Deletion: crdt.Deletion{Meta: at, Expired: ev.Expired, Deps: deps}, generational: ev.Generational, deletedShares: ev.DeletedShares, life: c.Rows.life(ref)}
 	if ev.ExpiryRank != nil {
 		d.ExpiryRank = *ev.ExpiryRank
 	}
-	recordsOf(ev.RecordClass).delete(c, d)
+	deletionRulesOf(ev.RecordClass).applyDeletion(c, d)
 }
 
 // endsGeneration reports whether d removes concurrent writes too, rather than only the writes that it had observed.
@@ -60,21 +60,21 @@ func (d *deletion) endsGeneration() bool {
 // beginGeneration starts a new generation of the record if d outranks the stored deletion, and reports whether it did.
 // An equivalent deletion is merged into the stored one, and a lower-ranked one is ignored, so all regions reach the
 // same generation in any delivery order (I7).
-func (d *deletion) begin() bool {
+func (d *deletion) beginGeneration() bool {
 	present, next := d.life.generation(d.Class), crdt.Life{d.Deletion}
 	if next.Compare(*present) <= 0 {
 		*present = present.Join(next)
 		return false
 	}
-	d.ended, *present = *d.life, next
-	d.life.Expiry, d.life.Shadows, d.life.Emptied = d.survivor(expiryField, d.ended.Expiry), nil, crdt.Meta{}
+	d.previous, *present = *d.life, next
+	d.life.Expiry, d.life.Shadows, d.life.Emptied = d.survivor(expiryField, d.previous.Expiry), nil, crdt.Meta{}
 	return true
 }
 
 // survivor returns the write that field has in the new generation, given that it held r before. A write survives only
 // if the deletion spares it and had not observed it. Otherwise the result is empty.
 func (d *deletion) survivor(field string, r crdt.Register) crdt.Register {
-	if kept := d.ended.survivor(field, r, crdt.Life{d.Deletion}); !d.Saw(kept.Meta) {
+	if kept := d.previous.survivor(field, r, crdt.Life{d.Deletion}); !d.Saw(kept.Meta) {
 		return kept
 	}
 	return crdt.Register{}
@@ -83,8 +83,8 @@ func (d *deletion) survivor(field string, r crdt.Register) crdt.Register {
 // lateWriteThreshold returns the stamp above which writes of the named region were made without knowing that the record
 // had expired. Such writes are reported as conflicts. It returns 0 if d is not an expiry deletion, or if that region
 // set the expiry itself.
-func (d *deletion) late(name string) crdt.Stamp {
-	if !d.Expired || d.ended.Expiry.Origin.Region == name {
+func (d *deletion) lateWriteThreshold(name string) crdt.Stamp {
+	if !d.Expired || d.previous.Expiry.Origin.Region == name {
 		return 0
 	}
 	return crdt.StampAt(d.Start().Time().Add(time.Millisecond)) - 1
@@ -92,24 +92,24 @@ func (d *deletion) late(name string) crdt.Stamp {
 
 // clearRegister applies the deletion d, which has begun a new generation, to the register of one field, and updates the
 // ledger.
-func (c *Cycle) clear(d *deletion, field string, cell *Cell[crdt.Register]) {
-	was := cell.Now
-	if cell.Now = d.survivor(field, was); cell.Now == was {
+func (c *Cycle) clearRegister(d *deletion, field string, cell *Cell[crdt.Register]) {
+	was := cell.New
+	if cell.New = d.survivor(field, was); cell.New == was {
 		return
 	}
 	if !was.Empty() {
-		c.drop(d.Class, Member{d.Key, field}, was, d.life.Begun, d.late(c.self))
+		c.recordDeleted(d.Class, Member{d.Key, field}, was, d.life.Begun, d.lateWriteThreshold(c.localRegion))
 	}
-	if back := cell.Now.Origin; back.Region == c.self { // a revived shadow was already counted as lost, so it counts as a new event
+	if back := cell.New.Origin; back.Region == c.localRegion { // a revived shadow was already counted as lost, so it counts as a new event
 		c.Account.tally(back, d.Class).Committed++
 	}
 }
 
 // recordDeleted adds a write that the deletion by has removed to the ledger. The write is a conflict if the deletion
 // had not observed it, or if late is set and the write's stamp is above it.
-func (c *Cycle) drop(class region.Class, m Member, write crdt.Register, by crdt.Life, late crdt.Stamp) {
+func (c *Cycle) recordDeleted(class region.Class, m Member, write crdt.Register, by crdt.Life, late crdt.Stamp) {
 	if len(by) == 0 || by.Saw(write.Meta) && (late == 0 || write.Stamp <= late) {
-		c.Collect(class, write)
+		c.RecordRemoval(class, write)
 	} else {
 		c.loseToDeletion(class, m, write, by[0].Meta)
 	}
@@ -117,39 +117,39 @@ func (c *Cycle) drop(class region.Class, m Member, write crdt.Register, by crdt.
 
 // loseToDeletion counts and lists a write of this region that lost to the concurrent deletion by.
 func (c *Cycle) loseToDeletion(class region.Class, m Member, write crdt.Register, by crdt.Meta) {
-	if write.Origin.Region == c.self {
-		c.Account.tally(write.Origin, class).End(crdt.Concurrent, 1)
-		c.listDeleted(class, m, write, by)
+	if write.Origin.Region == c.localRegion {
+		c.Account.tally(write.Origin, class).Add(crdt.Concurrent, 1)
+		c.addDeletionConflict(class, m, write, by)
 	}
 }
 
 // entryAndKey identifies the writes of one log entry to one record.
-type entryOfKey struct {
+type entryAndKey struct {
 	key string
 	region.Position
 }
 
 // maxConflictBytes is the size at which a conflict stops collecting lost prefs fields. Further fields start a new
 // conflict.
-const maxListed = 64 << 10
+const maxConflictBytes = 64 << 10
 
 // addDeletionConflict lists a write of this region that lost to the deletion by. All fields that one entry wrote to a
 // prefs record are combined into one conflict.
-func (c *Cycle) listDeleted(class region.Class, m Member, write crdt.Register, by crdt.Meta) {
+func (c *Cycle) addDeletionConflict(class region.Class, m Member, write crdt.Register, by crdt.Meta) {
 	if c.Pins.Keep(class, m.Key) {
 		return
 	}
 	if class == region.Prefs {
-		entry, member := entryOfKey{m.Key, region.Position{Origin: write.Origin, Seq: write.Seq}}, jsonMember(m.Name, write)
-		if at, listed := c.listed[entry]; listed && len(c.Account.Conflicts[at].Loser.Value) < maxListed {
+		entry, member := entryAndKey{m.Key, region.Position{Origin: write.Origin, Seq: write.Seq}}, jsonMember(m.Name, write)
+		if at, listed := c.conflictIndex[entry]; listed && len(c.Account.Conflicts[at].Loser.Value) < maxConflictBytes {
 			object := &c.Account.Conflicts[at].Loser.Value
 			*object = (*object)[:len(*object)-1] + "," + member + "}"
 			return
 		}
-		if c.listed == nil {
-			c.listed = map[entryOfKey]int{}
+		if c.conflictIndex == nil {
+			c.conflictIndex = map[entryAndKey]int{}
 		}
-		c.listed[entry] = len(c.Account.Conflicts)
+		c.conflictIndex[entry] = len(c.Account.Conflicts)
 		write.Value, write.Null = "{"+member+"}", false
 	}
 	loss := crdt.Loss{Loser: write, Winner: crdt.Register{Meta: by, Null: true}, Verdict: crdt.Concurrent}

@@ -10,13 +10,13 @@ import (
 
 // A region rejects new erasures while MaxActiveErasures erasures, or MaxActivePatterns prefixes and keys, are in the
 // stage region.Deleting.
-const MaxDeleting, MaxDeletingTerms = 10_000, 200_000
+const MaxActiveErasures, MaxActivePatterns = 10_000, 200_000
 
 // erasureRules implements classRules for region.Erasures (I17).
-type erasures struct{}
+type erasureRules struct{}
 
-func (erasures) want(r *Rows, w *region.Write)       { r.wantErasure(w.Key) }
-func (erasures) wantEvent(r *Rows, ev *region.Event) { r.wantErasure(ev.Key) }
+func (erasureRules) want(r *Rows, w *region.Write)       { r.wantErasure(w.Key) }
+func (erasureRules) wantEvent(r *Rows, ev *region.Event) { r.wantErasure(ev.Key) }
 
 func (r *Rows) wantErasure(id string) {
 	if r.Erasures == nil {
@@ -27,11 +27,11 @@ func (r *Rows) wantErasure(id string) {
 
 // plan starts an erasure or records its progress. Progress is rejected if the erasure has already advanced, or if the
 // database no longer covers the version w.Seen at which the caller checked it.
-func (erasures) plan(p *Plan, w *region.Write) (region.Result, error) {
-	step, now := *w.Erasure, p.Rows.Erasures[w.Key].Now
+func (erasureRules) plan(p *Plan, w *region.Write) (region.Result, error) {
+	step, now := *w.Erasure, p.Rows.Erasures[w.Key].New
 	switch {
-	case w.Op == region.StartErasure && (p.Erasing.Len() >= MaxDeleting || p.Erasing.PatternCount() >= MaxDeletingTerms):
-		return region.Result{}, &region.RetryLaterError{Reason: fmt.Sprintf("%d erasures with %d prefixes and keys are still deleting", p.Erasing.Len(), p.Erasing.PatternCount())}
+	case w.Op == region.StartErasure && (p.ActiveErasures.Len() >= MaxActiveErasures || p.ActiveErasures.PatternCount() >= MaxActivePatterns):
+		return region.Result{}, &region.RetryLaterError{Reason: fmt.Sprintf("%d erasures with %d prefixes and keys are still deleting", p.ActiveErasures.Len(), p.ActiveErasures.PatternCount())}
 	case w.Op == region.StartErasure:
 	case now == nil || now.Stage > step.Stage || !p.Entry.Deps.Covers(w.Seen):
 		return region.Result{}, region.ErrStageChanged
@@ -43,17 +43,17 @@ func (erasures) plan(p *Plan, w *region.Write) (region.Result, error) {
 	return result, nil
 }
 
-func (erasures) apply(c *Cycle, ev *region.Event, _ crdt.Meta, _ crdt.Vector) bool {
-	c.advance(c.Rows.Erasures[ev.Key], ev.Erasure)
+func (erasureRules) apply(c *Cycle, ev *region.Event, _ crdt.Meta, _ crdt.Vector) bool {
+	c.joinErasureStep(c.Rows.Erasures[ev.Key], ev.Erasure)
 	return false
 }
 
-func (erasures) join(j *joint, ours, theirs *Row) {
-	cell := &Cell[*region.Erasure]{Was: ours.Erasure, Now: ours.Erasure}
+func (erasureRules) join(j *joiner, ours, theirs *Row) {
+	cell := &Cell[*region.Erasure]{Old: ours.Erasure, New: ours.Erasure}
 	if theirs.Erasure == nil || ours.Erasure.InStage(region.Erased) {
 		return
 	}
-	j.advance(cell, theirs.Erasure)
+	j.joinErasureStep(cell, theirs.Erasure)
 	j.Rows.wantErasure(ours.Key)
 	j.Rows.Erasures[ours.Key] = cell
 }
@@ -64,11 +64,11 @@ func (erasures) join(j *joint, ours, theirs *Row) {
 //
 // The subject is discarded when the stage Deleting ends. If this database has not finished that stage by then, it
 // cannot determine which conflicts contain erased data, so it drops all of them (I17).
-func (c *Cycle) advance(cell *Cell[*region.Erasure], step *region.Erasure) {
-	heard, was := *step, cell.Now
-	heard.Finished = slices.DeleteFunc(slices.Clone(step.Finished), func(log crdt.Origin) bool { return log.Region == c.self && log != c.log })
-	cell.Now = was.Join(&heard)
-	if step.Stage > region.Deleting && (was == nil || was.InStage(region.Deleting) && !was.FinishedBy(c.self)) {
+func (c *Cycle) joinErasureStep(cell *Cell[*region.Erasure], step *region.Erasure) {
+	heard, was := *step, cell.New
+	heard.Finished = slices.DeleteFunc(slices.Clone(step.Finished), func(log crdt.Origin) bool { return log.Region == c.localRegion && log != c.log })
+	cell.New = was.Join(&heard)
+	if step.Stage > region.Deleting && (was == nil || was.InStage(region.Deleting) && !was.FinishedBy(c.localRegion)) {
 		c.Account.DropConflicts = true
 	}
 }
@@ -77,13 +77,13 @@ func (c *Cycle) advance(cell *Cell[*region.Erasure], step *region.Erasure) {
 // has left the stage Deleting, because clients may have written new data under the key since then.
 func (p *Plan) checkErasures(w *region.Write) error {
 	if w.ErasureID != "" {
-		if !p.Rows.Erasures[w.ErasureID].Now.InStage(region.Deleting) {
+		if !p.Rows.Erasures[w.ErasureID].New.InStage(region.Deleting) {
 			return region.ErrStageChanged
 		}
 		return nil
 	}
 	adds := w.Class().Deletable() && w.Op != region.ExpireRecord && w.Op != region.ReclaimExpiry || w.Op == region.ClaimHandle && !w.Handle.OnlyIfHeld
-	if adds && len(p.Erasing.Matching(w.Class(), w.Key, w.Value)) > 0 {
+	if adds && len(p.ActiveErasures.Matching(w.Class(), w.Key, w.Value)) > 0 {
 		return region.ErrErased
 	}
 	return nil
@@ -91,7 +91,7 @@ func (p *Plan) checkErasures(w *region.Write) error {
 
 // DropErasedConflicts removes the conflicts on keys that are being erased, because conflicts contain values. The ledger
 // still counts them.
-func (a *Account) Unlist(erasing *region.ErasureIndex) {
+func (a *Account) DropErasedConflicts(erasing *region.ErasureIndex) {
 	if erasing.Len() == 0 {
 		return
 	}

@@ -17,15 +17,15 @@ import (
 // absent record's expiry is replaced or removed just before it passes. A region that has not yet received that change
 // writes an expiry deletion, which would delete a record created in the meantime. An expiry within this window is
 // therefore never removed, and a write that creates the record first writes the equivalent expiry deletion itself.
-const nearExpiry = 500 * time.Millisecond
+const nearExpiryWindow = 500 * time.Millisecond
 
 // delayedWriteWindow is how long after an expiry a write that carries the same expiry is treated as a delayed write to
 // the expired record.
-const maxDelay = 2 * time.Second
+const delayedWriteWindow = 2 * time.Second
 
 // applyExpiry applies a region.ExpirySet event. It ignores an expiry that was set for an earlier generation of the
 // record, so that the expiry cannot delete the current generation (expiry property 1).
-func (c *Cycle) setExpiry(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
+func (c *Cycle) applyExpiry(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	life := c.Rows.life(region.Ref{Class: ev.RecordClass, Key: ev.Key})
 	if !life.generation(ev.RecordClass).Admits(at, deps) {
 		return
@@ -33,7 +33,7 @@ func (c *Cycle) setExpiry(ev *region.Event, at crdt.Meta, deps crdt.Vector) {
 	winner, loss, lost := crdt.Put(life.Expiry, crdt.Register{Meta: at, Value: ev.Value, Null: ev.Null}, deps)
 	life.Expiry = winner
 	if lost {
-		life.lost(expiryField, loss)
+		life.shadowLoser(expiryField, loss)
 	}
 }
 
@@ -50,7 +50,7 @@ func (p *Plan) writeRecord(w *region.Write) (result region.Result, err error) {
 	ref := region.Ref{Class: w.Class(), Key: w.Key}
 	life := p.Rows.life(ref)
 	expired := life.Expires().Passed(p.Now)
-	if err := p.checkExists(w, expired); err != nil {
+	if err := p.checkMustExist(w, expired); err != nil {
 		return result, err
 	}
 	result.Outcome = region.Done
@@ -61,20 +61,20 @@ func (p *Plan) writeRecord(w *region.Write) (result region.Result, err error) {
 		}
 		return result, nil
 	case region.ReclaimExpiry:
-		if life.Emptied.Seq > 0 && w.Seen[life.Emptied.Origin] >= life.Emptied.Seq && !life.Expires().Passed(p.Now.Add(nearExpiry)) {
+		if life.Emptied.Seq > 0 && w.Seen[life.Emptied.Origin] >= life.Emptied.Seq && !life.Expires().Passed(p.Now.Add(nearExpiryWindow)) {
 			p.removeExpiry(ref)
 			life.Emptied = crdt.Meta{}
 		}
 		return result, nil
 	case region.DeleteRecord: // The expiry is kept for concurrent writes that survive the deletion (expiry property 3).
 		result = p.deleteRecord(ref, false)
-		if w.ErasureID != "" || !p.Rows.Basis.Generations { // an older build would let the next record inherit the expiry
+		if w.ErasureID != "" || !p.Rows.Context.GenerationsEnabled { // an older build would let the next record inherit the expiry
 			p.removeExpiry(ref)
 		}
 	default:
-		result, err = p.update(w, ref, expired)
+		result, err = p.planUpdate(w, ref, expired)
 	}
-	marks := max(p.Rows.Basis.Format, p.Rows.Format) >= format.Generation // an older build would never remove Lifecycle.Emptied
+	marks := max(p.Rows.Context.Format, p.Rows.Format) >= format.Generation // an older build would never remove Lifecycle.Emptied
 	if err == nil && result.Position.Seq > 0 && life.Expires() != "" && marks && !p.exists(ref, w) {
 		life.Emptied = crdt.Meta{Stamp: crdt.StampAt(p.Now), Origin: p.Entry.Origin, Seq: p.Entry.Seq}
 	}
@@ -83,24 +83,24 @@ func (p *Plan) writeRecord(w *region.Write) (result region.Result, err error) {
 
 // planUpdate plans a write other than a deletion, followed by the change to its expiry. An absent record gets no
 // expiry, and a new record does not inherit the expiry of its predecessor (expiry property 4).
-func (p *Plan) update(w *region.Write, ref region.Ref, expired bool) (region.Result, error) {
-	if p.isOfExpired(w, ref) {
+func (p *Plan) planUpdate(w *region.Write, ref region.Ref, expired bool) (region.Result, error) {
+	if p.targetsExpiredGeneration(w, ref) {
 		return p.tryOnEmpty(w)
 	}
 	plan, stored := rulesOf(ref.Class).plan, p.Rows.life(ref).Expires()
-	near := p.Rows.Basis.Generations && stored.Passed(p.Now.Add(nearExpiry)) && !p.expiresBy(w, stored)
-	inherits := !expired && stored != "" && (near || w.Expires == "") && creates(w) && !p.exists(ref, nil)
+	near := p.Rows.Context.GenerationsEnabled && stored.Passed(p.Now.Add(nearExpiryWindow)) && !p.expiresBy(w, stored)
+	inherits := !expired && stored != "" && (near || w.Expires == "") && ensuresExistence(w) && !p.exists(ref, nil)
 	if expired || inherits && near {
 		if p.expiresAtOnce(w) {
-			return p.writeAnew(w) // This call only deletes the record, so there is no expiry to set.
+			return p.recreateExpired(w) // This call only deletes the record, so there is no expiry to set.
 		}
-		plan = (*Plan).writeAnew
+		plan = (*Plan).recreateExpired
 	}
 	result, err := plan(p, w)
 	switch {
 	case err != nil:
 	case w.Expires == region.Never || w.Expires != "" && p.exists(ref, w):
-		result.Position = p.expireAt(ref, w.Expires).Position
+		result.Position = p.emitExpiry(ref, w.Expires).Position
 	case inherits:
 		p.removeExpiry(ref)
 	}
@@ -118,14 +118,14 @@ func (p *Plan) expiresBy(w *region.Write, stored region.Expiry) bool {
 // record expired. Such a write must not create a new record, because its expiry would also delete the records that
 // other regions have created in the meantime.
 func (p *Plan) expiresAtOnce(w *region.Write) bool {
-	return p.Rows.Basis.Generations && w.Expires.Passed(p.Now)
+	return p.Rows.Context.GenerationsEnabled && w.Expires.Passed(p.Now)
 }
 
 // targetsExpiredGeneration reports whether w carries exactly the expiry that ended the record's previous generation, as
 // happens when a later request overtakes w. The write then counts as part of that generation and changes nothing,
 // because its expiry would otherwise delete the new generation (expiry property 1).
-func (p *Plan) isOfExpired(w *region.Write, ref region.Ref) bool {
-	if !p.expiresAtOnce(w) || w.Expires.Passed(p.Now.Add(-maxDelay)) {
+func (p *Plan) targetsExpiredGeneration(w *region.Write, ref region.Ref) bool {
+	if !p.expiresAtOnce(w) || w.Expires.Passed(p.Now.Add(-delayedWriteWindow)) {
 		return false
 	}
 	end, _ := w.Expires.Time()
@@ -133,7 +133,7 @@ func (p *Plan) isOfExpired(w *region.Write, ref region.Ref) bool {
 }
 
 // ensuresExistence reports whether the record is certain to exist after w.
-func creates(w *region.Write) bool {
+func ensuresExistence(w *region.Write) bool {
 	switch w.Op {
 	case region.PutProfile, region.IncrCounter, region.AddTag:
 		return true
@@ -147,27 +147,27 @@ func creates(w *region.Write) bool {
 // necessary rows are loaded only then. last is the write that was just planned, or nil. If too many hidden rows make
 // the check inconclusive, the record counts as existing unless its expiry predates the deletion that hid the rows.
 func (p *Plan) exists(ref region.Ref, last *region.Write) bool {
-	if last != nil && (creates(last) || last.Op.Deletes() || last.Op == region.ReclaimExpiry) {
-		return creates(last)
+	if last != nil && (ensuresExistence(last) || last.Op.Deletes() || last.Op == region.ReclaimExpiry) {
+		return ensuresExistence(last)
 	}
-	err, life := recordsOf(ref.Class).missing(p.Cycle, ref.Key), p.Rows.life(ref)
+	err, life := deletionRulesOf(ref.Class).checkExists(p.Cycle, ref.Key), p.Rows.life(ref)
 	return err == nil || !errors.Is(err, region.ErrNotFound) && !life.HidesField(life.Expiry)
 }
 
-func (p *Plan) checkExists(w *region.Write, ended bool) error {
+func (p *Plan) checkMustExist(w *region.Write, ended bool) error {
 	switch {
 	case !w.MustExist:
 		return nil
 	case ended:
 		return region.ErrNotFound
 	}
-	return recordsOf(w.Class()).missing(p.Cycle, w.Key)
+	return deletionRulesOf(w.Class()).checkExists(p.Cycle, w.Key)
 }
 
 // recreateExpired deletes an expired record, and then plans w unless w expires at once. A rejected write must not
 // delete the record, because an extension of the expiry may still arrive, so w is first tried on an empty record. A
 // no-op write does delete the record, because an extension would otherwise restore the data that w was meant to remove.
-func (p *Plan) writeAnew(w *region.Write) (region.Result, error) {
+func (p *Plan) recreateExpired(w *region.Write) (region.Result, error) {
 	result, err := p.tryOnEmpty(w)
 	if err != nil {
 		return result, err
@@ -189,7 +189,7 @@ func (p *Plan) tryOnEmpty(w *region.Write) (region.Result, error) {
 	empty := NewRows()
 	empty.Want(&anew)
 	empty.Text[w.Key] = text.New(nil)
-	trial := NewPlan(NewCycle(p.self, empty), region.Entry{Origin: p.Entry.Origin, Seq: p.Entry.Seq}, p.floor, p.mode)
+	trial := NewPlan(NewCycle(p.localRegion, empty), region.Entry{Origin: p.Entry.Origin, Seq: p.Entry.Seq}, p.stampFloor, p.mode)
 	result, err := rulesOf(w.Class()).plan(trial, &anew)
 	if errors.Is(err, text.ErrPlace) && w.Seen != nil {
 		err = text.ErrSeen
@@ -204,19 +204,19 @@ func (p *Plan) tryOnEmpty(w *region.Write) (region.Result, error) {
 func (p *Plan) deleteRecord(ref region.Ref, expired bool) region.Result {
 	life := p.Rows.life(ref)
 	ev := region.Event{Kind: region.RecordDelete, RecordClass: ref.Class, Key: ref.Key, Expired: expired && !p.Entry.Origin.Unmet()}
-	ev.Generational = p.Rows.Basis.Generations
-	spared := p.describe(&ev, life)
+	ev.Generational = p.Rows.Context.GenerationsEnabled
+	spared := p.prepareDeletion(&ev, life)
 	previous := *life.generation(ref.Class)
 	above := max(previous.Start(), life.Begun.Stamp(), spared)
 	switch {
 	case !ev.Expired:
-		ev.Stamp = max(above, life.Expiry.Stamp, p.floor).Next(p.Entry.CommittedAt)
+		ev.Stamp = max(above, life.Expiry.Stamp, p.stampFloor).Next(p.Entry.CommittedAt)
 	case !ev.Generational:
-		ev.Stamp = max(above+1, life.nextStart())
+		ev.Stamp = max(above+1, life.nextGenerationStart())
 	case spared > 0: // the deletion must be ranked by a stamp, above the stamp of any collected deletion
-		ev.Stamp = max(above+1, life.nextStart(), p.floor+1)
+		ev.Stamp = max(above+1, life.nextGenerationStart(), p.stampFloor+1)
 	default:
-		start := min(life.nextStart(), crdt.StampAt(p.Now)+1) // the expiry may still lie slightly in the future
+		start := min(life.nextGenerationStart(), crdt.StampAt(p.Now)+1) // the expiry may still lie slightly in the future
 		ev.ExpiryRank = &crdt.ExpiryRank{Expiry: max(start, life.Expiry.Stamp+1, previous.Start()+1)}
 		if latest := previous.Latest(); len(previous) > 0 {
 			ev.Stamp, ev.ExpiryRank.Previous = previous.Start()+1, crdt.Dot{Origin: latest.Origin, Seq: latest.Seq}
@@ -232,9 +232,9 @@ func (p *Plan) deleteRecord(ref region.Ref, expired bool) region.Result {
 // prepareDeletion completes the deletion event ev. It returns the highest stamp among the record's writes from unsynced
 // epochs, or 0. The deletion needs a higher stamp, or these writes would survive it. A generational expiry deletion
 // ignores stable writes, because every concurrent deletion has observed them too.
-func (p *Plan) describe(ev *region.Event, life *Life) (spared crdt.Stamp) {
+func (p *Plan) prepareDeletion(ev *region.Event, life *Life) (spared crdt.Stamp) {
 	spare := func(write crdt.Register) {
-		stable := ev.Expired && ev.Generational && p.Rows.Basis.Stable[write.Origin] >= write.Seq
+		stable := ev.Expired && ev.Generational && p.Rows.Context.Stable[write.Origin] >= write.Seq
 		if write.Origin.Unmet() && !stable {
 			spared = max(spared, write.Stamp)
 		}
@@ -243,13 +243,13 @@ func (p *Plan) describe(ev *region.Event, life *Life) (spared crdt.Stamp) {
 	for _, shadow := range life.Shadows {
 		spare(shadow)
 	}
-	recordsOf(ev.RecordClass).describe(p, ev, spare)
+	deletionRulesOf(ev.RecordClass).prepareDeletion(p, ev, spare)
 	return spared
 }
 
 // nextGenerationStart returns the stamp at which the next generation starts if the record expires. That is the expiry
 // time, or the time when the expiry was set if that is later.
-func (l *Life) nextStart() crdt.Stamp {
+func (l *Life) nextGenerationStart() crdt.Stamp {
 	end, _ := l.Expires().Time()
 	return max(crdt.StampAt(end), l.Expiry.Stamp+1)
 }
@@ -264,10 +264,10 @@ func (p *Plan) removeExpiry(ref region.Ref) {
 
 // emitExpiry sets the expiry of a record. It writes region.Never even if no expiry is stored, because a concurrent
 // expiry may be in flight.
-func (p *Plan) expireAt(ref region.Ref, end region.Expiry) region.Result {
+func (p *Plan) emitExpiry(ref region.Ref, end region.Expiry) region.Result {
 	life := p.Rows.life(ref)
-	ev := region.Event{Kind: region.ExpirySet, RecordClass: ref.Class, Key: ref.Key, Null: end == region.Never, Generational: p.Rows.Basis.Generations}
-	ev.Stamp = max(life.generation(ref.Class).Start(), life.Expiry.Stamp+1, p.floor).Next(p.Entry.CommittedAt)
+	ev := region.Event{Kind: region.ExpirySet, RecordClass: ref.Class, Key: ref.Key, Null: end == region.Never, Generational: p.Rows.Context.GenerationsEnabled}
+	ev.Stamp = max(life.generation(ref.Class).Start(), life.Expiry.Stamp+1, p.stampFloor).Next(p.Entry.CommittedAt)
 	if !ev.Null {
 		ev.Value = string(end)
 	}

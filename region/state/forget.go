@@ -16,16 +16,18 @@ type Horizon struct {
 	Stable crdt.Vector
 	// MinClock is a stamp that every region's clock has passed. Collecting a tombstone raises the lower bound of this
 	// region's new stamps, and a single clock that runs ahead must not move that bound into the future.
-	Past crdt.Stamp
+	MinClock crdt.Stamp
 }
 
 // Covers reports whether the tombstone m may be garbage-collected.
-func (h Horizon) Covers(m crdt.Meta) bool { return h.Stable[m.Origin] >= m.Seq && m.Stamp <= h.Past }
+func (h Horizon) Covers(m crdt.Meta) bool {
+	return h.Stable[m.Origin] >= m.Seq && m.Stamp <= h.MinClock
+}
 
 // AwaitsLateWrites reports whether the tombstone d must be kept because a delayed write may still arrive with the
 // expiry that d records.
 func (h Horizon) AwaitsLateWrites(d crdt.Deletion) bool {
-	return d.Expiry != 0 && d.Expiry > crdt.StampAt(h.Past.Time().Add(-maxDelay))
+	return d.Expiry != 0 && d.Expiry > crdt.StampAt(h.MinClock.Time().Add(-delayedWriteWindow))
 }
 
 // TombstoneOf converts the stored Lifecycle row named part into the argument for Horizon.Covers. For a deletion, the
@@ -63,7 +65,7 @@ func (c *Cycle) Forget(ref region.Ref, h Horizon) (floor crdt.Stamp) {
 	if life.Expires() == "" && h.Covers(life.Emptied) {
 		life.Emptied = crdt.Meta{}
 	}
-	shares := ref.Class == region.Counter && c.Rows.Counter[ref.Key].Now.Collect(h.Stable)
+	shares := ref.Class == region.Counter && c.Rows.Counter[ref.Key].New.Collect(h.Stable)
 	for _, deletions := range []*crdt.Life{&life.Begun, &life.Expired} {
 		needed := shares || life.needsTombstone(ref.Class, deletions) || slices.ContainsFunc(*deletions, h.AwaitsLateWrites)
 		if !needed && !slices.ContainsFunc(*deletions, func(d crdt.Deletion) bool { d.Stamp = d.Start(); return !gone(d.Meta) }) {
@@ -80,18 +82,18 @@ func (l *Life) needsTombstone(class region.Class, deletions *crdt.Life) bool {
 	if deletions != l.generation(class) {
 		return false
 	}
-	return class == region.Prefs && len(l.Cleared) > 0 || l.Expires() != "" && l.nextStart() <= deletions.Start()
+	return class == region.Prefs && len(l.HiddenUpTo) > 0 || l.Expires() != "" && l.nextGenerationStart() <= deletions.Start()
 }
 
 // CollectFieldTombstone drops the tombstone of a prefs field, and reports whether it did. It does nothing if the field
 // has been rewritten or has a shadow.
 func (c *Cycle) ForgetField(field Member, tombstone crdt.Meta) bool {
-	c.purge(region.Prefs, field)
+	c.purgeHidden(region.Prefs, field)
 	cell := c.Rows.Prefs[field]
-	if _, shaded := c.Rows.life(region.Ref{Class: region.Prefs, Key: field.Key}).Shadows[field.Name]; shaded || cell.Now.Meta != tombstone {
+	if _, shaded := c.Rows.life(region.Ref{Class: region.Prefs, Key: field.Key}).Shadows[field.Name]; shaded || cell.New.Meta != tombstone {
 		return false
 	}
-	c.Collect(region.Prefs, cell.Now)
-	cell.Now = crdt.Register{}
+	c.RecordRemoval(region.Prefs, cell.New)
+	cell.New = crdt.Register{}
 	return true
 }

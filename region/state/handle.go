@@ -7,17 +7,17 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-type handle struct{}
+type handleRules struct{}
 
-func (handle) want(r *Rows, w *region.Write)       { want(r.Handle, w.Key) }
-func (handle) wantEvent(r *Rows, ev *region.Event) { want(r.Handle, ev.Key) }
+func (handleRules) want(r *Rows, w *region.Write)       { want(r.Handle, w.Key) }
+func (handleRules) wantEvent(r *Rows, ev *region.Event) { want(r.Handle, ev.Key) }
 
-func (handle) plan(p *Plan, w *region.Write) (region.Result, error) {
-	switch reserved := region.ParseHandleState(p.Rows.Handle[w.Key].Now).Reservation(w.Key); {
+func (handleRules) plan(p *Plan, w *region.Write) (region.Result, error) {
+	switch reserved := region.ParseHandleState(p.Rows.Handle[w.Key].New).Reservation(w.Key); {
 	case w.Op == region.UnreserveHandle:
-		return p.unreserve(w), nil
+		return p.abortReservation(w), nil
 	case w.Handle.Reservation != region.Position{}:
-		return p.give(w), nil
+		return p.commitReservation(w), nil
 	case reserved != nil:
 		return region.Result{}, reserved
 	case w.Op == region.ClaimHandle:
@@ -28,39 +28,39 @@ func (handle) plan(p *Plan, w *region.Write) (region.Result, error) {
 	return region.Result{}, fmt.Errorf("unknown op %d", w.Op)
 }
 
-func (handle) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
+func (handleRules) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
 	cell := c.Rows.Handle[ev.Key]
 	// An event that causally follows a release but has a lower stamp shows that the owner has collected the release's
 	// tombstone. Collect it here too, or it would win against the newer event.
-	if was := cell.Now; was.Null && was.SeenBy(at.Origin, deps) && was.Compare(at) > 0 {
+	if was := cell.New; was.Null && was.SeenBy(at.Origin, deps) && was.Compare(at) > 0 {
 		c.ForgetName(ev.Key, was.Meta)
 	}
-	c.put(&Life{}, cell, ev, at, deps)
+	c.putRegister(&Life{}, cell, ev, at, deps)
 	return true
 }
 
 // CollectReleasedHandle drops the tombstone of a released handle, unless the handle was written after release.
 func (c *Cycle) ForgetName(name string, release crdt.Meta) {
-	if cell := c.Rows.Handle[name]; cell.Now.Meta == release {
-		c.Collect(region.Handle, cell.Now)
-		cell.Now = crdt.Register{}
+	if cell := c.Rows.Handle[name]; cell.New.Meta == release {
+		c.RecordRemoval(region.Handle, cell.New)
+		cell.New = crdt.Register{}
 	}
 }
 
-func (handle) join(j *joint, ours, theirs *Row) {
+func (handleRules) join(j *joiner, ours, theirs *Row) {
 	merge := crdt.JoinRegister
-	if j.erasures { // either side may have collected the tombstone of a release
+	if j.hasErasures { // either side may have collected the tombstone of a release
 		merge = crdt.JoinField
 	}
 	now, loss, lost := merge(ours.Register, theirs.Register, j.ours, j.theirs)
 	if lost {
-		j.lose(region.Handle, ours.member(), loss)
+		j.recordLoss(region.Handle, ours.member(), loss)
 	}
-	change(j.Rows.Handle, ours.Key, ours.Register, now)
+	setIfChanged(j.Rows.Handle, ours.Key, ours.Register, now)
 }
 
 func (p *Plan) claim(w *region.Write) (region.Result, error) {
-	held := p.Rows.Handle[w.Key].Now
+	held := p.Rows.Handle[w.Key].New
 	switch {
 	case w.Handle.OnlyIfHeld && (held.Empty() || held.Null):
 		return region.Result{}, fmt.Errorf("%w: handle %q has just been released", region.ErrUnavailable, w.Key)
@@ -69,33 +69,33 @@ func (p *Plan) claim(w *region.Write) (region.Result, error) {
 		result.Outcome, result.Value = region.Created, w.Value
 		return result, err
 	case held.Value == w.Value && w.Handle.ReserveFor == "":
-		return decided(region.AlreadyHeld, p.keep(w, held)), nil
+		return decided(region.AlreadyHeld, p.reconfirm(w, held)), nil
 	default:
-		return decided(region.Taken, p.keep(w, held)), nil
+		return decided(region.Taken, p.reconfirm(w, held)), nil
 	}
 }
 
 // reconfirm writes the claim held again in the current term, if w requests that and the claim dates from an earlier
 // term. It returns the resulting register. Without this, a write from an intermediate term that this region has not yet
 // received would override the claim after a client had been shown it (I10).
-func (p *Plan) keep(w *region.Write, held crdt.Register) crdt.Register {
+func (p *Plan) reconfirm(w *region.Write, held crdt.Register) crdt.Register {
 	stamp := held.Stamp.Decided(w.Handle.Term)
 	if !w.Handle.Reconfirm || stamp == held.Stamp+1 {
 		return held
 	}
 	p.emit(region.Event{Kind: region.HandleSet, Key: w.Key, Value: held.Value, Stamp: stamp})
-	return p.Rows.Handle[w.Key].Now
+	return p.Rows.Handle[w.Key].New
 }
 
 func (p *Plan) release(w *region.Write) (region.Result, error) {
-	held := p.Rows.Handle[w.Key].Now
+	held := p.Rows.Handle[w.Key].New
 	switch {
 	case held.Empty():
 		return region.Result{Outcome: region.Free}, nil
 	case held.Null:
 		return decided(region.Free, held), nil
 	case held.Value != w.Value:
-		return decided(region.Taken, p.keep(w, held)), nil
+		return decided(region.Taken, p.reconfirm(w, held)), nil
 	default:
 		return p.decide(w, held, region.Event{Null: true})
 	}
@@ -107,7 +107,7 @@ func (p *Plan) decide(w *region.Write, held crdt.Register, ev region.Event) (reg
 	if ev.Kind = region.HandleSet; w.Handle.ReserveFor != "" {
 		ev = region.Event{Kind: region.HandleReserve, Value: region.HandleState{Claimant: held.Value, ReservedFor: w.Handle.ReserveFor}.Value()}
 	}
-	ev.Key, ev.Stamp = w.Key, p.stamp(held)
+	ev.Key, ev.Stamp = w.Key, p.nextStamp(held)
 	if w.Handle.Term > 0 {
 		if held.Stamp.After(w.Handle.Term) {
 			return region.Result{}, &region.StaleTermError{Name: w.Key, Term: held.Stamp.Term()}

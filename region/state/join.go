@@ -10,7 +10,7 @@ import (
 
 // JoinInput is one of the two states that Join merges: its causally closed version vector (I6), and its rows in the
 // order of Row.Compare.
-type Side struct {
+type JoinInput struct {
 	Vector crdt.Vector
 	Rows   iter.Seq2[Row, error]
 	Format format.Version // see Rows.Format
@@ -31,17 +31,17 @@ type Side struct {
 // The ledger changes are incomplete (I9). They count each write that certainly lost to a concurrent write once. They
 // omit this region's events that one side had applied and the join drops, and events of its previous logs that only
 // the other side has. The caller must reconcile the ledger with the rows afterwards.
-func Join(self string, ours, theirs Side, size int, write func(*Rows, *Account) error) error {
-	j := &joint{Cycle: NewCycle(self, NewRows()), ours: ours.Vector, theirs: theirs.Vector, deletions: max(ours.Format, theirs.Format) > 0}
-	j.Rows.Format, j.erasures = theirs.Format, max(ours.Format, theirs.Format) >= format.Erasure
-	for p, err := range pairs(ours.Rows, theirs.Rows) {
+func Join(self string, ours, theirs JoinInput, size int, write func(*Rows, *Account) error) error {
+	j := &joiner{Cycle: NewCycle(self, NewRows()), ours: ours.Vector, theirs: theirs.Vector, hasDeletions: max(ours.Format, theirs.Format) > 0}
+	j.Rows.Format, j.hasErasures = theirs.Format, max(ours.Format, theirs.Format) >= format.Erasure
+	for p, err := range outerJoin(ours.Rows, theirs.Rows) {
 		if err != nil {
 			return err
 		}
 		if err := j.join(&p); err != nil {
 			return err
 		}
-		if j.size() < size {
+		if j.pendingSize() < size {
 			continue
 		}
 		if err := write(j.Rows, &j.Account); err != nil {
@@ -49,37 +49,37 @@ func Join(self string, ours, theirs Side, size int, write func(*Rows, *Account) 
 		}
 		j.Cycle, j.letters = NewCycle(self, NewRows()), 0
 	}
-	if j.finish(); j.size() == 0 && j.Rows.Format == 0 {
+	if j.finishRecord(); j.pendingSize() == 0 && j.Rows.Format == 0 {
 		return nil
 	}
 	return write(j.Rows, &j.Account)
 }
 
 // joiner is a transaction that merges two states instead of applying events.
-type joint struct {
+type joiner struct {
 	*Cycle
 	ours, theirs crdt.Vector
-	deletions    bool // true if either side may have applied a deletion
-	erasures     bool // true if either side may have applied an erasure
+	hasDeletions bool // true if either side may have applied a deletion
+	hasErasures  bool // true if either side may have applied an erasure
 	letters      int  // the number of characters in the changed texts of this batch
-	record       record
+	record       joinedRecord
 }
 
 // pendingSize estimates the size of the current batch, in rows. Conflicts count separately, because a lost write does
 // not always change a row.
-func (j *joint) size() int { return j.Rows.Len() + len(j.Account.Conflicts) + j.letters/10 }
+func (j *joiner) pendingSize() int { return j.Rows.Len() + len(j.Account.Conflicts) + j.letters/10 }
 
-func (j *joint) join(p *pair) error {
+func (j *joiner) join(p *rowPair) error {
 	rules := rulesOf(p.ours.Class)
 	if rules == nil {
 		return fmt.Errorf("join %s: this region does not know the class: upgrade it", &p.ours)
 	}
 	r := &j.record
 	if r.Ref != p.ours.ref() {
-		j.finish()
-		*r = record{Ref: p.ours.ref()}
+		j.finishRecord()
+		*r = joinedRecord{Ref: p.ours.ref()}
 	}
-	r.theyHave = r.theyHave || p.theyHave
+	r.theirsHasData = r.theirsHasData || p.theirsHasData
 	if p.ours.Part == "" {
 		j.mergeLives()
 		rules.join(j, &p.ours, &p.theirs)
@@ -87,15 +87,15 @@ func (j *joint) join(p *pair) error {
 	}
 	for life, row := range map[*Life]*Row{&r.ours: &p.ours, &r.theirs: &p.theirs} {
 		if !row.Register.Empty() {
-			life.Add(row.Part, row.Register)
+			life.AddPart(row.Part, row.Register)
 		}
 	}
 	return nil
 }
 
 // setIfChanged adds a cell for key to cells if now differs from was.
-func change[K comparable](cells map[K]*Cell[crdt.Register], key K, was, now crdt.Register) {
+func setIfChanged[K comparable](cells map[K]*Cell[crdt.Register], key K, was, now crdt.Register) {
 	if now != was {
-		cells[key] = &Cell[crdt.Register]{Was: was, Now: now}
+		cells[key] = &Cell[crdt.Register]{Old: was, New: now}
 	}
 }

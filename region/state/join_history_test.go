@@ -44,10 +44,10 @@ var sameVector = cmp.Comparer(func(v, w crdt.Vector) bool { return v.Covers(w) &
 func (r *replica) visible() map[string]string {
 	out := r.text()
 	for m, c := range r.rows.Prefs {
-		if c.Now.Null {
+		if c.New.Null {
 			delete(out, prefsText(m))
 		}
-		if !c.Now.Empty() {
+		if !c.New.Empty() {
 			out["object "+m.Key] = "is there"
 		}
 	}

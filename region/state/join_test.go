@@ -53,25 +53,25 @@ func TestJoin_Rows(t *testing.T) {
 		ov, tv       crdt.Vector
 		want         func(*state.Rows)
 	}{
-		{"a profile arrives", nil, profile(eu1), unseen, seen, func(r *state.Rows) { r.Profile["k"] = &state.Cell[crdt.Register]{Now: eu1} }},
-		{"a later profile", profile(us1), profile(eu1), crdt.Vector{us: 1}, seen, func(r *state.Rows) { r.Profile["k"] = &state.Cell[crdt.Register]{Was: us1, Now: eu1} }},
+		{"a profile arrives", nil, profile(eu1), unseen, seen, func(r *state.Rows) { r.Profile["k"] = &state.Cell[crdt.Register]{New: eu1} }},
+		{"a later profile", profile(us1), profile(eu1), crdt.Vector{us: 1}, seen, func(r *state.Rows) { r.Profile["k"] = &state.Cell[crdt.Register]{Old: us1, New: eu1} }},
 		{"an earlier profile", profile(eu1), profile(us1), seen, crdt.Vector{us: 1}, nil},
 		{"a profile only here", profile(us1), nil, crdt.Vector{us: 1}, seen, nil},
-		{"a handle arrives", nil, handle(dead), unseen, seen, func(r *state.Rows) { r.Handle["k"] = &state.Cell[crdt.Register]{Now: dead} }},
+		{"a handle arrives", nil, handle(dead), unseen, seen, func(r *state.Rows) { r.Handle["k"] = &state.Cell[crdt.Register]{New: dead} }},
 		{"a released handle only here", handle(dead), nil, seen, seen, nil},
-		{"a field arrives", nil, prefs(eu1), unseen, seen, func(r *state.Rows) { r.Prefs[m] = &state.Cell[crdt.Register]{Now: eu1} }},
-		{"a field collected at the donor", prefs(eu1), nil, seen, seen, func(r *state.Rows) { r.Prefs[m] = &state.Cell[crdt.Register]{Was: eu1, Now: tombstone(eu, 3, 1)} }},
+		{"a field arrives", nil, prefs(eu1), unseen, seen, func(r *state.Rows) { r.Prefs[m] = &state.Cell[crdt.Register]{New: eu1} }},
+		{"a field collected at the donor", prefs(eu1), nil, seen, seen, func(r *state.Rows) { r.Prefs[m] = &state.Cell[crdt.Register]{Old: eu1, New: tombstone(eu, 3, 1)} }},
 		{"a tombstone collected at the donor", prefs(dead), nil, seen, seen, nil},
 		{"a field the donor never had", prefs(eu1), nil, seen, unseen, nil},
 		{"a field collected here", nil, prefs(eu1), seen, seen, nil},
-		{"a dot arrives", nil, tags(dot), unseen, seen, func(r *state.Rows) { r.Tags[m] = &state.Cell[crdt.Dots]{Now: crdt.Dots{dot}} }},
-		{"a dot removed at the donor", tags(dot), nil, seen, seen, func(r *state.Rows) { r.Tags[m] = &state.Cell[crdt.Dots]{Was: crdt.Dots{dot}} }},
+		{"a dot arrives", nil, tags(dot), unseen, seen, func(r *state.Rows) { r.Tags[m] = &state.Cell[crdt.Dots]{New: crdt.Dots{dot}} }},
+		{"a dot removed at the donor", tags(dot), nil, seen, seen, func(r *state.Rows) { r.Tags[m] = &state.Cell[crdt.Dots]{Old: crdt.Dots{dot}} }},
 		{"a dot the donor never had", tags(dot), nil, seen, unseen, nil},
 		{"a dot removed here", nil, tags(dot), seen, seen, nil},
 		{
 			"shares of a counter", counter(crdt.Shares{us: {PN: crdt.PN{P: 3}}, eu: {PN: crdt.PN{P: 1, N: 2}}}), counter(crdt.Shares{us: {PN: crdt.PN{P: 2}}, eu: {PN: crdt.PN{P: 2, N: 2}}}), seen, seen,
 			func(r *state.Rows) {
-				r.Counter["k"] = &state.Cell[crdt.Shares]{Was: crdt.Shares{us: {PN: crdt.PN{P: 3}}, eu: {PN: crdt.PN{P: 1, N: 2}}}, Now: crdt.Shares{us: {PN: crdt.PN{P: 3}}, eu: {PN: crdt.PN{P: 2, N: 2}}}}
+				r.Counter["k"] = &state.Cell[crdt.Shares]{Old: crdt.Shares{us: {PN: crdt.PN{P: 3}}, eu: {PN: crdt.PN{P: 1, N: 2}}}, New: crdt.Shares{us: {PN: crdt.PN{P: 3}}, eu: {PN: crdt.PN{P: 2, N: 2}}}}
 			},
 		},
 		{"a counter only here", counter(crdt.Shares{us: {PN: crdt.PN{P: 3}}}), nil, seen, seen, nil},
@@ -82,7 +82,7 @@ func TestJoin_Rows(t *testing.T) {
 				tt.want(want)
 			}
 			writes := 0
-			ours, theirs := state.Side{Vector: tt.ov, Rows: sequence(tt.ours)}, state.Side{Vector: tt.tv, Rows: sequence(tt.theirs)}
+			ours, theirs := state.JoinInput{Vector: tt.ov, Rows: sequence(tt.ours)}, state.JoinInput{Vector: tt.tv, Rows: sequence(tt.theirs)}
 			err := state.Join("ap", ours, theirs, 10, func(rows *state.Rows, _ *state.Account) error {
 				got = rows
 				writes++
@@ -141,7 +141,7 @@ func TestJoin_OwnFormerLossIsBooked(t *testing.T) {
 	if got := here.ledger[state.Book{Origin: us, Class: region.Profile}]; got != (state.Tally{Concurrent: 1}) || len(here.lost) != 1 {
 		t.Errorf("us records %+v and %+v", got, here.lost)
 	}
-	if got := here.rows.Profile["p"].Now.Value; got != `"ap"` {
+	if got := here.rows.Profile["p"].New.Value; got != `"ap"` {
 		t.Errorf("us shows %s", got)
 	}
 }
@@ -217,7 +217,7 @@ func TestJoin_WritesAboutSizeRowsAtATime(t *testing.T) {
 		rows = append(rows, state.Row{Class: region.Profile, Key: string(key), Register: register(eu, 1, 1)})
 	}
 	var wrote []int
-	ours, theirs := state.Side{Rows: sequence(nil)}, state.Side{Rows: sequence(rows)}
+	ours, theirs := state.JoinInput{Rows: sequence(nil)}, state.JoinInput{Rows: sequence(rows)}
 	err := state.Join("us", ours, theirs, 3, func(rows *state.Rows, _ *state.Account) error {
 		wrote = append(wrote, rows.Len())
 		return nil
@@ -250,7 +250,7 @@ func TestJoin_EndsWithTheFirstError(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			failed := false
-			ours, theirs := state.Side{Rows: tt.ours}, state.Side{Vector: crdt.Vector{eu: 1}, Rows: tt.theirs}
+			ours, theirs := state.JoinInput{Rows: tt.ours}, state.JoinInput{Vector: crdt.Vector{eu: 1}, Rows: tt.theirs}
 			err := state.Join("us", ours, theirs, 1, func(*state.Rows, *state.Account) error {
 				if failed {
 					t.Error("it goes on after an error")

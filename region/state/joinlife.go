@@ -9,29 +9,29 @@ import (
 
 // joinedRecord is the state of the record that is currently being joined. Lifecycle rows sort before a record's data
 // rows, so both lifecycles are complete when the first data row is merged.
-type record struct {
+type joinedRecord struct {
 	region.Ref
-	ours, theirs Life
-	now          Life
-	merged       bool // true once joined has been computed
-	theyHave     bool // true if the other side has a data row of this record
+	ours, theirs  Life
+	joined        Life
+	merged        bool // true once joined has been computed
+	theirsHasData bool // true if the other side has a data row of this record
 }
 
 // generation returns the deletions that begin the record's generation after the join.
-func (r *record) generation() crdt.Life { return *r.now.generation(r.Class) }
+func (r *joinedRecord) generation() crdt.Life { return *r.joined.generation(r.Class) }
 
 // mergeLifecycles computes the record's joined lifecycle, once, after the lifecycle rows of both sides have been read.
 // A tombstone that only one side has collected is kept and collected again later, except for the deletion that begins
 // the generation; see tombstoneCollected. Lifecycle.Emptied is dropped, because the other side may have added data to
 // the record.
-func (j *joint) mergeLives() {
+func (j *joiner) mergeLives() {
 	r := &j.record
 	if r.merged {
 		return
 	}
-	r.merged, r.now = true, Life{Begun: r.ours.Begun.Join(r.theirs.Begun), Expired: r.ours.Expired.Join(r.theirs.Expired)}
-	if collected(r.generation(), *r.ours.generation(r.Class), j.ours) || collected(r.generation(), *r.theirs.generation(r.Class), j.theirs) {
-		*r.now.generation(r.Class) = nil
+	r.merged, r.joined = true, Life{Begun: r.ours.Begun.Join(r.theirs.Begun), Expired: r.ours.Expired.Join(r.theirs.Expired)}
+	if tombstoneCollected(r.generation(), *r.ours.generation(r.Class), j.ours) || tombstoneCollected(r.generation(), *r.theirs.generation(r.Class), j.theirs) {
+		*r.joined.generation(r.Class) = nil
 	}
 	for _, side := range []struct {
 		life *Life
@@ -39,36 +39,36 @@ func (j *joint) mergeLives() {
 	}{{&r.ours, j.ours}, {&r.theirs, j.theirs}} {
 		for field, shadow := range side.life.Shadows {
 			if r.generation().BegunIn(side.at) {
-				r.now.shade(field, shadow)
+				r.joined.addShadow(field, shadow)
 			}
 		}
 	}
-	ours, theirs := j.alive(expiryField, r.ours.Expiry, r.theirs.Expiry)
+	ours, theirs := j.survivors(expiryField, r.ours.Expiry, r.theirs.Expiry)
 	winner, loss, lost := crdt.JoinField(ours, theirs, j.ours, j.theirs)
-	r.now.Expiry = winner
+	r.joined.Expiry = winner
 	if lost {
-		r.now.lost(expiryField, loss)
+		r.joined.shadowLoser(expiryField, loss)
 	}
 }
 
 // tombstoneCollected reports whether one side has collected the tombstone of generation: its vector applied covers the
 // deletion, but stored is empty. The join must then drop the tombstone. That side may have collected a later deletion
 // too, and a new deletion ranked on the basis of the old tombstone would rank below that later deletion.
-func collected(generation, stored crdt.Life, applied crdt.Vector) bool {
+func tombstoneCollected(generation, stored crdt.Life, applied crdt.Vector) bool {
 	return len(stored) == 0 && !slices.ContainsFunc(generation, func(d crdt.Deletion) bool { return applied[d.Origin] < d.Seq })
 }
 
 // staleSides reports, for each side, whether it lacks the deletion that begins the record's current generation. The
 // rows of such a side belong to an earlier generation.
-func (j *joint) behind() (ours, theirs bool) {
+func (j *joiner) staleSides() (ours, theirs bool) {
 	return !j.record.generation().BegunIn(j.ours), !j.record.generation().BegunIn(j.theirs)
 }
 
 // survivors returns both sides' registers for field, after applying the record's latest deletion to any side that lacks
 // it.
-func (j *joint) alive(field string, ours, theirs crdt.Register) (crdt.Register, crdt.Register) {
+func (j *joiner) survivors(field string, ours, theirs crdt.Register) (crdt.Register, crdt.Register) {
 	r := &j.record
-	we, they := j.behind()
+	we, they := j.staleSides()
 	if we {
 		ours = r.ours.survivor(field, ours, r.generation())
 	}
@@ -80,32 +80,32 @@ func (j *joint) alive(field string, ours, theirs crdt.Register) (crdt.Register, 
 
 // finishRecord adds the current record's lifecycle to the output if it has changed. It is called after the record's
 // last row.
-func (j *joint) finish() {
+func (j *joiner) finishRecord() {
 	r := &j.record
 	j.mergeLives()
-	for range ChangedParts(&r.ours, &r.now) {
+	for range ChangedParts(&r.ours, &r.joined) {
 		j.Rows.WantLife(r.Ref)
-		*j.Rows.Lives[r.Class][r.Key] = Cell[Life]{Was: r.ours, Now: r.now}
+		*j.Rows.Lives[r.Class][r.Key] = Cell[Life]{Old: r.ours, New: r.joined}
 		break
 	}
 }
 
 // joinRegister merges the two registers of a profile or of a prefs field, and records any loss. The result is empty if
 // neither write survives.
-func (j *joint) field(ours, theirs *Row) crdt.Register {
-	a, b := j.alive(ours.Name, ours.Register, theirs.Register)
-	if was := ours.Register; a != was && !j.record.now.Begun.Saw(was.Meta) {
-		j.loseToDeletion(ours.Class, ours.member(), was, j.record.now.Begun[0].Meta)
+func (j *joiner) joinRegister(ours, theirs *Row) crdt.Register {
+	a, b := j.survivors(ours.Name, ours.Register, theirs.Register)
+	if was := ours.Register; a != was && !j.record.joined.Begun.Saw(was.Meta) {
+		j.loseToDeletion(ours.Class, ours.member(), was, j.record.joined.Begun[0].Meta)
 	}
 	merge := crdt.JoinField
-	if ours.Class == region.Profile && !j.deletions {
+	if ours.Class == region.Profile && !j.hasDeletions {
 		merge = crdt.JoinRegister
 	}
 	now, loss, lost := merge(a, b, j.ours, j.theirs)
 	if lost {
-		j.record.now.lost(ours.Name, loss)
+		j.record.joined.shadowLoser(ours.Name, loss)
 		if loss.Loser != a || a == ours.Register { // a revived shadow was already counted as lost
-			j.lose(ours.Class, ours.member(), loss)
+			j.recordLoss(ours.Class, ours.member(), loss)
 		}
 	}
 	return now

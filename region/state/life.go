@@ -33,17 +33,17 @@ type Life struct {
 	Shadows map[string]crdt.Register
 	// HiddenUpTo covers the deleted tag adds, fields or characters whose rows may still exist. A record can be too
 	// large to drop in one transaction, so reads ignore these rows until the garbage collector has dropped them.
-	Cleared crdt.Vector
+	HiddenUpTo crdt.Vector
 	// LateWriteThreshold is the stamp above which this region wrote hidden fields without knowing that the record had
 	// expired. Such fields are reported as conflicts when they are dropped. It is 0 if there can be none.
-	Late crdt.Stamp
+	LateWriteThreshold crdt.Stamp
 }
 
 // A Lifecycle is stored as named registers, called parts. These constants are their names or name prefixes.
 const (
 	ExpiresPart = "expires"
 	EmptiedPart = "emptied"
-	ClearedPart = "cleared:" // followed by the name of a log
+	HiddenPart  = "cleared:" // followed by the name of a log
 	expiredPart = "expired:" // followed by the name of a log
 	deletedPart = "deleted:" // followed by the name of a log
 	ShadowPart  = "shadow:"  // followed by the name of a field
@@ -66,13 +66,13 @@ func (l *Life) Expires() region.Expiry { return region.Expiry(l.Expiry.Value) }
 
 // Clone returns an independent copy.
 func (l Life) Clone() Life {
-	l.Shadows, l.Cleared = maps.Clone(l.Shadows), maps.Clone(l.Cleared)
+	l.Shadows, l.HiddenUpTo = maps.Clone(l.Shadows), maps.Clone(l.HiddenUpTo)
 	return l
 }
 
 // Empty reports whether l is the zero Lifecycle.
 func (l *Life) Empty() bool {
-	return len(l.Begun)+len(l.Expired)+len(l.Shadows)+len(l.Cleared) == 0 && l.Expiry.Empty() && l.Emptied.Seq == 0
+	return len(l.Begun)+len(l.Expired)+len(l.Shadows)+len(l.HiddenUpTo) == 0 && l.Expiry.Empty() && l.Emptied.Seq == 0
 }
 
 // Parts encodes l as named registers, the form used in the database and in snapshots.
@@ -96,14 +96,14 @@ func (l *Life) Parts() map[string]crdt.Register {
 	for field, r := range l.Shadows {
 		parts[ShadowPart+field] = r
 	}
-	for log, seq := range l.Cleared {
-		parts[ClearedPart+log.String()] = crdt.Register{Meta: crdt.Meta{Stamp: l.Late, Origin: log, Seq: seq}, Null: true}
+	for log, seq := range l.HiddenUpTo {
+		parts[HiddenPart+log.String()] = crdt.Register{Meta: crdt.Meta{Stamp: l.LateWriteThreshold, Origin: log, Seq: seq}, Null: true}
 	}
 	return parts
 }
 
 // AddPart decodes one of the registers that Parts returns, and merges it into l.
-func (l *Life) Add(part string, r crdt.Register) {
+func (l *Life) AddPart(part string, r crdt.Register) {
 	switch kind, field, _ := strings.Cut(part, ":"); kind + ":" {
 	case deletedPart:
 		l.Begun = l.Begun.Join(crdt.Life{parseDeletion(r)})
@@ -114,10 +114,10 @@ func (l *Life) Add(part string, r crdt.Register) {
 	case ExpiresPart + ":":
 		l.Expiry = r
 	case ShadowPart:
-		l.shade(field, r)
-	case ClearedPart:
-		l.clear(crdt.Vector{r.Origin: r.Seq})
-		l.Late = r.Stamp
+		l.addShadow(field, r)
+	case HiddenPart:
+		l.hideUpTo(crdt.Vector{r.Origin: r.Seq})
+		l.LateWriteThreshold = r.Stamp
 	}
 }
 
@@ -170,7 +170,7 @@ func ChangedParts(was, now *Life) iter.Seq2[string, crdt.Register] {
 }
 
 // addShadow stores r as the shadow of field, unless the existing shadow is later.
-func (l *Life) shade(field string, r crdt.Register) {
+func (l *Life) addShadow(field string, r crdt.Register) {
 	if l.Shadows == nil {
 		l.Shadows = map[string]crdt.Register{}
 	}
@@ -178,9 +178,9 @@ func (l *Life) shade(field string, r crdt.Register) {
 }
 
 // shadowLoser keeps the loser of a merge in Shadows if a future deletion could spare the loser but not the winner.
-func (l *Life) lost(field string, loss crdt.Loss) {
+func (l *Life) shadowLoser(field string, loss crdt.Loss) {
 	if loss.Loser.Origin.Unmet() && !loss.Winner.Origin.Unmet() {
-		l.shade(field, loss.Loser)
+		l.addShadow(field, loss.Loser)
 	}
 }
 
@@ -196,19 +196,19 @@ func (l *Life) survivor(field string, r crdt.Register, later crdt.Life) crdt.Reg
 }
 
 // hideUpTo raises HiddenUpTo to cover v.
-func (l *Life) clear(v crdt.Vector) {
+func (l *Life) hideUpTo(v crdt.Vector) {
 	for log, seq := range v {
-		if seq > l.Cleared[log] {
-			if l.Cleared == nil {
-				l.Cleared = crdt.Vector{}
+		if seq > l.HiddenUpTo[log] {
+			if l.HiddenUpTo == nil {
+				l.HiddenUpTo = crdt.Vector{}
 			}
-			l.Cleared[log] = seq
+			l.HiddenUpTo[log] = seq
 		}
 	}
 }
 
 // Hides reports whether the row written by add is logically deleted and only awaits garbage collection.
-func (l *Life) Hides(add crdt.Dot) bool { return l.Cleared[add.Origin] >= add.Seq }
+func (l *Life) Hides(add crdt.Dot) bool { return l.HiddenUpTo[add.Origin] >= add.Seq }
 
 // HidesField is like Hides for the register of a field. It returns false for an empty register.
-func (l *Life) HidesField(r crdt.Register) bool { return !r.Empty() && l.Cleared[r.Origin] >= r.Seq }
+func (l *Life) HidesField(r crdt.Register) bool { return !r.Empty() && l.HiddenUpTo[r.Origin] >= r.Seq }

@@ -117,7 +117,7 @@ func (w *livesWorld) fail(format string, args ...any) {
 // newRows has so low a limit that records of three rows are hidden when they are deleted.
 func (k *keeper) newRows() *state.Rows {
 	rows := state.NewRows()
-	rows.Basis = state.Basis{Applied: k.applied.Clone(), Stable: k.stable, Format: k.deletes, Generations: k.format >= format.Generation, MaxDropped: 2}
+	rows.Context = state.TxContext{Applied: k.applied.Clone(), Stable: k.stable, Format: k.deletes, GenerationsEnabled: k.format >= format.Generation, MaxDropped: 2}
 	return rows
 }
 
@@ -245,7 +245,7 @@ func (w *livesWorld) forget(k *keeper) {
 		if life := k.rows.Life(region.Ref{Class: w.class, Key: "k"}); life.Emptied.Seq > 0 && k.stable[life.Emptied.Origin] >= life.Emptied.Seq {
 			w.reclaim(k, region.Write{Op: region.ReclaimExpiry, RecordClass: w.class, Key: "k", Seen: k.stable})
 		}
-		k.forget(region.Ref{Class: w.class, Key: "k"}, state.Horizon{Stable: k.claim.applied, Past: crdt.StampAt(w.now) - 1})
+		k.forget(region.Ref{Class: w.class, Key: "k"}, state.Horizon{Stable: k.claim.applied, MinClock: crdt.StampAt(w.now) - 1})
 		k.claim.applied = nil
 	}
 }
@@ -264,8 +264,8 @@ func (k *keeper) forget(ref region.Ref, h state.Horizon) {
 	c := state.NewCycle(k.origin.Region, rows)
 	k.floor = max(k.floor, c.Forget(ref, h))
 	x := state.Member{Key: ref.Key, Name: "x"}
-	if cell := rows.Prefs[x]; cell != nil && len(rows.Prefs) > 1 && len(k.rows.Life(ref).Cleared) == 0 && cell.Now.Null && h.Covers(cell.Now.Meta) && c.ForgetField(x, cell.Now.Meta) {
-		k.floor = max(k.floor, cell.Was.Stamp)
+	if cell := rows.Prefs[x]; cell != nil && len(rows.Prefs) > 1 && len(k.rows.Life(ref).HiddenUpTo) == 0 && cell.New.Null && h.Covers(cell.New.Meta) && c.ForgetField(x, cell.New.Meta) {
+		k.floor = max(k.floor, cell.Old.Stamp)
 	}
 	for _, doc := range rows.Text {
 		doc.Collect(h.Stable, 100)
@@ -276,7 +276,7 @@ func (k *keeper) forget(ref region.Ref, h state.Horizon) {
 // sweep drops all hidden rows of the record.
 func (w *livesWorld) sweep(k *keeper) {
 	ref := region.Ref{Class: w.class, Key: "k"}
-	if len(k.rows.Life(ref).Cleared) == 0 {
+	if len(k.rows.Life(ref).HiddenUpTo) == 0 {
 		return
 	}
 	w.tell("%s drops hidden rows", k.origin)
@@ -285,12 +285,12 @@ func (w *livesWorld) sweep(k *keeper) {
 	k.rows.Fill(rows)
 	c := state.NewCycle(k.origin.Region, rows)
 	c.Sweep()
-	c.Swept(ref, k.applied)
+	c.FinishSweep(ref, k.applied)
 	k.commit(rows, &c.Account)
 }
 
-func (k *keeper) side() state.Side {
-	return state.Side{Vector: k.applied.Clone(), Rows: sequence(k.rows.Sorted()), Format: k.deletes}
+func (k *keeper) side() state.JoinInput {
+	return state.JoinInput{Vector: k.applied.Clone(), Rows: sequence(k.rows.Sorted()), Format: k.deletes}
 }
 
 func (w *livesWorld) join(k *keeper) {

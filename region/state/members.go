@@ -17,26 +17,26 @@ import (
 const (
 	// minDroppedPerRecord is the number of rows that a transaction may drop for each deleted record, however many
 	// records it deletes.
-	fewMembers = 8
+	minDroppedPerRecord = 8
 	// To find a visible member, the writer scans at most maxScanPerRecord hidden members of one record, and
 	// maxScanPerTx in one transaction.
-	maxHidden, maxSearched = 1000, 10_000
+	maxScanPerRecord, maxScanPerTx = 1000, 10_000
 )
 
 // requestMembers asks ResolveMembers to add up to n members of the record to the read set, in addition to the members
 // that the transaction changes.
 func (r *Rows) wantMembers(ref region.Ref, n int) {
-	if r.whole[ref] {
+	if r.fullyLoaded[ref] {
 		return
 	}
-	if r.unlisted == nil {
-		r.unlisted = map[region.Ref]int{}
+	if r.membersToList == nil {
+		r.membersToList = map[region.Ref]int{}
 	}
-	r.unlisted[ref] = max(r.unlisted[ref], n)
+	r.membersToList[ref] = max(r.membersToList[ref], n)
 }
 
 // addToSet adds ref to *set, allocating the map if it is nil.
-func mark(set *map[region.Ref]bool, ref region.Ref) {
+func addToSet(set *map[region.Ref]bool, ref region.Ref) {
 	if *set == nil {
 		*set = map[region.Ref]bool{}
 	}
@@ -44,12 +44,12 @@ func mark(set *map[region.Ref]bool, ref region.Ref) {
 }
 
 // maxDropped returns the approximate number of rows of deleted records that this transaction may drop.
-func (r *Rows) maxDropped() int { return cmp.Or(r.Basis.MaxDropped, MaxDropped) }
+func (r *Rows) maxDropped() int { return cmp.Or(r.Context.MaxDropped, MaxDropped) }
 
 // MemberLister lists the names of the stored tags or fields of records, including hidden ones.
-type Lister interface {
+type MemberLister interface {
 	// FirstMembers returns the first members of each record in sorted order, up to the record's limit.
-	FirstMembers(most map[region.Ref]int) (map[region.Ref][]string, error)
+	FirstMembers(limits map[region.Ref]int) (map[region.Ref][]string, error)
 	// FieldsAfter returns the fields of the given prefs records that a log in after wrote later than its position
 	// there, and the fields that have a shadow.
 	FieldsAfter(keys []string, after crdt.Vector) ([]Member, error)
@@ -57,31 +57,31 @@ type Lister interface {
 
 // ResolveMembers looks up the names of the members that were requested by record rather than by name, and adds them to
 // the read set. The store calls it before it loads the rows.
-func (r *Rows) List(from Lister) error {
-	if len(r.unlisted)+len(r.dropping) == 0 {
+func (r *Rows) ResolveMembers(from MemberLister) error {
+	if len(r.membersToList)+len(r.pendingDeletions) == 0 {
 		return nil
 	}
-	if err := r.listUnseen(from); err != nil {
+	if err := r.resolveUnsyncedFields(from); err != nil {
 		return err
 	}
-	needed, most, changed := r.unlisted, map[region.Ref]int{}, r.members()
+	needed, limits, changed := r.membersToList, map[region.Ref]int{}, r.memberNames()
 	for ref := range needed {
-		if r.searching[ref] {
-			r.searched = min(maxHidden, max(maxSearched/len(r.searching), fewMembers))
-			needed[ref] = max(needed[ref], r.searched)
+		if r.existenceScans[ref] {
+			r.scanLimit = min(maxScanPerRecord, max(maxScanPerTx/len(r.existenceScans), minDroppedPerRecord))
+			needed[ref] = max(needed[ref], r.scanLimit)
 		}
 		needed[ref] += len(changed[ref])
-		most[ref] = needed[ref]
+		limits[ref] = needed[ref]
 	}
-	for ref := range r.dropping {
-		most[ref] = max(most[ref], 1+max(r.maxDropped()/len(r.dropping), min(fewMembers, r.maxDropped())))
+	for ref := range r.pendingDeletions {
+		limits[ref] = max(limits[ref], 1+max(r.maxDropped()/len(r.pendingDeletions), min(minDroppedPerRecord, r.maxDropped())))
 	}
-	r.unlisted, r.dropping = nil, nil
-	found, err := from.FirstMembers(most)
-	for ref := range most {
+	r.membersToList, r.pendingDeletions = nil, nil
+	found, err := from.FirstMembers(limits)
+	for ref := range limits {
 		names := found[ref]
-		if len(names) < most[ref] {
-			mark(&r.whole, ref)
+		if len(names) < limits[ref] {
+			addToSet(&r.fullyLoaded, ref)
 		} else {
 			names = names[:needed[ref]]
 		}
@@ -94,15 +94,15 @@ func (r *Rows) List(from Lister) error {
 
 // resolveUnsyncedFields adds to the read set the prefs fields that may survive a deletion or be replaced by their
 // shadows. The deletion must examine these fields individually, and cannot just hide them.
-func (r *Rows) listUnseen(from Lister) error {
-	if len(r.unseen) == 0 || len(r.dropping) == 0 {
+func (r *Rows) resolveUnsyncedFields(from MemberLister) error {
+	if len(r.unsyncedAfter) == 0 || len(r.pendingDeletions) == 0 {
 		return nil
 	}
 	var keys []string
-	for ref := range r.dropping {
+	for ref := range r.pendingDeletions {
 		keys = append(keys, ref.Key)
 	}
-	fields, err := from.FieldsAfter(keys, r.unseen)
+	fields, err := from.FieldsAfter(keys, r.unsyncedAfter)
 	for _, field := range fields {
 		if field.Name != expiryField {
 			r.WantMember(region.Prefs, field)
@@ -112,7 +112,7 @@ func (r *Rows) listUnseen(from Lister) error {
 }
 
 // memberNames returns the sorted names of the tags and fields in the read set, by record.
-func (r *Rows) members() map[region.Ref][]string {
+func (r *Rows) memberNames() map[region.Ref][]string {
 	names := map[region.Ref][]string{}
 	for class, members := range map[region.Class]iter.Seq[Member]{region.Tags: maps.Keys(r.Tags), region.Prefs: maps.Keys(r.Prefs)} {
 		for m := range members {
@@ -129,17 +129,17 @@ func (r *Rows) members() map[region.Ref][]string {
 // membersOf returns the names of the record's tags or fields that the transaction has loaded.
 func (c *Cycle) membersOf(class region.Class, key string) []string {
 	if c.members == nil {
-		c.members = c.Rows.members()
+		c.members = c.Rows.memberNames()
 	}
 	return c.members[region.Ref{Class: class, Key: key}]
 }
 
-// checkAnyMember implements deletionRules.checkExists for sets and prefs. The callback row reports whether a member was
+// checkAnyMember implements deletionRules.checkMustExist for sets and prefs. The callback row reports whether a member was
 // stored when the transaction began, and whether it is still live.
-func (c *Cycle) missingMembers(ref region.Ref, row func(Member) (stored, left bool)) error {
+func (c *Cycle) checkAnyMember(ref region.Ref, row func(Member) (stored, left bool)) error {
 	rows := 0
 	for _, name := range c.membersOf(ref.Class, ref.Key) {
-		c.purge(ref.Class, Member{ref.Key, name})
+		c.purgeHidden(ref.Class, Member{ref.Key, name})
 		stored, left := row(Member{ref.Key, name})
 		if left {
 			return nil
@@ -148,7 +148,7 @@ func (c *Cycle) missingMembers(ref region.Ref, row func(Member) (stored, left bo
 			rows++
 		}
 	}
-	if rows >= cmp.Or(c.Rows.searched, maxHidden) && !c.Rows.whole[ref] && len(c.Rows.life(ref).Cleared) > 0 {
+	if rows >= cmp.Or(c.Rows.scanLimit, maxScanPerRecord) && !c.Rows.fullyLoaded[ref] && len(c.Rows.life(ref).HiddenUpTo) > 0 {
 		return &region.RetryLaterError{Reason: "the rows of the deleted record are still being dropped, and may hide newer ones"}
 	}
 	return region.ErrNotFound
@@ -156,15 +156,15 @@ func (c *Cycle) missingMembers(ref region.Ref, row func(Member) (stored, left bo
 
 // purgeHidden drops the writes to the tag or field m that an earlier deletion has hidden, and records them in the
 // ledger. It must run before m is used, so that a deleted write never takes part in a merge.
-func (c *Cycle) purge(class region.Class, m Member) {
+func (c *Cycle) purgeHidden(class region.Class, m Member) {
 	life := c.Rows.life(region.Ref{Class: class, Key: m.Key})
 	switch {
-	case len(life.Cleared) == 0:
+	case len(life.HiddenUpTo) == 0:
 	case class == region.Tags:
 		c.dropAdds(c.Rows.Tags[m], life.Hides)
-	case life.HidesField(c.Rows.Prefs[m].Now):
+	case life.HidesField(c.Rows.Prefs[m].New):
 		cell := c.Rows.Prefs[m]
-		c.drop(region.Prefs, m, cell.Now, life.Begun, life.Late)
-		cell.Now = crdt.Register{}
+		c.recordDeleted(region.Prefs, m, cell.New, life.Begun, life.LateWriteThreshold)
+		cell.New = crdt.Register{}
 	}
 }

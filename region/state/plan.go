@@ -24,22 +24,22 @@ const (
 // writes in the group see its effect.
 type Plan struct {
 	*Cycle
-	Entry     region.Entry        // the entry under construction
-	Now       time.Time           // the time against which expiries are evaluated
-	Erasing   region.ErasureIndex // the active erasures; writes to their keys are rejected
-	Tills     region.Tills
-	Collected *CollectedTexts // the text deletions whose tombstones were collected; may be nil
+	Entry          region.Entry        // the entry under construction
+	Now            time.Time           // the time against which expiries are evaluated
+	ActiveErasures region.ErasureIndex // the active erasures; writes to their keys are rejected
+	Tills          region.Tills
+	Collected      *CollectedTexts // the text deletions whose tombstones were collected; may be nil
 
-	floor   crdt.Stamp
-	mode    ClockMode
-	inBatch bool // true while the writes of an atomic batch are being planned
+	stampFloor crdt.Stamp
+	mode       ClockMode
+	inBatch    bool // true while the writes of an atomic batch are being planned
 }
 
 // NewPlan returns a plan that adds events to entry. The entry must have no events, and its CommittedAt must be the
 // physical time. floor is an upper bound on the stamps of all tombstones that this region has collected.
 func NewPlan(c *Cycle, entry region.Entry, floor crdt.Stamp, mode ClockMode) *Plan {
 	c.log = entry.Origin
-	return &Plan{Cycle: c, Entry: entry, Now: entry.CommittedAt, floor: floor, mode: mode}
+	return &Plan{Cycle: c, Entry: entry, Now: entry.CommittedAt, stampFloor: floor, mode: mode}
 }
 
 // Vector returns the version vector that the region will have applied once the entry is committed.
@@ -55,12 +55,12 @@ func (p *Plan) Vector() crdt.Vector {
 // caller must set the Vector of each result that is not Replayed to p.Vector().
 func (p *Plan) Do(w *region.Write) (region.Result, error) {
 	if w.Op == region.Atomic {
-		return p.once(w, (*Plan).atomic)
+		return p.planIdempotent(w, (*Plan).planAtomic)
 	}
 	if !w.Class().Deletable() {
-		return p.once(w, rulesOf(w.Class()).plan)
+		return p.planIdempotent(w, rulesOf(w.Class()).plan)
 	}
-	result, err := p.once(w, (*Plan).writeRecord)
+	result, err := p.planIdempotent(w, (*Plan).writeRecord)
 	ref, made := region.Ref{Class: w.Class(), Key: w.Key}, w
 	if result.Replayed {
 		made = nil
@@ -73,21 +73,21 @@ func (p *Plan) Do(w *region.Write) (region.Result, error) {
 
 // planIdempotent returns the stored result if the idempotency key of w was used before. Otherwise it calls plan, and
 // stores the result in the same transaction as the write, so that a retry cannot apply the write twice.
-func (p *Plan) once(w *region.Write, plan func(*Plan, *region.Write) (region.Result, error)) (region.Result, error) {
-	once := p.Rows.Once[w.Idempotency.Key]
-	if once != nil && once.Now.Used() {
-		if once.Now.Hash != w.Idempotency.Hash || once.Now.Terms != 0 && once.Now.Terms != w.Idempotency.Flags {
+func (p *Plan) planIdempotent(w *region.Write, plan func(*Plan, *region.Write) (region.Result, error)) (region.Result, error) {
+	once := p.Rows.Idempotency[w.Idempotency.Key]
+	if once != nil && once.New.Used() {
+		if once.New.Hash != w.Idempotency.Hash || once.New.Flags != 0 && once.New.Flags != w.Idempotency.Flags {
 			return region.Result{}, fmt.Errorf("%w: %q", region.ErrIdempotencyKeyReused, w.Idempotency.Key)
 		}
-		return p.replay(w, once.Now.Result), nil
+		return p.replayResult(w, once.New.Result), nil
 	}
 	if err := p.checkErasures(w); err != nil {
 		return region.Result{}, err
 	}
 	result, err := plan(p, w)
 	if err == nil && once != nil {
-		once.Now = Answer{Hash: w.Idempotency.Hash, Terms: w.Idempotency.Flags, Result: result}
-		once.Now.Result.Replayed = true
+		once.New = Answer{Hash: w.Idempotency.Hash, Flags: w.Idempotency.Flags, Result: result}
+		once.New.Result.Replayed = true
 	}
 	return result, err
 }
@@ -95,9 +95,9 @@ func (p *Plan) once(w *region.Write, plan func(*Plan, *region.Write) (region.Res
 // replayResult returns the result for a retried request, which normally is the original result first. The exception is
 // a claim that never reached a quorum and then lost to another claimant. That claimant has been acknowledged, so the
 // retry must report the handle as taken (I10).
-func (p *Plan) replay(w *region.Write, first region.Result) region.Result {
+func (p *Plan) replayResult(w *region.Write, first region.Result) region.Result {
 	if w.Handle.Term > 0 && first.Outcome == region.Created {
-		if held := region.ParseHandleState(p.Rows.Handle[w.Key].Now); held.Claimant != "" && held.Claimant != w.Value {
+		if held := region.ParseHandleState(p.Rows.Handle[w.Key].New); held.Claimant != "" && held.Claimant != w.Value {
 			return region.Result{Outcome: region.Taken, Value: held.Claimant, Position: held.At}
 		}
 	}
@@ -122,7 +122,7 @@ func (p *Plan) emit(ev region.Event) region.Result {
 }
 
 // nextStamp returns the stamp for a write that replaces r.
-func (p *Plan) stamp(r crdt.Register) crdt.Stamp {
+func (p *Plan) nextStamp(r crdt.Register) crdt.Stamp {
 	if p.mode == WallClock {
 		return crdt.StampAt(p.Entry.CommittedAt)
 	}

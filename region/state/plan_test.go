@@ -29,7 +29,7 @@ func TestPlan_IdempotencyKeyIsUsedOnce(t *testing.T) {
 	if !results[0].Replayed || results[0].Value != "1" {
 		t.Errorf("in the next group: %+v", results[0])
 	}
-	if pn := r.rows.Counter["a"].Now[r.origin]; pn.P != 1 {
+	if pn := r.rows.Counter["a"].New[r.origin]; pn.P != 1 {
 		t.Errorf("the counter is %+v", pn)
 	}
 }
@@ -43,7 +43,7 @@ func TestPlan_OverflowChangesNothing(t *testing.T) {
 	if errs[0] != nil || !errors.Is(errs[1], region.ErrOverflow) || errs[2] != nil {
 		t.Fatalf("errors %v", errs)
 	}
-	if got, want := r.rows.Counter["a"].Now[r.origin].PN, (crdt.PN{P: crdt.MaxPN, N: 1}); got != want {
+	if got, want := r.rows.Counter["a"].New[r.origin].PN, (crdt.PN{P: crdt.MaxPN, N: 1}); got != want {
 		t.Errorf("the counter is %+v, want %+v", got, want)
 	}
 }
@@ -103,7 +103,7 @@ func TestPlan_LaterWriteBeatsAFastClock(t *testing.T) {
 	us.write(now, put(`"us"`))
 	deliver(eu, us)
 	for _, r := range []*replica{us, eu} {
-		if got := r.rows.Profile["p"].Now.Value; got != `"us"` {
+		if got := r.rows.Profile["p"].New.Value; got != `"us"` {
 			t.Errorf("%s shows %s", r.origin, got)
 		}
 	}
@@ -164,7 +164,7 @@ func TestPlan_DecisionsOfALaterTermWin(t *testing.T) {
 	deliver(us, eu)
 	deliver(eu, us)
 	for _, r := range []*replica{us, eu} {
-		if got := r.rows.Handle["h"].Now.Value; got != "b" {
+		if got := r.rows.Handle["h"].New.Value; got != "b" {
 			t.Errorf("%s gives the handle to %q", r.origin, got)
 		}
 	}
@@ -192,7 +192,7 @@ func TestPlan_AnEarlierDecisionIsKept(t *testing.T) {
 		}
 	}
 	deliver(us, eu)
-	if got := us.rows.Handle["h"].Now.Value; got != "a" {
+	if got := us.rows.Handle["h"].New.Value; got != "a" {
 		t.Errorf("the handle is %q's", got)
 	}
 }

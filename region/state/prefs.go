@@ -7,62 +7,62 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-type prefs struct{}
+type prefsRules struct{}
 
-func (prefs) want(r *Rows, w *region.Write) {
+func (prefsRules) want(r *Rows, w *region.Write) {
 	for i := range w.Fields {
 		want(r.Prefs, Member{w.Key, w.Fields[i].Name})
 	}
 }
 
-func (prefs) wantEvent(r *Rows, ev *region.Event) { want(r.Prefs, Member{ev.Key, ev.Member}) }
+func (prefsRules) wantEvent(r *Rows, ev *region.Event) { want(r.Prefs, Member{ev.Key, ev.Member}) }
 
 // plan emits one event for each field that changes. Removing a missing field is a no-op. A write to a missing field
 // gets a stamp above the stamp floor, because it must win against any tombstone that this region has collected and a
 // peer still stores.
-func (prefs) plan(p *Plan, w *region.Write) (region.Result, error) {
+func (prefsRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 	result := region.Result{Outcome: region.Done}
 	for _, f := range w.Fields {
-		p.purge(region.Prefs, Member{w.Key, f.Name})
-		old := p.Rows.Prefs[Member{w.Key, f.Name}].Now
+		p.purgeHidden(region.Prefs, Member{w.Key, f.Name})
+		old := p.Rows.Prefs[Member{w.Key, f.Name}].New
 		gone := old.Empty() || old.Null
 		if f.Null && gone {
 			continue
 		}
 		if gone {
-			old.Stamp = max(old.Stamp, p.floor)
+			old.Stamp = max(old.Stamp, p.stampFloor)
 		}
 		result = p.emit(region.Event{
-			Kind: region.PrefSet, Key: w.Key, Member: f.Name, Value: f.Value, Null: f.Null, Stamp: p.stamp(old),
+			Kind: region.PrefSet, Key: w.Key, Member: f.Name, Value: f.Value, Null: f.Null, Stamp: p.nextStamp(old),
 		})
 	}
 	return result, nil
 }
 
-func (prefs) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
-	c.purge(region.Prefs, Member{ev.Key, ev.Member})
-	c.put(c.Rows.life(region.Ref{Class: region.Prefs, Key: ev.Key}), c.Rows.Prefs[Member{ev.Key, ev.Member}], ev, at, deps)
+func (prefsRules) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
+	c.purgeHidden(region.Prefs, Member{ev.Key, ev.Member})
+	c.putRegister(c.Rows.life(region.Ref{Class: region.Prefs, Key: ev.Key}), c.Rows.Prefs[Member{ev.Key, ev.Member}], ev, at, deps)
 	return true
 }
 
 // join merges one field. If the other side has collected the field's tombstone, a replacement tombstone is kept, unless
 // that side has deleted the whole record. A record without fields exists only through its last tombstone, and the two
 // sides may have kept different ones, so dropping both would delete the record.
-func (prefs) join(j *joint, ours, theirs *Row) {
-	now := j.field(ours, theirs)
-	behind, _ := j.behind()
-	if now.Empty() && !ours.Register.Empty() && !behind && (j.record.theyHave || !j.deletions) {
-		now = j.removed(ours.Register)
+func (prefsRules) join(j *joiner, ours, theirs *Row) {
+	now := j.joinRegister(ours, theirs)
+	behind, _ := j.staleSides()
+	if now.Empty() && !ours.Register.Empty() && !behind && (j.record.theirsHasData || !j.hasDeletions) {
+		now = j.replacementTombstone(ours.Register)
 	}
-	change(j.Rows.Prefs, ours.member(), ours.Register, now)
+	setIfChanged(j.Rows.Prefs, ours.member(), ours.Register, now)
 }
 
 // replacementTombstone returns a tombstone that removes r, with a stamp no higher than that of the tombstone that the
 // other side collected. If r may belong to an earlier generation, the stamp floor does not bound its stamp, so the
 // tombstone gets stamp 0.
-func (j *joint) removed(r crdt.Register) crdt.Register {
+func (j *joiner) replacementTombstone(r crdt.Register) crdt.Register {
 	switch {
-	case j.deletions:
+	case j.hasDeletions:
 		r.Stamp = 0
 	case !r.Null:
 		r.Stamp++
@@ -71,44 +71,44 @@ func (j *joint) removed(r crdt.Register) crdt.Register {
 	return r
 }
 
-func (prefs) wantDeletion(r *Rows, key string, mayHide bool) {
+func (prefsRules) wantDeletion(r *Rows, key string, mayHide bool) {
 	ref := region.Ref{Class: region.Prefs, Key: key}
 	if !mayHide {
 		r.wantMembers(ref, math.MaxInt32)
-	} else if !r.whole[ref] {
-		mark(&r.dropping, ref)
+	} else if !r.fullyLoaded[ref] {
+		addToSet(&r.pendingDeletions, ref)
 	}
 }
 
-func (prefs) wantExistence(r *Rows, key string) {
+func (prefsRules) wantExistence(r *Rows, key string) {
 	r.wantMembers(region.Ref{Class: region.Prefs, Key: key}, 1)
 }
 
-func (prefs) missing(c *Cycle, key string) error {
-	return c.missingMembers(region.Ref{Class: region.Prefs, Key: key}, func(m Member) (stored, left bool) {
-		return !c.Rows.Prefs[m].Was.Empty(), !c.Rows.Prefs[m].Now.Empty()
+func (prefsRules) checkExists(c *Cycle, key string) error {
+	return c.checkAnyMember(region.Ref{Class: region.Prefs, Key: key}, func(m Member) (stored, left bool) {
+		return !c.Rows.Prefs[m].Old.Empty(), !c.Rows.Prefs[m].New.Empty()
 	})
 }
 
-func (prefs) describe(p *Plan, ev *region.Event, spare func(crdt.Register)) {
+func (prefsRules) prepareDeletion(p *Plan, ev *region.Event, spare func(crdt.Register)) {
 	for _, field := range p.membersOf(region.Prefs, ev.Key) {
-		spare(p.Rows.Prefs[Member{ev.Key, field}].Now)
+		spare(p.Rows.Prefs[Member{ev.Key, field}].New)
 	}
 }
 
-func (prefs) delete(c *Cycle, d *deletion) {
+func (prefsRules) applyDeletion(c *Cycle, d *deletion) {
 	fields := c.membersOf(region.Prefs, d.Key)
 	for _, field := range fields { // fields that are already hidden are attributed to the earlier deletion
-		c.purge(region.Prefs, Member{d.Key, field})
+		c.purgeHidden(region.Prefs, Member{d.Key, field})
 	}
-	if !d.begin() {
+	if !d.beginGeneration() {
 		return
 	}
 	for _, field := range fields {
-		c.clear(d, field, c.Rows.Prefs[Member{d.Key, field}])
+		c.clearRegister(d, field, c.Rows.Prefs[Member{d.Key, field}])
 	}
-	if !c.Rows.whole[d.Ref] {
-		d.life.clear(c.Rows.Basis.hideable(d.Deletion))
-		d.life.Late = d.late(c.self)
+	if !c.Rows.fullyLoaded[d.Ref] {
+		d.life.hideUpTo(c.Rows.Context.hideable(d.Deletion))
+		d.life.LateWriteThreshold = d.lateWriteThreshold(c.localRegion)
 	}
 }

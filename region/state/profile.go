@@ -5,37 +5,37 @@ import (
 	"github.com/pangea-db/pangea/region"
 )
 
-type profile struct{}
+type profileRules struct{}
 
-func (profile) want(r *Rows, w *region.Write)       { want(r.Profile, w.Key) }
-func (profile) wantEvent(r *Rows, ev *region.Event) { want(r.Profile, ev.Key) }
+func (profileRules) want(r *Rows, w *region.Write)       { want(r.Profile, w.Key) }
+func (profileRules) wantEvent(r *Rows, ev *region.Event) { want(r.Profile, ev.Key) }
 
-func (profile) plan(p *Plan, w *region.Write) (region.Result, error) {
-	stamp := p.stamp(p.Rows.Profile[w.Key].Now)
+func (profileRules) plan(p *Plan, w *region.Write) (region.Result, error) {
+	stamp := p.nextStamp(p.Rows.Profile[w.Key].New)
 	return p.emit(region.Event{Kind: region.ProfilePut, Key: w.Key, Value: w.Value, Stamp: stamp}), nil
 }
 
-func (profile) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
-	c.put(c.Rows.life(region.Ref{Class: region.Profile, Key: ev.Key}), c.Rows.Profile[ev.Key], ev, at, deps)
+func (profileRules) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
+	c.putRegister(c.Rows.life(region.Ref{Class: region.Profile, Key: ev.Key}), c.Rows.Profile[ev.Key], ev, at, deps)
 	return true
 }
 
-func (profile) join(j *joint, ours, theirs *Row) {
-	change(j.Rows.Profile, ours.Key, ours.Register, j.field(ours, theirs))
+func (profileRules) join(j *joiner, ours, theirs *Row) {
+	setIfChanged(j.Rows.Profile, ours.Key, ours.Register, j.joinRegister(ours, theirs))
 }
 
-func (profile) wantDeletion(r *Rows, key string, _ bool) { want(r.Profile, key) }
-func (profile) wantExistence(r *Rows, key string)        { want(r.Profile, key) }
-func (profile) missing(c *Cycle, key string) error {
-	return goneUnless(!c.Rows.Profile[key].Now.Empty())
+func (profileRules) wantDeletion(r *Rows, key string, _ bool) { want(r.Profile, key) }
+func (profileRules) wantExistence(r *Rows, key string)        { want(r.Profile, key) }
+func (profileRules) checkExists(c *Cycle, key string) error {
+	return notFoundUnless(!c.Rows.Profile[key].New.Empty())
 }
 
-func (profile) describe(p *Plan, ev *region.Event, spare func(crdt.Register)) {
-	spare(p.Rows.Profile[ev.Key].Now)
+func (profileRules) prepareDeletion(p *Plan, ev *region.Event, spare func(crdt.Register)) {
+	spare(p.Rows.Profile[ev.Key].New)
 }
 
-func (profile) delete(c *Cycle, d *deletion) {
-	if d.begin() {
-		c.clear(d, "", c.Rows.Profile[d.Key])
+func (profileRules) applyDeletion(c *Cycle, d *deletion) {
+	if d.beginGeneration() {
+		c.clearRegister(d, "", c.Rows.Profile[d.Key])
 	}
 }

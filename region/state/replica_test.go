@@ -44,7 +44,7 @@ func (r *replica) fill(rows *state.Rows) {
 	fill(rows.Prefs, r.rows.Prefs, same)
 	fill(rows.Counter, r.rows.Counter, func(c crdt.Shares) crdt.Shares { return maps.Clone(c) })
 	fill(rows.Tags, r.rows.Tags, func(d crdt.Dots) crdt.Dots { return append(crdt.Dots(nil), d...) })
-	fill(rows.Once, r.rows.Once, same)
+	fill(rows.Idempotency, r.rows.Idempotency, same)
 	for key := range rows.Text {
 		rows.Text[key] = text.New(nil)
 		if kept := r.rows.Text[key]; kept != nil {
@@ -58,7 +58,7 @@ func same[T any](v T) T { return v }
 func fill[K comparable, T any](wanted, kept map[K]*state.Cell[T], clone func(T) T) {
 	for key, cell := range wanted {
 		if row := kept[key]; row != nil {
-			cell.Was, cell.Now = clone(row.Now), clone(row.Now)
+			cell.Old, cell.New = clone(row.New), clone(row.New)
 		}
 	}
 }
@@ -69,7 +69,7 @@ func (r *replica) keep(rows *state.Rows, account *state.Account) {
 	maps.Copy(r.rows.Prefs, rows.Prefs)
 	maps.Copy(r.rows.Counter, rows.Counter)
 	maps.Copy(r.rows.Tags, rows.Tags)
-	maps.Copy(r.rows.Once, rows.Once)
+	maps.Copy(r.rows.Idempotency, rows.Idempotency)
 	for key, doc := range rows.Text {
 		if runs := slices.Collect(doc.Runs()); len(runs) > 1 { // it was edited
 			r.rows.Text[key] = text.New(runs)
@@ -80,7 +80,7 @@ func (r *replica) keep(rows *state.Rows, account *state.Account) {
 		sum.Committed += t.Committed
 		sum.Merged += t.Merged
 		for _, v := range crdt.Verdicts() {
-			sum.End(v, t.Ended(v))
+			sum.Add(v, t.Count(v))
 		}
 		r.ledger[book] = sum
 	}
@@ -140,24 +140,24 @@ func (r *replica) receive(e *region.Entry) bool {
 func (r *replica) text() map[string]string {
 	out := map[string]string{}
 	for k, c := range r.rows.Profile {
-		out["profile "+k] = fmt.Sprint(c.Now)
+		out["profile "+k] = fmt.Sprint(c.New)
 	}
 	for k, c := range r.rows.Handle {
-		out["handle "+k] = fmt.Sprint(c.Now)
+		out["handle "+k] = fmt.Sprint(c.New)
 	}
 	for m, c := range r.rows.Prefs {
-		if !c.Now.Empty() {
-			out[prefsText(m)] = fmt.Sprint(c.Now)
+		if !c.New.Empty() {
+			out[prefsText(m)] = fmt.Sprint(c.New)
 		}
 	}
 	for k, c := range r.rows.Counter {
-		if len(c.Now) > 0 {
-			out["counter "+k] = fmt.Sprint(c.Now)
+		if len(c.New) > 0 {
+			out["counter "+k] = fmt.Sprint(c.New)
 		}
 	}
 	for m, c := range r.rows.Tags {
 		dots := map[crdt.Origin]crdt.Dot{}
-		for _, d := range c.Now {
+		for _, d := range c.New {
 			dots[d.Origin] = d
 		}
 		if len(dots) > 0 {
@@ -181,16 +181,16 @@ func (r *replica) live() map[state.Book]int64 {
 		}
 	}
 	for _, c := range r.rows.Profile {
-		count(region.Profile, c.Now.Origin)
+		count(region.Profile, c.New.Origin)
 	}
 	for _, c := range r.rows.Handle {
-		count(region.Handle, c.Now.Origin)
+		count(region.Handle, c.New.Origin)
 	}
 	for _, c := range r.rows.Prefs {
-		count(region.Prefs, c.Now.Origin)
+		count(region.Prefs, c.New.Origin)
 	}
 	for _, c := range r.rows.Tags {
-		for _, d := range c.Now {
+		for _, d := range c.New {
 			count(region.Tags, d.Origin)
 		}
 	}
@@ -211,7 +211,7 @@ func (r *replica) clone() *replica {
 	wanted(c.rows.Prefs, r.rows.Prefs)
 	wanted(c.rows.Counter, r.rows.Counter)
 	wanted(c.rows.Tags, r.rows.Tags)
-	wanted(c.rows.Once, r.rows.Once)
+	wanted(c.rows.Idempotency, r.rows.Idempotency)
 	maps.Copy(c.rows.Text, r.rows.Text)
 	r.fill(c.rows)
 	c.ledger, c.owed = maps.Clone(r.ledger), maps.Clone(r.owed)

@@ -22,36 +22,36 @@ func (p *Plan) checkReserved(batch *region.Write) error {
 }
 
 func (p *Plan) isReserved(w *region.Write) bool {
-	held := region.ParseHandleState(p.Rows.Handle[w.Key].Now)
+	held := region.ParseHandleState(p.Rows.Handle[w.Key].New)
 	return held.ReservedFor != "" && held.At == w.Handle.Reservation
 }
 
 // commitReservation claims or releases a reserved handle for a write in a batch. The owner validated the write when it
 // made the reservation.
-func (p *Plan) give(w *region.Write) region.Result {
+func (p *Plan) commitReservation(w *region.Write) region.Result {
 	if w.Op == region.ReleaseHandle {
-		return p.settle(w.Key, "")
+		return p.resolveReservation(w.Key, "")
 	}
-	return p.settle(w.Key, w.Value)
+	return p.resolveReservation(w.Key, w.Value)
 }
 
 // abortReservation restores the handle's state from before the reservation, unless the reservation is already resolved.
 // In both cases the result carries the log position of the resulting row.
-func (p *Plan) unreserve(w *region.Write) region.Result {
-	held := region.ParseHandleState(p.Rows.Handle[w.Key].Now)
+func (p *Plan) abortReservation(w *region.Write) region.Result {
+	held := region.ParseHandleState(p.Rows.Handle[w.Key].New)
 	if !p.isReserved(w) {
 		return region.Result{Outcome: region.Done, Position: held.At}
 	}
-	return p.settle(w.Key, held.Claimant)
+	return p.resolveReservation(w.Key, held.Claimant)
 }
 
-func (p *Plan) settle(name, claimant string) region.Result {
-	return p.emit(region.Event{Kind: region.HandleSet, Key: name, Value: claimant, Null: claimant == "", Stamp: p.Rows.Handle[name].Now.Stamp + 1})
+func (p *Plan) resolveReservation(name, claimant string) region.Result {
+	return p.emit(region.Event{Kind: region.HandleSet, Key: name, Value: claimant, Null: claimant == "", Stamp: p.Rows.Handle[name].New.Stamp + 1})
 }
 
 // stripReservations removes reservation data from a loss on a handle. A reservation that loses is not a conflict,
 // because it was never acknowledged to a client.
-func lostClaim(loss crdt.Loss) crdt.Loss {
+func stripReservations(loss crdt.Loss) crdt.Loss {
 	if region.ParseHandleState(loss.Loser).ReservedFor != "" {
 		loss.Verdict = crdt.Superseded
 	}

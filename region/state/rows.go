@@ -13,7 +13,7 @@ import (
 
 // classRules defines how writes, events and snapshots change the rows of one class. Each class implements it in its own
 // file.
-type rules interface {
+type classRules interface {
 	// addWriteReads and addEventReads extend the read set by the rows needed to plan w or to apply ev.
 	want(r *Rows, w *region.Write)
 	wantEvent(r *Rows, ev *region.Event)
@@ -23,34 +23,34 @@ type rules interface {
 	// a verdict. Otherwise the event counts as merged.
 	apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) (named bool)
 	// join merges two rows of one key, either of which may be empty.
-	join(j *joint, ours, theirs *Row)
+	join(j *joiner, ours, theirs *Row)
 }
 
 // rulesOf returns the rules of class c, or nil if this build does not know the class.
-func rulesOf(c region.Class) rules {
+func rulesOf(c region.Class) classRules {
 	switch c {
 	case region.Profile:
-		return profile{}
+		return profileRules{}
 	case region.Counter:
-		return counter{}
+		return counterRules{}
 	case region.Tags:
-		return tags{}
+		return tagRules{}
 	case region.Prefs:
-		return prefs{}
+		return prefsRules{}
 	case region.Handle:
-		return handle{}
+		return handleRules{}
 	case region.Text:
-		return texts{}
+		return textRules{}
 	case region.Stock:
-		return stocks{}
+		return stockRules{}
 	case region.Erasures:
-		return erasures{}
+		return erasureRules{}
 	}
 	return nil
 }
 
 // deletionRulesOf returns the deletion rules of class c, which must be deletable.
-func recordsOf(c region.Class) records { return rulesOf(c).(records) }
+func deletionRulesOf(c region.Class) deletionRules { return rulesOf(c).(deletionRules) }
 
 // MaxDropped is the approximate number of rows of deleted prefs and texts that one transaction drops. The rows of
 // larger records are only hidden, and the garbage collector drops them in steps, so that a deletion does not stall the
@@ -58,21 +58,21 @@ func recordsOf(c region.Class) records { return rulesOf(c).(records) }
 const MaxDropped = 500
 
 // TxContext is the replication state of the region at the start of a transaction.
-type Basis struct {
+type TxContext struct {
 	// Applied is the region's applied version vector, and Stable is the part of it that every region has applied. Only
 	// the unsynced logs in Stable are used.
 	Applied, Stable crdt.Vector
 	// Format is the newest format that the database has applied; see Rows.Format.
 	Format format.Version
 	// GenerationsEnabled is true if every region reads format.Generation.
-	Generations bool
+	GenerationsEnabled bool
 	// MaxDropped overrides the constant MaxDropped, unless it is 0.
 	MaxDropped int
 }
 
 // hideable returns a vector that covers the applied writes whose rows d may hide. It excludes writes from unsynced
 // epochs that d had not observed, because they may survive d.
-func (b *Basis) hideable(d crdt.Deletion) crdt.Vector {
+func (b *TxContext) hideable(d crdt.Deletion) crdt.Vector {
 	v := b.Applied.Clone()
 	for log := range v {
 		if log.Unmet() && log != d.Origin {
@@ -85,16 +85,16 @@ func (b *Basis) hideable(d crdt.Deletion) crdt.Vector {
 // Rows is the read set of a transaction, together with the transaction's changes. The caller adds the keys, the store
 // loads the values, and a Tx modifies them. A zero Cell stands for a row that does not exist.
 type Rows struct {
-	Profile  map[string]*Cell[crdt.Register]
-	Counter  map[string]*Cell[crdt.Shares]
-	Tags     map[Member]*Cell[crdt.Dots]
-	Prefs    map[Member]*Cell[crdt.Register]
-	Handle   map[string]*Cell[crdt.Register]
-	Text     map[string]*text.Document    // documents track their own changes, so they need no Cell
-	Stock    map[string]*Cell[crdt.Stock] // the values are replaced, never modified in place
-	Once     map[string]*Cell[Answer]
-	Lives    map[region.Class]map[string]*Cell[Life]
-	Erasures map[string]*Cell[*region.Erasure]
+	Profile     map[string]*Cell[crdt.Register]
+	Counter     map[string]*Cell[crdt.Shares]
+	Tags        map[Member]*Cell[crdt.Dots]
+	Prefs       map[Member]*Cell[crdt.Register]
+	Handle      map[string]*Cell[crdt.Register]
+	Text        map[string]*text.Document    // documents track their own changes, so they need no Cell
+	Stock       map[string]*Cell[crdt.Stock] // the values are replaced, never modified in place
+	Idempotency map[string]*Cell[Answer]
+	Lives       map[region.Class]map[string]*Cell[Life]
+	Erasures    map[string]*Cell[*region.Erasure]
 
 	// Sweep lists the ranges whose hidden rows the transaction drops. The transaction must not change any other rows of
 	// that class.
@@ -105,28 +105,28 @@ type Rows struct {
 	Format format.Version
 
 	// Context must be set before any row is added to the read set.
-	Basis Basis
+	Context TxContext
 
-	unlisted  map[region.Ref]int           // the number of members that ResolveMembers must list for each record
-	dropping  map[region.Ref]bool          // records that may be deleted, whose members are listed up to MaxDropped
-	searching map[region.Ref]bool          // records whose hidden members are scanned to find a visible member
-	searched  int                          // the number of members scanned for each record in existenceScans
-	unseen    crdt.Vector                  // for each unsynced log, the entry after which all fields of deleted records must be loaded
-	whole     map[region.Ref]bool          // records whose rows are all loaded, or must all be dropped in this transaction
-	clearing  map[region.Ref]bool          // the sets that the transaction may delete
-	ends      map[region.Ref]region.Expiry // the earliest expiry that a write or event of the transaction sets on each record
+	membersToList       map[region.Ref]int           // the number of members that ResolveMembers must list for each record
+	pendingDeletions    map[region.Ref]bool          // records that may be deleted, whose members are listed up to MaxDropped
+	existenceScans      map[region.Ref]bool          // records whose hidden members are scanned to find a visible member
+	scanLimit           int                          // the number of members scanned for each record in existenceScans
+	unsyncedAfter       crdt.Vector                  // for each unsynced log, the entry after which all fields of deleted records must be loaded
+	fullyLoaded         map[region.Ref]bool          // records whose rows are all loaded, or must all be dropped in this transaction
+	pendingSetDeletions map[region.Ref]bool          // the sets that the transaction may delete
+	ends                map[region.Ref]region.Expiry // the earliest expiry that a write or event of the transaction sets on each record
 }
 
 // NewRows returns an empty read set.
 func NewRows() *Rows {
 	return &Rows{
-		Profile: map[string]*Cell[crdt.Register]{},
-		Counter: map[string]*Cell[crdt.Shares]{},
-		Tags:    map[Member]*Cell[crdt.Dots]{},
-		Prefs:   map[Member]*Cell[crdt.Register]{},
-		Handle:  map[string]*Cell[crdt.Register]{},
-		Text:    map[string]*text.Document{},
-		Once:    map[string]*Cell[Answer]{},
+		Profile:     map[string]*Cell[crdt.Register]{},
+		Counter:     map[string]*Cell[crdt.Shares]{},
+		Tags:        map[Member]*Cell[crdt.Dots]{},
+		Prefs:       map[Member]*Cell[crdt.Register]{},
+		Handle:      map[string]*Cell[crdt.Register]{},
+		Text:        map[string]*text.Document{},
+		Idempotency: map[string]*Cell[Answer]{},
 	}
 }
 
@@ -135,7 +135,7 @@ func (r *Rows) Len() (n int) {
 	for _, lives := range r.Lives {
 		n += len(lives)
 	}
-	return n + len(r.Profile) + len(r.Counter) + len(r.Tags) + len(r.Prefs) + len(r.Handle) + len(r.Text) + len(r.Stock) + len(r.Once) + len(r.Erasures)
+	return n + len(r.Profile) + len(r.Counter) + len(r.Tags) + len(r.Prefs) + len(r.Handle) + len(r.Text) + len(r.Stock) + len(r.Idempotency) + len(r.Erasures)
 }
 
 // Row is one row of a snapshot, such as a counter with all shares, a tag with all dots, a whole text, or one part of a
@@ -170,7 +170,7 @@ func (r *Row) ref() region.Ref { return region.Ref{Class: r.Class, Key: r.Key} }
 func (r *Row) member() Member { return Member{r.Key, r.Name} }
 
 // keyOnly returns a row with the same key as r and no value.
-func (r *Row) blank() Row { return Row{Class: r.Class, Key: r.Key, Name: r.Name, Part: r.Part} }
+func (r *Row) keyOnly() Row { return Row{Class: r.Class, Key: r.Key, Name: r.Name, Part: r.Part} }
 
 // deletionWins reports whether an explicit deletion wins against concurrent writes in class. In the other classes, a
 // deletion removes only the writes that it had observed.

@@ -33,7 +33,7 @@ func TestRows_LenCountsEveryClass(t *testing.T) {
 }
 
 // endless lists as many members of each record as it is asked for.
-type endless struct{ Lister }
+type endless struct{ MemberLister }
 
 func (endless) FirstMembers(most map[region.Ref]int) (map[region.Ref][]string, error) {
 	names := map[region.Ref][]string{}
@@ -47,15 +47,15 @@ func (endless) FirstMembers(most map[region.Ref]int) (map[region.Ref][]string, e
 
 // Conditional writes to many deleted records share the hidden rows that a transaction reads.
 func TestRows_ACycleSearchesBoundedHiddenRows(t *testing.T) {
-	for records, want := range map[int]int{1: maxHidden, 250: maxSearched} {
+	for records, want := range map[int]int{1: maxScanPerRecord, 250: maxScanPerTx} {
 		rows := NewRows()
 		for i := range records {
 			w := &region.Write{Op: region.PatchPrefs, Key: strconv.Itoa(i), MustExist: true}
 			rows.Want(w)
-			rows.life(region.Ref{Class: region.Prefs, Key: w.Key}).clear(crdt.Vector{{Region: "us"}: 1})
+			rows.life(region.Ref{Class: region.Prefs, Key: w.Key}).hideUpTo(crdt.Vector{{Region: "us"}: 1})
 			rows.WantEnded(w, time.Now())
 		}
-		if err := rows.List(endless{}); err != nil || len(rows.Prefs) != want {
+		if err := rows.ResolveMembers(endless{}); err != nil || len(rows.Prefs) != want {
 			t.Errorf("%d records: the transaction reads %d rows, want %d: %v", records, len(rows.Prefs), want, err)
 		}
 		if _, later := errors.AsType[*region.RetryLaterError](hiddenOnly(rows)); !later {
@@ -65,5 +65,5 @@ func TestRows_ACycleSearchesBoundedHiddenRows(t *testing.T) {
 }
 
 func hiddenOnly(rows *Rows) error {
-	return NewCycle("eu", rows).missingMembers(region.Ref{Class: region.Prefs, Key: "0"}, func(Member) (stored, left bool) { return true, false })
+	return NewCycle("eu", rows).checkAnyMember(region.Ref{Class: region.Prefs, Key: "0"}, func(Member) (stored, left bool) { return true, false })
 }

@@ -14,8 +14,8 @@ import (
 )
 
 // side is the replica's state as a snapshot has it.
-func (r *replica) side() state.Side {
-	return state.Side{Vector: r.applied.Clone(), Rows: sequence(r.snapshot())}
+func (r *replica) side() state.JoinInput {
+	return state.JoinInput{Vector: r.applied.Clone(), Rows: sequence(r.snapshot())}
 }
 
 func sequence(rows []state.Row) iter.Seq2[state.Row, error] {
@@ -32,8 +32,8 @@ func sequence(rows []state.Row) iter.Seq2[state.Row, error] {
 func (r *replica) snapshot() []state.Row {
 	var rows []state.Row
 	register := func(class region.Class, key, name string, c *state.Cell[crdt.Register]) {
-		if !c.Now.Empty() {
-			rows = append(rows, state.Row{Class: class, Key: key, Name: name, Register: c.Now})
+		if !c.New.Empty() {
+			rows = append(rows, state.Row{Class: class, Key: key, Name: name, Register: c.New})
 		}
 	}
 	for key, c := range r.rows.Profile {
@@ -46,13 +46,13 @@ func (r *replica) snapshot() []state.Row {
 		register(region.Prefs, m.Key, m.Name, c)
 	}
 	for key, c := range r.rows.Counter {
-		if len(c.Now) > 0 {
-			rows = append(rows, state.Row{Class: region.Counter, Key: key, Counter: c.Now})
+		if len(c.New) > 0 {
+			rows = append(rows, state.Row{Class: region.Counter, Key: key, Counter: c.New})
 		}
 	}
 	for m, c := range r.rows.Tags {
-		if len(c.Now) > 0 {
-			rows = append(rows, state.Row{Class: region.Tags, Key: m.Key, Name: m.Name, Dots: c.Now})
+		if len(c.New) > 0 {
+			rows = append(rows, state.Row{Class: region.Tags, Key: m.Key, Name: m.Name, Dots: c.New})
 		}
 	}
 	for key, doc := range r.rows.Text {
@@ -75,7 +75,7 @@ func (r *replica) join(t rapid.TB, donor *replica, size int) {
 		r.keep(rows, account)
 		for book, sum := range account.Tallies {
 			for _, v := range crdt.Verdicts() {
-				ended[book] += sum.Ended(v)
+				ended[book] += sum.Count(v)
 			}
 		}
 		return nil
@@ -110,13 +110,13 @@ func changed[K comparable, T any](t rapid.TB, cells, kept map[K]*state.Cell[T]) 
 	for key, cell := range cells {
 		var was T
 		if kept[key] != nil {
-			was = kept[key].Now
+			was = kept[key].New
 		}
-		if diff := cmp.Diff(was, cell.Was, cmpopts.EquateEmpty()); diff != "" {
+		if diff := cmp.Diff(was, cell.Old, cmpopts.EquateEmpty()); diff != "" {
 			t.Errorf("%v was not as the join says:\n%s", key, diff)
 		}
-		if cmp.Equal(cell.Was, cell.Now, cmpopts.EquateEmpty()) {
-			t.Errorf("%v is written and did not change: %+v", key, cell.Now)
+		if cmp.Equal(cell.Old, cell.New, cmpopts.EquateEmpty()) {
+			t.Errorf("%v is written and did not change: %+v", key, cell.New)
 		}
 	}
 }

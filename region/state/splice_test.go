@@ -21,7 +21,7 @@ func TestPlan_TextsHaveALimit(t *testing.T) {
 		return errs[0]
 	}
 	letters := strings.Repeat("x", size)
-	for range state.MaxText / size {
+	for range state.MaxTextChars / size {
 		if err := write(region.Write{Value: letters}); err != nil {
 			t.Fatal(err)
 		}

@@ -10,10 +10,10 @@ import (
 
 // stockRules implements classRules for region.Stock (I18). Each write emits one event, which carries the totals that it
 // raised.
-type stocks struct{}
+type stockRules struct{}
 
-func (stocks) want(r *Rows, w *region.Write)       { r.wantStock(w.Key) }
-func (stocks) wantEvent(r *Rows, ev *region.Event) { r.wantStock(ev.Key) }
+func (stockRules) want(r *Rows, w *region.Write)       { r.wantStock(w.Key) }
+func (stockRules) wantEvent(r *Rows, ev *region.Event) { r.wantStock(ev.Key) }
 
 func (r *Rows) wantStock(key string) {
 	if r.Stock == nil {
@@ -22,16 +22,16 @@ func (r *Rows) wantStock(key string) {
 	want(r.Stock, key)
 }
 
-func (stocks) plan(p *Plan, w *region.Write) (result region.Result, err error) {
+func (stockRules) plan(p *Plan, w *region.Write) (result region.Result, err error) {
 	cell := p.Rows.Stock[w.Key]
-	moves, err := p.moves(w, cell.Now)
+	moves, err := p.stockDeltas(w, cell.New)
 	if err != nil {
 		return result, err
 	}
 	totals := crdt.Stock{}
 	for line, n := range moves {
 		if line.Till, line.Log = p.Tills.Own, p.Entry.Origin; n > 0 {
-			totals[line] = cell.Now[line] + n
+			totals[line] = cell.New[line] + n
 		}
 		if totals[line] > crdt.MaxTotal {
 			return result, fmt.Errorf("%w: %s", region.ErrOverflow, w.Key)
@@ -40,13 +40,13 @@ func (stocks) plan(p *Plan, w *region.Write) (result region.Result, err error) {
 	if result.Outcome = region.Done; len(totals) > 0 {
 		result = p.emit(region.Event{Kind: region.StockSet, Key: w.Key, Stock: totals})
 	}
-	result.Value = p.Tills.Level(cell.Now.Pieces()).String()
+	result.Value = p.Tills.Level(cell.New.Pieces()).String()
 	return result, nil
 }
 
 // stockDeltas returns the amount by which w raises each total of the stock. It never lets the local escrow account
 // spend more than its balance (I18). The caller fills in the account and the log of each crdt.Line.
-func (p *Plan) moves(w *region.Write, stock crdt.Stock) (crdt.Stock, error) {
+func (p *Plan) stockDeltas(w *region.Write, stock crdt.Stock) (crdt.Stock, error) {
 	own, pieces := p.Tills.Own, stock.Pieces()
 	switch w.Op {
 	case region.TakeStock:
@@ -60,23 +60,23 @@ func (p *Plan) moves(w *region.Write, stock crdt.Stock) (crdt.Stock, error) {
 		}
 		return crdt.Stock{{Move: crdt.Given, Other: w.Stock.Recipient}: gift(w, pieces[own])}, nil
 	case region.ReleaseStock:
-		return p.thaw(w, pieces)
+		return p.releaseFrozen(w, pieces)
 	}
-	return p.spread(w), nil
+	return p.distributeUnits(w), nil
 }
 
 // transferAmount returns the number of units that an account with the given balance transfers for the request w.
-func gift(w *region.Write, has int64) int64 {
-	n := has / 2
+func gift(w *region.Write, balance int64) int64 {
+	n := balance / 2
 	if w.Stock.Limit > 0 {
 		n = min(n, w.Stock.Limit)
 	}
-	return min(has, max(n, w.By))
+	return min(balance, max(n, w.By))
 }
 
 // distributeUnits adds w.By units, and transfers an equal part to each available peer. In an atomic batch all units
 // remain in the local account, because a later write of the batch may take them.
-func (p *Plan) spread(w *region.Write) crdt.Stock {
+func (p *Plan) distributeUnits(w *region.Write) crdt.Stock {
 	moves := crdt.Stock{{Move: crdt.Added}: w.By}
 	for _, peer := range p.Tills.Peers {
 		if peer.Near && peer.Proven && !p.inBatch && !p.Pins.Keep(region.Stock, w.Key) {
@@ -87,11 +87,11 @@ func (p *Plan) spread(w *region.Write) crdt.Stock {
 }
 
 // releaseFrozen writes off all frozen units, and adds the w.By units that an operator has confirmed to be unsold.
-func (p *Plan) thaw(w *region.Write, pieces map[crdt.Origin]int64) (crdt.Stock, error) {
+func (p *Plan) releaseFrozen(w *region.Write, pieces map[crdt.Origin]int64) (crdt.Stock, error) {
 	if frozen := p.Tills.Level(pieces).Frozen; frozen < w.By {
 		return nil, fmt.Errorf("%w: %d", region.ErrNotFrozen, frozen)
 	}
-	moves := p.spread(w)
+	moves := p.distributeUnits(w)
 	for till, n := range pieces {
 		if p.Tills.Frozen(till) {
 			moves[crdt.Line{Move: crdt.Counted, Other: till}] = n
@@ -100,15 +100,15 @@ func (p *Plan) thaw(w *region.Write, pieces map[crdt.Origin]int64) (crdt.Stock, 
 	return moves, nil
 }
 
-func (stocks) apply(c *Cycle, ev *region.Event, _ crdt.Meta, _ crdt.Vector) bool {
+func (stockRules) apply(c *Cycle, ev *region.Event, _ crdt.Meta, _ crdt.Vector) bool {
 	cell := c.Rows.Stock[ev.Key]
-	cell.Now = cell.Now.Join(ev.Stock)
+	cell.New = cell.New.Join(ev.Stock)
 	return false
 }
 
-func (stocks) join(j *joint, ours, theirs *Row) {
+func (stockRules) join(j *joiner, ours, theirs *Row) {
 	if now := ours.Stock.Join(theirs.Stock); !maps.Equal(now, ours.Stock) {
 		j.Rows.wantStock(ours.Key)
-		j.Rows.Stock[ours.Key] = &Cell[crdt.Stock]{Was: ours.Stock, Now: now}
+		j.Rows.Stock[ours.Key] = &Cell[crdt.Stock]{Old: ours.Stock, New: now}
 	}
 }

@@ -11,12 +11,12 @@ import (
 // text runs. The store reads and deletes them by range, which is much faster than row by row.
 type Sweep struct {
 	Class  region.Class
-	Ranges []Range
+	Ranges []MemberRange
 }
 
 // MemberRange selects the rows of the record Key with names from First to Last, inclusive. The name of a text run is
 // its log, a space, and its first character number in 19 digits.
-type Range struct{ Key, First, Last string }
+type MemberRange struct{ Key, First, Last string }
 
 // AddSweepReads adds one range per record, covering the given members, to the read set. members must be sorted. The
 // store adds the tags or fields in these ranges when it loads the rows.
@@ -25,31 +25,33 @@ func (r *Rows) WantSweep(class region.Class, members []Member) {
 	for i, m := range members {
 		if i == 0 || m.Key != members[i-1].Key {
 			r.WantLife(region.Ref{Class: class, Key: m.Key})
-			r.Sweep.Ranges = append(r.Sweep.Ranges, Range{Key: m.Key, First: m.Name})
+			r.Sweep.Ranges = append(r.Sweep.Ranges, MemberRange{Key: m.Key, First: m.Name})
 		}
 		r.Sweep.Ranges[len(r.Sweep.Ranges)-1].Last = m.Name
 	}
 }
 
 // HiddenUpTo returns the vector that covered the hidden rows of the range's record at the start of the transaction.
-func (r *Rows) Hidden(of Range) crdt.Vector { return r.Lives[r.Sweep.Class][of.Key].Was.Cleared }
+func (r *Rows) HiddenUpTo(of MemberRange) crdt.Vector {
+	return r.Lives[r.Sweep.Class][of.Key].Old.HiddenUpTo
+}
 
 // Sweep records in the ledger the hidden tags and fields that the store is about to drop. The ledger does not track
 // text runs.
 func (c *Cycle) Sweep() {
 	for _, r := range c.Rows.Sweep.Ranges {
 		for _, name := range c.membersOf(c.Rows.Sweep.Class, r.Key) {
-			c.purge(c.Rows.Sweep.Class, Member{r.Key, name})
+			c.purgeHidden(c.Rows.Sweep.Class, Member{r.Key, name})
 		}
 	}
 }
 
 // FinishSweep records that all hidden rows of the record that cleared covers have been dropped. Rows that a later
 // deletion hid remain hidden.
-func (c *Cycle) Swept(ref region.Ref, cleared crdt.Vector) {
+func (c *Cycle) FinishSweep(ref region.Ref, cleared crdt.Vector) {
 	life := c.Rows.life(ref)
-	maps.DeleteFunc(life.Cleared, func(log crdt.Origin, seq uint64) bool { return cleared[log] >= seq })
-	if len(life.Cleared) == 0 {
-		life.Late = 0
+	maps.DeleteFunc(life.HiddenUpTo, func(log crdt.Origin, seq uint64) bool { return cleared[log] >= seq })
+	if len(life.HiddenUpTo) == 0 {
+		life.LateWriteThreshold = 0
 	}
 }

@@ -11,16 +11,16 @@ import (
 
 const (
 	// MaxTextChars is the maximum number of characters in a text.
-	MaxText = 1_000_000
+	MaxTextChars = 1_000_000
 	// MaxRemovedRanges is the maximum number of character ranges that one edit may remove, so that the edit fits into
 	// an entry.
-	MaxRemoved = 20_000
+	MaxRemovedRanges = 20_000
 )
 
-type texts struct{}
+type textRules struct{}
 
-func (texts) want(r *Rows, w *region.Write)       { r.WantText(w.Key) }
-func (texts) wantEvent(r *Rows, ev *region.Event) { r.WantText(ev.Key) }
+func (textRules) want(r *Rows, w *region.Write)       { r.WantText(w.Key) }
+func (textRules) wantEvent(r *Rows, ev *region.Event) { r.WantText(ev.Key) }
 
 // AddTextRead adds the text key to the read set.
 func (r *Rows) WantText(key string) {
@@ -29,68 +29,68 @@ func (r *Rows) WantText(key string) {
 	}
 }
 
-func (texts) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
+func (textRules) apply(c *Cycle, ev *region.Event, at crdt.Meta, deps crdt.Vector) bool {
 	if life := c.Rows.life(region.Ref{Class: region.Text, Key: ev.Key}); !life.Begun.Admits(at, deps) {
-		if at.Origin.Region == c.self && ev.Splice.Insert != "" {
-			c.listDeleted(region.Text, Member{Key: ev.Key}, crdt.Register{Meta: at, Value: jsonString(ev.Splice.Insert)}, life.Begun[0].Meta)
+		if at.Origin.Region == c.localRegion && ev.Splice.Insert != "" {
+			c.addDeletionConflict(region.Text, Member{Key: ev.Key}, crdt.Register{Meta: at, Value: jsonString(ev.Splice.Insert)}, life.Begun[0].Meta)
 		}
 		return false
 	}
-	if !c.borrowed[ev.Key] {
+	if !c.borrowedTexts[ev.Key] {
 		c.Rows.Text[ev.Key].Apply(*ev.Splice, crdt.Dot{Origin: at.Origin, Ordinal: at.Ordinal, Seq: at.Seq}, deps)
 	}
 	return false
 }
 
-func (texts) wantDeletion(r *Rows, key string, mayHide bool) {
+func (textRules) wantDeletion(r *Rows, key string, mayHide bool) {
 	if r.WantText(key); !mayHide {
-		mark(&r.whole, region.Ref{Class: region.Text, Key: key})
+		addToSet(&r.fullyLoaded, region.Ref{Class: region.Text, Key: key})
 	}
 }
 
-func (texts) wantExistence(r *Rows, key string) { r.WantText(key) }
-func (texts) missing(c *Cycle, key string) error {
-	return goneUnless(c.Rows.Text[key].Len() > 0)
+func (textRules) wantExistence(r *Rows, key string) { r.WantText(key) }
+func (textRules) checkExists(c *Cycle, key string) error {
+	return notFoundUnless(c.Rows.Text[key].Len() > 0)
 }
 
-func (texts) describe(*Plan, *region.Event, func(crdt.Register)) {}
+func (textRules) prepareDeletion(*Plan, *region.Event, func(crdt.Register)) {}
 
-func (texts) delete(c *Cycle, d *deletion) {
-	if c.borrowed[d.Key] {
+func (textRules) applyDeletion(c *Cycle, d *deletion) {
+	if c.borrowedTexts[d.Key] {
 		c.Rows.Text[d.Key] = text.New(nil)
 	}
-	if !d.begin() {
+	if !d.beginGeneration() {
 		return
 	}
 	doc := c.Rows.Text[d.Key]
-	c.loseText(d.Key, doc, d.Saw, d.Meta)
-	if !c.Rows.whole[d.Ref] && c.isWide(doc) {
+	c.addTextConflict(d.Key, doc, d.Saw, d.Meta)
+	if !c.Rows.fullyLoaded[d.Ref] && c.exceedsDropBudget(doc) {
 		doc = text.New(nil) // only the text's start row is dropped now; the other rows are hidden
 		c.Rows.Text[d.Key] = doc
-		d.life.clear(c.Rows.Basis.Applied)
+		d.life.hideUpTo(c.Rows.Context.Applied)
 	}
 	doc.Replace(text.New(nil))
 }
 
 // exceedsDropBudget reports whether doc has more rows than the transaction may still drop. If not, it charges the rows
 // to that budget.
-func (c *Cycle) isWide(doc *text.Document) bool {
-	rows, most := 0, max(c.Rows.maxDropped()-c.dropped, min(fewMembers, c.Rows.maxDropped()))
+func (c *Cycle) exceedsDropBudget(doc *text.Document) bool {
+	rows, limit := 0, max(c.Rows.maxDropped()-c.droppedTextRows, min(minDroppedPerRecord, c.Rows.maxDropped()))
 	for range doc.Runs() {
-		if rows++; rows > most {
+		if rows++; rows > limit {
 			return true
 		}
 	}
-	c.dropped += rows
+	c.droppedTextRows += rows
 	return false
 }
 
 // addTextConflict lists the whole text as a conflict if it contains characters from this region that the deletion by
 // had not observed.
-func (c *Cycle) loseText(key string, doc *text.Document, saw func(crdt.Meta) bool, by crdt.Meta) {
+func (c *Cycle) addTextConflict(key string, doc *text.Document, saw func(crdt.Meta) bool, by crdt.Meta) {
 	for r := range doc.Runs() {
-		if at := (crdt.Meta{Origin: r.Origin, Seq: r.Seq}); r.Origin.Region == c.self && len(r.Removed) == 0 && !saw(at) {
-			c.listDeleted(region.Text, Member{Key: key}, crdt.Register{Meta: at, Value: jsonString(doc.String())}, by)
+		if at := (crdt.Meta{Origin: r.Origin, Seq: r.Seq}); r.Origin.Region == c.localRegion && len(r.Removed) == 0 && !saw(at) {
+			c.addDeletionConflict(region.Text, Member{Key: key}, crdt.Register{Meta: at, Value: jsonString(doc.String())}, by)
 			return
 		}
 	}
@@ -99,14 +99,14 @@ func (c *Cycle) loseText(key string, doc *text.Document, saw func(crdt.Meta) boo
 // join merges two texts of the same generation. Otherwise it keeps the text of the later generation, because character
 // IDs are reused across generations. A side that has collected the deletion's tombstone is recognized by having applied
 // all edits of the other side's text, while it stores no text or a newer one.
-func (texts) join(j *joint, ours, theirs *Row) {
+func (textRules) join(j *joiner, ours, theirs *Row) {
 	now, other := text.New(ours.Runs), text.New(theirs.Runs)
-	switch we, they := j.behind(); {
+	switch we, they := j.staleSides(); {
 	case we:
-		j.loseText(ours.Key, now, j.record.now.Begun.Saw, j.record.now.Begun[0].Meta)
+		j.addTextConflict(ours.Key, now, j.record.joined.Begun.Saw, j.record.joined.Begun[0].Meta)
 		now.Replace(other)
-	case they || j.deletions && len(ours.Runs) == 0 && other.AppliedIn(j.ours):
-	case j.deletions && now.AppliedIn(j.theirs) && (len(theirs.Runs) == 0 || !other.AppliedIn(j.ours)):
+	case they || j.hasDeletions && len(ours.Runs) == 0 && other.AppliedIn(j.ours):
+	case j.hasDeletions && now.AppliedIn(j.theirs) && (len(theirs.Runs) == 0 || !other.AppliedIn(j.ours)):
 		now.Replace(other)
 	default:
 		now = text.Join(now, other, j.ours, j.theirs)
@@ -118,7 +118,7 @@ func (texts) join(j *joint, ours, theirs *Row) {
 }
 
 // plan edits a text. It returns the errors of text.Document.Splice, region.ErrEditTooLarge or a region.RetryLaterError.
-func (texts) plan(p *Plan, w *region.Write) (region.Result, error) {
+func (textRules) plan(p *Plan, w *region.Write) (region.Result, error) {
 	doc, at, seen := p.Rows.Text[w.Key], w.Text.At, w.Seen
 	switch {
 	case seen == nil:
@@ -126,7 +126,7 @@ func (texts) plan(p *Plan, w *region.Write) (region.Result, error) {
 		seen[p.Entry.Origin] = p.Entry.Seq // include the earlier edits of this group commit
 	case !p.Entry.Deps.Covers(seen):
 		return region.Result{}, &region.RetryLaterError{Reason: "this region has not applied the version that the edit is for"}
-	case !p.isVersion(seen, w.Key) || p.mayPredateDeletion(seen, w.Key):
+	case !p.isExactVersion(seen, w.Key) || p.mayPredateDeletion(seen, w.Key):
 		return region.Result{}, text.ErrSeen
 	}
 	if at == region.EndOfText {
@@ -136,10 +136,10 @@ func (texts) plan(p *Plan, w *region.Write) (region.Result, error) {
 	switch {
 	case err != nil:
 		return region.Result{}, err
-	case w.Value != "" && doc.Len()-doc.Removes(op)+utf8.RuneCountInString(w.Value) > MaxText:
-		return region.Result{}, fmt.Errorf("%w: a text may have at most %d characters", region.ErrEditTooLarge, MaxText)
-	case len(op.Remove) > MaxRemoved:
-		return region.Result{}, fmt.Errorf("%w: an edit may remove at most %d separate ranges", region.ErrEditTooLarge, MaxRemoved)
+	case w.Value != "" && doc.Len()-doc.Removes(op)+utf8.RuneCountInString(w.Value) > MaxTextChars:
+		return region.Result{}, fmt.Errorf("%w: a text may have at most %d characters", region.ErrEditTooLarge, MaxTextChars)
+	case len(op.Remove) > MaxRemovedRanges:
+		return region.Result{}, fmt.Errorf("%w: an edit may remove at most %d separate ranges", region.ErrEditTooLarge, MaxRemovedRanges)
 	case op.Insert == "" && len(op.Remove) == 0:
 		return region.Result{Outcome: region.Done}, nil
 	}
@@ -160,7 +160,7 @@ func (p *Plan) mayPredateDeletion(seen crdt.Vector, key string) bool {
 // Offsets are meaningless otherwise. A vector from a response header is not exact if it omits previous logs that its
 // other elements imply (position.View.Shorten). For a pinned text, seen must mention the current log, even if at 0: a
 // version from an earlier epoch may include edits that were lost with the database, since no other region stores them.
-func (p *Plan) isVersion(seen crdt.Vector, key string) bool {
+func (p *Plan) isExactVersion(seen crdt.Vector, key string) bool {
 	if _, present := seen[p.Entry.Origin]; !present && p.Pins.Keep(region.Text, key) {
 		return false
 	}

@@ -13,12 +13,12 @@ type Member struct{ Key, Name string }
 
 // Cell holds the value of a row, or of all rows of one key, as it was read (Old) and as the transaction has changed it
 // (New).
-type Cell[T any] struct{ Was, Now T }
+type Cell[T any] struct{ Old, New T }
 
 // StoredResult is the result of a write, stored under the write's idempotency key.
 type Answer struct {
 	Hash   region.Checksum
-	Terms  region.RequestFlags
+	Flags  region.RequestFlags
 	Result region.Result
 }
 
@@ -31,7 +31,7 @@ func (r *Rows) Want(w *region.Write) {
 		r.wantLine(line)
 	}
 	if w.Idempotency.Key != "" {
-		want(r.Once, w.Idempotency.Key)
+		want(r.Idempotency, w.Idempotency.Key)
 	}
 }
 
@@ -48,25 +48,25 @@ func (r *Rows) wantLine(w *region.Write) {
 		rulesOf(ref.Class).want(r, w)
 	}
 	if w.MustExist {
-		recordsOf(ref.Class).wantExistence(r, w.Key)
+		deletionRulesOf(ref.Class).wantExistence(r, w.Key)
 	}
 }
 
 // addLocalDeletionReads adds the rows needed to plan a local deletion of the record to the read set.
 func (r *Rows) wantOwnDeletion(ref region.Ref) {
-	r.wantDeletion(ref, r.Basis.Generations, r.Basis.Stable)
+	r.wantDeletion(ref, r.Context.GenerationsEnabled, r.Context.Stable)
 }
 
 // addDeletionReads adds the rows that a deletion needs to the read set. Writes from unsynced logs that seen does not
 // cover may survive the deletion, so their rows must be loaded rather than hidden.
 func (r *Rows) wantDeletion(ref region.Ref, generational bool, seen crdt.Vector) {
-	recordsOf(ref.Class).wantDeletion(r, ref.Key, generational)
-	for log, applied := range r.Basis.Applied {
-		if last, listed := r.unseen[log]; log.Unmet() && seen[log] < applied && (!listed || seen[log] < last) {
-			if r.unseen == nil {
-				r.unseen = crdt.Vector{}
+	deletionRulesOf(ref.Class).wantDeletion(r, ref.Key, generational)
+	for log, applied := range r.Context.Applied {
+		if last, listed := r.unsyncedAfter[log]; log.Unmet() && seen[log] < applied && (!listed || seen[log] < last) {
+			if r.unsyncedAfter == nil {
+				r.unsyncedAfter = crdt.Vector{}
 			}
-			r.unseen[log] = seen[log]
+			r.unsyncedAfter[log] = seen[log]
 		}
 	}
 }
@@ -98,31 +98,31 @@ func (r *Rows) WantEnded(w *region.Write, now time.Time) bool {
 			r.wantEnded(line, now)
 		}
 	}
-	return len(r.unlisted)+len(r.dropping) > 0
+	return len(r.membersToList)+len(r.pendingDeletions) > 0
 }
 
 func (r *Rows) wantEnded(w *region.Write, now time.Time) {
 	ref := region.Ref{Class: w.Class(), Key: w.Key}
-	life, rules := r.life(ref), recordsOf(ref.Class)
+	life, rules := r.life(ref), deletionRulesOf(ref.Class)
 	if w.Op == region.ReclaimExpiry {
 		return
 	}
-	soon := now.Add(nearExpiry)
+	soon := now.Add(nearExpiryWindow)
 	near := life.Expires().Passed(soon) || r.ends[ref].Passed(soon)
 	if near && !w.Op.Deletes() {
 		r.wantOwnDeletion(ref)
 	}
-	replays := r.Once[w.Idempotency.Key] != nil && r.Once[w.Idempotency.Key].Now.Used()
+	replays := r.Idempotency[w.Idempotency.Key] != nil && r.Idempotency[w.Idempotency.Key].New.Used()
 	expires := life.Expires() != "" || r.ends[ref] != ""
-	if !w.MustExist && (!expires || !replays && (w.Op.Deletes() || w.Expires != "" && creates(w) && !near)) {
+	if !w.MustExist && (!expires || !replays && (w.Op.Deletes() || w.Expires != "" && ensuresExistence(w) && !near)) {
 		return
 	}
 	if !w.MustExist {
 		rules.wantExistence(r, w.Key)
 	}
-	if len(life.Cleared) > 0 && ref.Class != region.Text || r.clearing[ref] {
+	if len(life.HiddenUpTo) > 0 && ref.Class != region.Text || r.pendingSetDeletions[ref] {
 		r.wantMembers(ref, 0)
-		mark(&r.searching, ref)
+		addToSet(&r.existenceScans, ref)
 	}
 }
 
@@ -150,7 +150,7 @@ func (r *Rows) WantLife(ref region.Ref) {
 	want(r.Lives[ref.Class], ref.Key)
 }
 
-func (r *Rows) life(ref region.Ref) *Life { return &r.Lives[ref.Class][ref.Key].Now }
+func (r *Rows) life(ref region.Ref) *Life { return &r.Lives[ref.Class][ref.Key].New }
 
 // AddMemberRead adds the tag or field m, and the Lifecycle of its record, to the read set.
 func (r *Rows) WantMember(class region.Class, m Member) {

@@ -37,9 +37,9 @@ func queueAnswers(b *pgx.Batch, cells map[string]*state.Cell[state.Answer]) {
 			}
 			a := state.Answer{Hash: region.Checksum(hash), Result: r}
 			if len(hash) > len(a.Hash) {
-				a.Terms = region.RequestFlags(hash[len(a.Hash)])
+				a.Flags = region.RequestFlags(hash[len(a.Hash)])
 			}
-			*cells[key] = state.Cell[state.Answer]{Was: a, Now: a}
+			*cells[key] = state.Cell[state.Answer]{Old: a, New: a}
 			return nil
 		})
 		return err
@@ -50,14 +50,14 @@ func queueAnswers(b *pgx.Batch, cells map[string]*state.Cell[state.Answer]) {
 // (region.RequestFlags) are stored as one byte after the request hash, where older builds ignore them.
 func queueNewAnswers(b *pgx.Batch, cells map[string]*state.Cell[state.Answer]) {
 	for key, cell := range cells {
-		if cell.Was.Used() || !cell.Now.Used() {
+		if cell.Old.Used() || !cell.New.Used() {
 			continue
 		}
-		r, origin := cell.Now.Result, ""
+		r, origin := cell.New.Result, ""
 		if r.Position.Seq != 0 {
 			origin = r.Position.Origin.String()
 		}
 		b.Queue(`insert into idempotency (key, hash, outcome, value, vector, position, seq) values ($1, $2, $3, $4, $5, $6, $7)`,
-			key, append(cell.Now.Hash[:], byte(cell.Now.Terms)), int16(r.Outcome), r.Value, r.Vector.String(), origin, r.Position.Seq)
+			key, append(cell.New.Hash[:], byte(cell.New.Flags)), int16(r.Outcome), r.Value, r.Vector.String(), origin, r.Position.Seq)
 	}
 }

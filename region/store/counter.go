@@ -69,13 +69,13 @@ func (c *shareRows) add(key string, origin crdt.Origin, s crdt.Share) {
 func putCounters(b *pgx.Batch, cells map[string]*state.Cell[crdt.Shares]) {
 	var put, gone shareRows
 	for key, cell := range cells {
-		for origin, share := range cell.Was {
-			if _, stays := cell.Now[origin]; !stays {
+		for origin, share := range cell.Old {
+			if _, stays := cell.New[origin]; !stays {
 				gone.add(key, origin, share)
 			}
 		}
-		for origin, share := range cell.Now {
-			if !share.Equal(cell.Was[origin]) {
+		for origin, share := range cell.New {
+			if !share.Equal(cell.Old[origin]) {
 				put.add(key, origin, share)
 			}
 		}

@@ -76,7 +76,7 @@ func queueErasures(b *pgx.Batch, cells map[string]*state.Cell[*region.Erasure]) 
 	b.Queue(erasureRows+" where id = any($1)", slices.Collect(maps.Keys(cells))).Query(func(rows pgx.Rows) error {
 		found, err := pgx.CollectRows(rows, scanErasure)
 		for _, e := range found {
-			cells[e.ID].Was, cells[e.ID].Now = e.Erasure, e.Erasure
+			cells[e.ID].Old, cells[e.ID].New = e.Erasure, e.Erasure
 		}
 		return err
 	})
@@ -91,8 +91,8 @@ func putErasures(b *pgx.Batch, cells map[string]*state.Cell[*region.Erasure]) {
 		stages      []int16
 	)
 	for id, cell := range cells {
-		if cell.Now != cell.Was {
-			ids, stages, states = append(ids, id), append(stages, int16(cell.Now.Stage)), append(states, cell.Now.String())
+		if cell.New != cell.Old {
+			ids, stages, states = append(ids, id), append(stages, int16(cell.New.Stage)), append(states, cell.New.String())
 		}
 	}
 	if len(ids) > 0 {

@@ -13,7 +13,7 @@ import (
 // Fill loads every row in the read set of rows, from the cache or in one round trip to the database. If the names of
 // tags or fields must be listed first, that takes further round trips.
 func (w *Session) Fill(ctx context.Context, rows *state.Rows) error {
-	if err := rows.List(lister{w, ctx}); err != nil {
+	if err := rows.ResolveMembers(lister{w, ctx}); err != nil {
 		return err
 	}
 	batch := &pgx.Batch{}
@@ -24,7 +24,7 @@ func (w *Session) Fill(ctx context.Context, rows *state.Rows) error {
 		class.fill(batch, rows)
 	}
 	w.store.classes.fillSweep(batch, rows)
-	queueAnswers(batch, rows.Once)
+	queueAnswers(batch, rows.Idempotency)
 	queueErasures(batch, rows.Erasures)
 	if batch.Len() == 0 {
 		return nil
@@ -32,7 +32,7 @@ func (w *Session) Fill(ctx context.Context, rows *state.Rows) error {
 	return unavailable("read the rows of a group", w.conn.SendBatch(ctx, batch).Close())
 }
 
-// lister implements state.Lister for one call of Fill.
+// lister implements state.MemberLister for one call of Fill.
 type lister struct {
 	*Session
 	ctx context.Context
@@ -101,7 +101,7 @@ func (w *Session) queueRows(b *pgx.Batch, rows *state.Rows) int32 {
 	if version > w.schema {
 		b.Queue(refuseOlderBuilds, version)
 	}
-	queueNewAnswers(b, rows.Once)
+	queueNewAnswers(b, rows.Idempotency)
 	putErasures(b, rows.Erasures)
 	s.spellings.addAll(rows.Handle)
 	return version

@@ -55,7 +55,7 @@ func (h handles) fill(b *pgx.Batch, rows *state.Rows) {
 	}
 	b.Queue(h.sql, slices.Collect(maps.Keys(cells))).Query(func(rows pgx.Rows) error {
 		return scanRegisters(rows, func(name, _ string, r crdt.Register) error {
-			*cells[name] = state.Cell[crdt.Register]{Was: r, Now: r}
+			*cells[name] = state.Cell[crdt.Register]{Old: r, New: r}
 			return nil
 		})
 	})
@@ -70,10 +70,10 @@ func putHandles(b *pgx.Batch, cells map[string]*state.Cell[crdt.Register]) {
 		claimants, reserved []*string
 	)
 	for name, cell := range cells {
-		switch held := region.ParseHandleState(cell.Now); {
-		case cell.Now.Empty():
+		switch held := region.ParseHandleState(cell.New); {
+		case cell.New.Empty():
 			gone.add(name, "", cell)
-		case cell.Now.Meta != cell.Was.Meta:
+		case cell.New.Meta != cell.Old.Meta:
 			c.add(name, "", cell)
 			claimants, reserved = append(claimants, nullIfEmpty(held.Claimant)), append(reserved, nullIfEmpty(string(held.ReservedFor)))
 		}

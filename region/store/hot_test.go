@@ -23,7 +23,7 @@ func TestSession_ReadersSeeNoEffectBeforeItsCause(t *testing.T) {
 	s, session := openAt(t, dsn, 1<<16)
 	exec(t, dsn, "insert into tags select 'large', 'tag' || i, 'eu', i, 1 from generate_series(1, 300) i")
 	rows := remembered(t, dsn, s, session, "before")
-	rows.Profile["k"].Now.Value = "cause"
+	rows.Profile["k"].New.Value = "cause"
 	session.DuringCommit(rows, func() {
 		exec(t, dsn, `begin; insert into tags values ('large', 'effect', 'us', 1, 1); update log_head set cycle = cycle + 1; commit`)
 		ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
@@ -95,7 +95,7 @@ func TestSession_FindsATagOfALargeSet(t *testing.T) {
 			if err := session.Fill(t.Context(), rows); err != nil {
 				t.Fatal(err)
 			}
-			if got := rows.Tags[state.Member{Key: "large", Name: tag}].Now; len(got) != want {
+			if got := rows.Tags[state.Member{Key: "large", Name: tag}].New; len(got) != want {
 				t.Errorf("tag %s has %v, want %d dots", tag, got, want)
 			}
 		}
@@ -200,7 +200,7 @@ func TestSession_WhatWasReadDuringAJoinIsForgotten(t *testing.T) {
 	}
 	rows := state.NewRows()
 	joined := crdt.Register{Value: "joined", Meta: crdt.Meta{Stamp: 1 << 62, Origin: eu, Seq: 1, Ordinal: 1}}
-	rows.Profile["k"] = &state.Cell[crdt.Register]{Now: joined}
+	rows.Profile["k"] = &state.Cell[crdt.Register]{New: joined}
 	if err := j.Rows(t.Context(), rows, new(state.Account)); err != nil {
 		t.Fatal(err)
 	}
@@ -211,8 +211,8 @@ func TestSession_WhatWasReadDuringAJoinIsForgotten(t *testing.T) {
 	wantProfile(t, s, "joined")
 	planned := state.NewRows()
 	planned.Want(&region.Write{Op: region.PutProfile, Key: "k"})
-	if err := session.Fill(t.Context(), planned); err != nil || planned.Profile["k"].Now != joined {
-		t.Errorf("the session plans on %+v, %v", planned.Profile["k"].Now, err)
+	if err := session.Fill(t.Context(), planned); err != nil || planned.Profile["k"].New != joined {
+		t.Errorf("the session plans on %+v, %v", planned.Profile["k"].New, err)
 	}
 }
 

@@ -34,7 +34,7 @@ func measureLife(l state.Life) (rows, bytes int) {
 	if l.Empty() {
 		return 0, 0
 	}
-	bytes = 256 + 320*(len(l.Begun)+len(l.Expired)) + 64*len(l.Cleared)
+	bytes = 256 + 320*(len(l.Begun)+len(l.Expired)) + 64*len(l.HiddenUpTo)
 	for field, r := range l.Shadows {
 		bytes += 96 + len(field) + len(r.Value)
 	}
@@ -64,7 +64,7 @@ func scanLives(rows pgx.Rows, each func(key, name string, l state.Life) error) e
 			err, life = each(last, "", life), state.Life{}
 		}
 		last = key
-		life.Add(part, r)
+		life.AddPart(part, r)
 		return err
 	})
 	if err != nil || last == "" {
@@ -84,7 +84,7 @@ func putLives(b *pgx.Batch, class region.Class, cells map[string]*state.Cell[sta
 		classes []string
 	}
 	for key, cell := range cells {
-		for part, r := range state.ChangedParts(&cell.Was, &cell.Now) {
+		for part, r := range state.ChangedParts(&cell.Old, &cell.New) {
 			to := &put
 			if r.Empty() {
 				to = &gone
@@ -120,7 +120,7 @@ func (s *Store) readMembers(ctx context.Context, ref region.Ref, read func(*stat
 			break
 		}
 		var after state.Life
-		if after, err = s.life(ctx, ref); before.Cleared.Covers(after.Cleared) {
+		if after, err = s.life(ctx, ref); before.HiddenUpTo.Covers(after.HiddenUpTo) {
 			break
 		}
 		before = after

@@ -13,7 +13,7 @@ import (
 
 // memberColumns maps between the name of a record's member (a tag, field or text run) and its primary key columns.
 type memberColumns struct {
-	name  string                   // SQL expression for the member's name, as used in state.Range
+	name  string                   // SQL expression for the member's name, as used in state.MemberRange
 	order string                   // primary key columns that correspond to the name
 	parse func(name string) string // returns SQL that converts a name to those columns; "" sorts first
 }
@@ -44,7 +44,7 @@ func (s *Store) MembersOf(ctx context.Context, class region.Class, keys []string
 func (c *classes) swept(rows *state.Rows, columns, condition string) (sql string, args []any) {
 	var keys, firsts, lasts, hidden []string
 	for _, r := range rows.Sweep.Ranges {
-		vector, _ := json.Marshal(rows.Hidden(r)) // Marshaling a version vector cannot fail.
+		vector, _ := json.Marshal(rows.HiddenUpTo(r)) // Marshaling a version vector cannot fail.
 		keys, firsts, lasts, hidden = append(keys, r.Key), append(firsts, r.First), append(lasts, r.Last), append(hidden, string(vector))
 	}
 	m := membersOf(rows.Sweep.Class)
@@ -67,7 +67,7 @@ func (c *classes) fillSweep(b *pgx.Batch, rows *state.Rows) {
 
 func addCells[R any](cells map[state.Member]*state.Cell[R]) func(key, name string, row R) error {
 	return func(key, name string, row R) error {
-		cells[state.Member{Key: key, Name: name}] = &state.Cell[R]{Was: row, Now: row}
+		cells[state.Member{Key: key, Name: name}] = &state.Cell[R]{Old: row, New: row}
 		return nil
 	}
 }

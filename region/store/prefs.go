@@ -58,7 +58,7 @@ var (
 func putPrefs(b *pgx.Batch, cells map[state.Member]*state.Cell[crdt.Register]) {
 	var c, gone registers
 	for m, cell := range cells {
-		if cell.Now.Empty() {
+		if cell.New.Empty() {
 			gone.add(m.Key, m.Name, cell)
 		} else {
 			c.add(m.Key, m.Name, cell)

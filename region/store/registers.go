@@ -23,7 +23,7 @@ func putRegisters(table, key, value string) func(*pgx.Batch, map[string]*state.C
 	return func(b *pgx.Batch, cells map[string]*state.Cell[crdt.Register]) {
 		var c, gone registers
 		for key, cell := range cells {
-			if cell.Now.Empty() {
+			if cell.New.Empty() {
 				gone.add(key, "", cell)
 			} else {
 				c.add(key, "", cell)
@@ -47,8 +47,8 @@ type registers struct {
 }
 
 func (c *registers) add(key, field string, cell *state.Cell[crdt.Register]) {
-	r := cell.Now
-	if r.Meta == cell.Was.Meta {
+	r := cell.New
+	if r.Meta == cell.Old.Meta {
 		return
 	}
 	c.keys, c.fields = append(c.keys, key), append(c.fields, field)

@@ -72,8 +72,8 @@ func putStocks(b *pgx.Batch, cells map[string]*state.Cell[crdt.Stock]) {
 		totals                           []int64
 	)
 	for key, cell := range cells {
-		for line, total := range cell.Now {
-			if total == cell.Was[line] {
+		for line, total := range cell.New {
+			if total == cell.Old[line] {
 				continue
 			}
 			other := ""

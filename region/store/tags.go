@@ -60,13 +60,13 @@ func putTags(b *pgx.Batch, cells map[state.Member]*state.Cell[crdt.Dots]) {
 		ordinals, seqs      []uint64
 	}
 	for m, cell := range cells {
-		for _, d := range cell.Was {
-			if !slices.ContainsFunc(cell.Now, func(now crdt.Dot) bool { return now.Origin == d.Origin }) {
+		for _, d := range cell.Old {
+			if !slices.ContainsFunc(cell.New, func(now crdt.Dot) bool { return now.Origin == d.Origin }) {
 				gone.keys, gone.tags, gone.origins = append(gone.keys, m.Key), append(gone.tags, m.Name), append(gone.origins, d.Origin.String())
 			}
 		}
-		for _, d := range cell.Now {
-			if !slices.Contains(cell.Was, d) {
+		for _, d := range cell.New {
+			if !slices.Contains(cell.Old, d) {
 				put.keys, put.tags, put.origins = append(put.keys, m.Key), append(put.tags, m.Name), append(put.origins, d.Origin.String())
 				put.ordinals, put.seqs = append(put.ordinals, d.Ordinal), append(put.seqs, d.Seq)
 			}

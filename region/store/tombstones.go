@@ -41,7 +41,7 @@ func (s *Store) Tombstones(ctx context.Context, after state.Member, limit int) (
 }
 
 // whereHidesRows is the SQL condition for the tombstones that hide the remaining rows of a deleted record.
-const hiding = "part like '" + state.ClearedPart + "%'"
+const hiding = "part like '" + state.HiddenPart + "%'"
 
 // createHidingIndex creates the partial index for Store.HidingTombstones. It leaves the schema version unchanged.
 const hidingIndex = `do $$ begin if to_regclass('life_hiding') is null then

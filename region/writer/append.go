@@ -144,11 +144,11 @@ func (w *Writer) plan(ctx context.Context, g *group) (*store.Commit, error) {
 		Origin: head.Origin, Seq: head.Seq + 1, Deps: w.appliedWith(c.Positions),
 		FirstOrdinal: head.Ordinal + 1, CommittedAt: w.cfg.Now().Truncate(time.Microsecond),
 	}, head.Floor, w.cfg.Clock)
-	p.Now, p.Erasing, view = now, w.erasing, w.tracker.Look()
+	p.Now, p.ActiveErasures, view = now, w.erasing, w.tracker.Look()
 	p.Tills, p.Collected = view.Tills(), &w.collected
 	p.Tills.Own = w.session.Till().Name
 	for i := range g.members {
-		if w.planWrite(p, view, &g.members[i]); errors.Is(g.members[i].err, state.ErrTorn) {
+		if w.planWrite(p, view, &g.members[i]); errors.Is(g.members[i].err, state.ErrPartialBatch) {
 			return nil, g.members[i].err
 		}
 	}

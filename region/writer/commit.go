@@ -22,7 +22,7 @@ func (w *Writer) commit(ctx context.Context, c *store.Commit, merged ...*region.
 	if err := checkPositions(c.Positions); err != nil {
 		return err
 	}
-	c.Account.Unlist(&w.erasing)
+	c.Account.DropErasedConflicts(&w.erasing)
 	if err := w.session.Commit(ctx, c); err != nil {
 		return err
 	}

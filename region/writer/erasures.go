@@ -29,11 +29,11 @@ func (w *Writer) noteErasures(c *store.Commit) {
 		w.cfg.Logger.Warn("deleted all conflicts: this database has missed an erasure, and cannot tell which of them have its subject")
 	}
 	for id, cell := range c.Rows.Erasures {
-		if cell.Was != cell.Now && cell.Was.InStage(region.Deleting) {
-			w.erasing.Remove(id, cell.Was.Subject)
+		if cell.Old != cell.New && cell.Old.InStage(region.Deleting) {
+			w.erasing.Remove(id, cell.Old.Subject)
 		}
-		if cell.Was != cell.Now && cell.Now.InStage(region.Deleting) {
-			w.erasing.Add(id, cell.Now.Subject)
+		if cell.Old != cell.New && cell.New.InStage(region.Deleting) {
+			w.erasing.Add(id, cell.New.Subject)
 		}
 	}
 }

@@ -33,7 +33,7 @@ type member struct {
 
 // gather takes accepted writes, in order, until the group is full.
 func (w *Writer) gather() *group {
-	g := &group{logs: len(w.applied), mayHide: w.basis().Generations}
+	g := &group{logs: len(w.applied), mayHide: w.basis().GenerationsEnabled}
 	w.groups.Add(1)
 	for w.current != nil {
 		r := w.current
@@ -58,7 +58,7 @@ func (w *Writer) gather() *group {
 // fits reports whether w may join the group. The first write always fits, so an atomic batch with a high size estimate
 // forms its own group, whose exact size is checked during planning.
 func (g *group) fits(w *region.Write) bool {
-	return len(g.members) == 0 || g.bytes+g.size(w) <= state.MaxEvents
+	return len(g.members) == 0 || g.bytes+g.size(w) <= state.MaxEventBytes
 }
 
 // noneAwaited reports whether no client waits for a peer to acknowledge a write of the group.
@@ -70,10 +70,10 @@ func (g *group) quiet() bool {
 // may be slow to plan.
 func (g *group) size(w *region.Write) int {
 	if w.Op == region.Atomic && w.ReeditedTexts() != nil { // Planning this batch may take as long as a full group.
-		return state.MaxEvents
+		return state.MaxEventBytes
 	}
 	if w.Op.Deletes() && !g.mayHide && (w.RecordClass == region.Prefs || w.RecordClass == region.Text) { // The deletion may drop any number of rows.
-		return state.MaxEvents / 4
+		return state.MaxEventBytes / 4
 	}
 	const perEvent = 64 // kind, lengths, stamps, and the dots of a few origins
 	n := 4*perEvent + len(w.Key) + len(w.Member) + len(w.Value)
@@ -90,7 +90,7 @@ func (g *group) size(w *region.Write) int {
 	for i := range w.Lines {
 		n += g.size(&w.Lines[i])
 	}
-	n += 12 * min(w.Text.Remove, state.MaxRemoved)
+	n += 12 * min(w.Text.Remove, state.MaxRemovedRanges)
 	for i := range w.Fields {
 		n += 24 + len(w.Fields[i].Name) + len(w.Fields[i].Value)
 	}
@@ -106,9 +106,9 @@ func (g *group) complete(p *state.Plan) (remembered bool) {
 			g.members[i].result.Vector = vector
 		}
 	}
-	for _, cell := range p.Rows.Once {
-		if cell.Now.Used() && cell.Now.Result.Vector == nil {
-			cell.Now.Result.Vector, remembered = vector, true
+	for _, cell := range p.Rows.Idempotency {
+		if cell.New.Used() && cell.New.Result.Vector == nil {
+			cell.New.Result.Vector, remembered = vector, true
 		}
 	}
 	return remembered

@@ -76,10 +76,10 @@ func (w *Writer) joinInto(ctx context.Context, ours Snapshot, theirs *snapshot.R
 		tx.Rollback(ctx)
 	}()
 	err = state.Join(w.cfg.Region,
-		state.Side{Vector: ours.Header.Vector(), Rows: ours.Rows, Format: ours.Header.AppliedFormat()},
-		state.Side{Vector: theirs.Header.Vector(), Rows: w.shared(theirs.Rows()), Format: theirs.Header.AppliedFormat()},
+		state.JoinInput{Vector: ours.Header.Vector(), Rows: ours.Rows, Format: ours.Header.AppliedFormat()},
+		state.JoinInput{Vector: theirs.Header.Vector(), Rows: w.shared(theirs.Rows()), Format: theirs.Header.AppliedFormat()},
 		joinRows, func(rows *state.Rows, account *state.Account) error {
-			account.Unlist(&w.erasing)
+			account.DropErasedConflicts(&w.erasing)
 			w.noteLostTills(rows)
 			return tx.Rows(ctx, rows, account)
 		})

@@ -88,17 +88,17 @@ func ends(entries []*region.Entry) crdt.Vector {
 }
 
 // basis returns the committed state on which the next transaction builds.
-func (w *Writer) basis() state.Basis {
-	return state.Basis{
+func (w *Writer) basis() state.TxContext {
+	return state.TxContext{
 		Applied: w.applied, Stable: w.session.StableUnmet(), Format: w.session.Head().Format,
-		Generations: w.tracker.Look().AllRead(format.Generation), MaxDropped: w.cfg.MaxDropped,
+		GenerationsEnabled: w.tracker.Look().AllRead(format.Generation), MaxDropped: w.cfg.MaxDropped,
 	}
 }
 
 // readSet returns the rows that applying a touches. They have not been read yet.
 func (w *Writer) rowsOf(a arrivals) *state.Rows {
 	rows := state.NewRows()
-	rows.Basis = w.basis()
+	rows.Context = w.basis()
 	for _, e := range a.run {
 		rows.WantEntry(e)
 	}

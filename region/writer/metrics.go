@@ -101,7 +101,7 @@ func (m *metrics) book(a *state.Account) {
 		class := book.Class.String()
 		m.committed.WithLabelValues(class).Add(float64(t.Committed))
 		for _, v := range crdt.Verdicts() {
-			if n := t.Ended(v); n > 0 {
+			if n := t.Count(v); n > 0 {
 				m.verdicts.WithLabelValues(class, v.String()).Add(float64(n))
 			}
 		}

@@ -78,7 +78,7 @@ func (w *Writer) storeWorld(ctx context.Context) error {
 
 // storeStableUnsynced stores the stable positions of the unsynced logs. After a start the tracker knows no stable
 // positions until all regions have reported. Without the stored ones, each deletion would have to allow for unsynced
-// writes, and drop all rows of its record at once (state.Basis).
+// writes, and drop all rows of its record at once (state.TxContext).
 func (w *Writer) storeStableUnmet(ctx context.Context) error {
 	stored := w.session.StableUnmet()
 	stable := w.tracker.Look().Stable().Clone()

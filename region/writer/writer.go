@@ -184,7 +184,7 @@ func (w *Writer) load(ctx context.Context) error {
 	w.cfg.Committed(nil)
 	w.readApplied()
 	if w.session.Head().Format >= format.Deletion {
-		w.collected = state.CollectedTexts{Unknown: w.applied}
+		w.collected = state.CollectedTexts{Baseline: w.applied}
 	}
 	if w.causes == nil {
 		w.relearn(ctx)

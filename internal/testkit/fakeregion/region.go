@@ -45,7 +45,7 @@ type Faults struct {
 
 // New returns an empty region with no peers.
 func New(name string) *Region {
-	r := &Region{self: crdt.Origin{Region: name, Epoch: 1}, rows: memrows.Rows{}, once: state.NewRows().Once, vector: crdt.Vector{}}
+	r := &Region{self: crdt.Origin{Region: name, Epoch: 1}, rows: memrows.Rows{}, once: state.NewRows().Idempotency, vector: crdt.Vector{}}
 	r.Reader = r.read
 	return r
 }
@@ -80,7 +80,7 @@ func (r *Region) Do(_ context.Context, w region.Write) (region.Result, error) {
 		return region.Result{}, r.faults.WriteError
 	}
 	rows := state.NewRows()
-	rows.Once, rows.Basis = r.once, state.Basis{Applied: r.vector, Generations: true}
+	rows.Idempotency, rows.Context = r.once, state.TxContext{Applied: r.vector, GenerationsEnabled: true}
 	rows.Want(&w)
 	if r.rows.Fill(rows); rows.WantEnded(&w, time.Now()) {
 		r.rows.Fill(rows)
@@ -88,7 +88,7 @@ func (r *Region) Do(_ context.Context, w region.Write) (region.Result, error) {
 	plan := state.NewPlan(state.NewCycle(r.self.Region, rows), region.Entry{
 		Origin: r.self, Seq: r.vector[r.self] + 1, Deps: r.vector, FirstOrdinal: r.events + 1, CommittedAt: time.Now(),
 	}, 0, state.HLC)
-	plan.Erasing, plan.Tills = r.erasing, r.tills()
+	plan.ActiveErasures, plan.Tills = r.erasing, r.tills()
 	result, err := plan.Do(&w)
 	if err != nil || result.Replayed {
 		return result, err
@@ -102,7 +102,7 @@ func (r *Region) Do(_ context.Context, w region.Write) (region.Result, error) {
 	r.vector, r.events = plan.Vector(), r.events+uint64(len(plan.Entry.Events))
 	result.Vector = r.vector
 	if once := r.once[w.Idempotency.Key]; once != nil {
-		once.Now.Result.Vector = r.vector
+		once.New.Result.Vector = r.vector
 	}
 	return result, nil
 }

@@ -46,8 +46,8 @@ func (registers) part(row state.Row) (region.Field, bool) {
 
 func (cells registers) fill(rows *state.Rows, get getter) {
 	for key, cell := range cells(rows) {
-		cell.Was = get(key, "").Register
-		cell.Now = cell.Was
+		cell.Old = get(key, "").Register
+		cell.New = cell.Old
 	}
 }
 
@@ -58,7 +58,7 @@ func (cells registers) changes(rows *state.Rows, put putter) {
 }
 
 func (put putter) register(key, name string, cell *state.Cell[crdt.Register]) {
-	if now := cell.Now; now.Meta != cell.Was.Meta {
+	if now := cell.New; now.Meta != cell.Old.Meta {
 		put(key, name, func(r *state.Row) bool {
 			r.Register = now
 			return !now.Empty()
@@ -108,14 +108,14 @@ func (counters) part(row state.Row) (region.Field, bool) {
 
 func (counters) fill(rows *state.Rows, get getter) {
 	for key, cell := range rows.Counter {
-		cell.Was = get(key, "").Counter
-		cell.Now = maps.Clone(cell.Was)
+		cell.Old = get(key, "").Counter
+		cell.New = maps.Clone(cell.Old)
 	}
 }
 
 func (counters) changes(rows *state.Rows, put putter) {
 	for key, cell := range rows.Counter {
-		was, now := cell.Was, maps.Clone(cell.Now)
+		was, now := cell.Old, maps.Clone(cell.New)
 		put(key, "", func(r *state.Row) bool {
 			r.Counter = maps.Collect(maps.All(r.Counter))
 			for log := range was {
@@ -153,14 +153,14 @@ func (tags) part(row state.Row) (region.Field, bool) {
 
 func (tags) fill(rows *state.Rows, get getter) {
 	for m, cell := range rows.Tags {
-		cell.Was = get(m.Key, m.Name).Dots
-		cell.Now = slices.Clone(cell.Was)
+		cell.Old = get(m.Key, m.Name).Dots
+		cell.New = slices.Clone(cell.Old)
 	}
 }
 
 func (tags) changes(rows *state.Rows, put putter) {
 	for m, cell := range rows.Tags {
-		named, now := slices.Concat(cell.Was, cell.Now), slices.Clone(cell.Now)
+		named, now := slices.Concat(cell.Old, cell.New), slices.Clone(cell.New)
 		put(m.Key, m.Name, func(r *state.Row) bool {
 			r.Dots = slices.DeleteFunc(slices.Clone(r.Dots), func(d crdt.Dot) bool {
 				return slices.ContainsFunc(named, func(n crdt.Dot) bool { return n.Origin == d.Origin })
@@ -192,8 +192,8 @@ func (prefs) part(row state.Row) (region.Field, bool) {
 
 func (prefs) fill(rows *state.Rows, get getter) {
 	for m, cell := range rows.Prefs {
-		cell.Was = get(m.Key, m.Name).Register
-		cell.Now = cell.Was
+		cell.Old = get(m.Key, m.Name).Register
+		cell.New = cell.Old
 	}
 }
 

@@ -21,14 +21,14 @@ func (erasures) part(state.Row) (region.Field, bool) { return region.Field{}, fa
 
 func (erasures) fill(rows *state.Rows, get getter) {
 	for id, cell := range rows.Erasures {
-		cell.Was = get(id, "").Erasure
-		cell.Now = cell.Was
+		cell.Old = get(id, "").Erasure
+		cell.New = cell.Old
 	}
 }
 
 func (erasures) changes(rows *state.Rows, put putter) {
 	for id, cell := range rows.Erasures {
-		if now := cell.Now; now != cell.Was {
+		if now := cell.New; now != cell.Old {
 			put(id, "", func(r *state.Row) bool { r.Erasure = now; return true })
 		}
 	}

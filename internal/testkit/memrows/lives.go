@@ -16,7 +16,7 @@ import (
 func (r Rows) Life(ref region.Ref) (life state.Life) {
 	for id, row := range r {
 		if id.Part != "" && id.Class == ref.Class && id.Key == ref.Key {
-			life.Add(id.Part, row.Register)
+			life.AddPart(id.Part, row.Register)
 		}
 	}
 	return life
@@ -39,7 +39,7 @@ func IsEnd(row state.Row) bool { return row.Part == state.ExpiresPart && !row.Re
 // visible returns row without the content that a deletion hides, and whether the row belongs in a snapshot.
 func (r Rows) visible(row state.Row) (state.Row, bool) {
 	if row.Part != "" || row.Class != region.Tags && row.Class != region.Prefs && row.Class != region.Text {
-		return row, !strings.HasPrefix(row.Part, state.ClearedPart)
+		return row, !strings.HasPrefix(row.Part, state.HiddenPart)
 	}
 	life := r.Life(region.Ref{Class: row.Class, Key: row.Key})
 	switch row.Class {
@@ -59,7 +59,7 @@ func hidesRun(life *state.Life, run text.Run) bool {
 
 func runName(run text.Run) string { return fmt.Sprintf("%s %019d", run.Origin, run.N) }
 
-func within(r state.Range, name string) bool { return r.First <= name && name <= r.Last }
+func within(r state.MemberRange, name string) bool { return r.First <= name && name <= r.Last }
 
 // Members returns the names of the rows of a record, hidden ones too, in the order of the database's index.
 func (r Rows) Members(ref region.Ref) (names []string) {
@@ -80,7 +80,7 @@ func (r Rows) Members(ref region.Ref) (names []string) {
 	return names
 }
 
-// FirstMembers implements state.Lister.
+// FirstMembers implements state.MemberLister.
 func (r Rows) FirstMembers(most map[region.Ref]int) (map[region.Ref][]string, error) {
 	names := map[region.Ref][]string{}
 	for ref, n := range most {
@@ -90,7 +90,7 @@ func (r Rows) FirstMembers(most map[region.Ref]int) (map[region.Ref][]string, er
 	return names, nil
 }
 
-// FieldsAfter implements state.Lister.
+// FieldsAfter implements state.MemberLister.
 func (r Rows) FieldsAfter(keys []string, after crdt.Vector) (fields []state.Member, _ error) {
 	for _, key := range keys {
 		ref := region.Ref{Class: region.Prefs, Key: key}
@@ -110,7 +110,7 @@ func (r Rows) FieldsAfter(keys []string, after crdt.Vector) (fields []state.Memb
 // fillLifecycles loads the lifecycles in a transaction's read set, and adds the members that can only be found by
 // listing a record.
 func (r Rows) fillLives(rows *state.Rows) {
-	_ = rows.List(r) // List returns only errors of r, which never fails
+	_ = rows.ResolveMembers(r) // List returns only errors of r, which never fails
 	for _, swept := range rows.Sweep.Ranges {
 		for _, name := range r.Members(region.Ref{Class: rows.Sweep.Class, Key: swept.Key}) {
 			if within(swept, name) && rows.Sweep.Class != region.Text {
@@ -120,8 +120,8 @@ func (r Rows) fillLives(rows *state.Rows) {
 	}
 	for class, cells := range rows.Lives {
 		for key, cell := range cells {
-			cell.Was = r.Life(region.Ref{Class: class, Key: key})
-			cell.Now = cell.Was.Clone()
+			cell.Old = r.Life(region.Ref{Class: class, Key: key})
+			cell.New = cell.Old.Clone()
 		}
 	}
 }
@@ -129,7 +129,7 @@ func (r Rows) fillLives(rows *state.Rows) {
 func lifeChanges(rows *state.Rows) (changes []Change) {
 	for class, cells := range rows.Lives {
 		for key, cell := range cells {
-			for part, now := range state.ChangedParts(&cell.Was, &cell.Now) {
+			for part, now := range state.ChangedParts(&cell.Old, &cell.New) {
 				changes = append(changes, Change{ID{Class: class, Key: key, Part: part}, func(r *state.Row) bool {
 					r.Register = now
 					return !now.Empty()

@@ -20,14 +20,14 @@ func (stocks) part(row state.Row) (region.Field, bool) {
 
 func (stocks) fill(rows *state.Rows, get getter) {
 	for key, cell := range rows.Stock {
-		cell.Was = get(key, "").Stock
-		cell.Now = cell.Was
+		cell.Old = get(key, "").Stock
+		cell.New = cell.Old
 	}
 }
 
 func (stocks) changes(rows *state.Rows, put putter) {
 	for key, cell := range rows.Stock {
-		if now := cell.Now; !maps.Equal(now, cell.Was) {
+		if now := cell.New; !maps.Equal(now, cell.Old) {
 			put(key, "", func(r *state.Row) bool { r.Stock = now; return true })
 		}
 	}

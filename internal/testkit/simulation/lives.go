@@ -23,7 +23,7 @@ func (d *simStore) Transients(ctx context.Context, after region.Ref, limit int) 
 // Hidden implements gc.Store.
 func (d *simStore) Hidden(ctx context.Context, after region.Ref, limit int) ([]store.Part, error) {
 	parts, err := d.Transients(ctx, after, 1<<30)
-	parts = slices.DeleteFunc(parts, func(p store.Part) bool { return !strings.HasPrefix(p.Name, state.ClearedPart) })
+	parts = slices.DeleteFunc(parts, func(p store.Part) bool { return !strings.HasPrefix(p.Name, state.HiddenPart) })
 	for limit < len(parts) && parts[limit].Ref == parts[limit-1].Ref {
 		limit++
 	}

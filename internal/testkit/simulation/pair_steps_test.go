@@ -100,8 +100,8 @@ func (w *pair) join(p, other *party) {
 			tx, err := p.session.BeginJoin(ctx)
 			must(w.t, err)
 			defer tx.Rollback(ctx)
-			must(w.t, state.Join(p.name, state.Side{Vector: ours.Header.Vector(), Rows: ours.Rows, Format: ours.Header.AppliedFormat()},
-				state.Side{Vector: theirs.Header.Vector(), Rows: theirs.Rows, Format: theirs.Header.AppliedFormat()}, 3,
+			must(w.t, state.Join(p.name, state.JoinInput{Vector: ours.Header.Vector(), Rows: ours.Rows, Format: ours.Header.AppliedFormat()},
+				state.JoinInput{Vector: theirs.Header.Vector(), Rows: theirs.Rows, Format: theirs.Header.AppliedFormat()}, 3,
 				func(rows *state.Rows, account *state.Account) error { return tx.Rows(ctx, rows, account) }))
 			var waiting []region.EncodedEntry
 			for r, err := range theirs.Waiting {
@@ -134,8 +134,8 @@ func (w *pair) collectFields(p, other *party) {
 	cycle := state.NewCycle(p.name, rows)
 	for _, dead := range page {
 		if !dead.Last && other.applied()[dead.Origin] >= dead.Seq {
-			rows.Prefs[dead.Field] = &state.Cell[crdt.Register]{Was: dead.Register}
-			cycle.Collect(region.Prefs, dead.Register)
+			rows.Prefs[dead.Field] = &state.Cell[crdt.Register]{Old: dead.Register}
+			cycle.RecordRemoval(region.Prefs, dead.Register)
 			c.Floor = max(c.Floor, dead.Stamp)
 		}
 	}
@@ -169,7 +169,7 @@ func (w *pair) forgetLives(p, other *party) {
 	c := &store.Commit{Rows: rows, Account: &cycle.Account}
 	for _, part := range page {
 		if p.applied().Covers(other.applied()) {
-			c.Floor = max(c.Floor, cycle.Forget(part.Ref, state.Horizon{Stable: other.applied(), Past: crdt.StampAt(w.now)}))
+			c.Floor = max(c.Floor, cycle.Forget(part.Ref, state.Horizon{Stable: other.applied(), MinClock: crdt.StampAt(w.now)}))
 		}
 	}
 	cycle.Sweep()

@@ -162,14 +162,14 @@ func (w *pair) write(p, _ *party) { w.commit(p, w.plan(p)) }
 // newRows has so low a limit that records of two rows are hidden when they are deleted.
 func (p *party) newRows() *state.Rows {
 	rows := state.NewRows()
-	rows.Basis = state.Basis{Applied: p.applied(), Format: p.session.Head().Format, MaxDropped: 1}
+	rows.Context = state.TxContext{Applied: p.applied(), Format: p.session.Head().Format, MaxDropped: 1}
 	return rows
 }
 
 // plan makes writes of all classes, as the writer does.
 func (w *pair) plan(p *party, group ...region.Write) *store.Commit {
 	rows := p.newRows()
-	rows.Basis.Generations = w.chance.IntN(4) > 0
+	rows.Context.GenerationsEnabled = w.chance.IntN(4) > 0
 	for range 1 + w.chance.IntN(5) {
 		group = append(group, w.draw())
 	}
@@ -189,18 +189,18 @@ func (w *pair) plan(p *party, group ...region.Write) *store.Commit {
 	for i := range group {
 		for line := range group[i].Each() {
 			if line.Op == region.UnreserveHandle || line.Class() == region.Handle && group[i].Op == region.Atomic {
-				line.Handle.Reservation = region.ParseHandleState(rows.Handle[line.Key].Now).At
+				line.Handle.Reservation = region.ParseHandleState(rows.Handle[line.Key].New).At
 			}
 		}
 		result, err := plan.Do(&group[i])
-		if errors.Is(err, state.ErrTorn) {
+		if errors.Is(err, state.ErrPartialBatch) {
 			w.t.Fatalf("%+v: %v", group[i], err)
 		}
 		w.tell("%+v: %+v, %v", group[i], result, err)
 	}
-	for _, cell := range rows.Once {
-		if !cell.Was.Used() && cell.Now.Used() {
-			cell.Now.Result.Vector = plan.Vector()
+	for _, cell := range rows.Idempotency {
+		if !cell.Old.Used() && cell.New.Used() {
+			cell.New.Result.Vector = plan.Vector()
 		}
 	}
 	c := &store.Commit{Rows: rows, Account: &plan.Account}

@@ -125,7 +125,7 @@ func (s *session) Fill(_ context.Context, rows *state.Rows) (err error) {
 	s.disk.mu.Lock()
 	t := s.latest
 	s.disk.mu.Unlock()
-	if s.shareNumber == 0 || len(rows.Handle)+len(rows.Once) > 0 {
+	if s.shareNumber == 0 || len(rows.Handle)+len(rows.Idempotency) > 0 {
 		t, err = s.read()
 	}
 	if err == nil {

@@ -100,7 +100,7 @@ func TestStore_PlansWithoutTheDatabase(t *testing.T) {
 		must(t, session.Fill(t.Context(), put("k", "").Rows)) // from now on it knows which keys there are
 		server.crash()
 		c, head := put("k", "2"), session.Head()
-		if err := session.Fill(t.Context(), c.Rows); err != nil || c.Rows.Profile["k"].Now.Value != "1" {
+		if err := session.Fill(t.Context(), c.Rows); err != nil || c.Rows.Profile["k"].New.Value != "1" {
 			t.Errorf("the writer plans on %+v, %v", c.Rows.Profile["k"], err)
 		}
 		e := &region.Entry{Origin: head.Origin, Seq: 1, FirstOrdinal: 1, CommittedAt: time.Unix(0, 0)}
@@ -150,6 +150,6 @@ func acquire(t testing.TB, s writer.Store) writer.Session {
 func put(key, value string) *store.Commit {
 	c := &store.Commit{Rows: state.NewRows(), Account: &state.Account{}}
 	now := crdt.Register{Value: value, Meta: crdt.Meta{Stamp: 1, Origin: crdt.Origin{Region: "us", Epoch: 1}, Seq: 1, Ordinal: uint64(len(value))}}
-	c.Rows.Profile[key] = &state.Cell[crdt.Register]{Now: now}
+	c.Rows.Profile[key] = &state.Cell[crdt.Register]{New: now}
 	return c
 }

@@ -113,8 +113,8 @@ func (t *tables) stored() crdt.Vector {
 // fill loads the rows in a transaction's read set.
 func (t *tables) fill(rows *state.Rows) {
 	t.rows.Fill(rows)
-	for key, cell := range rows.Once {
-		cell.Was, cell.Now = t.idempotency[key], t.idempotency[key]
+	for key, cell := range rows.Idempotency {
+		cell.Old, cell.New = t.idempotency[key], t.idempotency[key]
 	}
 }
 
@@ -123,9 +123,9 @@ func (t *tables) fill(rows *state.Rows) {
 func captureChanges(rows *state.Rows, account *state.Account) func(*tables) {
 	sent, version := memrows.Changes(rows), rows.Format
 	once := map[string]state.Answer{}
-	for key, cell := range rows.Once {
-		if cell.Now.Used() {
-			once[key] = cell.Now
+	for key, cell := range rows.Idempotency {
+		if cell.New.Used() {
+			once[key] = cell.New
 		}
 	}
 	tallies := map[state.Book]state.Tally{}
@@ -156,7 +156,7 @@ func (t *tables) book(book state.Book, tally state.Tally) {
 	sum := t.ledger[book]
 	sum.Committed, sum.Merged = sum.Committed+tally.Committed, sum.Merged+tally.Merged
 	for _, v := range crdt.Verdicts() {
-		sum.End(v, tally.Ended(v))
+		sum.Add(v, tally.Count(v))
 	}
 	t.ledger[book] = sum
 }

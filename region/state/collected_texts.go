@@ -13,8 +13,8 @@ import (
 // then reads the text again.
 type CollectedTexts struct {
 	// Baseline covers all deletions whose tombstones may have been collected before this CollectedTexts was created.
-	Unknown crdt.Vector
-	buckets map[uint16]crdt.Vector
+	Baseline crdt.Vector
+	buckets  map[uint16]crdt.Vector
 }
 
 func bucketOf(key string) uint16 { return uint16(crc32.ChecksumIEEE([]byte(key))) }
@@ -22,14 +22,14 @@ func bucketOf(key string) uint16 { return uint16(crc32.ChecksumIEEE([]byte(key))
 // Add records the text tombstones that a transaction has removed from rows.
 func (c *CollectedTexts) Add(rows *Rows) {
 	for key, cell := range rows.Lives[region.Text] {
-		if len(cell.Was.Begun) == 0 || len(cell.Now.Begun) > 0 {
+		if len(cell.Old.Begun) == 0 || len(cell.New.Begun) > 0 {
 			continue
 		}
 		if c.buckets == nil {
 			c.buckets = map[uint16]crdt.Vector{}
 		}
 		v := c.buckets[bucketOf(key)].Clone()
-		v.Join(crdt.Vector{cell.Was.Begun[0].Origin: cell.Was.Begun[0].Seq})
+		v.Join(crdt.Vector{cell.Old.Begun[0].Origin: cell.Old.Begun[0].Seq})
 		c.buckets[bucketOf(key)] = v
 	}
 }
@@ -37,5 +37,5 @@ func (c *CollectedTexts) Add(rows *Rows) {
 // MayLack reports whether the version seen of the text key may predate a deletion whose tombstone was collected. c may
 // be nil.
 func (c *CollectedTexts) MayLack(seen crdt.Vector, key string) bool {
-	return c != nil && !(seen.Covers(c.Unknown) && seen.Covers(c.buckets[bucketOf(key)]))
+	return c != nil && !(seen.Covers(c.Baseline) && seen.Covers(c.buckets[bucketOf(key)]))
 }

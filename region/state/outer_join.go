@@ -8,26 +8,26 @@ import (
 
 // rowPair holds the rows that two states have for the same key. If one state lacks the row, only the key fields of its
 // Row are set.
-type pair struct {
-	ours, theirs Row
-	theyHave     bool // true if the other side's current or next row is a data row of the same record
+type rowPair struct {
+	ours, theirs  Row
+	theirsHasData bool // true if the other side's current or next row is a data row of the same record
 }
 
 // outerJoin yields the full outer join of two sorted sequences of rows. It stops with an error if either sequence fails
 // or is out of order. With unsorted input, a row of both states would appear to be missing from one, and could be
 // dropped as deleted.
-func pairs(ours, theirs iter.Seq2[Row, error]) iter.Seq2[pair, error] {
-	return func(yield func(pair, error) bool) {
-		a, stopOurs := open("our", ours)
+func outerJoin(ours, theirs iter.Seq2[Row, error]) iter.Seq2[rowPair, error] {
+	return func(yield func(rowPair, error) bool) {
+		a, stopOurs := newCursor("our", ours)
 		defer stopOurs()
-		b, stopTheirs := open("their", theirs)
+		b, stopTheirs := newCursor("their", theirs)
 		defer stopTheirs()
 		for {
 			if err := errors.Join(a.err, b.err); err != nil {
-				yield(pair{}, err)
+				yield(rowPair{}, err)
 				return
 			}
-			if a.row == nil && b.row == nil || !yield(match(a, b), nil) {
+			if a.row == nil && b.row == nil || !yield(nextPair(a, b), nil) {
 				return
 			}
 		}
@@ -35,37 +35,37 @@ func pairs(ours, theirs iter.Seq2[Row, error]) iter.Seq2[pair, error] {
 }
 
 // nextPair consumes and returns the rows with the lowest remaining key.
-func match(a, b *cursor) pair {
+func nextPair(a, b *cursor) rowPair {
 	switch order := a.compare(b); {
 	case order < 0:
-		row := a.take()
-		return pair{row, row.blank(), b.row != nil && b.row.ref() == row.ref() && b.row.Part == ""}
+		row := a.advance()
+		return rowPair{row, row.keyOnly(), b.row != nil && b.row.ref() == row.ref() && b.row.Part == ""}
 	case order > 0:
-		row := b.take()
-		return pair{row.blank(), row, row.Part == ""}
+		row := b.advance()
+		return rowPair{row.keyOnly(), row, row.Part == ""}
 	default:
-		row := b.take()
-		return pair{a.take(), row, row.Part == ""}
+		row := b.advance()
+		return rowPair{a.advance(), row, row.Part == ""}
 	}
 }
 
 // cursor reads a sequence of rows with one row of lookahead. row is nil at the end of the sequence.
 type cursor struct {
-	whose string
-	pull  func() (Row, error, bool)
-	row   *Row
-	err   error
+	sideName string
+	pull     func() (Row, error, bool)
+	row      *Row
+	err      error
 }
 
-func open(whose string, rows iter.Seq2[Row, error]) (c *cursor, stop func()) {
-	c = &cursor{whose: whose}
+func newCursor(whose string, rows iter.Seq2[Row, error]) (c *cursor, stop func()) {
+	c = &cursor{sideName: whose}
 	c.pull, stop = iter.Pull2(rows)
-	c.take()
+	c.advance()
 	return c, stop
 }
 
 // advance returns the current row and moves to the next.
-func (c *cursor) take() (passed Row) {
+func (c *cursor) advance() (passed Row) {
 	if c.row != nil {
 		passed = *c.row
 	}
@@ -73,9 +73,9 @@ func (c *cursor) take() (passed Row) {
 	c.row = nil
 	switch {
 	case err != nil:
-		c.err = fmt.Errorf("read %s rows: %w", c.whose, err)
+		c.err = fmt.Errorf("read %s rows: %w", c.sideName, err)
 	case more && next.Compare(&passed) <= 0:
-		c.err = fmt.Errorf("read %s rows: %s comes after %s", c.whose, &next, &passed)
+		c.err = fmt.Errorf("read %s rows: %s comes after %s", c.sideName, &next, &passed)
 	case more:
 		c.row = &next
 	}
