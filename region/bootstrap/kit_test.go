@@ -168,7 +168,7 @@ func (m *memory) Join(ctx context.Context, s *snapshot.Reader) error {
 		}
 		j.rows = append(j.rows, row)
 	}
-	for e, err := range s.Waiting() {
+	for e, err := range s.UnappliedEntries() {
 		if err != nil {
 			return err
 		}

@@ -35,7 +35,7 @@ func BenchmarkReader(b *testing.B) {
 				b.Fatal(err)
 			}
 		}
-		for _, err := range r.Waiting() {
+		for _, err := range r.UnappliedEntries() {
 			if err != nil {
 				b.Fatal(err)
 			}

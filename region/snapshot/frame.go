@@ -18,15 +18,15 @@ const magic = "pangea snapshot"
 
 // Errors of a Reader. A truncated stream yields io.ErrUnexpectedEOF.
 var (
-	ErrDamaged = errors.New("snapshot is damaged")
-	ErrNewer   = errors.New("snapshot has a newer format: upgrade this region")
+	ErrDamaged     = errors.New("snapshot is damaged")
+	ErrNewerFormat = errors.New("snapshot has a newer format: upgrade this region")
 )
 
 // frameKind is the type of a frame's content.
-type kind byte
+type frameKind byte
 
 const (
-	headFrame kind = iota + 1
+	headerFrame frameKind = iota + 1
 	rowsFrame
 	entryFrame
 	endFrame
@@ -34,8 +34,8 @@ const (
 
 const (
 	// maxFrameBytes limits the allocation that a corrupt length can cause. Rows and entries are much smaller.
-	maxFrame = 4 * region.MaxEntryBytes
-	prefix   = 5 // 4 bytes of length and 1 byte of kind
+	maxFrameBytes    = 4 * region.MaxEntryBytes
+	framePrefixBytes = 5 // 4 bytes of length and 1 byte of kind
 )
 
 // frameWriter writes checksummed frames, each with a single call of Write.
@@ -50,9 +50,9 @@ func newFrameWriter(w io.Writer, version format.Version) *frameWriter {
 	return &frameWriter{w: w, out: append([]byte(magic), byte(version))}
 }
 
-func (s *frameWriter) send(k kind, body []byte) error {
-	if len(body) > maxFrame {
-		return fmt.Errorf("a frame of %d bytes: the limit is %d", len(body), maxFrame)
+func (s *frameWriter) send(k frameKind, body []byte) error {
+	if len(body) > maxFrameBytes {
+		return fmt.Errorf("a frame of %d bytes: the limit is %d", len(body), maxFrameBytes)
 	}
 	s.out = binary.BigEndian.AppendUint32(s.out, uint32(len(body)))
 	begin := len(s.out)
@@ -73,13 +73,13 @@ type frameReader struct {
 	version format.Version
 
 	// kind and body describe the last frame read. body is valid until the next frame is read.
-	kind kind
+	kind frameKind
 	body []byte
 }
 
-func (s *frameReader) open() error {
+func (s *frameReader) readPreamble() error {
 	var start [len(magic) + 1]byte
-	if err := s.fill(start[:]); err != nil {
+	if err := s.readFull(start[:]); err != nil {
 		return err
 	}
 	if string(start[:len(magic)]) != magic || start[len(magic)] == 0 {
@@ -87,18 +87,18 @@ func (s *frameReader) open() error {
 	}
 	s.version = format.Version(start[len(magic)])
 	if s.version > format.Newest {
-		return fmt.Errorf("%w: version %d, this build reads %d", ErrNewer, s.version, format.Newest)
+		return fmt.Errorf("%w: version %d, this build reads %d", ErrNewerFormat, s.version, format.Newest)
 	}
 	return nil
 }
 
 func (s *frameReader) next() error {
-	var start [prefix]byte
-	if err := s.fill(start[:]); err != nil {
+	var start [framePrefixBytes]byte
+	if err := s.readFull(start[:]); err != nil {
 		return err
 	}
 	size := int(binary.BigEndian.Uint32(start[:]))
-	if size > maxFrame {
+	if size > maxFrameBytes {
 		return fmt.Errorf("%w: a frame of %d bytes", ErrDamaged, size)
 	}
 	whole := 1 + size + len(s.sum)
@@ -106,18 +106,18 @@ func (s *frameReader) next() error {
 		s.buf = make([]byte, whole)
 	}
 	frame := s.buf[:whole]
-	frame[0] = start[prefix-1]
-	if err := s.fill(frame[1:]); err != nil {
+	frame[0] = start[framePrefixBytes-1]
+	if err := s.readFull(frame[1:]); err != nil {
 		return err
 	}
 	if s.sum = s.sum.Next(frame[:1+size]); s.sum != region.Checksum(frame[1+size:]) {
 		return fmt.Errorf("%w: wrong checksum of a frame before byte %d", ErrDamaged, s.bytes.Load())
 	}
-	s.kind, s.body = kind(frame[0]), frame[1:1+size]
+	s.kind, s.body = frameKind(frame[0]), frame[1:1+size]
 	return nil
 }
 
-func (s *frameReader) fill(b []byte) error {
+func (s *frameReader) readFull(b []byte) error {
 	n, err := io.ReadFull(s.r, b)
 	s.bytes.Add(int64(n))
 	if err == io.EOF {
@@ -130,7 +130,7 @@ func (s *frameReader) fill(b []byte) error {
 }
 
 // expectEOF returns an error unless the stream has ended.
-func (s *frameReader) atEnd() error {
+func (s *frameReader) expectEOF() error {
 	switch _, err := s.r.ReadByte(); err {
 	case io.EOF:
 		return nil

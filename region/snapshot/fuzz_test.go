@@ -47,7 +47,7 @@ func FuzzReader(f *testing.F) {
 	f.Fuzz(func(t *testing.T, about []byte, k byte, body []byte) {
 		var b bytes.Buffer
 		out := newFrameWriter(&b, format.Newest)
-		if out.send(headFrame, about) != nil || out.send(kind(k), body) != nil {
+		if out.send(headerFrame, about) != nil || out.send(frameKind(k), body) != nil {
 			return
 		}
 		rows, h := read(t, b.Bytes())
@@ -83,7 +83,7 @@ func read(t *testing.T, stream []byte) (rows []state.Row, h region.SnapshotHeade
 		rows = append(rows, row)
 	}
 	var ended error
-	for _, err := range r.Waiting() {
+	for _, err := range r.UnappliedEntries() {
 		ended = err
 	}
 	if ended != nil {
@@ -96,16 +96,16 @@ func read(t *testing.T, stream []byte) (rows []state.Row, h region.SnapshotHeade
 func TestReader_MemoryIsBounded(t *testing.T) {
 	var b bytes.Buffer
 	out := newFrameWriter(&b, format.Newest)
-	if err := out.send(headFrame, []byte(`{"donor":"us"}`)); err != nil {
+	if err := out.send(headerFrame, []byte(`{"donor":"us"}`)); err != nil {
 		t.Fatal(err)
 	}
-	for _, size := range []uint32{maxFrame, maxFrame + 1, 1 << 31} {
+	for _, size := range []uint32{maxFrameBytes, maxFrameBytes + 1, 1 << 31} {
 		stream := append(binary.BigEndian.AppendUint32(bytes.Clone(b.Bytes()), size), byte(rowsFrame), 1)
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
 		read(t, stream)
 		runtime.ReadMemStats(&after)
-		if got := after.TotalAlloc - before.TotalAlloc; got > 2*maxFrame {
+		if got := after.TotalAlloc - before.TotalAlloc; got > 2*maxFrameBytes {
 			t.Errorf("a frame of %d bytes: took %d", size, got)
 		}
 	}
@@ -118,7 +118,7 @@ func TestReader_EndDoesNotAddUp(t *testing.T) {
 	} {
 		var b bytes.Buffer
 		out := newFrameWriter(&b, format.Newest)
-		if err := errors.Join(out.send(headFrame, []byte(`{"donor":"us"}`)), out.send(endFrame, counts)); err != nil {
+		if err := errors.Join(out.send(headerFrame, []byte(`{"donor":"us"}`)), out.send(endFrame, counts)); err != nil {
 			t.Fatal(err)
 		}
 		r, err := NewReader(&b)
@@ -129,7 +129,7 @@ func TestReader_EndDoesNotAddUp(t *testing.T) {
 			t.Fatal(err)
 		}
 		var ended error
-		for _, err := range r.Waiting() {
+		for _, err := range r.UnappliedEntries() {
 			ended = err
 		}
 		if errors.Is(ended, ErrDamaged) != (name != "as it is") {

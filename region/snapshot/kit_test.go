@@ -120,7 +120,7 @@ func decode(stream []byte) (c content, err error) {
 		}
 		c.rows = append(c.rows, row)
 	}
-	for e, err := range r.Waiting() {
+	for e, err := range r.UnappliedEntries() {
 		if err != nil {
 			return c, err
 		}

@@ -22,21 +22,21 @@ type Reader struct {
 	Header region.SnapshotHeader
 
 	frames  frameReader
-	table   []crdt.Origin
+	origins []crdt.Origin
 	rows    atomic.Int64
 	entries uint64
 }
 
 // NewReader reads and validates the snapshot's header from r.
 func NewReader(r io.Reader) (*Reader, error) {
-	s := &Reader{frames: frameReader{r: bufio.NewReaderSize(r, chunk)}}
-	if err := s.frames.open(); err != nil {
+	s := &Reader{frames: frameReader{r: bufio.NewReaderSize(r, targetFrameBytes)}}
+	if err := s.frames.readPreamble(); err != nil {
 		return nil, err
 	}
 	if err := s.frames.next(); err != nil {
 		return nil, err
 	}
-	if s.frames.kind != headFrame {
+	if s.frames.kind != headerFrame {
 		return nil, fmt.Errorf("%w: no header", ErrDamaged)
 	}
 	if err := json.Unmarshal(s.frames.body, &s.Header); err != nil {
@@ -47,7 +47,7 @@ func NewReader(r io.Reader) (*Reader, error) {
 			return nil, fmt.Errorf("%w: entry %d of %s was applied, and %d is the last stored", ErrDamaged, p.Applied, log, p.Stored)
 		}
 	}
-	s.Header.Format, s.table = s.frames.version, s.Header.Vector().Origins()
+	s.Header.Format, s.origins = s.frames.version, s.Header.Vector().Origins()
 	return s, nil
 }
 
@@ -55,12 +55,14 @@ func NewReader(r io.Reader) (*Reader, error) {
 func (s *Reader) Progress() (rows, bytes int64) { return s.rows.Load(), s.frames.bytes.Load() }
 
 // Rows yields the snapshot's rows in the order of state.Row.Compare. It stops at the first error.
-func (s *Reader) Rows() iter.Seq2[state.Row, error] { return checked(whole(s.sent())) }
+func (s *Reader) Rows() iter.Seq2[state.Row, error] {
+	return validateTexts(reassembleTexts(s.rawRows()))
+}
 
 // rawRows yields the rows as they appear in the stream, where a long text is split into several rows.
-func (s *Reader) sent() iter.Seq2[state.Row, error] {
+func (s *Reader) rawRows() iter.Seq2[state.Row, error] {
 	return func(yield func(state.Row, error) bool) {
-		if s.frames.kind != headFrame {
+		if s.frames.kind != headerFrame {
 			yield(state.Row{}, errors.New("the rows of a snapshot can be read once"))
 			return
 		}
@@ -70,7 +72,7 @@ func (s *Reader) sent() iter.Seq2[state.Row, error] {
 				yield(state.Row{}, err)
 				return
 			}
-			if s.frames.kind != rowsFrame || !s.frameRows(&last, yield) {
+			if s.frames.kind != rowsFrame || !s.yieldFrameRows(&last, yield) {
 				return
 			}
 		}
@@ -78,8 +80,8 @@ func (s *Reader) sent() iter.Seq2[state.Row, error] {
 }
 
 // yieldFrameRows yields the rows of the current frame. It returns false after an error, or if yield has returned false.
-func (s *Reader) frameRows(last *state.Row, yield func(state.Row, error) bool) bool {
-	d := decoder{Reader: wire.NewReader(string(s.frames.body)), table: s.table, format: s.frames.version}
+func (s *Reader) yieldFrameRows(last *state.Row, yield func(state.Row, error) bool) bool {
+	d := decoder{Reader: wire.NewReader(string(s.frames.body)), origins: s.origins, format: s.frames.version}
 	for !d.Done() {
 		row := d.row()
 		n := s.rows.Add(1)
@@ -87,7 +89,7 @@ func (s *Reader) frameRows(last *state.Row, yield func(state.Row, error) bool) b
 			yield(state.Row{}, fmt.Errorf("%w: row %d", ErrDamaged, n))
 			return false
 		}
-		if order := last.Compare(&row); order > 0 || order == 0 && len(last.Runs) != partRuns {
+		if order := last.Compare(&row); order > 0 || order == 0 && len(last.Runs) != maxRunsPerRow {
 			yield(state.Row{}, fmt.Errorf("%w: row %d, %q of %s, comes after %q of %s", ErrDamaged, n, row.Key, row.Class, last.Key, last.Class))
 			return false
 		}
@@ -101,11 +103,11 @@ func (s *Reader) frameRows(last *state.Row, yield func(state.Row, error) bool) b
 
 // UnappliedEntries yields the entries that the donor had stored but not applied, in order within each log. It stops at
 // the first error. If it yields no error, the snapshot was complete.
-func (s *Reader) Waiting() iter.Seq2[*region.Entry, error] {
+func (s *Reader) UnappliedEntries() iter.Seq2[*region.Entry, error] {
 	return func(yield func(*region.Entry, error) bool) {
 		stored := s.Header.Vector()
 		for s.frames.kind == entryFrame {
-			e, err := s.entry(stored)
+			e, err := s.decodeEntry(stored)
 			if !yield(e, err) || err != nil {
 				return
 			}
@@ -114,7 +116,7 @@ func (s *Reader) Waiting() iter.Seq2[*region.Entry, error] {
 				return
 			}
 		}
-		if err := s.finish(stored); err != nil {
+		if err := s.checkComplete(stored); err != nil {
 			yield(nil, err)
 		}
 	}
@@ -122,7 +124,7 @@ func (s *Reader) Waiting() iter.Seq2[*region.Entry, error] {
 
 // decodeEntry decodes the current frame as an entry, which must directly follow its log's position in stored, and
 // advances stored.
-func (s *Reader) entry(stored crdt.Vector) (*region.Entry, error) {
+func (s *Reader) decodeEntry(stored crdt.Vector) (*region.Entry, error) {
 	e, err := region.Decode(bytes.Clone(s.frames.body))
 	if err != nil {
 		return nil, fmt.Errorf("waiting entry %d of the snapshot: %w", s.entries+1, err)
@@ -136,7 +138,7 @@ func (s *Reader) entry(stored crdt.Vector) (*region.Entry, error) {
 }
 
 // checkComplete verifies that the current frame is the end frame, and that all rows and entries were received.
-func (s *Reader) finish(stored crdt.Vector) error {
+func (s *Reader) checkComplete(stored crdt.Vector) error {
 	counts := wire.NewReader(string(s.frames.body))
 	sent, entries := counts.Uint(), counts.Uint()
 	if s.frames.kind != endFrame || !counts.Done() {
@@ -150,5 +152,5 @@ func (s *Reader) finish(stored crdt.Vector) error {
 			return fmt.Errorf("%w: the entries of %s end at %d of %d", ErrDamaged, log, stored[log], p.Stored)
 		}
 	}
-	return s.frames.atEnd()
+	return s.frames.expectEOF()
 }

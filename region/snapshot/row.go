@@ -31,11 +31,11 @@ import (
 // requires version 2. A character ID is a number followed by an origin, which is omitted if the number is 0. A vector
 // is 0 if nil, or 1 · number of logs · origin and seq of each.
 type encoder struct {
-	index  map[crdt.Origin]uint64 // each origin's index among the header's logs
-	body   []byte
-	last   string // the key of the previous row in body
-	err    error
-	format format.Version
+	index   map[crdt.Origin]uint64 // each origin's index among the header's logs
+	body    []byte
+	lastKey string // the key of the previous row in body
+	err     error
+	format  format.Version
 }
 
 // lifecycleFlag is added to the class byte of a row that holds a part of a state.Life.
@@ -57,12 +57,12 @@ func (e *encoder) add(row *state.Row) error {
 	switch row.Key {
 	case "":
 		e.err = fmt.Errorf("no key")
-	case e.last:
+	case e.lastKey:
 		e.body = append(e.body, 0)
 	default:
 		e.string(row.Key)
 	}
-	e.last = row.Key
+	e.lastKey = row.Key
 	if e.value(row); e.err != nil {
 		return fmt.Errorf("row %q of %s: %w", row.Key, row.Class, e.err)
 	}
@@ -148,18 +148,18 @@ func (e *encoder) string(s string) { e.body = wire.AppendString(e.body, s) }
 // decoder reads rows from the body of a frame.
 type decoder struct {
 	wire.Reader
-	table  []crdt.Origin
-	last   string // the key of the previous row in the frame
-	format format.Version
+	origins []crdt.Origin
+	lastKey string // the key of the previous row in the frame
+	format  format.Version
 }
 
 func (d *decoder) row() (row state.Row) {
 	row.Class, row.Key = region.Class(d.Byte()), d.Text()
 	if row.Key == "" {
-		row.Key = d.last
+		row.Key = d.lastKey
 	}
 	d.Expect(row.Key != "")
-	d.last = row.Key
+	d.lastKey = row.Key
 	if row.Class > ofLife {
 		row.Class, row.Part, row.Register = row.Class-ofLife, d.Text(), d.register()
 		d.Expect(row.Class.Deletable() && row.Part != "" && d.format >= format.Deletion)
@@ -172,7 +172,7 @@ func (d *decoder) row() (row state.Row) {
 		row.Counter = d.counter()
 	case region.Tags:
 		row.Name = d.Text()
-		row.Dots = d.Dots(d.table)
+		row.Dots = d.Dots(d.origins)
 	case region.Prefs:
 		row.Name = d.Text()
 		row.Register = d.register()
@@ -191,7 +191,7 @@ func (d *decoder) row() (row state.Row) {
 }
 
 func (d *decoder) register() (r crdt.Register) {
-	r.Meta = crdt.Meta{Stamp: d.Stamp(), Origin: d.OriginIn(d.table), Seq: d.Uint(), Ordinal: d.Uint()}
+	r.Meta = crdt.Meta{Stamp: d.Stamp(), Origin: d.OriginIn(d.origins), Seq: d.Uint(), Ordinal: d.Uint()}
 	if r.Null = d.Bool(); !r.Null {
 		r.Value = d.Text()
 	}
@@ -202,7 +202,7 @@ func (d *decoder) counter() crdt.Shares {
 	n := d.Count(3)
 	c := make(crdt.Shares, n)
 	for range n {
-		o := d.OriginIn(d.table)
+		o := d.OriginIn(d.origins)
 		s := crdt.Share{PN: crdt.PN{P: d.Part(), N: d.Part()}}
 		if d.format >= format.Deletion {
 			s.Taken, s.Born, s.Ended = crdt.PN{P: d.Part(), N: d.Part()}, d.Uint(), d.vector()

@@ -133,7 +133,7 @@ func TestReader_FlippedBits(t *testing.T) {
 			damaged := bytes.Clone(stream)
 			damaged[at] ^= 1 << bit
 			_, err := decode(damaged)
-			if !errors.Is(err, snapshot.ErrDamaged) && !errors.Is(err, snapshot.ErrNewer) && !errors.Is(err, io.ErrUnexpectedEOF) {
+			if !errors.Is(err, snapshot.ErrDamaged) && !errors.Is(err, snapshot.ErrNewerFormat) && !errors.Is(err, io.ErrUnexpectedEOF) {
 				t.Fatalf("bit %d of byte %d: %v", bit, at, err)
 			}
 		}
@@ -195,7 +195,7 @@ func readsRelease(t *testing.T, commit string, rows []string, waiting int) {
 func TestReader_NewerVersion(t *testing.T) {
 	stream := sample(1).encode(t)
 	stream[len("pangea snapshot")] = byte(format.Newest + 1)
-	if _, err := decode(stream); !errors.Is(err, snapshot.ErrNewer) {
+	if _, err := decode(stream); !errors.Is(err, snapshot.ErrNewerFormat) {
 		t.Errorf("got %v", err)
 	}
 }
@@ -238,7 +238,7 @@ func TestReader_OutOfTurn(t *testing.T) {
 		return r
 	}
 	r := open()
-	for _, err := range r.Waiting() {
+	for _, err := range r.UnappliedEntries() {
 		if err == nil {
 			t.Error("entries before rows")
 		}
@@ -252,7 +252,7 @@ func TestReader_OutOfTurn(t *testing.T) {
 			t.Error("rows after they were left")
 		}
 	}
-	for _, err := range r.Waiting() {
+	for _, err := range r.UnappliedEntries() {
 		if err == nil {
 			t.Error("entries after the rows were left")
 		}
@@ -299,7 +299,7 @@ func TestReader_Progress(t *testing.T) {
 			t.Errorf("half of the rows are %d of %d bytes", n, len(stream))
 		}
 	}
-	for _, err := range r.Waiting() {
+	for _, err := range r.UnappliedEntries() {
 		if err != nil {
 			t.Fatal(err)
 		}

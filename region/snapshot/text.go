@@ -14,18 +14,18 @@ import (
 )
 
 // maxRunsPerRow is the number of text runs sent in one row. Texts are split because a text can be larger than a frame.
-const partRuns = 100
+const maxRunsPerRow = 100
 
 func isText(row state.Row) bool { return row.Class == region.Text && row.Part == "" }
 
 // splitText yields a text as rows of at most maxRunsPerRow runs. It yields any other row unchanged.
-func parts(row state.Row) iter.Seq[state.Row] {
+func splitText(row state.Row) iter.Seq[state.Row] {
 	return func(yield func(state.Row) bool) {
 		if !isText(row) {
 			yield(row)
 			return
 		}
-		for runs := range slices.Chunk(row.Runs, partRuns) {
+		for runs := range slices.Chunk(row.Runs, maxRunsPerRow) {
 			if !yield(state.Row{Class: row.Class, Key: row.Key, Runs: runs}) {
 				return
 			}
@@ -34,7 +34,7 @@ func parts(row state.Row) iter.Seq[state.Row] {
 }
 
 // reassembleTexts joins the rows that splitText produced into one row per text.
-func whole(rows iter.Seq2[state.Row, error]) iter.Seq2[state.Row, error] {
+func reassembleTexts(rows iter.Seq2[state.Row, error]) iter.Seq2[state.Row, error] {
 	return func(yield func(state.Row, error) bool) {
 		var text state.Row
 		for row, err := range rows {
@@ -62,7 +62,7 @@ func whole(rows iter.Seq2[state.Row, error]) iter.Seq2[state.Row, error] {
 
 // validateTexts stops with an error at the first invalid text. The region would otherwise store the text, and then fail
 // on every read of it.
-func checked(rows iter.Seq2[state.Row, error]) iter.Seq2[state.Row, error] {
+func validateTexts(rows iter.Seq2[state.Row, error]) iter.Seq2[state.Row, error] {
 	return func(yield func(state.Row, error) bool) {
 		for row, err := range rows {
 			if err == nil && !text.Valid(row.Runs) {
@@ -126,7 +126,7 @@ func (d *decoder) runs() []text.Run {
 
 func (d *decoder) letter() (id text.ID) {
 	if id.N = d.Uint(); id.N > 0 {
-		id.Origin = d.OriginIn(d.table)
+		id.Origin = d.OriginIn(d.origins)
 	}
 	return id
 }
@@ -138,7 +138,7 @@ func (d *decoder) vector() crdt.Vector {
 	n := d.Count(2)
 	v := make(crdt.Vector, n)
 	for range n {
-		v[d.OriginIn(d.table)] = d.Uint()
+		v[d.OriginIn(d.origins)] = d.Uint()
 	}
 	d.Expect(len(v) == n)
 	return v

@@ -33,7 +33,7 @@ func FuzzText(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, body []byte, at uint8) {
 		var b bytes.Buffer
-		if out := newFrameWriter(&b, format.Newest); out.send(headFrame, about) != nil || out.send(rowsFrame, body) != nil || out.send(endFrame, []byte{1, 0}) != nil {
+		if out := newFrameWriter(&b, format.Newest); out.send(headerFrame, about) != nil || out.send(rowsFrame, body) != nil || out.send(endFrame, []byte{1, 0}) != nil {
 			return
 		}
 		rows, _ := read(t, b.Bytes())

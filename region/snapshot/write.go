@@ -13,7 +13,7 @@ import (
 )
 
 // targetFrameBytes is the size at which a frame of rows is flushed.
-const chunk = 64 << 10
+const targetFrameBytes = 64 << 10
 
 // Write encodes a snapshot to w, with one call of w.Write per frame. rows must be sorted by state.Row.Compare, and h
 // must list every log that the rows refer to. If writing or either iterator fails, a Reader rejects the partial output.
@@ -24,14 +24,14 @@ func Write(w io.Writer, h region.SnapshotHeader, rows iter.Seq2[state.Row, error
 		return fmt.Errorf("encode the header: %w", err)
 	}
 	out := newFrameWriter(w, max(format.Initial, h.Format))
-	if err := out.send(headFrame, about); err != nil {
+	if err := out.send(headerFrame, about); err != nil {
 		return fmt.Errorf("send the header: %w", err)
 	}
 	sent, err := writeRows(out, newEncoder(h.Vector().Origins(), h.Format), rows)
 	if err != nil {
 		return fmt.Errorf("send row %d: %w", sent, err)
 	}
-	entries, err := writeWaiting(out, waiting)
+	entries, err := writeUnappliedEntries(out, waiting)
 	if err != nil {
 		return fmt.Errorf("send waiting entry %d: %w", entries, err)
 	}
@@ -50,18 +50,18 @@ func writeRows(out *frameWriter, e *encoder, from iter.Seq2[state.Row, error]) (
 		if row.Part != "" && e.format < format.Deletion { // older formats cannot encode lifecycle rows; before any deletion these are only shadows
 			continue
 		}
-		for part := range parts(row) {
+		for part := range splitText(row) {
 			if err := e.add(&part); err != nil {
 				return n, err
 			}
 			n++
-			if len(e.body) < chunk {
+			if len(e.body) < targetFrameBytes {
 				continue
 			}
 			if err := out.send(rowsFrame, e.body); err != nil {
 				return n, err
 			}
-			e.body, e.last = e.body[:0], ""
+			e.body, e.lastKey = e.body[:0], ""
 		}
 	}
 	if len(e.body) == 0 {
@@ -70,7 +70,7 @@ func writeRows(out *frameWriter, e *encoder, from iter.Seq2[state.Row, error]) (
 	return n, out.send(rowsFrame, e.body)
 }
 
-func writeWaiting(out *frameWriter, from iter.Seq2[region.EncodedEntry, error]) (n uint64, err error) {
+func writeUnappliedEntries(out *frameWriter, from iter.Seq2[region.EncodedEntry, error]) (n uint64, err error) {
 	for r, err := range from {
 		if err != nil {
 			return n, err

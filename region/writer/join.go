@@ -134,7 +134,7 @@ func (w *Writer) joinWaiting(ctx context.Context, tx Join, theirs *snapshot.Read
 		batch []*region.Entry
 		bytes int
 	)
-	for e, err := range theirs.Waiting() {
+	for e, err := range theirs.UnappliedEntries() {
 		if err != nil {
 			return err
 		}
