@@ -17,8 +17,8 @@ import (
 type Cache struct {
 	tables []table
 
-	mu     sync.Mutex // guards all tables, so that readers see each commit atomically
-	shared bool
+	mu             sync.Mutex // guards all tables, so that readers see each commit atomically
+	readersEnabled bool
 }
 
 // table is the interface that Table and Texts have in common.
@@ -28,23 +28,23 @@ type table interface {
 }
 
 // addTable registers an empty table. It must be called before the cache is used.
-func (c *Cache) add(t table) {
+func (c *Cache) addTable(t table) {
 	t.clear()
 	c.tables = append(c.tables, t)
 }
 
 // EnableReaders lets readers use the cache.
-func (c *Cache) Share() {
+func (c *Cache) EnableReaders() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.shared = true
+	c.readersEnabled = true
 }
 
 // Clear removes all rows, and disables the cache for readers until the next call of EnableReaders.
 func (c *Cache) Clear() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.shared = false
+	c.readersEnabled = false
 	for _, t := range c.tables {
 		t.clear()
 	}

@@ -20,21 +20,21 @@ type classes struct {
 
 func newClasses() *classes {
 	c := &classes{}
-	registers := Values[crdt.Register]{Measure: func(r crdt.Register) (rows, bytes int) {
+	registers := ValueOps[crdt.Register]{Measure: func(r crdt.Register) (rows, bytes int) {
 		if r.Empty() {
 			return 0, 0
 		}
 		return 1, len(r.Value)
 	}}
-	c.Profile = Single(&c.Cache, func(r *state.Rows) map[string]*state.Cell[crdt.Register] { return r.Profile }, registers)
-	c.Prefs = Members(&c.Cache, func(r *state.Rows) map[state.Member]*state.Cell[crdt.Register] { return r.Prefs }, registers)
+	c.Profile = NewKeyTable(&c.Cache, func(r *state.Rows) map[string]*state.Cell[crdt.Register] { return r.Profile }, registers)
+	c.Prefs = NewMemberTable(&c.Cache, func(r *state.Rows) map[state.Member]*state.Cell[crdt.Register] { return r.Prefs }, registers)
 	c.Text = NewTexts(&c.Cache)
 	return c
 }
 
 func newShared() *classes {
 	c := newClasses()
-	c.Share()
+	c.EnableReaders()
 	return c
 }
 
@@ -62,7 +62,7 @@ func TestCache_IsReadWhileItIsShared(t *testing.T) {
 		if got, known := read(); known {
 			t.Errorf("before it is shared a reader has %q", got)
 		}
-		c.Share()
+		c.EnableReaders()
 		if got, known := read(); !known || got != value {
 			t.Errorf("a reader has %q, %t, want %q", got, known, value)
 		}
@@ -121,7 +121,7 @@ func TestTable_DoesNotCacheWhatACommitChangesMeanwhile(t *testing.T) {
 		}},
 		"another session": {meanwhile: func(c *classes) {
 			c.Clear()
-			c.Share()
+			c.EnableReaders()
 		}},
 	} {
 		cache := newShared()
@@ -174,8 +174,8 @@ func TestTable_HasAllMembersOfAKey(t *testing.T) {
 	put(0, written("x"))
 	put(MaxRows, written("x"))
 	want("too many", -1)
-	if missing := c.Prefs.Fill(map[state.Member]*state.Cell[crdt.Register]{{Key: "k", Name: "000"}: {}}); len(missing.Names) != 1 || len(missing.Whole) != 0 {
-		t.Errorf("of a large object %v is to be read, and all of %v", missing.Names, missing.Whole)
+	if missing := c.Prefs.Fill(map[state.Member]*state.Cell[crdt.Register]{{Key: "k", Name: "000"}: {}}); len(missing.Names) != 1 || len(missing.FullLoads) != 0 {
+		t.Errorf("of a large object %v is to be read, and all of %v", missing.Names, missing.FullLoads)
 	}
 }
 
@@ -195,7 +195,7 @@ func TestTable_DoesNotCacheAGiant(t *testing.T) {
 	if o, known := c.Prefs.get("small"); !known || o.get("f").Empty() {
 		t.Error("the small one was evicted")
 	}
-	if c.Prefs.bytes > 2*maxKeyBytes {
+	if c.Prefs.bytes > 2*maxRecordBytes {
 		t.Errorf("%d bytes are kept", c.Prefs.bytes)
 	}
 }
@@ -214,7 +214,7 @@ func TestTable_IsBounded(t *testing.T) {
 		}
 		total := 0
 		for key, o := range c.Profile.young {
-			total += keyBytes + len(key) + c.Profile.object(o.rows).bytes
+			total += keyOverhead + len(key) + c.Profile.newRecord(o.rows).bytes
 		}
 		if total != c.Profile.bytes || total > generationBytes {
 			t.Fatalf("after %d rows the young ones have %d bytes, %d by its count, of at most %d", i, total, c.Profile.bytes, generationBytes)

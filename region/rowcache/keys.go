@@ -4,44 +4,44 @@ import "github.com/bits-and-blooms/bloom/v3"
 
 const (
 	// initialFilterCapacity is the number of keys for which the first Bloom filter of a keyFilter is sized.
-	firstKeys = 1 << 14
+	initialFilterCapacity = 1 << 14
 	// falsePositiveRate is the target false-positive rate of each Bloom filter.
-	falsePositives = 0.01
+	falsePositiveRate = 0.01
 )
 
 // keyFilter is a superset of the keys that have rows in a table, so that lookups of other keys need no query. It is a
 // scalable Bloom filter (Almeida et al., 2007) with 10 bits per key, in which each filter has twice the capacity of the
 // previous one.
-type keySet struct {
+type keyFilter struct {
 	filters        []*bloom.BloomFilter
-	room           int    // the number of keys that still fit into the last filter
-	read           string // the last key that the initial scan of the table has added
+	freeCapacity   int    // the number of keys that still fit into the last filter
+	scannedUpTo    string // the last key that the initial scan of the table has added
 	complete       bool   // true once the scan has added all keys of the table
 	added, deleted int    // the numbers of keys added and of rows deleted
 }
 
-func (s *keySet) add(key string) {
-	if s.has(key) {
+func (s *keyFilter) add(key string) {
+	if s.mayContain(key) {
 		return
 	}
-	if s.room == 0 {
-		s.room = firstKeys << len(s.filters)
-		s.filters = append(s.filters, bloom.NewWithEstimates(uint(s.room), falsePositives))
+	if s.freeCapacity == 0 {
+		s.freeCapacity = initialFilterCapacity << len(s.filters)
+		s.filters = append(s.filters, bloom.NewWithEstimates(uint(s.freeCapacity), falsePositiveRate))
 	}
-	s.room, s.added = s.room-1, s.added+1
+	s.freeCapacity, s.added = s.freeCapacity-1, s.added+1
 	s.filters[len(s.filters)-1].AddString(key)
 }
 
 // recordDeletion counts a deleted row. Keys cannot be removed from a Bloom filter, so the filter is rebuilt once most
 // of its keys may have been deleted.
-func (s *keySet) drop() {
-	if s.deleted++; s.complete && s.deleted > max(firstKeys, s.added/2) {
-		*s = keySet{}
+func (s *keyFilter) recordDeletion() {
+	if s.deleted++; s.complete && s.deleted > max(initialFilterCapacity, s.added/2) {
+		*s = keyFilter{}
 	}
 }
 
 // mayContain reports whether key may have been added. False positives are possible, false negatives are not.
-func (s *keySet) has(key string) bool {
+func (s *keyFilter) mayContain(key string) bool {
 	for _, f := range s.filters {
 		if f.TestString(key) {
 			return true
@@ -51,13 +51,15 @@ func (s *keySet) has(key string) bool {
 }
 
 // knownEmpty reports whether the table is known to be empty, as the table of lifecycles usually is.
-func (s *keySet) none() bool { return s.complete && s.added == 0 }
+func (s *keyFilter) knownEmpty() bool { return s.complete && s.added == 0 }
 
-func (s *keySet) lacks(key string) bool { return s.complete && !s.has(key) }
+func (s *keyFilter) knownAbsent(key string) bool { return s.complete && !s.mayContain(key) }
 
 // KeyScanPosition returns the key after which the scan that fills the Bloom filter must continue. more is false if the
 // scan is complete.
-func (t *Table[K, R]) NextKeys() (after string, more bool) { return t.keys.read, !t.keys.complete }
+func (t *Table[K, R]) KeyScanPosition() (after string, more bool) {
+	return t.keys.scannedUpTo, !t.keys.complete
+}
 
 // AddKeys adds the next page of the table's keys to the Bloom filter. last is true for the final page.
 func (t *Table[K, R]) AddKeys(keys []string, last bool) {
@@ -67,6 +69,6 @@ func (t *Table[K, R]) AddKeys(keys []string, last bool) {
 		t.keys.add(key)
 	}
 	if t.keys.complete = last; !last {
-		t.keys.read = keys[len(keys)-1]
+		t.keys.scannedUpTo = keys[len(keys)-1]
 	}
 }

@@ -8,21 +8,21 @@ import (
 // A key that is there is never taken for one that is not, however many come; of the others few
 // are taken for ones that are.
 func TestKeySet(t *testing.T) {
-	const n = 10 * firstKeys
-	k := keySet{complete: true}
+	const n = 10 * initialFilterCapacity
+	k := keyFilter{complete: true}
 	for i := range n {
 		k.add(fmt.Sprint(i))
 	}
 	mistakes := 0
 	for i := range n {
-		if k.lacks(fmt.Sprint(i)) {
+		if k.knownAbsent(fmt.Sprint(i)) {
 			t.Fatalf("key %d is taken for absent", i)
 		}
-		if !k.lacks(fmt.Sprint("other", i)) {
+		if !k.knownAbsent(fmt.Sprint("other", i)) {
 			mistakes++
 		}
 	}
-	if most := int(falsePositives * n * float64(len(k.filters))); mistakes > most {
+	if most := int(falsePositiveRate * n * float64(len(k.filters))); mistakes > most {
 		t.Errorf("%d of %d others are taken for keys that are there, want %d at most", mistakes, n, most)
 	}
 	if len(k.filters) != 4 {
@@ -32,11 +32,11 @@ func TestKeySet(t *testing.T) {
 
 // Keys that come and go, as those of sessions do, take no more memory in time.
 func TestKeySet_BeginsAnewWhenMostAreDeleted(t *testing.T) {
-	k := keySet{}
-	for i := range 20 * firstKeys {
+	k := keyFilter{}
+	for i := range 20 * initialFilterCapacity {
 		k.complete = true // as after the table's keys were read
 		k.add(fmt.Sprint(i))
-		if k.drop(); len(k.filters) > 2 {
+		if k.recordDeletion(); len(k.filters) > 2 {
 			t.Fatalf("%d filters after %d keys, of which none is left", len(k.filters), i)
 		}
 	}

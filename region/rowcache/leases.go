@@ -3,28 +3,28 @@ package rowcache
 // leases tracks which reader may cache the result of its query for a key. A commit to the key revokes the lease,
 // because the query's result may predate the commit.
 type leases struct {
-	of   map[string]uint64
-	last uint64
+	byKey  map[string]uint64
+	lastID uint64
 }
 
-func (l *leases) clear() { l.of = map[string]uint64{} }
+func (l *leases) clear() { l.byKey = map[string]uint64{} }
 
-func (l *leases) revoke(key string) { delete(l.of, key) }
+func (l *leases) revoke(key string) { delete(l.byKey, key) }
 
 // acquire returns a new lease on keys, which replaces any earlier lease on them.
-func (l *leases) take(keys []string) (id uint64) {
-	l.last++
+func (l *leases) acquire(keys []string) (id uint64) {
+	l.lastID++
 	for _, key := range keys {
-		l.of[key] = l.last
+		l.byKey[key] = l.lastID
 	}
-	return l.last
+	return l.lastID
 }
 
 // release ends the lease id on key, and reports whether the lease was still valid.
-func (l *leases) end(id uint64, key string) bool {
-	if at, known := l.of[key]; !known || at != id {
+func (l *leases) release(id uint64, key string) bool {
+	if at, known := l.byKey[key]; !known || at != id {
 		return false
 	}
-	delete(l.of, key)
+	delete(l.byKey, key)
 	return true
 }

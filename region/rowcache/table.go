@@ -12,11 +12,11 @@ const (
 	// generationBytes is the maximum size of each of a table's two generations.
 	generationBytes = 3 << 20
 	// maxRecordBytes is the maximum size of the cached rows of one key. A larger record would evict many others.
-	maxKeyBytes = generationBytes / 16
+	maxRecordBytes = generationBytes / 16
 	// keyOverhead is the memory in bytes that a cached key uses in addition to the key string.
-	keyBytes = 64
+	keyOverhead = 64
 	// maxFullLoads is the maximum number of sets or prefs records that the writer loads completely in one query.
-	wholeKeys = 16
+	maxFullLoads = 16
 )
 
 // Table caches the rows of one class. It holds either all rows of a key or none, and also knows which keys have no
@@ -24,44 +24,44 @@ const (
 //
 // Eviction approximates LRU with two generations: when the young generation is full, it replaces the old one.
 type Table[K comparable, R any] struct {
-	cache  *Cache
-	cells  func(*state.Rows) map[K]*state.Cell[R] // selects this class's cells from a transaction's rows
-	member func(K) state.Member
-	values Values[R]
-	single bool // true if each key has only one row
+	cache        *Cache
+	cells        func(*state.Rows) map[K]*state.Cell[R] // selects this class's cells from a transaction's rows
+	member       func(K) state.Member
+	values       ValueOps[R]
+	oneRowPerKey bool // true if each key has only one row
 
-	young, old map[string]object[R]
+	young, old map[string]cachedRecord[R]
 	bytes      int // the size of the young generation
-	keys       keySet
+	keys       keyFilter
 	leases     leases
 }
 
 // NewKeyTable adds a table to c for a class that has one row per key.
-func Single[R any](c *Cache, cells func(*state.Rows) map[string]*state.Cell[R], values Values[R]) *Table[string, R] {
+func NewKeyTable[R any](c *Cache, cells func(*state.Rows) map[string]*state.Cell[R], values ValueOps[R]) *Table[string, R] {
 	byKey := func(key string) state.Member { return state.Member{Key: key} }
-	t := &Table[string, R]{cache: c, cells: cells, member: byKey, values: values, single: true}
-	c.add(t)
+	t := &Table[string, R]{cache: c, cells: cells, member: byKey, values: values, oneRowPerKey: true}
+	c.addTable(t)
 	return t
 }
 
 // NewMemberTable adds a table to c for a class that has one row per tag or field.
-func Members[R any](c *Cache, cells func(*state.Rows) map[state.Member]*state.Cell[R], values Values[R]) *Table[state.Member, R] {
+func NewMemberTable[R any](c *Cache, cells func(*state.Rows) map[state.Member]*state.Cell[R], values ValueOps[R]) *Table[state.Member, R] {
 	whole := func(m state.Member) state.Member { return m }
 	t := &Table[state.Member, R]{cache: c, cells: cells, member: whole, values: values}
-	c.add(t)
+	c.addTable(t)
 	return t
 }
 
 func (t *Table[K, R]) clear() {
-	t.young, t.old, t.bytes = map[string]object[R]{}, nil, 0
-	t.keys = keySet{}
+	t.young, t.old, t.bytes = map[string]cachedRecord[R]{}, nil, 0
+	t.keys = keyFilter{}
 	t.leases.clear()
 }
 
 // Missing lists the cache misses of a call of Fill.
 type Missing[R any] struct {
 	Keys, Names []string // the key and the member name of each missing row
-	Whole       []string // the subset of Keys whose rows should all be loaded and cached
+	FullLoads   []string // the subset of Keys whose rows should all be loaded and cached
 
 	cells []*state.Cell[R]
 }
@@ -71,27 +71,27 @@ type Missing[R any] struct {
 func (t *Table[K, R]) Fill(cells map[K]*state.Cell[R]) (missing Missing[R]) {
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
-	if t.keys.none() {
+	if t.keys.knownEmpty() {
 		return missing
 	}
 	for name, cell := range cells {
 		m := t.member(name)
 		o, known := t.get(m.Key)
-		if known && !o.large {
+		if known && !o.tooLarge {
 			row := o.get(m.Name)
-			cell.Old, cell.New = row, copyWith(t.values.Edit, row)
+			cell.Old, cell.New = row, copyWith(t.values.CloneForWrite, row)
 			continue
 		}
 		missing.cells = append(missing.cells, cell)
 		missing.Keys, missing.Names = append(missing.Keys, m.Key), append(missing.Names, m.Name)
 		if !known {
-			missing.Whole = append(missing.Whole, m.Key)
+			missing.FullLoads = append(missing.FullLoads, m.Key)
 		}
 	}
-	if !t.single {
-		slices.Sort(missing.Whole)
-		missing.Whole = slices.Compact(missing.Whole)
-		missing.Whole = missing.Whole[:min(len(missing.Whole), wholeKeys)]
+	if !t.oneRowPerKey {
+		slices.Sort(missing.FullLoads)
+		missing.FullLoads = slices.Compact(missing.FullLoads)
+		missing.FullLoads = missing.FullLoads[:min(len(missing.FullLoads), maxFullLoads)]
 	}
 	return missing
 }
@@ -104,56 +104,56 @@ func (t *Table[K, R]) Names(key string) (names []string, known bool) {
 	for _, r := range o.rows {
 		names = append(names, r.Name)
 	}
-	return names, known && !o.large
+	return names, known && !o.tooLarge
 }
 
 // FillMissing sets the missing cells from the database rows in found, and caches the keys in missing.FullLoads.
 func (t *Table[K, R]) FillMissing(missing Missing[R], found Rows[R]) {
 	for i, cell := range missing.cells {
-		row := object[R]{rows: found[missing.Keys[i]]}.get(missing.Names[i])
-		cell.Old, cell.New = row, copyWith(t.values.Edit, row)
+		row := cachedRecord[R]{rows: found[missing.Keys[i]]}.get(missing.Names[i])
+		cell.Old, cell.New = row, copyWith(t.values.CloneForWrite, row)
 	}
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
-	for _, key := range missing.Whole {
-		t.put(key, t.object(found[key]))
+	for _, key := range missing.FullLoads {
+		t.put(key, t.newRecord(found[key]))
 	}
 }
 
 func (t *Table[K, R]) update(rows *state.Rows, _ crdt.Vector) {
 	for name, cell := range t.cells(rows) {
 		n, _ := t.values.Measure(cell.New)
-		if n == 0 && t.keys.none() {
+		if n == 0 && t.keys.knownEmpty() {
 			continue
 		}
 		m := t.member(name)
 		t.leases.revoke(m.Key)
 		o, known := t.get(m.Key)
 		if was, _ := t.values.Measure(cell.Old); n == 0 && was > 0 {
-			t.keys.drop()
+			t.keys.recordDeletion()
 		} else if n > 0 && len(o.rows) == 0 {
 			t.keys.add(m.Key)
 		}
-		if known || t.single {
-			t.put(m.Key, t.with(o, m.Name, cell.New))
+		if known || t.oneRowPerKey {
+			t.put(m.Key, t.withRow(o, m.Name, cell.New))
 		}
 	}
 }
 
 // Read calls visit for each row of key in name order, and reports whether the key is cached. visit must not modify the
 // rows.
-func (t *Table[K, R]) Read(key string, see func(name string, row R)) bool {
+func (t *Table[K, R]) Read(key string, visit func(name string, row R)) bool {
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
-	if !t.cache.shared {
+	if !t.cache.readersEnabled {
 		return false
 	}
 	o, known := t.get(key)
-	if !known || o.large {
+	if !known || o.tooLarge {
 		return false
 	}
 	for _, r := range o.rows {
-		see(r.Name, r.Value)
+		visit(r.Name, r.Value)
 	}
 	return true
 }
@@ -170,42 +170,42 @@ func (t *Table[K, R]) Load(keys []string, query func() (Rows[R], error)) (Rows[R
 func (t *Table[K, R]) lease(keys []string) (id uint64) {
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
-	if !t.cache.shared {
+	if !t.cache.readersEnabled {
 		return 0
 	}
-	return t.leases.take(keys)
+	return t.leases.acquire(keys)
 }
 
 func (t *Table[K, R]) release(id uint64, keys []string, found Rows[R], err error) {
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
 	for _, key := range keys {
-		if t.leases.end(id, key) && err == nil {
-			t.put(key, t.object(found[key]))
+		if t.leases.release(id, key) && err == nil {
+			t.put(key, t.newRecord(found[key]))
 		}
 	}
 }
 
 // get returns the cached rows of key, and promotes them to the young generation. known is also true if the key
 // certainly has no rows.
-func (t *Table[K, R]) get(key string) (o object[R], known bool) {
+func (t *Table[K, R]) get(key string) (o cachedRecord[R], known bool) {
 	if o, known = t.young[key]; !known {
 		if o, known = t.old[key]; known {
 			t.put(key, o)
 		}
 	}
-	return o, known || t.keys.lacks(key)
+	return o, known || t.keys.knownAbsent(key)
 }
 
-func (t *Table[K, R]) put(key string, o object[R]) {
+func (t *Table[K, R]) put(key string, o cachedRecord[R]) {
 	was, there := t.young[key]
 	if !there {
 		key = strings.Clone(key)
-		t.bytes += keyBytes + len(key)
+		t.bytes += keyOverhead + len(key)
 	}
 	t.young[key] = o
 	t.bytes += o.bytes - was.bytes
 	if t.bytes > generationBytes {
-		t.young, t.old, t.bytes = make(map[string]object[R], len(t.young)), t.young, 0
+		t.young, t.old, t.bytes = make(map[string]cachedRecord[R], len(t.young)), t.young, 0
 	}
 }

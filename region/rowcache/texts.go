@@ -8,7 +8,7 @@ import (
 
 // textGenerationBytes is the maximum size of one cache generation of texts. It exceeds generationBytes because
 // documents are large and slow to reload.
-const textBytes = 32 << 20
+const textGenerationBytes = 32 << 20
 
 // Texts caches the mutable document of each text for the writer, and its last committed string for readers.
 type Texts struct {
@@ -22,16 +22,16 @@ type cachedText struct {
 	doc *text.Document
 	// The following fields describe doc as of its last commit. Readers use them, because only the writer may access
 	// doc.
-	edits uint64
-	size  int
-	value string
-	at    crdt.Vector // the region's applied vector at that commit
+	edits   uint64
+	size    int
+	value   string
+	version crdt.Vector // the region's applied vector at that commit
 }
 
 // NewTexts adds the table for texts to c.
 func NewTexts(c *Cache) *Texts {
 	t := &Texts{cache: c}
-	c.add(t)
+	c.addTable(t)
 	return t
 }
 
@@ -50,11 +50,11 @@ func (t *Texts) Document(key string) *text.Document {
 func (t *Texts) Read(key string) (value string, at crdt.Vector, ok bool) {
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
-	if !t.cache.shared {
+	if !t.cache.readersEnabled {
 		return "", nil, false
 	}
 	c, known := t.get(key)
-	return c.value, c.at, known
+	return c.value, c.version, known
 }
 
 // Missing returns the approximate size in bytes of the cached texts among keys, and the keys that are not cached. It
@@ -66,7 +66,7 @@ func (t *Texts) Missing(keys []string) (size int, missing []string) {
 }
 
 func (t *Texts) missing(keys []string) (size int, missing []string) {
-	if !t.cache.shared {
+	if !t.cache.readersEnabled {
 		return 0, nil
 	}
 	for _, key := range keys {
@@ -84,7 +84,7 @@ func (t *Texts) missing(keys []string) (size int, missing []string) {
 func (t *Texts) Load(keys []string, query func(missing []string) (map[string]*text.Document, crdt.Vector, error)) (size int, err error) {
 	t.cache.mu.Lock()
 	size, missing := t.missing(keys)
-	lease := t.leases.take(missing)
+	lease := t.leases.acquire(missing)
 	t.cache.mu.Unlock()
 	if len(missing) == 0 {
 		return size, nil
@@ -92,20 +92,20 @@ func (t *Texts) Load(keys []string, query func(missing []string) (map[string]*te
 	docs, at, err := query(missing)
 	found := map[string]cachedText{}
 	for key, doc := range docs {
-		found[key] = committed(doc, at)
+		found[key] = newCachedText(doc, at)
 		size += found[key].size
 	}
 	t.cache.mu.Lock()
 	defer t.cache.mu.Unlock()
 	for _, key := range missing {
-		if c, ok := found[key]; t.leases.end(lease, key) && ok {
+		if c, ok := found[key]; t.leases.release(lease, key) && ok {
 			t.put(key, c)
 		}
 	}
 	return size, err
 }
 
-func committed(doc *text.Document, at crdt.Vector) cachedText {
+func newCachedText(doc *text.Document, at crdt.Vector) cachedText {
 	return cachedText{doc, doc.Edits(), doc.Size(), doc.String(), at}
 }
 
@@ -116,7 +116,7 @@ func (t *Texts) update(rows *state.Rows, at crdt.Vector) {
 		if known && c.doc == doc && c.edits == doc.Edits() {
 			continue
 		}
-		t.put(key, committed(doc, at))
+		t.put(key, newCachedText(doc, at))
 	}
 }
 
@@ -133,7 +133,7 @@ func (t *Texts) get(key string) (c cachedText, known bool) {
 func (t *Texts) put(key string, c cachedText) {
 	t.bytes += c.size - t.young[key].size
 	t.young[key] = c
-	if t.bytes > textBytes {
+	if t.bytes > textGenerationBytes {
 		t.young, t.old, t.bytes = map[string]cachedText{key: c}, t.young, c.size
 	}
 }

@@ -90,7 +90,7 @@ func TestTexts_LoadLosesToACommit(t *testing.T) {
 	load(func() {
 		newText(c, "k", 1)
 		c.Clear()
-		c.Share()
+		c.EnableReaders()
 	})
 	if _, _, known := c.Text.Read("k"); known {
 		t.Error("a text is cached from before the session")

@@ -16,9 +16,9 @@ import (
 func newCounters(s *Store) *table[string, crdt.Shares] {
 	const rows = "select key, origin, p + taken_p, n + taken_n, taken_p, taken_n, born, ended from counter"
 	cells := func(r *state.Rows) map[string]*state.Cell[crdt.Shares] { return r.Counter }
-	cache := rowcache.Single(&s.cache, cells, rowcache.Values[crdt.Shares]{
-		Measure: func(c crdt.Shares) (rows, bytes int) { return min(len(c), 1), 64 + 128*len(c) },
-		Edit:    maps.Clone[crdt.Shares],
+	cache := rowcache.NewKeyTable(&s.cache, cells, rowcache.ValueOps[crdt.Shares]{
+		Measure:       func(c crdt.Shares) (rows, bytes int) { return min(len(c), 1), 64 + 128*len(c) },
+		CloneForWrite: maps.Clone[crdt.Shares],
 	})
 	return &table[string, crdt.Shares]{
 		layout: layout{

@@ -21,8 +21,8 @@ func (w *Session) DuringCommit(rows *state.Rows, f func()) {
 
 // KnowsAllKeys reports whether the cache knows of which keys there are profiles, and sets.
 func (w *Session) KnowsAllKeys() bool {
-	_, profiles := w.store.classes.profile.cache.NextKeys()
-	_, tags := w.store.classes.tags.cache.NextKeys()
+	_, profiles := w.store.classes.profile.cache.KeyScanPosition()
+	_, tags := w.store.classes.tags.cache.KeyScanPosition()
 	return !profiles && !tags
 }
 

@@ -21,7 +21,7 @@ const partColumns = "key, part, value, stamp, origin, seq, ordinal"
 func newLives(s *Store, class region.Class) *lives {
 	rows := fmt.Sprintf("(select %s from life where class = '%s') life", partColumns, class)
 	cells := func(r *state.Rows) map[string]*state.Cell[state.Life] { return r.Lives[class] }
-	cache := rowcache.Single(&s.cache, cells, rowcache.Values[state.Life]{Measure: measureLife, Keep: keepLife, Edit: state.Life.Clone})
+	cache := rowcache.NewKeyTable(&s.cache, cells, rowcache.ValueOps[state.Life]{Measure: measureLife, Detach: keepLife, CloneForWrite: state.Life.Clone})
 	return &lives{
 		layout:  layout{class: class, table: rows},
 		batcher: batcher[string, state.Life]{store: s, cache: cache, sql: "select * from " + rows + " where key = any($1) order by key", scan: scanLives},
@@ -43,7 +43,7 @@ func measureLife(l state.Life) (rows, bytes int) {
 
 // detachLifecycle copies the strings of l, so that caching l does not keep a log entry's buffer alive.
 func keepLife(l state.Life) state.Life {
-	keep, shadows := registerValues().Keep, l.Shadows
+	keep, shadows := registerValues().Detach, l.Shadows
 	if l.Expiry = keep(l.Expiry); len(shadows) > 0 {
 		l.Shadows = map[string]crdt.Register{}
 	}

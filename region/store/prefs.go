@@ -24,7 +24,7 @@ func newPrefs(s *Store) *table[state.Member, crdt.Register] {
 			report: "select key, coalesce(jsonb_object_agg(field, " + asJSONB + ") filter (where value is not null), '{}') as value, " +
 				writtenAt("max(stamp)") + " as written_at, split_part((array_agg(origin order by stamp desc, origin collate \"C\" desc))[1], '.', 1) as written_in from prefs where " + left + " group by key",
 		},
-		batcher: batcher[state.Member, crdt.Register]{store: s, cache: rowcache.Members(&s.cache, cells, registerValues()), sql: rows + " where key = any($1) order by key, field", scan: scanRegisters},
+		batcher: batcher[state.Member, crdt.Register]{store: s, cache: rowcache.NewMemberTable(&s.cache, cells, registerValues()), sql: rows + " where key = any($1) order by key, field", scan: scanRegisters},
 		cells:   cells, put: putPrefs, row: registerRow,
 		some: someMembers("prefs", "field", "key, field, value, stamp, origin, seq, ordinal"),
 		all:  rows + within("prefs", "key") + " and " + left + " order by key, field",

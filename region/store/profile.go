@@ -19,7 +19,7 @@ func newProfiles(s *Store) *table[string, crdt.Register] {
 			parts:  "select '', value from profile where key = wanted",
 			report: "select key, " + asJSONB + " as value, " + writtenAt("stamp") + " as written_at, split_part(origin, '.', 1) as written_in from profile",
 		},
-		batcher: batcher[string, crdt.Register]{store: s, cache: rowcache.Single(&s.cache, cells, registerValues()), sql: rows + " where key = any($1)", scan: scanRegisters},
+		batcher: batcher[string, crdt.Register]{store: s, cache: rowcache.NewKeyTable(&s.cache, cells, registerValues()), sql: rows + " where key = any($1)", scan: scanRegisters},
 		cells:   cells, put: putRegisters("profile", "key", "value"), row: registerRow,
 		all:    rows + within("profile", "key") + " order by key",
 		common: "select key, concat_ws('|', stamp, origin, seq, ordinal, value) from profile",

@@ -83,15 +83,15 @@ func scanRegisters(rows pgx.Rows, each func(key, name string, r crdt.Register) e
 
 func registerRow(r crdt.Register) state.Row { return state.Row{Register: r} }
 
-func registerValues() rowcache.Values[crdt.Register] {
-	return rowcache.Values[crdt.Register]{
+func registerValues() rowcache.ValueOps[crdt.Register] {
+	return rowcache.ValueOps[crdt.Register]{
 		Measure: func(r crdt.Register) (rows, bytes int) {
 			if r.Empty() {
 				return 0, 0
 			}
 			return 1, 80 + len(r.Value)
 		},
-		Keep: func(r crdt.Register) crdt.Register {
+		Detach: func(r crdt.Register) crdt.Register {
 			r.Value = strings.Clone(r.Value)
 			return r
 		},

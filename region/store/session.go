@@ -170,7 +170,7 @@ func (w *Session) Share() {
 	if w.nth == 0 {
 		w.nth = w.store.durable.Load().nth + 1
 	}
-	w.store.cache.Share()
+	w.store.cache.EnableReaders()
 	w.advance(w.head)
 }
 

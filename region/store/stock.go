@@ -42,7 +42,7 @@ func newStocks(s *Store) *table[string, crdt.Stock] {
 		totals = "string_agg(" + line + ", ',' order by " + line + ")" // the format of crdt.Stock.String
 	)
 	cells := func(r *state.Rows) map[string]*state.Cell[crdt.Stock] { return r.Stock }
-	cache := rowcache.Single(&s.cache, cells, rowcache.Values[crdt.Stock]{
+	cache := rowcache.NewKeyTable(&s.cache, cells, rowcache.ValueOps[crdt.Stock]{
 		Measure: func(s crdt.Stock) (rows, bytes int) { return min(len(s), 1), 64 + 128*len(s) },
 	})
 	return &table[string, crdt.Stock]{

@@ -41,7 +41,7 @@ func (t *table[K, R]) fill(b *pgx.Batch, rows *state.Rows) {
 	}
 	sql, args := t.sql, []any{missing.Keys}
 	if t.some != "" {
-		sql, args = t.some, []any{missing.Whole, rowcache.MaxRows + 1, missing.Keys, missing.Names}
+		sql, args = t.some, []any{missing.FullLoads, rowcache.MaxRows + 1, missing.Keys, missing.Names}
 	}
 	b.Queue(sql, args...).Query(func(rows pgx.Rows) error {
 		found, err := collect(rows, t.scan)
@@ -57,7 +57,7 @@ const pageKeys = 1000
 
 // queueKeyScan queues a query for the next page of the table's keys, until the cache knows which keys exist.
 func (t *table[K, R]) queueKeys(b *pgx.Batch) {
-	after, more := t.cache.NextKeys()
+	after, more := t.cache.KeyScanPosition()
 	if !more {
 		return
 	}

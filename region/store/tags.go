@@ -15,7 +15,7 @@ import (
 func newTags(s *Store) *table[state.Member, crdt.Dots] {
 	const rows = "select key, tag, origin, ordinal, seq from tags"
 	cells := func(r *state.Rows) map[state.Member]*state.Cell[crdt.Dots] { return r.Tags }
-	cache := rowcache.Members(&s.cache, cells, rowcache.Values[crdt.Dots]{
+	cache := rowcache.NewMemberTable(&s.cache, cells, rowcache.ValueOps[crdt.Dots]{
 		Measure: func(ds crdt.Dots) (rows, bytes int) { return len(ds), 24 + 48*len(ds) },
 	})
 	return &table[state.Member, crdt.Dots]{

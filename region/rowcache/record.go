@@ -9,19 +9,19 @@ import (
 const MaxRows = 256
 
 // rowOverhead is the memory in bytes that a row uses in addition to its name and value.
-const rowBytes = 16
+const rowOverhead = 16
 
 // ValueOps defines how a table measures and copies the values of its rows.
-type Values[R any] struct {
+type ValueOps[R any] struct {
 	// Measure returns the number of database rows that a value occupies, which is 0 for an absent value, and its
 	// approximate size in bytes.
 	Measure func(R) (rows, bytes int)
 	// Detach copies any memory that a value shares with a log entry, so that the cache does not keep the entry alive.
 	// If it is nil, nothing is copied.
-	Keep func(R) R
+	Detach func(R) R
 	// CloneForWrite copies the parts of a value that a transaction modifies in place, so that a failed commit leaves
 	// the cached value intact. If it is nil, nothing is copied.
-	Edit func(R) R
+	CloneForWrite func(R) R
 }
 
 // copyWith returns clone(value), or value itself if clone is nil.
@@ -42,50 +42,50 @@ type Row[R any] struct {
 type Rows[R any] map[string][]Row[R]
 
 // cachedRecord holds all rows of one key. If they exceed the size limits it holds none, and tooLarge is set.
-type object[R any] struct {
-	rows  []Row[R] // sorted by name
-	bytes int
-	large bool
+type cachedRecord[R any] struct {
+	rows     []Row[R] // sorted by name
+	bytes    int
+	tooLarge bool
 }
 
-func (o object[R]) get(name string) (row R) {
+func (o cachedRecord[R]) get(name string) (row R) {
 	if at, there := o.find(name); there {
 		return o.rows[at].Value
 	}
 	return row
 }
 
-func (o object[R]) find(name string) (at int, there bool) {
+func (o cachedRecord[R]) find(name string) (at int, there bool) {
 	return slices.BinarySearchFunc(o.rows, name, func(r Row[R], name string) int { return strings.Compare(r.Name, name) })
 }
 
 // newRecord builds a cachedRecord from a copy of rows, because the caller continues to use the slice.
-func (t *Table[K, R]) object(rows []Row[R]) object[R] {
-	o, stored := object[R]{rows: slices.Clone(rows)}, 0
+func (t *Table[K, R]) newRecord(rows []Row[R]) cachedRecord[R] {
+	o, stored := cachedRecord[R]{rows: slices.Clone(rows)}, 0
 	for _, r := range rows {
 		n, bytes := t.values.Measure(r.Value)
-		o.bytes += rowBytes + len(r.Name) + bytes
+		o.bytes += rowOverhead + len(r.Name) + bytes
 		stored += n
 	}
-	return o.bounded(stored)
+	return o.enforceLimits(stored)
 }
 
-func (o object[R]) bounded(rows int) object[R] {
-	if rows > MaxRows || o.bytes > maxKeyBytes {
-		return object[R]{large: true}
+func (o cachedRecord[R]) enforceLimits(rows int) cachedRecord[R] {
+	if rows > MaxRows || o.bytes > maxRecordBytes {
+		return cachedRecord[R]{tooLarge: true}
 	}
 	return o
 }
 
 // withRow returns o with the row name set to next, or removed if next is absent. It modifies the rows of o in place.
-func (t *Table[K, R]) with(o object[R], name string, next R) object[R] {
-	if o.large {
+func (t *Table[K, R]) withRow(o cachedRecord[R], name string, next R) cachedRecord[R] {
+	if o.tooLarge {
 		return o
 	}
 	at, there := o.find(name)
 	if there {
 		_, bytes := t.values.Measure(o.rows[at].Value)
-		o.bytes -= rowBytes + len(name) + bytes
+		o.bytes -= rowOverhead + len(name) + bytes
 	}
 	rows, bytes := t.values.Measure(next)
 	switch {
@@ -93,12 +93,12 @@ func (t *Table[K, R]) with(o object[R], name string, next R) object[R] {
 		o.rows = slices.Delete(o.rows, at, at+1)
 	case rows == 0:
 	case there:
-		o.rows[at].Value = copyWith(t.values.Keep, next)
+		o.rows[at].Value = copyWith(t.values.Detach, next)
 	default:
-		o.rows = slices.Insert(o.rows, at, Row[R]{Name: strings.Clone(name), Value: copyWith(t.values.Keep, next)})
+		o.rows = slices.Insert(o.rows, at, Row[R]{Name: strings.Clone(name), Value: copyWith(t.values.Detach, next)})
 	}
 	if rows > 0 {
-		o.bytes += rowBytes + len(name) + bytes
+		o.bytes += rowOverhead + len(name) + bytes
 	}
-	return o.bounded(len(o.rows))
+	return o.enforceLimits(len(o.rows))
 }
