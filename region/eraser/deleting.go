@@ -68,7 +68,7 @@ func (r *deletingJob) step(ctx context.Context) (gc.Progress, error) {
 // is unreachable and nothing has changed.
 func (r *deletingJob) begin() bool {
 	view := r.Tracker.Look()
-	if time.Since(r.at) < awayEvery && view.Local() == r.began.Local() && len(view.Away()) > 0 && r.left.WaitsFor == gc.Away(view) {
+	if time.Since(r.at) < awayEvery && view.Local() == r.began.Local() && len(view.Away()) > 0 && r.left.WaitsFor == gc.DescribeUnreachable(view) {
 		return false
 	}
 	r.seen, r.began, r.at = map[string]bool{}, view, time.Now()

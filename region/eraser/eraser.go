@@ -114,7 +114,7 @@ func (r *round) next(ctx context.Context) ([]store.Erasure, error) {
 	blocked := r.blocked(view)
 	for _, r.after = range page {
 		if r.left.Add(r.after.Since); r.left.Backlog == 1 {
-			r.left.WaitsFor = cmp.Or(blocked, gc.Regions(waitsFor(view, r.after)))
+			r.left.WaitsFor = cmp.Or(blocked, gc.DescribeRegions(waitsFor(view, r.after)))
 		}
 	}
 	if len(page) == 0 || blocked != "" {

@@ -14,14 +14,14 @@ import (
 // expiryCursor is a job's position in the time-ordered index of expiries. It only moves forward, so a job scans the
 // expiries that belong to other jobs only once. Expiries behind the cursor that still need deleting, such as one that a
 // client set in the past, are rescanned in the next round.
-type cursor struct {
-	mu      sync.Mutex
-	pins    string        // the digest of the pins by which expiries were assigned to jobs
-	reached region.Expiry // all expiries up to this time have been scanned or are in spans
-	spans   []span        // the ranges that the current round has yet to scan
-	missed  span          // a range that covers all expiries to rescan; zero if there are none
-	seen    crdt.Vector   // the stable vector at the last rescan; nil forces a rescan
-	stale   bool          // true if the next step must restart from the first expiry
+type expiryCursor struct {
+	mu             sync.Mutex
+	pinsDigest     string        // the digest of the pins by which expiries were assigned to jobs
+	scannedUpTo    region.Expiry // all expiries up to this time have been scanned or are in spans
+	spans          []span        // the ranges that the current round has yet to scan
+	rescan         span          // a range that covers all expiries to rescan; zero if there are none
+	stableAtRescan crdt.Vector   // the stable vector at the last rescan; nil forces a rescan
+	stale          bool          // true if the next step must restart from the first expiry
 }
 
 // span is a range in the index of expiries, from after (exclusive) to the time until (inclusive).
@@ -31,41 +31,43 @@ type span struct {
 }
 
 // positionBefore returns the index position just before all expiries with the time at.
-func from(at region.Expiry) store.Part { return store.Part{Register: crdt.Register{Value: string(at)}} }
+func positionBefore(at region.Expiry) store.Part {
+	return store.Part{Register: crdt.Register{Value: string(at)}}
+}
 
 // reset makes the job rescan all expiries.
-func (c *cursor) reset() {
+func (c *expiryCursor) reset() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.stale = true
 }
 
 // next returns the next range to scan. If none is pending, it begins a new round that ends at until.
-func (c *cursor) next(pins string, until time.Time, seen crdt.Vector) span {
+func (c *expiryCursor) next(pins string, until time.Time, seen crdt.Vector) span {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.stale || c.pins != pins {
-		c.stale, c.pins, c.reached, c.spans, c.missed = false, pins, "", nil, span{}
+	if c.stale || c.pinsDigest != pins {
+		c.stale, c.pinsDigest, c.scannedUpTo, c.spans, c.rescan = false, pins, "", nil, span{}
 	}
 	end := region.ExpiryAt(until)
-	c.reached = min(c.reached, end) // the clock may have been set back
+	c.scannedUpTo = min(c.scannedUpTo, end) // the clock may have been set back
 	if len(c.spans) > 0 {
 		return c.spans[0]
 	}
-	if c.missed.until != "" && (c.seen == nil || !maps.Equal(seen, c.seen)) {
-		c.spans, c.missed, c.seen = []span{c.missed}, span{}, seen
+	if c.rescan.until != "" && (c.stableAtRescan == nil || !maps.Equal(seen, c.stableAtRescan)) {
+		c.spans, c.rescan, c.stableAtRescan = []span{c.rescan}, span{}, seen
 	}
 	ahead := span{until: end}
-	if reached, ok := c.reached.Time(); ok {
-		ahead.after = from(region.ExpiryAt(reached.Add(time.Millisecond)))
+	if reached, ok := c.scannedUpTo.Time(); ok {
+		ahead.after = positionBefore(region.ExpiryAt(reached.Add(time.Millisecond)))
 	}
-	c.spans, c.reached = append(c.spans, ahead), end
+	c.spans, c.scannedUpTo = append(c.spans, ahead), end
 	return c.spans[0]
 }
 
 // advance moves past the expiries in read, which came from the range that next returned. It reports whether the round
 // continues.
-func (c *cursor) advance(read []store.Part, finished bool) (more bool) {
+func (c *expiryCursor) advance(read []store.Part, finished bool) (more bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if finished {
@@ -76,25 +78,25 @@ func (c *cursor) advance(read []store.Part, finished bool) (more bool) {
 	return len(c.spans) > 0
 }
 
-// passed reports whether the cursor may have passed the time of an expiry.
-func (c *cursor) passed(expiry store.Part) bool {
+// hasPassed reports whether the cursor may have passed the time of an expiry.
+func (c *expiryCursor) hasPassed(expiry store.Part) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return region.Expiry(expiry.Value) <= c.reached
+	return region.Expiry(expiry.Value) <= c.scannedUpTo
 }
 
 // rescanWhenStable schedules expiry to be scanned again once the stable vector has changed.
-func (c *cursor) revisit(expiry store.Part) {
+func (c *expiryCursor) rescanWhenStable(expiry store.Part) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	at := region.Expiry(expiry.Value)
-	c.missed = span{from(min(at, cmp.Or(region.Expiry(c.missed.after.Value), at))), max(at, c.missed.until)}
+	c.rescan = span{positionBefore(min(at, cmp.Or(region.Expiry(c.rescan.after.Value), at))), max(at, c.rescan.until)}
 }
 
 // rescanNextRound schedules expiry to be scanned again in the next round.
-func (c *cursor) retry(expiry store.Part) {
-	c.revisit(expiry)
+func (c *expiryCursor) rescanNextRound(expiry store.Part) {
+	c.rescanWhenStable(expiry)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.seen = nil
+	c.stableAtRescan = nil
 }

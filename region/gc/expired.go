@@ -22,7 +22,7 @@ const (
 	remoteDelay = 30 * time.Second
 	// maxRecordsPerStep limits the records that one step deletes. Texts are loaded completely, so transactionBytes
 	// limits them too.
-	stepRecords = 250
+	maxRecordsPerStep = 250
 )
 
 // expiryJob deletes one category of expired records through ordinary writes. It waits until all regions have applied
@@ -31,35 +31,35 @@ const (
 // because only its home region writes it.
 type expiryJob struct {
 	*Collector
-	name   string
-	every  time.Duration
-	pinned bool          // true for the job that deletes records pinned to this region
-	delay  time.Duration // non-zero for the job that deletes records whose expiry another region set
+	name     string
+	interval time.Duration
+	pinned   bool          // true for the job that deletes records pinned to this region
+	delay    time.Duration // non-zero for the job that deletes records whose expiry another region set
 
-	cursor  cursor
+	cursor  expiryCursor
 	limit   int   // the size of the next page
 	failure error // the first error of the current round
 }
 
 func (c *Collector) expiryJobs() []*expiryJob {
 	return []*expiryJob{
-		{Collector: c, name: "expired", every: time.Second},
-		{Collector: c, name: "expired_remote", every: 5 * time.Second, delay: remoteDelay},
-		{Collector: c, name: "expired_pinned", every: time.Second, pinned: true},
+		{Collector: c, name: "expired", interval: time.Second},
+		{Collector: c, name: "expired_remote", interval: 5 * time.Second, delay: remoteDelay},
+		{Collector: c, name: "expired_pinned", interval: time.Second, pinned: true},
 	}
 }
 
 // noteExpiry schedules a rescan for a newly committed expiry if the responsible job's cursor has already passed it.
 func (c *Collector) noteExpiry(expiry store.Part) {
 	for _, j := range c.expiries {
-		if j.cursor.passed(expiry) && j.selects(c.Tracker.Look(), expiry) {
-			j.cursor.revisit(expiry)
+		if j.cursor.hasPassed(expiry) && j.isResponsibleFor(c.Tracker.Look(), expiry) {
+			j.cursor.rescanWhenStable(expiry)
 		}
 	}
 }
 
 // isResponsibleFor reports whether expiry belongs to this job's category.
-func (j *expiryJob) selects(view position.View, expiry store.Part) bool {
+func (j *expiryJob) isResponsibleFor(view position.View, expiry store.Part) bool {
 	if _, home := view.Pins().Find(expiry.Key); home != "" {
 		return j.pinned && home == j.Region
 	}
@@ -68,7 +68,7 @@ func (j *expiryJob) selects(view position.View, expiry store.Part) bool {
 
 // dueBounds returns the latest expiry time that the job may act on, and the vector that must cover the entry that set
 // an expiry. until is zero if nothing can be due.
-func (j *expiryJob) due(view position.View) (until time.Time, seen crdt.Vector) {
+func (j *expiryJob) dueBounds(view position.View) (until time.Time, seen crdt.Vector) {
 	if j.pinned {
 		return view.WorldClock(), view.Local().Applied
 	}
@@ -79,35 +79,35 @@ func (j *expiryJob) due(view position.View) (until time.Time, seen crdt.Vector) 
 }
 
 // blockedReason returns what the job must wait for before it can delete anything, or "" if it is not blocked.
-func (j *expiryJob) blocked(view position.View) string {
+func (j *expiryJob) blockedReason(view position.View) string {
 	switch ready, why := j.Tracker.Ready(); {
 	case !ready:
 		return "this region to be ready: " + why
 	case !j.pinned && (!view.Met() || view.CompleteUntil().IsZero()):
-		return cmp.Or(Away(view), "the reports of all regions")
+		return cmp.Or(DescribeUnreachable(view), "the reports of all regions")
 	}
 	return ""
 }
 
 func (j *expiryJob) step(ctx context.Context) (Progress, error) {
 	view := j.Tracker.Look()
-	if view.Local().Format < format.Deletion || j.pinned && !isHome(view, j.Region) {
+	if view.Local().Format < format.Deletion || j.pinned && !hasPinnedKeys(view, j.Region) {
 		return Progress{}, nil
 	}
-	if why := j.blocked(view); why != "" {
-		return j.waiting(ctx, view, why)
+	if why := j.blockedReason(view); why != "" {
+		return j.blockedProgress(ctx, view, why)
 	}
-	until, seen := j.due(view)
+	until, seen := j.dueBounds(view)
 	span := j.cursor.next(view.Pins().Digest(), until, seen)
-	j.limit = max(j.limit, stepRecords)
+	j.limit = max(j.limit, maxRecordsPerStep)
 	page, err := j.Store.Ends(ctx, span.after, min(span.until, region.ExpiryAt(until)), j.limit)
 	if err != nil {
 		return Progress{}, err
 	}
-	due, read, p := j.choose(ctx, view, page, seen)
+	due, read, p := j.selectDue(ctx, view, page, seen)
 	p.More = j.cursor.advance(page[:read], read == len(page) && read < j.limit)
 	j.limit = min(2*read, maxRows)
-	if err := j.delete(ctx, due, seen); errors.Is(err, region.ErrUnavailable) && !store.Failed(err) {
+	if err := j.deleteRecords(ctx, due, seen); errors.Is(err, region.ErrUnavailable) && !store.Failed(err) {
 		p.More, p.WaitsFor = false, "this region to accept writes: "+err.Error()
 	} else {
 		j.failure = cmp.Or(j.failure, err)
@@ -119,13 +119,13 @@ func (j *expiryJob) step(ctx context.Context) (Progress, error) {
 	if err != nil || p.More || p.WaitsFor != "" {
 		return p, err
 	}
-	if j.pinned || view.WorldClock().Sub(until)-j.delay < slowEvery {
+	if j.pinned || view.WorldClock().Sub(until)-j.delay < slowInterval {
 		return Progress{}, nil
 	}
-	return j.waiting(ctx, view, cmp.Or(Away(view), "the writes of all regions to be applied here"))
+	return j.blockedProgress(ctx, view, cmp.Or(DescribeUnreachable(view), "the writes of all regions to be applied here"))
 }
 
-func isHome(view position.View, name string) bool {
+func hasPinnedKeys(view position.View, name string) bool {
 	for _, home := range view.Pins() {
 		if home == name {
 			return true
@@ -136,12 +136,12 @@ func isHome(view position.View, name string) bool {
 
 // selectDue returns the due expiries at the start of page, up to the limits of one step, and the number of items that
 // it consumed.
-func (j *expiryJob) choose(ctx context.Context, view position.View, page []store.Part, seen crdt.Vector) (due []store.Part, read int, p Progress) {
-	for texts := 0; read < len(page) && len(due) < stepRecords && texts < transactionBytes; read++ {
+func (j *expiryJob) selectDue(ctx context.Context, view position.View, page []store.Part, seen crdt.Vector) (due []store.Part, read int, p Progress) {
+	for texts := 0; read < len(page) && len(due) < maxRecordsPerStep && texts < transactionBytes; read++ {
 		switch expiry := page[read]; {
-		case !j.selects(view, expiry):
+		case !j.isResponsibleFor(view, expiry):
 		case seen[expiry.Origin] < expiry.Seq:
-			j.cursor.revisit(expiry)
+			j.cursor.rescanWhenStable(expiry)
 		default:
 			due = append(due, expiry)
 			p.Add(expiredSince(expiry))
@@ -159,7 +159,7 @@ func (j *expiryJob) choose(ctx context.Context, view position.View, page []store
 
 // deleteRecords deletes the records in due, unless their expiry has changed. Failed deletions are retried in the next
 // round.
-func (j *expiryJob) delete(ctx context.Context, due []store.Part, seen crdt.Vector) (failure error) {
+func (j *expiryJob) deleteRecords(ctx context.Context, due []store.Part, seen crdt.Vector) (failure error) {
 	writes := make([]region.Write, len(due))
 	for i, expiry := range due {
 		writes[i] = region.Write{Op: region.ExpireRecord, RecordClass: expiry.Class, Key: expiry.Key, Value: expiry.Value, Seen: seen}
@@ -167,7 +167,7 @@ func (j *expiryJob) delete(ctx context.Context, due []store.Part, seen crdt.Vect
 	_, errs := j.Writer.DoAll(ctx, writes)
 	for i, err := range errs {
 		if err != nil {
-			j.cursor.retry(due[i])
+			j.cursor.rescanNextRound(due[i])
 			failure = cmp.Or(failure, err)
 		}
 	}
@@ -175,9 +175,9 @@ func (j *expiryJob) delete(ctx context.Context, due []store.Part, seen crdt.Vect
 }
 
 // blockedProgress reports the backlog of a blocked job, estimated from one page of the oldest expired records.
-func (j *expiryJob) waiting(ctx context.Context, view position.View, why string) (p Progress, err error) {
+func (j *expiryJob) blockedProgress(ctx context.Context, view position.View, why string) (p Progress, err error) {
 	page, err := j.Store.Ends(ctx, store.Part{}, region.ExpiryAt(view.WorldClock()), pageRows)
-	for _, expiry := range slices.DeleteFunc(page, func(e store.Part) bool { return !j.selects(view, e) }) {
+	for _, expiry := range slices.DeleteFunc(page, func(e store.Part) bool { return !j.isResponsibleFor(view, e) }) {
 		p.Add(expiredSince(expiry))
 		p.WaitsFor = why
 	}

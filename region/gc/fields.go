@@ -15,9 +15,9 @@ import (
 // region's clock. Deleting one raises the lower bound of this region's new stamps, which a single wrong clock must not do.
 type fieldJob struct {
 	worker
-	after  state.Member // the last field that the current round has scanned
-	stable crdt.Vector  // the stable vector at the start of the round; nil forces a full next round
-	left   Progress     // the tombstones that the round could not delete
+	after   state.Member // the last field that the current round has scanned
+	stable  crdt.Vector  // the stable vector at the start of the round; nil forces a full next round
+	backlog Progress     // the tombstones that the round could not delete
 }
 
 // step processes the next page of tombstones. If the stable vector has not changed since the previous round, the round
@@ -30,31 +30,31 @@ func (j *fieldJob) step(ctx context.Context) (Progress, error) {
 	horizon := state.Horizon{Stable: view.Stable(), MinClock: crdt.StampAt(view.EarliestClock())}
 	if j.after == (state.Member{}) {
 		unchanged = j.stable != nil && maps.Equal(horizon.Stable, j.stable)
-		j.stable, j.left = horizon.Stable, Progress{}
+		j.stable, j.backlog = horizon.Stable, Progress{}
 	}
-	page, err := j.Store.Tombstones(ctx, j.after, j.rows)
+	page, err := j.Store.Tombstones(ctx, j.after, j.rowLimit)
 	if err != nil {
 		j.stable = nil
-		return j.left, err
+		return j.backlog, err
 	}
 	due := slices.DeleteFunc(slices.Clone(page), func(t store.Tombstone) bool {
 		if t.Stamp > horizon.MinClock {
 			j.stable = nil
 		}
 		if !t.Last && !horizon.Covers(t.Meta) {
-			j.left.keep(view, t.Meta)
+			j.backlog.addBlocked(view, t.Meta)
 		}
 		return t.Last || !horizon.Covers(t.Meta)
 	})
 	if len(page) == 0 || unchanged {
 		j.after = state.Member{}
-		return j.left, nil
+		return j.backlog, nil
 	}
 	j.after = page[len(page)-1].Field
 	if err = j.drop(ctx, due); err != nil {
 		j.stable = nil
 	}
-	return j.more(j.left, len(due)), err
+	return j.continueRound(j.backlog, len(due)), err
 }
 
 // drop deletes the tombstones in due, except for fields that were rewritten in the meantime. Peers may keep the

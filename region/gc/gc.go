@@ -49,7 +49,7 @@ type Config struct {
 	Clock state.ClockMode
 	// EditWindow is the minimum time for which removed characters are kept. For this long a client can edit the version
 	// of a text that it has read, even if others edit the text too. It defaults to 1m.
-	Editable time.Duration
+	EditWindow time.Duration
 	// Logger may be nil.
 	Logger *slog.Logger
 }
@@ -59,40 +59,40 @@ type Config struct {
 type Collector struct {
 	Config
 	scheduler scheduler
-	budget    budget
+	budget    writerBudget
 
-	expiries []*expiryJob
-	edited   editedTexts
-	hid      atomic.Bool // true if a commit has hidden rows since hiddenJob began its last round
+	expiries      []*expiryJob
+	edited        editedTexts
+	hasHiddenRows atomic.Bool // true if a commit has hidden rows since hiddenJob began its last round
 
-	tombstonesSwept, hiddenSwept atomic.Pointer[sweep] // the watermarks of the two jobs' last complete rounds
+	tombstoneWatermark, hiddenWatermark atomic.Pointer[watermark] // the watermarks of the two jobs' last complete rounds
 }
 
 // New returns a Collector. No job runs until Run or RunRetention is called.
 func New(cfg Config) *Collector {
-	cfg.Editable = cmp.Or(cfg.Editable, time.Minute)
+	cfg.EditWindow = cmp.Or(cfg.EditWindow, time.Minute)
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
-	c := &Collector{Config: cfg, scheduler: newScheduler(cfg.Logger), budget: budget{lock: make(chan struct{}, 1)}}
+	c := &Collector{Config: cfg, scheduler: newScheduler(cfg.Logger), budget: writerBudget{lock: make(chan struct{}, 1)}}
 	c.edited.keys, c.expiries = map[string]bool{}, c.expiryJobs()
 	return c
 }
 
 // slowInterval is the interval between rounds of the jobs whose delay is invisible to clients.
-const slowEvery = 10 * time.Second
+const slowInterval = 10 * time.Second
 
 // Run runs the jobs that collect records and their tombstones, and the jobs in more, until ctx is cancelled.
 func (c *Collector) Run(ctx context.Context, more ...Job) {
 	var jobs []Job
 	for _, e := range c.expiries {
-		jobs = append(jobs, Job{Name: e.name, Every: e.every, Step: e.step})
+		jobs = append(jobs, Job{Name: e.name, Every: e.interval, Step: e.step})
 	}
 	c.scheduler.run(ctx, slices.Concat(jobs, []Job{
-		{Name: "hidden_rows", Every: time.Second, Step: (&hiddenJob{worker: c.worker()}).step},
-		{Name: "tombstones", Every: slowEvery, Step: (&tombstoneJob{worker: c.worker()}).step},
-		{Name: "removed_fields", Every: slowEvery, Step: (&fieldJob{worker: c.worker()}).step},
-		{Name: "released_handles", Every: slowEvery, Step: (&handleJob{worker: c.worker()}).step},
-		{Name: "texts", Every: time.Second, Step: (&textJob{worker: c.worker()}).step},
-		{Name: "edited_texts", Every: time.Second, Step: (&textJob{worker: c.worker()}).stepEdited},
+		{Name: "hidden_rows", Every: time.Second, Step: (&hiddenJob{worker: c.newWorker()}).step},
+		{Name: "tombstones", Every: slowInterval, Step: (&tombstoneJob{worker: c.newWorker()}).step},
+		{Name: "removed_fields", Every: slowInterval, Step: (&fieldJob{worker: c.newWorker()}).step},
+		{Name: "released_handles", Every: slowInterval, Step: (&handleJob{worker: c.newWorker()}).step},
+		{Name: "texts", Every: time.Second, Step: (&textJob{worker: c.newWorker()}).step},
+		{Name: "edited_texts", Every: time.Second, Step: (&textJob{worker: c.newWorker()}).stepEdited},
 	}, more))
 }
 
@@ -100,7 +100,7 @@ func (c *Collector) Run(ctx context.Context, more ...Job) {
 // any row may have changed.
 func (c *Collector) Committed(rows *state.Rows) {
 	if rows == nil {
-		c.hid.Store(true)
+		c.hasHiddenRows.Store(true)
 		for _, e := range c.expiries {
 			e.cursor.reset()
 		}
@@ -110,7 +110,7 @@ func (c *Collector) Committed(rows *state.Rows) {
 	for class, lives := range rows.Lives {
 		for key, cell := range lives {
 			if !cell.Old.HiddenUpTo.Covers(cell.New.HiddenUpTo) {
-				c.hid.Store(true)
+				c.hasHiddenRows.Store(true)
 			}
 			if expiry := cell.New.Expiry; expiry.Value != "" && expiry != cell.Old.Expiry {
 				c.noteExpiry(store.Part{Ref: region.Ref{Class: region.Class(class), Key: key}, Register: expiry})

@@ -15,8 +15,8 @@ import (
 // format.Erasure or later has been applied, because older builds need these rows.
 type handleJob struct {
 	worker
-	after string // the last handle that the current round has scanned
-	left  int    // the number of rows that the round could not delete
+	after   string // the last handle that the current round has scanned
+	backlog int    // the number of rows that the round could not delete
 }
 
 // step processes the next page of released handles. Nothing can be deleted while a peer is unreachable, so the round
@@ -25,23 +25,23 @@ func (j *handleJob) step(ctx context.Context) (Progress, error) {
 	if j.Tracker.Local().Format < format.Erasure {
 		return Progress{}, nil
 	}
-	page, err := j.Store.Released(ctx, j.after, j.rows)
+	page, err := j.Store.Released(ctx, j.after, j.rowLimit)
 	if err != nil {
 		return Progress{}, err
 	}
 	view := j.Tracker.Look()
 	if len(page) == 0 || !view.HearsAll() {
-		p := Progress{Backlog: j.left + len(page)}
-		if j.after, j.left = "", 0; p.Backlog > 0 {
-			p.WaitsFor = Away(view)
+		p := Progress{Backlog: j.backlog + len(page)}
+		if j.after, j.backlog = "", 0; p.Backlog > 0 {
+			p.WaitsFor = DescribeUnreachable(view)
 		}
 		return p, nil
 	}
 	stable := view.Stable()
 	due := slices.DeleteFunc(slices.Clone(page), func(p store.Part) bool { return stable[p.Origin] < p.Seq })
-	j.after, j.left = page[len(page)-1].Key, j.left+len(page)-len(due)
+	j.after, j.backlog = page[len(page)-1].Key, j.backlog+len(page)-len(due)
 	err = j.drop(ctx, due)
-	return j.more(Progress{Backlog: j.left}, len(due)), err
+	return j.continueRound(Progress{Backlog: j.backlog}, len(due)), err
 }
 
 func (j *handleJob) drop(ctx context.Context, due []store.Part) error {

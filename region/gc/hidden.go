@@ -13,43 +13,43 @@ import (
 // hidden from reads. It does not depend on other regions.
 type hiddenJob struct {
 	worker
-	swept *sweep     // the watermark to publish when the round completes; nil between rounds
-	after region.Ref // the last record that the round has found
+	watermark *watermark // the watermark to publish when the round completes; nil between rounds
+	after     region.Ref // the last record that the round has found
 
-	records map[region.Ref]crdt.Vector // the records in progress, all of one class, with the vectors that hide their rows
-	member  state.Member               // the last row of these records that was dropped
+	records     map[region.Ref]crdt.Vector // the records in progress, all of one class, with the vectors that hide their rows
+	lastDropped state.Member               // the last row of these records that was dropped
 }
 
 func (j *hiddenJob) step(ctx context.Context) (Progress, error) {
-	if j.swept == nil {
-		swept := newSweep(j.Tracker.Look()) // read before hasHiddenRows, which a commit sets before it updates the tracker
-		if !j.hid.Swap(false) {
-			j.hiddenSwept.Store(swept)
+	if j.watermark == nil {
+		swept := newWatermark(j.Tracker.Look()) // read before hasHiddenRows, which a commit sets before it updates the tracker
+		if !j.hasHiddenRows.Swap(false) {
+			j.hiddenWatermark.Store(swept)
 			return Progress{}, nil
 		}
-		j.swept, j.after = swept, region.Ref{}
+		j.watermark, j.after = swept, region.Ref{}
 	}
 	if len(j.records) == 0 {
-		if err := j.find(ctx); err != nil {
+		if err := j.findRecords(ctx); err != nil {
 			return Progress{}, err
 		}
 	}
 	if len(j.records) == 0 {
-		j.hiddenSwept.Store(j.swept)
-		j.swept = nil
+		j.hiddenWatermark.Store(j.watermark)
+		j.watermark = nil
 		return Progress{}, nil
 	}
 	err := j.drop(ctx)
-	return j.more(Progress{}, len(j.records)), err
+	return j.continueRound(Progress{}, len(j.records)), err
 }
 
 // findRecords loads the next page of records that have hidden rows, restricted to one class.
-func (j *hiddenJob) find(ctx context.Context) error {
+func (j *hiddenJob) findRecords(ctx context.Context) error {
 	page, err := j.Store.Hidden(ctx, j.after, pageRows)
 	if err != nil {
 		return err
 	}
-	j.records, j.member = map[region.Ref]crdt.Vector{}, state.Member{}
+	j.records, j.lastDropped = map[region.Ref]crdt.Vector{}, state.Member{}
 	for _, part := range page {
 		if part.Class != page[0].Class {
 			break
@@ -65,17 +65,17 @@ func (j *hiddenJob) find(ctx context.Context) error {
 func (j *hiddenJob) drop(ctx context.Context) error {
 	var keys []string
 	for ref := range j.records {
-		if ref.Key >= j.member.Key {
+		if ref.Key >= j.lastDropped.Key {
 			keys = append(keys, ref.Key)
 		}
 	}
 	slices.Sort(keys)
-	members, err := j.Store.MembersOf(ctx, j.after.Class, keys, j.member, j.rows)
+	members, err := j.Store.MembersOf(ctx, j.after.Class, keys, j.lastDropped, j.rowLimit)
 	if err != nil {
 		return err
 	}
 	var finished map[region.Ref]crdt.Vector
-	if len(members) < j.rows {
+	if len(members) < j.rowLimit {
 		finished = j.records
 	}
 	if err := j.purge(ctx, j.after.Class, members, finished); err != nil {
@@ -84,7 +84,7 @@ func (j *hiddenJob) drop(ctx context.Context) error {
 	if finished != nil {
 		j.records = nil
 	} else {
-		j.member = members[len(members)-1]
+		j.lastDropped = members[len(members)-1]
 	}
 	return nil
 }

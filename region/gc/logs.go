@@ -11,9 +11,9 @@ import (
 
 const (
 	// shortLogAge is the value of retention.log_age below which logs are trimmed in every round instead of every tenth.
-	shortAge = 100 * time.Second
-	// trimEntries bounds the entries that one statement deletes.
-	trimEntries = 1000
+	shortLogAge = 100 * time.Second
+	// maxEntriesPerTrim bounds the entries that one statement deletes.
+	maxEntriesPerTrim = 1000
 )
 
 // logJob deletes the log entries that every registered peer has applied (I4), and reports the first retained entry of
@@ -21,7 +21,7 @@ const (
 type logJob struct {
 	*Collector
 	retention Retention
-	marks     marks
+	history   appliedHistory
 	rounds    int             // the number of completed rounds
 	floors    crdt.Vector     // the first retained entry of each log
 	local     *position.Local // the region's committed state when floors was read
@@ -31,13 +31,13 @@ type logJob struct {
 // the remaining deletions free space.
 func (j *logJob) step(ctx context.Context) (Progress, error) {
 	view := j.Tracker.Look()
-	p, trim := heldBack(view), j.rounds%10 == 0 || j.retention.Age() < shortAge
+	p, trim := retainedForUnreachable(view), j.rounds%10 == 0 || j.retention.Age() < shortLogAge
 	var err error
 	if trim {
 		p.More, err = j.trim(ctx, view)
 	}
 	if p.More {
-		p.Backlog += trimEntries
+		p.Backlog += maxEntriesPerTrim
 	} else if err == nil {
 		j.rounds++
 	}
@@ -56,8 +56,8 @@ func (j *logJob) step(ctx context.Context) (Progress, error) {
 // if disk space is short. Entries in a partition that is not full are deleted as rows, when they are half as old as log_age.
 func (j *logJob) trim(ctx context.Context, view position.View) (more bool, err error) {
 	deletable, full := j.retention.Deletable()
-	age, now, applied := j.retention.Age(), view.WorldClock(), lower(view.AppliedByAll(), deletable)
-	settled := j.marks.add(applied, time.Now(), age/10)
+	age, now, applied := j.retention.Age(), view.WorldClock(), minVector(view.AppliedByAll(), deletable)
+	settled := j.history.add(applied, time.Now(), age/10)
 	for log, seq := range applied {
 		if !full && !view.Local().Full {
 			seq = min(seq, settled[log])
@@ -67,15 +67,15 @@ func (j *logJob) trim(ctx context.Context, view position.View) (more bool, err e
 			err = errors.Join(err, failure)
 		}
 		if j.floors[log] <= seq {
-			n, failure := j.Store.DeleteAged(ctx, log, seq+1, now.Add(-age/2), now.Add(age/4), trimEntries)
-			more, err = more || n >= trimEntries, errors.Join(err, failure)
+			n, failure := j.Store.DeleteAged(ctx, log, seq+1, now.Add(-age/2), now.Add(age/4), maxEntriesPerTrim)
+			more, err = more || n >= maxEntriesPerTrim, errors.Join(err, failure)
 		}
 	}
 	return more, err
 }
 
-// heldBack reports the entries that are kept for registered peers which are unreachable.
-func heldBack(view position.View) (p Progress) {
+// retainedForUnreachable reports the entries that are kept for registered peers which are unreachable.
+func retainedForUnreachable(view position.View) (p Progress) {
 	var names []string
 	for _, peer := range view.Peers() {
 		lacks := 0
@@ -86,22 +86,22 @@ func heldBack(view position.View) (p Progress) {
 			names, p.Backlog = append(names, peer.Region), max(p.Backlog, lacks)
 		}
 	}
-	p.WaitsFor = Regions(names)
+	p.WaitsFor = DescribeRegions(names)
 	return p
 }
 
 // appliedHistory holds samples of the vector that all regions had applied, oldest first.
-type marks []mark
+type appliedHistory []appliedSample
 
-type mark struct {
+type appliedSample struct {
 	at      time.Time
 	applied crdt.Vector
 }
 
 // add records a vector, and returns the latest one that is at least as old as age; nil if there is none.
-func (m *marks) add(applied crdt.Vector, now time.Time, age time.Duration) crdt.Vector {
+func (m *appliedHistory) add(applied crdt.Vector, now time.Time, age time.Duration) crdt.Vector {
 	if last := len(*m) - 1; last < 0 || now.Sub((*m)[last].at) >= age/20 {
-		*m = append(*m, mark{now, applied})
+		*m = append(*m, appliedSample{now, applied})
 	}
 	for len(*m) > 1 && now.Sub((*m)[1].at) >= age {
 		*m = (*m)[1:]

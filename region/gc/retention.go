@@ -25,17 +25,17 @@ func (c *Collector) RunRetention(ctx context.Context, r Retention) {
 	c.scheduler.run(ctx, []Job{
 		{Name: "logs", Every: r.Every, Step: (&logJob{Collector: c, retention: r}).step},
 		{Name: "idempotency_keys", Every: 10 * r.Every, Step: func(ctx context.Context) (Progress, error) {
-			return deleted(c.Store.Forget(ctx, r.Idempotency, retentionRows))
+			return retentionProgress(c.Store.Forget(ctx, r.Idempotency, retentionRows))
 		}},
 		{Name: "conflicts", Every: 10 * r.Every, Step: func(ctx context.Context) (Progress, error) {
-			return deleted(c.Store.Prune(ctx, r.Conflicts, retentionRows))
+			return retentionProgress(c.Store.Prune(ctx, r.Conflicts, retentionRows))
 		}},
 	})
 }
 
 // retentionProgress returns the result of a step that deleted n rows. If n reached the limit, it estimates the backlog
 // as another full page.
-func deleted(n int64, err error) (Progress, error) {
+func retentionProgress(n int64, err error) (Progress, error) {
 	if n < retentionRows {
 		return Progress{}, err
 	}

@@ -43,8 +43,8 @@ type Progress struct {
 	Oldest   time.Time // when the oldest backlog item became garbage; zero if unknown
 	WaitsFor string    // what prevents the job from deleting the backlog; "" if nothing does
 
-	writing time.Duration // the part of the step's duration that writerBudget has already throttled
-	failing time.Time     // the start of the current series of failures; zero if this step succeeded
+	throttledTime time.Duration // the part of the step's duration that writerBudget has already throttled
+	failingSince  time.Time     // the start of the current series of failures; zero if this step succeeded
 }
 
 // Add counts an item of the backlog. since is when it became garbage, or zero if that is unknown.
@@ -78,14 +78,14 @@ func (s *scheduler) run(ctx context.Context, jobs []Job) {
 	}
 	s.mu.Unlock()
 	for _, job := range jobs {
-		all.Go(func() { s.repeat(ctx, job, start) })
+		all.Go(func() { s.runJob(ctx, job, start) })
 	}
 	all.Wait()
 }
 
 // runJob runs the steps of job until ctx is cancelled. Within a round it pauses for as long as the last step took.
 // Rounds begin at multiples of job.Every after start, so that an idle region wakes up once for all jobs.
-func (s *scheduler) repeat(ctx context.Context, job Job, start time.Time) {
+func (s *scheduler) runJob(ctx context.Context, job Job, start time.Time) {
 	for failed := false; ctx.Err() == nil; {
 		p, took, err := s.step(ctx, job)
 		switch {
@@ -102,7 +102,7 @@ func (s *scheduler) repeat(ctx context.Context, job Job, start time.Time) {
 		if failed {
 			pause = min(job.Every, maxPause)
 		} else if p.More {
-			pause = min(took-p.writing, maxPause)
+			pause = min(took-p.throttledTime, maxPause)
 		}
 		sleep(ctx, pause)
 	}
@@ -132,7 +132,7 @@ func (s *scheduler) record(name string, p Progress, err error) {
 	defer s.mu.Unlock()
 	last := s.last[name]
 	if err != nil {
-		p = Progress{Backlog: max(p.Backlog, last.Backlog), WaitsFor: "a retry after an error: " + err.Error(), failing: cmp.Or(last.failing, time.Now())}
+		p = Progress{Backlog: max(p.Backlog, last.Backlog), WaitsFor: "a retry after an error: " + err.Error(), failingSince: cmp.Or(last.failingSince, time.Now())}
 	}
 	if p.Oldest.IsZero() && (err != nil || p.Backlog > 0 && (p.More || p.WaitsFor != "")) {
 		p.Oldest = cmp.Or(last.Oldest, time.Now())
@@ -159,7 +159,7 @@ func (s *scheduler) problems() []region.Problem {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	stalled := slices.DeleteFunc(slices.Sorted(maps.Keys(s.last)), func(name string) bool {
-		since := s.last[name].failing
+		since := s.last[name].failingSince
 		return since.IsZero() || time.Since(since) < stalledAfter
 	})
 	if len(stalled) == 0 {

@@ -95,7 +95,7 @@ func TestScheduler_ReportsAJobThatKeepsFailing(t *testing.T) {
 // A cursor reads each time once. It returns only to the times of expiries that it has missed, and only when they may be due.
 func TestCursor_ReadsNothingTwiceWithoutAReason(t *testing.T) {
 	at := func(ms int64) region.Expiry { return region.ExpiryAt(time.UnixMilli(ms)) }
-	c, us := &cursor{}, crdt.Origin{Region: "us", Epoch: 1}
+	c, us := &expiryCursor{}, crdt.Origin{Region: "us", Epoch: 1}
 	round := func(why, world string, until int64, stable uint64, want ...span) {
 		t.Helper()
 		var got []span
@@ -107,16 +107,16 @@ func TestCursor_ReadsNothingTwiceWithoutAReason(t *testing.T) {
 		}
 	}
 	round("at first", "a", 100, 1, span{until: at(100)})
-	round("later", "a", 200, 1, span{from(at(101)), at(200)})
-	c.revisit(from(at(7)))
-	c.revisit(from(at(5)))
-	round("after expiries in the past", "a", 300, 2, span{from(at(5)), at(7)}, span{from(at(201)), at(300)})
-	c.revisit(from(at(5)))
-	round("while they are not stable", "a", 400, 2, span{from(at(301)), at(400)})
-	c.retry(from(at(6)))
-	round("after a failure", "a", 500, 2, span{from(at(5)), at(6)}, span{from(at(401)), at(500)})
-	round("when the clock is set back", "a", 50, 2, span{from(at(51)), at(50)})
-	round("after that", "a", 60, 2, span{from(at(51)), at(60)})
+	round("later", "a", 200, 1, span{positionBefore(at(101)), at(200)})
+	c.rescanWhenStable(positionBefore(at(7)))
+	c.rescanWhenStable(positionBefore(at(5)))
+	round("after expiries in the past", "a", 300, 2, span{positionBefore(at(5)), at(7)}, span{positionBefore(at(201)), at(300)})
+	c.rescanWhenStable(positionBefore(at(5)))
+	round("while they are not stable", "a", 400, 2, span{positionBefore(at(301)), at(400)})
+	c.rescanNextRound(positionBefore(at(6)))
+	round("after a failure", "a", 500, 2, span{positionBefore(at(5)), at(6)}, span{positionBefore(at(401)), at(500)})
+	round("when the clock is set back", "a", 50, 2, span{positionBefore(at(51)), at(50)})
+	round("after that", "a", 60, 2, span{positionBefore(at(51)), at(60)})
 	round("with other pins", "b", 70, 2, span{until: at(70)})
 	c.reset()
 	round("after a snapshot", "b", 80, 2, span{until: at(80)})

@@ -13,7 +13,7 @@ import (
 const (
 	// editThreshold is the number of edits after which a text is collected regardless of Config.EditWindow, because
 	// edits would become slow.
-	manyEdits = 20_000
+	editThreshold = 20_000
 	// transactionBytes limits the in-memory size of the texts in one transaction. The last text may exceed the limit.
 	transactionBytes = 4 << 20
 )
@@ -22,23 +22,23 @@ const (
 // garbage, however long that takes, so that constantly edited texts cannot starve the others.
 type textJob struct {
 	worker
-	began  time.Time   // when this round began
-	next   crdt.Vector // the stable vector at the start of this round, to be used by the next round
-	stable crdt.Vector // the stable vector at the start of the previous round; nil in the first round
-	after  string      // the key of the last text that the round has listed
-	keys   []string    // the listed texts that are not yet fully collected
-	done   bool
-	left   Progress // the backlog that waits for an unreachable region, if the round was skipped
+	roundStart time.Time   // when this round began
+	nextStable crdt.Vector // the stable vector at the start of this round, to be used by the next round
+	stable     crdt.Vector // the stable vector at the start of the previous round; nil in the first round
+	after      string      // the key of the last text that the round has listed
+	keys       []string    // the listed texts that are not yet fully collected
+	done       bool
+	backlog    Progress // the backlog that waits for an unreachable region, if the round was skipped
 }
 
 func (j *textJob) step(ctx context.Context) (_ Progress, err error) {
-	if j.began.IsZero() || j.done && time.Since(j.began) >= j.Editable {
-		if err := j.begin(ctx); err != nil {
+	if j.roundStart.IsZero() || j.done && time.Since(j.roundStart) >= j.EditWindow {
+		if err := j.beginRound(ctx); err != nil {
 			return Progress{}, err
 		}
 	}
 	if j.done {
-		return j.left, nil
+		return j.backlog, nil
 	}
 	if len(j.keys) == 0 {
 		if j.keys, err = j.Store.OpenTexts(ctx, j.after, maxRows); err != nil || len(j.keys) == 0 {
@@ -49,22 +49,22 @@ func (j *textJob) step(ctx context.Context) (_ Progress, err error) {
 	}
 	n, err := j.collect(ctx, j.stable, j.keys...)
 	j.keys = j.keys[n:]
-	return j.more(Progress{}, len(j.keys)), err
+	return j.continueRound(Progress{}, len(j.keys)), err
 }
 
 // beginRound starts a round that collects up to the vector that was stable when the previous round began. The round is
 // skipped if that vector has not changed.
-func (j *textJob) begin(ctx context.Context) error {
+func (j *textJob) beginRound(ctx context.Context) error {
 	view := j.Tracker.Look()
 	next := view.Stable()
-	skip := j.next == nil || j.stable != nil && maps.Equal(j.next, j.stable)
-	*j = textJob{worker: j.worker, began: time.Now(), next: next, stable: j.next, done: skip}
-	if !skip || Away(view) == "" {
+	skip := j.nextStable == nil || j.stable != nil && maps.Equal(j.nextStable, j.stable)
+	*j = textJob{worker: j.worker, roundStart: time.Now(), nextStable: next, stable: j.nextStable, done: skip}
+	if !skip || DescribeUnreachable(view) == "" {
 		return nil
 	}
 	keys, err := j.Store.OpenTexts(ctx, "", pageRows)
 	if len(keys) > 0 {
-		j.left = Progress{Backlog: len(keys), WaitsFor: Away(view)}
+		j.backlog = Progress{Backlog: len(keys), WaitsFor: DescribeUnreachable(view)}
 	}
 	return err
 }
@@ -79,7 +79,7 @@ func (j *textJob) stepEdited(ctx context.Context) (Progress, error) {
 	if finished == 1 {
 		j.edited.remove(key)
 	}
-	return j.more(Progress{}, 1-finished), err
+	return j.continueRound(Progress{}, 1-finished), err
 }
 
 // collect deletes removed characters from as many of the texts as fit in a transaction. It returns how many texts are finished.
@@ -94,10 +94,10 @@ func (j *textJob) collect(ctx context.Context, stable crdt.Vector, keys ...strin
 		size += more
 	}
 	err = j.transact(ctx, rows, func(*state.Cycle) (floor crdt.Stamp, changes int) {
-		for more := false; !more && finished < n && changes < j.rows; {
+		for more := false; !more && finished < n && changes < j.rowLimit; {
 			doc := rows.Text[keys[finished]]
 			before := doc.Edits()
-			if more = doc.Collect(stable, j.rows-changes); !more {
+			if more = doc.Collect(stable, j.rowLimit-changes); !more {
 				finished++
 			}
 			changes += int(doc.Edits() - before)
@@ -119,7 +119,7 @@ type editedTexts struct {
 // add adds the texts in rows that have had more than editThreshold edits since they were last collected.
 func (e *editedTexts) add(rows *state.Rows) {
 	for key, doc := range rows.Text {
-		if doc.Uncollected() > manyEdits {
+		if doc.Uncollected() > editThreshold {
 			e.mu.Lock()
 			e.keys[key] = true
 			e.mu.Unlock()

@@ -17,69 +17,69 @@ import (
 // tombstoneJob deletes the tombstones of records whose deletion every region has applied (I7).
 type tombstoneJob struct {
 	worker
-	after region.Ref // the last record that the current round has scanned
-	swept *sweep     // the watermark of the current round so far; nil before the first page
-	left  Progress   // the tombstones that the round could not delete
+	after     region.Ref // the last record that the current round has scanned
+	watermark *watermark // the watermark of the current round so far; nil before the first page
+	backlog   Progress   // the tombstones that the round could not delete
 }
 
 // step processes the next page of tombstones. Nothing can be deleted while a peer is unreachable, so the round then
 // ends after one page.
 func (j *tombstoneJob) step(ctx context.Context) (Progress, error) {
-	if j.swept == nil {
-		j.after, j.swept, j.left = region.Ref{}, newSweep(j.Tracker.Look()), Progress{}
+	if j.watermark == nil {
+		j.after, j.watermark, j.backlog = region.Ref{}, newWatermark(j.Tracker.Look()), Progress{}
 	}
-	page, err := j.Store.Transients(ctx, j.after, j.rows)
+	page, err := j.Store.Transients(ctx, j.after, j.rowLimit)
 	if err != nil {
-		return j.left, err
+		return j.backlog, err
 	}
 	if len(page) == 0 {
-		j.tombstonesSwept.Store(j.swept)
-		j.swept = nil
-		return j.left, nil
+		j.tombstoneWatermark.Store(j.watermark)
+		j.watermark = nil
+		return j.backlog, nil
 	}
 	view := j.Tracker.Look()
 	horizon := state.Horizon{Stable: view.Stable(), MinClock: crdt.StampAt(view.EarliestClock())}
 	if !view.HearsAll() {
 		horizon.Stable = nil
 	}
-	due := j.choose(page, view, horizon)
+	due := j.selectDue(page, view, horizon)
 	if horizon.Stable == nil {
-		j.swept = nil
-		return j.left, nil
+		j.watermark = nil
+		return j.backlog, nil
 	}
-	if err = errors.Join(j.reclaim(ctx, page, horizon), j.drop(ctx, due, horizon)); err != nil {
+	if err = errors.Join(j.reclaimExpiries(ctx, page, horizon), j.drop(ctx, due, horizon)); err != nil {
 		horizon.Stable = nil
 	}
-	j.after, j.swept.upTo = page[len(page)-1].Ref, lower(j.swept.upTo, horizon.Stable)
-	return j.more(j.left, len(due)), err
+	j.after, j.watermark.upTo = page[len(page)-1].Ref, minVector(j.watermark.upTo, horizon.Stable)
+	return j.continueRound(j.backlog, len(due)), err
 }
 
 // selectDue returns the records in page that have a tombstone covered by horizon, and counts the other tombstones as
 // backlog.
-func (j *tombstoneJob) choose(page []store.Part, view position.View, horizon state.Horizon) (due []region.Ref) {
+func (j *tombstoneJob) selectDue(page []store.Part, view position.View, horizon state.Horizon) (due []region.Ref) {
 	for _, part := range page {
 		switch tombstone := state.TombstoneOf(part.Name, part.Register); {
 		case strings.HasPrefix(part.Name, state.HiddenPart): // hiddenJob deletes these rows
 		case horizon.Covers(tombstone):
 			due = append(due, part.Ref)
 		case part.Name != state.ExpiresPart: // the stamp of a removed expiry does not say when it was removed
-			j.left.keep(view, tombstone)
+			j.backlog.addBlocked(view, tombstone)
 		default:
-			j.left.Backlog++
+			j.backlog.Backlog++
 		}
 	}
 	return slices.Compact(due)
 }
 
 // reclaimExpiries removes the expiry of each record that a write of this region has emptied, once that write is stable.
-func (j *tombstoneJob) reclaim(ctx context.Context, page []store.Part, horizon state.Horizon) error {
+func (j *tombstoneJob) reclaimExpiries(ctx context.Context, page []store.Part, horizon state.Horizon) error {
 	var writes []region.Write
 	for _, part := range page {
 		if part.Name == state.EmptiedPart && horizon.Covers(part.Meta) {
 			writes = append(writes, region.Write{Op: region.ReclaimExpiry, RecordClass: part.Class, Key: part.Key, Seen: horizon.Stable})
 		}
 	}
-	for some := range slices.Chunk(writes, stepRecords) {
+	for some := range slices.Chunk(writes, maxRecordsPerStep) {
 		_, errs := j.Writer.DoAll(ctx, some)
 		if err := cmp.Or(errs...); err != nil && (!errors.Is(err, region.ErrUnavailable) || store.Failed(err)) { // temporary rejections are retried in the next round
 			return err
@@ -101,8 +101,8 @@ func (j *tombstoneJob) drop(ctx context.Context, refs []region.Ref, horizon stat
 			life := rows.Lives[ref.Class][ref.Key].New
 			for _, kept := range slices.Concat(life.Begun, life.Expired) {
 				if ref.Class == region.Prefs && len(life.HiddenUpTo) > 0 || horizon.AwaitsLateWrites(kept) {
-					j.swept.upTo = j.swept.upTo.Clone()
-					j.swept.upTo[kept.Origin] = min(j.swept.upTo[kept.Origin], kept.Seq-1)
+					j.watermark.upTo = j.watermark.upTo.Clone()
+					j.watermark.upTo[kept.Origin] = min(j.watermark.upTo[kept.Origin], kept.Seq-1)
 				}
 			}
 		}
@@ -112,12 +112,12 @@ func (j *tombstoneJob) drop(ctx context.Context, refs []region.Ref, horizon stat
 
 // addBlocked counts a tombstone that cannot be deleted yet. If it is the oldest so far, WaitsFor is set to what blocks
 // it.
-func (p *Progress) keep(view position.View, tombstone crdt.Meta) {
+func (p *Progress) addBlocked(view position.View, tombstone crdt.Meta) {
 	oldest := p.Oldest
 	if p.Add(tombstone.Stamp.Time()); p.Oldest.Equal(oldest) {
 		return
 	}
-	p.WaitsFor = Away(view)
+	p.WaitsFor = DescribeUnreachable(view)
 	switch peer := view.PeerDelaying(crdt.Vector{tombstone.Origin: tombstone.Seq}); {
 	case p.WaitsFor != "":
 	case peer != "":
@@ -128,10 +128,10 @@ func (p *Progress) keep(view position.View, tombstone crdt.Meta) {
 }
 
 // DescribeUnreachable formats the unreachable peers for Progress.WaitsFor. It returns "" if there are none.
-func Away(view position.View) string { return Regions(view.Away()) }
+func DescribeUnreachable(view position.View) string { return DescribeRegions(view.Away()) }
 
 // DescribeRegions formats region names for Progress.WaitsFor. It returns "" if names is empty.
-func Regions(names []string) string {
+func DescribeRegions(names []string) string {
 	if len(names) == 0 {
 		return ""
 	}
@@ -139,25 +139,27 @@ func Regions(names []string) string {
 }
 
 // watermark is the result of a round: all garbage of the entries that upTo covers has been deleted.
-type sweep struct {
-	upTo     crdt.Vector
-	replaced uint64 // the value of position.View.Replacements when the round began
+type watermark struct {
+	upTo         crdt.Vector
+	replacements uint64 // the value of position.View.Replacements when the round began
 }
 
-func newSweep(view position.View) *sweep { return &sweep{view.Local().Applied, view.Replacements()} }
+func newWatermark(view position.View) *watermark {
+	return &watermark{view.Local().Applied, view.Replacements()}
+}
 
 // Collected returns a vector that covers the entries whose tombstones and hidden rows this database has deleted. An erasure waits for
 // it (I17). Tombstones that are stamped ahead of a region's clock may remain.
 func (c *Collector) Collected() crdt.Vector {
-	tombstones, hidden, replaced := c.tombstonesSwept.Load(), c.hiddenSwept.Load(), c.Tracker.Replacements()
-	if tombstones == nil || hidden == nil || tombstones.replaced != replaced || hidden.replaced != replaced {
+	tombstones, hidden, replaced := c.tombstoneWatermark.Load(), c.hiddenWatermark.Load(), c.Tracker.Replacements()
+	if tombstones == nil || hidden == nil || tombstones.replacements != replaced || hidden.replacements != replaced {
 		return nil
 	}
-	return lower(tombstones.upTo, hidden.upTo)
+	return minVector(tombstones.upTo, hidden.upTo)
 }
 
 // minVector returns the elementwise minimum of a and b, restricted to the logs in a.
-func lower(a, b crdt.Vector) crdt.Vector {
+func minVector(a, b crdt.Vector) crdt.Vector {
 	low := make(crdt.Vector, len(a))
 	for log, seq := range a {
 		low[log] = min(seq, b[log])

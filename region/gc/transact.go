@@ -10,7 +10,7 @@ import (
 
 const (
 	// targetTxDuration is how long one garbage collection transaction should take.
-	transactionTime = 4 * time.Millisecond
+	targetTxDuration = 4 * time.Millisecond
 	// The number of rows per transaction adapts between minRows and maxRows to match targetTxDuration.
 	minRows, maxRows = 200, 4000
 	// pageRows is how many rows a job reads at once to find records or to count its backlog.
@@ -18,7 +18,7 @@ const (
 )
 
 // writerBudget limits the transactions of all jobs together to a quarter of the writer's time.
-type budget struct {
+type writerBudget struct {
 	lock   chan struct{} // a semaphore held during a transaction; waiting on a Mutex would stop the simulation's clock
 	freeAt time.Time     // the earliest time at which the next transaction may start
 }
@@ -26,11 +26,11 @@ type budget struct {
 // worker runs the transactions of one job, and adapts their size to targetTxDuration.
 type worker struct {
 	*Collector
-	rows    int           // how many rows the next transaction may change
-	writing time.Duration // how long the transactions of this step took, including the waits for the budget
+	rowLimit      int           // how many rows the next transaction may change
+	throttledTime time.Duration // how long the transactions of this step took, including the waits for the budget
 }
 
-func (c *Collector) worker() worker { return worker{Collector: c, rows: minRows} }
+func (c *Collector) newWorker() worker { return worker{Collector: c, rowLimit: minRows} }
 
 // transact makes the writer load rows, call change, and commit. change returns the highest stamp among the tombstones
 // that it dropped, and the approximate number of rows that it changed.
@@ -53,20 +53,20 @@ func (w *worker) transact(ctx context.Context, rows *state.Rows, change func(*st
 		return floor, changes > 0
 	})
 	w.budget.freeAt = time.Now().Add(min(3*took, maxPause))
-	w.writing += time.Since(begun)
+	w.throttledTime += time.Since(begun)
 	switch {
-	case took > transactionTime:
-		w.rows = max(w.rows*3/4, minRows)
-	case took < transactionTime*3/4 && changes >= w.rows/2:
-		w.rows = min(w.rows*5/4, maxRows)
+	case took > targetTxDuration:
+		w.rowLimit = max(w.rowLimit*3/4, minRows)
+	case took < targetTxDuration*3/4 && changes >= w.rowLimit/2:
+		w.rowLimit = min(w.rowLimit*5/4, maxRows)
 	}
 	return err
 }
 
 // continueRound returns the Progress of a step that does not end its round. found is the number of items that the step
 // processed.
-func (w *worker) more(left Progress, found int) Progress {
+func (w *worker) continueRound(left Progress, found int) Progress {
 	left.More, left.Backlog = true, left.Backlog+found
-	left.writing, w.writing = w.writing, 0
+	left.throttledTime, w.throttledTime = w.throttledTime, 0
 	return left
 }

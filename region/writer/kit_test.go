@@ -85,7 +85,7 @@ func (r *rig) open(t testing.TB, dsn string, change func(*writer.Config)) (*stor
 	var collector *gc.Collector
 	c.Committed, c.Background = func(rows *state.Rows) { collector.Committed(rows) }, func(ctx context.Context) { collector.Run(ctx) }
 	w := writer.New(c, writer.Postgres{Store: s}, tracker)
-	collector = gc.New(gc.Config{Region: c.Region, Store: s, Writer: w, Tracker: tracker, Clock: c.Clock, Editable: r.editable})
+	collector = gc.New(gc.Config{Region: c.Region, Store: s, Writer: w, Tracker: tracker, Clock: c.Clock, EditWindow: r.editable})
 	return s, tracker, w
 }
 
