@@ -142,7 +142,7 @@ func (n *Node) openAPI() (err error) {
 	n.handles = handles.New(
 		handles.Config{Region: n.cfg.Region, Topology: n.topology.Load, Dial: n.dial(), Registerer: n.registry},
 		handles.Parts{Election: n.election, Writer: n.writer, Reader: n.store, Positions: positions{n.tracker}})
-	n.eraser = eraser.New(eraser.Parts{
+	n.eraser = eraser.New(eraser.Deps{
 		Store: n.store, Writer: n.writer, Handles: n.handles, Tracker: n.tracker,
 		Expunge: n.shipper.Expunge, Collected: n.gc.Collected,
 	})
@@ -152,7 +152,7 @@ func (n *Node) openAPI() (err error) {
 		Registerer: n.registry, Gatherer: n.registry, Logger: n.cfg.Logger,
 	}, api.Parts{
 		Writer: n.writer, Reader: n.store, Positions: positions{n.tracker}, Handles: n.handles, Books: n.store, Log: n.log, Feed: n.feed,
-		Snapshot: n.sendSnapshot, Status: n.Status, World: n.World, Erasure: n.eraser.Status, Erasures: n.eraser.UnderWay, Count: n.eraser.Count,
+		Snapshot: n.sendSnapshot, Status: n.Status, World: n.World, Erasure: n.eraser.Status, Erasures: n.eraser.InProgress, Count: n.eraser.Count,
 		Rights: stock, Releaser: func() string { return n.tracker.Look().Releaser() }, Freeze: n.freeze,
 		Stall: func() string { return n.tracker.Look().WhyStalled() },
 	})

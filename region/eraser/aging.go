@@ -16,70 +16,70 @@ import (
 // erased records.
 type agingJob struct {
 	round
-	kept      *kept // the oldest retained data, read once per round before the statistics are refreshed
-	resampled bool  // true if this round has refreshed the planner statistics
+	retained *retainedData // the oldest retained data, read once per round before the statistics are refreshed
+	analyzed bool          // true if this round has refreshed the planner statistics
 }
 
 // step processes the next page of erasures. The round ends at an erasure whose data is still retained, because all
 // following erasures are younger.
 func (r *agingJob) step(ctx context.Context) (gc.Progress, error) {
-	page, err := r.next(ctx)
+	page, err := r.nextPage(ctx)
 	more := len(page) > 0
 	if more {
-		more, err = r.age(ctx, page)
+		more, err = r.processPage(ctx, page)
 	}
 	if !more || err != nil {
-		r.after, r.kept, r.resampled = store.Erasure{}, nil, false
+		r.after, r.retained, r.analyzed = store.Erasure{}, nil, false
 	}
 	return r.progress(more), err
 }
 
-func (r *agingJob) age(ctx context.Context, page []store.Erasure) (more bool, err error) {
-	if r.kept == nil {
-		k, err := r.oldest(ctx)
+func (r *agingJob) processPage(ctx context.Context, page []store.Erasure) (more bool, err error) {
+	if r.retained == nil {
+		k, err := r.loadRetained(ctx)
 		if err != nil {
 			return false, err
 		}
-		if r.kept = &k; k.trace(r.Tracker.Look(), page[0]) != "" {
-			r.left.WaitsFor = "older " + k.trace(r.Tracker.Look(), page[0])
+		if r.retained = &k; k.blockingData(r.Tracker.Look(), page[0]) != "" {
+			r.backlog.WaitsFor = "older " + k.blockingData(r.Tracker.Look(), page[0])
 		}
 	}
 	var writes []region.Write
 	view := r.Tracker.Look()
 	more, own := true, view.Local().Origin
 	for _, e := range page {
-		if r.kept.trace(view, e) != "" || !r.Expunge(region.Position{Origin: own, Seq: e.AffectedEntries[own]}) {
+		if r.retained.blockingData(view, e) != "" || !r.Expunge(region.Position{Origin: own, Seq: e.AffectedEntries[own]}) {
 			more = false
 			continue
 		}
-		writes = append(writes, steps(view, e, view.Local().Applied)...)
+		writes = append(writes, stageWrites(view, e, view.Local().Applied)...)
 	}
 	if slices.ContainsFunc(writes, func(w region.Write) bool { return w.Op == region.FinishErasureStage }) {
-		if done, err := r.resample(ctx); !done {
+		if done, err := r.refreshStatistics(ctx); !done {
 			return false, err
 		}
 	}
-	return more, r.write(ctx, writes)
+	return more, r.commitWrites(ctx, writes)
 }
 
 // refreshStatistics makes Postgres rebuild its planner statistics, whose samples may contain erased values, and reports
 // whether that has happened in this round. The next refresh is delayed by 20 times the duration of this one, up to
 // maxAnalyzePause.
-func (r *agingJob) resample(ctx context.Context) (done bool, err error) {
-	if begun := time.Now(); !r.resampled && !begun.Before(r.rested) {
+func (r *agingJob) refreshStatistics(ctx context.Context) (done bool, err error) {
+	if begun := time.Now(); !r.analyzed && !begun.Before(r.nextAnalyzeAt) {
 		err = r.Store.Resample(ctx)
-		r.resampled, r.rested = err == nil, time.Now().Add(min(20*time.Since(begun), resampleEvery))
+		r.analyzed, r.nextAnalyzeAt = err == nil, time.Now().Add(min(20*time.Since(begun), maxAnalyzePause))
 	}
-	return r.resampled, err
+	return r.analyzed, err
 }
 
 // retainedData describes the oldest log entries, tombstones and idempotency keys that the region still stores.
-type kept struct {
+type retainedData struct {
 	store.Leftovers
 	floors, collected crdt.Vector
 }
 
-func (e *Eraser) oldest(ctx context.Context) (k kept, err error) {
+func (e *Eraser) loadRetained(ctx context.Context) (k retainedData, err error) {
 	k.collected = e.Collected()
 	if k.floors, err = e.Store.Floors(ctx); err == nil {
 		k.Leftovers, err = e.Store.Leftovers(ctx)
@@ -88,7 +88,7 @@ func (e *Eraser) oldest(ctx context.Context) (k kept, err error) {
 }
 
 // blockingData describes retained data that may still contain the subject of e. It returns "" if there is none.
-func (k kept) trace(view position.View, e store.Erasure) string {
+func (k retainedData) blockingData(view position.View, e store.Erasure) string {
 	if !k.Answer.IsZero() && !k.Answer.After(e.Since) {
 		return "idempotency keys, until they are as old as retention.idempotency"
 	}

@@ -10,12 +10,12 @@ import (
 
 // countTimeLimit is the time after which Count reads only the first page of each class. Clients fail over to the next
 // region after 2 s.
-const countFor = time.Second
+const countTimeLimit = time.Second
 
 // Count counts the records and handles of a subject that this region stores. It changes nothing.
 func (e *Eraser) Count(ctx context.Context, subject region.Subject) (m region.Matched, err error) {
-	spans, deadline, names := subject.Spans(), time.Now().Add(countFor), map[string]bool{}
-	terms, found := termsOf(subject), map[string]bool{}
+	spans, deadline, names := subject.Spans(), time.Now().Add(countTimeLimit), map[string]bool{}
+	terms, found := indexPatterns(subject), map[string]bool{}
 	scan := func(class region.Class, next func(after region.Remnant) ([]region.Remnant, error)) error {
 		for last := (region.Remnant{}); ; {
 			page, err := next(last)
@@ -32,7 +32,7 @@ func (e *Eraser) Count(ctx context.Context, subject region.Subject) (m region.Ma
 					m.Records++
 				}
 			}
-			if err != nil || len(page) < pageRecords {
+			if err != nil || len(page) < recordsPerPage {
 				return err
 			}
 			if time.Now().After(deadline) {
@@ -41,15 +41,15 @@ func (e *Eraser) Count(ctx context.Context, subject region.Subject) (m region.Ma
 			}
 		}
 	}
-	for _, class := range erasable() {
+	for _, class := range erasableClasses() {
 		if err := scan(class, func(after region.Remnant) ([]region.Remnant, error) {
-			return e.Store.Remnants(ctx, class, spans, after.Key, pageRecords)
+			return e.Store.Remnants(ctx, class, spans, after.Key, recordsPerPage)
 		}); err != nil {
 			return m, err
 		}
 	}
 	err = scan(region.Handle, func(after region.Remnant) ([]region.Remnant, error) {
-		return e.Store.Claimed(ctx, spans.Claimants, after, pageRecords)
+		return e.Store.Claimed(ctx, spans.Claimants, after, recordsPerPage)
 	})
 	m.Handles = len(names)
 	if len(found) > 0 && !m.More {
@@ -59,7 +59,7 @@ func (e *Eraser) Count(ctx context.Context, subject region.Subject) (m region.Ma
 }
 
 // indexPatterns indexes each prefix and key of s under its own ID, so that Count can find those that match nothing.
-func termsOf(s region.Subject) *region.ErasureIndex {
+func indexPatterns(s region.Subject) *region.ErasureIndex {
 	terms := &region.ErasureIndex{}
 	for i, prefix := range s.Prefixes {
 		terms.Add(strconv.Itoa(i), region.Subject{Prefixes: []string{prefix}})

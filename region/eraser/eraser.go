@@ -29,7 +29,7 @@ type Store interface {
 }
 
 // Deps holds the dependencies of an Eraser.
-type Parts struct {
+type Deps struct {
 	Store   Store
 	Writer  handles.Writer
 	Handles *handles.Handles
@@ -43,23 +43,23 @@ type Parts struct {
 
 // Eraser carries out the erasures in one region.
 type Eraser struct {
-	Parts
+	Deps
 	// Each of the following fields is used by only one job, and needs no lock.
-	clear  map[string]clearance // keyed by erasure ID
-	rested time.Time            // the earliest time for the next refresh of the planner statistics
+	cleanStreaks  map[string]cleanStreak // keyed by erasure ID
+	nextAnalyzeAt time.Time              // the earliest time for the next refresh of the planner statistics
 }
 
 // New returns an Eraser. It does no background work until the caller runs its Jobs.
-func New(parts Parts) *Eraser { return &Eraser{Parts: parts, clear: map[string]clearance{}} }
+func New(parts Deps) *Eraser { return &Eraser{Deps: parts, cleanStreaks: map[string]cleanStreak{}} }
 
 const (
 	// erasuresPerPage is the number of erasures that are processed together.
-	pageErasures = 100
+	erasuresPerPage = 100
 	// analyzeTimeout limits one ANALYZE of all tables, and maxAnalyzePause limits the pause before the next one.
-	resampleTimeout, resampleEvery = 5 * time.Minute, 20 * time.Second
+	analyzeTimeout, maxAnalyzePause = 5 * time.Minute, 20 * time.Second
 	// blockedSearchInterval is the pause between searches for the same erasures while a region is unreachable and no
 	// entries are applied.
-	awayEvery = 10 * time.Second
+	blockedSearchInterval = 10 * time.Second
 )
 
 // Jobs returns a job for each stage, for one call of gc.Collector.Run.
@@ -67,14 +67,14 @@ func (e *Eraser) Jobs() []gc.Job {
 	deleting, aging := &deletingJob{round: round{Eraser: e, stage: region.Deleting}}, &agingJob{round: round{Eraser: e, stage: region.Aging}}
 	return []gc.Job{
 		{Name: "erasures", Every: time.Second, Step: deleting.step},
-		{Name: "erasures_aging", Every: time.Second, Step: aging.step, Timeout: resampleTimeout},
+		{Name: "erasures_aging", Every: time.Second, Step: aging.step, Timeout: analyzeTimeout},
 	}
 }
 
 // blockedReason returns what the region must wait for before it can work on erasures, or "" if it is not blocked. A
 // region that has not synchronized with a peer since it started may not know that an erasure is over, and would delete
 // data written afterwards. position.View.Met does not rule that out, because a restore can go undetected.
-func (e *Eraser) blocked(view position.View) string {
+func (e *Eraser) blockedReason(view position.View) string {
 	switch ready, why := e.Tracker.Ready(); {
 	case !ready:
 		return "this region to be ready: " + why
@@ -89,32 +89,32 @@ func (e *Eraser) blocked(view position.View) string {
 // round is a pass through the erasures of one stage.
 type round struct {
 	*Eraser
-	stage region.Stage
-	after store.Erasure   // the last erasure that the round has read
-	left  gc.Progress     // the backlog of erasures that the round has read
-	empty *position.Local // the region's committed state when no erasure was last found in this stage
+	stage   region.Stage
+	after   store.Erasure   // the last erasure that the round has read
+	backlog gc.Progress     // the backlog of erasures that the round has read
+	emptyAt *position.Local // the region's committed state when no erasure was last found in this stage
 }
 
 // nextPage reads the next page of erasures. An empty page ends the round.
-func (r *round) next(ctx context.Context) ([]store.Erasure, error) {
+func (r *round) nextPage(ctx context.Context) ([]store.Erasure, error) {
 	view := r.Tracker.Look()
 	if r.after.ID == "" {
-		r.left = gc.Progress{}
+		r.backlog = gc.Progress{}
 	}
-	if view.Local().Format < format.Erasure || view.Local() == r.empty {
+	if view.Local().Format < format.Erasure || view.Local() == r.emptyAt {
 		return nil, nil
 	}
-	page, err := r.Store.Erasures(ctx, r.stage, r.after, pageErasures)
+	page, err := r.Store.Erasures(ctx, r.stage, r.after, erasuresPerPage)
 	if err != nil {
 		return nil, err
 	}
 	if len(page) == 0 && r.after.ID == "" {
-		r.empty = view.Local()
+		r.emptyAt = view.Local()
 	}
-	blocked := r.blocked(view)
+	blocked := r.blockedReason(view)
 	for _, r.after = range page {
-		if r.left.Add(r.after.Since); r.left.Backlog == 1 {
-			r.left.WaitsFor = cmp.Or(blocked, gc.DescribeRegions(waitsFor(view, r.after)))
+		if r.backlog.Add(r.after.Since); r.backlog.Backlog == 1 {
+			r.backlog.WaitsFor = cmp.Or(blocked, gc.DescribeRegions(blockingRegions(view, r.after)))
 		}
 	}
 	if len(page) == 0 || blocked != "" {
@@ -126,14 +126,14 @@ func (r *round) next(ctx context.Context) ([]store.Erasure, error) {
 
 // progress returns the result of a step.
 func (r *round) progress(more bool) gc.Progress {
-	p := r.left
+	p := r.backlog
 	p.More = more
 	return p
 }
 
 // stageWrites returns the next write for e after this region has completed the current stage at the vector finished.
 // That write records the completion or, once all regions have recorded theirs, begins the next stage.
-func steps(view position.View, e store.Erasure, finished crdt.Vector) []region.Write {
+func stageWrites(view position.View, e store.Erasure, finished crdt.Vector) []region.Write {
 	own, step := view.Local().Origin, region.Write{Key: e.ID, Seen: finished}
 	switch {
 	case !slices.Contains(e.Finished, own):
@@ -149,7 +149,7 @@ func steps(view position.View, e store.Erasure, finished crdt.Vector) []region.W
 }
 
 // commitWrites commits writes. It ignores temporary rejections, because the next round generates these writes again.
-func (e *Eraser) write(ctx context.Context, writes []region.Write) error {
+func (e *Eraser) commitWrites(ctx context.Context, writes []region.Write) error {
 	_, errs := e.Writer.DoAll(ctx, writes)
 	for _, err := range errs {
 		if err != nil && !errors.Is(err, region.ErrUnavailable) {

@@ -17,41 +17,41 @@ import (
 const (
 	// recordsPerPage limits the records that one step deletes. textsPerPage is lower, because texts are loaded
 	// completely.
-	pageRecords, pageTexts = 250, 25
-	pageConflicts          = 10_000
+	recordsPerPage, textsPerPage = 250, 25
+	conflictsPerPage             = 10_000
 	// maxConcurrentReleases limits the handles that are released concurrently, and releaseTimeout how long each release
 	// waits for peers.
-	releaseAtOnce, releaseWait = 64, 3 * time.Second
+	maxConcurrentReleases, releaseTimeout = 64, 3 * time.Second
 )
 
 // search finds and deletes the data that matches one page of erasures.
 type search struct {
 	*Eraser
-	page     []store.Erasure
-	ids      []string
-	subjects region.ErasureIndex
-	spans    region.Spans
-	before   position.View // the view at the start of the search
+	page      []store.Erasure
+	ids       []string
+	subjects  region.ErasureIndex
+	spans     region.Spans
+	startView position.View // the view at the start of the search
 
-	classes []region.Class  // the classes that remain to be searched by key
-	claimed bool            // true once handles have also been searched by claimant
-	after   region.Remnant  // the last record or handle found, from which the next page continues
-	found   map[string]bool // the IDs of the erasures for which data was found
+	classes       []region.Class  // the classes that remain to be searched by key
+	claimantsDone bool            // true once handles have also been searched by claimant
+	after         region.Remnant  // the last record or handle found, from which the next page continues
+	found         map[string]bool // the IDs of the erasures for which data was found
 }
 
 func (r *deletingJob) newSearch(page []store.Erasure) *search {
-	s, all := &search{Eraser: r.Eraser, page: page, before: r.Tracker.Look(), found: map[string]bool{}}, region.Subject{}
+	s, all := &search{Eraser: r.Eraser, page: page, startView: r.Tracker.Look(), found: map[string]bool{}}, region.Subject{}
 	for _, e := range page {
 		s.ids, r.seen[e.ID] = append(s.ids, e.ID), true
 		s.subjects.Add(e.ID, e.Subject)
 		all.Prefixes, all.Keys = append(all.Prefixes, e.Prefixes...), append(all.Keys, e.Keys...)
 	}
-	s.spans, s.classes = all.Spans(), erasable()
+	s.spans, s.classes = all.Spans(), erasableClasses()
 	return s
 }
 
 // erasableClasses returns the classes from which an erasure deletes data.
-func erasable() []region.Class {
+func erasableClasses() []region.Class {
 	return slices.DeleteFunc(slices.Clone(region.Classes()), func(class region.Class) bool { return class == region.Stock })
 }
 
@@ -59,37 +59,37 @@ func erasable() []region.Class {
 // cleanStreak, and finishes the stage where possible.
 func (s *search) step(ctx context.Context) (done bool, err error) {
 	if len(s.classes) > 0 {
-		return false, s.records(ctx, s.classes[0])
+		return false, s.deleteRecords(ctx, s.classes[0])
 	}
-	if !s.claimed {
-		return false, s.claims(ctx)
+	if !s.claimantsDone {
+		return false, s.releaseClaimed(ctx)
 	}
-	switch n, err := s.Store.EraseConflicts(ctx, s.ids, s.conflictSpans(), pageConflicts); {
+	switch n, err := s.Store.EraseConflicts(ctx, s.ids, s.conflictSpans(), conflictsPerPage); {
 	case errors.Is(err, region.ErrStageChanged): // the result of this search is stale
 		return true, nil
-	case err != nil || n == pageConflicts:
+	case err != nil || n == conflictsPerPage:
 		return false, err
 	}
 	after := s.Tracker.Look()
 	var writes []region.Write
 	for _, e := range s.page {
-		if s.found[e.ID] || after.Replacements() != s.before.Replacements() {
-			delete(s.clear, e.ID)
-		} else if s.clear[e.ID] = s.clear[e.ID].next(s.before, after); s.clear[e.ID].final() {
-			writes = append(writes, steps(after, e, after.Local().Applied)...)
+		if s.found[e.ID] || after.Replacements() != s.startView.Replacements() {
+			delete(s.cleanStreaks, e.ID)
+		} else if s.cleanStreaks[e.ID] = s.cleanStreaks[e.ID].next(s.startView, after); s.cleanStreaks[e.ID].isConclusive() {
+			writes = append(writes, stageWrites(after, e, after.Local().Applied)...)
 		}
 	}
-	return true, s.write(ctx, writes)
+	return true, s.commitWrites(ctx, writes)
 }
 
 // deleteRecords deletes the next page of matching records of class. Failed deletions are retried in the next round.
-func (s *search) records(ctx context.Context, class region.Class) error {
-	limit, remove := pageRecords, s.write
+func (s *search) deleteRecords(ctx context.Context, class region.Class) error {
+	limit, remove := recordsPerPage, s.commitWrites
 	switch class {
 	case region.Text:
-		limit = pageTexts
+		limit = textsPerPage
 	case region.Handle:
-		remove = s.release
+		remove = s.releaseHandles
 	}
 	page, err := s.Store.Remnants(ctx, class, s.spans, s.after.Key, limit)
 	if err != nil {
@@ -100,19 +100,19 @@ func (s *search) records(ctx context.Context, class region.Class) error {
 	} else {
 		s.after = page[len(page)-1]
 	}
-	return remove(ctx, s.removals(class, page))
+	return remove(ctx, s.removalWrites(class, page))
 }
 
 // releaseClaimed releases the next page of handles whose claimant matches an erasure.
-func (s *search) claims(ctx context.Context) error {
-	page, err := s.Store.Claimed(ctx, s.spans.Claimants, s.after, pageRecords)
+func (s *search) releaseClaimed(ctx context.Context) error {
+	page, err := s.Store.Claimed(ctx, s.spans.Claimants, s.after, recordsPerPage)
 	if err != nil {
 		return err
 	}
-	if s.claimed = len(page) < pageRecords; !s.claimed {
+	if s.claimantsDone = len(page) < recordsPerPage; !s.claimantsDone {
 		s.after = page[len(page)-1]
 	}
-	return s.release(ctx, s.removals(region.Handle, page))
+	return s.releaseHandles(ctx, s.removalWrites(region.Handle, page))
 }
 
 // conflictSpans returns the ranges in which conflicts must be deleted: those of the erasures, plus all handle names and
@@ -120,8 +120,8 @@ func (s *search) claims(ctx context.Context) error {
 // includes, so the conflicts of all such handles are deleted.
 func (s *search) conflictSpans() region.Spans {
 	var unknown region.Subject
-	for prefix, home := range s.before.Pins() {
-		if home != s.before.Local().Origin.Region {
+	for prefix, home := range s.startView.Pins() {
+		if home != s.startView.Local().Origin.Region {
 			unknown.Prefixes = append(unknown.Prefixes, prefix)
 		}
 	}
@@ -131,12 +131,12 @@ func (s *search) conflictSpans() region.Spans {
 
 // removalWrites marks the erasures that match page as unfinished, and returns the writes that delete or release the
 // live items in page.
-func (s *search) removals(class region.Class, page []region.Remnant) (writes []region.Write) {
+func (s *search) removalWrites(class region.Class, page []region.Remnant) (writes []region.Write) {
 	for _, left := range page {
 		ids := s.subjects.Matching(class, left.Key, left.Claimant)
 		for _, id := range ids {
 			s.found[id] = true
-			delete(s.clear, id)
+			delete(s.cleanStreaks, id)
 		}
 		switch {
 		case !left.Live || len(ids) == 0:
@@ -152,10 +152,10 @@ func (s *search) removals(class region.Class, page []region.Remnant) (writes []r
 // releaseHandles releases the handles that this region owns. It also releases handles with a pinned name or claimant
 // through their owners, because only this region knows that they are being erased. Rejected releases are retried in the
 // next round.
-func (s *search) release(ctx context.Context, writes []region.Write) error {
-	pins, peers := s.Tracker.Look().Pins(), handles.Peers{Wait: releaseWait}
+func (s *search) releaseHandles(ctx context.Context, writes []region.Write) error {
+	pins, peers := s.Tracker.Look().Pins(), handles.Peers{Wait: releaseTimeout}
 	var all errgroup.Group
-	all.SetLimit(releaseAtOnce)
+	all.SetLimit(maxConcurrentReleases)
 	for _, w := range writes {
 		all.Go(func() error {
 			switch {

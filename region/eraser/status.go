@@ -25,17 +25,17 @@ func (e *Eraser) Status(ctx context.Context, id string) (s region.ErasureStatus,
 		return s, true, nil
 	}
 	view := e.Tracker.Look()
-	s.Status, s.Stage, s.WaitsFor = "waiting", "deleting", waitsFor(view, row)
+	s.Status, s.Stage, s.WaitsFor = "waiting", "deleting", blockingRegions(view, row)
 	s.Detail = "Regions delete the records, and refuse writes to them."
 	if row.Stage == region.Aging {
-		k, err := e.oldest(ctx)
+		k, err := e.loadRetained(ctx)
 		if err != nil {
 			return s, false, err
 		}
 		s.Stage = "aging"
-		s.Detail = fmt.Sprintf("The records are deleted in all regions, which still keep older %s.", cmp.Or(k.trace(view, row), "entries or idempotency keys"))
+		s.Detail = fmt.Sprintf("The records are deleted in all regions, which still keep older %s.", cmp.Or(k.blockingData(view, row), "entries or idempotency keys"))
 	}
-	if blocked := e.blocked(view); blocked != "" {
+	if blocked := e.blockedReason(view); blocked != "" {
 		s.Detail += fmt.Sprintf(" This region does none of that yet: the erasure waits for %s.", blocked)
 	}
 	if away := view.Away(); len(away) > 0 {
@@ -48,7 +48,7 @@ func (e *Eraser) Status(ctx context.Context, id string) (s region.ErasureStatus,
 
 // blockingRegions returns the regions that delay e. No region can finish the stage Deleting while a region is
 // unreachable, so only the unreachable regions are returned then.
-func waitsFor(view position.View, e store.Erasure) []string {
+func blockingRegions(view position.View, e store.Erasure) []string {
 	names := view.Away()
 	if len(names) == 0 || e.Stage == region.Aging {
 		names = append(names, view.Without(e.Finished)...)
@@ -65,7 +65,7 @@ const maxListed = 20
 
 // InProgress lists the unfinished erasures: first those in the stage Deleting, then those in Aging, oldest first within
 // each. more is true if the list was truncated.
-func (e *Eraser) UnderWay(ctx context.Context) (list []region.ErasureStatus, more bool, err error) {
+func (e *Eraser) InProgress(ctx context.Context) (list []region.ErasureStatus, more bool, err error) {
 	var rows []store.Erasure
 	for _, stage := range []region.Stage{region.Deleting, region.Aging} {
 		page, err := e.Store.Erasures(ctx, stage, store.Erasure{}, maxListed+1)
