@@ -14,8 +14,8 @@ import (
 const atomicPath = "/batch?atomic=true"
 
 // Atomic calls Session.Atomic in a new, empty session.
-func (c *Client) Atomic(ctx context.Context, b *Batch, changes ...Option) ([]Result, error) {
-	return (&Session{client: c, seen: crdt.Vector{}}).Atomic(ctx, b, changes...)
+func (c *Client) Atomic(ctx context.Context, b *Batch, opts ...Option) ([]Result, error) {
+	return (&Session{client: c, seen: crdt.Vector{}}).Atomic(ctx, b, opts...)
 }
 
 // Atomic commits all writes of b or none, and returns their results in order. In every region the writes become visible
@@ -27,23 +27,23 @@ func (c *Client) Atomic(ctx context.Context, b *Batch, changes ...Option) ([]Res
 // own claimant succeeds and sets Result.Repeated, so no two batches may claim a handle for the same claimant. Any other
 // refusal of a retry is ErrUnknown, because the earlier attempt may still arrive. The error also matches ErrTaken if
 // another claimant holds the handle.
-func (s *Session) Atomic(ctx context.Context, b *Batch, changes ...Option) ([]Result, error) {
+func (s *Session) Atomic(ctx context.Context, b *Batch, opts ...Option) ([]Result, error) {
 	if b.err != nil || b.count == 0 {
 		return nil, b.err
 	}
 	r := request.Atomic(b.lines.Bytes())
-	claims := b.claims()
-	t := &try{request: r, keys: b.keys, anywhere: len(claims) > 0}
-	answer, err := s.run(ctx, t, changes)
+	claims := b.guardingClaims()
+	t := &call{request: r, keys: b.keys, retryAnywhere: len(claims) > 0}
+	answer, err := s.run(ctx, t, opts)
 	if err == nil {
 		return s.atomicResults(answer, b.count)
 	}
 	refusal := (*LineError)(nil)
 	if errors.As(err, &refusal) && refusal.Line <= b.count {
-		refusal.Key = b.key(refusal.Line - 1)
+		refusal.Key = b.keyAt(refusal.Line - 1)
 	}
-	if t.anywhere && t.unknown != nil && !errors.Is(err, ErrUnknown) {
-		return s.afterRepeat(t, claims, b.count, err)
+	if t.retryAnywhere && t.unknownOutcome != nil && !errors.Is(err, ErrUnknown) {
+		return s.resolveRefusedRetry(t, claims, b.count, err)
 	}
 	return nil, err
 }
@@ -51,7 +51,7 @@ func (s *Session) Atomic(ctx context.Context, b *Batch, changes ...Option) ([]Re
 // atomicResults parses the response to a committed atomic batch of count writes. The only error that its lines can
 // report is ErrNotAcknowledged, which applies to the whole batch.
 func (s *Session) atomicResults(answer request.Answer, count int) ([]Result, error) {
-	results, err := s.results(answer, count)
+	results, err := s.parseResults(answer, count)
 	if err != nil {
 		return nil, err
 	}
@@ -88,7 +88,7 @@ func readAtomic(resp *http.Response, body []byte) (request.Answer, error) {
 		err = &LineError{Line: refused.Line, Err: err}
 	}
 	if resp.Header.Get("X-Repeated") == "true" {
-		err = routersRepeat{err}
+		err = routerRetryError{err}
 	}
 	return answer, err
 }

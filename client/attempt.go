@@ -16,20 +16,20 @@ import (
 type outcome uint8
 
 const (
-	answered  outcome = iota // a success, or an error that another attempt would get too
-	refused                  // the attempt had no effect
-	uncertain                // the attempt may have taken effect
+	answered        outcome = iota // a success, or an error that another attempt would get too
+	outcomeNoEffect                // the attempt had no effect
+	outcomeUnknown                 // the attempt may have taken effect
 )
 
 // unresponsiveAfter is how long a request must have waited before the expiry of the caller's deadline marks the
 // endpoint as unavailable. A shorter deadline says nothing about the endpoint. It is also the timeout of a probe.
-const slow = time.Second
+const unresponsiveAfter = time.Second
 
 // attempt sends r to e, provided that the build at e supports r, and reports the result to Config.Observe.
 func (c *Client) attempt(ctx context.Context, e *endpoint, r request.Request) (request.Answer, outcome, error) {
 	path, _, _ := strings.Cut(r.Path[1:], "?")
 	class, _, _ := strings.Cut(path, "/")
-	begun, seen, o := time.Now(), Attempt{Address: e.address, Method: r.Method, Class: class}, refused
+	begun, seen, o := time.Now(), Attempt{Address: e.address, Method: r.Method, Class: class}, outcomeNoEffect
 	answer, err := c.checkFormat(ctx, e, r)
 	if err == nil {
 		answer, seen.Status, o, err = c.send(ctx, e, r)
@@ -50,9 +50,9 @@ func (c *Client) send(ctx context.Context, e *endpoint, r request.Request) (answ
 	resp, body, err := r.Send(httptrace.WithClientTrace(ctx, trace), c.cfg.HTTP, e.address)
 	if err != nil {
 		if err = e.unanswered(ctx, time.Since(begun), err); dialed && !connected || certificateRefused(err) {
-			return answer, 0, refused, err
+			return answer, 0, outcomeNoEffect, err
 		}
-		return answer, 0, uncertain, err
+		return answer, 0, outcomeUnknown, err
 	}
 	e.answeredBy(resp.Header.Get("X-Served-By"), resp.Header.Get("X-Routed-By"))
 	read := r.Read
@@ -70,7 +70,7 @@ func (c *Client) send(ctx context.Context, e *endpoint, r request.Request) (answ
 // recordNoResponse marks e as unavailable, unless the caller canceled the request or had a very short deadline. It
 // returns the error for the caller.
 func (e *endpoint) unanswered(ctx context.Context, took time.Duration, err error) error {
-	if ctx.Err() == nil || !errors.Is(ctx.Err(), context.Canceled) && took >= slow {
+	if ctx.Err() == nil || !errors.Is(ctx.Err(), context.Canceled) && took >= unresponsiveAfter {
 		e.setAvailable(false)
 	}
 	return fmt.Errorf("%s does not respond: %w", e.address, err)
@@ -78,7 +78,7 @@ func (e *endpoint) unanswered(ctx context.Context, took time.Duration, err error
 
 // errOtherRegion means that a write was refused because it was addressed to another region than the one that received
 // it.
-const otherRegion = request.Reason("other-region")
+const errOtherRegion = request.Reason("other-region")
 
 // outcomeOf classifies the error of a response as docs/api.md describes. A proxy or a faulty router may return an error
 // after a region has committed the write. So their errors leave the outcome unknown, except for rate limits and errors
@@ -88,10 +88,10 @@ func outcomeOf(err error) outcome {
 	switch {
 	case !errors.As(err, &p), errors.Is(err, ErrNotAcknowledged): // the write took effect
 		return answered
-	case p.Status == http.StatusServiceUnavailable && !p.Foreign(), p.Status == http.StatusTooManyRequests, errors.Is(err, otherRegion):
-		return refused
+	case p.Status == http.StatusServiceUnavailable && !p.Foreign(), p.Status == http.StatusTooManyRequests, errors.Is(err, errOtherRegion):
+		return outcomeNoEffect
 	case p.Status >= 500, p.Foreign() && (p.Status < 400 || p.Status == http.StatusRequestTimeout):
-		return uncertain
+		return outcomeUnknown
 	}
 	return answered
 }
@@ -99,9 +99,9 @@ func outcomeOf(err error) outcome {
 // probe reports whether e is ready, and records which region serves it. Unavailable endpoints are probed so that no
 // call has to try them. Each probe uses a new connection, because a pooled connection may be the cause of the failure.
 func (c *Client) probe(ctx context.Context, e *endpoint) (serves bool) {
-	ctx, cancel := context.WithTimeout(ctx, slow)
+	ctx, cancel := context.WithTimeout(ctx, unresponsiveAfter)
 	defer cancel()
-	resp, _, err := request.Request{Method: http.MethodGet, Path: "/readyz"}.Send(ctx, c.probes, e.address)
+	resp, _, err := request.Request{Method: http.MethodGet, Path: "/readyz"}.Send(ctx, c.probeClient, e.address)
 	if err == nil {
 		e.answeredBy(resp.Header.Get("X-Served-By"), resp.Header.Get("X-Routed-By"))
 	}

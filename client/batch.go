@@ -19,11 +19,11 @@ import (
 // Batch holds up to 100,000 writes, of 8 MiB in total, for one request. With Session.Do each write succeeds or fails
 // independently; with Session.Atomic all succeed or fail together. The zero Batch is empty.
 type Batch struct {
-	lines bytes.Buffer
-	count int
-	err   error   // the first error in validating or encoding a write
-	next  options // the options for the next write that is added
-	newer []int   // the indexes of the writes that need format.Deletion, ascending
+	lines               bytes.Buffer
+	count               int
+	err                 error   // the first error in validating or encoding a write
+	nextOptions         options // the options for the next write that is added
+	deletionFormatLines []int   // the indexes of the writes that need format.Deletion, ascending
 
 	keys    []string // the key of each write; "" for a handle, which is never pinned
 	handles []handleLine
@@ -36,38 +36,38 @@ func (b *Batch) Len() int { return b.count }
 // to Do or Atomic apply to each write that has no options of its own.
 //
 //	b.Next(client.Until(end)).PutProfile("session:17", user)
-func (b *Batch) Next(changes ...Option) *Batch {
-	if b.next = b.next.changed(changes); b.next.once != "" || b.next.ack != "" {
-		b.check(errors.New("the options Once and With are for the whole batch: give them to Do or Atomic"))
+func (b *Batch) Next(opts ...Option) *Batch {
+	if b.nextOptions = b.nextOptions.with(opts); b.nextOptions.idempotencyKey != "" || b.nextOptions.ack != "" {
+		b.recordError(errors.New("the options Once and With are for the whole batch: give them to Do or Atomic"))
 	}
 	return b
 }
 
 func (b *Batch) encode(value any) json.RawMessage {
 	text, err := json.Marshal(value)
-	b.check(err)
+	b.recordError(err)
 	return text
 }
 
 // recordError stores err in b.err unless an earlier error is stored.
-func (b *Batch) check(err error) {
+func (b *Batch) recordError(err error) {
 	if err != nil && b.err == nil {
 		b.err = fmt.Errorf("client: write %d of the batch: %w", b.count, err)
 	}
 }
 
-func (b *Batch) write(l line) {
-	b.check(checkNames(l.Key, l.Tag))
-	if l.Expires = b.next.expires; b.next.ifExists {
+func (b *Batch) appendLine(l batchLine) {
+	b.recordError(checkNames(l.Key, l.Tag))
+	if l.Expires = b.nextOptions.expires; b.nextOptions.ifExists {
 		l.IfMatch = "*"
 	}
-	if b.next.aboutRecord() || strings.HasSuffix(l.Op, deleteOp) {
-		b.newer = append(b.newer, b.count)
+	if b.nextOptions.hasRecordOptions() || strings.HasSuffix(l.Op, deleteOp) {
+		b.deletionFormatLines = append(b.deletionFormatLines, b.count)
 	}
 	if b.keys = append(b.keys, l.Key); l.Op == claimOp || l.Op == releaseOp {
 		b.keys[b.count] = ""
 	}
-	b.count, b.next = b.count+1, options{}
+	b.count, b.nextOptions = b.count+1, options{}
 	_ = json.NewEncoder(&b.lines).Encode(l) // only the value can fail to encode, and encode has recorded that error
 }
 
@@ -84,7 +84,7 @@ type Result struct {
 // Do sends the writes of b, and returns their results in order. The returned error concerns the whole batch: ErrUnknown
 // means that some writes may have taken effect. If an attempt got no response, the error of each write that is refused
 // in the retry also matches ErrUnknown.
-func (s *Session) Do(ctx context.Context, b *Batch, changes ...Option) ([]Result, error) {
+func (s *Session) Do(ctx context.Context, b *Batch, opts ...Option) ([]Result, error) {
 	if b.err != nil || b.count == 0 {
 		return nil, b.err
 	}
@@ -92,19 +92,19 @@ func (s *Session) Do(ctx context.Context, b *Batch, changes ...Option) ([]Result
 		return nil, errors.New("client: a batch with Claim or Release is for Atomic, not for Do")
 	}
 	r := request.Batch(b.lines.Bytes())
-	if len(b.newer) > 0 {
+	if len(b.deletionFormatLines) > 0 {
 		r.LineFormat = format.Deletion
 	}
-	results, err := s.send(ctx, r, b.count, changes)
+	results, err := s.send(ctx, r, b.count, opts)
 	if err == nil {
-		s.sendHome(ctx, b, results, changes)
+		s.resendPinned(ctx, b, results, opts)
 	}
 	return results, err
 }
 
 // resendPinned resends the writes that were refused with ErrPinned to their home regions, where the client has an
 // address there, and updates results.
-func (s *Session) sendHome(ctx context.Context, b *Batch, results []Result, changes []Option) {
+func (s *Session) resendPinned(ctx context.Context, b *Batch, results []Result, opts []Option) {
 	pinned := map[string][]int{} // the indexes of the refused writes, by home region
 	for i, r := range results {
 		if p := (*Problem)(nil); errors.As(r.Err, &p) && errors.Is(p, ErrPinned) {
@@ -115,14 +115,14 @@ func (s *Session) sendHome(ctx context.Context, b *Batch, results []Result, chan
 		return
 	}
 	lines := slices.Collect(bytes.Lines(b.lines.Bytes()))
-	for home, places := range pinned {
-		if !s.client.knows(home) {
+	for home, indexes := range pinned {
+		if !s.client.hasEndpointIn(home) {
 			continue
 		}
-		r := b.part(lines, places)
+		r := b.subRequest(lines, indexes)
 		r.Region = home
-		there, err := s.send(ctx, r, len(places), changes)
-		for n, i := range places {
+		there, err := s.send(ctx, r, len(indexes), opts)
+		for n, i := range indexes {
 			if results[i].Err = err; n < len(there) {
 				results[i] = there[n]
 			}
@@ -131,11 +131,11 @@ func (s *Session) sendHome(ctx context.Context, b *Batch, results []Result, chan
 }
 
 // subRequest returns a request for the lines of b at the given indexes.
-func (b *Batch) part(lines [][]byte, places []int) request.Request {
+func (b *Batch) subRequest(lines [][]byte, indexes []int) request.Request {
 	r := request.Batch(nil)
-	for _, i := range places { // an explicit id keeps a line's idempotency key stable if a retry sends a different subset
+	for _, i := range indexes { // an explicit id keeps a line's idempotency key stable if a retry sends a different subset
 		r.Body = append(fmt.Appendf(r.Body, `{"id":"%d",`, i), lines[i][1:]...)
-		if _, newer := slices.BinarySearch(b.newer, i); newer {
+		if _, newer := slices.BinarySearch(b.deletionFormatLines, i); newer {
 			r.LineFormat = format.Deletion
 		}
 	}
@@ -143,13 +143,13 @@ func (b *Batch) part(lines [][]byte, places []int) request.Request {
 }
 
 // send sends the batch request r, which has count writes, and returns their results.
-func (s *Session) send(ctx context.Context, r request.Request, count int, changes []Option) ([]Result, error) {
-	t := &try{request: r, keys: []string{keyIn(r.Path)}}
-	answer, err := s.run(ctx, t, changes)
+func (s *Session) send(ctx context.Context, r request.Request, count int, opts []Option) ([]Result, error) {
+	t := &call{request: r, keys: []string{pinnableKey(r.Path)}}
+	answer, err := s.run(ctx, t, opts)
 	if err != nil {
 		return nil, err
 	}
-	results, err := s.results(answer, count)
+	results, err := s.parseResults(answer, count)
 	for i := range results {
 		results[i].Err = t.lineError(results[i].Err)
 	}
@@ -157,33 +157,33 @@ func (s *Session) send(ctx context.Context, r request.Request, count int, change
 }
 
 // parseResults parses the response to a batch of count writes.
-func (s *Session) results(answer request.Answer, count int) ([]Result, error) {
+func (s *Session) parseResults(answer request.Answer, count int) ([]Result, error) {
 	results := make([]Result, 0, count)
 	for text := range bytes.Lines(answer.Lines) {
-		result, err := s.result(text)
+		result, err := s.parseResult(text)
 		if err != nil {
 			return results, err
 		}
 		results = append(results, result)
 	}
 	if len(results) != count {
-		return results, &unknownError{errors.New("the response ends before the last write")}
+		return results, &unknownOutcomeError{errors.New("the response ends before the last write")}
 	}
 	return results, nil
 }
 
 // parseResult parses one line of a batch response, and merges its version vector into the session.
-func (s *Session) result(text []byte) (r Result, err error) {
+func (s *Session) parseResult(text []byte) (r Result, err error) {
 	var line struct {
 		request.Problem
 		Value  json.RawMessage `json:"value"`
 		Vector string          `json:"version_vector"`
 	}
 	if err := json.Unmarshal(text, &line); err != nil {
-		return r, &unknownError{fmt.Errorf("read the response: %w", err)}
+		return r, &unknownOutcomeError{fmt.Errorf("read the response: %w", err)}
 	}
 	if shown, err := crdt.ParseVector(line.Vector); err == nil {
-		s.saw(shown)
+		s.mergeVector(shown)
 	}
 	if line.Status >= 400 {
 		return Result{Err: &line.Problem}, nil

@@ -24,47 +24,47 @@ func (b *Batch) Claim(name, claimant string) { b.writeHandle(claimOp, name, clai
 func (b *Batch) Release(name, claimant string) { b.writeHandle(releaseOp, name, claimant) }
 
 func (b *Batch) writeHandle(op, name, claimant string) {
-	b.check(checkNames(claimant))
-	if b.next.aboutRecord() {
-		b.check(errors.New("the options Until, Forever and IfExists are not for handles"))
+	b.recordError(checkNames(claimant))
+	if b.nextOptions.hasRecordOptions() {
+		b.recordError(errors.New("the options Until, Forever and IfExists are not for handles"))
 	}
-	b.handles = append(b.handles, handleLine{place: b.count, op: op, name: name, claimant: claimant})
-	b.write(line{Op: op, Key: name, Claimant: claimant})
+	b.handles = append(b.handles, handleLine{index: b.count, op: op, name: name, claimant: claimant})
+	b.appendLine(batchLine{Op: op, Key: name, Claimant: claimant})
 }
 
 // handleLine is a claim or a release in a batch.
 type handleLine struct {
-	place              int // the position in the batch, starting at 0
+	index              int // the position in the batch, starting at 0
 	op, name, claimant string
 }
 
 // keyAt returns the key, or the handle name, of the write at index.
-func (b *Batch) key(place int) string {
-	if i := slices.IndexFunc(b.handles, func(h handleLine) bool { return h.place == place }); i >= 0 {
+func (b *Batch) keyAt(index int) string {
+	if i := slices.IndexFunc(b.handles, func(h handleLine) bool { return h.index == index }); i >= 0 {
 		return b.handles[i].name
 	}
-	return b.keys[place]
+	return b.keys[index]
 }
 
 // guardingClaims returns the claims that prevent b from committing twice: those whose handle no other line of b writes.
 // A non-ASCII name has several equivalent spellings, which only regions can compare. So a claim is also left out if a
 // release by the same claimant might be a different spelling of its name.
-func (b *Batch) claims() []handleLine {
+func (b *Batch) guardingClaims() []handleLine {
 	// lines counts the writes of each name. releases records, for each claimant with a release, whether a released name
 	// is non-ASCII.
 	lines, releases := map[string]int{}, map[string]bool{}
 	for _, h := range b.handles {
 		if lines[h.name]++; h.op == releaseOp {
-			releases[h.claimant] = releases[h.claimant] || beyondASCII(h.name)
+			releases[h.claimant] = releases[h.claimant] || hasNonASCII(h.name)
 		}
 	}
 	return slices.DeleteFunc(slices.Clone(b.handles), func(h handleLine) bool {
 		beyond, released := releases[h.claimant]
-		return h.op != claimOp || lines[h.name] > 1 || released && (beyond || beyondASCII(h.name))
+		return h.op != claimOp || lines[h.name] > 1 || released && (beyond || hasNonASCII(h.name))
 	})
 }
 
-func beyondASCII(name string) bool {
+func hasNonASCII(name string) bool {
 	return strings.ContainsFunc(name, func(c rune) bool { return c > unicode.MaxASCII })
 }
 
@@ -74,7 +74,7 @@ const claimPatience = 3 * time.Second
 
 // attemptAnywhere makes one attempt of a write that any region may perform: a batch with a claim, or an erasure. It
 // records whether the write may have taken effect.
-func (t *try) askToClaim(ctx context.Context, e *endpoint) (request.Answer, outcome, error) {
+func (t *call) attemptAnywhere(ctx context.Context, e *endpoint) (request.Answer, outcome, error) {
 	t.patience = cmp.Or(t.patience, claimPatience)
 	patient, cancel := context.WithTimeout(ctx, t.patience)
 	defer cancel()
@@ -82,26 +82,26 @@ func (t *try) askToClaim(ctx context.Context, e *endpoint) (request.Answer, outc
 	if patient.Err() != nil {
 		t.patience *= 2
 	}
-	if errors.Is(err, ErrNotAcknowledged) && !t.erases() { // a claim is final only once a quorum has stored it
-		o = uncertain
+	if errors.Is(err, ErrNotAcknowledged) && !t.isErasure() { // a claim is final only once a quorum has stored it
+		o = outcomeUnknown
 	}
-	if t.unknown == nil && (o == uncertain || errors.As(err, new(routersRepeat))) {
-		t.unknown = opaque(err)
+	if t.unknownOutcome == nil && (o == outcomeUnknown || errors.As(err, new(routerRetryError))) {
+		t.unknownOutcome = hideReason(err)
 	}
-	if t.write != nil && t.unknown != nil {
-		t.write.at = place{e, answer.Region}
+	if t.namedWrite != nil && t.unknownOutcome != nil {
+		t.namedWrite.sentTo = destination{e, answer.Region}
 	}
 	return answer, o, err
 }
 
 // routerRetryError wraps the error of a request that a router retried after its own first attempt got no response.
-type routersRepeat struct{ error }
+type routerRetryError struct{ error }
 
-func (e routersRepeat) Unwrap() error { return e.error }
+func (e routerRetryError) Unwrap() error { return e.error }
 
 // hideReason returns an error with the text of err that no longer matches a *Problem. Callers would take the problem to
 // mean that nothing was written, which is not known.
-func opaque(err error) error {
+func hideReason(err error) error {
 	if errors.As(err, new(*Problem)) {
 		return errors.New(err.Error())
 	}
@@ -112,16 +112,16 @@ func opaque(err error) error {
 // is held by the batch's own claimant, the earlier attempt committed. Any other refusal leaves the outcome unknown: the
 // earlier attempt may still reach a region where its conditions hold, or arrive after another claimant has released the
 // handle.
-func (s *Session) afterRepeat(t *try, claims []handleLine, count int, err error) ([]Result, error) {
+func (s *Session) resolveRefusedRetry(t *call, claims []handleLine, count int, err error) ([]Result, error) {
 	claim, p := takenClaim(claims, err)
 	if p == nil {
-		return nil, &unknownError{fmt.Errorf("its repeat was refused: %w", opaque(err))}
+		return nil, &unknownOutcomeError{fmt.Errorf("its repeat was refused: %w", hideReason(err))}
 	}
 	if p.Claimant != claim.claimant {
-		return nil, &unknownError{fmt.Errorf("its repeat was refused: %w", err)}
+		return nil, &unknownOutcomeError{fmt.Errorf("its repeat was refused: %w", err)}
 	}
 	if shown, err := crdt.ParseVector(p.Vector); err == nil {
-		s.saw(shown)
+		s.mergeVector(shown)
 	}
 	if Ack(t.request.Ack) == All {
 		return nil, fmt.Errorf("%w: the batch was committed, but its response was lost, so it is unknown whether all regions have stored it", ErrNotAcknowledged)
@@ -134,7 +134,7 @@ func takenClaim(claims []handleLine, err error) (handleLine, *Problem) {
 	refusal, p := (*LineError)(nil), (*Problem)(nil)
 	if errors.Is(err, ErrTaken) && errors.As(err, &refusal) && errors.As(err, &p) {
 		for _, claim := range claims {
-			if claim.place == refusal.Line-1 {
+			if claim.index == refusal.Line-1 {
 				return claim, p
 			}
 		}

@@ -32,29 +32,29 @@ func (s *Session) Profile(ctx context.Context, key string, into any) error {
 }
 
 // PutProfile replaces a profile. Of two concurrent writes, the last writer wins.
-func (s *Session) PutProfile(ctx context.Context, key string, value any, changes ...Option) error {
+func (s *Session) PutProfile(ctx context.Context, key string, value any, opts ...Option) error {
 	body, err := json.Marshal(value)
 	if err != nil {
 		return err
 	}
-	return s.write(ctx, request.PutProfile(key, body), changes...)
+	return s.write(ctx, request.PutProfile(key, body), opts...)
 }
 
 // Counter returns the value of a counter, which is 0 if it was never written.
 func (s *Session) Counter(ctx context.Context, key string) (int64, error) {
-	return count(s.do(ctx, request.Read("counter", key)))
+	return parseCount(s.do(ctx, request.Read("counter", key)))
 }
 
 // Add adds by, which may be negative, to a counter and returns the new value. If by is 0, Add only reads the counter,
 // and the options Until, Forever and IfExists are refused.
-func (s *Session) Add(ctx context.Context, key string, by int64, changes ...Option) (int64, error) {
-	if by == 0 && !(options{}).changed(changes).aboutRecord() {
+func (s *Session) Add(ctx context.Context, key string, by int64, opts ...Option) (int64, error) {
+	if by == 0 && !(options{}).with(opts).hasRecordOptions() {
 		return s.Counter(ctx, key)
 	}
-	return count(s.do(ctx, request.Add(key, by), changes...))
+	return parseCount(s.do(ctx, request.Add(key, by), opts...))
 }
 
-func count(a request.Answer, err error) (int64, error) {
+func parseCount(a request.Answer, err error) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
@@ -68,19 +68,19 @@ func (s *Session) Tags(ctx context.Context, key string) ([]string, error) {
 }
 
 // AddTag adds a tag to a set. An addition wins over a concurrent removal.
-func (s *Session) AddTag(ctx context.Context, key, tag string, changes ...Option) error {
+func (s *Session) AddTag(ctx context.Context, key, tag string, opts ...Option) error {
 	if err := checkNames(tag); err != nil {
 		return err
 	}
-	return s.write(ctx, request.AddTag(key, tag), changes...)
+	return s.write(ctx, request.AddTag(key, tag), opts...)
 }
 
 // RemoveTag removes a tag from a set.
-func (s *Session) RemoveTag(ctx context.Context, key, tag string, changes ...Option) error {
+func (s *Session) RemoveTag(ctx context.Context, key, tag string, opts ...Option) error {
 	if err := checkNames(tag); err != nil {
 		return err
 	}
-	return s.write(ctx, request.RemoveTag(key, tag), changes...)
+	return s.write(ctx, request.RemoveTag(key, tag), opts...)
 }
 
 // Prefs reads a map of fields and decodes it into the value that into points to, as json.Unmarshal does.
@@ -89,12 +89,12 @@ func (s *Session) Prefs(ctx context.Context, key string, into any) error {
 }
 
 // PatchPrefs sets the given fields, and removes those whose value is nil or null. Other fields are unchanged.
-func (s *Session) PatchPrefs(ctx context.Context, key string, fields any, changes ...Option) error {
+func (s *Session) PatchPrefs(ctx context.Context, key string, fields any, opts ...Option) error {
 	body, err := json.Marshal(fields)
 	if err = cmp.Or(err, checkFields(fields)); err != nil {
 		return err
 	}
-	return s.write(ctx, request.PatchPrefs(key, body), changes...)
+	return s.write(ctx, request.PatchPrefs(key, body), opts...)
 }
 
 // Handle returns the claimant that holds a handle, or ErrNotFound if the handle is free.
@@ -112,11 +112,11 @@ func (s *Session) HandleNearby(ctx context.Context, name string) (claimant strin
 
 // Claim assigns a handle to claimant, and also succeeds if claimant already holds it. With ErrTaken it returns the
 // current holder. After ErrNotAcknowledged or ErrUnknown the outcome is unknown: call Claim again.
-func (s *Session) Claim(ctx context.Context, name, claimant string, changes ...Option) (holder string, err error) {
+func (s *Session) Claim(ctx context.Context, name, claimant string, opts ...Option) (holder string, err error) {
 	if err := checkNames(claimant); err != nil {
 		return "", err
 	}
-	a, err := s.do(ctx, request.Claim(name, claimant), changes...)
+	a, err := s.do(ctx, request.Claim(name, claimant), opts...)
 	if p := (*Problem)(nil); errors.As(err, &p) {
 		return p.Claimant, err
 	}
@@ -124,11 +124,11 @@ func (s *Session) Claim(ctx context.Context, name, claimant string, changes ...O
 }
 
 // Release frees a handle. After ErrNotAcknowledged or ErrUnknown the handle may still be held: call Release again.
-func (s *Session) Release(ctx context.Context, name, claimant string, changes ...Option) error {
+func (s *Session) Release(ctx context.Context, name, claimant string, opts ...Option) error {
 	if err := checkNames(claimant); err != nil {
 		return err
 	}
-	_, err := s.do(ctx, request.Release(name, claimant), changes...)
+	_, err := s.do(ctx, request.Release(name, claimant), opts...)
 	return err
 }
 
@@ -138,37 +138,39 @@ func (b *Batch) Add(key string, by int64) {
 	if by < 0 {
 		op, by = "counter.decr", -by
 	}
-	b.write(line{Op: op, Key: key, By: &by})
+	b.appendLine(batchLine{Op: op, Key: key, By: &by})
 }
 
 // PutProfile replaces a profile.
 func (b *Batch) PutProfile(key string, value any) {
-	b.write(line{Op: "profile.put", Key: key, Value: b.encode(value)})
+	b.appendLine(batchLine{Op: "profile.put", Key: key, Value: b.encode(value)})
 }
 
 // AddTag adds a tag to a set.
-func (b *Batch) AddTag(key, tag string) { b.write(line{Op: "tags.add", Key: key, Tag: tag}) }
+func (b *Batch) AddTag(key, tag string) { b.appendLine(batchLine{Op: "tags.add", Key: key, Tag: tag}) }
 
 // RemoveTag removes a tag from a set.
-func (b *Batch) RemoveTag(key, tag string) { b.write(line{Op: "tags.remove", Key: key, Tag: tag}) }
+func (b *Batch) RemoveTag(key, tag string) {
+	b.appendLine(batchLine{Op: "tags.remove", Key: key, Tag: tag})
+}
 
 // PatchPrefs sets fields, and removes those that are nil or null.
 func (b *Batch) PatchPrefs(key string, fields any) {
-	b.check(checkFields(fields))
-	b.write(line{Op: "prefs.patch", Key: key, Value: b.encode(fields)})
+	b.recordError(checkFields(fields))
+	b.appendLine(batchLine{Op: "prefs.patch", Key: key, Value: b.encode(fields)})
 }
 
 // Splice edits a text.
 func (b *Batch) Splice(key string, e Edit) {
-	l := line{Op: "text.splice", Key: key, At: &e.At, Delete: e.Delete, Insert: e.Insert, Seen: e.Seen}
+	l := batchLine{Op: "text.splice", Key: key, At: &e.At, Delete: e.Delete, Insert: e.Insert, Seen: e.Seen}
 	if e.At == End {
 		l.At = nil
 	}
-	b.write(l)
+	b.appendLine(l)
 }
 
 // batchLine is the JSON form of one write in a batch.
-type line struct {
+type batchLine struct {
 	Op    string          `json:"op"`
 	Key   string          `json:"key"`
 	By    *int64          `json:"by,omitempty"`
@@ -187,7 +189,7 @@ type line struct {
 }
 
 // checkDeletableClass returns an error unless records of class can be deleted and can expire.
-func checkRecordClass(class Class) error {
+func checkDeletableClass(class Class) error {
 	switch class {
 	case ClassProfile, ClassPrefs, ClassCounter, ClassTags, ClassText:
 		return nil

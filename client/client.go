@@ -15,11 +15,11 @@ import (
 
 // Client sends requests to the regions. It is safe for concurrent use.
 type Client struct {
-	cfg       Config
-	probes    *http.Client
-	endpoints []*endpoint
-	named     named
-	pins      pins
+	cfg         Config
+	probeClient *http.Client
+	endpoints   []*endpoint
+	namedWrites namedWrites
+	pins        pinCache
 }
 
 // New returns a client. It connects when it is first used.
@@ -28,18 +28,18 @@ func New(cfg Config) (*Client, error) {
 	if err != nil {
 		return nil, err
 	}
-	token, err := newToken(cfg)
+	token, err := newTokenSource(cfg)
 	if err != nil {
 		return nil, err
 	}
-	c := &Client{cfg: cfg, probes: fresh(*cfg.HTTP)}
+	c := &Client{cfg: cfg, probeClient: withoutKeepAlives(*cfg.HTTP)}
 	if cfg.CAFile != "" {
-		if err := cmp.Or(followCAFile(c.cfg.HTTP, cfg.CAFile), followCAFile(c.probes, cfg.CAFile)); err != nil {
+		if err := cmp.Or(reloadCAFile(c.cfg.HTTP, cfg.CAFile), reloadCAFile(c.probeClient, cfg.CAFile)); err != nil {
 			return nil, err
 		}
 	}
 	if token != nil {
-		c.cfg.HTTP, c.probes = token.sentBy(*cfg.HTTP), token.sentBy(*c.probes)
+		c.cfg.HTTP, c.probeClient = token.wrapClient(*cfg.HTTP), token.wrapClient(*c.probeClient)
 	}
 	for _, address := range cfg.Addresses {
 		c.endpoints = append(c.endpoints, newEndpoint(address))
@@ -52,14 +52,14 @@ func (c *Client) Close() { c.cfg.HTTP.CloseIdleConnections() }
 
 // Bounds of the backoff between rounds over all endpoints. After an error response such as 503, the backoff is
 // maxBackoff.
-const firstPause, longestPause = 50 * time.Millisecond, time.Second
+const minBackoff, maxBackoff = 50 * time.Millisecond, time.Second
 
 // readTimeout is how long a read waits for one endpoint while other endpoints remain to be tried. It is longer than the
 // time that a region waits to catch up with a session's version vector.
 const readPatience = 2 * time.Second
 
 // do retries the request of t until it has a final result or ctx ends.
-func (c *Client) do(ctx context.Context, t *try) (request.Answer, error) {
+func (c *Client) do(ctx context.Context, t *call) (request.Answer, error) {
 	if _, bounded := ctx.Deadline(); !bounded {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, c.cfg.Timeout)
@@ -67,40 +67,40 @@ func (c *Client) do(ctx context.Context, t *try) (request.Answer, error) {
 	}
 	r := t.request
 	t.client, t.region = c, r.Region
-	t.endpoints = at(cmp.Or(r.Region, c.pins.home(t.keys...)), c.order())
+	t.endpoints = endpointsIn(cmp.Or(r.Region, c.pins.home(t.keys...)), c.orderedEndpoints())
 	switch {
-	case r.Reads(), t.erases(): // an erasure gets no Idempotency-Key, because it would have to wait for that key to expire
+	case r.Reads(), t.isErasure(): // an erasure gets no Idempotency-Key, because it would have to wait for that key to expire
 	case r.Once == "":
 		t.request.Once = rand.Text()
 	default:
 		name := r.Once + "\n" + r.Region // the parts of a batch that go to different home regions are tracked separately
-		t.write = c.named.begin(name)
-		defer c.named.end(name)
+		t.namedWrite = c.namedWrites.acquire(name)
+		defer c.namedWrites.release(name)
 		select {
-		case t.write.turn <- struct{}{}:
-			defer func() { <-t.write.turn }()
+		case t.namedWrite.lock <- struct{}{}:
+			defer func() { <-t.namedWrite.lock }()
 		case <-ctx.Done():
-			return request.Answer{}, &unknownError{fmt.Errorf("another call with this name is under way: %w", ctx.Err())}
+			return request.Answer{}, &unknownOutcomeError{fmt.Errorf("another call with this name is under way: %w", ctx.Err())}
 		}
-		if at := t.write.at; at.endpoint != nil {
-			t.pending = t.write.pending
-			t.stay(at, fmt.Errorf("an earlier call with this name went to %s", at.endpoint.address))
+		if at := t.namedWrite.sentTo; at.endpoint != nil {
+			t.pending = t.namedWrite.pending
+			t.bindTo(at, fmt.Errorf("an earlier call with this name went to %s", at.endpoint.address))
 		}
 	}
-	for pause := firstPause; ; pause = min(2*pause, longestPause) {
-		if answer, final, err := t.round(ctx); final {
+	for pause := minBackoff; ; pause = min(2*pause, maxBackoff) {
+		if answer, final, err := t.tryEndpoints(ctx); final {
 			return answer, err
 		}
-		if p := (*Problem)(nil); errors.As(t.last, &p) {
-			pause = longestPause
+		if p := (*Problem)(nil); errors.As(t.lastErr, &p) {
+			pause = maxBackoff
 		}
 		wait := pause/2 + mathrand.N(pause/2)
-		if t.retryAfter > longestPause {
+		if t.retryAfter > maxBackoff {
 			wait += t.retryAfter
 		}
 		select {
 		case <-ctx.Done():
-			return request.Answer{}, t.timeout(ctx.Err())
+			return request.Answer{}, t.timeoutError(ctx.Err())
 		case <-time.After(wait):
 		}
 	}

@@ -93,9 +93,9 @@ func (c Config) withDefaults() (Config, error) {
 		return c, errors.New("client: TLS and CAFile have no effect on HTTP: set TLSClientConfig of its transport")
 	}
 	if c.HTTP == nil {
-		c.HTTP = &http.Client{Transport: transport(c.TLS.Clone()), CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+		c.HTTP = &http.Client{Transport: newTransport(c.TLS.Clone()), CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	}
-	c.HTTP = direct(*c.HTTP)
+	c.HTTP = withoutWriteRedirects(*c.HTTP)
 	if c.Observe == nil {
 		c.Observe = func(context.Context, Attempt) {}
 	}
@@ -104,9 +104,9 @@ func (c Config) withDefaults() (Config, error) {
 
 // withoutWriteRedirects returns a copy of the HTTP client that follows redirects only for GET. A redirected write would
 // be repeated elsewhere, or be turned into a read.
-func direct(via http.Client) *http.Client {
-	follow := via.CheckRedirect
-	via.CheckRedirect = func(next *http.Request, sent []*http.Request) error {
+func withoutWriteRedirects(base http.Client) *http.Client {
+	follow := base.CheckRedirect
+	base.CheckRedirect = func(next *http.Request, sent []*http.Request) error {
 		if sent[0].Method != http.MethodGet || len(sent) >= 10 { // setting CheckRedirect disables net/http's own limit of 10 redirects
 			return http.ErrUseLastResponse
 		}
@@ -115,20 +115,20 @@ func direct(via http.Client) *http.Client {
 		}
 		return nil
 	}
-	return &via
+	return &base
 }
 
 // withoutKeepAlives returns a copy of the HTTP client that opens a new connection for each request.
-func fresh(via http.Client) *http.Client {
-	if t, ok := cmp.Or(via.Transport, http.DefaultTransport).(*http.Transport); ok {
+func withoutKeepAlives(base http.Client) *http.Client {
+	if t, ok := cmp.Or(base.Transport, http.DefaultTransport).(*http.Transport); ok {
 		t = t.Clone()
 		t.DisableKeepAlives = true
-		via.Transport = t
+		base.Transport = t
 	}
-	return &via
+	return &base
 }
 
-func transport(secure *tls.Config) *http.Transport {
+func newTransport(secure *tls.Config) *http.Transport {
 	return &http.Transport{
 		TLSClientConfig:     secure,
 		Proxy:               http.ProxyFromEnvironment,

@@ -17,33 +17,33 @@ import (
 )
 
 // reloadInterval is how long the content of the token file or the CA file is used before the file is read again.
-const tokenAge = time.Second
+const reloadInterval = time.Second
 
 // tokenSource holds a client's bearer token and the addresses to which it may be sent.
-type token struct {
-	file string
-	to   []*url.URL
+type tokenSource struct {
+	file        string
+	allowedURLs []*url.URL
 
-	mu    sync.Mutex
-	value string
-	read  time.Time
+	mu       sync.Mutex
+	value    string
+	loadedAt time.Time
 }
 
 // newTokenSource returns nil if c configures no token. Its errors never contain the token.
-func newToken(c Config) (t *token, err error) {
+func newTokenSource(c Config) (t *tokenSource, err error) {
 	if c.Token == "" && c.TokenFile == "" {
 		return nil, nil
 	}
 	if c.Token != "" && c.TokenFile != "" {
 		return nil, errors.New("client: set Token or TokenFile, and not both")
 	}
-	t = &token{file: c.TokenFile, value: strings.TrimSpace(c.Token), read: time.Now()}
+	t = &tokenSource{file: c.TokenFile, value: strings.TrimSpace(c.Token), loadedAt: time.Now()}
 	for _, address := range c.Addresses {
 		u, _ := url.Parse(address) // withDefaults has validated the address
 		if u.Scheme != "https" && !loopback.Host(u.Host) {
 			return nil, fmt.Errorf("client: address %q: others could read the token: use https", address)
 		}
-		t.to = append(t.to, u)
+		t.allowedURLs = append(t.allowedURLs, u)
 	}
 	if t.file != "" {
 		t.value, err = readToken(t.file)
@@ -74,11 +74,11 @@ func readToken(file string) (string, error) {
 
 // current returns the token, reloading the file if that is due. If the file has no token, it may be half written, so
 // the previous token is kept.
-func (t *token) current() string {
+func (t *tokenSource) current() string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.file != "" && time.Since(t.read) >= tokenAge {
-		t.read = time.Now()
+	if t.file != "" && time.Since(t.loadedAt) >= reloadInterval {
+		t.loadedAt = time.Now()
 		if next, err := readToken(t.file); err == nil {
 			t.value = next
 		}
@@ -87,20 +87,20 @@ func (t *token) current() string {
 }
 
 // wrapClient returns a copy of the HTTP client that adds the token to its requests.
-func (t *token) sentBy(via http.Client) *http.Client {
-	via.Transport = bearer{cmp.Or(via.Transport, http.DefaultTransport), t}
-	return &via
+func (t *tokenSource) wrapClient(base http.Client) *http.Client {
+	base.Transport = bearerTransport{cmp.Or(base.Transport, http.DefaultTransport), t}
+	return &base
 }
 
 // bearerTransport adds the token only to requests for the configured addresses, because a read may be redirected
 // elsewhere.
-type bearer struct {
+type bearerTransport struct {
 	next  http.RoundTripper
-	token *token
+	token *tokenSource
 }
 
-func (b bearer) RoundTrip(r *http.Request) (*http.Response, error) {
-	if slices.ContainsFunc(b.token.to, func(u *url.URL) bool {
+func (b bearerTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	if slices.ContainsFunc(b.token.allowedURLs, func(u *url.URL) bool {
 		return u.Scheme == r.URL.Scheme && u.Hostname() == r.URL.Hostname() && u.Port() == r.URL.Port()
 	}) {
 		r = r.Clone(r.Context())
@@ -109,7 +109,9 @@ func (b bearer) RoundTrip(r *http.Request) (*http.Response, error) {
 	return b.next.RoundTrip(r)
 }
 
-func (b bearer) CloseIdleConnections() { (&http.Client{Transport: b.next}).CloseIdleConnections() }
+func (b bearerTransport) CloseIdleConnections() {
+	(&http.Client{Transport: b.next}).CloseIdleConnections()
+}
 
 // certificateRefused reports whether the server aborted the TLS handshake because of the client's certificate. In TLS
 // 1.3 the client learns this only after it has sent its request, but the server has not read the request.

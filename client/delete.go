@@ -10,17 +10,17 @@ import (
 
 // Delete deletes a record, and also succeeds if the record does not exist. Concurrent writes survive the deletion of a
 // counter or of tags, and are lost with a profile, prefs or a text. To free a handle, use Release.
-func (s *Session) Delete(ctx context.Context, class Class, key string, changes ...Option) error {
-	if err := checkRecordClass(class); err != nil {
+func (s *Session) Delete(ctx context.Context, class Class, key string, opts ...Option) error {
+	if err := checkDeletableClass(class); err != nil {
 		return fmt.Errorf("client: %w", err)
 	}
-	return s.write(ctx, request.Delete(string(class), key), changes...)
+	return s.write(ctx, request.Delete(string(class), key), opts...)
 }
 
 // Delete deletes a record.
 func (b *Batch) Delete(class Class, key string) {
-	b.check(checkRecordClass(class))
-	b.write(line{Op: string(class) + deleteOp, Key: key})
+	b.recordError(checkDeletableClass(class))
+	b.appendLine(batchLine{Op: string(class) + deleteOp, Key: key})
 }
 
 const deleteOp = ".delete"
@@ -28,7 +28,7 @@ const deleteOp = ".delete"
 // Expires returns the expiry of a record, or the zero time if it has none. For an absent profile or prefs the error is
 // ErrNotFound. Use Read to get the expiry together with the content.
 func (s *Session) Expires(ctx context.Context, class Class, key string) (time.Time, error) {
-	if err := checkRecordClass(class); err != nil {
+	if err := checkDeletableClass(class); err != nil {
 		return time.Time{}, fmt.Errorf("client: %w", err)
 	}
 	a, err := s.do(ctx, request.Read(string(class), key))

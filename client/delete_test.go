@@ -85,9 +85,9 @@ func wantEnd(t *testing.T, s *client.Session, key string, want time.Time) {
 }
 
 func showEnds(t *testing.T, s *client.Session, key string) {
-	put := func(changes ...client.Option) {
+	put := func(opts ...client.Option) {
 		t.Helper()
-		if err := s.PutProfile(t.Context(), key, 1, changes...); err != nil {
+		if err := s.PutProfile(t.Context(), key, 1, opts...); err != nil {
 			t.Fatal(err)
 		}
 	}

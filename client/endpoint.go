@@ -12,12 +12,12 @@ import (
 type endpoint struct {
 	address string
 
-	mu        sync.Mutex
-	region    string        // the region that last responded at this address
-	router    string        // the region of the router that forwarded the last response; "" if there was no router
-	shared    bool          // several regions may respond here, because the address is a router or a proxy
-	pause     time.Duration // the interval between probes; 0 while the endpoint is available
-	nextProbe time.Time
+	mu           sync.Mutex
+	region       string        // the region that last responded at this address
+	router       string        // the region of the router that forwarded the last response; "" if there was no router
+	multiRegion  bool          // several regions may respond here, because the address is a router or a proxy
+	probeBackoff time.Duration // the interval between probes; 0 while the endpoint is available
+	nextProbe    time.Time
 }
 
 func newEndpoint(address string) *endpoint {
@@ -25,23 +25,23 @@ func newEndpoint(address string) *endpoint {
 }
 
 // Bounds of the exponential backoff between probes of an unavailable endpoint.
-const firstProbe, longestProbe = 200 * time.Millisecond, 5 * time.Second
+const minProbeBackoff, maxProbeBackoff = 200 * time.Millisecond, 5 * time.Second
 
 func (e *endpoint) setAvailable(yes bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if yes {
-		e.pause = 0
+		e.probeBackoff = 0
 		return
 	}
-	e.pause = min(max(2*e.pause, firstProbe), longestProbe)
-	e.nextProbe = time.Now().Add(e.pause)
+	e.probeBackoff = min(max(2*e.probeBackoff, minProbeBackoff), maxProbeBackoff)
+	e.nextProbe = time.Now().Add(e.probeBackoff)
 }
 
 func (e *endpoint) isAvailable() bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return e.pause == 0
+	return e.probeBackoff == 0
 }
 
 // recordResponder records which region served a response, and which router, if any, forwarded it.
@@ -49,7 +49,7 @@ func (e *endpoint) answeredBy(region, router string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if router != "" || region != "" && e.region != "" && region != e.region {
-		e.shared = true
+		e.multiRegion = true
 	}
 	if region != "" {
 		e.region = region
@@ -58,51 +58,51 @@ func (e *endpoint) answeredBy(region, router string) {
 }
 
 // location returns the region in which the endpoint is located, or "" if that is not known yet.
-func (e *endpoint) place() string {
+func (e *endpoint) location() string {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return cmp.Or(e.router, e.region)
 }
 
 // isMultiRegion reports whether a retry at e may reach a different region than the one that last responded.
-func (e *endpoint) isShared() bool {
+func (e *endpoint) isMultiRegion() bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return e.shared
+	return e.multiRegion
 }
 
 // targetRegion returns the region to which a write sent to e is addressed, or "" for any region. A write that was not
 // named with Once is never retried at a multi-region address, so any region may perform it there.
-func (e *endpoint) expected(named bool) string {
+func (e *endpoint) targetRegion(named bool) string {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if e.shared && !named {
+	if e.multiRegion && !named {
 		return ""
 	}
 	return e.region
 }
 
 // checkAvailability reports whether e is available and, if it is not, whether the caller must probe it now.
-func (e *endpoint) check(now time.Time) (available, probe bool) {
+func (e *endpoint) checkAvailability(now time.Time) (available, probe bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if e.pause == 0 {
+	if e.probeBackoff == 0 {
 		return true, false
 	}
 	if now.Before(e.nextProbe) {
 		return false, false
 	}
-	e.nextProbe = now.Add(longestProbe) // prevents a second probe while this one is in flight
+	e.nextProbe = now.Add(maxProbeBackoff) // prevents a second probe while this one is in flight
 	return false, true
 }
 
 // orderedEndpoints returns the available endpoints followed by the others, each group in the order of Config.Addresses.
 // It also starts the probes that are due.
-func (c *Client) order() []*endpoint {
+func (c *Client) orderedEndpoints() []*endpoint {
 	now := time.Now()
 	var available, others []*endpoint
 	for _, e := range c.endpoints {
-		ok, probe := e.check(now)
+		ok, probe := e.checkAvailability(now)
 		if probe {
 			go c.probe(context.Background(), e)
 		}

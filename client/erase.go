@@ -53,7 +53,7 @@ type Matched struct {
 // PreviewErasure counts what Erase would match, and erases nothing. It needs the role operator. The error is ErrOlderBuild if
 // no address has a build that can count.
 func (c *Client) PreviewErasure(ctx context.Context, subject Subject) (Matched, error) {
-	t := &try{request: request.Erase(subject.Prefixes, subject.Keys), keys: slices.Concat(subject.Prefixes, subject.Keys)}
+	t := &call{request: request.Erase(subject.Prefixes, subject.Keys), keys: slices.Concat(subject.Prefixes, subject.Keys)}
 	t.request.Path = request.PreviewPath
 	if err := checkNames(t.keys...); err != nil {
 		return Matched{}, fmt.Errorf("client: %w", err)
@@ -75,18 +75,18 @@ func (c *Client) PreviewErasure(ctx context.Context, subject Subject) (Matched, 
 // Ordering the same erasure twice is harmless, so a request that gets no response is retried at the next address. With
 // ErrNotAcknowledged one region has committed the order, and the id is returned too. After ErrUnknown there is no id:
 // call Erase again.
-func (c *Client) Erase(ctx context.Context, subject Subject, changes ...Option) (id string, err error) {
+func (c *Client) Erase(ctx context.Context, subject Subject, opts ...Option) (id string, err error) {
 	keys, o := slices.Concat(subject.Prefixes, subject.Keys), options{ack: Peer}
 	if c.cfg.Ack == All {
 		o.ack = All
 	}
-	if o = o.changed(changes); o.once != "" || o.aboutRecord() {
+	if o = o.with(opts); o.idempotencyKey != "" || o.hasRecordOptions() {
 		return "", errors.New("client: the options Once, Until, Forever and IfExists are not for erasures")
 	}
 	if err := checkNames(keys...); err != nil {
 		return "", fmt.Errorf("client: %w", err)
 	}
-	t := &try{request: request.Erase(subject.Prefixes, subject.Keys), keys: keys, anywhere: true}
+	t := &call{request: request.Erase(subject.Prefixes, subject.Keys), keys: keys, retryAnywhere: true}
 	if err := o.apply(&t.request); err != nil {
 		return "", err
 	}
@@ -94,16 +94,16 @@ func (c *Client) Erase(ctx context.Context, subject Subject, changes ...Option) 
 	if p := (*Problem)(nil); errors.Is(err, ErrNotAcknowledged) && errors.As(err, &p) {
 		return p.ID, err
 	}
-	if err != nil && t.unknown != nil && !errors.Is(err, ErrUnknown) { // the retry was refused, but the earlier attempt may have succeeded
-		return "", &unknownError{err}
+	if err != nil && t.unknownOutcome != nil && !errors.Is(err, ErrUnknown) { // the retry was refused, but the earlier attempt may have succeeded
+		return "", &unknownOutcomeError{err}
 	}
-	e, err := erasureIn(answer, err)
+	e, err := parseErasure(answer, err)
 	return e.ID, err
 }
 
 // Erasure returns the progress of an erasure. The error is ErrNotFound if no responding region knows the id.
 func (c *Client) Erasure(ctx context.Context, id string) (Erasure, error) {
-	return erasureIn(c.do(ctx, &try{request: request.Erasure(id)}))
+	return parseErasure(c.do(ctx, &call{request: request.Erasure(id)}))
 }
 
 // AwaitErasure polls each second until the erasure is done, a region refuses the request, or ctx ends. An erasure can
@@ -141,7 +141,7 @@ func (e Erasure) equal(f Erasure) bool {
 }
 
 // isErasure reports whether the request starts, previews or queries an erasure.
-func (t *try) erases() bool { return request.AboutErasure(t.request.Path) }
+func (t *call) isErasure() bool { return request.AboutErasure(t.request.Path) }
 
 // readErasure parses the HTTP response to an erasure request. It returns the whole body as the Value.
 func (e *endpoint) readErasure(resp *http.Response, body []byte) (request.Answer, error) {
@@ -155,7 +155,7 @@ func (e *endpoint) readErasure(resp *http.Response, body []byte) (request.Answer
 	return answer, err
 }
 
-func erasureIn(answer request.Answer, err error) (Erasure, error) {
+func parseErasure(answer request.Answer, err error) (Erasure, error) {
 	if err != nil {
 		return Erasure{}, err
 	}

@@ -54,11 +54,11 @@ const (
 // Problem is the error of a region or a router.
 type Problem = request.Problem
 
-// unknownError is the error of a write that may have happened.
-type unknownError struct{ err error }
+// unknownOutcomeError is the error of a write that may have happened.
+type unknownOutcomeError struct{ err error }
 
-func (e *unknownError) Error() string {
+func (e *unknownOutcomeError) Error() string {
 	return fmt.Sprintf("the write may have happened: %v", e.err)
 }
-func (e *unknownError) Unwrap() error        { return e.err }
-func (e *unknownError) Is(target error) bool { return target == error(ErrUnknown) }
+func (e *unknownOutcomeError) Unwrap() error        { return e.err }
+func (e *unknownOutcomeError) Is(target error) bool { return target == error(ErrUnknown) }

@@ -17,41 +17,41 @@ import (
 const (
 	// feedIdleTimeout is how long a feed may send nothing before the client drops it. It equals three heartbeat
 	// intervals.
-	silence = 15 * time.Second
+	feedIdleTimeout = 15 * time.Second
 	// failbackAfter is how long a watch remains at a fallback address before it returns to the preferred one.
-	visit = time.Minute
+	failbackAfter = time.Minute
 )
 
 // Errors of a feed request after which another address may still serve the feed.
 const (
-	trimmed = request.Reason("trimmed")
-	noRoute = request.Reason("no-route")
+	errLogTrimmed = request.Reason("trimmed")
+	errNoRoute    = request.Reason("no-route")
 )
 
 // feedConn is one connection to GET /changes.
-type feed struct {
-	from   *endpoint
-	ctx    context.Context
-	cancel context.CancelFunc
-	quiet  *time.Timer // cancels ctx if the endpoint sends nothing for too long
-	body   io.ReadCloser
-	begun  time.Time
-	vector string // the region's version vector when the feed was opened
-	pinned bool   // the serving region is the home of some watched pinned keys
+type feedConn struct {
+	endpoint         *endpoint
+	ctx              context.Context
+	cancel           context.CancelFunc
+	idleTimer        *time.Timer // cancels ctx if the endpoint sends nothing for too long
+	body             io.ReadCloser
+	openedAt         time.Time
+	vector           string // the region's version vector when the feed was opened
+	servesPinnedKeys bool   // the serving region is the home of some watched pinned keys
 }
 
 // Read implements io.Reader. The idle timer runs only during Read, so that a slow caller does not trigger it.
-func (f *feed) Read(p []byte) (int, error) {
-	f.quiet.Reset(silence)
+func (f *feedConn) Read(p []byte) (int, error) {
+	f.idleTimer.Reset(feedIdleTimeout)
 	n, err := f.body.Read(p)
-	if !f.quiet.Stop() {
-		f.from.setAvailable(false)
+	if !f.idleTimer.Stop() {
+		f.endpoint.setAvailable(false)
 	}
 	return n, err
 }
 
-func (f *feed) close() {
-	f.quiet.Stop()
+func (f *feedConn) close() {
+	f.idleTimer.Stop()
 	f.cancel()
 	if f.body != nil {
 		_ = f.body.Close()
@@ -60,10 +60,10 @@ func (f *feed) close() {
 
 // orderedEndpoints is like Client.orderedEndpoints, but puts first the available endpoints in the home regions of
 // watched pinned keys.
-func (w *watch) order() []*endpoint {
+func (w *watchState) orderedEndpoints() []*endpoint {
 	var home, others []*endpoint
-	for _, e := range w.session.client.order() {
-		if slices.Contains(w.homes, e.place()) && e.isAvailable() {
+	for _, e := range w.session.client.orderedEndpoints() {
+		if slices.Contains(w.homes, e.location()) && e.isAvailable() {
 			home = append(home, e)
 		} else {
 			others = append(others, e)
@@ -74,72 +74,72 @@ func (w *watch) order() []*endpoint {
 
 // connect tries each endpoint once, and returns the first feed that opens. If none opens and some region has trimmed
 // its logs past the resume position, connect tries again without that position. final reports that a retry cannot help.
-func (w *watch) connect(ctx context.Context) (f *feed, final bool, err error) {
-	endpoints, older, lacking := w.order(), 0, false
+func (w *watchState) connect(ctx context.Context) (f *feedConn, final bool, err error) {
+	endpoints, older, lacking := w.orderedEndpoints(), 0, false
 	for i, e := range endpoints {
 		homes := w.homes
 		switch f, err = w.attempt(ctx, e, i == len(endpoints)-1); {
-		case err == nil && homes == nil && !f.pinned && slices.ContainsFunc(w.homes, w.session.client.knows):
+		case err == nil && homes == nil && !f.servesPinnedKeys && slices.ContainsFunc(w.homes, w.session.client.hasEndpointIn):
 			f.close()
 			return w.connect(ctx)
 		case err == nil:
 			return f, false, nil
-		case errors.Is(err, trimmed):
+		case errors.Is(err, errLogTrimmed):
 			lacking = true
-		case errors.Is(err, noRoute):
+		case errors.Is(err, errNoRoute):
 			older, err = older+1, fmt.Errorf("%w: %s has no feed", ErrOlderBuild, e.address)
 		case errors.As(err, new(*Problem)) && outcomeOf(err) == answered:
 			return nil, true, err
 		}
 	}
-	if lacking && w.after != "" {
-		w.after = ""
+	if lacking && w.lastEventID != "" {
+		w.lastEventID = ""
 		return w.connect(ctx)
 	}
 	return nil, older == len(endpoints), err
 }
 
 // attempt opens a feed at e. It waits for readTimeout, or for Config.Timeout if e is the last endpoint.
-func (w *watch) attempt(ctx context.Context, e *endpoint, last bool) (*feed, error) {
+func (w *watchState) attempt(ctx context.Context, e *endpoint, last bool) (*feedConn, error) {
 	c, patience := w.session.client, readPatience
 	if last {
 		patience = c.cfg.Timeout
 	}
-	f, seen := &feed{from: e, begun: time.Now()}, Attempt{Address: e.address, Method: http.MethodGet, Class: "changes"}
+	f, seen := &feedConn{endpoint: e, openedAt: time.Now()}, Attempt{Address: e.address, Method: http.MethodGet, Class: "changes"}
 	f.ctx, f.cancel = context.WithCancel(ctx)
-	f.quiet = time.AfterFunc(patience, f.cancel)
-	r := request.Changes(w.prefixes, w.after)
+	f.idleTimer = time.AfterFunc(patience, f.cancel)
+	r := request.Changes(w.prefixes, w.lastEventID)
 	r.TraceParent, r.TraceState = traceOf(ctx)
 	resp, err := r.Open(f.ctx, c.cfg.HTTP, e.address)
 	if err != nil {
-		err = e.unanswered(ctx, time.Since(f.begun), err)
+		err = e.unanswered(ctx, time.Since(f.openedAt), err)
 	} else {
 		seen.Status, seen.Region, f.body = resp.StatusCode, resp.Header.Get("X-Served-By"), resp.Body
-		err = w.accept(f, r, resp)
+		err = w.readHeaders(f, r, resp)
 	}
-	seen.Err, seen.Took = err, time.Since(f.begun)
+	seen.Err, seen.Took = err, time.Since(f.openedAt)
 	if c.cfg.Observe(ctx, seen); err != nil {
 		f.close()
 		return nil, err
 	}
-	f.quiet.Stop()
+	f.idleTimer.Stop()
 	return f, nil
 }
 
 // readHeaders records the headers of resp in w and f. It returns an error unless the body is an event stream.
-func (w *watch) accept(f *feed, r request.Request, resp *http.Response) error {
+func (w *watchState) readHeaders(f *feedConn, r request.Request, resp *http.Response) error {
 	region := resp.Header.Get("X-Served-By")
-	f.from.answeredBy(region, resp.Header.Get("X-Routed-By"))
+	f.endpoint.answeredBy(region, resp.Header.Get("X-Routed-By"))
 	if resp.StatusCode != http.StatusOK || !strings.HasPrefix(resp.Header.Get("Content-Type"), "text/event-stream") {
 		body, err := io.ReadAll(io.LimitReader(resp.Body, 64<<10))
 		_, refusal := r.Parse(max(resp.StatusCode, http.StatusMultipleChoices), body)
-		f.from.setAvailable(!errors.Is(refusal, request.NotReady))
+		f.endpoint.setAvailable(!errors.Is(refusal, request.NotReady))
 		return cmp.Or(err, refusal)
 	}
-	f.from.setAvailable(true)
+	f.endpoint.setAvailable(true)
 	if homes := resp.Header.Get("X-Pinned-To"); homes != "" {
 		w.homes = strings.Split(homes, ",")
 	}
-	f.vector, f.pinned = resp.Header.Get("X-Version-Vector"), slices.Contains(w.homes, region)
+	f.vector, f.servesPinnedKeys = resp.Header.Get("X-Version-Vector"), slices.Contains(w.homes, region)
 	return nil
 }

@@ -30,13 +30,13 @@ func (c *Client) checkFormat(ctx context.Context, e *endpoint, r request.Request
 	}
 	if request.ParseFormat(resp.Header.Get(request.FormatHeader)) < r.Needs() {
 		return answer, fmt.Errorf("%w: nothing was sent to %s, which knows no %s: its %s has no %s of %d or more",
-			ErrOlderBuild, e.address, news(r.Needs()), health.Path, request.FormatHeader, r.Needs())
+			ErrOlderBuild, e.address, featuresOf(r.Needs()), health.Path, request.FormatHeader, r.Needs())
 	}
 	return answer, nil
 }
 
 // featuresOf names the features that version introduced, for error messages.
-func news(version format.Version) string {
+func featuresOf(version format.Version) string {
 	if version == format.Atomic {
 		return "atomic batches"
 	}

@@ -53,11 +53,11 @@ func (b *build) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // newCalls are those that an older build does not understand.
 func newCalls(ctx context.Context, s *client.Session) map[string]func() error {
 	until := client.Until(time.Now().Add(time.Hour))
-	do := func(fill func(*client.Batch), changes ...client.Option) func() error {
+	do := func(fill func(*client.Batch), opts ...client.Option) func() error {
 		return func() error {
 			var b client.Batch
 			fill(&b)
-			_, err := s.Do(ctx, &b, changes...)
+			_, err := s.Do(ctx, &b, opts...)
 			return err
 		}
 	}

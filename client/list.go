@@ -15,7 +15,7 @@ import (
 type Range = request.Range
 
 // listPage is one page of the response to a list request.
-type page struct {
+type listPage struct {
 	request.Answer
 	records []Record
 }
@@ -30,7 +30,7 @@ func (s *Session) List(ctx context.Context, class Class, of Range) iter.Seq2[Rec
 	return func(yield func(Record, error) bool) {
 		elsewhere := map[string]string{}
 		for rest, region, more := of, "", true; more; {
-			p, err := s.page(ctx, class, rest, region)
+			p, err := s.fetchPage(ctx, class, rest, region)
 			if err != nil {
 				yield(Record{}, err)
 				return
@@ -51,26 +51,26 @@ func (s *Session) List(ctx context.Context, class Class, of Range) iter.Seq2[Rec
 
 // fetchPage reads one page from region. If region is "", it reads from the home region of the prefix if the whole
 // prefix is pinned, and otherwise from any region.
-func (s *Session) page(ctx context.Context, class Class, of Range, region string) (page, error) {
+func (s *Session) fetchPage(ctx context.Context, class Class, of Range, region string) (listPage, error) {
 	r, prefix := request.List(string(class), of), []Ref{{class, of.Prefix}}
 	if r.Region = region; region != "" {
 		return s.readPage(ctx, r)
 	}
-	r.Region = s.client.homeOfAny(prefix)
+	r.Region = s.client.firstKnownHome(prefix)
 	p, err := s.readPage(ctx, r)
 	for pinned, home := range p.Pinned {
 		if strings.HasPrefix(of.Prefix, pinned) {
-			s.client.pins.learn(&Problem{Prefix: pinned, Home: home}, prefix[0].pinnable())
+			s.client.pins.learn(&Problem{Prefix: pinned, Home: home}, prefix[0].pinnableKey())
 		}
 	}
-	if home := s.client.homeOfAny(prefix); err == nil && home != r.Region {
+	if home := s.client.firstKnownHome(prefix); err == nil && home != r.Region {
 		r.Region = home
 		return s.readPage(ctx, r)
 	}
 	return p, err
 }
 
-func (s *Session) readPage(ctx context.Context, r request.Request) (p page, err error) {
+func (s *Session) readPage(ctx context.Context, r request.Request) (p listPage, err error) {
 	if p.Answer, err = s.do(ctx, r); err != nil {
 		return p, err
 	}

@@ -11,32 +11,32 @@ import (
 )
 
 const (
-	maxEdit  = 256 << 10 // the size limit of an edit request
-	maxPart  = 64 << 10  // the size limit of an edit request in older builds
-	maxText  = 1_000_000 // the length limit of a text, in characters
-	tooLarge = request.Reason("too-large")
+	maxEditBytes = 256 << 10 // the size limit of an edit request
+	maxPartBytes = 64 << 10  // the size limit of an edit request in older builds
+	maxTextChars = 1_000_000 // the length limit of a text, in characters
+	errTooLarge  = request.Reason("too-large")
 )
 
 // spliceInParts sends an edit that is too large for one request in several parts. The end of the inserted text is sent
 // first, so that each part is inserted in front of the previous one. Once a part has been written, the failure of a
 // later part is ErrUnknown.
-func (s *Session) spliceInParts(ctx context.Context, key string, e Edit, changes []Option) (now Text, err error) {
+func (s *Session) spliceInParts(ctx context.Context, key string, e Edit, opts []Option) (now Text, err error) {
 	read, err := s.Text(ctx, key)
 	if err != nil {
 		return read, err
 	}
-	if utf8.RuneCountInString(read.Text)+utf8.RuneCountInString(e.Insert)-e.Delete > maxText {
-		return Text{}, &Problem{Status: 413, Type: "/problems/too-large", Title: "The text is too large", Detail: fmt.Sprintf("A text has at most %d characters.", maxText)}
+	if utf8.RuneCountInString(read.Text)+utf8.RuneCountInString(e.Insert)-e.Delete > maxTextChars {
+		return Text{}, &Problem{Status: 413, Type: "/problems/too-large", Title: "The text is too large", Detail: fmt.Sprintf("A text has at most %d characters.", maxTextChars)}
 	}
 	e.Seen = cmp.Or(e.Seen, read.Version)
 	var late error
-	for i, part := range parts(key, e) {
-		now, err = s.splice(ctx, key, part, append(changes[:len(changes):len(changes)], partOf(i)))
+	for i, part := range splitEdit(key, e) {
+		now, err = s.splice(ctx, key, part, append(opts[:len(opts):len(opts)], withPartSuffix(i)))
 		switch {
 		case errors.Is(err, ErrNotAcknowledged): // the part took effect
 			late = err
 		case err != nil && i > 0:
-			return now, &unknownError{fmt.Errorf("a part of the edit is missing: %w", err)}
+			return now, &unknownOutcomeError{fmt.Errorf("a part of the edit is missing: %w", err)}
 		case err != nil:
 			return now, err
 		}
@@ -45,24 +45,24 @@ func (s *Session) spliceInParts(ctx context.Context, key string, e Edit, changes
 }
 
 // withPartSuffix returns an option that appends the part number i to the idempotency key, if the edit has one.
-func partOf(i int) Option {
+func withPartSuffix(i int) Option {
 	return func(o *options) {
-		if o.once != "" {
-			o.once = fmt.Sprintf("%s/%d", o.once, i)
+		if o.idempotencyKey != "" {
+			o.idempotencyKey = fmt.Sprintf("%s/%d", o.idempotencyKey, i)
 		}
 	}
 }
 
 // splitEdit splits e into parts that each fit in a request, and returns them in the order in which they must be sent.
-func parts(key string, e Edit) []Edit {
+func splitEdit(key string, e Edit) []Edit {
 	middle := len(e.Insert) / 2
 	for middle > 0 && !utf8.RuneStart(e.Insert[middle]) {
 		middle--
 	}
-	if middle == 0 || len(request.Splice(key, e).Body) <= maxPart {
+	if middle == 0 || len(request.Splice(key, e).Body) <= maxPartBytes {
 		return []Edit{e}
 	}
 	first, second := e, e
 	first.Insert, first.Delete, second.Insert = e.Insert[:middle], 0, e.Insert[middle:]
-	return append(parts(key, second), parts(key, first)...)
+	return append(splitEdit(key, second), splitEdit(key, first)...)
 }

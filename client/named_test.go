@@ -7,31 +7,31 @@ import (
 
 // What is under way is remembered, and what was used last, however many writes come meanwhile.
 func TestNamed_RemembersTheLastOnes(t *testing.T) {
-	var n named
-	made := place{region: "us", endpoint: newEndpoint("http://us")}
+	var n namedWrites
+	made := destination{region: "us", endpoint: newEndpoint("http://us")}
 	use := func(name string) {
-		n.begin(name).at = made
-		n.end(name)
+		n.acquire(name).sentTo = made
+		n.release(name)
 	}
 	use("repeated")
-	long := n.begin("long")
-	for i := range 3 * maxNamed {
+	long := n.acquire("long")
+	for i := range 3 * maxNamedWrites {
 		use(strconv.Itoa(i))
-		if i%(maxNamed/2) == 0 {
+		if i%(maxNamedWrites/2) == 0 {
 			use("repeated")
 		}
 	}
-	long.at = made
-	n.end("long")
+	long.sentTo = made
+	n.release("long")
 	for _, name := range []string{"long", "repeated"} {
-		if n.begin(name).at != made {
+		if n.acquire(name).sentTo != made {
 			t.Errorf("%s was evicted", name)
 		}
-		n.end(name)
+		n.release(name)
 	}
-	n.begin("had no effect")
-	n.end("had no effect")
-	if len(n.writes) != maxNamed || n.ended.Len() != maxNamed {
-		t.Errorf("%d writes are remembered, %d of them without a call, want %d", len(n.writes), n.ended.Len(), maxNamed)
+	n.acquire("had no effect")
+	n.release("had no effect")
+	if len(n.writes) != maxNamedWrites || n.idle.Len() != maxNamedWrites {
+		t.Errorf("%d writes are remembered, %d of them without a call, want %d", len(n.writes), n.idle.Len(), maxNamedWrites)
 	}
 }

@@ -102,11 +102,11 @@ func TestOnce_AnAddressThatLeadsElsewhere(t *testing.T) {
 			cancel()
 		}
 		d.lead(t, w.URL("us", ""))
-		add := func(want error, changes ...client.Option) {
+		add := func(want error, opts ...client.Option) {
 			t.Helper()
 			ctx, cancel := context.WithTimeout(t.Context(), 500*time.Millisecond)
 			defer cancel()
-			if _, err := s.Add(ctx, key, 1, changes...); !errors.Is(err, want) {
+			if _, err := s.Add(ctx, key, 1, opts...); !errors.Is(err, want) {
 				t.Errorf("%s: got %v, want %v", key, err, want)
 			}
 		}

@@ -13,16 +13,16 @@ import (
 type Option func(*options)
 
 type options struct {
-	once     string
-	ack      Ack
-	expires  string // the value of the X-Expires header
-	ifExists bool
+	idempotencyKey string
+	ack            Ack
+	expires        string // the value of the X-Expires header
+	ifExists       bool
 }
 
 // Once names a write with an idempotency key of 1 to 256 bytes, so that repeating the write within 24 h has no effect.
 // Only the region that performed the write knows the key, so a client remembers that region for its last 10,000 named
 // writes. Without Once, each call is a new write.
-func Once(name string) Option { return func(o *options) { o.once = name } }
+func Once(name string) Option { return func(o *options) { o.idempotencyKey = name } }
 
 // With sets which regions must have stored this write, overriding Config.Ack.
 func With(ack Ack) Option { return func(o *options) { o.ack = ack } }
@@ -44,21 +44,21 @@ func Forever() Option { return func(o *options) { o.expires = "never" } }
 func IfExists() Option { return func(o *options) { o.ifExists = true } }
 
 // with returns a copy of o with opts applied.
-func (o options) changed(changes []Option) options {
-	for _, change := range changes {
+func (o options) with(opts []Option) options {
+	for _, change := range opts {
 		change(&o)
 	}
 	return o
 }
 
 // hasRecordOptions reports whether Until, Forever or IfExists is set.
-func (o options) aboutRecord() bool { return o.expires != "" || o.ifExists }
+func (o options) hasRecordOptions() bool { return o.expires != "" || o.ifExists }
 
 // apply validates o and copies it into the write request r.
 func (o options) apply(r *request.Request) error {
-	if len(o.once) > 256 || strings.ContainsFunc(o.once, unicode.IsControl) || !o.ack.valid() {
-		return fmt.Errorf("client: the name %.40q of a write has control characters or over 256 bytes, or %q is not local, peer or all", o.once, o.ack)
+	if len(o.idempotencyKey) > 256 || strings.ContainsFunc(o.idempotencyKey, unicode.IsControl) || !o.ack.valid() {
+		return fmt.Errorf("client: the name %.40q of a write has control characters or over 256 bytes, or %q is not local, peer or all", o.idempotencyKey, o.ack)
 	}
-	r.Once, r.Ack, r.Expires, r.IfMatch = o.once, string(o.ack), o.expires, o.ifExists
+	r.Once, r.Ack, r.Expires, r.IfMatch = o.idempotencyKey, string(o.ack), o.expires, o.ifExists
 	return nil
 }

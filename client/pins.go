@@ -9,14 +9,14 @@ import (
 )
 
 // pinCache holds the pinned key prefixes that the client has learned from responses.
-type pins struct {
+type pinCache struct {
 	mu    sync.Mutex
 	homes map[string]string // the home region of each prefix
 }
 
 // learn records the pinned prefix and the home region that problem names. It drops cached longer prefixes of the
 // request's keys, which the response shows to be stale.
-func (p *pins) learn(told *Problem, keys ...string) {
+func (p *pinCache) learn(told *Problem, keys ...string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.homes == nil {
@@ -32,7 +32,7 @@ func (p *pins) learn(told *Problem, keys ...string) {
 
 // home returns the home region of the first of keys that is known to be pinned, by longest prefix match, or "" if there
 // is none.
-func (p *pins) home(keys ...string) string {
+func (p *pinCache) home(keys ...string) string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, key := range keys {
@@ -47,7 +47,7 @@ func (p *pins) home(keys ...string) string {
 
 // pinnableKey returns the record key in a request path. It returns "" for a batch, and for a handle, which cannot be
 // pinned.
-func keyIn(path string) string {
+func pinnableKey(path string) string {
 	class, rest, _ := strings.Cut(path[1:], "/")
 	escaped, _, _ := strings.Cut(rest, "/")
 	key, err := url.PathUnescape(escaped)
@@ -58,8 +58,8 @@ func keyIn(path string) string {
 }
 
 // endpointsIn returns the endpoints located in the region home, or all endpoints if none is known to be there.
-func at(home string, endpoints []*endpoint) []*endpoint {
-	there := slices.DeleteFunc(slices.Clone(endpoints), func(e *endpoint) bool { return e.place() != home })
+func endpointsIn(home string, endpoints []*endpoint) []*endpoint {
+	there := slices.DeleteFunc(slices.Clone(endpoints), func(e *endpoint) bool { return e.location() != home })
 	if home == "" || len(there) == 0 {
 		return endpoints
 	}
@@ -68,11 +68,11 @@ func at(home string, endpoints []*endpoint) []*endpoint {
 
 // hasEndpointIn reports whether the client has an address in region. It probes endpoints whose location is still
 // unknown.
-func (c *Client) knows(region string) bool {
+func (c *Client) hasEndpointIn(region string) bool {
 	return slices.ContainsFunc(c.endpoints, func(e *endpoint) bool {
-		if e.place() == "" {
+		if e.location() == "" {
 			c.probe(context.Background(), e)
 		}
-		return e.place() == region
+		return e.location() == region
 	})
 }

@@ -38,18 +38,18 @@ func (s *Session) Read(ctx context.Context, refs ...Ref) ([]Record, error) {
 		}
 	}
 	r := request.ReadTogether(lines.Bytes())
-	r.Region = s.client.homeOfAny(refs)
-	records, err := s.readLines(ctx, r, refs)
-	if home := s.client.homeOfAny(refs); err == nil && home != r.Region {
+	r.Region = s.client.firstKnownHome(refs)
+	records, err := s.readRecords(ctx, r, refs)
+	if home := s.client.firstKnownHome(refs); err == nil && home != r.Region {
 		r.Region = home
-		return s.readLines(ctx, r, refs)
+		return s.readRecords(ctx, r, refs)
 	}
 	return records, err
 }
 
 // readRecords sends the multi-record read r, parses one record for each of refs, and caches the pins that the response
 // names.
-func (s *Session) readLines(ctx context.Context, r request.Request, refs []Ref) ([]Record, error) {
+func (s *Session) readRecords(ctx context.Context, r request.Request, refs []Ref) ([]Record, error) {
 	answer, err := s.do(ctx, r)
 	if err != nil {
 		return nil, err
@@ -66,22 +66,22 @@ func (s *Session) readLines(ctx context.Context, r request.Request, refs []Ref) 
 			records[i].Err = p
 		}
 		if errors.Is(p, ErrPinned) {
-			s.client.pins.learn(p, ref.pinnable())
+			s.client.pins.learn(p, ref.pinnableKey())
 		}
 	}
 	return records, nil
 }
 
 // pinnableKey returns r.Key, or "" for a handle, which cannot be pinned.
-func (r Ref) pinnable() string { return keyIn(request.Read(string(r.Class), r.Key).Path) }
+func (r Ref) pinnableKey() string { return pinnableKey(request.Read(string(r.Class), r.Key).Path) }
 
 // firstKnownHome returns the home region of the first of refs that is known to be pinned to a region in which the
 // client has an address. It returns "" if there is none.
-func (c *Client) homeOfAny(refs []Ref) string {
+func (c *Client) firstKnownHome(refs []Ref) string {
 	tried := map[string]bool{"": true}
 	for _, ref := range refs {
-		home := c.pins.home(ref.pinnable())
-		if !tried[home] && c.knows(home) {
+		home := c.pins.home(ref.pinnableKey())
+		if !tried[home] && c.hasEndpointIn(home) {
 			return home
 		}
 		tried[home] = true

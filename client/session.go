@@ -45,34 +45,34 @@ func (s *Session) Forget() {
 }
 
 // do sends r with retries, and merges the version vector of the response into the session.
-func (s *Session) do(ctx context.Context, r request.Request, changes ...Option) (request.Answer, error) {
-	return s.run(ctx, &try{request: r, keys: []string{keyIn(r.Path)}}, changes)
+func (s *Session) do(ctx context.Context, r request.Request, opts ...Option) (request.Answer, error) {
+	return s.run(ctx, &call{request: r, keys: []string{pinnableKey(r.Path)}}, opts)
 }
 
 // run is like do, but takes a call that the caller has set up and can inspect afterwards.
-func (s *Session) run(ctx context.Context, t *try, changes []Option) (request.Answer, error) {
+func (s *Session) run(ctx context.Context, t *call, opts []Option) (request.Answer, error) {
 	r := &t.request
 	if !r.Reads() {
-		if err := (options{ack: s.client.cfg.Ack}).changed(changes).apply(r); err != nil {
+		if err := (options{ack: s.client.cfg.Ack}).with(opts).apply(r); err != nil {
 			return request.Answer{}, err
 		}
 	}
 	r.MinVector = s.Seen()
 	answer, err := s.client.do(ctx, t)
 	if shown, failed := crdt.ParseVector(cmp.Or(answer.Shown, answer.Vector)); failed == nil {
-		s.saw(shown)
+		s.mergeVector(shown)
 	}
 	return answer, err
 }
 
 // write sends r and asks for a minimal response without the record's new value, which may be large.
-func (s *Session) write(ctx context.Context, r request.Request, changes ...Option) error {
+func (s *Session) write(ctx context.Context, r request.Request, opts ...Option) error {
 	r.Minimal = true
-	_, err := s.do(ctx, r, changes...)
+	_, err := s.do(ctx, r, opts...)
 	return err
 }
 
-func (s *Session) saw(shown crdt.Vector) {
+func (s *Session) mergeVector(shown crdt.Vector) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.seen = s.seen.Clone()

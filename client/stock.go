@@ -21,22 +21,22 @@ type Stock struct {
 
 // Stock reads a stock. A stock that was never added to has no units.
 func (s *Session) Stock(ctx context.Context, key string) (Stock, error) {
-	return stock(s.do(ctx, request.Read(string(ClassStock), key)))
+	return parseStock(s.do(ctx, request.Read(string(ClassStock), key)))
 }
 
 // AddStock puts 1 to 10^12 units on sale.
-func (s *Session) AddStock(ctx context.Context, key string, pieces int64, changes ...Option) (Stock, error) {
-	return stock(s.do(ctx, request.AddStock(key, pieces), changes...))
+func (s *Session) AddStock(ctx context.Context, key string, pieces int64, opts ...Option) (Stock, error) {
+	return parseStock(s.do(ctx, request.AddStock(key, pieces), opts...))
 }
 
 // TakeStock takes all of the requested units or none. If it takes none, the error is ErrSoldOut, or
 // ErrEscrowUnavailable after every address has been tried. No unit is taken twice. After ErrUnknown the units may have
 // been taken, even if the error also matches ErrSoldOut.
-func (s *Session) TakeStock(ctx context.Context, key string, pieces int64, changes ...Option) (Stock, error) {
-	return stock(s.do(ctx, request.TakeStock(key, pieces), changes...))
+func (s *Session) TakeStock(ctx context.Context, key string, pieces int64, opts ...Option) (Stock, error) {
+	return parseStock(s.do(ctx, request.TakeStock(key, pieces), opts...))
 }
 
-func stock(a request.Answer, err error) (Stock, error) {
+func parseStock(a request.Answer, err error) (Stock, error) {
 	return Stock{Left: a.Left, Here: a.Here, Frozen: a.Frozen, Shares: a.Shares, FrozenIn: a.FrozenIn}, err
 }
 
@@ -48,8 +48,8 @@ func (b *Batch) AddStock(key string, pieces int64) { b.writeStock("stock.add", k
 func (b *Batch) TakeStock(key string, pieces int64) { b.writeStock("stock.take", key, pieces) }
 
 func (b *Batch) writeStock(op, key string, pieces int64) {
-	if b.next.aboutRecord() {
-		b.check(errors.New("the options Until, Forever and IfExists are not for stock"))
+	if b.nextOptions.hasRecordOptions() {
+		b.recordError(errors.New("the options Until, Forever and IfExists are not for stock"))
 	}
-	b.write(line{Op: op, Key: key, By: &pieces})
+	b.appendLine(batchLine{Op: op, Key: key, By: &pieces})
 }

@@ -31,18 +31,18 @@ func (s *Session) Text(ctx context.Context, key string) (Text, error) {
 // ErrOutdated means that the region no longer has the version on which the edit is based; nothing was written, unless
 // the error also matches ErrUnknown. With ErrNotAcknowledged the result lacks the text, so read it separately. A large
 // edit is sent in several parts: to repeat such an edit with Once, pass the same Seen.
-func (s *Session) Splice(ctx context.Context, key string, e Edit, changes ...Option) (Text, error) {
+func (s *Session) Splice(ctx context.Context, key string, e Edit, opts ...Option) (Text, error) {
 	size := len(request.Splice(key, e).Body)
-	if size <= maxEdit {
-		if now, err := s.splice(ctx, key, e, changes); size <= maxPart || !errors.Is(err, tooLarge) || errors.Is(err, ErrUnknown) {
+	if size <= maxEditBytes {
+		if now, err := s.splice(ctx, key, e, opts); size <= maxPartBytes || !errors.Is(err, errTooLarge) || errors.Is(err, ErrUnknown) {
 			return now, err
 		}
 	}
-	return s.spliceInParts(ctx, key, e, changes)
+	return s.spliceInParts(ctx, key, e, opts)
 }
 
-func (s *Session) splice(ctx context.Context, key string, e Edit, changes []Option) (Text, error) {
-	a, err := s.do(ctx, request.Splice(key, e), changes...)
+func (s *Session) splice(ctx context.Context, key string, e Edit, opts []Option) (Text, error) {
+	a, err := s.do(ctx, request.Splice(key, e), opts...)
 	if p := (*Problem)(nil); errors.As(err, &p) {
 		return Text{p.Text, p.Vector}, err
 	}

@@ -24,7 +24,7 @@ func TestTransport_LeavesADeadConnection(t *testing.T) {
 	region.StartTLS()
 	defer region.Close()
 	way := newWay(t, region.Listener.Addr().String())
-	via := transport(nil)
+	via := newTransport(nil)
 	via.TLSClientConfig = region.Client().Transport.(*http.Transport).TLSClientConfig
 	c, err := New(Config{Addresses: []string{"https://" + way.Addr().String()}, HTTP: &http.Client{Transport: via}})
 	if err != nil {

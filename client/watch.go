@@ -42,7 +42,7 @@ func (s *Session) Watch(ctx context.Context, prefixes ...string) iter.Seq2[Chang
 // Start only if changes may have been missed.
 func (s *Session) WatchAfter(ctx context.Context, version string, prefixes ...string) iter.Seq2[Change, error] {
 	return func(yield func(Change, error) bool) {
-		w := &watch{session: s, prefixes: prefixes, after: version, yield: yield}
+		w := &watchState{session: s, prefixes: prefixes, lastEventID: version, yield: yield}
 		if err := w.run(ctx); !errors.Is(err, errStopped) && ctx.Err() == nil {
 			yield(Change{}, err)
 		}
@@ -53,19 +53,19 @@ func (s *Session) WatchAfter(ctx context.Context, version string, prefixes ...st
 var errStopped = errors.New("the caller has stopped")
 
 // watchState is the state of one Watch iteration, across any number of connections.
-type watch struct {
+type watchState struct {
 	session  *Session
 	prefixes []string
 	yield    func(Change, error) bool
 
-	after string   // the id of the last event; "" if there is none
-	homes []string // the home regions of pinned keys under the prefixes
+	lastEventID string   // the id of the last event; "" if there is none
+	homes       []string // the home regions of pinned keys under the prefixes
 }
 
 // run follows the feed, reconnecting with backoff, until ctx ends or an error is permanent.
-func (w *watch) run(ctx context.Context) error {
+func (w *watchState) run(ctx context.Context) error {
 	deadline, served := time.Now().Add(w.session.client.cfg.Timeout), false
-	for pause := firstPause; ; pause = min(2*pause, longestPause) {
+	for pause := minBackoff; ; pause = min(2*pause, maxBackoff) {
 		f, final, err := w.connect(ctx)
 		switch {
 		case final, err != nil && !served && time.Now().After(deadline):
@@ -75,8 +75,8 @@ func (w *watch) run(ctx context.Context) error {
 			if err := w.follow(f); err != nil {
 				return err
 			}
-			if served = true; time.Since(begun) > longestPause {
-				pause = firstPause
+			if served = true; time.Since(begun) > maxBackoff {
+				pause = minBackoff
 			}
 		}
 		select {
@@ -88,9 +88,9 @@ func (w *watch) run(ctx context.Context) error {
 }
 
 // follow yields the changes from f until the connection ends, and then closes f.
-func (w *watch) follow(f *feed) error {
+func (w *watchState) follow(f *feedConn) error {
 	defer f.close()
-	if w.after != "" && f.pinned && !w.tell(Change{Start: true, Version: w.after}, f.vector) {
+	if w.lastEventID != "" && f.servesPinnedKeys && !w.tell(Change{Start: true, Version: w.lastEventID}, f.vector) {
 		return errStopped
 	}
 	for e, err := range request.Events(f) {
@@ -100,16 +100,16 @@ func (w *watch) follow(f *feed) error {
 		change := Change{Start: e.Name == "start", Version: e.ID}
 		if e.Name == "" && e.Data != "" {
 			if err := json.Unmarshal([]byte(e.Data), &change.Ref); err != nil {
-				return fmt.Errorf("read an event of %s: %w", f.from.address, err)
+				return fmt.Errorf("read an event of %s: %w", f.endpoint.address, err)
 			}
 		}
 		if (change.Start || change.Key != "") && !w.tell(change, e.ID) {
 			return errStopped
 		}
 		if e.ID != "" {
-			w.after = e.ID
+			w.lastEventID = e.ID
 		}
-		if e.Data == "" && time.Since(f.begun) > visit && w.order()[0] != f.from {
+		if e.Data == "" && time.Since(f.openedAt) > failbackAfter && w.orderedEndpoints()[0] != f.endpoint {
 			break
 		}
 	}
@@ -117,9 +117,9 @@ func (w *watch) follow(f *feed) error {
 }
 
 // emit merges vector into the session and yields c. It reports whether the caller wants more changes.
-func (w *watch) tell(c Change, vector string) bool {
+func (w *watchState) tell(c Change, vector string) bool {
 	if shown, err := crdt.ParseVector(vector); err == nil {
-		w.session.saw(shown)
+		w.session.mergeVector(shown)
 	}
 	return w.yield(c, nil)
 }

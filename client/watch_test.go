@@ -31,14 +31,14 @@ type watcher struct {
 	pull func() (client.Change, error, bool)
 }
 
-func watching(t *testing.T, changes func(context.Context) iter.Seq2[client.Change, error]) watcher {
+func watching(t *testing.T, opts func(context.Context) iter.Seq2[client.Change, error]) watcher {
 	ctx, cancel := context.WithTimeout(t.Context(), regiontest.Patience)
-	pull, stop := iter.Pull2(changes(ctx))
+	pull, stop := iter.Pull2(opts(ctx))
 	t.Cleanup(func() { stop(); cancel() })
 	return watcher{t, pull}
 }
 
-func watch(t *testing.T, s *client.Session, after string, prefixes ...string) watcher {
+func watchState(t *testing.T, s *client.Session, after string, prefixes ...string) watcher {
 	return watching(t, func(ctx context.Context) iter.Seq2[client.Change, error] {
 		return s.WatchAfter(ctx, after, prefixes...)
 	})
@@ -56,59 +56,59 @@ func (w watcher) expect(key string) client.Change {
 
 func readWhatIsTold(t *testing.T, w *regiontest.World) {
 	s := session(t, w.URL("us", ""))
-	changes := watch(t, s, "", "visits:", "cart:")
-	changes.expect("")
+	opts := watchState(t, s, "", "visits:", "cart:")
+	opts.expect("")
 	w.OK(t, "ap", "POST", "/counter/other/incr", "")
 	written, _ := crdt.ParseVector(w.OK(t, "ap", "POST", "/counter/visits:1/incr", "").Field("version_vector"))
-	c := changes.expect("visits:1")
+	c := opts.expect("visits:1")
 	if seen, _ := crdt.ParseVector(s.Seen()); c.Class != client.ClassCounter || !seen.Covers(written) {
 		t.Errorf("after %+v the session has seen %s, want %s", c, seen, written)
 	}
 	w.OK(t, "us", "PUT", "/profile/cart:1", "1")
-	changes.expect("cart:1")
+	opts.expect("cart:1")
 }
 
 func resumeWithinABatch(t *testing.T, w *regiontest.World) {
-	changes := watch(t, session(t, w.URL("us", "")), "", "batch:")
-	changes.expect("")
+	opts := watchState(t, session(t, w.URL("us", "")), "", "batch:")
+	opts.expect("")
 	w.OK(t, "us", "POST", "/batch?atomic=true", `{"op":"counter.incr","key":"batch:a"}`+"\n"+`{"op":"counter.incr","key":"batch:b"}`)
-	first, last := changes.expect("batch:a"), changes.expect("batch:b")
-	again := watch(t, session(t, w.URL("ap", "")), first.Version, "batch:")
+	first, last := opts.expect("batch:a"), opts.expect("batch:b")
+	again := watchState(t, session(t, w.URL("ap", "")), first.Version, "batch:")
 	again.expect("batch:a")
 	again.expect("batch:b")
 	w.OK(t, "us", "POST", "/counter/batch:c/incr", "")
-	watch(t, session(t, w.URL("us", "")), last.Version, "batch:").expect("batch:c")
+	watchState(t, session(t, w.URL("us", "")), last.Version, "batch:").expect("batch:c")
 }
 
 func endAtARefusal(t *testing.T, w *regiontest.World) {
-	_, err, _ := watch(t, session(t, w.URL("us", "")), "no vector").pull()
+	_, err, _ := watchState(t, session(t, w.URL("us", "")), "no vector").pull()
 	if p, ok := errors.AsType[*client.Problem](err); !ok || p.Name() != "malformed" {
 		t.Errorf("a watch after no vector yields %v", err)
 	}
 	c, _ := client.New(client.Config{Addresses: []string{"http://" + porttest.Address(t)}, Timeout: 100 * time.Millisecond})
 	s, _ := c.Session("")
-	if _, err, _ := watch(t, s, "").pull(); err == nil {
+	if _, err, _ := watchState(t, s, "").pull(); err == nil {
 		t.Error("a watch without any response yields no error")
 	}
 }
 
 func watchAtHome(t *testing.T, w *regiontest.World) {
 	s := session(t, w.URL("us", ""), w.URL("eu", ""))
-	changes := watch(t, s, "", "gdpr:1")
-	changes.expect("")
+	opts := watchState(t, s, "", "gdpr:1")
+	opts.expect("")
 	w.RetryBatch(t, "eu", `{"op":"profile.put","key":"gdpr:1","value":1}`)
-	again := watch(t, s, changes.expect("gdpr:1").Version, "gdpr:1")
+	again := watchState(t, s, opts.expect("gdpr:1").Version, "gdpr:1")
 	again.expect("") // what came between is in no log
 }
 
 func goOnElsewhere(t *testing.T, w *regiontest.World) {
-	changes := watch(t, session(t, w.URL("us", ""), w.URL("ap", "")), "", "moved:")
-	changes.expect("")
+	opts := watchState(t, session(t, w.URL("us", ""), w.URL("ap", "")), "", "moved:")
+	opts.expect("")
 	w.Stop(t, "us")
 	for i := range 3 {
 		w.OK(t, "eu", "POST", fmt.Sprintf("/counter/moved:%d/incr", i), "")
 	}
 	for i := range 3 {
-		changes.expect(fmt.Sprint("moved:", i))
+		opts.expect(fmt.Sprint("moved:", i))
 	}
 }

@@ -14,26 +14,26 @@ import (
 
 // caFileTransport is an http.RoundTripper that reloads Config.CAFile. Each change of the file starts a new connection
 // pool.
-type authorities struct {
+type caFileTransport struct {
 	file     string
 	template *http.Transport
 
 	mu        sync.Mutex
 	transport *http.Transport
 	content   string
-	read      time.Time
+	loadedAt  time.Time
 }
 
 // reloadCAFile makes the HTTP client trust the current content of file. The client's transport must be an
 // *http.Transport.
-func followCAFile(via *http.Client, file string) error {
-	a := &authorities{file: file, template: via.Transport.(*http.Transport), transport: &http.Transport{}}
-	via.Transport = a
+func reloadCAFile(httpClient *http.Client, file string) error {
+	a := &caFileTransport{file: file, template: httpClient.Transport.(*http.Transport), transport: &http.Transport{}}
+	httpClient.Transport = a
 	return a.load()
 }
 
-func (a *authorities) load() error {
-	a.read = time.Now()
+func (a *caFileTransport) load() error {
+	a.loadedAt = time.Now()
 	content, err := os.ReadFile(a.file)
 	if err != nil {
 		return fmt.Errorf("client: CAFile: %w", err)
@@ -52,18 +52,18 @@ func (a *authorities) load() error {
 	return nil
 }
 
-func (a *authorities) current() *http.Transport {
+func (a *caFileTransport) current() *http.Transport {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if time.Since(a.read) >= tokenAge {
+	if time.Since(a.loadedAt) >= reloadInterval {
 		_ = a.load() // keep the previous certificate authorities on error: the file may be half written
 	}
 	return a.transport
 }
 
-func (a *authorities) CloseIdleConnections() { a.current().CloseIdleConnections() }
+func (a *caFileTransport) CloseIdleConnections() { a.current().CloseIdleConnections() }
 
-func (a *authorities) RoundTrip(r *http.Request) (*http.Response, error) {
+func (a *caFileTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	via := a.current()
 	resp, err := via.RoundTrip(r)
 	if err == nil && r.Method == http.MethodGet && resp.TLS != nil && len(resp.TLS.VerifiedChains) > 0 {
@@ -76,14 +76,14 @@ func (a *authorities) RoundTrip(r *http.Request) (*http.Response, error) {
 // file. This ends long responses such as a change feed.
 type verifiedBody struct {
 	io.ReadCloser
-	authorities *authorities
+	caTransport *caFileTransport
 	verifiedBy  *http.Transport
 	chain       []*x509.Certificate
 }
 
 func (b *verifiedBody) Read(p []byte) (int, error) {
 	n, err := b.ReadCloser.Read(p)
-	if now := b.authorities.current(); now != b.verifiedBy {
+	if now := b.caTransport.current(); now != b.verifiedBy {
 		options := x509.VerifyOptions{Roots: now.TLSClientConfig.RootCAs, Intermediates: x509.NewCertPool()}
 		for _, c := range b.chain[1:] {
 			options.Intermediates.AddCert(c)

@@ -1,0 +1,193 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/pangea-db/pangea/internal/request"
+)
+
+// call is the retry state of one request, which is sent to one endpoint after another.
+//
+// Regions do not share idempotency keys. So a write that may be retried is addressed to a single region, and moves to
+// another region only after a response has shown that it had no effect. A batch with a claim is exempt, because the
+// claim keeps it from committing twice (see claims.go).
+type call struct {
+	client         *Client
+	request        request.Request
+	keys           []string    // the record keys of the request, for looking up pins
+	retryAnywhere  bool        // the write may be retried in any region: it commits at most once, or a duplicate is harmless
+	endpoints      []*endpoint // the endpoints to try, in order
+	lastErr        error       // why no endpoint has served the request; ErrBehind takes precedence
+	namedWrite     *namedWrite // set if the application named the write with Once
+	unknownOutcome error       // the error of an attempt that may have taken effect; nil if there was no such attempt
+	region         string      // the only region that may perform the write; "" if any region may, or if the region is unknown
+	pending        bool        // an attempt, possibly of an earlier call with the same name, got no response and may still arrive
+
+	retryAfter time.Duration // the shortest Retry-After of the last round; 0 if any endpoint sent none
+	patience   time.Duration // the timeout of the next attempt, if retryAnywhere is set
+}
+
+// tryEndpoints tries each endpoint at most once, and reports whether the result is final.
+func (t *call) tryEndpoints(ctx context.Context) (answer request.Answer, final bool, err error) {
+	older := 0        // the number of endpoints whose build does not support the request
+	var lacking error // a refusal that another region may not give: an unknown erasure, or too small a share of a stock
+	for i, e := range t.endpoints {
+		if ctx.Err() != nil {
+			return answer, false, nil
+		}
+		last, told := i == len(t.endpoints)-1, (*Problem)(nil)
+		answer, outcome, err := t.attempt(ctx, e, last)
+		if i == 0 || answer.RetryAfter < t.retryAfter {
+			t.retryAfter = answer.RetryAfter
+		}
+		at := destination{e, cmp.Or(answer.Region, t.request.Region)}
+		t.pending = t.pending || outcome == outcomeUnknown
+		if t.namedWrite != nil && (outcome == outcomeUnknown || err == nil || errors.Is(err, ErrNotAcknowledged)) {
+			t.namedWrite.sentTo, t.namedWrite.pending = at, t.pending
+		}
+		switch {
+		case t.retryAnywhere && outcome == outcomeUnknown: // try the next endpoint
+		case t.unknownOutcome != nil && (errors.Is(err, ErrUnauthorized) || errors.Is(err, ErrForbidden)): // the earlier attempt may have been authorized
+			return answer, true, &unknownOutcomeError{hideReason(err)}
+		case !t.retryAnywhere && errors.As(err, new(routerRetryError)): // the router's own first attempt got no response
+			return answer, true, &unknownOutcomeError{err}
+		case t.unknownOutcome != nil && !t.retryAnywhere && outcome == answered && !t.resolvesOutcome(err):
+			return answer, true, &unknownOutcomeError{err}
+		case errors.As(err, &told) && errors.Is(err, ErrPinned):
+			t.client.pins.learn(told, t.keys...)
+			if last && !t.redirectToHome(e, told.Home) {
+				return answer, true, err
+			}
+		case errors.Is(err, ErrOlderBuild):
+			if older, t.lastErr = older+1, cmp.Or(t.lastErr, err); older == len(t.endpoints) && t.unknownOutcome == nil {
+				return answer, true, err
+			}
+		case t.isErasure() && errors.Is(err, ErrNotFound):
+			lacking = err
+		case errors.Is(err, ErrRightsAway):
+			lacking, t.lastErr = cmp.Or(lacking, err), err
+		case outcome == answered:
+			return answer, true, err
+		case outcome == outcomeUnknown && !t.request.Reads() && (at.region == "" || e.isMultiRegion()):
+			return answer, true, &unknownOutcomeError{err}
+		case outcome == outcomeUnknown && !t.request.Reads():
+			t.bindTo(at, err)
+			return answer, false, nil
+		case !errors.Is(t.lastErr, ErrBehind): // keep ErrBehind, because the application can act on it
+			t.lastErr = err
+		}
+	}
+	if t.unknownOutcome != nil && errors.Is(lacking, ErrRightsAway) { // the earlier attempt may still get the units
+		return answer, false, nil
+	}
+	return answer, lacking != nil, lacking
+}
+
+// errKeyReused means that the idempotency key belongs to another request.
+const errKeyReused = request.Reason("idempotency-key-reused")
+
+// resolvesOutcome reports whether the response to a retry, whose error is err, also determines the outcome of the
+// earlier attempts. That holds only if the region has stored a result under the idempotency key, which a delayed
+// attempt will find. A region stores each committed write, and the refusal of a single claim or release. After any
+// other refusal, a delayed attempt may still succeed.
+func (t *call) resolvesOutcome(err error) bool {
+	if !errors.As(err, new(*Problem)) || errors.Is(err, ErrNotAcknowledged) || errors.Is(err, errKeyReused) {
+		return true
+	}
+	return strings.HasPrefix(t.request.Path, "/handle/") && (errors.Is(err, ErrTaken) || errors.Is(err, ErrNotFound))
+}
+
+// lineError returns the error err of a batch line, wrapped as ErrUnknown if an earlier attempt may have written the
+// line. If all earlier attempts got a response, only a 5xx leaves the outcome unknown, because the region may then not
+// have looked up the line's idempotency key.
+func (t *call) lineError(err error) error {
+	p, refused := errors.AsType[*Problem](err)
+	if !refused || t.resolvesOutcome(err) || !t.pending && (t.unknownOutcome == nil || p.Status < http.StatusInternalServerError) {
+		return err
+	}
+	return &unknownOutcomeError{err}
+}
+
+// attempt sends the request to e. A read times out after readTimeout, unless e is the last endpoint.
+func (t *call) attempt(ctx context.Context, e *endpoint, last bool) (request.Answer, outcome, error) {
+	if t.retryAnywhere {
+		return t.attemptAnywhere(ctx, e)
+	}
+	if !t.request.Reads() {
+		return t.attemptWrite(ctx, e)
+	}
+	if !last {
+		var done context.CancelFunc
+		ctx, done = context.WithTimeout(ctx, readPatience)
+		defer done()
+	}
+	return t.client.attempt(ctx, e, t.request)
+}
+
+// maxRegionsPerAddress is the number of regions over which a round-robin proxy at one address is assumed to rotate.
+const maxRegionsPerAddress = 3
+
+// attemptWrite sends a write to e. Unless the call is bound to a region, the write is addressed to the region that last
+// responded at e. If other regions refuse it maxRegionsPerAddress times, it is readdressed once, to the region that
+// responded last.
+func (t *call) attemptWrite(ctx context.Context, e *endpoint) (answer request.Answer, o outcome, err error) {
+	t.request.Region = t.region
+	chosen := t.region != "" || t.unknownOutcome != nil
+	if t.namedWrite != nil && !chosen && e.targetRegion(true) == "" {
+		t.client.probe(ctx, e) // learn the region first, in case the write gets no response
+		if ctx.Err() != nil {
+			return answer, outcomeNoEffect, fmt.Errorf("%s does not respond: %w", e.address, ctx.Err())
+		}
+	}
+	for n := range 2 * maxRegionsPerAddress {
+		if !chosen && n%maxRegionsPerAddress == 0 {
+			t.request.Region = e.targetRegion(t.namedWrite != nil)
+		}
+		if answer, o, err = t.client.attempt(ctx, e, t.request); !errors.Is(err, errOtherRegion) {
+			break
+		}
+	}
+	return answer, o, err
+}
+
+// bindTo records that the write may have taken effect at dest. Unless retryAnywhere is set, all retries then go to
+// dest, the only region that knows the idempotency key.
+func (t *call) bindTo(dest destination, why error) {
+	if t.unknownOutcome == nil {
+		t.unknownOutcome = why
+	}
+	if !t.retryAnywhere {
+		t.endpoints, t.region = []*endpoint{dest.endpoint}, dest.region
+	}
+}
+
+// redirectToHome restricts retries to the endpoints other than e that may be in the region home. It reports whether
+// there are any.
+func (t *call) redirectToHome(e *endpoint, home string) bool {
+	there := slices.DeleteFunc(t.client.orderedEndpoints(), func(o *endpoint) bool {
+		place := o.location()
+		return o == e || place != home && place != "" // an endpoint of unknown location may be in the home region
+	})
+	if len(there) > 0 {
+		t.endpoints = there
+	}
+	return len(there) > 0
+}
+
+// timeoutError returns the error for a call whose context has ended.
+func (t *call) timeoutError(why error) error {
+	switch {
+	case t.unknownOutcome != nil:
+		return &unknownOutcomeError{t.unknownOutcome}
+	case t.lastErr != nil:
+		return fmt.Errorf("%w: %w", why, t.lastErr)
+	}
+	return why
+}
