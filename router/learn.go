@@ -27,7 +27,7 @@ func (p *watcher) learnPins(ctx context.Context, digest string) error {
 	if digest == w.top.Pins.Digest() {
 		told.Pins = w.top.Pins
 	} else if digest != "" {
-		ctx, cancel := dial.Within(ctx, w.cfg.Timeout)
+		ctx, cancel := dial.WithSoftTimeout(ctx, w.cfg.Timeout)
 		defer cancel()
 		resp, body, err := request.Request{Method: http.MethodGet, Path: "/world"}.Send(ctx, &p.client, "http://"+w.regions[p.index].addr)
 		if err != nil {

@@ -87,7 +87,7 @@ func (p *watcher) check(ctx context.Context) (doubt bool) {
 }
 
 func (p *watcher) ask(ctx context.Context) (verdict, string) {
-	limited, cancel := dial.Within(ctx, p.limit)
+	limited, cancel := dial.WithSoftTimeout(ctx, p.limit)
 	defer cancel()
 	resp, body, err := request.Request{Method: http.MethodGet, Path: readyPath}.Send(limited, &p.client, "http://"+p.world.regions[p.index].addr)
 	switch {

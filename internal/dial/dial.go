@@ -19,14 +19,14 @@ type Dialer struct {
 	Resolver *net.Resolver
 
 	mu    sync.Mutex
-	names map[string]*name
+	cache map[string]*cacheEntry
 }
 
 const (
-	stagger      = 250 * time.Millisecond // the delay before the next address is tried in parallel (RFC 8305)
-	freshness    = 250 * time.Millisecond // how long to wait for a lookup before using the cached addresses
-	lookupLimit  = 30 * time.Second       // allows two attempts of 5 s at each of three name servers (resolv.conf(5))
-	maxAddresses = 16                     // the maximum number of addresses tried for one name
+	staggerDelay       = 250 * time.Millisecond // the delay before the next address is tried in parallel (RFC 8305)
+	cacheFallbackDelay = 250 * time.Millisecond // how long to wait for a lookup before using the cached addresses
+	lookupTimeout      = 30 * time.Second       // allows two attempts of 5 s at each of three name servers (resolv.conf(5))
+	maxAddresses       = 16                     // the maximum number of addresses tried for one name
 )
 
 // DialContext connects to the first of the host's addresses that accepts the connection.
@@ -39,12 +39,12 @@ func (d *Dialer) DialContext(ctx context.Context, network, address string) (net.
 	if err != nil {
 		return nil, &net.OpError{Op: "dial", Net: network, Err: err}
 	}
-	return d.race(ctx, network, hosts[:min(len(hosts), maxAddresses)], port)
+	return d.dialStaggered(ctx, network, hosts[:min(len(hosts), maxAddresses)], port)
 }
 
 func (d *Dialer) connect(ctx context.Context, network, address string) (net.Conn, error) {
 	if d.Timeout > 0 {
-		limited, cancel := Within(ctx, d.Timeout)
+		limited, cancel := WithSoftTimeout(ctx, d.Timeout)
 		defer cancel()
 		ctx = limited
 	}
@@ -55,35 +55,35 @@ func (d *Dialer) connect(ctx context.Context, network, address string) (net.Conn
 	return c, err
 }
 
-type attempt struct {
+type dialResult struct {
 	conn net.Conn
 	err  error
 }
 
 // dialStaggered starts a connection attempt to each host in turn, and returns the first connection that succeeds. If
 // all attempts fail, it returns the first error.
-func (d *Dialer) race(ctx context.Context, network string, hosts []string, port string) (net.Conn, error) {
+func (d *Dialer) dialStaggered(ctx context.Context, network string, hosts []string, port string) (net.Conn, error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	attempts := make(chan attempt, len(hosts))
+	attempts := make(chan dialResult, len(hosts))
 	var failed error
-	for next, under := time.NewTimer(0), 0; len(hosts)+under > 0; {
+	for next, pending := time.NewTimer(0), 0; len(hosts)+pending > 0; {
 		select {
 		case <-next.C:
 			if len(hosts) == 0 {
 				continue
 			}
 			address := net.JoinHostPort(hosts[0], port)
-			hosts, under = hosts[1:], under+1
+			hosts, pending = hosts[1:], pending+1
 			go func() {
 				conn, err := d.connect(ctx, network, address)
-				attempts <- attempt{conn, err}
+				attempts <- dialResult{conn, err}
 			}()
-			next.Reset(stagger)
+			next.Reset(staggerDelay)
 		case a := <-attempts:
-			under--
+			pending--
 			if a.err == nil {
-				go closeAll(attempts, under)
+				go closeLosers(attempts, pending)
 				return a.conn, nil
 			}
 			if failed == nil {
@@ -96,8 +96,8 @@ func (d *Dialer) race(ctx context.Context, network string, hosts []string, port 
 }
 
 // closeLosers waits for the attempts that are still pending, and closes their connections.
-func closeAll(attempts <-chan attempt, under int) {
-	for range under {
+func closeLosers(attempts <-chan dialResult, pending int) {
+	for range pending {
 		if a := <-attempts; a.err == nil {
 			a.conn.Close()
 		}

@@ -70,7 +70,7 @@ func at(world *topology.Topology, address string) Holder {
 // ClientHandshake runs a TLS handshake on c, and verifies that the server has the identity want. It closes c on error.
 // The returned connection fails once the server's certificate is no longer trusted.
 func (t *Trust) Secure(ctx context.Context, c net.Conn, want Holder) (*tls.Conn, error) {
-	ctx, cancel := dial.Within(ctx, handshakeTimeout)
+	ctx, cancel := dial.WithSoftTimeout(ctx, handshakeTimeout)
 	defer cancel()
 	under := &outgoing{Conn: c, trust: t, keys: t.keys.Load()}
 	secured := tls.Client(under, &tls.Config{

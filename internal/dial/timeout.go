@@ -10,7 +10,7 @@ import (
 // WithSoftTimeout returns a context that is canceled after limit plus the scheduling delay of this process. In an
 // overloaded process, a response that arrived in time may wait long for its goroutine to run, and a plain timeout would
 // blame the peer. The cause of the cancellation is os.ErrDeadlineExceeded.
-func Within(ctx context.Context, limit time.Duration) (context.Context, func()) {
+func WithSoftTimeout(ctx context.Context, limit time.Duration) (context.Context, func()) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	go func() {
 		const steps = 10 // more passes through the run queue than handling a response needs
