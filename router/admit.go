@@ -19,11 +19,11 @@ func (r *Router) admit(req *fasthttp.RequestCtx, path string) bool {
 		return true
 	}
 	defer head.Del("Authorization")
-	if r.origins.Preflight(req) { // a preflight request has no credentials and no effect
+	if r.origins.IsPreflight(req) { // a preflight request has no credentials and no effect
 		return true
 	}
 	caller, why := api.Admit(r.cfg.Trust, trust.Request{
-		Conn: httpserver.Accepted(req), Method: string(head.Method()), Path: path, Authorization: head.Peek("Authorization"),
+		Conn: httpserver.AcceptedConn(req), Method: string(head.Method()), Path: path, Authorization: head.Peek("Authorization"),
 	}, head.RequestURI())
 	if need, _, _ := trust.Needs(string(head.Method()), path); why == nil && need != trust.Nobody && caller.Region != "" {
 		why = r.cfg.Trust.Forbid("Use a token: a region's certificate is accepted only by other regions, not by routers.")

@@ -38,7 +38,7 @@ func (f *flight) admitFeed() bool {
 	switch {
 	case !f.req.Request.Header.IsHTTP11():
 		refuse(f.req, refusal{400, "malformed", "Use HTTP/1.1 for the feed. nginx needs proxy_http_version 1.1."})
-	case !httpserver.Last(f.req, 2):
+	case !httpserver.BeginStream(f.req, 2):
 		refuse(f.req, refusal{503, "busy", "The router has too many watchers. Repeat the request after Retry-After seconds, here or at another router."})
 	default:
 		f.feed, f.uri = true, bytes.Clone(f.req.Request.Header.RequestURI())
@@ -135,7 +135,7 @@ func (p *feeding) review() error {
 	}
 	p.reviewed = time.Now()
 	if _, why := api.Admit(p.cfg.Trust, trust.Request{
-		Conn: httpserver.Accepted(p.req), Method: http.MethodGet, Path: p.path, Authorization: p.credentials,
+		Conn: httpserver.AcceptedConn(p.req), Method: http.MethodGet, Path: p.path, Authorization: p.credentials,
 	}, p.uri); why != nil {
 		return errRefused
 	}

@@ -93,7 +93,7 @@ const impatience = 100 * time.Millisecond
 // finish records the request's trace and metrics, once the response has been sent or handed to the server.
 func (f *flight) land() {
 	took, status := time.Since(f.begun), f.req.Response.StatusCode()
-	if took > impatience && !f.streams && httpserver.Gone(f.req) {
+	if took > impatience && !f.streams && httpserver.ClientGone(f.req) {
 		status = 0
 	}
 	f.traceAnswer(status)

@@ -70,9 +70,9 @@ func New(cfg Config, top *topology.Topology, reg *prometheus.Registry) (*Router,
 // Handle serves the router's own routes and proxies all others.
 func (r *Router) Answer(req *fasthttp.RequestCtx) {
 	req.Response.Header.Set("X-Routed-By", r.cfg.Region)
-	defer r.origins.Share(req) // deferred, because the region's response may have the same headers
-	_, path := httpserver.Target(string(req.Request.Header.RequestURI()))
-	if trust.Aged(httpserver.Accepted(req)) {
+	defer r.origins.SetCORSHeaders(req) // deferred, because the region's response may have the same headers
+	_, path := httpserver.ParseTarget(string(req.Request.Header.RequestURI()))
+	if trust.Aged(httpserver.AcceptedConn(req)) {
 		defer req.SetConnectionClose() // deferred until the region's headers have been copied
 	}
 	var credentials []byte
@@ -101,8 +101,8 @@ func (r *Router) Answer(req *fasthttp.RequestCtx) {
 	f := &flight{Router: r, req: req, path: path, begun: time.Now(), target: -1, credentials: credentials, trace: r.tracer.Begin(&req.Request.Header)}
 	r.world.flights.Add(1)
 	f.route(console)
-	if r.origins.Preflight(req) {
-		httpserver.Permit(req)
+	if r.origins.IsPreflight(req) {
+		httpserver.AllowPreflight(req)
 	}
 	if !f.streams {
 		f.land()

@@ -127,13 +127,13 @@ func (r *Router) watch(ctx context.Context) {
 // serve serves clients until ctx ends, and then gives requests in progress drainTimeout to finish.
 func (s *server) serve(ctx context.Context, ln net.Listener, cfg Config, end func()) error {
 	server := httpserver.Server{
-		Answer: s.answer, Accept: s.accept, MaxHead: httpserver.MaxHead,
+		Answer: s.answer, Accept: s.accept, MaxHeaderBytes: httpserver.MaxHeaderBytes,
 		Refuse: func(req *fasthttp.RequestCtx, err error) {
 			req.Response.Header.Set("X-Routed-By", cfg.Region)
 			refuse(req, unreadable(err))
 		},
-		HeadTimeout: cfg.HeadTimeout, BodyTimeout: cfg.BodyTimeout, WriteTimeout: cfg.WriteTimeout,
-		IdleTimeout: httpserver.IdleTimeout, DrainTimeout: drainTimeout, Room: httpserver.RoomForBodies, Log: cfg.Log,
+		HeaderTimeout: cfg.HeadTimeout, BodyTimeout: cfg.BodyTimeout, WriteTimeout: cfg.WriteTimeout,
+		IdleTimeout: httpserver.IdleTimeout, DrainTimeout: drainTimeout, MemoryBudget: httpserver.DefaultMemoryBudget, Log: cfg.Log,
 	}
 	return server.Run(ctx, ln, func() {
 		if s.busy() {

@@ -30,6 +30,6 @@ func (f *flight) traceAnswer(status int) {
 
 // routeAttr returns a log attribute with the request's route pattern, because logs must not contain keys.
 func (r *Router) routeAttr(req *fasthttp.RequestCtx) slog.Attr {
-	_, path := httpserver.Target(string(req.Request.Header.RequestURI()))
+	_, path := httpserver.ParseTarget(string(req.Request.Header.RequestURI()))
 	return trace.Route(req.Method(), r.routes[shape(path)])
 }

@@ -129,7 +129,7 @@ func (u *upstream) enter(deadline time.Time) error {
 // acquireBytes waits until a body of n bytes may be sent. Only small bodies are counted, because the region queues
 // large batches itself.
 func (u *upstream) carry(n int) error {
-	if !httpserver.Small(n) || u.bytes.TryAcquire(int64(n)) {
+	if !httpserver.IsSmallBody(n) || u.bytes.TryAcquire(int64(n)) {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), turnLimit)
@@ -142,7 +142,7 @@ func (u *upstream) carry(n int) error {
 
 // releaseBytes undoes acquireBytes, once the response has begun or the attempt has failed.
 func (u *upstream) carried(n int) {
-	if httpserver.Small(n) {
+	if httpserver.IsSmallBody(n) {
 		u.bytes.Release(int64(n))
 	}
 }

@@ -293,11 +293,11 @@ func TestUpstream_Bounds(t *testing.T) {
 func TestUpstream_ShedsBytes(t *testing.T) {
 	s := newStage(t, func(c *Config) { c.CheckInterval = time.Hour })
 	for _, r := range s.router.world.regions {
-		if err := r.upstream.bytes.Acquire(t.Context(), maxBytes-2*httpserver.Tiny); err != nil {
+		if err := r.upstream.bytes.Acquire(t.Context(), maxBytes-2*httpserver.TinyBodyLimit); err != nil {
 			t.Fatal(err)
 		}
 	}
-	for _, c := range []struct{ size, status int }{{2 * httpserver.Tiny, 200}, {2 * httpserver.Tiny, 200}, {3 * httpserver.Tiny, 503}} {
+	for _, c := range []struct{ size, status int }{{2 * httpserver.TinyBodyLimit, 200}, {2 * httpserver.TinyBodyLimit, 200}, {3 * httpserver.TinyBodyLimit, 503}} {
 		var req fasthttp.RequestCtx
 		req.Request.Header.SetMethod("PUT")
 		req.Request.SetRequestURI("/profile/a")

@@ -140,7 +140,7 @@ func TestWire_WhatIsNoRequestIsAProblem(t *testing.T) {
 		"NONSENSE\r\n\r\n":          400,
 		"GET /a HTTP/1.1\r\n\r\n":   400, // no host
 		"GET ?a HTTP/1.1\r\n" + end: 400,
-		"GET /a HTTP/1.1\r\nX-A: " + strings.Repeat("a", httpserver.MaxHead) + "\r\n" + end: 431,
+		"GET /a HTTP/1.1\r\nX-A: " + strings.Repeat("a", httpserver.MaxHeaderBytes) + "\r\n" + end: 431,
 	} {
 		w := s.wire()
 		w.send(text)

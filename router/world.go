@@ -65,7 +65,7 @@ func newWorld(cfg Config, top *topology.Topology) *world {
 			record:   record{health: health{reason: "not checked yet"}},
 		}
 		r.upstream, r.feeds = newUpstream(r.addr, r.distance+cfg.CheckSlack), newUpstream(r.addr, r.distance+cfg.CheckSlack)
-		r.feeds.slots = make(chan struct{}, httpserver.MaxLasting)
+		r.feeds.slots = make(chan struct{}, httpserver.MaxStreams)
 		if cfg.Trust.Secures() {
 			dial := cfg.Trust.Dialer(r.upstream.dial, func() *topology.Topology { return top })
 			r.upstream.secure(dial, r.distance)

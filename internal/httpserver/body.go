@@ -25,7 +25,7 @@ func ReadBody(req *fasthttp.RequestCtx, b []byte, limit int) ([]byte, error) {
 	c, _ := req.Conn().(*conn)
 	need := 512
 	if length >= 0 {
-		need = min(length+1, small)
+		need = min(length+1, smallBodyLimit)
 	}
 	b, err := c.grow(b, need)
 	for sent := 0; err == nil; {
@@ -36,11 +36,11 @@ func ReadBody(req *fasthttp.RequestCtx, b []byte, limit int) ([]byte, error) {
 		case len(b) > limit:
 			return b, ErrTooLarge
 		case err == io.EOF:
-			return b, cmp.Or(whole(req), c.holdSmall(len(b)))
+			return b, cmp.Or(markBodyRead(req), c.reserveSmall(len(b)))
 		case err != nil:
 			return b, err
 		}
-		if sent, err = c.sent(sent + n); err == nil {
+		if sent, err = c.extendReadDeadline(sent + n); err == nil {
 			b, err = c.grow(b, 1)
 		}
 	}
@@ -48,19 +48,19 @@ func ReadBody(req *fasthttp.RequestCtx, b []byte, limit int) ([]byte, error) {
 }
 
 // BodyUnread reports whether part of the body of req is still unread.
-func Unread(req *fasthttp.RequestCtx) bool {
+func BodyUnread(req *fasthttp.RequestCtx) bool {
 	c, ok := req.Conn().(*conn)
-	return !ok || req.RequestBodyStream() != nil && c.read != req.ConnRequestNum()
+	return !ok || req.RequestBodyStream() != nil && c.lastFullyRead != req.ConnRequestNum()
 }
 
 // markBodyRead records that the body of req was read completely. It returns io.ErrUnexpectedEOF if the client hung up
 // early, because fasthttp reports both cases as io.EOF.
-func whole(req *fasthttp.RequestCtx) error {
+func markBodyRead(req *fasthttp.RequestCtx) error {
 	if c, ok := req.Conn().(*conn); ok {
-		if c.ended {
+		if c.sawEOF {
 			return io.ErrUnexpectedEOF
 		}
-		c.read = req.ConnRequestNum()
+		c.lastFullyRead = req.ConnRequestNum()
 	}
 	return nil
 }
@@ -69,20 +69,20 @@ func whole(req *fasthttp.RequestCtx) error {
 // than limit bytes, and ErrNoMemory if the memory budget is exhausted.
 func Gunzip(req *fasthttp.RequestCtx, b, packed []byte, limit int) ([]byte, error) {
 	c, _ := req.Conn().(*conn)
-	unpacked := bounded{c, b, limit}
+	unpacked := limitedBuffer{c, b, limit}
 	_, err := fasthttp.WriteGunzip(&unpacked, packed)
 	return unpacked.bytes, err
 }
 
 // limitedBuffer is a buffer of at most limit bytes that is charged to the server's memory budget.
-type bounded struct {
+type limitedBuffer struct {
 	conn  *conn
 	bytes []byte
 	limit int
 }
 
 // Write implements io.Writer.
-func (b *bounded) Write(p []byte) (n int, err error) {
+func (b *limitedBuffer) Write(p []byte) (n int, err error) {
 	if len(p) > b.limit-len(b.bytes) {
 		return 0, ErrTooLarge
 	}
@@ -95,8 +95,8 @@ func (b *bounded) Write(p []byte) (n int, err error) {
 
 // MarkRefused must be called for each error response. If the request body is unread, the client may still be sending,
 // so the connection lingers before it is closed and the client can read the response.
-func Refused(req *fasthttp.RequestCtx) {
+func MarkRefused(req *fasthttp.RequestCtx) {
 	if c, ok := req.Conn().(*conn); ok {
-		c.sending.Store(Unread(req))
+		c.clientSending.Store(BodyUnread(req))
 	}
 }

@@ -32,8 +32,8 @@ func (*played) SetWriteDeadline(time.Time) error { return nil }
 
 // Whatever a client sends, bodies and waits keep their limits, the responses are HTTP, and the connection gives its room back.
 func FuzzConnection(f *testing.F) {
-	const limit = 4 * small
-	packed := fasthttp.AppendGzipBytes(nil, make([]byte, 2*small))
+	const limit = 4 * smallBodyLimit
+	packed := fasthttp.AppendGzipBytes(nil, make([]byte, 2*smallBodyLimit))
 	f.Add([]byte("GET http://a/b?c HTTP/1.1\r\nHost: a\r\nPrefer: wait=1.5, return=\"minimal\";x\r\n\r\nGET * HTTP/1.0\r\n\r\n"))
 	f.Add([]byte("PUT / HTTP/1.1\r\nHost: a\r\nOrigin: null\r\nExpect: 100-continue\r\nContent-Length: 2\r\n\r\n{}"))
 	f.Add([]byte("POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\nTrailer: X\r\n\r\n2;x\r\n{}\r\n0\r\nX: 1\r\n\r\n"))
@@ -41,15 +41,15 @@ func FuzzConnection(f *testing.F) {
 	f.Add(append(fasthttp.AppendUint([]byte("POST / HTTP/1.1\r\nHost: a\r\nContent-Length: "), len(packed)), "\r\n\r\n"+string(packed)...))
 	f.Fuzz(func(t *testing.T, sent []byte) {
 		s := &Server{
-			Answer:  func(req *fasthttp.RequestCtx) { readHead(t, req); readWhole(t, req, limit) },
-			Refuse:  func(req *fasthttp.RequestCtx, _ error) { req.SetStatusCode(http.StatusBadRequest) },
-			MaxHead: 1 << 10, BodyTimeout: time.Minute, WriteTimeout: time.Minute, Room: limit, Log: slog.New(slog.DiscardHandler),
+			Answer:         func(req *fasthttp.RequestCtx) { readHead(t, req); readWhole(t, req, limit) },
+			Refuse:         func(req *fasthttp.RequestCtx, _ error) { req.SetStatusCode(http.StatusBadRequest) },
+			MaxHeaderBytes: 1 << 10, BodyTimeout: time.Minute, WriteTimeout: time.Minute, MemoryBudget: limit, Log: slog.New(slog.DiscardHandler),
 		}
-		client, all := &played{in: bytes.NewReader(sent)}, newConns(nil, s)
+		client, all := &played{in: bytes.NewReader(sent)}, newListener(nil, s)
 		c := all.wrap(client)
 		all.add(c)
-		_ = s.server().ServeConn(c) // its errors are the client's
-		if held := all.held.Load() + all.heldSmall.Load(); held != 0 || len(all.open) > 0 {
+		_ = s.newFastHTTPServer().ServeConn(c) // its errors are the client's
+		if held := all.largeBytes.Load() + all.smallBytes.Load(); held != 0 || len(all.open) > 0 {
 			t.Errorf("%d bytes and %d connections are left", held, len(all.open))
 		}
 		for answers := bufio.NewReader(bytes.NewReader(client.out.Bytes())); ; {
@@ -71,12 +71,12 @@ func readHead(t *testing.T, req *fasthttp.RequestCtx) {
 	if PrefersMinimal(prefer) {
 		req.SetStatusCode(http.StatusNoContent)
 	}
-	target, path := Target(string(req.Request.Header.RequestURI()))
-	if again, _ := Target(target); again != target || !strings.HasPrefix(target, path) {
+	target, path := ParseTarget(string(req.Request.Header.RequestURI()))
+	if again, _ := ParseTarget(target); again != target || !strings.HasPrefix(target, path) {
 		t.Errorf("the target %q has the path %q, and becomes %q", target, path, again)
 	}
-	if origins.Share(req); origins.Preflight(req) {
-		Permit(req)
+	if origins.SetCORSHeaders(req); origins.IsPreflight(req) {
+		AllowPreflight(req)
 	}
 	if shared := req.Response.Header.Peek("Access-Control-Allow-Origin"); shared != nil && (string(shared) != origins[0] || origins.Check(req) != nil) {
 		t.Errorf("the response is shared with %q", shared)

@@ -15,11 +15,11 @@ type Origins []string
 
 const (
 	// corsExposedHeaders are the response headers that a cross-origin page may read.
-	exposed = "X-Version-Vector, X-Served-By, X-Routed-By, Idempotency-Replayed, Preference-Applied, Retry-After, X-Expires, X-Format, X-Repeated, X-Pinned-To"
+	corsExposedHeaders = "X-Version-Vector, X-Served-By, X-Routed-By, Idempotency-Replayed, Preference-Applied, Retry-After, X-Expires, X-Format, X-Repeated, X-Pinned-To"
 	// corsAllowedHeaders are the request headers that a cross-origin page may send.
-	accepted = "Authorization, Content-Type, Content-Encoding, Prefer, X-Min-Version-Vector, X-Ack, Idempotency-Key, X-Only-Region, X-Expires, If-Match, Last-Event-ID, traceparent, tracestate"
+	corsAllowedHeaders = "Authorization, Content-Type, Content-Encoding, Prefer, X-Min-Version-Vector, X-Ack, Idempotency-Key, X-Only-Region, X-Expires, If-Match, Last-Event-ID, traceparent, tracestate"
 	// corsMaxAge is the number of seconds for which a browser may cache a preflight response. It is Chromium's maximum.
-	remembered = "7200"
+	corsMaxAge = "7200"
 )
 
 // Check returns an error for a state-changing browser request from an origin that is not allowed. It applies the rules
@@ -39,7 +39,7 @@ func (o Origins) Check(req *fasthttp.RequestCtx) error {
 func (o Origins) has(origin []byte) bool { return slices.Contains(o, string(origin)) }
 
 // SetCORSHeaders lets the page that sent req read the response, if its origin is in o.
-func (o Origins) Share(req *fasthttp.RequestCtx) {
+func (o Origins) SetCORSHeaders(req *fasthttp.RequestCtx) {
 	if len(o) == 0 {
 		return
 	}
@@ -48,14 +48,14 @@ func (o Origins) Share(req *fasthttp.RequestCtx) {
 		return
 	}
 	head.SetBytesV("Access-Control-Allow-Origin", origin)
-	head.Set("Access-Control-Expose-Headers", exposed)
+	head.Set("Access-Control-Expose-Headers", corsExposedHeaders)
 	if !slices.ContainsFunc(head.PeekAll("Vary"), func(v []byte) bool { return string(v) == "Origin" }) {
 		head.Add("Vary", "Origin")
 	}
 }
 
 // IsPreflight reports whether req is a CORS preflight request from an origin in o.
-func (o Origins) Preflight(req *fasthttp.RequestCtx) bool {
+func (o Origins) IsPreflight(req *fasthttp.RequestCtx) bool {
 	head := &req.Request.Header
 	return req.IsOptions() && o.has(head.Peek("Origin")) && head.Peek("Access-Control-Request-Method") != nil
 }
@@ -63,12 +63,12 @@ func (o Origins) Preflight(req *fasthttp.RequestCtx) bool {
 // AllowPreflight turns the response to req into a successful preflight response. It allows the methods in the
 // response's Allow header. Without that header it allows the requested method, so that the page can send its request
 // and read the error.
-func Permit(req *fasthttp.RequestCtx) {
+func AllowPreflight(req *fasthttp.RequestCtx) {
 	head := &req.Response.Header
 	methods := cmp.Or(string(head.Peek("Allow")), string(req.Request.Header.Peek("Access-Control-Request-Method")))
 	head.Set("Access-Control-Allow-Methods", methods)
-	head.Set("Access-Control-Allow-Headers", accepted)
-	head.Set("Access-Control-Max-Age", remembered)
+	head.Set("Access-Control-Allow-Headers", corsAllowedHeaders)
+	head.Set("Access-Control-Max-Age", corsMaxAge)
 	head.Del("Retry-After")
 	head.SetContentType("")
 	req.Response.ResetBody()

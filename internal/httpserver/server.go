@@ -20,10 +20,10 @@ import (
 
 const (
 	// MaxHeaderBytes limits the size of a client's request line and headers.
-	MaxHead = 16 << 10
+	MaxHeaderBytes = 16 << 10
 	// MaxForwardedHeaderBytes is the header limit of a region, which allows for what a router adds: a version vector (2
 	// KiB for a hundred logs), and a space after each colon where the client sent none.
-	MaxPassedHead = MaxHead + 8<<10
+	MaxForwardedHeaderBytes = MaxHeaderBytes + 8<<10
 	// IdleTimeout exceeds the idle timeout of load balancers (up to 600 s), which could otherwise send a request just
 	// as the server closes the connection. Pangea's own clients close idle connections within a minute.
 	IdleTimeout = 11 * time.Minute
@@ -33,7 +33,7 @@ const (
 
 // workerIdleTimeout is how long fasthttp keeps an idle worker goroutine. It is also the interval of fasthttp's cleanup,
 // which wakes an otherwise idle process.
-const lingering = 5 * time.Second
+const workerIdleTimeout = 5 * time.Second
 
 // Server is an HTTP server with a timeout for every phase of a request. All fields except Accept, MaxConns and
 // MaxStreams are required.
@@ -44,23 +44,23 @@ type Server struct {
 	// Accept wraps each accepted connection, for example with TLS.
 	Accept func(net.Conn) net.Conn
 
-	MaxConns     int           // defaults to the constant MaxConns
-	MaxLasting   int           // defaults to the constant MaxStreams
-	MaxHead      int           // the size limit of the request line and headers, and of each connection's read buffer
-	HeadTimeout  time.Duration // the time allowed for sending the headers, and for the first request on a connection
-	BodyTimeout  time.Duration // the window over which a request body must arrive at minBytesPerSecond
-	WriteTimeout time.Duration // the window over which a response must be read at minBytesPerSecond
-	IdleTimeout  time.Duration // the time allowed between requests on a connection
-	DrainTimeout time.Duration // the time allowed for requests in progress at shutdown
-	Room         int64         // the total bytes allowed for large bodies
+	MaxConns       int           // defaults to the constant MaxConns
+	MaxStreams     int           // defaults to the constant MaxStreams
+	MaxHeaderBytes int           // the size limit of the request line and headers, and of each connection's read buffer
+	HeaderTimeout  time.Duration // the time allowed for sending the headers, and for the first request on a connection
+	BodyTimeout    time.Duration // the window over which a request body must arrive at minBytesPerSecond
+	WriteTimeout   time.Duration // the window over which a response must be read at minBytesPerSecond
+	IdleTimeout    time.Duration // the time allowed between requests on a connection
+	DrainTimeout   time.Duration // the time allowed for requests in progress at shutdown
+	MemoryBudget   int64         // the total bytes allowed for large bodies
 
 	Log *slog.Logger // receives client errors, at debug level
 }
 
 // Run serves clients on l until ctx ends. It then gives requests in progress DrainTimeout to finish, calls abort, which
 // must cancel the remaining requests, and closes every connection.
-func (s *Server) Run(ctx context.Context, l net.Listener, end func()) error {
-	server, conns := s.server(), newConns(l, s)
+func (s *Server) Run(ctx context.Context, l net.Listener, abort func()) error {
+	server, conns := s.newFastHTTPServer(), newListener(l, s)
 	failed := make(chan error, 1)
 	go func() { failed <- server.Serve(conns) }()
 	var err error
@@ -71,27 +71,27 @@ func (s *Server) Run(ctx context.Context, l net.Listener, end func()) error {
 	}
 	drain, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.DrainTimeout)
 	defer cancel()
-	defer time.AfterFunc(lastWords, conns.closeLasting).Stop()
+	defer time.AfterFunc(streamShutdownGrace, conns.closeStreams).Stop()
 	_ = server.ShutdownWithContext(drain) // requests that outlast the timeout are aborted below
-	end()
-	conns.close()
+	abort()
+	conns.closeAll()
 	return err
 }
 
-func (s *Server) server() *fasthttp.Server {
+func (s *Server) newFastHTTPServer() *fasthttp.Server {
 	return &fasthttp.Server{
 		Handler:        s.answer,
 		ErrorHandler:   s.refuse,
-		HeaderReceived: s.bodyTime,
-		ConnState:      func(c net.Conn, state fasthttp.ConnState) { c.(*conn).enter(state) },
+		HeaderReceived: s.requestConfig,
+		ConnState:      func(c net.Conn, state fasthttp.ConnState) { c.(*conn).onStateChange(state) },
 		// The handler reads the body itself, and enforces its own size limit.
 		StreamRequestBody:            true,
 		MaxRequestBodySize:           1, // the bytes that fasthttp reads before it calls the handler
 		DisablePreParseMultipartForm: true,
-		ReadBufferSize:               s.MaxHead,
-		ReadTimeout:                  s.HeadTimeout,
+		ReadBufferSize:               s.MaxHeaderBytes,
+		ReadTimeout:                  s.HeaderTimeout,
 		IdleTimeout:                  s.IdleTimeout,
-		MaxIdleWorkerDuration:        lingering,
+		MaxIdleWorkerDuration:        workerIdleTimeout,
 		ReduceMemoryUsage:            true, // an idle connection keeps only its read buffer
 		CloseOnShutdown:              true,
 		NoDefaultServerHeader:        true,
@@ -102,7 +102,7 @@ func (s *Server) server() *fasthttp.Server {
 }
 
 // requestConfig switches to BodyTimeout once the headers of a request with a body have been read.
-func (s *Server) bodyTime(head *fasthttp.RequestHeader) (c fasthttp.RequestConfig) {
+func (s *Server) requestConfig(head *fasthttp.RequestHeader) (c fasthttp.RequestConfig) {
 	if head.ContentLength() > 0 || head.ContentLength() == -1 { // -1 is chunked
 		c.ReadTimeout = s.BodyTimeout
 	}
@@ -117,6 +117,6 @@ func (s *Server) refuse(req *fasthttp.RequestCtx, err error) {
 		_ = c.plain.Close()
 		return
 	}
-	s.Refuse(req, unquoted{err})
-	c.sending.Store(true)
+	s.Refuse(req, redactedError{err})
+	c.clientSending.Store(true)
 }

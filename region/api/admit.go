@@ -12,9 +12,9 @@ import (
 func (c *call) admit(path string) error {
 	head := &c.req.Request.Header
 	caller, refusal := Admit(c.api.cfg.Trust, trust.Request{
-		Conn: httpserver.Accepted(c.req), Method: c.method(), Path: path, Authorization: head.Peek("Authorization"),
+		Conn: httpserver.AcceptedConn(c.req), Method: c.method(), Path: path, Authorization: head.Peek("Authorization"),
 	}, head.RequestURI())
-	if trust.Aged(httpserver.Accepted(c.req)) {
+	if trust.Aged(httpserver.AcceptedConn(c.req)) {
 		c.req.SetConnectionClose()
 	}
 	if c.caller = caller; refusal != nil {

@@ -30,7 +30,7 @@ func (c *call) readBody(limit int) error {
 	switch {
 	case errors.Is(err, httpserver.ErrTooLarge):
 		return tooLarge.because("Send at most %d bytes.", limit)
-	case errors.Is(err, httpserver.ErrNoRoom):
+	case errors.Is(err, httpserver.ErrNoMemory):
 		return noRoom()
 	case err != nil:
 		return unreadable(err)
@@ -64,7 +64,7 @@ func (c *call) unpack(limit int) error {
 	switch {
 	case errors.Is(err, httpserver.ErrTooLarge):
 		return tooLarge.because("Send at most %d bytes, counted before they are compressed.", limit)
-	case errors.Is(err, httpserver.ErrNoRoom):
+	case errors.Is(err, httpserver.ErrNoMemory):
 		return noRoom()
 	case err != nil:
 		return malformed.because("Send a whole gzip file, or no Content-Encoding: %.200v.", err)

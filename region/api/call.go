@@ -53,7 +53,7 @@ func (a *API) begin(req *fasthttp.RequestCtx, start time.Time) *call {
 	c.req, c.ctx, c.start, c.resource = req, a.deadlines.parent, start, a.nowhere
 	req.Response.Header.Set("X-Served-By", a.cfg.Region)
 	req.Response.Header.Set("Cache-Control", "no-store")
-	a.origins().Share(req)
+	a.origins().SetCORSHeaders(req)
 	return c
 }
 

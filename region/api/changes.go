@@ -55,7 +55,7 @@ func (c *call) getChanges() error {
 		c.head(http.StatusOK, eventStream)
 		return nil
 	}
-	if !httpserver.Last(c.req, 1) {
+	if !httpserver.BeginStream(c.req, 1) {
 		return busy.because("The region has too many watchers. Try again in a second, here or in another region.")
 	}
 	c.awaitTold(told)

@@ -155,7 +155,7 @@ func (c *call) fail(err error) {
 		c.req.Response.Header.Set("Retry-After", "1")
 	}
 	c.send(p.status, problemJSON)
-	httpserver.Refused(c.req)
+	httpserver.MarkRefused(c.req)
 }
 
 // appendProblem appends the members of p, without braces.

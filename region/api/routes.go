@@ -139,10 +139,10 @@ func (a *API) origins() httpserver.Origins { return a.cfg.Topology().Origins }
 // without credentials.
 func (c *call) route() error {
 	var path string
-	c.uri, path = httpserver.Target(string(c.req.Request.Header.RequestURI()))
-	if c.api.origins().Preflight(c.req) {
+	c.uri, path = httpserver.ParseTarget(string(c.req.Request.Header.RequestURI()))
+	if c.api.origins().IsPreflight(c.req) {
 		_ = c.find(path) // Called only to set the Allow header.
-		c.op = &operation{handle: func(c *call) error { httpserver.Permit(c.req); return nil }}
+		c.op = &operation{handle: func(c *call) error { httpserver.AllowPreflight(c.req); return nil }}
 		return nil
 	}
 	if err := c.admit(path); err != nil {

@@ -22,9 +22,9 @@ func (a *API) Run(ctx context.Context, l net.Listener) error {
 	defer end()
 	a.deadlines, a.serving = newDeadlines(calls), ctx
 	server := httpserver.Server{
-		Answer: a.Answer, Refuse: a.refuse, Accept: a.cfg.Trust.Accept, MaxHead: httpserver.MaxPassedHead,
-		HeadTimeout: a.cfg.HeadTimeout, BodyTimeout: a.cfg.BodyTimeout, WriteTimeout: a.cfg.WriteTimeout,
-		IdleTimeout: a.cfg.IdleTimeout, DrainTimeout: drainTime, Room: httpserver.RoomForBodies, Log: a.cfg.Logger,
+		Answer: a.Answer, Refuse: a.refuse, Accept: a.cfg.Trust.Accept, MaxHeaderBytes: httpserver.MaxForwardedHeaderBytes,
+		HeaderTimeout: a.cfg.HeadTimeout, BodyTimeout: a.cfg.BodyTimeout, WriteTimeout: a.cfg.WriteTimeout,
+		IdleTimeout: a.cfg.IdleTimeout, DrainTimeout: drainTime, MemoryBudget: httpserver.DefaultMemoryBudget, Log: a.cfg.Logger,
 	}
 	return server.Run(ctx, l, end)
 }
@@ -39,9 +39,9 @@ func (a *API) refuse(req *fasthttp.RequestCtx, err error) {
 // readErrorProblem maps an error from reading a request to a problem.
 func unreadable(err error) *problem {
 	if small := (*fasthttp.ErrSmallBuffer)(nil); errors.As(err, &small) {
-		return headTooLarge.because("Send at most %d bytes of request line and headers.", httpserver.MaxHead)
+		return headTooLarge.because("Send at most %d bytes of request line and headers.", httpserver.MaxHeaderBytes)
 	}
-	if errors.Is(err, httpserver.ErrCrowded) {
+	if errors.Is(err, httpserver.ErrTooManyConns) {
 		return busy.because("Nothing was done: the region has too many connections. Try again in a second, here or in another region.")
 	}
 	if errors.Is(err, os.ErrDeadlineExceeded) {

@@ -17,54 +17,54 @@ import (
 const (
 	// lingerTimeout is how long a client that got an early response may keep sending its request. Closing a connection
 	// with unread data resets it, and the client would lose the response.
-	sendTime = 10 * time.Second
+	lingerTimeout = 10 * time.Second
 	// acceptRetryDelay is the delay before Accept tries again after running out of file descriptors.
-	fileWait = 100 * time.Millisecond
+	acceptRetryDelay = 100 * time.Millisecond
 	// tlsHandshakeRecord is the first byte that a TLS client sends.
-	handshakeRecord = 0x16
+	tlsHandshakeRecord = 0x16
 )
 
 // listener is a net.Listener that tracks and limits the connections that it has accepted.
-type conns struct {
+type listener struct {
 	net.Listener
-	server    *Server
-	served    sync.WaitGroup // counts the connections that the server has not closed yet
-	held      atomic.Int64   // the memory reserved for large bodies
-	heldSmall atomic.Int64   // the memory reserved for small bodies
+	server      *Server
+	activeConns sync.WaitGroup // counts the connections that the server has not closed yet
+	largeBytes  atomic.Int64   // the memory reserved for large bodies
+	smallBytes  atomic.Int64   // the memory reserved for small bodies
 
 	mu      sync.Mutex
 	open    map[*conn]struct{}
-	lasting map[*conn]struct{} // the connections that BeginStream has moved out of open
+	streams map[*conn]struct{} // the connections that BeginStream has moved out of open
 	closed  bool
 }
 
 // conn is the connection of one client.
 type conn struct {
 	net.Conn
-	plain   net.Conn     // the accepted connection without wrappers; safe for concurrent reads
-	socket  *socket.Conn // the same connection with fast system calls; nil unless it uses TCP
-	of      *conns
-	heard   bool        // the client has sent at least one byte
-	ended   bool        // the client has closed its side of the connection
-	read    uint64      // the number of the last request whose body was read completely
-	sending atomic.Bool // the client may still be sending its last request
-	once    sync.Once
+	plain         net.Conn     // the accepted connection without wrappers; safe for concurrent reads
+	socket        *socket.Conn // the same connection with fast system calls; nil unless it uses TCP
+	listener      *listener
+	heard         bool        // the client has sent at least one byte
+	sawEOF        bool        // the client has closed its side of the connection
+	lastFullyRead uint64      // the number of the last request whose body was read completely
+	clientSending atomic.Bool // the client may still be sending its last request
+	closeOnce     sync.Once
 
-	surplus   bool         // the connection exceeds MaxConns, so its request is refused
+	overLimit bool         // the connection exceeds MaxConns, so its request is refused
 	idleSince atomic.Int64 // when the connection became idle, in Unix nanoseconds; 0 if it is not idle
-	room
+	reservedMemory
 }
 
-func newConns(l net.Listener, s *Server) *conns {
-	return &conns{Listener: l, server: s, open: map[*conn]struct{}{}, lasting: map[*conn]struct{}{}}
+func newListener(l net.Listener, s *Server) *listener {
+	return &listener{Listener: l, server: s, open: map[*conn]struct{}{}, streams: map[*conn]struct{}{}}
 }
 
 // Accept implements net.Listener.
-func (cs *conns) Accept() (net.Conn, error) {
+func (cs *listener) Accept() (net.Conn, error) {
 	for {
 		accepted, err := cs.Listener.Accept()
 		if errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE) {
-			time.Sleep(fileWait) // fasthttp would stop serving if it got this error
+			time.Sleep(acceptRetryDelay) // fasthttp would stop serving if it got this error
 			continue
 		}
 		if err != nil {
@@ -78,21 +78,21 @@ func (cs *conns) Accept() (net.Conn, error) {
 }
 
 // add registers c, and reports whether it may be served.
-func (cs *conns) add(c *conn) bool {
+func (cs *listener) add(c *conn) bool {
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
 	if cs.closed || !cs.admit(c) {
 		return false
 	}
-	cs.served.Add(1)
+	cs.activeConns.Add(1)
 	return true
 }
 
-func (cs *conns) wrap(accepted net.Conn) *conn {
-	c := &conn{Conn: accepted, plain: accepted, of: cs}
+func (cs *listener) wrap(accepted net.Conn) *conn {
+	c := &conn{Conn: accepted, plain: accepted, listener: cs}
 	if tcp, ok := accepted.(*net.TCPConn); ok {
 		c.socket = socket.New(tcp)
-		c.socket.LimitUnsent(unsent)
+		c.socket.LimitUnsent(maxUnsentBytes)
 		c.Conn = c.socket
 	}
 	if cs.server.Accept != nil {
@@ -102,7 +102,7 @@ func (cs *conns) wrap(accepted net.Conn) *conn {
 }
 
 // AcceptedConn returns the connection of req, as wrapped by Server.Accept.
-func Accepted(req *fasthttp.RequestCtx) net.Conn {
+func AcceptedConn(req *fasthttp.RequestCtx) net.Conn {
 	if c, ok := req.Conn().(*conn); ok {
 		return c.Conn
 	}
@@ -110,7 +110,7 @@ func Accepted(req *fasthttp.RequestCtx) net.Conn {
 }
 
 // closeAll closes the listener and every connection, and waits until no request is in progress.
-func (cs *conns) close() {
+func (cs *listener) closeAll() {
 	_ = cs.Listener.Close()
 	cs.mu.Lock()
 	cs.closed = true
@@ -118,52 +118,52 @@ func (cs *conns) close() {
 		_ = c.plain.Close()
 	}
 	cs.mu.Unlock()
-	cs.closeLasting()
-	cs.served.Wait()
+	cs.closeStreams()
+	cs.activeConns.Wait()
 }
 
 // Read implements net.Conn. It is not safe for concurrent use.
 func (c *conn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
-	if !c.heard && n > 0 && p[0] == handshakeRecord { // a TLS client on a plain port: fail now instead of waiting for the end of the headers
+	if !c.heard && n > 0 && p[0] == tlsHandshakeRecord { // a TLS client on a plain port: fail now instead of waiting for the end of the headers
 		_, _ = io.WriteString(c.Conn, "HTTP/1.1 400 Bad Request\r\nConnection: close\r\nContent-Length: 0\r\n\r\n")
-		c.sending.Store(true)
+		c.clientSending.Store(true)
 		return 0, io.EOF
 	}
 	if n > 0 { // TLS may return io.EOF with the last bytes; the next Read returns it again
 		err = nil
 	}
-	c.heard, c.ended = c.heard || n > 0, errors.Is(err, io.EOF)
+	c.heard, c.sawEOF = c.heard || n > 0, errors.Is(err, io.EOF)
 	return n, err
 }
 
 // Close implements net.Conn. The server calls it when it is done with the connection.
 func (c *conn) Close() error {
-	c.once.Do(func() {
+	c.closeOnce.Do(func() {
 		half, ok := c.plain.(interface{ CloseWrite() error })
-		if ok && c.sending.Load() && half.CloseWrite() == nil {
-			go c.finish()
+		if ok && c.clientSending.Load() && half.CloseWrite() == nil {
+			go c.lingerAndClose()
 		} else {
-			c.end()
+			c.closeNow()
 		}
-		c.of.served.Done()
+		c.listener.activeConns.Done()
 	})
 	return nil
 }
 
 // lingerAndClose discards incoming data for up to lingerTimeout, and then closes c. It reads from c.plain, because a
 // server that is shutting down may still be reading from c.
-func (c *conn) finish() {
-	defer c.end()
-	if c.plain.SetReadDeadline(time.Now().Add(sendTime)) == nil {
+func (c *conn) lingerAndClose() {
+	defer c.closeNow()
+	if c.plain.SetReadDeadline(time.Now().Add(lingerTimeout)) == nil {
 		_, _ = io.Copy(io.Discard, c.plain) // the connection is closed whatever the error
 	}
 }
 
-func (c *conn) end() {
+func (c *conn) closeNow() {
 	_ = c.Conn.Close()
-	c.of.mu.Lock()
-	defer c.of.mu.Unlock()
-	delete(c.of.open, c)
-	delete(c.of.lasting, c)
+	c.listener.mu.Lock()
+	defer c.listener.mu.Unlock()
+	delete(c.listener.open, c)
+	delete(c.listener.streams, c)
 }

@@ -31,15 +31,15 @@ func TestLast_TakesNoPlaceOfOthersAndDelaysNoStop(t *testing.T) {
 		Answer: func(req *fasthttp.RequestCtx) {
 			switch {
 			case string(req.Path()) != "/endless":
-			case httpserver.Last(req, 1):
+			case httpserver.BeginStream(req, 1):
 				req.SetBodyStream(endless{}, -1)
 			default:
 				req.SetStatusCode(http.StatusTooManyRequests)
 			}
 		},
 		Refuse:   func(req *fasthttp.RequestCtx, _ error) { req.SetStatusCode(http.StatusServiceUnavailable) },
-		MaxConns: 2, MaxLasting: 4, MaxHead: httpserver.MaxHead, Log: slog.New(slog.DiscardHandler),
-		HeadTimeout: limit, BodyTimeout: limit, WriteTimeout: limit, IdleTimeout: limit, DrainTimeout: limit,
+		MaxConns: 2, MaxStreams: 4, MaxHeaderBytes: httpserver.MaxHeaderBytes, Log: slog.New(slog.DiscardHandler),
+		HeaderTimeout: limit, BodyTimeout: limit, WriteTimeout: limit, IdleTimeout: limit, DrainTimeout: limit,
 	}
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()

@@ -36,16 +36,16 @@ func serve(t *testing.T, room int64, bodyTimeout time.Duration, read func()) (ad
 					req.Response.SetBodyRaw(answer)
 				}
 			}
-			if errors.Is(err, httpserver.ErrNoRoom) {
+			if errors.Is(err, httpserver.ErrNoMemory) {
 				req.SetStatusCode(http.StatusServiceUnavailable)
-				httpserver.Refused(req)
+				httpserver.MarkRefused(req)
 				return
 			}
 			read()
 		},
-		Refuse:  func(*fasthttp.RequestCtx, error) {},
-		MaxHead: httpserver.MaxHead, HeadTimeout: limit, BodyTimeout: bodyTimeout, WriteTimeout: limit, IdleTimeout: limit, DrainTimeout: limit,
-		Room: room, Log: slog.New(slog.DiscardHandler),
+		Refuse:         func(*fasthttp.RequestCtx, error) {},
+		MaxHeaderBytes: httpserver.MaxHeaderBytes, HeaderTimeout: limit, BodyTimeout: bodyTimeout, WriteTimeout: limit, IdleTimeout: limit, DrainTimeout: limit,
+		MemoryBudget: room, Log: slog.New(slog.DiscardHandler),
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
@@ -159,7 +159,7 @@ func TestReadBody_SmallBodiesShareRoomToo(t *testing.T) {
 	second.wants(503)
 	second.send(fmt.Sprintf("POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n%x\r\n%s\r\n0\r\n\r\n", little, strings.Repeat("a", little)))
 	second.wants(503)
-	tiny := send(t, address, httpserver.Tiny, httpserver.Tiny)
+	tiny := send(t, address, httpserver.TinyBodyLimit, httpserver.TinyBodyLimit)
 	<-reads
 	close(answer)
 	tiny.wants(200)

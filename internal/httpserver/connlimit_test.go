@@ -26,11 +26,11 @@ func TestMaxConns_ShedsNewOnesUnlessOthersAreIdle(t *testing.T) {
 	s := httpserver.Server{
 		Answer: func(*fasthttp.RequestCtx) { begun <- struct{}{}; <-finish },
 		Refuse: func(req *fasthttp.RequestCtx, err error) {
-			if errors.Is(err, httpserver.ErrCrowded) {
+			if errors.Is(err, httpserver.ErrTooManyConns) {
 				req.SetStatusCode(http.StatusServiceUnavailable)
 			}
 		},
-		MaxConns: most, MaxHead: httpserver.MaxHead, HeadTimeout: limit, BodyTimeout: limit, WriteTimeout: limit, IdleTimeout: limit, Log: slog.New(slog.DiscardHandler),
+		MaxConns: most, MaxHeaderBytes: httpserver.MaxHeaderBytes, HeaderTimeout: limit, BodyTimeout: limit, WriteTimeout: limit, IdleTimeout: limit, Log: slog.New(slog.DiscardHandler),
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 1)

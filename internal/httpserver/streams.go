@@ -10,28 +10,28 @@ import (
 
 // MaxStreams is how many open-ended responses, such as change feeds, a region or router serves at once, in addition to
 // MaxConns.
-const MaxLasting = 16384
+const MaxStreams = 16384
 
 // streamShutdownGrace is how long an open-ended response may continue after shutdown has begun.
-const lastWords = 200 * time.Millisecond
+const streamShutdownGrace = 200 * time.Millisecond
 
 // BeginStream declares that the response to req is open-ended and uses the given number of file descriptors. Its
 // connection no longer counts toward MaxConns, is closed after the response, and does not delay shutdown. BeginStream
 // returns false if there are MaxStreams streams already, or if streams would use more than three quarters of the file
 // descriptor limit.
-func Last(req *fasthttp.RequestCtx, files int) bool {
+func BeginStream(req *fasthttp.RequestCtx, files int) bool {
 	c, ok := req.Conn().(*conn)
 	if !ok {
 		return false
 	}
-	cs := c.of
+	cs := c.listener
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
-	if n := len(cs.lasting); n >= cmp.Or(cs.server.MaxLasting, MaxLasting) || uint64((n+1)*files) > maxFiles()/4*3 {
+	if n := len(cs.streams); n >= cmp.Or(cs.server.MaxStreams, MaxStreams) || uint64((n+1)*files) > maxFiles()/4*3 {
 		return false
 	}
 	delete(cs.open, c)
-	cs.lasting[c] = struct{}{}
+	cs.streams[c] = struct{}{}
 	req.SetConnectionClose()
 	return true
 }
@@ -43,10 +43,10 @@ func maxFiles() uint64 {
 }
 
 // closeStreams closes the connections of all open-ended responses.
-func (cs *conns) closeLasting() {
+func (cs *listener) closeStreams() {
 	cs.mu.Lock()
 	defer cs.mu.Unlock()
-	for c := range cs.lasting {
+	for c := range cs.streams {
 		_ = c.plain.Close()
 	}
 }

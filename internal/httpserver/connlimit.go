@@ -12,25 +12,25 @@ import (
 const MaxConns = 16384
 
 // ErrTooManyConns is passed to Server.Refuse for a request on a connection that exceeds MaxConns.
-var ErrCrowded = errors.New("too many connections")
+var ErrTooManyConns = errors.New("too many connections")
 
 const (
 	// minIdleForEviction is how long a connection must have been idle before it may be closed to admit a new one. A
 	// recently used connection may be about to carry a request, whose outcome the client then could not know.
-	longIdle = time.Second
+	minIdleForEviction = time.Second
 	// evictionSamples is the number of connections among which the longest idle one is evicted.
-	samples = 32
+	evictionSamples = 32
 )
 
 // admit registers the new connection c. At the connection limit it evicts an idle connection or, if there is none,
 // marks c so that its request is refused. At 25 % over the limit it returns false, and c must be closed without a
 // response. The caller holds mu.
-func (cs *conns) admit(c *conn) (ok bool) {
-	most := cmp.Or(cs.server.MaxConns, MaxConns)
-	if len(cs.open) >= most && !cs.closeIdle() {
-		c.surplus = true
+func (cs *listener) admit(c *conn) (ok bool) {
+	limit := cmp.Or(cs.server.MaxConns, MaxConns)
+	if len(cs.open) >= limit && !cs.evictIdle() {
+		c.overLimit = true
 	}
-	if len(cs.open) > most+most/4 {
+	if len(cs.open) > limit+limit/4 {
 		return false
 	}
 	cs.open[c] = struct{}{}
@@ -38,14 +38,14 @@ func (cs *conns) admit(c *conn) (ok bool) {
 }
 
 // evictIdle closes the longest idle connection of a random sample, and reports whether it found one to close.
-func (cs *conns) closeIdle() bool {
+func (cs *listener) evictIdle() bool {
 	var oldest *conn
-	since, looked := time.Now().Add(-longIdle).UnixNano(), 0
+	since, looked := time.Now().Add(-minIdleForEviction).UnixNano(), 0
 	for c := range cs.open { // map iteration starts at a random position
 		if idle := c.idleSince.Load(); idle != 0 && idle < since {
 			oldest, since = c, idle
 		}
-		if looked++; looked == samples {
+		if looked++; looked == evictionSamples {
 			break
 		}
 	}
@@ -58,8 +58,8 @@ func (cs *conns) closeIdle() bool {
 }
 
 // onStateChange is fasthttp's ConnState hook. It releases the memory of a finished request, and tracks idle time.
-func (c *conn) enter(state fasthttp.ConnState) {
-	if c.leave(state); state == fasthttp.StateIdle {
+func (c *conn) onStateChange(state fasthttp.ConnState) {
+	if c.releaseMemory(state); state == fasthttp.StateIdle {
 		c.idleSince.Store(time.Now().UnixNano())
 	} else {
 		c.idleSince.Store(0)
@@ -68,8 +68,8 @@ func (c *conn) enter(state fasthttp.ConnState) {
 
 // handle passes req to Server.Handler, or to Server.Refuse if its connection exceeds the limit.
 func (s *Server) answer(req *fasthttp.RequestCtx) {
-	if c := req.Conn().(*conn); c.surplus {
-		s.Refuse(req, ErrCrowded)
+	if c := req.Conn().(*conn); c.overLimit {
+		s.Refuse(req, ErrTooManyConns)
 		req.SetConnectionClose()
 		return
 	}
