@@ -40,7 +40,7 @@ func newTokenSource(c Config) (t *tokenSource, err error) {
 	t = &tokenSource{file: c.TokenFile, value: strings.TrimSpace(c.Token), loadedAt: time.Now()}
 	for _, address := range c.Addresses {
 		u, _ := url.Parse(address) // withDefaults has validated the address
-		if u.Scheme != "https" && !loopback.Host(u.Host) {
+		if u.Scheme != "https" && !loopback.IsHost(u.Host) {
 			return nil, fmt.Errorf("client: address %q: others could read the token: use https", address)
 		}
 		t.allowedURLs = append(t.allowedURLs, u)

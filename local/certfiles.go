@@ -78,7 +78,7 @@ func filesByMachine(world *topology.Topology) map[string][]string {
 	files := map[string][]string{}
 	add := func(address string, h trust.Holder) {
 		machine, _, _ := net.SplitHostPort(address)
-		if loopback.Host(address) {
+		if loopback.IsHost(address) {
 			machine = "this machine"
 		}
 		files[machine] = append(files[machine], trust.CertificateFile("", h))

@@ -87,7 +87,7 @@ func (r *Router) Answer(req *fasthttp.RequestCtx) {
 		defer req.Response.Header.Add("Vary", "Accept") // deferred until the region's headers have been copied
 		console = r.cfg.Console != nil && browses(req)
 	}
-	if r.local && (console || strings.HasPrefix(path, "/router/")) && !loopback.Host(string(req.Request.Header.Host())) {
+	if r.local && (console || strings.HasPrefix(path, "/router/")) && !loopback.IsHost(string(req.Request.Header.Host())) {
 		// Prevent a web site from reading these routes or draining a region through DNS rebinding.
 		refuse(req, refusal{403, "foreign-host", "This router is for its own machine: ask for it as localhost or 127.0.0.1."})
 		return

@@ -21,7 +21,7 @@ func (r *Router) Run(ctx context.Context, ln net.Listener) error { return Serve(
 func Serve(ctx context.Context, ln net.Listener, r *Router, next <-chan *Router) error {
 	g, ctx := errgroup.WithContext(ctx)
 	open, closed := context.WithCancel(context.WithoutCancel(ctx)) // requests under way outlast ctx
-	s := &server{group: g, local: loopback.Address(ln.Addr())}
+	s := &server{group: g, local: loopback.IsAddress(ln.Addr())}
 	s.use(ctx, open, r)
 	g.Go(func() error {
 		return s.serve(ctx, ln, r.cfg, closed)

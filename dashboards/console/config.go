@@ -66,7 +66,7 @@ func (c Config) withDefaults() Config {
 }
 
 func (c Config) validate() error {
-	if (c.Chaos != "" || c.Load != nil) && !loopback.Address(c.Listener) {
+	if (c.Chaos != "" || c.Load != nil) && !loopback.IsAddress(c.Listener) {
 		return fmt.Errorf("console: faults are for a stack on this machine, and %v can be reached from elsewhere: serve on 127.0.0.1, or without them", c.Listener)
 	}
 	return nil

@@ -43,7 +43,7 @@ func (c *Console) guard(next http.HandlerFunc) http.Handler {
 		problem.Write(w, http.StatusForbidden, "cross-origin", "The request comes from another site's page. Use the console's own page.")
 	}))
 	return origin.Handler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if loopback.Address(c.cfg.Listener) && !loopback.Host(r.Host) {
+		if loopback.IsAddress(c.cfg.Listener) && !loopback.IsHost(r.Host) {
 			problem.Write(w, http.StatusForbidden, "foreign-host", "This console is for this machine: use it at http://localhost or http://127.0.0.1.")
 			return
 		}

@@ -12,7 +12,7 @@ func TestHost_IsThisMachine(t *testing.T) {
 		"": false, "evil.example:8081": false, "localhost.evil.example": false, "127.0.0.1.evil.example:8081": false,
 		"192.0.2.7:8081": false, "0.0.0.0:8081": false, "router-us:8081": false,
 	} {
-		if got := loopback.Host(host); got != want {
+		if got := loopback.IsHost(host); got != want {
 			t.Errorf("%q: got %t, want %t", host, got, want)
 		}
 	}

@@ -58,7 +58,7 @@ func lacking(ctx context.Context, address string) error {
 func CheckReachable(ctx context.Context, world *topology.Topology, addresses ...string) error {
 	elsewhere := func(r topology.Region) bool { return !resolvesHere(ctx, r.HTTP) }
 	for _, address := range addresses {
-		if !loopback.Host(address) && resolvesHere(ctx, address) && slices.ContainsFunc(world.Regions, elsewhere) {
+		if !loopback.IsHost(address) && resolvesHere(ctx, address) && slices.ContainsFunc(world.Regions, elsewhere) {
 			return fmt.Errorf("%s is a loopback address on this machine, where no other region reaches it: correct /etc/hosts, or write listen in topology.yaml", address)
 		}
 	}

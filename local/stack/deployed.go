@@ -43,7 +43,7 @@ func (s *Stack) startedHere() bool {
 // loopback. From this machine, that address would lead to the wrong database.
 func (s *Stack) DatabaseIsAway(name string) bool {
 	r, _ := s.topo.Region(name)
-	if u, err := url.Parse(r.DSN()); r.External() && (err != nil || !loopback.Host(u.Host)) {
+	if u, err := url.Parse(r.DSN()); r.External() && (err != nil || !loopback.IsHost(u.Host)) {
 		return false
 	}
 	host, _, _ := net.SplitHostPort(r.HTTP)
@@ -57,7 +57,7 @@ func (s *Stack) deployedStatus(ctx context.Context) []PartStatus {
 	defer cancel()
 	via := trust.Direct(s.topo)
 	servers := slices.DeleteFunc(s.servers(), func(p server) bool {
-		return p.page == routerPage && s.topo.Spread() && loopback.Host(p.address) // A router on loopback is reachable only from its own machine.
+		return p.page == routerPage && s.topo.Spread() && loopback.IsHost(p.address) // A router on loopback is reachable only from its own machine.
 	})
 	all, read := make([]PartStatus, len(servers)), make([]*page, len(servers))
 	var asking sync.WaitGroup
