@@ -50,7 +50,7 @@ func TestServices_ListenBehindAnotherAddress(t *testing.T) {
 			if n, err := systemd.Read(told); string(told[:n]) != "READY=1" {
 				t.Errorf("systemd received %q, %v", told[:n], err)
 			}
-			if err := probe.Ask(t.Context(), "http://"+own+"/metrics"); err != nil && strings.Contains(err.Error(), "refused") {
+			if err := probe.Get(t.Context(), "http://"+own+"/metrics"); err != nil && strings.Contains(err.Error(), "refused") {
 				t.Errorf("nobody listens on %s: %v", own, err)
 			}
 			stop()

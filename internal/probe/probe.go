@@ -14,11 +14,11 @@ import (
 )
 
 // Timeout is the time allowed for one probe.
-const Within = 2 * time.Second
+const Timeout = 2 * time.Second
 
 // Get returns nil if a GET of url gets status 200. Otherwise it returns the reason given in the response, or the
 // connection error.
-func Ask(ctx context.Context, url string) error {
+func Get(ctx context.Context, url string) error {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
 		return err
@@ -34,20 +34,20 @@ func Ask(ctx context.Context, url string) error {
 	if resp.StatusCode == http.StatusOK {
 		return nil
 	}
-	return reason(resp)
+	return responseError(resp)
 }
 
 // Ready returns nil if the service at address (host:port) responds to /readyz with status 200.
 func Ready(ctx context.Context, address string) error {
-	ctx, cancel := context.WithTimeout(ctx, Within)
+	ctx, cancel := context.WithTimeout(ctx, Timeout)
 	defer cancel()
-	if err := Ask(ctx, "http://"+address+"/readyz"); err != nil {
+	if err := Get(ctx, "http://"+address+"/readyz"); err != nil {
 		return fmt.Errorf("%s is not ready: %w", address, err)
 	}
 	return nil
 }
 
-func reason(resp *http.Response) error {
+func responseError(resp *http.Response) error {
 	var problem struct {
 		Detail string `json:"detail"`
 	}

@@ -68,6 +68,6 @@ func (s *Server) Run(ctx context.Context) error {
 }
 
 // Ready returns nil if Prometheus is ready for queries.
-func (s *Server) Ready(ctx context.Context) error { return probe.Ask(ctx, s.URL()+"/-/ready") }
+func (s *Server) Ready(ctx context.Context) error { return probe.Get(ctx, s.URL()+"/-/ready") }
 
 func (s *Server) URL() string { return "http://" + s.cfg.Address }

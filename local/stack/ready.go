@@ -24,12 +24,12 @@ const (
 
 // httpProbe returns a readiness check that succeeds if a GET of url returns 200.
 func answers(url string) func(context.Context) error {
-	return func(ctx context.Context) error { return probe.Ask(ctx, url) }
+	return func(ctx context.Context) error { return probe.Get(ctx, url) }
 }
 
 // probeOnce runs the readiness check of p once, with a timeout.
 func ask(ctx context.Context, p part) error {
-	ctx, cancel := context.WithTimeout(ctx, probe.Within)
+	ctx, cancel := context.WithTimeout(ctx, probe.Timeout)
 	defer cancel()
 	return p.ready(ctx)
 }

@@ -85,7 +85,7 @@ func (s *Stack) statusOf(ctx context.Context, p part) (PartStatus, error) {
 // problemsOf returns the problems that a local process reports. It ignores network problems, because on one machine
 // only `pangea chaos` causes them.
 func (s *Stack) problemsOf(ctx context.Context, p PartStatus) (found problems) {
-	ctx, cancel := context.WithTimeout(ctx, probe.Within)
+	ctx, cancel := context.WithTimeout(ctx, probe.Timeout)
 	defer cancel()
 	for _, server := range s.servers() {
 		if server.name != p.Name {
