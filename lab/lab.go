@@ -49,7 +49,7 @@ func Command() *cli.Command {
 	}
 	// In this program "stock" names the experiment, so drop the operator's command `pangea stock`.
 	ofWorld := slices.DeleteFunc(local.Commands(), func(c *cli.Command) bool { return c.Name == sale.Experiment().Name })
-	return program.Strict(&cli.Command{
+	return program.WithUsageErrors(&cli.Command{
 		Name:            "lab",
 		Usage:           "run Pangea on this machine, look at it, and check it",
 		HideHelpCommand: true,

@@ -29,7 +29,7 @@ To use an authority of your own, put its certificate there as ca.pem, and its ke
 Parts read the directory again each second: no change of it needs a restart.`
 
 func certCommand() *cli.Command {
-	command := program.Strict(&cli.Command{
+	command := program.WithUsageErrors(&cli.Command{
 		Name: "cert", Usage: "make, show, renew and revoke the certificates of a world with TLS", Description: certHelp, HideHelpCommand: true,
 		Commands: []*cli.Command{
 			{
@@ -98,7 +98,7 @@ func showCerts(c *cli.Command, _ *topology.Topology, d cert.Directory) error {
 	if err != nil {
 		return err
 	}
-	return program.Show(c, list, func(out io.Writer) {
+	return program.PrintResult(c, list, func(out io.Writer) {
 		t := table.NewWriter()
 		t.SetOutputMirror(out)
 		t.SetStyle(table.StyleLight)

@@ -57,7 +57,7 @@ func Founding(do func(context.Context, *cli.Command, *stack.Stack) error) cli.Ac
 			return err
 		}
 		if written {
-			fmt.Fprintf(program.Notes(c), "%s says what runs here: change it, and repeat `pangea up`\n", filepath.Join(c.String("root"), "topology.yaml"))
+			fmt.Fprintf(program.ProgressWriter(c), "%s says what runs here: change it, and repeat `pangea up`\n", filepath.Join(c.String("root"), "topology.yaml"))
 		}
 		return open(ctx, c)
 	}

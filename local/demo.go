@@ -39,7 +39,7 @@ func demo(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	fmt.Fprintln(out, "`pangea down` stops the world, and `pangea clean` deletes it too.")
 	if opener := browser(); opener != "" && !c.Bool("no-browser") {
 		if err := detach(exec.Command(opener, address)); err != nil {
-			fmt.Fprintf(program.Notes(c), "Open the address yourself: %v\n", err)
+			fmt.Fprintf(program.ProgressWriter(c), "Open the address yourself: %v\n", err)
 		}
 	}
 	return nil

@@ -54,15 +54,15 @@ func erase(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		return fmt.Errorf("nothing was ordered: %w", err)
 	}
 	if len(ids)+len(all) == 0 {
-		fmt.Fprintln(program.Notes(c), "the list is empty: nothing was ordered")
+		fmt.Fprintln(program.ProgressWriter(c), "the list is empty: nothing was ordered")
 	}
 	if c.Bool("dry-run") {
 		return previewAll(ctx, c, s.Topology(), orders(all, s.Topology().Pins))
 	}
-	ordered, err := orderAll(ctx, program.Notes(c), s.Topology(), orders(all, s.Topology().Pins))
+	ordered, err := orderAll(ctx, program.ProgressWriter(c), s.Topology(), orders(all, s.Topology().Pins))
 	switch {
 	case errors.Is(err, client.ErrNotAcknowledged) && c.Bool("wait"): // waiting for completion gives a stronger guarantee
-		fmt.Fprintln(program.Notes(c), err)
+		fmt.Fprintln(program.ProgressWriter(c), err)
 	case err != nil:
 		return err
 	}
@@ -112,9 +112,9 @@ func previewAll(ctx context.Context, c *cli.Command, topo *topology.Topology, al
 		if err != nil {
 			return fmt.Errorf("the dry run has failed, and nothing was erased: %w", err)
 		}
-		showMatched(program.Notes(c), o.String()+" would match", region.Matched(found[i]))
+		showMatched(program.ProgressWriter(c), o.String()+" would match", region.Matched(found[i]))
 	}
-	return program.Show(c, found, func(out io.Writer) { fmt.Fprintln(out, "dry run: nothing was erased") })
+	return program.PrintResult(c, found, func(out io.Writer) { fmt.Fprintln(out, "dry run: nothing was erased") })
 }
 
 func showMatched(out io.Writer, lead string, m region.Matched) {
@@ -137,10 +137,10 @@ func showErasures(ctx context.Context, c *cli.Command, topo *topology.Topology, 
 	for i, id := range ids {
 		show := func(e client.Erasure) {
 			if e.Matched = cmp.Or(e.Matched, found[i].Matched); e.Matched != nil && found[i].Matched == nil {
-				showMatched(program.Notes(c), "erasure "+id+" matched", region.Matched(*e.Matched))
+				showMatched(program.ProgressWriter(c), "erasure "+id+" matched", region.Matched(*e.Matched))
 			}
 			if line := describe(e); line != describe(found[i]) {
-				fmt.Fprintln(program.Notes(c), line)
+				fmt.Fprintln(program.ProgressWriter(c), line)
 			}
 			found[i] = e
 		}
@@ -148,7 +148,7 @@ func showErasures(ctx context.Context, c *cli.Command, topo *topology.Topology, 
 			return whyNotShown(ctx, c, ids[i:], err)
 		}
 	}
-	return program.Show(c, found, func(io.Writer) {})
+	return program.PrintResult(c, found, func(io.Writer) {})
 }
 
 // followErasure passes the status of erasure id to show and, if wait is set, each update until the erasure is done. It

@@ -23,7 +23,7 @@ func TestMain(m *testing.M) {
 
 // run runs one of the package's commands on the stack of root.
 func run(ctx context.Context, out io.Writer, root string, args ...string) error {
-	command := program.Strict(&cli.Command{Name: "pangea", Writer: out, ErrWriter: out, Flags: []cli.Flag{local.RootFlag()}, Commands: local.Commands()})
+	command := program.WithUsageErrors(&cli.Command{Name: "pangea", Writer: out, ErrWriter: out, Flags: []cli.Flag{local.RootFlag()}, Commands: local.Commands()})
 	return command.Run(ctx, append([]string{"pangea", "-root", root}, args...))
 }
 

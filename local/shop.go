@@ -121,7 +121,7 @@ func (s *shop) list(ctx context.Context, prefix string, found map[string]stockRo
 }
 
 func showStocks(ctx context.Context, c *cli.Command, s *stack.Stack) (err error) {
-	shop, rows := newShop(s.Topology(), program.Notes(c)), []stockRow{}
+	shop, rows := newShop(s.Topology(), program.ProgressWriter(c)), []stockRow{}
 	for _, key := range c.Args().Slice() {
 		row, err := shop.read(ctx, shop.regionsOf(key), key)
 		if err != nil {
@@ -134,7 +134,7 @@ func showStocks(ctx context.Context, c *cli.Command, s *stack.Stack) (err error)
 			err = fmt.Errorf("the list may lack stocks: %w", err)
 		}
 	}
-	return errors.Join(err, program.Show(c, rows, func(w io.Writer) {
+	return errors.Join(err, program.PrintResult(c, rows, func(w io.Writer) {
 		if len(rows) > 0 {
 			writeStocks(w, rows)
 		} else if err == nil {

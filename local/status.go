@@ -47,7 +47,7 @@ func status(ctx context.Context, c *cli.Command, s *stack.Stack, accepted ...sta
 	if parts == nil || err != nil && ctx.Err() == nil { // An interrupted wait still shows the last result.
 		return err
 	}
-	err = program.Show(c, parts, func(out io.Writer) { tabulate(out, parts) })
+	err = program.PrintResult(c, parts, func(out io.Writer) { tabulate(out, parts) })
 	ready, degraded := countIn(parts, stack.StateReady), countIn(parts, stack.StateDegraded)
 	switch {
 	case err != nil || countIn(parts, accepted...) == len(parts):

@@ -30,7 +30,7 @@ restore. Nobody sells them until you have counted and released them.
   pangea stock release lamp 7       7 of the frozen lamps are really there`
 
 func stockCommand() *cli.Command {
-	command := program.Strict(&cli.Command{
+	command := program.WithUsageErrors(&cli.Command{
 		Name: "stock", Usage: "show stocks, and release their frozen units", ArgsUsage: "[KEY]...", Description: stockHelp,
 		Flags:           []cli.Flag{program.JSONFlag()},
 		HideHelpCommand: true, // "help" is a valid record key
@@ -63,7 +63,7 @@ func releaseStock(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if c.NArg() != 2 || err != nil || n < 0 || n > region.MaxPieces {
 		return errors.New("name a key, and how many of its frozen units are really there, as in `pangea stock release lamp 7`; that may be 0")
 	}
-	shop := newShop(s.Topology(), program.Notes(c))
+	shop := newShop(s.Topology(), program.ProgressWriter(c))
 	releaser := shop.regionsOf(key)[:1]
 	before, err := shop.read(ctx, releaser, key)
 	switch {
@@ -82,7 +82,7 @@ func releaseStock(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		Dropped  int64  `json:"dropped"`
 		Left     int64  `json:"left"`
 	}{key, n, max(0, before.Frozen-n), answer.Left}
-	return program.Show(c, done, func(w io.Writer) {
+	return program.PrintResult(c, done, func(w io.Writer) {
 		fmt.Fprintf(w, "%q: %d released, %d dropped, %d on sale\n", key, n, done.Dropped, done.Left)
 	})
 }
@@ -95,10 +95,10 @@ func freezeStock(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if err != nil {
 		return err
 	}
-	if _, err := newShop(s.Topology(), program.Notes(c)).ask(ctx, []string{r.Name}, request.Freeze(r.Name)); err != nil {
+	if _, err := newShop(s.Topology(), program.ProgressWriter(c)).ask(ctx, []string{r.Name}, request.Freeze(r.Name)); err != nil {
 		return whyNotChanged(err, "frozen")
 	}
-	return program.Show(c, map[string]string{"frozen": r.Name}, func(w io.Writer) {
+	return program.PrintResult(c, map[string]string{"frozen": r.Name}, func(w io.Writer) {
 		fmt.Fprintf(w, "the units that %s had are frozen: `pangea stock` lists them in a few seconds, when the others have received the change\n", r.Name)
 	})
 }

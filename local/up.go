@@ -69,9 +69,9 @@ func up(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 func start(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	begun := time.Now()
 	if warning := s.PortsAtRisk(); warning != "" {
-		fmt.Fprintln(program.Notes(c), warning)
+		fmt.Fprintln(program.ProgressWriter(c), warning)
 	}
-	p := progress.StartParts(program.Notes(c), len(s.PartNames()), stack.Starting, stack.Ready)
+	p := progress.StartParts(program.ProgressWriter(c), len(s.PartNames()), stack.Starting, stack.Ready)
 	started, err := s.Up(ctx, p.Report)
 	undecided := error(nil) // only a warning: up must also restart a dead process during a partition
 	if err == nil {
@@ -88,13 +88,13 @@ func start(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		return err
 	}
 	if len(started) == 0 {
-		fmt.Fprintln(program.Notes(c), "Pangea is up already.")
+		fmt.Fprintln(program.ProgressWriter(c), "Pangea is up already.")
 	} else {
-		fmt.Fprintf(program.Notes(c), "Pangea is up: %d of %d parts started in %.1fs.\n",
+		fmt.Fprintf(program.ProgressWriter(c), "Pangea is up: %d of %d parts started in %.1fs.\n",
 			len(started), len(s.PartNames()), time.Since(begun).Seconds())
 	}
 	if undecided != nil {
-		fmt.Fprintln(program.Notes(c), "Warning:", undecided)
+		fmt.Fprintln(program.ProgressWriter(c), "Warning:", undecided)
 	}
 	return nil
 }

@@ -31,9 +31,9 @@ func verifyCommand() *cli.Command {
 func verifyRegions(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	ctx, cancel := context.WithTimeout(ctx, c.Duration("timeout"))
 	defer cancel()
-	report, err := verify.Compare(ctx, trust.ToolFor(s.Topology()), s.Topology().URLs(), program.Notes(c))
+	report, err := verify.Compare(ctx, trust.ToolFor(s.Topology()), s.Topology().URLs(), program.ProgressWriter(c))
 	if err != nil {
 		return err
 	}
-	return errors.Join(program.Show(c, report, report.Write), report.Err())
+	return errors.Join(program.PrintResult(c, report, report.Write), report.Err())
 }

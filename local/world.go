@@ -20,7 +20,7 @@ import (
 )
 
 func worldCommand() *cli.Command {
-	return program.Strict(&cli.Command{
+	return program.WithUsageErrors(&cli.Command{
 		Name: "world", Usage: "show the membership, and add or remove regions", HideHelpCommand: true,
 		Commands: []*cli.Command{
 			{
@@ -81,7 +81,7 @@ func showWorld(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 		}
 		answers = append(answers, w)
 	}
-	err := program.Show(c, answers, func(out io.Writer) { printWorld(out, answers) })
+	err := program.PrintResult(c, answers, func(out io.Writer) { printWorld(out, answers) })
 	return errors.Join(append(troubles, err)...)
 }
 

@@ -55,7 +55,7 @@ func called(name string) *cli.Command {
 
 // rootCommand returns the pangea command with all its subcommands.
 func pangea() *cli.Command {
-	return program.Strict(&cli.Command{
+	return program.WithUsageErrors(&cli.Command{
 		Name:                  "pangea",
 		Usage:                 "a database in several regions, each of which takes every write",
 		Description:           description,
@@ -83,7 +83,7 @@ func in(category string, commands ...*cli.Command) []*cli.Command {
 }
 
 func group(name, usage string, commands []*cli.Command) *cli.Command {
-	return program.Strict(&cli.Command{Name: name, Usage: usage, HideHelpCommand: true, Commands: commands})
+	return program.WithUsageErrors(&cli.Command{Name: name, Usage: usage, HideHelpCommand: true, Commands: commands})
 }
 
 // withoutRootFlag removes c's own -root flag, because the top-level command already defines it.

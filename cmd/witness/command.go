@@ -33,7 +33,7 @@ func New() *cli.Command {
 }
 
 func run(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topology.Reloads) error {
-	world, err := program.World(c)
+	world, err := program.LoadTopology(c)
 	if err != nil {
 		return err
 	}
@@ -54,6 +54,6 @@ func run(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topolog
 		return err
 	}
 	log.Info("listening", "http", here.HTTP, "nats", here.NATS)
-	program.Ready(log)
+	program.NotifySystemd(log)
 	return w.Run(ctx)
 }

@@ -20,14 +20,14 @@ import (
 func WaitAddresses(ctx context.Context, log *slog.Logger, addresses ...string) error {
 	for _, address := range addresses {
 		for waits := false; ; waits = true {
-			err := lacking(ctx, address)
+			err := temporaryListenError(ctx, address)
 			if err == nil {
 				break
 			}
 			if !waits {
 				log.Warn("waiting until this machine has its address: if others reach it by one that is not its own, write listen in topology.yaml and restart",
 					"address", address, "err", err)
-				Ready(log)
+				NotifySystemd(log)
 			}
 			select {
 			case <-time.After(time.Second):
@@ -41,7 +41,7 @@ func WaitAddresses(ctx context.Context, log *slog.Logger, addresses ...string) e
 
 // temporaryListenError tries to listen on the host of address. It returns only errors that may go away by themselves:
 // the name does not resolve, or the address is not assigned yet.
-func lacking(ctx context.Context, address string) error {
+func temporaryListenError(ctx context.Context, address string) error {
 	host, _, _ := net.SplitHostPort(address)
 	ln, err := new(net.ListenConfig).Listen(ctx, "tcp", net.JoinHostPort(host, "0"))
 	if err == nil {
@@ -56,9 +56,9 @@ func lacking(ctx context.Context, address string) error {
 // CheckReachable returns an error if a host name in addresses resolves to a loopback address although some region is on
 // another machine. The hosts file of Debian and Ubuntu often maps the machine's own name to loopback.
 func CheckReachable(ctx context.Context, world *topology.Topology, addresses ...string) error {
-	elsewhere := func(r topology.Region) bool { return !resolvesHere(ctx, r.HTTP) }
+	elsewhere := func(r topology.Region) bool { return !resolvesToLoopback(ctx, r.HTTP) }
 	for _, address := range addresses {
-		if !loopback.IsHost(address) && resolvesHere(ctx, address) && slices.ContainsFunc(world.Regions, elsewhere) {
+		if !loopback.IsHost(address) && resolvesToLoopback(ctx, address) && slices.ContainsFunc(world.Regions, elsewhere) {
 			return fmt.Errorf("%s is a loopback address on this machine, where no other region reaches it: correct /etc/hosts, or write listen in topology.yaml", address)
 		}
 	}
@@ -66,7 +66,7 @@ func CheckReachable(ctx context.Context, world *topology.Topology, addresses ...
 }
 
 // resolvesToLoopback reports whether the host of address resolves only to loopback addresses.
-func resolvesHere(ctx context.Context, address string) bool {
+func resolvesToLoopback(ctx context.Context, address string) bool {
 	host, _, _ := net.SplitHostPort(address)
 	found, err := net.DefaultResolver.LookupNetIP(ctx, "ip", host)
 	return err == nil && !slices.ContainsFunc(found, func(ip netip.Addr) bool { return !ip.Unmap().IsLoopback() })

@@ -7,12 +7,12 @@ import (
 )
 
 // ExposedRemedy is the advice for a deployment that other machines can reach without TLS and credentials.
-const Remedy = "write trust: DIRECTORY in topology.yaml and run `pangea cert`, or write insecure: true for a network that you trust"
+const ExposedRemedy = "write trust: DIRECTORY in topology.yaml and run `pangea cert`, or write insecure: true for a network that you trust"
 
 // WarnIfExposed logs a warning if other machines can reach the deployment without TLS and credentials, unless
 // topology.yaml allows that.
 func WarnIfExposed(log *slog.Logger, world *topology.Topology) {
 	if exposed := world.Exposed(); exposed != "" {
-		log.Warn("the world has no TLS and no credentials: whoever reaches it can read and write everything", "address", exposed, "remedy", Remedy)
+		log.Warn("the world has no TLS and no credentials: whoever reaches it can read and write everything", "address", exposed, "remedy", ExposedRemedy)
 	}
 }

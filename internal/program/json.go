@@ -13,7 +13,7 @@ func JSONFlag() cli.Flag {
 }
 
 // ProgressWriter returns the writer for a command's progress messages: stderr with -json, and otherwise stdout.
-func Notes(c *cli.Command) io.Writer {
+func ProgressWriter(c *cli.Command) io.Writer {
 	if c.Bool("json") {
 		return c.Root().ErrWriter
 	}
@@ -21,7 +21,7 @@ func Notes(c *cli.Command) io.Writer {
 }
 
 // PrintResult prints a command's result: as JSON if -json is set, and otherwise by calling text.
-func Show(c *cli.Command, found any, text func(io.Writer)) error {
+func PrintResult(c *cli.Command, found any, text func(io.Writer)) error {
 	if !c.Bool("json") {
 		text(c.Root().Writer)
 		return nil

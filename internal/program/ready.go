@@ -7,7 +7,7 @@ import (
 )
 
 // NotifySystemd notifies systemd that the program has started, if NOTIFY_SOCKET is set. See sd_notify(3).
-func Ready(log *slog.Logger) {
+func NotifySystemd(log *slog.Logger) {
 	address := os.Getenv("NOTIFY_SOCKET")
 	if address == "" {
 		return

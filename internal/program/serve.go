@@ -15,11 +15,11 @@ type Service func(ctx context.Context, c *cli.Command, log *slog.Logger, changes
 // Serve runs a service with a logger and with topology reloads. Neither a closed stderr nor SIGHUP ends the process.
 // Serve returns nil if the service stopped because ctx ended.
 func Serve(ctx context.Context, c *cli.Command, run Service) error {
-	log, err := logger(c)
+	log, err := newLogger(c)
 	if err != nil {
 		return err
 	}
-	if err := run(ctx, c, log, Changes(ctx, c, log)); ctx.Err() == nil {
+	if err := run(ctx, c, log, ReloadOnSIGHUP(ctx, c, log)); ctx.Err() == nil {
 		return err
 	}
 	return nil

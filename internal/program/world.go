@@ -9,7 +9,7 @@ import (
 )
 
 // LoadTopology loads the topology that the flags -topology and -named-hosts describe.
-func World(c *cli.Command) (*topology.Topology, error) {
+func LoadTopology(c *cli.Command) (*topology.Topology, error) {
 	world, err := topology.Load(c.String("topology"))
 	if err == nil && c.Bool("named-hosts") {
 		world = world.OnNamedHosts()
@@ -18,11 +18,11 @@ func World(c *cli.Command) (*topology.Topology, error) {
 }
 
 // LoadRegion loads the topology, and returns it with the region that the flag -region names.
-func Place(c *cli.Command) (*topology.Topology, topology.Region, error) {
+func LoadRegion(c *cli.Command) (*topology.Topology, topology.Region, error) {
 	if c.String("region") == "" {
 		return nil, topology.Region{}, errors.New("-region is missing: name one of topology.yaml")
 	}
-	world, err := World(c)
+	world, err := LoadTopology(c)
 	if err != nil {
 		return nil, topology.Region{}, err
 	}

@@ -38,7 +38,7 @@ type Lab struct {
 // lack of them.
 func newLab(ctx context.Context, c *cli.Command, s *stack.Stack) (*Lab, error) {
 	l := &Lab{Command: c, stack: s, found: c.Root().Writer, begun: time.Now(), machine: gen.ThisMachine()}
-	c.Root().Writer = program.Notes(c)
+	c.Root().Writer = program.ProgressWriter(c)
 	if c.Bool("running") && !c.IsSet("seed") { // a new seed avoids the keys that earlier runs left in the running world
 		if err := c.Set("seed", fmt.Sprint(l.begun.UnixMilli())); err != nil {
 			return nil, err

@@ -116,7 +116,7 @@ func status() *cli.Command {
 		Flags: []cli.Flag{program.JSONFlag()},
 		Action: onWorld(0, "status takes no words: it shows every region and link", func(ctx context.Context, c *cli.Command, w *chaos.World) error {
 			found := w.Status(ctx)
-			return program.Show(c, found, func(out io.Writer) { fmt.Fprint(out, found) })
+			return program.PrintResult(c, found, func(out io.Writer) { fmt.Fprint(out, found) })
 		}),
 	}
 }

@@ -104,7 +104,7 @@ func checkCounters(ctx context.Context, cmd *cli.Command, regions []gen.Endpoint
 	if err != nil {
 		return err
 	}
-	if err := program.Show(cmd, report, report.Print); err != nil {
+	if err := program.PrintResult(cmd, report, report.Print); err != nil {
 		return err
 	}
 	if len(report.Wrong) > 0 {

@@ -37,5 +37,5 @@ func checkHistory(ctx context.Context, cmd *cli.Command, regions []gen.Endpoint)
 	if err != nil {
 		return err
 	}
-	return errors.Join(program.Show(cmd, report, report.Print), report.Err())
+	return errors.Join(program.PrintResult(cmd, report, report.Print), report.Err())
 }

@@ -121,12 +121,12 @@ func run(ctx context.Context, cmd *cli.Command) error {
 	if result == nil {
 		return failure
 	}
-	shown := program.Show(cmd, result, result.Print)
+	shown := program.PrintResult(cmd, result, result.Print)
 	path, err := result.Write(cmd.String("out"))
 	if err := errors.Join(shown, err); err != nil {
 		return errors.Join(failure, err)
 	}
-	notes := program.Notes(cmd)
+	notes := program.ProgressWriter(cmd)
 	fmt.Fprintf(notes, "written to %s\n", path)
 	if folder := cmd.String("record"); folder != "" && failure == nil {
 		fmt.Fprintf(notes, "recorded in %s: check it with `pangea gen check %s`\n", folder, folder)

@@ -50,7 +50,7 @@ func New() *cli.Command {
 }
 
 func check(ctx context.Context, c *cli.Command) error {
-	_, self, err := program.Place(c)
+	_, self, err := program.LoadRegion(c)
 	if err != nil {
 		return err
 	}
@@ -58,7 +58,7 @@ func check(ctx context.Context, c *cli.Command) error {
 }
 
 func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topology.Reloads) error {
-	topo, self, err := program.Place(c)
+	topo, self, err := program.LoadRegion(c)
 	if err != nil {
 		return err
 	}
@@ -90,7 +90,7 @@ func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topol
 		return err
 	}
 	log.Info("listening", "http", here.HTTP, "nats", topo.Address(self.Name, self.Name, topology.NATS), "postgres", n.Database())
-	program.Ready(log)
+	program.NotifySystemd(log)
 	return run(ctx, n)
 }
 

@@ -26,12 +26,12 @@ func checkExposure(ctx context.Context, cfg node.Config, data string) error {
 		return nil
 	}
 	if _, err := os.Stat(filepath.Join(data, secureMark)); err == nil {
-		return fmt.Errorf("this region had TLS, and now anybody could use %s: %s", exposed, program.Remedy)
+		return fmt.Errorf("this region had TLS, and now anybody could use %s: %s", exposed, program.ExposedRemedy)
 	}
 	if founded, err := isFounded(ctx, cfg); err != nil {
 		return err
 	} else if !founded {
-		return fmt.Errorf("anybody could use %s of this new world: %s. To join a world that has neither, start one of its regions first", exposed, program.Remedy)
+		return fmt.Errorf("anybody could use %s of this new world: %s. To join a world that has neither, start one of its regions first", exposed, program.ExposedRemedy)
 	}
 	program.WarnIfExposed(cfg.Logger, cfg.Topology)
 	return nil
@@ -94,6 +94,6 @@ func hasOpenPeer(ctx context.Context, cfg node.Config) (bool, error) {
 }
 
 func waitForDatabase(log *slog.Logger, why error) {
-	log.Warn("waiting for the database, which shows whether the world is new: a new one needs TLS", "remedy", program.Remedy, "err", why)
-	program.Ready(log)
+	log.Warn("waiting for the database, which shows whether the world is new: a new one needs TLS", "remedy", program.ExposedRemedy, "err", why)
+	program.NotifySystemd(log)
 }

@@ -51,7 +51,7 @@ func check(ctx context.Context, c *cli.Command) error {
 	if address := c.String("console-only"); address != "" {
 		return probe.Ready(ctx, address)
 	}
-	_, region, err := program.Place(c)
+	_, region, err := program.LoadRegion(c)
 	if err != nil {
 		return err
 	}
@@ -62,7 +62,7 @@ func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topol
 	if address := c.String("console-only"); address != "" {
 		return watch(ctx, c, address, log)
 	}
-	top, region, err := program.Place(c)
+	top, region, err := program.LoadRegion(c)
 	if err != nil {
 		return err
 	}
@@ -81,7 +81,7 @@ func serve(ctx context.Context, c *cli.Command, log *slog.Logger, reloads *topol
 		return err
 	}
 	log.Info("serving", "address", ln.Addr())
-	program.Ready(log)
+	program.NotifySystemd(log)
 	next := make(chan *router.Router)
 	return together(ctx,
 		func(ctx context.Context) error { return router.Serve(ctx, ln, r, next) },

@@ -24,7 +24,7 @@ func watch(ctx context.Context, c *cli.Command, address string, log *slog.Logger
 	if c.String("console-faults") != "" {
 		return errors.New("-console-faults needs the router of a stack on this machine: leave out -console-only")
 	}
-	top, err := program.World(c)
+	top, err := program.LoadTopology(c)
 	if err != nil {
 		return err
 	}
@@ -46,7 +46,7 @@ func watch(ctx context.Context, c *cli.Command, address string, log *slog.Logger
 	}
 	server := &http.Server{Handler: onlyConsole(page), ReadHeaderTimeout: 10 * time.Second, IdleTimeout: time.Minute}
 	log.Info("serving the console", "address", ln.Addr())
-	program.Ready(log)
+	program.NotifySystemd(log)
 	return together(ctx, page.Run, own.Watch,
 		func(context.Context) error { return own.Serve(server, ln) },
 		func(ctx context.Context) error {

@@ -10,7 +10,7 @@ import (
 
 // WithUsageErrors makes root reject an unknown subcommand with the list of valid ones, and makes root and its
 // subcommands report an invalid flag in one line.
-func Strict(root *cli.Command) *cli.Command {
+func WithUsageErrors(root *cli.Command) *cli.Command {
 	root.Action = func(_ context.Context, c *cli.Command) error {
 		switch {
 		case !c.Args().Present() && c == c.Root():

@@ -13,7 +13,7 @@ import (
 )
 
 // ReloadOnSIGHUP reloads the topology file at each SIGHUP, until ctx ends. An invalid file is logged and ignored.
-func Changes(ctx context.Context, c *cli.Command, log *slog.Logger) *topology.Reloads {
+func ReloadOnSIGHUP(ctx context.Context, c *cli.Command, log *slog.Logger) *topology.Reloads {
 	signals, reloads := make(chan os.Signal, 1), &topology.Reloads{Files: make(chan *topology.Topology)}
 	signal.Notify(signals, syscall.SIGHUP)
 	go func() {
@@ -24,7 +24,7 @@ func Changes(ctx context.Context, c *cli.Command, log *slog.Logger) *topology.Re
 				return
 			case <-signals:
 			}
-			world, err := World(c)
+			world, err := LoadTopology(c)
 			if err != nil {
 				reloads.Refuse(log, err)
 				continue
