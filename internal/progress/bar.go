@@ -12,14 +12,14 @@ import (
 )
 
 // lineInterval is the minimum time between progress lines when the output is not a terminal.
-const lineEvery = 15 * time.Second
+const lineInterval = 15 * time.Second
 
 // Bar counts the steps of one operation. It is safe for concurrent use.
 type Bar struct {
-	out   io.Writer
-	what  string
-	total int
-	bar   *progressbar.ProgressBar // nil unless out is a terminal
+	out         io.Writer
+	description string
+	total       int
+	bar         *progressbar.ProgressBar // nil unless out is a terminal
 
 	mu   sync.Mutex
 	done int
@@ -31,7 +31,7 @@ func Start(out io.Writer, what string, total int) *Bar {
 	if out == nil {
 		out = io.Discard
 	}
-	b := &Bar{out: out, what: what, total: total, told: time.Now()}
+	b := &Bar{out: out, description: what, total: total, told: time.Now()}
 	if f, ok := out.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
 		b.bar = progressbar.NewOptions(total, progressbar.OptionSetWriter(out), progressbar.OptionSetDescription(what),
 			progressbar.OptionClearOnFinish(), progressbar.OptionShowCount(), progressbar.OptionSetPredictTime(true),
@@ -48,9 +48,9 @@ func (b *Bar) Step() {
 		return
 	}
 	b.done++
-	if time.Since(b.told) >= lineEvery {
+	if time.Since(b.told) >= lineInterval {
 		b.told = time.Now()
-		fmt.Fprintf(b.out, "%s: %d of %d\n", b.what, b.done, b.total)
+		fmt.Fprintf(b.out, "%s: %d of %d\n", b.description, b.done, b.total)
 	}
 }
 
@@ -61,14 +61,14 @@ func (b *Bar) Tell(done int, how string) {
 	if b.bar != nil {
 		b.bar.Describe(how)
 		_ = b.bar.Set(done)
-	} else if time.Since(b.told) >= lineEvery {
+	} else if time.Since(b.told) >= lineInterval {
 		b.told = time.Now()
-		fmt.Fprintf(b.out, "%s: %d of %d, %s\n", b.what, done, b.total, how)
+		fmt.Fprintf(b.out, "%s: %d of %d, %s\n", b.description, done, b.total, how)
 	}
 }
 
 // Printf prints a permanent line above the bar.
-func (b *Bar) Say(format string, args ...any) {
+func (b *Bar) Printf(format string, args ...any) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.bar != nil {
@@ -88,14 +88,14 @@ func (b *Bar) End() {
 }
 
 // StartTimed starts a bar that advances once a second for the given duration, or until end is called.
-func Seconds(out io.Writer, what string, long time.Duration) (end func()) {
-	b := Start(out, what+", seconds", int(long.Seconds()))
+func StartTimed(out io.Writer, what string, duration time.Duration) (end func()) {
+	b := Start(out, what+", seconds", int(duration.Seconds()))
 	stop := make(chan struct{})
 	var moving sync.WaitGroup
 	moving.Go(func() {
 		tick := time.NewTicker(time.Second)
 		defer tick.Stop()
-		for range int(long.Seconds()) {
+		for range int(duration.Seconds()) {
 			select {
 			case <-stop:
 				return
@@ -114,23 +114,23 @@ func Seconds(out io.Writer, what string, long time.Duration) (end func()) {
 // Parts is a progress bar with one step for each service of a stack that is starting or stopping.
 type Parts struct {
 	*Bar
-	first, last string
-	begun       time.Time
+	firstNote, lastNote string
+	startedAt           time.Time
 }
 
 // StartParts returns a bar for the given number of services. Each service reports the note first when it begins, and
 // the note last when it is done.
 func StartParts(out io.Writer, parts int, first, last string) *Parts {
-	return &Parts{Bar: Start(out, "parts", parts), first: first, last: last, begun: time.Now()}
+	return &Parts{Bar: Start(out, "parts", parts), firstNote: first, lastNote: last, startedAt: time.Now()}
 }
 
 func (p *Parts) Report(part, note string) {
 	if p.bar != nil {
 		p.bar.Describe(fmt.Sprintf("%.60s", part+": "+note))
-	} else if note != p.first {
-		p.Say("%5.1fs  %-12s  %s", time.Since(p.begun).Seconds(), part, note)
+	} else if note != p.firstNote {
+		p.Printf("%5.1fs  %-12s  %s", time.Since(p.startedAt).Seconds(), part, note)
 	}
-	if note == p.last {
+	if note == p.lastNote {
 		p.Step()
 	}
 }

@@ -26,10 +26,10 @@ func TestBar_WritesALineNowAndThen(t *testing.T) {
 		if out.Len() > 0 {
 			t.Errorf("got %q at once", out.String())
 		}
-		time.Sleep(lineEvery)
+		time.Sleep(lineInterval)
 		b.Step()
 		b.Step()
-		steps.Go(func() { b.Say("round %d is over", 1) })
+		steps.Go(func() { b.Printf("round %d is over", 1) })
 		steps.Go(b.Step)
 		steps.Wait()
 		b.End()
@@ -43,7 +43,7 @@ func TestBar_WritesALineNowAndThen(t *testing.T) {
 func TestSeconds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var out bytes.Buffer
-		end := Seconds(&out, "cut", 40*time.Second)
+		end := StartTimed(&out, "cut", 40*time.Second)
 		time.Sleep(31500 * time.Millisecond)
 		end()
 		if got := strings.Count(out.String(), "cut, seconds: "); got != 2 {

@@ -25,7 +25,7 @@ func (l Load) Try(ctx context.Context, w *experiment.World) (*Trial, error) {
 	var watching errgroup.Group
 	watching.Go(func() error { return m.Run(beside) })
 	watching.Go(func() error { return t.probe(beside, w.Topology, m) })
-	end := progress.Seconds(w.Out(), l.Pace(), l.Duration)
+	end := progress.StartTimed(w.Out(), l.Pace(), l.Duration)
 	answers, err := l.Send(ctx, w.Topology.Regions...)
 	t.Took = time.Since(t.started)
 	end()

@@ -137,7 +137,7 @@ func (s *shop) prepare(ctx context.Context, i int) (chaos.Fault, error) {
 // injectAndHeal injects fault, heals it after -away, and returns the total time until the region served again.
 func (s *shop) breakAndMend(ctx context.Context, fault chaos.Fault) (time.Duration, error) {
 	begun := time.Now()
-	s.bar.Say("%sorders: %s", s.prefix, fault.Name)
+	s.bar.Printf("%sorders: %s", s.prefix, fault.Name)
 	if err := experiment.Break(ctx, fault); err != nil {
 		return 0, err
 	}

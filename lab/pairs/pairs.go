@@ -53,7 +53,7 @@ func fire(ctx context.Context, w *experiment.World, cfg conflict.Config, classes
 		runs[i] = run
 	}
 	err := during(func() {
-		defer progress.Seconds(w.Out(), "pairs of writes are fired", time.Duration(float64(cfg.Pairs)/cfg.Rate*float64(time.Second)))()
+		defer progress.StartTimed(w.Out(), "pairs of writes are fired", time.Duration(float64(cfg.Pairs)/cfg.Rate*float64(time.Second)))()
 		var firing sync.WaitGroup
 		for i, run := range runs {
 			firing.Go(func() { shots[i] = run.Fire(ctx) })
