@@ -40,7 +40,7 @@ const askTimeout = 2 * time.Second
 func (w *World) ask(ctx context.Context, r topology.Region) (answer region.Status, err error) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
-	err = request.Page(ctx, trust.Direct(w.Topology), "http://"+r.HTTP, "/status", &answer)
+	err = request.GetJSON(ctx, trust.Direct(w.Topology), "http://"+r.HTTP, "/status", &answer)
 	return answer, err
 }
 

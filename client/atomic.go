@@ -79,7 +79,7 @@ func (e *LineError) Unwrap() error { return e.Err }
 
 // readAtomic parses the HTTP response to an atomic batch. It returns a *LineError if the response names a refused line.
 func readAtomic(resp *http.Response, body []byte) (request.Answer, error) {
-	answer, err := request.Batch(nil).Read(resp, body)
+	answer, err := request.Batch(nil).ParseResponse(resp, body)
 	if err == nil {
 		return answer, nil
 	}

@@ -55,11 +55,11 @@ func (c *Client) send(ctx context.Context, e *endpoint, r request.Request) (answ
 		return answer, 0, outcomeUnknown, err
 	}
 	e.answeredBy(resp.Header.Get("X-Served-By"), resp.Header.Get("X-Routed-By"))
-	read := r.Read
+	read := r.ParseResponse
 	switch {
 	case r.Path == atomicPath:
 		read = readAtomic
-	case request.AboutErasure(r.Path):
+	case request.IsErasurePath(r.Path):
 		read = e.readErasure
 	}
 	answer, err = read(resp, body)

@@ -75,9 +75,9 @@ func (t *call) tryEndpoints(ctx context.Context) (answer request.Answer, final b
 			lacking, t.lastErr = cmp.Or(lacking, err), err
 		case outcome == answered:
 			return answer, true, err
-		case outcome == outcomeUnknown && !t.request.Reads() && (at.region == "" || e.isMultiRegion()):
+		case outcome == outcomeUnknown && !t.request.IsRead() && (at.region == "" || e.isMultiRegion()):
 			return answer, true, &unknownOutcomeError{err}
-		case outcome == outcomeUnknown && !t.request.Reads():
+		case outcome == outcomeUnknown && !t.request.IsRead():
 			t.bindTo(at, err)
 			return answer, false, nil
 		case !errors.Is(t.lastErr, ErrBehind): // keep ErrBehind, because the application can act on it
@@ -120,7 +120,7 @@ func (t *call) attempt(ctx context.Context, e *endpoint, last bool) (request.Ans
 	if t.retryAnywhere {
 		return t.attemptAnywhere(ctx, e)
 	}
-	if !t.request.Reads() {
+	if !t.request.IsRead() {
 		return t.attemptWrite(ctx, e)
 	}
 	if !last {

@@ -106,7 +106,7 @@ func (s *Session) Handle(ctx context.Context, name string) (claimant string, err
 // HandleNearby is like Handle, but reads the responding region's own copy, which may be stale. It works while the
 // region that owns the handle is unavailable.
 func (s *Session) HandleNearby(ctx context.Context, name string) (claimant string, err error) {
-	a, err := s.do(ctx, request.Local(name))
+	a, err := s.do(ctx, request.ReadHandleLocally(name))
 	return a.Claimant, err
 }
 

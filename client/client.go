@@ -69,11 +69,11 @@ func (c *Client) do(ctx context.Context, t *call) (request.Answer, error) {
 	t.client, t.region = c, r.Region
 	t.endpoints = endpointsIn(cmp.Or(r.Region, c.pins.home(t.keys...)), c.orderedEndpoints())
 	switch {
-	case r.Reads(), t.isErasure(): // an erasure gets no Idempotency-Key, because it would have to wait for that key to expire
-	case r.Once == "":
-		t.request.Once = rand.Text()
+	case r.IsRead(), t.isErasure(): // an erasure gets no Idempotency-Key, because it would have to wait for that key to expire
+	case r.IdempotencyKey == "":
+		t.request.IdempotencyKey = rand.Text()
 	default:
-		name := r.Once + "\n" + r.Region // the parts of a batch that go to different home regions are tracked separately
+		name := r.IdempotencyKey + "\n" + r.Region // the parts of a batch that go to different home regions are tracked separately
 		t.namedWrite = c.namedWrites.acquire(name)
 		defer c.namedWrites.release(name)
 		select {

@@ -103,7 +103,7 @@ func (c *Client) Erase(ctx context.Context, subject Subject, opts ...Option) (id
 
 // Erasure returns the progress of an erasure. The error is ErrNotFound if no responding region knows the id.
 func (c *Client) Erasure(ctx context.Context, id string) (Erasure, error) {
-	return parseErasure(c.do(ctx, &call{request: request.Erasure(id)}))
+	return parseErasure(c.do(ctx, &call{request: request.ErasureStatus(id)}))
 }
 
 // AwaitErasure polls each second until the erasure is done, a region refuses the request, or ctx ends. An erasure can
@@ -141,11 +141,11 @@ func (e Erasure) equal(f Erasure) bool {
 }
 
 // isErasure reports whether the request starts, previews or queries an erasure.
-func (t *call) isErasure() bool { return request.AboutErasure(t.request.Path) }
+func (t *call) isErasure() bool { return request.IsErasurePath(t.request.Path) }
 
 // readErasure parses the HTTP response to an erasure request. It returns the whole body as the Value.
 func (e *endpoint) readErasure(resp *http.Response, body []byte) (request.Answer, error) {
-	answer, err := request.Request{}.Read(resp, body)
+	answer, err := request.Request{}.ParseResponse(resp, body)
 	if errors.Is(err, request.Reason("no-route")) {
 		err = fmt.Errorf("%w: the region at %s knows no erasures", ErrOlderBuild, e.address)
 	} else if errors.Is(err, request.Reason("wrong-method")) {

@@ -132,7 +132,7 @@ func (w *watchState) readHeaders(f *feedConn, r request.Request, resp *http.Resp
 	f.endpoint.answeredBy(region, resp.Header.Get("X-Routed-By"))
 	if resp.StatusCode != http.StatusOK || !strings.HasPrefix(resp.Header.Get("Content-Type"), "text/event-stream") {
 		body, err := io.ReadAll(io.LimitReader(resp.Body, 64<<10))
-		_, refusal := r.Parse(max(resp.StatusCode, http.StatusMultipleChoices), body)
+		_, refusal := r.ParseBody(max(resp.StatusCode, http.StatusMultipleChoices), body)
 		f.endpoint.setAvailable(!errors.Is(refusal, request.NotReady))
 		return cmp.Or(err, refusal)
 	}

@@ -13,7 +13,7 @@ import (
 // checkFormat returns an error unless e supports the format that r needs. The result is not cached: a region or router
 // can be downgraded at the same address, and behind a proxy the client would not notice the restart.
 func (c *Client) checkFormat(ctx context.Context, e *endpoint, r request.Request) (answer request.Answer, err error) {
-	if r.Needs() == 0 {
+	if r.RequiredFormat() == 0 {
 		return answer, nil
 	}
 	begun, health := time.Now(), request.Request{Method: http.MethodGet, Path: request.HealthPath}
@@ -25,12 +25,12 @@ func (c *Client) checkFormat(ctx context.Context, e *endpoint, r request.Request
 	}
 	e.answeredBy(resp.Header.Get("X-Served-By"), resp.Header.Get("X-Routed-By"))
 	if resp.StatusCode != http.StatusOK {
-		answer, _ = health.Read(resp, body) // only the Retry-After header is needed
+		answer, _ = health.ParseResponse(resp, body) // only the Retry-After header is needed
 		return answer, fmt.Errorf("%s responds to %s with %d: %.200q", e.address, health.Path, resp.StatusCode, body)
 	}
-	if request.ParseFormat(resp.Header.Get(request.FormatHeader)) < r.Needs() {
+	if request.ParseFormat(resp.Header.Get(request.FormatHeader)) < r.RequiredFormat() {
 		return answer, fmt.Errorf("%w: nothing was sent to %s, which knows no %s: its %s has no %s of %d or more",
-			ErrOlderBuild, e.address, featuresOf(r.Needs()), health.Path, request.FormatHeader, r.Needs())
+			ErrOlderBuild, e.address, featuresOf(r.RequiredFormat()), health.Path, request.FormatHeader, r.RequiredFormat())
 	}
 	return answer, nil
 }

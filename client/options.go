@@ -59,6 +59,6 @@ func (o options) apply(r *request.Request) error {
 	if len(o.idempotencyKey) > 256 || strings.ContainsFunc(o.idempotencyKey, unicode.IsControl) || !o.ack.valid() {
 		return fmt.Errorf("client: the name %.40q of a write has control characters or over 256 bytes, or %q is not local, peer or all", o.idempotencyKey, o.ack)
 	}
-	r.Once, r.Ack, r.Expires, r.IfMatch = o.idempotencyKey, string(o.ack), o.expires, o.ifExists
+	r.IdempotencyKey, r.Ack, r.Expires, r.IfMatch = o.idempotencyKey, string(o.ack), o.expires, o.ifExists
 	return nil
 }

@@ -37,7 +37,7 @@ func (s *Session) Read(ctx context.Context, refs ...Ref) ([]Record, error) {
 			return nil, err
 		}
 	}
-	r := request.ReadTogether(lines.Bytes())
+	r := request.ReadMany(lines.Bytes())
 	r.Region = s.client.firstKnownHome(refs)
 	records, err := s.readRecords(ctx, r, refs)
 	if home := s.client.firstKnownHome(refs); err == nil && home != r.Region {

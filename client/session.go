@@ -52,14 +52,14 @@ func (s *Session) do(ctx context.Context, r request.Request, opts ...Option) (re
 // run is like do, but takes a call that the caller has set up and can inspect afterwards.
 func (s *Session) run(ctx context.Context, t *call, opts []Option) (request.Answer, error) {
 	r := &t.request
-	if !r.Reads() {
+	if !r.IsRead() {
 		if err := (options{ack: s.client.cfg.Ack}).with(opts).apply(r); err != nil {
 			return request.Answer{}, err
 		}
 	}
 	r.MinVector = s.Seen()
 	answer, err := s.client.do(ctx, t)
-	if shown, failed := crdt.ParseVector(cmp.Or(answer.Shown, answer.Vector)); failed == nil {
+	if shown, failed := crdt.ParseVector(cmp.Or(answer.HeaderVector, answer.Vector)); failed == nil {
 		s.mergeVector(shown)
 	}
 	return answer, err

@@ -24,7 +24,7 @@ func (l *Load) ask(o order, body *bytes.Buffer) (client.Answer, error) {
 	if l.cfg.Repeat == 0 || o.op.Kind == workload.Read || o.op.Names() {
 		return l.do(&o, body)
 	}
-	o.op.Request.Once = fmt.Sprintf("%d-%d", l.cfg.Workload.Seed, o.op.Index)
+	o.op.Request.IdempotencyKey = fmt.Sprintf("%d-%d", l.cfg.Workload.Seed, o.op.Index)
 	answer, err := l.do(&o, body)
 	if measure.OutcomeOf(o.op.Kind, answer.Status, err) != measure.Unanswered {
 		return answer, err

@@ -64,7 +64,7 @@ func (s *shop) ask(ctx context.Context, regions []string, r request.Request) (an
 			continue
 		}
 		patient, cancel := context.WithTimeout(ctx, stockWithin)
-		answer, err = request.Ask(patient, s.via, s.topo.URLs()[name], r)
+		answer, err = request.Do(patient, s.via, s.topo.URLs()[name], r)
 		if cancel(); err == nil {
 			break
 		}

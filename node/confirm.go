@@ -16,7 +16,7 @@ func (n *Node) confirm(peer string) func(ctx context.Context, instance string) e
 	via := &http.Client{Transport: &http.Transport{DisableKeepAlives: true, DialContext: n.trust.Dialer((&dial.Dialer{}).DialContext, n.topology.Load)}} // no timeout, because ctx has a deadline
 	return func(ctx context.Context, instance string) error {
 		var s region.Status
-		if err := request.Page(ctx, via, "http://"+n.address(peer), "/status", &s); err != nil {
+		if err := request.GetJSON(ctx, via, "http://"+n.address(peer), "/status", &s); err != nil {
 			return fmt.Errorf("ask %s for its process: %w", peer, err)
 		}
 		if s.Instance != "" && s.Instance != instance {

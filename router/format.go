@@ -31,7 +31,7 @@ func (f *flight) olderBuild(region string) refusal {
 // and stock are included because an older region would respond with a misleading 404.
 func (f *flight) novelty() (version format.Version, what string) {
 	switch {
-	case request.AboutErasure(f.path):
+	case request.IsErasurePath(f.path):
 		return format.Erasure, "erasures"
 	case f.path == "/stock", strings.HasPrefix(f.path, "/stock/"), strings.HasPrefix(f.path, "/release/"):
 		return format.Stock, "stock"
@@ -67,7 +67,7 @@ func (f *flight) admit(u *upstream, c *conn) error {
 // headersNeedDeletionFormat reports whether the method or a header of a write needs format.Deletion.
 func (f *flight) headIsNew() bool {
 	head := &f.req.Request.Header
-	return head.IsDelete() && request.Deletes(http.MethodDelete, f.path) ||
+	return head.IsDelete() && request.DeletesRecord(http.MethodDelete, f.path) ||
 		len(head.PeekAll("X-Expires")) > 0 || len(head.PeekAll("If-Match")) > 0
 }
 

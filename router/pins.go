@@ -106,7 +106,7 @@ func (f *flight) hasPinned() bool {
 			ref, ok := api.RefIn(text)
 			return !ok || f.Pins().Keep(ref.Class, ref.Key)
 		})
-	case request.AboutErasure(f.path) && (!f.safe || len(f.body) > 0):
+	case request.IsErasurePath(f.path) && (!f.safe || len(f.body) > 0):
 		return f.erasesPinned()
 	}
 	return false

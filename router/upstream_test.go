@@ -319,7 +319,7 @@ func TestProxy_AWriteThatIsRefusedLateIsNotRepeated(t *testing.T) {
 			sendProblem(w, 503, "unavailable", "Too many writes are waiting.")
 		}
 	})
-	resp, _, err := request.Request{Method: "POST", Path: "/counter/a/incr"}.Send(t.Context(), request.Direct(), s.url)
+	resp, _, err := request.Request{Method: "POST", Path: "/counter/a/incr"}.Send(t.Context(), request.DirectClient(), s.url)
 	if err != nil || resp.StatusCode != 503 || s.region["eu"].served.Load() > 0 {
 		t.Errorf("got %v, %v", resp, err)
 	}

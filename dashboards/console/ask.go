@@ -34,7 +34,7 @@ const (
 // callRegion sends r directly to a region's address, which works even while the region's links are cut.
 func (c *Console) ask(ctx context.Context, to topology.Region, r request.Request) Reply {
 	timeout := replyTimeout
-	if r.Reads() {
+	if r.IsRead() {
 		timeout = readTimeout
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
@@ -45,7 +45,7 @@ func (c *Console) ask(ctx context.Context, to topology.Region, r request.Request
 	switch {
 	case errors.As(err, &tooLarge):
 		return refused(to.Name, http.StatusRequestEntityTooLarge, "The console shows up to %d MiB: ask a router.", maxReply>>20)
-	case err != nil && r.Reads():
+	case err != nil && r.IsRead():
 		return refused(to.Name, http.StatusGatewayTimeout, "%s does not respond (%s).", to.Name, reason(err))
 	case err != nil:
 		return refused(to.Name, http.StatusGatewayTimeout, "%s does not respond (%s). The write may have taken effect: check before you repeat it.", to.Name, reason(err))

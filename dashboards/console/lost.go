@@ -84,7 +84,7 @@ func (c *Console) search(ctx context.Context, in topology.Region, class, key str
 	before := ""
 	for searched := 0; searched < maxSearched && len(found) < maxConflicts; searched += lostPage {
 		var page struct{ Conflicts []region.Conflict }
-		err := request.Page(ctx, c.client, "http://"+in.HTTP, fmt.Sprintf("/conflicts?limit=%d%s", lostPage, before), &page)
+		err := request.GetJSON(ctx, c.client, "http://"+in.HTTP, fmt.Sprintf("/conflicts?limit=%d%s", lostPage, before), &page)
 		for _, conflict := range page.Conflicts {
 			if conflict.Class == class && conflict.Key == key {
 				found = append(found, shown(in.Name, conflict))

@@ -30,7 +30,7 @@ func (c *Console) editNote(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	splice := request.Splice(noteKey, request.Edit{})
-	splice.Body, splice.Once = edit, r.Header.Get("Idempotency-Key")
+	splice.Body, splice.IdempotencyKey = edit, r.Header.Get("Idempotency-Key")
 	c.askForNote(w, r, splice)
 }
 

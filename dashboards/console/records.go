@@ -63,7 +63,7 @@ func (c *Console) read(w http.ResponseWriter, r *http.Request) {
 	}
 	asked := request.Read(class.String(), key)
 	if class == region.Handle {
-		asked = request.Local(key)
+		asked = request.ReadHandleLocally(key)
 	}
 	send(w, inEach(c.top.Regions, func(in topology.Region) Reply {
 		if refusal, stays := c.stays(class, key, in); stays {

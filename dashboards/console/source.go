@@ -120,7 +120,7 @@ func (s *source) digest(ctx context.Context, query string) *region.Digest {
 }
 
 func (s *source) get(ctx context.Context, address, path string, into any) error {
-	return request.Page(ctx, s.client, "http://"+address, path, into)
+	return request.GetJSON(ctx, s.client, "http://"+address, path, into)
 }
 
 // shortReason returns the message of the innermost wrapped error, which is short enough for a table cell.

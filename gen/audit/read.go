@@ -198,7 +198,7 @@ func (a *stateReader) keys() ([]cellID, error) {
 func readKey(r history.Region, at cellID) (Answer, error) {
 	read := request.Read(at.class.String(), at.key)
 	if at.class == workload.Handle {
-		read = request.Local(at.key)
+		read = request.ReadHandleLocally(at.key)
 	}
 	var body bytes.Buffer
 	answer, err := r.Do(read, &body)

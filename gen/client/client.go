@@ -97,7 +97,7 @@ func (c *Client) Ask(r Request) (request.Answer, error) {
 	if err != nil {
 		return request.Answer{}, err
 	}
-	return r.Parse(answer.Status, body.Bytes())
+	return r.ParseBody(answer.Status, body.Bytes())
 }
 
 // Get fetches a JSON document, such as /status, and decodes it into the given value.

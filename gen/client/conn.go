@@ -82,8 +82,8 @@ func appendRequest(b []byte, host, authorization string, req Request) []byte {
 	if req.MinVector != "" {
 		b = append(append(b, "\r\nX-Min-Version-Vector: "...), req.MinVector...)
 	}
-	if req.Once != "" {
-		b = append(append(b, "\r\nIdempotency-Key: "...), req.Once...)
+	if req.IdempotencyKey != "" {
+		b = append(append(b, "\r\nIdempotency-Key: "...), req.IdempotencyKey...)
 	}
 	if req.Expires != "" {
 		b = append(append(b, "\r\nX-Expires: "...), req.Expires...)

@@ -57,7 +57,7 @@ func joint(kind Kind, c Circle, lines []Line) Op {
 	}
 	op := Op{Class: Tags, Kind: kind, Key: string(c), Lines: lines, Request: request.Atomic(body.Bytes())}
 	if kind == Read {
-		op.Request = request.ReadTogether(body.Bytes())
+		op.Request = request.ReadMany(body.Bytes())
 	}
 	return op
 }

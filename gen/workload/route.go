@@ -42,7 +42,7 @@ func (r Route) Request(single request.Request, class Class, key string) request.
 		for each := range classes {
 			_ = json.NewEncoder(&lines).Encode(map[string]string{"class": each.String(), "key": key}) // encoding strings cannot fail
 		}
-		other = request.ReadTogether(lines.Bytes())
+		other = request.ReadMany(lines.Bytes())
 	}
 	single.Method, single.Path, single.Body = other.Method, other.Path, other.Body
 	return single

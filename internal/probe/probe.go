@@ -23,7 +23,7 @@ func Get(ctx context.Context, url string) error {
 	if err != nil {
 		return err
 	}
-	resp, err := request.Direct().Do(req)
+	resp, err := request.DirectClient().Do(req)
 	if dial := (*net.OpError)(nil); errors.As(err, &dial) {
 		return dial.Err
 	}

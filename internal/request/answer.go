@@ -50,18 +50,18 @@ const NotReady Reason = "not-ready"
 func (p *Problem) Error() string { return fmt.Sprintf("%d %s: %s", p.Status, p.Title, p.Detail) }
 
 // ParseResponse parses body as ParseBody does, and adds the values from the headers of resp.
-func (r Request) Read(resp *http.Response, body []byte) (Answer, error) {
-	answer, err := r.Parse(resp.StatusCode, body)
-	answer.Region, answer.RetryAfter = resp.Header.Get("X-Served-By"), retryAfter(resp.Header.Get("Retry-After"))
-	answer.Shown = resp.Header.Get("X-Version-Vector")
+func (r Request) ParseResponse(resp *http.Response, body []byte) (Answer, error) {
+	answer, err := r.ParseBody(resp.StatusCode, body)
+	answer.Region, answer.RetryAfter = resp.Header.Get("X-Served-By"), parseRetryAfter(resp.Header.Get("Retry-After"))
+	answer.HeaderVector = resp.Header.Get("X-Version-Vector")
 	answer.Expires, _ = time.Parse(time.RFC3339, resp.Header.Get("X-Expires")) // zero without the header
-	answer.Vector = cmp.Or(answer.Vector, answer.Shown)
+	answer.Vector = cmp.Or(answer.Vector, answer.HeaderVector)
 	return answer, err
 }
 
 // parseRetryAfter parses a Retry-After header, which holds seconds or a date (RFC 9110, 10.2.3). It returns 0 for an
 // invalid value.
-func retryAfter(header string) time.Duration {
+func parseRetryAfter(header string) time.Duration {
 	if seconds, err := strconv.Atoi(header); err == nil {
 		return time.Duration(seconds) * time.Second
 	}
@@ -72,7 +72,7 @@ func retryAfter(header string) time.Duration {
 }
 
 // ParseBody parses the body of a response to r. It returns a *Problem unless status is a success and the body is valid.
-func (r Request) Parse(status int, body []byte) (a Answer, err error) {
+func (r Request) ParseBody(status int, body []byte) (a Answer, err error) {
 	p := &Problem{}
 	switch {
 	case status >= 400:

@@ -27,11 +27,11 @@ type Answer struct {
 	NextRegion string            `json:"next_region"`
 	Pinned     map[string]string `json:"pinned"`
 
-	Shown      string        `json:"-"` // the X-Version-Vector header, which is shorter than Vector if there are very many logs
-	Lines      []byte        `json:"-"` // the body of a response to /batch or /read, one line for each request line
-	Region     string        `json:"-"` // the region that responded, if any
-	RetryAfter time.Duration `json:"-"` // how long to wait before retrying
-	Expires    time.Time     `json:"-"` // the record's expiry; zero if it has none
+	HeaderVector string        `json:"-"` // the X-Version-Vector header, which is shorter than Vector if there are very many logs
+	Lines        []byte        `json:"-"` // the body of a response to /batch or /read, one line for each request line
+	Region       string        `json:"-"` // the region that responded, if any
+	RetryAfter   time.Duration `json:"-"` // how long to wait before retrying
+	Expires      time.Time     `json:"-"` // the record's expiry; zero if it has none
 }
 
 // Content returns the record's value in human-readable form.
@@ -46,13 +46,13 @@ func (a Answer) Content() string {
 }
 
 // ReadHandleLocally returns a request that reads a handle from the responding region's own copy, which may be stale.
-func Local(name string) Request {
-	return Request{Method: http.MethodGet, Path: path("handle", name) + "?consistency=eventual"}
+func ReadHandleLocally(name string) Request {
+	return Request{Method: http.MethodGet, Path: recordPath("handle", name) + "?consistency=eventual"}
 }
 
 // PutProfile returns a request that replaces a profile with a JSON value.
 func PutProfile(key string, value []byte) Request {
-	return Request{Method: http.MethodPut, Path: path("profile", key), Body: value}
+	return Request{Method: http.MethodPut, Path: recordPath("profile", key), Body: value}
 }
 
 // Add returns a request that adds by, which may be negative, to a counter.
@@ -61,17 +61,17 @@ func Add(key string, by int64) Request {
 	if by < 0 {
 		action, by = "/decr", -by
 	}
-	return postBy(path("counter", key)+action, by)
+	return postAmount(recordPath("counter", key)+action, by)
 }
 
 // AddTag returns a request that adds a tag to a set.
 func AddTag(key, tag string) Request {
-	return Request{Method: http.MethodPost, Path: path("tags", key) + "/add", Body: member("tag", tag)}
+	return Request{Method: http.MethodPost, Path: recordPath("tags", key) + "/add", Body: jsonObject("tag", tag)}
 }
 
 // RemoveTag returns a request that removes a tag from a set.
 func RemoveTag(key, tag string) Request {
-	return Request{Method: http.MethodPost, Path: path("tags", key) + "/remove", Body: member("tag", tag)}
+	return Request{Method: http.MethodPost, Path: recordPath("tags", key) + "/remove", Body: jsonObject("tag", tag)}
 }
 
 // Edit is a change to a text. At and Delete count Unicode code points in the version Seen, or in the current version if
@@ -96,20 +96,20 @@ func Splice(key string, e Edit) Request {
 		members["seen"] = e.Seen
 	}
 	body, _ := json.Marshal(members) // numbers and strings always encode
-	return Request{Method: http.MethodPost, Path: path("text", key) + "/splice", Body: body}
+	return Request{Method: http.MethodPost, Path: recordPath("text", key) + "/splice", Body: body}
 }
 
 // PatchPrefs returns a request that sets the members of the JSON object fields, and removes those that are null.
 func PatchPrefs(key string, fields []byte) Request {
-	return Request{Method: http.MethodPatch, Path: path("prefs", key), Body: fields}
+	return Request{Method: http.MethodPatch, Path: recordPath("prefs", key), Body: fields}
 }
 
 // Claim returns a request that assigns a handle to claimant, unless another claimant holds it.
 func Claim(name, claimant string) Request {
-	return Request{Method: http.MethodPut, Path: path("handle", name), Body: member("claimant", claimant)}
+	return Request{Method: http.MethodPut, Path: recordPath("handle", name), Body: jsonObject("claimant", claimant)}
 }
 
 // Release returns a request that frees a handle held by claimant.
 func Release(name, claimant string) Request {
-	return Request{Method: http.MethodDelete, Path: path("handle", name) + "?claimant=" + url.QueryEscape(claimant)}
+	return Request{Method: http.MethodDelete, Path: recordPath("handle", name) + "?claimant=" + url.QueryEscape(claimant)}
 }

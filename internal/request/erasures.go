@@ -15,7 +15,7 @@ const ErasuresPath = "/erasures"
 const PreviewPath = ErasuresPath + "/preview"
 
 // IsErasurePath reports whether path is ErasuresPath or lies below it.
-func AboutErasure(path string) bool {
+func IsErasurePath(path string) bool {
 	rest, ok := strings.CutPrefix(path, ErasuresPath)
 	return ok && (rest == "" || rest[0] == '/')
 }
@@ -27,6 +27,6 @@ func Erase(prefixes, keys []string) Request {
 }
 
 // ErasureStatus returns a request for the progress of the erasure id.
-func Erasure(id string) Request {
+func ErasureStatus(id string) Request {
 	return Request{Method: http.MethodGet, Path: ErasuresPath + "/" + url.PathEscape(id)}
 }

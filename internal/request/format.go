@@ -25,13 +25,13 @@ func ParseFormat(header string) format.Version {
 
 // DeletesRecord reports whether a request deletes a record. The release of a handle, which every build supports, does
 // not count.
-func Deletes(method, path string) bool {
+func DeletesRecord(method, path string) bool {
 	return method == http.MethodDelete && !strings.HasPrefix(path, "/handle/")
 }
 
 // RequiredFormat returns the oldest format that supports r, or 0 if every build supports r.
-func (r Request) Needs() format.Version {
-	if r.Expires != "" || r.IfMatch || Deletes(r.Method, r.Path) {
+func (r Request) RequiredFormat() format.Version {
+	if r.Expires != "" || r.IfMatch || DeletesRecord(r.Method, r.Path) {
 		return max(r.LineFormat, format.Deletion)
 	}
 	return r.LineFormat

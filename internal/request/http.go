@@ -36,7 +36,7 @@ func (r Request) Open(ctx context.Context, via *http.Client, base string) (*http
 	// The header idempotency-key is in lower case so that net/http does not recognize it. Otherwise net/http would
 	// retry the request by itself, and a router might send the retry to another region.
 	for name, value := range map[string]string{
-		"X-Ack": r.Ack, "X-Min-Version-Vector": r.MinVector, "X-Only-Region": r.Region, "idempotency-key": r.Once,
+		"X-Ack": r.Ack, "X-Min-Version-Vector": r.MinVector, "X-Only-Region": r.Region, "idempotency-key": r.IdempotencyKey,
 		"X-Expires": r.Expires, "traceparent": r.TraceParent, "tracestate": r.TraceState,
 	} {
 		if value != "" {
@@ -59,16 +59,16 @@ func (r Request) Open(ctx context.Context, via *http.Client, base string) (*http
 }
 
 // Do sends r once and parses the response. An error response is returned as a *Problem.
-func Ask(ctx context.Context, via *http.Client, base string, r Request) (Answer, error) {
+func Do(ctx context.Context, via *http.Client, base string, r Request) (Answer, error) {
 	resp, body, err := r.Send(ctx, via, base)
 	if err != nil {
 		return Answer{}, withoutScheme(err)
 	}
-	return r.Read(resp, body)
+	return r.ParseResponse(resp, body)
 }
 
 // GetJSON fetches a JSON route of a region or router, such as /status, and decodes the response.
-func Page(ctx context.Context, via *http.Client, base, path string, into any) error {
+func GetJSON(ctx context.Context, via *http.Client, base, path string, into any) error {
 	return Tell(ctx, via, http.MethodGet, base, path, into)
 }
 
@@ -80,7 +80,7 @@ func Tell(ctx context.Context, via *http.Client, method, base, path string, into
 		return withoutScheme(err)
 	}
 	if resp.StatusCode != http.StatusOK {
-		_, err := r.Parse(max(resp.StatusCode, http.StatusBadRequest), body)
+		_, err := r.ParseBody(max(resp.StatusCode, http.StatusBadRequest), body)
 		return err
 	}
 	if err := json.Unmarshal(body, into); err != nil {
@@ -100,6 +100,6 @@ func withoutScheme(err error) error {
 
 // DirectClient returns an HTTP client that ignores HTTP_PROXY. It opens a new connection for each request, because the
 // server may be killed between requests.
-func Direct() *http.Client {
+func DirectClient() *http.Client {
 	return &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 }

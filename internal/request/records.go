@@ -31,7 +31,7 @@ func List(class string, of Range) Request {
 
 // ReadMany returns a request that reads several records from one snapshot. Each of lines is a JSON object with "class"
 // and "key".
-func ReadTogether(lines []byte) Request {
+func ReadMany(lines []byte) Request {
 	return Request{Method: http.MethodPost, Path: readPath, Body: lines}
 }
 

@@ -19,37 +19,39 @@ type Request struct {
 
 	// The following fields are sent as headers unless they are zero.
 
-	Ack       string // X-Ack: which regions must have stored a write: local, peer or all
-	MinVector string // X-Min-Version-Vector: the oldest state that the response may reflect
-	Once      string // Idempotency-Key: a repeat in the same region has no effect
-	Region    string // X-Only-Region: any other region refuses the write
-	Wait      int    // Prefer: wait: how many seconds the region may wait for Ack or MinVector
-	Minimal   bool   // Prefer: return=minimal: the response to a write may omit the body
-	Expires   string // X-Expires: the record's expiry in RFC 3339 format, or "never"
-	IfMatch   bool   // If-Match: *: the write is refused unless the record exists
+	Ack            string // X-Ack: which regions must have stored a write: local, peer or all
+	MinVector      string // X-Min-Version-Vector: the oldest state that the response may reflect
+	IdempotencyKey string // Idempotency-Key: a repeat in the same region has no effect
+	Region         string // X-Only-Region: any other region refuses the write
+	Wait           int    // Prefer: wait: how many seconds the region may wait for Ack or MinVector
+	Minimal        bool   // Prefer: return=minimal: the response to a write may omit the body
+	Expires        string // X-Expires: the record's expiry in RFC 3339 format, or "never"
+	IfMatch        bool   // If-Match: *: the write is refused unless the record exists
 
 	TraceParent, TraceState string // traceparent and tracestate of W3C Trace Context
 }
 
 // IsRead reports whether the request changes nothing.
-func (r Request) Reads() bool {
+func (r Request) IsRead() bool {
 	return r.Method == http.MethodGet || r.Path == readPath || r.Path == PreviewPath
 }
 
-func path(class, key string) string { return "/" + class + "/" + url.PathEscape(key) }
+func recordPath(class, key string) string { return "/" + class + "/" + url.PathEscape(key) }
 
 // jsonObject returns a JSON object whose only member is the given name and string.
-func member(name, text string) []byte {
+func jsonObject(name, text string) []byte {
 	quoted, _ := json.Marshal(text) // strings always encode
 	return []byte(`{"` + name + `":` + string(quoted) + `}`)
 }
 
 // Read returns a request that reads one record.
-func Read(class, key string) Request { return Request{Method: http.MethodGet, Path: path(class, key)} }
+func Read(class, key string) Request {
+	return Request{Method: http.MethodGet, Path: recordPath(class, key)}
+}
 
 // Delete returns a request that deletes one record. To free a handle, use Release.
 func Delete(class, key string) Request {
-	return Request{Method: http.MethodDelete, Path: path(class, key)}
+	return Request{Method: http.MethodDelete, Path: recordPath(class, key)}
 }
 
 // Batch returns a request for many independent writes, one JSON object per line.

@@ -22,20 +22,26 @@ const (
 const FreezePath = "/freeze"
 
 // AddStock returns a request that puts units on sale.
-func AddStock(key string, pieces int64) Request { return postBy(path("stock", key)+"/add", pieces) }
+func AddStock(key string, pieces int64) Request {
+	return postAmount(recordPath("stock", key)+"/add", pieces)
+}
 
 // TakeStock returns a request that takes all of the given units or none.
-func TakeStock(key string, pieces int64) Request { return postBy(path("stock", key)+"/take", pieces) }
+func TakeStock(key string, pieces int64) Request {
+	return postAmount(recordPath("stock", key)+"/take", pieces)
+}
 
 // ReleaseStock returns a request that puts the given number of frozen units back on sale, and discards the other frozen
 // units.
-func ReleaseStock(key string, pieces int64) Request { return postBy(path("release", key), pieces) }
+func ReleaseStock(key string, pieces int64) Request {
+	return postAmount(recordPath("release", key), pieces)
+}
 
 // Freeze returns a request that makes region close its escrow account. Any other region refuses the request.
 func Freeze(region string) Request {
 	return Request{Method: http.MethodPost, Path: FreezePath, Region: region}
 }
 
-func postBy(path string, by int64) Request {
+func postAmount(path string, by int64) Request {
 	return Request{Method: http.MethodPost, Path: path, Body: append(strconv.AppendInt([]byte(`{"by":`), by, 10), '}')}
 }

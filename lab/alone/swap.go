@@ -138,11 +138,11 @@ func peerTrouble(ctx context.Context, w *experiment.World) string {
 	defer cancel()
 	base, write := "http://"+measured(w.Topology).HTTP, request.Add("alone", 1)
 	write.Ack, write.Wait = "all", 10
-	if _, err := request.Ask(ctx, request.Direct(), base, write); err != nil {
+	if _, err := request.Do(ctx, request.DirectClient(), base, write); err != nil {
 		return "a write with X-Ack: all fails: " + err.Error()
 	}
 	var world region.WorldStatus
-	if err := request.Page(ctx, request.Direct(), base, "/world", &world); err != nil {
+	if err := request.GetJSON(ctx, request.DirectClient(), base, "/world", &world); err != nil {
 		return err.Error()
 	}
 	if !world.Decides {

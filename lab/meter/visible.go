@@ -45,7 +45,7 @@ const keys = 1000
 // fails.
 func (w *witness) look(ctx context.Context) {
 	urls, key := w.world.URLs(), fmt.Sprintf("%s-%d", w.prefix, w.count.Add(1)%keys)
-	answer, err := request.Ask(ctx, w.http, urls[w.origin], request.Add(key, 1))
+	answer, err := request.Do(ctx, w.http, urls[w.origin], request.Add(key, 1))
 	if err != nil {
 		return
 	}
@@ -59,7 +59,7 @@ func (w *witness) look(ctx context.Context) {
 	var reading sync.WaitGroup
 	for _, region := range w.world.Peers(w.origin) {
 		reading.Go(func() {
-			_, err := request.Ask(ctx, w.http, urls[region], read)
+			_, err := request.Do(ctx, w.http, urls[region], read)
 			if ctx.Err() == nil {
 				w.trips.add(way{w.origin, region}, trip{at: acknowledged, took: time.Since(acknowledged), lost: err != nil})
 			}

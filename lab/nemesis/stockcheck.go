@@ -149,7 +149,7 @@ func (p plan) mayFreeze(region string) bool {
 func (t *stockCheck) release(ctx context.Context, counted, onSale int64) error {
 	at := slices.Min(slices.Collect(maps.Keys(t.world.Regions)))
 	r := request.ReleaseStock(t.Key, counted)
-	r.Once = "release-" + t.Key
+	r.IdempotencyKey = "release-" + t.Key
 	err := patiently(ctx, "frozen stock can be released", func() (string, error) {
 		if t.shop.sendOnce(at, r).outcome != audit.Durable && t.shop.unexpected.Load() == nil {
 			return at + " does not release " + t.Key, nil

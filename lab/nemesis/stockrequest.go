@@ -66,10 +66,10 @@ func (s *shop) send(ctx context.Context, e *stockRequest) (told reply) {
 	}
 	r, loses := e.request(), s.plan.regionsLosingDisks()[e.region]
 	if !loses && s.plan.load.erasing.people == 0 {
-		r.Once = fmt.Sprintf("stock-%x", rand.Uint64())
+		r.IdempotencyKey = fmt.Sprintf("stock-%x", rand.Uint64())
 	}
 	told = s.sendOnce(e.region, r)
-	for until := time.Now().Add(retryPeriod); told.outcome == audit.Unknown && r.Once != "" && time.Now().Before(until); {
+	for until := time.Now().Add(retryPeriod); told.outcome == audit.Unknown && r.IdempotencyKey != "" && time.Now().Before(until); {
 		if chaos.Wait(ctx, 300*time.Millisecond) != nil || s.closures.Load() > 0 {
 			break
 		}
@@ -91,12 +91,12 @@ func (s *shop) sendOnce(at string, r request.Request) (told reply) {
 	begun := time.Now()
 	answer, err := s.regions[at].Do(r, &body)
 	if err == nil {
-		_, err = r.Parse(answer.Status, body.Bytes())
+		_, err = r.ParseBody(answer.Status, body.Bytes())
 		_ = json.Unmarshal(body.Bytes(), &told.StockLevel) // responses to batches and most errors have no top-level stock level
 	}
 	told.soldOut = errors.Is(err, request.SoldOut)
 	told.insufficient = told.soldOut || errors.Is(err, request.RightsAway)
-	text := fmt.Sprintf("%s: %s %q, X-Ack: %s %s: after %d ms %d %q: %v", at, r.Path, r.Body, r.Ack, r.Once, time.Since(begun).Milliseconds(), answer.Status, body.Bytes(), err)
+	text := fmt.Sprintf("%s: %s %q, X-Ack: %s %s: after %d ms %d %q: %v", at, r.Path, r.Body, r.Ack, r.IdempotencyKey, time.Since(begun).Milliseconds(), answer.Status, body.Bytes(), err)
 	switch {
 	case err == nil:
 		told.outcome = audit.Durable

@@ -52,7 +52,7 @@ func requestJSON(at *client.Client, r request.Request, into any) error {
 	var body bytes.Buffer
 	answer, err := at.Do(r, &body)
 	if err == nil {
-		_, err = r.Parse(answer.Status, body.Bytes())
+		_, err = r.ParseBody(answer.Status, body.Bytes())
 	}
 	if err != nil {
 		return err

@@ -78,7 +78,7 @@ func dataItems() []dataItem {
 		}},
 		{"an idempotency key", false, func(p, m string) all {
 			r := request.Add(p+"visits", 1)
-			r.Once = m
+			r.IdempotencyKey = m
 			return all{r}
 		}},
 	}

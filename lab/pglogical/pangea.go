@@ -43,12 +43,12 @@ func (w world) send(ctx context.Context, l load.Load) (load.Answers, error) {
 func (w world) parts() (meter.Parts, []string) { return w.Parts, []string{"region", "postgres"} }
 
 func (w world) put(ctx context.Context, region, key, value string) error {
-	_, err := request.Ask(ctx, w.client, w.Topology.URLs()[region], request.PutProfile(key, []byte(value)))
+	_, err := request.Do(ctx, w.client, w.Topology.URLs()[region], request.PutProfile(key, []byte(value)))
 	return err
 }
 
 func (w world) get(ctx context.Context, region, key string) (string, error) {
-	answer, err := request.Ask(ctx, w.client, w.Topology.URLs()[region], request.Read("profile", key))
+	answer, err := request.Do(ctx, w.client, w.Topology.URLs()[region], request.Read("profile", key))
 	if errors.Is(err, request.Reason("absent")) {
 		return "", nil
 	}

@@ -28,7 +28,7 @@ func routes() (all []route) {
 		all = append(all, route{example.Method + " /" + class.String(), true, func(key string, mark func() string) request.Request {
 			_, r := marked(class, key, mark)
 			if class == workload.Profile {
-				r.Once = mark()
+				r.IdempotencyKey = mark()
 			}
 			return r
 		}})

@@ -85,7 +85,7 @@ func TestItem_In(t *testing.T) {
 		{workload.Text, `{"text":""}`, false},
 		{workload.Text, `{"text":"21"}`, true},
 	} {
-		answer, err := request.Request{}.Parse(200, []byte(test.body))
+		answer, err := request.Request{}.ParseBody(200, []byte(test.body))
 		if got := (item{test.class, "k", 2}).in(answer); got != test.want || err != nil {
 			t.Errorf("%s %s: got %t, %v", test.class, test.body, got, err)
 		}

@@ -98,7 +98,7 @@ func (s *Stack) servers() (all []server) {
 
 func (p server) read(ctx context.Context, via *http.Client) (*page, error) {
 	read := &page{}
-	if err := request.Page(ctx, via, "http://"+p.address, p.page, read); err != nil {
+	if err := request.GetJSON(ctx, via, "http://"+p.address, p.page, read); err != nil {
 		return nil, err
 	}
 	return read, nil
@@ -138,7 +138,7 @@ func askReady(ctx context.Context, via *http.Client, base string) error {
 	r := request.Request{Method: http.MethodGet, Path: "/readyz"}
 	resp, body, err := r.Send(ctx, via, base)
 	if err == nil && resp.StatusCode != http.StatusOK {
-		_, err = r.Parse(max(resp.StatusCode, http.StatusBadRequest), body)
+		_, err = r.ParseBody(max(resp.StatusCode, http.StatusBadRequest), body)
 	}
 	return err
 }

@@ -40,7 +40,7 @@ func reload[Page any](s *Stack, part, address, path string, read func(Page) bool
 		}
 		return poll.Until(ctx, 50*time.Millisecond, func() (bool, error) {
 			var page Page
-			err := request.Page(ctx, trust.Direct(s.topo), "http://"+address, path, &page)
+			err := request.GetJSON(ctx, trust.Direct(s.topo), "http://"+address, path, &page)
 			return err == nil && read(page), nil
 		})
 	}

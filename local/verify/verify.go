@@ -166,7 +166,7 @@ func askAll[T any](ctx context.Context, v *verifier, path string) (answers []T, 
 
 // fetch requests path from the named region and decodes the JSON response. Its errors include the region's name.
 func (v *verifier) ask(ctx context.Context, name, path string, answer any) error {
-	err := request.Page(ctx, v.client, v.regions[name], path, answer)
+	err := request.GetJSON(ctx, v.client, v.regions[name], path, answer)
 	if transport := (*url.Error)(nil); errors.As(err, &transport) {
 		return fmt.Errorf("%s does not respond (%w)", name, transport.Err)
 	}

@@ -80,7 +80,7 @@ func isFounded(ctx context.Context, cfg node.Config) (bool, error) {
 func hasOpenPeer(ctx context.Context, cfg node.Config) (bool, error) {
 	for _, peer := range cfg.Topology.Peers(cfg.Region) {
 		asking, cancel := context.WithTimeout(ctx, probe.Timeout)
-		resp, _, err := request.Request{Method: http.MethodGet, Path: "/openapi.json"}.Send(asking, request.Direct(), "http://"+cfg.Topology.Address(cfg.Region, peer, topology.HTTP))
+		resp, _, err := request.Request{Method: http.MethodGet, Path: "/openapi.json"}.Send(asking, request.DirectClient(), "http://"+cfg.Topology.Address(cfg.Region, peer, topology.HTTP))
 		cancel()
 		switch {
 		case err != nil:

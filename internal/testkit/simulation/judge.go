@@ -136,7 +136,7 @@ func (w *World) readRecords(state *audit.State, region string) error {
 	for _, r := range records {
 		ask := request.Read(r.Class.String(), r.Key)
 		if r.Class == workload.Handle {
-			ask = request.Local(r.Key)
+			ask = request.ReadHandleLocally(r.Key)
 		}
 		if home := homeOf(r.Key); asked[ask.Path] || home != "" && home != region {
 			continue

@@ -53,7 +53,7 @@ func (c *client) rememberText(q clientRequest, status int, body []byte, asked in
 	if status != http.StatusOK && status != http.StatusConflict {
 		return
 	}
-	shown, err := q.request.Parse(http.StatusOK, body)
+	shown, err := q.request.ParseBody(http.StatusOK, body)
 	if err != nil {
 		panic(err)
 	}
