@@ -24,9 +24,9 @@ func Read(text io.Reader) (Metrics, error) {
 
 // Sum returns the total of the counters in the family name for which match returns true. A nil match selects all
 // counters.
-func (m Metrics) Sum(name string, wanted func(*dto.Metric) bool) (total float64) {
+func (m Metrics) Sum(name string, match func(*dto.Metric) bool) (total float64) {
 	for _, metric := range m[name].GetMetric() {
-		if wanted == nil || wanted(metric) {
+		if match == nil || match(metric) {
 			total += metric.GetCounter().GetValue()
 		}
 	}
