@@ -8,7 +8,7 @@ import "slices"
 // failure is not deterministic, fails may repeat its trial.
 func Steps[T any](steps []T, fails func([]T) bool) []T {
 	for size := (len(steps) + 1) / 2; size > 0; {
-		smaller, found := without(steps, size, fails)
+		smaller, found := removeChunk(steps, size, fails)
 		switch {
 		case found:
 			steps, size = smaller, min(size, len(smaller))
@@ -23,7 +23,7 @@ func Steps[T any](steps []T, fails func([]T) bool) []T {
 
 // removeChunk looks for a chunk of size steps without which the sequence still fails, and returns the remaining steps.
 // Later chunks are tried first, because steps after a failure cannot have caused it.
-func without[T any](steps []T, size int, fails func([]T) bool) (rest []T, found bool) {
+func removeChunk[T any](steps []T, size int, fails func([]T) bool) (rest []T, found bool) {
 	for end := len(steps); end > 0; end -= size {
 		rest := slices.Concat(steps[:max(0, end-size)], steps[end:])
 		if fails(rest) {
