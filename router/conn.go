@@ -55,8 +55,8 @@ func (c *conn) Close() error { return c.socket.Close() }
 // The check must come first: after a failed write it is unknown whether the request took effect.
 func (c *conn) ask(request []byte) (quiet bool) {
 	if c.Conn == c.socket {
-		quiet, c.cut = c.socket.Ask(request)
-	} else if quiet = c.socket.Quiet() && !c.told && !trust.Stale(c.Conn); quiet {
+		quiet, c.cut = c.socket.SendAndWait(request)
+	} else if quiet = c.socket.NothingToRead() && !c.told && !trust.Stale(c.Conn); quiet {
 		_, c.cut = c.Write(request)
 	}
 	return quiet

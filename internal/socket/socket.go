@@ -23,17 +23,17 @@ type Stream interface {
 type Conn struct {
 	Stream
 	raw     syscall.RawConn
-	in, out transfer
-	asking  question
+	in, out ioOp
+	pending pendingRequest
 }
 
 // New returns c, which must not be nil, as a Conn.
 func New(c Stream) *Conn {
 	raw, _ := c.SyscallConn() // fails only for a nil connection
 	conn := &Conn{Stream: c, raw: raw}
-	conn.in = transfer{call: read, wait: raw.Read}
-	conn.out = transfer{call: write, wait: raw.Write}
-	conn.in.try, conn.out.try, conn.asking.try = conn.in.do, conn.out.do, conn.ask
+	conn.in = ioOp{call: read, wait: raw.Read}
+	conn.out = ioOp{call: write, wait: raw.Write}
+	conn.in.callback, conn.out.callback, conn.pending.callback = conn.in.trySyscall, conn.out.trySyscall, conn.sendStep
 	return conn
 }
 
@@ -41,7 +41,7 @@ func New(c Stream) *Conn {
 func (c *Conn) Read(p []byte) (int, error) {
 	c.in.mu.Lock()
 	defer c.in.mu.Unlock()
-	n, err := c.in.move(p)
+	n, err := c.in.run(p)
 	if n == 0 && err == nil && len(p) > 0 {
 		err = io.EOF
 	}
@@ -54,7 +54,7 @@ func (c *Conn) Write(p []byte) (written int, err error) {
 	defer c.out.mu.Unlock()
 	for written < len(p) && err == nil {
 		var n int
-		n, err = c.out.move(p[written:])
+		n, err = c.out.run(p[written:])
 		written += n
 	}
 	return written, err
@@ -62,35 +62,35 @@ func (c *Conn) Write(p []byte) (written int, err error) {
 
 // ioOp is the state of a connection's read or write system call. Its function values are bound once, to avoid an
 // allocation per call.
-type transfer struct {
-	call func(fd uintptr, p []byte) (int, error)
-	wait func(ready func(fd uintptr) bool) error
-	try  func(fd uintptr) bool // the bound method trySyscall
+type ioOp struct {
+	call     func(fd uintptr, p []byte) (int, error)
+	wait     func(ready func(fd uintptr) bool) error
+	callback func(fd uintptr) bool // the bound method trySyscall
 
-	mu     sync.Mutex // held for a whole Read, Write or SendAndWait
-	p      []byte
-	n      int
-	failed error
+	mu  sync.Mutex // held for a whole Read, Write or SendAndWait
+	p   []byte
+	n   int
+	err error
 }
 
 // run waits until the socket is ready, and then reads or writes p once.
-func (t *transfer) move(p []byte) (int, error) {
+func (t *ioOp) run(p []byte) (int, error) {
 	t.p = p
-	err := t.wait(t.try)
+	err := t.wait(t.callback)
 	t.p = nil
 	switch {
 	case err != nil:
 		return 0, err
-	case t.failed != nil:
-		return 0, os.NewSyscallError("socket", t.failed)
+	case t.err != nil:
+		return 0, os.NewSyscallError("socket", t.err)
 	}
 	return t.n, nil
 }
 
 // trySyscall makes the system call, and reports whether the socket was ready.
-func (t *transfer) do(fd uintptr) bool {
-	t.n, t.failed = t.call(fd, t.p)
-	return t.failed != syscall.EAGAIN
+func (t *ioOp) trySyscall(fd uintptr) bool {
+	t.n, t.err = t.call(fd, t.p)
+	return t.err != syscall.EAGAIN
 }
 
 // Dialer is the part of net.Dialer that Dial needs.

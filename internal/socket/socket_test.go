@@ -78,7 +78,7 @@ func TestAsk(t *testing.T) {
 		_, _ = far.Write(b[:n])
 	}()
 	for _, want := range []string{"a", ""} { // the second one finds what was not read of the first response
-		sent, err := near.Ask([]byte("a"))
+		sent, err := near.SendAndWait([]byte("a"))
 		if sent != (want != "") || err != nil {
 			t.Errorf("got %t, %v", sent, err)
 		}
@@ -87,14 +87,14 @@ func TestAsk(t *testing.T) {
 
 func TestAsk_WritesNothingToWhoHasGone(t *testing.T) {
 	near, far := pair(t)
-	if near.Ended() {
+	if near.AtEOF() {
 		t.Error("it has ended too early")
 	}
 	_ = far.CloseWrite()
-	for !near.Ended() {
+	for !near.AtEOF() {
 		time.Sleep(time.Millisecond)
 	}
-	if sent, err := near.Ask([]byte("a")); sent || err != nil {
+	if sent, err := near.SendAndWait([]byte("a")); sent || err != nil {
 		t.Errorf("got %t, %v", sent, err)
 	}
 	near.Close()
