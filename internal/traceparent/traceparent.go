@@ -11,12 +11,12 @@ type Headers struct {
 // Size limits in bytes. They leave a region enough space to forward both headers with the largest request that a router
 // accepts.
 const (
-	maxParent = 512 // allows for future versions with more fields
-	maxState  = 4096
+	maxParentBytes = 512 // allows for future versions with more fields
+	maxStateBytes  = 4096
 )
 
 // version00Length is the length of a version 00 traceparent. Later versions start with the same fields.
-const length = len("00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01")
+const version00Length = len("00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01")
 
 // Parse takes the values of both headers. It returns false unless there is exactly one traceparent, and that is valid. A
 // tracestate that is too long, or not printable ASCII, is left out.
@@ -28,18 +28,18 @@ func Parse(parents, states []string) (Headers, bool) {
 	if !valid(parent) {
 		return Headers{}, false
 	}
-	if len(state) > maxState || !printable(state) {
+	if len(state) > maxStateBytes || !printable(state) {
 		state = ""
 	}
 	return Headers{parent, state}, true
 }
 
 func valid(parent string) bool {
-	if len(parent) > maxParent || !printable(parent) {
+	if len(parent) > maxParentBytes || !printable(parent) {
 		return false
 	}
 	fields := strings.SplitN(parent, "-", 5)
-	if len(fields) < 4 || fields[0] == "ff" || fields[0] == "00" && len(parent) != length {
+	if len(fields) < 4 || fields[0] == "ff" || fields[0] == "00" && len(parent) != version00Length {
 		return false
 	}
 	return isHex(fields[0], 2) && IsID(fields[1]) && isHex(fields[2], 16) && !isZero(fields[2]) && isHex(fields[3], 2)
@@ -62,7 +62,9 @@ func printable(s string) bool {
 func (h Headers) ID() string { return h.Parent[3:35] }
 
 // Sampled reports whether the caller records the trace, which is the lowest bit of the flags. h must come from Parse.
-func (h Headers) Sampled() bool { return strings.Contains("13579bdf", h.Parent[length-1:length]) }
+func (h Headers) Sampled() bool {
+	return strings.Contains("13579bdf", h.Parent[version00Length-1:version00Length])
+}
 
 // Set adds the trace headers to header, with names in lower case as the specification recommends.
 func (h Headers) Set(header map[string][]string) {

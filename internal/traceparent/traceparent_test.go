@@ -38,14 +38,14 @@ var parents = map[string]string{
 	"cc" + ids + "01.more":     "ignored",
 	"cc" + ids + "01-\r\nX: y": "ignored",
 
-	"00" + ids + "01,00" + ids + "01":                     "ignored",
-	"cc" + ids + "01-" + strings.Repeat("x", maxParent):   "ignored",
-	"00" + strings.ToUpper(ids) + "01":                    "ignored",
-	"00-" + id + "-00F067AA0BA902B7-01":                   "ignored",
-	"00-4bf92f3577b34dx6a3ce929d0e0e4736-" + span + "-01": "ignored",
-	"00-" + strings.Repeat("0", 32) + "-" + span + "-01":  "ignored",
-	"00-" + id + "-0000000000000000-01":                   "ignored",
-	"00-" + id[1:] + "-0" + span + "-01":                  "ignored",
+	"00" + ids + "01,00" + ids + "01":                        "ignored",
+	"cc" + ids + "01-" + strings.Repeat("x", maxParentBytes): "ignored",
+	"00" + strings.ToUpper(ids) + "01":                       "ignored",
+	"00-" + id + "-00F067AA0BA902B7-01":                      "ignored",
+	"00-4bf92f3577b34dx6a3ce929d0e0e4736-" + span + "-01":    "ignored",
+	"00-" + strings.Repeat("0", 32) + "-" + span + "-01":     "ignored",
+	"00-" + id + "-0000000000000000-01":                      "ignored",
+	"00-" + id[1:] + "-0" + span + "-01":                     "ignored",
 }
 
 func TestParse_FollowsTheSpecification(t *testing.T) {
@@ -68,7 +68,7 @@ func TestParse_FollowsTheSpecification(t *testing.T) {
 }
 
 func TestParse_KeepsAStateThatCanBeSent(t *testing.T) {
-	longest := "a=" + strings.Repeat("1", maxState-2)
+	longest := "a=" + strings.Repeat("1", maxStateBytes-2)
 	for _, c := range []struct {
 		states []string
 		want   string
@@ -89,7 +89,7 @@ func TestParse_KeepsAStateThatCanBeSent(t *testing.T) {
 // The grammar of the specification agrees with Parse, whatever is put in place of one byte.
 func TestParse_AgreesWithTheGrammar(t *testing.T) {
 	grammar := regexp.MustCompile(`^[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}$`)
-	for i := range length {
+	for i := range version00Length {
 		for b := range 256 {
 			parent := []byte("00" + ids + "01")
 			parent[i] = byte(b)
