@@ -16,39 +16,39 @@ import (
 // outcomeOlderBuild or outcomeBroken. A body that fits the buffer is read completely before any of it is forwarded.
 // Values are pooled.
 type answer struct {
-	ticket
+	destination
 	upstream *upstream // the region's connection pool that was used: the one for requests or the one for feeds
 	outcome  outcome
 
-	request []byte
-	resp    fasthttp.Response
-	buffer  []byte
-	head    []byte        // the filled part of buffer
-	conn    *conn         // the connection to the region; nil once it has been released
-	pause   time.Duration // how long the region may stall while the body is being forwarded
-	pool    *sync.Pool
+	request     []byte
+	resp        fasthttp.Response
+	buffer      []byte
+	buffered    []byte        // the filled part of buffer
+	conn        *conn         // the connection to the region; nil once it has been released
+	idleTimeout time.Duration // how long the region may stall while the body is being forwarded
+	pool        *sync.Pool
 }
 
 // fetch sends the request f to the region, and reads as much of the response as fits the buffer.
 func (a *answer) fetch(f *flight) (err error) {
-	if err := a.upstream.carry(len(f.body)); err != nil {
+	if err := a.upstream.acquireBytes(len(f.body)); err != nil {
 		return err
 	}
-	defer a.upstream.carried(len(f.body))
+	defer a.upstream.releaseBytes(len(f.body))
 	req := &f.req.Request.Header
-	if len(f.lastID) > 0 {
-		a.request = f.appendResume(a.request[:0], a.ticket)
+	if len(f.lastEventID) > 0 {
+		a.request = f.appendResumeRequest(a.request[:0], a.destination)
 	} else {
-		a.request = append(appendHead(a.request[:0], req, len(f.body), a.ticket), f.body...)
+		a.request = append(appendRequestHeaders(a.request[:0], req, len(f.body), a.destination), f.body...)
 	}
-	if a.conn, err = a.upstream.ask(a.request, f.deadline, f.safe || f.once, f); err != nil {
+	if a.conn, err = a.upstream.sendRequest(a.request, f.deadline, f.readOnly || f.guardedByClaim, f); err != nil {
 		return err
 	}
 	a.resp.StreamBody, a.resp.SkipBody = true, req.IsHead()
 	a.resp.Header.SetNoDefaultContentType(true)
 	err = a.conn.receive(&a.resp)
-	for err == nil && len(a.head) < len(a.buffer) && !(f.feed && a.isFeed()) {
-		err = a.more()
+	for err == nil && len(a.buffered) < len(a.buffer) && !(f.wantsFeed && a.isFeed()) {
+		err = a.readMore()
 	}
 	if err == io.EOF && a.conn == nil {
 		return nil
@@ -58,31 +58,31 @@ func (a *answer) fetch(f *flight) (err error) {
 
 // readMore appends more of the body to the buffer. At the end of the body it returns io.EOF and releases the
 // connection, so that a slow client does not hold it.
-func (a *answer) more() error {
+func (a *answer) readMore() error {
 	if a.conn == nil {
 		return io.EOF
 	}
 	n, err := 0, io.EOF
 	if body := a.resp.BodyStream(); body != nil {
-		n, err = body.Read(a.buffer[len(a.head):])
-		a.head = a.buffer[:len(a.head)+n]
+		n, err = body.Read(a.buffer[len(a.buffered):])
+		a.buffered = a.buffer[:len(a.buffered)+n]
 	}
-	if err == io.EOF && a.conn.ended && a.resp.Header.ContentLength() == -1 {
+	if err == io.EOF && a.conn.sawEOF && a.resp.Header.ContentLength() == -1 {
 		return io.ErrUnexpectedEOF // the chunked body is truncated, which fasthttp does not report
 	}
 	if err == io.EOF {
-		a.end(true)
+		a.releaseConn(true)
 	}
 	return err
 }
 
 // readNextPart extends the deadline and calls readMore. A response that is being forwarded has no overall time limit
 // while it makes progress.
-func (a *answer) goOn() error {
+func (a *answer) readNextPart() error {
 	if a.conn != nil {
-		a.upstream.goOn(a.conn, time.Now().Add(a.pause))
+		a.upstream.extendDeadline(a.conn, time.Now().Add(a.idleTimeout))
 	}
-	return a.more()
+	return a.readMore()
 }
 
 // classify returns the outcome of the response. A 503 without problem details comes from a proxy in front of the
@@ -91,13 +91,13 @@ func (a *answer) classify() outcome {
 	switch a.resp.StatusCode() {
 	case http.StatusServiceUnavailable:
 		if string(a.resp.Header.ContentType()) != "application/problem+json" {
-			return broken
+			return outcomeBroken
 		}
-		switch p := readProblem(a.head); p.Name() {
+		switch p := parseProblem(a.buffered); p.Name() {
 		case "not-ready":
-			return notReady
+			return outcomeNotReady
 		case "not-caught-up":
-			return behind
+			return outcomeNotCaughtUp
 		case "reserved": // the region is healthy, and every other region would respond the same way
 			return answered
 		case "rights-away":
@@ -106,11 +106,11 @@ func (a *answer) classify() outcome {
 			}
 			return noRights
 		}
-		return unavailable
+		return outcomeUnavailable
 	case http.StatusUnauthorized: // the region rejected this router's certificate; the client is authorized
-		return unavailable
+		return outcomeUnavailable
 	case http.StatusGatewayTimeout:
-		return uncertain
+		return outcomeGatewayTimeout
 	}
 	return answered
 }
@@ -118,19 +118,19 @@ func (a *answer) classify() outcome {
 // vector returns the version vector from the response's trailer or header, or nil.
 func (a *answer) vector() []byte {
 	for name, value := range trailers(&a.resp.Header) {
-		if string(name) == versionVector {
+		if string(name) == versionVectorHeader {
 			return value
 		}
 	}
-	return a.resp.Header.Peek(versionVector)
+	return a.resp.Header.Peek(versionVectorHeader)
 }
 
 // release returns the response to its pool. It must be called exactly once, and the response must not be used
 // afterwards.
 func (a *answer) release() {
-	a.end(false)
+	a.releaseConn(false)
 	a.resp.Reset()
-	a.ticket, a.upstream, a.head = ticket{}, nil, nil
+	a.destination, a.upstream, a.buffered = destination{}, nil, nil
 	if cap(a.request) > 128<<10 {
 		a.request = nil
 	}
@@ -138,20 +138,20 @@ func (a *answer) release() {
 }
 
 // releaseConn returns the connection to its pool. The connection is reused only if the body was read completely.
-func (a *answer) end(whole bool) {
+func (a *answer) releaseConn(whole bool) {
 	if a.conn != nil {
-		a.upstream.give(a.conn, whole && !a.resp.ConnectionClose())
+		a.upstream.releaseConn(a.conn, whole && !a.resp.ConnectionClose())
 		a.conn = nil
 	}
 }
 
 // outcomeOfError returns the outcome of an attempt that failed with err and has no response.
-func lost(err error) outcome {
+func outcomeOfError(err error) outcome {
 	switch {
-	case errors.Is(err, errOlder):
-		return older
-	case errors.As(err, new(unsent)), trust.Rejected(err):
-		return refused
+	case errors.Is(err, errOlderBuild):
+		return outcomeOlderBuild
+	case errors.As(err, new(notSentError)), trust.Rejected(err):
+		return outcomeNotSent
 	}
-	return broken
+	return outcomeBroken
 }

@@ -17,8 +17,8 @@ import (
 type atomicity uint8
 
 const (
-	lineByLine atomicity = iota
-	unclear              // an older build would ignore the parameter, so a region that supports atomic batches must validate it
+	lineByLine         atomicity = iota
+	malformedAtomicity           // an older build would ignore the parameter, so a region that supports atomic batches must validate it
 	allOrNone
 )
 
@@ -30,18 +30,18 @@ func atomicityOf(uri []byte) atomicity {
 	}
 	query, err := url.ParseQuery(string(raw))
 	if err != nil {
-		return unclear
+		return malformedAtomicity
 	}
 	for name, values := range query {
 		if strings.EqualFold(name, "atomic") && (name != "atomic" || len(values) > 1) {
-			return unclear
+			return malformedAtomicity
 		}
 	}
 	switch on, err := strconv.ParseBool(query.Get("atomic")); {
 	case on:
 		return allOrNone
 	case err != nil && query.Has("atomic"):
-		return unclear
+		return malformedAtomicity
 	}
 	return lineByLine
 }
@@ -63,8 +63,8 @@ func handleOp(text []byte) string {
 // isGuardedByClaim reports whether the request is a write that can safely be retried in another region. That holds for
 // an atomic batch in which some handle's only line is a claim, because a second execution finds the handle taken. A
 // request with X-Only-Region does not qualify, because other regions refuse it.
-func (f *flight) happensOnce() bool {
-	if f.atomic != allOrNone || f.namesRegion() {
+func (f *flight) isGuardedByClaim() bool {
+	if f.atomic != allOrNone || f.hasOnlyRegionHeader() {
 		return false
 	}
 	claimed := map[string]bool{} // by handle name, whether the handle's only line is a claim
@@ -89,7 +89,7 @@ func (f *flight) happensOnce() bool {
 // handle. Any other refusal would imply that nothing was written, although the earlier attempt may have committed.
 func (a *answer) decides() bool {
 	status := a.resp.StatusCode()
-	return status == http.StatusOK || status == http.StatusConflict && readProblem(a.head).Name() == "taken"
+	return status == http.StatusOK || status == http.StatusConflict && parseProblem(a.buffered).Name() == "taken"
 }
 
 // checkAtomicPins refuses an atomic batch, and returns false, if any of its keys is pinned to a region other than the
@@ -134,7 +134,7 @@ func (f *flight) pinnedLines() (first, other lineProblem) {
 		}
 		var line struct{ ID string }
 		_ = json.Unmarshal(text, &line) // an id that is not a string is not echoed
-		p := lineProblem{pinned(prefix, home), n, line.ID}
+		p := lineProblem{pinnedProblem(prefix, home), n, line.ID}
 		if first.Home == "" {
 			first = p
 			return false

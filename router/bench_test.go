@@ -24,9 +24,9 @@ func BenchmarkProxy(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	defer r.world.close()
-	r.watchers[0].check(b.Context())
-	defer r.watchers[0].client.CloseIdleConnections()
+	defer r.table.close()
+	r.checkers[0].check(b.Context())
+	defer r.checkers[0].client.CloseIdleConnections()
 	defer reportCPU(b)()
 	b.ReportAllocs()
 	b.SetParallelism(32)
@@ -48,14 +48,14 @@ func BenchmarkRegion(b *testing.B) {
 	var resp fasthttp.Response
 	request := []byte("GET /counter/a HTTP/1.1\r\nHost: h\r\n\r\n")
 	for b.Loop() {
-		c, err := u.ask(request, time.Now().Add(time.Minute), true, nil)
+		c, err := u.sendRequest(request, time.Now().Add(time.Minute), true, nil)
 		if err == nil {
 			err = c.receive(&resp)
 		}
 		if err != nil {
 			b.Fatal(err)
 		}
-		u.give(c, true)
+		u.releaseConn(c, true)
 	}
 }
 

@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	maxBody  = data.MaxEditBytes // the largest body of a single write; regions enforce the lower limits of other routes
-	maxBatch = 8 << 20
+	maxBodyBytes  = data.MaxEditBytes // the largest body of a single write; regions enforce the lower limits of other routes
+	maxBatchBytes = 8 << 20
 )
 
 // readBody reads the whole body: a request may have to be repeated, and slow clients must
@@ -26,18 +26,18 @@ func readBody(req *fasthttp.RequestCtx, limit int) ([]byte, *refusal) {
 	if httpserver.BodyUnread(req) {
 		req.SetConnectionClose()
 	}
-	r := unreadable(err)
+	r := refusalForReadError(err)
 	switch {
 	case errors.Is(err, httpserver.ErrNoMemory):
 		r = refusal{503, "busy", "No region was asked: the requests of others fill the router's memory. Repeat it after Retry-After seconds."}
 	case errors.Is(err, httpserver.ErrTooLarge):
-		r = refusal{413, "too-large", fmt.Sprintf("Send at most %d bytes here; many writes in one POST /batch may have %d.", limit, maxBatch)}
+		r = refusal{413, "too-large", fmt.Sprintf("Send at most %d bytes here; many writes in one POST /batch may have %d.", limit, maxBatchBytes)}
 	}
 	return nil, &r
 }
 
 // refusalForReadError returns the error response for a request that could not be read completely.
-func unreadable(err error) refusal {
+func refusalForReadError(err error) refusal {
 	small := (*fasthttp.ErrSmallBuffer)(nil)
 	switch {
 	case errors.As(err, &small):

@@ -15,12 +15,12 @@ import (
 )
 
 // change has another router take over, in a world of these regions. It returns the one before.
-func (s *stage) change(regions ...string) (former *Router) {
+func (s *stage) change(regions ...string) (previous *Router) {
 	s.t.Helper()
 	top := *s.top
 	top.Regions = slices.DeleteFunc(slices.Clone(top.Regions), func(r topology.Region) bool { return !slices.Contains(regions, r.Name) })
-	former = s.router
-	r, err := New(former.cfg, &top, prometheus.NewRegistry())
+	previous = s.router
+	r, err := New(previous.cfg, &top, prometheus.NewRegistry())
 	if err != nil {
 		s.t.Fatal(err)
 	}
@@ -29,7 +29,7 @@ func (s *stage) change(regions ...string) (former *Router) {
 		return strings.Count(s.do("GET", "/router/status", "").body, `"address"`) == len(regions)
 	})
 	s.router = r
-	return former
+	return previous
 }
 
 // A region leaves the world while clients are there: its drained neighbour remains drained, and the
@@ -80,21 +80,21 @@ func TestChange_ForgetsTheDrainOfARegionThatLeaves(t *testing.T) {
 // Of two regions that are as near as each other, clients keep the one where they are.
 func TestChange_ClientsStayWhereTheyAre(t *testing.T) {
 	top := &topology.Topology{Regions: []topology.Region{{Name: "us"}, {Name: "eu"}}}
-	var worlds []*world
+	var worlds []*regionTable
 	for range 2 {
 		r, err := New(Config{Region: "us", Policy: Measured}, top, prometheus.NewRegistry())
 		if err != nil {
 			t.Fatal(err)
 		}
-		worlds = append(worlds, r.world)
+		worlds = append(worlds, r.table)
 	}
-	former, w := worlds[0], worlds[1]
-	former.current = 1
+	previous, w := worlds[0], worlds[1]
+	previous.current = 1
 	for i, rtt := range []time.Duration{20 * time.Millisecond, 21 * time.Millisecond} {
-		former.regions[i].record = record{health: health{ready: true, checked: time.Now()}, smoothed: rtt}
+		previous.regions[i].observedState = observedState{health: health{ready: true, lastCheck: time.Now()}, smoothedRTT: rtt}
 	}
-	w.follow(former)
-	w.elect(time.Now())
+	w.inherit(previous)
+	w.updateCurrent(time.Now())
 	if got := w.name(w.current); got != "eu" {
 		t.Errorf("clients are at %s, want eu", got)
 	}
@@ -136,16 +136,16 @@ func TestChange_RequestsUnderWayFinish(t *testing.T) {
 	late := make(chan reply, 1)
 	go func() { late <- s.do("GET", "/counter/a", "") }()
 	<-arrived
-	former := s.change("us", "ap")
+	previous := s.change("us", "ap")
 	s.until("the former console ends", func() bool { return len(console.ended) == 1 })
 	s.servedBy(s.do("GET", "/counter/a", ""), "ap")
 	release()
 	s.servedBy(<-late, "eu")
 	s.until("the former router is closed", func() bool {
-		u := former.world.regions[0].upstream
+		u := previous.table.regions[0].upstream
 		u.mu.Lock()
 		defer u.mu.Unlock()
-		return u.silent
+		return u.unreachable
 	})
 	back(s)
 	s.servedBy(s.do("GET", "/counter/a", ""), "us")

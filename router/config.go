@@ -28,9 +28,9 @@ type Config struct {
 
 	CheckInterval time.Duration // the time between health checks of a region; defaults to 250 ms
 	CheckSlack    time.Duration // a health check times out after the round trip plus this; defaults to 1 s, to allow for busy machines
-	Hold          time.Duration // how long a region is avoided after a move of clients to it was aborted; defaults to 5 s
+	HoldDown      time.Duration // how long a region is avoided after a move of clients to it was aborted; defaults to 5 s
 	Timeout       time.Duration // the time until a response must begin, with all retries, plus any Prefer: wait; defaults to 10 s
-	HeadTimeout   time.Duration // the time allowed for a client's request line and headers; defaults to 10 s
+	HeaderTimeout time.Duration // the time allowed for a client's request line and headers; defaults to 10 s
 	BodyTimeout   time.Duration // the window over which a request body must arrive at 1 KiB/s; defaults to 30 s
 	WriteTimeout  time.Duration // the window over which a response must be read at 1 KiB/s; defaults to 1 min
 }
@@ -46,9 +46,9 @@ func (c Config) withDefaults() Config {
 	c.Log = cmp.Or(c.Log, slog.Default())
 	c.CheckInterval = cmp.Or(c.CheckInterval, 250*time.Millisecond)
 	c.CheckSlack = cmp.Or(c.CheckSlack, time.Second)
-	c.Hold = cmp.Or(c.Hold, 5*time.Second)
+	c.HoldDown = cmp.Or(c.HoldDown, 5*time.Second)
 	c.Timeout = cmp.Or(c.Timeout, 10*time.Second)
-	c.HeadTimeout = cmp.Or(c.HeadTimeout, 10*time.Second)
+	c.HeaderTimeout = cmp.Or(c.HeaderTimeout, 10*time.Second)
 	c.BodyTimeout = cmp.Or(c.BodyTimeout, httpserver.BodyTimeout)
 	c.WriteTimeout = cmp.Or(c.WriteTimeout, httpserver.WriteTimeout)
 	return c

@@ -21,11 +21,11 @@ const maxAnswerHead = 16 << 10
 type conn struct {
 	net.Conn  // the socket, or TLS over it
 	socket    *socket.Conn
-	in        *bufio.Reader
-	safe      bool           // the current request may be retried in another region
+	reader    *bufio.Reader
+	retryable bool           // the current request may be retried in another region
 	expired   bool           // expire has aborted the current round trip
-	cut       error          // the error that interrupted writing the request
-	ended     bool           // Read has returned io.EOF
+	writeErr  error          // the error that interrupted writing the request
+	sawEOF    bool           // Read has returned io.EOF
 	told      bool           // TLS returned EOF together with data, and Read has not returned the EOF yet
 	format    format.Version // the format that the region advertised on this connection; 0 if unknown
 	idleSince time.Time
@@ -33,7 +33,7 @@ type conn struct {
 
 func newConn(dialed net.Conn) *conn {
 	c := &conn{Conn: dialed, socket: trust.Under(dialed).(*socket.Conn)}
-	c.in = bufio.NewReaderSize(c, maxAnswerHead)
+	c.reader = bufio.NewReaderSize(c, maxAnswerHead)
 	return c
 }
 
@@ -44,7 +44,7 @@ func (c *conn) Read(p []byte) (int, error) {
 		c.told = err != nil
 		return n, nil
 	}
-	c.ended = errors.Is(err, io.EOF)
+	c.sawEOF = errors.Is(err, io.EOF)
 	return n, err
 }
 
@@ -53,11 +53,11 @@ func (c *conn) Close() error { return c.socket.Close() }
 
 // sendIfUsable writes request, unless the region has closed c or sent unexpected data, in which case it returns false.
 // The check must come first: after a failed write it is unknown whether the request took effect.
-func (c *conn) ask(request []byte) (quiet bool) {
+func (c *conn) sendIfUsable(request []byte) (quiet bool) {
 	if c.Conn == c.socket {
-		quiet, c.cut = c.socket.SendAndWait(request)
+		quiet, c.writeErr = c.socket.SendAndWait(request)
 	} else if quiet = c.socket.NothingToRead() && !c.told && !trust.Stale(c.Conn); quiet {
-		_, c.cut = c.Write(request)
+		_, c.writeErr = c.Write(request)
 	}
 	return quiet
 }
@@ -70,12 +70,12 @@ func (c *conn) expire() {
 
 // receive reads the response headers into resp. The body is then available from resp.BodyStream.
 func (c *conn) receive(resp *fasthttp.Response) error {
-	err := resp.ReadLimitBody(c.in, 0)
+	err := resp.ReadLimitBody(c.reader, 0)
 	switch {
-	case c.cut == nil:
+	case c.writeErr == nil:
 		return err
 	case err != nil:
-		return c.cut
+		return c.writeErr
 	}
 	resp.SetConnectionClose() // the region responded and hung up before it had read the whole request
 	return nil

@@ -11,46 +11,48 @@ import (
 // useTLS makes u connect with dial, and limits the number of concurrent handshakes, allowing more for a distant region.
 // A handshake costs as much CPU as dozens of requests, so thousands at once would make handshakes and requests time
 // out.
-func (u *upstream) secure(dial trust.Dial, distance time.Duration) {
-	u.dial, u.dials, u.pause = dial, make(chan struct{}, 2+distance.Milliseconds()), maxPause
+func (u *upstream) useTLS(dial trust.Dial, distance time.Duration) {
+	u.dial, u.dialSlots, u.maxCooldown = dial, make(chan struct{}, 2+distance.Milliseconds()), maxHandshakeCooldown
 }
 
 // maxHandshakeCooldown caps the pause after a TLS handshake, which is otherwise four times the handshake's duration.
 // Slow handshakes indicate a shortage of CPU. Back-to-back handshakes would then slow requests, which would in turn
 // need even more connections.
-const maxPause = 100 * time.Millisecond
+const maxHandshakeCooldown = 100 * time.Millisecond
 
 // acquireConn returns a connection for one round trip: the most recently used idle connection, or else a new one.
-func (u *upstream) connect(deadline time.Time, safe bool) (*conn, error) {
+func (u *upstream) acquireConn(deadline time.Time, safe bool) (*conn, error) {
 	var late <-chan time.Time
 	for {
-		if c, err := u.begin(nil, deadline, safe); c != nil || err != nil {
+		if c, err := u.beginRoundTrip(nil, deadline, safe); c != nil || err != nil {
 			return c, err
 		}
 		if late == nil {
-			late = time.After(min(turnLimit, time.Until(deadline)))
+			late = time.After(min(queueTimeout, time.Until(deadline)))
 		}
 		select {
-		case u.dials <- struct{}{}:
-			return u.open(deadline, safe)
-		case <-u.freed:
+		case u.dialSlots <- struct{}{}:
+			return u.dialConn(deadline, safe)
+		case <-u.connFreed:
 		case <-late:
-			return nil, errCrowded
+			return nil, errOverloaded
 		}
 	}
 }
 
 // dialConn opens a connection and begins a round trip on it. It frees the caller's slot in dialSlots after the
 // cooldown.
-func (u *upstream) open(deadline time.Time, safe bool) (*conn, error) {
-	defer func(begun time.Time) { time.AfterFunc(min(4*time.Since(begun), u.pause), func() { <-u.dials }) }(time.Now())
+func (u *upstream) dialConn(deadline time.Time, safe bool) (*conn, error) {
+	defer func(begun time.Time) {
+		time.AfterFunc(min(4*time.Since(begun), u.maxCooldown), func() { <-u.dialSlots })
+	}(time.Now())
 	ctx, cancel := context.WithDeadline(context.Background(), deadline)
 	defer cancel()
 	dialed, err := u.dial(ctx, "tcp", u.addr)
 	if err != nil {
 		return nil, err
 	}
-	c, err := u.begin(newConn(dialed), deadline, safe)
+	c, err := u.beginRoundTrip(newConn(dialed), deadline, safe)
 	if err != nil {
 		dialed.Close()
 	}
@@ -59,11 +61,11 @@ func (u *upstream) open(deadline time.Time, safe bool) (*conn, error) {
 
 // beginRoundTrip prepares c for a round trip. If c is nil it takes an idle connection, and returns nil if there is
 // none.
-func (u *upstream) begin(c *conn, deadline time.Time, safe bool) (*conn, error) {
+func (u *upstream) beginRoundTrip(c *conn, deadline time.Time, safe bool) (*conn, error) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if u.silent {
-		return nil, errSilent
+	if u.unreachable {
+		return nil, errUnreachable
 	}
 	if last := len(u.idle) - 1; c != nil {
 		u.conns[c] = struct{}{}
@@ -72,7 +74,7 @@ func (u *upstream) begin(c *conn, deadline time.Time, safe bool) (*conn, error) 
 		u.idle = slices.Delete(u.idle, last, last+1)
 	}
 	if c != nil {
-		c.safe, c.expired = safe, false
+		c.retryable, c.expired = safe, false
 		_ = c.SetDeadline(deadline) // fails only if c is closed, which the write will report
 	}
 	return c, nil

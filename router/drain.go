@@ -22,15 +22,15 @@ func (r *Router) serveDrain(req *fasthttp.RequestCtx, name string) {
 		refuse(req, refusal{403, "cross-origin", fmt.Sprintf("Send the request from a page of this host or from a program, or add the page's origin to origins in topology.yaml: %v.", err)})
 		return
 	}
-	if refusal := r.world.drain(name, req.IsPost()); refusal != nil {
+	if refusal := r.table.setDrained(name, req.IsPost()); refusal != nil {
 		refuse(req, *refusal)
 		return
 	}
-	writeJSON(req, r.world.status())
+	writeJSON(req, r.table.status())
 }
 
 // setDrained starts or ends the drain of the named region. If it returns a refusal, nothing has changed.
-func (w *world) drain(name string, on bool) *refusal {
+func (w *regionTable) setDrained(name string, on bool) *refusal {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	i := w.index(name)
@@ -44,7 +44,7 @@ func (w *world) drain(name string, on bool) *refusal {
 	if w.drained[name] != on {
 		w.drained[name] = on
 		w.cfg.Log.Info("drain changed", "peer", name, "drained", on)
-		w.elect(time.Now())
+		w.updateCurrent(time.Now())
 	}
 	return nil
 }

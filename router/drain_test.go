@@ -48,7 +48,7 @@ func TestDrain_RequestsUnderWayFinishAndNewOnesGoElsewhere(t *testing.T) {
 	}
 	release()
 	s.servedBy(<-late, "us")
-	s.until("nothing is under way", func() bool { return s.regionStatus("us").UnderWay == 0 })
+	s.until("nothing is under way", func() bool { return s.regionStatus("us").InFlight == 0 })
 
 	s.region["us"].set(func(a *actor) { a.handler = answer })
 	if got := s.do("DELETE", "/router/drain/us", ""); got.status != 200 {
@@ -56,7 +56,7 @@ func TestDrain_RequestsUnderWayFinishAndNewOnesGoElsewhere(t *testing.T) {
 	}
 	s.servedBy(s.do("GET", "/counter/a", ""), "us")
 	m := s.router.metrics
-	if drains, returns := testutil.ToFloat64(m.moves[drain]), testutil.ToFloat64(m.moves[failback]); drains != 1 || returns != 1 {
+	if drains, returns := testutil.ToFloat64(m.moves[moveDrain]), testutil.ToFloat64(m.moves[moveFailback]); drains != 1 || returns != 1 {
 		t.Errorf("%v moves away by drains and %v back, want one each", drains, returns)
 	}
 }
@@ -140,7 +140,7 @@ func TestDrain_Refusals(t *testing.T) {
 
 func (s *stage) regionStatus(name string) regionStatus {
 	s.t.Helper()
-	for _, r := range s.router.world.status().Regions {
+	for _, r := range s.router.table.status().Regions {
 		if r.Region == name {
 			return r
 		}

@@ -75,7 +75,7 @@ func TestFailover_NoRegionReady(t *testing.T) {
 	chosen := func(first, again float64) {
 		t.Helper()
 		m := s.router.metrics
-		if f, a := testutil.ToFloat64(m.moves[start]), testutil.ToFloat64(m.moves[regained]); f != first || a != again {
+		if f, a := testutil.ToFloat64(m.moves[moveInitial]), testutil.ToFloat64(m.moves[moveAfterOutage]); f != first || a != again {
 			t.Errorf("%v moves are the first choice and %v a region again, want %v and %v", f, a, first, again)
 		}
 	}
@@ -217,9 +217,9 @@ func TestRepeat_ARegionThatClosesEachConnectionIsLeft(t *testing.T) {
 	}()
 	u := newUpstream(ln.Addr().String(), time.Second)
 	for range 20 {
-		if c, err := u.ask([]byte("GET / HTTP/1.1\r\n\r\n"), time.Now().Add(time.Second), true, nil); err == nil {
-			u.give(c, false)
-		} else if lost(err) != refused {
+		if c, err := u.sendRequest([]byte("GET / HTTP/1.1\r\n\r\n"), time.Now().Add(time.Second), true, nil); err == nil {
+			u.releaseConn(c, false)
+		} else if outcomeOfError(err) != outcomeNotSent {
 			t.Errorf("got %v, want that nothing was sent", err)
 		}
 	}
@@ -246,7 +246,7 @@ func TestWorld_OrdersRegionsByDistance(t *testing.T) {
 		Links:   topology.Links{Listeners: map[string]string{"ap_eu_http": "ap to eu", "ap_us_http": "ap to us"}},
 	}
 	var got []string
-	for _, r := range newWorld(Config{Region: "ap"}.withDefaults(), top).regions {
+	for _, r := range newRegionTable(Config{Region: "ap"}.withDefaults(), top).regions {
 		got = append(got, r.addr)
 	}
 	if want := "ap, ap to eu, ap to us"; strings.Join(got, ", ") != want {

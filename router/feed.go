@@ -19,17 +19,17 @@ import (
 const (
 	// feedIdleTimeout is how long a region's feed may send nothing before the router drops it. It equals three
 	// heartbeat intervals.
-	feedSilence = 15 * time.Second
+	feedIdleTimeout = 15 * time.Second
 	// feedRecheckInterval is the minimum time between checks of a feed's credentials and of its choice of region.
-	reviewEvery = time.Second
+	feedRecheckInterval = time.Second
 	// minResumeInterval is the minimum time between two attempts to resume the same feed.
-	resumePause = 500 * time.Millisecond
+	minResumeInterval = 500 * time.Millisecond
 )
 
 // Reasons for ending a feed's connection to its region.
 var (
-	errMoved   = errors.New("clients have moved to another region")
-	errRefused = errors.New("the credentials are no longer valid")
+	errMoved              = errors.New("clients have moved to another region")
+	errCredentialsInvalid = errors.New("the credentials are no longer valid")
 )
 
 // admitFeed marks the request as a change feed. If the router cannot serve another feed, it writes an error response
@@ -41,10 +41,10 @@ func (f *flight) admitFeed() bool {
 	case !httpserver.BeginStream(f.req, 2):
 		refuse(f.req, refusal{503, "busy", "The router has too many watchers. Repeat the request after Retry-After seconds, here or at another router."})
 	default:
-		f.feed, f.uri = true, bytes.Clone(f.req.Request.Header.RequestURI())
+		f.wantsFeed, f.uri = true, bytes.Clone(f.req.Request.Header.RequestURI())
 		f.simplifyQuery()
 	}
-	return f.feed
+	return f.wantsFeed
 }
 
 // simplifyQuery removes the query parameter "ticket" and renames "lastEventId" to "after", because regions of release
@@ -67,27 +67,27 @@ func (f *flight) serveTicket() {
 
 // feedBody is the body of a response to GET /changes. It forwards complete events. When the stream from one region
 // ends, it resumes from the last event id in the next region, unnoticed by the client (I19).
-type feeding struct {
+type feedBody struct {
 	*flight
-	from     *answer
-	reviewed time.Time
+	source      *answer
+	recheckedAt time.Time
 }
 
 // startFeed streams the feed that has begun in a to the client. For the request metrics the request ends now, because
 // the feed may last for hours.
-func (f *flight) follow(a *answer) {
-	f.users.Add(1)
-	f.world.flights.Add(1) // an open feed keeps health checks at their full rate
+func (f *flight) startFeed(a *answer) {
+	f.refs.Add(1)
+	f.table.flights.Add(1) // an open feed keeps health checks at their full rate
 	f.metrics.watchers.Inc()
-	f.req.Response.SetBodyStream(&feeding{flight: f, from: a, reviewed: time.Now()}, -1)
+	f.req.Response.SetBodyStream(&feedBody{flight: f, source: a, recheckedAt: time.Now()}, -1)
 }
 
 // WriteTo implements io.WriterTo. It returns an error only if writing to the client fails. In all other cases the
 // response ends cleanly, and the client resumes the feed.
-func (p *feeding) WriteTo(w io.Writer) (int64, error) {
+func (p *feedBody) WriteTo(w io.Writer) (int64, error) {
 	for {
 		why, err := p.copyEvents(w)
-		if err != nil || errors.Is(why, errRefused) || !p.resume() {
+		if err != nil || errors.Is(why, errCredentialsInvalid) || !p.resume() {
 			return 0, err
 		}
 	}
@@ -95,27 +95,27 @@ func (p *feeding) WriteTo(w io.Writer) (int64, error) {
 
 // copyEvents forwards events from the current region to w. It returns the reason why the region's stream ended, and any
 // error of writing to w.
-func (p *feeding) copyEvents(w io.Writer) (why, err error) {
-	a := p.from
-	for a.pause = feedSilence; why == nil; {
-		why = a.goOn()
-		if end := bytes.LastIndex(a.head, []byte("\n\n")); end >= 0 {
-			whole := a.head[:end+2]
+func (p *feedBody) copyEvents(w io.Writer) (why, err error) {
+	a := p.source
+	for a.idleTimeout = feedIdleTimeout; why == nil; {
+		why = a.readNextPart()
+		if end := bytes.LastIndex(a.buffered, []byte("\n\n")); end >= 0 {
+			whole := a.buffered[:end+2]
 			if _, err := w.Write(whole); err != nil {
 				return why, err
 			}
-			p.lastID = append(p.lastID[:0], lastID(whole)...)
-			a.head = a.buffer[:copy(a.buffer, a.head[len(whole):])]
+			p.lastEventID = append(p.lastEventID[:0], lastEventID(whole)...)
+			a.buffered = a.buffer[:copy(a.buffer, a.buffered[len(whole):])]
 		}
 		if why == nil {
-			why = p.review()
+			why = p.recheck()
 		}
 	}
 	return why, nil
 }
 
 // lastEventID returns the id of the last event in events. Regions give every event an id.
-func lastID(events []byte) (id []byte) {
+func lastEventID(events []byte) (id []byte) {
 	for line := range bytes.Lines(events) {
 		if value, ok := bytes.CutPrefix(line, []byte("id: ")); ok {
 			id = bytes.TrimSpace(value)
@@ -126,23 +126,23 @@ func lastID(events []byte) (id []byte) {
 
 // recheck returns an error if the feed must leave its region: an event overflows the buffer, the router is stopping,
 // the client's credentials are no longer valid, or another region is now preferred.
-func (p *feeding) review() error {
-	if len(p.from.head) == len(p.from.buffer) {
+func (p *feedBody) recheck() error {
+	if len(p.source.buffered) == len(p.source.buffer) {
 		return io.ErrShortBuffer
 	}
-	if err := p.serving.Err(); err != nil || time.Since(p.reviewed) < reviewEvery {
+	if err := p.streamsCtx.Err(); err != nil || time.Since(p.recheckedAt) < feedRecheckInterval {
 		return err
 	}
-	p.reviewed = time.Now()
+	p.recheckedAt = time.Now()
 	if _, why := api.Admit(p.cfg.Trust, trust.Request{
 		Conn: httpserver.AcceptedConn(p.req), Method: http.MethodGet, Path: p.path, Authorization: p.credentials,
 	}, p.uri); why != nil {
-		return errRefused
+		return errCredentialsInvalid
 	}
-	if time.Since(p.begun) > p.cfg.Hold { // regions that have refused the feed get another chance
-		p.tried = slices.DeleteFunc(p.tried, func(i int) bool { return !p.avoids(p.world.regions[i].name) })
+	if time.Since(p.startedAt) > p.cfg.HoldDown { // regions that have refused the feed get another chance
+		p.tried = slices.DeleteFunc(p.tried, func(i int) bool { return !p.mustAvoid(p.table.regions[i].name) })
 	}
-	if t, ok := p.world.pick("", p.tried); ok && t.index != p.from.index && !p.avoids(t.name) {
+	if t, ok := p.table.pick("", p.tried); ok && t.index != p.source.index && !p.mustAvoid(t.name) {
 		return errMoved
 	}
 	return nil
@@ -151,21 +151,21 @@ func (p *feeding) review() error {
 // resume requests the rest of the feed, and reports whether a region provides it within Config.Timeout. A feed that
 // includes pinned keys is never resumed, because the client must notice when changes of those keys start or stop
 // arriving.
-func (p *feeding) resume() bool {
-	if p.from.tellsPinned() || len(p.lastID) == 0 {
+func (p *feedBody) resume() bool {
+	if p.source.tellsPinned() || len(p.lastEventID) == 0 {
 		return false
 	}
-	p.from.end(false)
+	p.source.releaseConn(false)
 	for until := time.Now().Add(p.cfg.Timeout); time.Now().Before(until); {
 		select {
-		case <-p.serving.Done():
+		case <-p.streamsCtx.Done():
 			return false
-		case <-time.After(time.Until(p.begun.Add(resumePause))):
+		case <-time.After(time.Until(p.startedAt.Add(minResumeInterval))):
 		}
-		p.tried, p.asked, p.begun, p.deadline = nil, 0, time.Now(), until
+		p.tried, p.errorResponses, p.startedAt, p.deadline = nil, 0, time.Now(), until
 		if next := p.fly(); next != nil {
-			p.from.release()
-			if p.from = next; next.outcome == answered {
+			p.source.release()
+			if p.source = next; next.outcome == answered {
 				return next.isFeed() && !next.tellsPinned()
 			}
 		}
@@ -185,33 +185,33 @@ func (a *answer) tellsPinned() bool {
 // appendResumeRequest appends to b a request for the events after the last event id. Of the client's headers it copies
 // only Accept: the client is already authorized, and its minimum version vector may include entries that were lost with
 // the previous region.
-func (f *flight) appendResume(b []byte, t ticket) []byte {
+func (f *flight) appendResumeRequest(b []byte, t destination) []byte {
 	b = append(append(append(b, "GET "...), f.req.Request.Header.RequestURI()...), " HTTP/1.1\r\n"...)
 	b = appendField(b, "Accept", string(f.req.Request.Header.Peek("Accept")))
-	return append(appendField(appendField(b, "Host", t.addr), "Last-Event-ID", string(f.lastID)), "\r\n"...)
+	return append(appendField(appendField(b, "Host", t.addr), "Last-Event-ID", string(f.lastEventID)), "\r\n"...)
 }
 
 // SupportsBodyWriteTo implements fasthttp.BodyWriterTo. It makes fasthttp call WriteTo instead of Read.
-func (p *feeding) SupportsBodyWriteTo() bool { return true }
+func (p *feedBody) SupportsBodyWriteTo() bool { return true }
 
-func (p *feeding) Read([]byte) (int, error) { return 0, errors.ErrUnsupported }
+func (p *feedBody) Read([]byte) (int, error) { return 0, errors.ErrUnsupported }
 
 // Close implements io.Closer. The server calls it after sending the body, or after failing to.
-func (p *feeding) Close() error {
-	p.from.release()
+func (p *feedBody) Close() error {
+	p.source.release()
 	p.metrics.watchers.Dec()
-	p.world.flights.Add(-1)
-	p.leave()
+	p.table.flights.Add(-1)
+	p.unref()
 	return nil
 }
 
 // bindFeedsTo makes all feeds end when ctx ends. Their clients then reconnect, and reach the Router that has replaced
 // r.
-func (r *Router) endFeeds(ctx context.Context) {
-	r.serving = ctx
+func (r *Router) bindFeedsTo(ctx context.Context) {
+	r.streamsCtx = ctx
 	context.AfterFunc(ctx, func() {
-		for _, region := range r.world.regions {
-			region.feeds.fallSilent(true)
+		for _, region := range r.table.regions {
+			region.feedUpstream.markUnreachable(true)
 		}
 	})
 }

@@ -16,11 +16,11 @@ import (
 )
 
 // errOlderBuild means that a request was not sent, because the region's build would misinterpret it.
-var errOlder = errors.New("runs an older build")
+var errOlderBuild = errors.New("runs an older build")
 
-func (f *flight) olderBuild(region string) refusal {
-	_, unknown := f.novelty()
-	if f.feed {
+func (f *flight) olderBuildRefusal(region string) refusal {
+	_, unknown := f.requiredFormat()
+	if f.wantsFeed {
 		unknown = "feed of changes"
 	}
 	return refusal{503, "unavailable", "Nothing was done: region " + region + " runs an older build, which knows no " + unknown +
@@ -29,7 +29,7 @@ func (f *flight) olderBuild(region string) refusal {
 
 // requiredFormat returns the format that the request may need, and a description of that format's features. Erasures
 // and stock are included because an older region would respond with a misleading 404.
-func (f *flight) novelty() (version format.Version, what string) {
+func (f *flight) requiredFormat() (version format.Version, what string) {
 	switch {
 	case request.IsErasurePath(f.path):
 		return format.Erasure, "erasures"
@@ -46,26 +46,26 @@ func (f *flight) novelty() (version format.Version, what string) {
 // A region can be downgraded between two health checks, but not without closing its connections. So the format is
 // queried once per connection, before the first request that needs it. If a proxy in front of the region keeps
 // connections open, the health checks detect the downgrade.
-func (f *flight) admit(u *upstream, c *conn) error {
-	needs, _ := f.novelty()
-	if f.safe && needs < format.Erasure || min(c.format, format.Version(u.format.Load())) >= needs {
+func (f *flight) checkFormat(u *upstream, c *conn) error {
+	needs, _ := f.requiredFormat()
+	if f.readOnly && needs < format.Erasure || min(c.format, format.Version(u.format.Load())) >= needs {
 		return nil
 	}
-	byHead := needs > format.Deletion || f.headIsNew()
-	if !byHead && !f.linesMayBeNew() {
+	byHead := needs > format.Deletion || f.headersNeedDeletionFormat()
+	if !byHead && !f.batchMayNeedDeletionFormat() {
 		return nil
 	}
-	if err := u.askFormat(c, f.deadline); err != nil {
+	if err := u.queryFormat(c, f.deadline); err != nil {
 		return err
 	}
-	if c.format < needs && (byHead || f.anyLine(lineIsNew)) {
-		return errOlder
+	if c.format < needs && (byHead || f.anyLine(lineNeedsDeletionFormat)) {
+		return errOlderBuild
 	}
 	return nil
 }
 
 // headersNeedDeletionFormat reports whether the method or a header of a write needs format.Deletion.
-func (f *flight) headIsNew() bool {
+func (f *flight) headersNeedDeletionFormat() bool {
 	head := &f.req.Request.Header
 	return head.IsDelete() && request.DeletesRecord(http.MethodDelete, f.path) ||
 		len(head.PeekAll("X-Expires")) > 0 || len(head.PeekAll("If-Match")) > 0
@@ -73,7 +73,7 @@ func (f *flight) headIsNew() bool {
 
 // batchMayNeedDeletionFormat is a cheap substring search that avoids parsing most batches. If it returns false, no line
 // of the body needs format.Deletion.
-func (f *flight) linesMayBeNew() bool {
+func (f *flight) batchMayNeedDeletionFormat() bool {
 	if f.path != "/batch" {
 		return false
 	}
@@ -83,7 +83,7 @@ func (f *flight) linesMayBeNew() bool {
 
 // lineNeedsDeletionFormat reports whether a batch line needs format.Deletion. A line that is not a JSON object
 // does not, because every build refuses it.
-func lineIsNew(text []byte) bool {
+func lineNeedsDeletionFormat(text []byte) bool {
 	var members map[string]json.RawMessage
 	var op string
 	_ = json.Unmarshal(text, &members)
@@ -92,13 +92,13 @@ func lineIsNew(text []byte) bool {
 }
 
 // queryFormat sets c.format with an extra round trip to the region's health route.
-func (u *upstream) askFormat(c *conn, deadline time.Time) error {
-	safe := c.safe
-	if _, err := u.begin(c, deadline, true); err != nil {
+func (u *upstream) queryFormat(c *conn, deadline time.Time) error {
+	safe := c.retryable
+	if _, err := u.beginRoundTrip(c, deadline, true); err != nil {
 		return err
 	}
-	if !c.ask([]byte("GET " + request.HealthPath + " HTTP/1.1\r\nHost: " + u.addr + "\r\n\r\n")) {
-		return errEnded
+	if !c.sendIfUsable([]byte("GET " + request.HealthPath + " HTTP/1.1\r\nHost: " + u.addr + "\r\n\r\n")) {
+		return errConnClosed
 	}
 	var resp fasthttp.Response
 	switch err := c.receive(&resp); {
@@ -106,10 +106,10 @@ func (u *upstream) askFormat(c *conn, deadline time.Time) error {
 		return err
 	case resp.StatusCode() != http.StatusOK:
 		return fmt.Errorf("responds with %d to %s", resp.StatusCode(), request.HealthPath)
-	case resp.ConnectionClose() || c.in.Buffered() > 0:
-		return errEnded
+	case resp.ConnectionClose() || c.reader.Buffered() > 0:
+		return errConnClosed
 	}
 	c.format = request.ParseFormat(string(resp.Header.Peek(request.FormatHeader)))
-	_, err := u.begin(c, deadline, safe)
+	_, err := u.beginRoundTrip(c, deadline, safe)
 	return err
 }

@@ -21,7 +21,7 @@ func FuzzHead(f *testing.F) {
 		}
 		sent.Del("Authorization")
 		atomicityOf(sent.RequestURI())
-		head := bufio.NewReader(bytes.NewReader(appendHead(nil, &sent, 3, ticket{region: &region{addr: "a:1"}})))
+		head := bufio.NewReader(bytes.NewReader(appendRequestHeaders(nil, &sent, 3, destination{region: &region{addr: "a:1"}})))
 		if read.Read(head) != nil {
 			return // the region refuses it
 		}

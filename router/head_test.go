@@ -57,9 +57,9 @@ func TestHead_WhatARouterTakesARegionTakes(t *testing.T) {
 		seen[crdt.Origin{Region: "eu", Epoch: epoch + 1}] = 1 << 40
 	}
 	m.Apply(seen)
-	s.router.world.mu.Lock()
-	s.router.world.show("eu", []byte(seen.String()))
-	s.router.world.mu.Unlock()
+	s.router.table.mu.Lock()
+	s.router.table.recordVector("eu", []byte(seen.String()))
+	s.router.table.mu.Unlock()
 	for name, field := range map[string]string{"small headers": "a:\r\n", "a large one": "X-A: " + strings.Repeat("a", 15<<10) + "\r\n"} {
 		line := "GET /counter/a HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
 		head := line + strings.Repeat(field, (largest-len(line)-10)/len(field))
@@ -94,12 +94,12 @@ func TestHead_AbsoluteFormOfAHandle(t *testing.T) {
 	keepLog(s, "us", "eu=9")
 	for target, want := range map[string]string{"http://pangea.example/handle/a": "", "http://pangea.example/counter/a": "eu=9"} {
 		s.raw("GET " + target + " HTTP/1.1\r\nConnection: close\r\n" + end)
-		s.router.world.mu.Lock()
-		if got := s.router.world.seen["us"].String(); got != want {
+		s.router.table.mu.Lock()
+		if got := s.router.table.seen["us"].String(); got != want {
 			t.Errorf("after %s clients have seen %q of us, want %q", target, got, want)
 		}
-		s.router.world.forget("us")
-		s.router.world.mu.Unlock()
+		s.router.table.forget("us")
+		s.router.table.mu.Unlock()
 	}
 }
 

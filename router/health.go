@@ -3,46 +3,46 @@ package router
 import "time"
 
 // checkResult is the result of one health check.
-type verdict int
+type checkResult int
 
 const (
-	good       verdict = iota
-	unanswered         // a timeout or a broken connection, possibly caused by the network alone
-	denied             // the region responded with an error, or its host refused the connection
+	checkPassed  checkResult = iota
+	unanswered               // a timeout or a broken connection, possibly caused by the network alone
+	checkRefused             // the region responded with an error, or its host refused the connection
 )
 
 // health is the state of a region that results from its health checks.
 type health struct {
-	ready        bool
-	reason       string    // why the region is not ready; empty while it is ready
-	rises, falls int       // the number of consecutive passed and failed checks
-	risingSince  time.Time // the start of the first of the consecutive passed checks
-	checked      time.Time // the start of the last check; zero before the first
+	ready                  bool
+	reason                 string    // why the region is not ready; empty while it is ready
+	passStreak, failStreak int       // the number of consecutive passed and failed checks
+	passingSince           time.Time // the start of the first of the consecutive passed checks
+	lastCheck              time.Time // the start of the last check; zero before the first
 }
 
 const (
-	fall = 2 // this many consecutive checks without a response make a region not ready
-	rise = 3 // this many consecutive passed checks make a region ready again
+	unhealthyThreshold = 2 // this many consecutive checks without a response make a region not ready
+	healthyThreshold   = 3 // this many consecutive passed checks make a region ready again
 )
 
 // afterCheck returns the health after one more check, which began at start. A refusal and the very first check take
 // effect at once. Timeouts and recoveries need several checks in a row, so that clients do not follow a flapping
 // region.
-func (h health) after(v verdict, reason string, start time.Time) health {
-	first := h.checked.IsZero()
-	h.checked = start
-	if v == good {
-		if h.rises == 0 {
-			h.risingSince = start
+func (h health) afterCheck(v checkResult, reason string, start time.Time) health {
+	first := h.lastCheck.IsZero()
+	h.lastCheck = start
+	if v == checkPassed {
+		if h.passStreak == 0 {
+			h.passingSince = start
 		}
-		h.rises, h.falls = h.rises+1, 0
-		if first || h.rises >= rise {
+		h.passStreak, h.failStreak = h.passStreak+1, 0
+		if first || h.passStreak >= healthyThreshold {
 			h.ready, h.reason = true, ""
 		}
 		return h
 	}
-	h.rises, h.falls = 0, h.falls+1
-	if v == denied || first || h.falls >= fall {
+	h.passStreak, h.failStreak = 0, h.failStreak+1
+	if v == checkRefused || first || h.failStreak >= unhealthyThreshold {
 		h.ready = false
 	}
 	if !h.ready {

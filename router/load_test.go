@@ -40,7 +40,7 @@ func (l *replica) write(o crdt.Origin) crdt.Vector {
 
 func (l *replica) answers(o crdt.Origin, written func(crdt.Vector)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		demanded, err := crdt.ParseVector(r.Header.Get(minVersionVector))
+		demanded, err := crdt.ParseVector(r.Header.Get(minVersionVectorHeader))
 		v, changed := l.now()
 		for limit := time.After(time.Second); err == nil && !v.Covers(demanded); v, changed = l.now() {
 			select {
@@ -61,7 +61,7 @@ func (l *replica) answers(o crdt.Origin, written func(crdt.Vector)) http.Handler
 // Clients write and read without pause while us comes and goes, and us learns of eu's
 // writes with a lag: no client may get an error, or see less than it has seen.
 func TestMove_UnderLoadNobodySeesStaleState(t *testing.T) {
-	s := newStage(t, func(c *Config) { c.Hold = 50 * time.Millisecond })
+	s := newStage(t, func(c *Config) { c.HoldDown = 50 * time.Millisecond })
 	usLog := &replica{applied: crdt.Vector{}, changed: make(chan struct{})}
 	euLog := &replica{applied: crdt.Vector{}, changed: make(chan struct{})}
 	s.region["us"].set(func(a *actor) { a.handler = usLog.answers(us, euLog.join) }) // so a failover loses nothing

@@ -55,9 +55,9 @@ func TestMeasured_AMoveDemandsWhatClientsSaw(t *testing.T) {
 
 // smoothed is what the router takes a region's round trip for.
 func (s *stage) smoothed(name string) time.Duration {
-	for _, r := range s.router.world.status().Regions {
+	for _, r := range s.router.table.status().Regions {
 		if r.Region == name {
-			return time.Duration(r.Smoothed * float64(time.Second))
+			return time.Duration(r.SmoothedRTT * float64(time.Second))
 		}
 	}
 	s.t.Fatal("no region " + name)

@@ -9,44 +9,44 @@ import (
 
 // Reasons for moving all clients to another region. They are the values of the metric label "kind".
 const (
-	failover  = "failover"   // the current region was lost
-	failback  = "failback"   // a nearer region is ready again
-	calledOff = "called_off" // the new region did not catch up in time
-	drain     = "drain"      // the current region was drained
-	closer    = "closer"     // health checks show that another region responds faster
-	regained  = "regained"   // a region became ready after a period in which none was
-	start     = "start"      // the first choice of a region after startup
+	moveFailover    = "failover"   // the current region was lost
+	moveFailback    = "failback"   // a nearer region is ready again
+	moveAborted     = "called_off" // the new region did not catch up in time
+	moveDrain       = "drain"      // the current region was drained
+	moveToCloser    = "closer"     // health checks show that another region responds faster
+	moveAfterOutage = "regained"   // a region became ready after a period in which none was
+	moveInitial     = "start"      // the first choice of a region after startup
 )
 
 // moveKind returns the reason for a move between the regions at the indexes from and to. was is the state of the region
 // being left.
-func moveKind(from, to int, was view) string {
+func moveKind(from, to int, was candidate) string {
 	switch {
 	case !was.ready:
-		return failover
-	case was.held:
-		return calledOff
+		return moveFailover
+	case was.heldDown:
+		return moveAborted
 	case was.drained:
-		return drain
+		return moveDrain
 	case to < from:
-		return failback
+		return moveFailback
 	}
-	return closer
+	return moveToCloser
 }
 
 const statusClasses = 6 // 1xx to 5xx, and class 0 for a client that disconnected
 
 // metrics holds the router's metrics in slices by region index where possible, so that requests need no label lookups.
 type metrics struct {
-	requests  [][statusClasses]prometheus.Counter // by region and status class; the last row counts the router's own responses
-	repeats   [len(outcomeNames)]prometheus.Counter
-	latency   prometheus.Histogram
-	checks    []prometheus.Observer
-	detection prometheus.Histogram
-	reroute   prometheus.Histogram
-	comeback  prometheus.Histogram
-	watchers  prometheus.Gauge
-	moves     map[string]prometheus.Counter
+	requests      [][statusClasses]prometheus.Counter // by region and status class; the last row counts the router's own responses
+	retries       [len(outcomeNames)]prometheus.Counter
+	latency       prometheus.Histogram
+	checkDuration []prometheus.Observer
+	detectionTime prometheus.Histogram
+	rerouteTime   prometheus.Histogram
+	recoveryTime  prometheus.Histogram
+	watchers      prometheus.Gauge
+	moves         map[string]prometheus.Counter
 }
 
 func newMetrics(reg prometheus.Registerer, regions []*region) *metrics {
@@ -57,11 +57,11 @@ func newMetrics(reg prometheus.Registerer, regions []*region) *metrics {
 	m := &metrics{
 		latency: histogram("pangea_router_request_duration_seconds", 0.0005,
 			"Time from the end of a request to the end of its response, including retries."),
-		detection: histogram("pangea_router_detection_seconds", 0.001,
+		detectionTime: histogram("pangea_router_detection_seconds", 0.001,
 			"Time from a region's last successful response to the moment the router stopped sending to it."),
-		reroute: histogram("pangea_router_reroute_seconds", 0.001,
+		rerouteTime: histogram("pangea_router_reroute_seconds", 0.001,
 			"Time from the moment the router stopped sending to its current region to the first response from another region. It includes waiting for a client."),
-		comeback: histogram("pangea_router_return_seconds", 0.001,
+		recoveryTime: histogram("pangea_router_return_seconds", 0.001,
 			"Time from a lost region's first passed health check until it counted as ready: the cost of hysteresis."),
 		watchers: factory.NewGauge(prometheus.GaugeOpts{Name: "pangea_router_watchers", Help: "Clients that are connected to GET /changes."}),
 		moves:    map[string]prometheus.Counter{},
@@ -69,20 +69,20 @@ func newMetrics(reg prometheus.Registerer, regions []*region) *metrics {
 	moves := factory.NewCounterVec(prometheus.CounterOpts{
 		Name: "pangea_router_moves_total", Help: "Moves of all clients to another region, or to none.",
 	}, []string{"kind"})
-	for _, kind := range []string{failover, failback, calledOff, drain, closer, regained, start} {
+	for _, kind := range []string{moveFailover, moveFailback, moveAborted, moveDrain, moveToCloser, moveAfterOutage, moveInitial} {
 		m.moves[kind] = moves.WithLabelValues(kind)
 	}
 	repeats := factory.NewCounterVec(prometheus.CounterOpts{
 		Name: "pangea_router_repeats_total", Help: "Requests sent to another region, by how the attempt before ended.",
 	}, []string{"reason"})
-	for o := refused; o <= broken; o++ {
-		m.repeats[o] = repeats.WithLabelValues(o.String())
+	for o := outcomeNotSent; o <= outcomeBroken; o++ {
+		m.retries[o] = repeats.WithLabelValues(o.String())
 	}
-	m.perRegion(factory, regions)
+	m.registerPerRegion(factory, regions)
 	return m
 }
 
-func (m *metrics) perRegion(factory promauto.Factory, regions []*region) {
+func (m *metrics) registerPerRegion(factory promauto.Factory, regions []*region) {
 	target := []string{"target"}
 	checks := factory.NewHistogramVec(prometheus.HistogramOpts{
 		Name: "pangea_router_check_duration_seconds", Help: "Duration of a region's health checks, including failed ones.",
@@ -98,7 +98,7 @@ func (m *metrics) perRegion(factory promauto.Factory, regions []*region) {
 		return row
 	}
 	for _, r := range regions {
-		m.checks = append(m.checks, checks.WithLabelValues(r.name))
+		m.checkDuration = append(m.checkDuration, checks.WithLabelValues(r.name))
 		m.requests = append(m.requests, answeredBy(r.name))
 	}
 	m.requests = append(m.requests, answeredBy("none"))
@@ -106,7 +106,7 @@ func (m *metrics) perRegion(factory promauto.Factory, regions []*region) {
 
 // registerGauges registers the gauges of each region. The durations of the last outage are gauges too, because a
 // histogram of a few outages does not show exact values.
-func (w *world) export(factory promauto.Factory) {
+func (w *regionTable) registerGauges(factory promauto.Factory) {
 	for _, r := range w.regions {
 		gauge := func(name, help string, labels prometheus.Labels, value func() float64) {
 			labels["target"] = r.name
@@ -117,9 +117,9 @@ func (w *world) export(factory promauto.Factory) {
 			})
 		}
 		gauge("pangea_router_region_ready", "1 while requests may be sent to the region.",
-			prometheus.Labels{}, func() float64 { return number(r.ready) })
+			prometheus.Labels{}, func() float64 { return boolToFloat(r.ready) })
 		gauge("pangea_router_region_drained", "1 while the region is drained: others take its clients.",
-			prometheus.Labels{}, func() float64 { return number(w.drained[r.name]) })
+			prometheus.Labels{}, func() float64 { return boolToFloat(w.drained[r.name]) })
 		for part, took := range map[string]*float64{
 			"detection": &r.outage.Detection, "reroute": &r.outage.Reroute, "return": &r.outage.Return,
 		} {
@@ -129,7 +129,7 @@ func (w *world) export(factory promauto.Factory) {
 	}
 }
 
-func number(on bool) float64 {
+func boolToFloat(on bool) float64 {
 	if on {
 		return 1
 	}
@@ -138,7 +138,7 @@ func number(on bool) float64 {
 
 // observeResponse counts a response of the region at index target, or of the router itself if target is -1. Status 0
 // means that the client disconnected first.
-func (m *metrics) served(target, status int, took time.Duration) {
+func (m *metrics) observeResponse(target, status int, took time.Duration) {
 	if target < 0 {
 		target = len(m.requests) - 1
 	}

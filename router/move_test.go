@@ -24,9 +24,9 @@ func keepLog(s *stage, name, vector string) *log {
 		a.handler = func(w http.ResponseWriter, r *http.Request) {
 			l.mu.Lock()
 			defer l.mu.Unlock()
-			l.demands = append(l.demands, r.Header.Get(minVersionVector))
+			l.demands = append(l.demands, r.Header.Get(minVersionVectorHeader))
 			w.Header().Set("X-Served-By", name)
-			if v, err := crdt.ParseVector(r.Header.Get(minVersionVector)); err != nil || !l.applied.Covers(v) {
+			if v, err := crdt.ParseVector(r.Header.Get(minVersionVectorHeader)); err != nil || !l.applied.Covers(v) {
 				sendProblem(w, 503, "not-caught-up", name+" is behind.")
 				return
 			}
@@ -77,7 +77,7 @@ func TestMove_FailbackDemandsWhatClientsSaw(t *testing.T) {
 	keepLog(s, "eu", "eu=9,us=3")
 	away(s)
 	back(s)
-	s.servedBy(s.do("GET", "/counter/a", "", minVersionVector, "us=3,ap=0"), "us")
+	s.servedBy(s.do("GET", "/counter/a", "", minVersionVectorHeader, "us=3,ap=0"), "us")
 	if got, want := usLog.lastDemand(), "ap=0,eu=9,us=3"; got != want {
 		t.Errorf("the first request demanded %q, want %q, joined with the client's own", got, want)
 	}
@@ -106,9 +106,9 @@ func TestMove_IsCalledOffWhenTheNearerRegionIsBehind(t *testing.T) {
 		t.Error("us was asked again while it is held")
 	}
 	usLog.apply(t, "eu=9")
-	s.router.world.mu.Lock()
-	s.router.world.regions[0].heldUntil = s.router.world.regions[0].checked // the hold is over
-	s.router.world.mu.Unlock()
+	s.router.table.mu.Lock()
+	s.router.table.regions[0].heldDownUntil = s.router.table.regions[0].lastCheck // the hold is over
+	s.router.table.mu.Unlock()
 	s.until("us is current", func() bool { return s.current() == "us" })
 	s.servedBy(s.do("GET", "/counter/a", ""), "us")
 }

@@ -12,38 +12,40 @@ type outage struct {
 }
 
 // recordSuccess records that region i has just responded to a health check or a client.
-func (w *world) good(i int) { w.regions[i].lastGood.Store(int64(time.Since(w.begun))) }
+func (w *regionTable) recordSuccess(i int) {
+	w.regions[i].lastSuccess.Store(int64(time.Since(w.createdAt)))
+}
 
 // recordServed records that region i has responded to a client. It takes the lock only for the first response after a
 // failover, to record the reroute time.
-func (w *world) served(i int) {
-	w.good(i)
-	lost := w.deserted.Load()
-	if lost == nil || lost == w.regions[i] || !w.deserted.CompareAndSwap(lost, nil) {
+func (w *regionTable) recordServed(i int) {
+	w.recordSuccess(i)
+	lost := w.failedOverFrom.Load()
+	if lost == nil || lost == w.regions[i] || !w.failedOverFrom.CompareAndSwap(lost, nil) {
 		return
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	lost.outage.Reroute = time.Since(lost.outage.Lost).Seconds()
-	w.metrics.reroute.Observe(lost.outage.Reroute)
+	w.metrics.rerouteTime.Observe(lost.outage.Reroute)
 }
 
 // beginOutage notes the loss of region i.
-func (w *world) beginOutage(i int, now time.Time) {
+func (w *regionTable) beginOutage(i int, now time.Time) {
 	r := w.regions[i]
-	sinceGood := max(0, now.Sub(w.begun)-time.Duration(r.lastGood.Load()))
+	sinceGood := max(0, now.Sub(w.createdAt)-time.Duration(r.lastSuccess.Load()))
 	r.outage = outage{Lost: now, Detection: sinceGood.Seconds()}
-	w.metrics.detection.Observe(r.outage.Detection)
+	w.metrics.detectionTime.Observe(r.outage.Detection)
 	if i == w.current { // otherwise no clients need rerouting
-		w.deserted.Store(r)
+		w.failedOverFrom.Store(r)
 	}
 }
 
 // endOutage notes that region r is ready, again or for the first time.
-func (w *world) endOutage(r *region, now time.Time) {
-	w.deserted.CompareAndSwap(r, nil)
+func (w *regionTable) endOutage(r *region, now time.Time) {
+	w.failedOverFrom.CompareAndSwap(r, nil)
 	if !r.outage.Lost.IsZero() {
-		r.outage.Return = now.Sub(r.risingSince).Seconds()
-		w.metrics.comeback.Observe(r.outage.Return)
+		r.outage.Return = now.Sub(r.passingSince).Seconds()
+		w.metrics.recoveryTime.Observe(r.outage.Return)
 	}
 }

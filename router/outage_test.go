@@ -54,7 +54,7 @@ func TestOutage_IsMeasured(t *testing.T) {
 		}
 	}
 	m := s.router.metrics
-	for name, h := range map[string]prometheus.Histogram{"detection": m.detection, "reroute": m.reroute, "return": m.comeback} {
+	for name, h := range map[string]prometheus.Histogram{"detection": m.detectionTime, "reroute": m.rerouteTime, "return": m.recoveryTime} {
 		if got := observed(t, h); got != 1 {
 			t.Errorf("%d times of a %s were counted, want 1", got, name)
 		}
@@ -66,14 +66,14 @@ func TestOutage_IsMeasured(t *testing.T) {
 func TestOutage_OfAnUnusedRegion(t *testing.T) {
 	const while = 1500 * time.Millisecond
 	s := newStage(t)
-	s.until("the router has run for a while", func() bool { return time.Since(s.router.world.begun) > while })
+	s.until("the router has run for a while", func() bool { return time.Since(s.router.table.createdAt) > while })
 	s.region["ap"].set(func(a *actor) { a.ready = false })
 	s.until("ap is lost", func() bool { return s.regionStatus("ap").Outage != nil })
 	s.servedBy(s.do("GET", "/profile/a", ""), "us")
 	if o := s.regionStatus("ap").Outage; seconds(o.Detection) > while {
 		t.Errorf("it shows %+v, want a detection of about the time between two checks", *o)
 	}
-	if o := s.regionStatus("ap").Outage; o.Reroute != 0 || observed(t, s.router.metrics.reroute) != 0 {
+	if o := s.regionStatus("ap").Outage; o.Reroute != 0 || observed(t, s.router.metrics.rerouteTime) != 0 {
 		t.Errorf("it shows %+v, want no reroute", *o)
 	}
 }

@@ -10,31 +10,31 @@ import (
 )
 
 const (
-	versionVector    = "X-Version-Vector"
-	minVersionVector = "X-Min-Version-Vector"
+	versionVectorHeader    = "X-Version-Vector"
+	minVersionVectorHeader = "X-Min-Version-Vector"
 )
 
 // appendRequestHeaders appends to b the request line and headers of r, for the region t and a body of length bytes. The
 // request target is copied unchanged.
-func appendHead(b []byte, r *fasthttp.RequestHeader, length int, t ticket) []byte {
+func appendRequestHeaders(b []byte, r *fasthttp.RequestHeader, length int, t destination) []byte {
 	b = append(append(b, r.Method()...), ' ')
 	b = append(append(b, r.RequestURI()...), " HTTP/1.1\r\n"...)
 	if len(r.Host()) == 0 {
 		b = appendField(b, "Host", t.addr)
 	}
-	raised := raise(r.Peek(minVersionVector), t.demand)
+	raised := raiseMinVector(r.Peek(minVersionVectorHeader), t.minVector)
 	hop := hopByHop(r.PeekAll("Connection"))
 	for name, value := range r.AllInOrder() {
 		switch {
 		case hop.has(name), string(name) == "Content-Length", string(name) == "Expect": // the router has already read the whole body
-		case string(name) == minVersionVector && raised != "":
+		case string(name) == minVersionVectorHeader && raised != "":
 		case string(name) == "Authorization" && r.Peek("Authorization") == nil: // authorize has deleted the header, but AllInOrder still yields it
 		default:
 			b = appendField(b, name, value)
 		}
 	}
 	if raised != "" {
-		b = appendField(b, minVersionVector, raised)
+		b = appendField(b, minVersionVectorHeader, raised)
 	}
 	if length > 0 || !r.IsGet() && !r.IsHead() {
 		b = append(strconv.AppendInt(append(b, "Content-Length: "...), int64(length), 10), "\r\n"...)
@@ -49,7 +49,7 @@ func appendField[T string | []byte](b []byte, name, value T) []byte {
 
 // raiseMinVector merges v into own, the client's X-Min-Version-Vector. It returns "" if the client's header must be
 // forwarded unchanged: when v is nil, or when own is invalid, which the region will report.
-func raise(own []byte, v crdt.Vector) string {
+func raiseMinVector(own []byte, v crdt.Vector) string {
 	if v == nil {
 		return ""
 	}

@@ -24,17 +24,17 @@ func (r *Router) ownPages(reg *prometheus.Registry) map[string]fasthttp.RequestH
 			req.Response.Header.Set(request.FormatHeader, strconv.Itoa(int(format.Stock))) // the newest format that checkFormat knows
 			writeJSON(req, map[string]string{"status": "alive", "router": r.cfg.Region})
 		},
-		"/metrics": r.adapt(promhttp.HandlerFor(reg, promhttp.HandlerOpts{})),
+		"/metrics": r.adaptHandler(promhttp.HandlerFor(reg, promhttp.HandlerOpts{})),
 		"/openapi.json": func(req *fasthttp.RequestCtx) {
 			req.SetContentType("application/json")
 			req.SetBodyString(openapi.JSON())
 		},
-		"/router/status": func(req *fasthttp.RequestCtx) { writeJSON(req, r.world.status()) },
+		"/router/status": func(req *fasthttp.RequestCtx) { writeJSON(req, r.table.status()) },
 	}
 }
 
 // serveOwnRoute handles a route that is never forwarded to a region.
-func (r *Router) own(req *fasthttp.RequestCtx, path string) {
+func (r *Router) serveOwnRoute(req *fasthttp.RequestCtx, path string) {
 	if page := r.pages[path]; page != nil {
 		page(req)
 		return
@@ -48,7 +48,7 @@ func (r *Router) own(req *fasthttp.RequestCtx, path string) {
 // validateOwnRequest refuses a request for one of the router's own routes, and returns false, if it has a parameter or
 // header that the route would silently ignore. Forwarded requests are validated by the region, whose build may know
 // more parameters.
-func understood(req *fasthttp.RequestCtx) bool {
+func validateOwnRequest(req *fasthttp.RequestCtx) bool {
 	uri, _ := httpserver.ParseTarget(string(req.Request.Header.RequestURI()))
 	err := api.CheckRouterRequest(&req.Request.Header, uri)
 	if err != nil {
@@ -60,7 +60,7 @@ func understood(req *fasthttp.RequestCtx) bool {
 // isRegionOnlyPath reports whether path is a route of regions that the router must not forward. A snapshot holds a
 // transaction open and delays log truncation. Reserving a handle or receiving a stock transfer withholds it from other
 // clients. /freeze addresses one specific region, not the nearest.
-func unrouted(path string) bool {
+func isRegionOnlyPath(path string) bool {
 	switch path {
 	case "/snapshot", "/reserve", "/settle", "/give", request.FreezePath:
 		return true
@@ -70,17 +70,17 @@ func unrouted(path string) bool {
 
 // adaptHandler converts a net/http handler to a fasthttp handler. A streaming handler learns of a client's disconnect
 // at its next write.
-func (r *Router) adapt(h http.Handler) fasthttp.RequestHandler {
+func (r *Router) adaptHandler(h http.Handler) fasthttp.RequestHandler {
 	adapted := fasthttpadaptor.NewFastHTTPHandler(h)
 	return func(req *fasthttp.RequestCtx) {
-		defer r.rescue(req, nil)
-		body, refusal := readBody(req, maxBody) // the adapter would read the body without a size limit
+		defer r.recoverPanic(req, nil)
+		body, refusal := readBody(req, maxBodyBytes) // the adapter would read the body without a size limit
 		if refusal != nil {
 			refuse(req, *refusal)
 			return
 		}
 		if _, err := url.ParseRequestURI(string(req.Request.Header.RequestURI())); err != nil {
-			refuse(req, unreadable(err)) // the adapter would respond with 500
+			refuse(req, refusalForReadError(err)) // the adapter would respond with 500
 			return
 		}
 		req.Request.SetBodyRaw(body)

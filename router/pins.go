@@ -20,7 +20,7 @@ import (
 
 // findPin returns the pinned prefix that matches the key in path, and the name of its home region (I11). Both are "" if
 // the key is not pinned. It returns an error if the key cannot be unescaped.
-func home(pins data.Pins, path string) (prefix, name string, err error) {
+func findPin(pins data.Pins, path string) (prefix, name string, err error) {
 	class, rest, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/")
 	if class == data.Handle.String() || class == "conflicts" || class == "erasures" && (rest == "preview" || uuid.Validate(rest) == nil) {
 		return "", "", nil // these routes have no pinnable key; any other may have one, even with a misspelled class
@@ -33,17 +33,17 @@ func home(pins data.Pins, path string) (prefix, name string, err error) {
 
 // routesByShape returns the route patterns of the OpenAPI description, indexed by their pathShape, in which "{}"
 // replaces the key.
-func routes() map[string]string {
+func routesByShape() map[string]string {
 	var description struct{ Paths map[string]json.RawMessage }
 	_ = json.Unmarshal([]byte(openapi.JSON()), &description) // the embedded description is always valid
 	known := map[string]string{}
 	for path := range description.Paths {
-		known[shape(path)] = path
+		known[pathShape(path)] = path
 	}
 	return known
 }
 
-func shape(path string) string {
+func pathShape(path string) string {
 	parts := strings.Split(path, "/")
 	if len(parts) > 2 && path != request.PreviewPath {
 		parts[2] = "{}"
@@ -58,10 +58,10 @@ func (f *flight) keep() bool {
 	if len(f.Pins()) == 0 {
 		return true
 	}
-	prefix, home, err := home(f.Pins(), f.path)
+	prefix, home, err := findPin(f.Pins(), f.path)
 	switch home {
 	case "":
-		if err != nil || f.routes[shape(f.path)] == "" {
+		if err != nil || f.routes[pathShape(f.path)] == "" {
 			f.stay()
 		}
 		return true
@@ -69,11 +69,11 @@ func (f *flight) keep() bool {
 		f.stay()
 		return true
 	}
-	refuseWith(f.req, http.StatusMisdirectedRequest, pinned(prefix, home))
+	refuseWith(f.req, http.StatusMisdirectedRequest, pinnedProblem(prefix, home))
 	return false
 }
 
-func pinned(prefix, home string) request.Problem {
+func pinnedProblem(prefix, home string) request.Problem {
 	return request.Problem{
 		Status: http.StatusMisdirectedRequest, Type: "/problems/pinned", Title: "The key is pinned to another region",
 		Detail: "Send the request to " + home + ", to which keys with the prefix " + prefix + " are pinned.", Home: home, Prefix: prefix,
@@ -82,7 +82,7 @@ func pinned(prefix, home string) request.Problem {
 
 // restrictToOwnRegion excludes all regions except the router's own, by marking them as tried.
 func (f *flight) stay() {
-	for i, r := range f.world.regions {
+	for i, r := range f.table.regions {
 		if r.name != f.cfg.Region {
 			f.tried = append(f.tried, i)
 		}
@@ -91,7 +91,7 @@ func (f *flight) stay() {
 
 // bodyHasPinnedKey reports whether the body contains, or may contain, a pinned key. Such a request may go only to the
 // router's own region, because otherwise the key or its value would cross a region boundary.
-func (f *flight) hasPinned() bool {
+func (f *flight) bodyHasPinnedKey() bool {
 	switch {
 	case len(f.Pins()) == 0:
 		return false
@@ -106,14 +106,14 @@ func (f *flight) hasPinned() bool {
 			ref, ok := api.RefIn(text)
 			return !ok || f.Pins().Keep(ref.Class, ref.Key)
 		})
-	case request.IsErasurePath(f.path) && (!f.safe || len(f.body) > 0):
+	case request.IsErasurePath(f.path) && (!f.readOnly || len(f.body) > 0):
 		return f.erasesPinned()
 	}
 	return false
 }
 
 func (f *flight) erasesPinned() bool {
-	body, err := f.unpacked()
+	body, err := f.decompressedBody()
 	subject, ok := api.SubjectIn(body)
 	return err != nil || !ok || slices.ContainsFunc(slices.Concat(subject.Prefixes, subject.Keys), func(key string) bool {
 		return f.Pins().Keep(data.Profile, key)
@@ -122,7 +122,7 @@ func (f *flight) erasesPinned() bool {
 
 // mustAvoid reports whether sending this list or feed request to region would move pinned keys across a region
 // boundary.
-func (f *flight) avoids(region string) bool {
+func (f *flight) mustAvoid(region string) bool {
 	return region != f.cfg.Region && len(f.Pins()) > 0 && (f.listsPinned(region) || f.watchesPinned(region))
 }
 
@@ -156,7 +156,7 @@ func (f *flight) listsPinned(region string) bool {
 // anyLine reports whether matches returns true for some line of the body. It also returns true if the body cannot be
 // decompressed.
 func (f *flight) anyLine(matches func(text []byte) bool) bool {
-	body, err := f.unpacked()
+	body, err := f.decompressedBody()
 	if err != nil {
 		return true
 	}
@@ -168,9 +168,9 @@ func (f *flight) anyLine(matches func(text []byte) bool) bool {
 	return false
 }
 
-func (f *flight) unpacked() ([]byte, error) {
+func (f *flight) decompressedBody() ([]byte, error) {
 	if len(f.req.Request.Header.ContentEncoding()) == 0 {
 		return f.body, nil
 	}
-	return httpserver.Gunzip(f.req, nil, f.body, maxBatch)
+	return httpserver.Gunzip(f.req, nil, f.body, maxBatchBytes)
 }

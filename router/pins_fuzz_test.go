@@ -33,7 +33,7 @@ func FuzzPinned(f *testing.F) {
 		Regions: []topology.Region{{Name: "us"}, {Name: "eu"}}, Pins: data.Pins{"eu:": "eu", "é:": "eu"},
 		Handles: topology.Handles{Shards: 1, Owners: map[string]string{"us": "0"}},
 	}
-	home := &Router{cfg: Config{Region: "eu"}, world: newWorld(Config{Region: "eu"}, world), routes: routes()}
+	home := &Router{cfg: Config{Region: "eu"}, table: newRegionTable(Config{Region: "eu"}, world), routes: routesByShape()}
 	f.Fuzz(func(t *testing.T, line, body string, packed bool) {
 		var req fasthttp.RequestCtx
 		req.Init2(nil, nil, false)
@@ -64,8 +64,8 @@ func mayLeave(f *flight) bool {
 	if f.path == "/batch" && f.req.IsPost() {
 		f.atomic = atomicityOf(head.RequestURI())
 	}
-	f.once = f.happensOnce()
-	return strings.HasPrefix(f.path, "/") && f.keep() && f.keepWhole() && len(f.tried) == 0 && !f.hasPinned() && !f.listsPinned("us")
+	f.guardedByClaim = f.isGuardedByClaim()
+	return strings.HasPrefix(f.path, "/") && f.keep() && f.keepWhole() && len(f.tried) == 0 && !f.bodyHasPinnedKey() && !f.listsPinned("us")
 }
 
 func answerAsUS(world *topology.Topology, req *fasthttp.RequestCtx) {

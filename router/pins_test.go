@@ -41,7 +41,7 @@ func TestPins_OnlyTheHomeIsAsked(t *testing.T) {
 			t.Errorf("%s: got %d, want %d", do, got.status, status)
 		}
 		if status == 421 {
-			if p := readProblem([]byte(got.body)); p.Name() != "pinned" || p.Home != "eu" || p.Prefix != "gdpr:" {
+			if p := parseProblem([]byte(got.body)); p.Name() != "pinned" || p.Home != "eu" || p.Prefix != "gdpr:" {
 				t.Errorf("%s: %s", do, got.body)
 			}
 		}
@@ -78,8 +78,8 @@ func TestPins_AreFoundInABatch(t *testing.T) {
 		"": false, `{"key":"a"}`: false, `{"key":"a","value":"own:a"}` + "\r\n\n": false,
 		`{"key":"own:a"}`: true, `{"key":"a"}` + "\n" + `{"value":1,"key":"\u006fwn:a"}`: true, `{"key":"own:a"`: true,
 	} {
-		f := &flight{path: "/batch", Router: &Router{world: newWorld(Config{}, &topology.Topology{Pins: data.Pins{"own:": "us"}})}, req: incoming(), body: []byte(body)}
-		if got := f.hasPinned(); got != want {
+		f := &flight{path: "/batch", Router: &Router{table: newRegionTable(Config{}, &topology.Topology{Pins: data.Pins{"own:": "us"}})}, req: incoming(), body: []byte(body)}
+		if got := f.bodyHasPinnedKey(); got != want {
 			t.Errorf("%q: %v", body, got)
 		}
 		f.req.Request.Header.SetContentEncoding("gzip")
@@ -87,10 +87,10 @@ func TestPins_AreFoundInABatch(t *testing.T) {
 		w := gzip.NewWriter(&packed)
 		_, _ = w.Write(f.body)
 		_ = w.Close()
-		if f.body = packed.Bytes(); f.hasPinned() != want {
+		if f.body = packed.Bytes(); f.bodyHasPinnedKey() != want {
 			t.Errorf("%q, packed: %v", body, !want)
 		}
-		if f.body = f.body[:len(f.body)/2]; !f.hasPinned() {
+		if f.body = f.body[:len(f.body)/2]; !f.bodyHasPinnedKey() {
 			t.Errorf("%q, half of it packed: nobody knows", body)
 		}
 	}

@@ -8,35 +8,35 @@ import (
 )
 
 // candidate holds the properties of a region on which the routing choice depends.
-type view struct {
-	ready   bool
-	held    bool // a move of clients to the region was recently aborted
-	drained bool
-	cost    time.Duration // the distance to the region, according to the Policy
+type candidate struct {
+	ready    bool
+	heldDown bool // a move of clients to the region was recently aborted
+	drained  bool
+	cost     time.Duration // the distance to the region, according to the Policy
 }
 
 // chooseRegion returns the index of the nearest ready region that is not in tried, or -1. Drained regions rank after
 // the others. Held-down regions rank last, because they lag behind what clients have seen.
-func choose(regions []view, tried []int) int {
+func chooseRegion(regions []candidate, tried []int) int {
 	best := -1
 	for i, r := range regions {
 		if !r.ready || slices.Contains(tried, i) {
 			continue
 		}
-		if best < 0 || r.nearer(regions[best]) {
+		if best < 0 || r.betterThan(regions[best]) {
 			best = i
 		}
 	}
 	return best
 }
 
-func (v view) nearer(than view) bool {
+func (v candidate) betterThan(than candidate) bool {
 	return cmp.Or(cmp.Compare(v.rank(), than.rank()), cmp.Compare(v.cost, than.cost)) < 0
 }
 
-func (v view) rank() int {
+func (v candidate) rank() int {
 	switch {
-	case v.held:
+	case v.heldDown:
 		return 2
 	case v.drained:
 		return 1
@@ -55,7 +55,7 @@ const (
 )
 
 // smoothRTT returns the smoothed round-trip time after the sample next, as in RFC 6298.
-func smooth(before, next time.Duration) time.Duration {
+func smoothRTT(before, next time.Duration) time.Duration {
 	if before == 0 {
 		return next
 	}
@@ -64,26 +64,26 @@ func smooth(before, next time.Duration) time.Duration {
 
 // switchMargin returns how much nearer than the current region another region must be before clients move. This
 // prevents flapping between two equally distant regions.
-func stay(cost time.Duration) time.Duration { return cost/4 + 5*time.Millisecond }
+func switchMargin(cost time.Duration) time.Duration { return cost/4 + 5*time.Millisecond }
 
 // outcome is how one attempt at one region ended. Of two attempts, the client gets the result with the higher outcome.
 type outcome int
 
 const (
-	refused     outcome = iota // nothing of the request was sent: no effect
-	notReady                   // 503 not-ready: no effect
-	older                      // not sent, because the region's build would misinterpret it: no effect
-	behind                     // 503 not-caught-up: no effect
-	unavailable                // any other 503 of a region, except the problem "reserved": no effect
-	noRights                   // 503 rights-away, the region's share of a stock is too small: no effect, and the region is healthy
-	uncertain                  // 504: the request may have taken effect
-	broken                     // a lost connection or a timeout: the request may have taken effect
+	outcomeNotSent        outcome = iota // nothing of the request was sent: no effect
+	outcomeNotReady                      // 503 not-ready: no effect
+	outcomeOlderBuild                    // not sent, because the region's build would misinterpret it: no effect
+	outcomeNotCaughtUp                   // 503 not-caught-up: no effect
+	outcomeUnavailable                   // any other 503 of a region, except the problem "reserved": no effect
+	noRights                             // 503 rights-away, the region's share of a stock is too small: no effect, and the region is healthy
+	outcomeGatewayTimeout                // 504: the request may have taken effect
+	outcomeBroken                        // a lost connection or a timeout: the request may have taken effect
 	answered
 )
 
 var outcomeNames = [...]string{
-	refused: "refused", notReady: "not_ready", older: "older_build", behind: "not_caught_up", unavailable: "unavailable",
-	noRights: "rights_away", uncertain: "uncertain", broken: "broken", answered: "answered",
+	outcomeNotSent: "refused", outcomeNotReady: "not_ready", outcomeOlderBuild: "older_build", outcomeNotCaughtUp: "not_caught_up", outcomeUnavailable: "unavailable",
+	noRights: "rights_away", outcomeGatewayTimeout: "uncertain", outcomeBroken: "broken", answered: "answered",
 }
 
 func (o outcome) String() string { return outcomeNames[o] }
@@ -91,15 +91,15 @@ func (o outcome) String() string { return outcomeNames[o] }
 // mayRetry reports whether a request whose attempt ended with o may be sent to another region. After an error response,
 // only one more region is tried, because the cause is often global: a handle whose owner is unreachable is unavailable
 // everywhere.
-func mayRepeat(o outcome, safe bool, asked int) bool {
+func mayRetry(o outcome, safe bool, errorResponses int) bool {
 	switch o {
-	case refused, notReady, older:
+	case outcomeNotSent, outcomeNotReady, outcomeOlderBuild:
 		return true
-	case behind, unavailable, noRights:
-		return asked == 0
-	case uncertain:
-		return safe && asked == 0
-	case broken:
+	case outcomeNotCaughtUp, outcomeUnavailable, noRights:
+		return errorResponses == 0
+	case outcomeGatewayTimeout:
+		return safe && errorResponses == 0
+	case outcomeBroken:
 		return safe
 	}
 	return false
@@ -107,6 +107,6 @@ func mayRepeat(o outcome, safe bool, asked int) bool {
 
 // isReadOnly reports whether a request changes nothing, and so may be sent to several regions. An Idempotency-Key does
 // not allow that for a write, because regions do not share their keys.
-func isSafe(method []byte, path string) bool {
+func isReadOnly(method []byte, path string) bool {
 	return string(method) == http.MethodGet || string(method) == http.MethodHead || path == "/read" || path == "/erasures/preview"
 }

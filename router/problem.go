@@ -33,7 +33,7 @@ func refuseWith(req *fasthttp.RequestCtx, status int, problem any) {
 }
 
 // parseProblem parses the body of a region's error response. It returns an empty problem if the body is not valid.
-func readProblem(body []byte) *request.Problem {
+func parseProblem(body []byte) *request.Problem {
 	var p request.Problem
 	if json.Unmarshal(body, &p) != nil {
 		return &request.Problem{}

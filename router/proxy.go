@@ -15,26 +15,26 @@ import (
 // proxyRequest is the state of one client request across its attempts at one or more regions.
 type flight struct {
 	*Router
-	req      *fasthttp.RequestCtx
-	trace    *trace.Request // nil if the request is not traced
-	path     string         // the request path, still escaped
-	begun    time.Time
-	body     []byte
-	safe     bool
-	atomic   atomicity
-	once     bool          // the write commits at most once, even if it is sent to several regions
-	deadline time.Time     // the time by which the response must begin
-	pause    time.Duration // the longest gap allowed within the response; a batch queues and commits between its parts
-	wait     time.Duration // the duration from the client's Prefer: wait header
-	wanted   string        // the region to try next, if it is ready
-	tried    []int         // the indexes of the regions that were tried or are excluded
-	asked    int           // the number of ready regions that responded with an error
-	crowded  bool          // a region was skipped because too many requests to it are in flight
-	target   int           // the index of the region that responded; -1 for the router itself
-	streams  bool          // the response body is sent after the handler has returned
+	req                 *fasthttp.RequestCtx
+	trace               *trace.Request // nil if the request is not traced
+	path                string         // the request path, still escaped
+	startedAt           time.Time
+	body                []byte
+	readOnly            bool
+	atomic              atomicity
+	guardedByClaim      bool          // the write commits at most once, even if it is sent to several regions
+	deadline            time.Time     // the time by which the response must begin
+	responseIdleTimeout time.Duration // the longest gap allowed within the response; a batch queues and commits between its parts
+	preferredWait       time.Duration // the duration from the client's Prefer: wait header
+	preferredRegion     string        // the region to try next, if it is ready
+	tried               []int         // the indexes of the regions that were tried or are excluded
+	errorResponses      int           // the number of ready regions that responded with an error
+	overloaded          bool          // a region was skipped because too many requests to it are in flight
+	servedBy            int           // the index of the region that responded; -1 for the router itself
+	streaming           bool          // the response body is sent after the handler has returned
 
-	feed        bool   // the request is a GET /changes
-	lastID      []byte // the id of the last feed event sent to the client
+	wantsFeed   bool   // the request is a GET /changes
+	lastEventID []byte // the id of the last feed event sent to the client
 	credentials []byte // the client's Authorization header, for feeds and tickets
 	uri         []byte // the feed's original URI, including its ticket
 }
@@ -55,34 +55,34 @@ func (f *flight) proxy() {
 	if strings.HasPrefix(f.path, "/release/") { // only one region may release stock; another region's 421 would hide why that one failed
 		f.stay()
 	}
-	limit := maxBody
+	limit := maxBodyBytes
 	if f.path == "/batch" || f.path == "/read" {
-		limit = maxBatch
+		limit = maxBatchBytes
 	}
 	body, refusal := readBody(f.req, limit)
 	if refusal != nil {
 		refuse(f.req, *refusal)
 		return
 	}
-	f.body, f.safe = body, isSafe(f.req.Method(), f.path)
+	f.body, f.readOnly = body, isReadOnly(f.req.Method(), f.path)
 	if f.path == "/batch" && f.req.IsPost() {
 		f.atomic = atomicityOf(f.req.Request.Header.RequestURI())
 	}
 	if f.keepWhole() {
-		f.once = f.happensOnce()
+		f.guardedByClaim = f.isGuardedByClaim()
 		f.depart()
 	}
 }
 
 // dispatch sends the fully read request to a region, and responds to the client.
 func (f *flight) depart() {
-	f.wait, _ = httpserver.PreferredWait(f.req.Request.Header.PeekAll("Prefer"))
-	f.begun = time.Now() // the time that the client took to send the body does not count
-	f.deadline, f.pause = f.begun.Add(f.cfg.Timeout+f.wait), 3*f.cfg.Timeout+f.wait
+	f.preferredWait, _ = httpserver.PreferredWait(f.req.Request.Header.PeekAll("Prefer"))
+	f.startedAt = time.Now() // the time that the client took to send the body does not count
+	f.deadline, f.responseIdleTimeout = f.startedAt.Add(f.cfg.Timeout+f.preferredWait), 3*f.cfg.Timeout+f.preferredWait
 	if a := f.fly(); a != nil {
-		f.show(a)
+		f.respond(a)
 	} else {
-		refuse(f.req, f.noRegion())
+		refuse(f.req, f.noRegionRefusal())
 	}
 }
 
@@ -92,13 +92,13 @@ const impatience = 100 * time.Millisecond
 
 // finish records the request's trace and metrics, once the response has been sent or handed to the server.
 func (f *flight) land() {
-	took, status := time.Since(f.begun), f.req.Response.StatusCode()
-	if took > impatience && !f.streams && httpserver.ClientGone(f.req) {
+	took, status := time.Since(f.startedAt), f.req.Response.StatusCode()
+	if took > impatience && !f.streaming && httpserver.ClientGone(f.req) {
 		status = 0
 	}
 	f.traceAnswer(status)
-	f.metrics.served(f.target, status, took)
-	f.world.flights.Add(-1)
+	f.metrics.observeResponse(f.servedBy, status, took)
+	f.table.flights.Add(-1)
 }
 
 // tryRegions tries one region after another until an attempt may not be retried. It returns the best response, or nil
@@ -106,33 +106,33 @@ func (f *flight) land() {
 func (f *flight) fly() *answer {
 	var best *answer
 	for {
-		t, ok := f.world.pick(f.wanted, f.tried)
+		t, ok := f.table.pick(f.preferredRegion, f.tried)
 		if !ok {
 			return best
 		}
-		if t.name != f.cfg.Region && f.hasPinned() {
+		if t.name != f.cfg.Region && f.bodyHasPinnedKey() {
 			f.stay()
 			continue
 		}
-		if f.avoids(t.name) {
+		if f.mustAvoid(t.name) {
 			f.tried = append(f.tried, t.index)
 			continue
 		}
 		a := f.attempt(t)
 		ended := a.outcome
-		again := mayRepeat(ended, f.safe, f.asked) || f.once && ended == broken
+		again := mayRetry(ended, f.readOnly, f.errorResponses) || f.guardedByClaim && ended == outcomeBroken
 		if ended == noRights {
-			f.wanted, again = readProblem(a.head).Region, again && !f.namesRegion()
+			f.preferredRegion, again = parseProblem(a.buffered).Region, again && !f.hasOnlyRegionHeader()
 		}
-		best = f.weigh(best, a)
-		if !again || time.Until(f.deadline) < f.needs(ended) {
+		best = f.selectResponse(best, a)
+		if !again || time.Until(f.deadline) < f.minTimeForRetry(ended) {
 			return best
 		}
-		f.metrics.repeats[ended].Inc()
+		f.metrics.retries[ended].Inc()
 		f.tried = append(f.tried, t.index)
 		switch ended {
-		case behind, unavailable, noRights, uncertain:
-			f.asked++
+		case outcomeNotCaughtUp, outcomeUnavailable, noRights, outcomeGatewayTimeout:
+			f.errorResponses++
 		}
 	}
 }
@@ -140,35 +140,37 @@ func (f *flight) fly() *answer {
 // minTimeForRetry returns the time that must remain before the deadline for another attempt. A write that was refused
 // late, or was queued for long, would probably time out in an equally busy region. That would turn a definite refusal
 // into an unknown outcome.
-func (f *flight) needs(ended outcome) time.Duration {
+func (f *flight) minTimeForRetry(ended outcome) time.Duration {
 	switch {
-	case (ended == unavailable || ended == refused && f.crowded) && !f.safe:
+	case (ended == outcomeUnavailable || ended == outcomeNotSent && f.overloaded) && !f.readOnly:
 		return f.cfg.Timeout * 2 / 3
 	case ended == noRights: // the next region may wait just as long for a stock transfer
-		return f.cfg.Timeout*2/3 + f.wait
+		return f.cfg.Timeout*2/3 + f.preferredWait
 	}
 	return 0
 }
 
 // hasOnlyRegionHeader reports whether the client has restricted the request to one region with X-Only-Region.
-func (f *flight) namesRegion() bool { return len(f.req.Request.Header.Peek("X-Only-Region")) > 0 }
+func (f *flight) hasOnlyRegionHeader() bool {
+	return len(f.req.Request.Header.Peek("X-Only-Region")) > 0
+}
 
 // selectResponse returns the better of best and a, and releases the other. Once a write may have committed, only a
 // conclusive response replaces that unknown outcome.
-func (f *flight) weigh(best, a *answer) *answer {
-	if !f.once || best == nil || best.outcome != broken {
-		return better(best, a)
+func (f *flight) selectResponse(best, a *answer) *answer {
+	if !f.guardedByClaim || best == nil || best.outcome != outcomeBroken {
+		return betterResponse(best, a)
 	}
 	if a.outcome != answered || !a.decides() {
 		a.release()
 		return best
 	}
 	f.req.Response.Header.Set("X-Repeated", "true")
-	return better(best, a)
+	return betterResponse(best, a)
 }
 
 // betterResponse returns the response with the higher outcome, or best on a tie, and releases the other.
-func better(best, a *answer) *answer {
+func betterResponse(best, a *answer) *answer {
 	if best == nil {
 		return a
 	}
@@ -180,45 +182,45 @@ func better(best, a *answer) *answer {
 }
 
 // attempt sends the request to one region, and updates the region's health from the result.
-func (f *flight) attempt(t ticket) *answer {
+func (f *flight) attempt(t destination) *answer {
 	f.traceAttempt(t.name)
 	begun := time.Now()
 	a := f.answers.Get().(*answer)
-	a.ticket, a.upstream = t, t.upstream
-	if f.feed {
-		a.upstream = t.feeds
+	a.destination, a.upstream = t, t.upstream
+	if f.wantsFeed {
+		a.upstream = t.feedUpstream
 	}
 	err := a.fetch(f)
 	if err != nil {
-		a.outcome, f.crowded = lost(err), f.crowded || errors.Is(err, errCrowded)
+		a.outcome, f.overloaded = outcomeOfError(err), f.overloaded || errors.Is(err, errOverloaded)
 	} else {
 		a.outcome = a.classify()
 	}
-	if f.feed && err == nil && a.resp.StatusCode() == fasthttp.StatusNotFound {
-		a.outcome = older
+	if f.wantsFeed && err == nil && a.resp.StatusCode() == fasthttp.StatusNotFound {
+		a.outcome = outcomeOlderBuild
 	}
-	f.learn(a, err, begun)
+	f.updateHealth(a, err, begun)
 	return a
 }
 
-func (r *Router) learn(a *answer, err error, begun time.Time) {
+func (r *Router) updateHealth(a *answer, err error, begun time.Time) {
 	switch a.outcome {
 	case answered, noRights:
-		r.world.served(a.index)
-	case refused:
-		if errors.Is(err, errCrowded) { // the router's own limit says nothing about the region's health
+		r.table.recordServed(a.index)
+	case outcomeNotSent:
+		if errors.Is(err, errOverloaded) { // the router's own limit says nothing about the region's health
 			return
 		}
-		if v, reason := failure(err); v == denied {
-			r.world.check(a.index, v, reason, begun)
+		if v, reason := classifyFailure(err); v == checkRefused {
+			r.table.recordCheck(a.index, v, reason, begun)
 		} else {
-			r.watchers[a.index].now() // one failed connection among thousands is inconclusive, so run a health check
+			r.checkers[a.index].checkNow() // one failed connection among thousands is inconclusive, so run a health check
 		}
-	case notReady:
-		r.world.check(a.index, denied, "responds with 503: "+explain(a.head), begun)
-	case behind:
-		r.world.callOff(a.ticket)
-	case broken, unavailable:
-		r.watchers[a.index].now()
+	case outcomeNotReady:
+		r.table.recordCheck(a.index, checkRefused, "responds with 503: "+errorDetail(a.buffered), begun)
+	case outcomeNotCaughtUp:
+		r.table.abortMove(a.destination)
+	case outcomeBroken, outcomeUnavailable:
+		r.checkers[a.index].checkNow()
 	}
 }

@@ -118,11 +118,11 @@ func TestProxy_BodiesAreWholeAndBounded(t *testing.T) {
 		size, want int
 	}{
 		{"/counter/a/incr", 0, 200},
-		{"/counter/a/incr", maxBody, 200},
-		{"/counter/a/incr", maxBody + 1, 413},
-		{"/batch", maxBody + 1, 200},
-		{"/batch?x", maxBatch, 200},
-		{"/batch", maxBatch + 1, 413},
+		{"/counter/a/incr", maxBodyBytes, 200},
+		{"/counter/a/incr", maxBodyBytes + 1, 413},
+		{"/batch", maxBodyBytes + 1, 200},
+		{"/batch?x", maxBatchBytes, 200},
+		{"/batch", maxBatchBytes + 1, 413},
 	} {
 		body := strings.Repeat("x", c.size)
 		chunked := fmt.Sprintf("POST %s HTTP/1.1\r\nHost: h\r\nConnection: close\r\nTransfer-Encoding: chunked\r\n\r\n", c.path)
@@ -139,7 +139,7 @@ func TestProxy_BodiesAreWholeAndBounded(t *testing.T) {
 			continue
 		}
 		head := fmt.Sprintf("POST %s HTTP/1.1\r\nHost: h\r\nContent-Length: %d\r\n\r\nx", c.path, c.size)
-		if resp, text := s.raw(head); resp.StatusCode != 413 || readProblem([]byte(text)).Name() != "too-large" {
+		if resp, text := s.raw(head); resp.StatusCode != 413 || parseProblem([]byte(text)).Name() != "too-large" {
 			t.Errorf("%s, %d bytes: %d %s", c.path, c.size, resp.StatusCode, text)
 		}
 		if resp, text := s.raw(chunked); resp.StatusCode != 413 {
@@ -149,7 +149,7 @@ func TestProxy_BodiesAreWholeAndBounded(t *testing.T) {
 }
 
 func TestProxy_SlowHeaderNeverReachesARegion(t *testing.T) {
-	s := newStage(t, func(c *Config) { c.HeadTimeout = 50 * time.Millisecond })
+	s := newStage(t, func(c *Config) { c.HeaderTimeout = 50 * time.Millisecond })
 	conn, err := net.Dial("tcp", strings.TrimPrefix(s.url, "http://"))
 	if err != nil {
 		t.Fatal(err)
@@ -170,7 +170,7 @@ func TestProxy_SlowHeaderNeverReachesARegion(t *testing.T) {
 func TestProxy_SlowBodyNeverReachesARegion(t *testing.T) {
 	s := newStage(t, func(c *Config) { c.BodyTimeout = 300 * time.Millisecond })
 	resp, text := s.raw("POST /counter/a/incr HTTP/1.1\r\nHost: h\r\nContent-Length: 10\r\n\r\n{")
-	if resp.StatusCode != 408 || readProblem([]byte(text)).Name() != "too-slow" || !resp.Close {
+	if resp.StatusCode != 408 || parseProblem([]byte(text)).Name() != "too-slow" || !resp.Close {
 		t.Errorf("got %d %s (close %v), want 408 too-slow and the connection closed", resp.StatusCode, text, resp.Close)
 	}
 	if n := s.region["us"].served.Load(); n != 0 {

@@ -9,7 +9,7 @@ import (
 const readyPath = "/readyz"
 
 // readyResponse is a region's response to a passed health check.
-type readiness struct {
+type readyResponse struct {
 	header http.Header
 	body   []byte
 }
@@ -21,11 +21,11 @@ func (f *flight) tellReady() bool {
 	if f.path != readyPath || !f.req.IsGet() && !f.req.IsHead() {
 		return false
 	}
-	t, ok := f.world.pick("", nil)
+	t, ok := f.table.pick("", nil)
 	if !ok {
 		return false
 	}
-	last := t.readiness.Load()
+	last := t.lastReadyResponse.Load()
 	if last == nil {
 		return false
 	}

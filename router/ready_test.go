@@ -7,7 +7,7 @@ import (
 
 func TestReady_IsAnsweredWhileClientsAreTurnedAway(t *testing.T) {
 	s := newStage(t, func(c *Config) { c.Timeout = 100 * time.Millisecond })
-	for _, r := range s.router.world.regions {
+	for _, r := range s.router.table.regions {
 		for range cap(r.upstream.slots) {
 			r.upstream.slots <- struct{}{}
 		}

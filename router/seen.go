@@ -6,10 +6,10 @@ import "github.com/pangea-db/pangea/crdt"
 // reads monotonic when clients move between two live regions (I13): requests to one region require the vectors seen
 // from the others, until that region's own responses cover them. A late response from the old region renews the
 // requirement.
-type seen map[string]crdt.Vector
+type seenVectors map[string]crdt.Vector
 
 // requiredFor returns the version vector that a response from region must cover, or nil if there is no requirement.
-func (s seen) demand(region string) crdt.Vector {
+func (s seenVectors) requiredFor(region string) crdt.Vector {
 	var v crdt.Vector
 	for other, w := range s {
 		if other == region || len(w) == 0 {
@@ -25,7 +25,7 @@ func (s seen) demand(region string) crdt.Vector {
 }
 
 // record notes that region responded with v, and drops the vectors of other regions that are now covered.
-func (s seen) answer(region string, v crdt.Vector) {
+func (s seenVectors) answer(region string, v crdt.Vector) {
 	if s[region] == nil {
 		s[region] = v.Clone()
 	} else {
@@ -39,4 +39,4 @@ func (s seen) answer(region string, v crdt.Vector) {
 }
 
 // discard drops the vector of a lost region, whose last entries may never reach the other regions.
-func (s seen) forget(region string) { delete(s, region) }
+func (s seenVectors) forget(region string) { delete(s, region) }

@@ -11,41 +11,41 @@ import (
 var us, eu, ap = crdt.Origin{Region: "us", Epoch: 1}, crdt.Origin{Region: "eu", Epoch: 1}, crdt.Origin{Region: "ap", Epoch: 1}
 
 func TestSeen_LateAnswerOpensTheDemandAgain(t *testing.T) {
-	s := seen{}
+	s := seenVectors{}
 	s.answer("eu", crdt.Vector{eu: 5}) // clients are at eu
-	if got := s.demand("us").String(); got != "eu=5" {
+	if got := s.requiredFor("us").String(); got != "eu=5" {
 		t.Fatalf("moving to us demands %q, want eu=5", got)
 	}
 	s.answer("us", crdt.Vector{eu: 5, us: 1})
-	if got := s.demand("us"); got != nil {
+	if got := s.requiredFor("us"); got != nil {
 		t.Fatalf("covered, and still demands %v", got)
 	}
 	s.answer("eu", crdt.Vector{eu: 7}) // was under way during the move
-	if got := s.demand("us").String(); got != "eu=7" {
+	if got := s.requiredFor("us").String(); got != "eu=7" {
 		t.Fatalf("after a late response of eu: demands %q, want eu=7", got)
 	}
 	s.answer("us", crdt.Vector{us: 2})
-	if got := s.demand("ap").String(); got != "eu=7,us=2" {
+	if got := s.requiredFor("ap").String(); got != "eu=7,us=2" {
 		t.Fatalf("a third region must cover %q, want eu=7,us=2", got)
 	}
 	s.forget("eu")
-	if got := s.demand("us"); got != nil {
+	if got := s.requiredFor("us"); got != nil {
 		t.Fatalf("eu is lost, and %v is demanded", got)
 	}
 }
 
 // The same vector is taken in again after what it said was discarded, or another region responded.
 func TestMemory_TheSameVectorAgain(t *testing.T) {
-	m := newMemory()
-	m.show("eu", []byte("eu=5"))
+	m := newSharedState()
+	m.recordVector("eu", []byte("eu=5"))
 	m.forget("eu")
-	m.show("eu", []byte("eu=5"))
-	if got := m.seen.demand("us").String(); got != "eu=5" {
+	m.recordVector("eu", []byte("eu=5"))
+	if got := m.seen.requiredFor("us").String(); got != "eu=5" {
 		t.Errorf("us must cover %q, want eu=5", got)
 	}
-	m.show("us", []byte("eu=5,us=1")) // nothing is open any more
-	m.show("eu", []byte("eu=5"))
-	if got := m.seen.demand("us").String(); got != "eu=5" {
+	m.recordVector("us", []byte("eu=5,us=1")) // nothing is open any more
+	m.recordVector("eu", []byte("eu=5"))
+	if got := m.seen.requiredFor("us").String(); got != "eu=5" {
 		t.Errorf("us must cover %q after a late response, want eu=5", got)
 	}
 }
@@ -62,7 +62,7 @@ func TestSeen_NoClientGoesBackInTime(t *testing.T) {
 		}
 		origins := []crdt.Origin{us, eu, ap}
 		applied := []crdt.Vector{{}, {}, {}}
-		s, delivered, current := seen{}, crdt.Vector{}, 0
+		s, delivered, current := seenVectors{}, crdt.Vector{}, 0
 		var flights []*flight
 		t.Repeat(map[string]func(*rapid.T){
 			"write": func(t *rapid.T) {
@@ -75,7 +75,7 @@ func TestSeen_NoClientGoesBackInTime(t *testing.T) {
 			},
 			"move": func(t *rapid.T) { current = rapid.IntRange(0, 2).Draw(t, "to") },
 			"send": func(*rapid.T) {
-				flights = append(flights, &flight{region: current, demand: s.demand(origins[current].Region), floor: delivered.Clone()})
+				flights = append(flights, &flight{region: current, demand: s.requiredFor(origins[current].Region), floor: delivered.Clone()})
 			},
 			"serve": func(t *rapid.T) {
 				if len(flights) == 0 {

@@ -21,8 +21,8 @@ func (r *Router) Run(ctx context.Context, ln net.Listener) error { return Serve(
 func Serve(ctx context.Context, ln net.Listener, r *Router, next <-chan *Router) error {
 	g, ctx := errgroup.WithContext(ctx)
 	open, closed := context.WithCancel(context.WithoutCancel(ctx)) // requests under way outlast ctx
-	s := &server{group: g, local: loopback.IsAddress(ln.Addr())}
-	s.use(ctx, open, r)
+	s := &server{group: g, loopbackOnly: loopback.IsAddress(ln.Addr())}
+	s.switchTo(ctx, open, r)
 	g.Go(func() error {
 		return s.serve(ctx, ln, r.cfg, closed)
 	})
@@ -30,8 +30,8 @@ func Serve(ctx context.Context, ln net.Listener, r *Router, next <-chan *Router)
 		for {
 			select {
 			case r := <-next:
-				s.use(ctx, open, r)
-				r.cfg.Log.Info("topology.yaml applied", "regions", r.world.names())
+				s.switchTo(ctx, open, r)
+				r.cfg.Log.Info("topology.yaml applied", "regions", r.table.names())
 			case <-ctx.Done():
 				return nil
 			}
@@ -42,84 +42,84 @@ func Serve(ctx context.Context, ln net.Listener, r *Router, next <-chan *Router)
 
 // server passes requests to the current Router, which is replaced when the topology changes.
 type server struct {
-	group *errgroup.Group
-	local bool // the server listens on a loopback address
+	group        *errgroup.Group
+	loopbackOnly bool // the server listens on a loopback address
 
 	mu      sync.RWMutex // makes reading current and taking a reference to it atomic
-	present *Router
+	current *Router
 }
 
 // switchTo makes r the current router after checking each region once. The health checks of r continue until open ends,
 // or until r has been replaced and has finished its last request.
-func (s *server) use(ctx, open context.Context, r *Router) {
-	former := s.present
-	if former != nil {
-		r.world.follow(former.world)
+func (s *server) switchTo(ctx, open context.Context, r *Router) {
+	previous := s.current
+	if previous != nil {
+		r.table.inherit(previous.table)
 	}
-	r.checkEach(ctx)
-	open, r.retire = context.WithCancel(open)
-	ctx, r.hide = context.WithCancel(ctx)
-	r.endFeeds(ctx)
-	r.local = s.local
-	r.users.Store(1)
-	s.group.Go(func() error { r.watch(open); return nil })
+	r.checkAllRegions(ctx)
+	open, r.stopChecks = context.WithCancel(open)
+	ctx, r.stopStreams = context.WithCancel(ctx)
+	r.bindFeedsTo(ctx)
+	r.loopbackOnly = s.loopbackOnly
+	r.refs.Store(1)
+	s.group.Go(func() error { r.runCheckers(open); return nil })
 	s.group.Go(func() error { return r.cfg.Trust.Watch(open) })
 	if r.cfg.Console != nil {
 		s.group.Go(func() error { return r.cfg.Console.Run(ctx) })
 	}
 	s.mu.Lock()
-	s.present = r
+	s.current = r
 	s.mu.Unlock()
-	if former != nil {
-		former.hide() // browsers reconnect, and reach the console of r
-		former.leave()
+	if previous != nil {
+		previous.stopStreams() // browsers reconnect, and reach the console of r
+		previous.unref()
 	}
 }
 
 func (s *server) answer(req *fasthttp.RequestCtx) {
 	s.mu.RLock()
-	r := s.present
-	r.users.Add(1)
+	r := s.current
+	r.refs.Add(1)
 	s.mu.RUnlock()
-	defer r.leave()
+	defer r.unref()
 	r.Answer(req)
 }
 
 func (s *server) accept(c net.Conn) net.Conn {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	return s.present.cfg.Trust.Accept(c)
+	return s.current.cfg.Trust.Accept(c)
 }
 
 // busy reports whether requests are under way.
 func (s *server) busy() bool {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	return s.present.users.Load() > 1
+	return s.current.refs.Load() > 1
 }
 
 // unref drops a reference to r, at the end of a request or when r is replaced. Dropping the last reference stops the
 // health checks.
-func (r *Router) leave() {
-	if r.users.Add(-1) == 0 {
-		r.retire()
+func (r *Router) unref() {
+	if r.refs.Add(-1) == 0 {
+		r.stopChecks()
 	}
 }
 
-func (r *Router) checkEach(ctx context.Context) {
+func (r *Router) checkAllRegions(ctx context.Context) {
 	var checks sync.WaitGroup
-	for _, p := range r.watchers {
+	for _, p := range r.checkers {
 		checks.Go(func() { p.check(ctx) })
 	}
 	checks.Wait()
 }
 
 // runCheckers runs the health checks until ctx ends, and then closes the connections to the regions.
-func (r *Router) watch(ctx context.Context) {
-	defer r.world.close()
+func (r *Router) runCheckers(ctx context.Context) {
+	defer r.table.close()
 	var watchers sync.WaitGroup
 	defer watchers.Wait()
-	for _, p := range r.watchers {
+	for _, p := range r.checkers {
 		watchers.Go(func() { p.run(ctx) })
 	}
 }
@@ -130,9 +130,9 @@ func (s *server) serve(ctx context.Context, ln net.Listener, cfg Config, end fun
 		Answer: s.answer, Accept: s.accept, MaxHeaderBytes: httpserver.MaxHeaderBytes,
 		Refuse: func(req *fasthttp.RequestCtx, err error) {
 			req.Response.Header.Set("X-Routed-By", cfg.Region)
-			refuse(req, unreadable(err))
+			refuse(req, refusalForReadError(err))
 		},
-		HeaderTimeout: cfg.HeadTimeout, BodyTimeout: cfg.BodyTimeout, WriteTimeout: cfg.WriteTimeout,
+		HeaderTimeout: cfg.HeaderTimeout, BodyTimeout: cfg.BodyTimeout, WriteTimeout: cfg.WriteTimeout,
 		IdleTimeout: httpserver.IdleTimeout, DrainTimeout: drainTimeout, MemoryBudget: httpserver.DefaultMemoryBudget, Log: cfg.Log,
 	}
 	return server.Run(ctx, ln, func() {

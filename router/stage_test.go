@@ -104,7 +104,7 @@ func newStage(t *testing.T, adjust ...func(*Config)) *stage {
 		s.region[name] = a
 		top.Regions = append(top.Regions, topology.Region{Name: name, HTTP: a.server.Listener.Addr().String()})
 	}
-	cfg := Config{Region: "us", CheckInterval: 20 * time.Millisecond, CheckSlack: 5 * time.Second, Hold: time.Minute}
+	cfg := Config{Region: "us", CheckInterval: 20 * time.Millisecond, CheckSlack: 5 * time.Second, HoldDown: time.Minute}
 	for _, f := range adjust {
 		f(&cfg)
 	}
@@ -191,12 +191,12 @@ func (s *stage) servedBy(r reply, region string) {
 // problem fails the test unless the response is that problem.
 func (s *stage) problem(r reply, status int, name string) {
 	s.t.Helper()
-	if got := readProblem([]byte(r.body)).Name(); r.status != status || got != name {
+	if got := parseProblem([]byte(r.body)).Name(); r.status != status || got != name {
 		s.t.Fatalf("got %d %q (%s, %v), want %d %s", r.status, got, r.body, r.err, status, name)
 	}
 }
 
-func (s *stage) current() string { return s.router.world.status().Current }
+func (s *stage) current() string { return s.router.table.status().Current }
 
 // until polls for a condition that must come true.
 func (s *stage) until(what string, condition func() bool) {
@@ -209,7 +209,7 @@ func (s *stage) until(what string, condition func() bool) {
 		select {
 		case <-tick.C:
 		case <-deadline.C:
-			s.t.Fatalf("never: %s; router: %+v", what, s.router.world.status())
+			s.t.Fatalf("never: %s; router: %+v", what, s.router.table.status())
 		}
 	}
 }

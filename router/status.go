@@ -21,32 +21,32 @@ type status struct {
 }
 
 type regionStatus struct {
-	Region    string    `json:"region"`
-	Address   string    `json:"address"`
-	Distance  float64   `json:"distance_seconds"` // the round-trip time according to the topology
-	RTT       float64   `json:"rtt_seconds"`      // the round-trip time of the last passed health check
-	Smoothed  float64   `json:"smoothed_rtt_seconds"`
-	Ready     bool      `json:"ready"`
-	Reason    string    `json:"reason,omitempty"` // why the region is not ready
-	Held      bool      `json:"held,omitempty"`   // the region is avoided after an aborted move
-	Drained   bool      `json:"drained"`
-	UnderWay  int       `json:"requests_under_way"`
-	Failures  int       `json:"consecutive_failures"`
-	LastCheck time.Time `json:"last_check"`
-	Demanded  string    `json:"demanded,omitempty"` // the version vector that the region's responses must cover
-	Outage    *outage   `json:"last_outage,omitempty"`
+	Region         string    `json:"region"`
+	Address        string    `json:"address"`
+	Distance       float64   `json:"distance_seconds"` // the round-trip time according to the topology
+	RTT            float64   `json:"rtt_seconds"`      // the round-trip time of the last passed health check
+	SmoothedRTT    float64   `json:"smoothed_rtt_seconds"`
+	Ready          bool      `json:"ready"`
+	Reason         string    `json:"reason,omitempty"` // why the region is not ready
+	HeldDown       bool      `json:"held,omitempty"`   // the region is avoided after an aborted move
+	Drained        bool      `json:"drained"`
+	InFlight       int       `json:"requests_under_way"`
+	Failures       int       `json:"consecutive_failures"`
+	LastCheck      time.Time `json:"last_check"`
+	RequiredVector string    `json:"demanded,omitempty"` // the version vector that the region's responses must cover
+	Outage         *outage   `json:"last_outage,omitempty"`
 }
 
-func (w *world) status() status {
+func (w *regionTable) status() status {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	s := status{Region: w.cfg.Region, Current: w.name(w.current), Policy: w.cfg.Policy, Problems: append(w.cfg.Reloads.Problems(), w.cfg.Trust.Problems()...)}
 	for _, r := range w.regions {
 		status := regionStatus{
-			Region: r.name, Address: r.addr, Distance: r.distance.Seconds(), RTT: r.rtt.Seconds(), Smoothed: r.smoothed.Seconds(),
-			Ready: r.ready, Reason: r.reason, Held: time.Now().Before(r.heldUntil),
-			Failures: r.falls, LastCheck: r.checked, Demanded: w.seen.demand(r.name).String(),
-			Drained: w.drained[r.name], UnderWay: len(r.upstream.slots),
+			Region: r.name, Address: r.addr, Distance: r.distance.Seconds(), RTT: r.rtt.Seconds(), SmoothedRTT: r.smoothedRTT.Seconds(),
+			Ready: r.ready, Reason: r.reason, HeldDown: time.Now().Before(r.heldDownUntil),
+			Failures: r.failStreak, LastCheck: r.lastCheck, RequiredVector: w.seen.requiredFor(r.name).String(),
+			Drained: w.drained[r.name], InFlight: len(r.upstream.slots),
 		}
 		if last := r.outage; !last.Lost.IsZero() {
 			status.Outage = &last
@@ -56,9 +56,9 @@ func (w *world) status() status {
 	return s
 }
 
-func (r *Router) noRegion() refusal {
+func (r *Router) noRegionRefusal() refusal {
 	detail := "No region can take this request now, and it had no effect."
-	for _, s := range r.world.status().Regions {
+	for _, s := range r.table.status().Regions {
 		reason := s.Reason
 		if s.Ready {
 			reason = "is ready, but did not take it"

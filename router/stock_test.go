@@ -73,10 +73,10 @@ func TestStock_ATakeIsNotRepeatedInVain(t *testing.T) {
 func TestStock_ARegionWithoutRightsIsNotDoubted(t *testing.T) {
 	s := newStage(t, rarelyChecked)
 	s.play(rightsAre("ap", 0), "us")
-	us := s.router.world.regions[0]
-	before := us.lastGood.Load()
+	us := s.router.table.regions[0]
+	before := us.lastSuccess.Load()
 	s.servedBy(s.do("POST", takePath, ""), "ap")
-	if s.current() != "us" || us.lastGood.Load() == before {
+	if s.current() != "us" || us.lastSuccess.Load() == before {
 		t.Errorf("clients go to %s, or the response of us did not count as a good one", s.current())
 	}
 }

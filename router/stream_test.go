@@ -25,7 +25,7 @@ func TestStream_LongAnswers(t *testing.T) {
 				fmt.Fprint(w, "last")
 			case <-r.Context().Done():
 			}
-			w.Header().Set(http.TrailerPrefix+versionVector, "us=7")
+			w.Header().Set(http.TrailerPrefix+versionVectorHeader, "us=7")
 		}
 	})
 	w := s.wire()
@@ -39,10 +39,10 @@ func TestStream_LongAnswers(t *testing.T) {
 		t.Fatal(err)
 	}
 	close(seen)
-	if rest, err := io.ReadAll(resp.Body); string(rest) != "last" || err != nil || resp.Trailer.Get(versionVector) != "us=7" {
+	if rest, err := io.ReadAll(resp.Body); string(rest) != "last" || err != nil || resp.Trailer.Get(versionVectorHeader) != "us=7" {
 		t.Errorf("got %q, %v and %v", rest, err, resp.Trailer)
 	}
-	if got := s.regionStatus("eu").Demanded; got != "us=7" {
+	if got := s.regionStatus("eu").RequiredVector; got != "us=7" {
 		t.Errorf("%q is demanded of eu, want what the trailer showed", got)
 	}
 }
@@ -71,7 +71,7 @@ func TestStream_SteadyReader(t *testing.T) {
 			t.Fatalf("got %d bytes, %v, want %d", got, err, size)
 		}
 		if got == size/2 {
-			s.router.world.regions[0].upstream.fallSilent(false)
+			s.router.table.regions[0].upstream.markUnreachable(false)
 		}
 	}
 }

@@ -22,8 +22,8 @@ func (f *flight) traceAnswer(status int) {
 		return
 	}
 	by := f.routeAttr(f.req) // for the router's own response, log the route, since no attempt may have logged it
-	if f.target >= 0 {
-		by = slog.String("by", f.world.regions[f.target].name)
+	if f.servedBy >= 0 {
+		by = slog.String("by", f.table.regions[f.servedBy].name)
 	}
 	f.trace.Answered(status, by)
 }
@@ -31,5 +31,5 @@ func (f *flight) traceAnswer(status int) {
 // routeAttr returns a log attribute with the request's route pattern, because logs must not contain keys.
 func (r *Router) routeAttr(req *fasthttp.RequestCtx) slog.Attr {
 	_, path := httpserver.ParseTarget(string(req.Request.Header.RequestURI()))
-	return trace.Route(req.Method(), r.routes[shape(path)])
+	return trace.Route(req.Method(), r.routes[pathShape(path)])
 }

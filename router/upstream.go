@@ -21,46 +21,46 @@ import (
 )
 
 const (
-	maxConns  = 4096             // per region; 3,000 requests/s at a round trip of 150 ms need 450 connections
-	maxBytes  = 64 << 20         // the total size of small bodies awaiting a response; a region could not process more in time
-	turnLimit = time.Second      // how long a request may wait for capacity under the two limits above
-	idleLimit = 30 * time.Second // shorter than the idle timeout of regions, so that the router closes first
+	maxConns         = 4096             // per region; 3,000 requests/s at a round trip of 150 ms need 450 connections
+	maxInFlightBytes = 64 << 20         // the total size of small bodies awaiting a response; a region could not process more in time
+	queueTimeout     = time.Second      // how long a request may wait for capacity under the two limits above
+	idleConnTimeout  = 30 * time.Second // shorter than the idle timeout of regions, so that the router closes first
 )
 
 // notSentError wraps an error that occurred before any of the request was sent.
-type unsent struct{ error }
+type notSentError struct{ error }
 
-func (u unsent) Unwrap() error { return u.error }
+func (u notSentError) Unwrap() error { return u.error }
 
 // errUnreachable means that a request was not sent, because the region does not respond to health checks.
-var errSilent = errors.New("does not respond in time")
+var errUnreachable = errors.New("does not respond in time")
 
 // errOverloaded means that a request was not sent, because too many requests to the region are in flight.
-var errCrowded = fmt.Errorf("too many requests are in flight: %w", os.ErrDeadlineExceeded)
+var errOverloaded = fmt.Errorf("too many requests are in flight: %w", os.ErrDeadlineExceeded)
 
 // errConnClosed means that the region closed a connection before a request was written to it.
-var errEnded = io.EOF
+var errConnClosed = io.EOF
 
 // formatChecker checks that the region behind a connection supports a request, before the request is written.
-type gate interface {
-	admit(*upstream, *conn) error
+type formatChecker interface {
+	checkFormat(*upstream, *conn) error
 }
 
 // upstream is a pool of connections to one region. A request is written at most once.
 type upstream struct {
-	addr   string
-	dial   trust.Dial          // shared with the health checks, which keep its DNS cache filled
-	slots  chan struct{}       // a semaphore for requests in flight, which also bounds the number of connections
-	dials  chan struct{}       // a semaphore for connections that are being opened
-	pause  time.Duration       // the longest time for which a dial slot remains taken after dialing
-	freed  chan struct{}       // signals a request that waits for a dial slot that a connection became idle
-	bytes  *semaphore.Weighted // a semaphore for body bytes in flight, of size maxInFlightBytes
-	format atomic.Int64        // the region's format, from its last passed health check
+	addr          string
+	dial          trust.Dial          // shared with the health checks, which keep its DNS cache filled
+	slots         chan struct{}       // a semaphore for requests in flight, which also bounds the number of connections
+	dialSlots     chan struct{}       // a semaphore for connections that are being opened
+	maxCooldown   time.Duration       // the longest time for which a dial slot remains taken after dialing
+	connFreed     chan struct{}       // signals a request that waits for a dial slot that a connection became idle
+	bytesInFlight *semaphore.Weighted // a semaphore for body bytes in flight, of size maxInFlightBytes
+	format        atomic.Int64        // the region's format, from its last passed health check
 
-	mu     sync.Mutex
-	silent bool
-	conns  map[*conn]struct{}
-	idle   []*conn // the idle connections, as a stack with the most recently used last
+	mu          sync.Mutex
+	unreachable bool
+	conns       map[*conn]struct{}
+	idle        []*conn // the idle connections, as a stack with the most recently used last
 }
 
 func newUpstream(addr string, timeout time.Duration) *upstream {
@@ -69,124 +69,124 @@ func newUpstream(addr string, timeout time.Duration) *upstream {
 		return socket.Dial(ctx, dialer, network, address)
 	}
 	return &upstream{
-		addr: addr, dial: connect, slots: make(chan struct{}, maxConns), dials: make(chan struct{}, maxConns), freed: make(chan struct{}),
-		bytes: semaphore.NewWeighted(maxBytes), conns: map[*conn]struct{}{},
+		addr: addr, dial: connect, slots: make(chan struct{}, maxConns), dialSlots: make(chan struct{}, maxConns), connFreed: make(chan struct{}),
+		bytesInFlight: semaphore.NewWeighted(maxInFlightBytes), conns: map[*conn]struct{}{},
 	}
 }
 
 // sendRequest sends request, and returns the connection from which to read the response. The round trip is aborted at
 // deadline, or earlier by markUnreachable. If g is nil, no format is checked.
-func (u *upstream) ask(request []byte, deadline time.Time, safe bool, g gate) (*conn, error) {
-	if err := u.enter(deadline); err != nil {
-		return nil, unsent{err}
+func (u *upstream) sendRequest(request []byte, deadline time.Time, safe bool, g formatChecker) (*conn, error) {
+	if err := u.acquireSlot(deadline); err != nil {
+		return nil, notSentError{err}
 	}
 	for {
-		c, err := u.connect(deadline, safe)
+		c, err := u.acquireConn(deadline, safe)
 		if err == nil {
 			if err = u.send(c, request, g); err == nil {
 				return c, nil
 			}
-			u.leave(c, errors.Is(err, errOlder))
-			if errors.Is(err, errEnded) && !c.idleSince.IsZero() {
+			u.endRoundTrip(c, errors.Is(err, errOlderBuild))
+			if errors.Is(err, errConnClosed) && !c.idleSince.IsZero() {
 				continue // the region closed the pooled connection while it was idle
 			}
 		}
 		<-u.slots
-		return nil, unsent{err}
+		return nil, notSentError{err}
 	}
 }
 
 // send writes a request to c. After an error, nothing of it was written.
-func (u *upstream) send(c *conn, request []byte, g gate) error {
+func (u *upstream) send(c *conn, request []byte, g formatChecker) error {
 	if g != nil {
-		if err := g.admit(u, c); err != nil {
+		if err := g.checkFormat(u, c); err != nil {
 			return err
 		}
 	}
-	if !c.ask(request) {
-		return errEnded
+	if !c.sendIfUsable(request) {
+		return errConnClosed
 	}
 	return nil
 }
 
 // acquireSlot waits for a request slot, for at most queueTimeout.
-func (u *upstream) enter(deadline time.Time) error {
+func (u *upstream) acquireSlot(deadline time.Time) error {
 	select {
 	case u.slots <- struct{}{}:
 		return nil
 	default:
 	}
-	late := time.NewTimer(min(turnLimit, time.Until(deadline)))
+	late := time.NewTimer(min(queueTimeout, time.Until(deadline)))
 	defer late.Stop()
 	select {
 	case u.slots <- struct{}{}:
 		return nil
 	case <-late.C:
-		return errCrowded
+		return errOverloaded
 	}
 }
 
 // acquireBytes waits until a body of n bytes may be sent. Only small bodies are counted, because the region queues
 // large batches itself.
-func (u *upstream) carry(n int) error {
-	if !httpserver.IsSmallBody(n) || u.bytes.TryAcquire(int64(n)) {
+func (u *upstream) acquireBytes(n int) error {
+	if !httpserver.IsSmallBody(n) || u.bytesInFlight.TryAcquire(int64(n)) {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), turnLimit)
+	ctx, cancel := context.WithTimeout(context.Background(), queueTimeout)
 	defer cancel()
-	if u.bytes.Acquire(ctx, int64(n)) != nil {
-		return unsent{errCrowded}
+	if u.bytesInFlight.Acquire(ctx, int64(n)) != nil {
+		return notSentError{errOverloaded}
 	}
 	return nil
 }
 
 // releaseBytes undoes acquireBytes, once the response has begun or the attempt has failed.
-func (u *upstream) carried(n int) {
+func (u *upstream) releaseBytes(n int) {
 	if httpserver.IsSmallBody(n) {
-		u.bytes.Release(int64(n))
+		u.bytesInFlight.Release(int64(n))
 	}
 }
 
 // extendDeadline gives the region until deadline to send the next part of a response. Because the response is already
 // being forwarded, it also marks the request as no longer retryable.
-func (u *upstream) goOn(c *conn, deadline time.Time) {
+func (u *upstream) extendDeadline(c *conn, deadline time.Time) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if c.safe = false; !c.expired {
+	if c.retryable = false; !c.expired {
 		_ = c.SetDeadline(deadline) // fails only if c is closed, which the read will report
 	}
 }
 
 // releaseConn ends the round trip on c and frees its request slot. clean means that c can be reused: the response was
 // read completely, and the region keeps the connection open.
-func (u *upstream) give(c *conn, clean bool) {
-	u.leave(c, clean && c.in.Buffered() == 0)
+func (u *upstream) releaseConn(c *conn, clean bool) {
+	u.endRoundTrip(c, clean && c.reader.Buffered() == 0)
 	<-u.slots
 }
 
 // endRoundTrip returns c to the idle pool if keep is set and the region is reachable, and otherwise closes c.
-func (u *upstream) leave(c *conn, keep bool) {
+func (u *upstream) endRoundTrip(c *conn, keep bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	if !keep || u.silent {
+	if !keep || u.unreachable {
 		u.drop(c)
 		return
 	}
 	c.idleSince = time.Now()
 	u.idle = append(u.idle, c)
 	select {
-	case u.freed <- struct{}{}:
+	case u.connFreed <- struct{}{}:
 	default:
 	}
 }
 
 // markUnreachable aborts the retryable round trips, or all round trips if all is set, and refuses new ones until
 // markReachable is called. It also closes the idle connections, which may have died silently.
-func (u *upstream) fallSilent(all bool) {
+func (u *upstream) markUnreachable(all bool) {
 	u.mu.Lock()
-	u.silent = true
+	u.unreachable = true
 	for c := range u.conns {
-		if all || c.safe {
+		if all || c.retryable {
 			c.expire()
 		}
 	}
@@ -198,7 +198,7 @@ func (u *upstream) fallSilent(all bool) {
 func (u *upstream) heard() {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	u.silent = false
+	u.unreachable = false
 }
 
 // closeIdle closes the connections that have been idle for limit.

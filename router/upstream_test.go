@@ -24,7 +24,7 @@ import (
 
 // idle is how many connections to a region are kept for later.
 func (s *stage) idle(region string) int {
-	for _, r := range s.router.world.regions {
+	for _, r := range s.router.table.regions {
 		if r.name == region {
 			r.upstream.mu.Lock()
 			defer r.upstream.mu.Unlock()
@@ -71,7 +71,7 @@ func TestUpstream_AllClientsAtOnce(t *testing.T) {
 			t.Fatalf("got %+v", got)
 		}
 	}
-	if n := testutil.ToFloat64(s.router.metrics.moves[failover]); n > 0 {
+	if n := testutil.ToFloat64(s.router.metrics.moves[moveFailover]); n > 0 {
 		t.Errorf("the clients moved %v times", n)
 	}
 }
@@ -201,7 +201,7 @@ func TestUpstream_AnswerCountsThoughTheBodyWasNotRead(t *testing.T) {
 	u := newUpstream(refusing(t), time.Second)
 	defer u.closeIdle(0)
 	head := "POST /batch HTTP/1.1\r\nHost: h\r\nContent-Length: 67108864\r\n\r\n"
-	c, err := u.ask(append([]byte(head), make([]byte, 64<<20)...), time.Now().Add(time.Minute), false, nil)
+	c, err := u.sendRequest(append([]byte(head), make([]byte, 64<<20)...), time.Now().Add(time.Minute), false, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -210,7 +210,7 @@ func TestUpstream_AnswerCountsThoughTheBodyWasNotRead(t *testing.T) {
 	if err != nil || resp.StatusCode() != 503 || !resp.ConnectionClose() {
 		t.Errorf("got %v (%v), want the region's 503 and no reuse", &resp, err)
 	}
-	u.give(c, false)
+	u.releaseConn(c, false)
 }
 
 // refusing is a region that responds to the headers with 503, and hangs up.
@@ -262,7 +262,7 @@ func TestUpstream_Bounds(t *testing.T) {
 	u := newUpstream(s.region["us"].server.Listener.Addr().String(), time.Second)
 	u.slots = make(chan struct{}, 1)
 	ask := func(limit time.Duration) (*conn, error) {
-		c, err := u.ask([]byte("GET / HTTP/1.1\r\nHost: h\r\n\r\n"), time.Now().Add(limit), false, nil)
+		c, err := u.sendRequest([]byte("GET / HTTP/1.1\r\nHost: h\r\n\r\n"), time.Now().Add(limit), false, nil)
 		if err == nil {
 			err = c.receive(&fasthttp.Response{})
 		}
@@ -275,25 +275,25 @@ func TestUpstream_Bounds(t *testing.T) {
 	if _, err := ask(10 * time.Millisecond); !errors.Is(err, os.ErrDeadlineExceeded) {
 		t.Errorf("a connection beyond the bound: %v", err)
 	}
-	u.give(c, true)
+	u.releaseConn(c, true)
 	u.closeIdle(time.Hour)
 	again, err := ask(time.Minute)
 	if err != nil || again != c {
 		t.Fatalf("got %v (%v), want the idle connection", again, err)
 	}
-	u.give(again, true)
+	u.releaseConn(again, true)
 	u.closeIdle(0)
 	if again, err = ask(time.Minute); err != nil || again == c {
 		t.Fatalf("got %v (%v), want a new connection", again, err)
 	}
-	u.give(again, false)
+	u.releaseConn(again, false)
 }
 
 // A region gets only so many bytes at once. A request beyond them goes to the next region, or is refused; a tiny one is not kept waiting.
 func TestUpstream_ShedsBytes(t *testing.T) {
 	s := newStage(t, func(c *Config) { c.CheckInterval = time.Hour })
-	for _, r := range s.router.world.regions {
-		if err := r.upstream.bytes.Acquire(t.Context(), maxBytes-2*httpserver.TinyBodyLimit); err != nil {
+	for _, r := range s.router.table.regions {
+		if err := r.upstream.bytesInFlight.Acquire(t.Context(), maxInFlightBytes-2*httpserver.TinyBodyLimit); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -303,7 +303,7 @@ func TestUpstream_ShedsBytes(t *testing.T) {
 		req.Request.SetRequestURI("/profile/a")
 		req.Request.SetBodyStream(bytes.NewReader(make([]byte, c.size)), c.size)
 		s.router.Answer(&req)
-		if got := &req.Response; got.StatusCode() != c.status || c.status == 503 && readProblem(got.Body()).Name() != "busy" {
+		if got := &req.Response; got.StatusCode() != c.status || c.status == 503 && parseProblem(got.Body()).Name() != "busy" {
 			t.Errorf("a body of %d bytes gets %s", c.size, got)
 		}
 	}
@@ -327,8 +327,8 @@ func TestProxy_AWriteThatIsRefusedLateIsNotRepeated(t *testing.T) {
 
 func TestProxy_AWriteThatHasWaitedLongIsNotRepeated(t *testing.T) {
 	t.Parallel()
-	s := newStage(t, func(c *Config) { c.Timeout = 2 * turnLimit })
-	slots := s.router.world.regions[0].upstream.slots
+	s := newStage(t, func(c *Config) { c.Timeout = 2 * queueTimeout })
+	slots := s.router.table.regions[0].upstream.slots
 	for range cap(slots) {
 		slots <- struct{}{}
 	}
@@ -338,20 +338,20 @@ func TestProxy_AWriteThatHasWaitedLongIsNotRepeated(t *testing.T) {
 
 func TestUpstream_PausesAfterAHandshake(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		for took, pause := range map[time.Duration]time.Duration{time.Millisecond: 4 * time.Millisecond, time.Second: maxPause} {
+		for took, pause := range map[time.Duration]time.Duration{time.Millisecond: 4 * time.Millisecond, time.Second: maxHandshakeCooldown} {
 			u := newUpstream("127.0.0.1:1", time.Minute)
-			u.secure(func(context.Context, string, string) (net.Conn, error) {
+			u.useTLS(func(context.Context, string, string) (net.Conn, error) {
 				time.Sleep(took)
 				return nil, io.EOF
 			}, 0)
-			_, _ = u.connect(time.Now().Add(time.Minute), false)
+			_, _ = u.acquireConn(time.Now().Add(time.Minute), false)
 			for _, step := range []struct {
 				after time.Duration
 				taken int
 			}{{pause - 1, 1}, {1, 0}} {
 				time.Sleep(step.after)
-				if synctest.Wait(); len(u.dials) != step.taken {
-					t.Errorf("after a handshake of %v: %d places are taken, want %d", took, len(u.dials), step.taken)
+				if synctest.Wait(); len(u.dialSlots) != step.taken {
+					t.Errorf("after a handshake of %v: %d places are taken, want %d", took, len(u.dialSlots), step.taken)
 				}
 			}
 		}
@@ -362,20 +362,20 @@ func TestUpstream_PausesAfterAHandshake(t *testing.T) {
 func TestUpstream_WaitsForAConnectionInsteadOfAHandshake(t *testing.T) {
 	s := newStage(t, func(c *Config) { c.CheckInterval = time.Hour })
 	u := newUpstream(s.region["us"].server.Listener.Addr().String(), time.Minute)
-	u.secure(u.dial, 0)
-	first, err := u.connect(time.Now().Add(time.Minute), false)
+	u.useTLS(u.dial, 0)
+	first, err := u.acquireConn(time.Now().Add(time.Minute), false)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for range cap(u.dials) {
-		u.dials <- struct{}{}
+	for range cap(u.dialSlots) {
+		u.dialSlots <- struct{}{}
 	}
-	if _, err := u.connect(time.Now().Add(10*time.Millisecond), false); !errors.Is(err, errCrowded) {
+	if _, err := u.acquireConn(time.Now().Add(10*time.Millisecond), false); !errors.Is(err, errOverloaded) {
 		t.Errorf("a handshake beyond the bound: %v", err)
 	}
-	time.AfterFunc(20*time.Millisecond, func() { u.leave(first, true) })
-	if c, err := u.connect(time.Now().Add(time.Minute), false); c != first {
+	time.AfterFunc(20*time.Millisecond, func() { u.endRoundTrip(first, true) })
+	if c, err := u.acquireConn(time.Now().Add(time.Minute), false); c != first {
 		t.Errorf("got %v (%v), want the connection that became idle", c, err)
 	}
-	u.leave(first, false)
+	u.endRoundTrip(first, false)
 }

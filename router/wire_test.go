@@ -129,7 +129,7 @@ func TestWire_RefusedWhileSending(t *testing.T) {
 	w := s.wire()
 	w.send("POST /batch HTTP/1.1\r\nContent-Length: 9000000\r\n" + end + strings.Repeat(" ", 1<<20))
 	resp, body := w.answer("POST")
-	if name := readProblem([]byte(body)).Name(); resp.StatusCode != 413 || name != "too-large" {
+	if name := parseProblem([]byte(body)).Name(); resp.StatusCode != 413 || name != "too-large" {
 		t.Errorf("got %d %s", resp.StatusCode, body)
 	}
 }
@@ -145,7 +145,7 @@ func TestWire_WhatIsNoRequestIsAProblem(t *testing.T) {
 		w := s.wire()
 		w.send(text)
 		resp, body := w.answer("GET")
-		if resp.StatusCode != want || readProblem([]byte(body)).Name() == "" || resp.Header.Get("Content-Type") != "application/problem+json" || resp.Header.Get("X-Routed-By") != "us" {
+		if resp.StatusCode != want || parseProblem([]byte(body)).Name() == "" || resp.Header.Get("Content-Type") != "application/problem+json" || resp.Header.Get("X-Routed-By") != "us" {
 			t.Errorf("%.40q: got %d %s, want a problem with %d", text, resp.StatusCode, body, want)
 		}
 	}
@@ -157,9 +157,9 @@ func TestWire_OldClientsGetLongAnswersWhole(t *testing.T) {
 	for _, size := range []int{10, 100_000} {
 		s.region["us"].set(func(a *actor) {
 			a.handler = func(w http.ResponseWriter, _ *http.Request) {
-				w.Header().Set("Trailer", versionVector)
+				w.Header().Set("Trailer", versionVectorHeader)
 				fmt.Fprint(w, strings.Repeat("x", size))
-				w.Header().Set(versionVector, "us=1")
+				w.Header().Set(versionVectorHeader, "us=1")
 			}
 		})
 		w := s.wire()

@@ -8,18 +8,18 @@ import (
 
 // respond forwards the region's response a to the client, or writes the router's own error if the attempt has no usable
 // response.
-func (f *flight) show(a *answer) {
+func (f *flight) respond(a *answer) {
 	switch a.outcome {
-	case refused, notReady:
-		refuse(f.req, f.notAsked())
-	case older:
-		refuse(f.req, f.olderBuild(a.name))
-	case broken:
-		refuse(f.req, outcomeUnknown(a.name, f.safe))
+	case outcomeNotSent, outcomeNotReady:
+		refuse(f.req, f.notSentRefusal())
+	case outcomeOlderBuild:
+		refuse(f.req, f.olderBuildRefusal(a.name))
+	case outcomeBroken:
+		refuse(f.req, unknownOutcomeRefusal(a.name, f.readOnly))
 	default:
-		f.target = a.index
-		f.shown(a)
-		f.pass(a)
+		f.servedBy = a.index
+		f.recordResponseVector(a)
+		f.forwardResponse(a)
 		return
 	}
 	a.release()
@@ -28,27 +28,27 @@ func (f *flight) show(a *answer) {
 // recordResponseVector records the version vector that the client is about to receive in a. It skips responses about
 // handles, including the 409 of an atomic batch: their vector is that of the handle's owner, not of the responding
 // region.
-func (f *flight) shown(a *answer) {
+func (f *flight) recordResponseVector(a *answer) {
 	owners := strings.HasPrefix(f.path, "/handle/") || f.atomic == allOrNone && a.resp.StatusCode() == fasthttp.StatusConflict
 	if v := a.vector(); v != nil && !owners {
-		f.world.answered(a.ticket, v)
+		f.table.answered(a.destination, v)
 	}
 }
 
 // notSentRefusal returns the error response for a request that no region accepted.
-func (f *flight) notAsked() refusal {
-	if f.crowded {
+func (f *flight) notSentRefusal() refusal {
+	if f.overloaded {
 		return refusal{503, "busy", "No region was asked: too many requests are under way. Repeat it after Retry-After seconds."}
 	}
-	return f.noRegion()
+	return f.noRegionRefusal()
 }
 
-func outcomeUnknown(region string, safe bool) refusal {
-	return refusal{504, "unknown-outcome", "Region " + region + " did not respond in time, or its response was lost. " + effect(safe)}
+func unknownOutcomeRefusal(region string, safe bool) refusal {
+	return refusal{504, "unknown-outcome", "Region " + region + " did not respond in time, or its response was lost. " + retryAdvice(safe)}
 }
 
 // retryAdvice returns the advice for a client whose request has an unknown outcome.
-func effect(safe bool) string {
+func retryAdvice(safe bool) string {
 	if safe {
 		return "It was only a read: repeat it."
 	}

@@ -14,7 +14,7 @@ import (
 
 // forwardResponse sends the region's response a to the client. A body that is not fully buffered, or that has trailers,
 // is streamed after the handler has returned, and a and f remain in use until then.
-func (f *flight) pass(a *answer) {
+func (f *flight) forwardResponse(a *answer) {
 	out := &f.req.Response
 	hop := hopByHop(a.resp.Header.PeekAll("Connection"))
 	for name, value := range a.resp.Header.All() {
@@ -23,57 +23,57 @@ func (f *flight) pass(a *answer) {
 		}
 	}
 	out.SetStatusCode(a.resp.StatusCode())
-	if f.feed && a.isFeed() {
-		f.follow(a)
+	if f.wantsFeed && a.isFeed() {
+		f.startFeed(a)
 		return
 	}
-	a.pause = f.pause
+	a.idleTimeout = f.responseIdleTimeout
 	whole := a.conn == nil && len(a.resp.Header.PeekTrailerKeys()) == 0
 	if whole || !f.req.Request.Header.IsHTTP11() { // HTTP/1.0 has neither chunks nor trailers
 		n, err := a.copyTo(out.BodyWriter())
 		if err = cmp.Or(err, httpserver.HoldAnswer(f.req, int(n))); err != nil {
 			out.ResetBody()
-			refuse(f.req, outcomeUnknown(a.name, f.safe))
+			refuse(f.req, unknownOutcomeRefusal(a.name, f.readOnly))
 		}
 		a.release()
 		return
 	}
-	f.streams = true
-	f.users.Add(1)
-	out.SetBodyStream(&passing{f, a}, max(a.resp.Header.ContentLength(), -1))
+	f.streaming = true
+	f.refs.Add(1)
+	out.SetBodyStream(&streamedBody{f, a}, max(a.resp.Header.ContentLength(), -1))
 }
 
 // copyTo copies the body to w as it arrives.
 func (a *answer) copyTo(w io.Writer) (written int64, err error) {
 	for err == nil {
-		n, failed := w.Write(a.head)
+		n, failed := w.Write(a.buffered)
 		if written += int64(n); failed != nil {
 			return written, failed
 		}
-		a.head = a.buffer[:0]
-		err = a.goOn()
+		a.buffered = a.buffer[:0]
+		err = a.readNextPart()
 	}
 	if err != io.EOF {
 		return written, err
 	}
-	n, err := w.Write(a.head)
+	n, err := w.Write(a.buffered)
 	return written + int64(n), err
 }
 
 // streamedBody is a response body that is forwarded while it is still arriving from the region.
-type passing struct {
+type streamedBody struct {
 	*flight
 	*answer
 }
 
 // WriteTo implements io.WriterTo. An error makes the server close the connection, which is the only way to show the
 // client that the response is truncated.
-func (p *passing) WriteTo(w io.Writer) (int64, error) {
+func (p *streamedBody) WriteTo(w io.Writer) (int64, error) {
 	n, err := p.copyTo(w)
 	if err != nil {
 		return n, err
 	}
-	p.shown(p.answer) // a batch reports its final version vector in a trailer
+	p.recordResponseVector(p.answer) // a batch reports its final version vector in a trailer
 	out := &p.req.Response.Header
 	for name, value := range trailers(&p.resp.Header) {
 		if err := out.AddTrailerBytes(name); err != nil {
@@ -85,15 +85,15 @@ func (p *passing) WriteTo(w io.Writer) (int64, error) {
 }
 
 // SupportsBodyWriteTo implements fasthttp.BodyWriterTo. It makes fasthttp call WriteTo instead of Read.
-func (p *passing) SupportsBodyWriteTo() bool { return true }
+func (p *streamedBody) SupportsBodyWriteTo() bool { return true }
 
-func (p *passing) Read([]byte) (int, error) { return 0, errors.ErrUnsupported }
+func (p *streamedBody) Read([]byte) (int, error) { return 0, errors.ErrUnsupported }
 
 // Close implements io.Closer. The server calls it after sending the body, or after failing to.
-func (p *passing) Close() error {
+func (p *streamedBody) Close() error {
 	p.release()
 	p.land()
-	p.leave()
+	p.unref()
 	return nil
 }
 

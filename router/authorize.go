@@ -13,7 +13,7 @@ import (
 
 // authorize reports whether the client may use path, and writes the error response if not (I16). Regions rely on this
 // check, because they see the router's certificate and not the client's token.
-func (r *Router) admit(req *fasthttp.RequestCtx, path string) bool {
+func (r *Router) authorize(req *fasthttp.RequestCtx, path string) bool {
 	head := &req.Request.Header
 	if !r.cfg.Trust.Secures() {
 		return true
@@ -39,7 +39,7 @@ func (r *Router) admit(req *fasthttp.RequestCtx, path string) bool {
 			req.Response.Header.Add("WWW-Authenticate", challenge)
 		}
 	}
-	r.metrics.served(-1, why.Status, 0)
+	r.metrics.observeResponse(-1, why.Status, 0)
 	refuse(req, refusal{why.Status, why.Name, why.Detail})
 	return false
 }

@@ -14,18 +14,18 @@ import (
 
 // Pins returns the pinned prefixes of topology.yaml together with those that the regions report, so that a stale file
 // cannot leak pinned data to another region (I11).
-func (r *Router) Pins() data.Pins { return *r.world.pins.Load() }
+func (r *Router) Pins() data.Pins { return *r.table.pins.Load() }
 
 // refreshPins fetches the pins of the checked region if their digest has changed. The health check passes only after
 // this has succeeded, so the router knows a region's pins before it sends requests there.
-func (p *watcher) learnPins(ctx context.Context, digest string) error {
+func (p *healthChecker) refreshPins(ctx context.Context, digest string) error {
 	if p.pinsDigest != nil && *p.pinsDigest == digest {
 		return nil
 	}
-	w := p.world
+	w := p.table
 	var told struct{ Pins data.Pins }
-	if digest == w.top.Pins.Digest() {
-		told.Pins = w.top.Pins
+	if digest == w.topology.Pins.Digest() {
+		told.Pins = w.topology.Pins
 	} else if digest != "" {
 		ctx, cancel := dial.WithSoftTimeout(ctx, w.cfg.Timeout)
 		defer cancel()
@@ -40,18 +40,18 @@ func (p *watcher) learnPins(ctx context.Context, digest string) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	p.pinsDigest, w.regions[p.index].pins = new(told.Pins.Digest()), told.Pins
-	w.joinPins()
+	w.mergePins()
 	return nil
 }
 
 // mergePins recomputes w.pins. If regions disagree about the home of a prefix, the nearest region wins. A pin that
 // topology.yaml removes remains in force only while its home region still reports it.
-func (w *world) joinPins() {
+func (w *regionTable) mergePins() {
 	var all data.Pins
 	for _, r := range w.regions {
 		upheld := maps.Clone(r.pins)
-		maps.DeleteFunc(upheld, func(prefix, home string) bool { return w.top.Unpin[prefix] == home && home != r.name })
+		maps.DeleteFunc(upheld, func(prefix, home string) bool { return w.topology.Unpin[prefix] == home && home != r.name })
 		all = all.Adopt(upheld)
 	}
-	w.pins.Store(new(all.Adopt(w.top.Pins)))
+	w.pins.Store(new(all.Adopt(w.topology.Pins)))
 }

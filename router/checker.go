@@ -17,19 +17,19 @@ import (
 )
 
 // healthChecker checks the health of one region, over the same network path that requests take.
-type watcher struct {
-	world  *world
-	index  int
-	limit  time.Duration // the timeout of one check
-	client http.Client
-	wake   chan struct{} // requests an immediate check
+type healthChecker struct {
+	table   *regionTable
+	index   int
+	timeout time.Duration // the timeout of one check
+	client  http.Client
+	wake    chan struct{} // requests an immediate check
 
 	pinsDigest *string // the digest of the region's pins when they were last read; nil before the first read
 }
 
-func newWatcher(w *world, i int) *watcher {
-	return &watcher{
-		world: w, index: i, wake: make(chan struct{}, 1), limit: w.regions[i].distance + w.cfg.CheckSlack,
+func newHealthChecker(w *regionTable, i int) *healthChecker {
+	return &healthChecker{
+		table: w, index: i, wake: make(chan struct{}, 1), timeout: w.regions[i].distance + w.cfg.CheckSlack,
 		client: http.Client{
 			Transport:     &http.Transport{DialContext: w.regions[i].upstream.dial}, // its own connection, so that checks do not queue behind requests
 			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
@@ -38,23 +38,23 @@ func newWatcher(w *world, i int) *watcher {
 }
 
 // A router that has had no request for idleAfter multiplies the check interval of ready regions by idleCheckFactor.
-const quietAfter, calm = 10 * time.Second, 12
+const idleAfter, idleCheckFactor = 10 * time.Second, 12
 
 // run checks the region periodically until ctx ends. If a ready region fails a check, the next check follows
 // immediately.
-func (p *watcher) run(ctx context.Context) {
+func (p *healthChecker) run(ctx context.Context) {
 	defer p.client.CloseIdleConnections()
-	interval := p.world.cfg.CheckInterval
+	interval := p.table.cfg.CheckInterval
 	due := time.Now().Add(interval)
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case now := <-time.After(time.Until(due)):
-			p.world.regions[p.index].upstream.closeIdle(idleLimit)
-			p.world.regions[p.index].feeds.closeIdle(idleLimit)
-			if due = now.Add(interval); p.world.calm(p.index) {
-				due = now.Add(calm * interval)
+			p.table.regions[p.index].upstream.closeIdle(idleConnTimeout)
+			p.table.regions[p.index].feedUpstream.closeIdle(idleConnTimeout)
+			if due = now.Add(interval); p.table.canCheckRarely(p.index) {
+				due = now.Add(idleCheckFactor * interval)
 			}
 		case <-p.wake:
 			if soon := time.Now().Add(interval); soon.Before(due) {
@@ -67,7 +67,7 @@ func (p *watcher) run(ctx context.Context) {
 }
 
 // checkNow requests an immediate check, without waiting for it.
-func (p *watcher) now() {
+func (p *healthChecker) checkNow() {
 	select {
 	case p.wake <- struct{}{}:
 	default:
@@ -76,42 +76,42 @@ func (p *watcher) now() {
 
 // check runs one health check, and reports whether the region is suspect: it failed the check, but still counts as
 // ready.
-func (p *watcher) check(ctx context.Context) (doubt bool) {
+func (p *healthChecker) check(ctx context.Context) (doubt bool) {
 	start := time.Now()
-	v, reason := p.ask(ctx)
+	v, reason := p.probe(ctx)
 	if ctx.Err() != nil {
 		return false
 	}
-	p.world.metrics.checks[p.index].Observe(time.Since(start).Seconds())
-	return p.world.check(p.index, v, reason, start)
+	p.table.metrics.checkDuration[p.index].Observe(time.Since(start).Seconds())
+	return p.table.recordCheck(p.index, v, reason, start)
 }
 
-func (p *watcher) ask(ctx context.Context) (verdict, string) {
-	limited, cancel := dial.WithSoftTimeout(ctx, p.limit)
+func (p *healthChecker) probe(ctx context.Context) (checkResult, string) {
+	limited, cancel := dial.WithSoftTimeout(ctx, p.timeout)
 	defer cancel()
-	resp, body, err := request.Request{Method: http.MethodGet, Path: readyPath}.Send(limited, &p.client, "http://"+p.world.regions[p.index].addr)
+	resp, body, err := request.Request{Method: http.MethodGet, Path: readyPath}.Send(limited, &p.client, "http://"+p.table.regions[p.index].addr)
 	switch {
 	case err != nil:
-		return failure(err)
+		return classifyFailure(err)
 	case resp.StatusCode == http.StatusOK:
-		if err := p.learnPins(ctx, resp.Header.Get(api.PinsHeader)); err != nil {
-			return failure(err)
+		if err := p.refreshPins(ctx, resp.Header.Get(api.PinsHeader)); err != nil {
+			return classifyFailure(err)
 		}
 		format := request.ParseFormat(resp.Header.Get(request.FormatHeader))
-		p.world.regions[p.index].upstream.format.Store(int64(format))
-		p.world.regions[p.index].readiness.Store(&readiness{resp.Header, body})
-		return good, ""
+		p.table.regions[p.index].upstream.format.Store(int64(format))
+		p.table.regions[p.index].lastReadyResponse.Store(&readyResponse{resp.Header, body})
+		return checkPassed, ""
 	}
-	return denied, fmt.Sprintf("responds with %d: %s", resp.StatusCode, explain(body))
+	return checkRefused, fmt.Sprintf("responds with %d: %s", resp.StatusCode, errorDetail(body))
 }
 
 // classifyFailure distinguishes a region that is down from one that may only be slow, and returns a reason for the
 // status page.
-func failure(err error) (verdict, string) {
+func classifyFailure(err error) (checkResult, string) {
 	var timeout net.Error
 	switch {
 	case errors.Is(err, syscall.ECONNREFUSED):
-		return denied, "refuses connections"
+		return checkRefused, "refuses connections"
 	case errors.As(err, &timeout) && timeout.Timeout():
 		return unanswered, "does not respond in time"
 	case errors.Is(err, io.EOF), errors.Is(err, syscall.ECONNRESET):
@@ -121,8 +121,8 @@ func failure(err error) (verdict, string) {
 }
 
 // errorDetail returns the detail of a problem response, or the first line of any other body.
-func explain(body []byte) string {
-	if p := readProblem(body); p.Detail != "" {
+func errorDetail(body []byte) string {
+	if p := parseProblem(body); p.Detail != "" {
 		return p.Detail
 	}
 	line, _, _ := bytes.Cut(bytes.TrimSpace(body), []byte("\n"))

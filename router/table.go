@@ -1,0 +1,248 @@
+package router
+
+import (
+	"cmp"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/pangea-db/pangea/crdt"
+	"github.com/pangea-db/pangea/internal/httpserver"
+	data "github.com/pangea-db/pangea/region"
+	"github.com/pangea-db/pangea/region/topology"
+)
+
+// region holds the router's connections to one region, and that region's health.
+type region struct {
+	name         string
+	addr         string        // the address of the region, or of the simulated link to it
+	distance     time.Duration // the round-trip time according to the topology
+	upstream     *upstream
+	feedUpstream *upstream    // a separate pool for feeds, so that they do not use up request slots
+	lastSuccess  atomic.Int64 // the time of the last successful response, in nanoseconds after regionTable.createdAt
+
+	lastReadyResponse atomic.Pointer[readyResponse] // the response to the last passed health check
+
+	// regionTable.mu guards the following fields.
+	observedState
+}
+
+// observedState is what the router has learned about a region from health checks and requests.
+type observedState struct {
+	health
+	rtt           time.Duration // the round-trip time of the last passed check
+	smoothedRTT   time.Duration // the smoothed round-trip time of all passed checks
+	heldDownUntil time.Time
+	outage        outage
+	pins          data.Pins // the pinned prefixes that the region enforces
+}
+
+// regionTable holds the state of all regions of one topology, and the choice of the current region.
+type regionTable struct {
+	cfg            Config
+	topology       *topology.Topology
+	pins           atomic.Pointer[data.Pins] // the value that Router.Pins returns
+	metrics        *metrics
+	createdAt      time.Time
+	lastRequest    atomic.Int64           // the time of the last client request, in nanoseconds after createdAt
+	flights        atomic.Int64           // the number of requests and feeds in progress
+	failedOverFrom atomic.Pointer[region] // the previous current region, from its loss until another region has served a client
+
+	*sharedState             // sharedState.mu also guards the following fields
+	regions        []*region // sorted by distance, starting with the router's own region
+	current        int       // the index of the region that gets new requests; -1 while none is ready
+	everChosen     bool      // a current region has been chosen at least once
+	removedRegions []string  // the regions of previous topologies that this topology lacks
+}
+
+func newRegionTable(cfg Config, top *topology.Topology) *regionTable {
+	w := &regionTable{cfg: cfg, topology: top, createdAt: time.Now(), sharedState: newSharedState(), current: -1}
+	for _, name := range top.Names() {
+		r := &region{
+			name:          name,
+			addr:          top.Address(cfg.Region, name, topology.HTTP),
+			distance:      top.Distance(cfg.Region, name),
+			observedState: observedState{health: health{reason: "not checked yet"}},
+		}
+		r.upstream, r.feedUpstream = newUpstream(r.addr, r.distance+cfg.CheckSlack), newUpstream(r.addr, r.distance+cfg.CheckSlack)
+		r.feedUpstream.slots = make(chan struct{}, httpserver.MaxStreams)
+		if cfg.Trust.Secures() {
+			dial := cfg.Trust.Dialer(r.upstream.dial, func() *topology.Topology { return top })
+			r.upstream.useTLS(dial, r.distance)
+			r.feedUpstream.useTLS(dial, r.distance)
+		}
+		w.regions = append(w.regions, r)
+	}
+	slices.SortStableFunc(w.regions, func(a, b *region) int { return cmp.Compare(a.distance, b.distance) })
+	w.mergePins()
+	return w
+}
+
+// destination is the region chosen for one attempt.
+type destination struct {
+	*region
+	index     int
+	isCurrent bool        // the region is the current region, not a fallback for this request only
+	minVector crdt.Vector // the version vector that the response must cover; nil if there is none
+}
+
+// pick chooses a region that is not in tried. It takes the preferred region if that is ready, or else the current
+// region, and falls back to the nearest ready one. It returns false if no region is left.
+func (w *regionTable) pick(preferred string, tried []int) (destination, bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	i := w.current
+	if j := w.index(preferred); j >= 0 && w.regions[j].ready {
+		i = j
+	}
+	if i < 0 || slices.Contains(tried, i) {
+		i = chooseRegion(w.candidates(time.Now()), tried)
+	}
+	if i < 0 {
+		return destination{}, false
+	}
+	r := w.regions[i]
+	return destination{region: r, index: i, isCurrent: i == w.current, minVector: w.seen.requiredFor(r.name)}, true
+}
+
+// recordRequest records the time of a client request, and reports whether the router had been idle for longer than
+// idleAfter.
+func (w *regionTable) recordRequest(now time.Time) bool {
+	since := int64(now.Sub(w.createdAt))
+	return since-w.lastRequest.Swap(since) > int64(idleAfter)
+}
+
+// canCheckRarely reports whether region i is healthy and the router is idle.
+func (w *regionTable) canCheckRarely(i int) bool {
+	if w.flights.Load() > 0 || time.Since(w.createdAt)-time.Duration(w.lastRequest.Load()) <= idleAfter {
+		return false
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.regions[i].ready && w.regions[i].failStreak == 0
+}
+
+// recordSeen records the version vector of a response from the current region. It must be called before the response is
+// sent, so that the client's next request takes the vector into account.
+func (w *regionTable) answered(t destination, vector []byte) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if t.isCurrent && t.ready {
+		w.recordVector(t.name, vector)
+	}
+}
+
+// abortMove aborts a planned move to a region that has not caught up in time, and avoids that region for
+// Config.HoldDown.
+func (w *regionTable) abortMove(t destination) {
+	if !t.isCurrent || t.minVector == nil {
+		return
+	}
+	now := time.Now()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	t.heldDownUntil = now.Add(w.cfg.HoldDown)
+	for _, name := range w.removedRegions {
+		w.forget(name) // the remaining regions may never receive the last entries of a removed region
+	}
+	w.updateCurrent(now)
+}
+
+// recordCheck records the result of a health check of region i that began at start, or of a failed request that counts
+// as a check. It reports whether the region is suspect: it failed the check, but still counts as ready.
+func (w *regionTable) recordCheck(i int, v checkResult, reason string, start time.Time) (doubt bool) {
+	now := time.Now()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	r := w.regions[i]
+	before := r.health
+	r.health = before.afterCheck(v, reason, start)
+	if v == checkPassed {
+		w.recordSuccess(i)
+		r.rtt = now.Sub(start)
+		r.smoothedRTT = smoothRTT(r.smoothedRTT, r.rtt)
+	}
+	if r.ready != before.ready {
+		w.onReadyChange(r, i, v, now)
+	}
+	w.updateCurrent(now)
+	return r.ready && v != checkPassed
+}
+
+// onReadyChange updates the connection pools and the outage record when region r becomes ready or stops being ready.
+func (w *regionTable) onReadyChange(r *region, i int, v checkResult, now time.Time) {
+	if r.ready {
+		r.upstream.heard()
+		r.feedUpstream.heard()
+		w.endOutage(r, now)
+		w.cfg.Log.Info("region is ready", "peer", r.name)
+		return
+	}
+	w.beginOutage(i, now)
+	w.cfg.Log.Warn("region is not ready", "peer", r.name, "reason", r.reason)
+	w.forget(r.name)
+	r.feedUpstream.markUnreachable(true)
+	if v == unanswered {
+		r.upstream.markUnreachable(false)
+	}
+}
+
+// updateCurrent moves all clients if there is now a better region. It does nothing until each region has been checked
+// once.
+func (w *regionTable) updateCurrent(now time.Time) {
+	if slices.ContainsFunc(w.regions, func(r *region) bool { return r.lastCheck.IsZero() }) {
+		return
+	}
+	views := w.candidates(now)
+	from, to := w.current, chooseRegion(views, nil)
+	if from == to {
+		return
+	}
+	kind := moveInitial
+	switch {
+	case from >= 0:
+		kind = moveKind(from, to, views[from])
+	case w.everChosen:
+		kind = moveAfterOutage
+	}
+	w.current, w.everChosen = to, true
+	w.metrics.moves[kind].Inc()
+	w.cfg.Log.Info("clients rerouted", "kind", kind, "from", w.name(from), "to", w.name(to))
+}
+
+func (w *regionTable) candidates(now time.Time) []candidate {
+	views := make([]candidate, 0, 8)
+	for i, r := range w.regions {
+		cost := r.distance
+		if w.cfg.Policy == Measured {
+			cost = r.smoothedRTT
+			if i == w.current {
+				cost -= switchMargin(cost)
+			}
+		}
+		views = append(views, candidate{ready: r.ready, heldDown: now.Before(r.heldDownUntil), drained: w.drained[r.name], cost: cost})
+	}
+	return views
+}
+
+func (w *regionTable) name(i int) string {
+	if i < 0 {
+		return "none"
+	}
+	return w.regions[i].name
+}
+
+func (w *regionTable) names() []string {
+	var names []string
+	for _, r := range w.regions {
+		names = append(names, r.name)
+	}
+	return names
+}
+
+// close aborts all requests to the regions.
+func (w *regionTable) close() {
+	for _, r := range w.regions {
+		r.upstream.markUnreachable(true)
+	}
+}
