@@ -12,7 +12,7 @@ var boards embed.FS
 var metricName = regexp.MustCompile(`\bpangea_\w+`)
 
 // MetricNames returns the sorted names of the Pangea metrics that the dashboards and alerts use.
-func Metrics() ([]string, error) {
+func MetricNames() ([]string, error) {
 	names := metricName.FindAllString(string(alerts), -1)
 	files, err := boards.ReadDir("grafana")
 	if err != nil {

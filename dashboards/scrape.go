@@ -13,14 +13,14 @@ import (
 )
 
 //go:embed prometheus/prometheus.yml
-var scrape []byte
+var prometheusTemplate []byte
 
 //go:embed prometheus/alerts.yml
 var alerts []byte
 
 // WritePrometheusConfig writes the Prometheus configuration for t and the alert rules into dir. It returns the path of
 // the configuration file.
-func Write(dir string, t *topology.Topology) (file string, err error) {
+func WritePrometheusConfig(dir string, t *topology.Topology) (file string, err error) {
 	config, err := scrapeConfig(t)
 	if err != nil {
 		return "", err
@@ -41,7 +41,7 @@ func scrapeConfig(t *topology.Topology) ([]byte, error) {
 		Jobs []map[string]any `yaml:"scrape_configs"`
 		Rest map[string]any   `yaml:",inline"`
 	}
-	if err := yaml.Unmarshal(scrape, &config); err != nil {
+	if err := yaml.Unmarshal(prometheusTemplate, &config); err != nil {
 		return nil, fmt.Errorf("read prometheus.yml: %w", err)
 	}
 	for _, job := range config.Jobs {
@@ -52,14 +52,14 @@ func scrapeConfig(t *topology.Topology) ([]byte, error) {
 		}
 		job["static_configs"] = targets
 		if t.Trust != "" {
-			secure(job, t)
+			enableTLS(job, t)
 		}
 	}
 	return yaml.Marshal(config)
 }
 
 // enableTLS configures a scrape job to use TLS and the token of the role reader.
-func secure(job map[string]any, t *topology.Topology) {
+func enableTLS(job map[string]any, t *topology.Topology) {
 	dir, err := filepath.Abs(t.TrustDir()) // Prometheus resolves a relative path against its configuration file
 	if err != nil {
 		dir = t.TrustDir()

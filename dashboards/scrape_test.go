@@ -20,7 +20,7 @@ func TestScrape_IsOfTheTopology(t *testing.T) {
 		t.Fatal(err)
 	}
 	dir := filepath.Join(t.TempDir(), "new")
-	written, err := dashboards.Write(dir, world)
+	written, err := dashboards.WritePrometheusConfig(dir, world)
 	if err != nil {
 		t.Fatal(err)
 	}

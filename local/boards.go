@@ -75,7 +75,7 @@ func watcher(ctx context.Context, c *cli.Command, s *stack.Stack) (*prometheus.S
 	if err != nil {
 		return nil, err
 	}
-	file, err := dashboards.Write(dir, s.Topology())
+	file, err := dashboards.WritePrometheusConfig(dir, s.Topology())
 	if err != nil {
 		return nil, err
 	}

@@ -53,7 +53,7 @@ var eventful = []string{"pangea_blocked_seconds", "pangea_relay_stopped", "pange
 
 func checkBoards(t *testing.T, text string) {
 	t.Helper()
-	wanted, err := dashboards.Metrics()
+	wanted, err := dashboards.MetricNames()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,7 +11,7 @@ func TestMetrics_AreThoseOfTheBoards(t *testing.T) {
 	s := newStage(t)
 	s.do("GET", "/profile/a", "")
 	got := s.do("GET", "/metrics", "").body
-	wanted, err := dashboards.Metrics()
+	wanted, err := dashboards.MetricNames()
 	if err != nil {
 		t.Fatal(err)
 	}
