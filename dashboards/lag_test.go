@@ -31,8 +31,8 @@ func TestLag_StaysSmallInACutWithRelay(t *testing.T) {
 	limit, most := 2*w.Topology.Relay.After.Seconds(), 0.0
 	for _, snapshot := range shown {
 		for _, l := range snapshot.Links {
-			if l.Seconds != nil {
-				most = max(most, *l.Seconds)
+			if l.LagSeconds != nil {
+				most = max(most, *l.LagSeconds)
 			}
 		}
 	}
@@ -40,7 +40,7 @@ func TestLag_StaysSmallInACutWithRelay(t *testing.T) {
 	if most >= limit {
 		t.Errorf("want less than %.0f s", limit)
 	}
-	if l := way(shown[len(shown)-1], "us", "eu"); !l.Relayed || l.Via != "ap" || l.Silent {
+	if l := way(shown[len(shown)-1], "us", "eu"); !l.Relayed || l.Via != "ap" || l.NoContact {
 		t.Errorf("the link is %+v, want it relayed by ap", l)
 	}
 	if alerts := s.samples(t, `ALERTS{alertname="PangeaBehind"}`); len(alerts) > 0 {
@@ -55,7 +55,7 @@ func TestLag_FiresTheAlertInACutWithoutRelay(t *testing.T) {
 	s := watch(t, w)
 	shown := w.cutUnderLoad(t, func() { s.lasts(t, `ALERTS{alertname="PangeaBehind",alertstate="firing",region="eu",origin="us"}`) })
 	s.agrees(t, shown)
-	if l := way(shown[len(shown)-1], "us", "eu"); l.Relayed || l.Silent || *l.Seconds < 60 || l.Writes == 0 {
+	if l := way(shown[len(shown)-1], "us", "eu"); l.Relayed || l.NoContact || *l.LagSeconds < 60 || l.Writes == 0 {
 		t.Errorf("the link is %+v, want writes that are missing for over a minute", l)
 	}
 }
@@ -144,7 +144,7 @@ func (s *server) agrees(t *testing.T, shown []console.Snapshot) {
 			if i < 1 {
 				continue
 			}
-			before, after := way(shown[i-1], from, to).Seconds, way(shown[i], from, to).Seconds
+			before, after := way(shown[i-1], from, to).LagSeconds, way(shown[i], from, to).LagSeconds
 			if before == nil || after == nil {
 				continue
 			}

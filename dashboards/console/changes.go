@@ -7,19 +7,19 @@ import (
 
 // The values of Event.Kind.
 const (
-	Cut    = "cut"    // a link no longer carries data
-	Healed = "healed" // a link carries data again
-	Slowed = "slowed" // a link's round-trip time has changed
-	Gone   = "gone"   // a region or a router stopped responding or serving
-	Back   = "back"   // a region or a router responds or serves again
-	Moved  = "moved"  // a router switched its clients to another region
-	Agreed = "agreed" // all regions hold the same data again
-	Wrong  = "wrong"  // regions differ at a common version vector
+	EventCut            = "cut"    // a link no longer carries data
+	EventHealed         = "healed" // a link carries data again
+	EventLatencyChanged = "slowed" // a link's round-trip time has changed
+	EventDown           = "gone"   // a region or a router stopped responding or serving
+	EventUp             = "back"   // a region or a router responds or serves again
+	EventRerouted       = "moved"  // a router switched its clients to another region
+	EventConverged      = "agreed" // all regions hold the same data again
+	EventDiverged       = "wrong"  // regions differ at a common version vector
 )
 
 // changeDetector derives events by comparing each snapshot with the last known state. A value that is temporarily
 // unknown is compared once it is known again.
-type last struct {
+type changeDetector struct {
 	regions []Region
 	routers []Router
 	links   []Link
@@ -27,24 +27,24 @@ type last struct {
 }
 
 // detect returns the events between the last known state and now, and updates that state.
-func (l *last) changes(now *Snapshot) []Event {
+func (l *changeDetector) detect(now *Snapshot) []Event {
 	events := []Event{}
-	say := func(kind, format string, args ...any) {
+	emit := func(kind, format string, args ...any) {
 		events = append(events, Event{At: now.At, Kind: kind, Text: fmt.Sprintf(format, args...)})
 	}
 	if now.LinksError == "" {
-		linkChanges(l.links, now.Links, say)
+		linkChanges(l.links, now.Links, emit)
 		l.links = now.Links
 	}
 	for i, was := range l.regions {
-		regionChange(was, now.Regions[i], say)
+		regionChange(was, now.Regions[i], emit)
 	}
 	for i, was := range l.routers {
-		routerChange(was, now.Routers[i], say)
+		routerChange(was, now.Routers[i], emit)
 	}
 	l.regions, l.routers = now.Regions, now.Routers
-	if is := now.Agreement.Verdict; is == Equal || is == Behind || is == Broken {
-		verdictChange(l.verdict, now.Agreement, say)
+	if is := now.Convergence.Verdict; is == VerdictEqual || is == VerdictBehind || is == VerdictDiverged {
+		verdictChange(l.verdict, now.Convergence, emit)
 		l.verdict = is
 	}
 	return events
@@ -52,7 +52,7 @@ func (l *last) changes(now *Snapshot) []Event {
 
 // linkChanges emits an event for each changed link, or one for a pair of regions if both directions changed in the same
 // way.
-func linkChanges(before, after []Link, say func(kind, format string, args ...any)) {
+func linkChanges(before, after []Link, emit func(kind, format string, args ...any)) {
 	for i, was := range before {
 		l := after[i]
 		back := slices.IndexFunc(after, func(m Link) bool { return m.From == l.To && m.To == l.From })
@@ -61,50 +61,50 @@ func linkChanges(before, after []Link, say func(kind, format string, args ...any
 		case both && back < i:
 		case was.State == l.State:
 		case l.State == Healthy && both:
-			say(Healed, "%s and %s reach each other", l.From, l.To)
+			emit(EventHealed, "%s and %s reach each other", l.From, l.To)
 		case l.State == Healthy:
-			say(Healed, "%s's data reaches %s", l.From, l.To)
+			emit(EventHealed, "%s's data reaches %s", l.From, l.To)
 		case both:
-			say(Cut, "%s and %s cannot reach each other (%s)", l.From, l.To, l.State)
+			emit(EventCut, "%s and %s cannot reach each other (%s)", l.From, l.To, l.State)
 		default:
-			say(Cut, "%s's data does not reach %s (%s)", l.From, l.To, l.State)
+			emit(EventCut, "%s's data does not reach %s (%s)", l.From, l.To, l.State)
 		}
 		if was.RTT != nil && l.RTT != nil && *was.RTT != *l.RTT && i < back {
-			say(Slowed, "the round trip between %s and %s is %.0f ms, before %.0f ms", l.From, l.To, 1000**l.RTT, 1000**was.RTT)
+			emit(EventLatencyChanged, "the round trip between %s and %s is %.0f ms, before %.0f ms", l.From, l.To, 1000**l.RTT, 1000**was.RTT)
 		}
 	}
 }
 
-func verdictChange(was string, now Agreement, say func(kind, format string, args ...any)) {
+func verdictChange(was string, now Convergence, emit func(kind, format string, args ...any)) {
 	switch is := now.Verdict; {
-	case is == Equal && (was == Behind || was == Broken):
-		say(Agreed, "all regions hold the same data again")
-	case is == Broken && was != Broken:
-		say(Wrong, "regions differ in %s: run pangea verify", now.Differences[0])
+	case is == VerdictEqual && (was == VerdictBehind || was == VerdictDiverged):
+		emit(EventConverged, "all regions hold the same data again")
+	case is == VerdictDiverged && was != VerdictDiverged:
+		emit(EventDiverged, "regions differ in %s: run pangea verify", now.Differences[0])
 	}
 }
 
-func regionChange(was, is Region, say func(kind, format string, args ...any)) {
+func regionChange(was, is Region, emit func(kind, format string, args ...any)) {
 	serves := func(r Region) bool { return r.Error == "" && r.Ready }
 	switch {
 	case is.Error != "" && was.Error == "":
-		say(Gone, "%s is unreachable: %s", is.Name, is.Error)
+		emit(EventDown, "%s is unreachable: %s", is.Name, is.Error)
 	case serves(is) && !serves(was):
-		say(Back, "%s serves", is.Name)
+		emit(EventUp, "%s serves", is.Name)
 	case serves(was) && !serves(is):
-		say(Gone, "%s does not serve: %s", is.Name, is.Reason)
+		emit(EventDown, "%s does not serve: %s", is.Name, is.Reason)
 	case is.Error == "" && was.Error != "":
-		say(Back, "%s responds, but does not serve yet: %s", is.Name, is.Reason)
+		emit(EventUp, "%s responds, but does not serve yet: %s", is.Name, is.Reason)
 	}
 }
 
-func routerChange(was, is Router, say func(kind, format string, args ...any)) {
+func routerChange(was, is Router, emit func(kind, format string, args ...any)) {
 	switch {
 	case is.Error != "" && was.Error == "":
-		say(Gone, "the router of %s is unreachable: %s", is.Region, is.Error)
+		emit(EventDown, "the router of %s is unreachable: %s", is.Region, is.Error)
 	case is.Error == "" && was.Error != "":
-		say(Back, "the router of %s responds, and sends its clients to %s", is.Region, is.Current)
+		emit(EventUp, "the router of %s responds, and sends its clients to %s", is.Region, is.Current)
 	case is.Current != was.Current && is.Error == "":
-		say(Moved, "clients near %s go to %s, before to %s", is.Region, is.Current, was.Current)
+		emit(EventRerouted, "clients near %s go to %s, before to %s", is.Region, is.Current, was.Current)
 	}
 }

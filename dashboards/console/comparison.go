@@ -14,27 +14,27 @@ import (
 // that it had at that vector, in every region. So hash buckets without recently written records must be equal, and in
 // the remaining buckets all other keys must be equal.
 type comparison struct {
-	sources  []*source    // the regions that responded
-	round    int          // the number of this comparison, which selects the busy bucket to compare key by key
-	suspects []Difference // the differences that the previous comparison found
+	sources             []*regionPoller // the regions that responded
+	round               int             // the number of this comparison, which selects the busy bucket to compare key by key
+	previousDifferences []Difference    // the differences that the previous comparison found
 }
 
 const (
-	maxCloser      = 4  // per class; comparing a bucket key by key costs a scan of the class
-	maxDifferences = 20 // the number of differences that are listed
+	maxBucketsByKey = 4  // per class; comparing a bucket key by key costs a scan of the class
+	maxDifferences  = 20 // the number of differences that are listed
 )
 
 // compareAll compares every class, and sets the fields Compared, Differences and Skipped of a.
-func (c comparison) all(ctx context.Context, a *Agreement) {
+func (c comparison) compareAll(ctx context.Context, a *Convergence) {
 	var rows, compared float64
 	for _, class := range region.Classes() {
 		name, share := class.String(), 1.0
-		if !alike(a.Digests, func(d region.Digest) string { return d.Classes[name].Digest }) {
+		if !allEqual(a.Digests, func(d region.Digest) string { return d.Classes[name].Digest }) {
 			var found []Difference
-			share, found = c.class(ctx, class)
+			share, found = c.compareClass(ctx, class)
 			switch {
 			case share > 0:
-			case alike(a.Digests, func(d region.Digest) string { return d.Vector }): // the vectors are equal, so no recent write explains the difference
+			case allEqual(a.Digests, func(d region.Digest) string { return d.Vector }): // the vectors are equal, so no recent write explains the difference
 				found = []Difference{{Class: name}}
 			default:
 				a.Skipped = append(a.Skipped, name)
@@ -55,15 +55,15 @@ func (c comparison) all(ctx context.Context, a *Agreement) {
 
 // compareClass compares the buckets of class. It returns the fraction of the buckets that could be compared, and the
 // differences.
-func (c comparison) class(ctx context.Context, class region.Class) (share float64, found []Difference) {
-	differing, busy, ok := c.buckets(ctx, class)
+func (c comparison) compareClass(ctx context.Context, class region.Class) (share float64, found []Difference) {
+	differing, busy, ok := c.compareBuckets(ctx, class)
 	if !ok {
 		return 0, nil
 	}
-	closer := slices.Concat(differing, c.choose(class, busy))
+	closer := slices.Concat(differing, c.chooseBusyBuckets(class, busy))
 	skipped := len(busy)
-	for _, bucket := range closer[:min(len(closer), maxCloser)] {
-		keys, ok := c.keys(ctx, class, bucket)
+	for _, bucket := range closer[:min(len(closer), maxBucketsByKey)] {
+		keys, ok := c.compareKeys(ctx, class, bucket)
 		if ok && slices.Contains(busy, bucket) {
 			skipped--
 		}
@@ -77,9 +77,9 @@ func (c comparison) class(ctx context.Context, class region.Class) (share float6
 
 // compareBuckets returns the buckets whose digests differ: in differing those without recent writes, and in busy those
 // with recent writes.
-func (c comparison) buckets(ctx context.Context, class region.Class) (differing, busy []int, ok bool) {
+func (c comparison) compareBuckets(ctx context.Context, class region.Class) (differing, busy []int, ok bool) {
 	name := class.String()
-	digests, written, ok := c.look(ctx, class, "?class="+name)
+	digests, written, ok := c.digestsAndWrites(ctx, class, "?class="+name)
 	if !ok || slices.ContainsFunc(digests, func(d region.Digest) bool { return len(d.Classes[name].Buckets) != region.DigestBuckets }) {
 		return nil, nil, false
 	}
@@ -89,7 +89,7 @@ func (c comparison) buckets(ctx context.Context, class region.Class) (differing,
 	}
 	for b := range region.DigestBuckets {
 		switch {
-		case alike(digests, func(d region.Digest) string { return d.Classes[name].Buckets[b] }):
+		case allEqual(digests, func(d region.Digest) string { return d.Classes[name].Buckets[b] }):
 		case touched[b]:
 			busy = append(busy, b)
 		default:
@@ -101,9 +101,9 @@ func (c comparison) buckets(ctx context.Context, class region.Class) (differing,
 
 // chooseBusyBuckets selects the busy buckets to compare key by key: those with a difference in the previous round, and
 // one more in rotation. Otherwise a constantly written key would hide the other keys of its bucket forever.
-func (c comparison) choose(class region.Class, busy []int) (chosen []int) {
+func (c comparison) chooseBusyBuckets(class region.Class, busy []int) (chosen []int) {
 	for i, b := range busy {
-		suspect := slices.ContainsFunc(c.suspects, func(d Difference) bool { return d.Class == class.String() && region.DigestBucket(d.Key) == b })
+		suspect := slices.ContainsFunc(c.previousDifferences, func(d Difference) bool { return d.Class == class.String() && region.DigestBucket(d.Key) == b })
 		if suspect || i == c.round%len(busy) {
 			chosen = append(chosen, b)
 		}
@@ -112,9 +112,9 @@ func (c comparison) choose(class region.Class, busy []int) (chosen []int) {
 }
 
 // compareKeys returns the records of bucket that differ and have no recent writes.
-func (c comparison) keys(ctx context.Context, class region.Class, bucket int) (found []Difference, ok bool) {
+func (c comparison) compareKeys(ctx context.Context, class region.Class, bucket int) (found []Difference, ok bool) {
 	name := class.String()
-	digests, written, ok := c.look(ctx, class, fmt.Sprintf("?class=%s&bucket=%d", name, bucket))
+	digests, written, ok := c.digestsAndWrites(ctx, class, fmt.Sprintf("?class=%s&bucket=%d", name, bucket))
 	if !ok {
 		return nil, false
 	}
@@ -123,7 +123,7 @@ func (c comparison) keys(ctx context.Context, class region.Class, bucket int) (f
 		maps.Copy(keys, d.Classes[name].Keys)
 	}
 	for _, key := range slices.Sorted(maps.Keys(keys)) {
-		if !written[key] && !alike(digests, func(d region.Digest) string { return d.Classes[name].Keys[key] }) {
+		if !written[key] && !allEqual(digests, func(d region.Digest) string { return d.Classes[name].Keys[key] }) {
 			found = append(found, Difference{name, key})
 		}
 	}
@@ -132,18 +132,18 @@ func (c comparison) keys(ctx context.Context, class region.Class, bucket int) (f
 
 // digestsAndWrites fetches a digest from all regions concurrently, and finds the keys of class that were written after
 // their common version vector.
-func (c comparison) look(ctx context.Context, class region.Class, query string) (digests []region.Digest, written map[string]bool, ok bool) {
-	answers := inEach(c.sources, func(s *source) *region.Digest { return s.digest(ctx, query) })
+func (c comparison) digestsAndWrites(ctx context.Context, class region.Class, query string) (digests []region.Digest, written map[string]bool, ok bool) {
+	answers := forEachRegion(c.sources, func(s *regionPoller) *region.Digest { return s.digest(ctx, query) })
 	if slices.Contains(answers, nil) {
 		return nil, nil, false
 	}
 	for _, d := range answers {
 		digests = append(digests, *d)
 	}
-	written, err := writtenBetween(ctx, c.sources, digests, class)
+	written, err := recentlyWrittenKeys(ctx, c.sources, digests, class)
 	return digests, written, err == nil
 }
 
-func alike(digests []region.Digest, part func(region.Digest) string) bool {
+func allEqual(digests []region.Digest, part func(region.Digest) string) bool {
 	return !slices.ContainsFunc(digests, func(d region.Digest) bool { return part(d) != part(digests[0]) })
 }

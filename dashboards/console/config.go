@@ -27,7 +27,7 @@ type Config struct {
 	MaxDigestInterval time.Duration // the maximum time between comparisons, however slow they are; defaults to 5 min
 
 	// Links asks toxiproxy for the state of the links. If it is nil, only the regions' connections are known.
-	Links func(context.Context) ([]Wire, error)
+	Links func(context.Context) ([]ProxyLink, error)
 
 	// Chaos is the path of the fault injection program that the page's buttons run. If it is empty, there are no such
 	// buttons.
@@ -37,14 +37,14 @@ type Config struct {
 	Listener     net.Addr      // the address on which the console is served; required with Chaos and Load
 
 	// Load generates load on the stack until its context ends. If it is nil, the page cannot start load.
-	Load    func(context.Context) error
-	LoadFor time.Duration // how long generated load runs; defaults to 5 min
+	Load         func(context.Context) error
+	LoadDuration time.Duration // how long generated load runs; defaults to 5 min
 	// Pins returns the pins that the router knows. Defaults to those of the topology.
 	Pins func() region.Pins
 }
 
 // ProxyLink is the state of one toxiproxy link that carries data from the region From to the region To.
-type Wire struct {
+type ProxyLink struct {
 	From, To    string
 	RTT, Jitter time.Duration
 	State       string // Healthy, or the kind of failure
@@ -61,7 +61,7 @@ func (c Config) withDefaults() Config {
 	c.DigestInterval = cmp.Or(c.DigestInterval, 3*time.Second)
 	c.MaxDigestInterval = cmp.Or(c.MaxDigestInterval, 5*time.Minute)
 	c.FaultTimeout = cmp.Or(c.FaultTimeout, 10*time.Minute)
-	c.LoadFor = cmp.Or(c.LoadFor, 5*time.Minute)
+	c.LoadDuration = cmp.Or(c.LoadDuration, 5*time.Minute)
 	return c
 }
 
@@ -73,6 +73,6 @@ func (c Config) validate() error {
 }
 
 // dialer returns the dial function for connections to the regions of top.
-func (c Config) dial(top *topology.Topology) trust.Dial {
+func (c Config) dialer(top *topology.Topology) trust.Dial {
 	return c.Trust.Dialer(new(net.Dialer).DialContext, func() *topology.Topology { return top })
 }

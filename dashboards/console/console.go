@@ -14,14 +14,14 @@ import (
 
 // Console serves the web console and its data.
 type Console struct {
-	cfg    Config
-	top    *topology.Topology
-	hub    *hub
-	routes http.Handler
-	doing  chan struct{} // a semaphore for fault commands in progress
-	asking chan struct{} // a semaphore for page requests that wait for regions
-	client *http.Client  // sends the page's requests to regions
-	load   *loader
+	cfg          Config
+	top          *topology.Topology
+	hub          *hub
+	routes       http.Handler
+	faultSlots   chan struct{} // a semaphore for fault commands in progress
+	requestSlots chan struct{} // a semaphore for page requests that wait for regions
+	client       *http.Client  // sends the page's requests to regions
+	load         *loadRunner
 }
 
 // New validates cfg and returns a console for the regions of top.
@@ -33,9 +33,9 @@ func New(cfg Config, top *topology.Topology) (*Console, error) {
 	if cfg.Pins == nil {
 		cfg.Pins = func() region.Pins { return top.Pins }
 	}
-	c := &Console{cfg: cfg, top: top, hub: newHub(), doing: make(chan struct{}, maxFaults), asking: make(chan struct{}, maxAsking)}
-	c.client = &http.Client{Transport: limited{&http.Transport{DialContext: cfg.dial(top), DisableKeepAlives: true}}}
-	c.load = &loader{send: cfg.Load, lasts: cfg.LoadFor}
+	c := &Console{cfg: cfg, top: top, hub: newHub(), faultSlots: make(chan struct{}, maxFaults), requestSlots: make(chan struct{}, maxRegionRequests)}
+	c.client = &http.Client{Transport: limitedTransport{&http.Transport{DialContext: cfg.dialer(top), DisableKeepAlives: true}}}
+	c.load = &loadRunner{generate: cfg.Load, duration: cfg.LoadDuration}
 	c.routes = c.mux()
 	return c, nil
 }
@@ -50,7 +50,7 @@ func (c *Console) Run(ctx context.Context) error {
 	tick := time.NewTicker(c.cfg.Interval)
 	defer tick.Stop()
 	for {
-		for !c.hub.watched() {
+		for !c.hub.hasWatchers() {
 			select {
 			case <-c.hub.wake:
 			case <-ctx.Done():
@@ -76,7 +76,7 @@ func (c *Console) publish(s *Snapshot) {
 	c.hub.publish(message{id: s.At.UnixMilli(), data: data})
 }
 
-func (c *Console) world(role trust.Role) World {
+func (c *Console) describeWorld(role trust.Role) World {
 	w := World{Title: c.cfg.Title, Regions: c.top.Names(), Pairs: []Pair{}, Faults: c.cfg.Chaos != "", Load: c.cfg.Load != nil}
 	w.Role, w.Pins = role.String(), map[string]string{}
 	maps.Copy(w.Pins, c.cfg.Pins())

@@ -43,12 +43,12 @@ func serve(t *testing.T, w *regiontest.World) string {
 	return server.URL
 }
 
-func wires(n *links.Network) func(context.Context) ([]console.Wire, error) {
-	return func(ctx context.Context) ([]console.Wire, error) {
+func wires(n *links.Network) func(context.Context) ([]console.ProxyLink, error) {
+	return func(ctx context.Context) ([]console.ProxyLink, error) {
 		states, err := n.Status(ctx)
-		var all []console.Wire
+		var all []console.ProxyLink
 		for _, s := range states {
-			all = append(all, console.Wire{From: s.Target, To: s.Dialer, RTT: s.RTT, Jitter: s.Jitter, State: string(s.Health)})
+			all = append(all, console.ProxyLink{From: s.Target, To: s.Dialer, RTT: s.RTT, Jitter: s.Jitter, State: string(s.Health)})
 		}
 		return all, err
 	}
@@ -162,7 +162,9 @@ func link(s console.Snapshot, from, to string) console.Link {
 func TestConsole_ShowsACutAndItsHeal(t *testing.T) {
 	w := regiontest.New(t, regiontest.Options{})
 	page := watch(t, serve(t, w))
-	page.until("all regions agree", func(s console.Snapshot) bool { return s.Agreement.Verdict == console.Equal && link(s, "us", "eu").Up })
+	page.until("all regions agree", func(s console.Snapshot) bool {
+		return s.Convergence.Verdict == console.VerdictEqual && link(s, "us", "eu").Up
+	})
 
 	w.Cut(t, "us", "eu", links.BothWays, links.Refuse)
 	for range 5 {
@@ -172,19 +174,19 @@ func TestConsole_ShowsACutAndItsHeal(t *testing.T) {
 	w.OK(t, "eu", "PUT", "/profile/p", `"from eu"`)
 	page.until("the cut, and what it holds up", func(s console.Snapshot) bool {
 		l := link(s, "us", "eu")
-		return l.State == string(links.Refused) && l.Entries >= 2 && l.Writes == 51 && *l.Seconds > 1 &&
+		return l.State == string(links.Refused) && l.Entries >= 2 && l.Writes == 51 && *l.LagSeconds > 1 &&
 			link(s, "eu", "us").Writes == 1 && link(s, "us", "ap").State == console.Healthy
 	})
-	page.until("vectors differ", func(s console.Snapshot) bool { return s.Agreement.Verdict == console.Behind })
-	if !page.toldBoth(console.Cut, "us and eu cannot reach each other (refused)", "us's data does not reach eu (refused)", "eu's data does not reach us (refused)") {
+	page.until("vectors differ", func(s console.Snapshot) bool { return s.Convergence.Verdict == console.VerdictBehind })
+	if !page.toldBoth(console.EventCut, "us and eu cannot reach each other (refused)", "us's data does not reach eu (refused)", "eu's data does not reach us (refused)") {
 		t.Errorf("the cut is not reported: %+v", page.events)
 	}
 
 	w.Heal(t, "us", "eu")
 	page.until("all agree again", func(s console.Snapshot) bool {
-		return s.Agreement.Verdict == console.Equal && link(s, "us", "eu").Entries == 0 && *link(s, "us", "eu").Seconds == 0
+		return s.Convergence.Verdict == console.VerdictEqual && link(s, "us", "eu").Entries == 0 && *link(s, "us", "eu").LagSeconds == 0
 	})
-	if !page.toldBoth(console.Healed, "us and eu reach each other", "us's data reaches eu", "eu's data reaches us") || !page.told(console.Agreed, "") {
+	if !page.toldBoth(console.EventHealed, "us and eu reach each other", "us's data reaches eu", "eu's data reaches us") || !page.told(console.EventConverged, "") {
 		t.Errorf("the heal is not reported: %+v", page.events)
 	}
 	page.until("the lost write is shown", func(console.Snapshot) bool { return len(page.lost) > 0 })
@@ -207,16 +209,16 @@ func TestConsole_GoesOnWithoutARegion(t *testing.T) {
 	w.OK(t, "us", "POST", "/counter/a/incr", "")
 	page.until("eu is unreachable, and lacks what us has written", func(s console.Snapshot) bool {
 		l := link(s, "us", "eu")
-		return strings.Contains(s.Regions[1].Error, "refused") && s.Regions[0].Ready && l.Seconds == nil && l.Entries == 1
+		return strings.Contains(s.Regions[1].Error, "refused") && s.Regions[0].Ready && l.LagSeconds == nil && l.Entries == 1
 	})
 	page.until("the other two are compared", func(s console.Snapshot) bool {
-		return s.Agreement.Verdict == console.Partly && len(s.Agreement.Digests) == 2
+		return s.Convergence.Verdict == console.VerdictPartial && len(s.Convergence.Digests) == 2
 	})
 	w.Start(t, "eu")
 	page.until("eu serves and lacks nothing", func(s console.Snapshot) bool {
 		return s.Regions[1].Ready && link(s, "us", "eu").Entries == 0
 	})
-	if !page.told(console.Gone, "eu is unreachable") || !page.told(console.Back, "eu") {
+	if !page.told(console.EventDown, "eu is unreachable") || !page.told(console.EventUp, "eu") {
 		t.Errorf("eu's absence is not reported: %+v", page.events)
 	}
 }

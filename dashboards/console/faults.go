@@ -19,20 +19,20 @@ import (
 )
 
 // faultRequest is the body of POST /console/faults: a chaos verb and its arguments.
-type press struct {
-	Verb  string   `json:"verb"`
-	Words []string `json:"words"`
+type faultRequest struct {
+	Verb string   `json:"verb"`
+	Args []string `json:"words"`
 }
 
 // allowedVerbs are the chaos verbs that the page may use. None of them deletes data.
-var verbs = []string{"partition", "heal", "latency", "kill", "start"}
+var allowedVerbs = []string{"partition", "heal", "latency", "kill", "start"}
 
 const (
 	maxFaults     = 4       // the number of fault commands that may run at once
 	maxFaultBytes = 1 << 10 // the size limit of a fault request
-	maxWords      = 3
+	maxFaultArgs  = 3
 	killAfter     = 10 * time.Second // the time between SIGINT and SIGKILL for a fault command that timed out
-	misuse        = 2                // the exit code of the chaos command for invalid arguments
+	usageExitCode = 2                // the exit code of the chaos command for invalid arguments
 )
 
 // guard refuses cross-origin requests and, on a loopback listener, requests for other host names. It also checks the
@@ -56,51 +56,51 @@ func (c *Console) guard(next http.HandlerFunc) http.Handler {
 }
 
 // serveFault runs a chaos command, and responds with the last line of its output.
-func (c *Console) fault(w http.ResponseWriter, r *http.Request) {
-	var asked press
+func (c *Console) serveFault(w http.ResponseWriter, r *http.Request) {
+	var asked faultRequest
 	if err := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxFaultBytes)).Decode(&asked); err != nil {
 		problem.Write(w, http.StatusBadRequest, "malformed", `Send JSON such as {"verb":"partition","words":["us","eu"]}.`)
 		return
 	}
-	if wrong := asked.wrong(); wrong != "" {
+	if wrong := asked.validate(); wrong != "" {
 		problem.Write(w, http.StatusUnprocessableEntity, "impossible", wrong)
 		return
 	}
 	select {
-	case c.doing <- struct{}{}:
-		defer func() { <-c.doing }()
+	case c.faultSlots <- struct{}{}:
+		defer func() { <-c.faultSlots }()
 	default:
 		problem.Write(w, http.StatusServiceUnavailable, "busy", fmt.Sprintf("%d faults are being done: wait for one of them.", maxFaults))
 		return
 	}
 	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(c.cfg.FaultTimeout + killAfter + sendTimeout)) // not every writer has deadlines
-	said, status := c.do(r.Context(), asked)
+	said, status := c.runChaos(r.Context(), asked)
 	if status != http.StatusOK {
 		problem.Write(w, status, "not-done", said)
 		return
 	}
-	send(w, map[string]string{"said": said})
+	writeJSON(w, map[string]string{"said": said})
 }
 
 // validate returns a message if the request is malformed, and otherwise "". The chaos command validates the arguments'
 // meaning.
-func (r press) wrong() string {
-	if !slices.Contains(verbs, r.Verb) {
-		return fmt.Sprintf("Unknown verb %.20q: the console's verbs are %s.", r.Verb, strings.Join(verbs, ", "))
+func (r faultRequest) validate() string {
+	if !slices.Contains(allowedVerbs, r.Verb) {
+		return fmt.Sprintf("Unknown verb %.20q: the console's verbs are %s.", r.Verb, strings.Join(allowedVerbs, ", "))
 	}
-	if len(r.Words) > maxWords || slices.ContainsFunc(r.Words, func(w string) bool { return strings.HasPrefix(w, "-") }) {
-		return fmt.Sprintf("Name at most %d regions or durations, and no flags.", maxWords)
+	if len(r.Args) > maxFaultArgs || slices.ContainsFunc(r.Args, func(w string) bool { return strings.HasPrefix(w, "-") }) {
+		return fmt.Sprintf("Name at most %d regions or durations, and no flags.", maxFaultArgs)
 	}
 	return ""
 }
 
 // runChaos runs the chaos command for r, and returns its message and an HTTP status. The command continues if the
 // browser disconnects, because an interrupted fault might be partly applied.
-func (c *Console) do(ctx context.Context, r press) (said string, status int) {
+func (c *Console) runChaos(ctx context.Context, r faultRequest) (said string, status int) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), c.cfg.FaultTimeout)
 	defer cancel()
 	var stdout, stderr bytes.Buffer
-	cmd := exec.CommandContext(ctx, c.cfg.Chaos, append([]string{"-root", c.cfg.Root, r.Verb, "--"}, r.Words...)...)
+	cmd := exec.CommandContext(ctx, c.cfg.Chaos, append([]string{"-root", c.cfg.Root, r.Verb, "--"}, r.Args...)...)
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr
 	cmd.Cancel, cmd.WaitDelay = func() error { return cmd.Process.Signal(syscall.SIGINT) }, killAfter
 	err := cmd.Run()
@@ -110,8 +110,8 @@ func (c *Console) do(ctx context.Context, r press) (said string, status int) {
 		return lastLine(stdout.String()), http.StatusOK
 	case ctx.Err() != nil:
 		return fmt.Sprintf("%s was not done within %v and was stopped: it may be partly applied. Look at the links and the regions, and repeat it.",
-			strings.Join(append([]string{r.Verb}, r.Words...), " "), c.cfg.FaultTimeout), http.StatusGatewayTimeout
-	case errors.As(err, &exit) && exit.ExitCode() == misuse:
+			strings.Join(append([]string{r.Verb}, r.Args...), " "), c.cfg.FaultTimeout), http.StatusGatewayTimeout
+	case errors.As(err, &exit) && exit.ExitCode() == usageExitCode:
 		return lastLine(stderr.String()), http.StatusUnprocessableEntity
 	case errors.As(err, &exit):
 		return lastLine(stderr.String()), http.StatusBadGateway

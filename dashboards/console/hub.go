@@ -17,12 +17,12 @@ type message struct {
 type hub struct {
 	wake chan struct{} // signals that a watcher has subscribed
 
-	mu       sync.Mutex
-	watchers map[chan message]struct{}
-	recent   []message
-	held     int // the total size of the messages in recent
-	closed   bool
-	polled   time.Time // when a page last polled for messages
+	mu          sync.Mutex
+	watchers    map[chan message]struct{}
+	recent      []message
+	recentBytes int // the total size of the messages in recent
+	closed      bool
+	lastPoll    time.Time // when a page last polled for messages
 }
 
 const (
@@ -39,7 +39,7 @@ func newHub() *hub {
 
 // subscribe returns the recent messages after the id last, and a channel for future messages. The channel is closed if
 // the watcher falls behind. ok is false if there are too many watchers or the hub is closed.
-func (h *hub) join(last int64) (missed []message, next chan message, ok bool) {
+func (h *hub) subscribe(last int64) (missed []message, next chan message, ok bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.closed || len(h.watchers) == maxWatchers {
@@ -58,7 +58,7 @@ func (h *hub) join(last int64) (missed []message, next chan message, ok bool) {
 	return slices.Clone(h.recent[i:]), next, true
 }
 
-func (h *hub) leave(next chan message) {
+func (h *hub) unsubscribe(next chan message) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.drop(next)
@@ -71,24 +71,24 @@ func (h *hub) drop(next chan message) {
 	}
 }
 
-func (h *hub) watched() bool {
+func (h *hub) hasWatchers() bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return len(h.watchers) > 0 || time.Since(h.polled) < pollTimeout
+	return len(h.watchers) > 0 || time.Since(h.lastPoll) < pollTimeout
 }
 
 // notePoll makes the hub count as watched for pollTimeout.
 func (h *hub) notePoll() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.polled = time.Now()
+	h.lastPoll = time.Now()
 }
 
 // publish sends m to all watchers, and drops those that have fallen behind.
 func (h *hub) publish(m message) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.keep(m)
+	h.addRecent(m)
 	for next := range h.watchers {
 		select {
 		case next <- m:
@@ -98,10 +98,10 @@ func (h *hub) publish(m message) {
 	}
 }
 
-func (h *hub) keep(m message) {
-	h.recent, h.held = append(h.recent, m), h.held+len(m.data)
-	for len(h.recent) > maxRecent || h.held > maxRecentBytes {
-		h.held -= len(h.recent[0].data)
+func (h *hub) addRecent(m message) {
+	h.recent, h.recentBytes = append(h.recent, m), h.recentBytes+len(m.data)
+	for len(h.recent) > maxRecent || h.recentBytes > maxRecentBytes {
+		h.recentBytes -= len(h.recent[0].data)
 		h.recent = slices.Delete(h.recent, 0, 1) // unlike reslicing, this lets the message be garbage-collected
 	}
 }

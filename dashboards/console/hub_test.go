@@ -13,8 +13,8 @@ import (
 // TestHub_CutsOffWhoDoesNotKeepUp: nobody else waits for a slow watcher.
 func TestHub_CutsOffWhoDoesNotKeepUp(t *testing.T) {
 	h := newHub()
-	_, slow, _ := h.join(0)
-	_, quick, _ := h.join(0)
+	_, slow, _ := h.subscribe(0)
+	_, quick, _ := h.subscribe(0)
 	for i := range maxUnread + 1 {
 		h.publish(message{id: int64(i)})
 		<-quick
@@ -26,9 +26,9 @@ func TestHub_CutsOffWhoDoesNotKeepUp(t *testing.T) {
 	if read != maxUnread {
 		t.Errorf("the slow one was sent %d messages before it was cut off, want %d", read, maxUnread)
 	}
-	h.leave(slow)
-	h.leave(quick)
-	if h.watched() {
+	h.unsubscribe(slow)
+	h.unsubscribe(quick)
+	if h.hasWatchers() {
 		t.Error("all have left, and it is still watched")
 	}
 }
@@ -38,14 +38,14 @@ func TestHub_KeepsABoundedPast(t *testing.T) {
 	for i := range maxRecent + 10 {
 		h.publish(message{id: int64(i), data: []byte("small")})
 	}
-	if missed, _, _ := h.join(-1); len(missed) != maxRecent || missed[0].id != 10 {
+	if missed, _, _ := h.subscribe(-1); len(missed) != maxRecent || missed[0].id != 10 {
 		t.Errorf("keeps %d from %d, want %d from 10", len(missed), missed[0].id, maxRecent)
 	}
 	large := bytes.Repeat([]byte("x"), maxRecentBytes/4)
 	for i := range 10 {
 		h.publish(message{id: int64(1000 + i), data: large})
 	}
-	if missed, _, _ := h.join(-1); len(missed) != 4 || missed[3].id != 1009 {
+	if missed, _, _ := h.subscribe(-1); len(missed) != 4 || missed[3].id != 1009 {
 		t.Errorf("keeps %d large ones, want the last 4", len(missed))
 	}
 }
@@ -56,7 +56,7 @@ func TestWatch_RefusesOneTooMany(t *testing.T) {
 		t.Fatal(err)
 	}
 	for range maxWatchers {
-		if _, _, ok := c.hub.join(0); !ok {
+		if _, _, ok := c.hub.subscribe(0); !ok {
 			t.Fatal("refused before there are too many")
 		}
 	}

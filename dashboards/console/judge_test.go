@@ -18,7 +18,7 @@ func TestChanges_TellEachChangeOnce(t *testing.T) {
 			Links: []Link{
 				{From: "us", To: "eu", State: Healthy, RTT: new(.08)}, {From: "eu", To: "us", State: Healthy, RTT: new(.08)},
 			},
-			Agreement: Agreement{Verdict: Equal},
+			Convergence: Convergence{Verdict: VerdictEqual},
 		}
 		change(s)
 		return s
@@ -42,18 +42,18 @@ func TestChanges_TellEachChangeOnce(t *testing.T) {
 		{whole, func(s *Snapshot) { s.Routers[1].Current = "us" }, "moved: clients near eu go to us, before to eu"},
 		{cut, func(s *Snapshot) { s.LinksError = "toxiproxy is gone" }, ""},
 		{whole, func(s *Snapshot) {
-			s.Agreement = Agreement{Verdict: Broken, Differences: []Difference{{Class: "tags", Key: "a"}}}
+			s.Convergence = Convergence{Verdict: VerdictDiverged, Differences: []Difference{{Class: "tags", Key: "a"}}}
 		}, `wrong: regions differ in tags "a": run pangea verify`},
-		{func(s *Snapshot) { s.Agreement.Verdict = Behind }, whole, "agreed: all regions hold the same data again"},
+		{func(s *Snapshot) { s.Convergence.Verdict = VerdictBehind }, whole, "agreed: all regions hold the same data again"},
 	}
 	for i, c := range cases {
-		var known last
-		known.changes(world(c.before))
-		if got := tell(known.changes(world(c.after))); got != c.want {
+		var known changeDetector
+		known.detect(world(c.before))
+		if got := tell(known.detect(world(c.after))); got != c.want {
 			t.Errorf("case %d: got %q, want %q", i, got, c.want)
 		}
 	}
-	if got := new(last).changes(world(cut)); len(got) != 0 {
+	if got := new(changeDetector).detect(world(cut)); len(got) != 0 {
 		t.Errorf("the first snapshot reports %v, want nothing", got)
 	}
 }
@@ -75,16 +75,16 @@ func TestChanges_WhileNothingWasKnown(t *testing.T) {
 		now  Snapshot
 		want string
 	}{
-		{Snapshot{Links: links(Healthy), Agreement: Agreement{Verdict: Behind}}, ""},
-		{Snapshot{Links: links("unknown"), LinksError: "toxiproxy is gone", Agreement: Agreement{Verdict: Partly}}, ""},
-		{Snapshot{Links: links("refused"), Agreement: Agreement{Verdict: Unknown}}, "cut: us and eu cannot reach each other (refused)"},
-		{Snapshot{Links: links("refused"), Agreement: Agreement{Verdict: Equal}}, "agreed: all regions hold the same data again"},
-		{Snapshot{Links: links("refused"), Agreement: Agreement{Verdict: Partly}}, ""},
-		{Snapshot{Links: links("refused"), Agreement: Agreement{Verdict: Equal}}, ""},
+		{Snapshot{Links: links(Healthy), Convergence: Convergence{Verdict: VerdictBehind}}, ""},
+		{Snapshot{Links: links("unknown"), LinksError: "toxiproxy is gone", Convergence: Convergence{Verdict: VerdictPartial}}, ""},
+		{Snapshot{Links: links("refused"), Convergence: Convergence{Verdict: VerdictUnknown}}, "cut: us and eu cannot reach each other (refused)"},
+		{Snapshot{Links: links("refused"), Convergence: Convergence{Verdict: VerdictEqual}}, "agreed: all regions hold the same data again"},
+		{Snapshot{Links: links("refused"), Convergence: Convergence{Verdict: VerdictPartial}}, ""},
+		{Snapshot{Links: links("refused"), Convergence: Convergence{Verdict: VerdictEqual}}, ""},
 	}
-	var known last
+	var known changeDetector
 	for i, s := range steps {
-		if got := tell(known.changes(&s.now)); got != s.want {
+		if got := tell(known.detect(&s.now)); got != s.want {
 			t.Errorf("step %d: got %q, want %q", i, got, s.want)
 		}
 	}
@@ -93,8 +93,8 @@ func TestChanges_WhileNothingWasKnown(t *testing.T) {
 // TestHeads_CountWritesOfEntries: exact where the log was seen, in proportion between.
 func TestHeads_CountWritesOfEntries(t *testing.T) {
 	us := crdt.Origin{Region: "us", Epoch: 1}
-	var h heads
-	for _, end := range []head{{10, 100}, {10, 100}, {20, 500}} {
+	var h headHistory
+	for _, end := range []logHead{{10, 100}, {10, 100}, {20, 500}} {
 		h.add(us, end)
 	}
 	for seq, want := range map[uint64]uint64{20: 0, 15: 200, 10: 400, 5: 450, 0: 500, 99: 0} {
@@ -102,7 +102,7 @@ func TestHeads_CountWritesOfEntries(t *testing.T) {
 			t.Errorf("after entry %d: got %d writes, want %d", seq, got, want)
 		}
 	}
-	if h.add(crdt.Origin{Region: "us", Epoch: 2}, head{1, 3}); h.writesAfter(0) != 3 {
+	if h.add(crdt.Origin{Region: "us", Epoch: 2}, logHead{1, 3}); h.writesAfter(0) != 3 {
 		t.Errorf("another log begins anew: got %d, want 3", h.writesAfter(0))
 	}
 }
@@ -110,7 +110,7 @@ func TestHeads_CountWritesOfEntries(t *testing.T) {
 // TestLink_IsAsBadAsItsWorstWire: each protocol has a wire.
 func TestLink_IsAsBadAsItsWorstWire(t *testing.T) {
 	const ms = time.Millisecond
-	wires := []Wire{
+	wires := []ProxyLink{
 		{From: "us", To: "eu", RTT: 80 * ms, State: Healthy},
 		{From: "us", To: "eu", RTT: 90 * ms, State: "refused"},
 		{From: "eu", To: "us", RTT: 80 * ms, State: "blackholed"},
@@ -125,7 +125,7 @@ func TestLink_IsAsBadAsItsWorstWire(t *testing.T) {
 		{From: "us", To: "ap", State: "unknown"},
 	} {
 		got := Link{From: want.From, To: want.To, State: "unknown"}
-		got.wired(wires)
+		got.setNetworkState(wires)
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("(-want +got):\n%s", diff)
 		}

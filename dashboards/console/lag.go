@@ -12,21 +12,21 @@ import (
 )
 
 // logHead is the end of a log at some moment: seq counts its entries, and ordinal its writes.
-type head struct{ seq, ordinal uint64 }
+type logHead struct{ seq, ordinal uint64 }
 
 // headHistory holds the past heads of one log in ascending order. It converts a number of entries into a number of
 // writes, because regions report their progress only in entries.
-type heads struct {
+type headHistory struct {
 	origin crdt.Origin
-	past   []head
+	past   []logHead
 }
 
 // maxHeads bounds the memory: half an hour of snapshots.
 const maxHeads = 1800
 
-func (h *heads) add(o crdt.Origin, now head) {
+func (h *headHistory) add(o crdt.Origin, now logHead) {
 	if o != h.origin {
-		*h = heads{origin: o, past: []head{{}}}
+		*h = headHistory{origin: o, past: []logHead{{}}}
 	}
 	if now.seq <= h.past[len(h.past)-1].seq {
 		return
@@ -38,7 +38,7 @@ func (h *heads) add(o crdt.Origin, now head) {
 }
 
 // writesAfter counts the writes in the entries after seq, interpolating between two heads.
-func (h *heads) writesAfter(seq uint64) uint64 {
+func (h *headHistory) writesAfter(seq uint64) uint64 {
 	if len(h.past) == 0 {
 		return 0
 	}
@@ -57,28 +57,28 @@ func (h *heads) writesAfter(seq uint64) uint64 {
 }
 
 // logGrowth is how much a log has grown between the last two snapshots.
-type pace struct {
-	at         time.Time
-	seq, grown uint64
-	seconds    float64
+type logGrowth struct {
+	at              time.Time
+	seq, newEntries uint64
+	seconds         float64
 }
 
-func (p *pace) add(at time.Time, seq uint64) {
-	*p = pace{at: at, seq: seq, grown: seq - min(seq, p.seq), seconds: at.Sub(p.at).Seconds()}
+func (p *logGrowth) add(at time.Time, seq uint64) {
+	*p = logGrowth{at: at, seq: seq, newEntries: seq - min(seq, p.seq), seconds: at.Sub(p.at).Seconds()}
 }
 
 // estimateAge estimates the age in seconds of the oldest of the log's last n entries, assuming that they are evenly
 // spaced. The receiving region cannot report the lag of entries in transit, because it learns of them no sooner than
 // they arrive.
-func (p pace) age(n uint64) float64 {
-	if p.seconds > lateAfter { // The snapshots are too far apart.
+func (p logGrowth) estimateAge(n uint64) float64 {
+	if p.seconds > lagThresholdSeconds { // The snapshots are too far apart.
 		return 0
 	}
-	return p.seconds * min(1, float64(n)/float64(p.grown+1))
+	return p.seconds * min(1, float64(n)/float64(p.newEntries+1))
 }
 
 // missingEntries returns how many entries of the logs of region from are covered by ends but not by applied.
-func lacks(ends, applied crdt.Vector, from string) (entries uint64) {
+func missingEntries(ends, applied crdt.Vector, from string) (entries uint64) {
 	for o, seq := range ends {
 		if have := applied[o]; o.Region == from && have < seq {
 			entries += seq - have
@@ -89,15 +89,15 @@ func lacks(ends, applied crdt.Vector, from string) (entries uint64) {
 
 // setLag sets the age of the oldest write that the receiving region lacks, and the relaying region if any, from the
 // receiver's status. The age equals the metric pangea_lag_seconds.
-func (l *Link) aged(to region.Status, relay topology.Relay) {
-	l.Seconds = new(0.0)
+func (l *Link) setLag(to region.Status, relay topology.Relay) {
+	l.LagSeconds = new(0.0)
 	for origin, lag := range to.Lag {
 		if name, _, _ := strings.Cut(origin, "."); name != l.From {
 			continue
 		}
 		l.Via = cmp.Or(l.Via, lag.Via)
-		if lag.Seconds > *l.Seconds {
-			*l.Seconds, l.Silent = lag.Seconds, lag.Silent
+		if lag.Seconds > *l.LagSeconds {
+			*l.LagSeconds, l.NoContact = lag.Seconds, lag.Silent
 		}
 	}
 	for _, p := range to.Peers {
@@ -108,10 +108,12 @@ func (l *Link) aged(to region.Status, relay topology.Relay) {
 }
 
 // lagThresholdSeconds is the lag above which a region counts as behind, rather than as having writes in transit.
-const lateAfter = 2
+const lagThresholdSeconds = 2
 
 // isLagging reports whether the receiving region has lacked writes for more than lagThresholdSeconds.
-func (l Link) overdue() bool { return l.Entries > 0 && l.Seconds != nil && *l.Seconds > lateAfter }
+func (l Link) isLagging() bool {
+	return l.Entries > 0 && l.LagSeconds != nil && *l.LagSeconds > lagThresholdSeconds
+}
 
 // markDown returns a copy of links in which the links of unreachable regions have the state Down, unless they are also
 // cut.

@@ -17,10 +17,10 @@ func TestPace_EstimatesTheAgeOfEntriesInTransit(t *testing.T) {
 		"older than the last snapshot": {time.Second, 100, 7, 1},
 		"nobody has watched":           {time.Hour, 199, 4, 0},
 	} {
-		var p pace
+		var p logGrowth
 		p.add(time.Unix(0, 0), 100)
 		p.add(time.Unix(0, 0).Add(c.interval), c.seq)
-		if got := p.age(c.missing); got != c.want {
+		if got := p.estimateAge(c.missing); got != c.want {
 			t.Errorf("%s: got %v s, want %v s", name, got, c.want)
 		}
 	}

@@ -14,9 +14,9 @@ type Load struct {
 }
 
 // loadRunner runs the load generator for a fixed duration, one run at a time.
-type loader struct {
-	send  func(context.Context) error
-	lasts time.Duration
+type loadRunner struct {
+	generate func(context.Context) error
+	duration time.Duration
 
 	mu      sync.Mutex
 	current context.Context // the context of the latest run; nil before the first
@@ -27,17 +27,17 @@ type loader struct {
 }
 
 // start starts the load generator. If it is already running, start does nothing, and does not extend the run.
-func (l *loader) start() {
+func (l *loadRunner) start() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.closed || l.left() > 0 {
+	if l.closed || l.remaining() > 0 {
 		return
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), l.lasts)
+	ctx, cancel := context.WithTimeout(context.Background(), l.duration)
 	l.current, l.cancel, l.err = ctx, cancel, ""
 	l.running.Go(func() {
 		defer cancel()
-		if err := l.send(ctx); err != nil && ctx.Err() == nil {
+		if err := l.generate(ctx); err != nil && ctx.Err() == nil {
 			l.mu.Lock()
 			defer l.mu.Unlock()
 			l.err = err.Error()
@@ -45,7 +45,7 @@ func (l *loader) start() {
 	})
 }
 
-func (l *loader) stop() {
+func (l *loadRunner) stop() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.cancel != nil {
@@ -54,7 +54,7 @@ func (l *loader) stop() {
 }
 
 // close stops the load generator, waits for it to end, and prevents further runs.
-func (l *loader) close() {
+func (l *loadRunner) close() {
 	l.mu.Lock()
 	l.closed = true
 	l.mu.Unlock()
@@ -63,7 +63,7 @@ func (l *loader) close() {
 }
 
 // remaining returns the time until the current run ends. The caller holds mu.
-func (l *loader) left() time.Duration {
+func (l *loadRunner) remaining() time.Duration {
 	if l.current == nil || l.current.Err() != nil {
 		return 0
 	}
@@ -71,16 +71,16 @@ func (l *loader) left() time.Duration {
 	return max(0, time.Until(end))
 }
 
-func (l *loader) state() Load {
+func (l *loadRunner) state() Load {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return Load{l.left().Seconds(), l.err}
+	return Load{l.remaining().Seconds(), l.err}
 }
 
 // handler returns a handler that calls do and responds with the state of the load generator.
-func (l *loader) after(do func()) http.HandlerFunc {
+func (l *loadRunner) handler(do func()) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		do()
-		send(w, l.state())
+		writeJSON(w, l.state())
 	}
 }

@@ -19,7 +19,7 @@ const (
 
 // readNote responds with one region's copy of the console's shared demo text.
 func (c *Console) readNote(w http.ResponseWriter, r *http.Request) {
-	c.askForNote(w, r, request.Read("text", noteKey))
+	c.forwardNoteRequest(w, r, request.Read("text", noteKey))
 }
 
 // editNote edits the shared demo text in one region. The body is the same as for POST /text/{key}/splice.
@@ -31,12 +31,12 @@ func (c *Console) editNote(w http.ResponseWriter, r *http.Request) {
 	}
 	splice := request.Splice(noteKey, request.Edit{})
 	splice.Body, splice.IdempotencyKey = edit, r.Header.Get("Idempotency-Key")
-	c.askForNote(w, r, splice)
+	c.forwardNoteRequest(w, r, splice)
 }
 
 // forwardNoteRequest sends a request to the region named in the path, and copies the response. It contacts the region
 // directly, which works even while the region's links are cut.
-func (c *Console) askForNote(w http.ResponseWriter, r *http.Request, asked request.Request) {
+func (c *Console) forwardNoteRequest(w http.ResponseWriter, r *http.Request, asked request.Request) {
 	region, err := c.top.Region(r.PathValue("region"))
 	if err != nil {
 		problem.Write(w, http.StatusNotFound, "no-region", err.Error())
@@ -44,10 +44,10 @@ func (c *Console) askForNote(w http.ResponseWriter, r *http.Request, asked reque
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), noteTimeout)
 	defer cancel()
-	resp, body, err := asked.Send(ctx, &http.Client{Transport: &http.Transport{DialContext: c.cfg.dial(c.top), DisableKeepAlives: true}}, "http://"+region.HTTP)
+	resp, body, err := asked.Send(ctx, &http.Client{Transport: &http.Transport{DialContext: c.cfg.dialer(c.top), DisableKeepAlives: true}}, "http://"+region.HTTP)
 	if err != nil {
 		problem.Write(w, http.StatusGatewayTimeout, "unknown-outcome",
-			fmt.Sprintf("%s does not respond (%s). An edit may have taken effect: repeat it with the same Idempotency-Key.", region.Name, reason(err)))
+			fmt.Sprintf("%s does not respond (%s). An edit may have taken effect: repeat it with the same Idempotency-Key.", region.Name, shortReason(err)))
 		return
 	}
 	w.Header().Set("Content-Type", resp.Header.Get("Content-Type"))

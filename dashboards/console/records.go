@@ -20,28 +20,28 @@ const pageSize = 12
 
 // serveList responds with a page of records from the first region that can serve it. It skips a remote region if the
 // query contains a pinned key, or if that region would return its own pinned records (I11).
-func (c *Console) list(w http.ResponseWriter, r *http.Request) {
-	class, ok := classIn(w, r)
+func (c *Console) serveList(w http.ResponseWriter, r *http.Request) {
+	class, ok := parseClassParam(w, r)
 	if !ok {
 		return
 	}
 	of := request.Range{Prefix: r.URL.Query().Get("prefix"), After: r.URL.Query().Get("after"), PageSize: pageSize}
 	homes := slices.Collect(maps.Values(c.cfg.Pins().Overlapping(of.Prefix)))
 	names := c.cfg.Pins().Keep(class, of.Prefix) || c.cfg.Pins().Keep(class, of.After)
-	reply := refused(c.top.Regions[0].Name, http.StatusMisdirectedRequest, "This list has pinned records: name another prefix, or use the console of their home's router.")
-	for _, from := range c.nearest() {
+	reply := errorReply(c.top.Regions[0].Name, http.StatusMisdirectedRequest, "This list has pinned records: name another prefix, or use the console of their home's router.")
+	for _, from := range c.regionsOwnFirst() {
 		if class.Pinnable() && from.Name != c.cfg.Region && (names || slices.Contains(homes, from.Name)) {
 			continue
 		}
-		if reply = c.ask(r.Context(), from, request.List(class.String(), of)); reply.Status < http.StatusInternalServerError {
+		if reply = c.callRegion(r.Context(), from, request.List(class.String(), of)); reply.Status < http.StatusInternalServerError {
 			break
 		}
 	}
-	send(w, reply)
+	writeJSON(w, reply)
 }
 
 // regionsOwnFirst returns all regions, with the console's own region first.
-func (c *Console) nearest() []topology.Region {
+func (c *Console) regionsOwnFirst() []topology.Region {
 	regions := slices.Clone(c.top.Regions)
 	if i := slices.IndexFunc(regions, func(r topology.Region) bool { return r.Name == c.cfg.Region }); i > 0 {
 		regions[0], regions[i] = regions[i], regions[0]
@@ -51,8 +51,8 @@ func (c *Console) nearest() []topology.Region {
 
 // serveRecord responds with each region's copy of a record. Handles are read from the local copies, not from their
 // owner.
-func (c *Console) read(w http.ResponseWriter, r *http.Request) {
-	class, ok := classIn(w, r)
+func (c *Console) serveRecord(w http.ResponseWriter, r *http.Request) {
+	class, ok := parseClassParam(w, r)
 	if !ok {
 		return
 	}
@@ -65,11 +65,11 @@ func (c *Console) read(w http.ResponseWriter, r *http.Request) {
 	if class == region.Handle {
 		asked = request.ReadHandleLocally(key)
 	}
-	send(w, inEach(c.top.Regions, func(in topology.Region) Reply {
+	writeJSON(w, forEachRegion(c.top.Regions, func(in topology.Region) Reply {
 		if refusal, stays := c.stays(class, key, in); stays {
 			return refusal
 		}
-		return c.ask(r.Context(), in, asked)
+		return c.callRegion(r.Context(), in, asked)
 	}))
 }
 
@@ -80,10 +80,10 @@ func (c *Console) stays(class region.Class, key string, in topology.Region) (Rep
 	if home == "" || !class.Pinnable() || home == in.Name && home == c.cfg.Region {
 		return Reply{}, false
 	}
-	return refused(in.Name, http.StatusMisdirectedRequest, "The record is pinned to %s: only the console of its router shows and edits it.", home), true
+	return errorReply(in.Name, http.StatusMisdirectedRequest, "The record is pinned to %s: only the console of its router shows and edits it.", home), true
 }
 
-func classIn(w http.ResponseWriter, r *http.Request) (region.Class, bool) {
+func parseClassParam(w http.ResponseWriter, r *http.Request) (region.Class, bool) {
 	class := region.ClassNamed(r.URL.Query().Get("class"))
 	if !slices.Contains(region.Classes(), class) {
 		problem.Write(w, http.StatusBadRequest, "malformed", fmt.Sprintf("Use a ?class= of %v.", region.Classes()))
@@ -94,21 +94,21 @@ func classIn(w http.ResponseWriter, r *http.Request) (region.Class, bool) {
 
 // batchLine is one write in the format of /batch. It is a map so that member names are matched case-sensitively, as
 // regions match them.
-type line map[string]json.RawMessage
+type batchLine map[string]json.RawMessage
 
-func (l line) text(name string) (s string) {
+func (l batchLine) stringMember(name string) (s string) {
 	_ = json.Unmarshal(l[name], &s) // a member that is not a string reads as ""
 	return s
 }
 
 // request returns a batch request with this line only. A handle uses its own route instead, because only an atomic
 // batch accepts handles, and that would reserve the name.
-func (l line) request() request.Request {
-	switch l.text("op") {
+func (l batchLine) request() request.Request {
+	switch l.stringMember("op") {
 	case "handle.put":
-		return request.Claim(l.text("key"), l.text("claimant"))
+		return request.Claim(l.stringMember("key"), l.stringMember("claimant"))
 	case "handle.delete":
-		return request.Release(l.text("key"), l.text("claimant"))
+		return request.Release(l.stringMember("key"), l.stringMember("claimant"))
 	}
 	var body bytes.Buffer
 	out := json.NewEncoder(&body)
@@ -118,33 +118,33 @@ func (l line) request() request.Request {
 }
 
 // serveWrite performs one write in the region named in the path.
-func (c *Console) write(w http.ResponseWriter, r *http.Request) {
+func (c *Console) serveWrite(w http.ResponseWriter, r *http.Request) {
 	in, err := c.top.Region(r.PathValue("region"))
 	if err != nil {
 		problem.Write(w, http.StatusNotFound, "no-region", err.Error())
 		return
 	}
-	var asked line
-	if json.NewDecoder(http.MaxBytesReader(w, r.Body, region.MaxEditBytes)).Decode(&asked) != nil || asked.text("key") == "" {
+	var asked batchLine
+	if json.NewDecoder(http.MaxBytesReader(w, r.Body, region.MaxEditBytes)).Decode(&asked) != nil || asked.stringMember("key") == "" {
 		problem.Write(w, http.StatusBadRequest, "malformed", fmt.Sprintf(`Send a line of a batch, such as {"op":"counter.incr","key":"a"}, of at most %d bytes.`, region.MaxEditBytes))
 		return
 	}
-	class, _, _ := strings.Cut(asked.text("op"), ".")
-	reply, stays := c.stays(region.ClassNamed(class), asked.text("key"), in)
+	class, _, _ := strings.Cut(asked.stringMember("op"), ".")
+	reply, stays := c.stays(region.ClassNamed(class), asked.stringMember("key"), in)
 	if !stays {
-		reply = c.ask(r.Context(), in, asked.request())
+		reply = c.callRegion(r.Context(), in, asked.request())
 	}
 	if own := (struct{ Status int }{}); json.Unmarshal(reply.Answer, &own) == nil && own.Status != 0 {
 		reply.Status = own.Status // report the status of the line, not of the batch
 	}
-	send(w, reply)
+	writeJSON(w, reply)
 }
 
 // fanOutHandler returns a handler that fetches path from every region and responds with all replies.
-func (c *Console) fromEach(path string) http.HandlerFunc {
+func (c *Console) fanOutHandler(path string) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		send(w, inEach(c.top.Regions, func(in topology.Region) Reply {
-			return c.ask(r.Context(), in, request.Request{Method: http.MethodGet, Path: path})
+		writeJSON(w, forEachRegion(c.top.Regions, func(in topology.Region) Reply {
+			return c.callRegion(r.Context(), in, request.Request{Method: http.MethodGet, Path: path})
 		}))
 	}
 }

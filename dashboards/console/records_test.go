@@ -57,7 +57,7 @@ func TestRecords_AreShownAsEachRegionHasThem(t *testing.T) {
 	w.WaitConverged(t)
 
 	lost := got[[]console.Conflict](t, c, "GET", "lost?class=profile&key=a%2Fb", "")
-	if want := []console.Field{{Name: "city", Lost: `"<Boston>"`}, {Name: "zip", Won: "10115"}}; len(lost) != 1 || !slices.Equal(lost[0].Fields, want) {
+	if want := []console.FieldDiff{{Name: "city", Lost: `"<Boston>"`}, {Name: "zip", Won: "10115"}}; len(lost) != 1 || !slices.Equal(lost[0].Fields, want) {
 		t.Fatalf("lost writes: %+v, want one with the fields %+v", lost, want)
 	}
 	replied(t, got[console.Reply](t, c, "POST", "restore/"+lost[0].ID, ""), 200, "Boston")

@@ -20,57 +20,57 @@ import (
 var files embed.FS
 
 // contentSecurityPolicy lets the page load resources only from this router.
-const policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; " +
+const contentSecurityPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; " +
 	"base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
 func (c *Console) mux() http.Handler {
 	mux := http.NewServeMux()
-	for pattern, handler := range c.table() {
+	for pattern, handler := range c.routeTable() {
 		mux.Handle(pattern, handler)
 	}
-	mux.HandleFunc("GET /{$}", front) // routers send only browsers here
-	mux.HandleFunc("GET /console/{$}", front)
-	mux.HandleFunc("/console", c.other)
-	mux.HandleFunc("/console/", c.other)
+	mux.HandleFunc("GET /{$}", serveIndex) // routers send only browsers here
+	mux.HandleFunc("GET /console/{$}", serveIndex)
+	mux.HandleFunc("/console", c.serveUnmatched)
+	mux.HandleFunc("/console/", c.serveUnmatched)
 	return mux
 }
 
 // routeTable returns the console's handlers by http.ServeMux pattern.
-func (c *Console) table() map[string]http.Handler {
+func (c *Console) routeTable() map[string]http.Handler {
 	file := http.StripPrefix("/console", http.FileServerFS(onlyFiles{files}))
 	routes := map[string]http.Handler{
-		"GET /console":             http.HandlerFunc(front),
+		"GET /console":             http.HandlerFunc(serveIndex),
 		"GET /console/page/{file}": file,
 		"GET /console/dist/{file}": file,
-		"GET /console/events":      http.HandlerFunc(c.watch),
+		"GET /console/events":      http.HandlerFunc(c.serveEvents),
 
 		"GET /console/note/{region}":  c.guard(c.readNote),
 		"POST /console/note/{region}": c.guard(c.editNote),
 
-		"GET /console/records":          c.bounded(c.list),
-		"GET /console/record":           c.bounded(c.read),
-		"POST /console/record/{region}": c.bounded(c.write),
-		"GET /console/lost":             c.bounded(c.lost),
-		"POST /console/restore/{id}":    c.bounded(c.restore),
-		"GET /console/owners":           c.bounded(c.fromEach("/world")),
-		"GET /console/erasures":         c.bounded(c.fromEach("/erasures")),
+		"GET /console/records":          c.guardAndLimit(c.serveList),
+		"GET /console/record":           c.guardAndLimit(c.serveRecord),
+		"POST /console/record/{region}": c.guardAndLimit(c.serveWrite),
+		"GET /console/lost":             c.guardAndLimit(c.serveConflicts),
+		"POST /console/restore/{id}":    c.guardAndLimit(c.serveRestore),
+		"GET /console/owners":           c.guardAndLimit(c.fanOutHandler("/world")),
+		"GET /console/erasures":         c.guardAndLimit(c.fanOutHandler("/erasures")),
 	}
 	if c.cfg.Load != nil {
-		routes["POST /console/load"] = c.guard(c.load.after(c.load.start))
-		routes["DELETE /console/load"] = c.guard(c.load.after(c.load.stop))
+		routes["POST /console/load"] = c.guard(c.load.handler(c.load.start))
+		routes["DELETE /console/load"] = c.guard(c.load.handler(c.load.stop))
 	}
 	if c.cfg.Chaos != "" {
-		routes["POST /console/faults"] = c.guard(c.fault)
+		routes["POST /console/faults"] = c.guard(c.serveFault)
 	}
 	return routes
 }
 
-func front(w http.ResponseWriter, r *http.Request) {
+func serveIndex(w http.ResponseWriter, r *http.Request) {
 	http.ServeFileFS(w, r, files, "page/console.html")
 }
 
 // serveUnmatched responds with 404 or 405 to a request that matches no route.
-func (c *Console) other(w http.ResponseWriter, r *http.Request) {
+func (c *Console) serveUnmatched(w http.ResponseWriter, r *http.Request) {
 	allowed := []string{"GET", "HEAD"}
 	switch {
 	case r.URL.Path == "/console/faults" && c.cfg.Chaos != "":
@@ -105,7 +105,7 @@ func (f onlyFiles) Open(name string) (fs.File, error) {
 // ServeHTTP serves /console and the paths below it.
 func (c *Console) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h := w.Header()
-	h.Set("Content-Security-Policy", policy)
+	h.Set("Content-Security-Policy", contentSecurityPolicy)
 	h.Set("X-Content-Type-Options", "nosniff")
 	h.Set("Referrer-Policy", "no-referrer")
 	h.Set("Cache-Control", "no-cache")
@@ -115,15 +115,15 @@ func (c *Console) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // serveEvents streams the World and then one Snapshot per second as server-sent events. With ?follow=false it ends
 // after the buffered snapshots. The page polls in this way, because all tabs of a browser share six connections to a
 // host.
-func (c *Console) watch(w http.ResponseWriter, r *http.Request) {
+func (c *Console) serveEvents(w http.ResponseWriter, r *http.Request) {
 	last, _ := strconv.ParseInt(r.Header.Get("Last-Event-ID"), 10, 64)
-	missed, next, ok := c.hub.join(last)
+	missed, next, ok := c.hub.subscribe(last)
 	if !ok {
 		problem.Write(w, http.StatusServiceUnavailable, "too-many-watchers", fmt.Sprintf("The router stops, or %d pages watch already: close one.", maxWatchers))
 		return
 	}
-	defer c.hub.leave(next)
-	world, err := json.Marshal(c.world(c.cfg.Trust.RoleIn(r.Context())))
+	defer c.hub.unsubscribe(next)
+	world, err := json.Marshal(c.describeWorld(c.cfg.Trust.RoleIn(r.Context())))
 	if err != nil {
 		panic(err) // a struct of strings and numbers always encodes
 	}

@@ -14,7 +14,7 @@ import (
 // TestRoutes_AreThoseOfTheDescription: every one, and no other, and what they send.
 func TestRoutes_AreThoseOfTheDescription(t *testing.T) {
 	var own []string
-	for pattern := range (&Console{cfg: Config{Chaos: "chaos", Load: context.Cause}}).table() {
+	for pattern := range (&Console{cfg: Config{Chaos: "chaos", Load: context.Cause}}).routeTable() {
 		own = append(own, strings.NewReplacer("{file}", "{}", "{region}", "{}", "{id}", "{}").Replace(pattern))
 	}
 	slices.Sort(own)

@@ -16,7 +16,7 @@ type sample struct {
 	reads, writes scrape.Histogram // request latencies, excluding handles, whose owner may be another region
 	committed     float64          // the number of committed client writes
 	failed        float64          // the number of 5xx responses
-	lost          float64          // the number of the region's own writes that lost a conflict
+	lostWrites    float64          // the number of the region's own writes that lost a conflict
 }
 
 // The metrics of a region that a sample is made of.
@@ -24,11 +24,11 @@ const (
 	requestSeconds  = "pangea_request_seconds"
 	requestsTotal   = "pangea_requests_total"
 	committedEvents = "pangea_committed_events_total"
-	verdicts        = "pangea_verdicts_total"
+	verdictsTotal   = "pangea_verdicts_total"
 )
 
 // samplePath requests only the metrics that a sample needs.
-const samplePath = "/metrics?name[]=" + requestSeconds + "&name[]=" + requestsTotal + "&name[]=" + committedEvents + "&name[]=" + verdicts
+const samplePath = "/metrics?name[]=" + requestSeconds + "&name[]=" + requestsTotal + "&name[]=" + committedEvents + "&name[]=" + verdictsTotal
 
 // readSample parses a region's /metrics, which was scraped at the time at.
 func readSample(at time.Time, text io.Reader) (sample, error) {
@@ -48,7 +48,7 @@ func readSample(at time.Time, text io.Reader) (sample, error) {
 	}
 	s.committed = metrics.Sum(committedEvents, nil)
 	s.failed = metrics.Sum(requestsTotal, func(m *dto.Metric) bool { return scrape.Label(m, "status") == "5xx" })
-	s.lost = metrics.Sum(verdicts, func(m *dto.Metric) bool {
+	s.lostWrites = metrics.Sum(verdictsTotal, func(m *dto.Metric) bool {
 		v := scrape.Label(m, "verdict")
 		return v == "concurrent" || v == "clock-skew"
 	})
@@ -56,11 +56,11 @@ func readSample(at time.Time, text io.Reader) (sample, error) {
 }
 
 // sampleWindow holds the samples of the last Config.Window, oldest first.
-type samples []sample
+type sampleWindow []sample
 
 // add appends a sample and drops those older than window. After a restart of the region or a gap in sampling, it drops
 // all earlier samples.
-func (s *samples) add(now sample, window time.Duration) {
+func (s *sampleWindow) add(now sample, window time.Duration) {
 	if n := len(*s); n > 0 {
 		last := (*s)[n-1]
 		if last.committed > now.committed || now.at.Sub(last.at) > window {
@@ -74,7 +74,7 @@ func (s *samples) add(now sample, window time.Duration) {
 }
 
 // setTraffic sets the rates and quantiles of r from the difference between the first and the last sample.
-func (s samples) traffic(r *Region) {
+func (s sampleWindow) setTraffic(r *Region) {
 	if len(s) < 2 {
 		return
 	}
@@ -82,13 +82,13 @@ func (s samples) traffic(r *Region) {
 	elapsed := last.at.Sub(first.at).Seconds()
 	rate := func(a, b float64) *float64 { return new(math.Max(0, b-a) / elapsed) }
 	reads, writes := last.reads.Since(first.reads), last.writes.Since(first.writes)
-	r.Reads = Traffic{Rate: rate(0, float64(reads.Count())), P50: known(reads.Quantile(.5)), P99: known(reads.Quantile(.99))}
-	r.Writes = Traffic{Rate: rate(first.committed, last.committed), P50: known(writes.Quantile(.5)), P99: known(writes.Quantile(.99))}
-	r.Failed, r.Conflicts = rate(first.failed, last.failed), rate(first.lost, last.lost)
+	r.Reads = Traffic{Rate: rate(0, float64(reads.Count())), P50: nilIfNaN(reads.Quantile(.5)), P99: nilIfNaN(reads.Quantile(.99))}
+	r.Writes = Traffic{Rate: rate(first.committed, last.committed), P50: nilIfNaN(writes.Quantile(.5)), P99: nilIfNaN(writes.Quantile(.99))}
+	r.Failed, r.Conflicts = rate(first.failed, last.failed), rate(first.lostWrites, last.lostWrites)
 }
 
 // nilIfNaN returns a pointer to v, or nil for NaN, which JSON cannot represent.
-func known(v float64) *float64 {
+func nilIfNaN(v float64) *float64 {
 	if math.IsNaN(v) {
 		return nil
 	}

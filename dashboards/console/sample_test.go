@@ -27,12 +27,12 @@ func TestSamples_AreNotAveragedOverAGap(t *testing.T) {
 		{[]step{{0, 100}, {1, 3}}, nil},
 	}
 	for i, c := range cases {
-		var s samples
+		var s sampleWindow
 		for _, step := range c.steps {
 			s.add(sample{at: begun.Add(time.Duration(step.second) * time.Second), committed: step.committed}, 5*time.Second)
 		}
 		var r Region
-		s.traffic(&r)
+		s.setTraffic(&r)
 		if got := r.Writes.Rate; (got == nil) != (c.want == nil) || got != nil && *got != *c.want {
 			t.Errorf("case %d: got %v, want %v", i, show(got), show(c.want))
 		}
@@ -49,12 +49,12 @@ func show(v *float64) any {
 // TestSide_IsBounded: a value is cut between runes, a short one is whole.
 func TestSide_IsBounded(t *testing.T) {
 	for _, value := range []string{`"short"`, `"` + strings.Repeat("ü", 1000) + `"`, `"a` + strings.Repeat("ü", 1000) + `"`, `"` + strings.Repeat("语", 90) + `"`} {
-		got := beginning(value)
-		if len(value) <= maxValue && got != value {
+		got := truncate(value)
+		if len(value) <= maxValueBytes && got != value {
 			t.Errorf("%s became %s", value, got)
 		}
-		if beginning, cut := strings.CutSuffix(got, "…"); len(beginning) > maxValue || !utf8.ValidString(got) || cut != (len(value) > maxValue) || !strings.HasPrefix(value, beginning) {
-			t.Errorf("%.20s…: got %q, want its beginning, of at most %d bytes", value, got, maxValue)
+		if beginning, cut := strings.CutSuffix(got, "…"); len(beginning) > maxValueBytes || !utf8.ValidString(got) || cut != (len(value) > maxValueBytes) || !strings.HasPrefix(value, beginning) {
+			t.Errorf("%.20s…: got %q, want its beginning, of at most %d bytes", value, got, maxValueBytes)
 		}
 	}
 }
@@ -64,16 +64,16 @@ func TestSide_IsBounded(t *testing.T) {
 func TestComparer_WaitsForTheAnsweringOnly(t *testing.T) {
 	for took, want := range map[time.Duration]time.Duration{0: 3 * time.Second, time.Second: 10 * time.Second, time.Minute: 5 * time.Minute} {
 		at := time.Now()
-		c := &comparer{every: 3 * time.Second, atMost: 5 * time.Minute, done: make(chan compared, 1)}
-		c.done <- compared{Agreement{At: at}, took}
+		c := &comparer{minInterval: 3 * time.Second, maxInterval: 5 * time.Minute, done: make(chan comparisonResult, 1)}
+		c.done <- comparisonResult{Convergence{At: at}, took}
 		c.poll(context.Background(), nil, false)
-		if got := c.due.Sub(at); got != want {
+		if got := c.nextRun.Sub(at); got != want {
 			t.Errorf("after %v: due in %v, want %v", took, got, want)
 		}
 	}
-	c := &comparer{sources: []*source{{}, {}}} // to ask one of them would panic
+	c := &comparer{sources: []*regionPoller{{}, {}}} // to ask one of them would panic
 	got := c.compare(context.Background(), comparison{}, []bool{false, false}, false)
-	if got.took != 0 || got.agreement.Verdict != Unknown {
-		t.Errorf("nobody responds: got %v after %v, want unknown after no time", got.agreement.Verdict, got.took)
+	if got.took != 0 || got.convergence.Verdict != VerdictUnknown {
+		t.Errorf("nobody responds: got %v after %v, want unknown after no time", got.convergence.Verdict, got.took)
 	}
 }

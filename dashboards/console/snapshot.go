@@ -27,15 +27,15 @@ type Pair struct {
 
 // Snapshot is the observed state of all regions, routers and links at one moment.
 type Snapshot struct {
-	At         time.Time  `json:"at"`
-	Regions    []Region   `json:"regions"`
-	Links      []Link     `json:"links"`
-	LinksError string     `json:"links_error,omitempty"` // why the state of the links is unknown
-	Routers    []Router   `json:"routers"`
-	Agreement  Agreement  `json:"agreement"`
-	Conflicts  []Conflict `json:"conflicts"` // the conflicts found since the previous snapshot, newest first
-	Events     []Event    `json:"events"`    // the changes since the previous snapshot
-	Load       Load       `json:"load"`
+	At          time.Time   `json:"at"`
+	Regions     []Region    `json:"regions"`
+	Links       []Link      `json:"links"`
+	LinksError  string      `json:"links_error,omitempty"` // why the state of the links is unknown
+	Routers     []Router    `json:"routers"`
+	Convergence Convergence `json:"agreement"`
+	Conflicts   []Conflict  `json:"conflicts"` // the conflicts found since the previous snapshot, newest first
+	Events      []Event     `json:"events"`    // the changes since the previous snapshot
+	Load        Load        `json:"load"`
 }
 
 // Region is the state that one region reports about itself.
@@ -74,18 +74,18 @@ type Traffic struct {
 
 // Link is the state of replication from the region From to the region To.
 type Link struct {
-	From    string   `json:"from"`
-	To      string   `json:"to"`
-	State   string   `json:"state"`          // the ProxyLink's state, or "unknown"; Down if the link is not cut but a region is unreachable
-	RTT     *float64 `json:"rtt_seconds"`    // null while the state is unknown
-	Jitter  *float64 `json:"jitter_seconds"` // null while the state is unknown
-	Up      bool     `json:"up"`             // To is connected to From's stream
-	Entries uint64   `json:"entries"`        // the entries of From's logs that To has not applied
-	Writes  uint64   `json:"writes"`         // the estimated number of writes in those entries
-	Seconds *float64 `json:"lag_seconds"`    // the age of the oldest unapplied entry; null if To is unreachable
-	Silent  bool     `json:"silent"`         // neither To nor its reachable peers reach From; LagSeconds is the time since the last contact
-	Via     string   `json:"via,omitempty"`  // the third region through which To learns of From's entries while From is unreachable
-	Relayed bool     `json:"relayed"`        // the region Via also relays the entries
+	From       string   `json:"from"`
+	To         string   `json:"to"`
+	State      string   `json:"state"`          // the ProxyLink's state, or "unknown"; Down if the link is not cut but a region is unreachable
+	RTT        *float64 `json:"rtt_seconds"`    // null while the state is unknown
+	Jitter     *float64 `json:"jitter_seconds"` // null while the state is unknown
+	Up         bool     `json:"up"`             // To is connected to From's stream
+	Entries    uint64   `json:"entries"`        // the entries of From's logs that To has not applied
+	Writes     uint64   `json:"writes"`         // the estimated number of writes in those entries
+	LagSeconds *float64 `json:"lag_seconds"`    // the age of the oldest unapplied entry; null if To is unreachable
+	NoContact  bool     `json:"silent"`         // neither To nor its reachable peers reach From; LagSeconds is the time since the last contact
+	Via        string   `json:"via,omitempty"`  // the third region through which To learns of From's entries while From is unreachable
+	Relayed    bool     `json:"relayed"`        // the region Via also relays the entries
 }
 
 // Down is the State of a link from or to a region that does not respond.
@@ -100,28 +100,28 @@ type Router struct {
 
 // Conflict describes a write that lost to a concurrent write. Region is the region that made the lost write.
 type Conflict struct {
-	ID     string    `json:"id"`
-	Region string    `json:"region"`
-	At     time.Time `json:"at"`
-	Class  string    `json:"class"`
-	Key    string    `json:"key"`
-	Field  string    `json:"field,omitempty"`
-	Reason string    `json:"reason"`
-	Lost   Side      `json:"lost"`
-	Won    Side      `json:"won"`
-	Fields []Field   `json:"fields,omitempty"` // the fields that differ, if both values are JSON objects
+	ID     string       `json:"id"`
+	Region string       `json:"region"`
+	At     time.Time    `json:"at"`
+	Class  string       `json:"class"`
+	Key    string       `json:"key"`
+	Field  string       `json:"field,omitempty"`
+	Reason string       `json:"reason"`
+	Lost   ConflictSide `json:"lost"`
+	Won    ConflictSide `json:"won"`
+	Fields []FieldDiff  `json:"fields,omitempty"` // the fields that differ, if both values are JSON objects
 }
 
 // FieldDiff is a JSON member in which the two values of a conflict differ. Lost and Won hold JSON, truncated for
 // display, and are empty if the member is missing.
-type Field struct {
+type FieldDiff struct {
 	Name string `json:"name"`
 	Lost string `json:"lost"`
 	Won  string `json:"won"`
 }
 
 // ConflictSide is one of the two writes of a conflict.
-type Side struct {
+type ConflictSide struct {
 	Origin string `json:"origin"`
 	Value  string `json:"value"` // the written value as JSON, truncated for display
 }

@@ -15,11 +15,11 @@ import (
 )
 
 // maxEntryGap is the largest number of entries of one log by which regions may differ and still be compared.
-const maxBetween = 5000
+const maxEntryGap = 5000
 
 // recentlyWrittenKeys returns the keys of class that were written by entries that some digests include and others do
 // not. It reads each log from the region that has applied the most of it.
-func writtenBetween(ctx context.Context, sources []*source, digests []region.Digest, class region.Class) (map[string]bool, error) {
+func recentlyWrittenKeys(ctx context.Context, sources []*regionPoller, digests []region.Digest, class region.Class) (map[string]bool, error) {
 	vectors, all := make([]crdt.Vector, len(digests)), crdt.Vector{}
 	for i, d := range digests {
 		var err error
@@ -35,7 +35,7 @@ func writtenBetween(ctx context.Context, sources []*source, digests []region.Dig
 			common = min(common, v[log])
 		}
 		ahead := sources[slices.IndexFunc(vectors, func(v crdt.Vector) bool { return v[log] == last })]
-		entries, err := ahead.entries(ctx, log, common, last)
+		entries, err := ahead.readEntries(ctx, log, common, last)
 		if err != nil {
 			return nil, err
 		}
@@ -61,11 +61,11 @@ func addKeys(keys map[string]bool, entries []*region.Entry, class region.Class) 
 }
 
 // readEntries reads the entries of log with numbers in (after, last]. It fails unless they all fit in one page.
-func (s *source) entries(ctx context.Context, log crdt.Origin, after, last uint64) (entries []*region.Entry, err error) {
+func (s *regionPoller) readEntries(ctx context.Context, log crdt.Origin, after, last uint64) (entries []*region.Entry, err error) {
 	if after == last {
 		return nil, nil
 	}
-	if last-after > maxBetween {
+	if last-after > maxEntryGap {
 		return nil, fmt.Errorf("regions differ by %d entries of %s", last-after, log)
 	}
 	path := fmt.Sprintf("/log/%s?from=%d.%d", log.Region, log.Epoch, after+1)

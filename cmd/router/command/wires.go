@@ -13,13 +13,13 @@ import (
 
 // linkStatusFetcher returns a function that queries toxiproxy for the state of the links, or nil if top does not use
 // toxiproxy.
-func wires(top *topology.Topology) func(context.Context) ([]console.Wire, error) {
+func wires(top *topology.Topology) func(context.Context) ([]console.ProxyLink, error) {
 	if len(top.Links.Listeners) == 0 {
 		return nil
 	}
 	network := links.Open(top)
 	var asking singleflight.Group // toxiproxy's requests cannot be canceled, so keep abandoned ones from piling up
-	return func(ctx context.Context) ([]console.Wire, error) {
+	return func(ctx context.Context) ([]console.ProxyLink, error) {
 		answered := asking.DoChan("", func() (any, error) { return network.Status(context.WithoutCancel(ctx)) })
 		select {
 		case answer := <-answered:
@@ -34,10 +34,10 @@ func wires(top *topology.Topology) func(context.Context) ([]console.Wire, error)
 }
 
 // toConsoleLinks converts link states to the console's type. Data flows from a link's target to its dialer.
-func directed(states []links.LinkState) []console.Wire {
-	var wires []console.Wire
+func directed(states []links.LinkState) []console.ProxyLink {
+	var wires []console.ProxyLink
 	for _, s := range states {
-		wires = append(wires, console.Wire{From: s.Target, To: s.Dialer, RTT: s.RTT, Jitter: s.Jitter, State: string(s.Health)})
+		wires = append(wires, console.ProxyLink{From: s.Target, To: s.Dialer, RTT: s.RTT, Jitter: s.Jitter, State: string(s.Health)})
 	}
 	return wires
 }

@@ -25,14 +25,14 @@ type Reply struct {
 }
 
 const (
-	maxAsking    = 16      // the number of page requests that may wait for regions at once
-	maxReply     = 4 << 20 // the size limit of a region's response
-	replyTimeout = 10 * time.Second
-	readTimeout  = 3 * time.Second // short, so that a hung region does not delay the results of the others
+	maxRegionRequests = 16      // the number of page requests that may wait for regions at once
+	maxReplyBytes     = 4 << 20 // the size limit of a region's response
+	replyTimeout      = 10 * time.Second
+	readTimeout       = 3 * time.Second // short, so that a hung region does not delay the results of the others
 )
 
 // callRegion sends r directly to a region's address, which works even while the region's links are cut.
-func (c *Console) ask(ctx context.Context, to topology.Region, r request.Request) Reply {
+func (c *Console) callRegion(ctx context.Context, to topology.Region, r request.Request) Reply {
 	timeout := replyTimeout
 	if r.IsRead() {
 		timeout = readTimeout
@@ -44,58 +44,58 @@ func (c *Console) ask(ctx context.Context, to topology.Region, r request.Request
 	tooLarge := (*http.MaxBytesError)(nil)
 	switch {
 	case errors.As(err, &tooLarge):
-		return refused(to.Name, http.StatusRequestEntityTooLarge, "The console shows up to %d MiB: ask a router.", maxReply>>20)
+		return errorReply(to.Name, http.StatusRequestEntityTooLarge, "The console shows up to %d MiB: ask a router.", maxReplyBytes>>20)
 	case err != nil && r.IsRead():
-		return refused(to.Name, http.StatusGatewayTimeout, "%s does not respond (%s).", to.Name, reason(err))
+		return errorReply(to.Name, http.StatusGatewayTimeout, "%s does not respond (%s).", to.Name, shortReason(err))
 	case err != nil:
-		return refused(to.Name, http.StatusGatewayTimeout, "%s does not respond (%s). The write may have taken effect: check before you repeat it.", to.Name, reason(err))
+		return errorReply(to.Name, http.StatusGatewayTimeout, "%s does not respond (%s). The write may have taken effect: check before you repeat it.", to.Name, shortReason(err))
 	case !json.Valid(body):
-		return refused(to.Name, http.StatusBadGateway, "%s responded with %s and no JSON.", to.Name, resp.Status)
+		return errorReply(to.Name, http.StatusBadGateway, "%s responded with %s and no JSON.", to.Name, resp.Status)
 	}
 	return Reply{to.Name, resp.StatusCode, time.Since(begun).Seconds(), body, resp.Header.Get("X-Expires")}
 }
 
-func refused(region string, status int, format string, args ...any) Reply {
+func errorReply(region string, status int, format string, args ...any) Reply {
 	detail, _ := json.Marshal(map[string]string{"detail": fmt.Sprintf(format, args...)}) // strings always encode
 	return Reply{Region: region, Status: status, Answer: detail}
 }
 
 // forEachRegion calls do concurrently for all regions, and returns the results in the order of regions.
-func inEach[R, T any](regions []R, do func(R) T) []T {
+func forEachRegion[R, T any](regions []R, do func(R) T) []T {
 	results := make([]T, len(regions))
-	var asking sync.WaitGroup
+	var wg sync.WaitGroup
 	for i, r := range regions {
-		asking.Go(func() { results[i] = do(r) })
+		wg.Go(func() { results[i] = do(r) })
 	}
-	asking.Wait()
+	wg.Wait()
 	return results
 }
 
 // guardAndLimit wraps next with guard, and responds with 503 while maxRegionRequests requests are in progress.
-func (c *Console) bounded(next http.HandlerFunc) http.Handler {
+func (c *Console) guardAndLimit(next http.HandlerFunc) http.Handler {
 	return c.guard(func(w http.ResponseWriter, r *http.Request) {
 		select {
-		case c.asking <- struct{}{}:
-			defer func() { <-c.asking }()
+		case c.requestSlots <- struct{}{}:
+			defer func() { <-c.requestSlots }()
 			next(w, r)
 		default:
-			problem.Write(w, http.StatusServiceUnavailable, "busy", fmt.Sprintf("%d requests of pages wait for regions: repeat this one later.", maxAsking))
+			problem.Write(w, http.StatusServiceUnavailable, "busy", fmt.Sprintf("%d requests of pages wait for regions: repeat this one later.", maxRegionRequests))
 		}
 	})
 }
 
 // limitedTransport makes reading a response body fail after maxReplyBytes.
-type limited struct{ http.RoundTripper }
+type limitedTransport struct{ http.RoundTripper }
 
-func (l limited) RoundTrip(r *http.Request) (*http.Response, error) {
+func (l limitedTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	resp, err := l.RoundTripper.RoundTrip(r)
 	if err == nil {
-		resp.Body = http.MaxBytesReader(nil, resp.Body, maxReply)
+		resp.Body = http.MaxBytesReader(nil, resp.Body, maxReplyBytes)
 	}
 	return resp, err
 }
 
-func send(w http.ResponseWriter, answer any) {
+func writeJSON(w http.ResponseWriter, answer any) {
 	w.Header().Set("Content-Type", "application/json")
 	w.Header().Set("Cache-Control", "no-store")
 	_ = json.NewEncoder(w).Encode(answer) // fails only if the client has disconnected

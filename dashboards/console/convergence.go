@@ -11,7 +11,7 @@ import (
 )
 
 // Convergence is the result of checking that all regions hold the same data (I7).
-type Agreement struct {
+type Convergence struct {
 	Verdict string          `json:"verdict"`
 	At      time.Time       `json:"at"`      // when the digests were requested
 	Digests []region.Digest `json:"digests"` // the digests of the regions that responded; only these regions are compared
@@ -37,44 +37,44 @@ func (d Difference) String() string {
 
 // The verdicts of a comparison.
 const (
-	Unknown = "unknown" // fewer than two regions responded
-	Equal   = "equal"   // all regions responded, and hold the same data at their common version vector
-	Partly  = "partly"  // the regions that responded hold the same data, but not all responded
-	Behind  = "behind"  // no difference was found, but a region is lagging or a class could not be compared
-	Broken  = "broken"  // regions differ at their common version vector, which violates I7
+	VerdictUnknown  = "unknown" // fewer than two regions responded
+	VerdictEqual    = "equal"   // all regions responded, and hold the same data at their common version vector
+	VerdictPartial  = "partly"  // the regions that responded hold the same data, but not all responded
+	VerdictBehind   = "behind"  // no difference was found, but a region is lagging or a class could not be compared
+	VerdictDiverged = "broken"  // regions differ at their common version vector, which violates I7
 )
 
 // verdict summarizes the comparison. regions is the total number of regions, and late reports whether any of them is
 // lagging.
-func (a Agreement) verdict(regions int, late bool) string {
+func (a Convergence) verdict(regions int, late bool) string {
 	switch {
 	case len(a.Digests) < 2:
-		return Unknown
+		return VerdictUnknown
 	case len(a.Differences) > 0:
-		return Broken
+		return VerdictDiverged
 	case late || a.Compared == 0 || len(a.Skipped) > 0:
-		return Behind
+		return VerdictBehind
 	case len(a.Digests) < regions:
-		return Partly
+		return VerdictPartial
 	}
-	return Equal
+	return VerdictEqual
 }
 
 // comparer compares the regions' digests in the background, one comparison at a time.
 type comparer struct {
-	every, atMost time.Duration
-	sources       []*source
+	minInterval, maxInterval time.Duration
+	sources                  []*regionPoller
 
 	running sync.WaitGroup
-	done    chan compared // nil unless a comparison is running
-	due     time.Time     // when the next comparison may start
+	done    chan comparisonResult // nil unless a comparison is running
+	nextRun time.Time             // when the next comparison may start
 	round   int
-	latest  Agreement
+	latest  Convergence
 }
 
-type compared struct {
-	agreement Agreement
-	took      time.Duration // excludes the wait for regions that did not respond
+type comparisonResult struct {
+	convergence Convergence
+	took        time.Duration // excludes the wait for regions that did not respond
 }
 
 // digestTimeout limits each of the two phases of a comparison: the scan of all classes, and the search for differing
@@ -82,26 +82,26 @@ type compared struct {
 const digestTimeout = time.Minute
 
 // poll returns the latest result. If the next comparison is due, poll starts it for the sources that are responding.
-func (c *comparer) poll(ctx context.Context, answering []bool, late bool) Agreement {
+func (c *comparer) poll(ctx context.Context, answering []bool, late bool) Convergence {
 	select {
 	case last := <-c.done:
-		c.latest, c.done = last.agreement, nil
-		c.due = last.agreement.At.Add(max(c.every, min(10*last.took, c.atMost))) // back off after a slow comparison, because each one scans all rows
+		c.latest, c.done = last.convergence, nil
+		c.nextRun = last.convergence.At.Add(max(c.minInterval, min(10*last.took, c.maxInterval))) // back off after a slow comparison, because each one scans all rows
 	default:
 	}
-	if c.done == nil && !time.Now().Before(c.due) {
-		c.done = make(chan compared, 1)
+	if c.done == nil && !time.Now().Before(c.nextRun) {
+		c.done = make(chan comparisonResult, 1)
 		c.round++
-		run := comparison{round: c.round, suspects: c.latest.Differences}
+		run := comparison{round: c.round, previousDifferences: c.latest.Differences}
 		c.running.Go(func() { c.done <- c.compare(ctx, run, answering, late) })
 	}
 	return c.latest
 }
 
 // compare fetches the digests of all classes, and examines the classes that differ.
-func (c *comparer) compare(ctx context.Context, run comparison, answering []bool, late bool) compared {
-	a := Agreement{At: time.Now(), Digests: []region.Digest{}, Differences: []Difference{}} // never null in JSON
-	digests, took := c.scan(ctx, answering)
+func (c *comparer) compare(ctx context.Context, run comparison, answering []bool, late bool) comparisonResult {
+	a := Convergence{At: time.Now(), Digests: []region.Digest{}, Differences: []Difference{}} // never null in JSON
+	digests, took := c.fetchDigests(ctx, answering)
 	for i, d := range digests {
 		if d != nil {
 			a.Digests, run.sources = append(a.Digests, *d), append(run.sources, c.sources[i])
@@ -110,29 +110,29 @@ func (c *comparer) compare(ctx context.Context, run comparison, answering []bool
 	ctx, cancel := context.WithTimeout(ctx, digestTimeout)
 	defer cancel()
 	if begun := time.Now(); len(a.Digests) > 1 {
-		run.all(ctx, &a)
+		run.compareAll(ctx, &a)
 		took += time.Since(begun)
 	}
 	a.Verdict = a.verdict(len(c.sources), late)
-	return compared{a, took}
+	return comparisonResult{a, took}
 }
 
 // fetchDigests fetches the digest of each responding region, and returns the duration of the slowest successful
 // request. Failed requests are not timed, so that a timeout does not postpone the next comparison.
-func (c *comparer) scan(ctx context.Context, answering []bool) ([]*region.Digest, time.Duration) {
+func (c *comparer) fetchDigests(ctx context.Context, answering []bool) ([]*region.Digest, time.Duration) {
 	ctx, cancel := context.WithTimeout(ctx, digestTimeout)
 	defer cancel()
 	at, digests, took := time.Now(), make([]*region.Digest, len(c.sources)), make([]time.Duration, len(c.sources))
-	var asking sync.WaitGroup
+	var wg sync.WaitGroup
 	for i, s := range c.sources {
 		if answering[i] {
-			asking.Go(func() {
+			wg.Go(func() {
 				if digests[i] = s.digest(ctx, ""); digests[i] != nil {
 					took[i] = time.Since(at)
 				}
 			})
 		}
 	}
-	asking.Wait()
+	wg.Wait()
 	return digests, slices.Max(took)
 }

@@ -18,23 +18,23 @@ import (
 
 // Limits on the conflicts (lost writes) that the console reads and shows.
 const (
-	maxConflicts = 8   // the number of conflicts shown per snapshot or per record
-	maxValue     = 200 // the displayed length of a value, which may have up to 64 KiB
-	maxFields    = 8   // the number of differing fields shown per conflict
-	lostPage     = 25  // the number of conflicts that one request reads
-	maxSearched  = 500 // how many of a region's newest conflicts are searched for one record
+	maxConflicts         = 8   // the number of conflicts shown per snapshot or per record
+	maxValueBytes        = 200 // the displayed length of a value, which may have up to 64 KiB
+	maxFields            = 8   // the number of differing fields shown per conflict
+	conflictPageSize     = 25  // the number of conflicts that one request reads
+	maxConflictsSearched = 500 // how many of a region's newest conflicts are searched for one record
 )
 
-func shown(in string, c region.Conflict) Conflict {
+func displayConflict(in string, c region.Conflict) Conflict {
 	return Conflict{
 		ID: c.ID.String(), Region: in, At: c.At, Class: c.Class, Key: c.Key, Field: c.Field, Reason: c.Reason,
-		Lost: Side{c.Lost.Origin, beginning(string(c.Lost.Value))}, Won: Side{c.Won.Origin, beginning(string(c.Won.Value))},
-		Fields: differing(c.Lost.Value, c.Won.Value),
+		Lost: ConflictSide{c.Lost.Origin, truncate(string(c.Lost.Value))}, Won: ConflictSide{c.Won.Origin, truncate(string(c.Won.Value))},
+		Fields: differingFields(c.Lost.Value, c.Won.Value),
 	}
 }
 
 // differingFields returns the members in which two JSON values differ, if both are objects.
-func differing(lostValue, wonValue json.RawMessage) (fields []Field) {
+func differingFields(lostValue, wonValue json.RawMessage) (fields []FieldDiff) {
 	var lost, won map[string]json.RawMessage
 	if json.Unmarshal(lostValue, &lost) != nil || json.Unmarshal(wonValue, &won) != nil || lost == nil || won == nil {
 		return nil
@@ -43,17 +43,17 @@ func differing(lostValue, wonValue json.RawMessage) (fields []Field) {
 	maps.Copy(all, won)
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		if !bytes.Equal(lost[name], won[name]) && len(fields) < maxFields {
-			fields = append(fields, Field{beginning(name), beginning(string(lost[name])), beginning(string(won[name]))})
+			fields = append(fields, FieldDiff{truncate(name), truncate(string(lost[name])), truncate(string(won[name]))})
 		}
 	}
 	return fields
 }
 
-func beginning(text string) string {
-	if len(text) <= maxValue {
+func truncate(text string) string {
+	if len(text) <= maxValueBytes {
 		return text
 	}
-	end := maxValue
+	end := maxValueBytes
 	for !utf8.RuneStart(text[end]) {
 		end--
 	}
@@ -61,37 +61,37 @@ func beginning(text string) string {
 }
 
 // newestConflicts sorts all by time, and returns the newest maxConflicts of them. The result is never nil.
-func newest(all []Conflict) []Conflict {
+func newestConflicts(all []Conflict) []Conflict {
 	slices.SortStableFunc(all, func(a, b Conflict) int { return b.At.Compare(a.At) })
 	return append([]Conflict{}, all[:min(len(all), maxConflicts)]...)
 }
 
 // serveConflicts responds with the lost writes of one record.
-func (c *Console) lost(w http.ResponseWriter, r *http.Request) {
-	class, ok := classIn(w, r)
+func (c *Console) serveConflicts(w http.ResponseWriter, r *http.Request) {
+	class, ok := parseClassParam(w, r)
 	if !ok {
 		return
 	}
 	key := r.URL.Query().Get("key")
 	ctx, cancel := context.WithTimeout(r.Context(), replyTimeout)
 	defer cancel()
-	send(w, newest(slices.Concat(inEach(c.top.Regions, func(in topology.Region) []Conflict { return c.search(ctx, in, class.String(), key) })...)))
+	writeJSON(w, newestConflicts(slices.Concat(forEachRegion(c.top.Regions, func(in topology.Region) []Conflict { return c.findConflicts(ctx, in, class.String(), key) })...)))
 }
 
 // findConflicts searches a region's newest conflicts for those of one record. If a request fails, it returns what it
 // has found so far.
-func (c *Console) search(ctx context.Context, in topology.Region, class, key string) (found []Conflict) {
+func (c *Console) findConflicts(ctx context.Context, in topology.Region, class, key string) (found []Conflict) {
 	before := ""
-	for searched := 0; searched < maxSearched && len(found) < maxConflicts; searched += lostPage {
+	for searched := 0; searched < maxConflictsSearched && len(found) < maxConflicts; searched += conflictPageSize {
 		var page struct{ Conflicts []region.Conflict }
-		err := request.GetJSON(ctx, c.client, "http://"+in.HTTP, fmt.Sprintf("/conflicts?limit=%d%s", lostPage, before), &page)
+		err := request.GetJSON(ctx, c.client, "http://"+in.HTTP, fmt.Sprintf("/conflicts?limit=%d%s", conflictPageSize, before), &page)
 		for _, conflict := range page.Conflicts {
 			if conflict.Class == class && conflict.Key == key {
-				found = append(found, shown(in.Name, conflict))
+				found = append(found, displayConflict(in.Name, conflict))
 			}
 			before = "&before=" + conflict.ID.String()
 		}
-		if err != nil || len(page.Conflicts) < lostPage {
+		if err != nil || len(page.Conflicts) < conflictPageSize {
 			break
 		}
 	}
@@ -99,7 +99,7 @@ func (c *Console) search(ctx context.Context, in topology.Region, class, key str
 }
 
 // serveRestore asks the region that made a lost write to write it again.
-func (c *Console) restore(w http.ResponseWriter, r *http.Request) {
+func (c *Console) serveRestore(w http.ResponseWriter, r *http.Request) {
 	id, err := region.ParseConflictID(r.PathValue("id"))
 	if err != nil {
 		problem.Write(w, http.StatusBadRequest, "malformed", "Name a lost write by its id, such as us-17.")
@@ -110,5 +110,5 @@ func (c *Console) restore(w http.ResponseWriter, r *http.Request) {
 		problem.Write(w, http.StatusNotFound, "no-region", err.Error())
 		return
 	}
-	send(w, c.ask(r.Context(), in, request.Request{Method: http.MethodPost, Path: "/conflicts/" + id.String() + "/restore"}))
+	writeJSON(w, c.callRegion(r.Context(), in, request.Request{Method: http.MethodPost, Path: "/conflicts/" + id.String() + "/restore"}))
 }

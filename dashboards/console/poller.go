@@ -16,50 +16,50 @@ import (
 )
 
 // regionPoller polls one region and its router directly at their addresses.
-type source struct {
+type regionPoller struct {
 	region topology.Region
 	client *http.Client
 	window time.Duration
 
-	samples  samples
-	lost     float64 // the region's conflict counter when conflicts were last listed; -1 initially
-	conflict int64   // the number of the newest conflict listed so far
+	samples            sampleWindow
+	lastConflictCount  float64 // the region's conflict counter when conflicts were last listed; -1 initially
+	lastConflictNumber int64   // the number of the newest conflict listed so far
 }
 
 // pollResult holds the responses of a region and its router to one poll.
 type answer struct {
-	status    region.Status
-	err       error // why the region gave no status
-	vector    crdt.Vector
-	counted   bool // the region's metrics were read
-	conflicts []Conflict
-	router    Router
+	status     region.Status
+	err        error // why the region gave no status
+	vector     crdt.Vector
+	hasMetrics bool // the region's metrics were read
+	conflicts  []Conflict
+	router     Router
 }
 
 // poll fetches the region's status, metrics and new conflicts, and the router's status. Metrics and conflicts are
 // omitted if they take too long.
-func (s *source) ask(ctx context.Context) answer {
+func (s *regionPoller) poll(ctx context.Context) answer {
 	a := answer{router: Router{Region: s.region.Name}}
 	var statusErr, metricsErr error
-	var asking sync.WaitGroup
-	asking.Go(func() { statusErr = s.get(ctx, s.region.HTTP, "/status", &a.status) })
-	asking.Go(func() { metricsErr = s.scrape(ctx) })
-	asking.Go(func() {
+	var wg sync.WaitGroup
+	wg.Go(func() { statusErr = s.get(ctx, s.region.HTTP, "/status", &a.status) })
+	wg.Go(func() { metricsErr = s.scrape(ctx) })
+	wg.Go(func() {
 		if err := s.get(ctx, s.region.Router, "/router/status", &a.router); err != nil {
-			a.router.Error = reason(err)
+			a.router.Error = shortReason(err)
 		}
 	})
-	asking.Wait()
+	wg.Wait()
 	if a.err = statusErr; a.err == nil {
 		a.vector, a.err = crdt.ParseVector(a.status.Vector)
 	}
-	if a.counted = metricsErr == nil; a.counted {
+	if a.hasMetrics = metricsErr == nil; a.hasMetrics {
 		a.conflicts = s.newConflicts(ctx)
 	}
 	return a
 }
 
-func (s *source) scrape(ctx context.Context) error {
+func (s *regionPoller) scrape(ctx context.Context) error {
 	resp, text, err := request.Request{Method: http.MethodGet, Path: samplePath}.Send(ctx, s.client, "http://"+s.region.HTTP)
 	if err != nil {
 		return err
@@ -77,36 +77,36 @@ func (s *source) scrape(ctx context.Context) error {
 
 // newConflicts returns the conflicts that earlier calls have not returned. It queries the region only if its conflict
 // counter has changed. A restart also changes the counter, so conflicts are filtered by id.
-func (s *source) newConflicts(ctx context.Context) []Conflict {
-	lost := s.samples[len(s.samples)-1].lost
-	if lost == s.lost {
+func (s *regionPoller) newConflicts(ctx context.Context) []Conflict {
+	lost := s.samples[len(s.samples)-1].lostWrites
+	if lost == s.lastConflictCount {
 		return nil
 	}
 	var page struct{ Conflicts []region.Conflict } // the newest first
 	if s.get(ctx, s.region.HTTP, fmt.Sprintf("/conflicts?limit=%d", maxConflicts), &page) != nil {
 		return nil // the next poll tries again
 	}
-	s.lost = lost
+	s.lastConflictCount = lost
 	latest := int64(0)
 	if len(page.Conflicts) > 0 {
 		latest = page.Conflicts[0].ID.Number
 	}
-	if latest < s.conflict {
-		s.conflict = 0 // the numbers went back, so the database was replaced
+	if latest < s.lastConflictNumber {
+		s.lastConflictNumber = 0 // the numbers went back, so the database was replaced
 	}
 	var found []Conflict
 	for _, c := range page.Conflicts {
-		if c.ID.Number > s.conflict {
-			found = append(found, shown(s.region.Name, c))
+		if c.ID.Number > s.lastConflictNumber {
+			found = append(found, displayConflict(s.region.Name, c))
 		}
 	}
-	s.conflict = latest
+	s.lastConflictNumber = latest
 	return found
 }
 
 // digest fetches the region's digest, or returns nil on failure. It puts the version vector in canonical form, so that
 // equal vectors are equal strings.
-func (s *source) digest(ctx context.Context, query string) *region.Digest {
+func (s *regionPoller) digest(ctx context.Context, query string) *region.Digest {
 	var d region.Digest
 	if s.get(ctx, s.region.HTTP, "/digest"+query, &d) != nil {
 		return nil
@@ -119,12 +119,12 @@ func (s *source) digest(ctx context.Context, query string) *region.Digest {
 	return &d
 }
 
-func (s *source) get(ctx context.Context, address, path string, into any) error {
+func (s *regionPoller) get(ctx context.Context, address, path string, into any) error {
 	return request.GetJSON(ctx, s.client, "http://"+address, path, into)
 }
 
 // shortReason returns the message of the innermost wrapped error, which is short enough for a table cell.
-func reason(err error) string {
+func shortReason(err error) string {
 	if errors.Is(err, context.DeadlineExceeded) {
 		return "no response in time"
 	}

@@ -34,7 +34,7 @@ func TestAgreement_IsOfTheCommonVector(t *testing.T) {
 	}, "\n"))
 	page := watch(t, serve(t, w))
 	page.until("they are compared at different vectors", func(s console.Snapshot) bool {
-		a := s.Agreement
+		a := s.Convergence
 		if len(a.Differences) > 0 {
 			t.Fatalf("they differ in %v", a.Differences)
 		}
@@ -44,15 +44,15 @@ func TestAgreement_IsOfTheCommonVector(t *testing.T) {
 	w.Exec(t, "eu", w.Database("eu"), "update profile set value = '2' where key <> 'gone'")
 	want := []console.Difference{{Class: "profile", Key: calm}, {Class: "profile", Key: neighbour}}
 	page.until("both rows are named", func(s console.Snapshot) bool {
-		return s.Agreement.Verdict == console.Broken && slices.Equal(s.Agreement.Differences, want)
+		return s.Convergence.Verdict == console.VerdictDiverged && slices.Equal(s.Convergence.Differences, want)
 	})
-	if !page.told(console.Wrong, `profile "`) {
+	if !page.told(console.EventDiverged, `profile "`) {
 		t.Errorf("the difference is not reported: %+v", page.events)
 	}
 
 	w.Exec(t, "us", w.Database("us"), "delete from entry")
 	page.until("without the log that is not known", func(s console.Snapshot) bool {
-		return s.Agreement.Verdict == console.Behind && slices.Contains(s.Agreement.Skipped, "profile")
+		return s.Convergence.Verdict == console.VerdictBehind && slices.Contains(s.Convergence.Skipped, "profile")
 	})
 }
 
@@ -75,14 +75,14 @@ func TestAgreement_FindsNoDifferenceWhileRecordsEnd(t *testing.T) {
 	go func() { ended <- load.Run(t.Context()) }()
 	apart := 0 // snapshots with a comparison at different vectors
 	page.until("the load has ended, and all are equal", func(s console.Snapshot) bool {
-		a := s.Agreement
+		a := s.Convergence
 		if len(a.Differences) > 0 {
 			t.Fatalf("they differ in %v", a.Differences)
 		}
 		if a.Compared > 0 && len(a.Digests) > 1 && a.Digests[0].Vector != a.Digests[1].Vector {
 			apart++
 		}
-		return len(ended) > 0 && a.Verdict == console.Equal
+		return len(ended) > 0 && a.Verdict == console.VerdictEqual
 	})
 	if apart == 0 {
 		t.Error("the regions were never compared at different vectors")
@@ -98,14 +98,14 @@ func TestLinks_SayWhoRelays(t *testing.T) {
 	w.OK(t, "us", "POST", "/counter/a/incr", "")
 	page.until("ap has passed the write on", func(s console.Snapshot) bool {
 		l := link(s, "us", "eu")
-		return l.Via == "ap" && l.Relayed && !l.Silent && l.Writes == 0 && is(l.Seconds, 0) && s.Agreement.Verdict == console.Equal
+		return l.Via == "ap" && l.Relayed && !l.NoContact && l.Writes == 0 && is(l.LagSeconds, 0) && s.Convergence.Verdict == console.VerdictEqual
 	})
 	w.Stop(t, "us")
 	page.until("no region reaches us", func(s console.Snapshot) bool {
 		l := link(s, "us", "eu")
-		return l.Silent && !l.Relayed && *l.Seconds > 0 && link(s, "us", "ap").State == console.Down && link(s, "ap", "us").State == console.Down
+		return l.NoContact && !l.Relayed && *l.LagSeconds > 0 && link(s, "us", "ap").State == console.Down && link(s, "ap", "us").State == console.Down
 	})
-	if page.told(console.Cut, "ap") {
+	if page.told(console.EventCut, "ap") {
 		t.Errorf("a region that stops is reported as a cut: %+v", page.events)
 	}
 }
