@@ -19,10 +19,10 @@ import (
 )
 
 var (
-	validName  = regexp.MustCompile(`^[a-z0-9]{2,20}$`)
-	validEmail = regexp.MustCompile(`^[!-?A-~]{1,64}@[a-z0-9.-]{1,100}$`)
-	validLogin = regexp.MustCompile(`^(person/[A-Z2-7]{26}/)[A-Z2-7]{26}$`)
-	errNobody  = refusal("Nobody has that name.")
+	validName      = regexp.MustCompile(`^[a-z0-9]{2,20}$`)
+	validEmail     = regexp.MustCompile(`^[!-?A-~]{1,64}@[a-z0-9.-]{1,100}$`)
+	validLogin     = regexp.MustCompile(`^(person/[A-Z2-7]{26}/)[A-Z2-7]{26}$`)
+	errUnknownName = refusal("Nobody has that name.")
 )
 
 func signUp(ctx context.Context, v *visit) (any, error) {
@@ -44,7 +44,7 @@ func signUp(ctx context.Context, v *visit) (any, error) {
 	} else if err != nil {
 		return nil, err
 	}
-	return say("Welcome, %s.", name), v.beginLogin(ctx, me)
+	return message("Welcome, %s.", name), v.beginLogin(ctx, me)
 }
 
 func hash(password, salt string) []byte {
@@ -54,16 +54,16 @@ func hash(password, salt string) []byte {
 
 func logIn(ctx context.Context, v *visit) (any, error) {
 	var stored []byte
-	me, err := v.find(ctx, strings.ToLower(v.form("name")))
+	me, err := v.findPerson(ctx, strings.ToLower(v.form("name")))
 	if err == nil {
 		err = v.Profile(ctx, me+"password", &stored)
 	}
-	if errors.Is(err, errNobody) || err == nil && subtle.ConstantTimeCompare(stored, hash(v.form("password"), me)) == 0 {
+	if errors.Is(err, errUnknownName) || err == nil && subtle.ConstantTimeCompare(stored, hash(v.form("password"), me)) == 0 {
 		return nil, refusal("The name or the password is wrong.")
 	} else if err != nil {
 		return nil, err
 	}
-	return say("Welcome back."), v.beginLogin(ctx, me)
+	return message("Welcome back."), v.beginLogin(ctx, me)
 }
 
 // loginKey returns the key of a login record. It hashes the cookie, so that the database does not reveal it.
@@ -79,11 +79,11 @@ func (v *visit) beginLogin(ctx context.Context, me string) error {
 
 func logOut(ctx context.Context, v *visit) (any, error) {
 	v.setCookie("login", "") // clear the cookie too, because a partitioned region still has the record
-	return say("Goodbye."), v.Delete(ctx, client.ClassProfile, loginKey(v.me, v.cookie("login")))
+	return message("Goodbye."), v.Delete(ctx, client.ClassProfile, loginKey(v.me, v.cookie("login")))
 }
 
 // authenticate resumes the visitor's Pangea session, in any region, and identifies the logged-in user.
-func (s *shop) admit(ctx context.Context, w http.ResponseWriter, r *http.Request) (v *visit, err error) {
+func (s *shop) authenticate(ctx context.Context, w http.ResponseWriter, r *http.Request) (v *visit, err error) {
 	v = &visit{shop: s, w: w, r: r}
 	login := validLogin.FindStringSubmatch(v.cookie("login"))
 	if v.Session, err = s.db.Session(v.cookie("seen")); err != nil || login == nil {
@@ -101,11 +101,11 @@ func (s *shop) admit(ctx context.Context, w http.ResponseWriter, r *http.Request
 	if err == nil {
 		v.me = login[1]
 	}
-	return v, unless(err, client.ErrNotFound)
+	return v, ignoreError(err, client.ErrNotFound)
 }
 
 // requireLogin refuses the action unless the visitor is logged in.
-func customer(do action) action {
+func requireLogin(do action) action {
 	return func(ctx context.Context, v *visit) (any, error) {
 		if v.me == "" {
 			return nil, refusal("Please log in.")
@@ -114,15 +114,15 @@ func customer(do action) action {
 	}
 }
 
-func edit(ctx context.Context, v *visit) (any, error) {
-	return say("Saved."), v.PatchPrefs(ctx, "account/"+v.me, object{"about": fmt.Sprintf("%.100s", v.form("about"))}, client.IfExists())
+func editAccount(ctx context.Context, v *visit) (any, error) {
+	return message("Saved."), v.PatchPrefs(ctx, "account/"+v.me, object{"about": fmt.Sprintf("%.100s", v.form("about"))}, client.IfExists())
 }
 
 // erase erases the account and all keys under the person's prefix, and frees both handles. Sales are anonymous.
 func erase(ctx context.Context, v *visit) (any, error) {
 	_, err := logOut(ctx, v)
 	id, failed := v.db.Erase(ctx, client.Subject{Prefixes: []string{v.me}, Keys: []string{"account/" + v.me}})
-	return object{"message": "We are erasing your data.", "erasure": id}, cmp.Or(err, unless(failed, client.ErrNotAcknowledged))
+	return object{"message": "We are erasing your data.", "erasure": id}, cmp.Or(err, ignoreError(failed, client.ErrNotAcknowledged))
 }
 
 func showErasure(ctx context.Context, v *visit) (any, error) { return v.db.Erasure(ctx, v.form("id")) }
@@ -139,7 +139,7 @@ func (v *visit) setCookie(name, value string) {
 }
 
 // ignoreError returns nil if err matches harmless, and otherwise err.
-func unless(err, harmless error) error {
+func ignoreError(err, harmless error) error {
 	if errors.Is(err, harmless) {
 		return nil
 	}

@@ -28,9 +28,9 @@ func main() {
 func run(w *world, login time.Duration) (err error) {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP)
 	defer stop()
-	doors := map[region]net.Listener{} // listen first, so that a second instance fails before it touches the running regions
+	listeners := map[region]net.Listener{} // listen first, so that a second instance fails before it touches the running regions
 	for _, r := range w.regions() {
-		if doors[r], err = net.Listen("tcp", r.Shop); err != nil {
+		if listeners[r], err = net.Listen("tcp", r.Shop); err != nil {
 			return fmt.Errorf("%w: end what runs there, or add -ports 500 -root .shop/second", err)
 		}
 	}
@@ -44,7 +44,7 @@ func run(w *world, login time.Duration) (err error) {
 			return fmt.Errorf("open the shop in %s: %w", r.Name, err)
 		}
 		server := &http.Server{Handler: s.routes(), ReadHeaderTimeout: 10 * time.Second}
-		go func() { log.Print(server.Serve(doors[r])) }()
+		go func() { log.Print(server.Serve(listeners[r])) }()
 		fmt.Printf("The shop in %s is at http://%s\n", r.Name, r.Shop)
 	}
 	<-ctx.Done()

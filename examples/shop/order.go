@@ -38,14 +38,14 @@ func (c cart) lines() (lines []line) {
 }
 
 // addInitialStock adds this region's units. The claim makes that happen only once, however often the shop starts.
-func (s *shop) fillShelf(ctx context.Context) error {
+func (s *shop) addInitialStock(ctx context.Context) error {
 	var b client.Batch
 	b.Claim("shelf/"+s.Name, rand.Text())
 	for item, c := range catalog {
 		b.AddStock("item/"+item, c.pieces)
 	}
 	_, err := s.db.Atomic(ctx, &b)
-	return unless(err, client.ErrTaken)
+	return ignoreError(err, client.ErrTaken)
 }
 
 func showShelf(ctx context.Context, v *visit) (any, error) {
@@ -66,12 +66,12 @@ func fillCart(ctx context.Context, v *visit) (any, error) {
 	if _, sold := catalog[item]; !sold || err != nil {
 		return nil, refusal("Choose 0 to 255 units of an item on the shelf.")
 	}
-	return say("Your cart is saved."), v.PatchPrefs(ctx, v.me+"cart", cart{item: int64(pieces), "number": time.Now().UnixMilli()})
+	return message("Your cart is saved."), v.PatchPrefs(ctx, v.me+"cart", cart{item: int64(pieces), "number": time.Now().UnixMilli()})
 }
 
 func checkOut(ctx context.Context, v *visit) (any, error) {
 	var c cart
-	if err := unless(v.Prefs(ctx, v.me+"cart", &c), client.ErrNotFound); err != nil || c.lines() == nil {
+	if err := ignoreError(v.Prefs(ctx, v.me+"cart", &c), client.ErrNotFound); err != nil || c.lines() == nil {
 		return nil, cmp.Or[error](err, refusal("Your cart is empty."))
 	}
 	order := fmt.Sprint(v.me, "order/", c["number"])
@@ -92,7 +92,7 @@ func checkOut(ctx context.Context, v *visit) (any, error) {
 	case errors.Is(err, client.ErrRightsAway):
 		return nil, refusal("The rest is in a region that we cannot reach. Please try later.")
 	}
-	return say("Your order is placed."), unless(unless(err, client.ErrTaken), client.ErrGone) // these errors mean that another request placed the order
+	return message("Your order is placed."), ignoreError(ignoreError(err, client.ErrTaken), client.ErrGone) // these errors mean that another request placed the order
 }
 
 // orderOf returns the writes of an order. They require and delete the cart, so a region commits them only once.
@@ -108,7 +108,7 @@ func (v *visit) orderOf(c cart, order string) *client.Batch {
 }
 
 // monthlySalesQuery sums a month's sales and, from the same snapshot, lists the regions whose sales may be missing.
-const monthly = `
+const monthlySalesQuery = `
 with month as (select day at time zone 'UTC' as begins, (day + interval '1 month') at time zone 'UTC' as ends
                from cast($1 || '-01' as timestamp) day),
 sold as (select item, sum(pieces) as pieces, sum(amount) as amount
@@ -123,6 +123,6 @@ func report(_ context.Context, v *visit) (any, error) {
 		return nil, refusal("Give a month such as 2026-12.")
 	}
 	var answer []byte
-	err := v.reports.QueryRowContext(v.r.Context(), monthly, v.form("month")).Scan(&answer)
+	err := v.reports.QueryRowContext(v.r.Context(), monthlySalesQuery, v.form("month")).Scan(&answer)
 	return json.RawMessage(answer), err
 }

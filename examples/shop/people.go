@@ -9,17 +9,17 @@ import (
 )
 
 // findPerson returns the key prefix of the named person. It reads the local copy, so it works during a partition.
-func (v *visit) find(ctx context.Context, name string) (string, error) {
+func (v *visit) findPerson(ctx context.Context, name string) (string, error) {
 	person, err := v.HandleNearby(ctx, "name/"+name)
 	if !validName.MatchString(name) || errors.Is(err, client.ErrNotFound) {
-		return "", errNobody
+		return "", errUnknownName
 	}
 	return person, err
 }
 
 // followOrBlock follows or blocks the person whom the form names, or undoes that.
-func relate(ctx context.Context, v *visit) (any, error) {
-	them, err := v.find(ctx, v.form("name"))
+func followOrBlock(ctx context.Context, v *visit) (any, error) {
+	them, err := v.findPerson(ctx, v.form("name"))
 	if err != nil {
 		return nil, err
 	}
@@ -35,7 +35,7 @@ func relate(ctx context.Context, v *visit) (any, error) {
 		change(them+"followers", v.me)
 	}
 	_, err = v.Atomic(ctx, &b)
-	return say("Saved."), err
+	return message("Saved."), err
 }
 
 type person struct {
@@ -50,7 +50,7 @@ type person struct {
 // showPeople lists the ten accounts after the form's name "after", each with its relation to the visitor.
 func showPeople(ctx context.Context, v *visit) (any, error) {
 	const size, sets = 10, 3
-	refs := []client.Ref{v.own(client.ClassTags, "following"), v.own(client.ClassTags, "followers"), v.own(client.ClassTags, "blocked")}
+	refs := []client.Ref{v.ownRef(client.ClassTags, "following"), v.ownRef(client.ClassTags, "followers"), v.ownRef(client.ClassTags, "blocked")}
 	var ids []string
 	for name, err := range v.List(ctx, client.ClassHandle, client.Range{Prefix: "name/", After: "name/" + v.form("after"), PageSize: size}) {
 		if err != nil {
@@ -80,7 +80,7 @@ func showPeople(ctx context.Context, v *visit) (any, error) {
 
 // showMe returns the visitor's account, cart and last orders.
 func showMe(ctx context.Context, v *visit) (any, error) {
-	r, err := v.Read(ctx, client.Ref{Class: client.ClassPrefs, Key: "account/" + v.me}, v.own(client.ClassPrefs, "cart"))
+	r, err := v.Read(ctx, client.Ref{Class: client.ClassPrefs, Key: "account/" + v.me}, v.ownRef(client.ClassPrefs, "cart"))
 	if err != nil || v.me == "" {
 		return nil, err
 	}

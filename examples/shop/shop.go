@@ -37,19 +37,19 @@ func open(ctx context.Context, w *world, r region, login time.Duration) (*shop, 
 	}
 	reports.SetMaxOpenConns(4)
 	s := &shop{r, w, db, reports, login}
-	return s, s.fillShelf(ctx)
+	return s, s.addInitialStock(ctx)
 }
 
 func (s *shop) routes() http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("GET /", http.FileServerFS(page))
-	mux.HandleFunc("GET /live", s.live)
+	mux.HandleFunc("GET /live", s.serveUpdates)
 	for pattern, do := range map[string]action{
-		"POST /signup": signUp, "POST /login": logIn, "POST /logout": customer(logOut), "POST /account": customer(edit),
-		"GET /shelf": showShelf, "POST /cart": customer(fillCart), "POST /checkout": customer(checkOut),
-		"GET /me": showMe, "GET /people": showPeople, "POST /follow": customer(relate), "POST /block": customer(relate),
+		"POST /signup": signUp, "POST /login": logIn, "POST /logout": requireLogin(logOut), "POST /account": requireLogin(editAccount),
+		"GET /shelf": showShelf, "POST /cart": requireLogin(fillCart), "POST /checkout": requireLogin(checkOut),
+		"GET /me": showMe, "GET /people": showPeople, "POST /follow": requireLogin(followOrBlock), "POST /block": requireLogin(followOrBlock),
 		"GET /admin/report": report, "GET /admin/accounts": showPeople, // a real shop admits only its staff here
-		"POST /erase": customer(erase), "GET /erasure": showErasure, "GET /world": showWorld, "POST /world": flip,
+		"POST /erase": requireLogin(erase), "GET /erasure": showErasure, "GET /world": showWorld, "POST /world": setPartition,
 	} {
 		mux.Handle(pattern, s.serve(do))
 	}
@@ -65,7 +65,9 @@ type (
 
 func (r refusal) Error() string { return string(r) }
 
-func say(format string, args ...any) object { return object{"message": fmt.Sprintf(format, args...)} }
+func message(format string, args ...any) object {
+	return object{"message": fmt.Sprintf(format, args...)}
+}
 
 // visit is one HTTP request, with the visitor's Pangea session.
 type visit struct {
@@ -78,7 +80,7 @@ type visit struct {
 
 func (v *visit) form(name string) string { return v.r.FormValue(name) }
 
-func (v *visit) own(class client.Class, name string) client.Ref {
+func (v *visit) ownRef(class client.Class, name string) client.Ref {
 	return client.Ref{Class: class, Key: v.me + name}
 }
 
@@ -86,7 +88,7 @@ func (s *shop) serve(do action) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		ctx := context.WithoutCancel(r.Context()) // closing the page must not stop an action half-way; each call times out after 10 s
 		var answer any
-		v, err := s.admit(ctx, w, r)
+		v, err := s.authenticate(ctx, w, r)
 		if err == nil {
 			answer, err = do(ctx, v)
 			v.setCookie("seen", v.Seen())
@@ -94,20 +96,20 @@ func (s *shop) serve(do action) http.HandlerFunc {
 		w.Header().Set("Content-Type", "application/json")
 		if why, ok := errors.AsType[refusal](err); ok {
 			w.WriteHeader(http.StatusConflict)
-			answer = say("%s", why)
+			answer = message("%s", why)
 		} else if err != nil {
 			log.Printf("%s in %s: %q", r.Pattern, s.Name, err)
 			w.WriteHeader(http.StatusServiceUnavailable)
-			answer = say("We cannot confirm that right now. Please look again in a moment.")
+			answer = message("We cannot confirm that right now. Please look again in a moment.")
 		}
 		_ = json.NewEncoder(w).Encode(answer)
 	}
 }
 
 // serveUpdates sends the page an event at the start, and when stock, an account or the visitor's records change.
-func (s *shop) live(w http.ResponseWriter, r *http.Request) {
+func (s *shop) serveUpdates(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "text/event-stream") // with any other content type the browser would not reconnect
-	v, err := s.admit(r.Context(), w, r)
+	v, err := s.authenticate(r.Context(), w, r)
 	if err != nil {
 		return
 	}

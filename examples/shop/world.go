@@ -54,16 +54,16 @@ func (w *world) pangea(args ...string) error {
 }
 
 // setPartition heals all links, and then cuts off this shop's region if the form asks for that.
-func flip(_ context.Context, v *visit) (any, error) {
+func setPartition(_ context.Context, v *visit) (any, error) {
 	w := v.world
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.cut = ""
 	if err := w.pangea("chaos", "heal"); err != nil || v.form("cut") != "true" {
-		return say("All regions are connected."), err
+		return message("All regions are connected."), err
 	}
 	w.cut = v.Name
-	return say("%s is cut off.", v.Name), w.pangea("chaos", "partition", v.Name)
+	return message("%s is cut off.", v.Name), w.pangea("chaos", "partition", v.Name)
 }
 
 func showWorld(_ context.Context, v *visit) (any, error) {
