@@ -106,8 +106,8 @@ func TestLoss_OneRoundOnARealStack(t *testing.T) {
 // noneButOfSpeed fails for the broken claims that no machine may break.
 func noneButOfSpeed(t *testing.T, r *report.Record) {
 	t.Helper()
-	for _, c := range r.Broken() {
-		if !c.Speed {
+	for _, c := range r.FailedClaims() {
+		if !c.TimingDependent {
 			t.Errorf("%s: %s: %s", r.Name, c.Text, c.Found)
 		}
 	}

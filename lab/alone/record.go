@@ -39,18 +39,18 @@ func record(world *topology.Topology, steps []*step, trouble string) *report.Rec
 	name, cases := measured(world).Name, byCase(steps)
 	r := &report.Record{
 		Title: "A region with a machine of its own",
-		About: fmt.Sprintf("%s runs with its database and its router. The logs of its peers, recorded before, are played to it. "+
+		Description: fmt.Sprintf("%s runs with its database and its router. The logs of its peers, recorded before, are played to it. "+
 			"Each of the %d regions takes an equal share of the world's writes, of all classes but handles, texts and stock; the clients of %[1]s send "+
 			"as many reads as writes. Each step lasts %[3]v, and times count from when an operation was due. The database begins empty, with recycled "+
 			"WAL segments; logs are not trimmed before retention.log_age. Clients, players and links share the machine. "+
 			"The region and its clients had scheduling priority: %[4]s.",
-			name, len(world.Regions), steps[0].Duration, report.Yes(!slices.ContainsFunc(steps, func(s *step) bool { return !s.Priority }))),
+			name, len(world.Regions), steps[0].Duration, report.YesNo(!slices.ContainsFunc(steps, func(s *step) bool { return !s.Priority }))),
 		Tables:  []report.Table{latencies(cases), work(cases), costs(name, cases)},
 		Figures: steps,
 	}
 	for _, rounds := range cases {
 		reads, writes := trend.Of(rounds, (*step).readP99), trend.Of(rounds, (*step).writeP99)
-		r.Of(fmt.Sprintf("%.0f writes/s, %s: ", rounds[0].Rate, rounds[0].way())).Headline().ClaimOfSpeed(
+		r.Group(fmt.Sprintf("%.0f writes/s, %s: ", rounds[0].Rate, rounds[0].way())).Headline().ClaimTiming(
 			reads.Median < readTarget && writes.Median < writeTarget,
 			fmt.Sprintf("the p99 of local reads is below %g ms, and that of local writes below %g ms", readTarget, writeTarget),
 			"%.1f and %.1f ms", reads.Median, writes.Median)
@@ -73,8 +73,8 @@ func claimLoad(r *report.Record, steps []*step) {
 	}
 	r.Claim(failed == 0 && all > 0, "every operation succeeds", "%d of %d failed", failed, all)
 	r.Claim(share > 0.9, "own writes and played events add up to the rate", "to %.0f %% at least; a write that changes nothing has no event", 100*share)
-	r.ClaimOfSpeed(late < 100*time.Millisecond, "the players keep the recorded pace", "the p99 of their delay is %s ms at most", report.Milliseconds(late))
-	r.ClaimOfSpeed(visible < 1, "the region shows played writes within 1 s (p99)", "%.2f s at most", visible)
+	r.ClaimTiming(late < 100*time.Millisecond, "the players keep the recorded pace", "the p99 of their delay is %s ms at most", report.Milliseconds(late))
+	r.ClaimTiming(visible < 1, "the region shows played writes within 1 s (p99)", "%.2f s at most", visible)
 }
 
 // groupByCase groups the steps that have the same rate and the same route (direct or through the router).

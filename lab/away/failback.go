@@ -173,7 +173,7 @@ func (f *Return) watch(ctx context.Context, w *experiment.World, had crdt.Vector
 func failbackRecord(findings []*Return, rate float64) *report.Record {
 	r := &report.Record{
 		Title: "A region comes back",
-		About: fmt.Sprintf("%s is killed (kill -9) under %.0f operations/s. While it is away, the others change what it holds, both at once: they delete tags and fields, add others, "+
+		Description: fmt.Sprintf("%s is killed (kill -9) under %.0f operations/s. While it is away, the others change what it holds, both at once: they delete tags and fields, add others, "+
 			"overwrite profiles and raise counters. It is started under reads of all that, at its own address and by the router near it. "+
 			"Stale: it responds, and shows less than was acknowledged elsewhere before it was started. Refused: it says that it is not ready (503).", victim, rate),
 		Figures: findings,
@@ -201,23 +201,23 @@ func failbackRecord(findings []*Return, rate float64) *report.Record {
 		curve := report.CurveOf("readiness guard "+guard, trend.Thin(f.Missing, 200), func(p trend.Point) (x, y float64) { return p.At, p.Value })
 		chart.Curves = append(chart.Curves, curve)
 		r.Writes += uint64(f.Told.Of("counters", "tags", "registers").Checked)
-		f.claim(r.Of("readiness guard " + guard + ": "))
+		f.claim(r.Group("readiness guard " + guard + ": "))
 	}
 	r.Tables, r.Charts = []report.Table{back, reads, stale, left}, []report.Chart{chart}
 	return r
 }
 
-func (f *Return) claim(of report.Subject) {
+func (f *Return) claim(of report.ClaimGroup) {
 	of.Claim(f.Taken > 0, "it had taken writes of the load when it was killed", "%d entries", f.Taken)
 	if f.Readiness {
 		of.Headline().Claim(f.Reads.proves(true), "a recovering region serves no stale read", "%s", f.Reads)
 	} else {
-		of.Headline().ClaimOfSpeed(f.Reads.proves(false), "a recovering region serves some stale reads", "%s", f.Reads)
+		of.Headline().ClaimTiming(f.Reads.proves(false), "a recovering region serves some stale reads", "%s", f.Reads)
 	}
-	of.Headline().ClaimOfSpeed(f.Lacked > 0 && f.Drained > 0 && f.Drained <= 10*time.Second, "a recovering region catches up within 10s", "%d entries in %.2f s", f.Lacked, f.Drained.Seconds())
-	of.ClaimOfSpeed(f.Changes.OK == f.Changes.Count && f.Changes.Count > 0, "every change is acknowledged", "%d of %d", f.Changes.OK, f.Changes.Count)
+	of.Headline().ClaimTiming(f.Lacked > 0 && f.Drained > 0 && f.Drained <= 10*time.Second, "a recovering region catches up within 10s", "%d entries in %.2f s", f.Lacked, f.Drained.Seconds())
+	of.ClaimTiming(f.Changes.OK == f.Changes.Count && f.Changes.Count > 0, "every change is acknowledged", "%d of %d", f.Changes.OK, f.Changes.Count)
 	left := f.Told.Of("counters", "tags", "registers")
 	of.Headline().Claim(left.Violated == 0 && left.Checked > left.Unanswered, "nothing acknowledged is lost, doubled or resurrected, in any region", "%d violations in %d writes, %d with unknown outcome", left.Violated, left.Checked, left.Unanswered)
 	of.Claim(f.Told.Unfound == "", "what is lost, doubled and resurrected on purpose is found", "%s", cmp.Or(f.Told.Unfound, "true"))
-	of.ClaimEqual(f.Told.Difference)
+	of.ClaimConverged(f.Told.Difference)
 }

@@ -142,7 +142,7 @@ func home(ctx context.Context, t *topology.Topology) error {
 func failoverRecord(findings []*Kills, rate float64) *report.Record {
 	r := &report.Record{
 		Title: "A region is killed under load",
-		About: fmt.Sprintf("kill -9 of %s at random moments, under %.0f operations/s by the routers of all places, which choose the nearest region by the topology (static) or by what their checks take (measured). "+
+		Description: fmt.Sprintf("kill -9 of %s at random moments, under %.0f operations/s by the routers of all places, which choose the nearest region by the topology (static) or by what their checks take (measured). "+
 			"Without a response: the longest time of the round in which no client near it had a successful response, whether that was the kill's or the return's. "+
 			"Return: from its start until it serves; it has caught up then.", victim, rate),
 		Figures: findings,
@@ -159,28 +159,28 @@ func failoverRecord(findings []*Kills, rate float64) *report.Record {
 		returns := trend.Of(f.Rounds, func(k Kill) float64 { return k.Ready.Seconds() })
 		times.Add(f.Policy, len(f.Rounds), seconds(gaps.Low, gaps.Median, gaps.High), seconds(returns.Low, returns.Median, returns.High))
 		counts.Add(f.Policy, f.Outcomes[measure.OK], f.Outcomes[measure.Refused], f.Outcomes[measure.Unavailable], f.Outcomes[measure.Unanswered])
-		curve := report.Curve{Name: f.Policy, Measurements: true}
+		curve := report.Curve{Name: f.Policy, ShowPoints: true}
 		for i, k := range f.Rounds {
 			curve.Points = append(curve.Points, report.XY{X: float64(i + 1), Y: k.Gap.Seconds()})
 		}
 		chart.Curves = append(chart.Curves, curve)
 		r.Writes += f.Writes
 		f.Told.AddTo(&kept, f.Policy)
-		f.claim(r.Of(f.Policy+" routers: "), gaps)
+		f.claim(r.Group(f.Policy+" routers: "), gaps)
 	}
 	r.Tables, r.Charts = []report.Table{times, counts, kept}, []report.Chart{chart}
 	return r
 }
 
-func (f *Kills) claim(of report.Subject, gaps trend.Summary) {
-	of.Headline().ClaimOfSpeed(gaps.Count > 0 && gaps.Median < 2, "a killed region's clients are served again within 2 s (median)", "%.2f s", gaps.Median)
-	of.Headline().ClaimOfSpeed(gaps.Count > 0 && gaps.High <= 5, "and within 5 s, always", "%.2f s", gaps.High)
+func (f *Kills) claim(of report.ClaimGroup, gaps trend.Summary) {
+	of.Headline().ClaimTiming(gaps.Count > 0 && gaps.Median < 2, "a killed region's clients are served again within 2 s (median)", "%.2f s", gaps.Median)
+	of.Headline().ClaimTiming(gaps.Count > 0 && gaps.High <= 5, "and within 5 s, always", "%.2f s", gaps.High)
 	c := f.Told.Of("counters")
 	of.Headline().Class(workload.Counter).Claim(c.Violated == 0 && c.Checked > c.Unanswered, "no acknowledged increment is lost, and none counts twice",
 		"%d counters wrong after %d writes, %d with unknown outcome", c.Violated, c.Checked, c.Unanswered)
 	f.Told.ClaimTold(of)
 	of.Claim(f.Told.Unfound == "", "an increment that was planted in the history is found missing", "%s", cmp.Or(f.Told.Unfound, "so is a planted write of every class"))
-	of.ClaimEqual(f.Told.Difference)
+	of.ClaimConverged(f.Told.Difference)
 }
 
 // seconds formats times in seconds as table cells.

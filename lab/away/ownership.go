@@ -117,7 +117,7 @@ func (f *Owners) look(h *history.History, handles topology.Handles) {
 func ownershipRecord(f *Owners) *report.Record {
 	r := &report.Record{
 		Title: "Regions that own handles are taken away",
-		About: "In turn each region is killed, cut off, suspended, left without its database, destroyed with its disks, and stopped, " +
+		Description: "In turn each region is killed, cut off, suspended, left without its database, destroyed with its disks, and stopped, " +
 			"while clients of the other regions claim, release and read the handles of which it is the home. Without a response: the longest time in " +
 			"which none of these clients got one. Another region leads meanwhile; the home has its handles back before it is taken away again.",
 		Figures: f, Writes: f.Writes,
@@ -129,21 +129,21 @@ func ownershipRecord(f *Owners) *report.Record {
 		}
 	}
 	r.Tables = []report.Table{times}
-	f.claim(r.Of("").Headline().Class(workload.Handle))
+	f.claim(r.Group("").Headline().Class(workload.Handle))
 	return r
 }
 
-func (f *Owners) claim(of report.Subject) {
+func (f *Owners) claim(of report.ClaimGroup) {
 	all, _ := f.of("")
-	of.ClaimOfSpeed(all.Count > 0 && all.Median <= 3, "handles of a lost region fail over within 3 s (median)", "%.2f s", all.Median)
-	of.ClaimOfSpeed(all.Count > 0 && all.High <= 10, "and within 10 s, always", "%.2f s", all.High)
+	of.ClaimTiming(all.Count > 0 && all.Median <= 3, "handles of a lost region fail over within 3 s (median)", "%.2f s", all.Median)
+	of.ClaimTiming(all.Count > 0 && all.High <= 10, "and within 10 s, always", "%.2f s", all.High)
 	if _, waited := f.of("stop"); waited.Count > 0 {
-		of.ClaimOfSpeed(waited.High <= 1, "when a region is stopped, no client waits for more than 1 s", "%.2f s", waited.High)
+		of.ClaimTiming(waited.High <= 1, "when a region is stopped, no client waits for more than 1 s", "%.2f s", waited.High)
 	}
 	told := f.Told.Of("handles")
 	of.Claim(told.Checked > told.Unanswered && told.Violated == 0, "the history of every handle is linearizable, and none has two claimants",
 		"%d of %d handles are wrong or inconclusive, after %d operations, %d with unknown outcome", told.Violated, f.Handles, told.Checked, told.Unanswered)
-	of.ClaimEqual(f.Told.Difference)
+	of.ClaimConverged(f.Told.Difference)
 }
 
 // summarise summarises LongestGap and MaxLatency, in seconds, over the rounds with the given fault, or over all rounds

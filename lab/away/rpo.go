@@ -101,7 +101,7 @@ func (f *Losses) add(h *history.History, r *history.Record, a Acks) (round int) 
 func lossRecord(findings []*Losses) *report.Record {
 	r := &report.Record{
 		Title: "A region is lost, and comes back",
-		About: "At random moments a random region is killed (its disk stays) or destroyed (database, log and all), under load by the routers and 100 writes/s to each region, half of them with X-Ack: local and half with X-Ack: peer. " +
+		Description: "At random moments a random region is killed (its disk stays) or destroyed (database, log and all), under load by the routers and 100 writes/s to each region, half of them with X-Ack: local and half with X-Ack: peer. " +
 			"Some seconds later it is started again; when it serves, the load ends, and the digests of all regions are compared. In the end, the client history of all rounds is compared with what the regions hold. " +
 			"Serves and whole: from its start until it serves, and until all regions hold the same. " +
 			"Gone: what it had acknowledged before the loss and no region has; the age is that of the oldest at the loss.",
@@ -130,7 +130,7 @@ func lossRecord(findings []*Losses) *report.Record {
 		gone.Curves = append(gone.Curves, f.curve("", age))
 		f.Told.AddTo(&told, f.Fault)
 		r.Writes += uint64(f.Told.Of("counters", "tags", "registers").Checked)
-		f.claim(r.Of(f.Fault + ": "))
+		f.claim(r.Group(f.Fault + ": "))
 	}
 	r.Tables, r.Charts = []report.Table{classes, spread, told, rounds}, []report.Chart{back, gone}
 	return r
@@ -142,14 +142,14 @@ func lost(r Round) float64  { return float64(r.Acks.Gone) }
 func age(r Round) float64   { return r.Acks.ms() }
 
 func (f *Losses) curve(what string, of func(Round) float64) report.Curve {
-	c := report.Curve{Name: f.Fault + what, Measurements: true}
+	c := report.Curve{Name: f.Fault + what, ShowPoints: true}
 	for i, r := range f.Rounds {
 		c.Points = append(c.Points, report.XY{X: float64(i + 1), Y: of(r)})
 	}
 	return c
 }
 
-func (f *Losses) claim(of report.Subject) {
+func (f *Losses) claim(of report.ClaimGroup) {
 	equal, n, difference := 0, len(f.Rounds), f.Told.Difference
 	for _, r := range f.Rounds {
 		if difference = cmp.Or(difference, r.Difference); r.Difference == "" {
@@ -167,7 +167,7 @@ func (f *Losses) claim(of report.Subject) {
 		for _, class := range workload.Usual() {
 			alone = alone.join(f.Acks[Kind{class, local}])
 		}
-		of.Headline().ClaimOfSpeed(alone.Age < recent && alone.Given > 0, "lost unreplicated writes were younger than 1s", "%s", alone)
+		of.Headline().ClaimTiming(alone.Age < recent && alone.Given > 0, "lost unreplicated writes were younger than 1s", "%s", alone)
 	}
 	for _, k := range kinds() {
 		f.claimKind(of.Class(k.Class), k)
@@ -176,7 +176,7 @@ func (f *Losses) claim(of report.Subject) {
 
 // claimEntries adds the claims that all regions have the survivors' entries, and that the comparison detects corrupted
 // entries.
-func (f *Losses) claimEntries(of report.Subject) {
+func (f *Losses) claimEntries(of report.ClaimGroup) {
 	var found, planted Entries
 	for _, r := range f.Rounds {
 		found, planted = found.join(r.Entries), planted.join(r.Planted)
@@ -191,10 +191,10 @@ func (f *Losses) claimEntries(of report.Subject) {
 const recent = time.Second
 
 // claimKind adds the claim about the recovery point (RPO) for writes of kind k.
-func (f *Losses) claimKind(of report.Subject, k Kind) {
+func (f *Losses) claimKind(of report.ClaimGroup, k Kind) {
 	a, text := f.Acks[k], fmt.Sprintf("RPO of %s, `X-Ack: %s`", k.Class, k.Ack)
 	if f.Fault == destroyed && k.Ack == local {
-		of.ClaimOfSpeed(a.Given > 0 && a.Age < recent, text, "%s, in %d rounds", a, len(f.Rounds))
+		of.ClaimTiming(a.Given > 0 && a.Age < recent, text, "%s, in %d rounds", a, len(f.Rounds))
 		return
 	}
 	wrong := f.Told.Of(audit.PropertyOf(k.Class)).Violated

@@ -19,7 +19,7 @@ const (
 
 func (f *finding) record() *report.Record {
 	r := &report.Record{
-		Title: fmt.Sprintf("Catching up over the link from %s to %s", f.From, f.To), About: f.about(),
+		Title: fmt.Sprintf("Catching up over the link from %s to %s", f.From, f.To), Description: f.about(),
 		Tables: []report.Table{table(f.Rounds)}, Charts: []report.Chart{f.chart()}, Figures: f,
 	}
 	failed, slowest := uint64(0), math.Inf(1)
@@ -32,9 +32,9 @@ func (f *finding) record() *report.Record {
 	load.ClaimRate(r, f.Load.Rate, slowest, " in every round", "%.0f/s at worst")
 	if f.Load.Rate*f.Load.Duration.Seconds() >= enough {
 		speed := trend.Of(f.Rounds, (*round).speed)
-		r.ClaimOfSpeed(speed.Median >= least, fmt.Sprintf("%s applies at least %d events/s from the heal on, in the median", f.To, least), "%s", speed.Spread("%.0f"))
+		r.ClaimTiming(speed.Median >= least, fmt.Sprintf("%s applies at least %d events/s from the heal on, in the median", f.To, least), "%s", speed.Spread("%.0f"))
 	}
-	r.Of("").ClaimEqual(f.Difference)
+	r.Group("").ClaimConverged(f.Difference)
 	return r
 }
 

@@ -12,33 +12,33 @@ import (
 func (t *trial) record() *report.Record {
 	r := &report.Record{
 		Title: "People are erased",
-		About: fmt.Sprintf("%d people have records of every class, names, conflicts and stored responses, each with a marker: a text that occurs nowhere else. "+
+		Description: fmt.Sprintf("%d people have records of every class, names, conflicts and stored responses, each with a marker: a text that occurs nowhere else. "+
 			"log_age and idempotency are %v, and other clients send %.0f operations/s. %d people are erased without faults. %d more are erased while %s is cut off for longer than that age, "+
 			"%s is killed, and %s is restored from a backup that has everybody. Tables are searched row by row as text, as pg_dump writes them.",
 			t.Int("people"), t.Duration("age"), t.Float("rate"), len(t.calm.persons), len(t.faulty.persons), cutOff, killed, restored),
 		Tables: []report.Table{t.placesTable(), t.timesTable()}, Figures: t.findings, Writes: t.people.Writes(),
 	}
 	for _, round := range t.Rounds {
-		round.claim(r.Of(round.Name + ": "))
+		round.claim(r.Group(round.Name + ": "))
 	}
 	f := t.faulty
 	r.Claim(f.Held == len(f.persons), "an erasure waits for a region that is cut off, and says so", "%d of %d", f.Held, len(f.persons))
 	r.Claim(f.Late > 0 && len(f.Left) == 0, "later writes of a region that had not received the erasure bring nothing back", "%s took %d", cutOff, f.Late)
-	r.Of("").Headline().Claim(len(t.Left) == 0, "no region has a trace of an erased person, though a backup had them all", "%s", people.Summarize(t.Left))
+	r.Group("").Headline().Claim(len(t.Left) == 0, "no region has a trace of an erased person, though a backup had them all", "%s", people.Summarize(t.Left))
 	r.Claim(t.Sought > 0 && len(t.Missing) == 0, "the tables and the snapshot of every region have all records and names of the others",
 		"%d sought; missing: %s", t.Sought, people.Summarize(t.Missing))
 	r.Claim(t.Conflicts[0] > 0 && t.Conflicts[1] == t.Conflicts[0], "the regions that were not restored have all conflicts of the others",
 		"%d markers before, %d after", t.Conflicts[0], t.Conflicts[1])
-	t.Told.ClaimTold(r.Of(""))
-	r.Of("").ClaimEqual(t.Told.Difference)
+	t.Told.ClaimTold(r.Group(""))
+	r.Group("").ClaimConverged(t.Told.Difference)
 	return r
 }
 
-func (r *round) claim(of report.Subject) {
+func (r *round) claim(of report.ClaimGroup) {
 	places := slices.DeleteFunc(people.Places(), func(place string) bool { return place == people.ProcessLogs })
 	empty := slices.DeleteFunc(slices.Clone(places), func(place string) bool { return r.Before[place] > 0 })
 	of.Claim(r.Sought > 0 && len(r.Unfound) == 0, "before the order the search finds all records and names of a person", "%d sought; missing: %s", r.Sought, people.Summarize(r.Unfound))
-	of.ClaimOfSpeed(len(empty) == 0, "before the order it finds markers in conflicts, responses, logs, streams and snapshots too", "in %d of %d places", len(places)-len(empty), len(places))
+	of.ClaimTiming(len(empty) == 0, "before the order it finds markers in conflicts, responses, logs, streams and snapshots too", "in %d of %d places", len(places)-len(empty), len(places))
 	of.Claim(len(r.Left) == 0, "when an erasure is done, no region has a marker of its person", "%s", people.Summarize(r.Left))
 }
 

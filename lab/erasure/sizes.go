@@ -11,25 +11,25 @@ import (
 // recordLogs adds the measured log sizes to r. long is from the world with the default log_age, short from the world
 // with -age.
 func recordLogs(r *report.Record, steady load.Load, long, short *filling) {
-	r.About += fmt.Sprintf(" Then two more worlds are offered %s for %v, each of a profile with a short value. Their log_age is %v and %v. The second then gets one person, and no more writes.",
+	r.Description += fmt.Sprintf(" Then two more worlds are offered %s for %v, each of a profile with a short value. Their log_age is %v and %v. The second then gets one person, and no more writes.",
 		steady.Pace(), steady.Duration, long.Age, short.Age)
 	r.Tables = append(r.Tables, sizesTable(long, short), calculatedTable(steady.Rate, long, short))
 	r.Charts = append(r.Charts, sizesChart(long, short))
 	r.Writes += long.Answers.Writes + short.Answers.Writes + short.Quiet.Writes
-	short.Quiet.claim(r.Of(""))
+	short.Quiet.claim(r.Group(""))
 	oldest := short.peak().Oldest
-	r.ClaimOfSpeed(oldest > 0 && oldest <= short.Age.Seconds(), "no entry gets older than log_age, under load or after it",
+	r.ClaimTiming(oldest > 0 && oldest <= short.Age.Seconds(), "no entry gets older than log_age, under load or after it",
 		"%.1f s at most, in %d samples; %.1f s with a log_age of %v", oldest, len(short.Samples), long.peak().Oldest, long.Age)
 }
 
-func (q *quiet) claim(of report.Subject) {
+func (q *quiet) claim(of report.ClaimGroup) {
 	places, before, after := 0, 0, 0
 	logs := []string{people.Entries, people.Log, people.Stream}
 	for _, place := range logs {
 		places, before, after = places+min(q.Before[place], 1), before+q.Before[place], after+q.After[place]
 	}
-	of.ClaimOfSpeed(places == len(logs), "the search finds the last writes of a quiet world in its logs and streams", "%d markers, in %d of %d places", before, places, len(logs))
-	of.Headline().ClaimOfSpeed(after == 0 && q.End.Entries == 0, "a quiet world keeps no entry for longer than log_age", "%d entries and %d markers are left", q.End.Entries, after)
+	of.ClaimTiming(places == len(logs), "the search finds the last writes of a quiet world in its logs and streams", "%d markers, in %d of %d places", before, places, len(logs))
+	of.Headline().ClaimTiming(after == 0 && q.End.Entries == 0, "a quiet world keeps no entry for longer than log_age", "%d entries and %d markers are left", q.End.Entries, after)
 }
 
 // peak returns the maximum of each value over all samples.

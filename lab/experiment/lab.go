@@ -115,8 +115,8 @@ func (l *Lab) Record(r *report.Record) error {
 		}
 	}
 	l.Say("recorded in %s", filepath.Join(directory(l.Command), r.Name+".md"))
-	if l.Bool("running") && r.Sound() && r.Err() != nil {
-		l.Say("%d claims of speed do not hold: with -running they do not count", len(r.Broken()))
+	if l.Bool("running") && r.CorrectnessHeld() && r.Err() != nil {
+		l.Say("%d claims of speed do not hold: with -running they do not count", len(r.FailedClaims()))
 		return nil
 	}
 	return r.Err()

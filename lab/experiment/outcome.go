@@ -45,15 +45,15 @@ func (o outcome) row() []string {
 	if o.record == nil {
 		return []string{o.name, "–", took, "none", o.err.Error()}
 	}
-	all, broken := len(o.record.Claims), len(o.record.Broken())
+	all, broken := len(o.record.Claims), len(o.record.FailedClaims())
 	return []string{o.name, fmt.Sprintf("%d of %d", all-broken, all), took, o.name + ".md", strings.Join(o.trouble(), "\n")}
 }
 
 // failures describes the failed claims or, if there are none, any error that occurred after the record was saved.
 func (o outcome) trouble() (all []string) {
-	for _, c := range o.record.Broken() {
+	for _, c := range o.record.FailedClaims() {
 		text := fmt.Sprintf("%s: %s", c.Text, c.Found)
-		if c.Speed {
+		if c.TimingDependent {
 			text += " (a busy machine may break it)"
 		}
 		all = append(all, text)

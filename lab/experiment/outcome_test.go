@@ -11,7 +11,7 @@ import (
 // Whatever the verdict sends a reader to the table for is there.
 func TestOutcome_SaysWhatWentWrong(t *testing.T) {
 	held := report.Claim{Text: "it lasts", Held: true}
-	broken := report.Claim{Text: "it is fast", Found: "9 s", Speed: true}
+	broken := report.Claim{Text: "it is fast", Found: "9 s", TimingDependent: true}
 	for want, o := range map[string]outcome{
 		"– none no docker":                      {err: errors.New("no docker")},
 		"1 of 1 soak.md":                        {record: &report.Record{Claims: []report.Claim{held}}},

@@ -149,7 +149,7 @@ func (j *Judgement) Of(names ...string) (sum audit.Property) {
 }
 
 // ClaimNoViolations adds the claim that every property was checked conclusively and none was violated.
-func (j *Judgement) ClaimTold(of report.Subject) {
+func (j *Judgement) ClaimTold(of report.ClaimGroup) {
 	var open []string
 	for _, p := range j.Properties {
 		if p.Checked == 0 || len(p.Undecided) > 0 {

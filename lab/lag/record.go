@@ -17,7 +17,7 @@ func record(rounds []round, difference string) *report.Record {
 	levels, links := byRate(rounds), rounds[0][0].Links
 	r := &report.Record{
 		Title: "Replication lag against the rate of writes",
-		About: fmt.Sprintf("Regions under a load that rises in steps of %v, %d times from the lowest to what the regions accept "+
+		Description: fmt.Sprintf("Regions under a load that rises in steps of %v, %d times from the lowest to what the regions accept "+
 			"without a pace, by wrk straight at the regions. Each step is evaluated over its last two thirds, and starts when all regions have all.",
 			rounds[0][0].Load.Duration, len(rounds)),
 		Tables:  []report.Table{knees(rounds, links), steps(levels, links)},
@@ -40,10 +40,10 @@ func record(rounds []round, difference string) *report.Record {
 	if !grew {
 		found += ", which is all that regions take"
 	}
-	r.Of("").Headline().ClaimOfSpeed(len(grewAtOnce) == 0, "no lag grows at the lowest rate", "%s", found)
-	r.ClaimOfSpeed(stuck == 0, "whatever is missing after a step gets there", "%d of %d rounds ended with less", stuck, len(rounds))
+	r.Group("").Headline().ClaimTiming(len(grewAtOnce) == 0, "no lag grows at the lowest rate", "%s", found)
+	r.ClaimTiming(stuck == 0, "whatever is missing after a step gets there", "%d of %d rounds ended with less", stuck, len(rounds))
 	load.Acknowledged(r, slices.Concat(rounds...)...)
-	r.Of("").ClaimEqual(difference)
+	r.Group("").ClaimConverged(difference)
 	return r
 }
 
@@ -137,7 +137,7 @@ func charts(levels [][]*load.Trial, links []load.Link) []report.Chart {
 		return report.Chart{Title: title, X: report.Axis{Label: "writes/s achieved, all regions"}, Y: report.Axis{Label: unit, Log: log}}
 	}
 	add := func(c *report.Chart, name string, figure func(*load.Trial) float64) {
-		curve := report.Curve{Name: name, Measurements: true}
+		curve := report.Curve{Name: name, ShowPoints: true}
 		for _, level := range levels {
 			if y := trend.Of(level, figure); y.Count > 0 {
 				curve.Points = append(curve.Points, report.XY{X: trend.Of(level, (*load.Trial).Rate).Median, Y: y.Median})

@@ -17,7 +17,7 @@ const local = 15 * time.Millisecond
 func (f *Finding) record() *report.Record {
 	r := &report.Record{
 		Title: "What a strongly consistent write costs, and where",
-		About: "Writes from clients of each region, one after the other, on a stack without other load. A profile is committed where it is sent. " +
+		Description: "Writes from clients of each region, one after the other, on a stack without other load. A profile is committed where it is sent. " +
 			"A claim of a handle is committed by its owner, acknowledged when a peer of the owner stores it, and, if it was forwarded, when the client's own region shows it. " +
 			"Tax: its p50 less that of a profile from the same place.",
 		Figures: f,
@@ -26,10 +26,10 @@ func (f *Finding) record() *report.Record {
 	}
 	for _, c := range f.Costs {
 		r.Writes += uint64(c.Count)
-		of := r.Of(fmt.Sprintf("from %s: ", c.Region))
+		of := r.Group(fmt.Sprintf("from %s: ", c.Region))
 		switch {
 		case c.Owner == "":
-			of.Class(workload.Profile).ClaimOfSpeed(c.Failed == 0 && c.Count > 0 && c.P99 < local, "a profile write completes within 15 ms (p99)", "%s ms, %d failed", report.Milliseconds(c.P99), c.Failed)
+			of.Class(workload.Profile).ClaimTiming(c.Failed == 0 && c.Count > 0 && c.P99 < local, "a profile write completes within 15 ms (p99)", "%s ms, %d failed", report.Milliseconds(c.P99), c.Failed)
 		case c.Owner != c.Region:
 			of.Class(workload.Handle).Claim(c.Failed == 0 && c.Count > 0 && c.P50 >= c.RTT, fmt.Sprintf("a handle of %s takes at least the %v round trip", c.Owner, c.RTT),
 				"%s ms (p50), %d failed", report.Milliseconds(c.P50), c.Failed)
@@ -44,8 +44,8 @@ func (f *Finding) claimStretch(r *report.Record) {
 	s := f.Stretch
 	before, there := f.cost(s.Across.Kind)
 	grown := s.Across.P50 - before.P50
-	r.ClaimOfSpeed(there && s.Across.Count > 0 && grown > s.By*8/10, fmt.Sprintf("with the link %v longer, a claim across it takes longer by most of that", s.By), "%s ms more", report.Milliseconds(grown))
-	r.ClaimOfSpeed(s.Profile.Count > 0 && s.Profile.P50 < local, "and a profile does not", "%s ms (p50)", report.Milliseconds(s.Profile.P50))
+	r.ClaimTiming(there && s.Across.Count > 0 && grown > s.By*8/10, fmt.Sprintf("with the link %v longer, a claim across it takes longer by most of that", s.By), "%s ms more", report.Milliseconds(grown))
+	r.ClaimTiming(s.Profile.Count > 0 && s.Profile.P50 < local, "and a profile does not", "%s ms (p50)", report.Milliseconds(s.Profile.P50))
 }
 
 func (f *Finding) cost(k Kind) (Cost, bool) {
@@ -78,7 +78,7 @@ func (f *Finding) chart() report.Chart {
 		if from.Owner != "" {
 			continue
 		}
-		curve := report.Curve{Name: "from " + from.Region, Measurements: true}
+		curve := report.Curve{Name: "from " + from.Region, ShowPoints: true}
 		for _, cost := range f.Costs {
 			if cost.Region == from.Region && cost.Owner != "" {
 				curve.Points = append(curve.Points, report.XY{X: 1000 * cost.RTT.Seconds(), Y: 1000 * cost.P50.Seconds()})

@@ -138,5 +138,5 @@ const kept = 0.98
 // ClaimRate adds the claim that the offered rate was achieved. when is an optional suffix of the claim's text, and
 // found is the format for achieved.
 func ClaimRate(r *report.Record, offered, achieved float64, when, found string) {
-	r.ClaimOfSpeed(achieved >= kept*offered, fmt.Sprintf("%.0f %% of %.0f writes/s are acknowledged%s", 100*kept, offered, when), found, achieved)
+	r.ClaimTiming(achieved >= kept*offered, fmt.Sprintf("%.0f %% of %.0f writes/s are acknowledged%s", 100*kept, offered, when), found, achieved)
 }

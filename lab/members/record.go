@@ -21,7 +21,7 @@ const slower, silence = 1.5, 10 * time.Second
 func record(rounds []*Round, rate float64, network report.Network) *report.Record {
 	r := &report.Record{
 		Title: "Regions join a world, are lost, and leave",
-		About: fmt.Sprintf("Two regions become five, one after the other; one of the new ones is lost with its disks and taken out, another one is removed. "+
+		Description: fmt.Sprintf("Two regions become five, one after the other; one of the new ones is lost with its disks and taken out, another one is removed. "+
 			"Clients near the first two send %.0f operations/s of all classes by their routers. Those of each new region send it %d more. "+
 			"Then all five stay as they are, with the clients of all, for as long: processors were %.0f %% busy with that and all else on the machine. "+
 			"All regions run on it, so each that is there takes processor time from the others.", rate, 2*perAck, ease(rounds)),
@@ -36,21 +36,21 @@ func record(rounds []*Round, rate float64, network report.Network) *report.Recor
 		one.Told.AddTo(&told, name)
 		writes := one.Told.Of("counters", "tags", "registers")
 		r.Writes += uint64(writes.Checked - writes.Unanswered)
-		one.claim(r.Of("round " + name + ": "))
+		one.claim(r.Group("round " + name + ": "))
 	}
-	claimSpeed(r.Of(""), rounds)
+	claimSpeed(r.Group(""), rounds)
 	r.Tables, r.Charts = []report.Table{stages(rounds), gone(rounds), told}, charts(rounds)
 	return r
 }
 
-func (r *Round) claim(of report.Subject) {
+func (r *Round) claim(of report.ClaimGroup) {
 	r.Told.ClaimTold(of.Headline())
 	if !r.Changes {
 		return
 	}
 	of.Claim(r.Told.Unfound == "", "what is lost on purpose is found", "%s", cmp.Or(r.Told.Unfound, "true"))
 	of.Claim(r.Taken > 0, "the lost region had acknowledged writes", "%d, of which %d are gone", r.Taken, len(r.Told.LostWrites))
-	of.Headline().ClaimEqual(r.Told.Difference)
+	of.Headline().ClaimConverged(r.Told.Difference)
 	served, all := []string{}, len(r.Served) > 0
 	for _, name := range slices.Sorted(maps.Keys(r.Served)) {
 		served, all = append(served, fmt.Sprintf("%s %d", name, r.Served[name])), all && r.Served[name] > 0
@@ -62,13 +62,13 @@ func (r *Round) claim(of report.Subject) {
 }
 
 // claimSpeed adds the timing-dependent claims.
-func claimSpeed(of report.Subject, rounds []*Round) {
+func claimSpeed(of report.ClaimGroup, rounds []*Round) {
 	of = of.Headline()
 	everything := func(int, *Stage) bool { return true }
 	changing, still := took(rounds, true, everything), took(rounds, false, everything)
 	times := changing.P99 / max(still.P99, 1e-9)
 	meanwhile := took(rounds, true, func(_ int, s *Stage) bool { return s.Changes })
-	of.ClaimOfSpeed(still.Count > 0 && changing.Count > 0 && times <= slower, "the p99 of local writes at the first two regions is at most 1.5 times that of five regions that do not change",
+	of.ClaimTiming(still.Count > 0 && changing.Count > 0 && times <= slower, "the p99 of local writes at the first two regions is at most 1.5 times that of five regions that do not change",
 		"%.2f times: %.1f ms and %.1f ms; %.1f ms during the changes themselves", times, changing.P99, still.P99, meanwhile.P99)
 	failed, silent := 0, time.Duration(0)
 	for _, r := range rounds {
@@ -78,8 +78,8 @@ func claimSpeed(of report.Subject, rounds []*Round) {
 			}
 		}
 	}
-	of.ClaimOfSpeed(changing.Count > 0 && failed == 0, "every local write is acknowledged", "%d of %d are not", failed, changing.Count+failed)
-	of.Class(workload.Handle).ClaimOfSpeed(silent > 0 && silent <= silence, "claims of handles continue: one completes at least every 10 s", "%.1f s", silent.Seconds())
+	of.ClaimTiming(changing.Count > 0 && failed == 0, "every local write is acknowledged", "%d of %d are not", failed, changing.Count+failed)
+	of.Class(workload.Handle).ClaimTiming(silent > 0 && silent <= silence, "claims of handles continue: one completes at least every 10 s", "%.1f s", silent.Seconds())
 }
 
 // baselineCPU returns the median CPU utilisation, in percent, of the rounds without membership changes.

@@ -17,20 +17,20 @@ const alike = 1.2
 func (f *findings) record(jitter time.Duration) *report.Record {
 	r := &report.Record{
 		Title: "An order counts once",
-		About: fmt.Sprintf("Clients of package client place orders in all regions, with X-Ack: peer, while one region after the other is killed, paused, cut off or restored from a backup. "+
+		Description: fmt.Sprintf("Clients of package client place orders in all regions, with X-Ack: peer, while one region after the other is killed, paused, cut off or restored from a backup. "+
 			"An order claims its name, writes itself, counts a unit in a counter of its own and in one of all, joins the buyer's list and empties the cart. "+
 			"That is one atomic batch, or in the plain run a claim and then a batch. What is not confirmed within %v is repeated in the next region. "+
 			"One visitor in %d leaves within %v, and repeats nothing from then on.", patience, oneLeavesIn, leaveWithin),
 		Tables: f.orderTables(), Figures: f, Writes: uint64(6 * (f.Atomic.Confirmed + f.Plain.Confirmed)),
 	}
 	a, wrong := f.Atomic, func(t tally) bool { return t.Doubled+t.Torn+t.Lost > 0 || t.Sold != int64(t.Once) }
-	r.Of("").Headline().Claim(a.worst().Once > 0 && !slices.ContainsFunc(a.Regions, wrong), "with atomic batches each order counts exactly once, in every region", "%s", a)
-	r.Of("").Headline().ClaimOfSpeed(f.Plain.worst().Doubled+f.Plain.worst().Torn > 0, "without atomic batches some are doubled or torn", "%s", f.Plain)
+	r.Group("").Headline().Claim(a.worst().Once > 0 && !slices.ContainsFunc(a.Regions, wrong), "with atomic batches each order counts exactly once, in every region", "%s", a)
+	r.Group("").Headline().ClaimTiming(f.Plain.worst().Doubled+f.Plain.worst().Torn > 0, "without atomic batches some are doubled or torn", "%s", f.Plain)
 	r.Claim(a.Orders > 0 && a.Confirmed+a.Left == a.Orders, "each order that is not abandoned is confirmed within a minute", "%d of %d; %s", a.Confirmed, a.Orders-a.Left,
 		cmp.Or(a.Failure, fmt.Sprintf("%d waited for a reserved name, %.1f s at most", a.Reserved.Count, a.Reserved.High)))
 	f.addSizes(r)
 	f.addNames(r, jitter)
-	r.Of("").ClaimEqual(f.Differs)
+	r.Group("").ClaimConverged(f.Differs)
 	return r
 }
 
@@ -88,7 +88,7 @@ func (f *findings) addSizes(r *report.Record) {
 		n, plain, atomic := len(c.Took[0]), c.Took[0].median(), c.Took[1].median()
 		t.Add(c.Lines, n, fmt.Sprintf("%.2f", plain), fmt.Sprintf("%.2f", atomic), report.Milliseconds(c.CPU[0]/time.Duration(n)), report.Milliseconds(c.CPU[1]/time.Duration(n)))
 		took, cpu := atomic/plain, c.CPU[1].Seconds()/c.CPU[0].Seconds()
-		r.Of(fmt.Sprintf("%d lines: ", c.Lines)).Headline().ClaimOfSpeed(took <= alike && cpu <= alike,
+		r.Group(fmt.Sprintf("%d lines: ", c.Lines)).Headline().ClaimTiming(took <= alike && cpu <= alike,
 			"an atomic batch without names costs what a plain one does", "%.2f times the time, %.2f times the processor time", took, cpu)
 		r.Writes += uint64(2 * n * c.Lines)
 	}
@@ -108,7 +108,7 @@ func (f *findings) addNames(r *report.Record, jitter time.Duration) {
 		}
 	}
 	times := trend.Of(f.Names, func(c *nameCost) float64 { return c.Batch / c.Claim })
-	r.Of("").Headline().ClaimOfSpeed(times.Count > 0 && over == 0, "a batch with names takes at most twice as long as a claim of the slowest, give or take the jitter",
+	r.Group("").Headline().ClaimTiming(times.Count > 0 && over == 0, "a batch with names takes at most twice as long as a claim of the slowest, give or take the jitter",
 		"%.2f to %.2f times; longer in %d of %d cases", times.Low, times.High, over, times.Count)
 	r.Tables = append(r.Tables, t)
 }

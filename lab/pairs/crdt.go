@@ -55,7 +55,7 @@ func CRDT() experiment.Experiment {
 func crdtRecord(f *Finding) *report.Record {
 	r := &report.Record{
 		Title: "What every class keeps of conflicting writes",
-		About: "The same pairs of writes to one key, from two regions at once, each pair on a key of its own, such as " +
+		Description: "The same pairs of writes to one key, from two regions at once, each pair on a key of its own, such as " +
 			"two values of a profile, two steps of a counter, two tags, two fields of prefs, two insertions at one place of a text. " +
 			"Lost: pairs of which an acknowledged write is gone when all regions agree.",
 		Figures: f,
@@ -65,10 +65,10 @@ func crdtRecord(f *Finding) *report.Record {
 	for _, o := range f.Pairs {
 		r.Writes += o.writes()
 		classes.Add(o.Config.Class, o.cells())
-		o.claim(r.Of(o.Config.Class.String() + ": ").Class(o.Config.Class))
+		o.claim(r.Group(o.Config.Class.String() + ": ").Class(o.Config.Class))
 	}
 	r.Tables = []report.Table{classes, f.sample()}
-	f.claim(r.Of(""))
+	f.claim(r.Group(""))
 	return r
 }
 

@@ -126,19 +126,19 @@ func (s Scene) world(t *topology.Topology) *topology.Topology {
 func lwwRecord(scenes []Scene) *report.Record {
 	r := &report.Record{
 		Title: "What last-writer-wins loses",
-		About: "Pairs of writes to one profile, from us and eu, each on a key of its own, and at the same moments in every scene. " +
+		Description: "Pairs of writes to one profile, from us and eu, each on a key of its own, and at the same moments in every scene. " +
 			"At once: both are sent together. One after the other: the second 25 ms after the first, which was acknowledged before, so that everyone knows which is newer; " +
 			"neither region has received the other's write. After reading the first: the second is made by a client whose region shows the first one. " +
 			"Lost by the ledgers: writes that are gone without having been overwritten by a client that had seen them, as the regions' ledgers have it; what is left is read from every region. The older won: pairs whose newer write is gone.",
 		Figures: scenes,
 	}
 	t := table("", "scene")
-	lost, older := report.Curve{Name: "lost", Measurements: true}, report.Curve{Name: "the older won", Measurements: true}
+	lost, older := report.Curve{Name: "lost", ShowPoints: true}, report.Curve{Name: "the older won", ShowPoints: true}
 	for i, s := range scenes {
 		o := s.Pairs[0]
 		r.Writes += o.writes()
 		t.Add(s.Name, o.cells())
-		of := r.Of(s.Name + ": ")
+		of := r.Group(s.Name + ": ")
 		o.claim(of)
 		s.claim(of)
 		s.claimOrder(of.Headline())
@@ -151,12 +151,12 @@ func lwwRecord(scenes []Scene) *report.Record {
 }
 
 // claimOrder adds the scenario's claim about whether the older or the newer write wins.
-func (s Scene) claimOrder(of report.Subject) {
+func (s Scene) claimOrder(of report.ClaimGroup) {
 	switch o := s.Pairs[0]; {
 	case s.Seen && s.Mode == "hlc":
 		of.Claim(o.OlderWon == 0 && o.Booked.Lost() == 0 && o.Ordered > 0, "the causally later write wins", "%d of %d lost to it", o.OlderWon, o.Ordered)
 	case s.Skew != 0:
-		of.ClaimOfSpeed(o.OlderWon > 0, "some older writes beat newer ones", "%d of %d", o.OlderWon, o.Ordered)
+		of.ClaimTiming(o.OlderWon > 0, "some older writes beat newer ones", "%d of %d", o.OlderWon, o.Ordered)
 	case s.Gap > 0:
 		of.Claim(o.OlderWon == 0 && o.Ordered > 0, "no older write beats a newer one", "%d of %d", o.OlderWon, o.Ordered)
 	}

@@ -103,7 +103,7 @@ func (o Outcome) cells() []any {
 }
 
 // claim adds the claims about which writes the outcome's class must preserve.
-func (o Outcome) claim(of report.Subject) {
+func (o Outcome) claim(of report.ClaimGroup) {
 	whole := "nothing twice"
 	if o.Config.Class == workload.Text {
 		whole = "each insertion once, without interleaving"
@@ -117,12 +117,12 @@ func (o Outcome) claim(of report.Subject) {
 	booked := lost + o.Booked.Superseded
 	of.Claim(o.Pairs > 0 && max(booked-gone, gone-booked) <= int64(o.Unanswered), "the ledgers count each overwritten write once", "%d counted, %d gone", booked, gone)
 	if !o.Config.Seen {
-		of.ClaimOfSpeed(o.Acknowledged > 0 && lost*100 >= int64(o.Acknowledged)*95, "nearly every pair was a conflict, and lost one write", "%d of %d", lost, o.Acknowledged)
+		of.ClaimTiming(o.Acknowledged > 0 && lost*100 >= int64(o.Acknowledged)*95, "nearly every pair was a conflict, and lost one write", "%d of %d", lost, o.Acknowledged)
 	}
 }
 
 // claim adds the claims that cover all classes: the checker's self-test and convergence.
-func (f *Finding) claim(of report.Subject) {
+func (f *Finding) claim(of report.ClaimGroup) {
 	var missed []string
 	for _, o := range f.Pairs {
 		if !o.Planted {
@@ -130,7 +130,7 @@ func (f *Finding) claim(of report.Subject) {
 		}
 	}
 	of.Claim(len(missed) == 0 && len(f.Pairs) > 0, "a loss that was planted in each class is found", "%s", cmp.Or(strings.Join(missed, ", "), "none")+" was missed")
-	of.Headline().ClaimEqual(f.Difference)
+	of.Headline().ClaimConverged(f.Difference)
 }
 
 // keyPrefix returns the key prefix for the given name and the run's seed.

@@ -142,7 +142,7 @@ const soon = 3 * time.Second
 func partitionRecord(cuts []*Cut, silence time.Duration) *report.Record {
 	r := &report.Record{
 		Title: "Split, and together again",
-		About: "us and eu are cut off from each other while both take pairs of writes to the same keys, and ap is reachable from both. " +
+		Description: "us and eu are cut off from each other while both take pairs of writes to the same keys, and ap is reachable from both. " +
 			"Without the relay neither receives the other's writes before the heal; with it, ap passes their logs on. " +
 			"Behind: what each lacked of the other's log at the heal. Converged: from the heal until every region had all that any had.",
 		Figures: cuts,
@@ -155,10 +155,10 @@ func partitionRecord(cuts []*Cut, silence time.Duration) *report.Record {
 		for _, o := range f.Pairs {
 			r.Writes += o.writes()
 			classes.Add(relay, o.Config.Class, o.cells())
-			o.claim(r.Of(fmt.Sprintf("relay %s: %s: ", relay, o.Config.Class)).Class(o.Config.Class))
+			o.claim(r.Group(fmt.Sprintf("relay %s: %s: ", relay, o.Config.Class)).Class(o.Config.Class))
 		}
 		r.Charts = append(r.Charts, f.chart())
-		f.claimCut(r.Of("relay "+relay+": "), silence)
+		f.claimCut(r.Group("relay "+relay+": "), silence)
 	}
 	r.Tables = []report.Table{times, classes}
 	return r
@@ -168,18 +168,18 @@ func (f *Cut) late() string {
 	return fmt.Sprintf("%.1f and %.1f s", f.Late[0].Seconds(), f.Late[1].Seconds())
 }
 
-func (f *Cut) claimCut(of report.Subject, silence time.Duration) {
+func (f *Cut) claimCut(of report.ClaimGroup, silence time.Duration) {
 	fired, acknowledged := 0, 0
 	for _, o := range f.Pairs {
 		fired, acknowledged = fired+o.Pairs, acknowledged+o.Acknowledged
 	}
 	of.Headline().Claim(acknowledged == fired && fired > 0, "both sides take every write", "%d of %d pairs were acknowledged", acknowledged, fired)
 	if f.Relay {
-		of.ClaimOfSpeed(f.Lasted > 0 && max(f.Late[0], f.Late[1]) <= silence+soon, fmt.Sprintf("neither side is behind by more than %v", silence+soon), "%s", f.late())
+		of.ClaimTiming(f.Lasted > 0 && max(f.Late[0], f.Late[1]) <= silence+soon, fmt.Sprintf("neither side is behind by more than %v", silence+soon), "%s", f.late())
 	} else {
-		of.ClaimOfSpeed(f.Lasted > 0 && min(f.Late[0], f.Late[1]) >= f.Lasted*9/10, "neither side receives the other's writes", "they are %s behind, of %v", f.late(), f.Lasted)
+		of.ClaimTiming(f.Lasted > 0 && min(f.Late[0], f.Late[1]) >= f.Lasted*9/10, "neither side receives the other's writes", "they are %s behind, of %v", f.late(), f.Lasted)
 	}
-	of.Headline().ClaimOfSpeed(f.Converged > 0 && f.Converged <= soon, "all regions converge within 3 s of healing", "%.2f s", f.Converged.Seconds())
+	of.Headline().ClaimTiming(f.Converged > 0 && f.Converged <= soon, "all regions converge within 3 s of healing", "%.2f s", f.Converged.Seconds())
 	f.claim(of)
 }
 

@@ -123,18 +123,18 @@ func (c *comparison) days(r *report.Record) report.Table {
 		theirs, slow := c.at(&t, peer, rate)
 		cpu, p99 = cpu/theirs, p99/slow
 		t.Add("", "ratio", fmt.Sprintf("%.2f", cpu), "", fmt.Sprintf("%.2f", p99))
-		of, failed := r.Of(fmt.Sprintf("%.0f writes/s: ", rate)), 0
+		of, failed := r.Group(fmt.Sprintf("%.0f writes/s: ", rate)), 0
 		for _, d := range c.Days {
 			if d.System == ours && d.Rate == rate {
 				failed += d.Failed
 			}
 		}
-		of.ClaimOfSpeed(failed == 0, "each write is acknowledged", "%d are not", failed)
+		of.ClaimTiming(failed == 0, "each write is acknowledged", "%d are not", failed)
 		if most := bounds[rate].cpu; most > 0 {
-			of.ClaimOfSpeed(cpu <= most, fmt.Sprintf("a write costs at most %g times the processor time of %s", most, peer), "%.2f times", cpu)
+			of.ClaimTiming(cpu <= most, fmt.Sprintf("a write costs at most %g times the processor time of %s", most, peer), "%.2f times", cpu)
 		}
 		if most := bounds[rate].p99; most > 0 {
-			of.ClaimOfSpeed(p99 <= most, fmt.Sprintf("the p99 of a write is at most %g times that of %s", most, peer), "%.2f times", p99)
+			of.ClaimTiming(p99 <= most, fmt.Sprintf("the p99 of a write is at most %g times that of %s", most, peer), "%.2f times", p99)
 		}
 	}
 	return t

@@ -64,7 +64,7 @@ func (t *test) measure(ctx context.Context, name string, r running, l load.Load)
 		m.Drain, err = -1, nil // unreplicated writes are counted later as differing keys
 	}
 	t.Say("%-9s %s clients × %d rows: %.0f writes/s, p99 %s ms, lag flat: %s (p50 %.0f ms), everywhere after: %s", name, m.clients(), l.Rows,
-		m.Achieved, report.Milliseconds(m.P99), report.Yes(m.flat()), 1000*m.Links[0].Lag.Summary.Median, m.DrainText())
+		m.Achieved, report.Milliseconds(m.P99), report.YesNo(m.flat()), 1000*m.Links[0].Lag.Summary.Median, m.DrainText())
 	return m, err
 }
 

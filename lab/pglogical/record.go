@@ -44,12 +44,12 @@ machine, and is measured at each rate for %v.`
 
 func (c *comparison) record() *report.Record {
 	r := &report.Record{
-		Title:   "Pangea against " + peer,
-		About:   fmt.Sprintf(about, load.Zipf, load.Keys, tries, c.Duration, load.DrainsWithin),
-		Figures: c,
+		Title:       "Pangea against " + peer,
+		Description: fmt.Sprintf(about, load.Zipf, load.Keys, tries, c.Duration, load.DrainsWithin),
+		Figures:     c,
 	}
 	if len(c.Rounds) == 0 {
-		r.About = fmt.Sprintf(aboutDays, load.Zipf, load.Keys, c.Duration/3)
+		r.Description = fmt.Sprintf(aboutDays, load.Zipf, load.Keys, c.Duration/3)
 	}
 	for _, m := range slices.Concat(c.Search, c.Rounds) {
 		if m.System == ours {
@@ -92,7 +92,7 @@ func (c *comparison) table(rows int) report.Table {
 	for _, name := range []string{ours, peer} {
 		for _, m := range c.of(name, rows) {
 			lag := m.Links[0].Lag
-			t.Add(name, m.Round, m.clients(), fmt.Sprintf("%.0f", m.Achieved), report.Yes(m.flat()), report.Milliseconds(m.P99),
+			t.Add(name, m.Round, m.clients(), fmt.Sprintf("%.0f", m.Achieved), report.YesNo(m.flat()), report.Milliseconds(m.P99),
 				fmt.Sprintf("%.0f", 1000*lag.Summary.Median), lag.Line.Slopes("%.2f", 1000), m.DrainText(), m.Differing, m.Failed)
 		}
 		sustained := "none flat"
@@ -108,7 +108,7 @@ func (c *comparison) table(rows int) report.Table {
 func searched(tried []*measurement) report.Table {
 	t := report.Table{Caption: "The search for the best client count and pace", Header: []string{"system", "rows", "clients", "writes/s", "flat", "p99 ms", "drain"}}
 	for _, m := range tried {
-		t.Add(m.System, m.Load.Rows, m.clients(), fmt.Sprintf("%.0f", m.Achieved), report.Yes(m.flat()), report.Milliseconds(m.P99), m.DrainText())
+		t.Add(m.System, m.Load.Rows, m.clients(), fmt.Sprintf("%.0f", m.Achieved), report.YesNo(m.flat()), report.Milliseconds(m.P99), m.DrainText())
 	}
 	return t
 }
@@ -149,12 +149,12 @@ func (c *comparison) ratioText(rows int) string {
 
 // claim adds the claims about throughput and convergence for the given batch size to r.
 func (c *comparison) claim(r *report.Record, rows int) {
-	r.ClaimOfSpeed(c.ratio(rows) >= times, fmt.Sprintf("%s: Pangea sustains at least %d times the writes of %s", caption(rows), times, peer), "ratio %s", c.ratioText(rows))
+	r.ClaimTiming(c.ratio(rows) >= times, fmt.Sprintf("%s: Pangea sustains at least %d times the writes of %s", caption(rows), times, peer), "ratio %s", c.ratioText(rows))
 	flat, differing, drain := len(c.rates(ours, rows)), 0, time.Duration(0)
 	for _, m := range c.of(ours, rows) {
 		differing += m.Differing
 		drain = max(drain, m.Drain)
 	}
-	r.ClaimOfSpeed(flat == c.Wanted, caption(rows)+": Pangea keeps up in every round, or at a slower pace", "in %d of %d, drained in at most %.2f s", flat, c.Wanted, drain.Seconds())
+	r.ClaimTiming(flat == c.Wanted, caption(rows)+": Pangea keeps up in every round, or at a slower pace", "in %d of %d, drained in at most %.2f s", flat, c.Wanted, drain.Seconds())
 	r.Claim(differing == 0, caption(rows)+": no key of Pangea differs in the end", "%d keys", differing)
 }

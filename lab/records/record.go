@@ -12,13 +12,13 @@ import (
 func (t *trial) record() *report.Record {
 	r := &report.Record{
 		Title: "Records are listed, deleted, and expire",
-		About: fmt.Sprintf("One client lists, deletes and writes sessions in %s, one request after the other. Beside it %.0f writes/s go straight to all regions, "+
+		Description: fmt.Sprintf("One client lists, deletes and writes sessions in %s, one request after the other. Beside it %.0f writes/s go straight to all regions, "+
 			"in an open loop.", t.Topology.Names()[0], t.Float("rate")),
 		Tables: []report.Table{t.turnsTable(), t.removalsTable()}, Figures: t.findings, Writes: t.Written,
 	}
 	l := t.Listing
 	r.Claim(l.Listed == l.Keys && l.Wrong == 0, "each record is listed once, in order", "%d of %d, and %d others", l.Listed, l.Keys, l.Wrong)
-	r.ClaimOfSpeed(l.Last <= l.First*3/2, "the last hundred pages take as long as the first hundred", "%s and %s ms, p50", report.Milliseconds(l.Last), report.Milliseconds(l.First))
+	r.ClaimTiming(l.Last <= l.First*3/2, "the last hundred pages take as long as the first hundred", "%s and %s ms, p50", report.Milliseconds(l.Last), report.Milliseconds(l.First))
 	var loads []measure.Row
 	for _, turn := range t.Turns {
 		loads = append(loads, turn.Writes)
@@ -32,7 +32,7 @@ func (t *trial) record() *report.Record {
 		r.Writes, failed = r.Writes+writes.OK, failed+writes.Count-writes.OK
 	}
 	load.ClaimNone(r, failed)
-	r.Of("").ClaimEqual(t.Differs)
+	r.Group("").ClaimConverged(t.Differs)
 	return r
 }
 

@@ -14,7 +14,7 @@ type Axis struct {
 }
 
 // configure sets the label, range and ticks of axis. Call it after all curves have been added to the plot.
-func (a Axis) shape(axis *plot.Axis) {
+func (a Axis) configure(axis *plot.Axis) {
 	axis.Label.Text = a.Label
 	if !a.Log {
 		axis.Min = min(0, axis.Min) // include zero, so that differences are not exaggerated
@@ -33,7 +33,7 @@ func linearTicks(low, high float64) []plot.Tick {
 	ticks := plot.DefaultTicks{}.Ticks(low, high)
 	for i, t := range ticks {
 		if t.Label != "" {
-			ticks[i].Label = number(t.Value)
+			ticks[i].Label = formatNumber(t.Value)
 		}
 	}
 	return ticks
@@ -43,7 +43,7 @@ func linearTicks(low, high float64) []plot.Tick {
 func logTicks(low, high float64) []plot.Tick {
 	var ticks []plot.Tick
 	for v := roundDown(low); v <= high*1.001; v = roundUp(v * 1.001) {
-		ticks = append(ticks, plot.Tick{Value: v, Label: number(v)})
+		ticks = append(ticks, plot.Tick{Value: v, Label: formatNumber(v)})
 	}
 	return ticks
 }
@@ -69,4 +69,4 @@ func roundUp(v float64) float64 {
 	return 10 * decade
 }
 
-func number(v float64) string { return strconv.FormatFloat(v, 'g', 6, 64) }
+func formatNumber(v float64) string { return strconv.FormatFloat(v, 'g', 6, 64) }

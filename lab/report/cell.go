@@ -14,8 +14,8 @@ func OnOff(on bool) string {
 }
 
 // YesNo formats ok as "yes" or "NO". The capitals make a failure stand out.
-func Yes(so bool) string {
-	if so {
+func YesNo(ok bool) string {
+	if ok {
 		return "yes"
 	}
 	return "NO"

@@ -23,9 +23,9 @@ type Chart struct {
 
 // Curve is a named line through points. ShowPoints also draws a dot at each point, for individual measurements.
 type Curve struct {
-	Name         string `json:"name"`
-	Points       []XY   `json:"points"`
-	Measurements bool   `json:"measurements,omitempty"`
+	Name       string `json:"name"`
+	Points     []XY   `json:"points"`
+	ShowPoints bool   `json:"measurements,omitempty"`
 }
 
 // XY is a point.
@@ -41,7 +41,7 @@ const (
 )
 
 // drawCharts draws the charts one below the other on an SVG canvas.
-func picture(charts []Chart) (*vgsvg.Canvas, error) {
+func drawCharts(charts []Chart) (*vgsvg.Canvas, error) {
 	svg := vgsvg.New(width, height*vg.Length(len(charts)))
 	canvas := draw.New(svg)
 	canvas.SetColor(color.White) // opaque background, so that the chart is readable on a dark page
@@ -68,20 +68,20 @@ func (c Chart) draw(tile draw.Canvas) error {
 		style.Font.Variant = "Sans"
 	}
 	for i, curve := range c.Curves {
-		if err := c.add(p, &legend, i, curve); err != nil {
+		if err := c.addCurve(p, &legend, i, curve); err != nil {
 			return err
 		}
 	}
-	c.X.shape(&p.X)
-	c.Y.shape(&p.Y)
+	c.X.configure(&p.X)
+	c.Y.configure(&p.Y)
 	names := legend.Rectangle(tile).Size().X + margin
 	p.Draw(draw.Crop(tile, 0, -names, 0, 0))
 	legend.Draw(draw.Crop(tile, tile.Size().X-names, 0, 0, -2*margin))
 	return nil
 }
 
-func (c Chart) add(p *plot.Plot, legend *plot.Legend, i int, curve Curve) error {
-	xys := c.drawable(curve)
+func (c Chart) addCurve(p *plot.Plot, legend *plot.Legend, i int, curve Curve) error {
+	xys := c.drawablePoints(curve)
 	if len(xys) == 0 {
 		return nil
 	}
@@ -95,7 +95,7 @@ func (c Chart) add(p *plot.Plot, legend *plot.Legend, i int, curve Curve) error 
 	dots.Shape, dots.Radius = draw.CircleGlyph{}, vg.Points(2)
 	p.Add(line)
 	legend.Add(curve.Name, line)
-	if curve.Measurements {
+	if curve.ShowPoints {
 		p.Add(dots)
 	}
 	return nil
@@ -115,7 +115,7 @@ func colours() []color.Color {
 }
 
 // drawablePoints returns the points of curve that are finite and, on a logarithmic axis, positive.
-func (c Chart) drawable(curve Curve) plotter.XYs {
+func (c Chart) drawablePoints(curve Curve) plotter.XYs {
 	var xys plotter.XYs
 	for _, point := range curve.Points {
 		off := c.X.Log && point.X <= 0 || c.Y.Log && point.Y <= 0

@@ -22,10 +22,10 @@ func WriteIndex(dir string) error {
 	slices.SortFunc(records, func(a, b *Record) int {
 		return cmp.Or(a.Started.Compare(b.Started), cmp.Compare(a.Name, b.Name))
 	})
-	return replace(filepath.Join(dir, "README.md"), index(records))
+	return writeAtomically(filepath.Join(dir, "README.md"), renderIndex(records))
 }
 
-func index(records []*Record) []byte {
+func renderIndex(records []*Record) []byte {
 	t := Table{Header: []string{"run", "started", "took", "writes", "claims", "commit", "machine", "command"}}
 	var writes uint64
 	for _, r := range records {
@@ -34,7 +34,7 @@ func index(records []*Record) []byte {
 			fmt.Sprintf("[%s](%s.md)", r.Title, r.Name),
 			r.Started.UTC().Format("2006-01-02 15:04"),
 			r.Elapsed.Round(time.Second).String(),
-			grouped(r.Writes),
+			withCommas(r.Writes),
 			r.Score(),
 			r.Commit(),
 			r.Machine.Hardware(),
@@ -43,13 +43,13 @@ func index(records []*Record) []byte {
 	}
 	var out bytes.Buffer
 	fmt.Fprintf(&out, "# Results\n\nGenerated from the JSON files here; each run replaces the one of its name. Its series are left in the folder figures, which is not committed.\n\n")
-	fmt.Fprintf(&out, "%s\n\nIn all %s writes were acknowledged in %d recorded runs.\n", t.Markdown(), grouped(writes), len(records))
+	fmt.Fprintf(&out, "%s\n\nIn all %s writes were acknowledged in %d recorded runs.\n", t.Markdown(), withCommas(writes), len(records))
 	return out.Bytes()
 }
 
 // Score formats the number of failed claims or, if none failed, the number that held.
 func (r *Record) Score() string {
-	if broken := len(r.Broken()); broken > 0 {
+	if broken := len(r.FailedClaims()); broken > 0 {
 		return fmt.Sprintf("%d of %d BROKEN", broken, len(r.Claims))
 	}
 	return fmt.Sprintf("%d held", len(r.Claims))

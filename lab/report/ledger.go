@@ -32,10 +32,10 @@ func Ledger(dir string, experiments []string) ([]byte, error) {
 		l.records = append(l.records, records[i])
 	}
 	l.out.WriteString(ledgerIntro)
-	for _, c := range classes() {
-		l.class(c)
+	for _, c := range classDesigns() {
+		l.writeClass(c)
 	}
-	l.others()
+	l.writeGeneralClaims()
 	l.out.Truncate(l.out.Len() - 1)
 	return l.out.Bytes(), nil
 }
@@ -48,32 +48,32 @@ type ledger struct {
 }
 
 // writeClass writes the section of one data class: its guarantees, rationale and measured claims.
-func (l *ledger) class(c class) {
-	fmt.Fprintf(&l.out, "## %s: %s\n\n**Promises** %s.\n\n**Gives up** %s.\n\n%s\n\n", c.name, c.model, c.promises, c.concedes, c.why)
-	l.table(func(_ *Record, claim Claim) bool { return claim.Class == c.name.String() }, nil)
+func (l *ledger) writeClass(c classDesign) {
+	fmt.Fprintf(&l.out, "## %s: %s\n\n**Promises** %s.\n\n**Gives up** %s.\n\n%s\n\n", c.name, c.model, c.promises, c.tradeoffs, c.rationale)
+	l.writeClaims(func(_ *Record, claim Claim) bool { return claim.Class == c.name.String() }, nil)
 }
 
 // writeGeneralClaims writes the headline claims that belong to no data class. If a record sets neither Headline nor
 // Class on any claim, all its claims are written.
-func (l *ledger) others() {
+func (l *ledger) writeGeneralClaims() {
 	l.out.WriteString("## All classes\n\n")
-	l.table(func(r *Record, claim Claim) bool {
+	l.writeClaims(func(r *Record, claim Claim) bool {
 		marks := slices.ContainsFunc(r.Claims, func(c Claim) bool { return c.Headline || c.Class != "" })
 		return claim.Class == "" && (claim.Headline || !marks)
 	}, l.missing)
 }
 
 // writeClaims writes a table of the claims that shown selects, followed by a row for each experiment in missing.
-func (l *ledger) table(shown func(*Record, Claim) bool, missing []string) {
+func (l *ledger) writeClaims(shown func(*Record, Claim) bool, missing []string) {
 	t := Table{Header: []string{"claim", "found", "record"}}
 	for _, r := range l.records {
 		claims := slices.DeleteFunc(slices.Clone(r.Claims), func(c Claim) bool { return !shown(r, c) })
 		for i := range claims {
-			if !claims[i].Held || !r.Sound() {
+			if !claims[i].Held || !r.CorrectnessHeld() {
 				claims[i].Found = "**BROKEN**: " + claims[i].Found
 			}
 		}
-		for _, c := range joined(claims) {
+		for _, c := range mergeClaims(claims) {
 			t.Add(c.Text, c.Found, fmt.Sprintf("[%s](results/%s.md)", r.Name, r.Name))
 		}
 	}
@@ -87,7 +87,7 @@ func (l *ledger) table(shown func(*Record, Claim) bool, missing []string) {
 
 // mergeClaims merges claims whose texts differ only in the prefix before ": ". The merged claim lists the measured
 // value for each prefix, or a single value if all are equal.
-func joined(claims []Claim) (all []Claim) {
+func mergeClaims(claims []Claim) (all []Claim) {
 	alike := map[string][]Claim{}
 	for _, c := range claims {
 		_, text, _ := strings.Cut(c.Text, ": ")
@@ -100,13 +100,13 @@ func joined(claims []Claim) (all []Claim) {
 		case !several || len(same) == 1:
 			all = append(all, c)
 		case c.Text == same[0].Text:
-			all = append(all, Claim{Text: text, Found: found(same)})
+			all = append(all, Claim{Text: text, Found: mergeFindings(same)})
 		}
 	}
 	return all
 }
 
-func found(claims []Claim) string {
+func mergeFindings(claims []Claim) string {
 	if !slices.ContainsFunc(claims, func(c Claim) bool { return c.Found != claims[0].Found }) {
 		return claims[0].Found
 	}

@@ -11,9 +11,9 @@ import (
 )
 
 // renderMarkdown returns the record as a Markdown page.
-func (r *Record) page() []byte {
+func (r *Record) renderMarkdown() []byte {
 	var out bytes.Buffer
-	fmt.Fprintf(&out, "# %s\n\n%s\n", r.Title, r.About)
+	fmt.Fprintf(&out, "# %s\n\n%s\n", r.Title, r.Description)
 	if len(r.Claims) > 0 {
 		fmt.Fprintf(&out, "\n| claim | found | |\n|---|---|---|\n")
 	}
@@ -27,7 +27,7 @@ func (r *Record) page() []byte {
 		fmt.Fprintf(&out, "\n%s\n", strings.TrimSpace(t.Caption+"\n\n"+t.Markdown()))
 	}
 	fmt.Fprintf(&out, "\n## How it was made\n\n```\n%s\n```\n\n", r.Command)
-	for _, line := range r.made() {
+	for _, line := range r.runConditions() {
 		fmt.Fprintf(&out, "- %s\n", line)
 	}
 	fmt.Fprintf(&out, "- its series: figures/%s.json, where it was made\n", r.Name)
@@ -42,7 +42,7 @@ func (r *Record) Print(out io.Writer) {
 	for _, c := range r.Claims {
 		fmt.Fprintf(out, "%s: %s (%s)\n", c.verdict(), c.Text, c.Found)
 	}
-	fmt.Fprintf(out, "%s; %s\n", r.Command, strings.Join(r.made(), "; "))
+	fmt.Fprintf(out, "%s; %s\n", r.Command, strings.Join(r.runConditions(), "; "))
 }
 
 func (c Claim) verdict() string {
@@ -53,7 +53,7 @@ func (c Claim) verdict() string {
 }
 
 // runConditions returns lines that describe the run: seed, commit, time, machine, network and number of writes.
-func (r *Record) made() []string {
+func (r *Record) runConditions() []string {
 	var distances []string
 	for _, pair := range slices.Sorted(maps.Keys(r.Network.RTT)) {
 		distances = append(distances, fmt.Sprintf("%s %v", pair, r.Network.RTT[pair]))
@@ -63,12 +63,12 @@ func (r *Record) made() []string {
 		fmt.Sprintf("started %s, took %v", r.Started.UTC().Format(time.RFC3339), r.Elapsed.Round(time.Second)),
 		r.Machine.Hardware() + ", " + r.Machine.Go,
 		fmt.Sprintf("round trips %s, jitter ±%v", strings.Join(distances, ", "), r.Network.Jitter),
-		fmt.Sprintf("%s writes acknowledged", grouped(r.Writes)),
+		fmt.Sprintf("%s writes acknowledged", withCommas(r.Writes)),
 	}
 }
 
 // withCommas formats n with commas as thousands separators.
-func grouped(n uint64) string {
+func withCommas(n uint64) string {
 	s := fmt.Sprint(n)
 	for i := len(s) - 3; i > 0; i -= 3 {
 		s = s[:i] + "," + s[i:]

@@ -12,15 +12,15 @@ import (
 
 // Record holds the results of one run of an experiment.
 type Record struct {
-	Name    string        `json:"name"`  // base name of the record's files: a-z, 0-9 and dashes
-	Title   string        `json:"title"` // one-line title
-	About   string        `json:"about"` // the method, in a paragraph or two
-	Command string        `json:"command"`
-	Seed    uint64        `json:"seed"`
-	Started time.Time     `json:"started"`
-	Elapsed time.Duration `json:"elapsed_ns"`
-	Machine gen.Machine   `json:"machine"`
-	Network Network       `json:"network"`
+	Name        string        `json:"name"`  // base name of the record's files: a-z, 0-9 and dashes
+	Title       string        `json:"title"` // one-line title
+	Description string        `json:"about"` // the method, in a paragraph or two
+	Command     string        `json:"command"`
+	Seed        uint64        `json:"seed"`
+	Started     time.Time     `json:"started"`
+	Elapsed     time.Duration `json:"elapsed_ns"`
+	Machine     gen.Machine   `json:"machine"`
+	Network     Network       `json:"network"`
 
 	// Writes is the number of individual writes that Pangea acknowledged during the run.
 	Writes uint64 `json:"writes"`
@@ -43,18 +43,18 @@ type Network struct {
 func NetworkOf(t *topology.Topology) Network { return Network{RTT: t.RTT, Jitter: t.Jitter} }
 
 // FailedClaims returns the claims that did not hold.
-func (r *Record) Broken() []Claim {
+func (r *Record) FailedClaims() []Claim {
 	return slices.DeleteFunc(slices.Clone(r.Claims), func(c Claim) bool { return c.Held })
 }
 
 // CorrectnessHeld reports whether all claims held, ignoring timing-dependent claims.
-func (r *Record) Sound() bool {
-	return !slices.ContainsFunc(r.Claims, func(c Claim) bool { return !c.Held && !c.Speed })
+func (r *Record) CorrectnessHeld() bool {
+	return !slices.ContainsFunc(r.Claims, func(c Claim) bool { return !c.Held && !c.TimingDependent })
 }
 
 // Err returns an error that describes the first failed claim, or nil if all claims held.
 func (r *Record) Err() error {
-	broken := r.Broken()
+	broken := r.FailedClaims()
 	switch len(broken) {
 	case 0:
 		return nil

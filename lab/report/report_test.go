@@ -18,7 +18,7 @@ import (
 
 func record(name string, writes uint64) *Record {
 	r := &Record{
-		Name: name, Title: "The title of " + name, About: "What was done.", Command: "lab " + name + " -seed 7", Seed: 7,
+		Name: name, Title: "The title of " + name, Description: "What was done.", Command: "lab " + name + " -seed 7", Seed: 7,
 		Started: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), Elapsed: 90 * time.Second,
 		Machine: gen.Machine{Cores: 2, Platform: "linux/amd64", Go: "go1.26", Commit: "0123456789abcdef+"},
 		Network: Network{RTT: map[string]time.Duration{"us-eu": 80 * time.Millisecond}, Jitter: 10 * time.Millisecond},
@@ -27,12 +27,12 @@ func record(name string, writes uint64) *Record {
 		Charts: []Chart{
 			{Title: "lag", X: Axis{Label: "s"}, Y: Axis{Label: "ms"}, Curves: []Curve{{Name: "us → eu", Points: []XY{{0, 40}, {1, 41}}}}},
 			{Title: "p99", X: Axis{Label: "rate", Log: true}, Y: Axis{Label: "ms", Log: true}, Curves: []Curve{
-				{Name: "writes", Points: []XY{{0, 0}, {10, 5}, {100, 50}}, Measurements: true}, {Name: "nothing"},
+				{Name: "writes", Points: []XY{{0, 0}, {10, 5}, {100, 50}}, ShowPoints: true}, {Name: "nothing"},
 			}},
 		},
 	}
 	r.Claim(true, "the lag is flat", "%d of %d links", 6, 6)
-	r.Of("relay off: ").ClaimOfSpeed(true, "it converges within 3 s", "%.1f s", 1.5)
+	r.Group("relay off: ").ClaimTiming(true, "it converges within 3 s", "%.1f s", 1.5)
 	return r
 }
 
@@ -91,7 +91,7 @@ func TestChart_LeavesOutWhatHasNoPlace(t *testing.T) {
 		chart Chart
 		want  int
 	}{{Chart{}, 3}, {Chart{X: Axis{Log: true}}, 2}, {Chart{Y: Axis{Log: true}}, 2}} {
-		if got := len(c.chart.drawable(curve)); got != c.want {
+		if got := len(c.chart.drawablePoints(curve)); got != c.want {
 			t.Errorf("%+v: %d points, want %d", c.chart, got, c.want)
 		}
 	}
@@ -207,9 +207,9 @@ func wellFormed(t *testing.T, text string) {
 func TestLedger_JoinsClaimsOfSeveralSubjects(t *testing.T) {
 	dir, r := t.TempDir(), record("partition", 1)
 	r.Claims = nil
-	r.Of("relay off: ").Claim(true, "both sides take writes", "7 of 7")
-	r.Of("").Claim(true, "there are 3 regions", "3")
-	r.Of("relay on: ").ClaimOfSpeed(false, "both sides take writes", "5 of 7")
+	r.Group("relay off: ").Claim(true, "both sides take writes", "7 of 7")
+	r.Group("").Claim(true, "there are 3 regions", "3")
+	r.Group("relay on: ").ClaimTiming(false, "both sides take writes", "5 of 7")
 	if err := r.Write(dir); err != nil {
 		t.Fatal(err)
 	}

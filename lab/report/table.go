@@ -52,7 +52,7 @@ func (t Table) writer() table.Writer {
 	figure := regexp.MustCompile(`^[-+]?\d\S*( [a-zA-Z%µ]{1,2})?( \(.*\))?$`)
 	var columns []table.ColumnConfig
 	for i := 1; i < len(t.Header); i++ { // the first column names the row
-		if t.mostly(figure, i) {
+		if t.mostCellsMatch(figure, i) {
 			columns = append(columns, table.ColumnConfig{Number: i + 1, Align: text.AlignRight, AlignHeader: text.AlignRight})
 		}
 	}
@@ -64,12 +64,12 @@ func (t Table) writer() table.Writer {
 }
 
 // mostCellsMatch reports whether most non-empty cells of the column match pattern.
-func (t Table) mostly(such *regexp.Regexp, column int) bool {
+func (t Table) mostCellsMatch(pattern *regexp.Regexp, column int) bool {
 	balance := 0
 	for _, cells := range t.Rows {
 		switch {
 		case column >= len(cells) || cells[column] == "":
-		case such.MatchString(cells[column]):
+		case pattern.MatchString(cells[column]):
 			balance++
 		default:
 			balance--

@@ -35,11 +35,11 @@ func (r *Record) Write(dir string) error {
 	for _, file := range []struct {
 		name    string
 		content []byte
-	}{{"figures/" + r.Name + ".json", whole}, {r.Name + ".svg", svg.Bytes()}, {r.Name + ".md", r.page()}, {r.Name + ".json", append(record, '\n')}} {
+	}{{"figures/" + r.Name + ".json", whole}, {r.Name + ".svg", svg.Bytes()}, {r.Name + ".md", r.renderMarkdown()}, {r.Name + ".json", append(record, '\n')}} {
 		if len(file.content) == 0 {
 			continue
 		}
-		if err := replace(filepath.Join(dir, file.name), file.content); err != nil {
+		if err := writeAtomically(filepath.Join(dir, file.name), file.content); err != nil {
 			return err
 		}
 	}
@@ -50,7 +50,7 @@ func (r *Record) draw(out io.Writer) error {
 	if len(r.Charts) == 0 {
 		return nil
 	}
-	svg, err := picture(r.Charts)
+	svg, err := drawCharts(r.Charts)
 	if err != nil {
 		return err
 	}
@@ -59,7 +59,7 @@ func (r *Record) draw(out io.Writer) error {
 }
 
 // writeAtomically writes content to a temporary file and renames that file to path.
-func replace(path string, content []byte) error {
+func writeAtomically(path string, content []byte) error {
 	if err := os.WriteFile(path+".tmp", content, 0o644); err != nil {
 		return fmt.Errorf("write result: %w", err)
 	}

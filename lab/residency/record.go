@@ -10,7 +10,7 @@ import (
 func record(f *Finding) *report.Record {
 	r := &report.Record{
 		Title: "Records that stay in one region",
-		About: "Keys that begin with gdpr: are pinned to eu. Each key and each value has a mark, a text that is nowhere else. Clients sent " +
+		Description: "Keys that begin with gdpr: are pinned to eu. Each key and each value has a mark, a text that is nowhere else. Clients sent " +
 			"them to every region and router, by every route and with mistakes, and every place of every region was searched for the marks " +
 			"after each fault. Two other kinds of marks prove the search: keys that have no home, and pinned ones that eu wrote with a build " +
 			"that does not withhold them from its log.",
@@ -38,7 +38,7 @@ func (f *Finding) claim(r *report.Record) {
 	for _, p := range f.Places {
 		at[p.What] = p
 	}
-	r.Of("").Headline().Claim(r.Writes > 0 && len(f.Leaks) == 0, "nothing of a pinned record leaves its region", "%d marks elsewhere%s", len(f.Leaks), first(f.Leaks))
+	r.Group("").Headline().Claim(r.Writes > 0 && len(f.Leaks) == 0, "nothing of a pinned record leaves its region", "%d marks elsewhere%s", len(f.Leaks), first(f.Leaks))
 	r.Claim(f.Compared > 0 && len(f.Missing) == 0, "the same search finds all that eu has acknowledged there", "%d of %d are missing%s", len(f.Missing), f.Compared, first(f.Missing))
 	r.Claim(f.Compared > 0 && len(f.Miscounted) == 0, "eu shows every counter as it has acknowledged it", "%d differ%s", len(f.Miscounted), first(f.Miscounted))
 	r.Claim(slices.Contains(f.Donors, home), "a region with empty disks has installed a snapshot of eu", "ap joined those of: %s", strings.Join(f.Donors, ", "))
@@ -46,7 +46,7 @@ func (f *Finding) claim(r *report.Record) {
 		"%d, %d, %d and %d", at[tables].Shared, at[database].Shared, at[stream].Shared, at[link].Shared)
 	r.Claim(min(at[tables].Planted, at[link].Planted) > 0, "it finds pinned keys elsewhere once they are not withheld", "%d in tables, %d on links", at[tables].Planted, at[link].Planted)
 	r.Claim(f.Booked > 0 && len(f.Unbalanced) == 0, "the ledgers of all regions balance", "%d events%s", f.Booked, first(f.Unbalanced))
-	r.Of("").ClaimEqual(f.Difference)
+	r.Group("").ClaimConverged(f.Difference)
 }
 
 // formatExamples formats up to three elements of list, each preceded by "; ".

@@ -13,7 +13,7 @@ import (
 func record(c curve, points []*point, steady float64) *report.Record {
 	r := &report.Record{
 		Name: "scale-" + c.name, Title: "Throughput and latency against " + c.title,
-		About: fmt.Sprintf("Each point is a fresh stack, measured %d times by trials of %v, with wrk straight at the regions. Throughput is of a load "+
+		Description: fmt.Sprintf("Each point is a fresh stack, measured %d times by trials of %v, with wrk straight at the regions. Throughput is of a load "+
 			"without a pace, unless the rate is what changes. The latency is that of an open loop of 100 operations/s beside a load of "+
 			"%.0f writes/s, or of the rate that changes.", len(points[0].Peak), points[0].Peak[0].Load.Duration, steady),
 		Tables: []report.Table{figures(c, points)}, Charts: charts(c, points), Figures: points,
@@ -54,7 +54,7 @@ func figures(c curve, points []*point) report.Table {
 func charts(c curve, points []*point) []report.Chart {
 	curve := func(name string, y func(*point) float64) report.Curve {
 		curve := report.CurveOf(name, points, func(p *point) (float64, float64) { return p.X, y(p) })
-		curve.Measurements = true
+		curve.ShowPoints = true
 		return curve
 	}
 	peak := func(p *point) trend.Summary { return trend.Of(p.Peak, (*load.Trial).Rate) }

@@ -13,7 +13,7 @@ import (
 func causalRecord(findings []*Finding) *report.Record {
 	r := &report.Record{
 		Title: "A cause and its effect, where the effect comes first",
-		About: fmt.Sprintf("A is written in %s; a client in %s reads it, and then writes B; a client in %s reads B as soon as it is shown, and then A. "+
+		Description: fmt.Sprintf("A is written in %s; a client in %s reads it, and then writes B; a client in %s reads B as soon as it is shown, and then A. "+
 			"A takes half of %v to get there, and the way by %s half of %v twice. "+
 			"Behind: from the acknowledgement of B until %s shows it: what the causal wait costs. Alone: how long B is shown without A. "+
 			"The removals are of tags that %s added and %s saw and removed, and %s receives the removals first: a check of what merges make of another order (I7), wait or no wait. "+
@@ -34,7 +34,7 @@ func causalRecord(findings []*Finding) *report.Record {
 			curve.Points = append(curve.Points, report.XY{X: float64(percent), Y: behind[min(percent*complete/100, complete-1)]})
 		}
 		chart.Curves = append(chart.Curves, curve)
-		f.claim(r.Of("causal wait "+report.OnOff(f.Wait)+": "), complete, inverted)
+		f.claim(r.Group("causal wait "+report.OnOff(f.Wait)+": "), complete, inverted)
 	}
 	r.Tables, r.Charts = []report.Table{pairs, byClasses(findings)}, []report.Chart{chart}
 	return r
@@ -76,8 +76,8 @@ func spread(ms []float64) []string {
 	return []string{fmt.Sprintf("%.0f", s.Median), fmt.Sprintf("%.0f", s.P99)}
 }
 
-func (f *Finding) claim(of report.Subject, complete, inverted int) {
-	of.ClaimOfSpeed(complete == len(f.Sights) && complete > 0, "every pair comes through", "%d of %d", complete, len(f.Sights))
+func (f *Finding) claim(of report.ClaimGroup, complete, inverted int) {
+	of.ClaimTiming(complete == len(f.Sights) && complete > 0, "every pair comes through", "%d of %d", complete, len(f.Sights))
 	if f.Wait {
 		of.Headline().Claim(inverted == 0 && complete > 0, "no client sees an effect before its cause", "%d of %d", inverted, complete)
 	} else {
@@ -85,7 +85,7 @@ func (f *Finding) claim(of report.Subject, complete, inverted int) {
 	}
 	of.Claim(f.Planted, "a B whose A nobody wrote is found, and a tag that is added again", "%t", f.Planted)
 	of.Headline().Claim(f.Resurrected == 0 && f.Early > 0, "no removed tag reappears, even where the removal arrives before the add", "%d of %d came back, %d arrived first", f.Resurrected, f.Removed, f.Early)
-	of.ClaimEqual(f.Difference)
+	of.ClaimConverged(f.Difference)
 }
 
 // inversionsByClass returns a table of the inversions for each combination of the classes of A and B.

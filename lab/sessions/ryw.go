@@ -159,7 +159,7 @@ func (c *Count) add(to *int) {
 func rywRecord(counts []*Count) *report.Record {
 	r := &report.Record{
 		Title: "Reading one's own writes, in one region and across two",
-		About: "Each client writes a profile, a counter, a tag and a field in turn, on keys of its own, and reads each at once: " +
+		Description: "Each client writes a profile, a counter, a tag and a field in turn, on keys of its own, and reads each at once: " +
 			"one for every ordered pair of regions. Stale: the read does not show the write that was acknowledged just before. " +
 			"Back: a counter shows less than the same client had read. Refused: the region says that it has not caught up (503), instead of serving the read.",
 		Figures: counts,
@@ -168,23 +168,23 @@ func rywRecord(counts []*Count) *report.Record {
 	for _, c := range counts {
 		r.Writes += uint64(c.Reads + c.Refused)
 		t.Add(string(c.Mode), c.Reads, fmt.Sprintf("%d (%.1f %%)", c.stale(), 100*float64(c.stale())/float64(max(c.Reads, 1))), c.Back, c.Refused, c.Failed)
-		c.claim(r.Of("").Headline())
+		c.claim(r.Group("").Headline())
 	}
 	r.Tables, r.Charts = []report.Table{t}, []report.Chart{rywChart(counts)}
 	return r
 }
 
-func (c *Count) claim(r report.Subject) {
+func (c *Count) claim(r report.ClaimGroup) {
 	found := func(n int) string { return fmt.Sprintf("%d of %d reads, %d failed", n, c.Reads, c.Failed) }
 	sound := c.stale() == 0 && c.Reads > 0 && c.Failed == 0
 	switch c.Mode {
 	case Pinned:
 		r.Claim(sound && c.Refused == 0, "a client that uses one region always reads its own writes", "stale: %s", found(c.stale()))
 	case Hopping:
-		r.ClaimOfSpeed(!slices.Contains(c.Stale[:], 0), "a client that switches regions gets stale reads in every class", "stale: %v of %d", c.Stale, c.Reads)
+		r.ClaimTiming(!slices.Contains(c.Stale[:], 0), "a client that switches regions gets stale reads in every class", "stale: %v of %d", c.Stale, c.Reads)
 	case Vector:
 		r.Claim(sound, "a client that sends its version vector always reads its own writes", "stale: %s", found(c.stale()))
-		r.ClaimOfSpeed(c.Reads > 0 && c.Refused*100 <= c.Reads, "at most 1 % of reads with a vector are refused", "%d of %d", c.Refused, c.Reads+c.Refused)
+		r.ClaimTiming(c.Reads > 0 && c.Refused*100 <= c.Reads, "at most 1 % of reads with a vector are refused", "%d of %d", c.Refused, c.Reads+c.Refused)
 	}
 }
 
@@ -192,7 +192,7 @@ func (c *Count) claim(r report.Subject) {
 func rywChart(counts []*Count) report.Chart {
 	c := report.Chart{Title: "Reads that did not show the client's own write", X: report.Axis{Label: "1 profile, 2 counter, 3 tags, 4 prefs"}, Y: report.Axis{Label: "reads"}}
 	for _, n := range counts {
-		curve := report.Curve{Name: string(n.Mode), Measurements: true}
+		curve := report.Curve{Name: string(n.Mode), ShowPoints: true}
 		for class, stale := range n.Stale {
 			curve.Points = append(curve.Points, report.XY{X: float64(class + 1), Y: float64(stale)})
 		}

@@ -23,7 +23,7 @@ const (
 func record(t *load.Trial, memory float64, difference string) *report.Record {
 	r := &report.Record{
 		Title: fmt.Sprintf("%v at %s", t.Load.Duration, t.Load.Pace()),
-		About: fmt.Sprintf("Regions under one load for %v: %s on all regions together, by wrk straight at the regions, and beside it 100 operations/s "+
+		Description: fmt.Sprintf("Regions under one load for %v: %s on all regions together, by wrk straight at the regions, and beside it 100 operations/s "+
 			"in an open loop, whose latency is what is shown. Lag and memory are evaluated over the last two thirds.", t.Load.Duration, t.Load.Pace()),
 		Tables: []report.Table{links(t), processes(t), latencies(t)}, Charts: charts(t), Figures: t,
 	}
@@ -33,21 +33,21 @@ func record(t *load.Trial, memory float64, difference string) *report.Record {
 	}
 	claimLag(r, t)
 	claimMemory(r, t, memory)
-	r.Of("").ClaimEqual(difference)
+	r.Group("").ClaimConverged(difference)
 	return r
 }
 
 func claimLag(r *report.Record, t *load.Trial) {
-	lasts := r.Of("").Headline()
+	lasts := r.Group("").Headline()
 	rising, slow := t.Rising(), []string{}
 	for _, l := range t.Links {
 		if l.Visible.Count == 0 || l.Visible.P50 >= lagP50 || l.Visible.P99 >= lagP99 {
 			slow = append(slow, l.Name)
 		}
 	}
-	lasts.ClaimOfSpeed(len(rising) == 0 && len(t.Links) > 0, "the lag of no link rises", "%s in %v", names(rising, len(t.Links)), t.Load.Duration)
-	lasts.ClaimOfSpeed(len(slow) == 0 && len(t.Links) > 0, "writes are visible elsewhere within 1 s (p50) and 3 s (p99)", "%s", cmp.Or(strings.Join(slow, ", "), slowest(t.Links)))
-	r.ClaimOfSpeed(t.Drained(), "all regions have all 2 s after the load", "%s", t.DrainText())
+	lasts.ClaimTiming(len(rising) == 0 && len(t.Links) > 0, "the lag of no link rises", "%s in %v", names(rising, len(t.Links)), t.Load.Duration)
+	lasts.ClaimTiming(len(slow) == 0 && len(t.Links) > 0, "writes are visible elsewhere within 1 s (p50) and 3 s (p99)", "%s", cmp.Or(strings.Join(slow, ", "), slowest(t.Links)))
+	r.ClaimTiming(t.Drained(), "all regions have all 2 s after the load", "%s", t.DrainText())
 }
 
 // formatWorstLag formats the highest p50 and p99 visibility lag of the links.
@@ -72,9 +72,9 @@ func claimMemory(r *report.Record, t *load.Trial, bound float64) {
 		}
 	}
 	if t.Load.Duration >= warm {
-		r.ClaimOfSpeed(len(rising) == 0, "the memory of no region rises by more than 5 %", "%s", names(rising, regions))
+		r.ClaimTiming(len(rising) == 0, "the memory of no region rises by more than 5 %", "%s", names(rising, regions))
 	}
-	r.ClaimOfSpeed(most > 0 && most <= bound, fmt.Sprintf("a region takes at most %s", megabytes(bound)), "%s", megabytes(most))
+	r.ClaimTiming(most > 0 && most <= bound, fmt.Sprintf("a region takes at most %s", megabytes(bound)), "%s", megabytes(most))
 }
 
 func names(found []string, of int) string {

@@ -17,7 +17,7 @@ func links(t *load.Trial) report.Table {
 		behind := l.Lag.Summary
 		table.Add(l.Name, report.Milliseconds(l.Delay), report.Milliseconds(l.Visible.P50), report.Milliseconds(l.Visible.P99),
 			fmt.Sprintf("%.1f", 1000*behind.Median), fmt.Sprintf("%.1f", 1000*behind.P99), l.Lag.Line.Slopes("%+.2f", 60*1000),
-			report.Yes(l.Lag.Line.FlatAmong(len(t.Links))))
+			report.YesNo(l.Lag.Line.FlatAmong(len(t.Links))))
 	}
 	return table
 }

@@ -12,7 +12,7 @@ import (
 func (t *trial) record() *report.Record {
 	r := &report.Record{
 		Title: "Watchers of the feed",
-		About: fmt.Sprintf("%.0f writes a second go straight to %s, each to a new counter, by turns without and with %d watchers there. "+
+		Description: fmt.Sprintf("%.0f writes a second go straight to %s, each to a new counter, by turns without and with %d watchers there. "+
 			"Each watcher has a prefix of its own, and each write is under one of them. Times count from when a write was due. "+
 			"Cores and memory are those of the region's process, without its Postgres and without the system's buffers of connections. "+
 			"Writers, watchers and all regions share the machine.", t.Float("rate"), t.region, t.Int("watchers")),
@@ -33,7 +33,7 @@ func (t *trial) record() *report.Record {
 			fmt.Sprintf("%.2f", turn.Cores), fmt.Sprintf("%.0f", turn.Memory/1e6))
 	}
 	r.Tables = []report.Table{turns, t.costs()}
-	t.claim(r.Of("").Headline())
+	t.claim(r.Group("").Headline())
 	return r
 }
 
@@ -59,7 +59,7 @@ func (t *trial) costs() report.Table {
 	return costs
 }
 
-func (t *trial) claim(r report.Subject) {
+func (t *trial) claim(r report.ClaimGroup) {
 	r.Claim(t.Written > 0 && t.Missed == 0, "each watcher receives every write under its prefix, also after reconnecting", "%d of %d writes were not delivered", t.Missed, t.Written)
 	s := t.Slow
 	r.Claim(s.CutOff && s.After > 0 && s.Before+s.After == s.Written, "a reader that stalls is cut off, resumes, and misses nothing",
@@ -67,9 +67,9 @@ func (t *trial) claim(r report.Subject) {
 	p99 := func(u turn) float64 { return u.Answer.P99.Seconds() }
 	with, without := t.median(true, p99), t.median(false, p99)
 	failed := slices.ContainsFunc(t.Turns, func(u turn) bool { return u.Failed > 0 })
-	r.ClaimOfSpeed(!failed && with <= 2*without, "with the watchers the p99 of writes is at most twice as long",
+	r.ClaimTiming(!failed && with <= 2*without, "with the watchers the p99 of writes is at most twice as long",
 		"%.1f ms with %d watchers, %.1f ms without", 1000*with, t.Int("watchers"), 1000*without)
-	r.ClaimOfSpeed(t.Back < 10*time.Second && t.Resumed.Failed == 0, "all watchers resume within 10 s, while the writes go on",
+	r.ClaimTiming(t.Back < 10*time.Second && t.Resumed.Failed == 0, "all watchers resume within 10 s, while the writes go on",
 		"in %s s with %.2f cores, after %s s away; writes took %s ms (p99), and %d failed",
 		report.Seconds(t.Back), t.Busy, report.Seconds(t.Away), report.Milliseconds(t.Resumed.Answer.P99), t.Resumed.Failed)
 }

@@ -11,7 +11,7 @@ import (
 func WantBroken(t testing.TB, r *report.Record, want ...string) {
 	t.Helper()
 	var broken []string
-	for _, c := range r.Broken() {
+	for _, c := range r.FailedClaims() {
 		broken = append(broken, c.Text)
 	}
 	if !slices.Equal(broken, want) || len(r.Claims) == 0 {
