@@ -31,8 +31,8 @@ import (
 )
 
 // Experiments returns all experiments, in the order in which `exp all` runs them.
-func Experiments() experiment.Table {
-	return experiment.Table{
+func Experiments() experiment.Suite {
+	return experiment.Suite{
 		latency.Experiment(), alone.Experiment(), pairs.LWW(), pairs.CRDT(), pairs.Partition(), sessions.RYW(), sessions.Causal(),
 		away.Failback(), away.Failover(), away.Ownership(), members.Experiment(), away.Loss(), residency.Experiment(), records.Experiment(),
 		once.Experiment(), sale.Experiment(), erasure.Experiment(), watchers.Experiment(), lag.Experiment(), soak.Experiment(),

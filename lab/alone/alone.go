@@ -37,23 +37,23 @@ func Experiment() experiment.Experiment {
 			&cli.DurationFlag{Name: "step", Value: 15 * time.Second, Usage: "how long each rate lasts, straight and by the router", Validator: experiment.AtLeast(time.Second)},
 			&cli.IntFlag{Name: "rounds", Value: 3, Usage: "how often each is measured", Validator: experiment.AtLeast(1)},
 		},
-		Short: map[string]string{"rates": "600", "step": "3s", "rounds": "1"},
-		Takes: 10 * time.Minute, TakesShort: time.Minute,
+		ShortFlags: map[string]string{"rates": "600", "step": "3s", "rounds": "1"},
+		Duration:   10 * time.Minute, ShortDuration: time.Minute,
 		Run: run,
 	}
 }
 
 func run(ctx context.Context, l *experiment.Lab) error {
-	if err := checkWorld(l.Base()); err != nil {
+	if err := checkWorld(l.BaseTopology()); err != nil {
 		return err
 	}
 	steps := plan(l)
-	if err := l.In(ctx, l.Base(), func(w *experiment.World) error { return recordTapes(ctx, w, steps) }); err != nil {
+	if err := l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error { return recordTapes(ctx, w, steps) }); err != nil {
 		return fmt.Errorf("record the logs of the peers: %w", err)
 	}
-	l.AllProcessors() // on a single processor, Go's garbage collector delays the region's writer
+	l.UseAllProcessors() // on a single processor, Go's garbage collector delays the region's writer
 	var trouble string
-	err := l.In(ctx, l.Base(), func(w *experiment.World) error {
+	err := l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
 		if err := recycleWAL(ctx, w, steps); err != nil {
 			return err
 		}
@@ -62,7 +62,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 				if err := s.measure(ctx, w, players); err != nil {
 					return err
 				}
-				l.Say("%s", s)
+				l.Logf("%s", s)
 			}
 			trouble = peerTrouble(ctx, w)
 			return nil
@@ -71,7 +71,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	if err != nil {
 		return err
 	}
-	return l.Record(record(l.Base(), steps[1:], trouble))
+	return l.SaveRecord(record(l.BaseTopology(), steps[1:], trouble))
 }
 
 func checkWorld(world *topology.Topology) error {

@@ -57,7 +57,7 @@ func (s *step) generate(ctx context.Context, w *experiment.World, seed uint64, r
 	for _, address := range addresses {
 		flags = append(flags, "-target", "http://"+address)
 	}
-	return w.Generate(ctx, func(_ int, first bool) { s.Priority = s.Priority && first }, flags...)
+	return w.RunGenerator(ctx, func(_ int, first bool) { s.Priority = s.Priority && first }, flags...)
 }
 
 // measure runs the step, and waits until the region has applied what was played.
@@ -88,7 +88,7 @@ func visibility(metrics scrape.Metrics) (h scrape.Histogram) {
 
 // measureCPU runs the load and records the CPU time of all processes.
 func (s *step) cost(ctx context.Context, w *experiment.World, players []*player) error {
-	pids, err := w.Parts.Pids()
+	pids, err := w.Processes.Pids()
 	if err != nil {
 		return err
 	}
@@ -97,7 +97,7 @@ func (s *step) cost(ctx context.Context, w *experiment.World, players []*player)
 		if pids[part] == 0 {
 			return fmt.Errorf("%s has ended", part)
 		}
-		s.Priority = experiment.Prefer(pids[part]) && s.Priority
+		s.Priority = experiment.RaisePriority(pids[part]) && s.Priority
 	}
 	var result *gen.Result
 	begun := time.Now()

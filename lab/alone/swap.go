@@ -55,7 +55,7 @@ func withPlayers(ctx context.Context, w *experiment.World, do func(context.Conte
 // finishSwap kills the routers and databases of the peers, and checks that the region has accepted the players.
 func finishSwap(ctx context.Context, w *experiment.World) error {
 	for _, peer := range w.Topology.Regions[1:] {
-		if err := errors.Join(w.Parts.Kill("router-"+peer.Name), w.Parts.Kill("postgres-"+peer.Name)); err != nil {
+		if err := errors.Join(w.Processes.Kill("router-"+peer.Name), w.Processes.Kill("postgres-"+peer.Name)); err != nil {
 			return err
 		}
 	}
@@ -72,7 +72,7 @@ func replace(ctx context.Context, w *experiment.World, peer topology.Region, dir
 	if err != nil {
 		return nil, err
 	}
-	if err := w.Parts.Kill("region-" + peer.Name); err != nil {
+	if err := w.Processes.Kill("region-" + peer.Name); err != nil {
 		return nil, err
 	}
 	server, err := stream.Serve(stream.Config{
@@ -164,7 +164,7 @@ func awaitApplied(ctx context.Context, w *experiment.World, players []*player) e
 		played[r.Origin] = r.Head.Seq
 	}
 	var applied crdt.Vector
-	err := experiment.Until(ctx, patience, 10*time.Millisecond, func() (done bool, err error) {
+	err := experiment.PollUntil(ctx, patience, 10*time.Millisecond, func() (done bool, err error) {
 		applied, err = w.Applied(measured(w.Topology).Name)
 		return applied.Covers(played), err
 	})

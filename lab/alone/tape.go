@@ -38,7 +38,7 @@ func recordTapes(ctx context.Context, w *experiment.World, steps []*step) error 
 	}
 	read := crdt.Vector{}
 	for i, s := range steps {
-		w.Say("recording the logs of the peers: step %d of %d", i+1, len(steps))
+		w.Logf("recording the logs of the peers: step %d of %d", i+1, len(steps))
 		result, err := s.generate(ctx, w, s.seed, 0, addresses...)
 		if err != nil {
 			return err
@@ -46,7 +46,7 @@ func recordTapes(ctx context.Context, w *experiment.World, steps []*step) error 
 		if all := result.Report.Total; all.OK != all.Count {
 			return fmt.Errorf("%d of %d writes failed at %.0f writes/s: try lower -rates", all.Count-all.OK, all.Count, s.Rate)
 		}
-		if _, err := w.Settle(ctx); err != nil {
+		if _, err := w.AwaitReplication(ctx); err != nil {
 			return err
 		}
 		s.recorded = map[string]tape{}

@@ -24,7 +24,7 @@ func recycleWAL(ctx context.Context, w *experiment.World, steps []*step) error {
 		writes += s.Rate * s.Duration.Seconds()
 	}
 	segments := min(maxSegments, 1+int(writes/writesPerSegment))
-	w.Say("preparing %d segments of WAL", segments)
+	w.Logf("preparing %d segments of WAL", segments)
 	for _, statement := range slices.Concat(
 		[]string{"alter system set min_wal_size = '2GB'", "select pg_reload_conf()"},
 		slices.Repeat([]string{"select pg_logical_emit_message(false, '', ''), pg_switch_wal()"}, segments),

@@ -78,7 +78,7 @@ func (a *Absence) faultIn(w *experiment.World) (chaos.Fault, error) {
 	fault, err := w.Chaos().Kill(words)
 	if a.Fault == "stop" { // send SIGTERM, as a service manager would
 		fault.Inject = func(context.Context) error {
-			pids, err := w.Parts.Pids()
+			pids, err := w.Processes.Pids()
 			if err != nil {
 				return err
 			}
@@ -95,7 +95,7 @@ func (a *Absence) under(ctx context.Context, w *experiment.World, told experimen
 	for k := range loads {
 		loads[k].Workload.Seed = w.Seed() + uint64(len(loads)*i+k)
 	}
-	_, err := told.During(ctx, func(ctx context.Context) error {
+	_, err := told.SendDuring(ctx, func(ctx context.Context) error {
 		if err := a.leave(ctx, w); err != nil {
 			return err
 		}
@@ -121,7 +121,7 @@ func (a *Absence) leave(ctx context.Context, w *experiment.World) (err error) {
 	if err := chaos.Wait(ctx, a.At); err != nil {
 		return err
 	}
-	err = experiment.Break(ctx, a.fault)
+	err = experiment.InjectFault(ctx, a.fault)
 	a.Lost = time.Now()
 	return err
 }
@@ -136,7 +136,7 @@ func (a *Absence) comeBack(ctx context.Context) (err error) {
 		return err
 	}
 	a.Back = time.Now()
-	if a.Ready, err = experiment.Mend(ctx, a.fault); err != nil {
+	if a.Ready, err = experiment.HealFault(ctx, a.fault); err != nil {
 		return err
 	}
 	err = chaos.Wait(ctx, after)

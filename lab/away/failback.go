@@ -41,16 +41,16 @@ func Failback() experiment.Experiment {
 			&cli.IntFlag{Name: "subjects", Value: 2000, Usage: "keys of each class that are changed meanwhile"},
 			&cli.FloatFlag{Name: "rate", Value: 500, Usage: "operations per second on all routers"},
 		},
-		Short:   map[string]string{"away": "10s", "subjects": "200"},
-		Running: true,
-		Takes:   5 * time.Minute, TakesShort: 75 * time.Second,
+		ShortFlags:           map[string]string{"away": "10s", "subjects": "200"},
+		SupportsRunningWorld: true,
+		Duration:             5 * time.Minute, ShortDuration: 75 * time.Second,
 		Run: func(ctx context.Context, l *experiment.Lab) error {
 			if l.Duration("away") <= 0 || l.Int("subjects") < 1 || !(l.Float("rate") > 0) {
 				return errors.New("away, subjects and rate: want at least 1 subject, and more than 0 of the others")
 			}
 			var worlds []*topology.Topology
 			for _, guard := range []bool{true, false} {
-				world := *l.Base()
+				world := *l.BaseTopology()
 				if world.Guards.ReadinessOff() == guard {
 					world.Guards.Readiness = &guard
 				}
@@ -60,7 +60,7 @@ func Failback() experiment.Experiment {
 			if err != nil {
 				return err
 			}
-			return l.Record(failbackRecord(findings, l.Float("rate")))
+			return l.SaveRecord(failbackRecord(findings, l.Float("rate")))
 		},
 	}
 }
@@ -82,16 +82,16 @@ type Return struct {
 
 func measureReturn(ctx context.Context, w *experiment.World) (f *Return, err error) {
 	f = &Return{Readiness: !w.Topology.Guards.ReadinessOff(), Absence: Absence{Fault: "kill", Region: victim, At: 3 * time.Second}}
-	load := w.Load("failback", workload.DefaultMix)
+	load := w.LoadConfig("failback", workload.DefaultMix)
 	f.Told, err = w.Judged(ctx, load, func(told experiment.Recording) error {
 		n := 12 * w.Int("subjects")
 		if _, err := told.Send(ctx, changes(w, 1, n, max(time.Second, time.Duration(n)*time.Millisecond), victim)); err != nil {
 			return err
 		}
-		if _, err := w.Settle(ctx); err != nil {
+		if _, err := w.AwaitReplication(ctx); err != nil {
 			return err
 		}
-		_, err := told.During(ctx, func(ctx context.Context) error { return f.awayAndBack(ctx, w, told) }, load)
+		_, err := told.SendDuring(ctx, func(ctx context.Context) error { return f.awayAndBack(ctx, w, told) }, load)
 		return err
 	})
 	if err == nil {
@@ -103,7 +103,7 @@ func measureReturn(ctx context.Context, w *experiment.World) (f *Return, err err
 // updateLoad returns a load of n writes to the -subjects keys, spread over the given duration and sent directly to
 // regions.
 func changes(w *experiment.World, seed uint64, n int, within time.Duration, regions ...string) gen.Config {
-	load := w.Load("failback", "counter=1,profile=1,tags=1,prefs=1")
+	load := w.LoadConfig("failback", "counter=1,profile=1,tags=1,prefs=1")
 	load.Workload.Seed, load.Workload.Keys, load.Workload.Reads = w.Seed()+seed, uint64(w.Int("subjects")), 0
 	load.Workload.Zipf = 1.01 // a low exponent spreads the writes over many keys
 	load.Rate, load.Duration = max(1, float64(n)/within.Seconds()), within
@@ -122,21 +122,21 @@ func (f *Return) awayAndBack(ctx context.Context, w *experiment.World, told expe
 		return err
 	}
 	others := w.Topology.Peers(victim)
-	had, err := w.Everything(others...)
+	had, err := w.AppliedByAny(others...)
 	if err != nil {
 		return err
 	}
 	f.Taken = before.Missing(meter.Own(had, victim))
-	w.Say("%s is killed; for %v the others change %d subjects", victim, w.Duration("away"), w.Int("subjects"))
+	w.Logf("%s is killed; for %v the others change %d subjects", victim, w.Duration("away"), w.Int("subjects"))
 	changed, err := told.Send(ctx, changes(w, 2, 24*w.Int("subjects"), w.Duration("away"), others...))
 	if err != nil {
 		return err
 	}
 	f.Changes = changed.Report.Total
-	if f.there, err = w.Everything(others...); err != nil {
+	if f.there, err = w.AppliedByAny(others...); err != nil {
 		return err
 	}
-	_, err = told.During(ctx, func(ctx context.Context) error {
+	_, err = told.SendDuring(ctx, func(ctx context.Context) error {
 		both, ctx := errgroup.WithContext(ctx)
 		both.Go(func() error { return f.watch(ctx, w, had) })
 		both.Go(func() error { return f.comeBack(ctx) })
@@ -153,7 +153,7 @@ const drainWithin, lookEvery = 2 * time.Minute, 20 * time.Millisecond
 func (f *Return) watch(ctx context.Context, w *experiment.World, had crdt.Vector) error {
 	begun := time.Now()
 	f.Lacked = had.Missing(f.there)
-	err := experiment.Until(ctx, drainWithin, lookEvery, func() (bool, error) {
+	err := experiment.PollUntil(ctx, drainWithin, lookEvery, func() (bool, error) {
 		now, err := w.Applied(victim)
 		if err != nil {
 			return false, nil
@@ -200,7 +200,7 @@ func failbackRecord(findings []*Return, rate float64) *report.Record {
 		f.Told.AddTo(&left, guard)
 		curve := report.CurveOf("readiness guard "+guard, trend.Thin(f.Missing, 200), func(p trend.Point) (x, y float64) { return p.At, p.Value })
 		chart.Curves = append(chart.Curves, curve)
-		r.Writes += uint64(f.Told.Of("counters", "tags", "registers").Checked)
+		r.Writes += uint64(f.Told.SumProperties("counters", "tags", "registers").Checked)
 		f.claim(r.Group("readiness guard " + guard + ": "))
 	}
 	r.Tables, r.Charts = []report.Table{back, reads, stale, left}, []report.Chart{chart}
@@ -216,8 +216,8 @@ func (f *Return) claim(of report.ClaimGroup) {
 	}
 	of.Headline().ClaimTiming(f.Lacked > 0 && f.Drained > 0 && f.Drained <= 10*time.Second, "a recovering region catches up within 10s", "%d entries in %.2f s", f.Lacked, f.Drained.Seconds())
 	of.ClaimTiming(f.Changes.OK == f.Changes.Count && f.Changes.Count > 0, "every change is acknowledged", "%d of %d", f.Changes.OK, f.Changes.Count)
-	left := f.Told.Of("counters", "tags", "registers")
+	left := f.Told.SumProperties("counters", "tags", "registers")
 	of.Headline().Claim(left.Violated == 0 && left.Checked > left.Unanswered, "nothing acknowledged is lost, doubled or resurrected, in any region", "%d violations in %d writes, %d with unknown outcome", left.Violated, left.Checked, left.Unanswered)
-	of.Claim(f.Told.Unfound == "", "what is lost, doubled and resurrected on purpose is found", "%s", cmp.Or(f.Told.Unfound, "true"))
+	of.Claim(f.Told.SelfTestFailure == "", "what is lost, doubled and resurrected on purpose is found", "%s", cmp.Or(f.Told.SelfTestFailure, "true"))
 	of.ClaimConverged(f.Told.Difference)
 }

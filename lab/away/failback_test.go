@@ -45,7 +45,7 @@ func TestFailback_Claims(t *testing.T) {
 		{func(_, off *Return) { off.Changes.OK-- }, []string{off + "every change is acknowledged"}},
 		{func(on, _ *Return) { on.Told.Properties[1].Violated = 1 }, []string{on + left}},
 		{func(_, off *Return) { off.Told.Properties[0].Violated = 1 }, []string{off + left}},
-		{func(_, off *Return) { off.Told.Unfound = "a lost tag" }, []string{off + "what is lost, doubled and resurrected on purpose is found"}},
+		{func(_, off *Return) { off.Told.SelfTestFailure = "a lost tag" }, []string{off + "what is lost, doubled and resurrected on purpose is found"}},
 		{func(_, off *Return) { off.Told.Difference = "eu differs" }, []string{off + "all regions converge"}},
 	} {
 		found := returns()
@@ -56,7 +56,7 @@ func TestFailback_Claims(t *testing.T) {
 
 // What was not measured holds no claim.
 func TestFailback_ClaimsOfNothingAreBroken(t *testing.T) {
-	nothing := &experiment.Judgement{Difference: "?", Unfound: "?"}
+	nothing := &experiment.Judgement{Difference: "?", SelfTestFailure: "?"}
 	reporttest.WantAllBroken(t, failbackRecord([]*Return{{Readiness: true, Told: nothing}, {Told: nothing}}, 500))
 }
 

@@ -43,17 +43,17 @@ func Failover() experiment.Experiment {
 			&cli.IntFlag{Name: "kills", Value: 20, Usage: "how many, with routers of each policy", Validator: experiment.AtLeast(1)},
 			&cli.FloatFlag{Name: "rate", Value: 500, Usage: "operations per second on all routers"},
 		},
-		Short:   map[string]string{"kills": "3"},
-		Running: true,
-		Takes:   8 * time.Minute, TakesShort: 90 * time.Second,
+		ShortFlags:           map[string]string{"kills": "3"},
+		SupportsRunningWorld: true,
+		Duration:             8 * time.Minute, ShortDuration: 90 * time.Second,
 		Run: func(ctx context.Context, l *experiment.Lab) error {
-			static, measured := *l.Base(), *l.Base()
+			static, measured := *l.BaseTopology(), *l.BaseTopology()
 			static.Router.Policy, measured.Router.Policy = "static", "measured"
 			findings, err := experiment.Measure(ctx, l, []*topology.Topology{&static, &measured}, measureKills)
 			if err != nil {
 				return err
 			}
-			return l.Record(failoverRecord(findings, l.Float("rate")))
+			return l.SaveRecord(failoverRecord(findings, l.Float("rate")))
 		},
 	}
 }
@@ -78,7 +78,7 @@ type Kill struct {
 
 func measureKills(ctx context.Context, w *experiment.World) (f *Kills, err error) {
 	f = &Kills{Policy: w.Topology.Router.Policy, Rounds: make([]Kill, w.Int("kills")), Outcomes: map[measure.Outcome]int{}}
-	load := w.Load("failover-"+f.Policy, workload.WholeMix)
+	load := w.LoadConfig("failover-"+f.Policy, workload.WholeMix)
 	f.Told, err = w.Judged(ctx, load, func(told experiment.Recording) error {
 		bar := progress.Start(w.Out(), f.Policy+" routers: kills", len(f.Rounds))
 		defer bar.End()
@@ -130,7 +130,7 @@ func home(ctx context.Context, t *topology.Topology) error {
 	}
 	defer c.Close()
 	var status struct{ Current, Policy string }
-	err = experiment.Until(ctx, homeWithin, 50*time.Millisecond, func() (bool, error) {
+	err = experiment.PollUntil(ctx, homeWithin, 50*time.Millisecond, func() (bool, error) {
 		return c.Get("/router/status", &status) == nil && status.Current == victim && status.Policy == t.Router.Policy, nil
 	})
 	if err != nil {
@@ -175,11 +175,11 @@ func failoverRecord(findings []*Kills, rate float64) *report.Record {
 func (f *Kills) claim(of report.ClaimGroup, gaps trend.Summary) {
 	of.Headline().ClaimTiming(gaps.Count > 0 && gaps.Median < 2, "a killed region's clients are served again within 2 s (median)", "%.2f s", gaps.Median)
 	of.Headline().ClaimTiming(gaps.Count > 0 && gaps.High <= 5, "and within 5 s, always", "%.2f s", gaps.High)
-	c := f.Told.Of("counters")
+	c := f.Told.SumProperties("counters")
 	of.Headline().Class(workload.Counter).Claim(c.Violated == 0 && c.Checked > c.Unanswered, "no acknowledged increment is lost, and none counts twice",
 		"%d counters wrong after %d writes, %d with unknown outcome", c.Violated, c.Checked, c.Unanswered)
 	f.Told.ClaimTold(of)
-	of.Claim(f.Told.Unfound == "", "an increment that was planted in the history is found missing", "%s", cmp.Or(f.Told.Unfound, "so is a planted write of every class"))
+	of.Claim(f.Told.SelfTestFailure == "", "an increment that was planted in the history is found missing", "%s", cmp.Or(f.Told.SelfTestFailure, "so is a planted write of every class"))
 	of.ClaimConverged(f.Told.Difference)
 }
 

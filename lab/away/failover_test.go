@@ -35,7 +35,7 @@ func TestFailover_Claims(t *testing.T) {
 		{told, func(f *Kills) { f.Told.Properties[1].Checked = 0 }},
 		{told, func(f *Kills) { f.Told.Properties[1].Undecided = []string{"one"} }},
 		{counts, func(f *Kills) { f.Told.Properties[0].Unanswered = 100 }},
-		{"an increment that was planted in the history is found missing", func(f *Kills) { f.Told.Unfound = "a lost increment" }},
+		{"an increment that was planted in the history is found missing", func(f *Kills) { f.Told.SelfTestFailure = "a lost increment" }},
 		{"all regions converge", func(f *Kills) { f.Told.Difference = "they differ" }},
 	} {
 		f := kills()
@@ -49,5 +49,5 @@ func TestFailover_Claims(t *testing.T) {
 
 // What was not measured holds no claim.
 func TestFailover_OfNothingHoldsNothing(t *testing.T) {
-	reporttest.WantAllBroken(t, failoverRecord([]*Kills{{Policy: "static", Told: &experiment.Judgement{Difference: "?", Unfound: "?"}}}, 500))
+	reporttest.WantAllBroken(t, failoverRecord([]*Kills{{Policy: "static", Told: &experiment.Judgement{Difference: "?", SelfTestFailure: "?"}}}, 500))
 }

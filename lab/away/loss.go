@@ -48,15 +48,15 @@ func Loss() experiment.Experiment {
 			&cli.StringFlag{Name: "region", Usage: "the `REGION` that it happens to", DefaultText: "any"},
 			&cli.DurationFlag{Name: "limit", Value: 5 * time.Minute, Usage: "how long a round may take", Validator: experiment.AtLeast(latest + slowest)},
 		},
-		Short:   map[string]string{"rounds": "2", "rate": "300"},
-		Running: true,
-		Takes:   16 * time.Minute, TakesShort: 2 * time.Minute,
+		ShortFlags:           map[string]string{"rounds": "2", "rate": "300"},
+		SupportsRunningWorld: true,
+		Duration:             16 * time.Minute, ShortDuration: 2 * time.Minute,
 		Run: func(ctx context.Context, l *experiment.Lab) error {
 			if err := validateLoss(l); err != nil {
 				return err
 			}
 			var findings []*Losses
-			err := l.In(ctx, l.Base(), func(w *experiment.World) error {
+			err := l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
 				for _, fault := range l.StringSlice("fault") {
 					f, err := measureLosses(ctx, w, fault)
 					if err != nil {
@@ -71,13 +71,13 @@ func Loss() experiment.Experiment {
 			if err != nil {
 				return err
 			}
-			return l.Record(lossRecord(findings))
+			return l.SaveRecord(lossRecord(findings))
 		},
 	}
 }
 
 func validateLoss(l *experiment.Lab) error {
-	names, region := l.Base().Names(), l.String("region")
+	names, region := l.BaseTopology().Names(), l.String("region")
 	for _, fault := range l.StringSlice("fault") {
 		if fault != killed && fault != destroyed {
 			return fmt.Errorf("fault: %q: want %s or %s", fault, killed, destroyed)
@@ -120,9 +120,9 @@ func measureLosses(ctx context.Context, w *experiment.World, fault string) (f *L
 	if region := w.String("region"); region != "" {
 		regions = []string{region}
 	}
-	w.Lost = map[string]bool{}
+	w.LostDisks = map[string]bool{}
 	if fault == destroyed {
-		w.Lost = nil
+		w.LostDisks = nil
 	}
 	loads := lossLoads(w, fault)
 	f.Told, err = w.Judged(ctx, loads[0], func(told experiment.Recording) error {
@@ -150,12 +150,12 @@ func measureLosses(ctx context.Context, w *experiment.World, fault string) (f *L
 // lossLoads returns one load through the routers and two loads sent directly to the regions, with X-Ack: local and
 // X-Ack: peer. Each direct load sends 50 writes per second to each region.
 func lossLoads(w *experiment.World, fault string) []gen.Config {
-	routers := w.Load("loss-"+fault, workload.WholeMix)
-	alone := w.Load("loss-"+fault, workload.DefaultMix)
+	routers := w.LoadConfig("loss-"+fault, workload.WholeMix)
+	alone := w.LoadConfig("loss-"+fault, workload.DefaultMix)
 	alone.Places, alone.Regions, alone.Workload.Reads = gen.Regions(w.Topology), nil, 0
 	alone.Rate, alone.Ack = float64(50*len(alone.Places)), local
 	both := alone
-	both.Workload.Mix, both.Ack = w.Load("", "counter=20,profile=20,tags=20,prefs=20,handle=20").Workload.Mix, peer
+	both.Workload.Mix, both.Ack = w.LoadConfig("", "counter=20,profile=20,tags=20,prefs=20,handle=20").Workload.Mix, peer
 	return []gen.Config{routers, alone, both}
 }
 

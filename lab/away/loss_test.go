@@ -39,7 +39,7 @@ func TestLoss_Claims(t *testing.T) {
 		{func(f *Losses) { f.Rounds[0].Difference = "they differ" }, []string{"destroyed: all regions hold the same after each round"}},
 		{func(f *Losses) { f.Told.Difference = "they differ" }, []string{"destroyed: all regions hold the same after each round"}},
 		{func(f *Losses) { f.Unchecked = 1 }, []string{"destroyed: each round had some of every class to miss, from every region"}},
-		{func(f *Losses) { f.Told.Unfound = "a lost tag" }, []string{planted}},
+		{func(f *Losses) { f.Told.SelfTestFailure = "a lost tag" }, []string{planted}},
 		{func(f *Losses) { f.Acks[Kind{workload.Tags, local}] = Acks{2, 1, time.Second} }, []string{"destroyed: lost unreplicated writes were younger than 1s", "destroyed: RPO of tags, `X-Ack: local`"}},
 	} {
 		f := losses()
@@ -50,7 +50,7 @@ func TestLoss_Claims(t *testing.T) {
 
 // Of nothing, no claim holds.
 func TestLoss_OfNoRounds(t *testing.T) {
-	reporttest.WantAllBroken(t, lossRecord([]*Losses{{Fault: destroyed, Told: &experiment.Judgement{Unfound: "?"}}}))
+	reporttest.WantAllBroken(t, lossRecord([]*Losses{{Fault: destroyed, Told: &experiment.Judgement{SelfTestFailure: "?"}}}))
 }
 
 // A round counts what its region had acknowledged before it was lost, and what is gone of that.

@@ -35,14 +35,14 @@ func Ownership() experiment.Experiment {
 		Flags: []cli.Flag{
 			&cli.IntFlag{Name: "rounds", Value: 48, Usage: "how many regions are taken away, in turn by each fault", Validator: experiment.AtLeast(1)},
 		},
-		Short: map[string]string{"rounds": "6"},
-		Takes: 15 * time.Minute, TakesShort: 2 * time.Minute,
+		ShortFlags: map[string]string{"rounds": "6"},
+		Duration:   15 * time.Minute, ShortDuration: 2 * time.Minute,
 		Run: func(ctx context.Context, l *experiment.Lab) error {
-			found, err := experiment.Measure(ctx, l, []*topology.Topology{l.Base()}, measureOwners)
+			found, err := experiment.Measure(ctx, l, []*topology.Topology{l.BaseTopology()}, measureOwners)
 			if err != nil {
 				return err
 			}
-			return l.Record(ownershipRecord(found[0]))
+			return l.SaveRecord(ownershipRecord(found[0]))
 		},
 	}
 }
@@ -67,7 +67,7 @@ const before, undecided = time.Second, 6 * time.Second
 
 func measureOwners(ctx context.Context, w *experiment.World) (f *Owners, err error) {
 	f = &Owners{Rounds: make([]Owner, w.Int("rounds"))}
-	load := w.Load("ownership", "handle=9,counter=1") // the checker uses the counters to find where a lost log ends
+	load := w.LoadConfig("ownership", "handle=9,counter=1") // the checker uses the counters to find where a lost log ends
 	load.Rate, load.Workload.Releases = 150, true
 	f.Told, err = w.Judged(ctx, load, func(told experiment.Recording) error {
 		bar := progress.Start(w.Out(), "regions are taken away", len(f.Rounds))
@@ -75,7 +75,7 @@ func measureOwners(ctx context.Context, w *experiment.World) (f *Owners, err err
 		for i := range f.Rounds {
 			home := w.Topology.Names()[i%len(w.Topology.Regions)]
 			f.Rounds[i].Absence = Absence{Fault: faults()[i%len(faults())], Region: home, At: before, Away: undecided}
-			w.Lost[home] = w.Lost[home] || f.Rounds[i].Fault == "destroy"
+			w.LostDisks[home] = w.LostDisks[home] || f.Rounds[i].Fault == "destroy"
 			if err := w.AwaitOwners(ctx, home); err != nil {
 				return err
 			}
@@ -85,7 +85,7 @@ func measureOwners(ctx context.Context, w *experiment.World) (f *Owners, err err
 			}
 			bar.Step()
 		}
-		_, err := w.Settle(ctx)
+		_, err := w.AwaitReplication(ctx)
 		return err
 	})
 	if err == nil {
@@ -140,7 +140,7 @@ func (f *Owners) claim(of report.ClaimGroup) {
 	if _, waited := f.of("stop"); waited.Count > 0 {
 		of.ClaimTiming(waited.High <= 1, "when a region is stopped, no client waits for more than 1 s", "%.2f s", waited.High)
 	}
-	told := f.Told.Of("handles")
+	told := f.Told.SumProperties("handles")
 	of.Claim(told.Checked > told.Unanswered && told.Violated == 0, "the history of every handle is linearizable, and none has two claimants",
 		"%d of %d handles are wrong or inconclusive, after %d operations, %d with unknown outcome", told.Violated, f.Handles, told.Checked, told.Unanswered)
 	of.ClaimConverged(f.Told.Difference)

@@ -129,7 +129,7 @@ func lossRecord(findings []*Losses) *report.Record {
 		back.Curves = append(back.Curves, f.curve(" serves", ready), f.curve(" whole", whole))
 		gone.Curves = append(gone.Curves, f.curve("", age))
 		f.Told.AddTo(&told, f.Fault)
-		r.Writes += uint64(f.Told.Of("counters", "tags", "registers").Checked)
+		r.Writes += uint64(f.Told.SumProperties("counters", "tags", "registers").Checked)
 		f.claim(r.Group(f.Fault + ": "))
 	}
 	r.Tables, r.Charts = []report.Table{classes, spread, told, rounds}, []report.Chart{back, gone}
@@ -156,12 +156,12 @@ func (f *Losses) claim(of report.ClaimGroup) {
 			equal++
 		}
 	}
-	left := f.Told.Of("counters", "tags", "registers", "handles")
+	left := f.Told.SumProperties("counters", "tags", "registers", "handles")
 	of.Headline().Claim(left.Violated == 0 && left.Checked > left.Unanswered, "no write acknowledged as durable is missing", "%d violations in %d writes, %d with unknown outcome", left.Violated, left.Checked, left.Unanswered)
 	f.claimEntries(of)
 	of.Claim(difference == "" && n > 0, "all regions hold the same after each round", "%d of %d; %s", equal, n, cmp.Or(difference, "and in the end"))
 	of.Claim(f.Unchecked == 0 && n > 0, "each round had some of every class to miss, from every region", "%d kinds were not there", f.Unchecked)
-	of.Claim(f.Told.Unfound == "", "what there is not is missed: a write of each class, and an increment", "%s", cmp.Or(f.Told.Unfound, "true"))
+	of.Claim(f.Told.SelfTestFailure == "", "what there is not is missed: a write of each class, and an increment", "%s", cmp.Or(f.Told.SelfTestFailure, "true"))
 	if f.Fault == destroyed {
 		var alone Acks
 		for _, class := range workload.Usual() {
@@ -197,6 +197,6 @@ func (f *Losses) claimKind(of report.ClaimGroup, k Kind) {
 		of.ClaimTiming(a.Given > 0 && a.Age < recent, text, "%s, in %d rounds", a, len(f.Rounds))
 		return
 	}
-	wrong := f.Told.Of(audit.PropertyOf(k.Class)).Violated
+	wrong := f.Told.SumProperties(audit.PropertyOf(k.Class)).Violated
 	of.Claim(a.Given > 0 && wrong == 0, text, "%s, in %d rounds; %d violations", a, len(f.Rounds), wrong)
 }

@@ -148,10 +148,10 @@ func run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 			Rate: c.Float("rate"), Reads: c.Int("reads"), Mix: c.String("mix"), Keys: c.Uint64("keys"),
 			Duration: c.Duration("duration"), Rounds: c.Int("rounds"), Seed: c.Uint64("seed"), Secure: world.Trust != "",
 		},
-		Started: time.Now(), Machine: gen.ThisMachine(), Network: report.NetworkOf(l.Base()),
+		Started: time.Now(), Machine: gen.ThisMachine(), Network: report.NetworkOf(l.BaseTopology()),
 	}
 	r.Machine.Commit = cmp.Or(r.Machine.Commit, experiment.Commit(ctx, c.String("root")))
-	err = l.In(ctx, world, func(w *experiment.World) error {
+	err = l.WithWorld(ctx, world, func(w *experiment.World) error {
 		if err := r.measure(ctx, w); err != nil {
 			return err
 		}
@@ -191,7 +191,7 @@ func figures(c *cli.Command) (io.WriteCloser, error) {
 
 // measure warms up the world and runs all rounds.
 func (r *Report) measure(ctx context.Context, w *experiment.World) (err error) {
-	m := meter.New(w.Topology, w.Parts, time.Second, w.Databases.Database)
+	m := meter.New(w.Topology, w.Processes, time.Second, w.Databases.Database)
 	m.Watch("lab", os.Getpid())
 	metering, ctx := errgroup.WithContext(ctx)
 	ctx, stop := context.WithCancel(ctx)
@@ -200,19 +200,19 @@ func (r *Report) measure(ctx context.Context, w *experiment.World) (err error) {
 		stop()
 		err = errors.Join(metering.Wait(), err)
 	}()
-	w.Say("warming up") // fills caches, and the routers' pools of connections
+	w.Logf("warming up") // fills caches, and the routers' pools of connections
 	if _, err := r.load(ctx, w, m, routed, 0, 5*time.Second); err != nil {
 		return err
 	}
 	for round := 1; round <= r.Rounds; round++ {
 		for _, way := range []string{straight, routed} {
-			w.Say("round %d of %d, %s: %g operations/s for %v", round, r.Rounds, way, r.Rate, r.Duration)
+			w.Logf("round %d of %d, %s: %g operations/s for %v", round, r.Rounds, way, r.Rate, r.Duration)
 			one, err := r.run(ctx, w, m, way, round)
 			if err != nil {
 				return fmt.Errorf("round %d, %s: %w", round, way, err)
 			}
 			r.Runs = append(r.Runs, one)
-			w.Say("  %.0f operations/s succeeded, write p99 %s ms, all regions equal after %s s",
+			w.Logf("  %.0f operations/s succeeded, write p99 %s ms, all regions equal after %s s",
 				one.Load.Total.PerSecond, report.Milliseconds(one.Load.Writes.P99), report.Seconds(one.Drain))
 		}
 	}
@@ -224,7 +224,7 @@ func (r *Report) run(ctx context.Context, w *experiment.World, m *meter.Meter, w
 	if err != nil {
 		return nil, err
 	}
-	drain, err := w.Settle(ctx)
+	drain, err := w.AwaitReplication(ctx)
 	return &Run{
 		Round: round,
 		Way:   way, Load: result.Report, Drain: drain, Op: result.PerOperation(),
@@ -238,7 +238,7 @@ func (r *Report) load(ctx context.Context, w *experiment.World, m *meter.Meter, 
 		r.First = first
 		m.Watch("gen", pid)
 	}
-	return w.Generate(ctx, started, "-rate", fmt.Sprint(r.Rate), "-reads", fmt.Sprint(r.Reads), "-duration", duration.String(),
+	return w.RunGenerator(ctx, started, "-rate", fmt.Sprint(r.Rate), "-reads", fmt.Sprint(r.Reads), "-duration", duration.String(),
 		"-mix", r.Mix, "-keys", fmt.Sprint(r.Keys), "-seed", fmt.Sprint(r.Seed+uint64(round)), "-prefix", "bench-",
 		fmt.Sprintf("-straight=%t", way == straight))
 }

@@ -53,13 +53,13 @@ func Experiment() experiment.Experiment {
 			&cli.DurationFlag{Name: "duration", Value: 10 * time.Minute, Usage: "how long that is, in whole seconds", Validator: load.Lasts},
 			&cli.IntFlag{Name: "rounds", Value: 3, Usage: "how often that is done", Validator: experiment.AtLeast(1)},
 		),
-		Short: map[string]string{"rate": "300", "duration": "5s", "rounds": "1"},
-		Run:   run,
+		ShortFlags: map[string]string{"rate": "300", "duration": "5s", "rounds": "1"},
+		Run:        run,
 	}
 }
 
 func run(ctx context.Context, l *experiment.Lab) error {
-	world := *l.Base()
+	world := *l.BaseTopology()
 	world.Relay.Enabled = false
 	f := &finding{From: l.String("from"), To: l.String("to")}
 	if err := linked(&world, f.From, f.To); err != nil {
@@ -70,10 +70,10 @@ func run(ctx context.Context, l *experiment.Lab) error {
 		return err
 	}
 	f.Load = asked.At(l.Float("rate"), l.Duration("duration"))
-	if err := l.In(ctx, &world, func(w *experiment.World) error { return f.measure(ctx, w, l.Int("rounds")) }); err != nil {
+	if err := l.WithWorld(ctx, &world, func(w *experiment.World) error { return f.measure(ctx, w, l.Int("rounds")) }); err != nil {
 		return err
 	}
-	return l.Record(f.record())
+	return l.SaveRecord(f.record())
 }
 
 // validateLink returns an error unless from and to are two different regions of world.
@@ -102,12 +102,12 @@ func (f *finding) measure(ctx context.Context, w *experiment.World, rounds int) 
 	}
 	defer log.close()
 	for i := range rounds {
-		w.Say("round %d of %d: %s no longer reads %s, to which %s go for %v", i+1, rounds, f.To, f.From, f.Load.Pace(), f.Load.Duration)
+		w.Logf("round %d of %d: %s no longer reads %s, to which %s go for %v", i+1, rounds, f.To, f.From, f.Load.Pace(), f.Load.Duration)
 		r, err := f.round(ctx, w, log)
 		if err != nil {
 			return fmt.Errorf("round %d: %w", i+1, err)
 		}
-		w.Say("%s has all after %.1f s: %.0f events/s, and %.0f once they came", f.To, r.took(), r.speed(), r.flow())
+		w.Logf("%s has all after %.1f s: %.0f events/s, and %.0f once they came", f.To, r.took(), r.speed(), r.flow())
 		f.Rounds = append(f.Rounds, r)
 		f.Load.Seed++
 	}

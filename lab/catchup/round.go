@@ -84,7 +84,7 @@ func (f *finding) round(ctx context.Context, w *experiment.World, log *log) (*ro
 		return nil, fmt.Errorf("%d events of %s reached %s while the link was cut: the figure would not be of one link", at.events-had.events, f.From, f.To)
 	}
 	r.Entries, r.Events = head.entries-had.entries, head.events-had.events
-	w.Say("%s lacks %d events in %d entries; healing the link", f.To, r.Events, r.Entries)
+	w.Logf("%s lacks %d events in %d entries; healing the link", f.To, r.Events, r.Entries)
 	return r, f.drain(ctx, network, log, head, r)
 }
 
@@ -92,7 +92,7 @@ func (f *finding) round(ctx context.Context, w *experiment.World, log *log) (*ro
 // It returns the head of the log.
 func (f *finding) rest(ctx context.Context, w *experiment.World, log *log) (head reach, err error) {
 	var since time.Time
-	err = experiment.Until(ctx, patience, lookEvery, func() (bool, error) {
+	err = experiment.PollUntil(ctx, patience, lookEvery, func() (bool, error) {
 		now, err := log.in(ctx, f.From)
 		if err != nil || now != head {
 			head, since = now, time.Now()
@@ -119,7 +119,7 @@ func (f *finding) drain(ctx context.Context, network *links.Network, log *log, h
 		return err
 	}
 	limit := max(patience, f.Load.Duration)
-	err := experiment.Until(ctx, limit, lookEvery, func() (bool, error) {
+	err := experiment.PollUntil(ctx, limit, lookEvery, func() (bool, error) {
 		at, err := log.in(ctx, f.To)
 		if err != nil {
 			return false, err

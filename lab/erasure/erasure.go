@@ -41,8 +41,8 @@ func Experiment() experiment.Experiment {
 			&cli.FloatFlag{Name: "log-rate", Value: 8000, Usage: "writes per second on all regions together while the logs are measured", Validator: experiment.AtLeast(1.0)},
 			&cli.DurationFlag{Name: "log-duration", Value: 3 * time.Minute, Usage: "how long each stack gets them, in whole seconds", Validator: isLogDuration},
 		},
-		Short: map[string]string{"people": "40", "age": "20s", "rate": "30", "log-rate": "300", "log-duration": "5s"},
-		Takes: 12 * time.Minute, TakesShort: 2 * time.Minute,
+		ShortFlags: map[string]string{"people": "40", "age": "20s", "rate": "30", "log-rate": "300", "log-duration": "5s"},
+		Duration:   12 * time.Minute, ShortDuration: 2 * time.Minute,
 		Run: run,
 	}
 }
@@ -95,11 +95,11 @@ type trial struct {
 
 func run(ctx context.Context, l *experiment.Lab) error {
 	for _, name := range []string{cutOff, killed, restored} {
-		if _, err := l.Base().Region(name); err != nil {
+		if _, err := l.BaseTopology().Region(name); err != nil {
 			return err
 		}
 	}
-	if err := load.Install(ctx, func(note string) { l.Say("%s", note) }); err != nil {
+	if err := load.Install(ctx, func(note string) { l.Logf("%s", note) }); err != nil {
 		return err
 	}
 	t := newTrial(l)
@@ -113,19 +113,19 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	}
 	r := t.record()
 	recordLogs(r, steady, t.Logs[0], t.Logs[1])
-	return l.Record(r)
+	return l.SaveRecord(r)
 }
 
 // run performs the erasures in a fresh world, under a background load whose history is checked.
 func (t *trial) run(ctx context.Context, l *experiment.Lab) error {
-	world := *l.Base()
+	world := *l.BaseTopology()
 	world.Retention.LogAge, world.Retention.Idempotency = l.Duration("age"), l.Duration("age")
-	return l.In(ctx, &world, func(w *experiment.World) (err error) {
-		t.World, w.Shared, w.Lost[restored] = w, true, true
-		others := w.Load("erasure", "counter=3,profile=2,tags=2,prefs=2,handle=1,text=1")
+	return l.WithWorld(ctx, &world, func(w *experiment.World) (err error) {
+		t.World, w.HasOtherWriters, w.LostDisks[restored] = w, true, true
+		others := w.LoadConfig("erasure", "counter=3,profile=2,tags=2,prefs=2,handle=1,text=1")
 		others.Workload.Keys, others.Ack = 1000, "peer"
 		t.Told, err = w.Judged(ctx, others, func(told experiment.Recording) error {
-			_, err := told.During(ctx, t.measure, others)
+			_, err := told.SendDuring(ctx, t.measure, others)
 			return err
 		})
 		return err

@@ -21,7 +21,7 @@ func (t *trial) orderUnderFaults(ctx context.Context, r *round) error {
 	if err := errors.Join(err, err2, err3); err != nil {
 		return err
 	}
-	if err := experiment.Break(ctx, cut); err != nil {
+	if err := experiment.InjectFault(ctx, cut); err != nil {
 		return err
 	}
 	begun := time.Now()
@@ -39,16 +39,16 @@ func (t *trial) orderUnderFaults(ctx context.Context, r *round) error {
 	if err := t.writeLate(r); err != nil {
 		return err
 	}
-	_, err = experiment.Mend(ctx, cut)
+	_, err = experiment.HealFault(ctx, cut)
 	r.Faults = time.Since(begun)
 	return err
 }
 
 func suffer(ctx context.Context, fault chaos.Fault) error {
-	if err := experiment.Break(ctx, fault); err != nil {
+	if err := experiment.InjectFault(ctx, fault); err != nil {
 		return err
 	}
-	_, err := experiment.Mend(ctx, fault)
+	_, err := experiment.HealFault(ctx, fault)
 	return err
 }
 

@@ -47,13 +47,13 @@ const sampleEvery = 2 * time.Second
 
 // fillLogs sends the same load to a world with the default log_age, and to one with -age.
 func fillLogs(ctx context.Context, l *experiment.Lab, steady load.Load) ([]*filling, error) {
-	long, short := *l.Base(), *l.Base()
+	long, short := *l.BaseTopology(), *l.BaseTopology()
 	long.Retention.LogAge, short.Retention.LogAge = 0, l.Duration("age")
 	return experiment.Measure(ctx, l, []*topology.Topology{&long, &short}, func(ctx context.Context, w *experiment.World) (*filling, error) {
 		f, begun := &filling{Age: w.Topology.Retention.Age()}, time.Now()
-		w.Say("%s for %v, with a log_age of %v", steady.Pace(), steady.Duration, f.Age)
+		w.Logf("%s for %v, with a log_age of %v", steady.Pace(), steady.Duration, f.Age)
 		var failed error
-		end := experiment.Every(sampleEvery, func() {
+		end := experiment.RunEvery(sampleEvery, func() {
 			s, err := takeSample(ctx, w, begun)
 			f.Samples, failed = append(f.Samples, s), errors.Join(failed, err)
 		})
@@ -67,7 +67,7 @@ func (f *filling) fill(ctx context.Context, w *experiment.World, steady load.Loa
 	if f.Answers, err = steady.Send(ctx, w.Topology.Regions...); err != nil {
 		return err
 	}
-	if _, err := w.Settle(ctx); err != nil {
+	if _, err := w.AwaitReplication(ctx); err != nil {
 		return err
 	}
 	if f.Loaded, err = takeSample(ctx, w, begun); err != nil || f.Age != w.Duration("age") {
@@ -85,7 +85,7 @@ func (q *quiet) wait(ctx context.Context, w *experiment.World, begun time.Time) 
 		return err
 	}
 	written := time.Now()
-	w.Say("writing nothing for %v", age)
+	w.Logf("writing nothing for %v", age)
 	before, err := last.Search(ctx, w)
 	if err != nil {
 		return err
@@ -134,7 +134,7 @@ func sampleOf(ctx context.Context, w *experiment.World, region string) (s sample
 		(select coalesce(sum(pg_total_relation_size(relid)), 0)::bigint from pg_partition_tree('entry') where isleaf)
 		from entry`).Scan(&s.Entries, &s.Oldest, &s.Tables)
 	if err == nil {
-		s.Stream, err = bytesBelow(filepath.Join(w.State(), region))
+		s.Stream, err = bytesBelow(filepath.Join(w.StateDir(), region))
 	}
 	return s, err
 }

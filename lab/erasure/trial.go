@@ -12,7 +12,7 @@ import (
 )
 
 func (t *trial) measure(ctx context.Context) error {
-	t.Say("writing %d people", t.Int("people"))
+	t.Logf("writing %d people", t.Int("people"))
 	if err := t.people.WriteAll(ctx, clientsOf(t.World, t.Topology.Names()...), slices.Concat(t.others, t.calm.persons, t.faulty.persons)); err != nil {
 		return err
 	}
@@ -39,7 +39,7 @@ func (t *trial) measure(ctx context.Context) error {
 
 // search waits for replication, and then searches all regions for markers.
 func (t *trial) search(ctx context.Context) (people.Traces, error) {
-	if _, err := t.Settle(ctx); err != nil {
+	if _, err := t.AwaitReplication(ctx); err != nil {
 		return nil, err
 	}
 	return t.people.Search(ctx, t.World)
@@ -66,7 +66,7 @@ type round struct {
 // erase rewrites the people of r, so that their data is in the logs and in stored idempotent responses, and then erases
 // them by calling order.
 func (t *trial) erase(ctx context.Context, r *round, order func(context.Context, *round) error) error {
-	t.Say("erasing %d people %s", len(r.persons), r.Name)
+	t.Logf("erasing %d people %s", len(r.persons), r.Name)
 	regions := clientsOf(t.World, t.Topology.Names()...)
 	if err := t.people.WriteAll(ctx, regions, r.persons); err != nil {
 		return err

@@ -27,18 +27,18 @@ an experiment could not be completed.
 For example: pangea exp all -short, or pangea exp all -only lww,crdt`
 
 // Suite is a list of experiments, in the order in which they run.
-type Table []Experiment
+type Suite []Experiment
 
 // Commands returns a command for each experiment, plus the commands "all" and "ledger".
-func (t Table) Commands() []*cli.Command {
+func (t Suite) Commands() []*cli.Command {
 	all := &cli.Command{
 		Name:        "all",
 		Usage:       "run all experiments, and write the consistency ledger",
 		Description: allHelp,
 		Flags: []cli.Flag{
-			&cli.BoolFlag{Name: "short", Usage: "the short form of each; records are left in " + shortIn},
+			&cli.BoolFlag{Name: "short", Usage: "the short form of each; records are left in " + scratchResultsDir},
 			&cli.IntFlag{Name: "seed", Value: 1, Usage: "random seed of each experiment"},
-			&cli.StringFlag{Name: "out", Value: recordsIn, Usage: "`DIRECTORY` of the records, below the root"},
+			&cli.StringFlag{Name: "out", Value: resultsDir, Usage: "`DIRECTORY` of the records, below the root"},
 			&cli.StringSliceFlag{Name: "only", Usage: "run only the experiments with these `NAMES`", DefaultText: "all"},
 		},
 		Action: local.Founding(t.run),
@@ -52,8 +52,8 @@ func (t Table) Commands() []*cli.Command {
 
 // selectByName returns the named experiments, or all if names is empty. Only experiments with a Duration can be
 // selected.
-func (t Table) choose(names []string) (Table, error) {
-	all := slices.DeleteFunc(slices.Clone(t), func(x Experiment) bool { return x.Takes == 0 })
+func (t Suite) selectByName(names []string) (Suite, error) {
+	all := slices.DeleteFunc(slices.Clone(t), func(x Experiment) bool { return x.Duration == 0 })
 	for _, name := range names {
 		if !slices.Contains(all.names(), name) {
 			return nil, fmt.Errorf("only: unknown experiment %q: they are %s", name, strings.Join(all.names(), ", "))
@@ -65,15 +65,15 @@ func (t Table) choose(names []string) (Table, error) {
 	return slices.DeleteFunc(all, func(x Experiment) bool { return !slices.Contains(names, x.Name) }), nil
 }
 
-func (t Table) names() (names []string) {
+func (t Suite) names() (names []string) {
 	for _, x := range t {
 		names = append(names, x.Name)
 	}
 	return names
 }
 
-func (t Table) run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
-	due, err := t.choose(c.StringSlice("only"))
+func (t Suite) run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
+	due, err := t.selectByName(c.StringSlice("only"))
 	if err != nil {
 		return err
 	}
@@ -86,26 +86,26 @@ func (t Table) run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	out := c.Root().Writer
 	var outcomes []outcome
 	for i, x := range due {
-		fmt.Fprintf(out, "\n%d of %d: %s, about %v; all that is left takes about %v\n\n", i+1, len(due), x.Name, due[i:i+1].take(c), due[i:].take(c))
-		outcomes = append(outcomes, x.runBy(ctx, c))
+		fmt.Fprintf(out, "\n%d of %d: %s, about %v; all that is left takes about %v\n\n", i+1, len(due), x.Name, due[i:i+1].estimatedDuration(c), due[i:].estimatedDuration(c))
+		outcomes = append(outcomes, x.runWithFlagsOf(ctx, c))
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
 	}
 	printOutcomes(out, outcomes)
-	if err := t.writeLedger(directory(c), out); err != nil {
+	if err := t.writeLedger(outputDir(c), out); err != nil {
 		return err
 	}
-	return verdictOf(outcomes)
+	return failureSummary(outcomes)
 }
 
 // estimatedDuration returns roughly how long the suite takes, honouring the flag -short.
-func (t Table) take(c *cli.Command) (sum time.Duration) {
+func (t Suite) estimatedDuration(c *cli.Command) (sum time.Duration) {
 	for _, x := range t {
 		if c.Bool("short") {
-			sum += x.TakesShort
+			sum += x.ShortDuration
 		} else {
-			sum += x.Takes
+			sum += x.Duration
 		}
 	}
 	return sum
@@ -118,21 +118,21 @@ measured, with the command that measures it.
 
 For example: pangea exp ledger, or pangea exp ledger -results .pangea/results`
 
-func (t Table) ledgerCommand() *cli.Command {
+func (t Suite) ledgerCommand() *cli.Command {
 	return &cli.Command{
 		Name:        "ledger",
 		Usage:       "write the consistency ledger from the records of the experiments",
 		Description: ledgerHelp,
-		Flags:       []cli.Flag{&cli.StringFlag{Name: "results", Value: recordsIn, Usage: "`DIRECTORY` of the records, below the root"}},
+		Flags:       []cli.Flag{&cli.StringFlag{Name: "results", Value: resultsDir, Usage: "`DIRECTORY` of the records, below the root"}},
 		Action: local.WithStack(func(_ context.Context, c *cli.Command, _ *stack.Stack) error {
-			return t.writeLedger(below(c, c.String("results")), c.Root().Writer)
+			return t.writeLedger(resolvePath(c, c.String("results")), c.Root().Writer)
 		}),
 	}
 }
 
 // writeLedger generates ledger.md from the directory records, and writes it to the parent of that directory.
-func (t Table) writeLedger(records string, out io.Writer) error {
-	wanted, err := t.choose(nil)
+func (t Suite) writeLedger(records string, out io.Writer) error {
+	wanted, err := t.selectByName(nil)
 	if err != nil {
 		return err
 	}
@@ -149,7 +149,7 @@ func (t Table) writeLedger(records string, out io.Writer) error {
 }
 
 // failureSummary returns an error that names the failed experiments, or nil if none failed.
-func verdictOf(outcomes []outcome) error {
+func failureSummary(outcomes []outcome) error {
 	var broken []string
 	for _, o := range outcomes {
 		if o.err != nil {

@@ -25,33 +25,33 @@ import (
 
 // Experiment defines an experiment: its command line and the function that runs it.
 type Experiment struct {
-	Name    string // name of the command, the task and the record
-	Aliases []string
-	Usage   string // one-line summary
-	Help    string // description of the method and the claims
-	Flags   []cli.Flag
-	Short   map[string]string // flag values that -short implies
-	Running bool              // whether -running can target an already running world
+	Name                 string // name of the command, the task and the record
+	Aliases              []string
+	Usage                string // one-line summary
+	Help                 string // description of the method and the claims
+	Flags                []cli.Flag
+	ShortFlags           map[string]string // flag values that -short implies
+	SupportsRunningWorld bool              // whether -running can target an already running world
 	// Duration and ShortDuration estimate the run time on two processors, without and with -short. `exp all` skips
 	// experiments whose Duration is zero.
-	Takes, TakesShort time.Duration
-	Run               func(context.Context, *Lab) error
+	Duration, ShortDuration time.Duration
+	Run                     func(context.Context, *Lab) error
 }
 
 // Directories for the records of full runs and of -short runs, relative to the root.
-const recordsIn, shortIn = "docs/results", ".pangea/results"
+const resultsDir, scratchResultsDir = "docs/results", ".pangea/results"
 
 // Command returns the command that runs the experiment.
 func (x Experiment) Command() *cli.Command {
 	flags := append(slices.Clone(x.Flags),
-		&cli.BoolFlag{Name: "short", Usage: "take a minute, to see that all works; the record is left in " + shortIn},
+		&cli.BoolFlag{Name: "short", Usage: "take a minute, to see that all works; the record is left in " + scratchResultsDir},
 		&cli.IntFlag{Name: "seed", Value: 1, Usage: "random seed for keys and values"},
-		&cli.StringFlag{Name: "out", Value: recordsIn, Usage: "`DIRECTORY` of the records, below the root; outside of a checkout " + shortIn},
+		&cli.StringFlag{Name: "out", Value: resultsDir, Usage: "`DIRECTORY` of the records, below the root; outside of a checkout " + scratchResultsDir},
 		&cli.StringFlag{Name: "name", Usage: "what the record is called; one of the same name is replaced", DefaultText: "as the command"},
 		program.JSONFlag(),
 	)
-	if x.Running {
-		flags = append(flags, &cli.BoolFlag{Name: "running", Usage: "use the running world (or containers) instead of a fresh stack: parts that need another topology.yaml are skipped, claims of speed do not count, and the default seed differs each time; the record is left in " + shortIn})
+	if x.SupportsRunningWorld {
+		flags = append(flags, &cli.BoolFlag{Name: "running", Usage: "use the running world (or containers) instead of a fresh stack: parts that need another topology.yaml are skipped, claims of speed do not count, and the default seed differs each time; the record is left in " + scratchResultsDir})
 	}
 	return &cli.Command{
 		Name: x.Name, Aliases: x.Aliases, Usage: x.Usage, Description: x.Help, Flags: flags,
@@ -64,7 +64,7 @@ func (x Experiment) run(ctx context.Context, c *cli.Command, s *stack.Stack) err
 	if err != nil {
 		return err
 	}
-	if err := l.shorten(x.Short); err != nil {
+	if err := l.applyShortFlags(x.ShortFlags); err != nil {
 		return err
 	}
 	err = x.Run(ctx, l)

@@ -9,7 +9,7 @@ import (
 )
 
 // InjectFault injects f, and adds the fault's name to any error.
-func Break(ctx context.Context, f chaos.Fault) error {
+func InjectFault(ctx context.Context, f chaos.Fault) error {
 	if err := f.Inject(ctx); err != nil {
 		return fmt.Errorf("%s: %w", f.Name, err)
 	}
@@ -17,7 +17,7 @@ func Break(ctx context.Context, f chaos.Fault) error {
 }
 
 // HealFault heals f and returns how long that took. For a lost region, this is the time until the region serves again.
-func Mend(ctx context.Context, f chaos.Fault) (time.Duration, error) {
+func HealFault(ctx context.Context, f chaos.Fault) (time.Duration, error) {
 	begun := time.Now()
 	if err := f.Heal(ctx); err != nil {
 		return 0, fmt.Errorf("%s: %w", f.Cure, err)

@@ -13,23 +13,23 @@ import (
 
 // maxInFlight limits the generator's connections, as a client's pool would. Without a limit, a briefly stalled region
 // gets a new connection for each waiting operation, and spends seconds accepting them.
-const inFlight = "600"
+const maxInFlight = "600"
 
 // RunGenerator runs `gen run` with flags against a fresh world. The generator is a separate process, so that its CPU
 // time can be measured separately. The callback started receives its pid and whether its priority was raised.
-func (w *World) Generate(ctx context.Context, started func(pid int, first bool), flags ...string) (*gen.Result, error) {
+func (w *World) RunGenerator(ctx context.Context, started func(pid int, first bool), flags ...string) (*gen.Result, error) {
 	out, err := os.MkdirTemp("", "pangea-gen-")
 	if err != nil {
 		return nil, fmt.Errorf("make a folder for the load's result: %w", err)
 	}
 	defer os.RemoveAll(out)
-	cmd, err := w.Program(ctx, "gen", append([]string{"run", "-in-flight", inFlight, "-topology", FreshTopology, "-out", out}, flags...)...)
+	cmd, err := w.Program(ctx, "gen", append([]string{"run", "-in-flight", maxInFlight, "-topology", FreshTopology, "-out", out}, flags...)...)
 	if err != nil {
 		return nil, err
 	}
 	var said strings.Builder
 	cmd.Stdout, cmd.Stderr = &said, &said
-	first, err := startFirst(cmd)
+	first, err := startWithPriority(cmd)
 	if err != nil {
 		return nil, fmt.Errorf("start gen: %w", err)
 	}
@@ -41,10 +41,10 @@ func (w *World) Generate(ctx context.Context, started func(pid int, first bool),
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
-	return resultIn(out)
+	return readResult(out)
 }
 
-func resultIn(folder string) (*gen.Result, error) {
+func readResult(folder string) (*gen.Result, error) {
 	files, err := filepath.Glob(filepath.Join(folder, "run-*.json"))
 	if err != nil || len(files) != 1 {
 		return nil, errors.Join(err, fmt.Errorf("gen left %d results", len(files)))

@@ -26,30 +26,30 @@ import (
 // Lab is the environment of a running experiment. It provides the command's flags, starts worlds, and saves results.
 type Lab struct {
 	*cli.Command
-	stack   *stack.Stack // the user's stack, whose programs and ports fresh stacks reuse
-	found   io.Writer    // receives the record with -json; other output goes to Out
-	out     io.Writer    // progress output; nil selects the command's writer
-	begun   time.Time
-	machine gen.Machine
-	again   string // command line that reproduces the record
+	stack       *stack.Stack // the user's stack, whose programs and ports fresh stacks reuse
+	jsonOut     io.Writer    // receives the record with -json; other output goes to Out
+	out         io.Writer    // progress output; nil selects the command's writer
+	started     time.Time
+	machine     gen.Machine
+	commandLine string // command line that reproduces the record
 }
 
 // newLab returns a Lab for c. It collects the record's metadata up front, so that a long run cannot fail at its end for
 // lack of them.
 func newLab(ctx context.Context, c *cli.Command, s *stack.Stack) (*Lab, error) {
-	l := &Lab{Command: c, stack: s, found: c.Root().Writer, begun: time.Now(), machine: gen.ThisMachine()}
+	l := &Lab{Command: c, stack: s, jsonOut: c.Root().Writer, started: time.Now(), machine: gen.ThisMachine()}
 	c.Root().Writer = program.ProgressWriter(c)
 	if c.Bool("running") && !c.IsSet("seed") { // a new seed avoids the keys that earlier runs left in the running world
-		if err := c.Set("seed", fmt.Sprint(l.begun.UnixMilli())); err != nil {
+		if err := c.Set("seed", fmt.Sprint(l.started.UnixMilli())); err != nil {
 			return nil, err
 		}
 	}
-	l.again = strings.Join(append([]string{"pangea exp", c.Name}, given(c, "json")...), " ")
+	l.commandLine = strings.Join(append([]string{"pangea exp", c.Name}, explicitFlags(c, "json")...), " ")
 	l.machine.Commit = cmp.Or(Commit(ctx, c.String("root")), l.machine.Commit)
 	if l.machine.Commit == "" {
 		return nil, errors.New("the commit is unknown, and a record needs it: build pangea in a checkout, with git")
 	}
-	return l, report.WriteIndex(directory(c))
+	return l, report.WriteIndex(outputDir(c))
 }
 
 // Open returns a Lab for a command that saves no record. Progress is printed to out.
@@ -63,7 +63,7 @@ func (l *Lab) Program(ctx context.Context, name string, args ...string) (*exec.C
 }
 
 // applyShortFlags sets flags to the given values if -short is set. Flags that the user set explicitly are unchanged.
-func (l *Lab) shorten(values map[string]string) error {
+func (l *Lab) applyShortFlags(values map[string]string) error {
 	for name, value := range values {
 		if l.Bool("short") && !l.IsSet(name) {
 			if err := l.Set(name, value); err != nil {
@@ -75,13 +75,13 @@ func (l *Lab) shorten(values map[string]string) error {
 }
 
 // UseSmallDisks puts the databases of fresh worlds on small disks that a fault can fill, if the system permits it.
-func (l *Lab) SmallDisks() { l.stack.SmallDisks = true }
+func (l *Lab) UseSmallDisks() { l.stack.SmallDisks = true }
 
-// AllProcessors lets the programs of fresh worlds use all processors.
-func (l *Lab) AllProcessors() { l.stack.AllProcessors = true }
+// UseAllProcessors lets the programs of fresh worlds use all processors.
+func (l *Lab) UseAllProcessors() { l.stack.AllProcessors = true }
 
 // BaseTopology returns the topology from the user's topology.yaml.
-func (l *Lab) Base() *topology.Topology { return l.stack.Topology() }
+func (l *Lab) BaseTopology() *topology.Topology { return l.stack.Topology() }
 
 // Seed returns the random seed for keys and values.
 func (l *Lab) Seed() uint64 { return uint64(l.Int("seed")) }
@@ -90,40 +90,40 @@ func (l *Lab) Seed() uint64 { return uint64(l.Int("seed")) }
 func (l *Lab) Out() io.Writer { return cmp.Or(l.out, l.Root().Writer) }
 
 // Logf prints one line of progress to Out.
-func (l *Lab) Say(format string, args ...any) { fmt.Fprintf(l.Out(), format+"\n", args...) }
+func (l *Lab) Logf(format string, args ...any) { fmt.Fprintf(l.Out(), format+"\n", args...) }
 
 // SaveRecord adds the run's metadata to r, writes and prints r, and returns an error if a claim failed. With -running
 // it ignores timing-dependent claims, which assume an otherwise idle machine.
-func (l *Lab) Record(r *report.Record) error {
+func (l *Lab) SaveRecord(r *report.Record) error {
 	if len(r.Claims) == 0 {
 		return errors.New("nothing was measured: every part of this experiment needs another topology.yaml; leave out -running")
 	}
 	r.Name = cmp.Or(l.String("name"), r.Name, l.Name)
-	r.Command, r.Seed, r.Machine = l.again, l.Seed(), l.machine
-	r.Started, r.Elapsed = l.begun, time.Since(l.begun)
+	r.Command, r.Seed, r.Machine = l.commandLine, l.Seed(), l.machine
+	r.Started, r.Elapsed = l.started, time.Since(l.started)
 	if r.Network.RTT == nil { // the experiment did not override the latencies
-		r.Network = report.NetworkOf(l.Base())
+		r.Network = report.NetworkOf(l.BaseTopology())
 	}
-	l.begun = time.Now() // start time of the next record, if there is one
-	if err := r.Write(directory(l.Command)); err != nil {
+	l.started = time.Now() // start time of the next record, if there is one
+	if err := r.Write(outputDir(l.Command)); err != nil {
 		return err
 	}
 	r.Print(l.Out())
 	if l.Bool("json") {
-		if err := json.NewEncoder(l.found).Encode(r); err != nil {
+		if err := json.NewEncoder(l.jsonOut).Encode(r); err != nil {
 			return err
 		}
 	}
-	l.Say("recorded in %s", filepath.Join(directory(l.Command), r.Name+".md"))
+	l.Logf("recorded in %s", filepath.Join(outputDir(l.Command), r.Name+".md"))
 	if l.Bool("running") && r.CorrectnessHeld() && r.Err() != nil {
-		l.Say("%d claims of speed do not hold: with -running they do not count", len(r.FailedClaims()))
+		l.Logf("%d claims of speed do not hold: with -running they do not count", len(r.FailedClaims()))
 		return nil
 	}
 	return r.Err()
 }
 
 // explicitFlags returns the flags that were set on c as command-line arguments, omitting those named in except.
-func given(c *cli.Command, except ...string) (flags []string) {
+func explicitFlags(c *cli.Command, except ...string) (flags []string) {
 	for _, f := range c.Flags {
 		name := f.Names()[0]
 		if !f.IsSet() || slices.Contains(except, name) {
@@ -139,17 +139,17 @@ func given(c *cli.Command, except ...string) (flags []string) {
 }
 
 // outputDir returns the directory in which c saves its records.
-func directory(c *cli.Command) string {
+func outputDir(c *cli.Command) string {
 	dir := c.String("out")
-	_, err := os.Stat(below(c, recordsIn)) // this directory exists only in a checkout
+	_, err := os.Stat(resolvePath(c, resultsDir)) // this directory exists only in a checkout
 	if (c.Bool("short") || c.Bool("running") || err != nil) && !c.IsSet("out") {
-		dir = shortIn
+		dir = scratchResultsDir
 	}
-	return below(c, dir)
+	return resolvePath(c, dir)
 }
 
 // resolvePath resolves a relative path against the flag -root.
-func below(c *cli.Command, path string) string {
+func resolvePath(c *cli.Command, path string) string {
 	if filepath.IsAbs(path) {
 		return path
 	}

@@ -14,11 +14,11 @@ import (
 const FreshTopology = ".pangea/bench/topology.yaml"
 
 // freshRoot returns the root directory of a fresh world.
-func (l *Lab) freshRoot() string { return below(l.Command, ".pangea/bench") }
+func (l *Lab) freshRoot() string { return resolvePath(l.Command, ".pangea/bench") }
 
 // ChangeTopology calls change to edit topology.yaml in the root directory of a fresh world, and applies the edit. It
 // returns when added regions are serving and removed regions have stopped.
-func (w *World) Change(ctx context.Context, change func(root string) error) error {
+func (w *World) ChangeTopology(ctx context.Context, change func(root string) error) error {
 	if err := change(w.freshRoot()); err != nil {
 		return err
 	}
@@ -30,7 +30,7 @@ func (w *World) Change(ctx context.Context, change func(root string) error) erro
 	if _, err := now.Up(ctx, func(string, string) {}); err != nil {
 		return fmt.Errorf("follow the changed topology.yaml: %w", err)
 	}
-	w.Topology, w.Parts, w.Databases = now.Topology(), now, now
+	w.Topology, w.Processes, w.Databases = now.Topology(), now, now
 	return w.connect()
 }
 
@@ -72,4 +72,4 @@ func (w *World) disconnect() {
 }
 
 // StateDir returns the directory that holds the stream files and process logs of a fresh world.
-func (w *World) State() string { return filepath.Join(w.freshRoot(), ".pangea") }
+func (w *World) StateDir() string { return filepath.Join(w.freshRoot(), ".pangea") }

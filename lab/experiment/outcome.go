@@ -17,19 +17,19 @@ import (
 
 // outcome is the result of one experiment within `exp all`.
 type outcome struct {
-	name   string
-	took   time.Duration
-	record *report.Record // nil if the experiment saved no record
-	err    error          // always set if record is nil
+	name    string
+	elapsed time.Duration
+	record  *report.Record // nil if the experiment saved no record
+	err     error          // always set if record is nil
 }
 
 // runWithFlagsOf runs the experiment's command with the flags that were passed to the command all.
-func (x Experiment) runBy(ctx context.Context, all *cli.Command) outcome {
+func (x Experiment) runWithFlagsOf(ctx context.Context, all *cli.Command) outcome {
 	command := &cli.Command{Writer: all.Root().Writer, Flags: []cli.Flag{local.RootFlag()}, Commands: []*cli.Command{x.Command()}}
 	begun := time.Now()
-	o := outcome{name: x.Name, err: command.Run(ctx, append([]string{"pangea", "-root", all.String("root"), x.Name}, given(all, "only")...))}
-	o.took = time.Since(begun)
-	r, err := report.Read(filepath.Join(directory(all), x.Name+".json"))
+	o := outcome{name: x.Name, err: command.Run(ctx, append([]string{"pangea", "-root", all.String("root"), x.Name}, explicitFlags(all, "only")...))}
+	o.elapsed = time.Since(begun)
+	r, err := report.Read(filepath.Join(outputDir(all), x.Name+".json"))
 	switch {
 	case err == nil && r.Started.After(begun):
 		o.record = r
@@ -41,16 +41,16 @@ func (x Experiment) runBy(ctx context.Context, all *cli.Command) outcome {
 
 // row returns the outcome as a table row, whose last cell has a line for each failure.
 func (o outcome) row() []string {
-	took := o.took.Round(time.Second).String()
+	took := o.elapsed.Round(time.Second).String()
 	if o.record == nil {
 		return []string{o.name, "–", took, "none", o.err.Error()}
 	}
 	all, broken := len(o.record.Claims), len(o.record.FailedClaims())
-	return []string{o.name, fmt.Sprintf("%d of %d", all-broken, all), took, o.name + ".md", strings.Join(o.trouble(), "\n")}
+	return []string{o.name, fmt.Sprintf("%d of %d", all-broken, all), took, o.name + ".md", strings.Join(o.failures(), "\n")}
 }
 
 // failures describes the failed claims or, if there are none, any error that occurred after the record was saved.
-func (o outcome) trouble() (all []string) {
+func (o outcome) failures() (all []string) {
 	for _, c := range o.record.FailedClaims() {
 		text := fmt.Sprintf("%s: %s", c.Text, c.Found)
 		if c.TimingDependent {

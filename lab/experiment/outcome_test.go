@@ -25,7 +25,7 @@ func TestOutcome_SaysWhatWentWrong(t *testing.T) {
 		if got := strings.TrimSpace(strings.Join([]string{row[1], row[3], row[4]}, " ")); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
-		if err := verdictOf([]outcome{o}); (err == nil) != (o.err == nil) {
+		if err := failureSummary([]outcome{o}); (err == nil) != (o.err == nil) {
 			t.Errorf("%s: the verdict is %v", want, err)
 		}
 	}

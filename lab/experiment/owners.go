@@ -10,16 +10,16 @@ import (
 )
 
 // ownershipTimeout limits the wait for home regions to regain their handles, which requires 30 s of good health.
-const ownersWithin = 2 * time.Minute
+const ownershipTimeout = 2 * time.Minute
 
 // AwaitOwners waits until all regions agree that each region in homes owns the handles that topology.yaml assigns to
 // it. After a fault, another region may still own them.
 func (w *World) AwaitOwners(ctx context.Context, homes ...string) error {
 	var reason error
-	err := Until(ctx, ownersWithin, 100*time.Millisecond, func() (bool, error) {
+	err := PollUntil(ctx, ownershipTimeout, 100*time.Millisecond, func() (bool, error) {
 		last := reason
-		if reason = w.misplaced(homes); reason != nil && (last == nil || last.Error() != reason.Error()) {
-			w.Say("waiting: %v", reason)
+		if reason = w.checkOwners(homes); reason != nil && (last == nil || last.Error() != reason.Error()) {
+			w.Logf("waiting: %v", reason)
 		}
 		return reason == nil, nil
 	})
@@ -31,7 +31,7 @@ func (w *World) AwaitOwners(ctx context.Context, homes ...string) error {
 
 // checkOwners returns an error if any region refuses claims of handles, or reports that a region in homes does not own
 // its assigned handles.
-func (w *World) misplaced(homes []string) error {
+func (w *World) checkOwners(homes []string) error {
 	for _, name := range w.Topology.Names() {
 		var world region.WorldStatus
 		if err := w.Regions[name].Get("/world", &world); err != nil {

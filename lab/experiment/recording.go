@@ -23,7 +23,7 @@ type Recording struct{ *gen.Recording }
 
 // LoadConfig returns the standard load of experiments, which is sent to all routers at -rate. name becomes the key
 // prefix, and must be unique among the loads on this world.
-func (w *World) Load(name, mix string) gen.Config {
+func (w *World) LoadConfig(name, mix string) gen.Config {
 	shares, err := workload.ParseMix(mix)
 	if err != nil {
 		panic(err) // callers pass a constant mix
@@ -39,7 +39,7 @@ func (w *World) Load(name, mix string) gen.Config {
 // regions. The loads must have the same key prefix as load. No other client may write meanwhile, unless HasOtherWriters
 // is set. The history's directory is preserved if the check fails.
 func (w *World) Judged(ctx context.Context, load gen.Config, do func(Recording) error) (j *Judgement, err error) {
-	dir := w.History
+	dir := w.HistoryDir
 	if dir == "" {
 		if dir, err = os.MkdirTemp("", "pangea-"+w.Name+"-"); err != nil {
 			return nil, err
@@ -72,7 +72,7 @@ func (r Recording) Send(ctx context.Context, cfg gen.Config) (*gen.Result, error
 }
 
 // SendDuring sends loads for as long as do runs, and returns their results. It cancels do if a load cannot be recorded.
-func (r Recording) During(ctx context.Context, do func(context.Context) error, loads ...gen.Config) ([]*gen.Result, error) {
+func (r Recording) SendDuring(ctx context.Context, do func(context.Context) error, loads ...gen.Config) ([]*gen.Result, error) {
 	results := make([]*gen.Result, len(loads))
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
@@ -92,10 +92,10 @@ func (r Recording) During(ctx context.Context, do func(context.Context) error, l
 // CheckResult is the result of checking a history against the final state of the regions.
 type Judgement struct {
 	audit.Report
-	Difference string           `json:"difference"` // how the regions differ; if set, no property was checked
-	Unfound    string           `json:"unfound"`    // deliberately injected violations that the checker missed
-	Folder     string           `json:"folder,omitempty"`
-	History    *history.History `json:"-"`
+	Difference      string           `json:"difference"` // how the regions differ; if set, no property was checked
+	SelfTestFailure string           `json:"unfound"`    // deliberately injected violations that the checker missed
+	Folder          string           `json:"folder,omitempty"`
+	History         *history.History `json:"-"`
 }
 
 // checkHistory waits for the regions to converge, and checks the history in dir against their state.
@@ -106,7 +106,7 @@ func (w *World) judge(ctx context.Context, dir string) (*Judgement, error) {
 	}
 	j := &Judgement{History: h, Difference: w.Difference(ctx)}
 	if j.Difference != "" {
-		j.Unfound = "not tried"
+		j.SelfTestFailure = "not tried"
 		return j, ctx.Err()
 	}
 	for _, name := range w.Topology.Names() {
@@ -114,15 +114,15 @@ func (w *World) judge(ctx context.Context, dir string) (*Judgement, error) {
 			h.Ledgers[name] = nil // the region joined during the run, with an empty ledger
 		}
 	}
-	w.Say("comparing %d operations with what the regions hold", len(h.Records))
-	state, err := audit.Read(ctx, audit.Config{History: h, Regions: gen.Regions(w.Topology), Wait: equalWithin})
+	w.Logf("comparing %d operations with what the regions hold", len(h.Records))
+	state, err := audit.Read(ctx, audit.Config{History: h, Regions: gen.Regions(w.Topology), Wait: convergenceTimeout})
 	if err != nil {
 		return nil, err
 	}
 	state.Witness = w.Topology.Witness != nil && len(w.Topology.Regions) <= 2
-	state.Skew, state.Shared = state.Skew+w.Skew, w.Shared
-	if w.Lost != nil {
-		state.Lost = func(log crdt.Origin) bool { return w.Lost[log.Region] }
+	state.Skew, state.Shared = state.Skew+w.Skew, w.HasOtherWriters
+	if w.LostDisks != nil {
+		state.Lost = func(log crdt.Origin) bool { return w.LostDisks[log.Region] }
 	}
 	found, err := audit.Judge(h, state, nil)
 	if err != nil {
@@ -130,13 +130,13 @@ func (w *World) judge(ctx context.Context, dir string) (*Judgement, error) {
 	}
 	j.Report = *found
 	if err := audit.CheckPlanted(h, state); err != nil {
-		j.Unfound = err.Error()
+		j.SelfTestFailure = err.Error()
 	}
 	return j, ctx.Err()
 }
 
 // SumProperties adds up the counts of the named properties. An inconclusive check counts as a violation.
-func (j *Judgement) Of(names ...string) (sum audit.Property) {
+func (j *Judgement) SumProperties(names ...string) (sum audit.Property) {
 	for _, p := range j.Properties {
 		for _, name := range names {
 			if p.Name == name {

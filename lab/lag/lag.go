@@ -47,15 +47,15 @@ func Experiment() experiment.Experiment {
 			&cli.DurationFlag{Name: "step", Value: 30 * time.Second, Usage: "how long each lasts, in whole seconds", Validator: load.Lasts},
 			&cli.IntFlag{Name: "rounds", Value: 3, Usage: "how often the ramp is climbed", Validator: experiment.AtLeast(1)},
 		),
-		Short:   map[string]string{"rates": "500,1500", "step": "6s", "rounds": "1"},
-		Running: true,
-		Takes:   16 * time.Minute, TakesShort: time.Minute,
+		ShortFlags:           map[string]string{"rates": "500,1500", "step": "6s", "rounds": "1"},
+		SupportsRunningWorld: true,
+		Duration:             16 * time.Minute, ShortDuration: time.Minute,
 		Run: run,
 	}
 }
 
 func run(ctx context.Context, l *experiment.Lab) error {
-	if len(l.Base().Regions) < 2 {
+	if len(l.BaseTopology().Regions) < 2 {
 		return errors.New("there is one region: it has no links")
 	}
 	asked, err := load.Asked(ctx, l)
@@ -64,9 +64,9 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	}
 	var rounds []round
 	var difference string
-	err = l.In(ctx, l.Base(), func(w *experiment.World) error {
+	err = l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
 		for i := range l.Int("rounds") {
-			l.Say("round %d of %d", i+1, l.Int("rounds"))
+			l.Logf("round %d of %d", i+1, l.Int("rounds"))
 			climbed, err := climb(ctx, w, asked)
 			if err != nil {
 				return fmt.Errorf("round %d: %w", i+1, err)
@@ -79,7 +79,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	if err != nil {
 		return err
 	}
-	return l.Record(record(rounds, difference))
+	return l.SaveRecord(record(rounds, difference))
 }
 
 // unpaced is the Load.Rate that means "as fast as possible". The last step of each round uses it.
@@ -92,7 +92,7 @@ func climb(ctx context.Context, w *experiment.World, asked load.Load) (climbed r
 		step, err := asked.At(rate, w.Duration("step")).Try(ctx, w)
 		if err == nil {
 			climbed = append(climbed, step)
-			w.Say("%s", step)
+			w.Logf("%s", step)
 		}
 		return step, err
 	}

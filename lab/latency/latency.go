@@ -35,20 +35,20 @@ For example: pangea exp latency, or pangea exp latency -short`
 // Experiment returns the experiment that measures the latency cost of strong consistency.
 func Experiment() experiment.Experiment {
 	return experiment.Experiment{
-		Name:    "latency",
-		Usage:   "time local writes against those that go to a remote owner",
-		Help:    help,
-		Flags:   []cli.Flag{&cli.IntFlag{Name: "writes", Value: 1000, Usage: "of each kind, from each region"}},
-		Short:   map[string]string{"writes": "100"},
-		Running: true,
-		Takes:   2 * time.Minute, TakesShort: 50 * time.Second,
+		Name:                 "latency",
+		Usage:                "time local writes against those that go to a remote owner",
+		Help:                 help,
+		Flags:                []cli.Flag{&cli.IntFlag{Name: "writes", Value: 1000, Usage: "of each kind, from each region"}},
+		ShortFlags:           map[string]string{"writes": "100"},
+		SupportsRunningWorld: true,
+		Duration:             2 * time.Minute, ShortDuration: 50 * time.Second,
 		Run: func(ctx context.Context, l *experiment.Lab) error {
-			return l.In(ctx, l.Base(), func(w *experiment.World) error {
+			return l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
 				f, err := measure(ctx, w)
 				if err != nil {
 					return err
 				}
-				return l.Record(f.record())
+				return l.SaveRecord(f.record())
 			})
 		},
 	}
@@ -201,7 +201,7 @@ func (m *measurement) stretch(ctx context.Context) (s Stretch, err error) {
 	a, b := m.Topology.Names()[0], m.Topology.Names()[1]
 	s.By = 100 * time.Millisecond
 	network := links.Open(m.Topology)
-	m.Say("%s and %s %v further apart", a, b, s.By)
+	m.Logf("%s and %s %v further apart", a, b, s.By)
 	if err := network.Latency(ctx, a, b, m.Topology.Distance(a, b)+s.By, m.Topology.Jitter); err != nil {
 		return s, err
 	}

@@ -77,7 +77,7 @@ func Rising(rates []float64) error {
 func Asked(ctx context.Context, l *experiment.Lab) (Load, error) {
 	return Load{
 		Write: l.String("write"), Rows: l.Int("batch"), Connections: l.Int("connections"), Seed: l.Int("seed"),
-	}, Install(ctx, func(note string) { l.Say("%s", note) })
+	}, Install(ctx, func(note string) { l.Logf("%s", note) })
 }
 
 // WithRate returns a copy of l with the given rate and duration.

@@ -18,7 +18,7 @@ import (
 
 // Try sends the load to all regions, and measures until they have applied all of it.
 func (l Load) Try(ctx context.Context, w *experiment.World) (*Trial, error) {
-	m := meter.New(w.Topology, w.Parts, l.sampled(), nil)
+	m := meter.New(w.Topology, w.Processes, l.sampled(), nil)
 	t := &Trial{Load: l, started: time.Now()}
 	beside, stop := context.WithCancel(ctx)
 	defer stop()
@@ -33,7 +33,7 @@ func (l Load) Try(ctx context.Context, w *experiment.World) (*Trial, error) {
 	if err := errors.Join(err, watching.Wait()); err != nil {
 		return nil, err
 	}
-	t.Drain, err = w.Settle(ctx)
+	t.Drain, err = w.AwaitReplication(ctx)
 	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
 		t.Drain, err = -1, nil
 	}

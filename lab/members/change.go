@@ -49,8 +49,8 @@ func (r *Round) lose(ctx context.Context, n *newcomers, name string) error {
 	if err != nil {
 		return err
 	}
-	r.Lost, n.Lost[name] = name, true
-	err = r.stage(n.World, name+" is lost with its disks", true, func() error { return experiment.Break(ctx, fault) })
+	r.Lost, n.LostDisks[name] = name, true
+	err = r.stage(n.World, name+" is lost with its disks", true, func() error { return experiment.InjectFault(ctx, fault) })
 	if err != nil {
 		return err
 	}
@@ -68,7 +68,7 @@ func (r *Round) lose(ctx context.Context, n *newcomers, name string) error {
 }
 
 func (r *Round) change(ctx context.Context, w *experiment.World, what string, do func(root string) error) error {
-	return r.stage(w, what, true, func() error { return w.Change(ctx, do) })
+	return r.stage(w, what, true, func() error { return w.ChangeTopology(ctx, do) })
 }
 
 // runSteadyStage runs a stage without a membership change.
@@ -95,7 +95,7 @@ func (n *newcomers) write(ctx context.Context, region string) {
 	ctx, stop := context.WithCancel(ctx)
 	var sending errgroup.Group
 	for i, ack := range []string{"local", "peer"} {
-		load := n.Load(keys, workload.WholeMix)
+		load := n.LoadConfig(keys, workload.WholeMix)
 		load.Workload.Seed += uint64(1 + 2*len(n.ends) + i)
 		load.Rate, load.Ack, load.Regions = perAck, ack, nil
 		load.Places = []gen.Endpoint{{Name: region, URL: n.Topology.URLs()[region]}}

@@ -43,14 +43,14 @@ func Experiment() experiment.Experiment {
 			&cli.DurationFlag{Name: "pause", Value: 5 * time.Second, Usage: "between two changes", Validator: experiment.AtLeast(time.Second)},
 			&cli.FloatFlag{Name: "rate", Value: 200, Usage: "operations per second on the routers of the first two regions", Validator: experiment.AtLeast(10.0)},
 		},
-		Short: map[string]string{"rounds": "1", "pause": "2s"},
-		Takes: 5 * time.Minute, TakesShort: 100 * time.Second,
+		ShortFlags: map[string]string{"rounds": "1", "pause": "2s"},
+		Duration:   5 * time.Minute, ShortDuration: 100 * time.Second,
 		Run: run,
 	}
 }
 
 func run(ctx context.Context, l *experiment.Lab) error {
-	world, err := beginning(l.Base())
+	world, err := beginning(l.BaseTopology())
 	if err != nil {
 		return err
 	}
@@ -67,7 +67,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 		}
 		rounds = append(rounds, changing, still)
 	}
-	return l.Record(record(rounds, l.Float("rate"), report.NetworkOf(world)))
+	return l.SaveRecord(record(rounds, l.Float("rate"), report.NetworkOf(world)))
 }
 
 // Round is one run of the load on a fresh world, with or without membership changes.
@@ -91,11 +91,11 @@ const keys = "members"
 
 // runRound runs r on a fresh world and checks the recorded history.
 func observe(ctx context.Context, l *experiment.Lab, world *topology.Topology, r *Round) (*Round, error) {
-	return r, l.In(ctx, world, func(w *experiment.World) (err error) {
-		load, stay := w.Load(keys, mix), w.Topology.Names()[:first]
+	return r, l.WithWorld(ctx, world, func(w *experiment.World) (err error) {
+		load, stay := w.LoadConfig(keys, mix), w.Topology.Names()[:first]
 		load.Places = load.Places[:first]
 		r.Told, err = w.Judged(ctx, load, func(told experiment.Recording) error {
-			_, err := told.During(ctx, func(ctx context.Context) error {
+			_, err := told.SendDuring(ctx, func(ctx context.Context) error {
 				n := &newcomers{World: w, told: told, ends: map[string]func() error{}}
 				defer n.endAll()
 				if r.Changes {

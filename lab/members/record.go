@@ -34,7 +34,7 @@ func record(rounds []*Round, rate float64, network report.Network) *report.Recor
 			name += ", nothing changes"
 		}
 		one.Told.AddTo(&told, name)
-		writes := one.Told.Of("counters", "tags", "registers")
+		writes := one.Told.SumProperties("counters", "tags", "registers")
 		r.Writes += uint64(writes.Checked - writes.Unanswered)
 		one.claim(r.Group("round " + name + ": "))
 	}
@@ -48,7 +48,7 @@ func (r *Round) claim(of report.ClaimGroup) {
 	if !r.Changes {
 		return
 	}
-	of.Claim(r.Told.Unfound == "", "what is lost on purpose is found", "%s", cmp.Or(r.Told.Unfound, "true"))
+	of.Claim(r.Told.SelfTestFailure == "", "what is lost on purpose is found", "%s", cmp.Or(r.Told.SelfTestFailure, "true"))
 	of.Claim(r.Taken > 0, "the lost region had acknowledged writes", "%d, of which %d are gone", r.Taken, len(r.Told.LostWrites))
 	of.Headline().ClaimConverged(r.Told.Difference)
 	served, all := []string{}, len(r.Served) > 0
@@ -56,7 +56,7 @@ func (r *Round) claim(of report.ClaimGroup) {
 		served, all = append(served, fmt.Sprintf("%s %d", name, r.Served[name])), all && r.Served[name] > 0
 	}
 	of.Headline().Claim(all, "and all of them serve", "writes after the last change: %s", cmp.Or(strings.Join(served, ", "), "none"))
-	handles := r.Told.Of("handles")
+	handles := r.Told.SumProperties("handles")
 	of.Headline().Class(workload.Handle).Claim(handles.Violated == 0 && handles.Checked > handles.Unanswered, "no handle has two claimants",
 		"%d of them are wrong or inconclusive after %d operations", handles.Violated, handles.Checked)
 }

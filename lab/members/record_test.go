@@ -47,7 +47,7 @@ func TestRecord_Claims(t *testing.T) {
 		{func(c, _ *Round) { c.Told.Properties[1].Violated = 1 }, []string{"round 1: " + told}},
 		{func(_, s *Round) { s.Told.Properties[1].Violated = 1 }, []string{"round 1, nothing changes: " + told}},
 		{func(c, _ *Round) { c.Told.Properties[3].Violated = 1 }, []string{"round 1: " + told, "round 1: no handle has two claimants"}},
-		{func(c, _ *Round) { c.Told.Unfound = "a lost tag" }, []string{"round 1: what is lost on purpose is found"}},
+		{func(c, _ *Round) { c.Told.SelfTestFailure = "a lost tag" }, []string{"round 1: what is lost on purpose is found"}},
 		{func(c, _ *Round) { c.Told.Difference = "eu differs" }, []string{"round 1: all regions converge"}},
 		{func(c, _ *Round) { c.Taken = 0 }, []string{"round 1: the lost region had acknowledged writes"}},
 		{func(c, _ *Round) { c.Served["us"] = 0 }, []string{"round 1: and all of them serve"}},
@@ -62,7 +62,7 @@ func TestRecord_Claims(t *testing.T) {
 // What was not measured holds no claim.
 func TestRecord_OfNothingHoldsNothing(t *testing.T) {
 	nothing := func(changes bool) *Round {
-		return &Round{Changes: changes, Told: &experiment.Judgement{Difference: "?", Unfound: "?"}, Stages: []*Stage{{}}}
+		return &Round{Changes: changes, Told: &experiment.Judgement{Difference: "?", SelfTestFailure: "?"}, Stages: []*Stage{{}}}
 	}
 	reporttest.WantAllBroken(t, record([]*Round{nothing(true), nothing(false)}, 200, report.Network{}))
 }

@@ -41,7 +41,7 @@ func (r *Round) stage(w *experiment.World, what string, changes bool, do func() 
 	s.Busy = busy()
 	s.Regions = serving(w)
 	if s.End = time.Now(); changes && err == nil {
-		w.Say("%s: %.1f s", what, s.took())
+		w.Logf("%s: %.1f s", what, s.took())
 	}
 	return err
 }
@@ -57,7 +57,7 @@ func busy() float64 {
 
 // countServing returns the number of regions in w that have not been destroyed.
 func serving(w *experiment.World) int {
-	return len(slices.DeleteFunc(w.Topology.Names(), func(name string) bool { return w.Lost[name] }))
+	return len(slices.DeleteFunc(w.Topology.Names(), func(name string) bool { return w.LostDisks[name] }))
 }
 
 func (s *Stage) took() float64 { return s.End.Sub(s.Begin).Seconds() }

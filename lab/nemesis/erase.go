@@ -137,7 +137,7 @@ func (o *outcome) judgeErasures(ctx context.Context, w *experiment.World, t *era
 // survivingOrders returns the erasures that the regions still know. Only an erasure with X-Ack: local may be lost with
 // disks.
 func (o *outcome) survivingOrders(ctx context.Context, w *experiment.World, t *erasureLoad) (orders []*people.Order, err error) {
-	if _, err := w.Settle(ctx); err != nil {
+	if _, err := w.AwaitReplication(ctx); err != nil {
 		return nil, err
 	}
 	for _, order := range t.orders {
@@ -160,7 +160,7 @@ func (o *outcome) survivingOrders(ctx context.Context, w *experiment.World, t *e
 func (o *outcome) judgeRest(ctx context.Context, w *experiment.World, t *erasureLoad, erased []int) error {
 	var traces people.Traces
 	var left []string
-	err := experiment.Until(ctx, cleanupTimeout, 2*time.Second, func() (_ bool, err error) {
+	err := experiment.PollUntil(ctx, cleanupTimeout, 2*time.Second, func() (_ bool, err error) {
 		traces, err = t.Search(ctx, w)
 		left = t.List(traces.ForPersons(erased))
 		return len(left) == 0, err

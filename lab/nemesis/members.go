@@ -101,7 +101,7 @@ func (m *membershipChanger) begin(ctx context.Context) (end func() error) {
 // change performs the `pangea world` subcommand given by words.
 func (m *membershipChanger) change(ctx context.Context, words []string) error {
 	name := words[1]
-	runs := m.world.Parts.Alive("region-" + name)
+	runs := m.world.Processes.Alive("region-" + name)
 	remove := func(root string) error { return stack.RemoveRegion(root, name) }
 	add := func(root string) error { return stack.AddRegion(root, name) }
 	switch verb := words[0]; {
@@ -111,7 +111,7 @@ func (m *membershipChanger) change(ctx context.Context, words []string) error {
 		return fmt.Errorf("%s runs: %v", name, runs)
 	case verb == "recover":
 		return m.applyTopology(ctx, func(root string) error { return stack.Recover(root, []string{name}) })
-	case slices.ContainsFunc(m.world.Topology.Names(), func(other string) bool { return !m.world.Parts.Alive("region-" + other) }):
+	case slices.ContainsFunc(m.world.Topology.Names(), func(other string) bool { return !m.world.Processes.Alive("region-" + other) }):
 		return errors.New("a region does not run") // it would restart without the removed region, and miss the end of that region's log
 	case verb == "remove":
 		return m.leave(ctx, remove, add)
@@ -153,7 +153,7 @@ func (m *membershipChanger) applyTopology(ctx context.Context, change func(root 
 	defer cancel()
 	for changed := change == nil; ; {
 		attempt, cancel := context.WithTimeout(ctx, attemptTimeout)
-		err := m.world.Change(attempt, func(root string) error {
+		err := m.world.ChangeTopology(attempt, func(root string) error {
 			if changed {
 				return nil
 			}

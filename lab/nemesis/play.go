@@ -70,9 +70,9 @@ func (h *hunt) play(ctx context.Context, p plan, name string) (*outcome, error) 
 	fmt.Fprint(log, p)
 	begun := time.Now()
 	lab := experiment.Open(h.command, h.stack, log)
-	err = lab.In(ctx, p.load.world(*h.stack.Topology()), func(w *experiment.World) error {
-		w.Lost, w.Skew, w.History = p.regionsLosingDisks(), p.maxExpirySkew(), filepath.Join(o.folder, "history")
-		w.Shared = p.load.erasing.people > 0 || p.load.pinHome != "" || p.load.absentRegion != ""
+	err = lab.WithWorld(ctx, p.load.world(*h.stack.Topology()), func(w *experiment.World) error {
+		w.LostDisks, w.Skew, w.HistoryDir = p.regionsLosingDisks(), p.maxExpirySkew(), filepath.Join(o.folder, "history")
+		w.HasOtherWriters = p.load.erasing.people > 0 || p.load.pinHome != "" || p.load.absentRegion != ""
 		err := o.runAndCheck(ctx, w, p)
 		if o.brokenPromise != "" {
 			return o.saveArtifacts(h, p)
@@ -94,7 +94,7 @@ func (o *outcome) runAndCheck(ctx context.Context, w *experiment.World, p plan) 
 		return err
 	}
 	defer closeShop()
-	op, broken := newOperator(w.Parts.(*stack.Stack), shop), w.Chaos() // a fresh world is a stack
+	op, broken := newOperator(w.Processes.(*stack.Stack), shop), w.Chaos() // a fresh world is a stack
 	broken.Processes = op
 	scenario, err := script.Parse(p.title, faults.String(), broken)
 	if err != nil {
@@ -102,7 +102,7 @@ func (o *outcome) runAndCheck(ctx context.Context, w *experiment.World, p plan) 
 	}
 	scenario.GoOn = true
 	m := &membershipChanger{world: w, steps: changes}
-	loads, err := p.load.clientConfigs(w.Topology, w.Lost, p.hasVerb("swap"))
+	loads, err := p.load.clientConfigs(w.Topology, w.LostDisks, p.hasVerb("swap"))
 	if err != nil {
 		return err
 	}
@@ -110,7 +110,7 @@ func (o *outcome) runAndCheck(ctx context.Context, w *experiment.World, p plan) 
 		return w.Judged(ctx, loads[0], func(told experiment.Recording) error {
 			return o.runWithErasures(ctx, w, p, func() error {
 				return o.runWithBuyers(ctx, w, op, func() error {
-					_, err := told.During(ctx, func(ctx context.Context) error { return o.injectFaults(ctx, m, op, scenario) }, loads...)
+					_, err := told.SendDuring(ctx, func(ctx context.Context) error { return o.injectFaults(ctx, m, op, scenario) }, loads...)
 					return o.recordIfBroken(err)
 				})
 			})
@@ -154,7 +154,7 @@ func (o *outcome) injectFaults(ctx context.Context, m *membershipChanger, op *op
 	}
 	settling, cancel := context.WithTimeout(ctx, recoveryTimeout)
 	defer cancel()
-	if _, err := w.Settle(settling); err != nil && ctx.Err() == nil {
+	if _, err := w.AwaitReplication(settling); err != nil && ctx.Err() == nil {
 		return o.fail("all regions converge", err.Error())
 	}
 	if o.recoveryTime = time.Since(s.Ended); o.recoveryTime > recoveryTimeout {

@@ -77,7 +77,7 @@ func checkGCDuringOutage(ctx context.Context, w *experiment.World, l load) error
 	if err := writeWithRetry(ctx, at, writes...); err != nil {
 		return err
 	}
-	if _, err := w.Settle(ctx); err != nil {
+	if _, err := w.AwaitReplication(ctx); err != nil {
 		return err
 	}
 	kill, err := w.Chaos().Kill([]string{"region-" + l.absentRegion})
@@ -85,7 +85,7 @@ func checkGCDuringOutage(ctx context.Context, w *experiment.World, l load) error
 		return err
 	}
 	if err := kill.Inject(ctx); err != nil { // skip a failed fault, as scenarios do; the checks below must pass either way
-		w.Say("left out: %s: %v", kill.Name, err)
+		w.Logf("left out: %s: %v", kill.Name, err)
 	}
 	err = writeWithRetry(ctx, at, request.Erase([]string{"absence/person/"}, nil), request.Delete("prefs", "absence/wide"), expiringWrite(expired, time.Second))
 	if err == nil {
@@ -95,11 +95,11 @@ func checkGCDuringOutage(ctx context.Context, w *experiment.World, l load) error
 	if err != nil {
 		return err
 	}
-	w.Say("%v have collected their garbage while %s was away", serving, l.absentRegion)
+	w.Logf("%v have collected their garbage while %s was away", serving, l.absentRegion)
 	if err := kill.Heal(ctx); err != nil {
 		return audit.Brokenf("a region serves again", "%s", err.Error())
 	}
-	_, err = w.Settle(ctx)
+	_, err = w.AwaitReplication(ctx)
 	return err
 }
 
@@ -138,7 +138,7 @@ func awaitNoRows(ctx context.Context, w *experiment.World, regions []string, pro
 			return err
 		}
 		var left string
-		err = experiment.Until(ctx, cleanupTimeout, 250*time.Millisecond, func() (bool, error) {
+		err = experiment.PollUntil(ctx, cleanupTimeout, 250*time.Millisecond, func() (bool, error) {
 			err := db.QueryRowContext(ctx, "select coalesce(string_agg(distinct key, ', '), '') from ("+query+") found", args...).Scan(&left)
 			return left == "", err
 		})

@@ -70,7 +70,7 @@ func (o *outcome) checkStocks(ctx context.Context, w *experiment.World, s *shop)
 // recoveryTimeout it reports promise as broken.
 func patiently(ctx context.Context, promise string, step func() (waits string, err error)) error {
 	var waits string
-	err := experiment.Until(ctx, recoveryTimeout, 50*time.Millisecond, func() (_ bool, err error) {
+	err := experiment.PollUntil(ctx, recoveryTimeout, 50*time.Millisecond, func() (_ bool, err error) {
 		waits, err = step()
 		return waits == "", err
 	})
@@ -116,7 +116,7 @@ func (t *stockCheck) run(ctx context.Context, sum *sales) error {
 // agreedLevel waits until the regions have converged and report the same level, and returns that level.
 func (t *stockCheck) agreedLevel(ctx context.Context) (l audit.StockLevel, err error) {
 	err = patiently(ctx, "all regions agree on a stock", func() (string, error) {
-		if _, err := t.world.Settle(ctx); err != nil {
+		if _, err := t.world.AwaitReplication(ctx); err != nil {
 			return "", err
 		}
 		said := map[string][]string{}

@@ -123,7 +123,7 @@ func (a *watcherGroup) watchOnce(ctx context.Context, cfg client.Config, w *watc
 // checkWatchers waits until every watcher has been notified of every write. It fails if a watcher skips a write or
 // times out.
 func (o *outcome) judgeWatchers(ctx context.Context, a *watcherGroup, p plan, told *experiment.Judgement) error {
-	all, err := a.world.Everything(a.world.Topology.Names()...)
+	all, err := a.world.AppliedByAny(a.world.Topology.Names()...)
 	if err != nil {
 		return err
 	}

@@ -66,7 +66,7 @@ type sizeCost struct {
 func timeSizes(ctx context.Context, w *experiment.World) ([]*sizeCost, error) {
 	costs := []*sizeCost{{Lines: 4}, {Lines: 100}}
 	for _, c := range costs {
-		w.Say("timing batches of %d lines", c.Lines)
+		w.Logf("timing batches of %d lines", c.Lines)
 		for i := range 2 * w.Int("turns") {
 			if err := c.takeTurn(ctx, w, (i+i/2)%2); err != nil {
 				return nil, err
@@ -79,14 +79,14 @@ func timeSizes(ctx context.Context, w *experiment.World) ([]*sizeCost, error) {
 // measureRound sends plain (kind 0) or atomic (kind 1) batches, and adds the CPU time used until all regions have
 // applied them.
 func (c *sizeCost) takeTurn(ctx context.Context, w *experiment.World, kind int) error {
-	cpu, err := meter.Cost(ctx, w.Parts, []string{"region", "postgres"}, func() error {
+	cpu, err := meter.Cost(ctx, w.Processes, []string{"region", "postgres"}, func() error {
 		for range 5 + 80/c.Lines {
 			prefix := fmt.Sprintf("cost:%d:%d:%d", c.Lines, len(c.Took[kind]), kind)
 			if err := c.Took[kind].send(w, w.Topology.Names()[0], batch(kind == 1, prefix, c.Lines)); err != nil {
 				return err
 			}
 		}
-		_, err := w.Settle(ctx)
+		_, err := w.AwaitReplication(ctx)
 		return err
 	})
 	c.CPU[kind] += cpu
@@ -107,7 +107,7 @@ func timeNames(ctx context.Context, w *experiment.World) (costs []*nameCost, err
 	if err := w.AwaitOwners(ctx, regions...); err != nil {
 		return nil, err
 	}
-	w.Say("timing claims, and batches with names")
+	w.Logf("timing claims, and batches with names")
 	clients, ctx := errgroup.WithContext(ctx)
 	for _, region := range regions {
 		for set := uint(1); set < 1<<len(regions); set++ {

@@ -73,7 +73,7 @@ func (t *tally) add(o order, r remains) {
 func (s *shop) judge(ctx context.Context) (outcome, error) {
 	found := told(s.orders)
 	found.Faults = s.faults
-	if _, err := s.Settle(ctx); err != nil {
+	if _, err := s.AwaitReplication(ctx); err != nil {
 		return found, err
 	}
 	for _, region := range s.Topology.Names() {

@@ -39,8 +39,8 @@ func Experiment() experiment.Experiment {
 			&cli.DurationFlag{Name: "away", Value: 3 * time.Second, Usage: "how long a fault lasts", Validator: experiment.AtLeast(time.Second)},
 			&cli.IntFlag{Name: "turns", Value: 20, Usage: "how often each kind of batch is timed", Validator: experiment.AtLeast(1)},
 		},
-		Short: map[string]string{"orders": "600", "rate": "50", "rounds": "1", "away": "2s", "turns": "3"},
-		Takes: 5 * time.Minute, TakesShort: 90 * time.Second,
+		ShortFlags: map[string]string{"orders": "600", "rate": "50", "rounds": "1", "away": "2s", "turns": "3"},
+		Duration:   5 * time.Minute, ShortDuration: 90 * time.Second,
 		Run: run,
 	}
 }
@@ -55,14 +55,14 @@ type findings struct {
 }
 
 func run(ctx context.Context, l *experiment.Lab) error {
-	if len(l.Base().Regions) < 3 {
+	if len(l.BaseTopology().Regions) < 3 {
 		return errors.New("it needs at least three regions: two form a quorum while one is away")
 	}
 	f := &findings{}
-	if err := l.In(ctx, l.Base(), func(w *experiment.World) error { return f.measure(ctx, w) }); err != nil {
+	if err := l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error { return f.measure(ctx, w) }); err != nil {
 		return err
 	}
-	return l.Record(f.record(l.Base().Jitter))
+	return l.SaveRecord(f.record(l.BaseTopology().Jitter))
 }
 
 // measure runs all parts of the experiment. It times batches first, because faults can move handles to other owners.

@@ -72,7 +72,7 @@ func (s *shop) open(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("fill the carts: %w", err)
 	}
-	_, err = s.Settle(ctx)
+	_, err = s.AwaitReplication(ctx)
 	return err
 }
 
@@ -138,12 +138,12 @@ func (s *shop) prepare(ctx context.Context, i int) (chaos.Fault, error) {
 func (s *shop) breakAndMend(ctx context.Context, fault chaos.Fault) (time.Duration, error) {
 	begun := time.Now()
 	s.bar.Printf("%sorders: %s", s.prefix, fault.Name)
-	if err := experiment.Break(ctx, fault); err != nil {
+	if err := experiment.InjectFault(ctx, fault); err != nil {
 		return 0, err
 	}
 	if err := chaos.Wait(ctx, s.Duration("away")); err != nil {
 		return 0, err
 	}
-	_, err := experiment.Mend(ctx, fault)
+	_, err := experiment.HealFault(ctx, fault)
 	return time.Since(begun), err
 }

@@ -34,11 +34,11 @@ func CRDT() experiment.Experiment {
 			&cli.IntFlag{Name: "pairs", Value: 10_000, Usage: "of writes, for each class"},
 			&cli.FloatFlag{Name: "rate", Value: 500, Usage: "pairs per second"},
 		},
-		Short:   map[string]string{"pairs": "500"},
-		Running: true,
-		Takes:   2 * time.Minute, TakesShort: 25 * time.Second,
+		ShortFlags:           map[string]string{"pairs": "500"},
+		SupportsRunningWorld: true,
+		Duration:             2 * time.Minute, ShortDuration: 25 * time.Second,
 		Run: func(ctx context.Context, l *experiment.Lab) error {
-			return l.In(ctx, l.Base(), func(w *experiment.World) error {
+			return l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
 				classes := workload.Mergeable()
 				f, err := fire(ctx, w, conflict.Config{
 					Prefix: keys(w, "pair"), Pairs: w.Int("pairs"), Rate: w.Float("rate") / float64(len(classes)),
@@ -46,7 +46,7 @@ func CRDT() experiment.Experiment {
 				if err != nil {
 					return err
 				}
-				return l.Record(crdtRecord(f))
+				return l.SaveRecord(crdtRecord(f))
 			})
 		},
 	}

@@ -37,9 +37,9 @@ func LWW() experiment.Experiment {
 			&cli.IntSliceFlag{Name: "scene", Usage: "by its `NUMBER` in the record; repeatable", DefaultText: "all"},
 			&cli.FloatFlag{Name: "rate", Value: 500, Usage: "pairs per second"},
 		},
-		Short:   map[string]string{"pairs": "500"},
-		Running: true,
-		Takes:   5 * time.Minute, TakesShort: 2 * time.Minute,
+		ShortFlags:           map[string]string{"pairs": "500"},
+		SupportsRunningWorld: true,
+		Duration:             5 * time.Minute, ShortDuration: 2 * time.Minute,
 		Run: runScenes,
 	}
 }
@@ -51,8 +51,8 @@ func runScenes(ctx context.Context, l *experiment.Lab) error {
 	}
 	var measured []Scene
 	for i, s := range chosen {
-		err := l.In(ctx, s.world(l.Base()), func(w *experiment.World) (err error) {
-			l.Say("%d of %d: %s", i+1, len(chosen), s.Name)
+		err := l.WithWorld(ctx, s.world(l.BaseTopology()), func(w *experiment.World) (err error) {
+			l.Logf("%d of %d: %s", i+1, len(chosen), s.Name)
 			s.Finding, err = fire(ctx, w, conflict.Config{
 				// With -running, several scenarios share one world, so each needs its own keys.
 				Prefix: keys(w, fmt.Sprintf("lww-%s-%v-%v-%t", s.Mode, s.Skew, s.Gap, s.Seen)),
@@ -65,7 +65,7 @@ func runScenes(ctx context.Context, l *experiment.Lab) error {
 			return err
 		}
 	}
-	return l.Record(lwwRecord(measured))
+	return l.SaveRecord(lwwRecord(measured))
 }
 
 // Scenario is one combination of clock mode, clock skew and timing of the two writes, with its result.

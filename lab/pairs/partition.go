@@ -37,17 +37,17 @@ func Partition() experiment.Experiment {
 			&cli.DurationFlag{Name: "cut", Value: time.Minute, Usage: "how long the two are apart"},
 			&cli.FloatFlag{Name: "rate", Value: 1000, Usage: "writes per second on both"},
 		},
-		Short:   map[string]string{"cut": "12s"},
-		Running: true,
-		Takes:   3 * time.Minute, TakesShort: 70 * time.Second,
+		ShortFlags:           map[string]string{"cut": "12s"},
+		SupportsRunningWorld: true,
+		Duration:             3 * time.Minute, ShortDuration: 70 * time.Second,
 		Run: func(ctx context.Context, l *experiment.Lab) error {
-			without, with := *l.Base(), *l.Base()
+			without, with := *l.BaseTopology(), *l.BaseTopology()
 			without.Relay.Enabled, with.Relay.Enabled = false, true
 			findings, err := experiment.Measure(ctx, l, []*topology.Topology{&without, &with}, measureCut)
 			if err != nil {
 				return err
 			}
-			return l.Record(partitionRecord(findings, l.Base().Relay.After))
+			return l.SaveRecord(partitionRecord(findings, l.BaseTopology().Relay.After))
 		},
 	}
 }
@@ -77,7 +77,7 @@ func measureCut(ctx context.Context, w *experiment.World) (f *Cut, err error) {
 	f = &Cut{Relay: w.Topology.Relay.Enabled, Lasted: w.Duration("cut")}
 	classes := workload.Mergeable()
 	rate := w.Float("rate") / 2 / float64(len(classes)) // pairs per second for each class
-	w.Say("%s and %s are cut off from each other for %v, relay %t", sides[0], sides[1], f.Lasted, f.Relay)
+	w.Logf("%s and %s are cut off from each other for %v, relay %t", sides[0], sides[1], f.Lasted, f.Relay)
 	f.Finding, err = fire(ctx, w, conflict.Config{
 		Prefix: keys(w, "split"), Rate: rate, Pairs: max(1, int(rate*f.Lasted.Seconds())), Writers: sides[:],
 	}, classes, func(send func()) error { return f.cut(ctx, w, send) })
@@ -96,7 +96,7 @@ func (f *Cut) cut(ctx context.Context, w *experiment.World, send func()) error {
 		return err
 	}
 	begun := time.Now()
-	end := experiment.Every(200*time.Millisecond, func() {
+	end := experiment.RunEvery(200*time.Millisecond, func() {
 		if now, err := logs(w); err == nil { // skip a sample that fails
 			f.Course = append(f.Course, Moment{time.Since(begun), [2]uint64{now.lacks(0), now.lacks(1)}})
 		}
@@ -115,7 +115,7 @@ func (f *Cut) cut(ctx context.Context, w *experiment.World, send func()) error {
 	if err := network.Heal(ctx, sides[0], sides[1]); err != nil {
 		return err
 	}
-	f.Converged, err = w.Settle(ctx)
+	f.Converged, err = w.AwaitReplication(ctx)
 	return err
 }
 

@@ -92,7 +92,7 @@ func AwaitDone(ctx context.Context, regions []*client.Client, orders []*Order, w
 
 func pollUntilDone(ctx context.Context, regions []*client.Client, open []*Order, within time.Duration, ended chan<- int) error {
 	turn, why := 0, ""
-	err := experiment.Until(ctx, within, pollInterval, func() (bool, error) {
+	err := experiment.PollUntil(ctx, within, pollInterval, func() (bool, error) {
 		turn++
 		var persons []int
 		open = slices.DeleteFunc(open, func(o *Order) bool {

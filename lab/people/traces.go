@@ -61,9 +61,9 @@ func (p *People) searchStored(ctx context.Context, w *experiment.World, region s
 	}
 	defer db.Close()
 	return errors.Join(
-		p.token.Files(filepath.Join(w.State(), region), in[Stream]),
+		p.token.Files(filepath.Join(w.StateDir(), region), in[Stream]),
 		p.token.Tables(ctx, db, func(table string) search.Found { return in[placeOf(table)] }),
-		p.token.Lines(w.State(), region, in[ProcessLogs]))
+		p.token.Lines(w.StateDir(), region, in[ProcessLogs]))
 }
 
 func placeOf(table string) string {

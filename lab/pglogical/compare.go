@@ -64,8 +64,8 @@ func Experiment() experiment.Experiment {
 			&cli.BoolFlag{Name: "everyday", Usage: "measure only the rates that people have all day"},
 			&cli.IntFlag{Name: "rows", Value: 100, Usage: "of a batch, and of a transaction of pgbench", Validator: isBatch},
 		},
-		Short: map[string]string{"rounds": "1", "duration": "6s", "clients": "8"},
-		Run:   run,
+		ShortFlags: map[string]string{"rounds": "1", "duration": "6s", "clients": "8"},
+		Run:        run,
 	}
 }
 
@@ -99,10 +99,10 @@ type running interface {
 }
 
 func run(ctx context.Context, l *experiment.Lab) error {
-	if len(l.Base().Regions) < 2 {
+	if len(l.BaseTopology().Regions) < 2 {
 		return errors.New("there is one region: it has no lag to compare")
 	}
-	say := func(note string) { l.Say("%s", note) }
+	say := func(note string) { l.Logf("%s", note) }
 	bin, err := install(ctx, say)
 	if err := errors.Join(err, load.Install(ctx, say)); err != nil {
 		return err
@@ -119,7 +119,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 			return err
 		}
 	}
-	return l.Record(t.found.record())
+	return l.SaveRecord(t.found.record())
 }
 
 // benchmark runs the comparison and collects its results.
@@ -140,7 +140,7 @@ func (t *test) compare(ctx context.Context, rows int, systems ...system) error {
 	}
 	for round := 1; round <= t.found.Wanted; round++ {
 		for _, s := range systems {
-			t.Say("round %d of %d, %s: %s starts", round, t.found.Wanted, caption(rows), s.name)
+			t.Logf("round %d of %d, %s: %s starts", round, t.found.Wanted, caption(rows), s.name)
 			if err := t.slowDown(ctx, s, loads[s.name], round); err != nil {
 				return fmt.Errorf("round %d: %w", round, err)
 			}

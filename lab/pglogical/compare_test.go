@@ -79,7 +79,7 @@ func replicatesAndCounts(t *testing.T, m *mesh) {
 	if err := m.put(t.Context(), "us", "not in eu", "1"); err != nil {
 		t.Error(err)
 	}
-	err := experiment.Until(t.Context(), time.Minute, 10*time.Millisecond, func() (bool, error) {
+	err := experiment.PollUntil(t.Context(), time.Minute, 10*time.Millisecond, func() (bool, error) {
 		value, err := m.get(t.Context(), "ap", "not in eu")
 		return value != "", err
 	})

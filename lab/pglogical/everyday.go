@@ -36,7 +36,7 @@ func (d *day) perWrite() float64 { return 1000 * d.CPU.Seconds() / float64(max(1
 func (t *test) everyday(ctx context.Context, systems ...system) error {
 	for round := 1; round <= t.found.Wanted; round++ {
 		for _, s := range systems {
-			t.Say("round %d of %d, everyday rates: %s starts", round, t.found.Wanted, s.name)
+			t.Logf("round %d of %d, everyday rates: %s starts", round, t.found.Wanted, s.name)
 			err := s.start(ctx, func(r running) error {
 				for _, rate := range rates {
 					if err := t.live(ctx, &day{System: s.name, Round: round, Rate: rate}, r); err != nil {
@@ -79,14 +79,14 @@ func (t *test) live(ctx context.Context, d *day, r running) error {
 	}
 	d.P50, d.P99 = took[(len(took)-1)/2], took[(len(took)-1)*99/100]
 	t.found.Days = append(t.found.Days, d)
-	t.Say("%-9s %.0f writes/s: %.2f ms of processors each, p50 %s ms, p99 %s ms", d.System, d.Rate, d.perWrite(), report.Milliseconds(d.P50), report.Milliseconds(d.P99))
+	t.Logf("%-9s %.0f writes/s: %.2f ms of processors each, p50 %s ms, p99 %s ms", d.System, d.Rate, d.perWrite(), report.Milliseconds(d.P50), report.Milliseconds(d.P99))
 	return nil
 }
 
 // write sends open-loop writes round-robin to the regions. It returns each write's latency from its scheduled start, or
 // -1 if the write failed.
 func (t *test) write(ctx context.Context, r running, rate float64, lasts time.Duration) ([]time.Duration, error) {
-	regions, keys := t.Base().Names(), rand.NewZipf(rand.New(rand.NewPCG(t.Seed(), uint64(rate))), load.Zipf, 1, load.Keys-1)
+	regions, keys := t.BaseTopology().Names(), rand.NewZipf(rand.New(rand.NewPCG(t.Seed(), uint64(rate))), load.Zipf, 1, load.Keys-1)
 	took := make([]time.Duration, int(rate*lasts.Seconds()))
 	var sending sync.WaitGroup
 	begun := time.Now()

@@ -39,7 +39,7 @@ func (m *measurement) clients() string {
 
 // measure sends load l to r while sampling the lag, and then waits for replication to finish.
 func (t *test) measure(ctx context.Context, name string, r running, l load.Load) (*measurement, error) {
-	regions := t.Base().Names()
+	regions := t.BaseTopology().Names()
 	beside, stop := context.WithCancel(ctx)
 	defer stop()
 	var lag []trend.Point
@@ -63,7 +63,7 @@ func (t *test) measure(ctx context.Context, name string, r running, l load.Load)
 	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
 		m.Drain, err = -1, nil // unreplicated writes are counted later as differing keys
 	}
-	t.Say("%-9s %s clients × %d rows: %.0f writes/s, p99 %s ms, lag flat: %s (p50 %.0f ms), everywhere after: %s", name, m.clients(), l.Rows,
+	t.Logf("%-9s %s clients × %d rows: %.0f writes/s, p99 %s ms, lag flat: %s (p50 %.0f ms), everywhere after: %s", name, m.clients(), l.Rows,
 		m.Achieved, report.Milliseconds(m.P99), report.YesNo(m.flat()), 1000*m.Links[0].Lag.Summary.Median, m.DrainText())
 	return m, err
 }
@@ -143,7 +143,7 @@ func settle(ctx context.Context, r running, regions []string) error {
 			if err := r.put(ctx, origin, key, value); err != nil {
 				return err
 			}
-			return experiment.Until(ctx, 2*time.Minute, 5*time.Millisecond, func() (bool, error) {
+			return experiment.PollUntil(ctx, 2*time.Minute, 5*time.Millisecond, func() (bool, error) {
 				for _, region := range regions {
 					if got, err := r.get(ctx, region, key); err != nil || got != value {
 						return false, err

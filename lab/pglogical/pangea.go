@@ -19,7 +19,7 @@ func pangea(l *experiment.Lab) system {
 	return system{
 		name: ours, clients: []int{32, 64, 128, 256}, batchClients: []int{4, 8, 16, 32},
 		start: func(ctx context.Context, do func(running) error) error {
-			return l.In(ctx, l.Base(), func(w *experiment.World) error {
+			return l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
 				client := &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: mostIdle}, Timeout: 10 * time.Second}
 				defer client.CloseIdleConnections()
 				return do(world{w, client})
@@ -40,7 +40,7 @@ func (w world) send(ctx context.Context, l load.Load) (load.Answers, error) {
 	return l.Send(ctx, w.Topology.Regions...)
 }
 
-func (w world) parts() (meter.Parts, []string) { return w.Parts, []string{"region", "postgres"} }
+func (w world) parts() (meter.Parts, []string) { return w.Processes, []string{"region", "postgres"} }
 
 func (w world) put(ctx context.Context, region, key, value string) error {
 	_, err := request.Do(ctx, w.client, w.Topology.URLs()[region], request.PutProfile(key, []byte(value)))

@@ -17,7 +17,7 @@ func pglogical(l *experiment.Lab, bin postgres.Binaries) system {
 	return system{
 		name: peer, clients: []int{4, 8, 16, 32}, batchClients: []int{1, 2, 4, 8},
 		start: func(ctx context.Context, do func(running) error) error {
-			return inMesh(ctx, bin, filepath.Join(l.String("root"), ".pangea"), l.Base(), func(m *mesh) error { return do(m) })
+			return inMesh(ctx, bin, filepath.Join(l.String("root"), ".pangea"), l.BaseTopology(), func(m *mesh) error { return do(m) })
 		},
 	}
 }

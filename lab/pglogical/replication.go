@@ -61,7 +61,7 @@ func reached(address string) string {
 // would never arrive, because subscribers skip updates of rows that they lack.
 func (m *mesh) replicating(ctx context.Context) error {
 	const status = `SELECT count(*) FROM pglogical.show_subscription_status() WHERE status = 'replicating'`
-	err := experiment.Until(ctx, time.Minute, 100*time.Millisecond, func() (bool, error) {
+	err := experiment.PollUntil(ctx, time.Minute, 100*time.Millisecond, func() (bool, error) {
 		all := true
 		for _, db := range m.nodes {
 			var n int

@@ -24,7 +24,7 @@ func (t *test) best(ctx context.Context, s system, rows int) (load.Load, error) 
 	if l.Connections > 0 {
 		return l, nil
 	}
-	t.Say("search, %s: %s starts", caption(rows), s.name)
+	t.Logf("search, %s: %s starts", caption(rows), s.name)
 	var tried []*measurement
 	err := s.start(ctx, func(r running) (err error) {
 		tried, err = t.search(ctx, s, r, l.At(0, t.Duration("search")))

@@ -36,11 +36,11 @@ func (t *trial) send(ctx context.Context, n, size int, line func(i int) string) 
 func (t *trial) fill(ctx context.Context, n int, line func(i int) string) error {
 	const part = 100_000 // wait for replication after this many writes, so that peers keep up
 	for from := 0; from < n; from += part {
-		t.Say("writing %d of %d", from, n)
+		t.Logf("writing %d of %d", from, n)
 		if err := t.send(ctx, min(part, n-from), 1000, func(i int) string { return line(from + i) }); err != nil {
 			return err
 		}
-		if _, err := t.Settle(ctx); err != nil {
+		if _, err := t.AwaitReplication(ctx); err != nil {
 			return err
 		}
 	}

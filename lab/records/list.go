@@ -31,7 +31,7 @@ func (t *trial) list(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	t.Say("listing %d records", l.Keys)
+	t.Logf("listing %d records", l.Keys)
 	var starts []string
 	for after, more := "", true; more && ctx.Err() == nil; more = after != "" {
 		starts = append(starts, after)

@@ -37,8 +37,8 @@ func Experiment() experiment.Experiment {
 			&cli.DurationFlag{Name: "duration", Value: 10 * time.Second, Usage: "how long one turn lasts", Validator: experiment.AtLeast(time.Second)},
 			&cli.IntFlag{Name: "rounds", Value: 3, Usage: "how often each turn is measured", Validator: experiment.AtLeast(1)},
 		},
-		Short: map[string]string{"keys": "20000", "sessions": "2000", "tags": "5000", "rate": "100", "duration": "2s", "rounds": "1"},
-		Takes: 20 * time.Minute, TakesShort: 100 * time.Second,
+		ShortFlags: map[string]string{"keys": "20000", "sessions": "2000", "tags": "5000", "rate": "100", "duration": "2s", "rounds": "1"},
+		Duration:   20 * time.Minute, ShortDuration: 100 * time.Second,
 		Run: run,
 	}
 }
@@ -61,7 +61,7 @@ type trial struct {
 
 func run(ctx context.Context, l *experiment.Lab) error {
 	t := &trial{}
-	err := l.In(ctx, l.Base(), func(w *experiment.World) error {
+	err := l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
 		t.World = w
 		for _, step := range []func(context.Context) error{t.list, t.takeTurns, t.endSessions, t.deleteSessions, t.deleteSet} {
 			if err := step(ctx); err != nil {
@@ -74,5 +74,5 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	if err != nil {
 		return err
 	}
-	return l.Record(t.record())
+	return l.SaveRecord(t.record())
 }

@@ -90,7 +90,7 @@ func (t *trial) remove(ctx context.Context, what, prefix string, do func() error
 	if r.Had, err = t.rows(ctx, prefix, tables, "all"); err != nil {
 		return err
 	}
-	t.Say("waiting until none of %d rows is left after %s", r.Had, what)
+	t.Logf("waiting until none of %d rows is left after %s", r.Had, what)
 	r.Writes, err = t.underLoad(ctx, func() (err error) {
 		if err = do(); err == nil {
 			r.Took, err = t.awaitNoRows(ctx, prefix, tables)
@@ -107,7 +107,7 @@ func (t *trial) remove(ctx context.Context, what, prefix string, do func() error
 // awaitNoRows waits until the tables have no row with the key prefix, or until purgeTimeout has passed.
 func (t *trial) awaitNoRows(ctx context.Context, prefix, tables string) (time.Duration, error) {
 	begun := time.Now()
-	err := experiment.Until(ctx, goneWithin, 2*time.Second, func() (bool, error) {
+	err := experiment.PollUntil(ctx, goneWithin, 2*time.Second, func() (bool, error) {
 		n, err := t.rows(ctx, prefix, tables, "1")
 		return n == 0, err
 	})

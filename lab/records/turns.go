@@ -38,7 +38,7 @@ func (t *trial) takeTurns(ctx context.Context) error {
 	}
 	for round := range t.Int("rounds") {
 		for _, beside := range []string{alone, reading, deleting} {
-			t.Say("round %d: writes %s", round+1, beside)
+			t.Logf("round %d: writes %s", round+1, beside)
 			if err := t.takeTurn(ctx, beside, steps[beside]); err != nil {
 				return err
 			}
@@ -64,7 +64,7 @@ func (t *trial) takeTurn(ctx context.Context, beside string, step func() error) 
 		records = 0
 	}
 	t.Turns = append(t.Turns, turn{beside, float64(records) / lasts.Seconds(), writes})
-	if _, err := t.Settle(ctx); err != nil {
+	if _, err := t.AwaitReplication(ctx); err != nil {
 		return err
 	}
 	_, err = t.awaitNoRows(ctx, "listed", "life")
@@ -73,7 +73,7 @@ func (t *trial) takeTurn(ctx context.Context, beside string, step func() error) 
 
 // underLoad calls do while writes are sent directly to all regions, and returns the statistics of those writes.
 func (t *trial) underLoad(ctx context.Context, do func() error) (measure.Row, error) {
-	cfg := t.Load("load", workload.DefaultMix)
+	cfg := t.LoadConfig("load", workload.DefaultMix)
 	cfg.Workload.Reads, cfg.Places, cfg.Regions = 0, gen.Regions(t.Topology), nil
 	load, err := gen.New(cfg)
 	if err != nil {

@@ -28,7 +28,7 @@ func (f *Finding) measure(ctx context.Context, w *experiment.World, broken strin
 	defer c.close()
 	s := &findings{World: w, marks: m, found: map[place]map[int]bool{}}
 	t := &trial{World: w, Finding: f, clients: c}
-	if err := w.Change(ctx, pin); err != nil {
+	if err := w.ChangeTopology(ctx, pin); err != nil {
 		return err
 	}
 	if err := t.accepted(ctx); err != nil {
@@ -72,15 +72,15 @@ func (t *trial) plant(ctx context.Context, s *findings, program string) error {
 	if err != nil {
 		return err
 	}
-	if err := experiment.Break(ctx, fault); err != nil {
+	if err := experiment.InjectFault(ctx, fault); err != nil {
 		return err
 	}
-	if err := experiment.Until(ctx, patience*6, patience/100, func() (bool, error) {
+	if err := experiment.PollUntil(ctx, patience*6, patience/100, func() (bool, error) {
 		return t.clients.write("a build without the rule", planted, home) > 0, nil
 	}); err != nil {
 		return fmt.Errorf("write with a build without the rule: %w", err)
 	}
-	if _, err := t.Settle(ctx); err != nil {
+	if _, err := t.AwaitReplication(ctx); err != nil {
 		return err
 	}
 	return s.look(ctx)

@@ -34,12 +34,12 @@ For example: pangea exp residency, or pangea exp residency -short`
 // Experiment returns the experiment that checks the data residency of pinned records.
 func Experiment() experiment.Experiment {
 	return experiment.Experiment{
-		Name:  "residency",
-		Usage: "write records that have to stay in eu, break things, and search the other regions for them",
-		Help:  help,
-		Flags: []cli.Flag{&cli.IntFlag{Name: "rounds", Value: 5, Usage: "how often each fault happens", Validator: experiment.AtLeast(1)}},
-		Short: map[string]string{"rounds": "1"},
-		Takes: 4 * time.Minute, TakesShort: 100 * time.Second,
+		Name:       "residency",
+		Usage:      "write records that have to stay in eu, break things, and search the other regions for them",
+		Help:       help,
+		Flags:      []cli.Flag{&cli.IntFlag{Name: "rounds", Value: 5, Usage: "how often each fault happens", Validator: experiment.AtLeast(1)}},
+		ShortFlags: map[string]string{"rounds": "1"},
+		Duration:   4 * time.Minute, ShortDuration: 100 * time.Second,
 		Run: run,
 	}
 }
@@ -56,13 +56,13 @@ func run(ctx context.Context, l *experiment.Lab) error {
 		return err
 	}
 	defer build.remove()
-	l.SmallDisks()
+	l.UseSmallDisks()
 	f := &Finding{}
-	err = l.In(ctx, l.Base(), func(w *experiment.World) error { return f.measure(ctx, w, build.program) })
+	err = l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error { return f.measure(ctx, w, build.program) })
 	if err != nil {
 		return err
 	}
-	return l.Record(record(f))
+	return l.SaveRecord(record(f))
 }
 
 // Finding holds the results of all searches for markers.

@@ -46,8 +46,8 @@ func (s *findings) look(ctx context.Context) error {
 	for _, r := range s.Topology.Regions {
 		err := errors.Join(
 			s.database(ctx, r.Name),
-			s.marks.Files(filepath.Join(s.State(), r.Name), s.in(r.Name, stream)),
-			s.marks.Lines(s.State(), r.Name, s.in(r.Name, logs)),
+			s.marks.Files(filepath.Join(s.StateDir(), r.Name), s.in(r.Name, stream)),
+			s.marks.Lines(s.StateDir(), r.Name, s.in(r.Name, logs)),
 			s.marks.Pages(s.Regions[r.Name], s.in(r.Name, pages), "/metrics", "/status", "/ledger", "/conflicts", "/digest", "/world"))
 		if err != nil {
 			return fmt.Errorf("search %s: %w", r.Name, err)

@@ -53,7 +53,7 @@ func (t *trial) calm(context.Context) error {
 func (t *trial) cut(ctx context.Context) error {
 	fault, err := t.Chaos().Partition([]string{"us", home}, "refuse")
 	return t.during(ctx, fault, err, func() error {
-		_, err := t.Settle(ctx) // us gets the log of eu from ap
+		_, err := t.AwaitReplication(ctx) // us gets the log of eu from ap
 		return err
 	})
 }
@@ -131,7 +131,7 @@ func (t *trial) upgrade(ctx context.Context) error {
 func (t *trial) fill(ctx context.Context) error {
 	fault, err := t.Chaos().Fill([]string{home})
 	if err == nil && fault.Inject(ctx) != nil {
-		t.Say("no disk is full: that takes a mount, and so root")
+		t.Logf("no disk is full: that takes a mount, and so root")
 		return nil
 	}
 	return t.during(ctx, fault, err, t.exhaust)
@@ -157,7 +157,7 @@ func (t *trial) during(ctx context.Context, fault chaos.Fault, err error, more f
 	if err != nil {
 		return err
 	}
-	if err := experiment.Break(ctx, fault); err != nil {
+	if err := experiment.InjectFault(ctx, fault); err != nil {
 		return err
 	}
 	t.write(without...)
@@ -166,7 +166,7 @@ func (t *trial) during(ctx context.Context, fault chaos.Fault, err error, more f
 			return err
 		}
 	}
-	_, err = experiment.Mend(ctx, fault)
+	_, err = experiment.HealFault(ctx, fault)
 	return err
 }
 
@@ -191,7 +191,7 @@ func (t *trial) pass(ctx context.Context, s *findings, of step) error {
 	}
 	if err == nil {
 		t.write()
-		_, err = t.Settle(ctx)
+		_, err = t.AwaitReplication(ctx)
 	}
 	if err == nil {
 		err = s.look(ctx)
@@ -204,7 +204,7 @@ func (t *trial) pass(ctx context.Context, s *findings, of step) error {
 	}
 	took, sent := time.Since(begun), t.clients.marks.count()-sent
 	t.at.Took, t.at.Sent, t.at.Times = t.at.Took+took, t.at.Sent+sent, t.at.Times+1
-	t.Say("%s: %d marks, %.1f s", of.name, sent, took.Seconds())
+	t.Logf("%s: %d marks, %.1f s", of.name, sent, took.Seconds())
 	return nil
 }
 
@@ -221,7 +221,7 @@ func (t *trial) begin(name string) {
 // awaitPinnedWrites waits until the home region accepts writes to pinned keys, both directly and through its router.
 func (t *trial) accepted(ctx context.Context) error {
 	counter := routes()[1]
-	return experiment.Until(ctx, time.Minute, 100*time.Millisecond, func() (bool, error) {
+	return experiment.PollUntil(ctx, time.Minute, 100*time.Millisecond, func() (bool, error) {
 		for _, at := range []string{home, "router " + home} {
 			if !t.clients.send(counter, Mark{Stage: t.stage, Route: counter.name, At: at, Kind: pinned}) {
 				return false, nil

@@ -61,7 +61,7 @@ type result struct {
 
 // sell runs one sale with the given strategy.
 func (p plan) sell(ctx context.Context, w *experiment.World, by strategy) (*result, error) {
-	w.Say("%s: selling %d units", by.name, p.pieces)
+	w.Logf("%s: selling %d units", by.name, p.pieces)
 	if err := by.fill(ctx, w, p.pieces); err != nil {
 		return nil, err
 	}
@@ -78,7 +78,7 @@ func (p plan) sell(ctx context.Context, w *experiment.World, by strategy) (*resu
 			for chaos.Wait(open, time.Second) == nil && c.soldOutFor() < 3*time.Second {
 			}
 			end()
-			_, err := w.Settle(ctx)
+			_, err := w.AwaitReplication(ctx)
 			return err
 		},
 	})
@@ -98,7 +98,7 @@ func (p plan) runPartition(ctx context.Context, w *experiment.World) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(experiment.Break(ctx, cut), chaos.Wait(ctx, p.cut), cut.Heal(context.WithoutCancel(ctx)))
+	return errors.Join(experiment.InjectFault(ctx, cut), chaos.Wait(ctx, p.cut), cut.Heal(context.WithoutCancel(ctx)))
 }
 
 // runPhases runs steps in order. It records when each phase ends, and how many takes waited for another region during

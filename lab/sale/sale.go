@@ -37,8 +37,8 @@ func Experiment() experiment.Experiment {
 			&cli.DurationFlag{Name: "cut", Value: time.Minute, Usage: "how long eu is cut off", Validator: experiment.AtLeast(time.Second)},
 			&cli.IntFlag{Name: "turns", Value: 20, Usage: "how often takes and increments are timed, for two seconds each", Validator: experiment.AtLeast(1)},
 		},
-		Short: map[string]string{"pieces": "1500", "handles": "60", "rate": "100", "cut": "8s", "turns": "2"},
-		Takes: 10 * time.Minute, TakesShort: 2 * time.Minute,
+		ShortFlags: map[string]string{"pieces": "1500", "handles": "60", "rate": "100", "cut": "8s", "turns": "2"},
+		Duration:   10 * time.Minute, ShortDuration: 2 * time.Minute,
 		Run: run,
 	}
 }
@@ -68,7 +68,7 @@ type findings struct {
 
 func run(ctx context.Context, l *experiment.Lab) error {
 	for _, name := range regions() {
-		if _, err := l.Base().Region(name); err != nil {
+		if _, err := l.BaseTopology().Region(name); err != nil {
 			return err
 		}
 	}
@@ -77,10 +77,10 @@ func run(ctx context.Context, l *experiment.Lab) error {
 		return errors.New("the cut is longer than the sale: give a shorter -cut, more -pieces or a lower -rate")
 	}
 	f := &findings{}
-	if err := l.In(ctx, l.Base(), func(w *experiment.World) error { return f.measure(ctx, w, p) }); err != nil {
+	if err := l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error { return f.measure(ctx, w, p) }); err != nil {
 		return err
 	}
-	return l.Record(f.record(p))
+	return l.SaveRecord(f.record(p))
 }
 
 func (f *findings) measure(ctx context.Context, w *experiment.World, p plan) (err error) {

@@ -48,7 +48,7 @@ func writeAndSettle(ctx context.Context, w *experiment.World, r request.Request)
 	if _, err := w.Regions[busyRegion].Ask(r); err != nil {
 		return fmt.Errorf("%s %s: %w", r.Method, r.Path, err)
 	}
-	_, err := w.Settle(ctx)
+	_, err := w.AwaitReplication(ctx)
 	return err
 }
 

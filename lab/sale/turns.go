@@ -25,7 +25,7 @@ type latencyComparison struct {
 // measure sends increments and takes in alternating turns, each kind to a single key at the given rate. The kind that
 // goes first alternates too.
 func (t *latencyComparison) measure(ctx context.Context, w *experiment.World, rate float64) (err error) {
-	w.Say("timing takes and increments by turns")
+	w.Logf("timing takes and increments by turns")
 	ways := []strategy{{buy: increment}, fromStock("turns")}
 	if err := ways[1].fill(ctx, w, math.MaxInt32); err != nil {
 		return err
@@ -33,7 +33,7 @@ func (t *latencyComparison) measure(ctx context.Context, w *experiment.World, ra
 	for i := -2; i < 2*w.Int("turns"); i++ { // the first turn of each kind is a warm-up that opens connections
 		kind, c := (i+i>>1)&1, &buyerLoad{begun: time.Now()}
 		c.run(ctx, w, ways[kind], rate, int(rate*turnDuration.Seconds()))
-		if _, err := w.Settle(ctx); err != nil {
+		if _, err := w.AwaitReplication(ctx); err != nil {
 			return err
 		}
 		if of := []*[]tally{&t.Increments, &t.Takes}[kind]; i >= 0 {

@@ -51,7 +51,7 @@ func Experiment() experiment.Experiment {
 			&cli.DurationFlag{Name: "duration", Value: 30 * time.Second, Usage: "how long a trial lasts, in whole seconds", Validator: load.Lasts},
 			&cli.IntFlag{Name: "rounds", Value: 3, Usage: "how often each point is measured", Validator: experiment.AtLeast(1)},
 		),
-		Short: map[string]string{
+		ShortFlags: map[string]string{
 			"rates": "500,1500", "rows": "1000,20000", "values": "10,1000", "steady": "500", "duration": "4s", "rounds": "1",
 		},
 		Run: run,
@@ -63,7 +63,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	if err != nil {
 		return err
 	}
-	chosen, err := choose(curves(l.Base(), asked, l.FloatSlice("rates"), l.IntSlice("rows"), l.IntSlice("values")), l.StringSlice("curve"))
+	chosen, err := choose(curves(l.BaseTopology(), asked, l.FloatSlice("rates"), l.IntSlice("rows"), l.IntSlice("values")), l.StringSlice("curve"))
 	if err != nil {
 		return err
 	}
@@ -74,8 +74,8 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	for _, c := range chosen {
 		var points []*point
 		for _, at := range c.settings {
-			l.Say("%s: %.0f", c.axis.Label, at.x)
-			err := l.In(ctx, at.world, func(w *experiment.World) error {
+			l.Logf("%s: %.0f", c.axis.Label, at.x)
+			err := l.WithWorld(ctx, at.world, func(w *experiment.World) error {
 				p, err := measure(ctx, w, at)
 				points = append(points, p)
 				return err
@@ -84,7 +84,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 				return fmt.Errorf("%s %.0f: %w", c.axis.Label, at.x, err)
 			}
 		}
-		broken = append(broken, l.Record(record(c, points, l.Float("steady"))))
+		broken = append(broken, l.SaveRecord(record(c, points, l.Float("steady"))))
 	}
 	return errors.Join(broken...)
 }
@@ -106,7 +106,7 @@ func measure(ctx context.Context, w *experiment.World, at setting) (*point, erro
 	try := func(rate float64) (*load.Trial, error) {
 		t, err := at.load.At(rate, w.Duration("duration")).Try(ctx, w)
 		if err == nil {
-			w.Say("%s", t)
+			w.Logf("%s", t)
 		}
 		return t, err
 	}

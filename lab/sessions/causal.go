@@ -45,9 +45,9 @@ func Causal() experiment.Experiment {
 			&cli.IntFlag{Name: "pairs", Value: 2000, Usage: "how many, with the wait and without"},
 			&cli.FloatFlag{Name: "rate", Value: 40, Usage: "pairs that begin in a second"},
 		},
-		Short:   map[string]string{"pairs": "200"},
-		Running: true,
-		Takes:   3 * time.Minute, TakesShort: time.Minute,
+		ShortFlags:           map[string]string{"pairs": "200"},
+		SupportsRunningWorld: true,
+		Duration:             3 * time.Minute, ShortDuration: time.Minute,
 		Run: runCausal,
 	}
 }
@@ -58,7 +58,7 @@ func runCausal(ctx context.Context, l *experiment.Lab) error {
 	}
 	var worlds []*topology.Topology
 	for _, wait := range []bool{true, false} {
-		w := *l.Base()
+		w := *l.BaseTopology()
 		if w.Guards.CausalWaitOff() == wait {
 			w.Guards.CausalWait = &wait
 		}
@@ -69,8 +69,8 @@ func runCausal(ctx context.Context, l *experiment.Lab) error {
 		return err
 	}
 	r := causalRecord(findings)
-	r.Network = report.Network{RTT: distances(l.Base()), Jitter: l.Base().Jitter}
-	return l.Record(r)
+	r.Network = report.Network{RTT: distances(l.BaseTopology()), Jitter: l.BaseTopology().Jitter}
+	return l.SaveRecord(r)
 }
 
 // The region that writes A, the region that reads A and writes B, and the region in which both are read.
@@ -122,7 +122,7 @@ func measureCauses(ctx context.Context, w *experiment.World) (f *Finding, err er
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
-	if _, err := w.Settle(ctx); err != nil {
+	if _, err := w.AwaitReplication(ctx); err != nil {
 		return nil, err
 	}
 	if err := f.check(p, removals); err != nil {

@@ -62,7 +62,7 @@ const look, within = 20 * time.Millisecond, 30 * time.Second
 
 // arrives waits until a region shows the item, and reports whether it did.
 func (i item) arrives(ctx context.Context, at *client.Client) bool {
-	return experiment.Until(ctx, within, look, func() (bool, error) { return i.shown(at) }) == nil
+	return experiment.PollUntil(ctx, within, look, func() (bool, error) { return i.shown(at) }) == nil
 }
 
 // put sends the write and reports whether it was acknowledged.

@@ -45,7 +45,7 @@ func own(a request.Answer, region string) crdt.Vector {
 // storesFirst polls until the observer region has stored either of two log positions, and reports whether it had stored
 // only the first.
 func (p places) hearsFirst(ctx context.Context, one, other crdt.Vector) (first bool) {
-	err := experiment.Until(ctx, within, look, func() (bool, error) {
+	err := experiment.PollUntil(ctx, within, look, func() (bool, error) {
 		stored, err := meter.Stored(p.third)
 		has, hasOther := stored.Covers(one), stored.Covers(other)
 		first = has && !hasOther

@@ -30,15 +30,15 @@ For example: pangea exp ryw, or pangea exp ryw -short`
 // RYW returns the experiment that checks read-your-writes consistency.
 func RYW() experiment.Experiment {
 	return experiment.Experiment{
-		Name:    "ryw",
-		Usage:   "read one's own writes, pinned to a region and hopping between two",
-		Help:    rywHelp,
-		Flags:   []cli.Flag{&cli.IntFlag{Name: "writes", Value: 2000, Usage: "of each client, of which there are two in a region"}},
-		Short:   map[string]string{"writes": "200"},
-		Running: true,
-		Takes:   time.Minute, TakesShort: 35 * time.Second,
+		Name:                 "ryw",
+		Usage:                "read one's own writes, pinned to a region and hopping between two",
+		Help:                 rywHelp,
+		Flags:                []cli.Flag{&cli.IntFlag{Name: "writes", Value: 2000, Usage: "of each client, of which there are two in a region"}},
+		ShortFlags:           map[string]string{"writes": "200"},
+		SupportsRunningWorld: true,
+		Duration:             time.Minute, ShortDuration: 35 * time.Second,
 		Run: func(ctx context.Context, l *experiment.Lab) error {
-			return l.In(ctx, l.Base(), func(w *experiment.World) error {
+			return l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
 				var counts []*Count
 				for i, mode := range []Mode{Pinned, Hopping, Vector} {
 					c := &Count{Mode: mode}
@@ -48,7 +48,7 @@ func RYW() experiment.Experiment {
 				if ctx.Err() != nil {
 					return ctx.Err()
 				}
-				return l.Record(rywRecord(counts))
+				return l.SaveRecord(rywRecord(counts))
 			})
 		},
 	}

@@ -37,9 +37,9 @@ func Experiment() experiment.Experiment {
 			&cli.DurationFlag{Name: "duration", Value: 30 * time.Minute, Usage: "how long the load lasts, in whole seconds", Validator: load.Lasts},
 			&cli.FloatFlag{Name: "memory", Value: 300, Usage: "what a region may take, in `MB`", Validator: experiment.AtLeast(0.0)},
 		),
-		Short:   map[string]string{"rate": "1000", "duration": "20s"},
-		Running: true,
-		Takes:   31 * time.Minute, TakesShort: 40 * time.Second,
+		ShortFlags:           map[string]string{"rate": "1000", "duration": "20s"},
+		SupportsRunningWorld: true,
+		Duration:             31 * time.Minute, ShortDuration: 40 * time.Second,
 		Run: run,
 	}
 }
@@ -51,7 +51,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	}
 	var found *load.Trial
 	var difference string
-	err = l.In(ctx, l.Base(), func(w *experiment.World) (err error) {
+	err = l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) (err error) {
 		if found, err = asked.At(l.Float("rate"), l.Duration("duration")).Try(ctx, w); err == nil {
 			difference = w.Difference(ctx)
 		}
@@ -60,5 +60,5 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	if err != nil {
 		return err
 	}
-	return l.Record(record(found, l.Float("memory")*1e6, difference))
+	return l.SaveRecord(record(found, l.Float("memory")*1e6, difference))
 }

@@ -36,15 +36,15 @@ func Experiment() experiment.Experiment {
 			&cli.IntFlag{Name: "rounds", Value: 3, Usage: "of a turn without watchers and one with them", Validator: experiment.AtLeast(1)},
 			&cli.DurationFlag{Name: "duration", Value: 20 * time.Second, Usage: "of a turn", Validator: experiment.AtLeast(time.Second)},
 		},
-		Short: map[string]string{"watchers": "200", "rate": "100", "rounds": "1", "duration": "3s"},
-		Takes: 4 * time.Minute, TakesShort: time.Minute,
+		ShortFlags: map[string]string{"watchers": "200", "rate": "100", "rounds": "1", "duration": "3s"},
+		Duration:   4 * time.Minute, ShortDuration: time.Minute,
 		Run: func(ctx context.Context, l *experiment.Lab) error {
-			return l.In(ctx, l.Base(), func(w *experiment.World) error {
+			return l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
 				t := newTrial(w)
 				if err := t.run(ctx); err != nil {
 					return err
 				}
-				return l.Record(t.record())
+				return l.SaveRecord(t.record())
 			})
 		},
 	}
@@ -79,15 +79,15 @@ func newTrial(w *experiment.World) *trial {
 
 func (t *trial) run(ctx context.Context) error {
 	defer t.crowd.leave()
-	t.Say("warming up")
+	t.Logf("warming up")
 	t.crowd.write(ctx, 5*time.Second)
 	for round := range t.Int("rounds") {
-		t.Say("round %d of %d", round+1, t.Int("rounds"))
+		t.Logf("round %d of %d", round+1, t.Int("rounds"))
 		if err := t.round(ctx, round == t.Int("rounds")-1); err != nil {
 			return err
 		}
 	}
-	t.Say("a reader stalls")
+	t.Logf("a reader stalls")
 	return t.stall(ctx)
 }
 
@@ -136,7 +136,7 @@ func (t *trial) dismiss(ctx context.Context) error {
 
 // resume disconnects the watchers under load, and reconnects them with their last event IDs.
 func (t *trial) resume(ctx context.Context) error {
-	t.Say("the watchers leave, and resume")
+	t.Logf("the watchers leave, and resume")
 	writing, stop := context.WithCancel(ctx)
 	done := make(chan turn)
 	go func() { done <- t.crowd.write(writing, time.Hour) }()

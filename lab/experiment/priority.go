@@ -12,7 +12,7 @@ import (
 // startWithPriority starts cmd and reports whether its scheduling priority could be raised. The load generator stands
 // in for clients on separate machines; if it competed with the regions for a CPU, it would measure its own scheduling
 // delay.
-func startFirst(cmd *exec.Cmd) (bool, error) {
+func startWithPriority(cmd *exec.Cmd) (bool, error) {
 	if cmd.SysProcAttr == nil {
 		cmd.SysProcAttr = &syscall.SysProcAttr{}
 	}
@@ -20,20 +20,20 @@ func startFirst(cmd *exec.Cmd) (bool, error) {
 	if err := cmd.Start(); err != nil {
 		return false, err
 	}
-	return Prefer(cmd.Process.Pid), nil
+	return RaisePriority(cmd.Process.Pid), nil
 }
 
 // RaisePriority raises the scheduling priority of the session leader pid and of its current descendants. It sets the
 // nice value of their autogroups, because Linux schedules each session as a group and each Postgres backend has its own
 // session. It reports whether it succeeded, which requires root and autogroup support.
-func Prefer(pid int) bool {
+func RaisePriority(pid int) bool {
 	const priority = "-15"
 	if enabled, _ := os.ReadFile("/proc/sys/kernel/sched_autogroup_enabled"); pid <= 1 || string(enabled) != "1\n" {
 		return false
 	}
 	children, _ := (&process.Process{Pid: int32(pid)}).Children() //nolint:gosec // a pid
 	for _, child := range children {
-		Prefer(int(child.Pid)) // ignore failure: the child may have exited
+		RaisePriority(int(child.Pid)) // ignore failure: the child may have exited
 	}
 	return os.WriteFile(fmt.Sprintf("/proc/%d/autogroup", pid), []byte(priority), 0) == nil
 }

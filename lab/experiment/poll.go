@@ -10,11 +10,11 @@ import (
 
 // RunEvery calls do at each interval in a new goroutine. The returned function stops the goroutine and waits for a
 // final call of do; it is idempotent.
-func Every(pause time.Duration, do func()) (end func()) {
+func RunEvery(interval time.Duration, do func()) (end func()) {
 	ctx, stop := context.WithCancel(context.Background())
 	var doing sync.WaitGroup
 	doing.Go(func() {
-		tick := time.NewTicker(pause)
+		tick := time.NewTicker(interval)
 		defer tick.Stop()
 		for ctx.Err() == nil {
 			select {
@@ -32,8 +32,8 @@ func Every(pause time.Duration, do func()) (end func()) {
 
 // PollUntil calls done at each interval until it returns true or an error. After timeout it returns the context's
 // error.
-func Until(ctx context.Context, within, pause time.Duration, ask func() (bool, error)) error {
-	ctx, cancel := context.WithTimeout(ctx, within)
+func PollUntil(ctx context.Context, timeout, interval time.Duration, done func() (bool, error)) error {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	return poll.Until(ctx, pause, ask)
+	return poll.Until(ctx, interval, done)
 }
