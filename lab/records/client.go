@@ -8,19 +8,19 @@ import (
 	"github.com/pangea-db/pangea/internal/request"
 )
 
-func (t *trial) ask(r request.Request) (request.Answer, error) {
+func (t *trial) sendRequest(r request.Request) (request.Answer, error) {
 	return t.Regions[t.Topology.Names()[0]].Ask(r)
 }
 
 // sendBatches sends n writes in batches of size. line returns the JSON line of write i.
-func (t *trial) send(ctx context.Context, n, size int, line func(i int) string) error {
+func (t *trial) sendBatches(ctx context.Context, n, size int, line func(i int) string) error {
 	for from := 0; from < n && ctx.Err() == nil; from += size {
 		var body []byte
 		lines := min(size, n-from)
 		for i := range lines {
 			body = append(append(body, line(from+i)...), '\n')
 		}
-		a, err := t.ask(request.Batch(body))
+		a, err := t.sendRequest(request.Batch(body))
 		if err != nil {
 			return fmt.Errorf("write a batch: %w", err)
 		}
@@ -33,11 +33,11 @@ func (t *trial) send(ctx context.Context, n, size int, line func(i int) string) 
 }
 
 // populate sends n writes and waits until all regions have applied them.
-func (t *trial) fill(ctx context.Context, n int, line func(i int) string) error {
+func (t *trial) populate(ctx context.Context, n int, line func(i int) string) error {
 	const part = 100_000 // wait for replication after this many writes, so that peers keep up
 	for from := 0; from < n; from += part {
 		t.Logf("writing %d of %d", from, n)
-		if err := t.send(ctx, min(part, n-from), 1000, func(i int) string { return line(from + i) }); err != nil {
+		if err := t.sendBatches(ctx, min(part, n-from), 1000, func(i int) string { return line(from + i) }); err != nil {
 			return err
 		}
 		if _, err := t.AwaitReplication(ctx); err != nil {

@@ -12,11 +12,11 @@ import (
 
 // listing is the result of paging through all records once.
 type listing struct {
-	Keys   int           `json:"keys"`
-	Listed int           `json:"listed"`   // keys returned in the expected position
-	Wrong  int           `json:"wrong"`    // keys returned in any other position
-	First  time.Duration `json:"first_ns"` // median latency of the first hundred pages
-	Last   time.Duration `json:"last_ns"`
+	Keys          int           `json:"keys"`
+	Listed        int           `json:"listed"`   // keys returned in the expected position
+	OutOfOrder    int           `json:"wrong"`    // keys returned in any other position
+	FirstPagesP50 time.Duration `json:"first_ns"` // median latency of the first hundred pages
+	LastPagesP50  time.Duration `json:"last_ns"`
 }
 
 func listedKey(i int) string { return fmt.Sprintf("listed:%09d", i) }
@@ -25,7 +25,7 @@ func listedKey(i int) string { return fmt.Sprintf("listed:%09d", i) }
 func (t *trial) list(ctx context.Context) error {
 	l := &t.Listing
 	l.Keys = t.Int("keys")
-	err := t.fill(ctx, l.Keys, func(i int) string {
+	err := t.populate(ctx, l.Keys, func(i int) string {
 		return fmt.Sprintf(`{"op":"profile.put","key":%q,"value":{"n":%d}}`, listedKey(i), i)
 	})
 	if err != nil {
@@ -42,12 +42,12 @@ func (t *trial) list(ctx context.Context) error {
 	return t.timePages(starts[:min(len(starts), 100)], starts[max(0, len(starts)-100):])
 }
 
-func (t *trial) page(after string) (request.Answer, error) {
-	return t.ask(request.List("profile", request.Range{Prefix: "listed:", After: after, PageSize: 100}))
+func (t *trial) readPage(after string) (request.Answer, error) {
+	return t.sendRequest(request.List("profile", request.Range{Prefix: "listed:", After: after, PageSize: 100}))
 }
 
 func (t *trial) countPage(after string) (next string, err error) {
-	a, err := t.page(after)
+	a, err := t.readPage(after)
 	if err != nil {
 		return "", err
 	}
@@ -57,7 +57,7 @@ func (t *trial) countPage(after string) (next string, err error) {
 		if l := &t.Listing; item.Key == listedKey(l.Listed) {
 			l.Listed++
 		} else {
-			l.Wrong++
+			l.OutOfOrder++
 		}
 	}
 	return a.Next, err
@@ -69,13 +69,13 @@ func (t *trial) timePages(first, last []string) error {
 	for i := range first {
 		for end, after := range []string{first[i], last[i]} {
 			begun := time.Now()
-			if _, err := t.page(after); err != nil {
+			if _, err := t.readPage(after); err != nil {
 				return err
 			}
 			took[end] = append(took[end], time.Since(begun))
 		}
 	}
-	t.Listing.First, t.Listing.Last = median(took[0]), median(took[1])
+	t.Listing.FirstPagesP50, t.Listing.LastPagesP50 = median(took[0]), median(took[1])
 	return nil
 }
 

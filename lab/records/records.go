@@ -45,11 +45,11 @@ func Experiment() experiment.Experiment {
 
 // findings holds the measurements of one run.
 type findings struct {
-	Listing  listing   `json:"listing"`
-	Turns    []turn    `json:"turns"`
-	Removals []removal `json:"removals"`
-	Written  uint64    `json:"written"` // number of writes sent in batches
-	Differs  string    `json:"difference"`
+	Listing         listing   `json:"listing"`
+	Phases          []phase   `json:"turns"`
+	Removals        []removal `json:"removals"`
+	Written         uint64    `json:"written"` // number of writes sent in batches
+	FinalDifference string    `json:"difference"`
 }
 
 // trial is the state of one run of the experiment. Its client uses the first region.
@@ -63,12 +63,12 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	t := &trial{}
 	err := l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
 		t.World = w
-		for _, step := range []func(context.Context) error{t.list, t.takeTurns, t.endSessions, t.deleteSessions, t.deleteSet} {
+		for _, step := range []func(context.Context) error{t.list, t.runPhases, t.endSessions, t.deleteSessions, t.deleteSet} {
 			if err := step(ctx); err != nil {
 				return err
 			}
 		}
-		t.Differs = w.Difference(ctx)
+		t.FinalDifference = w.Difference(ctx)
 		return nil
 	})
 	if err != nil {

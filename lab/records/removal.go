@@ -14,21 +14,21 @@ import (
 
 // removal measures how fast the rows of deleted or expired records are garbage-collected.
 type removal struct {
-	What   string        `json:"what"`
-	Had    int64         `json:"had"`     // rows before the removal, summed over all regions
-	Left   int64         `json:"left"`    // rows that remain at the end
-	Took   time.Duration `json:"took_ns"` // time from the last expiry or deletion until no rows remained
-	Writes measure.Row   `json:"writes"`  // statistics of the concurrent write load
+	Description string        `json:"what"`
+	RowsBefore  int64         `json:"had"`     // rows before the removal, summed over all regions
+	RowsLeft    int64         `json:"left"`    // rows that remain at the end
+	Elapsed     time.Duration `json:"took_ns"` // time from the last expiry or deletion until no rows remained
+	Writes      measure.Row   `json:"writes"`  // statistics of the concurrent write load
 }
 
 // purgeTimeout is how long the regions may take to garbage-collect all rows.
-const goneWithin = 10 * time.Minute
+const purgeTimeout = 10 * time.Minute
 
 // tables lists the tables of the deletable classes, and the table that holds tombstones and expiries.
 const tables = "profile counter tags prefs text_run life"
 
 // sessionWrite returns the class of session record i, and the JSON members of a batch line that writes the record.
-func session(i int) (class, write string) {
+func sessionWrite(i int) (class, write string) {
 	write = []string{
 		`"op":"profile.put","value":{"user":1}`, `"op":"counter.incr"`, `"op":"tags.add","tag":"a"`,
 		`"op":"prefs.patch","value":{"user":1,"role":"a"}`, `"op":"text.splice","insert":"a"`,
@@ -38,8 +38,8 @@ func session(i int) (class, write string) {
 }
 
 func (t *trial) writeSessions(ctx context.Context, prefix, more string) error {
-	return t.fill(ctx, t.Int("sessions"), func(i int) string {
-		_, write := session(i)
+	return t.populate(ctx, t.Int("sessions"), func(i int) string {
+		_, write := sessionWrite(i)
 		return fmt.Sprintf(`{"key":"%s:%d",%s%s}`, prefix, i, write, more)
 	})
 }
@@ -51,7 +51,7 @@ func (t *trial) endSessions(ctx context.Context) error {
 	if err := t.writeSessions(ctx, "ended", fmt.Sprintf(`,"expires":%q`, end.Format(time.RFC3339Nano))); err != nil {
 		return err
 	}
-	return t.remove(ctx, fmt.Sprintf("%d sessions have expired", t.Int("sessions")), "ended", func() error {
+	return t.measureRemoval(ctx, fmt.Sprintf("%d sessions have expired", t.Int("sessions")), "ended", func() error {
 		select {
 		case <-ctx.Done():
 		case <-time.After(time.Until(end)):
@@ -64,41 +64,41 @@ func (t *trial) deleteSessions(ctx context.Context) error {
 	if err := t.writeSessions(ctx, "deleted", ""); err != nil {
 		return err
 	}
-	return t.remove(ctx, fmt.Sprintf("%d records were deleted", t.Int("sessions")), "deleted", func() error {
-		return t.send(ctx, t.Int("sessions"), 100, func(i int) string {
-			class, _ := session(i)
+	return t.measureRemoval(ctx, fmt.Sprintf("%d records were deleted", t.Int("sessions")), "deleted", func() error {
+		return t.sendBatches(ctx, t.Int("sessions"), 100, func(i int) string {
+			class, _ := sessionWrite(i)
 			return fmt.Sprintf(`{"op":"%s.delete","key":"deleted:%d"}`, class, i)
 		})
 	})
 }
 
 func (t *trial) deleteSet(ctx context.Context) error {
-	err := t.fill(ctx, t.Int("tags"), func(i int) string { return fmt.Sprintf(`{"op":"tags.add","key":"set:1","tag":"%09d"}`, i) })
+	err := t.populate(ctx, t.Int("tags"), func(i int) string { return fmt.Sprintf(`{"op":"tags.add","key":"set:1","tag":"%09d"}`, i) })
 	if err != nil {
 		return err
 	}
-	return t.remove(ctx, fmt.Sprintf("a set of %d tags was deleted", t.Int("tags")), "set", func() error {
-		_, err := t.ask(request.Delete("tags", "set:1"))
+	return t.measureRemoval(ctx, fmt.Sprintf("a set of %d tags was deleted", t.Int("tags")), "set", func() error {
+		_, err := t.sendRequest(request.Delete("tags", "set:1"))
 		return err
 	})
 }
 
 // measureRemoval calls do under load to remove the records with the key prefix, and waits until none of their rows
 // remain.
-func (t *trial) remove(ctx context.Context, what, prefix string, do func() error) (err error) {
-	r := removal{What: what}
-	if r.Had, err = t.rows(ctx, prefix, tables, "all"); err != nil {
+func (t *trial) measureRemoval(ctx context.Context, what, prefix string, do func() error) (err error) {
+	r := removal{Description: what}
+	if r.RowsBefore, err = t.countRows(ctx, prefix, tables, "all"); err != nil {
 		return err
 	}
-	t.Logf("waiting until none of %d rows is left after %s", r.Had, what)
+	t.Logf("waiting until none of %d rows is left after %s", r.RowsBefore, what)
 	r.Writes, err = t.underLoad(ctx, func() (err error) {
 		if err = do(); err == nil {
-			r.Took, err = t.awaitNoRows(ctx, prefix, tables)
+			r.Elapsed, err = t.awaitNoRows(ctx, prefix, tables)
 		}
 		return err
 	})
 	if err == nil {
-		r.Left, err = t.rows(ctx, prefix, tables, "all")
+		r.RowsLeft, err = t.countRows(ctx, prefix, tables, "all")
 	}
 	t.Removals = append(t.Removals, r)
 	return err
@@ -107,8 +107,8 @@ func (t *trial) remove(ctx context.Context, what, prefix string, do func() error
 // awaitNoRows waits until the tables have no row with the key prefix, or until purgeTimeout has passed.
 func (t *trial) awaitNoRows(ctx context.Context, prefix, tables string) (time.Duration, error) {
 	begun := time.Now()
-	err := experiment.PollUntil(ctx, goneWithin, 2*time.Second, func() (bool, error) {
-		n, err := t.rows(ctx, prefix, tables, "1")
+	err := experiment.PollUntil(ctx, purgeTimeout, 2*time.Second, func() (bool, error) {
+		n, err := t.countRows(ctx, prefix, tables, "1")
 		return n == 0, err
 	})
 	if errors.Is(err, context.DeadlineExceeded) {
@@ -119,7 +119,7 @@ func (t *trial) awaitNoRows(ctx context.Context, prefix, tables string) (time.Du
 
 // countRows counts the rows whose keys start with prefix and a colon, in the given tables of all regions. limit is the
 // SQL LIMIT for each table.
-func (t *trial) rows(ctx context.Context, prefix, tables, limit string) (sum int64, err error) {
+func (t *trial) countRows(ctx context.Context, prefix, tables, limit string) (sum int64, err error) {
 	var counts []string
 	for table := range strings.FieldsSeq(tables) {
 		counts = append(counts, fmt.Sprintf("(select count(*) from (select from %s where key > $1 || ':' and key < $1 || ';' limit %s) found)", table, limit))

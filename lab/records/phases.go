@@ -11,35 +11,35 @@ import (
 )
 
 // phase holds the statistics of the write load while one background activity ran.
-type turn struct {
-	Beside string      `json:"beside"`
-	Rate   float64     `json:"rate"` // records listed or deleted per second
-	Writes measure.Row `json:"writes"`
+type phase struct {
+	Background string      `json:"beside"`
+	Rate       float64     `json:"rate"` // records listed or deleted per second
+	Writes     measure.Row `json:"writes"`
 }
 
 // The background activities that run concurrently with the write load.
-const alone, reading, deleting = "alone", "beside a reader of pages", "beside deletions"
+const noBackground, reading, deleting = "alone", "beside a reader of pages", "beside deletions"
 
-func (t *trial) takeTurns(ctx context.Context) error {
+func (t *trial) runPhases(ctx context.Context) error {
 	after := ""
 	steps := map[string]func() error{
-		alone: func() error { time.Sleep(100 * time.Millisecond); return nil },
+		noBackground: func() error { time.Sleep(100 * time.Millisecond); return nil },
 		reading: func() error {
-			a, err := t.page(after)
+			a, err := t.readPage(after)
 			after = a.Next
 			return err
 		},
 		deleting: func() error {
 			t.deleted += 100
-			return t.send(ctx, 100, 100, func(i int) string {
+			return t.sendBatches(ctx, 100, 100, func(i int) string {
 				return fmt.Sprintf(`{"op":"profile.delete","key":%q}`, listedKey(t.Listing.Keys-t.deleted+i))
 			})
 		},
 	}
 	for round := range t.Int("rounds") {
-		for _, beside := range []string{alone, reading, deleting} {
+		for _, beside := range []string{noBackground, reading, deleting} {
 			t.Logf("round %d: writes %s", round+1, beside)
-			if err := t.takeTurn(ctx, beside, steps[beside]); err != nil {
+			if err := t.runPhase(ctx, beside, steps[beside]); err != nil {
 				return err
 			}
 		}
@@ -49,7 +49,7 @@ func (t *trial) takeTurns(ctx context.Context) error {
 
 // runPhase repeats step, which handles 100 records, under the write load. It then waits until the regions have
 // garbage-collected the tombstones.
-func (t *trial) takeTurn(ctx context.Context, beside string, step func() error) error {
+func (t *trial) runPhase(ctx context.Context, beside string, step func() error) error {
 	records, lasts := 0, t.Duration("duration")
 	writes, err := t.underLoad(ctx, func() (err error) {
 		for begun := time.Now(); time.Since(begun) < lasts && err == nil && ctx.Err() == nil; records += 100 {
@@ -60,10 +60,10 @@ func (t *trial) takeTurn(ctx context.Context, beside string, step func() error) 
 	if err != nil {
 		return err
 	}
-	if beside == alone {
+	if beside == noBackground {
 		records = 0
 	}
-	t.Turns = append(t.Turns, turn{beside, float64(records) / lasts.Seconds(), writes})
+	t.Phases = append(t.Phases, phase{beside, float64(records) / lasts.Seconds(), writes})
 	if _, err := t.AwaitReplication(ctx); err != nil {
 		return err
 	}
