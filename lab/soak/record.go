@@ -12,20 +12,20 @@ import (
 
 const (
 	// maxMemoryGrowth is how much a region's memory may rise, as a fraction of its median.
-	growth = 0.05
+	maxMemoryGrowth = 0.05
 	// warmUpDuration is the shortest run in which memory growth is checked. In shorter runs, caches are still filling.
-	warm = 5 * time.Minute
+	warmUpDuration = 5 * time.Minute
 	// Limits on the time until a write is visible in other regions, in the steady state.
-	lagP50, lagP99 = time.Second, 3 * time.Second
+	maxLagP50, maxLagP99 = time.Second, 3 * time.Second
 )
 
 // buildRecord returns the record of trial t. memory is the limit for each region, in bytes.
-func record(t *load.Trial, memory float64, difference string) *report.Record {
+func buildRecord(t *load.Trial, memory float64, difference string) *report.Record {
 	r := &report.Record{
 		Title: fmt.Sprintf("%v at %s", t.Load.Duration, t.Load.Pace()),
 		Description: fmt.Sprintf("Regions under one load for %v: %s on all regions together, by wrk straight at the regions, and beside it 100 operations/s "+
 			"in an open loop, whose latency is what is shown. Lag and memory are evaluated over the last two thirds.", t.Load.Duration, t.Load.Pace()),
-		Tables: []report.Table{links(t), processes(t), latencies(t)}, Charts: charts(t), Figures: t,
+		Tables: []report.Table{linksTable(t), processesTable(t), latencyTable(t)}, Charts: charts(t), Figures: t,
 	}
 	load.Acknowledged(r, t)
 	if t.Load.Rate > 0 {
@@ -41,17 +41,17 @@ func claimLag(r *report.Record, t *load.Trial) {
 	lasts := r.Group("").Headline()
 	rising, slow := t.Rising(), []string{}
 	for _, l := range t.Links {
-		if l.Visible.Count == 0 || l.Visible.P50 >= lagP50 || l.Visible.P99 >= lagP99 {
+		if l.Visible.Count == 0 || l.Visible.P50 >= maxLagP50 || l.Visible.P99 >= maxLagP99 {
 			slow = append(slow, l.Name)
 		}
 	}
-	lasts.ClaimTiming(len(rising) == 0 && len(t.Links) > 0, "the lag of no link rises", "%s in %v", names(rising, len(t.Links)), t.Load.Duration)
-	lasts.ClaimTiming(len(slow) == 0 && len(t.Links) > 0, "writes are visible elsewhere within 1 s (p50) and 3 s (p99)", "%s", cmp.Or(strings.Join(slow, ", "), slowest(t.Links)))
+	lasts.ClaimTiming(len(rising) == 0 && len(t.Links) > 0, "the lag of no link rises", "%s in %v", joinNames(rising, len(t.Links)), t.Load.Duration)
+	lasts.ClaimTiming(len(slow) == 0 && len(t.Links) > 0, "writes are visible elsewhere within 1 s (p50) and 3 s (p99)", "%s", cmp.Or(strings.Join(slow, ", "), formatWorstLag(t.Links)))
 	r.ClaimTiming(t.Drained(), "all regions have all 2 s after the load", "%s", t.DrainText())
 }
 
 // formatWorstLag formats the highest p50 and p99 visibility lag of the links.
-func slowest(links []load.Link) string {
+func formatWorstLag(links []load.Link) string {
 	var p50, p99 time.Duration
 	for _, l := range links {
 		p50, p99 = max(p50, l.Visible.P50), max(p99, l.Visible.P99)
@@ -67,17 +67,17 @@ func claimMemory(r *report.Record, t *load.Trial, bound float64) {
 		}
 		regions++
 		most = max(most, p.RSS.Summary.High)
-		if p.RSS.Summary.Count == 0 || p.RSS.Line.Rise() > growth*p.RSS.Summary.Median {
+		if p.RSS.Summary.Count == 0 || p.RSS.Line.Rise() > maxMemoryGrowth*p.RSS.Summary.Median {
 			rising = append(rising, p.Name)
 		}
 	}
-	if t.Load.Duration >= warm {
-		r.ClaimTiming(len(rising) == 0, "the memory of no region rises by more than 5 %", "%s", names(rising, regions))
+	if t.Load.Duration >= warmUpDuration {
+		r.ClaimTiming(len(rising) == 0, "the memory of no region rises by more than 5 %", "%s", joinNames(rising, regions))
 	}
 	r.ClaimTiming(most > 0 && most <= bound, fmt.Sprintf("a region takes at most %s", megabytes(bound)), "%s", megabytes(most))
 }
 
-func names(found []string, of int) string {
+func joinNames(found []string, of int) string {
 	return cmp.Or(strings.Join(found, ", "), fmt.Sprintf("none of %d", of))
 }
 

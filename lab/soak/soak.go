@@ -60,5 +60,5 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	if err != nil {
 		return err
 	}
-	return l.SaveRecord(record(found, l.Float("memory")*1e6, difference))
+	return l.SaveRecord(buildRecord(found, l.Float("memory")*1e6, difference))
 }

@@ -28,11 +28,11 @@ func flawless() *load.Trial {
 	}
 }
 
-func recordOf(t *load.Trial) *report.Record { return record(t, 300e6, "") }
+func recordOf(t *load.Trial) *report.Record { return buildRecord(t, 300e6, "") }
 
 func TestClaims(t *testing.T) {
 	reporttest.WantBroken(t, recordOf(flawless()))
-	reporttest.WantBroken(t, record(flawless(), 300e6, "they differ"), "all regions converge")
+	reporttest.WantBroken(t, buildRecord(flawless(), 300e6, "they differ"), "all regions converge")
 	for want, spoil := range map[string]func(*load.Trial){
 		"every write is acknowledged":                                 func(t *load.Trial) { t.Failed = 1 },
 		"98 % of 8000 writes/s are acknowledged":                      func(t *load.Trial) { t.Achieved = 7800 },
@@ -50,7 +50,7 @@ func TestClaims(t *testing.T) {
 
 // What was not measured holds no claim.
 func TestClaims_OfNothingAreBroken(t *testing.T) {
-	reporttest.WantAllBroken(t, record(&load.Trial{
+	reporttest.WantAllBroken(t, buildRecord(&load.Trial{
 		Load: flawless().Load, Drain: -1, Processes: []load.Process{{Name: "region-us"}},
 	}, 300e6, "they were not compared"))
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-func links(t *load.Trial) report.Table {
+func linksTable(t *load.Trial) report.Table {
 	table := report.Table{
 		Caption: "Lag of each link. Visible: from a write's acknowledgement to its being read elsewhere. Behind: the age of the oldest entry that is missing. Slope: of that, with its 95 % interval; flat: as one of all links.",
 		Header:  []string{"link", "delay ms", "visible p50 ms", "p99 ms", "behind p50 ms", "p99 ms", "slope ms per minute", "flat"},
@@ -22,7 +22,7 @@ func links(t *load.Trial) report.Table {
 	return table
 }
 
-func processes(t *load.Trial) report.Table {
+func processesTable(t *load.Trial) report.Table {
 	table := report.Table{
 		Caption: "What each process takes. Rise: of the line through its memory.",
 		Header:  []string{"process", "processors", "memory p50", "most", "rise MB"},
@@ -35,7 +35,7 @@ func processes(t *load.Trial) report.Table {
 	return table
 }
 
-func latencies(t *load.Trial) report.Table {
+func latencyTable(t *load.Trial) report.Table {
 	table := report.Table{
 		Caption: fmt.Sprintf("Latency beside the load, in ms: of %d windows the one in the middle, the best and the worst.", len(t.Windows)),
 		Header:  []string{"", "median", "best", "worst"},
