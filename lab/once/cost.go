@@ -55,20 +55,20 @@ func batch(atomic bool, prefix string, n int, names ...string) request.Request {
 
 // batchSizeCost is the cost of batches of one size. Index 0 of each array is for plain batches, index 1 for atomic
 // batches.
-type sizeCost struct {
-	Lines int              `json:"lines"`
-	Took  [2]timings       `json:"-"`
-	CPU   [2]time.Duration `json:"cpu_ns"` // total CPU time of all regions and their databases
+type batchSizeCost struct {
+	Lines   int              `json:"lines"`
+	Elapsed [2]timings       `json:"-"`
+	CPU     [2]time.Duration `json:"cpu_ns"` // total CPU time of all regions and their databases
 }
 
 // timeBatchSizes sends batches without handles sequentially to the first region. Plain and atomic batches alternate in
 // going first.
-func timeSizes(ctx context.Context, w *experiment.World) ([]*sizeCost, error) {
-	costs := []*sizeCost{{Lines: 4}, {Lines: 100}}
+func timeBatchSizes(ctx context.Context, w *experiment.World) ([]*batchSizeCost, error) {
+	costs := []*batchSizeCost{{Lines: 4}, {Lines: 100}}
 	for _, c := range costs {
 		w.Logf("timing batches of %d lines", c.Lines)
 		for i := range 2 * w.Int("turns") {
-			if err := c.takeTurn(ctx, w, (i+i/2)%2); err != nil {
+			if err := c.measureRound(ctx, w, (i+i/2)%2); err != nil {
 				return nil, err
 			}
 		}
@@ -78,11 +78,11 @@ func timeSizes(ctx context.Context, w *experiment.World) ([]*sizeCost, error) {
 
 // measureRound sends plain (kind 0) or atomic (kind 1) batches, and adds the CPU time used until all regions have
 // applied them.
-func (c *sizeCost) takeTurn(ctx context.Context, w *experiment.World, kind int) error {
+func (c *batchSizeCost) measureRound(ctx context.Context, w *experiment.World, kind int) error {
 	cpu, err := meter.Cost(ctx, w.Processes, []string{"region", "postgres"}, func() error {
 		for range 5 + 80/c.Lines {
-			prefix := fmt.Sprintf("cost:%d:%d:%d", c.Lines, len(c.Took[kind]), kind)
-			if err := c.Took[kind].send(w, w.Topology.Names()[0], batch(kind == 1, prefix, c.Lines)); err != nil {
+			prefix := fmt.Sprintf("cost:%d:%d:%d", c.Lines, len(c.Elapsed[kind]), kind)
+			if err := c.Elapsed[kind].send(w, w.Topology.Names()[0], batch(kind == 1, prefix, c.Lines)); err != nil {
 				return err
 			}
 		}
@@ -94,7 +94,7 @@ func (c *sizeCost) takeTurn(ctx context.Context, w *experiment.World, kind int) 
 }
 
 // handleLatency is how long a client in Region takes to claim one handle from each of Owners.
-type nameCost struct {
+type handleLatency struct {
 	Region string   `json:"region"`
 	Owners []string `json:"owners"`
 	Claim  float64  `json:"claim_ms"` // median latency of a single claim at the slowest owner
@@ -102,7 +102,7 @@ type nameCost struct {
 }
 
 // timeHandles measures claims from every region to every set of up to three owners, concurrently.
-func timeNames(ctx context.Context, w *experiment.World) (costs []*nameCost, err error) {
+func timeHandles(ctx context.Context, w *experiment.World) (costs []*handleLatency, err error) {
 	regions := w.Topology.Names()
 	if err := w.AwaitOwners(ctx, regions...); err != nil {
 		return nil, err
@@ -114,10 +114,10 @@ func timeNames(ctx context.Context, w *experiment.World) (costs []*nameCost, err
 			if bits.OnesCount(set) > 3 {
 				continue
 			}
-			c := &nameCost{Region: region}
+			c := &handleLatency{Region: region}
 			c.Owners = slices.DeleteFunc(slices.Clone(regions), func(r string) bool { return set>>slices.Index(regions, r)&1 == 0 })
 			costs = append(costs, c)
-			clients.Go(func() error { return c.takeTurns(ctx, w) })
+			clients.Go(func() error { return c.measureRounds(ctx, w) })
 		}
 	}
 	return costs, clients.Wait()
@@ -125,14 +125,14 @@ func timeNames(ctx context.Context, w *experiment.World) (costs []*nameCost, err
 
 // measureRounds repeatedly claims one handle from each owner individually, and then one from each owner in an atomic
 // batch with four other writes.
-func (c *nameCost) takeTurns(ctx context.Context, w *experiment.World) error {
+func (c *handleLatency) measureRounds(ctx context.Context, w *experiment.World) error {
 	claims, batches := make([]timings, len(c.Owners)), timings{}
 	for turn := 0; turn < w.Int("turns") && ctx.Err() == nil; turn++ {
 		prefix := fmt.Sprintf("cost:%s:%s:%d", c.Region, strings.Join(c.Owners, "-"), turn)
 		var names []string
 		for i, owner := range c.Owners {
-			names = append(names, nameOf(w, owner, prefix+":batch"))
-			if err := claims[i].send(w, c.Region, request.Claim(nameOf(w, owner, prefix+":claim"), "user:1")); err != nil {
+			names = append(names, handleOwnedBy(w, owner, prefix+":batch"))
+			if err := claims[i].send(w, c.Region, request.Claim(handleOwnedBy(w, owner, prefix+":claim"), "user:1")); err != nil {
 				return err
 			}
 		}
@@ -145,7 +145,7 @@ func (c *nameCost) takeTurns(ctx context.Context, w *experiment.World) error {
 }
 
 // handleOwnedBy returns a handle that starts with prefix and that the topology assigns to owner.
-func nameOf(w *experiment.World, owner, prefix string) string {
+func handleOwnedBy(w *experiment.World, owner, prefix string) string {
 	for i := 0; ; i++ {
 		if name := fmt.Sprintf("%s:%d", prefix, i); w.Topology.Handles.Owner(name) == owner {
 			return name

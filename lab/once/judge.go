@@ -12,60 +12,60 @@ import (
 
 // outcome is the result of one run of orders, with either atomic or plain batches.
 type outcome struct {
-	Orders    int           `json:"orders"`
-	Confirmed int           `json:"confirmed"`
-	Left      int           `json:"left"`       // orders whose visitors left before confirmation
-	Failure   string        `json:"failure"`    // an example error of an order that was neither confirmed nor abandoned
-	Repeated  int           `json:"repeated"`   // orders that the shop retried, not counting retries inside package client
-	Took      trend.Summary `json:"took_s"`     // seconds until an order was confirmed
-	Reserved  trend.Summary `json:"reserved_s"` // seconds until confirmation for orders that found their handle reserved
-	Faults    []absence     `json:"faults"`
-	Regions   []tally       `json:"regions"`
+	Orders          int           `json:"orders"`
+	Confirmed       int           `json:"confirmed"`
+	Abandoned       int           `json:"left"`       // orders whose visitors left before confirmation
+	Failure         string        `json:"failure"`    // an example error of an order that was neither confirmed nor abandoned
+	Retried         int           `json:"repeated"`   // orders that the shop retried, not counting retries inside package client
+	Elapsed         trend.Summary `json:"took_s"`     // seconds until an order was confirmed
+	ReservedLatency trend.Summary `json:"reserved_s"` // seconds until confirmation for orders that found their handle reserved
+	Faults          []outage      `json:"faults"`
+	Regions         []tally       `json:"regions"`
 }
 
 // outage describes one fault, and how long orders waited for handles that the failed region had reserved.
-type absence struct {
-	Fault    string        `json:"fault"`
-	Lasted   time.Duration `json:"lasted_ns"`
-	Reserved trend.Summary `json:"reserved_s"`
+type outage struct {
+	Fault           string        `json:"fault"`
+	Duration        time.Duration `json:"lasted_ns"`
+	ReservedLatency trend.Summary `json:"reserved_s"`
 }
 
 // tally counts orders by their final state in one region.
 type tally struct {
-	Region  string   `json:"region"`
-	Once    int      `json:"once"`
-	Absent  int      `json:"absent"` // orders that are absent and were not confirmed
-	Lost    int      `json:"lost"`   // orders that are absent although they were confirmed
-	Doubled int      `json:"doubled"`
-	Torn    int      `json:"torn"`
-	Sold    int64    `json:"sold"`  // value of the counter that all orders increment
-	Wrong   []string `json:"wrong"` // descriptions of the first few incorrect orders
+	Region      string   `json:"region"`
+	ExactlyOnce int      `json:"once"`
+	Absent      int      `json:"absent"` // orders that are absent and were not confirmed
+	Lost        int      `json:"lost"`   // orders that are absent although they were confirmed
+	Duplicated  int      `json:"doubled"`
+	Torn        int      `json:"torn"`
+	Sold        int64    `json:"sold"`  // value of the counter that all orders increment
+	Examples    []string `json:"wrong"` // descriptions of the first few incorrect orders
 }
 
 // orderState says which writes of one order are present in a region.
-type remains struct {
-	Named, Written, Listed, Emptied bool
-	Pieces                          int64
+type orderState struct {
+	HandleClaimed, Written, Listed, CartEmptied bool
+	Pieces                                      int64
 }
 
-func (t *tally) add(o order, r remains) {
-	whole := remains{true, true, true, true, 1}
+func (t *tally) add(o order, r orderState) {
+	whole := orderState{true, true, true, true, 1}
 	switch {
 	case r == whole:
-		t.Once++
+		t.ExactlyOnce++
 		return
-	case r == remains{} && !o.confirmed:
+	case r == orderState{} && !o.confirmed:
 		t.Absent++
 		return
-	case r == remains{}:
+	case r == orderState{}:
 		t.Lost++
 	case r.Pieces > 1:
-		t.Doubled++
+		t.Duplicated++
 	default:
 		t.Torn++
 	}
-	if len(t.Wrong) < 3 {
-		t.Wrong = append(t.Wrong, fmt.Sprintf("order %d: %+v", o.n, r))
+	if len(t.Examples) < 3 {
+		t.Examples = append(t.Examples, fmt.Sprintf("order %d: %+v", o.n, r))
 	}
 }
 
@@ -83,7 +83,7 @@ func (s *shop) judge(ctx context.Context) (outcome, error) {
 		}
 		t := tally{Region: region, Sold: held.count(s.key("sold", 0))}
 		for _, o := range s.orders {
-			t.add(o, s.remainsOf(o.n, held))
+			t.add(o, s.stateOf(o.n, held))
 		}
 		found.Regions = append(found.Regions, t)
 	}
@@ -95,21 +95,21 @@ func told(orders []order) outcome {
 	var took, reserved []float64
 	for _, o := range orders {
 		switch {
-		case o.left:
-			found.Left++
+		case o.abandoned:
+			found.Abandoned++
 		case !o.confirmed:
 			found.Failure = fmt.Sprintf("order %d: %v", o.n, o.err)
-		case o.reserved:
-			reserved = append(reserved, o.took.Seconds())
+		case o.hitReservation:
+			reserved = append(reserved, o.elapsed.Seconds())
 			fallthrough
 		default:
-			took = append(took, o.took.Seconds())
+			took = append(took, o.elapsed.Seconds())
 		}
 		if o.calls > 1 {
-			found.Repeated++
+			found.Retried++
 		}
 	}
-	found.Confirmed, found.Took, found.Reserved = len(took), trend.Summarise(took), trend.Summarise(reserved)
+	found.Confirmed, found.Elapsed, found.ReservedLatency = len(took), trend.Summarise(took), trend.Summarise(reserved)
 	return found
 }
 
@@ -127,13 +127,13 @@ func (r records) count(key string) (n int64) {
 	return n
 }
 
-func (s *shop) remainsOf(n int, held records) remains {
+func (s *shop) stateOf(n int, held records) orderState {
 	name := s.key("order", n)
 	handle, _ := held.get(client.ClassHandle, name)
 	_, written := held.get(client.ClassProfile, name)
 	list, _ := held.get(client.ClassTags, s.key("buyer", n%buyers))
 	_, full := held.get(client.ClassPrefs, s.key("cart", n))
-	return remains{handle.Claimant != "", written, slices.Contains(list.Tags, name), !full, held.count(s.key("units", n))}
+	return orderState{handle.Claimant != "", written, slices.Contains(list.Tags, name), !full, held.count(s.key("units", n))}
 }
 
 // list reads the shop's records from region, without failing over to another region.

@@ -47,11 +47,11 @@ func Experiment() experiment.Experiment {
 
 // findings holds the measurements of one run.
 type findings struct {
-	Sizes   []*sizeCost `json:"sizes"`
-	Names   []*nameCost `json:"names"`
-	Atomic  outcome     `json:"atomic"`
-	Plain   outcome     `json:"plain"`
-	Differs string      `json:"difference"`
+	Sizes      []*batchSizeCost `json:"sizes"`
+	Names      []*handleLatency `json:"names"`
+	Atomic     outcome          `json:"atomic"`
+	Plain      outcome          `json:"plain"`
+	Difference string           `json:"difference"`
 }
 
 func run(ctx context.Context, l *experiment.Lab) error {
@@ -67,18 +67,18 @@ func run(ctx context.Context, l *experiment.Lab) error {
 
 // measure runs all parts of the experiment. It times batches first, because faults can move handles to other owners.
 func (f *findings) measure(ctx context.Context, w *experiment.World) (err error) {
-	if f.Names, err = timeNames(ctx, w); err != nil {
+	if f.Names, err = timeHandles(ctx, w); err != nil {
 		return err
 	}
-	if f.Sizes, err = timeSizes(ctx, w); err != nil {
+	if f.Sizes, err = timeBatchSizes(ctx, w); err != nil {
 		return err
 	}
-	if f.Atomic, err = sell(ctx, w, true); err != nil {
+	if f.Atomic, err = runOrders(ctx, w, true); err != nil {
 		return err
 	}
-	if f.Plain, err = sell(ctx, w, false); err != nil {
+	if f.Plain, err = runOrders(ctx, w, false); err != nil {
 		return err
 	}
-	f.Differs = w.Difference(ctx)
+	f.Difference = w.Difference(ctx)
 	return nil
 }

@@ -9,12 +9,12 @@ import (
 
 // sound returns findings of which every claim holds: two orders that are whole, and one whose visitor left.
 func sound() *findings {
-	whole := tally{Once: 2, Absent: 1, Sold: 2}
+	whole := tally{ExactlyOnce: 2, Absent: 1, Sold: 2}
 	return &findings{
-		Sizes:  []*sizeCost{{Lines: 4, Took: [2]timings{{2}, {2.1}}, CPU: [2]time.Duration{100, 110}}},
-		Names:  []*nameCost{{Claim: 80, Batch: 165}},
-		Atomic: outcome{Orders: 3, Confirmed: 2, Left: 1, Regions: []tally{whole, whole}},
-		Plain:  outcome{Orders: 3, Confirmed: 2, Left: 1, Regions: []tally{{Once: 2, Torn: 1}}},
+		Sizes:  []*batchSizeCost{{Lines: 4, Elapsed: [2]timings{{2}, {2.1}}, CPU: [2]time.Duration{100, 110}}},
+		Names:  []*handleLatency{{Claim: 80, Batch: 165}},
+		Atomic: outcome{Orders: 3, Confirmed: 2, Abandoned: 1, Regions: []tally{whole, whole}},
+		Plain:  outcome{Orders: 3, Confirmed: 2, Abandoned: 1, Regions: []tally{{ExactlyOnce: 2, Torn: 1}}},
 	}
 }
 
@@ -31,10 +31,10 @@ func TestRecord_Claims(t *testing.T) {
 		{exactlyOnce, func(f *findings) { f.Atomic.Regions = nil }},
 		{"without atomic batches some are doubled or torn", func(f *findings) { f.Plain = f.Atomic }},
 		{"each order that is not abandoned is confirmed within a minute", func(f *findings) { f.Atomic.Confirmed-- }},
-		{sizes, func(f *findings) { f.Sizes[0].Took[1][0] = 2.5 }},
+		{sizes, func(f *findings) { f.Sizes[0].Elapsed[1][0] = 2.5 }},
 		{sizes, func(f *findings) { f.Sizes[0].CPU[1] = 125 }},
 		{"a batch with names takes at most twice as long as a claim of the slowest, give or take the jitter", func(f *findings) { f.Names[0].Batch = 171 }},
-		{"all regions converge", func(f *findings) { f.Differs = "they differ" }},
+		{"all regions converge", func(f *findings) { f.Difference = "they differ" }},
 	} {
 		f := sound()
 		test.spoil(f)
@@ -44,7 +44,7 @@ func TestRecord_Claims(t *testing.T) {
 
 // One wrong order in one region breaks the claim, although the sum of all is right.
 func TestTally_FindsEachWrongOrder(t *testing.T) {
-	for _, r := range []remains{
+	for _, r := range []orderState{
 		{},
 		{true, true, true, true, 2},
 		{true, true, true, true, 0},
@@ -52,7 +52,7 @@ func TestTally_FindsEachWrongOrder(t *testing.T) {
 		{true, false, true, true, 1},
 		{true, true, false, true, 1},
 		{true, true, true, false, 1},
-		{Named: true},
+		{HandleClaimed: true},
 	} {
 		f := sound()
 		f.Atomic.Regions[1].add(order{confirmed: true}, r)

@@ -12,50 +12,50 @@ import (
 )
 
 const (
-	buyers      = 1000
-	oneLeavesIn = 20
-	leaveWithin = 300 * time.Millisecond
-	patience    = 3 * time.Second // timeout in one region; Session.Atomic uses the same timeout and fails over by itself
-	giveUpAfter = time.Minute
+	buyers          = 1000
+	abandonOneIn    = 20
+	maxAbandonDelay = 300 * time.Millisecond
+	patience        = 3 * time.Second // timeout in one region; Session.Atomic uses the same timeout and fails over by itself
+	giveUpAfter     = time.Minute
 )
 
 // order is one order of the shop, with the outcome that its visitor observed.
 type order struct {
-	n         int
-	confirmed bool
-	left      bool // the visitor left before the order was confirmed
-	calls     int
-	took      time.Duration
-	reserved  bool  // an attempt was refused because an unreachable region had reserved the handle
-	err       error // error of the last attempt
+	n              int
+	confirmed      bool
+	abandoned      bool // the visitor left before the order was confirmed
+	calls          int
+	elapsed        time.Duration
+	hitReservation bool  // an attempt was refused because an unreachable region had reserved the handle
+	err            error // error of the last attempt
 }
 
 func (s *shop) key(what string, n int) string { return fmt.Sprintf("%s%s:%d", s.prefix, what, n) }
 
 // placeOrder tries o in one region after another until the order is confirmed or its visitor leaves.
-func (s *shop) place(ctx context.Context, o *order) {
+func (s *shop) placeOrder(ctx context.Context, o *order) {
 	begun, stay := time.Now(), giveUpAfter
 	chance := rand.New(rand.NewPCG(s.Seed(), uint64(o.n)))
-	leaves := chance.IntN(oneLeavesIn) == 0
+	leaves := chance.IntN(abandonOneIn) == 0
 	if leaves {
-		stay = time.Duration(chance.Int64N(int64(leaveWithin)))
+		stay = time.Duration(chance.Int64N(int64(maxAbandonDelay)))
 	}
 	ctx, cancel := context.WithCancel(context.WithValue(ctx, orderKey{}, o))
 	defer cancel()
 	defer time.AfterFunc(stay, cancel).Stop()
 	for ctx.Err() == nil {
-		o.err = s.call(ctx, s.clients[(o.n+o.calls)%len(s.clients)], o.n)
+		o.err = s.attemptOrder(ctx, s.clients[(o.n+o.calls)%len(s.clients)], o.n)
 		if o.calls++; o.err == nil {
 			o.confirmed = true
 			break
 		}
 		_ = chaos.Wait(ctx, 100*time.Millisecond) // the loop condition checks for cancellation
 	}
-	o.left, o.took = leaves && !o.confirmed, time.Since(begun)
+	o.abandoned, o.elapsed = leaves && !o.confirmed, time.Since(begun)
 }
 
 // attemptOrder sends order n through c, and returns nil if the order took effect.
-func (s *shop) call(ctx context.Context, c *client.Client, n int) error {
+func (s *shop) attemptOrder(ctx context.Context, c *client.Client, n int) error {
 	session, err := c.Session("")
 	if err != nil {
 		return err
@@ -95,9 +95,9 @@ func firstError(results []client.Result, err error) error {
 type orderKey struct{}
 
 // noteReservation marks the order in ctx if attempt a was refused because its handle is reserved.
-func observe(ctx context.Context, a client.Attempt) {
+func noteReservation(ctx context.Context, a client.Attempt) {
 	o, placing := ctx.Value(orderKey{}).(*order)
 	if p := (*client.Problem)(nil); placing && errors.As(a.Err, &p) && p.Name() == "reserved" {
-		o.reserved = true
+		o.hitReservation = true
 	}
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // maxCostRatio limits the cost of an atomic batch relative to a plain batch. The margin allows for measurement noise.
-const alike = 1.2
+const maxCostRatio = 1.2
 
 func (f *findings) record(jitter time.Duration) *report.Record {
 	r := &report.Record{
@@ -20,17 +20,17 @@ func (f *findings) record(jitter time.Duration) *report.Record {
 		Description: fmt.Sprintf("Clients of package client place orders in all regions, with X-Ack: peer, while one region after the other is killed, paused, cut off or restored from a backup. "+
 			"An order claims its name, writes itself, counts a unit in a counter of its own and in one of all, joins the buyer's list and empties the cart. "+
 			"That is one atomic batch, or in the plain run a claim and then a batch. What is not confirmed within %v is repeated in the next region. "+
-			"One visitor in %d leaves within %v, and repeats nothing from then on.", patience, oneLeavesIn, leaveWithin),
+			"One visitor in %d leaves within %v, and repeats nothing from then on.", patience, abandonOneIn, maxAbandonDelay),
 		Tables: f.orderTables(), Figures: f, Writes: uint64(6 * (f.Atomic.Confirmed + f.Plain.Confirmed)),
 	}
-	a, wrong := f.Atomic, func(t tally) bool { return t.Doubled+t.Torn+t.Lost > 0 || t.Sold != int64(t.Once) }
-	r.Group("").Headline().Claim(a.worst().Once > 0 && !slices.ContainsFunc(a.Regions, wrong), "with atomic batches each order counts exactly once, in every region", "%s", a)
-	r.Group("").Headline().ClaimTiming(f.Plain.worst().Doubled+f.Plain.worst().Torn > 0, "without atomic batches some are doubled or torn", "%s", f.Plain)
-	r.Claim(a.Orders > 0 && a.Confirmed+a.Left == a.Orders, "each order that is not abandoned is confirmed within a minute", "%d of %d; %s", a.Confirmed, a.Orders-a.Left,
-		cmp.Or(a.Failure, fmt.Sprintf("%d waited for a reserved name, %.1f s at most", a.Reserved.Count, a.Reserved.High)))
+	a, wrong := f.Atomic, func(t tally) bool { return t.Duplicated+t.Torn+t.Lost > 0 || t.Sold != int64(t.ExactlyOnce) }
+	r.Group("").Headline().Claim(a.worst().ExactlyOnce > 0 && !slices.ContainsFunc(a.Regions, wrong), "with atomic batches each order counts exactly once, in every region", "%s", a)
+	r.Group("").Headline().ClaimTiming(f.Plain.worst().Duplicated+f.Plain.worst().Torn > 0, "without atomic batches some are doubled or torn", "%s", f.Plain)
+	r.Claim(a.Orders > 0 && a.Confirmed+a.Abandoned == a.Orders, "each order that is not abandoned is confirmed within a minute", "%d of %d; %s", a.Confirmed, a.Orders-a.Abandoned,
+		cmp.Or(a.Failure, fmt.Sprintf("%d waited for a reserved name, %.1f s at most", a.ReservedLatency.Count, a.ReservedLatency.High)))
 	f.addSizes(r)
 	f.addNames(r, jitter)
-	r.Group("").ClaimConverged(f.Differs)
+	r.Group("").ClaimConverged(f.Difference)
 	return r
 }
 
@@ -39,12 +39,12 @@ func (o outcome) worst() tally {
 	if len(o.Regions) == 0 {
 		return tally{}
 	}
-	return slices.MinFunc(o.Regions, func(a, b tally) int { return cmp.Compare(a.Once+a.Absent, b.Once+b.Absent) })
+	return slices.MinFunc(o.Regions, func(a, b tally) int { return cmp.Compare(a.ExactlyOnce+a.Absent, b.ExactlyOnce+b.Absent) })
 }
 
 func (o outcome) String() string {
 	t := o.worst()
-	return fmt.Sprintf("of %d orders %d doubled, %d torn, %d lost; %d whole, and %d units sold", o.Orders, t.Doubled, t.Torn, t.Lost, t.Once, t.Sold)
+	return fmt.Sprintf("of %d orders %d doubled, %d torn, %d lost; %d whole, and %d units sold", o.Orders, t.Duplicated, t.Torn, t.Lost, t.ExactlyOnce, t.Sold)
 }
 
 func (f *findings) orderTables() []report.Table {
@@ -59,9 +59,9 @@ func (f *findings) orderTables() []report.Table {
 	for i, o := range []outcome{f.Atomic, f.Plain} {
 		run := []string{"atomic", "plain"}[i]
 		for _, t := range o.Regions {
-			held.Add(run, t.Region, t.Once, t.Absent, t.Lost, t.Doubled, t.Torn, t.Sold)
+			held.Add(run, t.Region, t.ExactlyOnce, t.Absent, t.Lost, t.Duplicated, t.Torn, t.Sold)
 		}
-		told.Add(run, o.Confirmed, o.Left, o.Repeated, seconds(o.Took.Median), seconds(o.Took.P99), seconds(o.Took.High))
+		told.Add(run, o.Confirmed, o.Abandoned, o.Retried, seconds(o.Elapsed.Median), seconds(o.Elapsed.P99), seconds(o.Elapsed.High))
 	}
 	return []report.Table{held, told, f.Atomic.waitsTable()}
 }
@@ -72,7 +72,7 @@ func (o outcome) waitsTable() report.Table {
 		Header:  []string{"fault", "lasted s", "orders that waited", "p50 s", "longest s"},
 	}
 	for _, a := range o.Faults {
-		t.Add(a.Fault, report.Seconds(a.Lasted), a.Reserved.Count, seconds(a.Reserved.Median), seconds(a.Reserved.High))
+		t.Add(a.Fault, report.Seconds(a.Duration), a.ReservedLatency.Count, seconds(a.ReservedLatency.Median), seconds(a.ReservedLatency.High))
 	}
 	return t
 }
@@ -85,10 +85,10 @@ func (f *findings) addSizes(r *report.Record) {
 		Header:  []string{"lines", "batches of each", "plain p50 ms", "atomic p50 ms", "plain processor ms", "atomic processor ms"},
 	}
 	for _, c := range f.Sizes {
-		n, plain, atomic := len(c.Took[0]), c.Took[0].median(), c.Took[1].median()
+		n, plain, atomic := len(c.Elapsed[0]), c.Elapsed[0].median(), c.Elapsed[1].median()
 		t.Add(c.Lines, n, fmt.Sprintf("%.2f", plain), fmt.Sprintf("%.2f", atomic), report.Milliseconds(c.CPU[0]/time.Duration(n)), report.Milliseconds(c.CPU[1]/time.Duration(n)))
 		took, cpu := atomic/plain, c.CPU[1].Seconds()/c.CPU[0].Seconds()
-		r.Group(fmt.Sprintf("%d lines: ", c.Lines)).Headline().ClaimTiming(took <= alike && cpu <= alike,
+		r.Group(fmt.Sprintf("%d lines: ", c.Lines)).Headline().ClaimTiming(took <= maxCostRatio && cpu <= maxCostRatio,
 			"an atomic batch without names costs what a plain one does", "%.2f times the time, %.2f times the processor time", took, cpu)
 		r.Writes += uint64(2 * n * c.Lines)
 	}
@@ -107,7 +107,7 @@ func (f *findings) addNames(r *report.Record, jitter time.Duration) {
 			over++
 		}
 	}
-	times := trend.Of(f.Names, func(c *nameCost) float64 { return c.Batch / c.Claim })
+	times := trend.Of(f.Names, func(c *handleLatency) float64 { return c.Batch / c.Claim })
 	r.Group("").Headline().ClaimTiming(times.Count > 0 && over == 0, "a batch with names takes at most twice as long as a claim of the slowest, give or take the jitter",
 		"%.2f to %.2f times; longer in %d of %d cases", times.Low, times.High, over, times.Count)
 	r.Tables = append(r.Tables, t)

@@ -23,12 +23,12 @@ type shop struct {
 	prefix  string           // prefix of all keys
 	clients []*client.Client // one client per region, each of which can fail over to the others
 	orders  []order
-	faults  []absence
+	faults  []outage
 	bar     *progress.Bar
 }
 
 // runOrders places all orders, divided evenly among the faults, and checks the result.
-func sell(ctx context.Context, w *experiment.World, atomic bool) (outcome, error) {
+func runOrders(ctx context.Context, w *experiment.World, atomic bool) (outcome, error) {
 	s := &shop{World: w, atomic: atomic, orders: make([]order, w.Int("orders"))}
 	if !atomic {
 		s.prefix = "plain-"
@@ -40,7 +40,7 @@ func sell(ctx context.Context, w *experiment.World, atomic bool) (outcome, error
 	s.bar = progress.Start(w.Out(), s.prefix+"orders", len(s.orders))
 	defer s.bar.End()
 	for i, faults := 0, 4*w.Int("rounds"); i < faults; i++ {
-		if err := s.sellThrough(ctx, i, s.orders[i*len(s.orders)/faults:(i+1)*len(s.orders)/faults]); err != nil {
+		if err := s.placeOrdersDuringFault(ctx, i, s.orders[i*len(s.orders)/faults:(i+1)*len(s.orders)/faults]); err != nil {
 			return outcome{}, err
 		}
 	}
@@ -54,7 +54,7 @@ func (s *shop) open(ctx context.Context) error {
 		addresses = append(addresses, s.Topology.URLs()[name])
 	}
 	for i := range addresses {
-		c, err := client.New(client.Config{Addresses: slices.Concat(addresses[i:], addresses[:i]), Ack: client.Peer, Timeout: time.Minute, Observe: observe})
+		c, err := client.New(client.Config{Addresses: slices.Concat(addresses[i:], addresses[:i]), Ack: client.Peer, Timeout: time.Minute, Observe: noteReservation})
 		if err != nil {
 			return err
 		}
@@ -84,12 +84,12 @@ func (s *shop) close() {
 
 // placeOrdersDuringFault places orders, injects fault i after a quarter of them, and waits for the orders and the fault
 // to finish. Concurrency is limited, because retries would otherwise overload a small machine long after the fault.
-func (s *shop) sellThrough(ctx context.Context, i int, orders []order) error {
-	fault, err := s.prepare(ctx, i)
+func (s *shop) placeOrdersDuringFault(ctx context.Context, i int, orders []order) error {
+	fault, err := s.prepareFault(ctx, i)
 	if err != nil {
 		return err
 	}
-	away := absence{Fault: fault.Name}
+	away := outage{Fault: fault.Name}
 	all, ctx := errgroup.WithContext(ctx)
 	all.SetLimit(s.Int("visitors") + 1) // one extra goroutine injects the fault
 	tick := time.NewTicker(max(time.Microsecond, time.Duration(float64(time.Second)/s.Float("rate"))))
@@ -97,25 +97,25 @@ func (s *shop) sellThrough(ctx context.Context, i int, orders []order) error {
 	for k := 0; k < len(orders) && ctx.Err() == nil; k++ {
 		if <-tick.C; k == len(orders)/4 {
 			all.Go(func() (err error) {
-				away.Lasted, err = s.breakAndMend(ctx, fault)
+				away.Duration, err = s.injectAndHeal(ctx, fault)
 				return err
 			})
 		}
 		all.Go(func() error {
-			s.place(ctx, &orders[k])
+			s.placeOrder(ctx, &orders[k])
 			s.bar.Step()
 			return ctx.Err()
 		})
 	}
 	err = all.Wait()
-	away.Reserved = told(orders).Reserved
+	away.ReservedLatency = told(orders).ReservedLatency
 	s.faults = append(s.faults, away)
 	return err
 }
 
 // prepareFault returns fault i, rotating through kinds of faults and regions. Restores alternate between the whole
 // machine and the database alone.
-func (s *shop) prepare(ctx context.Context, i int) (chaos.Fault, error) {
+func (s *shop) prepareFault(ctx context.Context, i int) (chaos.Fault, error) {
 	names := s.Topology.Names()
 	region := []string{names[(i+int(s.Seed()))%len(names)]}
 	switch i % 4 {
@@ -135,7 +135,7 @@ func (s *shop) prepare(ctx context.Context, i int) (chaos.Fault, error) {
 }
 
 // injectAndHeal injects fault, heals it after -away, and returns the total time until the region served again.
-func (s *shop) breakAndMend(ctx context.Context, fault chaos.Fault) (time.Duration, error) {
+func (s *shop) injectAndHeal(ctx context.Context, fault chaos.Fault) (time.Duration, error) {
 	begun := time.Now()
 	s.bar.Printf("%sorders: %s", s.prefix, fault.Name)
 	if err := experiment.InjectFault(ctx, fault); err != nil {
