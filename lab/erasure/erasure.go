@@ -35,11 +35,11 @@ func Experiment() experiment.Experiment {
 		Usage: "erase people while regions fail, and search every region for what is left of them",
 		Help:  help,
 		Flags: []cli.Flag{
-			&cli.IntFlag{Name: "people", Value: 1000, Usage: "how many are written; a tenth is erased", Validator: arePeople},
-			&cli.DurationFlag{Name: "age", Value: time.Minute, Usage: "log_age and idempotency of the world", Validator: isAge},
+			&cli.IntFlag{Name: "people", Value: 1000, Usage: "how many are written; a tenth is erased", Validator: validatePeople},
+			&cli.DurationFlag{Name: "age", Value: time.Minute, Usage: "log_age and idempotency of the world", Validator: validateAge},
 			&cli.FloatFlag{Name: "rate", Value: 100, Usage: "other operations per second on all regions together", Validator: experiment.AtLeast(1.0)},
 			&cli.FloatFlag{Name: "log-rate", Value: 8000, Usage: "writes per second on all regions together while the logs are measured", Validator: experiment.AtLeast(1.0)},
-			&cli.DurationFlag{Name: "log-duration", Value: 3 * time.Minute, Usage: "how long each stack gets them, in whole seconds", Validator: isLogDuration},
+			&cli.DurationFlag{Name: "log-duration", Value: 3 * time.Minute, Usage: "how long each stack gets them, in whole seconds", Validator: validateLogDuration},
 		},
 		ShortFlags: map[string]string{"people": "40", "age": "20s", "rate": "30", "log-rate": "300", "log-duration": "5s"},
 		Duration:   12 * time.Minute, ShortDuration: 2 * time.Minute,
@@ -47,14 +47,14 @@ func Experiment() experiment.Experiment {
 	}
 }
 
-func arePeople(n int) error {
+func validatePeople(n int) error {
 	if n < 20 || n > people.MaxPeople {
 		return errors.New("want 20 to 5000")
 	}
 	return nil
 }
 
-func isAge(age time.Duration) error {
+func validateAge(age time.Duration) error {
 	if age < 20*time.Second || age > 10*time.Minute {
 		return errors.New("want 20s to 10m: the experiment waits for it several times")
 	}
@@ -62,7 +62,7 @@ func isAge(age time.Duration) error {
 }
 
 // validateLogDuration rejects a load so long that a world with the default log_age would start to delete entries.
-func isLogDuration(d time.Duration) error {
+func validateLogDuration(d time.Duration) error {
 	if d > 5*time.Minute {
 		return errors.New("want 5m at most")
 	}
@@ -70,31 +70,31 @@ func isLogDuration(d time.Duration) error {
 }
 
 // The region that each fault is injected into.
-const cutOff, killed, restored = "ap", "us", "eu"
+const partitionedRegion, killedRegion, restoredRegion = "ap", "us", "eu"
 
 // findings holds the measurements of one run.
 type findings struct {
-	Rounds    []*round              `json:"rounds"`
-	Others    map[string]int        `json:"others"`    // final marker counts of people who were not erased, by storage location
-	Left      []string              `json:"left"`      // traces of erased people found by the final search
-	Sought    int                   `json:"sought"`    // records and handles of retained people expected in tables and snapshots
-	Missing   []string              `json:"missing"`   // expected records and handles that were not found
-	Conflicts [2]int                `json:"conflicts"` // conflicts of retained people before and after, excluding the restored region
-	Told      *experiment.Judgement `json:"told"`
-	Logs      []*filling            `json:"logs"`
+	Rounds          []*round              `json:"rounds"`
+	RetainedMarkers map[string]int        `json:"others"`    // final marker counts of people who were not erased, by storage location
+	Leftovers       []string              `json:"left"`      // traces of erased people found by the final search
+	Expected        int                   `json:"sought"`    // records and handles of retained people expected in tables and snapshots
+	Missing         []string              `json:"missing"`   // expected records and handles that were not found
+	Conflicts       [2]int                `json:"conflicts"` // conflicts of retained people before and after, excluding the restored region
+	Told            *experiment.Judgement `json:"told"`
+	Logs            []*logUsage           `json:"logs"`
 }
 
 // trial is the state of one run of the experiment.
 type trial struct {
 	*experiment.World
 	findings
-	people       *people.People
-	others       []int
-	calm, faulty *round
+	people                    *people.People
+	retained                  []int
+	withoutFaults, withFaults *round
 }
 
 func run(ctx context.Context, l *experiment.Lab) error {
-	for _, name := range []string{cutOff, killed, restored} {
+	for _, name := range []string{partitionedRegion, killedRegion, restoredRegion} {
 		if _, err := l.BaseTopology().Region(name); err != nil {
 			return err
 		}
@@ -108,7 +108,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 		return err
 	}
 	steady := load.Load{Rate: l.Float("log-rate"), Duration: l.Duration("log-duration"), Write: load.Put, Rows: 1, Connections: 256, Seed: l.Int("seed")}
-	if t.Logs, err = fillLogs(ctx, l, steady); err != nil {
+	if t.Logs, err = measureLogs(ctx, l, steady); err != nil {
 		return err
 	}
 	r := t.record()
@@ -121,7 +121,7 @@ func (t *trial) run(ctx context.Context, l *experiment.Lab) error {
 	world := *l.BaseTopology()
 	world.Retention.LogAge, world.Retention.Idempotency = l.Duration("age"), l.Duration("age")
 	return l.WithWorld(ctx, &world, func(w *experiment.World) (err error) {
-		t.World, w.HasOtherWriters, w.LostDisks[restored] = w, true, true
+		t.World, w.HasOtherWriters, w.LostDisks[restoredRegion] = w, true, true
 		others := w.LoadConfig("erasure", "counter=3,profile=2,tags=2,prefs=2,handle=1,text=1")
 		others.Workload.Keys, others.Ack = 1000, "peer"
 		t.Told, err = w.Judged(ctx, others, func(told experiment.Recording) error {
@@ -134,13 +134,13 @@ func (t *trial) run(ctx context.Context, l *experiment.Lab) error {
 
 // newTrial assigns every tenth person to one of the two rounds of erasure. All other people are retained.
 func newTrial(l *experiment.Lab) *trial {
-	t := &trial{people: people.New(l.Seed()), calm: &round{Name: "without faults"}, faulty: &round{Name: "under faults"}}
-	t.Rounds = []*round{t.calm, t.faulty}
+	t := &trial{people: people.New(l.Seed()), withoutFaults: &round{Name: "without faults"}, withFaults: &round{Name: "under faults"}}
+	t.Rounds = []*round{t.withoutFaults, t.withFaults}
 	for person := range l.Int("people") {
 		if r := t.Rounds[person/10%2]; person%10 == 0 {
 			r.persons = append(r.persons, person)
 		} else {
-			t.others = append(t.others, person)
+			t.retained = append(t.retained, person)
 		}
 	}
 	return t

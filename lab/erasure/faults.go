@@ -14,10 +14,10 @@ import (
 
 // eraseUnderFaults requests the erasures of r while one region is partitioned for at least log_age. During the
 // partition a second region is killed and a third is restored from a backup.
-func (t *trial) orderUnderFaults(ctx context.Context, r *round) error {
-	cut, err := t.Chaos().Partition([]string{cutOff}, "refuse")
-	kill, err2 := t.Chaos().Kill([]string{killed})
-	restore, err3 := t.Chaos().Restore([]string{restored}, true)
+func (t *trial) eraseUnderFaults(ctx context.Context, r *round) error {
+	cut, err := t.Chaos().Partition([]string{partitionedRegion}, "refuse")
+	kill, err2 := t.Chaos().Kill([]string{killedRegion})
+	restore, err3 := t.Chaos().Restore([]string{restoredRegion}, true)
 	if err := errors.Join(err, err2, err3); err != nil {
 		return err
 	}
@@ -25,11 +25,11 @@ func (t *trial) orderUnderFaults(ctx context.Context, r *round) error {
 		return err
 	}
 	begun := time.Now()
-	if err := t.order(r, killed, restored); err != nil {
+	if err := t.requestErasures(r, killedRegion, restoredRegion); err != nil {
 		return err
 	}
 	for _, fault := range []chaos.Fault{kill, restore} {
-		if err := suffer(ctx, fault); err != nil {
+		if err := injectAndHeal(ctx, fault); err != nil {
 			return err
 		}
 	}
@@ -40,11 +40,11 @@ func (t *trial) orderUnderFaults(ctx context.Context, r *round) error {
 		return err
 	}
 	_, err = experiment.HealFault(ctx, cut)
-	r.Faults = time.Since(begun)
+	r.FaultDuration = time.Since(begun)
 	return err
 }
 
-func suffer(ctx context.Context, fault chaos.Fault) error {
+func injectAndHeal(ctx context.Context, fault chaos.Fault) error {
 	if err := experiment.InjectFault(ctx, fault); err != nil {
 		return err
 	}
@@ -56,12 +56,12 @@ func suffer(ctx context.Context, fault chaos.Fault) error {
 // that region.
 func (t *trial) writeLate(r *round) error {
 	for _, o := range r.orders {
-		if s, err := o.Status(t.Regions[cutOff]); !errors.Is(err, people.Unheard) {
-			return fmt.Errorf("%s is cut off, and should not know the erasure %s: %+v, %w", cutOff, o.ID, s, err)
+		if s, err := o.Status(t.Regions[partitionedRegion]); !errors.Is(err, people.Unheard) {
+			return fmt.Errorf("%s is cut off, and should not know the erasure %s: %+v, %w", partitionedRegion, o.ID, s, err)
 		}
-		r.Late += t.people.WriteLate(o.Person, t.Regions[cutOff])
-		if s, err := o.Status(t.Regions[killed]); err == nil && s.Stage == "deleting" && slices.Contains(s.WaitsFor, cutOff) {
-			r.Held++
+		r.LateWrites += t.people.WriteLate(o.Person, t.Regions[partitionedRegion])
+		if s, err := o.Status(t.Regions[killedRegion]); err == nil && s.Stage == "deleting" && slices.Contains(s.WaitsFor, partitionedRegion) {
+			r.Blocked++
 		}
 	}
 	return nil

@@ -17,25 +17,25 @@ import (
 )
 
 // logUsage records the size of a world's logs during and after a steady load.
-type filling struct {
-	Age     time.Duration `json:"log_age_ns"`
-	Answers load.Answers  `json:"answers"`
-	Samples []sample      `json:"samples"`
-	Loaded  sample        `json:"loaded"` // sample taken once all regions had applied the load
-	Quiet   *quiet        `json:"quiet"`  // nil if log_age is too long to wait for
+type logUsage struct {
+	Age       time.Duration `json:"log_age_ns"`
+	Answers   load.Answers  `json:"answers"`
+	Samples   []sample      `json:"samples"`
+	AfterLoad sample        `json:"loaded"` // sample taken once all regions had applied the load
+	Idle      *idleResult   `json:"quiet"`  // nil if log_age is too long to wait for
 }
 
 // sample is the size of the logs at one time. Each value is the maximum over all regions.
 type sample struct {
-	At      float64 `json:"at"`     // seconds since the load began
-	Tables  int64   `json:"tables"` // bytes of outbox and inbox, with their indexes
-	Stream  int64   `json:"stream"` // bytes of the stream's files
-	Entries int64   `json:"entries"`
-	Oldest  float64 `json:"oldest"` // age of the oldest entry, in seconds
+	At          float64 `json:"at"`     // seconds since the load began
+	TableBytes  int64   `json:"tables"` // bytes of outbox and inbox, with their indexes
+	StreamBytes int64   `json:"stream"` // bytes of the stream's files
+	Entries     int64   `json:"entries"`
+	Oldest      float64 `json:"oldest"` // age of the oldest entry, in seconds
 }
 
 // idleResult records what remains of a world's last writes after the world has been idle for log_age.
-type quiet struct {
+type idleResult struct {
 	Before map[string]int `json:"before"` // marker counts by storage location, right after the writes
 	After  map[string]int `json:"after"`  // marker counts by storage location, log_age after the writes
 	End    sample         `json:"end"`
@@ -45,41 +45,41 @@ type quiet struct {
 // sampleEvery is the interval between samples. Each sample scans all log entries.
 const sampleEvery = 2 * time.Second
 
-// fillLogs sends the same load to a world with the default log_age, and to one with -age.
-func fillLogs(ctx context.Context, l *experiment.Lab, steady load.Load) ([]*filling, error) {
+// measureLogs sends the same load to a world with the default log_age, and to one with -age.
+func measureLogs(ctx context.Context, l *experiment.Lab, steady load.Load) ([]*logUsage, error) {
 	long, short := *l.BaseTopology(), *l.BaseTopology()
 	long.Retention.LogAge, short.Retention.LogAge = 0, l.Duration("age")
-	return experiment.Measure(ctx, l, []*topology.Topology{&long, &short}, func(ctx context.Context, w *experiment.World) (*filling, error) {
-		f, begun := &filling{Age: w.Topology.Retention.Age()}, time.Now()
+	return experiment.Measure(ctx, l, []*topology.Topology{&long, &short}, func(ctx context.Context, w *experiment.World) (*logUsage, error) {
+		f, begun := &logUsage{Age: w.Topology.Retention.Age()}, time.Now()
 		w.Logf("%s for %v, with a log_age of %v", steady.Pace(), steady.Duration, f.Age)
 		var failed error
 		end := experiment.RunEvery(sampleEvery, func() {
 			s, err := takeSample(ctx, w, begun)
 			f.Samples, failed = append(f.Samples, s), errors.Join(failed, err)
 		})
-		err := f.fill(ctx, w, steady, begun)
+		err := f.measure(ctx, w, steady, begun)
 		end()
 		return f, errors.Join(err, failed)
 	})
 }
 
-func (f *filling) fill(ctx context.Context, w *experiment.World, steady load.Load, begun time.Time) (err error) {
+func (f *logUsage) measure(ctx context.Context, w *experiment.World, steady load.Load, begun time.Time) (err error) {
 	if f.Answers, err = steady.Send(ctx, w.Topology.Regions...); err != nil {
 		return err
 	}
 	if _, err := w.AwaitReplication(ctx); err != nil {
 		return err
 	}
-	if f.Loaded, err = takeSample(ctx, w, begun); err != nil || f.Age != w.Duration("age") {
+	if f.AfterLoad, err = takeSample(ctx, w, begun); err != nil || f.Age != w.Duration("age") {
 		return err
 	}
-	f.Quiet = &quiet{}
-	return f.Quiet.wait(ctx, w, begun)
+	f.Idle = &idleResult{}
+	return f.Idle.measure(ctx, w, begun)
 }
 
 // measure writes one person's records and stays idle for log_age. It searches for the person's markers before and after
 // the wait.
-func (q *quiet) wait(ctx context.Context, w *experiment.World, begun time.Time) error {
+func (q *idleResult) measure(ctx context.Context, w *experiment.World, begun time.Time) error {
 	age, last := w.Topology.Retention.Age(), people.New(w.Seed())
 	if err := last.WriteAll(ctx, clientsOf(w, w.Topology.Names()...), []int{0}); err != nil {
 		return err
@@ -97,7 +97,7 @@ func (q *quiet) wait(ctx context.Context, w *experiment.World, begun time.Time) 
 		return err
 	}
 	after, err := last.Search(ctx, w)
-	q.Before, q.After, q.Writes = count(map[string]int{}, before), count(map[string]int{}, after), last.Writes()
+	q.Before, q.After, q.Writes = countMarkers(map[string]int{}, before), countMarkers(map[string]int{}, after), last.Writes()
 	return err
 }
 
@@ -115,13 +115,13 @@ func takeSample(ctx context.Context, w *experiment.World, begun time.Time) (samp
 		if err != nil {
 			return most, fmt.Errorf("measure the logs of %s: %w", name, err)
 		}
-		most = most.join(s)
+		most = most.maxWith(s)
 	}
 	return most, nil
 }
 
-func (s sample) join(o sample) sample {
-	return sample{s.At, max(s.Tables, o.Tables), max(s.Stream, o.Stream), max(s.Entries, o.Entries), max(s.Oldest, o.Oldest)}
+func (s sample) maxWith(o sample) sample {
+	return sample{s.At, max(s.TableBytes, o.TableBytes), max(s.StreamBytes, o.StreamBytes), max(s.Entries, o.Entries), max(s.Oldest, o.Oldest)}
 }
 
 func sampleOf(ctx context.Context, w *experiment.World, region string) (s sample, err error) {
@@ -132,15 +132,15 @@ func sampleOf(ctx context.Context, w *experiment.World, region string) (s sample
 	defer db.Close()
 	err = db.QueryRowContext(ctx, `select count(*), coalesce(extract(epoch from now() - min(committed_at)), 0)::float8,
 		(select coalesce(sum(pg_total_relation_size(relid)), 0)::bigint from pg_partition_tree('entry') where isleaf)
-		from entry`).Scan(&s.Entries, &s.Oldest, &s.Tables)
+		from entry`).Scan(&s.Entries, &s.Oldest, &s.TableBytes)
 	if err == nil {
-		s.Stream, err = bytesBelow(filepath.Join(w.StateDir(), region))
+		s.StreamBytes, err = dirSize(filepath.Join(w.StateDir(), region))
 	}
 	return s, err
 }
 
 // dirSize returns the total size of the files under dir, ignoring files that are removed concurrently.
-func bytesBelow(dir string) (sum int64, err error) {
+func dirSize(dir string) (sum int64, err error) {
 	err = filepath.WalkDir(dir, func(_ string, d fs.DirEntry, err error) error {
 		if err == nil && d.Type().IsRegular() {
 			var info fs.FileInfo

@@ -15,18 +15,18 @@ func (t *trial) record() *report.Record {
 		Description: fmt.Sprintf("%d people have records of every class, names, conflicts and stored responses, each with a marker: a text that occurs nowhere else. "+
 			"log_age and idempotency are %v, and other clients send %.0f operations/s. %d people are erased without faults. %d more are erased while %s is cut off for longer than that age, "+
 			"%s is killed, and %s is restored from a backup that has everybody. Tables are searched row by row as text, as pg_dump writes them.",
-			t.Int("people"), t.Duration("age"), t.Float("rate"), len(t.calm.persons), len(t.faulty.persons), cutOff, killed, restored),
+			t.Int("people"), t.Duration("age"), t.Float("rate"), len(t.withoutFaults.persons), len(t.withFaults.persons), partitionedRegion, killedRegion, restoredRegion),
 		Tables: []report.Table{t.placesTable(), t.timesTable()}, Figures: t.findings, Writes: t.people.Writes(),
 	}
 	for _, round := range t.Rounds {
 		round.claim(r.Group(round.Name + ": "))
 	}
-	f := t.faulty
-	r.Claim(f.Held == len(f.persons), "an erasure waits for a region that is cut off, and says so", "%d of %d", f.Held, len(f.persons))
-	r.Claim(f.Late > 0 && len(f.Left) == 0, "later writes of a region that had not received the erasure bring nothing back", "%s took %d", cutOff, f.Late)
-	r.Group("").Headline().Claim(len(t.Left) == 0, "no region has a trace of an erased person, though a backup had them all", "%s", people.Summarize(t.Left))
-	r.Claim(t.Sought > 0 && len(t.Missing) == 0, "the tables and the snapshot of every region have all records and names of the others",
-		"%d sought; missing: %s", t.Sought, people.Summarize(t.Missing))
+	f := t.withFaults
+	r.Claim(f.Blocked == len(f.persons), "an erasure waits for a region that is cut off, and says so", "%d of %d", f.Blocked, len(f.persons))
+	r.Claim(f.LateWrites > 0 && len(f.Leftovers) == 0, "later writes of a region that had not received the erasure bring nothing back", "%s took %d", partitionedRegion, f.LateWrites)
+	r.Group("").Headline().Claim(len(t.Leftovers) == 0, "no region has a trace of an erased person, though a backup had them all", "%s", people.Summarize(t.Leftovers))
+	r.Claim(t.Expected > 0 && len(t.Missing) == 0, "the tables and the snapshot of every region have all records and names of the others",
+		"%d sought; missing: %s", t.Expected, people.Summarize(t.Missing))
 	r.Claim(t.Conflicts[0] > 0 && t.Conflicts[1] == t.Conflicts[0], "the regions that were not restored have all conflicts of the others",
 		"%d markers before, %d after", t.Conflicts[0], t.Conflicts[1])
 	t.Told.ClaimTold(r.Group(""))
@@ -37,9 +37,9 @@ func (t *trial) record() *report.Record {
 func (r *round) claim(of report.ClaimGroup) {
 	places := slices.DeleteFunc(people.Places(), func(place string) bool { return place == people.ProcessLogs })
 	empty := slices.DeleteFunc(slices.Clone(places), func(place string) bool { return r.Before[place] > 0 })
-	of.Claim(r.Sought > 0 && len(r.Unfound) == 0, "before the order the search finds all records and names of a person", "%d sought; missing: %s", r.Sought, people.Summarize(r.Unfound))
+	of.Claim(r.Expected > 0 && len(r.Missing) == 0, "before the order the search finds all records and names of a person", "%d sought; missing: %s", r.Expected, people.Summarize(r.Missing))
 	of.ClaimTiming(len(empty) == 0, "before the order it finds markers in conflicts, responses, logs, streams and snapshots too", "in %d of %d places", len(places)-len(empty), len(places))
-	of.Claim(len(r.Left) == 0, "when an erasure is done, no region has a marker of its person", "%s", people.Summarize(r.Left))
+	of.Claim(len(r.Leftovers) == 0, "when an erasure is done, no region has a marker of its person", "%s", people.Summarize(r.Leftovers))
 }
 
 func (t *trial) placesTable() report.Table {
@@ -49,7 +49,7 @@ func (t *trial) placesTable() report.Table {
 		Header: []string{"place", "without faults: before", "at done", "under faults: before", "at done", "of the others, in the end"},
 	}
 	for _, p := range people.Places() {
-		table.Add(p, t.calm.Before[p], t.calm.After[p], t.faulty.Before[p], t.faulty.After[p], t.Others[p])
+		table.Add(p, t.withoutFaults.Before[p], t.withoutFaults.After[p], t.withFaults.Before[p], t.withFaults.After[p], t.RetainedMarkers[p])
 	}
 	return table
 }
@@ -60,7 +60,7 @@ func (t *trial) timesTable() report.Table {
 		Header:  []string{"erasures", "orders", "faults ended after", "aging p50", "longest", "done p50", "longest"},
 	}
 	for _, r := range t.Rounds {
-		table.Add(r.Name, len(r.orders), seconds(r.Faults), seconds(median(r.Aging)), seconds(slices.Max(r.Aging)), seconds(median(r.Done)), seconds(slices.Max(r.Done)))
+		table.Add(r.Name, len(r.orders), seconds(r.FaultDuration), seconds(median(r.TimeToAging)), seconds(slices.Max(r.TimeToAging)), seconds(median(r.TimeToDone)), seconds(slices.Max(r.TimeToDone)))
 	}
 	return table
 }

@@ -10,19 +10,19 @@ import (
 
 // recordLogs adds the measured log sizes to r. long is from the world with the default log_age, short from the world
 // with -age.
-func recordLogs(r *report.Record, steady load.Load, long, short *filling) {
+func recordLogs(r *report.Record, steady load.Load, long, short *logUsage) {
 	r.Description += fmt.Sprintf(" Then two more worlds are offered %s for %v, each of a profile with a short value. Their log_age is %v and %v. The second then gets one person, and no more writes.",
 		steady.Pace(), steady.Duration, long.Age, short.Age)
 	r.Tables = append(r.Tables, sizesTable(long, short), calculatedTable(steady.Rate, long, short))
 	r.Charts = append(r.Charts, sizesChart(long, short))
-	r.Writes += long.Answers.Writes + short.Answers.Writes + short.Quiet.Writes
-	short.Quiet.claim(r.Group(""))
+	r.Writes += long.Answers.Writes + short.Answers.Writes + short.Idle.Writes
+	short.Idle.claim(r.Group(""))
 	oldest := short.peak().Oldest
 	r.ClaimTiming(oldest > 0 && oldest <= short.Age.Seconds(), "no entry gets older than log_age, under load or after it",
 		"%.1f s at most, in %d samples; %.1f s with a log_age of %v", oldest, len(short.Samples), long.peak().Oldest, long.Age)
 }
 
-func (q *quiet) claim(of report.ClaimGroup) {
+func (q *idleResult) claim(of report.ClaimGroup) {
 	places, before, after := 0, 0, 0
 	logs := []string{people.Entries, people.Log, people.Stream}
 	for _, place := range logs {
@@ -33,42 +33,42 @@ func (q *quiet) claim(of report.ClaimGroup) {
 }
 
 // peak returns the maximum of each value over all samples.
-func (f *filling) peak() sample {
-	most := f.Loaded
+func (f *logUsage) peak() sample {
+	most := f.AfterLoad
 	for _, s := range f.Samples {
-		most = most.join(s)
+		most = most.maxWith(s)
 	}
 	return most
 }
 
-func sizesTable(long, short *filling) report.Table {
+func sizesTable(long, short *logUsage) report.Table {
 	table := report.Table{
 		Caption: "What the logs take on disk, in the region where that is most, at the rate that was reached. Tables: outbox and inbox, with their indexes. " +
 			"A deleted entry keeps its disk space there until autovacuum has run.",
 		Header: []string{"log_age", "writes/s", "when", "entries", "tables MB", "stream MB"},
 	}
-	add := func(f *filling, when string, s sample) {
-		table.Add(f.Age, fmt.Sprintf("%.0f", f.Answers.Rate()), when, s.Entries, megabytes(float64(s.Tables)), megabytes(float64(s.Stream)))
+	add := func(f *logUsage, when string, s sample) {
+		table.Add(f.Age, fmt.Sprintf("%.0f", f.Answers.Rate()), when, s.Entries, megabytes(float64(s.TableBytes)), megabytes(float64(s.StreamBytes)))
 	}
-	add(long, "after the load", long.Loaded)
+	add(long, "after the load", long.AfterLoad)
 	add(short, "at most", short.peak())
-	add(short, "after the load", short.Loaded)
-	add(short, "quiet for log_age", short.Quiet.End)
+	add(short, "after the load", short.AfterLoad)
+	add(short, "quiet for log_age", short.Idle.End)
 	return table
 }
 
 // calculatedTable extrapolates log sizes at the given rate from the bytes per write in long, where no entry was
 // deleted.
-func calculatedTable(rate float64, long, short *filling) report.Table {
+func calculatedTable(rate float64, long, short *logUsage) report.Table {
 	writes := float64(max(long.Answers.Writes, 1))
-	tables, stream := float64(long.Loaded.Tables)/writes, float64(long.Loaded.Stream)/writes
+	tables, stream := float64(long.AfterLoad.TableBytes)/writes, float64(long.AfterLoad.StreamBytes)/writes
 	table := report.Table{
 		Caption: fmt.Sprintf("Calculated for %.0f writes/s, without deleted entries. With a log_age of %v a region took %.0f bytes of tables and %.0f of its stream for each write of the world. "+
 			"An entry had %.1f writes: a faster machine commits smaller ones, which take more for each write. A region deletes an entry at half of log_age at the latest, if all have applied it.",
-			rate, long.Age, tables, stream, writes/float64(max(long.Loaded.Entries, 1))),
+			rate, long.Age, tables, stream, writes/float64(max(long.AfterLoad.Entries, 1))),
 		Header: []string{"log_age", "writes of", "tables MB", "stream MB"},
 	}
-	for _, f := range []*filling{long, short} {
+	for _, f := range []*logUsage{long, short} {
 		kept := rate * f.Age.Seconds() / 2
 		table.Add(f.Age, f.Age/2, megabytes(kept*tables), megabytes(kept*stream))
 	}
@@ -77,12 +77,12 @@ func calculatedTable(rate float64, long, short *filling) report.Table {
 
 func megabytes(bytes float64) string { return fmt.Sprintf("%.1f", bytes/1e6) }
 
-func sizesChart(fillings ...*filling) report.Chart {
+func sizesChart(fillings ...*logUsage) report.Chart {
 	chart := report.Chart{Title: "Logs on the disk of a region", X: report.Axis{Label: "seconds"}, Y: report.Axis{Label: "MB"}}
 	for _, f := range fillings {
 		chart.Curves = append(chart.Curves,
-			report.CurveOf(fmt.Sprintf("tables, %v", f.Age), f.Samples, func(s sample) (x, y float64) { return s.At, float64(s.Tables) / 1e6 }),
-			report.CurveOf(fmt.Sprintf("stream, %v", f.Age), f.Samples, func(s sample) (x, y float64) { return s.At, float64(s.Stream) / 1e6 }))
+			report.CurveOf(fmt.Sprintf("tables, %v", f.Age), f.Samples, func(s sample) (x, y float64) { return s.At, float64(s.TableBytes) / 1e6 }),
+			report.CurveOf(fmt.Sprintf("stream, %v", f.Age), f.Samples, func(s sample) (x, y float64) { return s.At, float64(s.StreamBytes) / 1e6 }))
 	}
 	return chart
 }

@@ -13,28 +13,28 @@ import (
 
 func (t *trial) measure(ctx context.Context) error {
 	t.Logf("writing %d people", t.Int("people"))
-	if err := t.people.WriteAll(ctx, clientsOf(t.World, t.Topology.Names()...), slices.Concat(t.others, t.calm.persons, t.faulty.persons)); err != nil {
+	if err := t.people.WriteAll(ctx, clientsOf(t.World, t.Topology.Names()...), slices.Concat(t.retained, t.withoutFaults.persons, t.withFaults.persons)); err != nil {
 		return err
 	}
 	before, err := t.search(ctx)
 	if err != nil {
 		return err
 	}
-	t.Conflicts[0] = t.conflicts(before)
-	save, err := t.Chaos().Save([]string{restored})
+	t.Conflicts[0] = t.countConflictMarkers(before)
+	save, err := t.Chaos().Save([]string{restoredRegion})
 	if err != nil {
 		return err
 	}
 	if err := save.Do(ctx); err != nil {
 		return err
 	}
-	if err := t.erase(ctx, t.calm, t.orderCalmly); err != nil {
+	if err := t.erase(ctx, t.withoutFaults, t.eraseWithoutFaults); err != nil {
 		return err
 	}
-	if err := t.erase(ctx, t.faulty, t.orderUnderFaults); err != nil {
+	if err := t.erase(ctx, t.withFaults, t.eraseUnderFaults); err != nil {
 		return err
 	}
-	return t.sum(ctx)
+	return t.finalSearch(ctx)
 }
 
 // search waits for replication, and then searches all regions for markers.
@@ -47,17 +47,17 @@ func (t *trial) search(ctx context.Context) (people.Traces, error) {
 
 // round is the erasure of one group of people, with its results.
 type round struct {
-	Name    string          `json:"name"`
-	Before  map[string]int  `json:"before"`   // marker counts by storage location, before the erasure
-	After   map[string]int  `json:"after"`    // marker counts by storage location, as each erasure finished
-	Sought  int             `json:"sought"`   // records and handles expected before the erasure, over all regions
-	Unfound []string        `json:"unfound"`  // expected records and handles that the search did not find
-	Left    []string        `json:"left"`     // descriptions of the markers counted in After
-	Late    int             `json:"late"`     // writes that the partitioned region accepted after the erasure requests
-	Held    int             `json:"held"`     // erasures that waited for the partitioned region
-	Faults  time.Duration   `json:"fault_ns"` // time from the first request until all faults were healed
-	Aging   []time.Duration `json:"aging_ns"` // time from each request until the erasure reached the stage "aging"
-	Done    []time.Duration `json:"done_ns"`
+	Name          string          `json:"name"`
+	Before        map[string]int  `json:"before"`   // marker counts by storage location, before the erasure
+	After         map[string]int  `json:"after"`    // marker counts by storage location, as each erasure finished
+	Expected      int             `json:"sought"`   // records and handles expected before the erasure, over all regions
+	Missing       []string        `json:"unfound"`  // expected records and handles that the search did not find
+	Leftovers     []string        `json:"left"`     // descriptions of the markers counted in After
+	LateWrites    int             `json:"late"`     // writes that the partitioned region accepted after the erasure requests
+	Blocked       int             `json:"held"`     // erasures that waited for the partitioned region
+	FaultDuration time.Duration   `json:"fault_ns"` // time from the first request until all faults were healed
+	TimeToAging   []time.Duration `json:"aging_ns"` // time from each request until the erasure reached the stage "aging"
+	TimeToDone    []time.Duration `json:"done_ns"`
 
 	persons []int
 	orders  []*people.Order
@@ -75,37 +75,37 @@ func (t *trial) erase(ctx context.Context, r *round, order func(context.Context,
 	if err != nil {
 		return err
 	}
-	r.Before, r.After = count(map[string]int{}, before.ForPersons(r.persons)), map[string]int{}
-	r.Unfound, r.Sought = t.people.Missing(before, people.Records, r.persons)
+	r.Before, r.After = countMarkers(map[string]int{}, before.ForPersons(r.persons)), map[string]int{}
+	r.Missing, r.Expected = t.people.Missing(before, people.Records, r.persons)
 	if err := order(ctx, r); err != nil {
 		return fmt.Errorf("order the erasures %s: %w", r.Name, err)
 	}
 	err = people.AwaitDone(ctx, regions, r.orders, 3*time.Minute+2*t.Duration("age"), func(persons []int) error {
 		after, err := t.people.Search(ctx, t.World)
 		after = after.ForPersons(persons)
-		r.After, r.Left = count(r.After, after), append(r.Left, t.people.List(after)...)
+		r.After, r.Leftovers = countMarkers(r.After, after), append(r.Leftovers, t.people.List(after)...)
 		return err
 	})
 	for _, o := range r.orders {
-		r.Aging, r.Done = append(r.Aging, o.Aging.Sub(o.Sent)), append(r.Done, o.Done.Sub(o.Sent))
+		r.TimeToAging, r.TimeToDone = append(r.TimeToAging, o.Aging.Sub(o.Sent)), append(r.TimeToDone, o.Done.Sub(o.Sent))
 	}
 	return err
 }
 
 // countMarkers adds the number of markers in each storage location to the map to, and returns that map.
-func count(to map[string]int, traces people.Traces) map[string]int {
+func countMarkers(to map[string]int, traces people.Traces) map[string]int {
 	for _, place := range people.Places() {
 		to[place] += traces.Count(place)
 	}
 	return to
 }
 
-func (t *trial) orderCalmly(_ context.Context, r *round) error {
-	return t.order(r, t.Topology.Names()...)
+func (t *trial) eraseWithoutFaults(_ context.Context, r *round) error {
+	return t.requestErasures(r, t.Topology.Names()...)
 }
 
 // requestErasures sends the erasure requests of r round-robin to the named regions.
-func (t *trial) order(r *round, at ...string) error {
+func (t *trial) requestErasures(r *round, at ...string) error {
 	r.orders = make([]*people.Order, len(r.persons))
 	var ordering errgroup.Group
 	ordering.SetLimit(50)
@@ -120,24 +120,24 @@ func (t *trial) order(r *round, at ...string) error {
 
 // finalSearch searches for all people once more, because restoring the backup could have resurrected people erased in
 // the first round.
-func (t *trial) sum(ctx context.Context) error {
+func (t *trial) finalSearch(ctx context.Context) error {
 	end, err := t.search(ctx)
 	if err != nil {
 		return err
 	}
-	t.Left = t.people.List(end.ForPersons(slices.Concat(t.calm.persons, t.faulty.persons)))
-	t.Others, t.Conflicts[1] = count(map[string]int{}, end.ForPersons(t.others)), t.conflicts(end)
+	t.Leftovers = t.people.List(end.ForPersons(slices.Concat(t.withoutFaults.persons, t.withFaults.persons)))
+	t.RetainedMarkers, t.Conflicts[1] = countMarkers(map[string]int{}, end.ForPersons(t.retained)), t.countConflictMarkers(end)
 	for _, place := range []string{people.Records, people.Snapshot} {
-		missing, sought := t.people.Missing(end, place, t.others)
-		t.Missing, t.Sought = append(t.Missing, missing...), t.Sought+sought
+		missing, sought := t.people.Missing(end, place, t.retained)
+		t.Missing, t.Expected = append(t.Missing, missing...), t.Expected+sought
 	}
 	return nil
 }
 
 // countConflictMarkers counts the markers of retained people in stored conflicts. It skips the restored region, because
 // a region that is restored to a point before a finished erasure drops all its conflicts.
-func (t *trial) conflicts(traces people.Traces) int {
-	traces = traces.ForPersons(t.others)
-	delete(traces, restored)
+func (t *trial) countConflictMarkers(traces people.Traces) int {
+	traces = traces.ForPersons(t.retained)
+	delete(traces, restoredRegion)
 	return traces.Count(people.Conflicts)
 }
