@@ -62,16 +62,16 @@ func Experiment() experiment.Experiment {
 			&cli.DurationFlag{Name: "search", Value: 10 * time.Second, Usage: "how long each client count is tried, in whole seconds", Validator: load.Lasts},
 			&cli.IntFlag{Name: "clients", Usage: "the count in each region, for both", DefaultText: "the best of each, looked for first", Validator: experiment.AtLeast(0)},
 			&cli.BoolFlag{Name: "everyday", Usage: "measure only the rates that people have all day"},
-			&cli.IntFlag{Name: "rows", Value: 100, Usage: "of a batch, and of a transaction of pgbench", Validator: isBatch},
+			&cli.IntFlag{Name: "rows", Value: 100, Usage: "of a batch, and of a transaction of pgbench", Validator: validateBatchSize},
 		},
 		ShortFlags: map[string]string{"rounds": "1", "duration": "6s", "clients": "8"},
 		Run:        run,
 	}
 }
 
-func isBatch(rows int) error {
-	if rows < 2 || rows > mostRows {
-		return fmt.Errorf("want 2 to %d", mostRows)
+func validateBatchSize(rows int) error {
+	if rows < 2 || rows > maxRows {
+		return fmt.Errorf("want 2 to %d", maxRows)
 	}
 	return nil
 }
@@ -82,20 +82,20 @@ type system struct {
 	// Candidate numbers of clients per region, for single writes and for batches.
 	clients, batchClients []int
 	// start starts an empty instance of the system, calls do, and deletes the instance.
-	start func(ctx context.Context, do func(running) error) error
+	start func(ctx context.Context, do func(instance) error) error
 }
 
 // instance is a running system under comparison.
-type running interface {
+type instance interface {
 	// send writes to every region until the duration is over.
 	send(context.Context, load.Load) (load.Answers, error)
 	// put upserts one row. get reads one row, and returns "" if the row does not exist.
 	put(ctx context.Context, region, key, value string) error
 	get(ctx context.Context, region, key string) (string, error)
 	// processes returns the system's processes, and the kinds of processes that serve writes.
-	parts() (all meter.Parts, kinds []string)
+	processes() (all meter.Parts, kinds []string)
 	// countDifferingKeys returns the number of keys whose values differ between regions. The system must be idle.
-	differing(context.Context) (int, error)
+	countDifferingKeys(context.Context) (int, error)
 }
 
 func run(ctx context.Context, l *experiment.Lab) error {
@@ -107,11 +107,11 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	if err := errors.Join(err, load.Install(ctx, say)); err != nil {
 		return err
 	}
-	t := &test{Lab: l, found: comparison{Duration: l.Duration("duration"), Batch: l.Int("rows"), Wanted: l.Int("rounds")}}
-	if err := t.everyday(ctx, pangea(l), pglogical(l, bin)); err != nil {
+	t := &benchmark{Lab: l, results: comparison{Duration: l.Duration("duration"), Batch: l.Int("rows"), RoundCount: l.Int("rounds")}}
+	if err := t.measureEverydayRates(ctx, pangea(l), pglogical(l, bin)); err != nil {
 		return err
 	}
-	for _, rows := range []int{1, t.found.Batch} {
+	for _, rows := range []int{1, t.results.Batch} {
 		if l.Bool("everyday") {
 			break
 		}
@@ -119,29 +119,29 @@ func run(ctx context.Context, l *experiment.Lab) error {
 			return err
 		}
 	}
-	return l.SaveRecord(t.found.record())
+	return l.SaveRecord(t.results.record())
 }
 
 // benchmark runs the comparison and collects its results.
-type test struct {
+type benchmark struct {
 	*experiment.Lab
-	found comparison
+	results comparison
 }
 
 // compare finds the best load for each system, and then measures all rounds with rows writes per request.
-func (t *test) compare(ctx context.Context, rows int, systems ...system) error {
+func (t *benchmark) compare(ctx context.Context, rows int, systems ...system) error {
 	loads := map[string]load.Load{}
 	for _, s := range systems {
-		best, err := t.best(ctx, s, rows)
+		best, err := t.findBestLoad(ctx, s, rows)
 		if err != nil {
 			return fmt.Errorf("look for the best client count: %w", err)
 		}
 		loads[s.name] = best
 	}
-	for round := 1; round <= t.found.Wanted; round++ {
+	for round := 1; round <= t.results.RoundCount; round++ {
 		for _, s := range systems {
-			t.Logf("round %d of %d, %s: %s starts", round, t.found.Wanted, caption(rows), s.name)
-			if err := t.slowDown(ctx, s, loads[s.name], round); err != nil {
+			t.Logf("round %d of %d, %s: %s starts", round, t.results.RoundCount, caption(rows), s.name)
+			if err := t.findSustainedRate(ctx, s, loads[s.name], round); err != nil {
 				return fmt.Errorf("round %d: %w", round, err)
 			}
 		}
@@ -152,32 +152,32 @@ func (t *test) compare(ctx context.Context, rows int, systems ...system) error {
 
 const (
 	// maxAttempts limits how often a system is measured in one round, at decreasing rates, until its lag stops growing.
-	tries = 6
+	maxAttempts = 6
 	// slowdownFactor multiplies the rate after an attempt in which the system did not keep up.
-	slower = 0.9
+	slowdownFactor = 0.9
 )
 
 // findSustainedRate measures fresh instances of s at decreasing rates until replication keeps up. A rate that held
 // during the short search may not hold for a whole round.
-func (t *test) slowDown(ctx context.Context, s system, l load.Load, round int) error {
-	for range tries {
+func (t *benchmark) findSustainedRate(ctx context.Context, s system, l load.Load, round int) error {
+	for range maxAttempts {
 		var m *measurement
-		err := s.start(ctx, func(r running) (err error) {
+		err := s.start(ctx, func(r instance) (err error) {
 			if m, err = t.measure(ctx, s.name, r, l); err != nil {
 				return err
 			}
-			m.Differing, err = r.differing(ctx)
+			m.DifferingKeys, err = r.countDifferingKeys(ctx)
 			return err
 		})
 		if err != nil {
 			return fmt.Errorf("%s: %w", s.name, err)
 		}
 		m.Round = round
-		t.found.Rounds = append(t.found.Rounds, m)
-		if m.flat() {
+		t.results.Rounds = append(t.results.Rounds, m)
+		if m.keptUp() {
 			break
 		}
-		l.Rate = m.Achieved * slower
+		l.Rate = m.Achieved * slowdownFactor
 	}
 	return nil
 }

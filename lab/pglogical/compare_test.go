@@ -39,7 +39,7 @@ func TestMesh_ReplicatesAndCounts(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	err = inMesh(t.Context(), bin, filepath.Join(root, ".pangea"), world, func(m *mesh) error {
+	err = withMesh(t.Context(), bin, filepath.Join(root, ".pangea"), world, func(m *mesh) error {
 		replicatesAndCounts(t, m)
 		return nil
 	})
@@ -68,7 +68,7 @@ func replicatesAndCounts(t *testing.T, m *mesh) {
 			t.Errorf("got %d writes in 2 s of 150 a second", a.Writes)
 		}
 	}
-	if err := settle(t.Context(), m, names); err != nil {
+	if err := awaitReplication(t.Context(), m, names); err != nil {
 		t.Error(err)
 	}
 	before := differing(t, m)
@@ -93,7 +93,7 @@ func replicatesAndCounts(t *testing.T, m *mesh) {
 
 func differing(t *testing.T, m *mesh) int {
 	t.Helper()
-	n, err := m.differing(t.Context())
+	n, err := m.countDifferingKeys(t.Context())
 	if err != nil {
 		t.Error(err)
 	}
@@ -127,7 +127,7 @@ func TestExperiment_ComparesBothSystems(t *testing.T) {
 			t.Errorf("got %+v, want writes, a p99 and a lag", m)
 		}
 		// On a busy machine a worker of pglogical may stop, and start again minutes later.
-		if m.System == ours && (m.Drain < 0 || m.Differing > 0) {
+		if m.System == pangeaName && (m.Drain < 0 || m.DifferingKeys > 0) {
 			t.Errorf("got %+v, want an end at which no key differs", m)
 		}
 	}

@@ -16,10 +16,10 @@ import (
 )
 
 // everydayRates are typical production rates, in writes per second over all regions.
-var rates = []float64{50, 500, 2000, 3000}
+var everydayRates = []float64{50, 500, 2000, 3000}
 
 // fixedRateResult is the CPU time and latency of one system at one of the everydayRates.
-type day struct {
+type fixedRateResult struct {
 	System string        `json:"system"`
 	Round  int           `json:"round"`
 	Rate   float64       `json:"rate"`
@@ -30,16 +30,18 @@ type day struct {
 	P99    time.Duration `json:"p99_ns"`
 }
 
-func (d *day) perWrite() float64 { return 1000 * d.CPU.Seconds() / float64(max(1, d.Writes)) }
+func (d *fixedRateResult) cpuMillisPerWrite() float64 {
+	return 1000 * d.CPU.Seconds() / float64(max(1, d.Writes))
+}
 
 // measureEverydayRates measures every system at each of the everydayRates, once per round.
-func (t *test) everyday(ctx context.Context, systems ...system) error {
-	for round := 1; round <= t.found.Wanted; round++ {
+func (t *benchmark) measureEverydayRates(ctx context.Context, systems ...system) error {
+	for round := 1; round <= t.results.RoundCount; round++ {
 		for _, s := range systems {
-			t.Logf("round %d of %d, everyday rates: %s starts", round, t.found.Wanted, s.name)
-			err := s.start(ctx, func(r running) error {
-				for _, rate := range rates {
-					if err := t.live(ctx, &day{System: s.name, Round: round, Rate: rate}, r); err != nil {
+			t.Logf("round %d of %d, everyday rates: %s starts", round, t.results.RoundCount, s.name)
+			err := s.start(ctx, func(r instance) error {
+				for _, rate := range everydayRates {
+					if err := t.measureAtRate(ctx, &fixedRateResult{System: s.name, Round: round, Rate: rate}, r); err != nil {
 						return err
 					}
 				}
@@ -56,12 +58,12 @@ func (t *test) everyday(ctx context.Context, systems ...system) error {
 
 // measureAtRate measures r at d.Rate and fills in d. A warm-up of a third of the measured time first fills caches and
 // query plans.
-func (t *test) live(ctx context.Context, d *day, r running) error {
-	lasts := t.Duration("duration") / time.Duration(len(rates))
+func (t *benchmark) measureAtRate(ctx context.Context, d *fixedRateResult, r instance) error {
+	lasts := t.Duration("duration") / time.Duration(len(everydayRates))
 	if _, err := t.write(ctx, r, d.Rate, lasts/3); err != nil {
 		return err
 	}
-	parts, kinds := r.parts()
+	parts, kinds := r.processes()
 	var took []time.Duration
 	var err error
 	d.CPU, err = meter.Cost(ctx, parts, kinds, func() (err error) {
@@ -78,14 +80,14 @@ func (t *test) live(ctx context.Context, d *day, r running) error {
 		return fmt.Errorf("%s acknowledges no write", d.System)
 	}
 	d.P50, d.P99 = took[(len(took)-1)/2], took[(len(took)-1)*99/100]
-	t.found.Days = append(t.found.Days, d)
-	t.Logf("%-9s %.0f writes/s: %.2f ms of processors each, p50 %s ms, p99 %s ms", d.System, d.Rate, d.perWrite(), report.Milliseconds(d.P50), report.Milliseconds(d.P99))
+	t.results.Everyday = append(t.results.Everyday, d)
+	t.Logf("%-9s %.0f writes/s: %.2f ms of processors each, p50 %s ms, p99 %s ms", d.System, d.Rate, d.cpuMillisPerWrite(), report.Milliseconds(d.P50), report.Milliseconds(d.P99))
 	return nil
 }
 
 // write sends open-loop writes round-robin to the regions. It returns each write's latency from its scheduled start, or
 // -1 if the write failed.
-func (t *test) write(ctx context.Context, r running, rate float64, lasts time.Duration) ([]time.Duration, error) {
+func (t *benchmark) write(ctx context.Context, r instance, rate float64, lasts time.Duration) ([]time.Duration, error) {
 	regions, keys := t.BaseTopology().Names(), rand.NewZipf(rand.New(rand.NewPCG(t.Seed(), uint64(rate))), load.Zipf, 1, load.Keys-1)
 	took := make([]time.Duration, int(rate*lasts.Seconds()))
 	var sending sync.WaitGroup
@@ -109,32 +111,32 @@ func (t *test) write(ctx context.Context, r running, rate float64, lasts time.Du
 }
 
 // maxRatios limits Pangea's CPU time and p99 latency at each rate, as multiples of pglogical's. Zero means no limit.
-var bounds = map[float64]struct{ cpu, p99 float64 }{50: {1.5, 0}, 500: {1.2, 1}, 2000: {0, 1}, 3000: {0, 1}}
+var maxRatios = map[float64]struct{ cpu, p99 float64 }{50: {1.5, 0}, 500: {1.2, 1}, 2000: {0, 1}, 3000: {0, 1}}
 
 // everydayTable returns the table of results at the everydayRates, and adds the corresponding claims to r.
-func (c *comparison) days(r *report.Record) report.Table {
+func (c *comparison) everydayTable(r *report.Record) report.Table {
 	t := report.Table{
 		Caption: "Everyday rates: each write is sent when it is due, by the same client to either system. Processor time is that of regions and databases, " +
 			"for each write, all that they do beside included.",
 		Header: []string{"writes/s", "system", "processors ms", "p50 ms", "p99 ms", "failed"},
 	}
-	for _, rate := range rates {
-		cpu, p99 := c.at(&t, ours, rate)
-		theirs, slow := c.at(&t, peer, rate)
+	for _, rate := range everydayRates {
+		cpu, p99 := c.addRateRow(&t, pangeaName, rate)
+		theirs, slow := c.addRateRow(&t, baselineName, rate)
 		cpu, p99 = cpu/theirs, p99/slow
 		t.Add("", "ratio", fmt.Sprintf("%.2f", cpu), "", fmt.Sprintf("%.2f", p99))
 		of, failed := r.Group(fmt.Sprintf("%.0f writes/s: ", rate)), 0
-		for _, d := range c.Days {
-			if d.System == ours && d.Rate == rate {
+		for _, d := range c.Everyday {
+			if d.System == pangeaName && d.Rate == rate {
 				failed += d.Failed
 			}
 		}
 		of.ClaimTiming(failed == 0, "each write is acknowledged", "%d are not", failed)
-		if most := bounds[rate].cpu; most > 0 {
-			of.ClaimTiming(cpu <= most, fmt.Sprintf("a write costs at most %g times the processor time of %s", most, peer), "%.2f times", cpu)
+		if most := maxRatios[rate].cpu; most > 0 {
+			of.ClaimTiming(cpu <= most, fmt.Sprintf("a write costs at most %g times the processor time of %s", most, baselineName), "%.2f times", cpu)
 		}
-		if most := bounds[rate].p99; most > 0 {
-			of.ClaimTiming(p99 <= most, fmt.Sprintf("the p99 of a write is at most %g times that of %s", most, peer), "%.2f times", p99)
+		if most := maxRatios[rate].p99; most > 0 {
+			of.ClaimTiming(p99 <= most, fmt.Sprintf("the p99 of a write is at most %g times that of %s", most, baselineName), "%.2f times", p99)
 		}
 	}
 	return t
@@ -142,16 +144,16 @@ func (c *comparison) days(r *report.Record) report.Table {
 
 // addRateRow adds the results of the named system at rate to t. It returns the median CPU time per write and the median
 // p99, in ms.
-func (c *comparison) at(t *report.Table, name string, rate float64) (cpu, p99 float64) {
-	all := slices.DeleteFunc(slices.Clone(c.Days), func(d *day) bool { return d.System != name || d.Rate != rate })
-	in := func(took func(*day) time.Duration) trend.Summary {
-		return trend.Of(all, func(d *day) float64 { return 1000 * took(d).Seconds() })
+func (c *comparison) addRateRow(t *report.Table, name string, rate float64) (cpu, p99 float64) {
+	all := slices.DeleteFunc(slices.Clone(c.Everyday), func(d *fixedRateResult) bool { return d.System != name || d.Rate != rate })
+	in := func(took func(*fixedRateResult) time.Duration) trend.Summary {
+		return trend.Of(all, func(d *fixedRateResult) float64 { return 1000 * took(d).Seconds() })
 	}
-	cost, slowest, failed := trend.Of(all, (*day).perWrite), in(func(d *day) time.Duration { return d.P99 }), 0
+	cost, slowest, failed := trend.Of(all, (*fixedRateResult).cpuMillisPerWrite), in(func(d *fixedRateResult) time.Duration { return d.P99 }), 0
 	for _, d := range all {
 		failed += d.Failed
 	}
-	half := in(func(d *day) time.Duration { return d.P50 })
+	half := in(func(d *fixedRateResult) time.Duration { return d.P50 })
 	t.Add(fmt.Sprintf("%.0f", rate), name, cost.Spread("%.2f"), half.Spread("%.1f"), slowest.Spread("%.1f"), failed)
 	return cost.Median, slowest.Median
 }

@@ -22,19 +22,19 @@ func install(ctx context.Context, say func(string)) (postgres.Binaries, error) {
 		return bin, fmt.Errorf("find PostgreSQL's own directory: %w", err)
 	}
 	bin.Dir = filepath.Dir(program)
-	if complete(bin) == nil {
+	if checkInstalled(bin) == nil {
 		return bin, nil
 	}
 	say("installing pglogical with apt-get")
 	if err := apt.Install(ctx, fmt.Sprintf("postgresql-%d-pglogical", bin.Version)); err != nil {
 		return bin, err
 	}
-	return bin, complete(bin)
+	return bin, checkInstalled(bin)
 }
 
 // checkInstalled returns an error if bin lacks pgbench or pglogical. Both Debian and source builds put libraries in
 // ../lib.
-func complete(bin postgres.Binaries) error {
+func checkInstalled(bin postgres.Binaries) error {
 	for _, file := range []string{bin.Path("pgbench"), filepath.Join(bin.Dir, "..", "lib", "pglogical.so")} {
 		if _, err := os.Stat(file); err != nil {
 			return fmt.Errorf("PostgreSQL in %s has no %s: install pgbench and pglogical for it, or set PANGEA_PG_BIN to a Debian one",

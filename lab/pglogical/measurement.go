@@ -22,15 +22,15 @@ type measurement struct {
 	System string `json:"system"`
 	Round  int    `json:"round"` // 0 during the search for the best client count
 	load.Trial
-	P99       time.Duration `json:"p99_ns"`         // p99 latency of requests or transactions in the slowest region
-	Differing int           `json:"differing_keys"` // keys that differ between regions, from all loads since the system started
+	P99           time.Duration `json:"p99_ns"`         // p99 latency of requests or transactions in the slowest region
+	DifferingKeys int           `json:"differing_keys"` // keys that differ between regions, from all loads since the system started
 }
 
 // keptUp reports whether replication kept up: the lag did not grow, and the backlog drained soon after the load.
-func (m *measurement) flat() bool { return len(m.Rising()) == 0 && m.Drained() }
+func (m *measurement) keptUp() bool { return len(m.Rising()) == 0 && m.Drained() }
 
 // describeClients formats the number of clients and their rate limit, if any.
-func (m *measurement) clients() string {
+func (m *measurement) describeClients() string {
 	if m.Load.Rate == 0 {
 		return fmt.Sprint(m.Load.Connections)
 	}
@@ -38,14 +38,14 @@ func (m *measurement) clients() string {
 }
 
 // measure sends load l to r while sampling the lag, and then waits for replication to finish.
-func (t *test) measure(ctx context.Context, name string, r running, l load.Load) (*measurement, error) {
+func (t *benchmark) measure(ctx context.Context, name string, r instance, l load.Load) (*measurement, error) {
 	regions := t.BaseTopology().Names()
 	beside, stop := context.WithCancel(ctx)
 	defer stop()
 	var lag []trend.Point
 	var watching errgroup.Group
 	watching.Go(func() (err error) {
-		lag, err = watch(beside, r, regions)
+		lag, err = sampleLag(beside, r, regions)
 		return err
 	})
 	answers, err := r.send(ctx, l)
@@ -58,19 +58,19 @@ func (t *test) measure(ctx context.Context, name string, r running, l load.Load)
 		Load: l, Took: answers.Elapsed, Achieved: answers.Rate(), Writes: answers.Writes, Failed: answers.Failed(),
 		Links: []load.Link{{Name: "the slowest", Lag: trend.CourseOf(lag)}},
 	}}
-	err = settle(ctx, r, regions)
+	err = awaitReplication(ctx, r, regions)
 	m.Drain = time.Since(ended)
 	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
 		m.Drain, err = -1, nil // unreplicated writes are counted later as differing keys
 	}
-	t.Logf("%-9s %s clients × %d rows: %.0f writes/s, p99 %s ms, lag flat: %s (p50 %.0f ms), everywhere after: %s", name, m.clients(), l.Rows,
-		m.Achieved, report.Milliseconds(m.P99), report.YesNo(m.flat()), 1000*m.Links[0].Lag.Summary.Median, m.DrainText())
+	t.Logf("%-9s %s clients × %d rows: %.0f writes/s, p99 %s ms, lag flat: %s (p50 %.0f ms), everywhere after: %s", name, m.describeClients(), l.Rows,
+		m.Achieved, report.Milliseconds(m.P99), report.YesNo(m.keptUp()), 1000*m.Links[0].Lag.Summary.Median, m.DrainText())
 	return m, err
 }
 
 // sampleLag writes a timestamp in each region ten times a second and reads it in the other regions, until ctx is done.
 // Each returned point is the age in seconds of the stalest timestamp that was read.
-func watch(ctx context.Context, r running, regions []string) (lag []trend.Point, err error) {
+func sampleLag(ctx context.Context, r instance, regions []string) (lag []trend.Point, err error) {
 	began := time.Now()
 	watching, ctx := errgroup.WithContext(ctx)
 	often := func(do func() error) {
@@ -90,14 +90,14 @@ func watch(ctx context.Context, r running, regions []string) (lag []trend.Point,
 		})
 	}
 	for _, region := range regions {
-		often(func() error { return r.put(ctx, region, "probe-"+region, stamp()) })
+		often(func() error { return r.put(ctx, region, "probe-"+region, nowMicros()) })
 	}
 	often(func() error {
 		ages := make([]time.Duration, len(regions))
 		asking, ctx := errgroup.WithContext(ctx)
 		for i, region := range regions {
 			asking.Go(func() (err error) {
-				ages[i], err = age(ctx, r, region, regions)
+				ages[i], err = maxProbeAge(ctx, r, region, regions)
 				return err
 			})
 		}
@@ -112,7 +112,7 @@ func watch(ctx context.Context, r running, regions []string) (lag []trend.Point,
 }
 
 // maxProbeAge returns the age of the stalest probe row that region has from its peers, or 0 if a probe row is missing.
-func age(ctx context.Context, r running, region string, regions []string) (worst time.Duration, err error) {
+func maxProbeAge(ctx context.Context, r instance, region string, regions []string) (worst time.Duration, err error) {
 	for _, origin := range regions {
 		if region == origin {
 			continue
@@ -131,15 +131,15 @@ func age(ctx context.Context, r running, region string, regions []string) (worst
 }
 
 // nowMicros returns the current Unix time in microseconds as a string, which both systems store unchanged.
-func stamp() string { return strconv.FormatInt(time.Now().UnixMicro(), 10) }
+func nowMicros() string { return strconv.FormatInt(time.Now().UnixMicro(), 10) }
 
 // awaitReplication writes a sentinel row in each region and waits until every region has all sentinels. Logs are
 // applied in order, so all earlier writes have arrived too (I6).
-func settle(ctx context.Context, r running, regions []string) error {
+func awaitReplication(ctx context.Context, r instance, regions []string) error {
 	waiting, ctx := errgroup.WithContext(ctx)
 	for _, origin := range regions {
 		waiting.Go(func() error {
-			key, value := "last-"+origin, stamp()
+			key, value := "last-"+origin, nowMicros()
 			if err := r.put(ctx, origin, key, value); err != nil {
 				return err
 			}

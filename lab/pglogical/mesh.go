@@ -34,7 +34,7 @@ type mesh struct {
 
 // withMesh starts an empty mesh under the directory state, calls do, and deletes the mesh. The programs must be in
 // state/bin.
-func inMesh(ctx context.Context, bin postgres.Binaries, state string, world *topology.Topology, do func(*mesh) error) (err error) {
+func withMesh(ctx context.Context, bin postgres.Binaries, state string, world *topology.Topology, do func(*mesh) error) (err error) {
 	root := filepath.Join(state, "mesh")
 	if err := clean(ctx, root); err != nil {
 		return fmt.Errorf("clean up after the last mesh: %w", err)
@@ -59,7 +59,7 @@ func inMesh(ctx context.Context, bin postgres.Binaries, state string, world *top
 	return do(m)
 }
 
-func silent(string, string) {}
+func discardProgress(string, string) {}
 
 func clean(ctx context.Context, root string) error {
 	s, err := stack.Open(root)
@@ -69,7 +69,7 @@ func clean(ctx context.Context, root string) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(s.Clean(ctx, silent), os.RemoveAll(root))
+	return errors.Join(s.Clean(ctx, discardProgress), os.RemoveAll(root))
 }
 
 func makeRoot(root, programs string, world *topology.Topology) error {
@@ -110,7 +110,7 @@ func (m *mesh) up(ctx context.Context) error {
 		}
 	}
 	m.close()
-	if err := m.stack.Down(ctx, silent); err != nil {
+	if err := m.stack.Down(ctx, discardProgress); err != nil {
 		return err
 	}
 	if err := m.start(ctx); err != nil {
@@ -131,8 +131,8 @@ func (m *mesh) start(ctx context.Context) (err error) {
 		if m.nodes[name], err = m.stack.Database(name); err != nil {
 			return err
 		}
-		m.nodes[name].SetMaxIdleConns(mostIdle)
-		m.nodes[name].SetMaxOpenConns(mostIdle)
+		m.nodes[name].SetMaxIdleConns(maxIdleConns)
+		m.nodes[name].SetMaxOpenConns(maxIdleConns)
 	}
 	return nil
 }

@@ -17,10 +17,10 @@ import (
 // pangea returns the Pangea side of the comparison: a fresh world whose regions are loaded directly by wrk.
 func pangea(l *experiment.Lab) system {
 	return system{
-		name: ours, clients: []int{32, 64, 128, 256}, batchClients: []int{4, 8, 16, 32},
-		start: func(ctx context.Context, do func(running) error) error {
+		name: pangeaName, clients: []int{32, 64, 128, 256}, batchClients: []int{4, 8, 16, 32},
+		start: func(ctx context.Context, do func(instance) error) error {
 			return l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
-				client := &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: mostIdle}, Timeout: 10 * time.Second}
+				client := &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: maxIdleConns}, Timeout: 10 * time.Second}
 				defer client.CloseIdleConnections()
 				return do(world{w, client})
 			})
@@ -29,7 +29,7 @@ func pangea(l *experiment.Lab) system {
 }
 
 // maxIdleConns is the number of idle connections that the client keeps to each region or node.
-const mostIdle = 64
+const maxIdleConns = 64
 
 type world struct {
 	*experiment.World
@@ -40,7 +40,9 @@ func (w world) send(ctx context.Context, l load.Load) (load.Answers, error) {
 	return l.Send(ctx, w.Topology.Regions...)
 }
 
-func (w world) parts() (meter.Parts, []string) { return w.Processes, []string{"region", "postgres"} }
+func (w world) processes() (meter.Parts, []string) {
+	return w.Processes, []string{"region", "postgres"}
+}
 
 func (w world) put(ctx context.Context, region, key, value string) error {
 	_, err := request.Do(ctx, w.client, w.Topology.URLs()[region], request.PutProfile(key, []byte(value)))
@@ -55,7 +57,7 @@ func (w world) get(ctx context.Context, region, key string) (string, error) {
 	return string(answer.Value), err
 }
 
-func (w world) differing(ctx context.Context) (int, error) {
+func (w world) countDifferingKeys(ctx context.Context) (int, error) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Minute)
 	defer cancel()
 	found, err := verify.Compare(ctx, trust.ToolFor(w.Topology), w.Topology.URLs(), w.Out())

@@ -15,9 +15,9 @@ import (
 // pglogical returns the baseline of the comparison: a fresh mesh with one node per region, loaded by pgbench.
 func pglogical(l *experiment.Lab, bin postgres.Binaries) system {
 	return system{
-		name: peer, clients: []int{4, 8, 16, 32}, batchClients: []int{1, 2, 4, 8},
-		start: func(ctx context.Context, do func(running) error) error {
-			return inMesh(ctx, bin, filepath.Join(l.String("root"), ".pangea"), l.BaseTopology(), func(m *mesh) error { return do(m) })
+		name: baselineName, clients: []int{4, 8, 16, 32}, batchClients: []int{1, 2, 4, 8},
+		start: func(ctx context.Context, do func(instance) error) error {
+			return withMesh(ctx, bin, filepath.Join(l.String("root"), ".pangea"), l.BaseTopology(), func(m *mesh) error { return do(m) })
 		},
 	}
 }
@@ -25,7 +25,7 @@ func pglogical(l *experiment.Lab, bin postgres.Binaries) system {
 // upsert is the write statement used by mesh.put and by the pgbench scripts.
 const upsert = `INSERT INTO profile (key, value) VALUES ($1, $2) ON CONFLICT (key) DO UPDATE SET value = EXCLUDED.value`
 
-func (m *mesh) parts() (meter.Parts, []string) { return m.stack, []string{"postgres"} }
+func (m *mesh) processes() (meter.Parts, []string) { return m.stack, []string{"postgres"} }
 
 func (m *mesh) put(ctx context.Context, node, key, value string) error {
 	return m.exec(ctx, node, upsert, key, value)
@@ -40,7 +40,7 @@ func (m *mesh) get(ctx context.Context, node, key string) (value string, err err
 }
 
 // countDifferingKeys counts the keys whose value is not the same on every node.
-func (m *mesh) differing(ctx context.Context) (int, error) {
+func (m *mesh) countDifferingKeys(ctx context.Context) (int, error) {
 	holders := map[[2]string]int{} // number of nodes that have each (key, value) pair
 	for name, db := range m.nodes {
 		rows, err := db.QueryContext(ctx, `SELECT key, value FROM profile`)

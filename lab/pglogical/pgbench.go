@@ -20,7 +20,7 @@ import (
 )
 
 // maxRows limits the rows per transaction. Each row needs two variables, and pgbench allows 255 per statement.
-const mostRows = 127
+const maxRows = 127
 
 // send runs one single-threaded pgbench per node. Deadlocked transactions are retried, and permanent failures are
 // counted.
@@ -71,14 +71,14 @@ func (m *mesh) pgbench(ctx context.Context, node string, l load.Load, seed int, 
 	if err != nil {
 		return a, fmt.Errorf("%w: %s", err, printed)
 	}
-	done, errDone := count(printed, "number of transactions actually processed")
-	failed, errFailed := count(printed, "number of failed transactions")
+	done, errDone := parseCount(printed, "number of transactions actually processed")
+	failed, errFailed := parseCount(printed, "number of failed transactions")
 	a = load.Answers{Elapsed: l.Duration, Requests: done, Writes: done * uint64(l.Rows), Errors: map[string]uint64{"transactions": failed}}
 	a.P99, err = p99(log, l.Rate > 0)
 	return a, errors.Join(errDone, errFailed, err)
 }
 
-func count(printed []byte, what string) (uint64, error) {
+func parseCount(printed []byte, what string) (uint64, error) {
 	found := regexp.MustCompile(what + `: (\d+)`).FindSubmatch(printed)
 	if found == nil {
 		return 0, fmt.Errorf("no %s in what it printed: %s", what, printed)
@@ -99,7 +99,7 @@ func p99(prefix string, paced bool) (time.Duration, error) {
 			return 0, fmt.Errorf("read latencies: %w", err)
 		}
 		for line := range strings.Lines(string(text)) {
-			if us, ok := took(strings.Fields(line), paced); ok {
+			if us, ok := parseLatency(strings.Fields(line), paced); ok {
 				times = append(times, us)
 			}
 		}
@@ -113,7 +113,7 @@ func p99(prefix string, paced bool) (time.Duration, error) {
 
 // parseLatency returns the latency in microseconds from the third field of a pgbench log line. In a rate-limited run it
 // subtracts the schedule lag, which is the seventh field.
-func took(words []string, paced bool) (us int64, ok bool) {
+func parseLatency(words []string, paced bool) (us int64, ok bool) {
 	if len(words) < 3 || paced && len(words) < 7 {
 		return 0, false // truncated line
 	}

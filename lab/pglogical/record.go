@@ -12,19 +12,19 @@ import (
 
 // comparison holds all results of the benchmark.
 type comparison struct {
-	Duration time.Duration  `json:"duration_ns"` // duration of one measurement
-	Batch    int            `json:"batch"`       // rows per batch
-	Wanted   int            `json:"wanted"`      // number of rounds requested
-	Search   []*measurement `json:"search"`
-	Rounds   []*measurement `json:"rounds"`
-	Days     []*day         `json:"everyday"`
+	Duration   time.Duration      `json:"duration_ns"` // duration of one measurement
+	Batch      int                `json:"batch"`       // rows per batch
+	RoundCount int                `json:"wanted"`      // number of rounds requested
+	Search     []*measurement     `json:"search"`
+	Rounds     []*measurement     `json:"rounds"`
+	Everyday   []*fixedRateResult `json:"everyday"`
 }
 
 // The names of the systems.
-const ours, peer = "Pangea", "pglogical"
+const pangeaName, baselineName = "Pangea", "pglogical"
 
 // minSpeedup is the throughput that Pangea must sustain, as a multiple of pglogical's.
-const times = 2
+const minSpeedup = 2
 
 const about = `Upserts of one row, Zipf %g over %d keys, in all regions at once, as fast as possible:
 Pangea by wrk straight at the regions, and a mesh of pglogical (last_update_wins) by pgbench, with the client
@@ -37,32 +37,32 @@ what is flat counts; of a round in which the peer never is, its slowest measurem
 one-way delay, and up to 100 ms of the probe's own interval, in it. A batch is a request to /batch, and a transaction of one statement to
 pgbench; its p99 is that of the whole.`
 
-const aboutDays = `Upserts of one row, Zipf %g over %d keys, in all regions by turns, at rates that a world has all day: Pangea straight at
+const aboutEveryday = `Upserts of one row, Zipf %g over %d keys, in all regions by turns, at rates that a world has all day: Pangea straight at
 the regions, and a mesh of pglogical (last_update_wins), whose subscribers commit without waiting for their disk. Both have the same Postgres with the same
 settings, to which the mesh adds what logical replication needs, and the same links by toxiproxy. Each system starts from nothing, alone on the
 machine, and is measured at each rate for %v.`
 
 func (c *comparison) record() *report.Record {
 	r := &report.Record{
-		Title:       "Pangea against " + peer,
-		Description: fmt.Sprintf(about, load.Zipf, load.Keys, tries, c.Duration, load.DrainsWithin),
+		Title:       "Pangea against " + baselineName,
+		Description: fmt.Sprintf(about, load.Zipf, load.Keys, maxAttempts, c.Duration, load.DrainsWithin),
 		Figures:     c,
 	}
 	if len(c.Rounds) == 0 {
-		r.Description = fmt.Sprintf(aboutDays, load.Zipf, load.Keys, c.Duration/3)
+		r.Description = fmt.Sprintf(aboutEveryday, load.Zipf, load.Keys, c.Duration/3)
 	}
 	for _, m := range slices.Concat(c.Search, c.Rounds) {
-		if m.System == ours {
+		if m.System == pangeaName {
 			r.Writes += m.Writes
 		}
 	}
-	for _, d := range c.Days {
-		if d.System == ours {
+	for _, d := range c.Everyday {
+		if d.System == pangeaName {
 			r.Writes += uint64(d.Writes) //nolint:gosec // a count
 		}
 	}
-	if len(c.Days) > 0 {
-		r.Tables = append(r.Tables, c.days(r))
+	if len(c.Everyday) > 0 {
+		r.Tables = append(r.Tables, c.everydayTable(r))
 	}
 	for _, rows := range []int{1, c.Batch} {
 		if len(c.Rounds) == 0 {
@@ -72,7 +72,7 @@ func (c *comparison) record() *report.Record {
 		c.claim(r, rows)
 	}
 	if len(c.Search) > 0 {
-		r.Tables = append(r.Tables, searched(c.Search))
+		r.Tables = append(r.Tables, searchTable(c.Search))
 	}
 	return r
 }
@@ -89,14 +89,14 @@ func (c *comparison) table(rows int) report.Table {
 		Caption: caption(rows),
 		Header:  []string{"system", "round", "clients", "writes/s", "flat", "p99 ms", "lag p50 ms", "lag slope ms/s", "drain", "keys differ", "failed"},
 	}
-	for _, name := range []string{ours, peer} {
-		for _, m := range c.of(name, rows) {
+	for _, name := range []string{pangeaName, baselineName} {
+		for _, m := range c.measurementsOf(name, rows) {
 			lag := m.Links[0].Lag
-			t.Add(name, m.Round, m.clients(), fmt.Sprintf("%.0f", m.Achieved), report.YesNo(m.flat()), report.Milliseconds(m.P99),
-				fmt.Sprintf("%.0f", 1000*lag.Summary.Median), lag.Line.Slopes("%.2f", 1000), m.DrainText(), m.Differing, m.Failed)
+			t.Add(name, m.Round, m.describeClients(), fmt.Sprintf("%.0f", m.Achieved), report.YesNo(m.keptUp()), report.Milliseconds(m.P99),
+				fmt.Sprintf("%.0f", 1000*lag.Summary.Median), lag.Line.Slopes("%.2f", 1000), m.DrainText(), m.DifferingKeys, m.Failed)
 		}
 		sustained := "none flat"
-		if s := trend.Summarise(c.rates(name, rows)); s.Count > 0 {
+		if s := trend.Summarise(c.sustainedRates(name, rows)); s.Count > 0 {
 			sustained = s.Spread("%.0f")
 		}
 		t.Add(name, "median", "", sustained)
@@ -105,26 +105,26 @@ func (c *comparison) table(rows int) report.Table {
 	return t
 }
 
-func searched(tried []*measurement) report.Table {
+func searchTable(tried []*measurement) report.Table {
 	t := report.Table{Caption: "The search for the best client count and pace", Header: []string{"system", "rows", "clients", "writes/s", "flat", "p99 ms", "drain"}}
 	for _, m := range tried {
-		t.Add(m.System, m.Load.Rows, m.clients(), fmt.Sprintf("%.0f", m.Achieved), report.YesNo(m.flat()), report.Milliseconds(m.P99), m.DrainText())
+		t.Add(m.System, m.Load.Rows, m.describeClients(), fmt.Sprintf("%.0f", m.Achieved), report.YesNo(m.keptUp()), report.Milliseconds(m.P99), m.DrainText())
 	}
 	return t
 }
 
 // measurementsOf returns the measurements of the named system with the given batch size, from all rounds.
-func (c *comparison) of(name string, rows int) []*measurement {
+func (c *comparison) measurementsOf(name string, rows int) []*measurement {
 	return slices.DeleteFunc(slices.Clone(c.Rounds), func(m *measurement) bool { return m.System != name || m.Load.Rows != rows })
 }
 
 // sustainedRates returns the rate at which the named system kept up in each round. If it never kept up in a round,
 // Pangea gets no rate, whereas pglogical gets its slowest attempt, which overstates what it sustains.
-func (c *comparison) rates(name string, rows int) (rates []float64) {
-	of := c.of(name, rows)
+func (c *comparison) sustainedRates(name string, rows int) (rates []float64) {
+	of := c.measurementsOf(name, rows)
 	for i, m := range of {
 		last := i == len(of)-1 || of[i+1].Round != m.Round
-		if m.flat() || last && name == peer {
+		if m.keptUp() || last && name == baselineName {
 			rates = append(rates, m.Achieved)
 		}
 	}
@@ -133,7 +133,7 @@ func (c *comparison) rates(name string, rows int) (rates []float64) {
 
 // ratio returns Pangea's median sustained rate divided by pglogical's, or 0 if either has none.
 func (c *comparison) ratio(rows int) float64 {
-	pangea, other := trend.Summarise(c.rates(ours, rows)), trend.Summarise(c.rates(peer, rows))
+	pangea, other := trend.Summarise(c.sustainedRates(pangeaName, rows)), trend.Summarise(c.sustainedRates(baselineName, rows))
 	if other.Count == 0 {
 		return 0
 	}
@@ -149,12 +149,12 @@ func (c *comparison) ratioText(rows int) string {
 
 // claim adds the claims about throughput and convergence for the given batch size to r.
 func (c *comparison) claim(r *report.Record, rows int) {
-	r.ClaimTiming(c.ratio(rows) >= times, fmt.Sprintf("%s: Pangea sustains at least %d times the writes of %s", caption(rows), times, peer), "ratio %s", c.ratioText(rows))
-	flat, differing, drain := len(c.rates(ours, rows)), 0, time.Duration(0)
-	for _, m := range c.of(ours, rows) {
-		differing += m.Differing
+	r.ClaimTiming(c.ratio(rows) >= minSpeedup, fmt.Sprintf("%s: Pangea sustains at least %d times the writes of %s", caption(rows), minSpeedup, baselineName), "ratio %s", c.ratioText(rows))
+	flat, differing, drain := len(c.sustainedRates(pangeaName, rows)), 0, time.Duration(0)
+	for _, m := range c.measurementsOf(pangeaName, rows) {
+		differing += m.DifferingKeys
 		drain = max(drain, m.Drain)
 	}
-	r.ClaimTiming(flat == c.Wanted, caption(rows)+": Pangea keeps up in every round, or at a slower pace", "in %d of %d, drained in at most %.2f s", flat, c.Wanted, drain.Seconds())
+	r.ClaimTiming(flat == c.RoundCount, caption(rows)+": Pangea keeps up in every round, or at a slower pace", "in %d of %d, drained in at most %.2f s", flat, c.RoundCount, drain.Seconds())
 	r.Claim(differing == 0, caption(rows)+": no key of Pangea differs in the end", "%d keys", differing)
 }

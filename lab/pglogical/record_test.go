@@ -32,7 +32,7 @@ func TestChoose_TheMostThatIsFlat(t *testing.T) {
 		32: {growing("a", 16, 6000), growing("a", 32, 8000)},
 		8:  {growing("a", 4, 9000), flat("a", 8, 1)},
 	} {
-		if got := choose(tried).Load.Connections; got != want {
+		if got := bestMeasurement(tried).Load.Connections; got != want {
 			t.Errorf("chose %d clients, want %d", got, want)
 		}
 	}
@@ -49,9 +49,9 @@ func in(round int, all ...*measurement) []*measurement {
 // What keeps up counts. A round without it counts for the peer, at its slowest, and not
 // for Pangea.
 func TestComparison_FavoursThePeer(t *testing.T) {
-	c := &comparison{Wanted: 3, Batch: 100, Rounds: slices.Concat(
-		in(1, flat(ours, 1, 9000)), in(2, growing(ours, 1, 90000), flat(ours, 1, 8000)), in(3, growing(ours, 1, 90000), growing(ours, 1, 7000)),
-		in(1, flat(peer, 1, 4000)), in(2, growing(peer, 1, 4500), growing(peer, 1, 4250)), in(3, growing(peer, 1, 5100), flat(peer, 1, 4600)),
+	c := &comparison{RoundCount: 3, Batch: 100, Rounds: slices.Concat(
+		in(1, flat(pangeaName, 1, 9000)), in(2, growing(pangeaName, 1, 90000), flat(pangeaName, 1, 8000)), in(3, growing(pangeaName, 1, 90000), growing(pangeaName, 1, 7000)),
+		in(1, flat(baselineName, 1, 4000)), in(2, growing(baselineName, 1, 4500), growing(baselineName, 1, 4250)), in(3, growing(baselineName, 1, 5100), flat(baselineName, 1, 4600)),
 	)}
 	if got := c.ratio(1); got != 2 {
 		t.Errorf("got a ratio of %v, want 8500 to 4250", got)
@@ -69,10 +69,10 @@ func TestComparison_FavoursThePeer(t *testing.T) {
 func TestComparison_EverydayRates(t *testing.T) {
 	c := &comparison{}
 	for round, cpu := range []time.Duration{3, 1, 2} {
-		for _, rate := range rates {
-			c.Days = append(c.Days,
-				&day{System: ours, Round: round, Rate: rate, Writes: 1000, CPU: cpu * time.Second, P99: 4 * time.Millisecond},
-				&day{System: peer, Round: round, Rate: rate, Writes: 1000, CPU: time.Duration(rate/100+1) * time.Second, P99: 4 * time.Millisecond})
+		for _, rate := range everydayRates {
+			c.Everyday = append(c.Everyday,
+				&fixedRateResult{System: pangeaName, Round: round, Rate: rate, Writes: 1000, CPU: cpu * time.Second, P99: 4 * time.Millisecond},
+				&fixedRateResult{System: baselineName, Round: round, Rate: rate, Writes: 1000, CPU: time.Duration(rate/100+1) * time.Second, P99: 4 * time.Millisecond})
 		}
 	}
 	var held []string

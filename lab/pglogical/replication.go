@@ -30,7 +30,7 @@ func (m *mesh) connect(ctx context.Context) error {
 				return err
 			}
 		}
-		if err := m.exec(ctx, r.Name, `SELECT pglogical.create_node(node_name := $1, dsn := $2)`, r.Name, reached(r.Postgres)); err != nil {
+		if err := m.exec(ctx, r.Name, `SELECT pglogical.create_node(node_name := $1, dsn := $2)`, r.Name, dsnFor(r.Postgres)); err != nil {
 			return err
 		}
 		if err := m.exec(ctx, r.Name, `SELECT pglogical.replication_set_add_table('default', 'profile')`); err != nil {
@@ -42,24 +42,24 @@ func (m *mesh) connect(ctx context.Context) error {
 			// Disable forwarding: each node receives rows directly from their origin.
 			err := m.exec(ctx, name, `SELECT pglogical.create_subscription(subscription_name := $1, provider_dsn := $2,
 				synchronize_structure := false, synchronize_data := false, forward_origins := '{}')`,
-				name+"_"+provider, reached(world.Address(name, provider, topology.NATS)))
+				name+"_"+provider, dsnFor(world.Address(name, provider, topology.NATS)))
 			if err != nil {
 				return err
 			}
 		}
 	}
-	return m.replicating(ctx)
+	return m.awaitSubscriptions(ctx)
 }
 
 // dsnFor returns the connection string for the database at address.
-func reached(address string) string {
+func dsnFor(address string) string {
 	host, port, _ := net.SplitHostPort(address) // the topology is valid
 	return fmt.Sprintf("host=%s port=%s user=%s dbname=%s", host, port, postgres.User, postgres.User)
 }
 
 // awaitSubscriptions waits until every subscription is replicating and has delivered a row. A row inserted earlier
 // would never arrive, because subscribers skip updates of rows that they lack.
-func (m *mesh) replicating(ctx context.Context) error {
+func (m *mesh) awaitSubscriptions(ctx context.Context) error {
 	const status = `SELECT count(*) FROM pglogical.show_subscription_status() WHERE status = 'replicating'`
 	err := experiment.PollUntil(ctx, time.Minute, 100*time.Millisecond, func() (bool, error) {
 		all := true
@@ -73,7 +73,7 @@ func (m *mesh) replicating(ctx context.Context) error {
 		return all, nil
 	})
 	if err == nil {
-		err = settle(ctx, m, m.stack.Topology().Names())
+		err = awaitReplication(ctx, m, m.stack.Topology().Names())
 	}
 	if err != nil {
 		return fmt.Errorf("the mesh does not replicate: %w", err)

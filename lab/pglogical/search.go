@@ -11,7 +11,7 @@ import (
 
 const (
 	// bisectionSteps is the number of steps in the binary search for the highest sustainable rate.
-	halvings = 5
+	bisectionSteps = 5
 	// margin is the fraction of the rate found by the search that the rounds use, because a rate that holds briefly may
 	// not hold for longer.
 	margin = 0.95
@@ -19,29 +19,29 @@ const (
 
 // findBestLoad returns the load with the client count and rate at which s performs best. The flag -clients skips the
 // search.
-func (t *test) best(ctx context.Context, s system, rows int) (load.Load, error) {
-	l := load.Load{Write: load.Put, Rows: rows, Connections: t.Int("clients"), Seed: t.Int("seed"), Duration: t.found.Duration}
+func (t *benchmark) findBestLoad(ctx context.Context, s system, rows int) (load.Load, error) {
+	l := load.Load{Write: load.Put, Rows: rows, Connections: t.Int("clients"), Seed: t.Int("seed"), Duration: t.results.Duration}
 	if l.Connections > 0 {
 		return l, nil
 	}
 	t.Logf("search, %s: %s starts", caption(rows), s.name)
 	var tried []*measurement
-	err := s.start(ctx, func(r running) (err error) {
+	err := s.start(ctx, func(r instance) (err error) {
 		tried, err = t.search(ctx, s, r, l.At(0, t.Duration("search")))
 		return err
 	})
 	if err != nil {
 		return l, fmt.Errorf("%s: %w", s.name, err)
 	}
-	t.found.Search = append(t.found.Search, tried...)
-	found := choose(tried)
+	t.results.Search = append(t.results.Search, tried...)
+	found := bestMeasurement(tried)
 	l.Connections, l.Rate = found.Load.Connections, found.Load.Rate*margin
 	return l, nil
 }
 
 // search tries each client count. If replication does not keep up with the fastest count, it bisects for a sustainable
 // rate.
-func (t *test) search(ctx context.Context, s system, r running, l load.Load) (tried []*measurement, err error) {
+func (t *benchmark) search(ctx context.Context, s system, r instance, l load.Load) (tried []*measurement, err error) {
 	clients := s.clients
 	if l.Rows > 1 {
 		clients = s.batchClients
@@ -54,19 +54,19 @@ func (t *test) search(ctx context.Context, s system, r running, l load.Load) (tr
 		tried = append(tried, m)
 	}
 	fastest := slices.MaxFunc(tried, byRate)
-	if fastest.flat() {
+	if fastest.keptUp() {
 		return tried, nil
 	}
 	l.Connections = fastest.Load.Connections
 	low, high := 0.0, fastest.Achieved
-	for range halvings {
+	for range bisectionSteps {
 		l.Rate = (low + high) / 2
 		m, err := t.measure(ctx, s.name, r, l)
 		if err != nil {
 			return nil, err
 		}
 		tried = append(tried, m)
-		if m.flat() {
+		if m.keptUp() {
 			low = l.Rate
 		} else {
 			high = l.Rate
@@ -77,8 +77,8 @@ func (t *test) search(ctx context.Context, s system, r running, l load.Load) (tr
 
 // bestMeasurement returns the fastest measurement in which replication kept up, or the fastest overall if there is
 // none.
-func choose(tried []*measurement) *measurement {
-	flat := slices.DeleteFunc(slices.Clone(tried), func(m *measurement) bool { return !m.flat() })
+func bestMeasurement(tried []*measurement) *measurement {
+	flat := slices.DeleteFunc(slices.Clone(tried), func(m *measurement) bool { return !m.keptUp() })
 	if len(flat) == 0 {
 		flat = tried
 	}
