@@ -49,7 +49,7 @@ func record(world *topology.Topology, steps []*step, trouble string) *report.Rec
 		Figures: steps,
 	}
 	for _, rounds := range cases {
-		reads, writes := trend.Of(rounds, (*step).readP99), trend.Of(rounds, (*step).writeP99)
+		reads, writes := trend.SummariseBy(rounds, (*step).readP99), trend.SummariseBy(rounds, (*step).writeP99)
 		r.Group(fmt.Sprintf("%.0f writes/s, %s: ", rounds[0].Rate, rounds[0].way())).Headline().ClaimTiming(
 			reads.Median < readTarget && writes.Median < writeTarget,
 			fmt.Sprintf("the p99 of local reads is below %g ms, and that of local writes below %g ms", readTarget, writeTarget),
@@ -105,8 +105,8 @@ func table(caption string, cases [][]*step, columns ...column) report.Table {
 	for _, rounds := range cases {
 		var cells []string
 		for _, c := range columns {
-			if figure := trend.Of(rounds, c.of); c.spread {
-				cells = append(cells, figure.Spread(c.format))
+			if figure := trend.SummariseBy(rounds, c.of); c.spread {
+				cells = append(cells, figure.FormatRange(c.format))
 			} else {
 				cells = append(cells, fmt.Sprintf(c.format, figure.Median))
 			}

@@ -198,7 +198,7 @@ func failbackRecord(findings []*Return, rate float64) *report.Record {
 		}
 		stale.Add(row)
 		f.Told.AddTo(&left, guard)
-		curve := report.CurveOf("readiness guard "+guard, trend.Thin(f.Missing, 200), func(p trend.Point) (x, y float64) { return p.At, p.Value })
+		curve := report.CurveOf("readiness guard "+guard, trend.Downsample(f.Missing, 200), func(p trend.Point) (x, y float64) { return p.At, p.Value })
 		chart.Curves = append(chart.Curves, curve)
 		r.Writes += uint64(f.Told.SumProperties("counters", "tags", "registers").Checked)
 		f.claim(r.Group("readiness guard " + guard + ": "))

@@ -155,9 +155,9 @@ func failoverRecord(findings []*Kills, rate float64) *report.Record {
 	kept := experiment.ToldTable("policy")
 	chart := report.Chart{Title: "Clients near the killed region: time without a response", X: report.Axis{Label: "kill"}, Y: report.Axis{Label: "s"}}
 	for _, f := range findings {
-		gaps := trend.Of(f.Rounds, func(k Kill) float64 { return k.Gap.Seconds() })
-		returns := trend.Of(f.Rounds, func(k Kill) float64 { return k.Ready.Seconds() })
-		times.Add(f.Policy, len(f.Rounds), seconds(gaps.Low, gaps.Median, gaps.High), seconds(returns.Low, returns.Median, returns.High))
+		gaps := trend.SummariseBy(f.Rounds, func(k Kill) float64 { return k.Gap.Seconds() })
+		returns := trend.SummariseBy(f.Rounds, func(k Kill) float64 { return k.Ready.Seconds() })
+		times.Add(f.Policy, len(f.Rounds), seconds(gaps.Min, gaps.Median, gaps.Max), seconds(returns.Min, returns.Median, returns.Max))
 		counts.Add(f.Policy, f.Outcomes[measure.OK], f.Outcomes[measure.Refused], f.Outcomes[measure.Unavailable], f.Outcomes[measure.Unanswered])
 		curve := report.Curve{Name: f.Policy, ShowPoints: true}
 		for i, k := range f.Rounds {
@@ -174,7 +174,7 @@ func failoverRecord(findings []*Kills, rate float64) *report.Record {
 
 func (f *Kills) claim(of report.ClaimGroup, gaps trend.Summary) {
 	of.Headline().ClaimTiming(gaps.Count > 0 && gaps.Median < 2, "a killed region's clients are served again within 2 s (median)", "%.2f s", gaps.Median)
-	of.Headline().ClaimTiming(gaps.Count > 0 && gaps.High <= 5, "and within 5 s, always", "%.2f s", gaps.High)
+	of.Headline().ClaimTiming(gaps.Count > 0 && gaps.Max <= 5, "and within 5 s, always", "%.2f s", gaps.Max)
 	c := f.Told.SumProperties("counters")
 	of.Headline().Class(workload.Counter).Claim(c.Violated == 0 && c.Checked > c.Unanswered, "no acknowledged increment is lost, and none counts twice",
 		"%d counters wrong after %d writes, %d with unknown outcome", c.Violated, c.Checked, c.Unanswered)

@@ -125,7 +125,7 @@ func ownershipRecord(f *Owners) *report.Record {
 	times := report.Table{Header: []string{"fault", "regions", "without a response: least s", "p50 s", "most s", "longest wait of a client s"}}
 	for _, fault := range faults() {
 		if silent, waited := f.of(fault); silent.Count > 0 {
-			times.Add(fault, silent.Count, seconds(silent.Low, silent.Median, silent.High, waited.High))
+			times.Add(fault, silent.Count, seconds(silent.Min, silent.Median, silent.Max, waited.Max))
 		}
 	}
 	r.Tables = []report.Table{times}
@@ -136,9 +136,9 @@ func ownershipRecord(f *Owners) *report.Record {
 func (f *Owners) claim(of report.ClaimGroup) {
 	all, _ := f.of("")
 	of.ClaimTiming(all.Count > 0 && all.Median <= 3, "handles of a lost region fail over within 3 s (median)", "%.2f s", all.Median)
-	of.ClaimTiming(all.Count > 0 && all.High <= 10, "and within 10 s, always", "%.2f s", all.High)
+	of.ClaimTiming(all.Count > 0 && all.Max <= 10, "and within 10 s, always", "%.2f s", all.Max)
 	if _, waited := f.of("stop"); waited.Count > 0 {
-		of.ClaimTiming(waited.High <= 1, "when a region is stopped, no client waits for more than 1 s", "%.2f s", waited.High)
+		of.ClaimTiming(waited.Max <= 1, "when a region is stopped, no client waits for more than 1 s", "%.2f s", waited.Max)
 	}
 	told := f.Told.SumProperties("handles")
 	of.Claim(told.Checked > told.Unanswered && told.Violated == 0, "the history of every handle is linearizable, and none has two claimants",
@@ -150,5 +150,5 @@ func (f *Owners) claim(of report.ClaimGroup) {
 // if fault is empty.
 func (f *Owners) of(fault string) (silent, waited trend.Summary) {
 	rounds := slices.DeleteFunc(slices.Clone(f.Rounds), func(o Owner) bool { return fault != "" && o.Fault != fault })
-	return trend.Of(rounds, func(o Owner) float64 { return o.Silent.Seconds() }), trend.Of(rounds, func(o Owner) float64 { return o.Waited.Seconds() })
+	return trend.SummariseBy(rounds, func(o Owner) float64 { return o.Silent.Seconds() }), trend.SummariseBy(rounds, func(o Owner) float64 { return o.Waited.Seconds() })
 }

@@ -125,7 +125,7 @@ func lossRecord(findings []*Losses) *report.Record {
 			a := f.Acks[k]
 			classes.Add(f.Fault, k.Class, k.Ack, a.Given, a.Gone, fmt.Sprintf("%.0f", a.ms()))
 		}
-		spread.Add(f.Fault, len(f.Rounds), trend.Of(f.Rounds, ready).Spread("%.1f"), trend.Of(f.Rounds, whole).Spread("%.1f"), trend.Of(f.Rounds, lost).Spread("%.0f"), trend.Of(f.Rounds, age).Spread("%.0f"))
+		spread.Add(f.Fault, len(f.Rounds), trend.SummariseBy(f.Rounds, ready).FormatRange("%.1f"), trend.SummariseBy(f.Rounds, whole).FormatRange("%.1f"), trend.SummariseBy(f.Rounds, lost).FormatRange("%.0f"), trend.SummariseBy(f.Rounds, age).FormatRange("%.0f"))
 		back.Curves = append(back.Curves, f.curve(" serves", ready), f.curve(" whole", whole))
 		gone.Curves = append(gone.Curves, f.curve("", age))
 		f.Told.AddTo(&told, f.Fault)

@@ -55,7 +55,7 @@ The generator %s.
 func (s *sheet) cell(way string, of []func(*Run) float64) string {
 	var parts []string
 	for _, figure := range of {
-		found := trend.Of(s.runs, func(run *Run) float64 {
+		found := trend.SummariseBy(s.runs, func(run *Run) float64 {
 			if run.Way != way {
 				return math.NaN()
 			}
@@ -66,7 +66,7 @@ func (s *sheet) cell(way string, of []func(*Run) float64) string {
 		}
 		part := short(found.Median)
 		if found.Count > 1 {
-			part += fmt.Sprintf(" (%s to %s)", short(found.Low), short(found.High))
+			part += fmt.Sprintf(" (%s to %s)", short(found.Min), short(found.Max))
 		}
 		parts = append(parts, part)
 	}
@@ -159,7 +159,7 @@ func (s *sheet) costs(cost *meter.Report) {
 	for i, p := range cost.Processes {
 		s.figure(p.Name, "MB", func(r *Run) float64 {
 			if rss := r.Cost.Processes[i].RSS; len(rss) > 0 {
-				return trend.Summarise(trend.Values(rss)).High / 1e6
+				return trend.Summarise(trend.Values(rss)).Max / 1e6
 			}
 			return math.NaN()
 		})

@@ -31,8 +31,8 @@ func (f *finding) record() *report.Record {
 	load.ClaimNone(r, failed)
 	load.ClaimRate(r, f.Load.Rate, slowest, " in every round", "%.0f/s at worst")
 	if f.Load.Rate*f.Load.Duration.Seconds() >= enough {
-		speed := trend.Of(f.Rounds, (*round).speed)
-		r.ClaimTiming(speed.Median >= least, fmt.Sprintf("%s applies at least %d events/s from the heal on, in the median", f.To, least), "%s", speed.Spread("%.0f"))
+		speed := trend.SummariseBy(f.Rounds, (*round).speed)
+		r.ClaimTiming(speed.Median >= least, fmt.Sprintf("%s applies at least %d events/s from the heal on, in the median", f.To, least), "%s", speed.FormatRange("%.0f"))
 	}
 	r.Group("").ClaimConverged(f.Difference)
 	return r
@@ -68,7 +68,7 @@ func table(rounds []*round) report.Table {
 		for i, r := range rounds {
 			t.Rows[i] = append(t.Rows[i], fmt.Sprintf(column.format, column.of(r)))
 		}
-		medians = append(medians, trend.Of(rounds, column.of).Spread(column.format))
+		medians = append(medians, trend.SummariseBy(rounds, column.of).FormatRange(column.format))
 	}
 	t.Add(medians)
 	return t
@@ -80,7 +80,7 @@ func (f *finding) chart() report.Chart {
 		X:     report.Axis{Label: "seconds after the heal"}, Y: report.Axis{Label: "events"},
 	}
 	for i, r := range f.Rounds {
-		chart.Curves = append(chart.Curves, report.CurveOf(fmt.Sprintf("round %d", i+1), trend.CourseOf(r.Missing).Curve,
+		chart.Curves = append(chart.Curves, report.CurveOf(fmt.Sprintf("round %d", i+1), trend.NewSeries(r.Missing).Curve,
 			func(p trend.Point) (x, y float64) { return p.At, p.Value }))
 	}
 	return chart

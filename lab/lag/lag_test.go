@@ -16,7 +16,7 @@ func step(offered, achieved float64, visible time.Duration, slope float64) *load
 	return &load.Trial{
 		Load: load.Load{Rate: offered, Duration: time.Second}, Achieved: achieved, Writes: 1000, Drain: time.Second,
 		Links: []load.Link{{
-			Name: "us → eu", Delay: 40 * time.Millisecond, Lag: trend.Course{Line: line, Summary: trend.Summary{Median: 0.05}},
+			Name: "us → eu", Delay: 40 * time.Millisecond, Lag: trend.Series{Line: line, Summary: trend.Summary{Median: 0.05}},
 			Visible: meter.Spread{Count: 100, P50: visible, P99: 2 * visible},
 		}},
 	}

@@ -74,7 +74,7 @@ func knees(rounds []round, links []load.Link) report.Table {
 	}
 	for _, l := range links {
 		var each []string
-		median := trend.Of(rounds, func(r round) float64 {
+		median := trend.SummariseBy(rounds, func(r round) float64 {
 			rate, grew := r.knee(l.Name)
 			text := fmt.Sprintf("%.0f", rate)
 			if !grew {
@@ -99,10 +99,10 @@ func steps(levels [][]*load.Trial, links []load.Link) report.Table {
 	for _, level := range levels {
 		var shown []string
 		for _, l := range links {
-			shown = append(shown, trend.Of(level, visible(l.Name, p50)).Spread("%.0f"))
+			shown = append(shown, trend.SummariseBy(level, visible(l.Name, p50)).FormatRange("%.0f"))
 		}
-		t.Add(level[0].Load.Pace(), trend.Of(level, (*load.Trial).Rate).Spread("%.0f"), trend.Of(level, (*load.Trial).WriteP99).Spread("%.1f"),
-			trend.Of(level, (*load.Trial).ReadP99).Spread("%.1f"), trend.Of(level, (*load.Trial).DrainSeconds).Spread("%.2f"), shown)
+		t.Add(level[0].Load.Pace(), trend.SummariseBy(level, (*load.Trial).Rate).FormatRange("%.0f"), trend.SummariseBy(level, (*load.Trial).WriteP99).FormatRange("%.1f"),
+			trend.SummariseBy(level, (*load.Trial).ReadP99).FormatRange("%.1f"), trend.SummariseBy(level, (*load.Trial).DrainSeconds).FormatRange("%.2f"), shown)
 	}
 	return t
 }
@@ -139,8 +139,8 @@ func charts(levels [][]*load.Trial, links []load.Link) []report.Chart {
 	add := func(c *report.Chart, name string, figure func(*load.Trial) float64) {
 		curve := report.Curve{Name: name, ShowPoints: true}
 		for _, level := range levels {
-			if y := trend.Of(level, figure); y.Count > 0 {
-				curve.Points = append(curve.Points, report.XY{X: trend.Of(level, (*load.Trial).Rate).Median, Y: y.Median})
+			if y := trend.SummariseBy(level, figure); y.Count > 0 {
+				curve.Points = append(curve.Points, report.XY{X: trend.SummariseBy(level, (*load.Trial).Rate).Median, Y: y.Median})
 			}
 		}
 		slices.SortFunc(curve.Points, func(a, b report.XY) int { return cmp.Compare(a.X, b.X) })

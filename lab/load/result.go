@@ -45,14 +45,14 @@ type Link struct {
 	Name    string        `json:"name"`     // for example "us → eu"
 	Delay   time.Duration `json:"delay_ns"` // configured one-way latency
 	Visible meter.Spread  `json:"visible"`  // time from acknowledgement until the peer shows a write, in the last two thirds of the trial
-	Lag     trend.Course  `json:"lag"`      // age in seconds of the oldest unapplied entry
+	Lag     trend.Series  `json:"lag"`      // age in seconds of the oldest unapplied entry
 }
 
 // Process holds the CPU and memory use of one process.
 type Process struct {
 	Name string       `json:"name"`
 	CPU  float64      `json:"cpu"` // average cores used in the last two thirds of the trial
-	RSS  trend.Course `json:"rss"` // resident memory in bytes
+	RSS  trend.Series `json:"rss"` // resident memory in bytes
 }
 
 // Region reports whether the process is a region.
@@ -80,17 +80,17 @@ func (t *Trial) Rate() float64 { return t.Achieved }
 
 // WriteP99 returns the median of the windows' p99 write latencies, in milliseconds.
 func (t *Trial) WriteP99() float64 {
-	return trend.Of(t.Windows, func(w Window) float64 { return w.WriteP99 }).Median
+	return trend.SummariseBy(t.Windows, func(w Window) float64 { return w.WriteP99 }).Median
 }
 
 // ReadP99 returns the median of the windows' p99 read latencies, in milliseconds.
 func (t *Trial) ReadP99() float64 {
-	return trend.Of(t.Windows, func(w Window) float64 { return w.ReadP99 }).Median
+	return trend.SummariseBy(t.Windows, func(w Window) float64 { return w.ReadP99 }).Median
 }
 
 // WorstVisibilityLag returns the highest median visibility lag of any link, in milliseconds.
 func (t *Trial) Visible() float64 {
-	return trend.Of(t.Links, func(l Link) float64 { return ms(l.Visible.P50) }).High
+	return trend.SummariseBy(t.Links, func(l Link) float64 { return ms(l.Visible.P50) }).Max
 }
 
 // DrainSeconds returns DrainTime in seconds, or NaN if replication did not finish.

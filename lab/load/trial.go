@@ -86,10 +86,10 @@ func (t *Trial) add(answers Answers, m *meter.Meter) {
 	end := t.started.Add(t.Took)
 	all, warm := m.Report(t.started, end), m.Report(t.started.Add(t.Took/3), end)
 	for i, l := range all.Links { // warm.Links has the same order
-		t.Links = append(t.Links, Link{Name: l.Origin + " → " + l.Region, Delay: l.Delay, Visible: warm.Links[i].Visible, Lag: trend.CourseOf(l.Lag)})
+		t.Links = append(t.Links, Link{Name: l.Origin + " → " + l.Region, Delay: l.Delay, Visible: warm.Links[i].Visible, Lag: trend.NewSeries(l.Lag)})
 	}
 	for i, p := range all.Processes {
 		cpu := warm.Processes[i].CPU.Seconds() / max(warm.Took, time.Nanosecond).Seconds()
-		t.Processes = append(t.Processes, Process{Name: p.Name, CPU: cpu, RSS: trend.CourseOf(p.RSS)})
+		t.Processes = append(t.Processes, Process{Name: p.Name, CPU: cpu, RSS: trend.NewSeries(p.RSS)})
 	}
 }

@@ -32,7 +32,7 @@ func stages(rounds []*Round) report.Table {
 			if !changes {
 				name += ", in a world that does not change"
 			}
-			t.Add(name, trend.Summarise(lasted).Spread("%.1f"), fmt.Sprintf("%.0f", trend.Summarise(busy).Median),
+			t.Add(name, trend.Summarise(lasted).FormatRange("%.1f"), fmt.Sprintf("%.0f", trend.Summarise(busy).Median),
 				w.Count, fmt.Sprintf("%.1f", w.Median), fmt.Sprintf("%.1f", w.P99), failed, report.Seconds(silent))
 		}
 	}
@@ -57,8 +57,8 @@ func gone(rounds []*Round) report.Table {
 	}
 	for _, r := range rounds {
 		if r.Lost != "" {
-			oldest := trend.Of(r.Told.LostWrites, func(g audit.LostWrite) float64 { return 1000 * g.Age.Seconds() })
-			t.Add(r.Lost, r.Taken, len(r.Told.LostWrites), fmt.Sprintf("%.1f", oldest.High))
+			oldest := trend.SummariseBy(r.Told.LostWrites, func(g audit.LostWrite) float64 { return 1000 * g.Age.Seconds() })
+			t.Add(r.Lost, r.Taken, len(r.Told.LostWrites), fmt.Sprintf("%.1f", oldest.Max))
 		}
 	}
 	return t

@@ -97,7 +97,7 @@ func checkProcesses(t *testing.T, r *meter.Report, want []string) {
 	var names []string
 	for _, p := range r.Processes {
 		names = append(names, p.Name)
-		if rss := trend.Summarise(trend.Values(p.RSS)).High; p.CPU < 0 || p.CPU > time.Minute || rss < 1<<20 || rss > 1<<31 {
+		if rss := trend.Summarise(trend.Values(p.RSS)).Max; p.CPU < 0 || p.CPU > time.Minute || rss < 1<<20 || rss > 1<<31 {
 			t.Errorf("%s took %v and %.0f bytes", p.Name, p.CPU, rss)
 		}
 	}

@@ -140,7 +140,7 @@ func (c *handleLatency) measureRounds(ctx context.Context, w *experiment.World) 
 			return err
 		}
 	}
-	c.Claim, c.Batch = trend.Of(claims, timings.median).High, batches.median()
+	c.Claim, c.Batch = trend.SummariseBy(claims, timings.median).Max, batches.median()
 	return ctx.Err()
 }
 

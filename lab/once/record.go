@@ -27,7 +27,7 @@ func (f *findings) record(jitter time.Duration) *report.Record {
 	r.Group("").Headline().Claim(a.worst().ExactlyOnce > 0 && !slices.ContainsFunc(a.Regions, wrong), "with atomic batches each order counts exactly once, in every region", "%s", a)
 	r.Group("").Headline().ClaimTiming(f.Plain.worst().Duplicated+f.Plain.worst().Torn > 0, "without atomic batches some are doubled or torn", "%s", f.Plain)
 	r.Claim(a.Orders > 0 && a.Confirmed+a.Abandoned == a.Orders, "each order that is not abandoned is confirmed within a minute", "%d of %d; %s", a.Confirmed, a.Orders-a.Abandoned,
-		cmp.Or(a.Failure, fmt.Sprintf("%d waited for a reserved name, %.1f s at most", a.ReservedLatency.Count, a.ReservedLatency.High)))
+		cmp.Or(a.Failure, fmt.Sprintf("%d waited for a reserved name, %.1f s at most", a.ReservedLatency.Count, a.ReservedLatency.Max)))
 	f.addSizes(r)
 	f.addNames(r, jitter)
 	r.Group("").ClaimConverged(f.Difference)
@@ -61,7 +61,7 @@ func (f *findings) orderTables() []report.Table {
 		for _, t := range o.Regions {
 			held.Add(run, t.Region, t.ExactlyOnce, t.Absent, t.Lost, t.Duplicated, t.Torn, t.Sold)
 		}
-		told.Add(run, o.Confirmed, o.Abandoned, o.Retried, seconds(o.Elapsed.Median), seconds(o.Elapsed.P99), seconds(o.Elapsed.High))
+		told.Add(run, o.Confirmed, o.Abandoned, o.Retried, seconds(o.Elapsed.Median), seconds(o.Elapsed.P99), seconds(o.Elapsed.Max))
 	}
 	return []report.Table{held, told, f.Atomic.waitsTable()}
 }
@@ -72,7 +72,7 @@ func (o outcome) waitsTable() report.Table {
 		Header:  []string{"fault", "lasted s", "orders that waited", "p50 s", "longest s"},
 	}
 	for _, a := range o.Faults {
-		t.Add(a.Fault, report.Seconds(a.Duration), a.ReservedLatency.Count, seconds(a.ReservedLatency.Median), seconds(a.ReservedLatency.High))
+		t.Add(a.Fault, report.Seconds(a.Duration), a.ReservedLatency.Count, seconds(a.ReservedLatency.Median), seconds(a.ReservedLatency.Max))
 	}
 	return t
 }
@@ -107,8 +107,8 @@ func (f *findings) addNames(r *report.Record, jitter time.Duration) {
 			over++
 		}
 	}
-	times := trend.Of(f.Names, func(c *handleLatency) float64 { return c.Batch / c.Claim })
+	times := trend.SummariseBy(f.Names, func(c *handleLatency) float64 { return c.Batch / c.Claim })
 	r.Group("").Headline().ClaimTiming(times.Count > 0 && over == 0, "a batch with names takes at most twice as long as a claim of the slowest, give or take the jitter",
-		"%.2f to %.2f times; longer in %d of %d cases", times.Low, times.High, over, times.Count)
+		"%.2f to %.2f times; longer in %d of %d cases", times.Min, times.Max, over, times.Count)
 	r.Tables = append(r.Tables, t)
 }

@@ -123,7 +123,7 @@ func TestExperiment_ComparesBothSystems(t *testing.T) {
 		t.Fatalf("got %v and %d measurements, want 4 at least", err, len(record.Figures.Rounds))
 	}
 	for _, m := range record.Figures.Rounds {
-		if lag := m.Links[0].Lag.Summary; m.Writes == 0 || m.Failed > 0 || m.P99 == 0 || lag.Count == 0 || lag.Low <= 0 {
+		if lag := m.Links[0].Lag.Summary; m.Writes == 0 || m.Failed > 0 || m.P99 == 0 || lag.Count == 0 || lag.Min <= 0 {
 			t.Errorf("got %+v, want writes, a p99 and a lag", m)
 		}
 		// On a busy machine a worker of pglogical may stop, and start again minutes later.

@@ -147,13 +147,13 @@ func (c *comparison) everydayTable(r *report.Record) report.Table {
 func (c *comparison) addRateRow(t *report.Table, name string, rate float64) (cpu, p99 float64) {
 	all := slices.DeleteFunc(slices.Clone(c.Everyday), func(d *fixedRateResult) bool { return d.System != name || d.Rate != rate })
 	in := func(took func(*fixedRateResult) time.Duration) trend.Summary {
-		return trend.Of(all, func(d *fixedRateResult) float64 { return 1000 * took(d).Seconds() })
+		return trend.SummariseBy(all, func(d *fixedRateResult) float64 { return 1000 * took(d).Seconds() })
 	}
-	cost, slowest, failed := trend.Of(all, (*fixedRateResult).cpuMillisPerWrite), in(func(d *fixedRateResult) time.Duration { return d.P99 }), 0
+	cost, slowest, failed := trend.SummariseBy(all, (*fixedRateResult).cpuMillisPerWrite), in(func(d *fixedRateResult) time.Duration { return d.P99 }), 0
 	for _, d := range all {
 		failed += d.Failed
 	}
 	half := in(func(d *fixedRateResult) time.Duration { return d.P50 })
-	t.Add(fmt.Sprintf("%.0f", rate), name, cost.Spread("%.2f"), half.Spread("%.1f"), slowest.Spread("%.1f"), failed)
+	t.Add(fmt.Sprintf("%.0f", rate), name, cost.FormatRange("%.2f"), half.FormatRange("%.1f"), slowest.FormatRange("%.1f"), failed)
 	return cost.Median, slowest.Median
 }

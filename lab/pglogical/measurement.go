@@ -56,7 +56,7 @@ func (t *benchmark) measure(ctx context.Context, name string, r instance, l load
 	}
 	m := &measurement{System: name, P99: answers.P99, Trial: load.Trial{
 		Load: l, Took: answers.Elapsed, Achieved: answers.Rate(), Writes: answers.Writes, Failed: answers.Failed(),
-		Links: []load.Link{{Name: "the slowest", Lag: trend.CourseOf(lag)}},
+		Links: []load.Link{{Name: "the slowest", Lag: trend.NewSeries(lag)}},
 	}}
 	err = awaitReplication(ctx, r, regions)
 	m.Drain = time.Since(ended)

@@ -93,11 +93,11 @@ func (c *comparison) table(rows int) report.Table {
 		for _, m := range c.measurementsOf(name, rows) {
 			lag := m.Links[0].Lag
 			t.Add(name, m.Round, m.describeClients(), fmt.Sprintf("%.0f", m.Achieved), report.YesNo(m.keptUp()), report.Milliseconds(m.P99),
-				fmt.Sprintf("%.0f", 1000*lag.Summary.Median), lag.Line.Slopes("%.2f", 1000), m.DrainText(), m.DifferingKeys, m.Failed)
+				fmt.Sprintf("%.0f", 1000*lag.Summary.Median), lag.Line.FormatSlope("%.2f", 1000), m.DrainText(), m.DifferingKeys, m.Failed)
 		}
 		sustained := "none flat"
 		if s := trend.Summarise(c.sustainedRates(name, rows)); s.Count > 0 {
-			sustained = s.Spread("%.0f")
+			sustained = s.FormatRange("%.0f")
 		}
 		t.Add(name, "median", "", sustained)
 	}

@@ -14,7 +14,7 @@ import (
 func flat(system string, clients int, rate float64) *measurement {
 	return &measurement{System: system, Trial: load.Trial{
 		Load: load.Load{Rows: 1, Connections: clients}, Achieved: rate, Drain: time.Second,
-		Links: []load.Link{{Lag: trend.Course{Line: trend.Line{Known: true, Low: -1, High: 1, Freedom: 100}}}},
+		Links: []load.Link{{Lag: trend.Series{Line: trend.Line{Known: true, Low: -1, High: 1, DegreesOfFreedom: 100}}}},
 	}}
 }
 

@@ -74,7 +74,7 @@ func (f *findings) salesTable() report.Table {
 	}
 	for _, r := range []*result{f.Stock, f.Counter, f.Handles, f.NoPartition} {
 		add := func(part string, s tally) {
-			t.Add(r.Strategy, part, s.Buyers, s.Sold, s.RefusedDespiteStock, s.Unanswered, fmt.Sprintf("%.1f", s.Latency.Median), fmt.Sprintf("%.1f", s.Latency.P99), fmt.Sprintf("%.1f", s.Latency.High))
+			t.Add(r.Strategy, part, s.Buyers, s.Sold, s.RefusedDespiteStock, s.Unanswered, fmt.Sprintf("%.1f", s.Latency.Median), fmt.Sprintf("%.1f", s.Latency.P99), fmt.Sprintf("%.1f", s.Latency.Max))
 		}
 		add(fmt.Sprintf("all %d units", r.Pieces), r.All)
 		for phase, name := range phaseNames() {
@@ -108,7 +108,7 @@ func (t *latencyComparison) table() report.Table {
 	}
 	for i, of := range [][]tally{t.Takes, t.Increments} {
 		yes, no := acknowledged(of)
-		table.Add([]string{"take", "increment"}[i], yes, no, p50(of).Spread("%.1f"), p99(of).Spread("%.1f"))
+		table.Add([]string{"take", "increment"}[i], yes, no, p50(of).FormatRange("%.1f"), p99(of).FormatRange("%.1f"))
 	}
 	return table
 }

@@ -50,11 +50,11 @@ func increment(at *client.Client, _ int) outcome {
 }
 
 func p50(turns []tally) trend.Summary {
-	return trend.Of(turns, func(t tally) float64 { return t.Latency.Median })
+	return trend.SummariseBy(turns, func(t tally) float64 { return t.Latency.Median })
 }
 
 func p99(turns []tally) trend.Summary {
-	return trend.Of(turns, func(t tally) float64 { return t.Latency.P99 })
+	return trend.SummariseBy(turns, func(t tally) float64 { return t.Latency.P99 })
 }
 
 // acknowledged returns how many writes in turns were acknowledged, and how many were not.

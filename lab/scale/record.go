@@ -45,8 +45,8 @@ func figures(c curve, points []*point) report.Table {
 				drained++
 			}
 		}
-		t.Add(fmt.Sprintf("%.0f", p.X), trend.Of(p.Peak, (*load.Trial).Rate).Spread("%.0f"), trend.Of(latency, (*load.Trial).WriteP99).Spread("%.1f"),
-			trend.Of(latency, (*load.Trial).ReadP99).Spread("%.1f"), trend.Of(latency, (*load.Trial).Visible).Spread("%.0f"), fmt.Sprintf("%d of %d", drained, len(latency)))
+		t.Add(fmt.Sprintf("%.0f", p.X), trend.SummariseBy(p.Peak, (*load.Trial).Rate).FormatRange("%.0f"), trend.SummariseBy(latency, (*load.Trial).WriteP99).FormatRange("%.1f"),
+			trend.SummariseBy(latency, (*load.Trial).ReadP99).FormatRange("%.1f"), trend.SummariseBy(latency, (*load.Trial).Visible).FormatRange("%.0f"), fmt.Sprintf("%d of %d", drained, len(latency)))
 	}
 	return t
 }
@@ -57,16 +57,16 @@ func charts(c curve, points []*point) []report.Chart {
 		curve.ShowPoints = true
 		return curve
 	}
-	peak := func(p *point) trend.Summary { return trend.Of(p.Peak, (*load.Trial).Rate) }
+	peak := func(p *point) trend.Summary { return trend.SummariseBy(p.Peak, (*load.Trial).Rate) }
 	return []report.Chart{
 		{Title: "Throughput", X: c.axis, Y: report.Axis{Label: "writes/s, all regions"}, Curves: []report.Curve{
 			curve("median", func(p *point) float64 { return peak(p).Median }),
-			curve("lowest", func(p *point) float64 { return peak(p).Low }),
-			curve("highest", func(p *point) float64 { return peak(p).High }),
+			curve("lowest", func(p *point) float64 { return peak(p).Min }),
+			curve("highest", func(p *point) float64 { return peak(p).Max }),
 		}},
 		{Title: "Latency in the client's region", X: c.axis, Y: report.Axis{Label: "ms, p99", Log: true}, Curves: []report.Curve{
-			curve("write", func(p *point) float64 { return trend.Of(p.latency(), (*load.Trial).WriteP99).Median }),
-			curve("read", func(p *point) float64 { return trend.Of(p.latency(), (*load.Trial).ReadP99).Median }),
+			curve("write", func(p *point) float64 { return trend.SummariseBy(p.latency(), (*load.Trial).WriteP99).Median }),
+			curve("read", func(p *point) float64 { return trend.SummariseBy(p.latency(), (*load.Trial).ReadP99).Median }),
 		}},
 	}
 }

@@ -66,7 +66,7 @@ func claimMemory(r *report.Record, t *load.Trial, bound float64) {
 			continue
 		}
 		regions++
-		most = max(most, p.RSS.Summary.High)
+		most = max(most, p.RSS.Summary.Max)
 		if p.RSS.Summary.Count == 0 || p.RSS.Line.Rise() > maxMemoryGrowth*p.RSS.Summary.Median {
 			rising = append(rising, p.Name)
 		}

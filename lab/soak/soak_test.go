@@ -13,17 +13,17 @@ import (
 
 // flawless is a run of which every claim holds.
 func flawless() *load.Trial {
-	flat := trend.Line{Samples: 1000, Seconds: 1200, Slope: 0.001, Low: -0.001, High: 0.003, Freedom: 300, Known: true}
+	flat := trend.Line{Samples: 1000, Seconds: 1200, Slope: 0.001, Low: -0.001, High: 0.003, DegreesOfFreedom: 300, Known: true}
 	return &load.Trial{
 		Load:     load.Load{Rate: 8000, Duration: 30 * time.Minute},
 		Achieved: 8000, Writes: 8000 * 1800, Drain: time.Second,
 		Links: []load.Link{{
-			Name: "us → eu", Lag: trend.Course{Line: flat},
+			Name: "us → eu", Lag: trend.Series{Line: flat},
 			Visible: meter.Spread{Count: 1000, P50: 60 * time.Millisecond, P99: 120 * time.Millisecond},
 		}},
 		Processes: []load.Process{
-			{Name: "region-us", RSS: trend.Course{Summary: trend.Summary{Count: 1000, Median: 200e6, High: 250e6}, Line: flat}},
-			{Name: "postgres-us", RSS: trend.Course{Summary: trend.Summary{Count: 1000, Median: 900e6, High: 900e6}}},
+			{Name: "region-us", RSS: trend.Series{Summary: trend.Summary{Count: 1000, Median: 200e6, Max: 250e6}, Line: flat}},
+			{Name: "postgres-us", RSS: trend.Series{Summary: trend.Summary{Count: 1000, Median: 900e6, Max: 900e6}}},
 		},
 	}
 }
@@ -40,7 +40,7 @@ func TestClaims(t *testing.T) {
 		"writes are visible elsewhere within 1 s (p50) and 3 s (p99)": func(t *load.Trial) { t.Links[0].Visible.P99 = 3 * time.Second },
 		"all regions have all 2 s after the load":                     func(t *load.Trial) { t.Drain = -1 },
 		"the memory of no region rises by more than 5 %":              func(t *load.Trial) { t.Processes[0].RSS.Line.Slope = 1e4 },
-		"a region takes at most 300 MB":                               func(t *load.Trial) { t.Processes[0].RSS.Summary.High = 301e6 },
+		"a region takes at most 300 MB":                               func(t *load.Trial) { t.Processes[0].RSS.Summary.Max = 301e6 },
 	} {
 		found := flawless()
 		spoil(found)

@@ -16,7 +16,7 @@ func linksTable(t *load.Trial) report.Table {
 	for _, l := range t.Links {
 		behind := l.Lag.Summary
 		table.Add(l.Name, report.Milliseconds(l.Delay), report.Milliseconds(l.Visible.P50), report.Milliseconds(l.Visible.P99),
-			fmt.Sprintf("%.1f", 1000*behind.Median), fmt.Sprintf("%.1f", 1000*behind.P99), l.Lag.Line.Slopes("%+.2f", 60*1000),
+			fmt.Sprintf("%.1f", 1000*behind.Median), fmt.Sprintf("%.1f", 1000*behind.P99), l.Lag.Line.FormatSlope("%+.2f", 60*1000),
 			report.YesNo(l.Lag.Line.FlatAmong(len(t.Links))))
 	}
 	return table
@@ -29,7 +29,7 @@ func processesTable(t *load.Trial) report.Table {
 	}
 	for _, p := range t.Processes {
 		rss := p.RSS
-		table.Add(p.Name, fmt.Sprintf("%.3f", p.CPU), megabytes(rss.Summary.Median), megabytes(rss.Summary.High),
+		table.Add(p.Name, fmt.Sprintf("%.3f", p.CPU), megabytes(rss.Summary.Median), megabytes(rss.Summary.Max),
 			fmt.Sprintf("%+.1f", rss.Line.Slope*rss.Line.Seconds/1e6))
 	}
 	return table
@@ -41,8 +41,8 @@ func latencyTable(t *load.Trial) report.Table {
 		Header:  []string{"", "median", "best", "worst"},
 	}
 	add := func(name string, of func(load.Window) float64) {
-		s := trend.Of(t.Windows, of)
-		table.Add(name, fmt.Sprintf("%.1f", s.Median), fmt.Sprintf("%.1f", s.Low), fmt.Sprintf("%.1f", s.High))
+		s := trend.SummariseBy(t.Windows, of)
+		table.Add(name, fmt.Sprintf("%.1f", s.Median), fmt.Sprintf("%.1f", s.Min), fmt.Sprintf("%.1f", s.Max))
 	}
 	add("write p50", func(w load.Window) float64 { return w.WriteP50 })
 	add("write p99", func(w load.Window) float64 { return w.WriteP99 })

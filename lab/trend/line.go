@@ -20,24 +20,24 @@ type Line struct {
 	Seconds float64 `json:"seconds"` // time from the first sample to the last
 	Slope   float64 `json:"slope_per_second"`
 	// Low and High bound the 95 % confidence interval of the slope, if Known is set.
-	Low     float64 `json:"low_per_second"`
-	High    float64 `json:"high_per_second"`
-	Freedom float64 `json:"degrees_of_freedom,omitempty"` // degrees of freedom of the confidence interval
-	Known   bool    `json:"known"`                        // whether there were enough samples for a confidence interval
+	Low              float64 `json:"low_per_second"`
+	High             float64 `json:"high_per_second"`
+	DegreesOfFreedom float64 `json:"degrees_of_freedom,omitempty"` // degrees of freedom of the confidence interval
+	Known            bool    `json:"known"`                        // whether there were enough samples for a confidence interval
 }
 
 const (
 	// minSamples is the smallest number of samples to fit. Fewer samples always lie near some line.
-	fewest = 8
+	minSamples = 8
 	// minIndependentSamples is the smallest effective sample size that yields a confidence interval. A curved series,
 	// such as an accelerating lag, falls below it however many samples it has.
-	fewestIndependent = 4
+	minIndependentSamples = 4
 )
 
 // Fit returns the least-squares line through points, which must be sorted by time.
 func Fit(points []Point) Line {
 	l := Line{Samples: len(points)}
-	if len(points) < fewest {
+	if len(points) < minSamples {
 		return l
 	}
 	if l.Seconds = points[len(points)-1].At - points[0].At; l.Seconds <= 0 {
@@ -50,19 +50,19 @@ func Fit(points []Point) Line {
 	for i := range xs {
 		residuals[i] = ys[i] - intercept - l.Slope*xs[i]
 	}
-	n := independent(residuals)
-	if l.Known = n >= fewestIndependent; !l.Known {
+	n := effectiveSampleSize(residuals)
+	if l.Known = n >= minIndependentSamples; !l.Known {
 		l.Low, l.High = l.Slope, l.Slope
 		return l
 	}
-	l.Freedom = n - 2
-	half := deviation(xs, residuals, l.Freedom) * quantile(0.975, l.Freedom)
+	l.DegreesOfFreedom = n - 2
+	half := slopeStandardError(xs, residuals, l.DegreesOfFreedom) * quantile(0.975, l.DegreesOfFreedom)
 	l.Low, l.High = l.Slope-half, l.Slope+half
 	return l
 }
 
 // slopeStandardError returns the standard error of the regression slope.
-func deviation(xs, residuals []float64, freedom float64) float64 {
+func slopeStandardError(xs, residuals []float64, freedom float64) float64 {
 	var squares, spread float64
 	mean := stat.Mean(xs, nil)
 	for i, x := range xs {
@@ -78,7 +78,7 @@ func quantile(p, freedom float64) float64 {
 
 // effectiveSampleSize returns the equivalent number of independent samples, given the lag-1 autocorrelation of
 // residuals.
-func independent(residuals []float64) float64 {
+func effectiveSampleSize(residuals []float64) float64 {
 	var product, squares float64
 	for i, r := range residuals {
 		squares += r * r
@@ -103,7 +103,7 @@ func (l Line) FlatAmong(n int) bool {
 	if l.Flat() || !l.Known {
 		return l.Flat()
 	}
-	wider := quantile(1-0.025/float64(n), l.Freedom) / quantile(0.975, l.Freedom)
+	wider := quantile(1-0.025/float64(n), l.DegreesOfFreedom) / quantile(0.975, l.DegreesOfFreedom)
 	return l.Slope-(l.Slope-l.Low)*wider <= 0
 }
 
@@ -111,7 +111,7 @@ func (l Line) FlatAmong(n int) bool {
 func (l Line) Rise() float64 { return max(0, l.Slope*l.Seconds) }
 
 // FormatSlope formats the slope and its confidence interval, each multiplied by units and printed with format.
-func (l Line) Slopes(format string, units float64) string {
+func (l Line) FormatSlope(format string, units float64) string {
 	if !l.Known {
 		return "unknown"
 	}

@@ -16,7 +16,7 @@ func After(points []Point, from float64) []Point {
 }
 
 // Downsample averages neighbouring points so that at most n remain.
-func Thin(points []Point, n int) []Point {
+func Downsample(points []Point, n int) []Point {
 	if len(points) <= n {
 		return points
 	}
@@ -32,8 +32,8 @@ func Thin(points []Point, n int) []Point {
 type Summary struct {
 	Count  int     `json:"count"`
 	Median float64 `json:"median"`
-	Low    float64 `json:"low"`
-	High   float64 `json:"high"`
+	Min    float64 `json:"low"`
+	Max    float64 `json:"high"`
 	P99    float64 `json:"p99"`
 }
 
@@ -46,14 +46,14 @@ func Summarise(values []float64) Summary {
 	sorted := slices.Sorted(slices.Values(values))
 	n := len(sorted)
 	return Summary{
-		Count: n, Low: sorted[0], High: sorted[n-1],
+		Count: n, Min: sorted[0], Max: sorted[n-1],
 		Median: (sorted[(n-1)/2] + sorted[n/2]) / 2,
 		P99:    stat.Quantile(0.99, stat.Empirical, sorted, nil),
 	}
 }
 
 // SummariseBy summarises the result of figure for each element of all. It skips NaN, which marks a missing value.
-func Of[T any](all []T, figure func(T) float64) Summary {
+func SummariseBy[T any](all []T, figure func(T) float64) Summary {
 	var values []float64
 	for _, one := range all {
 		if value := figure(one); !math.IsNaN(value) {
@@ -64,14 +64,14 @@ func Of[T any](all []T, figure func(T) float64) Summary {
 }
 
 // FormatRange formats the median with format, followed by the minimum and maximum if there are several values.
-func (s Summary) Spread(format string) string {
+func (s Summary) FormatRange(format string) string {
 	switch s.Count {
 	case 0:
 		return "unknown"
 	case 1:
 		return fmt.Sprintf(format, s.Median)
 	}
-	return fmt.Sprintf(format+" ("+format+" to "+format+")", s.Median, s.Low, s.High)
+	return fmt.Sprintf(format+" ("+format+" to "+format+")", s.Median, s.Min, s.Max)
 }
 
 // Values returns the values of points, without their times.
@@ -81,20 +81,20 @@ func Values(points []Point) []float64 {
 }
 
 // Series is the analysis of a time series that was sampled during a load.
-type Course struct {
+type Series struct {
 	Summary Summary `json:"summary"` // statistics of the last two thirds, when caches are warm
 	Line    Line    `json:"line"`    // regression over the last two thirds
 	Curve   []Point `json:"-"`       // the whole series, downsampled for a chart
 }
 
 // maxCurvePoints limits the length of Series.Curve.
-const shown = 240
+const maxCurvePoints = 240
 
 // NewSeries analyses points, whose times count from the start of the load.
-func CourseOf(points []Point) Course {
+func NewSeries(points []Point) Series {
 	if len(points) == 0 {
-		return Course{}
+		return Series{}
 	}
 	warm := After(points, points[len(points)-1].At/3)
-	return Course{Summary: Summarise(Values(warm)), Line: Fit(warm), Curve: Thin(points, shown)}
+	return Series{Summary: Summarise(Values(warm)), Line: Fit(warm), Curve: Downsample(points, maxCurvePoints)}
 }

@@ -71,7 +71,7 @@ func TestFit_SeesARise(t *testing.T) {
 
 // What nothing follows from must not pass for flat.
 func TestFit_OfTooFewIsNotFlat(t *testing.T) {
-	for _, points := range [][]Point{nil, make([]Point, fewest-1), make([]Point, 100)} {
+	for _, points := range [][]Point{nil, make([]Point, minSamples-1), make([]Point, 100)} {
 		if l := Fit(points); l.Known || l.Flat() || l.Rise() != 0 {
 			t.Errorf("of %d points at one moment: %+v", len(points), l)
 		}
@@ -95,17 +95,17 @@ func TestAfterAndThin(t *testing.T) {
 	if late := After(points, 40); len(late) != 60 || late[0] != points[40] {
 		t.Errorf("got %d points from %v", len(late), late[0])
 	}
-	thin := Thin(points, 7)
+	thin := Downsample(points, 7)
 	if len(thin) != 7 || thin[0].Value != 10+6.5 || thin[0].At != 6.5 {
 		t.Errorf("got %v, want 7 means", thin)
 	}
-	if got := Thin(points, 100); len(got) != 100 {
+	if got := Downsample(points, 100); len(got) != 100 {
 		t.Errorf("got %d points, want all", len(got))
 	}
 }
 
 func TestSummarise(t *testing.T) {
-	if got := Summarise([]float64{4, 1, 3, 2}); got != (Summary{Count: 4, Median: 2.5, Low: 1, High: 4, P99: 4}) {
+	if got := Summarise([]float64{4, 1, 3, 2}); got != (Summary{Count: 4, Median: 2.5, Min: 1, Max: 4, P99: 4}) {
 		t.Errorf("got %+v", got)
 	}
 	if got := Summarise(nil); got != (Summary{}) {
@@ -114,8 +114,8 @@ func TestSummarise(t *testing.T) {
 }
 
 func TestOf_LeavesOutWhatCouldNotBeHad(t *testing.T) {
-	got := Of([]float64{3, math.NaN(), 1}, func(v float64) float64 { return v })
-	if got.Count != 2 || got.Median != 2 || got.Low != 1 || got.High != 3 {
+	got := SummariseBy([]float64{3, math.NaN(), 1}, func(v float64) float64 { return v })
+	if got.Count != 2 || got.Median != 2 || got.Min != 1 || got.Max != 3 {
 		t.Errorf("got %+v", got)
 	}
 }
