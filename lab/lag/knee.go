@@ -11,13 +11,13 @@ import (
 type round []*load.Trial
 
 // maxLagRatio is how many times the visibility lag may exceed its value at the lowest rate before it counts as grown.
-const times = 2
+const maxLagRatio = 2
 
 // knee returns the highest rate achieved before the lag of link first grew, and whether the lag grew at all. The rate
 // is 0 if the lag grew at the first step.
 func (r round) knee(link string) (rate float64, grew bool) {
 	for _, step := range r {
-		if r.grew(step, link) {
+		if r.lagGrew(step, link) {
 			return rate, true
 		}
 		rate = max(rate, step.Achieved)
@@ -27,18 +27,18 @@ func (r round) knee(link string) (rate float64, grew bool) {
 
 // lagGrew reports whether the lag of link grew during step. A significant slope alone is not enough: among 72 flat
 // series, two or three appear to rise by chance.
-func (r round) grew(step *load.Trial, link string) bool {
-	base, ok := find(r[0], link)
-	l, known := find(step, link)
+func (r round) lagGrew(step *load.Trial, link string) bool {
+	base, ok := findLink(r[0], link)
+	l, known := findLink(step, link)
 	if !ok || !known || l.Visible.Count == 0 {
 		return true // without data, assume that the lag grew
 	}
 	return !step.Drained() ||
 		!l.Lag.Line.Flat() && l.Lag.Line.Rise() > max(base.Lag.Summary.Median, l.Delay.Seconds()) ||
-		l.Visible.P50 > times*max(base.Visible.P50, l.Delay)
+		l.Visible.P50 > maxLagRatio*max(base.Visible.P50, l.Delay)
 }
 
-func find(step *load.Trial, link string) (load.Link, bool) {
+func findLink(step *load.Trial, link string) (load.Link, bool) {
 	i := slices.IndexFunc(step.Links, func(l load.Link) bool { return l.Name == link })
 	if i < 0 {
 		return load.Link{}, false
@@ -48,7 +48,7 @@ func find(step *load.Trial, link string) (load.Link, bool) {
 
 // lowestKnee returns the lowest knee over all links and rounds, and whether any lag grew. If none grew, it returns the
 // highest rate that every round achieved.
-func lowest(rounds []round) (rate float64, any bool) {
+func lowestKnee(rounds []round) (rate float64, any bool) {
 	rate = math.Inf(1)
 	for _, steps := range rounds {
 		for _, l := range steps[0].Links {

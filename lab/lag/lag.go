@@ -67,7 +67,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	err = l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
 		for i := range l.Int("rounds") {
 			l.Logf("round %d of %d", i+1, l.Int("rounds"))
-			climbed, err := climb(ctx, w, asked)
+			climbed, err := runRamp(ctx, w, asked)
 			if err != nil {
 				return fmt.Errorf("round %d: %w", i+1, err)
 			}
@@ -79,7 +79,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	if err != nil {
 		return err
 	}
-	return l.SaveRecord(record(rounds, difference))
+	return l.SaveRecord(buildRecord(rounds, difference))
 }
 
 // unpaced is the Load.Rate that means "as fast as possible". The last step of each round uses it.
@@ -87,7 +87,7 @@ const unpaced = 0
 
 // runRamp runs one trial per rate, followed by an unpaced trial. It skips the remaining rates once the regions are
 // saturated.
-func climb(ctx context.Context, w *experiment.World, asked load.Load) (climbed round, err error) {
+func runRamp(ctx context.Context, w *experiment.World, asked load.Load) (climbed round, err error) {
 	try := func(rate float64) (*load.Trial, error) {
 		step, err := asked.At(rate, w.Duration("step")).Try(ctx, w)
 		if err == nil {
@@ -101,7 +101,7 @@ func climb(ctx context.Context, w *experiment.World, asked load.Load) (climbed r
 		if err != nil || step.Drain < 0 {
 			return climbed, err
 		}
-		if step.Achieved < enough*rate {
+		if step.Achieved < minAchievedFraction*rate {
 			break
 		}
 	}
@@ -110,4 +110,4 @@ func climb(ctx context.Context, w *experiment.World, asked load.Load) (climbed r
 }
 
 // minAchievedFraction is the fraction of the offered rate below which the regions count as saturated.
-const enough = 0.95
+const minAchievedFraction = 0.95

@@ -67,7 +67,7 @@ func TestByRate(t *testing.T) {
 		{step(1000, 990, 1, 0), step(unpaced, 5000, 1, 0)},
 		{step(1000, 991, 1, 0), step(2000, 1990, 1, 0), step(unpaced, 5001, 1, 0)},
 	}
-	levels := byRate(rounds)
+	levels := groupByRate(rounds)
 	if len(levels) != 3 || levels[0][0].Load.Rate != 1000 || levels[1][0].Load.Rate != 2000 || levels[2][0].Load.Rate != unpaced {
 		t.Fatalf("got %+v", levels)
 	}
@@ -76,12 +76,12 @@ func TestByRate(t *testing.T) {
 			t.Errorf("level %d: %d steps, want %d", i, got, want)
 		}
 	}
-	r := record(rounds, "")
+	r := buildRecord(rounds, "")
 	if err := r.Err(); err != nil || len(r.Charts) != 4 || len(r.Tables[1].Rows) != 3 {
 		t.Errorf("got %v, %d charts and %v", err, len(r.Charts), r.Tables[1].Rows)
 	}
 	rounds[1][0].Failed = 1
-	if err := record(rounds, "").Err(); err == nil {
+	if err := buildRecord(rounds, "").Err(); err == nil {
 		t.Error("a write was not acknowledged, and no claim is broken")
 	}
 }

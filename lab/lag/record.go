@@ -13,21 +13,21 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-func record(rounds []round, difference string) *report.Record {
-	levels, links := byRate(rounds), rounds[0][0].Links
+func buildRecord(rounds []round, difference string) *report.Record {
+	levels, links := groupByRate(rounds), rounds[0][0].Links
 	r := &report.Record{
 		Title: "Replication lag against the rate of writes",
 		Description: fmt.Sprintf("Regions under a load that rises in steps of %v, %d times from the lowest to what the regions accept "+
 			"without a pace, by wrk straight at the regions. Each step is evaluated over its last two thirds, and starts when all regions have all.",
 			rounds[0][0].Load.Duration, len(rounds)),
-		Tables:  []report.Table{knees(rounds, links), steps(levels, links)},
+		Tables:  []report.Table{kneesTable(rounds, links), stepsTable(levels, links)},
 		Charts:  charts(levels, links),
 		Figures: rounds,
 	}
 	grewAtOnce, stuck := map[string]bool{}, 0
 	for _, climbed := range rounds {
 		for _, l := range links {
-			if climbed.grew(climbed[0], l.Name) {
+			if climbed.lagGrew(climbed[0], l.Name) {
 				grewAtOnce[l.Name] = true
 			}
 		}
@@ -35,7 +35,7 @@ func record(rounds []round, difference string) *report.Record {
 			stuck++
 		}
 	}
-	knee, grew := lowest(rounds)
+	knee, grew := lowestKnee(rounds)
 	found := fmt.Sprintf("%d of %d links; up to %.0f writes/s none does", len(grewAtOnce), len(links), knee)
 	if !grew {
 		found += ", which is all that regions take"
@@ -48,9 +48,9 @@ func record(rounds []round, difference string) *report.Record {
 }
 
 // groupByRate groups the trials of all rounds by offered rate, in ascending order. The unpaced trials come last.
-func byRate(rounds []round) (levels [][]*load.Trial) {
+func groupByRate(rounds []round) (levels [][]*load.Trial) {
 	all := slices.Concat(rounds...)
-	slices.SortStableFunc(all, func(a, b *load.Trial) int { return cmp.Compare(order(a), order(b)) })
+	slices.SortStableFunc(all, func(a, b *load.Trial) int { return cmp.Compare(sortKey(a), sortKey(b)) })
 	for i, step := range all {
 		if i == 0 || step.Load.Rate != all[i-1].Load.Rate {
 			levels = append(levels, nil)
@@ -60,14 +60,14 @@ func byRate(rounds []round) (levels [][]*load.Trial) {
 	return levels
 }
 
-func order(step *load.Trial) float64 {
+func sortKey(step *load.Trial) float64 {
 	if step.Load.Rate == unpaced {
 		return math.Inf(1)
 	}
 	return step.Load.Rate
 }
 
-func knees(rounds []round, links []load.Link) report.Table {
+func kneesTable(rounds []round, links []load.Link) report.Table {
 	t := report.Table{
 		Caption: "The knee of each link: the highest rate, in writes/s on all regions, before the first step at which its lag grew.",
 		Header:  []string{"link", "median", "each round"},
@@ -88,7 +88,7 @@ func knees(rounds []round, links []load.Link) report.Table {
 	return t
 }
 
-func steps(levels [][]*load.Trial, links []load.Link) report.Table {
+func stepsTable(levels [][]*load.Trial, links []load.Link) report.Table {
 	t := report.Table{
 		Caption: "The steps: of all rounds the median (and the spread). Of each link: how late it shows a write, p50 in ms.",
 		Header:  []string{"offered", "achieved", "write p99 ms", "read p99 ms", "drained after s"},
@@ -99,7 +99,7 @@ func steps(levels [][]*load.Trial, links []load.Link) report.Table {
 	for _, level := range levels {
 		var shown []string
 		for _, l := range links {
-			shown = append(shown, trend.SummariseBy(level, visible(l.Name, p50)).FormatRange("%.0f"))
+			shown = append(shown, trend.SummariseBy(level, visibilityLag(l.Name, p50)).FormatRange("%.0f"))
 		}
 		t.Add(level[0].Load.Pace(), trend.SummariseBy(level, (*load.Trial).Rate).FormatRange("%.0f"), trend.SummariseBy(level, (*load.Trial).WriteP99).FormatRange("%.1f"),
 			trend.SummariseBy(level, (*load.Trial).ReadP99).FormatRange("%.1f"), trend.SummariseBy(level, (*load.Trial).DrainSeconds).FormatRange("%.2f"), shown)
@@ -111,8 +111,8 @@ func p50(l load.Link) time.Duration { return l.Visible.P50 }
 func p99(l load.Link) time.Duration { return l.Visible.P99 }
 
 // visibilityLag returns a function that extracts a quantile of the link's visibility lag from a trial, in milliseconds.
-func visible(link string, quantile func(load.Link) time.Duration) func(*load.Trial) float64 {
-	return of(link, func(l load.Link) float64 {
+func visibilityLag(link string, quantile func(load.Link) time.Duration) func(*load.Trial) float64 {
+	return linkMetric(link, func(l load.Link) float64 {
 		if l.Visible.Count == 0 {
 			return math.NaN()
 		}
@@ -122,9 +122,9 @@ func visible(link string, quantile func(load.Link) time.Duration) func(*load.Tri
 
 // linkMetric returns a function that applies figure to the named link of a trial, or yields NaN if the trial lacks the
 // link.
-func of(link string, figure func(load.Link) float64) func(*load.Trial) float64 {
+func linkMetric(link string, figure func(load.Link) float64) func(*load.Trial) float64 {
 	return func(step *load.Trial) float64 {
-		if l, ok := find(step, link); ok {
+		if l, ok := findLink(step, link); ok {
 			return figure(l)
 		}
 		return math.NaN()
@@ -150,9 +150,9 @@ func charts(levels [][]*load.Trial, links []load.Link) []report.Chart {
 	late := chart("From a write's acknowledgement to its being read elsewhere: p99", "ms", true)
 	rising := chart("How fast the lag rises while the load stays the same", "ms per second", false)
 	for _, l := range links {
-		add(&middle, l.Name, visible(l.Name, p50))
-		add(&late, l.Name, visible(l.Name, p99))
-		add(&rising, l.Name, of(l.Name, func(l load.Link) float64 { return 1000 * l.Lag.Line.Slope }))
+		add(&middle, l.Name, visibilityLag(l.Name, p50))
+		add(&late, l.Name, visibilityLag(l.Name, p99))
+		add(&rising, l.Name, linkMetric(l.Name, func(l load.Link) float64 { return 1000 * l.Lag.Line.Slope }))
 	}
 	answers := chart("Latency in the client's region: p99", "ms", true)
 	add(&answers, "write", (*load.Trial).WriteP99)
