@@ -33,7 +33,7 @@ func Experiment() experiment.Experiment {
 		Usage: "time local reads and writes of one region, to which the recorded logs of its peers are played",
 		Help:  help,
 		Flags: []cli.Flag{
-			&cli.FloatSliceFlag{Name: "rates", Value: []float64{2000, 3000, 5000}, Usage: "writes per second of all regions together", Validator: load.Rising},
+			&cli.FloatSliceFlag{Name: "rates", Value: []float64{2000, 3000, 5000}, Usage: "writes per second of all regions together", Validator: load.ValidateRates},
 			&cli.DurationFlag{Name: "step", Value: 15 * time.Second, Usage: "how long each rate lasts, straight and by the router", Validator: experiment.AtLeast(time.Second)},
 			&cli.IntFlag{Name: "rounds", Value: 3, Usage: "how often each is measured", Validator: experiment.AtLeast(1)},
 		},

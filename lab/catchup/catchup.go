@@ -50,7 +50,7 @@ func Experiment() experiment.Experiment {
 			&cli.StringFlag{Name: "from", Value: "us", Usage: "the `REGION` that is written to"},
 			&cli.StringFlag{Name: "to", Value: "eu", Usage: "the `REGION` that cannot read its log meanwhile"},
 			&cli.FloatFlag{Name: "rate", Value: 3000, Usage: "writes per second while the link is cut", Validator: experiment.AtLeast(1.0)},
-			&cli.DurationFlag{Name: "duration", Value: 10 * time.Minute, Usage: "how long that is, in whole seconds", Validator: load.Lasts},
+			&cli.DurationFlag{Name: "duration", Value: 10 * time.Minute, Usage: "how long that is, in whole seconds", Validator: load.ValidateDuration},
 			&cli.IntFlag{Name: "rounds", Value: 3, Usage: "how often that is done", Validator: experiment.AtLeast(1)},
 		),
 		ShortFlags: map[string]string{"rate": "300", "duration": "5s", "rounds": "1"},
@@ -65,11 +65,11 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	if err := linked(&world, f.From, f.To); err != nil {
 		return err
 	}
-	asked, err := load.Asked(ctx, l)
+	asked, err := load.FromFlags(ctx, l)
 	if err != nil {
 		return err
 	}
-	f.Load = asked.At(l.Float("rate"), l.Duration("duration"))
+	f.Load = asked.WithRate(l.Float("rate"), l.Duration("duration"))
 	if err := l.WithWorld(ctx, &world, func(w *experiment.World) error { return f.measure(ctx, w, l.Int("rounds")) }); err != nil {
 		return err
 	}
@@ -102,7 +102,7 @@ func (f *finding) measure(ctx context.Context, w *experiment.World, rounds int) 
 	}
 	defer log.close()
 	for i := range rounds {
-		w.Logf("round %d of %d: %s no longer reads %s, to which %s go for %v", i+1, rounds, f.To, f.From, f.Load.Pace(), f.Load.Duration)
+		w.Logf("round %d of %d: %s no longer reads %s, to which %s go for %v", i+1, rounds, f.To, f.From, f.Load.DescribeRate(), f.Load.Duration)
 		r, err := f.round(ctx, w, log)
 		if err != nil {
 			return fmt.Errorf("round %d: %w", i+1, err)

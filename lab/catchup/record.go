@@ -28,7 +28,7 @@ func (f *finding) record() *report.Record {
 		failed += one.Load.Failed()
 		slowest = min(slowest, one.Load.Rate())
 	}
-	load.ClaimNone(r, failed)
+	load.ClaimNoFailures(r, failed)
 	load.ClaimRate(r, f.Load.Rate, slowest, " in every round", "%.0f/s at worst")
 	if f.Load.Rate*f.Load.Duration.Seconds() >= enough {
 		speed := trend.SummariseBy(f.Rounds, (*round).speed)
@@ -43,7 +43,7 @@ func (f *finding) about() string {
 		"%[2]s reads it is cut, and %[1]s alone is written to: %[3]s for %[4]v, by wrk. When its log is at rest and all others have it, the link is "+
 		"healed, and nobody writes. Each 100 ms it is asked how many events the database of %[2]s lacks. The first figure counts from the heal on; the second "+
 		"leaves out the time until anything came, in which the link is connected anew. The aim is %[5]d events/s.",
-		f.From, f.To, f.Load.Pace(), f.Load.Duration, aim)
+		f.From, f.To, f.Load.DescribeRate(), f.Load.Duration, aim)
 }
 
 func table(rounds []*round) report.Table {

@@ -64,7 +64,7 @@ func (f *finding) round(ctx context.Context, w *experiment.World, log *log) (*ro
 		return nil, err
 	}
 	r := &round{}
-	end := progress.StartTimed(w.Out(), f.Load.Pace(), f.Load.Duration)
+	end := progress.StartTimed(w.Out(), f.Load.DescribeRate(), f.Load.Duration)
 	r.Load, err = f.Load.Send(ctx, from)
 	end()
 	if err != nil {

@@ -66,7 +66,7 @@ func validateLogDuration(d time.Duration) error {
 	if d > 5*time.Minute {
 		return errors.New("want 5m at most")
 	}
-	return load.Lasts(d)
+	return load.ValidateDuration(d)
 }
 
 // The region that each fault is injected into.

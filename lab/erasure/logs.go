@@ -51,7 +51,7 @@ func measureLogs(ctx context.Context, l *experiment.Lab, steady load.Load) ([]*l
 	long.Retention.LogAge, short.Retention.LogAge = 0, l.Duration("age")
 	return experiment.Measure(ctx, l, []*topology.Topology{&long, &short}, func(ctx context.Context, w *experiment.World) (*logUsage, error) {
 		f, begun := &logUsage{Age: w.Topology.Retention.Age()}, time.Now()
-		w.Logf("%s for %v, with a log_age of %v", steady.Pace(), steady.Duration, f.Age)
+		w.Logf("%s for %v, with a log_age of %v", steady.DescribeRate(), steady.Duration, f.Age)
 		var failed error
 		end := experiment.RunEvery(sampleEvery, func() {
 			s, err := takeSample(ctx, w, begun)

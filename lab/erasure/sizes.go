@@ -12,7 +12,7 @@ import (
 // with -age.
 func recordLogs(r *report.Record, steady load.Load, long, short *logUsage) {
 	r.Description += fmt.Sprintf(" Then two more worlds are offered %s for %v, each of a profile with a short value. Their log_age is %v and %v. The second then gets one person, and no more writes.",
-		steady.Pace(), steady.Duration, long.Age, short.Age)
+		steady.DescribeRate(), steady.Duration, long.Age, short.Age)
 	r.Tables = append(r.Tables, sizesTable(long, short), calculatedTable(steady.Rate, long, short))
 	r.Charts = append(r.Charts, sizesChart(long, short))
 	r.Writes += long.Answers.Writes + short.Answers.Writes + short.Idle.Writes

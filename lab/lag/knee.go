@@ -20,7 +20,7 @@ func (r round) knee(link string) (rate float64, grew bool) {
 		if r.lagGrew(step, link) {
 			return rate, true
 		}
-		rate = max(rate, step.Achieved)
+		rate = max(rate, step.AchievedRate)
 	}
 	return rate, false
 }
@@ -30,12 +30,12 @@ func (r round) knee(link string) (rate float64, grew bool) {
 func (r round) lagGrew(step *load.Trial, link string) bool {
 	base, ok := findLink(r[0], link)
 	l, known := findLink(step, link)
-	if !ok || !known || l.Visible.Count == 0 {
+	if !ok || !known || l.VisibilityLag.Count == 0 {
 		return true // without data, assume that the lag grew
 	}
 	return !step.Drained() ||
 		!l.Lag.Line.Flat() && l.Lag.Line.Rise() > max(base.Lag.Summary.Median, l.Delay.Seconds()) ||
-		l.Visible.P50 > maxLagRatio*max(base.Visible.P50, l.Delay)
+		l.VisibilityLag.P50 > maxLagRatio*max(base.VisibilityLag.P50, l.Delay)
 }
 
 func findLink(step *load.Trial, link string) (load.Link, bool) {

@@ -41,10 +41,10 @@ func Experiment() experiment.Experiment {
 		Help:  help,
 		Flags: load.Flags(
 			&cli.FloatSliceFlag{
-				Name: "rates", Usage: "writes per second of each step, on all regions together", Validator: load.Rising,
+				Name: "rates", Usage: "writes per second of each step, on all regions together", Validator: load.ValidateRates,
 				Value: []float64{1000, 2000, 3000, 4000, 6000, 8000, 10000, 12000, 14000, 16000, 18000, 20000},
 			},
-			&cli.DurationFlag{Name: "step", Value: 30 * time.Second, Usage: "how long each lasts, in whole seconds", Validator: load.Lasts},
+			&cli.DurationFlag{Name: "step", Value: 30 * time.Second, Usage: "how long each lasts, in whole seconds", Validator: load.ValidateDuration},
 			&cli.IntFlag{Name: "rounds", Value: 3, Usage: "how often the ramp is climbed", Validator: experiment.AtLeast(1)},
 		),
 		ShortFlags:           map[string]string{"rates": "500,1500", "step": "6s", "rounds": "1"},
@@ -58,7 +58,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	if len(l.BaseTopology().Regions) < 2 {
 		return errors.New("there is one region: it has no links")
 	}
-	asked, err := load.Asked(ctx, l)
+	asked, err := load.FromFlags(ctx, l)
 	if err != nil {
 		return err
 	}
@@ -89,7 +89,7 @@ const unpaced = 0
 // saturated.
 func runRamp(ctx context.Context, w *experiment.World, asked load.Load) (climbed round, err error) {
 	try := func(rate float64) (*load.Trial, error) {
-		step, err := asked.At(rate, w.Duration("step")).Try(ctx, w)
+		step, err := asked.WithRate(rate, w.Duration("step")).RunTrial(ctx, w)
 		if err == nil {
 			climbed = append(climbed, step)
 			w.Logf("%s", step)
@@ -98,10 +98,10 @@ func runRamp(ctx context.Context, w *experiment.World, asked load.Load) (climbed
 	}
 	for _, rate := range w.FloatSlice("rates") {
 		step, err := try(rate)
-		if err != nil || step.Drain < 0 {
+		if err != nil || step.DrainTime < 0 {
 			return climbed, err
 		}
-		if step.Achieved < minAchievedFraction*rate {
+		if step.AchievedRate < minAchievedFraction*rate {
 			break
 		}
 	}

@@ -14,10 +14,10 @@ import (
 func step(offered, achieved float64, visible time.Duration, slope float64) *load.Trial {
 	line := trend.Line{Samples: 30, Seconds: 20, Slope: slope, Low: slope - 0.001, High: slope + 0.001, Known: true}
 	return &load.Trial{
-		Load: load.Load{Rate: offered, Duration: time.Second}, Achieved: achieved, Writes: 1000, Drain: time.Second,
+		Load: load.Load{Rate: offered, Duration: time.Second}, AchievedRate: achieved, Writes: 1000, DrainTime: time.Second,
 		Links: []load.Link{{
 			Name: "us → eu", Delay: 40 * time.Millisecond, Lag: trend.Series{Line: line, Summary: trend.Summary{Median: 0.05}},
-			Visible: meter.Spread{Count: 100, P50: visible, P99: 2 * visible},
+			VisibilityLag: meter.Spread{Count: 100, P50: visible, P99: 2 * visible},
 		}},
 	}
 }
@@ -25,13 +25,13 @@ func step(offered, achieved float64, visible time.Duration, slope float64) *load
 func TestKnee(t *testing.T) {
 	const link = "us → eu"
 	base, late, slow := 50*time.Millisecond, 101*time.Millisecond, step(3000, 2990, 50*time.Millisecond, 0)
-	slow.Drain = 3 * time.Second
+	slow.DrainTime = 3 * time.Second
 	chance := step(3000, 2990, base, 0.01)
 	chance.Links[0].Lag.Line.Low = -0.001
 	stuck := step(3000, 2990, base, 0)
-	stuck.Drain = -1
+	stuck.DrainTime = -1
 	unseen := step(3000, 2990, base, 0)
-	unseen.Links[0].Visible.Count = 0
+	unseen.Links[0].VisibilityLag.Count = 0
 	for name, c := range map[string]struct {
 		third *load.Trial
 		grew  bool
@@ -44,7 +44,7 @@ func TestKnee(t *testing.T) {
 		"drains late":              {slow, true},
 		"never drains":             {stuck, true},
 		"nobody saw a write there": {unseen, true},
-		"is not there":             {&load.Trial{Achieved: 2990}, true},
+		"is not there":             {&load.Trial{AchievedRate: 2990}, true},
 	} {
 		r := round{step(1000, 990, base, 0), step(2000, 1990, base, 0), c.third}
 		want := 1990.0

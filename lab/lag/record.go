@@ -31,7 +31,7 @@ func buildRecord(rounds []round, difference string) *report.Record {
 				grewAtOnce[l.Name] = true
 			}
 		}
-		if climbed[len(climbed)-1].Drain < 0 {
+		if climbed[len(climbed)-1].DrainTime < 0 {
 			stuck++
 		}
 	}
@@ -42,7 +42,7 @@ func buildRecord(rounds []round, difference string) *report.Record {
 	}
 	r.Group("").Headline().ClaimTiming(len(grewAtOnce) == 0, "no lag grows at the lowest rate", "%s", found)
 	r.ClaimTiming(stuck == 0, "whatever is missing after a step gets there", "%d of %d rounds ended with less", stuck, len(rounds))
-	load.Acknowledged(r, slices.Concat(rounds...)...)
+	load.ClaimAllAcknowledged(r, slices.Concat(rounds...)...)
 	r.Group("").ClaimConverged(difference)
 	return r
 }
@@ -101,19 +101,19 @@ func stepsTable(levels [][]*load.Trial, links []load.Link) report.Table {
 		for _, l := range links {
 			shown = append(shown, trend.SummariseBy(level, visibilityLag(l.Name, p50)).FormatRange("%.0f"))
 		}
-		t.Add(level[0].Load.Pace(), trend.SummariseBy(level, (*load.Trial).Rate).FormatRange("%.0f"), trend.SummariseBy(level, (*load.Trial).WriteP99).FormatRange("%.1f"),
+		t.Add(level[0].Load.DescribeRate(), trend.SummariseBy(level, (*load.Trial).Rate).FormatRange("%.0f"), trend.SummariseBy(level, (*load.Trial).WriteP99).FormatRange("%.1f"),
 			trend.SummariseBy(level, (*load.Trial).ReadP99).FormatRange("%.1f"), trend.SummariseBy(level, (*load.Trial).DrainSeconds).FormatRange("%.2f"), shown)
 	}
 	return t
 }
 
-func p50(l load.Link) time.Duration { return l.Visible.P50 }
-func p99(l load.Link) time.Duration { return l.Visible.P99 }
+func p50(l load.Link) time.Duration { return l.VisibilityLag.P50 }
+func p99(l load.Link) time.Duration { return l.VisibilityLag.P99 }
 
 // visibilityLag returns a function that extracts a quantile of the link's visibility lag from a trial, in milliseconds.
 func visibilityLag(link string, quantile func(load.Link) time.Duration) func(*load.Trial) float64 {
 	return linkMetric(link, func(l load.Link) float64 {
-		if l.Visible.Count == 0 {
+		if l.VisibilityLag.Count == 0 {
 			return math.NaN()
 		}
 		return 1000 * quantile(l).Seconds()

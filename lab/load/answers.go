@@ -49,7 +49,7 @@ func Total(all []Answers) Answers {
 }
 
 // parseOutput decodes the JSON line that the Lua script prints within wrk's output.
-func read(printed []byte) (a Answers, err error) {
+func parseOutput(printed []byte) (a Answers, err error) {
 	_, line, found := bytes.Cut(printed, []byte("\n{"))
 	if !found {
 		return a, fmt.Errorf("it printed no result: %s", lastLine(string(printed)))

@@ -40,7 +40,7 @@ const (
 // Flags returns more, followed by the flags that FromFlags reads.
 func Flags(more ...cli.Flag) []cli.Flag {
 	return append(more,
-		&cli.StringFlag{Name: "write", Value: Put, Usage: "what a write does: put (a profile) or incr (a counter)", Validator: isWrite},
+		&cli.StringFlag{Name: "write", Value: Put, Usage: "what a write does: put (a profile) or incr (a counter)", Validator: validateWrite},
 		&cli.IntFlag{Name: "batch", Value: 1, Usage: "`ROWS` of a request; above 1 it goes to /batch", Validator: experiment.AtLeast(1)},
 		&cli.IntFlag{
 			Name: "connections", Value: 256, Validator: experiment.AtLeast(1),
@@ -49,7 +49,7 @@ func Flags(more ...cli.Flag) []cli.Flag {
 	)
 }
 
-func isWrite(write string) error {
+func validateWrite(write string) error {
 	if write != Put && write != Incr {
 		return fmt.Errorf("want %s or %s", Put, Incr)
 	}
@@ -57,7 +57,7 @@ func isWrite(write string) error {
 }
 
 // ValidateDuration rejects a load duration that is below 3 s or is not a whole number of seconds.
-func Lasts(duration time.Duration) error {
+func ValidateDuration(duration time.Duration) error {
 	if duration < 3*time.Second || duration%time.Second != 0 {
 		return errors.New("want whole seconds, at least 3s: a shorter load says nothing of lag")
 	}
@@ -65,7 +65,7 @@ func Lasts(duration time.Duration) error {
 }
 
 // ValidateRates returns an error unless rates is non-empty, positive and sorted in ascending order.
-func Rising(rates []float64) error {
+func ValidateRates(rates []float64) error {
 	if len(rates) == 0 || !(rates[0] > 0) || !slices.IsSorted(rates) {
 		return errors.New("want one or more above 0, from low to high")
 	}
@@ -74,20 +74,20 @@ func Rising(rates []float64) error {
 
 // FromFlags returns the load that the command's flags describe, without a rate or duration. It installs wrk if
 // necessary.
-func Asked(ctx context.Context, l *experiment.Lab) (Load, error) {
+func FromFlags(ctx context.Context, l *experiment.Lab) (Load, error) {
 	return Load{
 		Write: l.String("write"), Rows: l.Int("batch"), Connections: l.Int("connections"), Seed: l.Int("seed"),
 	}, Install(ctx, func(note string) { l.Logf("%s", note) })
 }
 
 // WithRate returns a copy of l with the given rate and duration.
-func (l Load) At(rate float64, duration time.Duration) Load {
+func (l Load) WithRate(rate float64, duration time.Duration) Load {
 	l.Rate, l.Duration = rate, duration
 	return l
 }
 
 // DescribeRate formats the rate for messages.
-func (l Load) Pace() string {
+func (l Load) DescribeRate() string {
 	if l.Rate == 0 {
 		return "as many writes/s as possible"
 	}

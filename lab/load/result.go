@@ -13,15 +13,15 @@ import (
 
 // Trial holds the measurements of one load.
 type Trial struct {
-	Load     Load              `json:"load"`
-	Took     time.Duration     `json:"took_ns"`  // duration of the load
-	Achieved float64           `json:"achieved"` // writes per second
-	Writes   uint64            `json:"writes"`   // acknowledged writes, including the latency probes
-	Failed   uint64            `json:"failed"`
-	Errors   map[string]uint64 `json:"errors,omitempty"`
+	Load         Load              `json:"load"`
+	Elapsed      time.Duration     `json:"took_ns"`  // duration of the load
+	AchievedRate float64           `json:"achieved"` // writes per second
+	Writes       uint64            `json:"writes"`   // acknowledged writes, including the latency probes
+	Failed       uint64            `json:"failed"`
+	Errors       map[string]uint64 `json:"errors,omitempty"`
 
 	// DrainTime is the time from the end of the load until replication finished, or -1 if the wait timed out.
-	Drain time.Duration `json:"drain_ns"`
+	DrainTime time.Duration `json:"drain_ns"`
 
 	Windows   []Window  `json:"windows"`
 	Links     []Link    `json:"links"`
@@ -42,10 +42,10 @@ type Window struct {
 
 // Link holds the replication lag from one region to another.
 type Link struct {
-	Name    string        `json:"name"`     // for example "us → eu"
-	Delay   time.Duration `json:"delay_ns"` // configured one-way latency
-	Visible meter.Spread  `json:"visible"`  // time from acknowledgement until the peer shows a write, in the last two thirds of the trial
-	Lag     trend.Series  `json:"lag"`      // age in seconds of the oldest unapplied entry
+	Name          string        `json:"name"`     // for example "us → eu"
+	Delay         time.Duration `json:"delay_ns"` // configured one-way latency
+	VisibilityLag meter.Spread  `json:"visible"`  // time from acknowledgement until the peer shows a write, in the last two thirds of the trial
+	Lag           trend.Series  `json:"lag"`      // age in seconds of the oldest unapplied entry
 }
 
 // Process holds the CPU and memory use of one process.
@@ -55,18 +55,18 @@ type Process struct {
 	RSS  trend.Series `json:"rss"` // resident memory in bytes
 }
 
-// Region reports whether the process is a region.
-func (p Process) Region() bool { return strings.HasPrefix(p.Name, "region-") }
+// IsRegion reports whether the process is a region.
+func (p Process) IsRegion() bool { return strings.HasPrefix(p.Name, "region-") }
 
 // MaxDrainTime is how soon after a sustainable load replication must finish.
-const DrainsWithin = 2 * time.Second
+const MaxDrainTime = 2 * time.Second
 
 // Drained reports whether replication finished within MaxDrainTime after the load.
-func (t *Trial) Drained() bool { return t.Drain >= 0 && t.Drain <= DrainsWithin }
+func (t *Trial) Drained() bool { return t.DrainTime >= 0 && t.DrainTime <= MaxDrainTime }
 
 // LinksWithRisingLag returns the names of the links whose lag rises, corrected for multiple comparisons
 // (docs/decisions/014).
-func (t *Trial) Rising() (names []string) {
+func (t *Trial) LinksWithRisingLag() (names []string) {
 	for _, l := range t.Links {
 		if !l.Lag.Line.FlatAmong(len(t.Links)) {
 			names = append(names, l.Name)
@@ -76,7 +76,7 @@ func (t *Trial) Rising() (names []string) {
 }
 
 // Rate returns the achieved writes per second.
-func (t *Trial) Rate() float64 { return t.Achieved }
+func (t *Trial) Rate() float64 { return t.AchievedRate }
 
 // WriteP99 returns the median of the windows' p99 write latencies, in milliseconds.
 func (t *Trial) WriteP99() float64 {
@@ -89,54 +89,54 @@ func (t *Trial) ReadP99() float64 {
 }
 
 // WorstVisibilityLag returns the highest median visibility lag of any link, in milliseconds.
-func (t *Trial) Visible() float64 {
-	return trend.SummariseBy(t.Links, func(l Link) float64 { return ms(l.Visible.P50) }).Max
+func (t *Trial) WorstVisibilityLag() float64 {
+	return trend.SummariseBy(t.Links, func(l Link) float64 { return ms(l.VisibilityLag.P50) }).Max
 }
 
 // DrainSeconds returns DrainTime in seconds, or NaN if replication did not finish.
 func (t *Trial) DrainSeconds() float64 {
-	if t.Drain < 0 {
+	if t.DrainTime < 0 {
 		return math.NaN()
 	}
-	return t.Drain.Seconds()
+	return t.DrainTime.Seconds()
 }
 
 // DrainText formats DrainTime for a table or message.
 func (t *Trial) DrainText() string {
-	if t.Drain < 0 {
+	if t.DrainTime < 0 {
 		return "never"
 	}
-	return report.Seconds(t.Drain) + " s"
+	return report.Seconds(t.DrainTime) + " s"
 }
 
 // String returns a one-line summary of the trial.
 func (t *Trial) String() string {
 	return fmt.Sprintf("%s: %.0f writes/s achieved, write p99 %.1f ms, visible everywhere after %.0f ms, all regions have all after: %s",
-		t.Load.Pace(), t.Achieved, t.WriteP99(), t.Visible(), t.DrainText())
+		t.Load.DescribeRate(), t.AchievedRate, t.WriteP99(), t.WorstVisibilityLag(), t.DrainText())
 }
 
 func ms(d time.Duration) float64 { return 1000 * d.Seconds() }
 
 // ClaimAllAcknowledged adds the writes of trials to r.Writes, and adds the claim that no write failed.
-func Acknowledged(r *report.Record, trials ...*Trial) {
+func ClaimAllAcknowledged(r *report.Record, trials ...*Trial) {
 	failed := uint64(0)
 	for _, t := range trials {
 		r.Writes += t.Writes
 		failed += t.Failed
 	}
-	ClaimNone(r, failed)
+	ClaimNoFailures(r, failed)
 }
 
 // ClaimNoFailures adds the claim that every write was acknowledged. r.Writes must already count the successful writes.
-func ClaimNone(r *report.Record, failed uint64) {
+func ClaimNoFailures(r *report.Record, failed uint64) {
 	r.Claim(failed == 0 && r.Writes > 0, "every write is acknowledged", "%d of %d were not", failed, r.Writes+failed)
 }
 
 // minAchievedFraction is the fraction of the offered rate that must be acknowledged.
-const kept = 0.98
+const minAchievedFraction = 0.98
 
 // ClaimRate adds the claim that the offered rate was achieved. when is an optional suffix of the claim's text, and
 // found is the format for achieved.
 func ClaimRate(r *report.Record, offered, achieved float64, when, found string) {
-	r.ClaimTiming(achieved >= kept*offered, fmt.Sprintf("%.0f %% of %.0f writes/s are acknowledged%s", 100*kept, offered, when), found, achieved)
+	r.ClaimTiming(achieved >= minAchievedFraction*offered, fmt.Sprintf("%.0f %% of %.0f writes/s are acknowledged%s", 100*minAchievedFraction, offered, when), found, achieved)
 }

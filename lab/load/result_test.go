@@ -43,7 +43,7 @@ func TestTrial_Rising(t *testing.T) {
 		"but may by chance, one among two": {[]Link{flat, barely}, 0},
 		"unknown":                          {[]Link{flat, unknown}, 1},
 	} {
-		if got := (&Trial{Links: c.links}).Rising(); len(got) != c.want {
+		if got := (&Trial{Links: c.links}).LinksWithRisingLag(); len(got) != c.want {
 			t.Errorf("%s: %q", name, got)
 		}
 	}
@@ -51,11 +51,11 @@ func TestTrial_Rising(t *testing.T) {
 
 func TestTrial_Drained(t *testing.T) {
 	for drain, want := range map[time.Duration]bool{time.Second: true, 3 * time.Second: false, -1: false} {
-		if got := (&Trial{Drain: drain}).Drained(); got != want {
+		if got := (&Trial{DrainTime: drain}).Drained(); got != want {
 			t.Errorf("after %v: %v", drain, got)
 		}
 	}
-	if got := (&Trial{Drain: -1}).DrainText(); got != "never" {
+	if got := (&Trial{DrainTime: -1}).DrainText(); got != "never" {
 		t.Errorf("got %q", got)
 	}
 }

@@ -16,34 +16,34 @@ import (
 	"github.com/pangea-db/pangea/region/topology"
 )
 
-// Try sends the load to all regions, and measures until they have applied all of it.
-func (l Load) Try(ctx context.Context, w *experiment.World) (*Trial, error) {
-	m := meter.New(w.Topology, w.Processes, l.sampled(), nil)
+// RunTrial sends the load to all regions, and measures until they have applied all of it.
+func (l Load) RunTrial(ctx context.Context, w *experiment.World) (*Trial, error) {
+	m := meter.New(w.Topology, w.Processes, l.sampleInterval(), nil)
 	t := &Trial{Load: l, started: time.Now()}
 	beside, stop := context.WithCancel(ctx)
 	defer stop()
 	var watching errgroup.Group
 	watching.Go(func() error { return m.Run(beside) })
 	watching.Go(func() error { return t.probe(beside, w.Topology, m) })
-	end := progress.StartTimed(w.Out(), l.Pace(), l.Duration)
+	end := progress.StartTimed(w.Out(), l.DescribeRate(), l.Duration)
 	answers, err := l.Send(ctx, w.Topology.Regions...)
-	t.Took = time.Since(t.started)
+	t.Elapsed = time.Since(t.started)
 	end()
 	stop()
 	if err := errors.Join(err, watching.Wait()); err != nil {
 		return nil, err
 	}
-	t.Drain, err = w.AwaitReplication(ctx)
+	t.DrainTime, err = w.AwaitReplication(ctx)
 	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
-		t.Drain, err = -1, nil
+		t.DrainTime, err = -1, nil
 	}
-	t.add(answers, m)
+	t.addResults(answers, m)
 	return t, err
 }
 
 // sampleInterval returns how often metrics are sampled. Short loads are sampled more often, to give the regression
 // enough points.
-func (l Load) sampled() time.Duration {
+func (l Load) sampleInterval() time.Duration {
 	return min(max(l.Duration/60, 250*time.Millisecond), time.Second)
 }
 
@@ -78,15 +78,15 @@ func (t *Trial) probe(ctx context.Context, world *topology.Topology, m *meter.Me
 }
 
 // addResults completes t from wrk's statistics and the meter's samples, after the load has ended.
-func (t *Trial) add(answers Answers, m *meter.Meter) {
-	t.Achieved = answers.Rate()
+func (t *Trial) addResults(answers Answers, m *meter.Meter) {
+	t.AchievedRate = answers.Rate()
 	t.Writes += answers.Writes
 	t.Failed += answers.Failed()
 	t.Errors = answers.Errors
-	end := t.started.Add(t.Took)
-	all, warm := m.Report(t.started, end), m.Report(t.started.Add(t.Took/3), end)
+	end := t.started.Add(t.Elapsed)
+	all, warm := m.Report(t.started, end), m.Report(t.started.Add(t.Elapsed/3), end)
 	for i, l := range all.Links { // warm.Links has the same order
-		t.Links = append(t.Links, Link{Name: l.Origin + " → " + l.Region, Delay: l.Delay, Visible: warm.Links[i].Visible, Lag: trend.NewSeries(l.Lag)})
+		t.Links = append(t.Links, Link{Name: l.Origin + " → " + l.Region, Delay: l.Delay, VisibilityLag: warm.Links[i].Visible, Lag: trend.NewSeries(l.Lag)})
 	}
 	for i, p := range all.Processes {
 		cpu := warm.Processes[i].CPU.Seconds() / max(warm.Took, time.Nanosecond).Seconds()

@@ -94,7 +94,7 @@ func (l Load) wrk(ctx context.Context, arguments []string) (Answers, error) {
 	if complaint.Len() > 0 { // a mistake in the script does not change the exit status
 		return Answers{}, errors.New(lastLine(complaint.String()))
 	}
-	answers, err := read(printed)
+	answers, err := parseOutput(printed)
 	if err == nil && answers.Elapsed < l.Duration*9/10 {
 		err = fmt.Errorf("ended after %v of %v", answers.Elapsed, l.Duration)
 	}

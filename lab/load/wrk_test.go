@@ -159,7 +159,7 @@ func TestLoad_CancelEndsIt(t *testing.T) {
 
 func TestFlags_RefuseWhatWrkCannotDo(t *testing.T) {
 	for flag, value := range map[string]string{"duration": "3500ms", "write": "delete", "batch": "0", "connections": "0"} {
-		c := &cli.Command{Writer: io.Discard, ErrWriter: io.Discard, Flags: load.Flags(&cli.DurationFlag{Name: "duration", Validator: load.Lasts})}
+		c := &cli.Command{Writer: io.Discard, ErrWriter: io.Discard, Flags: load.Flags(&cli.DurationFlag{Name: "duration", Validator: load.ValidateDuration})}
 		if err := c.Run(t.Context(), []string{"soak", "-" + flag, value}); err == nil || !strings.Contains(err.Error(), flag) {
 			t.Errorf("-%s %s: got %v, want an error that names the flag", flag, value, err)
 		}

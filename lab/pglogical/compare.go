@@ -58,8 +58,8 @@ func Experiment() experiment.Experiment {
 		Help:    help,
 		Flags: []cli.Flag{
 			&cli.IntFlag{Name: "rounds", Value: 3, Usage: "how often each is measured", Validator: experiment.AtLeast(1)},
-			&cli.DurationFlag{Name: "duration", Value: time.Minute, Usage: "how long a measurement lasts, in whole seconds", Validator: load.Lasts},
-			&cli.DurationFlag{Name: "search", Value: 10 * time.Second, Usage: "how long each client count is tried, in whole seconds", Validator: load.Lasts},
+			&cli.DurationFlag{Name: "duration", Value: time.Minute, Usage: "how long a measurement lasts, in whole seconds", Validator: load.ValidateDuration},
+			&cli.DurationFlag{Name: "search", Value: 10 * time.Second, Usage: "how long each client count is tried, in whole seconds", Validator: load.ValidateDuration},
 			&cli.IntFlag{Name: "clients", Usage: "the count in each region, for both", DefaultText: "the best of each, looked for first", Validator: experiment.AtLeast(0)},
 			&cli.BoolFlag{Name: "everyday", Usage: "measure only the rates that people have all day"},
 			&cli.IntFlag{Name: "rows", Value: 100, Usage: "of a batch, and of a transaction of pgbench", Validator: validateBatchSize},
@@ -177,7 +177,7 @@ func (t *benchmark) findSustainedRate(ctx context.Context, s system, l load.Load
 		if m.keptUp() {
 			break
 		}
-		l.Rate = m.Achieved * slowdownFactor
+		l.Rate = m.AchievedRate * slowdownFactor
 	}
 	return nil
 }

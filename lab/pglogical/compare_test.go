@@ -127,7 +127,7 @@ func TestExperiment_ComparesBothSystems(t *testing.T) {
 			t.Errorf("got %+v, want writes, a p99 and a lag", m)
 		}
 		// On a busy machine a worker of pglogical may stop, and start again minutes later.
-		if m.System == pangeaName && (m.Drain < 0 || m.DifferingKeys > 0) {
+		if m.System == pangeaName && (m.DrainTime < 0 || m.DifferingKeys > 0) {
 			t.Errorf("got %+v, want an end at which no key differs", m)
 		}
 	}

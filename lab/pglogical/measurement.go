@@ -27,7 +27,7 @@ type measurement struct {
 }
 
 // keptUp reports whether replication kept up: the lag did not grow, and the backlog drained soon after the load.
-func (m *measurement) keptUp() bool { return len(m.Rising()) == 0 && m.Drained() }
+func (m *measurement) keptUp() bool { return len(m.LinksWithRisingLag()) == 0 && m.Drained() }
 
 // describeClients formats the number of clients and their rate limit, if any.
 func (m *measurement) describeClients() string {
@@ -55,16 +55,16 @@ func (t *benchmark) measure(ctx context.Context, name string, r instance, l load
 		return nil, err
 	}
 	m := &measurement{System: name, P99: answers.P99, Trial: load.Trial{
-		Load: l, Took: answers.Elapsed, Achieved: answers.Rate(), Writes: answers.Writes, Failed: answers.Failed(),
+		Load: l, Elapsed: answers.Elapsed, AchievedRate: answers.Rate(), Writes: answers.Writes, Failed: answers.Failed(),
 		Links: []load.Link{{Name: "the slowest", Lag: trend.NewSeries(lag)}},
 	}}
 	err = awaitReplication(ctx, r, regions)
-	m.Drain = time.Since(ended)
+	m.DrainTime = time.Since(ended)
 	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
-		m.Drain, err = -1, nil // unreplicated writes are counted later as differing keys
+		m.DrainTime, err = -1, nil // unreplicated writes are counted later as differing keys
 	}
 	t.Logf("%-9s %s clients × %d rows: %.0f writes/s, p99 %s ms, lag flat: %s (p50 %.0f ms), everywhere after: %s", name, m.describeClients(), l.Rows,
-		m.Achieved, report.Milliseconds(m.P99), report.YesNo(m.keptUp()), 1000*m.Links[0].Lag.Summary.Median, m.DrainText())
+		m.AchievedRate, report.Milliseconds(m.P99), report.YesNo(m.keptUp()), 1000*m.Links[0].Lag.Summary.Median, m.DrainText())
 	return m, err
 }
 

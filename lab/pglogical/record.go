@@ -45,7 +45,7 @@ machine, and is measured at each rate for %v.`
 func (c *comparison) record() *report.Record {
 	r := &report.Record{
 		Title:       "Pangea against " + baselineName,
-		Description: fmt.Sprintf(about, load.Zipf, load.Keys, maxAttempts, c.Duration, load.DrainsWithin),
+		Description: fmt.Sprintf(about, load.Zipf, load.Keys, maxAttempts, c.Duration, load.MaxDrainTime),
 		Figures:     c,
 	}
 	if len(c.Rounds) == 0 {
@@ -92,7 +92,7 @@ func (c *comparison) table(rows int) report.Table {
 	for _, name := range []string{pangeaName, baselineName} {
 		for _, m := range c.measurementsOf(name, rows) {
 			lag := m.Links[0].Lag
-			t.Add(name, m.Round, m.describeClients(), fmt.Sprintf("%.0f", m.Achieved), report.YesNo(m.keptUp()), report.Milliseconds(m.P99),
+			t.Add(name, m.Round, m.describeClients(), fmt.Sprintf("%.0f", m.AchievedRate), report.YesNo(m.keptUp()), report.Milliseconds(m.P99),
 				fmt.Sprintf("%.0f", 1000*lag.Summary.Median), lag.Line.FormatSlope("%.2f", 1000), m.DrainText(), m.DifferingKeys, m.Failed)
 		}
 		sustained := "none flat"
@@ -108,7 +108,7 @@ func (c *comparison) table(rows int) report.Table {
 func searchTable(tried []*measurement) report.Table {
 	t := report.Table{Caption: "The search for the best client count and pace", Header: []string{"system", "rows", "clients", "writes/s", "flat", "p99 ms", "drain"}}
 	for _, m := range tried {
-		t.Add(m.System, m.Load.Rows, m.describeClients(), fmt.Sprintf("%.0f", m.Achieved), report.YesNo(m.keptUp()), report.Milliseconds(m.P99), m.DrainText())
+		t.Add(m.System, m.Load.Rows, m.describeClients(), fmt.Sprintf("%.0f", m.AchievedRate), report.YesNo(m.keptUp()), report.Milliseconds(m.P99), m.DrainText())
 	}
 	return t
 }
@@ -125,7 +125,7 @@ func (c *comparison) sustainedRates(name string, rows int) (rates []float64) {
 	for i, m := range of {
 		last := i == len(of)-1 || of[i+1].Round != m.Round
 		if m.keptUp() || last && name == baselineName {
-			rates = append(rates, m.Achieved)
+			rates = append(rates, m.AchievedRate)
 		}
 	}
 	return rates
@@ -153,7 +153,7 @@ func (c *comparison) claim(r *report.Record, rows int) {
 	flat, differing, drain := len(c.sustainedRates(pangeaName, rows)), 0, time.Duration(0)
 	for _, m := range c.measurementsOf(pangeaName, rows) {
 		differing += m.DifferingKeys
-		drain = max(drain, m.Drain)
+		drain = max(drain, m.DrainTime)
 	}
 	r.ClaimTiming(flat == c.RoundCount, caption(rows)+": Pangea keeps up in every round, or at a slower pace", "in %d of %d, drained in at most %.2f s", flat, c.RoundCount, drain.Seconds())
 	r.Claim(differing == 0, caption(rows)+": no key of Pangea differs in the end", "%d keys", differing)

@@ -13,7 +13,7 @@ import (
 // flat and growing are measurements of a system that keeps up, and of one that does not.
 func flat(system string, clients int, rate float64) *measurement {
 	return &measurement{System: system, Trial: load.Trial{
-		Load: load.Load{Rows: 1, Connections: clients}, Achieved: rate, Drain: time.Second,
+		Load: load.Load{Rows: 1, Connections: clients}, AchievedRate: rate, DrainTime: time.Second,
 		Links: []load.Link{{Lag: trend.Series{Line: trend.Line{Known: true, Low: -1, High: 1, DegreesOfFreedom: 100}}}},
 	}}
 }
@@ -26,7 +26,7 @@ func growing(system string, clients int, rate float64) *measurement {
 
 func TestChoose_TheMostThatIsFlat(t *testing.T) {
 	slow := flat("a", 64, 9000)
-	slow.Drain = 3 * time.Second
+	slow.DrainTime = 3 * time.Second
 	for want, tried := range map[int][]*measurement{
 		16: {flat("a", 8, 5000), flat("a", 16, 6000), growing("a", 32, 8000), slow},
 		32: {growing("a", 16, 6000), growing("a", 32, 8000)},

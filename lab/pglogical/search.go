@@ -27,7 +27,7 @@ func (t *benchmark) findBestLoad(ctx context.Context, s system, rows int) (load.
 	t.Logf("search, %s: %s starts", caption(rows), s.name)
 	var tried []*measurement
 	err := s.start(ctx, func(r instance) (err error) {
-		tried, err = t.search(ctx, s, r, l.At(0, t.Duration("search")))
+		tried, err = t.search(ctx, s, r, l.WithRate(0, t.Duration("search")))
 		return err
 	})
 	if err != nil {
@@ -58,7 +58,7 @@ func (t *benchmark) search(ctx context.Context, s system, r instance, l load.Loa
 		return tried, nil
 	}
 	l.Connections = fastest.Load.Connections
-	low, high := 0.0, fastest.Achieved
+	low, high := 0.0, fastest.AchievedRate
 	for range bisectionSteps {
 		l.Rate = (low + high) / 2
 		m, err := t.measure(ctx, s.name, r, l)
@@ -85,4 +85,4 @@ func bestMeasurement(tried []*measurement) *measurement {
 	return slices.MaxFunc(flat, byRate)
 }
 
-func byRate(a, b *measurement) int { return cmp.Compare(a.Achieved, b.Achieved) }
+func byRate(a, b *measurement) int { return cmp.Compare(a.AchievedRate, b.AchievedRate) }

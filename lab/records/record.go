@@ -31,7 +31,7 @@ func (t *trial) record() *report.Record {
 	for _, writes := range loads {
 		r.Writes, failed = r.Writes+writes.OK, failed+writes.Count-writes.OK
 	}
-	load.ClaimNone(r, failed)
+	load.ClaimNoFailures(r, failed)
 	r.Group("").ClaimConverged(t.FinalDifference)
 	return r
 }

@@ -27,7 +27,7 @@ func record(c curve, points []*point, steady float64) *report.Record {
 			differ = append(differ, fmt.Sprintf("%s %.0f: %s", c.axis.Label, p.X, p.Difference))
 		}
 	}
-	load.Acknowledged(r, trials...)
+	load.ClaimAllAcknowledged(r, trials...)
 	r.Claim(len(differ) == 0, "all regions hold the same at the end of each point", "%s",
 		cmp.Or(strings.Join(differ, "; "), fmt.Sprintf("%[1]d of %[1]d do", len(points))))
 	return r
@@ -46,7 +46,7 @@ func figures(c curve, points []*point) report.Table {
 			}
 		}
 		t.Add(fmt.Sprintf("%.0f", p.X), trend.SummariseBy(p.Peak, (*load.Trial).Rate).FormatRange("%.0f"), trend.SummariseBy(latency, (*load.Trial).WriteP99).FormatRange("%.1f"),
-			trend.SummariseBy(latency, (*load.Trial).ReadP99).FormatRange("%.1f"), trend.SummariseBy(latency, (*load.Trial).Visible).FormatRange("%.0f"), fmt.Sprintf("%d of %d", drained, len(latency)))
+			trend.SummariseBy(latency, (*load.Trial).ReadP99).FormatRange("%.1f"), trend.SummariseBy(latency, (*load.Trial).WorstVisibilityLag).FormatRange("%.0f"), fmt.Sprintf("%d of %d", drained, len(latency)))
 	}
 	return t
 }

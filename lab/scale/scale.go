@@ -42,13 +42,13 @@ func Experiment() experiment.Experiment {
 		Flags: load.Flags(
 			&cli.StringSliceFlag{Name: "curve", Usage: "which to measure; repeatable", DefaultText: "all"},
 			&cli.FloatSliceFlag{
-				Name: "rates", Usage: "points of the curve, in writes per second", Validator: load.Rising,
+				Name: "rates", Usage: "points of the curve, in writes per second", Validator: load.ValidateRates,
 				Value: []float64{1000, 2000, 4000, 6000, 8000, 10000, 12000, 16000, 20000},
 			},
 			&cli.IntSliceFlag{Name: "rows", Value: []int{10_000, 1_000_000, 10_000_000}, Usage: "points of the curve"},
 			&cli.IntSliceFlag{Name: "values", Value: []int{10, 100, 1000, 10_000}, Usage: "points of the curve, in bytes"},
 			&cli.FloatFlag{Name: "steady", Value: 3000, Usage: "writes per second beside which the latency is measured", Validator: experiment.AtLeast(1.0)},
-			&cli.DurationFlag{Name: "duration", Value: 30 * time.Second, Usage: "how long a trial lasts, in whole seconds", Validator: load.Lasts},
+			&cli.DurationFlag{Name: "duration", Value: 30 * time.Second, Usage: "how long a trial lasts, in whole seconds", Validator: load.ValidateDuration},
 			&cli.IntFlag{Name: "rounds", Value: 3, Usage: "how often each point is measured", Validator: experiment.AtLeast(1)},
 		),
 		ShortFlags: map[string]string{
@@ -59,7 +59,7 @@ func Experiment() experiment.Experiment {
 }
 
 func run(ctx context.Context, l *experiment.Lab) error {
-	asked, err := load.Asked(ctx, l)
+	asked, err := load.FromFlags(ctx, l)
 	if err != nil {
 		return err
 	}
@@ -104,7 +104,7 @@ func measure(ctx context.Context, w *experiment.World, at setting) (*point, erro
 		return p, fmt.Errorf("write %d rows: %w", at.rows, err)
 	}
 	try := func(rate float64) (*load.Trial, error) {
-		t, err := at.load.At(rate, w.Duration("duration")).Try(ctx, w)
+		t, err := at.load.WithRate(rate, w.Duration("duration")).RunTrial(ctx, w)
 		if err == nil {
 			w.Logf("%s", t)
 		}

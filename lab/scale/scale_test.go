@@ -78,7 +78,9 @@ func TestCurves(t *testing.T) {
 }
 
 func TestRecord(t *testing.T) {
-	trial := func(rate float64) *load.Trial { return &load.Trial{Achieved: rate, Writes: 10, Drain: time.Second} }
+	trial := func(rate float64) *load.Trial {
+		return &load.Trial{AchievedRate: rate, Writes: 10, DrainTime: time.Second}
+	}
 	points := []*point{
 		{X: 10, Rows: 10, Peak: []*load.Trial{trial(900)}, Steady: []*load.Trial{trial(100)}},
 		{X: 1000, Rows: 1000, Peak: []*load.Trial{trial(800)}, Steady: []*load.Trial{trial(100)}},

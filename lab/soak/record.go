@@ -22,14 +22,14 @@ const (
 // buildRecord returns the record of trial t. memory is the limit for each region, in bytes.
 func buildRecord(t *load.Trial, memory float64, difference string) *report.Record {
 	r := &report.Record{
-		Title: fmt.Sprintf("%v at %s", t.Load.Duration, t.Load.Pace()),
+		Title: fmt.Sprintf("%v at %s", t.Load.Duration, t.Load.DescribeRate()),
 		Description: fmt.Sprintf("Regions under one load for %v: %s on all regions together, by wrk straight at the regions, and beside it 100 operations/s "+
-			"in an open loop, whose latency is what is shown. Lag and memory are evaluated over the last two thirds.", t.Load.Duration, t.Load.Pace()),
+			"in an open loop, whose latency is what is shown. Lag and memory are evaluated over the last two thirds.", t.Load.Duration, t.Load.DescribeRate()),
 		Tables: []report.Table{linksTable(t), processesTable(t), latencyTable(t)}, Charts: charts(t), Figures: t,
 	}
-	load.Acknowledged(r, t)
+	load.ClaimAllAcknowledged(r, t)
 	if t.Load.Rate > 0 {
-		load.ClaimRate(r, t.Load.Rate, t.Achieved, "", "%.0f/s")
+		load.ClaimRate(r, t.Load.Rate, t.AchievedRate, "", "%.0f/s")
 	}
 	claimLag(r, t)
 	claimMemory(r, t, memory)
@@ -39,9 +39,9 @@ func buildRecord(t *load.Trial, memory float64, difference string) *report.Recor
 
 func claimLag(r *report.Record, t *load.Trial) {
 	lasts := r.Group("").Headline()
-	rising, slow := t.Rising(), []string{}
+	rising, slow := t.LinksWithRisingLag(), []string{}
 	for _, l := range t.Links {
-		if l.Visible.Count == 0 || l.Visible.P50 >= maxLagP50 || l.Visible.P99 >= maxLagP99 {
+		if l.VisibilityLag.Count == 0 || l.VisibilityLag.P50 >= maxLagP50 || l.VisibilityLag.P99 >= maxLagP99 {
 			slow = append(slow, l.Name)
 		}
 	}
@@ -54,7 +54,7 @@ func claimLag(r *report.Record, t *load.Trial) {
 func formatWorstLag(links []load.Link) string {
 	var p50, p99 time.Duration
 	for _, l := range links {
-		p50, p99 = max(p50, l.Visible.P50), max(p99, l.Visible.P99)
+		p50, p99 = max(p50, l.VisibilityLag.P50), max(p99, l.VisibilityLag.P99)
 	}
 	return fmt.Sprintf("at most %s and %s ms", report.Milliseconds(p50), report.Milliseconds(p99))
 }
@@ -62,7 +62,7 @@ func formatWorstLag(links []load.Link) string {
 func claimMemory(r *report.Record, t *load.Trial, bound float64) {
 	regions, most, rising := 0, 0.0, []string{}
 	for _, p := range t.Processes {
-		if !p.Region() {
+		if !p.IsRegion() {
 			continue
 		}
 		regions++

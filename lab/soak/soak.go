@@ -34,7 +34,7 @@ func Experiment() experiment.Experiment {
 		Help:  help,
 		Flags: load.Flags(
 			&cli.FloatFlag{Name: "rate", Value: 8000, Usage: "writes per second on all regions together; 0 for as many as possible", Validator: experiment.AtLeast(0.0)},
-			&cli.DurationFlag{Name: "duration", Value: 30 * time.Minute, Usage: "how long the load lasts, in whole seconds", Validator: load.Lasts},
+			&cli.DurationFlag{Name: "duration", Value: 30 * time.Minute, Usage: "how long the load lasts, in whole seconds", Validator: load.ValidateDuration},
 			&cli.FloatFlag{Name: "memory", Value: 300, Usage: "what a region may take, in `MB`", Validator: experiment.AtLeast(0.0)},
 		),
 		ShortFlags:           map[string]string{"rate": "1000", "duration": "20s"},
@@ -45,14 +45,14 @@ func Experiment() experiment.Experiment {
 }
 
 func run(ctx context.Context, l *experiment.Lab) error {
-	asked, err := load.Asked(ctx, l)
+	asked, err := load.FromFlags(ctx, l)
 	if err != nil {
 		return err
 	}
 	var found *load.Trial
 	var difference string
 	err = l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) (err error) {
-		if found, err = asked.At(l.Float("rate"), l.Duration("duration")).Try(ctx, w); err == nil {
+		if found, err = asked.WithRate(l.Float("rate"), l.Duration("duration")).RunTrial(ctx, w); err == nil {
 			difference = w.Difference(ctx)
 		}
 		return err

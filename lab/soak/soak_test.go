@@ -15,11 +15,11 @@ import (
 func flawless() *load.Trial {
 	flat := trend.Line{Samples: 1000, Seconds: 1200, Slope: 0.001, Low: -0.001, High: 0.003, DegreesOfFreedom: 300, Known: true}
 	return &load.Trial{
-		Load:     load.Load{Rate: 8000, Duration: 30 * time.Minute},
-		Achieved: 8000, Writes: 8000 * 1800, Drain: time.Second,
+		Load:         load.Load{Rate: 8000, Duration: 30 * time.Minute},
+		AchievedRate: 8000, Writes: 8000 * 1800, DrainTime: time.Second,
 		Links: []load.Link{{
 			Name: "us → eu", Lag: trend.Series{Line: flat},
-			Visible: meter.Spread{Count: 1000, P50: 60 * time.Millisecond, P99: 120 * time.Millisecond},
+			VisibilityLag: meter.Spread{Count: 1000, P50: 60 * time.Millisecond, P99: 120 * time.Millisecond},
 		}},
 		Processes: []load.Process{
 			{Name: "region-us", RSS: trend.Series{Summary: trend.Summary{Count: 1000, Median: 200e6, Max: 250e6}, Line: flat}},
@@ -35,10 +35,10 @@ func TestClaims(t *testing.T) {
 	reporttest.WantBroken(t, buildRecord(flawless(), 300e6, "they differ"), "all regions converge")
 	for want, spoil := range map[string]func(*load.Trial){
 		"every write is acknowledged":                                 func(t *load.Trial) { t.Failed = 1 },
-		"98 % of 8000 writes/s are acknowledged":                      func(t *load.Trial) { t.Achieved = 7800 },
+		"98 % of 8000 writes/s are acknowledged":                      func(t *load.Trial) { t.AchievedRate = 7800 },
 		"the lag of no link rises":                                    func(t *load.Trial) { t.Links[0].Lag.Line.Low = 0.0001 },
-		"writes are visible elsewhere within 1 s (p50) and 3 s (p99)": func(t *load.Trial) { t.Links[0].Visible.P99 = 3 * time.Second },
-		"all regions have all 2 s after the load":                     func(t *load.Trial) { t.Drain = -1 },
+		"writes are visible elsewhere within 1 s (p50) and 3 s (p99)": func(t *load.Trial) { t.Links[0].VisibilityLag.P99 = 3 * time.Second },
+		"all regions have all 2 s after the load":                     func(t *load.Trial) { t.DrainTime = -1 },
 		"the memory of no region rises by more than 5 %":              func(t *load.Trial) { t.Processes[0].RSS.Line.Slope = 1e4 },
 		"a region takes at most 300 MB":                               func(t *load.Trial) { t.Processes[0].RSS.Summary.Max = 301e6 },
 	} {
@@ -51,6 +51,6 @@ func TestClaims(t *testing.T) {
 // What was not measured holds no claim.
 func TestClaims_OfNothingAreBroken(t *testing.T) {
 	reporttest.WantAllBroken(t, buildRecord(&load.Trial{
-		Load: flawless().Load, Drain: -1, Processes: []load.Process{{Name: "region-us"}},
+		Load: flawless().Load, DrainTime: -1, Processes: []load.Process{{Name: "region-us"}},
 	}, 300e6, "they were not compared"))
 }

@@ -15,7 +15,7 @@ func linksTable(t *load.Trial) report.Table {
 	}
 	for _, l := range t.Links {
 		behind := l.Lag.Summary
-		table.Add(l.Name, report.Milliseconds(l.Delay), report.Milliseconds(l.Visible.P50), report.Milliseconds(l.Visible.P99),
+		table.Add(l.Name, report.Milliseconds(l.Delay), report.Milliseconds(l.VisibilityLag.P50), report.Milliseconds(l.VisibilityLag.P99),
 			fmt.Sprintf("%.1f", 1000*behind.Median), fmt.Sprintf("%.1f", 1000*behind.P99), l.Lag.Line.FormatSlope("%+.2f", 60*1000),
 			report.YesNo(l.Lag.Line.FlatAmong(len(t.Links))))
 	}
