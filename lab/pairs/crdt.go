@@ -40,9 +40,9 @@ func CRDT() experiment.Experiment {
 		Run: func(ctx context.Context, l *experiment.Lab) error {
 			return l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
 				classes := workload.Mergeable()
-				f, err := fire(ctx, w, conflict.Config{
-					Prefix: keys(w, "pair"), Pairs: w.Int("pairs"), Rate: w.Float("rate") / float64(len(classes)),
-				}, classes, always)
+				f, err := runPairs(ctx, w, conflict.Config{
+					Prefix: keyPrefix(w, "pair"), Pairs: w.Int("pairs"), Rate: w.Float("rate") / float64(len(classes)),
+				}, classes, withoutFault)
 				if err != nil {
 					return err
 				}
@@ -61,34 +61,34 @@ func crdtRecord(f *Finding) *report.Record {
 		Figures: f,
 		Charts:  []report.Chart{f.chart()},
 	}
-	classes := table("", "class")
+	classes := outcomeTable("", "class")
 	for _, o := range f.Pairs {
 		r.Writes += o.writes()
 		classes.Add(o.Config.Class, o.cells())
 		o.claim(r.Group(o.Config.Class.String() + ": ").Class(o.Config.Class))
 	}
-	r.Tables = []report.Table{classes, f.sample()}
+	r.Tables = []report.Table{classes, f.sampleTable()}
 	f.claim(r.Group(""))
 	return r
 }
 
 // sampleRows is the number of pairs that the record lists individually.
-const samples = 10
+const sampleRows = 10
 
 // sampleTable lists the first pairs, with the write that the profile lost and the final value in each class.
-func (f *Finding) sample() report.Table {
+func (f *Finding) sampleTable() report.Table {
 	t := report.Table{
-		Caption: fmt.Sprintf("The first %d pairs: who wrote what, what is left in every region, and what the profile, the last writer of which wins, lost of it.", samples),
+		Caption: fmt.Sprintf("The first %d pairs: who wrote what, what is left in every region, and what the profile, the last writer of which wins, lost of it.", sampleRows),
 		Header:  append([]string{"key", "first", "second", "profile lost"}, workload.Names(workload.Mergeable())...),
 	}
 	verdicts := f.Pairs[0].Verdicts
-	for i := range verdicts[:min(samples, len(verdicts))] {
+	for i := range verdicts[:min(sampleRows, len(verdicts))] {
 		v := &verdicts[i]
 		row := []string{v.Pair.Key}
 		for _, side := range v.Pair.Sides {
 			row = append(row, fmt.Sprintf("%s, +%d", side.Token, side.By))
 		}
-		row = append(row, missing(v))
+		row = append(row, lostWrites(v))
 		for _, n := range f.Pairs {
 			if len(n.Verdicts) > i && len(n.Verdicts[i].Values) > 0 {
 				row = append(row, n.Verdicts[i].Values[0])
@@ -100,7 +100,7 @@ func (f *Finding) sample() report.Table {
 }
 
 // lostWrites formats the writes of a pair that were acknowledged but did not survive.
-func missing(v *conflict.Verdict) string {
+func lostWrites(v *conflict.Verdict) string {
 	var gone []string
 	for side, s := range v.Pair.Sides {
 		if v.Outcome[side] == measure.OK && !v.Survived[side] {
@@ -111,7 +111,7 @@ func missing(v *conflict.Verdict) string {
 }
 
 // curvePoints is the number of points in each curve of the chart.
-const steps = 100
+const curvePoints = 100
 
 // chart plots the cumulative number of pairs that lost a write, for each class.
 func (f *Finding) chart() report.Chart {
@@ -123,7 +123,7 @@ func (f *Finding) chart() report.Chart {
 			if n.Verdicts[k].Lost() {
 				lost++
 			}
-			if (k+1)%max(1, len(n.Verdicts)/steps) == 0 {
+			if (k+1)%max(1, len(n.Verdicts)/curvePoints) == 0 {
 				curve.Points = append(curve.Points, report.XY{X: float64(k + 1), Y: float64(lost)})
 			}
 		}

@@ -14,7 +14,7 @@ import (
 func kept() *Finding {
 	f := &Finding{}
 	for _, class := range workload.Mergeable() {
-		p := Outcome{Report: &conflict.Report{Config: conflict.Config{Class: class}, Pairs: 200, Acknowledged: 200}, Planted: true}
+		p := Outcome{Report: &conflict.Report{Config: conflict.Config{Class: class}, Pairs: 200, Acknowledged: 200}, SelfTestPassed: true}
 		for i := range p.Pairs {
 			v := conflict.Verdict{Values: []string{"x"}, Survived: [2]bool{class != workload.Profile, true}}
 			v.Pair.Key, v.Pair.Sides = "k", [2]conflict.Side{{Token: "us-1"}, {Token: "eu-1"}}
@@ -37,7 +37,7 @@ func TestCRDT_Claims(t *testing.T) {
 		"counter: all regions agree on every pair, and show nothing twice":                          func(f *Finding) { f.Pairs[1].Acknowledged = 197 },
 		"counter: no write is lost":                                                                 func(f *Finding) { f.Pairs[1].Lost = 1 },
 		"tags: no write is lost":                                                                    func(f *Finding) { f.Pairs[2].Lost = 1 },
-		"a loss that was planted in each class is found":                                            func(f *Finding) { f.Pairs[3].Planted = false },
+		"a loss that was planted in each class is found":                                            func(f *Finding) { f.Pairs[3].SelfTestPassed = false },
 		"text: all regions agree on every pair, and show each insertion once, without interleaving": func(f *Finding) { f.Pairs[4].Wrong = make([]conflict.Verdict, 1) },
 		"text: no write is lost":                                                                    func(f *Finding) { f.Pairs[4].Lost = 1 },
 		"all regions converge":                                                                      func(f *Finding) { f.Difference = "they differ" },
@@ -52,7 +52,7 @@ func TestCRDT_Claims(t *testing.T) {
 func TestCRDT_ShowsTheDifference(t *testing.T) {
 	r := crdtRecord(kept())
 	first := r.Tables[1]
-	if row := strings.Join(first.Rows[0], " "); len(first.Rows) != samples || !strings.Contains(row, "us-1 x x x x x") {
+	if row := strings.Join(first.Rows[0], " "); len(first.Rows) != sampleRows || !strings.Contains(row, "us-1 x x x x x") {
 		t.Errorf("got %d pairs, the first %q", len(first.Rows), row)
 	}
 	for i, want := range []float64{200, 0, 0, 0, 0} {

@@ -40,24 +40,24 @@ func LWW() experiment.Experiment {
 		ShortFlags:           map[string]string{"pairs": "500"},
 		SupportsRunningWorld: true,
 		Duration:             5 * time.Minute, ShortDuration: 2 * time.Minute,
-		Run: runScenes,
+		Run: runScenarios,
 	}
 }
 
-func runScenes(ctx context.Context, l *experiment.Lab) error {
-	chosen, err := choose(l.IntSlice("scene"))
+func runScenarios(ctx context.Context, l *experiment.Lab) error {
+	chosen, err := selectScenarios(l.IntSlice("scene"))
 	if err != nil {
 		return err
 	}
-	var measured []Scene
+	var measured []Scenario
 	for i, s := range chosen {
 		err := l.WithWorld(ctx, s.world(l.BaseTopology()), func(w *experiment.World) (err error) {
 			l.Logf("%d of %d: %s", i+1, len(chosen), s.Name)
-			s.Finding, err = fire(ctx, w, conflict.Config{
+			s.Finding, err = runPairs(ctx, w, conflict.Config{
 				// With -running, several scenarios share one world, so each needs its own keys.
-				Prefix: keys(w, fmt.Sprintf("lww-%s-%v-%v-%t", s.Mode, s.Skew, s.Gap, s.Seen)),
-				Pairs:  w.Int("pairs"), Rate: w.Float("rate"), Gap: s.Gap, Seen: s.Seen, Writers: []string{"us", behind},
-			}, []workload.Class{workload.Profile}, always)
+				Prefix: keyPrefix(w, fmt.Sprintf("lww-%s-%v-%v-%t", s.ClockMode, s.Skew, s.Gap, s.Causal)),
+				Pairs:  w.Int("pairs"), Rate: w.Float("rate"), Gap: s.Gap, Seen: s.Causal, Writers: []string{"us", skewedRegion},
+			}, []workload.Class{workload.Profile}, withoutFault)
 			measured = append(measured, s)
 			return err
 		})
@@ -69,38 +69,38 @@ func runScenes(ctx context.Context, l *experiment.Lab) error {
 }
 
 // Scenario is one combination of clock mode, clock skew and timing of the two writes, with its result.
-type Scene struct {
-	Name string        `json:"name"`
-	Mode string        `json:"mode"` // clock mode of the regions: "hlc" or "wall"
-	Skew time.Duration `json:"skew_ns"`
-	Gap  time.Duration `json:"gap_ns"`
-	Seen bool          `json:"seen"` // the second client had seen the first write
+type Scenario struct {
+	Name      string        `json:"name"`
+	ClockMode string        `json:"mode"` // clock mode of the regions: "hlc" or "wall"
+	Skew      time.Duration `json:"skew_ns"`
+	Gap       time.Duration `json:"gap_ns"`
+	Causal    bool          `json:"seen"` // the second client had seen the first write
 
 	*Finding
 }
 
-// behind is the region whose clock is skewed.
-const behind = "eu"
+// skewedRegion is the region whose clock is skewed.
+const skewedRegion = "eu"
 
 // scenarios returns all scenarios. The gap between two writes is shorter than any inter-region latency but longer than
 // a commit, so the writes are concurrent and yet have a clear real-time order.
-func scenes() []Scene {
+func scenarios() []Scenario {
 	const gap, skew = 25 * time.Millisecond, -200 * time.Millisecond
-	return []Scene{
-		{Name: "at once, hybrid clocks", Mode: "hlc"},
-		{Name: "at once, wall clocks", Mode: "wall"},
-		{Name: "one after the other, hybrid clocks", Mode: "hlc", Gap: gap},
-		{Name: "one after the other, wall clocks", Mode: "wall", Gap: gap},
-		{Name: "the same, eu 200 ms behind, hybrid clocks", Mode: "hlc", Gap: gap, Skew: skew},
-		{Name: "the same, eu 200 ms behind, wall clocks", Mode: "wall", Gap: gap, Skew: skew},
-		{Name: "after reading the first, eu 200 ms behind, hybrid clocks", Mode: "hlc", Seen: true, Skew: skew},
-		{Name: "after reading the first, eu 200 ms behind, wall clocks", Mode: "wall", Seen: true, Skew: skew},
+	return []Scenario{
+		{Name: "at once, hybrid clocks", ClockMode: "hlc"},
+		{Name: "at once, wall clocks", ClockMode: "wall"},
+		{Name: "one after the other, hybrid clocks", ClockMode: "hlc", Gap: gap},
+		{Name: "one after the other, wall clocks", ClockMode: "wall", Gap: gap},
+		{Name: "the same, eu 200 ms behind, hybrid clocks", ClockMode: "hlc", Gap: gap, Skew: skew},
+		{Name: "the same, eu 200 ms behind, wall clocks", ClockMode: "wall", Gap: gap, Skew: skew},
+		{Name: "after reading the first, eu 200 ms behind, hybrid clocks", ClockMode: "hlc", Causal: true, Skew: skew},
+		{Name: "after reading the first, eu 200 ms behind, wall clocks", ClockMode: "wall", Causal: true, Skew: skew},
 	}
 }
 
 // selectScenarios returns the scenarios with the given 1-based numbers, or all if numbers is empty.
-func choose(numbers []int) (chosen []Scene, err error) {
-	all := scenes()
+func selectScenarios(numbers []int) (chosen []Scenario, err error) {
+	all := scenarios()
 	if len(numbers) == 0 {
 		return all, nil
 	}
@@ -114,16 +114,16 @@ func choose(numbers []int) (chosen []Scene, err error) {
 }
 
 // world returns a copy of t with the scenario's clock settings.
-func (s Scene) world(t *topology.Topology) *topology.Topology {
+func (s Scenario) world(t *topology.Topology) *topology.Topology {
 	world := *t
-	world.Clock = topology.Clock{Mode: s.Mode, Skew: maps.Clone(t.Clock.Skew)}
+	world.Clock = topology.Clock{Mode: s.ClockMode, Skew: maps.Clone(t.Clock.Skew)}
 	if s.Skew != 0 {
-		world.Clock.Skew = map[string]time.Duration{behind: s.Skew}
+		world.Clock.Skew = map[string]time.Duration{skewedRegion: s.Skew}
 	}
 	return &world
 }
 
-func lwwRecord(scenes []Scene) *report.Record {
+func lwwRecord(scenes []Scenario) *report.Record {
 	r := &report.Record{
 		Title: "What last-writer-wins loses",
 		Description: "Pairs of writes to one profile, from us and eu, each on a key of its own, and at the same moments in every scene. " +
@@ -132,7 +132,7 @@ func lwwRecord(scenes []Scene) *report.Record {
 			"Lost by the ledgers: writes that are gone without having been overwritten by a client that had seen them, as the regions' ledgers have it; what is left is read from every region. The older won: pairs whose newer write is gone.",
 		Figures: scenes,
 	}
-	t := table("", "scene")
+	t := outcomeTable("", "scene")
 	lost, older := report.Curve{Name: "lost", ShowPoints: true}, report.Curve{Name: "the older won", ShowPoints: true}
 	for i, s := range scenes {
 		o := s.Pairs[0]
@@ -151,9 +151,9 @@ func lwwRecord(scenes []Scene) *report.Record {
 }
 
 // claimOrder adds the scenario's claim about whether the older or the newer write wins.
-func (s Scene) claimOrder(of report.ClaimGroup) {
+func (s Scenario) claimOrder(of report.ClaimGroup) {
 	switch o := s.Pairs[0]; {
-	case s.Seen && s.Mode == "hlc":
+	case s.Causal && s.ClockMode == "hlc":
 		of.Claim(o.OlderWon == 0 && o.Booked.Lost() == 0 && o.Ordered > 0, "the causally later write wins", "%d of %d lost to it", o.OlderWon, o.Ordered)
 	case s.Skew != 0:
 		of.ClaimTiming(o.OlderWon > 0, "some older writes beat newer ones", "%d of %d", o.OlderWon, o.Ordered)

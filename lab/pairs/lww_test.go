@@ -9,14 +9,14 @@ import (
 )
 
 // sound is what a scene leads to if everything is as it should be.
-func sound(s Scene) Scene {
+func sound(s Scenario) Scenario {
 	o := Outcome{
-		Report:  &conflict.Report{Config: conflict.Config{Class: workload.Profile, Seen: s.Seen}, Pairs: 100, Acknowledged: 100, Lost: 100, Ordered: 90},
-		Booked:  conflict.Books{Concurrent: 100},
-		Planted: true,
+		Report:         &conflict.Report{Config: conflict.Config{Class: workload.Profile, Seen: s.Causal}, Pairs: 100, Acknowledged: 100, Lost: 100, Ordered: 90},
+		Booked:         conflict.Books{Concurrent: 100},
+		SelfTestPassed: true,
 	}
 	switch {
-	case s.Seen && s.Mode == "hlc":
+	case s.Causal && s.ClockMode == "hlc":
 		o.Booked = conflict.Books{Superseded: 100}
 	case s.Skew != 0:
 		o.OlderWon = 45
@@ -26,18 +26,18 @@ func sound(s Scene) Scene {
 }
 
 func TestLWW_SoundScenesHold(t *testing.T) {
-	var all []Scene
-	for _, s := range scenes() {
+	var all []Scenario
+	for _, s := range scenarios() {
 		all = append(all, sound(s))
 	}
 	reporttest.WantBroken(t, lwwRecord(all))
 }
 
 func TestLWW_Claims(t *testing.T) {
-	atOnce, after, skewed, seen := scenes()[0], scenes()[2], scenes()[5], scenes()[6]
+	atOnce, after, skewed, seen := scenarios()[0], scenarios()[2], scenarios()[5], scenarios()[6]
 	const same, booked = "all regions agree on every pair, and show nothing twice", "the ledgers count each overwritten write once"
 	for _, test := range []struct {
-		scene Scene
+		scene Scenario
 		want  string
 		spoil func(*Outcome)
 	}{
@@ -46,7 +46,7 @@ func TestLWW_Claims(t *testing.T) {
 		{atOnce, booked, func(o *Outcome) { o.Lost-- }},
 		{atOnce, booked, func(o *Outcome) { o.Booked.Superseded++ }},
 		{atOnce, "nearly every pair was a conflict, and lost one write", func(o *Outcome) { o.Booked = conflict.Books{Superseded: 6, Concurrent: 94} }},
-		{atOnce, "a loss that was planted in each class is found", func(o *Outcome) { o.Planted = false }},
+		{atOnce, "a loss that was planted in each class is found", func(o *Outcome) { o.SelfTestPassed = false }},
 		{after, "no older write beats a newer one", func(o *Outcome) { o.OlderWon = 1 }},
 		{after, "no older write beats a newer one", func(o *Outcome) { o.Ordered = 0 }},
 		{skewed, "some older writes beat newer ones", func(o *Outcome) { o.OlderWon = 0 }},
@@ -55,15 +55,15 @@ func TestLWW_Claims(t *testing.T) {
 	} {
 		s := sound(test.scene)
 		test.spoil(&s.Pairs[0])
-		reporttest.WantBroken(t, lwwRecord([]Scene{s}), test.scene.Name+": "+test.want)
+		reporttest.WantBroken(t, lwwRecord([]Scenario{s}), test.scene.Name+": "+test.want)
 	}
 }
 
 // A write without a response may be gone or not.
 func TestLWW_TheUnansweredMayBeBookedOrNot(t *testing.T) {
-	s := sound(scenes()[0])
+	s := sound(scenarios()[0])
 	s.Pairs[0].Unanswered, s.Pairs[0].Lost = 1, 99
-	reporttest.WantBroken(t, lwwRecord([]Scene{s}))
+	reporttest.WantBroken(t, lwwRecord([]Scenario{s}))
 }
 
 // nothing is a finding of what was not measured.
@@ -76,12 +76,12 @@ func nothing(classes ...workload.Class) *Finding {
 }
 
 func TestRecords_OfNothingHoldNothing(t *testing.T) {
-	for _, s := range scenes() {
+	for _, s := range scenarios() {
 		s.Finding = nothing(workload.Profile)
-		reporttest.WantAllBroken(t, lwwRecord([]Scene{s}))
+		reporttest.WantAllBroken(t, lwwRecord([]Scenario{s}))
 	}
 	reporttest.WantAllBroken(t, crdtRecord(nothing(workload.Mergeable()...)))
 	for _, relay := range []bool{false, true} {
-		reporttest.WantAllBroken(t, partitionRecord([]*Cut{{Relay: relay, Finding: nothing(workload.Mergeable()...)}}, silence))
+		reporttest.WantAllBroken(t, partitionRecord([]*PartitionResult{{Relay: relay, Finding: nothing(workload.Mergeable()...)}}, silence))
 	}
 }

@@ -34,13 +34,13 @@ type Finding struct {
 // Outcome holds the results of the pairs of one class.
 type Outcome struct {
 	*conflict.Report
-	Booked  conflict.Books `json:"booked"`  // overwritten writes according to the regions' ledgers
-	Planted bool           `json:"planted"` // whether the checker detected a deliberately lost write
+	Booked         conflict.Books `json:"booked"`  // overwritten writes according to the regions' ledgers
+	SelfTestPassed bool           `json:"planted"` // whether the checker detected a deliberately lost write
 }
 
 // runPairs sends the pairs of all classes concurrently and checks the results. during must call send, and may inject a
 // fault around that call.
-func fire(ctx context.Context, w *experiment.World, cfg conflict.Config, classes []workload.Class, during func(send func()) error) (*Finding, error) {
+func runPairs(ctx context.Context, w *experiment.World, cfg conflict.Config, classes []workload.Class, during func(send func()) error) (*Finding, error) {
 	cfg.Seed, cfg.Regions = w.Seed(), gen.Regions(w.Topology)
 	runs, shots := make([]*conflict.Conflict, len(classes)), make([][]conflict.Shot, len(classes))
 	for i, class := range classes {
@@ -79,12 +79,12 @@ func (o *Outcome) judge(ctx context.Context, run *conflict.Conflict, shots []con
 	if o.Booked, err = run.Books(); err != nil {
 		return err
 	}
-	o.Planted, err = run.Plant(ctx)
+	o.SelfTestPassed, err = run.Plant(ctx)
 	return err
 }
 
 // withoutFault calls send without injecting a fault.
-func always(send func()) error {
+func withoutFault(send func()) error {
 	send()
 	return nil
 }
@@ -93,7 +93,7 @@ func always(send func()) error {
 func (o Outcome) writes() uint64 { return uint64(2*o.Pairs - o.Unanswered) }
 
 // outcomeTable returns an empty table with the given leading columns, followed by the columns of Outcome.cells.
-func table(caption string, columns ...string) report.Table {
+func outcomeTable(caption string, columns ...string) report.Table {
 	return report.Table{Caption: caption, Header: append(columns, "pairs", "both acknowledged", "lost one", "the older won", "lost by the ledgers", "of these by clock skew", "no response", "differ")}
 }
 
@@ -125,7 +125,7 @@ func (o Outcome) claim(of report.ClaimGroup) {
 func (f *Finding) claim(of report.ClaimGroup) {
 	var missed []string
 	for _, o := range f.Pairs {
-		if !o.Planted {
+		if !o.SelfTestPassed {
 			missed = append(missed, o.Config.Class.String())
 		}
 	}
@@ -134,4 +134,4 @@ func (f *Finding) claim(of report.ClaimGroup) {
 }
 
 // keyPrefix returns the key prefix for the given name and the run's seed.
-func keys(w *experiment.World, name string) string { return fmt.Sprintf("%s-%d-", name, w.Seed()) }
+func keyPrefix(w *experiment.World, name string) string { return fmt.Sprintf("%s-%d-", name, w.Seed()) }

@@ -43,7 +43,7 @@ func Partition() experiment.Experiment {
 		Run: func(ctx context.Context, l *experiment.Lab) error {
 			without, with := *l.BaseTopology(), *l.BaseTopology()
 			without.Relay.Enabled, with.Relay.Enabled = false, true
-			findings, err := experiment.Measure(ctx, l, []*topology.Topology{&without, &with}, measureCut)
+			findings, err := experiment.Measure(ctx, l, []*topology.Topology{&without, &with}, measurePartition)
 			if err != nil {
 				return err
 			}
@@ -56,37 +56,37 @@ func Partition() experiment.Experiment {
 var sides = [2]string{"us", "eu"}
 
 // PartitionResult holds the measurements of one partition.
-type Cut struct {
-	Relay     bool             `json:"relay"`
-	Lasted    time.Duration    `json:"cut_ns"`
-	Behind    [2]uint64        `json:"behind_entries"` // entries of the other side's log that each side lacked when the link healed
-	Late      [2]time.Duration `json:"late_ns"`        // estimated age of each side's oldest missing entry
-	Converged time.Duration    `json:"converged_ns"`   // time from healing until replication finished
-	Course    []Moment         `json:"course"`
+type PartitionResult struct {
+	Relay           bool             `json:"relay"`
+	Duration        time.Duration    `json:"cut_ns"`
+	Backlog         [2]uint64        `json:"behind_entries"` // entries of the other side's log that each side lacked when the link healed
+	BacklogAge      [2]time.Duration `json:"late_ns"`        // estimated age of each side's oldest missing entry
+	ConvergenceTime time.Duration    `json:"converged_ns"`   // time from healing until replication finished
+	Samples         []BacklogSample  `json:"course"`
 	*Finding
 }
 
 // BacklogSample is the number of entries that each side lacks of the other side's log at one time.
-type Moment struct {
-	At     time.Duration `json:"at_ns"` // time since the partition began
-	Behind [2]uint64     `json:"behind_entries"`
+type BacklogSample struct {
+	At      time.Duration `json:"at_ns"` // time since the partition began
+	Backlog [2]uint64     `json:"behind_entries"`
 }
 
 // measurePartition sends conflicting writes during a partition. The world must have no other load.
-func measureCut(ctx context.Context, w *experiment.World) (f *Cut, err error) {
-	f = &Cut{Relay: w.Topology.Relay.Enabled, Lasted: w.Duration("cut")}
+func measurePartition(ctx context.Context, w *experiment.World) (f *PartitionResult, err error) {
+	f = &PartitionResult{Relay: w.Topology.Relay.Enabled, Duration: w.Duration("cut")}
 	classes := workload.Mergeable()
 	rate := w.Float("rate") / 2 / float64(len(classes)) // pairs per second for each class
-	w.Logf("%s and %s are cut off from each other for %v, relay %t", sides[0], sides[1], f.Lasted, f.Relay)
-	f.Finding, err = fire(ctx, w, conflict.Config{
-		Prefix: keys(w, "split"), Rate: rate, Pairs: max(1, int(rate*f.Lasted.Seconds())), Writers: sides[:],
-	}, classes, func(send func()) error { return f.cut(ctx, w, send) })
+	w.Logf("%s and %s are cut off from each other for %v, relay %t", sides[0], sides[1], f.Duration, f.Relay)
+	f.Finding, err = runPairs(ctx, w, conflict.Config{
+		Prefix: keyPrefix(w, "split"), Rate: rate, Pairs: max(1, int(rate*f.Duration.Seconds())), Writers: sides[:],
+	}, classes, func(send func()) error { return f.partitionDuring(ctx, w, send) })
 	return f, err
 }
 
 // partitionDuring partitions the two sides, calls send, heals the link, and waits for replication.
-func (f *Cut) cut(ctx context.Context, w *experiment.World, send func()) error {
-	before, err := logs(w)
+func (f *PartitionResult) partitionDuring(ctx context.Context, w *experiment.World, send func()) error {
+	before, err := readVectors(w)
 	if err != nil {
 		return err
 	}
@@ -97,32 +97,32 @@ func (f *Cut) cut(ctx context.Context, w *experiment.World, send func()) error {
 	}
 	begun := time.Now()
 	end := experiment.RunEvery(200*time.Millisecond, func() {
-		if now, err := logs(w); err == nil { // skip a sample that fails
-			f.Course = append(f.Course, Moment{time.Since(begun), [2]uint64{now.lacks(0), now.lacks(1)}})
+		if now, err := readVectors(w); err == nil { // skip a sample that fails
+			f.Samples = append(f.Samples, BacklogSample{time.Since(begun), [2]uint64{now.backlog(0), now.backlog(1)}})
 		}
 	})
 	defer end()
 	send()
-	now, err := logs(w)
+	now, err := readVectors(w)
 	if err != nil {
 		return err
 	}
 	for i := range sides { // estimate the backlog's age from the rate at which the log grew
 		written := before[1-i].Missing(meter.Own(now[1-i], sides[1-i]))
-		f.Behind[i] = now.lacks(i)
-		f.Late[i] = time.Duration(float64(f.Lasted) * float64(f.Behind[i]) / float64(max(written, 1)))
+		f.Backlog[i] = now.backlog(i)
+		f.BacklogAge[i] = time.Duration(float64(f.Duration) * float64(f.Backlog[i]) / float64(max(written, 1)))
 	}
 	if err := network.Heal(ctx, sides[0], sides[1]); err != nil {
 		return err
 	}
-	f.Converged, err = w.AwaitReplication(ctx)
+	f.ConvergenceTime, err = w.AwaitReplication(ctx)
 	return err
 }
 
 // appliedVectors holds the applied version vector of each side.
-type applied [2]crdt.Vector
+type appliedVectors [2]crdt.Vector
 
-func logs(w *experiment.World) (a applied, err error) {
+func readVectors(w *experiment.World) (a appliedVectors, err error) {
 	for i, side := range sides {
 		if a[i], err = w.Applied(side); err != nil {
 			return a, err
@@ -132,14 +132,16 @@ func logs(w *experiment.World) (a applied, err error) {
 }
 
 // backlog returns the number of entries of the other side's log that side has not applied.
-func (a applied) lacks(side int) uint64 { return a[side].Missing(meter.Own(a[1-side], sides[1-side])) }
+func (a appliedVectors) backlog(side int) uint64 {
+	return a[side].Missing(meter.Own(a[1-side], sides[1-side]))
+}
 
 // maxConvergenceTime is how long replication may take to finish after the link heals.
-const soon = 3 * time.Second
+const maxConvergenceTime = 3 * time.Second
 
 // partitionRecord returns the record of the partitions. relayAfter is how long an origin must be unreachable before its
 // log is relayed.
-func partitionRecord(cuts []*Cut, silence time.Duration) *report.Record {
+func partitionRecord(cuts []*PartitionResult, relayAfter time.Duration) *report.Record {
 	r := &report.Record{
 		Title: "Split, and together again",
 		Description: "us and eu are cut off from each other while both take pairs of writes to the same keys, and ap is reachable from both. " +
@@ -148,43 +150,43 @@ func partitionRecord(cuts []*Cut, silence time.Duration) *report.Record {
 		Figures: cuts,
 	}
 	times := report.Table{Header: []string{"relay", "cut", "us lacks of eu", "eu lacks of us", "which is about", "converged after s"}}
-	classes := table("What became of the pairs. Lost by the ledgers: how many writes the regions' ledgers call lost to a concurrent one.", "relay", "class")
+	classes := outcomeTable("What became of the pairs. Lost by the ledgers: how many writes the regions' ledgers call lost to a concurrent one.", "relay", "class")
 	for _, f := range cuts {
 		relay := report.OnOff(f.Relay)
-		times.Add(relay, f.Lasted, f.Behind[0], f.Behind[1], f.late(), report.Seconds(f.Converged))
+		times.Add(relay, f.Duration, f.Backlog[0], f.Backlog[1], f.formatBacklogAge(), report.Seconds(f.ConvergenceTime))
 		for _, o := range f.Pairs {
 			r.Writes += o.writes()
 			classes.Add(relay, o.Config.Class, o.cells())
 			o.claim(r.Group(fmt.Sprintf("relay %s: %s: ", relay, o.Config.Class)).Class(o.Config.Class))
 		}
 		r.Charts = append(r.Charts, f.chart())
-		f.claimCut(r.Group("relay "+relay+": "), silence)
+		f.claimPartition(r.Group("relay "+relay+": "), relayAfter)
 	}
 	r.Tables = []report.Table{times, classes}
 	return r
 }
 
-func (f *Cut) late() string {
-	return fmt.Sprintf("%.1f and %.1f s", f.Late[0].Seconds(), f.Late[1].Seconds())
+func (f *PartitionResult) formatBacklogAge() string {
+	return fmt.Sprintf("%.1f and %.1f s", f.BacklogAge[0].Seconds(), f.BacklogAge[1].Seconds())
 }
 
-func (f *Cut) claimCut(of report.ClaimGroup, silence time.Duration) {
+func (f *PartitionResult) claimPartition(of report.ClaimGroup, relayAfter time.Duration) {
 	fired, acknowledged := 0, 0
 	for _, o := range f.Pairs {
 		fired, acknowledged = fired+o.Pairs, acknowledged+o.Acknowledged
 	}
 	of.Headline().Claim(acknowledged == fired && fired > 0, "both sides take every write", "%d of %d pairs were acknowledged", acknowledged, fired)
 	if f.Relay {
-		of.ClaimTiming(f.Lasted > 0 && max(f.Late[0], f.Late[1]) <= silence+soon, fmt.Sprintf("neither side is behind by more than %v", silence+soon), "%s", f.late())
+		of.ClaimTiming(f.Duration > 0 && max(f.BacklogAge[0], f.BacklogAge[1]) <= relayAfter+maxConvergenceTime, fmt.Sprintf("neither side is behind by more than %v", relayAfter+maxConvergenceTime), "%s", f.formatBacklogAge())
 	} else {
-		of.ClaimTiming(f.Lasted > 0 && min(f.Late[0], f.Late[1]) >= f.Lasted*9/10, "neither side receives the other's writes", "they are %s behind, of %v", f.late(), f.Lasted)
+		of.ClaimTiming(f.Duration > 0 && min(f.BacklogAge[0], f.BacklogAge[1]) >= f.Duration*9/10, "neither side receives the other's writes", "they are %s behind, of %v", f.formatBacklogAge(), f.Duration)
 	}
-	of.Headline().ClaimTiming(f.Converged > 0 && f.Converged <= soon, "all regions converge within 3 s of healing", "%.2f s", f.Converged.Seconds())
+	of.Headline().ClaimTiming(f.ConvergenceTime > 0 && f.ConvergenceTime <= maxConvergenceTime, "all regions converge within 3 s of healing", "%.2f s", f.ConvergenceTime.Seconds())
 	f.claim(of)
 }
 
 // chart plots each side's backlog over time.
-func (f *Cut) chart() report.Chart {
+func (f *PartitionResult) chart() report.Chart {
 	c := report.Chart{
 		Title: fmt.Sprintf("What each side lacks of the other's log, relay %s", report.OnOff(f.Relay)),
 		X:     report.Axis{Label: "seconds since the cut"}, Y: report.Axis{Label: "entries"},
@@ -192,13 +194,13 @@ func (f *Cut) chart() report.Chart {
 	most := uint64(0)
 	for i, side := range sides {
 		curve := report.Curve{Name: side + " of " + sides[1-i], Points: []report.XY{{}}}
-		for _, m := range f.Course {
-			curve.Points = append(curve.Points, report.XY{X: m.At.Seconds(), Y: float64(m.Behind[i])})
-			most = max(most, m.Behind[i])
+		for _, m := range f.Samples {
+			curve.Points = append(curve.Points, report.XY{X: m.At.Seconds(), Y: float64(m.Backlog[i])})
+			most = max(most, m.Backlog[i])
 		}
 		c.Curves = append(c.Curves, curve)
 	}
-	heal := f.Lasted.Seconds()
+	heal := f.Duration.Seconds()
 	c.Curves = append(c.Curves, report.Curve{Name: "the heal", Points: []report.XY{{X: heal}, {X: heal, Y: float64(most)}}})
 	return c
 }

@@ -12,39 +12,39 @@ import (
 const silence = 5 * time.Second
 
 // cut is one after which everything is as it should be.
-func cut(relay bool) *Cut {
-	f := &Cut{
-		Relay: relay, Lasted: time.Minute, Converged: time.Second, Behind: [2]uint64{900, 800},
-		Late:    [2]time.Duration{time.Minute, time.Minute},
-		Course:  []Moment{{At: 30 * time.Second, Behind: [2]uint64{400, 500}}, {At: 61 * time.Second}},
-		Finding: kept(),
+func cut(relay bool) *PartitionResult {
+	f := &PartitionResult{
+		Relay: relay, Duration: time.Minute, ConvergenceTime: time.Second, Backlog: [2]uint64{900, 800},
+		BacklogAge: [2]time.Duration{time.Minute, time.Minute},
+		Samples:    []BacklogSample{{At: 30 * time.Second, Backlog: [2]uint64{400, 500}}, {At: 61 * time.Second}},
+		Finding:    kept(),
 	}
 	if relay {
-		f.Late = [2]time.Duration{6 * time.Second, 7 * time.Second}
+		f.BacklogAge = [2]time.Duration{6 * time.Second, 7 * time.Second}
 	}
 	return f
 }
 
-func one(f *Cut) *report.Record { return partitionRecord([]*Cut{f}, silence) }
+func one(f *PartitionResult) *report.Record { return partitionRecord([]*PartitionResult{f}, silence) }
 
 func TestPartition_Claims(t *testing.T) {
-	reporttest.WantBroken(t, partitionRecord([]*Cut{cut(false), cut(true)}, silence))
+	reporttest.WantBroken(t, partitionRecord([]*PartitionResult{cut(false), cut(true)}, silence))
 	for _, test := range []struct {
 		relay bool
 		want  string
-		spoil func(*Cut)
+		spoil func(*PartitionResult)
 	}{
-		{false, "relay off: profile: all regions agree on every pair, and show nothing twice", func(f *Cut) { f.Pairs[0].Wrong = make([]conflict.Verdict, 1) }},
-		{false, "relay off: profile: the ledgers count each overwritten write once", func(f *Cut) { f.Pairs[0].Booked.Concurrent-- }},
-		{false, "relay off: counter: no write is lost", func(f *Cut) { f.Pairs[1].Lost = 1 }},
-		{false, "relay off: tags: all regions agree on every pair, and show nothing twice", func(f *Cut) { f.Pairs[2].Wrong = make([]conflict.Verdict, 1) }},
-		{false, "relay off: both sides take every write", func(f *Cut) { f.Pairs[3].Acknowledged-- }},
-		{false, "relay off: neither side receives the other's writes", func(f *Cut) { f.Late[1] = 50 * time.Second }},
-		{true, "relay on: neither side is behind by more than 8s", func(f *Cut) { f.Late[0] = 9 * time.Second }},
-		{true, "relay on: all regions converge within 3 s of healing", func(f *Cut) { f.Converged = 4 * time.Second }},
-		{true, "relay on: all regions converge within 3 s of healing", func(f *Cut) { f.Converged = 0 }},
-		{true, "relay on: a loss that was planted in each class is found", func(f *Cut) { f.Pairs[2].Planted = false }},
-		{true, "relay on: all regions converge", func(f *Cut) { f.Difference = "they differ" }},
+		{false, "relay off: profile: all regions agree on every pair, and show nothing twice", func(f *PartitionResult) { f.Pairs[0].Wrong = make([]conflict.Verdict, 1) }},
+		{false, "relay off: profile: the ledgers count each overwritten write once", func(f *PartitionResult) { f.Pairs[0].Booked.Concurrent-- }},
+		{false, "relay off: counter: no write is lost", func(f *PartitionResult) { f.Pairs[1].Lost = 1 }},
+		{false, "relay off: tags: all regions agree on every pair, and show nothing twice", func(f *PartitionResult) { f.Pairs[2].Wrong = make([]conflict.Verdict, 1) }},
+		{false, "relay off: both sides take every write", func(f *PartitionResult) { f.Pairs[3].Acknowledged-- }},
+		{false, "relay off: neither side receives the other's writes", func(f *PartitionResult) { f.BacklogAge[1] = 50 * time.Second }},
+		{true, "relay on: neither side is behind by more than 8s", func(f *PartitionResult) { f.BacklogAge[0] = 9 * time.Second }},
+		{true, "relay on: all regions converge within 3 s of healing", func(f *PartitionResult) { f.ConvergenceTime = 4 * time.Second }},
+		{true, "relay on: all regions converge within 3 s of healing", func(f *PartitionResult) { f.ConvergenceTime = 0 }},
+		{true, "relay on: a loss that was planted in each class is found", func(f *PartitionResult) { f.Pairs[2].SelfTestPassed = false }},
+		{true, "relay on: all regions converge", func(f *PartitionResult) { f.Difference = "they differ" }},
 	} {
 		f := cut(test.relay)
 		test.spoil(f)
