@@ -29,12 +29,12 @@ type People struct {
 	writes atomic.Uint64 // the number of acknowledged writes
 
 	mu           sync.Mutex
-	acknowledged search.Found // markers that must stay unless their person is erased
+	acknowledged search.MarkerSet // markers that must stay unless their person is erased
 }
 
 // New returns a People whose markers derive from seed. It writes nothing.
 func New(seed uint64) *People {
-	return &People{token: search.NewToken(seed), items: dataItems(), acknowledged: search.Found{}}
+	return &People{token: search.NewToken(seed), items: dataItems(), acknowledged: search.MarkerSet{}}
 }
 
 // dataItem is one kind of personal data, such as a profile or a tag.

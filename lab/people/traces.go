@@ -32,16 +32,16 @@ func Places() []string {
 }
 
 // Traces are the markers that one search has found, by region and place.
-type Traces map[string]map[string]search.Found
+type Traces map[string]map[string]search.MarkerSet
 
 // Search searches all regions of a fresh world at once.
 func (p *People) Search(ctx context.Context, w *experiment.World) (Traces, error) {
 	traces := Traces{}
 	var all errgroup.Group
 	for _, name := range w.Topology.Names() {
-		in := map[string]search.Found{}
+		in := map[string]search.MarkerSet{}
 		for _, place := range Places() {
-			in[place] = search.Found{}
+			in[place] = search.MarkerSet{}
 		}
 		traces[name] = in
 		all.Go(func() error {
@@ -54,16 +54,16 @@ func (p *People) Search(ctx context.Context, w *experiment.World) (Traces, error
 	return traces, all.Wait()
 }
 
-func (p *People) searchStored(ctx context.Context, w *experiment.World, region string, in map[string]search.Found) error {
+func (p *People) searchStored(ctx context.Context, w *experiment.World, region string, in map[string]search.MarkerSet) error {
 	db, err := w.Databases.Database(region)
 	if err != nil {
 		return err
 	}
 	defer db.Close()
 	return errors.Join(
-		p.token.Files(filepath.Join(w.StateDir(), region), in[Stream]),
-		p.token.Tables(ctx, db, func(table string) search.Found { return in[placeOf(table)] }),
-		p.token.Lines(w.StateDir(), region, in[ProcessLogs]))
+		p.token.SearchFiles(filepath.Join(w.StateDir(), region), in[Stream]),
+		p.token.SearchTables(ctx, db, func(table string) search.MarkerSet { return in[placeOf(table)] }),
+		p.token.SearchProcessLogs(w.StateDir(), region, in[ProcessLogs]))
 }
 
 func placeOf(table string) string {
@@ -79,21 +79,21 @@ func placeOf(table string) string {
 }
 
 // searchServed searches the logs and the snapshot that region serves to its peers.
-func (p *People) searchServed(w *experiment.World, region string, in map[string]search.Found) error {
+func (p *People) searchServed(w *experiment.World, region string, in map[string]search.MarkerSet) error {
 	peers := slices.DeleteFunc(w.Topology.Names(), func(name string) bool { return name == region })
 	if len(peers) == 0 {
 		return nil
 	}
-	return errors.Join(p.token.Logs(w.Regions[region], in[Log]), p.token.Pages(w.Regions[region], in[Snapshot], "/snapshot?for="+peers[0]))
+	return errors.Join(p.token.SearchLogs(w.Regions[region], in[Log]), p.token.SearchPages(w.Regions[region], in[Snapshot], "/snapshot?for="+peers[0]))
 }
 
 // ForPersons returns the traces that belong to the given persons.
 func (t Traces) ForPersons(persons []int) Traces {
 	some := Traces{}
 	for region, places := range t {
-		some[region] = map[string]search.Found{}
+		some[region] = map[string]search.MarkerSet{}
 		for place, found := range places {
-			some[region][place] = search.Found{}
+			some[region][place] = search.MarkerSet{}
 			for number := range found {
 				if slices.Contains(persons, number/markersPerPerson) {
 					some[region][place][number] = true

@@ -46,9 +46,9 @@ func (s *findings) look(ctx context.Context) error {
 	for _, r := range s.Topology.Regions {
 		err := errors.Join(
 			s.database(ctx, r.Name),
-			s.marks.Files(filepath.Join(s.StateDir(), r.Name), s.in(r.Name, stream)),
-			s.marks.Lines(s.StateDir(), r.Name, s.in(r.Name, logs)),
-			s.marks.Pages(s.Regions[r.Name], s.in(r.Name, pages), "/metrics", "/status", "/ledger", "/conflicts", "/digest", "/world"))
+			s.marks.SearchFiles(filepath.Join(s.StateDir(), r.Name), s.in(r.Name, stream)),
+			s.marks.SearchProcessLogs(s.StateDir(), r.Name, s.in(r.Name, logs)),
+			s.marks.SearchPages(s.Regions[r.Name], s.in(r.Name, pages), "/metrics", "/status", "/ledger", "/conflicts", "/digest", "/world"))
 		if err != nil {
 			return fmt.Errorf("search %s: %w", r.Name, err)
 		}
@@ -56,7 +56,7 @@ func (s *findings) look(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		err = s.marks.Pages(router, s.in(r.Name, pages), "/metrics", "/router/status")
+		err = s.marks.SearchPages(router, s.in(r.Name, pages), "/metrics", "/router/status")
 		router.Close()
 		if err != nil {
 			return fmt.Errorf("search the router of %s: %w", r.Name, err)
@@ -79,7 +79,7 @@ func (s *findings) database(ctx context.Context, region string) error {
 		return fmt.Errorf("find the files of Postgres: %w", err)
 	}
 	now := map[int]bool{}
-	if err := s.marks.Tables(ctx, db, func(string) map[int]bool { return now }); err != nil {
+	if err := s.marks.SearchTables(ctx, db, func(string) map[int]bool { return now }); err != nil {
 		return err
 	}
 	maps.Copy(s.in(region, tables), now)
@@ -89,5 +89,5 @@ func (s *findings) database(ctx context.Context, region string) error {
 	if _, err := db.ExecContext(ctx, "checkpoint"); err != nil {
 		return fmt.Errorf("have Postgres write its files: %w", err)
 	}
-	return s.marks.Files(dir, s.in(region, database))
+	return s.marks.SearchFiles(dir, s.in(region, database))
 }

@@ -67,7 +67,7 @@ func (t *tap) carry(link string, a, b net.Conn) {
 	var both sync.WaitGroup
 	for _, way := range [][2]net.Conn{{a, b}, {b, a}} {
 		both.Go(func() {
-			_, _ = io.Copy(way[0], t.marks.Watch(way[1], func(text []byte) { t.look(link, text) })) // any error just ends the connection
+			_, _ = io.Copy(way[0], t.marks.ScanReader(way[1], func(text []byte) { t.look(link, text) })) // any error just ends the connection
 			a.Close()
 			b.Close()
 		})

@@ -14,9 +14,9 @@ import (
 )
 
 // SearchPages sends a GET request for each path, and adds the markers in the responses to found.
-func (t Token) Pages(c *client.Client, found Found, paths ...string) error {
+func (t Token) SearchPages(c *client.Client, found MarkerSet, paths ...string) error {
 	for _, path := range paths {
-		body, err := page(c, path)
+		body, err := getPage(c, path)
 		if err != nil {
 			return err
 		}
@@ -28,7 +28,7 @@ func (t Token) Pages(c *client.Client, found Found, paths ...string) error {
 // errGone indicates that the requested log entries have been trimmed.
 var errGone = errors.New("gone (410)")
 
-func page(c *client.Client, path string) ([]byte, error) {
+func getPage(c *client.Client, path string) ([]byte, error) {
 	var body bytes.Buffer
 	answer, err := c.Do(client.Request{Method: http.MethodGet, Path: path}, &body)
 	switch {
@@ -43,31 +43,31 @@ func page(c *client.Client, path string) ([]byte, error) {
 }
 
 // SearchLogs searches all entries, of every origin, that a region serves at /log.
-func (t Token) Logs(c *client.Client, found Found) error {
+func (t Token) SearchLogs(c *client.Client, found MarkerSet) error {
 	var status region.Status
 	if err := c.Get("/status", &status); err != nil {
 		return err
 	}
 	stored, err := crdt.ParseVector(status.Stored)
 	for log, last := range stored {
-		err = errors.Join(err, t.log(c, log, 1, last, found))
+		err = errors.Join(err, t.searchLogRange(c, log, 1, last, found))
 	}
 	return err
 }
 
 // searchLogRange searches the entries numbered from through last. If the log has been trimmed, it finds the first
 // retained entry by bisection.
-func (t Token) log(c *client.Client, log crdt.Origin, from, last uint64, found Found) error {
+func (t Token) searchLogRange(c *client.Client, log crdt.Origin, from, last uint64, found MarkerSet) error {
 	for from <= last {
-		n, err := t.entries(c, log, from, found)
+		n, err := t.searchLogPage(c, log, from, found)
 		if errors.Is(err, errGone) {
 			middle := from + (last-from+1)/2
-			if n, err = t.entries(c, log, middle, found); errors.Is(err, errGone) {
+			if n, err = t.searchLogPage(c, log, middle, found); errors.Is(err, errGone) {
 				from = middle + 1
 				continue
 			}
 			if err == nil {
-				err = t.log(c, log, from+1, middle-1, found)
+				err = t.searchLogRange(c, log, from+1, middle-1, found)
 			}
 			from = middle
 		}
@@ -80,8 +80,8 @@ func (t Token) log(c *client.Client, log crdt.Origin, from, last uint64, found F
 }
 
 // searchLogPage searches one page of a log, and returns the number of entries in the page.
-func (t Token) entries(c *client.Client, log crdt.Origin, from uint64, found Found) (n uint64, err error) {
-	body, err := page(c, fmt.Sprintf("/log/%s?from=%d.%d", log.Region, log.Epoch, from))
+func (t Token) searchLogPage(c *client.Client, log crdt.Origin, from uint64, found MarkerSet) (n uint64, err error) {
+	body, err := getPage(c, fmt.Sprintf("/log/%s?from=%d.%d", log.Region, log.Epoch, from))
 	if err != nil {
 		return 0, err
 	}

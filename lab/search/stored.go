@@ -13,30 +13,30 @@ import (
 
 // SearchTables searches all rows of db in text form, as pg_dump would write them. It adds each table's markers to the
 // set in(table).
-func (t Token) Tables(ctx context.Context, db *sql.DB, in func(table string) Found) error {
-	names, err := column(ctx, db, `select c.oid::regclass::text from pg_class c join pg_namespace n on n.oid = relnamespace
+func (t Token) SearchTables(ctx context.Context, db *sql.DB, in func(table string) MarkerSet) error {
+	names, err := queryStrings(ctx, db, `select c.oid::regclass::text from pg_class c join pg_namespace n on n.oid = relnamespace
 		where relkind in ('r', 'm') and nspname !~ '^(pg_|information_schema)'`)
 	if err != nil {
 		return fmt.Errorf("list the tables: %w", err)
 	}
 	for _, table := range names {
-		texts, err := column(ctx, db, fmt.Sprintf("select distinct m[1] from %s t, regexp_matches(t::text, $1, 'g') m", table), t.pattern())
-		if err != nil && !dropped(ctx, db, table) {
+		texts, err := queryStrings(ctx, db, fmt.Sprintf("select distinct m[1] from %s t, regexp_matches(t::text, $1, 'g') m", table), t.pattern())
+		if err != nil && !isDropped(ctx, db, table) {
 			return fmt.Errorf("search the table %s: %w", table, err)
 		}
 		for _, text := range texts {
-			t.findShown(text, in(table))
+			t.addMatch(text, in(table))
 		}
 	}
 	return nil
 }
 
-// dropped reports whether a table no longer exists: regions drop partitions of their logs at any time.
-func dropped(ctx context.Context, db *sql.DB, table string) (is bool) {
+// isDropped reports whether a table no longer exists: regions drop partitions of their logs at any time.
+func isDropped(ctx context.Context, db *sql.DB, table string) (is bool) {
 	return db.QueryRowContext(ctx, "select to_regclass($1) is null", table).Scan(&is) == nil && is
 }
 
-func column(ctx context.Context, db *sql.DB, query string, args ...any) (values []string, err error) {
+func queryStrings(ctx context.Context, db *sql.DB, query string, args ...any) (values []string, err error) {
 	rows, err := db.QueryContext(ctx, query, args...)
 	if err != nil {
 		return nil, err
@@ -53,19 +53,19 @@ func column(ctx context.Context, db *sql.DB, query string, args ...any) (values 
 }
 
 // SearchProcessLogs searches the log files of a region's processes. state is the stack's state directory.
-func (t Token) Lines(state, region string, found Found) error {
+func (t Token) SearchProcessLogs(state, region string, found MarkerSet) error {
 	files, err := filepath.Glob(filepath.Join(state, "log", "*-"+region+".log"))
 	for _, file := range files {
-		err = errors.Join(err, t.Files(file, found))
+		err = errors.Join(err, t.SearchFiles(file, found))
 	}
 	return err
 }
 
 // SearchFiles searches all files under dir, ignoring files that are removed concurrently.
-func (t Token) Files(dir string, found Found) error {
+func (t Token) SearchFiles(dir string, found MarkerSet) error {
 	return filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 		if err == nil && d.Type().IsRegular() {
-			err = t.file(path, found)
+			err = t.searchFile(path, found)
 		}
 		if errors.Is(err, fs.ErrNotExist) {
 			return nil
@@ -74,12 +74,12 @@ func (t Token) Files(dir string, found Found) error {
 	})
 }
 
-func (t Token) file(path string, found Found) error {
+func (t Token) searchFile(path string, found MarkerSet) error {
 	f, err := os.Open(path)
 	if err != nil {
 		return err
 	}
 	defer f.Close()
-	_, err = io.Copy(io.Discard, t.Watch(f, func(text []byte) { t.Find(text, found) }))
+	_, err = io.Copy(io.Discard, t.ScanReader(f, func(text []byte) { t.Find(text, found) }))
 	return err
 }

@@ -12,10 +12,10 @@ import (
 type Token string
 
 // MarkerSet is a set of marker numbers.
-type Found = map[int]bool
+type MarkerSet = map[int]bool
 
 // markerDigits is the number of decimal digits that follow the token in a marker.
-const digits = 5
+const markerDigits = 5
 
 // NewToken derives a token from a random seed.
 func NewToken(seed uint64) Token {
@@ -28,19 +28,19 @@ func NewToken(seed uint64) Token {
 }
 
 // Marker returns the marker with the given number, which must be below 100,000.
-func (t Token) Marker(number int) string { return fmt.Sprintf("%s%0*d", t, digits, number) }
+func (t Token) Marker(number int) string { return fmt.Sprintf("%s%0*d", t, markerDigits, number) }
 
 // markerSize returns the length of a marker in bytes.
-func (t Token) size() int { return len(t) + digits }
+func (t Token) markerSize() int { return len(t) + markerDigits }
 
 // Find adds the numbers of all markers in text to found.
-func (t Token) Find(text []byte, found Found) {
+func (t Token) Find(text []byte, found MarkerSet) {
 	for {
 		i := bytes.Index(text, []byte(t))
-		if i < 0 || len(text) < i+t.size() {
+		if i < 0 || len(text) < i+t.markerSize() {
 			return
 		}
-		if number, err := strconv.Atoi(string(text[i+len(t) : i+t.size()])); err == nil {
+		if number, err := strconv.Atoi(string(text[i+len(t) : i+t.markerSize()])); err == nil {
 			found[number] = true
 		}
 		text = text[i+len(t):]
@@ -50,11 +50,11 @@ func (t Token) Find(text []byte, found Found) {
 // pattern returns a regular expression that matches a marker in the text form of a Postgres row, where bytea appears in
 // hexadecimal.
 func (t Token) pattern() string {
-	return fmt.Sprintf(`(%s\d{%d}|%s(?:3\d){%[2]d})`, t, digits, hex.EncodeToString([]byte(t)))
+	return fmt.Sprintf(`(%s\d{%d}|%s(?:3\d){%[2]d})`, t, markerDigits, hex.EncodeToString([]byte(t)))
 }
 
 // addMatch adds a match of pattern to found, decoding it first if it is hexadecimal.
-func (t Token) findShown(text string, found Found) {
+func (t Token) addMatch(text string, found MarkerSet) {
 	if raw, err := hex.DecodeString(text); err == nil {
 		text = string(raw)
 	}

@@ -17,8 +17,8 @@ func TestMarkers_AreFound(t *testing.T) {
 	for name, from := range map[string]io.Reader{
 		"at once": strings.NewReader(text), "byte by byte": iotest.OneByteReader(strings.NewReader(text)), "in halves": iotest.HalfReader(strings.NewReader(text)),
 	} {
-		found := Found{}
-		r := token.Watch(from, func(text []byte) { token.Find(text, found) })
+		found := MarkerSet{}
+		r := token.ScanReader(from, func(text []byte) { token.Find(text, found) })
 		if _, err := io.CopyBuffer(struct{ io.Writer }{io.Discard}, r, make([]byte, 20)); err != nil {
 			t.Fatal(err)
 		}
@@ -26,9 +26,9 @@ func TestMarkers_AreFound(t *testing.T) {
 			t.Errorf("%s: found %v, want 0 and 1", name, found)
 		}
 	}
-	found := Found{}
+	found := MarkerSet{}
 	for _, shown := range regexp.MustCompile(token.pattern()).FindAllString(`(\x00`+hex.EncodeToString([]byte(second))+`,"`+first+`")`, -1) {
-		token.findShown(shown, found)
+		token.addMatch(shown, found)
 	}
 	if len(found) != 2 {
 		t.Errorf("in a row it found %v, want 0 and 1", found)
