@@ -47,8 +47,8 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	if err := checkWorld(l.BaseTopology()); err != nil {
 		return err
 	}
-	steps := plan(l)
-	if err := l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error { return recordTapes(ctx, w, steps) }); err != nil {
+	steps := planSteps(l)
+	if err := l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error { return recordPeerLogs(ctx, w, steps) }); err != nil {
 		return fmt.Errorf("record the logs of the peers: %w", err)
 	}
 	l.UseAllProcessors() // on a single processor, Go's garbage collector delays the region's writer
@@ -64,14 +64,14 @@ func run(ctx context.Context, l *experiment.Lab) error {
 				}
 				l.Logf("%s", s)
 			}
-			trouble = peerTrouble(ctx, w)
+			trouble = diagnosePlayers(ctx, w)
 			return nil
 		})
 	})
 	if err != nil {
 		return err
 	}
-	return l.SaveRecord(record(l.BaseTopology(), steps[1:], trouble))
+	return l.SaveRecord(buildRecord(l.BaseTopology(), steps[1:], trouble))
 }
 
 func checkWorld(world *topology.Topology) error {
@@ -87,10 +87,10 @@ func checkWorld(world *topology.Topology) error {
 }
 
 // regionUnderTest returns the region that is measured. All other regions are replaced by players.
-func measured(world *topology.Topology) topology.Region { return world.Regions[0] }
+func regionUnderTest(world *topology.Topology) topology.Region { return world.Regions[0] }
 
 // planSteps returns the steps in execution order. The first step warms up caches and connection pools.
-func plan(l *experiment.Lab) []*step {
+func planSteps(l *experiment.Lab) []*step {
 	rates := l.FloatSlice("rates")
 	steps := []*step{{Rate: rates[len(rates)-1], Routed: true, Duration: min(5*time.Second, l.Duration("step"))}}
 	for round := range l.Int("rounds") {

@@ -14,19 +14,19 @@ import (
 
 // player is a fake peer that replays a recorded log.
 type player struct {
-	name   string
-	server *stream.Server
-	urgent chan struct{} // signalled when the region is waiting for a report
+	name      string
+	server    *stream.Server
+	reportNow chan struct{} // signalled when the region is waiting for a report
 
-	mu     sync.Mutex
-	report region.Report // next report to send; initially the real peer's last report
-	read   crdt.Vector   // position received in the log of the region under test
+	mu       sync.Mutex
+	report   region.Report // next report to send; initially the real peer's last report
+	received crdt.Vector   // position received in the log of the region under test
 }
 
 // play publishes the entries of t at the pace at which they were committed. It returns each entry's delay behind that
 // schedule.
-func (p *player) play(ctx context.Context, t tape) (late []time.Duration, err error) {
-	shift := time.Since(t.begun)
+func (p *player) play(ctx context.Context, t recordedLog) (late []time.Duration, err error) {
+	shift := time.Since(t.started)
 	for _, e := range t.entries {
 		select {
 		case <-ctx.Done():
@@ -53,7 +53,7 @@ func (p *player) append(e *region.Entry, shift time.Duration) error {
 	if e.Origin != r.Origin || e.Seq != r.Head.Seq+1 {
 		return fmt.Errorf("entry %d of %s does not continue the log %s, which ends at %d", e.Seq, e.Origin, r.Origin, r.Head.Seq)
 	}
-	e.Deps.Join(p.read)
+	e.Deps.Join(p.received)
 	e.CommittedAt = e.CommittedAt.Add(shift)
 	for i := range e.Events {
 		if ev := &e.Events[i]; ev.Stamp != 0 {
@@ -72,35 +72,35 @@ func (p *player) apply(e *region.Entry) {
 	p.report.Applied[e.Origin], p.report.Ordinals[e.Origin] = e.Seq, e.LastOrdinal()
 }
 
-// follow reads the region's log from where it was last read, until the session ends.
-func (p *player) follow(ctx context.Context, link *stream.Peer) error {
+// followLog reads the region's log from where it was last read, until the session ends.
+func (p *player) followLog(ctx context.Context, link *stream.Peer) error {
 	state, err := link.State(ctx)
 	if err != nil {
 		return err
 	}
-	seq := p.snapshot().Applied[state.Origin]
+	seq := p.currentReport().Applied[state.Origin]
 	session, err := link.Open(ctx, state, seq)
 	if err != nil {
 		return err
 	}
 	defer session.Close()
 	for ; ; seq++ {
-		e, err := next(session, seq+1)
+		e, err := nextEntry(session, seq+1)
 		if err != nil {
 			return err
 		}
-		p.receive(e)
+		p.receiveEntry(e)
 	}
 }
 
-// receive acknowledges an entry of the region.
-func (p *player) receive(e *region.Entry) {
+// receiveEntry acknowledges an entry of the region.
+func (p *player) receiveEntry(e *region.Entry) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.apply(e)
-	p.read, p.report.Checksums[e.Origin] = crdt.Vector{e.Origin: e.Seq}, e.Checksum
+	p.received, p.report.Checksums[e.Origin] = crdt.Vector{e.Origin: e.Seq}, e.Checksum
 	if !e.Unawaited {
-		p.hurry()
+		p.requestReport()
 	}
 }
 
@@ -110,15 +110,15 @@ func (p *player) hear(r region.Report) {
 	defer p.mu.Unlock()
 	echo := p.report.Echoes[r.Origin.Region]
 	if echo.Round != r.Round || echo.Ask != r.Ask {
-		p.hurry()
+		p.requestReport()
 	}
 	echo.Round, echo.Ask, echo.SentAt, echo.ReceivedAt = r.Round, r.Ask, r.SentAt, time.Now()
 	p.report.Echoes[r.Origin.Region] = echo
 }
 
-func (p *player) hurry() {
+func (p *player) requestReport() {
 	select {
-	case p.urgent <- struct{}{}:
+	case p.reportNow <- struct{}{}:
 	default:
 	}
 }
@@ -126,20 +126,20 @@ func (p *player) hurry() {
 // sendReports publishes a report each second, and at once if the region waits for one, as a peer under load does.
 func (p *player) sendReports(ctx context.Context) error {
 	for {
-		if err := p.server.PublishReport(p.snapshot()); err != nil {
+		if err := p.server.PublishReport(p.currentReport()); err != nil {
 			return err
 		}
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-p.urgent:
+		case <-p.reportNow:
 		case <-time.After(time.Second):
 		}
 	}
 }
 
 // currentReport returns a copy of the player's report. Its Stored and Applied vectors are always equal.
-func (p *player) snapshot() region.Report {
+func (p *player) currentReport() region.Report {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	r := p.report

@@ -21,7 +21,7 @@ func TestPlayer_RewritesAnEntryAsOfNow(t *testing.T) {
 	if err := p.append(first, time.Hour); err != nil {
 		t.Fatal(err)
 	}
-	p.receive(&region.Entry{Origin: us, Seq: 7, Checksum: region.Checksum{7}})
+	p.receiveEntry(&region.Entry{Origin: us, Seq: 7, Checksum: region.Checksum{7}})
 	if err := p.append(second, time.Hour); err != nil {
 		t.Fatal(err)
 	}
@@ -36,7 +36,7 @@ func TestPlayer_RewritesAnEntryAsOfNow(t *testing.T) {
 	if got.Deps[us] != 7 || !got.Follows(first.Checksum) {
 		t.Errorf("it depends on %s, and follows the first entry: %t", got.Deps, got.Follows(first.Checksum))
 	}
-	if r := p.snapshot(); r.Head.Checksum != got.Checksum || r.Stored.String() != "eu=2,us=7" || r.Checksums[us] != (region.Checksum{7}) {
+	if r := p.currentReport(); r.Head.Checksum != got.Checksum || r.Stored.String() != "eu=2,us=7" || r.Checksums[us] != (region.Checksum{7}) {
 		t.Errorf("the report is %+v", r)
 	}
 	if p.append(entry(4), time.Hour) == nil {

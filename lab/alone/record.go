@@ -15,7 +15,7 @@ import (
 // The targets for the p99 of local operations, in ms.
 const readTarget, writeTarget = 10.0, 15.0
 
-func (s *step) way() string {
+func (s *step) routeName() string {
 	if s.Routed {
 		return "by the router"
 	}
@@ -26,7 +26,7 @@ func (s *step) String() string {
 	if s.Round == 0 {
 		return "warmed up"
 	}
-	return fmt.Sprintf("round %d, %.0f writes/s, %s: p99 of reads %.1f ms, of writes %.1f ms", s.Round, s.Rate, s.way(), s.readP99(), s.writeP99())
+	return fmt.Sprintf("round %d, %.0f writes/s, %s: p99 of reads %.1f ms, of writes %.1f ms", s.Round, s.Rate, s.routeName(), s.readP99(), s.writeP99())
 }
 
 func (s *step) readP50() float64  { return 1000 * s.Load.Reads.P50.Seconds() }
@@ -35,8 +35,8 @@ func (s *step) writeP50() float64 { return 1000 * s.Load.Writes.P50.Seconds() }
 func (s *step) writeP99() float64 { return 1000 * s.Load.Writes.P99.Seconds() }
 
 // buildRecord returns the record of the steps. trouble is the result of diagnosePlayers after the last step.
-func record(world *topology.Topology, steps []*step, trouble string) *report.Record {
-	name, cases := measured(world).Name, byCase(steps)
+func buildRecord(world *topology.Topology, steps []*step, trouble string) *report.Record {
+	name, cases := regionUnderTest(world).Name, groupByCase(steps)
 	r := &report.Record{
 		Title: "A region with a machine of its own",
 		Description: fmt.Sprintf("%s runs with its database and its router. The logs of its peers, recorded before, are played to it. "+
@@ -45,12 +45,12 @@ func record(world *topology.Topology, steps []*step, trouble string) *report.Rec
 			"WAL segments; logs are not trimmed before retention.log_age. Clients, players and links share the machine. "+
 			"The region and its clients had scheduling priority: %[4]s.",
 			name, len(world.Regions), steps[0].Duration, report.YesNo(!slices.ContainsFunc(steps, func(s *step) bool { return !s.Priority }))),
-		Tables:  []report.Table{latencies(cases), work(cases), costs(name, cases)},
+		Tables:  []report.Table{latencyTable(cases), throughputTable(cases), cpuTable(name, cases)},
 		Figures: steps,
 	}
 	for _, rounds := range cases {
 		reads, writes := trend.SummariseBy(rounds, (*step).readP99), trend.SummariseBy(rounds, (*step).writeP99)
-		r.Group(fmt.Sprintf("%.0f writes/s, %s: ", rounds[0].Rate, rounds[0].way())).Headline().ClaimTiming(
+		r.Group(fmt.Sprintf("%.0f writes/s, %s: ", rounds[0].Rate, rounds[0].routeName())).Headline().ClaimTiming(
 			reads.Median < readTarget && writes.Median < writeTarget,
 			fmt.Sprintf("the p99 of local reads is below %g ms, and that of local writes below %g ms", readTarget, writeTarget),
 			"%.1f and %.1f ms", reads.Median, writes.Median)
@@ -68,8 +68,8 @@ func claimLoad(r *report.Record, steps []*step) {
 	for _, s := range steps {
 		r.Writes += s.Load.Writes.OK
 		failed, all = failed+s.Load.Total.Count-s.Load.Total.OK, all+s.Load.Total.Count
-		share = min(share, (float64(s.Load.Writes.OK)+float64(s.Played.Events))/(s.Rate*s.Duration.Seconds()))
-		late, visible = max(late, s.Played.Late), max(visible, s.Seen.Visible)
+		share = min(share, (float64(s.Load.Writes.OK)+float64(s.Playback.Events))/(s.Rate*s.Duration.Seconds()))
+		late, visible = max(late, s.Playback.DelayP99), max(visible, s.Metrics.VisibilityP99)
 	}
 	r.Claim(failed == 0 && all > 0, "every operation succeeds", "%d of %d failed", failed, all)
 	r.Claim(share > 0.9, "own writes and played events add up to the rate", "to %.0f %% at least; a write that changes nothing has no event", 100*share)
@@ -78,7 +78,7 @@ func claimLoad(r *report.Record, steps []*step) {
 }
 
 // groupByCase groups the steps that have the same rate and the same route (direct or through the router).
-func byCase(steps []*step) (cases [][]*step) {
+func groupByCase(steps []*step) (cases [][]*step) {
 	for _, s := range steps {
 		i := slices.IndexFunc(cases, func(c []*step) bool { return c[0].Rate == s.Rate && c[0].Routed == s.Routed })
 		if i < 0 {
@@ -92,8 +92,8 @@ func byCase(steps []*step) (cases [][]*step) {
 // column defines a table column that shows one value of each step.
 type column struct {
 	name, format string
-	of           func(*step) float64
-	spread       bool
+	value        func(*step) float64
+	showRange    bool
 }
 
 // table returns a table with one row per case, showing the medians over its rounds.
@@ -105,38 +105,38 @@ func table(caption string, cases [][]*step, columns ...column) report.Table {
 	for _, rounds := range cases {
 		var cells []string
 		for _, c := range columns {
-			if figure := trend.SummariseBy(rounds, c.of); c.spread {
+			if figure := trend.SummariseBy(rounds, c.value); c.showRange {
 				cells = append(cells, figure.FormatRange(c.format))
 			} else {
 				cells = append(cells, fmt.Sprintf(c.format, figure.Median))
 			}
 		}
-		t.Add(fmt.Sprintf("%.0f", rounds[0].Rate), rounds[0].way(), cells)
+		t.Add(fmt.Sprintf("%.0f", rounds[0].Rate), rounds[0].routeName(), cells)
 	}
 	return t
 }
 
-func latencies(cases [][]*step) report.Table {
+func latencyTable(cases [][]*step) report.Table {
 	return table("Latency in ms: the median of the rounds (and their spread).", cases,
 		column{"read p50", "%.1f", (*step).readP50, false}, column{"read p99", "%.1f", (*step).readP99, true},
 		column{"write p50", "%.1f", (*step).writeP50, false}, column{"write p99", "%.1f", (*step).writeP99, true})
 }
 
-func work(cases [][]*step) report.Table {
+func throughputTable(cases [][]*step) report.Table {
 	rate := func(name string, count func(*step) float64) column {
 		return column{name, "%.0f", func(s *step) float64 { return count(s) / s.Duration.Seconds() }, false}
 	}
 	return table("What the region commits and merges in a second. An entry is a group of writes.", cases,
 		rate("own writes", func(s *step) float64 { return float64(s.Load.Writes.OK) }),
-		rate("own entries", func(s *step) float64 { return s.Seen.Entries }),
-		rate("played events", func(s *step) float64 { return float64(s.Played.Events) }),
-		rate("played entries", func(s *step) float64 { return float64(s.Played.Entries) }))
+		rate("own entries", func(s *step) float64 { return s.Metrics.Entries }),
+		rate("played events", func(s *step) float64 { return float64(s.Playback.Events) }),
+		rate("played entries", func(s *step) float64 { return float64(s.Playback.Entries) }))
 }
 
-func costs(region string, cases [][]*step) report.Table {
+func cpuTable(region string, cases [][]*step) report.Table {
 	var columns []column
-	for _, part := range append(partsOf(region), clients, playing, "toxiproxy", meter.Stolen) {
-		columns = append(columns, column{part, "%.2f", func(s *step) float64 { return s.CPU[part].Seconds() / s.Took.Seconds() }, false})
+	for _, part := range append(processesOf(region), clientsProcess, playersProcess, "toxiproxy", meter.Stolen) {
+		columns = append(columns, column{part, "%.2f", func(s *step) float64 { return s.CPU[part].Seconds() / s.Elapsed.Seconds() }, false})
 	}
 	return table("Processors that each process keeps busy, without children that end within a step. Stolen: by other virtual machines of the host.", cases, columns...)
 }

@@ -26,25 +26,25 @@ type step struct {
 	Load     *measure.Report          `json:"load"`
 	Priority bool                     `json:"priority"` // whether the region's processes and clients had raised scheduling priority
 	CPU      map[string]time.Duration `json:"cpu_ns"`
-	Took     time.Duration            `json:"took_ns"` // wall time over which CPU was measured
-	Played   played                   `json:"played"`
-	Seen     seen                     `json:"seen"`
+	Elapsed  time.Duration            `json:"took_ns"` // wall time over which CPU was measured
+	Playback playbackStats            `json:"played"`
+	Metrics  regionMetrics            `json:"seen"`
 
 	seed     uint64
-	recorded map[string]tape // log to replay for each peer
+	recorded map[string]recordedLog // log to replay for each peer
 }
 
 // playbackStats summarises what all players published during a step.
-type played struct {
-	Events  int           `json:"events"`
-	Entries int           `json:"entries"`
-	Late    time.Duration `json:"late_p99_ns"`
+type playbackStats struct {
+	Events   int           `json:"events"`
+	Entries  int           `json:"entries"`
+	DelayP99 time.Duration `json:"late_p99_ns"`
 }
 
 // regionMetrics holds values from the region's /metrics for one step.
-type seen struct {
-	Entries float64 `json:"entries"`             // entries that the region shipped from its own log
-	Visible float64 `json:"visible_p99_seconds"` // seconds from a replayed commit to its merge, including link latency
+type regionMetrics struct {
+	Entries       float64 `json:"entries"`             // entries that the region shipped from its own log
+	VisibilityP99 float64 `json:"visible_p99_seconds"` // seconds from a replayed commit to its merge, including link latency
 }
 
 // generate sends a region's share of the step's writes to each address. All loads have the same keys.
@@ -62,12 +62,12 @@ func (s *step) generate(ctx context.Context, w *experiment.World, seed uint64, r
 
 // measure runs the step, and waits until the region has applied what was played.
 func (s *step) measure(ctx context.Context, w *experiment.World, players []*player) error {
-	region := w.Regions[measured(w.Topology).Name]
+	region := w.Regions[regionUnderTest(w.Topology).Name]
 	before, err := meter.Metrics(region)
 	if err != nil {
 		return err
 	}
-	if err := s.cost(ctx, w, players); err != nil {
+	if err := s.measureCPU(ctx, w, players); err != nil {
 		return err
 	}
 	if err := awaitApplied(ctx, w, players); err != nil {
@@ -75,7 +75,7 @@ func (s *step) measure(ctx context.Context, w *experiment.World, players []*play
 	}
 	after, err := meter.Metrics(region)
 	const entries = "pangea_shipper_entries_total"
-	s.Seen = seen{after.Sum(entries, nil) - before.Sum(entries, nil), visibility(after).Since(visibility(before)).Quantile(0.99)}
+	s.Metrics = regionMetrics{after.Sum(entries, nil) - before.Sum(entries, nil), visibility(after).Since(visibility(before)).Quantile(0.99)}
 	return err
 }
 
@@ -87,13 +87,13 @@ func visibility(metrics scrape.Metrics) (h scrape.Histogram) {
 }
 
 // measureCPU runs the load and records the CPU time of all processes.
-func (s *step) cost(ctx context.Context, w *experiment.World, players []*player) error {
+func (s *step) measureCPU(ctx context.Context, w *experiment.World, players []*player) error {
 	pids, err := w.Processes.Pids()
 	if err != nil {
 		return err
 	}
-	pids[playing], s.Priority = os.Getpid(), true
-	for _, part := range partsOf(measured(w.Topology).Name) {
+	pids[playersProcess], s.Priority = os.Getpid(), true
+	for _, part := range processesOf(regionUnderTest(w.Topology).Name) {
 		if pids[part] == 0 {
 			return fmt.Errorf("%s has ended", part)
 		}
@@ -106,33 +106,33 @@ func (s *step) cost(ctx context.Context, w *experiment.World, players []*player)
 		return err
 	})
 	if err == nil {
-		s.Took, s.Load, s.CPU[clients] = time.Since(begun), result.Report, result.CPU
+		s.Elapsed, s.Load, s.CPU[clientsProcess] = time.Since(begun), result.Report, result.CPU
 	}
 	return err
 }
 
-// partsOf lists the processes that a region's own machine would run.
-func partsOf(region string) []string {
+// processesOf lists the processes that a region's own machine would run.
+func processesOf(region string) []string {
 	return []string{"region-" + region, "postgres-" + region, "router-" + region}
 }
 
 // Keys in step.CPU for processes that do not belong to the stack.
-const playing, clients = "players", "clients"
+const playersProcess, clientsProcess = "players", "clients"
 
 // load replays the recorded logs while the region's clients send their operations.
 func (s *step) load(ctx context.Context, w *experiment.World, players []*player) (result *gen.Result, err error) {
 	all, ctx := errgroup.WithContext(ctx)
 	late := make([][]time.Duration, len(players))
 	for i, p := range players {
-		s.Played.Events += s.recorded[p.name].events()
+		s.Playback.Events += s.recorded[p.name].events()
 		all.Go(func() (err error) {
 			late[i], err = p.play(ctx, s.recorded[p.name])
 			return err
 		})
 	}
-	address := measured(w.Topology).HTTP
+	address := regionUnderTest(w.Topology).HTTP
 	if s.Routed {
-		address = measured(w.Topology).Router
+		address = regionUnderTest(w.Topology).Router
 	}
 	all.Go(func() (err error) {
 		result, err = s.generate(ctx, w, s.seed+1, 50, address)
@@ -140,7 +140,7 @@ func (s *step) load(ctx context.Context, w *experiment.World, players []*player)
 	})
 	err = all.Wait()
 	if each := slices.Sorted(slices.Values(slices.Concat(late...))); len(each) > 0 {
-		s.Played.Entries, s.Played.Late = len(each), each[len(each)*99/100]
+		s.Playback.Entries, s.Playback.DelayP99 = len(each), each[len(each)*99/100]
 	}
 	return result, err
 }

@@ -32,7 +32,7 @@ func withPlayers(ctx context.Context, w *experiment.World, do func(context.Conte
 	all, ctx := errgroup.WithContext(ctx)
 	var players []*player
 	for _, peer := range w.Topology.Regions[1:] {
-		p, err := replace(ctx, w, peer, filepath.Join(dir, peer.Name))
+		p, err := replacePeer(ctx, w, peer, filepath.Join(dir, peer.Name))
 		if err != nil {
 			stop()
 			return errors.Join(fmt.Errorf("replace %s by a player: %w", peer.Name, err), all.Wait())
@@ -59,7 +59,7 @@ func finishSwap(ctx context.Context, w *experiment.World) error {
 			return err
 		}
 	}
-	if why := peerTrouble(ctx, w); why != "" {
+	if why := diagnosePlayers(ctx, w); why != "" {
 		return errors.New("the region does not accept the players as its peers: " + why)
 	}
 	return nil
@@ -67,7 +67,7 @@ func finishSwap(ctx context.Context, w *experiment.World) error {
 
 // replacePeer kills peer right after its next report, and starts a player that continues from that report. The gap must
 // be shorter than position.Absent, or the region would start an election.
-func replace(ctx context.Context, w *experiment.World, peer topology.Region, dir string) (*player, error) {
+func replacePeer(ctx context.Context, w *experiment.World, peer topology.Region, dir string) (*player, error) {
 	last, err := nextReport(ctx, peer)
 	if err != nil {
 		return nil, err
@@ -86,7 +86,7 @@ func replace(ctx context.Context, w *experiment.World, peer topology.Region, dir
 		return nil, errors.Join(err, server.Close())
 	}
 	last.Checksums = map[crdt.Origin]region.Checksum{}
-	return &player{name: peer.Name, server: server, urgent: make(chan struct{}, 1), report: last}, nil
+	return &player{name: peer.Name, server: server, reportNow: make(chan struct{}, 1), report: last}, nil
 }
 
 func nextReport(ctx context.Context, of topology.Region) (region.Report, error) {
@@ -113,14 +113,14 @@ func nextReport(ctx context.Context, of topology.Region) (region.Report, error) 
 
 // listen receives the region's reports and its log through the link, until ctx ends.
 func (p *player) listen(ctx context.Context, world *topology.Topology) error {
-	name := measured(world).Name
+	name := regionUnderTest(world).Name
 	link, err := dial(ctx, stream.PeerConfig{Self: p.name, Name: name, Address: world.Address(p.name, name, topology.NATS), OnReport: p.hear})
 	if err != nil {
 		return err
 	}
 	defer link.Close()
 	for {
-		if err := p.follow(ctx, link); ctx.Err() != nil {
+		if err := p.followLog(ctx, link); ctx.Err() != nil {
 			return nil
 		} else if !errors.Is(err, stream.ErrHeartbeat) && !errors.Is(err, stream.ErrLinkLost) {
 			return fmt.Errorf("%s reads the region's log: %w", p.name, err)
@@ -133,10 +133,10 @@ func (p *player) listen(ctx context.Context, world *topology.Topology) error {
 }
 
 // diagnosePlayers returns "" if the region treats the players as healthy peers, and otherwise describes the symptom.
-func peerTrouble(ctx context.Context, w *experiment.World) string {
+func diagnosePlayers(ctx context.Context, w *experiment.World) string {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	base, write := "http://"+measured(w.Topology).HTTP, request.Add("alone", 1)
+	base, write := "http://"+regionUnderTest(w.Topology).HTTP, request.Add("alone", 1)
 	write.Ack, write.Wait = "all", 10
 	if _, err := request.Do(ctx, request.DirectClient(), base, write); err != nil {
 		return "a write with X-Ack: all fails: " + err.Error()
@@ -160,12 +160,12 @@ func peerTrouble(ctx context.Context, w *experiment.World) string {
 func awaitApplied(ctx context.Context, w *experiment.World, players []*player) error {
 	played := crdt.Vector{}
 	for _, p := range players {
-		r := p.snapshot()
+		r := p.currentReport()
 		played[r.Origin] = r.Head.Seq
 	}
 	var applied crdt.Vector
 	err := experiment.PollUntil(ctx, patience, 10*time.Millisecond, func() (done bool, err error) {
-		applied, err = w.Applied(measured(w.Topology).Name)
+		applied, err = w.Applied(regionUnderTest(w.Topology).Name)
 		return applied.Covers(played), err
 	})
 	if err != nil {

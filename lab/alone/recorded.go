@@ -14,12 +14,12 @@ import (
 )
 
 // recordedLog holds the entries that a peer appended to its log during one step.
-type tape struct {
-	begun   time.Time // when the load began
+type recordedLog struct {
+	started time.Time // when the load began
 	entries []*region.Entry
 }
 
-func (t tape) events() (n int) {
+func (t recordedLog) events() (n int) {
 	for _, e := range t.entries {
 		n += len(e.Events)
 	}
@@ -30,7 +30,7 @@ func (t tape) events() (n int) {
 const patience = 30 * time.Second
 
 // recordPeerLogs sends each step's load to the peers, and stores the resulting log entries in the step.
-func recordTapes(ctx context.Context, w *experiment.World, steps []*step) error {
+func recordPeerLogs(ctx context.Context, w *experiment.World, steps []*step) error {
 	peers := w.Topology.Regions[1:]
 	var addresses []string
 	for _, peer := range peers {
@@ -49,13 +49,13 @@ func recordTapes(ctx context.Context, w *experiment.World, steps []*step) error 
 		if _, err := w.AwaitReplication(ctx); err != nil {
 			return err
 		}
-		s.recorded = map[string]tape{}
+		s.recorded = map[string]recordedLog{}
 		for _, peer := range peers {
 			entries, err := readLog(ctx, peer, read)
 			if err != nil {
 				return fmt.Errorf("read the log of %s: %w", peer.Name, err)
 			}
-			s.recorded[peer.Name] = tape{result.Started, entries}
+			s.recorded[peer.Name] = recordedLog{result.Started, entries}
 		}
 	}
 	return nil
@@ -80,7 +80,7 @@ func readLog(ctx context.Context, of topology.Region, read crdt.Vector) (entries
 	}
 	defer session.Close()
 	for ; read[state.Origin] < state.Last; read[state.Origin]++ {
-		e, err := next(session, read[state.Origin]+1)
+		e, err := nextEntry(session, read[state.Origin]+1)
 		if err != nil {
 			return nil, err
 		}
@@ -89,8 +89,8 @@ func readLog(ctx context.Context, of topology.Region, read crdt.Vector) (entries
 	return entries, nil
 }
 
-// next waits for the next entry of a session, which must have the number seq.
-func next(session *stream.Session, seq uint64) (*region.Entry, error) {
+// nextEntry waits for the next entry of a session, which must have the number seq.
+func nextEntry(session *stream.Session, seq uint64) (*region.Entry, error) {
 	for {
 		m, ok, err := session.Next(patience)
 		switch {
