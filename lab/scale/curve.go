@@ -38,7 +38,7 @@ func curves(world *topology.Topology, load load.Load, rates []float64, rows, val
 	regions := curve{name: "regions", title: "the number of regions", axis: report.Axis{Label: "regions"}}
 	for n := 1; n <= len(world.Regions); n++ {
 		s := at(float64(n))
-		s.world = first(world, n)
+		s.world = firstRegions(world, n)
 		regions.settings = append(regions.settings, s)
 	}
 	present := curve{name: "rows", title: "the rows that are present", axis: report.Axis{Label: "rows", Log: true}}
@@ -57,7 +57,7 @@ func curves(world *topology.Topology, load load.Load, rates []float64, rows, val
 }
 
 // selectCurves returns the named curves, or all if names is empty.
-func choose(all []curve, names []string) ([]curve, error) {
+func selectCurves(all []curve, names []string) ([]curve, error) {
 	var known []string
 	for _, c := range all {
 		known = append(known, c.name)
@@ -71,7 +71,7 @@ func choose(all []curve, names []string) ([]curve, error) {
 }
 
 // firstRegions returns a copy of world with only its first n regions, which divide the handle shards evenly.
-func first(world *topology.Topology, n int) *topology.Topology {
+func firstRegions(world *topology.Topology, n int) *topology.Topology {
 	w := *world
 	w.Regions = world.Regions[:n]
 	names := w.Names()

@@ -15,20 +15,20 @@ import (
 )
 
 // rowsPerBatch is the number of rows that populate writes per request.
-const atOnce = 1000
+const rowsPerBatch = 1000
 
 // populate writes the keys 1 to n, divided evenly among the regions, and waits for replication.
-func fill(ctx context.Context, w *experiment.World, n int) error {
+func populate(ctx context.Context, w *experiment.World, n int) error {
 	if n == 0 {
 		return nil
 	}
-	bar := progress.Start(w.Out(), "thousand rows written", (n+atOnce-1)/atOnce)
+	bar := progress.Start(w.Out(), "thousand rows written", (n+rowsPerBatch-1)/rowsPerBatch)
 	defer bar.End()
 	filling, one := errgroup.WithContext(ctx)
 	names := w.Topology.Names()
 	for i, name := range names {
 		from, to := 1+i*n/len(names), (i+1)*n/len(names)
-		filling.Go(func() error { return put(one, w.Regions[name], from, to, bar.Step) })
+		filling.Go(func() error { return putRange(one, w.Regions[name], from, to, bar.Step) })
 	}
 	if err := filling.Wait(); err != nil {
 		return err
@@ -38,13 +38,13 @@ func fill(ctx context.Context, w *experiment.World, n int) error {
 }
 
 // putRange writes the keys in the inclusive range [from, to], and calls written after each batch.
-func put(ctx context.Context, region *client.Client, from, to int, written func()) error {
+func putRange(ctx context.Context, region *client.Client, from, to int, written func()) error {
 	var lines, answer bytes.Buffer
-	for ; from <= to; from += atOnce {
+	for ; from <= to; from += rowsPerBatch {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
-		last := min(to, from+atOnce-1)
+		last := min(to, from+rowsPerBatch-1)
 		lines.Reset()
 		for key := from; key <= last; key++ {
 			fmt.Fprintf(&lines, `{"op":"profile.put","key":"%d","value":0}`+"\n", key)

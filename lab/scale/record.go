@@ -10,13 +10,13 @@ import (
 	"github.com/pangea-db/pangea/lab/trend"
 )
 
-func record(c curve, points []*point, steady float64) *report.Record {
+func buildRecord(c curve, points []*point, steady float64) *report.Record {
 	r := &report.Record{
 		Name: "scale-" + c.name, Title: "Throughput and latency against " + c.title,
 		Description: fmt.Sprintf("Each point is a fresh stack, measured %d times by trials of %v, with wrk straight at the regions. Throughput is of a load "+
 			"without a pace, unless the rate is what changes. The latency is that of an open loop of 100 operations/s beside a load of "+
 			"%.0f writes/s, or of the rate that changes.", len(points[0].Peak), points[0].Peak[0].Load.Duration, steady),
-		Tables: []report.Table{figures(c, points)}, Charts: charts(c, points), Figures: points,
+		Tables: []report.Table{resultsTable(c, points)}, Charts: charts(c, points), Figures: points,
 	}
 	var trials []*load.Trial
 	var differ []string
@@ -33,13 +33,13 @@ func record(c curve, points []*point, steady float64) *report.Record {
 	return r
 }
 
-func figures(c curve, points []*point) report.Table {
+func resultsTable(c curve, points []*point) report.Table {
 	t := report.Table{
 		Caption: "Medians of all rounds (and their spread).",
 		Header:  []string{c.axis.Label, "writes/s", "write p99 ms", "read p99 ms", "visible everywhere p50 ms", "drained in 2 s"},
 	}
 	for _, p := range points {
-		drained, latency := 0, p.latency()
+		drained, latency := 0, p.latencyTrials()
 		for _, trial := range latency {
 			if trial.Drained() {
 				drained++
@@ -65,8 +65,8 @@ func charts(c curve, points []*point) []report.Chart {
 			curve("highest", func(p *point) float64 { return peak(p).Max }),
 		}},
 		{Title: "Latency in the client's region", X: c.axis, Y: report.Axis{Label: "ms, p99", Log: true}, Curves: []report.Curve{
-			curve("write", func(p *point) float64 { return trend.SummariseBy(p.latency(), (*load.Trial).WriteP99).Median }),
-			curve("read", func(p *point) float64 { return trend.SummariseBy(p.latency(), (*load.Trial).ReadP99).Median }),
+			curve("write", func(p *point) float64 { return trend.SummariseBy(p.latencyTrials(), (*load.Trial).WriteP99).Median }),
+			curve("read", func(p *point) float64 { return trend.SummariseBy(p.latencyTrials(), (*load.Trial).ReadP99).Median }),
 		}},
 	}
 }

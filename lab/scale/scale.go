@@ -63,7 +63,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	if err != nil {
 		return err
 	}
-	chosen, err := choose(curves(l.BaseTopology(), asked, l.FloatSlice("rates"), l.IntSlice("rows"), l.IntSlice("values")), l.StringSlice("curve"))
+	chosen, err := selectCurves(curves(l.BaseTopology(), asked, l.FloatSlice("rates"), l.IntSlice("rows"), l.IntSlice("values")), l.StringSlice("curve"))
 	if err != nil {
 		return err
 	}
@@ -84,7 +84,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 				return fmt.Errorf("%s %.0f: %w", c.axis.Label, at.x, err)
 			}
 		}
-		broken = append(broken, l.SaveRecord(record(c, points, l.Float("steady"))))
+		broken = append(broken, l.SaveRecord(buildRecord(c, points, l.Float("steady"))))
 	}
 	return errors.Join(broken...)
 }
@@ -100,7 +100,7 @@ type point struct {
 
 func measure(ctx context.Context, w *experiment.World, at setting) (*point, error) {
 	p := &point{X: at.x, Rows: at.rows}
-	if err := fill(ctx, w, at.rows); err != nil {
+	if err := populate(ctx, w, at.rows); err != nil {
 		return p, fmt.Errorf("write %d rows: %w", at.rows, err)
 	}
 	try := func(rate float64) (*load.Trial, error) {
@@ -130,7 +130,7 @@ func measure(ctx context.Context, w *experiment.World, at setting) (*point, erro
 }
 
 // latencyTrials returns the trials from which the point's latency is taken.
-func (p *point) latency() []*load.Trial {
+func (p *point) latencyTrials() []*load.Trial {
 	if len(p.Steady) == 0 {
 		return p.Peak
 	}

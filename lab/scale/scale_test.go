@@ -21,7 +21,7 @@ func TestFirst_IsAWorld(t *testing.T) {
 		t.Fatal(err)
 	}
 	for n := 1; n <= len(world.Regions); n++ {
-		w := first(world, n)
+		w := firstRegions(world, n)
 		if err := w.Validate(); err != nil {
 			t.Errorf("%d regions: %v", n, err)
 		}
@@ -42,9 +42,9 @@ func TestPut(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	const rows = 2*atOnce + 17
+	const rows = 2*rowsPerBatch + 17
 	requests := 0
-	if err := put(t.Context(), c, 1, rows, func() { requests++ }); err != nil {
+	if err := putRange(t.Context(), c, 1, rows, func() { requests++ }); err != nil {
 		t.Fatal(err)
 	}
 	if got := w.Digest(t, "us").Classes["profile"].Rows; got != rows || requests != 3 {
@@ -54,11 +54,11 @@ func TestPut(t *testing.T) {
 	w.OK(t, "us", "GET", "/profile/2017", "")
 	cancelled, cancel := context.WithCancel(t.Context())
 	cancel()
-	if err := put(cancelled, c, 1, rows, func() {}); err == nil {
+	if err := putRange(cancelled, c, 1, rows, func() {}); err == nil {
 		t.Error("it went on after the end")
 	}
 	w.Stop(t, "us")
-	if err := put(t.Context(), c, 1, 1, func() {}); err == nil {
+	if err := putRange(t.Context(), c, 1, 1, func() {}); err == nil {
 		t.Error("nobody was there, and it was no error")
 	}
 }
@@ -72,7 +72,7 @@ func TestCurves(t *testing.T) {
 			t.Errorf("%s: got %+v, want %+v", all[i].name, last, want)
 		}
 	}
-	if chosen, err := choose(all, []string{"rows"}); err != nil || len(chosen) != 1 || chosen[0].name != "rows" {
+	if chosen, err := selectCurves(all, []string{"rows"}); err != nil || len(chosen) != 1 || chosen[0].name != "rows" {
 		t.Errorf("got %v, %v", chosen, err)
 	}
 }
@@ -85,11 +85,11 @@ func TestRecord(t *testing.T) {
 		{X: 10, Rows: 10, Peak: []*load.Trial{trial(900)}, Steady: []*load.Trial{trial(100)}},
 		{X: 1000, Rows: 1000, Peak: []*load.Trial{trial(800)}, Steady: []*load.Trial{trial(100)}},
 	}
-	r := record(curve{name: "rows"}, points, 100)
+	r := buildRecord(curve{name: "rows"}, points, 100)
 	reporttest.WantBroken(t, r)
 	if r.Writes != 1050 || r.Name != "scale-rows" || r.Charts[0].Curves[0].Points[1] != (report.XY{X: 1000, Y: 800}) {
 		t.Errorf("got %s, %d writes and %+v", r.Name, r.Writes, r.Charts[0].Curves[0])
 	}
 	points[1].Steady[0].Failed, points[0].Difference = 1, "they differ"
-	reporttest.WantBroken(t, record(curve{name: "rows"}, points, 100), "every write is acknowledged", "all regions hold the same at the end of each point")
+	reporttest.WantBroken(t, buildRecord(curve{name: "rows"}, points, 100), "every write is acknowledged", "all regions hold the same at the end of each point")
 }
