@@ -62,7 +62,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	world := *l.BaseTopology()
 	world.Relay.Enabled = false
 	f := &finding{From: l.String("from"), To: l.String("to")}
-	if err := linked(&world, f.From, f.To); err != nil {
+	if err := validateLink(&world, f.From, f.To); err != nil {
 		return err
 	}
 	asked, err := load.FromFlags(ctx, l)
@@ -77,7 +77,7 @@ func run(ctx context.Context, l *experiment.Lab) error {
 }
 
 // validateLink returns an error unless from and to are two different regions of world.
-func linked(world *topology.Topology, from, to string) error {
+func validateLink(world *topology.Topology, from, to string) error {
 	_, err := world.Region(from)
 	_, other := world.Region(to)
 	if from == to && err == nil {
@@ -96,18 +96,18 @@ type finding struct {
 }
 
 func (f *finding) measure(ctx context.Context, w *experiment.World, rounds int) error {
-	log, err := openLog(w, f.From)
+	log, err := openLogMonitor(w, f.From)
 	if err != nil {
 		return err
 	}
 	defer log.close()
 	for i := range rounds {
 		w.Logf("round %d of %d: %s no longer reads %s, to which %s go for %v", i+1, rounds, f.To, f.From, f.Load.DescribeRate(), f.Load.Duration)
-		r, err := f.round(ctx, w, log)
+		r, err := f.runRound(ctx, w, log)
 		if err != nil {
 			return fmt.Errorf("round %d: %w", i+1, err)
 		}
-		w.Logf("%s has all after %.1f s: %.0f events/s, and %.0f once they came", f.To, r.took(), r.speed(), r.flow())
+		w.Logf("%s has all after %.1f s: %.0f events/s, and %.0f once they came", f.To, r.catchUpSeconds(), r.overallRate(), r.transferRate())
 		f.Rounds = append(f.Rounds, r)
 		f.Load.Seed++
 	}

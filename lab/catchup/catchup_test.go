@@ -86,12 +86,12 @@ func TestRun_RefusesAFigureOfTwoLinks(t *testing.T) {
 
 func TestRound_Speeds(t *testing.T) {
 	r := &round{Events: 1000, Missing: []trend.Point{{At: 0, Value: 1000}, {At: 1, Value: 1000}, {At: 2, Value: 1000}, {At: 3, Value: 900}, {At: 7, Value: 0}}}
-	if r.idle() != 2 || r.took() != 7 || r.speed() != 1000./7 || r.flow() != 200 {
-		t.Errorf("idle %v, took %v, %v and %v events/s", r.idle(), r.took(), r.speed(), r.flow())
+	if r.idleSeconds() != 2 || r.catchUpSeconds() != 7 || r.overallRate() != 1000./7 || r.transferRate() != 200 {
+		t.Errorf("idle %v, took %v, %v and %v events/s", r.idleSeconds(), r.catchUpSeconds(), r.overallRate(), r.transferRate())
 	}
 	r.Missing = []trend.Point{{At: 0, Value: 1000}, {At: 0.5, Value: 0}}
-	if r.idle() != 0 || r.speed() != 2000 || r.flow() != 2000 {
-		t.Errorf("at once: idle %v, %v and %v events/s", r.idle(), r.speed(), r.flow())
+	if r.idleSeconds() != 0 || r.overallRate() != 2000 || r.transferRate() != 2000 {
+		t.Errorf("at once: idle %v, %v and %v events/s", r.idleSeconds(), r.overallRate(), r.transferRate())
 	}
 }
 
@@ -137,11 +137,11 @@ func TestLinked_RefusesWhatHasNoLink(t *testing.T) {
 	for want, ends := range map[string][2]string{
 		`unknown region "mars"`: {"mars", "eu"}, `unknown region ""`: {"us", ""}, "no link to itself": {"us", "us"},
 	} {
-		if err := linked(world, ends[0], ends[1]); err == nil || !strings.Contains(err.Error(), want) {
+		if err := validateLink(world, ends[0], ends[1]); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
 	}
-	if err := linked(world, "us", "eu"); err != nil {
+	if err := validateLink(world, "us", "eu"); err != nil {
 		t.Error(err)
 	}
 }

@@ -9,16 +9,16 @@ import (
 )
 
 // logMonitor reads from each region's database how far the log of origin has been applied.
-type log struct {
+type logMonitor struct {
 	origin    string
 	databases map[string]*sql.DB
 }
 
-// reach is how far a log has been applied.
-type reach struct{ entries, events uint64 }
+// logPosition is how far a log has been applied.
+type logPosition struct{ entries, events uint64 }
 
-func openLog(w *experiment.World, origin string) (*log, error) {
-	l := &log{origin: origin, databases: map[string]*sql.DB{}}
+func openLogMonitor(w *experiment.World, origin string) (*logMonitor, error) {
+	l := &logMonitor{origin: origin, databases: map[string]*sql.DB{}}
 	for _, region := range w.Topology.Names() {
 		db, err := w.Databases.Database(region)
 		if err != nil {
@@ -30,17 +30,17 @@ func openLog(w *experiment.World, origin string) (*log, error) {
 	return l, nil
 }
 
-func (l *log) close() {
+func (l *logMonitor) close() {
 	for _, db := range l.databases {
 		_ = db.Close() // nothing was written
 	}
 }
 
 // positionIn returns how far region has applied the log, summed over all its epochs (us, us.2 and so on).
-func (l *log) in(ctx context.Context, region string) (r reach, err error) {
+func (l *logMonitor) positionIn(ctx context.Context, region string) (r logPosition, err error) {
 	const reached = `SELECT coalesce(sum(applied), 0), coalesce(sum(writes), 0) FROM vector WHERE split_part(origin, '.', 1) = $1`
 	if err := l.databases[region].QueryRowContext(ctx, reached, l.origin).Scan(&r.entries, &r.events); err != nil {
-		return reach{}, fmt.Errorf("read how far the log of %s is in %s: %w", l.origin, region, err)
+		return logPosition{}, fmt.Errorf("read how far the log of %s is in %s: %w", l.origin, region, err)
 	}
 	return r, nil
 }

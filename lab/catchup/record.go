@@ -11,15 +11,15 @@ import (
 
 const (
 	// The required and the desired catch-up rate of a link, in events per second.
-	least, aim = 30_000, 100_000
+	minEventRate, targetEventRate = 30_000, 100_000
 	// minBacklog is the smallest backlog, in events, for which the catch-up rate is checked. With fewer events, the
 	// time to reconnect distorts the rate.
-	enough = 10 * least
+	minBacklog = 10 * minEventRate
 )
 
 func (f *finding) record() *report.Record {
 	r := &report.Record{
-		Title: fmt.Sprintf("Catching up over the link from %s to %s", f.From, f.To), Description: f.about(),
+		Title: fmt.Sprintf("Catching up over the link from %s to %s", f.From, f.To), Description: f.description(),
 		Tables: []report.Table{table(f.Rounds)}, Charts: []report.Chart{f.chart()}, Figures: f,
 	}
 	failed, slowest := uint64(0), math.Inf(1)
@@ -30,20 +30,20 @@ func (f *finding) record() *report.Record {
 	}
 	load.ClaimNoFailures(r, failed)
 	load.ClaimRate(r, f.Load.Rate, slowest, " in every round", "%.0f/s at worst")
-	if f.Load.Rate*f.Load.Duration.Seconds() >= enough {
-		speed := trend.SummariseBy(f.Rounds, (*round).speed)
-		r.ClaimTiming(speed.Median >= least, fmt.Sprintf("%s applies at least %d events/s from the heal on, in the median", f.To, least), "%s", speed.FormatRange("%.0f"))
+	if f.Load.Rate*f.Load.Duration.Seconds() >= minBacklog {
+		speed := trend.SummariseBy(f.Rounds, (*round).overallRate)
+		r.ClaimTiming(speed.Median >= minEventRate, fmt.Sprintf("%s applies at least %d events/s from the heal on, in the median", f.To, minEventRate), "%s", speed.FormatRange("%.0f"))
 	}
 	r.Group("").ClaimConverged(f.Difference)
 	return r
 }
 
-func (f *finding) about() string {
+func (f *finding) description() string {
 	return fmt.Sprintf("A fresh stack without the relay, which would carry the log of %[1]s to %[2]s around the cut. In each round the link by which "+
 		"%[2]s reads it is cut, and %[1]s alone is written to: %[3]s for %[4]v, by wrk. When its log is at rest and all others have it, the link is "+
 		"healed, and nobody writes. Each 100 ms it is asked how many events the database of %[2]s lacks. The first figure counts from the heal on; the second "+
 		"leaves out the time until anything came, in which the link is connected anew. The aim is %[5]d events/s.",
-		f.From, f.To, f.Load.DescribeRate(), f.Load.Duration, aim)
+		f.From, f.To, f.Load.DescribeRate(), f.Load.Duration, targetEventRate)
 }
 
 func table(rounds []*round) report.Table {
@@ -59,10 +59,10 @@ func table(rounds []*round) report.Table {
 		{"writes/s", "%.0f", func(r *round) float64 { return r.Load.Rate() }},
 		{"backlog events", "%.0f", func(r *round) float64 { return float64(r.Events) }},
 		{"entries", "%.0f", func(r *round) float64 { return float64(r.Entries) }},
-		{"nothing came for s", "%.2f", (*round).idle},
-		{"all there after s", "%.2f", (*round).took},
-		{"events/s from the heal", "%.0f", (*round).speed},
-		{"events/s once they came", "%.0f", (*round).flow},
+		{"nothing came for s", "%.2f", (*round).idleSeconds},
+		{"all there after s", "%.2f", (*round).catchUpSeconds},
+		{"events/s from the heal", "%.0f", (*round).overallRate},
+		{"events/s once they came", "%.0f", (*round).transferRate},
 	} {
 		t.Header = append(t.Header, column.name)
 		for i, r := range rounds {

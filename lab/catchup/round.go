@@ -14,9 +14,9 @@ import (
 )
 
 const (
-	lookEvery = 100 * time.Millisecond
+	pollInterval = 100 * time.Millisecond
 	// quietPeriod is how long a log must stop growing to count as quiescent.
-	still = time.Second
+	quietPeriod = time.Second
 	// waitTimeout limits the waits for quiescence and for the catch-up. A longer load extends the second wait.
 	patience = 2 * time.Minute
 )
@@ -30,10 +30,10 @@ type round struct {
 }
 
 // catchUpSeconds returns the time from healing until the backlog was empty.
-func (r *round) took() float64 { return r.Missing[len(r.Missing)-1].At }
+func (r *round) catchUpSeconds() float64 { return r.Missing[len(r.Missing)-1].At }
 
 // idleSeconds returns the time from healing until the last sample that showed no progress.
-func (r *round) idle() (last float64) {
+func (r *round) idleSeconds() (last float64) {
 	for _, p := range r.Missing {
 		if p.Value < r.Missing[0].Value {
 			break
@@ -44,14 +44,16 @@ func (r *round) idle() (last float64) {
 }
 
 // overallRate returns the events applied per second, counted from healing.
-func (r *round) speed() float64 { return float64(r.Events) / r.took() }
+func (r *round) overallRate() float64 { return float64(r.Events) / r.catchUpSeconds() }
 
 // transferRate returns the events applied per second, excluding the idle time before the first event arrived.
-func (r *round) flow() float64 { return float64(r.Events) / (r.took() - r.idle()) }
+func (r *round) transferRate() float64 {
+	return float64(r.Events) / (r.catchUpSeconds() - r.idleSeconds())
+}
 
 // runRound cuts the link, builds up a backlog, heals the link, and measures the catch-up.
-func (f *finding) round(ctx context.Context, w *experiment.World, log *log) (*round, error) {
-	had, err := log.in(ctx, f.To)
+func (f *finding) runRound(ctx context.Context, w *experiment.World, log *logMonitor) (*round, error) {
+	had, err := log.positionIn(ctx, f.To)
 	if err != nil {
 		return nil, err
 	}
@@ -70,11 +72,11 @@ func (f *finding) round(ctx context.Context, w *experiment.World, log *log) (*ro
 	if err != nil {
 		return nil, err
 	}
-	head, err := f.rest(ctx, w, log)
+	head, err := f.awaitQuiescence(ctx, w, log)
 	if err != nil {
 		return nil, err
 	}
-	at, err := log.in(ctx, f.To)
+	at, err := log.positionIn(ctx, f.To)
 	switch {
 	case err != nil:
 		return nil, err
@@ -90,20 +92,20 @@ func (f *finding) round(ctx context.Context, w *experiment.World, log *log) (*ro
 
 // awaitQuiescence waits until the log has stopped growing and every region except the partitioned one has applied it.
 // It returns the head of the log.
-func (f *finding) rest(ctx context.Context, w *experiment.World, log *log) (head reach, err error) {
+func (f *finding) awaitQuiescence(ctx context.Context, w *experiment.World, log *logMonitor) (head logPosition, err error) {
 	var since time.Time
-	err = experiment.PollUntil(ctx, patience, lookEvery, func() (bool, error) {
-		now, err := log.in(ctx, f.From)
+	err = experiment.PollUntil(ctx, patience, pollInterval, func() (bool, error) {
+		now, err := log.positionIn(ctx, f.From)
 		if err != nil || now != head {
 			head, since = now, time.Now()
 			return false, err
 		}
 		for _, name := range w.Topology.Peers(f.From) {
-			if at, err := log.in(ctx, name); name != f.To && (err != nil || at != head) {
+			if at, err := log.positionIn(ctx, name); name != f.To && (err != nil || at != head) {
 				return false, err
 			}
 		}
-		return time.Since(since) >= still, nil
+		return time.Since(since) >= quietPeriod, nil
 	})
 	if errors.Is(err, context.DeadlineExceeded) {
 		err = fmt.Errorf("the log of %s is not at rest, or not everywhere else, %v after the load", f.From, patience)
@@ -112,15 +114,15 @@ func (f *finding) rest(ctx context.Context, w *experiment.World, log *log) (head
 }
 
 // drain heals the link and samples the backlog until it is empty.
-func (f *finding) drain(ctx context.Context, network *links.Network, log *log, head reach, r *round) error {
+func (f *finding) drain(ctx context.Context, network *links.Network, log *logMonitor, head logPosition, r *round) error {
 	healed, missing := time.Now(), r.Events
 	r.Missing = []trend.Point{{Value: float64(missing)}}
 	if err := network.Heal(ctx, f.From, f.To); err != nil {
 		return err
 	}
 	limit := max(patience, f.Load.Duration)
-	err := experiment.PollUntil(ctx, limit, lookEvery, func() (bool, error) {
-		at, err := log.in(ctx, f.To)
+	err := experiment.PollUntil(ctx, limit, pollInterval, func() (bool, error) {
+		at, err := log.positionIn(ctx, f.To)
 		if err != nil {
 			return false, err
 		}
