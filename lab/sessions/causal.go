@@ -64,28 +64,28 @@ func runCausal(ctx context.Context, l *experiment.Lab) error {
 		}
 		worlds = append(worlds, &w)
 	}
-	findings, err := experiment.Measure(ctx, l, worlds, measureCauses)
+	findings, err := experiment.Measure(ctx, l, worlds, measureCausality)
 	if err != nil {
 		return err
 	}
 	r := causalRecord(findings)
-	r.Network = report.Network{RTT: distances(l.BaseTopology()), Jitter: l.BaseTopology().Jitter}
+	r.Network = report.Network{RTT: latencyMatrix(l.BaseTopology()), Jitter: l.BaseTopology().Jitter}
 	return l.SaveRecord(r)
 }
 
 // The region that writes A, the region that reads A and writes B, and the region in which both are read.
-const first, second, third = "us", "eu", "ap"
+const causeRegion, effectRegion, observerRegion = "us", "eu", "ap"
 
 // Round-trip times, chosen so that B reaches the observer long before A does.
-const near, far = 20 * time.Millisecond, 800 * time.Millisecond
+const nearRTT, farRTT = 20 * time.Millisecond, 800 * time.Millisecond
 
 // rtts returns the round-trip times between the three regions.
 func rtts() map[[2]string]time.Duration {
-	return map[[2]string]time.Duration{{first, second}: near, {second, third}: near, {first, third}: far}
+	return map[[2]string]time.Duration{{causeRegion, effectRegion}: nearRTT, {effectRegion, observerRegion}: nearRTT, {causeRegion, observerRegion}: farRTT}
 }
 
 // latencyMatrix returns the round-trip times of world, overridden by rtts.
-func distances(world *topology.Topology) map[string]time.Duration {
+func latencyMatrix(world *topology.Topology) map[string]time.Duration {
 	all := maps.Clone(world.RTT)
 	for pair, rtt := range rtts() {
 		delete(all, pair[1]+"-"+pair[0])
@@ -96,17 +96,17 @@ func distances(world *topology.Topology) map[string]time.Duration {
 
 // Finding holds the results of all pairs in one world, with the causal wait on or off.
 type Finding struct {
-	Wait        bool    `json:"wait"`
-	Sights      []Sight `json:"pairs"`
-	Planted     bool    `json:"planted"` // whether a deliberate inversion and resurrection were both detected
-	Removed     int     `json:"removed"`
-	Early       int     `json:"early"` // tag removals that the observer stored before the corresponding add
-	Resurrected int     `json:"resurrected"`
-	Difference  string  `json:"difference"` // how the regions' final states differ; empty if they are equal
+	CausalWait     bool          `json:"wait"`
+	Observations   []Observation `json:"pairs"`
+	SelfTestPassed bool          `json:"planted"` // whether a deliberate inversion and resurrection were both detected
+	Removed        int           `json:"removed"`
+	Reordered      int           `json:"early"` // tag removals that the observer stored before the corresponding add
+	Resurrected    int           `json:"resurrected"`
+	Difference     string        `json:"difference"` // how the regions' final states differ; empty if they are equal
 }
 
 // measureCausality runs all pairs and tag removals. Nothing else may load the world or change its latencies meanwhile.
-func measureCauses(ctx context.Context, w *experiment.World) (f *Finding, err error) {
+func measureCausality(ctx context.Context, w *experiment.World) (f *Finding, err error) {
 	network := w.Chaos().Network
 	defer func() { err = errors.Join(err, network.ResetLatency(context.WithoutCancel(ctx))) }()
 	for pair, rtt := range rtts() {
@@ -114,28 +114,28 @@ func measureCauses(ctx context.Context, w *experiment.World) (f *Finding, err er
 			return nil, err
 		}
 	}
-	p, n := places{w.Regions[first], w.Regions[second], w.Regions[third]}, w.Int("pairs")
-	f = &Finding{Wait: !w.Topology.Guards.CausalWaitOff()}
-	f.Sights = each(ctx, w, "pairs", n, func(i int) Sight { return p.play(ctx, pairAt(w.Seed(), i)) })
-	f.Planted = p.plant(ctx, pairAt(w.Seed(), n))
-	removals := each(ctx, w, "removals", max(1, n/10), func(i int) removal { return p.remove(ctx, removalAt(w.Seed(), i)) })
+	p, n := regionClients{w.Regions[causeRegion], w.Regions[effectRegion], w.Regions[observerRegion]}, w.Int("pairs")
+	f = &Finding{CausalWait: !w.Topology.Guards.CausalWaitOff()}
+	f.Observations = runPaced(ctx, w, "pairs", n, func(i int) Observation { return p.runPair(ctx, pairAt(w.Seed(), i)) })
+	f.SelfTestPassed = p.detectsInversion(ctx, pairAt(w.Seed(), n))
+	removals := runPaced(ctx, w, "removals", max(1, n/10), func(i int) removal { return p.remove(ctx, removalAt(w.Seed(), i)) })
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
 	if _, err := w.AwaitReplication(ctx); err != nil {
 		return nil, err
 	}
-	if err := f.check(p, removals); err != nil {
+	if err := f.countResurrections(p, removals); err != nil {
 		return nil, err
 	}
 	f.Difference = w.Difference(ctx)
-	f.Planted = f.Planted && p.plantAgain(removals)
+	f.SelfTestPassed = f.SelfTestPassed && p.detectsResurrection(removals)
 	return f, ctx.Err()
 }
 
 // runPaced starts do(0) to do(n-1) in goroutines at -rate, and returns the results of the calls that started before ctx
 // was cancelled.
-func each[T any](ctx context.Context, w *experiment.World, what string, n int, do func(int) T) []T {
+func runPaced[T any](ctx context.Context, w *experiment.World, what string, n int, do func(int) T) []T {
 	bar := progress.Start(w.Out(), what, n)
 	defer bar.End()
 	all, begun := make([]T, n), 0
@@ -164,7 +164,7 @@ func pairAt(seed uint64, i int) pair {
 }
 
 // Observation is what the observer region showed of one pair of writes, A and B.
-type Sight struct {
+type Observation struct {
 	A, B     workload.Class
 	Complete bool // every request succeeded, and B became visible
 	Inverted bool // B was shown without A
@@ -174,37 +174,37 @@ type Sight struct {
 }
 
 // regionClients holds a direct client for each of the three regions.
-type places struct{ first, second, third *client.Client }
+type regionClients struct{ cause, effect, observer *client.Client }
 
 // runPair writes A, waits until the effect region shows A, writes B there, and observes both writes.
-func (p places) play(ctx context.Context, at pair) Sight {
-	sight := Sight{A: at.a.class, B: at.b.class}
-	if !at.a.put(p.first) || !at.a.arrives(ctx, p.second) || !at.b.put(p.second) {
+func (p regionClients) runPair(ctx context.Context, at pair) Observation {
+	sight := Observation{A: at.a.class, B: at.b.class}
+	if !at.a.put(p.cause) || !at.a.awaitVisible(ctx, p.effect) || !at.b.put(p.effect) {
 		return sight
 	}
-	p.see(ctx, at, &sight)
-	if begun := time.Now(); sight.Inverted && at.a.arrives(ctx, p.third) {
+	p.observe(ctx, at, &sight)
+	if begun := time.Now(); sight.Inverted && at.a.awaitVisible(ctx, p.observer) {
 		sight.Alone = time.Since(begun)
 	}
 	return sight
 }
 
 // observe waits until the observer region shows B, and then checks whether it shows A.
-func (p places) see(ctx context.Context, at pair, sight *Sight) {
+func (p regionClients) observe(ctx context.Context, at pair, sight *Observation) {
 	answered := time.Now()
-	if !at.b.arrives(ctx, p.third) {
+	if !at.b.awaitVisible(ctx, p.observer) {
 		return
 	}
 	sight.Behind = time.Since(answered)
-	there, err := at.a.shown(p.third)
+	there, err := at.a.visibleAt(p.observer)
 	sight.Complete, sight.Inverted = err == nil, err == nil && !there
 }
 
 // detectsInversion is a self-test. It writes B without A, and reports whether observe detects the inversion.
-func (p places) plant(ctx context.Context, at pair) bool {
-	var sight Sight
-	if at.b.put(p.second) {
-		p.see(ctx, at, &sight)
+func (p regionClients) detectsInversion(ctx context.Context, at pair) bool {
+	var sight Observation
+	if at.b.put(p.effect) {
+		p.observe(ctx, at, &sight)
 	}
 	return sight.Inverted
 }

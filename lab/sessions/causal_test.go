@@ -11,9 +11,9 @@ import (
 )
 
 // sights are of pairs of which one in four is inverted, if any may be.
-func sights(wait bool) (all []Sight) {
+func sights(wait bool) (all []Observation) {
 	for i := range 100 {
-		s := Sight{A: workload.Tags, B: workload.Profile, Complete: true, Behind: time.Duration(100-i) * time.Millisecond}
+		s := Observation{A: workload.Tags, B: workload.Profile, Complete: true, Behind: time.Duration(100-i) * time.Millisecond}
 		if !wait && i%4 == 0 {
 			s.Inverted, s.Alone = true, time.Second
 		}
@@ -26,7 +26,7 @@ func sights(wait bool) (all []Sight) {
 func flawless() []*Finding {
 	var all []*Finding
 	for _, wait := range []bool{true, false} {
-		all = append(all, &Finding{Wait: wait, Sights: sights(wait), Planted: true, Removed: 10, Early: 9})
+		all = append(all, &Finding{CausalWait: wait, Observations: sights(wait), SelfTestPassed: true, Removed: 10, Reordered: 9})
 	}
 	return all
 }
@@ -34,12 +34,12 @@ func flawless() []*Finding {
 func TestCausal_Claims(t *testing.T) {
 	for want, spoil := range map[string]func(on, off *Finding){
 		"": func(_, _ *Finding) {},
-		"causal wait on: every pair comes through":                                                 func(on, _ *Finding) { on.Sights[0].Complete = false },
-		"causal wait on: no client sees an effect before its cause":                                func(on, _ *Finding) { on.Sights[0].Inverted = true },
-		"causal wait off: some clients see an effect before its cause":                             func(_, off *Finding) { off.Sights = sights(true) },
-		"causal wait on: a B whose A nobody wrote is found, and a tag that is added again":         func(on, _ *Finding) { on.Planted = false },
+		"causal wait on: every pair comes through":                                                 func(on, _ *Finding) { on.Observations[0].Complete = false },
+		"causal wait on: no client sees an effect before its cause":                                func(on, _ *Finding) { on.Observations[0].Inverted = true },
+		"causal wait off: some clients see an effect before its cause":                             func(_, off *Finding) { off.Observations = sights(true) },
+		"causal wait on: a B whose A nobody wrote is found, and a tag that is added again":         func(on, _ *Finding) { on.SelfTestPassed = false },
 		"causal wait off: no removed tag reappears, even where the removal arrives before the add": func(_, off *Finding) { off.Resurrected = 1 },
-		"causal wait on: no removed tag reappears, even where the removal arrives before the add":  func(on, _ *Finding) { on.Early = 0 },
+		"causal wait on: no removed tag reappears, even where the removal arrives before the add":  func(on, _ *Finding) { on.Reordered = 0 },
 		"causal wait off: all regions converge":                                                    func(_, off *Finding) { off.Difference = "eu differs" },
 	} {
 		found := flawless()
@@ -54,7 +54,7 @@ func TestCausal_Claims(t *testing.T) {
 
 // What was not measured holds no claim.
 func TestCausal_Claims_OfNothingAreBroken(t *testing.T) {
-	on, off := &Finding{Wait: true, Difference: "?"}, &Finding{Difference: "?"}
+	on, off := &Finding{CausalWait: true, Difference: "?"}, &Finding{Difference: "?"}
 	reporttest.WantAllBroken(t, causalRecord([]*Finding{on, off}))
 }
 
@@ -86,7 +86,7 @@ func TestItem_In(t *testing.T) {
 		{workload.Text, `{"text":"21"}`, true},
 	} {
 		answer, err := request.Request{}.ParseBody(200, []byte(test.body))
-		if got := (item{test.class, "k", 2}).in(answer); got != test.want || err != nil {
+		if got := (item{test.class, "k", 2}).reflectedIn(answer); got != test.want || err != nil {
 			t.Errorf("%s %s: got %t, %v", test.class, test.body, got, err)
 		}
 	}

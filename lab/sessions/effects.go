@@ -18,31 +18,31 @@ func causalRecord(findings []*Finding) *report.Record {
 			"Behind: from the acknowledgement of B until %s shows it: what the causal wait costs. Alone: how long B is shown without A. "+
 			"The removals are of tags that %s added and %s saw and removed, and %s receives the removals first: a check of what merges make of another order (I7), wait or no wait. "+
 			"The switch does not reach them: an entry always waits for the adds that it takes away, since a set keeps no trace of what is removed.",
-			first, second, third, far, second, near, third, first, second, third),
+			causeRegion, effectRegion, observerRegion, farRTT, effectRegion, nearRTT, observerRegion, causeRegion, effectRegion, observerRegion),
 		Figures: findings,
 	}
 	pairs := report.Table{Header: []string{"causal wait", "pairs", "came through", "B without A", "behind: p50 ms", "p99 ms", "alone: p50 ms", "p99 ms", "removals", "arrived first", "resurrected"}}
-	chart := report.Chart{Title: "From the acknowledgement of B until " + third + " shows it", X: report.Axis{Label: "% of the pairs"}, Y: report.Axis{Label: "ms"}}
+	chart := report.Chart{Title: "From the acknowledgement of B until " + observerRegion + " shows it", X: report.Axis{Label: "% of the pairs"}, Y: report.Axis{Label: "ms"}}
 	for _, f := range findings {
 		complete, inverted := f.count(workload.Mergeable(), workload.Mergeable())
 		behind, alone := f.times()
 		r.Writes += uint64(2*complete + 2*f.Removed)
-		pairs.Add(report.OnOff(f.Wait), len(f.Sights), complete, fmt.Sprintf("%d (%.1f %%)", inverted, 100*float64(inverted)/float64(max(complete, 1))),
-			spread(behind), spread(alone), f.Removed, f.Early, f.Resurrected)
-		curve := report.Curve{Name: "causal wait " + report.OnOff(f.Wait)}
+		pairs.Add(report.OnOff(f.CausalWait), len(f.Observations), complete, fmt.Sprintf("%d (%.1f %%)", inverted, 100*float64(inverted)/float64(max(complete, 1))),
+			quantileCells(behind), quantileCells(alone), f.Removed, f.Reordered, f.Resurrected)
+		curve := report.Curve{Name: "causal wait " + report.OnOff(f.CausalWait)}
 		for percent := 0; percent <= 100 && complete > 0; percent++ {
 			curve.Points = append(curve.Points, report.XY{X: float64(percent), Y: behind[min(percent*complete/100, complete-1)]})
 		}
 		chart.Curves = append(chart.Curves, curve)
-		f.claim(r.Group("causal wait "+report.OnOff(f.Wait)+": "), complete, inverted)
+		f.claim(r.Group("causal wait "+report.OnOff(f.CausalWait)+": "), complete, inverted)
 	}
-	r.Tables, r.Charts = []report.Table{pairs, byClasses(findings)}, []report.Chart{chart}
+	r.Tables, r.Charts = []report.Table{pairs, inversionsByClass(findings)}, []report.Chart{chart}
 	return r
 }
 
 // count returns the numbers of complete and of inverted pairs whose A has a class in a and whose B has a class in b.
 func (f *Finding) count(a, b []workload.Class) (complete, inverted int) {
-	for _, s := range f.Sights {
+	for _, s := range f.Observations {
 		if s.Complete && slices.Contains(a, s.A) && slices.Contains(b, s.B) {
 			if complete++; s.Inverted {
 				inverted++
@@ -55,7 +55,7 @@ func (f *Finding) count(a, b []workload.Class) (complete, inverted int) {
 // times returns, in milliseconds, the sorted delays until B was visible and the periods for which B was visible without
 // A.
 func (f *Finding) times() (behind, alone []float64) {
-	for _, s := range f.Sights {
+	for _, s := range f.Observations {
 		if s.Complete {
 			behind = append(behind, 1000*s.Behind.Seconds())
 		}
@@ -68,7 +68,7 @@ func (f *Finding) times() (behind, alone []float64) {
 }
 
 // quantileCells formats the median and p99 of ms as table cells.
-func spread(ms []float64) []string {
+func quantileCells(ms []float64) []string {
 	if len(ms) == 0 {
 		return []string{"-", "-"}
 	}
@@ -77,19 +77,19 @@ func spread(ms []float64) []string {
 }
 
 func (f *Finding) claim(of report.ClaimGroup, complete, inverted int) {
-	of.ClaimTiming(complete == len(f.Sights) && complete > 0, "every pair comes through", "%d of %d", complete, len(f.Sights))
-	if f.Wait {
+	of.ClaimTiming(complete == len(f.Observations) && complete > 0, "every pair comes through", "%d of %d", complete, len(f.Observations))
+	if f.CausalWait {
 		of.Headline().Claim(inverted == 0 && complete > 0, "no client sees an effect before its cause", "%d of %d", inverted, complete)
 	} else {
 		of.Headline().Claim(inverted > 0, "some clients see an effect before its cause", "%d of %d", inverted, complete)
 	}
-	of.Claim(f.Planted, "a B whose A nobody wrote is found, and a tag that is added again", "%t", f.Planted)
-	of.Headline().Claim(f.Resurrected == 0 && f.Early > 0, "no removed tag reappears, even where the removal arrives before the add", "%d of %d came back, %d arrived first", f.Resurrected, f.Removed, f.Early)
+	of.Claim(f.SelfTestPassed, "a B whose A nobody wrote is found, and a tag that is added again", "%t", f.SelfTestPassed)
+	of.Headline().Claim(f.Resurrected == 0 && f.Reordered > 0, "no removed tag reappears, even where the removal arrives before the add", "%d of %d came back, %d arrived first", f.Resurrected, f.Removed, f.Reordered)
 	of.ClaimConverged(f.Difference)
 }
 
 // inversionsByClass returns a table of the inversions for each combination of the classes of A and B.
-func byClasses(findings []*Finding) report.Table {
+func inversionsByClass(findings []*Finding) report.Table {
 	t := report.Table{
 		Caption: "B without A, by the class of A (rows) and of B.",
 		Header:  append([]string{"causal wait", "A"}, workload.Names(workload.Mergeable())...),
@@ -97,7 +97,7 @@ func byClasses(findings []*Finding) report.Table {
 	classes := workload.Mergeable()
 	for _, f := range findings {
 		for _, a := range classes {
-			row := []string{report.OnOff(f.Wait), a.String()}
+			row := []string{report.OnOff(f.CausalWait), a.String()}
 			for _, b := range classes {
 				complete, inverted := f.count([]workload.Class{a}, []workload.Class{b})
 				row = append(row, fmt.Sprintf("%d of %d", inverted, complete))

@@ -39,7 +39,7 @@ func (i item) write() request.Request {
 func (i item) read() request.Request { return request.Read(i.class.String(), i.key) }
 
 // reflectedIn reports whether the response a shows exactly the result of writes 1 to i.n.
-func (i item) in(a request.Answer) bool {
+func (i item) reflectedIn(a request.Answer) bool {
 	marks := make([]workload.Mark, i.n)
 	for n := range marks {
 		marks[n] = mark(n + 1)
@@ -47,22 +47,22 @@ func (i item) in(a request.Answer) bool {
 	return i.class.Holds(a, marks...)
 }
 
-// shown reports whether a region shows the item now.
-func (i item) shown(at *client.Client) (bool, error) { return i.answered(at.Ask(i.read())) }
+// visibleAt reports whether a region shows the item now.
+func (i item) visibleAt(at *client.Client) (bool, error) { return i.answered(at.Ask(i.read())) }
 
 func (i item) answered(a request.Answer, err error) (bool, error) {
 	if errors.Is(err, request.Reason("absent")) {
 		return false, nil
 	}
-	return err == nil && i.in(a), err
+	return err == nil && i.reflectedIn(a), err
 }
 
 // The polling interval and the timeout of a wait for a write to become visible.
-const look, within = 20 * time.Millisecond, 30 * time.Second
+const pollInterval, visibilityTimeout = 20 * time.Millisecond, 30 * time.Second
 
-// arrives waits until a region shows the item, and reports whether it did.
-func (i item) arrives(ctx context.Context, at *client.Client) bool {
-	return experiment.PollUntil(ctx, within, look, func() (bool, error) { return i.shown(at) }) == nil
+// awaitVisible waits until a region shows the item, and reports whether it did.
+func (i item) awaitVisible(ctx context.Context, at *client.Client) bool {
+	return experiment.PollUntil(ctx, visibilityTimeout, pollInterval, func() (bool, error) { return i.visibleAt(at) }) == nil
 }
 
 // put sends the write and reports whether it was acknowledged.

@@ -16,37 +16,37 @@ import (
 type removal struct {
 	item
 	acknowledged bool // both the add and the removal were acknowledged
-	early        bool // the observer stored the removal before the add
+	reordered    bool // the observer stored the removal before the add
 }
 
 func removalAt(seed uint64, i int) item {
 	return item{workload.Tags, fmt.Sprintf("causal-%d-gone-%d", seed, i), 1}
 }
 
-func (p places) remove(ctx context.Context, i item) removal {
+func (p regionClients) remove(ctx context.Context, i item) removal {
 	r := removal{item: i}
-	added, err := p.first.Ask(i.write())
-	if err != nil || !i.arrives(ctx, p.second) {
+	added, err := p.cause.Ask(i.write())
+	if err != nil || !i.awaitVisible(ctx, p.effect) {
 		return r
 	}
-	removed, err := p.second.Ask(request.RemoveTag(i.key, mark(i.n).Token))
+	removed, err := p.effect.Ask(request.RemoveTag(i.key, mark(i.n).Token))
 	if err == nil {
-		r.acknowledged, r.early = true, p.hearsFirst(ctx, own(removed, second), own(added, first))
+		r.acknowledged, r.reordered = true, p.hearsFirst(ctx, writePosition(removed, effectRegion), writePosition(added, causeRegion))
 	}
 	return r
 }
 
 // writePosition returns the position of a write in the region's own log, taken from the write's response a.
-func own(a request.Answer, region string) crdt.Vector {
+func writePosition(a request.Answer, region string) crdt.Vector {
 	v, _ := crdt.ParseVector(a.Vector) // a region's response always has a valid vector
 	return meter.Own(v, region)
 }
 
 // storesFirst polls until the observer region has stored either of two log positions, and reports whether it had stored
 // only the first.
-func (p places) hearsFirst(ctx context.Context, one, other crdt.Vector) (first bool) {
-	err := experiment.PollUntil(ctx, within, look, func() (bool, error) {
-		stored, err := meter.Stored(p.third)
+func (p regionClients) hearsFirst(ctx context.Context, one, other crdt.Vector) (first bool) {
+	err := experiment.PollUntil(ctx, visibilityTimeout, pollInterval, func() (bool, error) {
+		stored, err := meter.Stored(p.observer)
 		has, hasOther := stored.Covers(one), stored.Covers(other)
 		first = has && !hasOther
 		return has || hasOther, err
@@ -55,10 +55,10 @@ func (p places) hearsFirst(ctx context.Context, one, other crdt.Vector) (first b
 }
 
 // countResurrections counts the removed tags, and how many of them some region still shows.
-func (f *Finding) check(p places, removals []removal) error {
+func (f *Finding) countResurrections(p regionClients, removals []removal) error {
 	for _, r := range removals {
-		if r.early {
-			f.Early++
+		if r.reordered {
+			f.Reordered++
 		}
 		if !r.acknowledged {
 			continue
@@ -75,8 +75,8 @@ func (f *Finding) check(p places, removals []removal) error {
 	return nil
 }
 
-func (p places) anyShows(i item) (bool, error) {
-	for _, at := range []*client.Client{p.first, p.second, p.third} {
+func (p regionClients) anyShows(i item) (bool, error) {
+	for _, at := range []*client.Client{p.cause, p.effect, p.observer} {
 		if a, err := at.Ask(i.read()); len(a.Tags) > 0 || err != nil {
 			return err == nil, err
 		}
@@ -85,9 +85,9 @@ func (p places) anyShows(i item) (bool, error) {
 }
 
 // detectsResurrection is a self-test. It adds a removed tag again, and reports whether anyShows finds the tag.
-func (p places) plantAgain(removals []removal) bool {
+func (p regionClients) detectsResurrection(removals []removal) bool {
 	for _, r := range removals {
-		if r.acknowledged && r.put(p.first) {
+		if r.acknowledged && r.put(p.cause) {
 			back, err := p.anyShows(r.item)
 			return err == nil && back
 		}

@@ -39,9 +39,9 @@ func RYW() experiment.Experiment {
 		Duration:             time.Minute, ShortDuration: 35 * time.Second,
 		Run: func(ctx context.Context, l *experiment.Lab) error {
 			return l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
-				var counts []*Count
-				for i, mode := range []Mode{Pinned, Hopping, Vector} {
-					c := &Count{Mode: mode}
+				var counts []*ReadStats
+				for i, mode := range []Mode{SameRegion, OtherRegion, OtherRegionWithVector} {
+					c := &ReadStats{Mode: mode}
 					c.measure(ctx, w, fmt.Sprintf("ryw-%d-%d", w.Seed(), i))
 					counts = append(counts, c)
 				}
@@ -59,25 +59,25 @@ type Mode string
 
 // The modes of a client.
 const (
-	Pinned  Mode = "pinned to its region"
-	Hopping Mode = "reading from another region"
-	Vector  Mode = "reading from another region, with the vector of its write"
+	SameRegion            Mode = "pinned to its region"
+	OtherRegion           Mode = "reading from another region"
+	OtherRegionWithVector Mode = "reading from another region, with the vector of its write"
 )
 
 // ReadStats counts the outcomes of the reads in one mode.
-type Count struct {
-	Mode    Mode   `json:"mode"`
-	Reads   int    `json:"reads"`
-	Stale   [4]int `json:"stale"`   // reads that missed the client's own write, for profile, counter, tags and prefs
-	Back    int    `json:"back"`    // reads that showed a lower counter than the client had read before
-	Refused int    `json:"refused"` // reads refused with 503 because the region had not caught up
-	Failed  int    `json:"failed"`  // writes or reads that failed otherwise
+type ReadStats struct {
+	Mode         Mode   `json:"mode"`
+	Reads        int    `json:"reads"`
+	Stale        [4]int `json:"stale"`   // reads that missed the client's own write, for profile, counter, tags and prefs
+	NonMonotonic int    `json:"back"`    // reads that showed a lower counter than the client had read before
+	Refused      int    `json:"refused"` // reads refused with 503 because the region had not caught up
+	Failed       int    `json:"failed"`  // writes or reads that failed otherwise
 
 	mu sync.Mutex
 }
 
 // stale returns the number of stale reads over all classes.
-func (c *Count) stale() (sum int) {
+func (c *ReadStats) stale() (sum int) {
 	for _, n := range c.Stale {
 		sum += n
 	}
@@ -85,7 +85,7 @@ func (c *Count) stale() (sum int) {
 }
 
 // measure runs one client for each ordered pair of regions concurrently, each with its own keys.
-func (c *Count) measure(ctx context.Context, w *experiment.World, keys string) {
+func (c *ReadStats) measure(ctx context.Context, w *experiment.World, keys string) {
 	names, writes := w.Topology.Names(), w.Int("writes")
 	bar := progress.Start(w.Out(), "clients "+string(c.Mode), len(names)*(len(names)-1)*writes)
 	defer bar.End()
@@ -93,7 +93,7 @@ func (c *Count) measure(ctx context.Context, w *experiment.World, keys string) {
 	for _, home := range names {
 		for _, away := range w.Topology.Peers(home) {
 			key, at := keys+"-"+home+"-"+away, w.Regions[away]
-			if c.Mode == Pinned {
+			if c.Mode == SameRegion {
 				at = w.Regions[home]
 			}
 			running.Go(func() {
@@ -109,7 +109,7 @@ func (c *Count) measure(ctx context.Context, w *experiment.World, keys string) {
 
 // writeAndRead sends a client's write i, rotating through the classes, and reads it back. It returns false if the write
 // failed, because the expected result of later reads is then unknown.
-func (c *Count) writeAndRead(i int, key string, home, at *client.Client, highest *int64) bool {
+func (c *ReadStats) writeAndRead(i int, key string, home, at *client.Client, highest *int64) bool {
 	classes := workload.Usual()
 	own := item{classes[i%len(classes)], key, i/len(classes) + 1}
 	told, err := home.Ask(own.write())
@@ -118,7 +118,7 @@ func (c *Count) writeAndRead(i int, key string, home, at *client.Client, highest
 		return false
 	}
 	read := own.read()
-	if c.Mode == Vector {
+	if c.Mode == OtherRegionWithVector {
 		read.MinVector = told.Vector
 	}
 	answer, err := at.Ask(read)
@@ -142,21 +142,21 @@ func (c *Count) writeAndRead(i int, key string, home, at *client.Client, highest
 }
 
 // noteCounter compares a counter with the highest value that its client has read.
-func (c *Count) noteCounter(a request.Answer, highest *int64) {
+func (c *ReadStats) noteCounter(a request.Answer, highest *int64) {
 	n, _ := strconv.ParseInt(string(a.Value), 10, 64) // an unparsable value counts as 0
 	if n < *highest {
-		c.add(&c.Back)
+		c.add(&c.NonMonotonic)
 	}
 	*highest = max(*highest, n)
 }
 
-func (c *Count) add(to *int) {
+func (c *ReadStats) add(to *int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	*to++
 }
 
-func rywRecord(counts []*Count) *report.Record {
+func rywRecord(counts []*ReadStats) *report.Record {
 	r := &report.Record{
 		Title: "Reading one's own writes, in one region and across two",
 		Description: "Each client writes a profile, a counter, a tag and a field in turn, on keys of its own, and reads each at once: " +
@@ -167,29 +167,29 @@ func rywRecord(counts []*Count) *report.Record {
 	t := report.Table{Header: []string{"client", "reads", "stale", "back", "refused", "failed"}}
 	for _, c := range counts {
 		r.Writes += uint64(c.Reads + c.Refused)
-		t.Add(string(c.Mode), c.Reads, fmt.Sprintf("%d (%.1f %%)", c.stale(), 100*float64(c.stale())/float64(max(c.Reads, 1))), c.Back, c.Refused, c.Failed)
+		t.Add(string(c.Mode), c.Reads, fmt.Sprintf("%d (%.1f %%)", c.stale(), 100*float64(c.stale())/float64(max(c.Reads, 1))), c.NonMonotonic, c.Refused, c.Failed)
 		c.claim(r.Group("").Headline())
 	}
 	r.Tables, r.Charts = []report.Table{t}, []report.Chart{rywChart(counts)}
 	return r
 }
 
-func (c *Count) claim(r report.ClaimGroup) {
+func (c *ReadStats) claim(r report.ClaimGroup) {
 	found := func(n int) string { return fmt.Sprintf("%d of %d reads, %d failed", n, c.Reads, c.Failed) }
 	sound := c.stale() == 0 && c.Reads > 0 && c.Failed == 0
 	switch c.Mode {
-	case Pinned:
+	case SameRegion:
 		r.Claim(sound && c.Refused == 0, "a client that uses one region always reads its own writes", "stale: %s", found(c.stale()))
-	case Hopping:
+	case OtherRegion:
 		r.ClaimTiming(!slices.Contains(c.Stale[:], 0), "a client that switches regions gets stale reads in every class", "stale: %v of %d", c.Stale, c.Reads)
-	case Vector:
+	case OtherRegionWithVector:
 		r.Claim(sound, "a client that sends its version vector always reads its own writes", "stale: %s", found(c.stale()))
 		r.ClaimTiming(c.Reads > 0 && c.Refused*100 <= c.Reads, "at most 1 % of reads with a vector are refused", "%d of %d", c.Refused, c.Reads+c.Refused)
 	}
 }
 
 // rywChart shows the stale reads of each class by the mode of the client.
-func rywChart(counts []*Count) report.Chart {
+func rywChart(counts []*ReadStats) report.Chart {
 	c := report.Chart{Title: "Reads that did not show the client's own write", X: report.Axis{Label: "1 profile, 2 counter, 3 tags, 4 prefs"}, Y: report.Axis{Label: "reads"}}
 	for _, n := range counts {
 		curve := report.Curve{Name: string(n.Mode), ShowPoints: true}

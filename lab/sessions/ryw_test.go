@@ -7,11 +7,11 @@ import (
 )
 
 // sound is what clients see if everything is as it should be.
-func sound() []*Count {
-	return []*Count{
-		{Mode: Pinned, Reads: 400},
-		{Mode: Hopping, Reads: 400, Stale: [4]int{90, 91, 92, 93}},
-		{Mode: Vector, Reads: 399, Refused: 1},
+func sound() []*ReadStats {
+	return []*ReadStats{
+		{Mode: SameRegion, Reads: 400},
+		{Mode: OtherRegion, Reads: 400, Stale: [4]int{90, 91, 92, 93}},
+		{Mode: OtherRegionWithVector, Reads: 399, Refused: 1},
 	}
 }
 
@@ -26,16 +26,16 @@ func TestRYW_Claims(t *testing.T) {
 	for _, test := range []struct {
 		want  string
 		mode  int
-		spoil func(*Count)
+		spoil func(*ReadStats)
 	}{
-		{pinned, 0, func(c *Count) { c.Stale[3] = 1 }},
-		{pinned, 0, func(c *Count) { c.Failed = 1 }},
-		{pinned, 0, func(c *Count) { c.Refused = 1 }},
-		{pinned, 0, func(c *Count) { c.Reads = 0 }},
-		{hopping, 1, func(c *Count) { c.Stale[2] = 0 }},
-		{vector, 2, func(c *Count) { c.Stale[0] = 1 }},
-		{vector, 2, func(c *Count) { c.Failed = 1 }},
-		{refused, 2, func(c *Count) { c.Refused = 4 }},
+		{pinned, 0, func(c *ReadStats) { c.Stale[3] = 1 }},
+		{pinned, 0, func(c *ReadStats) { c.Failed = 1 }},
+		{pinned, 0, func(c *ReadStats) { c.Refused = 1 }},
+		{pinned, 0, func(c *ReadStats) { c.Reads = 0 }},
+		{hopping, 1, func(c *ReadStats) { c.Stale[2] = 0 }},
+		{vector, 2, func(c *ReadStats) { c.Stale[0] = 1 }},
+		{vector, 2, func(c *ReadStats) { c.Failed = 1 }},
+		{refused, 2, func(c *ReadStats) { c.Refused = 4 }},
 	} {
 		f := sound()
 		test.spoil(f[test.mode])
@@ -45,6 +45,6 @@ func TestRYW_Claims(t *testing.T) {
 
 // What was not measured holds no claim.
 func TestRYW_OfNothingHoldsNothing(t *testing.T) {
-	nothing := []*Count{{Mode: Pinned}, {Mode: Hopping}, {Mode: Vector}}
+	nothing := []*ReadStats{{Mode: SameRegion}, {Mode: OtherRegion}, {Mode: OtherRegionWithVector}}
 	reporttest.WantAllBroken(t, rywRecord(nothing))
 }
