@@ -17,13 +17,13 @@ func (t *trial) record() *report.Record {
 			"Cores and memory are those of the region's process, without its Postgres and without the system's buffers of connections. "+
 			"Writers, watchers and all regions share the machine.", t.Float("rate"), t.region, t.Int("watchers")),
 		Figures: t.findings,
-		Writes:  uint64(t.Resumed.Writes + t.Slow.Written),
+		Writes:  uint64(t.WhileResuming.Writes + t.Slow.Written),
 	}
 	turns := report.Table{
 		Caption: "The turns, in their order. Times are in ms. A process keeps memory for a while after its watchers have left.",
 		Header:  []string{"watchers", "writes", "failed", "response p50", "response p99", "delivery p50", "delivery p99", "cores", "MB"},
 	}
-	for _, turn := range t.Turns {
+	for _, turn := range t.Phases {
 		r.Writes += uint64(turn.Writes)
 		watchers, p50, p99 := 0, "–", "–"
 		if turn.Watched {
@@ -32,15 +32,15 @@ func (t *trial) record() *report.Record {
 		turns.Add(watchers, turn.Writes, turn.Failed, report.Milliseconds(turn.Answer.P50), report.Milliseconds(turn.Answer.P99), p50, p99,
 			fmt.Sprintf("%.2f", turn.Cores), fmt.Sprintf("%.0f", turn.Memory/1e6))
 	}
-	r.Tables = []report.Table{turns, t.costs()}
+	r.Tables = []report.Table{turns, t.costTable()}
 	t.claim(r.Group("").Headline())
 	return r
 }
 
 // median returns the median of a value over the phases whose Watched field equals watched.
-func (t *trial) median(watched bool, of func(turn) float64) float64 {
+func (t *trial) median(watched bool, of func(phase) float64) float64 {
 	var all []float64
-	for _, turn := range t.Turns {
+	for _, turn := range t.Phases {
 		if turn.Watched == watched {
 			all = append(all, of(turn))
 		}
@@ -48,13 +48,13 @@ func (t *trial) median(watched bool, of func(turn) float64) float64 {
 	return trend.Summarise(all).Median
 }
 
-func (t *trial) costs() report.Table {
-	n, cores := float64(t.Int("watchers")), func(u turn) float64 { return u.Cores }
+func (t *trial) costTable() report.Table {
+	n, cores := float64(t.Int("watchers")), func(u phase) float64 { return u.Cores }
 	costs := report.Table{Caption: "What a watcher costs the region's process.", Header: []string{"figure", "found", "how"}}
 	costs.Add("processor time under load", fmt.Sprintf("%.1f µs/s", 1e6*(t.median(true, cores)-t.median(false, cores))/n),
 		fmt.Sprintf("median of the turns with watchers, less that of those without; each receives %.2f changes a second", t.Float("rate")/n))
-	costs.Add("processor time without writes", fmt.Sprintf("%.1f µs/s", 1e6*(t.Idle-t.Empty)/n), "heartbeats")
-	costs.Add("memory", fmt.Sprintf("%.1f KB", (t.median(true, func(u turn) float64 { return u.Memory })-t.Turns[0].Memory)/n/1e3),
+	costs.Add("processor time without writes", fmt.Sprintf("%.1f µs/s", 1e6*(t.IdleCores-t.BaselineCores)/n), "heartbeats")
+	costs.Add("memory", fmt.Sprintf("%.1f KB", (t.median(true, func(u phase) float64 { return u.Memory })-t.Phases[0].Memory)/n/1e3),
 		"median of the turns with watchers, less the first turn")
 	return costs
 }
@@ -62,14 +62,14 @@ func (t *trial) costs() report.Table {
 func (t *trial) claim(r report.ClaimGroup) {
 	r.Claim(t.Written > 0 && t.Missed == 0, "each watcher receives every write under its prefix, also after reconnecting", "%d of %d writes were not delivered", t.Missed, t.Written)
 	s := t.Slow
-	r.Claim(s.CutOff && s.After > 0 && s.Before+s.After == s.Written, "a reader that stalls is cut off, resumes, and misses nothing",
-		"of %d changes it got %d before it was cut off, and %d after", s.Written, s.Before, s.After)
-	p99 := func(u turn) float64 { return u.Answer.P99.Seconds() }
+	r.Claim(s.CutOff && s.AfterResume > 0 && s.BeforeResume+s.AfterResume == s.Written, "a reader that stalls is cut off, resumes, and misses nothing",
+		"of %d changes it got %d before it was cut off, and %d after", s.Written, s.BeforeResume, s.AfterResume)
+	p99 := func(u phase) float64 { return u.Answer.P99.Seconds() }
 	with, without := t.median(true, p99), t.median(false, p99)
-	failed := slices.ContainsFunc(t.Turns, func(u turn) bool { return u.Failed > 0 })
+	failed := slices.ContainsFunc(t.Phases, func(u phase) bool { return u.Failed > 0 })
 	r.ClaimTiming(!failed && with <= 2*without, "with the watchers the p99 of writes is at most twice as long",
 		"%.1f ms with %d watchers, %.1f ms without", 1000*with, t.Int("watchers"), 1000*without)
-	r.ClaimTiming(t.Back < 10*time.Second && t.Resumed.Failed == 0, "all watchers resume within 10 s, while the writes go on",
+	r.ClaimTiming(t.ResumeTime < 10*time.Second && t.WhileResuming.Failed == 0, "all watchers resume within 10 s, while the writes go on",
 		"in %s s with %.2f cores, after %s s away; writes took %s ms (p99), and %d failed",
-		report.Seconds(t.Back), t.Busy, report.Seconds(t.Away), report.Milliseconds(t.Resumed.Answer.P99), t.Resumed.Failed)
+		report.Seconds(t.ResumeTime), t.ResumeCores, report.Seconds(t.DisconnectedFor), report.Milliseconds(t.WhileResuming.Answer.P99), t.WhileResuming.Failed)
 }

@@ -17,58 +17,58 @@ const stalledKeys, batchLines = 500_000, 2000
 
 // slowReader holds the results of the test with a watcher that stops reading.
 type slowReader struct {
-	Written int  `json:"written"` // keys written until the region disconnected the watcher
-	CutOff  bool `json:"cut_off"`
-	Before  int  `json:"before"` // keys received on the first connection
-	After   int  `json:"after"`  // additional keys received after resuming
+	Written      int  `json:"written"` // keys written until the region disconnected the watcher
+	CutOff       bool `json:"cut_off"`
+	BeforeResume int  `json:"before"` // keys received on the first connection
+	AfterResume  int  `json:"after"`  // additional keys received after resuming
 }
 
 // testSlowReader writes until the region disconnects a watcher that does not read. The watcher then reads its buffered
 // events and resumes.
-func (t *trial) stall(ctx context.Context) error {
+func (t *trial) testSlowReader(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, 3*time.Minute)
 	defer cancel()
-	first, err := t.crowd.open(ctx, "slow:", "")
+	first, err := t.pool.openFeed(ctx, "slow:", "")
 	if err != nil {
 		return err
 	}
 	defer first.Body.Close()
-	if err := t.flood(); err != nil || !t.Slow.CutOff {
+	if err := t.writeUntilDisconnect(); err != nil || !t.Slow.CutOff {
 		return err
 	}
 	told := map[string]bool{}
-	id := collect(first.Body, told, t.Slow.Written)
-	t.Slow.Before = len(told)
-	second, err := t.crowd.open(ctx, "slow:", id)
+	id := collectKeys(first.Body, told, t.Slow.Written)
+	t.Slow.BeforeResume = len(told)
+	second, err := t.pool.openFeed(ctx, "slow:", id)
 	if err != nil {
 		return err
 	}
 	defer second.Body.Close()
-	collect(second.Body, told, t.Slow.Written)
-	t.Slow.After = len(told) - t.Slow.Before
+	collectKeys(second.Body, told, t.Slow.Written)
+	t.Slow.AfterResume = len(told) - t.Slow.BeforeResume
 	return nil
 }
 
-func (t *trial) flood() error {
-	before, err := t.use()
+func (t *trial) writeUntilDisconnect() error {
+	before, err := t.readUsage()
 	for s := &t.Slow; err == nil && !s.CutOff && s.Written < stalledKeys; s.Written += batchLines {
 		var lines bytes.Buffer
 		for i := range batchLines {
 			fmt.Fprintf(&lines, "{\"op\":\"counter.incr\",\"key\":\"slow:%d\"}\n", s.Written+i)
 		}
-		if a, err := t.crowd.region.Do(request.Atomic(lines.Bytes()), nil); err != nil || a.Status != http.StatusOK {
+		if a, err := t.pool.region.Do(request.Atomic(lines.Bytes()), nil); err != nil || a.Status != http.StatusOK {
 			return fmt.Errorf("write for the slow reader: status %d, error %v", a.Status, err)
 		}
-		var now use
-		now, err = t.use()
-		s.CutOff = now.slow > before.slow
+		var now usage
+		now, err = t.readUsage()
+		s.CutOff = now.slowDisconnects > before.slowDisconnects
 	}
 	return err
 }
 
 // collectKeys adds the keys of the feed's events to delivered, until that set has limit keys or the feed ends. It
 // returns the last event ID.
-func collect(feed io.Reader, told map[string]bool, most int) (id string) {
+func collectKeys(feed io.Reader, told map[string]bool, limit int) (id string) {
 	for e, err := range request.Events(feed) {
 		if err != nil {
 			break
@@ -77,7 +77,7 @@ func collect(feed io.Reader, told map[string]bool, most int) (id string) {
 		if id = e.ID; json.Unmarshal([]byte(e.Data), &change) == nil && change.Key != "" {
 			told[change.Key] = true
 		}
-		if len(told) == most {
+		if len(told) == limit {
 			break
 		}
 	}

@@ -52,16 +52,16 @@ func Experiment() experiment.Experiment {
 
 // findings holds the measurements of one run.
 type findings struct {
-	Turns   []turn        `json:"turns"`
-	Idle    float64       `json:"idle_cores"`    // cores that the region uses with watchers and no writes
-	Empty   float64       `json:"empty_cores"`   // cores that the region uses with neither watchers nor writes
-	Away    time.Duration `json:"away_ns"`       // how long the watchers were disconnected under load
-	Back    time.Duration `json:"back_ns"`       // time until all resumed watchers had caught up
-	Busy    float64       `json:"back_cores"`    // cores that the region used while the watchers resumed
-	Resumed turn          `json:"while_resumed"` // writes sent while the watchers disconnected and resumed
-	Written int64         `json:"written"`       // acknowledged writes that a watcher should have received
-	Missed  int64         `json:"missed"`
-	Slow    slowReader    `json:"slow_reader"`
+	Phases          []phase       `json:"turns"`
+	IdleCores       float64       `json:"idle_cores"`    // cores that the region uses with watchers and no writes
+	BaselineCores   float64       `json:"empty_cores"`   // cores that the region uses with neither watchers nor writes
+	DisconnectedFor time.Duration `json:"away_ns"`       // how long the watchers were disconnected under load
+	ResumeTime      time.Duration `json:"back_ns"`       // time until all resumed watchers had caught up
+	ResumeCores     float64       `json:"back_cores"`    // cores that the region used while the watchers resumed
+	WhileResuming   phase         `json:"while_resumed"` // writes sent while the watchers disconnected and resumed
+	Written         int64         `json:"written"`       // acknowledged writes that a watcher should have received
+	Missed          int64         `json:"missed"`
+	Slow            slowReader    `json:"slow_reader"`
 }
 
 // trial is the state of one run of the experiment.
@@ -69,62 +69,62 @@ type trial struct {
 	*experiment.World
 	findings
 	region string
-	crowd  *crowd
+	pool   *watcherPool
 }
 
 func newTrial(w *experiment.World) *trial {
 	region := w.Topology.Names()[0]
-	return &trial{World: w, region: region, crowd: newCrowd(w, region)}
+	return &trial{World: w, region: region, pool: newWatcherPool(w, region)}
 }
 
 func (t *trial) run(ctx context.Context) error {
-	defer t.crowd.leave()
+	defer t.pool.disconnect()
 	t.Logf("warming up")
-	t.crowd.write(ctx, 5*time.Second)
+	t.pool.write(ctx, 5*time.Second)
 	for round := range t.Int("rounds") {
 		t.Logf("round %d of %d", round+1, t.Int("rounds"))
-		if err := t.round(ctx, round == t.Int("rounds")-1); err != nil {
+		if err := t.runRound(ctx, round == t.Int("rounds")-1); err != nil {
 			return err
 		}
 	}
 	t.Logf("a reader stalls")
-	return t.stall(ctx)
+	return t.testSlowReader(ctx)
 }
 
 // runRound runs one phase without watchers and one with them. The last round also measures idle CPU use and resumption.
-func (t *trial) round(ctx context.Context, last bool) (err error) {
-	if err := t.turn(ctx, false); err != nil {
+func (t *trial) runRound(ctx context.Context, last bool) (err error) {
+	if err := t.runPhase(ctx, false); err != nil {
 		return err
 	}
 	if last {
-		if t.Empty, err = t.rest(ctx); err != nil {
+		if t.BaselineCores, err = t.measureIdleCPU(ctx); err != nil {
 			return err
 		}
 	}
-	if err := t.crowd.connect(ctx, false); err != nil {
+	if err := t.pool.connect(ctx, false); err != nil {
 		return err
 	}
-	if err := t.turn(ctx, true); err != nil {
+	if err := t.runPhase(ctx, true); err != nil {
 		return err
 	}
 	if last {
-		if t.Idle, err = t.rest(ctx); err != nil {
+		if t.IdleCores, err = t.measureIdleCPU(ctx); err != nil {
 			return err
 		}
 		if err := t.resume(ctx); err != nil {
 			return err
 		}
 	}
-	written, missed := t.crowd.settle(ctx)
+	written, missed := t.pool.awaitDelivery(ctx)
 	t.Written, t.Missed = t.Written+written, t.Missed+missed
-	return t.dismiss(ctx)
+	return t.disconnectWatchers(ctx)
 }
 
 // disconnectWatchers disconnects all watchers, and waits until the region's metrics count none.
-func (t *trial) dismiss(ctx context.Context) error {
-	t.crowd.leave()
+func (t *trial) disconnectWatchers(ctx context.Context) error {
+	t.pool.disconnect()
 	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); {
-		if u, err := t.use(); err != nil || u.watchers == 0 {
+		if u, err := t.readUsage(); err != nil || u.watchers == 0 {
 			return err
 		}
 		if err := chaos.Wait(ctx, 200*time.Millisecond); err != nil {
@@ -138,17 +138,17 @@ func (t *trial) dismiss(ctx context.Context) error {
 func (t *trial) resume(ctx context.Context) error {
 	t.Logf("the watchers leave, and resume")
 	writing, stop := context.WithCancel(ctx)
-	done := make(chan turn)
-	go func() { done <- t.crowd.write(writing, time.Hour) }()
-	defer func() { stop(); t.Resumed = <-done }()
+	done := make(chan phase)
+	go func() { done <- t.pool.write(writing, time.Hour) }()
+	defer func() { stop(); t.WhileResuming = <-done }()
 	begun := time.Now()
-	if err := t.dismiss(ctx); err != nil {
+	if err := t.disconnectWatchers(ctx); err != nil {
 		return err
 	}
-	t.Away = time.Since(begun)
-	before, err := t.use()
-	resumed := t.crowd.connect(ctx, true)
-	after, failed := t.use()
-	t.Back, t.Busy = after.at.Sub(before.at), after.cores(before)
+	t.DisconnectedFor = time.Since(begun)
+	before, err := t.readUsage()
+	resumed := t.pool.connect(ctx, true)
+	after, failed := t.readUsage()
+	t.ResumeTime, t.ResumeCores = after.at.Sub(before.at), after.cores(before)
 	return errors.Join(err, resumed, failed)
 }

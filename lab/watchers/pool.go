@@ -20,11 +20,11 @@ import (
 	"github.com/pangea-db/pangea/region/trust"
 )
 
-// connecting is how many watchers connect at a time.
-const connecting = 500
+// maxConcurrentConnects is how many watchers connect at a time.
+const maxConcurrentConnects = 500
 
 // watcherPool manages the watchers of one region's change feed, and sends the writes that they watch.
-type crowd struct {
+type watcherPool struct {
 	region   *client.Client
 	http     *http.Client
 	url      string
@@ -36,8 +36,8 @@ type crowd struct {
 	reading sync.WaitGroup
 }
 
-func newCrowd(w *experiment.World, region string) *crowd {
-	c := &crowd{
+func newWatcherPool(w *experiment.World, region string) *watcherPool {
+	c := &watcherPool{
 		region: w.Regions[region], http: trust.Direct(w.Topology), url: w.Topology.URLs()[region],
 		rate: w.Float("rate"), watchers: make([]watcher, w.Int("watchers")), stop: func() {},
 	}
@@ -48,7 +48,7 @@ func newCrowd(w *experiment.World, region string) *crowd {
 }
 
 // openFeed requests the change feed for prefix, starting after the given event ID.
-func (c *crowd) open(ctx context.Context, prefix, after string) (*http.Response, error) {
+func (c *watcherPool) openFeed(ctx context.Context, prefix, after string) (*http.Response, error) {
 	resp, err := request.Changes([]string{prefix}, after).Open(ctx, c.http, c.url)
 	if err == nil && resp.StatusCode != http.StatusOK {
 		defer resp.Body.Close()
@@ -63,17 +63,17 @@ func (c *crowd) open(ctx context.Context, prefix, after string) (*http.Response,
 
 // connect connects all watchers and waits until each has caught up with the region. If resume is set, each continues
 // from its last event ID.
-func (c *crowd) connect(ctx context.Context, resume bool) error {
+func (c *watcherPool) connect(ctx context.Context, resume bool) error {
 	ctx, c.stop = context.WithCancel(ctx)
 	var all errgroup.Group
-	all.SetLimit(connecting)
+	all.SetLimit(maxConcurrentConnects)
 	for i := range c.watchers {
 		all.Go(func() error {
 			w := &c.watchers[i]
 			if !resume {
 				w.reset()
 			}
-			resp, err := c.open(ctx, w.prefix, w.id)
+			resp, err := c.openFeed(ctx, w.prefix, w.lastEventID)
 			if err != nil {
 				return err
 			}
@@ -87,13 +87,13 @@ func (c *crowd) connect(ctx context.Context, resume bool) error {
 
 // read consumes the feed of w. It sends once on current, when an event ID covers the response's version vector or when
 // the feed fails before that.
-func (c *crowd) read(w *watcher, resp *http.Response, current chan<- error) {
+func (c *watcherPool) read(w *watcher, resp *http.Response, current chan<- error) {
 	defer resp.Body.Close()
 	target, _ := crdt.ParseVector(resp.Header.Get("X-Version-Vector"))
 	for e, err := range request.Events(resp.Body) {
 		var change struct{ Key string }
 		if err == nil {
-			w.id = e.ID
+			w.lastEventID = e.ID
 		}
 		if e.Name == "" && e.Data != "" && json.Unmarshal([]byte(e.Data), &change) == nil {
 			if due, first := w.told(change.Key); first {
@@ -110,14 +110,14 @@ func (c *crowd) read(w *watcher, resp *http.Response, current chan<- error) {
 	}
 }
 
-func (c *crowd) leave() {
+func (c *watcherPool) disconnect() {
 	c.stop()
 	c.reading.Wait()
 }
 
 // awaitDelivery waits up to 30 s until the watchers have received every acknowledged write. It returns the numbers of
 // acknowledged and of undelivered writes.
-func (c *crowd) settle(ctx context.Context) (written, missed int64) {
+func (c *watcherPool) awaitDelivery(ctx context.Context) (written, missed int64) {
 	for deadline := time.Now().Add(30 * time.Second); ; {
 		written, missed = 0, 0
 		for i := range c.watchers {
@@ -132,8 +132,8 @@ func (c *crowd) settle(ctx context.Context) (written, missed int64) {
 
 // watcher tracks the delivery of the writes under one key prefix. Each write uses a new key.
 type watcher struct {
-	prefix string
-	id     string // ID of the last event; used only by the goroutine that reads the feed
+	prefix      string
+	lastEventID string // ID of the last event; used only by the goroutine that reads the feed
 
 	mu     sync.Mutex
 	next   int
@@ -148,11 +148,11 @@ type write struct {
 func (w *watcher) reset() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.id, w.writes = "", map[string]*write{}
+	w.lastEventID, w.writes = "", map[string]*write{}
 }
 
 // beginWrite registers a write that is scheduled for due, and returns its key.
-func (w *watcher) begin(due time.Time) string {
+func (w *watcher) beginWrite(due time.Time) string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.next++
@@ -163,7 +163,7 @@ func (w *watcher) begin(due time.Time) string {
 	return key
 }
 
-func (w *watcher) acknowledged(key string) {
+func (w *watcher) markAcknowledged(key string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if x := w.writes[key]; x != nil {

@@ -19,18 +19,18 @@ import (
 )
 
 // phase holds the measurements of one period of writes, with or without watchers.
-type turn struct {
-	Watched bool    `json:"watched"`
-	Writes  int     `json:"writes"` // number of acknowledged writes
-	Failed  int     `json:"failed"`
-	Answer  times   `json:"answer"` // time from a write's scheduled start to its response
-	Told    times   `json:"told"`   // time from a write's scheduled start until its watcher received the event
-	Cores   float64 `json:"cores"`  // average cores used by the region's process
-	Memory  float64 `json:"memory"` // resident bytes of the region's process at the end
+type phase struct {
+	Watched bool        `json:"watched"`
+	Writes  int         `json:"writes"` // number of acknowledged writes
+	Failed  int         `json:"failed"`
+	Answer  percentiles `json:"answer"` // time from a write's scheduled start to its response
+	Told    percentiles `json:"told"`   // time from a write's scheduled start until its watcher received the event
+	Cores   float64     `json:"cores"`  // average cores used by the region's process
+	Memory  float64     `json:"memory"` // resident bytes of the region's process at the end
 }
 
 // percentiles holds the p50 and p99 of a latency.
-type times struct {
+type percentiles struct {
 	P50 time.Duration `json:"p50_ns"`
 	P99 time.Duration `json:"p99_ns"`
 }
@@ -48,25 +48,25 @@ func (s *samples) add(d time.Duration) {
 }
 
 // drain returns the percentiles and the number of the samples, and empties s.
-func (s *samples) take() (t times, n int) {
+func (s *samples) drain() (t percentiles, n int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if slices.Sort(s.all); len(s.all) > 0 {
-		t = times{s.all[len(s.all)/2], s.all[len(s.all)*99/100]}
+		t = percentiles{s.all[len(s.all)/2], s.all[len(s.all)*99/100]}
 	}
 	n, s.all = len(s.all), nil
 	return t, n
 }
 
 // maxConcurrentWrites limits the writes in flight.
-const senders = 256
+const maxConcurrentWrites = 256
 
 // write sends open-loop increments for the given duration, rotating through the watchers' prefixes.
-func (c *crowd) write(ctx context.Context, lasts time.Duration) turn {
+func (c *watcherPool) write(ctx context.Context, lasts time.Duration) phase {
 	var answers samples
 	var sending sync.WaitGroup
-	begun, places, sent := time.Now(), make(chan struct{}, senders), 0
-	for c.delays.take(); ; sent++ {
+	begun, places, sent := time.Now(), make(chan struct{}, maxConcurrentWrites), 0
+	for c.delays.drain(); ; sent++ {
 		due := begun.Add(time.Duration(float64(sent) / c.rate * float64(time.Second)))
 		if due.Sub(begun) >= lasts || chaos.Wait(ctx, time.Until(due)) != nil {
 			break
@@ -75,51 +75,53 @@ func (c *crowd) write(ctx context.Context, lasts time.Duration) turn {
 		w := &c.watchers[sent%len(c.watchers)]
 		sending.Go(func() {
 			defer func() { <-places }()
-			key := w.begin(due)
+			key := w.beginWrite(due)
 			if a, err := c.region.Do(request.Request{Method: http.MethodPost, Path: "/counter/" + key + "/incr"}, nil); err == nil && a.Status == http.StatusOK {
 				answers.add(time.Since(due))
-				w.acknowledged(key)
+				w.markAcknowledged(key)
 			}
 		})
 	}
 	sending.Wait()
-	var t turn
-	t.Answer, t.Writes = answers.take()
-	t.Told, _ = c.delays.take()
+	var t phase
+	t.Answer, t.Writes = answers.drain()
+	t.Told, _ = c.delays.drain()
 	t.Failed = sent - t.Writes
 	return t
 }
 
-func (t *trial) turn(ctx context.Context, watched bool) error {
+func (t *trial) runPhase(ctx context.Context, watched bool) error {
 	runtime.GC() // collect now: with this many watchers a GC takes 0.2 s, which would inflate write latency
-	before, err := t.use()
-	found := t.crowd.write(ctx, t.Duration("duration"))
-	after, failed := t.use()
+	before, err := t.readUsage()
+	found := t.pool.write(ctx, t.Duration("duration"))
+	after, failed := t.readUsage()
 	found.Watched, found.Cores, found.Memory = watched, after.cores(before), after.memory
-	t.Turns = append(t.Turns, found)
+	t.Phases = append(t.Phases, found)
 	return errors.Join(err, failed, ctx.Err())
 }
 
 // measureIdleCPU returns the cores that the region uses without writes, averaged over up to two feed heartbeats.
-func (t *trial) rest(ctx context.Context) (float64, error) {
-	before, err := t.use()
+func (t *trial) measureIdleCPU(ctx context.Context) (float64, error) {
+	before, err := t.readUsage()
 	waited := chaos.Wait(ctx, min(10*time.Second, t.Duration("duration")))
-	after, failed := t.use()
+	after, failed := t.readUsage()
 	return after.cores(before), errors.Join(err, waited, failed)
 }
 
 // usage is a sample of the region's resource and feed metrics.
-type use struct {
-	at                          time.Time
-	cpu, memory, watchers, slow float64
+type usage struct {
+	at                                     time.Time
+	cpu, memory, watchers, slowDisconnects float64
 }
 
-func (u use) cores(before use) float64 { return (u.cpu - before.cpu) / u.at.Sub(before.at).Seconds() }
+func (u usage) cores(before usage) float64 {
+	return (u.cpu - before.cpu) / u.at.Sub(before.at).Seconds()
+}
 
-func (t *trial) use() (use, error) {
+func (t *trial) readUsage() (usage, error) {
 	var page bytes.Buffer
 	if _, err := t.Regions[t.region].Do(request.Request{Method: http.MethodGet, Path: "/metrics"}, &page); err != nil {
-		return use{}, fmt.Errorf("read the metrics of %s: %w", t.region, err)
+		return usage{}, fmt.Errorf("read the metrics of %s: %w", t.region, err)
 	}
 	m, err := scrape.Read(&page)
 	gauge := func(name string) (value float64) {
@@ -128,8 +130,8 @@ func (t *trial) use() (use, error) {
 		}
 		return value
 	}
-	return use{
+	return usage{
 		at: time.Now(), cpu: m.Sum("process_cpu_seconds_total", nil), memory: gauge("process_resident_memory_bytes"), watchers: gauge("pangea_feed_watchers"),
-		slow: m.Sum("pangea_feed_ended_total", func(m *dto.Metric) bool { return scrape.Label(m, "reason") == "slow" }),
+		slowDisconnects: m.Sum("pangea_feed_ended_total", func(m *dto.Metric) bool { return scrape.Label(m, "reason") == "slow" }),
 	}, err
 }
