@@ -50,70 +50,70 @@ func Experiment() experiment.Experiment {
 }
 
 func run(ctx context.Context, l *experiment.Lab) error {
-	world, err := beginning(l.BaseTopology())
+	world, err := initialTopology(l.BaseTopology())
 	if err != nil {
 		return err
 	}
 	var rounds []*Round
-	joining := world.Names()[first:]
+	joining := world.Names()[initialRegions:]
 	for range l.Int("rounds") {
-		changing, err := observe(ctx, l, world, &Round{Changes: true, lasts: l.Duration("pause"), joining: joining})
+		changing, err := runRound(ctx, l, world, &Round{ChangesMembership: true, steadyDuration: l.Duration("pause"), joining: joining})
 		if err != nil {
 			return err
 		}
-		still, err := observe(ctx, l, complete(world), &Round{lasts: changing.lasted(), joining: joining})
+		still, err := runRound(ctx, l, fullTopology(world), &Round{steadyDuration: changing.duration(), joining: joining})
 		if err != nil {
 			return err
 		}
 		rounds = append(rounds, changing, still)
 	}
-	return l.SaveRecord(record(rounds, l.Float("rate"), report.NetworkOf(world)))
+	return l.SaveRecord(buildRecord(rounds, l.Float("rate"), report.NetworkOf(world)))
 }
 
 // Round is one run of the load on a fresh world, with or without membership changes.
 type Round struct {
-	Changes bool                  `json:"changes"`
-	Stages  []*Stage              `json:"stages"`
-	Lost    string                `json:"lost,omitempty"` // name of the destroyed region
-	Taken   int                   `json:"taken"`          // writes that the destroyed region had acknowledged
-	Served  map[string]int        `json:"served"`         // writes that each region acknowledged in the last stage
-	Told    *experiment.Judgement `json:"told"`
+	ChangesMembership bool                  `json:"changes"`
+	Stages            []*Stage              `json:"stages"`
+	LostRegion        string                `json:"lost,omitempty"` // name of the destroyed region
+	LostRegionAcks    int                   `json:"taken"`          // writes that the destroyed region had acknowledged
+	FinalStageWrites  map[string]int        `json:"served"`         // writes that each region acknowledged in the last stage
+	Told              *experiment.Judgement `json:"told"`
 
-	lasts   time.Duration // duration of each stage without a membership change
-	joining []string
+	steadyDuration time.Duration // duration of each stage without a membership change
+	joining        []string
 }
 
 // mix has an unrealistically high share of handle claims, so that short outages of handles are visible.
 const mix = "counter=35,profile=15,tags=15,prefs=15,handle=20"
 
 // keyPrefix is the prefix of all keys that the experiment writes.
-const keys = "members"
+const keyPrefix = "members"
 
 // runRound runs r on a fresh world and checks the recorded history.
-func observe(ctx context.Context, l *experiment.Lab, world *topology.Topology, r *Round) (*Round, error) {
+func runRound(ctx context.Context, l *experiment.Lab, world *topology.Topology, r *Round) (*Round, error) {
 	return r, l.WithWorld(ctx, world, func(w *experiment.World) (err error) {
-		load, stay := w.LoadConfig(keys, mix), w.Topology.Names()[:first]
-		load.Places = load.Places[:first]
+		load, stay := w.LoadConfig(keyPrefix, mix), w.Topology.Names()[:initialRegions]
+		load.Places = load.Places[:initialRegions]
 		r.Told, err = w.Judged(ctx, load, func(told experiment.Recording) error {
 			_, err := told.SendDuring(ctx, func(ctx context.Context) error {
-				n := &newcomers{World: w, told: told, ends: map[string]func() error{}}
-				defer n.endAll()
-				if r.Changes {
-					return r.comeAndGo(ctx, n)
+				n := &newRegionClients{World: w, told: told, stops: map[string]func() error{}}
+				defer n.stopAll()
+				if r.ChangesMembership {
+					return r.changeMembership(ctx, n)
 				}
 				for _, name := range r.joining {
-					n.write(ctx, name)
+					n.start(ctx, name)
 				}
-				return r.rest(ctx, w)
+				return r.runSteadyStage(ctx, w)
 			}, load)
 			return err
 		})
 		if err == nil {
-			r.look(r.Told.History, stay, w.Topology.Names())
+			r.analyseHistory(r.Told.History, stay, w.Topology.Names())
 		}
 		return err
 	})
 }
 
 // duration returns the time from the start of the first stage to the end of the last.
-func (r *Round) lasted() time.Duration { return r.Stages[len(r.Stages)-1].End.Sub(r.Stages[0].Begin) }
+func (r *Round) duration() time.Duration { return r.Stages[len(r.Stages)-1].End.Sub(r.Stages[0].Begin) }

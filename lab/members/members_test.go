@@ -34,21 +34,21 @@ func TestRound_Look(t *testing.T) {
 	add(14, 0, "us", "us", workload.Handle, workload.Claim, measure.OK)
 	add(18, 0, "sa", "sa", workload.Tags, workload.Add, measure.OK)
 
-	r := &Round{Lost: "ap", Stages: []*Stage{{Begin: begun, End: second(10)}, {Begin: second(10), End: second(16)}, {Begin: second(16), End: second(20)}}}
-	r.look(h, []string{"us"}, []string{"us", "sa"})
-	if r.Taken != 1 || !cmp.Equal(r.Served, map[string]int{"us": 0, "sa": 1}) {
-		t.Errorf("the lost region had taken %d, and in the end served %v", r.Taken, r.Served)
+	r := &Round{LostRegion: "ap", Stages: []*Stage{{Begin: begun, End: second(10)}, {Begin: second(10), End: second(16)}, {Begin: second(16), End: second(20)}}}
+	r.analyseHistory(h, []string{"us"}, []string{"us", "sa"})
+	if r.LostRegionAcks != 1 || !cmp.Equal(r.FinalStageWrites, map[string]int{"us": 0, "sa": 1}) {
+		t.Errorf("the lost region had taken %d, and in the end served %v", r.LostRegionAcks, r.FinalStageWrites)
 	}
 	type seen struct {
-		Took   []float64
-		Failed int
-		Silent time.Duration
+		Elapsed []float64
+		Failed  int
+		Silent  time.Duration
 	}
 	var got []seen
 	for _, s := range r.Stages {
-		one := seen{Failed: s.Failed, Silent: s.Silent}
+		one := seen{Failed: s.Failed, Silent: s.LongestClaimGap}
 		for _, w := range s.writes {
-			one.Took = append(one.Took, w.took)
+			one.Elapsed = append(one.Elapsed, w.elapsed)
 		}
 		got = append(got, one)
 	}
@@ -65,7 +65,7 @@ func TestBeginning(t *testing.T) {
 		if len(names) == 1 {
 			base.Links = topology.Links{}
 		}
-		w, err := beginning(base)
+		w, err := initialTopology(base)
 		if err != nil {
 			t.Fatal(err)
 		}

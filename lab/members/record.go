@@ -16,21 +16,21 @@ import (
 
 // maxSlowdown limits the p99 of local writes, as a multiple of the p99 with all regions and fixed membership.
 // maxClaimGap limits the time between successful responses to handle claims.
-const slower, silence = 1.5, 10 * time.Second
+const maxSlowdown, maxClaimGap = 1.5, 10 * time.Second
 
-func record(rounds []*Round, rate float64, network report.Network) *report.Record {
+func buildRecord(rounds []*Round, rate float64, network report.Network) *report.Record {
 	r := &report.Record{
 		Title: "Regions join a world, are lost, and leave",
 		Description: fmt.Sprintf("Two regions become five, one after the other; one of the new ones is lost with its disks and taken out, another one is removed. "+
 			"Clients near the first two send %.0f operations/s of all classes by their routers. Those of each new region send it %d more. "+
 			"Then all five stay as they are, with the clients of all, for as long: processors were %.0f %% busy with that and all else on the machine. "+
-			"All regions run on it, so each that is there takes processor time from the others.", rate, 2*perAck, ease(rounds)),
+			"All regions run on it, so each that is there takes processor time from the others.", rate, 2*ratePerAckMode, baselineCPU(rounds)),
 		Network: network, Figures: rounds,
 	}
 	told := experiment.ToldTable("round")
 	for i, one := range rounds {
 		name := fmt.Sprint(i/2 + 1)
-		if !one.Changes {
+		if !one.ChangesMembership {
 			name += ", nothing changes"
 		}
 		one.Told.AddTo(&told, name)
@@ -39,21 +39,21 @@ func record(rounds []*Round, rate float64, network report.Network) *report.Recor
 		one.claim(r.Group("round " + name + ": "))
 	}
 	claimSpeed(r.Group(""), rounds)
-	r.Tables, r.Charts = []report.Table{stages(rounds), gone(rounds), told}, charts(rounds)
+	r.Tables, r.Charts = []report.Table{stagesTable(rounds), lostWritesTable(rounds), told}, charts(rounds)
 	return r
 }
 
 func (r *Round) claim(of report.ClaimGroup) {
 	r.Told.ClaimTold(of.Headline())
-	if !r.Changes {
+	if !r.ChangesMembership {
 		return
 	}
 	of.Claim(r.Told.SelfTestFailure == "", "what is lost on purpose is found", "%s", cmp.Or(r.Told.SelfTestFailure, "true"))
-	of.Claim(r.Taken > 0, "the lost region had acknowledged writes", "%d, of which %d are gone", r.Taken, len(r.Told.LostWrites))
+	of.Claim(r.LostRegionAcks > 0, "the lost region had acknowledged writes", "%d, of which %d are gone", r.LostRegionAcks, len(r.Told.LostWrites))
 	of.Headline().ClaimConverged(r.Told.Difference)
-	served, all := []string{}, len(r.Served) > 0
-	for _, name := range slices.Sorted(maps.Keys(r.Served)) {
-		served, all = append(served, fmt.Sprintf("%s %d", name, r.Served[name])), all && r.Served[name] > 0
+	served, all := []string{}, len(r.FinalStageWrites) > 0
+	for _, name := range slices.Sorted(maps.Keys(r.FinalStageWrites)) {
+		served, all = append(served, fmt.Sprintf("%s %d", name, r.FinalStageWrites[name])), all && r.FinalStageWrites[name] > 0
 	}
 	of.Headline().Claim(all, "and all of them serve", "writes after the last change: %s", cmp.Or(strings.Join(served, ", "), "none"))
 	handles := r.Told.SumProperties("handles")
@@ -65,29 +65,29 @@ func (r *Round) claim(of report.ClaimGroup) {
 func claimSpeed(of report.ClaimGroup, rounds []*Round) {
 	of = of.Headline()
 	everything := func(int, *Stage) bool { return true }
-	changing, still := took(rounds, true, everything), took(rounds, false, everything)
+	changing, still := writeLatency(rounds, true, everything), writeLatency(rounds, false, everything)
 	times := changing.P99 / max(still.P99, 1e-9)
-	meanwhile := took(rounds, true, func(_ int, s *Stage) bool { return s.Changes })
-	of.ClaimTiming(still.Count > 0 && changing.Count > 0 && times <= slower, "the p99 of local writes at the first two regions is at most 1.5 times that of five regions that do not change",
+	meanwhile := writeLatency(rounds, true, func(_ int, s *Stage) bool { return s.ChangesMembership })
+	of.ClaimTiming(still.Count > 0 && changing.Count > 0 && times <= maxSlowdown, "the p99 of local writes at the first two regions is at most 1.5 times that of five regions that do not change",
 		"%.2f times: %.1f ms and %.1f ms; %.1f ms during the changes themselves", times, changing.P99, still.P99, meanwhile.P99)
 	failed, silent := 0, time.Duration(0)
 	for _, r := range rounds {
 		for _, s := range r.Stages {
-			if r.Changes {
-				failed, silent = failed+s.Failed, max(silent, s.Silent)
+			if r.ChangesMembership {
+				failed, silent = failed+s.Failed, max(silent, s.LongestClaimGap)
 			}
 		}
 	}
 	of.ClaimTiming(changing.Count > 0 && failed == 0, "every local write is acknowledged", "%d of %d are not", failed, changing.Count+failed)
-	of.Class(workload.Handle).ClaimTiming(silent > 0 && silent <= silence, "claims of handles continue: one completes at least every 10 s", "%.1f s", silent.Seconds())
+	of.Class(workload.Handle).ClaimTiming(silent > 0 && silent <= maxClaimGap, "claims of handles continue: one completes at least every 10 s", "%.1f s", silent.Seconds())
 }
 
 // baselineCPU returns the median CPU utilisation, in percent, of the rounds without membership changes.
-func ease(rounds []*Round) float64 {
+func baselineCPU(rounds []*Round) float64 {
 	var busy []float64
 	for _, r := range rounds {
-		if !r.Changes {
-			busy = append(busy, r.Stages[0].Busy)
+		if !r.ChangesMembership {
+			busy = append(busy, r.Stages[0].CPUPercent)
 		}
 	}
 	return trend.Summarise(busy).Median
@@ -95,13 +95,13 @@ func ease(rounds []*Round) float64 {
 
 // writeLatency summarises the latency in ms of local writes in the stages that wanted selects, over the rounds with or
 // without changes.
-func took(rounds []*Round, changes bool, wanted func(int, *Stage) bool) trend.Summary {
+func writeLatency(rounds []*Round, changes bool, wanted func(int, *Stage) bool) trend.Summary {
 	var all []float64
 	for _, r := range rounds {
 		for i, s := range r.Stages {
-			if r.Changes == changes && wanted(i, s) {
+			if r.ChangesMembership == changes && wanted(i, s) {
 				for _, w := range s.writes {
-					all = append(all, w.took)
+					all = append(all, w.elapsed)
 				}
 			}
 		}

@@ -14,20 +14,20 @@ import (
 func sound() (changing, still *Round) {
 	begun := time.Now()
 	of := func(changes bool, took float64) *Round {
-		r := &Round{Changes: changes, Told: &experiment.Judgement{}}
+		r := &Round{ChangesMembership: changes, Told: &experiment.Judgement{}}
 		for _, name := range []string{"counters", "tags", "registers", "handles"} {
 			r.Told.Properties = append(r.Told.Properties, audit.Property{Name: name, Checked: 10})
 		}
 		for i, what := range []string{"2 regions", "ap is added"} {
 			r.Stages = append(r.Stages, &Stage{
-				What: what, Changes: i == 1, Begin: begun.Add(time.Duration(i) * time.Minute), End: begun.Add(time.Duration(i+1) * time.Minute),
-				Regions: 2 + i, Silent: time.Second, writes: []write{{begun, took}},
+				Name: what, ChangesMembership: i == 1, Begin: begun.Add(time.Duration(i) * time.Minute), End: begun.Add(time.Duration(i+1) * time.Minute),
+				Regions: 2 + i, LongestClaimGap: time.Second, writes: []write{{begun, took}},
 			})
 		}
 		return r
 	}
 	changing, still = of(true, 15), of(false, 10)
-	changing.Lost, changing.Taken, changing.Served = "ap", 9, map[string]int{"us": 3, "eu": 4}
+	changing.LostRegion, changing.LostRegionAcks, changing.FinalStageWrites = "ap", 9, map[string]int{"us": 3, "eu": 4}
 	return changing, still
 }
 
@@ -35,7 +35,7 @@ func TestRecord_Claims(t *testing.T) {
 	of := func(spoil func(changing, still *Round)) *report.Record {
 		changing, still := sound()
 		spoil(changing, still)
-		return record([]*Round{changing, still}, 200, report.Network{})
+		return buildRecord([]*Round{changing, still}, 200, report.Network{})
 	}
 	reporttest.WantBroken(t, of(func(_, _ *Round) {}))
 	const told = "the client history has no violation"
@@ -49,11 +49,11 @@ func TestRecord_Claims(t *testing.T) {
 		{func(c, _ *Round) { c.Told.Properties[3].Violated = 1 }, []string{"round 1: " + told, "round 1: no handle has two claimants"}},
 		{func(c, _ *Round) { c.Told.SelfTestFailure = "a lost tag" }, []string{"round 1: what is lost on purpose is found"}},
 		{func(c, _ *Round) { c.Told.Difference = "eu differs" }, []string{"round 1: all regions converge"}},
-		{func(c, _ *Round) { c.Taken = 0 }, []string{"round 1: the lost region had acknowledged writes"}},
-		{func(c, _ *Round) { c.Served["us"] = 0 }, []string{"round 1: and all of them serve"}},
-		{func(c, _ *Round) { c.Stages[1].writes[0].took = 15.1 }, []string{slow}},
+		{func(c, _ *Round) { c.LostRegionAcks = 0 }, []string{"round 1: the lost region had acknowledged writes"}},
+		{func(c, _ *Round) { c.FinalStageWrites["us"] = 0 }, []string{"round 1: and all of them serve"}},
+		{func(c, _ *Round) { c.Stages[1].writes[0].elapsed = 15.1 }, []string{slow}},
 		{func(c, _ *Round) { c.Stages[1].Failed = 1 }, []string{"every local write is acknowledged"}},
-		{func(c, _ *Round) { c.Stages[1].Silent = 11 * time.Second }, []string{"claims of handles continue: one completes at least every 10 s"}},
+		{func(c, _ *Round) { c.Stages[1].LongestClaimGap = 11 * time.Second }, []string{"claims of handles continue: one completes at least every 10 s"}},
 	} {
 		reporttest.WantBroken(t, of(test.spoil), test.want...)
 	}
@@ -62,7 +62,7 @@ func TestRecord_Claims(t *testing.T) {
 // What was not measured holds no claim.
 func TestRecord_OfNothingHoldsNothing(t *testing.T) {
 	nothing := func(changes bool) *Round {
-		return &Round{Changes: changes, Told: &experiment.Judgement{Difference: "?", SelfTestFailure: "?"}, Stages: []*Stage{{}}}
+		return &Round{ChangesMembership: changes, Told: &experiment.Judgement{Difference: "?", SelfTestFailure: "?"}, Stages: []*Stage{{}}}
 	}
-	reporttest.WantAllBroken(t, record([]*Round{nothing(true), nothing(false)}, 200, report.Network{}))
+	reporttest.WantAllBroken(t, buildRecord([]*Round{nothing(true), nothing(false)}, 200, report.Network{}))
 }

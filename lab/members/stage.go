@@ -15,39 +15,39 @@ import (
 // Stage is a period of a round: either one membership change or the steady time between changes. Its statistics cover
 // only clients of the initial regions.
 type Stage struct {
-	What    string        `json:"what"`
-	Changes bool          `json:"changes"`
-	Begin   time.Time     `json:"begin"`
-	End     time.Time     `json:"end"`
-	Regions int           `json:"regions"`   // number of regions serving at the end of the stage
-	Busy    float64       `json:"busy"`      // utilisation of all processors
-	Failed  int           `json:"failed"`    // local writes that did not succeed
-	Silent  time.Duration `json:"silent_ns"` // longest gap between responses to handle claims that overlaps the stage
+	Name              string        `json:"what"`
+	ChangesMembership bool          `json:"changes"`
+	Begin             time.Time     `json:"begin"`
+	End               time.Time     `json:"end"`
+	Regions           int           `json:"regions"`   // number of regions serving at the end of the stage
+	CPUPercent        float64       `json:"busy"`      // utilisation of all processors
+	Failed            int           `json:"failed"`    // local writes that did not succeed
+	LongestClaimGap   time.Duration `json:"silent_ns"` // longest gap between responses to handle claims that overlaps the stage
 
 	writes []write
 }
 
 // write is the timing of one successful local write.
 type write struct {
-	sent time.Time
-	took float64 // latency in milliseconds
+	sent    time.Time
+	elapsed float64 // latency in milliseconds
 }
 
-func (r *Round) stage(w *experiment.World, what string, changes bool, do func() error) error {
-	s := &Stage{What: what, Changes: changes, Begin: time.Now()}
+func (r *Round) runStage(w *experiment.World, what string, changes bool, do func() error) error {
+	s := &Stage{Name: what, ChangesMembership: changes, Begin: time.Now()}
 	r.Stages = append(r.Stages, s)
-	busy()
+	cpuPercent()
 	err := do()
-	s.Busy = busy()
-	s.Regions = serving(w)
+	s.CPUPercent = cpuPercent()
+	s.Regions = countServing(w)
 	if s.End = time.Now(); changes && err == nil {
-		w.Logf("%s: %.1f s", what, s.took())
+		w.Logf("%s: %.1f s", what, s.seconds())
 	}
 	return err
 }
 
 // cpuPercent returns the machine's CPU utilisation since the previous call, or 0 if it is unavailable.
-func busy() float64 {
+func cpuPercent() float64 {
 	percent, err := cpu.Percent(0, false)
 	if err != nil || len(percent) == 0 {
 		return 0
@@ -56,18 +56,18 @@ func busy() float64 {
 }
 
 // countServing returns the number of regions in w that have not been destroyed.
-func serving(w *experiment.World) int {
+func countServing(w *experiment.World) int {
 	return len(slices.DeleteFunc(w.Topology.Names(), func(name string) bool { return w.LostDisks[name] }))
 }
 
-func (s *Stage) took() float64 { return s.End.Sub(s.Begin).Seconds() }
+func (s *Stage) seconds() float64 { return s.End.Sub(s.Begin).Seconds() }
 
 // analyseHistory computes each stage's statistics from h. stay names the initial regions, and left the regions that
 // remain at the end. The load is an open loop, so a slow write does not delay the start of later writes.
-func (r *Round) look(h *history.History, stay, left []string) {
-	r.Served = map[string]int{}
+func (r *Round) analyseHistory(h *history.History, stay, left []string) {
+	r.FinalStageWrites = map[string]int{}
 	for _, name := range left {
-		r.Served[name] = 0
+		r.FinalStageWrites[name] = 0
 	}
 	var claims []time.Time
 	last := r.Stages[len(r.Stages)-1]
@@ -78,22 +78,22 @@ func (r *Round) look(h *history.History, stay, left []string) {
 		case o.Kind == workload.Read:
 			continue
 		case near && o.Class != workload.Handle:
-			r.at(sent).add(o, sent)
+			r.stageAt(sent).add(o, sent)
 		case near && o.Outcome == measure.OK:
 			claims = append(claims, answered)
 		}
-		if o.Outcome == measure.OK && o.By == r.Lost {
-			r.Taken++
+		if o.Outcome == measure.OK && o.By == r.LostRegion {
+			r.LostRegionAcks++
 		}
-		if _, ok := r.Served[o.By]; ok && o.Outcome == measure.OK && !sent.Before(last.Begin) {
-			r.Served[o.By]++
+		if _, ok := r.FinalStageWrites[o.By]; ok && o.Outcome == measure.OK && !sent.Before(last.Begin) {
+			r.FinalStageWrites[o.By]++
 		}
 	}
-	r.listen(claims)
+	r.findClaimGaps(claims)
 }
 
 // stageAt returns the stage that contains moment. A time outside all stages maps to the first or last stage.
-func (r *Round) at(moment time.Time) *Stage {
+func (r *Round) stageAt(moment time.Time) *Stage {
 	for _, s := range r.Stages {
 		if moment.Before(s.End) {
 			return s
@@ -111,7 +111,7 @@ func (s *Stage) add(o *history.Record, sent time.Time) {
 }
 
 // findClaimGaps sets each stage's LongestClaimGap from the times of the responses to handle claims.
-func (r *Round) listen(answers []time.Time) {
+func (r *Round) findClaimGaps(answers []time.Time) {
 	end := r.Stages[len(r.Stages)-1].End
 	answers = append(answers, end)
 	slices.SortFunc(answers, time.Time.Compare)
@@ -119,7 +119,7 @@ func (r *Round) listen(answers []time.Time) {
 	for _, now := range answers {
 		for _, s := range r.Stages {
 			if last.Before(s.End) && now.After(s.Begin) {
-				s.Silent = max(s.Silent, now.Sub(last))
+				s.LongestClaimGap = max(s.LongestClaimGap, now.Sub(last))
 			}
 		}
 		last = now

@@ -11,39 +11,39 @@ import (
 )
 
 // The number of regions at the start of a round, and after all have joined.
-const first, all = 2, 5
+const initialRegions, maxRegions = 2, 5
 
 // initialTopology returns a topology of maxRegions regions, in which all but the first initialRegions are marked as
 // removed, so that their addresses are known in advance. If base has too few regions, more are added on free ports.
-func beginning(base *topology.Topology) (*topology.Topology, error) {
+func initialTopology(base *topology.Topology) (*topology.Topology, error) {
 	w := *base
-	w.Regions = slices.Clone(base.Regions[:min(all, len(base.Regions))])
+	w.Regions = slices.Clone(base.Regions[:min(maxRegions, len(base.Regions))])
 	w.RTT, w.Links.Listeners, w.Handles.Owners = maps.Clone(base.RTT), map[string]string{}, map[string]string{}
-	p := &ports{taken: map[string]bool{}}
+	p := &portAllocator{taken: map[string]bool{}}
 	for _, name := range []string{"us", "eu", "ap", "sa", "af"} {
-		if len(w.Regions) < all && !slices.Contains(w.Names(), name) {
-			w.Regions = append(w.Regions, topology.Region{Name: name, Router: p.free(), HTTP: p.free(), NATS: p.free(), Monitor: p.free(), Postgres: p.free()})
+		if len(w.Regions) < maxRegions && !slices.Contains(w.Names(), name) {
+			w.Regions = append(w.Regions, topology.Region{Name: name, Router: p.allocate(), HTTP: p.allocate(), NATS: p.allocate(), Monitor: p.allocate(), Postgres: p.allocate()})
 		}
 	}
 	if w.Links.API == "" {
-		w.Links.API = p.free()
+		w.Links.API = p.allocate()
 	}
 	for _, link := range w.AllLinks() {
 		w.Links.Listeners[link.Name()] = base.Links.Listeners[link.Name()]
 		if w.Links.Listeners[link.Name()] == "" {
-			w.Links.Listeners[link.Name()] = p.free()
+			w.Links.Listeners[link.Name()] = p.allocate()
 		}
 	}
-	w.RTT = distances(&w)
+	w.RTT = latencyMatrix(&w)
 	for i, name := range w.Names() {
-		w.Handles.Owners[name] = fmt.Sprintf("%d-%d", i*w.Handles.Shards/all, (i+1)*w.Handles.Shards/all-1)
-		w.Regions[i].Removed = i >= first
+		w.Handles.Owners[name] = fmt.Sprintf("%d-%d", i*w.Handles.Shards/maxRegions, (i+1)*w.Handles.Shards/maxRegions-1)
+		w.Regions[i].Removed = i >= initialRegions
 	}
 	return &w, p.err
 }
 
 // fullTopology returns a copy of the initial topology in which no region is marked as removed.
-func complete(beginning *topology.Topology) *topology.Topology {
+func fullTopology(beginning *topology.Topology) *topology.Topology {
 	w := *beginning
 	w.Regions = slices.Clone(w.Regions)
 	for i := range w.Regions {
@@ -53,14 +53,14 @@ func complete(beginning *topology.Topology) *topology.Topology {
 }
 
 // defaultRTT is the round-trip time for pairs of regions that topology.yaml does not list.
-const usual = 100 * time.Millisecond
+const defaultRTT = 100 * time.Millisecond
 
-func distances(w *topology.Topology) map[string]time.Duration {
+func latencyMatrix(w *topology.Topology) map[string]time.Duration {
 	rtt := map[string]time.Duration{}
 	for i, a := range w.Names() {
 		for _, b := range w.Names()[i+1:] {
 			if rtt[a+"-"+b] = w.Distance(a, b); rtt[a+"-"+b] == 0 {
-				rtt[a+"-"+b] = usual
+				rtt[a+"-"+b] = defaultRTT
 			}
 		}
 	}
@@ -68,12 +68,12 @@ func distances(w *topology.Topology) map[string]time.Duration {
 }
 
 // portAllocator hands out free local addresses, each at most once.
-type ports struct {
+type portAllocator struct {
 	taken map[string]bool
 	err   error
 }
 
-func (p *ports) free() string {
+func (p *portAllocator) allocate() string {
 	for p.err == nil {
 		var address string
 		if address, p.err = postgres.FreeAddress(); !p.taken[address] {

@@ -11,24 +11,24 @@ import (
 
 // stagesTable returns the latency and failures that clients of the first two regions saw in each stage, over all
 // rounds.
-func stages(rounds []*Round) report.Table {
+func stagesTable(rounds []*Round) report.Table {
 	t := report.Table{
 		Caption: "Each stage, of all rounds together. A region that is added serves after the time that it took, and one that is removed has ended. " +
 			"Local writes are those near the first two regions.",
 		Header: []string{"stage", "took s", "processors busy %", "local writes", "p50 ms", "p99 ms", "failed", "longest without a claim s"},
 	}
 	for _, changes := range []bool{true, false} {
-		for i, first := range firstOf(rounds, changes) {
+		for i, first := range firstRoundStages(rounds, changes) {
 			var lasted, busy []float64
 			failed, silent := 0, time.Duration(0)
 			for _, r := range rounds {
-				if r.Changes == changes {
+				if r.ChangesMembership == changes {
 					s := r.Stages[i]
-					lasted, busy = append(lasted, s.took()), append(busy, s.Busy)
-					failed, silent = failed+s.Failed, max(silent, s.Silent)
+					lasted, busy = append(lasted, s.seconds()), append(busy, s.CPUPercent)
+					failed, silent = failed+s.Failed, max(silent, s.LongestClaimGap)
 				}
 			}
-			name, w := first.What, took(rounds, changes, func(at int, _ *Stage) bool { return at == i })
+			name, w := first.Name, writeLatency(rounds, changes, func(at int, _ *Stage) bool { return at == i })
 			if !changes {
 				name += ", in a world that does not change"
 			}
@@ -40,9 +40,9 @@ func stages(rounds []*Round) report.Table {
 }
 
 // firstRoundStages returns the stages of the first round whose ChangesMembership equals changes.
-func firstOf(rounds []*Round, changes bool) []*Stage {
+func firstRoundStages(rounds []*Round, changes bool) []*Stage {
 	for _, r := range rounds {
-		if r.Changes == changes {
+		if r.ChangesMembership == changes {
 			return r.Stages
 		}
 	}
@@ -50,15 +50,15 @@ func firstOf(rounds []*Round, changes bool) []*Stage {
 }
 
 // lostWritesTable returns a table of the acknowledged writes that were lost with each destroyed region.
-func gone(rounds []*Round) report.Table {
+func lostWritesTable(rounds []*Round) report.Table {
 	t := report.Table{
 		Caption: "Writes that were lost with the disks of a region, as X-Ack: local permits. Their age is that at its last response.",
 		Header:  []string{"lost region", "had acknowledged", "gone", "the oldest ms"},
 	}
 	for _, r := range rounds {
-		if r.Lost != "" {
+		if r.LostRegion != "" {
 			oldest := trend.SummariseBy(r.Told.LostWrites, func(g audit.LostWrite) float64 { return 1000 * g.Age.Seconds() })
-			t.Add(r.Lost, r.Taken, len(r.Told.LostWrites), fmt.Sprintf("%.1f", oldest.Max))
+			t.Add(r.LostRegion, r.LostRegionAcks, len(r.Told.LostWrites), fmt.Sprintf("%.1f", oldest.Max))
 		}
 	}
 	return t
@@ -73,10 +73,10 @@ func charts(rounds []*Round) []report.Chart {
 	x := report.Axis{Label: "s"}
 	return []report.Chart{
 		{Title: "Local writes at the first two regions: p99 of each 2 s", X: x, Y: report.Axis{Label: "ms"}, Curves: []report.Curve{
-			{Name: "regions come and go", Points: changing.course()}, {Name: "nothing changes", Points: still.course()},
+			{Name: "regions come and go", Points: changing.p99Series()}, {Name: "nothing changes", Points: still.p99Series()},
 		}},
 		{Title: "Regions that serve", X: x, Y: report.Axis{Label: "regions"}, Curves: []report.Curve{
-			{Name: "regions come and go", Points: changing.steps()}, {Name: "nothing changes", Points: still.steps()},
+			{Name: "regions come and go", Points: changing.regionCountSeries()}, {Name: "nothing changes", Points: still.regionCountSeries()},
 		}},
 	}
 }
@@ -84,15 +84,15 @@ func charts(rounds []*Round) []report.Chart {
 const interval = 2 * time.Second
 
 // p99Series returns the p99 write latency of each interval of the round.
-func (r *Round) course() (points []report.XY) {
+func (r *Round) p99Series() (points []report.XY) {
 	took := map[int][]float64{}
 	for _, s := range r.Stages {
 		for _, w := range s.writes {
 			i := int(w.sent.Sub(r.Stages[0].Begin) / interval)
-			took[i] = append(took[i], w.took)
+			took[i] = append(took[i], w.elapsed)
 		}
 	}
-	for i := range int(r.lasted() / interval) {
+	for i := range int(r.duration() / interval) {
 		points = append(points, report.XY{X: (float64(i) + 0.5) * interval.Seconds(), Y: trend.Summarise(took[i]).P99})
 	}
 	return points
@@ -100,11 +100,11 @@ func (r *Round) course() (points []report.XY) {
 
 // regionCountSeries returns the number of serving regions over time. A membership change appears as a slope that spans
 // its duration.
-func (r *Round) steps() (points []report.XY) {
+func (r *Round) regionCountSeries() (points []report.XY) {
 	before := r.Stages[0].Regions
 	for _, s := range r.Stages {
 		begin := s.Begin.Sub(r.Stages[0].Begin).Seconds()
-		points = append(points, report.XY{X: begin, Y: float64(before)}, report.XY{X: begin + s.took(), Y: float64(s.Regions)})
+		points = append(points, report.XY{X: begin, Y: float64(before)}, report.XY{X: begin + s.seconds(), Y: float64(s.Regions)})
 		before = s.Regions
 	}
 	return points
