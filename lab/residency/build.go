@@ -15,8 +15,8 @@ import (
 // pinCheck is the source line that keeps pinned events out of the replicated log. disabledPinCheck replaces it with a
 // condition that is never true.
 const (
-	rule    = `if p.Pins.Keep(ev.Class(), ev.Key) {`
-	without = `if ev.Key == "" && p.Pins.Keep(ev.Class(), ev.Key) {`
+	pinCheck         = `if p.Pins.Keep(ev.Class(), ev.Key) {`
+	disabledPinCheck = `if ev.Key == "" && p.Pins.Keep(ev.Class(), ev.Key) {`
 )
 
 // build is a region binary in a temporary directory.
@@ -26,7 +26,7 @@ func (b *build) remove() { _ = os.RemoveAll(b.dir) } // best effort: the directo
 
 // buildLeakyRegion builds a region binary from the current checkout with pinCheck disabled, so that it replicates
 // pinned records.
-func withoutRule(ctx context.Context) (b *build, err error) {
+func buildLeakyRegion(ctx context.Context) (b *build, err error) {
 	const module = "github.com/pangea-db/pangea/"
 	source, err := output(exec.CommandContext(ctx, "go", "list", "-f", "{{.Dir}}", module+"region/state"))
 	if err != nil {
@@ -54,14 +54,14 @@ func (b *build) overlay(file string) (overlay string, err error) {
 	if err != nil {
 		return "", err
 	}
-	if bytes.Count(text, []byte(rule)) != 1 {
-		return "", fmt.Errorf("%s does not have the rule %q", file, rule)
+	if bytes.Count(text, []byte(pinCheck)) != 1 {
+		return "", fmt.Errorf("%s does not have the rule %q", file, pinCheck)
 	}
 	changed := filepath.Join(b.dir, "plan.go")
 	replaced, err := json.Marshal(map[string]any{"Replace": map[string]string{file: changed}})
 	overlay = filepath.Join(b.dir, "overlay.json")
 	return overlay, errors.Join(err,
-		os.WriteFile(changed, bytes.Replace(text, []byte(rule), []byte(without), 1), 0o644),
+		os.WriteFile(changed, bytes.Replace(text, []byte(pinCheck), []byte(disabledPinCheck), 1), 0o644),
 		os.WriteFile(overlay, replaced, 0o644))
 }
 

@@ -14,7 +14,7 @@ func TestBuild_FindsTheRule(t *testing.T) {
 		t.Fatal(err)
 	}
 	text, err := os.ReadFile(filepath.Join(b.dir, "plan.go"))
-	if err != nil || !strings.Contains(string(text), without) || strings.Contains(string(text), rule) {
+	if err != nil || !strings.Contains(string(text), disabledPinCheck) || strings.Contains(string(text), pinCheck) {
 		t.Errorf("the rule is still there (%v)", err)
 	}
 }

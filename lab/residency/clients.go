@@ -26,7 +26,7 @@ func routes() (all []route) {
 	for _, class := range workload.Mergeable() {
 		_, example := class.Write("", workload.Mark{})
 		all = append(all, route{example.Method + " /" + class.String(), true, func(key string, mark func() string) request.Request {
-			_, r := marked(class, key, mark)
+			_, r := markedWrite(class, key, mark)
 			if class == workload.Profile {
 				r.IdempotencyKey = mark()
 			}
@@ -52,7 +52,7 @@ func routes() (all []route) {
 }
 
 // markedWrite returns a write that has a new marker in every string that its class stores.
-func marked(class workload.Class, key string, mark func() string) (workload.Kind, request.Request) {
+func markedWrite(class workload.Class, key string, mark func() string) (workload.Kind, request.Request) {
 	const blank = "BLANK"
 	op, r := class.Write(key, workload.Mark{Token: blank, Field: blank, By: 1})
 	for range bytes.Count(r.Body, []byte(blank)) {
@@ -65,7 +65,7 @@ func marked(class workload.Class, key string, mark func() string) (workload.Kind
 func batch(key string, mark func() string) request.Request {
 	var lines []byte
 	for _, class := range workload.Mergeable() {
-		op, r := marked(class, key, mark)
+		op, r := markedWrite(class, key, mark)
 		members := `"value":` + string(r.Body)
 		if r.Method == http.MethodPost { // a POST body holds arguments rather than a value
 			members = string(r.Body[1 : len(r.Body)-1])
@@ -79,12 +79,12 @@ func quoted(text string) []byte { return fmt.Appendf(nil, "%q", text) }
 
 // clients sends requests with markers to all regions and routers.
 type clients struct {
-	marks *marks
-	at    map[string]*client.Client // client for each region and router, with names such as "us" and "router us"
+	markers *markerRegistry
+	at      map[string]*client.Client // client for each region and router, with names such as "us" and "router us"
 }
 
-func connect(w *experiment.World, m *marks) (*clients, error) {
-	c := &clients{marks: m, at: map[string]*client.Client{}}
+func connect(w *experiment.World, m *markerRegistry) (*clients, error) {
+	c := &clients{markers: m, at: map[string]*client.Client{}}
 	for _, r := range w.Topology.Regions {
 		router, err := client.New("http://"+r.Router, patience)
 		if err != nil {
@@ -103,7 +103,7 @@ func (c *clients) write(stage string, what kind, to ...string) (taken int) {
 	for i, at := range to {
 		sending.Go(func() error {
 			for _, r := range routes() {
-				if c.send(r, Mark{Stage: stage, Route: r.name, At: at, Kind: what}) {
+				if c.send(r, Marker{Stage: stage, Route: r.name, SentTo: at, Kind: what}) {
 					counts[i]++
 				}
 			}
@@ -119,21 +119,21 @@ func (c *clients) write(stage string, what kind, to ...string) (taken int) {
 
 // send sends one request with new markers, and reports whether it was an acknowledged write. A refusal is not an error:
 // only the location of the markers matters.
-func (c *clients) send(r route, mark Mark) bool {
+func (c *clients) send(r route, mark Marker) bool {
 	var numbers []int
 	next := func() string {
-		text, number := c.marks.next(mark)
+		text, number := c.markers.next(mark)
 		numbers = append(numbers, number)
 		return text
 	}
 	prefix := prefix
-	if mark.Kind == shared {
+	if mark.Kind == replicated {
 		prefix = "open:"
 	}
 	var body bytes.Buffer
-	answer, err := c.at[mark.At].Do(r.make(prefix+next(), next), &body)
+	answer, err := c.at[mark.SentTo].Do(r.make(prefix+next(), next), &body)
 	kept := err == nil && r.stores && answer.Status < 300 && !bytes.Contains(body.Bytes(), []byte("/problems/"))
-	c.marks.keep(numbers, kept)
+	c.markers.setExpected(numbers, kept)
 	return kept
 }
 

@@ -15,8 +15,8 @@ import (
 
 // measure runs all stages, followed by a self-test with the leaky region binary at the path broken.
 func (f *Finding) measure(ctx context.Context, w *experiment.World, broken string) error {
-	m := &marks{Token: search.NewToken(w.Seed())}
-	tap, err := listen(ctx, w.Topology, m)
+	m := &markerRegistry{Token: search.NewToken(w.Seed())}
+	tap, err := startTap(ctx, w.Topology, m)
 	if err != nil {
 		return err
 	}
@@ -26,37 +26,37 @@ func (f *Finding) measure(ctx context.Context, w *experiment.World, broken strin
 		return err
 	}
 	defer c.close()
-	s := &findings{World: w, marks: m, found: map[place]map[int]bool{}}
+	s := &searcher{World: w, markers: m, found: map[location]map[int]bool{}}
 	t := &trial{World: w, Finding: f, clients: c}
-	if err := w.ChangeTopology(ctx, pin); err != nil {
+	if err := w.ChangeTopology(ctx, addPin); err != nil {
 		return err
 	}
-	if err := t.accepted(ctx); err != nil {
+	if err := t.awaitPinnedWrites(ctx); err != nil {
 		return fmt.Errorf("wait for the first pinned key: %w", err)
 	}
 	for range w.Int("rounds") {
 		for _, one := range steps() {
-			if err := t.pass(ctx, s, one); err != nil {
+			if err := t.runStage(ctx, s, one); err != nil {
 				return err
 			}
 		}
 	}
 	f.Difference = w.Difference(ctx)
-	if err := f.balance(w); err != nil {
+	if err := f.checkLedgers(w); err != nil {
 		return err
 	}
-	if err := t.plant(ctx, s, broken); err != nil {
+	if err := t.runSelfTest(ctx, s, broken); err != nil {
 		return err
 	}
-	for name, found := range tap.seen() {
-		s.found[place{name, link}] = found
+	for name, found := range tap.markersByLink() {
+		s.found[location{name, link}] = found
 	}
-	f.sum(m.sent, s.found)
+	f.tallyMarkers(m.sent, s.found)
 	return nil
 }
 
 // addPin appends the experiment's pin to the topology.yaml in root.
-func pin(root string) error {
+func addPin(root string) error {
 	f, err := os.OpenFile(filepath.Join(root, "topology.yaml"), os.O_APPEND|os.O_WRONLY, 0)
 	if err != nil {
 		return err
@@ -67,7 +67,7 @@ func pin(root string) error {
 
 // runSelfTest switches the home region to the leaky program and writes pinned keys, to show that the search detects
 // leaks.
-func (t *trial) plant(ctx context.Context, s *findings, program string) error {
+func (t *trial) runSelfTest(ctx context.Context, s *searcher, program string) error {
 	fault, err := t.Chaos().Swap([]string{home, program})
 	if err != nil {
 		return err
@@ -76,18 +76,18 @@ func (t *trial) plant(ctx context.Context, s *findings, program string) error {
 		return err
 	}
 	if err := experiment.PollUntil(ctx, patience*6, patience/100, func() (bool, error) {
-		return t.clients.write("a build without the rule", planted, home) > 0, nil
+		return t.clients.write("a build without the rule", leakedOnPurpose, home) > 0, nil
 	}); err != nil {
 		return fmt.Errorf("write with a build without the rule: %w", err)
 	}
 	if _, err := t.AwaitReplication(ctx); err != nil {
 		return err
 	}
-	return s.look(ctx)
+	return s.searchAll(ctx)
 }
 
 // checkLedgers checks that each region's ledger accounts for every committed event.
-func (f *Finding) balance(w *experiment.World) error {
+func (f *Finding) checkLedgers(w *experiment.World) error {
 	for name, c := range w.Regions {
 		var books struct {
 			Ledger []region.LedgerRow `json:"ledger"`
@@ -106,12 +106,12 @@ func (f *Finding) balance(w *experiment.World) error {
 }
 
 // tallyMarkers counts the found markers by kind of location and kind of marker, and lists the leaks.
-func (f *Finding) sum(sent []Mark, found map[place]map[int]bool) {
+func (f *Finding) tallyMarkers(sent []Marker, found map[location]map[int]bool) {
 	for _, what := range []string{tables, database, stream, logs, pages, link} {
-		f.Places = append(f.Places, Place{What: what})
-		p := &f.Places[len(f.Places)-1]
+		f.Locations = append(f.Locations, LocationCounts{Kind: what})
+		p := &f.Locations[len(f.Locations)-1]
 		for at, numbers := range found {
-			if at.What != what {
+			if at.Kind != what {
 				continue
 			}
 			for i := range numbers {
@@ -123,9 +123,9 @@ func (f *Finding) sum(sent []Mark, found map[place]map[int]bool) {
 
 // checkHome checks that every marker expected in the home region is in the given set, and that each marked counter is
 // exactly 1.
-func (t *trial) miss(there map[int]bool) error {
-	for i, m := range t.clients.marks.sent {
-		if !m.Kept || m.Kind == shared {
+func (t *trial) checkHome(there map[int]bool) error {
+	for i, m := range t.clients.markers.sent {
+		if !m.ExpectedAtHome || m.Kind == replicated {
 			continue
 		}
 		t.Compared++
@@ -135,7 +135,7 @@ func (t *trial) miss(there map[int]bool) error {
 		if m.Route != "POST /counter" {
 			continue
 		}
-		answer, err := t.Regions[home].Ask(request.Read("counter", prefix+t.clients.marks.Marker(i)))
+		answer, err := t.Regions[home].Ask(request.Read("counter", prefix+t.clients.markers.Marker(i)))
 		if err != nil {
 			return err
 		}
@@ -146,17 +146,17 @@ func (t *trial) miss(there map[int]bool) error {
 	return nil
 }
 
-func (f *Finding) add(p *Place, at place, m Mark) {
+func (f *Finding) add(p *LocationCounts, at location, m Marker) {
 	switch {
-	case at.Of == home && m.Kind == pinned:
-		p.Home++
-	case at.Of == home:
-	case m.Kind == shared:
-		p.Shared++
-	case m.Kind == planted:
-		p.Planted++
+	case at.Owner == home && m.Kind == pinned:
+		p.PinnedAtHome++
+	case at.Owner == home:
+	case m.Kind == replicated:
+		p.Replicated++
+	case m.Kind == leakedOnPurpose:
+		p.LeakedOnPurpose++
 	default:
-		p.Pinned++
-		f.Leaks = append(f.Leaks, fmt.Sprintf("%s of %s: %s", at.What, at.Of, m))
+		p.PinnedElsewhere++
+		f.Leaks = append(f.Leaks, fmt.Sprintf("%s of %s: %s", at.Kind, at.Owner, m))
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/pangea-db/pangea/lab/report"
 )
 
-func record(f *Finding) *report.Record {
+func buildRecord(f *Finding) *report.Record {
 	r := &report.Record{
 		Title: "Records that stay in one region",
 		Description: "Keys that begin with gdpr: are pinned to eu. Each key and each value has a mark, a text that is nowhere else. Clients sent " +
@@ -18,15 +18,15 @@ func record(f *Finding) *report.Record {
 	}
 	stages := report.Table{Caption: "The faults, and the marks that were sent during and after each.", Header: []string{"fault", "times", "marks", "writes that eu took", "took s"}}
 	for _, s := range f.Stages {
-		r.Writes += uint64(s.Taken)
-		stages.Add(s.Name, s.Times, s.Sent, s.Taken, report.Seconds(s.Took))
+		r.Writes += uint64(s.Acknowledged)
+		stages.Add(s.Name, s.Times, s.Sent, s.Acknowledged, report.Seconds(s.Elapsed))
 	}
 	places := report.Table{
 		Caption: "Marks by the place where they were found. One that is at two regions counts twice.",
 		Header:  []string{"place", "pinned, in eu", "pinned, elsewhere", "without a home, elsewhere", "not withheld, elsewhere"},
 	}
-	for _, p := range f.Places {
-		places.Add(p.What, p.Home, p.Pinned, p.Shared, p.Planted)
+	for _, p := range f.Locations {
+		places.Add(p.Kind, p.PinnedAtHome, p.PinnedElsewhere, p.Replicated, p.LeakedOnPurpose)
 	}
 	r.Tables = []report.Table{stages, places}
 	f.claim(r)
@@ -34,22 +34,22 @@ func record(f *Finding) *report.Record {
 }
 
 func (f *Finding) claim(r *report.Record) {
-	at := map[string]Place{}
-	for _, p := range f.Places {
-		at[p.What] = p
+	at := map[string]LocationCounts{}
+	for _, p := range f.Locations {
+		at[p.Kind] = p
 	}
-	r.Group("").Headline().Claim(r.Writes > 0 && len(f.Leaks) == 0, "nothing of a pinned record leaves its region", "%d marks elsewhere%s", len(f.Leaks), first(f.Leaks))
-	r.Claim(f.Compared > 0 && len(f.Missing) == 0, "the same search finds all that eu has acknowledged there", "%d of %d are missing%s", len(f.Missing), f.Compared, first(f.Missing))
-	r.Claim(f.Compared > 0 && len(f.Miscounted) == 0, "eu shows every counter as it has acknowledged it", "%d differ%s", len(f.Miscounted), first(f.Miscounted))
+	r.Group("").Headline().Claim(r.Writes > 0 && len(f.Leaks) == 0, "nothing of a pinned record leaves its region", "%d marks elsewhere%s", len(f.Leaks), formatExamples(f.Leaks))
+	r.Claim(f.Compared > 0 && len(f.Missing) == 0, "the same search finds all that eu has acknowledged there", "%d of %d are missing%s", len(f.Missing), f.Compared, formatExamples(f.Missing))
+	r.Claim(f.Compared > 0 && len(f.Miscounted) == 0, "eu shows every counter as it has acknowledged it", "%d differ%s", len(f.Miscounted), formatExamples(f.Miscounted))
 	r.Claim(slices.Contains(f.Donors, home), "a region with empty disks has installed a snapshot of eu", "ap joined those of: %s", strings.Join(f.Donors, ", "))
-	r.Claim(min(at[tables].Shared, at[database].Shared, at[stream].Shared, at[link].Shared) > 0, "it finds keys without a home in tables, files and streams of others, and on links",
-		"%d, %d, %d and %d", at[tables].Shared, at[database].Shared, at[stream].Shared, at[link].Shared)
-	r.Claim(min(at[tables].Planted, at[link].Planted) > 0, "it finds pinned keys elsewhere once they are not withheld", "%d in tables, %d on links", at[tables].Planted, at[link].Planted)
-	r.Claim(f.Booked > 0 && len(f.Unbalanced) == 0, "the ledgers of all regions balance", "%d events%s", f.Booked, first(f.Unbalanced))
+	r.Claim(min(at[tables].Replicated, at[database].Replicated, at[stream].Replicated, at[link].Replicated) > 0, "it finds keys without a home in tables, files and streams of others, and on links",
+		"%d, %d, %d and %d", at[tables].Replicated, at[database].Replicated, at[stream].Replicated, at[link].Replicated)
+	r.Claim(min(at[tables].LeakedOnPurpose, at[link].LeakedOnPurpose) > 0, "it finds pinned keys elsewhere once they are not withheld", "%d in tables, %d on links", at[tables].LeakedOnPurpose, at[link].LeakedOnPurpose)
+	r.Claim(f.Booked > 0 && len(f.Unbalanced) == 0, "the ledgers of all regions balance", "%d events%s", f.Booked, formatExamples(f.Unbalanced))
 	r.Group("").ClaimConverged(f.Difference)
 }
 
 // formatExamples formats up to three elements of list, each preceded by "; ".
-func first(list []string) string {
+func formatExamples(list []string) string {
 	return strings.Join(append([]string{""}, list[:min(3, len(list))]...), "; ")
 }

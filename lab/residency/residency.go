@@ -51,7 +51,7 @@ const prefix, home = "gdpr:", "eu"
 const patience = 10 * time.Second
 
 func run(ctx context.Context, l *experiment.Lab) error {
-	build, err := withoutRule(ctx)
+	build, err := buildLeakyRegion(ctx)
 	if err != nil {
 		return err
 	}
@@ -62,37 +62,37 @@ func run(ctx context.Context, l *experiment.Lab) error {
 	if err != nil {
 		return err
 	}
-	return l.SaveRecord(record(f))
+	return l.SaveRecord(buildRecord(f))
 }
 
 // Finding holds the results of all searches for markers.
 type Finding struct {
-	Stages     []*Stage `json:"stages"`
-	Places     []Place  `json:"places"`
-	Leaks      []string `json:"leaks"`      // pinned markers found outside their home region
-	Compared   int      `json:"compared"`   // markers expected in the home region, summed over all stages
-	Missing    []string `json:"missing"`    // expected markers that were not found in the home region
-	Miscounted []string `json:"miscounted"` // counters whose value differs from the acknowledged increments
-	Donors     []string `json:"donors"`     // regions whose snapshots ap installed
-	Difference string   `json:"difference"` // how the regions differed before the self-test; empty if they were equal
-	Booked     int64    `json:"booked"`     // committed events in the ledgers of all regions
-	Unbalanced []string `json:"unbalanced"`
+	Stages     []*Stage         `json:"stages"`
+	Locations  []LocationCounts `json:"places"`
+	Leaks      []string         `json:"leaks"`      // pinned markers found outside their home region
+	Compared   int              `json:"compared"`   // markers expected in the home region, summed over all stages
+	Missing    []string         `json:"missing"`    // expected markers that were not found in the home region
+	Miscounted []string         `json:"miscounted"` // counters whose value differs from the acknowledged increments
+	Donors     []string         `json:"donors"`     // regions whose snapshots ap installed
+	Difference string           `json:"difference"` // how the regions differed before the self-test; empty if they were equal
+	Booked     int64            `json:"booked"`     // committed events in the ledgers of all regions
+	Unbalanced []string         `json:"unbalanced"`
 }
 
 // Stage holds the statistics of one kind of fault and of the writes during and after it.
 type Stage struct {
-	Name  string        `json:"name"`
-	Times int           `json:"times"`
-	Took  time.Duration `json:"took_ns"` // total duration over all repetitions
-	Taken int           `json:"taken"`   // writes that the home has acknowledged
-	Sent  int           `json:"sent"`    // number of markers sent
+	Name         string        `json:"name"`
+	Times        int           `json:"times"`
+	Elapsed      time.Duration `json:"took_ns"` // total duration over all repetitions
+	Acknowledged int           `json:"taken"`   // writes that the home has acknowledged
+	Sent         int           `json:"sent"`    // number of markers sent
 }
 
 // LocationCounts counts the markers found in one kind of location, such as tables or links.
-type Place struct {
-	What    string `json:"what"`
-	Home    int    `json:"home"`    // pinned markers found in the home region at any time
-	Pinned  int    `json:"pinned"`  // pinned markers found outside the home region
-	Shared  int    `json:"shared"`  // unpinned markers found outside the home region
-	Planted int    `json:"planted"` // markers of the self-test found outside the home region
+type LocationCounts struct {
+	Kind            string `json:"what"`
+	PinnedAtHome    int    `json:"home"`    // pinned markers found in the home region at any time
+	PinnedElsewhere int    `json:"pinned"`  // pinned markers found outside the home region
+	Replicated      int    `json:"shared"`  // unpinned markers found outside the home region
+	LeakedOnPurpose int    `json:"planted"` // markers of the self-test found outside the home region
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // location identifies something that is searched for markers. Owner is the name of a region or link.
-type place struct{ Of, What string }
+type location struct{ Owner, Kind string }
 
 // The values of location.Kind.
 const (
@@ -25,16 +25,16 @@ const (
 )
 
 // searcher searches the regions for markers, and accumulates the results of all searches.
-type findings struct {
+type searcher struct {
 	*experiment.World
-	marks *marks
-	found map[place]map[int]bool
-	there map[int]bool // markers in the home region's tables at the latest search
+	markers      *markerRegistry
+	found        map[location]map[int]bool
+	inHomeTables map[int]bool // markers in the home region's tables at the latest search
 }
 
 // foundIn returns the set of markers found in a location, creating the set if necessary.
-func (s *findings) in(of, what string) map[int]bool {
-	p := place{of, what}
+func (s *searcher) foundIn(of, what string) map[int]bool {
+	p := location{of, what}
 	if s.found[p] == nil {
 		s.found[p] = map[int]bool{}
 	}
@@ -42,13 +42,13 @@ func (s *findings) in(of, what string) map[int]bool {
 }
 
 // searchAll searches the database, stream files, process logs and status pages of every region.
-func (s *findings) look(ctx context.Context) error {
+func (s *searcher) searchAll(ctx context.Context) error {
 	for _, r := range s.Topology.Regions {
 		err := errors.Join(
-			s.database(ctx, r.Name),
-			s.marks.SearchFiles(filepath.Join(s.StateDir(), r.Name), s.in(r.Name, stream)),
-			s.marks.SearchProcessLogs(s.StateDir(), r.Name, s.in(r.Name, logs)),
-			s.marks.SearchPages(s.Regions[r.Name], s.in(r.Name, pages), "/metrics", "/status", "/ledger", "/conflicts", "/digest", "/world"))
+			s.searchDatabase(ctx, r.Name),
+			s.markers.SearchFiles(filepath.Join(s.StateDir(), r.Name), s.foundIn(r.Name, stream)),
+			s.markers.SearchProcessLogs(s.StateDir(), r.Name, s.foundIn(r.Name, logs)),
+			s.markers.SearchPages(s.Regions[r.Name], s.foundIn(r.Name, pages), "/metrics", "/status", "/ledger", "/conflicts", "/digest", "/world"))
 		if err != nil {
 			return fmt.Errorf("search %s: %w", r.Name, err)
 		}
@@ -56,7 +56,7 @@ func (s *findings) look(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		err = s.marks.SearchPages(router, s.in(r.Name, pages), "/metrics", "/router/status")
+		err = s.markers.SearchPages(router, s.foundIn(r.Name, pages), "/metrics", "/router/status")
 		router.Close()
 		if err != nil {
 			return fmt.Errorf("search the router of %s: %w", r.Name, err)
@@ -67,7 +67,7 @@ func (s *findings) look(ctx context.Context) error {
 
 // searchDatabase searches the tables through SQL, which sees compressed values, and the data files, which also hold
 // dead rows. The experiment's values are too short for Postgres to compress.
-func (s *findings) database(ctx context.Context, region string) error {
+func (s *searcher) searchDatabase(ctx context.Context, region string) error {
 	db, err := s.Databases.Database(region)
 	if err != nil {
 		return err
@@ -79,15 +79,15 @@ func (s *findings) database(ctx context.Context, region string) error {
 		return fmt.Errorf("find the files of Postgres: %w", err)
 	}
 	now := map[int]bool{}
-	if err := s.marks.SearchTables(ctx, db, func(string) map[int]bool { return now }); err != nil {
+	if err := s.markers.SearchTables(ctx, db, func(string) map[int]bool { return now }); err != nil {
 		return err
 	}
-	maps.Copy(s.in(region, tables), now)
+	maps.Copy(s.foundIn(region, tables), now)
 	if region == home {
-		s.there = now
+		s.inHomeTables = now
 	}
 	if _, err := db.ExecContext(ctx, "checkpoint"); err != nil {
 		return fmt.Errorf("have Postgres write its files: %w", err)
 	}
-	return s.marks.SearchFiles(dir, s.in(region, database))
+	return s.markers.SearchFiles(dir, s.foundIn(region, database))
 }

@@ -21,7 +21,7 @@ type trial struct {
 	*Finding
 	clients *clients
 	stage   string
-	at      *Stage
+	current *Stage
 }
 
 // step is a named fault and the function that injects and heals it.
@@ -32,27 +32,27 @@ type step struct {
 
 func steps() []step {
 	return []step{
-		{"no fault", (*trial).calm},
-		{"us and eu are cut off, and ap relays", (*trial).cut},
+		{"no fault", (*trial).runWithoutFault},
+		{"us and eu are cut off, and ap relays", (*trial).partition},
 		{"eu is killed", (*trial).kill},
 		{"ap joins with empty disks", (*trial).join},
 		{"eu is restored from a copy", (*trial).restore},
 		{"all are upgraded", (*trial).upgrade},
-		{"the disk of eu is full", (*trial).fill},
+		{"the disk of eu is full", (*trial).fillDisk},
 		{"eu loses its disks", (*trial).destroy},
 	}
 }
 
 // runWithoutFault writes unpinned keys as a control. It writes in every region, because a stream holds only its own
 // region's writes.
-func (t *trial) calm(context.Context) error {
-	t.clients.write(t.stage, shared, t.Topology.Names()...)
+func (t *trial) runWithoutFault(context.Context) error {
+	t.clients.write(t.stage, replicated, t.Topology.Names()...)
 	return nil
 }
 
-func (t *trial) cut(ctx context.Context) error {
+func (t *trial) partition(ctx context.Context) error {
 	fault, err := t.Chaos().Partition([]string{"us", home}, "refuse")
-	return t.during(ctx, fault, err, func() error {
+	return t.writeDuringFault(ctx, fault, err, func() error {
 		_, err := t.AwaitReplication(ctx) // us gets the log of eu from ap
 		return err
 	})
@@ -60,7 +60,7 @@ func (t *trial) cut(ctx context.Context) error {
 
 func (t *trial) kill(ctx context.Context) error {
 	fault, err := t.Chaos().Kill([]string{home})
-	return t.during(ctx, fault, err, nil)
+	return t.writeDuringFault(ctx, fault, err, nil)
 }
 
 func (t *trial) join(ctx context.Context) error {
@@ -74,7 +74,7 @@ func (t *trial) join(ctx context.Context) error {
 
 func (t *trial) joinOnce(ctx context.Context) error {
 	fault, err := t.Chaos().Destroy([]string{"ap"})
-	err = t.during(ctx, fault, err, nil, "ap", "router ap") // skip ap's router, which would forward pinned keys across a link to eu
+	err = t.writeDuringFault(ctx, fault, err, nil, "ap", "router ap") // skip ap's router, which would forward pinned keys across a link to eu
 	if err != nil {
 		return err
 	}
@@ -91,8 +91,8 @@ func (t *trial) joinOnce(ctx context.Context) error {
 // destroy destroys the home region's disks. All pinned records are lost, because no other region has them.
 func (t *trial) destroy(ctx context.Context) error {
 	fault, err := t.Chaos().Destroy([]string{home})
-	t.clients.marks.lose(0)
-	return t.during(ctx, fault, err, nil)
+	t.clients.markers.markLostFrom(0)
+	return t.writeDuringFault(ctx, fault, err, nil)
 }
 
 // restore backs up the home region, writes, and restores the backup, which loses those writes.
@@ -104,11 +104,11 @@ func (t *trial) restore(ctx context.Context) error {
 	if err := save.Do(ctx); err != nil {
 		return err
 	}
-	from := t.clients.marks.count()
+	from := t.clients.markers.count()
 	t.write()
 	fault, err := t.Chaos().Restore([]string{home}, true)
-	t.clients.marks.lose(from)
-	return t.during(ctx, fault, err, nil)
+	t.clients.markers.markLostFrom(from)
+	return t.writeDuringFault(ctx, fault, err, nil)
 }
 
 // upgrade simulates a rolling upgrade by swapping each region's binary for the same build.
@@ -119,7 +119,7 @@ func (t *trial) upgrade(ctx context.Context) error {
 			return err
 		}
 		fault, err := t.Chaos().Swap([]string{name, program.Path})
-		if err := t.during(ctx, fault, err, nil, name, "router "+name); err != nil {
+		if err := t.writeDuringFault(ctx, fault, err, nil, name, "router "+name); err != nil {
 			return err
 		}
 	}
@@ -128,18 +128,18 @@ func (t *trial) upgrade(ctx context.Context) error {
 
 // fillDisk fills the home region's disk. It is skipped if the database has no small disk of its own, which requires
 // root.
-func (t *trial) fill(ctx context.Context) error {
+func (t *trial) fillDisk(ctx context.Context) error {
 	fault, err := t.Chaos().Fill([]string{home})
 	if err == nil && fault.Inject(ctx) != nil {
 		t.Logf("no disk is full: that takes a mount, and so root")
 		return nil
 	}
-	return t.during(ctx, fault, err, t.exhaust)
+	return t.writeDuringFault(ctx, fault, err, t.writeUntilRefused)
 }
 
 // writeUntilRefused writes until the home region refuses, because Postgres still has preallocated WAL space after the
 // disk is full.
-func (t *trial) exhaust() error {
+func (t *trial) writeUntilRefused() error {
 	large := quoted(strings.Repeat("-", 60_000))
 	for i := range 2000 {
 		answer, err := t.Regions[home].Do(request.PutProfile(fmt.Sprint("large", i%10), large), nil)
@@ -153,7 +153,7 @@ func (t *trial) exhaust() error {
 
 // writeDuringFault injects fault, writes to all endpoints except those in without, calls more if it is not nil, and
 // heals the fault. err is the error from creating the fault, and is returned at once if set.
-func (t *trial) during(ctx context.Context, fault chaos.Fault, err error, more func() error, without ...string) error {
+func (t *trial) writeDuringFault(ctx context.Context, fault chaos.Fault, err error, more func() error, without ...string) error {
 	if err != nil {
 		return err
 	}
@@ -178,52 +178,52 @@ func (t *trial) write(without ...string) {
 			to = append(to, name)
 		}
 	}
-	t.at.Taken += t.clients.write(t.stage, pinned, to...)
+	t.current.Acknowledged += t.clients.write(t.stage, pinned, to...)
 }
 
 // runStage runs one fault, writes again after recovery, and searches all regions.
-func (t *trial) pass(ctx context.Context, s *findings, of step) error {
-	begun, sent := time.Now(), t.clients.marks.count()
-	t.begin(of.name)
+func (t *trial) runStage(ctx context.Context, s *searcher, of step) error {
+	begun, sent := time.Now(), t.clients.markers.count()
+	t.beginStage(of.name)
 	err := of.do(t, ctx)
 	if err == nil {
-		err = t.accepted(ctx)
+		err = t.awaitPinnedWrites(ctx)
 	}
 	if err == nil {
 		t.write()
 		_, err = t.AwaitReplication(ctx)
 	}
 	if err == nil {
-		err = s.look(ctx)
+		err = s.searchAll(ctx)
 	}
 	if err == nil {
-		err = t.miss(s.there)
+		err = t.checkHome(s.inHomeTables)
 	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", of.name, err)
 	}
-	took, sent := time.Since(begun), t.clients.marks.count()-sent
-	t.at.Took, t.at.Sent, t.at.Times = t.at.Took+took, t.at.Sent+sent, t.at.Times+1
+	took, sent := time.Since(begun), t.clients.markers.count()-sent
+	t.current.Elapsed, t.current.Sent, t.current.Times = t.current.Elapsed+took, t.current.Sent+sent, t.current.Times+1
 	t.Logf("%s: %d marks, %.1f s", of.name, sent, took.Seconds())
 	return nil
 }
 
 // beginStage makes the named stage current, creating it on first use.
-func (t *trial) begin(name string) {
+func (t *trial) beginStage(name string) {
 	t.stage = name
 	i := slices.IndexFunc(t.Stages, func(s *Stage) bool { return s.Name == name })
 	if i < 0 {
 		i, t.Stages = len(t.Stages), append(t.Stages, &Stage{Name: name})
 	}
-	t.at = t.Stages[i]
+	t.current = t.Stages[i]
 }
 
 // awaitPinnedWrites waits until the home region accepts writes to pinned keys, both directly and through its router.
-func (t *trial) accepted(ctx context.Context) error {
+func (t *trial) awaitPinnedWrites(ctx context.Context) error {
 	counter := routes()[1]
 	return experiment.PollUntil(ctx, time.Minute, 100*time.Millisecond, func() (bool, error) {
 		for _, at := range []string{home, "router " + home} {
-			if !t.clients.send(counter, Mark{Stage: t.stage, Route: counter.name, At: at, Kind: pinned}) {
+			if !t.clients.send(counter, Marker{Stage: t.stage, Route: counter.name, SentTo: at, Kind: pinned}) {
 				return false, nil
 			}
 		}

@@ -14,19 +14,19 @@ import (
 
 // tap is a TCP proxy that scans the traffic between regions for markers.
 type tap struct {
-	marks   *marks
-	open    []net.Listener
-	serving sync.WaitGroup
+	markers   *markerRegistry
+	listeners []net.Listener
+	serving   sync.WaitGroup
 
-	mu    sync.Mutex
-	found map[string]map[int]bool // marker numbers seen on each link
-	conns map[net.Conn]bool
-	ended bool
+	mu     sync.Mutex
+	found  map[string]map[int]bool // marker numbers seen on each link
+	conns  map[net.Conn]bool
+	closed bool
 }
 
 // startTap starts a tap and routes all links of world through it.
-func listen(ctx context.Context, world *topology.Topology, m *marks) (*tap, error) {
-	t := &tap{marks: m, found: map[string]map[int]bool{}, conns: map[net.Conn]bool{}}
+func startTap(ctx context.Context, world *topology.Topology, m *markerRegistry) (*tap, error) {
+	t := &tap{markers: m, found: map[string]map[int]bool{}, conns: map[net.Conn]bool{}}
 	addresses := map[string]string{}
 	for _, l := range world.AllLinks() {
 		listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", "127.0.0.1:0")
@@ -34,7 +34,7 @@ func listen(ctx context.Context, world *topology.Topology, m *marks) (*tap, erro
 			t.close()
 			return nil, fmt.Errorf("listen on a link: %w", err)
 		}
-		t.open, addresses[l.Name()], t.found[l.Name()] = append(t.open, listener), listener.Addr().String(), map[int]bool{}
+		t.listeners, addresses[l.Name()], t.found[l.Name()] = append(t.listeners, listener), listener.Addr().String(), map[int]bool{}
 		t.serving.Go(func() { t.accept(listener, l) })
 	}
 	err := links.Open(world).Through(ctx, func(l topology.Link) string { return addresses[l.Name()] })
@@ -56,18 +56,18 @@ func (t *tap) accept(listener net.Listener, l topology.Link) {
 			dialer.Close()
 			continue
 		}
-		t.serving.Go(func() { t.carry(l.Name(), dialer, target) })
+		t.serving.Go(func() { t.proxy(l.Name(), dialer, target) })
 	}
 }
 
 // proxy copies data in both directions between a and b until either connection closes.
-func (t *tap) carry(link string, a, b net.Conn) {
-	t.note(true, a, b)
-	defer t.note(false, a, b)
+func (t *tap) proxy(link string, a, b net.Conn) {
+	t.trackConns(true, a, b)
+	defer t.trackConns(false, a, b)
 	var both sync.WaitGroup
 	for _, way := range [][2]net.Conn{{a, b}, {b, a}} {
 		both.Go(func() {
-			_, _ = io.Copy(way[0], t.marks.ScanReader(way[1], func(text []byte) { t.look(link, text) })) // any error just ends the connection
+			_, _ = io.Copy(way[0], t.markers.ScanReader(way[1], func(text []byte) { t.scan(link, text) })) // any error just ends the connection
 			a.Close()
 			b.Close()
 		})
@@ -76,25 +76,25 @@ func (t *tap) carry(link string, a, b net.Conn) {
 }
 
 // trackConns adds conns to the set that close must close or, if open is false, removes them.
-func (t *tap) note(open bool, conns ...net.Conn) {
+func (t *tap) trackConns(open bool, conns ...net.Conn) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, c := range conns {
 		if delete(t.conns, c); open {
 			t.conns[c] = true
 		}
-		if t.ended {
+		if t.closed {
 			c.Close()
 		}
 	}
 }
 
 func (t *tap) close() {
-	for _, listener := range t.open {
+	for _, listener := range t.listeners {
 		listener.Close()
 	}
 	t.mu.Lock()
-	t.ended = true
+	t.closed = true
 	for c := range t.conns {
 		c.Close()
 	}
@@ -103,7 +103,7 @@ func (t *tap) close() {
 }
 
 // markersByLink returns a copy of the markers found on each link so far.
-func (t *tap) seen() map[string]map[int]bool {
+func (t *tap) markersByLink() map[string]map[int]bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	seen := map[string]map[int]bool{}
@@ -113,8 +113,8 @@ func (t *tap) seen() map[string]map[int]bool {
 	return seen
 }
 
-func (t *tap) look(link string, text []byte) {
+func (t *tap) scan(link string, text []byte) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.marks.Find(text, t.found[link])
+	t.markers.Find(text, t.found[link])
 }

@@ -1,0 +1,71 @@
+package residency
+
+import (
+	"fmt"
+	"sync"
+
+	"github.com/pangea-db/pangea/lab/search"
+)
+
+// Marker describes a unique string that was sent in a request, so that it can be searched for later.
+type Marker struct {
+	Stage          string `json:"stage"`
+	Route          string `json:"route"`
+	SentTo         string `json:"at"`   // region or router that received the request
+	Kind           kind   `json:"kind"` // where the marker is allowed to appear
+	ExpectedAtHome bool   `json:"kept"` // whether the home region acknowledged the write and must still have it
+}
+
+func (m Marker) String() string { return fmt.Sprintf("%s at %s (%s)", m.Route, m.SentTo, m.Stage) }
+
+// kind determines in which regions a marker may appear.
+type kind string
+
+const (
+	pinned          kind = "pinned"  // allowed only in the home region
+	replicated      kind = "shared"  // expected everywhere, because the key is not pinned
+	leakedOnPurpose kind = "planted" // expected everywhere, because the home region runs the leaky build
+)
+
+// markerRegistry numbers and remembers all markers that were sent.
+type markerRegistry struct {
+	search.Token
+
+	mu   sync.Mutex
+	sent []Marker
+}
+
+// next registers a new marker, and returns its text and number.
+func (m *markerRegistry) next(mark Marker) (text string, number int) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	number = len(m.sent)
+	m.sent = append(m.sent, mark)
+	return m.Marker(number), number
+}
+
+// setExpected sets ExpectedAtHome on the markers with the given numbers.
+func (m *markerRegistry) setExpected(numbers []int, kept bool) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, i := range numbers {
+		m.sent[i].ExpectedAtHome = kept
+	}
+}
+
+// count returns the number of markers sent so far.
+func (m *markerRegistry) count() int {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return len(m.sent)
+}
+
+// markLostFrom clears ExpectedAtHome on all markers numbered from or higher, because a fault has destroyed their
+// writes.
+func (m *markerRegistry) markLostFrom(from int) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for i := range m.sent[from:] {
+		m.sent[from+i].ExpectedAtHome = false
+	}
+}
