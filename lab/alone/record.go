@@ -135,7 +135,7 @@ func throughputTable(cases [][]*step) report.Table {
 
 func cpuTable(region string, cases [][]*step) report.Table {
 	var columns []column
-	for _, part := range append(processesOf(region), clientsProcess, playersProcess, "toxiproxy", meter.Stolen) {
+	for _, part := range append(processesOf(region), clientsProcess, playersProcess, "toxiproxy", meter.StealTimeKey) {
 		columns = append(columns, column{part, "%.2f", func(s *step) float64 { return s.CPU[part].Seconds() / s.Elapsed.Seconds() }, false})
 	}
 	return table("Processors that each process keeps busy, without children that end within a step. Stolen: by other virtual machines of the host.", cases, columns...)

@@ -101,7 +101,7 @@ func (s *step) measureCPU(ctx context.Context, w *experiment.World, players []*p
 	}
 	var result *gen.Result
 	begun := time.Now()
-	s.CPU, err = meter.Costs(ctx, pids, func() (err error) {
+	s.CPU, err = meter.CPUByProcess(ctx, pids, func() (err error) {
 		result, err = s.load(ctx, w, players)
 		return err
 	})

@@ -49,7 +49,7 @@ func survivorsOf(w *experiment.World, lost string) (s survivors, err error) {
 			return s, fmt.Errorf("ask %s: %w", name, err)
 		}
 		s.stored.Join(stored)
-		for log, seq := range meter.Own(stored, lost) {
+		for log, seq := range meter.FilterByRegion(stored, lost) {
 			payload, err := readEntry(w, name, log, seq)
 			if err != nil {
 				return s, err

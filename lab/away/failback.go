@@ -126,7 +126,7 @@ func (f *Return) awayAndBack(ctx context.Context, w *experiment.World, told expe
 	if err != nil {
 		return err
 	}
-	f.Taken = before.Missing(meter.Own(had, victim))
+	f.Taken = before.Missing(meter.FilterByRegion(had, victim))
 	w.Logf("%s is killed; for %v the others change %d subjects", victim, w.Duration("away"), w.Int("subjects"))
 	changed, err := told.Send(ctx, changes(w, 2, 24*w.Int("subjects"), w.Duration("away"), others...))
 	if err != nil {

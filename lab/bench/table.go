@@ -113,8 +113,8 @@ func (s *sheet) load() {
 // addLinkRows adds the rows for link i. Each row shows how far a measured latency exceeds a baseline.
 func (s *sheet) link(i int, l meter.Link) {
 	s.heading(fmt.Sprintf("%s → %s, one way %v", l.Origin, l.Region, l.Delay))
-	above := func(name string, spreads func(meter.Link) (of, above meter.Spread)) {
-		figure := func(quantile func(meter.Spread) time.Duration) func(*Run) float64 {
+	above := func(name string, spreads func(meter.Link) (of, above meter.Distribution)) {
+		figure := func(quantile func(meter.Distribution) time.Duration) func(*Run) float64 {
 			return func(r *Run) float64 {
 				of, above := spreads(r.Cost.Links[i])
 				if of.Count == 0 || above.Count == 0 {
@@ -123,13 +123,13 @@ func (s *sheet) link(i int, l meter.Link) {
 				return millis(quantile(of) - quantile(above))
 			}
 		}
-		s.figure(name, "ms", figure(func(s meter.Spread) time.Duration { return s.P50 }), figure(func(s meter.Spread) time.Duration { return s.P99 }))
+		s.figure(name, "ms", figure(func(s meter.Distribution) time.Duration { return s.P50 }), figure(func(s meter.Distribution) time.Duration { return s.P99 }))
 	}
-	way := func(l meter.Link) meter.Spread { return meter.Spread{Count: 1, P50: l.Delay, P99: l.Delay} }
-	above("message above one way, p50 / p99", func(l meter.Link) (of, above meter.Spread) { return l.Message, way(l) })
-	above("write visible above one way", func(l meter.Link) (of, above meter.Spread) { return l.Visible, way(l) })
-	above("write visible above the message", func(l meter.Link) (of, above meter.Spread) { return l.Visible, l.Message })
-	above("commit to commit above one way", func(l meter.Link) (of, above meter.Spread) { return l.Applied, way(l) })
+	way := func(l meter.Link) meter.Distribution { return meter.Distribution{Count: 1, P50: l.Delay, P99: l.Delay} }
+	above("message above one way, p50 / p99", func(l meter.Link) (of, above meter.Distribution) { return l.MessageLatency, way(l) })
+	above("write visible above one way", func(l meter.Link) (of, above meter.Distribution) { return l.VisibilityLag, way(l) })
+	above("write visible above the message", func(l meter.Link) (of, above meter.Distribution) { return l.VisibilityLag, l.MessageLatency })
+	above("commit to commit above one way", func(l meter.Link) (of, above meter.Distribution) { return l.ApplyLag, way(l) })
 }
 
 // addCostRows adds the rows for CPU, memory and bytes. Costs per write are divided by the writes of all regions,
@@ -154,7 +154,7 @@ func (s *sheet) costs(cost *meter.Report) {
 		perWrite(p.Name, "µs", func(c *meter.Report) float64 { return micros(c.Processes[i].CPU) })
 	}
 	perWrite("all", "µs", func(c *meter.Report) float64 { return micros(cpu(c)) })
-	s.figure("processors in use", "", func(r *Run) float64 { return cpu(r.Cost).Seconds() / r.Cost.Took.Seconds() })
+	s.figure("processors in use", "", func(r *Run) float64 { return cpu(r.Cost).Seconds() / r.Cost.Elapsed.Seconds() })
 	s.heading("memory, at most")
 	for i, p := range cost.Processes {
 		s.figure(p.Name, "MB", func(r *Run) float64 {
@@ -172,9 +172,9 @@ func (s *sheet) costs(cost *meter.Report) {
 		return sum
 	}
 	for i, l := range cost.Logs {
-		perWrite("WAL of "+l.Region, "B", func(c *meter.Report) float64 { return float64(c.Logs[i].WAL) })
+		perWrite("WAL of "+l.Region, "B", func(c *meter.Report) float64 { return float64(c.Logs[i].WALBytes) })
 	}
-	perWrite("streams", "B", func(c *meter.Report) float64 { return sum(c, func(l meter.Log) uint64 { return l.Stream }) })
+	perWrite("streams", "B", func(c *meter.Report) float64 { return sum(c, func(l meter.Log) uint64 { return l.StreamBytes }) })
 	s.figure("writes in an entry", "", func(r *Run) float64 {
 		return float64(r.Cost.Events()) / max(1, sum(r.Cost, func(l meter.Log) uint64 { return l.Entries }))
 	})

@@ -17,13 +17,13 @@ func one(round int, way string) *Run {
 		Way: way, Drain: time.Second, Op: 25 * time.Microsecond,
 		Load: &measure.Report{Offered: 6000, Writes: measure.Row{P50: ms(2), P99: ms(10)}},
 		Cost: &meter.Report{
-			Took:      time.Second,
+			Elapsed:   time.Second,
 			Processes: []meter.Process{{Name: "region-us", CPU: 3 * time.Second}},
-			Logs:      []meter.Log{{Region: "us", Events: 3000, Entries: 300, Stream: 90_000, WAL: 600_000}},
+			Logs:      []meter.Log{{Region: "us", Events: 3000, Entries: 300, StreamBytes: 90_000, WALBytes: 600_000}},
 			Links: []meter.Link{{
 				Origin: "us", Region: "eu", Delay: 40 * time.Millisecond,
-				Message: meter.Spread{Count: 20, P50: 41 * time.Millisecond, P99: 50 * time.Millisecond},
-				Visible: meter.Spread{Count: 20, P50: 50 * time.Millisecond, P99: 80 * time.Millisecond},
+				MessageLatency: meter.Distribution{Count: 20, P50: 41 * time.Millisecond, P99: 50 * time.Millisecond},
+				VisibilityLag:  meter.Distribution{Count: 20, P50: 50 * time.Millisecond, P99: 80 * time.Millisecond},
 			}},
 		},
 	}

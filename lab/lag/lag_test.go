@@ -17,7 +17,7 @@ func step(offered, achieved float64, visible time.Duration, slope float64) *load
 		Load: load.Load{Rate: offered, Duration: time.Second}, AchievedRate: achieved, Writes: 1000, DrainTime: time.Second,
 		Links: []load.Link{{
 			Name: "us → eu", Delay: 40 * time.Millisecond, Lag: trend.Series{Line: line, Summary: trend.Summary{Median: 0.05}},
-			VisibilityLag: meter.Spread{Count: 100, P50: visible, P99: 2 * visible},
+			VisibilityLag: meter.Distribution{Count: 100, P50: visible, P99: 2 * visible},
 		}},
 	}
 }

@@ -42,10 +42,10 @@ type Window struct {
 
 // Link holds the replication lag from one region to another.
 type Link struct {
-	Name          string        `json:"name"`     // for example "us → eu"
-	Delay         time.Duration `json:"delay_ns"` // configured one-way latency
-	VisibilityLag meter.Spread  `json:"visible"`  // time from acknowledgement until the peer shows a write, in the last two thirds of the trial
-	Lag           trend.Series  `json:"lag"`      // age in seconds of the oldest unapplied entry
+	Name          string             `json:"name"`     // for example "us → eu"
+	Delay         time.Duration      `json:"delay_ns"` // configured one-way latency
+	VisibilityLag meter.Distribution `json:"visible"`  // time from acknowledgement until the peer shows a write, in the last two thirds of the trial
+	Lag           trend.Series       `json:"lag"`      // age in seconds of the oldest unapplied entry
 }
 
 // Process holds the CPU and memory use of one process.

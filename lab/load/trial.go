@@ -71,7 +71,7 @@ func (t *Trial) probe(ctx context.Context, world *topology.Topology, m *meter.Me
 		t.Failed += r.Total.Count - r.Total.OK
 		t.Windows = append(t.Windows, Window{
 			At:       found.Started.Add(found.Elapsed / 2).Sub(t.started).Seconds(),
-			Writes:   float64(seen.Events()) / max(seen.Took, time.Nanosecond).Seconds(),
+			Writes:   float64(seen.Events()) / max(seen.Elapsed, time.Nanosecond).Seconds(),
 			WriteP50: ms(r.Writes.P50), WriteP99: ms(r.Writes.P99), ReadP50: ms(r.Reads.P50), ReadP99: ms(r.Reads.P99),
 		})
 	}
@@ -86,10 +86,10 @@ func (t *Trial) addResults(answers Answers, m *meter.Meter) {
 	end := t.started.Add(t.Elapsed)
 	all, warm := m.Report(t.started, end), m.Report(t.started.Add(t.Elapsed/3), end)
 	for i, l := range all.Links { // warm.Links has the same order
-		t.Links = append(t.Links, Link{Name: l.Origin + " → " + l.Region, Delay: l.Delay, VisibilityLag: warm.Links[i].Visible, Lag: trend.NewSeries(l.Lag)})
+		t.Links = append(t.Links, Link{Name: l.Origin + " → " + l.Region, Delay: l.Delay, VisibilityLag: warm.Links[i].VisibilityLag, Lag: trend.NewSeries(l.Lag)})
 	}
 	for i, p := range all.Processes {
-		cpu := warm.Processes[i].CPU.Seconds() / max(warm.Took, time.Nanosecond).Seconds()
+		cpu := warm.Processes[i].CPU.Seconds() / max(warm.Elapsed, time.Nanosecond).Seconds()
 		t.Processes = append(t.Processes, Process{Name: p.Name, CPU: cpu, RSS: trend.NewSeries(p.RSS)})
 	}
 }

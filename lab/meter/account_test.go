@@ -14,9 +14,9 @@ const parent = `(while :; do :; done) & read line; kill $!; wait; echo ended; re
 // What a child took counts as its parent's, after it has ended too.
 func TestAccount_CountsChildrenThatCameAndWent(t *testing.T) {
 	shell, in, out := startShell(t)
-	a, parts := newAccount(), map[int32]string{int32(shell.Process.Pid): "shell"}
+	a, parts := newCPUTracker(), map[int32]string{int32(shell.Process.Pid): "shell"}
 	const want = 200 * time.Millisecond
-	var seen use
+	var seen usage
 	until(t, func() bool {
 		seen = look(t, a, parts)
 		return seen.cpu >= want
@@ -53,9 +53,9 @@ func startShell(t *testing.T) (shell *exec.Cmd, in io.Writer, out io.Reader) {
 	return shell, stdin, stdout
 }
 
-func look(t *testing.T, a *account, parts map[int32]string) use {
+func look(t *testing.T, a *cpuTracker, parts map[int32]string) usage {
 	t.Helper()
-	uses, err := a.look(t.Context(), parts)
+	uses, err := a.sample(t.Context(), parts)
 	if err != nil {
 		t.Fatal(err)
 	}

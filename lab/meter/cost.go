@@ -12,12 +12,12 @@ import (
 
 // TotalCPU returns the CPU time that processes of the given kinds, and their descendants, use while do runs. The kind
 // of a process is its name up to the first "-".
-func Cost(ctx context.Context, parts Parts, kinds []string, do func() error) (sum time.Duration, err error) {
+func TotalCPU(ctx context.Context, parts ProcessSet, kinds []string, do func() error) (sum time.Duration, err error) {
 	pids, err := parts.Pids()
 	if err != nil {
 		return 0, err
 	}
-	costs, err := Costs(ctx, pids, do)
+	costs, err := CPUByProcess(ctx, pids, do)
 	for name, cost := range costs {
 		if kind, _, _ := strings.Cut(name, "-"); slices.Contains(kinds, kind) {
 			sum += cost
@@ -28,26 +28,26 @@ func Cost(ctx context.Context, parts Parts, kinds []string, do func() error) (su
 
 // CPUByProcess returns the CPU time that each named process uses while do runs, including unnamed descendants that are
 // still running at the end. The result also holds the machine's steal time, under StealTimeKey.
-func Costs(ctx context.Context, pids map[string]int, do func() error) (map[string]time.Duration, error) {
+func CPUByProcess(ctx context.Context, pids map[string]int, do func() error) (map[string]time.Duration, error) {
 	names := map[int32]string{}
 	for name, pid := range pids {
 		names[int32(pid)] = name //nolint:gosec // a pid
 	}
-	a, before := newAccount(), stolen(ctx)
-	if _, err := a.look(ctx, names); err != nil {
+	a, before := newCPUTracker(), stealTime(ctx)
+	if _, err := a.sample(ctx, names); err != nil {
 		return nil, err
 	}
 	done := do()
-	_, err := a.look(ctx, names)
-	a.cpu[Stolen] = stolen(ctx) - before
+	_, err := a.sample(ctx, names)
+	a.cpu[StealTimeKey] = stealTime(ctx) - before
 	return a.cpu, errors.Join(done, err)
 }
 
 // StealTimeKey is the key under which CPUByProcess reports the CPU time that the hypervisor gave to other guests.
-const Stolen = "stolen"
+const StealTimeKey = "stolen"
 
 // stealTime returns the machine's cumulative CPU steal time, or 0 if it is unavailable.
-func stolen(ctx context.Context) time.Duration {
+func stealTime(ctx context.Context) time.Duration {
 	times, err := processors.TimesWithContext(ctx, false)
 	if err != nil || len(times) == 0 {
 		return 0

@@ -20,7 +20,7 @@ func Drain(ctx context.Context, regions map[string]*client.Client) (time.Duratio
 		start   = time.Now()
 	)
 	err := poll.Until(ctx, 10*time.Millisecond, func() (bool, error) {
-		missing = behind(regions, &heads)
+		missing = checkCaughtUp(regions, &heads)
 		return missing == nil, nil
 	})
 	if err != nil {
@@ -31,7 +31,7 @@ func Drain(ctx context.Context, regions map[string]*client.Client) (time.Duratio
 
 // checkCaughtUp returns an error if a region is unreachable or has not applied *heads. If *heads is nil, it first sets
 // it to the join of all regions' vectors.
-func behind(regions map[string]*client.Client, heads *crdt.Vector) error {
+func checkCaughtUp(regions map[string]*client.Client, heads *crdt.Vector) error {
 	all, vectors := crdt.Vector{}, map[string]crdt.Vector{}
 	for name, c := range regions {
 		vector, err := Applied(c)
@@ -71,7 +71,7 @@ func Stored(c *client.Client) (crdt.Vector, error) {
 }
 
 // FilterByRegion returns the components of v for the logs that region writes, in any epoch.
-func Own(v crdt.Vector, region string) crdt.Vector {
+func FilterByRegion(v crdt.Vector, region string) crdt.Vector {
 	logs := crdt.Vector{}
 	for log, seq := range v {
 		if log.Region == region {

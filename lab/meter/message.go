@@ -13,16 +13,16 @@ import (
 
 // linkProber measures raw link latency. It publishes directly to one region's NATS server, and subscribes through the
 // link of each peer.
-type messenger struct {
-	begun   time.Time // base time of the timestamps in the messages
+type linkProber struct {
+	started time.Time // base time of the timestamps in the messages
 	sender  *nats.Conn
 	readers []*nats.Conn
 }
 
 const messageSubject = "meter.probe"
 
-func newMessenger(world *topology.Topology, origin string, t *trips) (*messenger, error) {
-	m := &messenger{begun: time.Now()}
+func newLinkProber(world *topology.Topology, origin string, t *probeResults) (*linkProber, error) {
+	m := &linkProber{started: time.Now()}
 	var err error
 	if m.sender, err = connect(world, origin, origin); err != nil {
 		return nil, err
@@ -33,8 +33,8 @@ func newMessenger(world *topology.Topology, origin string, t *trips) (*messenger
 			m.readers = append(m.readers, reader)
 			_, err = reader.Subscribe(messageSubject, func(msg *nats.Msg) {
 				if sent, err := strconv.ParseInt(string(msg.Data), 10, 64); err == nil {
-					at := m.begun.Add(time.Duration(sent))
-					t.add(way{origin, region}, trip{at: at, took: time.Since(at)})
+					at := m.started.Add(time.Duration(sent))
+					t.add(linkID{origin, region}, probeResult{at: at, elapsed: time.Since(at)})
 				}
 			})
 		}
@@ -57,12 +57,12 @@ func connect(world *topology.Topology, region, origin string) (*nats.Conn, error
 }
 
 // send publishes one timestamp, which probes the links to all peers.
-func (m *messenger) send(context.Context) {
-	sent := strconv.AppendInt(nil, int64(time.Since(m.begun)), 10)
+func (m *linkProber) send(context.Context) {
+	sent := strconv.AppendInt(nil, int64(time.Since(m.started)), 10)
 	_ = m.sender.Publish(messageSubject, sent) // a failed publish just yields no sample
 }
 
-func (m *messenger) close() {
+func (m *linkProber) close() {
 	m.sender.Close()
 	for _, conn := range m.readers {
 		conn.Close()

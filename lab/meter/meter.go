@@ -28,7 +28,7 @@ import (
 )
 
 // ProcessSet lists the processes to measure.
-type Parts interface {
+type ProcessSet interface {
 	// PartNames returns the names of the processes, in the order in which reports list them.
 	PartNames() []string
 
@@ -38,22 +38,22 @@ type Parts interface {
 
 // Meter samples a world and its processes. It is safe for concurrent use.
 type Meter struct {
-	world             *topology.Topology
-	parts             Parts
-	every             time.Duration
-	database          func(region string) (*sql.DB, error)
-	messages, visible trips
+	world                        *topology.Topology
+	processes                    ProcessSet
+	interval                     time.Duration
+	database                     func(region string) (*sql.DB, error)
+	linkProbes, visibilityProbes probeResults
 
-	mu      sync.Mutex
-	names   []string         // process names, in report order
-	added   map[int32]string // names of the processes added by Watch, by pid
-	samples []sample
+	mu             sync.Mutex
+	names          []string         // process names, in report order
+	extraProcesses map[int32]string // names of the processes added by Watch, by pid
+	samples        []sample
 }
 
 // New returns a Meter that samples at the given interval. database opens a region's database to read its WAL position;
 // if it is nil, WAL is not measured.
-func New(world *topology.Topology, parts Parts, every time.Duration, database func(region string) (*sql.DB, error)) *Meter {
-	return &Meter{world: world, parts: parts, every: every, database: database, names: slices.Clone(parts.PartNames()), added: map[int32]string{}}
+func New(world *topology.Topology, parts ProcessSet, every time.Duration, database func(region string) (*sql.DB, error)) *Meter {
+	return &Meter{world: world, processes: parts, interval: every, database: database, names: slices.Clone(parts.PartNames()), extraProcesses: map[int32]string{}}
 }
 
 // Watch adds a process from outside the world, such as a load generator. Processes with the same name are reported as
@@ -64,7 +64,7 @@ func (m *Meter) Watch(name string, pid int) {
 	if !slices.Contains(m.names, name) {
 		m.names = append(m.names, name)
 	}
-	m.added[int32(pid)] = name
+	m.extraProcesses[int32(pid)] = name
 }
 
 // probeEvery is how often each region is probed.
@@ -82,23 +82,23 @@ func (m *Meter) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	for _, r := range m.world.Regions {
-		witness := newWitness(m.world, r.Name, &m.visible)
-		defer witness.http.CloseIdleConnections()
-		probes.Go(func() { onTime(ctx, witness.look) })
+		prober := newVisibilityProber(m.world, r.Name, &m.visibilityProbes)
+		defer prober.http.CloseIdleConnections()
+		probes.Go(func() { probePeriodically(ctx, prober.probe) })
 		if m.world.Trust != "" && !m.world.Insecure {
 			continue // a secured NATS server does not accept probe messages
 		}
-		sender, err := newMessenger(m.world, r.Name, &m.messages)
+		sender, err := newLinkProber(m.world, r.Name, &m.linkProbes)
 		if err != nil {
 			return err
 		}
 		defer sender.close()
-		probes.Go(func() { onTime(ctx, sender.send) })
+		probes.Go(func() { probePeriodically(ctx, sender.send) })
 	}
-	tick := time.NewTicker(m.every)
+	tick := time.NewTicker(m.interval)
 	defer tick.Stop()
 	for {
-		one := s.look(ctx, m.watched())
+		one := s.takeSample(ctx, m.watched())
 		if ctx.Err() != nil {
 			return nil
 		}
@@ -116,12 +116,12 @@ func (m *Meter) Run(ctx context.Context) error {
 func (m *Meter) watched() map[int32]string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return maps.Clone(m.added)
+	return maps.Clone(m.extraProcesses)
 }
 
 // probePeriodically starts probe in a new goroutine at each tick until ctx is done, and then waits for the running
 // probes.
-func onTime(ctx context.Context, probe func(context.Context)) {
+func probePeriodically(ctx context.Context, probe func(context.Context)) {
 	var underWay sync.WaitGroup
 	defer underWay.Wait()
 	tick := time.NewTicker(probeEvery)

@@ -72,8 +72,8 @@ func start(t *testing.T) *stack.Stack {
 
 // seen reports whether there is a first sample, and a probe of each kind on each link.
 func seen(r *meter.Report) bool {
-	return r.Took > 0 && !slices.ContainsFunc(r.Links, func(l meter.Link) bool {
-		return l.Message.Count == 0 || l.Visible.Count == 0
+	return r.Elapsed > 0 && !slices.ContainsFunc(r.Links, func(l meter.Link) bool {
+		return l.MessageLatency.Count == 0 || l.VisibilityLag.Count == 0
 	})
 }
 
@@ -109,7 +109,7 @@ func checkProcesses(t *testing.T, r *meter.Report, want []string) {
 func checkLogs(t *testing.T, r *meter.Report) {
 	t.Helper()
 	for _, l := range r.Logs {
-		if l.Events == 0 || l.Entries == 0 || l.Stream == 0 || l.WAL == 0 {
+		if l.Events == 0 || l.Entries == 0 || l.StreamBytes == 0 || l.WALBytes == 0 {
 			t.Errorf("the log of %s did not grow: %+v", l.Region, l)
 		}
 	}
@@ -122,11 +122,11 @@ func checkLinks(t *testing.T, r *meter.Report) {
 		t.Fatalf("got %d links, want 2", len(r.Links))
 	}
 	for _, l := range r.Links {
-		if l.Delay != 10*time.Millisecond || l.Message.P50 < 8*time.Millisecond || l.Message.P50 > 5*time.Second {
-			t.Errorf("%s to %s: a message took %v, one way is %v", l.Origin, l.Region, l.Message.P50, l.Delay)
+		if l.Delay != 10*time.Millisecond || l.MessageLatency.P50 < 8*time.Millisecond || l.MessageLatency.P50 > 5*time.Second {
+			t.Errorf("%s to %s: a message took %v, one way is %v", l.Origin, l.Region, l.MessageLatency.P50, l.Delay)
 		}
-		if l.Visible.P50 < 5*time.Millisecond || l.Visible.Lost > 0 || l.Applied.Count == 0 {
-			t.Errorf("%s to %s: visible %+v, applied %+v", l.Origin, l.Region, l.Visible, l.Applied)
+		if l.VisibilityLag.P50 < 5*time.Millisecond || l.VisibilityLag.TimedOut > 0 || l.ApplyLag.Count == 0 {
+			t.Errorf("%s to %s: visible %+v, applied %+v", l.Origin, l.Region, l.VisibilityLag, l.ApplyLag)
 		}
 		if len(l.Lag) < 2 {
 			t.Errorf("%s to %s: %d samples of the lag", l.Origin, l.Region, len(l.Lag))

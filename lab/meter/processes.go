@@ -9,33 +9,33 @@ import (
 )
 
 // usage is the CPU time that a process tree has used since it was first sampled, and its current resident memory.
-type use struct {
+type usage struct {
 	cpu time.Duration
 	rss int64
 }
 
 // cpuTracker accumulates CPU time for each named process tree. Time that was sampled from a child still counts after
 // the child exits.
-type account struct {
-	cpu    map[string]time.Duration
-	last   map[int32]time.Duration // CPU time of each pid at its latest sample
-	parent map[int32]int32         // cache of parent pids, which are expensive to look up
-	seen   bool                    // whether the first sample has been taken
+type cpuTracker struct {
+	cpu     map[string]time.Duration
+	last    map[int32]time.Duration // CPU time of each pid at its latest sample
+	parent  map[int32]int32         // cache of parent pids, which are expensive to look up
+	sampled bool                    // whether the first sample has been taken
 }
 
-func newAccount() *account {
-	return &account{cpu: map[string]time.Duration{}, last: map[int32]time.Duration{}, parent: map[int32]int32{}}
+func newCPUTracker() *cpuTracker {
+	return &cpuTracker{cpu: map[string]time.Duration{}, last: map[int32]time.Duration{}, parent: map[int32]int32{}}
 }
 
 // sample returns the usage of each process in parts, which maps pids to names, including all its descendants.
-func (a *account) look(ctx context.Context, parts map[int32]string) (map[string]use, error) {
+func (a *cpuTracker) sample(ctx context.Context, parts map[int32]string) (map[string]usage, error) {
 	pids, err := process.PidsWithContext(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("list processes: %w", err)
 	}
-	uses, shared := map[string]use{}, map[string]int64{}
+	uses, shared := map[string]usage{}, map[string]int64{}
 	for _, pid := range pids {
-		part := a.part(ctx, pid, parts)
+		part := a.ownerOf(ctx, pid, parts)
 		if part == "" {
 			continue
 		}
@@ -47,17 +47,17 @@ func (a *account) look(ctx context.Context, parts map[int32]string) (map[string]
 		}
 		a.add(part, pid, seconds(times.User+times.System))
 		shared[part] = max(shared[part], common)
-		uses[part] = use{rss: uses[part].rss + own}
+		uses[part] = usage{rss: uses[part].rss + own}
 	}
-	a.seen = true
+	a.sampled = true
 	for part, u := range uses {
-		uses[part] = use{cpu: a.cpu[part], rss: u.rss + shared[part]}
+		uses[part] = usage{cpu: a.cpu[part], rss: u.rss + shared[part]}
 	}
 	return uses, nil
 }
 
 // ownerOf returns the name that parts gives to pid or to its nearest ancestor, or "" if there is none.
-func (a *account) part(ctx context.Context, pid int32, parts map[int32]string) string {
+func (a *cpuTracker) ownerOf(ctx context.Context, pid int32, parts map[int32]string) string {
 	for pid > 1 && parts[pid] == "" {
 		if _, known := a.parent[pid]; !known {
 			a.parent[pid], _ = (&process.Process{Pid: pid}).PpidWithContext(ctx) // 0 if the process has exited
@@ -68,9 +68,9 @@ func (a *account) part(ctx context.Context, pid int32, parts map[int32]string) s
 }
 
 // add charges the CPU time that pid has used since the previous sample to part.
-func (a *account) add(part string, pid int32, cpu time.Duration) {
+func (a *cpuTracker) add(part string, pid int32, cpu time.Duration) {
 	last, known := a.last[pid]
-	if known || a.seen { // the first sample only sets the baseline
+	if known || a.sampled { // the first sample only sets the baseline
 		a.cpu[part] += max(0, cpu-last)
 	}
 	a.last[pid] = cpu

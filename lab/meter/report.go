@@ -11,7 +11,7 @@ import (
 
 // Report holds the measurements of one time window.
 type Report struct {
-	Took time.Duration `json:"took_ns"`
+	Elapsed time.Duration `json:"took_ns"`
 
 	Processes []Process `json:"processes"` // in start order, followed by the processes added by Watch
 	Logs      []Log     `json:"logs"`      // one log per region, in the order of topology.yaml
@@ -27,11 +27,11 @@ type Process struct {
 
 // Log is how a region's own log grew in the window.
 type Log struct {
-	Region  string `json:"region"`
-	Events  uint64 `json:"events"`       // events committed by the region's clients
-	Entries uint64 `json:"entries"`      // entries published to the region's stream
-	Stream  uint64 `json:"stream_bytes"` // size of the published entries
-	WAL     uint64 `json:"wal_bytes"`    // WAL written for both local and replicated writes
+	Region      string `json:"region"`
+	Events      uint64 `json:"events"`       // events committed by the region's clients
+	Entries     uint64 `json:"entries"`      // entries published to the region's stream
+	StreamBytes uint64 `json:"stream_bytes"` // size of the published entries
+	WALBytes    uint64 `json:"wal_bytes"`    // WAL written for both local and replicated writes
 }
 
 // Link holds the latency and replication lag from Origin to Region.
@@ -40,19 +40,19 @@ type Link struct {
 	Region string        `json:"region"`
 	Delay  time.Duration `json:"delay_ns"` // configured one-way latency
 
-	Message Spread `json:"message"` // one-way latency of a probe message over the link
-	Visible Spread `json:"visible"` // time from a write's acknowledgement at Origin until Region shows it
-	Applied Spread `json:"applied"` // time from commit at Origin to commit at Region, from Region's metrics
+	MessageLatency Distribution `json:"message"` // one-way latency of a probe message over the link
+	VisibilityLag  Distribution `json:"visible"` // time from a write's acknowledgement at Origin until Region shows it
+	ApplyLag       Distribution `json:"applied"` // time from commit at Origin to commit at Region, from Region's metrics
 
 	Lag []trend.Point `json:"lag"` // age in seconds of the oldest unapplied entry
 }
 
 // Distribution summarises a set of latencies.
-type Spread struct {
-	Count uint64        `json:"count"`
-	Lost  uint64        `json:"lost,omitempty"` // probes that timed out or failed
-	P50   time.Duration `json:"p50_ns"`
-	P99   time.Duration `json:"p99_ns"`
+type Distribution struct {
+	Count    uint64        `json:"count"`
+	TimedOut uint64        `json:"lost,omitempty"` // probes that timed out or failed
+	P50      time.Duration `json:"p50_ns"`
+	P99      time.Duration `json:"p99_ns"`
 }
 
 // Events returns the number of events committed in all regions.
@@ -71,22 +71,22 @@ func (m *Meter) Report(from, to time.Time) *Report {
 	w := window(slices.DeleteFunc(slices.Clone(m.samples), func(s sample) bool { return s.at.Before(from) || s.at.After(to) }))
 	r := &Report{}
 	if len(w) > 0 {
-		r.Took = w[len(w)-1].at.Sub(w[0].at)
+		r.Elapsed = w[len(w)-1].at.Sub(w[0].at)
 	}
 	for _, name := range m.names {
-		r.Processes = append(r.Processes, Process{Name: name, CPU: seconds(w.grown(of(cpu, name))), RSS: w.series(of(rss, name))})
+		r.Processes = append(r.Processes, Process{Name: name, CPU: seconds(w.increase(keyOf(cpu, name))), RSS: w.series(keyOf(rss, name))})
 	}
-	grown := func(f figure, region string) uint64 { return uint64(w.grown(of(f, region))) }
+	grown := func(f metric, region string) uint64 { return uint64(w.increase(keyOf(f, region))) }
 	for _, region := range m.world.Names() {
 		r.Logs = append(r.Logs, Log{
-			Region: region, Events: grown(events, region), Entries: grown(entries, region), Stream: grown(stream, region), WAL: grown(wal, region),
+			Region: region, Events: grown(events, region), Entries: grown(entries, region), StreamBytes: grown(stream, region), WALBytes: grown(wal, region),
 		})
 		for _, origin := range m.world.Peers(region) {
-			link := way{origin, region}
+			link := linkID{origin, region}
 			r.Links = append(r.Links, Link{
 				Origin: origin, Region: region, Delay: m.world.Distance(origin, region) / 2,
-				Message: m.messages.spread(link, from, to), Visible: m.visible.spread(link, from, to),
-				Applied: w.applied(link), Lag: w.series(key{lag, link}),
+				MessageLatency: m.linkProbes.distribution(link, from, to), VisibilityLag: m.visibilityProbes.distribution(link, from, to),
+				ApplyLag: w.applyLag(link), Lag: w.series(key{lag, link}),
 			})
 		}
 	}
@@ -110,7 +110,7 @@ func (w window) series(k key) (points []trend.Point) {
 }
 
 // increase returns how much the counter k rose in the window. A decrease is treated as a counter reset.
-func (w window) grown(k key) float64 {
+func (w window) increase(k key) float64 {
 	points := w.series(k)
 	if len(points) == 0 {
 		return 0
@@ -122,7 +122,7 @@ func (w window) grown(k key) float64 {
 	return last - first
 }
 
-func (w window) applied(link way) Spread {
+func (w window) applyLag(link linkID) Distribution {
 	var all []scrape.Histogram
 	for _, s := range w {
 		if h, ok := s.applied[link]; ok {
@@ -130,13 +130,13 @@ func (w window) applied(link way) Spread {
 		}
 	}
 	if len(all) == 0 {
-		return Spread{}
+		return Distribution{}
 	}
 	h := all[len(all)-1].Since(all[0])
 	if h.Count() == 0 {
-		return Spread{}
+		return Distribution{}
 	}
-	return Spread{Count: h.Count(), P50: seconds(h.Quantile(0.50)), P99: seconds(h.Quantile(0.99))}
+	return Distribution{Count: h.Count(), P50: seconds(h.Quantile(0.50)), P99: seconds(h.Quantile(0.99))}
 }
 
 func seconds(s float64) time.Duration { return time.Duration(s * float64(time.Second)) }

@@ -23,19 +23,19 @@ import (
 type sample struct {
 	at      time.Time
 	values  map[key]float64
-	applied map[way]scrape.Histogram
+	applied map[linkID]scrape.Histogram
 }
 
 // key identifies one metric of a process, region or link.
 type key struct {
-	figure figure
-	way    // for a process or region, only origin is set
+	metric metric
+	linkID // for a process or region, only origin is set
 }
 
-type figure int
+type metric int
 
 const (
-	cpu figure = iota // CPU time in seconds
+	cpu metric = iota // CPU time in seconds
 	rss
 	events  // events committed by clients
 	entries // entries published to the stream
@@ -44,25 +44,25 @@ const (
 	lag     // replication lag in seconds
 )
 
-func of(f figure, name string) key { return key{f, way{origin: name}} }
+func keyOf(f metric, name string) key { return key{f, linkID{origin: name}} }
 
 // sampler reads metrics from processes, regions and databases. It is not safe for concurrent use.
 type sampler struct {
-	parts     Parts
+	parts     ProcessSet
 	pids      map[string]int // cached pids, by process name
-	account   *account
+	tracker   *cpuTracker
 	regions   map[string]*client.Client
 	databases map[string]*sql.DB // empty if WAL is not measured
 }
 
 // sampleTimeout limits each read, because a later response would not belong to the sample's time.
-const askWithin = 900 * time.Millisecond
+const sampleTimeout = 900 * time.Millisecond
 
 func newSampler(m *Meter) (*sampler, error) {
-	s := &sampler{parts: m.parts, account: newAccount(), regions: map[string]*client.Client{}, databases: map[string]*sql.DB{}}
+	s := &sampler{parts: m.processes, tracker: newCPUTracker(), regions: map[string]*client.Client{}, databases: map[string]*sql.DB{}}
 	for _, r := range gen.Regions(m.world) {
 		var err error
-		if s.regions[r.Name], err = r.Client(askWithin); err != nil {
+		if s.regions[r.Name], err = r.Client(sampleTimeout); err != nil {
 			return nil, err
 		}
 		if m.database == nil {
@@ -85,15 +85,15 @@ func (s *sampler) close() {
 }
 
 // takeSample reads all sources concurrently, so that a hanging source does not delay the others.
-func (s *sampler) look(ctx context.Context, added map[int32]string) sample {
-	ctx, cancel := context.WithTimeout(ctx, askWithin)
+func (s *sampler) takeSample(ctx context.Context, added map[int32]string) sample {
+	ctx, cancel := context.WithTimeout(ctx, sampleTimeout)
 	defer cancel()
-	all := sample{at: time.Now(), values: map[key]float64{}, applied: map[way]scrape.Histogram{}}
+	all := sample{at: time.Now(), values: map[key]float64{}, applied: map[linkID]scrape.Histogram{}}
 	var mu sync.Mutex
 	var asking sync.WaitGroup
 	ask := func(source func(*sample) error) {
 		asking.Go(func() {
-			one := sample{values: map[key]float64{}, applied: map[way]scrape.Histogram{}}
+			one := sample{values: map[key]float64{}, applied: map[linkID]scrape.Histogram{}}
 			if source(&one) == nil {
 				mu.Lock()
 				defer mu.Unlock()
@@ -103,13 +103,13 @@ func (s *sampler) look(ctx context.Context, added map[int32]string) sample {
 		})
 	}
 	for name, region := range s.regions {
-		ask(func(one *sample) error { return one.region(name, region) })
+		ask(func(one *sample) error { return one.scrapeRegion(name, region) })
 	}
 	for name, db := range s.databases {
 		ask(func(one *sample) error {
 			var position float64 // WAL bytes since the database was created
 			err := db.QueryRowContext(ctx, "SELECT pg_current_wal_lsn() - '0/0'").Scan(&position)
-			one.values[of(wal, name)] = position
+			one.values[keyOf(wal, name)] = position
 			return err
 		})
 	}
@@ -119,22 +119,22 @@ func (s *sampler) look(ctx context.Context, added map[int32]string) sample {
 }
 
 func (s *sampler) processes(ctx context.Context, one *sample, added map[int32]string) error {
-	if err := s.find(ctx); err != nil {
+	if err := s.refreshPids(ctx); err != nil {
 		return err
 	}
 	for name, pid := range s.pids {
 		added[int32(pid)] = name
 	}
-	uses, err := s.account.look(ctx, added)
+	uses, err := s.tracker.sample(ctx, added)
 	for name, u := range uses {
-		one.values[of(cpu, name)], one.values[of(rss, name)] = u.cpu.Seconds(), float64(u.rss)
+		one.values[keyOf(cpu, name)], one.values[keyOf(rss, name)] = u.cpu.Seconds(), float64(u.rss)
 	}
 	return err
 }
 
 // refreshPids looks up the pids again only if a process is missing or has exited. The lookup may query a container
 // engine, which costs more than the rest of a sample.
-func (s *sampler) find(ctx context.Context) (err error) {
+func (s *sampler) refreshPids(ctx context.Context) (err error) {
 	complete := len(s.pids) == len(s.parts.PartNames())
 	for _, pid := range s.pids {
 		there, err := process.PidExistsWithContext(ctx, int32(pid))
@@ -160,22 +160,22 @@ func Metrics(c *client.Client) (scrape.Metrics, error) {
 }
 
 // scrapeRegion adds the named region's metrics to the sample.
-func (one *sample) region(name string, c *client.Client) error {
+func (one *sample) scrapeRegion(name string, c *client.Client) error {
 	metrics, err := Metrics(c)
 	if err != nil {
 		return err
 	}
-	one.values[of(events, name)] = metrics.Sum("pangea_committed_events_total", nil)
-	one.values[of(entries, name)] = metrics.Sum("pangea_shipper_entries_total", nil)
-	one.values[of(stream, name)] = metrics.Sum("pangea_shipper_published_bytes_total", nil)
+	one.values[keyOf(events, name)] = metrics.Sum("pangea_committed_events_total", nil)
+	one.values[keyOf(entries, name)] = metrics.Sum("pangea_shipper_entries_total", nil)
+	one.values[keyOf(stream, name)] = metrics.Sum("pangea_shipper_published_bytes_total", nil)
 	for _, m := range metrics["pangea_lag_seconds"].GetMetric() {
-		behind := key{lag, way{origin(m), name}}
+		behind := key{lag, linkID{origin(m), name}}
 		one.values[behind] = max(one.values[behind], m.GetGauge().GetValue())
 	}
 	for _, m := range metrics["pangea_visibility_lag_seconds"].GetMetric() {
 		var h scrape.Histogram
 		h.Add(m.GetHistogram())
-		one.applied[way{origin(m), name}] = h
+		one.applied[linkID{origin(m), name}] = h
 	}
 	return nil
 }

@@ -19,32 +19,32 @@ import (
 const patience = 20 * time.Second
 
 // visibilityProber measures visibility lag by writing to one region and reading the write from each peer.
-type witness struct {
-	world  *topology.Topology
-	origin string
-	prefix string // key prefix of the probe counters
-	http   *http.Client
-	trips  *trips
-	count  atomic.Uint64
+type visibilityProber struct {
+	world   *topology.Topology
+	origin  string
+	prefix  string // key prefix of the probe counters
+	http    *http.Client
+	results *probeResults
+	count   atomic.Uint64
 }
 
-func newWitness(world *topology.Topology, origin string, t *trips) *witness {
+func newVisibilityProber(world *topology.Topology, origin string, t *probeResults) *visibilityProber {
 	via := trust.ToolFor(world).Client(&http.Transport{MaxIdleConnsPerHost: 1000})
 	via.Timeout = patience + time.Second
-	return &witness{
-		world: world, origin: origin, trips: t,
+	return &visibilityProber{
+		world: world, origin: origin, results: t,
 		prefix: fmt.Sprintf("meter-%s-%x", origin, time.Now().UnixMilli()),
 		http:   via,
 	}
 }
 
 // maxProbeKeys limits the number of counters that a prober creates.
-const keys = 1000
+const maxProbeKeys = 1000
 
 // probe increments a counter and records how long each peer takes to show the write. It records nothing if the write
 // fails.
-func (w *witness) look(ctx context.Context) {
-	urls, key := w.world.URLs(), fmt.Sprintf("%s-%d", w.prefix, w.count.Add(1)%keys)
+func (w *visibilityProber) probe(ctx context.Context) {
+	urls, key := w.world.URLs(), fmt.Sprintf("%s-%d", w.prefix, w.count.Add(1)%maxProbeKeys)
 	answer, err := request.Do(ctx, w.http, urls[w.origin], request.Add(key, 1))
 	if err != nil {
 		return
@@ -55,13 +55,13 @@ func (w *witness) look(ctx context.Context) {
 		return
 	}
 	read := request.Read("counter", key)
-	read.MinVector, read.Wait = Own(vector, w.origin).String(), int(patience.Seconds())
+	read.MinVector, read.Wait = FilterByRegion(vector, w.origin).String(), int(patience.Seconds())
 	var reading sync.WaitGroup
 	for _, region := range w.world.Peers(w.origin) {
 		reading.Go(func() {
 			_, err := request.Do(ctx, w.http, urls[region], read)
 			if ctx.Err() == nil {
-				w.trips.add(way{w.origin, region}, trip{at: acknowledged, took: time.Since(acknowledged), lost: err != nil})
+				w.results.add(linkID{w.origin, region}, probeResult{at: acknowledged, elapsed: time.Since(acknowledged), timedOut: err != nil})
 			}
 		})
 	}

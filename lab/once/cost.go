@@ -79,7 +79,7 @@ func timeBatchSizes(ctx context.Context, w *experiment.World) ([]*batchSizeCost,
 // measureRound sends plain (kind 0) or atomic (kind 1) batches, and adds the CPU time used until all regions have
 // applied them.
 func (c *batchSizeCost) measureRound(ctx context.Context, w *experiment.World, kind int) error {
-	cpu, err := meter.Cost(ctx, w.Processes, []string{"region", "postgres"}, func() error {
+	cpu, err := meter.TotalCPU(ctx, w.Processes, []string{"region", "postgres"}, func() error {
 		for range 5 + 80/c.Lines {
 			prefix := fmt.Sprintf("cost:%d:%d:%d", c.Lines, len(c.Elapsed[kind]), kind)
 			if err := c.Elapsed[kind].send(w, w.Topology.Names()[0], batch(kind == 1, prefix, c.Lines)); err != nil {

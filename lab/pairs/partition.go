@@ -108,7 +108,7 @@ func (f *PartitionResult) partitionDuring(ctx context.Context, w *experiment.Wor
 		return err
 	}
 	for i := range sides { // estimate the backlog's age from the rate at which the log grew
-		written := before[1-i].Missing(meter.Own(now[1-i], sides[1-i]))
+		written := before[1-i].Missing(meter.FilterByRegion(now[1-i], sides[1-i]))
 		f.Backlog[i] = now.backlog(i)
 		f.BacklogAge[i] = time.Duration(float64(f.Duration) * float64(f.Backlog[i]) / float64(max(written, 1)))
 	}
@@ -133,7 +133,7 @@ func readVectors(w *experiment.World) (a appliedVectors, err error) {
 
 // backlog returns the number of entries of the other side's log that side has not applied.
 func (a appliedVectors) backlog(side int) uint64 {
-	return a[side].Missing(meter.Own(a[1-side], sides[1-side]))
+	return a[side].Missing(meter.FilterByRegion(a[1-side], sides[1-side]))
 }
 
 // maxConvergenceTime is how long replication may take to finish after the link heals.

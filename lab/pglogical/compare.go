@@ -93,7 +93,7 @@ type instance interface {
 	put(ctx context.Context, region, key, value string) error
 	get(ctx context.Context, region, key string) (string, error)
 	// processes returns the system's processes, and the kinds of processes that serve writes.
-	processes() (all meter.Parts, kinds []string)
+	processes() (all meter.ProcessSet, kinds []string)
 	// countDifferingKeys returns the number of keys whose values differ between regions. The system must be idle.
 	countDifferingKeys(context.Context) (int, error)
 }

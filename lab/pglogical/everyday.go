@@ -66,7 +66,7 @@ func (t *benchmark) measureAtRate(ctx context.Context, d *fixedRateResult, r ins
 	parts, kinds := r.processes()
 	var took []time.Duration
 	var err error
-	d.CPU, err = meter.Cost(ctx, parts, kinds, func() (err error) {
+	d.CPU, err = meter.TotalCPU(ctx, parts, kinds, func() (err error) {
 		took, err = t.write(ctx, r, d.Rate, lasts)
 		return err
 	})

@@ -40,7 +40,7 @@ func (w world) send(ctx context.Context, l load.Load) (load.Answers, error) {
 	return l.Send(ctx, w.Topology.Regions...)
 }
 
-func (w world) processes() (meter.Parts, []string) {
+func (w world) processes() (meter.ProcessSet, []string) {
 	return w.Processes, []string{"region", "postgres"}
 }
 

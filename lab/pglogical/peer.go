@@ -25,7 +25,7 @@ func pglogical(l *experiment.Lab, bin postgres.Binaries) system {
 // upsert is the write statement used by mesh.put and by the pgbench scripts.
 const upsert = `INSERT INTO profile (key, value) VALUES ($1, $2) ON CONFLICT (key) DO UPDATE SET value = EXCLUDED.value`
 
-func (m *mesh) processes() (meter.Parts, []string) { return m.stack, []string{"postgres"} }
+func (m *mesh) processes() (meter.ProcessSet, []string) { return m.stack, []string{"postgres"} }
 
 func (m *mesh) put(ctx context.Context, node, key, value string) error {
 	return m.exec(ctx, node, upsert, key, value)

@@ -19,7 +19,7 @@ func flawless() *load.Trial {
 		AchievedRate: 8000, Writes: 8000 * 1800, DrainTime: time.Second,
 		Links: []load.Link{{
 			Name: "us → eu", Lag: trend.Series{Line: flat},
-			VisibilityLag: meter.Spread{Count: 1000, P50: 60 * time.Millisecond, P99: 120 * time.Millisecond},
+			VisibilityLag: meter.Distribution{Count: 1000, P50: 60 * time.Millisecond, P99: 120 * time.Millisecond},
 		}},
 		Processes: []load.Process{
 			{Name: "region-us", RSS: trend.Series{Summary: trend.Summary{Count: 1000, Median: 200e6, Max: 250e6}, Line: flat}},

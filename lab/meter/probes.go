@@ -8,42 +8,42 @@ import (
 )
 
 // linkID identifies the one-way link that carries the log of origin to region.
-type way struct{ origin, region string }
+type linkID struct{ origin, region string }
 
 // probeResult is the latency of one probe, or records that the probe timed out.
-type trip struct {
-	at   time.Time // start time of the probe
-	took time.Duration
-	lost bool
+type probeResult struct {
+	at       time.Time // start time of the probe
+	elapsed  time.Duration
+	timedOut bool
 }
 
 // probeResults collects the results of one kind of probe for each link. It is safe for concurrent use.
-type trips struct {
+type probeResults struct {
 	mu  sync.Mutex
-	all map[way][]trip
+	all map[linkID][]probeResult
 }
 
-func (t *trips) add(w way, one trip) {
+func (t *probeResults) add(w linkID, one probeResult) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.all == nil {
-		t.all = map[way][]trip{}
+		t.all = map[linkID][]probeResult{}
 	}
 	t.all[w] = append(t.all[w], one)
 }
 
 // distribution summarises the probes on link w that started between from and to.
-func (t *trips) spread(w way, from, to time.Time) (s Spread) {
+func (t *probeResults) distribution(w linkID, from, to time.Time) (s Distribution) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	var took []float64
 	for _, one := range t.all[w] {
 		switch {
 		case one.at.Before(from) || one.at.After(to):
-		case one.lost:
-			s.Lost++
+		case one.timedOut:
+			s.TimedOut++
 		default:
-			took = append(took, float64(one.took))
+			took = append(took, float64(one.elapsed))
 		}
 	}
 	sum := trend.Summarise(took)
