@@ -55,14 +55,14 @@ func Experiment() experiment.Experiment {
 }
 
 // WriteKind classifies a write by the client's region and, for a handle, the owning region.
-type Kind struct {
+type WriteKind struct {
 	Region string `json:"region"` // region of the client
 	Owner  string `json:"owner"`  // region that owns the handle; empty for a profile
 }
 
 // Stats holds the latency statistics of one WriteKind.
-type Cost struct {
-	Kind
+type Stats struct {
+	WriteKind
 	RTT    time.Duration `json:"rtt_ns"` // round-trip time to the owner
 	Count  int64         `json:"count"`
 	Failed int           `json:"failed"`
@@ -73,23 +73,23 @@ type Cost struct {
 
 // Finding holds the latencies of all kinds of writes, and the control measurement with a slower link.
 type Finding struct {
-	Costs   []Cost  `json:"costs"`
-	Stretch Stretch `json:"stretch"`
+	Stats    []Stats        `json:"costs"`
+	SlowLink SlowLinkResult `json:"stretch"`
 }
 
 // SlowLinkResult holds the latencies of a remote claim and a local profile write after ExtraRTT was added to one link.
-type Stretch struct {
-	By      time.Duration `json:"by_ns"`
-	Across  Cost          `json:"across"`
-	Profile Cost          `json:"profile"`
+type SlowLinkResult struct {
+	ExtraRTT    time.Duration `json:"by_ns"`
+	RemoteClaim Stats         `json:"across"`
+	Profile     Stats         `json:"profile"`
 }
 
 const (
-	longest = time.Minute
+	maxLatency = time.Minute
 	// warmUpWrites is the number of initial writes that are not timed, while connections and query plans are set up.
-	warm = 20
+	warmUpWrites = 20
 	// writeInterval is the minimum interval between two writes of a client.
-	pause = 10 * time.Millisecond
+	writeInterval = 10 * time.Millisecond
 )
 
 // measure times all kinds of writes. The world must have no other load.
@@ -98,29 +98,29 @@ func measure(ctx context.Context, w *experiment.World) (*Finding, error) {
 		return nil, err
 	}
 	m := &measurement{World: w}
-	var kinds []Kind
+	var kinds []WriteKind
 	for _, name := range w.Topology.Names() {
-		kinds = append(kinds, Kind{Region: name})
+		kinds = append(kinds, WriteKind{Region: name})
 		for _, owner := range w.Topology.Names() {
-			kinds = append(kinds, Kind{Region: name, Owner: owner})
+			kinds = append(kinds, WriteKind{Region: name, Owner: owner})
 		}
 	}
-	costs, err := m.all(ctx, kinds, w.Int("writes"))
+	costs, err := m.measureKinds(ctx, kinds, w.Int("writes"))
 	if err != nil {
 		return nil, err
 	}
-	f := &Finding{Costs: costs}
-	f.Stretch, err = m.stretch(ctx)
+	f := &Finding{Stats: costs}
+	f.SlowLink, err = m.measureSlowLink(ctx)
 	return f, err
 }
 
 type measurement struct {
 	*experiment.World
-	names atomic.Int64
+	keyCounter atomic.Int64
 }
 
 // sampleCount returns how many writes of kind k to time, given n for each kind of handle.
-func (k Kind) writes(n int) int {
+func (k WriteKind) sampleCount(n int) int {
 	if k.Owner == "" {
 		return 10 * n // profile writes are fast, and their p99 needs more samples
 	}
@@ -128,18 +128,18 @@ func (k Kind) writes(n int) int {
 }
 
 // measureKinds measures the given kinds of writes concurrently.
-func (m *measurement) all(ctx context.Context, kinds []Kind, writes int) ([]Cost, error) {
+func (m *measurement) measureKinds(ctx context.Context, kinds []WriteKind, writes int) ([]Stats, error) {
 	total := 0
 	for _, kind := range kinds {
-		total += warm + kind.writes(writes)
+		total += warmUpWrites + kind.sampleCount(writes)
 	}
 	bar := progress.Start(m.Out(), "writes", total)
 	defer bar.End()
-	costs := make([]Cost, len(kinds))
+	costs := make([]Stats, len(kinds))
 	var running errgroup.Group
 	for i, kind := range kinds {
 		running.Go(func() (err error) {
-			costs[i], err = m.one(ctx, kind, kind.writes(writes), bar.Step)
+			costs[i], err = m.measureKind(ctx, kind, kind.sampleCount(writes), bar.Step)
 			return err
 		})
 	}
@@ -150,14 +150,14 @@ func (m *measurement) all(ctx context.Context, kinds []Kind, writes int) ([]Cost
 }
 
 // measureKind times sequential writes of one kind, and calls step before each write.
-func (m *measurement) one(ctx context.Context, kind Kind, writes int, step func()) (Cost, error) {
-	cost := Cost{Kind: kind, RTT: m.Topology.Distance(kind.Region, kind.Owner)}
-	times := hdrhistogram.New(1, longest.Microseconds(), 3)
-	tick := time.NewTicker(pause)
+func (m *measurement) measureKind(ctx context.Context, kind WriteKind, writes int, step func()) (Stats, error) {
+	cost := Stats{WriteKind: kind, RTT: m.Topology.Distance(kind.Region, kind.Owner)}
+	times := hdrhistogram.New(1, maxLatency.Microseconds(), 3)
+	tick := time.NewTicker(writeInterval)
 	defer tick.Stop()
-	for i := -warm; i < writes && ctx.Err() == nil; i++ {
+	for i := -warmUpWrites; i < writes && ctx.Err() == nil; i++ {
 		step()
-		name := m.name(kind)
+		name := m.nextKey(kind)
 		sent := time.Now()
 		answer, err := m.Regions[kind.Region].Do(write(kind, name), nil)
 		if err != nil || answer.Status/100 != 2 {
@@ -179,16 +179,16 @@ func quantile(h *hdrhistogram.Histogram, q float64) time.Duration {
 }
 
 // nextKey returns an unused key. For a handle, the key falls into a shard of kind.Owner.
-func (m *measurement) name(kind Kind) string {
+func (m *measurement) nextKey(kind WriteKind) string {
 	for {
-		name := fmt.Sprintf("tax-%d-%d", m.Seed(), m.names.Add(1))
+		name := fmt.Sprintf("tax-%d-%d", m.Seed(), m.keyCounter.Add(1))
 		if kind.Owner == "" || m.Topology.Handles.Owner(name) == kind.Owner {
 			return name
 		}
 	}
 }
 
-func write(kind Kind, name string) request.Request {
+func write(kind WriteKind, name string) request.Request {
 	if kind.Owner == "" {
 		return request.PutProfile(name, []byte(`{"name":"Ada"}`))
 	}
@@ -197,18 +197,18 @@ func write(kind Kind, name string) request.Request {
 
 // measureSlowLink adds latency between the first two regions, and times a claim that crosses the link and a profile
 // write that does not.
-func (m *measurement) stretch(ctx context.Context) (s Stretch, err error) {
+func (m *measurement) measureSlowLink(ctx context.Context) (s SlowLinkResult, err error) {
 	a, b := m.Topology.Names()[0], m.Topology.Names()[1]
-	s.By = 100 * time.Millisecond
+	s.ExtraRTT = 100 * time.Millisecond
 	network := links.Open(m.Topology)
-	m.Logf("%s and %s %v further apart", a, b, s.By)
-	if err := network.Latency(ctx, a, b, m.Topology.Distance(a, b)+s.By, m.Topology.Jitter); err != nil {
+	m.Logf("%s and %s %v further apart", a, b, s.ExtraRTT)
+	if err := network.Latency(ctx, a, b, m.Topology.Distance(a, b)+s.ExtraRTT, m.Topology.Jitter); err != nil {
 		return s, err
 	}
-	costs, err := m.all(ctx, []Kind{{Region: a, Owner: b}, {Region: a}}, max(20, m.Int("writes")/10))
+	costs, err := m.measureKinds(ctx, []WriteKind{{Region: a, Owner: b}, {Region: a}}, max(20, m.Int("writes")/10))
 	if err != nil {
 		return s, err
 	}
-	s.Across, s.Profile = costs[0], costs[1]
+	s.RemoteClaim, s.Profile = costs[0], costs[1]
 	return s, network.ResetLatency(context.WithoutCancel(ctx))
 }

@@ -11,7 +11,7 @@ import (
 )
 
 // maxLocalLatency limits the p99 of a write that involves no other region.
-const local = 15 * time.Millisecond
+const maxLocalLatency = 15 * time.Millisecond
 
 // record returns the record of the experiment.
 func (f *Finding) record() *report.Record {
@@ -24,45 +24,45 @@ func (f *Finding) record() *report.Record {
 		Tables:  []report.Table{f.table()},
 		Charts:  []report.Chart{f.chart()},
 	}
-	for _, c := range f.Costs {
+	for _, c := range f.Stats {
 		r.Writes += uint64(c.Count)
 		of := r.Group(fmt.Sprintf("from %s: ", c.Region))
 		switch {
 		case c.Owner == "":
-			of.Class(workload.Profile).ClaimTiming(c.Failed == 0 && c.Count > 0 && c.P99 < local, "a profile write completes within 15 ms (p99)", "%s ms, %d failed", report.Milliseconds(c.P99), c.Failed)
+			of.Class(workload.Profile).ClaimTiming(c.Failed == 0 && c.Count > 0 && c.P99 < maxLocalLatency, "a profile write completes within 15 ms (p99)", "%s ms, %d failed", report.Milliseconds(c.P99), c.Failed)
 		case c.Owner != c.Region:
 			of.Class(workload.Handle).Claim(c.Failed == 0 && c.Count > 0 && c.P50 >= c.RTT, fmt.Sprintf("a handle of %s takes at least the %v round trip", c.Owner, c.RTT),
 				"%s ms (p50), %d failed", report.Milliseconds(c.P50), c.Failed)
 		}
 	}
-	f.claimStretch(r)
+	f.claimSlowLink(r)
 	return r
 }
 
 // claimSlowLink adds claims that validate the method: added link latency must slow remote claims, but not local writes.
-func (f *Finding) claimStretch(r *report.Record) {
-	s := f.Stretch
-	before, there := f.cost(s.Across.Kind)
-	grown := s.Across.P50 - before.P50
-	r.ClaimTiming(there && s.Across.Count > 0 && grown > s.By*8/10, fmt.Sprintf("with the link %v longer, a claim across it takes longer by most of that", s.By), "%s ms more", report.Milliseconds(grown))
-	r.ClaimTiming(s.Profile.Count > 0 && s.Profile.P50 < local, "and a profile does not", "%s ms (p50)", report.Milliseconds(s.Profile.P50))
+func (f *Finding) claimSlowLink(r *report.Record) {
+	s := f.SlowLink
+	before, there := f.statsOf(s.RemoteClaim.WriteKind)
+	grown := s.RemoteClaim.P50 - before.P50
+	r.ClaimTiming(there && s.RemoteClaim.Count > 0 && grown > s.ExtraRTT*8/10, fmt.Sprintf("with the link %v longer, a claim across it takes longer by most of that", s.ExtraRTT), "%s ms more", report.Milliseconds(grown))
+	r.ClaimTiming(s.Profile.Count > 0 && s.Profile.P50 < maxLocalLatency, "and a profile does not", "%s ms (p50)", report.Milliseconds(s.Profile.P50))
 }
 
-func (f *Finding) cost(k Kind) (Cost, bool) {
-	i := slices.IndexFunc(f.Costs, func(c Cost) bool { return c.Kind == k })
+func (f *Finding) statsOf(k WriteKind) (Stats, bool) {
+	i := slices.IndexFunc(f.Stats, func(c Stats) bool { return c.WriteKind == k })
 	if i < 0 {
-		return Cost{}, false
+		return Stats{}, false
 	}
-	return f.Costs[i], true
+	return f.Stats[i], true
 }
 
 func (f *Finding) table() report.Table {
 	t := report.Table{Header: []string{"write", "round trip to the owner", "p50 ms", "p99 ms", "max ms", "tax ms", "failed"}}
-	for _, c := range f.Costs {
+	for _, c := range f.Stats {
 		name, way, tax := "profile in "+c.Region, "–", "–"
 		if c.Owner != "" {
 			name, way = fmt.Sprintf("handle of %s, from %s", c.Owner, c.Region), c.RTT.String()
-			if profile, there := f.cost(Kind{Region: c.Region}); there {
+			if profile, there := f.statsOf(WriteKind{Region: c.Region}); there {
 				tax = report.Milliseconds(c.P50 - profile.P50)
 			}
 		}
@@ -74,12 +74,12 @@ func (f *Finding) table() report.Table {
 // chart plots the median latency of handle claims against the round-trip time to the owner, for each client region.
 func (f *Finding) chart() report.Chart {
 	c := report.Chart{Title: "A claim of a handle, p50", X: report.Axis{Label: "round trip to the owner, ms"}, Y: report.Axis{Label: "ms"}}
-	for _, from := range f.Costs {
+	for _, from := range f.Stats {
 		if from.Owner != "" {
 			continue
 		}
 		curve := report.Curve{Name: "from " + from.Region, ShowPoints: true}
-		for _, cost := range f.Costs {
+		for _, cost := range f.Stats {
 			if cost.Region == from.Region && cost.Owner != "" {
 				curve.Points = append(curve.Points, report.XY{X: 1000 * cost.RTT.Seconds(), Y: 1000 * cost.P50.Seconds()})
 			}

@@ -11,18 +11,18 @@ const milli = time.Millisecond
 
 // sound is a measurement of two regions in which everything is as it should be.
 func sound() *Finding {
-	profile := func(region string) Cost {
-		return Cost{Kind: Kind{Region: region}, Count: 100, P50: 3 * milli, P99: 9 * milli}
+	profile := func(region string) Stats {
+		return Stats{WriteKind: WriteKind{Region: region}, Count: 100, P50: 3 * milli, P99: 9 * milli}
 	}
-	handle := func(region, owner string, rtt, p50 time.Duration) Cost {
-		return Cost{Kind: Kind{region, owner}, RTT: rtt, Count: 100, P50: p50, P99: 2 * p50}
+	handle := func(region, owner string, rtt, p50 time.Duration) Stats {
+		return Stats{WriteKind: WriteKind{region, owner}, RTT: rtt, Count: 100, P50: p50, P99: 2 * p50}
 	}
 	return &Finding{
-		Costs: []Cost{
+		Stats: []Stats{
 			profile("us"), handle("us", "us", 0, 50*milli), handle("us", "eu", 80*milli, 130*milli),
 			profile("eu"), handle("eu", "us", 80*milli, 130*milli), handle("eu", "eu", 0, 50*milli),
 		},
-		Stretch: Stretch{By: 100 * milli, Across: handle("us", "eu", 80*milli, 230*milli), Profile: profile("us")},
+		SlowLink: SlowLinkResult{ExtraRTT: 100 * milli, RemoteClaim: handle("us", "eu", 80*milli, 230*milli), Profile: profile("us")},
 	}
 }
 
@@ -38,14 +38,14 @@ func TestRecord_Claims(t *testing.T) {
 		want  string
 		spoil func(*Finding)
 	}{
-		{local, func(f *Finding) { f.Costs[0].P99 = 15 * milli }},
-		{local, func(f *Finding) { f.Costs[0].Failed = 1 }},
-		{local, func(f *Finding) { f.Costs[0].Count = 0 }},
-		{forward, func(f *Finding) { f.Costs[2].P50 = 79 * milli }},
-		{forward, func(f *Finding) { f.Costs[2].Failed = 1 }},
-		{longer, func(f *Finding) { f.Stretch.Across.P50 = 200 * milli }},
-		{longer, func(f *Finding) { f.Stretch.Across.Count = 0 }},
-		{same, func(f *Finding) { f.Stretch.Profile.P50 = 100 * milli }},
+		{local, func(f *Finding) { f.Stats[0].P99 = 15 * milli }},
+		{local, func(f *Finding) { f.Stats[0].Failed = 1 }},
+		{local, func(f *Finding) { f.Stats[0].Count = 0 }},
+		{forward, func(f *Finding) { f.Stats[2].P50 = 79 * milli }},
+		{forward, func(f *Finding) { f.Stats[2].Failed = 1 }},
+		{longer, func(f *Finding) { f.SlowLink.RemoteClaim.P50 = 200 * milli }},
+		{longer, func(f *Finding) { f.SlowLink.RemoteClaim.Count = 0 }},
+		{same, func(f *Finding) { f.SlowLink.Profile.P50 = 100 * milli }},
 	} {
 		f := sound()
 		test.spoil(f)
@@ -55,6 +55,6 @@ func TestRecord_Claims(t *testing.T) {
 
 // What was not measured holds no claim.
 func TestRecord_OfNothingHoldsNothing(t *testing.T) {
-	nothing := &Finding{Costs: []Cost{{Kind: Kind{Region: "us"}}, {Kind: Kind{"us", "eu"}, RTT: 80 * milli}}}
+	nothing := &Finding{Stats: []Stats{{WriteKind: WriteKind{Region: "us"}}, {WriteKind: WriteKind{"us", "eu"}, RTT: 80 * milli}}}
 	reporttest.WantAllBroken(t, nothing.record())
 }
