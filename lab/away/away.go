@@ -29,41 +29,41 @@ import (
 )
 
 // Outage is the schedule and the measured timeline of one region's failure.
-type Absence struct {
-	Fault  string        `json:"fault"`
-	Region string        `json:"region"`
-	At     time.Duration `json:"at_ns"`    // time from the start of the load to the fault
-	Away   time.Duration `json:"away_ns"`  // time from the fault until healing begins
-	Ready  time.Duration `json:"ready_ns"` // time from the start of healing until the region serves
+type Outage struct {
+	Fault        string        `json:"fault"`
+	Region       string        `json:"region"`
+	FaultDelay   time.Duration `json:"at_ns"`    // time from the start of the load to the fault
+	Downtime     time.Duration `json:"away_ns"`  // time from the fault until healing begins
+	RecoveryTime time.Duration `json:"ready_ns"` // time from the start of healing until the region serves
 
-	Begun time.Time `json:"begun"`
-	Lost  time.Time `json:"lost"`
-	Back  time.Time `json:"back"` // when healing began
-	End   time.Time `json:"end"`
+	LoadStart  time.Time `json:"begun"`
+	InjectedAt time.Time `json:"lost"`
+	HealedAt   time.Time `json:"back"` // when healing began
+	LoadEnd    time.Time `json:"end"`
 
 	fault chaos.Fault
 }
 
 // The ranges from which randomOutage draws.
 const (
-	earliest, latest = 2 * time.Second, 5 * time.Second
-	soonest, slowest = 2 * time.Second, 7 * time.Second
+	minFaultDelay, maxFaultDelay = 2 * time.Second, 5 * time.Second
+	minDowntime, maxDowntime     = 2 * time.Second, 7 * time.Second
 )
 
 // randomOutage returns outage i, with a random schedule and a random one of regions. The result is deterministic in
 // seed and i.
-func draw(seed uint64, i int, fault string, regions ...string) Absence {
+func randomOutage(seed uint64, i int, fault string, regions ...string) Outage {
 	r := rand.New(rand.NewPCG(seed, uint64(i)))
 	between := func(low, high time.Duration) time.Duration {
 		return low + time.Duration(r.Int64N(int64(high-low))).Round(time.Millisecond)
 	}
-	return Absence{Fault: fault, Region: regions[r.IntN(len(regions))], At: between(earliest, latest), Away: between(soonest, slowest)}
+	return Outage{Fault: fault, Region: regions[r.IntN(len(regions))], FaultDelay: between(minFaultDelay, maxFaultDelay), Downtime: between(minDowntime, maxDowntime)}
 }
 
 // faults returns the valid values of Outage.Fault.
 func faults() []string { return []string{"kill", "cut", "pause", "database", "destroy", "stop"} }
 
-func (a *Absence) faultIn(w *experiment.World) (chaos.Fault, error) {
+func (a *Outage) newFault(w *experiment.World) (chaos.Fault, error) {
 	words := []string{a.Region}
 	switch a.Fault {
 	case "cut":
@@ -90,13 +90,13 @@ func (a *Absence) faultIn(w *experiment.World) (chaos.Fault, error) {
 
 // runUnderLoad runs the outage while sending loads, and calls meanwhile, if not nil, while the region is down. The
 // outage's number i seeds the loads, so that outages send different operations to the same keys.
-func (a *Absence) under(ctx context.Context, w *experiment.World, told experiment.Recording, i int, meanwhile func() error, loads ...gen.Config) error {
+func (a *Outage) runUnderLoad(ctx context.Context, w *experiment.World, told experiment.Recording, i int, meanwhile func() error, loads ...gen.Config) error {
 	loads = slices.Clone(loads)
 	for k := range loads {
 		loads[k].Workload.Seed = w.Seed() + uint64(len(loads)*i+k)
 	}
 	_, err := told.SendDuring(ctx, func(ctx context.Context) error {
-		if err := a.leave(ctx, w); err != nil {
+		if err := a.inject(ctx, w); err != nil {
 			return err
 		}
 		if meanwhile != nil {
@@ -104,7 +104,7 @@ func (a *Absence) under(ctx context.Context, w *experiment.World, told experimen
 				return err
 			}
 		}
-		return a.comeBack(ctx)
+		return a.heal(ctx)
 	}, loads...)
 	if err != nil {
 		return fmt.Errorf("absence %d, %s %s: %w", i+1, a.Fault, a.Region, err)
@@ -113,44 +113,44 @@ func (a *Absence) under(ctx context.Context, w *experiment.World, told experimen
 }
 
 // inject waits for FaultDelay and injects the fault.
-func (a *Absence) leave(ctx context.Context, w *experiment.World) (err error) {
-	a.Begun = time.Now()
-	if a.fault, err = a.faultIn(w); err != nil {
+func (a *Outage) inject(ctx context.Context, w *experiment.World) (err error) {
+	a.LoadStart = time.Now()
+	if a.fault, err = a.newFault(w); err != nil {
 		return err
 	}
-	if err := chaos.Wait(ctx, a.At); err != nil {
+	if err := chaos.Wait(ctx, a.FaultDelay); err != nil {
 		return err
 	}
 	err = experiment.InjectFault(ctx, a.fault)
-	a.Lost = time.Now()
+	a.InjectedAt = time.Now()
 	return err
 }
 
 // loadAfterRecovery is how long the load continues once the region serves again, so that clients fail back and write to
 // it.
-const after = 2 * time.Second
+const loadAfterRecovery = 2 * time.Second
 
 // heal waits until Downtime has passed, heals the fault, and then waits for loadAfterRecovery.
-func (a *Absence) comeBack(ctx context.Context) (err error) {
-	if err := chaos.Wait(ctx, a.Away-time.Since(a.Lost)); err != nil {
+func (a *Outage) heal(ctx context.Context) (err error) {
+	if err := chaos.Wait(ctx, a.Downtime-time.Since(a.InjectedAt)); err != nil {
 		return err
 	}
-	a.Back = time.Now()
-	if a.Ready, err = experiment.HealFault(ctx, a.fault); err != nil {
+	a.HealedAt = time.Now()
+	if a.RecoveryTime, err = experiment.HealFault(ctx, a.fault); err != nil {
 		return err
 	}
-	err = chaos.Wait(ctx, after)
-	a.End = time.Now()
+	err = chaos.Wait(ctx, loadAfterRecovery)
+	a.LoadEnd = time.Now()
 	return err
 }
 
 // longestGap returns the longest time without a successful response during the outage's load, and the highest latency
 // of a successful operation. It considers only the operations that match selects.
-func (a *Absence) silence(h *history.History, such func(*history.Record) bool) (silent, waited time.Duration) {
-	begun, end := int64(a.Begun.Sub(h.Started)), int64(a.End.Sub(h.Started))
+func (a *Outage) longestGap(h *history.History, match func(*history.Record) bool) (silent, waited time.Duration) {
+	begun, end := int64(a.LoadStart.Sub(h.Started)), int64(a.LoadEnd.Sub(h.Started))
 	answers := []int64{begun, end}
 	for i := range h.Records {
-		if r := &h.Records[i]; r.Outcome == measure.OK && begun < r.End && r.End < end && such(r) {
+		if r := &h.Records[i]; r.Outcome == measure.OK && begun < r.End && r.End < end && match(r) {
 			answers, waited = append(answers, r.End), max(waited, time.Duration(r.End-r.Start))
 		}
 	}

@@ -34,10 +34,10 @@ func TestAbsence_Silence(t *testing.T) {
 		h.Records = append(h.Records, history.Record{Start: end - int64(r.end), End: end, At: r.at, Outcome: r.outcome})
 	}
 	eu := func(r *history.Record) bool { return r.At == "eu" }
-	for _, c := range []struct{ begun, end, want time.Duration }{{12, 18, 4}, {8, 18, 5}, {12, 29, 12}, {18, 29, 11}} {
-		a := Absence{Begun: h.Started.Add(c.begun * time.Second), End: h.Started.Add(c.end * time.Second)}
-		if silent, waited := a.silence(h, eu); silent != c.want*time.Second || waited > 17 {
-			t.Errorf("from %d s to %d s there was no response for %v, and waited for %v; want %d s, and 17 ns at most", c.begun, c.end, silent, waited, c.want)
+	for _, c := range []struct{ started, end, want time.Duration }{{12, 18, 4}, {8, 18, 5}, {12, 29, 12}, {18, 29, 11}} {
+		a := Outage{LoadStart: h.Started.Add(c.started * time.Second), LoadEnd: h.Started.Add(c.end * time.Second)}
+		if silent, waited := a.longestGap(h, eu); silent != c.want*time.Second || waited > 17 {
+			t.Errorf("from %d s to %d s there was no response for %v, and waited for %v; want %d s, and 17 ns at most", c.started, c.end, silent, waited, c.want)
 		}
 	}
 }
@@ -45,14 +45,14 @@ func TestAbsence_Silence(t *testing.T) {
 func TestDraw_FollowsFromTheSeed(t *testing.T) {
 	names, hit, differ := []string{"us", "eu", "ap"}, map[string]bool{}, false
 	for i := range 30 {
-		a, other := draw(7, i, "kill", names...), draw(8, i, "kill", names...)
-		if a.At < earliest || a.At > latest || a.Away < soonest || a.Away > slowest {
+		a, other := randomOutage(7, i, "kill", names...), randomOutage(8, i, "kill", names...)
+		if a.FaultDelay < minFaultDelay || a.FaultDelay > maxFaultDelay || a.Downtime < minDowntime || a.Downtime > maxDowntime {
 			t.Errorf("absence %d: %+v is out of bounds", i, a)
 		}
-		if again := draw(7, i, "kill", names...); again.Region != a.Region || again.At != a.At || again.Away != a.Away {
+		if again := randomOutage(7, i, "kill", names...); again.Region != a.Region || again.FaultDelay != a.FaultDelay || again.Downtime != a.Downtime {
 			t.Errorf("absence %d: got %+v and %+v, want the same", i, a, again)
 		}
-		hit[a.Region], differ = true, differ || a.At != other.At
+		hit[a.Region], differ = true, differ || a.FaultDelay != other.FaultDelay
 	}
 	if len(hit) != 3 || !differ {
 		t.Errorf("hit %v, differs from another seed: %t; want all regions and true", hit, differ)

@@ -15,7 +15,7 @@ import (
 )
 
 // survivorState is what the surviving regions had stored when a region was lost.
-type survivors struct {
+type survivorState struct {
 	stored crdt.Vector // join of the survivors' stored vectors
 	last   []entry     // each survivor's last entry of each log of the lost region
 }
@@ -27,21 +27,21 @@ type entry struct {
 }
 
 // EntryComparison is the result of comparing the regions' logs with a survivorState.
-type Entries struct {
+type EntryComparison struct {
 	Missing  uint64 `json:"missing"`  // entries that a survivor had stored but a region has not applied
 	Compared int    `json:"compared"` // entries that were still retained and could be compared
 	Changed  int    `json:"changed"`  // compared entries whose content differs
 }
 
-func (e Entries) join(o Entries) Entries {
-	return Entries{e.Missing + o.Missing, e.Compared + o.Compared, e.Changed + o.Changed}
+func (e EntryComparison) plus(o EntryComparison) EntryComparison {
+	return EntryComparison{e.Missing + o.Missing, e.Compared + o.Compared, e.Changed + o.Changed}
 }
 
-func (e Entries) String() string {
+func (e EntryComparison) String() string {
 	return fmt.Sprintf("%d missing, %d of %d with another content", e.Missing, e.Changed, e.Compared)
 }
 
-func survivorsOf(w *experiment.World, lost string) (s survivors, err error) {
+func survivorsOf(w *experiment.World, lost string) (s survivorState, err error) {
 	s.stored = crdt.Vector{}
 	for _, name := range w.Topology.Peers(lost) {
 		stored, err := meter.Stored(w.Regions[name])
@@ -64,7 +64,7 @@ func survivorsOf(w *experiment.World, lost string) (s survivors, err error) {
 
 // compare checks that each of regions has applied everything that the survivors had stored, and holds identical copies
 // of the entries in s.last unless it has trimmed them.
-func (s survivors) compare(w *experiment.World, regions []string) (found Entries, err error) {
+func (s survivorState) compare(w *experiment.World, regions []string) (found EntryComparison, err error) {
 	for _, name := range regions {
 		applied, err := w.Applied(name)
 		if err != nil {
@@ -88,8 +88,8 @@ func (s survivors) compare(w *experiment.World, regions []string) (found Entries
 }
 
 // corrupted returns a state with a nonexistent entry and altered payloads, as a self-test that compare must reject.
-func (s survivors) planted() survivors {
-	p := survivors{stored: crdt.Vector{{Region: "planted"}: 1}}
+func (s survivorState) corrupted() survivorState {
+	p := survivorState{stored: crdt.Vector{{Region: "planted"}: 1}}
 	for _, e := range s.last {
 		p.last = append(p.last, entry{e.log, e.seq, append(slices.Clone(e.payload), 0)})
 	}

@@ -56,7 +56,7 @@ func Failback() experiment.Experiment {
 				}
 				worlds = append(worlds, &world)
 			}
-			findings, err := experiment.Measure(ctx, l, worlds, measureReturn)
+			findings, err := experiment.Measure(ctx, l, worlds, measureFailback)
 			if err != nil {
 				return err
 			}
@@ -66,43 +66,43 @@ func Failback() experiment.Experiment {
 }
 
 // FailbackResult holds the measurements of one outage and recovery of the victim region.
-type Return struct {
-	Absence
-	Readiness bool                  `json:"readiness"`     // whether the readiness guard was on
-	Taken     uint64                `json:"taken_entries"` // entries that the victim replicated under the load before it was killed
-	Changes   measure.Row           `json:"changes"`       // writes in the other regions during the outage
-	Lacked    uint64                `json:"lacked_entries"`
-	Drained   time.Duration         `json:"drained_ns"` // time from the restart until the victim had applied its backlog
-	Missing   []trend.Point         `json:"missing"`    // remaining backlog in entries, by seconds since the restart
-	Reads     Reads                 `json:"reads"`
-	Told      *experiment.Judgement `json:"told"`
+type FailbackResult struct {
+	Outage
+	Readiness         bool                  `json:"readiness"`     // whether the readiness guard was on
+	EntriesBeforeKill uint64                `json:"taken_entries"` // entries that the victim replicated under the load before it was killed
+	Changes           measure.Row           `json:"changes"`       // writes in the other regions during the outage
+	Backlog           uint64                `json:"lacked_entries"`
+	CatchUpTime       time.Duration         `json:"drained_ns"` // time from the restart until the victim had applied its backlog
+	Missing           []trend.Point         `json:"missing"`    // remaining backlog in entries, by seconds since the restart
+	Reads             Reads                 `json:"reads"`
+	Told              *experiment.Judgement `json:"told"`
 
-	there crdt.Vector // vector that the other regions had applied when the victim restarted
+	target crdt.Vector // vector that the other regions had applied when the victim restarted
 }
 
-func measureReturn(ctx context.Context, w *experiment.World) (f *Return, err error) {
-	f = &Return{Readiness: !w.Topology.Guards.ReadinessOff(), Absence: Absence{Fault: "kill", Region: victim, At: 3 * time.Second}}
+func measureFailback(ctx context.Context, w *experiment.World) (f *FailbackResult, err error) {
+	f = &FailbackResult{Readiness: !w.Topology.Guards.ReadinessOff(), Outage: Outage{Fault: "kill", Region: victim, FaultDelay: 3 * time.Second}}
 	load := w.LoadConfig("failback", workload.DefaultMix)
 	f.Told, err = w.Judged(ctx, load, func(told experiment.Recording) error {
 		n := 12 * w.Int("subjects")
-		if _, err := told.Send(ctx, changes(w, 1, n, max(time.Second, time.Duration(n)*time.Millisecond), victim)); err != nil {
+		if _, err := told.Send(ctx, updateLoad(w, 1, n, max(time.Second, time.Duration(n)*time.Millisecond), victim)); err != nil {
 			return err
 		}
 		if _, err := w.AwaitReplication(ctx); err != nil {
 			return err
 		}
-		_, err := told.SendDuring(ctx, func(ctx context.Context) error { return f.awayAndBack(ctx, w, told) }, load)
+		_, err := told.SendDuring(ctx, func(ctx context.Context) error { return f.runOutage(ctx, w, told) }, load)
 		return err
 	})
 	if err == nil {
-		f.Reads, err = f.reads(f.Told.History)
+		f.Reads, err = f.countReads(f.Told.History)
 	}
 	return f, err
 }
 
 // updateLoad returns a load of n writes to the -subjects keys, spread over the given duration and sent directly to
 // regions.
-func changes(w *experiment.World, seed uint64, n int, within time.Duration, regions ...string) gen.Config {
+func updateLoad(w *experiment.World, seed uint64, n int, within time.Duration, regions ...string) gen.Config {
 	load := w.LoadConfig("failback", "counter=1,profile=1,tags=1,prefs=1")
 	load.Workload.Seed, load.Workload.Keys, load.Workload.Reads = w.Seed()+seed, uint64(w.Int("subjects")), 0
 	load.Workload.Zipf = 1.01 // a low exponent spreads the writes over many keys
@@ -113,12 +113,12 @@ func changes(w *experiment.World, seed uint64, n int, within time.Duration, regi
 
 // runOutage kills the victim, updates its keys in the other regions, and reads the keys from the victim while it
 // recovers.
-func (f *Return) awayAndBack(ctx context.Context, w *experiment.World, told experiment.Recording) error {
+func (f *FailbackResult) runOutage(ctx context.Context, w *experiment.World, told experiment.Recording) error {
 	before, err := w.Applied(victim)
 	if err != nil {
 		return err
 	}
-	if err := f.leave(ctx, w); err != nil {
+	if err := f.inject(ctx, w); err != nil {
 		return err
 	}
 	others := w.Topology.Peers(victim)
@@ -126,51 +126,51 @@ func (f *Return) awayAndBack(ctx context.Context, w *experiment.World, told expe
 	if err != nil {
 		return err
 	}
-	f.Taken = before.Missing(meter.FilterByRegion(had, victim))
+	f.EntriesBeforeKill = before.Missing(meter.FilterByRegion(had, victim))
 	w.Logf("%s is killed; for %v the others change %d subjects", victim, w.Duration("away"), w.Int("subjects"))
-	changed, err := told.Send(ctx, changes(w, 2, 24*w.Int("subjects"), w.Duration("away"), others...))
+	changed, err := told.Send(ctx, updateLoad(w, 2, 24*w.Int("subjects"), w.Duration("away"), others...))
 	if err != nil {
 		return err
 	}
 	f.Changes = changed.Report.Total
-	if f.there, err = w.AppliedByAny(others...); err != nil {
+	if f.target, err = w.AppliedByAny(others...); err != nil {
 		return err
 	}
 	_, err = told.SendDuring(ctx, func(ctx context.Context) error {
 		both, ctx := errgroup.WithContext(ctx)
-		both.Go(func() error { return f.watch(ctx, w, had) })
-		both.Go(func() error { return f.comeBack(ctx) })
+		both.Go(func() error { return f.trackCatchUp(ctx, w, had) })
+		both.Go(func() error { return f.heal(ctx) })
 		return both.Wait()
-	}, readers(w))
+	}, readLoad(w))
 	return err
 }
 
 // The timeout and polling interval of trackCatchUp.
-const drainWithin, lookEvery = 2 * time.Minute, 20 * time.Millisecond
+const catchUpTimeout, pollInterval = 2 * time.Minute, 20 * time.Millisecond
 
 // trackCatchUp samples the victim's backlog until it has applied f.target. had is the world's vector when the victim
 // was killed.
-func (f *Return) watch(ctx context.Context, w *experiment.World, had crdt.Vector) error {
+func (f *FailbackResult) trackCatchUp(ctx context.Context, w *experiment.World, had crdt.Vector) error {
 	begun := time.Now()
-	f.Lacked = had.Missing(f.there)
-	err := experiment.PollUntil(ctx, drainWithin, lookEvery, func() (bool, error) {
+	f.Backlog = had.Missing(f.target)
+	err := experiment.PollUntil(ctx, catchUpTimeout, pollInterval, func() (bool, error) {
 		now, err := w.Applied(victim)
 		if err != nil {
 			return false, nil
 		}
 		now.Join(had) // the region reports an empty vector until it has opened its database
-		missing := now.Missing(f.there)
-		f.Drained = time.Since(begun)
-		f.Missing = append(f.Missing, trend.Point{At: f.Drained.Seconds(), Value: float64(missing)})
+		missing := now.Missing(f.target)
+		f.CatchUpTime = time.Since(begun)
+		f.Missing = append(f.Missing, trend.Point{At: f.CatchUpTime.Seconds(), Value: float64(missing)})
 		return missing == 0, nil
 	})
 	if err != nil {
-		return fmt.Errorf("%s lacks some of %d entries %v after its start: %w", victim, f.Lacked, time.Since(begun).Round(time.Millisecond), err)
+		return fmt.Errorf("%s lacks some of %d entries %v after its start: %w", victim, f.Backlog, time.Since(begun).Round(time.Millisecond), err)
 	}
 	return nil
 }
 
-func failbackRecord(findings []*Return, rate float64) *report.Record {
+func failbackRecord(findings []*FailbackResult, rate float64) *report.Record {
 	r := &report.Record{
 		Title: "A region comes back",
 		Description: fmt.Sprintf("%s is killed (kill -9) under %.0f operations/s. While it is away, the others change what it holds, both at once: they delete tags and fields, add others, "+
@@ -188,9 +188,9 @@ func failbackRecord(findings []*Return, rate float64) *report.Record {
 	chart := report.Chart{Title: "Entries that " + victim + " lacked", X: report.Axis{Label: "s after its start"}, Y: report.Axis{Label: "entries"}}
 	for _, f := range findings {
 		guard := report.OnOff(f.Readiness)
-		back.Add(guard, f.Lacked, seconds(f.Reads.First.Seconds(), f.Ready.Seconds(), f.Drained.Seconds()), fmt.Sprintf("%.0f", float64(f.Lacked)/max(f.Drained.Seconds(), 1e-9)))
-		for i, a := range []Answers{f.Reads.Before, f.Reads.After} {
-			reads.Add(guard, []string{"yes", "no"}[i], a.Served, a.Stale, a.Refused, a.Elsewhere, a.Unanswered)
+		back.Add(guard, f.Backlog, seconds(f.Reads.TimeToFirstRead.Seconds(), f.RecoveryTime.Seconds(), f.CatchUpTime.Seconds()), fmt.Sprintf("%.0f", float64(f.Backlog)/max(f.CatchUpTime.Seconds(), 1e-9)))
+		for i, a := range []Answers{f.Reads.DuringCatchUp, f.Reads.AfterCatchUp} {
+			reads.Add(guard, []string{"yes", "no"}[i], a.Served, a.Stale, a.Refused, a.ServedElsewhere, a.Unanswered)
 		}
 		row := []any{guard}
 		for _, class := range workload.Usual() {
@@ -207,14 +207,14 @@ func failbackRecord(findings []*Return, rate float64) *report.Record {
 	return r
 }
 
-func (f *Return) claim(of report.ClaimGroup) {
-	of.Claim(f.Taken > 0, "it had taken writes of the load when it was killed", "%d entries", f.Taken)
+func (f *FailbackResult) claim(of report.ClaimGroup) {
+	of.Claim(f.EntriesBeforeKill > 0, "it had taken writes of the load when it was killed", "%d entries", f.EntriesBeforeKill)
 	if f.Readiness {
-		of.Headline().Claim(f.Reads.proves(true), "a recovering region serves no stale read", "%s", f.Reads)
+		of.Headline().Claim(f.Reads.asExpected(true), "a recovering region serves no stale read", "%s", f.Reads)
 	} else {
-		of.Headline().ClaimTiming(f.Reads.proves(false), "a recovering region serves some stale reads", "%s", f.Reads)
+		of.Headline().ClaimTiming(f.Reads.asExpected(false), "a recovering region serves some stale reads", "%s", f.Reads)
 	}
-	of.Headline().ClaimTiming(f.Lacked > 0 && f.Drained > 0 && f.Drained <= 10*time.Second, "a recovering region catches up within 10s", "%d entries in %.2f s", f.Lacked, f.Drained.Seconds())
+	of.Headline().ClaimTiming(f.Backlog > 0 && f.CatchUpTime > 0 && f.CatchUpTime <= 10*time.Second, "a recovering region catches up within 10s", "%d entries in %.2f s", f.Backlog, f.CatchUpTime.Seconds())
 	of.ClaimTiming(f.Changes.OK == f.Changes.Count && f.Changes.Count > 0, "every change is acknowledged", "%d of %d", f.Changes.OK, f.Changes.Count)
 	left := f.Told.SumProperties("counters", "tags", "registers")
 	of.Headline().Claim(left.Violated == 0 && left.Checked > left.Unanswered, "nothing acknowledged is lost, doubled or resurrected, in any region", "%d violations in %d writes, %d with unknown outcome", left.Violated, left.Checked, left.Unanswered)

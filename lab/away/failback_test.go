@@ -17,17 +17,17 @@ import (
 )
 
 // flawless are findings of which every claim holds.
-func returns() []*Return {
-	whole := func(guard bool) *Return {
-		return &Return{
-			Readiness: guard, Taken: 30, Changes: measure.Row{Count: 100, OK: 100}, Told: flawless(),
-			Lacked: 900, Drained: 2 * time.Second, Missing: []trend.Point{{At: 1, Value: 900}, {At: 2}},
-			Reads: Reads{First: time.Second, Before: Answers{Served: 8, Refused: 10, Unanswered: 5}, After: Answers{Served: 50}},
+func returns() []*FailbackResult {
+	whole := func(guard bool) *FailbackResult {
+		return &FailbackResult{
+			Readiness: guard, EntriesBeforeKill: 30, Changes: measure.Row{Count: 100, OK: 100}, Told: flawless(),
+			Backlog: 900, CatchUpTime: 2 * time.Second, Missing: []trend.Point{{At: 1, Value: 900}, {At: 2}},
+			Reads: Reads{TimeToFirstRead: time.Second, DuringCatchUp: Answers{Served: 8, Refused: 10, Unanswered: 5}, AfterCatchUp: Answers{Served: 50}},
 		}
 	}
 	on, off := whole(true), whole(false)
-	off.Reads.Before.Stale = 7
-	return []*Return{on, off}
+	off.Reads.DuringCatchUp.Stale = 7
+	return []*FailbackResult{on, off}
 }
 
 func TestFailback_Claims(t *testing.T) {
@@ -35,18 +35,18 @@ func TestFailback_Claims(t *testing.T) {
 	const on, off = "readiness guard on: ", "readiness guard off: "
 	const left = "nothing acknowledged is lost, doubled or resurrected, in any region"
 	for _, test := range []struct {
-		spoil func(on, off *Return)
+		spoil func(on, off *FailbackResult)
 		want  []string
 	}{
-		{func(on, _ *Return) { on.Reads.After.Stale = 1 }, []string{on + "a recovering region serves no stale read"}},
-		{func(_, off *Return) { off.Reads.Before.Stale = 0 }, []string{off + "a recovering region serves some stale reads"}},
-		{func(on, _ *Return) { on.Drained = 11 * time.Second }, []string{on + "a recovering region catches up within 10s"}},
-		{func(_, off *Return) { off.Taken = 0 }, []string{off + "it had taken writes of the load when it was killed"}},
-		{func(_, off *Return) { off.Changes.OK-- }, []string{off + "every change is acknowledged"}},
-		{func(on, _ *Return) { on.Told.Properties[1].Violated = 1 }, []string{on + left}},
-		{func(_, off *Return) { off.Told.Properties[0].Violated = 1 }, []string{off + left}},
-		{func(_, off *Return) { off.Told.SelfTestFailure = "a lost tag" }, []string{off + "what is lost, doubled and resurrected on purpose is found"}},
-		{func(_, off *Return) { off.Told.Difference = "eu differs" }, []string{off + "all regions converge"}},
+		{func(on, _ *FailbackResult) { on.Reads.AfterCatchUp.Stale = 1 }, []string{on + "a recovering region serves no stale read"}},
+		{func(_, off *FailbackResult) { off.Reads.DuringCatchUp.Stale = 0 }, []string{off + "a recovering region serves some stale reads"}},
+		{func(on, _ *FailbackResult) { on.CatchUpTime = 11 * time.Second }, []string{on + "a recovering region catches up within 10s"}},
+		{func(_, off *FailbackResult) { off.EntriesBeforeKill = 0 }, []string{off + "it had taken writes of the load when it was killed"}},
+		{func(_, off *FailbackResult) { off.Changes.OK-- }, []string{off + "every change is acknowledged"}},
+		{func(on, _ *FailbackResult) { on.Told.Properties[1].Violated = 1 }, []string{on + left}},
+		{func(_, off *FailbackResult) { off.Told.Properties[0].Violated = 1 }, []string{off + left}},
+		{func(_, off *FailbackResult) { off.Told.SelfTestFailure = "a lost tag" }, []string{off + "what is lost, doubled and resurrected on purpose is found"}},
+		{func(_, off *FailbackResult) { off.Told.Difference = "eu differs" }, []string{off + "all regions converge"}},
 	} {
 		found := returns()
 		test.spoil(found[0], found[1])
@@ -57,7 +57,7 @@ func TestFailback_Claims(t *testing.T) {
 // What was not measured holds no claim.
 func TestFailback_ClaimsOfNothingAreBroken(t *testing.T) {
 	nothing := &experiment.Judgement{Difference: "?", SelfTestFailure: "?"}
-	reporttest.WantAllBroken(t, failbackRecord([]*Return{{Readiness: true, Told: nothing}, {Told: nothing}}, 500))
+	reporttest.WantAllBroken(t, failbackRecord([]*FailbackResult{{Readiness: true, Told: nothing}, {Told: nothing}}, 500))
 }
 
 // Only what the region itself serves may be stale: less than was there when it was started, by
@@ -73,19 +73,19 @@ func TestReads_AreOfTheRegionItself(t *testing.T) {
 		})
 	}
 	add(-9, "us", "us", workload.Incr, measure.OK, 1, "us=1")
-	add(1, itself, victim, workload.Read, measure.Unavailable, 0, "")
-	add(1, byRouter, "", workload.Read, measure.Unavailable, 0, "")
-	add(1, byRouter, "us", workload.Read, measure.OK, 0, "")
-	add(2, itself, victim, workload.Read, measure.OK, 1, "us=1")
-	add(3, itself, victim, workload.Read, measure.OK, 0, "")
-	add(5, itself, victim, workload.Read, measure.OK, 1, "us=1")
-	f := &Return{Absence: Absence{Back: started}, there: crdt.Vector{{Region: "us", Epoch: 1}: 1}, Drained: 4 * time.Second}
-	got, err := f.reads(h)
+	add(1, directEndpoint, victim, workload.Read, measure.Unavailable, 0, "")
+	add(1, routerEndpoint, "", workload.Read, measure.Unavailable, 0, "")
+	add(1, routerEndpoint, "us", workload.Read, measure.OK, 0, "")
+	add(2, directEndpoint, victim, workload.Read, measure.OK, 1, "us=1")
+	add(3, directEndpoint, victim, workload.Read, measure.OK, 0, "")
+	add(5, directEndpoint, victim, workload.Read, measure.OK, 1, "us=1")
+	f := &FailbackResult{Outage: Outage{HealedAt: started}, target: crdt.Vector{{Region: "us", Epoch: 1}: 1}, CatchUpTime: 4 * time.Second}
+	got, err := f.countReads(h)
 	want := Reads{
-		First:  2 * time.Second,
-		Before: Answers{Served: 2, Stale: 1, Refused: 1, Elsewhere: 1, Unanswered: 1},
-		After:  Answers{Served: 1},
-		Stale:  map[workload.Class]int{workload.Counter: 1},
+		TimeToFirstRead: 2 * time.Second,
+		DuringCatchUp:   Answers{Served: 2, Stale: 1, Refused: 1, ServedElsewhere: 1, Unanswered: 1},
+		AfterCatchUp:    Answers{Served: 1},
+		Stale:           map[workload.Class]int{workload.Counter: 1},
 	}
 	if diff := cmp.Diff(want, got); diff != "" || err != nil {
 		t.Error(diff, err)
@@ -94,12 +94,12 @@ func TestReads_AreOfTheRegionItself(t *testing.T) {
 
 // That no read is stale says nothing of a region that was not asked while it lacked some.
 func TestReads_ProveNothingOfARegionThatIsWhole(t *testing.T) {
-	whole := Reads{Before: Answers{Elsewhere: 9, Unanswered: 9}, After: Answers{Served: 50}}
-	if whole.proves(true) || whole.proves(false) {
+	whole := Reads{DuringCatchUp: Answers{ServedElsewhere: 9, Unanswered: 9}, AfterCatchUp: Answers{Served: 50}}
+	if whole.asExpected(true) || whole.asExpected(false) {
 		t.Errorf("%s: that proves something", whole)
 	}
-	whole.Before.Refused = 1
-	if !whole.proves(true) {
+	whole.DuringCatchUp.Refused = 1
+	if !whole.asExpected(true) {
 		t.Errorf("%s: that proves nothing", whole)
 	}
 }

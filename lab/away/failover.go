@@ -49,7 +49,7 @@ func Failover() experiment.Experiment {
 		Run: func(ctx context.Context, l *experiment.Lab) error {
 			static, measured := *l.BaseTopology(), *l.BaseTopology()
 			static.Router.Policy, measured.Router.Policy = "static", "measured"
-			findings, err := experiment.Measure(ctx, l, []*topology.Topology{&static, &measured}, measureKills)
+			findings, err := experiment.Measure(ctx, l, []*topology.Topology{&static, &measured}, measureFailover)
 			if err != nil {
 				return err
 			}
@@ -62,32 +62,32 @@ func Failover() experiment.Experiment {
 const victim = "eu"
 
 // FailoverResult holds the results of all kills under one router policy.
-type Kills struct {
+type FailoverResult struct {
 	Policy   string                  `json:"policy"`
-	Rounds   []Kill                  `json:"rounds"`
+	Rounds   []FailoverRound         `json:"rounds"`
 	Outcomes map[measure.Outcome]int `json:"outcomes"` // number of operations with each outcome
 	Writes   uint64                  `json:"writes"`   // number of successful writes
 	Told     *experiment.Judgement   `json:"told"`
 }
 
 // FailoverRound is one kill. Gap is the longest time in which clients near the victim got no successful response.
-type Kill struct {
-	Absence
+type FailoverRound struct {
+	Outage
 	Gap time.Duration `json:"gap_ns"`
 }
 
-func measureKills(ctx context.Context, w *experiment.World) (f *Kills, err error) {
-	f = &Kills{Policy: w.Topology.Router.Policy, Rounds: make([]Kill, w.Int("kills")), Outcomes: map[measure.Outcome]int{}}
+func measureFailover(ctx context.Context, w *experiment.World) (f *FailoverResult, err error) {
+	f = &FailoverResult{Policy: w.Topology.Router.Policy, Rounds: make([]FailoverRound, w.Int("kills")), Outcomes: map[measure.Outcome]int{}}
 	load := w.LoadConfig("failover-"+f.Policy, workload.WholeMix)
 	f.Told, err = w.Judged(ctx, load, func(told experiment.Recording) error {
 		bar := progress.Start(w.Out(), f.Policy+" routers: kills", len(f.Rounds))
 		defer bar.End()
 		for i := range f.Rounds {
-			f.Rounds[i].Absence = draw(w.Seed(), i, "kill", victim)
-			if err := home(ctx, w.Topology); err != nil {
+			f.Rounds[i].Outage = randomOutage(w.Seed(), i, "kill", victim)
+			if err := awaitRoutedToVictim(ctx, w.Topology); err != nil {
 				return err
 			}
-			if err := f.Rounds[i].under(ctx, w, told, i, nil, load); err != nil {
+			if err := f.Rounds[i].runUnderLoad(ctx, w, told, i, nil, load); err != nil {
 				return err
 			}
 			bar.Step()
@@ -95,15 +95,15 @@ func measureKills(ctx context.Context, w *experiment.World) (f *Kills, err error
 		return nil
 	})
 	if err == nil {
-		f.look(f.Told.History)
+		f.analyseHistory(f.Told.History)
 	}
 	return f, err
 }
 
 // analyseHistory computes each round's gap and counts the outcomes of the operations in h.
-func (f *Kills) look(h *history.History) {
+func (f *FailoverResult) analyseHistory(h *history.History) {
 	for i := range f.Rounds {
-		f.Rounds[i].Gap, _ = f.Rounds[i].silence(h, func(r *history.Record) bool { return r.At == victim })
+		f.Rounds[i].Gap, _ = f.Rounds[i].longestGap(h, func(r *history.Record) bool { return r.At == victim })
 	}
 	for i := range h.Records {
 		r := &h.Records[i]
@@ -115,11 +115,11 @@ func (f *Kills) look(h *history.History) {
 }
 
 // routerTimeout limits the wait for the router to fail back after the previous round.
-const homeWithin = 30 * time.Second
+const routerTimeout = 30 * time.Second
 
 // awaitRoutedToVictim waits until the victim's router uses the configured policy and routes to the victim. Killing a
 // region without clients would measure nothing.
-func home(ctx context.Context, t *topology.Topology) error {
+func awaitRoutedToVictim(ctx context.Context, t *topology.Topology) error {
 	r, err := t.Region(victim)
 	if err != nil {
 		return err
@@ -130,7 +130,7 @@ func home(ctx context.Context, t *topology.Topology) error {
 	}
 	defer c.Close()
 	var status struct{ Current, Policy string }
-	err = experiment.PollUntil(ctx, homeWithin, 50*time.Millisecond, func() (bool, error) {
+	err = experiment.PollUntil(ctx, routerTimeout, 50*time.Millisecond, func() (bool, error) {
 		return c.Get("/router/status", &status) == nil && status.Current == victim && status.Policy == t.Router.Policy, nil
 	})
 	if err != nil {
@@ -139,7 +139,7 @@ func home(ctx context.Context, t *topology.Topology) error {
 	return nil
 }
 
-func failoverRecord(findings []*Kills, rate float64) *report.Record {
+func failoverRecord(findings []*FailoverResult, rate float64) *report.Record {
 	r := &report.Record{
 		Title: "A region is killed under load",
 		Description: fmt.Sprintf("kill -9 of %s at random moments, under %.0f operations/s by the routers of all places, which choose the nearest region by the topology (static) or by what their checks take (measured). "+
@@ -155,8 +155,8 @@ func failoverRecord(findings []*Kills, rate float64) *report.Record {
 	kept := experiment.ToldTable("policy")
 	chart := report.Chart{Title: "Clients near the killed region: time without a response", X: report.Axis{Label: "kill"}, Y: report.Axis{Label: "s"}}
 	for _, f := range findings {
-		gaps := trend.SummariseBy(f.Rounds, func(k Kill) float64 { return k.Gap.Seconds() })
-		returns := trend.SummariseBy(f.Rounds, func(k Kill) float64 { return k.Ready.Seconds() })
+		gaps := trend.SummariseBy(f.Rounds, func(k FailoverRound) float64 { return k.Gap.Seconds() })
+		returns := trend.SummariseBy(f.Rounds, func(k FailoverRound) float64 { return k.RecoveryTime.Seconds() })
 		times.Add(f.Policy, len(f.Rounds), seconds(gaps.Min, gaps.Median, gaps.Max), seconds(returns.Min, returns.Median, returns.Max))
 		counts.Add(f.Policy, f.Outcomes[measure.OK], f.Outcomes[measure.Refused], f.Outcomes[measure.Unavailable], f.Outcomes[measure.Unanswered])
 		curve := report.Curve{Name: f.Policy, ShowPoints: true}
@@ -172,7 +172,7 @@ func failoverRecord(findings []*Kills, rate float64) *report.Record {
 	return r
 }
 
-func (f *Kills) claim(of report.ClaimGroup, gaps trend.Summary) {
+func (f *FailoverResult) claim(of report.ClaimGroup, gaps trend.Summary) {
 	of.Headline().ClaimTiming(gaps.Count > 0 && gaps.Median < 2, "a killed region's clients are served again within 2 s (median)", "%.2f s", gaps.Median)
 	of.Headline().ClaimTiming(gaps.Count > 0 && gaps.Max <= 5, "and within 5 s, always", "%.2f s", gaps.Max)
 	c := f.Told.SumProperties("counters")

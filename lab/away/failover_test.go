@@ -9,16 +9,16 @@ import (
 )
 
 // kills are three, after which everything is as it should be.
-func kills() *Kills {
-	f := &Kills{Policy: "static", Told: flawless()}
+func kills() *FailoverResult {
+	f := &FailoverResult{Policy: "static", Told: flawless()}
 	for _, gap := range []time.Duration{200 * time.Millisecond, 4 * time.Second, 300 * time.Millisecond} {
-		f.Rounds = append(f.Rounds, Kill{Gap: gap})
+		f.Rounds = append(f.Rounds, FailoverRound{Gap: gap})
 	}
 	return f
 }
 
 func TestFailover_Claims(t *testing.T) {
-	reporttest.WantBroken(t, failoverRecord([]*Kills{kills()}, 500))
+	reporttest.WantBroken(t, failoverRecord([]*FailoverResult{kills()}, 500))
 	const (
 		half   = "a killed region's clients are served again within 2 s (median)"
 		always = "and within 5 s, always"
@@ -27,27 +27,27 @@ func TestFailover_Claims(t *testing.T) {
 	)
 	for _, test := range []struct {
 		want  string
-		spoil func(*Kills)
+		spoil func(*FailoverResult)
 	}{
-		{half, func(f *Kills) { f.Rounds[0].Gap = 2 * time.Second; f.Rounds[2].Gap = 3 * time.Second }},
-		{always, func(f *Kills) { f.Rounds[1].Gap = 6 * time.Second }},
-		{told, func(f *Kills) { f.Told.Properties[1].Violated = 1 }},
-		{told, func(f *Kills) { f.Told.Properties[1].Checked = 0 }},
-		{told, func(f *Kills) { f.Told.Properties[1].Undecided = []string{"one"} }},
-		{counts, func(f *Kills) { f.Told.Properties[0].Unanswered = 100 }},
-		{"an increment that was planted in the history is found missing", func(f *Kills) { f.Told.SelfTestFailure = "a lost increment" }},
-		{"all regions converge", func(f *Kills) { f.Told.Difference = "they differ" }},
+		{half, func(f *FailoverResult) { f.Rounds[0].Gap = 2 * time.Second; f.Rounds[2].Gap = 3 * time.Second }},
+		{always, func(f *FailoverResult) { f.Rounds[1].Gap = 6 * time.Second }},
+		{told, func(f *FailoverResult) { f.Told.Properties[1].Violated = 1 }},
+		{told, func(f *FailoverResult) { f.Told.Properties[1].Checked = 0 }},
+		{told, func(f *FailoverResult) { f.Told.Properties[1].Undecided = []string{"one"} }},
+		{counts, func(f *FailoverResult) { f.Told.Properties[0].Unanswered = 100 }},
+		{"an increment that was planted in the history is found missing", func(f *FailoverResult) { f.Told.SelfTestFailure = "a lost increment" }},
+		{"all regions converge", func(f *FailoverResult) { f.Told.Difference = "they differ" }},
 	} {
 		f := kills()
 		test.spoil(f)
-		reporttest.WantBroken(t, failoverRecord([]*Kills{f}, 500), "static routers: "+test.want)
+		reporttest.WantBroken(t, failoverRecord([]*FailoverResult{f}, 500), "static routers: "+test.want)
 	}
 	f := kills()
 	f.Told.Properties[0].Violated = 1
-	reporttest.WantBroken(t, failoverRecord([]*Kills{f}, 500), "static routers: "+counts, "static routers: "+told)
+	reporttest.WantBroken(t, failoverRecord([]*FailoverResult{f}, 500), "static routers: "+counts, "static routers: "+told)
 }
 
 // What was not measured holds no claim.
 func TestFailover_OfNothingHoldsNothing(t *testing.T) {
-	reporttest.WantAllBroken(t, failoverRecord([]*Kills{{Policy: "static", Told: &experiment.Judgement{Difference: "?", SelfTestFailure: "?"}}}, 500))
+	reporttest.WantAllBroken(t, failoverRecord([]*FailoverResult{{Policy: "static", Told: &experiment.Judgement{Difference: "?", SelfTestFailure: "?"}}}, 500))
 }

@@ -102,7 +102,7 @@ func TestJudge_ExcusesWhatWentWithTheDisksOnly(t *testing.T) {
 		}
 	}
 	for i := range h.Records {
-		h.Records[i].Ack = peer
+		h.Records[i].Ack = ackPeer
 	}
 	if report := s.judge(h); report.Violated() < 100 || len(report.LostWrites) > 0 {
 		t.Errorf("had a peer stored them: %d violations, %d permitted anomalies", report.Violated(), len(report.LostWrites))

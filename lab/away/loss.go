@@ -46,7 +46,7 @@ func Loss() experiment.Experiment {
 			&cli.StringSliceFlag{Name: "fault", Value: []string{killed, destroyed}, Usage: "what happens to a region: killed or destroyed; repeatable"},
 			&cli.FloatFlag{Name: "rate", Value: 1000, Usage: "operations per second on the routers"},
 			&cli.StringFlag{Name: "region", Usage: "the `REGION` that it happens to", DefaultText: "any"},
-			&cli.DurationFlag{Name: "limit", Value: 5 * time.Minute, Usage: "how long a round may take", Validator: experiment.AtLeast(latest + slowest)},
+			&cli.DurationFlag{Name: "limit", Value: 5 * time.Minute, Usage: "how long a round may take", Validator: experiment.AtLeast(maxFaultDelay + maxDowntime)},
 		},
 		ShortFlags:           map[string]string{"rounds": "2", "rate": "300"},
 		SupportsRunningWorld: true,
@@ -55,7 +55,7 @@ func Loss() experiment.Experiment {
 			if err := validateLoss(l); err != nil {
 				return err
 			}
-			var findings []*Losses
+			var findings []*LossResult
 			err := l.WithWorld(ctx, l.BaseTopology(), func(w *experiment.World) error {
 				for _, fault := range l.StringSlice("fault") {
 					f, err := measureLosses(ctx, w, fault)
@@ -95,27 +95,27 @@ func validateLoss(l *experiment.Lab) error {
 }
 
 // LossResult holds the results of all rounds with one kind of fault.
-type Losses struct {
+type LossResult struct {
 	Fault  string                `json:"fault"`
-	Rounds []Round               `json:"rounds"`
-	Acks   map[Kind]Acks         `json:"own_acks"` // writes that the failed regions acknowledged before their faults
+	Rounds []LossRound           `json:"rounds"`
+	Acks   map[WriteKind]Acks    `json:"own_acks"` // writes that the failed regions acknowledged before their faults
 	Told   *experiment.Judgement `json:"told"`
 
 	Unchecked int `json:"unchecked"` // (round, region, class) combinations without a peer-acknowledged write
 }
 
 // LossRound holds the results of one outage in the loss experiment.
-type Round struct {
-	Absence
-	Whole      time.Duration `json:"whole_ns"`   // time from healing until all regions were equal, including the rest of the load
-	Difference string        `json:"difference"` // how the regions differ after the round; empty if they are equal
-	Entries    Entries       `json:"entries"`
-	Planted    Entries       `json:"planted"`  // comparison with deliberately corrupted entries, which must find errors
-	Acks       Acks          `json:"own_acks"` // writes that the region acknowledged before the fault
+type LossRound struct {
+	Outage
+	ConvergenceTime time.Duration   `json:"whole_ns"`   // time from healing until all regions were equal, including the rest of the load
+	Difference      string          `json:"difference"` // how the regions differ after the round; empty if they are equal
+	Entries         EntryComparison `json:"entries"`
+	SelfTest        EntryComparison `json:"planted"`  // comparison with deliberately corrupted entries, which must find errors
+	Acks            Acks            `json:"own_acks"` // writes that the region acknowledged before the fault
 }
 
-func measureLosses(ctx context.Context, w *experiment.World, fault string) (f *Losses, err error) {
-	f = &Losses{Fault: fault, Rounds: make([]Round, w.Int("rounds")), Acks: map[Kind]Acks{}}
+func measureLosses(ctx context.Context, w *experiment.World, fault string) (f *LossResult, err error) {
+	f = &LossResult{Fault: fault, Rounds: make([]LossRound, w.Int("rounds")), Acks: map[WriteKind]Acks{}}
 	regions := w.Topology.Names()
 	if region := w.String("region"); region != "" {
 		regions = []string{region}
@@ -129,8 +129,8 @@ func measureLosses(ctx context.Context, w *experiment.World, fault string) (f *L
 		bar := progress.Start(w.Out(), fault+": rounds", len(f.Rounds))
 		defer bar.End()
 		for i := range f.Rounds {
-			f.Rounds[i].Absence = draw(w.Seed(), i, strings.TrimSuffix(fault, "ed"), regions...)
-			if err := f.Rounds[i].play(ctx, w, told, i, loads); err != nil {
+			f.Rounds[i].Outage = randomOutage(w.Seed(), i, strings.TrimSuffix(fault, "ed"), regions...)
+			if err := f.Rounds[i].run(ctx, w, told, i, loads); err != nil {
 				return err
 			}
 			bar.Step()
@@ -142,7 +142,7 @@ func measureLosses(ctx context.Context, w *experiment.World, fault string) (f *L
 		return nil
 	})
 	if err == nil {
-		f.count(f.Told.History, f.Told.LostWrites)
+		f.countAcks(f.Told.History, f.Told.LostWrites)
 	}
 	return f, err
 }
@@ -153,20 +153,20 @@ func lossLoads(w *experiment.World, fault string) []gen.Config {
 	routers := w.LoadConfig("loss-"+fault, workload.WholeMix)
 	alone := w.LoadConfig("loss-"+fault, workload.DefaultMix)
 	alone.Places, alone.Regions, alone.Workload.Reads = gen.Regions(w.Topology), nil, 0
-	alone.Rate, alone.Ack = float64(50*len(alone.Places)), local
+	alone.Rate, alone.Ack = float64(50*len(alone.Places)), ackLocal
 	both := alone
-	both.Workload.Mix, both.Ack = w.LoadConfig("", "counter=20,profile=20,tags=20,prefs=20,handle=20").Workload.Mix, peer
+	both.Workload.Mix, both.Ack = w.LoadConfig("", "counter=20,profile=20,tags=20,prefs=20,handle=20").Workload.Mix, ackPeer
 	return []gen.Config{routers, alone, both}
 }
 
 // run runs the outage, and then compares all regions with what the survivors had stored during it.
-func (r *Round) play(ctx context.Context, w *experiment.World, told experiment.Recording, i int, loads []gen.Config) error {
+func (r *LossRound) run(ctx context.Context, w *experiment.World, told experiment.Recording, i int, loads []gen.Config) error {
 	ctx, cancel := context.WithTimeout(ctx, w.Duration("limit"))
 	defer cancel()
-	var had survivors
-	err := r.under(ctx, w, told, i, func() (err error) {
+	var had survivorState
+	err := r.runUnderLoad(ctx, w, told, i, func() (err error) {
 		if had, err = survivorsOf(w, r.Region); err == nil { // peers do not trim a region's log while that region is down
-			r.Planted, err = had.planted().compare(w, w.Topology.Peers(r.Region))
+			r.SelfTest, err = had.corrupted().compare(w, w.Topology.Peers(r.Region))
 		}
 		return err
 	}, loads...)
@@ -174,7 +174,7 @@ func (r *Round) play(ctx context.Context, w *experiment.World, told experiment.R
 		return err
 	}
 	r.Difference = w.Difference(ctx)
-	r.Whole = time.Since(r.Back)
+	r.ConvergenceTime = time.Since(r.HealedAt)
 	r.Entries, err = had.compare(w, w.Topology.Names())
 	return err
 }

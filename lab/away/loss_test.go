@@ -13,65 +13,65 @@ import (
 )
 
 // losses are an experiment of which every claim holds.
-func losses() *Losses {
-	f := &Losses{Fault: destroyed, Rounds: []Round{{Planted: Entries{3, 2, 2}}}, Told: flawless(), Acks: map[Kind]Acks{}}
+func losses() *LossResult {
+	f := &LossResult{Fault: destroyed, Rounds: []LossRound{{SelfTest: EntryComparison{3, 2, 2}}}, Told: flawless(), Acks: map[WriteKind]Acks{}}
 	for _, k := range kinds() {
-		f.Acks[k] = Acks{Given: 2}
+		f.Acks[k] = Acks{Total: 2}
 	}
-	f.Acks[Kind{workload.Tags, local}] = Acks{Given: 2, Gone: 1, Age: 14600 * time.Microsecond}
+	f.Acks[WriteKind{workload.Tags, ackLocal}] = Acks{Total: 2, Lost: 1, OldestLostAge: 14600 * time.Microsecond}
 	return f
 }
 
 func TestLoss_Claims(t *testing.T) {
-	reporttest.WantBroken(t, lossRecord([]*Losses{losses()}))
+	reporttest.WantBroken(t, lossRecord([]*LossResult{losses()}))
 	const planted = "destroyed: what there is not is missed: a write of each class, and an increment"
 	const entries, madeUp = "destroyed: no entry is missing that a survivor had stored", "destroyed: an entry that there is not is missed, and so is another content of one"
 	for _, test := range []struct {
-		spoil func(*Losses)
+		spoil func(*LossResult)
 		want  []string
 	}{
-		{func(f *Losses) { f.Told.Properties[1].Violated = 1 }, []string{"destroyed: no write acknowledged as durable is missing", "destroyed: RPO of tags, `X-Ack: peer`"}},
-		{func(f *Losses) { f.Rounds[0].Entries.Missing = 1 }, []string{entries}},
-		{func(f *Losses) { f.Rounds[0].Entries.Changed = 1 }, []string{entries}},
-		{func(f *Losses) { f.Rounds[0].Planted.Missing = 0 }, []string{madeUp}},
-		{func(f *Losses) { f.Rounds[0].Planted.Changed = 1 }, []string{madeUp}},
-		{func(f *Losses) { f.Rounds[0].Planted = Entries{Missing: 3} }, []string{madeUp}},
-		{func(f *Losses) { f.Rounds[0].Difference = "they differ" }, []string{"destroyed: all regions hold the same after each round"}},
-		{func(f *Losses) { f.Told.Difference = "they differ" }, []string{"destroyed: all regions hold the same after each round"}},
-		{func(f *Losses) { f.Unchecked = 1 }, []string{"destroyed: each round had some of every class to miss, from every region"}},
-		{func(f *Losses) { f.Told.SelfTestFailure = "a lost tag" }, []string{planted}},
-		{func(f *Losses) { f.Acks[Kind{workload.Tags, local}] = Acks{2, 1, time.Second} }, []string{"destroyed: lost unreplicated writes were younger than 1s", "destroyed: RPO of tags, `X-Ack: local`"}},
+		{func(f *LossResult) { f.Told.Properties[1].Violated = 1 }, []string{"destroyed: no write acknowledged as durable is missing", "destroyed: RPO of tags, `X-Ack: peer`"}},
+		{func(f *LossResult) { f.Rounds[0].Entries.Missing = 1 }, []string{entries}},
+		{func(f *LossResult) { f.Rounds[0].Entries.Changed = 1 }, []string{entries}},
+		{func(f *LossResult) { f.Rounds[0].SelfTest.Missing = 0 }, []string{madeUp}},
+		{func(f *LossResult) { f.Rounds[0].SelfTest.Changed = 1 }, []string{madeUp}},
+		{func(f *LossResult) { f.Rounds[0].SelfTest = EntryComparison{Missing: 3} }, []string{madeUp}},
+		{func(f *LossResult) { f.Rounds[0].Difference = "they differ" }, []string{"destroyed: all regions hold the same after each round"}},
+		{func(f *LossResult) { f.Told.Difference = "they differ" }, []string{"destroyed: all regions hold the same after each round"}},
+		{func(f *LossResult) { f.Unchecked = 1 }, []string{"destroyed: each round had some of every class to miss, from every region"}},
+		{func(f *LossResult) { f.Told.SelfTestFailure = "a lost tag" }, []string{planted}},
+		{func(f *LossResult) { f.Acks[WriteKind{workload.Tags, ackLocal}] = Acks{2, 1, time.Second} }, []string{"destroyed: lost unreplicated writes were younger than 1s", "destroyed: RPO of tags, `X-Ack: local`"}},
 	} {
 		f := losses()
 		test.spoil(f)
-		reporttest.WantBroken(t, lossRecord([]*Losses{f}), test.want...)
+		reporttest.WantBroken(t, lossRecord([]*LossResult{f}), test.want...)
 	}
 }
 
 // Of nothing, no claim holds.
 func TestLoss_OfNoRounds(t *testing.T) {
-	reporttest.WantAllBroken(t, lossRecord([]*Losses{{Fault: destroyed, Told: &experiment.Judgement{SelfTestFailure: "?"}}}))
+	reporttest.WantAllBroken(t, lossRecord([]*LossResult{{Fault: destroyed, Told: &experiment.Judgement{SelfTestFailure: "?"}}}))
 }
 
 // A round counts what its region had acknowledged before it was lost, and what is gone of that.
 func TestLosses_Count(t *testing.T) {
 	begun := time.Now()
 	at := func(seconds int) time.Time { return begun.Add(time.Duration(seconds) * time.Second) }
-	f := &Losses{Acks: map[Kind]Acks{}, Rounds: []Round{
-		{Absence: Absence{Region: "eu", Begun: at(0), Lost: at(5)}},
-		{Absence: Absence{Region: "us", Begun: at(10), Lost: at(15)}},
+	f := &LossResult{Acks: map[WriteKind]Acks{}, Rounds: []LossRound{
+		{Outage: Outage{Region: "eu", LoadStart: at(0), InjectedAt: at(5)}},
+		{Outage: Outage{Region: "us", LoadStart: at(10), InjectedAt: at(15)}},
 	}}
 	of := func(seconds int, by, ack string) history.Record {
 		return history.Record{End: int64(seconds) * 1e9, By: by, Ack: ack, Class: workload.Tags, Kind: workload.Add, Outcome: measure.OK}
 	}
-	f.count(&history.History{
+	f.countAcks(&history.History{
 		Header:  history.Header{Started: begun, Ledgers: history.Ledgers{"us": nil, "eu": nil}},
-		Records: []history.Record{of(1, "eu", ""), of(2, "eu", peer), of(3, "us", peer), of(6, "eu", ""), of(12, "eu", ""), of(14, "us", local)},
+		Records: []history.Record{of(1, "eu", ""), of(2, "eu", ackPeer), of(3, "us", ackPeer), of(6, "eu", ""), of(12, "eu", ""), of(14, "us", ackLocal)},
 	}, []audit.LostWrite{{Record: of(1, "eu", ""), Age: 4 * time.Second}})
-	if first, second := f.Rounds[0].Acks, f.Rounds[1].Acks; first != (Acks{2, 1, 4 * time.Second}) || second != (Acks{Given: 1}) {
+	if first, second := f.Rounds[0].Acks, f.Rounds[1].Acks; first != (Acks{2, 1, 4 * time.Second}) || second != (Acks{Total: 1}) {
 		t.Errorf("got %+v and %+v", first, second)
 	}
-	if alone, both := f.Acks[Kind{workload.Tags, local}], f.Acks[Kind{workload.Tags, peer}]; alone != (Acks{2, 1, 4 * time.Second}) || both != (Acks{Given: 1}) {
+	if alone, both := f.Acks[WriteKind{workload.Tags, ackLocal}], f.Acks[WriteKind{workload.Tags, ackPeer}]; alone != (Acks{2, 1, 4 * time.Second}) || both != (Acks{Total: 1}) {
 		t.Errorf("got %+v and %+v", alone, both)
 	}
 	if want := 2*2*5 - 2; f.Unchecked != want {

@@ -48,25 +48,25 @@ func Ownership() experiment.Experiment {
 }
 
 // OwnershipResult holds the results of all rounds of the ownership experiment.
-type Owners struct {
-	Rounds  []Owner               `json:"rounds"`
+type OwnershipResult struct {
+	Rounds  []OwnershipRound      `json:"rounds"`
 	Handles int                   `json:"handles"`
 	Writes  uint64                `json:"writes"` // claims and releases that were granted
 	Told    *experiment.Judgement `json:"told"`
 }
 
 // OwnershipRound is one outage of an owner, and its effect on clients in other regions.
-type Owner struct {
-	Absence
-	Silent time.Duration `json:"silent_ns"` // longest time in which no request for the region's handles succeeded
-	Waited time.Duration `json:"waited_ns"` // highest latency of a successful request
+type OwnershipRound struct {
+	Outage
+	LongestGap time.Duration `json:"silent_ns"` // longest time in which no request for the region's handles succeeded
+	MaxLatency time.Duration `json:"waited_ns"` // highest latency of a successful request
 }
 
 // The fault comes a second after the load starts, and outlasts failure detection and the election of a successor.
-const before, undecided = time.Second, 6 * time.Second
+const ownerFaultDelay, undecided = time.Second, 6 * time.Second
 
-func measureOwners(ctx context.Context, w *experiment.World) (f *Owners, err error) {
-	f = &Owners{Rounds: make([]Owner, w.Int("rounds"))}
+func measureOwners(ctx context.Context, w *experiment.World) (f *OwnershipResult, err error) {
+	f = &OwnershipResult{Rounds: make([]OwnershipRound, w.Int("rounds"))}
 	load := w.LoadConfig("ownership", "handle=9,counter=1") // the checker uses the counters to find where a lost log ends
 	load.Rate, load.Workload.Releases = 150, true
 	f.Told, err = w.Judged(ctx, load, func(told experiment.Recording) error {
@@ -74,13 +74,13 @@ func measureOwners(ctx context.Context, w *experiment.World) (f *Owners, err err
 		defer bar.End()
 		for i := range f.Rounds {
 			home := w.Topology.Names()[i%len(w.Topology.Regions)]
-			f.Rounds[i].Absence = Absence{Fault: faults()[i%len(faults())], Region: home, At: before, Away: undecided}
+			f.Rounds[i].Outage = Outage{Fault: faults()[i%len(faults())], Region: home, FaultDelay: ownerFaultDelay, Downtime: undecided}
 			w.LostDisks[home] = w.LostDisks[home] || f.Rounds[i].Fault == "destroy"
 			if err := w.AwaitOwners(ctx, home); err != nil {
 				return err
 			}
 			load.Places = slices.DeleteFunc(gen.Regions(w.Topology), func(r gen.Endpoint) bool { return r.Name == home })
-			if err := f.Rounds[i].under(ctx, w, told, i, nil, load); err != nil {
+			if err := f.Rounds[i].runUnderLoad(ctx, w, told, i, nil, load); err != nil {
 				return err
 			}
 			bar.Step()
@@ -89,16 +89,16 @@ func measureOwners(ctx context.Context, w *experiment.World) (f *Owners, err err
 		return err
 	})
 	if err == nil {
-		f.look(f.Told.History, w.Topology.Handles)
+		f.analyseHistory(f.Told.History, w.Topology.Handles)
 	}
 	return f, err
 }
 
 // analyseHistory computes from h how long each failed region's handles were unavailable, and counts handles and writes.
-func (f *Owners) look(h *history.History, handles topology.Handles) {
+func (f *OwnershipResult) analyseHistory(h *history.History, handles topology.Handles) {
 	for i := range f.Rounds {
 		o := &f.Rounds[i]
-		o.Silent, o.Waited = o.silence(h, func(r *history.Record) bool { return r.Class == workload.Handle && handles.Owner(r.Key) == o.Region })
+		o.LongestGap, o.MaxLatency = o.longestGap(h, func(r *history.Record) bool { return r.Class == workload.Handle && handles.Owner(r.Key) == o.Region })
 	}
 	asked := map[string]bool{}
 	for i := range h.Records {
@@ -114,7 +114,7 @@ func (f *Owners) look(h *history.History, handles topology.Handles) {
 	f.Handles = len(asked)
 }
 
-func ownershipRecord(f *Owners) *report.Record {
+func ownershipRecord(f *OwnershipResult) *report.Record {
 	r := &report.Record{
 		Title: "Regions that own handles are taken away",
 		Description: "In turn each region is killed, cut off, suspended, left without its database, destroyed with its disks, and stopped, " +
@@ -124,7 +124,7 @@ func ownershipRecord(f *Owners) *report.Record {
 	}
 	times := report.Table{Header: []string{"fault", "regions", "without a response: least s", "p50 s", "most s", "longest wait of a client s"}}
 	for _, fault := range faults() {
-		if silent, waited := f.of(fault); silent.Count > 0 {
+		if silent, waited := f.summarise(fault); silent.Count > 0 {
 			times.Add(fault, silent.Count, seconds(silent.Min, silent.Median, silent.Max, waited.Max))
 		}
 	}
@@ -133,11 +133,11 @@ func ownershipRecord(f *Owners) *report.Record {
 	return r
 }
 
-func (f *Owners) claim(of report.ClaimGroup) {
-	all, _ := f.of("")
+func (f *OwnershipResult) claim(of report.ClaimGroup) {
+	all, _ := f.summarise("")
 	of.ClaimTiming(all.Count > 0 && all.Median <= 3, "handles of a lost region fail over within 3 s (median)", "%.2f s", all.Median)
 	of.ClaimTiming(all.Count > 0 && all.Max <= 10, "and within 10 s, always", "%.2f s", all.Max)
-	if _, waited := f.of("stop"); waited.Count > 0 {
+	if _, waited := f.summarise("stop"); waited.Count > 0 {
 		of.ClaimTiming(waited.Max <= 1, "when a region is stopped, no client waits for more than 1 s", "%.2f s", waited.Max)
 	}
 	told := f.Told.SumProperties("handles")
@@ -148,7 +148,7 @@ func (f *Owners) claim(of report.ClaimGroup) {
 
 // summarise summarises LongestGap and MaxLatency, in seconds, over the rounds with the given fault, or over all rounds
 // if fault is empty.
-func (f *Owners) of(fault string) (silent, waited trend.Summary) {
-	rounds := slices.DeleteFunc(slices.Clone(f.Rounds), func(o Owner) bool { return fault != "" && o.Fault != fault })
-	return trend.SummariseBy(rounds, func(o Owner) float64 { return o.Silent.Seconds() }), trend.SummariseBy(rounds, func(o Owner) float64 { return o.Waited.Seconds() })
+func (f *OwnershipResult) summarise(fault string) (silent, waited trend.Summary) {
+	rounds := slices.DeleteFunc(slices.Clone(f.Rounds), func(o OwnershipRound) bool { return fault != "" && o.Fault != fault })
+	return trend.SummariseBy(rounds, func(o OwnershipRound) float64 { return o.LongestGap.Seconds() }), trend.SummariseBy(rounds, func(o OwnershipRound) float64 { return o.MaxLatency.Seconds() })
 }

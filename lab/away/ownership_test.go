@@ -9,10 +9,10 @@ import (
 )
 
 // owners are a round of each fault after which everything is as it should be.
-func owners() *Owners {
-	f := &Owners{Told: flawless()}
+func owners() *OwnershipResult {
+	f := &OwnershipResult{Told: flawless()}
 	for _, fault := range faults() {
-		f.Rounds = append(f.Rounds, Owner{Absence: Absence{Fault: fault}, Silent: 2 * time.Second, Waited: 900 * time.Millisecond})
+		f.Rounds = append(f.Rounds, OwnershipRound{Outage: Outage{Fault: fault}, LongestGap: 2 * time.Second, MaxLatency: 900 * time.Millisecond})
 	}
 	return f
 }
@@ -22,19 +22,19 @@ func TestOwnership_Claims(t *testing.T) {
 	const linearizable = "the history of every handle is linearizable, and none has two claimants"
 	for _, test := range []struct {
 		want  string
-		spoil func(*Owners)
+		spoil func(*OwnershipResult)
 	}{
-		{"handles of a lost region fail over within 3 s (median)", func(f *Owners) {
+		{"handles of a lost region fail over within 3 s (median)", func(f *OwnershipResult) {
 			for i := range f.Rounds {
-				f.Rounds[i].Silent = 4 * time.Second
+				f.Rounds[i].LongestGap = 4 * time.Second
 			}
 		}},
-		{"and within 10 s, always", func(f *Owners) { f.Rounds[0].Silent = 11 * time.Second }},
-		{"when a region is stopped, no client waits for more than 1 s", func(f *Owners) { f.Rounds[5].Waited = 2 * time.Second }},
-		{linearizable, func(f *Owners) { f.Told.Properties[3].Violated = 1 }},
-		{linearizable, func(f *Owners) { f.Told.Properties[3].Undecided = []string{"one"} }},
-		{linearizable, func(f *Owners) { f.Told.Properties[3].Checked = 0 }},
-		{"all regions converge", func(f *Owners) { f.Told.Difference = "they differ" }},
+		{"and within 10 s, always", func(f *OwnershipResult) { f.Rounds[0].LongestGap = 11 * time.Second }},
+		{"when a region is stopped, no client waits for more than 1 s", func(f *OwnershipResult) { f.Rounds[5].MaxLatency = 2 * time.Second }},
+		{linearizable, func(f *OwnershipResult) { f.Told.Properties[3].Violated = 1 }},
+		{linearizable, func(f *OwnershipResult) { f.Told.Properties[3].Undecided = []string{"one"} }},
+		{linearizable, func(f *OwnershipResult) { f.Told.Properties[3].Checked = 0 }},
+		{"all regions converge", func(f *OwnershipResult) { f.Told.Difference = "they differ" }},
 	} {
 		f := owners()
 		test.spoil(f)
@@ -44,5 +44,5 @@ func TestOwnership_Claims(t *testing.T) {
 
 // What was not measured holds no claim.
 func TestOwnership_OfNothingHoldsNothing(t *testing.T) {
-	reporttest.WantAllBroken(t, ownershipRecord(&Owners{Told: &experiment.Judgement{Difference: "?"}}))
+	reporttest.WantAllBroken(t, ownershipRecord(&OwnershipResult{Told: &experiment.Judgement{Difference: "?"}}))
 }

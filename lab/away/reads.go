@@ -15,47 +15,47 @@ import (
 // Reads counts the reads sent to a recovering region. A read is stale if that region serves it and omits a write that
 // the other regions had applied before the restart. Later writes need not be visible yet.
 type Reads struct {
-	First  time.Duration          `json:"first_ns"` // time from the restart until the region first served a read
-	Before Answers                `json:"before"`   // reads while the region was still applying its backlog
-	After  Answers                `json:"after"`
-	Stale  map[workload.Class]int `json:"stale"`
+	TimeToFirstRead time.Duration          `json:"first_ns"` // time from the restart until the region first served a read
+	DuringCatchUp   Answers                `json:"before"`   // reads while the region was still applying its backlog
+	AfterCatchUp    Answers                `json:"after"`
+	Stale           map[workload.Class]int `json:"stale"`
 }
 
 // ReadCounts counts reads by outcome.
 type Answers struct {
-	Served     int `json:"served"`             // reads served by the recovering region
-	Stale      int `json:"stale"`              // served reads that were stale
-	Refused    int `json:"refused"`            // reads that the recovering region refused because it was not ready
-	Elsewhere  int `json:"answered_elsewhere"` // reads that the router sent to another region
-	Unanswered int `json:"unanswered"`         // reads to which no region responded
+	Served          int `json:"served"`             // reads served by the recovering region
+	Stale           int `json:"stale"`              // served reads that were stale
+	Refused         int `json:"refused"`            // reads that the recovering region refused because it was not ready
+	ServedElsewhere int `json:"answered_elsewhere"` // reads that the router sent to another region
+	Unanswered      int `json:"unanswered"`         // reads to which no region responded
 }
 
 // Names of the two endpoints from which the victim is read: its own address and its nearest router.
-const itself, byRouter = victim + " itself", "the router near " + victim
+const directEndpoint, routerEndpoint = victim + " itself", "the router near " + victim
 
 // readLoad returns a load that reads the updated keys from the victim, both directly and through its router.
-func readers(w *experiment.World) gen.Config {
-	load := changes(w, 3, 800, time.Second)
+func readLoad(w *experiment.World) gen.Config {
+	load := updateLoad(w, 3, 800, time.Second)
 	load.Workload.Reads, load.Duration = 100, time.Hour // the caller cancels the load long before Duration
 	for _, r := range w.Topology.Regions {
 		if r.Name == victim {
-			load.Places = []gen.Endpoint{{Name: itself, URL: "http://" + r.HTTP}, {Name: byRouter, URL: "http://" + r.Router}}
+			load.Places = []gen.Endpoint{{Name: directEndpoint, URL: "http://" + r.HTTP}, {Name: routerEndpoint, URL: "http://" + r.Router}}
 		}
 	}
 	return load
 }
 
 // countReads classifies the reads of readLoad in h.
-func (f *Return) reads(h *history.History) (Reads, error) {
+func (f *FailbackResult) countReads(h *history.History) (Reads, error) {
 	r := Reads{Stale: map[workload.Class]int{}}
-	since := func(x *history.Record) time.Duration { return time.Duration(x.End) - f.Back.Sub(h.Started) }
+	since := func(x *history.Record) time.Duration { return time.Duration(x.End) - f.HealedAt.Sub(h.Started) }
 	at := func(x *history.Record) *Answers {
-		if since(x) > f.Drained {
-			return &r.After
+		if since(x) > f.CatchUpTime {
+			return &r.AfterCatchUp
 		}
-		return &r.Before
+		return &r.DuringCatchUp
 	}
-	reader := func(x *history.Record) bool { return x.At == itself || x.At == byRouter }
+	reader := func(x *history.Record) bool { return x.At == directEndpoint || x.At == routerEndpoint }
 	for i := range h.Records {
 		x := &h.Records[i]
 		if !reader(x) {
@@ -63,18 +63,18 @@ func (f *Return) reads(h *history.History) (Reads, error) {
 		}
 		switch good := x.Outcome == measure.OK; {
 		case x.By == victim && good:
-			if at(x).Served++; r.First == 0 || since(x) < r.First {
-				r.First = since(x)
+			if at(x).Served++; r.TimeToFirstRead == 0 || since(x) < r.TimeToFirstRead {
+				r.TimeToFirstRead = since(x)
 			}
 		case x.By == victim:
 			at(x).Refused++
 		case good:
-			at(x).Elsewhere++
+			at(x).ServedElsewhere++
 		default:
 			at(x).Unanswered++
 		}
 	}
-	stale, err := audit.Stale(h, f.there, func(x *history.Record) bool { return reader(x) && x.By == victim })
+	stale, err := audit.Stale(h, f.target, func(x *history.Record) bool { return reader(x) && x.By == victim })
 	for _, x := range stale {
 		at(x).Stale++
 		r.Stale[x.Class]++
@@ -82,18 +82,18 @@ func (f *Return) reads(h *history.History) (Reads, error) {
 	return r, err
 }
 
-func (r Reads) stale() int { return r.Before.Stale + r.After.Stale }
+func (r Reads) stale() int { return r.DuringCatchUp.Stale + r.AfterCatchUp.Stale }
 
 // asExpected reports whether the reads confirm the effect of the readiness guard. With the guard, the region must have
 // received reads during its catch-up and served no stale read. Without the guard, some read must have been stale.
-func (r Reads) proves(guard bool) bool {
+func (r Reads) asExpected(guard bool) bool {
 	if !guard {
 		return r.stale() > 0
 	}
-	return r.stale() == 0 && r.Before.Served+r.Before.Refused > 0 && r.Before.Served+r.After.Served > 0
+	return r.stale() == 0 && r.DuringCatchUp.Served+r.DuringCatchUp.Refused > 0 && r.DuringCatchUp.Served+r.AfterCatchUp.Served > 0
 }
 
 // String summarises the counts for a claim.
 func (r Reads) String() string {
-	return fmt.Sprintf("%d stale; while catching up it served %d and refused %d, and served %d after", r.stale(), r.Before.Served, r.Before.Refused, r.After.Served)
+	return fmt.Sprintf("%d stale; while catching up it served %d and refused %d, and served %d after", r.stale(), r.DuringCatchUp.Served, r.DuringCatchUp.Refused, r.AfterCatchUp.Served)
 }

@@ -16,53 +16,55 @@ import (
 )
 
 // WriteKind classifies a write by its class and acknowledgement level.
-type Kind struct {
+type WriteKind struct {
 	Class workload.Class
 	Ack   string // value of the X-Ack header
 }
 
 // Values of X-Ack: the write must be stored by the accepting region only, or by a peer as well.
-const local, peer = "local", "peer"
+const ackLocal, ackPeer = "local", "peer"
 
 // MarshalText writes the kind as "tags local".
-func (k Kind) MarshalText() ([]byte, error) { return []byte(k.Class.String() + " " + k.Ack), nil }
+func (k WriteKind) MarshalText() ([]byte, error) { return []byte(k.Class.String() + " " + k.Ack), nil }
 
-func kindOf(r *history.Record) Kind {
+func kindOf(r *history.Record) WriteKind {
 	if r.Class == workload.Handle { // a write to a handle always waits for a peer
-		return Kind{r.Class, peer}
+		return WriteKind{r.Class, ackPeer}
 	}
-	return Kind{r.Class, cmp.Or(r.Ack, local)}
+	return WriteKind{r.Class, cmp.Or(r.Ack, ackLocal)}
 }
 
 // kinds returns the kinds of writes whose losses are counted separately.
-func kinds() (all []Kind) {
+func kinds() (all []WriteKind) {
 	for _, class := range workload.Usual() {
-		all = append(all, Kind{class, local}, Kind{class, peer})
+		all = append(all, WriteKind{class, ackLocal}, WriteKind{class, ackPeer})
 	}
-	return append(all, Kind{workload.Handle, peer})
+	return append(all, WriteKind{workload.Handle, ackPeer})
 }
 
 // Acks counts the writes that a region acknowledged before it failed, and how many were lost. The age of the oldest
 // lost write at the time of the failure is the measured recovery point (RPO).
 type Acks struct {
-	Given int           `json:"given"`
-	Gone  int           `json:"gone"`
-	Age   time.Duration `json:"age_ns"`
+	Total         int           `json:"given"`
+	Lost          int           `json:"gone"`
+	OldestLostAge time.Duration `json:"age_ns"`
 }
 
-func (a Acks) join(b Acks) Acks { return Acks{a.Given + b.Given, a.Gone + b.Gone, max(a.Age, b.Age)} }
+func (a Acks) plus(b Acks) Acks {
+	return Acks{a.Total + b.Total, a.Lost + b.Lost, max(a.OldestLostAge, b.OldestLostAge)}
+}
 
 func (a Acks) String() string {
-	if a.Gone == 0 {
-		return fmt.Sprintf("0 of %d lost", a.Given)
+	if a.Lost == 0 {
+		return fmt.Sprintf("0 of %d lost", a.Total)
 	}
-	return fmt.Sprintf("%d of %d lost, the oldest %.0f ms old", a.Gone, a.Given, a.ms())
+	return fmt.Sprintf("%d of %d lost, the oldest %.0f ms old", a.Lost, a.Total, a.ms())
 }
 
-func (a Acks) ms() float64 { return 1000 * a.Age.Seconds() }
+func (a Acks) ms() float64 { return 1000 * a.OldestLostAge.Seconds() }
 
 // countAcks counts the acknowledged and the lost writes of each failed region, and sets f.Unchecked.
-func (f *Losses) count(h *history.History, gone []audit.LostWrite) {
+func (f *LossResult) countAcks(h *history.History, gone []audit.LostWrite) {
 	type kept struct {
 		round  int
 		class  workload.Class
@@ -74,31 +76,31 @@ func (f *Losses) count(h *history.History, gone []audit.LostWrite) {
 		if r.Kind == workload.Read || r.Kind == workload.Remove || r.Outcome != measure.OK || r.Status == http.StatusConflict {
 			continue
 		}
-		round := f.add(h, r, Acks{Given: 1})
-		if kindOf(r).Ack == peer {
+		round := f.addAcks(h, r, Acks{Total: 1})
+		if kindOf(r).Ack == ackPeer {
 			all[kept{round, r.Class, r.By}] = true
 		}
 	}
 	for _, g := range gone {
-		f.add(h, &g.Record, Acks{Gone: 1, Age: g.Age})
+		f.addAcks(h, &g.Record, Acks{Lost: 1, OldestLostAge: g.Age})
 	}
 	f.Unchecked = len(f.Rounds)*len(h.Ledgers)*(len(workload.Usual())+1) - len(all)
 }
 
 // addAcks returns the round of the write r. It adds a to the totals if that round's failed region acknowledged r before
 // the fault.
-func (f *Losses) add(h *history.History, r *history.Record, a Acks) (round int) {
+func (f *LossResult) addAcks(h *history.History, r *history.Record, a Acks) (round int) {
 	at := h.Started.Add(time.Duration(r.End))
-	for round = len(f.Rounds) - 1; round > 0 && at.Before(f.Rounds[round].Begun); {
+	for round = len(f.Rounds) - 1; round > 0 && at.Before(f.Rounds[round].LoadStart); {
 		round--
 	}
-	if x := &f.Rounds[round]; r.By == x.Region && !at.After(x.Lost) {
-		x.Acks, f.Acks[kindOf(r)] = x.Acks.join(a), f.Acks[kindOf(r)].join(a)
+	if x := &f.Rounds[round]; r.By == x.Region && !at.After(x.InjectedAt) {
+		x.Acks, f.Acks[kindOf(r)] = x.Acks.plus(a), f.Acks[kindOf(r)].plus(a)
 	}
 	return round
 }
 
-func lossRecord(findings []*Losses) *report.Record {
+func lossRecord(findings []*LossResult) *report.Record {
 	r := &report.Record{
 		Title: "A region is lost, and comes back",
 		Description: "At random moments a random region is killed (its disk stays) or destroyed (database, log and all), under load by the routers and 100 writes/s to each region, half of them with X-Ack: local and half with X-Ack: peer. " +
@@ -119,15 +121,15 @@ func lossRecord(findings []*Losses) *report.Record {
 	gone := report.Chart{Title: "Age of the oldest acknowledged write that is gone", X: axis, Y: report.Axis{Label: "ms"}}
 	for _, f := range findings {
 		for i, x := range f.Rounds {
-			rounds.Add(f.Fault, i+1, x.Region, seconds(x.At.Seconds(), x.Away.Seconds(), x.Ready.Seconds(), x.Whole.Seconds()), x.Acks.Gone, fmt.Sprintf("%.0f", x.Acks.ms()), x.Entries.Missing)
+			rounds.Add(f.Fault, i+1, x.Region, seconds(x.FaultDelay.Seconds(), x.Downtime.Seconds(), x.RecoveryTime.Seconds(), x.ConvergenceTime.Seconds()), x.Acks.Lost, fmt.Sprintf("%.0f", x.Acks.ms()), x.Entries.Missing)
 		}
 		for _, k := range kinds() {
 			a := f.Acks[k]
-			classes.Add(f.Fault, k.Class, k.Ack, a.Given, a.Gone, fmt.Sprintf("%.0f", a.ms()))
+			classes.Add(f.Fault, k.Class, k.Ack, a.Total, a.Lost, fmt.Sprintf("%.0f", a.ms()))
 		}
-		spread.Add(f.Fault, len(f.Rounds), trend.SummariseBy(f.Rounds, ready).FormatRange("%.1f"), trend.SummariseBy(f.Rounds, whole).FormatRange("%.1f"), trend.SummariseBy(f.Rounds, lost).FormatRange("%.0f"), trend.SummariseBy(f.Rounds, age).FormatRange("%.0f"))
-		back.Curves = append(back.Curves, f.curve(" serves", ready), f.curve(" whole", whole))
-		gone.Curves = append(gone.Curves, f.curve("", age))
+		spread.Add(f.Fault, len(f.Rounds), trend.SummariseBy(f.Rounds, recoverySeconds).FormatRange("%.1f"), trend.SummariseBy(f.Rounds, convergenceSeconds).FormatRange("%.1f"), trend.SummariseBy(f.Rounds, lostWrites).FormatRange("%.0f"), trend.SummariseBy(f.Rounds, oldestLostMillis).FormatRange("%.0f"))
+		back.Curves = append(back.Curves, f.curve(" serves", recoverySeconds), f.curve(" whole", convergenceSeconds))
+		gone.Curves = append(gone.Curves, f.curve("", oldestLostMillis))
 		f.Told.AddTo(&told, f.Fault)
 		r.Writes += uint64(f.Told.SumProperties("counters", "tags", "registers").Checked)
 		f.claim(r.Group(f.Fault + ": "))
@@ -136,12 +138,12 @@ func lossRecord(findings []*Losses) *report.Record {
 	return r
 }
 
-func ready(r Round) float64 { return r.Ready.Seconds() }
-func whole(r Round) float64 { return r.Whole.Seconds() }
-func lost(r Round) float64  { return float64(r.Acks.Gone) }
-func age(r Round) float64   { return r.Acks.ms() }
+func recoverySeconds(r LossRound) float64    { return r.RecoveryTime.Seconds() }
+func convergenceSeconds(r LossRound) float64 { return r.ConvergenceTime.Seconds() }
+func lostWrites(r LossRound) float64         { return float64(r.Acks.Lost) }
+func oldestLostMillis(r LossRound) float64   { return r.Acks.ms() }
 
-func (f *Losses) curve(what string, of func(Round) float64) report.Curve {
+func (f *LossResult) curve(what string, of func(LossRound) float64) report.Curve {
 	c := report.Curve{Name: f.Fault + what, ShowPoints: true}
 	for i, r := range f.Rounds {
 		c.Points = append(c.Points, report.XY{X: float64(i + 1), Y: of(r)})
@@ -149,7 +151,7 @@ func (f *Losses) curve(what string, of func(Round) float64) report.Curve {
 	return c
 }
 
-func (f *Losses) claim(of report.ClaimGroup) {
+func (f *LossResult) claim(of report.ClaimGroup) {
 	equal, n, difference := 0, len(f.Rounds), f.Told.Difference
 	for _, r := range f.Rounds {
 		if difference = cmp.Or(difference, r.Difference); r.Difference == "" {
@@ -165,9 +167,9 @@ func (f *Losses) claim(of report.ClaimGroup) {
 	if f.Fault == destroyed {
 		var alone Acks
 		for _, class := range workload.Usual() {
-			alone = alone.join(f.Acks[Kind{class, local}])
+			alone = alone.plus(f.Acks[WriteKind{class, ackLocal}])
 		}
-		of.Headline().ClaimTiming(alone.Age < recent && alone.Given > 0, "lost unreplicated writes were younger than 1s", "%s", alone)
+		of.Headline().ClaimTiming(alone.OldestLostAge < maxRPO && alone.Total > 0, "lost unreplicated writes were younger than 1s", "%s", alone)
 	}
 	for _, k := range kinds() {
 		f.claimKind(of.Class(k.Class), k)
@@ -176,10 +178,10 @@ func (f *Losses) claim(of report.ClaimGroup) {
 
 // claimEntries adds the claims that all regions have the survivors' entries, and that the comparison detects corrupted
 // entries.
-func (f *Losses) claimEntries(of report.ClaimGroup) {
-	var found, planted Entries
+func (f *LossResult) claimEntries(of report.ClaimGroup) {
+	var found, planted EntryComparison
 	for _, r := range f.Rounds {
-		found, planted = found.join(r.Entries), planted.join(r.Planted)
+		found, planted = found.plus(r.Entries), planted.plus(r.SelfTest)
 	}
 	n := len(f.Rounds)
 	of.Claim(found.Missing == 0 && found.Changed == 0 && n > 0, "no entry is missing that a survivor had stored", "%s, in %d rounds", found, n)
@@ -188,15 +190,15 @@ func (f *Losses) claimEntries(of report.ClaimGroup) {
 }
 
 // maxRPO limits the age of a locally acknowledged write that may be lost with a region's disks.
-const recent = time.Second
+const maxRPO = time.Second
 
 // claimKind adds the claim about the recovery point (RPO) for writes of kind k.
-func (f *Losses) claimKind(of report.ClaimGroup, k Kind) {
+func (f *LossResult) claimKind(of report.ClaimGroup, k WriteKind) {
 	a, text := f.Acks[k], fmt.Sprintf("RPO of %s, `X-Ack: %s`", k.Class, k.Ack)
-	if f.Fault == destroyed && k.Ack == local {
-		of.ClaimTiming(a.Given > 0 && a.Age < recent, text, "%s, in %d rounds", a, len(f.Rounds))
+	if f.Fault == destroyed && k.Ack == ackLocal {
+		of.ClaimTiming(a.Total > 0 && a.OldestLostAge < maxRPO, text, "%s, in %d rounds", a, len(f.Rounds))
 		return
 	}
 	wrong := f.Told.SumProperties(audit.PropertyOf(k.Class)).Violated
-	of.Claim(a.Given > 0 && wrong == 0, text, "%s, in %d rounds; %d violations", a, len(f.Rounds), wrong)
+	of.Claim(a.Total > 0 && wrong == 0, text, "%s, in %d rounds; %d violations", a, len(f.Rounds), wrong)
 }
