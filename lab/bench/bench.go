@@ -68,8 +68,8 @@ func Command() *cli.Command {
 		Description: help,
 		Flags: []cli.Flag{
 			&cli.FloatFlag{Name: "rate", Value: 6000, Usage: "operations per second of all regions together, reads included", Validator: experiment.AtLeast(1.0)},
-			&cli.IntFlag{Name: "reads", Value: 50, Usage: "percentage of the operations that read", Validator: notAll},
-			&cli.StringFlag{Name: "mix", Value: workload.DefaultMix, Usage: "shares of " + workload.List(workload.Classes()), Validator: isMix},
+			&cli.IntFlag{Name: "reads", Value: 50, Usage: "percentage of the operations that read", Validator: validateReads},
+			&cli.StringFlag{Name: "mix", Value: workload.DefaultMix, Usage: "shares of " + workload.List(workload.Classes()), Validator: validateMix},
 			&cli.Uint64Flag{Name: "keys", Value: 10_000_000, Usage: "keys per class", DefaultText: "10,000,000"},
 			&cli.DurationFlag{Name: "duration", Value: 20 * time.Second, Usage: "how long one run lasts", DefaultText: "20s", Validator: experiment.AtLeast(3 * time.Second)},
 			&cli.IntFlag{Name: "rounds", Value: 3, Usage: "how often each way is measured", Validator: experiment.AtLeast(1)},
@@ -81,27 +81,27 @@ func Command() *cli.Command {
 	}
 }
 
-func notAll(reads int) error {
+func validateReads(reads int) error {
 	if reads < 0 || reads > 99 {
 		return errors.New("want 0 to 99: what is measured is writes")
 	}
 	return nil
 }
 
-func isMix(text string) error {
+func validateMix(text string) error {
 	_, err := workload.ParseMix(text)
 	return err
 }
 
 // Report holds the results of a benchmark and the conditions under which it ran.
 type Report struct {
-	Command string `json:"command"`
-	Config  `json:"config"`
-	Started time.Time      `json:"started"`
-	Machine gen.Machine    `json:"machine"`
-	Network report.Network `json:"network"`
-	First   bool           `json:"generator_first"` // whether the generator's scheduling priority was raised
-	Runs    []*Run         `json:"runs"`
+	Command              string `json:"command"`
+	Config               `json:"config"`
+	Started              time.Time      `json:"started"`
+	Machine              gen.Machine    `json:"machine"`
+	Network              report.Network `json:"network"`
+	GeneratorHadPriority bool           `json:"generator_first"` // whether the generator's scheduling priority was raised
+	Runs                 []*Run         `json:"runs"`
 }
 
 // Config holds the flag values of a benchmark.
@@ -118,22 +118,22 @@ type Config struct {
 
 // Run holds the measurements of one load.
 type Run struct {
-	Round int             `json:"round"`
-	Way   string          `json:"way"`
-	Load  *measure.Report `json:"load"`
-	Cost  *meter.Report   `json:"cost"`
-	Drain time.Duration   `json:"drain_ns"` // time from the last response until replication finished
-	Op    time.Duration   `json:"gen_ns"`   // CPU of an operation in the generator
+	Round             int             `json:"round"`
+	Route             string          `json:"way"`
+	Load              *measure.Report `json:"load"`
+	Cost              *meter.Report   `json:"cost"`
+	DrainTime         time.Duration   `json:"drain_ns"` // time from the last response until replication finished
+	GeneratorCPUPerOp time.Duration   `json:"gen_ns"`   // CPU of an operation in the generator
 }
 
 // The values of Run.Route: directly to the regions, or through the routers.
 const (
-	straight = "straight"
-	routed   = "by the routers"
+	direct = "straight"
+	routed = "by the routers"
 )
 
 func run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
-	file, err := figures(c) // open the file first, so that a bad path fails before the benchmark
+	file, err := openJSONOutput(c) // open the file first, so that a bad path fails before the benchmark
 	if err != nil {
 		return err
 	}
@@ -141,7 +141,7 @@ func run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 	if err := os.Unsetenv(trust.TokenVariable); err != nil { // the fresh world has tokens of its own
 		return err
 	}
-	l, world := experiment.Open(c, s, nil), asked(c, *s.Topology())
+	l, world := experiment.Open(c, s, nil), applySecureFlag(c, *s.Topology())
 	r := &Report{
 		Command: strings.Join(append([]string{filepath.Base(os.Args[0])}, os.Args[1:]...), " "),
 		Config: Config{
@@ -165,7 +165,7 @@ func run(ctx context.Context, c *cli.Command, s *stack.Stack) error {
 }
 
 // applySecureFlag returns world with TLS turned on or off if the flag -secure is set.
-func asked(c *cli.Command, world topology.Topology) *topology.Topology {
+func applySecureFlag(c *cli.Command, world topology.Topology) *topology.Topology {
 	switch {
 	case c.Bool("secure"):
 		world.Trust, world.Insecure = ".pangea", false
@@ -176,7 +176,7 @@ func asked(c *cli.Command, world topology.Topology) *topology.Topology {
 }
 
 // openJSONOutput opens the destination of -json. If that is stdout, it redirects all other output to stderr.
-func figures(c *cli.Command) (io.WriteCloser, error) {
+func openJSONOutput(c *cli.Command) (io.WriteCloser, error) {
 	path := cmp.Or(c.String("json"), os.DevNull)
 	if path != "-" {
 		return os.Create(path)
@@ -201,11 +201,11 @@ func (r *Report) measure(ctx context.Context, w *experiment.World) (err error) {
 		err = errors.Join(metering.Wait(), err)
 	}()
 	w.Logf("warming up") // fills caches, and the routers' pools of connections
-	if _, err := r.load(ctx, w, m, routed, 0, 5*time.Second); err != nil {
+	if _, err := r.runGenerator(ctx, w, m, routed, 0, 5*time.Second); err != nil {
 		return err
 	}
 	for round := 1; round <= r.Rounds; round++ {
-		for _, way := range []string{straight, routed} {
+		for _, way := range []string{direct, routed} {
 			w.Logf("round %d of %d, %s: %g operations/s for %v", round, r.Rounds, way, r.Rate, r.Duration)
 			one, err := r.run(ctx, w, m, way, round)
 			if err != nil {
@@ -213,32 +213,32 @@ func (r *Report) measure(ctx context.Context, w *experiment.World) (err error) {
 			}
 			r.Runs = append(r.Runs, one)
 			w.Logf("  %.0f operations/s succeeded, write p99 %s ms, all regions equal after %s s",
-				one.Load.Total.PerSecond, report.Milliseconds(one.Load.Writes.P99), report.Seconds(one.Drain))
+				one.Load.Total.PerSecond, report.Milliseconds(one.Load.Writes.P99), report.Seconds(one.DrainTime))
 		}
 	}
 	return nil
 }
 
 func (r *Report) run(ctx context.Context, w *experiment.World, m *meter.Meter, way string, round int) (*Run, error) {
-	result, err := r.load(ctx, w, m, way, round, r.Duration)
+	result, err := r.runGenerator(ctx, w, m, way, round, r.Duration)
 	if err != nil {
 		return nil, err
 	}
 	drain, err := w.AwaitReplication(ctx)
 	return &Run{
 		Round: round,
-		Way:   way, Load: result.Report, Drain: drain, Op: result.PerOperation(),
+		Route: way, Load: result.Report, DrainTime: drain, GeneratorCPUPerOp: result.PerOperation(),
 		Cost: m.Report(result.Started, result.Started.Add(result.Elapsed)),
 	}, err
 }
 
-// load runs the generator. The runs of a bench have the same keys, and different operations.
-func (r *Report) load(ctx context.Context, w *experiment.World, m *meter.Meter, way string, round int, duration time.Duration) (*gen.Result, error) {
+// runGenerator runs the generator. The runs of a bench have the same keys, and different operations.
+func (r *Report) runGenerator(ctx context.Context, w *experiment.World, m *meter.Meter, way string, round int, duration time.Duration) (*gen.Result, error) {
 	started := func(pid int, first bool) {
-		r.First = first
+		r.GeneratorHadPriority = first
 		m.Watch("gen", pid)
 	}
 	return w.RunGenerator(ctx, started, "-rate", fmt.Sprint(r.Rate), "-reads", fmt.Sprint(r.Reads), "-duration", duration.String(),
 		"-mix", r.Mix, "-keys", fmt.Sprint(r.Keys), "-seed", fmt.Sprint(r.Seed+uint64(round)), "-prefix", "bench-",
-		fmt.Sprintf("-straight=%t", way == straight))
+		fmt.Sprintf("-straight=%t", way == direct))
 }

@@ -15,31 +15,31 @@ import (
 )
 
 // tableBuilder builds the table of results from the runs.
-type sheet struct {
+type tableBuilder struct {
 	report.Table
 	runs []*Run
 }
 
-func (s *sheet) heading(name string) { s.Add(strings.ToUpper(name), "", "", "") }
+func (s *tableBuilder) addHeading(name string) { s.Add(strings.ToUpper(name), "", "", "") }
 
 // addRow adds a row. Each function extracts one value from a run, such as a p50 or p99, and returns NaN if the value is
 // missing.
-func (s *sheet) figure(name, unit string, of ...func(*Run) float64) {
-	s.Add(name, unit, s.cell(straight, of), s.cell(routed, of))
+func (s *tableBuilder) addRow(name, unit string, of ...func(*Run) float64) {
+	s.Add(name, unit, s.cell(direct, of), s.cell(routed, of))
 }
 
 // print writes the report in human-readable form.
 func (r *Report) print(out io.Writer) {
-	s := &sheet{Table: report.Table{Header: []string{"", "", straight, routed}}, runs: r.Runs}
-	s.load()
+	s := &tableBuilder{Table: report.Table{Header: []string{"", "", direct, routed}}, runs: r.Runs}
+	s.addLoadRows()
 	cost := r.Runs[0].Cost // all runs have the same links and processes
 	for i, l := range cost.Links {
-		s.link(i, l)
+		s.addLinkRows(i, l)
 	}
-	s.costs(cost)
+	s.addCostRows(cost)
 	s.Print(out)
 	priority := "had to wait for the processor like all others, which its latencies include"
-	if r.First {
+	if r.GeneratorHadPriority {
 		priority = "had the processor first"
 	}
 	fmt.Fprintf(out, `Each is the median of all rounds of %v, with the lowest and the highest. Two figures are p50 / p99.
@@ -52,11 +52,11 @@ The generator %s.
 }
 
 // cell formats the median and range of each value over the runs with the given route.
-func (s *sheet) cell(way string, of []func(*Run) float64) string {
+func (s *tableBuilder) cell(way string, of []func(*Run) float64) string {
 	var parts []string
 	for _, figure := range of {
 		found := trend.SummariseBy(s.runs, func(run *Run) float64 {
-			if run.Way != way {
+			if run.Route != way {
 				return math.NaN()
 			}
 			return figure(run)
@@ -64,9 +64,9 @@ func (s *sheet) cell(way string, of []func(*Run) float64) string {
 		if found.Count == 0 {
 			return "-"
 		}
-		part := short(found.Median)
+		part := formatNumber(found.Median)
 		if found.Count > 1 {
-			part += fmt.Sprintf(" (%s to %s)", short(found.Min), short(found.Max))
+			part += fmt.Sprintf(" (%s to %s)", formatNumber(found.Min), formatNumber(found.Max))
 		}
 		parts = append(parts, part)
 	}
@@ -74,7 +74,7 @@ func (s *sheet) cell(way string, of []func(*Run) float64) string {
 }
 
 // formatNumber formats v with up to two decimals, and fewer for larger values.
-func short(v float64) string {
+func formatNumber(v float64) string {
 	switch {
 	case v == math.Trunc(v) || math.Abs(v) >= 100:
 		return fmt.Sprintf("%.0f", v)
@@ -84,19 +84,19 @@ func short(v float64) string {
 	return fmt.Sprintf("%.2f", v)
 }
 
-func (s *sheet) load() {
-	s.heading("load")
-	s.figure("offered", "/s", func(r *Run) float64 { return r.Load.Offered })
-	s.figure("succeeded", "/s", func(r *Run) float64 { return r.Load.Total.PerSecond })
-	s.figure("of them writes", "/s", func(r *Run) float64 { return r.Load.Writes.PerSecond })
-	s.figure("failed", "", func(r *Run) float64 { return float64(r.Load.Total.Count - r.Load.Total.OK) })
-	s.figure("sent late, p99", "ms", func(r *Run) float64 { return millis(r.Load.Pacing.LateP99) })
-	s.figure("waited for a connection", "%", func(r *Run) float64 {
+func (s *tableBuilder) addLoadRows() {
+	s.addHeading("load")
+	s.addRow("offered", "/s", func(r *Run) float64 { return r.Load.Offered })
+	s.addRow("succeeded", "/s", func(r *Run) float64 { return r.Load.Total.PerSecond })
+	s.addRow("of them writes", "/s", func(r *Run) float64 { return r.Load.Writes.PerSecond })
+	s.addRow("failed", "", func(r *Run) float64 { return float64(r.Load.Total.Count - r.Load.Total.OK) })
+	s.addRow("sent late, p99", "ms", func(r *Run) float64 { return millis(r.Load.Pacing.LateP99) })
+	s.addRow("waited for a connection", "%", func(r *Run) float64 {
 		return 100 * float64(r.Load.Pacing.Saturated) / float64(max(1, r.Load.Total.Count))
 	})
-	s.figure("all regions equal after", "s", func(r *Run) float64 { return r.Drain.Seconds() })
-	s.figure("gen, CPU per operation", "µs", func(r *Run) float64 { return micros(r.Op) })
-	s.heading("latency, from when it was due")
+	s.addRow("all regions equal after", "s", func(r *Run) float64 { return r.DrainTime.Seconds() })
+	s.addRow("gen, CPU per operation", "µs", func(r *Run) float64 { return micros(r.GeneratorCPUPerOp) })
+	s.addHeading("latency, from when it was due")
 	for _, kind := range []struct {
 		name string
 		of   func(*Run) measure.Row
@@ -104,15 +104,15 @@ func (s *sheet) load() {
 		{"write", func(r *Run) measure.Row { return r.Load.Writes }},
 		{"read", func(r *Run) measure.Row { return r.Load.Reads }},
 	} {
-		s.figure(kind.name+" p50", "ms", func(r *Run) float64 { return millis(kind.of(r).P50) })
-		s.figure(kind.name+" p99", "ms", func(r *Run) float64 { return millis(kind.of(r).P99) })
-		s.figure(kind.name+" p99.9", "ms", func(r *Run) float64 { return millis(kind.of(r).P999) })
+		s.addRow(kind.name+" p50", "ms", func(r *Run) float64 { return millis(kind.of(r).P50) })
+		s.addRow(kind.name+" p99", "ms", func(r *Run) float64 { return millis(kind.of(r).P99) })
+		s.addRow(kind.name+" p99.9", "ms", func(r *Run) float64 { return millis(kind.of(r).P999) })
 	}
 }
 
 // addLinkRows adds the rows for link i. Each row shows how far a measured latency exceeds a baseline.
-func (s *sheet) link(i int, l meter.Link) {
-	s.heading(fmt.Sprintf("%s → %s, one way %v", l.Origin, l.Region, l.Delay))
+func (s *tableBuilder) addLinkRows(i int, l meter.Link) {
+	s.addHeading(fmt.Sprintf("%s → %s, one way %v", l.Origin, l.Region, l.Delay))
 	above := func(name string, spreads func(meter.Link) (of, above meter.Distribution)) {
 		figure := func(quantile func(meter.Distribution) time.Duration) func(*Run) float64 {
 			return func(r *Run) float64 {
@@ -123,7 +123,7 @@ func (s *sheet) link(i int, l meter.Link) {
 				return millis(quantile(of) - quantile(above))
 			}
 		}
-		s.figure(name, "ms", figure(func(s meter.Distribution) time.Duration { return s.P50 }), figure(func(s meter.Distribution) time.Duration { return s.P99 }))
+		s.addRow(name, "ms", figure(func(s meter.Distribution) time.Duration { return s.P50 }), figure(func(s meter.Distribution) time.Duration { return s.P99 }))
 	}
 	way := func(l meter.Link) meter.Distribution { return meter.Distribution{Count: 1, P50: l.Delay, P99: l.Delay} }
 	above("message above one way, p50 / p99", func(l meter.Link) (of, above meter.Distribution) { return l.MessageLatency, way(l) })
@@ -134,9 +134,9 @@ func (s *sheet) link(i int, l meter.Link) {
 
 // addCostRows adds the rows for CPU, memory and bytes. Costs per write are divided by the writes of all regions,
 // because every database stores every write.
-func (s *sheet) costs(cost *meter.Report) {
+func (s *tableBuilder) addCostRows(cost *meter.Report) {
 	perWrite := func(name, unit string, of func(*meter.Report) float64) {
-		s.figure(name, unit, func(r *Run) float64 {
+		s.addRow(name, unit, func(r *Run) float64 {
 			if r.Cost.Events() == 0 {
 				return math.NaN()
 			}
@@ -149,22 +149,22 @@ func (s *sheet) costs(cost *meter.Report) {
 		}
 		return sum
 	}
-	s.heading("CPU per write, what reads took included")
+	s.addHeading("CPU per write, what reads took included")
 	for i, p := range cost.Processes {
 		perWrite(p.Name, "µs", func(c *meter.Report) float64 { return micros(c.Processes[i].CPU) })
 	}
 	perWrite("all", "µs", func(c *meter.Report) float64 { return micros(cpu(c)) })
-	s.figure("processors in use", "", func(r *Run) float64 { return cpu(r.Cost).Seconds() / r.Cost.Elapsed.Seconds() })
-	s.heading("memory, at most")
+	s.addRow("processors in use", "", func(r *Run) float64 { return cpu(r.Cost).Seconds() / r.Cost.Elapsed.Seconds() })
+	s.addHeading("memory, at most")
 	for i, p := range cost.Processes {
-		s.figure(p.Name, "MB", func(r *Run) float64 {
+		s.addRow(p.Name, "MB", func(r *Run) float64 {
 			if rss := r.Cost.Processes[i].RSS; len(rss) > 0 {
 				return trend.Summarise(trend.Values(rss)).Max / 1e6
 			}
 			return math.NaN()
 		})
 	}
-	s.heading("bytes per write")
+	s.addHeading("bytes per write")
 	sum := func(c *meter.Report, of func(meter.Log) uint64) (sum float64) {
 		for _, l := range c.Logs {
 			sum += float64(of(l))
@@ -175,7 +175,7 @@ func (s *sheet) costs(cost *meter.Report) {
 		perWrite("WAL of "+l.Region, "B", func(c *meter.Report) float64 { return float64(c.Logs[i].WALBytes) })
 	}
 	perWrite("streams", "B", func(c *meter.Report) float64 { return sum(c, func(l meter.Log) uint64 { return l.StreamBytes }) })
-	s.figure("writes in an entry", "", func(r *Run) float64 {
+	s.addRow("writes in an entry", "", func(r *Run) float64 {
 		return float64(r.Cost.Events()) / max(1, sum(r.Cost, func(l meter.Log) uint64 { return l.Entries }))
 	})
 }

@@ -14,7 +14,7 @@ import (
 func one(round int, way string) *Run {
 	ms := func(n int) time.Duration { return time.Duration(n*round) * time.Millisecond }
 	return &Run{
-		Way: way, Drain: time.Second, Op: 25 * time.Microsecond,
+		Route: way, DrainTime: time.Second, GeneratorCPUPerOp: 25 * time.Microsecond,
 		Load: &measure.Report{Offered: 6000, Writes: measure.Row{P50: ms(2), P99: ms(10)}},
 		Cost: &meter.Report{
 			Elapsed:   time.Second,
@@ -32,7 +32,7 @@ func one(round int, way string) *Run {
 func TestReport_MediansStandBesideTheirSpread(t *testing.T) {
 	r := &Report{}
 	for round := range 3 {
-		r.Runs = append(r.Runs, one(round+1, straight))
+		r.Runs = append(r.Runs, one(round+1, direct))
 	}
 	var out strings.Builder
 	r.print(&out)
