@@ -83,7 +83,7 @@ func (w *world) load(t *testing.T, ctx context.Context) <-chan *gen.Result {
 	load, err := gen.New(gen.Config{
 		Workload: workload.Config{Seed: 1, Keys: 100_000, Zipf: 1.1, Mix: mix, Reads: 30},
 		Rate:     100, Duration: 10 * time.Minute, // it is stopped before
-		Places: gen.Routers(w.Topology),
+		Targets: gen.Routers(w.Topology),
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -23,7 +23,7 @@ type Config struct {
 
 	// Targets are the routers or regions that receive the load. Operation i goes to target i mod len(Targets), unless
 	// it hops.
-	Places []Endpoint `json:"places"`
+	Targets []Endpoint `json:"places"`
 
 	// Sessions is the number of simulated clients per target. Operations are assigned round-robin, and a session does
 	// not wait for its previous response. Defaults to 10.
@@ -31,14 +31,14 @@ type Config struct {
 
 	// HopProbability is the probability that an operation goes to a target other than its session's usual one. The seed
 	// determines which operations hop.
-	Hop float64 `json:"hop,omitempty"`
+	HopProbability float64 `json:"hop,omitempty"`
 
 	// SendMinVector makes each session send the highest version vector that it has seen, so that no region responds
 	// with older data.
-	Vector bool `json:"vector,omitempty"`
+	SendMinVector bool `json:"vector,omitempty"`
 
-	// Pages sends half of the reads as lists, and a quarter by POST /read.
-	Pages bool `json:"pages,omitempty"`
+	// VaryReadRoutes sends half of the reads as lists, and a quarter by POST /read.
+	VaryReadRoutes bool `json:"pages,omitempty"`
 
 	// Regions are polled for their replication lag during the run. Defaults to none.
 	Regions []Endpoint `json:"regions"`
@@ -48,14 +48,14 @@ type Config struct {
 	Ack string `json:"ack,omitempty"`
 
 	// MaxInFlight limits the operations that await a response. Defaults to 10,000.
-	InFlight int `json:"in_flight"`
+	MaxInFlight int `json:"in_flight"`
 
 	// Timeout limits each request, counted from when it is sent. Defaults to 5 s.
 	Timeout time.Duration `json:"timeout_ns"`
 
 	// RetryFor is how long a write with an unknown outcome is retried under an Idempotency-Key. A region that loses its
 	// database also loses these keys. Defaults to no retries.
-	Repeat time.Duration `json:"repeat_ns,omitempty"`
+	RetryFor time.Duration `json:"repeat_ns,omitempty"`
 
 	// Progress receives a progress bar, if it is not nil.
 	Progress io.Writer `json:"-"`
@@ -64,14 +64,14 @@ type Config struct {
 // keyRotationPeriod is how long the workload uses the key of a deletable or expiring record. Keys rotate because the
 // checker can verify little about such a record after a write with an unknown outcome. Rotation also bounds the growth
 // of the records that atomic batches write.
-const generation = 15 * time.Second
+const keyRotationPeriod = 15 * time.Second
 
 func (c Config) withDefaults() Config {
 	c.Sessions = cmp.Or(c.Sessions, 10)
-	c.InFlight = cmp.Or(c.InFlight, 10_000)
+	c.MaxInFlight = cmp.Or(c.MaxInFlight, 10_000)
 	c.Timeout = cmp.Or(c.Timeout, 5*time.Second)
 	if w := &c.Workload; w.Deletions+w.Expiries+w.Atomic > 0 {
-		w.Generation = cmp.Or(w.Generation, uint64(c.Rate*generation.Seconds()))
+		w.Generation = cmp.Or(w.Generation, uint64(c.Rate*keyRotationPeriod.Seconds()))
 	}
 	return c
 }
@@ -86,20 +86,20 @@ func (c Config) validate() error {
 		return fmt.Errorf("duration: no operation is due within %v at %v per second", c.Duration, c.Rate)
 	case !slices.Contains([]string{"", "local", "peer", "all"}, c.Ack):
 		return fmt.Errorf("ack: %q: want local, peer or all", c.Ack)
-	case len(c.Places) == 0:
+	case len(c.Targets) == 0:
 		return errors.New("no router to send to: name one with -target, or a topology that has some")
 	case c.Sessions < 0:
 		return fmt.Errorf("sessions: %d: want at least 1", c.Sessions)
-	case !(c.Hop >= 0 && c.Hop <= 1):
-		return fmt.Errorf("hop: %v: want a probability of 0 to 1", c.Hop)
-	case c.Hop > 0 && len(c.Places) < 2:
+	case !(c.HopProbability >= 0 && c.HopProbability <= 1):
+		return fmt.Errorf("hop: %v: want a probability of 0 to 1", c.HopProbability)
+	case c.HopProbability > 0 && len(c.Targets) < 2:
 		return errors.New("hop: a client needs a second place to go to")
-	case c.InFlight < 0:
-		return fmt.Errorf("in flight: %d: want at least 1", c.InFlight)
+	case c.MaxInFlight < 0:
+		return fmt.Errorf("in flight: %d: want at least 1", c.MaxInFlight)
 	case c.Timeout < 0:
 		return fmt.Errorf("timeout: %v: want more than 0", c.Timeout)
-	case c.Repeat < 0:
-		return fmt.Errorf("repeat: %v: want at least 0", c.Repeat)
+	case c.RetryFor < 0:
+		return fmt.Errorf("repeat: %v: want at least 0", c.RetryFor)
 	}
 	return nil
 }

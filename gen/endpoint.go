@@ -13,15 +13,15 @@ type Endpoint struct {
 	Name string `json:"name"`
 	URL  string `json:"url"`
 
-	Tool *trust.Tool `json:"-"` // the credentials for https; nil for none
+	Credentials *trust.Tool `json:"-"` // the credentials for https; nil for none
 }
 
 // Client returns a client of the endpoint, whose requests take at most the timeout.
 func (e Endpoint) Client(timeout time.Duration) (*client.Client, error) {
-	if e.Tool == nil {
+	if e.Credentials == nil {
 		return client.New(e.URL, timeout)
 	}
-	return client.NewWith(e.URL, timeout, *e.Tool)
+	return client.NewWith(e.URL, timeout, *e.Credentials)
 }
 
 // Regions returns the endpoints of the regions themselves, which bypass the routers.
@@ -41,7 +41,7 @@ func endpoints(world *topology.Topology, address func(topology.Region) string) [
 	}
 	list := make([]Endpoint, len(world.Regions))
 	for i, r := range world.Regions {
-		list[i] = Endpoint{Name: r.Name, URL: world.Scheme() + "://" + address(r), Tool: tool}
+		list[i] = Endpoint{Name: r.Name, URL: world.Scheme() + "://" + address(r), Credentials: tool}
 	}
 	return list
 }

@@ -22,17 +22,17 @@ type Lag struct {
 
 // Link is the lag of one region behind one log.
 type Link struct {
-	Origin  string `json:"origin"`
-	Region  string `json:"region"`
-	Samples int    `json:"samples"`
-	First   Behind `json:"first_third"` // mean backlog over the first third of the samples
-	Last    Behind `json:"last_third"`
-	Most    Behind `json:"most"` // maximum of each field over all samples
-	Rising  bool   `json:"rising"`
+	Origin     string  `json:"origin"`
+	Region     string  `json:"region"`
+	Samples    int     `json:"samples"`
+	FirstThird Backlog `json:"first_third"` // mean backlog over the first third of the samples
+	LastThird  Backlog `json:"last_third"`
+	Max        Backlog `json:"most"` // maximum of each field over all samples
+	Rising     bool    `json:"rising"`
 }
 
 // Backlog is the part of a log that a region has not applied yet.
-type Behind struct {
+type Backlog struct {
 	Entries float64 `json:"entries"`
 	Writes  float64 `json:"writes"`
 	Seconds float64 `json:"seconds"`
@@ -40,7 +40,7 @@ type Behind struct {
 
 // riseThresholdSeconds is how far the lag in the last third of a run must exceed that in the first third to count as
 // rising. Smaller differences are noise.
-const risingSeconds = 0.25
+const riseThresholdSeconds = 0.25
 
 // sampler polls each region for its lag once a second. An unreachable region yields no sample and no error, because
 // experiments kill regions.
@@ -48,11 +48,11 @@ type sampler struct {
 	regions map[string]*client.Client
 
 	mu      sync.Mutex
-	samples map[[2]string][]Behind // samples keyed by origin and region
+	samples map[[2]string][]Backlog // samples keyed by origin and region
 }
 
 func newSampler(regions []Endpoint) (*sampler, error) {
-	s := &sampler{regions: map[string]*client.Client{}, samples: map[[2]string][]Behind{}}
+	s := &sampler{regions: map[string]*client.Client{}, samples: map[[2]string][]Backlog{}}
 	for _, r := range regions {
 		c, err := r.Client(900 * time.Millisecond) // time out before the next poll
 		if err != nil {
@@ -85,7 +85,7 @@ func (s *sampler) sample() {
 	var asking sync.WaitGroup
 	for region, c := range s.regions {
 		asking.Go(func() {
-			var status struct{ Lag map[string]Behind }
+			var status struct{ Lag map[string]Backlog }
 			if c.Get("/status", &status) != nil {
 				return
 			}
@@ -109,11 +109,11 @@ func (s *sampler) report() *Lag {
 		if third == 0 {
 			continue
 		}
-		link := Link{Origin: of[0], Region: of[1], Samples: len(samples), First: mean(samples[:third]), Last: mean(samples[len(samples)-third:])}
+		link := Link{Origin: of[0], Region: of[1], Samples: len(samples), FirstThird: mean(samples[:third]), LastThird: mean(samples[len(samples)-third:])}
 		for _, b := range samples {
-			link.Most = Behind{max(link.Most.Entries, b.Entries), max(link.Most.Writes, b.Writes), max(link.Most.Seconds, b.Seconds)}
+			link.Max = Backlog{max(link.Max.Entries, b.Entries), max(link.Max.Writes, b.Writes), max(link.Max.Seconds, b.Seconds)}
 		}
-		link.Rising = link.Last.Seconds-link.First.Seconds > risingSeconds
+		link.Rising = link.LastThird.Seconds-link.FirstThird.Seconds > riseThresholdSeconds
 		l.Links = append(l.Links, link)
 	}
 	slices.SortFunc(l.Links, func(a, b Link) int {
@@ -122,10 +122,10 @@ func (s *sampler) report() *Lag {
 	return l
 }
 
-func mean(samples []Behind) (m Behind) {
+func mean(samples []Backlog) (m Backlog) {
 	n := float64(len(samples))
 	for _, s := range samples {
-		m = Behind{m.Entries + s.Entries/n, m.Writes + s.Writes/n, m.Seconds + s.Seconds/n}
+		m = Backlog{m.Entries + s.Entries/n, m.Writes + s.Writes/n, m.Seconds + s.Seconds/n}
 	}
 	return m
 }
@@ -144,11 +144,11 @@ func (l *Lag) Print(out io.Writer) {
 		if link.Rising {
 			verdict = "RISING"
 		}
-		t.AppendRow(table.Row{link.Origin + " → " + link.Region, link.Samples, link.First, link.Last, link.Most, verdict})
+		t.AppendRow(table.Row{link.Origin + " → " + link.Region, link.Samples, link.FirstThird, link.LastThird, link.Max, verdict})
 	}
 	fmt.Fprintln(out, t.Render())
 }
 
-func (b Behind) String() string {
+func (b Backlog) String() string {
 	return fmt.Sprintf("%.3f s, %.0f writes, %.0f entries", b.Seconds, b.Writes, b.Entries)
 }

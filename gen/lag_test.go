@@ -33,10 +33,10 @@ func TestSampler_TellsRisingFromFlat(t *testing.T) {
 		t.Fatalf("got %+v, want two links", report.Links)
 	}
 	ap, eu := report.Links[0], report.Links[1]
-	if ap.Rising || ap.Last.Entries != 3 || ap.Most.Writes != 90 {
+	if ap.Rising || ap.LastThird.Entries != 3 || ap.Max.Writes != 90 {
 		t.Errorf("ap: got %+v, want a flat lag of 3 entries", ap)
 	}
-	if !eu.Rising || eu.First.Writes != 20 || eu.Last.Writes != 80 || eu.Most.Writes != 90 {
+	if !eu.Rising || eu.FirstThird.Writes != 20 || eu.LastThird.Writes != 80 || eu.Max.Writes != 90 {
 		t.Errorf("eu: got %+v, want it rising from 20 to 80 writes", eu)
 	}
 	var out strings.Builder

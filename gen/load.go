@@ -20,7 +20,7 @@ type Load struct {
 	cfg      Config
 	workload *workload.Workload
 	clients  []*client.Client // one client per target
-	routes   *routes
+	picker   *targetPicker
 	sessions []session
 	lag      *sampler
 	recorder *measure.Recorder // set by Run
@@ -28,7 +28,7 @@ type Load struct {
 
 	firstSession int // offset of this load's session numbers in a history shared with other loads
 
-	senders   *senders
+	senders   *senderPool
 	bodies    sync.Pool // pool of *bytes.Buffer for response bodies
 	saturated uint64    // operations that waited for a sender
 	blocked   time.Duration
@@ -40,14 +40,14 @@ func New(cfg Config) (*Load, error) {
 	if err := cfg.validate(); err != nil {
 		return nil, err
 	}
-	l := &Load{cfg: cfg, routes: newRoutes(cfg), sessions: make([]session, cfg.Sessions*len(cfg.Places))}
-	l.senders = newSenders(cfg.InFlight, l.send)
+	l := &Load{cfg: cfg, picker: newTargetPicker(cfg), sessions: make([]session, cfg.Sessions*len(cfg.Targets))}
+	l.senders = newSenderPool(cfg.MaxInFlight, l.send)
 	l.bodies.New = func() any { return new(bytes.Buffer) }
 	var err error
 	if l.workload, err = workload.New(cfg.Workload); err != nil {
 		return nil, err
 	}
-	for _, p := range cfg.Places {
+	for _, p := range cfg.Targets {
 		c, err := p.Client(cfg.Timeout)
 		if err != nil {
 			return nil, err
@@ -63,12 +63,12 @@ func New(cfg Config) (*Load, error) {
 func (l *Load) Run(ctx context.Context) *Result {
 	l.connect()
 	start, before := time.Now(), cpuTime()
-	l.recorder = measure.NewRecorder(start, names(l.cfg.Places))
-	stopWatching := l.watch(ctx, start)
+	l.recorder = measure.NewRecorder(start, names(l.cfg.Targets))
+	stopWatching := l.startMonitoring(ctx, start)
 	Pace(ctx, start, l.cfg.Rate, l.cfg.operations(), func(i uint64, due time.Time) {
 		l.dispatch(ctx, l.workload.At(i), due)
 	})
-	elapsed, backlog := time.Since(start), l.senders.busy()
+	elapsed, backlog := time.Since(start), l.senders.inFlightCount()
 	l.senders.finish() // wait, up to the request timeout, so that the tally includes every outcome
 	stopWatching()
 	for _, c := range l.clients {
@@ -87,14 +87,14 @@ func (l *Load) connect() {
 	const each, within = 32, time.Second
 	var places sync.WaitGroup
 	for _, c := range l.clients {
-		places.Go(func() { c.Open(min(each, l.cfg.InFlight), time.Now().Add(within)) })
+		places.Go(func() { c.Open(min(each, l.cfg.MaxInFlight), time.Now().Add(within)) })
 	}
 	places.Wait()
 }
 
 // startMonitoring runs the progress bar and the lag sampler until stop is called. Both outlive ctx, to cover the wait
 // for the last responses.
-func (l *Load) watch(ctx context.Context, start time.Time) (stop func()) {
+func (l *Load) startMonitoring(ctx context.Context, start time.Time) (stop func()) {
 	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	var wg sync.WaitGroup
 	wg.Go(func() { l.showProgress(ctx, start) })
@@ -107,65 +107,65 @@ func (l *Load) watch(ctx context.Context, start time.Time) (stop func()) {
 
 // dispatch hands op to a sender, and blocks if all senders are busy.
 func (l *Load) dispatch(ctx context.Context, op workload.Op, due time.Time) {
-	o := order{op: op, due: due}
-	o.session, o.place = l.routes.at(op.Index)
-	if l.senders.take(o) {
+	o := job{op: op, due: due}
+	o.session, o.target = l.picker.pick(op.Index)
+	if l.senders.trySubmit(o) {
 		return
 	}
 	l.saturated++
 	waiting := time.Now()
-	l.senders.wait(ctx, o)
+	l.senders.submit(ctx, o)
 	l.blocked += time.Since(waiting)
 }
 
 // send sends an operation. A batch that claims handles and has an unknown outcome is sent once more, to the next
 // target.
-func (l *Load) send(o order) {
+func (l *Load) send(o job) {
 	if l.attempt(o) != measure.Unanswered {
 		return
 	}
 	if again, is := o.op.Again(); is {
-		o.op, o.place = again, (o.place+1)%len(l.clients)
+		o.op, o.target = again, (o.target+1)%len(l.clients)
 		l.attempt(o)
 	}
 }
 
 // attempt sends one operation and records its outcome.
-func (l *Load) attempt(o order) measure.Outcome {
+func (l *Load) attempt(o job) measure.Outcome {
 	if o.op.Revises() {
-		l.read(&o)
+		l.prepareEdit(&o)
 	}
 	o.op.Stipulate(time.Now())
 	request := &o.op.Request
 	request.Ack = l.cfg.Ack
 	session := &l.sessions[o.session]
 	var body *bytes.Buffer // nil unless the response body is needed
-	if l.history != nil || l.cfg.Vector {
+	if l.history != nil || l.cfg.SendMinVector {
 		body = l.bodies.Get().(*bytes.Buffer)
 		defer l.bodies.Put(body)
 		body.Reset()
 	}
-	if l.cfg.Vector {
+	if l.cfg.SendMinVector {
 		request.MinVector = session.vector()
 	}
-	s := measure.Sample{Op: o.op, Place: o.place, Due: o.due, Sent: time.Now()}
-	s.Answer, s.Err = l.ask(o, body)
+	s := measure.Sample{Op: o.op, Place: o.target, Due: o.due, Sent: time.Now()}
+	s.Answer, s.Err = l.sendWithRetries(o, body)
 	s.Done = time.Now()
-	if l.cfg.Vector && s.Err == nil {
-		session.saw(body.Bytes())
+	if l.cfg.SendMinVector && s.Err == nil {
+		session.observeResponse(body.Bytes())
 	}
 	l.recorder.Record(s)
 	if l.history != nil {
 		l.history.Record(&history.Call{
-			Sample: s, Session: l.firstSession + o.session, At: l.cfg.Places[o.place].Name, Body: body.Bytes(),
+			Sample: s, Session: l.firstSession + o.session, At: l.cfg.Targets[o.target].Name, Body: body.Bytes(),
 		})
 	}
 	return measure.OutcomeOf(o.op.Kind, s.Answer.Status, s.Err)
 }
 
 // prepareEdit reads the text that o will edit, and bases the edit on that version. The read counts towards the latency.
-func (l *Load) read(o *order) {
-	seen, err := l.clients[o.place].Ask(request.Read(o.op.Class.String(), o.op.Key))
+func (l *Load) prepareEdit(o *job) {
+	seen, err := l.clients[o.target].Ask(request.Read(o.op.Class.String(), o.op.Key))
 	if err == nil {
 		o.op.Revise(seen.Text, seen.Vector)
 	}
@@ -173,10 +173,10 @@ func (l *Load) read(o *order) {
 
 // readViaRotatingRoute sends a read through one of the API's read routes, and converts the response to that of a single
 // GET.
-func (l *Load) readByTurns(o order, body *bytes.Buffer) (client.Answer, error) {
+func (l *Load) readViaRotatingRoute(o job, body *bytes.Buffer) (client.Answer, error) {
 	route := workload.RouteOf(o.op.Index/uint64(len(l.clients)), o.op.Class, o.op.Kind) // divide, so that every target sees every route
 	var whole bytes.Buffer
-	answer, err := l.clients[o.place].Do(route.Request(o.op.Request, o.op.Class, o.op.Key), &whole)
+	answer, err := l.clients[o.target].Do(route.Request(o.op.Request, o.op.Class, o.op.Key), &whole)
 	status, single := route.Answer(answer.Status, whole.Bytes(), o.op.Class, o.op.Key)
 	if answer.Status = status; body != nil {
 		body.Write(single)
@@ -184,13 +184,13 @@ func (l *Load) readByTurns(o order, body *bytes.Buffer) (client.Answer, error) {
 	return answer, err
 }
 
-// do sends the request of an operation once.
-func (l *Load) do(o *order, body *bytes.Buffer) (client.Answer, error) {
+// sendOnce sends the request of an operation once.
+func (l *Load) sendOnce(o *job, body *bytes.Buffer) (client.Answer, error) {
 	if o.op.Lines == nil {
-		return l.clients[o.place].Do(o.op.Request, body)
+		return l.clients[o.target].Do(o.op.Request, body)
 	}
 	var lines bytes.Buffer
-	answer, err := l.clients[o.place].Do(o.op.Request, &lines)
+	answer, err := l.clients[o.target].Do(o.op.Request, &lines)
 	if answer.Repeated && answer.Status == http.StatusConflict { // the router's first attempt may have claimed the handle, so the outcome is unknown
 		answer.Status = http.StatusGatewayTimeout
 	}

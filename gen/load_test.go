@@ -88,7 +88,7 @@ func counters(t *testing.T, rate float64, duration time.Duration, urls ...string
 		Rate:     rate, Duration: duration,
 	}
 	for i, url := range urls {
-		cfg.Places = append(cfg.Places, Endpoint{Name: fmt.Sprintf("place %d", i), URL: url})
+		cfg.Targets = append(cfg.Targets, Endpoint{Name: fmt.Sprintf("place %d", i), URL: url})
 	}
 	return cfg
 }
@@ -134,7 +134,7 @@ func TestLoad_CountsWhatClientsWereTold(t *testing.T) {
 func TestLoad_RepeatsWhatIsUnknown(t *testing.T) {
 	r := startRegion(t)
 	cfg := counters(t, 500, time.Second, r.URL)
-	cfg.Repeat = time.Minute
+	cfg.RetryFor = time.Minute
 	result := newLoad(t, cfg).Run(t.Context())
 	if r.cut == 0 || result.Tally.Unanswered != 0 {
 		t.Errorf("the server cut %d requests, and %d writes have an unknown outcome", r.cut, result.Tally.Unanswered)
@@ -166,7 +166,7 @@ func TestLoad_SaturationIsReported(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { <-release }))
 	defer server.Close()
 	cfg := counters(t, 200, time.Second, server.URL)
-	cfg.InFlight = 10
+	cfg.MaxInFlight = 10
 	time.AfterFunc(500*time.Millisecond, func() { close(release) })
 	report := newLoad(t, cfg).Run(t.Context()).Report
 	if report.Total.OK != 200 {
@@ -217,13 +217,13 @@ func TestNew_RefusesBadConfig(t *testing.T) {
 		"no operation": func(c *Config) {
 			c.Rate, c.Duration = 1, time.Millisecond
 		},
-		"no router": func(c *Config) { c.Places = nil },
-		"want":      func(c *Config) { c.Places[0].URL = "localhost" },
+		"no router": func(c *Config) { c.Targets = nil },
+		"want":      func(c *Config) { c.Targets[0].URL = "localhost" },
 		"ack":       func(c *Config) { c.Ack = "nobody" },
-		"in flight": func(c *Config) { c.InFlight = -1 },
+		"in flight": func(c *Config) { c.MaxInFlight = -1 },
 		"timeout":   func(c *Config) { c.Timeout = -1 },
 		"zipf":      func(c *Config) { c.Workload.Zipf = 0.5 },
-		"repeat":    func(c *Config) { c.Repeat = -1 },
+		"repeat":    func(c *Config) { c.RetryFor = -1 },
 		"regions":   func(c *Config) { c.Regions = []Endpoint{{Name: "us", URL: "us"}} },
 	} {
 		cfg := counters(t, 1, time.Minute, "http://127.0.0.1:1")

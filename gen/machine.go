@@ -22,7 +22,7 @@ type Machine struct {
 func ThisMachine() Machine {
 	info, _ := os.ReadFile("/proc/cpuinfo") // the file exists only on Linux
 	return Machine{
-		Cores: runtime.NumCPU(), Processor: processor(string(info)), Platform: runtime.GOOS + "/" + runtime.GOARCH,
+		Cores: runtime.NumCPU(), Processor: cpuModel(string(info)), Platform: runtime.GOOS + "/" + runtime.GOARCH,
 		Go: runtime.Version(), Commit: build.Commit(),
 	}
 }
@@ -35,8 +35,8 @@ func (m Machine) Hardware() string {
 	return fmt.Sprintf("%d cores of %s, %s", m.Cores, m.Processor, m.Platform)
 }
 
-// processor returns the first model name in the text of /proc/cpuinfo, or "".
-func processor(info string) string {
+// cpuModel returns the first model name in the text of /proc/cpuinfo, or "".
+func cpuModel(info string) string {
 	for line := range strings.Lines(info) {
 		if key, value, _ := strings.Cut(line, ":"); strings.TrimSpace(key) == "model name" {
 			return strings.Join(strings.Fields(value), " ")

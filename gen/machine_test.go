@@ -8,7 +8,7 @@ func TestMachine_NamesItsProcessor(t *testing.T) {
 		"processor\t: 0\nCPU part\t: 0xd0c\n": "2 cores, linux/amd64",
 		"":                                    "2 cores, linux/amd64",
 	} {
-		m := Machine{Cores: 2, Processor: processor(info), Platform: "linux/amd64"}
+		m := Machine{Cores: 2, Processor: cpuModel(info), Platform: "linux/amd64"}
 		if got := m.Hardware(); got != want {
 			t.Errorf("with %q the machine is %q, want %q", info, got, want)
 		}

@@ -46,7 +46,7 @@ func hopping(t *testing.T, rate float64, inFlight int) (Config, *region) {
 	t.Helper()
 	r := startRegion(t)
 	cfg := counters(t, rate, time.Duration(600/rate*float64(time.Second)), r.URL, r.URL, r.URL)
-	cfg.Hop, cfg.InFlight, cfg.Sessions = 0.3, inFlight, 4
+	cfg.HopProbability, cfg.MaxInFlight, cfg.Sessions = 0.3, inFlight, 4
 	cfg.Regions = []Endpoint{{Name: "us", URL: r.URL}}
 	return cfg, r
 }
@@ -142,11 +142,11 @@ func TestRecord_RefusesKeysOfAnotherRun(t *testing.T) {
 }
 
 func TestRoutes_HopAsOftenAsTheyShould(t *testing.T) {
-	cfg := Config{Workload: workload.Config{Seed: 3}, Places: make([]Endpoint, 3), Sessions: 5, Hop: 0.25}
-	routes, away := newRoutes(cfg), [3]int{}
+	cfg := Config{Workload: workload.Config{Seed: 3}, Targets: make([]Endpoint, 3), Sessions: 5, HopProbability: 0.25}
+	routes, away := newTargetPicker(cfg), [3]int{}
 	const n = 30_000
 	for i := range uint64(n) {
-		session, place := routes.at(i)
+		session, place := routes.pick(i)
 		if session != int(i%15) {
 			t.Fatalf("operation %d is of session %d, want %d", i, session, i%15)
 		}
@@ -157,8 +157,8 @@ func TestRoutes_HopAsOftenAsTheyShould(t *testing.T) {
 			t.Errorf("a share of %.3f goes to each of the other places, want 0.125: %v", share, away)
 		}
 	}
-	cfg.Hop = 0
-	if _, place := newRoutes(cfg).at(16); place != 1 {
+	cfg.HopProbability = 0
+	if _, place := newTargetPicker(cfg).pick(16); place != 1 {
 		t.Errorf("without hops, operation 16 goes to place %d, want 1", place)
 	}
 }
@@ -169,9 +169,9 @@ func TestLoad_SendsTheVectorAlong(t *testing.T) {
 	if got := s.vector(); got != "" {
 		t.Errorf("at first: got %q, want nothing", got)
 	}
-	s.saw([]byte(`{"value":{"version_vector":"us=9"},"version_vector":"us=2,eu=5"}`))
-	s.saw([]byte(`{"tags":[],"version_vector":"us=3,eu=4"}`))
-	s.saw([]byte(`no JSON`))
+	s.observeResponse([]byte(`{"value":{"version_vector":"us=9"},"version_vector":"us=2,eu=5"}`))
+	s.observeResponse([]byte(`{"tags":[],"version_vector":"us=3,eu=4"}`))
+	s.observeResponse([]byte(`no JSON`))
 	if got, want := s.vector(), "eu=5,us=3"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

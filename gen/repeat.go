@@ -12,29 +12,29 @@ import (
 )
 
 // retryDelay is the pause before a write is retried.
-const repeatAfter = 200 * time.Millisecond
+const retryDelay = 200 * time.Millisecond
 
 // sendWithRetries sends the request of o. With Config.RetryFor, a write with an unknown outcome is retried under its
 // Idempotency-Key until the outcome is known. Writes to handles are not retried: a new owner would not know the key,
 // and would report the handle as already claimed or already released.
-func (l *Load) ask(o order, body *bytes.Buffer) (client.Answer, error) {
-	if l.cfg.Pages && o.op.Kind == workload.Read && o.op.Lines == nil {
-		return l.readByTurns(o, body)
+func (l *Load) sendWithRetries(o job, body *bytes.Buffer) (client.Answer, error) {
+	if l.cfg.VaryReadRoutes && o.op.Kind == workload.Read && o.op.Lines == nil {
+		return l.readViaRotatingRoute(o, body)
 	}
-	if l.cfg.Repeat == 0 || o.op.Kind == workload.Read || o.op.Names() {
-		return l.do(&o, body)
+	if l.cfg.RetryFor == 0 || o.op.Kind == workload.Read || o.op.Names() {
+		return l.sendOnce(&o, body)
 	}
 	o.op.Request.IdempotencyKey = fmt.Sprintf("%d-%d", l.cfg.Workload.Seed, o.op.Index)
-	answer, err := l.do(&o, body)
+	answer, err := l.sendOnce(&o, body)
 	if measure.OutcomeOf(o.op.Kind, answer.Status, err) != measure.Unanswered {
 		return answer, err
 	}
-	for end := time.Now().Add(l.cfg.Repeat); time.Now().Before(end); {
-		time.Sleep(repeatAfter)
+	for end := time.Now().Add(l.cfg.RetryFor); time.Now().Before(end); {
+		time.Sleep(retryDelay)
 		if body != nil {
 			body.Reset()
 		}
-		again, err := l.do(&o, body)
+		again, err := l.sendOnce(&o, body)
 		if again.Status == http.StatusPreconditionFailed { // still unknown: the first request may arrive after the record exists again
 			break
 		}

@@ -27,13 +27,13 @@ type Result struct {
 func (r *Result) Print(out io.Writer) {
 	r.Report.Print(out)
 	r.Lag.Print(out)
-	fmt.Fprintf(out, "generator: %.1f µs of CPU per operation\n", r.PerOperation().Seconds()*1e6)
+	fmt.Fprintf(out, "generator: %.1f µs of CPU per operation\n", r.CPUPerOperation().Seconds()*1e6)
 	t := r.Tally
 	fmt.Fprintf(out, "counters: %d keys, %d writes acknowledged, %d with unknown outcome\n", len(t.Counters), t.Acknowledged, t.Unanswered)
 }
 
 // CPUPerOperation returns the generator's mean CPU time per operation.
-func (r *Result) PerOperation() time.Duration {
+func (r *Result) CPUPerOperation() time.Duration {
 	return r.CPU / time.Duration(max(r.Report.Total.Count, 1))
 }
 

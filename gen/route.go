@@ -4,18 +4,18 @@ import "math/rand/v2"
 
 // targetPicker assigns each operation to a session and a target, as a pure function of the configuration and the
 // operation's index. It is not safe for concurrent use.
-type routes struct {
-	places, sessions uint64
-	hop              float64
-	seed             uint64
-	source           *rand.PCG // seeded anew for each operation
-	rand             *rand.Rand
+type targetPicker struct {
+	targets, sessions uint64
+	hop               float64
+	seed              uint64
+	source            *rand.PCG // seeded anew for each operation
+	rand              *rand.Rand
 }
 
-func newRoutes(cfg Config) *routes {
-	r := &routes{
-		places: uint64(len(cfg.Places)), sessions: uint64(len(cfg.Places) * cfg.Sessions),
-		hop: cfg.Hop, seed: cfg.Workload.Seed, source: rand.NewPCG(0, 0),
+func newTargetPicker(cfg Config) *targetPicker {
+	r := &targetPicker{
+		targets: uint64(len(cfg.Targets)), sessions: uint64(len(cfg.Targets) * cfg.Sessions),
+		hop: cfg.HopProbability, seed: cfg.Workload.Seed, source: rand.NewPCG(0, 0),
 	}
 	r.rand = rand.New(r.source)
 	return r
@@ -23,8 +23,8 @@ func newRoutes(cfg Config) *routes {
 
 // pick returns the session and the target index of operation i. Unless the operation hops, the target is the session
 // number modulo the number of targets.
-func (r *routes) at(i uint64) (session, place int) {
-	home := i % r.places
+func (r *targetPicker) pick(i uint64) (session, place int) {
+	home := i % r.targets
 	session, place = int(i%r.sessions), int(home)
 	if r.hop == 0 {
 		return session, place
@@ -34,7 +34,7 @@ func (r *routes) at(i uint64) (session, place int) {
 		r.rand.Uint64() // discard PCG's first outputs, which are similar for similar seeds
 	}
 	if r.rand.Float64() < r.hop {
-		place = int((home + 1 + r.rand.Uint64N(r.places-1)) % r.places)
+		place = int((home + 1 + r.rand.Uint64N(r.targets-1)) % r.targets)
 	}
 	return session, place
 }

@@ -10,37 +10,37 @@ import (
 )
 
 // job is an operation to send, with its scheduled time, session and target.
-type order struct {
-	op             workload.Op
-	due            time.Time
-	session, place int
+type job struct {
+	op              workload.Op
+	due             time.Time
+	session, target int
 }
 
 // senderPool is a pool of goroutines that grows to the peak number of operations in flight. Starting a goroutine per
 // operation would cost more than sending it. trySubmit and submit must be called from a single goroutine.
-type senders struct {
-	send     func(order)
-	orders   chan order
-	most     int // maximum number of goroutines
+type senderPool struct {
+	send     func(job)
+	jobs     chan job
+	limit    int // maximum number of goroutines
 	started  int
 	inFlight atomic.Int64
 	running  sync.WaitGroup
 }
 
-func newSenders(most int, send func(order)) *senders {
-	return &senders{send: send, orders: make(chan order), most: most}
+func newSenderPool(limit int, send func(job)) *senderPool {
+	return &senderPool{send: send, jobs: make(chan job), limit: limit}
 }
 
 // trySubmit hands o to an idle goroutine, or starts a new one. It returns false if all goroutines are busy and the pool
 // is at its limit.
-func (s *senders) take(o order) bool {
+func (s *senderPool) trySubmit(o job) bool {
 	s.inFlight.Add(1)
 	select {
-	case s.orders <- o:
+	case s.jobs <- o:
 		return true
 	default:
 	}
-	if s.started == s.most {
+	if s.started == s.limit {
 		s.inFlight.Add(-1)
 		return false
 	}
@@ -50,26 +50,26 @@ func (s *senders) take(o order) bool {
 }
 
 // submit blocks until a goroutine accepts o or ctx is done.
-func (s *senders) wait(ctx context.Context, o order) {
+func (s *senderPool) submit(ctx context.Context, o job) {
 	s.inFlight.Add(1)
 	select {
-	case s.orders <- o:
+	case s.jobs <- o:
 	case <-ctx.Done():
 		s.inFlight.Add(-1)
 	}
 }
 
-func (s *senders) work(o order) {
-	for more := true; more; o, more = <-s.orders {
+func (s *senderPool) work(o job) {
+	for more := true; more; o, more = <-s.jobs {
 		s.send(o)
 		s.inFlight.Add(-1)
 	}
 }
 
-func (s *senders) busy() int { return int(s.inFlight.Load()) }
+func (s *senderPool) inFlightCount() int { return int(s.inFlight.Load()) }
 
 // finish waits for the jobs in flight. No job may be submitted afterwards.
-func (s *senders) finish() {
-	close(s.orders)
+func (s *senderPool) finish() {
+	close(s.jobs)
 	s.running.Wait()
 }

@@ -22,7 +22,7 @@ func (s *session) vector() string {
 }
 
 // observeResponse merges the version vector of a response body, if it has one, into the session.
-func (s *session) saw(body []byte) {
+func (s *session) observeResponse(body []byte) {
 	const member = `"version_vector":"`
 	at := bytes.LastIndex(body, []byte(member)) // use the last match, because a record's value may contain the same text
 	if at < 0 {

@@ -66,7 +66,7 @@ func TestAgreement_FindsNoDifferenceWhileRecordsEnd(t *testing.T) {
 	}
 	load, err := gen.New(gen.Config{
 		Workload: workload.Config{Seed: 1, Keys: 20, Zipf: 1.1, Mix: mix, Deletions: 30, Expiries: 30, Atomic: 20},
-		Rate:     30, Duration: 12 * time.Second, Places: gen.Regions(w.Topology),
+		Rate:     30, Duration: 12 * time.Second, Targets: gen.Regions(w.Topology),
 	})
 	if err != nil {
 		t.Fatal(err)

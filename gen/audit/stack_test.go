@@ -160,8 +160,8 @@ func loadOf(t *testing.T, s *stack.Stack) gen.Config {
 	}
 	return gen.Config{
 		Workload: workload.Config{Seed: 1, Keys: 100, Zipf: 1.1, Mix: mix, Reads: 40, Prefix: "audit-", Atomic: 15},
-		Rate:     400, Duration: 12 * time.Second, Hop: 0.3, Vector: true,
-		Regions: gen.Regions(s.Topology()), Places: gen.Routers(s.Topology()),
+		Rate:     400, Duration: 12 * time.Second, HopProbability: 0.3, SendMinVector: true,
+		Regions: gen.Regions(s.Topology()), Targets: gen.Routers(s.Topology()),
 	}
 }
 

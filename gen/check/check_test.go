@@ -85,7 +85,7 @@ func (w *world) load(t *testing.T) *measure.Tally {
 	}
 	l, err := gen.New(gen.Config{
 		Workload: workload.Config{Seed: 3, Keys: 50, Zipf: 1.1, Mix: mix, Prefix: "g3/"},
-		Rate:     1000, Duration: 300 * time.Millisecond, Places: w.regions,
+		Rate:     1000, Duration: 300 * time.Millisecond, Targets: w.regions,
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -30,7 +30,7 @@ func newStage(t *testing.T) *stage {
 	}
 	s.load = gen.Config{
 		Workload: workload.Config{Seed: 1, Keys: 200, Zipf: 1.1, Mix: mix, Reads: 30, Prefix: "loss-"},
-		Rate:     300, Duration: time.Second, Places: gen.Regions(s.Topology), Regions: gen.Regions(s.Topology),
+		Rate:     300, Duration: time.Second, Targets: gen.Regions(s.Topology), Regions: gen.Regions(s.Topology),
 	}
 	if s.recording, err = gen.Record(s.dir, s.load); err != nil {
 		t.Fatal(err)
@@ -44,7 +44,7 @@ func (s *stage) write(at ...gen.Endpoint) {
 	cfg.Workload.Seed++
 	s.load.Workload.Seed++
 	if len(at) > 0 {
-		cfg.Places = at
+		cfg.Targets = at
 	}
 	load, err := gen.New(cfg)
 	if err != nil {

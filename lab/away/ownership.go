@@ -79,7 +79,7 @@ func measureOwners(ctx context.Context, w *experiment.World) (f *OwnershipResult
 			if err := w.AwaitOwners(ctx, home); err != nil {
 				return err
 			}
-			load.Places = slices.DeleteFunc(gen.Regions(w.Topology), func(r gen.Endpoint) bool { return r.Name == home })
+			load.Targets = slices.DeleteFunc(gen.Regions(w.Topology), func(r gen.Endpoint) bool { return r.Name == home })
 			if err := f.Rounds[i].runUnderLoad(ctx, w, told, i, nil, load); err != nil {
 				return err
 			}

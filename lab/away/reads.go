@@ -39,7 +39,7 @@ func readLoad(w *experiment.World) gen.Config {
 	load.Workload.Reads, load.Duration = 100, time.Hour // the caller cancels the load long before Duration
 	for _, r := range w.Topology.Regions {
 		if r.Name == victim {
-			load.Places = []gen.Endpoint{{Name: directEndpoint, URL: "http://" + r.HTTP}, {Name: routerEndpoint, URL: "http://" + r.Router}}
+			load.Targets = []gen.Endpoint{{Name: directEndpoint, URL: "http://" + r.HTTP}, {Name: routerEndpoint, URL: "http://" + r.Router}}
 		}
 	}
 	return load

@@ -227,7 +227,7 @@ func (r *Report) run(ctx context.Context, w *experiment.World, m *meter.Meter, w
 	drain, err := w.AwaitReplication(ctx)
 	return &Run{
 		Round: round,
-		Route: way, Load: result.Report, DrainTime: drain, GeneratorCPUPerOp: result.PerOperation(),
+		Route: way, Load: result.Report, DrainTime: drain, GeneratorCPUPerOp: result.CPUPerOperation(),
 		Cost: m.Report(result.Started, result.Started.Add(result.Elapsed)),
 	}, err
 }

@@ -31,7 +31,7 @@ func (w *World) LoadConfig(name, mix string) gen.Config {
 	return gen.Config{
 		Workload: workload.Config{Seed: w.Seed(), Keys: 10_000_000, Zipf: 1.1, Mix: shares, Reads: 20, Prefix: fmt.Sprintf("%s-%d-", name, w.Seed())},
 		Rate:     w.Float("rate"), Duration: time.Hour, Timeout: 5 * time.Second, // the caller cancels the load long before Duration
-		Places: gen.Routers(w.Topology), Regions: gen.Regions(w.Topology),
+		Targets: gen.Routers(w.Topology), Regions: gen.Regions(w.Topology),
 	}
 }
 

@@ -55,7 +55,7 @@ func (t *Trial) probe(ctx context.Context, world *topology.Topology, m *meter.Me
 			Seed: uint64(t.Load.Seed), Keys: 10_000, Zipf: Zipf, Mix: workload.Mix{workload.Counter: 1, workload.Profile: 1},
 			Reads: 50, Prefix: "probe-", // the probe shares no keys with the main load
 		},
-		Rate: 100, Duration: min(10*time.Second, t.Load.Duration/3), Places: gen.Regions(world),
+		Rate: 100, Duration: min(10*time.Second, t.Load.Duration/3), Targets: gen.Regions(world),
 	}
 	for {
 		run, err := gen.New(cfg)

@@ -98,7 +98,7 @@ func (n *newRegionClients) start(ctx context.Context, region string) {
 		load := n.LoadConfig(keyPrefix, workload.WholeMix)
 		load.Workload.Seed += uint64(1 + 2*len(n.stops) + i)
 		load.Rate, load.Ack, load.Regions = ratePerAckMode, ack, nil
-		load.Places = []gen.Endpoint{{Name: region, URL: n.Topology.URLs()[region]}}
+		load.Targets = []gen.Endpoint{{Name: region, URL: n.Topology.URLs()[region]}}
 		sending.Go(func() error {
 			_, err := n.told.Send(ctx, load)
 			return err

@@ -93,7 +93,7 @@ const keyPrefix = "members"
 func runRound(ctx context.Context, l *experiment.Lab, world *topology.Topology, r *Round) (*Round, error) {
 	return r, l.WithWorld(ctx, world, func(w *experiment.World) (err error) {
 		load, stay := w.LoadConfig(keyPrefix, mix), w.Topology.Names()[:initialRegions]
-		load.Places = load.Places[:initialRegions]
+		load.Targets = load.Targets[:initialRegions]
 		r.Told, err = w.Judged(ctx, load, func(told experiment.Recording) error {
 			_, err := told.SendDuring(ctx, func(ctx context.Context) error {
 				n := &newRegionClients{World: w, told: told, stops: map[string]func() error{}}

@@ -136,19 +136,19 @@ func (l load) clientConfigs(world *topology.Topology, lost map[string]bool, mixe
 			Wide: l.wide, Atomic: l.atomic,
 		},
 		Rate: l.rate / 2, Duration: time.Hour, Timeout: clientTimeout, // the run stops the load long before an hour
-		Places: gen.Routers(world), Regions: gen.Regions(world), Hop: 0.2, Vector: true, Pages: true, Ack: l.ack, Sessions: 4,
+		Targets: gen.Routers(world), Regions: gen.Regions(world), HopProbability: 0.2, SendMinVector: true, VaryReadRoutes: true, Ack: l.ack, Sessions: 4,
 	}
 	if l.singleRegion {
-		routed.Hop = 0
+		routed.HopProbability = 0
 	}
 	loads := []gen.Config{routed}
 	for i, region := range gen.Regions(world) {
 		straight := routed
-		straight.Places, straight.Regions = []gen.Endpoint{region}, nil
-		straight.Workload.Seed, straight.Hop, straight.Vector = l.seed+uint64(i)+1, 0, false
+		straight.Targets, straight.Regions = []gen.Endpoint{region}, nil
+		straight.Workload.Seed, straight.HopProbability, straight.SendMinVector = l.seed+uint64(i)+1, 0, false
 		straight.Rate /= float64(len(world.Regions))
 		if !lost[region.Name] && l.erasing.people == 0 {
-			straight.Repeat = retryPeriod
+			straight.RetryFor = retryPeriod
 		}
 		if mixed {
 			straight.Workload.Expiries, straight.Workload.Atomic = 0, 0

@@ -103,8 +103,8 @@ func (w *world) load(t *testing.T, prefix string) func() *history.History {
 	}
 	load, err := gen.New(gen.Config{
 		Workload: workload.Config{Seed: 1, Keys: 1000, Zipf: 1.1, Mix: mix, Reads: 30, Prefix: prefix},
-		Rate:     150, Duration: time.Hour, Hop: 0.2, Vector: true, // it is stopped before
-		Places: gen.Routers(w.Topology()), Regions: gen.Regions(w.Topology()),
+		Rate:     150, Duration: time.Hour, HopProbability: 0.2, SendMinVector: true, // it is stopped before
+		Targets: gen.Routers(w.Topology()), Regions: gen.Regions(w.Topology()),
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -41,7 +41,7 @@ func targets(cmd *cli.Command) (list []gen.Endpoint, err error) {
 	for _, url := range cmd.StringSlice("target") {
 		e := gen.Endpoint{Name: url, URL: url}
 		if strings.HasPrefix(strings.ToLower(url), "https:") {
-			if e.Tool, err = credentials(cmd); err != nil {
+			if e.Credentials, err = credentials(cmd); err != nil {
 				return nil, err
 			}
 		}

@@ -170,8 +170,8 @@ func config(cmd *cli.Command) (gen.Config, error) {
 			Deletions: cmd.Int("deletions"), Expiries: cmd.Int("expiries"), Atomic: cmd.Int("atomic"),
 		},
 		Rate: cmd.Float("rate"), Duration: cmd.Duration("duration"), Ack: cmd.String("ack"),
-		Sessions: cmd.Int("sessions"), Hop: cmd.Float("hop"), Vector: cmd.Bool("vector"), Pages: cmd.Bool("pages"),
-		InFlight: cmd.Int("in-flight"), Timeout: cmd.Duration("timeout"), Progress: os.Stderr,
+		Sessions: cmd.Int("sessions"), HopProbability: cmd.Float("hop"), SendMinVector: cmd.Bool("vector"), VaryReadRoutes: cmd.Bool("pages"),
+		MaxInFlight: cmd.Int("in-flight"), Timeout: cmd.Duration("timeout"), Progress: os.Stderr,
 	}
 	if cfg.Workload.Prefix == "" {
 		cfg.Workload.Prefix = defaultPrefix(cfg.Workload.Seed, cmd.String("record") != "")
@@ -193,16 +193,16 @@ func defaultPrefix(seed uint64, recorded bool) string {
 // lag.
 func aim(cfg *gen.Config, cmd *cli.Command) error {
 	if named, err := targets(cmd); err != nil || len(named) > 0 {
-		cfg.Places = named
+		cfg.Targets = named
 		return err
 	}
 	top, err := world(cmd)
 	if err != nil {
 		return err
 	}
-	cfg.Regions, cfg.Places = gen.Regions(top), gen.Routers(top)
+	cfg.Regions, cfg.Targets = gen.Regions(top), gen.Routers(top)
 	if cmd.Bool("straight") {
-		cfg.Places = cfg.Regions
+		cfg.Targets = cfg.Regions
 	}
 	return nil
 }

@@ -67,7 +67,7 @@ func load(t *testing.T, s *stack.Stack) (stop func()) {
 	}
 	l, err := gen.New(gen.Config{
 		Workload: workload.Config{Seed: 1, Keys: 2000, Zipf: 1.1, Mix: mix, Reads: 40, Prefix: "user:"},
-		Rate:     300, Duration: 3 * time.Minute, Places: gen.Routers(s.Topology()),
+		Rate:     300, Duration: 3 * time.Minute, Targets: gen.Routers(s.Topology()),
 	})
 	if err != nil {
 		t.Fatal(err)
