@@ -117,7 +117,7 @@ func (w *world) conflicts(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	if fired := c.Fire(t.Context()); len(fired) != 300 {
+	if fired := c.Send(t.Context()); len(fired) != 300 {
 		t.Fatalf("%d pairs were fired, want 300", len(fired))
 	}
 }

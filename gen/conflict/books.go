@@ -20,20 +20,20 @@ func (b Books) Lost() int64 { return b.Concurrent + b.ClockSkew }
 
 // LedgerSinceStart returns the increase of the ledger counts since Send began. No other client may write to the class
 // meanwhile.
-func (c *Conflict) Books() (Books, error) {
+func (c *Runner) Books() (Books, error) {
 	now, err := c.booked()
-	if err = errors.Join(c.unread, err); err != nil {
+	if err = errors.Join(c.initialLedgerErr, err); err != nil {
 		return Books{}, err
 	}
 	return Books{
-		Superseded: now.Superseded - c.before.Superseded,
-		Concurrent: now.Concurrent - c.before.Concurrent,
-		ClockSkew:  now.ClockSkew - c.before.ClockSkew,
+		Superseded: now.Superseded - c.initialLedger.Superseded,
+		Concurrent: now.Concurrent - c.initialLedger.Concurrent,
+		ClockSkew:  now.ClockSkew - c.initialLedger.ClockSkew,
 	}, nil
 }
 
 // readLedgers returns the sum of all regions' cumulative ledger counts for the class.
-func (c *Conflict) booked() (sum Books, err error) {
+func (c *Runner) booked() (sum Books, err error) {
 	for i, r := range c.cfg.Regions {
 		var books struct{ Ledger []region.LedgerRow }
 		if err := c.clients[i].Get("/ledger", &books); err != nil {

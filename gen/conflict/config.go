@@ -28,7 +28,7 @@ type Config struct {
 
 	// Causal makes the second write wait until its region has applied the first, so that it overwrites the first
 	// instead of conflicting with it.
-	Seen bool `json:"seen"`
+	Causal bool `json:"seen"`
 
 	// Regions are contacted directly, and every key is read from all of them.
 	Regions []gen.Endpoint `json:"regions"`
@@ -44,23 +44,23 @@ type Config struct {
 }
 
 const (
-	timeout  = 10 * time.Second
-	inFlight = 4096
-	readers  = 16
+	timeout            = 10 * time.Second
+	maxPairsInFlight   = 4096
+	maxConcurrentReads = 16
 )
 
 // Runner sends and checks one set of pairs of conflicting writes.
-type Conflict struct {
+type Runner struct {
 	cfg     Config
 	clients []*client.Client // one client per region
 	writers []int            // indexes into cfg.Regions
 
-	before Books // ledger counts when Send began
-	unread error // error from reading initialLedger
+	initialLedger    Books // ledger counts when Send began
+	initialLedgerErr error // error from reading initialLedger
 }
 
 // New validates cfg and returns a Runner. It sends no requests.
-func New(cfg Config) (*Conflict, error) {
+func New(cfg Config) (*Runner, error) {
 	cfg.Rate = cmp.Or(cfg.Rate, 500)
 	switch {
 	case !slices.Contains(workload.Mergeable(), cfg.Class):
@@ -69,11 +69,11 @@ func New(cfg Config) (*Conflict, error) {
 		return nil, fmt.Errorf("pairs: %d: want at least 1", cfg.Pairs)
 	case cfg.Rate <= 0:
 		return nil, fmt.Errorf("rate: %v pairs/s: want more than 0", cfg.Rate)
-	case cfg.Gap < 0 || cfg.Gap > 0 && cfg.Seen:
+	case cfg.Gap < 0 || cfg.Gap > 0 && cfg.Causal:
 		return nil, fmt.Errorf("gap: %v: want 0 or more, and none when the second write is to see the first", cfg.Gap)
 	}
-	c := &Conflict{cfg: cfg}
-	if err := c.choose(); err != nil {
+	c := &Runner{cfg: cfg}
+	if err := c.selectWriters(); err != nil {
 		return nil, err
 	}
 	for _, r := range cfg.Regions {
@@ -87,7 +87,7 @@ func New(cfg Config) (*Conflict, error) {
 }
 
 // selectWriters resolves cfg.Writers to indexes of regions.
-func (c *Conflict) choose() error {
+func (c *Runner) selectWriters() error {
 	for i, r := range c.cfg.Regions {
 		if len(c.cfg.Writers) == 0 || slices.Contains(c.cfg.Writers, r.Name) {
 			c.writers = append(c.writers, i)
@@ -103,7 +103,7 @@ func (c *Conflict) choose() error {
 }
 
 // Close ends the connections.
-func (c *Conflict) Close() {
+func (c *Runner) Close() {
 	for _, client := range c.clients {
 		client.Close()
 	}

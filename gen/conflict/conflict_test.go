@@ -21,14 +21,14 @@ func TestMain(m *testing.M) { regiontest.Main(m) }
 func regions(w *regiontest.World) []gen.Endpoint { return gen.Regions(w.Topology) }
 
 // fire fires pairs, does what comes between, and checks them.
-func fire(t *testing.T, cfg conflict.Config, between ...func()) (*conflict.Conflict, []conflict.Shot, *conflict.Report) {
+func fire(t *testing.T, cfg conflict.Config, between ...func()) (*conflict.Runner, []conflict.SentPair, *conflict.Report) {
 	t.Helper()
 	c, err := conflict.New(cfg)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(c.Close)
-	shots := c.Fire(t.Context())
+	shots := c.Send(t.Context())
 	for _, do := range between {
 		do()
 	}
@@ -54,7 +54,7 @@ func TestConflict_OnlyARegisterLoses(t *testing.T) {
 		if err := report.Err(); err != nil || report.Acknowledged != 100 || report.Lost != want {
 			t.Errorf("%s: %d of %d pairs lost a write, want %d, %v", class, report.Lost, report.Acknowledged, want, err)
 		}
-		if found, err := c.Plant(t.Context()); !found || err != nil {
+		if found, err := c.SelfTest(t.Context()); !found || err != nil {
 			t.Errorf("%s: a write that is said to be acknowledged and was never made is not missed: %v", class, err)
 		}
 		books, err := c.Books()
@@ -81,7 +81,7 @@ func TestConflict_ClockSkew(t *testing.T) {
 					c.ClockSkew = -time.Minute
 				}
 			}})
-			cfg := conflict.Config{Seed: 5, Prefix: "s-", Class: workload.Profile, Pairs: 60, Rate: 40, Regions: regions(w), Wait: regiontest.Patience, Seen: test.seen}
+			cfg := conflict.Config{Seed: 5, Prefix: "s-", Class: workload.Profile, Pairs: 60, Rate: 40, Regions: regions(w), Wait: regiontest.Patience, Causal: test.seen}
 			if !test.seen { // the first write is acknowledged, and does not arrive
 				cfg.Gap = 3 * time.Second
 				w.Cut(t, "us", "eu", links.BothWays, links.Blackhole)
@@ -118,7 +118,7 @@ func TestConflict_PairsFollowFromTheSeed(t *testing.T) {
 			t.Fatal(err)
 		}
 		for i := range cfg.Pairs {
-			all = append(all, c.At(i))
+			all = append(all, c.PairAt(i))
 		}
 		return all
 	}
@@ -142,7 +142,7 @@ func TestNew_RefusesWhatMakesNoConflict(t *testing.T) {
 		"a handle has one owner":         {Class: workload.Handle, Pairs: 1, Regions: world},
 		"want at least 1":                {Regions: world},
 		"more than 0":                    {Pairs: 1, Rate: -1, Regions: world},
-		"none when the second":           {Pairs: 1, Gap: 1, Seen: true, Regions: world},
+		"none when the second":           {Pairs: 1, Gap: 1, Causal: true, Regions: world},
 		"needs 2 regions":                {Pairs: 1, Regions: world[:1]},
 		"not each is one of the regions": {Pairs: 1, Regions: world, Writers: []string{"us", "mars"}},
 	} {

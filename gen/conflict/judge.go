@@ -17,7 +17,7 @@ import (
 
 // Verdict is the result of checking one pair in all regions.
 type Verdict struct {
-	Shot
+	SentPair
 	Values   []string `json:"values"`   // final value in each region
 	Survived [2]bool  `json:"survived"` // whether each write is visible in the first region
 	Problem  string   `json:"problem,omitempty"`
@@ -32,18 +32,18 @@ func (v *Verdict) lost(side int) bool { return v.Outcome[side] == measure.OK && 
 func (v *Verdict) OlderWon() bool { return v.Ordered() && v.lost(1) && v.Survived[0] }
 
 // pollInterval is the pause before pairs that have not converged are read again.
-const pause = 300 * time.Millisecond
+const pollInterval = 300 * time.Millisecond
 
 // Check reads the pairs from every region, and rereads unconverged pairs until Config.Wait has passed. It returns an
 // error only if a region cannot be read or ctx is done.
-func (c *Conflict) Judge(ctx context.Context, shots []Shot) (*Report, error) {
+func (c *Runner) Judge(ctx context.Context, shots []SentPair) (*Report, error) {
 	verdicts := make([]Verdict, len(shots))
 	pending := make([]int, len(shots))
 	for i := range shots {
 		pending[i] = i
 	}
 	for begun := time.Now(); ; {
-		if err := c.look(ctx, shots, verdicts, pending); err != nil {
+		if err := c.checkPending(ctx, shots, verdicts, pending); err != nil {
 			return nil, err
 		}
 		pending = slices.DeleteFunc(pending, func(i int) bool { return c.settled(&verdicts[i]) })
@@ -53,21 +53,21 @@ func (c *Conflict) Judge(ctx context.Context, shots []Shot) (*Report, error) {
 		select {
 		case <-ctx.Done():
 			return nil, ctx.Err()
-		case <-time.After(pause):
+		case <-time.After(pollInterval):
 		}
 	}
 }
 
-func (c *Conflict) settled(v *Verdict) bool {
-	return v.Problem == "" && !(keeps(c.cfg.Class) && v.Lost())
+func (c *Runner) settled(v *Verdict) bool {
+	return v.Problem == "" && !(preservesBothWrites(c.cfg.Class) && v.Lost())
 }
 
 // checkPending updates the verdicts of the pairs whose indexes are in pending.
-func (c *Conflict) look(ctx context.Context, shots []Shot, verdicts []Verdict, pending []int) error {
+func (c *Runner) checkPending(ctx context.Context, shots []SentPair, verdicts []Verdict, pending []int) error {
 	bar := progress.Start(c.cfg.Progress, "pairs read", len(pending))
 	defer bar.End()
 	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(readers)
+	group.SetLimit(maxConcurrentReads)
 	for _, i := range pending {
 		group.Go(func() (err error) {
 			if ctx.Err() != nil {
@@ -81,8 +81,8 @@ func (c *Conflict) look(ctx context.Context, shots []Shot, verdicts []Verdict, p
 	return group.Wait()
 }
 
-func (c *Conflict) judge(s Shot) (Verdict, error) {
-	v := Verdict{Shot: s}
+func (c *Runner) judge(s SentPair) (Verdict, error) {
+	v := Verdict{SentPair: s}
 	for region := range c.clients {
 		body, err := c.read(region, request.Read(c.cfg.Class.String(), s.Pair.Key))
 		if err != nil {
@@ -106,7 +106,7 @@ func (c *Conflict) judge(s Shot) (Verdict, error) {
 }
 
 // read sends r to a region and returns the response body, or nil if the key is absent.
-func (c *Conflict) read(region int, r request.Request) ([]byte, error) {
+func (c *Runner) read(region int, r request.Request) ([]byte, error) {
 	var body bytes.Buffer
 	answer, err := c.clients[region].Do(r, &body)
 	switch {

@@ -18,13 +18,13 @@ type Pair struct {
 
 // Side describes one write of a pair, independently of the class.
 type Side struct {
-	Region int    `json:"region"` // index into Config.Regions
-	Token  string `json:"token"`  // profile value, tag, field value or inserted text, depending on the class
-	By     int64  `json:"by"`     // counter increment: 1 to 9 for side 0, 10 to 90 for side 1
+	Region    int    `json:"region"` // index into Config.Regions
+	Token     string `json:"token"`  // profile value, tag, field value or inserted text, depending on the class
+	Increment int64  `json:"by"`     // counter increment: 1 to 9 for side 0, 10 to 90 for side 1
 }
 
 // PairAt returns pair i, which depends only on the seed, the prefix, the writing regions and i.
-func (c *Conflict) At(i int) Pair {
+func (c *Runner) PairAt(i int) Pair {
 	var seed [32]byte
 	binary.LittleEndian.PutUint64(seed[:], c.cfg.Seed)
 	binary.LittleEndian.PutUint64(seed[8:], uint64(i))
@@ -35,7 +35,7 @@ func (c *Conflict) At(i int) Pair {
 	p := Pair{Key: fmt.Sprintf("%s%d", c.cfg.Prefix, i)}
 	for side, writer := range [2]int{first, second} {
 		region := c.writers[writer]
-		p.Sides[side] = Side{Region: region, Token: fmt.Sprintf("%s-%d", c.cfg.Regions[region].Name, i), By: by[side]}
+		p.Sides[side] = Side{Region: region, Token: fmt.Sprintf("%s-%d", c.cfg.Regions[region].Name, i), Increment: by[side]}
 	}
 	return p
 }
@@ -43,7 +43,7 @@ func (c *Conflict) At(i int) Pair {
 // mark returns the recognisable content that the given side writes.
 func (p *Pair) mark(side int) workload.Mark {
 	s := p.Sides[side]
-	return workload.Mark{Token: s.Token, By: s.By, Field: [2]string{"first", "second"}[side]}
+	return workload.Mark{Token: s.Token, By: s.Increment, Field: [2]string{"first", "second"}[side]}
 }
 
 // content is the decoded value of a pair's key in one region.
@@ -77,5 +77,5 @@ func (p *Pair) decode(class workload.Class, body []byte) (content, error) {
 	return c, nil
 }
 
-// keeps reports whether a class promises that both writes of a pair survive.
-func keeps(class workload.Class) bool { return class != workload.Profile }
+// preservesBothWrites reports whether a class promises that both writes of a pair survive.
+func preservesBothWrites(class workload.Class) bool { return class != workload.Profile }

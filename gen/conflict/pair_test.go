@@ -9,7 +9,7 @@ import (
 
 // Every class shows which of the two writes are there, and anything else is noticed.
 func TestPair_Decode(t *testing.T) {
-	p := Pair{Key: "k", Sides: [2]Side{{Token: "us-1", By: 7}, {Token: "eu-1", By: 30}}}
+	p := Pair{Key: "k", Sides: [2]Side{{Token: "us-1", Increment: 7}, {Token: "eu-1", Increment: 30}}}
 	none, first, second, both := [2]bool{}, [2]bool{true, false}, [2]bool{false, true}, [2]bool{true, true}
 	for _, test := range []struct {
 		class   workload.Class

@@ -22,17 +22,17 @@ type Report struct {
 	Verdicts     []Verdict `json:"-"`
 }
 
-func (c *Conflict) report(verdicts []Verdict) *Report {
+func (c *Runner) report(verdicts []Verdict) *Report {
 	r := &Report{Config: c.cfg, Pairs: len(verdicts), Verdicts: verdicts, Wrong: []Verdict{}}
 	for i := range verdicts {
 		v := &verdicts[i]
-		r.Acknowledged += count(v.Acknowledged())
+		r.Acknowledged += boolToInt(v.Acknowledged())
 		for _, outcome := range v.Outcome {
-			r.Unanswered += count(outcome == measure.Unanswered)
+			r.Unanswered += boolToInt(outcome == measure.Unanswered)
 		}
-		r.Lost += count(v.Lost())
-		r.Ordered += count(v.Ordered())
-		r.OlderWon += count(v.OlderWon())
+		r.Lost += boolToInt(v.Lost())
+		r.Ordered += boolToInt(v.Ordered())
+		r.OlderWon += boolToInt(v.OlderWon())
 		if v.Problem != "" {
 			r.Wrong = append(r.Wrong, *v)
 		}
@@ -40,7 +40,7 @@ func (c *Conflict) report(verdicts []Verdict) *Report {
 	return r
 }
 
-func count(b bool) int {
+func boolToInt(b bool) int {
 	if b {
 		return 1
 	}
@@ -57,7 +57,7 @@ func (r *Report) Err() error {
 		return fmt.Errorf("%d of %d keys are wrong, the first: %s: %s", len(r.Wrong), r.Pairs, r.Wrong[0].Pair.Key, r.Wrong[0].Problem)
 	case !r.Answered():
 		return fmt.Errorf("%d of %d pairs were acknowledged: too few to show anything", r.Acknowledged, r.Pairs)
-	case keeps(r.Config.Class) && r.Lost > 0:
+	case preservesBothWrites(r.Config.Class) && r.Lost > 0:
 		return fmt.Errorf("%d of %d pairs lost a write, and a %s loses none", r.Lost, r.Pairs, r.Config.Class)
 	}
 	return nil
@@ -72,7 +72,7 @@ func (r *Report) Print(out io.Writer) {
 		{"pairs of writes to one key", r.Pairs},
 		{"both acknowledged", r.Acknowledged},
 		{"writes with unknown outcome", r.Unanswered},
-		{map[bool]string{false: "pairs that lost an acknowledged write", true: "pairs with one write left, as it should be"}[r.Config.Seen], r.Lost},
+		{map[bool]string{false: "pairs that lost an acknowledged write", true: "pairs with one write left, as it should be"}[r.Config.Causal], r.Lost},
 		{"second sent after the first completed", r.Ordered},
 		{"of these, the second is gone", r.OlderWon},
 		{"keys that differ or are wrong", len(r.Wrong)},

@@ -86,7 +86,7 @@ func (f *Finding) sampleTable() report.Table {
 		v := &verdicts[i]
 		row := []string{v.Pair.Key}
 		for _, side := range v.Pair.Sides {
-			row = append(row, fmt.Sprintf("%s, +%d", side.Token, side.By))
+			row = append(row, fmt.Sprintf("%s, +%d", side.Token, side.Increment))
 		}
 		row = append(row, lostWrites(v))
 		for _, n := range f.Pairs {

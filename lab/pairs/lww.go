@@ -56,7 +56,7 @@ func runScenarios(ctx context.Context, l *experiment.Lab) error {
 			s.Finding, err = runPairs(ctx, w, conflict.Config{
 				// With -running, several scenarios share one world, so each needs its own keys.
 				Prefix: keyPrefix(w, fmt.Sprintf("lww-%s-%v-%v-%t", s.ClockMode, s.Skew, s.Gap, s.Causal)),
-				Pairs:  w.Int("pairs"), Rate: w.Float("rate"), Gap: s.Gap, Seen: s.Causal, Writers: []string{"us", skewedRegion},
+				Pairs:  w.Int("pairs"), Rate: w.Float("rate"), Gap: s.Gap, Causal: s.Causal, Writers: []string{"us", skewedRegion},
 			}, []workload.Class{workload.Profile}, withoutFault)
 			measured = append(measured, s)
 			return err

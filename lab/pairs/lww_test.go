@@ -11,7 +11,7 @@ import (
 // sound is what a scene leads to if everything is as it should be.
 func sound(s Scenario) Scenario {
 	o := Outcome{
-		Report:         &conflict.Report{Config: conflict.Config{Class: workload.Profile, Seen: s.Causal}, Pairs: 100, Acknowledged: 100, Lost: 100, Ordered: 90},
+		Report:         &conflict.Report{Config: conflict.Config{Class: workload.Profile, Causal: s.Causal}, Pairs: 100, Acknowledged: 100, Lost: 100, Ordered: 90},
 		Booked:         conflict.Books{Concurrent: 100},
 		SelfTestPassed: true,
 	}

@@ -42,7 +42,7 @@ type Outcome struct {
 // fault around that call.
 func runPairs(ctx context.Context, w *experiment.World, cfg conflict.Config, classes []workload.Class, during func(send func()) error) (*Finding, error) {
 	cfg.Seed, cfg.Regions = w.Seed(), gen.Regions(w.Topology)
-	runs, shots := make([]*conflict.Conflict, len(classes)), make([][]conflict.Shot, len(classes))
+	runs, shots := make([]*conflict.Runner, len(classes)), make([][]conflict.SentPair, len(classes))
 	for i, class := range classes {
 		cfg.Class = class
 		run, err := conflict.New(cfg)
@@ -56,7 +56,7 @@ func runPairs(ctx context.Context, w *experiment.World, cfg conflict.Config, cla
 		defer progress.StartTimed(w.Out(), "pairs of writes are fired", time.Duration(float64(cfg.Pairs)/cfg.Rate*float64(time.Second)))()
 		var firing sync.WaitGroup
 		for i, run := range runs {
-			firing.Go(func() { shots[i] = run.Fire(ctx) })
+			firing.Go(func() { shots[i] = run.Send(ctx) })
 		}
 		firing.Wait()
 	})
@@ -72,14 +72,14 @@ func runPairs(ctx context.Context, w *experiment.World, cfg conflict.Config, cla
 	return f, nil
 }
 
-func (o *Outcome) judge(ctx context.Context, run *conflict.Conflict, shots []conflict.Shot) (err error) {
+func (o *Outcome) judge(ctx context.Context, run *conflict.Runner, shots []conflict.SentPair) (err error) {
 	if o.Report, err = run.Judge(ctx, shots); err != nil {
 		return err
 	}
 	if o.Booked, err = run.Books(); err != nil {
 		return err
 	}
-	o.SelfTestPassed, err = run.Plant(ctx)
+	o.SelfTestPassed, err = run.SelfTest(ctx)
 	return err
 }
 
@@ -116,7 +116,7 @@ func (o Outcome) claim(of report.ClaimGroup) {
 	lost, gone := o.Booked.Lost(), int64(o.Lost)
 	booked := lost + o.Booked.Superseded
 	of.Claim(o.Pairs > 0 && max(booked-gone, gone-booked) <= int64(o.Unanswered), "the ledgers count each overwritten write once", "%d counted, %d gone", booked, gone)
-	if !o.Config.Seen {
+	if !o.Config.Causal {
 		of.ClaimTiming(o.Acknowledged > 0 && lost*100 >= int64(o.Acknowledged)*95, "nearly every pair was a conflict, and lost one write", "%d of %d", lost, o.Acknowledged)
 	}
 }

@@ -64,7 +64,7 @@ func runConflict(ctx context.Context, cmd *cli.Command) error {
 		return err
 	}
 	defer c.Close()
-	shots := c.Fire(ctx)
+	shots := c.Send(ctx)
 	report, err := c.Judge(context.WithoutCancel(ctx), shots)
 	if err != nil {
 		return err
@@ -89,7 +89,7 @@ func conflictConfig(cmd *cli.Command) (cfg conflict.Config, err error) {
 	}
 	cfg = conflict.Config{
 		Class: class, Regions: gen.Regions(top), Pairs: cmd.Int("pairs"), Rate: cmd.Float("rate"),
-		Gap: cmd.Duration("gap"), Seen: cmd.Bool("seen"), Seed: cmd.Uint64("seed"), Prefix: cmd.String("prefix"),
+		Gap: cmd.Duration("gap"), Causal: cmd.Bool("seen"), Seed: cmd.Uint64("seed"), Prefix: cmd.String("prefix"),
 		Wait: cmd.Duration("wait"), Progress: os.Stderr,
 	}
 	if only := cmd.String("only"); only != "" {

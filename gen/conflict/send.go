@@ -15,7 +15,7 @@ import (
 )
 
 // SentPair is a pair together with the outcome and timing of its two writes.
-type Shot struct {
+type SentPair struct {
 	Pair    Pair               `json:"pair"`
 	Outcome [2]measure.Outcome `json:"outcome"`
 	Sent    [2]time.Time       `json:"sent"`
@@ -23,26 +23,26 @@ type Shot struct {
 }
 
 // Ordered reports whether the writes are ordered in real time: the first completed before the second was sent.
-func (s *Shot) Ordered() bool { return s.Done[0].Before(s.Sent[1]) }
+func (s *SentPair) Ordered() bool { return s.Done[0].Before(s.Sent[1]) }
 
 // Acknowledged reports whether both writes were acknowledged.
-func (s *Shot) Acknowledged() bool {
+func (s *SentPair) Acknowledged() bool {
 	return s.Outcome[0] == measure.OK && s.Outcome[1] == measure.OK
 }
 
 // Send sends the pairs at the configured rate, and returns the pairs that were sent. Cancelling ctx ends it early.
-func (c *Conflict) Fire(ctx context.Context) []Shot {
-	c.before, c.unread = c.booked()
-	shots := make([]Shot, c.cfg.Pairs)
+func (c *Runner) Send(ctx context.Context) []SentPair {
+	c.initialLedger, c.initialLedgerErr = c.booked()
+	shots := make([]SentPair, c.cfg.Pairs)
 	var group errgroup.Group
-	group.SetLimit(inFlight)
+	group.SetLimit(maxPairsInFlight)
 	var sent int
 	bar := progress.Start(c.cfg.Progress, "pairs fired", c.cfg.Pairs)
 	gen.Pace(ctx, time.Now(), c.cfg.Rate, uint64(c.cfg.Pairs), func(i uint64, _ time.Time) {
 		sent = int(i) + 1
 		group.Go(func() error {
-			shots[i].Pair = c.At(int(i))
-			c.fire(&shots[i])
+			shots[i].Pair = c.PairAt(int(i))
+			c.sendPair(&shots[i])
 			bar.Step()
 			return nil
 		})
@@ -53,8 +53,8 @@ func (c *Conflict) Fire(ctx context.Context) []Shot {
 }
 
 // sendPair sends both writes of a pair and waits for their responses or timeouts.
-func (c *Conflict) fire(s *Shot) {
-	if c.cfg.Seen {
+func (c *Runner) sendPair(s *SentPair) {
+	if c.cfg.Causal {
 		c.write(s, 1, c.write(s, 0, ""))
 		return
 	}
@@ -70,7 +70,7 @@ func (c *Conflict) fire(s *Shot) {
 }
 
 // write sends one side of the pair with seen as its minimum version vector, and returns the vector of the response.
-func (c *Conflict) write(s *Shot, side int, seen string) (vector string) {
+func (c *Runner) write(s *SentPair, side int, seen string) (vector string) {
 	kind, request := c.cfg.Class.Write(s.Pair.Key, s.Pair.mark(side))
 	request.MinVector = seen
 	var body bytes.Buffer

@@ -9,12 +9,12 @@ import (
 )
 
 // selfTestTimeout limits the wait for the self-test's write to reach every region.
-const plantWithin = 30 * time.Second
+const selfTestTimeout = 30 * time.Second
 
 // SelfTest reports whether the checker detects a lost write. It sends only the first write of an extra pair, but marks
 // both writes as acknowledged.
-func (c *Conflict) Plant(ctx context.Context) (found bool, err error) {
-	s := Shot{Pair: c.At(c.cfg.Pairs)}
+func (c *Runner) SelfTest(ctx context.Context) (found bool, err error) {
+	s := SentPair{Pair: c.PairAt(c.cfg.Pairs)}
 	c.write(&s, 0, "")
 	if s.Outcome[0] != measure.OK {
 		return false, fmt.Errorf("plant a loss: %s did not take the write", c.cfg.Regions[s.Pair.Sides[0].Region].Name)
@@ -25,13 +25,13 @@ func (c *Conflict) Plant(ctx context.Context) (found bool, err error) {
 		if err != nil {
 			return false, err
 		}
-		if v.Problem == "" || time.Since(begun) > plantWithin {
+		if v.Problem == "" || time.Since(begun) > selfTestTimeout {
 			return v.Problem == "" && v.Lost(), nil
 		}
 		select {
 		case <-ctx.Done():
 			return false, ctx.Err()
-		case <-time.After(pause):
+		case <-time.After(pollInterval):
 		}
 	}
 }
